@@ -4,7 +4,7 @@ import gc
 import sys
 from typing import NoReturn
 
-_INTERRUPTED = 130  # as in `labctl.errors`, which is not imported yet
+_EXIT_INTERRUPTED = 130  # as in `labctl.errors`, which is not imported yet
 
 
 def main() -> NoReturn:
@@ -16,7 +16,7 @@ def main() -> NoReturn:
         sys.path.insert(0, str(SHIPPED))
         from labctl.cli.run import run
     except KeyboardInterrupt:
-        sys.exit(_INTERRUPTED)
+        sys.exit(_EXIT_INTERRUPTED)
     gc.freeze()
     run()
 

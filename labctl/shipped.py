@@ -10,8 +10,8 @@ import sys
 from pathlib import Path
 
 _HERE = Path(__file__).resolve().parent
-_INSTALLED = _HERE / "bundled"
-SHIPPED = _INSTALLED if _INSTALLED.is_dir() else _HERE.parent
+_INSTALLED_DIR = _HERE / "bundled"
+SHIPPED = _INSTALLED_DIR if _INSTALLED_DIR.is_dir() else _HERE.parent
 
 
 def python(*args: str) -> list[str]:

@@ -60,10 +60,10 @@ def _start_shared_host() -> Host:
     return host
 
 
-_starting = threading.Lock()  # `cache` alone lets two threads start one each
+_start_lock = threading.Lock()  # `cache` alone lets two threads start one each
 
 
 def shared_host() -> Host:
     """Return the host that all labs of a test run share, to save its start."""
-    with _starting:
+    with _start_lock:
         return _start_shared_host()

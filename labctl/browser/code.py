@@ -88,7 +88,7 @@ def _lesson(report: Report, positions: list[int]) -> Json:
     lesson = {
         "status": report.status.value,
         "written": report.written,
-        "tried": _translated(report.tried),
+        "tried": _translations_of(report.tried),
     }
     return lesson | (_failure(report.failure, positions) if report.failure else {})
 
@@ -96,20 +96,20 @@ def _lesson(report: Report, positions: list[int]) -> Json:
 def _failure(failure: Failure, positions: list[int]) -> Json:
     call = failure.call
     return {
-        "summary": _translated(failure.summary),
+        "summary": _translations_of(failure.summary),
         "steps": [
             {
-                "action": _translated(step.action),
-                "remark": _translated(step.remark),
+                "action": _translations_of(step.action),
+                "remark": _translations_of(step.remark),
                 "from": positions[min(step.commands.start, len(positions) - 1)],
                 "to": positions[min(step.commands.stop, len(positions) - 1)],
             }
             for step in failure.steps
         ],
-        "call": _translated(call.text if call else None),
+        "call": _translations_of(call.text if call else None),
         "printed": call.printed if call else failure.printed,
         "line": failure.line or (call.line if call else 0),
-        "hint": _translated(failure.hint),
+        "hint": _translations_of(failure.hint),
     }
 
 
@@ -124,14 +124,14 @@ def _current_step() -> Json:
         "steps": len(steps),
         "score": marks.score,
         "most": marks.max_score,
-        "text": _rendered(step.say),
+        "text": _render_each_language(step.say),
         "marks": [
-            (bool(mark.passed), _rendered(mark.title), mark.max_score)
+            (bool(mark.passed), _render_each_language(mark.title), mark.max_score)
             for mark in marks.of(step.id)
         ],
-        "hints": [_rendered(hint.text) for hint in step.hints[:hint_count]],
+        "hints": [_render_each_language(hint.text) for hint in step.hints[:hint_count]],
         "cost": step.hints[hint_count].cost if hint_count < len(step.hints) else None,
-        "explanation": _rendered(step.explain),
+        "explanation": _render_each_language(step.explain),
     }
 
 
@@ -144,9 +144,9 @@ def _packed(folder: Path, root: Path) -> dict[str, str]:
     return files
 
 
-def _translated(message: Text | None) -> list[str] | None:
+def _translations_of(message: Text | None) -> list[str] | None:
     return [text(message, lang) for lang in LANGUAGES] if message else None
 
 
-def _rendered(message: Bilingual) -> list[str]:
+def _render_each_language(message: Bilingual) -> list[str]:
     return [message.render(lang, {}) for lang in LANGUAGES]

@@ -6,12 +6,12 @@ from pathlib import Path
 
 from labctl.errors import ENVIRONMENT, LabError
 
-_STARTED = "pyodide started"
+_STARTED_MARKER = "pyodide started"
 _SCRIPT = f"""
 import {{ loadPyodide }} from "./runtime/pyodide.mjs";
 const python = await loadPyodide({{ env: {{ HOME: "/lab", USER: "student" }} }});
 python.mountNodeFS("/app", ".");
-console.log("{_STARTED}");
+console.log("{_STARTED_MARKER}");
 try {{
   python.runPython(`import sys; sys.path[0] = "/app"; ${{process.argv[1]}}`);
 }} catch (error) {{
@@ -30,7 +30,7 @@ def precompile(app: Path) -> bool:
     if shutil.which("node") is None:
         return False
     result = _run(app, code)
-    if _STARTED not in result.stdout:
+    if _STARTED_MARKER not in result.stdout:
         return False
     _require_success(result)
     return True

@@ -33,7 +33,7 @@ def record(
         "observers": open_event.observers,
         "before": start,
         "scene": scene,
-        "messages": _in_flight(setup_entries),
+        "messages": _writes_in_flight(setup_entries),
         "entries": [_story_depth(entries.add(record)) for record in records[start:]],
     }
     return recording, entries.frames.scene
@@ -49,7 +49,7 @@ def _drawn_fields(scene: Scene) -> Scene:
     return {name: part for name, part in scene.items() if name not in _UNUSED}
 
 
-def _in_flight(entries: Sequence[Entry]) -> list[dict[str, Any]]:
+def _writes_in_flight(entries: Sequence[Entry]) -> list[dict[str, Any]]:
     """Return the messages that carry a write and have not arrived."""
     messages: dict[int, dict[str, Any]] = {}
     for entry in entries:

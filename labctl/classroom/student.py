@@ -175,11 +175,11 @@ def start(
     step = attempt.step_of(active)
     if not is_new and attempt.has_lab(active, console):
         past_records = split(active.exercise, records)[step.id].records
-        step = _without_done_commands(step, past_records, marks.variables)
+        step = _drop_done_commands(step, past_records, marks.variables)
     show_step(active, step, marks.variables, console)
 
 
-def _without_done_commands(
+def _drop_done_commands(
     step: Step, records: Sequence[Record], variables: Variables
 ) -> Step:
     """Return the step with only the commands that are still to be run."""

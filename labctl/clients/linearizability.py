@@ -70,7 +70,7 @@ def by_znode(history: History) -> dict[str, list[Operation]]:
 def step(state: Znode, operation: Operation) -> Znode:
     """Apply a call to a znode's state; ImpossibleReply if its reply does not fit."""
     call = operation.call
-    err, after = _expected(state, call)
+    err, after = _expected_reply(state, call)
     if operation.returned == math.inf:
         return after
     if call.err != err:
@@ -83,7 +83,7 @@ def step(state: Znode, operation: Operation) -> Znode:
     return after
 
 
-def _expected(state: Znode, call: Call) -> tuple[int, Znode]:
+def _expected_reply(state: Znode, call: Call) -> tuple[int, Znode]:
     if call.kind == "create":
         return (Err.OK, (call.data, 0)) if state is None else (Err.NODE_EXISTS, state)
     if state is None:

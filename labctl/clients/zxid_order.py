@@ -37,7 +37,7 @@ def check(history: History, final: Iterable[Txn]) -> list[str]:
     problems += _check_real_time(writes)
     znodes = ZnodeHistory()
     problems += _replay(writes, txns, znodes)
-    sessions = _by_session(history)
+    sessions = _replies_by_session(history)
     for calls in sessions.values():
         problems += _check_monotonic(calls)
         problems += _check_reads(calls, znodes)
@@ -211,7 +211,7 @@ def _check_durability(history: History, txns: list[Txn]) -> Iterator[str]:
         yield f"rule 7: nobody asked for 0x{session:x}/{cxid}"
 
 
-def _by_session(history: History) -> dict[int, list[Call]]:
+def _replies_by_session(history: History) -> dict[int, list[Call]]:
     """Return each session's replies, in order of arrival."""
     sessions: dict[int, list[Call]] = defaultdict(list)
     for call in history.calls:

@@ -18,7 +18,7 @@ from labctl.system.home import home
 
 def recovered(name: str, folder: Path) -> Topology | None:
     """Recreate a lab's state folder; None if none of its resources remain."""
-    for search in (_from_engine, _from_kubernetes):
+    for search in (_read_from_engine, _read_from_kubernetes):
         try:
             topology, token = search(name, folder)
         except (LabError, ValueError, KeyError, TypeError):
@@ -32,7 +32,7 @@ def recovered(name: str, folder: Path) -> Topology | None:
     return None
 
 
-def _from_engine(name: str, folder: Path) -> tuple[Topology, str]:
+def _read_from_engine(name: str, folder: Path) -> tuple[Topology, str]:
     from labctl.runtimes import engine, labels
 
     with closing(engine.connect()) as client:
@@ -40,7 +40,7 @@ def _from_engine(name: str, folder: Path) -> tuple[Topology, str]:
         return from_json(text)._replace(engine=engine.endpoint()), token
 
 
-def _from_kubernetes(name: str, folder: Path) -> tuple[Topology, str]:
+def _read_from_kubernetes(name: str, folder: Path) -> tuple[Topology, str]:
     if not (home() / "clusters").exists():
         raise KeyError(name)
     from labctl.runtimes import cluster, objects

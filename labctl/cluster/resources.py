@@ -51,7 +51,7 @@ def find(lab: str = "", *, engine: bool = True) -> Inventory:
         found += [*_processes(), *_half_removed()]  # a hidden one may use them
     except LabError as error:
         warnings.append(Text("unasked.processes", {"why": error.message}))
-    searches = {"engine": _in_the_engine, "cluster": _in_clusters} if engine else {}
+    searches = {"engine": _docker_resources, "cluster": _in_clusters} if engine else {}
     for place, search in searches.items():
         try:
             found += search(lab)
@@ -169,7 +169,7 @@ def _in_use(resource: Resource) -> bool:
     return topology.runtime in CONTAINERS
 
 
-def _in_the_engine(lab: str) -> list[Resource]:
+def _docker_resources(lab: str) -> list[Resource]:
     from labctl.runtimes import engine, labels
 
     with contextlib.closing(engine.connect()) as client:

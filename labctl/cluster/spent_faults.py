@@ -15,13 +15,13 @@ _LINKS = "link-faults"
 
 def unspent(ledger: Ledger, admin: AdminClient) -> list[Entry]:
     """Return the ledger's active faults, except those the nodes have exhausted."""
-    return [entry for entry in ledger.active() if not _spent(entry, admin)]
+    return [entry for entry in ledger.active() if not _is_used_up(entry, admin)]
 
 
 def forget_spent(ledger: Ledger, admin: AdminClient) -> None:
     """Remove exhausted faults from the ledger; the caller must hold the lab's lock."""
     for entry in ledger.active():
-        if _spent(entry, admin):
+        if _is_used_up(entry, admin):
             ledger.drop(entry.id)
 
 
@@ -45,7 +45,7 @@ def used_up_client_faults(listings: Iterable[Mapping[str, Any] | None]) -> set[s
     return used_up - {row["id"] for row in rows if row.get("holding")}
 
 
-def _spent(entry: Entry, admin: AdminClient) -> bool:
+def _is_used_up(entry: Entry, admin: AdminClient) -> bool:
     """Whether every node has used up the fault; an unreachable one may not have."""
     if any(command.get("count") for command in entry.client_commands):
         listings = map(admin.active_faults, admin.topology.sids)

@@ -82,7 +82,7 @@ def up(
     if rules is not None and (bug or not is_new or spec.runtime != SIM):
         raise LabError.of("rules.new-lab", USAGE)
     if is_new and spec.runtime == SIM:
-        script = _with_rules(ctx, _new_script(ctx, seed, bug), rules)
+        script = _attach_rules(ctx, _new_script(ctx, seed, bug), rules)
         return run_in_virtual_time(ctx, bring_up, script)
     if is_new:  # remove what a simulated lab left when it lost its lab.json
         shutil.rmtree(ctx.folder / "sim", ignore_errors=True)
@@ -115,7 +115,7 @@ def _new_script(ctx: Context, seed: int | None, bug: str | None) -> "Script":
     return Script(default.seed if seed is None else seed, bug or default.bug, origin_ms)
 
 
-def _with_rules(ctx: Context, script: "Script", path: Path | None) -> "Script":
+def _attach_rules(ctx: Context, script: "Script", path: Path | None) -> "Script":
     """Attach student rules to the simulation script, from a file or the sandbox."""
     from labctl.simulation.student_rules import keep
     from labctl.usercode.source import read_source

@@ -112,7 +112,7 @@ class Ledger:
 
     def drop_command(self, fault: str, sid: int, command_id: str) -> None:
         """Remove one node's fault command, keeping the rest of the fault."""
-        self._update(fault, lambda entry: _without_command(entry, sid, command_id))
+        self._update(fault, lambda entry: _drop_command(entry, sid, command_id))
 
     def unapplied(self) -> list[Entry]:
         """Return the faults that an interrupted command did not send to all nodes."""
@@ -198,7 +198,7 @@ def _parse_entry(fields: dict[str, Any]) -> Entry:
     return Entry(**{**fields, "commands": commands, "paused": tuple(fields["paused"])})
 
 
-def _without_command(entry: Entry, sid: int, command_id: str) -> Entry:
+def _drop_command(entry: Entry, sid: int, command_id: str) -> Entry:
     kinds = {
         kind: [command for command in commands if command.get("id") != command_id]
         for kind, commands in entry.commands.get(sid, {}).items()

@@ -81,10 +81,10 @@ def advance_ballots(ballots: Ballots, record: events.Record) -> Ballots:
     match event:
         case events.ElectionStarted():
             fresh = Ballots(seen=None if record.src.endswith(".java") else frozenset())
-            return _with_vote_change(fresh, record, _ballot(event, LOOKING), "itself")
+            return _add_vote_change(fresh, record, _ballot(event, LOOKING), "itself")
         case events.VoteChanged(new_leader=leader):
             vote = Ballot(leader, event.new_epoch, event.new_zxid, event.round)
-            return _with_vote_change(
+            return _add_vote_change(
                 ballots, record, vote, reason_for(event), event.heard_from
             )
         case events.RoundJoined(new_round=number) if ballots.vote is not None:
@@ -104,7 +104,7 @@ def advance_ballots(ballots: Ballots, record: events.Record) -> Ballots:
         case events.ElectionDecided():
             vote = _ballot(event, event.state)
             if ballots.vote is None or ballots.vote.leader != event.leader:
-                ballots = _with_vote_change(ballots, record, vote, event.how)
+                ballots = _add_vote_change(ballots, record, vote, event.how)
             return ballots._replace(vote=vote, at_ms=record.at_ms, decided=event)
         case _:
             return ballots
@@ -115,7 +115,7 @@ def _ballot(event: _Voting, state: str) -> Ballot:
     return Ballot(leader, event.peer_epoch, event.zxid, event.round, state)
 
 
-def _with_vote_change(
+def _add_vote_change(
     ballots: Ballots, record: events.Record, vote: Ballot, because: str, source: int = 0
 ) -> Ballots:
     change = VoteChange(record.at_ms, vote, because, source, record.id)

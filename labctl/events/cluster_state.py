@@ -15,7 +15,7 @@ from labctl.events.states import LEADING, LOOKING
 from node import events, fault_events, service_events
 from node.groups import Groups, parse_groups
 
-_SERVING = (events.UpToDate, events.ServingClients)
+_SERVING_EVENTS = (events.UpToDate, events.ServingClients)
 _EMPTY: frozenset[int] = frozenset()
 _FAULT_ENDS = (fault_events.LinkFaultCleared, fault_events.ClientFaultCleared)
 _NO_FAULTS: Mapping[str, lab_events.FaultSet] = {}
@@ -167,7 +167,7 @@ def advance(cluster: ClusterState, record: events.Record) -> ClusterState:
 def with_epoch(cluster: ClusterState, record: events.Record) -> events.Record:
     """Fill in a Java learner's epoch, which it does not log, from its leader's."""
     event = record.event
-    if not isinstance(event, _SERVING) or event.epoch:
+    if not isinstance(event, _SERVING_EVENTS) or event.epoch:
         return record
     leader = cluster.peers.get(
         getattr(event, "leader", cluster.peers[record.node].leader)
@@ -196,7 +196,7 @@ def _track_commits(cluster: ClusterState, record: events.Record) -> ClusterState
         case events.ConfigProposed(voters=voters, old_voters=old) if voters != old:
             return cluster._replace(reconfiguring=True)
         case events.ConfigActivated(version=version) if version > cluster.config:
-            return _reconfigured(cluster, record.event)
+            return _apply_reconfig(cluster, record.event)
         case events.TxnsCommitted() | events.UpToDate():
             pass
         case _:
@@ -205,7 +205,7 @@ def _track_commits(cluster: ClusterState, record: events.Record) -> ClusterState
     return cluster._replace(agreed=union_spans(cluster.agreed, committed))
 
 
-def _reconfigured(
+def _apply_reconfig(
     cluster: ClusterState, config: events.ConfigActivated
 ) -> ClusterState:
     """Return the state with the voters of a newly active configuration."""
@@ -228,7 +228,7 @@ def _apply_lab_event(cluster: ClusterState, event: object) -> ClusterState:
         case lab_events.NodeResumed(sid=sid) if sid in cluster.peers:
             return with_pause(cluster, sid, paused=False)
         case lab_events.NodeWiped(sid=sid, what=what) if sid in cluster.peers:
-            return with_peer(cluster, _wiped(cluster.peers[sid], what))
+            return with_peer(cluster, _wipe_log(cluster.peers[sid], what))
         case lab_events.QuorumRuleChanged():
             return cluster._replace(rule=event)
         case lab_events.BugHidden():
@@ -246,7 +246,7 @@ def _healed(cluster: ClusterState, fault: str) -> ClusterState:
     return cluster._replace(faults=remaining)
 
 
-def _wiped(peer: NodeState, what: str) -> NodeState:
+def _wipe_log(peer: NodeState, what: str) -> NodeState:
     if what == "all":
         return peer._replace(log=NodeLog(), accepted_epoch=0, current_epoch=0)
     if what == "epochs":

@@ -16,7 +16,7 @@ def participants(cluster: ClusterState, sid: int) -> dict[int, NodeState]:
     ended_ms = inf if node.up else node.ballots.at_ms
     return {
         peer.sid: peer
-        for peer in _voting(cluster)
+        for peer in _voting_peers(cluster)
         if _round(peer) == _round(node)
         and peer.ballots.changes[0].at_ms <= ended_ms
         and (peer.up or peer.ballots.at_ms >= began_ms)
@@ -25,13 +25,13 @@ def participants(cluster: ClusterState, sid: int) -> dict[int, NodeState]:
 
 def last_election(cluster: ClusterState) -> dict[int, NodeState]:
     """Return the voters of the last election, by id; none if there was none."""
-    voting = _voting(cluster)
+    voting = _voting_peers(cluster)
     if not voting:
         return {}
     return participants(cluster, max(voting, key=lambda peer: peer.ballots.at_ms).sid)
 
 
-def _voting(cluster: ClusterState) -> list[NodeState]:
+def _voting_peers(cluster: ClusterState) -> list[NodeState]:
     voters = [peer for peer in cluster.peers.values() if peer.voter]
     return [peer for peer in voters if peer.ballots.changes]
 

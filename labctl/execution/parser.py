@@ -233,7 +233,7 @@ def _value(param: Param, given: bool | str | list[str] | None) -> Any:  # noqa: 
         return given
     texts = [given] if isinstance(given, str) else given
     if param.spec.globs and sys.platform == "win32":
-        texts = [path for text in texts for path in _expanded(text)]
+        texts = [path for text in texts for path in _expand_glob(text)]
     values = [param.convert(text) for text in texts]
     if param.count == ANY_NUMBER:
         return values
@@ -250,7 +250,7 @@ def _default(param: Param) -> Any:
     raise LabError.of("usage.missing", USAGE, what=param.label)
 
 
-def _expanded(pattern: str) -> list[str]:
+def _expand_glob(pattern: str) -> list[str]:
     from glob import glob
 
     pattern = os.path.expandvars(os.path.expanduser(pattern))  # noqa: PTH111

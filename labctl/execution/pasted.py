@@ -5,7 +5,7 @@ import re
 import unicodedata
 from collections.abc import Sequence
 
-_CLOSING = {"“": "”", "‘": "’"}
+_CLOSING_QUOTES = {"“": "”", "‘": "’"}
 
 
 def repair(args: Sequence[str]) -> list[str]:
@@ -16,7 +16,7 @@ def repair(args: Sequence[str]) -> list[str]:
             del pending[0]
     repaired = []
     while pending:
-        closing = _CLOSING.get(pending[0][:1])
+        closing = _CLOSING_QUOTES.get(pending[0][:1])
         ends = [n for n, arg in enumerate(pending) if closing and arg.endswith(closing)]
         if ends and not os.path.exists(pending[0]):  # noqa: PTH110  (it never raises)
             repaired.append(" ".join(pending[: ends[0] + 1])[1:-1])

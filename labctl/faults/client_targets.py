@@ -50,7 +50,7 @@ def resolve_client(lab: OpenLab, target: str) -> int:
 def live_sessions(lab: OpenLab, except_at: Container[int] = ()) -> dict[int, list[str]]:
     """Return the sessions that any serving node knows, with their ephemeral znodes."""
     sessions: dict[int, list[str]] = {}
-    for sid, dump in _from_serving_nodes(lab, "dump").items():
+    for sid, dump in _serving_responses(lab, "dump").items():
         if sid in except_at:
             continue
         ephemerals = dump["session_id_to_ephemeral_paths"]
@@ -63,7 +63,7 @@ def connected_sessions(lab: OpenLab) -> dict[int, int]:
     """Return the id of the node that each session is connected to."""
     return {
         int(connection["session_id"]): sid
-        for sid, listing in _from_serving_nodes(lab, "cons").items()
+        for sid, listing in _serving_responses(lab, "cons").items()
         for connection in (
             *listing["connections"],
             *listing.get("secure_connections", ()),
@@ -72,7 +72,7 @@ def connected_sessions(lab: OpenLab) -> dict[int, int]:
     }
 
 
-def _from_serving_nodes(lab: OpenLab, command: str) -> dict[int, dict[str, Any]]:
+def _serving_responses(lab: OpenLab, command: str) -> dict[int, dict[str, Any]]:
     serving = [view.node.sid for view in lab.look() if view.serving]
     responses = {sid: lab.admin.look_at(sid, command) for sid in serving}
     return {sid: response for sid, response in responses.items() if response}

@@ -17,8 +17,8 @@ from labctl.glossary.terms import TERMS
 from labctl.i18n.text import CATALOG
 
 CERTAIN = 0.9  # the score above which no alternatives are offered
-_LIKELY = 0.55  # below this, a match is only suggested
-_POSSIBLE = 0.3  # below this, it is not even suggested
+_LIKELY_SCORE = 0.55  # below this, a match is only suggested
+_POSSIBLE_SCORE = 0.3  # below this, it is not even suggested
 _MIN_MARGIN = 0.05  # how far a likely match must be ahead of the next
 _OFF_TOPIC_SHARE = 1 / 3  # this share of unknown words suggests another subject
 _QUESTION_MAX = 400  # characters that are looked at
@@ -45,7 +45,7 @@ def matches(question: str) -> list[Match]:
         return []
     ranked = [Match(_score(words, term), term) for term in TERMS]
     ranked.sort(key=lambda match: -match.score)
-    return [match for match in ranked if match.score >= _POSSIBLE]
+    return [match for match in ranked if match.score >= _POSSIBLE_SCORE]
 
 
 def best_term(question: str) -> str | None:
@@ -53,7 +53,7 @@ def best_term(question: str) -> str | None:
     best, second, *_ = *matches(question), Match(0, ""), Match(0, "")
     if best.score >= CERTAIN:
         return best.term
-    if best.score < max(_LIKELY, second.score + _MIN_MARGIN):
+    if best.score < max(_LIKELY_SCORE, second.score + _MIN_MARGIN):
         return None
     if is_off_topic(asked_words(question)):
         return None

@@ -85,7 +85,7 @@ class Captions:
         ):
             return Caption(line.what, line.why)
         if result and record.node in before.peers:
-            return _with_deviation(before, record, result)
+            return _apply_deviation(before, record, result)
         return result
 
     def _caption_for_exit(
@@ -191,7 +191,7 @@ class Captions:
         return first
 
 
-def _with_deviation(
+def _apply_deviation(
     state: ClusterState, record: events.Record, usual_caption: Caption
 ) -> Caption:
     """Replace the usual reason if a planted bug changed the server's rule."""
@@ -225,7 +225,7 @@ def _lab_caption(
         case lab_events.FaultSet(kind=kind, links=links) if kind in _LINK_FAULTS:
             return caption(kind, links=_directions(links))
         case lab_events.FaultHealed() if not resumed:
-            return Caption(_repaired(healed_fault), None)
+            return Caption(_repair_caption(healed_fault), None)
         case lab_events.GuaranteeBroken():
             return Caption(Text("caption.verdict"), guarantee_text(event))
         case _:
@@ -237,7 +237,7 @@ def _directions(links: tuple[str, ...]) -> tuple[str, ...]:
     return tuple(f"n{link.replace('>', ' → n')}" for link in links)
 
 
-def _repaired(fault: lab_events.FaultSet | None) -> Text:
+def _repair_caption(fault: lab_events.FaultSet | None) -> Text:
     if fault and fault.kind in _LINK_FAULTS and fault.links:
         return Text("caption.healed.links", {"links": _directions(fault.links)})
     return Text("caption.healed")

@@ -64,7 +64,7 @@ class Messages:
         """Yield each message that record `record_number` sends, receives or loses."""
         match record.event:
             case events.NotificationSent() | events.PacketSent():
-                arrow = _sent(record_number, record)
+                arrow = _sent_arrow(record_number, record)
                 numbered = self._number(arrow)
                 self.in_flight[record.id] = numbered
                 self.queues.setdefault(_link(arrow), {})[record.id] = None
@@ -76,7 +76,7 @@ class Messages:
                     if cause in self.in_flight:
                         yield from self._lose_earlier(record_number, cause)
                         number, arrow = self._pop(cause)
-                        yield number, _arrived(arrow, record_number, record.node)
+                        yield number, _mark_received(arrow, record_number, record.node)
             case events.TxnsProposed():
                 yield from self._propose(record_number, record, state)
             case events.TxnsLogged(first=first, last=last):
@@ -214,7 +214,7 @@ class _Batch:
     ) -> Iterator[NumberedArrow]:
         pending = self.open.pop((kind, *ends), None)
         if pending is not None:
-            yield pending[0], _arrived(pending[1], record_number, ends[1])
+            yield pending[0], _mark_received(pending[1], record_number, ends[1])
 
     def drop(self, sid: int) -> list[NumberedArrow]:
         """Remove a node from the batch; return the messages lost as a result."""
@@ -225,7 +225,7 @@ class _Batch:
         return [self.open.pop(key) for key in keys]
 
 
-def _sent(record_number: int, record: Record) -> Arrow:
+def _sent_arrow(record_number: int, record: Record) -> Arrow:
     event = record.event
     if isinstance(event, events.NotificationSent):
         label = f"{NOTIFICATION} {_vote(event)}"
@@ -251,7 +251,7 @@ def _link(arrow: Arrow) -> _Link:
     return arrow.source, arrow.target, arrow.purpose
 
 
-def _arrived(arrow: Arrow, record_number: int, sid: int) -> Arrow:
+def _mark_received(arrow: Arrow, record_number: int, sid: int) -> Arrow:
     return arrow._replace(
         received=record_number, target=sid, ids=(arrow.sent, record_number)
     )

@@ -57,7 +57,7 @@ def _modules(entry: str) -> dict[str, str]:
     while pending:
         name = pending.pop()
         if _PREFIX + name not in urls:
-            source, imported = _with_absolute_imports(name)
+            source, imported = _make_imports_absolute(name)
             source += f"//# sourceURL={_PREFIX}{name}"  # for stack traces
             encoded = source.translate(_URL_ESCAPES)
             urls[_PREFIX + name] = f"data:text/javascript;charset=utf-8,{encoded}"
@@ -65,7 +65,7 @@ def _modules(entry: str) -> dict[str, str]:
     return urls
 
 
-def _with_absolute_imports(name: str) -> tuple[str, list[str]]:
+def _make_imports_absolute(name: str) -> tuple[str, list[str]]:
     """Return a module's source for the import map, and the modules that it imports."""
     imported = []
 

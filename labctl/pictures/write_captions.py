@@ -51,7 +51,7 @@ def of_write(
         case events.TxnsCommitted(first=first, last=last):
             return _committed(sid, writes.between(first, last), state)
         case lab_events.ClientDid():
-            return _replied(record.event)
+            return _reply_caption(record.event)
         case _:
             return None
 
@@ -127,7 +127,7 @@ def _committed(sid: int, committed: list[Write], state: ClusterState) -> Caption
     return result._replace(why=None)  # a changed rule, or a disk that reports late
 
 
-def _replied(event: lab_events.ClientDid) -> Caption:
+def _reply_caption(event: lab_events.ClientDid) -> Caption:
     request = request_of(event)
     succeeded = event.result.startswith("ok")
     if event.op in WRITE_OPS and succeeded:

@@ -28,10 +28,12 @@ if TYPE_CHECKING:
     from labctl.diagnosis.logs.lookup import Answer
 
 _SERVER = re.compile(r"\b(?:n|node ?|server ?)(\d{1,3})\b", re.ASCII | re.IGNORECASE)
-_SUPPOSED = re.compile(r"\b(?:if|when|would|will)\b|如果|会怎|怎么办", re.IGNORECASE)
+_HYPOTHETICAL = re.compile(
+    r"\b(?:if|when|would|will)\b|如果|会怎|怎么办", re.IGNORECASE
+)
 _CHINESE_TEXT = re.compile(r"[\u3400-\u9fff]")
 _ENGLISH_QUESTION = re.compile(r"(?i)(?:wh[a-z]+|how|can|does|do|is|are|should) \w+")
-_OF_DATA = ("stale-read", "durability", "ephemeral", "session", "client")
+_DATA_TERMS = ("stale-read", "durability", "ephemeral", "session", "client")
 
 
 @dataclass
@@ -111,8 +113,8 @@ def _adopt_language(question: str, ctx: Context) -> None:
 
 def servers_in(question: str) -> list[str]:
     """Return the servers whose state is asked about, as in "why did n3 win"."""
-    about_data = any(match.term in _OF_DATA for match in matches(question)[:1])
-    if about_data or _SUPPOSED.search(question):
+    about_data = any(match.term in _DATA_TERMS for match in matches(question)[:1])
+    if about_data or _HYPOTHETICAL.search(question):
         return []
     return _SERVER.findall(question)
 

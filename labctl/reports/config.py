@@ -38,7 +38,7 @@ def explain(lab: OpenLab, sid: int, *, comments: bool) -> Iterator[str]:
     path = lab.folder / f"n{sid}" / "zoo.cfg"
     yield f"# {path}"
     for line in path.read_text(encoding="utf-8").splitlines():
-        yield _commented(lab, line) if comments else line
+        yield _annotate_line(lab, line) if comments else line
     yield ""
     if traits(lab.topology.runtime).local:
         yield f"# {Path(lab.topology.node(sid).data_dir) / 'myid'}"
@@ -47,7 +47,7 @@ def explain(lab: OpenLab, sid: int, *, comments: bool) -> Iterator[str]:
     yield _with_comment(lab, str(sid), Text("set.myid")) if comments else str(sid)
 
 
-def _commented(lab: OpenLab, line: str) -> str:
+def _annotate_line(lab: OpenLab, line: str) -> str:
     key = line.partition("=")[0].strip()
     info = find_key(key) if key and not key.startswith("#") else None
     return line if info is None else _with_comment(lab, line, Text(f"set.{info.name}"))

@@ -47,7 +47,7 @@ _RUN_S = 60.0
 _STATUS_CHANNEL = 3  # the channel on which exec says how the command ended
 _TIMESTAMP_LENGTH = len("2024-02-11T08:20:10")
 _MERGE = "application/merge-patch+json"
-_UNREACHABLE = (OSError, HTTPError, ApiException)
+_CONNECTION_ERRORS = (OSError, HTTPError, ApiException)
 
 
 class Cluster:
@@ -144,7 +144,7 @@ class Cluster:
                 *lines, partial_line = (partial_line + chunk).split(b"\n")
                 yield from lines
         except LabError as error:
-            if not isinstance(error.__cause__, _UNREACHABLE):
+            if not isinstance(error.__cause__, _CONNECTION_ERRORS):
                 raise
 
     def _log(
@@ -258,7 +258,7 @@ def _connection_errors() -> Iterator[None]:
     """Turn the library's errors about an unreachable server into a LabError."""
     try:
         yield
-    except _UNREACHABLE as error:
+    except _CONNECTION_ERRORS as error:
         why = innermost(error)
         raise LabError.of("cluster.unheard", ENVIRONMENT, why=why) from error
 

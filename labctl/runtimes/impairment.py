@@ -86,7 +86,7 @@ def set_rules(run_once: Callable[..., bytes], node: Container, commands: str) ->
                 environment=_ENVIRONMENT,
             )
         except docker.errors.ContainerError as error:
-            raise _impossible(error) from error
+            raise _unsupported_error(error) from error
 
     call(run)
 
@@ -110,7 +110,7 @@ def set_limits(client: DockerClient, node: Container, impairments: Impairments) 
     )
 
 
-def _impossible(error: docker.errors.ContainerError) -> LabError:
+def _unsupported_error(error: docker.errors.ContainerError) -> LabError:
     """Return the error that names the tool or feature the Docker host lacks."""
     stderr = error.stderr or ""
     line = (stderr.strip().splitlines() or [str(error)])[-1]

@@ -29,7 +29,7 @@ def labelled(client: DockerClient, lab: str = "") -> list[Resource]:
 
 def resources(client: DockerClient, ours: Any) -> list[Resource]:
     """Return the resources that match the filter, in order of removal."""
-    lab_resources = list(_of_the_swarm(client, ours))
+    lab_resources = list(_swarm_resources(client, ours))
     containers = call(
         lambda: client.containers.list(all=True, filters=ours, ignore_removed=True)
     )
@@ -45,7 +45,7 @@ def resources(client: DockerClient, ours: Any) -> list[Resource]:
     return lab_resources
 
 
-def _of_the_swarm(client: DockerClient, ours: Any) -> Iterator[Resource]:
+def _swarm_resources(client: DockerClient, ours: Any) -> Iterator[Resource]:
     """Yield swarm services, then their resources; nothing if there is no swarm."""
     if not call(client.info)["Swarm"].get("ControlAvailable"):
         return

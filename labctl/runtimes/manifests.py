@@ -20,7 +20,7 @@ _UID = 1000  # the image's user
 _HEALTH = ("python3", "-S", "-E", "/opt/quorumlab/node/image/quick_health.py")
 _INDEX = "apps.kubernetes.io/pod-index"
 INSTANCE = "app.kubernetes.io/instance"  # the label that names the lab
-_OURS = {"app.kubernetes.io/name": "quorumlab"}
+_APP_LABEL = {"app.kubernetes.io/name": "quorumlab"}
 
 
 def name_of(topology: Topology) -> str:
@@ -30,7 +30,7 @@ def name_of(topology: Topology) -> str:
 
 def labels(lab: str = "") -> dict[str, str]:
     """Return the labels common to this lab's objects, or to those of any lab."""
-    return {**_OURS, INSTANCE: lab} if lab else dict(_OURS)
+    return {**_APP_LABEL, INSTANCE: lab} if lab else dict(_APP_LABEL)
 
 
 def config_map(topology: Topology, configs: Mapping[int, str]) -> Object:

@@ -44,7 +44,7 @@ from labctl.runtimes.remote import Output, lines_of
 
 _AGAIN_NS = 5 * 10**9  # before the swarm restarts a node that exited
 _BEGUN = ("new", "pending", "assigned", "accepted", "preparing", "ready", "starting")
-_ENDED = {"complete", "failed", "rejected", "orphaned"}
+_FINAL_STATES = {"complete", "failed", "rejected", "orphaned"}
 _TASK_S = 20.0
 _REMOVAL_S = 30.0
 _SOCKET = "/var/run/docker.sock"
@@ -186,7 +186,7 @@ class SwarmRuntime(DockerRuntime):
 
         def finished() -> bool:
             states = {task["Status"]["State"] for task in call(service.tasks)}
-            return bool(states) and states <= _ENDED
+            return bool(states) and states <= _FINAL_STATES
 
         try:
             wait_until(finished, _REMOVAL_S)  # a host that is cut off never finishes

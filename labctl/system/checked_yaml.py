@@ -124,7 +124,7 @@ def _describe_violation(
 def _broken_rule(rule: str, expected: Any, value: Any) -> Text:
     listing = ", ".join(map(str, expected)) if isinstance(expected, list) else expected
     params: dict[str, object] = {
-        "value": _truncated(value),
+        "value": _truncate_text(value),
         "rule": rule,
         "wanted": listing,
     }
@@ -137,7 +137,7 @@ def _broken_rule(rule: str, expected: Any, value: Any) -> Text:
 
 
 def _wrong_type(expected: list[str], value: Any) -> Text:
-    params: dict[str, object] = {"value": _truncated(value)}
+    params: dict[str, object] = {"value": _truncate_text(value)}
     if value is None:
         return Text("ex.schema.minLength")
     if "string" in expected and isinstance(value, int | float | Mapping):
@@ -148,6 +148,6 @@ def _wrong_type(expected: list[str], value: Any) -> Text:
     return Text("ex.schema.type", params | {"wanted": Text(f"ex.type.{expected[0]}")})
 
 
-def _truncated(value: Any) -> str:
+def _truncate_text(value: Any) -> str:
     text = str(value)
     return text if len(text) <= 40 else text[:39] + "…"

@@ -215,8 +215,12 @@ def helm(e):
     return {"values.yaml": {"zookeeper": values}}
 
 
-ON_HOSTS = (zoo_cfg, dynamic_file, env_files)  # these do not say what runs, or on what
-IN_CONTAINERS = (
+HOST_FORMS = (
+    zoo_cfg,
+    dynamic_file,
+    env_files,
+)  # these do not say what runs, or on what
+CONTAINER_FORMS = (
     official,
     bitnami,
     confluent,
@@ -229,7 +233,7 @@ IN_CONTAINERS = (
     env_from,
     helm,
 )
-FORMS = ON_HOSTS + IN_CONTAINERS
+FORMS = HOST_FORMS + CONTAINER_FORMS
 
 
 def write(files: dict, folder: Path) -> Path:

@@ -13,14 +13,14 @@ MISSING: list[tuple[list[str], list[str]]] = [
     (row["why"], row["names"].split()) for row in TABLE["missing"]
 ]
 PART = re.compile(r"(avg|min|max|cnt|sum|p\d+)_(?=.)")
-KEYED = "_per_namespace"
+KEYED_SUFFIX = "_per_namespace"
 
 
 def metric_of(name: str, names: Iterable[str]) -> str:
     """Return the metric behind an `mntr` key, which may add a prefix such as avg_."""
     if PART.match(name) and f"cnt_{PART.sub('', name, count=1)}" in names:
         name = PART.sub("", name, count=1)
-    if name.endswith(KEYED) and "_quota_" in name:
+    if name.endswith(KEYED_SUFFIX) and "_quota_" in name:
         return name[name.index("quota_") :]  # without the namespace prefix
     return name
 

@@ -60,7 +60,7 @@ def test_data_dir_is_examined_without_modification(
     before = file_metadata(folder)
     finding_keys = {finding.key for finding in data_folder.examine(folder)}
     assert key in finding_keys
-    assert ("data-good" in finding_keys) == (key in ("data-good", *_MILD))
+    assert ("data-good" in finding_keys) == (key in ("data-good", *_MILD_FINDINGS))
     assert file_metadata(folder) == before
 
 
@@ -77,7 +77,7 @@ def file_metadata(folder: Path) -> dict[str, tuple[object, ...]]:
     }
 
 
-_MILD = ("data-no-my-id", "data-snapshot-bad", "data-many")  # to be considered
+_MILD_FINDINGS = ("data-no-my-id", "data-snapshot-bad", "data-many")  # to be considered
 
 
 def test_mixed_directory_is_searched_for_configs_and_data(tmp_path: Path) -> None:

@@ -10,7 +10,7 @@ from labctl.diagnosis.doctor.located import Located
 from labctl.i18n.text import LANGUAGES, text
 from node.image.dialects import BITNAMI
 from tests.cases import forms
-from tests.cases.forms import FORMS, IN_CONTAINERS, ON_HOSTS, Ensemble, write
+from tests.cases.forms import CONTAINER_FORMS, FORMS, HOST_FORMS, Ensemble, write
 
 HEALTHY = [
     Ensemble(),
@@ -34,9 +34,9 @@ FAULTS = [
     ("sync-short", Ensemble(changed={"syncLimit": "1"}), FORMS),
     ("no-purge", Ensemble(changed={"autopurge.purgeInterval": "0"}), FORMS),
     ("words-all", Ensemble(changed={"4lw.commands.whitelist": "*"}), FORMS),
-    ("members-absent", Ensemble(5, 3), IN_CONTAINERS),
-    ("members-absent", Ensemble(3, 1), IN_CONTAINERS),
-    ("c-ephemeral", Ensemble(ephemeral=True), IN_CONTAINERS),
+    ("members-absent", Ensemble(5, 3), CONTAINER_FORMS),
+    ("members-absent", Ensemble(3, 1), CONTAINER_FORMS),
+    ("c-ephemeral", Ensemble(ephemeral=True), CONTAINER_FORMS),
 ]
 
 
@@ -120,7 +120,7 @@ NO_SETTINGS_LEFT = {
         (forms.config_map, "set.yaml", "StatefulSet"),
         (forms.env_from, "map.yaml", "ConfigMap c"),
         (forms.helm, "templates/", "the chart's templates"),
-        *((form, "zk-2", "1 of the 3 members") for form in ON_HOSTS),
+        *((form, "zk-2", "1 of the 3 members") for form in HOST_FORMS),
     ],
 )
 def test_verdict_lists_the_files_that_were_not_read(

@@ -65,7 +65,7 @@ REFUSED = log_line(
     "Cannot open channel to 2 at election address /192.0.2.2:3888",
     "java.net.ConnectException: Connection refused",
 )
-REACHED = (
+PEER_REACHED = (
     "Have smaller server identifier, so dropping the connection: (myId:1 --> sid:2)"
 )
 
@@ -77,7 +77,7 @@ REACHED = (
             log_line(5, 2, "FastLeaderElection", "Notification time out: 400"),
             "not running",
         ),
-        (log_line(5, 1, "QuorumCnxManager", REACHED), "no election connection"),
+        (log_line(5, 1, "QuorumCnxManager", PEER_REACHED), "no election connection"),
     ],
 )
 def test_contrary_evidence_removes_a_cause(evidence, gone, sandbox, tmp_path):

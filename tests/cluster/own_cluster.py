@@ -20,7 +20,7 @@ from tests.waiting import wait_for
 PROGRAMS = ROOT / ".venv" / "kubernetes"
 _NAME, _NETWORK = "quorumlab-kube", "10.203.18"
 _PAUSE = "quorumlab-pause:local"  # holds a pod's namespaces, and only sleeps
-_IN_NAMESPACE = f"nsenter --net=/run/netns/{_NAME}".split()
+_NSENTER = f"nsenter --net=/run/netns/{_NAME}".split()
 _UNSHARE = "unshare --mount --pid --mount-proc --fork --kill-child bash".split()
 
 
@@ -53,7 +53,7 @@ def own_cluster(folder: Path, role: dict[str, Any]) -> Iterator[None]:
     script = [str(Path(__file__).with_name("host.sh")), f"{_NETWORK}.2", str(PROGRAMS)]
     with (folder / "host.log").open("wb") as log:
         host = subprocess.Popen(
-            [*_IN_NAMESPACE, *_UNSHARE, *script], stdout=log, stderr=log, cwd=folder
+            [*_NSENTER, *_UNSHARE, *script], stdout=log, stderr=log, cwd=folder
         )
     try:
         wait_for(

@@ -12,7 +12,7 @@ from tests.e2e.labs import Cli
 from tests.forked import labctl as forked
 
 SCENES = scenes()
-BUILDING = re.compile(r"^ image +building.*? is ready\n", re.DOTALL | re.MULTILINE)
+BUILD_OUTPUT = re.compile(r"^ image +building.*? is ready\n", re.DOTALL | re.MULTILINE)
 RUNTIMES = ["sim", "process", pytest.param("docker", marks=pytest.mark.docker)]
 
 
@@ -47,7 +47,7 @@ def test_command_contract_holds_through_the_cli(
         if words[0] == "up":
             words = [*words, "--runtime", runtime, "--base-port", str(cli.base_port)]
         process = forked(words, cli.environment, stdin)
-        return process.returncode, BUILDING.sub("", process.stdout) + process.stderr
+        return process.returncode, BUILD_OUTPUT.sub("", process.stdout) + process.stderr
 
     assert_contract(scene, labctl, tmp_path)
 

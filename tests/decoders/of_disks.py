@@ -27,7 +27,7 @@ def check_log(data: bytes) -> None:
     """A log is rejected, or its transactions survive writing and reading."""
     disk = MemoryDisk()
     disk.replace("snapshot.0", _BASE)
-    disk.replace("log.1", _with_valid_checksums(data) if len(data) % 2 else data)
+    disk.replace("log.1", _fix_checksums(data) if len(data) % 2 else data)
     try:
         recovery = recover(disk, disk)
     except StorageError as error:
@@ -50,7 +50,7 @@ def check_log(data: bytes) -> None:
     assert entries == [entry for _, entry in recent]
 
 
-def _with_valid_checksums(data: bytes) -> bytes:
+def _fix_checksums(data: bytes) -> bytes:
     """Return a log with valid checksums, so that mutations reach the parser."""
     log = bytearray(data)
     log[: len(HEADER)] = HEADER

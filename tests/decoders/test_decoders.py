@@ -20,7 +20,7 @@ from tests.torture import figures
 
 FEW = 2_000
 MANY = int(os.environ.get("QUORUMLAB_MUTANTS", times(80_000)))
-DRAWN = int(  # set for all lanes
+RANDOM_SEED = int(  # set for all lanes
     os.environ.setdefault("QUORUMLAB_SEED", str(SystemRandom().randrange(1 << 31)))
 )
 EACH_DECODER = pytest.mark.parametrize(
@@ -39,7 +39,7 @@ def fuzz_decoder(name: str) -> Result | str:
     """Fuzz one decoder; return its statistics or its failure."""
     decoder = next(decoder for decoder in DECODERS if decoder.name == name)
     try:
-        return run(decoder, int(MANY * decoder.share), DRAWN)
+        return run(decoder, int(MANY * decoder.share), RANDOM_SEED)
     except PropertyViolation as broken:
         return str(broken)
 
@@ -62,7 +62,7 @@ def test_decoder_accepts_or_cleanly_rejects_many_mutated_inputs(
     assert isinstance(result, Result), result
     assert result.inputs >= times(20_000)
     figures.count("decoders", "mutated inputs read or refused", result.inputs)
-    figures.count("decoders", f"decoders that got them, seed {DRAWN}")
+    figures.count("decoders", f"decoders that got them, seed {RANDOM_SEED}")
 
 
 def test_at_least_twelve_decoders_are_fully_fuzzed() -> None:

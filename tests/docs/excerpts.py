@@ -12,8 +12,8 @@ from functools import cache
 from itertools import pairwise
 
 GAP = "…"
-_SIMILAR = 0.5  # below this, two lines are not versions of each other
-_CONTINUED = " " * 9  # the indent of a line that continues the one above it
+_SIMILARITY_MIN = 0.5  # below this, two lines are not versions of each other
+_CONTINUATION_INDENT = " " * 9  # the indent of a line that continues the one above it
 _NUMBER = re.compile(r"0x[0-9a-f]+|\d+")
 _TIME = r"t\+\d+\.\d\d"
 # All that may differ between two runs of a transcript on real servers.
@@ -84,14 +84,14 @@ def renewed(shown: list[str], printed: list[str]) -> list[str]:
         return printed
     keep: set[int] = set()
     # The start and the end of the output count as lines that match each other.
-    pairs = [(-1, -1), *_aligned(shown, printed), (len(shown), len(printed))]
+    pairs = [(-1, -1), *_align_lines(shown, printed), (len(shown), len(printed))]
     for (old, new), (next_old, next_new) in pairwise(pairs):
         keep.add(new)
         if GAP not in shown[old + 1 : next_old]:
             keep.update(range(new, next_new))
     lines: list[str] = []
     for index, line in enumerate(printed):
-        if line.startswith(_CONTINUED) and lines and lines[-1] != GAP:
+        if line.startswith(_CONTINUATION_INDENT) and lines and lines[-1] != GAP:
             keep.add(index)
         if index in keep:
             lines.append(line)
@@ -100,7 +100,7 @@ def renewed(shown: list[str], printed: list[str]) -> list[str]:
     return lines
 
 
-def _aligned(shown: list[str], printed: list[str]) -> tuple[tuple[int, int], ...]:
+def _align_lines(shown: list[str], printed: list[str]) -> tuple[tuple[int, int], ...]:
     """Pair old lines with new ones, in order, for the greatest total similarity."""
 
     @cache
@@ -109,7 +109,7 @@ def _aligned(shown: list[str], printed: list[str]) -> tuple[tuple[int, int], ...
             return 0, ()
         options = [best(old, new + 1), best(old + 1, new)]
         similarity = _similarity(shown[old], printed[new])
-        if shown[old] != GAP and similarity > _SIMILAR:
+        if shown[old] != GAP and similarity > _SIMILARITY_MIN:
             score, pairs = best(old + 1, new + 1)
             options.insert(0, (score + similarity**4, ((old, new), *pairs)))
         return max(options, key=lambda option: option[0])

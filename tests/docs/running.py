@@ -90,7 +90,7 @@ def with_cli(page: str, cli: Cli, folder: Path, runtime: str) -> Outputs:
         if command.answer:
             words.append("--yes")
         if runtime != "sim" and words[0] == "up":
-            words = _on_free_ports(words, cli.base_port, folder)
+            words = _use_free_ports(words, cli.base_port, folder)
         result = labctl(words, environment, cwd=folder)
         output = result.stdout + result.stderr
         yield command, _checked(command, result.returncode, output, cli.home)
@@ -110,7 +110,7 @@ def _link_inputs(folder: Path) -> None:
         (folder / name).symlink_to(ROOT / name)
 
 
-def _on_free_ports(words: list[str], base_port: int, folder: Path) -> list[str]:
+def _use_free_ports(words: list[str], base_port: int, folder: Path) -> list[str]:
     if _ARTICLE in words:
         files = sample_config_files(folder, base_port)
         return [files if word == _ARTICLE else word for word in words]

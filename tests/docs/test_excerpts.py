@@ -4,19 +4,19 @@ import pytest
 
 from tests.docs.excerpts import falsified, matches, matches_real, renewed
 
-PRINTED = ["n1 starts", "n2 starts", "n2 leads epoch 1", "quorum: yes (2/3)"]
+PRINTED_LINES = ["n1 starts", "n2 starts", "n2 leads epoch 1", "quorum: yes (2/3)"]
 
 
 @pytest.mark.parametrize(
     ("shown", "expected"),
     [
         ([], True),
-        (PRINTED, True),
+        (PRINTED_LINES, True),
         (["…", "n2 leads epoch 1", "…"], True),
         (["…", "n2 leads epoch 9", "…"], False),
-        (PRINTED[:-1], False),
-        (PRINTED[1:], False),
-        ([*PRINTED, "…"], False),
+        (PRINTED_LINES[:-1], False),
+        (PRINTED_LINES[1:], False),
+        ([*PRINTED_LINES, "…"], False),
         (["n1 starts", "n2 leads epoch 1", "…"], False),
         (["…", "n2 leads epoch 1", "…", "n2 starts", "…"], False),
     ],
@@ -24,7 +24,7 @@ PRINTED = ["n1 starts", "n2 starts", "n2 leads epoch 1", "quorum: yes (2/3)"]
 def test_excerpt_must_mark_omitted_lines_and_keep_the_line_order(
     shown, expected
 ) -> None:
-    assert matches(shown, PRINTED) is expected
+    assert matches(shown, PRINTED_LINES) is expected
 
 
 def test_real_servers_may_differ_in_times_ports_sessions_and_order() -> None:
@@ -50,11 +50,11 @@ def test_falsified_yields_one_variant_per_changed_number() -> None:
 @pytest.mark.parametrize(
     ("shown", "expected"),
     [
-        (["anything"], PRINTED),
+        (["anything"], PRINTED_LINES),
         (["…", "n2 leads epoch 7", "…"], ["…", "n2 leads epoch 1", "…"]),
-        (["…", "n2 starts", "quorum: yes (3/3)"], ["…", *PRINTED[1:]]),
+        (["…", "n2 starts", "quorum: yes (3/3)"], ["…", *PRINTED_LINES[1:]]),
         (["n1 starts", "…", "no such line", "…"], ["n1 starts", "…"]),
     ],
 )
 def test_regenerated_excerpt_keeps_its_omission_markers(shown, expected) -> None:
-    assert renewed(shown, PRINTED) == expected
+    assert renewed(shown, PRINTED_LINES) == expected

@@ -61,7 +61,7 @@ RELIED_ON = {
     ],
 }
 _NUMBER = re.compile(r"0x[0-9a-f]+|\d+")
-_FROM_A_LAB = re.compile(r"t\+\d|\b0x[0-9a-f]|\be\d+\b")
+_LAB_OUTPUT = re.compile(r"t\+\d|\b0x[0-9a-f]|\be\d+\b")
 
 
 def shown(page: str) -> list[str]:
@@ -78,7 +78,7 @@ def test_transcripts_contain_the_output_that_the_docs_text_refers_to(page: str) 
 def test_simulated_output_is_labelled(page: str) -> None:
     commands = [command.words for command in pages.commands(page)]
     plain_up = any(words[:1] == ["up"] and "sim" not in words for words in commands)
-    if plain_up and any(_FROM_A_LAB.search(line) for line in shown(page)):
+    if plain_up and any(_LAB_OUTPUT.search(line) for line in shown(page)):
         assert "`LABCTL_RUNTIME=sim`" in pages.read(page)
 
 

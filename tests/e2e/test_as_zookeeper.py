@@ -9,7 +9,7 @@ from tests.e2e.labs import ROOT, Cli
 
 pytestmark = pytest.mark.e2e
 RUN = str(ROOT / "tests" / "vectors" / "runs" / "ghost.jsonl.gz")
-_LOGGED = re.compile(r"^ {10}n\d  ┊ (INFO |WARN |ERROR) \S+ - ", re.MULTILINE)
+_LOG_LINE = re.compile(r"^ {10}n\d  ┊ (INFO |WARN |ERROR) \S+ - ", re.MULTILINE)
 
 
 def log_lines_below(story: str, sentence: str) -> list[str]:
@@ -53,12 +53,12 @@ def test_replay_supports_every_log_style(cli: Cli) -> None:
     for wording in WORDINGS:
         story = cli.ok("replay", RUN, "--speed", "0", "--as", wording)
         long = wording in ("zookeeper", "zookeeper-3.8", "zookeeper-3.9")
-        logged[wording] = len(_LOGGED.findall(story))
+        logged[wording] = len(_LOG_LINE.findall(story))
         assert logged[wording] > 40
         assert ("o.a.z.s.q.QuorumPeer - LEADING" in story) == long
         assert "Truncating log to get in sync with the leader 0x100000005" in story
     full_text = cli.ok("replay", RUN, "--speed", "0", "--as", "zookeeper", "-v")
-    assert len(_LOGGED.findall(full_text)) > logged["zookeeper"]
+    assert len(_LOG_LINE.findall(full_text)) > logged["zookeeper"]
     assert "Peer state changed: following - broadcast" in full_text
 
 

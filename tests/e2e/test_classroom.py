@@ -105,7 +105,7 @@ def test_interrupted_play_removes_its_lab(cli: Cli, end: signal.Signals) -> None
     assert not list(cli.home.glob("labs/*"))
 
 
-_IN_ITS_TERMINAL = """
+_TERMINAL_WRAPPER = """
 import fcntl, os, sys, termios
 os.setsid()
 fcntl.ioctl(0, termios.TIOCSCTTY, 0)
@@ -118,7 +118,7 @@ def test_play_removes_its_lab_when_the_terminal_closes(cli: Cli) -> None:
     console, terminal = os.openpty()
     game = subprocess.Popen(
         [
-            *(sys.executable, "-c", _IN_ITS_TERMINAL),
+            *(sys.executable, "-c", _TERMINAL_WRAPPER),
             *("-m", "labctl", "play", "--base-port", str(cli.base_port)),
         ],
         stdin=terminal,

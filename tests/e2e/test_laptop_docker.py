@@ -16,11 +16,11 @@ from tests.released.trees import OldCli
 
 pytestmark = [pytest.mark.docker, pytest.mark.stories, pytest.mark.timeout(900)]
 NO_RESOURCES = {"containers": set(), "networks": set(), "volumes": set()}
-VARYING = r"t\+[\d.]+ *|\be\d+ +|\d{8}-\d{6}|\d+ events in [\d.]+ s"
-RENAMED = "import platform; platform.node = lambda: 'renamed.local'"
+VARYING_TEXT = r"t\+[\d.]+ *|\be\d+ +|\d{8}-\d{6}|\d+ events in [\d.]+ s"
+RENAME_HOST_CODE = "import platform; platform.node = lambda: 'renamed.local'"
 
 
-def shifted(seconds):
+def clock_shift_code(seconds):
     return f"import time; real = time.time; time.time = lambda: real() + {seconds}"
 
 
@@ -48,9 +48,9 @@ def narration(cli, shift_s):
     up = ("up", "--runtime", "docker", "--base-port", str(cli.base_port), "--brief")
     replay = ("replay", "--speed", "0", "--brief")
     commands = (up, ("kill", "2", "--brief"), replay, ("down", "--yes"))
-    outputs = [output_of(cli, shifted(shift_s), *args) for args in commands]
+    outputs = [output_of(cli, clock_shift_code(shift_s), *args) for args in commands]
     times = [float(t) for t in re.findall(r"t\+([\d.]+)", "".join(outputs))]
-    masked = [re.sub(VARYING, "", output) for output in outputs]
+    masked = [re.sub(VARYING_TEXT, "", output) for output in outputs]
     return [sorted(output.splitlines()) for output in masked], times
 
 
@@ -69,17 +69,17 @@ def test_narration_is_the_same_with_the_engine_ahead_or_behind(cli):
 def test_lab_survives_a_change_of_host_name(cli):
     cli.runtime = "docker"
     cli.up()
-    assert "new leader: n2 → n3" in output_of(cli, RENAMED, "kill", "2")
-    assert "quorum: yes (3/3" in output_of(cli, RENAMED, "start", "2")
-    output_of(cli, RENAMED, "down", "--yes")
+    assert "new leader: n2 → n3" in output_of(cli, RENAME_HOST_CODE, "kill", "2")
+    assert "quorum: yes (3/3" in output_of(cli, RENAME_HOST_CODE, "start", "2")
+    output_of(cli, RENAME_HOST_CODE, "down", "--yes")
     assert lab_resources(cli) == NO_RESOURCES
 
 
 def test_released_lab_is_recognized_after_a_change_of_host_name(cli):
     options = ("--lab", lab_name(cli), "--base-port", str(cli.base_port))
     OldCli("7d925a5f", cli.home).ok("up", "--runtime", "docker", *options)
-    assert "quorum: yes (3/3" in output_of(cli, RENAMED, "status")
-    output_of(cli, RENAMED, "down", "--yes")
+    assert "quorum: yes (3/3" in output_of(cli, RENAME_HOST_CODE, "status")
+    output_of(cli, RENAME_HOST_CODE, "down", "--yes")
     assert lab_resources(cli) == NO_RESOURCES
 
 
@@ -87,7 +87,7 @@ def test_down_fails_if_it_cannot_tell_who_owns_the_containers(cli):
     cli.runtime = "docker"
     cli.up()
     lose_the_folder(cli)
-    process = run_patched(cli, RENAMED, "down", "--yes")
+    process = run_patched(cli, RENAME_HOST_CODE, "down", "--yes")
     assert process.returncode == 5
     assert f"quorumlab-{lab_name(cli)}-1" in process.stderr
     assert len(lab_resources(cli)["containers"]) == 3
@@ -95,7 +95,7 @@ def test_down_fails_if_it_cannot_tell_who_owns_the_containers(cli):
     assert str(owner) in process.stderr
     owner.parent.mkdir(parents=True, exist_ok=True)
     owner.write_text(platform.node().partition(".")[0] + "\n")
-    output_of(cli, RENAMED, "down", "--yes")
+    output_of(cli, RENAME_HOST_CODE, "down", "--yes")
     assert lab_resources(cli) == NO_RESOURCES
 
 

@@ -17,7 +17,7 @@ FILES = 512
 CALLS = 300  # at each of two ports
 
 
-def with_few_files(config: Path) -> list[str]:
+def low_file_limit_command(config: Path) -> list[str]:
     """Return the command that runs our node with a low open-file limit."""
     return ["sh", "-c", f'ulimit -n {FILES}; exec "$@"', "sh", *ours(config)]
 
@@ -25,7 +25,7 @@ def with_few_files(config: Path) -> list[str]:
 def test_idle_connections_do_not_exhaust_the_leader_file_descriptors(
     tmp_path: Path,
 ) -> None:
-    with Ensemble(tmp_path, [with_few_files] * 3) as ensemble:
+    with Ensemble(tmp_path, [low_file_limit_command] * 3) as ensemble:
         ensemble.start()
         leader = ensemble.leader()
         followers = ",".join(follower.address for follower in ensemble.followers())
@@ -45,7 +45,7 @@ def test_follower_rejoins_a_leader_at_its_open_file_limit(
     tmp_path: Path, loop: str
 ) -> None:
     def launcher(config: Path) -> list[str]:
-        return ["env", f"QUORUMLAB_LOOP={loop}", *with_few_files(config)]
+        return ["env", f"QUORUMLAB_LOOP={loop}", *low_file_limit_command(config)]
 
     with Ensemble(tmp_path, [launcher] * 3) as ensemble:
         leader = ensemble.start()

@@ -18,21 +18,21 @@ from tests.e2e.labs import Cli
 pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(900)]
 
 STORIES = "docs/course/scenarios.md"
-WITH_LABS = [
+PAGES_WITH_LABS = [
     page
     for page in SIMULATED
     if page in ENGLISH
     and any(command.words[:1] == ["up"] for command in commands(page))
 ]
 # The README has its own test, and the page on simulation starts no real server.
-ON_PROCESSES = sorted(
-    set(WITH_LABS) - {STORIES, "README.md", "docs/guides/simulation.md"}
+PROCESS_PAGES = sorted(
+    set(PAGES_WITH_LABS) - {STORIES, "README.md", "docs/guides/simulation.md"}
 )
 _VERDICT = re.compile(r" (quorum:|new leader:|no election:|no leader:|points) ")
 _DATA_LOST = "written but not yet synced"
 
 
-@pytest.mark.parametrize("page", sorted(set(WITH_LABS) - set(IN_A_TERMINAL)))
+@pytest.mark.parametrize("page", sorted(set(PAGES_WITH_LABS) - set(IN_A_TERMINAL)))
 def test_cli_output_matches_the_docs_exactly(
     page: str, cli: Cli, tmp_path: Path
 ) -> None:
@@ -40,7 +40,7 @@ def test_cli_output_matches_the_docs_exactly(
         assert matches(command.shown, printed), "\n".join([command.line, *printed])
 
 
-@pytest.mark.parametrize("page", ON_PROCESSES)
+@pytest.mark.parametrize("page", PROCESS_PAGES)
 def test_documented_verdicts_hold_on_real_processes(
     page: str, cli: Cli, tmp_path: Path
 ) -> None:

@@ -58,7 +58,7 @@ def test_every_command_of_the_readme_works(
     run_count = 0
     for block in blocks(readme):
         for words, shown in block.commands() if block.language == "console" else ():
-            output = cli.ok(*on_our_ports(words, cli, tmp_path))
+            output = cli.ok(*use_test_ports(words, cli, tmp_path))
             run_count += 1
             for line in _VERDICT.finditer(shown):
                 assert line[0] in output, f"{words} does not say {line[0]!r}: {output}"
@@ -72,12 +72,12 @@ def test_kazoo_snippet_survives_a_failover(
     guide: str, cli: Cli, tmp_path: Path
 ) -> None:
     (code,) = (block.text for block in blocks(guide) if block.language == "python")
-    cli.ok(*on_our_ports(["up"], cli, tmp_path))
+    cli.ok(*use_test_ports(["up"], cli, tmp_path))
     snippet(code, cli, CLIENT_GUIDES[guide])
     cli.ok("down", "--yes")
 
 
-def on_our_ports(words: list[str], cli: Cli, tmp_path: Path) -> list[str]:
+def use_test_ports(words: list[str], cli: Cli, tmp_path: Path) -> list[str]:
     """Return the command with the test's ports and the process runtime added."""
     if words[0] != "up":
         return words

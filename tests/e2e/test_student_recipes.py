@@ -30,7 +30,7 @@ def load(solution, function):
     return runpy.run_path(str(FOLDER / "right" / f"{solution}.txt"))[function]
 
 
-def in_thread(function, *args):
+def run_in_thread(function, *args):
     future = Future()
 
     def run():
@@ -75,7 +75,7 @@ def test_counter_counts_each_call_once(lab, clients, solution):
     with lab.lose_reply(clients["A"].client_id[0]):
         assert increment(clients["A"], "A") == 1
     with lab.lose_request():
-        calls = [in_thread(increment, clients[name], name) for name in "BC"]
+        calls = [run_in_thread(increment, clients[name], name) for name in "BC"]
         assert sorted(call.result(LONG_S) for call in calls) == [2, 3]
 
 
@@ -90,7 +90,7 @@ def test_lock_admits_one_client_at_a_time(lab, clients, solution):
             finished.append(name)
             assert finish[name].wait(LONG_S)
 
-        return in_thread(run_locked, clients[name], name, work)
+        return run_in_thread(run_locked, clients[name], name, work)
 
     with lab.lose_reply():  # of A's create
         calls = [start("A")]
@@ -126,7 +126,7 @@ def test_paused_holder_has_the_lowest_token(lab, clients, solution):
             with lab.lose_reply(clients[name].client_id[0]):
                 run_fenced(clients[name], name, tokens.append)
 
-    in_thread(run_fenced, clients["A"], "A", pause).result(LONG_S)
+    run_in_thread(run_fenced, clients["A"], "A", pause).result(LONG_S)
     assert tokens[0] < tokens[1] < tokens[2]
 
 
@@ -142,7 +142,7 @@ def test_clients_agree_on_a_new_leader(lab, clients, solution):
                 raise Finished
             announced[name] = leader
 
-        in_thread(elect, clients[name], name, announce)
+        run_in_thread(elect, clients[name], name, announce)
 
     def all_follow(leader):
         return all(announced.get(name) == leader for name in clients)
@@ -172,7 +172,7 @@ def test_watcher_ends_on_the_newest_configuration(lab, clients, solution):
         wait_for(lambda: applied[-1:] == [data], f"{data} is applied", applied.copy)
 
     with lab.lose_request(op="read"):
-        in_thread(load(solution, "watch_config"), watcher, applied.append)
+        run_in_thread(load(solution, "watch_config"), watcher, applied.append)
         wait_until_applied(b"v1")
     lab.disconnect(watcher.client_id[0])
     admin.set("/config", b"v2")

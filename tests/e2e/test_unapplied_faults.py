@@ -10,7 +10,7 @@ from tests.e2e.labs import ROOT, Cli
 pytestmark = pytest.mark.e2e
 
 # Kills the command just before it sends the fault to its nth node.
-_KILLED = """
+_KILLED_LABCTL_CODE = """
 import itertools, os, sys
 from labctl.__main__ import main
 from labctl.cluster.admin import AdminClient
@@ -26,7 +26,7 @@ main()
 
 def run_and_kill(cli: Cli, at: int, *words: str) -> None:
     process = subprocess.run(
-        [sys.executable, "-c", _KILLED, str(at), *words],
+        [sys.executable, "-c", _KILLED_LABCTL_CODE, str(at), *words],
         env=cli.environment,
         cwd=ROOT,
         capture_output=True,

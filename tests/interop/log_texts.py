@@ -22,7 +22,7 @@ LEVELS = ("info", "warn", "error")
 _SERVER = "org/apache/zookeeper/server/"
 _LOGGER = "org/slf4j/Logger"
 _BUILDERS = ("java/lang/StringBuilder", "java/lang/StringBuffer")
-_FILLED = re.compile(r"\{\}|%[-\d.]*[a-z]")
+_FORMAT_FIELD = re.compile(r"\{\}|%[-\d.]*[a-z]")
 _CONSTANT, _GOTO, _NEW = (0x12, 0x13), 0xA7, 0xBB
 _FIELD, _CALL = (0xB2, 0xB4), range(0xB6, 0xBA)
 _LOAD, _STORE = (0x19, 0x2A), (0x3A, 0x4B)  # of a reference: any place, place 0
@@ -113,7 +113,7 @@ class _Method:
             self.message_texts, self.outside = (), len(self.built)
         elif called.owner == _LOGGER and called.name in LEVELS:
             for text in self.message_texts or (PLACEHOLDER,):
-                yield called.name.upper(), _FILLED.sub(PLACEHOLDER, text)
+                yield called.name.upper(), _FORMAT_FIELD.sub(PLACEHOLDER, text)
         elif called.owner in _BUILDERS and self.built:
             if called.name == "toString":
                 self._give(self.built.pop())

@@ -50,7 +50,7 @@ def _same_error(
     return Row(cause, chinese, (2, text), (2, text), lines)
 
 
-def _damaged(name: str, offset: int, byte: bytes) -> Files:
+def _damage_byte(name: str, offset: int, byte: bytes) -> Files:
     """Return the file's content with one byte replaced at this offset."""
     data = intact_files()[name]
     return {name: data[:offset] + byte + data[offset + 1 :]}
@@ -291,13 +291,13 @@ IN_DATA = (
     Row(
         *("a record with a wrong checksum", "校验和不对的记录"),
         *((1, "CRC check failed"), (1, "CRC check failed")),
-        files=_damaged(LAST_LOG, 70, b"!"),
+        files=_damage_byte(LAST_LOG, 70, b"!"),
     ),
     Row(
         "a record longer than `jute.maxbuffer` allows",
         "记录超过 `jute.maxbuffer`",
         *((1, "Unreasonable length"), (1, "unreasonable length")),
-        files=_damaged(LAST_LOG, 24, b"\x7f"),
+        files=_damage_byte(LAST_LOG, 24, b"\x7f"),
     ),
     Row(
         "the last record is incomplete: it was never acknowledged",

@@ -171,10 +171,10 @@ def test_four_letter_word_whitelist_behaves_like_java(
         our_result, java_result = (
             text_shape(seen.words[word]) for seen in states[state]
         )
-        assert _without_version(our_result) == _without_version(java_result)
+        assert _strip_version(our_result) == _strip_version(java_result)
 
 
-def _without_version(text: str) -> str:
+def _strip_version(text: str) -> str:
     return re.sub(r"version: .*", "", text)
 
 

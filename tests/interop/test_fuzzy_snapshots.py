@@ -21,8 +21,8 @@ from tests.interop.workload import mismatches
 
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
-EVERYBODY = make_acl("world", "anyone", all=True)
-LISTS = [[EVERYBODY, make_digest_acl(f"u{n}", "p", read=True)] for n in range(200)]
+OPEN_ACL_ENTRY = make_acl("world", "anyone", all=True)
+LISTS = [[OPEN_ACL_ENTRY, make_digest_acl(f"u{n}", "p", read=True)] for n in range(200)]
 QUICK = {"snapCount": 500, "forceSync": "no"}  # a kill takes nothing that was written
 FILLER_NODES = 2000  # nodes that make a snapshot take a while
 PATHS = [f"/busy/{n}" for n in range(300)]

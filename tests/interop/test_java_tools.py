@@ -28,10 +28,10 @@ def ensemble(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ensemble]:
             for number in range(120):
                 client.create(f"/n{number}", b"x" * number)
             client.transaction().commit()
-            with_ephemeral = client.transaction()
-            with_ephemeral.create("/e", ephemeral=True)
-            with_ephemeral.delete("/n7")
-            with_ephemeral.commit()
+            transaction = client.transaction()
+            transaction.create("/e", ephemeral=True)
+            transaction.delete("/n7")
+            transaction.commit()
             client.set("/n8", b"changed")
         yield servers
 

@@ -32,7 +32,7 @@ def shape(stat: ZnodeStat) -> tuple[object, ...]:
     return *counters, bool(stat.ephemeralOwner), stat.dataLength, stat.numChildren
 
 
-def with_shape(answer: tuple[Any, ZnodeStat]) -> object:
+def pair_with_stat(answer: tuple[Any, ZnodeStat]) -> object:
     """Return a value paired with the comparable fields of its Stat."""
     return answer[0], shape(answer[1])
 
@@ -193,7 +193,7 @@ def set_acls(client: KazooClient) -> object:
 
 def get_acls(client: KazooClient) -> object:
     client.create("/a", acl=bob(client))
-    return with_shape(client.get_acls("/a"))
+    return pair_with_stat(client.get_acls("/a"))
 
 
 def reconfig(client: KazooClient) -> object:
@@ -228,7 +228,7 @@ CASES: dict[str, Case] = {
     "close": lambda client: (client.stop(), client.close(), client.start()),
     "command": lambda client: client.command(b"ruok"),
     "create": lambda client: client.create("/a/b", b"x", makepath=True),
-    "create_async": lambda client: with_shape(
+    "create_async": lambda client: pair_with_stat(
         client.create_async("/a-", b"x", None, True, True, include_data=True).get()
     ),
     "delete": lambda client: client.delete("/none"),
@@ -243,9 +243,9 @@ CASES: dict[str, Case] = {
     "get": lambda client: client.get("/none"),
     "get_acls": get_acls,
     "get_acls_async": lambda client: client.get_acls_async("/none").get(),
-    "get_async": lambda client: with_shape(client.get_async("/").get()),
+    "get_async": lambda client: pair_with_stat(client.get_async("/").get()),
     "get_children": lambda client: client.get_children("/none"),
-    "get_children_async": lambda client: with_shape(
+    "get_children_async": lambda client: pair_with_stat(
         client.get_children_async("/", include_data=True).get()
     ),
     "reconfig": reconfig,

@@ -196,10 +196,10 @@ def answer(client: KazooClient, request: RawRequest) -> object:
         return type(error).__name__
     if body is None:
         return "NoNodeError"  # kazoo's word for it in an exists
-    return without_times(body) if request.type != Op.MULTI else multi_shape(body)
+    return strip_times(body) if request.type != Op.MULTI else multi_shape(body)
 
 
-def without_times(body: bytes) -> object:
+def strip_times(body: bytes) -> object:
     """Return a reply's body without the Stat fields that may differ by server."""
     if len(body) < STAT.size:
         return body

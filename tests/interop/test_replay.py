@@ -57,8 +57,8 @@ def test_replies_match_the_recorded_java_conversation(server: Server):
             session = our_result[0][_SESSION_AT : _SESSION_AT + 8]
             assert len(our_result[0]) == len(answers[0])
             continue
-        our_frames = sorted(_masked(frame, session) for frame in our_result)
-        if our_frames != sorted(_masked(frame, java_session) for frame in answers):
+        our_frames = sorted(_mask_frame(frame, session) for frame in our_result)
+        if our_frames != sorted(_mask_frame(frame, java_session) for frame in answers):
             differences.append(_describe_difference(request, answers, our_result))
     assert not differences, "\n".join(differences)
 
@@ -93,7 +93,7 @@ def _read_exactly(link: socket.socket, count: int) -> bytes:
     return data
 
 
-def _masked(frame: bytes, session: bytes) -> bytes:
+def _mask_frame(frame: bytes, session: bytes) -> bytes:
     """Mask times and the session id in a frame, and sort any list of children."""
     if frame[4:8] == _EVENT:  # 3.8.0 writes -1 here, newer Javas and we the zxid
         frame = frame[:8] + bytes(8) + frame[16:]

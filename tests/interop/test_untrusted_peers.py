@@ -19,7 +19,7 @@ from tests.interop.java import java
 
 pytestmark = pytest.mark.interop
 
-NEWER = 9
+NEWER_EPOCH = 9
 LEADERINFO_BYTES = 24  # a packet with four bytes of data
 
 
@@ -44,7 +44,7 @@ def test_leader_answers_an_unknown_learner_and_keeps_leading(
     }
     info = pack_learner_info(LearnerInfo(sids[who]))
     with socket.create_connection((LOOPBACK, leader.ports.quorum), 10) as link:
-        link.sendall(pack_packets(Batch.of(kind, make_zxid(NEWER, 0), info)))
+        link.sendall(pack_packets(Batch.of(kind, make_zxid(NEWER_EPOCH, 0), info)))
         answer = b""
         while len(answer) < LEADERINFO_BYTES:
             chunk = link.recv(4096)
@@ -52,7 +52,7 @@ def test_leader_answers_an_unknown_learner_and_keeps_leading(
             answer += chunk
         packet_type, zxid = struct.unpack_from(">iq", answer)
         assert packet_type == PacketType.LEADERINFO
-        assert epoch_of(zxid) == int(epoch) < NEWER
+        assert epoch_of(zxid) == int(epoch) < NEWER_EPOCH
     assert ensemble.wait_serving() is leader
     assert (leader.data / "currentEpoch").read_text() == epoch
     assert len(ensemble.followers()) == 2

@@ -32,7 +32,7 @@ RECORDS: dict[int, Any] = {
     Op.MULTI: txn.MultiTxn,
     Op.CHECK: txn.CheckVersionTxn,
 }
-PREALLOCATED = 64 << 10  # the recorder's setting
+PREALLOCATED_BYTES = 64 << 10  # the recorder's setting
 LOGS = sorted(path.name for path in DISK.glob("log.*"))
 SNAPSHOTS = sorted(path.name for path in DISK.glob("snapshot.*"))
 
@@ -93,7 +93,7 @@ def test_multi_operations_survive_decoding_and_encoding():
 def test_our_log_of_the_same_transactions_is_the_same_file(name: str, tmp_path: Path):
     java_bytes = (DISK / name).read_bytes()
     epoch = txnlog.first_zxid(name) >> 32
-    log = TxnLog(Files(tmp_path), preallocate_bytes=PREALLOCATED)
+    log = TxnLog(Files(tmp_path), preallocate_bytes=PREALLOCATED_BYTES)
     for zxid, entry in entries():
         if zxid >> 32 == epoch:
             log.append([(zxid, entry)])
@@ -105,7 +105,7 @@ def test_our_log_of_the_same_transactions_is_the_same_file(name: str, tmp_path: 
 
 
 def test_log_file_does_not_depend_on_batching(tmp_path: Path):
-    log = TxnLog(Files(tmp_path), preallocate_bytes=PREALLOCATED)
+    log = TxnLog(Files(tmp_path), preallocate_bytes=PREALLOCATED_BYTES)
     for zxid, entry in entries():
         if zxid >> 32 == 1:
             log.append([(zxid, entry)])
@@ -179,7 +179,7 @@ def test_java_snapshot_equals_the_replay_of_the_java_log():
     for zxid, entry in entries():
         if zxid <= offset:
             apply(replayed, entry)
-    assert _without_acl_numbers(replayed) == _without_acl_numbers(dumped)
+    assert _comparable_znodes(replayed) == _comparable_znodes(dumped)
 
 
 def test_epoch_files_contain_plain_numbers(disk: Files, tmp_path: Path):
@@ -222,7 +222,7 @@ def _skip(data: bytes, offset: int) -> int:
     return offset + 4 + max(int(length), 0)
 
 
-def _without_acl_numbers(tree: Tree) -> dict[str, Any]:
+def _comparable_znodes(tree: Tree) -> dict[str, Any]:
     return {
         path: (node.data, tree.acls.raw.get(node.acl), node.packed_stat())
         for path, node in tree.nodes.items()

@@ -53,7 +53,7 @@ def main() -> int:
     if args.equivalent:
         all_mutants = [m for package in packages for m in of_package(package)]
         outcomes = _run(
-            packages, [m for m in all_mutants if _equivalent(m)], args.lanes
+            packages, [m for m in all_mutants if _is_equivalent(m)], args.lanes
         )
         return 0 if all(outcome.fate == "survived" for outcome in outcomes) else 1
     mutants = [
@@ -61,8 +61,8 @@ def main() -> int:
         for package in packages
         for mutant in sample(package, args.seed, args.count or COUNTS[package])
     ]
-    outcomes = [Outcome(m, "survived") for m in mutants if _equivalent(m)]
-    waiting = [mutant for mutant in mutants if not _equivalent(mutant)]
+    outcomes = [Outcome(m, "survived") for m in mutants if _is_equivalent(m)]
+    waiting = [mutant for mutant in mutants if not _is_equivalent(mutant)]
     outcomes += _run(packages, waiting, args.lanes)
     for package in packages:
         package_outcomes = [o for o in outcomes if _package(o.mutant) == package]
@@ -85,7 +85,7 @@ def _run(packages: list[str], mutants: list[Mutant], lanes: int) -> list[Outcome
     return runner.outcomes
 
 
-def _equivalent(mutant: Mutant) -> bool:
+def _is_equivalent(mutant: Mutant) -> bool:
     return report.load_verdicts().get(mutant.key, ("",))[0] == "equivalent"
 
 

@@ -38,7 +38,7 @@ _EXTREMES = {"min": "max", "max": "min", "any": "all", "all": "any"}
 _EMPTY = {"list": "[]", "tuple": "()", "dict": "{}", "set": "set()", "int": "-7"}
 
 
-_ON_ONE_LINE = (ast.expr, ast.Assign, ast.AugAssign, ast.Return)
+_ONE_LINE_NODES = (ast.expr, ast.Assign, ast.AugAssign, ast.Return)
 Undo = Callable[[], object]
 Path = tuple[ast.AST, ...]  # from a statement down to a node
 
@@ -76,26 +76,26 @@ def edits(tree: ast.Module) -> Iterator[Edit]:
     for statement in tree.body:
         if isinstance(statement, ast.Assign):
             yield from _numbers(statement, "")
-    yield from _in_scope(tree, "")
+    yield from _scope_edits(tree, "")
 
 
-def _in_scope(scope: ast.AST, name: str) -> Iterator[Edit]:
+def _scope_edits(scope: ast.AST, name: str) -> Iterator[Edit]:
     for found in getattr(scope, "body", ()):
         if isinstance(found, ast.ClassDef):
-            yield from _in_scope(found, f"{name}{found.name}.")
+            yield from _scope_edits(found, f"{name}{found.name}.")
         elif isinstance(found, ast.FunctionDef):
-            yield from _in_function(found, f"{name}{found.name}")
+            yield from _function_edits(found, f"{name}{found.name}")
 
 
-def _in_function(function: ast.FunctionDef, where: str) -> Iterator[Edit]:
+def _function_edits(function: ast.FunctionDef, where: str) -> Iterator[Edit]:
     if not isinstance(function.body[0], ast.Expr) or len(function.body) > 1:
-        yield from _in_block(function, "body", where)
+        yield from _block_edits(function, "body", where)
     lists = _lists(function)
     for node, path in _walk(function):
         if isinstance(node, ast.Return):
-            yield from _returned(node, function, where)
+            yield from _return_edits(node, function, where)
         elif not _joins(node, lists):
-            yield from _in_node(node, path, where)
+            yield from _node_edits(node, path, where)
 
 
 def _lists(function: ast.FunctionDef) -> set[str]:
@@ -154,7 +154,7 @@ def _children(node: ast.AST) -> Iterator[tuple[str, ast.AST]]:
                 yield field, child
 
 
-def _in_node(node: ast.AST, path: Path, where: str) -> Iterator[Edit]:
+def _node_edits(node: ast.AST, path: Path, where: str) -> Iterator[Edit]:
     match node:
         case ast.Compare(ops=[op]):
             other = _COMPARISONS[type(op)]()
@@ -178,19 +178,19 @@ def _in_node(node: ast.AST, path: Path, where: str) -> Iterator[Edit]:
                 where, "extreme", node, partial(_set, called, "id", other_name), path
             )
         case ast.List(elts=elements) if isinstance(node.ctx, ast.Load):
-            yield from _without_element(elements, where)
+            yield from _drop_element_edits(elements, where)
         case ast.If() | ast.While() | ast.IfExp() if not _is_a_comparison(node.test):
-            yield _negated(node, "test", where)
+            yield _negation_edit(node, "test", where)
         case ast.match_case(guard=ast.expr()):
-            yield _negated(node, "guard", where)
+            yield _negation_edit(node, "guard", where)
         case _:
             pass
     for field in ("body", "orelse"):
         if isinstance(getattr(node, field, None), list):
-            yield from _in_block(node, field, where)
+            yield from _block_edits(node, field, where)
 
 
-def _in_block(owner: ast.AST, field: str, where: str) -> Iterator[Edit]:
+def _block_edits(owner: ast.AST, field: str, where: str) -> Iterator[Edit]:
     """Yield the mutations that drop a statement or change a jump in a block."""
     block: list[ast.stmt] = getattr(owner, field)
     for index, statement in enumerate(block):
@@ -222,7 +222,7 @@ def _can_be_left_out(statement: ast.stmt) -> bool:
             return False
 
 
-def _returned(
+def _return_edits(
     node: ast.Return, function: ast.FunctionDef, where: str
 ) -> Iterator[Edit]:
     """Yield mutations that return a different value of the annotated type."""
@@ -255,7 +255,7 @@ def _numbers(statement: ast.Assign, where: str) -> Iterator[Edit]:
             yield from _one_more_one_less(node, (statement,), where)
 
 
-def _without_element(elements: list[ast.expr], where: str) -> Iterator[Edit]:
+def _drop_element_edits(elements: list[ast.expr], where: str) -> Iterator[Edit]:
     for index, element in enumerate(elements):
         put = partial(_put, elements, index, [])
         yield Edit(where, "dropped element", element, put, after="not in the list")
@@ -267,7 +267,7 @@ def _is_a_comparison(test: ast.expr) -> bool:
     return isinstance(test, ast.Compare) and isinstance(test.ops[0], same)
 
 
-def _negated(node: ast.AST, field: str, where: str) -> Edit:
+def _negation_edit(node: ast.AST, field: str, where: str) -> Edit:
     test: ast.expr = getattr(node, field)
     negative = isinstance(test, ast.UnaryOp) and isinstance(test.op, ast.Not)
     turned = test.operand if negative else ast.UnaryOp(ast.Not(), test)  # type: ignore[attr-defined]

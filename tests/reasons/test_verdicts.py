@@ -28,7 +28,7 @@ CAUGHT_BY_THE_SERVERS = (
     "outstanding-left-out",
 )
 STOPPED_BY_A_CHECKER = ("epoch-before-history",)
-UNOBSERVED = (*CAUGHT_BY_THE_SERVERS, *STOPPED_BY_A_CHECKER)
+UNOBSERVED_BUGS = (*CAUGHT_BY_THE_SERVERS, *STOPPED_BY_A_CHECKER)
 
 
 def read_harms():
@@ -65,10 +65,10 @@ def pattern_of(kind):
 
 
 def test_every_bug_has_a_verdict_or_is_documented_as_unobservable():
-    assert sorted([*HARMS, *UNOBSERVED]) == sorted(BUGS)
+    assert sorted([*HARMS, *UNOBSERVED_BUGS]) == sorted(BUGS)
     for page in ("simulation.md", "simulation.zh.md"):
         manual = (ROOT / "docs" / "guides" / page).read_text(encoding="utf-8")
-        assert [bug for bug in UNOBSERVED if f"`{bug}`" not in manual] == []
+        assert [bug for bug in UNOBSERVED_BUGS if f"`{bug}`" not in manual] == []
 
 
 @pytest.mark.torture

@@ -40,7 +40,7 @@ def commands() -> Iterator[str]:
     root = first("labctl.cli.app", "labctl.app").root()
     shared = {option for param in root.params for option in _options(param)}
     yield from (f"option {option}" for option in shared)
-    yield from _below(root, "labctl", shared)
+    yield from _subcommands(root, "labctl", shared)
 
 
 def _declared_commands() -> Iterator[str]:
@@ -59,7 +59,7 @@ def _declared_commands() -> Iterator[str]:
                 yield from (f"option labctl {name} {flag} {c}" for c in param.choices)
 
 
-def _below(command: Any, path: str, shared: set[str]) -> Iterator[str]:
+def _subcommands(command: Any, path: str, shared: set[str]) -> Iterator[str]:
     for name, command_name in getattr(command, "commands", {}).items():
         yield f"verb {path} {name}"
         for param in command_name.params:
@@ -68,7 +68,7 @@ def _below(command: Any, path: str, shared: set[str]) -> Iterator[str]:
                 yield f"option {path} {name} {option}"
                 for choice in getattr(kind, "choices", None) or ():
                     yield f"option {path} {name} {option} {choice}"
-        yield from _below(command_name, f"{path} {name}", shared)
+        yield from _subcommands(command_name, f"{path} {name}", shared)
 
 
 def _options(param: Any) -> list[str]:

@@ -68,10 +68,12 @@ def create_ephemeral_znodes(client: KazooClient) -> None:
 
 def shown(client: KazooClient) -> str:
     """Return every znode as this client sees it, as JSON."""
-    return json.dumps(dict(_below(client, "/")), indent=0, ensure_ascii=False) + "\n"
+    return (
+        json.dumps(dict(_walk_znodes(client, "/")), indent=0, ensure_ascii=False) + "\n"
+    )
 
 
-def _below(client: KazooClient, path: str) -> Any:
+def _walk_znodes(client: KazooClient, path: str) -> Any:
     data, stat = client.get(path)
     acls, _ = client.get_acls(path)
     entries = sorted(
@@ -79,7 +81,7 @@ def _below(client: KazooClient, path: str) -> Any:
     )
     yield path, [sha256(data).hexdigest()[:16], list(stat), entries]
     for name in sorted(client.get_children(path)):
-        yield from _below(client, f"{path.rstrip('/')}/{name}")
+        yield from _walk_znodes(client, f"{path.rstrip('/')}/{name}")
 
 
 def _ask(client: KazooClient, request: Create2) -> None:

@@ -10,7 +10,7 @@ from tests.simulator.fast_mode import FastWorld, Listener
 
 pytestmark = pytest.mark.sim
 
-PROMISED = 9
+PROMISED_EPOCH = 9
 
 
 def world_with_a_promise(records: list[Record]) -> tuple[FastWorld, Host]:
@@ -21,7 +21,7 @@ def world_with_a_promise(records: list[Record]) -> tuple[FastWorld, Host]:
     world.run(5_000)
     assert world.leader() is world.hosts[3]
     bound = world.hosts[1]
-    save_epoch(bound.disk, ACCEPTED, PROMISED)
+    save_epoch(bound.disk, ACCEPTED, PROMISED_EPOCH)
     world.boot(bound)
     return world, bound
 
@@ -48,13 +48,13 @@ def test_leader_that_needs_the_excluded_server_picks_a_newer_epoch() -> None:
     world.run(20_000)
 
     assert world.leader() is world.hosts[3]
-    assert world.hosts[3].server.peer.history.current_epoch == PROMISED + 1
+    assert world.hosts[3].server.peer.history.current_epoch == PROMISED_EPOCH + 1
     assert bound.server.peer.serving
 
 
 def test_excluded_server_rejoins_after_enough_leader_changes() -> None:
     world, _ = world_with_a_promise([])
-    for _ in range(PROMISED):
+    for _ in range(PROMISED_EPOCH):
         world.run(10_000)
         leader = world.leader()
         assert leader is not None

@@ -23,8 +23,8 @@ from tests.torture import figures
 STAGE = "simulator"
 BATCH_SIZE = times(100)  # schedules that one pool of processes runs
 # `make test` runs the first twenty, `make sim` two hundred, `make torture` a thousand.
-SHORT = [range(10), range(10, 20)]
-LONGER = [
+SHORT_RUNS = [range(10), range(10, 20)]
+LONG_RUNS = [
     *(pytest.param(range(n, n + 90), marks=pytest.mark.sim) for n in (20, 110)),
     *(range(start, start + times(90)) for start in range(1000, 1360, 90)),
 ]
@@ -66,14 +66,14 @@ def run_clean(results: Iterable[Result], *, fresh: bool = False) -> None:
 
 
 @pytest.mark.sim
-@pytest.mark.parametrize("seeds", SHORT, ids=str)
+@pytest.mark.parametrize("seeds", SHORT_RUNS, ids=str)
 def test_guarantees_hold_under_random_schedules(seeds: range) -> None:
     run_clean(run_schedule(seed) for seed in seeds)
 
 
 @pytest.mark.torture
 @pytest.mark.timeout(900)
-@pytest.mark.parametrize("seeds", LONGER, ids=str)
+@pytest.mark.parametrize("seeds", LONG_RUNS, ids=str)
 def test_guarantees_hold_under_many_more_schedules(seeds: range) -> None:
     run_clean(side_by_side(run_schedule, seeds))
 

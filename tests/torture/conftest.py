@@ -11,7 +11,7 @@ from tests.torture import figures
 
 _FOUND = pytest.StashKey[figures.RunStatistics]()
 _SHORT = pytest.StashKey[list[str]]()
-_FRESH = random.SystemRandom().randrange(10**6)
+_RANDOM_SEED = random.SystemRandom().randrange(10**6)
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -27,7 +27,7 @@ def pytest_configure() -> None:
 @pytest.fixture
 def seed() -> int:
     """The seed for all randomness; `QUORUMLAB_SEED` sets it."""
-    return int(os.environ.get("QUORUMLAB_SEED", _FRESH))
+    return int(os.environ.get("QUORUMLAB_SEED", _RANDOM_SEED))
 
 
 @pytest.hookimpl(wrapper=True)
@@ -37,7 +37,7 @@ def pytest_runtest_makereport(
     """Add the command that reproduces a failure to its report."""
     report = yield
     if report.failed and item.get_closest_marker("torture"):
-        seed = os.environ.get("QUORUMLAB_SEED", _FRESH)
+        seed = os.environ.get("QUORUMLAB_SEED", _RANDOM_SEED)
         replay_command = (
             f"QUORUMLAB_SEED={seed} python -m pytest -m torture '{item.nodeid}'"
         )

@@ -33,14 +33,14 @@ SMALL_DISK_KB = 768
 SETTINGS: dict[str, object] = {"preAllocSize": 64, "snapCount": 100_000}
 
 
-def with_failing_fsync(when: int) -> Launcher:
+def failing_fsync_launcher(when: int) -> Launcher:
     """Return a launcher for a node whose `when`-th fdatasync call fails."""
     rules = ["-e", "trace=fdatasync", "-e", f"inject=fdatasync:error=EIO:when={when}"]
     quiet = ["strace", "-D", "-f", "-qq", "-o", "/dev/null", "--seccomp-bpf"]
     return lambda config: [*quiet, *rules, *ours(config)]
 
 
-def with_file_size_limit(config: Path) -> list[str]:
+def size_limit_launcher(config: Path) -> list[str]:
     """Run a node with a limit on its file size."""
     return ["prlimit", f"--fsize={SMALL_DISK_KB * 1024 // 2}", *ours(config)]
 
@@ -54,7 +54,7 @@ def test_twenty_failing_fsyncs_end_the_node_and_lose_nothing(tmp_path: Path, see
         with Workload(endpoints(ensemble), seed) as work:
             work.wait_acknowledged(time.monotonic())
             for failure_number in range(1, FAILURES + 1):
-                victim.launcher = with_failing_fsync(failure_number)
+                victim.launcher = failing_fsync_launcher(failure_number)
                 victim.start()
                 exits.append(_wait_for_exit(victim, ensemble))
                 work.wait_acknowledged(time.monotonic())
@@ -77,7 +77,7 @@ def test_twenty_failing_fsyncs_end_the_node_and_lose_nothing(tmp_path: Path, see
 @pytest.mark.skipif(shutil.which("strace") is None, reason="strace is not installed")
 def test_a_leader_whose_disk_fails_under_load_loses_nothing(tmp_path: Path, seed: int):
     with Ensemble(tmp_path, [ours] * 3, settings=SETTINGS) as ensemble:
-        ensemble[1].launcher = ensemble[3].launcher = with_failing_fsync(600)
+        ensemble[1].launcher = ensemble[3].launcher = failing_fsync_launcher(600)
         victim = ensemble.start(1, 3)  # whichever wins keeps its failing disk
         ensemble.start(2)
         follower = ensemble[1 if victim.sid == 3 else 3]
@@ -124,7 +124,7 @@ def small_file_system(server: Server) -> Iterator[Callable[[], None]]:
 @contextmanager
 def small_files(server: Server) -> Iterator[Callable[[], None]]:
     """Limit the size of a server's files; yield a function that lifts the limit."""
-    server.launcher = with_file_size_limit
+    server.launcher = size_limit_launcher
 
     def lift() -> None:
         server.launcher = ours

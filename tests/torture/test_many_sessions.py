@@ -43,7 +43,7 @@ def test_only_idle_sessions_expire_among_ten_thousand(tmp_path: Path) -> None:
     with Ensemble(tmp_path, [ours] * 3, settings=LIMITS) as servers:
         servers.start()
         living = asyncio.run(open_many_sessions(servers))
-        expired_ids = _expired(servers)
+        expired_ids = _expired_sessions(servers)
         assert len(expired_ids) == len(set(expired_ids)) == SESSIONS - living
         figures.note(STAGE, "sessions that fell silent, and ended", len(expired_ids))
         figures.note(STAGE, "sessions that lived, and stayed", living)
@@ -95,7 +95,7 @@ def _names(servers: Ensemble) -> set[str]:
         return {name for name in client.get_children("/") if name[0] == "s"}
 
 
-def _expired(servers: Ensemble) -> list[int]:
+def _expired_sessions(servers: Ensemble) -> list[int]:
     """Return the sessions that a leader reported as expired."""
     return [
         event["session"]

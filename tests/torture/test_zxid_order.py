@@ -99,12 +99,12 @@ def test_checker_detects_a_decreasing_zxid() -> None:
 WATCHED = READ_CALL._replace(
     called=1.1, returned=1.2, zxid=11, value="a", stat=CREATE_CALL.stat, watch=True
 )
-AFTER = READ_CALL._replace(cxid=3, order=4)
+LATER_READ = READ_CALL._replace(cxid=3, order=4)
 WATCH_EVENT = Event(1, ALICE, EventType.NODE_DATA_CHANGED, "/k", 3.5, 3)
 
 
 def test_checker_requires_the_watch_event_before_the_new_data() -> None:
-    calls = [CREATE_CALL, WATCHED, CHANGED, AFTER]
+    calls = [CREATE_CALL, WATCHED, CHANGED, LATER_READ]
     assert broken_rules(calls, LOG, WATCH_EVENT) == set()
     assert broken_rules(calls, LOG) == {"rule 6"}
     assert broken_rules(calls, LOG, WATCH_EVENT._replace(order=5)) == {"rule 6"}

@@ -47,7 +47,7 @@ class Feature(NamedTuple):
     why: tuple[str, str]
     untested: tuple[str, str] = ("", "")
 
-    def here(self, language: int) -> str:
+    def support_text(self, language: int) -> str:
         """Return the feature's support status, with the reason."""
         text = STATUS[self.status][language]
         return text + COLON[language] + self.why[language] if self.why[0] else text
@@ -109,7 +109,7 @@ def page(language: int) -> Iterator[str]:
         yield from (HEAD[language], "| --- | --- | --- | --- |")
         for row in rows:
             tests = row.evidence(language)
-            cells = (row.number, row.what[language], row.here(language), tests)
+            cells = (row.number, row.what[language], row.support_text(language), tests)
             yield f"| {' | '.join(cells)} |"
 
 

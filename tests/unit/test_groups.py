@@ -8,7 +8,7 @@ from node.groups import Groups, parse_groups, read_groups
 from node.quorum import HierarchicalMajority, read_ensemble
 
 NINE = "group.1=1:2:3 group.2=4:5:6 group.3=7:8:9"
-UNEVEN = "group.1=1:2 group.2=3:4:5 group.3=6 weight.2=0 weight.3=3 weight.6=0"
+UNEVEN_GROUPS = "group.1=1:2 group.2=3:4:5 group.3=6 weight.2=0 weight.3=3 weight.6=0"
 SERVERS = "\n".join(f"server.{n}=h{n}:1:2:participant" for n in range(1, 7))
 
 
@@ -30,7 +30,7 @@ def agree(groups: Groups, sids: set[int]) -> bool:
     return len(won) > sum(map(bool, heavy.values())) / 2
 
 
-@pytest.mark.parametrize("text", [NINE, UNEVEN, "group.7=1:2:3:4"])
+@pytest.mark.parametrize("text", [NINE, UNEVEN_GROUPS, "group.7=1:2:3:4"])
 def test_hierarchical_quorum_matches_a_brute_force_check(text: str) -> None:
     groups = grouped(text)
     sids = [sid for sid, _ in groups.weights]
@@ -56,7 +56,7 @@ def test_four_of_nine_can_form_a_quorum_while_five_may_not() -> None:
 
 
 def test_server_with_zero_weight_cannot_lead() -> None:
-    assert grouped(UNEVEN).candidates == {1, 3, 4, 5}
+    assert grouped(UNEVEN_GROUPS).candidates == {1, 3, 4, 5}
 
 
 def test_group_and_weight_lines_round_trip() -> None:

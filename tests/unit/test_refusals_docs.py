@@ -14,7 +14,7 @@ from tests.interop.refusals import IN_CONFIG, IN_DATA, STARTS, Row
 DOCS = Path(__file__).parents[2] / "docs" / "reference"
 TABLE = re.compile(r"^\| \S.* \| Java \| .*\n(?:\|.*\n)+", re.MULTILINE)
 HERE = ("here", "本节点")
-STARTED = {
+START_OUTCOMES = {
     STARTS[1]: ("starts", "启动"),
     "0": ("starts, empty", "启动，数据为空"),
     "": ("starts without it", "丢弃该部分后启动"),
@@ -27,7 +27,7 @@ def outcome_cell(start: tuple[int, str], language: int) -> str:
     """Format an exit code and message as a table cell."""
     code, output = start
     if code == 0:
-        return STARTED.get(output, STARTED[""])[language]
+        return START_OUTCOMES.get(output, START_OUTCOMES[""])[language]
     cell = SILENT[language] if output == "null" else f"`{output}`"
     return f"{code}: {cell}"
 

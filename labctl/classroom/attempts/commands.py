@@ -73,7 +73,7 @@ def commands_of_last_lab(records: Sequence[Record]) -> list[RecordedCommand] | N
         event = record.event
         if command := commands.get(record.id):
             if starts := [r for r in command.effects if isinstance(r.event, LabOpened)]:
-                script = [_on_runtime(command, starts[0].event.runtime)]
+                script = [_set_runtime(command, starts[0].event.runtime)]
             elif script and (command.effects or command.words[0] == "wait"):
                 script.append(command)
         elif isinstance(event, AttemptPaused):
@@ -87,5 +87,5 @@ def commands_of_last_lab(records: Sequence[Record]) -> list[RecordedCommand] | N
     return script
 
 
-def _on_runtime(up: RecordedCommand, runtime: str) -> RecordedCommand:
+def _set_runtime(up: RecordedCommand, runtime: str) -> RecordedCommand:
     return up._replace(words=(*up.words, "--runtime", runtime))

@@ -251,10 +251,10 @@ def _describe_event(cluster: ClusterState, record: Record, console: Console) -> 
     if line is None:
         return ""
     prefix = f"n{line.node} " if line.node else ""
-    return prefix + console.text(_with_reason(line.what, line.why))
+    return prefix + console.text(_append_reason(line.what, line.why))
 
 
-def _with_reason(what: Text, why: Text | None) -> Text:
+def _append_reason(what: Text, why: Text | None) -> Text:
     return Text("ex.event.why", {"what": what, "why": why}) if why else what
 
 
@@ -266,7 +266,7 @@ def _describe_log_change(event: LogChange) -> Text:
         change = Text("ex.change.sync", {"mode": event.key.upper()})
     params = {"node": event.node, "line": event.line, "change": change}
     cause = _describe_cause(event.why) if event.why else None
-    return _with_reason(Text("ex.event.LogChange", params), cause)
+    return _append_reason(Text("ex.event.LogChange", params), cause)
 
 
 def _describe_cause(why: str) -> Text:

@@ -6,13 +6,13 @@ from pathlib import Path
 
 from labctl.shipped import SHIPPED
 
-_SHIPPED = SHIPPED / "conf" / "exercises"
+_BUNDLED_DIR = SHIPPED / "conf" / "exercises"
 
 
 def folders() -> list[Path]:
     """Return the exercise folders: LABCTL_EXERCISES, then the bundled one."""
     user_folder = os.environ.get("LABCTL_EXERCISES")
-    return [*([Path(user_folder).expanduser()] if user_folder else []), _SHIPPED]
+    return [*([Path(user_folder).expanduser()] if user_folder else []), _BUNDLED_DIR]
 
 
 def is_file_name(name: str) -> bool:

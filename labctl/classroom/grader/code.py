@@ -58,7 +58,7 @@ def confirm(
     if files:
         remarks.append(Text("grade.code.ran" if run_code else "grade.code.replayed"))
     checked_records = [
-        _with_confirmed_stages(record, files)
+        _keep_confirmed_stages(record, files)
         for record in records
         if not isinstance(record.event, CodeAttached)
     ]
@@ -92,7 +92,7 @@ def _replay(track: str, answers: str) -> tuple[str, ...]:
         return TRACKS[track].replay(json.loads(answers), no_progress).stages
 
 
-def _with_confirmed_stages(record: Record, files: Sequence[SubmittedFile]) -> Record:
+def _keep_confirmed_stages(record: Record, files: Sequence[SubmittedFile]) -> Record:
     check = record.event
     if not isinstance(check, CodeChecked):
         return record

@@ -126,7 +126,7 @@ def commands_in(records: Sequence[Record]) -> Iterator[ReplayEntry]:
     explained = {
         record.id for command in as_given.values() for record in command.effects
     }
-    rebuilt = _rebuilding(records)
+    rebuilt = _rebuild_event_ids(records)
     decoder = Decoder()
     for cluster, record, _ in replay_states(records):
         blank = ReplayEntry(record.at_ms, (), (), cluster)
@@ -142,7 +142,7 @@ def commands_in(records: Sequence[Record]) -> Iterator[ReplayEntry]:
             yield from decoder.decode(record, cluster)
 
 
-def _rebuilding(records: Sequence[Record]) -> set[str]:
+def _rebuild_event_ids(records: Sequence[Record]) -> set[str]:
     """Return the ids of the events that restored the lab after a pause."""
     rebuilt: set[str] = set()
     pause: list[str] = []
@@ -221,7 +221,7 @@ def _for_current_roles(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
         else {}
     )
     if entry.stdin is not None:
-        return _retargeted(entry.words, swap)
+        return _retarget(entry.words, swap)
     nodes = [str(swap.get(sid, sid)) for sid in entry.nodes]
     if on_nodes(name):
         return [name, *nodes, *words]
@@ -229,7 +229,7 @@ def _for_current_roles(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
         return [name, *map(str, entry.nodes), *words]
     if on_links(name, words) or name == "reconfig":
         return [
-            word if option == "--count" else _swapped(word, swap)
+            word if option == "--count" else _swap_ids(word, swap)
             for option, word in pairwise(["", *entry.words])
         ]
     if name == "do":
@@ -241,7 +241,7 @@ def _for_current_roles(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
     return [name, *words]
 
 
-def _retargeted(command: Sequence[str], swap: dict[int, int]) -> list[str]:
+def _retarget(command: Sequence[str], swap: dict[int, int]) -> list[str]:
     """Return a recorded command with its node ids remapped by `swap`."""
     invocation = parse_allowed(command)
     declared = invocation.command
@@ -257,7 +257,7 @@ def _retargeted(command: Sequence[str], swap: dict[int, int]) -> list[str]:
     return invocation.rewritten(retarget)
 
 
-def _swapped(word: str, swap: dict[int, int]) -> str:
+def _swap_ids(word: str, swap: dict[int, int]) -> str:
     if word.endswith("s"):  # a span of time
         return word
     return re.sub(r"\d+", lambda sid: str(swap.get(int(sid[0]), sid[0])), word)

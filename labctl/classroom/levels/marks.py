@@ -35,12 +35,12 @@ def level_marks(
         claims = [claim.answer for claim in events_of(PredictionLocked, tries)]
         solved = puzzle.impossible in claims
         moves = claims.index(puzzle.impossible) + 1 if solved else 0
-        goal = [_with_result(mark, passed=solved or None) for mark in goal]
+        goal = [_set_result(mark, passed=solved or None) for mark in goal]
     else:
         if not are_legal(puzzle, played):
             rule = bilingual("level.illegal")
             goal = [
-                _with_result(mark, passed=False)._replace(rule=rule) for mark in goal
+                _set_result(mark, passed=False)._replace(rule=rule) for mark in goal
             ]
         solved = all(mark.passed for mark in goal)
         moves = len(played)
@@ -53,8 +53,8 @@ def level_marks(
         evidence=(),
         rule=None,
     )
-    return [*goal, _with_result(par, passed=at_par if solved else None)]
+    return [*goal, _set_result(par, passed=at_par if solved else None)]
 
 
-def _with_result(mark: Mark, *, passed: bool | None) -> Mark:
+def _set_result(mark: Mark, *, passed: bool | None) -> Mark:
     return mark._replace(passed=passed, score=mark.max_score if passed else 0.0)

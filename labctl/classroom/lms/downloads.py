@@ -27,7 +27,7 @@ _DEPTH_MAX = 2  # a student's archive inside the download
 _INNER_BYTES_MAX = 64 << 20  # of all inner archives together
 SUBMISSION_NAME = "*.sub*.gz"  # a browser saves the second one as "ada.sub (1).gz"
 _UTF8_NAME = 0x800  # a flag of a zip entry
-_UNREADABLE = (zipfile.BadZipFile, zlib.error, OSError, EOFError, ValueError)
+_READ_ERRORS = (zipfile.BadZipFile, zlib.error, OSError, EOFError, ValueError)
 _UNSUPPORTED = (RuntimeError, NotImplementedError)  # encrypted, or an unknown method
 _MOODLE = re.compile(r"(?P<name>.+?)_(?P<id>\d+)_assignsubmission_")
 _CANVAS = re.compile(
@@ -140,7 +140,7 @@ class Downloads(AbstractContextManager["Downloads"]):
     ) -> None:
         try:
             archive = self._archives.enter_context(zipfile.ZipFile(source))
-        except (*_UNREADABLE, *_UNSUPPORTED):
+        except (*_READ_ERRORS, *_UNSUPPORTED):
             self.found.append(SubmissionFile(name, name, _refuse_archive))
             return
         members = [
@@ -214,7 +214,7 @@ def _read_member(archive: zipfile.ZipFile, member: zipfile.ZipInfo) -> bytes:
     try:
         with archive.open(member) as file:
             content = file.read(FILE_BYTES_MAX + 1)
-    except (*_UNREADABLE, *_UNSUPPORTED):
+    except (*_READ_ERRORS, *_UNSUPPORTED):
         raise Refused("zip") from None
     if len(content) > FILE_BYTES_MAX:
         raise Refused("large", limit=FILE_BYTES_MAX >> 20)

@@ -116,7 +116,7 @@ def mark(
         if step.puzzle:
             checks = level_marks(step.puzzle, window.records, window.tries, checks)
         if exercise.waits_for_checks and not all(check.passed for check in checks):
-            step_state = _without_captures(step, step_state)
+            step_state = _drop_captures(step, step_state)
         for question in step.questions:
             prediction = _mark_prediction(
                 exercise, step, question, step_state, window.tries
@@ -265,7 +265,7 @@ def _capture(
             variables[capture.name] = ",".join(map(str, value)) if is_list else value
 
 
-def _without_captures(step: Step, step_state: StepState) -> StepState:
+def _drop_captures(step: Step, step_state: StepState) -> StepState:
     """Remove the variables captured by an unfinished step; they are not final."""
     captured = {capture.name for capture in step.captures}
     variables = {

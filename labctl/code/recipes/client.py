@@ -31,7 +31,7 @@ STAT_ALIASES = {
     "children_count": "numChildren",
 }
 _INTERRUPTIONS = (CONNECTION_LOSS, Err.SESSION_EXPIRED)
-_RETRIED = tuple(BY_CODE[code] for code in _INTERRUPTIONS)
+_RETRIED_ERRORS = tuple(BY_CODE[code] for code in _INTERRUPTIONS)
 
 
 class ZnodeStat:
@@ -93,7 +93,7 @@ class KazooClient:
     def retry(self, function: Callable[..., Any], *args: Any, **options: Any) -> Any:
         """Call a function, retrying on connection loss or session expiry."""
         for _ in range(100):  # far more than a run has faults
-            with suppress(*_RETRIED):
+            with suppress(*_RETRIED_ERRORS):
                 return function(*args, **options)
         return function(*args, **options)
 

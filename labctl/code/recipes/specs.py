@@ -202,7 +202,7 @@ class Election(Spec):
 
         def announce(leader: object) -> None:
             if leader is not None and leader not in tuple(NAMES):
-                process.fail(Text("recipes.type.leader", {"value": _shown(leader)}))
+                process.fail(Text("recipes.type.leader", {"value": _safe_repr(leader)}))
             process.perform(ANNOUNCE, None if leader is None else str(leader))
 
         recipe(name, announce)
@@ -219,7 +219,7 @@ class Election(Spec):
             if leader:
                 raise Harm("two-leaders", name, other=leader)
             leader = name
-        return _Elected(leader, _replaced(elected.announced, name, action.value))
+        return _Elected(leader, _replace_at(elected.announced, name, action.value))
 
     def session_ended(self, observed: _Elected, name: str) -> _Elected:
         """Stop counting a leader whose session ended; it cannot know that yet."""
@@ -261,7 +261,7 @@ class Watcher(Spec):
 
         def apply(data: object) -> None:
             if not isinstance(data, bytes):
-                process.fail(Text("recipes.type.config", {"value": _shown(data)}))
+                process.fail(Text("recipes.type.config", {"value": _safe_repr(data)}))
             process.perform(APPLY, as_text(data))
 
         recipe(apply)
@@ -279,7 +279,7 @@ class Watcher(Spec):
         previous = state.observed[NAMES.index(name)] or published[0]
         if published.index(action.value) < published.index(previous):
             raise Harm("older-config", name, value=action.value, previous=previous)
-        return _replaced(state.observed, name, action.value)
+        return _replace_at(state.observed, name, action.value)
 
     def check_at_rest(self, state: State) -> None:
         """Require every live client to have the current configuration."""
@@ -307,20 +307,20 @@ def _once_each(worked: frozenset[str], name: str, action: Action) -> frozenset[s
     return worked | {name}
 
 
-def _replaced(values: tuple[Any, ...], name: str, value: object) -> tuple[Any, ...]:
+def _replace_at(values: tuple[Any, ...], name: str, value: object) -> tuple[Any, ...]:
     index = NAMES.index(name)
     return (*values[:index], value, *values[index + 1 :])
 
 
 def _checked_int(process: Process, value: object, key: str) -> int:
     if not isinstance(value, int) or isinstance(value, bool) or abs(value) >= 2**128:
-        process.fail(Text(key, {"value": _shown(value)}), Text("recipes.type.int"))
+        process.fail(Text(key, {"value": _safe_repr(value)}), Text("recipes.type.int"))
     return int(value)
 
 
-def _shown(value: object) -> str:
+def _safe_repr(value: object) -> str:
     return printable(repr(value))
 
 
 def _shown_data(text: object) -> str:
-    return _shown(as_bytes(str(text)))
+    return _safe_repr(as_bytes(str(text)))

@@ -75,7 +75,7 @@ class World:
         ready = [i for i, client in enumerate(state.clients) if _can_act(state, client)]
         if all(state.clients[index].point.name == ADMIN for index in ready):
             self.spec.check_at_rest(state)
-        ready = _scheduled(state, ready)
+        ready = _schedulable_clients(state, ready)
         for index in ready:
             yield index, ACT
         if not state.faults_left:
@@ -95,7 +95,7 @@ class World:
             if self.log is not None:
                 self.log.append(Happening(state.clients[index], state.tree, kind, None))
             if kind == DISCONNECT:
-                return _with(state, index, _disconnected(state.clients[index]))
+                return _with(state, index, _disconnect_client(state.clients[index]))
             return self._end_session(state, index, crashed=kind == CRASH)
         state = self._act(state, index, kind)
         while _continues_at_once(state.clients[index]):
@@ -135,7 +135,7 @@ class World:
         client = state.clients[index]
         outcome = state.tree.execute(client.session, client.point.action.command)
         if kind != ACT:
-            state = _with(state, index, _disconnected(client))
+            state = _with(state, index, _disconnect_client(client))
         elif outcome.watches or client.unaware:
             watches = client.watches | outcome.watches
             state = _with(state, index, client._replace(watches=watches, unaware=False))
@@ -183,7 +183,7 @@ def _can_act(state: State, client: ClientState) -> bool:
     )
 
 
-def _scheduled(state: State, ready: list[int]) -> list[int]:
+def _schedulable_clients(state: State, ready: list[int]) -> list[int]:
     """Return the ready clients that may go next.
 
     Three clients begin in the order of their names, since they run the same code; two
@@ -240,7 +240,7 @@ def _continues_at_once(client: ClientState) -> bool:
     return not _is_working(point) and not point.polling_loop
 
 
-def _disconnected(client: ClientState) -> ClientState:
+def _disconnect_client(client: ClientState) -> ClientState:
     return client._replace(watches=frozenset(), events=(*client.events, SUSPENDED))
 
 

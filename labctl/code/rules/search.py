@@ -26,7 +26,7 @@ def check(source: Source, progress: Progress) -> Report:
     try:
         trial, commands = _search(student, progress)
         if trial is None:
-            return _passed(student, commands)
+            return _passing_report(student, commands)
         answers = dict(student.answers)
         failure = lesson(student, shrink(student, trial))
     except CodeError as error:
@@ -44,7 +44,7 @@ def replay(answers: Answers, progress: Progress) -> Report:
     except MissingAnswer as missing:
         raise ValueError(f"no answer to {missing.message.params['text']}") from None
     if trial is None:
-        return _passed(student, commands)
+        return _passing_report(student, commands)
     assert trial.harm is not None
     failure = Failure(trial.harm.kind, summary(trial), commands=trial.commands)
     return Report(Status.FAILED, student.written, failure=failure, answers=answers)
@@ -64,7 +64,7 @@ def _search(student: StudentRules, progress: Progress) -> tuple[Trial | None, in
     return None, commands
 
 
-def _passed(student: StudentRules, commands: int) -> Report:
+def _passing_report(student: StudentRules, commands: int) -> Report:
     params = {
         "directed": len(DIRECTED),
         "random": len(RANDOM),

@@ -161,7 +161,7 @@ _GO: tuple[tuple[str, str], ...] = (
 )
 
 
-_BY_CLASSES = {
+_TEMPLATES_BY_CLASS = {
     "ClientCnxn ClientCnxnSocket ClientCnxnSocketNIO ClientCnxnSocketNetty": _JAVA,
     "ZooKeeper ZooKeeperSaslClient ZKClientConfig StaticHostProvider": _JAVA,
     "ZooKeeperClient ZkClient": _KAFKA,
@@ -174,7 +174,7 @@ _BY_CLASSES = {
 }
 CLASSES = {
     name: [(key, re.compile(text)) for key, text in table]
-    for names, table in _BY_CLASSES.items()
+    for names, table in _TEMPLATES_BY_CLASS.items()
     for name in names.split()
 }
 

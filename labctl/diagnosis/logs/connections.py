@@ -25,7 +25,7 @@ from labctl.i18n.text import Text
 _TOPICS = (
     "connect session zoo zk socket server addr state id= retry host version".split()
 )
-_CONNECTED = re.compile(
+_CONNECTED_TEXT = re.compile(
     r"[Ss]ession establishment complete|SyncConnected|State change: (?:RE)?CONNECTED"
     r"|Zookeeper connection established|[Aa]uthenticated: id=|zkClient has connected"
     r"|(?:is|\)) (?:re)?connected to ZooKeeper|Connected to ZooKeeper|\] Connected\."
@@ -124,7 +124,7 @@ class _Client:
         self._collect_evidence(text, line.at_ms or 0.0)
         if "Client environment" in text:
             return
-        if key in ("cl.session", "cl.app-up") or _CONNECTED.search(text):
+        if key in ("cl.session", "cl.app-up") or _CONNECTED_TEXT.search(text):
             self.had_session = True
             self.evidence.discard("accepted")
             self.times.setdefault("connected", line.at_ms or 0.0)

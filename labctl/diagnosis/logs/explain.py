@@ -17,7 +17,7 @@ _SYNCS = ("diff", "snap", "trunc")
 _BEGINNINGS = ("begins", "reads-config")
 _MID_LIFE = "ending goodbye goodbye.sid lost-after fsync session expires closes".split()
 _QUOTED_MAX = 300
-_DEEPER = tuple(  # causes that say more than "cannot connect"
+_SPECIFIC_CAUSES = tuple(  # causes that say more than "cannot connect"
     f"cause.{key}" for key in "chroot tls sasl java open-files no-memory".split()
 )
 _MOMENT_MS = 5000  # from the end of a pause to what it caused
@@ -112,7 +112,7 @@ def explain_log(log: Iterable[NodeLine]) -> list[LogEntry]:
             quoted = entry.line.message[:_QUOTED_MAX]
             known = Recognized("cl.unconnected", {"text": quoted})
             entry = entry._replace(known=known, key=known.key)
-        if not (entry.verdict and entry.verdict.how.key.startswith(_DEEPER)):
+        if not (entry.verdict and entry.verdict.how.key.startswith(_SPECIFIC_CAUSES)):
             detail = failure.what if failure else Text("read.unconnected")
             entry = entry._replace(verdict=LogVerdict("act", detail), failure=failure)
         explained[index] = entry

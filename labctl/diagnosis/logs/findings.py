@@ -122,13 +122,13 @@ def find(entries: Log) -> list[LogFinding]:
     first: dict[object, LogFinding] = {}
     for item in findings:
         identity = (item.key, repr(item.params), item.who)
-        first.setdefault(identity, _with_evidence(item, keys))
+        first.setdefault(identity, _add_evidence(item, keys))
     roots = [i for i in first.values() if i.act and _is_root_cause(i)]
     linked = [item._replace(after=_root_cause(item, roots)) for item in first.values()]
     return sorted(linked, key=_rank)
 
 
-def _with_evidence(finding: LogFinding, keys: set[str]) -> LogFinding:
+def _add_evidence(finding: LogFinding, keys: set[str]) -> LogFinding:
     """Add the log's other findings to a connection failure's evidence."""
     if finding.failure is None:
         return finding

@@ -21,7 +21,7 @@ _QUESTION_MAX = 200  # characters: a longer text is not a question
 # Also names of an error or a metric, but not in a sentence.
 _EVERYDAY = ("system", "followers", "learners", "version")
 _ABOUT_A_STATE = re.compile(r"(?!PeerState)[\w ']+(?:LOOKING|FOLLOWING|LEADING)")
-_LONG = re.compile(r"-?\d{7,20}")
+_LONG_NUMBER = re.compile(r"-?\d{7,20}")
 _SUMMARY_SUFFIX = re.compile(r"_(?:avg|min|max|cnt|sum|count|total|p\d+)$")
 _KEY_LINE = re.compile(r"(?:-D)?(?:zookeeper\.)?([\w.]+)\s*(?:=.*)?")
 
@@ -104,7 +104,7 @@ _ERROR_NAMES |= {
     "quotahasexceeded": "QuotaExceeded",
     "opwasthrottledduetohighload": "ThrottledOp",
 }
-_KEEPER = re.compile(r"KeeperErrorCode = (.+?)(?: for (\S+))?\s*$", re.MULTILINE)
+_KEEPER_ERROR = re.compile(r"KeeperErrorCode = (.+?)(?: for (\S+))?\s*$", re.MULTILINE)
 
 
 def _explain_error(query: str) -> Answer | None:
@@ -119,7 +119,7 @@ def _explain_error(query: str) -> Answer | None:
 
 def _explain_keeper_error(query: str) -> Answer | None:
     """Explain text that contains `KeeperErrorCode = …`."""
-    match = _KEEPER.search(query)
+    match = _KEEPER_ERROR.search(query)
     if match and (name := _ERROR_NAMES.get(_normalize_error(match[1]))):
         return _error_answer(name, Text("ask.inside", {"word": match[1]}))
     return None
@@ -254,7 +254,7 @@ def _explain_mention(query: str) -> Answer | None:
 
 def _explain_length(query: str) -> Answer | None:
     """Explain a packet length that is really ASCII text, such as 1195725856."""
-    if not _LONG.fullmatch(query):
+    if not _LONG_NUMBER.fullmatch(query):
         return None
     title = Text("ask.number", {"name": query})
     return _cause_answer(length_cause(int(query)), title, Text("ask.bytes"))

@@ -88,7 +88,7 @@ def _guess_ids(sources: list[str]) -> dict[str, int]:
     return ids if len(set(ids.values())) == len(ids) else {}
 
 
-def _with_hosts(files: list[Log], names: Sequence[str]) -> list[Log]:
+def _label_hosts(files: list[Log], names: Sequence[str]) -> list[Log]:
     """Label lines with their host where several hosts use one id at once."""
     if len(files) == 1 and not any(entry.line.source for entry in files[0]):
         return files  # one host's
@@ -133,7 +133,7 @@ def _overlap(
 
 def merged(files: Iterable[Log], names: Sequence[str] = ()) -> list[NodeLine]:
     """Return all lines by time, or file by file if one has no timestamps."""
-    logs = [file for file in _with_hosts(list(files), names) if file]
+    logs = [file for file in _label_hosts(list(files), names) if file]
     timed: list[tuple[float, NodeLine]] = []
     for file in logs:
         last = next((e.line.at_ms for e in file if e.line.at_ms is not None), None)

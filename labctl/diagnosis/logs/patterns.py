@@ -19,7 +19,7 @@ _TIME = r"\d\d:\d\d:\d\d(?:[.,:]\d{1,9})?"
 _ZONE = r"(?:Z|\s?[+-]\d\d:?\d\d|\s(?:UTC|GMT))?"
 STAMP = rf"(?:{_DAY}[ T]{_TIME}{_ZONE}|\d\d:\d\d:\d\d[.,]\d+)"
 _CLASS = r"(?P<cls>[A-Za-z_~][\w.$~-]*)"
-_DOTTED = r"(?P<cls>[A-Za-z_~][\w~]*(?:\.[\w$~-]+)+)"  # nothing else marks it
+_DOTTED_CLASS = r"(?P<cls>[A-Za-z_~][\w~]*(?:\.[\w$~-]+)+)"  # nothing else marks it
 
 _HEAD = 400  # characters in which a line tells all but its message
 
@@ -38,17 +38,17 @@ _PARTS: Mapping[str, str] = {
     "X{myid}": r"(?P<myid>\d*)",
 }
 
-_AT = rf"(?!\[pod/)(?:(?P<at>{STAMP}|\d{{1,12}})\s+)?"
+_TIME_PREFIX = rf"(?!\[pod/)(?:(?P<at>{STAMP}|\d{{1,12}})\s+)?"
 # A server's id; a client writes host:port there.
 _MYID = r"(?:\[myid:?(?:(?P<myid>\d*)|[^\]\s]*)\]\s*)?(?:-\s+)?"
 _LEVEL = rf"(?:(?P<level>{LEVELS})\s+)?"
 _RAW: Mapping[str, str] = {  # what varies too much for one conversion pattern
-    "zookeeper": _AT
+    "zookeeper": _TIME_PREFIX
     + _MYID
     + _LEVEL
     + r"\[(?P<thread>.*?):(?P<cls>[A-Za-z_][\w.$]*)@(?:\d+|\?)\]"
     + r"(?:\[[^\]]*\])?\s+-(?:\s+(?P<message>.*))?",
-    "simple": _AT
+    "simple": _TIME_PREFIX
     + _MYID
     + rf"\[(?P<thread>.*?)\]\s+(?P<level>{LEVELS})\s+"
     + r"(?P<cls>[A-Za-z_][\w.$]*)\s+--?(?:\s+(?P<message>.*))?",
@@ -57,9 +57,9 @@ _RAW: Mapping[str, str] = {  # what varies too much for one conversion pattern
     "solr": rf"(?P<at>{STAMP})\s+(?P<level>{LEVELS})\s+\((?P<thread>.*?)\)"
     rf" \[[^\]]*\]\s+{_CLASS}\s+(?P<message>.*)",
     "logback": rf"(?P<at>{STAMP})\s+(?P<level>{LEVELS})\s+\[(?P<thread>[^\]]*)\]"
-    rf"\s+{_DOTTED}\s+(?P<message>.*)",
+    rf"\s+{_DOTTED_CLASS}\s+(?P<message>.*)",
     "timbre": rf"(?P<level>{LEVELS})\s+\[(?P<at>{STAMP})\]\s+(?P<thread>.*?)"
-    rf"\s+-\s+{_DOTTED}\s+(?P<message>.*)",
+    rf"\s+-\s+{_DOTTED_CLASS}\s+(?P<message>.*)",
     # Go's client names no class; these are the beginnings of what it says.
     "go-client": rf"(?:(?P<at>{STAMP})\s+)?(?:[\w.]+\.go:\d+: )?(?P<message>"
     r"(?:[Cc]onnected to \S+:\d+|[Aa]uthenticated: id=\d+, timeout=|[Aa]uthentication"

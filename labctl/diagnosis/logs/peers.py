@@ -17,10 +17,10 @@ from labctl.diagnosis.logs.verdicts import leader_loss
 from labctl.i18n.text import Text
 
 SERVES = ("following", "leading", "observing")
-_IN_SYNC = ("uptodate", "newleader", "first-proposal", "snapshot", "leading")
+_SYNCED_KEYS = ("uptodate", "newleader", "first-proposal", "snapshot", "leading")
 GENERIC = ("cause.name-unknown", "cause.tls-common", "cause.sasl-login")
 _KEYS = {"refused": "peer-down", UNKNOWN: "peer-down", "no-name": "name-unknown"}
-_LARGER = re.compile(r"(?:\(|sid:)(\d{1,18})[,)]")  # (2, 1) or (myId:1 --> sid:2)
+_LARGER_SID = re.compile(r"(?:\(|sid:)(\d{1,18})[,)]")  # (2, 1) or (myId:1 --> sid:2)
 _LEADER = re.compile(r"(?:connecting|Failed connect) to (\S+:\d+)")
 _JOINING = re.compile(r"(?:connectTo|registerWith|syncWith)Leader|Failed connect")
 
@@ -30,7 +30,7 @@ PeerFailure = tuple[LogEntry, Failure, bool]
 
 def larger_id(entry: LogEntry) -> int:
     """Return the higher peer id whose connection this server awaits; 0 if none."""
-    match = _LARGER.search(entry.line.message) if entry.key == "yields" else None
+    match = _LARGER_SID.search(entry.line.message) if entry.key == "yields" else None
     return int(match[1]) if match else 0
 
 
@@ -42,7 +42,7 @@ def peer_failures(entries: Sequence[LogEntry]) -> Iterator[PeerFailure]:
     ends = {log[-1].node: log[-1].line.at_ms or 0 for log in servers.values()}
     for own in servers.values():
         yield from _elections(own, ends)
-        yield from _joining(own)
+        yield from _join_failure(own)
 
 
 def _elections(
@@ -53,7 +53,7 @@ def _elections(
     unresolved = set()
     has_served = False
     for entry in entries:
-        if entry.key in ("open", "broken") and _unexplained(entry):
+        if entry.key in ("open", "broken") and _is_unexplained(entry):
             failed[int(entry.params["sid"])].append(entry)
         elif entry.key in ("vote", "joins"):
             heard.add(int(entry.params["sid"]))
@@ -83,14 +83,14 @@ def _elections(
         yield tries[0], failure, not has_served
 
 
-def _joining(entries: Sequence[LogEntry]) -> Iterator[PeerFailure]:
+def _join_failure(entries: Sequence[LogEntry]) -> Iterator[PeerFailure]:
     """Report a learner that never got in sync with its leader."""
     failed: list[LogEntry] = []
     address = ""
     for entry in entries:
-        if entry.key in _IN_SYNC:
+        if entry.key in _SYNCED_KEYS:
             failed.clear()
-        elif entry.key in ("lost", "no-leader", "retry") and _unexplained(entry):
+        elif entry.key in ("lost", "no-leader", "retry") and _is_unexplained(entry):
             match = _LEADER.search(entry.text)
             address = match[1] if match else address
             if entry.key != "lost" or _JOINING.search(entry.text):
@@ -110,7 +110,7 @@ def _joining(entries: Sequence[LogEntry]) -> Iterator[PeerFailure]:
     yield failed[0], failure, True
 
 
-def _unexplained(entry: LogEntry) -> bool:
+def _is_unexplained(entry: LogEntry) -> bool:
     """Return whether a failure neither resolved later nor has a specific cause."""
     if entry.verdict is None or entry.verdict.kind == "expected":
         return False

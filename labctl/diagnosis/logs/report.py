@@ -145,7 +145,7 @@ class LogReport(Result):
         names = ", ".join(f"{name} {count}" for name, count in self.layouts.items())
         key = "read.layout" if names else "read.no-layout"
         console.print(Text(key, {"names": names, "lines": len(self.entries)}))
-        lines = _narrated(console, self.chosen)
+        lines = _narration_lines(console, self.chosen)
         while batch := list(islice(lines, _BATCH_LINES)):
             console.raw("\n".join(batch))
         console.print(Text("read.summary", self.totals))
@@ -241,7 +241,7 @@ def _not_understood(
     return sorted(distinct.values(), key=lambda entry: entry.line.level == "WARN")
 
 
-def _narrated(console: Console, chosen: list[LogEntry]) -> Iterator[str]:
+def _narration_lines(console: Console, chosen: list[LogEntry]) -> Iterator[str]:
     """Yield a narration line per log entry, collapsing runs of unimportant ones."""
     fold = console.level == STORY
     for (_, _, key), group in groupby(chosen, attrgetter("node", "host", "key")):

@@ -16,7 +16,7 @@ _SYSLOG = dict(
 )
 _WRAPPERS = ("jsonPayload", "mdc", "contextMap", "fields", "@fields", "labels")
 _THROWN = ("thrown", "throwable", "exception", "error")
-_WRAPPED = re.compile(  # a whole line of a log, or of a stack trace
+_WRAPPED_LINE = re.compile(  # a whole line of a log, or of a stack trace
     r"\d\d:\d\d:\d\d|INFO|WARN|ERROR|^(?:$|\s|at |Caused by|\S+(?:Exception|Error))"
 )
 _DEPTH_MAX = 8
@@ -42,7 +42,7 @@ def event(record: Fields) -> JsonEvent | None:
     logger = _first(fields, "loggername logger loglogger class sourceclassname")
     level = _first(fields, "levelname level loglevel severity")
     message = _first(fields, "formattedmessage message shortmessage msg")
-    if not level or (not logger and _WRAPPED.search(message)):
+    if not level or (not logger and _WRAPPED_LINE.search(message)):
         return None
     if isinstance(arguments := fields.get("arguments"), list):
         values = (clean(str(arg)) for arg in arguments)

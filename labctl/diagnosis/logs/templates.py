@@ -16,7 +16,7 @@ from labctl.diagnosis.logs.rare_templates import is_zookeeper, theme_of
 from labctl.diagnosis.logs.template_search import rules, search, theme_in
 
 _HEX = r"(?:0x)?[0-9a-f-]+"
-_LEFT = r"(?: sessionid \S+)?(?:,? (?:likely client|it probably) .*)?"
+_CLIENT_LEFT = r"(?: sessionid \S+)?(?:,? (?:likely client|it probably) .*)?"
 _TABLE: tuple[tuple[str, str], ...] = (
     ("looking", r"LOOKING"),
     ("following", r"FOLLOWING"),
@@ -137,7 +137,7 @@ _TABLE: tuple[tuple[str, str], ...] = (
     ),
     ("expires", r"Expiring session (?P<id>0x\w+), timeout of (?P<ms>\d+)ms exceeded"),
     ("closes", r"Submitting \w+ closeSession request for session (?P<id>0x\w+)"),
-    ("client-left", rf"Unable to read additional data from client{_LEFT}"),
+    ("client-left", rf"Unable to read additional data from client{_CLIENT_LEFT}"),
     ("client-left", r"Closed socket connection for .*"),
     ("client", r"Established session .*|Client attempting to establish new session .*"),
     ("word", r"Processing (?P<word>\w+) command from .*"),
@@ -176,7 +176,7 @@ _JETTY = re.compile(  # what it warns of at every start of the AdminServer
 )
 _KAFKA_NAME = re.compile(r"^\[ZooKeeperClient[^\]]*\] ")
 _ENTRY = re.compile(r"\d\d:\d\d:\d\d.{0,60}?\b(?:INFO|WARN|ERROR|FATAL)\b")
-_ANYWHERE = rules(_TABLE)
+_ANY_CLASS_RULES = rules(_TABLE)
 
 
 class Recognized(NamedTuple):
@@ -249,7 +249,7 @@ def _recognise_by_text(line: LogLine) -> Recognized | None:
     ends = text.rstrip().endswith(_STATES)
     if ends and (match := _STATE_AT_END.fullmatch(text)):
         return Recognized(match["state"].lower(), {})
-    if server := search(_ANYWHERE, text):
+    if server := search(_ANY_CLASS_RULES, text):
         return Recognized(server[0], _captures(server[1]))
     if client := search(CLIENT_RULES, text):
         return Recognized(client[0], client[1].groupdict("?"))

@@ -20,10 +20,10 @@ from labctl.i18n.text import CATALOG, Text
 
 KINDS = ("expected", "act", "depends")
 _HEARD = ("vote", "joins", "plan")  # lines that show that a peer is up
-_REACHED = ("connected", "diff", "snap", "trunc", "newleader")
-_OFTEN = 3  # times: more than a hiccup
-_PEER = ("open", "broken")
-_TRANSIENT = ("fsync", "snap.busy", "jvm.pause", "sync.slow", "nio.accept")
+_CONNECTED_KEYS = ("connected", "diff", "snap", "trunc", "newleader")
+_REPEAT_THRESHOLD = 3  # times: more than a hiccup
+_PEER_KEYS = ("open", "broken")
+_TRANSIENT_KEYS = ("fsync", "snap.busy", "jvm.pause", "sync.slow", "nio.accept")
 _LATER = ("lost", "retry", "no-leader", "handler")  # judged by what follows them
 _BEHIND_A_LOSS = frozenset(  # causes that matter more than the lost connection
     f"cause.{key}"
@@ -97,7 +97,7 @@ def _needs_verdict(line: LogLine, key: str) -> bool:
     return f"depends.{key}" in CATALOG or key == "lost"
 
 
-def _confirmed(verdict: LogVerdict, line: LogLine) -> LogVerdict:
+def _confirm_harmless(verdict: LogVerdict, line: LogLine) -> LogVerdict:
     """Drop a "harmless" classification unless the line's exceptions support it."""
     by_template = verdict.how.key.startswith(("expected.", "read.sessionless"))
     by_template &= verdict.how.key != "expected.retry"  # that one did succeed later
@@ -123,7 +123,7 @@ class LogJudge:
         for i, (logged, known) in enumerate(lines):
             if known is None:
                 continue
-            if known.key in _TRANSIENT:
+            if known.key in _TRANSIENT_KEYS:
                 self.times[logged.who, known.key] += 1
             elif known.key in _HEARD:
                 pair = (logged.who, int(known.params["sid"]))
@@ -136,7 +136,7 @@ class LogJudge:
                 self.without_sasl.add((logged.file, logged.line.source))
             elif known.key == "retry":
                 retries.setdefault(logged.who, []).append(i)
-            elif known.key in _REACHED:
+            elif known.key in _CONNECTED_KEYS:
                 self.recovered.update(retries.pop(logged.who, ()))
             elif known.key == "looking":
                 retries.pop(logged.who, None)
@@ -150,7 +150,7 @@ class LogJudge:
         key = recognized.key if recognized else ""
         serious = _needs_verdict(line, key)
         bare_trace = key and line.more and not line.level
-        if not (serious or key in _PEER or bare_trace):
+        if not (serious or key in _PEER_KEYS or bare_trace):
             return None
         cause = cause_of(line)
         if cause and not key and not cause.key.startswith(_CLIENTS):
@@ -160,19 +160,19 @@ class LogJudge:
             return verdict or LogVerdict("depends", Text("read.look"))
         if key == "cl.app-auth" and (logged.file, line.source) in self.without_sasl:
             return LogVerdict("depends", Text("cause.sasl-skipped"))
-        sid = int(recognized.params["sid"]) if key in _PEER else None
+        sid = int(recognized.params["sid"]) if key in _PEER_KEYS else None
         if sid is None and cause and cause.key == "name-unknown":
             sid = self.peers.get(str(cause.params["host"]))  # a pod that is not up yet?
         if sid is not None:
             peer = self._judge_peer(i, recognized, sid)
             if peer.kind == "act":
                 return verdict or peer
-            return _confirmed(peer, line)
+            return _confirm_harmless(peer, line)
         if verdict and (key not in _LATER or verdict.how.key in _BEHIND_A_LOSS):
             return verdict
         if not serious:
             return None
-        return _confirmed(self._by_template(i, logged, recognized), line)
+        return _confirm_harmless(self._by_template(i, logged, recognized), line)
 
     def _with_caller(self, i: int, how: Text) -> Text:
         """Add the remote address, from the line that closed or accepted the socket."""
@@ -201,7 +201,7 @@ class LogJudge:
             cause = leader_loss(logged.line, key)
             return LogVerdict("depends", Text(f"depends.lost.{cause}"))
         count = self.times[logged.who, key]
-        if key in _TRANSIENT and count >= _OFTEN:
+        if key in _TRANSIENT_KEYS and count >= _REPEAT_THRESHOLD:
             how = Text(f"depends.{key}")
             return LogVerdict("act", Text("read.often", {"count": count, "how": how}))
         for advice in (f"expected.{key}", f"act.{key}", f"depends.{key}"):

@@ -16,7 +16,7 @@ def _isolated(event: fault_events.ClientIsolated) -> Narration:
     return story(text_key, "ClientIsolated.why")
 
 
-def _delayed(event: fault_events.MessageDelayed) -> Narration:
+def _message_delayed(event: fault_events.MessageDelayed) -> Narration:
     why = "MessageDelayed.late" if event.delay_ms else "MessageDelayed.held"
     return story("MessageDelayed.{messages}", why)
 
@@ -48,7 +48,7 @@ NARRATORS: Narrators = {
         "ClientDisconnected", "ClientDisconnected.why"
     ),
     fault_events.ClientIsolated: _isolated,
-    fault_events.MessageDelayed: _delayed,
+    fault_events.MessageDelayed: _message_delayed,
     fault_events.RequestLost: turning("RequestLost", "RequestLost.why"),
     fault_events.ReplyLost: _reply_lost,
     fault_events.ClientWrote: _wrote,

@@ -82,7 +82,7 @@ def _agreed(cluster: ClusterState, sid: int, event: events.QuorumAgreed) -> Narr
     return detail("QuorumAgreed", why, have=len(event.votes))
 
 
-def _decided(
+def _election_decided(
     cluster: ClusterState, sid: int, event: events.ElectionDecided
 ) -> Narration:
     """Narrate the end of the election for this server."""
@@ -108,7 +108,7 @@ def _peer_lost(event: events.PeerLost) -> Narration:
     return detail("PeerLost", why=text_or_literal(f"PeerLost.{event.why}", event.why))
 
 
-def _unreachable(
+def _peer_unreachable(
     cluster: ClusterState, sid: int, event: events.PeerUnreachable
 ) -> Narration:
     """Narrate an unreachable peer: prominently once, if it never connected."""
@@ -138,10 +138,10 @@ NARRATORS: Narrators = {
     events.RoundJoined: _round_joined,
     events.QuorumGrouped: _grouped,
     events.QuorumAgreed: WithState(_agreed),
-    events.ElectionDecided: WithState(_decided),
+    events.ElectionDecided: WithState(_election_decided),
     events.PeerConnected: detail("PeerConnected"),
     events.PeerLost: _peer_lost,
-    events.PeerUnreachable: WithState(_unreachable),
+    events.PeerUnreachable: WithState(_peer_unreachable),
     events.PeerRefused: _peer_refused,
     events.ConnectionYielded: detail("ConnectionYielded", "ConnectionYielded.why"),
 }

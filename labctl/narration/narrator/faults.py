@@ -38,7 +38,7 @@ def _power_lost(event: fault_events.PowerLost) -> Narration:
     return story("PowerLost", "PowerLost.torn" if event.torn else loss, why=loss)
 
 
-def _stepping(event: fault_events.SteppingChanged) -> Narration:
+def _stepping_changed(event: fault_events.SteppingChanged) -> Narration:
     """Narrate a node entering or leaving step mode."""
     text_key = "SteppingChanged.on" if event.on else "SteppingChanged.off"
     return detail(text_key, f"{text_key}.why")
@@ -51,6 +51,6 @@ NARRATORS: Narrators = {
     fault_events.NodeFaultSet: _node_set,
     fault_events.NodeFaultCleared: _node_cleared,
     fault_events.PowerLost: _power_lost,
-    fault_events.SteppingChanged: _stepping,
+    fault_events.SteppingChanged: _stepping_changed,
     fault_events.MessageDelivered: detail("MessageDelivered"),
 }

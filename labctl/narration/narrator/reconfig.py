@@ -34,14 +34,14 @@ def _config(
     return level(text_key, why, members=members, count=len(event.voters))
 
 
-def _unwritten(event: events.ConfigUnwritten) -> Narration:
+def _config_not_saved(event: events.ConfigUnwritten) -> Narration:
     """Narrate a failure to save the membership; it matters only after a reconfig."""
     if event.reconfigured:
         return story("ConfigUnwritten", "ConfigUnwritten.why")
     return detail("ConfigUnwritten", "ConfigUnwritten.same")
 
 
-def _designated(
+def _leader_designated(
     _cluster: ClusterState, sid: int, event: events.LeaderDesignated
 ) -> Narration:
     """Narrate that a reconfig designated the next leader."""
@@ -55,6 +55,6 @@ def _designated(
 NARRATORS: Narrators = {
     events.ConfigProposed: WithState(_config),
     events.ConfigActivated: WithState(_config),
-    events.ConfigUnwritten: _unwritten,
-    events.LeaderDesignated: WithState(_designated),
+    events.ConfigUnwritten: _config_not_saved,
+    events.LeaderDesignated: WithState(_leader_designated),
 }

@@ -31,7 +31,7 @@ _TXN: Sequence[Field] = (
     ("q", "time"),
     ("i", "txnType"),
 )
-_WITH_TXN = ("PROPOSAL", "INFORM")
+_TXN_PACKETS = ("PROPOSAL", "INFORM")
 _HEX = ("zxid", "session", "electionEpoch", "peerEpoch")
 _RAW_BYTES_SHOWN = 8  # bytes shown of data that we do not decode
 _NO_AUTHINFO_BYTES = 4  # bytes: -1, there is no authinfo
@@ -54,7 +54,7 @@ def message_tapped(
 def fields(kind: str, data: bytes, size: int) -> Iterator[tuple[bytes, str]]:
     """Yield each field's bytes with its name and value; `size` is the full length."""
     vote = kind == "NOTIFICATION"
-    layout = [*(_VOTE if vote else _PACKET), *(_TXN if kind in _WITH_TXN else ())]
+    layout = [*(_VOTE if vote else _PACKET), *(_TXN if kind in _TXN_PACKETS else ())]
     offset = 0
     for format_char, name in layout:
         end = offset + struct.calcsize(f">{format_char}")

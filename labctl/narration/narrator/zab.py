@@ -43,7 +43,7 @@ def _packet(event: Packet) -> Narration:
     return detail(type(event).__name__, who=peer_name, zxid=zxid)
 
 
-def _joined(event: events.LearnerJoined) -> Narration:
+def _learner_joined(event: events.LearnerJoined) -> Narration:
     """Narrate a learner's FOLLOWERINFO or OBSERVERINFO."""
     packet = "OBSERVERINFO" if event.observer else "FOLLOWERINFO"
     return detail("LearnerJoined", "LearnerJoined.why", packet=packet)
@@ -182,7 +182,7 @@ NARRATORS: Narrators = {
     events.LeaderUnreachable: detail("LeaderUnreachable", "LeaderUnreachable.why"),
     events.PacketSent: _packet,
     events.PacketReceived: _packet,
-    events.LearnerJoined: _joined,
+    events.LearnerJoined: _learner_joined,
     events.EpochProposed: WithState(_epoch_proposed),
     events.EpochAccepted: _epoch_accepted,
     events.EpochAcked: detail("EpochAcked"),

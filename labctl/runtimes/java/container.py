@@ -9,7 +9,7 @@ from labctl.runtimes.java import distribution
 _EMPTY_LOGS = 'for f in /data/version-2/log.*; do [ -s "$f" ] || rm -f "$f"; done'
 # Where the official image, Bitnami's and self-made ones keep their jars.
 _HOMES = '"$ZOOKEEPER_HOME" /apache-zookeeper-* /opt/bitnami/zookeeper /opt/zookeeper'
-_IN_AN_IMAGE = f"""\
+_CONTAINER_SCRIPT = f"""\
 jars={":".join(path.as_posix() for path in distribution.debian_jars())}
 for home in {_HOMES}; do
   if [ -n "$home" ] && [ -d "$home/lib" ]; then jars="$home/lib/*"; break; fi
@@ -22,7 +22,7 @@ def options(name: str, folder: Path) -> dict[str, Any]:
     """Return the options of a Java node's container; `folder` is the node's."""
     distribution.prepare(folder)
     words = [*distribution.arguments(folder / "zoo.cfg"), "/conf/zoo.cfg"]
-    script = _IN_AN_IMAGE
+    script = _CONTAINER_SCRIPT
     if not distribution.is_image(name):
         path = ":".join(["/conf", *distribution.jars(name)])
         words = [str(distribution.jvm()), "-cp", path, *words]

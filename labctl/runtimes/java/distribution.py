@@ -16,7 +16,7 @@ from node.properties import decode_settings, parse_properties
 
 DEBIAN = Path("/usr/share/java")
 # Debian keeps all packages' jars in one folder; zookeeper.jar names most of its own.
-_OF_DEBIAN = ("zookeeper", "slf4j-simple", "jetty9-util-ajax", "servlet-api")
+_DEBIAN_JARS = ("zookeeper", "slf4j-simple", "jetty9-util-ajax", "servlet-api")
 # Homebrew's packages on Apple silicon, on Intel Macs and on Linux.
 _HOMEBREW = ("/opt/homebrew/opt", "/usr/local/opt", "/home/linuxbrew/.linuxbrew/opt")
 _MACOS_LAUNCHER = ("Darwin", "/usr/bin/java")  # present even without a JDK
@@ -49,7 +49,7 @@ log4j.appender.out.layout.ConversionPattern=%d{{{_TIME}}} [%t] %p %c - %m%n
 def locate(name: str) -> str:
     """Find the named ZooKeeper distribution; "" means the locally installed one."""
     if not name:
-        places = [DEBIAN, Path("/opt/zookeeper"), *_in_homebrew("zookeeper/libexec")]
+        places = [DEBIAN, Path("/opt/zookeeper"), *_homebrew_paths("zookeeper/libexec")]
         default_paths = (str(place) for place in places if _jars_in(place))
         name = os.environ.get("ZOOKEEPER_HOME") or next(default_paths, "")
     if not name:
@@ -76,7 +76,7 @@ def jars(distribution: str) -> list[str]:
 
 def debian_jars(folder: Path = DEBIAN) -> list[Path]:
     """Return the class path of Debian's package."""
-    return [folder / f"{name}.jar" for name in _OF_DEBIAN]
+    return [folder / f"{name}.jar" for name in _DEBIAN_JARS]
 
 
 def _jars_in(folder: Path) -> list[Path]:
@@ -94,14 +94,14 @@ def jvm() -> Path:
         program = shutil.which("java")
         # Homebrew keeps its JDK off PATH, and macOS's launcher does not find it.
         if program is None or (platform.system(), program) == _MACOS_LAUNCHER:
-            folders = os.pathsep.join(map(str, _in_homebrew("openjdk*/bin")))
+            folders = os.pathsep.join(map(str, _homebrew_paths("openjdk*/bin")))
             program = shutil.which("java", path=folders) or program
     if program is None:
         raise LabError.of("java.no-jvm", ENVIRONMENT)
     return Path(program).resolve()
 
 
-def _in_homebrew(pattern: str) -> list[Path]:
+def _homebrew_paths(pattern: str) -> list[Path]:
     return [path for root in _HOMEBREW for path in sorted(Path(root).glob(pattern))]
 
 

@@ -26,7 +26,7 @@ def solved(
     """Return a whole solution's records, with one prediction replaced."""
     exercise = library.find(name, variant)
     values = tuple(exercise.drawn(seed_of(student, name)).items())
-    records = _performed((name, variant), values, seed_of(student, name))
+    records = _run_solution((name, variant), values, seed_of(student, name))
     variables = mark(exercise, records, seed_of(student, name)).variables
     return predicted(exercise, records, variables, instead)
 
@@ -34,7 +34,7 @@ def solved(
 _SOLUTION_CACHE: dict[tuple[tuple[str, str], object], list[Record]] = {}
 
 
-def _performed(which: tuple[str, str], drawn: object, seed: int) -> list[Record]:
+def _run_solution(which: tuple[str, str], drawn: object, seed: int) -> list[Record]:
     """Run the reference solution, cached for each distinct set of variables."""
     if (which, drawn) not in _SOLUTION_CACHE:
         _SOLUTION_CACHE[which, drawn] = perform(library.find(*which), seed)

@@ -19,14 +19,14 @@ from tests.unit.classroom.handing_in import solved
 
 NAME = "stale-read"  # judges histories as well
 KINDS = {**EVENTS, **KNOWN}
-ACCUMULATING = {
+ACCUMULATING_EVENTS = {
     "TxnsLogged",
     "TxnsCommitted",
     "FaultSet",
     "SessionOpened",
     "PeerConnected",
 }
-ACCUMULATING |= {"NotificationReceived", "LearnerSynced", "VoteChanged"}
+ACCUMULATING_EVENTS |= {"NotificationReceived", "LearnerSynced", "VoteChanged"}
 MANY = bounds.CARRIED_MAX + 100
 
 
@@ -88,12 +88,12 @@ def steps(records: Sequence[Record]) -> int:
     return count
 
 
-@pytest.mark.parametrize("name", sorted(KINDS.keys() - ACCUMULATING))
+@pytest.mark.parametrize("name", sorted(KINDS.keys() - ACCUMULATING_EVENTS))
 def test_grading_work_is_linear_in_events(name: str) -> None:
     assert steps(make_events(name, 200)) < 2.3 * steps(make_events(name, 100))
 
 
-@pytest.mark.parametrize("name", sorted(ACCUMULATING))
+@pytest.mark.parametrize("name", sorted(ACCUMULATING_EVENTS))
 def test_oversized_state_is_refused_at_the_first_excess_event(name: str) -> None:
     records = make_events(name, MANY)
     with pytest.raises(bounds.StateTooLarge) as caught:

@@ -23,7 +23,7 @@ from tests.unit.classroom.students import Student, commands
 
 CLASS = [f"Student {number}" for number in range(30)]
 WITH_CASES = [path.stem for path in library.files() if library.has_cases(path.stem)]
-DIFFERENT = [*WITH_CASES, "herd-effect", "stale-read"]
+VARYING_EXERCISES = [*WITH_CASES, "herd-effect", "stale-read"]
 
 
 def own_exercise(name, student):
@@ -97,7 +97,7 @@ def test_every_exercise_version_has_the_same_maximum_score(name):
 
 
 def test_at_least_fifteen_exercises_have_per_student_variants():
-    assert len(DIFFERENT) >= 15
+    assert len(VARYING_EXERCISES) >= 15
 
 
 @pytest.mark.stories
@@ -112,7 +112,7 @@ def test_lint_solves_every_exercise_variant(name):
 
 
 @pytest.mark.stories
-@pytest.mark.parametrize("name", DIFFERENT)
+@pytest.mark.parametrize("name", VARYING_EXERCISES)
 def test_copied_answers_lose_points_for_most_of_the_class(name):
     work = {}  # by what was drawn: a solution, and the right predictions
     drawn_for = {}

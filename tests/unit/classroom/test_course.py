@@ -24,7 +24,7 @@ HEAD = {
     "en": "| exercise | asked | answered | the answer to it |",
     "zh": "| 练习 | 问 | 答 | 对此的回应 |",
 }
-_DRAWN = re.compile(r"\{\w+\}")  # differs from student to student
+_VARIABLE_FIELD = re.compile(r"\{\w+\}")  # differs from student to student
 
 every_language = pytest.mark.parametrize("ending", LANGUAGES)
 
@@ -50,7 +50,7 @@ def table(lang: str) -> Iterator[str]:
                 question.shown(misconception.answer, lang),
                 answer,
             )
-            yield _DRAWN.sub("…", f"| {' | '.join(cells)} |")
+            yield _VARIABLE_FIELD.sub("…", f"| {' | '.join(cells)} |")
 
 
 @every_language

@@ -71,7 +71,7 @@ def test_wrong_prediction_shows_the_correct_answer() -> None:
     assert len(wrong.evidence) == 2  # the prediction, and the event that decided
 
 
-def with_hints(number: int, times: int) -> Callable[[list[Record]], list[Record]]:
+def add_hints(number: int, times: int) -> Callable[[list[Record]], list[Record]]:
     def change(records: list[Record]) -> list[Record]:
         event = HintTaken("equal", number, "")
         return [records[0], *[records[0]._replace(event=event)] * times, *records[1:]]
@@ -81,7 +81,7 @@ def with_hints(number: int, times: int) -> Callable[[list[Record]], list[Record]
 
 @pytest.mark.parametrize(
     ("change", "cost"),
-    [(with_hints(1, 1), 0.5), (with_hints(1, 3), 0.5), (with_hints(9, 1), 0.0)],
+    [(add_hints(1, 1), 0.5), (add_hints(1, 3), 0.5), (add_hints(9, 1), 0.0)],
 )
 def test_hint_cost_is_charged_once(
     change: Callable[[list[Record]], list[Record]], cost: float

@@ -174,7 +174,7 @@ def test_finished_work_is_shown_and_prerequisites_come_first(sandbox):
 # --- any interleaving -------------------------------------------------------------
 
 NAMES = "first-quorum kill-leader lost-update no-majority observers stale-read".split()
-UNRELATED = [
+UNRELATED_COMMANDS = [
     ["up --lab other", "kill leader --lab other", "down -y --lab other"],
     ["status", "tree", "why", "ex ls"],
     ["ex start read-the-log", "down -y", "up --nodes 5", "kill leader"],
@@ -220,7 +220,7 @@ def check_interleaving(seed, home):
         name = rng.choice([name for name in remaining if remaining[name]])
         roll = rng.random()
         if roll < 0.15:
-            run(sandbox, *rng.choice(UNRELATED))
+            run(sandbox, *rng.choice(UNRELATED_COMMANDS))
         elif roll < 0.3:
             sandbox = reloaded(sandbox)
         elif roll < 0.4 and restarts:

@@ -41,7 +41,7 @@ def first_index(lines: list[str], kind: str) -> int:
     )
 
 
-def with_changed_event(kind: str, **variables: object) -> Write:
+def change_first_event(kind: str, **variables: object) -> Write:
     """Write the submission with one field changed in the first event of a kind."""
 
     def write(path: Path, lines: list[str]) -> None:
@@ -84,7 +84,7 @@ def as_symlink(path: Path, _lines: list[str]) -> None:
     path.symlink_to(path.parent / "secret")
 
 
-def with_line(words: str) -> Write:
+def append_line(words: str) -> Write:
     return lambda path, lines: packed(path, [*lines, words])
 
 
@@ -106,15 +106,15 @@ HOSTILE: dict[str, tuple[Write, str]] = {
     "unknown-exercise": (head(exercise="flood"), "no-exercise"),
     "escape-as-student": (head(student="\x1b[2J"), "head"),
     "number-as-student": (head(student=7), "head"),
-    "garbage-line": (with_line("{}"), "line"),
-    "unknown-event": (with_line('{"v":2,"event":"Shell","cmd":"rm"}'), "line"),
-    "long-line": (with_line("x" * (submission.LINE_BYTES_MAX + 1)), "line"),
-    "text-as-number": (with_changed_event("LeaderEstablished", epoch="1"), "line"),
-    "huge-number": (with_changed_event("LeaderEstablished", epoch=1 << 80), "line"),
-    "list-in-list": (with_changed_event("LeaderEstablished", sids=[[1]]), "line"),
-    "many-in-list": (with_changed_event("LeaderEstablished", sids=[1] * 300), "line"),
-    "node-of-nowhere": (with_changed_event("LeaderEstablished", node=100_000), "line"),
-    "time-without-end": (with_changed_event("LeaderEstablished", at_ms=1e300), "line"),
+    "garbage-line": (append_line("{}"), "line"),
+    "unknown-event": (append_line('{"v":2,"event":"Shell","cmd":"rm"}'), "line"),
+    "long-line": (append_line("x" * (submission.LINE_BYTES_MAX + 1)), "line"),
+    "text-as-number": (change_first_event("LeaderEstablished", epoch="1"), "line"),
+    "huge-number": (change_first_event("LeaderEstablished", epoch=1 << 80), "line"),
+    "list-in-list": (change_first_event("LeaderEstablished", sids=[[1]]), "line"),
+    "many-in-list": (change_first_event("LeaderEstablished", sids=[1] * 300), "line"),
+    "node-of-nowhere": (change_first_event("LeaderEstablished", node=100_000), "line"),
+    "time-without-end": (change_first_event("LeaderEstablished", at_ms=1e300), "line"),
     "bomb": (bomb, "bomb"),
     "link": (as_symlink, "no-file"),
     "pipe": (lambda path, _: os.mkfifo(path), "no-file"),
@@ -154,9 +154,9 @@ def test_unmodified_submission_is_intact(tmp_path: Path, lines: list[str]) -> No
 @pytest.mark.parametrize(
     "write",
     [
-        with_changed_event("PredictionLocked", answer="3"),
-        with_changed_event("PredictionLocked", at_ms=0.5),
-        with_changed_event("LeaderEstablished", node=3),
+        change_first_event("PredictionLocked", answer="3"),
+        change_first_event("PredictionLocked", at_ms=0.5),
+        change_first_event("LeaderEstablished", node=3),
         head(student="bob"),
         head(digest="0" * 64),
         lambda path, lines: packed(path, lines[:-1]),

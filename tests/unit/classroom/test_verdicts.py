@@ -19,10 +19,10 @@ def did(op: str, value: str, result: str, at: float = 0.0) -> ClientDid:
 
 
 ACT = record(0, 0, VerbGiven("kill", ("2",), (2,)))
-ENDED = record(1, 0, NodeEnded(2, "killed"))
+NODE_ENDED = record(1, 0, NodeEnded(2, "killed"))
 LEADS = record(2, 3, LeaderEstablished(2, (1, 3), 2, 3))
 COMMITS = record(3, 3, TxnsCommitted(0x200000001, 0x200000001, 1))
-STORY = (ACT, ENDED, LEADS, COMMITS)
+STORY = (ACT, NODE_ENDED, LEADS, COMMITS)
 
 LEADER = {"event": "LeaderEstablished"}
 COMMIT = {"event": "TxnsCommitted"}

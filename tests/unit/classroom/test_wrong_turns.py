@@ -109,7 +109,7 @@ def test_student_recovers_from_a_mistake(sandbox, student, name, step, turn):
     assert not cause or re.search(cause, student.causes[0])
 
 
-def with_typos(run):
+def mistype_commands(run):
     """Misspell each command, then type the correction that the error suggests."""
 
     def careless(line):
@@ -132,7 +132,7 @@ def test_a_student_reaches_the_end_of_three_exercises(sandbox, student, habit):
         return typed[:1] if habit == "closes" else typed  # the rest is off the screen
 
     if habit == "typos":
-        student.run = with_typos(student.run)
+        student.run = mistype_commands(student.run)
     for name in ("kill-leader", "stale-read", "trunc-uncommitted"):
         student.type("labctl up" if habit == "leftover" else "labctl down --yes")
         student.work(student.type(f"labctl ex start {name} --student {habit}"), lines)

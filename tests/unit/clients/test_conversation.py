@@ -21,7 +21,7 @@ def without_digest(entry: bytes) -> bytes:
     return entry if header_of(entry).type == Op.ERROR else entry[:-DIGEST_BYTES]
 
 
-def without_event_zxid(reply: bytes | None) -> bytes | None:
+def mask_event_zxid(reply: bytes | None) -> bytes | None:
     """Mask the zxid of watch events, which 3.8.0 leaves at -1 and 3.10 fills in."""
     if reply is not None and reply[4:8] == EVENT_XID:
         return reply[:8] + reply[16:]
@@ -61,8 +61,8 @@ def test_transactions_and_replies_match_java_byte_for_byte() -> None:
             if conn.closing and conn not in hung_up:
                 hung_up.add(conn)
                 frames.append(None)
-            our_replies = [without_event_zxid(reply) for reply in frames]
-            java_result = [without_event_zxid(reply) for reply in expected_frames]
+            our_replies = [mask_event_zxid(reply) for reply in frames]
+            java_result = [mask_event_zxid(reply) for reply in expected_frames]
             if step.request[8:12] in LISTS:
                 assert [sorted(f or b"") for f in our_replies] == [
                     sorted(f or b"") for f in java_result

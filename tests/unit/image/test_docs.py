@@ -8,7 +8,7 @@ from node.image.dialects import BITNAMI, LOGINS, OFFICIAL
 from node.image.variables import NO_EFFECT
 
 DOCS = Path(__file__).resolve().parents[3] / "docs" / "reference"
-UNDOCUMENTED = {"ZK_SERVER_HEAP", "ZK_CLIENT_HEAP", "CLIENT_JVMFLAGS"}
+UNDOCUMENTED_VARIABLES = {"ZK_SERVER_HEAP", "ZK_CLIENT_HEAP", "CLIENT_JVMFLAGS"}
 
 
 @pytest.mark.parametrize("page", ["image.md", "image.zh.md"])
@@ -25,5 +25,5 @@ def test_every_variable_is_documented(page: str) -> None:
         assert f"`{setting.key}`" in bitnamis
         assert setting.default is None or setting.default in bitnamis
     names = LOGINS | {setting.switch for setting in BITNAMI.settings if setting.switch}
-    for name in (names | NO_EFFECT) - UNDOCUMENTED:
+    for name in (names | NO_EFFECT) - UNDOCUMENTED_VARIABLES:
         assert f"`{name}`" in text

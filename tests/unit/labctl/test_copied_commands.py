@@ -53,7 +53,7 @@ WITHOUT_LAB = (
 _AS_SHOWN = {"lab": " --lab class", "hint": "", "deliver": "", "verb": "kill"}
 
 
-def with_sample_values(sentence: str) -> str:
+def fill_sample_values(sentence: str) -> str:
     """Return a catalog text with sample values for its placeholders."""
     sentence = re.sub(r"--lab \{lab\}", "--lab class", sentence)
     sentence = sentence.replace("{verb}--help", "kill --help")
@@ -67,20 +67,20 @@ def with_sample_values(sentence: str) -> str:
     return re.sub(r"\{([\w ]+)\}", fact, sentence)
 
 
-def of_phrases() -> Iterator[tuple[str, str]]:
+def catalog_commands() -> Iterator[tuple[str, str]]:
     for key, texts in CATALOG.items():
         for sentence in texts:
             yield from (
                 (key, command)
-                for command in suggested_commands(with_sample_values(sentence))
+                for command in suggested_commands(fill_sample_values(sentence))
             )
 
 
-def of_help() -> Iterator[tuple[str, str]]:
+def help_commands() -> Iterator[tuple[str, str]]:
     return (("labctl --help", command.example) for command in all_commands().values())
 
 
-def of_pages() -> Iterator[tuple[str, str]]:
+def page_commands() -> Iterator[tuple[str, str]]:
     for path in sorted(path for pages in PAGES for path in ROOT.glob(pages)):
         page = path.read_text(encoding="utf-8")
         page = re.sub(r"(?ms)^for .*?^done$", "", page)  # loops are for bash only
@@ -112,7 +112,7 @@ def of_exercises() -> Iterator[tuple[str, str]]:
 @cache
 def all_suggestions() -> frozenset[tuple[str, str]]:
     """Return every suggested command, with the place that suggests it."""
-    sources = (of_phrases(), of_help(), of_pages(), of_exercises())
+    sources = (catalog_commands(), help_commands(), page_commands(), of_exercises())
     command_sets = [set(source) for source in sources]
     assert min(map(len, command_sets)) > 50, "a source has fallen silent"
     return frozenset().union(*command_sets)
@@ -176,7 +176,7 @@ def test_next_step_suggestions_contain_no_placeholders() -> None:
         command
         for texts in lines
         for message in texts
-        for command in suggested_commands(with_sample_values(message))
+        for command in suggested_commands(fill_sample_values(message))
     ]
     assert not [
         command for command in commands if re.search(r"\b[A-Z]{2,}\b|…", command)
@@ -186,7 +186,7 @@ def test_next_step_suggestions_contain_no_placeholders() -> None:
 def test_suggested_commands_include_the_lab_option() -> None:
     problems = [
         (location, command)
-        for location, command in of_phrases()
+        for location, command in catalog_commands()
         if command.split()[1] not in LABLESS and "--help" not in command
         if "--lab " not in command and location not in WITHOUT_LAB
     ]

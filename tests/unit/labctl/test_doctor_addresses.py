@@ -11,7 +11,7 @@ from labctl.diagnosis.doctor.located import Located, documents
 
 HERE, ELSEWHERE = "127.0.0.1", "192.0.2.1"
 ADVICE = {"no-purge", "log-dir", "words-few", "unread"}  # on any image's defaults
-GIVEN = {"HOST": Located("10.1.4.20"), "EMPTY": Located("")}
+GIVEN_VARIABLES = {"HOST": Located("10.1.4.20"), "EMPTY": Located("")}
 
 
 def keys(path: Path, address: str = ELSEWHERE) -> set[str]:
@@ -35,7 +35,7 @@ def keys(path: Path, address: str = ELSEWHERE) -> set[str]:
 )
 def test_variables_are_interpolated_as_in_compose(written: str, read: str) -> None:
     (document,) = documents(f"a: ['{written}']")
-    (item,) = interpolated(document, GIVEN).entries["a"].items
+    (item,) = interpolated(document, GIVEN_VARIABLES).entries["a"].items
     assert item.text == read
 
 
@@ -45,7 +45,7 @@ def test_variable_expansion_is_limited_in_size() -> None:
     assert len(filled.entries["a"].text) < 5_000 * 4_000 + 40_000
 
 
-OWN = """
+OWN_ENTRY_COMPOSE = """
 services:
   one:
     image: bitnami/zookeeper:3.8
@@ -55,7 +55,7 @@ services:
       - ZOO_SERVER_ID=1
       - ZOO_SERVERS=HOST:2888:3888,10.1.4.21:2888:3888,10.1.4.22:2888:3888
 """
-EVERYWHERE = "      - ZOO_LISTEN_ALLIPS_ENABLED=yes\n"
+LISTEN_ALL_LINE = "      - ZOO_LISTEN_ALLIPS_ENABLED=yes\n"
 
 
 @pytest.mark.parametrize(
@@ -63,8 +63,8 @@ EVERYWHERE = "      - ZOO_LISTEN_ALLIPS_ENABLED=yes\n"
     [
         ("10.1.4.20", "", {"c-own-outside"}),
         ("zk1.example.net", "", {"c-own-outside"}),
-        ("10.1.4.20", EVERYWHERE, set()),
-        ("10.1.4.20", EVERYWHERE + "    ports: ['2888:3000']\n", {"c-own-port"}),
+        ("10.1.4.20", LISTEN_ALL_LINE, set()),
+        ("10.1.4.20", LISTEN_ALL_LINE + "    ports: ['2888:3000']\n", {"c-own-port"}),
         ("10.1.4.20", "    network_mode: host\n", set()),
         ("10.1.4.20", "    networks: {a: {ipv4_address: 10.1.4.20}}\n", set()),
         ("zk1.example.net", "    hostname: zk1\n", set()),
@@ -77,7 +77,7 @@ def test_own_server_entry_is_checked_as_the_listen_address(
     tmp_path: Path, host: str, extra: str, found: set[str]
 ) -> None:
     path = tmp_path / "compose.yaml"
-    path.write_text(OWN.replace("HOST", host) + extra)
+    path.write_text(OWN_ENTRY_COMPOSE.replace("HOST", host) + extra)
     assert keys(path) == found
 
 

@@ -17,7 +17,7 @@ from labctl.runtimes import docker as runtimes
 from labctl.runtimes.engine import address, call, connect, find, ready
 
 HOLDER = "4f2a" * 16
-IN_USE = (
+NAME_IN_USE_ERROR = (
     f'The container name "/quorumlab-x-1" is already in use by container "{HOLDER}"'
 )
 
@@ -47,7 +47,7 @@ def lab_error_of(act: Callable[[], Any]) -> LabError:
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_container_name_conflict_is_reported_with_a_hint(lang: str) -> None:
-    error = lab_error_of(api_error(409, IN_USE))
+    error = lab_error_of(api_error(409, NAME_IN_USE_ERROR))
     assert error.code == CONFLICT
     message, hint = text(error.message, lang), text(error.hint, lang)
     assert "/quorumlab-x-1" in message

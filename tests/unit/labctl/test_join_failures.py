@@ -9,7 +9,7 @@ from node import events
 from tests.unit.labctl.streams import Stream, started
 
 REFUSED = events.PeerUnreachable(2, "h", 3888, "Connection refused")
-OLDER = "protocol: Leaders epoch, 2 is less than accepted epoch, 3"
+OLDER_EPOCH_ERROR = "protocol: Leaders epoch, 2 is less than accepted epoch, 3"
 
 
 def failures(*happened):
@@ -25,7 +25,7 @@ def failures(*happened):
 
 
 def test_repeated_failure_is_shown_once():
-    loss_event = (1, events.LeaderLost(2, OLDER, 5))
+    loss_event = (1, events.LeaderLost(2, OLDER_EPOCH_ERROR, 5))
     assert failures(loss_event, loss_event) == [
         "n1 could not follow n2: it has accepted epoch 3 and may not follow a leader"
         " of the older epoch 2"

@@ -127,7 +127,7 @@ def test_sessions_marks_only_the_isolated_session(sandbox):
     assert text.count("(isolated)") == 1
 
 
-def on_small_screen(sandbox, monkeypatch, line):
+def small_screen_lines(sandbox, monkeypatch, line):
     """Return the lines that an 80x24 terminal shows after a command."""
     monkeypatch.setenv("COLUMNS", "80")
     monkeypatch.setenv("LINES", "24")
@@ -142,13 +142,13 @@ def on_small_screen(sandbox, monkeypatch, line):
     ("lang", "quorum"), [("en", "quorum: no"), ("zh", "未达法定人数")]
 )
 def test_conclusion_of_kill_stays_on_the_screen(sandbox, monkeypatch, lang, quorum):
-    lines = on_small_screen(sandbox, monkeypatch, f"kill leader -v --lang {lang}")
+    lines = small_screen_lines(sandbox, monkeypatch, f"kill leader -v --lang {lang}")
     sandbox.run("undo")
     assert quorum in "\n".join(lines[-4:])
 
 
 def test_status_table_aligns_with_chinese_text(sandbox, monkeypatch):
-    lines = on_small_screen(sandbox, monkeypatch, "status --lang zh")
+    lines = small_screen_lines(sandbox, monkeypatch, "status --lang zh")
     header, *rows = lines[1:5]
     column = cell_len(header[: header.index("zxid")])
     assert [cell_len(row[: row.index("0x")]) for row in rows if "0x" in row] == [

@@ -133,7 +133,7 @@ def test_every_log_key_has_an_explanation():
 
 # --- complete reports, compared with the reviewed output ------------------------------
 
-EXPLAINED = VECTORS / "explained"
+EXPLAINED_DIR = VECTORS / "explained"
 READ: dict[str, tuple[str, ...]] = {
     "article": (str(VECTORS / "article.log"),),
     "old-3.4": (str(VECTORS / "old-3.4.log"),),
@@ -149,7 +149,7 @@ def test_log_explanation_matches_the_golden_file(
     name: str, lang: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     Console(lang).render(LogReport(read_files(READ[name]), LineFilter()))
-    approve(EXPLAINED / f"{name}.{lang}.txt", capsys.readouterr().out)
+    approve(EXPLAINED_DIR / f"{name}.{lang}.txt", capsys.readouterr().out)
 
 
 # --- verdicts ---------------------------------------------------------------------

@@ -26,7 +26,7 @@ LAYOUTS = {
     " [main:o.a.z.s.q.{cls}$Inner@1] - {text}",
     "full": "[main] {level} org.apache.zookeeper.server.{cls} - {text}",
 }
-WITHOUT_ADVICE = set(  # their text alone supports no verdict
+KEYS_WITHOUT_ADVICE = set(  # their text alone supports no verdict
     """
     ack.old audit auth client.password cnx.listener cnx.queue container.failed
     controller dynamic embedded epoch.old fle.malformed kerberos log.read nio om.behind
@@ -92,7 +92,7 @@ def test_every_warning_and_error_template_gets_a_verdict() -> None:
     assert len(reads) > 350
     assert all(entry.verdict for entry in reads)
     keys = {entry.key for entry in reads if entry.verdict.how.key == "read.look"}
-    assert keys == WITHOUT_ADVICE | {"client.io"}  # its reason is made up here
+    assert keys == KEYS_WITHOUT_ADVICE | {"client.io"}  # its reason is made up here
     assert {entry.verdict.kind for entry in reads if entry.verdict} == set(KINDS)
 
 

@@ -51,7 +51,7 @@ def test_invalid_epoch_is_rejected_with_a_short_message(text: bytes) -> None:
     assert len(str(error.value)) < 80, "the message shows no more than its beginning"
 
 
-def with_epochs(accepted: int | None, current: int | None) -> MemoryDisk:
+def disk_with_epochs(accepted: int | None, current: int | None) -> MemoryDisk:
     disk = MemoryDisk()
     for name, epoch in ((ACCEPTED, accepted), (CURRENT, current)):
         if epoch is not None:
@@ -72,7 +72,7 @@ def with_epochs(accepted: int | None, current: int | None) -> MemoryDisk:
 def test_missing_epoch_is_derived_from_the_log(
     accepted: int | None, current: int | None, found: tuple[int, int]
 ) -> None:
-    disk = with_epochs(accepted, current)
+    disk = disk_with_epochs(accepted, current)
     assert recover_epochs(disk, 0x500000003, alone=False) == found
     assert (read_epoch(disk, ACCEPTED), read_epoch(disk, CURRENT)) == found
 
@@ -84,7 +84,7 @@ def test_missing_epoch_is_derived_from_the_log(
 def test_epochs_that_contradict_the_log_are_rejected_and_left_unchanged(
     accepted: int | None, current: int | None, older: str
 ) -> None:
-    disk = with_epochs(accepted, current)
+    disk = disk_with_epochs(accepted, current)
     files = dict(disk.durable)
     with pytest.raises(
         StorageError, match=f"^{older}: .*: they date from different times"
@@ -94,12 +94,12 @@ def test_epochs_that_contradict_the_log_are_rejected_and_left_unchanged(
 
 
 def test_standalone_server_uses_the_newest_epoch() -> None:
-    assert recover_epochs(with_epochs(1, 2), 0x500000003, alone=True) == (5, 5)
-    assert recover_epochs(with_epochs(1, 6), 0x500000003, alone=True) == (6, 6)
+    assert recover_epochs(disk_with_epochs(1, 2), 0x500000003, alone=True) == (5, 5)
+    assert recover_epochs(disk_with_epochs(1, 6), 0x500000003, alone=True) == (6, 6)
 
 
 def test_crash_during_an_epoch_change_is_recovered() -> None:
-    disk = with_epochs(6, 4)
+    disk = disk_with_epochs(6, 4)
     save_epoch(disk, PENDING_EPOCH, 5)
     assert recover_epochs(disk, 0x500000003, alone=False) == (6, 5)
     assert disk.durable[CURRENT] == b"5"

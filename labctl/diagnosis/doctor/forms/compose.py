@@ -15,7 +15,7 @@ from labctl.diagnosis.doctor.model import Lifetime, Port, Server, Volume
 from labctl.system.yaml_lines import YamlError
 
 _CLIENT_VARIABLE = re.compile(r"ZOOKEEPER|(?:^|_)ZK(?:_|$)", re.IGNORECASE)
-_APPENDED = ("volumes", "ports", "configs", "secrets", "extra_hosts")
+_APPENDED_KEYS = ("volumes", "ports", "configs", "secrets", "extra_hosts")
 _EXTENDS_MAX = 5
 
 
@@ -181,7 +181,7 @@ def _merged(base: Located, top: Located, key: str = "") -> Located:
         return (top or base).with_value(
             environment.variables_of(base) | environment.variables_of(top)
         )
-    if key in _APPENDED and base.items:
+    if key in _APPENDED_KEYS and base.items:
         return base.with_value(base.items + top.items)
     if not base.entries or not top.entries:
         return top or base

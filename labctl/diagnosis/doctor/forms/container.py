@@ -81,10 +81,10 @@ def configure(server: Server, preparation: str = "") -> Server:
     id_unread = not server.complete
     if _EDITS.search(server.script) or _LISTS.search(server.script):
         server.mark_unread(Text("doctor.unread.command", {"name": server.name}))
-    config = _mounted(server)
+    config = _mounted_config(server)
     if config is None:
         server.notation = Notation(server.dialect)
-        config = Config(server.where, [*_generated(server)])
+        config = Config(server.where, [*_generated_config(server)])
     properties = [
         Setting(key, value, variable.where)
         for variable in server.variables.values()
@@ -170,7 +170,7 @@ def _follow_scripts(server: Server, preparation: str) -> None:
         server.mark_unread(Text("doctor.unread.command", {"name": server.name}))
 
 
-def _mounted(server: Server) -> Config | None:
+def _mounted_config(server: Server) -> Config | None:
     """Return the zoo.cfg that a volume provides; it overrides the variables."""
     paths = re.findall(r"(?<![\w./-])/[\w./-]+\.(?:cfg|properties)\b", server.script)
     paths = [file for file in paths if re.search(r"(?:zoo|zk)[^/]*$", file)]
@@ -200,7 +200,7 @@ def _mounted(server: Server) -> Config | None:
     return Config(server.where)
 
 
-def _generated(server: Server) -> Iterator[Setting]:
+def _generated_config(server: Server) -> Iterator[Setting]:
     """Yield the zoo.cfg that the image writes from its variables."""
     dialect = server.dialect
     if dialect is None:

@@ -16,7 +16,7 @@ from node.properties import PropertiesError, parse_properties
 FILE_NAMES = ("zoo.cfg", "zookeeper.properties")
 _KEY = re.compile(r"^\W{0,40}?(\w[\w.-]*)(?:\s*[=:：]|\s+\S+\s*$)")
 _KEYS_MAX = 200  # that are looked up
-_ENOUGH = 4  # known keys, however long the file is
+_KEYS_NEEDED = 4  # known keys, however long the file is
 _EXCERPT = re.compile(r"^\s*(?:```|\.\.\.|…|[>$] |cat |\[?\w+@)", re.MULTILINE)
 
 
@@ -29,10 +29,10 @@ def is_zoo_cfg(text: str) -> bool:
     """Return whether a text is a zoo.cfg: no script, and with enough known keys."""
     lines = [line for line in map(str.strip, text.splitlines()) if line[:1] not in "#!"]
     keys = [key[1] for key in map(_KEY.match, lines) if key]
-    known_keys = [*islice(filter(is_key, keys[:_KEYS_MAX]), _ENOUGH)]
+    known_keys = [*islice(filter(is_key, keys[:_KEYS_MAX]), _KEYS_NEEDED)]
     if text.startswith("#!") or not known_keys:
         return False
-    return len(known_keys) >= min(len(lines) / 3, _ENOUGH)
+    return len(known_keys) >= min(len(lines) / 3, _KEYS_NEEDED)
 
 
 def is_excerpt(config: Config) -> bool:
