@@ -187,8 +187,8 @@ class Client:
 
     def disconnect(self) -> None:
         """Close the connection, possibly losing data in flight."""
-        losing = hasattr(self, "out") and self.rng.random() < 0.5
-        self._end_connection(losing=losing)
+        is_lossy = hasattr(self, "out") and self.rng.random() < 0.5
+        self._end_connection(losing=is_lossy)
 
     def _end_connection(self, *, losing: bool) -> None:
         if hasattr(self, "out"):

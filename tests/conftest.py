@@ -95,8 +95,8 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
     for marker, (name, missing) in _NEEDS.items():
         if item.get_closest_marker(marker) is None:
             continue
-        if lack := missing():
-            pytest.skip(f"{name}: {lack}")
+        if missing_tool := missing():
+            pytest.skip(f"{name}: {missing_tool}")
 
 
 @pytest.fixture(autouse=True)

@@ -89,7 +89,7 @@ def test_every_node_module_is_either_public_or_forbidden_to_labctl():
     """node/README.md lists the public modules, and the contract the forbidden ones."""
     readme = (ROOT / "node/README.md").read_text()
     (row,) = re.findall(r"^\| lab \|.*", readme, re.MULTILINE)
-    published = {f"node.{name}" for name in re.findall(r"`(\w+)(?:\.py|/)`", row)}
+    public_modules = {f"node.{name}" for name in re.findall(r"`(\w+)(?:\.py|/)`", row)}
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())
     (closed,) = (
         set(contract["forbidden_modules"])
@@ -97,10 +97,10 @@ def test_every_node_module_is_either_public_or_forbidden_to_labctl():
         if contract["name"] == "The lab reads only what the node publishes"
     )
     parts = {".".join(name.split(".")[:2]) for name in modules(ROOT)}
-    assert published | closed == {
+    assert public_modules | closed == {
         name for name in parts if name.startswith("node.") and name != "node.__main__"
     }
-    assert not published & closed
+    assert not public_modules & closed
 
 
 def test_import_cycle_through_type_checking_is_found(tmp_path: Path):

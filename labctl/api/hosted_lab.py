@@ -110,11 +110,11 @@ class HostedLab:
         """Wait for a client fault to fire; a simulated lab waits in virtual time."""
         if not self.caller.sandbox:
             return has_fired(self.lab, fault, timeout_s)
-        while not (fired := has_fired(self.lab, fault)) and timeout_s > 0:
+        while not (did_fire := has_fired(self.lab, fault)) and timeout_s > 0:
             step = f"{math.ceil(min(timeout_s, 1) * 1000)}ms"
             self.run(["wait", step])
             timeout_s -= 1
-        return fired
+        return did_fire
 
     def use_reaper(self) -> None:
         """Let testcontainers remove the containers of a test run that is killed."""
@@ -156,8 +156,8 @@ class HostedLab:
         for line in lines[-TIMELINE_MAX:]:
             seconds = (line.at_ms - lines[0].at_ms) / 1000
             node = f"n{line.node}" if line.node else ""
-            why = f" ({text(line.why)})" if line.why else ""
-            rows.append(f"t+{seconds:<7.3f} {node:<3} {text(line.what)}{why}")
+            reason = f" ({text(line.why)})" if line.why else ""
+            rows.append(f"t+{seconds:<7.3f} {node:<3} {text(line.what)}{reason}")
         return "\n".join(rows)
 
     def _reserve_ports(self, spec: LabSpec) -> int:

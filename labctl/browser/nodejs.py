@@ -56,5 +56,5 @@ def _run(app: Path, code: str) -> subprocess.CompletedProcess[str]:
 
 def _require_success(result: subprocess.CompletedProcess[str]) -> None:
     if result.returncode:
-        why = result.stderr.strip().rpartition("\n")[2]
-        raise LabError.of("site.broken", ENVIRONMENT, why=why[:_WHY_MAX])
+        reason = result.stderr.strip().rpartition("\n")[2]
+        raise LabError.of("site.broken", ENVIRONMENT, why=reason[:_WHY_MAX])

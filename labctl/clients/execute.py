@@ -136,8 +136,8 @@ def result_text(result: CommandResult) -> Text:
     params |= {"path": path, "parent": path.rpartition("/")[0]}
     orphan = (kind, call.err) == ("create", Err.NO_NODE)
     reason = "NO_PARENT" if orphan else result.result
-    why = text_or_literal(f"data.err.{reason}", result.result, params)
-    failed = {"result": result.result, "why": why, "part": part}
+    cause = text_or_literal(f"data.err.{reason}", result.result, params)
+    failed = {"result": result.result, "why": cause, "part": part}
     key = "data.failed.multi" if command.kind == "multi" else "data.failed"
     return Text(key, {**params, **failed})
 

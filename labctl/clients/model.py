@@ -84,11 +84,11 @@ class Model:
 
     def close(self, zxid: int, session: int) -> None:
         """Close a session and delete its ephemeral znodes."""
-        owned = [
+        owned_paths = [
             path for path, (_, stat) in self.nodes.items() if stat.owner == session
         ]
         if session:
-            for path in owned:
+            for path in owned_paths:
                 self._remove(zxid, path)
 
     def _create(self, zxid: int, call: Call) -> Result:

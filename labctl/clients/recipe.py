@@ -83,10 +83,10 @@ class _Round:
         await self._hold_lock(client, path)
 
     async def _queued_lock(self, client: Client) -> None:
-        created = await client.call(
+        create_reply = await client.call(
             "create", f"{self.root}/n-", flags=EPHEMERAL | SEQUENTIAL
         )
-        own_name = (created.value or "").rpartition("/")[2]
+        own_name = (create_reply.value or "").rpartition("/")[2]
         while True:
             names = (await client.call("children", self.root)).names
             before = [name for name in sorted(names) if name < own_name]

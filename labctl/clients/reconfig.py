@@ -85,9 +85,9 @@ async def _reconfigure(
         except (TimeoutError, AllServersDown):
             pass
     name = ERROR_NAMES.get(err, str(err))
-    why = text_or_literal(f"reconfig.err.{name}", name)
+    reason = text_or_literal(f"reconfig.err.{name}", name)
     code = TIMED_OUT if err in _TRANSIENT_ERRORS else ASKED_FALSE
-    raise LabError.of("reconfig.refused", code, why=why, limit=f"{LIMIT_S:g}")
+    raise LabError.of("reconfig.refused", code, why=reason, limit=f"{LIMIT_S:g}")
 
 
 async def _read_config(client: Client) -> Members:
@@ -108,10 +108,10 @@ def _request(
 ) -> ReconfigRequest:
     """Return the request that turns the current members into the wanted ones."""
     joining = [sid for sid, role in roles.items() if current.roles.get(sid) != role]
-    leaving = [sid for sid in current.roles if sid not in roles]
+    leaving_sids = [sid for sid in current.roles if sid not in roles]
     return ReconfigRequest(
         ",".join(server_line(target, target.node(sid)) for sid in joining) or None,
-        ",".join(map(str, leaving)) or None,
+        ",".join(map(str, leaving_sids)) or None,
         None,
         current.version,
     )

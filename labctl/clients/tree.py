@@ -112,8 +112,8 @@ def _format_znode(path: str, root: str, znode: Znode) -> str:
     line = " " + "  " * depth + name
     if znode.data:
         data = "".join(c if c.isprintable() else repr(c)[1:-1] for c in znode.data)
-        short = data if len(data) <= _DATA_SHOWN else data[: _DATA_SHOWN - 1] + "…"
-        line += f" = {short}"
+        short_data = data if len(data) <= _DATA_SHOWN else data[: _DATA_SHOWN - 1] + "…"
+        line += f" = {short_data}"
     line += f"  v{znode.version}"
     return line + (f"  ephemeral 0x{znode.owner:x}" if znode.owner else "")
 

@@ -28,17 +28,17 @@ def final_history(servers: Sequence[Entries]) -> list[Txn]:
     log, which has no gap there, does not contain.
     """
     for first, second in combinations(servers, 2):
-        shared = first.keys() & second.keys()
-        conflicts = [hex(zxid) for zxid in shared if first[zxid] != second[zxid]]
+        shared_keys = first.keys() & second.keys()
+        conflicts = [hex(zxid) for zxid in shared_keys if first[zxid] != second[zxid]]
         if conflicts:
             zxids = ", ".join(sorted(conflicts)[:5])
             raise Contradiction(f"two servers logged different things at {zxids}")
     entries = {zxid: entry for log in servers for zxid, entry in log.items()}
     runs = [run for log in servers for run in _contiguous_runs(sorted(log))]
     for run in runs:
-        present = set(run)
+        present_zxids = set(run)
         for zxid in [z for z in entries if run[0] < z < run[-1]]:
-            if zxid not in present:
+            if zxid not in present_zxids:
                 del entries[zxid]
     headers = [header_of(entries[zxid]) for zxid in sorted(entries)]
     return [Txn(txn.zxid, txn.session, txn.cxid, txn.type) for txn in headers]

@@ -72,14 +72,14 @@ def _check_distinct(writes: list[tuple[int, Call, int]]) -> Iterator[str]:
 
 def _check_real_time(writes: list[tuple[int, Call, int]]) -> Iterator[str]:
     """Rule 2: a write answered before another was sent has the smaller zxid."""
-    answered = sorted(
+    reply_times = sorted(
         (call.returned, zxid) for zxid, call, _ in writes if call.returned is not None
     )
     index = 0
     newest = -1
     for zxid, call, _ in sorted(writes, key=lambda write: write[1].called):
-        while index < len(answered) and answered[index][0] < call.called:
-            newest = max(newest, answered[index][1])
+        while index < len(reply_times) and reply_times[index][0] < call.called:
+            newest = max(newest, reply_times[index][1])
             index += 1
         if zxid < newest:
             yield (

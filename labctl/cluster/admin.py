@@ -154,8 +154,8 @@ class AdminClient:
             raise LabError.of(
                 "admin.unheard", ENVIRONMENT, sid=sid, why=error
             ) from error
-        why = reply.decode("utf-8", "replace").strip() or status
-        raise LabError.of("admin.refused", CONFLICT, sid=sid, why=why)
+        reason = reply.decode("utf-8", "replace").strip() or status
+        raise LabError.of("admin.refused", CONFLICT, sid=sid, why=reason)
 
     def _exchange(
         self, sid: int, request_line: tuple[str, str], body: bytes

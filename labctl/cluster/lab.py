@@ -179,8 +179,8 @@ class OpenLab:
         """Print the quorum status and a next step; return the nodes' status."""
         views = self.look()
         self.console.print(verdict_phrase(views, self.changed_rule()))
-        if full := self.full_disk(views):
-            self.console.print(full)
+        if disk_message := self.full_disk(views):
+            self.console.print(disk_message)
         self.console.print(self._next_step(views))
         return views
 

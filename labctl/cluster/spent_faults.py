@@ -27,12 +27,12 @@ def forget_spent(ledger: Ledger, admin: AdminClient) -> None:
 
 def full_disk(entries: Iterable[Entry], sid: int) -> str:
     """Return the full-disk fault that keeps this node from starting, or ""."""
-    full = (
+    disk_faults = (
         fault
         for fault in entries
         if fault.detail.startswith("full") and sid in fault.commands
     )
-    return next((entry.id for entry in full), "")
+    return next((entry.id for entry in disk_faults), "")
 
 
 def used_up_client_faults(listings: Iterable[Mapping[str, Any] | None]) -> set[str]:

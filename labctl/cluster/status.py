@@ -157,16 +157,16 @@ def _under_changed_rule(
     voters = [view for view in views if view.node.voter]
     down_sids = tuple(view.node.sid for view in voters if not view.up)
     serving = sum(view.serving for view in voters)
-    short = rule.need - len(voters) + len(down_sids)
+    shortfall = rule.need - len(voters) + len(down_sids)
     params = {
         "have": serving,
         "most": most,
         "voters": len(voters),
         "down": down_sids,
-        "short": short,
+        "short": shortfall,
         "rule": rule_text(rule),
     }
-    if short > 0:
+    if shortfall > 0:
         return Text("verdict.start.changed-rule", params)
     key = "verdict.split.changed-rule" if serving > most else "verdict.no.changed-rule"
     return Text(key, params)

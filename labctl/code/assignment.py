@@ -59,9 +59,9 @@ def watch_file(ctx: Context, path: Path, on_report: OnReport) -> None:
             continue
         _show_report(ctx, path, source, report, on_report)
         ctx.console.print(Text("code.watching", {"path": str(path)}))
-        while (saved := _reread(path, source)) == source:
+        while (saved_source := _reread(path, source)) == source:
             clock.sleep(_POLL_S)
-        source = saved
+        source = saved_source
 
 
 class _SavedAgain(Exception):

@@ -93,5 +93,5 @@ def exercises(folder: Path) -> Iterable[str]:
 
 def recordings(folder: Path) -> Iterable[str]:
     """Return the names of the recordings, newest first."""
-    saved = sorted(home().glob("runs/*.jsonl*"), reverse=True)
-    return ("latest", *lab_names(), *(path.name.split(".")[0] for path in saved))
+    run_paths = sorted(home().glob("runs/*.jsonl*"), reverse=True)
+    return ("latest", *lab_names(), *(path.name.split(".")[0] for path in run_paths))

@@ -41,8 +41,8 @@ def adopt(spec: LabSpec, lab: str, folder: Path) -> Topology:
     if len(set(sids)) != len(sids):
         raise _config_error(files[-1].path, Text("config.same-id"))
     if missing := _members(files[0]).keys() - set(sids):
-        absent = Text("config.no-file", {"nodes": tuple(missing)})
-        raise _config_error(files[0].path, absent)
+        message = Text("config.no-file", {"nodes": tuple(missing)})
+        raise _config_error(files[0].path, message)
     order = sorted(zip(nodes, files, strict=True), key=lambda pair: pair[0].sid)
     tick_ms = _int_setting(files[0].settings, "tickTime", 3000)
     return Topology(
@@ -109,8 +109,8 @@ def check(path: Path) -> None:
         load_config(str(path))
     except ConfigError as error:
         key = "not-here" if isinstance(error, UnsupportedConfigError) else "refused"
-        why = Text(f"doctor.{key}", {"why": str(error)})
-        raise LabError(why, Text(f"doctor.{key}.repair"), USAGE) from error
+        reason = Text(f"doctor.{key}", {"why": str(error)})
+        raise LabError(reason, Text(f"doctor.{key}.repair"), USAGE) from error
 
 
 def _read(path: Path) -> _ConfigFile:

@@ -36,8 +36,8 @@ def read_lab_file(path: Path, options: LabSpec) -> LabFile:
         key: _setting_value(v) for key, v in file.data.get("settings", {}).items()
     }
     for key in settings:
-        if why := _setting_problem(key):
-            raise file.wrong(("settings", key), why)
+        if reason := _setting_problem(key):
+            raise file.wrong(("settings", key), reason)
     fields = {name.replace("-", "_"): value for name, value in file.data.items()}
     spec = LabSpec(
         **{name: fields[name] for name in LabSpec._fields if name in fields}

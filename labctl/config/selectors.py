@@ -101,9 +101,9 @@ def _no_match_error(
 ) -> LabError:
     params = {"words": " ".join(selectors), "up": tuple(n.sid for n in nodes if n.up)}
     has_leader = any(_ROLES["leader"](node) for node in nodes)
-    why = (
+    reason = (
         "target.empty"
         if has_leader or "leader" not in selectors
         else "target.no-leader"
     )
-    return LabError.of(why, NO_MATCH, "target.hint", **params)
+    return LabError.of(reason, NO_MATCH, "target.hint", **params)

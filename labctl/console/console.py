@@ -201,20 +201,20 @@ class Console:
         elapsed_s = max(0.0, line.at_ms - self.origin_ms) / 1000
         node_label = f"n{line.node}" if line.node else ""
         summary = self.text(line.what)
-        why = self.text(line.why) if line.why else ""
+        cause = self.text(line.why) if line.why else ""
         if self.plain:
             seen = f"[{src}]" if src else ""
-            reason = f"({why})" if why else ""
+            reason = f"({cause})" if cause else ""
             parts = (f"t+{elapsed_s:.2f}", tag, node_label, summary, reason, seen)
             self._print(RichText(" ".join(part for part in parts if part)))
             return
         number = f"{tag:<6}" if tag else ""
         head = f"{_MARGIN}t+{elapsed_s:<6.2f} {number}{node_label:<4}"
-        gap = " " * max(2, _WHAT_CELLS - cell_len(summary)) if why else ""
+        gap = " " * max(2, _WHAT_CELLS - cell_len(summary)) if cause else ""
         seen = f"  [{src}]" if src else ""
         width = self.out.width if self.out.is_terminal else math.inf
-        if why or cell_len(head + summary + seen) <= width:
-            self._columns(head + summary + gap, why + seen)
+        if cause or cell_len(head + summary + seen) <= width:
+            self._columns(head + summary + gap, cause + seen)
         else:  # a long path is never broken
             self._columns(head + summary, "")
             self._print(RichText(" " * cell_len(head) + seen.strip()))

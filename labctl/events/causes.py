@@ -201,8 +201,8 @@ def _disrupts_peer(record: Record, sid: int, own_sid: int) -> bool:
 
 def _peer_left(record: Record, sid: int) -> bool:
     """Return whether the peer stopped or left its role, closing its connections."""
-    leaving = (events.LeadershipLost, events.LeaderLost, events.NodeStopped)
-    return record.node == sid and isinstance(record.event, leaving)
+    exit_events = (events.LeadershipLost, events.LeaderLost, events.NodeStopped)
+    return record.node == sid and isinstance(record.event, exit_events)
 
 
 def _covers(record: Record, kind: type[Any], zxid: int) -> bool:

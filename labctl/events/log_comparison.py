@@ -92,8 +92,8 @@ def advance_log(log: NodeLog, event: object) -> NodeLog:
     match event:
         case events.TxnsLogged(first=first, last=last, txns=txns):
             new = batch_spans(first, last, txns)
-            logged = union_spans(log.logged, new)
-            return log._replace(logged=logged, cut=subtract_spans(log.cut, new))
+            logged_spans = union_spans(log.logged, new)
+            return log._replace(logged=logged_spans, cut=subtract_spans(log.cut, new))
         case events.TxnsCommitted(first=first, last=last, txns=txns):
             committed = union_spans(log.committed, batch_spans(first, last, txns))
             return log._replace(committed=committed)

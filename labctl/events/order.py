@@ -86,14 +86,14 @@ def _causes(by_time: Sequence[Record]) -> list[set[int]]:
     """Return, for each record, the indices of the records that must precede it."""
     index_by_id = {record.id: index for index, record in enumerate(by_time)}
     published, leaders = _index_batches(by_time)
-    last_of: dict[tuple[int, str], int] = {}
+    last_index: dict[tuple[int, str], int] = {}
     all_causes = []
     for index, record in enumerate(by_time):
         causes = {index_by_id[cause] for cause in record.cause if cause in index_by_id}
         incarnation = (record.node, record.boot)
-        if incarnation in last_of:
-            causes.add(last_of[incarnation])
-        last_of[incarnation] = index
+        if incarnation in last_index:
+            causes.add(last_index[incarnation])
+        last_index[incarnation] = index
         if isinstance(record.event, _WRITES):
             causes |= _write_causes(record, published, leaders)
         nearby = {c for c in causes if by_time[c].at_ms - record.at_ms <= LATE_MS}

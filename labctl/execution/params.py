@@ -110,8 +110,8 @@ class Param:
         if self.type is not Path:
             return text
         if os.access(text, os.F_OK) and not os.access(text, os.R_OK):
-            why = f"Path {text!r} is not readable."
-            raise self._invalid("usage.bad-value", text, why=why)
+            reason = f"Path {text!r} is not readable."
+            raise self._invalid("usage.bad-value", text, why=reason)
         return Path(text)
 
     def _number(self, text: str) -> Any:

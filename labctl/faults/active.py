@@ -59,8 +59,8 @@ def fault_rows(lab: OpenLab) -> list[FaultRow]:
         for command, commands in kinds.items():
             parts += [_parse_row(sid, command, fields) for fields in commands]
         if condition == UP:
-            applied = {row.part_id for row in parts if row.sid == sid}
-            parts += _unapplied(ledger, sid, applied)
+            applied_ids = {row.part_id for row in parts if row.sid == sid}
+            parts += _unapplied(ledger, sid, applied_ids)
     used_up = used_up_client_faults(listings)
     return [row for row in parts if row.fault not in used_up]
 

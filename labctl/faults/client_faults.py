@@ -88,8 +88,8 @@ def set_client_fault(lab: OpenLab, spec: ClientFaultSpec) -> str:
         lab.record_command(*_command_line(spec), ())
         description = Text("as-is", {"text": f"{spec.kind} {detail}"})
         expectation = spec.kind.replace("hold", "delay")
-        why = Text(f"client.expect.{expectation}")
-        monitor.note(0, Text("fault.set", {"fault": fault, "what": description}), why)
+        cause = Text(f"client.expect.{expectation}")
+        monitor.note(0, Text("fault.set", {"fault": fault, "what": description}), cause)
         lab.record_event(event)  # first: the fault may fire before the last node has it
         commands = {sid: [command] for sid in lab.topology.sids}
         try:
@@ -143,14 +143,14 @@ def disconnect_clients(lab: OpenLab, client: str) -> list[str]:
             by_node.setdefault(sid, []).append(connected)
     if not by_node:
         raise LabError.of("client.not-connected", NO_MATCH, target=client)
-    dropped: list[int] = []
+    dropped_ids: list[int] = []
     with lab.monitor() as monitor:
         lab.record_command("disconnect", [client if session else ALL_CLIENTS], ())
         # Each node gets only its own sessions: a client that moves is not hit twice.
         for sid, sessions in by_node.items():
-            dropped += _send_sessions(lab, sid, "disconnect", sessions)
+            dropped_ids += _send_sessions(lab, sid, "disconnect", sessions)
         _narrate_so_far(monitor)
-    return [*map(session_name, dropped)]
+    return [*map(session_name, dropped_ids)]
 
 
 def trace_clients(lab: OpenLab) -> None:

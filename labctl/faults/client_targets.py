@@ -100,11 +100,11 @@ def _owner_of(lab: OpenLab, path: str) -> int:
         raise LabError.of("client.no-znode", NO_MATCH, path=path)
     children = [f"{path.rstrip('/')}/{name}" for name in znodes[path]["names"]]
     sessions = live_sessions(lab)
-    owned = [
+    owned_znodes = [
         znodes[candidate]
         for candidate in (path, *children)
         if candidate in znodes and znodes[candidate]["ephemeral_owner"] in sessions
     ]
-    if not owned:
+    if not owned_znodes:
         raise LabError.of("client.no-owner", NO_MATCH, path=path)
-    return int(min(owned, key=lambda znode: znode["czxid"])["ephemeral_owner"])
+    return int(min(owned_znodes, key=lambda znode: znode["czxid"])["ephemeral_owner"])

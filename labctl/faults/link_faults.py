@@ -52,8 +52,8 @@ def partition(
         "partition", grammar.links_between(groups), detail, for_ms, real=real
     )
     overlap = sum(map(len, groups)) > len({sid for group in groups for sid in group})
-    why = Text("partition.overlap" if overlap else "partition.why")
-    _disrupt(lab, spec, Text("partition.set", {"groups": _group_names(groups)}), why)
+    reason = Text("partition.overlap" if overlap else "partition.why")
+    _disrupt(lab, spec, Text("partition.set", {"groups": _group_names(groups)}), reason)
 
 
 def cut(lab: OpenLab, link: str, for_ms: int, *, real: bool = False) -> None:
@@ -62,8 +62,8 @@ def cut(lab: OpenLab, link: str, for_ms: int, *, real: bool = False) -> None:
     spec = LinkFaultSpec("cut", links, for_ms=for_ms, real=real)
     params = {"links": _format_arrows(links)}
     one_way = any((b, a) not in links for a, b in links)
-    why = Text("cut.one-way" if one_way else "cut.why")
-    _disrupt(lab, spec, Text("cut.set", params), why)
+    reason = Text("cut.one-way" if one_way else "cut.why")
+    _disrupt(lab, spec, Text("cut.set", params), reason)
 
 
 def unplug(lab: OpenLab, targets: Sequence[str], for_ms: int) -> None:
@@ -96,8 +96,8 @@ def hold(lab: OpenLab, link: str, kind: str, for_ms: int) -> None:
     params: dict[str, object] = {"links": _format_arrows(links), "type": kind}
     params["limit"] = f"{lab.topology.sync_limit_s:g}"
     key = "hold.set-from" if kind else "hold.set"
-    why = Text("hold.why-from" if kind else "hold.why", params)
-    _announce(lab, spec, Text(key, params), why)
+    reason = Text("hold.why-from" if kind else "hold.why", params)
+    _announce(lab, spec, Text(key, params), reason)
     params["nodes"] = tuple({receiver for _, receiver in links})
     key = "hold.stale" if kind in ("COMMIT", "INFORM") else "hold.later"
     lab.console.print(Text(key, params))
@@ -115,8 +115,8 @@ def delay(
     params = {"links": _format_arrows(links), "late": detail}
     silent_ms = min(latency.ms, for_ms or latency.ms)  # everything arrives when it ends
     within_limit = silent_ms < lab.topology.sync_limit_s * 1000
-    why = Text("delay.why" if within_limit else "delay.too-long")
-    _announce(lab, spec, Text("delay.set", params), why)
+    reason = Text("delay.why" if within_limit else "delay.too-long")
+    _announce(lab, spec, Text("delay.set", params), reason)
 
 
 def heal_faults(lab: OpenLab, target: str) -> None:

@@ -107,15 +107,15 @@ def check_wipe_is_safe(
     With `out_of_model`, return a warning instead of refusing.
     """
     voters = {view.node.sid for view in views if view.node.voter}
-    absent = voters - {view.node.sid for view in views if view.serving}
+    absent_sids = voters - {view.node.sid for view in views if view.serving}
     wiped_voters = voters & set(wiped)
     quorum_size = len(voters) // 2 + 1
-    if not wiped_voters or len(wiped_voters | absent) < quorum_size:
+    if not wiped_voters or len(wiped_voters | absent_sids) < quorum_size:
         return None
     params = {
         "wiped": tuple(sorted(wiped_voters)),
-        "away": tuple(sorted(absent - wiped_voters)),
-        "have": len(wiped_voters | absent),
+        "away": tuple(sorted(absent_sids - wiped_voters)),
+        "have": len(wiped_voters | absent_sids),
         "voters": len(voters),
     }
     if not out_of_model:

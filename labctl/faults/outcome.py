@@ -196,8 +196,8 @@ def print_outcome(lab: OpenLab, monitor: EventMonitor, *, always: bool = True) -
     before = verdict(monitor.before)
     leader = monitor.cluster.leader()
     previous = (before.leader, before.epoch)
-    changed = leader is not None and previous != (leader.sid, leader.epoch)
-    if not always and not (changed and before.leader):
+    has_changed = leader is not None and previous != (leader.sid, leader.epoch)
+    if not always and not (has_changed and before.leader):
         return
     params = {
         "old": before.leader,

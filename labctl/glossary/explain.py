@@ -186,9 +186,9 @@ def _round(source: ExampleSource) -> Text | None:
 
 def _election_time(source: ExampleSource) -> Text | None:
     for peer in source.cluster.peers.values():
-        if (decided := peer.ballots.decided) is not None and decided.how == "vote":
-            params = {"sid": peer.sid, "took": decided.took_ms}
-            return Text("live.took", {**params, "leader": decided.leader})
+        if (decision := peer.ballots.decided) is not None and decision.how == "vote":
+            params = {"sid": peer.sid, "took": decision.took_ms}
+            return Text("live.took", {**params, "leader": decision.leader})
     return None
 
 

@@ -52,24 +52,24 @@ def nearest(question: str, lang: str) -> list[Passage]:
     average = sum(counts.total() for _, counts in index) / len(index)
     on_topic = not is_off_topic(words)
     topics = [match.term for match in matches(question)[:1] if on_topic]
-    covered: dict[Passage, float] = {}
+    coverage: dict[Passage, float] = {}
     scores: dict[Passage, float] = {}
     for passage, counts in index:
-        shared = words & counts.keys()
-        share = math.fsum(weights[word] for word in shared) / total_weight
+        shared_words = words & counts.keys()
+        share = math.fsum(weights[word] for word in shared_words) / total_weight
         if passage.term in topics or share >= (_MIN_COVERAGE if on_topic else 1):
             length = 1 - _LENGTH_WEIGHT + _LENGTH_WEIGHT * counts.total() / average
             bonus = _ENTRY_BONUS if passage.source.startswith("labctl") else 1
-            covered[passage] = share
+            coverage[passage] = share
             relevance = math.fsum(
                 weights[word] * counts[word] / (counts[word] + _SATURATION * length)
-                for word in shared
+                for word in shared_words
             )
             scores[passage] = bonus * share * relevance
     ranked = sorted(scores, key=lambda p: (p.term not in topics, -scores[p]))
     best = ranked[:2]
     entries = all(entry.source.startswith("labctl") for entry in best)
-    return sorted(best, key=lambda entry: covered[entry] < 1) if entries else best
+    return sorted(best, key=lambda entry: coverage[entry] < 1) if entries else best
 
 
 def _rarity(word: str, lang: str) -> float:

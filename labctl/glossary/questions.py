@@ -95,8 +95,8 @@ def _score(words: Words, term: str) -> float:
     )
     matched_words = words & frozenset().union(*forms)
     mentioned = (words - matched_words) & _explanation(term)
-    covered = (_weight(matched_words) + _weight(mentioned) / 2) / _weight(words)
-    return 0.6 * closest + 0.4 * covered
+    coverage = (_weight(matched_words) + _weight(mentioned) / 2) / _weight(words)
+    return 0.6 * closest + 0.4 * coverage
 
 
 @cache

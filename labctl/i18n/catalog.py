@@ -106,8 +106,8 @@ def parse_catalog(source: str, file: str) -> dict[str, Translations]:
             english = key
         if english is None or chinese is None:
             missing = _LANGUAGE_TAGS[english is not None]
-            why = f"{key!r} has no line that begins with {missing!r}"
-            raise ValueError(f"{file}:{_line_number(key, source)}: {why}")
+            reason = f"{key!r} has no line that begins with {missing!r}"
+            raise ValueError(f"{file}:{_line_number(key, source)}: {reason}")
         texts[key] = english, chinese
     return texts
 

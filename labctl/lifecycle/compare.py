@@ -143,9 +143,9 @@ def _temporary_lab(spec: LabSpec) -> Iterator[OpenLab]:
 
 async def _run_script(lab: OpenLab, script: Script, *, strict: bool) -> Outcome:
     outcome: Outcome = {}
-    fired: list[Event] = []
+    events: list[Event] = []
     async with client_session(lab, [1], _SESSION_MS) as client:
-        client.on_event = fired.append
+        client.on_event = events.append
         for place, command in script.items():
             try:
                 answer = await with_timeout(
@@ -157,9 +157,9 @@ async def _run_script(lab: OpenLab, script: Script, *, strict: bool) -> Outcome:
             await with_timeout(
                 client.call("sync", "/"), [1]
             )  # its events come before this
-            if fired:
-                outcome[EVENTS, place] = _events(fired, strict=strict)
-                fired.clear()
+            if events:
+                outcome[EVENTS, place] = _events(events, strict=strict)
+                events.clear()
         for sid in lab.topology.sids:  # while the script's ephemerals are alive
             async with client_session(lab, [sid], _SESSION_MS) as reader:
                 outcome |= await _tree(reader, sid)

@@ -115,12 +115,12 @@ def show_members(lab: OpenLab) -> None:
 
 def _reconfigure(lab: OpenLab, monitor: EventMonitor, target: Topology) -> None:
     """Request the new membership, and narrate until the ensemble has settled."""
-    staying = [sid for sid in nodes_to_try(lab, None) if sid in target.sids]
-    config = reconfig.reconfigure(lab, staying, target)
+    staying_sids = [sid for sid in nodes_to_try(lab, None) if sid in target.sids]
+    config = reconfig.reconfigure(lab, staying_sids, target)
     if config is None:
         lab.console.print(Text("members.already"))
         return
-    if {*staying} <= {*lab.topology.java}:  # their logs do not say who votes now
+    if {*staying_sids} <= {*lab.topology.java}:  # their logs do not say who votes now
         monitor.cluster = state_from_views(target, lab.look())._replace(
             config=config.version
         )

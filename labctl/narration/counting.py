@@ -17,15 +17,15 @@ def count_text(
     groups = cluster.groups
     if groups is None:
         return simple_count
-    won = groups.won(sids)
+    won_groups = groups.won(sids)
     params = {
         "votes": tuple(sids),
-        "won": ", ".join(map(str, won)),
-        "have": len(won),
+        "won": ", ".join(map(str, won_groups)),
+        "have": len(won_groups),
         "need": groups.need,
         "groups": len(groups.weighted_groups),
     }
-    return Text("counted.groups" if won else "counted.no-group", params)
+    return Text("counted.groups" if won_groups else "counted.no-group", params)
 
 
 def vote_count(event: events.ElectionDecided | events.QuorumAgreed) -> Text:

@@ -54,9 +54,9 @@ def record_verdicts(machine: "VirtualMachine", folder: Path) -> None:
     if machine.monitor is None:
         return
     machine.monitor.inspect()
-    recorded = len(recorded_verdicts(folder))
-    new = list(machine.monitor.verdicts.values())[recorded:]
+    verdict_count = len(recorded_verdicts(folder))
+    new = list(machine.monitor.verdicts.values())[verdict_count:]
     origin = Origin(folder.name, _BOOT, "simulator/lab/monitored.py:1")
-    for number, (after_ms, verdict) in enumerate(new, start=recorded + 1):
+    for number, (after_ms, verdict) in enumerate(new, start=verdict_count + 1):
         at_ms = machine.origin_ms + after_ms + _DELAY_MS
         append_event(folder, origin, number, at_ms, GuaranteeBroken(*verdict))

@@ -67,20 +67,20 @@ class VoteMatrix(Result):
             )
         console.show(table)
         for sid in voters:
-            if (decided := cluster.peers[sid].ballots.decided) is not None:
-                params = {**decided._asdict(), "sid": sid, "took": decided.took_ms}
-                params["have"] = len(decided.votes)
-                includes_leader = decided.leader in decided.votes
+            if (decision := cluster.peers[sid].ballots.decided) is not None:
+                params = {**decision._asdict(), "sid": sid, "took": decision.took_ms}
+                params["have"] = len(decision.votes)
+                includes_leader = decision.leader in decision.votes
                 key = "votes.decided" if includes_leader else "votes.decided-others"
                 simple_count = Text(key, params)
-                problem = deviation(cluster, sid, decided)
+                problem = deviation(cluster, sid, decision)
                 console.print(
                     with_deviation(cluster, simple_count, problem)
                     if problem
                     else simple_count
                 )
                 if cluster.groups:
-                    console.print(count_text(cluster, simple_count, decided.votes))
+                    console.print(count_text(cluster, simple_count, decision.votes))
 
     def document(self, console: Console) -> Json:
         """Return each changed vote."""

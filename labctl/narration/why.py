@@ -161,10 +161,10 @@ def ballots(cluster: ClusterState, sid: int) -> tuple[CastVote, ...]:
 def vote_comparisons(cluster: ClusterState, sid: int) -> tuple[Text, ...]:
     """Explain why this node's vote beats each rival, and list unheard voters."""
     election = cluster.peers[sid].ballots
-    decided = election.decided
-    if decided is not None and decided.how == "join" and decided.leader != sid:
-        params = {"leader": decided.leader, "have": len(decided.votes)}
-        return (Text("why.joined", {**params, "need": decided.need}),)
+    decision = election.decided
+    if decision is not None and decision.how == "join" and decision.leader != sid:
+        params = {"leader": decision.leader, "have": len(decision.votes)}
+        return (Text("why.joined", {**params, "need": decision.need}),)
     best = election.vote
     if best is None or best.leader not in cluster.peers:
         return ()

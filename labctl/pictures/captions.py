@@ -133,8 +133,8 @@ class Captions:
         old, new = event.old_leader, event.new_leader
         rule = _RULES.get(reason_for(event))
         side = _reachable_voters(state, sid)
-        matters = {sid, new} <= {*side} and state.agree(side)
-        if not (matters and rule and new != old and self._is_first_report(new)):
+        is_relevant = {sid, new} <= {*side} and state.agree(side)
+        if not (is_relevant and rule and new != old and self._is_first_report(new)):
             return None
         if rule == "zxid" and old in state.peers:
             held_writes = writes.held_by(new, state)
@@ -149,19 +149,19 @@ class Captions:
     def _overlap(self, leader: int, writes: Writes) -> Caption | None:
         """Explain why the new leader has the last committed write that others lack."""
         state = self.state
-        decided = state.peers[leader].ballots.decided
-        saved = [write for write in writes.held_by(leader, state) if write.safe]
-        if not decided or not saved or state.groups:
+        decision = state.peers[leader].ballots.decided
+        safe_writes = [write for write in writes.held_by(leader, state) if write.safe]
+        if not decision or not safe_writes or state.groups:
             return None
-        savers = holders(saved[-1], state)
-        voters = tuple(sorted(decided.votes))
+        savers = holders(safe_writes[-1], state)
+        voters = tuple(sorted(decision.votes))
         if {*voters} <= {*savers} or not (state.agree(savers) and state.agree(voters)):
             return None
-        write = saved[-1].label
+        write = safe_writes[-1].label
         self.majorities = {"write": write, "saved": savers, "voted": voters}
-        shared = tuple(sid for sid in savers if sid in voters)
+        shared_sids = tuple(sid for sid in savers if sid in voters)
         return caption(
-            "overlap", shared=shared, write=write, saved=savers, voted=voters
+            "overlap", shared=shared_sids, write=write, saved=savers, voted=voters
         )
 
     def _looking(self, sid: int) -> Caption | None:

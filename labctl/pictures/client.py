@@ -31,11 +31,11 @@ class Client:
         """Apply record `number`; return the messages that the client sent or got."""
         messages = []
         # A real server may publish a proposal after the client has the reply.
-        answered = [
+        ok_zxids = [
             receipt["zxid"] for receipt in self.receipts if receipt["status"] == "ok"
         ]
         for write in proposed:
-            if write.via and hex(write.zxid) not in answered:
+            if write.via and hex(write.zxid) not in ok_zxids:
                 messages += self._request(number, write, record.node)
         if isinstance(record.event, ClientDid):
             messages += self._reply(number, record.event)

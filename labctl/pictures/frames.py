@@ -115,7 +115,7 @@ def _fault(fault: FaultSet) -> dict[str, Any]:
 
 def _server(peer: NodeState, agreed: Spans) -> dict[str, Any]:
     vote = _vote(peer)
-    stored = union_spans(
+    stored_spans = union_spans(
         peer.log.logged, up_to(agreed, peer.log.base)
     )  # log and snapshot
     return {
@@ -125,7 +125,7 @@ def _server(peer: NodeState, agreed: Spans) -> dict[str, Any]:
         "epoch": peer.current_epoch or peer.epoch,
         "serving": peer.serving,
         "zxid": show(peer.log.last),
-        "transactions": count(stored),
+        "transactions": count(stored_spans),
         "vote": max(vote.leader, 0) if vote else 0,
     }
 

@@ -107,12 +107,12 @@ def table(run: Recording, scope: Scope, lang: str) -> str:
     start_ms = run.records[0].at_ms
     for number, record, line in narrated(run):
         if scope.first <= number <= scope.last:
-            why = text(line.why, lang) if line.why else ""
+            cause = text(line.why, lang) if line.why else ""
             stamp = f"{(record.at_ms - start_ms) / 1000:.3f}"
             kind = type(record.event).__name__
             summary = text(line.what, lang)
             name = f"e{number}"
-            row = [name, stamp, line.node, kind, line.level, summary, why, record.src]
+            row = [name, stamp, line.node, kind, line.level, summary, cause, record.src]
             writer.writerow(row)
     return out.getvalue()
 
@@ -130,11 +130,11 @@ def cast(run: Recording, scope: Scope, lang: str) -> str:
         clock += min(_IDLE_MAX_S, elapsed - before)
         before = elapsed
         summary = text(line.what, lang)
-        why = text(line.why, lang) if line.why else ""
+        reason = text(line.why, lang) if line.why else ""
         gap = " " * max(2, 34 - cell_len(summary))
         node = f"n{line.node}" if line.node else "  "
         label = f"\x1b[2mt+{elapsed:<6.2f}\x1b[0m {node:4}{summary}"
-        label += f"{gap}\x1b[2m{why}\x1b[0m" if why else ""
+        label += f"{gap}\x1b[2m{reason}\x1b[0m" if reason else ""
         out.append(
             json.dumps([round(clock, 3), "o", label + "\r\n"], ensure_ascii=False)
         )

@@ -164,9 +164,9 @@ def _rows(
     before = run.records[scope.first - 1].at_ms
     for number in range(scope.first, scope.last + 1):
         record = run.records[number - 1]
-        changed = _changed_node(states[number - 1], states[number])
-        if number in ends or changed:
-            sid = changed or record.node
+        changed_node = _changed_node(states[number - 1], states[number])
+        if number in ends or changed_node:
+            sid = changed_node or record.node
             lower_bounds = [y, last_y.get(sid, TOP) + ROW]
             lower_bounds += [y_of[sent] + ROW for sent in sender.get(number, ())]
             if real:

@@ -164,10 +164,10 @@ def _arrow_label(placed: PlacedArrow, lane: int, taken: Boxes) -> Label:
     times = f" ×{arrow.repeats}" if arrow.repeats > 1 else ""
     span = abs(x2 - x1) / lane or 1
     near = (0.5 / span, 1 - 0.5 / span)  # in the first gap, in the last
-    narrow = lane < LANE  # there a label would hide its arrow: short, and above it
+    is_narrow = lane < LANE  # there a label would hide its arrow: short, and above it
     places = (
-        (caption + times, x1 + (x2 - x1) * part, y1 + (y2 - y1) * part - 12 * narrow)
-        for caption in (arrow.label, arrow.kind)[narrow:]
+        (caption + times, x1 + (x2 - x1) * part, y1 + (y2 - y1) * part - 12 * is_narrow)
+        for caption in (arrow.label, arrow.kind)[is_narrow:]
         for part in ((*near, *_LABEL_POSITIONS) if span > 1 else _LABEL_POSITIONS)
     )
     return _first_free(places, taken)

@@ -35,12 +35,12 @@ def of_write(
     match record.event:
         case events.TxnsProposed() if writes.proposed:
             write = writes.proposed[0]
-            why = "forwarded" if write.via not in (0, sid) else ""
+            reason = "forwarded" if write.via not in (0, sid) else ""
             if len(state.voters) == 1:
-                why = "alone"
+                reason = "alone"
             labels_text = _named(writes.proposed)
             proposed = caption(
-                "proposed", why, write=labels_text, node=write.via, leader=sid
+                "proposed", reason, write=labels_text, node=write.via, leader=sid
             )
             if write.via:
                 return proposed
@@ -67,12 +67,12 @@ def of_sync(
                 return _sync_sent(mode, sid, learner, state, writes)
         case events.SyncReceived():
             kept = writes.held_by(sid, state)
-            dropped = [
+            dropped_writes = [
                 write for write in writes.held_by(sid, before) if write not in kept
             ]
-            if dropped:
-                why = "safe" if any(write.safe for write in dropped) else ""
-                result = caption("dropped", why, node=sid, write=_named(dropped))
+            if dropped_writes:
+                why = "safe" if any(write.safe for write in dropped_writes) else ""
+                result = caption("dropped", why, node=sid, write=_named(dropped_writes))
                 return result._replace(why=None) if state.changed_rule else result
         case events.LeaderEstablished(epoch=epoch) if len(state.voters) > 1:
             adopted = _named(writes.became_safe)
@@ -107,13 +107,13 @@ def _logged(
     write = logged[-1]
     if write.safe and write not in writes.became_safe:
         return None
-    why = "majority" if write.safe else ""
+    reason = "majority" if write.safe else ""
     if state.groups or state.reconfiguring:
-        why = "uncounted"
+        reason = "uncounted"
     if len(state.voters) == 1:
-        why = "alone"
+        reason = "alone"
     count = {"have": len(holders(write, state)), "voters": len(state.voters)}
-    return caption("logged", why, node=sid, write=_named(logged), **count)
+    return caption("logged", reason, node=sid, write=_named(logged), **count)
 
 
 def _committed(sid: int, committed: list[Write], state: ClusterState) -> Caption | None:

@@ -35,8 +35,8 @@ class LabList(Result):
 
     def show(self, console: Console) -> None:
         """Print one row for each lab, then one for each stray resource."""
-        for name, why in self.unread.items():
-            console.print(Text("ls.unseen", {"lab": name, "why": why}))
+        for name, reason in self.unread.items():
+            console.print(Text("ls.unseen", {"lab": name, "why": reason}))
         if self.labs:
             console.show(_table(self.labs, console))
         elif not self.unread:
@@ -55,12 +55,12 @@ class LabList(Result):
 
     def document(self, console: Console) -> Json:
         """Return the status of each lab."""
-        unread = [
-            {"lab": n, "why": console.text(why)} for n, why in self.unread.items()
+        unreadable = [
+            {"lab": n, "why": console.text(reason)} for n, reason in self.unread.items()
         ]
         others = {"others": [*map(_row, self.others)]} if self.inventory else {}
         labs = [lab.document(console) for lab in self.labs]
-        return {"labs": labs, "unread": unread, **others}
+        return {"labs": labs, "unread": unreadable, **others}
 
 
 def list_labs(console: Console, *, everything: bool) -> LabList:

@@ -21,8 +21,8 @@ class RunList(Result):
 
     def show(self, console: Console) -> None:
         """Print one row for each recording."""
-        for name, why in self.unread.items():
-            console.print(Text("runs.unread", {"name": name, "why": why}))
+        for name, reason in self.unread.items():
+            console.print(Text("runs.unread", {"name": name, "why": reason}))
         if not self.rows:
             if not self.unread:
                 console.print(Text("runs.none"))
@@ -40,10 +40,10 @@ class RunList(Result):
 
     def document(self, console: Console) -> Json:
         """Return the summaries of the recordings as JSON."""
-        unread = [
-            {"run": n, "why": console.text(why)} for n, why in self.unread.items()
+        unreadable = [
+            {"run": n, "why": console.text(reason)} for n, reason in self.unread.items()
         ]
-        return {"runs": [row._asdict() for row in self.rows], "unread": unread}
+        return {"runs": [row._asdict() for row in self.rows], "unread": unreadable}
 
 
 @dataclass
@@ -79,13 +79,13 @@ class RunDiff(Result):
 
     def document(self, console: Console) -> Json:
         """Return each side's first differing event."""
-        parting = self.parting
+        divergence = self.parting
         return {
-            "same": parting is None,
+            "same": divergence is None,
             "alike": self.alike,
-            "node": parting.node if parting else None,
-            "a": _document(parting.a, console) if parting else None,
-            "b": _document(parting.b, console) if parting else None,
+            "node": divergence.node if divergence else None,
+            "a": _document(divergence.a, console) if divergence else None,
+            "b": _document(divergence.b, console) if divergence else None,
         }
 
 

@@ -55,8 +55,8 @@ class StatusReport(Result):
             console.print(Text("guarantee.earlier", dated))
         shown_views = [view for view in self.views if view.node.sid in self.sids]
         console.show(_table(self.lab, shown_views, self.active))
-        if full := self.lab.full_disk(self.views):
-            console.print(full)
+        if disk_message := self.lab.full_disk(self.views):
+            console.print(disk_message)
         on = tuple(v.node.sid for v in self.views if v.answer and v.answer.stepping)
         if on:
             console.print(Text("step.status", {"nodes": on}))

@@ -55,7 +55,7 @@ class Watch:
             return
         console = self.lab.console
         if console.quiet:  # one document for each event
-            why = line.why and console.text(line.why)
+            reason = line.why and console.text(line.why)
             kind = type(record.event).__name__
             event = {
                 "v": 1,
@@ -63,7 +63,7 @@ class Watch:
                 "node": line.node or None,
                 "kind": kind,
             }
-            console.document({**event, "what": console.text(line.what), "why": why})
+            console.document({**event, "what": console.text(line.what), "why": reason})
         elif self.columns:
             self._in_column(line)
         else:
@@ -98,7 +98,7 @@ class Watch:
             return
         before = " " * (width * sids.index(line.node))
         pieces = [] if line.bare else [console.text(line.what)]
-        pieces += [console.fit(f"┊ {logged.message}") for logged in line.java]
+        pieces += [console.fit(f"┊ {log_line.message}") for log_line in line.java]
         for content in pieces:
             for piece in RichText(content).wrap(console.out, width - 1):
                 console.raw(lead + before + str(piece))

@@ -175,8 +175,8 @@ class Cluster:
             exit_status = json.loads(link.read_channel(_STATUS_CHANNEL) or "{}")
             link.close()
         if exit_status.get("status") != "Success":
-            why = exit_status.get("message") if exit_status else errors.decode()
-            raise LabError.of("cluster.refused", ENVIRONMENT, why=why or "?")
+            reason = exit_status.get("message") if exit_status else errors.decode()
+            raise LabError.of("cluster.refused", ENVIRONMENT, why=reason or "?")
         return output
 
     def connect(self, pod: str, port: int) -> socket.socket:
@@ -259,8 +259,8 @@ def _connection_errors() -> Iterator[None]:
     try:
         yield
     except _CONNECTION_ERRORS as error:
-        why = innermost(error)
-        raise LabError.of("cluster.unheard", ENVIRONMENT, why=why) from error
+        reason = innermost(error)
+        raise LabError.of("cluster.unheard", ENVIRONMENT, why=reason) from error
 
 
 def _parse_reply(status: int, reply: bytes) -> Object:
@@ -271,11 +271,11 @@ def _parse_reply(status: int, reply: bytes) -> Object:
         answer = {"message": reply.decode("utf-8", "replace")}
     if status < HTTPStatus.BAD_REQUEST:
         return cast(Object, answer)
-    why = " ".join(str(answer.get("message") or status).split())
+    reason = " ".join(str(answer.get("message") or status).split())
     if status in (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN):
-        raise LabError.of("cluster.forbidden", ENVIRONMENT, why=why)
+        raise LabError.of("cluster.forbidden", ENVIRONMENT, why=reason)
     code = CONFLICT if status == HTTPStatus.CONFLICT else ENVIRONMENT
-    raise LabError.of("cluster.refused", code, why=why)
+    raise LabError.of("cluster.refused", code, why=reason)
 
 
 def _no_cluster(why: str) -> LabError:

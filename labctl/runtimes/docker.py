@@ -86,8 +86,8 @@ class DockerRuntime(RemoteFiles):
             files["conf/zoo.cfg"] = (self.folder / f"n{sid}" / "zoo.cfg").read_bytes()
         boot = os.urandom(4).hex()
         container = call(lambda: self._new_container(sid, boot))
-        for packed in filter(None, (changed, _packed(files))):  # each costs a mount
-            call(partial(container.put_archive, "/", packed))
+        for archive in filter(None, (changed, _packed(files))):  # each costs a mount
+            call(partial(container.put_archive, "/", archive))
         call(container.start)
 
     def terminate(self, sid: int) -> None:
@@ -156,8 +156,8 @@ class DockerRuntime(RemoteFiles):
         container = self._container(sid)
         if container is None:
             return []
-        packed = find(lambda: b"".join(container.get_archive("/data/version-2")[0]))
-        return [] if packed is None else logs_in(packed)
+        archive = find(lambda: b"".join(container.get_archive("/data/version-2")[0]))
+        return [] if archive is None else logs_in(archive)
 
     def last_words(self, sid: int) -> str:
         """Return the container's last output line that is not a JSON event."""
@@ -258,7 +258,7 @@ class DockerRuntime(RemoteFiles):
             binds += java.mounts(member.distribution)
             options = java.options(member.distribution, self.folder / f"n{sid}")
         tmpfs = dict.fromkeys(self._unused_volumes(image), "")
-        created = api.create_container(
+        container = api.create_container(
             image,
             name=f"{self.prefix}-{sid}",
             hostname=f"n{sid}",
@@ -271,7 +271,7 @@ class DockerRuntime(RemoteFiles):
             networking_config=api.create_networking_config(network),
             **options,
         )
-        return self.client.containers.get(created["Id"])
+        return self.client.containers.get(container["Id"])
 
     def _unused_volumes(self, image: str) -> list[str]:
         """Return the volumes that an image declares besides /data.
@@ -285,8 +285,8 @@ class DockerRuntime(RemoteFiles):
     def _address(self, sid: int) -> str:
         """Return the node's address on the lab's network; "": it has none now."""
         node = self._container(sid)
-        joined = node.attrs["NetworkSettings"]["Networks"] if node else {}
-        return str(joined.get(self.prefix, {}).get("IPAddress") or "")
+        networks = node.attrs["NetworkSettings"]["Networks"] if node else {}
+        return str(networks.get(self.prefix, {}).get("IPAddress") or "")
 
     def _replace(self, sid: int) -> bytes:
         """Remove the node's container; return /conf if a reconfig may have changed it.

@@ -138,18 +138,18 @@ def _refusal(error: Exception) -> LabError:
     if not isinstance(error, docker.errors.APIError):
         return _no_engine(error)
     explanation = " ".join(str(error.explanation or error).split())
-    why = _FULL_ID.sub(r"\1", explanation)  # as `docker ps` shows an id
+    reason = _FULL_ID.sub(r"\1", explanation)  # as `docker ps` shows an id
     for words, key in _KNOWN.items():
         if words in explanation.lower():
-            return LabError.of(key, ENVIRONMENT, why=why)
+            return LabError.of(key, ENVIRONMENT, why=reason)
     if error.status_code == _HTTP_CONFLICT:
-        return LabError.of("docker.conflict", CONFLICT, why=why)
-    return LabError.of("docker.failed", ENVIRONMENT, why=why)
+        return LabError.of("docker.conflict", CONFLICT, why=reason)
+    return LabError.of("docker.failed", ENVIRONMENT, why=reason)
 
 
 def _no_engine(error: Exception) -> LabError:
-    why = innermost(error)
-    return LabError.of("docker.no-engine", ENVIRONMENT, hint="docker.hint", why=why)
+    reason = innermost(error)
+    return LabError.of("docker.no-engine", ENVIRONMENT, hint="docker.hint", why=reason)
 
 
 def ready(client: DockerClient) -> Generator[Text, None, str]:

@@ -155,8 +155,8 @@ class KubernetesRuntime(RemoteFiles):
         """Return the pod's last log line, or else why Kubernetes stopped it."""
         lines = [line.strip() for line in self._lines(sid, events=False) if line]
         termination = _ended(self._pod(sid) or {}) or {}
-        why = termination.get("message") or termination.get("reason") or ""
-        return lines[-1] if lines else str(why)
+        reason = termination.get("message") or termination.get("reason") or ""
+        return lines[-1] if lines else str(reason)
 
     def remove(self) -> list[str]:
         """Delete all of this lab's Kubernetes objects, including its volumes."""

@@ -141,13 +141,13 @@ def read_files(folder: Path) -> Files:
 
 def restore_files(folder: Path, files: Files) -> None:
     """Restore these files; readers that follow a stream keep their position."""
-    present = read_files(folder)
-    for name in present.keys() - files.keys():
+    current_files = read_files(folder)
+    for name in current_files.keys() - files.keys():
         if name.endswith(("events.jsonl", "lab.jsonl", "node.log")):
             (folder / name).write_bytes(b"")
         elif name != "lab.json":  # without it the lab would be gone for a moment
             (folder / name).unlink()
     for name, data in files.items():
-        if present.get(name) != data:
+        if current_files.get(name) != data:
             (folder / name).parent.mkdir(parents=True, exist_ok=True)
             (folder / name).write_bytes(data)

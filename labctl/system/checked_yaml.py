@@ -49,12 +49,12 @@ class CheckedYaml:
             text = path.read_text(encoding="utf-8")
             self.data, self.lines = read(text)
         except YamlError as error:
-            why = Text("ex.yaml", {"why": error.why})
+            reason = Text("ex.yaml", {"why": error.why})
             lookalike = self._lookalike(text, range(error.line - 2, error.line + 1))
-            raise lookalike or self._error_at(error.line, "", why) from None
+            raise lookalike or self._error_at(error.line, "", reason) from None
         except (OSError, UnicodeDecodeError) as error:
-            why = Text("ex.yaml", {"why": getattr(error, "strerror", "") or error})
-            raise self._error_at(1, "", why) from None
+            reason = Text("ex.yaml", {"why": getattr(error, "strerror", "") or error})
+            raise self._error_at(1, "", reason) from None
         try:
             _compiled(schema)(self.data)
         except JsonSchemaValuesException as found:
@@ -83,10 +83,10 @@ class CheckedYaml:
     def _lookalike(self, text: str, suspects: Container[int]) -> LabError | None:
         for number, line in enumerate(text.split("\n"), 1):
             if number in suspects and (lookalike := _LOOKALIKE.search(line)):
-                why = Text(
+                reason = Text(
                     f"ex.sign.{ord(lookalike[0][-1]):04x}", {"column": lookalike.end()}
                 )
-                return self._error_at(number, "", why)
+                return self._error_at(number, "", reason)
         return None
 
     def _error_at(self, line: int, field: str, why: Text) -> LabError:

@@ -99,8 +99,8 @@ class ZooKeeperLab(Lab):
             return ""
         path = Path(mkdtemp(prefix="quorumlab-failed-"), "run.html")
         self._execute(["export", f"--out={path}"], echo=False, exclusive=False)
-        saved = text(Text("testing.page", {"path": path}), language())
-        return f"{self.timeline()}\n{saved}"
+        message = text(Text("testing.page", {"path": path}), language())
+        return f"{self.timeline()}\n{message}"
 
     def _start(self) -> None:
         self._host = shared_host()

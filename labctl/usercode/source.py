@@ -75,8 +75,8 @@ def read_source(path: Path) -> Source:
         with path.open("rb") as file:
             data = file.read(SIZE_MAX + 1)
     except OSError as error:
-        why = innermost(error)
-        raise LabError.of("code.unreadable", USAGE, path=str(path), why=why) from None
+        cause = innermost(error)
+        raise LabError.of("code.unreadable", USAGE, path=str(path), why=cause) from None
     if len(data) > SIZE_MAX:
         raise LabError.of("code.too-large", USAGE, path=str(path), kb=SIZE_MAX // 1024)
     text = _decode(data).replace("\r\n", "\n").replace("\r", "\n")

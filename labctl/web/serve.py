@@ -103,10 +103,10 @@ async def listen(server: HttpServer, address: Address) -> int:
             if is_taken and port != ports[-1]:
                 continue
             number = error.errno or 0  # below 0: the name was not found
-            why = os.strerror(number) if number > 0 else error.strerror
+            reason = os.strerror(number) if number > 0 else error.strerror
             hint = "web.port.hint" if is_taken else "web.host.hint"
             raise LabError.of(
-                "web.port", ENVIRONMENT, hint, host=address.host, port=port, why=why
+                "web.port", ENVIRONMENT, hint, host=address.host, port=port, why=reason
             ) from error
     return port
 

@@ -232,13 +232,13 @@ class Model:
     def _set_data(self, header: TxnHeader, txn: SetDataTxn) -> None:
         node = self._existing_node(header, txn.path)
         self._check_version(header, txn.path, txn.version, node.version + 1)
-        changed = node._replace(
+        new_node = node._replace(
             data=txn.data,
             version=txn.version,
             mzxid=header.zxid,
             mtime=header.time_ms,
         )
-        self._put(txn.path, changed)
+        self._put(txn.path, new_node)
 
     def _existing_node(self, header: TxnHeader, path: str) -> Node:
         node = self.nodes.get(path)

@@ -389,8 +389,8 @@ class Checker:
         if fingerprint(tree) == reference.fingerprints[served.index + 1]:
             return
         at_end = served.index + 1 == len(reference.agreed)
-        why = difference(tree, reference.model) if at_end else "an older state"
-        raise Violation(f"Agreement: n{host.sid}'s tree at {served.zxid:#x}: {why}")
+        reason = difference(tree, reference.model) if at_end else "an older state"
+        raise Violation(f"Agreement: n{host.sid}'s tree at {served.zxid:#x}: {reason}")
 
     def finish(self, hosts: Iterable[CheckedServer]) -> None:
         """Check that every acknowledged write is on a quorum's disks, unchanged.

@@ -83,8 +83,8 @@ class SessionMonitor:
         for at_ms, sid in session.heard:
             # A learner reports its clients in its answer to the next PING.
             healthy_ms = max(self.disturbed_ms.get(sid, 0), self.serving_since_ms[sid])
-            reported = at_ms > healthy_ms and now_ms - at_ms > tick_ms
-            if sid == leader or reported:
+            is_reported = at_ms > healthy_ms and now_ms - at_ms > tick_ms
+            if sid == leader or is_reported:
                 contacts_ms.append(at_ms)
         if now_ms - max(contacts_ms) < session.timeout_ms - 1:  # clocks count whole ms
             self.report(Verdict("session-cut-short", (leader,), "", session_id))

@@ -40,11 +40,11 @@ Pack = Callable[[Path, Mapping[str, bytes]], Path]
 def tar(mode: str, ending: str) -> Pack:
     def pack(folder: Path, files: Mapping[str, bytes]) -> Path:
         path = folder / f"bundle{ending}"
-        with tarfile.open(path, mode) as packed:  # type: ignore[call-overload]
+        with tarfile.open(path, mode) as archive:  # type: ignore[call-overload]
             for name, data in files.items():
                 info = tarfile.TarInfo(f"./{name}")
                 info.size = len(data)
-                packed.addfile(info, io.BytesIO(data))
+                archive.addfile(info, io.BytesIO(data))
         return path
 
     return pack
@@ -52,9 +52,9 @@ def tar(mode: str, ending: str) -> Pack:
 
 def zipped(folder: Path, files: Mapping[str, bytes]) -> Path:
     path = folder / "bundle.zip"
-    with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as packed:
+    with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as archive:
         for name, data in files.items():
-            packed.writestr(name, data)
+            archive.writestr(name, data)
     return path
 
 
@@ -97,20 +97,20 @@ def test_files_with_the_same_name_are_distinguished_by_folder(tmp_path: Path) ->
 
 def link(target: str, kind: bytes = tarfile.SYMTYPE) -> Pack:
     def pack(folder: Path, _: Mapping[str, bytes]) -> Path:
-        with tarfile.open(folder / "x.tar", "w") as packed:
+        with tarfile.open(folder / "x.tar", "w") as archive:
             info = tarfile.TarInfo("conf/zoo.cfg")
             info.type, info.linkname = kind, target
-            packed.addfile(info)
+            archive.addfile(info)
         return folder / "x.tar"
 
     return pack
 
 
 def zip_link(folder: Path, _: Mapping[str, bytes]) -> Path:
-    with zipfile.ZipFile(folder / "x.zip", "w") as packed:
+    with zipfile.ZipFile(folder / "x.zip", "w") as archive:
         info = zipfile.ZipInfo("conf/zoo.cfg")
         info.external_attr = (stat.S_IFLNK | 0o777) << 16
-        packed.writestr(info, "/etc/passwd")
+        archive.writestr(info, "/etc/passwd")
     return folder / "x.zip"
 
 
@@ -130,10 +130,10 @@ def pax_bomb(folder: Path, _: Mapping[str, bytes]) -> Path:
     """Write a tar.gz file with a 300 MB pax header."""
     info = tarfile.TarInfo("x")
     info.type, info.size = tarfile.XHDTYPE, 300 << 20
-    with gzip.open(folder / "x.tar.gz", "wb", compresslevel=1) as packed:
-        packed.write(info.tobuf(tarfile.USTAR_FORMAT))
+    with gzip.open(folder / "x.tar.gz", "wb", compresslevel=1) as archive:
+        archive.write(info.tobuf(tarfile.USTAR_FORMAT))
         for _each in range(300):
-            packed.write(bytes(1 << 20))
+            archive.write(bytes(1 << 20))
     return folder / "x.tar.gz"
 
 

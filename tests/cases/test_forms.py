@@ -131,8 +131,8 @@ def test_verdict_lists_the_files_that_were_not_read(
         n: item for n, item in form(Ensemble()).items() if not n.startswith(absent)
     }
     code = Console("en").render(report.doctor([write(files, tmp_path)]))
-    *_, unread, verdict = capsys.readouterr().out.splitlines()
-    assert name in unread.partition("not read: ")[2]
+    *_, unread_line, verdict = capsys.readouterr().out.splitlines()
+    assert name in unread_line.partition("not read: ")[2]
     if (form.__name__, absent) in NO_SETTINGS_LEFT:
         assert (code, verdict.split()[0]) == (9, "inconclusive:")
     else:

@@ -138,12 +138,12 @@ def test_layout_detection_attempts_are_limited_on_noise() -> None:
     from labctl.diagnosis.logs import layout
 
     attempts = 0
-    real = layout.find_layout
+    real_find = layout.find_layout
 
     def counting(text: str) -> layout.Layout | None:
         nonlocal attempts
         attempts += 1
-        return real(text)
+        return real_find(text)
 
     patch = pytest.MonkeyPatch()
     patch.setattr(layout, "find_layout", counting)

@@ -58,10 +58,10 @@ def scenes() -> dict[str, list[Row]]:
 
 def _row(text: str) -> Row:
     command, *rest = text.strip().splitlines()
-    facts = dict(line.split(": ", 1) for line in rest if not line.startswith(" "))
+    fields = dict(line.split(": ", 1) for line in rest if not line.startswith(" "))
     lines = [line.strip() for line in rest if line.startswith(" ")]
-    code = int(facts.get("exit", 0))
-    return Row(command, code, facts.get("states", ""), facts.get("events", ""), lines)
+    code = int(fields.get("exit", 0))
+    return Row(command, code, fields.get("states", ""), fields.get("events", ""), lines)
 
 
 def perform(rows: list[Row], labctl: Labctl, scratch: Path) -> Iterator[Row]:
@@ -118,9 +118,9 @@ def _states(labctl: Labctl) -> str:
 def _event(record: dict[str, object]) -> str:
     name = str(record["event"])
     if name in LAB_EVENTS:
-        facts = [name, *filter(None, map(record.get, _LAB_FIELDS))]
+        fields = [name, *filter(None, map(record.get, _LAB_FIELDS))]
     elif name in _DECIDED:
-        facts = [f"n{record['node']}", name, *(record[key] for key in _DECIDED[name])]
+        fields = [f"n{record['node']}", name, *(record[key] for key in _DECIDED[name])]
     else:
-        facts = []
-    return " ".join(map(str, facts))
+        fields = []
+    return " ".join(map(str, fields))

@@ -59,8 +59,8 @@ def check_payloads(data: bytes) -> None:
         session, alive = quorum.unpack_revalidation(data)
     except ProtocolViolation:
         return
-    packed = quorum.pack_revalidation(session, alive=alive)
-    assert quorum.unpack_revalidation(packed) == (session, alive)
+    encoded = quorum.pack_revalidation(session, alive=alive)
+    assert quorum.unpack_revalidation(encoded) == (session, alive)
 
 
 def check_vote(data: bytes) -> None:

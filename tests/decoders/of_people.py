@@ -79,8 +79,8 @@ def _admin() -> AdminPort:
         run=lambda name, query: {"zxid": 1, "command": name, **query},
     )
     fake: Any = published
-    refused: Any = 401, "application/json", b"{}", {}
-    commands.snapshot = SimpleNamespace(answer=lambda *_: refused)
+    refusal: Any = 401, "application/json", b"{}", {}
+    commands.snapshot = SimpleNamespace(answer=lambda *_: refusal)
     owner = SimpleNamespace(fault_commands={})
     return AdminPort(fake, commands, owner)  # type: ignore[arg-type]  # of no node
 

@@ -74,10 +74,10 @@ def client_frames() -> tuple[bytes, ...]:
         b"".join([connect_request(), *requests[offset : offset + 3]])
         for offset in range(len(requests))
     ]
-    recorded = [step.request for step in java.STEPS]
+    samples = [step.request for step in java.STEPS]
     talks += [
         connect_request() + item + request(99, Op.PING)
-        for item in recorded
+        for item in samples
         if len(item) < 600
     ]
     return (*talks, *java.HELLOS, b"ruok", b"mntr\n", connect_request(session=7))
@@ -99,8 +99,8 @@ def quorum_packets() -> tuple[bytes, ...]:
         pack_packets(Batch(PacketType.NEWLEADER, [(1 << 32, b"server.1=h:1:2")], [()])),
     ]
     names = ("leader", "follower-diff", "follower-trunc", "observer")
-    recorded = [messages.data for name in names for messages in conversation(name)]
-    return (b"".join(bare), b"".join(packets), *packets, *(r for r in recorded if r))
+    samples = [messages.data for name in names for messages in conversation(name)]
+    return (b"".join(bare), b"".join(packets), *packets, *(r for r in samples if r))
 
 
 @cache
@@ -161,8 +161,8 @@ def logs() -> tuple[bytes, ...]:
         raise AssertionError("nothing to write")
     log.write(batch)
     ours = disk.read("log.1")
-    recorded = [path.read_bytes().rstrip(b"\0") for path in DISK.glob("log.*")]
-    return (ours, ours + bytes(64), java.LOG[:2000], *(r[:1500] for r in recorded))
+    samples = [path.read_bytes().rstrip(b"\0") for path in DISK.glob("log.*")]
+    return (ours, ours + bytes(64), java.LOG[:2000], *(r[:1500] for r in samples))
 
 
 @cache
@@ -179,8 +179,8 @@ def tree() -> Tree:
 @cache
 def snapshots() -> tuple[bytes, ...]:
     """Return sample snapshot files, written by our server and by Java's."""
-    recorded = [path.read_bytes() for path in DISK.glob("snapshot.*")]
-    small = [data for data in (java.SNAPSHOT, *recorded) if len(data) < 2000]
+    samples = [path.read_bytes() for path in DISK.glob("snapshot.*")]
+    small = [data for data in (java.SNAPSHOT, *samples) if len(data) < 2000]
     return (b"".join(file_chunks(tree(), 1)), b"".join(file_chunks(Tree(), 0)), *small)
 
 

@@ -106,8 +106,8 @@ def with_sectors_kept(old: bytes, new: bytes, kept: list[bool]) -> bytes:
     """Return a file's contents if only the `kept` sectors of `new` hit the disk."""
     old = old.ljust(len(new), b"\0")
     return b"".join(
-        (new if keep else old)[offset : offset + SECTOR]
-        for offset, keep in zip(sectors(new), kept, strict=True)
+        (new if is_kept else old)[offset : offset + SECTOR]
+        for offset, is_kept in zip(sectors(new), kept, strict=True)
     )
 
 

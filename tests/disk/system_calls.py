@@ -200,8 +200,8 @@ def recorded(root: Path, system: str = "linux") -> Iterator[Recorder]:
         else:
             patch.delattr(os, "fdatasync")
         if system == "darwin":
-            full = SimpleNamespace(F_FULLFSYNC=FULLFSYNC, fcntl=recorder.fcntl)
-            patch.setattr(durable, "fcntl", full)
+            fake_fcntl = SimpleNamespace(F_FULLFSYNC=FULLFSYNC, fcntl=recorder.fcntl)
+            patch.setattr(durable, "fcntl", fake_fcntl)
         if system == "win32":
             patch.delattr(os, "pwrite")
             patch.setattr(durable, "fcntl", None)

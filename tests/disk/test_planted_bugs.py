@@ -12,8 +12,8 @@ from tests.mutation.report import load_verdicts
 
 ESCAPED = [
     key
-    for key, (verdict, by) in load_verdicts().items()
-    if (verdict, by) == ("test", "tests/disk/test_real_files.py")
+    for key, (verdict, test_name) in load_verdicts().items()
+    if (verdict, test_name) == ("test", "tests/disk/test_real_files.py")
 ]
 
 

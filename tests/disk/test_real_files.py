@@ -166,13 +166,13 @@ class RecoveryChecker:
         recovery = store.recover()
         state = DiskState(zxids_in(recovery), *store.epochs(recovery.last_zxid))
         for epoch in (1, 2, 3):
-            following = max(recovery.last_zxid, make_zxid(epoch, 0)) + 1
+            next_zxid = max(recovery.last_zxid, make_zxid(epoch, 0)) + 1
             store = self._store(files)
             store.recover()
-            store.append([(following, entry(following, 1))])  # less than what is torn
+            store.append([(next_zxid, entry(next_zxid, 1))])  # less than what is torn
             store.flush()
             restarted = storage_on(store.log_disk, self.folder, self.preallocate_bytes)
-            assert zxids_in(restarted.recover()) == (*state.zxids, following)
+            assert zxids_in(restarted.recover()) == (*state.zxids, next_zxid)
         return state
 
     def _store(self, files: dict[str, bytes]) -> Store:

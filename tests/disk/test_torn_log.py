@@ -37,21 +37,21 @@ def records(zxids: list[int], size: int) -> bytes:
 def check_images(kind: str, images: Iterator[bytes], appended: list[int]) -> None:
     """Check the recovery of every image, and count the images."""
     allowed = [tuple(appended[:end]) for end in range(len(SYNCED), len(appended) + 1)]
-    count = refused = 0
+    count = refused_count = 0
     for data in images:
         count += 1
         result = recover_image({"snapshot.0": BASE, "log.1": data})
         if result.refused:
-            refused += 1
+            refused_count += 1
             assert "log.1" in result.refused
         else:
             assert result.zxids in allowed, (kind, count, result)
         if count % 16 == 0 and not result.refused:
             assert_accepts_writes({"snapshot.0": BASE, "log.1": data}, result.zxids)
-    assert refused < count, "who always refuses keeps nothing"
+    assert refused_count < count, "who always refuses keeps nothing"
     counted[kind] = counted.get(kind, 0) + count
     figures.count("disk", "images of a torn log judged", count)
-    figures.count("disk", "of them refused, with the file named", refused)
+    figures.count("disk", "of them refused, with the file named", refused_count)
 
 
 def assert_accepts_writes(image: Image, zxids: tuple[int, ...]) -> None:

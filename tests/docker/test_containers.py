@@ -106,10 +106,10 @@ def ensemble(image: str) -> Iterator[DockerEnsemble]:
     """Run three servers in containers, and assert that nothing remains afterwards."""
     with ExitStack() as stack:
         ensemble = DockerEnsemble(image, stack)
-        owned = ensemble.owned()
-        assert owned <= engine.resource_ids(), "what is looked for can be found"
+        resources = ensemble.owned()
+        assert resources <= engine.resource_ids(), "what is looked for can be found"
         yield ensemble
-    assert not owned & engine.resource_ids()
+    assert not resources & engine.resource_ids()
 
 
 def test_three_containers_fail_over_and_the_old_leader_rejoins(

@@ -20,8 +20,8 @@ from tests.e2e.ensemble import ROOT
 def test_the_compose_file_describes_servers_that_load(sid: int, tmp_path: Path):
     compose: Any = yaml.safe_load((ROOT / "docker-compose.yml").read_text())
     service = compose["services"][f"zoo{sid}"]
-    published = [port.split(":") for port in service["ports"]]
-    assert [port[:2] for port in published] == [
+    published_ports = [port.split(":") for port in service["ports"]]
+    assert [port[:2] for port in published_ports] == [
         ["127.0.0.1", str(2180 + sid)],
         ["127.0.0.1", str(8080 + sid)],
     ]

@@ -120,11 +120,11 @@ def test_recreated_container_keeps_the_reconfigured_quorum(
         client.create("/acknowledged")
     docker("stop", members.of(1), members.of(2))
 
-    changed = "a reconfig has changed the members to 1, 2: they count"
+    message = "a reconfig has changed the members to 1, 2: they count"
     docker("start", members.of(1))
     for _ in range(2):
         # A vote takes 0.2 s; a server that sends its third vote has found no quorum.
-        members.wait_logged(1, "Notification time out: 800", after=changed)
+        members.wait_logged(1, "Notification time out: 800", after=message)
         assert members.role(1) == "alive, serves nobody: no quorum"
         docker("rm", "-f", members.of(1))
         members.make(1, 1)  # a new container with the old volume, as of a new image

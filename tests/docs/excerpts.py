@@ -72,8 +72,8 @@ def falsified(shown: list[str], *, real: bool = False) -> Iterator[list[str]]:
                 raised = hex(int(number[0], 16) + 1)
             else:
                 raised = str(int(number[0]) + 1).zfill(len(number[0]))
-            changed = line[: number.start()] + raised + line[number.end() :]
-            yield [*shown[:index], changed, *shown[index + 1 :]]
+            new_line = line[: number.start()] + raised + line[number.end() :]
+            yield [*shown[:index], new_line, *shown[index + 1 :]]
 
 
 def renewed(shown: list[str], printed: list[str]) -> list[str]:

@@ -32,9 +32,9 @@ def test_real_servers_may_differ_in_times_ports_sessions_and_order() -> None:
     printed = ["t+10.31 n2  at zxid 0x100000002", "t+10.40 n1 :24000 0x100008df12e0000"]
     assert matches_real(shown_lines, printed)
     assert not matches_real(shown_lines[:1], printed)
-    changed = list(falsified(shown_lines, real=True))
-    assert len(changed) == 3  # n1, n2 and the zxid
-    assert not any(matches_real(lines, printed) for lines in changed)
+    variants = list(falsified(shown_lines, real=True))
+    assert len(variants) == 3  # n1, n2 and the zxid
+    assert not any(matches_real(lines, printed) for lines in variants)
 
 
 def test_falsified_yields_one_variant_per_changed_number() -> None:

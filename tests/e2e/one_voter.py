@@ -12,8 +12,8 @@ ALONE = {"standaloneEnabled": "false"}
 
 def observers_are_served(folder: Path, kinds: Sequence[Launcher]) -> None:
     """Check that a single voter serves its observers in any start order."""
-    watching = range(2, len(kinds) + 1)
-    with Ensemble(folder, kinds, observers=watching, settings=ALONE) as servers:
+    observer_sids = range(2, len(kinds) + 1)
+    with Ensemble(folder, kinds, observers=observer_sids, settings=ALONE) as servers:
         for server in reversed(servers.servers):
             server.start()
         assert servers.wait_serving() is servers[1]

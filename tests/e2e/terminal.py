@@ -95,8 +95,8 @@ class Terminal:
 
     def cut(self) -> list[str]:
         """Return the lines that are wider than the terminal."""
-        joined = self._tmux("capture-pane", "-p", "-J", "-S", "-").splitlines()
-        return [line for line in joined if cell_len(line.rstrip()) > COLUMNS]
+        joined_lines = self._tmux("capture-pane", "-p", "-J", "-S", "-").splitlines()
+        return [line for line in joined_lines if cell_len(line.rstrip()) > COLUMNS]
 
     def wait_exited(self, commands: int) -> None:
         """Wait until this many commands have finished."""

@@ -160,6 +160,6 @@ def test_installed_package_includes_the_server_and_sample_configs(
 ):
     project = InstalledProject(tmp_path, wheel)
     assert "Usage: python -m node configfile" in project.run("-m", "node", "--help")
-    ask = "from labctl.config.adopt import matches\n"
-    ask += "print(*matches('conf/zoo_sample*.cfg'))"
-    assert len(project.run("-c", ask).split()) == 3
+    program = "from labctl.config.adopt import matches\n"
+    program += "print(*matches('conf/zoo_sample*.cfg'))"
+    assert len(project.run("-c", program).split()) == 3

@@ -184,18 +184,18 @@ def test_watches_fire_once_and_in_order(ensemble: Ensemble, client: KazooClient)
 
 def test_multi_transaction_is_atomic(client: KazooClient):
     client.create("/t", b"")
-    good = client.transaction()
-    good.check("/t", version=0)
-    good.create("/t/a", b"1")
-    good.set_data("/t", b"done")
-    good.delete("/t/a")
-    assert good.commit()[1] == "/t/a"
+    good_multi = client.transaction()
+    good_multi.check("/t", version=0)
+    good_multi.create("/t/a", b"1")
+    good_multi.set_data("/t", b"done")
+    good_multi.delete("/t/a")
+    assert good_multi.commit()[1] == "/t/a"
     assert client.get("/t")[0] == b"done"
-    bad = client.transaction()
-    bad.create("/t/b")
-    bad.check("/t", version=77)
-    bad.delete("/t")
-    first, failed, _ = bad.commit()
+    bad_multi = client.transaction()
+    bad_multi.create("/t/b")
+    bad_multi.check("/t", version=77)
+    bad_multi.delete("/t")
+    first, failed, _ = bad_multi.commit()
     assert isinstance(first, RolledBackError)
     assert isinstance(failed, BadVersionError)
     assert client.get_children("/t") == []

@@ -44,8 +44,8 @@ def test_write_by_one_client_is_readable_on_every_node(lab_cli: Cli) -> None:
     assert [document["nodes"][str(n)]["value"] for n in (1, 2, 3)] == ["1"] * 3
     assert "  a = 1  v0" in lab_cli.ok("tree", "--node", "3")
     assert "hold the same" in lab_cli.ok("tree", "--diff", "1", "3")
-    recorded = (lab_cli.home / "labs/default/lab.jsonl").read_text()
-    assert recorded.count("ClientDid") >= 9
+    journal_text = (lab_cli.home / "labs/default/lab.jsonl").read_text()
+    assert journal_text.count("ClientDid") >= 9
 
 
 def test_piped_shell_input_is_executed_line_by_line(lab_cli: Cli) -> None:
@@ -62,15 +62,15 @@ def test_piped_shell_input_is_executed_line_by_line(lab_cli: Cli) -> None:
 def test_naive_lock_causes_a_herd_effect_and_the_correct_lock_does_not(
     lab_cli: Cli,
 ) -> None:
-    bad = json.loads(
+    bad_report = json.loads(
         lab_cli.ok("recipe", "lock", "--bad", "--clients", "8", "-o", "json")
     )
-    good = json.loads(
+    good_report = json.loads(
         lab_cli.ok("recipe", "lock", "--good", "--clients", "8", "-o", "json")
     )
-    assert bad["woken"] == [7, 6, 5, 4, 3, 2, 1, 0]
-    assert good["woken"] == [1, 1, 1, 1, 1, 1, 1, 0]
-    assert (bad["most_inside"], good["most_inside"]) == (1, 1)
+    assert bad_report["woken"] == [7, 6, 5, 4, 3, 2, 1, 0]
+    assert good_report["woken"] == [1, 1, 1, 1, 1, 1, 1, 0]
+    assert (bad_report["most_inside"], good_report["most_inside"]) == (1, 1)
 
 
 def test_watches_and_sessions_are_listed_on_the_connected_node(lab_cli: Cli) -> None:

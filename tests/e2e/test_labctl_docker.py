@@ -39,8 +39,8 @@ def no_root_and_loopback_only(cli: Cli) -> None:
             bindings = container.attrs["NetworkSettings"]["Ports"]
             hosts = {b["HostIp"] for bound in bindings.values() for b in bound or ()}
             assert hosts == {"127.0.0.1"}
-            published = {port for port, bound in bindings.items() if bound}
-            assert published == {"2181/tcp", "8080/tcp"}
+            published_ports = {port for port, bound in bindings.items() if bound}
+            assert published_ports == {"2181/tcp", "8080/tcp"}
     finally:
         client.close()
 

@@ -128,20 +128,20 @@ def test_logs_use_zookeeper_wording(lab_cli: Cli) -> None:
 
 
 def test_logs_are_followed_across_a_restart(lab_cli: Cli) -> None:
-    following = lab_cli.popen("logs", "-f", "1", "--lines", "1")
+    follow_process = lab_cli.popen("logs", "-f", "1", "--lines", "1")
     try:
-        assert following.stdout is not None
-        assert following.stdout.readline().startswith("n1 | ")  # now it follows
+        assert follow_process.stdout is not None
+        assert follow_process.stdout.readline().startswith("n1 | ")  # now it follows
         lab_cli.ok("restart", "1")
-        for line in following.stdout:
+        for line in follow_process.stdout:
             if "Learner received UPTODATE message" in line:
                 break
         else:
             pytest.fail("the restarted node's log was not followed")
     finally:
-        following.send_signal(signal.SIGINT)
-        following.communicate(timeout=60)
-    assert following.returncode == 130
+        follow_process.send_signal(signal.SIGINT)
+        follow_process.communicate(timeout=60)
+    assert follow_process.returncode == 130
 
 
 def test_a_killed_follower_starts_no_election_and_up_starts_only_it(

@@ -71,7 +71,7 @@ def test_live_page_serves_fifty_viewers_despite_a_stalled_one(cli: Cli) -> None:
             await ask(web, f"/events?after={boot}-{start}") for _ in range(WATCHERS)
         ]
         end: asyncio.Future[int] = asyncio.get_running_loop().create_future()
-        watching = [
+        viewers = [
             asyncio.create_task(count_entries(ends, start, end)) for ends in streams
         ]
         killed = await asyncio.to_thread(cli.ok, "kill", "leader")
@@ -82,7 +82,7 @@ def test_live_page_serves_fifty_viewers_despite_a_stalled_one(cli: Cli) -> None:
         _, now = await newest_entry(web)
         end.set_result(now)
         await asyncio.to_thread(cli.ok, "do", "create /last 1")  # wakes who has all
-        for count in await asyncio.gather(*watching):
+        for count in await asyncio.gather(*viewers):
             assert count >= now - start
         slow[1].close()
 

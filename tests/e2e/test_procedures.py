@@ -398,14 +398,14 @@ def test_conditional_reconfig_and_config_watch(tmp_path):
         superuser(servers.leader().address) as admin,
         connected(servers.followers()[0].address) as client,
     ):
-        changed = Event()
-        data, _ = client.get("/zookeeper/config", watch=lambda _: changed.set())
+        change_event = Event()
+        data, _ = client.get("/zookeeper/config", watch=lambda _: change_event.set())
         version = int(data.decode().rpartition("version=")[2], 16)
         leaving = str(servers.followers()[1].sid)
         with pytest.raises(BadVersionError):
             admin.reconfig(None, leaving, None, from_config=version + 1)
         new, _ = admin.reconfig(None, leaving, None, from_config=version)
-        servers.wait_for(changed.is_set, "the watch fires")
+        servers.wait_for(change_event.is_set, "the watch fires")
         client.sync("/zookeeper/config")
         assert client.get("/zookeeper/config")[0] == new != data
 

@@ -13,9 +13,9 @@ pytestmark = pytest.mark.e2e
 def test_leader_retries_binding_a_busy_quorum_port_until_it_succeeds(
     tmp_path: Path,
 ) -> None:
-    quick = {"initLimit": 10}
+    settings = {"initLimit": 10}
     with (
-        Ensemble(tmp_path, [ours] * 3, settings=quick) as ensemble,
+        Ensemble(tmp_path, [ours] * 3, settings=settings) as ensemble,
         socket.socket() as outsider,
     ):
         elected = ensemble[3]

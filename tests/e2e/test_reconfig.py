@@ -27,9 +27,9 @@ def test_an_ensemble_grows_and_shrinks_while_it_runs(tmp_path: Path) -> None:
             (event["event"], tuple(event["voters"]))
             for event in servers[2].events_named("ConfigProposed", "ConfigActivated")
         ]
-        three, five = (1, 2, 3), (1, 2, 3, 4, 5)
+        three_sids, five = (1, 2, 3), (1, 2, 3, 4, 5)
         # A latecomer to the first election learns only the three-server configuration.
-        assert events[events.index(("ConfigActivated", three)) + 1 :][:2] == [
+        assert events[events.index(("ConfigActivated", three_sids)) + 1 :][:2] == [
             ("ConfigProposed", five),
             ("ConfigActivated", five),
         ]
@@ -39,25 +39,25 @@ def test_a_reconfig_moves_a_client_port(tmp_path: Path) -> None:
     """Connected clients stay, new ones use the new port, and a busy port is logged."""
     with Ensemble(tmp_path, [ours] * 3, settings=SETTINGS) as servers:
         servers.start()
-        moving = servers[1]
-        old, new = moving.ports, free_ports()
-        with superuser(moving.address) as client, socket.socket() as outsider:
-            moving.ports = old._replace(client=new.client)
-            client.reconfig(server_line(moving), None, None)
-            wait_for(moving.mode, "it answers at the new port", moving.log)
+        moved_server = servers[1]
+        old, new = moved_server.ports, free_ports()
+        with superuser(moved_server.address) as client, socket.socket() as outsider:
+            moved_server.ports = old._replace(client=new.client)
+            client.reconfig(server_line(moved_server), None, None)
+            wait_for(moved_server.mode, "it answers at the new port", moved_server.log)
             with pytest.raises(ConnectionRefusedError):
                 socket.create_connection((LOOPBACK, old.client))
             assert client.get_children("/") == ["zookeeper"], "still connected"
-            assert f"clientPort={new.client}" in moving.ask("conf")
+            assert f"clientPort={new.client}" in moved_server.ask("conf")
 
             outsider.bind((LOOPBACK, new.admin))
             outsider.listen()
-            moving.ports = old._replace(client=new.admin)
-            client.reconfig(server_line(moving), None, None)
+            moved_server.ports = old._replace(client=new.admin)
+            client.reconfig(server_line(moved_server), None, None)
             text = "Error reconfiguring client port"
-            wait_for(lambda: text in moving.log(), text, moving.log)
-            moving.ports = old._replace(client=new.client)
-            assert moving.mode(), "the port that it had stays"
+            wait_for(lambda: text in moved_server.log(), text, moved_server.log)
+            moved_server.ports = old._replace(client=new.client)
+            assert moved_server.mode(), "the port that it had stays"
 
 
 def test_reconfig_moves_quorum_and_election_ports(tmp_path: Path) -> None:

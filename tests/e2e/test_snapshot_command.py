@@ -128,8 +128,8 @@ def test_shed_clients_reconnect_elsewhere_and_keep_their_sessions(
             client.create("/mine", ephemeral=True)
             client.set_hosts(second.address)
             answered = fetch(first, ANYBODY, "shed_connections", b'{"percentage": 100}')
-            facts = json.loads(answered.body)
-            assert (facts["connections_shed"], facts["error"]) == (2, None)
+            document = json.loads(answered.body)
+            assert (document["connections_shed"], document["error"]) == (2, None)
             assert client.retry(client.exists, "/mine").ephemeralOwner == session[0]
             assert client.client_id == session
         page = f"http://localhost:{first.ports.admin}"

@@ -114,8 +114,8 @@ def test_user_container_reaches_the_servers_by_name():
             network=lab.network, entrypoint=["sleep", "600"]
         )
         with container:
-            ask = "import socket; print(socket.create_connection(('n2', 2181)))"
-            assert container.exec(["python3", "-c", ask]).exit_code == 0
+            program = "import socket; print(socket.create_connection(('n2', 2181)))"
+            assert container.exec(["python3", "-c", program]).exit_code == 0
 
 
 def test_invalid_settings_raise_and_the_lab_needs_a_with_block():

@@ -34,13 +34,13 @@ def audit_lines(folder: Path, launcher: Launcher) -> list[tuple[list[str], str]]
             client.set("/a", b"2")
             ada_acl = [make_acl("digest", "ada:x", read=True, write=True)]
             client.set_acls("/a", [*ada_acl, make_acl("world", "anyone", all=True)])
-            for ask in (
+            for request in (
                 lambda: client.create("/a"),
                 lambda: client.set("/a", b"", version=7),
                 lambda: client.delete("/none"),
             ):
                 with contextlib.suppress(KazooException):
-                    ask()
+                    request()
             for paths in (("/m", "/a"), ("/n", "/none")):
                 change = client.transaction()
                 change.create(paths[0])

@@ -63,12 +63,12 @@ def check_delay(lab, client, observer):
 
 
 def check_hold(lab, client, observer):
-    for messages, applied in (("requests", False), ("replies", True)):
+    for messages, is_applied in (("requests", False), ("replies", True)):
         path = f"/held-{messages}"
         with lab.hold(OWNER, messages=messages, op="create") as fault:
             client.send(f"create {path}")
             fault.wait()
-            assert exists(observer, path) == applied
+            assert exists(observer, path) == is_applied
             assert not client.has("reply")
         assert int(client.next("reply")) == OK
 

@@ -110,8 +110,8 @@ def mutated(folder, rng):
 def java_refusals(paths, hosts):
     """Return Java's error for each file, resolving names from `hosts` only."""
     java, *arguments = java_main(str(JAVA_SOURCE), *map(str, paths))
-    quiet = "-Dorg.slf4j.simpleLogger.defaultLogLevel=off"
-    command = [java, quiet, f"-Djdk.net.hosts.file={hosts}", *arguments]
+    quiet_flags = "-Dorg.slf4j.simpleLogger.defaultLogLevel=off"
+    command = [java, quiet_flags, f"-Djdk.net.hosts.file={hosts}", *arguments]
     process = subprocess.run(command, capture_output=True, check=True)
     return process.stdout.decode("latin-1").split("\n")[:-1]
 

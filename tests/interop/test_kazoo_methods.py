@@ -68,15 +68,15 @@ def moved(client: KazooClient) -> object:
 
 
 def transaction(client: KazooClient) -> object:
-    good, bad = client.transaction(), client.transaction()
-    good.create("/a", b"1")
-    good.check("/a", 0)
-    good.set_data("/a", b"2")
-    good.delete("/a")
-    bad.create("/b")
-    bad.check("/none", 0)
-    bad.delete("/b")
-    results = good.commit() + bad.commit_async().get()
+    good_multi, bad_multi = client.transaction(), client.transaction()
+    good_multi.create("/a", b"1")
+    good_multi.check("/a", 0)
+    good_multi.set_data("/a", b"2")
+    good_multi.delete("/a")
+    bad_multi.create("/b")
+    bad_multi.check("/none", 0)
+    bad_multi.delete("/b")
+    results = good_multi.commit() + bad_multi.commit_async().get()
     return [
         shape(result) if isinstance(result, ZnodeStat) else named(result)
         for result in results

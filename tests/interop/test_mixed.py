@@ -155,16 +155,16 @@ def _write_and_cut_off(mixed: Ensemble) -> None:
 
 @layouts(FROM_JAVA, FROM_OURS)
 def test_session_moves_between_java_and_python_servers(mixed: Ensemble):
-    first, two = mixed[1], mixed[2]
+    first, second = mixed[1], mixed[2]
     with connected(first.address) as client:
         session = client.client_id
         client.create("/mine", ephemeral=True)
-        client.set_hosts(two.address)
+        client.set_hosts(second.address)
         first.kill()
         stat = client.retry(client.exists, "/mine")
         assert client.client_id == session
         assert stat.ephemeralOwner == session[0]
-    with connected(two.address) as client:
+    with connected(second.address) as client:
         assert client.exists("/mine") is None, "closed with its session"
 
 

@@ -52,5 +52,5 @@ def test_observer_master_works_across_implementations(
             start(moved_client, stack)
             assert moved_client.client_id == session, "the leader knows its session"
             assert moved_client.exists("/mine").ephemeralOwner == session[0]
-        joined = servers[2].events_named("LearnerJoined")
-        assert {event["sid"] for event in joined} == {1}
+        join_events = servers[2].events_named("LearnerJoined")
+        assert {event["sid"] for event in join_events} == {1}

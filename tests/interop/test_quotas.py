@@ -182,9 +182,9 @@ def test_quota_results_and_usage_match_java(by_server: dict[str, QuotaResults]) 
     our_results, java_result = by_server["ours"], by_server["java"]
     for item, other in zip(our_results.answers, java_result.answers, strict=True):
         assert item == other
-    refused = [step.path for step, err, _ in our_results.answers if err]
-    assert "/a/bytes" in refused
-    assert "/b/2" in refused
+    refused_paths = [step.path for step, err, _ in our_results.answers if err]
+    assert "/a/bytes" in refused_paths
+    assert "/b/2" in refused_paths
 
 
 def test_quota_usage_after_a_restart_matches_java(

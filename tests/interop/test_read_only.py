@@ -120,9 +120,9 @@ def request_outcomes(client: KazooClient) -> dict[str, object]:
         "none": lambda: client.get("/none"),
     }
     results: dict[str, object] = {}
-    for name, ask in requests.items():
+    for name, request in requests.items():
         try:
-            results[name] = ask()
+            results[name] = request()
         except KazooException as error:
             results[name] = type(error).__name__
     return results
@@ -131,8 +131,8 @@ def request_outcomes(client: KazooClient) -> dict[str, object]:
 def test_read_only_responses_match_java(by_server: dict[str, Responses]) -> None:
     assert by_server["ours"].answers == by_server["java"].answers
     assert by_server["ours"].answers["get"] == b"before"
-    refused = ("create", "ephemeral", "set", "delete", "sync")
-    assert {by_server["ours"].answers[name] for name in refused} == {
+    refused_steps = ("create", "ephemeral", "set", "delete", "sync")
+    assert {by_server["ours"].answers[name] for name in refused_steps} == {
         "NotReadOnlyCallError"
     }
 

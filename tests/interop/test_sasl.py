@@ -87,7 +87,7 @@ def as_user(address: str, user: str, password: str) -> list[object]:
         connection_retry=retry_options, command_retry=retry_options,
     )  # fmt: skip
     ada_acl = [make_acl("sasl", "ada", all=True)]
-    bad = [make_acl("sasl", "a@b@c")]
+    bad_acl = [make_acl("sasl", "a@b@c")]
     sent: Queue[list[IAsyncResult]] = Queue()
 
     def ask(state: str) -> None:
@@ -96,7 +96,7 @@ def as_user(address: str, user: str, password: str) -> list[object]:
                 client.create_async("/hers", b"secret", acl=ada_acl),
                 client.get_async("/hers"),
                 client.get_acls_async("/hers"),
-                client.create_async("/bad", acl=bad),
+                client.create_async("/bad", acl=bad_acl),
             ]
             sent.put(requests)
 

@@ -160,9 +160,9 @@ def test_a_handshake_survives_decoding_and_encoding(message: RecordedMessage):
 
 
 def test_rejected_session_response_is_all_zeros():
-    refused = next(m for m in CONVERSATION if m.what == "ConnectResponse: refused")
+    refusal = next(m for m in CONVERSATION if m.what == "ConnectResponse: refused")
     answer = client.ConnectResponse(0, 0, 0, bytes(16))
-    assert client.frame(client.pack_connect_response(answer)) == refused.data
+    assert client.frame(client.pack_connect_response(answer)) == refusal.data
 
 
 def test_error_codes_match_zookeeper():

@@ -59,15 +59,15 @@ def test_node_serves_1000_idle_and_200_busy_sessions(tmp_path: Path) -> None:
     async def busy(caller: LoadClient, number: int) -> int:
         path = f"/busy{number}"
         await create_znode(caller, path)
-        answered = 0
+        reply_count = 0
         for turn in range(20):
             requests = [write(turn, path, b"%d" % turn), *[read(turn, path)] * 4]
             caller.say(b"".join(requests))
             replies = await caller.receive_all(len(requests))
             assert [(r.xid, r.err) for r in replies] == [(turn, 0)] * len(requests)
             assert all(b"%d" % turn in r.body for r in replies[1:]), "its own write"
-            answered += len(requests)
-        return answered
+            reply_count += len(requests)
+        return reply_count
 
     async def crowd(server: Server) -> None:
         first = await open_session(server)
@@ -98,8 +98,8 @@ def test_clients_that_never_read_cannot_exhaust_memory(tmp_path: Path) -> None:
         first = await open_session(server)
         await create_znode(first, "/big", BIG)
         before = memory_mb(server)
-        deaf = await open_sessions(server, 30)
-        for caller in deaf:
+        idle_clients = await open_sessions(server, 30)
+        for caller in idle_clients:
             caller.say(b"".join(read(n, "/big") for n in range(500)))
         for turn in range(50):  # meanwhile others are served
             first.say(write(turn, "/big", BIG) + read(turn, "/big"))
@@ -107,7 +107,7 @@ def test_clients_that_never_read_cannot_exhaust_memory(tmp_path: Path) -> None:
         # Each may owe 1 MB in `out`, as much in the transport, and one answer more.
         # The log's window of the last 500 transactions holds 50 x 500 KB.
         assert peak_mb(server) - before < 30 * 4 + 50 + 60
-        for caller in [*deaf, first]:
+        for caller in [*idle_clients, first]:
             caller.hang_up()
 
     with node(tmp_path) as standalone:
@@ -166,9 +166,9 @@ def test_write_flood_is_held_back_by_the_outstanding_limit(
         callers = await open_sessions(server, clients)
         before = memory_mb(server)
         seen: list[int] = []
-        watching = asyncio.create_task(watch(server, seen))
+        watch_task = asyncio.create_task(watch(server, seen))
         await asyncio.gather(*[flood(c, n) for n, c in enumerate(callers)])
-        watching.cancel()
+        watch_task.cancel()
         # One chunk of 256 KiB, 13 requests, from each client that was not full.
         assert max(seen) <= 100 + clients * 14, seen
         assert max(seen) > 0, "nobody was looking while the writes were on their way"

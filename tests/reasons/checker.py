@@ -103,8 +103,8 @@ class Checker:
         for *_, words in console.rows:
             self._expect("votes", words, true=_is_vote_change(words, self.facts))
         for words in console.sentences:
-            if decided := re.match(r"n(\d+) decides", words):
-                node = self.facts.nodes[int(decided[1])]
+            if match := re.match(r"n(\d+) decides", words):
+                node = self.facts.nodes[int(match[1])]
                 context = Context(self.facts, node.sid, node.election.decided)
                 self._report("votes", words, faults_in_decision(words, context))
 
@@ -172,8 +172,8 @@ def _is_vote_change(words, facts):
     if own := re.search(r"votes for itself: epoch (\d+), zxid (\w+)", words):
         return Vote(int(own[1]), int(own[2], 0), node.sid) in node.own_votes
     if joins := re.search(r"hears that n(\d+) leads already", words):
-        decided = election.decided
-        return (decided.how, decided.leader) == ("join", int(joins[1]))
+        decision = election.decided
+        return (decision.how, decision.leader) == ("join", int(joins[1]))
     sender = re.search(r"heard n(\d+):", words)
     changes = [c for c in election.changes if sender and c.heard_from == int(sender[1])]
     if newer := re.search(r"the round is (\d+), old votes are void", words):

@@ -389,13 +389,13 @@ def joined_with_higher_id(c, leader):
 
 @claim(r"<N> was already the leader, as <#> confirmed \(need <#>\)")
 def confirmed(c, leader, available, need):
-    decided = c.election.decided
+    decision = c.election.decided
     stated = (leader, available, need) == (
-        decided.leader,
-        len(decided.votes),
-        decided.need,
+        decision.leader,
+        len(decision.votes),
+        decision.need,
     )
-    return stated and leader != c.sid and set(decided.votes) <= c.election.supporters()
+    return stated and leader != c.sid and set(decision.votes) <= c.election.supporters()
 
 
 @claim("one above the highest they know")

@@ -57,8 +57,8 @@ def test_checker_accepts_explanations_under_a_unanimous_quorum_rule():
 
 
 def test_tally_without_the_leader_vote_is_explained():
-    decided = ElectionDecided("FOLLOWING", 2, 2, 0, 1, (1, 3), 2, 3, "vote", 200)
-    record = Record("3.a.1", "lab", 3, "a", 1, 0, (), "machine.py:1", decided)
+    decision = ElectionDecided("FOLLOWING", 2, 2, 0, 1, (1, 3), 2, 3, "vote", 200)
+    record = Record("3.a.1", "lab", 3, "a", 1, 0, (), "machine.py:1", decision)
     assert text(narrate(initial_state((1, 2, 3), ()), record).why, "en") == (
         "counts 2 of 3 votes: n1, n3; need 2;"
         " they are for n2, whose own vote is not in this count"

@@ -38,16 +38,16 @@ def commands() -> Iterator[str]:
         yield from _declared_commands()
         return
     root = first("labctl.cli.app", "labctl.app").root()
-    shared = {option for param in root.params for option in _options(param)}
-    yield from (f"option {option}" for option in shared)
-    yield from _subcommands(root, "labctl", shared)
+    shared_options = {option for param in root.params for option in _options(param)}
+    yield from (f"option {option}" for option in shared_options)
+    yield from _subcommands(root, "labctl", shared_options)
 
 
 def _declared_commands() -> Iterator[str]:
     program = import_module("labctl.cli.run")
     program.load()
-    shared = import_module("labctl.execution.shared_options").SHARED_PARAMS
-    yield from (f"option {flag}" for param in shared for flag in param.flags)
+    shared_options = import_module("labctl.execution.shared_options").SHARED_PARAMS
+    yield from (f"option {flag}" for param in shared_options for flag in param.flags)
     yield from (f"option {flag}" for flag in ("--version", *program._COMPLETION_FLAGS))
     for name, command in (
         import_module("labctl.execution.declaration").all_commands().items()

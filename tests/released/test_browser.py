@@ -54,9 +54,9 @@ def test_link_from_a_release_reproduces_the_same_leaders_and_data(tab):
 
 def test_link_reproduces_the_events_the_release_recorded(tab):
     restore(tab, json.loads(RECORD)["state"])
-    recorded = [command_name.digest for command_name in tab.box.commands]
+    digests = [command_name.digest for command_name in tab.box.commands]
     ask(tab, "follow", link=json.loads(RECORD)["link"])
-    assert [command_name.digest for command_name in tab.box.commands] == recorded
+    assert [command_name.digest for command_name in tab.box.commands] == digests
 
 
 @pytest.mark.parametrize("changed", [False, True])

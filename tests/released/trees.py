@@ -27,15 +27,15 @@ _AS_MAIN = " '__main__', True)"
 @cache
 def tree(commit: str) -> Path:
     """Return a temporary directory with the commit's files, removed at exit."""
-    packed = subprocess.run(
+    result = subprocess.run(
         ["git", "archive", commit], cwd=ROOT, capture_output=True, check=False
     )
-    if packed.returncode:
-        reason = packed.stderr.decode().strip()
+    if result.returncode:
+        reason = result.stderr.decode().strip()
         pytest.skip(f"git: {commit} is not in this clone's history ({reason})")
     folder = TemporaryDirectory(prefix=f"quorumlab-{commit}-")
     register(folder.cleanup)
-    with tarfile.open(fileobj=BytesIO(packed.stdout)) as archive:
+    with tarfile.open(fileobj=BytesIO(result.stdout)) as archive:
         archive.extractall(folder.name, filter="data")
     return Path(folder.name)
 

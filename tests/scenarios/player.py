@@ -176,12 +176,12 @@ class Player:
             pass
 
     def do_settle(self) -> None:
-        moving = True
-        while moving:
-            moving = self._deliver_next()
+        is_moving = True
+        while is_moving:
+            is_moving = self._deliver_next()
             for server in self.stage.servers.values():
                 while server.up and server.behind_sync:
-                    moving = True
+                    is_moving = True
                     self.do_synced(str(server.sid))
 
     def _deliver_next(self) -> bool:
@@ -212,10 +212,10 @@ class Player:
 
     def do_join(self, sid: str) -> None:
         self.do_boot(sid)
-        joining = self._server(sid)
+        server = self._server(sid)
         for peer_sid in self.stage.servers:
-            self._only_votes(joining.sid, peer_sid)
-            self._only_votes(peer_sid, joining.sid)
+            self._only_votes(server.sid, peer_sid)
+            self._only_votes(peer_sid, server.sid)
 
     def do_break(self, line: str) -> None:
         self.stage.hang_up(*wire(line))
@@ -341,8 +341,8 @@ class Player:
 
     def do_tree(self, *sids: str) -> None:
         for sid in sids:
-            applied = " ".join(show(item) for item, _ in self._server(sid).tree)
-            self.stage.say(f"n{sid} tree: {applied or 'empty'}")
+            tree_text = " ".join(show(item) for item, _ in self._server(sid).tree)
+            self.stage.say(f"n{sid} tree: {tree_text or 'empty'}")
 
     def do_state(self, *sids: str) -> None:
         for server in map(self._server, sids):

@@ -33,9 +33,9 @@ def test_forgetting_the_accepted_epoch_on_restart_is_illegal() -> None:
 
 
 def test_losing_the_log_on_restart_is_illegal() -> None:
-    logged = events.TxnsLogged(0x100000001, 0x100000004, 4)
+    log_event = events.TxnsLogged(0x100000001, 0x100000004, 4)
     with pytest.raises(Violation, match="lost its log"):
-        check_events((1, FRESH), (1, logged), (1, FRESH))
+        check_events((1, FRESH), (1, log_event), (1, FRESH))
 
 
 def test_two_leaders_of_one_epoch_are_illegal() -> None:

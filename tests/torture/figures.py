@@ -64,7 +64,7 @@ def count(stage: str, metric: str, seen: int = 1) -> None:
 
 def reach(batches: Iterable[Mapping[str, int]]) -> None:
     """Record the protocol coverage that some schedules reached."""
-    counts = Counter(pair for lot in batches for pair in lot)
+    counts = Counter(pair for batch in batches for pair in batch)
     with sheet().open("a") as file:
         file.write(json.dumps({"schedules": counts}) + "\n")
 

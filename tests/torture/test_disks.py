@@ -36,8 +36,8 @@ SETTINGS: dict[str, object] = {"preAllocSize": 64, "snapCount": 100_000}
 def failing_fsync_launcher(when: int) -> Launcher:
     """Return a launcher for a node whose `when`-th fdatasync call fails."""
     rules = ["-e", "trace=fdatasync", "-e", f"inject=fdatasync:error=EIO:when={when}"]
-    quiet = ["strace", "-D", "-f", "-qq", "-o", "/dev/null", "--seccomp-bpf"]
-    return lambda config: [*quiet, *rules, *ours(config)]
+    quiet_flags = ["strace", "-D", "-f", "-qq", "-o", "/dev/null", "--seccomp-bpf"]
+    return lambda config: [*quiet_flags, *rules, *ours(config)]
 
 
 def size_limit_launcher(config: Path) -> list[str]:
@@ -113,8 +113,8 @@ def small_file_system(server: Server) -> Iterator[Callable[[], None]]:
         (data / "myid").write_text(myid_text)
 
         def grow() -> None:
-            larger = ["mount", "-o", "remount,size=64m", str(data)]
-            subprocess.run(larger, check=True)
+            remount = ["mount", "-o", "remount,size=64m", str(data)]
+            subprocess.run(remount, check=True)
 
         yield grow
     finally:

@@ -68,11 +68,11 @@ def dropping_peer_packets(
         )
     try:
         yield
-        dropped = subprocess.run(
+        listing = subprocess.run(
             [*iptables, "-vnxL", "INPUT"], check=True, capture_output=True, text=True
         ).stdout
-        packets = [int(row.split()[0]) for row in dropped.splitlines() if "DROP" in row]
-        assert sum(packets) > 0, f"void: nothing was dropped\n{dropped}"
+        packets = [int(row.split()[0]) for row in listing.splitlines() if "DROP" in row]
+        assert sum(packets) > 0, f"void: nothing was dropped\n{listing}"
     finally:
         subprocess.run([*iptables, "-F", "INPUT"], check=True)
 

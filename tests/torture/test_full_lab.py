@@ -33,10 +33,10 @@ def test_lab_on_a_full_disk_reports_it_and_recovers(cli: Cli) -> None:
     cli.up()
     assert "disk  " not in cli.ok("status")
     fill = cli.home.parent / "fill"
-    full = subprocess.run(
+    fill_result = subprocess.run(
         ["dd", "if=/dev/zero", f"of={fill}", "bs=64k"], capture_output=True, check=False
     )
-    assert b"No space left" in full.stderr
+    assert b"No space left" in fill_result.stderr
     result = cli.run("do", "create /a 1")
     assert result.returncode != 0, "nobody promises what no disk holds"
     status = cli.run("status").stdout

@@ -90,8 +90,8 @@ def test_only_reads_that_directly_follow_a_write_are_checked() -> None:
 
 
 def test_ephemeral_znodes_are_not_checked() -> None:
-    created = Call(1, 7, 1, "create", "/k", 0.0, 1.0, flags=1)
-    assert by_znode(History([created])) == {}
+    create_call = Call(1, 7, 1, "create", "/k", 0.0, 1.0, flags=1)
+    assert by_znode(History([create_call])) == {}
 
 
 def concurrent(seed: int, size: int) -> Iterator[Operation]:
@@ -142,6 +142,6 @@ def test_checker_finds_one_wrong_reply_among_a_thousand() -> None:
         acts = list(concurrent(seed, 1000))
         reads = [a for a in acts if a.call.kind == "get" and a.call.stat is not None]
         victim = random.Random(seed).choice([r for r in reads if r.returned < 1e9])
-        lie = victim._replace(call=victim.call._replace(value="never written"))
-        acts[acts.index(victim)] = lie
+        bad_call = victim._replace(call=victim.call._replace(value="never written"))
+        acts[acts.index(victim)] = bad_call
         assert not is_linearizable(acts, None, step), f"seed {seed}"

@@ -59,8 +59,8 @@ async def open_many_sessions(servers: Ensemble) -> int:
     for number, caller in enumerate(callers):
         create = CreateRequest(f"/s{number}", b"", OPEN_ACL, 1)
         caller.say(request(1, Op.CREATE, pack(create)))
-    created = await asyncio.gather(*[caller.receive() for caller in callers])
-    assert {reply.err for reply in created} == {0}
+    replies = await asyncio.gather(*[caller.receive() for caller in callers])
+    assert {reply.err for reply in replies} == {0}
     living = range(0, SESSIONS, 2)
     silent = [caller for number, caller in enumerate(callers) if number % 2]
     closed = asyncio.gather(*[caller.reader.read() for caller in silent])

@@ -42,8 +42,8 @@ def test_valid_history_breaks_no_rule() -> None:
 
 
 def test_checker_detects_two_writes_with_one_zxid() -> None:
-    twin = CHANGED._replace(zxid=11, stat=None)
-    assert "rule 1" in broken_rules([CREATE_CALL, twin], LOG)
+    duplicate = CHANGED._replace(zxid=11, stat=None)
+    assert "rule 1" in broken_rules([CREATE_CALL, duplicate], LOG)
 
 
 def test_checker_detects_a_later_write_with_a_smaller_zxid() -> None:
@@ -65,9 +65,9 @@ def test_checker_detects_an_impossible_error_code() -> None:
 
 def test_checker_detects_a_duplicate_sequence_number() -> None:
     one = CREATE_CALL._replace(path="/k", flags=2, value="/k0000000000")
-    two = one._replace(cxid=2, zxid=12, order=2, called=2.0, returned=3.0, stat=None)
+    second = one._replace(cxid=2, zxid=12, order=2, called=2.0, returned=3.0, stat=None)
     log = [LOG[0], Txn(12, ALICE, 2, Op.CREATE2)]
-    assert "rule 3" in broken_rules([one, two], log)
+    assert "rule 3" in broken_rules([one, second], log)
 
 
 def test_checker_detects_a_value_that_was_never_written() -> None:

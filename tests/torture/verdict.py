@@ -75,8 +75,8 @@ def check_history(
     settle(ensemble)
     read_all_znodes(history, endpoints(ensemble))
     archive.look()
-    keep = archive.folders[0].parent
-    check_against_logs(stage, history, merged_history(archive.folders), keep)
+    keep_dir = archive.folders[0].parent
+    check_against_logs(stage, history, merged_history(archive.folders), keep_dir)
 
 
 def check_against_logs(
@@ -102,10 +102,10 @@ def check_against_logs(
     figures.note(stage, description, f"{len(report)}, {len(orders)}", "0, 0")
     assert len(counts) >= WRITES_MIN, f"void: only {len(counts)} acknowledged writes"
     if report or orders:
-        saved = keep / "history.jsonl"
-        history.save(saved)
+        history_path = keep / "history.jsonl"
+        history.save(history_path)
         summary = "\n".join((report + orders)[:10])
-        raise AssertionError(f"see {saved}\n{summary}")
+        raise AssertionError(f"see {history_path}\n{summary}")
 
 
 def _observation_count(history: History) -> int:

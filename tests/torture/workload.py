@@ -232,11 +232,11 @@ class _Worker:
         if len(self.mine) > QUEUE_MAX:
             await client.call("delete", self.mine.pop(0))
             return
-        created = await client.call("create", f"{queue}/n-", data=data, flags=2)
-        if created.err:
+        create_reply = await client.call("create", f"{queue}/n-", data=data, flags=2)
+        if create_reply.err:
             await client.call("create", queue)
-        elif created.value:
-            self.mine.append(created.value)
+        elif create_reply.value:
+            self.mine.append(create_reply.value)
 
     async def _write_then_read(self, key: str, data: str) -> None:
         write = await self.client.send("set", key, data=data)

@@ -86,13 +86,13 @@ def test_a_learner_that_lacks_too_many_bytes_gets_a_snap() -> None:
 @pytest.mark.parametrize("kind", [PacketType.PROPOSAL, PacketType.INFORM])
 def test_learner_gives_up_an_oversized_diff_and_asks_for_a_snap(kind, monkeypatch):
     monkeypatch.setattr(learner, "SYNC_BYTES_MAX", 3 * MIB)
-    following = LearnerHarness(observer=kind == PacketType.INFORM).syncing()
-    following.receive(PacketType.DIFF, z(1, 4))
+    harness = LearnerHarness(observer=kind == PacketType.INFORM).syncing()
+    harness.receive(PacketType.DIFF, z(1, 4))
     for counter in (1, 2, 3):
-        following.receive(kind, z(1, counter), bytes(MIB))
+        harness.receive(kind, z(1, counter), bytes(MIB))
     with pytest.raises(ProtocolViolation, match="too many writes"):
-        following.receive(kind, z(1, 4), bytes(MIB))
-    assert following.history.needs_tree
+        harness.receive(kind, z(1, 4), bytes(MIB))
+    assert harness.history.needs_tree
 
 
 def test_watches_and_sessions_release_their_memory() -> None:
@@ -181,11 +181,11 @@ MULTI_READ = (
 def test_reads_behind_a_write_are_answered_a_few_at_a_time(written, op, read) -> None:
     server = Standalone()
     conn = server.connect()
-    large = bytes(MIB // 2)
-    for path, data in (("/big", large), ("/small", b""), ("/other", b"")):
+    large_data = bytes(MIB // 2)
+    for path, data in (("/big", large_data), ("/small", b""), ("/other", b"")):
         server.ask(conn, Op.CREATE, create_request(path, data))
     take_headers(conn)
-    write = set_data(written, large if written == "/small" else b"")
+    write = set_data(written, large_data if written == "/small" else b"")
     reads = [request(xid, op, read) for xid in range(2, 202)]
     chunk = b"".join([request(1, Op.SET_DATA, write), *reads])
     answered = []

@@ -139,8 +139,8 @@ def test_unknown_keys_are_kept_as_zookeepers_properties(tmp_path: Path) -> None:
 
 
 def test_two_servers_trigger_a_no_fault_tolerance_warning(tmp_path: Path) -> None:
-    two = "".join(SERVERS.splitlines(keepends=True)[:2])
-    config = load_config(write(tmp_path, BASE + "dataDir=DATA\n" + two))
+    two_servers = "".join(SERVERS.splitlines(keepends=True)[:2])
+    config = load_config(write(tmp_path, BASE + "dataDir=DATA\n" + two_servers))
     assert config.warnings == (
         "No server failure will be tolerated. You need at least 3 servers.",
     )

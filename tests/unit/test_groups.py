@@ -21,13 +21,13 @@ def grouped(text: str) -> Groups:
 def agree(groups: Groups, sids: set[int]) -> bool:
     """Decide a quorum directly from the definition in ZooKeeper's guide."""
     weight = dict(groups.weights)
-    heavy = {n: sum(weight[s] for s in sids_) for n, sids_ in groups.members}
-    won = [
+    group_weights = {n: sum(weight[s] for s in sids_) for n, sids_ in groups.members}
+    won_groups = [
         n
         for n, members in groups.members
-        if sum(weight[s] for s in sids & set(members)) > heavy[n] / 2
+        if sum(weight[s] for s in sids & set(members)) > group_weights[n] / 2
     ]
-    return len(won) > sum(map(bool, heavy.values())) / 2
+    return len(won_groups) > sum(map(bool, group_weights.values())) / 2
 
 
 @pytest.mark.parametrize("text", [NINE, UNEVEN_GROUPS, "group.7=1:2:3:4"])

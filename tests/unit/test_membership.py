@@ -42,8 +42,8 @@ def test_a_joint_majority_is_a_majority_of_each(
 
 def test_member_list_round_trips() -> None:
     first_spec = ServerSpec(1, "a", 2888, 3888, PARTICIPANT, "127.0.0.1", 2181)
-    two = ServerSpec(2, "::1", 2888, 3888, OBSERVER, "", 2182)
-    config = ensemble_of([two, first_spec], 0x100000002)
+    second = ServerSpec(2, "::1", 2888, 3888, OBSERVER, "", 2182)
+    config = ensemble_of([second, first_spec], 0x100000002)
     assert config.config == (
         "server.1=a:2888:3888:participant;127.0.0.1:2181\n"
         "server.2=[::1]:2888:3888:observer;0.0.0.0:2182\n"

@@ -10,16 +10,16 @@ from node.admin.metrics import Metrics, exposition, mntr_values
 def metrics_after_failover() -> Metrics:
     """The metrics of a server that followed, lost its leader, and then led."""
     metrics = Metrics()
-    decided = on.ElectionDecided("FOLLOWING", 1, 2, 0, 0, (1, 2), 2, 3, "vote", 30)
+    decision = on.ElectionDecided("FOLLOWING", 1, 2, 0, 0, (1, 2), 2, 3, "vote", 30)
     for now_ms, event in (
         (0, on.StateChanged("", "LOOKING", "start")),
-        (30, decided),
+        (30, decision),
         (30, on.StateChanged("LOOKING", "FOLLOWING", "elected")),
         (90, on.ServingClients("FOLLOWING", 1)),
         (95, on.TxnsLogged(1, 4, 4)),
         (96, on.TxnsCommitted(1, 3, 3)),
         (100, on.StateChanged("FOLLOWING", "LOOKING", "leader-lost")),
-        (150, decided._replace(state="LEADING", took_ms=50)),
+        (150, decision._replace(state="LEADING", took_ms=50)),
         (150, on.StateChanged("LOOKING", "LEADING", "elected")),
         (151, on.SyncPlanned(3, "DIFF", "recent", 1, 1, 3, -1, 2)),
         (160, on.ServingClients("LEADING", 2)),

@@ -165,6 +165,6 @@ def test_a_tapped_message_shows_no_password_or_hash(scheme: str) -> None:
         acl = (ACL(31, Id(scheme, f"ada:{password}")),)
         return pack(SetACLRequest("/a", acl, 5))
 
-    published: list[Any] = []
-    Tap(published.append).sent(2, [("REQUEST", message(SECRET))])
-    assert message("x" * len(SECRET)).hex() in published[0].event
+    events: list[Any] = []
+    Tap(events.append).sent(2, [("REQUEST", message(SECRET))])
+    assert message("x" * len(SECRET)).hex() in events[0].event

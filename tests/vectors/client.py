@@ -168,12 +168,12 @@ def _watches(client: Client) -> None:
 
 
 def _transactions(client: Client) -> None:
-    good = (
+    good_multi = (
         header(CREATE) + create("/m", b"") + header(SET) + text("/m") + buffer(b"1")
         + number(0) + header(CHECK) + text("/a") + number(-1) + header(CREATE2)
         + create("/m/c", b"") + header(DELETE) + text("/m/c") + number(0) + END
     )  # fmt: skip
-    bad = (
+    bad_multi = (
         header(CREATE) + create("/n", b"") + header(CHECK) + text("/a") + number(99)
         + header(DELETE) + text("/m") + number(-1) + END
     )  # fmt: skip
@@ -181,11 +181,11 @@ def _transactions(client: Client) -> None:
         header(GET) + text("/m") + flag(False) + header(CHILDREN) + text("/nowhere")
         + flag(False) + END
     )  # fmt: skip
-    client.ask("multi", MULTI, good)
+    client.ask("multi", MULTI, good_multi)
     boxes = header(CREATE_CONTAINER) + create("/m/box", b"", 4)
     boxes += header(CREATE) + create("/m/s-", b"", 2) + END
     client.ask("multi: a container and a sequential node", MULTI, boxes)
-    client.ask("multi that fails", MULTI, bad)
+    client.ask("multi that fails", MULTI, bad_multi)
     client.ask("multiRead", MULTI_READ, read)
 
 

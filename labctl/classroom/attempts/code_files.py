@@ -30,22 +30,22 @@ class CheckedFile(NamedTuple):
 
 def store(folder: Path, file: CheckedFile) -> str:
     """Save a file in an attempt's folder, and return its digest."""
-    packed = base64.b64encode(zlib.compress(json.dumps(file._asdict()).encode()))
-    digest = sha256(packed).hexdigest()[:16]
+    encoded = base64.b64encode(zlib.compress(json.dumps(file._asdict()).encode()))
+    digest = sha256(encoded).hexdigest()[:16]
     (folder / "code").mkdir(exist_ok=True)
-    write_atomically(folder / "code" / digest, packed)
+    write_atomically(folder / "code" / digest, encoded)
     return digest
 
 
 def decisive_checks(records: Sequence[Record]) -> list[CodeChecked]:
     """Return the latest code check that passed each stage, newest first."""
-    covered: set[tuple[str, str]] = set()
+    covered_stages: set[tuple[str, str]] = set()
     checks = []
     for check in reversed(events_of(CodeChecked, records)):
         passed = {(check.track, stage) for stage in check.stages}
-        if not passed <= covered:
+        if not passed <= covered_stages:
             checks.append(check)
-            covered |= passed
+            covered_stages |= passed
     return checks
 
 
@@ -53,18 +53,18 @@ def attachments(folder: Path, records: Sequence[Record]) -> Iterator[Record]:
     """Yield the records that embed an attempt's code files in its submission."""
     last = records[-1]
     for check in decisive_checks(records):
-        packed = (folder / "code" / check.digest).read_text(encoding="ascii")
-        for start in range(0, len(packed), _PART_LENGTH):
-            part = CodeAttached(check.digest, packed[start : start + _PART_LENGTH])
+        encoded = (folder / "code" / check.digest).read_text(encoding="ascii")
+        for start in range(0, len(encoded), _PART_LENGTH):
+            part = CodeAttached(check.digest, encoded[start : start + _PART_LENGTH])
             yield last._replace(id=f"{last.id}.{check.digest}.{start}", event=part)
 
 
 def attached(records: Sequence[Record], digest: str) -> CheckedFile:
     """Return a file from an untrusted submission; ValueError if it is unusable."""
     parts = events_of(CodeAttached, records)
-    packed = "".join(part.text for part in parts if part.digest == digest)
+    encoded = "".join(part.text for part in parts if part.digest == digest)
     try:
-        text = zlib.decompressobj().decompress(base64.b64decode(packed), _UNPACKED_MAX)
+        text = zlib.decompressobj().decompress(base64.b64decode(encoded), _UNPACKED_MAX)
         document = json.loads(text)
         source, answers = document["source"], document["answers"]
     except (zlib.error, ValueError, LookupError, TypeError, RecursionError):

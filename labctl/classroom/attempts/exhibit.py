@@ -93,9 +93,9 @@ def revealed(
         events.append(LogRead(step.id, names, len(reads), ""))
         for entry in reads:
             if entry.transition and entry.known is not None:
-                why = entry.why.key.partition(".")[2] if entry.why else ""
+                reason = entry.why.key.partition(".")[2] if entry.why else ""
                 change = LogChange(
-                    entry.node, entry.line.number, entry.known.key, why, ""
+                    entry.node, entry.line.number, entry.known.key, reason, ""
                 )
                 events.append(change)
     if step.simulated:

@@ -124,8 +124,8 @@ def show_question(
 
 def print_question(question: Question, variables: Variables, console: Console) -> None:
     """Print a question with its options."""
-    ask = question.ask.render(console.lang, variables)
-    console.print(Text("ex.ask", {"ask": ask}))
+    prompt = question.ask.render(console.lang, variables)
+    console.print(Text("ex.ask", {"ask": prompt}))
     for number, option in enumerate(question.names, start=1):
         option_text = option.render(console.lang, variables)
         console.print(Text("ex.option", {"number": number, "option": option_text}))

@@ -41,9 +41,9 @@ class Progress(NamedTuple):
 def progress(commands: Sequence[Command], records: Sequence[Record]) -> Progress:
     """Match the commands against the recorded actions, in order."""
     expected = [
-        (index, act)
+        (index, action)
         for index, words in enumerate(commands)
-        for act in actions_of(words)
+        for action in actions_of(words)
     ]
     stray: list[Action] = []
     last = None
@@ -61,7 +61,7 @@ def actions_of(command: Command) -> list[Action]:
     """Return the actions that a command records; none if it is read-only."""
     _, name, *words = command
     if name in ("do", "call"):
-        return [act for line in words for act in _client_actions(line)]
+        return [action for line in words for action in _client_actions(line)]
     if name == "recipe":
         quality = "bad" if "--bad" in words else "good"
         return [

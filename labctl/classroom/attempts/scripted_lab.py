@@ -194,11 +194,11 @@ def parse_allowed(args: Sequence[str]) -> Invocation:
 
 
 def _refused(args: Sequence[str], result: Captured) -> LabError:
-    why = result.error.message if result.error else result.err.partition("\n")[0]
+    reason = result.error.message if result.error else result.err.partition("\n")[0]
     return LabError.of(
         "stage.refused",
         result.code,
         command=shlex.join(args),
         code=result.code,
-        why=why,
+        why=reason,
     )

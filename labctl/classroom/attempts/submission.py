@@ -228,8 +228,8 @@ def well_typed(record: Record) -> bool:
 def _has_type(value: Any, hint: Any) -> bool:
     if get_origin(hint) is tuple:
         inner = get_args(hint)[0]
-        short = isinstance(value, tuple) and len(value) <= ITEMS_MAX
-        return short and all(_has_type(item, inner) for item in value)
+        is_short = isinstance(value, tuple) and len(value) <= ITEMS_MAX
+        return is_short and all(_has_type(item, inner) for item in value)
     if isinstance(hint, UnionType):
         return any(_has_type(value, item) for item in get_args(hint))
     if hint is bool:

@@ -79,8 +79,8 @@ class ExerciseFile(CheckedYaml):
                 self._add_error((*location, name), "ex.schema.required")
         self._check_texts((), data, "title")
         if data["id"] != self.path.stem:
-            why = Text("ex.other-id", {"name": self.path.stem})
-            self.warnings.append(self.wrong(("id",), why).message)
+            reason = Text("ex.other-id", {"name": self.path.stem})
+            self.warnings.append(self.wrong(("id",), reason).message)
 
     def _check_variants(self, where: Field, data: Any) -> None:
         for location, variant in _entries(where, data, "variants"):
@@ -214,8 +214,8 @@ class ExerciseFile(CheckedYaml):
             )
             numbers = [str(number + 1) for number in range(len(ids))]
             if ids and str(answer).lower() not in (*map(str.lower, ids), *numbers):
-                why = Text("ex.no-option", {"name": answer, "known": ids})
-                self.warnings.append(self.wrong((*where, "answer"), why).message)
+                reason = Text("ex.no-option", {"name": answer, "known": ids})
+                self.warnings.append(self.wrong((*where, "answer"), reason).message)
         if question.get("basis") not in (None, "reasoning", *ids_of(step["expect"])):
             self._add_error((*where, "basis"), "ex.no-check", name=question["basis"])
 
@@ -268,8 +268,8 @@ class ExerciseFile(CheckedYaml):
             ):
                 self._add_error(location, "ex.no-field", name=name, known=fields)
             if name in lists and isinstance(value, int):
-                why = Text("ex.means", {"name": name, "number": value})
-                self.warnings.append(self.wrong(location, why).message)
+                reason = Text("ex.means", {"name": name, "number": value})
+                self.warnings.append(self.wrong(location, reason).message)
             self._check_placeholders(location, value)
 
     def _check_placeholders(self, where: Field, value: Any) -> None:

@@ -60,11 +60,11 @@ class Decoder:
             self.end_command()
         if words := _command_args(event, cluster):
             nodes = getattr(event, "nodes", ()) or (getattr(event, "sid", 0),)
-            act = blank._replace(words=words, nodes=tuple(n for n in nodes if n))
+            action = blank._replace(words=words, nodes=tuple(n for n in nodes if n))
             if words[0] == "do" and "--async" not in words:
                 self.announced.append((parse_command(words[-1]), words))
             else:
-                yield act
+                yield action
 
     def _client(
         self, operation: ClientDid, blank: ReplayEntry

@@ -145,21 +145,21 @@ def grade_found(
             result = _grade_submission(found, submission, console, fresh=None)
         return result._replace(code=code.files, code_remarks=code.remarks)
     except Refused as refused:
-        why = refused.why
+        reason = refused.why
     except LabError as error:
         name = submission.exercise if submission else "?"
-        why = Text("sub.no-exercise", {"name": name})
+        reason = Text("sub.no-exercise", {"name": name})
         if error.message.key == "ex.no-version":
-            why = error.message
+            reason = error.message
     except (TooSlow, MemoryError, RecursionError):
-        why = Text("sub.slow")
+        reason = Text("sub.slow")
     except bounds.StateTooLarge:
-        why = Text("sub.piles-up")
+        reason = Text("sub.piles-up")
     except (ArithmeticError, LookupError, TypeError, ValueError, AttributeError):
-        why = Text("sub.breaks")
+        reason = Text("sub.breaks")
     student = submission.student if submission else ""
     exercise_id = submission.exercise if submission else ""
-    return Graded(found.name, student, exercise_id, None, why, {})
+    return Graded(found.name, student, exercise_id, None, reason, {})
 
 
 def _exercise_of(submission: Submission) -> Exercise:
@@ -177,14 +177,14 @@ def _grade_submission(
     records = merged(lab, journal)
     bounds.check(records)
     marks = mark(exercise, records, submission.seed)
-    why = None if submission.intact else Text("sub.changed")
+    reason = None if submission.intact else Text("sub.changed")
     remark = None
-    if fresh is not None and why is None and exercise.puzzle:
+    if fresh is not None and reason is None and exercise.puzzle:
         marks = confirmed(marks, rerun_level(exercise, records))
         remark = Text("rerun.seed", {"seed": LEVEL_SEED, "why": Text("nothing")})
-    elif fresh is not None and why is None and not repeatable(exercise):
+    elif fresh is not None and reason is None and not repeatable(exercise):
         remark = Text("rerun.unrepeatable")
-    elif fresh is not None and why is None:
+    elif fresh is not None and reason is None:
         repeated = rerun(exercise, records, submission.seed, fresh)
         marks = confirmed(marks, repeated.marks)
         params = {"seed": fresh, "why": repeated.stopped or Text("nothing")}
@@ -196,7 +196,7 @@ def _grade_submission(
         submission.student,
         submission.exercise,
         marks,
-        why,
+        reason,
         evidence,
         lost_moments,
         remark,

@@ -100,13 +100,13 @@ def confirmed(first: Marks, second: Marks) -> Marks:
     """Return the recording's scores, each capped at its score in the rerun."""
     outcomes = {True: "passed", False: "failed", None: "unreached"}
     marks = tuple(
-        recorded._replace(
-            passed=repeated.passed if recorded.passed else recorded.passed,
-            score=min(recorded.score, repeated.score),
+        recorded_mark._replace(
+            passed=repeated.passed if recorded_mark.passed else recorded_mark.passed,
+            score=min(recorded_mark.score, repeated.score),
             rerun=outcomes[repeated.passed],
-            recorded=outcomes[recorded.passed],
+            recorded=outcomes[recorded_mark.passed],
         )
-        for recorded, repeated in zip(first.marks, second.marks, strict=True)
+        for recorded_mark, repeated in zip(first.marks, second.marks, strict=True)
     )
     return first._replace(marks=marks)
 
@@ -123,7 +123,7 @@ def commands_in(records: Sequence[Record]) -> Iterator[ReplayEntry]:
         for name, command in commands.items()
         if command.effects and _rerun_mode(command.words[0]) != "events"
     }
-    explained = {
+    explained_ids = {
         record.id for command in as_given.values() for record in command.effects
     }
     rebuilt = _rebuild_event_ids(records)
@@ -136,7 +136,7 @@ def commands_in(records: Sequence[Record]) -> Iterator[ReplayEntry]:
             decoder.end_command()
             if not isinstance(record.event, CommandGiven):
                 yield blank._replace(event=record.event)
-        elif record.id not in explained and record.id not in rebuilt:
+        elif record.id not in explained_ids and record.id not in rebuilt:
             if isinstance(record.event, LabOpened):
                 yield blank._replace(words=("down",))
             yield from decoder.decode(record, cluster)

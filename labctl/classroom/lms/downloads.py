@@ -115,8 +115,8 @@ class Downloads(AbstractContextManager["Downloads"]):
         try:
             paths = sorted(folder.iterdir())
         except OSError as error:
-            why = Text("sub.unreadable", {"why": error.strerror or "?"})
-            self._skip(prefix or str(folder), why)
+            reason = Text("sub.unreadable", {"why": error.strerror or "?"})
+            self._skip(prefix or str(folder), reason)
             return
         for path in paths:
             name = prefix + _printable(path.name)

@@ -105,14 +105,14 @@ class Gradebook:
                 row.remarks.append(Text("book.several", params))
         damaged = {self._exercise_of(result) for result in row.damaged}
         handed_in = {*row.files, *damaged}
-        if absent := tuple(
+        if absent_ids := tuple(
             exercise_id
             for exercise_id in self.exercises
             if exercise_id not in handed_in
         ):
             # A damaged file that names no exercise may be any of these.
             key = "book.unscored" if "" in damaged else "book.missing"
-            row.remarks.append(Text(key, {"ids": absent}))
+            row.remarks.append(Text(key, {"ids": absent_ids}))
 
     def _exercise_of(self, result: Graded) -> str:
         """Infer a damaged submission's exercise from its content or name, or ""."""

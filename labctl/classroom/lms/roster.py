@@ -112,8 +112,8 @@ def _read_text(path: Path) -> str:
         with path.open("rb") as file:
             content = file.read(BYTES_MAX + 1)
     except OSError as error:
-        why = error.strerror or "?"
-        raise LabError.of("roster.unreadable", NO_MATCH, path=path, why=why) from None
+        cause = error.strerror or "?"
+        raise LabError.of("roster.unreadable", NO_MATCH, path=path, why=cause) from None
     if len(content) > BYTES_MAX:
         raise LabError.of("roster.large", USAGE, path=path, limit=BYTES_MAX >> 20)
     if content.startswith((b"PK\x03\x04", b"\xd0\xcf\x11\xe0")):

@@ -48,8 +48,8 @@ class Polls:
         self.open = ""  # the poll that takes answers
         self.votes: dict[str, dict[str, str]] = {}  # poll -> phone -> answer
         with suppress(OSError, ValueError, TypeError, AttributeError):
-            saved = json.loads(file.read_text(encoding="utf-8"))
-            self.votes = {poll: dict(votes) for poll, votes in saved.items()}
+            document = json.loads(file.read_text(encoding="utf-8"))
+            self.votes = {poll: dict(votes) for poll, votes in document.items()}
 
     async def respond(self, request: HttpRequest) -> Response:
         """Handle a request from a phone or from the presenter's page."""

@@ -181,8 +181,8 @@ def _histogram(talk: Talk, page: Page, position: Position, console: Console) -> 
     reveal = page.kind == REVEAL
     counts = Counter(position.counted.get(f"{step.id}/{question.id}", {}))
     counts.update(predicted(talk, step, question))
-    ask = question.ask.render(console.lang, talk.variables)
-    console.print(Text("ex.ask", {"ask": ask}))
+    prompt = question.ask.render(console.lang, talk.variables)
+    console.print(Text("ex.ask", {"ask": prompt}))
     if not counts:
         console.print(Text("present.nobody"))
     highest = max(counts.values(), default=1)
@@ -300,13 +300,13 @@ def _save_position(exercise: Exercise, position: Position) -> None:
 def _load_position(exercise: Exercise, variant: str) -> Position:
     """Load the saved presentation position; the first page if it is unreadable."""
     try:
-        saved = json.loads(_position_file(exercise).read_text(encoding="utf-8"))
+        document = json.loads(_position_file(exercise).read_text(encoding="utf-8"))
         tallies = {
             str(name): {str(answer): int(n) for answer, n in counts.items()}
-            for name, counts in saved["counted"].items()
+            for name, counts in document["counted"].items()
         }
-        if saved["variant"] == variant:
-            return Position(variant, max(0, int(saved["page"])), tallies)
+        if document["variant"] == variant:
+            return Position(variant, max(0, int(document["page"])), tallies)
     except (OSError, ValueError, LookupError, TypeError, AttributeError):
         pass
     return Position(variant, 0, {})

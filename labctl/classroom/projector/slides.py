@@ -118,9 +118,9 @@ def _step_slides(talk: Talk, step: Step) -> Iterator[Slide]:
     yield Slide("text", f"<p>{_exercise_html(talk, step.say)}</p>", note)
     reveals = []
     for question in step.questions:
-        ask = _exercise_html(talk, question.ask)
+        prompt = _exercise_html(talk, question.ask)
         if question.kind == "text":
-            yield Slide("text", f"<h1>{ask}</h1>", catalog_html("slides.note.open"))
+            yield Slide("text", f"<h1>{prompt}</h1>", catalog_html("slides.note.open"))
             continue
         misconceptions = {
             fill(entry.answer, talk.variables): _exercise_html(talk, entry.text)
@@ -128,7 +128,7 @@ def _step_slides(talk: Talk, step: Step) -> Iterator[Slide]:
         }
         choices = _choices(talk, step, question, list(misconceptions))
         labels = {choice: _label(talk, question, choice) for choice in choices}
-        poll = Poll(f"{talk.exercise.id}/{step.id}/{question.id}", ask, labels)
+        poll = Poll(f"{talk.exercise.id}/{step.id}/{question.id}", prompt, labels)
         notes = "".join(
             f"<p>✗ <b>{_label(talk, question, entry)}</b> — {reply}</p>"
             for entry, reply in misconceptions.items()

@@ -73,7 +73,7 @@ def as_csv(graded: Sequence[Graded], lang: str) -> str:
     writer = csv.writer(out, lineterminator="\n")
     writer.writerow(_COLUMNS)
     for result in graded:
-        why = "; ".join(result.notes(lang))
+        reason = "; ".join(result.notes(lang))
         failed_ids = [line.id for line in result.lines if line.id in result.moments]
         events = [result.moments[name].name for name in failed_ids]
         names = [
@@ -83,7 +83,7 @@ def as_csv(graded: Sequence[Graded], lang: str) -> str:
             f"{value:g}" for value in (result.score, result.max_score, result.percent)
         ]
         list_cells = [" ".join(failed_ids), " ".join(events)]
-        writer.writerow([*names, *numbers, safe_cell(why), *list_cells])
+        writer.writerow([*names, *numbers, safe_cell(reason), *list_cells])
     return out.getvalue()
 
 
@@ -171,6 +171,6 @@ def as_nbgrader(graded: Sequence[Graded], lang: str) -> str:
         title = line.title.render(lang, result.variables)
         lines.append(f"{line.score:g}/{line.max_score:g} {line.id}: {title}")
         if line.passed is False:
-            why = reasons(line, result, lang, picture=True)
-            lines += [f"    {part}" for part in why.splitlines()]
+            reason = reasons(line, result, lang, picture=True)
+            lines += [f"    {part}" for part in reason.splitlines()]
     return "\n".join([*lines, f"{result.score}"])

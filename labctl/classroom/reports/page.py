@@ -93,11 +93,11 @@ def _summary(result: Graded, lang: str) -> list[str]:
 def _mark_details(result: Graded, line: Mark, lang: str) -> str:
     title = escape(line.title.render(lang, result.variables))
     word = escape(text(Text(f"grade.word.{_PASSED_KEYS[line.passed]}"), lang))
-    why = escape(reasons(line, result, lang))
+    reason = escape(reasons(line, result, lang))
     picture = _picture(result.moments.get(line.id), lang)
     points = f"{line.score:g}/{line.max_score:g}"
     head = f"{SIGNS[line.passed]} {word} · {points} · {title}"
-    return f"<div>{head}<pre>{why}</pre>{picture}</div>"
+    return f"<div>{head}<pre>{reason}</pre>{picture}</div>"
 
 
 def _picture(moment: Moment | None, lang: str) -> str:

@@ -38,12 +38,12 @@ def encode(spec: Spec, fields: frozenset[str], actions: Sequence[Action]) -> Ans
     """Serialize the actions that a search requested, for later replay."""
     numbers: dict[Action, int] = {}
     order = [numbers.setdefault(action, len(numbers)) for action in actions]
-    packed = zlib.compress(json.dumps([list(numbers), order]).encode())
+    encoded = zlib.compress(json.dumps([list(numbers), order]).encode())
     return {
         "v": _VERSION,
         "recipe": spec.name,
         "stat": sorted(fields),
-        "actions": base64.b64encode(packed).decode(),
+        "actions": base64.b64encode(encoded).decode(),
     }
 
 
@@ -55,9 +55,9 @@ class RecordedRecipe:
             if (answers["v"], answers["recipe"]) != (_VERSION, spec.name):
                 raise ValueError(f"not a record of the recipe {spec.name}")
             self.stat_fields = frozenset(answers["stat"]).intersection(STAT_FIELDS)
-            packed = base64.b64decode(answers["actions"], validate=True)
+            encoded = base64.b64decode(answers["actions"], validate=True)
             rows, order = json.loads(
-                zlib.decompressobj().decompress(packed, _BYTES_MAX)
+                zlib.decompressobj().decompress(encoded, _BYTES_MAX)
             )
             distinct = [_action(spec, *row) for row in rows]
             actions: list[Action] = [distinct[number] for number in order]

@@ -82,8 +82,8 @@ def _archive_errors(archive: Path) -> Iterator[None]:
     except ArchiveError as refusal:
         raise refused(archive, refusal.why) from None
     except _READ_ERRORS as error:
-        why = getattr(error, "strerror", None) or str(error) or type(error).__name__
-        raise refused(archive, Text("as-is", {"text": why})) from None
+        reason = getattr(error, "strerror", None) or str(error) or type(error).__name__
+        raise refused(archive, Text("as-is", {"text": reason})) from None
 
 
 class ArchiveError(Exception):

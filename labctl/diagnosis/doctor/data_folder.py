@@ -81,10 +81,10 @@ def _check_logs(
 def _check_snapshots(snapshots: list[AnyPath]) -> Iterator[Finding]:
     for path in snapshots:
         head = _read_head(path)
-        packed = path.suffix in (".gz", ".snappy")
+        is_compressed = path.suffix in (".gz", ".snappy")
         if head is None:
             yield fix("data-unreadable", str(path))
-        elif not packed and not head.startswith(_SNAPSHOT_MAGIC):
+        elif not is_compressed and not head.startswith(_SNAPSHOT_MAGIC):
             yield consider("data-snapshot-bad", str(path))
     if len(snapshots) > _MANY_SNAPSHOTS:
         yield consider("data-many", str(snapshots[0].parent), n=len(snapshots))

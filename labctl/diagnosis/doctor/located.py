@@ -42,8 +42,8 @@ class Located:
 
     def number(self, default: int) -> int:
         """Return the value as a number below 1000, or else the default."""
-        small = self.text.isdecimal() and len(self.text) < 4
-        return int(self.text) if small else default
+        is_small = self.text.isdecimal() and len(self.text) < 4
+        return int(self.text) if is_small else default
 
     def at(self, line: int) -> str:
         """Return file:line for a line of a file, or of a block of text in YAML."""
@@ -78,7 +78,7 @@ ABSENT = Located()
 
 def read_file(path: AnyPath) -> Located:
     """Return a file's text; - is standard input.  LabError if it cannot be read."""
-    why = f"> {SIZE_MAX >> 20} MB"
+    reason = f"> {SIZE_MAX >> 20} MB"
     try:
         if str(path) == "-":
             data = sys.stdin.buffer.read(SIZE_MAX + 1)
@@ -90,8 +90,8 @@ def read_file(path: AnyPath) -> Located:
             text = data.decode(codec, "replace")
             return Located(text, str(path), utf16=codec != "utf-8")
     except OSError as error:
-        why = error.strerror or str(error)
-    raise LabError.of("doctor.unreadable", NO_MATCH, path=path, why=why)
+        reason = error.strerror or str(error)
+    raise LabError.of("doctor.unreadable", NO_MATCH, path=path, why=reason)
 
 
 def first_file(*paths: AnyPath | None) -> Located:

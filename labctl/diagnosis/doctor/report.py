@@ -92,15 +92,15 @@ def doctor(files: Sequence[Path]) -> Diagnosis:
     findings = (
         check_files(files, addresses.addresses_of) if files else machine.examine()
     )
-    unread = [item.what for item in findings if item.key == UNREAD]
-    lacks_settings = any(name.params["name"] == NO_SETTINGS for name in unread)
+    unreadable = [item.what for item in findings if item.key == UNREAD]
+    lacks_settings = any(name.params["name"] == NO_SETTINGS for name in unreadable)
     findings = [item for item in findings if item.key != UNREAD]
     if files and not findings and not lacks_settings:
         findings = [Finding(FINE, "files-good")]
     findings.sort(
         key=lambda item: ([*GLYPHS].index(item.severity), item.key in _GENERAL)
     )
-    return Diagnosis(findings, unread, bool(files), lacks_settings)
+    return Diagnosis(findings, unreadable, bool(files), lacks_settings)
 
 
 def refuse_faults(console: Console, files: Sequence[Path]) -> None:

@@ -88,11 +88,11 @@ Line = tuple[NodeLine, Recognized | None]
 def failures(lines: Sequence[Line]) -> dict[int, Failure | None]:
     """Map each client failure to its first line's index, and later lines to None."""
     clients: dict[tuple[str, str], _Client] = defaultdict(_Client)
-    for index, (logged, recognized) in enumerate(lines):
+    for index, (log_line, recognized) in enumerate(lines):
         key = recognized.key if recognized else "cl."
-        release = key == "setting" and "Client environment" in logged.line.message
-        if release or key.startswith(("cl.", "exception")) or not logged.line.cls:
-            clients[logged.file, logged.line.source].read(index, logged, key)
+        release = key == "setting" and "Client environment" in log_line.line.message
+        if release or key.startswith(("cl.", "exception")) or not log_line.line.cls:
+            clients[log_line.file, log_line.line.source].read(index, log_line, key)
     return {index: how for c in clients.values() for index, how in c.verdicts()}
 
 
@@ -208,7 +208,7 @@ class _Client:
         return Failure(f"client-{how}", "session", how, address, evidence, what)
 
     def _targets(self, how: str) -> list[str]:
-        lists = [addresses for why, addresses in self.failed.values() if why == how]
+        lists = [addresses for cause, addresses in self.failed.values() if cause == how]
         return [*chain.from_iterable(lists)] or [*self.named]
 
 

@@ -92,7 +92,7 @@ class _NodeState:
 
 def explain_log(log: Iterable[NodeLine]) -> list[LogEntry]:
     """Annotate every log line with its meaning, cause and severity assessment."""
-    lines = [(logged, recognise(logged.line)) for logged in log]
+    lines = [(log_line, recognise(log_line.line)) for log_line in log]
     judge = LogJudge(lines)
     nodes: dict[tuple[int, str], _NodeState] = defaultdict(_NodeState)
     explained = []

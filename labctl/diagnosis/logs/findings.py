@@ -235,14 +235,14 @@ def _addresses(entries: Log) -> Iterator[LogFinding]:
 def _isolated(entries: Log) -> Iterator[LogFinding]:
     """Report servers that asked for votes until the log ends, and got none."""
     attempts: dict[int, LogEntry] = {}
-    larger: dict[int, set[int]] = {}
+    larger_sids: dict[int, set[int]] = {}
     progressed = set()
     for entry in entries:
         key = entry.key
         if key in _ASKS:
             attempts.setdefault(entry.node, entry)
         if peer := larger_id(entry):
-            larger.setdefault(entry.node, set()).add(peer)
+            larger_sids.setdefault(entry.node, set()).add(peer)
         elif key in SERVES or (
             key == "vote" and int(entry.params["sid"]) != entry.node
         ):
@@ -251,7 +251,7 @@ def _isolated(entries: Log) -> Iterator[LogFinding]:
     for node, entry in attempts.items():
         if node in progressed or node not in elected or entry.host or not node:
             continue
-        if ids := larger.get(node):
+        if ids := larger_sids.get(node):
             params = {"who": node, "larger": ", ".join(f"n{n}" for n in sorted(ids))}
             yield finding_of("no-majority.smaller", entry, params)
         else:

@@ -144,8 +144,8 @@ def _trace_line(above: LogLine, line: LogLine) -> str:
     if match is None:
         return ""
     prefix = line.raw[: match.start()].rstrip().translate(_ANY_DIGIT)
-    shared = prefix == "!" or above.raw.translate(_ANY_DIGIT).startswith(prefix)
-    return line.raw[match.start() :] if shared else ""
+    is_shared = prefix == "!" or above.raw.translate(_ANY_DIGIT).startswith(prefix)
+    return line.raw[match.start() :] if is_shared else ""
 
 
 def _parse_lines(

@@ -104,18 +104,18 @@ def _label_hosts(files: list[Log], names: Sequence[str]) -> list[Log]:
                 low, high = spans.get(key) or (at_ms, at_ms)
                 if not low < at_ms <= high:
                     spans[key] = min(low, at_ms), max(high, at_ms)
-    shared = {
+    shared_sids = {
         sid
         for (sid, a), span in spans.items()
         for (other_sid, b), other in spans.items()
         if sid == other_sid and a != b and _overlap(span, other, named="#" not in a + b)
     }
-    if not shared:
+    if not shared_sids:
         return files
     return [
         [
             entry._replace(host=entry.line.source or labels[index])
-            if entry.node in shared
+            if entry.node in shared_sids
             else entry
             for entry in file
         ]

@@ -76,8 +76,8 @@ def _elections(
             evidence.add("worked-before")
         if ends.get(sid, 0) > (last.line.at_ms or 0) > 0:  # its own log goes on
             evidence.add("peer-up")
-        why = reason(kind, address or f"n{sid}")
-        description = Text("failure.election", {"sid": sid, "why": why})
+        cause = reason(kind, address or f"n{sid}")
+        description = Text("failure.election", {"sid": sid, "why": cause})
         key = _KEYS.get(kind, f"peer-{kind}")
         failure = Failure(key, "election", kind, address, evidence, description)
         yield tries[0], failure, not has_served
@@ -101,10 +101,10 @@ def _join_failure(entries: Sequence[LogEntry]) -> Iterator[PeerFailure]:
     last = classified[-1]
     kind = failure_kind(last.text)
     phase = "sync" if "syncWithLeader" in last.text else "join"
-    why = reason(kind, address or "leader")
+    cause = reason(kind, address or "leader")
     if leader_loss(last.line, "lost") == "sync":
-        why = Text("logwhy.sync")
-    description = Text("failure.join", {"why": why})
+        cause = Text("logwhy.sync")
+    description = Text("failure.join", {"why": cause})
     evidence = evidence_in(last.text) | {"peer-up"}  # it was elected a moment ago
     failure = Failure(f"{phase}-{kind}", phase, kind, address, evidence, description)
     yield failed[0], failure, True

@@ -78,8 +78,8 @@ def read_source(name: str) -> Source:
         with Path(name).open("rb") as file:
             return _read_stream(name, file)
     except (OSError, EOFError, zlib.error) as error:
-        why = getattr(error, "strerror", None) or str(error)
-        raise LabError.of("read.no-file", NO_MATCH, file=name, why=why) from error
+        reason = getattr(error, "strerror", None) or str(error)
+        raise LabError.of("read.no-file", NO_MATCH, file=name, why=reason) from error
 
 
 def _read_stream(name: str, file: IO[bytes]) -> Source:
@@ -103,14 +103,14 @@ def _entries(file: io.BufferedReader, max_bytes: int = 0) -> Iterator[str]:
 
 def _lines(name: str, source_lines: Iterator[str]) -> Source:
     lines: deque[str] = deque()
-    dropped = kept_chars = 0
+    dropped_count = kept_chars = 0
     for line in source_lines:
         lines.append(line)
         kept_chars += len(line)
         while len(lines) > LINES_MAX or kept_chars > CHARACTERS_MAX:
             kept_chars -= len(lines.popleft())
-            dropped += 1
-    return Source(name, lines, dropped)
+            dropped_count += 1
+    return Source(name, lines, dropped_count)
 
 
 def split(file: IO[bytes], max_bytes: int = 0, start: bytes = b"") -> Iterator[str]:

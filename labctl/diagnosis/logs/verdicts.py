@@ -120,33 +120,33 @@ class LogJudge:
         self.times: Counter[tuple[Who, str]] = Counter()
         self.peers: dict[str, int] = {}  # ids by host name
         self.without_sasl: set[tuple[str, str]] = set()  # clients, by file and source
-        for i, (logged, known) in enumerate(lines):
+        for i, (log_line, known) in enumerate(lines):
             if known is None:
                 continue
             if known.key in _TRANSIENT_KEYS:
-                self.times[logged.who, known.key] += 1
+                self.times[log_line.who, known.key] += 1
             elif known.key in _HEARD:
-                pair = (logged.who, int(known.params["sid"]))
-                moment = (i, format_time(logged.line.at_ms))
+                pair = (log_line.who, int(known.params["sid"]))
+                moment = (i, format_time(log_line.line.at_ms))
                 self.heard.setdefault(pair, []).append(moment)
             elif known.key == "open":
                 host = re.split("[/:]", known.params["addr"])[0]
                 self.peers[host] = int(known.params["sid"])
-            elif known.key == "cl.auth-ok" and "without SASL" in logged.line.message:
-                self.without_sasl.add((logged.file, logged.line.source))
+            elif known.key == "cl.auth-ok" and "without SASL" in log_line.line.message:
+                self.without_sasl.add((log_line.file, log_line.line.source))
             elif known.key == "retry":
-                retries.setdefault(logged.who, []).append(i)
+                retries.setdefault(log_line.who, []).append(i)
             elif known.key in _CONNECTED_KEYS:
-                self.recovered.update(retries.pop(logged.who, ()))
+                self.recovered.update(retries.pop(log_line.who, ()))
             elif known.key == "looking":
-                retries.pop(logged.who, None)
-                moment = (i, format_time(logged.line.at_ms))
-                self.looked.setdefault(logged.who, []).append(moment)
+                retries.pop(log_line.who, None)
+                moment = (i, format_time(log_line.line.at_ms))
+                self.looked.setdefault(log_line.who, []).append(moment)
 
     def judge(self, i: int) -> LogVerdict | None:
         """Classify the log line at index `i`; None if it needs no classification."""
-        logged, recognized = self.lines[i]
-        line = logged.line
+        log_line, recognized = self.lines[i]
+        line = log_line.line
         key = recognized.key if recognized else ""
         serious = _needs_verdict(line, key)
         bare_trace = key and line.more and not line.level
@@ -158,7 +158,7 @@ class LogJudge:
         verdict = cause and LogVerdict(cause.kind, self._with_caller(i, cause.how))
         if recognized is None:
             return verdict or LogVerdict("depends", Text("read.look"))
-        if key == "cl.app-auth" and (logged.file, line.source) in self.without_sasl:
+        if key == "cl.app-auth" and (log_line.file, line.source) in self.without_sasl:
             return LogVerdict("depends", Text("cause.sasl-skipped"))
         sid = int(recognized.params["sid"]) if key in _PEER_KEYS else None
         if sid is None and cause and cause.key == "name-unknown":
@@ -172,15 +172,15 @@ class LogJudge:
             return verdict
         if not serious:
             return None
-        return _confirm_harmless(self._by_template(i, logged, recognized), line)
+        return _confirm_harmless(self._by_template(i, log_line, recognized), line)
 
     def _with_caller(self, i: int, how: Text) -> Text:
         """Add the remote address, from the line that closed or accepted the socket."""
         if how.params.get("who") is not NOT_LOGGED:
             return how
         for index, word in ((i + 1, "Clos"), (i - 1, "Accepted|Received connection")):
-            for logged, _ in self.lines[index : index + 1]:
-                message = logged.line.message
+            for log_line, _ in self.lines[index : index + 1]:
+                message = log_line.line.message
                 if re.search(word, message) and (caller := caller_in(message)):
                     return Text(how.key, {**how.params, "who": caller})
         return how
@@ -211,8 +211,8 @@ class LogJudge:
 
     def _judge_peer(self, i: int, known: Recognized, sid: int) -> LogVerdict:
         """Classify a lost or unreachable peer by whether it responds later."""
-        logged, _ = self.lines[i]
-        times = self.heard.get((logged.who, sid), [])
+        log_line, _ = self.lines[i]
+        times = self.heard.get((log_line.who, sid), [])
         position = bisect_right(times, (i, "\U0010ffff"))
         params: dict[str, object] = {"sid": sid}
         own = [seen for seen in self.looked.get((sid, ""), ()) if seen[0] > i]
@@ -222,7 +222,7 @@ class LogJudge:
         if position == len(times):
             if known.key == "broken":
                 return LogVerdict("depends", Text("depends.broken", params))
-            kind = failure_kind("\n".join(logged.line.more)) or UNKNOWN
+            kind = failure_kind("\n".join(log_line.line.more)) or UNKNOWN
             params["why"] = reason(kind, known.params.get("addr", f"n{sid}"))
             return LogVerdict("act", Text("read.open.never", params))
         later_index, when = times[position]

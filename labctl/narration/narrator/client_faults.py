@@ -17,8 +17,8 @@ def _isolated(event: fault_events.ClientIsolated) -> Narration:
 
 
 def _message_delayed(event: fault_events.MessageDelayed) -> Narration:
-    why = "MessageDelayed.late" if event.delay_ms else "MessageDelayed.held"
-    return story("MessageDelayed.{messages}", why)
+    reason_key = "MessageDelayed.late" if event.delay_ms else "MessageDelayed.held"
+    return story("MessageDelayed.{messages}", reason_key)
 
 
 def _reply_lost(event: fault_events.ReplyLost) -> Narration:
@@ -26,8 +26,8 @@ def _reply_lost(event: fault_events.ReplyLost) -> Narration:
         return turning("ReplyLost", "ReplyLost.unknown")
     if event.op not in WRITE_NAMES.values():
         return turning("ReplyLost", "ReplyLost.read")
-    why = "ReplyLost.committed" if event.result == "OK" else "ReplyLost.refused"
-    return turning("ReplyLost", why)
+    reason_key = "ReplyLost.committed" if event.result == "OK" else "ReplyLost.refused"
+    return turning("ReplyLost", reason_key)
 
 
 def _wrote(event: fault_events.ClientWrote) -> Narration:

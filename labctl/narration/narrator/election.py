@@ -29,8 +29,8 @@ def _started(
         return story("ElectionStarted", "ElectionStarted.observer")
     quorum = {"need": cluster.effective_quorum_size, "voters": len(cluster.voters)}
     if cluster.changed_rule:
-        why = "ElectionStarted.changed-rule"
-        return story("ElectionStarted", why, majority=cluster.need, **quorum)
+        reason_key = "ElectionStarted.changed-rule"
+        return story("ElectionStarted", reason_key, majority=cluster.need, **quorum)
     return story("ElectionStarted", "ElectionStarted.self", **quorum)
 
 
@@ -69,8 +69,8 @@ def _grouped(event: events.QuorumGrouped) -> Narration:
         "count": len(groups.weighted_groups),
         "weights": ", ".join(f"n{sid}: {n}" for sid, n in groups.weights if n != 1),
     }
-    why = "QuorumGrouped.weights" if params["weights"] else "QuorumGrouped.why"
-    return story("QuorumGrouped", why, **params)
+    reason_key = "QuorumGrouped.weights" if params["weights"] else "QuorumGrouped.why"
+    return story("QuorumGrouped", reason_key, **params)
 
 
 def _agreed(cluster: ClusterState, sid: int, event: events.QuorumAgreed) -> Narration:
@@ -78,8 +78,8 @@ def _agreed(cluster: ClusterState, sid: int, event: events.QuorumAgreed) -> Narr
     if problem := deviation(cluster, sid, event):
         why_not = with_deviation(cluster, vote_count(event), problem)
         return detail("QuorumAgreed.settles", why_not)
-    why = count_text(cluster, "QuorumAgreed.why", event.votes)
-    return detail("QuorumAgreed", why, have=len(event.votes))
+    reason = count_text(cluster, "QuorumAgreed.why", event.votes)
+    return detail("QuorumAgreed", reason, have=len(event.votes))
 
 
 def _election_decided(
@@ -93,14 +93,14 @@ def _election_decided(
     if problem := deviation(cluster, sid, event):
         return turning(text_key, with_deviation(cluster, vote_count(event), problem))
     if event.state == LEADING and event.how != "join":
-        why = count_text(cluster, "ElectionDecided.majority", event.votes)
+        reason = count_text(cluster, "ElectionDecided.majority", event.votes)
     elif event.state == LEADING or event.how != "join":
-        why = count_text(cluster, vote_count(event), event.votes)
+        reason = count_text(cluster, vote_count(event), event.votes)
     elif sid > event.leader and not observes:
-        why = "ElectionDecided.no-coup"
+        reason = "ElectionDecided.no-coup"
     else:
-        why = "ElectionDecided.join"
-    return turning(text_key, why, have=len(event.votes))
+        reason = "ElectionDecided.join"
+    return turning(text_key, reason, have=len(event.votes))
 
 
 def _peer_lost(event: events.PeerLost) -> Narration:

@@ -20,10 +20,10 @@ def _link_cleared(event: fault_events.LinkFaultCleared) -> Narration:
 
 def _node_set(event: fault_events.NodeFaultSet) -> Narration:
     """Narrate the start of a disk or clock fault."""
-    why = text_or_literal(
+    reason = text_or_literal(
         f"NodeFaultSet.{event.action}.why", event.fault, event._asdict()
     )
-    return story("NodeFaultSet.{action}", why, s=f"{event.ms / 1000:+g}")
+    return story("NodeFaultSet.{action}", reason, s=f"{event.ms / 1000:+g}")
 
 
 def _node_cleared(event: fault_events.NodeFaultCleared) -> Narration:

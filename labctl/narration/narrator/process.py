@@ -13,14 +13,14 @@ from node import events, login_events
 
 def _started(event: events.NodeStarted) -> Narration:
     """Narrate the start of a server process."""
-    why = "NodeStarted.observer" if event.role == "observer" else "NodeStarted.voter"
-    return turning("NodeStarted", why)
+    reason = "NodeStarted.observer" if event.role == "observer" else "NodeStarted.voter"
+    return turning("NodeStarted", reason)
 
 
 def _stopped(event: events.NodeStopped) -> Narration:
     """Narrate a clean shutdown."""
-    why = "NodeStopped.why" if event.exit_code else "NodeStopped.asked"
-    return story("NodeStopped", why)
+    reason_key = "NodeStopped.why" if event.exit_code else "NodeStopped.asked"
+    return story("NodeStopped", reason_key)
 
 
 def _state_changed(event: events.StateChanged) -> Narration:

@@ -25,8 +25,8 @@ _JOINING = ("discovery", "synchronization")  # initLimit applies, not syncLimit
 def _phase_changed(event: events.PhaseChanged) -> Narration:
     """Narrate a server entering discovery, synchronization or broadcast."""
     key = f"PhaseChanged.{event.phase}"
-    why = text_or_literal(f"{key}.why", "")
-    return detail("PhaseChanged", why, phase=text_or_literal(key, ""))
+    reason = text_or_literal(f"{key}.why", "")
+    return detail("PhaseChanged", reason, phase=text_or_literal(key, ""))
 
 
 def _oracle_heard(event: events.OracleHeard) -> Narration:
@@ -56,16 +56,16 @@ def _epoch_proposed(
     if problem := deviation(cluster, sid, event):
         count = _count(event.heard, len(cluster.voters), event.need)
         return story("EpochProposed", with_deviation(cluster, count, problem))
-    why = count_text(cluster, "EpochProposed.why", event.heard)
+    reason = count_text(cluster, "EpochProposed.why", event.heard)
     return story(
-        "EpochProposed", why, have=len(event.heard), voters=len(cluster.voters)
+        "EpochProposed", reason, have=len(event.heard), voters=len(cluster.voters)
     )
 
 
 def _epoch_accepted(event: events.EpochAccepted) -> Narration:
     """Narrate a server's promise to follow no older epoch."""
-    why = "EpochAccepted.again" if event.already else "EpochAccepted.why"
-    return detail("EpochAccepted", why)
+    reason_key = "EpochAccepted.again" if event.already else "EpochAccepted.why"
+    return detail("EpochAccepted", reason_key)
 
 
 def _sync_planned(event: events.SyncPlanned) -> Narration:
@@ -81,8 +81,8 @@ def _established(
     if problem := deviation(cluster, sid, event):
         count = _count(event.sids, event.voters, event.need)
         return story("LeaderEstablished", with_deviation(cluster, count, problem))
-    why = count_text(cluster, "LeaderEstablished.why", event.sids)
-    return story("LeaderEstablished", why, have=len(event.sids))
+    reason = count_text(cluster, "LeaderEstablished.why", event.sids)
+    return story("LeaderEstablished", reason, have=len(event.sids))
 
 
 def _synced(event: events.LearnerSynced) -> Narration:
@@ -116,8 +116,8 @@ def _leader_lost(
         return turning("LeaderLost.master", "LeaderLost.master.why", **params)
     if event.why == "refused":
         is_down = event.leader in cluster.peers and not cluster.peers[event.leader].up
-        why = "LeaderLost.refused.down" if is_down else "LeaderLost.refused.why"
-        return turning("LeaderLost.refused", why)
+        reason_key = "LeaderLost.refused.down" if is_down else "LeaderLost.refused.why"
+        return turning("LeaderLost.refused", reason_key)
     return turning("LeaderLost", "LeaderLost.why", how=reason)
 
 

@@ -149,8 +149,8 @@ class _Boot:
     def looking(self) -> None:
         if self.state == LEADING and self.leader:
             self.resigned("")
-        why = {"": "start", LEADING: "quorum-lost"}.get(self.state, "leader-lost")
-        self.step(events.StateChanged(self.state, LOOKING, why))
+        reason = {"": "start", LEADING: "quorum-lost"}.get(self.state, "leader-lost")
+        self.step(events.StateChanged(self.state, LOOKING, reason))
         self.state = LOOKING
         self.since_ms = _time_ms(self.line)
         self.leader = self.epoch = 0
@@ -272,8 +272,8 @@ class _Boot:
 
     def leader_lost(self) -> None:
         after_ms = round(_time_ms(self.line) - self.since_ms)
-        why = self.endings.pop(self.thread, "closed")
-        self.cause = (self.note(events.LeaderLost(self.leader, why, after_ms)),)
+        reason = self.endings.pop(self.thread, "closed")
+        self.cause = (self.note(events.LeaderLost(self.leader, reason, after_ms)),)
 
     # --- a leader -------------------------------------------------------------
 
@@ -312,17 +312,17 @@ class _Boot:
 
     def learner_lost(self) -> None:
         sid = self.handlers.pop(self.thread, None)
-        why = self.endings.pop(self.thread, "closed")
+        reason = self.endings.pop(self.thread, "closed")
         if sid is not None and sid not in self.handlers.values():  # or it is back
             voters = self.topology.voters
             have = len({self.sid, *self.handlers.values()} & set(voters))
             observer = sid in self.topology.observers
             self.note(
-                events.LearnerLost(sid, observer, why, have, self.need, len(voters))
+                events.LearnerLost(sid, observer, reason, have, self.need, len(voters))
             )
 
     def resigned(self, reason: str) -> None:
-        whys = (why for words, why in _RESIGNS.items() if words in reason)
+        whys = (cause for words, cause in _RESIGNS.items() if words in reason)
         why = next(whys, reason if self.epoch else "no-epoch-quorum")
         synced = _sids(reason.partition("sids:")[2]) or (self.sid,)
         self.cause = (self.note(events.LeadershipLost(why, synced, self.need)),)

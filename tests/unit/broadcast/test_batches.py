@@ -136,8 +136,8 @@ def outcome(pieces: list[list[Batch]]) -> tuple[object, ...]:
     effects = [
         e for run in arrived for e in harness.learner.handle(on.Received(UP, run))
     ]
-    logged = [txn for append in of(do.Append, effects) for txn in append.proposals]
+    logged_txns = [txn for append in of(do.Append, effects) for txn in append.proposals]
     applied = [txn for deliver in of(do.Deliver, effects) for txn in deliver.proposals]
     history = harness.history
     end = history.last_zxid, history.committed_zxid, tuple(history.recent)
-    return logged, applied, sent(effects), harness.tail(), end
+    return logged_txns, applied, sent(effects), harness.tail(), end

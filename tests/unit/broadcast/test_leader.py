@@ -112,8 +112,8 @@ def test_new_epoch_exceeds_every_accepted_epoch() -> None:
 
 def test_observer_epoch_raises_the_new_epoch_but_does_not_count_for_quorum() -> None:
     harness = LeaderHarness(voters=3, observers=1)
-    joined = harness.add_learner(4, accepted=7)
-    assert events(LearnerJoined, joined) == [LearnerJoined(4, True, 7)]
+    join_effects = harness.add_learner(4, accepted=7)
+    assert events(LearnerJoined, join_effects) == [LearnerJoined(4, True, 7)]
     assert harness.leader.epoch == 0
     effects = harness.add_learner(2)
     assert harness.leader.epoch == 8

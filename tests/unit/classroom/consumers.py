@@ -98,9 +98,9 @@ _JUNIT: dict[str, tuple[set[str], set[str], set[str]]] = {
 
 def is_junit(element: ET.Element) -> None:
     """Assert that an XML element and its children conform to the JUnit schema."""
-    children, must, may = _JUNIT[element.tag]
+    children, required, optional = _JUNIT[element.tag]
     assert {child.tag for child in element} <= children, element.tag
-    assert must <= set(element.attrib) <= must | may, element.tag
+    assert required <= set(element.attrib) <= required | optional, element.tag
     for name in {"tests", "failures", "errors", "skipped"} & set(element.attrib):
         assert re.fullmatch(r"\d+", element.attrib[name])
     if element.tag == "testsuite" and len(element):

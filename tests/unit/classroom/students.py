@@ -24,16 +24,16 @@ class Student:
 
     def finish_step(self):
         """Follow `ex check`'s advice; its first suggestion must finish the step."""
-        screen = self.type("labctl ex check")
-        if cause := re.search(r"^ blocked +(.*)", screen, re.MULTILINE):
+        output = self.type("labctl ex check")
+        if cause := re.search(r"^ blocked +(.*)", output, re.MULTILINE):
             self.causes.append(cause[1])
-            self.predict(screen)
-            repaired = self.type(*commands(screen))
-            if "ex retry" in commands(screen)[0]:
+            self.predict(output)
+            repaired = self.type(*commands(output))
+            if "ex retry" in commands(output)[0]:
                 repaired += self.type(*commands(repaired))
-            screen = self.type("labctl ex check")
-            assert " blocked " not in screen, f"{cause[1]}\n{repaired}{screen}"
-        return screen
+            output = self.type("labctl ex check")
+            assert " blocked " not in output, f"{cause[1]}\n{repaired}{output}"
+        return output
 
     def work(self, screen, turn):
         """Work through all steps; `turn` may modify each step's command lines."""

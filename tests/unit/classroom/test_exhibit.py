@@ -75,9 +75,9 @@ def test_each_bugs_broken_rule_is_an_answer_option() -> None:
 
 def test_showing_an_exhibit_fails_if_the_step_has_none() -> None:
     begin_attempt("first-quorum")
-    for act in (exhibit.look, exhibit.reveal):
+    for function in (exhibit.look, exhibit.reveal):
         with pytest.raises(LabError) as caught:
-            act(Console("en"))
+            function(Console("en"))
         assert caught.value.code == NO_MATCH
 
 

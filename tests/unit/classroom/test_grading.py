@@ -87,9 +87,9 @@ def alternative_solution(student: str) -> list[Record]:
 def tampered(path: Path) -> None:
     """Change a submission's prediction without updating its hash chain."""
     lines = gzip.decompress(path.read_bytes()).decode().splitlines()
-    changed = [line.replace('"answer":"3"', '"answer":"1"') for line in lines]
-    assert changed != lines
-    path.write_bytes(gzip.compress("\n".join([*changed, ""]).encode()))
+    edited_lines = [line.replace('"answer":"3"', '"answer":"1"') for line in lines]
+    assert edited_lines != lines
+    path.write_bytes(gzip.compress("\n".join([*edited_lines, ""]).encode()))
 
 
 def too_many_faults() -> list[Record]:
@@ -136,9 +136,9 @@ def test_each_submission_gets_the_expected_score(graded: list[Graded]) -> None:
     changed = find_graded(graded, "kill-leader", "tampered")
     assert changed.why is not None
     assert (changed.why.key, changed.score) == ("sub.changed", 0)
-    refused = {result.file: result.why for result in graded if result.marks is None}
-    assert all(refused.values())
-    reason = {file: phrase.key for file, phrase in refused.items() if phrase}
+    rejections = {result.file: result.why for result in graded if result.marks is None}
+    assert all(rejections.values())
+    reason = {file: phrase.key for file, phrase in rejections.items() if phrase}
     assert reason == {
         **{f"{name}-changed.sub.gz": "sub.not-packed" for name in NAMES},
         "kill-leader-piles-up.sub.gz": "sub.piles-up",

@@ -92,8 +92,8 @@ def test_rerun_skips_rejected_and_undone_commands(sandbox):
     run(sandbox, "--lang zh kill leader", "ex submit -o work.sub.gz")
     records = submission.read(sandbox.home.parent / "work.sub.gz").records
     assert ("kill", "9") in [item.words for item in events_of(CommandGiven, records)]
-    acts = [act for act in commands_in(records) if act.stdin is not None]
-    assert [(shlex.join(act.words), act.stdin) for act in acts] == [
+    acts = [action for action in commands_in(records) if action.stdin is not None]
+    assert [(shlex.join(action.words), action.stdin) for action in acts] == [
         ("sh --yes --node 3", "create /a 1\nget /a\n"),
         ("kill --yes leader", ""),
     ]
@@ -145,13 +145,13 @@ def test_the_hint_after_a_command_names_the_next_action_of_the_step(sandbox):
     lines = commands(run(sandbox, "ex start kill-leader"))
     assert run(sandbox, "down -y").endswith("next     labctl ex predict N\n")
     run(sandbox, "ex predict 3")
-    for line, following in zip(lines, [*lines[1:], "labctl ex check"], strict=True):
+    for line, next_line in zip(lines, [*lines[1:], "labctl ex check"], strict=True):
         hints = [
             line
             for line in run(sandbox, line).splitlines()
             if line.startswith(" next ")
         ]
-        assert hints == [f" next     {following}"]
+        assert hints == [f" next     {next_line}"]
 
 
 def test_finished_work_is_shown_and_prerequisites_come_first(sandbox):

@@ -209,14 +209,14 @@ def test_commands_and_virtual_time_are_bounded(
     given_often = [OPENED, up_event, *[get_event] * (2 * rerun.COMMANDS_MAX)]
     exercise, waited = library.find(NAME), list[int]()
     acts: list[str] = []
-    act = ScriptedLab.act
+    original_act = ScriptedLab.act
 
     def counted(lab: ScriptedLab, words: list[str], _stdin: str = "") -> Any:
         if words[0] == "wait":
             waited.append(int(words[1].removesuffix("ms")))
         else:
             acts.append(words[0])
-        return act(lab, words) if words[0] == "up" else Captured(0, "", "")
+        return original_act(lab, words) if words[0] == "up" else Captured(0, "", "")
 
     monkeypatch.setattr(ScriptedLab, "act", counted)
     rerun_result = rerun.rerun(exercise, lab_records(*given_often), 1, FRESH)

@@ -64,15 +64,15 @@ def mistaken_commands(sandbox, student, console, turn):
     if kind == "nonsense":
         assert "labctl ex predict N" in student.type("labctl ex predict perhaps")
     student.predict(console)
-    before, this, after = lines[:index], lines[index : index + 1], lines[index + 1 :]
+    before, current, after = lines[:index], lines[index : index + 1], lines[index + 1 :]
     return {
         "copied": copied(sandbox),
         "no-lab": ["labctl down --yes", *lines],
         "down": [f"labctl kill {number}", *lines],
         "skip": before + after,
-        "twice": before + this + this + after,
-        "pause": [*before, *this, "labctl wait 2m", *after],
-        "swap": before + after[:1] + this + after[1:],
+        "twice": before + current + current + after,
+        "pause": [*before, *current, "labctl wait 2m", *after],
+        "swap": before + after[:1] + current + after[1:],
         "no-next": [],  # they were typed in the step before
     }.get(kind, lines)
 

@@ -75,8 +75,8 @@ class Leader:
 
     def commit(self) -> None:
         for entry in self.waiting:
-            applied = apply(self.tree, entry)
-            self.preparer.committed(applied.zxid)
+            result = apply(self.tree, entry)
+            self.preparer.committed(result.zxid)
         self.waiting.clear()
 
 

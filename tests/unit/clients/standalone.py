@@ -43,8 +43,8 @@ class Standalone:
         """Commit the pending requests; return their log entries."""
         entries = self.prepare()
         for entry in entries:
-            (applied,) = self.service.deliver([entry], 0)
-            self.preparer.committed(applied.zxid)
+            (result,) = self.service.deliver([entry], 0)
+            self.preparer.committed(result.zxid)
         return entries
 
     def prepare(self) -> list[bytes]:

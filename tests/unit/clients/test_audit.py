@@ -26,8 +26,8 @@ def test_audit_log_is_off_by_default() -> None:
 
 
 def test_ephemeral_cleanup_is_audited_as_the_server_user() -> None:
-    created, deleted = lines(flags=1)
-    assert (created.operation, created.znode_type, created.users) == (
+    create_line, deleted = lines(flags=1)
+    assert (create_line.operation, create_line.znode_type, create_line.users) == (
         *("create", "ephemeral"),
         "127.0.0.1",
     )

@@ -161,8 +161,8 @@ def test_delete_container_transaction_removes_the_node_and_fires_watches() -> No
     leader.waiting.pop()
     last = leader.waiting.pop()
     leader.commit()
-    applied = apply(leader.tree, last)
-    assert applied.triggers[0][:2] == (EventType.NODE_DELETED, "/box")
+    result = apply(leader.tree, last)
+    assert result.triggers[0][:2] == (EventType.NODE_DELETED, "/box")
     assert "/box" not in leader.tree.nodes
 
 

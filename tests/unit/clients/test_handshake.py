@@ -130,9 +130,9 @@ def test_multi_that_a_java_leader_refuses_as_moved_closes_the_connection() -> No
     conn = harness.connect()
     take_frames(conn)
     harness.service.feed(conn, request(1, Op.MULTI, MULTI_END), 0)
-    refused = MultiTxn((SubTxn(Op.ERROR, INT.pack(Err.SESSION_MOVED)),))
+    error_txn = MultiTxn((SubTxn(Op.ERROR, INT.pack(Err.SESSION_MOVED)),))
     header = TxnHeader(conn.session, 1, 2, 0, Op.MULTI)
-    harness.service.deliver([pack_entry(header, pack(refused))], 0)
+    harness.service.deliver([pack_entry(header, pack(error_txn))], 0)
     assert conn.closing
     assert take_frames(conn) == []
 

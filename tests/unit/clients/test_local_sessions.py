@@ -67,8 +67,8 @@ def test_local_session_cannot_create_ephemerals_without_upgrading() -> None:
     harness.ask(conn, Op.CREATE, create("/e", flags=1), xid=1)
     member = (Op.CREATE, CreateRequest("/e", b"", OPEN_ACL, 3))
     harness.ask(conn, Op.MULTI, multi(member), xid=2)
-    refused = Err.EPHEMERAL_ON_LOCAL_SESSION
-    assert errs(conn) == [(1, refused), (2, refused)]
+    error_code = Err.EPHEMERAL_ON_LOCAL_SESSION
+    assert errs(conn) == [(1, error_code), (2, error_code)]
     assert not conn.closing
 
 

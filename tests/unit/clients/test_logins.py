@@ -82,10 +82,10 @@ def test_failed_sasl_login_closes_the_connection(
     assert login.log_in(user, password) == ([0, Err.AUTH_FAILED], None)
     assert login.conn.closing
     assert login.conn.ids == (IP,)
-    refused = ClientLoginRefused(
+    refusal = ClientLoginRefused(
         login.conn.session, login.conn.address, "sasl", user, reason
     )
-    assert login.notes == [refused]
+    assert login.notes == [refusal]
 
 
 def test_failed_login_continues_anonymously_if_configured() -> None:

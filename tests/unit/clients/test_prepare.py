@@ -70,10 +70,10 @@ def test_version_wraps_around_and_skips_minus_one() -> None:
     leader.create("/a")
     leader.commit()
     request = SetDataRequest("/a", b"", -1)
-    for now, following in ((0x7FFFFFFF, -0x80000000), (-2, 0), (-1, 0)):
+    for now, next_version in ((0x7FFFFFFF, -0x80000000), (-2, 0), (-1, 0)):
         leader.tree.nodes["/a"].version = now
         txn, _ = read(SetDataTxn, leader.ask(Op.SET_DATA, request), HEADER_BYTES)
-        assert txn.version == following
+        assert txn.version == next_version
         leader.preparer.forget()
 
 

@@ -54,13 +54,13 @@ def test_a_read_waits_for_the_writes_before_it_and_sees_them() -> None:
 
 def test_sessions_do_not_wait_for_each_other() -> None:
     harness = Standalone()
-    slow, quick = harness.connect(), harness.connect()
-    take_frames(quick)
+    slow, fast_conn = harness.connect(), harness.connect()
+    take_frames(fast_conn)
     harness.service.feed(slow, request(1, Op.CREATE, create("/a")), 0)
 
-    harness.service.feed(quick, request(1, Op.EXISTS, read_request("/a")), 0)
+    harness.service.feed(fast_conn, request(1, Op.EXISTS, read_request("/a")), 0)
 
-    assert take_headers(quick) == [(1, 2, Err.NO_NODE)]
+    assert take_headers(fast_conn) == [(1, 2, Err.NO_NODE)]
 
 
 def test_write_reply_has_its_own_zxid_and_read_reply_the_latest() -> None:

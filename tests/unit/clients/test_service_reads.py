@@ -198,8 +198,8 @@ def test_super_user_bypasses_acls() -> None:
 def test_reads_without_read_permission_get_no_auth() -> None:
     harness = Standalone()
     conn = harness.connect()
-    hidden = (ACL(16, Id("world", "anyone")),)
-    harness.ask(conn, Op.CREATE, pack(CreateRequest("/h", b"", hidden, 0)))
+    admin_only_acl = (ACL(16, Id("world", "anyone")),)
+    harness.ask(conn, Op.CREATE, pack(CreateRequest("/h", b"", admin_only_acl, 0)))
     take_frames(conn)
     for op in (Op.EXISTS, Op.GET_DATA, Op.GET_CHILDREN, Op.GET_CHILDREN2):
         harness.ask(conn, op, read_request("/h"))

@@ -52,8 +52,8 @@ def test_connection_over_the_rate_limit_is_rejected() -> None:
     conn = harness.connect()
     assert conn.closing
     assert take_frames(conn) == []
-    refused = SessionRefused(0, conn.address, "throttled")
-    assert refused in harness.service.notes
+    refusal = SessionRefused(0, conn.address, "throttled")
+    assert refusal in harness.service.notes
 
 
 def throttled_server(maximum: int) -> Standalone:

@@ -194,9 +194,9 @@ def test_tampered_recorded_answers_are_refused(passed, edit):
     rows, order = json.loads(
         zlib.decompress(base64.b64decode(passed.answers["actions"]))
     )
-    packed = zlib.compress(json.dumps(edit(rows, order)).encode())
+    encoded = zlib.compress(json.dumps(edit(rows, order)).encode())
     with pytest.raises(ValueError, match="recorded actions"):
-        replayed({**passed.answers, "actions": base64.b64encode(packed).decode()})
+        replayed({**passed.answers, "actions": base64.b64encode(encoded).decode()})
 
 
 def test_empty_answers_or_answers_for_another_recipe_are_refused(passed):

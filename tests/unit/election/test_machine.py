@@ -54,7 +54,7 @@ def test_new_election_increments_the_round_and_discards_old_votes() -> None:
     machine.handle(received_from(2, vote_for(2)))
     machine.handle(FINALIZE)
     effects = machine.handle(Start(Vote(1, LAST, 1), 9000))
-    assert {tell.notification.round for tell in of(SendVote, effects)} == {2}
+    assert {send.notification.round for send in of(SendVote, effects)} == {2}
     assert events(QuorumAgreed, effects) == []
     assert machine.handle(FINALIZE) == [], "nobody has agreed in this round"
 
@@ -113,8 +113,8 @@ def test_decision_event_reports_the_voters_and_duration() -> None:
     machine.handle(received_from(2, vote_for(2), 1070))
     effects = machine.handle(FINALIZE)
     assert elected(effects) == Elected(FOLLOWING, Vote(5, LAST, 1))
-    (decided,) = events(ElectionDecided, effects)
-    assert decided == ElectionDecided(
+    (decision,) = events(ElectionDecided, effects)
+    assert decision == ElectionDecided(
         *("FOLLOWING", 1, 5, LAST, 1),
         votes=(1, 3, 5), need=3, voters=5, how="vote", took_ms=50 + 200,
     )  # fmt: skip
@@ -141,9 +141,9 @@ def test_quorum_lost_during_finalize_elects_nobody_and_can_form_again() -> None:
     assert machine.handle(FINALIZE) == []
     effects = machine.handle(received_from(3, vote_for(3), 1200))
     assert timers(effects)["finalize"] == 200, "the wait begins again"
-    decided = elected(machine.handle(FINALIZE))
-    assert decided is not None
-    assert decided.vote.leader == 3
+    decision = elected(machine.handle(FINALIZE))
+    assert decision is not None
+    assert decision.vote.leader == 3
 
 
 def test_quorum_is_lost_when_a_supporter_follows_another_leader() -> None:
@@ -202,9 +202,9 @@ def test_newer_round_resets_the_vote_to_self() -> None:
     machine = started(2, voters=(1, 2, 3, 4, 5))
     machine.handle(received_from(4, vote_for(4)))
     effects = machine.handle(received_from(1, vote_for(1, round_=2), 1500))
-    (changed,) = events(VoteChanged, effects)
-    assert (changed.old_leader, changed.new_leader) == (4, 2)
-    assert changed.because == "newer round"
+    (vote_change,) = events(VoteChanged, effects)
+    assert (vote_change.old_leader, vote_change.new_leader) == (4, 2)
+    assert vote_change.because == "newer round"
 
 
 def test_peer_in_an_older_round_is_sent_the_current_round() -> None:
@@ -308,8 +308,8 @@ def test_observer_casts_no_vote_and_follows_the_elected_leader() -> None:
     machine.handle(received_from(3, vote_for(3, LEADING), 1010))
     effects = machine.handle(received_from(1, vote_for(3, FOLLOWING), 1040))
     assert elected(effects) == Elected(OBSERVING, Vote(3, LAST, 1))
-    (decided,) = events(ElectionDecided, effects)
-    assert (decided.votes, decided.how, decided.took_ms) == ((1, 3), "join", 40)
+    (decision,) = events(ElectionDecided, effects)
+    assert (decision.votes, decision.how, decision.took_ms) == ((1, 3), "join", 40)
     assert recipients(machine.handle(received_from(1, vote_for(1)))) == [1], (
         "who decided helps who looks"
     )
@@ -417,8 +417,8 @@ def test_a_decided_server_answers_candidates_with_its_decision() -> None:
     machine.handle(FINALIZE)
     machine.established(4)
     effects = machine.handle(received_from(3, vote_for(3, round_=2)))
-    (tell,) = of(SendVote, effects)
-    assert tell == SendVote(3, Notification(FOLLOWING, 2, LAST, 1, 4))
+    (send,) = of(SendVote, effects)
+    assert send == SendVote(3, Notification(FOLLOWING, 2, LAST, 1, 4))
     assert recipients(machine.handle(received_from(2, vote_for(2, LEADING)))) == []
 
 

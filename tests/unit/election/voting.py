@@ -63,7 +63,7 @@ def received_from(
 
 def recipients(effects: list[Effect]) -> list[int]:
     """Return the servers to which a notification is sent."""
-    return [tell.to for tell in of(SendVote, effects)]
+    return [send.to for send in of(SendVote, effects)]
 
 
 def causes(kind: type[object], effects: list[Effect]) -> list[tuple[str, ...]]:

@@ -125,11 +125,11 @@ async def test_link_fault_expires_after_its_duration() -> None:
 async def test_outgoing_connection_waits_while_the_link_is_cut() -> None:
     faults, _, _ = lab()
     faults.handle(b'{"to": 2, "action": "cut", "id": "g"}')
-    calling = asyncio.create_task(faults.reachable(2))
+    connect_task = asyncio.create_task(faults.reachable(2))
     await asyncio.sleep(0)
-    assert not calling.done()
+    assert not connect_task.done()
     faults.clear("g")
-    await asyncio.wait_for(calling, 1)
+    await asyncio.wait_for(connect_task, 1)
 
 
 @in_a_loop
@@ -179,16 +179,16 @@ async def test_lose_fault_drops_one_packet_and_passes_the_rest() -> None:
 
 @in_a_loop
 async def test_clearing_a_fault_id_clears_all_its_links() -> None:
-    published: list[Any] = []
-    faults = LinkFaults("lab", {2, 3}, lambda record: published.append(record.event))
+    events: list[Any] = []
+    faults = LinkFaults("lab", {2, 3}, lambda record: events.append(record.event))
     order = '{"to": %d, "action": "cut", "id": "f%d>%d"}'
     for fault, receiver in ((1, 2), (1, 3), (2, 3)):
         faults.handle((order % (receiver, fault, receiver)).encode())
     faults.handle(b'{"clear": "f1"}')
     assert [fault["id"] for fault in faults.listed()] == ["f2>3"]
-    names = [type(event).__name__ for event in published]
+    names = [type(event).__name__ for event in events]
     assert names == ["LinkFaultSet"] * 3 + ["LinkFaultCleared"] * 2
-    assert {event.why for event in published[3:]} == {"asked"}
+    assert {event.why for event in events[3:]} == {"asked"}
 
 
 @in_a_loop

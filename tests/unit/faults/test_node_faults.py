@@ -158,7 +158,7 @@ def test_batch_with_an_invalid_fault_is_rejected_entirely(
     order: dict[str, Any],
 ) -> None:
     faults = no_faults()
-    good = {"id": "f9", "action": "full"}
+    valid_fault = {"id": "f9", "action": "full"}
     with pytest.raises(CommandRefused):
-        faults.handle(json.dumps([good, {"id": "f1", **order}]).encode())
+        faults.handle(json.dumps([valid_fault, {"id": "f1", **order}]).encode())
     assert (faults.listed(), faults.full) == ([], False)

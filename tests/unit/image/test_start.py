@@ -249,10 +249,10 @@ def test_quick_health_check_agrees_with_the_full_one(
     answering: Callable[[str], str], answer: str, words: list[str]
 ) -> None:
     folder = str(Path(answering(answer)).parent)
-    quick = [sys.executable, "-S", "-E", quick_health.__file__, *words]
+    quick_command = [sys.executable, "-S", "-E", quick_health.__file__, *words]
     environment = {**os.environ, "ZOO_CONF_DIR": folder}
     process = subprocess.run(
-        quick, env=environment, capture_output=True, text=True, check=False
+        quick_command, env=environment, capture_output=True, text=True, check=False
     )
     slow = run("health", *words, ZOO_CONF_DIR=folder)
     assert (process.returncode, process.stdout) == (slow.returncode, slow.stdout)

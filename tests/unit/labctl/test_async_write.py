@@ -107,15 +107,15 @@ def reported_stages(
     monkeypatch.setattr(unawaited_write, "Client", Client)
     monkeypatch.setattr(unawaited_write, "_keep_alive", live)
     monkeypatch.setattr(unawaited_write, "_send", send)
-    reported: list[str] = []
+    reports: list[str] = []
 
     def report(path: Path, stage: str, **kwargs: str) -> None:
-        reported.append(kwargs.get("session", stage))
+        reports.append(kwargs.get("session", stage))
         set_stage(path, stage, **kwargs)
 
     monkeypatch.setattr(unawaited_write, "set_stage", report)
     asyncio.run(run_writer(WriteSpec("x", "create /a 1", 1, 6000, after_s, 60.0), "a"))
-    return reported
+    return reports
 
 
 @pytest.mark.parametrize("after_s", [math.inf, 0.0, 3.0])

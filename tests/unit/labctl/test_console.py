@@ -81,8 +81,8 @@ def test_a_terminal_that_cannot_encode_glyphs_gets_ascii(
 
 
 def test_an_error_is_one_line_and_one_hint(capsys: pytest.CaptureFixture[str]) -> None:
-    facts = {"lab": "x"}
-    Console("en").fail(LabError(Text("lab.none", facts), Text("lab.none.hint"), 4))
+    params = {"lab": "x"}
+    Console("en").fail(LabError(Text("lab.none", params), Text("lab.none.hint"), 4))
     assert capsys.readouterr().err == (
         "✕ there is no lab x\n  → labctl up creates one; labctl ls lists them\n"
     )

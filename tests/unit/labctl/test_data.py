@@ -61,9 +61,9 @@ def test_invalid_client_command_is_a_usage_error(line: str):
 
 def test_read_write_mix_is_parsed_and_validated():
     assert read_percentage("r70w30") == 70
-    for bad in ("r70w31", "70/30"):
+    for bad_mix in ("r70w31", "70/30"):
         with pytest.raises(LabError):
-            read_percentage(bad)
+            read_percentage(bad_mix)
 
 
 def test_tree_diff_lists_changed_and_missing_znodes():
@@ -139,10 +139,10 @@ def test_conflicting_server_logs_are_a_violation(tmp_path: Path):
 
 
 def test_response_that_no_write_order_explains_is_a_violation(tmp_path: Path):
-    recorded = history()
+    recorded_history = history()
     bad_call = call(3, "set", 4, 103, data="2", stat=znode_stat(101, 103, 5))
-    recorded.calls.append(bad_call)
-    result = check_file(saved(tmp_path, recorded), [log(101, 102, 103)])
+    recorded_history.calls.append(bad_call)
+    result = check_file(saved(tmp_path, recorded_history), [log(101, 102, 103)])
     assert (len(result.by_order), result.code) == (1, BROKEN)
 
 

@@ -129,9 +129,9 @@ def test_each_config_mistake_is_reported_with_its_severity(
     tmp_path: Path, key: str, severity: str, change: Change
 ):
     findings = findings_for(ensemble(tmp_path, change))
-    owned = [finding for finding in findings if finding.key == key]
-    assert owned, f"only {[finding.key for finding in findings]}"
-    assert {finding.severity for finding in owned} == {severity}
+    findings_of_key = [finding for finding in findings if finding.key == key]
+    assert findings_of_key, f"only {[finding.key for finding in findings]}"
+    assert {finding.severity for finding in findings_of_key} == {severity}
     if severity == CONSIDER and key != "unresolved":
         grave = [finding.key for finding in findings if finding.severity == FIX]
         assert set(grave) <= {"list-lacks"}, "advice is no error"

@@ -75,9 +75,9 @@ def test_up_warns_about_ephemeral_ports_in_one_line(
 
 
 def test_hint_suggests_reserving_ports_when_all_ports_are_ephemeral() -> None:
-    facts = EphemeralRange(1024, 65535).params([2181, 2182])
+    params = EphemeralRange(1024, 65535).params([2181, 2182])
     for lang in LANGUAGES:
-        assert "ip_local_reserved_ports" in text(Text("plan.ephemeral", facts), lang)
+        assert "ip_local_reserved_ports" in text(Text("plan.ephemeral", params), lang)
 
 
 @pytest.mark.parametrize(

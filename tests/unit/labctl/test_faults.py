@@ -127,8 +127,8 @@ def test_per_node_rows_of_one_fault_are_merged() -> None:
         FaultRow("f2", 1, "link-faults", "partition", "1 / 2", 500, "f2>2", 2, "cut"),
         FaultRow("f2", 2, "link-faults", "partition", "1 / 2", 400, "f2>1", 1, "cut"),
     ]
-    two, ten = merge_rows(rows)
-    assert (two.id, two.nodes, two.links, two.left_ms) == (
+    second, ten = merge_rows(rows)
+    assert (second.id, second.nodes, second.links, second.left_ms) == (
         "f2",
         (1, 2),
         ("1>2", "2>1"),

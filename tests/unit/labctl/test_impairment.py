@@ -26,8 +26,8 @@ def test_firewall_script_first_clears_the_previous_rules() -> None:
 
 def test_firewall_script_drops_traffic_to_each_peer_with_an_address() -> None:
     lines = script([cut(1), cut(2), cut(3)], ADDRESSES.__getitem__).splitlines()
-    dropped = [line.split(" -d ")[1] for line in lines if "-j DROP" in line]
-    assert dropped == ["10.0.0.2 -j DROP", "10.0.0.3 -j DROP"]
+    drop_rules = [line.split(" -d ")[1] for line in lines if "-j DROP" in line]
+    assert drop_rules == ["10.0.0.2 -j DROP", "10.0.0.3 -j DROP"]
 
 
 def test_each_delayed_link_gets_its_own_netem_band() -> None:

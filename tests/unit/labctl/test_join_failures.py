@@ -39,8 +39,8 @@ def test_unreachable_running_peer_is_shown():
 
 
 def test_rejection_logged_only_by_the_leader_is_shown():
-    refused = events.PeerRefused("quorum", 1, "", "sid-taken")
-    assert failures((2, refused)) == ["n2 turned n1 away: another server has its sid"]
+    refusal = events.PeerRefused("quorum", 1, "", "sid-taken")
+    assert failures((2, refusal)) == ["n2 turned n1 away: another server has its sid"]
 
 
 @pytest.mark.parametrize(

@@ -138,14 +138,14 @@ def test_every_lab_error_call_supplies_its_placeholders() -> None:
     ]
     assert calls
     for call in calls:
-        facts = {
+        params = {
             keyword.arg: keyword.value.value
             if isinstance(keyword.value, ast.Constant)
             else ""
             for keyword in call.keywords
         }
-        if isinstance(call.args[0], ast.Constant) and None not in facts:
-            assert str(LabError.of(call.args[0].value, 1, **facts))
+        if isinstance(call.args[0], ast.Constant) and None not in params:
+            assert str(LabError.of(call.args[0].value, 1, **params))
 
 
 def test_chinese_sentences_use_chinese_punctuation() -> None:

@@ -79,10 +79,10 @@ def test_help_shows_a_command_or_a_topic(sandbox):
 def test_conclusion_of_why_stays_on_a_small_screen(sandbox, monkeypatch):
     monkeypatch.setenv("COLUMNS", "80")
     monkeypatch.setenv("LINES", "8")
-    screen = Capture()
-    screen.isatty = lambda: True
-    sandbox.run("why 3", out=screen)
-    lines = screen.getvalue().splitlines()
+    output = Capture()
+    output.isatty = lambda: True
+    sandbox.run("why 3", out=output)
+    lines = output.getvalue().splitlines()
     assert lines[0] in lines[-3:]
 
 
@@ -131,9 +131,9 @@ def small_screen_lines(sandbox, monkeypatch, line):
     """Return the lines that an 80x24 terminal shows after a command."""
     monkeypatch.setenv("COLUMNS", "80")
     monkeypatch.setenv("LINES", "24")
-    screen = SpanStream()
-    sandbox.run(line, out=screen)
-    lines = screen.getvalue().splitlines()
+    output = SpanStream()
+    sandbox.run(line, out=output)
+    lines = output.getvalue().splitlines()
     assert max(map(cell_len, lines)) <= 80
     return lines[-23:]
 

@@ -15,10 +15,10 @@ def voted(first_ms: float, sid: int, leader: int, number: int = 1) -> Ballots:
         VoteChange(first_ms + 10, last, "higher id", leader, f"n{sid}.2"),
     )
     state = "LEADING" if sid == leader else "FOLLOWING"
-    decided = ElectionDecided(
+    decision = ElectionDecided(
         state, number, leader, 0x100000000, 1, (sid, leader), 2, 3, "vote", 20
     )
-    return Ballots(last, changes=changes, at_ms=first_ms + 20, decided=decided)
+    return Ballots(last, changes=changes, at_ms=first_ms + 20, decided=decision)
 
 
 def world(*peers: NodeState) -> ClusterState:

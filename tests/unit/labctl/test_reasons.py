@@ -105,9 +105,9 @@ def test_lost_leadership_is_traced_to_the_partition() -> None:
 
 def test_fault_appears_in_cluster_state_only_while_active() -> None:
     worlds = [state for _, state in fold(run("partition"))]
-    standing = [set(state.faults) for state in worlds]
-    assert {"f1"} in standing
-    assert standing[0] == standing[-1] == set()
+    active_faults = [set(state.faults) for state in worlds]
+    assert {"f1"} in active_faults
+    assert active_faults[0] == active_faults[-1] == set()
 
 
 # --- why -----------------------------------------------------------------------
@@ -205,9 +205,9 @@ def test_log_comparison_shows_the_status_of_each_zxid_on_each_node() -> None:
 def test_consecutive_writes_are_stored_as_one_zxid_range() -> None:
     node_log = NodeLog()
     for first in range(1, 100_001, 500):
-        logged = events.TxnsLogged(E1 + first, E1 + first + 499, 500)
+        log_event = events.TxnsLogged(E1 + first, E1 + first + 499, 500)
         node_log = advance_log(
-            advance_log(node_log, logged), events.TxnsCommitted(*logged)
+            advance_log(node_log, log_event), events.TxnsCommitted(*log_event)
         )
     assert node_log.logged == node_log.committed == ((E1 + 1, E1 + 100_000),)
     assert count(node_log.logged) == 100_000
@@ -245,18 +245,18 @@ def test_only_uncommitted_entries_of_an_older_epoch_are_doomed() -> None:
 
 
 def test_recording_does_not_differ_from_itself() -> None:
-    parting, alike = compare(run("ghost"), run("ghost"))
-    assert parting is None
+    divergence, alike = compare(run("ghost"), run("ghost"))
+    assert divergence is None
     assert alike > 30
 
 
 def test_diff_finds_the_first_differing_user_action() -> None:
-    parting, _ = compare(run("leader-killed"), run("partition"))
-    assert parting is not None
-    assert parting.a is not None
-    assert parting.b is not None
-    assert parting.a.key[:2] == ("VerbGiven", "kill")
-    assert parting.b.key[0] == "FaultSet"
+    divergence, _ = compare(run("leader-killed"), run("partition"))
+    assert divergence is not None
+    assert divergence.a is not None
+    assert divergence.b is not None
+    assert divergence.a.key[:2] == ("VerbGiven", "kill")
+    assert divergence.b.key[0] == "FaultSet"
 
 
 def test_replay_can_step_backwards(

@@ -74,12 +74,12 @@ def test_startup_is_narrated_in_time_order_until_it_settles() -> None:
 def test_malformed_lines_and_events_of_other_labs_are_ignored() -> None:
     other = first_quorum().records[0]._replace(lab="other")
     noise = ("not json", "{}", '{"v": 99}', encode(other), "null", '"text"')
-    quiet: list[Line] = []
+    quiet_lines: list[Line] = []
     noisy: list[Line] = []
-    for lines, extra in ((quiet, ()), (noisy, noise)):
+    for lines, extra in ((quiet_lines, ()), (noisy, noise)):
         watch = monitor_of(RecordedRuntime(first_quorum(), noise=extra), lines.append)
         assert watch.until(lambda w: settled(w) and len(w.alive()) == 3, 60.0)
-    assert noisy == quiet
+    assert noisy == quiet_lines
 
 
 def test_waiting_for_a_condition_returns_false_on_timeout() -> None:

@@ -19,22 +19,22 @@ def acceptor() -> DigestServer:
 
 
 def test_exchange_matches_the_rfc_2831_example() -> None:
-    accepting = acceptor()
-    calling = DigestClient("chris", "secret", "OA6MHXh6VqTrRk", URI)
-    answer = calling.answer(accepting.answer(b""))
+    server = acceptor()
+    client = DigestClient("chris", "secret", "OA6MHXh6VqTrRk", URI)
+    answer = client.answer(server.answer(b""))
     assert b"response=d388dad90d4bbd760a152321f2143af7" in answer
-    assert accepting.answer(answer) == PROOF
-    assert accepting.user == "chris"
-    assert calling.answer(PROOF) == b""
+    assert server.answer(answer) == PROOF
+    assert server.user == "chris"
+    assert client.answer(PROOF) == b""
     assert b"nonce" in acceptor().answer(RESPONSE), "nobody has asked him that"
 
 
 def after_the_challenge(answer: bytes) -> str:
-    accepting = acceptor()
-    accepting.answer(b"")
+    server = acceptor()
+    server.answer(b"")
     with pytest.raises(LoginRefused) as raised:
-        accepting.answer(answer)
-    assert not accepting.user
+        server.answer(answer)
+    assert not server.user
     return raised.value.why
 
 
@@ -62,27 +62,25 @@ def test_invalid_digest_response_is_rejected(
 
 
 def test_digest_response_cannot_be_replayed() -> None:
-    accepting = acceptor()
-    accepting.answer(b"")
-    accepting.answer(RESPONSE)
+    server = acceptor()
+    server.answer(b"")
+    server.answer(RESPONSE)
     for token in (RESPONSE, b""):
         with pytest.raises(LoginRefused):
-            accepting.answer(token)
+            server.answer(token)
 
 
 def test_client_detects_a_server_that_does_not_know_the_password() -> None:
-    calling = DigestClient("chris", "secret", "c", URI)
+    client = DigestClient("chris", "secret", "c", URI)
     impostor = DigestServer({"chris": "guess"}, "n", URI)
-    calling.answer(impostor.answer(b""))
+    client.answer(impostor.answer(b""))
     with pytest.raises(LoginRefused, match="stranger"):
-        calling.answer(PROOF)
+        client.answer(PROOF)
 
 
 def test_credentials_may_contain_quotes_and_non_ascii_characters() -> None:
     user = 'a "b" \\ 名'
-    accepting = DigestServer({user: "密码"}, "n", URI)
-    calling = DigestClient(user, "密码", "c", URI)
-    assert (
-        calling.answer(accepting.answer(calling.answer(accepting.answer(b"")))) == b""
-    )
-    assert accepting.user == user
+    server = DigestServer({user: "密码"}, "n", URI)
+    client = DigestClient(user, "密码", "c", URI)
+    assert client.answer(server.answer(client.answer(server.answer(b"")))) == b""
+    assert server.user == user

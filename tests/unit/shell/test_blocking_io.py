@@ -129,5 +129,5 @@ def test_blocked_output_drops_log_lines_and_reports_how_many(monkeypatch):
     out.open.set()
     log.close()
     messages = [line.split("] - ")[-1].strip() for line in out.getvalue().splitlines()]
-    dropped = "7 log lines were dropped: the output was blocked"
-    assert messages == ["line 0", "line 1", "line 2", dropped, "last"]
+    notice = "7 log lines were dropped: the output was blocked"
+    assert messages == ["line 0", "line 1", "line 2", notice, "last"]

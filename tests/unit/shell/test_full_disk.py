@@ -52,7 +52,7 @@ class FullFile(io.StringIO):
 
 
 def test_logging_to_a_full_disk_does_not_raise() -> None:
-    full = FullFile()
-    log = ZkLog(LogContext(V3_5, 1, "", {}), full)
+    full_file = FullFile()
+    log = ZkLog(LogContext(V3_5, 1, "", {}), full_file)
     log.say(Line("main", "QuorumPeerConfig", "a line"))
-    assert full.getvalue() == ""
+    assert full_file.getvalue() == ""

@@ -133,8 +133,8 @@ def test_reverse_dns_lookup_setting_controls_host_name_verification(
     run, tls, allowed, outcome
 ):
     setting = f"ssl.quorum.allowReverseDnsLookup={allowed}"
-    accepting = tls(ROOT.sign("a"), ROOT, setting)
-    assert run(connect(accepting, tls(ROOT.sign_name_only("b"), ROOT)))[0] == outcome
+    server_side = tls(ROOT.sign("a"), ROOT, setting)
+    assert run(connect(server_side, tls(ROOT.sign_name_only("b"), ROOT)))[0] == outcome
 
 
 def test_greeting_survives_a_disconnect_during_the_reverse_lookup(run, tls):
@@ -155,8 +155,8 @@ def test_peer_without_sasl_is_accepted_unless_sasl_is_required(
     plain = Sockets(None, print)
 
     def publish(note):
-        accepting.refused("", note.event.why)
+        server_side.refused("", note.event.why)
 
-    accepting = peer_login.SaslSockets(plain, logins, "election", publish)
-    accepting.greeting = GREETING
-    assert run(connect(accepting, plain))[0] == ("silent" if required else GREETING)
+    server_side = peer_login.SaslSockets(plain, logins, "election", publish)
+    server_side.greeting = GREETING
+    assert run(connect(server_side, plain))[0] == ("silent" if required else GREETING)

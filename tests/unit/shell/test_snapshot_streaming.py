@@ -56,9 +56,9 @@ def connected(owner: Any) -> tuple[QuorumPort, Link, StalledTransport]:
     """Return a quorum port and one connected link, numbered 7."""
     port = QuorumPort.__new__(QuorumPort)
     port.links, port.owner, port.faults = {}, owner, LinkFaults("", ())
-    link, deaf = Link(port, 7), StalledTransport()
-    link.connection_made(deaf)
-    return port, link, deaf
+    link, transport = Link(port, 7), StalledTransport()
+    link.connection_made(transport)
+    return port, link, transport
 
 
 def test_each_sent_snapshot_chunk_reports_progress() -> None:
@@ -84,7 +84,7 @@ def test_learner_that_does_not_read_is_disconnected_at_the_buffer_limit(
 
     async def send_on() -> tuple[Server, StalledTransport]:
         owner = Server()
-        port, link, deaf = connected(owner)
+        port, link, transport = connected(owner)
         if gets_a_tree:
             link.pause_writing()
             link.send_tree(tree())
@@ -95,7 +95,7 @@ def test_learner_that_does_not_read_is_disconnected_at_the_buffer_limit(
         assert owner.lost == []
         port.send((7,), [PACKET])
         port.flush()
-        return owner, deaf
+        return owner, transport
 
     owner, deaf = asyncio.run(send_on())
     assert owner.lost == [(7, "unread")]

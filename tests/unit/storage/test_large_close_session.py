@@ -76,9 +76,9 @@ def test_oversized_close_session_from_a_java_log_is_read_and_forwarded(
     before = crowded.zxid
     entry = crowded.ask(Op.CLOSE_SESSION, b"", SESSION)
     crowded.commit()
-    packed = pack_entry(header_of(entry), pack(CloseSessionTxn(PATHS)))
-    crowded.log[-1] = crowded.zxid, with_digest(packed, crowded.tree.digest.value())
-    assert len(packed) > limits.entry_max()
+    encoded = pack_entry(header_of(entry), pack(CloseSessionTxn(PATHS)))
+    crowded.log[-1] = crowded.zxid, with_digest(encoded, crowded.tree.digest.value())
+    assert len(encoded) > limits.entry_max()
     disk = crowded.disk(before, lambda _part: crowded.behind(before))
 
     recovered = recover(disk, disk)

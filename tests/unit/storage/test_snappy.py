@@ -63,9 +63,9 @@ def test_copies_with_short_and_long_offsets_are_decoded(
 
 def test_concatenated_blocks_and_streams_are_decoded() -> None:
     block = varint(3) + literal(b"abc")
-    two = varint(8) + literal(b"de") + copy(2, 6)
-    assert decompress(stream(block, two)) == b"abcdedededed"[:11]
-    assert decompress(stream(block) + stream(two)) == b"abcdedededed"[:11]
+    second = varint(8) + literal(b"de") + copy(2, 6)
+    assert decompress(stream(block, second)) == b"abcdedededed"[:11]
+    assert decompress(stream(block) + stream(second)) == b"abcdedededed"[:11]
     assert decompress(HEADER) == b""
 
 

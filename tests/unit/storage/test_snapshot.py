@@ -66,8 +66,8 @@ def assert_same_tree(first: Tree, other: Tree) -> None:
             )
             for path, node in tree.nodes.items()
         }
-        owned = {session: set(paths) for session, paths in tree.ephemerals.items()}
-        return nodes, owned, tree.sessions
+        ephemerals = {session: set(paths) for session, paths in tree.ephemerals.items()}
+        return nodes, ephemerals, tree.sessions
 
     assert all_of(first) == all_of(other)
 

@@ -206,12 +206,12 @@ def test_snapshot_is_written_in_chunks_and_renamed_when_complete(
         harness.snapper.work()
         pieces += 1
     harness.now_ms = 130
-    packed = b"".join(file_chunks(tree, 1))
+    encoded = b"".join(file_chunks(tree, 1))
     assert pieces > 5
-    assert harness.disk.durable["snapshot.1"] == packed
+    assert harness.disk.durable["snapshot.1"] == encoded
     assert "snapshot.1.tmp" not in harness.disk.names()
     assert harness.snapper.jobs == []
-    assert harness.said == [SnapshotTaken(1, 0, len(packed))]
+    assert harness.said == [SnapshotTaken(1, 0, len(encoded))]
 
 
 def test_snapshot_duration_is_reported(harness: StoreHarness) -> None:

@@ -96,9 +96,9 @@ def test_undo_rewinds_the_feed_without_reprocessing_events(tab, other, monkeypat
     monkeypatch.setattr("labctl.web.feed.CHUNK", 20)  # most chunks go to the file
     for line in HISTORY:
         do(tab, line)
-    with counting(Entries, "add") as take:
+    with counting(Entries, "add") as counter:
         do(tab, "undo 4")
-    assert take.call_count == 0
+    assert counter.call_count == 0
     do(tab, "start down")
     ask(other, "follow", **ask(tab, "link"))
     other.feed.boot = tab.feed.boot

@@ -52,9 +52,9 @@ def jks(tmp_path_factory: pytest.TempPathFactory) -> Path:
     path = folder / "me.jks"
     trusted = Authority().trust_store(folder / "ca.pem")
     common = ["-keystore", str(path), "-storepass", PASSWORD, "-storetype", "JKS"]
-    make = ["-genkeypair", "-alias", "me", "-keyalg", "EC", "-dname", "CN=ada"]
-    take = ["-importcert", "-noprompt", "-alias", "ca", "-file", str(trusted)]
-    for command in (make, take):
+    generate_args = ["-genkeypair", "-alias", "me", "-keyalg", "EC", "-dname", "CN=ada"]
+    import_args = ["-importcert", "-noprompt", "-alias", "ca", "-file", str(trusted)]
+    for command in (generate_args, import_args):
         subprocess.run(["keytool", *command, *common], check=True, capture_output=True)
     return path
 

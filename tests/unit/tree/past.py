@@ -172,11 +172,11 @@ def full_state(tree: Tree) -> dict[str, object]:
         )
         for path, node in tree.nodes.items()
     }
-    owned = {session: set(paths) for session, paths in tree.ephemerals.items()}
+    ephemerals = {session: set(paths) for session, paths in tree.ephemerals.items()}
     return {
         **nodes,
         "sessions": tree.sessions,
-        "ephemerals": owned,
+        "ephemerals": ephemerals,
         "cleanable": set(tree.cleanable),
         "quotas": set(tree.quotas),
         "digest": tree.digest.value(),

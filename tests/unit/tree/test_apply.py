@@ -55,8 +55,8 @@ def visible_state(tree: Tree) -> dict[str, object]:
         path: (node.data, stat_of(tree, path), sorted(node.names()))
         for path, node in tree.nodes.items()
     }
-    owned = {session: sorted(paths) for session, paths in tree.ephemerals.items()}
-    return {"nodes": nodes, "owned": owned, "sessions": dict(tree.sessions)}
+    ephemerals = {session: sorted(paths) for session, paths in tree.ephemerals.items()}
+    return {"nodes": nodes, "owned": ephemerals, "sessions": dict(tree.sessions)}
 
 
 def test_new_tree_has_the_system_znodes_and_both_root_names() -> None:
@@ -92,10 +92,10 @@ def test_standalone_server_has_an_empty_config_znode() -> None:
 
 def test_create_initializes_the_znode_stat() -> None:
     tree = Tree()
-    applied = apply(tree, create(5, "/a", b"xyz"))
+    result = apply(tree, create(5, "/a", b"xyz"))
 
     assert stat_of(tree, "/a") == Stat(5, 5, 50, 50, 0, 0, 0, 0, 3, 0, 5)
-    assert applied.triggers == (
+    assert result.triggers == (
         (EventType.NODE_CREATED, "/a", tree.nodes["/a"].acl),
         (EventType.NODE_CHILDREN_CHANGED, "/", -1),
     )
@@ -117,12 +117,12 @@ def test_child_create_and_delete_update_the_parent_stat() -> None:
 def test_set_data_takes_version_and_times_from_the_transaction() -> None:
     tree = Tree()
     apply(tree, create(1, "/a"))
-    applied = apply(tree, entry(7, Op.SET_DATA, SetDataTxn("/a", b"new", 3)) + DIGEST)
+    result = apply(tree, entry(7, Op.SET_DATA, SetDataTxn("/a", b"new", 3)) + DIGEST)
 
     stat = stat_of(tree, "/a")
     assert (stat.mzxid, stat.mtime, stat.version, stat.czxid) == (7, 70, 3, 1)
     assert tree.nodes["/a"].data == b"new"
-    assert reply_body(applied) == tree.nodes["/a"].packed_stat()
+    assert reply_body(result) == tree.nodes["/a"].packed_stat()
 
 
 def test_data_may_be_null() -> None:
@@ -138,11 +138,11 @@ def test_set_acl_increments_aversion_and_fires_no_watch() -> None:
     tree = Tree()
     apply(tree, create(1, "/a"))
     own_acl = (ACL(31, Id("digest", "ada:1")),)
-    applied = apply(tree, entry(2, Op.SET_ACL, SetACLTxn("/a", own_acl, 1)))
+    result = apply(tree, entry(2, Op.SET_ACL, SetACLTxn("/a", own_acl, 1)))
 
     assert tree.acls.entries(tree.nodes["/a"].acl) == own_acl
     assert stat_of(tree, "/a").aversion == 1
-    assert applied.triggers == ()
+    assert result.triggers == ()
 
 
 def test_containers_and_ttl_nodes_show_no_owner() -> None:
@@ -198,9 +198,9 @@ def test_legacy_create_without_cversion_increments_it() -> None:
 def test_error_transaction_advances_only_the_zxid() -> None:
     tree = Tree()
     before = visible_state(tree)
-    applied = apply(tree, entry(8, Op.ERROR, ErrorTxn(Err.NO_NODE)))
+    result = apply(tree, entry(8, Op.ERROR, ErrorTxn(Err.NO_NODE)))
 
-    assert (applied.err, applied.triggers) == (Err.NO_NODE, ())
+    assert (result.err, result.triggers) == (Err.NO_NODE, ())
     assert visible_state(tree) == before
     assert tree.processed_zxid == 8
 
@@ -283,10 +283,10 @@ def test_truncated_transaction_is_malformed_or_read_as_a_legacy_format(
     for size in range(len(txn)):
         tree = Tree()
         try:
-            applied = apply(tree, txn[:size])
+            result = apply(tree, txn[:size])
         except MalformedRecord:
             continue
-        assert applied.type in (Op.CREATE, Op.CLOSE_SESSION)
+        assert result.type in (Op.CREATE, Op.CLOSE_SESSION)
 
 
 @given(st.binary(max_size=60), st.sampled_from([1, 2, 5, 7, 14, 15, 19, 21, -10, -11]))
@@ -294,10 +294,10 @@ def test_arbitrary_record_is_applied_or_rejected_as_malformed(
     record: bytes, kind: int
 ) -> None:
     try:
-        applied = apply(Tree(), pack_entry(TxnHeader(1, 1, 1, 1, kind), record))
+        result = apply(Tree(), pack_entry(TxnHeader(1, 1, 1, 1, kind), record))
     except MalformedRecord:
         return
-    assert isinstance(applied, Applied)
+    assert isinstance(result, Applied)
 
 
 NAMES = ["/a", "/b", "/a/x", "/a/y", "/b/x", "/a/x/1"]

@@ -68,8 +68,8 @@ def test_hard_limit_rejects_and_soft_limit_only_reports() -> None:
     assert err_of(hard.create("/a/y", data=b"34")) == 0
     hard.commit()
     assert err_of(hard.create("/a/z")) == Err.QUOTA_EXCEEDED
-    larger = SetDataRequest("/a/y", b"345", -1)
-    assert commit_write(hard, Op.SET_DATA, larger) == Err.QUOTA_EXCEEDED
+    larger_write = SetDataRequest("/a/y", b"345", -1)
+    assert commit_write(hard, Op.SET_DATA, larger_write) == Err.QUOTA_EXCEEDED
     assert [excess.hard for excess in hard.preparer.excesses] == [True] * 3
 
     soft = leader_with_quota(b"count=2,bytes=4")
@@ -126,9 +126,9 @@ def test_deleting_the_limits_znode_removes_the_quota() -> None:
 
 def test_multi_over_quota_is_rejected_entirely() -> None:
     leader = leader_with_quota(b"count=-1,bytes=-1=;byteHardLimit=2")
-    larger = (Op.SET_DATA, SetDataRequest("/a/x", b"345", -1))
+    larger_write = (Op.SET_DATA, SetDataRequest("/a/x", b"345", -1))
     smaller = (Op.SET_DATA, SetDataRequest("/a/x", b"3", -1))
-    leader.ask(Op.MULTI, multi(smaller, larger))
+    leader.ask(Op.MULTI, multi(smaller, larger_write))
     leader.commit()
     assert leader.tree.nodes["/a/x"].data == b"12"
 

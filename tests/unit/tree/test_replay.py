@@ -238,6 +238,6 @@ def test_replayed_create_of_a_system_znode_returns_node_exists() -> None:
     """A log from before the config znode existed may create that znode itself."""
     tree = Tree()
     record = pack(CreateTxn("/zookeeper/quota", b"", OPEN, False, 1))
-    applied = apply(tree, pack_entry(TxnHeader(1, 1, 1, 1, Op.CREATE), record))
-    assert applied.err == Err.NODE_EXISTS
+    result = apply(tree, pack_entry(TxnHeader(1, 1, 1, 1, Op.CREATE), record))
+    assert result.err == Err.NODE_EXISTS
     assert tree.nodes.keys() == Tree().nodes.keys()

@@ -56,10 +56,10 @@ def test_random_bytes_parse_as_a_connect_request_or_are_malformed(data: bytes) -
 
 @pytest.mark.parametrize("size", [0, 3, 27, 43])
 def test_a_short_connect_request_is_malformed(size: int) -> None:
-    packed = pack_connect_request(ConnectRequest(0, 0, 1, 0, bytes(16)))
+    encoded = pack_connect_request(ConnectRequest(0, 0, 1, 0, bytes(16)))
 
     with pytest.raises(MalformedRecord):
-        unpack_connect_request(packed[:size])
+        unpack_connect_request(encoded[:size])
 
 
 @given(

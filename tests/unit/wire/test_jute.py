@@ -59,9 +59,9 @@ RECORDS = st.builds(
 
 
 def test_record_encodes_as_its_fields_in_order() -> None:
-    packed = pack(Inner(1, "ab"))
+    encoded = pack(Inner(1, "ab"))
 
-    assert packed == bytes.fromhex("00000001 00000002 6162")
+    assert encoded == bytes.fromhex("00000001 00000002 6162")
 
 
 def test_null_is_encoded_as_length_minus_one() -> None:
@@ -80,11 +80,11 @@ def test_record_round_trips(record: Everything) -> None:
 def test_a_record_that_is_cut_short_is_refused(
     record: Everything, data: st.DataObject
 ) -> None:
-    packed = pack(record)
-    cut = data.draw(st.integers(0, len(packed) - 1))
+    encoded = pack(record)
+    cut = data.draw(st.integers(0, len(encoded) - 1))
 
     with pytest.raises(MalformedRecord):
-        unpack(Everything, packed[:cut])
+        unpack(Everything, encoded[:cut])
 
 
 @given(st.binary(max_size=200))
@@ -97,11 +97,11 @@ def test_random_bytes_parse_as_a_record_or_are_malformed(data: bytes) -> None:
 
 
 def test_trailing_bytes_are_allowed_by_read_and_rejected_by_unpack() -> None:
-    packed = pack(Inner(1, "a")) + b"more"
+    encoded = pack(Inner(1, "a")) + b"more"
 
-    assert read(Inner, packed, 0) == (Inner(1, "a"), len(packed) - 4)
+    assert read(Inner, encoded, 0) == (Inner(1, "a"), len(encoded) - 4)
     with pytest.raises(MalformedRecord, match="4 bytes left over"):
-        unpack(Inner, packed)
+        unpack(Inner, encoded)
 
 
 @pytest.mark.parametrize("length", [-2, 3 * BUFFER_MAX, 0x7FFFFFFF])

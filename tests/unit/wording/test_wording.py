@@ -213,15 +213,15 @@ _THREADS = re.compile(
 
 
 def test_log_wording_matches_real_zookeeper_3_8_logs() -> None:
-    real = java_shapes([f"java-3.8.0-{sid}.log.gz" for sid in (1, 2, 3, 4)])
-    real = {_THREADS.sub("[T:", item) for item in real}
+    java_lines = java_shapes([f"java-3.8.0-{sid}.log.gz" for sid in (1, 2, 3, 4)])
+    java_lines = {_THREADS.sub("[T:", item) for item in java_lines}
     context = LogContext(V3_8, 1, "127.0.0.1:40000", {2: "127.0.0.1:2:3:participant"})
     log_entry = [line for event in LIFECYCLE for line in lines_for(context, event)]
     problems = [
         item
         for line in log_entry
         for item in [_THREADS.sub("[T:", shape(*line[:2], line.level, line.message))]
-        if item not in real
+        if item not in java_lines
     ]
     assert len(log_entry) > 60
     # In that run, the leader's log of the truncation was not kept.
@@ -232,7 +232,7 @@ def test_log_wording_matches_real_zookeeper_3_8_logs() -> None:
 
 def test_log_wording_matches_the_zookeeper_3_5_sample() -> None:
     """The sample has no timestamps or levels, and mixes three servers."""
-    real = {entry.removeprefix(" ") for entry in java_shapes(["article.log"])}
+    java_lines = {entry.removeprefix(" ") for entry in java_shapes(["article.log"])}
     context = LogContext(V3_5, 1, "[0:0:0:0:0:0:0:0]:2181")
     context.created = (
         "Created server with tickTime 2000 minSessionTimeout 4000 maxSessionTimeout"
@@ -244,8 +244,8 @@ def test_log_wording_matches_the_zookeeper_3_5_sample() -> None:
         for event in LIFECYCLE
         for line in lines_for(context, event)
     }
-    assert len(real) > 15
-    unsaid = {item for item in real if item not in log_entry}
+    assert len(java_lines) > 15
+    unsaid = {item for item in java_lines if item not in log_entry}
     assert {item for item in unsaid if "Snapshotting" not in item} == set()
 
 

@@ -48,8 +48,8 @@ def examine(ensemble: Sequence[Server]) -> list[Finding]:
 
 
 def _check_server(server: Server) -> list[Finding]:
-    if why := server.config.broken:
-        return [fix("broken", why.where, why=why.text)]
+    if reason := server.config.broken:
+        return [fix("broken", reason.where, why=reason.text)]
     checks = (*settings.CHECKS, *members.CHECKS, *containers.CHECKS)
     findings = [finding for check in checks for finding in check(server)]
     findings += [*syntax.examine(server, findings)]
@@ -77,8 +77,8 @@ def _is_unknown(host: str, server: Server, ensemble: Sequence[Server]) -> bool:
     if server.pods and re.match(rf"{re.escape(server.name)}-\d+(?:\.|$)", host):
         return True
     election_port = server.own.line.election_port if server.own else 0
-    published = any(port.inner == str(election_port) for port in server.ports or ())
-    if server.neighbours is None or (published and len(ensemble) == 1):
+    is_published = any(port.inner == str(election_port) for port in server.ports or ())
+    if server.neighbours is None or (is_published and len(ensemble) == 1):
         return False  # the others may be on other machines
     # Compose and Swarm also make names such as project-zoo1-1 and stack_zoo1.
     base_name = re.sub(r"[_-]\d+$", "", host)

@@ -17,23 +17,23 @@ def examine(server: Server, others: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the syntax errors that other findings do not already cover."""
     config = server.config
     faulty = {other.where for other in others if other.severity == FIX}
-    refused = {config.at(key): why for key, why in _refusals(server)}
+    refusals = {config.at(key): reason for key, reason in _refusals(server)}
     for number, line in enumerate(re.split("\r\n|[\r\n]", config.file.text), 1):
         location = config.file.at(number)
         if line.lstrip().startswith(("#", "!")):
             continue
         if character := lookalike(line):
-            key = JAVA_ONLY if refused.pop(location, None) else "lookalike"
+            key = JAVA_ONLY if refusals.pop(location, None) else "lookalike"
             yield (fix if key == JAVA_ONLY else consider)(key, location, why=character)
-        elif "=" in line and line.endswith((" ", "\t")) and location not in refused:
+        elif "=" in line and line.endswith((" ", "\t")) and location not in refusals:
             key = line.partition("=")[0].strip()
             shown_line = f"{key}={HIDDEN}" if is_secret(key) else line.strip()
             yield consider("trailing", location, line=shown_line)
-    for location, why in refused.items():
+    for location, cause in refusals.items():
         if location not in faulty:
-            yield fix(JAVA_ONLY, location, why=why)
+            yield fix(JAVA_ONLY, location, why=cause)
     if not faulty:
-        yield from _refused_by_our_node(server, java_too=bool(refused))
+        yield from _refused_by_our_node(server, java_too=bool(refusals))
 
 
 def lookalike(line: str) -> Text | None:
@@ -65,11 +65,11 @@ def _refused_by_our_node(server: Server, *, java_too: bool) -> Iterator[Finding]
     try:
         read_config(config.file.path, config.file.text)
     except ConfigError as error:
-        location, _, why = str(error).partition(": ")
+        location, _, reason = str(error).partition(": ")
         checked = ("myid", config.value("dynamicConfigFile"))
         if any(name and name in str(error) for name in checked):
             return
         if java_too and not isinstance(error, UnsupportedConfigError):
-            yield fix("refused", location, why=why)
+            yield fix("refused", location, why=reason)
         else:
-            yield consider("not-here", location, why=why)
+            yield consider("not-here", location, why=reason)

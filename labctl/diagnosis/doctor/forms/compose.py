@@ -137,20 +137,20 @@ class Project:
             for target in ("/var/lib/zookeeper/data", "/var/lib/zookeeper/log"):
                 yield Volume("", target, service.where, Lifetime.CONTAINER)
         for mount in service.get("volumes").items:
-            short = re.match(r"(?:((?:\w:(?=[\\/].*:/))?[^:]+):)?(/[^:]*)", mount.text)
-            source = (short[1] or "") if short else mount.get("source").text
-            target = short[2] if short else mount.get("target").text
+            match = re.match(r"(?:((?:\w:(?=[\\/].*:/))?[^:]+):)?(/[^:]*)", mount.text)
+            source = (match[1] or "") if match else mount.get("source").text
+            target = match[2] if match else mount.get("target").text
             declared = self.document.get("volumes", source)
             kinds = (mount.get("type").text, declared.get("driver_opts", "type").text)
-            shared = not placed and "{{" not in source + declared.get("name").text
+            is_shared = not placed and "{{" not in source + declared.get("name").text
             if "tmpfs" in kinds:
                 yield Volume("tmpfs", target, mount.where, Lifetime.RESTART)
             elif not source:
                 yield Volume("", target, mount.where, Lifetime.CONTAINER)
             elif re.search(r"^[.~$]|[/\\]", source):
-                yield self._bind(source, target, mount.where)._replace(shared=shared)
+                yield self._bind(source, target, mount.where)._replace(shared=is_shared)
             else:
-                yield Volume(source, target, mount.where, shared=shared)
+                yield Volume(source, target, mount.where, shared=is_shared)
         for tmpfs in _as_list(service.get("tmpfs")):
             target = tmpfs.text.partition(":")[0]
             yield Volume("tmpfs", target, tmpfs.where, Lifetime.RESTART)
@@ -168,10 +168,10 @@ class Project:
     def _config(self, kind: str, use: Located) -> Volume:
         name = (use.get("source") or use).text
         target = use.get("target").text or f"/{name}"
-        declared = self.document.get(kind, name)
-        if file := declared.get("file").text:
+        declaration = self.document.get(kind, name)
+        if file := declaration.get("file").text:
             return self._bind(file, target, use.where)
-        content = declared.get("content")
+        content = declaration.get("content")
         return Volume(f"{kind}: {name}", target, use.where, read=lambda _: content)
 
 

@@ -156,14 +156,14 @@ class _Workload:
     def _pods(self, services: list[Located], readiness: str) -> Pods:
         name = self.spec.get("serviceName")
         service = self._named("Service", name.text)
-        published = service.get("spec", "publishNotReadyAddresses").text == "true"
+        is_published = service.get("spec", "publishNotReadyAddresses").text == "true"
         parallel = self.spec.get("podManagementPolicy").text == "Parallel"
         headless = [s for s in services if s.get("spec", "clusterIP").text == "None"]
         return Pods(
             selected=bool(services),
             service=name,
             headless=[*map(_name, headless)],
-            hides_unready="" if published else service.where,
+            hides_unready="" if is_published else service.where,
             readiness=readiness,
             one_by_one=not parallel,
         )
@@ -182,8 +182,8 @@ class _Workload:
             if volume.get(kind):
                 return Volume(kind, target, volume.where, Lifetime.RESTART)
         if claim := volume.get("persistentVolumeClaim", "claimName").text:
-            shared = not mount.get("subPathExpr")
-            return Volume(f"{claim}/{part}", target, volume.where, shared=shared)
+            is_shared = not mount.get("subPathExpr")
+            return Volume(f"{claim}/{part}", target, volume.where, shared=is_shared)
         files: dict[str, Located] = {}
         for source in volume.get("projected", "sources").items or [volume]:
             if reference := source.get("configMap"):

@@ -46,8 +46,8 @@ def parse(file: Located, read: Callable[[str], Located] | None = None) -> Config
     try:
         properties = parse_properties(file.text.removeprefix("\ufeff"))
     except PropertiesError as error:
-        why = Located(str(error), file.path, file.line + error.line)
-        return Config(file.where, file=file, broken=why)
+        reason = Located(str(error), file.path, file.line + error.line)
+        return Config(file.where, file=file, broken=reason)
     settings = [Setting(p.key, p.value, file.at(p.line)) for p in properties]
     config = Config(file.where, settings, file)
     name = config.value("dynamicConfigFile")
