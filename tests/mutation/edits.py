@@ -38,7 +38,6 @@ _EXTREMES = {"min": "max", "max": "min", "any": "all", "all": "any"}
 _EMPTY = {"list": "[]", "tuple": "()", "dict": "{}", "set": "set()", "int": "-7"}
 
 
-_ONE_LINE_NODES = (ast.expr, ast.Assign, ast.AugAssign, ast.Return)
 Undo = Callable[[], object]
 Path = tuple[ast.AST, ...]  # from a statement down to a node
 
