@@ -159,6 +159,14 @@ DIRECTED = (
     *_disk_fills(1),
     *_disk_fills(2),
     *_disk_fills(3),
+    _scenario(
+        "late votes lead a server back to a leader with an older epoch",
+        "may_follow",
+        'up; kill {B}; hold "{A}->{B}"; start {B}; hold "{C}->{B}"; kill {A}',
+        'step 0; start {A}; step 10; kill {A}; heal "{A}->{B}"; hold "{C}->{A}"',
+        'start {A}; step 10; kill {A}; heal "{C}->{B}"; heal --all',
+        'do --node {C} "create /a 1"; kill {C}; start {A}',
+    ),
 )
 
 

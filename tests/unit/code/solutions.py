@@ -36,6 +36,7 @@ WRONG = {
     "quorum-all": file(QUORUM, "servers == voters"),
     "epoch-no-plus-one": file(EPOCH, "max([1, own.accepted, *reported])"),
     "epoch-from-current": file(EPOCH, "own.current + 1"),
+    "follow-anybody": file(FOLLOW, "True"),
     "follow-only-newer": file(FOLLOW, "offered > own.accepted"),
     "sync-never-trunc": file(SYNC, "'DIFF' if last >= history[0] else 'SNAP'"),
     "sync-trunc-if-ahead": file(
