@@ -71,11 +71,11 @@ def submit_and_grade(cli: Cli) -> None:
     cli.ok("ex", "submit", "-o", str(folder))  # its recording outlives the lab
 
     report = json.loads(cli.ok("grade", str(folder), "--format", "json"))
-    (mine,) = report["submissions"]
-    assert (mine["student"], mine["refused"]) == ("ada", None)
-    assert mine["max_score"] - mine["score"] == 2.5  # a wrong prediction and a hint
-    assert [r["id"] for r in mine["results"] if not r["passed"]] == ["equal/next"]
-    (failed_check,) = [r for r in mine["results"] if not r["passed"]]
+    (row,) = report["submissions"]
+    assert (row["student"], row["refused"]) == ("ada", None)
+    assert row["max_score"] - row["score"] == 2.5  # a wrong prediction and a hint
+    assert [r["id"] for r in row["results"] if not r["passed"]] == ["equal/next"]
+    (failed_check,) = [r for r in row["results"] if not r["passed"]]
     assert "leads epoch 2" in failed_check["rationale"]
 
 
