@@ -10,6 +10,13 @@ from importlib import import_module
 from pathlib import Path
 
 RequestHandler = Callable[[str, str], bytes]
+_PRELOADED_MODULES = (
+    "labctl.browser.tab",
+    "labctl.execution.simulated",
+    "labctl.lifecycle.change",
+    "labctl.lifecycle.up",
+    "simulator.lab.pickling",
+)
 
 
 def preload() -> None:
@@ -18,10 +25,13 @@ def preload() -> None:
     The page saves a memory snapshot after this, and later visits start from it.
     """
     gc.set_threshold(50_000)
-    import_module("labctl.browser.tab")
+    for module in _PRELOADED_MODULES:
+        import_module(module)
     from labctl.browser.command import load
+    from labctl.i18n.text import CATALOG
 
     load()
+    list(CATALOG)  # parses every file of texts
 
 
 def start() -> RequestHandler:

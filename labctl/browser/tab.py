@@ -289,7 +289,7 @@ class Tab:
         self.box.script = Script(seed, origin_ms=origin_ms)
         lines = []
         for index, (args, stdin) in enumerate(commands):
-            if index >= len(commands) - KEPT:
+            if index >= max(KEPT, len(commands) - KEPT):  # a few replay quickly
                 self.box.checkpoint(self.box.folder)
             result = self.box.run(args, stdin=stdin, mute=True)
             lines.append(f"$ labctl {join_command(args)}\n{result.err}")

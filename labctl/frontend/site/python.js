@@ -42,8 +42,11 @@ export class Python {
   }
 
   async start() {
-    await painted(); // the picture comes first
-    const [bundle, snapshot] = await Promise.all([this.#bundle ?? this.#fetchBundle(), this.#snapshot ?? this.#cachedSnapshot()]);
+    const [bundle, snapshot] = await Promise.all([
+      this.#bundle ?? this.#fetchBundle(),
+      this.#snapshot ?? this.#cachedSnapshot(),
+      painted(), // the picture comes first
+    ]);
     this.#bundle = bundle;
     this.#snapshot = snapshot;
     this.restored = Boolean(snapshot);
