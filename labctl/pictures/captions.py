@@ -238,8 +238,8 @@ def _directions(links: tuple[str, ...]) -> tuple[str, ...]:
 
 
 def _repair_caption(fault: lab_events.FaultSet | None) -> Text:
-    if fault and fault.kind in _LINK_FAULTS and fault.links:
-        return Text("caption.healed.links", {"links": _directions(fault.links)})
+    if fault and fault.kind in _LINK_FAULTS:
+        return Text("caption.healed.links")
     return Text("caption.healed")
 
 
