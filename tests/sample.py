@@ -29,6 +29,8 @@ WHOLE = (
     "unit/classroom/test_exhibit.py",
     "unit/labctl/test_sim.py",
 )
+# Each of these builds the browser lab, which tests/browser does in every sample.
+NEVER = "docs/test_real_examples.py::test_site_is_"
 
 
 def times(whole: int) -> int:
@@ -51,13 +53,16 @@ def left_out(items: Iterable[pytest.Item]) -> set[pytest.Item]:
     if not SEED:
         return set()
     files: dict[tuple[Path, str], list[pytest.Item]] = defaultdict(list)
+    out = set()
     for item in items:
+        if NEVER in item.nodeid:
+            out.add(item)
+            continue
         for marker in LONG:
             if item.get_closest_marker(marker):
                 files[item.path, marker].append(item)
     e2e = sorted({path for path, _ in files if path.parent.name == "e2e"})
     resting = Random(SEED).sample(e2e, len(e2e) // 2)
-    out = set()
     for (path, _), tests in files.items():
         if path.as_posix().endswith(WHOLE):
             continue
