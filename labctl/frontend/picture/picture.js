@@ -59,6 +59,8 @@ export class Picture {
   draw() {
     const { step, timeline, depth, scene } = this.player;
     const { width, height } = this.#size;
+    // On a phone this changes the height, so it must not wait for the resize observer.
+    this.element.toggleAttribute("data-crowded", [5, 6].includes(timeline.sids.length));
     if (!width) return;
     const layout = layoutOf(width, height, timeline.sids);
     const look = [width, height, language()].join();
@@ -100,7 +102,6 @@ export class Picture {
     element.dataset.shape = layout.shape;
     element.toggleAttribute("data-compact", layout.compact);
     element.toggleAttribute("data-alone", sids.length === 1);
-    element.toggleAttribute("data-crowded", sids.length > 4 && !layout.compact);
     if (sids.length && !this.#servers.size) performance.mark("picture"); // for bench/site.py
     this.#keepCards(sids);
     for (const [sid, card] of this.#servers) {
