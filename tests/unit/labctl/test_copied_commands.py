@@ -83,7 +83,6 @@ def help_commands() -> Iterator[tuple[str, str]]:
 def page_commands() -> Iterator[tuple[str, str]]:
     for path in sorted(path for pages in PAGES for path in ROOT.glob(pages)):
         page = path.read_text(encoding="utf-8")
-        page = re.sub(r"(?ms)^for .*?^done$", "", page)  # loops are for bash only
         pattern = re.compile(r"^\$ (labctl .*)$|`(labctl [^`\n]+)`", re.MULTILINE)
         commands = [line or span for line, span in pattern.findall(page)]
         commands += suggested_commands(pattern.sub("", page))
