@@ -30,9 +30,3 @@ def lab_cli(shared: Cli) -> Cli:
     """The shared three-node lab, reset to its initial healthy state."""
     shared.ensure_healthy()
     return shared
-
-
-@pytest.fixture
-def trio(lab_cli: Cli) -> Cli:
-    """`lab_cli`, under the name that tests/browser/test_live.py uses."""
-    return lab_cli
