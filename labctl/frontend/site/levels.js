@@ -199,10 +199,11 @@ export class LevelsScreen {
   #playingView(level) {
     const played = this.status?.played ?? [];
     const moveNames = level.moves.map((name) => t(`level.move.${name}`) + (level.limits[name] ? ` ×${level.limits[name]}` : ""));
+    const hasPar = !level.reasons.some(({ correct }) => correct); // an impossible level counts claims
     const lastClaim = this.claims.at(-1);
     return [
       el("p", { class: "allowed" }, t("level.allowed", { moves: moveNames.join(" · ") })),
-      el("p", { class: "count" }, t("level.count", { moves: played.length, par: level.par }),
+      el("p", { class: "count" }, t(hasPar ? "level.count" : "level.count.no-par", { moves: played.length, par: level.par }),
         this.challenge > 0 && ` · ${t("level.beat", { moves: this.challenge })}`),
       el("ol", { class: "played" }, ...played.map((line) => el("li", {}, el("code", {}, `labctl ${line}`)))),
       el("div", { class: "actions" },

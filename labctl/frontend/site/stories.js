@@ -98,9 +98,9 @@ export class StoriesScreen {
     }, () => this.app.navigate(`story=${name}`))));
     fill(this.#text, ...this.#sentences());
     fill(this.#steps, ...this.#stepsSoFar());
-    this.#steps.querySelector("[aria-current=true]")?.parentElement?.scrollTo(0, this.#steps.scrollHeight);
     const focused = this.#buttons.contains(document.activeElement);
     fillKeepingFocus(this.#buttons, ...this.#actions());
+    this.#steps.querySelector("[aria-current=true]")?.parentElement?.scrollTo(0, this.#steps.scrollHeight);
     if (this.finished && focused) this.#buttons.scrollIntoView({ block: "nearest" });
   }
 
