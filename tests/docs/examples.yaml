@@ -26,7 +26,7 @@ simulated:
   labctl add *: {after: [up --dynamic]}
   labctl remove *: {after: [up --dynamic --nodes 4]}
   labctl reconfig *: {after: [up --dynamic --nodes 4]}
-  labctl deliver *: {after: [up, step, do --async "create /a 1"]}
+  labctl deliver *: {after: [up, do --async --later "create /a 1", step, send]}
   labctl undo --lab code: {after: [up --lab code, kill 1 --lab code]}
   labctl why --lab code: {after: [up --lab code, kill 1 --lab code]}
   labctl undo*: {after: [up, kill 1, start 1, kill 3]}
