@@ -1,14 +1,15 @@
 """Samples the slow tests in `.ci/run`; their own make targets run all of them.
 
 `QUORUMLAB_SAMPLE` holds any text; CI gives the commit, so that the same commit draws
-the same sample.  One slow or torture test of each file is kept, and torture tests run a
-tenth of their repetitions.  The many files in tests/e2e take turns, half of them in
-each sample; those in `WHOLE` are not sampled.
+the same sample.  The files take turns, a third of them in each sample, so that CI ends
+within 30 minutes on a slow machine.  One test of each is kept, and torture tests run a
+tenth of their repetitions.  The files in `WHOLE` are not sampled.
 """
 
 import os
 from collections import defaultdict
 from collections.abc import Iterable, Sequence
+from math import ceil
 from pathlib import Path
 from random import Random
 from typing import TypeVar
@@ -29,7 +30,7 @@ WHOLE = (
     "unit/classroom/test_exhibit.py",
     "unit/labctl/test_sim.py",
 )
-# Each of these builds the browser lab, which tests/browser does in every sample.
+# Each of these builds the browser lab, which tests/browser covers.
 NEVER = "docs/test_real_examples.py::test_site_is_"
 
 
@@ -61,13 +62,12 @@ def left_out(items: Iterable[pytest.Item]) -> set[pytest.Item]:
         for marker in LONG:
             if item.get_closest_marker(marker):
                 files[item.path, marker].append(item)
-    e2e = sorted({path for path, _ in files if path.parent.name == "e2e"})
-    resting = Random(SEED).sample(e2e, len(e2e) // 2)
-    for (path, _), tests in files.items():
-        if path.as_posix().endswith(WHOLE):
-            continue
-        if path in resting:
-            out |= set(tests)
-        else:
-            out |= set(tests) - {Random(f"{SEED} {path.name}").choice(tests)}
+    for marker in LONG:
+        paths = sorted(path for path, kind in files if kind == marker)
+        sampled = [path for path in paths if not path.as_posix().endswith(WHOLE)]
+        drawn = Random(SEED).sample(sampled, ceil(len(sampled) / 3))
+        for path in sampled:
+            tests = files[path, marker]
+            kept = {Random(f"{SEED} {path.name}").choice(tests)}
+            out |= set(tests) - kept if path in drawn else set(tests)
     return out
