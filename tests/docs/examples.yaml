@@ -19,7 +19,6 @@ placeholders: {NAME: ann, ID: kill-leader, N: 2, VALUE: 1, A-B: 1-2, KEY: tickTi
 simulated:
   labctl up *--rules *: {after: [code new rules]}
   labctl up*: {after: []}
-  labctl play: {after: [], add: [--answer, n3]}
   labctl down: {add: [--yes]}
   labctl stop: {add: ["3"]}
   labctl start down: {after: [up, kill 1]}
@@ -40,7 +39,7 @@ simulated:
   labctl expire *: {after: *holder}
   labctl disconnect *: {after: *holder}
   labctl why clients: {after: [up, do --client A "create -e /lock A", expire clients]}
-  labctl why 0x…: {after: *holder, with: {"0x…": "0x100000001"}}
+  labctl why 0x…: {after: *holder, with: {"0x…": "0x1000000047f0000"}}
 
   labctl doctor *zoo1.cfg*: {after: [], exit: 1, files: {zoo1.cfg: docs/doctor/zoo1.cfg,
     zoo2.cfg: docs/doctor/zoo2.cfg, zoo3.cfg: docs/doctor/zoo3.cfg}}
@@ -92,6 +91,7 @@ groups:
   swarm: [labctl restart all --rolling]
   java: ["labctl swap *", "labctl compare *"]
   server: [python -m node zoo.cfg]
+  tour: [labctl play]
   following: [labctl watch, labctl watch --columns, "labctl logs -f *"]
   web: ["labctl * --web*", "labctl ex present * --host *"]
   site_served: ["labctl site --serve*", make site]

@@ -251,3 +251,12 @@ def test_site_is_written(line, cli, tmp_path):
     target = tmp_path / command[2]
     page = target if target.is_file() else target / "index.html"
     assert "<html" in page.read_text("utf-8")
+
+
+def test_tour_runs_to_its_end(cli):
+    """`play` starts real servers, so it must not run inside pytest's process."""
+    (line,) = documented("tour")
+    output = cli.ok(
+        *words(line)[1:], "--answer", "n3", "--base-port", str(cli.base_port)
+    )
+    assert "You predicted n3, and n3 leads." in output
