@@ -161,7 +161,7 @@ def _inspect(process: psutil.Process) -> str | None:
     try:
         command = " ".join(process.cmdline())
     except psutil.ZombieProcess:  # Linux says so once the first thread has ended
-        return "" if sys.platform == "linux" and process.num_threads() > 1 else None
+        return "" if psutil.LINUX and process.num_threads() > 1 else None
     except psutil.AccessDenied:  # after a reboot, a service may have a server's old id
         command = process.name()
         if "python" in command.lower():

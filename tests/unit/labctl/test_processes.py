@@ -7,6 +7,7 @@ import subprocess
 import sys
 from collections.abc import Iterator
 from pathlib import Path
+from types import SimpleNamespace
 
 import psutil
 import pytest
@@ -148,7 +149,9 @@ def test_down_keeps_a_data_dir_locked_by_another_server(
 
 
 @LINUX
-def test_process_is_alive_until_its_last_thread_exits():
+@pytest.mark.parametrize("platform", ["linux", "darwin"])  # `make macos` runs on Linux
+def test_process_is_alive_until_its_last_thread_exits(platform, monkeypatch):
+    monkeypatch.setattr(table, "sys", SimpleNamespace(platform=platform))
     program = (
         "import ctypes, os, threading\n"
         "threading.Thread(target=os.read, args=(0, 1)).start()\n"
