@@ -14,120 +14,89 @@ from node.election.machine import Election, VoteReceived
 from node.events import EpochAcked
 from node.wire.notification import PeerState
 from node.wire.quorum import Batch
-from simulator.bugs.bug import Bugs, Swap
+from simulator.bugs.bug import Bugs
 
 BUGS = Bugs()
+# The correct code, which the bugs call.
+_handle = Election.handle
+_count = Election._count
+_compare = Election._compare
+_synced_sids = Leader._synced_sids
+_synchronize = Leader._synchronize
 
 
-@BUGS.add("stale-timer-elects", "our own draft")
-def _stale_timer_elects() -> list[Swap]:
+@BUGS.add("stale-timer-elects", "our own draft", Election, "handle")
+def _stale_timer_elects(self: Election, event: Any) -> list[Any]:
     """Bug: a stale timer ends an election without a recount of the votes."""
-    handle = Election.handle
-    count = Election._count
-
-    def decide_on_timer(self: Election, event: Any) -> list[Any]:
-        if event == TimerFired("finalize") and self.state is PeerState.LOOKING:
-            votes = self._supporters()
-            return self._decide(self.vote, self.round, votes, "vote", 0)
-        return handle(self, event)
-
-    def keep_timer_running(self: Election) -> list[Any]:
-        agreed = self.agreed
-        effects = count(self)
-        return effects if self.agreed and not agreed else []
-
-    return [
-        (Election, "handle", decide_on_timer),
-        (Election, "_count", keep_timer_running),
-    ]
+    if event == TimerFired("finalize") and self.state is PeerState.LOOKING:
+        votes = self._supporters()
+        return self._decide(self.vote, self.round, votes, "vote", 0)
+    return _handle(self, event)
 
 
-@BUGS.add("half-is-enough", "classic")
-def _half_is_enough() -> list[Swap]:
+@BUGS.also(Election, "_count")
+def _keep_timer_running(self: Election) -> list[Any]:
+    agreed = self.agreed
+    effects = _count(self)
+    return effects if self.agreed and not agreed else []
+
+
+@BUGS.add("half-is-enough", "classic", rules, "is_quorum")
+def _half_is_enough(servers: Collection[int], voters: Collection[int]) -> bool:
     """Bug: a quorum is half of the voters, not more than half."""
-
-    def is_quorum(servers: Collection[int], voters: Collection[int]) -> bool:
-        return len(servers) >= max(1, len(voters) // 2)
-
-    return [(rules, "is_quorum", is_quorum)]
+    return len(servers) >= max(1, len(voters) // 2)
 
 
-@BUGS.add("tie-is-a-majority", "classic")
-def _tie_is_a_majority() -> list[Swap]:
+@BUGS.add("tie-is-a-majority", "classic", rules, "is_quorum")
+def _tie_is_a_majority(servers: Collection[int], voters: Collection[int]) -> bool:
     """Bug: exactly half of an even number of voters counts as a majority."""
-
-    def is_quorum(servers: Collection[int], voters: Collection[int]) -> bool:
-        return 2 * len(servers) >= len(voters)
-
-    return [(rules, "is_quorum", is_quorum)]
+    return 2 * len(servers) >= len(voters)
 
 
-@BUGS.add("all-must-agree", "classic")
-def _all_must_agree() -> list[Swap]:
+@BUGS.add("all-must-agree", "classic", rules, "is_quorum")
+def _all_must_agree(servers: Collection[int], voters: Collection[int]) -> bool:
     """Bug: a quorum is all of the voters, so one failure stops the service."""
-
-    def is_quorum(servers: Collection[int], voters: Collection[int]) -> bool:
-        return len(servers) == len(voters)
-
-    return [(rules, "is_quorum", is_quorum)]
+    return len(servers) == len(voters)
 
 
-@BUGS.add("leads-too-early", "Zab, phase 2")
-def _leads_too_early() -> list[Swap]:
+@BUGS.add("leads-too-early", "Zab, phase 2", Leader, "_synced_sids")
+def _leads_too_early(self: Leader) -> set[int]:
     """Bug: the leader serves before a quorum has acknowledged NEWLEADER."""
-    in_step = Leader._synced_sids
-
-    def count_unsynchronized(self: Leader) -> set[int]:
-        voters = [learner for learner in self.learners.values() if not learner.observer]
-        return in_step(self) | {v.sid for v in voters if v.stage is Stage.SYNCHRONIZING}
-
-    return [(Leader, "_synced_sids", count_unsynchronized)]
+    voters = [learner for learner in self.learners.values() if not learner.observer]
+    synchronizing = {v.sid for v in voters if v.stage is Stage.SYNCHRONIZING}
+    return _synced_sids(self) | synchronizing
 
 
-@BUGS.add("old-ballots-count", "FastLeaderElection")
-def _old_ballots_count() -> list[Swap]:
+@BUGS.add("old-ballots-count", "FastLeaderElection", Election, "_compare")
+def _old_ballots_count(self: Election, heard: VoteReceived) -> list[Any]:
     """Bug: ballots of an older round are counted in a newer one."""
-    compare = Election._compare
-
-    def count_all(self: Election, heard: VoteReceived) -> list[Any]:
-        notification = heard.notification
-        if notification.round < self.round:
-            heard = heard._replace(notification=notification._replace(round=self.round))
-        return compare(self, heard)
-
-    return [(Election, "_compare", count_all)]
+    notification = heard.notification
+    if notification.round < self.round:
+        heard = heard._replace(notification=notification._replace(round=self.round))
+    return _compare(self, heard)
 
 
-@BUGS.add("leader-behind-follower", "Zab, phase 1")
-def _leader_behind_follower() -> list[Swap]:
+@BUGS.add("leader-behind-follower", "Zab, phase 1", Leader, "_epoch_acked")
+def _leader_behind_follower(
+    self: Leader, learner: LearnerHandler, packet: Batch
+) -> list[do.Effect]:
     """Bug: a leader continues although a follower has a newer history."""
-
-    def accept_newer_follower(
-        self: Leader, learner: LearnerHandler, packet: Batch
-    ) -> list[do.Effect]:
-        current = int.from_bytes(packet.data or b"", "big", signed=True)
-        learner.last_zxid = packet.zxid
-        learner.stage = Stage.EPOCH_ACKED
-        effects: list[do.Effect] = [note(EpochAcked(learner.sid, current, packet.zxid))]
-        if self.phase is not Phase.DISCOVERY:
-            return effects + self._synchronize(learner)
-        if current != -1 and learner.votes(self.quorum):
-            self.epoch_acked.add(learner.sid)
-        return effects + self._start_synchronization()
-
-    return [(Leader, "_epoch_acked", accept_newer_follower)]
+    current = int.from_bytes(packet.data or b"", "big", signed=True)
+    learner.last_zxid = packet.zxid
+    learner.stage = Stage.EPOCH_ACKED
+    effects: list[do.Effect] = [note(EpochAcked(learner.sid, current, packet.zxid))]
+    if self.phase is not Phase.DISCOVERY:
+        return effects + self._synchronize(learner)
+    if current != -1 and learner.votes(self.quorum):
+        self.epoch_acked.add(learner.sid)
+    return effects + self._start_synchronization()
 
 
-@BUGS.add("outstanding-left-out", "Zab, phase 2")
-def _outstanding_left_out() -> list[Swap]:
+@BUGS.add("outstanding-left-out", "Zab, phase 2", Leader, "_synchronize")
+def _outstanding_left_out(self: Leader, learner: LearnerHandler) -> list[do.Effect]:
     """Bug: a joining learner is not sent the outstanding proposals."""
-    synchronize = Leader._synchronize
-
-    def omit_outstanding(self: Leader, learner: LearnerHandler) -> list[do.Effect]:
-        outstanding = self.agreement.outstanding
-        self.agreement.outstanding = deque()
-        effects = synchronize(self, learner)
-        self.agreement.outstanding = outstanding
-        return effects
-
-    return [(Leader, "_synchronize", omit_outstanding)]
+    outstanding = self.agreement.outstanding
+    self.agreement.outstanding = deque()
+    effects = _synchronize(self, learner)
+    self.agreement.outstanding = outstanding
+    return effects

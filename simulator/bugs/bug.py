@@ -5,7 +5,8 @@ from contextlib import ExitStack, contextmanager
 from typing import Any, NamedTuple
 
 Swap = tuple[Any, str, Any]  # owner, attribute, replacement
-Swaps = Callable[[], list[Swap]]
+Replacement = Callable[..., Any]
+Decorator = Callable[[Replacement], Replacement]
 
 
 class Bug(NamedTuple):
@@ -13,18 +14,26 @@ class Bug(NamedTuple):
 
     name: str
     source: str
-    swaps: Swaps
+    swaps: list[Swap]
 
 
 class Bugs(list[Bug]):
     """The bugs that one module defines, in order."""
 
-    def add(self, name: str, source: str) -> Callable[[Swaps], Swaps]:
-        """Register the decorated function; its user text is `bug.NAME` in i18n."""
+    def add(self, name: str, source: str, owner: object, attribute: str) -> Decorator:
+        """Declare a bug: the decorated function replaces `owner.attribute`.
 
-        def register(swaps: Swaps) -> Swaps:
-            self.append(Bug(name, source, swaps))
-            return swaps
+        Its user text is `bug.NAME` in i18n.
+        """
+        self.append(Bug(name, source, []))
+        return self.also(owner, attribute)
+
+    def also(self, owner: object, attribute: str) -> Decorator:
+        """Make the bug that was declared last replace this attribute, too."""
+
+        def register(replacement: Replacement) -> Replacement:
+            self[-1].swaps.append((owner, attribute, replacement))
+            return replacement
 
         return register
 

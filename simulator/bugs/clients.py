@@ -14,146 +14,108 @@ from node.tree.apply import Applied, Trigger
 from node.tree.watches import CHILD, DATA, Watches
 from node.tree.znodes import Tree, parent_of
 from node.wire.client import ConnectRequest, EventType, Op
-from simulator.bugs.bug import Bugs, Swap
+from simulator.bugs.bug import Bugs
 
 BUGS = Bugs()
+# The correct code, which the bugs call.
+_disconnect = Service.disconnect
+_request = Service._request
+_open_session = Handshaker._open_session
+_notify = FinalProcessor._notify
+_deliver = FinalProcessor.deliver
+_remove = OutstandingChanges.remove
+_delete_node = application._delete_node
 
 
-@BUGS.add("follower-expires", "ZOOKEEPER-5010")
-def _follower_expires() -> list[Swap]:
+@BUGS.add("follower-expires", "ZOOKEEPER-5010", Service, "disconnect")
+def _follower_expires(self: Service, conn: Connection) -> None:
     """Bug: a server removes ephemerals by itself when a connection ends."""
-    disconnect = Service.disconnect
-
-    def expire(self: Service, conn: Connection) -> None:
-        disconnect(self, conn)
-        for path in tuple(self.tree.ephemerals.get(conn.session, ())):
-            self.tree.remove(path)
-
-    return [(Service, "disconnect", expire)]
+    _disconnect(self, conn)
+    for path in tuple(self.tree.ephemerals.get(conn.session, ())):
+        self.tree.remove(path)
 
 
-@BUGS.add("time-runs-back", "classic")
-def _time_runs_back() -> list[Swap]:
+@BUGS.add("time-runs-back", "classic", Handshaker, "_open_session")
+def _time_runs_back(
+    self: Handshaker, conn: Connection, request: ConnectRequest, now_ms: int
+) -> None:
     """Bug: a server accepts a client that has seen a newer zxid than its own."""
-    open_session = Handshaker._open_session
-
-    def open_any(
-        self: Handshaker, conn: Connection, request: ConnectRequest, now_ms: int
-    ) -> None:
-        open_session(self, conn, request._replace(last_zxid_seen=0), now_ms)
-
-    return [(Handshaker, "_open_session", open_any)]
+    _open_session(self, conn, request._replace(last_zxid_seen=0), now_ms)
 
 
-@BUGS.add("read-overtakes-write", "classic")
-def _read_overtakes_write() -> list[Swap]:
+@BUGS.add("read-overtakes-write", "classic", Service, "_request")
+def _read_overtakes_write(self: Service, conn: Connection, request: Pending) -> None:
     """Bug: a read is answered before the same session's earlier write."""
-    handle_request = Service._request
-
-    def answer_early(self: Service, conn: Connection, request: Pending) -> None:
-        if self.state.reads.knows(request.op):
-            self.state.answer(conn, request, request.at_ms)
-        else:
-            handle_request(self, conn, request)
-
-    return [(Service, "_request", answer_early)]
+    if self.state.reads.knows(request.op):
+        self.state.answer(conn, request, request.at_ms)
+    else:
+        _request(self, conn, request)
 
 
-@BUGS.add("sync-at-once", "ZOOKEEPER-2136")
-def _sync_at_once() -> list[Swap]:
+@BUGS.add("sync-at-once", "ZOOKEEPER-2136", Service, "_request")
+def _sync_at_once(self: Service, conn: Connection, request: Pending) -> None:
     """Bug: a server answers a sync without the leader, however far it lags."""
-    handle_request = Service._request
-
-    def answer_early(self: Service, conn: Connection, request: Pending) -> None:
-        if request.op != Op.SYNC:
-            handle_request(self, conn, request)
-            return
-        conn.pending.append(request)
-        self.state.outstanding += 1
-        conn.syncs_done += 1
-        self._final_processor._drain(conn, request.at_ms)
-
-    return [(Service, "_request", answer_early)]
+    if request.op != Op.SYNC:
+        _request(self, conn, request)
+        return
+    conn.pending.append(request)
+    self.state.outstanding += 1
+    conn.syncs_done += 1
+    self._final_processor._drain(conn, request.at_ms)
 
 
-@BUGS.add("event-after-answer", "classic")
-def _event_after_answer() -> list[Swap]:
+@BUGS.add("event-after-answer", "classic", FinalProcessor, "deliver")
+def _event_after_answer(
+    self: FinalProcessor, entries: Iterable[bytes], now_ms: int
+) -> list[Applied]:
     """Bug: the reply to a write is sent before the watch event that it triggers."""
-    notify = FinalProcessor._notify
-    deliver = FinalProcessor.deliver
-
-    def answer_first(
-        self: FinalProcessor, entries: Iterable[bytes], now_ms: int
-    ) -> list[Applied]:
-        results = deliver(self, entries, now_ms)
-        for applied in results:
-            notify(self, applied)
-        return results
-
-    return [
-        (FinalProcessor, "_notify", lambda _self, _applied: None),
-        (FinalProcessor, "deliver", answer_first),
-    ]
+    results = _deliver(self, entries, now_ms)
+    for applied in results:
+        _notify(self, applied)
+    return results
 
 
-@BUGS.add("watch-fires-again", "classic")
-def _watch_fires_again() -> list[Swap]:
+@BUGS.also(FinalProcessor, "_notify")
+def _skip_notify(_self: FinalProcessor, _applied: Applied) -> None:
+    """Send no watch event yet."""
+
+
+@BUGS.add("watch-fires-again", "classic", Watches, "fire")
+def _watch_fires_again(self: Watches[Any], event_type: int, path: str) -> list[Any]:
     """Bug: a one-time watch is not removed after it fires."""
-
-    def fire(self: Watches[Any], event_type: int, path: str) -> list[Any]:
-        kinds = CHILD if event_type == EventType.NODE_CHILDREN_CHANGED else DATA
-        return list(self.tables[kinds].get(path, ()))
-
-    return [(Watches, "fire", fire)]
+    kinds = CHILD if event_type == EventType.NODE_CHILDREN_CHANGED else DATA
+    return list(self.tables[kinds].get(path, ()))
 
 
-@BUGS.add("watch-lost-in-move", "classic")
-def _watch_lost_in_move() -> list[Swap]:
+@BUGS.add("watch-lost-in-move", "classic", reads, "_missed_event")
+def _watch_lost_in_move(_list_index: int, _node: object, _since_zxid: int) -> int:
     """Bug: restoring watches does not fire the events that the client missed."""
-    return [(reads, "_missed_event", lambda _list_index, _node, _since_zxid: 0)]
+    return 0
 
 
-@BUGS.add("refused-multi-stays", "ZOOKEEPER-1624")
-def _refused_multi_stays() -> list[Swap]:
+@BUGS.add("refused-multi-stays", "ZOOKEEPER-1624", OutstandingChanges, "undo")
+def _refused_multi_stays(self: OutstandingChanges) -> None:
     """Bug: a failed multi is not rolled back, so later requests see part of it."""
-
-    def keep_changes(self: OutstandingChanges) -> None:
-        self._undo = []
-
-    return [(OutstandingChanges, "undo", keep_changes)]
+    self._undo = []
 
 
-@BUGS.add("sequence-number-again", "classic")
-def _sequence_number_again() -> list[Swap]:
+@BUGS.add("sequence-number-again", "classic", OutstandingChanges, "remove")
+def _sequence_number_again(self: OutstandingChanges, path: str, zxid: int) -> None:
     """Bug: a delete decrements the parent's counter, so a sequence number repeats."""
-    remove = OutstandingChanges.remove
-
-    def remove_and_decrement(self: OutstandingChanges, path: str, zxid: int) -> None:
-        remove(self, path, zxid)
-        self.edit(parent_of(path), zxid).cversion -= 1
-
-    return [(OutstandingChanges, "remove", remove_and_decrement)]
+    _remove(self, path, zxid)
+    self.edit(parent_of(path), zxid).cversion -= 1
 
 
-@BUGS.add("ephemerals-on-their-way", "classic")
-def _ephemerals_on_their_way() -> list[Swap]:
+@BUGS.add("ephemerals-on-their-way", "classic", OutstandingChanges, "ephemerals_of")
+def _ephemerals_on_their_way(self: OutstandingChanges, session: int) -> list[str]:
     """Bug: closing a session misses its ephemerals that are not committed yet."""
-
-    def committed_ephemerals(self: OutstandingChanges, session: int) -> list[str]:
-        return [p for p in self.tree.ephemerals.get(session, ()) if self.at(p)]
-
-    return [(OutstandingChanges, "ephemerals_of", committed_ephemerals)]
+    return [path for path in self.tree.ephemerals.get(session, ()) if self.at(path)]
 
 
-@BUGS.add("ephemerals-stay", "classic")
-def _ephemerals_stay() -> list[Swap]:
+@BUGS.add("ephemerals-stay", "classic", application, "_delete_node")
+def _ephemerals_stay(tree: Tree, path: str, zxid: int) -> tuple[Trigger, ...]:
     """Bug: no server deletes the ephemerals of a session that has ended."""
-    take_out = application._delete_node
-
-    def keep(tree: Tree, path: str, zxid: int) -> tuple[Trigger, ...]:
-        node = tree.nodes.get(path)
-        if node is not None and node.owner and node.owner not in tree.sessions:
-            return ()
-        return take_out(tree, path, zxid)
-
-    return [(application, "_delete_node", keep)]
+    node = tree.nodes.get(path)
+    if node is not None and node.owner and node.owner not in tree.sessions:
+        return ()
+    return _delete_node(tree, path, zxid)

@@ -5,36 +5,28 @@ from collections.abc import Iterator
 from node.storage import txnlog
 from node.storage.store import Store
 from node.storage.txnlog import TxnLog
-from simulator.bugs.bug import Bugs, Swap
+from simulator.bugs.bug import Bugs
 
 BUGS = Bugs()
 
 
-@BUGS.add("log-ends-at-a-tear", "storage")
-def _log_ends_at_a_tear() -> list[Swap]:
+@BUGS.add("log-ends-at-a-tear", "storage", TxnLog, "read")
+def _log_ends_at_a_tear(
+    self: TxnLog, after: int, up_to: int | None = None
+) -> Iterator[tuple[int, bytes]]:
     """Bug: recovery stops at a torn record, ignoring the log files after it."""
-
-    def read(
-        self: TxnLog, after: int, up_to: int | None = None
-    ) -> Iterator[tuple[int, bytes]]:
-        self.torn = False
-        for name in txnlog.files_after(self.disk.names(), after):
-            for zxid, entry, _ in txnlog._records(self.disk, name, self):
-                if zxid > after:
-                    yield zxid, entry
-                if up_to is not None and zxid >= up_to:
-                    return
-            if self.torn:
+    self.torn = False
+    for name in txnlog.files_after(self.disk.names(), after):
+        for zxid, entry, _ in txnlog._records(self.disk, name, self):
+            if zxid > after:
+                yield zxid, entry
+            if up_to is not None and zxid >= up_to:
                 return
+        if self.torn:
+            return
 
-    return [(TxnLog, "read", read)]
 
-
-@BUGS.add("snapshot-outlives-trunc", "ZOOKEEPER-1549")
-def _snapshot_outlives_trunc() -> list[Swap]:
+@BUGS.add("snapshot-outlives-trunc", "ZOOKEEPER-1549", Store, "_forget_after")
+def _snapshot_outlives_trunc(self: Store, zxid: int) -> None:
     """Bug: a TRUNC truncates the log but keeps a newer snapshot."""
-
-    def cut_log_only(self: Store, zxid: int) -> None:
-        self.log.truncate(zxid)
-
-    return [(Store, "_forget_after", cut_log_only)]
+    self.log.truncate(zxid)

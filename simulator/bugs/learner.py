@@ -1,133 +1,101 @@
 """Bugs in how a learner accepts an epoch and adopts the leader's history."""
 
-from typing import Any
-
 from node.broadcast import effects as do
 from node.broadcast.history import History, Proposal
 from node.broadcast.learner import Learner
 from node.wire.quorum import Batch
 from node.zxid import epoch_of
-from simulator.bugs.bug import Bugs, Swap
+from simulator.bugs.bug import Bugs
 
 BUGS = Bugs()
+# The correct code, which the bugs call.
+_accept_epoch = Learner._accept_epoch
 _accept_history = Learner._accept_history
+_commit_in_sync = Learner._commit_in_sync
+_log = Learner._log
+_cut = History.cut
 
 
-def _omit_effect(kind: type[Any], method: str) -> list[Swap]:
-    """Make a learner's method leave out one kind of effect."""
-    correct = getattr(Learner, method)
-
-    def accept(self: Learner, packet: Batch) -> list[do.Effect]:
-        effects = correct(self, packet)
-        return [effect for effect in effects if not isinstance(effect, kind)]
-
-    return [(Learner, method, accept)]
+def _without(kind: type, effects: list[do.Effect]) -> list[do.Effect]:
+    """Leave out one kind of effect."""
+    return [effect for effect in effects if not isinstance(effect, kind)]
 
 
-@BUGS.add("epoch-before-history", "ZOOKEEPER-4643")
-def _epoch_before_history() -> list[Swap]:
+@BUGS.add("epoch-before-history", "ZOOKEEPER-4643", Learner, "_accept_history")
+def _epoch_before_history(self: Learner, packet: Batch) -> list[do.Effect]:
     """Bug: currentEpoch is written before that epoch's history is durable."""
-
-    def accept(self: Learner, packet: Batch) -> list[do.Effect]:
-        effects = _accept_history(self, packet)
-        return sorted(effects, key=lambda effect: not isinstance(effect, do.SaveEpoch))
-
-    return [(Learner, "_accept_history", accept)]
+    effects = _accept_history(self, packet)
+    return sorted(effects, key=lambda effect: not isinstance(effect, do.SaveEpoch))
 
 
-@BUGS.add("ack-before-history", "ZOOKEEPER-4646, ZOOKEEPER-3911")
-def _ack_before_history() -> list[Swap]:
+@BUGS.add(
+    "ack-before-history", "ZOOKEEPER-4646, ZOOKEEPER-3911", Learner, "_accept_history"
+)
+def _ack_before_history(self: Learner, packet: Batch) -> list[do.Effect]:
     """Bug: NEWLEADER is acknowledged before the history is durable."""
-    return _omit_effect(do.Flush, "_accept_history")
+    return _without(do.Flush, _accept_history(self, packet))
 
 
-@BUGS.add("diff-never-logged", "ZOOKEEPER-4785, ZOOKEEPER-3911")
-def _diff_never_logged() -> list[Swap]:
+@BUGS.add(
+    "diff-never-logged", "ZOOKEEPER-4785, ZOOKEEPER-3911", Learner, "_accept_history"
+)
+def _diff_never_logged(self: Learner, packet: Batch) -> list[do.Effect]:
     """Bug: the transactions of a DIFF are applied in memory but never logged."""
-    return _omit_effect(do.Append, "_accept_history")
+    return _without(do.Append, _accept_history(self, packet))
 
 
-@BUGS.add("commit-lost-in-sync", "ZOOKEEPER-4394")
-def _commit_lost_in_sync() -> list[Swap]:
+@BUGS.add("commit-lost-in-sync", "ZOOKEEPER-4394", Learner, "_commit_in_sync")
+def _commit_lost_in_sync(self: Learner, batch: Batch) -> list[do.Effect]:
     """Bug: a COMMIT between the ACK of NEWLEADER and UPTODATE finds no proposal."""
-    commit = Learner._commit_in_sync
-
-    def commit_in_sync(self: Learner, run: Batch) -> list[do.Effect]:
-        effects = commit(self, run)
-        return [] if self.accepted else effects
-
-    return [(Learner, "_commit_in_sync", commit_in_sync)]
+    effects = _commit_in_sync(self, batch)
+    return [] if self.accepted else effects
 
 
-@BUGS.add("hole-in-window", "ZOOKEEPER-4925")
-def _hole_in_window() -> list[Swap]:
+@BUGS.add("hole-in-window", "ZOOKEEPER-4925", Learner, "_accept_history")
+def _hole_in_window(self: Learner, packet: Batch) -> list[do.Effect]:
     """Bug: transactions committed during sync are missing from the committed log."""
-
-    def accept(self: Learner, packet: Batch) -> list[do.Effect]:
-        recent = list(self.history.recent)
-        effects = _accept_history(self, packet)
-        self.history.recent.clear()
-        self.history.recent.extend(recent)
-        return effects
-
-    return [(Learner, "_accept_history", accept)]
+    recent = list(self.history.recent)
+    effects = _accept_history(self, packet)
+    self.history.recent.clear()
+    self.history.recent.extend(recent)
+    return effects
 
 
-@BUGS.add("memory-ahead-of-disk", "ZOOKEEPER-5094")
-def _memory_ahead_of_disk() -> list[Swap]:
+@BUGS.add("memory-ahead-of-disk", "ZOOKEEPER-5094", History, "cut")
+def _memory_ahead_of_disk(self: History, zxid: int) -> None:
     """Bug: after a TRUNC, the last zxid in memory keeps its old value."""
-    cut = History.cut
-
-    def cut_disk_only(self: History, zxid: int) -> None:
-        last_zxid = self.last_zxid
-        cut(self, zxid)
-        self.last_zxid = last_zxid
-
-    return [(History, "cut", cut_disk_only)]
+    last_zxid = self.last_zxid
+    _cut(self, zxid)
+    self.last_zxid = last_zxid
 
 
-@BUGS.add("bare-epoch-hides-tail", "ZOOKEEPER-2832")
-def _bare_epoch_hides_tail() -> list[Swap]:
+@BUGS.add("bare-epoch-hides-tail", "ZOOKEEPER-2832", Learner, "_accept_epoch")
+def _bare_epoch_hides_tail(self: Learner, packet: Batch) -> list[do.Effect]:
     """Bug: a learner reports its epoch's first zxid, so its tail is not truncated."""
-    accept = Learner._accept_epoch
-
-    def accept_epoch(self: Learner, packet: Batch) -> list[do.Effect]:
-        real_zxid = self.history.last_zxid
-        epoch = self.history.current_epoch
-        self.history.last_zxid = max(real_zxid, epoch << 32)
-        effects = accept(self, packet)
-        self.history.last_zxid = real_zxid
-        return effects
-
-    return [(Learner, "_accept_epoch", accept_epoch)]
+    real_zxid = self.history.last_zxid
+    epoch = self.history.current_epoch
+    self.history.last_zxid = max(real_zxid, epoch << 32)
+    effects = _accept_epoch(self, packet)
+    self.history.last_zxid = real_zxid
+    return effects
 
 
-@BUGS.add("ack-before-sync", "classic")
-def _ack_before_sync() -> list[Swap]:
+@BUGS.add("ack-before-sync", "classic", Learner, "_log")
+def _ack_before_sync(self: Learner, proposals: list[Proposal]) -> list[do.Effect]:
     """Bug: a follower acknowledges a proposal before it is on disk."""
-    log = Learner._log
-
-    def log_later(self: Learner, proposals: list[Proposal]) -> list[do.Effect]:
-        append, sync, ack = log(self, proposals)
-        return [append, ack, sync]
-
-    return [(Learner, "_log", log_later)]
+    append, sync, ack = _log(self, proposals)
+    return [append, ack, sync]
 
 
-@BUGS.add("epoch-not-promised", "Zab, phase 1")
-def _epoch_not_promised() -> list[Swap]:
+@BUGS.add("epoch-not-promised", "Zab, phase 1", Learner, "_accept_epoch")
+def _epoch_not_promised(self: Learner, packet: Batch) -> list[do.Effect]:
     """Bug: a follower does not save acceptedEpoch, and forgets it on a restart."""
-    return _omit_effect(do.SaveEpoch, "_accept_epoch")
+    return _without(do.SaveEpoch, _accept_epoch(self, packet))
 
 
-@BUGS.add("accepted-epoch-ignored", "Zab, phase 1")
-def _accepted_epoch_ignored() -> list[Swap]:
+@BUGS.add("accepted-epoch-ignored", "Zab, phase 1", Learner, "_accept_epoch")
+def _accepted_epoch_ignored(self: Learner, packet: Batch) -> list[do.Effect]:
     """Bug: a follower joins a leader whose epoch is older than its acceptedEpoch."""
-    accept = Learner._accept_epoch
-
-    def accept_any(self: Learner, packet: Batch) -> list[do.Effect]:
-        if epoch_of(packet.zxid) < self.history.accepted_epoch:
-            self.history.accepted_epoch = 0
-        return accept(self, packet)
-
-    return [(Learner, "_accept_epoch", accept_any)]
+    if epoch_of(packet.zxid) < self.history.accepted_epoch:
+        self.history.accepted_epoch = 0
+    return _accept_epoch(self, packet)

@@ -20,5 +20,5 @@ BUGS = {
 def planted(name: str) -> Iterator[Bug]:
     """Plant this bug temporarily; KeyError if there is no such bug."""
     bug = BUGS[name]
-    with swapped(bug.swaps()):
+    with swapped(bug.swaps):
         yield bug

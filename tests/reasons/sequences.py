@@ -82,7 +82,7 @@ def _command(rng, sids):
 
 def harmless_bug():
     """Register a no-op bug, so that `--bug none` is accepted."""
-    return patch.dict(BUGS, {NO_BUG: Bug(NO_BUG, "", list)})
+    return patch.dict(BUGS, {NO_BUG: Bug(NO_BUG, "", [])})
 
 
 def check(commands, seed=1):

@@ -113,7 +113,7 @@ def parameters(function: Callable[..., object]) -> list[tuple[object, bool]]:
 @pytest.mark.parametrize("name", BUGS)
 def test_planted_bug_has_the_signature_of_the_function_it_replaces(name: str) -> None:
     """A mismatch would raise a TypeError, which would count as finding the bug."""
-    for owner, attribute, replacement in BUGS[name].swaps():
+    for owner, attribute, replacement in BUGS[name].swaps:
         right = getattr(owner, attribute)
         if callable(right):
             assert parameters(replacement) == parameters(right), attribute
