@@ -12,13 +12,12 @@ separately (linearizability is compositional; no multi here spans two).
 
 import math
 from collections import defaultdict
-from collections.abc import Callable, Hashable, Sequence
-from typing import NamedTuple, TypeVar
+from collections.abc import Callable, Hashable, Iterator, Sequence
+from typing import NamedTuple
 
 from labctl.clients.history import WRITES, Call, History
 from node.wire.client import Err
 
-S = TypeVar("S", bound=Hashable)
 Znode = tuple[str, int] | None  # data and version; None: not there
 
 
@@ -29,9 +28,14 @@ class Operation(NamedTuple):
     returned: float
     call: Call
 
+    @property
+    def answered(self) -> bool:
+        """Whether the operation got a reply."""
+        return self.returned < math.inf
+
 
 # Returns the state after a call, or raises ImpossibleReply.
-Step = Callable[[S, Operation], S]
+Step = Callable[[Znode, Operation], Znode]
 
 
 class ImpossibleReply(Exception):
@@ -71,7 +75,7 @@ def step(state: Znode, operation: Operation) -> Znode:
     """Apply a call to a znode's state; ImpossibleReply if its reply does not fit."""
     call = operation.call
     err, after = _expected_reply(state, call)
-    if operation.returned == math.inf:
+    if not operation.answered:
         return after
     if call.err != err:
         raise ImpossibleReply
@@ -95,126 +99,81 @@ def _expected_reply(state: Znode, call: Call) -> tuple[int, Znode]:
     return Err.OK, None if call.kind == "delete" else (call.data, state[1] + 1)
 
 
-def is_linearizable(operations: Sequence[Operation], state: S, step: Step[S]) -> bool:
+class _Position(NamedTuple):
+    """A point in the search, after some of the operations have taken effect."""
+
+    called: int  # how many have been called, in order of time
+    waiting: tuple[int, ...]  # the indices of those that have yet to take effect
+    state: Znode
+
+
+def is_linearizable(operations: Sequence[Operation], state: Znode, step: Step) -> bool:
     """Return whether some order of the operations fits their times and replies.
 
     An operation without a reply may take effect at any time after its call, or never.
     """
-    events = _EventList(operations)
-    pending = sum(operation.returned < math.inf for operation in operations)
-    done_mask = 0  # the operations taken, as a bit set
-    visited: set[tuple[int, S]] = set()
-    stack: list[tuple[list[int], int, S]] = []  # still to try, what we took, before
-    choices = events.candidates()
-    while pending:
-        choice = _choose(operations, choices, (done_mask, state), step, visited)
-        if choice is not None:
-            chosen_index, after = choice
-            stack.append((choices, chosen_index, state))
-            events.remove(chosen_index)
-            state = after
-            pending -= operations[chosen_index].returned < math.inf
-            choices = events.candidates()
-        elif stack:
-            choices, chosen_index, state = stack.pop()
-            events.restore(chosen_index)
-            pending += operations[chosen_index].returned < math.inf
-        else:
-            return False
-        done_mask ^= 1 << chosen_index
-    return True
+    operations = sorted(operations, key=lambda operation: operation.called)
+    keys = _equivalence_keys(operations)
 
+    def successors(position: _Position) -> Iterator[_Position]:
+        for index in _candidates(operations, position.waiting, keys):
+            try:
+                after = step(position.state, operations[index])
+            except ImpossibleReply:
+                continue
+            if operations[index].answered or after != position.state:
+                rest = tuple(other for other in position.waiting if other != index)
+                yield _Position(position.called, rest, after)
 
-def _choose(
-    operations: Sequence[Operation],
-    choices: list[int],
-    current: tuple[int, S],
-    step: Step[S],
-    tried: set[tuple[int, S]],
-) -> tuple[int, S] | None:
-    """Pop choices until one is possible and leads to an untried state."""
-    done_mask, state = current
-    while choices:
-        chosen_index = choices.pop()
-        try:
-            after = step(state, operations[chosen_index])
-        except ImpossibleReply:
+    visited: set[_Position] = set()
+    stack = [iter([_Position(0, (), state)])]  # the untried choices at each depth
+    while stack:
+        position = next(stack[-1], None)
+        if position is None:
+            stack.pop()
             continue
-        has_returned = operations[chosen_index].returned < math.inf
-        key = done_mask | 1 << chosen_index, after
-        if key not in tried and (has_returned or after != state):
-            tried.add(key)
-            return chosen_index, after
-    return None
+        position = _with_overlapping_calls(operations, position)
+        if not any(operations[index].answered for index in position.waiting):
+            return True
+        if position not in visited:
+            visited.add(position)
+            stack.append(successors(position))
+    return False
+
+
+def _with_overlapping_calls(operations: list[Operation], start: _Position) -> _Position:
+    """Add the operations that were called before the first waiting one returned."""
+    called, waiting, state = start
+    first_return = min((operations[i].returned for i in waiting), default=math.inf)
+    while called < len(operations) and operations[called].called <= first_return:
+        first_return = min(first_return, operations[called].returned)
+        waiting += (called,)
+        called += 1
+    return _Position(called, waiting, state)
+
+
+def _candidates(
+    operations: list[Operation], waiting: Sequence[int], keys: list[Hashable]
+) -> list[int]:
+    """Return the operations that may take effect next, answered ones first.
+
+    Among indistinguishable unanswered operations, only the oldest is tried.
+    """
+    answered = []
+    oldest_unanswered: dict[Hashable, int] = {}
+    for index in waiting:
+        if operations[index].answered:
+            answered.append(index)
+        else:
+            oldest_unanswered.setdefault(keys[index], index)
+    return [*answered, *oldest_unanswered.values()]
 
 
 def _equivalence_keys(operations: Sequence[Operation]) -> list[Hashable]:
     """Return a key per operation, equal for interchangeable operations."""
-    read = {
-        operation.call.value for operation in operations if operation.call.kind == "get"
-    }
+    calls = [operation.call for operation in operations]
+    values_read = {call.value for call in calls if call.kind == "get"}
     return [
-        (call.kind, call.version, call.data if call.data in read else None)
-        for call in (operation.call for operation in operations)
+        (call.kind, call.version, call.data if call.data in values_read else None)
+        for call in calls
     ]
-
-
-class _EventList:
-    """Calls and returns in time order, as a list from which pairs can be removed."""
-
-    def __init__(self, operations: Sequence[Operation]) -> None:
-        self.acts = operations
-        self.equivalence_keys = _equivalence_keys(operations)
-        events_by_time = [
-            (operation.called, 0, index) for index, operation in enumerate(operations)
-        ]
-        events_by_time += [
-            (operation.returned, 1, index)
-            for index, operation in enumerate(operations)
-            if operation.returned < math.inf
-        ]
-        self.head = len(events_by_time)
-        self.events_by_time = sorted(events_by_time)
-        self.where: dict[tuple[int, int], int] = {
-            (is_return, index): position
-            for position, (_, is_return, index) in enumerate(self.events_by_time)
-        }
-        size = self.head + 1
-        self.after = [(position + 1) % size for position in range(size)]
-        self.before = [(position - 1) % size for position in range(size)]
-
-    def candidates(self) -> list[int]:
-        """Return the calls that may be linearized next, completed ones last.
-
-        Among indistinguishable unanswered operations, only the oldest is tried.
-        """
-        offered: set[Hashable] = set()
-        known: list[int] = []
-        unknown: list[int] = []
-        position = self.after[self.head]
-        while position != self.head and not self.events_by_time[position][1]:
-            index = self.events_by_time[position][2]
-            position = self.after[position]
-            if self.acts[index].returned < math.inf:
-                known.append(index)
-            elif self.equivalence_keys[index] not in offered:
-                offered.add(self.equivalence_keys[index])
-                unknown.append(index)
-        return unknown[::-1] + known[::-1]
-
-    def remove(self, operation: int) -> None:
-        """Remove an operation's call and return from the list."""
-        for position in self._places(operation):
-            self.after[self.before[position]] = self.after[position]
-            self.before[self.after[position]] = self.before[position]
-
-    def restore(self, operation: int) -> None:
-        """Undo the last `remove`."""
-        for position in reversed(self._places(operation)):
-            self.after[self.before[position]] = position
-            self.before[self.after[position]] = position
-
-    def _places(self, operation: int) -> list[int]:
-        return [
-            self.where[k, operation] for k in (0, 1) if (k, operation) in self.where
-        ]
