@@ -9,6 +9,7 @@ section 4 of the Zab paper.
 """
 
 from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
 from typing import Any
 
 from node import events
@@ -16,21 +17,25 @@ from node.zxid import counter_of, epoch_of
 from simulator.checkers.violation import Violation
 
 
+@dataclass
 class Server:
     """The abstract state of one server."""
 
-    def __init__(self) -> None:
-        self.accepted = 0
-        self.current = 0
-        self.durable = 0  # the end of its log, as far as it is on disk
-        self.committed = 0
-        self.state = "LOOKING"
-        self.phase = "election"
-        self.epoch = 0  # of its role; 0 while unknown
-        self.proposed = 0  # the last that this server proposed in its epoch
-        self.end_before_trunc = 0  # the end of its log before a TRUNC
-        self.tree_zxid = -1  # of a SNAP that is not yet on disk
-        self.sync_target = 0, 0  # epoch, and where its leader's history ends
+    sid: int
+    accepted: int = 0
+    current: int = 0
+    durable: int = 0  # the end of its log, as far as it is on disk
+    committed: int = 0
+    state: str = "LOOKING"
+    phase: str = "election"
+    epoch: int = 0  # of its role; 0 while unknown
+    proposed: int = 0  # the last that this server proposed in its epoch
+    end_before_trunc: int = 0  # the end of its log before a TRUNC
+    tree_zxid: int = -1  # of a SNAP that is not yet on disk
+    sync_target: tuple[int, int] = 0, 0  # epoch, and where its leader's history ends
+
+    def __str__(self) -> str:
+        return f"n{self.sid}"
 
 
 Grouping = tuple[frozenset[int], ...]  # groups of voters; empty: a simple majority
@@ -65,8 +70,8 @@ class Spec:
         self.fed += 1
         rule = _RULES.get(type(record.event))
         if rule is not None:
-            server = self.servers.setdefault(record.node, Server())
-            rule(self, record.node, server, record.event)
+            server = self.servers.setdefault(record.node, Server(record.node))
+            rule(self, server, record.event)
 
     def finish(self, sent: Mapping[int, int] | None = None) -> None:
         """Check the invariants that span several servers.
@@ -97,14 +102,15 @@ class Spec:
 
     # --- one server's transitions ---------------------------------------------------
 
-    def _on_recovered(self, sid: int, server: Server, event: events.Recovered) -> None:
+    def _on_recovered(self, server: Server, event: events.Recovered) -> None:
         if event.accepted_epoch < max(server.accepted, event.current_epoch):
-            raise Violation(f"n{sid} forgot acceptedEpoch {server.accepted}: {event}")
+            raise Violation(f"{server} forgot acceptedEpoch {server.accepted}: {event}")
         if event.current_epoch < server.current:
-            raise Violation(f"n{sid} forgot currentEpoch {server.current}: {event}")
+            raise Violation(f"{server} forgot currentEpoch {server.current}: {event}")
         if event.last_zxid < server.durable:
             raise Violation(
-                f"n{sid} lost its log from {event.last_zxid:#x} to {server.durable:#x}"
+                f"{server} lost its log from {event.last_zxid:#x}"
+ f" to {server.durable:#x}"
             )
         epoch, zxid = server.sync_target
         # An epoch vouches for the history before it.  A log that has reached the epoch
@@ -112,7 +118,7 @@ class Spec:
         zxid = min(zxid, epoch << 32)
         if server.current < epoch == event.current_epoch and event.last_zxid < zxid:
             raise Violation(
-                f"n{sid} dated {event.last_zxid:#x} {epoch}: {zxid:#x} is due"
+                f"{server} dated {event.last_zxid:#x} {epoch}: {zxid:#x} is due"
             )
         server.accepted = event.accepted_epoch
         server.current = event.current_epoch
@@ -122,11 +128,9 @@ class Spec:
         server.epoch = 0
         server.tree_zxid = -1
 
-    def _on_state_changed(
-        self, sid: int, server: Server, event: events.StateChanged
-    ) -> None:
+    def _on_state_changed(self, server: Server, event: events.StateChanged) -> None:
         if "LOOKING" not in (event.new, server.state):
-            raise Violation(f"n{sid} went from {server.state} to {event.new}")
+            raise Violation(f"{server} went from {server.state} to {event.new}")
         if server.state == "LEADING":
             self.ended.add(server.epoch)
         server.state = event.new
@@ -136,61 +140,52 @@ class Spec:
         server.tree_zxid = -1
         server.committed = server.durable  # the log's tail is taken for committed
 
-    def _check_vote(
-        self, sid: int, server: Server, event: events.ElectionStarted
-    ) -> None:
-        if event.leader == sid and event.zxid > server.durable:
+    def _check_vote(self, server: Server, event: events.ElectionStarted) -> None:
+        if event.leader == server.sid and event.zxid > server.durable:
             raise Violation(
-                f"n{sid} votes by {event.zxid:#x}, its disk ends at {server.durable:#x}"
+                f"{server} votes by {event.zxid:#x},"
+ f" its disk ends at {server.durable:#x}"
             )
 
-    def _on_phase_changed(
-        self, sid: int, server: Server, event: events.PhaseChanged
-    ) -> None:
+    def _on_phase_changed(self, server: Server, event: events.PhaseChanged) -> None:
         order = ["election", "discovery", "synchronization", "broadcast"]
         if order.index(event.phase) != order.index(server.phase) + 1:
-            raise Violation(f"n{sid} went from {server.phase} to {event.phase}")
+            raise Violation(f"{server} went from {server.phase} to {event.phase}")
         server.phase = event.phase
         server.epoch = event.epoch or server.epoch
 
     def _check_accepted_epoch(
-        self, sid: int, server: Server, event: events.EpochAccepted
+        self, server: Server, event: events.EpochAccepted
     ) -> None:
         is_repeated = event.epoch == server.accepted
         if event.epoch < server.accepted or is_repeated != event.already:
-            raise Violation(f"n{sid} accepted {event.epoch} after {server.accepted}")
+            raise Violation(f"{server} accepted {event.epoch} after {server.accepted}")
         server.accepted = event.epoch
 
-    def _on_epoch_acked(
-        self, sid: int, server: Server, event: events.EpochAcked
-    ) -> None:
+    def _on_epoch_acked(self, server: Server, event: events.EpochAcked) -> None:
         """Check that no learner that acks a new epoch is ahead of the leader."""
         own = server.current, server.durable
         if server.phase == "discovery" and (event.current_epoch, event.last_zxid) > own:
             raise Violation(
-                f"PrimaryIntegrity: n{sid} ends at {own[1]:#x} of epoch {own[0]} and"
+                f"PrimaryIntegrity: {server} ends at {own[1]:#x} of epoch {own[0]} and"
                 f" would lead n{event.sid}, which ends at {event.last_zxid:#x}"
                 f" of {event.current_epoch}"
             )
 
-    def _check_saved_epoch(
-        self, sid: int, server: Server, event: events.EpochSaved
-    ) -> None:
+    def _check_saved_epoch(self, server: Server, event: events.EpochSaved) -> None:
         if event.epoch != server.accepted or event.epoch < server.current:
-            raise Violation(f"n{sid} dated its history {event.epoch}", vars(server))
+            raise Violation(f"{server} dated its history {event.epoch}", vars(server))
         server.current = event.epoch
         server.durable = max(server.durable, server.tree_zxid)
         server.tree_zxid = -1
         target_epoch, target_zxid = server.sync_target
         if event.epoch == target_epoch and server.durable < target_zxid:
-            raise Violation(f"n{sid} dated its history too early", vars(server))
-        self.saved.add((sid, event.epoch))
+            raise Violation(f"{server} dated its history too early", vars(server))
+        self.saved.add((server.sid, event.epoch))
 
-    def _on_sync_received(
-        self, sid: int, server: Server, event: events.SyncReceived
-    ) -> None:
+    def _on_sync_received(self, server: Server, event: events.SyncReceived) -> None:
         if event.mode == "TRUNC" and event.zxid > server.durable:
-            raise Violation(f"n{sid} got a TRUNC behind its end: {event}")
+            raise Violation(f"{server} got a TRUNC behind its end: {event}")
         server.sync_target = server.epoch, event.zxid
         if event.mode == "TRUNC":
             server.end_before_trunc = server.durable
@@ -198,25 +193,21 @@ class Spec:
         elif event.mode == "SNAP" or event.zxid == 0:  # 0: the leader has no history
             server.tree_zxid = event.zxid
 
-    def _on_leader_lost(
-        self, _sid: int, server: Server, event: events.LeaderLost
-    ) -> None:
+    def _on_leader_lost(self, server: Server, event: events.LeaderLost) -> None:
         if event.why == "cannot-truncate":  # so its log is unchanged
             server.durable = server.end_before_trunc
 
-    def _on_new_leader(
-        self, _sid: int, server: Server, _event: events.NewLeaderReceived
-    ) -> None:
+    def _on_new_leader(self, server: Server, _event: events.NewLeaderReceived) -> None:
         if server.tree_zxid != -1:  # from here on the tree replaces what was there
             server.durable = min(server.durable, server.tree_zxid)
             server.committed = server.tree_zxid
 
     def _check_established(
-        self, sid: int, server: Server, event: events.LeaderEstablished
+        self, server: Server, event: events.LeaderEstablished
     ) -> None:
-        if self.leaders.setdefault(event.epoch, sid) != sid:
+        if self.leaders.setdefault(event.epoch, server.sid) != server.sid:
             raise Violation(
-                f"Leadership: n{self.leaders[event.epoch]} and n{sid}: {event.epoch}"
+                f"Leadership: n{self.leaders[event.epoch]} and {server}: {event.epoch}"
             )
         if self.lacks_quorum(event.sids, self.voters):
             names = ", ".join(f"n{sid}" for sid in sorted(event.sids))
@@ -226,51 +217,47 @@ class Spec:
         self.voters_of[event.epoch] = self.voters
         if server.current != event.epoch:
             raise Violation(
-                f"n{sid} leads epoch {event.epoch}, its disk says otherwise"
+                f"{server} leads epoch {event.epoch}, its disk says otherwise"
             )
         self.initial_zxids[event.epoch] = server.durable
 
-    def _on_serving(
-        self, sid: int, server: Server, event: events.ServingClients
-    ) -> None:
+    def _on_serving(self, server: Server, event: events.ServingClients) -> None:
         if server.phase != "broadcast" or server.current != event.epoch:
-            raise Violation(f"n{sid} serves in epoch {event.epoch}", vars(server))
-        self._mark_visible(sid, server.committed)
+            raise Violation(f"{server} serves in epoch {event.epoch}", vars(server))
+        self._mark_visible(server.sid, server.committed)
 
-    def _check_proposal(
-        self, sid: int, server: Server, event: events.TxnsProposed
-    ) -> None:
+    def _check_proposal(self, server: Server, event: events.TxnsProposed) -> None:
         if server.state != "LEADING" or epoch_of(event.first) != server.epoch:
-            raise Violation(f"n{sid} proposed {event.first:#x}", vars(server))
+            raise Violation(f"{server} proposed {event.first:#x}", vars(server))
         if event.first != (server.proposed or server.epoch << 32) + 1:
-            raise Violation(f"n{sid} left out a zxid before {event.first:#x}")
+            raise Violation(f"{server} left out a zxid before {event.first:#x}")
         if event.last - event.first + 1 != event.txns:
             raise Violation(
-                f"n{sid} proposed {event.txns}: {event.first:#x} to {event.last:#x}"
+                f"{server} proposed {event.txns}: {event.first:#x} to {event.last:#x}"
             )
         server.proposed = event.last
-        self.proposed[server.epoch] = sid, event.last
+        self.proposed[server.epoch] = server.sid, event.last
 
-    def _check_logged(self, sid: int, server: Server, event: events.TxnsLogged) -> None:
+    def _check_logged(self, server: Server, event: events.TxnsLogged) -> None:
         if event.first <= server.durable:
-            raise Violation(f"n{sid} logged {event.first:#x} after {server.durable:#x}")
+            raise Violation(
+                f"{server} logged {event.first:#x} after {server.durable:#x}"
+            )
         server.durable = event.last
 
-    def _check_committed(
-        self, sid: int, server: Server, event: events.TxnsCommitted
-    ) -> None:
+    def _check_committed(self, server: Server, event: events.TxnsCommitted) -> None:
         if event.first <= server.committed:
             raise Violation(
-                f"n{sid} committed {event.first:#x} after {server.committed:#x}"
+                f"{server} committed {event.first:#x} after {server.committed:#x}"
             )
         if epoch_of(event.first) == epoch_of(server.committed) != 0:
             if event.first != server.committed + 1:
-                raise Violation(f"n{sid} skipped to {event.first:#x}")
+                raise Violation(f"{server} skipped to {event.first:#x}")
         elif counter_of(event.first) != 1:
-            raise Violation(f"n{sid} began an epoch with {event.first:#x}")
+            raise Violation(f"{server} began an epoch with {event.first:#x}")
         server.committed = event.last
         if server.phase == "broadcast":
-            self._mark_visible(sid, event.last)
+            self._mark_visible(server.sid, event.last)
 
     def _mark_visible(self, sid: int, last: int) -> None:
         """Record that clients may have seen this zxid, so it must never be lost."""
