@@ -8,31 +8,27 @@ from simulator.drills.steps import (
     Wait,
     all_serving,
     held_links,
-    is_connected,
     is_leading,
+    move,
     other_voters,
     send_writes,
+    with_leader,
 )
-from simulator.host import KILL
+from simulator.host import KILL, Host
 from simulator.world import World
 
 
-def session_moves(world: World, rng: Random) -> Iterator[Wait]:
+@with_leader
+def session_moves(world: World, rng: Random, leader: Host) -> Iterator[Wait]:
     """Drill: a client changes servers while its last writes are in flight."""
-    yield lambda: all_serving(world)
-    leader = world.leader()
-    if leader is None:
-        return
     old = rng.choice(other_voters(world, leader))
     client = rng.choice(world.clients)
-    client.move(old)
-    yield is_connected(client, old)
+    yield move(client, old)
     with held_links(world, (old.sid, leader.sid)):
         send_writes(client, rng, rng.randint(1, 3))
         yield rng.randint(3, 30)
         new = rng.choice(other_voters(world, old))
-        client.move(new)
-        yield is_connected(client, new)
+        yield move(client, new)
         send_writes(client, rng, rng.randint(0, 2))
         yield rng.randint(0, 60)
     yield rng.randint(10, 60)
@@ -55,12 +51,9 @@ def reconnects_while_commits_stall(world: World, rng: Random) -> Iterator[Wait]:
     yield stall_ms
 
 
-def leader_stands_still(world: World, rng: Random) -> Iterator[Wait]:
+@with_leader
+def leader_stands_still(world: World, rng: Random, leader: Host) -> Iterator[Wait]:
     """Drill: the leader pauses for over a session timeout, but stays leader."""
-    yield lambda: all_serving(world)
-    leader = world.leader()
-    if leader is None:
-        return
     leader.pause()
     world.report("pause", leader.sid)
     try:
@@ -70,17 +63,16 @@ def leader_stands_still(world: World, rng: Random) -> Iterator[Wait]:
             leader.resume()
 
 
-def sync_behind(world: World, rng: Random) -> Iterator[Wait]:
+@with_leader
+def sync_behind(world: World, rng: Random, leader: Host) -> Iterator[Wait]:
     """Drill: a client asks for a sync from a follower that lags behind."""
-    yield lambda: all_serving(world)
-    leader = world.leader()
-    if leader is None or len(world.clients) < 2:
+    if len(world.clients) < 2:
         return
     lagging = rng.choice(other_voters(world, leader))
     reader, writer = rng.sample(world.clients, 2)
-    reader.move(lagging)
+    reader_moved = move(reader, lagging)
     writer.move(rng.choice(other_voters(world, lagging)))
-    yield lambda: is_connected(reader, lagging)() and writer.state == OPEN
+    yield lambda: reader_moved() and writer.state == OPEN
     with held_links(world, (leader.sid, lagging.sid)):
         before = writer.acked
         send_writes(writer, rng, 2)
@@ -117,8 +109,7 @@ def reads_under_a_new_leader(world: World, rng: Random) -> Iterator[Wait]:
         rest = other_voters(world, old)
         yield lambda: any(is_leading(host, phase="broadcast") for host in rest)
         leader = next(host for host in rest if is_leading(host))
-        client.move(leader)
-        yield is_connected(client, leader)
+        yield move(client, leader)
         client.sync_and_get("/k0")
         yield rng.randint(10, 20)
         client.move(rng.choice(other_voters(world, old, leader) or [old]))

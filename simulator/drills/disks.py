@@ -5,27 +5,23 @@ from random import Random
 
 from simulator.drills.steps import (
     Wait,
-    all_serving,
-    is_connected,
     is_leading,
     is_serving,
+    move,
     other_voters,
     send_writes,
+    with_leader,
 )
-from simulator.host import KILL, POWER
+from simulator.host import KILL, POWER, Host
 from simulator.world import World
 
 
-def acked_on_slow_disks(world: World, rng: Random) -> Iterator[Wait]:
+@with_leader
+def acked_on_slow_disks(world: World, rng: Random, leader: Host) -> Iterator[Wait]:
     """Drill: followers lose power during a write, then elect a new leader."""
-    yield lambda: all_serving(world)
-    leader = world.leader()
-    if leader is None:
-        return
     client = rng.choice(world.clients)
     rest = other_voters(world, leader)
-    client.move(leader)
-    yield is_connected(client, leader)
+    yield move(client, leader)
     for host in rest:
         host.slow(300)
     before = client.acked
@@ -43,16 +39,12 @@ def acked_on_slow_disks(world: World, rng: Random) -> Iterator[Wait]:
     world.boot(leader)
 
 
-def log_torn_and_continued(world: World, rng: Random) -> Iterator[Wait]:
+@with_leader
+def log_torn_and_continued(world: World, rng: Random, leader: Host) -> Iterator[Wait]:
     """Drill: a power cut tears a log, which continues in a new file and is reread."""
-    yield lambda: all_serving(world)
-    leader = world.leader()
-    if leader is None:
-        return
     torn = rng.choice(other_voters(world, leader))
     client = rng.choice(world.clients)
-    client.move(leader)
-    yield is_connected(client, leader)
+    yield move(client, leader)
     for _ in range(4):
         send_writes(client, rng, 1)  # so that the file has a valid first record
         yield rng.randint(10, 25)

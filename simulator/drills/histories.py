@@ -12,28 +12,26 @@ from simulator.drills.steps import (
     has_logged_proposal,
     held_from_packet,
     held_links,
-    is_connected,
     is_leading,
     is_serving,
+    move,
     other_voters,
     send_writes,
     slow_links,
+    with_leader,
 )
 from simulator.host import KILL, POWER, Host
 from simulator.world import World
 
 
-def joins_in_flight(world: World, rng: Random) -> Iterator[Wait]:
+@with_leader
+def joins_in_flight(world: World, rng: Random, leader: Host) -> Iterator[Wait]:
     """Drill: a follower synchronizes while proposals are waiting for acks."""
-    yield lambda: all_serving(world)
-    leader = world.leader()
-    if leader is None:
-        return
     joiner = rng.choice(other_voters(world, leader))
     client = rng.choice(world.clients)
-    client.move(leader)
+    client_moved = move(client, leader)
     world.end(joiner, KILL)
-    yield is_connected(client, leader)
+    yield client_moved
     rest = other_voters(world, leader, joiner)
     with held_links(world, *[(host.sid, leader.sid) for host in rest]):
         send_writes(client, rng, rng.randint(1, 3))
@@ -45,16 +43,12 @@ def joins_in_flight(world: World, rng: Random) -> Iterator[Wait]:
     world.boot(joiner)
 
 
-def ahead_of_the_leader(world: World, rng: Random) -> Iterator[Wait]:
+@with_leader
+def ahead_of_the_leader(world: World, rng: Random, old_leader: Host) -> Iterator[Wait]:
     """Drill: a server with an uncommitted tail joins a leader without followers."""
-    yield lambda: all_serving(world)
-    old_leader = world.leader()
-    if old_leader is None:
-        return
     client = rng.choice(world.clients)
     rest = other_voters(world, old_leader)
-    client.move(old_leader)
-    yield is_connected(client, old_leader)
+    yield move(client, old_leader)
     with held_links(world, *[(old_leader.sid, host.sid) for host in rest]):
         send_writes(client, rng, 2)
         yield has_logged_proposal(old_leader)
@@ -144,8 +138,7 @@ def _log_proposals_alone(
     leader = next(host for host in voters if is_leading(host))
     followers = [host for host in voters if host is not leader]
     yield lambda: all(is_serving(host) for host in followers)
-    client.move(leader)
-    yield is_connected(client, leader)
+    yield move(client, leader)
     with held_links(world, *[(leader.sid, host.sid) for host in followers]):
         send_writes(client, rng, 1)
         yield has_logged_proposal(leader)

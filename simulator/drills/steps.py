@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from functools import wraps
 from random import Random
 
 from node.broadcast.leader import Leader
@@ -13,6 +14,18 @@ from simulator.world import World
 HOLD_MAX_MS = 1100  # below syncLimit, so that no server times out
 Wait = int | Callable[[], bool]
 Drill = Callable[[World, Random], Iterator[Wait]]
+
+
+def with_leader(drill: Callable[[World, Random, Host], Iterator[Wait]]) -> Drill:
+    """Start a drill once every voter serves, and pass it the leader."""
+
+    @wraps(drill)
+    def start(world: World, rng: Random) -> Iterator[Wait]:
+        yield lambda: all_serving(world)
+        if leader := world.leader():
+            yield from drill(world, rng, leader)
+
+    return start
 
 
 @contextmanager
@@ -69,8 +82,9 @@ def all_serving(world: World) -> bool:
     return all(is_serving(world.hosts[sid]) for sid in world.voters)
 
 
-def is_connected(client: Client, host: Host) -> Callable[[], bool]:
-    """Return a predicate: does the client have an open session on this server?"""
+def move(client: Client, host: Host) -> Callable[[], bool]:
+    """Move a client; return a predicate that is true once its session is open there."""
+    client.move(host)
     return lambda: client.state == OPEN and client.host is host
 
 
