@@ -120,24 +120,21 @@ class Client:
         self.state = CONNECTING
         self.connection_number += 1
         self.host = host
-        self.world.later(
-            self.world.network.delay_ms(), self._dial, self.connection_number
-        )
+        self.later(self.world.network.delay_ms(), self._dial)
 
-    def _dial(self, connection_number: int) -> None:
+    def _dial(self) -> None:
         host = self.host
         cut = self.world.network.cut
-        if connection_number != self.connection_number:
-            return
         if cut(self.number, host.sid) or cut(host.sid, self.number) or not host.up:
             self.lost()
             return
-        host.run(host.incarnation, self._accepted, host.incarnation, connection_number)
+        host.run(host.incarnation, self._accepted, self.connection_number)
         self.later(self.timeout_ms // 3, self._keep_alive)
 
-    def _accepted(self, incarnation: int, connection_number: int) -> None:
+    def _accepted(self, connection_number: int) -> None:
         """Handle an accepted connection: set up channels, send the ConnectRequest."""
         host = self.host
+        incarnation = host.incarnation
         network = self.world.network
         if connection_number != self.connection_number:
             return
@@ -295,8 +292,7 @@ class Client:
         if err == Err.OK and request.op == Op.CREATE and request.path[1] in "sq":
             self.created_paths.append(str(read_ustring(body, 16)[0]))
         if request.op == Op.CLOSE_SESSION:
-            self.disconnect()
-            self._reset_session()
+            self.abandon_session()
 
     def _as_write(self, request: PendingRequest) -> Write:
         return Write(

@@ -6,6 +6,7 @@ al., "Swarm testing", 2012).
 """
 
 from collections.abc import Callable, Iterable, Mapping
+from functools import partial
 from random import Random
 from typing import NamedTuple
 
@@ -114,9 +115,6 @@ class Faults:
             victim.crash_how = how
         return bool(running)
 
-    def _inject_power_cut(self, host: Host, rng: Random) -> bool:
-        return self._inject_kill(host, rng, POWER)
-
     def _set_crash_trigger(self, host: Host, rng: Random) -> bool:
         crash_kind = rng.choice((KILL, POWER, POWER))
         host.crash_trigger = rng.choice(TRIGGER_EVENTS), rng.randint(0, 10), crash_kind
@@ -184,7 +182,7 @@ class Faults:
 
 _INJECTORS: Mapping[str, Callable[[Faults, Host, Random], bool]] = {
     "kill": Faults._inject_kill,  # between two effects; its writes survive
-    "power": Faults._inject_power_cut,  # unsynced writes may be lost
+    "power": partial(Faults._inject_kill, how=POWER),  # unsynced writes may be lost
     "ambush": Faults._set_crash_trigger,  # a crash soon after a certain event
     "partition": Faults._inject_partition,  # one way or both; partitions overlap
     "reset": Faults._inject_reset,  # a server's quorum connections break

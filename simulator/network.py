@@ -8,6 +8,7 @@ a server's address is its id, and a client's is negative.
 
 from collections import Counter, deque
 from collections.abc import Callable
+from dataclasses import dataclass, field
 from random import Random
 from typing import Any, NamedTuple
 
@@ -88,21 +89,15 @@ class Network:
         return item
 
 
+@dataclass(eq=False)
 class Channel:
     """One direction of a connection."""
 
-    def __init__(
-        self,
-        network: Network,
-        endpoints: tuple[int, int],
-        receive: Callable[[Any], None],
-    ) -> None:
-        """`receive` is called with each item, in the order in which they were sent."""
-        self.network = network
-        self.endpoints = endpoints
-        self.receive = receive
-        self.queue: deque[Any] = deque()
-        self.open = True
+    network: Network
+    endpoints: tuple[int, int]
+    receive: Callable[[Any], None]  # gets each item, in the order of sending
+    queue: deque[Any] = field(default_factory=deque)
+    open: bool = True
 
     def send(self, item: Any, after_ms: int = 0) -> None:
         """Queue an item for delivery after a random delay."""

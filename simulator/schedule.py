@@ -38,7 +38,6 @@ class Result(NamedTuple):
     commits: int
     operations: int
     steps: int
-    simulated_ms: int
     reached: dict[str, int]  # pairs and plans, of simulator.checkers.coverage
     cleaned: int  # containers and TTL nodes that a leader ended
     locks: int = 0  # how often the lock was acquired
@@ -79,7 +78,6 @@ def play(
         len(checker.agreed_history.agreed),
         checker.operations,
         world.scheduler.steps,
-        world.now_ms,
         dict(checker.coverage),
         checker.agreed_history.model.cleaned,
         checker.lock.acquisitions,

@@ -6,6 +6,7 @@ clients see is checked in `simulator.checkers.replies`, published events in
 """
 
 from collections.abc import Iterable, Mapping
+from dataclasses import dataclass
 from itertools import takewhile
 from math import inf
 from typing import Protocol
@@ -61,15 +62,15 @@ class CheckedServer(Protocol):
         """Return the disks of all servers in the ensemble, by sid."""
 
 
+@dataclass
 class ServingPeriod:
     """The checker's progress through a server's current period of serving."""
 
-    def __init__(self, incarnation: int, epoch: int) -> None:
-        self.incarnation = incarnation
-        self.epoch = epoch
-        self.zxid = 0
-        self.index = -1  # of that zxid in the committed history
-        self.count = 0
+    incarnation: int
+    epoch: int
+    zxid: int = 0
+    index: int = -1  # of that zxid in the committed history
+    count: int = 0
 
 
 class Checker:
@@ -177,9 +178,9 @@ class Checker:
         peer = host.server.peer
         self.coverage.received(peer, link, batch)
         self._check_truncated(host, batch)
-        learner = (
-            peer.role.learners.get(link) if isinstance(peer.role, Leader) else None
-        )
+        if not isinstance(peer.role, Leader):
+            return
+        learner = peer.role.learners.get(link)
         if learner is None or learner.stage is not Stage.BROADCASTING:
             return
         if batch.type in (PacketType.PING, PacketType.REVALIDATE):
@@ -265,18 +266,13 @@ class Checker:
         if not peer.serving:
             self.served.pop(host.sid, None)
             return
-        served_state = self.served.get(host.sid)
-        epoch = peer.history.current_epoch
-        if (
-            served_state is None
-            or served_state.incarnation != host.incarnation
-            or served_state.epoch != epoch
-        ):
-            served_state = ServingPeriod(host.incarnation, epoch)
-            self.served[host.sid] = served_state
-            self._check_history(host, served_state, dying=dying)
-        elif served_state.zxid != peer.history.committed_zxid:
-            self._check_deliveries(host, served_state, dying=dying)
+        served = self.served.get(host.sid)
+        period = host.incarnation, peer.history.current_epoch
+        if served is None or (served.incarnation, served.epoch) != period:
+            served = self.served[host.sid] = ServingPeriod(*period)
+            self._check_history(host, served, dying=dying)
+        elif served.zxid != peer.history.committed_zxid:
+            self._check_deliveries(host, served, dying=dying)
 
     def _check_epoch_files(self, host: CheckedServer) -> None:
         """Epochs never decrease, and currentEpoch never exceeds acceptedEpoch."""

@@ -9,7 +9,7 @@ everything that any client had seen before it was sent.
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from node.wire.client import MULTI_HEADER, STAT, Err, Op
+from node.wire.client import MULTI_HEADER, REPLY_HEAD_BYTES, STAT, Err, Op
 from node.wire.jute import INT, read_buffer, read_ustring
 from node.wire.txn import header_of
 from node.zxid import counter_of, epoch_of
@@ -26,7 +26,6 @@ IMPLIES_EXISTS = {
     **{(op, Err.NODE_EXISTS): True for op in CREATES},
     (Op.SET_DATA, Err.BAD_VERSION): True,
 }
-_REPLY_HEADER_BYTES = 16  # xid, zxid, err
 
 
 class PendingRequest(NamedTuple):
@@ -142,9 +141,9 @@ class ReplyChecker:
         path = request.path
         version = 0
         if request.op in CREATES:
-            path = read_ustring(body, _REPLY_HEADER_BYTES)[0] or ""
+            path = read_ustring(body, REPLY_HEAD_BYTES)[0] or ""
         elif request.op == Op.SET_DATA:
-            version = STAT.unpack_from(body, _REPLY_HEADER_BYTES)[4]
+            version = STAT.unpack_from(body, REPLY_HEAD_BYTES)[4]
         else:
             return
         znode = self.history.at(path, zxid)
@@ -157,7 +156,7 @@ class ReplyChecker:
     def _check_multi(self, index: int, body: bytes) -> None:
         """Check that a multi either failed whole or changed the tree."""
         refused = set()
-        offset = _REPLY_HEADER_BYTES
+        offset = REPLY_HEAD_BYTES
         while True:
             kind, is_last, _ = MULTI_HEADER.unpack_from(body, offset)
             offset += MULTI_HEADER.size
@@ -183,7 +182,7 @@ class ReplyChecker:
         seen: Znode | None = None
         if err == Err.OK:
             data: bytes | None = expected.data if expected else None
-            offset = _REPLY_HEADER_BYTES
+            offset = REPLY_HEAD_BYTES
             if request.op == Op.GET_DATA:
                 data, offset = read_buffer(body, offset)
             stat = STAT.unpack_from(body, offset)
@@ -212,9 +211,9 @@ def reply_zxid(body: bytes) -> int:
 
 def reply_children(body: bytes) -> list[str]:
     """Return the names in the reply to a getChildren."""
-    (count,) = INT.unpack_from(body, _REPLY_HEADER_BYTES)
+    (count,) = INT.unpack_from(body, REPLY_HEAD_BYTES)
     names = []
-    offset = _REPLY_HEADER_BYTES + INT.size
+    offset = REPLY_HEAD_BYTES + INT.size
     for _ in range(count):
         name, offset = read_ustring(body, offset)
         names.append(name or "")

@@ -7,6 +7,7 @@ import asyncio
 import math
 from collections.abc import Callable, Coroutine
 from contextlib import suppress
+from dataclasses import dataclass
 from typing import Any, cast
 
 from simulator.scheduler import US_PER_S, Scheduler
@@ -16,22 +17,14 @@ class Exited(BaseException):
     """Raised when a simulated process exits in the middle of a callback."""
 
 
+@dataclass(slots=True, eq=False)
 class Handle:
     """A scheduled callback, like asyncio's `TimerHandle`."""
 
-    __slots__ = ("args", "callback", "due_us", "loop")
-
-    def __init__(
-        self,
-        loop: "Loop",
-        due_us: int,
-        callback: Callable[..., Any],
-        args: tuple[Any, ...],
-    ) -> None:
-        self.loop = loop
-        self.due_us = due_us
-        self.callback: Callable[..., Any] | None = callback
-        self.args = args
+    loop: "Loop"
+    due_us: int
+    callback: Callable[..., Any] | None
+    args: tuple[Any, ...]
 
     def cancel(self) -> None:
         """Cancel the callback."""
