@@ -8,18 +8,18 @@ answers.  Stale reads are allowed; they are counted and one is shown.
 from bisect import bisect_left
 from collections import defaultdict
 from collections.abc import Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import NamedTuple
 
 from labctl.clients import linearizability, zxid_order
 from labctl.clients.background import running
+from labctl.clients.endpoints import nodes_by_port
 from labctl.clients.history import WRITES, Call, History
 from labctl.clients.history import load as read_history
 from labctl.clients.txn_logs import Contradiction, Entries, entries_in, final_history
 from labctl.clients.zxid_order import Txn
 from labctl.cluster.lab import OpenLab
-from labctl.config.topology import Topology
 from labctl.console.console import Console
 from labctl.console.results import Json, Result
 from labctl.errors import (
@@ -50,24 +50,6 @@ class StaleRead(NamedTuple):
         return (self.read.called - (self.missed.returned or 0.0)) * 1000
 
 
-class CheckResult(NamedTuple):
-    """The findings of the zxid and linearizability checkers, and the stale reads."""
-
-    history: History
-    by_zxid: list[str] | None  # None: the logs do not say enough
-    by_order: list[str]
-    stale: list[StaleRead]
-    stale_synced: list[StaleRead]
-    doubts: list[Text]
-
-    @property
-    def code(self) -> int:
-        """The command's exit code."""
-        if self.doubts:
-            return INCONCLUSIVE
-        return BROKEN if self.by_order or self.by_zxid else DONE
-
-
 def newest_history(lab: OpenLab) -> Path:
     """Return the lab's newest history, ignoring loads that are still running."""
     if any(helper.what == "load" for helper in running(lab.folder)):
@@ -79,7 +61,7 @@ def newest_history(lab: OpenLab) -> Path:
     return latest
 
 
-def check_file(path: Path, servers: Sequence[Entries]) -> CheckResult:
+def check_file(path: Path, servers: Sequence[Entries]) -> "HistoryReport":
     """Check a history file against the servers' transaction logs."""
     try:
         history = read_history(path)
@@ -105,9 +87,8 @@ def check_file(path: Path, servers: Sequence[Entries]) -> CheckResult:
     if _has_other_writers(servers, str(load.get("root", "")), sessions):
         doubts.append(Text("data.doubt.strangers", {"root": load["root"]}))
     stale, synced = stale_reads(history)
-    return CheckResult(
-        history, by_zxid, linearizability.check(history), stale, synced, doubts
-    )
+    by_order = linearizability.check(history)
+    return HistoryReport(path, history, by_zxid, by_order, stale, synced, doubts)
 
 
 def _missing_logs(history: History, final: Sequence[Txn]) -> Text | None:
@@ -170,52 +151,56 @@ def check_history(lab: OpenLab, file: Path | None) -> "HistoryReport":
     """Check a history; by default, the lab's newest."""
     path = file or newest_history(lab)
     logs = [entries_in(lab.runtime.txn_logs(sid)) for sid in lab.topology.sids]
-    return HistoryReport(path, check_file(path, logs), lab.topology)
+    return replace(check_file(path, logs), nodes=nodes_by_port(lab))
 
 
 @dataclass
 class HistoryReport(Result):
-    """The result of `labctl check history` for one history file."""
+    """The findings of both checkers in one history file, and its stale reads."""
 
     path: Path
-    result: CheckResult
-    topology: Topology
+    history: History
+    by_zxid: list[str] | None  # None: the logs do not say enough
+    by_order: list[str]
+    stale: list[StaleRead]
+    stale_synced: list[StaleRead]
+    doubts: list[Text]
+    nodes: dict[int, int] = field(default_factory=dict)  # their ids, by client port
 
     @property
     def counts(self) -> Json:
         """How many requests of each kind the history has."""
-        result = self.result
-        history = result.history
+        history = self.history
         return {
             "writes": len(history.acknowledged),
             "unknown": len(history.unknown),
             "reads": sum(call.kind == "get" for call in history.calls),
             "clients": len({call.client for call in history.calls}),
-            "stale": len(result.stale),
-            "synced": len(result.stale_synced),
+            "stale": len(self.stale),
+            "synced": len(self.stale_synced),
         }
 
     @property
     def code(self) -> int:
         """8 if a guarantee is broken, 9 if that cannot be decided."""
-        return self.result.code
+        if self.doubts:
+            return INCONCLUSIVE
+        return BROKEN if self.by_order or self.by_zxid else DONE
 
     def show(self, console: Console) -> None:
         """Print what each checker found."""
-        result = self.result
         params = {"file": self.path, **self.counts}
         console.print(Text("data.check.head", params))
-        if result.by_zxid is not None:
-            _print_result(console, "zxid_order", result.by_zxid)
-        _print_result(console, "linear", result.by_order)
+        if self.by_zxid is not None:
+            _print_result(console, "zxid_order", self.by_zxid)
+        _print_result(console, "linear", self.by_order)
         console.print(
-            Text("data.check.stale" if result.stale else "data.check.fresh", params)
+            Text("data.check.stale" if self.stale else "data.check.fresh", params)
         )
-        nodes = {node.client: node.sid for node in self.topology.nodes}
-        if result.stale:
-            worst = max(result.stale, key=lambda stale: stale.late_ms)
+        if self.stale:
+            worst = max(self.stale, key=lambda stale: stale.late_ms)
             example = {
-                "node": nodes.get(worst.read.endpoint, 0),
+                "node": self.nodes.get(worst.read.endpoint, 0),
                 "path": worst.read.path,
                 "value": worst.read.value,
                 "zxid": show(worst.read.zxid),
@@ -224,11 +209,11 @@ class HistoryReport(Result):
                 "ms": f"{worst.late_ms:.0f}",
             }
             console.print(Text("data.check.example", example))
-        if result.stale_synced:
+        if self.stale_synced:
             console.print(Text("data.check.stale-synced", params))
-        for doubt in result.doubts:
+        for doubt in self.doubts:
             console.print(Text("data.check.doubt", {"why": doubt}))
-        key = {DONE: "good", BROKEN: "bad"}.get(result.code, "open")
+        key = {DONE: "good", BROKEN: "bad"}.get(self.code, "open")
         console.print(Text(f"data.check.{key}"))
 
     def document(self, console: Console) -> Json:
@@ -236,9 +221,9 @@ class HistoryReport(Result):
         return {
             **self.counts,
             "file": str(self.path),
-            "zxid_order": self.result.by_zxid,
-            "witness": self.result.by_zxid,  # the older name of zxid_order
-            "linear": self.result.by_order,
+            "zxid_order": self.by_zxid,
+            "witness": self.by_zxid,  # the older name of zxid_order
+            "linear": self.by_order,
             "code": self.code,
         }
 

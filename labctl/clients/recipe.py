@@ -6,8 +6,7 @@ the lock until all the others are waiting, to keep the count fair.
 """
 
 import asyncio
-from dataclasses import dataclass
-from typing import NamedTuple
+from dataclasses import asdict, dataclass
 
 from labctl.clients.client import Client
 from labctl.clients.endpoints import addresses, select_nodes, with_timeout
@@ -27,14 +26,6 @@ _SETTLE_S = 0.03  # for notifications that are on their way
 _POLL_S = 0.005
 _BARS_MAX = 12
 _BAR_CELLS = 40
-
-
-class Cost(NamedTuple):
-    """The cost of one round, in which each client holds the lock once."""
-
-    woken: tuple[int, ...]  # notifications after each release
-    requests: int  # of all clients
-    most_inside: int  # simultaneous holders; more than one is a violation
 
 
 class _Round:
@@ -57,7 +48,7 @@ class _Round:
         for client in self.clients:
             client.on_event = self._on_event
 
-    async def run(self, *, good: bool) -> Cost:
+    async def run(self, *, good: bool) -> "LockCost":
         """Let each client acquire and release the lock once."""
         try:
             await asyncio.gather(*(client.connect() for client in self.clients))
@@ -68,7 +59,8 @@ class _Round:
         finally:
             await asyncio.gather(*(client.close_session() for client in self.clients))
         requests = sum(call.kind != "ping" for call in self.history.calls)
-        return Cost(tuple(self.woken), requests, self.most_inside)
+        how = "good" if good else "bad"
+        return LockCost(how, tuple(self.woken), requests, self.most_inside)
 
     def _on_event(self, event: Event) -> None:
         self.notified += 1
@@ -125,65 +117,52 @@ class _Round:
 
 def lock(lab: OpenLab, count: int, *, good: bool) -> "LockCost":
     """Run one round of a lock recipe, and measure its cost."""
-    name = "good" if good else "bad"
-
-    async def run() -> Cost:
-        return await _Round(lab, count).run(good=good)
-
-    limited = with_timeout(run(), lab.topology.sids, 15 + count * 0.5)
-    cost = clock.run(limited)
+    work = _Round(lab, count).run(good=good)
+    cost = clock.run(with_timeout(work, lab.topology.sids, 15 + count * 0.5))
     total = sum(cost.woken)
     event = RecipeDone(
-        "lock", name, count, cost.woken[0], total, cost.requests, cost.most_inside
+        "lock", cost.how, count, cost.woken[0], total, cost.requests, cost.most_inside
     )
     lab.recorder.record(event)
-    return LockCost(name, count, cost)
+    return cost
 
 
 @dataclass
 class LockCost(Result):
     """The result of `labctl recipe lock`: the measured cost of one round."""
 
-    name: str  # good or bad
-    count: int  # of clients
-    cost: Cost
+    how: str  # good or bad
+    woken: tuple[int, ...]  # notifications after each client's release
+    requests: int  # of all clients
+    most_inside: int  # simultaneous holders; more than one is a violation
 
     @property
     def code(self) -> int:
         """8 if two clients held the lock at once."""
-        return DONE if self.cost.most_inside == 1 else BROKEN
+        return DONE if self.most_inside == 1 else BROKEN
 
     def show(self, console: Console) -> None:
         """Print how many clients each release woke."""
-        cost = self.cost
-        console.print(Text(f"data.lock.{self.name}", {"clients": self.count}))
-        for number, woken in enumerate(cost.woken[:_BARS_MAX], 1):
-            width = (
-                max(1, round(woken / max(self.count - 1, 1) * _BAR_CELLS))
-                if woken
-                else 0
-            )
-            bar = ("#" if console.ascii else "█") * width
-            params: dict[str, object] = {
-                "n": f"{number:>3}",
-                "bar": bar,
-                "woken": woken,
-            }
-            console.print(Text("data.lock.release", params))
-        if len(cost.woken) > _BARS_MAX:
-            params = {"more": len(cost.woken) - _BARS_MAX}
-            console.print(Text("data.lock.more", params))
-        params = {
-            "total": sum(cost.woken),
-            "most": max(cost.woken),
-            "clients": self.count,
+        clients = len(self.woken)
+        console.print(Text(f"data.lock.{self.how}", {"clients": clients}))
+        cell = "#" if console.ascii else "█"
+        for number, woken in enumerate(self.woken[:_BARS_MAX], 1):
+            width = round(woken / max(clients - 1, 1) * _BAR_CELLS)
+            bar = cell * max(1, width) if woken else ""
+            release = {"n": f"{number:>3}", "bar": bar, "woken": woken}
+            console.print(Text("data.lock.release", release))
+        if clients > _BARS_MAX:
+            console.print(Text("data.lock.more", {"more": clients - _BARS_MAX}))
+        totals = {
+            "total": sum(self.woken),
+            "most": max(self.woken),
+            "clients": clients,
+            "requests": self.requests,
         }
-        params |= {"requests": cost.requests}
-        console.print(Text(f"data.lock.{self.name}.sum", params))
-        console.print(
-            Text("data.lock.safe" if cost.most_inside == 1 else "data.lock.unsafe")
-        )
+        console.print(Text(f"data.lock.{self.how}.sum", totals))
+        is_safe = self.most_inside == 1
+        console.print(Text("data.lock.safe" if is_safe else "data.lock.unsafe"))
 
     def document(self, console: Console) -> Json:
         """Return the lock recipe's measured cost as JSON."""
-        return {"recipe": "lock", "how": self.name, **self.cost._asdict()}
+        return {"recipe": "lock", **asdict(self)}

@@ -38,20 +38,12 @@ class Timer(NamedTuple):
     left_ms: int
 
 
-class HeldMessages(NamedTuple):
-    """The pending messages and timers of a lab in step mode."""
-
-    on: tuple[int, ...]  # the nodes in step mode
-    waiting: tuple[Message, ...]  # oldest first
-    timers: tuple[Timer, ...]  # earliest first
-
-
 def is_step_mode(lab: OpenLab) -> bool:
     """Return whether the lab is in step mode."""
     return (lab.folder / STEPPING).exists()
 
 
-def held_messages(lab: OpenLab) -> HeldMessages:
+def held_messages(lab: OpenLab) -> "HeldMessages":
     """Return the messages and timers that the running nodes are holding."""
     stepping_sids: list[int] = []
     waiting: list[Message] = []
@@ -65,10 +57,12 @@ def held_messages(lab: OpenLab) -> HeldMessages:
         timers += [Timer(sid, *timer) for timer in listing["timers"].items()]
     waiting.sort(key=lambda message: (message.at_ms, message.sender, message.number))
     timers.sort(key=lambda timer: timer.left_ms)
-    return HeldMessages(tuple(stepping_sids), tuple(waiting), tuple(timers))
+    return HeldMessages(
+        lab.topology.lab, tuple(stepping_sids), tuple(waiting), tuple(timers)
+    )
 
 
-def step(lab: OpenLab, count: int | None) -> "PendingMessages":
+def step(lab: OpenLab, count: int | None) -> "HeldMessages":
     """Enter step mode, or deliver the oldest messages; then list the rest."""
     entered = _enter_step_mode(lab)
     if entered:
@@ -84,10 +78,10 @@ def step(lab: OpenLab, count: int | None) -> "PendingMessages":
                 _deliver(lab, monitor, ready[0])
             elif not _advance_to_next_timer(lab, monitor, messages):
                 break
-    return PendingMessages(lab.topology.lab, held_messages(lab))
+    return held_messages(lab)
 
 
-def deliver(lab: OpenLab, name: str, *, out_of_model: bool) -> "PendingMessages":
+def deliver(lab: OpenLab, name: str, *, out_of_model: bool) -> "HeldMessages":
     """Deliver a held message by id; skipping older ones needs --out-of-model."""
     match = re.fullmatch(r"n?(\d+)>n?(\d+)#(\d+)", name.replace(" ", ""))
     if match is None:
@@ -108,7 +102,7 @@ def deliver(lab: OpenLab, name: str, *, out_of_model: bool) -> "PendingMessages"
         if not message.first:
             lab.console.print(Text("deliver.beyond"))
         _deliver(lab, monitor, message)
-    return PendingMessages(lab.topology.lab, held_messages(lab))
+    return held_messages(lab)
 
 
 def go(lab: OpenLab) -> None:
@@ -129,28 +123,29 @@ def go(lab: OpenLab) -> None:
 
 
 @dataclass
-class PendingMessages(Result):
+class HeldMessages(Result):
     """The messages and timers that wait in step mode."""
 
     lab: str
-    held: HeldMessages
+    on: tuple[int, ...]  # the nodes in step mode
+    waiting: tuple[Message, ...]  # oldest first
+    timers: tuple[Timer, ...]  # earliest first
 
     def show(self, console: Console) -> None:
         """List the messages, oldest first, or else the next timer."""
-        messages = self.held
-        if not messages.waiting:
-            params = _timer_params(messages) if messages.timers else {}
+        if not self.waiting:
+            params = _timer_params(self) if self.timers else {}
             console.print(Text("step.idle" if params else "step.dead", params))
         else:
-            count = len(messages.waiting)
+            count = len(self.waiting)
             key = "step.waiting" if count > 1 else "step.waiting.one"
             console.print(Text(key, {"count": count}))
-        for message in messages.waiting[:SHOWN]:
+        for message in self.waiting[:SHOWN]:
             key = "step.line" if message.first else "step.line.behind"
             console.print(Text(key, _message_params(message)))
-        if len(messages.waiting) > SHOWN:
-            console.print(Text("step.more", {"count": len(messages.waiting) - SHOWN}))
-        ready = [message.id for message in messages.waiting[:SHOWN] if message.first]
+        if len(self.waiting) > SHOWN:
+            console.print(Text("step.more", {"count": len(self.waiting) - SHOWN}))
+        ready = [message.id for message in self.waiting[:SHOWN] if message.first]
         key = "step.next.deliver" if ready else "step.next"
         console.print(Text(key, {"id": tuple(ready[-1:]), "lab": console.lab}))
 
@@ -158,7 +153,7 @@ class PendingMessages(Result):
         """Return the messages and the timers."""
         return {
             "lab": self.lab,
-            "stepping": list(self.held.on),
+            "stepping": list(self.on),
             "waiting": [
                 {
                     "id": message.id,
@@ -169,9 +164,9 @@ class PendingMessages(Result):
                     "first": message.first,
                     "at_ms": round(message.at_ms, 3),
                 }
-                for message in self.held.waiting
+                for message in self.waiting
             ],
-            "timers": [timer._asdict() for timer in self.held.timers],
+            "timers": [timer._asdict() for timer in self.timers],
         }
 
 

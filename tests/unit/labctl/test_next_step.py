@@ -16,8 +16,7 @@ def test_next_step_hint_suggests_delivering_a_held_message(
         ((Message(2, 3, 1, "PING", b"", 0.0, first=True),), 'deliver "n2>n3#1"'),
         ((), ""),
     ):
-        held_messages = stepping.HeldMessages((1, 2, 3), waiting, ())
-        console.render(stepping.PendingMessages("class", held_messages))
+        console.render(stepping.HeldMessages("class", (1, 2, 3), waiting, ()))
         output = capsys.readouterr().out.splitlines()[-1]
         offer = f"labctl {middle} --lab class · " if middle else ""
         assert output.endswith(

@@ -82,8 +82,9 @@ def test_check_json_keeps_the_old_witness_field(
 ) -> None:
     console = Console("en")
     console.quiet = True
-    result = check.CheckResult(History(), ["rule 1: broken"], [], [], [], [])
-    console.render(check.HistoryReport(Path("h.jsonl"), result, topology=None))
+    problems = ["rule 1: broken"]
+    report = check.HistoryReport(Path("h.jsonl"), History(), problems, [], [], [], [])
+    console.render(report)
     output = printed_json(capsys)
     assert output["witness"] == output["zxid_order"] == ["rule 1: broken"]
 
