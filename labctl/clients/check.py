@@ -18,7 +18,6 @@ from labctl.clients.endpoints import nodes_by_port
 from labctl.clients.history import WRITES, Call, History
 from labctl.clients.history import load as read_history
 from labctl.clients.txn_logs import Contradiction, Entries, entries_in, final_history
-from labctl.clients.zxid_order import Txn
 from labctl.cluster.lab import OpenLab
 from labctl.console.console import Console
 from labctl.console.results import Json, Result
@@ -32,7 +31,7 @@ from labctl.errors import (
     LabError,
 )
 from labctl.i18n.text import Text
-from node.wire.txn import header_of
+from node.wire.txn import TxnHeader, header_of
 from node.zxid import show
 
 _PROBLEMS_SHOWN = 5
@@ -91,7 +90,7 @@ def check_file(path: Path, servers: Sequence[Entries]) -> "HistoryReport":
     return HistoryReport(path, history, by_zxid, by_order, stale, synced, doubts)
 
 
-def _missing_logs(history: History, final: Sequence[Txn]) -> Text | None:
+def _missing_logs(history: History, final: Sequence[TxnHeader]) -> Text | None:
     zxids = [write.zxid for write in history.acknowledged]
     if not final:
         return Text("data.doubt.no-logs")

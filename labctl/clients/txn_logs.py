@@ -9,8 +9,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from itertools import combinations
 from zlib import adler32
 
-from labctl.clients.zxid_order import Txn
-from node.wire.txn import header_of
+from node.wire.txn import TxnHeader, header_of
 from node.zxid import counter_of
 
 Entries = Mapping[int, bytes]  # zxid -> the transaction as it was logged
@@ -20,7 +19,7 @@ class Contradiction(Exception):
     """Two servers logged different transactions under one zxid."""
 
 
-def final_history(servers: Sequence[Entries]) -> list[Txn]:
+def final_history(servers: Sequence[Entries]) -> list[TxnHeader]:
     """Return every committed transaction, from all servers' logs.
 
     Any two logs must agree on each zxid. A server that once got a SNAP lacks what came
@@ -40,8 +39,7 @@ def final_history(servers: Sequence[Entries]) -> list[Txn]:
         for zxid in [z for z in entries if run[0] < z < run[-1]]:
             if zxid not in present_zxids:
                 del entries[zxid]
-    headers = [header_of(entries[zxid]) for zxid in sorted(entries)]
-    return [Txn(txn.zxid, txn.session, txn.cxid, txn.type) for txn in headers]
+    return [header_of(entries[zxid]) for zxid in sorted(entries)]
 
 
 def entries_in(files: Iterable[bytes]) -> dict[int, bytes]:

@@ -9,28 +9,25 @@ the transaction log of the healed ensemble.
 from bisect import bisect_left, bisect_right
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator
-from typing import NamedTuple
 
 from labctl.clients.history import READS, Call, Event, History
 from labctl.clients.model import Model, ZnodeHistory
 from node.wire.client import Err, EventType, Op
+from node.wire.txn import TxnHeader
 
 # Refusals that depend on a session's fate, which the model does not follow.
 SESSION_ERRORS = frozenset({Err.SESSION_EXPIRED, Err.SESSION_MOVED})
+_DATA_EVENTS = (
+    EventType.NODE_CREATED,
+    EventType.NODE_DELETED,
+    EventType.NODE_DATA_CHANGED,
+)
+_CHILD_EVENTS = (EventType.NODE_DELETED, EventType.NODE_CHILDREN_CHANGED)
 
 
-class Txn(NamedTuple):
-    """One transaction of the final history."""
-
-    zxid: int
-    session: int
-    cxid: int
-    type: int  # an Op
-
-
-def check(history: History, final: Iterable[Txn]) -> list[str]:
+def check(history: History, final: Iterable[TxnHeader]) -> list[str]:
     """Return a message for each violation; none if the history is correct."""
-    txns = sorted(final)
+    txns = sorted(final, key=lambda txn: txn.zxid)
     problems = [*_check_durability(history, txns)]
     writes = _ordered_writes(history, txns)
     problems += _check_distinct(writes)
@@ -45,7 +42,9 @@ def check(history: History, final: Iterable[Txn]) -> list[str]:
     return problems
 
 
-def _ordered_writes(history: History, txns: list[Txn]) -> list[tuple[int, Call, int]]:
+def _ordered_writes(
+    history: History, txns: list[TxnHeader]
+) -> list[tuple[int, Call, int]]:
     """Return (zxid, write, type in the log) in the order of zxids.
 
     A reply takes precedence over the log; rule 7 checks that the two agree.
@@ -89,7 +88,7 @@ def _check_real_time(writes: list[tuple[int, Call, int]]) -> Iterator[str]:
 
 
 def _replay(
-    writes: list[tuple[int, Call, int]], txns: list[Txn], znodes: ZnodeHistory
+    writes: list[tuple[int, Call, int]], txns: list[TxnHeader], znodes: ZnodeHistory
 ) -> Iterator[str]:
     """Rule 3: replaying the writes in zxid order gives the reported results."""
     model = Model(znodes)
@@ -168,16 +167,6 @@ def _check_watches(
                 )
 
 
-_DATA_EVENTS = frozenset(
-    {
-        EventType.NODE_CREATED,
-        EventType.NODE_DELETED,
-        EventType.NODE_DATA_CHANGED,
-    }
-)
-_CHILD_EVENTS = frozenset({EventType.NODE_DELETED, EventType.NODE_CHILDREN_CHANGED})
-
-
 def _watched_change(call: Call, znodes: ZnodeHistory) -> int | None:
     """Return the zxid of the first change that a watch set here must report."""
     if not call.watch or (call.err and call.kind != "exists"):
@@ -188,7 +177,7 @@ def _watched_change(call: Call, znodes: ZnodeHistory) -> int | None:
     return changes[index] if index < len(changes) else None
 
 
-def _check_durability(history: History, txns: list[Txn]) -> Iterator[str]:
+def _check_durability(history: History, txns: list[TxnHeader]) -> Iterator[str]:
     """Rule 7: each acknowledged write is in the log at its zxid, and only once."""
     logged_zxids: dict[tuple[int, int], list[int]] = defaultdict(list)
     for txn in txns:

@@ -3,8 +3,9 @@
 from pathlib import Path
 
 from labctl.clients.history import Call, Event, History, ZnodeStat, load
-from labctl.clients.zxid_order import Txn, check
+from labctl.clients.zxid_order import check
 from node.wire.client import Err, EventType, Op
+from node.wire.txn import TxnHeader
 
 ALICE, BOB = 0xA, 0xB
 CREATE_CALL = Call(
@@ -29,10 +30,16 @@ READ_CALL = Call(
     value="b",
     stat=ZnodeStat(11, 12, 1, 0, 0, 0, 11),
 )
-LOG = [Txn(11, ALICE, 1, Op.CREATE2), Txn(12, BOB, 1, Op.SET_DATA)]
 
 
-def broken_rules(calls: list[Call], log: list[Txn], *events: Event) -> set[str]:
+def txn(zxid: int, session: int, cxid: int, op: int) -> TxnHeader:
+    return TxnHeader(session, cxid, zxid, 0, op)
+
+
+LOG = [txn(11, ALICE, 1, Op.CREATE2), txn(12, BOB, 1, Op.SET_DATA)]
+
+
+def broken_rules(calls: list[Call], log: list[TxnHeader], *events: Event) -> set[str]:
     """Return the numbers of the zxid checker's rules that a history violates."""
     return {problem.split(":")[0] for problem in check(History(calls, events), log)}
 
@@ -66,7 +73,7 @@ def test_checker_detects_an_impossible_error_code() -> None:
 def test_checker_detects_a_duplicate_sequence_number() -> None:
     one = CREATE_CALL._replace(path="/k", flags=2, value="/k0000000000")
     second = one._replace(cxid=2, zxid=12, order=2, called=2.0, returned=3.0, stat=None)
-    log = [LOG[0], Txn(12, ALICE, 2, Op.CREATE2)]
+    log = [LOG[0], txn(12, ALICE, 2, Op.CREATE2)]
     assert "rule 3" in broken_rules([one, second], log)
 
 
@@ -80,7 +87,7 @@ def test_checker_detects_a_read_your_writes_violation() -> None:
     """Alice reads a value that is older than her own write."""
     own_write = CHANGED._replace(client=1, session=ALICE, cxid=3, order=2)
     old = READ_CALL._replace(cxid=4, order=3, value="a", stat=CREATE_CALL.stat)
-    log = [LOG[0], Txn(12, ALICE, 3, Op.SET_DATA)]
+    log = [LOG[0], txn(12, ALICE, 3, Op.SET_DATA)]
     assert broken_rules([CREATE_CALL, own_write, old], log) == {"rule 4"}
 
 
@@ -117,7 +124,7 @@ def test_checker_detects_a_lost_acknowledged_write() -> None:
 
 def test_checker_detects_a_duplicated_write() -> None:
     assert "rule 7" in broken_rules(
-        [CREATE_CALL, CHANGED], [*LOG, Txn(13, BOB, 1, Op.SET_DATA)]
+        [CREATE_CALL, CHANGED], [*LOG, txn(13, BOB, 1, Op.SET_DATA)]
     )
 
 
@@ -139,7 +146,7 @@ def test_ephemeral_may_disappear_only_when_its_session_closes() -> None:
     seen = READ_CALL._replace(
         session=0xC, order=1, zxid=11, value="a", stat=own_call.stat
     )
-    log = [LOG[0], Txn(12, ALICE, 0, Op.CLOSE_SESSION)]
+    log = [LOG[0], txn(12, ALICE, 0, Op.CLOSE_SESSION)]
     assert broken_rules([own_call, seen, gone], log) == set()
     assert broken_rules([own_call, seen, gone], log[:1]) == {"rule 4"}
 

@@ -9,8 +9,8 @@ from pathlib import Path
 from labctl.clients import linearizability, zxid_order
 from labctl.clients.history import READS, History
 from labctl.clients.txn_logs import entries_in, final_history
-from labctl.clients.zxid_order import Txn
 from labctl.runtimes.files import log_files
+from node.wire.txn import TxnHeader
 from tests.e2e.ensemble import Ensemble
 from tests.torture import figures
 from tests.torture.workload import endpoints, read_all_znodes
@@ -80,7 +80,7 @@ def check_history(
 
 
 def check_against_logs(
-    stage: str, history: History, final: list[Txn], keep: Path
+    stage: str, history: History, final: list[TxnHeader], keep: Path
 ) -> None:
     """Fail unless the history is long enough and passes both checkers.
 
@@ -113,7 +113,7 @@ def _observation_count(history: History) -> int:
     return reads + len(history.events)
 
 
-def merged_history(folders: list[Path]) -> list[Txn]:
+def merged_history(folders: list[Path]) -> list[TxnHeader]:
     """Return the merged history of the logs in these directories."""
     return final_history([entries_in(log_files(folder)) for folder in folders])
 
