@@ -156,16 +156,15 @@ def do_async(
     parse_command(line)
     node = select_nodes(lab, options.node or "leader")[0]
     is_deferred = math.isinf(after_s)
-    delay_args: tuple[str, ...] = ("--later",) if is_deferred else ()
-    if after_s and not is_deferred:
-        delay_args = ("--after", f"{after_s:g}s")
-    session_args: tuple[str, ...] = (
-        "--session-timeout",
-        f"{options.timeout_ms / 1000:g}s",
-    )
+    args = ["--async"]
+    if is_deferred:
+        args.append("--later")
+    elif after_s:
+        args += ["--after", f"{after_s:g}s"]
+    args += ["--session-timeout", f"{options.timeout_ms / 1000:g}s"]
     if hold_s * 1000 != options.timeout_ms:
-        session_args = (*session_args, "--hold", f"{hold_s:g}s")
-    lab.record_command("do", ["--async", *delay_args, *session_args, line], [node])
+        args += ["--hold", f"{hold_s:g}s"]
+    lab.record_command("do", [*args, line], [node])
     spec = WriteSpec(lab.topology.lab, line, node, options.timeout_ms, after_s, hold_s)
     name = clock.token(3)
     writer = start_writer(spec, name)

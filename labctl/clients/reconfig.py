@@ -15,8 +15,8 @@ from labctl.errors import ASKED_FALSE, TIMED_OUT, LabError
 from labctl.i18n.text import text_or_literal
 from labctl.system import clock
 from node.members import parse_server
-from node.wire.client import Err, Op, PathRequest, ReconfigRequest
-from node.wire.jute import pack, read_buffer
+from node.wire.client import Err, Op, ReconfigRequest
+from node.wire.jute import pack
 
 CONFIG = "/zookeeper/config"  # the znode that lists the members
 LIMIT_S = 30.0
@@ -91,8 +91,7 @@ async def _reconfigure(
 
 
 async def _read_config(client: Client) -> Members:
-    reply = await client.request_raw(Op.GET_DATA, pack(PathRequest(CONFIG)) + b"\0")
-    text = (read_buffer(reply.body, 0)[0] or b"").decode() if not reply.err else ""
+    text = (await client.call("get", CONFIG)).value or ""
     pairs = [line.partition("=")[::2] for line in text.splitlines()]
     servers = {
         int(key.removeprefix("server.")): parse_server(value)
