@@ -239,9 +239,7 @@ class Simulation:
     def _new_machine(self, script: Script) -> VirtualMachine:
         machine = VirtualMachine(script.seed, script.origin_ms)
         if script.bug or script.rules:
-            machine.start_monitor()
-        if script.rules and machine.monitor is not None:
-            machine.monitor.demand_progress()
+            machine.start_monitor(strict=bool(script.rules))
         if self.judged:
             from simulator.lab.checked import CheckedProcess, LabChecker
 

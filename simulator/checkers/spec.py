@@ -110,7 +110,7 @@ class Spec:
         if event.last_zxid < server.durable:
             raise Violation(
                 f"{server} lost its log from {event.last_zxid:#x}"
- f" to {server.durable:#x}"
+                f" to {server.durable:#x}"
             )
         epoch, zxid = server.sync_target
         # An epoch vouches for the history before it.  A log that has reached the epoch
@@ -144,7 +144,7 @@ class Spec:
         if event.leader == server.sid and event.zxid > server.durable:
             raise Violation(
                 f"{server} votes by {event.zxid:#x},"
- f" its disk ends at {server.durable:#x}"
+                f" its disk ends at {server.durable:#x}"
             )
 
     def _on_phase_changed(self, server: Server, event: events.PhaseChanged) -> None:

@@ -86,11 +86,12 @@ class VirtualMachine:
         """Return the servers' quorum size, which a planted bug may have changed."""
         return Majority(voters).need
 
-    def start_monitor(self) -> None:
-        """Start checking servers launched from now on for broken guarantees."""
+    def start_monitor(self, *, strict: bool = False) -> None:
+        """Check the servers launched from now on; `strict` demands more progress."""
         from simulator.lab.monitored import Monitor  # only a planted bug needs it
 
         self.monitor = Monitor(self.servers, self.timers)
+        self.monitor.service.strict = strict
 
     def spawn(self, work: Coroutine[Any, Any, None]) -> Process:
         """Start a background client, which runs whenever virtual time passes."""

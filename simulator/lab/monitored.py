@@ -11,7 +11,6 @@ from node.tree.apply import Applied
 from node.wire.client import Op
 from simulator.lab.loop import Loop
 from simulator.lab.server import ServerProcess
-from simulator.monitor.progress import ProgressMonitor
 from simulator.monitor.replies import Clients, ConnectionMonitor
 from simulator.monitor.service import ServiceMonitor
 from simulator.monitor.verdict import Verdict
@@ -30,8 +29,7 @@ class Monitor:
         self.loop = loop
         self.verdicts: dict[str, tuple[float, Verdict]] = {}  # by kind, with its time
         self.clients = Clients(self._report)
-        self.service = ServiceMonitor(self._report)
-        self.progress: ProgressMonitor | None = None
+        self.service = ServiceMonitor(self._report, self.clients.sessions)
         self.committed_zxid = 0
         self.voters: frozenset[int] = frozenset()  # as the last node to start saw them
         self._inspect_regularly()
@@ -68,14 +66,8 @@ class Monitor:
         refusing = {sid for sid, p in processes if p.exit_code == _EXIT_BAD_DATA}
         self.service.check_starts(self.voters, refusing)
         self.service.check_leaders(serving)
-        self.service.check_progress(healthy, impaired, self.now_ms)
         self.clients.data.inspect(serving)
-        if self.progress is not None:
-            self.progress.inspect(healthy, impaired, self.now_ms)
-
-    def demand_progress(self) -> None:
-        """Also check the stricter guarantees of `simulator.monitor.progress`."""
-        self.progress = ProgressMonitor(self._report, self.clients.sessions)
+        self.service.check_progress(healthy, impaired, self.now_ms)
 
     def attach(self, node: Node) -> None:
         """Attach the monitor to a node's events, transactions and clients."""

@@ -1,23 +1,26 @@
-"""Checks leadership: at most one working leader, and one whenever a quorum is up."""
+"""Checks that the ensemble has at most one working leader, and makes progress."""
 
 from collections.abc import Mapping
 from itertools import permutations
 
 from node.server import Server
 from node.wire.notification import PeerState
+from simulator.monitor.sessions import SessionMonitor
 from simulator.monitor.verdict import Report, Verdict, epoch
 
 STALLED_MS = 30_000
+_WRITE_LIMIT_MS = 3000
 Links = frozenset[tuple[int, int]]  # source, target
 
 
 class ServiceMonitor:
     """Checks that there is at most one leader, and that a healthy majority has one."""
 
-    def __init__(self, report: Report) -> None:
+    def __init__(self, report: Report, sessions: SessionMonitor) -> None:
         self.report = report
-        self.waiting: tuple[int, ...] = ()  # a healthy majority without a leader
-        self.waiting_since_ms = 0.0
+        self.sessions = sessions
+        self.strict = False  # for servers that run a student's rules
+        self.since_ms: dict[Verdict, float] = {}  # conditions that hold, and since when
 
     def check_leaders(self, serving: Mapping[int, Server]) -> None:
         """Report two leaders that can both commit.
@@ -26,11 +29,7 @@ class ServiceMonitor:
         """
         can_commit = []
         for sid, leader in serving.items():
-            followers = [
-                other
-                for other, server in serving.items()
-                if (server.peer.leader, epoch(server)) == (sid, epoch(leader))
-            ]
+            followers = _followers(sid, serving)
             is_leading = leader.peer.state is PeerState.LEADING
             if is_leading and leader.membership.quorum.agrees([sid, *followers]):
                 can_commit.append(sid)
@@ -40,18 +39,63 @@ class ServiceMonitor:
     def check_progress(
         self, healthy: Mapping[int, Server], impaired: Links, now_ms: float
     ) -> None:
-        """Report a connected majority of healthy servers in which none is serving."""
-        waiting = _idle_majority(healthy, impaired)
-        if waiting != self.waiting:
-            self.waiting = waiting
-            self.waiting_since_ms = now_ms
-        elif waiting and now_ms - self.waiting_since_ms >= STALLED_MS:
-            self.report(Verdict("stalled", waiting))
+        """Report a connected majority of healthy servers in which none is serving.
+
+        If `strict`, servers must also join, writes commit and silent sessions expire.
+        """
+        limits_ms: dict[Verdict, int] = {}
+        if idle := _idle_majority(healthy, impaired):
+            limits_ms[Verdict("stalled", idle)] = STALLED_MS
+        for sid, server in healthy.items():
+            is_leading = server.peer.state is PeerState.LEADING and server.peer.serving
+            if self.strict and is_leading:
+                self.sessions.check_expiry(server, now_ms)
+                limits_ms |= _delays_under(sid, healthy, impaired)
+        self.since_ms = {key: self.since_ms.get(key, now_ms) for key in limits_ms}
+        for verdict, limit_ms in limits_ms.items():
+            if now_ms - self.since_ms[verdict] >= limit_ms:
+                self.report(verdict)
 
     def check_starts(self, voters: frozenset[int], refusing: set[int]) -> None:
         """Report voters that refuse to start on their data, if that loses quorum."""
         if voters and 2 * len(voters - refusing) <= len(voters):
             self.report(Verdict("cannot-start", tuple(sorted(voters & refusing))))
+
+
+def _followers(sid: int, servers: Mapping[int, Server]) -> list[int]:
+    """Return the servers that follow this one in its epoch, itself included."""
+    return [
+        other
+        for other, server in servers.items()
+        if (server.peer.leader, epoch(server)) == (sid, epoch(servers[sid]))
+    ]
+
+
+def _delays_under(
+    sid: int, healthy: Mapping[int, Server], impaired: Links
+) -> dict[Verdict, int]:
+    """Return the writes and servers that wait for a leader, each with its limit in ms.
+
+    A write waits if a healthy majority has logged it. A server that has promised a
+    newer epoch need not join.
+    """
+    leader = healthy[sid]
+    committed = leader.peer.history.committed_zxid
+    holders = [
+        other
+        for other in _followers(sid, healthy)
+        if healthy[other].peer.serving
+        and healthy[other].peer.history.last_zxid > committed
+        and impaired.isdisjoint({(sid, other), (other, sid)})
+    ]
+    limits_ms = {}
+    if 2 * len(holders) > len(leader.config.voters):
+        limits_ms[Verdict("write-stuck", (sid,), zxid=committed)] = _WRITE_LIMIT_MS
+    for other, server in healthy.items():
+        may_join = not impaired and server.peer.history.accepted_epoch <= epoch(leader)
+        if may_join and not server.peer.serving:
+            limits_ms[Verdict("cannot-join", (other,))] = STALLED_MS
+    return limits_ms
 
 
 def _idle_majority(healthy: Mapping[int, Server], impaired: Links) -> tuple[int, ...]:

@@ -9,6 +9,8 @@ from node.zxid import epoch_of
 from simulator.monitor.verdict import Report, Verdict, epoch
 
 _COALESCE_MS = 10  # of requests this close together, only the first is remembered
+# A learner reports its clients, the deadline is rounded up, and the leader checks it.
+_EXPIRY_SLACK_TICKS = 3
 
 
 @dataclass
@@ -88,6 +90,21 @@ class SessionMonitor:
                 contacts_ms.append(at_ms)
         if now_ms - max(contacts_ms) < session.timeout_ms - 1:  # clocks count whole ms
             self.report(Verdict("session-cut-short", (leader,), "", session_id))
+
+    def check_expiry(self, leader: Server, now_ms: float) -> None:
+        """Check that a leader keeps no session that has been silent for too long."""
+        sid = leader.membership.me
+        healthy_since_ms = max(
+            [self.serving_since_ms[sid], *self.disturbed_ms.values()]
+        )
+        slack_ms = _EXPIRY_SLACK_TICKS * leader.config.tick_ms
+        for session_id in leader.service.tree.sessions:
+            session = self.sessions.get(session_id)
+            if session is None or session.ending:
+                continue
+            heard_ms = max([healthy_since_ms, *(at_ms for at_ms, _ in session.heard)])
+            if now_ms - heard_ms > session.timeout_ms + slack_ms:
+                self.report(Verdict("session-outlives", (sid,), session=session_id))
 
     def committed(self, sid: int, txn: Applied, now_ms: float) -> None:
         """Check a transaction when the first server applies it."""
