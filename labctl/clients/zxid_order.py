@@ -7,7 +7,7 @@ the transaction log of the healed ensemble.
 """
 
 from bisect import bisect_left, bisect_right
-from collections import Counter, defaultdict
+from collections import Counter, defaultdict, deque
 from collections.abc import Iterable, Iterator
 
 from labctl.clients.history import READS, Call, Event, History
@@ -92,12 +92,10 @@ def _replay(
 ) -> Iterator[str]:
     """Rule 3: replaying the writes in zxid order gives the reported results."""
     model = Model(znodes)
-    closings = [(t.zxid, t.session) for t in txns if t.type == Op.CLOSE_SESSION]
-    index = 0
+    closings = deque((t.zxid, t.session) for t in txns if t.type == Op.CLOSE_SESSION)
     for zxid, call, logged_as in writes:
-        while index < len(closings) and closings[index][0] < zxid:
-            model.close(*closings[index])
-            index += 1
+        while closings and closings[0][0] < zxid:
+            model.close(*closings.popleft())
         has_returned = call.returned is not None
         if (has_returned and call.err in SESSION_ERRORS) or (
             not has_returned and logged_as == Op.ERROR
@@ -112,7 +110,7 @@ def _replay(
             yield f"rule 3: {_name(call)} made {call.value}, history says {value}"
         elif call.stat is not None and call.stat != stat:
             yield f"rule 3: {_name(call)} said {call.stat}, history says {stat}"
-    for closing in closings[index:]:
+    for closing in closings:
         model.close(*closing)
 
 
