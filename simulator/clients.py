@@ -69,7 +69,7 @@ class Client:
         self.world = world
         self.number = number
         self.rng = rng
-        self.rare = rare_rng
+        self.rare_rng = rare_rng
         self.reply_checker = ReplyChecker(world.checker.agreed_history)
         self.state = DOWN
         self.connection_number = 0  # data of older connections is ignored
@@ -85,16 +85,16 @@ class Client:
         self.last_received_ms = 0
         self.frames = Frames()
         self.busy = True  # whether it sends random requests
-        self.away = False  # whether it stays disconnected
+        self.stays_away = False  # whether it stays disconnected
         self.acked = 0  # writes that were acknowledged
         self.created_paths: list[str] = []  # znodes that it created and will delete
-        self.expiring: Random | None = None  # draws requests for short-lived znodes
+        self.expiring_rng: Random | None = None  # draws container and TTL requests
 
     # --- the connection -------------------------------------------------------------
 
     def connect(self) -> None:
         """Connect to any server."""
-        if self.state == DOWN and not self.away:
+        if self.state == DOWN and not self.stays_away:
             self._connect_to(self.rng.choice(list(self.world.hosts.values())))
 
     def move(self, host: Host) -> None:
@@ -102,27 +102,27 @@ class Client:
         if self.state == OPEN and self.host is host:
             return
         self.leave()
-        self.away = False
+        self.stays_away = False
         self._connect_to(host)
 
     def leave(self) -> None:
         """Disconnect cleanly, and stay disconnected until `reconnect` or `move`."""
         if self.state != DOWN:
             self._end_connection(losing=False)
-        self.away = True
+        self.stays_away = True
 
     def reconnect(self) -> None:
         """Connect again after `leave`."""
-        self.away = False
+        self.stays_away = False
         self.connect()
 
     def _connect_to(self, host: Host) -> None:
         self.state = CONNECTING
         self.connection_number += 1
         self.host = host
-        self.later(self.world.network.delay_ms(), self._dial)
+        self.later(self.world.network.delay_ms(), self._open_connection)
 
-    def _dial(self) -> None:
+    def _open_connection(self) -> None:
         host = self.host
         cut = self.world.network.cut
         if cut(self.number, host.sid) or cut(host.sid, self.number) or not host.up:
@@ -311,10 +311,10 @@ class Client:
         self.later(self.rng.randint(1, 40), self._send_requests)
 
     def _send_request(self) -> None:
-        if self.expiring and self.expiring.random() <= 0.25:
-            self._send_expiring_request(self.expiring)
-        elif self.rare and self.rare.random() < 0.2:
-            self._send_rare_request(self.rare)
+        if self.expiring_rng and self.expiring_rng.random() <= 0.25:
+            self._send_expiring_request(self.expiring_rng)
+        elif self.rare_rng and self.rare_rng.random() < 0.2:
+            self._send_rare_request(self.rare_rng)
         else:
             self._send_common_request()
 

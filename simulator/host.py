@@ -104,8 +104,8 @@ class Host(ABC):
     def _disk_job(self, callback: Callable[..., None], *args: object) -> None:
         self.crash_point()
         stall_ms = max(0, self.stalled_until_ms - self.world.now_ms)
-        takes_ms = 1 + self.world.rng.randint(0, self.slow_ms)
-        self.later(stall_ms + takes_ms, callback, *args)
+        duration_ms = 1 + self.world.rng.randint(0, self.slow_ms)
+        self.later(stall_ms + duration_ms, callback, *args)
 
     def stall_disk(self, for_ms: int) -> None:
         """Stall the disk, so that no new job finishes for `for_ms`."""

@@ -1,6 +1,6 @@
 """Background clients: each has a status file, and exits when that is removed.
 
-labs/NAME/clients/ID.json holds the helper's pid and task. The helper checks for the
+labs/NAME/clients/ID.json holds the client's pid and task. The client checks for the
 file several times a second and exits once it is removed, as `down` does.
 """
 

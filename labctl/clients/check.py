@@ -51,7 +51,7 @@ class StaleRead(NamedTuple):
 
 def newest_history(lab: OpenLab) -> Path:
     """Return the lab's newest history, ignoring loads that are still running."""
-    if any(helper.what == "load" for helper in running(lab.folder)):
+    if any(client.what == "load" for client in running(lab.folder)):
         raise LabError.of("data.check.running", CONFLICT)
     paths = (lab.folder / "histories").glob("*.jsonl")
     latest = max(paths, key=lambda path: path.stat().st_mtime, default=None)
@@ -125,10 +125,10 @@ def stale_reads(history: History) -> tuple[list[StaleRead], list[StaleRead]]:
     reads: list[StaleRead] = []
     synced: list[StaleRead] = []
     for read in history.calls:
-        writes_behind = read.session, read.behind
-        if read.kind != "get" or read.returned is None or writes_behind in write_ids:
+        preceding = read.session, read.behind
+        if read.kind != "get" or read.returned is None or preceding in write_ids:
             continue
-        started = syncs.get(writes_behind, read).called
+        started = syncs.get(preceding, read).called
         ack_times, latest = newest_writes.get(read.path, ([], []))
         index = bisect_left(ack_times, started) - 1
         if index >= 0 and latest[index].zxid > read.zxid:

@@ -63,14 +63,14 @@ class Client:
         addresses: Sequence[tuple[str, int]],
         history: History,
         timeout_ms: int = 2000,
-        dead: Callable[[int], bool] | None = None,
+        has_exited: Callable[[int], bool] | None = None,
     ):
-        """`dead(port)` returns whether the server process on that port has exited."""
+        """`has_exited(port)` says whether the server process on that port is gone."""
         self.number = number
         self.addresses = list(addresses)
         self.history = history
         self.timeout_ms = timeout_ms
-        self.dead = dead
+        self.has_exited = has_exited
         self.session = 0
         self.password = bytes(16)
         self.link = 0
@@ -159,8 +159,8 @@ class Client:
         """Try to connect to the next server."""
         host, port = self.addresses[0]
         self.addresses.append(self.addresses.pop(0))
-        if self.dead is not None and self.dead(port):
-            if all(self.dead(other) for _, other in self.addresses):
+        if self.has_exited is not None and self.has_exited(port):
+            if all(self.has_exited(other) for _, other in self.addresses):
                 raise AllServersDown
             return
         writer = None
@@ -216,8 +216,8 @@ class Client:
         self.last_received = clock.monotonic()
         self.tasks = [task for task in self.tasks if not task.done()]
         loops = [self._listen(reader, writer), self._ping(writer)]
-        if self.dead is not None:
-            loops.append(self._watch_process(writer, self.dead))
+        if self.has_exited is not None:
+            loops.append(self._watch_process(writer, self.has_exited))
         for coroutine in loops:
             self.tasks.append(asyncio.get_running_loop().create_task(coroutine))
         if any(self.watched):
@@ -237,12 +237,12 @@ class Client:
             self._write(wire.Xid.PING, Op.PING, b"")
 
     async def _watch_process(
-        self, writer: asyncio.StreamWriter, dead: Callable[[int], bool]
+        self, writer: asyncio.StreamWriter, has_exited: Callable[[int], bool]
     ) -> None:
         """Disconnect when the server process exits, even if the socket stays open."""
         while self.writer is writer:
             await asyncio.sleep(_PROCESS_CHECK_S)
-            if self.writer is writer and dead(self.endpoint):
+            if self.writer is writer and has_exited(self.endpoint):
                 self._disconnect()
 
     async def _listen(

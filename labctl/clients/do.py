@@ -106,13 +106,13 @@ def do_as(lab: OpenLab, options: DoOptions, name: str) -> SessionReplies:
     spec = ClientSpec(lab.topology.lab, name, sids, options.timeout_ms)
     if clock.virtual():  # so that `why` knows each write and watch
         trace_clients(lab)
-    answers = []
+    results = []
     for line in options.lines:
         lab.record_command("do", ["--client", name, line], ())
-        answers.append(request(lab, spec, line))
-        lab.console.print(result_text(answers[-1]))
-        lab.console.print(zxid_text(answers[-1]))
-    return SessionReplies(answers)
+        results.append(request(lab, spec, line))
+        lab.console.print(result_text(results[-1]))
+        lab.console.print(zxid_text(results[-1]))
+    return SessionReplies(results)
 
 
 async def _run_commands(
@@ -266,7 +266,7 @@ class NodeReplies(Result):
         """Print the replies, and where and why they differ."""
         replies = self.replies
         table = console.table("node", "state", "zxid", "answer")
-        newest = max((a.call.zxid for a in replies.values() if a), default=0)
+        newest = max((r.call.zxid for r in replies.values() if r), default=0)
         most_common = _most_common(replies)
         for sid, result in replies.items():
             result_line = console.text(
@@ -288,7 +288,7 @@ class NodeReplies(Result):
         if len(leaders) > 1 and has_planted_bug():
             console.print(Text("data.call.split", {"leaders": leaders}))
             return
-        behind = tuple(s for s, a in replies.items() if a and a.call.zxid < newest)
+        behind = tuple(s for s, r in replies.items() if r and r.call.zxid < newest)
         key = "data.call.differ" if behind else "data.call.diverged"
         console.print(Text(key, {"nodes": behind, "zxid": show(newest)}))
 

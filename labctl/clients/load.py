@@ -81,11 +81,11 @@ class LoadSummary(Result):
 class Journal:
     """Appends a growing history to a file."""
 
-    def __init__(self, path: Path, history: History, head: dict[str, object]) -> None:
+    def __init__(self, path: Path, history: History, header: dict[str, object]) -> None:
         path.parent.mkdir(parents=True, exist_ok=True)
         self.history = history
         self.file: TextIO = path.open("w", encoding="utf-8")
-        self.file.write(json.dumps({"load": head}) + "\n")
+        self.file.write(json.dumps({"load": header}) + "\n")
         self.calls = self.events = 0
 
     def save(self) -> None:
@@ -105,8 +105,8 @@ class Journal:
 
 async def load(lab: OpenLab, plan: LoadPlan) -> LoadSummary:
     """Generate the load and return its summary."""
-    moment = time.strftime("%H%M%S", time.gmtime(clock.now_ms() / 1000))
-    name = f"{moment}-{clock.token(2)}"
+    time_of_day = time.strftime("%H%M%S", time.gmtime(clock.now_ms() / 1000))
+    name = f"{time_of_day}-{clock.token(2)}"
     history = History()
     path = lab.folder / "histories" / f"load-{name}.jsonl"
     root = f"/load-{name}"
@@ -273,7 +273,7 @@ def in_background(lab: OpenLab, plan: LoadPlan) -> None:
     child = start(work, ["labctl", *args, "--lang", lab.console.page_lang], log)
     deadline = clock.monotonic() + _START_S
     while clock.monotonic() < deadline and child.poll() is None:
-        if any(h.path not in before for h in running(lab.folder)):
+        if any(client.path not in before for client in running(lab.folder)):
             params = {"pid": child.pid, "log": log, "lab": lab.suffix}
             key = "data.load.behind" if child.pid else "sim.load"
             lab.console.print(Text(key, params))

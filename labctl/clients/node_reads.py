@@ -50,9 +50,9 @@ async def _read_as_client(
         return None
 
 
-def _as_call(command: Command, state: dict[str, Any], began: float) -> Call:
+def _as_call(command: Command, state: dict[str, Any], start_s: float) -> Call:
     znode = state["znodes"].get(command.path)
-    call = Call(0, 0, 0, command.kind, command.path, began, clock.monotonic())
+    call = Call(0, 0, 0, command.kind, command.path, start_s, clock.monotonic())
     call = call._replace(zxid=state["zxid"])
     if znode is None:
         return call._replace(err=Err.NO_NODE)

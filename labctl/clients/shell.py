@@ -61,16 +61,16 @@ def _run_line(lab: OpenLab, run: clock.Runner, client: Client, line: str) -> boo
         return True
     try:
         command = parse_command(line)
-        answer = run(run_command(lab, client, command, "sh"))
+        result = run(run_command(lab, client, command, "sh"))
     except LabError as error:
         lab.console.fail(error)
         return False
-    record_result(lab, answer, "sh")
-    lab.console.print(result_text(answer))
-    if answer.command.writes:
-        lab.console.print(zxid_text(answer))
+    record_result(lab, result, "sh")
+    lab.console.print(result_text(result))
+    if result.command.writes:
+        lab.console.print(zxid_text(result))
     lab.console.pipe.flush()
-    return bool(answer.ok)
+    return bool(result.ok)
 
 
 def _print_event(lab: OpenLab, event: Event) -> None:

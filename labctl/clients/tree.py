@@ -136,28 +136,28 @@ def diff_trees(lab: OpenLab, pair: tuple[str, str], root: str) -> "TreeDiff":
 class TreeDiff(Result):
     """The trees of two nodes, to be compared."""
 
-    one: Tree
-    other: Tree
+    first: Tree
+    second: Tree
 
     @property
     def code(self) -> int:
         """The exit code: 1 if the two trees differ."""
-        return ASKED_FALSE if differences(self.one, self.other) else DONE
+        return ASKED_FALSE if differences(self.first, self.second) else DONE
 
     def show(self, console: Console) -> None:
         """Print the znodes that differ between the two trees."""
-        one, other = self.one, self.other
-        differing = differences(one, other)
+        first, second = self.first, self.second
+        differing = differences(first, second)
         params: dict[str, object] = {
-            "one": one.node,
-            "other": other.node,
-            "one_zxid": show(one.zxid),
-            "other_zxid": show(other.zxid),
+            "one": first.node,
+            "other": second.node,
+            "one_zxid": show(first.zxid),
+            "other_zxid": show(second.zxid),
             "count": len(differing),
-            "behind": one.node if one.zxid < other.zxid else other.node,
+            "behind": first.node if first.zxid < second.zxid else second.node,
         }
         if not differing:
-            console.print(Text("data.diff.same", params | {"count": len(one.znodes)}))
+            console.print(Text("data.diff.same", params | {"count": len(first.znodes)}))
             return
         console.print(Text("data.diff.head", params))
         for path, (left, right) in differing.items():
@@ -165,17 +165,17 @@ class TreeDiff(Result):
             fields: dict[str, object] = {"path": path, "left": _brief(left)}
             fields |= {"right": _brief(right), **params}
             console.print(Text(f"data.diff.{key}", fields))
-        level = one.zxid == other.zxid
-        console.print(Text("data.diff.level" if level else "data.diff.why", params))
+        same_zxid = first.zxid == second.zxid
+        console.print(Text("data.diff.level" if same_zxid else "data.diff.why", params))
 
     def document(self, console: Console) -> Json:
         """Return both sides of each difference."""
         return {
-            "nodes": [self.one.node, self.other.node],
-            "zxids": [show(self.one.zxid), show(self.other.zxid)],
+            "nodes": [self.first.node, self.second.node],
+            "zxids": [show(self.first.zxid), show(self.second.zxid)],
             "differ": {
                 path: [znode and znode._asdict() for znode in pair]
-                for path, pair in differences(self.one, self.other).items()
+                for path, pair in differences(self.first, self.second).items()
             },
         }
 

@@ -45,24 +45,25 @@ class Fault(NamedTuple):
 def fault_rows(lab: OpenLab) -> list[FaultRow]:
     """Return every active fault, split into its per-node rows."""
     ledger = Ledger(lab.folder)
-    parts: list[FaultRow] = []
+    rows: list[FaultRow] = []
     listings = []
     for sid in lab.topology.sids:
         condition = lab.condition(sid)
         if condition == PAUSED:
-            parts.append(_pause_row(ledger, sid))
-        kinds = ledger.parts_of(sid)
+            rows.append(_pause_row(ledger, sid))
+        by_command = ledger.parts_of(sid)
         # A node that has just started cannot answer yet, so trust the ledger.
         if condition == UP and (reported := lab.admin.active_faults(sid)) is not None:
-            kinds = reported | {CONTAINER_FAULTS: kinds.get(CONTAINER_FAULTS, [])}
+            on_container = by_command.get(CONTAINER_FAULTS, [])
+            by_command = reported | {CONTAINER_FAULTS: on_container}
             listings.append(reported)
-        for command, commands in kinds.items():
-            parts += [_parse_row(sid, command, fields) for fields in commands]
+        for command, commands in by_command.items():
+            rows += [_parse_row(sid, command, fields) for fields in commands]
         if condition == UP:
-            applied_ids = {row.part_id for row in parts if row.sid == sid}
-            parts += _unapplied(ledger, sid, applied_ids)
+            applied_ids = {row.part_id for row in rows if row.sid == sid}
+            rows += _unapplied(ledger, sid, applied_ids)
     used_up = used_up_client_faults(listings)
-    return [row for row in parts if row.fault not in used_up]
+    return [row for row in rows if row.fault not in used_up]
 
 
 def faults(lab: OpenLab) -> tuple[Fault, ...]:
@@ -70,12 +71,12 @@ def faults(lab: OpenLab) -> tuple[Fault, ...]:
     return merge_rows(fault_rows(lab))
 
 
-def merge_rows(parts: Iterable[FaultRow]) -> tuple[Fault, ...]:
+def merge_rows(rows: Iterable[FaultRow]) -> tuple[Fault, ...]:
     """Merge the rows of each fault into one `Fault`, oldest first."""
     by_fault: dict[str, list[FaultRow]] = {}
-    for row in parts:
+    for row in rows:
         by_fault.setdefault(row.fault, []).append(row)
-    merged = [_merge_parts(name, rows) for name, rows in by_fault.items()]
+    merged = [_merge_fault(name, group) for name, group in by_fault.items()]
     return tuple(sorted(merged, key=lambda fault: _creation_order(fault.id)))
 
 
@@ -85,19 +86,19 @@ def blocked_links(lab: OpenLab) -> frozenset[tuple[int, int]]:
     return frozenset(row.link for row in cuts)
 
 
-def _merge_parts(name: str, parts: Sequence[FaultRow]) -> Fault:
-    left_ms = [row.left_ms for row in parts]
-    on_nodes = [row for row in parts if row.command != CLIENT_FAULTS]
+def _merge_fault(name: str, rows: Sequence[FaultRow]) -> Fault:
+    left_ms = [row.left_ms for row in rows]
+    on_nodes = [row for row in rows if row.command != CLIENT_FAULTS]
     return Fault(
         id=name,
-        kind=parts[0].kind,
+        kind=rows[0].kind,
         nodes=tuple(sorted({sid for row in on_nodes for sid in row.link if sid})),
-        links=tuple(sorted({"{}>{}".format(*row.link) for row in parts if row.to})),
-        detail=parts[0].detail,
+        links=tuple(sorted({"{}>{}".format(*row.link) for row in rows if row.to})),
+        detail=rows[0].detail,
         left_ms=None
         if None in left_ms
         else max(ms for ms in left_ms if ms is not None),
-        unapplied=tuple(sorted({row.sid for row in parts if not row.in_force})),
+        unapplied=tuple(sorted({row.sid for row in rows if not row.in_force})),
     )
 
 

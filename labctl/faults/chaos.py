@@ -138,8 +138,8 @@ def print_plan(lab: OpenLab, spec: ChaosSpec, steps: Sequence[ChaosStep]) -> Non
 def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
     """Run and narrate the plan, then heal all faults and report the outcome."""
     if java := lab.topology.java:
-        cuts = len(java) == 1 or lab.topology.runtime == "docker"
-        possible = ["kill", "pause", *(["partition", "cut"] if cuts else [])]
+        can_cut = len(java) == 1 or lab.topology.runtime == "docker"
+        possible = ["kill", "pause", *(["partition", "cut"] if can_cut else [])]
         if any(step.kind not in possible for step in steps):
             raise LabError.of("java.chaos", USAGE, kinds=",".join(possible))
     with lab.monitor() as monitor:
@@ -237,15 +237,15 @@ def _await_exit(lab: OpenLab, monitor: EventMonitor, sid: int) -> None:
     monitor.mark_down(sid)
 
 
-def _inject(lab: OpenLab, step: ChaosStep, up: Sequence[int]) -> str:
+def _inject(lab: OpenLab, step: ChaosStep, sids: Sequence[int]) -> str:
     """Set a fault on a disk, a clock or some links; return its id."""
     amount = step.detail.partition(" ")[0]
     if step.kind == "disk":
         slow = NodeFaultSpec("disk", "fsync-delay", int(amount), step.for_ms)
-        return set_node_fault(lab, up, slow)
+        return set_node_fault(lab, sids, slow)
     if step.kind == "clock":
         skew = NodeFaultSpec("clock", "clock", int(amount) * 1000, step.for_ms)
-        return set_node_fault(lab, up, skew)
+        return set_node_fault(lab, sids, skew)
     wait = Delay(int(amount) if step.kind == "delay" else 0, 0)
     spec = LinkFaultSpec(step.kind, step.links, step.detail, step.for_ms, wait=wait)
     return set_links(lab, spec)

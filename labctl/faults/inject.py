@@ -130,11 +130,11 @@ def enforce_again(lab: OpenLab) -> None:
 def heal(lab: OpenLab, names: Sequence[str]) -> None:
     """Heal these faults; a node that one of them paused is resumed."""
     ledger = Ledger(lab.folder)
-    parts = [row for row in fault_rows(lab) if row.fault in names]
+    rows = [row for row in fault_rows(lab) if row.fault in names]
     for name in names:
         ledger.drop(name)
     unreached = []  # a silent node must not keep the others from being healed
-    for sid, command, name in sorted({(r.sid, r.command, r.fault) for r in parts}):
+    for sid, command, name in sorted({(r.sid, r.command, r.fault) for r in rows}):
         try:
             if command:
                 _lift(lab, sid, command, name)

@@ -183,12 +183,12 @@ def _disrupt(lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text) -> None:
         lab.changed()
         end = clock.monotonic() + (spec.for_ms / 1000 or math.inf)
 
-        def over() -> bool:
+        def expired() -> bool:
             return end < clock.monotonic()
 
         if not skips_settling(lab, monitor):
             links = blocked_links(lab)
-            if not settle(lab, monitor, links, fault_ended=over) and over():
+            if not settle(lab, monitor, links, fault_ended=expired) and expired():
                 monitor.note(0, Text("fault.over", {"fault": fault}))
                 links = blocked_links(lab)
                 settle(lab, monitor, links, stable_s=RIPPLE_S)
@@ -197,7 +197,7 @@ def _disrupt(lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text) -> None:
                 lab.console.print(Text("noticed.nobody"))
             print_outcome(lab, monitor, always=False)
             print_sides(lab, monitor.cluster, links)
-        if not over():
+        if not expired():
             print_fault_end(
                 lab, fault, end - clock.monotonic() if spec.for_ms else None
             )
@@ -250,9 +250,9 @@ def _heal(
     links: Sequence[grammar.Link] = (),
 ) -> None:
     """Heal, then narrate until the ensemble has settled again."""
-    parts = [row for row in fault_rows(lab) if row.fault in names]
-    paused = [row.sid for row in parts if not row.command]
-    reconnects = links or paused or any(row.to for row in parts)  # not a disk or clock
+    rows = [row for row in fault_rows(lab) if row.fault in names]
+    paused = [row.sid for row in rows if not row.command]
+    reconnects = links or paused or any(row.to for row in rows)  # not a disk or clock
     with lab.monitor() as monitor:
         lab.record_command("heal", [_format_argument(links)] if links else names, ())
         monitor.note(0, what, Text("heal.why") if reconnects else None)
@@ -266,7 +266,7 @@ def _heal(
             refresh_resumed_nodes(lab, monitor, paused)
         lab.changed()
         still_blocked = blocked_links(lab)
-        only_clients = {row.command for row in parts} == {CLIENT_FAULTS}
+        only_clients = {row.command for row in rows} == {CLIENT_FAULTS}
         if not only_clients and not skips_settling(lab, monitor):
             settle(lab, monitor, still_blocked, stable_s=RIPPLE_S)
         print_outcome(lab, monitor, always=False)

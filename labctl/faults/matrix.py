@@ -1,4 +1,4 @@
-"""Print the matriy of links between nodes, and the list of active faults."""
+"""Print the matrix of links between nodes, and the list of active faults."""
 
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
@@ -102,7 +102,7 @@ def document(fault: Fault) -> dict[str, Any]:
 
 
 def _matrix(
-    console: Console, views: Sequence[NodeView], parts: Sequence[FaultRow]
+    console: Console, views: Sequence[NodeView], rows: Sequence[FaultRow]
 ) -> Table:
     fit = console.fit
     table = Table(box=None, pad_edge=False, padding=(0, 1))
@@ -111,22 +111,22 @@ def _matrix(
         table.add_column(fit(f"→n{view.node.sid}"), no_wrap=True)
     for view in views:
         sid = view.node.sid
-        cells = [_cell(parts, sid, other.node.sid) for other in views]
+        cells = [_cell(rows, sid, other.node.sid) for other in views]
         name = f"n{sid} {GLYPHS.get(view.state, '?')}"
         table.add_row(fit(name), *(fit(cell) for cell in cells))
     return table
 
 
-def _cell(parts: Sequence[FaultRow], sender: int, receiver: int) -> str:
+def _cell(rows: Sequence[FaultRow], sender: int, receiver: int) -> str:
     if sender == receiver:
         return ""
-    link_rows = [row for row in parts if row.link == (sender, receiver)]
+    link_rows = [row for row in rows if row.link == (sender, receiver)]
     if not link_rows:
         return OPEN
     names = link_rows[0].fault + ("+" if len(link_rows) > 1 else "")
     return f"{MARKS.get(_strongest_action(link_rows), '?')} {names}"
 
 
-def _strongest_action(parts: Sequence[FaultRow]) -> str:
+def _strongest_action(rows: Sequence[FaultRow]) -> str:
     """Return the most severe action among these rows; a cut is the most severe."""
-    return next((m for m in MARKS if any(row.action == m for row in parts)), "")
+    return next((m for m in MARKS if any(row.action == m for row in rows)), "")

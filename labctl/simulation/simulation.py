@@ -75,8 +75,8 @@ class Simulation:
     @contextmanager
     def locked(self, command: str) -> Iterator[None]:
         """Lock the lab for one command, since all commands share one virtual clock."""
-        place = self.folder.parents[1] / "simulations"
-        with locked(place / self.folder.name, command) as lock:
+        locks = self.folder.parents[1] / "simulations"
+        with locked(locks / self.folder.name, command) as lock:
             try:
                 yield
             finally:
@@ -86,7 +86,7 @@ class Simulation:
                 if is_removed:
                     shutil.rmtree(self.folder / "sim", ignore_errors=True)
                     lock.remove()
-                    for empty in (self.folder, place, place.parent):
+                    for empty in (self.folder, locks, locks.parent):
                         with suppress(OSError):
                             empty.rmdir()
 
@@ -99,7 +99,7 @@ class Simulation:
     ) -> int:
         """Restore the lab from a script, run a command, and return its exit code."""
         edits = self._edits()
-        with self._modified(script):
+        with self._patched_servers(script):
             self._restore(script, console)
             try:
                 return self._run_and_save(ScriptEntry(tuple(args), files=edits), action)
@@ -122,14 +122,14 @@ class Simulation:
 
     def rewind(self, script: Script, console: Console) -> None:
         """Rewind the lab to the state after this script."""
-        with self._modified(script):
+        with self._patched_servers(script):
             self._restore(script, console)
             self._save()
 
     def cache_checkpoint(self) -> None:
         """Cache a checkpoint in memory, unless the lab's files were edited."""
         if self.machine is not None and self.script.commands and not self._edits():
-            with self._modified(self.script):
+            with self._patched_servers(self.script):
                 self.cache.save(self.folder, self.script, self.machine)
 
     def close(self) -> None:
@@ -143,7 +143,7 @@ class Simulation:
         self.machine = None
 
     @contextmanager
-    def _modified(self, script: Script) -> Iterator[None]:
+    def _patched_servers(self, script: Script) -> Iterator[None]:
         """Patch the servers with the script's planted bug, or a student's rules."""
         if not script.rules:
             with _planted(script.bug):

@@ -21,8 +21,8 @@ class Coverage(Counter[str]):
         """Count a received vote by the receiver's and sender's state, and its round."""
         receiver = peer.state.name
         sender = PeerState(notification.state).name
-        lead = notification.round - peer.election.round
-        age = "older" if lead < 0 else "newer" if lead > 0 else "same"
+        rounds_ahead = notification.round - peer.election.round
+        age = "older" if rounds_ahead < 0 else "newer" if rounds_ahead > 0 else "same"
         self[f"{receiver} <- {sender}, {age} round"] += 1
 
     def received(self, peer: Peer, link: int, batch: Batch) -> None:

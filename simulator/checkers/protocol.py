@@ -70,7 +70,7 @@ class ServingPeriod:
     epoch: int
     zxid: int = 0
     index: int = -1  # of that zxid in the committed history
-    count: int = 0
+    deliveries: int = 0  # since its tree was last compared
 
 
 class Checker:
@@ -334,7 +334,7 @@ class Checker:
                     f" {reference.agreed[served.index][0]:#x} was delivered before"
                 )
         served.zxid = history.committed_zxid
-        served.count += len(delivered)
+        served.deliveries += len(delivered)
         if not dying:
             self._check_tree_position(host, served)
 
@@ -346,8 +346,8 @@ class Checker:
                 f"n{host.sid}'s tree is at {tree.processed_zxid:#x}, its history at"
                 f" {served.zxid:#x}"
             )
-        if served.count >= COMPARE_EVERY:
-            served.count = 0
+        if served.deliveries >= COMPARE_EVERY:
+            served.deliveries = 0
             self.compare(host)
 
     def _agree_up_to(self, sid: int, end: int) -> None:
@@ -395,7 +395,7 @@ class Checker:
         memory would not survive a power cut.
         """
         acked = self.agreed_history.acked_zxid
-        holding = set()
+        holders = set()
         for host in hosts:
             self.compare(host)
             end = host.server.peer.history.committed_zxid
@@ -404,11 +404,11 @@ class Checker:
                     f"Durability: n{host.sid} ends at {end:#x}, {acked:#x} was acked"
                 )
             if self._check_disk(host) >= acked:
-                holding.add(host.sid)
-        if self.spec.lacks_quorum(holding, self.spec.voters):
+                holders.add(host.sid)
+        if self.spec.lacks_quorum(holders, self.spec.voters):
             raise Violation(
                 f"Durability: {acked:#x} was acked, only the disks of"
-                f" {sorted(holding)} hold it"
+                f" {sorted(holders)} hold it"
             )
         self.spec.finish(self.sessions.newest)
 

@@ -92,9 +92,9 @@ class SessionChecker:
 
     def pinged(self, sid: int, touches: Mapping[int, int]) -> None:
         """Check that a learner's PING reply lists every session it heard from."""
-        left_out = self.unreported.get(sid, set()) - touches.keys()
-        if left_out:
-            raise Violation(f"Session life: n{sid} heard of {_hex(left_out)}, in vain")
+        missing = self.unreported.get(sid, set()) - touches.keys()
+        if missing:
+            raise Violation(f"Session life: n{sid} heard of {_hex(missing)}, in vain")
         self.unreported[sid] = set()
 
     def expired(self, sid: int, session: int, now_ms: int) -> None:

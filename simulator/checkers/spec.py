@@ -61,8 +61,8 @@ class Spec:
         """Return whether these servers fall short of a quorum."""
         present = voters.intersection(sids)
         if groups := self.groups:
-            won = [group for group in groups if 2 * len(group & present) > len(group)]
-            return 2 * len(won) <= len(groups)
+            majorities = [g for g in groups if 2 * len(g & present) > len(g)]
+            return 2 * len(majorities) <= len(groups)
         return 2 * len(present) <= len(voters)
 
     def feed(self, record: events.Record) -> None:
@@ -89,8 +89,8 @@ class Spec:
                 raise Violation(f"n{sid} committed {last:#x}, never proposed")
             if leader and self.leaders.get(epoch) != leader:
                 raise Violation(f"n{leader} proposed in epoch {epoch}, not its own")
-            for successor, initial_zxids in self.initial_zxids.items():
-                if successor > epoch and initial_zxids < last:
+            for successor, initial_zxid in self.initial_zxids.items():
+                if successor > epoch and initial_zxid < last:
                     raise Violation(
                         f"PrimaryIntegrity: n{self.leaders[successor]} led epoch"
                         f" {successor} without {last:#x}"

@@ -121,9 +121,9 @@ class Worker:
             self.error = error
         finally:
             self.disk.syncing = None
-        slow_s = len(self.unsynced) * self.disk.faults.fsync_delay_ms / 1000
-        takes_s = slow_s + self.rng.randint(*SYNC_US) / US_PER_S
-        self.loop.call_later(takes_s, self._on_job_due, self.job_number, done)
+        delay_s = len(self.unsynced) * self.disk.faults.fsync_delay_ms / 1000
+        duration_s = delay_s + self.rng.randint(*SYNC_US) / US_PER_S
+        self.loop.call_later(duration_s, self._on_job_due, self.job_number, done)
 
     def enqueue(self, job: Job, done: DoneCallback) -> None:
         """Run a job at once, in no virtual time."""

@@ -51,12 +51,12 @@ class Handle:
         if loop.backlog is not None:
             loop.backlog.append(self)
             return
-        outer = asyncio._get_running_loop()  # a browser always has one
+        outer_loop = asyncio._get_running_loop()  # a browser always has one
         asyncio._set_running_loop(cast(asyncio.AbstractEventLoop, loop))
         try:
             loop.perform(self.callback, self.args)
         finally:
-            asyncio._set_running_loop(outer)
+            asyncio._set_running_loop(outer_loop)
 
 
 class Loop:

@@ -141,7 +141,7 @@ class _Tap:
             self.monitor.request(message, now_ms)
 
     def __call__(self, data: bytes) -> None:
-        if self.monitor.hello is not None:  # else it answers a four-letter word
+        if self.monitor.connect_request is not None:  # else: a four-letter word
             for message in self.replies.feed(data):
                 self.monitor.reply(message)
         self.write(data)

@@ -128,7 +128,7 @@ class ServerProcess(Process, Computer):
             raise TimeoutError("timed out")
         if self.node is None or not isinstance(port := self.node.admin_port, AdminPort):
             raise ConnectionRefusedError("Connection refused")
-        outer = asyncio._get_running_loop()
+        outer_loop = asyncio._get_running_loop()
         asyncio._set_running_loop(cast(asyncio.AbstractEventLoop, self))
         try:
             handler = port.handler(target)
@@ -140,7 +140,7 @@ class ServerProcess(Process, Computer):
         except Exited:
             raise ConnectionResetError("closed without an answer") from None
         finally:
-            asyncio._set_running_loop(outer)
+            asyncio._set_running_loop(outer_loop)
             self.save()
         return answer[0], answer[2]
 

@@ -56,8 +56,8 @@ class ConnectionMonitor:
         self.clients = clients
         self.server = server
         self.sid = server.membership.me
-        self.hello: wire.ConnectRequest | None = None
-        self.hello_ms = 0.0
+        self.connect_request: wire.ConnectRequest | None = None
+        self.connect_ms = 0.0
         self.session = 0
         self.epoch = 0  # in which it was accepted
         self.answered = False  # a request has had its reply
@@ -66,14 +66,14 @@ class ConnectionMonitor:
 
     def request(self, message: bytes, now_ms: float) -> None:
         """Record a message that the client sent."""
-        if self.hello is None:
-            self.hello = wire.unpack_connect_request(message)
-            self.hello_ms = now_ms
+        if self.connect_request is None:
+            self.connect_request = wire.unpack_connect_request(message)
+            self.connect_ms = now_ms
             return
         self.clients.sessions.heard(self.session, self.sid, now_ms)
         xid, op = _REQUEST.unpack_from(message)
         if op == Op.CLOSE_SESSION:
-            self.clients.sessions.closing(self.hello.session or self.session)
+            self.clients.sessions.closing(self.connect_request.session or self.session)
         if op == Op.SET_WATCHES:
             self.watches.restore(read(wire.SetWatches, message, _REQUEST.size)[0])
         if xid >= 0:
@@ -96,9 +96,9 @@ class ConnectionMonitor:
 
     def reply(self, message: bytes) -> None:
         """Check a message to the client."""
-        assert self.hello is not None
+        assert self.connect_request is not None
         if not self.session:
-            self._connected(self.hello, wire.unpack_connect_response(message))
+            self._connected(self.connect_request, wire.unpack_connect_response(message))
             return
         xid, zxid, error = _REPLY.unpack_from(message)
         if xid == Xid.EVENT:
@@ -109,7 +109,7 @@ class ConnectionMonitor:
         if xid == Xid.SET_WATCHES:
             self.watches.restoring = False
         if zxid > 0:
-            self._check_state(zxid, self.hello.last_zxid_seen)
+            self._check_state(zxid, self.connect_request.last_zxid_seen)
         if xid >= 0 and (request := self._pop_request(xid)):
             self._check_result(request, zxid, error, message)
 
@@ -123,13 +123,13 @@ class ConnectionMonitor:
         self.clients.report(Verdict(kind, (self.sid,), path, self.session, zxid))
 
     def _connected(
-        self, hello: wire.ConnectRequest, response: wire.ConnectResponse
+        self, request: wire.ConnectRequest, response: wire.ConnectResponse
     ) -> None:
-        self.clients.sessions.connected(self.server, hello, response, self.hello_ms)
+        self.clients.sessions.connected(self.server, request, response, self.connect_ms)
         self.session = response.session
         self.epoch = epoch(self.server)
         newest = self.clients.newest.get(self.session)
-        if newest is None or newest.hello_ms <= self.hello_ms:
+        if newest is None or newest.connect_ms <= self.connect_ms:
             self.clients.newest[self.session] = self
 
     def _check_state(self, zxid: int, seen_before: int) -> None:

@@ -20,7 +20,7 @@ class Session:
     password: bytes | None
     timeout_ms: int
     heard: list[tuple[float, int]] = field(default_factory=list)  # (time, sid)
-    ending: bool = False  # its client or a leader has begun to close it
+    closing: bool = False  # its client or a leader has begun to close it
     closed_zxid: int = 0
     closed_ms: float = 0.0
 
@@ -54,7 +54,7 @@ class SessionMonitor:
                 self.report(Verdict("session-revived", (sid,), "", response.session))
         elif tracked and tracked.password == request.password:
             alive = request.session in server.service.tree.sessions
-            if alive and not tracked.ending:
+            if alive and not tracked.closing:
                 self.report(Verdict("session-refused", (sid,), "", request.session))
 
     def heard(self, session_id: int, sid: int, now_ms: float) -> None:
@@ -70,7 +70,7 @@ class SessionMonitor:
     def closing(self, session_id: int) -> None:
         """Note that a client has asked to close its session."""
         if session := self.sessions.get(session_id):
-            session.ending = True
+            session.closing = True
 
     def expired(
         self, leader: int, session_id: int, tick_ms: int, now_ms: float
@@ -79,7 +79,7 @@ class SessionMonitor:
         session = self.sessions.get(session_id)
         if session is None:
             return
-        session.ending = True
+        session.closing = True
         leads_since_ms = self.serving_since_ms[leader]
         contacts_ms = [leads_since_ms]  # a new leader restarts every timeout
         for at_ms, sid in session.heard:
@@ -100,7 +100,7 @@ class SessionMonitor:
         slack_ms = _EXPIRY_SLACK_TICKS * leader.config.tick_ms
         for session_id in leader.service.tree.sessions:
             session = self.sessions.get(session_id)
-            if session is None or session.ending:
+            if session is None or session.closing:
                 continue
             heard_ms = max([healthy_since_ms, *(at_ms for at_ms, _ in session.heard)])
             if now_ms - heard_ms > session.timeout_ms + slack_ms:
@@ -112,7 +112,7 @@ class SessionMonitor:
         if session is None:
             return
         if txn.type == Op.CLOSE_SESSION:
-            session.ending = True
+            session.closing = True
             if not session.closed_zxid:
                 session.closed_zxid = txn.zxid
                 session.closed_ms = now_ms
