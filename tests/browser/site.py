@@ -106,6 +106,12 @@ class Reader:
         for key in text:
             self.page.press(key)
 
+    def paste(self, selector: str, text: str) -> None:
+        """Click a text field and replace its contents; in Chromium only."""
+        self.click(selector)
+        self.page.evaluate(f"document.querySelector({json.dumps(selector)}).select()")
+        self.page.ask("Input.insertText", text=text)
+
     def type(self, line: str, key: str = "Enter") -> str:
         if not self.texts("#terminal[open]"):
             self.click("#terminal summary")

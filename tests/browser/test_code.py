@@ -20,12 +20,6 @@ def reader(browser):
     return Reader(browser, browser.profile / "downloads")
 
 
-def paste(reader, code):
-    reader.click("#source")
-    reader.page.evaluate(f"{SOURCE}.select()")
-    reader.page.ask("Input.insertText", text=code)
-
-
 def lesson(reader):
     return "".join(reader.texts("#lesson"))
 
@@ -53,7 +47,7 @@ def test_starter_fails_and_its_run_can_be_explained_and_undone(reader, url):
 
 def test_endless_loop_typed_on_a_phone_is_reported_and_saved(reader, url):
     reader.visit(f"{url}#code=rules", (390, 844))
-    paste(reader, "def is_quorum(servers, voters):")
+    reader.paste("#source", "def is_quorum(servers, voters):")
     for key in ("Enter", *"while True: pass"):
         reader.page.press(key)
     reader.page.press("Enter", CONTROL)
@@ -68,14 +62,16 @@ def test_endless_loop_typed_on_a_phone_is_reported_and_saved(reader, url):
 
 def test_stop_button_ends_an_endless_loop_inside_a_builtin(reader, url):
     reader.visit(f"{url}#code=rules")
-    paste(reader, "import itertools\nall(itertools.count(1))\ndef is_quorum(): 1 / 0")
+    reader.paste(
+        "#source", "import itertools\nall(itertools.count(1))\ndef is_quorum(): 1 / 0"
+    )
     reader.page.press("Enter", CONTROL)
     reader.page.until("Boolean(quorumlab.app.screen.checking?.started)")
     reader.click("#code-check")
     assert reader.texts("#code-error") == [
         "The check was stopped. Your code is unchanged."
     ]
-    paste(reader, "def is_quorum(servers, voters)")
+    reader.paste("#source", "def is_quorum(servers, voters)")
     reader.click("#code-check")
     assert "syntax error" in lesson(reader)
 
@@ -93,7 +89,7 @@ def test_recipe_exercise_survives_other_screens_and_is_graded(reader, url):
     reader.page.press("Escape")
     reader.click("#to-lab")
     reader.click("#to-code")
-    paste(reader, COUNTER)
+    reader.paste("#source", COUNTER)
     reader.click("#code-check")
     assert "not a proof" in lesson(reader)
     reader.click("#code-next")

@@ -6,11 +6,14 @@ from pathlib import Path
 
 import pytest
 
-from labctl.classroom.exercises import folders
+from labctl.classroom.exercises import folders, library
+from labctl.classroom.grader.grading import grade
+from labctl.console.console import Console
 from labctl.execution.sandbox import Sandbox
 from tests.browser.site import Reader, reading
 from tests.browser.solver import Edit, solve
 from tests.browser.storage import saved_files
+from tests.unit.code.solutions import RIGHT
 from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.stories]
@@ -21,6 +24,7 @@ CASES = [
     *(("chromium", name) for name in folders.ids()),
     *((one, name) for one in ("firefox", "webkit") for name in IN_EVERY_BROWSER),
 ]
+RECIPES = Path(__file__).parents[1] / "data" / "recipes" / "right"
 OUTCOMES = (
     "[...document.querySelectorAll('#card .run')].map((one) => one.dataset.outcome)"
 )
@@ -59,6 +63,42 @@ def test_exercise_earns_full_marks(browser, name, url, tmp_path):
     (marks,) = json.loads(result.out)["submissions"]
     assert (marks["student"], marks["percent"]) == ("Ada", 100), marks
     assert f" {marks['score']:g} of {marks['score']:g} points" in heading
+
+
+@pytest.mark.parametrize("name", [path.stem for path in library.code_files()])
+def test_code_exercise_earns_full_marks(name, url, tmp_path):
+    steps = library.find(name).steps
+    tracks = [step.checks[0].form["code"]["track"] for step in steps]
+    with reading("chromium", tmp_path) as reader:
+        reader.visit(url)
+        play(reader)
+        reader.click("#to-code")
+        reader.click(f".code nav a[href='#code={tracks[0]}']")
+        reader.click("#code-exercise summary")
+        reader.fill("#code-student", "Ada")
+        reader.click("#code-start")
+        for index, track in enumerate(tracks):
+            if track not in tracks[:index]:
+                reader.paste("#source", solution(track))
+                reader.click("#code-check")
+                assert reader.texts("#lesson[data-status=passed]")
+            if index == len(tracks) // 2:
+                reader.reload()
+            if index < len(tracks) - 1:
+                reader.click("#code-next")
+        reader.click("#code-submit")
+        submission = reader.downloads / f"{name}-Ada.sub.gz"
+        wait_for(submission.exists, "the download")
+        (heading,) = reader.texts("#code-exercise summary")
+    points = sum(check.points for step in steps for check in step.checks)
+    assert heading.endswith(f" {points:g} of {points:g} points")
+    assert grade(submission, Console("en")).score == points
+
+
+def solution(track: str) -> str:
+    if track == "rules":
+        return RIGHT["reference"]
+    return min(RECIPES.glob(f"{track}-*.txt")).read_text("utf-8")
 
 
 def click(reader: Reader, selector: str, index: int = 0) -> None:
