@@ -36,7 +36,6 @@ from node.shell.election_port import ElectionPort
 from node.shell.eventlog import EventLog
 from node.shell.glance import Glance
 from node.shell.oracle import OracleFile
-from node.shell.peer_login import SaslSockets
 from node.shell.quorum_port import QuorumPort
 from node.shell.secure import Sockets, credentials_of
 from node.shell.timers import Timers
@@ -201,6 +200,8 @@ class Node:
         logins = peer_logins(config)
         if logins is None:
             return sockets
+        from node.shell.peer_login import SaslSockets  # most servers never need it
+
         return SaslSockets(sockets, logins, port_of, self.publish)
 
     def _tls_refusal_reporter(self, port_of: str) -> Callable[[str, str], None]:
