@@ -125,7 +125,7 @@ def _signature(folder: Path, script: Script, body: bytes) -> bytes:
 def _code() -> tuple[str, str, int]:
     """Return a fingerprint of the source code, which a student may have edited."""
     shipped = Path(simulator.__file__).parents[1]
-    sources = (*shipped.glob("node/**/*.py"), *shipped.glob("simulator/*/*.py"))
+    sources = (*shipped.glob("node/**/*.py"), *shipped.glob("simulator/**/*.py"))
     return VERSION, sys.version, max(path.stat().st_mtime_ns for path in sources)
 
 
