@@ -417,6 +417,10 @@ def test_a_reload_before_a_command_is_saved_returns_to_the_exercise(url, tmp_pat
         reader.reload()
         assert reader.texts("#card > *") == card
         assert reader.page.evaluate("location.hash") == saved_address
+        interrupted = reader.texts("#card .run")[1]
+        assert reader.texts("#notice")[0].startswith(f'"{interrupted}" was interrupted')
+        reader.reload()
+        assert reader.texts("#notice") == [""]
         reader.click("#labs")
         reader.page.until("document.querySelector('dialog').open")
         assert reader.texts(".saved-lab code") == ["The leader dies", "kill 1"]

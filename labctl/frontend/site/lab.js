@@ -8,7 +8,7 @@ import { button, closeDialog, el, openDialog } from "../core/dom.js";
 import { LANGUAGES, language, t } from "../core/i18n.js";
 import { STORY } from "../core/timeline.js";
 import { base64Of, download } from "./files.js";
-import { keyOf, requestPersistence, saveLab } from "./storage.js";
+import { keyOf, requestPersistence, saveLab, setUnsavedCommand, takeUnsavedCommand } from "./storage.js";
 import { Terminal } from "./terminal.js";
 
 /**
@@ -116,6 +116,7 @@ export class Lab extends EventTarget {
     if (job.isCurrent()) stage.player.end();
     stage.notify("");
     const before = stage.player.timeline.last;
+    setUnsavedCommand(line);
     const result = await job.request("do", { line, input, columns: terminal.columns });
     await job.show();
     terminal.print([[`$ ${line}\n`, "echo"], ...result.spans], output);
@@ -167,6 +168,7 @@ export class Lab extends EventTarget {
     this.app.remember("lab");
     requestPersistence();
     await saveLab(this.saved, previous).catch(() => this.app.stage.notify(t("unsaved")));
+    takeUnsavedCommand();
   }
 
   /** Save a change of `place`; Python's files are as they were. */
@@ -203,12 +205,19 @@ export class Lab extends EventTarget {
 
   /** @param {Job} job */
   async #load(job) {
-    const { python } = this.app.session;
     this.#loaded = true;
     if (this.saved) {
       await job.request("restore", this.saved.state);
-      return;
+    } else {
+      await this.#followLink(job);
     }
+    const line = takeUnsavedCommand();
+    if (line) this.app.stage.notify(t("interrupted", { line }));
+  }
+
+  /** @param {Job} job */
+  async #followLink(job) {
+    const { python } = this.app.session;
     const { link } = this;
     this.link = ""; // if it is stopped, it is not tried again
     const limit = setTimeout(() => python.stop(t("link.slow")), this.linkLimitMs);

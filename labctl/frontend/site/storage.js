@@ -49,6 +49,29 @@ export function writeSetting(name, value) {
 }
 
 /**
+ * Note the running command in this tab, so that it can be reported if a reload loses it.
+ * @param {string} line
+ */
+export function setUnsavedCommand(line) {
+  try {
+    sessionStorage.setItem(`${siteName()} command`, line);
+  } catch (error) {
+    console.info(error);
+  }
+}
+
+/** Return the noted command, if any, and forget it. */
+export function takeUnsavedCommand() {
+  try {
+    const line = sessionStorage.getItem(`${siteName()} command`);
+    sessionStorage.removeItem(`${siteName()} command`);
+    return line;
+  } catch {
+    return null;
+  }
+}
+
+/**
  * Run one transaction on the saved labs.
  * @param {(labs: IDBObjectStore) => IDBRequest} use
  * @returns {Promise<any>}
