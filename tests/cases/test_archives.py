@@ -81,7 +81,7 @@ def test_doctor_examines_files_inside_an_archive(tmp_path: Path, pack: str) -> N
 @pytest.mark.parametrize("pack", PACKS)
 def test_the_logs_of_an_archive_are_read(tmp_path: Path, pack: str) -> None:
     reads = read_files([str(PACKS[pack](tmp_path, ALL))])
-    assert [entry.known.key for entry in reads if entry.known] == ["looking"] * 4
+    assert [entry.key for entry in reads if entry.key] == ["looking"] * 4
     (result,) = [finding for finding in find(reads) if finding.key == "one-myid"]
     assert dict(result.params)["hosts"] == "zookeeper.log, zookeeper.log.1.gz"
     assert sorted(path.suffix for path in tmp_path.iterdir()) != [".log"]

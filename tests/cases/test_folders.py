@@ -12,7 +12,7 @@ from labctl.console.console import Console
 from labctl.diagnosis.doctor import data_folder, report
 from labctl.diagnosis.doctor.finding import FINE, FIX
 from labctl.diagnosis.logs import sources
-from labctl.diagnosis.logs.explain import LogEntry
+from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.findings import find
 from labctl.diagnosis.logs.report import read_files
 from node.__main__ import main

@@ -159,7 +159,7 @@ def test_few_log_templates_are_tried_per_log_line(
     templates._recognise_by_class.cache_clear()  # other tests have filled it
     reads = read_files([str(LOG)])
     assert len(reads) > 400
-    assert all(read.known for read in reads)
+    assert all(read.key for read in reads)
     assert 0 < attempts < 5 * len(reads)
 
 
@@ -224,8 +224,7 @@ def test_standard_input_is_handled_like_a_log_file(
 
     monkeypatch.setattr(sys, "stdin", Standard)
     (entry,) = read_files(["-"])
-    assert entry.known is not None
-    assert entry.known.key == "looking"
+    assert entry.key == "looking"
 
 
 def nested(depth: int) -> Iterator[str]:

@@ -28,7 +28,7 @@ STAMP = "2024-02-11 08:20:00,101"
 
 def keys(lines: list[str]) -> list[str | None]:
     reads = explain_log(merged([attribute_lines(read_lines(lines))]))
-    return [entry.known.key if entry.known else None for entry in reads]
+    return [entry.key or None for entry in reads]
 
 
 def test_layout_matrix_has_at_least_250_combinations() -> None:
@@ -66,7 +66,7 @@ def test_logs_are_read_in_any_encoding_and_with_gzip(
         path = tmp_path / "zookeeper.log"
         path.write_bytes(gzip.compress(data) if packed else data)
         reads = read_files([str(path)])
-        found[inner] = [entry.known.key for entry in reads if entry.known]
+        found[inner] = [entry.key for entry in reads if entry.key]
     assert found == {key: list(KEYS) for key in INNER}
 
 
@@ -84,7 +84,7 @@ def test_log_layout_can_be_specified_explicitly() -> None:
     lines = [f"{s.cls}~{s.level}~{_at(s.second)}~{s.message}" for s in LIFE]
     layout = named_layout("%c~%p~%d~%m")
     findings = explain_log(attribute_lines(read_lines(lines, layout)))
-    assert [finding.known.key for finding in findings if finding.known] == list(KEYS)
+    assert [finding.key for finding in findings if finding.key] == list(KEYS)
     assert findings[0].line.at_ms is not None
     by_name = layout_of("compose,kafka")
     (line,) = read_lines([f"zoo1 | [{STAMP}] INFO LOOKING (a.QuorumPeer)"], by_name)

@@ -2,7 +2,7 @@
 
 import pytest
 
-from labctl.diagnosis.logs.explain import LogEntry
+from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.report import read_files
 from tests.e2e.labs import Cli
 
@@ -36,7 +36,7 @@ def test_log_reader_recognizes_every_line_our_node_logs(cli: Cli) -> None:
     logs = sorted(str(path) for path in cli.home.glob("labs/default/n*/node.log"))
     assert len(logs) == 4
     reads = read_files(logs)
-    assert [entry.line.raw for entry in reads if entry.known is None] == []
+    assert [entry.line.raw for entry in reads if not entry.key] == []
     explanations = causes(reads)
     assert not [entry for entry in explanations if "unsaid" in entry]
     assert {

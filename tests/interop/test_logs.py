@@ -22,14 +22,14 @@ def test_log_of_a_live_java_ensemble_is_explained(
         files.append(str(path))
     reads = read_files(files)
     warnings = [entry for entry in reads if entry.line.level in ("INFO", "WARN")]
-    known_entries = [entry for entry in warnings if entry.known]
+    known_entries = [entry for entry in warnings if entry.key]
     assert len(warnings) > 1000
     assert len(known_entries) / len(warnings) >= 0.95
     for entry in reads:
         if entry.transition:
             assert entry.why is not None, entry.line.raw
             assert entry.why.key != "logwhy.unsaid", entry.line.raw
-        if entry.known and entry.line.level in ("WARN", "ERROR"):
+        if entry.key and entry.line.level in ("WARN", "ERROR"):
             assert entry.verdict is not None, entry.line.raw
             assert entry.verdict.how.key != "read.look", entry.line.raw
     causes = {entry.why.key.removeprefix("logwhy.") for entry in reads if entry.why}

@@ -92,11 +92,9 @@ def revealed(
         names = tuple(path.name for path in files)
         events.append(LogRead(step.id, names, len(reads), ""))
         for entry in reads:
-            if entry.transition and entry.known is not None:
+            if entry.transition:
                 reason = entry.why.key.partition(".")[2] if entry.why else ""
-                change = LogChange(
-                    entry.node, entry.line.number, entry.known.key, reason, ""
-                )
+                change = LogChange(entry.node, entry.line.number, entry.key, reason, "")
                 events.append(change)
     if step.simulated:
         run = _selected_run(step, variables)

@@ -1,7 +1,6 @@
 """Find the cause that a log line or its stack trace names, using causes.txt."""
 
 import re
-from collections.abc import Mapping
 from functools import cache, lru_cache
 from pathlib import Path
 from typing import NamedTuple
@@ -14,17 +13,15 @@ OWN_ADDRESS = re.compile(r"QuorumPeer\[myid=\d+\]\S*")  # in the name of a threa
 NOT_LOGGED = Text("cause.address-not-said")
 
 
-class Cause(NamedTuple):
-    """An error cause found in a log line or stack trace, with its confidence."""
+class LogVerdict(NamedTuple):
+    """A log line's classification, with its cause or advice."""
 
-    key: str  # its words are cause.KEY
-    kind: str  # act | depends
-    params: Mapping[str, object]
+    kind: str  # expected | act | depends
+    how: Text  # cause.KEY, if the line or its stack trace names a known cause
 
-    @property
-    def how(self) -> Text:
-        """The description of the cause."""
-        return Text(f"cause.{self.key}", self.params)
+    def phrase(self) -> Text:
+        """Return the classification and its reason as one text."""
+        return Text(f"read.kind.{self.kind}", {"how": self.how})
 
 
 _CATALOG_FOLDER = Path(__file__).parents[1] / "i18n"
@@ -77,13 +74,13 @@ def caller_in(text: str) -> str:
     return addresses[-1] if addresses else ""
 
 
-def cause_of(line: LogLine) -> Cause | None:
+def cause_of(line: LogLine) -> LogVerdict | None:
     """Return the cause that the line or its stack trace names, if any."""
-    return _cause_in("\n".join((line.message, *line.more))[:_TEXT_MAX])
+    return _cause_in(line.text[:_TEXT_MAX])
 
 
 @lru_cache(maxsize=128)  # a log says the same again and again
-def _cause_in(trace: str) -> Cause | None:
+def _cause_in(trace: str) -> LogVerdict | None:
     if match := _LENGTH.search(trace):
         return length_cause(int(match["number"]), trace)
     for key, kind, pattern in patterns():
@@ -92,7 +89,7 @@ def _cause_in(trace: str) -> Cause | None:
     return None
 
 
-def _cause(key: str, kind: str, params: dict[str, str], caller: str) -> Cause:
+def _cause(key: str, kind: str, params: dict[str, str], caller: str) -> LogVerdict:
     if key == "not-tls":
         params["text"] = _as_text(int(params["hex"], 16)) or "0x" + params["hex"]
     if key == "chroot-each":
@@ -105,22 +102,23 @@ def _cause(key: str, kind: str, params: dict[str, str], caller: str) -> Cause:
         ours = int(params["ours"], 16)
         lagging = ours >> 32 and int(params["theirs"], 16) - ours < _LAG_MAX
         kind = DEPENDS if lagging else kind
-    return Cause(key, kind, {"who": caller or NOT_LOGGED, **_UNNAMED, **params})
+    how = Text(f"cause.{key}", {"who": caller or NOT_LOGGED, **_UNNAMED, **params})
+    return LogVerdict(kind, how)
 
 
-def length_cause(number: int, trace: str = "") -> Cause:
+def length_cause(number: int, trace: str = "") -> LogVerdict:
     """Explain an invalid packet length: from disk, a client, or another protocol."""
     size = f"{number / _MB:.1f} MB" if number >= _MB else f"{number} bytes"
     caller = caller_in(trace) or NOT_LOGGED
     params = {"number": number, "text": _as_text(number), "size": size, "who": caller}
     if protocol := _protocol(number):
-        return Cause(f"length.{protocol}", ACT, params)
+        return LogVerdict(ACT, Text(f"cause.length.{protocol}", params))
     if _SNAPSHOT.search(trace):
-        return Cause("length.disk", ACT, params)
+        return LogVerdict(ACT, Text("cause.length.disk", params))
     kind = "large" if 0 <= number < _PACKET_MAX else "odd"
     if kind == "large" and "Packet len" in trace:
-        return Cause("length.answer", ACT, params)
-    return Cause(f"length.{kind}", DEPENDS, params)
+        return LogVerdict(ACT, Text("cause.length.answer", params))
+    return LogVerdict(DEPENDS, Text(f"cause.length.{kind}", params))
 
 
 def _protocol(length: int) -> str:

@@ -9,6 +9,7 @@ from collections import Counter, defaultdict
 from collections.abc import Iterator, Sequence
 from itertools import chain
 
+from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.failure import (
     FAILURE_KINDS,
     UNKNOWN,
@@ -18,8 +19,7 @@ from labctl.diagnosis.logs.failure import (
     join_texts,
     reason,
 )
-from labctl.diagnosis.logs.merge import NodeLine
-from labctl.diagnosis.logs.templates import Recognized
+from labctl.diagnosis.logs.layout import LogLine
 from labctl.i18n.text import Text
 
 _TOPICS = (
@@ -82,17 +82,16 @@ _PROMPT_MS = 1000  # from starting a client to its first attempt
 _BELOW_MAX = 30  # lines that continue a failure
 _SHOWN_MAX = 9  # addresses
 
-Line = tuple[NodeLine, Recognized | None]
 
-
-def failures(lines: Sequence[Line]) -> dict[int, Failure | None]:
+def failures(entries: Sequence[LogEntry]) -> dict[int, Failure | None]:
     """Map each client failure to its first line's index, and later lines to None."""
     clients: dict[tuple[str, str], _Client] = defaultdict(_Client)
-    for index, (log_line, recognized) in enumerate(lines):
-        key = recognized.key if recognized else "cl."
-        release = key == "setting" and "Client environment" in log_line.line.message
-        if release or key.startswith(("cl.", "exception")) or not log_line.line.cls:
-            clients[log_line.file, log_line.line.source].read(index, log_line, key)
+    for index, entry in enumerate(entries):
+        line = entry.line
+        key = entry.key or "cl."
+        release = key == "setting" and "Client environment" in line.message
+        if release or key.startswith(("cl.", "exception")) or not line.cls:
+            clients[entry.file, line.source].read(index, line, key)
     return {index: how for c in clients.values() for index, how in c.verdicts()}
 
 
@@ -111,10 +110,9 @@ class _Client:
         self.evidence: set[str] = set()
         self.times: dict[str, float] = {}  # began, dialed, connected
 
-    def read(self, index: int, logged: NodeLine, key: str) -> None:
+    def read(self, index: int, line: LogLine, key: str) -> None:
         """Process one line of this client's log."""
-        line = logged.line
-        text = "\n".join((line.message, *line.more))
+        text = line.text
         if (
             key == "cl."
             and not self.continuations

@@ -1,19 +1,17 @@
 """Explain each log line, tracking every node's state to give the causes."""
 
 from collections import defaultdict
-from collections.abc import Iterable, Mapping
+from collections.abc import Mapping
 from typing import NamedTuple
 
+from labctl.diagnosis.logs.causes import LogVerdict
 from labctl.diagnosis.logs.connections import failures
-from labctl.diagnosis.logs.failure import Failure
+from labctl.diagnosis.logs.entry import STATES, SYNC_MODES, LogEntry, Writer
 from labctl.diagnosis.logs.layout import LogLine
-from labctl.diagnosis.logs.merge import NodeLine
-from labctl.diagnosis.logs.templates import Recognized, recognise
-from labctl.diagnosis.logs.verdicts import LogJudge, LogVerdict, leader_loss
+from labctl.diagnosis.logs.templates import recognise
+from labctl.diagnosis.logs.verdicts import LogJudge, leader_loss
 from labctl.i18n.text import Text
 
-_STATES = ("looking", "following", "leading", "observing")
-_SYNCS = ("diff", "snap", "trunc")
 _BEGINNINGS = ("begins", "reads-config")
 _MID_LIFE = "ending goodbye goodbye.sid lost-after fsync session expires closes".split()
 _QUOTED_MAX = 300
@@ -23,8 +21,8 @@ _SPECIFIC_CAUSES = tuple(  # causes that say more than "cannot connect"
 _MOMENT_MS = 5000  # from the end of a pause to what it caused
 _LIMITS = frozenset({*_BEGINNINGS, *_MID_LIFE})
 _NARRATED = _LIMITS.union(  # what the fold takes in
-    _STATES,
-    _SYNCS,
+    STATES,
+    SYNC_MODES,
     "election vote lost retry no-leader jvm.pause gave-up connected newleader".split(),
 )
 _NO_ZXID = "0x8000000000000000"  # what an observer proposes
@@ -36,42 +34,6 @@ class HeardVote(NamedTuple):
     epoch: int
     zxid: int
     leader: int
-
-
-class LogEntry(NamedTuple):
-    """A log line with its explanation, cause and severity assessment."""
-
-    node: int
-    line: LogLine
-    known: Recognized | None
-    why: Text | None = None  # the cause, if the line is a transition
-    verdict: LogVerdict | None = None  # for WARN and ERROR
-    host: str = ""  # where several hosts use one id
-    file: str = ""
-    key: str = ""  # the key of its template
-    failure: Failure | None = None  # on the first line of a client's failure
-
-    @property
-    def text(self) -> str:
-        """The message with its stack trace."""
-        return "\n".join((self.line.message, *self.line.more))
-
-    @property
-    def params(self) -> Mapping[str, str]:
-        """The values that the line's template captured."""
-        return self.known.params if self.known else {}
-
-    @property
-    def who(self) -> str:
-        """The line's writer: n1, a host name, "cl" for a client, or ""."""
-        if self.key.startswith("cl."):
-            return "cl"
-        return self.host or (f"n{self.node}" if self.node else "")
-
-    @property
-    def transition(self) -> bool:
-        """Whether the line shows a state change, or the choice of a sync method."""
-        return self.key in (*_STATES, *_SYNCS)
 
 
 class _NodeState:
@@ -90,56 +52,52 @@ class _NodeState:
         self.round = 0
 
 
-def explain_log(log: Iterable[NodeLine]) -> list[LogEntry]:
-    """Annotate every log line with its meaning, cause and severity assessment."""
-    lines = [(log_line, recognise(log_line.line)) for log_line in log]
-    judge = LogJudge(lines)
-    nodes: dict[tuple[int, str], _NodeState] = defaultdict(_NodeState)
-    explained = []
-    for index, (logged, known) in enumerate(lines):
-        why = None
-        if known and known.key in _NARRATED:
-            why = _advance(nodes[logged.who], logged, known)
-        elif known and known.key == "plan":
-            nodes[int(known.params["sid"]), ""].zxid = known.params["peer"]
-        verdict = judge.judge(index)
-        node_id, line, file, host = logged
-        key = known.key if known else ""
-        explained.append(LogEntry(node_id, line, known, why, verdict, host, file, key))
-    for index, failure in failures(lines).items():
-        entry = explained[index]
+def explain_log(entries: list[LogEntry]) -> list[LogEntry]:
+    """Annotate every entry with its meaning, cause and verdict; return the entries."""
+    for entry in entries:
+        if recognized := recognise(entry.line):
+            entry.key, entry.params = recognized
+    judge = LogJudge(entries)
+    nodes: dict[Writer, _NodeState] = defaultdict(_NodeState)
+    for index, entry in enumerate(entries):
+        if entry.key in _NARRATED:
+            entry.why = _advance(nodes[entry.writer], entry)
+        elif entry.key == "plan":
+            nodes[int(entry.params["sid"]), ""].zxid = entry.params["peer"]
+        entry.verdict = judge.judge(index)
+    for index, failure in failures(entries).items():
+        entry = entries[index]
         if not entry.key.startswith("cl.") or entry.key == "cl.suspended":
-            quoted = entry.line.message[:_QUOTED_MAX]
-            known = Recognized("cl.unconnected", {"text": quoted})
-            entry = entry._replace(known=known, key=known.key)
+            entry.key = "cl.unconnected"
+            entry.params = {"text": entry.line.message[:_QUOTED_MAX]}
         if not (entry.verdict and entry.verdict.how.key.startswith(_SPECIFIC_CAUSES)):
             detail = failure.what if failure else Text("read.unconnected")
-            entry = entry._replace(verdict=LogVerdict("act", detail), failure=failure)
-        explained[index] = entry
-    return explained
+            entry.verdict = LogVerdict("act", detail)
+            entry.failure = failure
+    return entries
 
 
-def _advance(node: _NodeState, logged: NodeLine, known: Recognized) -> Text | None:
+def _advance(node: _NodeState, entry: LogEntry) -> Text | None:
     """Update the node's state from a line; return the cause of any transition."""
-    key, params = known
+    key, params = entry.key, entry.params
     if key in _LIMITS:
         _begin_or_end(node, key)
     elif key == "election":
         node.zxid = params["zxid"] if params["zxid"] != _NO_ZXID else ""
     elif key == "vote":
-        _record_vote(node, logged.node, params)
+        _record_vote(node, entry.node, params)
     elif key in ("lost", "retry", "no-leader"):
-        node.cause = Text(f"logwhy.{_loss_reason(node, logged.line, key)}")
+        node.cause = Text(f"logwhy.{_loss_reason(node, entry.line, key)}")
     elif key == "jvm.pause":
-        node.paused_at_ms = logged.line.at_ms
+        node.paused_at_ms = entry.line.at_ms
     elif key == "gave-up":
-        node.cause = _step_down_reason(logged.line, params["reason"]) or node.cause
+        node.cause = _step_down_reason(entry.line, params["reason"]) or node.cause
     elif key in ("connected", "newleader"):
         node.reached = True
-    elif key in _SYNCS:
+    elif key in SYNC_MODES:
         node.reached = True
         return _sync_reason(key, node.zxid, params.get("zxid", "?"))
-    elif key in _STATES:
+    elif key in STATES:
         node.state = key
         node.reached = False
         if key == "looking":
@@ -150,7 +108,7 @@ def _advance(node: _NodeState, logged: NodeLine, known: Recognized) -> Text | No
             return cause
         if key == "observing":
             return Text("logwhy.observer")
-        return _election_reason(node, logged.node if key == "leading" else node.leader)
+        return _election_reason(node, entry.node if key == "leading" else node.leader)
     return None
 
 

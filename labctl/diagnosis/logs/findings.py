@@ -6,7 +6,7 @@ from statistics import median
 from typing import NamedTuple
 
 from labctl.diagnosis.logs.causes import caller_in, cause_of
-from labctl.diagnosis.logs.explain import LogEntry
+from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.failure import Failure, evidence_in, host_and_port
 from labctl.diagnosis.logs.peers import GENERIC, SERVES, larger_id, peer_failures
 from labctl.diagnosis.logs.verdicts import STALLS, stall_ms
@@ -195,7 +195,7 @@ def _failure(found: LogFinding, entry: LogEntry, entries: Log) -> Failure | None
     kind = {"sasl-login": "sasl", "tls-common": "tls"}.get(found.key)
     if kind is None:
         return None
-    traces = [e.text for e in entries if e.verdict and "Exception" in e.text]
+    traces = [e.line.text for e in entries if e.verdict and "Exception" in e.line.text]
     evidence = evidence_in(" ".join(traces))
     phase = "election" if "Quorum" in entry.line.cls else "session"
     thrown = entry.line.more[0] if entry.line.more else entry.line.message
@@ -328,8 +328,8 @@ def _bad_chroots(entries: Log) -> Iterator[LogFinding]:
     for entry in entries:
         if entry.key == "cl.begins":
             cause = cause_of(entry.line)
-            if cause is not None and cause.key == "chroot-each":
-                yield finding_of(cause.key, entry, cause.params)
+            if cause is not None and cause.how.key == "cause.chroot-each":
+                yield finding_of("chroot-each", entry, cause.how.params)
 
 
 def _clamped_timeouts(entries: Log) -> Iterator[LogFinding]:

@@ -70,6 +70,11 @@ class LogLine(NamedTuple):
         """Whether the line matched a log layout."""
         return bool(self.cls or self.level)
 
+    @property
+    def text(self) -> str:
+        """The message with its stack trace."""
+        return "\n".join((self.message, *self.more))
+
 
 LineParser = Callable[[str, int], LogLine | None]  # a line and its number
 

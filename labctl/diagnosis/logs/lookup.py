@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from labctl.diagnosis.logs.causes import Cause, cause_of, length_cause
+from labctl.diagnosis.logs.causes import cause_of, length_cause
 from labctl.diagnosis.logs.layout import parse
 from labctl.diagnosis.logs.sanitize import clean
 from labctl.diagnosis.logs.templates import recognise
@@ -227,7 +227,7 @@ def _explain_log_line(query: str) -> Answer | None:
     if recognized is not None and recognized.key != "exception":
         title = Text("ask.line")
     if cause is not None and not (line.level == "INFO" and title.key == "ask.line"):
-        return _cause_answer(cause, title, Text("ask.template"))
+        return _cause_answer(cause.how, title, Text("ask.template"))
     if recognized is None or recognized.key == "exception":
         return None
     advice = [f"{kind}.{recognized.key}" for kind in ("act", "depends", "expected")]
@@ -257,13 +257,13 @@ def _explain_length(query: str) -> Answer | None:
     if not _LONG_NUMBER.fullmatch(query):
         return None
     title = Text("ask.number", {"name": query})
-    return _cause_answer(length_cause(int(query)), title, Text("ask.bytes"))
+    return _cause_answer(length_cause(int(query)).how, title, Text("ask.bytes"))
 
 
-def _cause_answer(cause: Cause, title: Text, because: Text) -> Answer:
-    key, params = cause.how
+def _cause_answer(cause: Text, title: Text, because: Text) -> Answer:
+    key, params = cause
     keep = Text(f"{key}.keep", params) if f"{key}.keep" in CATALOG else None
-    return Answer(title, cause.how, because, keep, Text(f"{key}.repair", params))
+    return Answer(title, cause, because, keep, Text(f"{key}.repair", params))
 
 
 _BY_NAME = (_explain_error, _explain_keeper_error, _explain_key, _explain_variable)

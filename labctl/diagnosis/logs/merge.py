@@ -3,8 +3,8 @@
 import re
 from collections.abc import Iterable, Sequence
 from functools import lru_cache
-from typing import NamedTuple
 
+from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.layout import LogLine
 
 _SELF = re.compile(
@@ -25,24 +25,10 @@ _DIGITS = re.compile(r"(\d+)\D*$")
 _APART_MS = 60_000.0  # a container that replaced another came later
 
 
-class NodeLine(NamedTuple):
-    """A log line with the id of the node that wrote it; 0 if that is unknown."""
-
-    node: int
-    line: LogLine
-    file: str = ""
-    host: str = ""  # set where several hosts use one id
-
-    @property
-    def who(self) -> tuple[int, str]:
-        """The server's id, plus its host if the id is not unique."""
-        return self.node, self.host
+Log = list[LogEntry]
 
 
-Log = list[NodeLine]
-
-
-def attribute_lines(lines: Iterable[LogLine], file: str = "") -> list[NodeLine]:
+def attribute_lines(lines: Iterable[LogLine], file: str = "") -> list[LogEntry]:
     """Attribute one file's lines to nodes; a file may hold lines of several."""
     parsed = list(lines)
     sources = sorted({line.source for line in parsed if line.source})
@@ -57,13 +43,13 @@ def attribute_lines(lines: Iterable[LogLine], file: str = "") -> list[NodeLine]:
     return sorted(entries, key=lambda entry: entry.line.number)
 
 
-def _attribute_source(parsed: list[LogLine], guess: int, file: str) -> list[NodeLine]:
+def _attribute_source(parsed: list[LogLine], guess: int, file: str) -> list[LogEntry]:
     """Attribute the lines of one container, pod, host or file to nodes."""
     own_ids = [_own_id(line) for line in parsed]
     known_sids = {sid for sid in own_ids if sid}
     if len(known_sids) < 2:
         node = next(iter(known_sids), guess)
-        return [NodeLine(node, line, file) for line in parsed]
+        return [LogEntry(node, line, file) for line in parsed]
     # For each line, the next id that the log names.
     next_ids = own_ids.copy()
     for index in reversed(range(len(parsed) - 1)):
@@ -73,7 +59,7 @@ def _attribute_source(parsed: list[LogLine], guess: int, file: str) -> list[Node
     for index, line in enumerate(parsed):
         near = next_ids[index] if line.thread in _FORWARD or not current else current
         current = own_ids[index] or near
-        attributed.append(NodeLine(current, line, file))
+        attributed.append(LogEntry(current, line, file))
     return attributed
 
 
@@ -88,10 +74,10 @@ def _guess_ids(sources: list[str]) -> dict[str, int]:
     return ids if len(set(ids.values())) == len(ids) else {}
 
 
-def _label_hosts(files: list[Log], names: Sequence[str]) -> list[Log]:
+def _label_hosts(files: list[Log], names: Sequence[str]) -> None:
     """Label lines with their host where several hosts use one id at once."""
     if len(files) == 1 and not any(entry.line.source for entry in files[0]):
-        return files  # one host's
+        return  # one host's
     labels = names or [f"#{index + 1}" for index in range(len(files))]
     spans: dict[tuple[int, str], tuple[float, float]] = {}
     for index, file in enumerate(files):
@@ -110,17 +96,10 @@ def _label_hosts(files: list[Log], names: Sequence[str]) -> list[Log]:
         for (other_sid, b), other in spans.items()
         if sid == other_sid and a != b and _overlap(span, other, named="#" not in a + b)
     }
-    if not shared_sids:
-        return files
-    return [
-        [
-            entry._replace(host=entry.line.source or labels[index])
-            if entry.node in shared_sids
-            else entry
-            for entry in file
-        ]
-        for index, file in enumerate(files)
-    ]
+    for index, file in enumerate(files):
+        for entry in file:
+            if entry.node in shared_sids:
+                entry.host = entry.line.source or labels[index]
 
 
 def _overlap(
@@ -131,10 +110,11 @@ def _overlap(
     return gap_ms < (_APART_MS if named else -1000)
 
 
-def merged(files: Iterable[Log], names: Sequence[str] = ()) -> list[NodeLine]:
+def merged(files: list[Log], names: Sequence[str] = ()) -> list[LogEntry]:
     """Return all lines by time, or file by file if one has no timestamps."""
-    logs = [file for file in _label_hosts(list(files), names) if file]
-    timed: list[tuple[float, NodeLine]] = []
+    _label_hosts(files, names)
+    logs = [file for file in files if file]
+    timed: list[tuple[float, LogEntry]] = []
     for file in logs:
         last = next((e.line.at_ms for e in file if e.line.at_ms is not None), None)
         if last is None:

@@ -4,7 +4,7 @@ import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 
-from labctl.diagnosis.logs.explain import LogEntry
+from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.failure import (
     UNKNOWN,
     Failure,
@@ -71,7 +71,7 @@ def _elections(
             continue  # a peer that restarts looks the same
         if kind == UNKNOWN and host_and_port(address)[0] in unresolved:
             kind = "no-name"
-        evidence = evidence_in(last.text)
+        evidence = evidence_in(last.line.text)
         if sid in heard:
             evidence.add("worked-before")
         if ends.get(sid, 0) > (last.line.at_ms or 0) > 0:  # its own log goes on
@@ -91,21 +91,21 @@ def _join_failure(entries: Sequence[LogEntry]) -> Iterator[PeerFailure]:
         if entry.key in _SYNCED_KEYS:
             failed.clear()
         elif entry.key in ("lost", "no-leader", "retry") and _is_unexplained(entry):
-            match = _LEADER.search(entry.text)
+            match = _LEADER.search(entry.line.text)
             address = match[1] if match else address
-            if entry.key != "lost" or _JOINING.search(entry.text):
+            if entry.key != "lost" or _JOINING.search(entry.line.text):
                 failed.append(entry)
-    classified = [entry for entry in failed if failure_kind(entry.text)]
+    classified = [entry for entry in failed if failure_kind(entry.line.text)]
     if not classified or (len(failed) < 3 and failed[-1].key == "retry"):
         return  # a new leader's port opens a moment after the election
     last = classified[-1]
-    kind = failure_kind(last.text)
-    phase = "sync" if "syncWithLeader" in last.text else "join"
+    kind = failure_kind(last.line.text)
+    phase = "sync" if "syncWithLeader" in last.line.text else "join"
     cause = reason(kind, address or "leader")
     if leader_loss(last.line, "lost") == "sync":
         cause = Text("logwhy.sync")
     description = Text("failure.join", {"why": cause})
-    evidence = evidence_in(last.text) | {"peer-up"}  # it was elected a moment ago
+    evidence = evidence_in(last.line.text) | {"peer-up"}  # it was elected a moment ago
     failure = Failure(f"{phase}-{kind}", phase, kind, address, evidence, description)
     yield failed[0], failure, True
 

@@ -14,7 +14,8 @@ from labctl.console.console import Console
 from labctl.console.line import STORY
 from labctl.console.results import Json, Result
 from labctl.diagnosis.logs.causes import OWN_ADDRESS
-from labctl.diagnosis.logs.explain import LogEntry, explain_log
+from labctl.diagnosis.logs.entry import LogEntry
+from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.findings import LogFinding, find
 from labctl.diagnosis.logs.layout import Layout, format_time, layout_of, read_lines
 from labctl.diagnosis.logs.merge import attribute_lines, merged
@@ -228,7 +229,7 @@ def _not_understood(
     for entry in entries:
         line = entry.line
         text_key = entry.verdict.how.key if entry.verdict else "read.look"
-        if entry.known is None and text_key == "read.look":
+        if not entry.key and text_key == "read.look":
             is_raw = not line.level and (line.more or _ERROR_LIKE.search(line.message))
             unclear = bool(entry.verdict or is_raw) or has_second_entry(line)
         elif entry.verdict and text_key == "read.look":
@@ -282,7 +283,7 @@ def _finding_params(finding: LogFinding) -> dict[str, object]:
 
 def summary(entries: list[LogEntry]) -> dict[str, Any]:
     """Return the counts of total and recognized log lines."""
-    known_count = sum(entry.known is not None for entry in entries)
+    known_count = sum(bool(entry.key) for entry in entries)
     verdicts = Counter(entry.verdict.kind for entry in entries if entry.verdict)
     return {
         "lines": len(entries),
@@ -298,7 +299,7 @@ def _is_shown(entry: LogEntry, shown: LineFilter) -> bool:
     if not any(shown) or (shown.transitions and entry.transition):
         return True
     error = entry.line.level in ("ERROR", "FATAL")  # shown whatever was asked for
-    if entry.known is None:
+    if not entry.key:
         return shown.unknown or error
     return error and entry.verdict is not None and entry.verdict.kind == "act"
 
@@ -309,7 +310,7 @@ def _line_prefix(entry: LogEntry) -> str:
 
 
 def _meaning(entry: LogEntry) -> Text:
-    if entry.known is None:
+    if not entry.key:
         return Text("read.unknown", {"text": entry.line.message or entry.line.raw})
     if entry.params.get("server") == "null":  # 3.4, before the socket is connected
         return Text("read.attempt-failed")
@@ -344,7 +345,7 @@ def _entry_json(console: Console, entry: LogEntry) -> dict[str, Any]:
         "number": entry.line.number,
         "time": format_time(entry.line.at_ms),
         "level": entry.line.level,
-        "key": entry.key if entry.known else None,
+        "key": entry.key or None,
         "meaning": console.text(_meaning(entry)),
         "why": console.text(entry.why) if entry.why else None,
         "verdict": entry.verdict.kind if entry.verdict else None,

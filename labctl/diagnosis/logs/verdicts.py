@@ -8,14 +8,12 @@ import re
 from bisect import bisect_right
 from collections import Counter
 from collections.abc import Sequence
-from typing import NamedTuple
 
-from labctl.diagnosis.logs.causes import NOT_LOGGED, caller_in, cause_of
+from labctl.diagnosis.logs.causes import NOT_LOGGED, LogVerdict, caller_in, cause_of
+from labctl.diagnosis.logs.entry import LogEntry, Writer
 from labctl.diagnosis.logs.failure import UNKNOWN, failure_kind, reason
 from labctl.diagnosis.logs.layout import LogLine, format_time
-from labctl.diagnosis.logs.merge import NodeLine
 from labctl.diagnosis.logs.routine_errors import is_harmless, is_understood
-from labctl.diagnosis.logs.templates import Recognized
 from labctl.i18n.text import CATALOG, Text
 
 KINDS = ("expected", "act", "depends")
@@ -32,14 +30,11 @@ _BEHIND_A_LOSS = frozenset(  # causes that matter more than the lost connection
     length.large length.disk name-unknown tls-expired tls-trust
     """.split()
 )
-_CLIENTS = (  # causes that other programs' lines name, too
-    "client-",
-    "session-over",
-    "length.answer",
-    "xid-order",
-    "chroot-",
-    "other-",
-    "ephemeral-taken",
+_CLIENTS = tuple(  # causes that other programs' lines name, too
+    f"cause.{prefix}"
+    for prefix in """
+    client- session-over length.answer xid-order chroot- other- ephemeral-taken
+    """.split()
 )
 _LOSSES = (
     ("Connection refused", "refused"),
@@ -54,19 +49,6 @@ _ALWAYS = ("client.newer", "jvm.pause")  # logged as INFO, and yet a cause
 STALLS = {"fsync": "disk-slow", "jvm.pause": "long-pause"}
 STALL_MS = 2000  # the usual tick
 _FIRST = "0x1"  # what a learner expects before its first proposal
-
-Who = tuple[int, str]  # id and host, as in NodeLine.who
-
-
-class LogVerdict(NamedTuple):
-    """A log line's classification (such as expected), with a reason or advice."""
-
-    kind: str
-    how: Text
-
-    def phrase(self) -> Text:
-        """Return the classification and its reason as one text."""
-        return Text(f"read.kind.{self.kind}", {"how": self.how})
 
 
 def leader_loss(line: LogLine, key: str) -> str:
@@ -110,61 +92,58 @@ def _confirm_harmless(verdict: LogVerdict, line: LogLine) -> LogVerdict:
 class LogJudge:
     """Classifies each log line as harmless or not, considering later lines too."""
 
-    def __init__(self, lines: Sequence[tuple[NodeLine, Recognized | None]]) -> None:
+    def __init__(self, entries: Sequence[LogEntry]) -> None:
         """Index the lines that show each peer alive, and count each kind of line."""
-        self.lines = lines
-        self.heard: dict[tuple[Who, int], list[tuple[int, str]]] = {}
-        self.looked: dict[Who, list[tuple[int, str]]] = {}  # for a leader
+        self.entries = entries
+        self.heard: dict[tuple[Writer, int], list[tuple[int, str]]] = {}
+        self.looked: dict[Writer, list[tuple[int, str]]] = {}  # for a leader
         self.recovered: set[int] = set()  # retries that succeeded before an election
-        retries: dict[Who, list[int]] = {}
-        self.times: Counter[tuple[Who, str]] = Counter()
+        retries: dict[Writer, list[int]] = {}
+        self.times: Counter[tuple[Writer, str]] = Counter()
         self.peers: dict[str, int] = {}  # ids by host name
         self.without_sasl: set[tuple[str, str]] = set()  # clients, by file and source
-        for i, (log_line, known) in enumerate(lines):
-            if known is None:
-                continue
-            if known.key in _TRANSIENT_KEYS:
-                self.times[log_line.who, known.key] += 1
-            elif known.key in _HEARD:
-                pair = (log_line.who, int(known.params["sid"]))
-                moment = (i, format_time(log_line.line.at_ms))
+        for i, entry in enumerate(entries):
+            if entry.key in _TRANSIENT_KEYS:
+                self.times[entry.writer, entry.key] += 1
+            elif entry.key in _HEARD:
+                pair = (entry.writer, int(entry.params["sid"]))
+                moment = (i, format_time(entry.line.at_ms))
                 self.heard.setdefault(pair, []).append(moment)
-            elif known.key == "open":
-                host = re.split("[/:]", known.params["addr"])[0]
-                self.peers[host] = int(known.params["sid"])
-            elif known.key == "cl.auth-ok" and "without SASL" in log_line.line.message:
-                self.without_sasl.add((log_line.file, log_line.line.source))
-            elif known.key == "retry":
-                retries.setdefault(log_line.who, []).append(i)
-            elif known.key in _CONNECTED_KEYS:
-                self.recovered.update(retries.pop(log_line.who, ()))
-            elif known.key == "looking":
-                retries.pop(log_line.who, None)
-                moment = (i, format_time(log_line.line.at_ms))
-                self.looked.setdefault(log_line.who, []).append(moment)
+            elif entry.key == "open":
+                host = re.split("[/:]", entry.params["addr"])[0]
+                self.peers[host] = int(entry.params["sid"])
+            elif entry.key == "cl.auth-ok" and "without SASL" in entry.line.message:
+                self.without_sasl.add((entry.file, entry.line.source))
+            elif entry.key == "retry":
+                retries.setdefault(entry.writer, []).append(i)
+            elif entry.key in _CONNECTED_KEYS:
+                self.recovered.update(retries.pop(entry.writer, ()))
+            elif entry.key == "looking":
+                retries.pop(entry.writer, None)
+                moment = (i, format_time(entry.line.at_ms))
+                self.looked.setdefault(entry.writer, []).append(moment)
 
     def judge(self, i: int) -> LogVerdict | None:
         """Classify the log line at index `i`; None if it needs no classification."""
-        log_line, recognized = self.lines[i]
-        line = log_line.line
-        key = recognized.key if recognized else ""
+        entry = self.entries[i]
+        line, key = entry.line, entry.key
         serious = _needs_verdict(line, key)
         bare_trace = key and line.more and not line.level
         if not (serious or key in _PEER_KEYS or bare_trace):
             return None
         cause = cause_of(line)
-        if cause and not key and not cause.key.startswith(_CLIENTS):
+        if cause and not key and not cause.how.key.startswith(_CLIENTS):
             cause = None  # another program's line: the words mean something else there
         verdict = cause and LogVerdict(cause.kind, self._with_caller(i, cause.how))
-        if recognized is None:
+        if not key:
             return verdict or LogVerdict("depends", Text("read.look"))
-        if key == "cl.app-auth" and (log_line.file, line.source) in self.without_sasl:
+        if key == "cl.app-auth" and (entry.file, line.source) in self.without_sasl:
             return LogVerdict("depends", Text("cause.sasl-skipped"))
-        sid = int(recognized.params["sid"]) if key in _PEER_KEYS else None
-        if sid is None and cause and cause.key == "name-unknown":
-            sid = self.peers.get(str(cause.params["host"]))  # a pod that is not up yet?
+        sid = int(entry.params["sid"]) if key in _PEER_KEYS else None
+        if sid is None and cause and cause.how.key == "cause.name-unknown":
+            sid = self.peers.get(str(cause.how.params["host"]))  # a pod not yet up?
         if sid is not None:
-            peer = self._judge_peer(i, recognized, sid)
+            peer = self._judge_peer(i, entry, sid)
             if peer.kind == "act":
                 return verdict or peer
             return _confirm_harmless(peer, line)
@@ -172,35 +151,35 @@ class LogJudge:
             return verdict
         if not serious:
             return None
-        return _confirm_harmless(self._by_template(i, log_line, recognized), line)
+        return _confirm_harmless(self._by_template(i, entry), line)
 
     def _with_caller(self, i: int, how: Text) -> Text:
         """Add the remote address, from the line that closed or accepted the socket."""
         if how.params.get("who") is not NOT_LOGGED:
             return how
         for index, word in ((i + 1, "Clos"), (i - 1, "Accepted|Received connection")):
-            for log_line, _ in self.lines[index : index + 1]:
-                message = log_line.line.message
+            for entry in self.entries[index : index + 1]:
+                message = entry.line.message
                 if re.search(word, message) and (caller := caller_in(message)):
                     return Text(how.key, {**how.params, "who": caller})
         return how
 
-    def _by_template(self, i: int, logged: NodeLine, known: Recognized) -> LogVerdict:
-        key = known.key
-        if _NO_SESSION.search(" ".join((logged.line.message, *logged.line.more[:1]))):
+    def _by_template(self, i: int, entry: LogEntry) -> LogVerdict:
+        key = entry.key
+        if _NO_SESSION.search(" ".join((entry.line.message, *entry.line.more[:1]))):
             return LogVerdict("expected", Text("read.sessionless"))
-        if key in STALLS and stall_ms(logged.line) >= STALL_MS:
+        if key in STALLS and stall_ms(entry.line) >= STALL_MS:
             return LogVerdict("act", Text(f"read.{STALLS[key]}"))
-        if key == "first-proposal" and known.params["want"] != _FIRST:
+        if key == "first-proposal" and entry.params["want"] != _FIRST:
             return LogVerdict("act", Text("act.order"))
         if key == "retry" and i not in self.recovered:
             return LogVerdict("depends", Text("depends.retry"))
-        if key == "handler" and failure_kind("\n".join(logged.line.more)) == "silent":
+        if key == "handler" and failure_kind("\n".join(entry.line.more)) == "silent":
             return LogVerdict("depends", Text("read.learner-silent"))
         if key == "lost":
-            cause = leader_loss(logged.line, key)
+            cause = leader_loss(entry.line, key)
             return LogVerdict("depends", Text(f"depends.lost.{cause}"))
-        count = self.times[logged.who, key]
+        count = self.times[entry.writer, key]
         if key in _TRANSIENT_KEYS and count >= _REPEAT_THRESHOLD:
             how = Text(f"depends.{key}")
             return LogVerdict("act", Text("read.often", {"count": count, "how": how}))
@@ -209,10 +188,9 @@ class LogJudge:
                 return LogVerdict(advice.partition(".")[0], Text(advice))
         return LogVerdict("depends", Text("read.look"))
 
-    def _judge_peer(self, i: int, known: Recognized, sid: int) -> LogVerdict:
+    def _judge_peer(self, i: int, entry: LogEntry, sid: int) -> LogVerdict:
         """Classify a lost or unreachable peer by whether it responds later."""
-        log_line, _ = self.lines[i]
-        times = self.heard.get((log_line.who, sid), [])
+        times = self.heard.get((entry.writer, sid), [])
         position = bisect_right(times, (i, "\U0010ffff"))
         params: dict[str, object] = {"sid": sid}
         own = [seen for seen in self.looked.get((sid, ""), ()) if seen[0] > i]
@@ -220,13 +198,13 @@ class LogJudge:
             params["when"] = own[0][1] or f"+{own[0][0] - i}"
             return LogVerdict("expected", Text("read.open.itself", params))
         if position == len(times):
-            if known.key == "broken":
+            if entry.key == "broken":
                 return LogVerdict("depends", Text("depends.broken", params))
-            kind = failure_kind("\n".join(log_line.line.more)) or UNKNOWN
-            params["why"] = reason(kind, known.params.get("addr", f"n{sid}"))
+            kind = failure_kind("\n".join(entry.line.more)) or UNKNOWN
+            params["why"] = reason(kind, entry.params.get("addr", f"n{sid}"))
             return LogVerdict("act", Text("read.open.never", params))
         later_index, when = times[position]
         params["when"] = when or f"+{later_index - i}"
-        back = known.key == "broken" or position
+        back = entry.key == "broken" or position
         key = "read.open.again" if back else "read.open.later"
         return LogVerdict("expected", Text(key, params))

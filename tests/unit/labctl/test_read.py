@@ -10,7 +10,8 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from labctl.console.console import Console
-from labctl.diagnosis.logs.explain import LogEntry, explain_log
+from labctl.diagnosis.logs.entry import LogEntry
+from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.layout import parse, read_lines
 from labctl.diagnosis.logs.merge import attribute_lines, merged
 from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files, summary
@@ -31,15 +32,15 @@ def java() -> list[LogEntry]:
 
 def causes(reads: list[LogEntry]) -> list[tuple[int, str, str]]:
     return [
-        (entry.node, entry.known.key, entry.why.key.removeprefix("logwhy."))
+        (entry.node, entry.key, entry.why.key.removeprefix("logwhy."))
         for entry in reads
-        if entry.transition and entry.known and entry.why
+        if entry.transition and entry.key and entry.why
     ]
 
 
 def test_at_least_95_percent_of_java_log_lines_are_recognized(java: list[LogEntry]):
     warnings = [entry for entry in java if entry.line.level in ("INFO", "WARN")]
-    known_entries = [entry for entry in warnings if entry.known]
+    known_entries = [entry for entry in warnings if entry.key]
     assert len(warnings) > 1500
     assert len(known_entries) / len(warnings) >= 0.95
 
@@ -64,7 +65,7 @@ def test_successor_of_a_paused_leader_is_identified(java: list[LogEntry]):
     elected = [
         entry.why.params["leader"]
         for entry in java[index:]
-        if entry.why and entry.known and entry.known.key in ("following", "leading")
+        if entry.why and entry.key in ("following", "leading")
     ]
     assert elected[0] == 2
 
@@ -265,7 +266,7 @@ def test_repeated_line_is_classified_by_its_own_stack_trace() -> None:
     )
     trace = "java.io.IOException: No space left on device"
     reads = explain_log(attribute_lines(read_lines([text, text, trace, text])))
-    keys = [entry.known.key if entry.known else "" for entry in reads]
+    keys = [entry.key for entry in reads]
     assert keys == ["", "exception", ""]
 
 

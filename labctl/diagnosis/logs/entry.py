@@ -1,0 +1,46 @@
+"""A log line, and everything that `labctl read` finds out about it."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+
+from labctl.diagnosis.logs.causes import LogVerdict
+from labctl.diagnosis.logs.failure import Failure
+from labctl.diagnosis.logs.layout import LogLine
+from labctl.i18n.text import Text
+
+STATES = ("looking", "following", "leading", "observing")
+SYNC_MODES = ("diff", "snap", "trunc")
+
+Writer = tuple[int, str]  # a server's id, and its host if the id is not unique
+
+
+@dataclass(slots=True)
+class LogEntry:
+    """A log line; `merge.py` says who wrote it, and `explain.py` what it means."""
+
+    node: int  # 0 if it is unknown
+    line: LogLine
+    file: str = ""
+    host: str = ""  # set where several hosts use one id
+    key: str = ""  # of its template; "" if the line is not recognized
+    params: Mapping[str, str] = field(default_factory=dict)  # the template's captures
+    why: Text | None = None  # the cause, if the line is a transition
+    verdict: LogVerdict | None = None  # for WARN and ERROR
+    failure: Failure | None = None  # on the first line of a client's failure
+
+    @property
+    def writer(self) -> Writer:
+        """The server that wrote the line."""
+        return self.node, self.host
+
+    @property
+    def who(self) -> str:
+        """The line's writer as it is shown: n1, a host, "cl" for a client, or ""."""
+        if self.key.startswith("cl."):
+            return "cl"
+        return self.host or (f"n{self.node}" if self.node else "")
+
+    @property
+    def transition(self) -> bool:
+        """Whether the line shows a state change, or the choice of a sync method."""
+        return self.key in (*STATES, *SYNC_MODES)
