@@ -5,7 +5,7 @@ The result is approximate: the lines of one `labctl do` become separate commands
 
 import re
 from collections.abc import Iterator, Sequence
-from typing import Any, NamedTuple
+from typing import Any
 
 from labctl.clients.grammar import Command, parse_command
 from labctl.events.cluster_state import ClusterState
@@ -24,16 +24,7 @@ NODES_MAX = 9
 _FLAGS = ("--together", "--dynamic", "--observer", "--patient", "--torn-tail")
 _WRONG_VERSION = 2**31 - 2  # no znode has it, so a refused write is refused again
 
-
-class ReplayEntry(NamedTuple):
-    """One recorded command, or one event of the attempt's journal."""
-
-    at_ms: float
-    words: tuple[str, ...]  # () if the student did not act on the lab
-    nodes: tuple[int, ...]  # its targets
-    cluster: ClusterState  # as it was recorded then
-    event: Any = None  # of the exercise
-    stdin: str | None = None  # of a command recorded as given; None if it was decoded
+Args = tuple[str, ...]  # a command line, without `labctl`
 
 
 class Decoder:
@@ -41,59 +32,51 @@ class Decoder:
 
     def __init__(self) -> None:
         # Lines of `do` that were recorded before it ran.
-        self.announced: list[tuple[Command, tuple[str, ...]]] = []
-        self.call: tuple[str, ...] = ()  # the `call` that is under way
+        self.announced: list[tuple[Command, Args]] = []
+        self.call: Args = ()  # the `call` that is under way
         self.asked: set[int] = set()  # the nodes that it has asked
 
     def end_command(self) -> None:
         """Mark a command boundary: later events belong to the next command."""
         self.call = ()
 
-    def decode(self, record: Record, cluster: ClusterState) -> Iterator[ReplayEntry]:
+    def decode(self, record: Record, cluster: ClusterState) -> Iterator[Args]:
         """Yield the commands that can be inferred from this event."""
         event = record.event
-        blank = ReplayEntry(record.at_ms, (), (), cluster)
         if isinstance(event, ClientDid):
-            yield from self._client(event, blank)
+            yield from self._client(event)
             return
         if isinstance(event, VerbGiven):
             self.end_command()
-        if words := _command_args(event, cluster):
-            nodes = getattr(event, "nodes", ()) or (getattr(event, "sid", 0),)
-            action = blank._replace(words=words, nodes=tuple(n for n in nodes if n))
-            if words[0] == "do" and "--async" not in words:
-                self.announced.append((parse_command(words[-1]), words))
+        if args := _command_args(event, cluster):
+            if args[0] == "do" and "--async" not in args:
+                self.announced.append((parse_command(args[-1]), args))
             else:
-                yield action
+                sids = getattr(event, "nodes", ()) or (getattr(event, "sid", 0),)
+                yield _with_targets(args, sids)
 
-    def _client(
-        self, operation: ClientDid, blank: ReplayEntry
-    ) -> Iterator[ReplayEntry]:
+    def _client(self, operation: ClientDid) -> Iterator[Args]:
         if operation.client == "call":
             call = ("call", _client_command(operation))
             if call != self.call or operation.node in self.asked:
                 self.asked = set()
-                yield blank._replace(words=call)
+                yield call
             self.asked.add(operation.node)
             self.call = call
         elif operation.client in ("do", "sh"):
-            nodes = (operation.node,) if operation.node else ()
-            yield blank._replace(words=self._announced_args(operation), nodes=nodes)
+            yield _with_targets(self._announced_args(operation), [operation.node])
 
-    def _announced_args(self, operation: ClientDid) -> tuple[str, ...]:
+    def _announced_args(self, operation: ClientDid) -> Args:
         """Return a request's arguments, preferring the recorded command line."""
         for index, (command, words) in enumerate(self.announced):
-            same_data = not command.data or command.data == operation.value
-            if (command.kind, command.path) == (
-                operation.op,
-                operation.path,
-            ) and same_data:
+            same_op = command.kind == operation.op and command.path == operation.path
+            if same_op and (not command.data or command.data == operation.value):
                 del self.announced[index]
                 return words
         return ("do", _client_command(operation))
 
 
-def _command_args(event: Any, cluster: ClusterState) -> tuple[str, ...]:
+def _command_args(event: Any, cluster: ClusterState) -> Args:
     """Return the command that caused a lab event; () if there is none."""
     match event:
         case VerbGiven(verb="up", words=words):
@@ -105,7 +88,7 @@ def _command_args(event: Any, cluster: ClusterState) -> tuple[str, ...]:
             return ("up", *shape, *_flags(words))
         case VerbGiven(verb="chaos" | "wipe" | "disk" | "clock"):
             return ()  # the events that follow say more
-        case VerbGiven(verb=verb, words=words) if verb == "add" or on_nodes(verb):
+        case VerbGiven(verb=verb, words=words) if _takes_nodes(verb):
             return (verb, *_flags(words))
         case VerbGiven(
             verb="do" | "reconfig" | "step" | "deliver" as verb, words=words
@@ -113,7 +96,7 @@ def _command_args(event: Any, cluster: ClusterState) -> tuple[str, ...]:
             return (verb, *words)
         case VerbGiven(verb=verb, words=words) if words and is_client_target(words[0]):
             return (verb, *words)
-        case VerbGiven(verb=verb, words=words) if on_links(verb, words):
+        case VerbGiven(verb=verb, words=words) if _takes_links(verb, words):
             line = re.sub(r"(\d)-(\d)", r"\1<->\2", " ".join(words))
             return (verb, *line.replace("--lose", "--out-of-model --lose").split())
         case VerbGiven(verb="heal", words=words):
@@ -124,7 +107,7 @@ def _command_args(event: Any, cluster: ClusterState) -> tuple[str, ...]:
             return _fault_words(event)
 
 
-def _fault_words(event: Any) -> tuple[str, ...]:
+def _fault_words(event: Any) -> Args:
     """Return the command that caused a fault event; () if there is none."""
     match event:
         case FaultHealed(fault, "time-up"):  # of a pause; the others have their --for
@@ -139,19 +122,33 @@ def _fault_words(event: Any) -> tuple[str, ...]:
             return ()
 
 
-def on_nodes(verb: str) -> bool:
-    """Return whether the command's arguments select nodes."""
-    return verb in names_of(lambda command: command.takes_nodes)
+def _with_targets(args: Args, sids: Sequence[int]) -> Args:
+    """Aim a command at the nodes that its event names; 0 is no node."""
+    name, *rest = args
+    nodes = [str(sid) for sid in sids if sid]
+    if name == "do":
+        *options, line = rest
+        while "--node" in options:
+            index = options.index("--node")
+            del options[index : index + 2]
+        target = ("--node", nodes[0]) if nodes else ()
+        return (name, *target, *options, line)
+    return (name, *nodes, *rest) if _takes_nodes(name) else args
 
 
-def on_links(verb: str, words: Sequence[str]) -> bool:
+def _takes_nodes(verb: str) -> bool:
+    """Return whether the command's arguments are nodes."""
+    return verb == "add" or verb in names_of(lambda command: command.takes_nodes)
+
+
+def _takes_links(verb: str, words: Sequence[str]) -> bool:
     """Return whether the command's arguments name links."""
     if verb == "heal":  # or a fault's id
         return "-" in "".join(words)
     return verb in names_of(lambda command: command.takes_links)
 
 
-def _flags(words: Sequence[str]) -> tuple[str, ...]:
+def _flags(words: Sequence[str]) -> Args:
     return tuple(flag for flag in _FLAGS if flag in words)
 
 

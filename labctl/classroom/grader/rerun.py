@@ -7,13 +7,12 @@ so untrusted text never reaches a shell or the file system.
 
 import re
 from collections.abc import Iterator, Sequence
-from itertools import pairwise
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from labctl.classroom.attempts.commands import given_commands
 from labctl.classroom.attempts.scripted_lab import ScriptedLab, parse_allowed
 from labctl.classroom.exercises.exercise import Exercise
-from labctl.classroom.grader.decoder import Decoder, ReplayEntry, on_links, on_nodes
+from labctl.classroom.grader.decoder import Decoder
 from labctl.classroom.journal import (
     AttemptPaused,
     AttemptResumed,
@@ -23,6 +22,7 @@ from labctl.classroom.journal import (
 from labctl.classroom.scoring.marking import Marks, mark, replay_states
 from labctl.config.topology import TICK_MS
 from labctl.errors import LabError
+from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import LabOpened
 from labctl.execution.declaration import all_commands
 from labctl.execution.params import Param
@@ -38,11 +38,14 @@ _TYPING_MS = int(TYPING_S * 1000)  # that `wait` takes beyond what it is asked f
 _NODE = re.compile(r"(?<![\w:.#])(n?)(\d+)(?![\w.])")
 
 
-class Pace(NamedTuple):
-    """The timing with which a rerun replays recorded commands."""
+class ReplayEntry(NamedTuple):
+    """One recorded command, or one event of the attempt's journal."""
 
-    scale: float  # virtual time of a recorded millisecond
-    gap_ms_max: int  # of virtual time; 0: as soon as the last has settled
+    at_ms: float
+    words: tuple[str, ...]  # () if the student did not act on the lab
+    cluster: ClusterState  # as it was recorded then
+    event: Any = None  # of the exercise
+    stdin: str | None = None  # of a command recorded as given; None if it was decoded
 
 
 class Rerun(NamedTuple):
@@ -81,11 +84,10 @@ def rerun(
     """
     runs = []
     for gap_ms_max in (GAP_MS_MAX, 0):
-        pace = Pace(_scale(records), gap_ms_max)
         stopped = None
         with ScriptedLab(fresh) as lab:
             try:
-                _perform(lab, list(commands_in(records)), pace)
+                _perform(lab, list(commands_in(records)), _scale(records), gap_ms_max)
             except LabError as error:
                 stopped = error.message
             except (ArithmeticError, LookupError, TypeError, ValueError):
@@ -129,7 +131,7 @@ def commands_in(records: Sequence[Record]) -> Iterator[ReplayEntry]:
     rebuilt = _rebuild_event_ids(records)
     decoder = Decoder()
     for cluster, record, _ in replay_states(records):
-        blank = ReplayEntry(record.at_ms, (), (), cluster)
+        blank = ReplayEntry(record.at_ms, (), cluster)
         if command := as_given.get(record.id):
             yield blank._replace(words=command.confirmed, stdin=command.stdin)
         elif is_journal_record(record):
@@ -139,7 +141,8 @@ def commands_in(records: Sequence[Record]) -> Iterator[ReplayEntry]:
         elif record.id not in explained_ids and record.id not in rebuilt:
             if isinstance(record.event, LabOpened):
                 yield blank._replace(words=("down",))
-            yield from decoder.decode(record, cluster)
+            for args in decoder.decode(record, cluster):
+                yield blank._replace(words=args)
 
 
 def _rebuild_event_ids(records: Sequence[Record]) -> set[str]:
@@ -158,7 +161,10 @@ def _rebuild_event_ids(records: Sequence[Record]) -> set[str]:
 # --- running the commands -----------------------------------------------------------
 
 
-def _perform(lab: ScriptedLab, script: Sequence[ReplayEntry], pace: Pace) -> None:
+def _perform(
+    lab: ScriptedLab, script: Sequence[ReplayEntry], scale: float, gap_ms_max: int
+) -> None:
+    """Run the script; its pauses are multiplied by `scale`, up to `gap_ms_max`."""
     left_ms = WHOLE_MS_MAX
     recorded_ms = began_ms = 0.0  # when the last command was given: recorded, and now
     command_count = 0
@@ -172,14 +178,14 @@ def _perform(lab: ScriptedLab, script: Sequence[ReplayEntry], pace: Pace) -> Non
         if command_count > COMMANDS_MAX:
             raise ValueError(command_count)
         if command_count > 1:
-            gap_ms = (entry.at_ms - recorded_ms) * pace.scale
-            due_ms = began_ms + min(gap_ms, pace.gap_ms_max)
+            gap_ms = (entry.at_ms - recorded_ms) * scale
+            due_ms = began_ms + min(gap_ms, gap_ms_max)
             if (wait_ms := min(int(due_ms - lab.now_ms), left_ms)) > _TYPING_MS:
                 lab.act(["wait", f"{wait_ms - _TYPING_MS}ms"])
                 left_ms -= wait_ms
         recorded_ms = entry.at_ms
         began_ms = lab.now_ms
-        words = _scaled(_for_current_roles(entry, lab), pace.scale)
+        words = _scaled(_for_current_roles(entry, lab), scale)
         error = lab.act(words, entry.stdin or "").error
         if error and error.message.key == "target.unknown-id":
             raise error
@@ -212,41 +218,14 @@ def _for_current_roles(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
     Another seed may elect another node, and a command aimed at the old leader must go
     to the new one.
     """
-    name, *words = entry.words
-    recorded_leader = entry.cluster.leader()
-    current_leader = lab.leader
-    swap = (
-        {recorded_leader.sid: current_leader, current_leader: recorded_leader.sid}
-        if recorded_leader and current_leader
-        else {}
-    )
-    if entry.stdin is not None:
-        return _retarget(entry.words, swap)
-    nodes = [str(swap.get(sid, sid)) for sid in entry.nodes]
-    if on_nodes(name):
-        return [name, *nodes, *words]
-    if name == "add":  # a newcomer had no role
-        return [name, *map(str, entry.nodes), *words]
-    if on_links(name, words) or name == "reconfig":
-        return [
-            word if option == "--count" else _swap_ids(word, swap)
-            for option, word in pairwise(["", *entry.words])
-        ]
-    if name == "do":
-        *options, line = words
-        while "--node" in options:
-            node_index = options.index("--node")
-            del options[node_index : node_index + 2]
-        return [name, *(("--node", nodes[0]) if nodes else ()), *options, line]
-    return [name, *words]
-
-
-def _retarget(command: Sequence[str], swap: dict[int, int]) -> list[str]:
-    """Return a recorded command with its node ids remapped by `swap`."""
-    invocation = parse_allowed(command)
+    invocation = parse_allowed(entry.words)
     declared = invocation.command
-    if not (declared and declared.changes_lab) or declared.rerun == "events":
-        raise ValueError(command[0])
+    is_repeatable = declared and declared.changes_lab and declared.rerun != "events"
+    if entry.stdin is not None and not is_repeatable:
+        raise ValueError(entry.words[0])
+    swap = {}
+    if (old_leader := entry.cluster.leader()) and (new_leader := lab.leader):
+        swap = {old_leader.sid: new_leader, new_leader: old_leader.sid}
 
     def exchanged(node: re.Match[str]) -> str:
         return f"{node[1]}{swap.get(int(node[2]), node[2])}"
@@ -255,9 +234,3 @@ def _retarget(command: Sequence[str], swap: dict[int, int]) -> list[str]:
         return _NODE.sub(exchanged, value) if param.spec.names_nodes else value
 
     return invocation.rewritten(retarget)
-
-
-def _swap_ids(word: str, swap: dict[int, int]) -> str:
-    if word.endswith("s"):  # a span of time
-        return word
-    return re.sub(r"\d+", lambda sid: str(swap.get(int(sid[0]), sid[0])), word)

@@ -11,9 +11,8 @@ from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import seed_of
 from labctl.classroom.exercises.load import load
 from labctl.classroom.grader import decoder, rerun
-from labctl.classroom.grader.decoder import ReplayEntry
 from labctl.classroom.grader.grading import Graded, grade
-from labctl.classroom.grader.rerun import commands_in
+from labctl.classroom.grader.rerun import ReplayEntry, commands_in
 from labctl.classroom.scoring.marking import replay_states
 from labctl.console.console import Console
 from labctl.events.lab_events import (
@@ -155,11 +154,9 @@ def test_commands_on_the_leader_are_retargeted_to_the_new_leader() -> None:
     now = ScriptedLab(1)
     now.perform("labctl up")
     assert (before.leader, now.leader) == (3, 2)
-    hold_entry = ReplayEntry(
-        0.0, ("hold", "3->1,3->2", "--from", "COMMIT"), (1, 2, 3), recorded
-    )
+    hold_entry = ReplayEntry(0.0, ("hold", "3->1,3->2", "--from", "COMMIT"), recorded)
     assert rerun._for_current_roles(hold_entry, now)[1] == "2->1,2->3"
-    killed = ReplayEntry(0.0, ("kill",), (3,), recorded)
+    killed = ReplayEntry(0.0, ("kill", "3"), recorded)
     assert rerun._for_current_roles(killed, now) == ["kill", "2"]
 
 
