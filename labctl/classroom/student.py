@@ -24,6 +24,7 @@ from labctl.classroom.attempts.feedback import (
 from labctl.classroom.attempts.obstacles import obstacle
 from labctl.classroom.attempts.printing import print_text
 from labctl.classroom.attempts.progress import progress
+from labctl.classroom.attempts.submission import Submission
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import (
     DEFAULT_STUDENT,
@@ -341,12 +342,12 @@ def submit(destination: Path | None, console: Console, student: str = "") -> int
     path = destination or Path(name)
     if path.is_dir():
         path = _unused_path(path / name, active)
+    content = [*records, *code_files.attachments(active.folder, records)]
+    work = Submission(
+        exercise.id, exercise.variant, active.student, content, active.origin
+    )
     try:
-        head = submission.Head(
-            exercise.id, exercise.variant, active.student, active.origin
-        )
-        code = code_files.attachments(active.folder, records)
-        submission.write(path, head, [*records, *code])
+        submission.write(path, work)
     except submission.Refused as refused:
         hint = Text("ex.submit.hint")
         raise LabError(refused.why, hint, CONFLICT) from None
@@ -376,7 +377,7 @@ def _unused_path(path: Path, active: Attempt) -> Path:
     return path
 
 
-def _is_same_attempt(work: submission.Submission, active: Attempt) -> bool:
+def _is_same_attempt(work: Submission, active: Attempt) -> bool:
     if work.origin.token or active.origin.token:
         return work.origin.token == active.origin.token
     notes = [record for record in work.records if is_journal_record(record)]

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from labctl.classroom.attempts.feedback import show_marks
-from labctl.classroom.grader.grading import Graded, flag_duplicates, grade, grade_found
+from labctl.classroom.grader.grading import Graded, flag_duplicates, grade
 from labctl.classroom.lms import gradebook
 from labctl.classroom.lms.downloads import Downloads, Skipped
 from labctl.classroom.lms.gradebook import LAYOUTS, Gradebook
@@ -55,12 +55,8 @@ def grade_all(paths: Sequence[Path], options: GradeOptions, console: Console) ->
             raise LabError.of("grade.none", NO_MATCH, path=", ".join(map(str, paths)))
         if form in SINGLE_SUBMISSION_FORMATS and len(files) != 1:
             raise LabError.of("grade.one-only", USAGE, name=form, count=len(files))
-        results = flag_duplicates(
-            [
-                grade_found(file, console, fresh=fresh, run_code=run_code)
-                for file in files
-            ]
-        )
+        results = [grade(file, console, fresh, run_code=run_code) for file in files]
+    results = flag_duplicates(results)
     complete = all(result.marks for result in results)
     if roster:
         book = Gradebook(roster, results, skipped)

@@ -20,11 +20,7 @@ from typing import Any, NamedTuple, get_args, get_origin, get_type_hints
 
 from labctl.classroom.exercises.exercise import DEFAULT_STUDENT
 from labctl.classroom.exercises.origin import Origin, origin_from
-from labctl.classroom.journal import (
-    later_name,
-    read_records,
-    seals_are_valid,
-)
+from labctl.classroom.journal import later_name, read_records, seals_are_valid
 from labctl.i18n.text import Text
 from node.events import Record, encode
 
@@ -41,24 +37,15 @@ _INT_MAX = 1 << 63
 _SIDS_MAX = 255
 
 
-class Head(NamedTuple):
-    """The header line of a submission."""
-
-    exercise: str
-    variant: str
-    student: str
-    origin: Origin = Origin()
-
-
 class Submission(NamedTuple):
-    """A parsed submission file."""
+    """The content of a submission file."""
 
     exercise: str
     variant: str
     student: str
-    records: tuple[Record, ...]
-    intact: bool  # the digest and every seal are valid
+    records: Sequence[Record]
     origin: Origin = Origin()
+    intact: bool = True  # the digest and every seal are valid
 
     @property
     def seed(self) -> int:
@@ -75,12 +62,14 @@ class Refused(Exception):
         self.why = Text(f"sub.{key}", params)
 
 
-def write(path: Path, head: Head, records: Sequence[Record]) -> None:
+def write(path: Path, submission: Submission) -> None:
     """Write a submission; Refused if it would not be accepted."""
+    exercise, variant, student, records, origin, _ = submission
     if len(records) > RECORDS_MAX:
         raise Refused("long", limit=RECORDS_MAX)
     lines = [encode(record) for record in records]
-    header = {"submission": FORMAT, **head._asdict(), "origin": head.origin._asdict()}
+    header: dict[str, Any] = {"submission": FORMAT, "exercise": exercise}
+    header |= {"variant": variant, "student": student, "origin": origin._asdict()}
     header["digest"] = _digest(lines, header["origin"])
     body = "\n".join([json.dumps(header), *lines, ""]).encode()
     content = gzip.compress(body, mtime=0)
@@ -117,19 +106,19 @@ def parse(content: bytes) -> Submission:
         if not decoded or not well_typed(decoded[0]):
             raise Refused("line", line=number)
         records.append(decoded[0])
-    student = head["student"]
     try:
         origin = origin_from(head.get("origin", {}))
     except TypeError:
         raise Refused("head") from None
-    intact = head["digest"] == _digest(body, head.get("origin"))
-    intact = intact and later_name(records) in ("", student)
-    submission = Submission(
-        head["exercise"], head["variant"], student, tuple(records), intact, origin
+    work = Submission(
+        head["exercise"], head["variant"], head["student"], tuple(records), origin
     )
-    return submission._replace(
-        intact=intact and seals_are_valid(records, submission.seed)
+    intact = (
+        head["digest"] == _digest(body, head.get("origin"))
+        and later_name(records) in ("", work.student)
+        and seals_are_valid(records, work.seed)
     )
+    return work._replace(intact=intact)
 
 
 def packed(path: Path) -> bytes:

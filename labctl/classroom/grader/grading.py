@@ -1,23 +1,21 @@
 """Grades untrusted submissions within limits on size and CPU time."""
 
 from collections.abc import Mapping, Sequence
-from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
 from labctl.classroom.attempts.attempt import merged
 from labctl.classroom.attempts.feedback import Evidence, evidence_of
-from labctl.classroom.attempts.submission import Refused, Submission, packed, parse
+from labctl.classroom.attempts.submission import Refused, Submission, parse
 from labctl.classroom.exercises import library
-from labctl.classroom.exercises.exercise import LEVEL_SEED, Exercise, Variables
+from labctl.classroom.exercises.exercise import Exercise, Variables
 from labctl.classroom.exercises.origin import Origin
-from labctl.classroom.grader.code import Confirmed, SubmittedFile, confirm
+from labctl.classroom.grader.code import SubmittedFile, confirm
 from labctl.classroom.grader.conduct import Conduct, conduct_of, fingerprints
 from labctl.classroom.grader.limits import TooSlow, cpu_limit
-from labctl.classroom.grader.rerun import confirmed, repeatable, rerun
+from labctl.classroom.grader.rerun import verify
 from labctl.classroom.journal import is_journal_record
-from labctl.classroom.levels.simulate import rerun_level
-from labctl.classroom.lms.downloads import SubmissionFile, uploader_of
+from labctl.classroom.lms.downloads import SubmissionFile, file_on_disk, uploader_of
 from labctl.classroom.scoring import bounds
 from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import Marks, mark
@@ -26,7 +24,6 @@ from labctl.console.console import Console
 from labctl.errors import LabError
 from labctl.i18n.text import Text, text
 
-_NO_MOMENTS: Mapping[str, Moment] = {}
 _COPIES_SHOWN = 10
 CPU_LIMIT_S = 20.0  # per submission; a normal one takes far less than a second
 
@@ -39,8 +36,8 @@ class Graded(NamedTuple):
     exercise: str
     marks: Marks | None
     why: Text | None  # it was refused, or changed afterwards
-    evidence: dict[str, Evidence]
-    moments: Mapping[str, Moment] = _NO_MOMENTS  # of lost marks, by the mark's id
+    evidence: Mapping[str, Evidence] = {}
+    moments: Mapping[str, Moment] = {}  # of lost marks, by the mark's id
     remark: Text | None = None  # the outcome of a rerun
     conduct: Conduct = Conduct()
     fingerprints: frozenset[str] = frozenset()
@@ -105,22 +102,8 @@ class Graded(NamedTuple):
 
 
 def grade(
-    path: Path,
+    file: Path | SubmissionFile,
     console: Console,
-    cpu_limit_s: float = CPU_LIMIT_S,
-    fresh: int | None = None,
-    *,
-    run_code: bool = False,
-) -> Graded:
-    """Grade the submission in this file."""
-    file = SubmissionFile(path.name, str(path), partial(packed, path))
-    return grade_found(file, console, cpu_limit_s, fresh, run_code=run_code)
-
-
-def grade_found(
-    found: SubmissionFile,
-    console: Console,
-    cpu_limit_s: float = CPU_LIMIT_S,
     fresh: int | None = None,
     *,
     run_code: bool = False,
@@ -130,25 +113,28 @@ def grade_found(
     With a `fresh` seed the commands are rerun, and an item counts only if the rerun
     earns it too. Submitted code runs only with `run_code`.
     """
-    submission: Submission | None = None
+    if isinstance(file, Path):
+        file = file_on_disk(file.name, file)
+    student = exercise_id = ""
     try:
-        with cpu_limit(cpu_limit_s):
-            submission = parse(found.read())
-            exercise = _exercise_of(submission)
-            if not exercise.tracks:
-                return _grade_submission(found, submission, console, fresh)
-        code = Confirmed(list(submission.records), (), ())
-        if submission.intact:  # each file has a time limit of its own
-            code = confirm(exercise, submission.records, run_code=run_code)
-        with cpu_limit(cpu_limit_s):
-            submission = submission._replace(records=tuple(code.records))
-            result = _grade_submission(found, submission, console, fresh=None)
+        with cpu_limit(CPU_LIMIT_S):
+            work = parse(file.read())
+            student, exercise_id = work.student, work.exercise
+            exercise = library.attempted(
+                exercise_id, work.variant, work.origin, work.seed
+            )
+            if not (exercise.tracks and work.intact):
+                return _grade_submission(file, work, exercise, console, fresh)
+        # Each code file has a time limit of its own.
+        code = confirm(exercise, work.records, run_code=run_code)
+        with cpu_limit(CPU_LIMIT_S):
+            work = work._replace(records=code.records)
+            result = _grade_submission(file, work, exercise, console, fresh=None)
         return result._replace(code=code.files, code_remarks=code.remarks)
     except Refused as refused:
         reason = refused.why
     except LabError as error:
-        name = submission.exercise if submission else "?"
-        reason = Text("sub.no-exercise", {"name": name})
+        reason = Text("sub.no-exercise", {"name": exercise_id or "?"})
         if error.message.key == "ex.no-version":
             reason = error.message
     except (TooSlow, MemoryError, RecursionError):
@@ -157,21 +143,16 @@ def grade_found(
         reason = Text("sub.piles-up")
     except (ArithmeticError, LookupError, TypeError, ValueError, AttributeError):
         reason = Text("sub.breaks")
-    student = submission.student if submission else ""
-    exercise_id = submission.exercise if submission else ""
-    return Graded(found.name, student, exercise_id, None, reason, {})
-
-
-def _exercise_of(submission: Submission) -> Exercise:
-    return library.attempted(
-        submission.exercise, submission.variant, submission.origin, submission.seed
-    )
+    return Graded(file.name, student, exercise_id, None, reason)
 
 
 def _grade_submission(
-    found: SubmissionFile, submission: Submission, console: Console, fresh: int | None
+    file: SubmissionFile,
+    submission: Submission,
+    exercise: Exercise,
+    console: Console,
+    fresh: int | None,
 ) -> Graded:
-    exercise = _exercise_of(submission)
     journal = [record for record in submission.records if is_journal_record(record)]
     lab = [record for record in submission.records if not is_journal_record(record)]
     records = merged(lab, journal)
@@ -179,20 +160,12 @@ def _grade_submission(
     marks = mark(exercise, records, submission.seed)
     reason = None if submission.intact else Text("sub.changed")
     remark = None
-    if fresh is not None and reason is None and exercise.puzzle:
-        marks = confirmed(marks, rerun_level(exercise, records))
-        remark = Text("rerun.seed", {"seed": LEVEL_SEED, "why": Text("nothing")})
-    elif fresh is not None and reason is None and not repeatable(exercise):
-        remark = Text("rerun.unrepeatable")
-    elif fresh is not None and reason is None:
-        repeated = rerun(exercise, records, submission.seed, fresh)
-        marks = confirmed(marks, repeated.marks)
-        params = {"seed": fresh, "why": repeated.stopped or Text("nothing")}
-        remark = Text("rerun.stopped" if repeated.stopped else "rerun.seed", params)
+    if fresh is not None and submission.intact:
+        marks, remark = verify(marks, records, submission.seed, fresh)
     evidence = evidence_of(marks.marks, records, numbers(records), console)
-    lost_moments = moments(marks.marks, records, found.path)
+    lost_moments = moments(marks.marks, records, file.path)
     return Graded(
-        found.name,
+        file.name,
         submission.student,
         submission.exercise,
         marks,

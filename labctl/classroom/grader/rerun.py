@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 from labctl.classroom.attempts.commands import given_commands
 from labctl.classroom.attempts.scripted_lab import ScriptedLab, parse_allowed
-from labctl.classroom.exercises.exercise import Exercise
+from labctl.classroom.exercises.exercise import LEVEL_SEED, Exercise
 from labctl.classroom.grader.decoder import Decoder
 from labctl.classroom.journal import (
     AttemptPaused,
@@ -19,6 +19,7 @@ from labctl.classroom.journal import (
     CommandGiven,
     is_journal_record,
 )
+from labctl.classroom.levels.simulate import rerun_level
 from labctl.classroom.scoring.marking import Marks, mark, replay_states
 from labctl.config.topology import TICK_MS
 from labctl.errors import LabError
@@ -53,6 +54,23 @@ class Rerun(NamedTuple):
 
     marks: Marks
     stopped: Text | None
+
+
+def verify(
+    marks: Marks, records: Sequence[Record], seed: int, fresh: int
+) -> tuple[Marks, Text]:
+    """Return the scores that a rerun confirms, and a remark on how it went."""
+    exercise = marks.exercise
+    if exercise.puzzle:
+        fresh = LEVEL_SEED
+        repeated = Rerun(rerun_level(exercise, records), None)
+    elif repeatable(exercise):
+        repeated = rerun(exercise, records, seed, fresh)
+    else:
+        return marks, Text("rerun.unrepeatable")
+    key = "rerun.stopped" if repeated.stopped else "rerun.seed"
+    params = {"seed": fresh, "why": repeated.stopped or Text("nothing")}
+    return confirmed(marks, repeated.marks), Text(key, params)
 
 
 def repeatable(exercise: Exercise) -> bool:

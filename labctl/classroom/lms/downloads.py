@@ -16,8 +16,7 @@ from functools import partial
 from pathlib import Path, PurePosixPath
 from typing import IO, NamedTuple
 
-from labctl.classroom.attempts import submission
-from labctl.classroom.attempts.submission import FILE_BYTES_MAX, Refused
+from labctl.classroom.attempts.submission import FILE_BYTES_MAX, Refused, packed
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.i18n.text import Text
 
@@ -59,6 +58,11 @@ class Skipped(NamedTuple):
     why: Text
 
 
+def file_on_disk(name: str, path: Path) -> SubmissionFile:
+    """Return a submission file that is not inside an archive."""
+    return SubmissionFile(name, str(path), partial(packed, path))
+
+
 def uploader_of(name: str) -> Uploader | None:
     """Return the uploader that an LMS encoded in this file path, if any."""
     parts = PurePosixPath(name).parts
@@ -79,24 +83,19 @@ class Downloads(AbstractContextManager["Downloads"]):
         self.skipped: list[Skipped] = []
         self._paths_label = ", ".join(map(str, paths))
         self._inner_bytes = 0
-        self._archives = ExitStack()
-        try:
+        with ExitStack() as self._archives:  # closes them if this fails
             for path in dict.fromkeys(paths):
                 self._add_path(path, alone=len(paths) == 1)
-            self._check_count()
-        except BaseException:
-            self._archives.close()
-            raise
+            if len(self.found) > FILES_MAX:
+                counts = {"count": len(self.found), "limit": FILES_MAX}
+                raise LabError.of(
+                    "grade.many", USAGE, "", path=self._paths_label, **counts
+                )
+            self._archives = self._archives.pop_all()
 
     def __exit__(self, *_: object) -> None:
         """Close the archives."""
         self._archives.close()
-
-    def _check_count(self) -> None:
-        count = len(self.found)
-        if count > FILES_MAX:
-            params = {"path": self._paths_label, "count": count, "limit": FILES_MAX}
-            raise LabError.of("grade.many", USAGE, "", **params)
 
     def _add_path(self, path: Path, *, alone: bool) -> None:
         name = path.name if alone else path.as_posix()
@@ -107,9 +106,7 @@ class Downloads(AbstractContextManager["Downloads"]):
         elif path.suffix.lower() == ".zip" and path.is_file():
             self._add_archive(path, name, "" if alone else f"{name}/", 1)
         else:
-            self.found.append(
-                SubmissionFile(name, str(path), partial(submission.packed, path))
-            )
+            self.found.append(file_on_disk(name, path))
 
     def _add_folder(self, folder: Path, prefix: str) -> None:
         try:
@@ -123,9 +120,7 @@ class Downloads(AbstractContextManager["Downloads"]):
             if _is_hidden(path.name):
                 self._skip(name, Text("skip.hidden"))
             elif _is_submission(path.name):
-                self.found.append(
-                    SubmissionFile(name, str(path), partial(submission.packed, path))
-                )
+                self.found.append(file_on_disk(name, path))
             elif path.is_symlink():
                 self._skip(name, Text("skip.link"))
             elif path.is_dir():

@@ -58,8 +58,8 @@ def hand_in(
 ) -> Path:
     """Write a submission as `ex submit` does."""
     path = folder / submission.file_name(name, student)
-    head = submission.Head(name, variant, student)
-    submission.write(path, head, sealed_up(records, student, name))
+    records = sealed_up(records, student, name)
+    submission.write(path, submission.Submission(name, variant, student, records))
     return path
 
 

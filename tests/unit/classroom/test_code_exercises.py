@@ -62,9 +62,9 @@ def forged(honest, folder, *, stages=None, **changes):
         if not isinstance(record.event, CodeAttached)
     ]
     records = sealed_up(records, "Ann", honest.exercise)
-    head = submission.Head(honest.exercise, "", "Ann", honest.origin)
     path = folder / "forged.sub.gz"
-    submission.write(path, head, [*records, *code_files.attachments(folder, records)])
+    content = [*records, *code_files.attachments(folder, records)]
+    submission.write(path, honest._replace(student="Ann", records=content))
     return path
 
 

@@ -36,8 +36,9 @@ def write_submission(folder, student, wrong=("", "", "")):
     records = sealed_up(solved(NAME, student, wrong), student, NAME)
     submission.write(
         path,
-        submission.Head(NAME, "", student, Origin(student, personal=True)),
-        records,
+        submission.Submission(
+            NAME, "", student, records, Origin(student, personal=True)
+        ),
     )
     return path.read_bytes()
 

@@ -11,6 +11,7 @@ import pytest
 
 from labctl.classroom.attempts import submission
 from labctl.classroom.attempts.submission import Refused, read
+from labctl.classroom.grader import grading
 from labctl.classroom.grader.grading import grade
 from labctl.console.console import Console
 from labctl.i18n.text import LANGUAGES, text
@@ -185,13 +186,16 @@ def test_changed_prediction_is_detected_even_with_a_recomputed_digest(
     assert not read(tmp_path / "eve.sub.gz").intact
 
 
-def test_grading_ends_when_its_time_is_up(tmp_path: Path, lines: list[str]) -> None:
+def test_grading_ends_when_its_time_is_up(
+    tmp_path: Path, lines: list[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(grading, "CPU_LIMIT_S", 1e-6)
     # Hypothesis leaves a callback behind, in which the signal could strike.
     old_callbacks, gc.callbacks[:] = [*gc.callbacks], []
     path = tmp_path / "ada.sub.gz"
     packed(path, lines)
     try:
-        result = grade(path, Console("en"), cpu_limit_s=1e-6)
+        result = grade(path, Console("en"))
     finally:
         gc.callbacks[:] = old_callbacks
     assert result.why is not None
@@ -208,5 +212,7 @@ def test_oversized_submission_is_not_written(tmp_path: Path) -> None:
     records = solved(NAME, "ada")
     many = records * (submission.RECORDS_MAX // len(records) + 1)
     with pytest.raises(Refused):
-        submission.write(tmp_path / "a.sub.gz", submission.Head(NAME, "", "ada"), many)
+        submission.write(
+            tmp_path / "a.sub.gz", submission.Submission(NAME, "", "ada", many)
+        )
     assert list(tmp_path.iterdir()) == []
