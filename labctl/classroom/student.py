@@ -12,6 +12,7 @@ from labctl.classroom.attempts.feedback import (
     as_typed,
     evidence_of,
     hint_offer,
+    print_text,
     repair_of,
     show_commands,
     show_head,
@@ -22,7 +23,6 @@ from labctl.classroom.attempts.feedback import (
     show_sum,
 )
 from labctl.classroom.attempts.obstacles import obstacle
-from labctl.classroom.attempts.printing import print_text
 from labctl.classroom.attempts.progress import progress
 from labctl.classroom.attempts.submission import Submission
 from labctl.classroom.exercises import library

@@ -11,17 +11,17 @@ from labctl.classroom.attempts.attempt import (
     unanswered,
 )
 from labctl.classroom.attempts.obstacles import Obstacle
-from labctl.classroom.attempts.printing import print_text
 from labctl.classroom.attempts.progress import Command
 from labctl.classroom.exercises.exercise import (
+    Bilingual,
     Exercise,
+    Puzzle,
     Question,
     Step,
     Variables,
     split_command,
 )
 from labctl.classroom.journal import LogChange, LogRead, RunJudged
-from labctl.classroom.levels.terminal import show_rules
 from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import Marks, replay_states
 from labctl.classroom.scoring.moments import Moment
@@ -45,6 +45,14 @@ class Evidence(NamedTuple):
     words: str
 
 
+def print_text(
+    console: Console, text: Bilingual, variables: Variables, key: str = "ex.text"
+) -> None:
+    """Print a bilingual text of the exercise, line by line."""
+    for line in text.render(console.lang, variables).splitlines():
+        console.print(Text(key, {"text": line}))
+
+
 def print_commands(console: Console, key: str, lines: Sequence[str]) -> None:
     """Print one command per line; the text `key` introduces the first."""
     for index, command in enumerate(lines):
@@ -58,13 +66,29 @@ def show_step(
     show_head(attempt.exercise, console, step)
     print_text(console, step.say, variables)
     if step.puzzle:
-        show_rules(attempt.exercise, step.puzzle, console)
+        _show_rules(attempt.exercise, step.puzzle, console)
         return
     if step.exhibits:
         console.print(Text("ex.look.first"))
     for question in unanswered(attempt, step):
         show_question(step, question, variables, console)
     show_commands(attempt, step, variables, console)
+
+
+def _show_rules(level: Exercise, puzzle: Puzzle, console: Console) -> None:
+    """Print a level's planted bug, goal, allowed moves and target move count."""
+    if puzzle.bug:
+        for line in (f"- {puzzle.bug.correct}", f"+ {puzzle.bug.planted}"):
+            console.print(Text("ex.text", {"text": line}))
+    for check in level.steps[0].checks:
+        print_text(console, check.say, {}, "level.goal")
+    for name in puzzle.moves:
+        params = {"command": Text(f"level.command.{name}")}
+        if limit := puzzle.limits.get(name):
+            console.print(Text("level.move.limited", {**params, "limit": limit}))
+        else:
+            console.print(Text("level.move", params))
+    console.print(Text("level.how", {"par": puzzle.par}))
 
 
 def show_commands(

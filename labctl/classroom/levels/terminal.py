@@ -5,9 +5,8 @@ from contextlib import suppress
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
-from labctl.classroom.attempts.printing import print_text
 from labctl.classroom.exercises import library
-from labctl.classroom.exercises.exercise import Exercise, Puzzle, split_command
+from labctl.classroom.exercises.exercise import Puzzle, split_command
 from labctl.classroom.journal import PredictionLocked, StepRetried, events_of
 from labctl.classroom.levels.level_map import chapters, level_ids
 from labctl.classroom.levels.marks import CLAIM, played_moves
@@ -63,22 +62,6 @@ def require_move(active: Attempt, args: Sequence[str], console: Console) -> None
         forms = [console.text(Text(f"level.command.{name}")) for name in available]
         hint = Text("level.no-move.hint", {"moves": " · ".join(forms) or "-"})
         raise LabError(Text("level.no-move", {"id": active.exercise.id}), hint, USAGE)
-
-
-def show_rules(level: Exercise, puzzle: Puzzle, console: Console) -> None:
-    """Print a level's planted bug, goal, allowed moves and target move count."""
-    if puzzle.bug:
-        for line in (f"- {puzzle.bug.correct}", f"+ {puzzle.bug.planted}"):
-            console.print(Text("ex.text", {"text": line}))
-    for check in level.steps[0].checks:
-        print_text(console, check.say, {}, "level.goal")
-    for name in puzzle.moves:
-        params = {"command": Text(f"level.command.{name}")}
-        if limit := puzzle.limits.get(name):
-            console.print(Text("level.move.limited", {**params, "limit": limit}))
-        else:
-            console.print(Text("level.move", params))
-    console.print(Text("level.how", {"par": puzzle.par}))
 
 
 def next_action(active: Attempt, console: Console) -> str:

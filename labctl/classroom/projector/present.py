@@ -26,9 +26,9 @@ from labctl.classroom.attempts.feedback import (
     answer_form,
     print_commands,
     print_question,
+    print_text,
     show_head,
 )
-from labctl.classroom.attempts.printing import print_text
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import (
     DEFAULT_STUDENT,

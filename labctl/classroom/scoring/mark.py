@@ -17,7 +17,7 @@ class Mark(NamedTuple):
     evidence: tuple[str, ...] = ()  # ids of events
     rule: Bilingual | None = None  # the protocol rule behind the outcome
     predicted: str = ""
-    correct_answer: str = ""  # the correct answer
+    correct_answer: str = ""
     timing: str = ""  # of a prediction
     reply: Bilingual | None = None  # to a known misconception
     question: Question | None = None
