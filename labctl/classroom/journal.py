@@ -157,11 +157,20 @@ def is_sealed(event: Any) -> bool:
     return "seal" in event._fields
 
 
+def lab_events(records: Iterable[Record]) -> list[Record]:
+    """Return the records without the journal's."""
+    return [record for record in records if not is_journal_record(record)]
+
+
+def came_last(kind: type, other_kind: type, records: Iterable[Record]) -> bool:
+    """Return whether an event of this kind follows all events of the other kind."""
+    events = [r.event for r in records if isinstance(r.event, (kind, other_kind))]
+    return bool(events) and isinstance(events[-1], kind)
+
+
 def is_paused(records: Iterable[Record]) -> bool:
     """Return whether the attempt is paused at the end of these records."""
-    kinds = AttemptPaused | AttemptResumed
-    changes = [record.event for record in records if isinstance(record.event, kinds)]
-    return bool(changes) and isinstance(changes[-1], AttemptPaused)
+    return came_last(AttemptPaused, AttemptResumed, records)
 
 
 def events_of(kind: type[Event], records: Iterable[Record]) -> list[Event]:

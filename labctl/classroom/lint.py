@@ -139,7 +139,7 @@ def _solution_problems(exercise: Exercise, seeds: int, *, real: bool) -> Iterato
     if exercise.files:
         yield Text("lint.doubt.files")
         return
-    if "sim" in exercise.runtimes:
+    if exercise.can_be_simulated:
         for seed in range(1, seeds + 1):
             yield from _run_problems(exercise, seed, ScriptedLab)
     elif not real:

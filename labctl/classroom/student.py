@@ -1,7 +1,7 @@
 """The student's commands: start, predict, check, hint, next, submit."""
 
 import difflib
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Container, Mapping, Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -11,6 +11,7 @@ from labctl.classroom.attempts.feedback import (
     answer_form,
     as_typed,
     evidence_of,
+    heading_params,
     hint_offer,
     print_text,
     repair_of,
@@ -32,7 +33,7 @@ from labctl.classroom.exercises.exercise import (
     Step,
     Variables,
     seed_of,
-    split_command,
+    split_commands,
 )
 from labctl.classroom.journal import (
     HintTaken,
@@ -45,7 +46,7 @@ from labctl.classroom.journal import (
 )
 from labctl.classroom.levels import terminal as levels
 from labctl.classroom.scoring import answers
-from labctl.classroom.scoring.marking import Marks, split
+from labctl.classroom.scoring.marking import split
 from labctl.classroom.scoring.moments import numbers
 from labctl.classroom.scoring.verdicts import is_action
 from labctl.cluster.lab import open_lab
@@ -61,64 +62,46 @@ from node.events import Record
 def ls(console: Console) -> None:
     """List the exercises, easiest first, with the student's progress."""
     attempts = attempt.begun()
-    finished = {
-        name
-        for name, begun_attempt in attempts.items()
-        if _is_finished(begun_attempt, console)
-    }
-    paths = [*library.files(), *library.code_files()]
-    for exercise in (library.find(str(path)) for path in paths):
-        params: dict[str, object] = {
-            "id": exercise.id,
-            "title": exercise.title.render(console.lang, {}),
-            "level": exercise.level,
-            "minutes": exercise.minutes,
-        }
+    finished = _finished(attempts, console)
+    for path in [*library.files(), *library.code_files()]:
+        exercise = library.find(str(path))
+        params = heading_params(exercise, console.lang)
+        key = "ex.ls.begun" if exercise.id in attempts else "ex.ls"
         if exercise.id in finished:
             marks, _ = attempt.marks(attempts[exercise.id], console)
             params |= {"score": f"{marks.score:g}", "most": f"{marks.max_score:g}"}
-            console.print(Text("ex.ls.finished", params))
-        else:
-            console.print(
-                Text("ex.ls.begun" if exercise.id in attempts else "ex.ls", params)
-            )
+            key = "ex.ls.finished"
+        console.print(Text(key, params))
         for variant in exercise.variants:
-            variant_params = {
-                "id": variant.id,
-                "title": variant.title.render(console.lang, {}),
-            }
-            console.print(Text("ex.ls.variant", variant_params))
+            title = variant.title.render(console.lang, {})
+            console.print(Text("ex.ls.variant", {"id": variant.id, "title": title}))
     levels.show_map(finished, console)
-    _recommend(console)
+    _recommend(attempts, finished, console)
 
 
-def _is_finished(active: Attempt, console: Console) -> bool:
-    """Return whether the last step is done, even if `ex check` was not run."""
-    if attempt.is_complete(active):
-        return True
-    last = active.exercise.steps[-1]
-    with suppress(LabError):  # an unreadable lab must not hide the other exercises
-        if attempt.step_of(active) is last:
-            return _checks_passed(last, attempt.marks(active, console)[0])
-    return False
+def _finished(attempts: Mapping[str, Attempt], console: Console) -> set[str]:
+    """Return the exercises whose last step is done, even if `ex check` was not run."""
+    finished = set()
+    for name, active in attempts.items():
+        last = active.exercise.steps[-1]
+        with suppress(LabError):  # an unreadable lab must not hide the other exercises
+            if attempt.is_complete(active) or (
+                attempt.step_of(active) is last
+                and attempt.marks(active, console)[0].is_done(last)
+            ):
+                finished.add(name)
+    return finished
 
 
-def _recommend(console: Console, *, after_level: bool = False) -> None:
+def _recommend(begun: Container[str], finished: set[str], console: Console) -> None:
     """Offer the easiest unfinished exercise whose prerequisites are finished."""
-    attempts = attempt.begun()
-    finished = {
-        name for name, begun in attempts.items() if _is_finished(begun, console)
-    }
-    if after_level:
-        levels.recommend_level(finished, console)
-        return
     exercises = [library.find(str(path)) for path in library.files()]
     remaining = [exercise for exercise in exercises if exercise.id not in finished]
     unfinished = {exercise.id for exercise in remaining}
     ready = [
         exercise for exercise in remaining if unfinished.isdisjoint(exercise.requires)
     ] or remaining
-    ready.sort(key=lambda exercise: exercise.id not in attempts)  # begun ones first
+    ready.sort(key=lambda exercise: exercise.id not in begun)  # begun ones first
     if ready:
         console.print(Text("ex.ls.next", {"id": ready[0].id}))
     else:
@@ -131,7 +114,12 @@ def _print_ending(active: Attempt, console: Console) -> None:
         console.print(Text("ex.after.code"))
     elif attempt.is_complete(active):
         console.print(Text("ex.after.last", params))
-        _recommend(console, after_level=bool(active.exercise.puzzle))
+        attempts = attempt.begun()
+        finished = _finished(attempts, console)
+        if active.exercise.puzzle:
+            levels.recommend_level(finished, console)
+        else:
+            _recommend(attempts, finished, console)
     else:
         console.print(Text("ex.after.skipped", params))
 
@@ -186,7 +174,7 @@ def _drop_done_commands(
     """Return the step with only the commands that are still to be run."""
     if not step.needs_lab or not any(map(is_action, records)):
         return step
-    left = progress([split_command(line, variables) for line in step.do], records).left
+    left = progress(split_commands(step.do, variables), records).left
     return step._replace(do=step.do[len(step.do) - len(left) :])
 
 
@@ -232,9 +220,8 @@ def check(console: Console) -> int:
     step_marks = marks.of(step.id)
     window = split(active.exercise, records)[step.id]
     blocked = None
-    if not step.puzzle and not _checks_passed(step, marks):
-        lab_is_up = attempt.has_lab(active, console)
-        blocked = obstacle(active, step, window, marks.variables, lab_is_up=lab_is_up)
+    if not step.puzzle and not marks.is_done(step):
+        blocked = obstacle(active, step, window, marks.variables, console)
     if console.quiet:
         from labctl.classroom.reports.documents import document
 
@@ -253,7 +240,7 @@ def check(console: Console) -> int:
     show_marks(step_marks, marks, evidence, console)
     if any(item.name.startswith("e") for item in evidence.values()):
         console.print(Text("ex.evidence.how", {"lab": lab_option(active.lab)}))
-    if step.puzzle and not _checks_passed(step, marks):
+    if step.puzzle and not marks.is_done(step):
         console.print(Text("level.how", {"par": step.puzzle.par}))
         return ASKED_FALSE
     if not blocked:
@@ -281,7 +268,7 @@ def check(console: Console) -> int:
 def advance(console: Console, *, skip: bool) -> int:
     """Go to the next step, once this one is done or skipped."""
     active, step, marks, records = attempt.current_state(console)
-    if _checks_passed(step, marks):
+    if marks.is_done(step):
         attempt.finish(active, step, records)
     elif not skip:
         check(console)
@@ -324,10 +311,8 @@ def solve(console: Console, *, sure: bool) -> None:
         raise LabError.of("ex.solve.predict", CONFLICT, hint="ex.solve.hint")
     if not events:
         attempt.note(active, SolutionShown(step.id, ""))
-    for command in step.solution:
-        line = as_typed(
-            active.exercise, split_command(command, marks.variables), active.lab
-        )
+    for command in split_commands(step.solution, marks.variables):
+        line = as_typed(active.exercise, command, active.lab)
         console.print(Text("ex.solve", {"command": line}))
     print_text(console, step.explain, marks.variables, "ex.explain")
 
@@ -355,14 +340,9 @@ def submit(destination: Path | None, console: Console, student: str = "") -> int
     console.print(Text("ex.submitted", {"path": path, "events": len(records)}))
     if active.student == DEFAULT_STUDENT:
         console.print(Text("ex.unnamed"))
-    if not _checks_passed(exercise.steps[-1], marks):
+    if not marks.is_done(exercise.steps[-1]):
         console.print(Text("ex.unfinished"))
     return DONE
-
-
-def _checks_passed(step: Step, marks: Marks) -> bool:
-    names = {f"{step.id}/{check.id}" for check in step.checks}
-    return all(mark.passed is True for mark in marks.marks if mark.id in names)
 
 
 def _unused_path(path: Path, active: Attempt) -> Path:

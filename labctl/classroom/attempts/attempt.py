@@ -39,10 +39,11 @@ from labctl.classroom.journal import (
     StepBegan,
     StepDone,
     StudentNamed,
+    came_last,
     events_of,
-    is_journal_record,
     is_paused,
     is_sealed,
+    lab_events,
     later_name,
     read_records,
     sealed,
@@ -181,20 +182,19 @@ def _create(options: StartOptions, folder: Path, origin: Origin) -> Attempt:
     exercise = library.attempted(name, variant, origin, student_seed)
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
-    path = str(Path(name).absolute()) if is_file_name(name) else ""
-    began_ms = time.time() * 1000
-    old_run_ids = [run_id(run) for run in saved_paths()]
-    attempt = Attempt(exercise, student, lab, began_ms, path, [], old_run_ids, origin)
-    head = {"exercise": exercise.id, "variant": variant, "student": attempt.student}
-    head |= {"lab": lab, "path": path}
-    history = {
-        "began_ms": began_ms,
-        "earlier_runs": old_run_ids,
+    head = {
+        "exercise": exercise.id,
+        "variant": variant,
+        "student": student,
+        "lab": lab,
+        "path": str(Path(name).absolute()) if is_file_name(name) else "",
+        "began_ms": time.time() * 1000,
+        "earlier_runs": [run_id(run) for run in saved_paths()],
         "origin": origin._asdict(),
     }
-    document = json.dumps({**head, **history})
-    folder.joinpath("attempt.json").write_text(document, encoding="utf-8")
+    folder.joinpath("attempt.json").write_text(json.dumps(head), encoding="utf-8")
     folder.joinpath(FILE).touch()
+    attempt = _read(folder)
     if exercise.files:
         _copy_files(attempt)
     note(attempt, StepBegan(exercise.id, exercise.steps[0].id, ""))
@@ -384,30 +384,23 @@ def records(attempt: Attempt, console: Console) -> list[Record]:
     """
     if attempt.exercise.tracks:  # the student's code is checked without a lab
         return list(attempt.journal)
-    if is_finished(attempt.journal):
-        return merged(_kept_records(attempt), attempt.journal)
-    return _all_records(attempt, console)
+    is_working = not (is_finished(attempt.journal) or is_paused(attempt.journal))
+    return _all_records(attempt, console, newer=is_working)
 
 
-def _kept_records(attempt: Attempt) -> Sequence[Record]:
+def _all_records(attempt: Attempt, console: Console, *, newer: bool) -> list[Record]:
+    """Return the journal and the kept records; with `newer`, the lab's later ones."""
     path = attempt.folder / EVIDENCE_FILE
-    return load(path).records if path.exists() else ()
-
-
-def _all_records(attempt: Attempt, console: Console) -> list[Record]:
-    past_records = _kept_records(attempt)
-    if is_paused(attempt.journal):
-        return merged(past_records, attempt.journal)
-    known = {record.id for record in past_records}
-    new_records = [
-        record for record in _lab_records(attempt, console) if record.id not in known
-    ]
-    return merged([*past_records, *new_records], attempt.journal)
+    kept = load(path).records if path.exists() else ()
+    kept_ids = {record.id for record in kept}
+    recorded = _lab_records(attempt, console) if newer else []
+    later = [record for record in recorded if record.id not in kept_ids]
+    return merged([*kept, *later], attempt.journal)
 
 
 def pause(attempt: Attempt, console: Console) -> None:
     """Pause the attempt: save the lab's events so far, and ignore later ones."""
-    keep(attempt, _all_records(attempt, console))
+    keep(attempt, _all_records(attempt, console, newer=not is_paused(attempt.journal)))
     note(attempt, AttemptPaused())
 
 
@@ -437,12 +430,7 @@ def is_complete(attempt: Attempt) -> bool:
 
 def is_finished(journal: Sequence[Record]) -> bool:
     """Return whether the step that was begun last is done."""
-    steps = [
-        record.event
-        for record in journal
-        if isinstance(record.event, StepBegan | StepDone)
-    ]
-    return bool(steps) and isinstance(steps[-1], StepDone)
+    return came_last(StepDone, StepBegan, journal)
 
 
 def finish(attempt: Attempt, step: Step, recording: Sequence[Record]) -> None:
@@ -454,10 +442,8 @@ def finish(attempt: Attempt, step: Step, recording: Sequence[Record]) -> None:
 
 def keep(attempt: Attempt, recording: Sequence[Record]) -> None:
     """Save the lab's events in the attempt's folder."""
-    if lab_records := tuple(
-        record for record in recording if not is_journal_record(record)
-    ):
-        write(attempt.folder / EVIDENCE_FILE, lab_records)
+    if lab_records := lab_events(recording):
+        write(attempt.folder / EVIDENCE_FILE, tuple(lab_records))
 
 
 def _lab_records(attempt: Attempt, console: Console) -> list[Record]:

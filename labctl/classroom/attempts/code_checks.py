@@ -48,12 +48,11 @@ def record_and_show(console: Console, source: Source, report: Report) -> None:
         console.print(_other_step(active, track))
         return
     marks, _ = attempt.marks(active, console)
-    step_marks = marks.of(step.id)
-    show_marks(step_marks, marks, {}, console)
+    show_marks(marks.of(step.id), marks, {}, console)
     if _counts_earlier_file(step, marks, report):
         console.print(Text("ex.code.earlier"))
     show_sum(marks, console)
-    if all(mark.passed for mark in step_marks):
+    if marks.is_done(step):
         console.print(Text("ex.next-action", {"command": "labctl ex check"}))
 
 

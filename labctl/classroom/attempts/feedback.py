@@ -128,14 +128,21 @@ def hint_offer(attempt: Attempt, step: Step) -> Text:
 
 def show_head(exercise: Exercise, console: Console, step: Step | None = None) -> None:
     """Print the exercise's title and the step's number."""
-    params: dict[str, object] = {"title": exercise.title.render(console.lang, {})}
-    params |= {"id": exercise.id, "steps": len(exercise.steps)}
-    if step is None:
-        params |= {"level": exercise.level, "minutes": exercise.minutes}
-        console.print(Text("ex.head", params))
-        return
-    params["number"] = [other.id for other in exercise.steps].index(step.id) + 1
-    console.print(Text("ex.head.step", params))
+    params = heading_params(exercise, console.lang)
+    if step is not None:
+        params["number"] = [other.id for other in exercise.steps].index(step.id) + 1
+    console.print(Text("ex.head.step" if step else "ex.head", params))
+
+
+def heading_params(exercise: Exercise, lang: str) -> dict[str, object]:
+    """Return the text parameters that introduce an exercise."""
+    return {
+        "id": exercise.id,
+        "title": exercise.title.render(lang, {}),
+        "level": exercise.level,
+        "minutes": exercise.minutes,
+        "steps": len(exercise.steps),
+    }
 
 
 def show_question(

@@ -4,7 +4,7 @@ from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.feedback import answer_form, as_typed
 from labctl.classroom.attempts.obstacles import obstacle
-from labctl.classroom.attempts.progress import actions_of
+from labctl.classroom.attempts.progress import Command, actions_of
 from labctl.classroom.exercises.exercise import Step
 from labctl.classroom.journal import CommandGiven, SolutionShown, events_of
 from labctl.classroom.levels import terminal as levels
@@ -58,22 +58,17 @@ def next_action(active: Attempt, console: Console) -> str:
     questions = attempt.unanswered(active, step)
     if questions and _can_predict(active, window):
         return answer_form(step, questions[0])
-    lab_is_up = attempt.has_lab(active, console)
-    blocked = obstacle(active, step, window, marks.variables, lab_is_up=lab_is_up)
+    blocked = obstacle(active, step, window, marks.variables, console)
     if blocked.cause.key != "blocked.remaining":
         return _CHECK
-    remaining = list(blocked.repair)
-    if (
-        remaining
-        and not actions_of(remaining[0])
-        and _just_given(active, step, remaining[0][1])
-    ):
-        del remaining[
-            0
-        ]  # it leaves no event, so only the command shows that it was run
+    remaining = blocked.repair
+    if remaining and _was_just_run(active, step, remaining[0]):
+        remaining = remaining[1:]
     return as_typed(active.exercise, remaining[0], active.lab) if remaining else _CHECK
 
 
-def _just_given(active: Attempt, step: Step, verb: str) -> bool:
+def _was_just_run(active: Attempt, step: Step, command: Command) -> bool:
+    """Return whether a command that leaves no event was the student's last one."""
     events = events_of(CommandGiven, attempt.journal_of_step(active))
-    return bool(events) and not step.exhibits and events[-1].words[0] == verb
+    is_last = bool(events) and events[-1].words[0] == command[1]
+    return is_last and not step.exhibits and not actions_of(command)

@@ -4,12 +4,13 @@ from collections.abc import Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.classroom.attempts.attempt import Attempt
+from labctl.classroom.attempts.attempt import Attempt, has_lab
 from labctl.classroom.attempts.progress import Command, Progress, actions_of, progress
-from labctl.classroom.exercises.exercise import Step, Variables, split_command
+from labctl.classroom.exercises.exercise import Step, Variables, split_commands
 from labctl.classroom.journal import StepBegan, StepDone, events_of
 from labctl.classroom.scoring.marking import Window
 from labctl.classroom.scoring.verdicts import is_action
+from labctl.console.console import Console
 from labctl.events.lab_events import FaultSet, LabOpened, NodeEnded, VerbGiven
 from labctl.execution.declaration import names_of
 from labctl.i18n.quoting import join_command
@@ -35,15 +36,10 @@ class Obstacle(NamedTuple):
 
 
 def obstacle(
-    active: Attempt,
-    step: Step,
-    window: Window,
-    variables: Variables,
-    *,
-    lab_is_up: bool,
+    active: Attempt, step: Step, window: Window, variables: Variables, console: Console
 ) -> Obstacle:
     """Return the first problem that blocks an unfinished step."""
-    commands = [split_command(line, variables) for line in step.do]
+    commands = split_commands(step.do, variables)
     if step.track:
         cause = Text("blocked.code", {"track": step.track})
         is_new = not Path(f"{step.track}.py").exists()
@@ -52,6 +48,7 @@ def obstacle(
         return Obstacle(Text("blocked.remaining"), commands)
     if window.rebuilding:
         return Obstacle(Text("blocked.interrupted"))
+    lab_is_up = has_lab(active, console)
     if step.starts_lab and not events_of(LabOpened, window.records):
         return _not_started(commands, window, lab_is_up=lab_is_up)
     if not lab_is_up:
@@ -66,9 +63,7 @@ def obstacle(
         sizes = {"has": len(window.cluster.peers), "needs": len(step.brings_up)}
         return Obstacle(Text("blocked.size", sizes))
     step_progress = progress(commands, window.records)
-    setup_commands = [
-        split_command(line, variables) for line in active.exercise.preparation(step)
-    ]
+    setup_commands = split_commands(active.exercise.preparation(step), variables)
     if down_sids := _unplanned_down_nodes(window, [*setup_commands, *commands]):
         start = ("labctl", "start", *map(str, down_sids))
         untouched = all(act.verb in _stop_commands() for act in step_progress.stray)
@@ -164,8 +159,6 @@ def _unplanned_down_nodes(
                 )
             case NodeEnded(sid=sid, how="died"):
                 stopped.add(sid)
-            case _:
-                pass
     return tuple(
         sid
         for sid, peer in window.cluster.peers.items()

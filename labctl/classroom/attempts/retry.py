@@ -6,7 +6,7 @@ from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.feedback import show_step
 from labctl.classroom.attempts.progress import Command
-from labctl.classroom.exercises.exercise import split_command
+from labctl.classroom.exercises.exercise import split_commands
 from labctl.classroom.journal import StepRetried
 from labctl.cluster.lab import open_lab
 from labctl.console.console import Console
@@ -26,10 +26,7 @@ def retry(perform: Callable[[Command], None], console: Console, *, sure: bool) -
         raise LabError.of(
             "ex.retry.done", CONFLICT, id=active.path or active.exercise.id
         )
-    commands = [
-        split_command(line, marks.variables)
-        for line in active.exercise.preparation(step)
-    ]
+    commands = split_commands(active.exercise.preparation(step), marks.variables)
     if commands and "--config" not in commands[0]:
         commands[0] += _runtime_and_port_options(active, records, console)
     if active.lab_is_up and step.needs_lab:

@@ -2,7 +2,7 @@
 
 import re
 import shlex
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from hashlib import sha256
 from pathlib import Path
 from typing import Any, NamedTuple
@@ -230,6 +230,11 @@ class Exercise(NamedTuple):
         return {step.track for step in self.steps if step.track}
 
     @property
+    def can_be_simulated(self) -> bool:
+        """Whether the exercise's file lists the simulator among its runtimes."""
+        return "sim" in self.runtimes
+
+    @property
     def scoring(self) -> str:
         """The scoring mode: the value of the file's `predict` key."""
         return "correctness" if self.correct_only else "participation"
@@ -303,6 +308,11 @@ def split_command(command: str, variables: Variables) -> list[str]:
     except ValueError:  # an unclosed quote, which `ex lint` reports
         words = command.split()
     return [fill(word, variables) for word in words]
+
+
+def split_commands(lines: Iterable[str], variables: Variables) -> list[list[str]]:
+    """Split each of these commands into arguments."""
+    return [split_command(line, variables) for line in lines]
 
 
 def placeholders_in(text: str) -> list[str]:

@@ -14,7 +14,7 @@ from labctl.classroom.grader.code import SubmittedFile, confirm
 from labctl.classroom.grader.conduct import Conduct, conduct_of, fingerprints
 from labctl.classroom.grader.limits import TooSlow, cpu_limit
 from labctl.classroom.grader.rerun import verify
-from labctl.classroom.journal import is_journal_record
+from labctl.classroom.journal import is_journal_record, lab_events
 from labctl.classroom.lms.downloads import SubmissionFile, file_on_disk, uploader_of
 from labctl.classroom.scoring import bounds
 from labctl.classroom.scoring.mark import Mark
@@ -154,8 +154,7 @@ def _grade_submission(
     fresh: int | None,
 ) -> Graded:
     journal = [record for record in submission.records if is_journal_record(record)]
-    lab = [record for record in submission.records if not is_journal_record(record)]
-    records = merged(lab, journal)
+    records = merged(lab_events(submission.records), journal)
     bounds.check(records)
     marks = mark(exercise, records, submission.seed)
     reason = None if submission.intact else Text("sub.changed")

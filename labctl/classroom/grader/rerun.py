@@ -80,7 +80,7 @@ def repeatable(exercise: Exercise) -> bool:
     """
     commands = [command for step in exercise.steps for command in step.solution]
     typed = all(_rerun_mode(command.split()[1]) != "never" for command in commands)
-    return typed and not exercise.files and "sim" in exercise.runtimes
+    return typed and not exercise.files and exercise.can_be_simulated
 
 
 def _rerun_mode(name: str) -> str:

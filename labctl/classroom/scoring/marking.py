@@ -71,6 +71,10 @@ class Marks(NamedTuple):
             if mark.kind == CHECK and not (mark.passed or mark.recorded == "passed")
         }
 
+    def is_done(self, step: Step) -> bool:
+        """Return whether all checks of the step have passed."""
+        return step.id not in self.unfinished_steps()
+
     def of(self, step: str) -> list[Mark]:
         """Return the scored items of one step."""
         return [mark for mark in self.marks if mark.id.partition("/")[0] == step]

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator, Sequence
 from itertools import pairwise
 from typing import NamedTuple
 
-from labctl.classroom.journal import is_journal_record
+from labctl.classroom.journal import is_journal_record, lab_events
 from labctl.classroom.scoring.mark import Mark
 from labctl.events.lab_events import LabOpened
 from labctl.events.recording import Recording
@@ -61,7 +61,7 @@ class Moment(NamedTuple):
 def numbers(records: Sequence[Record]) -> dict[str, int]:
     """Return the number (the N of eN) of every lab event, by record id."""
     return {
-        record.id: number for number, record in enumerate(_lab_events(records), start=1)
+        record.id: number for number, record in enumerate(lab_events(records), start=1)
     }
 
 
@@ -71,7 +71,7 @@ def moments(
     """Return the key event for each item that lost points, keyed by item id."""
     lost_moments: dict[str, Moment] = {}
     number_of = numbers(records)
-    runs = list(_split_by_lab(_lab_events(records)))
+    runs = list(_split_by_lab(lab_events(records)))
     ends = _last_event_numbers(records)
     for mark in marks:
         if mark.passed is False:
@@ -98,10 +98,6 @@ def _split_by_lab(records: Sequence[Record]) -> Iterator[tuple[int, Recording]]:
             start,
             Recording("", tuple(records[start:end]), opened.voters, opened.observers),
         )
-
-
-def _lab_events(records: Sequence[Record]) -> list[Record]:
-    return [record for record in records if not is_journal_record(record)]
 
 
 def _last_event_numbers(records: Sequence[Record]) -> dict[str, int]:
