@@ -1,6 +1,7 @@
 """`labctl grade`: grade submissions, folders and LMS downloads, and report."""
 
-from collections.abc import Sequence
+from collections import defaultdict
+from collections.abc import Iterator, Sequence
 from contextlib import redirect_stdout
 from pathlib import Path
 from typing import NamedTuple
@@ -130,17 +131,13 @@ def _not_graded(file: Skipped) -> Text:
     return Text("grade.skipped", {"file": file.name, "why": file.why})
 
 
-def _scoring_rules(graded: Sequence[Graded]) -> list[Text]:
-    exercises = [result.marks.exercise for result in graded if result.marks]
-    exercises = [exercise for exercise in exercises if not exercise.tracks]
-    rules = []
-    for scoring in sorted({exercise.scoring for exercise in exercises}):
-        ids = sorted(
-            {exercise.id for exercise in exercises if exercise.scoring == scoring}
-        )
-        params = {"ids": tuple(ids), "rule": Text(f"scoring.{scoring}")}
-        rules.append(Text("grade.scoring", params))
-    return rules
+def _scoring_rules(graded: Sequence[Graded]) -> Iterator[Text]:
+    ids_by_rule: dict[str, set[str]] = defaultdict(set)
+    for result in graded:
+        if result.marks and not (exercise := result.marks.exercise).tracks:
+            ids_by_rule[exercise.scoring_rule.key].add(exercise.id)
+    for rule, ids in sorted(ids_by_rule.items()):
+        yield Text("grade.scoring", {"ids": tuple(sorted(ids)), "rule": Text(rule)})
 
 
 def _print_all(

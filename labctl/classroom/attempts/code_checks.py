@@ -52,7 +52,7 @@ def record_and_show(console: Console, source: Source, report: Report) -> None:
     if _counts_earlier_file(step, marks, report):
         console.print(Text("ex.code.earlier"))
     show_sum(marks, console)
-    if marks.is_done(step):
+    if all(mark.passed for mark in marks.of(step.id)):
         console.print(Text("ex.next-action", {"command": "labctl ex check"}))
 
 

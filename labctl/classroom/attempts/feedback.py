@@ -203,9 +203,8 @@ def show_marks(
             console.print(message)
         if mark.reply is not None:
             print_text(console, mark.reply, marks.variables, "ex.reply")
-        for name in mark.evidence[:_EVIDENCE_SHOWN_MAX]:
-            if name in evidence and (item := evidence[name]).words:
-                console.print(Text("ex.evidence", item._asdict()))
+        for item in described(mark.evidence[:_EVIDENCE_SHOWN_MAX], evidence):
+            console.print(Text("ex.evidence", item._asdict()))
         if moments and (moment := moments.get(mark.id)):
             if moment.never:
                 console.print(Text("moment.never", {"event": moment.name}))
@@ -266,10 +265,14 @@ def evidence_of(
     for cluster, record, _ in replay_states(records):
         if record.id in cited_ids:
             name = f"e{numbers[record.id]}" if record.id in numbers else ""
-            evidence[record.id] = Evidence(
-                name, _describe_event(cluster, record, console)
-            )
+            description = _describe_event(cluster, record, console)
+            evidence[record.id] = Evidence(name, description)
     return evidence
+
+
+def described(ids: Sequence[str], evidence: Mapping[str, Evidence]) -> list[Evidence]:
+    """Return the evidence for these event ids, without events that have no text."""
+    return [item for item in map(evidence.get, ids) if item and item.words]
 
 
 def _describe_event(cluster: ClusterState, record: Record, console: Console) -> str:

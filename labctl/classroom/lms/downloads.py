@@ -83,7 +83,8 @@ class Downloads(AbstractContextManager["Downloads"]):
         self.skipped: list[Skipped] = []
         self._paths_label = ", ".join(map(str, paths))
         self._inner_bytes = 0
-        with ExitStack() as self._archives:  # closes them if this fails
+        with ExitStack() as archives:  # it closes them if this fails
+            self._archives = archives
             for path in dict.fromkeys(paths):
                 self._add_path(path, alone=len(paths) == 1)
             if len(self.found) > FILES_MAX:
@@ -91,7 +92,7 @@ class Downloads(AbstractContextManager["Downloads"]):
                 raise LabError.of(
                     "grade.many", USAGE, "", path=self._paths_label, **counts
                 )
-            self._archives = self._archives.pop_all()
+            self._archives = archives.pop_all()
 
     def __exit__(self, *_: object) -> None:
         """Close the archives."""

@@ -39,9 +39,8 @@ class Gradebook:
         self.misnamed = 0  # files signed by another student than their uploader
         self.maxima: dict[str, float] = {}  # by exercise
         self._directory = Directory(roster)
-        self._rows = {
-            student.line: Row(student, {}, [], []) for student in roster.students
-        }
+        self.rows = [Row(student, {}, [], []) for student in roster.students]
+        self._rows = {row.student.line: row for row in self.rows}
         for result in graded:
             self._assign(result)
         for file in skipped:
@@ -52,11 +51,6 @@ class Gradebook:
         self.exercises = sorted(self.maxima)
         for row in self.rows:
             self._add_row_remarks(row)
-
-    @property
-    def rows(self) -> list[Row]:
-        """The rows, in the roster's order."""
-        return list(self._rows.values())
 
     def _assign(self, result: Graded) -> None:
         if result.marks:
@@ -105,11 +99,7 @@ class Gradebook:
                 row.remarks.append(Text("book.several", params))
         damaged = {self._exercise_of(result) for result in row.damaged}
         handed_in = {*row.files, *damaged}
-        if absent_ids := tuple(
-            exercise_id
-            for exercise_id in self.exercises
-            if exercise_id not in handed_in
-        ):
+        if absent_ids := tuple(sorted(self.maxima.keys() - handed_in)):
             # A damaged file that names no exercise may be any of these.
             key = "book.unscored" if "" in damaged else "book.missing"
             row.remarks.append(Text(key, {"ids": absent_ids}))
@@ -141,6 +131,7 @@ def render(book: Gradebook, layout: str, lang: str) -> str:
     """Return the gradebook as CSV in the given LMS layout."""
     canvas = layout == "canvas"
     headings = [text(Text(f"book.{name}"), lang) for name in ("total", "remarks")]
+    columns = [kind for kind in book.roster.headings if kind != "status"]
     if canvas:
         maxima = [f"{book.maxima[name]:g}" for name in book.exercises]
         identity = ["Student", "ID", "SIS User ID", "SIS Login ID", "Section"]
@@ -149,18 +140,13 @@ def render(book: Gradebook, layout: str, lang: str) -> str:
             ["Points Possible", "", "", "", "", *maxima, _READ_ONLY, _READ_ONLY],
         ]
     else:
-        identity = [
-            safe_cell(book.roster.headings[kind])
-            for kind in _identity_columns(book.roster)
-        ]
+        identity = [safe_cell(book.roster.headings[kind]) for kind in columns]
         table = [[*identity, *book.exercises, *headings]]
     for row in book.rows:
         if canvas:
             identity = _canvas_identity(row.student, book.roster)
         else:
-            identity = [
-                row.student.get(kind) for kind in _identity_columns(book.roster)
-            ]
+            identity = [row.student.get(kind) for kind in columns]
         scores = book.scores(row)
         missing = "" if canvas else "-"  # how each of them writes "no grade"
         cells = [missing if score is None else f"{score:g}" for score in scores]
@@ -170,10 +156,6 @@ def render(book: Gradebook, layout: str, lang: str) -> str:
     out = io.StringIO()
     csv.writer(out, lineterminator="\n").writerows(table)
     return _BYTE_ORDER_MARK + out.getvalue()
-
-
-def _identity_columns(roster: Roster) -> list[str]:
-    return [kind for kind in roster.headings if kind != "status"]
 
 
 def _canvas_identity(student: Student, roster: Roster) -> list[str]:

@@ -4,7 +4,7 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from labctl.classroom.attempts.feedback import Evidence, compared, outcome
+from labctl.classroom.attempts.feedback import Evidence, compared, described, outcome
 from labctl.classroom.exercises.exercise import Variables
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.lms.downloads import Skipped
@@ -65,11 +65,8 @@ def _graded_mark_entry(mark: Mark, result: Graded, lang: str) -> dict[str, Any]:
     """Return a scored item as JSON, with its evidence and a command to draw it."""
     entry = _mark_entry(mark, result.variables, lang)
     entry["rationale"] = reasons(mark, result, lang)
-    entry["events"] = [
-        {"event": shown.name, "words": shown.words}
-        for name in mark.evidence
-        if (shown := result.evidence.get(name)) is not None and shown.words
-    ]
+    events = described(mark.evidence, result.evidence)
+    entry["events"] = [{"event": item.name, "words": item.words} for item in events]
     if moment := result.moments.get(mark.id):
         entry["moment"] = {"event": moment.name, "command": moment.command}
     if mark.rerun:
@@ -117,11 +114,8 @@ def rationale(
 ) -> str:
     """Explain a score: the prediction, the observation and the rule."""
     parts = [text(message, lang).strip() for message in outcome(mark, lang)]
-    parts += [
-        ": ".join(filter(None, shown))  # a log that was read has no number
-        for name in mark.evidence
-        if (shown := evidence.get(name)) and shown.words
-    ]
+    for name, description in described(mark.evidence, evidence):
+        parts.append(f"{name}: {description}" if name else description)
     parts += [
         wording.render(lang, variables).strip()
         for wording in (mark.reply, mark.rule)
