@@ -176,7 +176,7 @@ def _create(options: StartOptions, folder: Path, origin: Origin) -> Attempt:
                 last.origin.personal and last.begun_as != DEFAULT_STUDENT
             )
     student = student or DEFAULT_STUDENT
-    version = library.newest_version(name, personal=personal)
+    version = library.find(name, personal=personal).version
     origin = origin._replace(version=version, personal=personal, seed=seed)
     student_seed = origin.seed_for(student, folder.name)
     exercise = library.attempted(name, variant, origin, student_seed)

@@ -270,10 +270,10 @@ class Exercise(NamedTuple):
             if not previous.exhibits
             for line in previous.do
         ]
-        up_indexes = [
-            index for index, line in enumerate(lines) if line.startswith("labctl up")
-        ]
-        return lines[up_indexes[-1] :] if up_indexes else ["labctl up", *lines]
+        for index in reversed(range(len(lines))):
+            if lines[index].startswith("labctl up"):
+                return lines[index:]
+        return ["labctl up", *lines]
 
     def drawn(self, seed: int) -> dict[str, Any]:
         """Return the exercise variables that this seed selects."""

@@ -25,24 +25,16 @@ def code_files() -> list[Path]:
     return sorted(SHIPPED.glob("conf/exercises/code/*.yaml"), reverse=True)
 
 
-def find(name: str, variant: str = "") -> Exercise:
-    """Load the exercise with this id or path, without personalization."""
-    return _load_cached(
-        versions(path_of(name))[newest_version(name, personal=False)], variant
-    )
+def find(name: str, variant: str = "", *, personal: bool = False) -> Exercise:
+    """Load the version of an exercise, by id or path, that a new attempt would use.
 
-
-def newest_version(name: str, *, personal: bool) -> int:
-    """Return the exercise version to use for a new attempt.
-
-    Without a name or a seed, that is the newest non-personalized version.
+    Unless the attempt is `personal`, that is the newest version without cases.
     """
-    paths = versions(path_of(name))
-    if not personal:
-        for version in reversed(paths):
-            if not _load_cached(paths[version]).cases:
-                return version
-    return max(paths)
+    newest_first = [*reversed(versions(path_of(name)).values())]
+    suitable = (
+        path for path in newest_first if personal or not _load_cached(path).cases
+    )
+    return _load_cached(next(suitable, newest_first[0]), variant)
 
 
 def attempted(name: str, variant: str, origin: Origin, seed: int) -> Exercise:
@@ -58,10 +50,7 @@ def attempted(name: str, variant: str, origin: Origin, seed: int) -> Exercise:
 
 def has_cases(name: str) -> bool:
     """Return whether the exercise is personalized by the student's name."""
-    return (
-        _load_cached(versions(path_of(name))[newest_version(name, personal=True)]).cases
-        > 1
-    )
+    return find(name, personal=True).cases > 1
 
 
 def _load_cached(path: Path, variant: str = "", case: int = 0) -> Exercise:

@@ -64,28 +64,22 @@ def _apply_variant(data: Mapping[str, Any], variant: str, path: Path) -> dict[st
     """Return the exercise data with this variant's steps applied."""
     if not variant:
         return {**data, "variant": ""}
-    for entry in data.get("variants", ()):
-        if entry["id"] == variant:
-            branch_index = (
-                ids_of(data["steps"]).index(entry["from"]) if "from" in entry else 0
-            )
-            steps = [*data["steps"][:branch_index], *entry["steps"]]
-            misconceptions = data.get("misconceptions", ())
-            misconceptions = [
-                item
-                for item in misconceptions
-                if item["step"] in ids_of(steps[:branch_index])
-            ]
-            misconceptions += entry.get("misconceptions", ())
-            overrides = {
-                "steps": steps,
-                "misconceptions": misconceptions,
-                "variant": variant,
-            }
-            return {**data, **overrides, "title": entry["title"]}
     variant_ids = tuple(ids_of(data.get("variants", ())))
-    params = {"name": variant, "file": path, "known": variant_ids or "-"}
-    raise LabError(Text("ex.no-variant", params), Text("ex.none.hint"), NO_MATCH)
+    if variant not in variant_ids:
+        params = {"name": variant, "file": path, "known": variant_ids or "-"}
+        raise LabError(Text("ex.no-variant", params), Text("ex.none.hint"), NO_MATCH)
+    entry = data["variants"][variant_ids.index(variant)]
+    branch = ids_of(data["steps"]).index(entry["from"]) if "from" in entry else 0
+    shared_steps = data["steps"][:branch]
+    shared_ids = ids_of(shared_steps)
+    inherited = [m for m in data.get("misconceptions", ()) if m["step"] in shared_ids]
+    return {
+        **data,
+        "variant": variant,
+        "title": entry["title"],
+        "steps": [*shared_steps, *entry["steps"]],
+        "misconceptions": [*inherited, *entry.get("misconceptions", ())],
+    }
 
 
 def _parse_exercise(data: Mapping[str, Any], folder: Path) -> Exercise:
@@ -132,25 +126,7 @@ def _parse_step(data: Mapping[str, Any]) -> Step:
         do=tuple(data.get("do", ())),
         puzzle=_parse_puzzle(data["puzzle"]) if "puzzle" in data else None,
         solve=tuple(data.get("solve", ())),
-        questions=tuple(
-            Question(
-                id=entry["id"],
-                kind=entry["type"],
-                ask=_parse_text(entry["ask"]),
-                options=tuple(
-                    option_of(option)["id"] for option in entry.get("options", ())
-                ),
-                names=tuple(
-                    _parse_text(option_of(option))
-                    for option in entry.get("options", ())
-                ),
-                answer=entry.get("answer"),
-                basis=entry.get("basis", ""),
-                tolerance=entry.get("tolerance", 0),
-                points=entry.get("points", 1),
-            )
-            for entry in data.get("predict", ())
-        ),
+        questions=tuple(map(_parse_question, data.get("predict", ()))),
         captures=tuple(
             Capture(name, entry["match"], entry["take"], last, entry.get("after"))
             for name, entry in data.get("capture", {}).items()
@@ -177,6 +153,21 @@ def _parse_step(data: Mapping[str, Any]) -> Step:
             Simulated(bug, entry["breaks"], tuple(entry["do"]))
             for bug, entry in data.get("simulated", {}).items()
         ),
+    )
+
+
+def _parse_question(data: Mapping[str, Any]) -> Question:
+    options = [option_of(option) for option in data.get("options", ())]
+    return Question(
+        id=data["id"],
+        kind=data["type"],
+        ask=_parse_text(data["ask"]),
+        options=tuple(ids_of(options)),
+        names=tuple(map(_parse_text, options)),
+        answer=data.get("answer"),
+        basis=data.get("basis", ""),
+        tolerance=data.get("tolerance", 0),
+        points=data.get("points", 1),
     )
 
 

@@ -6,10 +6,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
-from labctl.classroom.exercises.exercise import (
-    Form,
-    placeholders_in,
-)
+from labctl.classroom.exercises.exercise import Form, placeholders_in
 from labctl.classroom.journal import KNOWN
 from labctl.i18n.text import Text
 from labctl.system.checked_yaml import CheckedYaml, Field
@@ -40,13 +37,10 @@ class ExerciseFile(CheckedYaml):
         self.warnings: list[Text] = []
         self.variables: set[str] = set()
         self.malformed = bool(self.errors)
-        for check in (
-            self._check_header,
-            self._check_steps,
-            self._check_variants,
-            self._check_misconceptions,
-        ):
-            self._run_check(check, (), self.data)
+        self._run_check(self._check_header, (), self.data)
+        self._run_check(self._check_steps, (), self.data)
+        self._run_check(self._check_variants, (), self.data)
+        self._run_check(self._check_misconceptions, (), self.data)
 
     def _run_check(
         self, check: Callable[[Field, Any], None], where: Field, data: Any
@@ -68,10 +62,9 @@ class ExerciseFile(CheckedYaml):
         self.errors.append(self.wrong(where, Text(key, params)))
 
     def _check_header(self, _where: Field, data: Any) -> None:
-        self.variables |= {
-            *data.get("vars", ()),
-            *(["files"] if "files" in data else []),
-        }
+        self.variables.update(data.get("vars", ()))
+        if "files" in data:
+            self.variables.add("files")
         names = {name for case in data.get("cases", ()) for name in case}
         self.variables |= names
         for location, case in _entries((), data, "cases"):
@@ -209,9 +202,7 @@ class ExerciseFile(CheckedYaml):
         if question["type"] != "text" and answer is None:
             self._add_error((*where, "answer"), "ex.schema.required")
         elif question["type"] == "choice" and not placeholders_in(str(answer)):
-            ids = tuple(
-                option_of(option)["id"] for option in question.get("options", ())
-            )
+            ids = tuple(ids_of(map(option_of, question.get("options", ()))))
             numbers = [str(number + 1) for number in range(len(ids))]
             if ids and str(answer).lower() not in (*map(str.lower, ids), *numbers):
                 reason = Text("ex.no-option", {"name": answer, "known": ids})
@@ -259,13 +250,10 @@ class ExerciseFile(CheckedYaml):
             return
         fields = EVENT_KINDS[event]._fields
         lists = _server_list_fields(EVENT_KINDS[event])
+        counts = [f"{field}.count" for field in lists]
         for name, value in pattern.items():
             location = (*where, name)
-            if name not in (
-                *_RECORD_FIELDS,
-                *fields,
-                *(f"{field}.count" for field in lists),
-            ):
+            if name not in (*_RECORD_FIELDS, *fields, *counts):
                 self._add_error(location, "ex.no-field", name=name, known=fields)
             if name in lists and isinstance(value, int):
                 reason = Text("ex.means", {"name": name, "number": value})
