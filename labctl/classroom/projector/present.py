@@ -16,7 +16,7 @@ from collections import Counter
 from contextlib import suppress
 from functools import cache
 from pathlib import Path
-from typing import NamedTuple
+from typing import Literal, NamedTuple
 
 from rich.cells import cell_len
 
@@ -50,13 +50,6 @@ from labctl.i18n.quoting import requote
 from labctl.i18n.text import Text
 from labctl.system.atomic import write_atomically
 
-SAY = "say"
-ASK = "ask"
-COUNT = "count"
-DO = "do"
-STORY = "story"
-REVEAL = "reveal"
-EXPLAIN = "explain"
 LINES_MAX = 7  # narration lines per page, so that a page fits in 24 rows
 BARS_MAX = 8
 _BAR_CELLS = 36
@@ -67,7 +60,7 @@ _TALLY_ENTRY = re.compile(r"(.+?)[ =:]+(\d{1,4})")
 class Page(NamedTuple):
     """A page of the presentation: its kind, its step, and its index in the step."""
 
-    kind: str
+    kind: Literal["say", "ask", "count", "do", "story", "reveal", "explain"]
     step: int
     part: int = 0
 
@@ -115,14 +108,14 @@ def pages_of(talk: Talk) -> list[Page]:
     pages = []
     for index, step in enumerate(talk.exercise.steps):
         numbers = range(len(step.questions))
-        pages.append(Page(SAY, index))
+        pages.append(Page("say", index))
         for part in numbers:
-            pages += [Page(ASK, index, part), Page(COUNT, index, part)]
+            pages += [Page("ask", index, part), Page("count", index, part)]
         lines = len(talk.stories.get(step.id, ()))
-        pages.append(Page(DO, index))
-        pages += [Page(STORY, index, n) for n in range(math.ceil(lines / LINES_MAX))]
-        pages += [Page(REVEAL, index, part) for part in numbers]
-        pages.append(Page(EXPLAIN, index))
+        pages.append(Page("do", index))
+        pages += [Page("story", index, n) for n in range(math.ceil(lines / LINES_MAX))]
+        pages += [Page("reveal", index, part) for part in numbers]
+        pages.append(Page("explain", index))
     return pages
 
 
@@ -178,9 +171,9 @@ def _histogram(talk: Talk, page: Page, position: Position, console: Console) -> 
     """Print the count of each prediction; on a reveal page, mark the correct one."""
     step = talk.exercise.steps[page.step]
     question = step.questions[page.part]
-    reveal = page.kind == REVEAL
+    reveal = page.kind == "reveal"
     counts = Counter(position.counted.get(f"{step.id}/{question.id}", {}))
-    counts.update(predicted(talk, step, question))
+    counts.update(predicted(talk, step.id, question.id))
     prompt = question.ask.render(console.lang, talk.variables)
     console.print(Text("ex.ask", {"ask": prompt}))
     if not counts:
@@ -228,14 +221,14 @@ def _fit_column(label: str) -> str:
 # --- predictions ----------------------------------------------------------------------
 
 
-def predicted(talk: Talk, step: Step, question: Question) -> Counter[str]:
+def predicted(talk: Talk, step_id: str, question_id: str) -> Counter[str]:
     """Count the predictions in the folder's submissions.
 
     A student who handed in twice counts once; files without a name count each.
     """
     latest: dict[str, str] = {}
     shown = talk.exercise
-    poll_key = (shown.id, shown.variant, str(shown.version), step.id, question.id)
+    poll_key = (shown.id, shown.variant, str(shown.version), step_id, question_id)
     if talk.folder is None:
         return Counter()
     paths = sorted(talk.folder.glob(SUBMISSION_NAME))
@@ -267,7 +260,7 @@ def _apply_entry(
     """Return the position after this input, or an error message."""
     if entry in ("", "b"):
         return position._replace(page=max(0, position.page + (-1 if entry else 1)))
-    if page.kind not in (ASK, COUNT):
+    if page.kind not in ("ask", "count"):
         return Text("present.not-here", {"entry": entry})
     step = talk.exercise.steps[page.step]
     question = step.questions[page.part]

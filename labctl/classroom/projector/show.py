@@ -15,7 +15,7 @@ from labctl.classroom.projector.talk import Talk, prepare_talk
 from labctl.console.console import Console
 from labctl.i18n.text import Text
 from labctl.web.http import HttpServer
-from labctl.web.serve import Address, listen, local_address
+from labctl.web.serve import Address, listen
 
 
 class Show(NamedTuple):
@@ -27,11 +27,10 @@ class Show(NamedTuple):
 
     def handed_in(self, poll: str) -> Counter[str]:
         """Count the predictions in the folder of submissions, if there is one."""
+        exercise_id, *step_and_question = poll.split("/")
         for talk in self.talks:
-            for step in talk.exercise.steps:
-                for question in step.questions:
-                    if poll == f"{talk.exercise.id}/{step.id}/{question.id}":
-                        return predicted(talk, step, question)
+            if talk.exercise.id == exercise_id:
+                return predicted(talk, *step_and_question)
         return Counter()
 
 
@@ -64,9 +63,7 @@ def serve(show: Show, host: str, port: int, console: Console, *, again: bool) ->
 
 async def _serve(polls: Polls, address: Address, console: Console) -> None:
     server = HttpServer(polls.respond)
-    port = await listen(server, address)
-    host = local_address() if address.host in ("0.0.0.0", "::") else address.host
-    link = f"http://[{host}]:{port}" if ":" in host else f"http://{host}:{port}"
+    link = address.link(await listen(server, address))
     polls.link = link if address.exposed else ""
     console.print(Text("slides.link", {"link": f"{link}/{polls.secret}"}))
     console.print(

@@ -1,6 +1,7 @@
 """An exercise performed in the simulator, ready to be shown to a class."""
 
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
@@ -46,17 +47,13 @@ class Talk(NamedTuple):
 def prepare_talk(exercise: Exercise, folder: Path | None) -> Talk:
     """Run the solution in the simulator; without it, the talk has no narration."""
     seed = seed_of(DEFAULT_STUDENT, exercise.id)
-    without_narration = Talk(
-        exercise, {**exercise.drawn(seed), "files": "…"}, {}, folder
-    )
-    if "sim" not in exercise.runtimes:
-        return without_narration
-    try:
-        records = perform(exercise, seed)
-    except LabError:
-        return without_narration
-    variables = mark(exercise, records, seed).variables
-    return Talk(exercise, variables, _narration_by_step(exercise, records), folder)
+    if exercise.can_be_simulated:
+        with suppress(LabError):
+            records = perform(exercise, seed)
+            variables = mark(exercise, records, seed).variables
+            narration = _narration_by_step(exercise, records)
+            return Talk(exercise, variables, narration, folder)
+    return Talk(exercise, {**exercise.drawn(seed), "files": "…"}, {}, folder)
 
 
 def _narration_by_step(

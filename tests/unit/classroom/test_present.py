@@ -13,10 +13,6 @@ from labctl.classroom.exercises.exercise import fill
 from labctl.classroom.exercises.load import load
 from labctl.classroom.projector import present
 from labctl.classroom.projector.present import (
-    ASK,
-    COUNT,
-    DO,
-    REVEAL,
     Page,
     Position,
     Talk,
@@ -144,7 +140,7 @@ def test_exercise_without_simulation_is_presented_without_narration() -> None:
     pages = present.pages_of(talk)
     assert present.STORY not in [page.kind for page in pages]
     console, output = terminal()
-    for page in (Page(ASK, 0), Page(COUNT, 0), Page(REVEAL, 0), Page(DO, 0)):
+    for page in (Page("ask", 0), Page("count", 0), Page("reveal", 0), Page("do", 0)):
         present._show_page(talk, page, Position("", 0, {}), console)
     assert "not simulated" in output.getvalue()
     assert "it was" not in output.getvalue()
@@ -156,6 +152,6 @@ def test_misconception_heading_shows_the_randomized_exercise_values():
     new = talk.variables["new"]
     console, output = terminal()
     position = Position("", 0, {"held/shown": {str(new): 3}})
-    present._show_page(talk, Page(REVEAL, 0, 1), position, console)
+    present._show_page(talk, Page("reveal", 0, 1), position, console)
     heading = console.text(Text("present.who-said", {"said": new}))
     assert heading.strip() in output.getvalue()
