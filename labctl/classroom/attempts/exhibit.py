@@ -55,7 +55,7 @@ def look(console: Console) -> None:
         for number, line in enumerate(lines, start=1):
             console.raw(f"{number:>4} {line}")
     if step.simulated:
-        parts = simulated(_selected_run(step, variables), active.seed)
+        parts = simulated(step.simulated[variables["bug"]], active.seed)
         path = active.folder / _RECORDING_FILE
         runs.write(path, tuple(record for part in parts for record in part.records))
         _show_parts(parts, console)
@@ -94,10 +94,10 @@ def revealed(
         for entry in reads:
             if entry.transition:
                 reason = entry.why.key.partition(".")[2] if entry.why else ""
-                change = LogChange(entry.node, entry.line.number, entry.key, reason, "")
-                events.append(change)
+                number = entry.line.number
+                events.append(LogChange(entry.node, number, entry.key, reason, ""))
     if step.simulated:
-        run = _selected_run(step, variables)
+        run = step.simulated[variables["bug"]]
         verdict = broken_guarantee(run, seed)
         if not verdict:
             raise LabError.of("stage.unbroken", NO_MATCH, bug=run.bug)
@@ -144,11 +144,6 @@ def broken_guarantee(run: Simulated, seed: int) -> str:
             stage.act(split_command(line, {})[1:])
         cluster = stage.box.machine(stage.box.folder)
         return cluster.verdict() if cluster else ""
-
-
-def _selected_run(step: Step, variables: Variables) -> Simulated:
-    """Return the simulated run whose planted bug was selected for this student."""
-    return next(run for run in step.simulated if run.bug == variables["bug"])
 
 
 def _current_exhibit(console: Console) -> tuple[Attempt, Step, Variables]:

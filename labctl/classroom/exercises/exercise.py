@@ -131,7 +131,7 @@ class Step(NamedTuple):
     hints: tuple[Hint, ...]
     explain: Bilingual
     logs: tuple[str, ...]  # third-party logs, relative to the exercise file
-    simulated: tuple[Simulated, ...]
+    simulated: Mapping[str, Simulated]  # by bug
     limit: Bilingual | None = None  # warns of a timeout that may expire
     puzzle: Puzzle | None = None
 

@@ -149,10 +149,10 @@ def _parse_step(data: Mapping[str, Any]) -> Step:
         explain=_parse_text(data.get("explain", "")),
         limit=_parse_text(data["limit"]) if "limit" in data else None,
         logs=tuple(data.get("logs", ())),
-        simulated=tuple(
-            Simulated(bug, entry["breaks"], tuple(entry["do"]))
+        simulated={
+            bug: Simulated(bug, entry["breaks"], tuple(entry["do"]))
             for bug, entry in data.get("simulated", {}).items()
-        ),
+        },
     )
 
 

@@ -111,28 +111,28 @@ def mark(
                 _unreached_mark(step, item) for item in step.questions + step.checks
             ]
             continue
+        _capture(step, window.records, variables, sources)
         step_state = StepState(
             window.records, window.cluster, variables, window.lab_records
         )
-        _capture(step, step_state, variables, sources)
         hints += _hint_cost(step, window.tries)
         checks = list(_mark_checks(step, step_state))
         if step.puzzle:
             checks = level_marks(step.puzzle, window.records, window.tries, checks)
         if exercise.waits_for_checks and not all(check.passed for check in checks):
-            step_state = _drop_captures(step, step_state)
+            # What an unfinished step has captured is not final.
+            captured = {capture.name for capture in step.captures}
+            final = {name: variables[name] for name in variables.keys() - captured}
+            step_state = step_state._replace(variables=final)
         for question in step.questions:
             prediction = _mark_prediction(
                 exercise, step, question, step_state, window.tries
             )
             if exercise.waits_for_checks and _is_unproven(step, question, checks):
                 prediction = prediction._replace(correct_answer="")
-            names = [
-                name
-                for name in placeholders_in(str(question.answer))
-                if name in step_state.variables
-            ]
-            shown = [sources[name] for name in names if name in sources]
+            known = sources.keys() & step_state.variables.keys()
+            names = placeholders_in(str(question.answer))
+            shown = [sources[name] for name in names if name in known]
             marks.append(prediction._replace(evidence=(*prediction.evidence, *shown)))
         marks += checks
     return Marks(exercise, variables, tuple(marks), hints)
@@ -251,13 +251,13 @@ def _hint_cost(step: Step, records: Sequence[Record]) -> float:
 
 def _capture(
     step: Step,
-    step_state: StepState,
+    records: Sequence[Record],
     variables: dict[str, Any],
     sources: dict[str, str],
 ) -> None:
     for capture in step.captures:
         try:
-            searched = _after_last_match(capture.after, step_state.records, variables)
+            searched = _after_last_match(capture.after, records, variables)
             candidates = list(matching(capture.pattern, searched, variables))
         except Unresolved:
             continue
@@ -267,17 +267,6 @@ def _capture(
             is_list = isinstance(value, tuple)
             sources[capture.name] = record.id
             variables[capture.name] = ",".join(map(str, value)) if is_list else value
-
-
-def _drop_captures(step: Step, step_state: StepState) -> StepState:
-    """Remove the variables captured by an unfinished step; they are not final."""
-    captured = {capture.name for capture in step.captures}
-    variables = {
-        name: fact
-        for name, fact in step_state.variables.items()
-        if name not in captured
-    }
-    return step_state._replace(variables=variables)
 
 
 def _after_last_match(

@@ -74,11 +74,9 @@ def _evaluate(form: Form, step_state: StepState) -> Verdict:
     ((kind, spec),) = form.items()
     match kind:
         case "eventually":
-            record = _first_match(spec, step_state)
-            return Verdict(record is not None, (record.id,) if record else ())
+            return _sequence([spec], step_state)
         case "never":
-            record = _first_match(spec, step_state)
-            return Verdict(record is None, (record.id,) if record else ())
+            return _evaluate({"not": {"eventually": spec}}, step_state)
         case "sequence":
             return _sequence(spec, step_state)
         case "count":
@@ -105,12 +103,10 @@ def _evaluate(form: Form, step_state: StepState) -> Verdict:
 def _code(spec: Any, step_state: StepState) -> Verdict:
     """Check that the student's code passed a stage, in this or an earlier step."""
     for record in step_state.lab_records:
-        match record.event:
-            case CodeChecked(track=track, stages=stages) if track == spec["track"]:
-                if spec["stage"] in stages:
-                    return Verdict(passed=True, evidence=(record.id,))
-            case _:
-                pass
+        event = record.event
+        is_of_track = isinstance(event, CodeChecked) and event.track == spec["track"]
+        if is_of_track and spec["stage"] in event.stages:
+            return Verdict(passed=True, evidence=(record.id,))
     return Verdict(False if step_state.acted else None)
 
 
