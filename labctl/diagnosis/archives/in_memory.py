@@ -5,7 +5,7 @@ from dataclasses import dataclass
 from io import BytesIO
 from pathlib import Path, PurePosixPath
 
-from labctl.diagnosis.archives.members import ArchiveError, members, refused
+from labctl.diagnosis.archives.members import members, refused
 
 KEPT_MAX = 64 << 20  # bytes of one archive that are kept in memory
 
@@ -95,7 +95,7 @@ class LoadedArchive:
             self.files[path] = data = file.read(keep(path))
             kept_bytes += len(data)
             if kept_bytes > KEPT_MAX:
-                raise refused(archive, ArchiveError("unfolds", mb=KEPT_MAX >> 20).why)
+                raise refused(archive, "archive.unfolds", mb=KEPT_MAX >> 20)
             child = path
             for parent in path.parents:
                 self.folders.setdefault(parent, set()).add(child)

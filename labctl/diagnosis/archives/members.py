@@ -79,48 +79,40 @@ class _MemberFile(io.RawIOBase):
 def _archive_errors(archive: Path) -> Iterator[None]:
     try:
         yield
-    except ArchiveError as refusal:
-        raise refused(archive, refusal.why) from None
     except _READ_ERRORS as error:
         reason = getattr(error, "strerror", None) or str(error) or type(error).__name__
-        raise refused(archive, Text("as-is", {"text": reason})) from None
+        raise refused(archive, "as-is", text=reason) from None
 
 
-class ArchiveError(Exception):
-    """The reason why an archive is refused."""
-
-    def __init__(self, key: str, **params: object) -> None:
-        super().__init__(key)
-        self.why = Text(f"archive.{key}", params)
-
-
-def refused(archive: Path, why: Text) -> LabError:
-    """Return the error that names the archive and the cause."""
+def refused(archive: Path, key: str, **params: object) -> LabError:
+    """Return the error that names the archive; `key` is the text of the cause."""
+    why = Text(key, params)
     return LabError.of("archive.refused", NO_MATCH, archive=str(archive), why=why)
 
 
-def _safe_path(name: str) -> PurePosixPath:
+def _safe_path(archive: Path, name: str) -> PurePosixPath:
     """Return a member's path, refusing one that escapes the archive."""
     printable = "".join(c if c.isprintable() else "\ufffd" for c in name[:4096])
     path = PurePosixPath(printable.replace("\\", "/"))
     if path.is_absolute() or ".." in path.parts or ":" in (path.parts or ("",))[0]:
-        raise ArchiveError("outside", name=printable[:200])
+        raise refused(archive, "archive.outside", name=printable[:200])
     return path
 
 
-def _check_link(path: PurePosixPath, target: str) -> None:
+def _check_link(archive: Path, path: PurePosixPath, target: str) -> None:
     """Refuse a link that escapes the archive, even though none is followed."""
     depth = len(path.parts) - 1
     for part in PurePosixPath(target).parts:
         depth += {"..": -1, "/": -999}.get(part, 1)
         if depth < 0:
-            raise ArchiveError("outside", name=f"{path} → {target[:200]}")
+            raise refused(archive, "archive.outside", name=f"{path} → {target[:200]}")
 
 
 class _LimitedStream(io.RawIOBase):
     """A stream with a limit on how much can be read."""
 
-    def __init__(self, file: IO[bytes]) -> None:
+    def __init__(self, archive: Path, file: IO[bytes]) -> None:
+        self.archive = archive
         self.file = file
         self.total = 0
         self.allowed = _HEADER_MAX  # until the next file is reached
@@ -133,25 +125,25 @@ class _LimitedStream(io.RawIOBase):
         self.total += len(data)
         self.allowed -= len(data)
         if self.total > UNFOLDED_MAX:
-            raise ArchiveError("unfolds", mb=UNFOLDED_MAX >> 20)
+            raise refused(self.archive, "archive.unfolds", mb=UNFOLDED_MAX >> 20)
         if self.allowed < 0:
-            raise ArchiveError("headers", mb=_HEADER_MAX >> 20)
+            raise refused(self.archive, "archive.headers", mb=_HEADER_MAX >> 20)
         return data
 
 
 def _tar_members(archive: Path) -> Iterator[Member]:
     with archive.open("rb") as raw:
-        limited = _LimitedStream(_decompressed(raw))
+        limited = _LimitedStream(archive, _decompressed(raw))
         stream = cast(IO[bytes], limited)
         with tarfile.open(fileobj=stream, mode="r|") as tar:
             for number, info in enumerate(tar):
                 if number >= MEMBERS_MAX:
-                    raise ArchiveError("members", n=MEMBERS_MAX)
-                path = _safe_path(info.name)
+                    raise refused(archive, "archive.members", n=MEMBERS_MAX)
+                path = _safe_path(archive, info.name)
                 limited.allowed = info.size + _HEADER_MAX
                 if info.issym() or info.islnk():
                     link_path = PurePosixPath("x") if info.islnk() else path
-                    _check_link(link_path, info.linkname)
+                    _check_link(archive, link_path, info.linkname)
                 elif info.isfile() and (file := tar.extractfile(info)):
                     yield path, file
 
@@ -171,16 +163,18 @@ def _zip_members(archive: Path) -> Iterator[Member]:
     with zipfile.ZipFile(archive) as zipped:
         for number, info in enumerate(zipped.infolist()):
             if number >= MEMBERS_MAX:
-                raise ArchiveError("members", n=MEMBERS_MAX)
-            path = _safe_path(info.filename)
+                raise refused(archive, "archive.members", n=MEMBERS_MAX)
+            path = _safe_path(archive, info.filename)
             total += info.file_size
             if total > UNFOLDED_MAX:
-                raise ArchiveError("unfolds", mb=UNFOLDED_MAX >> 20)
+                raise refused(archive, "archive.unfolds", mb=UNFOLDED_MAX >> 20)
             if info.is_dir():
                 continue
             with zipped.open(info) as file:
                 if stat.S_ISLNK(info.external_attr >> 16):
-                    _check_link(path, file.read(4096).decode("utf-8", "replace"))
+                    _check_link(
+                        archive, path, file.read(4096).decode("utf-8", "replace")
+                    )
                 else:
                     yield path, file
 
@@ -194,4 +188,4 @@ def _check_zip_directory(archive: Path) -> None:
     if (offset := end.rfind(b"PK\x05\x06")) >= 0 and len(end) >= offset + 20:
         _, length = struct.unpack_from("<HI", end, offset + 10)
         if length > _HEADER_MAX:
-            raise ArchiveError("members", n=MEMBERS_MAX)
+            raise refused(archive, "archive.members", n=MEMBERS_MAX)

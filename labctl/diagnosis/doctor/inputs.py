@@ -66,8 +66,9 @@ class Inputs:
         self.servers += kubernetes.servers(self.objects)
         names = ", ".join(map(str, paths))
         if len(self.servers) > _SERVERS_MAX:
-            servers_max = _SERVERS_MAX
-            raise LabError.of("doctor.too-many", NO_MATCH, path=names, most=servers_max)
+            raise LabError.of(
+                "doctor.too-many", NO_MATCH, path=names, most=_SERVERS_MAX
+            )
         if not self.servers and not self.understood:
             script = any(_RUN_LINE.search(file.text) for file in files.values())
             key = "doctor.is-script" if script else "doctor.nothing"
