@@ -144,7 +144,7 @@ class Feed:
             return self.window(entry_number(query.get("before", "0")))
         if name == "diagram" and lang in LANGUAGES and self.newest:
             return self.diagram(lang)
-        return self.rows() if name == "rows" else None
+        return _compact_json(rows(self.entries.rows)) if name == "rows" else None
 
     def window(self, before: int = 0) -> str | None:
         """Return the chunk that ends before this entry; 0 gets the newest two."""
@@ -158,10 +158,6 @@ class Feed:
             self.file.seek(offset)
             return self.file.read(size).decode().replace(_ANY_BOOT, self.boot, 1)
         return self.chunks[index - len(self.archived)].text(self.boot)
-
-    def rows(self) -> str:
-        """Return the rows of the log comparison."""
-        return _compact_json(rows(self.entries.rows))
 
     def diagram(self, lang: str) -> str:
         """Return the space-time diagram of the newest entries."""

@@ -153,17 +153,14 @@ class Connection:
 
     async def request(self) -> HttpRequest | Response | None:
         """Return the next request, an error for a malformed one, or None at the end."""
-        try:
-            return await self._request()
-        except h11.RemoteProtocolError as error:
-            status = error.error_status_hint
-            return text_response(status, HTTPStatus(status).phrase)
-
-    async def _request(self) -> HttpRequest | Response | None:
         head: h11.Request | None = None
         body = b""
         while True:
-            event = self.http.next_event()
+            try:
+                event = self.http.next_event()
+            except h11.RemoteProtocolError as error:
+                status = error.error_status_hint
+                return text_response(status, HTTPStatus(status).phrase)
             if event is h11.NEED_DATA:
                 self.http.receive_data(await self.reader.read(1 << 14))
             elif isinstance(event, h11.Request):
@@ -190,12 +187,9 @@ class Connection:
         if close or self.http.our_state is h11.MUST_CLOSE:
             headers.append(("Connection", "close"))
         await self._write(h11.Response(status_code=response.status, headers=headers))
-        for offset in range(
-            0, len(response.body), _WRITE_AHEAD
-        ):  # DRAIN_S for each part
-            await self._write(
-                h11.Data(data=response.body[offset : offset + _WRITE_AHEAD])
-            )
+        for offset in range(0, len(response.body), _WRITE_AHEAD):
+            part = response.body[offset : offset + _WRITE_AHEAD]
+            await self._write(h11.Data(data=part))  # each has its own timeout
         await self._write(h11.EndOfMessage())
 
     async def stream(self, stream: Stream) -> None:
