@@ -144,8 +144,9 @@ def _solution_problems(exercise: Exercise, seeds: int, *, real: bool) -> Iterato
             yield from _run_problems(exercise, seed, ScriptedLab)
     elif not real:
         yield Text("lint.doubt.unperformed")
-    for description in _run_problems(exercise, 0, ScriptedProcessLab) if real else ():
-        yield Text("lint.real", {"what": description})
+    if real:
+        for description in _run_problems(exercise, 0, ScriptedProcessLab):
+            yield Text("lint.real", {"what": description})
 
 
 def _run_problems(
@@ -187,8 +188,6 @@ def _races(records: Sequence[Record]) -> Iterator[Text]:
                 others = {*starting, *(peer.sid for peer in cluster.alive())}
                 if cluster.agree(sorted(others & {*cluster.voters} - {record.node})):
                     yield Text("lint.doubt.race", {"step": step, "sid": record.node})
-            case _:
-                pass
 
 
 def scores(exercise: Exercise, records: Sequence[Record], seed: int) -> Iterator[Text]:

@@ -147,7 +147,8 @@ def test_exercise_run_has_no_verdict_and_names_no_changed_rule(tmp_path):
         library.find(f"bug-{name}") for name in ("counting", "sessions")
     )
     replays = {}
-    for run in (*counting.steps[0].simulated, sessions.steps[0].simulated[-1]):
+    *_, last_run = sessions.steps[0].simulated.values()
+    for run in (*counting.steps[0].simulated.values(), last_run):
         parts = exhibit.simulated(run, 1)
         path = tmp_path / f"{run.bug}.jsonl.gz"
         runs.write(path, tuple(record for part in parts for record in part.records))

@@ -68,7 +68,7 @@ def actions_of(command: Command) -> list[Action]:
             Action(name, f"lock --{quality} --clients {number}")
             for number in _numbers(words)[:1]
         ]
-    if name in _node_commands():
+    if name in names_of(lambda c: c.takes_nodes):
         targets = takewhile(lambda word: not word.startswith("--"), words)
         return [Action(name, nodes=tuple(sorted(_numbers(targets))))]
     recorded = names_of(lambda c: c.access is Access.CHANGE and c.reveals_outcome)
@@ -79,12 +79,8 @@ def _numbers(words: Iterable[str]) -> list[int]:
     return [int(n) for n in re.findall(r"(?:^|,)n?(\d+)(?=,|$)", ",".join(words))]
 
 
-def _node_commands() -> set[str]:
-    return names_of(lambda command: command.takes_nodes)
-
-
 def _recorded_actions(records: Sequence[Record]) -> Iterator[Action]:
-    node_commands = _node_commands()
+    node_commands = names_of(lambda command: command.takes_nodes)
     for record in records:
         match record.event:
             case VerbGiven(verb="do", words=words):
@@ -98,8 +94,6 @@ def _recorded_actions(records: Sequence[Record]) -> Iterator[Action]:
                 )
             case RecipeDone(how=how, clients=clients):
                 yield Action("recipe", f"lock --{how} --clients {clients}")
-            case _:
-                pass
 
 
 def _client_actions(line: str) -> Iterator[Action]:

@@ -38,11 +38,8 @@ from labctl.system import clock
 from node.events import Record
 from simulator.lab import EPOCH_MS
 
-_EXPECTED_EXIT_CODES = (
-    DONE,
-    ASKED_FALSE,
-    PARTLY,
-)  # a write is refused, a node does not serve
+# A write may be refused, and a node may not serve.
+_EXPECTED_EXIT_CODES = (DONE, ASKED_FALSE, PARTLY)
 
 
 class ScriptedLab(AbstractContextManager["ScriptedLab"]):

@@ -14,6 +14,7 @@ from labctl.classroom.levels.moves import available_moves, move_name
 from labctl.classroom.scoring.marking import split
 from labctl.console.console import Console
 from labctl.errors import ASKED_FALSE, CONFLICT, DONE, USAGE, LabError
+from labctl.execution.declaration import Access, names_of
 from labctl.i18n.text import Text
 from labctl.runtimes.sim_script import read_script, simulated
 from labctl.system.home import lab_folder
@@ -52,7 +53,8 @@ def set_up(active: Attempt, perform: Callable[[Sequence[str]], None]) -> None:
 def require_move(active: Attempt, args: Sequence[str], console: Console) -> None:
     """Refuse a command that is not an available move of the attempt's level."""
     puzzle = active.exercise.puzzle
-    if puzzle is None or args[0] in ("down", "undo"):
+    rewinds = args[0] in names_of(lambda command: command.access is Access.REWIND)
+    if puzzle is None or rewinds or args[0] == "down":
         return
     (window,) = split(active.exercise, attempt.records(active, console)).values()
     if window.rebuilding or not events_of(StepRetried, active.journal):

@@ -27,7 +27,7 @@ VARYING_EXERCISES = [*WITH_CASES, "herd-effect", "stale-read"]
 
 
 def own_exercise(name, student):
-    version = library.newest_version(name, personal=True)
+    version = library.find(name, personal=True).version
     origin = Origin(version=version, personal=True)
     return library.attempted(name, "", origin, seed_of(student, name))
 

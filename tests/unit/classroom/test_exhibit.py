@@ -69,8 +69,8 @@ def test_each_bugs_broken_rule_is_an_answer_option() -> None:
     for name in BUG_EXERCISES:
         (step,) = library.find(name).steps
         (question,) = step.questions
-        assert {run.breaks for run in step.simulated} <= set(question.options)
-        assert all(exhibit.broken_guarantee(run, 5) for run in step.simulated)
+        assert {run.breaks for run in step.simulated.values()} <= set(question.options)
+        assert all(exhibit.broken_guarantee(run, 5) for run in step.simulated.values())
 
 
 def test_showing_an_exhibit_fails_if_the_step_has_none() -> None:

@@ -103,7 +103,7 @@ def test_undo_rewinds_the_feed_without_reprocessing_events(tab, other, monkeypat
     ask(other, "follow", **ask(tab, "link"))
     other.feed.boot = tab.feed.boot
     assert tab.feed.archived
-    assert tab.feed.rows() == other.feed.rows()
+    assert tab.feed.view("rows", {}, "en") == other.feed.view("rows", {}, "en")
     for before in range(0, other.feed.newest, 20):
         assert tab.feed.window(before) == other.feed.window(before)
 
