@@ -38,10 +38,10 @@ def scenes() -> Iterator[Scene]:
 
 def perform(scene: Scene) -> Recording:
     """Run a scenario in the simulator and return its recording."""
-    with ScriptedLab(SEED) as stage:
+    with ScriptedLab(SEED) as lab:
         for command in scene.commands:
-            stage.perform(command)
-        records = stage.records
+            lab.perform(command)
+        records = lab.records
     open_event = events_of(LabOpened, records)[0]
     return Recording(scene.id, tuple(records), open_event.voters, open_event.observers)
 

@@ -53,15 +53,15 @@ class Problem(NamedTuple):
 
 def lint(path: Path, seeds: int, *, real: bool = False) -> Iterator[Problem]:
     """Yield an exercise's problems; with `real`, also solve it on real processes."""
-    first = load(path)
-    for text in _unknown_terms(first):
-        yield Problem(first.name, text)
-    for variant in ("", *(entry.id for entry in first.variants)):
+    base = load(path)
+    for text in _unknown_terms(base):
+        yield Problem(base.name, text)
+    for variant in ("", *(entry.id for entry in base.variants)):
         warned = set()
-        for case in range(first.cases or 1):
+        for case in range(base.cases or 1):
             exercise = load(path, variant, case)
             for text in _solution_problems(exercise, seeds, real=real):
-                problem = Problem(exercise.name, text, case + 1 if first.cases else 0)
+                problem = Problem(exercise.name, text, case + 1 if base.cases else 0)
                 if not problem.warning or text.key not in warned or not case:
                     yield problem
                 warned.add(text.key)
@@ -90,27 +90,25 @@ def predicted(
     exercise: Exercise,
     records: Sequence[Record],
     variables: Variables,
-    instead: tuple[str, str, str] = ("", "", ""),
+    wrong: tuple[str, str, str] = ("", "", ""),
 ) -> list[Record]:
     """Return the records with correct predictions inserted, or with one wrong.
 
-    `instead` is the (step, question, answer) of the wrong prediction.
+    `wrong` is the (step, question, answer) of the wrong prediction.
     """
-    out: list[Record] = []
+    with_predictions: list[Record] = []
     for record in records:
-        out.append(record)
+        with_predictions.append(record)
         if isinstance(record.event, StepBegan):
             step = exercise.step(record.event.step)
             for question in step.questions:
                 prediction = _answer(question, variables)
-                if (step.id, question.id) == instead[:2]:
-                    prediction = answers.normalize(
-                        question, fill(instead[2], variables)
-                    )
+                if (step.id, question.id) == wrong[:2]:
+                    prediction = answers.normalize(question, fill(wrong[2], variables))
                 event = PredictionLocked(step.id, question.id, prediction, "")
                 name = f"{record.id}.{question.id}"
-                out.append(record._replace(id=name, event=event))
-    return out
+                with_predictions.append(record._replace(id=name, event=event))
+    return with_predictions
 
 
 def _answer(question: Question, variables: Variables) -> str:
@@ -169,8 +167,8 @@ def _stated_answers(exercise: Exercise) -> Iterator[str]:
     captured = {capture.name for step in exercise.steps for capture in step.captures}
     for step in exercise.steps:
         for question in step.questions:
-            read = captured & set(placeholders_in(str(question.answer)))
-            if question.answer is not None and not read and not question.basis:
+            captures_used = captured & set(placeholders_in(str(question.answer)))
+            if question.answer is not None and not captures_used and not question.basis:
                 yield f"{step.id}/{question.id}"
 
 
@@ -207,15 +205,15 @@ def scores(exercise: Exercise, records: Sequence[Record], seed: int) -> Iterator
     if idle.score > 0:
         yield Text("lint.idle", _score_params(idle, seed))
     for misconception in exercise.misconceptions:
-        instead = misconception.step, misconception.question, misconception.answer
-        marks = mark(exercise, predicted(exercise, records, variables, instead), seed)
+        wrong = misconception.step, misconception.question, misconception.answer
+        marks = mark(exercise, predicted(exercise, records, variables, wrong), seed)
         name = f"{misconception.step}/{misconception.question}={misconception.answer}"
         if (
             misconception.scores is not None
             and abs(marks.percent - misconception.scores) > ROUNDING_TOLERANCE
         ):
-            due = {"name": name, "due": f"{misconception.scores:g}"}
-            yield Text("lint.misconception", _score_params(marks, seed) | due)
+            expected = {"name": name, "due": f"{misconception.scores:g}"}
+            yield Text("lint.misconception", _score_params(marks, seed) | expected)
         if not any(line.reply == misconception.text for line in marks.marks):
             yield Text("lint.no-reply", {"name": name, "seed": seed})
 
@@ -228,8 +226,8 @@ def lint_all(
     names: Sequence[str], seeds: int, console: Console, *, real: bool = False
 ) -> bool:
     """Lint these exercises, or all; print the problems, return whether all passed."""
-    firsts = [library.path_of(name) for name in names] or library.files()
-    paths = [path for first in firsts for path in versions(first).values()]
+    base_files = [library.path_of(name) for name in names] or library.files()
+    paths = [path for base in base_files for path in versions(base).values()]
     passed = [_report(path, seeds, console, real=real) for path in paths]
     return all(passed)
 

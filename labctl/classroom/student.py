@@ -174,8 +174,8 @@ def _drop_done_commands(
     """Return the step with only the commands that are still to be run."""
     if not step.needs_lab or not any(map(is_action, records)):
         return step
-    left = progress(split_commands(step.do, variables), records).left
-    return step._replace(do=step.do[len(step.do) - len(left) :])
+    remaining = progress(split_commands(step.do, variables), records).remaining
+    return step._replace(do=step.do[len(step.do) - len(remaining) :])
 
 
 def predict(entry: str, name: str, console: Console) -> int:
@@ -202,8 +202,8 @@ def predict(entry: str, name: str, console: Console) -> int:
         key = "ex.no-answer" if entry else "ex.nothing-said"
         raise LabError(Text(key, params), hint, USAGE) from None
     attempt.note(active, PredictionLocked(step.id, question.id, answer, ""))
-    window = split(active.exercise, records)[step.id].tries
-    is_late = any(is_action(record) for record in window)
+    tries = split(active.exercise, records)[step.id].tries
+    is_late = any(is_action(record) for record in tries)
     params["said"] = question.shown(answer, console.lang)
     console.print(Text("ex.locked.late" if is_late else "ex.locked", params))
     open_questions = attempt.unanswered(active, step)
@@ -328,11 +328,11 @@ def submit(destination: Path | None, console: Console, student: str = "") -> int
     if path.is_dir():
         path = _unused_path(path / name, active)
     content = [*records, *code_files.attachments(active.folder, records)]
-    work = Submission(
+    handed_in = Submission(
         exercise.id, exercise.variant, active.student, content, active.origin
     )
     try:
-        submission.write(path, work)
+        submission.write(path, handed_in)
     except submission.Refused as refused:
         hint = Text("ex.submit.hint")
         raise LabError(refused.why, hint, CONFLICT) from None
@@ -357,11 +357,11 @@ def _unused_path(path: Path, active: Attempt) -> Path:
     return path
 
 
-def _is_same_attempt(work: Submission, active: Attempt) -> bool:
-    if work.origin.token or active.origin.token:
-        return work.origin.token == active.origin.token
-    notes = [record for record in work.records if is_journal_record(record)]
-    return notes == active.journal[: len(notes)]
+def _is_same_attempt(stored: Submission, active: Attempt) -> bool:
+    if stored.origin.token or active.origin.token:
+        return stored.origin.token == active.origin.token
+    journal = [record for record in stored.records if is_journal_record(record)]
+    return journal == active.journal[: len(journal)]
 
 
 def _select_question(active: Attempt, step: Step, name: str) -> Question:

@@ -35,58 +35,62 @@ TEXT = "text"
 class GradeOptions(NamedTuple):
     """The options of `labctl grade`."""
 
-    form: str
+    file_format: str
     output: Path | None = None
-    fresh: int | None = None  # rerun the commands from this seed
+    rerun_seed: int | None = None  # rerun the commands from this seed
     roster: Path | None = None
     run_code: bool = False
 
 
 def grade_all(paths: Sequence[Path], options: GradeOptions, console: Console) -> int:
     """Grade and report; exit 9 if a submission is invalid or matches no student."""
-    form, output, fresh, _, run_code = options
+    file_format, output, rerun_seed, _, run_code = options
     roster = _checked_roster(options)
     with Downloads(paths) as downloads:
         files = downloads.found
         skipped = downloads.skipped
-        if form != TEXT or output or roster or not files:
+        if file_format != TEXT or output or roster or not files:
             for other in skipped:
                 console.remark(_not_graded(other))
         if not files:
             raise LabError.of("grade.none", NO_MATCH, path=", ".join(map(str, paths)))
-        if form in SINGLE_SUBMISSION_FORMATS and len(files) != 1:
-            raise LabError.of("grade.one-only", USAGE, name=form, count=len(files))
-        results = [grade(file, console, fresh, run_code=run_code) for file in files]
+        if file_format in SINGLE_SUBMISSION_FORMATS and len(files) != 1:
+            raise LabError.of(
+                "grade.one-only", USAGE, name=file_format, count=len(files)
+            )
+        results = [
+            grade(file, console, rerun_seed, run_code=run_code) for file in files
+        ]
     results = flag_duplicates(results)
     complete = all(result.marks for result in results)
     if roster:
         book = Gradebook(roster, results, skipped)
         _write_gradebook(book, results, options, console)
         complete = complete and not book.unassigned
-    elif form == TEXT and output:
+    elif file_format == TEXT and output:
         with output.open("w", encoding="utf-8") as file, redirect_stdout(file):
             plain_console = Console(console.page_lang, plain=True)
             _print_all(results, files[0].path, skipped, plain_console)
-    elif form == TEXT:
+    elif file_format == TEXT:
         _print_all(results, files[0].path, skipped, console)
-    elif form == "json":
+    elif file_format == "json":
         _write(documents.render(results, console.page_lang, skipped), output, console)
     else:
-        _write(FORMATS[form](results, console.page_lang), output, console)
+        _write(FORMATS[file_format](results, console.page_lang), output, console)
     return DONE if complete else INCONCLUSIVE
 
 
 def _checked_roster(options: GradeOptions) -> Roster | None:
     """Check the options before any grading, and return the roster if there is one."""
-    form, output, _, roster, _ = options
-    if form not in (known_formats := (TEXT, *FORMATS, *LAYOUTS)):
-        raise LabError.of("grade.format", USAGE, name=form, known=known_formats)
+    file_format, output, _, roster, _ = options
+    if file_format not in (known_formats := (TEXT, *FORMATS, *LAYOUTS)):
+        raise LabError.of("grade.format", USAGE, name=file_format, known=known_formats)
     if roster is None:
-        if form in LAYOUTS:
-            raise LabError.of("grade.needs-roster", USAGE, name=form)
+        if file_format in LAYOUTS:
+            raise LabError.of("grade.needs-roster", USAGE, name=file_format)
         return None
-    if form not in (TEXT, "csv", *LAYOUTS):
-        raise LabError.of("grade.roster-format", USAGE, name=form)
+    if file_format not in (TEXT, "csv", *LAYOUTS):
+        raise LabError.of("grade.roster-format", USAGE, name=file_format)
     students = read_roster(roster)
     if output and output.exists() and output.samefile(roster):
         raise LabError.of("grade.overwrites-roster", USAGE, path=roster)
@@ -104,7 +108,7 @@ def _write_gradebook(
     book: Gradebook, graded: Sequence[Graded], options: GradeOptions, console: Console
 ) -> None:
     """Write the gradebook file, and print warnings for the teacher."""
-    layout = options.form
+    layout = options.file_format
     if layout not in LAYOUTS:
         layout = "canvas" if book.roster.from_canvas else "moodle"
     _write(gradebook.render(book, layout, console.page_lang), options.output, console)
@@ -141,12 +145,12 @@ def _scoring_rules(graded: Sequence[Graded]) -> Iterator[Text]:
 
 
 def _print_all(
-    graded: Sequence[Graded], first: str, skipped: Sequence[Skipped], console: Console
+    graded: Sequence[Graded], path: str, skipped: Sequence[Skipped], console: Console
 ) -> None:
     """Print every result, the skipped files, and duplicate submissions."""
     files: dict[tuple[str, str], list[str]] = {}
     for result in graded:
-        print_result(result, Path(first), console, full=len(graded) == 1)
+        print_result(result, Path(path), console, full=len(graded) == 1)
         files.setdefault((result.student, result.exercise), []).append(result.file)
     for message in (*map(_not_graded, skipped), *_scoring_rules(graded)):
         console.print(message)
@@ -180,7 +184,7 @@ def print_result(result: Graded, path: Path, console: Console, *, full: bool) ->
 
 def only(path: Path, name: str, options: GradeOptions, console: Console) -> int:
     """Report whether one check passed: exit 0 or 1, or 9 if it was not reached."""
-    result = grade(path, console, fresh=options.fresh, run_code=options.run_code)
+    result = grade(path, console, options.rerun_seed, run_code=options.run_code)
     if result.marks is None:
         refusal = Text("grade.refused", {"file": result.file, "why": result.why})
         raise LabError(refusal, Text("grade.none.hint"), INCONCLUSIVE)

@@ -30,7 +30,7 @@ from node.events import Record
 
 CHUNK = 500  # entries
 IN_MEMORY = 4  # chunks
-_CAUSES = 2_000  # records in which a cause is looked for
+_CAUSES_MAX = 2_000  # records in which a cause is looked for
 _ANY_BOOT = "BOOT"  # a placeholder in the file, which outlasts a boot
 
 
@@ -62,7 +62,7 @@ class Feed:
         self.observers = observers
         self.boot = secrets.token_hex(4)  # identifies this numbering of the entries
         state = initial_state(voters, observers)
-        self.entries = Entries(state, causes_max=_CAUSES)
+        self.entries = Entries(state, causes_max=_CAUSES_MAX)
         self.chunks: deque[Chunk] = deque([Chunk(0, "{}", state)])
         self.file = SpooledTemporaryFile(max_size=1 << 16)  # noqa: SIM115
         self.archived: list[tuple[int, int]] = []  # of older chunks: offset, bytes

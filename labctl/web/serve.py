@@ -33,7 +33,7 @@ PORT = 8180
 _PORTS_TRIED = 20  # ports after it, if none was asked for
 _PROCESS_POLL_S = 0.5  # between checks for a process that exited by itself
 _STEP_POLL_S = 0.3  # between polls of the messages that step mode holds back
-_FAREWELL_S = 10.0  # for a page that is slow to read the last events
+_SHUTDOWN_GRACE_S = 10.0  # for a page that is slow to read the last events
 
 
 class Address(NamedTuple):
@@ -142,7 +142,7 @@ async def _serve_until_lab_ends(lab: OpenLab, feed: Feed, site: Site) -> None:
             feed.set_waiting({"stepping": False, "messages": []})
     lab.console.print(Text("watch.over", {"lab": lab.topology.lab}))
     with suppress(TimeoutError):
-        async with asyncio.timeout(_FAREWELL_S):
+        async with asyncio.timeout(_SHUTDOWN_GRACE_S):
             await site.unwatched.wait()  # every page learns that the lab is gone
 
 

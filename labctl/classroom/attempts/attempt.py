@@ -182,7 +182,7 @@ def _create(options: StartOptions, folder: Path, origin: Origin) -> Attempt:
     exercise = library.attempted(name, variant, origin, student_seed)
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
-    head = {
+    header = {
         "exercise": exercise.id,
         "variant": variant,
         "student": student,
@@ -192,7 +192,7 @@ def _create(options: StartOptions, folder: Path, origin: Origin) -> Attempt:
         "earlier_runs": [run_id(run) for run in saved_paths()],
         "origin": origin._asdict(),
     }
-    folder.joinpath("attempt.json").write_text(json.dumps(head), encoding="utf-8")
+    folder.joinpath("attempt.json").write_text(json.dumps(header), encoding="utf-8")
     folder.joinpath(FILE).touch()
     attempt = _read(folder)
     if exercise.files:
@@ -237,14 +237,14 @@ def _printable(student: str) -> str:
 
 
 def _conflict_error(attempt: Attempt) -> LabError:
-    begun = attempt.exercise
-    name = begun.id + (f" --variant {begun.variant}" if begun.variant else "")
+    exercise = attempt.exercise
+    name = exercise.id + (f" --variant {exercise.variant}" if exercise.variant else "")
     return LabError.of(
         "ex.other",
         CONFLICT,
         name=name,
         student=attempt.student,
-        id=attempt.path or begun.id,
+        id=attempt.path or exercise.id,
     )
 
 
@@ -299,26 +299,26 @@ def unfinished(lab: str, *, paused: bool = True) -> Iterator[Attempt]:
 
 def uses_lab(attempt: Attempt, lab: str) -> bool:
     """Return whether the attempt is unfinished and runs in this lab."""
-    on_a_lab = not attempt.exercise.tracks
-    return on_a_lab and attempt.lab == lab and not is_complete(attempt)
+    needs_lab = not attempt.exercise.tracks
+    return needs_lab and attempt.lab == lab and not is_complete(attempt)
 
 
 def _read(folder: Path) -> Attempt:
     content = folder.joinpath("attempt.json").read_text(encoding="utf-8")
     try:
-        head = dict(json.loads(content))
-        origin = origin_from(head.get("origin", {}))
-        seed = origin.seed_for(head["student"], head["exercise"])
-        name = head["path"] or head["exercise"]
-        exercise = library.attempted(name, head["variant"], origin, seed)
+        header = dict(json.loads(content))
+        origin = origin_from(header.get("origin", {}))
+        seed = origin.seed_for(header["student"], header["exercise"])
+        name = header["path"] or header["exercise"]
+        exercise = library.attempted(name, header["variant"], origin, seed)
         return Attempt(
             exercise,
-            head["student"],
-            head["lab"],
-            head["began_ms"],
-            head["path"],
+            header["student"],
+            header["lab"],
+            header["began_ms"],
+            header["path"],
             _read_journal(folder),
-            head.get("earlier_runs"),
+            header.get("earlier_runs"),
             origin,
         )
     except (ValueError, LookupError, TypeError):
@@ -346,12 +346,12 @@ def _read_journal(folder: Path) -> list[Record]:
 
 def journal_of_step(attempt: Attempt) -> list[Record]:
     """Return the journal's records since the current step began."""
-    notes: list[Record] = []
+    step_records: list[Record] = []
     for record in attempt.journal:
         if isinstance(record.event, StepBegan):
-            notes = []
-        notes.append(record)
-    return notes
+            step_records = []
+        step_records.append(record)
+    return step_records
 
 
 def hints_taken(attempt: Attempt) -> int:
@@ -408,9 +408,9 @@ def resume(attempt: Attempt, *, restored: bool) -> None:
     """Resume the attempt, ignoring labs that ended while it was paused."""
     note(attempt, AttemptResumed(restored))
     path = attempt.folder / "attempt.json"
-    head = json.loads(path.read_bytes())
-    head["earlier_runs"] = [run_id(run) for run in saved_paths()]
-    write_atomically(path, json.dumps(head).encode())
+    header = json.loads(path.read_bytes())
+    header["earlier_runs"] = [run_id(run) for run in saved_paths()]
+    write_atomically(path, json.dumps(header).encode())
 
 
 def has_lab(attempt: Attempt, console: Console) -> bool:
@@ -478,16 +478,16 @@ class AttemptClock(Clock):
 
     def __init__(self, attempt: Attempt) -> None:
         folder = lab_folder(attempt.lab)
-        moments = [record.at_ms + NOTE_MS for record in attempt.journal[-1:]]
+        times_ms = [record.at_ms + NOTE_MS for record in attempt.journal[-1:]]
         if simulated(folder):
-            moments.append(read_cached_status(folder).now_ms - QUIET_MS)
+            times_ms.append(read_cached_status(folder).now_ms - QUIET_MS)
         elif folder.exists():
-            moments.append(super().now_ms())
+            times_ms.append(super().now_ms())
         else:
-            moments.append(EPOCH_MS if default_runtime() == SIM else super().now_ms())
-            moments += [run.records[-1].at_ms + 1 for run in _saved_runs(attempt)]
-        self.at_ms = max(moments)
-        self.notes = len(attempt.journal)
+            times_ms.append(EPOCH_MS if default_runtime() == SIM else super().now_ms())
+            times_ms += [run.records[-1].at_ms + 1 for run in _saved_runs(attempt)]
+        self.at_ms = max(times_ms)
+        self.event_count = len(attempt.journal)
 
     def now_ms(self) -> float:
         """Return the time of the next journal event."""
@@ -495,7 +495,8 @@ class AttemptClock(Clock):
 
     def token(self, size: int) -> str:
         """Return an id that no other journal event has."""
-        return sha256(f"{self.at_ms} {self.notes}".encode()).hexdigest()[: 2 * size]
+        digest = sha256(f"{self.at_ms} {self.event_count}".encode()).hexdigest()
+        return digest[: 2 * size]
 
 
 def _saved_runs(attempt: Attempt) -> Iterator[Recording]:

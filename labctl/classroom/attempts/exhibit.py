@@ -72,8 +72,8 @@ def reveal(console: Console, *, sure: bool = False) -> None:
     if files:
         file_names = tuple(map(str, files))
         console.print(Text("ex.reveal.read", {"files": file_names}))
-        reads = read_files(file_names)
-        console.render(LogReport(reads, LineFilter(transitions=len(files) > 1)))
+        entries = read_files(file_names)
+        console.render(LogReport(entries, LineFilter(transitions=len(files) > 1)))
     for event in events:
         attempt.note(active, event)
         if isinstance(event, RunJudged):
@@ -88,10 +88,10 @@ def revealed(
     events: list[Any] = []
     if step.logs:
         files = log_files(exercise, step, variables)
-        reads = read_files([str(path) for path in files])
+        entries = read_files([str(path) for path in files])
         names = tuple(path.name for path in files)
-        events.append(LogRead(step.id, names, len(reads), ""))
-        for entry in reads:
+        events.append(LogRead(step.id, names, len(entries), ""))
+        for entry in entries:
             if entry.transition:
                 reason = entry.why.key.partition(".")[2] if entry.why else ""
                 number = entry.line.number
@@ -120,11 +120,11 @@ class Part(NamedTuple):
 def simulated(run: Simulated, seed: int) -> list[Part]:
     """Run the commands with the bug planted and the checkers off."""
     parts: list[Part] = []
-    with ScriptedLab(seed, run.bug) as stage:
+    with ScriptedLab(seed, run.bug) as lab:
         for line in run.do:
-            stage.act(split_command(line, {})[1:])
+            lab.act(split_command(line, {})[1:])
             record_count = sum(len(part.records) for part in parts)
-            parts.append(Part(line, tuple(_hide_bug(stage.records))[record_count:]))
+            parts.append(Part(line, tuple(_hide_bug(lab.records))[record_count:]))
     return parts
 
 
@@ -139,10 +139,10 @@ def _hide_bug(records: Sequence[Record]) -> Iterator[Record]:
 
 def broken_guarantee(run: Simulated, seed: int) -> str:
     """Return the guarantee that the checkers find broken, or ""."""
-    with ScriptedLab(seed, run.bug, judged=True) as stage:
+    with ScriptedLab(seed, run.bug, judged=True) as lab:
         for line in run.do:
-            stage.act(split_command(line, {})[1:])
-        cluster = stage.box.machine(stage.box.folder)
+            lab.act(split_command(line, {})[1:])
+        cluster = lab.box.machine(lab.box.folder)
         return cluster.verdict() if cluster else ""
 
 

@@ -5,7 +5,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from labctl.classroom.attempts.attempt import Attempt, has_lab
-from labctl.classroom.attempts.progress import Command, Progress, actions_of, progress
+from labctl.classroom.attempts.progress import Action, Command, actions_of, progress
 from labctl.classroom.exercises.exercise import Step, Variables, split_commands
 from labctl.classroom.journal import StepBegan, StepDone, events_of
 from labctl.classroom.scoring.marking import Window
@@ -62,23 +62,22 @@ def obstacle(
     if step.brings_up and len(window.cluster.peers) < len(step.brings_up):
         sizes = {"has": len(window.cluster.peers), "needs": len(step.brings_up)}
         return Obstacle(Text("blocked.size", sizes))
-    step_progress = progress(commands, window.records)
+    remaining, unexpected = progress(commands, window.records)
     setup_commands = split_commands(active.exercise.preparation(step), variables)
     if down_sids := _unplanned_down_nodes(window, [*setup_commands, *commands]):
         start = ("labctl", "start", *map(str, down_sids))
-        untouched = all(act.verb in _stop_commands() for act in step_progress.stray)
-        repair = (
-            [start, *step_progress.left] if step_progress.left and untouched else []
-        )
+        untouched = all(action.verb in _stop_commands() for action in unexpected)
+        repair = [start, *remaining] if remaining and untouched else []
         return Obstacle(Text("blocked.down", {"nodes": down_sids}), repair)
     if not step.starts_lab and _jumped_ahead(window.lab_records):
         return Obstacle(Text("blocked.early"))
-    if not step_progress.left and (fault := _unfired_fault(window.records)):
+    if not remaining and (fault := _unfired_fault(window.records)):
         return Obstacle(Text("blocked.unfired", fault._asdict()))
-    if not step_progress.left:  # this step is complete: check the earlier ones
+    if not remaining:  # this step is complete: check the earlier ones
         overall = progress([*setup_commands, *commands], window.lab_records)
-        step_progress = step_progress if overall.left else overall
-    return _deviation(step_progress)
+        if not overall.remaining:
+            unexpected = overall.unexpected
+    return _deviation(remaining, unexpected)
 
 
 def _not_started(
@@ -166,21 +165,21 @@ def _unplanned_down_nodes(
     )
 
 
-def _deviation(step_progress: Progress) -> Obstacle:
-    changes = [act for act in step_progress.stray if act.verb not in ("get", "sync")]
-    if not step_progress.left:
+def _deviation(remaining: Sequence[Command], unexpected: Sequence[Action]) -> Obstacle:
+    changes = [action for action in unexpected if action.verb not in ("get", "sync")]
+    if not remaining:
         if changes:
             return Obstacle(Text("blocked.extra", {"command": str(changes[0])}))
         return Obstacle(Text("blocked.outcome"))
-    command = next(filter(actions_of, step_progress.left))
+    command = next(filter(actions_of, remaining))
     expected = actions_of(command)[0]
-    for act in step_progress.stray:
-        if act.verb == expected.verb and act.values != expected.values:
-            cause = Text("blocked.values", {"used": str(act), "own": str(expected)})
-            return Obstacle(cause, step_progress.left if changes in ([], [act]) else ())
+    for action in unexpected:
+        if action.verb == expected.verb and action.values != expected.values:
+            cause = Text("blocked.values", {"used": str(action), "own": str(expected)})
+            return Obstacle(cause, remaining if changes in ([], [action]) else ())
     if changes:
         return Obstacle(Text("blocked.skipped", {"command": join_command(command)}))
-    return Obstacle(Text("blocked.remaining"), step_progress.left)
+    return Obstacle(Text("blocked.remaining"), remaining)
 
 
 def _stop_commands() -> set[str]:

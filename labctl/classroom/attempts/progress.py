@@ -34,8 +34,8 @@ class Action(NamedTuple):
 class Progress(NamedTuple):
     """Where the recording diverges from the commands."""
 
-    left: Sequence[Command]  # the commands still to be run
-    stray: list[Action]  # actions that were not expected at that point
+    remaining: Sequence[Command]  # the commands still to be run
+    unexpected: list[Action]  # actions that were not expected at that point
 
 
 def progress(commands: Sequence[Command], records: Sequence[Record]) -> Progress:
@@ -45,16 +45,17 @@ def progress(commands: Sequence[Command], records: Sequence[Record]) -> Progress
         for index, words in enumerate(commands)
         for action in actions_of(words)
     ]
-    stray: list[Action] = []
+    unexpected: list[Action] = []
     last = None
-    count = 0
-    for act in _recorded_actions(records):
-        if expected and act.fulfils(expected[0][1]):
-            count = expected.pop(0)[0] + 1
-        elif act != last or act.verb != "get":  # `call` asks every server
-            stray.append(act)
-        last = act
-    return Progress(commands[min(count, expected[0][0]) :] if expected else (), stray)
+    done_count = 0
+    for recorded in _recorded_actions(records):
+        if expected and recorded.fulfils(expected[0][1]):
+            done_count = expected.pop(0)[0] + 1
+        elif recorded != last or recorded.verb != "get":  # `call` asks every server
+            unexpected.append(recorded)
+        last = recorded
+    remaining = commands[min(done_count, expected[0][0]) :] if expected else ()
+    return Progress(remaining, unexpected)
 
 
 def actions_of(command: Command) -> list[Action]:

@@ -96,7 +96,7 @@ def parse(content: bytes) -> Submission:
     lines = _split_lines(_decompress(content))
     if not lines:
         raise Refused("empty")
-    head = _parse_header(lines[0])
+    header = _parse_header(lines[0])
     body = lines[1:]
     if len(body) > RECORDS_MAX:
         raise Refused("long", limit=RECORDS_MAX)
@@ -107,18 +107,18 @@ def parse(content: bytes) -> Submission:
             raise Refused("line", line=number)
         records.append(decoded[0])
     try:
-        origin = origin_from(head.get("origin", {}))
+        origin = origin_from(header.get("origin", {}))
     except TypeError:
         raise Refused("head") from None
-    work = Submission(
-        head["exercise"], head["variant"], head["student"], tuple(records), origin
+    submission = Submission(
+        header["exercise"], header["variant"], header["student"], tuple(records), origin
     )
     intact = (
-        head["digest"] == _digest(body, head.get("origin"))
-        and later_name(records) in ("", work.student)
-        and seals_are_valid(records, work.seed)
+        header["digest"] == _digest(body, header.get("origin"))
+        and later_name(records) in ("", submission.student)
+        and seals_are_valid(records, submission.seed)
     )
-    return work._replace(intact=intact)
+    return submission._replace(intact=intact)
 
 
 def packed(path: Path) -> bytes:
@@ -169,23 +169,23 @@ def _split_lines(text: bytes) -> list[str]:
 
 def _parse_header(line: str) -> dict[str, Any]:
     try:
-        head = json.loads(line)
+        header = json.loads(line)
     except (ValueError, RecursionError):
         raise Refused("head") from None
     names = ("exercise", "variant", "student", "digest")
-    version = head.get("submission") if isinstance(head, dict) else None
+    version = header.get("submission") if isinstance(header, dict) else None
     if isinstance(version, int) and version > FORMAT:
         raise Refused("newer", has=version, known=FORMAT)
     if version not in (1, FORMAT) or not all(
-        isinstance(head.get(name), str) and len(head[name]) <= TEXT_MAX
+        isinstance(header.get(name), str) and len(header[name]) <= TEXT_MAX
         for name in names
     ):
         raise Refused("head")
-    exercise_id = re.fullmatch(r"[a-z][a-z0-9-]{0,39}", head["exercise"])
-    variant = re.fullmatch(r"([a-z][a-z0-9-]{0,39})?", head["variant"])
-    if exercise_id is None or variant is None or not head["student"].isprintable():
+    exercise_id = re.fullmatch(r"[a-z][a-z0-9-]{0,39}", header["exercise"])
+    variant = re.fullmatch(r"([a-z][a-z0-9-]{0,39})?", header["variant"])
+    if exercise_id is None or variant is None or not header["student"].isprintable():
         raise Refused("head")
-    return dict(head)
+    return dict(header)
 
 
 def _digest(lines: Sequence[str], origin: object = None) -> str:

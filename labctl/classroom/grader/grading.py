@@ -104,13 +104,13 @@ class Graded(NamedTuple):
 def grade(
     file: Path | SubmissionFile,
     console: Console,
-    fresh: int | None = None,
+    rerun_seed: int | None = None,
     *,
     run_code: bool = False,
 ) -> Graded:
     """Grade one submission; an invalid file is reported as refused, not raised.
 
-    With a `fresh` seed the commands are rerun, and an item counts only if the rerun
+    With a `rerun_seed` the commands are rerun, and an item counts only if the rerun
     earns it too. Submitted code runs only with `run_code`.
     """
     if isinstance(file, Path):
@@ -118,18 +118,18 @@ def grade(
     student = exercise_id = ""
     try:
         with cpu_limit(CPU_LIMIT_S):
-            work = parse(file.read())
-            student, exercise_id = work.student, work.exercise
+            submission = parse(file.read())
+            student, exercise_id = submission.student, submission.exercise
             exercise = library.attempted(
-                exercise_id, work.variant, work.origin, work.seed
+                exercise_id, submission.variant, submission.origin, submission.seed
             )
-            if not (exercise.tracks and work.intact):
-                return _grade_submission(file, work, exercise, console, fresh)
+            if not (exercise.tracks and submission.intact):
+                return _score(file, submission, exercise, console, rerun_seed)
         # Each code file has a time limit of its own.
-        code = confirm(exercise, work.records, run_code=run_code)
+        code = confirm(exercise, submission.records, run_code=run_code)
         with cpu_limit(CPU_LIMIT_S):
-            work = work._replace(records=code.records)
-            result = _grade_submission(file, work, exercise, console, fresh=None)
+            submission = submission._replace(records=code.records)
+            result = _score(file, submission, exercise, console, rerun_seed=None)
         return result._replace(code=code.files, code_remarks=code.remarks)
     except Refused as refused:
         reason = refused.why
@@ -146,12 +146,12 @@ def grade(
     return Graded(file.name, student, exercise_id, None, reason)
 
 
-def _grade_submission(
+def _score(
     file: SubmissionFile,
     submission: Submission,
     exercise: Exercise,
     console: Console,
-    fresh: int | None,
+    rerun_seed: int | None,
 ) -> Graded:
     journal = [record for record in submission.records if is_journal_record(record)]
     records = merged(lab_events(submission.records), journal)
@@ -159,8 +159,8 @@ def _grade_submission(
     marks = mark(exercise, records, submission.seed)
     reason = None if submission.intact else Text("sub.changed")
     remark = None
-    if fresh is not None and submission.intact:
-        marks, remark = verify(marks, records, submission.seed, fresh)
+    if rerun_seed is not None and submission.intact:
+        marks, remark = verify(marks, records, submission.seed, rerun_seed)
     evidence = evidence_of(marks.marks, records, numbers(records), console)
     lost_moments = moments(marks.marks, records, file.path)
     return Graded(
@@ -180,22 +180,22 @@ def _grade_submission(
 
 def flag_duplicates(graded: Sequence[Graded]) -> list[Graded]:
     """Annotate each submission with other students' files that duplicate it."""
-    holders: dict[str, list[Graded]] = {}
+    sharing: dict[str, list[Graded]] = {}
     for result in graded:
         for fingerprint in result.fingerprints:
-            holders.setdefault(fingerprint, []).append(result)
+            sharing.setdefault(fingerprint, []).append(result)
     authors = {result.file: _author(result) for result in graded}
     results = []
     for result in graded:
-        same = {other.file for key in result.fingerprints for other in holders[key]}
+        same = {other.file for key in result.fingerprints for other in sharing[key]}
         copies = sorted(file for file in same if authors[file] != authors[result.file])
         results.append(result._replace(copies=tuple(copies[:_COPIES_SHOWN])))
     return results
 
 
-def _author(work: Graded) -> str:
-    uploader = uploader_of(work.file)
+def _author(result: Graded) -> str:
+    uploader = uploader_of(result.file)
     if uploader is None:
-        return work.student
+        return result.student
     # Moodle's number differs from one assignment to the next, but so does the work.
     return f"{uploader.lms} {uploader.id}"

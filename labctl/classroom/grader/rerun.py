@@ -57,19 +57,19 @@ class Rerun(NamedTuple):
 
 
 def verify(
-    marks: Marks, records: Sequence[Record], seed: int, fresh: int
+    marks: Marks, records: Sequence[Record], seed: int, rerun_seed: int
 ) -> tuple[Marks, Text]:
     """Return the scores that a rerun confirms, and a remark on how it went."""
     exercise = marks.exercise
     if exercise.puzzle:
-        fresh = LEVEL_SEED
+        rerun_seed = LEVEL_SEED
         repeated = Rerun(rerun_level(exercise, records), None)
     elif repeatable(exercise):
-        repeated = rerun(exercise, records, seed, fresh)
+        repeated = rerun(exercise, records, seed, rerun_seed)
     else:
         return marks, Text("rerun.unrepeatable")
     key = "rerun.stopped" if repeated.stopped else "rerun.seed"
-    params = {"seed": fresh, "why": repeated.stopped or Text("nothing")}
+    params = {"seed": rerun_seed, "why": repeated.stopped or Text("nothing")}
     return confirmed(marks, repeated.marks), Text(key, params)
 
 
@@ -92,9 +92,9 @@ def _rerun_mode(name: str) -> str:
 
 
 def rerun(
-    exercise: Exercise, records: Sequence[Record], seed: int, fresh: int
+    exercise: Exercise, records: Sequence[Record], seed: int, rerun_seed: int
 ) -> Rerun:
-    """Replay the recording's commands; `seed` is the student's, `fresh` is new.
+    """Replay the recording's commands; `seed` is the student's own seed.
 
     First at their original pace, measured in server ticks, then each as soon as the
     last has settled: on a busy machine a real lab takes seconds where a simulated one
@@ -103,7 +103,7 @@ def rerun(
     runs = []
     for gap_ms_max in (GAP_MS_MAX, 0):
         stopped = None
-        with ScriptedLab(fresh) as lab:
+        with ScriptedLab(rerun_seed) as lab:
             try:
                 _perform(lab, list(commands_in(records)), _scale(records), gap_ms_max)
             except LabError as error:

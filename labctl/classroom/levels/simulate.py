@@ -24,22 +24,22 @@ MOVES_MAX = 200
 
 
 def play(
-    level: Exercise, moves: Sequence[Sequence[str]], notes: Sequence[object] = ()
+    level: Exercise, moves: Sequence[Sequence[str]], journal: Sequence[object] = ()
 ) -> Marks:
     """Set the level up, record the journal events, play the moves, and score them."""
     (step,) = level.steps
-    with ScriptedLab(LEVEL_SEED) as stage:
-        stage.note(StepBegan(level.id, step.id, ""))
+    with ScriptedLab(LEVEL_SEED) as lab:
+        lab.note(StepBegan(level.id, step.id, ""))
         for line in level.preparation(step):
-            stage.perform(line)
-        stage.note(StepRetried(step.id, ready=True, seal=""))
-        for event in notes:
-            stage.note(event)
+            lab.perform(line)
+        lab.note(StepRetried(step.id, ready=True, seal=""))
+        for event in journal:
+            lab.note(event)
         for args in moves[:MOVES_MAX]:
             if move_name(args):
-                stage.note(CommandGiven(tuple(args)))
-                stage.act(args)
-        return mark(level, stage.records, LEVEL_SEED)
+                lab.note(CommandGiven(tuple(args)))
+                lab.act(args)
+        return mark(level, lab.records, LEVEL_SEED)
 
 
 def rerun_level(level: Exercise, records: Sequence[Record]) -> Marks:
@@ -48,8 +48,10 @@ def rerun_level(level: Exercise, records: Sequence[Record]) -> Marks:
     if window is None:
         return mark(level, (), LEVEL_SEED)
     kinds = PredictionLocked | HintTaken | SolutionShown
-    notes = [record.event for record in window.tries if isinstance(record.event, kinds)]
-    return play(level, played_moves(window.records), notes)
+    journal = [
+        record.event for record in window.tries if isinstance(record.event, kinds)
+    ]
+    return play(level, played_moves(window.records), journal)
 
 
 def level_problems(level: Exercise) -> Iterator[Text]:

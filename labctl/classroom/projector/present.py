@@ -81,8 +81,8 @@ def present(
     talk = prepare_talk(exercise, folder)
     pages = pages_of(talk)
     position = Position(variant, 0, {}) if again else _load_position(exercise, variant)
-    first = "present.resumed" if position.page else "present.web"
-    remark: Text | None = Text(first, {"page": position.page + 1})
+    remark_key = "present.resumed" if position.page else "present.web"
+    remark: Text | None = Text(remark_key, {"page": position.page + 1})
     while position.page < len(pages):
         page = pages[position.page]
         _show_page(talk, page, position, console)
@@ -95,9 +95,9 @@ def present(
             _save_position(exercise, position)
             console.print(Text("present.left", {"id": name}))
             return
-        after = _apply_entry(talk, page, position, entry)
-        remark = after if isinstance(after, Text) else None
-        position = after if isinstance(after, Position) else position
+        outcome = _apply_entry(talk, page, position, entry)
+        remark = outcome if isinstance(outcome, Text) else None
+        position = outcome if isinstance(outcome, Position) else position
         _save_position(exercise, position)
     _position_file(exercise).unlink(missing_ok=True)
     console.print(Text("present.end", {"id": name}))
@@ -111,7 +111,7 @@ def pages_of(talk: Talk) -> list[Page]:
         pages.append(Page("say", index))
         for part in numbers:
             pages += [Page("ask", index, part), Page("count", index, part)]
-        lines = len(talk.stories.get(step.id, ()))
+        lines = len(talk.narration.get(step.id, ()))
         pages.append(Page("do", index))
         pages += [Page("story", index, n) for n in range(math.ceil(lines / LINES_MAX))]
         pages += [Page("reveal", index, part) for part in numbers]
@@ -137,7 +137,7 @@ def _show_page(talk: Talk, page: Page, position: Position, console: Console) -> 
         case "do":
             _show_commands(talk, step, console)
         case "story":
-            lines = [beat.line for beat in talk.stories[step.id]]
+            lines = [narrated.line for narrated in talk.narration[step.id]]
             console.origin_ms = lines[0].at_ms
             console.level = BRIEF
             for line in lines[page.part * LINES_MAX :][:LINES_MAX]:
@@ -163,7 +163,7 @@ def _show_question(
 def _show_commands(talk: Talk, step: Step, console: Console) -> None:
     lines = [requote(fill(command, talk.variables)) for command in step.solution]
     print_commands(console, "ex.do.now", lines)
-    if not talk.stories.get(step.id):
+    if not talk.narration.get(step.id):
         console.print(Text("present.no-story"))
 
 
@@ -227,8 +227,8 @@ def predicted(talk: Talk, step_id: str, question_id: str) -> Counter[str]:
     A student who handed in twice counts once; files without a name count each.
     """
     latest: dict[str, str] = {}
-    shown = talk.exercise
-    poll_key = (shown.id, shown.variant, str(shown.version), step_id, question_id)
+    version = (talk.exercise.id, talk.exercise.variant, str(talk.exercise.version))
+    poll_key = (*version, step_id, question_id)
     if talk.folder is None:
         return Counter()
     paths = sorted(talk.folder.glob(SUBMISSION_NAME))
@@ -242,14 +242,14 @@ def predicted(talk: Talk, step_id: str, question_id: str) -> Counter[str]:
 def _predictions(path: Path, _mtime_ns: int) -> dict[tuple[str, ...], dict[str, str]]:
     try:
         with cpu_limit(CPU_LIMIT_S):
-            work = submission.read(path)
+            handed_in = submission.read(path)
     except (submission.Refused, TooSlow):
         return {}
-    exercise = (work.exercise, work.variant, str(work.origin.version))
-    student = path.name if work.student == DEFAULT_STUDENT else work.student
+    exercise = (handed_in.exercise, handed_in.variant, str(handed_in.origin.version))
+    student = path.name if handed_in.student == DEFAULT_STUDENT else handed_in.student
     return {
         (*exercise, event.step, event.question): {student: event.answer}
-        for event in (record.event for record in work.records)
+        for event in (record.event for record in handed_in.records)
         if isinstance(event, PredictionLocked)
     }
 

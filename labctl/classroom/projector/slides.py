@@ -138,9 +138,9 @@ def _step_slides(talk: Talk, step: Step) -> Iterator[Slide]:
             entry for entry in choices if answers.right(question, entry, talk.variables)
         ]
         reveals.append(_reveal_slide(poll, right, notes))
-    beats = talk.stories.get(step.id, ())
-    picture = _draw_servers(beats[-1].cluster) if beats else ""
-    yield from _narration_slides(beats)
+    narration = talk.narration.get(step.id, ())
+    picture = _draw_servers(narration[-1].cluster) if narration else ""
+    yield from _narration_slides(narration)
     yield from reveals
     check_rules = [check.rule for check in step.checks if check.rule]
     rules = "".join(f"<p>{_exercise_html(talk, rule)}</p>" for rule in check_rules)
@@ -191,10 +191,10 @@ def _bars(poll: Poll, right: Sequence[str]) -> str:
     return f"<h1>{poll.ask}</h1><small>{catalog_html('slides.hands')}</small>{rows}"
 
 
-def _narration_slides(beats: Sequence[NarratedLine]) -> Iterator[Slide]:
-    for command, group in groupby(beats, lambda beat: beat.command):
+def _narration_slides(narration: Sequence[NarratedLine]) -> Iterator[Slide]:
+    for command, group in groupby(narration, lambda narrated: narrated.command):
         title = " ".join(("labctl", command.verb, *command.words)) if command else ""
-        if command and command.verb == "up" and command != beats[-1].command:
+        if command and command.verb == "up" and command != narration[-1].command:
             servers = _draw_servers(list(group)[-1].cluster)
             body = f"<h1>{catalog_html('slides.start')}</h1>{servers}"
             yield Slide("story", body, catalog_html("slides.note.start"))

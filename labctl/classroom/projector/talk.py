@@ -35,13 +35,13 @@ class Talk(NamedTuple):
 
     exercise: Exercise
     variables: Variables
-    stories: Mapping[str, Sequence[NarratedLine]]  # by step
+    narration: Mapping[str, Sequence[NarratedLine]]  # by step
     folder: Path | None  # of submissions
 
     def servers(self, step: str) -> tuple[int, ...]:
         """Return the server ids that are valid answers in a step; empty if unknown."""
-        beats = self.stories.get(step)
-        return tuple(sorted(beats[-1].cluster.peers)) if beats else ()
+        lines = self.narration.get(step)
+        return tuple(sorted(lines[-1].cluster.peers)) if lines else ()
 
 
 def prepare_talk(exercise: Exercise, folder: Path | None) -> Talk:
@@ -59,7 +59,7 @@ def prepare_talk(exercise: Exercise, folder: Path | None) -> Talk:
 def _narration_by_step(
     exercise: Exercise, records: Sequence[Record]
 ) -> dict[str, list[NarratedLine]]:
-    beats: dict[str, NarratedLine] = {}
+    lines: dict[str, NarratedLine] = {}
     command = None
     last = ""
     for before, record, cluster in replay_states(records):
@@ -74,11 +74,11 @@ def _narration_by_step(
             continue
         elif line is not None and line.shows(BRIEF):
             last = record.id
-            beats[last] = NarratedLine(line, cluster, command)
+            lines[last] = NarratedLine(line, cluster, command)
         elif last:
-            beats[last] = beats[last]._replace(cluster=cluster)
+            lines[last] = lines[last]._replace(cluster=cluster)
     return {
-        step: [beats[record.id] for record in window.records if record.id in beats]
+        step: [lines[record.id] for record in window.records if record.id in lines]
         for step, window in split(exercise, records).items()
     }
 

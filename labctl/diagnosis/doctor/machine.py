@@ -96,16 +96,16 @@ def _in_use(lab: Topology) -> list[int]:
 
 def _check_port_range() -> Iterator[Finding]:
     """Check the port ranges of existing labs, and of the next lab to be created."""
-    kernel = ephemeral_range()
-    if kernel is None:
+    kernel_range = ephemeral_range()
+    if kernel_range is None:
         return
-    ports = {port + more for port in _PORTS.values() for more in range(3)}
+    ports = {port + offset for port in _PORTS.values() for offset in range(3)}
     for lab in _labs():
         ports.update(lab.ports)
-    if risky := kernel.of(ports):
-        yield Finding(CONSIDER, "ports-ephemeral", "", kernel.params(risky))
+    if risky := kernel_range.of(ports):
+        yield Finding(CONSIDER, "ports-ephemeral", "", kernel_range.params(risky))
     else:
-        params = {"first": kernel.first, "last": kernel.last}
+        params = {"first": kernel_range.first, "last": kernel_range.last}
         yield Finding(FINE, "ports-kept", "", params)
 
 

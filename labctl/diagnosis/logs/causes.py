@@ -26,16 +26,16 @@ class LogVerdict(NamedTuple):
 
 _CATALOG_FOLDER = Path(__file__).parents[1] / "i18n"
 _LAG_MAX = 100  # transactions that a healthy follower may be behind
-_UNNAMED = dict.fromkeys(("path", "sid", "key", "host", "value"), "?")  # by the pattern
+_DEFAULTS = dict.fromkeys(("path", "sid", "key", "host", "value"), "?")
 _TEXT_MAX = 20_000  # characters of a line and what is below it
 _LENGTH = re.compile(
     r"(?:advertised length of|(?:Len error|Packet len|Unreasonable length"
     r"|Unreasonable buffer length|Invalid message length|Missing signature\. Got)"
     r"(?=[ =:]*-?\d))[ =:]*(?P<number>-?\d{1,20})"
 )
-_CALLER = re.compile(r"/(?:[\d.]{7,15}|\[?[0-9a-f]*:[0-9a-f:%]{1,45}\]?):\d{1,5}\b")
+_ADDRESS = re.compile(r"/(?:[\d.]{7,15}|\[?[0-9a-f]*:[0-9a-f:%]{1,45}\]?):\d{1,5}\b")
 _HTTP = ("GET ", "POST", "HEAD", "PUT ", "OPTI", "DELE", "PATC", "CONN", "HTTP", "PRI ")
-_WORDS = """
+_FOUR_LETTER_WORDS = """
     ruok stat srvr mntr conf cons dump envi isro wchs wchc wchp crst srst dirs gtmk stmk
     hash lead sync
 """.split()
@@ -70,7 +70,7 @@ def caller_in(text: str) -> str:
     """Return the remote address in a line, which follows any local one."""
     wildcards = ("/0.", "/[0:0:0:0:0:0:0:0]")
     text = OWN_ADDRESS.sub("", text)
-    addresses = [a for a in _CALLER.findall(text) if not a.startswith(wildcards)]
+    addresses = [a for a in _ADDRESS.findall(text) if not a.startswith(wildcards)]
     return addresses[-1] if addresses else ""
 
 
@@ -102,7 +102,7 @@ def _cause(key: str, kind: str, params: dict[str, str], caller: str) -> LogVerdi
         ours = int(params["ours"], 16)
         lagging = ours >> 32 and int(params["theirs"], 16) - ours < _LAG_MAX
         kind = DEPENDS if lagging else kind
-    how = Text(f"cause.{key}", {"who": caller or NOT_LOGGED, **_UNNAMED, **params})
+    how = Text(f"cause.{key}", {"who": caller or NOT_LOGGED, **_DEFAULTS, **params})
     return LogVerdict(kind, how)
 
 
@@ -130,7 +130,7 @@ def _protocol(length: int) -> str:
     text = _as_text(length)
     if text in _HTTP:
         return "http"
-    if text in _WORDS:
+    if text in _FOUR_LETTER_WORDS:
         return "word"
     if text:
         return "text"

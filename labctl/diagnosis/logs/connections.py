@@ -35,12 +35,12 @@ _HAD_SESSION = re.compile(
     r"|session (?:has been|was) expired|Session (?:has )?expired"
     r"|Zookeeper connection lost|Transition to CONNECTING"
 )
-_TRIES = re.compile(
+_CONNECTING_TEXT = re.compile(
     r"Initiating client connection|Opening socket connection|initiated connection to"
     r"|Connecting to \S+(?:, use_ssl|:2181)|Initializing a new session"
     r"|connecting to ZooKeeper ensemble"
 )
-_FAILS = re.compile(
+_FAILURE_TEXT = re.compile(
     r"""
     Session\ 0x\w+\ for\ ser?ver | Socket\ error\ occurred | zk\ retcode=-[47]
     | additional\ data\ from\ server | have\ not\ heard\ from\ server
@@ -65,7 +65,7 @@ _LOSS = re.compile(
     r"|ZooKeeper \w+ failed after"
 )
 _GAVE_UP = re.compile(r"Timed out waiting for conn|(?:Zk|Kazoo)Timeout|within \d+ ?ms")
-_BEGINS = "Initiating client connection"
+_CLIENT_STARTED = "Initiating client connection"
 _HOST_PORT = r"[\w\[/][\w.:/<>%()\[\]-]{0,300}:\d{2,5}(?!\d)"
 _ADDRESSES = re.compile(
     r"(?:\b(?:ser?vers?|to|at|occurred|address(?:es)?|nodes|string|connectString|hosts?"
@@ -77,9 +77,9 @@ _HOST = re.compile(r"(?:UnknownHostException:|Cannot resolve(?! any)) ([\w.-]+)"
 _DEFAULT_PORT = re.compile(r"(?<![\w.-])[\w.-]+:2181\b")
 _NEW_ENTRY = re.compile(r"\d\d:\d\d:\d\d|\b(?:INFO|WARN|ERROR)\b")
 _ATTEMPT = re.compile(r"\(version .{1,60}\), \S+:\d+\s*$")  # ClickHouse lists each
-_FAILURES = ("cl.fails", "cl.refused", "cl.turned-away", "cl.app-timeout")
+_FAILURE_KEYS = ("cl.fails", "cl.refused", "cl.turned-away", "cl.app-timeout")
 _PROMPT_MS = 1000  # from starting a client to its first attempt
-_BELOW_MAX = 30  # lines that continue a failure
+_CONTINUATION_LINES_MAX = 30  # lines that continue a failure
 _SHOWN_MAX = 9  # addresses
 
 
@@ -100,12 +100,12 @@ class _Client:
 
     def __init__(self) -> None:
         self.had_session = False
-        self.tries = False
+        self.has_tried = False
         self.named: dict[str, None] = {}  # every address, in order
         self.latest: list[str] = []
         self.failed: dict[int, tuple[str, list[str]]] = {}  # reason, addresses
         self.confirmed = False  # a lost connection alone may have been a working one
-        self.last = 0
+        self.last_failure = 0
         self.continuations = 0
         self.evidence: set[str] = set()
         self.times: dict[str, float] = {}  # began, dialed, connected
@@ -131,29 +131,30 @@ class _Client:
             self.continuations = 0
             return
         self.had_session = self.had_session or bool(_HAD_SESSION.search(text))
-        is_failure = key in _FAILURES or bool(_FAILS.search(text))
+        is_failure = key in _FAILURE_KEYS or bool(_FAILURE_TEXT.search(text))
         new_entry = line.has_layout or _NEW_ENTRY.search(text)
         continues = self.continuations and (not new_entry or _ATTEMPT.search(text))
         self.continuations = self.continuations - 1 if continues else 0
         if is_failure or (_LOSS.search(text) and not continues):
-            self.confirmed |= is_failure or self.tries
+            self.confirmed |= is_failure or self.has_tried
             addresses = _addresses(text) or _addresses(line.thread) or self.latest
             self.failed[index] = (failure_kind(text), addresses)
             if not _GAVE_UP.search(text):
                 self.times.pop("connected", None)
             self.named |= dict.fromkeys(addresses)
-            self.last = index
-            self.continuations = _BELOW_MAX
-        elif key in ("cl.dials", "cl.reaches") or _TRIES.search(text):
-            self.tries = True
+            self.last_failure = index
+            self.continuations = _CONTINUATION_LINES_MAX
+        elif key in ("cl.dials", "cl.reaches") or _CONNECTING_TEXT.search(text):
+            self.has_tried = True
             self.latest = _addresses(text) or self.latest
             self.named |= dict.fromkeys(self.latest)
         elif continues and (kind := failure_kind(text)):
-            self.failed[index] = (kind, _addresses(text) or self.failed[self.last][1])
+            _, addresses = self.failed[self.last_failure]
+            self.failed[index] = (kind, _addresses(text) or addresses)
 
     def _collect_evidence(self, text: str, at_ms: float) -> None:
         self.evidence |= evidence_in(text)
-        if _BEGINS in text:
+        if _CLIENT_STARTED in text:
             self.times = {"began": at_ms}
         elif "Opening socket" in text:
             self.times.setdefault("dialed", at_ms)

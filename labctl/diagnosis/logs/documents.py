@@ -15,7 +15,7 @@ from labctl.diagnosis.logs.prefixes import NAME_KEYS, TEXT_KEYS
 from labctl.diagnosis.logs.structured import Fields, time_of
 
 DOCUMENT_MAX = 16 << 20  # bytes: a longer document is read as lines
-_BEGINS = re.compile(
+_DOCUMENT_START = re.compile(
     rb"\s*(?:\[\s*[\[{]|\{\s*\n|\{\s*\"(?:\w+\":\s*[\[{]|(?:took|status|_scroll_id)\"))"
 )
 _DEPTH_MAX = 12
@@ -24,7 +24,7 @@ _RECORDS_MAX = 200_000
 
 def may_begin(start: bytes) -> bool:
     """Return whether a file that starts like this may be one JSON document."""
-    return _BEGINS.match(start) is not None
+    return _DOCUMENT_START.match(start) is not None
 
 
 def records(data: bytes) -> list[str] | None:

@@ -12,15 +12,17 @@ from labctl.diagnosis.logs.templates import recognise
 from labctl.diagnosis.logs.verdicts import LogJudge, leader_loss
 from labctl.i18n.text import Text
 
-_BEGINNINGS = ("begins", "reads-config")
-_MID_LIFE = "ending goodbye goodbye.sid lost-after fsync session expires closes".split()
+_START_KEYS = ("begins", "reads-config")
+_RUNNING_KEYS = (
+    "ending goodbye goodbye.sid lost-after fsync session expires closes".split()
+)
 _QUOTED_MAX = 300
 _SPECIFIC_CAUSES = tuple(  # causes that say more than "cannot connect"
     f"cause.{key}" for key in "chroot tls sasl java open-files no-memory".split()
 )
-_MOMENT_MS = 5000  # from the end of a pause to what it caused
-_LIMITS = frozenset({*_BEGINNINGS, *_MID_LIFE})
-_NARRATED = _LIMITS.union(  # what the fold takes in
+_PAUSE_EFFECT_MS = 5000  # from the end of a pause to what it caused
+_LIFECYCLE_KEYS = frozenset({*_START_KEYS, *_RUNNING_KEYS})
+_STATE_CHANGING_KEYS = _LIFECYCLE_KEYS.union(
     STATES,
     SYNC_MODES,
     "election vote lost retry no-leader jvm.pause gave-up connected newleader".split(),
@@ -41,14 +43,14 @@ class _NodeState:
 
     def __init__(self) -> None:
         self.state = ""
-        self.begun = False  # the log shows its start
+        self.start_logged = False
         self.cause = Text("logwhy.start")
         self.votes: set[HeardVote] = set()
         self.leader = 0
-        self.settled: set[int] = set()  # leaders that others follow or are
+        self.established_leaders: set[int] = set()  # they vote as LEADING
         self.paused_at_ms: float | None = None
         self.zxid = ""  # where its history ends, while the log tells it
-        self.reached = False  # the leader of its present role
+        self.reached_leader = False  # since its last change of state
         self.round = 0
 
 
@@ -60,7 +62,7 @@ def explain_log(entries: list[LogEntry]) -> list[LogEntry]:
     judge = LogJudge(entries)
     nodes: dict[Writer, _NodeState] = defaultdict(_NodeState)
     for index, entry in enumerate(entries):
-        if entry.key in _NARRATED:
+        if entry.key in _STATE_CHANGING_KEYS:
             entry.why = _advance(nodes[entry.writer], entry)
         elif entry.key == "plan":
             nodes[int(entry.params["sid"]), ""].zxid = entry.params["peer"]
@@ -80,8 +82,8 @@ def explain_log(entries: list[LogEntry]) -> list[LogEntry]:
 def _advance(node: _NodeState, entry: LogEntry) -> Text | None:
     """Update the node's state from a line; return the cause of any transition."""
     key, params = entry.key, entry.params
-    if key in _LIMITS:
-        _begin_or_end(node, key)
+    if key in _LIFECYCLE_KEYS:
+        _track_lifecycle(node, key)
     elif key == "election":
         node.zxid = params["zxid"] if params["zxid"] != _NO_ZXID else ""
     elif key == "vote":
@@ -93,15 +95,15 @@ def _advance(node: _NodeState, entry: LogEntry) -> Text | None:
     elif key == "gave-up":
         node.cause = _step_down_reason(entry.line, params["reason"]) or node.cause
     elif key in ("connected", "newleader"):
-        node.reached = True
+        node.reached_leader = True
     elif key in SYNC_MODES:
-        node.reached = True
+        node.reached_leader = True
         return _sync_reason(key, node.zxid, params.get("zxid", "?"))
     elif key in STATES:
         node.state = key
-        node.reached = False
+        node.reached_leader = False
         if key == "looking":
-            node.settled = set()
+            node.established_leaders = set()
             node.leader = 0
             cause = node.cause
             node.cause = Text("logwhy.unsaid")
@@ -112,17 +114,17 @@ def _advance(node: _NodeState, entry: LogEntry) -> Text | None:
     return None
 
 
-def _begin_or_end(node: _NodeState, key: str) -> None:
+def _track_lifecycle(node: _NodeState, key: str) -> None:
     """Handle a process start, or evidence of a run before this log began."""
-    if key in _BEGINNINGS:
-        node.begun = True
+    if key in _START_KEYS:
+        node.start_logged = True
         if node.state:
             node.state = ""
             node.cause = Text("logwhy.restart")
             node.votes = set()
             node.round = 0
-    elif not node.state and not node.begun:
-        node.cause = Text("logwhy.unsaid")  # the log begins in the middle of a life
+    elif not node.state and not node.start_logged:
+        node.cause = Text("logwhy.unsaid")  # the server was already running
 
 
 def _loss_reason(node: _NodeState, line: LogLine, key: str) -> str:
@@ -130,7 +132,8 @@ def _loss_reason(node: _NodeState, line: LogLine, key: str) -> str:
     cause = leader_loss(line, key)
     if cause in ("eof", "reset") and _soon_after(node.paused_at_ms, line.at_ms):
         return "own-pause"
-    if cause == "reset" and not node.reached and node.cause.key == "logwhy.refused":
+    was_refused = not node.reached_leader and node.cause.key == "logwhy.refused"
+    if cause == "reset" and was_refused:
         return "refused"  # the end of trying in vain
     return cause
 
@@ -148,7 +151,7 @@ def _soon_after(then_ms: float | None, now_ms: float | None) -> bool:
     """Return whether the second time is shortly after the first."""
     if then_ms is None or now_ms is None:
         return False
-    return 0 <= now_ms - then_ms <= _MOMENT_MS
+    return 0 <= now_ms - then_ms <= _PAUSE_EFFECT_MS
 
 
 def _record_vote(node: _NodeState, own_sid: int, params: Mapping[str, str]) -> None:
@@ -157,7 +160,7 @@ def _record_vote(node: _NodeState, own_sid: int, params: Mapping[str, str]) -> N
     zxid = int(params["zxid"], 16)
     round_ = int(params["round"], 16)
     if params["state"] == "LEADING" and sid == leader != own_sid:
-        node.settled = {leader}
+        node.established_leaders = {leader}
         node.leader = leader
     elif params["state"] == "LOOKING" and leader >= 0 and zxid < 1 << 63:
         if round_ > node.round:  # votes of older rounds are void
@@ -171,7 +174,7 @@ def _record_vote(node: _NodeState, own_sid: int, params: Mapping[str, str]) -> N
 def _election_reason(node: _NodeState, leader: int) -> Text:
     """Return the rule by which this server won the election."""
     params: dict[str, object] = {"leader": leader}
-    if leader in node.settled:
+    if leader in node.established_leaders:
         return Text("logwhy.joined", params)
     best = max((vote for vote in node.votes if vote.leader == leader), default=None)
     others = [vote for vote in node.votes if vote.leader != leader]

@@ -33,11 +33,11 @@ FAILURE_KINDS = {  # the first that fits; the words of Java, glibc, macOS and Wi
     r"|Cannot read all data|rejected the connection during the handshake",
 }
 UNKNOWN = "timeout"  # no known reason is logged, so no cause is suggested
-_LOCAL = re.compile(  # Java may call these a ConnectException, too
+_LOCAL_ERROR = re.compile(  # Java may call these a ConnectException, too
     r"Cannot assign requested|Permission denied|not permitted|Invalid argument"
     r"|Too many open files|No buffer space|Address already in use"
 )
-_SIGNS = {  # evidence that the words of a line give
+_EVIDENCE_PATTERNS = {  # evidence that the words of a line give
     "accepted": r"Socket connection established|initiated connection to|Read timed out",
     "no-network": r"Network is unreachable|errno=101\b|网络不可达",
     "digest": r"DIGEST-MD5",
@@ -78,10 +78,10 @@ class Failure(NamedTuple):
         evidence = self._with_conclusions(host)
         fitting = []
         for key, row in catalog_rows("candidate"):
-            hows, phases, signs, command = row.split("|", 3)
-            matches = self.how in hows.split() and self.phase in phases.split()
+            kinds, phases, conditions, command = row.split("|", 3)
+            matches = self.how in kinds.split() and self.phase in phases.split()
             if matches and all(
-                (s[1:] in evidence) == (s[0] == "+") for s in signs.split()
+                (s[1:] in evidence) == (s[0] == "+") for s in conditions.split()
             ):
                 check = command.strip().format(host=host or "HOST", port=port or "PORT")
                 fitting.append(PossibleCause(key, check))
@@ -119,12 +119,12 @@ def failure_kind(text: str) -> str:
     words = re.sub(r"\bat [\w.$/<>]+\(.*", "", text)  # not the names in a stack trace
     kinds = (k for k, text in FAILURE_KINDS.items() if re.search(f"(?i){text}", words))
     kind = next(kinds, "")
-    return "" if kind == "refused" and _LOCAL.search(words) else kind
+    return "" if kind == "refused" and _LOCAL_ERROR.search(words) else kind
 
 
 def evidence_in(text: str) -> set[str]:
     """Return the diagnostic evidence tags found in a log line."""
-    return {name for name, sign in _SIGNS.items() if re.search(sign, text)}
+    return {name for name, sign in _EVIDENCE_PATTERNS.items() if re.search(sign, text)}
 
 
 def host_and_port(address: str) -> tuple[str, str]:

@@ -12,7 +12,7 @@ from labctl.diagnosis.logs.peers import GENERIC, SERVES, larger_id, peer_failure
 from labctl.diagnosis.logs.verdicts import STALLS, stall_ms
 from labctl.i18n.text import CATALOG, Text
 
-_ROOTS = frozenset(  # what stops a server or an ensemble
+_ROOT_CAUSES = frozenset(  # what stops a server or an ensemble
     """
     disk-slow long-pause no-space read-only-disk disk-io no-memory open-files permission
     folders-mixed log-empty log-magic log-crc no-snapshot no-valid-snapshot length.disk
@@ -30,23 +30,26 @@ _CONSEQUENCES = frozenset(  # and what that looks like from further away
 )
 # Why a server closes a connection that it accepted.
 _REFUSALS = {*"too-many client-ahead not-tls length.tls length.large tls-trust".split()}
-_TROUBLE = ("sync.slow", "lost", "gave-up", "looking", "expires", "handler")
+_STALL_EFFECT_KEYS = ("sync.slow", "lost", "gave-up", "looking", "expires", "handler")
 _IMPACT_MS = 120_000  # from a stall to what it causes
-_EACH_MAX = 10  # addresses for which one server is told the same cause
-_ASKS = ("asks", "yields", "open")
-_LOST = ("cl.expired", "cl.app-expired", "cl.lost")
-_BROKE = ("cl.fails", "cl.silent", "cl.server-closed")
-_VISITS = ("client", "client-left", "client.io", "word", "caller")
-_LOOKED_AT = {*_ASKS, *SERVES, *_VISITS, "vote", "looking", "gave-up", "expires"}
-_LOOKED_AT |= {*_LOST, *_BROKE, "cl.session", "cl.begins"}
+_ADDRESSES_PER_CAUSE_MAX = 10  # reported for one server
+_VOTE_REQUEST_KEYS = ("asks", "yields", "open")
+_SESSION_LOST_KEYS = ("cl.expired", "cl.app-expired", "cl.lost")
+_DISCONNECT_KEYS = ("cl.fails", "cl.silent", "cl.server-closed")
+_SOCKET_KEYS = ("client", "client-left", "client.io", "word", "caller")
+_RELEVANT_KEYS = {"vote", "looking", "gave-up", "expires", "cl.session", "cl.begins"}
+_RELEVANT_KEYS.update(SERVES, _VOTE_REQUEST_KEYS, _SOCKET_KEYS)
+_RELEVANT_KEYS.update(_SESSION_LOST_KEYS, _DISCONNECT_KEYS)
 _ADDRESS = re.compile(r"(?:^|/)(?P<ip>0\.0\.0\.0|::|127\.0\.1\.1)[:/]")
 _NO_PURGE = re.compile(
     r"autopurge\.purgeInterval set to (?:0|-\d+)$|Purge task is not scheduled"
 )
 _ELECTIONS_MIN = 5
-_FULL = "zxid lower 32 bits have rolled over"
+_ZXID_ROLLOVER = "zxid lower 32 bits have rolled over"
 _SKEW_MIN_MS = 1000.0  # less is the network's, or the order of two threads
-_SILENT = re.compile(r"no session established|session(?:id| =) 0x0\b|writing challenge")
+_NO_SESSION = re.compile(
+    r"no session established|session(?:id| =) 0x0\b|writing challenge"
+)
 _HANDSHAKE = re.compile(r"attempting to|Established session|Refusing|old client")
 _PERIOD_MIN_MS = 900
 _JITTER = 0.1  # of the period; a client that retries waits a random time
@@ -103,10 +106,10 @@ def finding_of(
 def find(entries: Log) -> list[LogFinding]:
     """Return the log's distinct findings, with causes before consequences."""
     # Most lines cannot contribute to a finding.
-    relevant = [e for e in entries if e.verdict or e.host or e.key in _LOOKED_AT]
-    of_servers = (_shared_ids, _addresses, _causes, _stalls, _isolated, _full_epochs)
-    of_clients = (_bad_chroots, _clamped_timeouts, _sessions, _kept_sessions)
-    checks = (*of_servers, *of_clients, _elections, _clocks, _probes)
+    relevant = [e for e in entries if e.verdict or e.host or e.key in _RELEVANT_KEYS]
+    server_checks = (_shared_ids, _addresses, _causes, _stalls, _isolated, _full_epochs)
+    client_checks = (_bad_chroots, _clamped_timeouts, _sessions, _kept_sessions)
+    checks = (*server_checks, *client_checks, _elections, _clocks, _probes)
     findings = [finding for check in checks for finding in check(relevant)]
     keys = {item.key for item in findings}
     if "no-space" in keys:  # otherwise it is a choice
@@ -139,13 +142,13 @@ def _add_evidence(finding: LogFinding, keys: set[str]) -> LogFinding:
 
 
 def _rank(finding: LogFinding) -> tuple[bool, ...]:
-    key = finding.key
-    return not finding.act, key not in _ROOTS, key in _CONSEQUENCES, finding.unsure
+    is_root = finding.key in _ROOT_CAUSES
+    return not finding.act, not is_root, finding.key in _CONSEQUENCES, finding.unsure
 
 
 def _is_root_cause(finding: LogFinding) -> bool:
     between_servers = finding.failure and finding.failure.phase != "session"
-    return finding.key in _ROOTS or bool(between_servers)
+    return finding.key in _ROOT_CAUSES or bool(between_servers)
 
 
 def _root_cause(finding: LogFinding, roots: Sequence[LogFinding]) -> LogFinding | None:
@@ -181,27 +184,27 @@ def _causes(entries: Log) -> Iterator[LogFinding]:
         is_named = "{who}" in CATALOG[f"cause.{key}"][0]
         subject = caller if is_named else str(params.get("host", "?"))
         others = seen.setdefault((key, who), set())
-        if subject not in others and len(others) < _EACH_MAX:
+        if subject not in others and len(others) < _ADDRESSES_PER_CAUSE_MAX:
             others.add(subject)
             finding = finding_of(key, entry, params, act=kind == "act")
             yield finding._replace(who=who, failure=_failure(finding, entry, entries))
 
 
-def _failure(found: LogFinding, entry: LogEntry, entries: Log) -> Failure | None:
+def _failure(finding: LogFinding, entry: LogEntry, entries: Log) -> Failure | None:
     """Return the `Failure` for a failed lookup, login or TLS handshake."""
-    if found.key == "name-unknown":
-        host = str(found.params["host"])
-        return Failure(found.key, "election", "no-name", host, set(), found.what)
-    kind = {"sasl-login": "sasl", "tls-common": "tls"}.get(found.key)
+    if finding.key == "name-unknown":
+        host = str(finding.params["host"])
+        return Failure(finding.key, "election", "no-name", host, set(), finding.what)
+    kind = {"sasl-login": "sasl", "tls-common": "tls"}.get(finding.key)
     if kind is None:
         return None
     traces = [e.line.text for e in entries if e.verdict and "Exception" in e.line.text]
     evidence = evidence_in(" ".join(traces))
     phase = "election" if "Quorum" in entry.line.cls else "session"
     thrown = entry.line.more[0] if entry.line.more else entry.line.message
-    params = {"what": found.what, "text": thrown[:300]}
+    params = {"what": finding.what, "text": thrown[:300]}
     description = Text(f"failure.{phase}.handshake", params)
-    return Failure(found.key, phase, kind, "", evidence, description)
+    return Failure(finding.key, phase, kind, "", evidence, description)
 
 
 def _shared_ids(entries: Log) -> Iterator[LogFinding]:
@@ -239,7 +242,7 @@ def _isolated(entries: Log) -> Iterator[LogFinding]:
     progressed = set()
     for entry in entries:
         key = entry.key
-        if key in _ASKS:
+        if key in _VOTE_REQUEST_KEYS:
             attempts.setdefault(entry.node, entry)
         if peer := larger_id(entry):
             larger_sids.setdefault(entry.node, set()).add(peer)
@@ -247,9 +250,9 @@ def _isolated(entries: Log) -> Iterator[LogFinding]:
             key == "vote" and int(entry.params["sid"]) != entry.node
         ):
             progressed.add(entry.node)
-    elected = {entry.node for entry in entries if entry.key == "asks"}
+    in_election = {entry.node for entry in entries if entry.key == "asks"}
     for node, entry in attempts.items():
-        if node in progressed or node not in elected or entry.host or not node:
+        if node in progressed or node not in in_election or entry.host or not node:
             continue
         if ids := larger_sids.get(node):
             params = {"who": node, "larger": ", ".join(f"n{n}" for n in sorted(ids))}
@@ -265,11 +268,11 @@ def _stalls(entries: Log) -> Iterator[LogFinding]:
     for entry in entries:
         if entry.key in STALLS:
             latest[entry.who, entry.key] = entry
-        elif entry.key not in _TROUBLE:
+        elif entry.key not in _STALL_EFFECT_KEYS:
             continue
         for kind, stall in latest.items():
             soon = (entry.line.at_ms or 0) - (stall.line.at_ms or 0) < _IMPACT_MS
-            weight = (soon and entry.key in _TROUBLE, stall_ms(stall.line))
+            weight = (soon and entry.key in _STALL_EFFECT_KEYS, stall_ms(stall.line))
             if kind not in worst or weight > worst[kind][:2]:
                 worst[kind] = (*weight, stall)
     for harmful, ms, entry in sorted(worst.values(), key=lambda item: -item[1]):
@@ -281,7 +284,7 @@ def _stalls(entries: Log) -> Iterator[LogFinding]:
 def _full_epochs(entries: Log) -> Iterator[LogFinding]:
     """Report leaders that stepped down because their epoch ran out of zxids."""
     for entry in entries:
-        if entry.key == "gave-up" and _FULL in entry.line.message:
+        if entry.key == "gave-up" and _ZXID_ROLLOVER in entry.line.message:
             yield finding_of("epoch-full", entry, {}, act=False)
 
 
@@ -353,7 +356,7 @@ def _sessions(entries: Log) -> Iterator[LogFinding]:
         params = entry.params
         if entry.key == "cl.session":
             timeouts[params["id"]] = f"{int(params['ms']) / 1000:g}"
-        elif entry.key in _LOST:
+        elif entry.key in _SESSION_LOST_KEYS:
             sid = params.get("id", "?")
             if sid == "?" and seen:
                 continue  # the application says what its client said before
@@ -371,7 +374,7 @@ def _kept_sessions(entries: Log) -> Iterator[LogFinding]:
     for entry in entries:
         if not (sid := entry.params.get("id")):
             continue
-        if entry.key in _BROKE:
+        if entry.key in _DISCONNECT_KEYS:
             broken.setdefault(sid, entry)
         elif entry.key == "cl.session":
             first = broken.pop(sid, None)
@@ -390,29 +393,31 @@ def _probes(entries: Log) -> Iterator[LogFinding]:
     clients = set()
     latest: dict[str, str] = {}
     for entry in entries:
-        if entry.key.startswith("cl.") or not (entry.key in _VISITS or entry.verdict):
+        if entry.key.startswith("cl.") or not (
+            entry.key in _SOCKET_KEYS or entry.verdict
+        ):
             continue
-        caller = entry.who
+        server = entry.who
         text = "\n".join((entry.line.message, *entry.line.more[:1]))
-        latest[caller] = caller_in(text) or latest.get(caller, "")
+        latest[server] = caller_in(text) or latest.get(server, "")
         cause = entry.verdict.how if entry.verdict else None
         if cause and cause.key.startswith(("cause.not-", "cause.length")):
-            clients |= {latest[caller], str(cause.params.get("who"))}  # was turned away
+            clients |= {latest[server], str(cause.params.get("who"))}  # was turned away
         elif _HANDSHAKE.search(text):
-            clients.add(latest[caller])
-        elif latest[caller] and (entry.key == "word" or _SILENT.search(text)):
-            visits.setdefault((caller, latest[caller]), entry)
+            clients.add(latest[server])
+        elif latest[server] and (entry.key == "word" or _NO_SESSION.search(text)):
+            visits.setdefault((server, latest[server]), entry)
     hosts: dict[tuple[str, str], list[LogEntry]] = {}
-    for (caller, address), entry in visits.items():
+    for (server, address), entry in visits.items():
         if address not in clients:
-            hosts.setdefault((caller, address.rpartition(":")[0]), []).append(entry)
-    for (_, host), seen in hosts.items():
-        params = {"host": host.lstrip("/"), "count": len(seen)}
-        if period_ms := _period([entry.line.at_ms or 0.0 for entry in seen]):
+            hosts.setdefault((server, address.rpartition(":")[0]), []).append(entry)
+    for (_, host), connections in hosts.items():
+        params = {"host": host.lstrip("/"), "count": len(connections)}
+        if period_ms := _period([entry.line.at_ms or 0.0 for entry in connections]):
             params["seconds"] = round(period_ms / 1000)
-            yield finding_of("probe", seen[0], params, act=False)
-        elif all(entry.key not in ("word", "cnx.handshake") for entry in seen):
-            yield finding_of("sessionless", seen[0], params, act=False)
+            yield finding_of("probe", connections[0], params, act=False)
+        elif all(entry.key not in ("word", "cnx.handshake") for entry in connections):
+            yield finding_of("sessionless", connections[0], params, act=False)
 
 
 def _period(times: Sequence[float]) -> float:

@@ -36,17 +36,17 @@ _TRACE_INSIDE = re.compile(
 )
 _ANY_DIGIT = str.maketrans("123456789", "0" * 9)
 _PREFIX_MAX = 500
-_SAMPLE = 400  # lines that vote
+_SAMPLE = 400  # from which the layout is inferred
 _SEARCHES_MAX = 2000  # lines after the sample for which all layouts are tried
 _PREFIXES_MAX = 3  # prefixes around a line
-_MORE_MAX = 60  # lines of a stack trace that are kept
+_TRACE_LINES_MAX = 60  # lines of a stack trace that are kept
 _CAUSES_MAX = 500  # lines among which its causes are kept
 _LEVELS = {"WARNING": "WARN", "SEVERE": "ERROR", "CRITICAL": "FATAL", "NOTICE": "INFO"}
-_UNNAMED = "no-class"
-_DATED = "%Y %b %d %H:%M:%S"
-_NAMED = "%d-%b-%Y %H:%M:%S"
+_CLASSLESS = "no-class"
+_SYSLOG_TIME_FORMAT = "%Y %b %d %H:%M:%S"
+_MONTH_NAME_FORMAT = "%d-%b-%Y %H:%M:%S"
 _GROUPS = ("at", "myid", "level", "thread", "cls", "message")
-_STAMP = len("2024-02-11 08:20:10,101")
+_USUAL_STAMP_LENGTH = len("2024-02-11 08:20:10,101")
 _FRACTION = re.compile(r"[.,:](\d{1,9})")
 
 
@@ -129,7 +129,7 @@ def read_lines(
 
 def _should_keep(index: int, trace: str) -> bool:
     """Return whether to keep a line of a stack trace; its root cause comes last."""
-    return index < _MORE_MAX or (index < _CAUSES_MAX and "Caused by" in trace)
+    return index < _TRACE_LINES_MAX or (index < _CAUSES_MAX and "Caused by" in trace)
 
 
 def _trim_trace(trace: str) -> tuple[str, ...]:
@@ -166,14 +166,16 @@ def _parse_lines(
         if chosen is None and not _TRACE.match(text) and (fitting := find_layout(text))
     )
     # A layout that names a class beats one that only has a level.
-    layouts = sorted(votes, key=lambda it: (it.inner.startswith(_UNNAMED), -votes[it]))
+    layouts = sorted(
+        votes, key=lambda it: (it.inner.startswith(_CLASSLESS), -votes[it])
+    )
     layouts = [chosen] if chosen else layouts[:8]
     parsers = [_parser_for(layout) for layout in layouts]
     searches = 0 if chosen else _SEARCHES_MAX
     for position, (number, text) in enumerate(chain(sample, cleaned)):
         line = None
-        for fit in parsers:
-            if (line := fit(text, number)) is not None:
+        for parser in parsers:
+            if (line := parser(text, number)) is not None:
                 break
         if line is None and searches and position >= _SAMPLE and not _TRACE.match(text):
             searches -= 1
@@ -199,14 +201,14 @@ def find_layout(text: str) -> Layout | None:
         if (fields := json_fields(rest)) is not None and event(fields):
             return Layout(outers, "json")
         for name, pattern in line_patterns().items():
-            if not name.startswith(_UNNAMED) and pattern.fullmatch(rest):
+            if not name.startswith(_CLASSLESS) and pattern.fullmatch(rest):
                 return Layout(outers, name)
     for outers, rest in candidates:
         if guessed := patterns.infer_pattern(rest):
             return Layout(outers, guessed)
     for outers, rest in candidates:
         for name, pattern in line_patterns().items():
-            if name.startswith(_UNNAMED) and pattern.fullmatch(rest):
+            if name.startswith(_CLASSLESS) and pattern.fullmatch(rest):
                 return Layout(outers, name)
     return None
 
@@ -214,9 +216,9 @@ def find_layout(text: str) -> Layout | None:
 def _unwrapped(text: str, depth: int) -> Iterator[tuple[tuple[str, ...], str]]:
     """Yield the text, then the text with each possible prefix stripped."""
     yield (), text
-    for name, peel in PREFIXES.items() if depth else ():
-        if (peeled := peel(text)) is not None and peeled.rest:
-            first = peeled.rest.partition("\n")[0]
+    for name, unwrap in PREFIXES.items() if depth else ():
+        if (unwrapped := unwrap(text)) is not None and unwrapped.rest:
+            first = unwrapped.rest.partition("\n")[0]
             for outers, rest in _unwrapped(first, depth - 1):
                 yield (name, *outers), rest
 
@@ -241,11 +243,11 @@ def _parser_for(layout: Layout) -> LineParser:
     if layout.inner == "json":
         return lambda text, number: _parse_json(text, number, outers)
     pattern = line_patterns().get(layout.inner) or compile_pattern(layout.inner)
-    own = "go" if layout.inner == "go-client" else ""  # that client names no class
+    default_class = "go" if layout.inner == "go-client" else ""  # Go logs no class
     # The last group is empty: it stands for what the pattern does not have.
-    pick = itemgetter(*(pattern.groupindex.get(g, 0) - 1 for g in _GROUPS))
+    fields_of = itemgetter(*(pattern.groupindex.get(g, 0) - 1 for g in _GROUPS))
 
-    def fit(text: str, number: int) -> LogLine | None:
+    def parse_line(text: str, number: int) -> LogLine | None:
         rest = text
         source = prefix_stamp = trace = ""
         if outers:
@@ -256,14 +258,14 @@ def _parser_for(layout: Layout) -> LineParser:
                 rest, _, trace = rest.partition("\n")
         if (match := pattern.fullmatch(rest)) is None:
             return None
-        stamp, myid, level, thread, cls, message = pick((*match.groups(""), ""))
+        stamp, myid, level, thread, cls, message = fields_of((*match.groups(""), ""))
         return LogLine(
             number,
             parse_time(stamp or prefix_stamp),
             int(myid) if myid and len(myid) <= 3 else None,
             _level(level),
             thread,
-            class_name(cls) or own,
+            class_name(cls) or default_class,
             message.strip(),
             text,
             _trim_trace(trace) if trace else (),
@@ -271,7 +273,7 @@ def _parser_for(layout: Layout) -> LineParser:
             name,
         )
 
-    return fit
+    return parse_line
 
 
 def _parse_json(text: str, number: int, outers: tuple[str, ...]) -> LogLine | None:
@@ -323,27 +325,27 @@ def class_name(logger: str) -> str:
 def parse_time(stamp: str) -> float | None:
     """Parse a timestamp into ms since 1970; one without a date gives a small value."""
     try:
-        if len(stamp) == _STAMP and stamp[19] in ",.":  # most
+        if len(stamp) == _USUAL_STAMP_LENGTH and stamp[19] in ",.":  # most
             return _second_ms(stamp[:19]) + int(stamp[20:])
         if not stamp:
             return None
         if stamp.isdecimal():
             return float(stamp)
         # Logs use local time, often without a zone, so assume this machine's.
-        whole_part, part = _whole_and_part(stamp)
+        whole_part, part = _split_fraction(stamp)
         return _second_ms(whole_part) + (float(f"0.{part}") * 1000 if part else 0)
     except (ValueError, OverflowError, OSError):
         return None
 
 
-def _whole_and_part(stamp: str) -> tuple[str, str]:
+def _split_fraction(stamp: str) -> tuple[str, str]:
     """Split 2024-02-11 08:20:10,101+01:00 into its second and its fraction."""
     if stamp[0].isalpha():  # Feb 11 08:20:10: any leap year
         dated = f"1972 {stamp}"
-        return datetime.strptime(dated, _DATED).isoformat(" "), ""  # noqa: DTZ007 (no zone)
+        return datetime.strptime(dated, _SYSLOG_TIME_FORMAT).isoformat(" "), ""  # noqa: DTZ007
     if stamp[3:6].isalpha():  # 22-Jan-2026 11:59:37
-        read = datetime.strptime(stamp[:20], _NAMED)  # noqa: DTZ007 (no zone is told)
-        stamp = f"{read:%Y-%m-%d %H:%M:%S}{stamp[20:]}"
+        parsed = datetime.strptime(stamp[:20], _MONTH_NAME_FORMAT)  # noqa: DTZ007
+        stamp = f"{parsed:%Y-%m-%d %H:%M:%S}{stamp[20:]}"
     if stamp[2:3] == ":":
         stamp = f"1970-01-02 {stamp}"
     elif stamp[2:3] in ("-", "/"):

@@ -19,7 +19,7 @@ from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL
 _PORT = re.compile(r"(?:port\s*|:)?(\d{2,5})", re.IGNORECASE)
 _QUESTION_MAX = 200  # characters: a longer text is not a question
 # Also names of an error or a metric, but not in a sentence.
-_EVERYDAY = ("system", "followers", "learners", "version")
+_COMMON_WORDS = ("system", "followers", "learners", "version")
 _ABOUT_A_STATE = re.compile(r"(?!PeerState)[\w ']+(?:LOOKING|FOLLOWING|LEADING)")
 _LONG_NUMBER = re.compile(r"-?\d{7,20}")
 _SUMMARY_SUFFIX = re.compile(r"_(?:avg|min|max|cnt|sum|count|total|p\d+)$")
@@ -182,7 +182,7 @@ def _explain_command(query: str) -> Answer | None:
 
 def _explain_metric(query: str) -> Answer | None:
     name = re.split(r"[{\s]", query.lower(), maxsplit=1)[0]
-    if name in _EVERYDAY and re.search(r"\s[^\W\d]", query):  # a sentence begins so
+    if name in _COMMON_WORDS and re.search(r"\s[^\W\d]", query):  # a sentence begins so
         return None
     name = "zk_" + name.removeprefix("zookeeper_").removeprefix("zk_")
     return _look_up("metric", name) or _look_up("metric", _SUMMARY_SUFFIX.sub("", name))
@@ -240,7 +240,7 @@ def _explain_log_line(query: str) -> Answer | None:
 def _explain_mention(query: str) -> Answer | None:
     """Explain an error, metric or key that a longer text mentions."""
     words = re.findall(r"[A-Za-z][\w.]{4,80}", query)
-    words = [word for word in words if word.lower() not in _EVERYDAY]
+    words = [word for word in words if word.lower() not in _COMMON_WORDS]
     for word in words:
         if reply := _explain_error(word):
             return reply._replace(because=Text("ask.inside", {"word": word}))

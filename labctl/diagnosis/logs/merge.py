@@ -7,7 +7,7 @@ from functools import lru_cache
 from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.layout import LogLine
 
-_SELF = re.compile(
+_ID_IN_THREAD = re.compile(
     r"QuorumPeer\[myid=(\d+)\]|Worker(?:Receiver|Sender)\[myid=(\d+)\]"
     r"|QuorumConnectionThread-\[myid=(\d+)\]"
 )
@@ -16,13 +16,14 @@ _OWN_ID = re.compile(
     r"|\b(\d+) is accepting connections now"
 )
 _OWN_ID_WORDS = ("myid=", "My id =", " is accepting")
-_FORWARD = ("main", "QuorumPeerListener")  # what they say comes before the id is known
+# These threads log before the id is known.
+_STARTUP_THREADS = ("main", "QuorumPeerListener")
 
 
 _ORDINAL = re.compile(r"-(\d+)$")  # a pod of a StatefulSet: zk-0 is server 1
 _REPLICA = re.compile(r"^(.*\d)[_-]\d+$")  # compose: zoo2_1, zoo2-1
 _DIGITS = re.compile(r"(\d+)\D*$")
-_APART_MS = 60_000.0  # a container that replaced another came later
+_REPLACEMENT_GAP_MS = 60_000.0  # a container that replaced another came later
 
 
 Log = list[LogEntry]
@@ -57,8 +58,9 @@ def _attribute_source(parsed: list[LogLine], guess: int, file: str) -> list[LogE
     current = 0
     attributed = []
     for index, line in enumerate(parsed):
-        near = next_ids[index] if line.thread in _FORWARD or not current else current
-        current = own_ids[index] or near
+        if line.thread in _STARTUP_THREADS or not current:
+            current = next_ids[index]
+        current = own_ids[index] or current
         attributed.append(LogEntry(current, line, file))
     return attributed
 
@@ -107,7 +109,7 @@ def _overlap(
 ) -> bool:
     """Return whether two time spans overlap; a node's consecutive files do not."""
     gap_ms = max(first[0], second[0]) - min(first[1], second[1])
-    return gap_ms < (_APART_MS if named else -1000)
+    return gap_ms < (_REPLACEMENT_GAP_MS if named else -1000)
 
 
 def merged(files: list[Log], names: Sequence[str] = ()) -> list[LogEntry]:
@@ -136,7 +138,7 @@ def _own_id(line: LogLine) -> int:
 
 @lru_cache(maxsize=1024)
 def _id_in_thread(name: str) -> int:
-    return _number(_SELF.search(name))
+    return _number(_ID_IN_THREAD.search(name))
 
 
 def _number(match: re.Match[str] | None) -> int:

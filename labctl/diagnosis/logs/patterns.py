@@ -21,7 +21,7 @@ STAMP = rf"(?:{_DAY}[ T]{_TIME}{_ZONE}|\d\d:\d\d:\d\d[.,]\d+)"
 _CLASS = r"(?P<cls>[A-Za-z_~][\w.$~-]*)"
 _DOTTED_CLASS = r"(?P<cls>[A-Za-z_~][\w~]*(?:\.[\w$~-]+)+)"  # nothing else marks it
 
-_HEAD = 400  # characters in which a line tells all but its message
+_HEAD_LENGTH = 400  # characters in which a line tells all but its message
 
 _PART = re.compile(r"%-?(?:\d*\.)?-?\d*(X\{\w+\}|[a-zA-Z]+)(?:\{[^}]*\})*|(\s+)|(.)")
 _PARTS: Mapping[str, str] = {
@@ -42,7 +42,7 @@ _TIME_PREFIX = rf"(?!\[pod/)(?:(?P<at>{STAMP}|\d{{1,12}})\s+)?"
 # A server's id; a client writes host:port there.
 _MYID = r"(?:\[myid:?(?:(?P<myid>\d*)|[^\]\s]*)\]\s*)?(?:-\s+)?"
 _LEVEL = rf"(?:(?P<level>{LEVELS})\s+)?"
-_RAW: Mapping[str, str] = {  # what varies too much for one conversion pattern
+_REGEX_LAYOUTS: Mapping[str, str] = {  # what varies too much for one conversion pattern
     "zookeeper": _TIME_PREFIX
     + _MYID
     + _LEVEL
@@ -118,24 +118,24 @@ _BEFORE_MESSAGE = re.compile(r"\s*[:;|,)\]>-]{0,2}\s+")
 @lru_cache(maxsize=256)
 def compile_pattern(pattern: str) -> re.Pattern[str]:
     """Return a conversion pattern as a regular expression; ValueError if invalid."""
-    out: list[str] = []
+    parts: list[str] = []
     used_groups: set[str] = set()
     for word, space, other in _PART.findall(pattern.strip()):
         if space:
-            out.append(r"\s+")
+            parts.append(r"\s+")
         elif other:
-            out.append(re.escape(other))
+            parts.append(re.escape(other))
         elif word not in _PARTS:
             raise ValueError(f"%{word}")
         else:
-            named = _PARTS[word]
-            name = re.match(r"\(\?P<(\w+)>", named)
+            regex = _PARTS[word]
+            name = re.match(r"\(\?P<(\w+)>", regex)
             is_repeated = name is not None and name[1] in used_groups
-            out.append("(?:" + named[name.end() :] if name and is_repeated else named)
+            parts.append("(?:" + regex[name.end() :] if name and is_repeated else regex)
             used_groups |= {name[1]} if name else set()
     if "message" not in used_groups:
         raise ValueError("%m")
-    return re.compile("".join(out) + r"\s*")
+    return re.compile("".join(parts) + r"\s*")
 
 
 def guess_pattern(text: str) -> str:
@@ -168,7 +168,7 @@ def _next_field(
 
 def infer_pattern(text: str) -> str:
     """Infer a layout, if the line has a class and either a time or a level."""
-    pattern = guess_pattern(text[:_HEAD])
+    pattern = guess_pattern(text[:_HEAD_LENGTH])
     is_usable = "%c" in pattern and ("%d" in pattern or "%p" in pattern)
     return pattern if is_usable and compile_pattern(pattern).fullmatch(text) else ""
 
@@ -176,5 +176,5 @@ def infer_pattern(text: str) -> str:
 @cache
 def line_patterns() -> Mapping[str, re.Pattern[str]]:
     """Return every known layout by name, the most specific first."""
-    raw = {name: re.compile(text) for name, text in _RAW.items()}
+    raw = {name: re.compile(text) for name, text in _REGEX_LAYOUTS.items()}
     return {**raw, **{name: compile_pattern(text) for name, text in _PATTERNS.items()}}

@@ -39,14 +39,14 @@ def peer_failures(entries: Sequence[LogEntry]) -> Iterator[PeerFailure]:
     servers: dict[str, list[LogEntry]] = defaultdict(list)
     for entry in entries:
         servers[entry.who].append(entry)
-    ends = {log[-1].node: log[-1].line.at_ms or 0 for log in servers.values()}
-    for own in servers.values():
-        yield from _elections(own, ends)
-        yield from _join_failure(own)
+    log_ends_ms = {log[-1].node: log[-1].line.at_ms or 0 for log in servers.values()}
+    for server_log in servers.values():
+        yield from _elections(server_log, log_ends_ms)
+        yield from _join_failure(server_log)
 
 
 def _elections(
-    entries: Sequence[LogEntry], ends: dict[int, float]
+    entries: Sequence[LogEntry], log_ends_ms: dict[int, float]
 ) -> Iterator[PeerFailure]:
     failed: dict[int, list[LogEntry]] = defaultdict(list)
     heard = set()
@@ -74,7 +74,7 @@ def _elections(
         evidence = evidence_in(last.line.text)
         if sid in heard:
             evidence.add("worked-before")
-        if ends.get(sid, 0) > (last.line.at_ms or 0) > 0:  # its own log goes on
+        if log_ends_ms.get(sid, 0) > (last.line.at_ms or 0) > 0:  # its own log goes on
             evidence.add("peer-up")
         cause = reason(kind, address or f"n{sid}")
         description = Text("failure.election", {"sid": sid, "why": cause})

@@ -52,15 +52,15 @@ NAME_KEYS = ("pod_name", "container_name", "pod", "container", "_HOSTNAME")
 
 def _prefix(pattern: str) -> Unwrapper:
     compiled = re.compile(pattern)
-    names, dates = (name in compiled.groupindex for name in ("source", "at"))
+    has_source, has_time = (name in compiled.groupindex for name in ("source", "at"))
 
-    def peel(text: str) -> Unwrapped | None:
+    def unwrap(text: str) -> Unwrapped | None:
         if (match := compiled.match(text)) is None:
             return None
-        source = (match["source"] or "") if names else ""
-        return Unwrapped(text[match.end() :], source, match["at"] if dates else "")
+        source = (match["source"] or "") if has_source else ""
+        return Unwrapped(text[match.end() :], source, match["at"] if has_time else "")
 
-    return peel
+    return unwrap
 
 
 def _markup(text: str) -> Unwrapped | None:
@@ -86,8 +86,8 @@ def _csv(text: str) -> Unwrapped | None:
         return None
     if len(fields) < 2:
         return None
-    last = text.rstrip().endswith('"')  # what is quoted is what was said
-    return Unwrapped(fields[-1] if last else max(fields, key=len))
+    ends_quoted = text.rstrip().endswith('"')  # what is quoted is what was said
+    return Unwrapped(fields[-1] if ends_quoted else max(fields, key=len))
 
 
 def json_fields(text: str) -> Mapping[str, object] | None:

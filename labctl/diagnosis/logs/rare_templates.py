@@ -41,11 +41,11 @@ def theme_of(cls: str, message: str) -> str | None:
 
 def is_zookeeper(cls: str) -> bool:
     """Return whether ZooKeeper has a class of this name that writes logs."""
-    return cls in _by_class() or cls in _OTHERS
+    return cls in _by_class() or cls in _OTHER_CLASSES
 
 
 # Those whose every line `templates.py` takes apart, or that only set things up.
-_OTHERS = """
+_OTHER_CLASSES = """
     FileSnap Follower LeaderSessionTracker LearnerSessionTracker QuorumZooKeeperServer
     NIOServerCnxnFactory NettyServerCnxn Login Environment ZookeeperBanner ServerConfig
     X509Util SaslQuorumAuthLearner SaslQuorumAuthServer PurgeTxnLog Util

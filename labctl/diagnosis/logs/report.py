@@ -36,7 +36,7 @@ _ADDRESS = re.compile(
     r"|<unresolved>)(?::\d+)?|(?<= )[\w.-]+:[23][18]\d\d\b"
 )
 _addresses = lru_cache(maxsize=1024)(_ADDRESS.findall)
-_CONNECTIONS = ("cl", "caller", "word", "port", "goodbye", "auth", "sasl", "nio", "cnx")
+_CONNECTION_PREFIXES = tuple("cl caller word port goodbye auth sasl nio cnx".split())
 _ID_FINDINGS = ("my-id-file", "my-id-strange", "one-myid")
 _BATCH_LINES = 200  # lines that are written
 _QUOTED_MAX = 8  # lines that were not understood
@@ -242,10 +242,10 @@ def _not_understood(
     return sorted(distinct.values(), key=lambda entry: entry.line.level == "WARN")
 
 
-def _narration_lines(console: Console, chosen: list[LogEntry]) -> Iterator[str]:
+def _narration_lines(console: Console, entries: list[LogEntry]) -> Iterator[str]:
     """Yield a narration line per log entry, collapsing runs of unimportant ones."""
     fold = console.level == STORY
-    for (_, _, key), group in groupby(chosen, attrgetter("node", "host", "key")):
+    for (_, _, key), group in groupby(entries, attrgetter("node", "host", "key")):
         lines = list(group)
         if fold and key in FOLDED and len(lines) > 1:
             description = Text(f"log.{key}", lines[0].params)
@@ -315,7 +315,7 @@ def _meaning(entry: LogEntry) -> Text:
     if entry.params.get("server") == "null":  # 3.4, before the socket is connected
         return Text("read.attempt-failed")
     meaning = Text(f"log.{entry.key}", entry.params)
-    if entry.verdict is None and not entry.key.startswith(_CONNECTIONS):
+    if entry.verdict is None and not entry.key.startswith(_CONNECTION_PREFIXES):
         return meaning
     message = entry.line.message if entry.line.has_layout else ""  # else: prefixed
     addresses = _addresses(

@@ -83,13 +83,13 @@ def read_source(name: str) -> Source:
 
 
 def _read_stream(name: str, file: IO[bytes]) -> Source:
-    peeking = cast(io.BufferedReader, file)
+    buffered = cast(io.BufferedReader, file)
     if not isinstance(file, io.BufferedReader):
-        peeking = io.BufferedReader(cast(io.RawIOBase, file))
-    if not peeking.peek(2).startswith(_GZIP):
-        return _lines(name, _entries(peeking))
-    with gzip.GzipFile(fileobj=peeking) as unfolded:
-        return _lines(name, _entries(io.BufferedReader(unfolded), UNFOLDED_MAX))
+        buffered = io.BufferedReader(cast(io.RawIOBase, file))
+    if not buffered.peek(2).startswith(_GZIP):
+        return _lines(name, _entries(buffered))
+    with gzip.GzipFile(fileobj=buffered) as decompressed:
+        return _lines(name, _entries(io.BufferedReader(decompressed), UNFOLDED_MAX))
 
 
 def _entries(file: io.BufferedReader, max_bytes: int = 0) -> Iterator[str]:

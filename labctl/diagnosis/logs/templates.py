@@ -159,7 +159,7 @@ _SETTING = re.compile(
 )
 FOLDED = frozenset({"setting", "ending", "banner", "word", "jmx", "audit"})
 # What a shell, a kubelet or Java itself says of a failure, without those words.
-_FAILS = re.compile(
+_FAILURE_TEXT = re.compile(
     r"unexpected EOF|No such file|Permission denied|probe failed|找不到"
     r"|ZOO_ENABLE_AUTH|next syntax|entrypoint\.sh|: command not found|interpreter"
     r"|Client port not found\. |\] FAILED"
@@ -167,7 +167,9 @@ _FAILS = re.compile(
 # In a line without a layout these must be its last word, not any word of prose.
 _STATES = ("LOOKING", "FOLLOWING", "LEADING", "OBSERVING")
 _STATE_AT_END = re.compile(rf"(?:.*[\s:\]>-])?(?P<state>{'|'.join(_STATES)})\s*")
-_GLUED = re.compile(r" (?:=> )?(?=(?:\w+\.){0,9}[\w$]+(?:Exception|Error)\b)")
+_INLINE_EXCEPTION = re.compile(
+    r" (?:=> )?(?=(?:\w+\.){0,9}[\w$]+(?:Exception|Error)\b)"
+)
 _OUR_CODE = re.compile(r"org\.apache\.zookeeper\.(?:server|common|client|Login)\b")
 _SCRIPT = re.compile(r"==>|Using config: |JMX enabled by default|Bitnami zookeeper")
 _BANNER = re.compile(r"[\s_|/\\()<'.]*")
@@ -201,9 +203,9 @@ def recognise(line: LogLine) -> Recognized | None:
     if recognized := _recognise_by_class(cls, line.level, line.message):
         return recognized
     is_ours = is_zookeeper(cls) or cls in CLASSES
-    if is_ours and (glued := _GLUED.search(line.message)):
-        message = line.message[: glued.start()]
-        trace = (line.message[glued.end() :], *line.more)
+    if is_ours and (exception := _INLINE_EXCEPTION.search(line.message)):
+        message = line.message[: exception.start()]
+        trace = (line.message[exception.end() :], *line.more)
         return recognise(line._replace(message=message, more=trace))
     # An inferred layout may have left a part of the prefix in the message.
     has_prefix = is_ours and not line.message[:1].isupper()
@@ -233,9 +235,9 @@ def _recognise_by_class(cls: str, level: str, message: str) -> Recognized | None
             return Recognized(key, match.groupdict("?"))
     if not is_zookeeper(cls):
         return None
-    if which := _ANY_RULE.fullmatch(message):
-        key, pattern = _RULES[(which.lastindex or 0) - 1]
-        return Recognized(key, _captures(pattern.fullmatch(message) or which))
+    if any_match := _ANY_RULE.fullmatch(message):
+        key, pattern = _RULES[(any_match.lastindex or 0) - 1]
+        return Recognized(key, _captures(pattern.fullmatch(message) or any_match))
     if theme := theme_of(cls, message):
         return Recognized(theme, {})
     if level in ("", "INFO") and _SETTING.fullmatch(message):
@@ -255,7 +257,7 @@ def _recognise_by_text(line: LogLine) -> Recognized | None:
         return Recognized(client[0], client[1].groupdict("?"))
     if theme := theme_in(text):
         return Recognized(theme, {})
-    is_failure = "xception" in text or "rror" in text or _FAILS.search(text)
+    is_failure = "xception" in text or "rror" in text or _FAILURE_TEXT.search(text)
     is_ours = not line.has_layout or "==>" in text  # Bitnami's start script
     if (is_failure or line.more) and is_ours and cause_of(line) is not None:
         return Recognized("exception", {"text": text if is_failure else line.more[0]})

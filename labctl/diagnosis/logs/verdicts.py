@@ -17,38 +17,38 @@ from labctl.diagnosis.logs.routine_errors import is_harmless, is_understood
 from labctl.i18n.text import CATALOG, Text
 
 KINDS = ("expected", "act", "depends")
-_HEARD = ("vote", "joins", "plan")  # lines that show that a peer is up
+_PEER_ALIVE_KEYS = ("vote", "joins", "plan")  # lines that show that a peer is up
 _CONNECTED_KEYS = ("connected", "diff", "snap", "trunc", "newleader")
 _REPEAT_THRESHOLD = 3  # times: more than a hiccup
 _PEER_KEYS = ("open", "broken")
 _TRANSIENT_KEYS = ("fsync", "snap.busy", "jvm.pause", "sync.slow", "nio.accept")
-_LATER = ("lost", "retry", "no-leader", "handler")  # judged by what follows them
-_BEHIND_A_LOSS = frozenset(  # causes that matter more than the lost connection
+_LOSS_KEYS = ("lost", "retry", "no-leader", "handler")  # judged by what follows them
+_CAUSES_OF_LOSS = frozenset(  # causes that matter more than the lost connection
     f"cause.{key}"
     for key in """
     no-space disk-io read-only-disk no-memory open-files permission epoch-leader
     length.large length.disk name-unknown tls-expired tls-trust
     """.split()
 )
-_CLIENTS = tuple(  # causes that other programs' lines name, too
+_CLIENT_CAUSES = tuple(  # causes that other programs' lines name, too
     f"cause.{prefix}"
     for prefix in """
     client- session-over length.answer xid-order chroot- other- ephemeral-taken
     """.split()
 )
-_LOSSES = (
+_LOSS_PHRASES = (
     ("Connection refused", "refused"),
     ("timed out", "silent"),
     ("EOFException", "eof"),
     ("leader: closed", "eof"),  # in older logs of our own
 )
-_SERIOUS = ("WARN", "ERROR", "FATAL")
+_SERIOUS_LEVELS = ("WARN", "ERROR", "FATAL")
 _LEVEL = re.compile(r"\b(?:DEBUG|INFO|WARN|ERROR|FATAL)")
 _NO_SESSION = re.compile(r"additional data from client.*session(?:id| =) 0x0\b")
-_ALWAYS = ("client.newer", "jvm.pause")  # logged as INFO, and yet a cause
+_ALWAYS_JUDGED_KEYS = ("client.newer", "jvm.pause")  # logged as INFO, and yet a cause
 STALLS = {"fsync": "disk-slow", "jvm.pause": "long-pause"}
 STALL_MS = 2000  # the usual tick
-_FIRST = "0x1"  # what a learner expects before its first proposal
+_FIRST_EXPECTED_ZXID = "0x1"  # what a learner expects before its first proposal
 
 
 def leader_loss(line: LogLine, key: str) -> str:
@@ -59,7 +59,7 @@ def leader_loss(line: LogLine, key: str) -> str:
     if re.search("connectToLeader|Failed connect|[Cc]onnect timed out", trace):
         return "refused"
     default_kind = "reset" if key == "lost" else "refused"
-    return next((cause for word, cause in _LOSSES if word in trace), default_kind)
+    return next((cause for word, cause in _LOSS_PHRASES if word in trace), default_kind)
 
 
 def stall_ms(line: LogLine) -> int:
@@ -71,11 +71,11 @@ def stall_ms(line: LogLine) -> int:
 def _needs_verdict(line: LogLine, key: str) -> bool:
     """Return whether a line must be classified, by its level or else its text."""
     if line.level or not key:
-        return line.level in _SERIOUS or key in _ALWAYS
-    if key == "exception" or key in _ALWAYS or f"act.{key}" in CATALOG:
+        return line.level in _SERIOUS_LEVELS or key in _ALWAYS_JUDGED_KEYS
+    if key == "exception" or key in _ALWAYS_JUDGED_KEYS or f"act.{key}" in CATALOG:
         return True
     if level := _LEVEL.search(line.raw):
-        return level[0] in _SERIOUS
+        return level[0] in _SERIOUS_LEVELS
     return f"depends.{key}" in CATALOG or key == "lost"
 
 
@@ -96,16 +96,16 @@ class LogJudge:
         """Index the lines that show each peer alive, and count each kind of line."""
         self.entries = entries
         self.heard: dict[tuple[Writer, int], list[tuple[int, str]]] = {}
-        self.looked: dict[Writer, list[tuple[int, str]]] = {}  # for a leader
+        self.elections: dict[Writer, list[tuple[int, str]]] = {}
         self.recovered: set[int] = set()  # retries that succeeded before an election
         retries: dict[Writer, list[int]] = {}
-        self.times: Counter[tuple[Writer, str]] = Counter()
+        self.counts: Counter[tuple[Writer, str]] = Counter()
         self.peers: dict[str, int] = {}  # ids by host name
         self.without_sasl: set[tuple[str, str]] = set()  # clients, by file and source
         for i, entry in enumerate(entries):
             if entry.key in _TRANSIENT_KEYS:
-                self.times[entry.writer, entry.key] += 1
-            elif entry.key in _HEARD:
+                self.counts[entry.writer, entry.key] += 1
+            elif entry.key in _PEER_ALIVE_KEYS:
                 pair = (entry.writer, int(entry.params["sid"]))
                 moment = (i, format_time(entry.line.at_ms))
                 self.heard.setdefault(pair, []).append(moment)
@@ -121,7 +121,7 @@ class LogJudge:
             elif entry.key == "looking":
                 retries.pop(entry.writer, None)
                 moment = (i, format_time(entry.line.at_ms))
-                self.looked.setdefault(entry.writer, []).append(moment)
+                self.elections.setdefault(entry.writer, []).append(moment)
 
     def judge(self, i: int) -> LogVerdict | None:
         """Classify the log line at index `i`; None if it needs no classification."""
@@ -132,7 +132,7 @@ class LogJudge:
         if not (serious or key in _PEER_KEYS or bare_trace):
             return None
         cause = cause_of(line)
-        if cause and not key and not cause.how.key.startswith(_CLIENTS):
+        if cause and not key and not cause.how.key.startswith(_CLIENT_CAUSES):
             cause = None  # another program's line: the words mean something else there
         verdict = cause and LogVerdict(cause.kind, self._with_caller(i, cause.how))
         if not key:
@@ -147,7 +147,7 @@ class LogJudge:
             if peer.kind == "act":
                 return verdict or peer
             return _confirm_harmless(peer, line)
-        if verdict and (key not in _LATER or verdict.how.key in _BEHIND_A_LOSS):
+        if verdict and (key not in _LOSS_KEYS or verdict.how.key in _CAUSES_OF_LOSS):
             return verdict
         if not serious:
             return None
@@ -170,7 +170,7 @@ class LogJudge:
             return LogVerdict("expected", Text("read.sessionless"))
         if key in STALLS and stall_ms(entry.line) >= STALL_MS:
             return LogVerdict("act", Text(f"read.{STALLS[key]}"))
-        if key == "first-proposal" and entry.params["want"] != _FIRST:
+        if key == "first-proposal" and entry.params["want"] != _FIRST_EXPECTED_ZXID:
             return LogVerdict("act", Text("act.order"))
         if key == "retry" and i not in self.recovered:
             return LogVerdict("depends", Text("depends.retry"))
@@ -179,7 +179,7 @@ class LogJudge:
         if key == "lost":
             cause = leader_loss(entry.line, key)
             return LogVerdict("depends", Text(f"depends.lost.{cause}"))
-        count = self.times[entry.writer, key]
+        count = self.counts[entry.writer, key]
         if key in _TRANSIENT_KEYS and count >= _REPEAT_THRESHOLD:
             how = Text(f"depends.{key}")
             return LogVerdict("act", Text("read.often", {"count": count, "how": how}))
@@ -193,9 +193,9 @@ class LogJudge:
         times = self.heard.get((entry.writer, sid), [])
         position = bisect_right(times, (i, "\U0010ffff"))
         params: dict[str, object] = {"sid": sid}
-        own = [seen for seen in self.looked.get((sid, ""), ()) if seen[0] > i]
-        if position == len(times) and own:  # its own log is here, too
-            params["when"] = own[0][1] or f"+{own[0][0] - i}"
+        elections = [seen for seen in self.elections.get((sid, ""), ()) if seen[0] > i]
+        if position == len(times) and elections:  # its own log is here, too
+            params["when"] = elections[0][1] or f"+{elections[0][0] - i}"
             return LogVerdict("expected", Text("read.open.itself", params))
         if position == len(times):
             if entry.key == "broken":
@@ -205,6 +205,6 @@ class LogJudge:
             return LogVerdict("act", Text("read.open.never", params))
         later_index, when = times[position]
         params["when"] = when or f"+{later_index - i}"
-        back = entry.key == "broken" or position
-        key = "read.open.again" if back else "read.open.later"
+        was_heard_before = entry.key == "broken" or position
+        key = "read.open.again" if was_heard_before else "read.open.later"
         return LogVerdict("expected", Text(key, params))

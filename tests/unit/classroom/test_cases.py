@@ -166,7 +166,7 @@ def test_named_student_passes_by_following_the_printed_commands(name):
 
         student.work(student.type(f"ex start {name} --student Kim"), turn)
         sandbox.run(f"ex submit -o {sandbox.home}/work.sub.gz")
-        result = grade(sandbox.home / "work.sub.gz", Console("en"), fresh=11)
+        result = grade(sandbox.home / "work.sub.gz", Console("en"), rerun_seed=11)
     assert student.causes == []
     assert result.marks.exercise.version == 2
     assert all(line.passed for line in result.lines if line.kind == "check")

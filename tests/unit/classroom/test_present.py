@@ -136,7 +136,7 @@ def test_exercise_without_simulation_is_presented_without_narration() -> None:
     exercise = library.find(NAME)
     step = exercise.steps[0]._replace(do=("labctl clock 1 +30s",))
     talk = present.prepare_talk(exercise._replace(steps=(step,)), None)
-    assert talk.stories == {}
+    assert talk.narration == {}
     pages = present.pages_of(talk)
     assert present.STORY not in [page.kind for page in pages]
     console, output = terminal()

@@ -35,7 +35,7 @@ def grade_with_rerun(
     folder: Path, records: Sequence[Record], name: str = NAME
 ) -> Graded:
     path = hand_in(folder, name, STUDENT, records)
-    return grade(path, Console("en"), fresh=FRESH)
+    return grade(path, Console("en"), rerun_seed=FRESH)
 
 
 def outcomes(graded: Graded) -> dict[str, tuple[str, str]]:
@@ -57,7 +57,7 @@ def test_honest_solution_keeps_full_marks_in_a_rerun(
 ) -> None:
     records = solved(name, STUDENT, variant=variant)
     path = hand_in(tmp_path, name, STUDENT, records, variant)
-    result = grade(path, Console("en"), fresh=FRESH)
+    result = grade(path, Console("en"), rerun_seed=FRESH)
     assert result.remark is not None
     assert result.remark.key == "rerun.seed", result.remark
     assert result.percent == 100, outcomes(result)

@@ -16,7 +16,7 @@ from labctl.diagnosis.doctor.model import (
 )
 from labctl.i18n.text import Text
 
-_BY_IMAGE = """
+_IMAGE_KEYS = """
     c-no-my-id c-commas c-list-form c-variable-near c-variable c-no-client-part c-idle
     c-client-port c-client-user c-my-id-astray c-config-astray c-log-not-kept
     c-probe-word no-client-port server-line java-refuses
@@ -27,8 +27,8 @@ def examine(ensemble: Sequence[Server]) -> list[Finding]:
     """Return everything that is wrong with these servers, alone and together."""
     findings: dict[tuple[str, ...], Finding] = {}
 
-    def collect(server: Server, found: Iterable[Finding]) -> None:
-        for finding in found:
+    def collect(server: Server, new_findings: Iterable[Finding]) -> None:
+        for finding in new_findings:
             # Variables repeat one list for each server: report its mistakes once.
             place = finding.where if server.config.file else ""
             annotated = finding._replace(notation=server.notation)
@@ -53,7 +53,7 @@ def _check_server(server: Server) -> list[Finding]:
     checks = (*settings.CHECKS, *members.CHECKS, *containers.CHECKS)
     findings = [finding for check in checks for finding in check(server)]
     findings += [*syntax.examine(server, findings)]
-    if server.guessed and (unchecked := [f for f in findings if f.key in _BY_IMAGE]):
+    if server.guessed and (unchecked := [f for f in findings if f.key in _IMAGE_KEYS]):
         findings = [item for item in findings if item not in unchecked]
         params = {"image": server.dialect and server.dialect.name}
         for skipped in unchecked:

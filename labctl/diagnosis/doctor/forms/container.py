@@ -30,17 +30,17 @@ _IMAGES = (
     (CONFLUENT, r"cp-zookeeper"),
     (OFFICIAL, r"(?:^|^docker\.io/|library/|31z4/|arm64v8/)zookeeper(?:[:@]|$)"),
 )
-_STARTS = re.compile(r"zkServer\.sh|zookeeper-server-start|QuorumPeerMain")
-_STOCK = re.compile(  # the scripts that the images bring along
-    rf"{_STARTS.pattern}|/docker-entrypoint\.sh|/entrypoint\.sh /run\.sh"
+_STARTS_SERVER = re.compile(r"zkServer\.sh|zookeeper-server-start|QuorumPeerMain")
+_STOCK_SCRIPT = re.compile(  # the scripts that the images bring along
+    rf"{_STARTS_SERVER.pattern}|/docker-entrypoint\.sh|/entrypoint\.sh /run\.sh"
     r"|/opt/bitnami/scripts/\S+|/etc/confluent/docker/run"
 )
-_EDITS = re.compile(
+_EDITS_CONFIG = re.compile(
     r"(?:>|\b(?:sed|tee)\b.{0,200})\s*\S{0,200}\.(?:cfg|properties)|\bZOO(?!\w*_ID)\w+="
 )
-_LISTS = re.compile(r"\bserver\.[\d$%]|_SERVERS=")
+_LISTS_SERVERS = re.compile(r"\bserver\.[\d$%]|_SERVERS=")
 _SETS_ID = re.compile(r"myid|MY_ID|SERVER_ID")
-_UNSHIFTED = re.compile(r'_ID="?\$\{HOSTNAME##\*-\}|echo "?\$\{HOSTNAME##\*-\}"? *>')
+_ID_FROM_ZERO = re.compile(r'_ID="?\$\{HOSTNAME##\*-\}|echo "?\$\{HOSTNAME##\*-\}"? *>')
 _PROPERTY = re.compile(
     r"-Dzookeeper\.((?:4lw|ssl|admin)\.[\w.]+|serverCnxnFactory|forceSync)=([^\s\"']+)"
 )
@@ -49,7 +49,7 @@ _PROPERTY = re.compile(
 def is_zookeeper(server: Server) -> bool:
     """Return whether a container runs a ZooKeeper server, not a client or tool."""
     name = re.split("[:@]", server.image.rpartition("/")[2])[0]
-    if _STARTS.search(server.script):
+    if _STARTS_SERVER.search(server.script):
         return True
     if _TOOL.search(name) or re.search("zkCli|zookeeper-shell", server.script):
         return False
@@ -72,14 +72,14 @@ def configure(server: Server, preparation: str = "") -> Server:
     if server.dialect is None or (server.pods and not stock):
         server.mark_unread(Text("doctor.unread.image", {"image": server.image}))
     _follow_scripts(server, preparation)
-    bypassed = server.own_entrypoint and not _STOCK.search(server.script)
+    bypassed = server.own_entrypoint and not _STOCK_SCRIPT.search(server.script)
     # A script that is handed the official member list is taken to pass it on.
     if bypassed and server.dialect is OFFICIAL and not server.variable("ZOO_SERVERS"):
         server.dialect = None  # only its entrypoint reads the variables
     is_known_image = (stock or "quorumlab" in server.image) and not bypassed
     server.guessed = server.dialect is not None and not is_known_image
     id_unread = not server.complete
-    if _EDITS.search(server.script) or _LISTS.search(server.script):
+    if _EDITS_CONFIG.search(server.script) or _LISTS_SERVERS.search(server.script):
         server.mark_unread(Text("doctor.unread.command", {"name": server.name}))
     config = _mounted_config(server)
     if config is None:
@@ -102,7 +102,7 @@ def configure(server: Server, preparation: str = "") -> Server:
 def set_config(server: Server, config: Config) -> None:
     """Set a server's configuration, leaving out unfilled placeholders."""
     settings = []
-    listed = not _LISTS.search(server.script)
+    listed = not _LISTS_SERVERS.search(server.script)
     for setting in config.settings:
         placeholders = PLACEHOLDER.findall(f"{setting.key} {setting.value}")
         if placeholders and "password" not in setting.key:
@@ -164,9 +164,9 @@ def _follow_scripts(server: Server, preparation: str) -> None:
     for path in dict.fromkeys(re.findall(r"[\w./-]+", server.script)):
         if script := _read(server, path) if path.endswith(".sh") else ABSENT:
             server.script += "\n" + script.text
-        elif path.endswith(".sh") and path in _STOCK.sub(" ", server.script):
+        elif path.endswith(".sh") and path in _STOCK_SCRIPT.sub(" ", server.script):
             server.mark_unread(path)
-    if command and server.complete and not _STOCK.search(server.script):
+    if command and server.complete and not _STOCK_SCRIPT.search(server.script):
         server.mark_unread(Text("doctor.unread.command", {"name": server.name}))
 
 
@@ -243,7 +243,7 @@ def _identify(server: Server, *, id_unread: bool) -> None:
         members = server.config.members
         own = [sid for sid, m in members.items() if server.answers_to(m.line.host)]
         first = min(own or members, default=1)  # assume that the script counts right
-        if _UNSHIFTED.search(server.script) and "+" not in server.script:
+        if _ID_FROM_ZERO.search(server.script) and "+" not in server.script:
             first = 0
         server.id_source = IdSource.COUNTED
         server.id_text = Located(str(first), server.where)

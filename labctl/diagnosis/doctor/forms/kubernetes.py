@@ -83,13 +83,13 @@ class _Workload:
 
     def _of_kind(self, kind: str) -> list[Located]:
         """Return the objects of a kind in this namespace, same-file ones first."""
-        near = [
+        matching = [
             obj
             for obj in self.objects
             if obj.get("kind").text == kind
             and len({obj.get("metadata", "namespace").text, self.namespace} - {""}) < 2
         ]
-        return sorted(near, key=lambda obj: obj.path != self.workload.path)
+        return sorted(matching, key=lambda obj: obj.path != self.workload.path)
 
     def _named(self, kind: str, name: str) -> Located:
         return next((obj for obj in self._of_kind(kind) if _name(obj) == name), ABSENT)

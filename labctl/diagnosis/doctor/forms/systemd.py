@@ -16,8 +16,12 @@ from labctl.diagnosis.doctor.located import Located
 from labctl.diagnosis.doctor.model import Server
 from node.image.dialects import DIALECTS
 
-_FOR_IMAGES = {name for image in DIALECTS for name in image.variables - image.others}
-_RUNS = re.compile(r"(?:docker|podman|nerdctl)(?:\s+container)?\s+(?:run|create)\s")
+_IMAGE_VARIABLES = {
+    name for image in DIALECTS for name in image.variables - image.others
+}
+_DOCKER_RUN = re.compile(
+    r"(?:docker|podman|nerdctl)(?:\s+container)?\s+(?:run|create)\s"
+)
 _SCRIPT = re.compile(r"zkServer|zookeeper-server|org\.apache\.zookeeper")
 _FORKS = re.compile(r"zkServer\.sh\s+(?:--config\s+\S+\s+)?(?:re)?start(?!-)\b")
 _VARIABLE = re.compile(r"([A-Za-z_]\w*)=(.*)", re.DOTALL)
@@ -36,13 +40,13 @@ def read(file: Located) -> tuple[list[Server], list[Finding]]:
                 name = [*variables][-1]
                 findings.append(fix("c-unit-split", value.where, name=name, word=word))
     command = unit.get("ExecStart")
-    if _RUNS.search(command.text):
+    if _DOCKER_RUN.search(command.text):
         server = _container(command, variables)
         return [configure(server)] if is_zookeeper(server) else [], findings
     kind = unit.get("Type").text or "simple"
     if kind in ("simple", "exec") and _FORKS.search(command.text):
         findings.append(fix("c-unit-forks", command.where, kind=kind))
-    if names := [name for name in variables if name in _FOR_IMAGES]:
+    if names := [name for name in variables if name in _IMAGE_VARIABLES]:
         location = variables[names[0]].where
         program = next(iter(_words(command.text)), "ExecStart").lstrip("-@:+!")
         params = {"names": ", ".join(names), "program": program}
