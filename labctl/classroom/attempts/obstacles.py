@@ -158,6 +158,8 @@ def _unplanned_down_nodes(
                 )
             case NodeEnded(sid=sid, how="died"):
                 stopped.add(sid)
+            case _:
+                pass
     return tuple(
         sid
         for sid, peer in window.cluster.peers.items()

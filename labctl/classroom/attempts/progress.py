@@ -95,6 +95,8 @@ def _recorded_actions(records: Sequence[Record]) -> Iterator[Action]:
                 )
             case RecipeDone(how=how, clients=clients):
                 yield Action("recipe", f"lock --{how} --clients {clients}")
+            case _:
+                pass
 
 
 def _client_actions(line: str) -> Iterator[Action]:
