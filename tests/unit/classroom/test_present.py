@@ -138,7 +138,7 @@ def test_exercise_without_simulation_is_presented_without_narration() -> None:
     talk = present.prepare_talk(exercise._replace(steps=(step,)), None)
     assert talk.narration == {}
     pages = present.pages_of(talk)
-    assert present.STORY not in [page.kind for page in pages]
+    assert "story" not in [page.kind for page in pages]
     console, output = terminal()
     for page in (Page("ask", 0), Page("count", 0), Page("reveal", 0), Page("do", 0)):
         present._show_page(talk, page, Position("", 0, {}), console)

@@ -132,17 +132,17 @@ def test_events_are_decoded_into_commands() -> None:
         VerbGiven("kill", ("leader",), (2,)),
         VerbGiven("chaos", (), (1, 2)),
     )
-    assert [(item.words, item.nodes) for item in commands_in(records)] == [
-        (("down",), ()),
-        (("up", "--nodes", "3", "--observers", "1", "--together"), (1, 2, 3, 4)),
-        (("do", "create '/a' '7'"), (1,)),
-        (("do", f"set '/a' '7' {decoder._WRONG_VERSION}"), (1,)),
-        (("do", "create -e /b 7"), (2,)),
-        (("call", "get '/a'"), ()),
-        (("hold", "2->1", "--from", "COMMIT", "--for", "8s"), (1, 2)),
-        (("heal", "f1"), ()),
-        (("call", "get '/a'"), ()),
-        (("kill",), (2,)),
+    assert [item.words for item in commands_in(records)] == [
+        ("down",),
+        ("up", "--nodes", "3", "--observers", "1", "--together"),
+        ("do", "--node", "1", "create '/a' '7'"),
+        ("do", "--node", "1", f"set '/a' '7' {decoder._WRONG_VERSION}"),
+        ("do", "--node", "2", "create -e /b 7"),
+        ("call", "get '/a'"),
+        ("hold", "2->1", "--from", "COMMIT", "--for", "8s"),
+        ("heal", "f1"),
+        ("call", "get '/a'"),
+        ("kill", "2"),
     ]
 
 
@@ -249,7 +249,7 @@ def test_rerun_reproduces_every_kind_of_fault() -> None:
     with ScriptedLab(1) as first, ScriptedLab(2) as second:
         for line in lines:
             first.perform(f"labctl {line}")
-        rerun._perform(second, list(commands_in(first.records)), rerun.Pace(1, 0))
+        rerun._perform(second, list(commands_in(first.records)), 1, 0)
         kinds = FaultSet | FaultHealed | NodeStarted
         recorded, repeated = (
             [r.event for r in stage.records if isinstance(r.event, kinds)]
