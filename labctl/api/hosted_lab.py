@@ -138,7 +138,7 @@ class HostedLab:
 
     def network(self) -> str:
         """Return the name of the containers' network."""
-        return str(self.lab.runtime.prefix)  # type: ignore[attr-defined]
+        return self.lab.runtime.prefix
 
     def write_count(self) -> int:
         """Return how many writes clients have made."""

@@ -75,6 +75,11 @@ class Topology(NamedTuple):
     blind: bool = False  # a quiz: the output hides which nodes run Java
 
     @property
+    def prefix(self) -> str:
+        """The base name of the lab's containers, services and other resources."""
+        return f"quorumlab-{self.lab}"
+
+    @property
     def java(self) -> tuple[int, ...]:
         """The ids of the nodes that run Apache ZooKeeper."""
         return tuple(node.sid for node in self.nodes if node.impl == JAVA)

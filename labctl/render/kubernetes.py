@@ -25,10 +25,9 @@ def files(blueprint: Blueprint) -> Files:
         "policy": manifests.network_policy(lab),
         "servers": manifests.stateful_set(lab),
     }
-    name = manifests.name_of(lab)
     lines = blueprint.comment("kubernetes", lab=lab.lab, image=IMAGE)
     for key, manifest in objects.items():
-        lines += ["---", *blueprint.comment(f"kubernetes.{key}", name=name)]
+        lines += ["---", *blueprint.comment(f"kubernetes.{key}", name=lab.prefix)]
         lines += yaml.dump(manifest, Dumper=_BlockDumper, sort_keys=False).splitlines()
     return {"kubernetes.yaml": "\n".join(lines) + "\n"}
 

@@ -8,7 +8,7 @@ from labctl.shipped import SHIPPED
 
 def files(blueprint: Blueprint) -> Files:
     """Return the template, the target, and each server's zoo.cfg and myid."""
-    name = f"quorumlab-{blueprint.topology.lab}"
+    name = blueprint.topology.prefix
     units = [f"{name}@{node.sid}.service" for node in blueprint.topology.nodes]
     template = [
         *blueprint.comment("systemd", name=name, folder=blueprint.folder),

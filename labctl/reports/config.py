@@ -43,7 +43,7 @@ def explain(lab: OpenLab, sid: int, *, comments: bool) -> Iterator[str]:
     if traits(lab.topology.runtime).local:
         yield f"# {Path(lab.topology.node(sid).data_dir) / 'myid'}"
     else:
-        yield f"# quorumlab-{lab.topology.lab}-{sid}:/data/myid"
+        yield f"# {lab.runtime.prefix}-{sid}:/data/myid"
     yield _with_comment(lab, str(sid), Text("set.myid")) if comments else str(sid)
 
 

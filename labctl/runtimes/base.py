@@ -6,13 +6,15 @@ node's two streams (log text, event lines) and starts, stops and pauses it.
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import Any, NamedTuple, Protocol
+from typing import Any, Literal, NamedTuple, Protocol
 
 from labctl.config.topology import Topology
 from labctl.i18n.text import Text
 from labctl.system import clock
 
 UP, DOWN, PAUSED = "up", "down", "paused"
+Signal = Literal["TERM", "KILL", "STOP", "CONT"]
+Impairments = Sequence[Mapping[str, Any]]  # as the ledger of faults has them
 
 
 class NodeRun(NamedTuple):
@@ -51,6 +53,11 @@ class Runtime(Protocol):
     name: str
     topology: Topology
 
+    @property
+    def prefix(self) -> str:
+        """The name of the lab's network, with which its containers' names begin."""
+        return self.topology.prefix
+
     def create(self) -> Iterator[Text]:
         """Create the resources that nodes need to start; yield progress messages."""
 
@@ -60,19 +67,26 @@ class Runtime(Protocol):
     def start(self, sid: int) -> None:
         """Start one node with a fresh boot nonce (a random id for this start)."""
 
+    def send_signal(self, sid: int, name: Signal) -> None:
+        """Send a signal to a node; nothing happens if it is down."""
+
     def terminate(self, sid: int) -> None:
         """Ask a node to stop (SIGTERM); a paused one is resumed to get the signal."""
+        self.send_signal(sid, "TERM")
 
     def kill(self, sid: int) -> None:
         """Kill a node (SIGKILL)."""
+        self.send_signal(sid, "KILL")
 
     def pause(self, sid: int) -> None:
         """Pause a node (SIGSTOP): it is silent but not gone."""
+        self.send_signal(sid, "STOP")
 
     def resume(self, sid: int) -> None:
         """Resume a node (SIGCONT)."""
+        self.send_signal(sid, "CONT")
 
-    def impair(self, sid: int, impairments: Sequence[Mapping[str, Any]]) -> None:
+    def impair(self, sid: int, impairments: Impairments) -> None:
         """Set exactly these network and resource faults on a node's container.
 
         See `labctl.runtimes.impairment`; a LabError where it is not possible.
@@ -89,6 +103,7 @@ class Runtime(Protocol):
 
     def to_local_time(self, events: list[str]) -> list[str]:
         """Convert the timestamps in these event lines to the local clock."""
+        return events  # by default, the nodes share our clock
 
     def history(self, sid: int) -> list[str]:
         """Return the lines of all events that the node has written so far."""

@@ -27,7 +27,7 @@ from labctl.config.topology import Topology, to_json
 from labctl.errors import CONFLICT, LabError
 from labctl.i18n.text import Text
 from labctl.runtimes import impairment
-from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun
+from labctl.runtimes.base import DOWN, PAUSED, UP, Impairments, NodeRun, Signal
 from labctl.runtimes.engine import SOURCE, call, connect, find, ready, run_once
 from labctl.runtimes.engine_clock import Reading
 from labctl.runtimes.java import container as java
@@ -90,27 +90,20 @@ class DockerRuntime(RemoteFiles):
             call(partial(container.put_archive, "/", archive))
         call(container.start)
 
-    def terminate(self, sid: int) -> None:
-        """Send SIGTERM; a paused node is resumed so that it gets the signal."""
-        self._signal(sid, "SIGTERM")
-
-    def kill(self, sid: int) -> None:
-        """Send SIGKILL to the node's container."""
-        self._signal(sid, "SIGKILL")
-
-    def pause(self, sid: int) -> None:
-        """Pause the container's processes."""
+    def send_signal(self, sid: int, name: Signal) -> None:
+        """Signal the node's container; the engine itself pauses and resumes it."""
         container = self._container(sid)
-        if container is not None and container.status == "running":
+        if container is None or container.status not in ("running", "paused"):
+            return
+        is_paused = container.status == "paused"
+        if name == "STOP" and not is_paused:
             call(container.pause)
-
-    def resume(self, sid: int) -> None:
-        """Resume the container's processes."""
-        container = self._container(sid)
-        if container is not None and container.status == "paused":
+        if name != "STOP" and is_paused:
             call(container.unpause)
+        if name in ("TERM", "KILL"):
+            call(lambda: container.kill(signal=f"SIG{name}"))
 
-    def impair(self, sid: int, impairments: impairment.Impairments) -> None:
+    def impair(self, sid: int, impairments: Impairments) -> None:
         """Connect or disconnect the container; set its network rules and limits."""
         node = self._container(sid)
         if node is None or node.status != "running":
@@ -320,14 +313,6 @@ class DockerRuntime(RemoteFiles):
 
     def _is_ours(self, container: Container, sid: int) -> bool:
         return {**self.labels, NODE: str(sid)}.items() <= container.labels.items()
-
-    def _signal(self, sid: int, name: str) -> None:
-        container = self._container(sid)
-        if container is None or container.status not in ("running", "paused"):
-            return
-        if container.status == "paused":
-            call(container.unpause)
-        call(lambda: container.kill(signal=name))
 
 
 def follow(

@@ -20,7 +20,7 @@ from labctl.config.topology import load
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.runtimes.base import wait_until
 from labctl.runtimes.cluster import Cluster, connect
-from labctl.runtimes.manifests import ADMIN, name_of
+from labctl.runtimes.manifests import ADMIN
 from labctl.shipped import python
 from labctl.system.ports import LOOPBACK
 from labctl.system.processes import table
@@ -77,7 +77,7 @@ def main(folder: Path) -> None:
     with ExitStack() as stack:
         listeners: dict[socket.socket, tuple[str, int]] = {}
         for node in topology.nodes:
-            pod = f"{name_of(topology)}-{node.sid}"
+            pod = f"{topology.prefix}-{node.sid}"
             for port, there in ((node.client, CONTAINER_CLIENT), (node.admin, ADMIN)):
                 listener = stack.enter_context(_listen(port))
                 listeners[listener] = (pod, there)

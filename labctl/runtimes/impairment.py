@@ -9,14 +9,14 @@
 Rules go away with the namespace, that is when the node ends.
 """
 
-from collections.abc import Callable, Mapping, Sequence
-from typing import Any
+from collections.abc import Callable
 
 import docker.errors
 from docker import DockerClient
 from docker.models.containers import Container
 
 from labctl.errors import ENVIRONMENT, LabError
+from labctl.runtimes.base import Impairments
 from labctl.runtimes.engine import call
 
 CUT, DELAY, UNPLUG, LIMIT = "cut", "delay", "unplug", "limit"
@@ -28,8 +28,6 @@ _ENVIRONMENT = {
     "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
     "XTABLES_LOCKFILE": "/dev/null",  # the engine's root is read-only for us
 }
-
-Impairments = Sequence[Mapping[str, Any]]  # as the ledger of faults has them
 
 
 def script(impairments: Impairments, address: Callable[[int], str]) -> str:

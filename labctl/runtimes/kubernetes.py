@@ -12,7 +12,6 @@ import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import Any
 
 from labctl.config import config_files
 from labctl.config.fault_ledger import environment as lab_environment
@@ -20,7 +19,16 @@ from labctl.config.topology import Topology, to_json
 from labctl.errors import CONFLICT, ENVIRONMENT, TIMED_OUT, USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.runtimes import cluster, forwarding, manifests, objects
-from labctl.runtimes.base import DOWN, PAUSED, UP, LineTail, NodeRun, wait_until
+from labctl.runtimes.base import (
+    DOWN,
+    PAUSED,
+    UP,
+    Impairments,
+    LineTail,
+    NodeRun,
+    Signal,
+    wait_until,
+)
 from labctl.runtimes.engine_clock import Reading
 from labctl.runtimes.manifests import Object
 from labctl.runtimes.objects import marks_on
@@ -96,9 +104,16 @@ class KubernetesRuntime(RemoteFiles):
         self._apply(pod, {BOOT: boot})
         self._await(pod["metadata"]["name"])
 
+    def send_signal(self, sid: int, name: Signal) -> None:
+        """Signal the node from inside its pod."""
+        run = self.run(sid)
+        if run.condition != DOWN:
+            command = _SIGNAL.format(boot=run.boot, name=name)
+            self.cluster.run(f"{self.prefix}-{sid}", ["sh", "-c", command])
+
     def terminate(self, sid: int) -> None:
         """Send SIGTERM; a paused node is resumed so that it gets the signal."""
-        self._signal(sid, "TERM")
+        self.send_signal(sid, "TERM")
         self.resume(sid)
 
     def kill(self, sid: int) -> None:
@@ -106,20 +121,20 @@ class KubernetesRuntime(RemoteFiles):
         pod = self._pod(sid)
         if pod is not None and _ended(pod) is None and "running" not in _state(pod):
             self._remove_pod(f"{self.prefix}-{sid}")
-        self._signal(sid, "KILL")
+        self.send_signal(sid, "KILL")
 
     def pause(self, sid: int) -> None:
         """Pause the node with SIGSTOP."""
-        self._signal(sid, "STOP")
+        self.send_signal(sid, "STOP")
         self._mark_paused(sid, "yes")
 
     def resume(self, sid: int) -> None:
         """Resume the node with SIGCONT."""
         if self.run(sid).condition == PAUSED:
             self._mark_paused(sid, None)
-            self._signal(sid, "CONT")
+            self.send_signal(sid, "CONT")
 
-    def impair(self, sid: int, impairments: Sequence[Mapping[str, Any]]) -> None:
+    def impair(self, sid: int, impairments: Impairments) -> None:
         """Raise LabError: network and resource faults are unsupported on pods."""
         if impairments:
             raise LabError.of("cluster.no-real", USAGE)
@@ -215,12 +230,6 @@ class KubernetesRuntime(RemoteFiles):
         """Delete a pod, and wait until its name can be reused."""
         self.cluster.delete(cluster.PODS, name)
         wait_until(lambda: not self.cluster.get(cluster.PODS, name), _START_S)
-
-    def _signal(self, sid: int, name: str) -> None:
-        run = self.run(sid)
-        if run.condition != DOWN:
-            command = _SIGNAL.format(boot=run.boot, name=name)
-            self.cluster.run(f"{self.prefix}-{sid}", ["sh", "-c", command])
 
     def _mark_paused(self, sid: int, mark: str | None) -> None:
         marks = {"annotations": {_PAUSED: mark}}

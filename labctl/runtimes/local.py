@@ -6,14 +6,14 @@ from pathlib import Path
 
 from labctl.config.topology import Topology
 from labctl.errors import CONFLICT, LabError
-from labctl.runtimes.base import LineTail
+from labctl.runtimes.base import LineTail, Runtime
 from labctl.runtimes.files import FileTail, last_lines, log_files
 from labctl.system.lock import lock_holder
 from node.system.folder_lock import LOCK
 from node.system.sharing import EXCLUSIVE, retry_while_in_use
 
 
-class LocalFiles:
+class LocalFiles(Runtime):
     """The file handling that the process and simulated runtimes share."""
 
     def __init__(self, topology: Topology, folder: Path) -> None:
@@ -49,10 +49,6 @@ class LocalFiles:
     def events(self, sid: int) -> LineTail:
         """Follow events.jsonl from its end."""
         return FileTail(self._folder(sid) / "events.jsonl")
-
-    def to_local_time(self, events: list[str]) -> list[str]:
-        """Return the lines unchanged: these nodes share our clock."""
-        return events
 
     def history(self, sid: int) -> list[str]:
         """Read the whole of events.jsonl."""

@@ -23,11 +23,6 @@ INSTANCE = "app.kubernetes.io/instance"  # the label that names the lab
 _APP_LABEL = {"app.kubernetes.io/name": "quorumlab"}
 
 
-def name_of(topology: Topology) -> str:
-    """Return the base name shared by the lab's Kubernetes objects."""
-    return f"quorumlab-{topology.lab}"
-
-
 def labels(lab: str = "") -> dict[str, str]:
     """Return the labels common to this lab's objects, or to those of any lab."""
     return {**_APP_LABEL, INSTANCE: lab} if lab else dict(_APP_LABEL)
@@ -84,7 +79,7 @@ def stateful_set(topology: Topology) -> Object:
     }
     template = {"metadata": {"labels": labels(topology.lab)}, "spec": _pod(topology)}
     spec = {
-        "serviceName": f"{name_of(topology)}-peers",
+        "serviceName": f"{topology.prefix}-peers",
         "replicas": len(topology.nodes),
         "ordinals": {"start": topology.sids[0]},
         "podManagementPolicy": "Parallel",
@@ -98,7 +93,7 @@ def stateful_set(topology: Topology) -> Object:
 def claim_of(topology: Topology, sid: int) -> Object:
     """Return a server's PersistentVolumeClaim, as the StatefulSet would create it."""
     (claim,) = stateful_set(topology)["spec"]["volumeClaimTemplates"]
-    claim["metadata"]["name"] += f"-{name_of(topology)}-{sid}"
+    claim["metadata"]["name"] += f"-{topology.prefix}-{sid}"
     return {"apiVersion": "v1", "kind": "PersistentVolumeClaim", **claim}
 
 
@@ -107,7 +102,7 @@ def pod_of(topology: Topology, sid: int) -> Object:
     servers = stateful_set(topology)["spec"]
     metadata = servers["template"]["metadata"]
     spec = servers["template"]["spec"]
-    metadata["name"] = name = f"{name_of(topology)}-{sid}"
+    metadata["name"] = name = f"{topology.prefix}-{sid}"
     metadata["labels"][_INDEX] = str(sid)
     spec |= {"hostname": name, "subdomain": servers["serviceName"]}
     claimed = {"claimName": claim_of(topology, sid)["metadata"]["name"]}
@@ -120,7 +115,7 @@ def zoo_cfg(topology: Topology, sid: int, settings: Mapping[str, str]) -> str:
 
     Its own entry uses the bare pod name, which resolves before cluster DNS is ready.
     """
-    name = name_of(topology)
+    name = topology.prefix
     place = {"dataDir": "/data", "clientPort": CONTAINER_CLIENT}
     place |= {"admin.serverPort": ADMIN}
     place |= {} if sid in topology.voters else {"peerType": "observer"}
@@ -151,7 +146,7 @@ def _pod(topology: Topology) -> Object:
             "seccompProfile": {"type": "RuntimeDefault"},
         },
         "containers": [_container()],
-        "volumes": [{"name": "config", "configMap": {"name": name_of(topology)}}],
+        "volumes": [{"name": "config", "configMap": {"name": topology.prefix}}],
     }
 
 
@@ -201,5 +196,5 @@ def _service(topology: Topology, suffix: str, ports: Mapping[str, int]) -> Objec
 
 
 def _head(topology: Topology, version: str, kind: str) -> Object:
-    metadata = {"name": name_of(topology), "labels": labels(topology.lab)}
+    metadata = {"name": topology.prefix, "labels": labels(topology.lab)}
     return {"apiVersion": version, "kind": kind, "metadata": metadata}

@@ -11,13 +11,13 @@ import os
 import subprocess
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
-from typing import Any, Protocol
+from typing import Protocol
 
 from labctl.config.fault_ledger import environment as lab_environment
 from labctl.config.topology import Topology
 from labctl.errors import ENVIRONMENT, USAGE, LabError
 from labctl.i18n.text import Text
-from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun
+from labctl.runtimes.base import DOWN, PAUSED, UP, Impairments, NodeRun, Signal
 from labctl.runtimes.local import LocalFiles
 from labctl.shipped import our_environment, python
 from labctl.system.atomic import write_atomically
@@ -26,6 +26,12 @@ from labctl.system.processes.local import BOOT, nodes
 from labctl.system.processes.spawn import spawn
 
 FORK_SERVER = "labctl.runtimes.fork_server"
+_SIGNALS = {
+    "TERM": table.terminate,
+    "KILL": table.kill,
+    "STOP": table.pause,
+    "CONT": table.resume,
+}
 
 
 class Child(Protocol):
@@ -97,23 +103,18 @@ class ProcessRuntime(LocalFiles):
         args = command(self.topology.node(sid).distribution, self._folder(sid))
         return lambda folder, variables: launch(folder, variables, args)
 
-    def terminate(self, sid: int) -> None:
-        """Ask the node's process to shut down cleanly."""
-        self._act(sid, table.terminate)
+    def send_signal(self, sid: int, name: Signal) -> None:
+        """Signal the node's process, if it is running."""
+        pid, _ = self._recorded(sid)
+        if pid and self._ours(pid, sid):
+            try:
+                _SIGNALS[name](pid)
+            except PermissionError as error:
+                raise LabError.of(
+                    "node.not-yours", ENVIRONMENT, sid=sid, pid=pid
+                ) from error
 
-    def kill(self, sid: int) -> None:
-        """Kill the node's process."""
-        self._act(sid, table.kill)
-
-    def pause(self, sid: int) -> None:
-        """Pause the node's process."""
-        self._act(sid, table.pause)
-
-    def resume(self, sid: int) -> None:
-        """Resume the node's process."""
-        self._act(sid, table.resume)
-
-    def impair(self, sid: int, impairments: Sequence[Mapping[str, Any]]) -> None:
+    def impair(self, sid: int, impairments: Impairments) -> None:
         """Raise LabError: a plain process has no network or limits of its own."""
         if impairments:
             only = all(entry["action"] == "limit" for entry in impairments)
@@ -175,14 +176,3 @@ class ProcessRuntime(LocalFiles):
             return table.runs_in(pid, self._folder(sid))
         config = str(self._folder(sid) / "zoo.cfg")
         return command is not None and (not command or config in command)
-
-    def _act(self, sid: int, act: Callable[[int], None]) -> None:
-        """Apply an action to the node's process, if it is running."""
-        pid, _ = self._recorded(sid)
-        if pid and self._ours(pid, sid):
-            try:
-                act(pid)
-            except PermissionError as error:
-                raise LabError.of(
-                    "node.not-yours", ENVIRONMENT, sid=sid, pid=pid
-                ) from error

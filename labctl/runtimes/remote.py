@@ -6,7 +6,7 @@ import shlex
 import tarfile
 import threading
 import time
-from abc import ABC, abstractmethod
+from abc import abstractmethod
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import ClassVar, NamedTuple
@@ -14,7 +14,7 @@ from typing import ClassVar, NamedTuple
 from labctl.config import config_files
 from labctl.config.fault_ledger import token
 from labctl.config.topology import Topology
-from labctl.runtimes.base import LineTail
+from labctl.runtimes.base import LineTail, Runtime
 from labctl.runtimes.engine_clock import EngineClock, Reading
 from labctl.runtimes.owner import marks_of, split_mark, store_owner, stored_owner
 
@@ -82,7 +82,7 @@ class OutputTail:
             self.arrived.put(chunk)
 
 
-class RemoteFiles(ABC):
+class RemoteFiles(Runtime):
     """The configuration and output handling that container runtimes share."""
 
     extra_labels: ClassVar[dict[str, str]] = {}  # for every lab of this process
@@ -90,7 +90,6 @@ class RemoteFiles(ABC):
     def __init__(self, topology: Topology, folder: Path) -> None:
         self.topology = topology
         self.folder = folder
-        self.prefix = f"quorumlab-{topology.lab}"
         self.clock = EngineClock(folder, self._read_clock)
         if (folder / "lab.json").exists() and not stored_owner(folder):
             self._recover_owner()

@@ -4,17 +4,17 @@ They use the same files as real processes. While a command runs, its clock drive
 the simulation; between commands, the nodes are frozen.
 """
 
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterator
 from contextlib import suppress
 from http import HTTPStatus
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING
 
 from labctl.config.fault_ledger import environment
 from labctl.config.topology import Node
 from labctl.errors import USAGE, LabError
 from labctl.i18n.text import Text
-from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun
+from labctl.runtimes.base import DOWN, PAUSED, UP, Impairments, NodeRun, Signal
 from labctl.runtimes.local import LocalFiles
 from labctl.runtimes.sim_script import CachedStatus, read_cached_status
 from labctl.system.clock import VirtualClock, virtual
@@ -57,27 +57,18 @@ class SimRuntime(LocalFiles):
         """Start one node."""
         self._clock.machine.start(sid, self._folder(sid), environment(self.folder, sid))
 
-    def terminate(self, sid: int) -> None:
-        """Ask the node to shut down cleanly."""
+    def send_signal(self, sid: int, name: Signal) -> None:
+        """Signal the node's simulated process, if it is running."""
         if server := self._running(sid):
-            server.terminate()
+            handlers = {
+                "TERM": server.terminate,
+                "KILL": server.kill,
+                "STOP": server.pause,
+                "CONT": server.resume,
+            }
+            handlers[name]()
 
-    def kill(self, sid: int) -> None:
-        """Kill the node."""
-        if server := self._running(sid):
-            server.kill()
-
-    def pause(self, sid: int) -> None:
-        """Pause the node."""
-        if server := self._running(sid):
-            server.pause()
-
-    def resume(self, sid: int) -> None:
-        """Resume the node."""
-        if server := self._running(sid):
-            server.resume()
-
-    def impair(self, sid: int, impairments: Sequence[Mapping[str, Any]]) -> None:
+    def impair(self, sid: int, impairments: Impairments) -> None:
         """Raise LabError: a simulated node has no container to impair."""
         if impairments:
             raise LabError.of("sim.no-container", USAGE, hint="real.process.limit")
