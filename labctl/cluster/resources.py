@@ -20,6 +20,7 @@ from labctl.config.topology import CONTAINERS, load
 from labctl.errors import PARTLY, LabError
 from labctl.i18n.text import Text
 from labctl.runtimes.base import Resource
+from labctl.runtimes.owner import LAB
 from labctl.system.home import home
 from labctl.system.lock import locked
 from labctl.system.processes.local import nodes
@@ -174,7 +175,7 @@ def _docker_resources(lab: str) -> list[Resource]:
 
     with contextlib.closing(engine.connect()) as client:
         images = () if lab else labels.old_images(client)
-        return [*labels.labelled(client, lab), *images]
+        return [*labels.resources(client, {LAB: lab}), *images]
 
 
 def _in_clusters(lab: str) -> list[Resource]:

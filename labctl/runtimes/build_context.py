@@ -8,6 +8,7 @@ import hashlib
 import io
 import tarfile
 import zipfile
+from collections.abc import Mapping
 from importlib.metadata import distribution
 from typing import NamedTuple
 
@@ -48,15 +49,23 @@ class BuildContext(NamedTuple):
 
     def as_tar(self) -> io.BytesIO:
         """Return the build context as a tar archive for the Docker engine."""
-        target = io.BytesIO()
-        with tarfile.open(fileobj=target, mode="w") as tar:
-            for name, content in self.files.items():
-                entry = tarfile.TarInfo(name)
-                entry.size = len(content)
-                entry.mode = 0o644
-                tar.addfile(entry, io.BytesIO(content))
-        target.seek(0)
-        return target
+        return io.BytesIO(pack(self.files))
+
+
+def pack(files: Mapping[str, bytes], owner: int = 0) -> bytes:
+    """Return a tar archive of these files; a name that ends in `/` is a folder."""
+    buffer = io.BytesIO()
+    with tarfile.open(fileobj=buffer, mode="w") as tar:
+        for name, content in files.items():
+            entry = tarfile.TarInfo(name)
+            entry.size = len(content)
+            entry.mode = 0o644
+            if name.endswith("/"):
+                entry.type = tarfile.DIRTYPE
+                entry.mode = 0o755
+            entry.uid = entry.gid = owner
+            tar.addfile(entry, io.BytesIO(content))
+    return buffer.getvalue()
 
 
 def wheel_of(name: str) -> tuple[str, bytes]:

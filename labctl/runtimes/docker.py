@@ -7,9 +7,7 @@ our files.  A node that starts again gets a new container on its old volume,
 because its boot nonce is part of the container's environment.
 """
 
-import io
 import os
-import tarfile
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime
@@ -19,6 +17,7 @@ from typing import Any
 
 from docker.errors import DockerException
 from docker.models.containers import Container
+from docker.models.networks import Network
 from requests import RequestException
 
 from labctl.config import config_files
@@ -28,11 +27,12 @@ from labctl.errors import CONFLICT, LabError
 from labctl.i18n.text import Text
 from labctl.runtimes import impairment
 from labctl.runtimes.base import DOWN, PAUSED, UP, Impairments, NodeRun, Signal
+from labctl.runtimes.build_context import pack
 from labctl.runtimes.engine import SOURCE, call, connect, find, ready, run_once
 from labctl.runtimes.engine_clock import Reading
 from labctl.runtimes.java import container as java
 from labctl.runtimes.java.distribution import is_image
-from labctl.runtimes.labels import description, remove, resources, with_labels
+from labctl.runtimes.labels import description, labels_on, remove, resources
 from labctl.runtimes.owner import BOOT, FOLDER, LAB, NODE, TOPOLOGY, store_owner
 from labctl.runtimes.remote import (
     Output,
@@ -85,9 +85,9 @@ class DockerRuntime(RemoteFiles):
         if not changed:
             files["conf/zoo.cfg"] = (self.folder / f"n{sid}" / "zoo.cfg").read_bytes()
         boot = os.urandom(4).hex()
-        container = call(lambda: self._new_container(sid, boot))
-        for archive in filter(None, (changed, _packed(files))):  # each costs a mount
-            call(partial(container.put_archive, "/", archive))
+        container = call(self._new_container, sid, boot)
+        for archive in filter(None, (changed, pack(files, _UID))):  # each costs a mount
+            call(container.put_archive, "/", archive)
         call(container.start)
 
     def send_signal(self, sid: int, name: Signal) -> None:
@@ -101,7 +101,7 @@ class DockerRuntime(RemoteFiles):
         if name != "STOP" and is_paused:
             call(container.unpause)
         if name in ("TERM", "KILL"):
-            call(lambda: container.kill(signal=f"SIG{name}"))
+            call(container.kill, signal=f"SIG{name}")
 
     def impair(self, sid: int, impairments: Impairments) -> None:
         """Connect or disconnect the container; set its network rules and limits."""
@@ -110,11 +110,11 @@ class DockerRuntime(RemoteFiles):
             return
         unplug = any(item["action"] == impairment.UNPLUG for item in impairments)
         if unplug == bool(self._address(sid)):
-            network = call(lambda: self.client.networks.get(self.prefix))
+            network = call(self.client.networks.get, self.prefix)
             if unplug:
-                call(lambda: network.disconnect(node))
+                call(network.disconnect, node)
             else:
-                call(lambda: network.connect(node, aliases=[f"n{sid}"]))
+                call(network.connect, node, aliases=[f"n{sid}"])
         impairment.set_limits(self.client, node, impairments)
         if not unplug:
             impairment.set_rules(
@@ -124,11 +124,8 @@ class DockerRuntime(RemoteFiles):
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
         """Delete files from the node's volume, using a temporary container."""
         volumes = {f"{self.prefix}-{sid}-data": {"bind": "/data", "mode": "rw"}}
-        output = call(
-            lambda: self._run_once(
-                wipe_command(patterns), volumes=volumes, network_disabled=True
-            )
-        )
+        command = wipe_command(patterns)
+        output = self._run_once(command, volumes=volumes, network_disabled=True)
         return len(output.splitlines())
 
     def run(self, sid: int) -> NodeRun:
@@ -157,13 +154,13 @@ class DockerRuntime(RemoteFiles):
         container = self._container(sid)
         if container is None:
             return ""
-        lines = lines_of(call(lambda: container.logs(tail=50)))
+        lines = lines_of(call(container.logs, tail=50))
         texts = [line.strip() for line in lines if line and not line.startswith("{")]
         return texts[-1] if texts else ""
 
     def remove(self) -> list[str]:
         """Remove this lab's containers, network and volumes."""
-        lab_resources = resources(self.client, with_labels(self.labels))
+        lab_resources = resources(self.client, self.labels)
         for resource in lab_resources:
             remove(self.client, resource)
         return [
@@ -177,8 +174,8 @@ class DockerRuntime(RemoteFiles):
         container = self._container(sid)
         if container is None:
             return []
-        logs: Any = partial(container.logs, stdout=not events, stderr=events)
-        lines = lines_of(call(lambda: logs(tail=last or "all")))
+        logs = partial(container.logs, stdout=not events, stderr=events)
+        lines = lines_of(call(logs, tail=last or "all"))
         # Podman counts the lines of both streams towards the tail.
         return lines_of(call(logs)) if len(lines) < last else lines
 
@@ -195,8 +192,8 @@ class DockerRuntime(RemoteFiles):
         return Reading(now.timestamp() * 1000)
 
     def _existing_marks(self) -> tuple[Mapping[str, str], str]:
-        network = find(lambda: self.client.networks.get(self.prefix))
-        marks = (network.attrs.get("Labels") or {}) if network else {}
+        network = find(self.client.networks.get, self.prefix)
+        marks = labels_on(network) if network else {}
         if FOLDER not in marks:
             return {}, ""
         _, token = description(self.client, {FOLDER: marks[FOLDER]})
@@ -205,30 +202,25 @@ class DockerRuntime(RemoteFiles):
     def _run_once(self, entrypoint: list[str], **options: Any) -> bytes:
         """Run a command in a temporary container of our image."""
         image = self.image or config_files.IMAGE
-        return run_once(
-            self.client, image, entrypoint=entrypoint, labels=self.labels, **options
-        )
+        options |= {"entrypoint": entrypoint, "labels": self.labels}
+        return call(run_once, self.client, image, **options)
 
     def _connect(self) -> None:
         """Create the lab's network if it is missing, labelled with the topology."""
-        similar: Any = call(lambda: self.client.networks.list(names=[self.prefix]))
+        similar = call(self.client.networks.list, names=[self.prefix])
         networks = [network for network in similar if network.name == self.prefix]
         for network in networks:
-            labels = network.attrs.get("Labels") or {}
-            if not self.labels.items() <= labels.items():
-                raise _name_taken_error(
-                    "network", network.name, network.short_id, labels
-                )
+            if not self.labels.items() <= labels_on(network).items():
+                raise _name_taken_error("network", network)
         store_owner(self.folder, self.labels)
         if not networks:
             call(
-                lambda: self.client.networks.create(
-                    self.prefix,
-                    self.driver,
-                    check_duplicate=True,
-                    attachable=self.driver != "bridge",  # a bridge always is
-                    labels={**self.labels, TOPOLOGY: to_json(self.topology)},
-                )
+                self.client.networks.create,
+                self.prefix,
+                self.driver,
+                check_duplicate=True,
+                attachable=self.driver != "bridge",  # a bridge always is
+                labels={**self.labels, TOPOLOGY: to_json(self.topology)},
             )
 
     def _new_container(self, sid: int, boot: str) -> Container:
@@ -290,16 +282,14 @@ class DockerRuntime(RemoteFiles):
         if old is None:
             return b""
         if not self._is_ours(old, sid):
-            raise _name_taken_error(
-                "container", str(old.name), old.short_id, old.labels
-            )
+            raise _name_taken_error("container", old)
         if SOURCE in old.labels:  # not an image of Apache's server
             self.image = self.image or str(old.attrs["Image"])
         files = b""
         if self.topology.dynamic:
             files = call(lambda: b"".join(old.get_archive("/conf")[0]))
         self._archive(sid, self.folder)
-        call(lambda: old.remove(force=True, v=True))
+        call(old.remove, force=True, v=True)
         return files
 
     def _container(self, sid: int) -> Container | None:
@@ -309,7 +299,7 @@ class DockerRuntime(RemoteFiles):
 
     def _named(self, sid: int) -> Container | None:
         """Return the container with the node's name, even if it is not ours."""
-        return find(lambda: self.client.containers.get(f"{self.prefix}-{sid}"))
+        return find(self.client.containers.get, f"{self.prefix}-{sid}")
 
     def _is_ours(self, container: Container, sid: int) -> bool:
         return {**self.labels, NODE: str(sid)}.items() <= container.labels.items()
@@ -325,35 +315,17 @@ def follow(
 
 def _end_of_log(container: Container) -> float | None:
     """Return the timestamp of a container's last log line, to resume after it."""
-    last = find(lambda: container.logs(tail=1, timestamps=True))
+    last = find(container.logs, tail=1, timestamps=True)
     if not last:
         return None
     stamp = datetime.fromisoformat(last.partition(b" ")[0].decode())
     return stamp.timestamp() + _PAST_STAMP_S
 
 
-def _name_taken_error(
-    kind: str, name: str, short_id: str, labels: dict[str, str]
-) -> LabError:
+def _name_taken_error(kind: str, holder: Container | Network) -> LabError:
     """Return the error for a container or network that already has our name."""
+    labels = labels_on(holder)
     lab = labels.get(LAB, "")
     key = "docker.held" if lab else "docker.held.stranger"
-    folder = labels.get(FOLDER, "?")
-    params = {"kind": kind, "name": name, "id": short_id, "lab": lab, "folder": folder}
-    return LabError.of(key, CONFLICT, **params)
-
-
-def _packed(files: Mapping[str, bytes]) -> bytes:
-    """Return a tar archive of these files, owned by the image's user."""
-    buffer = io.BytesIO()
-    with tarfile.open(fileobj=buffer, mode="w") as tar:
-        for name, content in files.items():
-            entry = tarfile.TarInfo(name)
-            entry.size = len(content)
-            entry.mode = 0o644
-            if name.endswith("/"):
-                entry.type = tarfile.DIRTYPE
-                entry.mode = 0o755
-            entry.uid = entry.gid = _UID
-            tar.addfile(entry, io.BytesIO(content))
-    return buffer.getvalue()
+    params = {"kind": kind, "name": holder.name, "id": holder.short_id, "lab": lab}
+    return LabError.of(key, CONFLICT, **params, folder=labels.get(FOLDER, "?"))

@@ -1,12 +1,11 @@
 """Connect to the Docker engine, and build the node image if it is missing.
 
-The docker SDK is slow to import, so code outside `runtime/` imports this lazily.
+The docker SDK is slow to import, so code outside `runtimes/` imports this lazily.
 """
 
 import os
 import re
 from collections.abc import Callable, Generator, Iterator, Mapping
-from functools import partial
 from textwrap import shorten
 from typing import Any, TypeVar
 from urllib.parse import urlsplit
@@ -17,7 +16,6 @@ import requests
 from docker import DockerClient
 from docker.context import ContextAPI
 from docker.context.config import get_current_context_name
-from docker.models.images import Image
 from docker.utils import kwargs_from_env
 
 from labctl.config.config_files import IMAGE
@@ -50,10 +48,11 @@ def connect(url: str = "") -> DockerClient:
 
     A LabError if it does not answer.
     """
-    parameters = _parameters(url or endpoint())
+    url = url or endpoint()
+    parameters = _parameters(url)
     try:
         client = DockerClient(timeout=_TIMEOUT_S, use_ssh_client=True, **parameters)
-        if (url or endpoint()).startswith("unix:"):  # a socket needs no proxy
+        if url.startswith("unix:"):  # a socket needs no proxy
             client.api.trust_env = False  # else it is looked for with each request
         tolerate_broken_helpers(client)
         client.ping()
@@ -93,27 +92,25 @@ def _parameters(url: str) -> dict[str, Any]:
     return dict(kwargs_from_env(environment={**os.environ, "DOCKER_HOST": url}))
 
 
-def call(act: Callable[[], T]) -> T:
+def call(method: Callable[..., T], /, *args: Any, **options: Any) -> T:
     """Make a Docker API call; LabError if it is refused or the engine is down.
 
     The SDK's errors are OSErrors; uncaught, they would be mistaken for disk errors.
     """
     try:
-        return act()
+        return method(*args, **options)
     except (docker.errors.DockerException, requests.RequestException) as error:
         raise _refusal(error) from error
 
 
-def find(act: Callable[[], T]) -> T | None:
+def find(method: Callable[..., T], /, *args: Any, **options: Any) -> T | None:
     """Make a Docker API call; return None if the object does not exist."""
-
-    def look() -> T | None:
-        try:
-            return act()
-        except docker.errors.NotFound:
+    try:
+        return call(method, *args, **options)
+    except LabError as error:
+        if isinstance(error.__cause__, docker.errors.NotFound):
             return None
-
-    return call(look)
+        raise
 
 
 def run_once(client: DockerClient, image: str, **options: Any) -> bytes:
@@ -159,16 +156,16 @@ def ready(client: DockerClient) -> Generator[Text, None, str]:
     checkout, so it is left for `labctl prune`.
     """
     context = BuildContext.collect()
-    filters: Any = {"label": f"{SOURCE}={context.digest}"}
-    for image in call(lambda: client.images.list(filters=filters)):
+    filters = {"label": f"{SOURCE}={context.digest}"}
+    for image in call(client.images.list, filters=filters):
         if IMAGE not in image.tags:
-            call(partial(image.tag, *IMAGE.split(":")))
+            call(image.tag, *IMAGE.split(":"))
         return str(image.id)
     yield Text("docker.building", {"image": IMAGE})
     for step in _build(client, context):
         yield Text("docker.step", {"step": step})
     yield Text("docker.built", {"image": IMAGE})
-    built = call(lambda: client.images.list(filters=filters))
+    built = call(client.images.list, filters=filters)
     return str(built[0].id) if built else IMAGE
 
 
@@ -189,7 +186,8 @@ def _build(client: DockerClient, context: BuildContext) -> Iterator[str]:
         )
         for answer in answers:
             if "error" in answer:
-                raise _unbuilt(_cause(output, str(answer["error"])))
+                is_ours = output.startswith("quorumlab: ")  # the step explains itself
+                raise _unbuilt(output if is_ours else str(answer["error"]))
             line = str(answer.get("stream", "")).strip()
             if line.startswith("Step"):
                 yield shorten(line, _STEP_CELLS, placeholder=" …")  # RUN: a script
@@ -199,20 +197,11 @@ def _build(client: DockerClient, context: BuildContext) -> Iterator[str]:
         raise _unbuilt(innermost(error)) from error
 
 
-def _cause(output: str, error: str) -> str:
-    """Return a failed build step's output, or else Docker's error message."""
-    return output if output.startswith("quorumlab: ") else error
-
-
-def _image(client: DockerClient, name: str) -> Image | None:
-    return find(lambda: client.images.get(name))
-
-
 def _base_image(client: DockerClient) -> str:
     """Return the base image: the requested one, else an offline one, else ""."""
     if override := os.environ.get("BASE_IMAGE", ""):
         return override
-    return _LOCAL_BASE if _image(client, _LOCAL_BASE) is not None else ""
+    return _LOCAL_BASE if find(client.images.get, _LOCAL_BASE) else ""
 
 
 def _unbuilt(why: str) -> LabError:

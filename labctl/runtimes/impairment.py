@@ -72,21 +72,19 @@ def script(impairments: Impairments, address: Callable[[int], str]) -> str:
 
 def set_rules(run_once: Callable[..., bytes], node: Container, commands: str) -> None:
     """Run commands in the node's network namespace, with the Docker host's tools."""
-
-    def run() -> None:
-        try:
-            run_once(
-                ["chroot", _ENGINES_ROOT, "/bin/sh", "-c", commands],
-                user="0",
-                cap_add=["NET_ADMIN", "NET_RAW"],
-                network_mode=f"container:{node.id}",
-                volumes={"/": {"bind": _ENGINES_ROOT, "mode": "ro"}},
-                environment=_ENVIRONMENT,
-            )
-        except docker.errors.ContainerError as error:
-            raise _unsupported_error(error) from error
-
-    call(run)
+    try:
+        run_once(
+            ["chroot", _ENGINES_ROOT, "/bin/sh", "-c", commands],
+            user="0",
+            cap_add=["NET_ADMIN", "NET_RAW"],
+            network_mode=f"container:{node.id}",
+            volumes={"/": {"bind": _ENGINES_ROOT, "mode": "ro"}},
+            environment=_ENVIRONMENT,
+        )
+    except LabError as error:
+        if isinstance(error.__cause__, docker.errors.ContainerError):
+            raise _unsupported_error(error.__cause__) from error
+        raise
 
 
 def set_limits(client: DockerClient, node: Container, impairments: Impairments) -> None:
@@ -99,12 +97,11 @@ def set_limits(client: DockerClient, node: Container, impairments: Impairments) 
     cpus = min((entry["cpus"] for entry in limits if entry["cpus"]), default=0.0)
     quota = int(cpus * _PERIOD_US) or -1
     call(
-        lambda: node.update(
-            mem_limit=memory,
-            memswap_limit=memory,
-            cpu_period=_PERIOD_US,
-            cpu_quota=quota,
-        )
+        node.update,
+        mem_limit=memory,
+        memswap_limit=memory,
+        cpu_period=_PERIOD_US,
+        cpu_quota=quota,
     )
 
 

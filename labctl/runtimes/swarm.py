@@ -99,25 +99,23 @@ class SwarmRuntime(DockerRuntime):
         environment.append("QUORUMLAB_BOOT={{.Task.ID}}")
         service = self._service(sid)
         if service is None:
-            call(lambda: self._new_service(sid, environment, config))
+            call(self._new_service, sid, environment, config)
         else:
             call(
-                partial(
-                    service.update,
-                    image=self._image(),
-                    env=environment,
-                    configs=[config],
-                    mode=ServiceMode("replicated", 1),
-                    force_update=int(time.time()),
-                    fetch_current_spec=True,
-                )
+                service.update,
+                image=self._image(),
+                env=environment,
+                configs=[config],
+                mode=ServiceMode("replicated", 1),
+                force_update=int(time.time()),
+                fetch_current_spec=True,
             )
         wait_until(lambda: self.run(sid).condition == UP, _TASK_S)
 
     def terminate(self, sid: int) -> None:
         """Remove the node's swarm task, which sends SIGTERM without a restart."""
         if (service := self._service(sid)) is not None:
-            call(partial(service.scale, 0))
+            call(service.scale, 0)
 
     def kill(self, sid: int) -> None:
         """Send SIGKILL; for a node on another host, remove its task instead."""
@@ -170,18 +168,16 @@ class SwarmRuntime(DockerRuntime):
             return []
         script = Path(__file__).with_name("removal.py").read_text(encoding="utf-8")
         service = call(
-            partial(
-                self.client.services.create,
-                self._image(),
-                ["python3", "-c", script, _SOCKET, json.dumps(self.labels)],
-                name=f"{self.prefix}-removal",
-                labels=self.labels,
-                user="0",
-                mounts=[Mount(_SOCKET, _SOCKET, type="bind"), *_NO_VOLUMES],
-                constraints=[f"node.id != {own_node_id}"],
-                restart_policy=RestartPolicy("none"),
-                mode=ServiceMode("global"),  # a job would leave its container behind
-            )
+            self.client.services.create,
+            self._image(),
+            ["python3", "-c", script, _SOCKET, json.dumps(self.labels)],
+            name=f"{self.prefix}-removal",
+            labels=self.labels,
+            user="0",
+            mounts=[Mount(_SOCKET, _SOCKET, type="bind"), *_NO_VOLUMES],
+            constraints=[f"node.id != {own_node_id}"],
+            restart_policy=RestartPolicy("none"),
+            mode=ServiceMode("global"),  # a job would leave its container behind
         )
 
         def finished() -> bool:
@@ -225,22 +221,21 @@ class SwarmRuntime(DockerRuntime):
 
     def _image(self) -> str:
         """Return the image's id; with a name, hosts would query a registry first."""
-        return str(call(partial(self.client.images.get, IMAGE)).id)
+        return str(call(self.client.images.get, IMAGE).id)
 
     def _config(self, sid: int) -> ConfigReference:
         """Return the immutable swarm config object that holds the node's zoo.cfg."""
         text = (self.folder / f"n{sid}" / "zoo.cfg").read_bytes()
         name = f"{self.prefix}-{sid}-{hashlib.sha256(text).hexdigest()[:8]}"
-        configs = call(lambda: self.client.configs.list(filters={"name": name}))
-        create = partial(
-            self.client.configs.create, name=name, data=text, labels=self.labels
-        )
-        config_id = str((configs[0] if configs else call(create)).id)
-        return ConfigReference(config_id, name, "/conf/zoo.cfg", uid="1000", gid="1000")
+        configs = self.client.configs
+        if existing := call(configs.list, filters={"name": name}):
+            config = existing[0]
+        else:
+            config = call(configs.create, name=name, data=text, labels=self.labels)
+        return ConfigReference(config.id, name, "/conf/zoo.cfg", uid="1000", gid="1000")
 
     def _service(self, sid: int) -> Service | None:
-        name = f"{self.prefix}-{sid}"
-        return find(partial(self.client.services.get, name))
+        return find(self.client.services.get, f"{self.prefix}-{sid}")
 
     def _tasks(self, sid: int) -> list[dict[str, Any]]:
         """Return the node's swarm tasks, newest first.
@@ -264,7 +259,7 @@ class SwarmRuntime(DockerRuntime):
 
     def _container_of(self, task: dict[str, Any]) -> Container | None:
         name = _container_status(task).get("ContainerID")
-        return find(lambda: self.client.containers.get(name)) if name else None
+        return find(self.client.containers.get, name) if name else None
 
     def _lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:
         """Return the service's events or log; swarm keeps only recent tasks' output."""

@@ -81,7 +81,7 @@ def _check(topology: Topology, name: str) -> None:
         from labctl.runtimes import engine
 
         with closing(engine.connect(topology.engine)) as client:
-            if engine.find(lambda: client.images.get(name)) is None:
+            if engine.find(client.images.get, name) is None:
                 raise LabError.of("impl.no-image", ENVIRONMENT, name=name)
     elif topology.nodes[0].host != LOOPBACK or sys.platform != "linux":
         raise LabError.of("impl.no-mount", ENVIRONMENT, name=name)

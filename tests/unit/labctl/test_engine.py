@@ -94,7 +94,10 @@ def test_container_that_holds_the_node_name_is_reported_as_a_conflict(
     words: str,
 ) -> None:
     other = SimpleNamespace(
-        name="quorumlab-x-1", short_id="4f2a4f2a4f2a", labels=labels
+        name="quorumlab-x-1",
+        short_id="4f2a4f2a4f2a",
+        labels=labels,
+        attrs={"Config": {"Labels": labels}},
     )
     engine = SimpleNamespace(containers=SimpleNamespace(get=lambda _name: other))
     monkeypatch.setattr(runtimes, "connect", lambda _url: engine)

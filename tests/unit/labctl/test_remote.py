@@ -8,6 +8,7 @@ import pytest
 
 from labctl.config.topology import LabSpec, plan
 from labctl.runtimes import cluster, docker
+from labctl.runtimes.build_context import pack
 from labctl.runtimes.kubernetes import KubernetesRuntime
 from labctl.runtimes.remote import logs_in
 from labctl.runtimes.swarm import SwarmRuntime
@@ -73,7 +74,7 @@ def test_event_history_includes_archived_events(runtime, tmp_path):
 @pytest.mark.parametrize("folder", ["", "version-2/"])
 def test_only_transaction_logs_are_taken_from_an_archive(folder):
     files = {folder + name: name.encode() for name in ("log.2", "snapshot.0", "log.1")}
-    assert logs_in(docker._packed(files)) == [b"log.1", b"log.2"]
+    assert logs_in(pack(files)) == [b"log.1", b"log.2"]
 
 
 def test_an_archived_log_keeps_unicode_line_separators(runtime, tmp_path, monkeypatch):
