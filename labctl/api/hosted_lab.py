@@ -13,7 +13,7 @@ from labctl.clients.background import stop_all
 from labctl.cluster.lab import OpenLab, open_lab
 from labctl.cluster.runs import current_recording
 from labctl.config.fault_ledger import Ledger
-from labctl.config.topology import SIM, LabSpec, plan
+from labctl.config.topology import LabSpec, plan, traits
 from labctl.console.console import Console
 from labctl.console.results import Json, Output
 from labctl.errors import ENVIRONMENT, USAGE, LabError
@@ -69,7 +69,7 @@ class HostedLab:
         self.encoding = encoding
         self.caller = self.caller._replace(settings=settings)
         values = parse(up).values
-        if values["runtime"] == SIM:
+        if traits(values["runtime"]).virtual_time:
             sandbox = self.resources.enter_context(Sandbox())
             self.caller = self.caller._replace(sandbox=sandbox)
         elif not (values["base_port"] or values["config"]):

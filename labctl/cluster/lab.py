@@ -11,14 +11,14 @@ from labctl.cluster.admin import AdminClient, exchange_of
 from labctl.cluster.spent_faults import forget_spent, full_disk, unspent
 from labctl.cluster.status import NodeView, look, verdict, verdict_phrase
 from labctl.config.fault_ledger import Ledger, token
-from labctl.config.topology import Topology, load, save
+from labctl.config.topology import Topology, load, save, traits
 from labctl.console.console import Console
 from labctl.console.line import STORY, WIRE
 from labctl.events.lab_events import LabOpened, QuorumRuleChanged
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
 from labctl.runtimes.base import UP, Runtime
-from labctl.runtimes.registry import make_runtime, traits
+from labctl.runtimes.registry import make_runtime
 from labctl.system import clock
 from labctl.system.home import default_runtime, lab_folder, no_such_lab
 from labctl.system.lock import locked

@@ -6,14 +6,13 @@ from typing import NamedTuple
 from labctl.cluster import probe
 from labctl.cluster.admin import TIMEOUT_S, exchange_of
 from labctl.config.selectors import SelectableNode
-from labctl.config.topology import Node, Topology
+from labctl.config.topology import Node, Topology, traits
 from labctl.console.results import NodeStatus, Status
 from labctl.events.lab_events import QuorumRuleChanged
 from labctl.events.quorum import Quorum, rule_text
 from labctl.events.states import FOLLOWING, LEADING, LOOKING, OBSERVING
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, Runtime
-from labctl.runtimes.registry import traits
 from labctl.system.ports import LOOPBACK, is_port_in_use
 from node.groups import Groups, parse_groups
 from node.zxid import show
@@ -81,7 +80,7 @@ def _query_node(topology: Topology, node: Node, runtime: Runtime) -> NodeView:
     if not traits(topology.runtime).has_ports:
         return NodeView(node, run, answer)
     if run.condition == DOWN:
-        foreign = node.host == LOOPBACK and not topology.forwarded
+        foreign = node.host == LOOPBACK and not traits(topology.runtime).forwarded
         is_held = answer is not None or (foreign and is_port_in_use(node.client))
         return NodeView(node, run, None, stranger=is_held)
     if answer is None:

@@ -51,7 +51,7 @@ def up(
 ) -> int:
     """Create a lab, or start those of its nodes that are down."""
     from labctl.cluster.status import status_of
-    from labctl.config.topology import PATIENT, SIM, LabSpec
+    from labctl.config.topology import PATIENT, LabSpec, traits
     from labctl.execution.simulated import run_in_virtual_time
     from labctl.lifecycle.up import replay_up, up
 
@@ -79,11 +79,11 @@ def up(
         lab, views = up(ctx.lab, spec, console, together=bool(together), sure=confirmed)
         return ctx.render(status_of(lab.topology, views))
 
-    if rules is not None and (bug or not is_new or spec.runtime != SIM):
+    starts_script = is_new and traits(spec.runtime).virtual_time
+    if rules is not None and (bug or not starts_script):
         raise LabError.of("rules.new-lab", USAGE)
-    if is_new and spec.runtime == SIM:
-        script = _attach_rules(ctx, _new_script(ctx, seed, bug), rules)
-        return run_in_virtual_time(ctx, bring_up, script)
+    if starts_script:
+        return run_in_virtual_time(ctx, bring_up, _new_script(ctx, seed, bug, rules))
     if is_new:  # remove what a simulated lab left when it lost its lab.json
         shutil.rmtree(ctx.folder / "sim", ignore_errors=True)
     _check_seed_and_bug(ctx.folder, seed, bug)
@@ -100,9 +100,13 @@ def _default_runtime() -> str | None:
     return None if name == "auto" else name
 
 
-def _new_script(ctx: Context, seed: int | None, bug: str | None) -> "Script":
-    """Return the empty script of a new simulated lab."""
+def _new_script(
+    ctx: Context, seed: int | None, bug: str | None, rules: Path | None
+) -> "Script":
+    """Return the empty script of a new simulated lab; a sandbox has defaults."""
     from labctl.runtimes.sim_script import Script
+    from labctl.simulation.student_rules import keep
+    from labctl.usercode.source import read_source
 
     if any(ctx.folder.glob("n*/data/version-2")):  # of a lab that lost its lab.json
         raise LabError.of("sim.data", CONFLICT, folder=ctx.folder)
@@ -112,19 +116,12 @@ def _new_script(ctx: Context, seed: int | None, bug: str | None) -> "Script":
         from labctl.classroom.attempts.sim_time import origin_of_next_lab
 
         origin_ms = origin_of_next_lab(ctx.lab)
-    return Script(default.seed if seed is None else seed, bug or default.bug, origin_ms)
-
-
-def _attach_rules(ctx: Context, script: "Script", path: Path | None) -> "Script":
-    """Attach student rules to the simulation script, from a file or the sandbox."""
-    from labctl.simulation.student_rules import keep
-    from labctl.usercode.source import read_source
-
-    if path is not None:
-        return script._replace(rules=keep(read_source(path)))
-    if ctx.caller.sandbox:
-        return script._replace(rules=ctx.caller.sandbox.script.rules)
-    return script
+    return Script(
+        seed=default.seed if seed is None else seed,
+        bug=bug or default.bug,
+        origin_ms=origin_ms,
+        rules=keep(read_source(rules)) if rules else default.rules,
+    )
 
 
 def _check_seed_and_bug(folder: Path, seed: int | None, bug: str | None) -> None:

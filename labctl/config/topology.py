@@ -17,7 +17,6 @@ from labctl.system.ports import LOOPBACK, is_port_in_use
 FORMAT = 2
 PYTHON, JAVA = "python", "java"
 VOTER, OBSERVER = "participant", "observer"
-CONTAINERS = ("docker", "swarm", "kubernetes")  # runtimes with their own network
 SIM = "sim"  # the runtime in virtual time
 MAX_NODES_UNCONFIRMED = 9  # more nodes than this need confirmation
 TICK_MS = 2000  # these three as in ZooKeeper's own sample
@@ -26,6 +25,31 @@ SYNC_LIMIT = 5
 PATIENT = {"syncLimit": "1800"}  # an hour of ticks: `up --patient`
 _PORT_BLOCK = 100  # from one family of ports to the next with --base-port
 _ARTICLE_PORTS = (2181, 2888, 3888, 8081)  # client, quorum, election, admin
+
+
+class Traits(NamedTuple):
+    """A runtime's static properties; the defaults describe containers."""
+
+    local: bool = False  # it needs no engine, and a lab is known by its folder alone
+    has_ports: bool = True  # other programs can connect, or can take a node's port
+    leaves_resources: bool = True  # processes or containers may outlive the folder
+    forwarded: bool = False  # a port forwarder binds its ports, even for stopped nodes
+    virtual_time: bool = False  # a lab is a seed and a script, run inside labctl
+
+
+_TRAITS = {
+    "docker": Traits(),
+    "swarm": Traits(),
+    "kubernetes": Traits(forwarded=True),
+    "process": Traits(local=True),
+    SIM: Traits(local=True, has_ports=False, leaves_resources=False, virtual_time=True),
+}
+CONTAINERS = tuple(name for name, runtime in _TRAITS.items() if not runtime.local)
+
+
+def traits(runtime: str | None) -> Traits:
+    """Return a runtime's properties; those of containers if none is chosen yet."""
+    return _TRAITS.get(runtime or "", Traits())
 
 
 class Node(NamedTuple):
@@ -45,10 +69,10 @@ class Node(NamedTuple):
 
     def listens(self, runtime: str) -> tuple[int, ...]:
         """Return the ports that the node uses on the host, for this runtime."""
-        if self.host != LOOPBACK or runtime == SIM:
+        if self.host != LOOPBACK or not traits(runtime).has_ports:
             return ()
         ports: tuple[int, ...] = (self.client, self.admin)
-        if runtime not in CONTAINERS:
+        if traits(runtime).local:
             ports = (*ports, self.quorum, self.election)
         return tuple(port for port in ports if port)
 
@@ -108,11 +132,6 @@ class Topology(NamedTuple):
     def ports(self) -> tuple[int, ...]:
         """All ports that the lab has on this machine."""
         return tuple(p for node in self.nodes for p in node.listens(self.runtime))
-
-    @property
-    def forwarded(self) -> bool:
-        """Whether a port forwarder binds the lab's ports, even for stopped nodes."""
-        return self.runtime == "kubernetes"
 
     @property
     def connection(self) -> str:

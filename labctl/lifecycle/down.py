@@ -6,7 +6,7 @@ from labctl.clients.background import stop_all as end_helpers
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.resources import Inventory, find
 from labctl.cluster.runs import archive_lab, run_id
-from labctl.config.topology import Topology, load
+from labctl.config.topology import Topology, load, traits
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, LabError
 from labctl.events.lab_events import NodeEnded
@@ -20,7 +20,6 @@ from labctl.lifecycle.prune import (
 from labctl.lifecycle.up import kill_nodes
 from labctl.runtimes.base import PAUSED, UP
 from labctl.runtimes.owner import OWNER_FILE
-from labctl.runtimes.registry import traits
 from labctl.system.home import default_runtime, lab_folder
 from labctl.system.lock import locked
 

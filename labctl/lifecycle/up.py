@@ -11,7 +11,7 @@ from labctl.cluster.lab import OpenLab, find_topology, open_lab
 from labctl.cluster.status import NodeView, connect_phrase, verdict
 from labctl.config import topology as plans
 from labctl.config.adopt import adopt, matches
-from labctl.config.topology import MAX_NODES_UNCONFIRMED, LabSpec, Topology
+from labctl.config.topology import MAX_NODES_UNCONFIRMED, LabSpec, Topology, traits
 from labctl.console.console import Console
 from labctl.console.line import BRIEF
 from labctl.errors import CONFLICT, ENVIRONMENT, TIMED_OUT, USAGE, LabError
@@ -20,7 +20,7 @@ from labctl.i18n.text import Text
 from labctl.lifecycle.start import start_nodes
 from labctl.runtimes.base import DOWN, PAUSED, UP, wait_until
 from labctl.runtimes.java.choice import choose, runtime_for
-from labctl.runtimes.registry import place, traits
+from labctl.runtimes.registry import place
 from labctl.system import clock
 from labctl.system.ephemeral_ports import ephemeral_range
 from labctl.system.home import home, lab_folder
@@ -111,7 +111,7 @@ def _converge(lab: OpenLab, spec: LabSpec, *, together: bool) -> list[NodeView]:
             console.print(Text("up.already.together", {"lab": lab.suffix}))
         return lab.conclude()
     console.print(Text("up.missing", {"lab": existing.lab, "nodes": tuple(down_sids)}))
-    if not existing.forwarded:
+    if not traits(existing.runtime).forwarded:
         check_ports_free(existing, down_sids)
     return _bring_up(lab, fresh=False, together=together)
 

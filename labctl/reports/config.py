@@ -6,10 +6,10 @@ from pathlib import Path
 from rich.cells import cell_len
 
 from labctl.cluster.lab import OpenLab
+from labctl.config.topology import traits
 from labctl.console.wrap import fold
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import Text
-from labctl.runtimes.registry import traits
 from node.config_keys import find_key, nearest_key
 
 _COLUMN = 44

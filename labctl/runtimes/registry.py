@@ -1,30 +1,10 @@
-"""The available runtimes by name, and their static properties."""
+"""The available runtimes by name."""
 
 from pathlib import Path
-from typing import NamedTuple
 
 from labctl.config.topology import CONTAINERS, SIM, Topology
 from labctl.errors import USAGE, LabError
 from labctl.runtimes.base import Runtime
-
-
-class Traits(NamedTuple):
-    """A runtime's static properties; the defaults describe containers."""
-
-    local: bool = False  # it needs no engine, and a lab is known by its folder alone
-    has_ports: bool = True  # other programs can connect, or can take a node's port
-    leaves_resources: bool = True  # processes or containers may outlive the folder
-
-
-_TRAITS = {
-    "process": Traits(local=True),
-    SIM: Traits(local=True, has_ports=False, leaves_resources=False),
-}
-
-
-def traits(runtime: str | None) -> Traits:
-    """Return a runtime's properties; those of containers if none is chosen yet."""
-    return _TRAITS.get(runtime or "", Traits())
 
 
 def make_runtime(topology: Topology, folder: Path) -> Runtime:

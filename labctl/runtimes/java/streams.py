@@ -58,9 +58,7 @@ def _logged_history(runtime: Runtime, folder: Path, sid: int) -> list[str]:
 
 
 def _ever_java(runtime: Runtime, folder: Path, sid: int) -> bool:
-    return runtime.name in ("process", "docker") and (
-        sid in runtime.topology.java or (folder / f"n{sid}" / "java").exists()
-    )
+    return sid in runtime.topology.java or (folder / f"n{sid}" / "java").exists()
 
 
 def _translator(runtime: Runtime, sid: int) -> Callable[[Iterable[str]], list[str]]:
