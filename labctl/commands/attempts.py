@@ -11,27 +11,29 @@ from labctl.classroom.levels.terminal import require_move
 from labctl.console.streams import redirected
 from labctl.errors import INTERRUPTED, LabError
 from labctl.execution.context import Caller, Context
-from labctl.execution.declaration import Access
+from labctl.execution.declaration import Access, names_of
 from labctl.i18n.text import CATALOG, Text
 
 
 def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
     """Record a command in the current attempt, run it, and suggest the next action."""
-    name = ctx.command.name
+    command = ctx.command
     console = ctx.console
     owner = ownership.owner_of(ctx.lab)
     if owner is None:
         ownership.pause_others(ctx.lab, None, console)
         return run()
     require_move(owner, ctx.invocation.rewritten(without=["lab"]), console)
-    reveals = ctx.command.reveals_outcome and not attempt.step_of(owner).exhibits
-    if reveals and (name == "up" or attempt.has_lab(owner, console) or ctx.has_lab):
+    reveals = command.reveals_outcome and not attempt.step_of(owner).exhibits
+    if reveals and (
+        command.creates_lab or attempt.has_lab(owner, console) or ctx.has_lab
+    ):
         guidance.confirm_forfeit(owner, console, sure=ctx.options.yes)
     ownership.pause_others(ctx.lab, owner, console)
     restore = partial(run_silently, ctx, restoring=True)
-    ownership.take_lab(owner, name, restore, console, sure=ctx.options.yes)
+    ownership.take_lab(owner, command.name, restore, console, sure=ctx.options.yes)
     args = ctx.invocation.rewritten(without=("lab", "lang"))
-    if ctx.command.access is not Access.REWIND:
+    if command.access is not Access.REWIND:
         ownership.record_command(owner, args)
     ctx.on_line = partial(_record_line, ctx.lab, args)
     console.hidden_keys |= {key for key in CATALOG if key.startswith("next.")}
@@ -57,6 +59,7 @@ def run_silently(
     with redirected(stdin, io.StringIO(), errors):
         code = ctx.run_nested(args, caller).code
     # An exercise may include a command that is refused, but it needs its lab.
-    if code == INTERRUPTED or (code and args[0] in ("up", "down")):
+    essential = names_of(lambda command: command.creates_lab or command.removes_lab)
+    if code == INTERRUPTED or (code and args[0] in essential):
         sys.stderr.write(errors.getvalue())
         sys.exit(code)

@@ -31,7 +31,7 @@ _EXPORT_FORMATS = ("svg", "html", "mermaid", "text", "csv", "jsonl", "cast")
 _QUESTION_MAX = 100_000  # characters
 
 
-@inspecting("labctl status", access=Access.STATUS, common=2)
+@inspecting("labctl status", access=Access.STATUS, common=2, suggested_for=("ps",))
 def status(
     ctx: Context,
     targets: OptionalTargets = None,

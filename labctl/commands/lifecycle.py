@@ -26,6 +26,7 @@ Together = Annotated[bool | None, Option("--together/--no-together")]
 @lifecycle(
     "labctl up --nodes 3",
     common=1,
+    creates_lab=True,
     needs_machine=lambda values: (
         values["runtime"] not in ("auto", "sim") or values["rules"]
     ),
@@ -137,7 +138,7 @@ def _check_seed_and_bug(folder: Path, seed: int | None, bug: str | None) -> None
         raise LabError.of("sim.other", CONFLICT, hint="sim.anew", seed=script.seed)
 
 
-@lifecycle("labctl down", common=10, reveals_outcome=False)
+@lifecycle("labctl down", common=10, removes_lab=True, reveals_outcome=False)
 def down(ctx: Context) -> None:
     """Stop a lab and delete it with its data."""
     from labctl.lifecycle.down import down
@@ -242,7 +243,7 @@ def wait(
     wait(ctx.open_lab(), condition, timeout)
 
 
-@lifecycle("labctl ls -a", access=Access.NONE)
+@lifecycle("labctl ls -a", access=Access.NONE, suggested_for=("ps",))
 def ls(ctx: Context, everything: Annotated[bool, Option("--all -a")] = False) -> Result:
     """List the labs on this machine."""
     from labctl.reports.labs import list_labs

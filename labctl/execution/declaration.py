@@ -49,6 +49,9 @@ class Command:
     unattended: bool = True  # False: it may write files or never end
     reveals_outcome: bool = True  # a prediction that follows it is too late
     stops_nodes: bool = False  # its targets are down afterwards
+    creates_lab: bool = False
+    removes_lab: bool = False
+    suggested_for: tuple[str, ...] = ()  # what other tools call it
     # How `grade --rerun` repeats it: as it was given, from its events, or not at all.
     rerun: Literal["given", "events", "never"] = "given"
     name: str = ""

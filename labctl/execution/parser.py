@@ -120,9 +120,9 @@ def find_command(name: str) -> Command:
     if name in KINDS:  # a client request, such as `get`
         raise LabError.of("usage.request", USAGE, verb=name)
     group = name.rpartition(" ")[0]
-    similar = _similar(name, (known.name for known in subcommands(group).values()))
-    if name == "ps":  # as in Docker
-        similar = ("status", "ls")
+    siblings = subcommands(group).values()
+    similar = tuple(known.name for known in siblings if name in known.suggested_for)
+    similar = similar or _similar(name, (known.name for known in siblings))
     key = "usage.no-verb.near" if similar else "usage.no-verb"
     raise LabError.of(key, USAGE, verb=name, names=similar)
 

@@ -89,10 +89,10 @@ def run_in_virtual_time(ctx: Context, action: Action, new: Script | None = None)
         try:
             script: Script | None = new or read_script(simulation.folder)
         except LabError:
-            if ctx.command.name != "down":  # a damaged lab can still be removed
+            if not ctx.command.removes_lab:  # a damaged lab can still be removed
                 raise
             script = None
-        if script is None or (script.rules and ctx.command.name == "down"):
+        if script is None or (script.rules and ctx.command.removes_lab):
             # The script or the student's code may be gone.
             script = Script(0, origin_ms=read_cached_status(simulation.folder).now_ms)
         monitored = script.bug or script.rules
