@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.config.config_files import escape, lab_lines
+from labctl.config.config_files import escape, lab_lines, unless_set
 from labctl.config.topology import LabSpec, Node, Topology
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.i18n.text import Text
@@ -85,7 +85,7 @@ def adopted_cfg(topology: Topology, node: Node, events: str) -> str:
     ]
     lines.append("# added by labctl")
     file_keys = {key for key in file.settings if not key.startswith(_LAB_KEY_PREFIX)}
-    lines += [line for line in added if line.split("=")[0] not in file_keys]
+    lines += unless_set(added, file_keys)
     return "\n".join(lines) + "\n"
 
 

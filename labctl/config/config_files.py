@@ -2,6 +2,7 @@
 
 import base64
 import hashlib
+from collections.abc import Container
 from pathlib import Path
 
 from labctl.config.fault_ledger import token
@@ -33,19 +34,42 @@ _SUPER_DIGEST_KEY = "DigestAuthenticationProvider.superDigest"
 
 
 def zoo_cfg(topology: Topology, node: Node, folder: Path) -> str:
-    """Return the zoo.cfg of a node that runs as a local process.
+    """Return the zoo.cfg of a node, as a process or in a container.
 
     `folder` is the lab's.
     """
-    lines = [
-        *_base_lines(topology, escape(node.data_dir), node.client, node),
-        f"clientPortAddress={LOOPBACK}",
-        f"admin.serverAddress={LOOPBACK}",
-        f"admin.serverPort={node.admin}",
+    if topology.runtime in CONTAINERS:
+        node = node._replace(data_dir="/data", client=CONTAINER_CLIENT, admin=8080)
+        addresses = []
+        events = "stderr"
+    else:
+        addresses = [f"clientPortAddress={LOOPBACK}", f"admin.serverAddress={LOOPBACK}"]
+        events = str(folder / f"n{node.sid}/events.jsonl")
+    defaults = [
+        f"tickTime={TICK_MS}",
+        f"initLimit={INIT_LIMIT}",
+        f"syncLimit={SYNC_LIMIT}",
+        f"dataDir={escape(node.data_dir)}",
+        f"clientPort={node.client}",
     ]
-    return _full_config(
-        topology, lines, folder, str(folder / f"n{node.sid}/events.jsonl")
-    )
+    if not (node.voter or topology.dynamic):
+        defaults.append("peerType=observer")
+    defaults += [*addresses, f"admin.serverPort={node.admin}"]
+    settings = topology.settings.items()
+    overrides = {key.removeprefix(JVM_PREFIX): value for key, value in settings}
+    lines = [
+        *unless_set(defaults, overrides),
+        *(f"{key}={escape(value)}" for key, value in overrides.items()),
+        *(server_line(topology, peer) for peer in topology.nodes),
+        *(_reconfig_lines(folder) if topology.dynamic else ()),
+        *unless_set(lab_lines(topology.lab, escape(events)), overrides),
+    ]
+    return "\n".join(lines) + "\n"
+
+
+def unless_set(lines: list[str], keys: Container[str]) -> list[str]:
+    """Return the lines of a zoo.cfg, except those that set one of these keys."""
+    return [line for line in lines if line.partition("=")[0] not in keys]
 
 
 def lab_lines(lab: str, events: str) -> list[str]:
@@ -101,8 +125,7 @@ def write_container(folder: Path, topology: Topology, sid: int) -> None:
     """Write the `zoo.cfg` that is sent to the node's container."""
     node_folder = folder / f"n{sid}"
     node_folder.mkdir(parents=True, exist_ok=True)
-    lines = _base_lines(topology, "/data", CONTAINER_CLIENT, topology.node(sid))
-    text = _full_config(topology, [*lines, "admin.serverPort=8080"], folder, "stderr")
+    text = zoo_cfg(topology, topology.node(sid), folder)
     (node_folder / "zoo.cfg").write_text(text, encoding="utf-8")
 
 
@@ -123,40 +146,8 @@ def ensemble_settings(folder: Path, sid: int) -> dict[str, str]:
     }
 
 
-def _full_config(
-    topology: Topology, lines: list[str], folder: Path, events: str
-) -> str:
-    settings = topology.settings.items()
-    overrides = {key.removeprefix(JVM_PREFIX): value for key, value in settings}
-
-    def unless_set(defaults: list[str]) -> list[str]:
-        return [line for line in defaults if line.partition("=")[0] not in overrides]
-
-    lines = [
-        *unless_set(lines),
-        *(f"{key}={escape(value)}" for key, value in overrides.items()),
-        *(server_line(topology, peer) for peer in topology.nodes),
-        *(_reconfig_lines(folder) if topology.dynamic else ()),
-        *unless_set(lab_lines(topology.lab, escape(events))),
-    ]
-    return "\n".join(lines) + "\n"
-
-
 def _reconfig_lines(folder: Path) -> list[str]:
     """Return the zoo.cfg lines that let labctl reconfig as the superuser."""
     credentials = f"super:{token(folder)}".encode("ascii")
     digest = base64.b64encode(hashlib.sha1(credentials).digest()).decode()  # noqa: S324  (ZooKeeper's)
     return ["reconfigEnabled=true", f"{_SUPER_DIGEST_KEY}=super:{digest}"]
-
-
-def _base_lines(
-    topology: Topology, data_dir: str, client: int, node: Node
-) -> list[str]:
-    lines = [
-        f"tickTime={TICK_MS}",
-        f"initLimit={INIT_LIMIT}",
-        f"syncLimit={SYNC_LIMIT}",
-        f"dataDir={data_dir}",
-        f"clientPort={client}",
-    ]
-    return lines if node.voter or topology.dynamic else [*lines, "peerType=observer"]

@@ -191,7 +191,7 @@ class KubernetesRuntime(RemoteFiles):
     def _zoo_cfg(self, sid: int) -> str:
         settings = config_files.ensemble_settings(self.folder, sid)
         lab_lines = config_files.lab_lines(self.topology.lab, "stderr")
-        own = [line for line in lab_lines if line.partition("=")[0] not in settings]
+        own = config_files.unless_set(lab_lines, settings)
         return manifests.zoo_cfg(self.topology, sid, settings) + "\n".join(own) + "\n"
 
     def _pod(self, sid: int) -> Object | None:
