@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from labctl.cluster import probe
 from labctl.cluster.admin import TIMEOUT_S, exchange_of
-from labctl.config.selectors import SelectableNode
+from labctl.config.selectors import SelectableNode, select
 from labctl.config.topology import Node, Topology, traits
 from labctl.console.results import NodeStatus, Status
 from labctl.events.lab_events import QuorumRuleChanged
@@ -141,34 +141,21 @@ def verdict_phrase(
     key = "verdict.start" if short > 0 else "verdict.no"
     quorum = Text("verdict.yes" if status.quorum else key, params)
     rule = Quorum(status.voters, groups_of(views)).applicable(rule)
-    if rule and not status.quorum:
-        quorum = _under_changed_rule(views, len(status.serving), rule)
+    if rule and not status.quorum:  # a planted bug changed the quorum rule
+        serving = sum(view.serving for view in views if view.node.voter)
+        short = rule.need - len(status.voters) + len(stopped)
+        if short > 0:
+            key = "verdict.start.changed-rule"
+        elif serving > len(status.serving):
+            key = "verdict.split.changed-rule"
+        else:
+            key = "verdict.no.changed-rule"
+        counts = {"have": serving, "most": len(status.serving), "short": short}
+        quorum = Text(key, {**params, **counts, "rule": rule_text(rule)})
     leaders = tuple(v.node.sid for v in views if v.serving and v.state == LEADING)
     if len(leaders) > 1:
         return Text("verdict.leaders", {"quorum": quorum, "leaders": leaders})
     return quorum
-
-
-def _under_changed_rule(
-    views: Sequence[NodeView], most: int, rule: QuorumRuleChanged
-) -> Text:
-    """Describe a missing majority when a planted bug changed the quorum rule."""
-    voters = [view for view in views if view.node.voter]
-    down_sids = tuple(view.node.sid for view in voters if not view.up)
-    serving = sum(view.serving for view in voters)
-    shortfall = rule.need - len(voters) + len(down_sids)
-    params = {
-        "have": serving,
-        "most": most,
-        "voters": len(voters),
-        "down": down_sids,
-        "short": shortfall,
-        "rule": rule_text(rule),
-    }
-    if shortfall > 0:
-        return Text("verdict.start.changed-rule", params)
-    key = "verdict.split.changed-rule" if serving > most else "verdict.no.changed-rule"
-    return Text(key, params)
 
 
 def connect_phrase(topology: Topology) -> Text:
@@ -189,6 +176,11 @@ def candidates(views: Iterable[NodeView]) -> list[SelectableNode]:
         )
         for view in views
     ]
+
+
+def select_sids(selectors: Sequence[str], views: Iterable[NodeView]) -> tuple[int, ...]:
+    """Return the ids of the nodes that the selectors match, given their statuses."""
+    return select(selectors, candidates(views))
 
 
 def status_of(topology: Topology, views: Sequence[NodeView]) -> Status:

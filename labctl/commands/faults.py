@@ -325,15 +325,14 @@ def limit(
     duration: For = "",
 ) -> None:
     """Give the containers of nodes less memory or CPU time."""
-    from labctl.cluster.status import candidates
-    from labctl.config.selectors import select
+    from labctl.cluster.status import select_sids
     from labctl.faults import node_faults
     from labctl.i18n.text import Text
 
     limits = node_faults.parse_limits(memory, cpus)
     for_ms = parse_duration_ms(duration)
     with ctx.changing() as lab:
-        sids = select(targets, candidates(lab.look()))
+        sids = select_sids(targets, lab.look())
         lab.record_command("limit", [*targets, limits.detail], sids)
         fault_id = node_faults.limit(lab, sids, limits, for_ms)
         lab.console.print(Text("limit.set", {"nodes": sids, "detail": limits.detail}))
@@ -354,8 +353,7 @@ def chaos(
     dry_run: bool = False,
 ) -> Result:
     """Inject random faults by a seeded plan, and heal all of them at the end."""
-    from labctl.cluster.status import candidates
-    from labctl.config.selectors import select
+    from labctl.cluster.status import select_sids
     from labctl.faults import chaos
 
     kinds = chaos.parse_kinds(faults)
@@ -364,7 +362,7 @@ def chaos(
     if seed is None:
         seed = chaos.random_seed()
     with ctx.changing() as lab:
-        spared = select([spare], candidates(lab.look())) if spare else ()
+        spared = select_sids([spare], lab.look()) if spare else ()
         spec = chaos.ChaosSpec(seed, kinds, every_ms, for_ms, spared)
         steps = chaos.plan(spec, lab.topology.sids)
         chaos.print_plan(lab, spec, steps)

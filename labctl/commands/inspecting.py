@@ -262,8 +262,7 @@ def config(
     comments: bool = True,
 ) -> None:
     """Show a node's zoo.cfg and myid, or explain one key."""
-    from labctl.cluster.status import candidates
-    from labctl.config.selectors import select
+    from labctl.cluster.status import select_sids
     from labctl.reports.config import explain, explain_key
 
     if node == "explain" and key:
@@ -273,7 +272,7 @@ def config(
     if node == "explain" or key:
         raise LabError.of("config.form", USAGE, words=f"{node} {key}".strip())
     lab = ctx.open_lab()
-    sids = [int(node)] if node.isdecimal() else select([node], candidates(lab.look()))
+    sids = [int(node)] if node.isdecimal() else select_sids([node], lab.look())
     files = ("\n".join(explain(lab, sid, comments=comments)) for sid in sids)
     ctx.console.file("\n\n".join(files))
 

@@ -10,12 +10,11 @@ from labctl.clients.background import running
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.status import (
     NodeView,
-    candidates,
     connect_phrase,
+    select_sids,
     status_of,
     verdict_phrase,
 )
-from labctl.config.selectors import select
 from labctl.console.console import Console, coloured
 from labctl.console.glyphs import shape
 from labctl.console.results import Json, Result, Status
@@ -81,7 +80,7 @@ class StatusReport(Result):
 def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> StatusReport:
     """Query the lab; by default, every node is selected."""
     views = lab.look()
-    sids = select(targets, candidates(views)) if targets else lab.topology.sids
+    sids = select_sids(targets, views) if targets else lab.topology.sids
     return StatusReport(lab, views, sids, faults(lab), dated_verdicts(lab.folder))
 
 
@@ -96,7 +95,7 @@ def _verdict_document(lab: OpenLab, event: GuaranteeBroken) -> dict[str, object]
 
 def show_logs(lab: OpenLab, targets: list[str], *, last: int, follow: bool) -> None:
     """Print the last lines of the logs; with `follow`, tail them across restarts."""
-    target_sids = select(targets, candidates(lab.look()))
+    target_sids = select_sids(targets, lab.look())
     tails = {}
     for sid in target_sids:
         lines, tails[sid] = lab.runtime.log(sid, last=last)
