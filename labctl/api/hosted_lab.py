@@ -64,7 +64,7 @@ class HostedLab:
             if find_key(key) is None:
                 match = nearest_key(key)
                 message = "testing.setting" if match else "testing.setting.none"
-                raise LabError(Text(message, {"key": key, "near": match}), None, USAGE)
+                raise LabError.of(message, USAGE, key=key, near=match)
         self.language = language
         self.encoding = encoding
         self.caller = self.caller._replace(settings=settings)

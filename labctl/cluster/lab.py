@@ -17,7 +17,7 @@ from labctl.console.line import STORY, WIRE
 from labctl.events.lab_events import LabOpened, QuorumRuleChanged
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
-from labctl.runtimes.base import UP, Runtime
+from labctl.runtimes.base import PAUSED, UP, Runtime
 from labctl.runtimes.registry import make_runtime
 from labctl.system import clock
 from labctl.system.home import default_runtime, lab_folder, no_such_lab
@@ -206,7 +206,7 @@ class OpenLab:
 
     def _next_step(self, views: list[NodeView]) -> Text:
         down_sids = [view.node.sid for view in views if not view.up]
-        paused = [v.node.sid for v in views if v.run.condition == "paused"]
+        paused = [v.node.sid for v in views if v.run.condition == PAUSED]
         params = {
             "lab": self.suffix,
             "down": ",".join(map(str, down_sids)),

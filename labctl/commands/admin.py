@@ -12,6 +12,7 @@ from labctl.execution.context import Context
 from labctl.execution.declaration import TOPICS, command, subcommands
 from labctl.execution.params import Argument, Option
 from labctl.i18n.text import Text
+from node import VERSION
 
 admin = partial(command, topic="admin")
 
@@ -90,8 +91,6 @@ def render(
 @admin("labctl version")
 def version(ctx: Context) -> None:
     """Show the version of labctl."""
-    from node import VERSION
-
     ctx.console.raw(f"labctl {VERSION}")
 
 

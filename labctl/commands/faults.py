@@ -10,6 +10,7 @@ from labctl.errors import USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option, one_of
+from labctl.i18n.text import Text
 from labctl.system.durations import parse_duration_ms
 
 if TYPE_CHECKING:
@@ -327,7 +328,6 @@ def limit(
     """Give the containers of nodes less memory or CPU time."""
     from labctl.cluster.status import select_sids
     from labctl.faults import node_faults
-    from labctl.i18n.text import Text
 
     limits = node_faults.parse_limits(memory, cpus)
     for_ms = parse_duration_ms(duration)

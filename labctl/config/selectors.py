@@ -75,8 +75,7 @@ def _match_term(term: str, nodes: Sequence[SelectableNode]) -> set[int]:
         last = int(span[2] or span[1])
         ids = set(range(first, min(last, 255) + 1))
         if not ids or not ids <= all_sids:
-            params = {"term": term, "nodes": tuple(all_sids)}
-            raise LabError.of("target.unknown-id", NO_MATCH, "target.hint", **params)
+            raise unknown_id_error(term, tuple(all_sids))
         return ids
     return _match_role(term, nodes)
 
@@ -94,6 +93,12 @@ def _match_role(term: str, nodes: Sequence[SelectableNode]) -> set[int]:
     if colon:
         sids = sids[int(position) - 1 : int(position)] if int(position) else []
     return set(sids)
+
+
+def unknown_id_error(term: int | str, sids: tuple[int, ...]) -> LabError:
+    """Return the error for an id that is not among the lab's."""
+    params = {"term": term, "nodes": sids}
+    return LabError.of("target.unknown-id", NO_MATCH, "target.hint", **params)
 
 
 def _no_match_error(

@@ -14,6 +14,7 @@ from labctl.execution.language import usable_language
 from labctl.execution.parser import Invocation, parse
 from labctl.i18n.text import Text
 from labctl.system.home import home
+from node import VERSION
 
 # Each is called around a command that changes a lab. The classroom records it here.
 CHANGE_HOOKS: list[Callable[[Context, Callable[[], int]], int]] = []
@@ -42,12 +43,10 @@ def _default_document(ctx: Context) -> dict[str, object]:
     document: dict[str, object] = {"v": 1, "command": ctx.command.name}
     document["output"] = console.withheld_lines()
     if ctx.command.changes_lab and ctx.has_lab:
-        from labctl.cluster import status
+        from labctl.cluster.status import status_of
 
         lab = ctx.open_lab()
-        document["status"] = status.status_of(lab.topology, lab.look()).document(
-            console
-        )
+        document["status"] = status_of(lab.topology, lab.look()).document(console)
     return document
 
 
@@ -87,7 +86,7 @@ def run_command_line(args: Sequence[str], caller: Caller) -> Outcome:
     """Parse and execute a command line. Errors are printed, never raised."""
     try:
         if "--version" in args[:1]:
-            sys.stdout.write(f"labctl {_version()}\n")
+            sys.stdout.write(f"labctl {VERSION}\n")
             return Outcome(DONE)
         invocation = parse(args)
         if not invocation.wants_help:
@@ -119,16 +118,10 @@ def as_lab_error(error: Exception) -> LabError:
     with suppress(OSError):
         path.parent.mkdir(parents=True, exist_ok=True)
         python = sys.version.split()[0]
-        header = f"labctl {_version()}, Python {python}, {sys.platform}\n"
+        header = f"labctl {VERSION}, Python {python}, {sys.platform}\n"
         lines = [header, *traceback.format_exception(error)]
         path.write_text("".join(lines), encoding="utf-8")
     return LabError.of("bug", BUG, why=f"{type(error).__name__}: {error}", path=path)
-
-
-def _version() -> str:
-    from node import VERSION
-
-    return VERSION
 
 
 def _fail(error: LabError, args: Sequence[str], caller: Caller) -> Outcome:

@@ -54,9 +54,8 @@ def _await(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> None:
         return died or (all_voting and (not must_settle or settled(cluster, links)))
 
     if not monitor.until(done, STEP_LIMIT_S) and not _stalled_by_bug():
-        params = {"nodes": tuple(sids), "limit": int(STEP_LIMIT_S)}
-        hint = Text("start.slow.hint", {"lab": lab.suffix})
-        raise LabError(Text("start.slow", params), hint, TIMED_OUT)
+        params = {"nodes": tuple(sids), "limit": int(STEP_LIMIT_S), "lab": lab.suffix}
+        raise LabError.of("start.slow", TIMED_OUT, **params)
     for sid in sids:
         if sid not in monitor.expected:
             run = lab.runtime.run(sid)

@@ -8,7 +8,8 @@ from labctl.clients.background import SENT, running
 from labctl.clients.sessions import sessions
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.status import STATES, NodeView, verdict, verdict_phrase
-from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError
+from labctl.config.selectors import unknown_id_error
+from labctl.errors import TIMED_OUT, USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.system import clock
 from labctl.system.durations import parse_duration_ms
@@ -72,8 +73,7 @@ def _parse_condition(condition: str, lab: OpenLab) -> Condition:
     sid = int(state[1])
     expected = state[2].upper()
     if sid not in lab.topology.sids:
-        params = {"term": state[1], "nodes": lab.topology.sids}
-        raise LabError.of("target.unknown-id", NO_MATCH, "target.hint", **params)
+        raise unknown_id_error(state[1], lab.topology.sids)
     return lambda views: any(
         view.node.sid == sid and view.state == expected for view in views
     )

@@ -6,6 +6,7 @@ from pathlib import Path
 from rich.cells import cell_len
 
 from labctl.cluster.lab import OpenLab
+from labctl.config.selectors import unknown_id_error
 from labctl.config.topology import traits
 from labctl.console.wrap import fold
 from labctl.errors import NO_MATCH, LabError
@@ -31,10 +32,7 @@ def explain_key(name: str) -> Iterator[Text]:
 def explain(lab: OpenLab, sid: int, *, comments: bool) -> Iterator[str]:
     """Yield the lines of zoo.cfg and myid, as the node was started with them."""
     if sid not in lab.topology.sids:
-        sids = lab.topology.sids
-        raise LabError.of(
-            "target.unknown-id", NO_MATCH, "target.hint", term=sid, nodes=sids
-        )
+        raise unknown_id_error(sid, lab.topology.sids)
     path = lab.folder / f"n{sid}" / "zoo.cfg"
     yield f"# {path}"
     for line in path.read_text(encoding="utf-8").splitlines():

@@ -38,11 +38,13 @@ def description(
     cluster: Cluster, lab: str, marks: Mapping[str, str]
 ) -> tuple[str, str]:
     """Read a lab's topology and token from Kubernetes; "" for any that is missing."""
-    configs, pods = (
-        [entry for entry in item if marks.items() <= marks_on(entry).items()]
-        for item in (cluster.with_labels(kind, labels(lab)) for kind in (CONFIGS, PODS))
-    )
-    descriptions = [marks_on(item)[TOPOLOGY] for item in configs]
+
+    def marked(kind: str) -> list[Object]:
+        items = cluster.with_labels(kind, labels(lab))
+        return [item for item in items if marks.items() <= marks_on(item).items()]
+
+    descriptions = [marks_on(item)[TOPOLOGY] for item in marked(CONFIGS)]
+    pods = marked(PODS)
     variables = [entry for pod in pods for entry in pod["spec"]["containers"][0]["env"]]
     tokens = [str(entry["value"]) for entry in variables if entry["name"] == _TOKEN]
     return next(iter(descriptions), ""), next(iter(tokens), "")
