@@ -16,6 +16,7 @@ from labctl.i18n.text import Text
 def site(
     ctx: Context,
     folder: Annotated[Path | None, Argument()] = None,
+    out: Annotated[Path | None, Option("--out")] = None,
     serves: Annotated[bool, Option("--serve")] = False,
     host: str = "",
     port: WebPort = 0,
@@ -29,6 +30,11 @@ def site(
     from labctl.browser.serve import serve
     from labctl.web.serve import Address
 
+    if folder and out:
+        raise LabError.of(
+            "usage.extra", USAGE, words=folder, example="labctl site public"
+        )
+    folder = folder or out
     console = ctx.console
     if console.quiet:
         ctx.refuse_options("json.endless", "serves")
