@@ -37,7 +37,7 @@ from node.events import (
     decode,
 )
 
-_HOLD_MS = 60.0  # a slower stream may still deliver earlier events
+_REORDER_MS = 60.0  # a slower stream may still deliver earlier events
 _POLL_S = 0.02
 _LIVENESS_S = 0.25
 
@@ -88,7 +88,7 @@ class EventMonitor:
         self.start = start
         self.hooks = hooks
         self.cluster = start.cluster
-        self.hold = ReorderBuffer(_HOLD_MS)
+        self.buffer = ReorderBuffer(_REORDER_MS)
         self.expected = {view.node.sid for view in start.views if view.up}  # to run
         self.elections = 0  # how many times a voter began to vote
         self.losses: dict[int, Record] = {}  # the first that each node reported
@@ -167,10 +167,10 @@ class EventMonitor:
         for tail in self.start.tails.values():
             records = (decode(line, LAB_EVENTS) for line in tail.read())
             ours = (record for record in records if record and record.lab == self.lab)
-            self.hold.add([record for record in ours if not self.start.holds(record)])
+            self.buffer.add([record for record in ours if not self.start.holds(record)])
 
     def _release(self, now_ms: float) -> None:
-        for record in self.hold.release(now_ms):
+        for record in self.buffer.release(now_ms):
             line = narrate(self.cluster, record)
             if line is not None and self.hooks.java is not None:
                 line = self.hooks.java.beside(line, self.cluster, record)

@@ -22,13 +22,13 @@ class Wiretap:
         self.runtime = runtime
         self.folder = folder
         self.due_s: dict[int, float] = {}
-        self.mark_s = 0.0
+        self.next_mark_s = 0.0
 
     def renew(self) -> None:
         """Renew capture on nodes where it is about to expire, or was not confirmed."""
         now_s = clock.monotonic()
-        if now_s >= self.mark_s:
-            self.mark_s = now_s + _RENEW_S
+        if now_s >= self.next_mark_s:
+            self.next_mark_s = now_s + _RENEW_S
             is_wire_watched(self.folder, now=True)
         for sid in self.admin.topology.sids:
             if now_s < self.due_s.get(sid, 0.0):

@@ -60,8 +60,8 @@ def up(
     if ctx.caller.replaying:
         replay_up(ctx.lab, console, together=bool(together))
         return DONE
-    where = None if runtime == "auto" else runtime
-    spec = LabSpec(nodes, observers, where, base_port, config, dynamic, impl=impl)
+    chosen = None if runtime == "auto" else runtime
+    spec = LabSpec(nodes, observers, chosen, base_port, config, dynamic, impl=impl)
     if file is not None:
         from labctl.config.lab_file import read_lab_file  # it imports YAML
 

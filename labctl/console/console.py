@@ -34,7 +34,7 @@ _WHAT_CELLS = 26  # what happened; the reason follows
 _MARGIN = " "
 _WIDE = 400
 _GLYPHS = "●▲◇✕❚→"
-_HAN = "中"
+_HAN = "中"  # any Chinese character
 _LABEL = re.compile(r" *(?:\S{1,12} {2,})?")  # "plan     ", or just the margin
 
 
@@ -203,21 +203,21 @@ class Console:
         summary = self.text(line.what)
         cause = self.text(line.why) if line.why else ""
         if self.plain:
-            seen = f"[{src}]" if src else ""
+            source = f"[{src}]" if src else ""
             reason = f"({cause})" if cause else ""
-            parts = (f"t+{elapsed_s:.2f}", tag, node_label, summary, reason, seen)
+            parts = (f"t+{elapsed_s:.2f}", tag, node_label, summary, reason, source)
             self._print(RichText(" ".join(part for part in parts if part)))
             return
         number = f"{tag:<6}" if tag else ""
         head = f"{_MARGIN}t+{elapsed_s:<6.2f} {number}{node_label:<4}"
         gap = " " * max(2, _WHAT_CELLS - cell_len(summary)) if cause else ""
-        seen = f"  [{src}]" if src else ""
+        source = f"  [{src}]" if src else ""
         width = self.out.width if self.out.is_terminal else math.inf
-        if cause or cell_len(head + summary + seen) <= width:
-            self._columns(head + summary + gap, cause + seen)
+        if cause or cell_len(head + summary + source) <= width:
+            self._columns(head + summary + gap, cause + source)
         else:  # a long path is never broken
             self._columns(head + summary, "")
-            self._print(RichText(" " * cell_len(head) + seen.strip()))
+            self._print(RichText(" " * cell_len(head) + source.strip()))
 
     def java(self, line: Line) -> None:
         """Print the equivalent Java ZooKeeper log line below a narration line."""
@@ -228,15 +228,15 @@ class Console:
                 content = f"n{line.node} logs: {entry.level} [{entry.thread}:{place}]"
                 self._print(RichText(self.fit(f"{content} - {entry.message}")))
                 continue
-            lead = f"{'':10}{f'n{line.node}':<4}{self.fit('┊')} {entry.level:<5} "
-            hang = " " * (len(lead) + 2)
+            prefix = f"{'':10}{f'n{line.node}':<4}{self.fit('┊')} {entry.level:<5} "
+            indent = " " * (len(prefix) + 2)
             pieces = [self.fit(f"{place} - {entry.message}")]
             if self.out.is_terminal:
-                pieces = fold(pieces[0], self.out.width - len(lead) - 2)
+                pieces = fold(pieces[0], self.out.width - len(prefix) - 2)
             for piece in (*pieces, *entry.trace.split("\n")[:1]):
                 if piece:
-                    self._print(RichText(lead + piece, style="dim"))
-                lead = hang
+                    self._print(RichText(prefix + piece, style="dim"))
+                prefix = indent
 
     def render(self, result: _Result) -> int:
         """Print a command's result as text or as JSON; return its exit code."""
@@ -324,15 +324,15 @@ class Console:
         lang = ENGLISH if self.lacks_chinese else self.page_lang
         self._print_error("", "", self.fit(text(message, lang)))
 
-    def _print_error(self, lead: str, style: str, content: str) -> None:
+    def _print_error(self, prefix: str, style: str, content: str) -> None:
         """Print to standard error, wrapping at word boundaries on a terminal."""
-        width = self.err.width - cell_len(lead)
+        width = self.err.width - cell_len(prefix)
         folds = self.err.is_terminal and cell_len(content) > width
         pieces = fold(content, width) if folds else [content]
         for piece in pieces:
-            line = RichText.assemble((lead, style), piece)
+            line = RichText.assemble((prefix, style), piece)
             _render(self.err, line, wrap=False)
-            lead = " " * cell_len(lead)
+            prefix = " " * cell_len(prefix)
 
     @property
     def is_interactive(self) -> bool:
@@ -375,8 +375,8 @@ class Console:
         match = _LABEL.match(content)
         label = match[0] if match else ""
         lines = fold(content[len(label) :], self.out.width - cell_len(label))
-        hang = " " * cell_len(label)
-        return [label + lines[0], *(hang + line for line in lines[1:])]
+        indent = " " * cell_len(label)
+        return [label + lines[0], *(indent + line for line in lines[1:])]
 
     def _print(self, content: RichText) -> None:
         _render(self.out, content, wrap=False)

@@ -10,12 +10,12 @@ from collections.abc import Iterator
 
 from rich.cells import cell_len
 
-_NO_BEGIN = "，。；：、！？）》」』”’…·"
-_NO_END = "（《「『“‘"
+_CLOSERS = "，。；：、！？）》」』”’…·"
+_OPENERS = "（《「『“‘"
 _WIDE = "\u2e80-\u9fff\uff00-\uffef"
 _MEASURE = r"[\d.]+ (?:ms|s|min|MB|KiB)\b"
 # Compiled at its first use: that takes milliseconds, and most lines fit.
-_PIECE = rf" +|[{_NO_END}]*(?:{_MEASURE}|[{_WIDE}]|[^ {_WIDE}]+)[{_NO_BEGIN}]*"
+_PIECE = rf" +|[{_OPENERS}]*(?:{_MEASURE}|[{_WIDE}]|[^ {_WIDE}]+)[{_CLOSERS}]*"
 
 
 def fold(content: str, width: int) -> list[str]:

@@ -179,5 +179,5 @@ def _description(param: Param, description: str) -> str:
         return description
     if isinstance(default, float):
         default = f"{default:g}"
-    stop = description[-1:] if description.endswith((".", "。")) else ""
-    return f"{description.removesuffix(stop)} [{default}]{stop}"
+    full_stop = description[-1:] if description.endswith((".", "。")) else ""
+    return f"{description.removesuffix(full_stop)} [{default}]{full_stop}"

@@ -40,9 +40,9 @@ def crash(lab: OpenLab, targets: Sequence[str], *, torn: bool) -> None:
     with lab.monitor() as monitor:
         args = ("--torn-tail",) if torn else ()
         target_sids = _resolve_targets(lab, "crash", targets, monitor.before, args)
-        living = cut_power(lab, monitor, target_sids, torn=torn)
-        _await_exit(lab, monitor, living)
-        for sid in living:
+        running = cut_power(lab, monitor, target_sids, torn=torn)
+        _await_exit(lab, monitor, running)
+        for sid in running:
             monitor.mark_down(sid)
         _settle(lab, monitor)
 
@@ -56,14 +56,14 @@ def pause(lab: OpenLab, targets: Sequence[str], for_ms: int = 0) -> None:
     """Pause nodes, optionally for a duration; report who detects it, and when."""
     with lab.monitor() as monitor:
         target_sids = _resolve_targets(lab, "pause", targets, monitor.before)
-        awake = lab.nodes(UP, among=target_sids)
+        running = lab.nodes(UP, among=target_sids)
         for sid in target_sids:
-            if sid in awake:
+            if sid in running:
                 monitor.note(sid, Text("NodePaused"), Text("NodePaused.why"))
             else:
                 monitor.note(sid, Text("already", {"sid": sid}))
-        fault = pause_nodes(lab, awake, for_ms)
-        for sid in awake:
+        fault = pause_nodes(lab, running, for_ms)
+        for sid in running:
             monitor.set_paused(sid, paused=True)
         _settle(lab, monitor, pause=fault)
 

@@ -32,20 +32,20 @@ def down(name: str, console: Console, *, sure: bool) -> None:
     folder = lab_folder(name)
     with locked(folder, "down") as lock:
         topology = load(folder)
-        was_gone = topology is None or _take_down(topology, folder, console, sure=sure)
-        if was_gone:
+        is_gone = topology is None or _take_down(topology, folder, console, sure=sure)
+        if is_gone:
             lock.remove()
     if topology is None:
         _remove_orphans(name, console, sure=sure)
-    elif was_gone and traits(topology.runtime).leaves_resources:
+    elif is_gone and traits(topology.runtime).leaves_resources:
         _remove_superseded(folder, console)
     remove_empty_folders()
 
 
 def _remove_orphans(name: str, console: Console, *, sure: bool) -> None:
     """Remove resources that carry the lab's name but have lost their folder."""
-    possible = traits(default_runtime()).leaves_resources
-    inventory = find(name) if possible else Inventory(())
+    may_have_orphans = traits(default_runtime()).leaves_resources
+    inventory = find(name) if may_have_orphans else Inventory(())
     for warning in inventory.warnings:
         console.print(warning)
     resources = inventory.left_over()

@@ -33,7 +33,7 @@ def start_nodes(
             lab.runtime.start(sid)
             enforce_again(lab)
             monitor.expect_running(sid)
-        _await(lab, monitor, batch)
+        _await_start(lab, monitor, batch)
 
 
 def _stalled_by_bug() -> bool:
@@ -42,7 +42,7 @@ def _stalled_by_bug() -> bool:
     return monitor is not None and "stalled" in monitor.verdicts
 
 
-def _await(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> None:
+def _await_start(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> None:
     """Wait until these nodes have started and the ensemble has settled."""
     links = blocked_links(lab)
     # In step mode nothing settles by itself.
@@ -66,5 +66,5 @@ def _await(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> None:
             }
             fault = full_disk(Ledger(lab.folder).active(), sid)
             hint = Text("start.died.full", {"fault": fault, "lab": lab.suffix})
-            death = Text("start.died", params)
-            raise LabError(death, hint if fault else None, ASKED_FALSE)
+            message = Text("start.died", params)
+            raise LabError(message, hint if fault else None, ASKED_FALSE)

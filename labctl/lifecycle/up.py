@@ -125,9 +125,9 @@ def _new_lab(name: str, spec: LabSpec, folder: Path, console: Console) -> OpenLa
         refuse_faults(console, matches(spec.config))
         topology = adopt(spec, name, folder)
         topology = topology._replace(runtime=spec.runtime or topology.runtime)
-        if others := plans.differences(spec, topology):
-            _print_differences(others, console)
-            flags = ", ".join(f"--{other.params['flag']}" for other in others)
+        if conflicts := plans.differences(spec, topology):
+            _print_differences(conflicts, console)
+            flags = ", ".join(f"--{other.params['flag']}" for other in conflicts)
             raise LabError.of("config.decides", USAGE, flags=flags)
     else:
         spec = spec._replace(runtime=spec.runtime or runtime_for(spec.impl or ()))
@@ -239,11 +239,11 @@ def _print_java(topology: Topology, console: Console) -> None:
 
 def warn_of_ephemeral_ports(topology: Topology, console: Console) -> None:
     """Warn if any of the lab's ports is in the system's ephemeral port range."""
-    kernel = ephemeral_range()
-    if kernel is not None and (risky := kernel.of(topology.ports)):
-        params = kernel.params(risky)
+    port_range = ephemeral_range()
+    if port_range is not None and (risky := port_range.of(topology.ports)):
+        params = port_range.params(risky)
         if topology.files:
-            params["instead"] = Text("ephemeral.files", {"first": kernel.first})
+            params["instead"] = Text("ephemeral.files", {"first": port_range.first})
         console.print(Text("plan.ephemeral", params))
 
 
@@ -274,7 +274,7 @@ def _bring_up(lab: OpenLab, *, fresh: bool, together: bool) -> list[NodeView]:
     """Create and start the nodes; roll back on any failure or on Ctrl-C."""
     missing = lab.nodes(DOWN)
     # A lab may have lost its lab.json, and have its data: those are not ours to undo.
-    new = fresh and not any(lab.folder.glob("n*/data/version-2"))
+    is_new = fresh and not any(lab.folder.glob("n*/data/version-2"))
     try:
         prepare(lab, missing, fresh=fresh, together=together)
         with lab.monitor() as monitor:
@@ -286,7 +286,7 @@ def _bring_up(lab: OpenLab, *, fresh: bool, together: bool) -> list[NodeView]:
             )
     except BaseException:
         with _ignoring_ctrl_c():
-            _roll_back(lab, missing, fresh=new)
+            _roll_back(lab, missing, fresh=is_new)
         raise
     lab.console.print(connect_phrase(lab.topology))
     lab.conclude()

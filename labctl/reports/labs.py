@@ -90,8 +90,8 @@ def _table(labs: Sequence[Status], console: Console) -> Table:
     return table
 
 
-def _row(thing: Resource) -> dict[str, Any]:
+def _row(resource: Resource) -> dict[str, Any]:
     """Return a resource that belongs to no lab as JSON data."""
-    folder = thing.folder or None
-    fields = {"kind": thing.kind, "name": thing.name, "lab": thing.lab or None}
-    return {**fields, "folder": folder, "whose": ownership(thing)}
+    folder = resource.folder or None
+    fields = {"kind": resource.kind, "name": resource.name, "lab": resource.lab or None}
+    return {**fields, "folder": folder, "whose": ownership(resource)}

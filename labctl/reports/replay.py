@@ -41,13 +41,14 @@ def replay(
 ) -> None:
     """Narrate a time range; `speed` 2 is twice as fast, 0 does not wait at all."""
     _print_header(run, console)
-    before = 0.0
+    previous_ms = 0.0
     for number, line in narrated_lines(run, console, time_range):
-        gap_s = (line.at_ms - before) / 1000 / speed if speed and before else 0.0
+        is_paced = speed and previous_ms
+        gap_s = (line.at_ms - previous_ms) / 1000 / speed if is_paced else 0.0
         if gap_s > _IDLE_S:
             console.print(Text("replay.idle", {"idle": f"{gap_s * speed:.0f}"}))
         time.sleep(min(max(gap_s, 0.0), _IDLE_S))
-        before = line.at_ms
+        previous_ms = line.at_ms
         console.narrate(line, tag=f"e{number}")
         if console.gone:
             return

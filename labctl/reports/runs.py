@@ -52,23 +52,23 @@ class RunDiff(Result):
 
     a: Recording
     b: Recording
-    parting: Divergence | None  # None: they are the same
+    divergence: Divergence | None  # None: they are the same
     alike: int  # how many milestones they share
 
     @property
     def code(self) -> int:
         """The exit code: 1 if the two recordings differ."""
-        return ASKED_FALSE if self.parting else DONE
+        return ASKED_FALSE if self.divergence else DONE
 
     def show(self, console: Console) -> None:
         """Print each side's first differing event."""
-        if self.parting is None:
+        if self.divergence is None:
             console.print(Text("diff.same", {"steps": self.alike}))
             return
         console.print(Text("diff.alike", {"steps": self.alike}))
         for side, run, milestone in (
-            ("A", self.a, self.parting.a),
-            ("B", self.b, self.parting.b),
+            ("A", self.a, self.divergence.a),
+            ("B", self.b, self.divergence.b),
         ):
             console.print(Text("diff.side", {"side": side, "id": run.name}))
             console.origin_ms = run.records[0].at_ms
@@ -79,7 +79,7 @@ class RunDiff(Result):
 
     def document(self, console: Console) -> Json:
         """Return each side's first differing event."""
-        divergence = self.parting
+        divergence = self.divergence
         return {
             "same": divergence is None,
             "alike": self.alike,

@@ -56,9 +56,9 @@ class StatusReport(Result):
         console.show(_table(self.lab, shown_views, self.active))
         if disk_message := self.lab.full_disk(self.views):
             console.print(disk_message)
-        on = tuple(v.node.sid for v in self.views if v.answer and v.answer.stepping)
-        if on:
-            console.print(Text("step.status", {"nodes": on}))
+        stepping = [v.node.sid for v in self.views if v.answer and v.answer.stepping]
+        if stepping:
+            console.print(Text("step.status", {"nodes": tuple(stepping)}))
         console.print(connect_phrase(self.lab.topology))
         for helper in running(self.lab.folder):
             params = {"what": helper.what, "pid": helper.pid, "detail": helper.detail}

@@ -126,9 +126,9 @@ class Runtime(Protocol):
 
 def wait_until(done: Callable[[], bool], limit_s: float, poll_s: float = 0.1) -> bool:
     """Poll a condition; return False if the time limit passes first."""
-    end = clock.monotonic() + limit_s
+    deadline = clock.monotonic() + limit_s
     while not done():
-        if clock.monotonic() > end:
+        if clock.monotonic() > deadline:
             return False
         clock.sleep(poll_s)
     return True

@@ -43,10 +43,11 @@ KINDS = {
 }
 _CONNECT_S = 5.0
 _READ_TIMEOUT_S = 30.0
-_RUN_S = 60.0
+_EXEC_TIMEOUT_S = 60.0
 _STATUS_CHANNEL = 3  # the channel on which exec says how the command ended
 _TIMESTAMP_LENGTH = len("2024-02-11T08:20:10")
-_MERGE = "application/merge-patch+json"
+_MERGE_PATCH = "application/merge-patch+json"
+_NO_LOG_YET = (HTTPStatus.NOT_FOUND, HTTPStatus.BAD_REQUEST)  # a pod is starting
 _CONNECTION_ERRORS = (OSError, HTTPError, ApiException)
 
 
@@ -66,21 +67,21 @@ class Cluster:
 
     def get(self, kind: str, name: str) -> Object | None:
         """Return an object, None if there is none of this name."""
-        status, reply = self._ask("GET", self.path(kind, name))
+        status, reply = self._call("GET", self.path(kind, name))
         return None if status == HTTPStatus.NOT_FOUND else _parse_reply(status, reply)
 
     def with_labels(self, kind: str, labels: dict[str, str]) -> list[Object]:
         """Return the objects that have all of these labels."""
         selector = ",".join(f"{name}={value}" for name, value in labels.items())
         query = [("labelSelector", selector)]
-        listing = _parse_reply(*self._ask("GET", self.path(kind), query))
+        listing = _parse_reply(*self._call("GET", self.path(kind), query))
         return list(listing.get("items") or ())
 
     def apply(self, manifest: Object) -> None:
         """Create the object, or update the one with this name."""
         kind = KINDS[manifest["kind"]]
         name = manifest["metadata"]["name"]
-        status, reply = self._ask("POST", self.path(kind), body=manifest)
+        status, reply = self._call("POST", self.path(kind), body=manifest)
         if status == HTTPStatus.CONFLICT:
             self.patch(kind, name, manifest)
         else:
@@ -88,12 +89,12 @@ class Cluster:
 
     def patch(self, kind: str, name: str, change: Object) -> None:
         """Change these fields of an object; None removes a field."""
-        _parse_reply(*self._ask("PATCH", self.path(kind, name), body=change))
+        _parse_reply(*self._call("PATCH", self.path(kind, name), body=change))
 
     def delete(self, kind: str, name: str) -> None:
         """Delete an object now; nothing happens if there is none."""
         query = [("gracePeriodSeconds", "0")]
-        status, reply = self._ask("DELETE", self.path(kind, name), query)
+        status, reply = self._call("DELETE", self.path(kind, name), query)
         if status != HTTPStatus.NOT_FOUND:
             _parse_reply(status, reply)
 
@@ -101,39 +102,39 @@ class Cluster:
         """Return the API server's time, in whole seconds."""
         request = self._request("GET", self.path(CONFIGS, "any"))  # a 404 has a date
         with _connection_errors():
-            answer = self._send(request, _READ_TIMEOUT_S)
-            answer.read()
-        return parsedate_to_datetime(answer.response.headers["Date"]).timestamp()
+            response = self._send(request, _READ_TIMEOUT_S)
+            response.read()
+        return parsedate_to_datetime(response.response.headers["Date"]).timestamp()
 
     def log(self, pod: str) -> Iterator[bytes]:
         """Yield the lines of a pod's log."""
         return self._log(pod, [], _READ_TIMEOUT_S)
 
     def follow(
-        self, pod: str, since: float | None, runs: Callable[[], bool]
+        self, pod: str, since: float | None, is_running: Callable[[], bool]
     ) -> Iterator[bytes]:
-        """Follow a pod's log while `runs` is true, reconnecting without duplicates.
+        """Follow a pod's log while `is_running()`, reconnecting without duplicates.
 
         After a cut the log is asked for again, and time stamps tell what is new.
         """
-        second = b""
+        latest_second = b""
         seen: Counter[bytes] = Counter()  # the stamped lines of the latest second
         while True:
-            resumed = second
+            resume_from = latest_second
             repeats = seen.copy()
-            for line in self._stamped(pod, since):
+            for line in self._timestamped_lines(pod, since):
                 if repeats[line]:
                     repeats[line] -= 1
-                elif line >= resumed:
-                    if line[:_TIMESTAMP_LENGTH] > second:
-                        second = line[:_TIMESTAMP_LENGTH]
+                elif line >= resume_from:
+                    if line[:_TIMESTAMP_LENGTH] > latest_second:
+                        latest_second = line[:_TIMESTAMP_LENGTH]
                         seen.clear()
                     seen[line] += 1
                     yield line.partition(b" ")[2] + b"\n"
-            if not runs():
+            if not is_running():
                 return
 
-    def _stamped(self, pod: str, since: float | None) -> Iterator[bytes]:
+    def _timestamped_lines(self, pod: str, since: float | None) -> Iterator[bytes]:
         """Yield timestamped log lines until the stream ends or is interrupted."""
         query = [("follow", "true"), ("timestamps", "true")]
         if since is not None:
@@ -153,14 +154,12 @@ class Cluster:
         request = self._request("GET", self.path(PODS, pod, "log"), query)
         with (
             _connection_errors(),
-            closing(self._send(request, timeout_s).response) as answer,
+            closing(self._send(request, timeout_s).response) as response,
         ):
-            if answer.status == HTTPStatus.OK:
-                yield from answer.stream(1 << 16)
-            elif answer.status not in (HTTPStatus.NOT_FOUND, HTTPStatus.BAD_REQUEST):
-                _parse_reply(
-                    answer.status, answer.read()
-                )  # a pod may not have begun to write
+            if response.status == HTTPStatus.OK:
+                yield from response.stream(1 << 16)
+            elif response.status not in _NO_LOG_YET:
+                _parse_reply(response.status, response.read())
 
     def run(self, pod: str, command: Sequence[str]) -> bytes:
         """Run a command in the pod; return what it printed, LabError if it failed."""
@@ -168,12 +167,12 @@ class Cluster:
         query += [("stdout", "true"), ("stderr", "true")]
         with _connection_errors():
             call = self._websocket(ws_client.websocket_call, pod, "exec")
-            link = call(query_params=query, _preload_content=False, binary=True)
-            link.run_forever(timeout=_RUN_S)
-            output: bytes = link.read_channel(ws_client.STDOUT_CHANNEL)
-            errors = link.read_channel(ws_client.STDERR_CHANNEL)
-            exit_status = json.loads(link.read_channel(_STATUS_CHANNEL) or "{}")
-            link.close()
+            channel = call(query_params=query, _preload_content=False, binary=True)
+            channel.run_forever(timeout=_EXEC_TIMEOUT_S)
+            output: bytes = channel.read_channel(ws_client.STDOUT_CHANNEL)
+            errors = channel.read_channel(ws_client.STDERR_CHANNEL)
+            exit_status = json.loads(channel.read_channel(_STATUS_CHANNEL) or "{}")
+            channel.close()
         if exit_status.get("status") != "Success":
             reason = exit_status.get("message") if exit_status else errors.decode()
             raise LabError.of("cluster.refused", ENVIRONMENT, why=reason or "?")
@@ -183,15 +182,15 @@ class Cluster:
         """Return a connection to a port of the pod, which need not be exposed."""
         with _connection_errors():
             call = self._websocket(ws_client.portforward_call, pod, "portforward")
-            link = call(query_params=[("ports", str(port))])
-            return cast(socket.socket, link.socket(port))
+            channel = call(query_params=[("ports", str(port))])
+            return cast(socket.socket, channel.socket(port))
 
     def _websocket(self, call: Any, pod: str, action: str) -> Callable[..., Any]:
         """Bind one of the library's websocket calls to a pod and our credentials."""
         method, url, headers, *_ = self._request("GET", self.path(PODS, pod, action))
         return partial(call, self.client.configuration, method, url, headers=headers)
 
-    def _ask(
+    def _call(
         self,
         method: str,
         path: str,
@@ -200,8 +199,8 @@ class Cluster:
     ) -> tuple[int, bytes]:
         request = self._request(method, path, query, body)
         with _connection_errors():
-            answer = self._send(request, _READ_TIMEOUT_S)
-            return answer.status, answer.read()
+            response = self._send(request, _READ_TIMEOUT_S)
+            return response.status, response.read()
 
     def _send(self, request: Any, timeout_s: float | None) -> Any:
         return self.client.call_api(*request, _request_timeout=(_CONNECT_S, timeout_s))
@@ -214,7 +213,7 @@ class Cluster:
         body: Object | None = None,
     ) -> Any:
         """Return method, URL, headers and body, including credentials."""
-        kind = _MERGE if method == "PATCH" else "application/json"
+        kind = _MERGE_PATCH if method == "PATCH" else "application/json"
         headers = {"Accept": "application/json, */*", "Content-Type": kind}
         return self.client.param_serialize(
             method,
@@ -237,8 +236,8 @@ def connect(place: str = "") -> Cluster:
         if merged is None or not merged.safe_get("contexts"):
             raise _no_cluster(f"no context in {paths}")
         contexts = {item["name"]: item["context"].value for item in merged["contexts"]}
-        only = next(iter(contexts)) if len(contexts) == 1 else ""
-        place = place or merged.safe_get("current-context") or only
+        only_context = next(iter(contexts)) if len(contexts) == 1 else ""
+        place = place or merged.safe_get("current-context") or only_context
         if not place:
             names = " | ".join(contexts)
             raise _no_cluster(f"no current-context: kubectl config use-context {names}")
@@ -266,12 +265,12 @@ def _connection_errors() -> Iterator[None]:
 def _parse_reply(status: int, reply: bytes) -> Object:
     """Parse a reply; raise LabError with the server's message if it is an error."""
     try:
-        answer = json.loads(reply)
+        response = json.loads(reply)
     except ValueError:
-        answer = {"message": reply.decode("utf-8", "replace")}
+        response = {"message": reply.decode("utf-8", "replace")}
     if status < HTTPStatus.BAD_REQUEST:
-        return cast(Object, answer)
-    reason = " ".join(str(answer.get("message") or status).split())
+        return cast(Object, response)
+    reason = " ".join(str(response.get("message") or status).split())
     if status in (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN):
         raise LabError.of("cluster.forbidden", ENVIRONMENT, why=reason)
     code = CONFLICT if status == HTTPStatus.CONFLICT else ENVIRONMENT

@@ -46,7 +46,7 @@ from labctl.system.ports import LOOPBACK
 _UID = 1000  # the image's user
 _CLIENT = config_files.CONTAINER_CLIENT  # inside every container
 _ADMIN = 8080
-_PAST_STAMP_S = 2e-6  # a stamp has nanoseconds, of which Python keeps microseconds
+_MARGIN_S = 2e-6  # a timestamp has nanoseconds, of which Python keeps microseconds
 
 
 class DockerRuntime(RemoteFiles):
@@ -63,9 +63,9 @@ class DockerRuntime(RemoteFiles):
     def create(self) -> Iterator[Text]:
         """Build the image on first use, create the network, and write the configs."""
         self.image = yield from ready(self.client)
-        self._connect()
+        self._ensure_network()
         for sid in self.topology.sids:
-            if not (self.topology.dynamic and self._named(sid)):
+            if not (self.topology.dynamic and self._container_by_name(sid)):
                 self.configure(sid)
         if (host := self.topology.nodes[0].host) != LOOPBACK:
             yield Text("docker.remote", {"host": host})
@@ -73,20 +73,21 @@ class DockerRuntime(RemoteFiles):
     def configure(self, sid: int) -> None:
         """Write a node's zoo.cfg; remove its container, whose members may be stale."""
         if self.topology.dynamic:
-            self._replace(sid)
+            self._remove_old_container(sid)
         super().configure(sid)
 
     def start(self, sid: int) -> None:
         """Replace the node's container by a fresh one on the same volume."""
-        changed = self._replace(sid)
+        saved_conf = self._remove_old_container(sid)
         files = {"data/myid": b"%d\n" % sid}
         if sid in self.topology.java:
             files = java.files() | files
-        if not changed:
+        if not saved_conf:
             files["conf/zoo.cfg"] = (self.folder / f"n{sid}" / "zoo.cfg").read_bytes()
         boot = os.urandom(4).hex()
         container = call(self._new_container, sid, boot)
-        for archive in filter(None, (changed, pack(files, _UID))):  # each costs a mount
+        archives = (saved_conf, pack(files, _UID))
+        for archive in filter(None, archives):  # each costs a mount
             call(container.put_archive, "/", archive)
         call(container.start)
 
@@ -205,7 +206,7 @@ class DockerRuntime(RemoteFiles):
         options |= {"entrypoint": entrypoint, "labels": self.labels}
         return call(run_once, self.client, image, **options)
 
-    def _connect(self) -> None:
+    def _ensure_network(self) -> None:
         """Create the lab's network if it is missing, labelled with the topology."""
         similar = call(self.client.networks.list, names=[self.prefix])
         networks = [network for network in similar if network.name == self.prefix]
@@ -273,12 +274,12 @@ class DockerRuntime(RemoteFiles):
         networks = node.attrs["NetworkSettings"]["Networks"] if node else {}
         return str(networks.get(self.prefix, {}).get("IPAddress") or "")
 
-    def _replace(self, sid: int) -> bytes:
+    def _remove_old_container(self, sid: int) -> bytes:
         """Remove the node's container; return /conf if a reconfig may have changed it.
 
         The container's output and its volume are kept.
         """
-        old = self._named(sid)
+        old = self._container_by_name(sid)
         if old is None:
             return b""
         if not self._is_ours(old, sid):
@@ -294,10 +295,10 @@ class DockerRuntime(RemoteFiles):
 
     def _container(self, sid: int) -> Container | None:
         """Return the node's container, freshly inspected, if it has our labels."""
-        container = self._named(sid)
+        container = self._container_by_name(sid)
         return container if container and self._is_ours(container, sid) else None
 
-    def _named(self, sid: int) -> Container | None:
+    def _container_by_name(self, sid: int) -> Container | None:
         """Return the container with the node's name, even if it is not ours."""
         return find(self.client.containers.get, f"{self.prefix}-{sid}")
 
@@ -319,7 +320,7 @@ def _end_of_log(container: Container) -> float | None:
     if not last:
         return None
     stamp = datetime.fromisoformat(last.partition(b" ")[0].decode())
-    return stamp.timestamp() + _PAST_STAMP_S
+    return stamp.timestamp() + _MARGIN_S
 
 
 def _name_taken_error(kind: str, holder: Container | Network) -> LabError:

@@ -33,7 +33,7 @@ _LOCAL_BASE = "quorumlab-base:local"  # .ci/docker-base makes it without a regis
 _HTTP_CONFLICT = 409
 _STEP_CELLS = 60
 # Engine messages, in lower case -> our text for each.
-_KNOWN: Mapping[str, str] = {
+_KNOWN_ERRORS: Mapping[str, str] = {
     "address pool": "docker.no-subnet",
     "no space left on device": "docker.no-space",
     "port is already allocated": "docker.port-taken",
@@ -57,16 +57,16 @@ def connect(url: str = "") -> DockerClient:
         tolerate_broken_helpers(client)
         client.ping()
     except (docker.errors.DockerException, OSError) as error:
-        raise _no_engine(error) from error
+        raise _no_engine_error(error) from error
     return client
 
 
 def address() -> str:
     """Return the host on which published container ports are reachable."""
-    place = urlsplit(endpoint())
-    if place.scheme in ("unix", "npipe") or place.hostname in (None, "localhost"):
+    url = urlsplit(endpoint())
+    if url.scheme in ("unix", "npipe") or url.hostname in (None, "localhost"):
         return LOOPBACK
-    return str(place.hostname)
+    return str(url.hostname)
 
 
 def endpoint() -> str:
@@ -100,7 +100,7 @@ def call(method: Callable[..., T], /, *args: Any, **options: Any) -> T:
     try:
         return method(*args, **options)
     except (docker.errors.DockerException, requests.RequestException) as error:
-        raise _refusal(error) from error
+        raise _as_lab_error(error) from error
 
 
 def find(method: Callable[..., T], /, *args: Any, **options: Any) -> T | None:
@@ -130,21 +130,21 @@ def run_once(client: DockerClient, image: str, **options: Any) -> bytes:
         container.remove(force=True, v=True)
 
 
-def _refusal(error: Exception) -> LabError:
+def _as_lab_error(error: Exception) -> LabError:
     """Convert a Docker API error to a LabError; a conflict means a name is taken."""
     if not isinstance(error, docker.errors.APIError):
-        return _no_engine(error)
+        return _no_engine_error(error)
     explanation = " ".join(str(error.explanation or error).split())
     reason = _FULL_ID.sub(r"\1", explanation)  # as `docker ps` shows an id
-    for words, key in _KNOWN.items():
-        if words in explanation.lower():
+    for fragment, key in _KNOWN_ERRORS.items():
+        if fragment in explanation.lower():
             return LabError.of(key, ENVIRONMENT, why=reason)
     if error.status_code == _HTTP_CONFLICT:
         return LabError.of("docker.conflict", CONFLICT, why=reason)
     return LabError.of("docker.failed", ENVIRONMENT, why=reason)
 
 
-def _no_engine(error: Exception) -> LabError:
+def _no_engine_error(error: Exception) -> LabError:
     reason = innermost(error)
     return LabError.of("docker.no-engine", ENVIRONMENT, hint="docker.hint", why=reason)
 
@@ -174,7 +174,7 @@ def _build(client: DockerClient, context: BuildContext) -> Iterator[str]:
     base = _base_image(client)
     output = ""
     try:
-        answers = client.api.build(
+        messages = client.api.build(
             fileobj=context.as_tar(),
             custom_context=True,
             tag=IMAGE,
@@ -184,17 +184,17 @@ def _build(client: DockerClient, context: BuildContext) -> Iterator[str]:
             forcerm=True,  # a step that fails leaves no container either
             decode=True,
         )
-        for answer in answers:
-            if "error" in answer:
+        for message in messages:
+            if "error" in message:
                 is_ours = output.startswith("quorumlab: ")  # the step explains itself
-                raise _unbuilt(output if is_ours else str(answer["error"]))
-            line = str(answer.get("stream", "")).strip()
+                raise _build_error(output if is_ours else str(message["error"]))
+            line = str(message.get("stream", "")).strip()
             if line.startswith("Step"):
                 yield shorten(line, _STEP_CELLS, placeholder=" …")  # RUN: a script
             elif line:
                 output = line
     except (docker.errors.DockerException, OSError) as error:
-        raise _unbuilt(innermost(error)) from error
+        raise _build_error(innermost(error)) from error
 
 
 def _base_image(client: DockerClient) -> str:
@@ -204,5 +204,5 @@ def _base_image(client: DockerClient) -> str:
     return _LOCAL_BASE if find(client.images.get, _LOCAL_BASE) else ""
 
 
-def _unbuilt(why: str) -> LabError:
+def _build_error(why: str) -> LabError:
     return LabError.of("docker.no-image", ENVIRONMENT, why=why.strip())

@@ -86,8 +86,8 @@ class EngineClock:
 
         With that bound, events appear slightly late, never before their cause.
         """
-        end = time.monotonic() + _REFINE_S
-        while high_ms - low_ms > _PRECISION_MS and time.monotonic() < end:
+        deadline = time.monotonic() + _REFINE_S
+        while high_ms - low_ms > _PRECISION_MS and time.monotonic() < deadline:
             time.sleep(_REFINE_PAUSE_S)
             _, new_low_ms, new_high_ms = self._measure()
             low_ms = max(low_ms, new_low_ms)

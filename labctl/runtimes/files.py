@@ -15,7 +15,7 @@ class FileTail:
         """Follow from this offset; without one, from the file's present end."""
         self.path = path
         self.at = (path.stat().st_size if path.exists() else 0) if at is None else at
-        self.half = b""
+        self.partial_line = b""
         self.file: BufferedReader | None = None
 
     def read(self) -> list[str]:
@@ -28,7 +28,7 @@ class FileTail:
             self.file.seek(self.at)
         lines: list[str] = []
         while chunk := self.file.read(_CHUNK):
-            *whole, self.half = (self.half + chunk).split(b"\n")
+            *whole, self.partial_line = (self.partial_line + chunk).split(b"\n")
             lines += [line.rstrip(b"\r").decode("utf-8", "replace") for line in whole]
         if EXCLUSIVE:  # or `down` could not delete the lab while somebody watches it
             self.at = self.file.tell()

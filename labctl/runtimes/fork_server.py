@@ -47,10 +47,10 @@ class ForkServer:
         with self.lock:
             self.process.stdin.write(json.dumps(request).encode() + b"\n")
             self.process.stdin.flush()
-            answer = self.process.stdout.readline()
-        if not answer:
+            response = self.process.stdout.readline()
+        if not response:
             raise ConnectionResetError("the server that forks nodes has ended")
-        return cast(int | None, json.loads(answer))
+        return cast(int | None, json.loads(response))
 
 
 @contextlib.contextmanager
@@ -86,12 +86,12 @@ def serve() -> dict[str, Any] | None:
             while (exited := os.waitpid(-1, os.WNOHANG))[0]:
                 exit_codes[exited[0]] = os.waitstatus_to_exitcode(exited[1])
         if "poll" in request:
-            answer = exit_codes[request["poll"]]
-        elif answer := os.fork():
-            exit_codes[answer] = None
+            response = exit_codes[request["poll"]]
+        elif response := os.fork():
+            exit_codes[response] = None
         else:
             return request
-        sys.stdout.write(json.dumps(answer) + "\n")
+        sys.stdout.write(json.dumps(response) + "\n")
         sys.stdout.flush()
     return None
 

@@ -27,9 +27,9 @@ from labctl.system.processes import table
 from labctl.system.processes.spawn import spawn
 
 _FILE = "forwarding.pid"
-_LOOK_S = 1.0  # how often to check that the lab still exists
-_LAST_WORDS_S = 1.0  # for the reply to a client that has finished sending
-_END_S = 5.0
+_CHECK_S = 1.0  # how often to check that the lab still exists
+_LINGER_S = 1.0  # for the reply to a client that has finished sending
+_EXIT_S = 5.0
 _POLL_S = 0.02
 
 
@@ -51,17 +51,17 @@ def end(folder: Path) -> None:
     """Stop the port forwarder, releasing the lab's local ports."""
     if pid := _pid(folder):
         table.terminate(pid)
-        wait_until(lambda: not _pid(folder), _END_S, _POLL_S)
+        wait_until(lambda: not _pid(folder), _EXIT_S, _POLL_S)
 
 
 def _pid(folder: Path) -> int:
     """Return the pid of the lab's running port forwarder; 0 if there is none."""
-    command = table.find(pid) if (pid := _written(folder)) else None
+    command = table.find(pid) if (pid := _recorded_pid(folder)) else None
     is_ours = command and command.endswith(f"{__name__} {folder}")
     return pid if is_ours else 0
 
 
-def _written(folder: Path) -> int:
+def _recorded_pid(folder: Path) -> int:
     """Return the forwarder pid recorded in the lab's folder; 0 if there is none."""
     with suppress(OSError, ValueError):
         return int((folder / _FILE).read_text(encoding="ascii"))
@@ -78,15 +78,16 @@ def main(folder: Path) -> None:
         listeners: dict[socket.socket, tuple[str, int]] = {}
         for node in topology.nodes:
             pod = f"{topology.prefix}-{node.sid}"
-            for port, there in ((node.client, CONTAINER_CLIENT), (node.admin, ADMIN)):
+            ports = ((node.client, CONTAINER_CLIENT), (node.admin, ADMIN))
+            for port, pod_port in ports:
                 listener = stack.enter_context(_listen(port))
-                listeners[listener] = (pod, there)
+                listeners[listener] = (pod, pod_port)
         (folder / _FILE).write_text(str(os.getpid()), encoding="ascii")
         sys.stdout.write("ready\n")
         sys.stdout.flush()
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
-        while _written(folder) == os.getpid():
-            for listener in select.select([*listeners], [], [], _LOOK_S)[0]:
+        while _recorded_pid(folder) == os.getpid():
+            for listener in select.select([*listeners], [], [], _CHECK_S)[0]:
                 client, _ = listener.accept()
                 args = (cluster, client, *listeners[listener])
                 threading.Thread(target=_relay, args=args, daemon=True).start()
@@ -94,7 +95,7 @@ def main(folder: Path) -> None:
 
 def _listen(port: int) -> socket.socket:
     """Bind a port, retrying while a removed lab's forwarder still holds it."""
-    deadline = time.monotonic() + 2 * _LOOK_S
+    deadline = time.monotonic() + 2 * _CHECK_S
     while True:
         try:
             return socket.create_server((LOOPBACK, port))
@@ -111,15 +112,15 @@ def _relay(cluster: Cluster, client: socket.socket, pod: str, port: int) -> None
         suppress(LabError, OSError),
         closing(cluster.connect(pod, port)) as server,
     ):
-        other = {client: server, server: client}
+        opposite = {client: server, server: client}
         limit_s = None
-        while ready := select.select([*other], [], [], limit_s)[0]:
+        while ready := select.select([*opposite], [], [], limit_s)[0]:
             for side in ready:
                 if data := side.recv(1 << 16):
-                    other[side].sendall(data)
+                    opposite[side].sendall(data)
                 elif side is client:
-                    del other[client]
-                    limit_s = _LAST_WORDS_S
+                    del opposite[client]
+                    limit_s = _LINGER_S
                 else:
                     return
 

@@ -44,7 +44,7 @@ from labctl.runtimes.remote import (
 _PAUSED = "quorumlab.paused"
 _START_S = 180.0  # a host may have to fetch the image first
 _POLL_S = 0.1
-_DISK_S = 600  # the lifetime of a pod that only mounts a disk
+_DISK_POD_S = 600  # the lifetime of a pod that only mounts a disk
 _STUCK = ("ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull")
 # Signal only the process that carries this boot's nonce, which is the node.
 _SIGNAL = (
@@ -70,10 +70,11 @@ class KubernetesRuntime(RemoteFiles):
         """Create the ConfigMap, Services, network policy and volumes for the pods."""
         place = {"place": self.cluster.place, "namespace": self.cluster.namespace}
         yield Text("cluster.at", place)
-        held = self.cluster.get(cluster.CONFIGS, self.prefix)
-        if held is not None and marks_on(held).get(FOLDER) != self.labels[FOLDER]:
-            params = {"name": self.prefix, "folder": marks_on(held).get(FOLDER, "?")}
-            raise LabError.of("cluster.held", CONFLICT, lab=self.topology.lab, **params)
+        if existing := self.cluster.get(cluster.CONFIGS, self.prefix):
+            folder = marks_on(existing).get(FOLDER, "?")
+            if folder != self.labels[FOLDER]:
+                params = {"lab": self.topology.lab, "name": self.prefix}
+                raise LabError.of("cluster.held", CONFLICT, folder=folder, **params)
         store_owner(self.folder, self.labels)
         for sid in self.topology.sids:
             self.configure(sid)
@@ -102,7 +103,7 @@ class KubernetesRuntime(RemoteFiles):
             {"name": n, "value": v} for n, v in variables.items()
         ]
         self._apply(pod, {BOOT: boot})
-        self._await(pod["metadata"]["name"])
+        self._wait_for_pod(pod["metadata"]["name"])
 
     def send_signal(self, sid: int, name: Signal) -> None:
         """Signal the node from inside its pod."""
@@ -175,10 +176,9 @@ class KubernetesRuntime(RemoteFiles):
 
     def remove(self) -> list[str]:
         """Delete all of this lab's Kubernetes objects, including its volumes."""
-        belongings = objects.resources(self.cluster, self.topology.lab)
-        own_resources = [
-            one for one in belongings if one.ours and one.folder == str(self.folder)
-        ]
+        lab_objects = objects.resources(self.cluster, self.topology.lab)
+        folder = str(self.folder)
+        own_resources = [r for r in lab_objects if r.ours and r.folder == folder]
         for resource in own_resources:
             objects.remove(self.cluster, resource)
         forwarding.end(self.folder)
@@ -191,8 +191,8 @@ class KubernetesRuntime(RemoteFiles):
     def _zoo_cfg(self, sid: int) -> str:
         settings = config_files.ensemble_settings(self.folder, sid)
         lab_lines = config_files.lab_lines(self.topology.lab, "stderr")
-        own = config_files.unless_set(lab_lines, settings)
-        return manifests.zoo_cfg(self.topology, sid, settings) + "\n".join(own) + "\n"
+        added = config_files.unless_set(lab_lines, settings)
+        return manifests.zoo_cfg(self.topology, sid, settings) + "\n".join(added) + "\n"
 
     def _pod(self, sid: int) -> Object | None:
         return self.cluster.get(cluster.PODS, f"{self.prefix}-{sid}")
@@ -209,7 +209,7 @@ class KubernetesRuntime(RemoteFiles):
         pod["spec"] |= {"restartPolicy": "Never", "shareProcessNamespace": True}
         return pod
 
-    def _await(self, name: str) -> None:
+    def _wait_for_pod(self, name: str) -> None:
         """Wait until the pod's container runs; LabError gives the reason if not."""
         deadline = time.monotonic() + _START_S
         while (pod := self.cluster.get(cluster.PODS, name)) is not None:
@@ -244,11 +244,11 @@ class KubernetesRuntime(RemoteFiles):
         pod = self._new_pod(sid, self._pod(sid))
         name = pod["metadata"]["name"] = f"{self.prefix}-{sid}-disk"
         del pod["spec"]["hostname"], pod["spec"]["subdomain"]  # not a server
-        pod["spec"]["activeDeadlineSeconds"] = _DISK_S
-        _container(pod)["command"] = ["sleep", str(_DISK_S)]
+        pod["spec"]["activeDeadlineSeconds"] = _DISK_POD_S
+        _container(pod)["command"] = ["sleep", str(_DISK_POD_S)]
         self._apply(pod)
         try:
-            self._await(name)
+            self._wait_for_pod(name)
             yield name
         finally:
             self._remove_pod(name)
@@ -263,16 +263,16 @@ class KubernetesRuntime(RemoteFiles):
         if pod is None or not _state(pod) or "waiting" in _state(pod):
             return None
 
-        def runs() -> bool:
-            now = self._pod(sid)
-            if now is None or _uid(now) != _uid(pod) or _ended(now) is not None:
+        def is_running() -> bool:
+            current = self._pod(sid)
+            if current is None or _uid(current) != _uid(pod) or _ended(current):
                 return False
             time.sleep(_POLL_S)
             return True
 
         def chunks(since: float | None) -> Iterator[bytes]:
             with suppress(LabError):
-                lines = self.cluster.follow(f"{self.prefix}-{sid}", since, runs)
+                lines = self.cluster.follow(f"{self.prefix}-{sid}", since, is_running)
                 yield from (line for line in lines if line.startswith(b"{") == events)
 
         # The cluster is asked for the last so many seconds, which our clock counts.
@@ -317,6 +317,6 @@ def _waiting_reason(pod: Object) -> str:
     """Return the reason that Kubernetes gives for a waiting pod."""
     waiting = _state(pod).get("waiting", {})
     conditions = pod.get("status", {}).get("conditions") or ()
-    unmet = [one.get("message", "") for one in conditions if one["status"] == "False"]
+    unmet = [c.get("message", "") for c in conditions if c["status"] == "False"]
     reasons = [waiting.get("message"), *unmet, waiting.get("reason")]
     return next(filter(None, reasons), "?")

@@ -12,7 +12,7 @@ from labctl.runtimes.engine import SOURCE, call, find
 from labctl.runtimes.owner import TOPOLOGY, resource_from_marks
 
 _SERVICE = "com.docker.swarm.service.name"
-_END_S = 30.0  # the engine itself kills after 10
+_REMOVAL_S = 30.0  # the engine itself kills after 10
 _TOKEN = "QUORUMLAB_TOKEN="  # noqa: S105  (a variable's name)
 
 
@@ -84,9 +84,9 @@ def remove(client: DockerClient, resource: Resource) -> None:
 
 def _remove_container(client: DockerClient, name: str) -> None:
     """Remove a container; the swarm itself removes those of a service that is gone."""
-    end = time.monotonic() + _END_S
+    deadline = time.monotonic() + _REMOVAL_S
     while container := find(client.containers.get, name):
-        if _SERVICE not in container.labels or time.monotonic() > end:
+        if _SERVICE not in container.labels or time.monotonic() > deadline:
             find(container.remove, force=True, v=True)
             return
         time.sleep(0.1)

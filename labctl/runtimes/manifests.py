@@ -31,7 +31,7 @@ def labels(lab: str = "") -> dict[str, str]:
 def config_map(topology: Topology, configs: Mapping[int, str]) -> Object:
     """Return the ConfigMap that holds each server's zoo.cfg."""
     data = {f"{sid}.cfg": text for sid, text in configs.items()}
-    return {**_head(topology, "v1", "ConfigMap"), "data": data}
+    return {**_header(topology, "v1", "ConfigMap"), "data": data}
 
 
 def peers(topology: Topology) -> Object:
@@ -50,7 +50,7 @@ def clients(topology: Topology) -> Object:
 def disruption_budget(topology: Topology) -> Object:
     """Return the PodDisruptionBudget: one pod at a time, to keep a quorum."""
     spec = {"maxUnavailable": 1, "selector": {"matchLabels": labels(topology.lab)}}
-    return {**_head(topology, "policy/v1", "PodDisruptionBudget"), "spec": spec}
+    return {**_header(topology, "policy/v1", "PodDisruptionBudget"), "spec": spec}
 
 
 def network_policy(topology: Topology) -> Object:
@@ -65,7 +65,7 @@ def network_policy(topology: Topology) -> Object:
         {"from": [{"podSelector": selector}], "ports": ports(_QUORUM, _ELECTION)},
     ]
     spec = {"podSelector": selector, "policyTypes": ["Ingress"], "ingress": ingress}
-    return {**_head(topology, "networking.k8s.io/v1", "NetworkPolicy"), "spec": spec}
+    return {**_header(topology, "networking.k8s.io/v1", "NetworkPolicy"), "spec": spec}
 
 
 def stateful_set(topology: Topology) -> Object:
@@ -87,7 +87,7 @@ def stateful_set(topology: Topology) -> Object:
         "template": template,
         "volumeClaimTemplates": [claim],
     }
-    return {**_head(topology, "apps/v1", "StatefulSet"), "spec": spec}
+    return {**_header(topology, "apps/v1", "StatefulSet"), "spec": spec}
 
 
 def claim_of(topology: Topology, sid: int) -> Object:
@@ -116,11 +116,11 @@ def zoo_cfg(topology: Topology, sid: int, settings: Mapping[str, str]) -> str:
     Its own entry uses the bare pod name, which resolves before cluster DNS is ready.
     """
     name = topology.prefix
-    place = {"dataDir": "/data", "clientPort": CONTAINER_CLIENT}
-    place |= {"admin.serverPort": ADMIN}
-    place |= {} if sid in topology.voters else {"peerType": "observer"}
+    local_settings = {"dataDir": "/data", "clientPort": CONTAINER_CLIENT}
+    local_settings |= {"admin.serverPort": ADMIN}
+    local_settings |= {} if sid in topology.voters else {"peerType": "observer"}
     lines = [f"{key}={escape(value)}" for key, value in settings.items()]
-    lines += [f"{key}={value}" for key, value in place.items()]
+    lines += [f"{key}={value}" for key, value in local_settings.items()]
     for node in topology.nodes:
         domain = "" if node.sid == sid else f".{name}-peers"
         host = f"{name}-{node.sid}{domain}"
@@ -189,12 +189,12 @@ def _probe(*arguments: str, every_s: int, failures: int) -> Object:
 
 
 def _service(topology: Topology, suffix: str, ports: Mapping[str, int]) -> Object:
-    service = _head(topology, "v1", "Service")
+    service = _header(topology, "v1", "Service")
     service["metadata"]["name"] += suffix
     port_specs = [{"name": name, "port": port} for name, port in ports.items()]
     return {**service, "spec": {"selector": labels(topology.lab), "ports": port_specs}}
 
 
-def _head(topology: Topology, version: str, kind: str) -> Object:
+def _header(topology: Topology, version: str, kind: str) -> Object:
     metadata = {"name": topology.prefix, "labels": labels(topology.lab)}
     return {"apiVersion": version, "kind": kind, "metadata": metadata}

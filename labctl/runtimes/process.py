@@ -84,7 +84,7 @@ class ProcessRuntime(LocalFiles):
         folder = self._folder(sid)
         boot = os.urandom(4).hex()
         variables = our_environment() | lab_environment(self.folder, sid) | {BOOT: boot}
-        self._record(sid, 0, boot)  # first, so that we cannot lose track of it
+        self._write_run_file(sid, 0, boot)  # first, so that we cannot lose track of it
         try:
             child = self._launcher_of(sid)(folder, variables)
         except OSError as error:
@@ -92,7 +92,7 @@ class ProcessRuntime(LocalFiles):
                 "node.unstartable", ENVIRONMENT, sid=sid, why=error
             ) from error
         self.children[sid] = child
-        self._record(sid, child.pid, boot)
+        self._write_run_file(sid, child.pid, boot)
 
     def _launcher_of(self, sid: int) -> Launcher:
         if sid not in self.topology.java:
@@ -105,8 +105,8 @@ class ProcessRuntime(LocalFiles):
 
     def send_signal(self, sid: int, name: Signal) -> None:
         """Signal the node's process, if it is running."""
-        pid, _ = self._recorded(sid)
-        if pid and self._ours(pid, sid):
+        pid, _ = self._read_run_file(sid)
+        if pid and self._is_node(pid, sid):
             try:
                 _SIGNALS[name](pid)
             except PermissionError as error:
@@ -117,21 +117,21 @@ class ProcessRuntime(LocalFiles):
     def impair(self, sid: int, impairments: Impairments) -> None:
         """Raise LabError: a plain process has no network or limits of its own."""
         if impairments:
-            only = all(entry["action"] == "limit" for entry in impairments)
-            hint = "real.process.limit" if only else "real.process.hint"
+            only_limits = all(entry["action"] == "limit" for entry in impairments)
+            hint = "real.process.limit" if only_limits else "real.process.hint"
             raise LabError.of("real.process", USAGE, hint)
 
     def run(self, sid: int) -> NodeRun:
         """Return the state of the process in `run.json`, if it is still this node."""
-        pid, boot = self._recorded(sid)
+        pid, boot = self._read_run_file(sid)
         child = self.children.get(sid)
         if child is not None and (code := child.poll()) is not None:
             return NodeRun(DOWN, boot, exit_code=code)
-        if not pid or not self._ours(pid, sid):
+        if not pid or not self._is_node(pid, sid):
             return NodeRun(DOWN, boot)
         return NodeRun(PAUSED if table.is_paused(pid) else UP, boot, pid)
 
-    def _recorded(self, sid: int) -> tuple[int, str]:
+    def _read_run_file(self, sid: int) -> tuple[int, str]:
         """Return the pid and nonce saved at the node's last start, if readable."""
         pid = 0
         boot = ""
@@ -144,13 +144,13 @@ class ProcessRuntime(LocalFiles):
             return 0, ""  # it was never started
         except (OSError, ValueError, KeyError, TypeError):
             pass
-        return pid or self._pid_of(sid, boot), boot
+        return pid or self._find_pid(sid, boot), boot
 
-    def _record(self, sid: int, pid: int, boot: str) -> None:
+    def _write_run_file(self, sid: int, pid: int, boot: str) -> None:
         run = json.dumps({"pid": pid, "boot": boot})
         write_atomically(self._folder(sid) / "run.json", run.encode())
 
-    def _pid_of(self, sid: int, boot: str) -> int:
+    def _find_pid(self, sid: int, boot: str) -> int:
         """Find a process by its nonce, if labctl was killed before saving the pid.
 
         If the nonce is not visible, or the record is corrupt, match by zoo.cfg.
@@ -163,7 +163,7 @@ class ProcessRuntime(LocalFiles):
                 return process.pid
         return 0
 
-    def _ours(self, pid: int, sid: int) -> bool:
+    def _is_node(self, pid: int, sid: int) -> bool:
         """Return whether a pid is a quorumlab node running this node's zoo.cfg.
 
         A child of ours counts even before its command line is visible.

@@ -18,7 +18,7 @@ from labctl.runtimes.base import LineTail, Runtime
 from labctl.runtimes.engine_clock import EngineClock, Reading
 from labctl.runtimes.owner import marks_of, split_mark, store_owner, stored_owner
 
-_LOOK_S = 0.2  # asking for the present run costs milliseconds
+_CHECK_S = 0.2  # asking for the present run costs milliseconds
 
 
 class Output(NamedTuple):
@@ -37,11 +37,11 @@ class OutputTail:
         """Follow the present run from now, later ones from their start."""
         self.find = find
         self.arrived: queue.SimpleQueue[bytes] = queue.SimpleQueue()
-        self.half = b""
-        self.followed = ""
+        self.partial_line = b""
+        self.current_run = ""
         self.closed = False
-        self.next_look = 0.0
-        self.pump: threading.Thread | None = None
+        self.next_check_s = 0.0
+        self.reader: threading.Thread | None = None
         if (output := find()) is not None:
             self._start(output, output.end())
 
@@ -49,8 +49,8 @@ class OutputTail:
         """Return the complete lines that arrived."""
         self._follow()
         while not self.arrived.empty():
-            self.half += self.arrived.get_nowait()
-        *full_lines, self.half = self.half.split(b"\n")
+            self.partial_line += self.arrived.get_nowait()
+        *full_lines, self.partial_line = self.partial_line.split(b"\n")
         return [line.decode("utf-8", "replace") for line in full_lines]
 
     def close(self) -> None:
@@ -60,22 +60,22 @@ class OutputTail:
     def _follow(self) -> None:
         """Switch to the node's current run if it has changed."""
         now = time.monotonic()
-        running = self.pump is not None and self.pump.is_alive()
-        if running or now < self.next_look:  # while it runs its stream is open
+        running = self.reader is not None and self.reader.is_alive()
+        if running or now < self.next_check_s:  # while it runs its stream is open
             return
-        self.next_look = now + _LOOK_S
+        self.next_check_s = now + _CHECK_S
         output = self.find()
-        if output is not None and output.run != self.followed:
+        if output is not None and output.run != self.current_run:
             self._start(output, None)
 
     def _start(self, output: Output, position: float | None) -> None:
-        self.followed = output.run
-        self.pump = threading.Thread(
-            target=self._pump, args=(output, position), daemon=True
+        self.current_run = output.run
+        self.reader = threading.Thread(
+            target=self._read_chunks, args=(output, position), daemon=True
         )
-        self.pump.start()
+        self.reader.start()
 
-    def _pump(self, output: Output, position: float | None) -> None:
+    def _read_chunks(self, output: Output, position: float | None) -> None:
         for chunk in output.chunks(position):
             if self.closed:
                 return

@@ -27,7 +27,7 @@ class Engine(http.client.HTTPConnection):
         self.sock = socket.socket(socket.AF_UNIX)
         self.sock.connect(self.path)
 
-    def ask(self, method: str, path: str) -> Any:
+    def call(self, method: str, path: str) -> Any:
         """Send a Docker API request; return its parsed response, or None if empty."""
         self.request(method, path)
         return json.loads(self.getresponse().read() or "null")
@@ -37,12 +37,12 @@ def remove(engine: Engine, labels: dict[str, str]) -> list[str]:
     """Remove containers and volumes with these labels; return the volume names."""
     label_filter = json.dumps({"label": [f"{k}={v}" for k, v in labels.items()]})
     filters = "filters=" + urllib.parse.quote(label_filter)
-    for container in engine.ask("GET", f"/containers/json?all=1&{filters}"):
-        engine.ask("DELETE", f"/containers/{container['Id']}?force=1&v=1")
-    volumes = engine.ask("GET", f"/volumes?{filters}")["Volumes"] or []
+    for container in engine.call("GET", f"/containers/json?all=1&{filters}"):
+        engine.call("DELETE", f"/containers/{container['Id']}?force=1&v=1")
+    volumes = engine.call("GET", f"/volumes?{filters}")["Volumes"] or []
     names = [str(volume["Name"]) for volume in volumes]
     for name in names:
-        engine.ask("DELETE", f"/volumes/{name}?force=1")
+        engine.call("DELETE", f"/volumes/{name}?force=1")
     return names
 
 

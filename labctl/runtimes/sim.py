@@ -76,7 +76,7 @@ class SimRuntime(LocalFiles):
     def run(self, sid: int) -> NodeRun:
         """Return the state of the node's process."""
         if virtual_clock := virtual():
-            return _run(virtual_clock.machine.servers.get(sid))
+            return _node_run(virtual_clock.machine.servers.get(sid))
         return NodeRun(*read_cached_status(self.folder).runs.get(str(sid), [DOWN]))
 
     def exchange(
@@ -110,7 +110,7 @@ class SimRuntime(LocalFiles):
 
 def cached_status_of(world: "VirtualMachine", folder: Path) -> CachedStatus:
     """Capture the servers' state and admin responses, for read-only commands."""
-    runs = {str(sid): list(_run(server)) for sid, server in world.servers.items()}
+    runs = {str(sid): list(_node_run(server)) for sid, server in world.servers.items()}
     answers = {}
     for sid, server in world.servers.items():
         with suppress(OSError):
@@ -130,7 +130,7 @@ def texts(folder: Path, *patterns: str) -> dict[str, str]:
     }
 
 
-def _run(server: "ServerProcess | None") -> NodeRun:
+def _node_run(server: "ServerProcess | None") -> NodeRun:
     if server is None:
         return NodeRun(DOWN)
     if server.exit_code is not None:

@@ -42,10 +42,10 @@ from labctl.runtimes.engine import address, call, connect, find, ready
 from labctl.runtimes.owner import NODE
 from labctl.runtimes.remote import Output, lines_of
 
-_AGAIN_NS = 5 * 10**9  # before the swarm restarts a node that exited
-_BEGUN = ("new", "pending", "assigned", "accepted", "preparing", "ready", "starting")
+_RESTART_DELAY_NS = 5 * 10**9  # before the swarm restarts a node that exited
+_STARTING_STATES = "new pending assigned accepted preparing ready starting".split()
 _FINAL_STATES = {"complete", "failed", "rejected", "orphaned"}
-_TASK_S = 20.0
+_TASK_START_S = 20.0
 _REMOVAL_S = 30.0
 _SOCKET = "/var/run/docker.sock"
 _NO_VOLUMES = [Mount(path, None, type="tmpfs") for path in ("/data", "/datalog")]
@@ -60,7 +60,7 @@ def hosts_of(client: DockerClient) -> dict[str, str]:
     if not swarm.get("ControlAvailable"):
         raise LabError.of("swarm.none", ENVIRONMENT)
     hosts = {}
-    for host in _by_id(client):
+    for host in _all_hosts(client):
         state = host["Status"]["State"], host["Spec"]["Availability"]
         if state == ("ready", "active"):
             local = host["ID"] == swarm["NodeID"]
@@ -86,7 +86,7 @@ class SwarmRuntime(DockerRuntime):
         """Build the image on first use, create the network, and write the configs."""
         hosts_of(self.client)  # or say that there is no swarm
         self.image = yield from ready(self.client)
-        self._connect()
+        self._ensure_network()
         for sid in self.topology.sids:
             config_files.write_container(self.folder, self.topology, sid)
 
@@ -110,7 +110,7 @@ class SwarmRuntime(DockerRuntime):
                 force_update=int(time.time()),
                 fetch_current_spec=True,
             )
-        wait_until(lambda: self.run(sid).condition == UP, _TASK_S)
+        wait_until(lambda: self.run(sid).condition == UP, _TASK_START_S)
 
     def terminate(self, sid: int) -> None:
         """Remove the node's swarm task, which sends SIGTERM without a restart."""
@@ -119,13 +119,13 @@ class SwarmRuntime(DockerRuntime):
 
     def kill(self, sid: int) -> None:
         """Send SIGKILL; for a node on another host, remove its task instead."""
-        if self._named(sid) is None:
+        if self._container_by_name(sid) is None:
             self.terminate(sid)
         super().kill(sid)
 
     def pause(self, sid: int) -> None:
         """Pause a node's container; LabError if it runs on another host."""
-        if self._named(sid) is None and self.run(sid).condition == UP:
+        if self._container_by_name(sid) is None and self.run(sid).condition == UP:
             raise LabError.of("swarm.elsewhere", ENVIRONMENT, sid=sid)
         super().pause(sid)
 
@@ -136,7 +136,8 @@ class SwarmRuntime(DockerRuntime):
             state = task["Status"]["State"]
             is_desired = task["DesiredState"] == "running"
             is_placed = not task["Status"].get("Err")  # else it waits for its host
-            if state == "running" or (is_desired and state in _BEGUN and is_placed):
+            is_starting = is_desired and is_placed and state in _STARTING_STATES
+            if state == "running" or is_starting:
                 container = self._container_of(task)
                 paused = container is not None and container.status == "paused"
                 pid = _container_status(task).get("PID") or 0
@@ -163,7 +164,7 @@ class SwarmRuntime(DockerRuntime):
         A manager cannot reach them, so each host runs `removal.py` on its own engine.
         """
         own_node_id = call(self.client.info)["Swarm"]["NodeID"]
-        others = [host for host in _by_id(self.client) if host["ID"] != own_node_id]
+        others = [host for host in _all_hosts(self.client) if host["ID"] != own_node_id]
         if not any(host["Status"]["State"] == "ready" for host in others):
             return []
         script = Path(__file__).with_name("removal.py").read_text(encoding="utf-8")
@@ -215,7 +216,7 @@ class SwarmRuntime(DockerRuntime):
             endpoint_spec=EndpointSpec(mode="dnsrr", ports=ports),
             healthcheck=Healthcheck(test=["NONE"]),
             constraints=[f"node.id == {host}"],
-            restart_policy=RestartPolicy("any", delay=_AGAIN_NS),
+            restart_policy=RestartPolicy("any", delay=_RESTART_DELAY_NS),
             mode=ServiceMode("replicated", 1),
         )
 
@@ -249,10 +250,10 @@ class SwarmRuntime(DockerRuntime):
         return sorted(tasks, key=lambda task: str(task["CreatedAt"]), reverse=True)
 
     def _lost_hosts(self) -> set[str]:
-        hosts = _by_id(self.client)
-        return {str(h["ID"]) for h in hosts if h["Status"]["State"] != "ready"}
+        hosts = _all_hosts(self.client)
+        return {str(host["ID"]) for host in hosts if host["Status"]["State"] != "ready"}
 
-    def _named(self, sid: int) -> Container | None:
+    def _container_by_name(self, sid: int) -> Container | None:
         """Return the container of the node's task, if it runs on our engine."""
         running = (t for t in self._tasks(sid) if t["Status"]["State"] == "running")
         return next((self._container_of(task) for task in running), None)
@@ -286,7 +287,7 @@ class SwarmRuntime(DockerRuntime):
         )
 
 
-def _by_id(client: DockerClient) -> list[dict[str, Any]]:
+def _all_hosts(client: DockerClient) -> list[dict[str, Any]]:
     """Return the swarm's hosts, sorted by id."""
     hosts = [node.attrs for node in call(client.nodes.list)]
     return sorted(hosts, key=lambda host: str(host["ID"]))

@@ -21,15 +21,15 @@ exec java -cp "/conf:$jars" "$@"
 def options(name: str, folder: Path) -> dict[str, Any]:
     """Return the options of a Java node's container; `folder` is the node's."""
     distribution.prepare(folder)
-    words = [*distribution.arguments(folder / "zoo.cfg"), "/conf/zoo.cfg"]
+    args = [*distribution.arguments(folder / "zoo.cfg"), "/conf/zoo.cfg"]
     script = _CONTAINER_SCRIPT
     if not distribution.is_image(name):
         path = ":".join(["/conf", *distribution.jars(name)])
-        words = [str(distribution.jvm()), "-cp", path, *words]
+        args = [str(distribution.jvm()), "-cp", path, *args]
         script = 'exec "$@"'
     return {
         "entrypoint": ["sh", "-c", f"{_EMPTY_LOGS}\n{script}", "zookeeper"],
-        "command": words,
+        "command": args,
         "user": "1000:1000",  # as in our image: they share the volume
         "healthcheck": {"test": ["NONE"]},
     }

@@ -111,6 +111,7 @@ def arguments(config: Path) -> list[str]:
     Our node reads some keys from zoo.cfg that Java reads only from its command line.
     """
     settings = parse_properties(decode_settings(config.read_bytes()))
+    properties = [setting for setting in settings if setting.key in JVM_PROPERTIES]
     return [
         "-Xmx1000m",  # as zkServer.sh; the next three make it start small and quickly
         "-Xms32m",
@@ -118,7 +119,7 @@ def arguments(config: Path) -> list[str]:
         "-XX:TieredStopAtLevel=1",
         "-XX:-UsePerfData",  # a killed JVM would leave its file in /tmp
         "-Dzookeeper.jmx.log4j.disable=true",
-        *(f"-D{one.key}={one.value}" for one in settings if one.key in JVM_PROPERTIES),
+        *(f"-D{setting.key}={setting.value}" for setting in properties),
         *JAVA_NODE.split(),
     ]
 

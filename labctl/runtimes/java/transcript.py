@@ -19,9 +19,9 @@ from node.zxid import epoch_of
 
 _LINE = re.compile(r"(\d{4}-\d\d-\d\dT[\d:.]+[+-]\d{4}) \[(.*?)\] [A-Z]+ (\S+) - (.*)")
 _BOOT = "Reading configuration from: "
-_LATE_MS = 0.9  # the log rounds down, and an effect must not precede its cause
+_ROUND_UP_MS = 0.9  # the log rounds down, and an effect must not precede its cause
 _NO_VOTE = -(2**63)
-_ENDS = {  # what an exception says -> how the connection ended
+_DISCONNECT_REASONS = {  # what an exception says -> how the connection ended
     "timed out": "silent",
     "Connection reset": "reset",
     "Failed connect": "refused",
@@ -62,7 +62,7 @@ class _Boot:
         self.line = line
         self.nonce = f"{int(_time_ms(line)) & 0xFFFFFFFF:08x}"
         self.need = len(topology.voters) // 2 + 1
-        self.fresh: list[events.Record] = []
+        self.new_records: list[events.Record] = []
         self.seq = 0
         self.cause: tuple[str, ...] = ()
         self.state = ""
@@ -76,25 +76,25 @@ class _Boot:
         self.vote_ids: dict[int, str] = {}
         self.handlers: dict[str, int] = {}  # a leader's threads, and whom each serves
         self.plans: dict[str, events.SyncPlanned] = {}
-        self.endings: dict[str, str] = {}  # by thread
+        self.disconnect_reasons: dict[str, str] = {}  # by thread
 
     @property
     def thread(self) -> str:
         return self.line[2]
 
     def read_line(self, text: str, line: re.Match[str] | None) -> list[events.Record]:
-        self.fresh = []
+        self.new_records = []
         if line is not None:
             self.line = line
-            for pattern, take in _RULES:
+            for pattern, handler in _RULES:
                 if params := pattern.match(line[4]):
-                    take(self, *params.groups())
+                    handler(self, *params.groups())
                     break
         elif text.startswith("java."):  # the exception below the last line
-            for words, ending in _ENDS.items():
-                if words in text:
-                    self.endings.setdefault(self.thread, ending)
-        return self.fresh
+            for fragment, reason in _DISCONNECT_REASONS.items():
+                if fragment in text:
+                    self.disconnect_reasons.setdefault(self.thread, reason)
+        return self.new_records
 
     def note(self, event: Any, *cause: str) -> str:
         """Publish an event; return its id."""
@@ -111,7 +111,7 @@ class _Boot:
             src=f"{source}.java",
             event=event,
         )
-        self.fresh.append(record)
+        self.new_records.append(record)
         return record.id
 
     def step(self, event: Any, *cause: str) -> None:
@@ -155,7 +155,7 @@ class _Boot:
         self.since_ms = _time_ms(self.line)
         self.leader = self.epoch = 0
         self.vote = None
-        self.endings.clear()
+        self.disconnect_reasons.clear()
 
     def election(self, zxid: str) -> None:
         """Handle an election's start; its round and epoch come in a later line."""
@@ -172,15 +172,15 @@ class _Boot:
         self.step(event)
 
     def notified(
-        self, mine: str, sender: str, state: str, leader: str, *numbers: str
+        self, ours: str, sender: str, state: str, leader: str, *numbers: str
     ) -> None:
         number, epoch, zxid, version, config = map(_signed, numbers)
         vote = events.NotificationReceived(
-            int(sender), state, number, int(leader), zxid, epoch, version, config, mine
+            int(sender), state, number, int(leader), zxid, epoch, version, config, ours
         )
         if vote.sender != self.sid:
             self.vote_ids[vote.sender] = self.note(vote)
-        if mine != LOOKING or vote.leader == _NO_VOTE:
+        if ours != LOOKING or vote.leader == _NO_VOTE:
             return
         self.votes[vote.sender] = vote
         if vote.sender == self.sid and state == self.state == LOOKING:
@@ -272,7 +272,7 @@ class _Boot:
 
     def leader_lost(self) -> None:
         after_ms = round(_time_ms(self.line) - self.since_ms)
-        reason = self.endings.pop(self.thread, "closed")
+        reason = self.disconnect_reasons.pop(self.thread, "closed")
         self.cause = (self.note(events.LeaderLost(self.leader, reason, after_ms)),)
 
     # --- a leader -------------------------------------------------------------
@@ -312,7 +312,7 @@ class _Boot:
 
     def learner_lost(self) -> None:
         sid = self.handlers.pop(self.thread, None)
-        reason = self.endings.pop(self.thread, "closed")
+        reason = self.disconnect_reasons.pop(self.thread, "closed")
         if sid is not None and sid not in self.handlers.values():  # or it is back
             voters = self.topology.voters
             have = len({self.sid, *self.handlers.values()} & set(voters))
@@ -322,8 +322,8 @@ class _Boot:
             )
 
     def resigned(self, reason: str) -> None:
-        whys = (cause for words, cause in _RESIGNS.items() if words in reason)
-        why = next(whys, reason if self.epoch else "no-epoch-quorum")
+        matches = (cause for fragment, cause in _RESIGNS.items() if fragment in reason)
+        why = next(matches, reason if self.epoch else "no-epoch-quorum")
         synced = _sids(reason.partition("sids:")[2]) or (self.sid,)
         self.cause = (self.note(events.LeadershipLost(why, synced, self.need)),)
         self.leader = 0
@@ -331,7 +331,7 @@ class _Boot:
 
 
 _HEX = "0x([0-9a-f]+)"
-_TABLE: dict[str, Callable[..., object]] = {
+_HANDLERS: dict[str, Callable[..., object]] = {
     _BOOT: _Boot.started,
     r"Reading snapshot .*snapshot\.([0-9a-f]+)": lambda boot, zxid: boot.loaded(
         snapshot_zxid=_signed(zxid)
@@ -360,7 +360,7 @@ _TABLE: dict[str, Callable[..., object]] = {
         boot.note(events.SessionExpired(_signed(session), int(ms)))
     ),
 }
-_RULES = [(re.compile(pattern), take) for pattern, take in _TABLE.items()]
+_RULES = [(re.compile(pattern), handler) for pattern, handler in _HANDLERS.items()]
 
 
 def _winning_rule(
@@ -375,7 +375,7 @@ def _winning_rule(
 
 
 def _time_ms(line: re.Match[str]) -> float:
-    return round(datetime.fromisoformat(line[1]).timestamp() * 1000) + _LATE_MS
+    return round(datetime.fromisoformat(line[1]).timestamp() * 1000) + _ROUND_UP_MS
 
 
 def _signed(digits: str) -> int:
