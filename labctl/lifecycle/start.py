@@ -55,7 +55,7 @@ def _await_start(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> No
 
     if not monitor.until(done, STEP_LIMIT_S) and not _stalled_by_bug():
         params = {"nodes": tuple(sids), "limit": int(STEP_LIMIT_S), "lab": lab.suffix}
-        raise LabError.of("start.slow", TIMED_OUT, **params)
+        raise LabError.of("start.slow", TIMED_OUT, "start.slow.hint", **params)
     for sid in sids:
         if sid not in monitor.expected:
             run = lab.runtime.run(sid)

@@ -5,6 +5,7 @@ from pathlib import Path
 
 from labctl.cluster.lab import OpenLab
 from labctl.errors import CONFLICT, ENVIRONMENT, LabError
+from labctl.i18n.text import Text
 from labctl.render import compose, kubernetes, procfile, systemd
 from labctl.render.blueprint import Blueprint, Files, blueprint
 
@@ -40,5 +41,5 @@ def write(lab: OpenLab, format_name: str, folder: Path) -> list[Path]:
             path.write_text(text, encoding="utf-8", newline="\n")
     except OSError as error:
         params = {"path": error.filename or target, "why": error.strerror or error}
-        raise LabError.of("render.unwritable", ENVIRONMENT, **params) from error
+        raise LabError(Text("render.unwritable", params), None, ENVIRONMENT) from error
     return list(paths)

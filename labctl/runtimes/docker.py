@@ -155,7 +155,7 @@ class DockerRuntime(RemoteFiles):
         container = self._container(sid)
         if container is None:
             return ""
-        lines = lines_of(call(container.logs, tail=50))
+        lines = lines_of(call(lambda: container.logs(tail=50)))
         texts = [line.strip() for line in lines if line and not line.startswith("{")]
         return texts[-1] if texts else ""
 
@@ -175,7 +175,7 @@ class DockerRuntime(RemoteFiles):
         container = self._container(sid)
         if container is None:
             return []
-        logs = partial(container.logs, stdout=not events, stderr=events)
+        logs: Any = partial(container.logs, stdout=not events, stderr=events)
         lines = lines_of(call(logs, tail=last or "all"))
         # Podman counts the lines of both streams towards the tail.
         return lines_of(call(logs)) if len(lines) < last else lines
@@ -316,7 +316,7 @@ def follow(
 
 def _end_of_log(container: Container) -> float | None:
     """Return the timestamp of a container's last log line, to resume after it."""
-    last = find(container.logs, tail=1, timestamps=True)
+    last = find(lambda: container.logs(tail=1, timestamps=True))
     if not last:
         return None
     stamp = datetime.fromisoformat(last.partition(b" ")[0].decode())
@@ -328,5 +328,6 @@ def _name_taken_error(kind: str, holder: Container | Network) -> LabError:
     labels = labels_on(holder)
     lab = labels.get(LAB, "")
     key = "docker.held" if lab else "docker.held.stranger"
-    params = {"kind": kind, "name": holder.name, "id": holder.short_id, "lab": lab}
-    return LabError.of(key, CONFLICT, **params, folder=labels.get(FOLDER, "?"))
+    folder = labels.get(FOLDER, "?")
+    params = {"name": str(holder.name), "id": holder.short_id, "folder": folder}
+    return LabError.of(key, CONFLICT, kind=kind, lab=lab, **params)

@@ -7,7 +7,7 @@ import os
 import re
 from collections.abc import Callable, Generator, Iterator, Mapping
 from textwrap import shorten
-from typing import Any, TypeVar
+from typing import Any, ParamSpec, TypeVar
 from urllib.parse import urlsplit
 
 import docker
@@ -25,6 +25,7 @@ from labctl.runtimes.build_context import BuildContext
 from labctl.runtimes.credentials import tolerate_broken_helpers
 from labctl.system.ports import LOOPBACK
 
+P = ParamSpec("P")
 T = TypeVar("T")
 
 SOURCE = "quorumlab.source"  # label: the digest of what was built
@@ -92,21 +93,21 @@ def _parameters(url: str) -> dict[str, Any]:
     return dict(kwargs_from_env(environment={**os.environ, "DOCKER_HOST": url}))
 
 
-def call(method: Callable[..., T], /, *args: Any, **options: Any) -> T:
+def call(method: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T:
     """Make a Docker API call; LabError if it is refused or the engine is down.
 
     The SDK's errors are OSErrors; uncaught, they would be mistaken for disk errors.
     """
     try:
-        return method(*args, **options)
+        return method(*args, **kwargs)
     except (docker.errors.DockerException, requests.RequestException) as error:
         raise _as_lab_error(error) from error
 
 
-def find(method: Callable[..., T], /, *args: Any, **options: Any) -> T | None:
+def find(method: Callable[P, T], /, *args: P.args, **kwargs: P.kwargs) -> T | None:
     """Make a Docker API call; return None if the object does not exist."""
     try:
-        return call(method, *args, **options)
+        return call(method, *args, **kwargs)
     except LabError as error:
         if isinstance(error.__cause__, docker.errors.NotFound):
             return None
@@ -156,7 +157,7 @@ def ready(client: DockerClient) -> Generator[Text, None, str]:
     checkout, so it is left for `labctl prune`.
     """
     context = BuildContext.collect()
-    filters = {"label": f"{SOURCE}={context.digest}"}
+    filters: Any = {"label": f"{SOURCE}={context.digest}"}
     for image in call(client.images.list, filters=filters):
         if IMAGE not in image.tags:
             call(image.tag, *IMAGE.split(":"))

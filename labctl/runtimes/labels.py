@@ -2,6 +2,7 @@
 
 import time
 from collections.abc import Iterator, Mapping
+from typing import Any
 
 from docker import DockerClient
 from docker.models.resource import Model
@@ -16,7 +17,7 @@ _REMOVAL_S = 30.0  # the engine itself kills after 10
 _TOKEN = "QUORUMLAB_TOKEN="  # noqa: S105  (a variable's name)
 
 
-def with_labels(labels: Mapping[str, str]) -> dict[str, list[str]]:
+def with_labels(labels: Mapping[str, str]) -> Any:
     """Return a filter that matches all of these labels; "" matches any value."""
     terms = [f"{name}={value}" if value else name for name, value in labels.items()]
     return {"label": terms}

@@ -233,7 +233,8 @@ class SwarmRuntime(DockerRuntime):
             config = existing[0]
         else:
             config = call(configs.create, name=name, data=text, labels=self.labels)
-        return ConfigReference(config.id, name, "/conf/zoo.cfg", uid="1000", gid="1000")
+        config_id = str(config.id)
+        return ConfigReference(config_id, name, "/conf/zoo.cfg", uid="1000", gid="1000")
 
     def _service(self, sid: int) -> Service | None:
         return find(self.client.services.get, f"{self.prefix}-{sid}")
