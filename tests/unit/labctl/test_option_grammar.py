@@ -7,6 +7,7 @@ import pytest
 from rich.cells import cell_len
 
 from labctl.console.spans import SpanStream
+from labctl.errors import USAGE
 from labctl.execution.declaration import all_commands
 from labctl.execution.parser import Invocation
 from labctl.execution.pasted import repair
@@ -168,3 +169,12 @@ def test_watch_prints_one_json_document_for_each_event(sandbox, monkeypatch):
     events = [json.loads(line) for line in sandbox.run("watch --json").out.splitlines()]
     sandbox.run("undo")
     assert (2, "NodeStarted") in [(event["node"], event["kind"]) for event in events]
+
+
+def test_site_takes_its_folder_from_out(sandbox, tmp_path, monkeypatch):
+    monkeypatch.setattr("labctl.browser.build.bundle", lambda *_: b"")
+    monkeypatch.setattr("labctl.browser.build.site", lambda *_: {"index.html": b"x"})
+    folder = tmp_path / "public"
+    assert sandbox.run(["site", "other", "--out", str(folder)]).code == USAGE
+    assert sandbox.run(["site", "--out", str(folder)]).code == 0
+    assert (folder / "index.html").read_bytes() == b"x"
