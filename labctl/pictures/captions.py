@@ -11,19 +11,19 @@ from labctl.events import lab_events
 from labctl.events.ballots import reason_for
 from labctl.events.cluster_state import ClusterState
 from labctl.events.settled import blocked_by, islands, leader_of
-from labctl.events.states import LEADING, LOOKING
+from labctl.events.states import LEADING, LOOKING, OBSERVING
 from labctl.i18n.text import Text
 from labctl.narration.deviations import deviation
 from labctl.narration.guarantees import guarantee_text
 from labctl.pictures.write_captions import Caption, caption, of_sync, of_write
 from labctl.pictures.writes import Writes, holders
 from node import events, service_events
+from node.zxid import counter_of
 
 _RULES = {"higher id": "id", "newer zxid": "zxid", "newer epoch": "epoch"}
 _LINK_FAULTS = ("cut", "hold", "delay")
 _NARRATED = (  # the narrator's own line will do
     lab_events.FaultSet,
-    lab_events.NodeAdded,
     events.ConfigActivated,
     events.SessionExpired,
     service_events.ReadOnlyStarted,
@@ -70,6 +70,8 @@ class Captions:
             self.marks = {}
         if isinstance(event, lab_events.NodeEnded):
             return self._caption_for_exit(before, event)
+        if isinstance(event, lab_events.FaultSet) and event.kind == "pause":
+            return None  # NodePaused has said it
         result = (
             _lab_caption(before, state, event)
             or self._election_caption(record.node, event, writes)
@@ -121,8 +123,9 @@ class Captions:
             case events.StateChanged(new=state) if state == LEADING:
                 return self._overlap(sid, writes)
             case events.ElectionDecided(how="join", leader=leader):
-                key = "joined" if self.state.peers[sid].voter else "observes"
-                return caption(key, node=sid, leader=leader)
+                if event.state == OBSERVING:
+                    return caption("observes", node=sid, leader=leader)
+                return caption("joined", node=sid, leader=leader)
             case _:
                 return None
 
@@ -153,6 +156,9 @@ class Captions:
         safe_writes = [write for write in writes.held_by(leader, state) if write.safe]
         if not decision or not safe_writes or state.groups:
             return None
+        newest = max(write for write in writes.by_zxid.values() if write.safe)
+        if newest != safe_writes[-1]:
+            return None  # a wiped disk or a changed rule has lost a later one
         savers = holders(safe_writes[-1], state)
         voters = tuple(sorted(decision.votes))
         if {*voters} <= {*savers} or not (state.agree(savers) and state.agree(voters)):
@@ -200,9 +206,10 @@ def _apply_deviation(
         return usual_caption
     if state.bug_hidden:
         return usual_caption._replace(why=None)
-    return usual_caption._replace(
-        why=Text("caption.deviation", {"deviation": broken_rule})
-    )
+    why = Text("caption.deviation", {"deviation": broken_rule})
+    if broken_rule.key == "deviation.need":  # no count stands beside it here
+        why = Text("caption.deviation.need", broken_rule.params)
+    return usual_caption._replace(why=why)
 
 
 def _lab_caption(
@@ -218,6 +225,8 @@ def _lab_caption(
             return caption("resumed", node=sid)
         case lab_events.NodeWiped(sid=sid):
             return caption("wiped", node=sid)
+        case lab_events.NodeAdded(sid=sid):
+            return caption("added", node=sid)
         case lab_events.FaultSet(kind="partition"):
             sides = islands(state, blocked_by(state)) or ()
             if len(sides) == 2:
@@ -264,8 +273,18 @@ def _server_caption(state: ClusterState, sid: int, event: object) -> Caption | N
             )
         case events.LeadershipLost(why="no-quorum"):
             return caption("resigned", node=sid)
+        case events.ConfigActivated() if _leads(state, sid):
+            if counter_of(event.version) and event.voters != event.old_voters:
+                return caption("voters", nodes=event.voters)
+            return None
+        case events.SessionClosed() if event.ephemerals and _leads(state, sid):
+            return caption("ephemerals")
         case _:
             return None
+
+
+def _leads(state: ClusterState, sid: int) -> bool:
+    return state.peers[sid].state == LEADING
 
 
 def _reachable_voters(state: ClusterState, sid: int) -> tuple[int, ...]:

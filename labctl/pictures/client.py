@@ -1,12 +1,12 @@
 """Tracks the client shown in the picture: its requests, replies and messages.
 
-All of a lab's clients are drawn as one.
+All of a lab's clients share one card; a named client's receipts carry its name.
 """
 
 from typing import Any
 
 from labctl.events.lab_events import ClientDid
-from labctl.pictures.requests import request_of
+from labctl.pictures.requests import client_of, request_of
 from labctl.pictures.writes import WRITE_OPS, Write, acknowledged_zxid, label_of
 from node.events import Record
 from node.zxid import epoch_of
@@ -61,6 +61,9 @@ class Client:
         pending = self._pending(event, zxid)
         if pending:
             receipt = pending | {"status": status}
+        if client := client_of(event):
+            receipt["label"] = f"{client}: {receipt['label']}"
+        if pending:
             self.receipts = [
                 receipt if old is pending else old for old in self.receipts
             ]

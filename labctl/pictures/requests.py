@@ -6,6 +6,12 @@
 from labctl.events.lab_events import ClientDid
 
 _TYPED_AS = {"children": "ls"}
+_UNNAMED = ("do", "call", "shell")  # what `ClientDid.client` holds without `--client`
+
+
+def client_of(event: ClientDid) -> str:
+    """Return the name that `do --client` gave the client, if any."""
+    return "" if event.client in _UNNAMED else event.client
 
 
 def request_of(event: ClientDid) -> str:

@@ -6,7 +6,7 @@ from labctl.events import lab_events
 from labctl.events.cluster_state import ClusterState
 from labctl.events.states import LEADING
 from labctl.i18n.text import Text
-from labctl.pictures.requests import reply_of, request_of
+from labctl.pictures.requests import client_of, reply_of, request_of
 from labctl.pictures.writes import WRITE_OPS, Write, Writes, holders, label_of
 from node import events
 from node.zxid import epoch_of
@@ -129,6 +129,11 @@ def _committed(sid: int, committed: list[Write], state: ClusterState) -> Caption
 
 def _reply_caption(event: lab_events.ClientDid) -> Caption:
     request = request_of(event)
+    params = {"node": event.node, "request": request[:80]}
+    generic = caption("client", reply=reply_of(event)[:80], **params)
+    if client := client_of(event):
+        named = Text("caption.client.named", {"client": client, **params})
+        return generic._replace(what=named)
     succeeded = event.result.startswith("ok")
     if event.op in WRITE_OPS and succeeded:
         return caption("acknowledged", node=event.node, write=label_of(request))
@@ -139,8 +144,7 @@ def _reply_caption(event: lab_events.ClientDid) -> Caption:
         return caption("read", node=event.node, write=value)
     if event.op == "get" and event.result == "NO_NODE":
         return caption("missing", node=event.node, write=label_of(request))
-    reply = reply_of(event)[:80]
-    return caption("client", node=event.node, request=request[:80], reply=reply)
+    return generic
 
 
 def _named(writes: list[Write]) -> str:

@@ -151,7 +151,7 @@ _GOES_AHEAD = ("ElectionDecided", "QuorumAgreed", "EpochProposed", "LeaderEstabl
 # --- changed rules ------------------------------------------------------------------
 
 
-@claim("changed rule: a majority of <#> is <#>")
+@claim("changed rule: a majority of <#> (?:is|should be) <#>")
 def need_was_changed(c, voters, majority):
     quorum_size = getattr(c.event, "need", c.facts.need)
     right = (len(c.facts.voters), c.facts.majority)
@@ -648,7 +648,13 @@ def sides(c, first, other):
 
 @claim(r"<N> observes <N>\.", r"<N> follows <N>\.")
 def chose(c, sid, leader):
-    return (sid, leader) == (c.sid, c.node.leader)
+    as_observer = (" observes " in c.text) == (c.event.state == "OBSERVING")
+    return as_observer and (sid, leader) == (c.sid, c.node.leader)
+
+
+@claim(r"The voters are now <L>\.")
+def new_voters(c, sids):
+    return sids == set(c.event.voters) != set(c.event.old_voters)
 
 
 # --- verdicts -----------------------------------------------------------------------

@@ -42,7 +42,7 @@ def test_checker_covers_every_explanation_source_and_finds_no_errors(commands):
         (CUT_OFF_LEADER, "ElectionDecided.for", "the newer server is better"),
         (
             TWO_LEADERS,
-            "caption.deviation",
+            "caption.deviation.need",
             "It has 1 of 3 votes. That is more than half: a majority.",
         ),
         (TWO_LEADERS, "deviation", "{count}"),
@@ -87,7 +87,7 @@ def test_two_leaders_are_reported_with_the_changed_rule():
         assert "n1, n2 each claim to lead" in sandbox.run("why").out
         assert (
             "n1 is the new leader.",
-            "This server follows a changed rule: a majority of 3 is 2.",
+            "This server follows a changed rule: a majority of 3 should be 2.",
         ) in captions(sandbox)
 
 

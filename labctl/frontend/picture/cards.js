@@ -7,6 +7,7 @@ import { STORY, serverIn } from "../core/timeline.js";
 
 const EPOCH_COLOURS = 5;
 const MARKS_MAX = 5;
+const RECEIPT_LABEL_MAX = 5; // a longer label leaves room only for the outcome's sign
 const RECEIPT_SIGNS = { waiting: "…", ok: "✓", read: "←", missing: "∅", unknown: "?", error: "✕" };
 
 /** @param {number} epoch */
@@ -31,6 +32,7 @@ function place(element, { x, y, width, height }) {
  * @param {Server} server
  */
 function roleOf(sid, server) {
+  if (server.state === "FOLLOWING" && !server.leader) return t("role.joining");
   if (server.state !== "LOOKING" || !server.vote) return t(`role.${server.state}`, server);
   return t(server.vote === sid ? "node.self" : "node.vote", server);
 }
@@ -130,8 +132,11 @@ export class ServerCard {
 
 /** @param {Receipt} receipt */
 function receiptElement({ label, status }) {
-  return el("span", { class: "receipt", "data-status": status },
-    el("b", {}, label), el("span", {}, `${RECEIPT_SIGNS[status]} ${t(`receipt.${status}`)}`));
+  const sign = RECEIPT_SIGNS[status];
+  const outcome = `${sign} ${t(`receipt.${status}`)}`;
+  const isLong = label.length > RECEIPT_LABEL_MAX;
+  return el("span", { class: "receipt", "data-status": status, "data-long": isLong, title: `${label} ${outcome}` },
+    el("b", {}, label), el("span", {}, isLong ? sign : outcome));
 }
 
 export class ClientCard {

@@ -17,6 +17,11 @@ def scenes(recording):
         yield scene
 
 
+def headings(recording):
+    entries = recording["entries"]
+    return [entry["caption"]["what"][0] for entry in entries if "caption" in entry]
+
+
 def test_write_is_drawn_as_safe_once_on_a_majority_and_reads_draw_nothing():
     recording, last = record(["up"], [CREATE, 'do "get /x"'])
     seen = set()
@@ -38,10 +43,38 @@ def test_session_records_are_marked_only_when_they_decide_an_election():
 
 def test_killing_all_servers_is_one_step():
     recording, _ = record(["up"], ["kill all"])
-    captions = [
-        entry["caption"] for entry in recording["entries"] if "caption" in entry
+    assert headings(recording) == ["n1, n2, n3 are down."]
+
+
+def test_pause_has_one_caption():
+    recording, _ = record(["up"], ["pause 1"])
+    assert headings(recording) == ["n1 freezes."]
+
+
+def test_majorities_are_not_said_to_overlap_when_the_last_write_is_lost():
+    setup = ["up", CREATE, "kill 3", 'do "set /x 2"', "kill all"]
+    recording, _ = record([*setup, "wipe 1 --out-of-model"], ["start 1 3"])
+    assert "n3 is the new leader." in headings(recording)
+    assert not any(scene["majorities"] for scene in scenes(recording))
+
+
+def test_added_server_follows_and_then_votes():
+    recording, _ = record(["up --dynamic"], ["add 4"])
+    assert headings(recording) == [
+        "n4 is added.",
+        "n4 starts.",
+        "n4 follows n2.",
+        "The voters are now n1, n2, n3, n4.",
     ]
-    assert [caption["what"][0] for caption in captions] == ["n1, n2, n3 are down."]
+
+
+def test_named_client_and_the_end_of_its_session_are_shown():
+    commands = ['do --client A "create -e /x 1"', "expire client:A"]
+    recording, last = record(["up"], commands)
+    assert [receipt["label"] for receipt in last["receipts"]] == ["A: x=1"]
+    assert "A asks n1: create /x 1" in headings(recording)
+    ended = "A session ends, and its ephemeral znodes are deleted."
+    assert headings(recording).count(ended) == 1
 
 
 def test_write_is_not_shown_as_pending_if_its_reply_precedes_its_proposal():
