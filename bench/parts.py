@@ -81,11 +81,11 @@ class Pair:
         """Start them all, and warm them up."""
         self.bench = bench
         top = Path(stack.enter_context(TemporaryDirectory(dir=bench.top)))
-        self.both = {
+        self.majorities = {
             kind: stack.enter_context(ensemble(top / kind.__name__, kind))
             for kind in KINDS
         }
-        for servers in self.both.values():
+        for servers in self.majorities.values():
             servers.start()
         self.steady_rate(ours, "set", MANY, window_s=2)
         self.steady_rate(zkserver, "set", MANY, window_s=5, least_s=JVM_WARM_UP_S)
@@ -96,7 +96,7 @@ class Pair:
         """Warm one side up with this load, and return its operations per second."""
 
         def run(count: int) -> float:
-            servers = self.both[kind]
+            servers = self.majorities[kind]
             load = measure.load(self.bench.tool, servers, operation, shape, count)
             return load.ops_per_s
 
@@ -107,7 +107,7 @@ class Pair:
         return in_turn(
             self.bench.rounds,
             lambda kind: measure.kazoo_rate(
-                self.both[kind], operation, self.bench.seconds
+                self.majorities[kind], operation, self.bench.seconds
             ),
         )
 
@@ -121,7 +121,7 @@ class Pair:
         return in_turn(
             self.bench.rounds,
             lambda kind: measure.load(
-                tool, self.both[kind], operation, shape, counts[kind]
+                tool, self.majorities[kind], operation, shape, counts[kind]
             ),
         )
 

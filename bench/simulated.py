@@ -18,11 +18,13 @@ from pathlib import Path
 
 from labctl.browser.command import load as load_commands
 from labctl.execution.sandbox import Sandbox
-from tests.docs.pages import ENGLISH, commands
+from tests.docs.pages import ENGLISH_PAGES, commands
 
 ROUND = ("do 'create -s /a 1'", "kill leader", "start down", "hold 1-3", "heal --all")
 VERBS = ("status", "why leader", "kill leader", "undo")
-CHAPTERS = [page for page in ENGLISH if "docs/course/02" <= page < "docs/course/07"]
+CHAPTERS = [
+    page for page in ENGLISH_PAGES if "docs/course/02" <= page < "docs/course/07"
+]
 
 
 def time_command(home: str, args: Sequence[str], code: int = 0) -> float:

@@ -19,7 +19,7 @@ import psutil
 
 from labctl.browser.command import load as load_commands
 from labctl.execution.sandbox import Sandbox
-from tests.browser.site import BROWSERS, Reader, hosted, reading
+from tests.browser.site import BROWSERS, Reader, reading, serve_site
 
 VISITS = 3
 SHARED_LINK = "#seed=7&do=up&do=kill+leader"
@@ -88,7 +88,7 @@ def first_picture(reader: Reader, site: Path, fragment: str) -> list[float]:
     """Open the site with an empty cache each time: a new port is a new origin."""
     times = []
     for _ in range(VISITS):
-        with hosted(site) as url:
+        with serve_site(site) as url:
             reader.page.reopen()
             reader.page.size(1440, 900)
             reader.page.open(url + fragment)
@@ -164,7 +164,7 @@ def long_use(reader: Reader, url: str, commands: int, pause_s: float) -> Iterato
 
 def measure(reader: Reader, site: Path, options: argparse.Namespace) -> Iterator[str]:
     """Yield one browser's figures."""
-    with hosted(site) as url:
+    with serve_site(site) as url:
         # First, so that the browser has finished its own start before the short times.
         yield from live_servers(reader, url)
         yield from moves(reader, url)

@@ -123,20 +123,20 @@ async def write(server: Server, count: int) -> None:
     """Create `count` znodes."""
     (caller,) = await open_sessions(server, 1)
     for number in range(count):
-        caller.say(_create(number, f"/written-{number}", 0))
+        caller.send_bytes(_create(number, f"/written-{number}", 0))
     await caller.receive_all(count)
-    caller.hang_up()
+    caller.abort()
 
 
 async def expire(server: Server, count: int) -> float:
     """Open sessions and wait until all expire; return the time of the last ping."""
     callers = await open_sessions(server, count)
     for number, caller in enumerate(callers):
-        caller.say(_create(number, f"/ephemeral-{number}", 1))
-        caller.say(request(-2, Op.PING))
+        caller.send_bytes(_create(number, f"/ephemeral-{number}", 1))
+        caller.send_bytes(request(-2, Op.PING))
     await asyncio.gather(*[caller.receive_all(2) for caller in callers])
     for caller in callers:
-        caller.say(request(-2, Op.PING))
+        caller.send_bytes(request(-2, Op.PING))
     await asyncio.gather(*[caller.receive() for caller in callers])
     silent_s = time.monotonic()
     await asyncio.gather(*[_wait_closed(caller) for caller in callers])
@@ -159,7 +159,7 @@ def _ensemble(top: Path, settings: dict[str, int]) -> Ensemble:
 async def _wait_closed(caller: LoadClient) -> None:
     """Wait until the server closes the connection."""
     await caller.reader.read()
-    caller.hang_up()
+    caller.abort()
 
 
 def large_snapshot(count: int, data: bytes = DATA) -> bytes:

@@ -117,7 +117,10 @@ class Host(Computer):
         self.node.store.slow_sync_ms = sys.maxsize  # the disk's speed must not matter
         vars(self.node.election_port)["send"] = self._send_vote
         vars(self.node.quorum_port).update(listen=self._listen, dial=self._dial)
-        for worker in (self.node.store.env.syncer, self.node.store.env.snapper):
+        for worker in (
+            self.node.store.env.sync_worker,
+            self.node.store.env.snapshot_worker,
+        ):
             vars(worker).update(_jobs=Jobs(self, worker), _worker=self)
 
     def run(self, callback: Callable[[], None]) -> None:

@@ -19,7 +19,7 @@ BUG = 70
 INTERRUPTED = 130
 
 # Writing to a closed pipe, or a closed terminal; Windows may call either EINVAL.
-READER_LEFT = (errno.EPIPE, errno.EINVAL if sys.platform == "win32" else errno.EIO)
+PIPE_ERRNOS = (errno.EPIPE, errno.EINVAL if sys.platform == "win32" else errno.EIO)
 
 
 class LabError(Exception):
@@ -55,7 +55,7 @@ class LabError(Exception):
         return "; ".join(text(part, ENGLISH) for part in parts)
 
 
-def newer_format(what: object, has: object, known: int) -> LabError:
+def newer_format(what: object, actual: object, known: int) -> LabError:
     """Return the error for a file written by a later version of labctl."""
     from node import VERSION
 
@@ -63,7 +63,7 @@ def newer_format(what: object, has: object, known: int) -> LabError:
         "newer-format",
         ENVIRONMENT,
         what=what,
-        has=has,
+        has=actual,
         known=known,
         version=VERSION,
     )

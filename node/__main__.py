@@ -53,8 +53,8 @@ def main() -> None:
             client_sockets = _listen_on_free_port(config)
             config = config._replace(client_port=client_sockets[0].getsockname()[1])
         with locked_data_folders(config) as warnings:
-            if not client_sockets and (taken := _client_port_in_use(config)):
-                _exit_with_error(*_port_failure(config, taken))
+            if not client_sockets and (port_error := _client_port_in_use(config)):
+                _exit_with_error(*_port_failure(config, port_error))
             raise_file_limit()
             config = config._replace(warnings=config.warnings + warnings)
             with asyncio.Runner(loop_factory=new_loop) as runner:

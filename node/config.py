@@ -9,7 +9,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple, NoReturn
 
-from node.config_keys import MEMBERSHIP, ignored_warning, ignores_protection
+from node.config_keys import MEMBERSHIP_PREFIXES, ignored_warning, ignores_protection
 from node.dynamic_files import next_ensemble, version_of
 from node.groups import KEYS as GROUP_KEYS
 from node.groups import Groups, read_groups
@@ -36,7 +36,7 @@ PROMETHEUS = "PrometheusMetricsProvider"
 METRICS_PROVIDERS = ("DefaultMetricsProvider", PROMETHEUS, "NullMetricsProvider")
 METRICS_PORT = 7000
 TICK_MAX_MS = 0x3FFFFFFF  # a session timeout of two ticks must fit in an `int`
-_UNPROTECTED = "(a security setting: correct or remove the line)"
+_SECURITY_NOTE = "(a security setting: correct or remove the line)"
 
 
 class ConfigError(Exception):
@@ -67,7 +67,7 @@ class Config(NamedTuple):
     peer_type: str
     listen_on_all_ips: bool
     extra: Mapping[str, str]
-    places: Mapping[str, str]  # file:line of each key, for later error messages
+    key_locations: Mapping[str, str]  # file:line of each key, for later error messages
     warnings: tuple[str, ...]
     text: str = ""  # the file, as it was read
     metrics_host: str = ""
@@ -95,7 +95,7 @@ class Config(NamedTuple):
 
     def where(self, key: str) -> str:
         """Return `file:line` of a key, or just the file if the key is not set."""
-        return self.places.get(key, self.path)
+        return self.key_locations.get(key, self.path)
 
     def ensemble(self) -> Ensemble:
         """Return the membership as configured in the files."""
@@ -112,10 +112,10 @@ class Config(NamedTuple):
             return value == "true"
         raise ConfigError(f"{self.where(key)}: {key} must be true or false")
 
-    def number(self, key: str, default: int, least: int = -0x80000000) -> int:
+    def number(self, key: str, default: int, minimum: int = -0x80000000) -> int:
         """Return an `extra` setting as a number; ConfigError if it is invalid."""
         try:
-            return read_number(self.extra.get(key, str(default)), least)
+            return read_number(self.extra.get(key, str(default)), minimum)
         except ValueError as error:
             raise ConfigError(f"{self.where(key)}: {key} {error}") from None
 
@@ -149,7 +149,7 @@ class _Reader:
     def __init__(self, path: str, text: str) -> None:
         self.path = path
         self.text = text
-        self.places: dict[str, str] = {}
+        self.key_locations: dict[str, str] = {}
         self.warnings: list[str] = []
         self.unread = self._parse(path, text)
         self.keys = frozenset(self.unread)
@@ -161,19 +161,21 @@ class _Reader:
 
     def _parse(self, path: str, text: str) -> dict[str, Property]:
         try:
-            listed = parse_properties(text)
+            properties = parse_properties(text)
         except PropertiesError as error:
             raise ConfigError(f"{path}:{error.line}: {error}") from None
-        by_key = {prop.key: prop for prop in listed}
-        for key, value, line in listed:
+        by_key = {prop.key: prop for prop in properties}
+        for key, value, line in properties:
             if value != by_key[key].value:
                 # Without the value: it may be a password.
                 warning = f"{key} is ignored here: line {by_key[key].line} sets it"
                 self.warnings.append(f"{path}:{line}: {warning}")
-        self.places |= {key: f"{path}:{prop.line}" for key, prop in by_key.items()}
+        self.key_locations |= {
+            key: f"{path}:{prop.line}" for key, prop in by_key.items()
+        }
         for key, why in bad_lines(as_java_reads(text)):
             warning = f"Java ZooKeeper would not start with this line: {why}"
-            self.warnings.append(f"{self.places[key]}: {warning}")
+            self.warnings.append(f"{self.key_locations[key]}: {warning}")
         return by_key
 
     def config(self) -> Config:
@@ -217,7 +219,7 @@ class _Reader:
             listen_on_all_ips=self._flag("quorumListenOnAllIPs"),
             groups=self._groups(servers),
             extra=self._extra(),  # read last: the remaining keys
-            places=self.places,
+            key_locations=self.key_locations,
             warnings=tuple(self.warnings),
             text=self.text,
             metrics_host=metrics_host,
@@ -241,8 +243,10 @@ class _Reader:
         if problem := own_server.client_address_problem(host, port):
             self._fail(problem, f"server.{own_server.sid}")
         if own_server.client_host and host not in ("", own_server.client_host):
-            named = f"server.{own_server.sid} names {own_server.client_host}"
-            self.warnings.append(f"{self.places[key]}: {key} is ignored: {named}")
+            conflict = f"server.{own_server.sid} names {own_server.client_host}"
+            self.warnings.append(
+                f"{self.key_locations[key]}: {key} is ignored: {conflict}"
+            )
         return own_server.client_host or host, port or own_server.client_port
 
     def _standalone_address(
@@ -256,7 +260,7 @@ class _Reader:
                 ("secureClientPortAddress", line.secure_host),
             ):
                 self.unread.setdefault(key, Property(key, value, 0))
-                self.places.setdefault(key, self.places[origin])
+                self.key_locations.setdefault(key, self.key_locations[origin])
         if port:
             return host, port
         return host or line.client_host, line.client_port
@@ -286,7 +290,7 @@ class _Reader:
         return min_ms, max_ms
 
     def _fail(self, message: str, key: str | None = None) -> NoReturn:
-        where = self.places.get(key, self.path) if key else self.path
+        where = self.key_locations.get(key, self.path) if key else self.path
         raise ConfigError(f"{where}: {message}".replace("\n", "\\n"))
 
     def _text(self, key: str, default: str) -> str:
@@ -364,7 +368,7 @@ class _Reader:
         if not path:
             return
         for key in self.unread:
-            if key.startswith(MEMBERSHIP):
+            if key.startswith(MEMBERSHIP_PREFIXES):
                 text = f"parameter: {key} must be in a separate dynamic config file"
                 self._fail(text, key)
         try:
@@ -376,7 +380,7 @@ class _Reader:
         for key in members:
             if key == "version":
                 self._fail("dynamic file shouldn't have version inside", key)
-            if not key.startswith(MEMBERSHIP):
+            if not key.startswith(MEMBERSHIP_PREFIXES):
                 self._fail(f"Unrecognised parameter: {key}", key)
         self.unread |= members
 
@@ -405,13 +409,13 @@ class _Reader:
 
     def _check_ensemble(self, servers: dict[int, ServerSpec]) -> dict[int, ServerSpec]:
         voters = [s for s in servers.values() if s.role == PARTICIPANT]
-        listed = self.members_file and f": {self.members_file} lists none"
+        file_note = self.members_file and f": {self.members_file} lists none"
         if not voters and self._is_set_to("standaloneEnabled", "false"):
             why = "standaloneEnabled = false then number of participants should be >0"
-            self._fail(why + listed, "standaloneEnabled")
-        if listed and not servers:  # a lost file must not split us from the ensemble
+            self._fail(why + file_note, "standaloneEnabled")
+        if file_note and not servers:  # a lost file must not split us from the ensemble
             why = "no servers to join (a standalone server has no dynamicConfigFile)"
-            self._fail(why + listed, "dynamicConfigFile")
+            self._fail(why + file_note, "dynamicConfigFile")
         if servers and not voters:
             self._fail("Observers w/o participants is an invalid configuration")
         if len(voters) == 1 and not self._is_set_to("standaloneEnabled", "false"):
@@ -462,6 +466,6 @@ class _Reader:
         for name, prop in self.unread.items():
             if warning := ignored_warning(name, prop.value):
                 if ignores_protection(name, prop.value):
-                    self._fail(f"{warning} {_UNPROTECTED}", name)
-                self.warnings.append(f"{self.places[name]}: {warning}")
+                    self._fail(f"{warning} {_SECURITY_NOTE}", name)
+                self.warnings.append(f"{self.key_locations[name]}: {warning}")
         return {key: prop.value for key, prop in self.unread.items()}

@@ -18,7 +18,7 @@ from typing import NamedTuple
 from node.groups import KEYS as GROUP_KEYS
 from node.properties import parse_properties
 
-MEMBERSHIP = ("server.", *GROUP_KEYS)
+MEMBERSHIP_PREFIXES = ("server.", *GROUP_KEYS)
 HIDDEN = "***"  # shown in place of a secret
 SUPPORT_LEVELS = OBEYED, IGNORED, JVM_ONLY = "obeyed", "ignored", "jvm-only"
 
@@ -32,7 +32,7 @@ class Key(NamedTuple):
 
 
 # One key per line, followed by its default.
-_OBEYED = """
+_OBEYED_KEYS = """
 tickTime 3000
 initLimit
 syncLimit
@@ -199,7 +199,7 @@ quorumlab.lab
 jute.maxbuffer 1048575
 """
 
-_IGNORED = """
+_IGNORED_KEYS = """
 clientPortListenBacklog -1
 syncEnabled true
 quorum.auth.kerberos.servicePrincipal zkquorum/localhost
@@ -277,7 +277,7 @@ jute.maxbuffer.extrasize
 
 # System properties without the prefix `zookeeper.`: in zoo.cfg they do nothing, here or
 # in Java.
-_JVM_ONLY = """
+_JVM_ONLY_KEYS = """
 follower.nodelay true
 leader.nodelay true
 """
@@ -289,9 +289,9 @@ def _read(fate: str, table: str) -> dict[str, Key]:
 
 
 KEYS: Mapping[str, Key] = {
-    **_read(OBEYED, _OBEYED),
-    **_read(IGNORED, _IGNORED),
-    **_read(JVM_ONLY, _JVM_ONLY),
+    **_read(OBEYED, _OBEYED_KEYS),
+    **_read(IGNORED, _IGNORED_KEYS),
+    **_read(JVM_ONLY, _JVM_ONLY_KEYS),
 }
 # Java takes these only from its command line (-DKEY=VALUE); we read them from zoo.cfg.
 JVM_PROPERTIES = frozenset(
@@ -304,7 +304,7 @@ JVM_PROPERTIES = frozenset(
 # this prefix does nothing, because Java prepends the prefix again.
 JVM_PREFIX = "zookeeper."
 # Security settings: these must never be silently off when the user thinks they are on.
-_PROTECTIONS = """
+_SECURITY_KEYS = """
 admin.forceHttps admin.needClientAuth audit.enable enforce.auth.enabled
 sessionRequireClientSASLAuth DigestAuthenticationProvider.enabled
 security.auth_to_local secureClientPort sslQuorum metricsProvider.httpsPort
@@ -312,9 +312,9 @@ quorum.auth.enableSasl quorum.auth.serverRequireSasl quorum.auth.learnerRequireS
 ssl.crl ssl.ocsp ssl.ciphersuites ssl.enabledProtocols ssl.clientHostnameVerification
 ssl.quorum.crl ssl.quorum.ocsp ssl.quorum.ciphersuites ssl.quorum.enabledProtocols
 """
-_PROTECTION_BY_LOWER = {name.lower(): KEYS[name] for name in _PROTECTIONS.split()}
+_PROTECTION_BY_LOWER = {name.lower(): KEYS[name] for name in _SECURITY_KEYS.split()}
 _CANDIDATES_MAX = 6  # difflib is slow: it sees only the keys that share the most pairs
-_FAMILIES = [key for key in KEYS.values() if key.name.endswith(".*")]
+_WILDCARD_KEYS = [key for key in KEYS.values() if key.name.endswith(".*")]
 
 
 def find_key(name: str) -> Key | None:
@@ -322,7 +322,7 @@ def find_key(name: str) -> Key | None:
     plain = name.removeprefix(JVM_PREFIX)
     if plain in KEYS:
         return KEYS[plain]
-    return next((k for k in _FAMILIES if plain.startswith(k.name[:-1])), None)
+    return next((k for k in _WILDCARD_KEYS if plain.startswith(k.name[:-1])), None)
 
 
 def nearest_key(name: str) -> str:
@@ -331,10 +331,10 @@ def nearest_key(name: str) -> str:
 
     name = name.removeprefix(JVM_PREFIX)
     pairs = _bigrams(name)
-    likely = heapq.nlargest(
+    candidates = heapq.nlargest(
         _CANDIDATES_MAX, KEYS, lambda key: len(pairs & _bigrams(key))
     )
-    return next(iter(difflib.get_close_matches(name, likely, 1, 0.75)), "")
+    return next(iter(difflib.get_close_matches(name, candidates, 1, 0.75)), "")
 
 
 @lru_cache(2 * len(KEYS))
@@ -351,8 +351,8 @@ def ignored_warning(name: str, value: str) -> str:
     key = find_key(name)
     plain = name.removeprefix(JVM_PREFIX)
     if key is None:
-        if near := nearest_key(name):
-            return f"unknown key {name}; did you mean {near}?"
+        if similar_key := nearest_key(name):
+            return f"unknown key {name}; did you mean {similar_key}?"
         if not value.strip("="):  # perhaps a password that slipped to its own line
             return "an unknown key without a value has no effect here"
         return f"unknown key {name}"
@@ -382,7 +382,7 @@ def is_secret(name: str) -> bool:
     plain = name.removeprefix(JVM_PREFIX)
     if plain in KEYS:
         return "password" in plain.lower() or plain.endswith(".superDigest")
-    return not plain.startswith((*MEMBERSHIP, "authProvider.", "superUser."))
+    return not plain.startswith((*MEMBERSHIP_PREFIXES, "authProvider.", "superUser."))
 
 
 def without_secrets(text: str) -> str:

@@ -11,10 +11,10 @@ from node.properties import parse_properties
 from node.quorum import Ensemble, read_ensemble
 
 DYNAMIC_SUFFIX, NEXT_SUFFIX = ".dynamic", ".dynamic.next"  # appended to zoo.cfg's name
-POINTER = "dynamicConfigFile"
-_MEMBERS = ("server.", "group.", "weight.")
-_ALSO_MOVED = (POINTER, "peerType", "version")
-_CLIENT = ("clientPort", "clientPortAddress")
+DYNAMIC_FILE_KEY = "dynamicConfigFile"
+_MEMBER_PREFIXES = ("server.", "group.", "weight.")
+_OTHER_DYNAMIC_KEYS = (DYNAMIC_FILE_KEY, "peerType", "version")
+_CLIENT_KEYS = ("clientPort", "clientPortAddress")
 
 
 def version_of(path: str) -> int:
@@ -44,16 +44,18 @@ def with_dynamic_pointer(text: str, path: Path, members: Ensemble, me: int) -> s
     backslash would be read as an escape, so the path has none, even on Windows.
     """
     own_server = members.server(me)
-    moved = _CLIENT if own_server is not None and own_server.client_port else ()
-    return f"{without_members(text, moved)}{POINTER}={path.as_posix()}\n"
+    moved = _CLIENT_KEYS if own_server is not None and own_server.client_port else ()
+    return f"{without_members(text, moved)}{DYNAMIC_FILE_KEY}={path.as_posix()}\n"
 
 
-def without_members(text: str, also: tuple[str, ...] = ()) -> str:
+def without_members(text: str, extra_keys: tuple[str, ...] = ()) -> str:
     """Return zoo.cfg without its membership lines, keeping comments."""
     kept = []
     for line in text.splitlines():
         line_keys = [prop.key for prop in parse_properties(line)]
-        removed = (*_ALSO_MOVED, *also)
-        if not any(key in removed or key.startswith(_MEMBERS) for key in line_keys):
+        removed = (*_OTHER_DYNAMIC_KEYS, *extra_keys)
+        if not any(
+            key in removed or key.startswith(_MEMBER_PREFIXES) for key in line_keys
+        ):
             kept.append(line)
     return "".join(f"{line}\n" for line in kept)

@@ -41,7 +41,7 @@ class Groups(NamedTuple):
         """The servers that may lead: those whose vote has weight."""
         return frozenset(sid for sid, weight in self.weights if weight)
 
-    def won(self, sids: Collection[int]) -> tuple[int, ...]:
+    def groups_won(self, sids: Collection[int]) -> tuple[int, ...]:
         """Return the groups in which these servers have more than half the weight."""
         weight = dict(self.weights)
         return tuple(
@@ -53,19 +53,19 @@ class Groups(NamedTuple):
 
     def agree(self, sids: Collection[int]) -> bool:
         """Return whether these servers are a quorum."""
-        return len(self.won(sids)) >= self.need
+        return len(self.groups_won(sids)) >= self.need
 
     def smallest_quorum_size(self) -> int:
         """Return how many servers the smallest quorum has."""
         weight = dict(self.weights)
         sizes = []
         for members in self.weighted_groups.values():
-            descending = sorted((weight[sid] for sid in members), reverse=True)
+            sorted_weights = sorted((weight[sid] for sid in members), reverse=True)
             sizes.append(
                 next(
                     n
-                    for n in range(len(descending) + 1)
-                    if 2 * sum(descending[:n]) > sum(descending)
+                    for n in range(len(sorted_weights) + 1)
+                    if 2 * sum(sorted_weights[:n]) > sum(sorted_weights)
                 )
             )
         return sum(sorted(sizes)[: self.need])
@@ -85,8 +85,10 @@ def parse_groups(text: str) -> Groups | None:
     """Parse the output of `Groups.text`; None if it is empty."""
     pairs = (line.partition("=") for line in text.split() if line.startswith(KEYS))
     lines = {key: value for key, _, value in pairs}
-    grouped = ":".join(value for key, value in lines.items() if key.startswith(GROUP))
-    return read_groups(lines, map(int, grouped.split(":")) if grouped else ())
+    group_text = ":".join(
+        value for key, value in lines.items() if key.startswith(GROUP)
+    )
+    return read_groups(lines, map(int, group_text.split(":")) if group_text else ())
 
 
 def read_groups(lines: Mapping[str, str], voters: Iterable[int]) -> Groups | None:
@@ -107,19 +109,19 @@ def read_groups(lines: Mapping[str, str], voters: Iterable[int]) -> Groups | Non
             raise ValueError(f"{key}={value}: a number is missing") from None
     if not lines:
         return None
-    grouped = [sid for sids in groups.values() for sid in sids]
+    grouped_sids = [sid for sids in groups.values() for sid in sids]
     known = set(voters)
-    if duplicated := {sid for sid in grouped if grouped.count(sid) > 1}:
+    if duplicated := {sid for sid in grouped_sids if grouped_sids.count(sid) > 1}:
         raise ValueError(f"Server {min(duplicated)} is in multiple groups")
-    if ungrouped := known - set(grouped):
+    if ungrouped := known - set(grouped_sids):
         raise ValueError(f"Server {min(ungrouped)} is not in a group")
-    if non_voters := (set(grouped) | set(weights)) - known:
+    if non_voters := (set(grouped_sids) | set(weights)) - known:
         raise ValueError(
             f"Server {min(non_voters)} has no vote, so it cannot have a group or weight"
         )
     if min(weights.values(), default=0) < 0 or not any(
-        weights.get(sid, 1) for sid in grouped
+        weights.get(sid, 1) for sid in grouped_sids
     ):
         raise ValueError("weights must be 0 or more, and not all of them 0")
-    weighed = tuple((sid, weights.get(sid, 1)) for sid in sorted(grouped))
-    return Groups(tuple(sorted(groups.items())), weighed)
+    sid_weights = tuple((sid, weights.get(sid, 1)) for sid in sorted(grouped_sids))
+    return Groups(tuple(sorted(groups.items())), sid_weights)

@@ -13,10 +13,10 @@ from node.sasl.jaas import JaasError, Login, read_jaas
 from node.sasl.peers import PeerLoginSettings
 from node.tree.acl import AclRules
 
-JAAS = "java.security.auth.login.config"
+JAAS_KEY = "java.security.auth.login.config"
 _PACKAGE = "org.apache.zookeeper.server.auth."
-_DIGEST = "DigestAuthenticationProvider."
-_USER = "user_"  # the prefix of a JAAS option that defines a user
+_DIGEST_PREFIX = "DigestAuthenticationProvider."
+_USER_PREFIX = "user_"  # the prefix of a JAAS option that defines a user
 _PROVIDERS = {
     f"{_PACKAGE}DigestAuthenticationProvider": "digest",
     f"{_PACKAGE}EnsembleAuthenticationProvider": "ensemble",
@@ -32,7 +32,7 @@ def auth_settings(config: Config) -> AuthSettings:
     users = sasl_users(config)
     names = extra.get("ensembleAuthName", "")
     return AuthSettings(
-        super_digest=extra.get(f"{_DIGEST}superDigest", ""),
+        super_digest=extra.get(f"{_DIGEST_PREFIX}superDigest", ""),
         super_subject=extra.get("X509AuthenticationProvider.superUser", ""),
         super_users=frozenset(
             name
@@ -52,7 +52,7 @@ def auth_settings(config: Config) -> AuthSettings:
 def acl_rules(config: Config) -> AclRules:
     """Return the allowed ACL schemes, and the settings that bypass ACL checks."""
     schemes = {"world", "ip"}
-    if config.flag(f"{_DIGEST}enabled", default=True):
+    if config.flag(f"{_DIGEST_PREFIX}enabled", default=True):
         schemes.add("digest")
     if _uses_client_tls(config):
         schemes.add("x509")
@@ -86,8 +86,8 @@ def audit_user(config: Config) -> str:
     if not config.flag("audit.enable"):
         return ""
     key = "audit.impl.class"
-    only = "org.apache.zookeeper.audit.Slf4jAuditLogger"
-    if config.extra.get(key, only) != only:
+    supported_logger = "org.apache.zookeeper.audit.Slf4jAuditLogger"
+    if config.extra.get(key, supported_logger) != supported_logger:
         raise UnsupportedConfigError(
             f"{config.where(key)}: {key}: a Java class cannot run here"
         )
@@ -109,21 +109,21 @@ def sasl_users(config: Config) -> Mapping[str, str] | None:
 def users_of(login: Login) -> dict[str, str]:
     """Return the passwords in a JAAS section, by user name."""
     return {
-        key.removeprefix(_USER): password
+        key.removeprefix(_USER_PREFIX): password
         for key, password in login.options.items()
-        if key.startswith(_USER)
+        if key.startswith(_USER_PREFIX)
     }
 
 
 def jaas_login(config: Config, section: str) -> Login | None:
     """Return a section of the JAAS file; None if the file or section is missing."""
-    path = config.extra.get(JAAS, "")
+    path = config.extra.get(JAAS_KEY, "")
     if not path:
         return None
     try:
         login = read_jaas(Path(path).read_text(encoding="utf-8")).get(section)
     except (OSError, UnicodeDecodeError) as error:
-        raise ConfigError(f"{config.where(JAAS)}: {JAAS}: {error}") from None
+        raise ConfigError(f"{config.where(JAAS_KEY)}: {JAAS_KEY}: {error}") from None
     except JaasError as error:
         raise ConfigError(f"{path}:{error.line}: {error}") from None
     if login is not None and not login.module.endswith(".DigestLoginModule"):
@@ -142,13 +142,15 @@ def jaas_login(config: Config, section: str) -> Login | None:
 def _enforced(config: Config, users: Mapping[str, str] | None) -> frozenset[str]:
     """Return the enforced schemes; every client must authenticate with one."""
     key = "sessionRequireClientSASLAuth"
-    named = "sasl"
+    scheme_names = "sasl"
     if not config.flag(key):
         key = "enforce.auth.enabled"
         if not config.flag(key):
             return frozenset()
-        named = config.extra.get("enforce.auth.schemes", "")
-    schemes = frozenset(name.strip() for name in named.split(",") if name.strip())
+        scheme_names = config.extra.get("enforce.auth.schemes", "")
+    schemes = frozenset(
+        name.strip() for name in scheme_names.split(",") if name.strip()
+    )
     where = config.where(key)
     if not schemes:
         raise ConfigError(f"{where}: {key} is true: enforce.auth.schemes must be set")
@@ -158,13 +160,15 @@ def _enforced(config: Config, users: Mapping[str, str] | None) -> frozenset[str]
             why += f": add authProvider.sasl={_PACKAGE}SASLAuthenticationProvider"
         raise ConfigError(f"{where}: {key}: {why}")
     if schemes == {"sasl"} and not users:
-        raise ConfigError(f"{where}: {key}: nobody could log in: {JAAS} names no user")
+        raise ConfigError(
+            f"{where}: {key}: nobody could log in: {JAAS_KEY} names no user"
+        )
     return schemes
 
 
 def _algorithm(config: Config) -> str:
     """Translate a Java hash name, such as SHA-256, to Python's."""
-    key = f"{_DIGEST}digestAlg"
+    key = f"{_DIGEST_PREFIX}digestAlg"
     if key not in config.extra:
         return "sha1"
     import hashlib  # it costs memory that a server without logins can save
@@ -192,14 +196,14 @@ def peer_logins(config: Config) -> PeerLoginSettings | None:
     keys = [
         f"quorum.auth.{name}" for name in ("serverRequireSasl", "learnerRequireSasl")
     ]
-    required, logs_in = (config.flag(key) for key in keys)
+    required, must_log_in = (config.flag(key) for key in keys)
     if not config.flag("quorum.auth.enableSasl"):
-        for key, enabled in zip(keys, (required, logs_in), strict=True):
+        for key, enabled in zip(keys, (required, must_log_in), strict=True):
             if enabled:
                 where = config.where(key)
                 raise ConfigError(f"{where}: {key} needs quorum.auth.enableSasl=true")
         return None
-    if required and not logs_in:
+    if required and not must_log_in:
         where = config.where(keys[0])
         raise ConfigError(f"{where}: {keys[0]} needs {keys[1]}=true as well")
     server = _section(config, "server", "QuorumServer")
@@ -207,9 +211,9 @@ def peer_logins(config: Config) -> PeerLoginSettings | None:
     user, password = (
         learner.options.get(name, "") for name in ("username", "password")
     )
-    if logs_in and not user:
-        raise ConfigError(f"{config.extra[JAAS]}: QuorumLearner has no username")
-    return PeerLoginSettings(users_of(server), user, password, required, logs_in)
+    if must_log_in and not user:
+        raise ConfigError(f"{config.extra[JAAS_KEY]}: QuorumLearner has no username")
+    return PeerLoginSettings(users_of(server), user, password, required, must_log_in)
 
 
 def _section(config: Config, side: str, default: str) -> Login:
@@ -219,5 +223,5 @@ def _section(config: Config, side: str, default: str) -> Login:
     login = jaas_login(config, name)
     if login is None:
         where = config.where("quorum.auth.enableSasl")
-        raise ConfigError(f"{where}: the JAAS file ({JAAS}) has no section {name}")
+        raise ConfigError(f"{where}: the JAAS file ({JAAS_KEY}) has no section {name}")
     return login

@@ -12,28 +12,28 @@ from typing import NamedTuple
 from node.members import OBSERVER, PARTICIPANT
 from node.properties import parse_properties
 
-INTEGERS = """
+INTEGER_KEYS = """
     tickTime initLimit syncLimit connectToLearnerMasterLimit electionAlg clientPort
     secureClientPort observerMasterPort clientPortListenBacklog maxClientCnxns
     minSessionTimeout maxSessionTimeout quorum.cnxn.threads.size
     autopurge.purgeInterval autopurge.snapRetainCount
     multiAddress.reachabilityCheckTimeoutMs
 """.split()
-FLAGS = """
+BOOLEAN_KEYS = """
     quorumListenOnAllIPs syncEnabled standaloneEnabled reconfigEnabled sslQuorum
     localSessionsEnabled localSessionsUpgradingEnabled portUnification
     sslQuorumReloadCertFiles jvm.pause.monitor quorum.auth.enableSasl
     quorum.auth.serverRequireSasl quorum.auth.learnerRequireSasl
     multiAddress.enabled multiAddress.reachabilityCheckEnabled
 """.split()
-_LONGS = ("warn-threshold.ms", "info-threshold.ms", "sleep.time.ms")
-_REQUIRES = (
+_LONG_KEY_SUFFIXES = ("warn-threshold.ms", "info-threshold.ms", "sleep.time.ms")
+_KEY_DEPENDENCIES = (
     ("quorum.auth.serverRequireSasl", "quorum.auth.learnerRequireSasl"),
     ("quorum.auth.learnerRequireSasl", "quorum.auth.enableSasl"),
 )
 _PROVIDERS = ("impl.Default", "impl.Null", "prometheus.Prometheus")
 _BLANKS = "".join(map(chr, range(0x21)))  # String.trim() removes no others
-_GROUPS = ("group", "weight")
+_GROUP_PREFIXES = ("group", "weight")
 
 
 class Refusal(NamedTuple):
@@ -62,13 +62,13 @@ def bad_lines(settings: Mapping[str, str]) -> Iterator[Refusal]:
 def conflicts(settings: Mapping[str, str]) -> Iterator[Refusal]:
     """Yield the settings that Java refuses because of other settings in the file."""
     plain = {key: value.strip(_BLANKS).lower() for key, value in settings.items()}
-    for key, needed in _REQUIRES:
-        if plain.get(key) == "true" and plain.get(needed) != "true":
-            yield Refusal(key, f"{key} needs {needed}=true")
+    for key, required_key in _KEY_DEPENDENCIES:
+        if plain.get(key) == "true" and plain.get(required_key) != "true":
+            yield Refusal(key, f"{key} needs {required_key}=true")
     for port in ("clientPort", "secureClientPort"):
         if f"{port}Address" in plain and not plain.get(port, "").strip("+0"):
             yield Refusal(f"{port}Address", f"{port}Address needs {port}")
-    members = [key for key in plain if key.startswith(("server.", *_GROUPS))]
+    members = [key for key in plain if key.startswith(("server.", *_GROUP_PREFIXES))]
     if "dynamicConfigFile" in plain:
         for key in members:
             yield Refusal(key, f"{key} must be in the dynamicConfigFile")
@@ -108,17 +108,20 @@ def _parse(key: str, untrimmed: str) -> None:
     value = untrimmed.strip(_BLANKS)
     if key in ("clientPort", "secureClientPort"):
         _port(value)
-    elif key in INTEGERS:
+    elif key in INTEGER_KEYS:
         _integer(value)
-    elif key.startswith("jvm.pause.") and key.removeprefix("jvm.pause.") in _LONGS:
+    elif (
+        key.startswith("jvm.pause.")
+        and key.removeprefix("jvm.pause.") in _LONG_KEY_SUFFIXES
+    ):
         _integer(value, 64)
-    elif key in FLAGS:
+    elif key in BOOLEAN_KEYS:
         _one_of(value, "true", "false")
     elif key == "peerType":
         _one_of(value, PARTICIPANT, OBSERVER)
     elif key == "metricsProvider.className":
         _provider(value)
-    elif key.startswith(("server.", *_GROUPS)):
+    elif key.startswith(("server.", *_GROUP_PREFIXES)):
         _integer(key[key.find(".") + 1 :], 64)
         if key.startswith("server."):
             _server(untrimmed)

@@ -7,7 +7,7 @@ from collections import Counter, deque
 from collections.abc import Iterable, Sequence
 from itertools import repeat
 
-LATEST = 1024  # how many recent values a summary keeps for its quantiles
+RECENT_VALUES_MAX = 1024  # how many recent values a summary keeps for its quantiles
 
 
 class Summary:
@@ -18,7 +18,7 @@ class Summary:
     def __init__(self) -> None:
         self.count = 0
         self.total = self.minimum = self.maximum = 0.0
-        self.latest: deque[float] = deque(maxlen=LATEST)
+        self.latest: deque[float] = deque(maxlen=RECENT_VALUES_MAX)
 
     def add(self, value: float, count: int = 1) -> None:
         """Record one value, or the same value several times."""
@@ -31,7 +31,7 @@ class Summary:
         if count == 1:
             self.latest.append(value)
         else:
-            self.latest.extend(repeat(value, min(count, LATEST)))
+            self.latest.extend(repeat(value, min(count, RECENT_VALUES_MAX)))
 
     def extend(self, values: Sequence[float]) -> None:
         """Record one or more values."""

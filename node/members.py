@@ -78,8 +78,8 @@ class ServerSpec(NamedTuple):
                 return f"clientPort {port or line} is also the {name} port of {key}"
         if self.client_address_differs(host, port):
             own = f"{host or '0.0.0.0'}:{port}"
-            named = f"{self.client_host or '0.0.0.0'}:{line}"
-            return f"the client address is {own} in clientPort, but {named} in {key}"
+            other = f"{self.client_host or '0.0.0.0'}:{line}"
+            return f"the client address is {own} in clientPort, but {other} in {key}"
         return ""
 
     def client_address_differs(self, host: str, port: int) -> bool:
@@ -87,11 +87,15 @@ class ServerSpec(NamedTuple):
 
         Two names may resolve to one address, so only numeric hosts are compared.
         """
-        own, named = _numeric_host(host), _numeric_host(self.client_host or host)
-        differ = (
-            own != named and None not in (own, named) and host not in _WILDCARD_HOSTS
+        own, line_host = _numeric_host(host), _numeric_host(self.client_host or host)
+        hosts_differ = (
+            own != line_host
+            and None not in (own, line_host)
+            and host not in _WILDCARD_HOSTS
         )
-        return bool(port and self.client_port) and (port != self.client_port or differ)
+        return bool(port and self.client_port) and (
+            port != self.client_port or hosts_differ
+        )
 
     def describe(self) -> str:
         """Return the line as ZooKeeper prints it in the config node."""

@@ -117,14 +117,14 @@ class Peer:
                 return self._apply_transitions(self.role.start(), now_ms)
             case Boot():
                 changed = note(StateChanged("", "LOOKING", "start"))
-                return [changed, *self._look(now_ms)]
+                return [changed, *self._start_election(now_ms)]
             case election.Start():
                 raise AssertionError("elections are started here, by nobody else")
             case on.Listening() if isinstance(self.role, Leader):
                 return self._apply_transitions(self.role.start(), now_ms)
             case on.ListenFailed():
                 return self._listen_failed(event, now_ms)
-            case on.OracleSaid():
+            case on.OracleAnswered():
                 return self._on_oracle_answer(event, now_ms)
             case _ if self.role:
                 return self._pass_to_role(self.role, event, now_ms)
@@ -133,14 +133,16 @@ class Peer:
                     [do.CloseLink(event.link)] if isinstance(event, on.LinkUp) else []
                 )
 
-    def _on_oracle_answer(self, verdict: on.OracleSaid, now_ms: int) -> list[Effect]:
+    def _on_oracle_answer(
+        self, verdict: on.OracleAnswered, now_ms: int
+    ) -> list[Effect]:
         """Apply the quorum oracle's answer; a LOOKING server restarts its election.
 
         A leader finds out at its next tick whether it may continue.
         """
         self.member.membership.set_oracle_answer(alone=verdict.alone)
         heard: list[Effect] = [note(OracleHeard(verdict.alone))]
-        return heard if self.role else heard + self._look(now_ms)
+        return heard if self.role else heard + self._start_election(now_ms)
 
     def _listen_failed(self, event: on.ListenFailed, now_ms: int) -> list[Effect]:
         """Handle a bind failure: a leader gives up, a follower serves no observers."""
@@ -194,7 +196,7 @@ class Peer:
                     result.append(effect)
         return result
 
-    def _look(self, now_ms: int) -> list[Effect]:
+    def _start_election(self, now_ms: int) -> list[Effect]:
         """Start an election, even as the only voter: others may ask who won.
 
         A standalone server is never asked, so it leads at once.
@@ -269,11 +271,11 @@ class Peer:
         """
         voters = self.member.membership.committed.quorum.voters
         followers = sorted(voters - {leader})
-        turn = self.master_attempts % (len(followers) + 1)
+        position = self.master_attempts % (len(followers) + 1)
         self.master_attempts += 1
-        if turn == len(followers):
+        if position == len(followers):
             return leader
-        return followers[(self.member.sid + turn) % len(followers)]
+        return followers[(self.member.sid + position) % len(followers)]
 
     def _reports_newer_config(self, heard: election.VoteReceived) -> bool:
         """Whether a member reports a newer configuration while we are LOOKING."""
@@ -295,11 +297,14 @@ class Peer:
             newer = read_ensemble(heard.notification.config)
         except ValueError:
             newer = None
-        ours = self.member.membership
-        if newer is None or heard.sender not in {*ours.members, *newer.members}:
+        own_membership = self.member.membership
+        if newer is None or heard.sender not in {
+            *own_membership.members,
+            *newer.members,
+        }:
             return self._apply_transitions(self.election.handle(heard), now_ms)
-        changed = reconfigured(ours, newer, committed=True)
-        return [*changed, *self._look(now_ms)]
+        changed = reconfigured(own_membership, newer, committed=True)
+        return [*changed, *self._start_election(now_ms)]
 
     def _take_over(self, leader: int, now_ms: int) -> list[Effect]:
         """Follow or become the leader that a reconfig designated, without a vote."""
@@ -329,4 +334,4 @@ class Peer:
         self.state = PeerState.LOOKING
         if designated in self.member.membership.quorum.voters:
             return effects + self._take_over(designated, now_ms)
-        return effects + self._look(now_ms)
+        return effects + self._start_election(now_ms)

@@ -31,12 +31,12 @@ class PropertiesError(ValueError):
         self.line = line
 
 
-def read_number(text: str, least: int = INT_MIN) -> int:
+def read_number(text: str, minimum: int = INT_MIN) -> int:
     """Parse a value as a Java `int`; a ValueError says why it is not one."""
     if not _NUMBER.fullmatch(text):
         raise ValueError(f"must be a number, not {text!r}")
-    if (number := int(text)) < least:
-        raise ValueError(f"must be at least {least}, not {text}")
+    if (number := int(text)) < minimum:
+        raise ValueError(f"must be at least {minimum}, not {text}")
     if number > INT_MAX:
         raise ValueError(f"must be at most {INT_MAX}, not {text}")
     return number

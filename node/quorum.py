@@ -45,11 +45,11 @@ class Majority:
 
 def _quorum_size(voters: frozenset[int]) -> int:
     """Return how many voters make a quorum, for events and messages."""
-    counted: set[int] = set()
+    counted_sids: set[int] = set()
     for sid in sorted(voters):
-        counted.add(sid)
-        if rules.is_quorum(counted, voters):
-            return len(counted)
+        counted_sids.add(sid)
+        if rules.is_quorum(counted_sids, voters):
+            return len(counted_sids)
     return len(voters) + 1
 
 
@@ -85,17 +85,17 @@ class JointMajority(Majority):
     def __init__(self, old: Majority, new: Majority) -> None:
         """Require a majority of both `old` and `new`; `need` is the larger size."""
         super().__init__(old.voters | new.voters)
-        self.both = (old, new)
+        self.majorities = (old, new)
         self.need = max(old.need, new.need)
 
     def agrees(self, sids: Iterable[int]) -> bool:
         """Return whether these servers are a majority of both configurations."""
         supporters = frozenset(sids)
-        return all(majority.agrees(supporters) for majority in self.both)
+        return all(majority.agrees(supporters) for majority in self.majorities)
 
     def reached_by(self, marks: Mapping[int, int]) -> int:
         """Return the highest value (zxid) reached in both configs; -1 if none."""
-        return min(majority.reached_by(marks) for majority in self.both)
+        return min(majority.reached_by(marks) for majority in self.majorities)
 
 
 class OracleMajority(Majority):
@@ -175,18 +175,18 @@ def ensemble_of(
 def read_ensemble(text: str) -> Ensemble:
     """Parse a member list into an ensemble; ValueError if it is malformed."""
     servers: dict[int, ServerSpec] = {}
-    grouping: dict[str, str] = {}
+    group_settings: dict[str, str] = {}
     version = 0
     for line in filter(None, map(str.strip, text.splitlines())):
         key, _, value = line.partition("=")
         if key == "version":
             version = int(value, 16)
         elif key.startswith(KEYS):
-            grouping[key] = value
+            group_settings[key] = value
         elif key.startswith("server.") and (server := parse_server(value)) is not None:
             sid = int(key.removeprefix("server."))
             servers[sid] = server._replace(sid=sid)
         else:
             raise ValueError(f"{line} is not a valid member")
     voters = [server.sid for server in servers.values() if server.role == PARTICIPANT]
-    return ensemble_of(servers.values(), version, read_groups(grouping, voters))
+    return ensemble_of(servers.values(), version, read_groups(group_settings, voters))

@@ -48,7 +48,7 @@ class ObserverRelay:
                     for session in unpack_touches(data):
                         self.claim(session, link)
             case _:
-                batch = self._allowed(link, batch)
+                batch = self._allowed_requests(link, batch)
         if batch.pairs:
             self.env.send((UPSTREAM,), [batch])
 
@@ -57,7 +57,7 @@ class ObserverRelay:
         self.owners[session] = link
         self.moved.setdefault(session, []).append(link)
 
-    def _allowed(self, link: int, requests: Batch) -> Batch:
+    def _allowed_requests(self, link: int, requests: Batch) -> Batch:
         """Return those of an observer's requests that may go to the leader now."""
         kind, pairs, authinfos = requests
         allowed = []

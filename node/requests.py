@@ -118,8 +118,8 @@ class Requests:
         """
         if server_of(session) == self.service.settings.sid & 0xFF:
             state = self.service.state
-            ours = session in state.local or session in state.upgrading
-            return ours and owner is self.service
+            is_ours = session in state.local or session in state.upgrading
+            return is_ours and owner is self.service
         return True
 
     def _new_preparer(self) -> Preparer:
@@ -233,12 +233,12 @@ class Requests:
         service.revalidations.clear()
         for session, timeout_ms in revalidations:
             if leading:
-                alive = self._alive(session, timeout_ms, service)
+                alive = self._resume_session(session, timeout_ms, service)
                 service.revalidated(session, alive)
             else:
                 self.relay.claim(session, UPSTREAM)
                 data = pack_touches({session: timeout_ms})
-                self._upstream(PacketType.REVALIDATE, -1, data)
+                self._send_upstream(PacketType.REVALIDATE, -1, data)
 
     def forwarded(self, effect: do.Prepare) -> None:
         """Queue the writes that a learner forwarded for the next batch."""
@@ -272,8 +272,8 @@ class Requests:
             self._announce_moves()
         while requests and self.peer.role is role:
             first = role.next_zxid
-            room = role.agreement.zxids_left
-            proposals = self._prepare(requests[: max(1, room)], first)
+            zxids_left = role.agreement.zxids_left
+            proposals = self._prepare(requests[: max(1, zxids_left)], first)
             count = len(proposals)
             requests = requests[count:]
             self.perform(self.peer.handle(on.Propose(proposals), now_ms))
@@ -307,8 +307,8 @@ class Requests:
     def _add_digest(self, batch: list[Proposal]) -> None:
         """Attach the expected tree digest to a batch's last transaction."""
         tree = self.service.tree
-        changing = self.preparer.changing()
-        if not tree.digest.enabled or len(changing) > DIGEST_NODES_MAX:
+        pending_paths = self.preparer.pending_paths()
+        if not tree.digest.enabled or len(pending_paths) > DIGEST_NODES_MAX:
             return
         in_flight = [
             entry
@@ -316,7 +316,7 @@ class Requests:
             for zxid, entry in earlier
             if zxid > tree.processed_zxid
         ]
-        digest = digest_after(tree, changing, in_flight)
+        digest = digest_after(tree, pending_paths, in_flight)
         zxid, entry = batch[-1]
         batch[-1] = zxid, with_digest(entry, digest)
         self.digest_due_ms = self.tracker.now_ms + DIGEST_EVERY_MS + len(in_flight)
@@ -335,7 +335,7 @@ class Requests:
         """Pass an event to the peer and perform the effects it returns."""
         self.perform(self.peer.handle(event, self.env.now_ms()))
 
-    def _upstream(self, kind: PacketType, zxid: int, data: bytes) -> None:
+    def _send_upstream(self, kind: PacketType, zxid: int, data: bytes) -> None:
         self.env.send((UPSTREAM,), [Batch.of(kind, zxid, data)])
 
     # --- sessions -----------------------------------------------------------------
@@ -343,7 +343,7 @@ class Requests:
     def pong(self, effect: do.Pong) -> None:
         """Answer the leader's PING with the sessions that were active here."""
         touches = pack_touches(self.relay.take_touched() | self.service.touched())
-        self._upstream(PacketType.PING, effect.zxid, touches)
+        self._send_upstream(PacketType.PING, effect.zxid, touches)
 
     def touch(self, sessions: dict[int, int]) -> None:
         """Refresh the timeouts of sessions that showed activity."""
@@ -355,9 +355,9 @@ class Requests:
         """Answer a learner that asks whether a session that moved to it is alive."""
         self.service.state.measures.counters["revalidate_count"] += 1
         owner = self.owners.get(effect.link)
-        alive = self._alive(effect.session, effect.timeout_ms, owner)
+        alive = self._resume_session(effect.session, effect.timeout_ms, owner)
         if alive:
-            self.service.moved_away([effect.session])
+            self.service.close_moved_sessions([effect.session])
         answer = pack_revalidation(effect.session, alive=alive)
         packet = Batch.of(PacketType.REVALIDATE, -1, answer)
         self.env.send((effect.link,), [packet])
@@ -411,7 +411,7 @@ class Requests:
         ephemerals = self.service.tree.ephemerals.get(session, ())
         return 1 + len(ephemerals) // EPHEMERALS_PER_SESSION_COST
 
-    def _alive(self, session: int, timeout_ms: int, owner: object) -> bool:
+    def _resume_session(self, session: int, timeout_ms: int, owner: object) -> bool:
         """Resume a session on a new connection, after its earlier requests."""
         if self.waiting:
             self._propose_waiting()
@@ -452,7 +452,7 @@ class Requests:
         for path in self.cleaner.due(self.env.now_ms(), self.env.wall_ms()):
             if self.peer.role is not role:
                 return  # leading ended with the last one (zxid rollover)
-            if path not in self.preparer.changing():
+            if path not in self.preparer.pending_paths():
                 body = ustring_bytes(path)
                 self.env.because(())
                 self._propose(

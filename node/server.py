@@ -182,9 +182,9 @@ class Server:
         """Handle a failure to open the quorum port."""
         self.handle(on.ListenFailed(address, port, why))
 
-    def oracle_said(self, alone: bool) -> None:  # noqa: FBT001
+    def oracle_answered(self, alone: bool) -> None:  # noqa: FBT001
         """Handle the oracle granting or revoking permission to continue alone."""
-        self.handle(on.OracleSaid(alone))
+        self.handle(on.OracleAnswered(alone))
         self.settle()
 
     def link_up(self, link: int) -> None:
@@ -239,7 +239,7 @@ class Server:
             do.Revalidate: self.requests.revalidate,
             do.Relay: self.requests.relay.forward,
             do.Revalidated: self.requests.relay.revalidated,
-            do.SessionsMoved: lambda e: self.service.moved_away(e.sessions),
+            do.SessionsMoved: lambda e: self.service.close_moved_sessions(e.sessions),
             do.SyncDone: self.requests.relay.sync_done,
             do.Serve: self._serve,
             do.ServeReadOnly: lambda _: self.service.start(read_only=True),
@@ -264,8 +264,8 @@ class Server:
     def publish_txn_ranges(self) -> None:
         """Publish the batched events about proposed, logged and committed zxids."""
         if self.txn_ranges.waiting:
-            for gathered in self.txn_ranges.take():
-                self.env.publish(gathered)
+            for txn_range in self.txn_ranges.take():
+                self.env.publish(txn_range)
 
     def _publish(self, published: Note) -> None:
         """Publish an event after any pending events about earlier writes."""
@@ -287,16 +287,16 @@ class Server:
         service = self.service
         entries = [entry for _, entry in effect.proposals]
         now_ms = self.env.now_ms()
-        leads = self.peer.state is LEADING
+        is_leader = self.peer.state is LEADING
         applied = service.deliver(entries, now_ms)
         if service.serving:  # not while we catch up
             took_ms = self.env.now_ms() - now_ms
-            self.write_times.applied(entries, took_ms, leads=leads)
+            self.write_times.applied(entries, took_ms, is_leader=is_leader)
         first, last = first_in(effect.proposals), last_in(effect.proposals)
         self.txn_ranges.committed.add(first, last, len(applied))
         if service.state.tree.digest.mismatches:
             self._report_mismatches()
-        if leads:
+        if is_leader:
             self.requests.delivered(last, applied)
 
     def _report_mismatches(self) -> None:

@@ -3,7 +3,7 @@
 from contextlib import suppress
 from math import isfinite
 
-from node.broadcast.history import WINDOW
+from node.broadcast.history import COMMIT_LOG_COUNT
 from node.broadcast.limits import Limits
 from node.clients.cleaner import CleanerLimits
 from node.clients.state import ClientSettings
@@ -73,9 +73,9 @@ def config_warnings(config: Config) -> tuple[str, ...]:
 def member(config: Config) -> Member:
     """Return the peer's membership, limits and timeouts."""
     election_timeouts = ElectionTimeouts(
-        config.number("quorumlab.finalizeWaitMs", 200, least=0),
-        config.number("fastleader.minNotificationInterval", 200, least=1),
-        config.number("fastleader.maxNotificationInterval", 60_000, least=1),
+        config.number("quorumlab.finalizeWaitMs", 200, minimum=0),
+        config.number("fastleader.minNotificationInterval", 200, minimum=1),
+        config.number("fastleader.maxNotificationInterval", 60_000, minimum=1),
     )
     limits = Limits(
         config.tick_ms, max(config.init_limit, 1), max(config.sync_limit, 1)
@@ -83,7 +83,7 @@ def member(config: Config) -> Member:
     read_only_after_ms = 0
     if config.servers and config.flag("readonlymode.enabled"):
         read_only_after_ms = max(READ_ONLY_MIN_MS, config.tick_ms)
-    spread_ms = config.number("observer.reconnectDelayMs", 0, least=0)
+    spread_ms = config.number("observer.reconnectDelayMs", 0, minimum=0)
     return Member(
         membership(config), limits, election_timeouts, read_only_after_ms, spread_ms
     )
@@ -122,7 +122,7 @@ def port(config: Config, key: str, default: int) -> int:
 
 def commit_log_count(config: Config) -> int:
     """Return how many committed transactions are kept in memory for DIFF syncs."""
-    return config.number("commitLogCount", WINDOW, least=1)
+    return config.number("commitLogCount", COMMIT_LOG_COUNT, minimum=1)
 
 
 def snapshot_size_factor(config: Config) -> float:
@@ -143,11 +143,11 @@ def client_settings(config: Config) -> ClientSettings:
         config.min_session_ms,
         config.max_session_ms,
         max(config.max_client_cnxns, 0),  # negative means no limit, as in Java
-        config.number("globalOutstandingLimit", 1000, least=0),
+        config.number("globalOutstandingLimit", 1000, minimum=0),
         CleanerLimits(
-            config.number("znode.container.checkIntervalMs", 60_000, least=1),
-            config.number("znode.container.maxPerMinute", 10_000, least=1),
-            config.number("znode.container.maxNeverUsedIntervalMs", 0, least=0),
+            config.number("znode.container.checkIntervalMs", 60_000, minimum=1),
+            config.number("znode.container.maxPerMinute", 10_000, minimum=1),
+            config.number("znode.container.maxNeverUsedIntervalMs", 0, minimum=0),
             ttl_nodes=_extended_types(config),
         ),
         config.flag("standaloneEnabled", default=True),
@@ -155,9 +155,9 @@ def client_settings(config: Config) -> ClientSettings:
         config.flag("localSessionsEnabled") and bool(config.servers),  # as in Java
         config.flag("localSessionsUpgradingEnabled"),
         _throttle(config),
-        config.number("request_throttle_max_requests", 0, least=0),
+        config.number("request_throttle_max_requests", 0, minimum=0),
         config.extra.get("leaderServes", "yes") != "no",
-        config.number("maxCnxns", 0, least=0),
+        config.number("maxCnxns", 0, minimum=0),
         auth_settings(config),
         acl_rules(config),
         audit_user(config),
@@ -169,15 +169,15 @@ def client_settings(config: Config) -> ClientSettings:
 def _throttle(config: Config) -> ThrottleLimits:
     """Return the rate limits for handshakes."""
     key = "connection_throttle_"
-    local = config.number(f"{key}local_session_weight", 1, least=1)
+    local = config.number(f"{key}local_session_weight", 1, minimum=1)
     return ThrottleLimits(
-        config.number(f"{key}tokens", 0, least=0),
-        config.number(f"{key}fill_time", 1, least=1),
-        config.number(f"{key}fill_count", 1, least=1),
+        config.number(f"{key}tokens", 0, minimum=0),
+        config.number(f"{key}fill_time", 1, minimum=1),
+        config.number(f"{key}fill_count", 1, minimum=1),
         config.flag(f"{key}weight_enabled"),
-        config.number(f"{key}global_session_weight", max(local, 3), least=local),
+        config.number(f"{key}global_session_weight", max(local, 3), minimum=local),
         local,
-        config.number(f"{key}renew_session_weight", max(local, 2), least=local),
+        config.number(f"{key}renew_session_weight", max(local, 2), minimum=local),
     )
 
 

@@ -12,10 +12,10 @@ from typing import Any
 from node.effects import Note, note
 from node.events import TxnsCommitted, TxnsLogged, TxnsProposed
 
-GATHER_MS = 20  # how long writes are gathered when there are many
-UNBATCHED_MAX = 10  # this many publications per window need no batching
+GATHER_WRITES_MS = 20  # how long writes are gathered when there are many
+UNBATCHED_EVENTS_MAX = 10  # this many publications per window need no batching
 WINDOW_MS = 100
-DESCRIBED_MAX = 8  # a larger batch is published without its contents
+DESCRIBED_TXNS_MAX = 8  # a larger batch is published without its contents
 
 
 class TxnRange:
@@ -51,7 +51,7 @@ class ProposedRange(TxnRange):
 
     def has_room(self, count: int) -> bool:
         """Return whether this many more transactions fit within the summary limit."""
-        return self.txns + count <= DESCRIBED_MAX
+        return self.txns + count <= DESCRIBED_TXNS_MAX
 
     def take(self) -> TxnsProposed:
         """Return the event for this range, and start a new one."""
@@ -79,7 +79,7 @@ class TxnRanges:
         if now_ms - self._window_ms >= WINDOW_MS:
             self._window_ms = now_ms
             self._published = 0
-        return self._published < UNBATCHED_MAX
+        return self._published < UNBATCHED_EVENTS_MAX
 
     @property
     def waiting(self) -> bool:

@@ -43,13 +43,13 @@ TIMEOUTS_MS = (1200, 2400, 6000)
 TURNS_PER_RECONFIG = 60  # of an operator's turns, on average
 VOTERS_MIN = 2
 SHARED_PATHS = tuple(f"/k{number}" for number in range(6))
-SIZES = (8, 8, 40, 40, 700)  # of data: some records must span sectors
+DATA_SIZES = (8, 8, 40, 40, 700)  # of data: some records must span sectors
 CONTAINER_PATHS = ("/box0", "/box1")
 TTL_PATHS = ("/ttl0", "/ttl1")
 TTLS_MS = (1, 200, 1500, 60_000)
 EPHEMERAL, CONTAINER, TTL = 1, 4, 5
 OPEN_ACL = (ACL(31, Id("world", "anyone")),)
-TRANSACTIONS = WRITES | {Op.RECONFIG}
+TXN_OPS = WRITES | {Op.RECONFIG}
 DOWN, CONNECTING, OPEN = "down", "connecting", "open"
 
 
@@ -108,7 +108,7 @@ class Client:
     def leave(self) -> None:
         """Disconnect cleanly, and stay disconnected until `reconnect` or `move`."""
         if self.state != DOWN:
-            self._end_connection(losing=False)
+            self._end_connection(drop_in_flight=False)
         self.stays_away = True
 
     def reconnect(self) -> None:
@@ -185,11 +185,11 @@ class Client:
     def disconnect(self) -> None:
         """Close the connection, possibly losing data in flight."""
         is_lossy = hasattr(self, "out") and self.rng.random() < 0.5
-        self._end_connection(losing=is_lossy)
+        self._end_connection(drop_in_flight=is_lossy)
 
-    def _end_connection(self, *, losing: bool) -> None:
+    def _end_connection(self, *, drop_in_flight: bool) -> None:
         if hasattr(self, "out"):
-            self.out.end(Closed("closed"), losing=losing)
+            self.out.end(Closed("closed"), drop_in_flight=drop_in_flight)
         self.lost()
 
     def abandon_session(self) -> None:
@@ -277,7 +277,7 @@ class Client:
             request = self.pending.popleft()
             checker = self.world.checker
             zxid = reply_zxid(body)
-            if xid == request.xid and request.op in TRANSACTIONS:
+            if xid == request.xid and request.op in TXN_OPS:
                 checker.writes.acked(self.session, self._as_write(request), zxid)
             err = self.reply_checker.answer(self.session, request, body)
             checker.writes.replied(
@@ -321,7 +321,7 @@ class Client:
     def _send_common_request(self) -> None:
         roll = self.rng.random()
         path = self.rng.choice(SHARED_PATHS)
-        data = b"%d" % self.rng.randint(0, 999) * (self.rng.choice(SIZES) // 3)
+        data = b"%d" % self.rng.randint(0, 999) * (self.rng.choice(DATA_SIZES) // 3)
         watch = self.rng.random() < 0.3
         if roll < 0.30:
             self.set(path, data)
@@ -437,7 +437,7 @@ class Client:
             self.xid, op, path, watch, data, history.acked_zxid, seen
         )
         self.pending.append(request)
-        if op in TRANSACTIONS:
+        if op in TXN_OPS:
             self.world.checker.writes.sent(self.session, self._as_write(request))
         self._send(self.xid, op, body)
 

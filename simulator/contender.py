@@ -65,11 +65,11 @@ class Contender(Client):
     def _handle_reply(self, request: PendingRequest, err: int, body: bytes) -> None:
         super()._handle_reply(request, err, body)
         if request.op == Op.GET_CHILDREN and err == Err.OK:
-            self._find_place([f"/{name}" for name in reply_children(body)])
+            self._find_queue_position([f"/{name}" for name in reply_children(body)])
         elif request.op == Op.DELETE and err in (Err.OK, Err.NO_NODE):
             self.step = Step.CREATE
 
-    def _find_place(self, paths: list[str]) -> None:
+    def _find_queue_position(self, paths: list[str]) -> None:
         queue = [path for path in paths if path.startswith(PREFIX)]
         queue.sort(key=lambda path: path[-SEQUENCE_DIGITS:])
         own_paths = [path for path in queue if path.startswith(self._own_prefix)]

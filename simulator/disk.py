@@ -78,7 +78,7 @@ class SimDisk:
         self.journaled: dict[str, File] = {}  # the names that a power cut leaves
         self.journal: list[dict[str, File]] = []  # the names after each change since
         self.failing_syncs = 0  # how many of the next syncs fail
-        self.synced_only: dict[str, bytes] = {}  # what a cut would at least leave
+        self.durable_files: dict[str, bytes] = {}  # what a cut would at least leave
 
     # --- the protocol -----------------------------------------------------------
 
@@ -155,7 +155,7 @@ class SimDisk:
         count = rng.randint(0, len(self.journal))
         self.files = dict(self.journal[count - 1] if count else self.journaled)
         self._sync_names()
-        self.synced_only = {
+        self.durable_files = {
             name: bytes(file.durable) for name, file in self.files.items()
         }
         for file in self.files.values():
@@ -171,11 +171,11 @@ class SimDisk:
 
     def repair(self) -> None:
         """Discard unsynced data that makes a log unreadable, as an operator would."""
-        for name, data in self.synced_only.items():
+        for name, data in self.durable_files.items():
             if name in self.files:
                 self.files[name].data = bytearray(data)
                 self.files[name].durable = bytearray(data)
-        self.synced_only = {}
+        self.durable_files = {}
 
     def _journal_names(self) -> None:
         self.journal.append(dict(self.files))

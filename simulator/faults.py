@@ -10,11 +10,11 @@ from functools import partial
 from random import Random
 from typing import NamedTuple
 
-from simulator.host import EIO, KILL, POWER, Host
+from simulator.host import FSYNC_FAILURE, KILL, POWER_CUT, Host
 from simulator.world import World
 
 # These are reported when the process dies, not when they are planned.
-CRASHES = (KILL, POWER, "ambush", EIO)
+CRASHES = (KILL, POWER_CUT, "ambush", FSYNC_FAILURE)
 
 TRIGGER_EVENTS = (  # events that can start a crash countdown
     "EpochAccepted",
@@ -112,11 +112,11 @@ class Faults:
         running = [victim for victim in dict.fromkeys(victims) if victim.up]
         for victim in running:
             victim.crash_countdown = rng.randint(0, 40)
-            victim.crash_how = how
+            victim.crash_mode = how
         return bool(running)
 
     def _set_crash_trigger(self, host: Host, rng: Random) -> bool:
-        crash_kind = rng.choice((KILL, POWER, POWER))
+        crash_kind = rng.choice((KILL, POWER_CUT, POWER_CUT))
         host.crash_trigger = rng.choice(TRIGGER_EVENTS), rng.randint(0, 10), crash_kind
         return True
 
@@ -134,8 +134,8 @@ class Faults:
         reverse = [(receiver, sender) for sender, receiver in pairs]
         cut = {"both": pairs + reverse, "out": pairs, "in": reverse}[direction]
         network = self.world.network
-        network.open_cut(cut)
-        self.world.later(rng.randint(300, 4000), network.close_cut, cut)
+        network.cut_links(cut)
+        self.world.later(rng.randint(300, 4000), network.restore_links, cut)
         return True
 
     def _inject_reset(self, host: Host, rng: Random) -> bool:
@@ -174,15 +174,15 @@ class Faults:
             return True
         pairs = [(client.number, host.sid), (host.sid, client.number)]
         cut = pairs if rng.random() < 0.5 else pairs[: rng.randint(1, 2)]
-        self.world.network.open_cut(cut)
+        self.world.network.cut_links(cut)
         later_ms = rng.randint(300, 4000)
-        self.world.later(later_ms, self.world.network.close_cut, cut)
+        self.world.later(later_ms, self.world.network.restore_links, cut)
         return True
 
 
 _INJECTORS: Mapping[str, Callable[[Faults, Host, Random], bool]] = {
     "kill": Faults._inject_kill,  # between two effects; its writes survive
-    "power": partial(Faults._inject_kill, how=POWER),  # unsynced writes may be lost
+    "power": partial(Faults._inject_kill, how=POWER_CUT),  # unsynced writes may be lost
     "ambush": Faults._set_crash_trigger,  # a crash soon after a certain event
     "partition": Faults._inject_partition,  # one way or both; partitions overlap
     "reset": Faults._inject_reset,  # a server's quorum connections break

@@ -20,8 +20,8 @@ from simulator.checkers.protocol import Checker
 from simulator.disk import SimDisk, SimWorker
 from simulator.network import NORMAL_DELAY_MS, Channel, Closed, Network
 
-KILL, POWER = "kill", "power"  # ways to crash; only a kill keeps the disk cache
-EIO = "fsync"
+KILL, POWER_CUT = "kill", "power"  # ways to crash; only a kill keeps the disk cache
+FSYNC_FAILURE = "fsync"
 Entry = tuple[int, Callable[..., None], tuple[object, ...]]  # incarnation, call, args
 
 
@@ -34,7 +34,7 @@ class Crashed(Exception):
     """Raised to crash a simulated server; `how` decides if unsynced data survives."""
 
     def __init__(self, how: str) -> None:
-        """`how` is the kind of crash: KILL, POWER or EIO."""
+        """`how` is the kind of crash: KILL, POWER_CUT or FSYNC_FAILURE."""
         super().__init__(how)
         self.how = how
 
@@ -72,7 +72,7 @@ class Host(ABC):
         self.slow_ms = NORMAL_DELAY_MS  # how much longer a disk job may take
         self.stalled_until_ms = 0  # no disk job ends before then
         self.crash_countdown = -1  # calls until the crash; -1 for none
-        self.crash_how = KILL
+        self.crash_mode = KILL
         self.crash_trigger: tuple[str, int, str] | None = None  # starts the countdown
         self.server: Server
         self.workers: tuple[SimWorker, ...] = ()
@@ -90,14 +90,14 @@ class Host(ABC):
         env = StoreEnvironment(
             snap_disk=self.disk,
             log_disk=self.disk,
-            syncer=self.workers[0],
-            snapper=self.workers[1],
+            sync_worker=self.workers[0],
+            snapshot_worker=self.workers[1],
             publish=owner.publish,
             fail=owner.disk_failed,
             logged=owner.logged,
             settle=owner.settle,
             now_ms=self.now_ms,
-            draw=lambda most: self.world.rng.randint(0, most),
+            draw=lambda maximum: self.world.rng.randint(0, maximum),
         )
         return Store(config, env)
 
@@ -117,7 +117,7 @@ class Host(ABC):
         self.crash_countdown = -1
         self.crash_trigger = None
         for worker in self.workers:
-            if worker.job is not None and how != EIO:
+            if worker.job is not None and how != FSYNC_FAILURE:
                 self._interrupt(worker, rng.randint(0, 6) if steps < 0 else steps)
         self.up = False
         self.inbox = None
@@ -167,12 +167,12 @@ class Host(ABC):
         if self.crash_countdown >= 0:
             self.crash_countdown -= 1
             if self.crash_countdown < 0:
-                raise Crashed(self.crash_how)
+                raise Crashed(self.crash_mode)
 
     def check_crash_trigger(self, event: object) -> None:
         """Arm the delayed crash if this is the event that it waits for."""
         if self.crash_trigger and type(event).__name__ == self.crash_trigger[0]:
-            _, self.crash_countdown, self.crash_how = self.crash_trigger
+            _, self.crash_countdown, self.crash_mode = self.crash_trigger
             self.crash_trigger = None
 
     # --- how its process is run ---------------------------------------------------

@@ -60,12 +60,12 @@ class Network:
         """Return whether the link from `sender` to `receiver` is cut."""
         return (sender, receiver) in self.cuts
 
-    def open_cut(self, pairs: Links) -> None:
+    def cut_links(self, pairs: Links) -> None:
         """Cut these one-way links; cuts may overlap."""
         self.cuts += Counter(pairs)
 
-    def close_cut(self, pairs: Links) -> None:
-        """Undo one `open_cut` of these links."""
+    def restore_links(self, pairs: Links) -> None:
+        """Undo one `cut_links` of these links."""
         self.cuts -= Counter(pairs)
 
     def hold(self, pairs: Links, from_type: str) -> None:
@@ -76,7 +76,7 @@ class Network:
         """Remove the holds on these links, so that the held packets arrive."""
         for pair in pairs:
             if self.holds.pop(pair, "begun") == "begun":
-                self.close_cut([pair])
+                self.restore_links([pair])
 
     def next_arrival(self, queue: deque[Any]) -> Any:
         """Pop the next delivery from a queue, possibly coalescing several writes."""
@@ -106,9 +106,9 @@ class Channel:
             delay_ms = after_ms + self.network.delay_ms()
             self.network.scheduler.later(delay_ms, self._arrive)
 
-    def end(self, item: Any, *, losing: bool, after_ms: int = 0) -> None:
+    def end(self, item: Any, *, drop_in_flight: bool, after_ms: int = 0) -> None:
         """Send a last item; if the link breaks, some items in flight are lost."""
-        if losing and self.queue:
+        if drop_in_flight and self.queue:
             for _ in range(self.network.rng.randint(0, len(self.queue))):
                 self.queue.pop()
         self.send(item, after_ms)

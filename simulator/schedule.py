@@ -24,7 +24,7 @@ FAULTS_MS = 7_500
 RECOVERY_MS = 30_000
 POLL_MS = 200
 CONTENDERS = 2
-Kinds = Iterable[str] | None
+FaultKinds = Iterable[str] | None
 
 
 class Result(NamedTuple):
@@ -44,7 +44,7 @@ class Result(NamedTuple):
 
 
 def play(
-    world: World, rng: Random, kinds: Kinds, drill: str = "", *, biased: bool
+    world: World, rng: Random, kinds: FaultKinds, drill: str = "", *, biased: bool
 ) -> Result:
     """Run a fault schedule in a world whose servers have not started yet.
 
@@ -53,11 +53,11 @@ def play(
     half of the schedules run drills with fewer other faults. A named `drill` is run
     repeatedly, without any other fault.
     """
-    bias = Random(f"steer {world.seed}") if biased and kinds is None else None
-    faults = Faults(world, _plan(world, rng, kinds, bias, drill))
+    bias_rng = Random(f"steer {world.seed}") if biased and kinds is None else None
+    faults = Faults(world, _plan(world, rng, kinds, bias_rng, drill))
     broken = ""
     try:
-        _run_with_faults(world, rng, rare_requests=bias is not None)
+        _run_with_faults(world, rng, rare_requests=bias_rng is not None)
         if kinds is None and not drill and not world.scenario.reconfiguring:
             _leave_bare_quorum(world)
         faults.heal()
@@ -85,16 +85,16 @@ def play(
 
 
 def _plan(
-    world: World, rng: Random, kinds: Kinds, bias: Random | None, drill: str
+    world: World, rng: Random, kinds: FaultKinds, bias_rng: Random | None, drill: str
 ) -> list[PlannedFault]:
     """Generate the random fault plan, and start any drills."""
     if drill:
         Drills(world, Random(f"drills {world.seed}"), drill)
         return []
     plan = [] if kinds == () else draw_plan(rng, FAULTS_MS, kinds or ())
-    if bias is not None and bias.random() < 0.5 and len(world.voters) > 1:
-        share = bias.choice((0.0, 0.1, 0.3))
-        plan = [fault for fault in plan if bias.random() < share]
+    if bias_rng is not None and bias_rng.random() < 0.5 and len(world.voters) > 1:
+        share = bias_rng.choice((0.0, 0.1, 0.3))
+        plan = [fault for fault in plan if bias_rng.random() < share]
         Drills(world, Random(f"drills {world.seed}"))
     return plan
 

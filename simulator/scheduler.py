@@ -13,18 +13,18 @@ class Scheduler:
 
     def __init__(self) -> None:
         self.now_us = 0
-        self.scheduled = 0  # callbacks so far; orders those that are due together
+        self.scheduled_count = 0  # callbacks so far; orders those that are due together
         self.queue: list[tuple[int, int, Callable[..., None], tuple[Any, ...]]] = []
 
     @property
     def steps(self) -> int:
         """The number of callbacks that have run."""
-        return self.scheduled - len(self.queue)
+        return self.scheduled_count - len(self.queue)
 
     def at(self, due_us: int, callback: Callable[..., None], *args: Any) -> None:
         """Schedule a callback; callbacks that are due together keep their order."""
-        self.scheduled += 1
-        heapq.heappush(self.queue, (due_us, self.scheduled, callback, args))
+        self.scheduled_count += 1
+        heapq.heappush(self.queue, (due_us, self.scheduled_count, callback, args))
 
     def later(self, after_ms: int, callback: Callable[..., None], *args: Any) -> None:
         """Schedule a callback after a delay."""

@@ -22,7 +22,7 @@ WatchEvent = tuple[int, str]  # its type and its path
 NOW_MS = 1_700_000_000_000  # the clock stands still: all writes share one millisecond
 
 
-class Written(NamedTuple):
+class WriteResult(NamedTuple):
     """The result of a write; a multi has one error code and path per operation."""
 
     server: "SingleServer"  # as it is afterwards
@@ -40,7 +40,7 @@ class SingleServer:
         for entry in log:
             apply(self._tree, entry)
 
-    def write(self, session: int, op: int, body: bytes) -> Written:
+    def write(self, session: int, op: int, body: bytes) -> WriteResult:
         """Prepare and apply a write or a session close; return the new state."""
         request = Request(session, 0, op, body, (), None)
         zxid = make_zxid(1, len(self.log) + 1)
@@ -51,7 +51,7 @@ class SingleServer:
         results = [applied] if applied.results is None else applied.results
         errors = tuple(result.err for result in results)
         paths = tuple(result.path for result in results)
-        return Written(server, errors, paths, applied.triggers)
+        return WriteResult(server, errors, paths, applied.triggers)
 
     def read(self, op: int, body: bytes) -> tuple[int, bytes, frozenset[Watch]]:
         """Return a read's error code, its reply's body, and the watch that it set."""

@@ -15,10 +15,10 @@ from node.groups import Groups, read_groups
 from node.storage.disk import StorageError
 from node.wire.notification import PeerState
 from simulator.checkers.protocol import Checker
-from simulator.checkers.spec import Grouping
+from simulator.checkers.spec import VoterGroups
 from simulator.checkers.violation import Violation
 from simulator.clients import Client
-from simulator.host import EIO, KILL, Crashed, Host, server_spec
+from simulator.host import FSYNC_FAILURE, KILL, Crashed, Host, server_spec
 from simulator.network import Network
 from simulator.scheduler import US_PER_MS, Scheduler
 
@@ -36,7 +36,7 @@ class Scenario(NamedTuple):
     purging: bool = False  # whether each server removes old files when it starts
     expiring: bool = False  # whether there are containers and TTL nodes
     reconfiguring: bool = False  # whether the last two voters are to join first
-    groups: Grouping = ()  # of voters, for hierarchical quorums
+    groups: VoterGroups = ()  # of voters, for hierarchical quorums
     relaying: bool = False  # whether followers serve observers
 
     @classmethod
@@ -114,9 +114,9 @@ class World:
         except OSError as error:
             if error.errno == ENOSPC:
                 raise
-            self.crash_and_restart(host, EIO)
+            self.crash_and_restart(host, FSYNC_FAILURE)
         except StorageError as error:
-            if not host.disk.synced_only:
+            if not host.disk.durable_files:
                 raise Violation(
                     f"n{host.sid} refuses its synced disk: {error}"
                 ) from error
@@ -188,8 +188,8 @@ def _config(sid: int, scenario: Scenario) -> Config:
     servers = {}
     for number in _sids(scenario):
         role = "participant" if number <= scenario.voters else "observer"
-        joins = scenario.reconfiguring and number > scenario.voters - JOINERS
-        if not joins or number == sid:
+        is_joiner = scenario.reconfiguring and number > scenario.voters - JOINERS
+        if not is_joiner or number == sid:
             servers[number] = server_spec(number, role)
     extra = {
         "preAllocSize": "8",
@@ -225,7 +225,7 @@ def _config(sid: int, scenario: Scenario) -> Config:
         peer_type=servers[sid].role,
         listen_on_all_ips=False,
         extra=extra,
-        places={},
+        key_locations={},
         warnings=(),
         groups=_groups(scenario),
     )

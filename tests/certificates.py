@@ -55,8 +55,10 @@ class Identity(NamedTuple):
 class Authority:
     """A certificate authority; its own certificate goes into trust stores."""
 
-    def __init__(self, name: str = "the tests", by: "Authority | None" = None) -> None:
-        self.identity = _signed(name, by.identity if by else None, is_ca=True)
+    def __init__(
+        self, name: str = "the tests", issuer: "Authority | None" = None
+    ) -> None:
+        self.identity = _signed(name, issuer.identity if issuer else None, is_ca=True)
 
     def sign_name_only(self, name: str) -> Identity:
         """Issue a certificate for this host's name, without its IP address."""
@@ -73,7 +75,7 @@ class Authority:
 
 def _signed(
     name: str,
-    by: Identity | None,
+    issuer: Identity | None,
     *,
     days: int = 2,
     hosts: bool = True,
@@ -94,7 +96,7 @@ def _signed(
     ]
     if not address:
         alt_names.pop()
-    signer = by.key if by else key
+    signer = issuer.key if issuer else key
     # Python 3.13 and newer believe no certificate without these three.
     unused = (
         *("content_commitment", "key_encipherment", "data_encipherment"),
@@ -106,12 +108,12 @@ def _signed(
         crl_sign=is_ca,
         **dict.fromkeys(unused, False),
     )
-    whose = x509.SubjectKeyIdentifier.from_public_key(key.public_key())
+    key_identifier = x509.SubjectKeyIdentifier.from_public_key(key.public_key())
     signed_by = x509.AuthorityKeyIdentifier.from_issuer_public_key(signer.public_key())
     builder = (
         x509.CertificateBuilder()
         .subject_name(subject)
-        .issuer_name(by.certificate.subject if by else subject)
+        .issuer_name(issuer.certificate.subject if issuer else subject)
         .public_key(key.public_key())
         .serial_number(x509.random_serial_number())
         .not_valid_before(now - 10 * DAY)
@@ -119,7 +121,7 @@ def _signed(
         .add_extension(x509.BasicConstraints(ca=is_ca, path_length=None), True)
         .add_extension(x509.SubjectAlternativeName(alt_names), False)
         .add_extension(usage, True)
-        .add_extension(whose, False)
+        .add_extension(key_identifier, False)
         .add_extension(signed_by, False)
     )
     certificate = builder.sign(signer, hashes.SHA256())

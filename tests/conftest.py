@@ -37,7 +37,7 @@ def _systemd_missing() -> str:
     return "" if which("systemd-analyze") else "systemd-analyze is not installed"
 
 
-_NEEDS: dict[str, tuple[str, Callable[[], str]]] = {
+_REQUIREMENTS: dict[str, tuple[str, Callable[[], str]]] = {
     "docker": ("docker", cache(engine.missing)),
     "compose": ("compose", cache(engine.compose_missing)),
     "interop": ("java", cache(java.missing)),
@@ -92,7 +92,7 @@ def pytest_collection_finish() -> None:
 
 def pytest_runtest_setup(item: pytest.Item) -> None:
     """Skip a test whose tools are missing, or fail it if CI requires them."""
-    for marker, (name, missing) in _NEEDS.items():
+    for marker, (name, missing) in _REQUIREMENTS.items():
         if item.get_closest_marker(marker) is None:
             continue
         if missing_tool := missing():

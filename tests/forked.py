@@ -16,8 +16,13 @@ ROOT = Path(__file__).resolve().parents[1]
 _STREAMS = ("stdin", "stdout", "stderr")
 if sys.platform == "linux":
     _context = multiprocessing.get_context("forkserver")
-    _used = ("lifecycle.up", "lifecycle.down", "lifecycle.change", "reports.status")
-    _modules = [f"labctl.{name}" for name in ("cli.run", *_used)]
+    _preloaded = (
+        "lifecycle.up",
+        "lifecycle.down",
+        "lifecycle.change",
+        "reports.status",
+    )
+    _modules = [f"labctl.{name}" for name in ("cli.run", *_preloaded)]
     _context.set_forkserver_preload([__name__, "psutil", *_modules])
 
 

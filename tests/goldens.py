@@ -3,12 +3,12 @@
 import os
 from pathlib import Path
 
-REWRITE = "QUORUMLAB_REWRITE"
+REWRITE_VARIABLE = "QUORUMLAB_REWRITE"
 
 
 def rewriting() -> bool:
     """Whether pytest was started with `--rewrite`."""
-    return bool(os.environ.get(REWRITE))
+    return bool(os.environ.get(REWRITE_VARIABLE))
 
 
 def approve(path: Path, text: str) -> None:

@@ -3,7 +3,7 @@
 `QUORUMLAB_SAMPLE` holds any text; CI gives the commit, so that the same commit draws
 the same sample.  The files take turns, a third of them in each sample, so that CI ends
 within 30 minutes on a slow machine.  One test of each is kept, and torture tests run a
-tenth of their repetitions.  The files in `WHOLE` are not sampled.
+tenth of their repetitions.  The files in `ALWAYS_RUN` are not sampled.
 """
 
 import os
@@ -18,8 +18,8 @@ import pytest
 
 Thing = TypeVar("Thing")
 SEED = os.environ.get("QUORUMLAB_SAMPLE", "")
-LONG = ("stories", "torture")
-WHOLE = (
+SLOW_MARKERS = ("stories", "torture")
+ALWAYS_RUN = (
     "docs/test_examples.py",
     "docs/test_transcripts.py",
     "e2e/test_installed.py",
@@ -31,12 +31,12 @@ WHOLE = (
     "unit/labctl/test_sim.py",
 )
 # Each of these builds the browser lab, which tests/browser covers.
-NEVER = "docs/test_real_examples.py::test_site_is_"
+NEVER_SAMPLED = "docs/test_real_examples.py::test_site_is_"
 
 
-def times(whole: int) -> int:
-    """Return a repetition count: `whole`, or a tenth of it when sampling."""
-    return max(2, whole // 10) if SEED else whole
+def times(full_count: int) -> int:
+    """Return a repetition count: `full_count`, or a tenth of it when sampling."""
+    return max(2, full_count // 10) if SEED else full_count
 
 
 def some(resources: Sequence[Thing]) -> Sequence[Thing]:
@@ -56,18 +56,18 @@ def left_out(items: Iterable[pytest.Item]) -> set[pytest.Item]:
     files: dict[tuple[Path, str], list[pytest.Item]] = defaultdict(list)
     out = set()
     for item in items:
-        if NEVER in item.nodeid:
+        if NEVER_SAMPLED in item.nodeid:
             out.add(item)
             continue
-        for marker in LONG:
+        for marker in SLOW_MARKERS:
             if item.get_closest_marker(marker):
                 files[item.path, marker].append(item)
-    for marker in LONG:
+    for marker in SLOW_MARKERS:
         paths = sorted(path for path, kind in files if kind == marker)
-        sampled = [path for path in paths if not path.as_posix().endswith(WHOLE)]
-        drawn = Random(SEED).sample(sampled, ceil(len(sampled) / 3))
+        sampled = [path for path in paths if not path.as_posix().endswith(ALWAYS_RUN)]
+        chosen = Random(SEED).sample(sampled, ceil(len(sampled) / 3))
         for path in sampled:
             tests = files[path, marker]
             kept = {Random(f"{SEED} {path.name}").choice(tests)}
-            out |= set(tests) - kept if path in drawn else set(tests)
+            out |= set(tests) - kept if path in chosen else set(tests)
     return out

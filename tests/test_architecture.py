@@ -30,7 +30,7 @@ def modules(root: Path) -> dict[str, Path]:
     return graph
 
 
-def imported(path: Path, known: dict[str, Path]) -> Iterator[str]:
+def imported_modules(path: Path, known: dict[str, Path]) -> Iterator[str]:
     """Yield the modules that a file imports anywhere: in functions, in `if` blocks."""
     for node in ast.walk(ast.parse(path.read_text(), str(path))):
         if isinstance(node, ast.Import):
@@ -46,7 +46,9 @@ def imported(path: Path, known: dict[str, Path]) -> Iterator[str]:
 def import_cycles(root: Path) -> list[list[str]]:
     """Return every import cycle, as a strongly connected component (Tarjan)."""
     files = modules(root)
-    graph = {name: sorted(set(imported(path, files))) for name, path in files.items()}
+    graph = {
+        name: sorted(set(imported_modules(path, files))) for name, path in files.items()
+    }
     number: dict[str, int] = {}
     low: dict[str, int] = {}
     stack: list[str] = []

@@ -15,8 +15,8 @@ def folders_in_git(folder: str) -> set[str]:
         ["git", "ls-files", folder or "."],
         cwd=ROOT, check=True, capture_output=True, text=True,
     ).stdout.split()  # fmt: skip
-    inside = [Path(name).relative_to(folder).parts for name in tracked_files]
-    return {parts[0] for parts in inside if len(parts) > 1 and parts[0][0] != "."}
+    path_parts = [Path(name).relative_to(folder).parts for name in tracked_files]
+    return {parts[0] for parts in path_parts if len(parts) > 1 and parts[0][0] != "."}
 
 
 def folders_in_readme(readme: str) -> set[str]:

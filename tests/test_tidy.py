@@ -14,7 +14,7 @@ FILES = sorted(path for top in FOLDERS for path in (ROOT / top).rglob("*.py"))
 
 FUNCTION_LINES_MAX = 60
 COLUMNS_MAX = 88
-REMINDERS = tuple(
+REMINDER_MARKERS = tuple(
     first + rest for first, rest in (("TO", "DO"), ("FIX", "ME"), ("XX", "X"))
 )
 
@@ -40,7 +40,7 @@ def functions(path: Path) -> Iterator[Function]:
             yield node
 
 
-def public(path: Path) -> Iterator[ast.Module | ast.ClassDef | Function]:
+def public_definitions(path: Path) -> Iterator[ast.Module | ast.ClassDef | Function]:
     """Yield the module and its public classes, functions and methods."""
     yield tree(path)
     for found in tree(path).body:
@@ -90,7 +90,7 @@ def test_no_function_exceeds_the_line_limit():
 def test_no_todo_markers_remain():
     def rule(path: Path) -> Iterator[str]:
         text = path.read_text()
-        yield from (word for word in REMINDERS if word in text)
+        yield from (word for word in REMINDER_MARKERS if word in text)
 
     assert violations(rule, FILES) == []
 
@@ -121,7 +121,7 @@ def test_shipped_code_does_not_call_print():
 
 def test_public_definitions_have_docstrings():
     def rule(path: Path) -> Iterator[str]:
-        for node in public(path) if path.read_text() else ():
+        for node in public_definitions(path) if path.read_text() else ():
             text = ast.get_docstring(node)
             name = getattr(node, "name", "the module")
             if not text:

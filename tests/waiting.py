@@ -5,7 +5,9 @@ from collections.abc import Callable
 from typing import TypeVar
 
 T = TypeVar("T")
-LONG_S = 120.0  # the end of hope on any machine, no measure of how long it may take
+WAIT_LIMIT_S = (
+    120.0  # the end of hope on any machine, no measure of how long it may take
+)
 _PAUSE_S = 0.02
 
 
@@ -13,7 +15,7 @@ def wait_for(
     probe: Callable[[], T],
     description: str,
     seen: Callable[[], object] | None = None,
-    within_s: float = LONG_S,
+    within_s: float = WAIT_LIMIT_S,
 ) -> T:
     """Poll until `probe` returns a truthy value, and return it.
 

@@ -19,7 +19,7 @@ from labctl.shipped import python
 from labctl.system.processes.spawn import spawn
 
 KEY_BYTES = 32
-_EXIT_S = 10
+_EXIT_TIMEOUT_S = 10
 
 
 class Host:
@@ -56,7 +56,7 @@ class Host:
 @cache
 def _start_shared_host() -> Host:
     host = Host("process", cwd="/")
-    atexit.register(host.close, _EXIT_S)
+    atexit.register(host.close, _EXIT_TIMEOUT_S)
     return host
 
 

@@ -8,7 +8,7 @@ from labctl.console.results import Output
 from labctl.errors import USAGE, LabError
 
 # A container's events reach the lab a moment after the client has felt the fault.
-REPORT_S = 2.0
+REPORT_TIMEOUT_S = 2.0
 
 
 class Selection(TypedDict, total=False):
@@ -74,7 +74,7 @@ class Fault:
     def __exit__(self, error_type: type[BaseException] | None, *_: object) -> None:
         try:
             if error_type is None:
-                self.wait(REPORT_S)
+                self.wait(REPORT_TIMEOUT_S)
         finally:
             self.reported = True
             self.heal()
@@ -86,7 +86,7 @@ class Fault:
 def warn_of_unfired(faults: Iterable[Fault]) -> None:
     """Warn about each fault that never fired, unless that was reported already."""
     for fault in faults:
-        if not fault.reported and not fault.fires_within(REPORT_S):
+        if not fault.reported and not fault.fires_within(REPORT_TIMEOUT_S):
             warnings.warn(_never_fired(fault), stacklevel=3)
 
 

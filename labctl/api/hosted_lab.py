@@ -33,8 +33,8 @@ from node.fault_events import ClientWrote
 
 TIMELINE_MAX = 200  # lines
 _PORT_BLOCKS = range(10_000, 20_000, 400)  # each has room for four families of ports
-_BUSY_S = 10  # how long a removal waits for a running command
-_HINTS = frozenset(  # not printed: they suggest command lines
+_BUSY_TIMEOUT_S = 10  # how long a removal waits for a running command
+_HINT_KEYS = frozenset(  # not printed: they suggest command lines
     "next.start next.start-all next.resume next.break next.no-leader next.heal"
     " fault.active fault.ends fault.spends".split()
 )
@@ -44,7 +44,7 @@ class HostedLab:
     """One lab of the API, from `prepare` until `remove`."""
 
     def __init__(self, name: str) -> None:
-        self.caller = Caller(name, hidden_keys=_HINTS)
+        self.caller = Caller(name, hidden_keys=_HINT_KEYS)
         self.folder = lab_folder(name)
         self.language = ""
         self.encoding = ""  # of the stream on which the owner may print the output
@@ -100,8 +100,8 @@ class HostedLab:
         with self.resources:
             if not self.caller.sandbox and (self.folder / "lab.json").exists():
                 lab = self.lab
-                lab.ending.touch()  # a running command gives up
-                self.lock.acquire(timeout=_BUSY_S)
+                lab.down_marker.touch()  # a running command gives up
+                self.lock.acquire(timeout=_BUSY_TIMEOUT_S)
                 stop_all(self.folder)
                 kill_nodes(lab, lab.topology.sids)
                 lab.remove()

@@ -78,7 +78,7 @@ class Lab:
         finally:
             host, self._host = self._host, None
             if host is not None:
-                self._leave(host)
+                self._release_host(host)
 
     def __enter__(self) -> Self:
         return self.open()
@@ -240,7 +240,7 @@ class Lab:
         up = _command_line("up", (), {"yes": True, **self._options})
         self._execute(self._request("prepare", up, self._settings, language, encoding))
 
-    def _leave(self, host: Host) -> None:
+    def _release_host(self, host: Host) -> None:
         host.close(timeout_s=60)  # it removes its labs
 
     def _echo(self, text: str) -> None:

@@ -15,7 +15,7 @@ from pathlib import Path
 from labctl.browser import editor, nodejs, pyodide
 from labctl.browser.chapters import chapters
 from labctl.browser.levels import level_map
-from labctl.browser.tour import STORIES, openings, recorded
+from labctl.browser.tour import STORIES, preview_scenes, recorded
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.load import load
 from labctl.code.check import TRACKS
@@ -35,8 +35,8 @@ _LIBRARIES = {  # module: distribution
     "segno": "segno",
     "yaml": "PyYAML",
 }
-_UNUSED = shutil.ignore_patterns(".*", "__pycache__", "*.so", "*.pyd", "bundled")
-_BUNDLES = "quorumlab-????????????.bin"
+_IGNORE_UNUSED = shutil.ignore_patterns(".*", "__pycache__", "*.so", "*.pyd", "bundled")
+_BUNDLE_GLOB = "quorumlab-????????????.bin"
 
 
 def bundle(runtime: Path | None, exercises: Path | None, console: Console) -> bytes:
@@ -50,7 +50,7 @@ def bundle(runtime: Path | None, exercises: Path | None, console: Console) -> by
     with tempfile.TemporaryDirectory() as scratch:
         app = Path(scratch)
         for name, folder in _folders(exercises).items():
-            shutil.copytree(folder, app / name, ignore=_UNUSED)
+            shutil.copytree(folder, app / name, ignore=_IGNORE_UNUSED)
         (app / "contents.json").write_text(json.dumps(contents), encoding="utf-8")
         (app / "editor.json").write_text(json.dumps(code_editor), encoding="utf-8")
         (app / "runtime").mkdir()
@@ -92,7 +92,7 @@ def single_file(bundle_bytes: bytes, lang: str) -> bytes:
 
 def check_target(folder: Path) -> None:
     """Refuse an output folder whose index page was not written by labctl."""
-    if (folder / "index.html").exists() and not any(folder.glob(_BUNDLES)):
+    if (folder / "index.html").exists() and not any(folder.glob(_BUNDLE_GLOB)):
         raise LabError.of("site.taken", CONFLICT, path=folder / "index.html")
 
 
@@ -102,7 +102,7 @@ def write(files: dict[str, bytes], folder: Path) -> None:
         folder.mkdir(parents=True, exist_ok=True)
         for name, content in files.items():
             (folder / name).write_bytes(content)
-        for old in folder.glob(_BUNDLES) if "offline.js" in files else ():
+        for old in folder.glob(_BUNDLE_GLOB) if "offline.js" in files else ():
             if old.name not in files:
                 old.unlink()
 
@@ -115,7 +115,7 @@ def _page(bundle_name: str, bundle_bytes: bytes, lang: str) -> str:
         "stories": stories,
         "tracks": list(TRACKS),
         "chapters": contents.pop("levels"),
-        "openings": openings(stories),
+        "openings": preview_scenes(stories),
         "contents": contents,
         "bundle": bundle_name,
         "worker": read("workers/worker.js"),

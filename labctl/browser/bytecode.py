@@ -15,7 +15,7 @@ from pathlib import Path
 from py_compile import PycInvalidationMode
 from zipfile import ZipFile
 
-_UNCHECKED = MAGIC_NUMBER + (1).to_bytes(12, "little")  # a .pyc's header: PEP 552
+_PYC_HEADER = MAGIC_NUMBER + (1).to_bytes(12, "little")  # a .pyc's header: PEP 552
 
 
 def precompile(app: Path) -> None:
@@ -37,6 +37,6 @@ def precompile(app: Path) -> None:
         for name, source in sources.items():
             if name in loaded:
                 code = compile(source, name, "exec", optimize=2)
-                archive.writestr(f"{name}c", _UNCHECKED + marshal.dumps(code))
+                archive.writestr(f"{name}c", _PYC_HEADER + marshal.dumps(code))
             else:
                 archive.writestr(name, source)

@@ -37,13 +37,13 @@ def card(lang: str, sids: tuple[int, ...]) -> dict[str, Any] | None:
         "step": exercise.steps.index(step) + 1,
         "steps": len(exercise.steps),
         "text": step.say.render(lang, params),
-        "first": ["labctl ex look"] if step.exhibits else [],
+        "first": ["labctl ex look"] if step.is_exhibit else [],
         "questions": [
             {
                 "ask": question.ask.render(lang, params),
                 "words": ["ex", "predict", "--question", question.id],
                 "options": [name.render(lang, params) for name in question.names],
-                "choices": _choices(question, step.brings_up or sids),
+                "choices": _choices(question, step.started_sids or sids),
                 "answer": _shown_answer(question, predictions.get(question.id), lang),
             }
             for question in step.questions

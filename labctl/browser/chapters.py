@@ -26,10 +26,10 @@ COURSE = SHIPPED / "docs" / "course"
 CARD_CELLS = 620  # of text on one card; a single paragraph or table may exceed it
 _BUTTON_CELLS = 70  # a button takes the room of this much text
 _CHAPTER = re.compile(r"(\d\d)-[\w-]+(?:\.zh)?\.md(?:#.*)?")
-_SESSION = re.compile(
+_CONSOLE_BLOCK = re.compile(
     r'<pre><code class="language-console">(.*?)</code></pre>', re.DOTALL
 )
-_INLINE = re.compile(r"(?<!<pre>)<code>(labctl [^<]+)</code>")
+_INLINE_COMMAND = re.compile(r"(?<!<pre>)<code>(labctl [^<]+)</code>")
 _PLACEHOLDER = re.compile(r"\b(N|ID|NAME|FILE|FOLDER|VERB|TERM|WORD)\b|…")
 _NAVIGATION = re.compile(r"^\*\[(简体中文|English)\].*", re.MULTILINE)
 _TERMINAL_ONLY = re.compile(r"<!-- terminal -->.*?<!-- /terminal -->", re.DOTALL)
@@ -48,7 +48,7 @@ def chapter(path: Path) -> dict[str, Any]:
     body = _TERMINAL_ONLY.sub("", _NAVIGATION.sub("", body))
     cards = []
     for heading, blocks in _sections(body):
-        markup = [_interactive(block, path.parent) for block in blocks]
+        markup = [_make_interactive(block, path.parent) for block in blocks]
         cards += [{"heading": heading, "html": html} for html in _fill_cards(markup)]
     return {"title": title.lstrip("# "), "cards": cards}
 
@@ -86,8 +86,8 @@ def _fill_cards(blocks: list[str]) -> list[str]:
     """Split a section's blocks into cards; a colon ties a block to the next."""
     cards: list[str] = []
     for block in blocks:
-        introduced = cards and _plain(cards[-1]).rstrip().endswith((":", "："))
-        if cards and (introduced or _size(cards[-1] + block) <= CARD_CELLS):
+        has_introduction = cards and _plain(cards[-1]).rstrip().endswith((":", "："))
+        if cards and (has_introduction or _size(cards[-1] + block) <= CARD_CELLS):
             cards[-1] += block
         else:
             cards.append(block)
@@ -103,13 +103,13 @@ def _size(html: str) -> int:
     return cell_len(_plain(html)) + html.count('class="run"') * _BUTTON_CELLS + pictures
 
 
-def _interactive(html: str, folder: Path) -> str:
-    html = _INLINE.sub(_inline, html)
-    html = _SESSION.sub(_session, html)
+def _make_interactive(html: str, folder: Path) -> str:
+    html = _INLINE_COMMAND.sub(_inline, html)
+    html = _CONSOLE_BLOCK.sub(_session, html)
     html = _CHOICES.sub(_choices, html)
     html = re.sub(r'<a href="([^"]*)"[^>]*>(.*?)</a>', _link, html)
     return re.sub(
-        r'(?<=<img src=")[^"]+', lambda name: _embedded(folder / name[0]), html
+        r'(?<=<img src=")[^"]+', lambda name: _data_url(folder / name[0]), html
     )
 
 
@@ -150,6 +150,6 @@ def _link(link: re.Match[str]) -> str:
     return link[0] if link[1].startswith("https://") else link[2]
 
 
-def _embedded(picture: Path) -> str:
+def _data_url(picture: Path) -> str:
     kind, _ = mimetypes.guess_type(picture)
     return f"data:{kind};base64,{base64.b64encode(picture.read_bytes()).decode()}"

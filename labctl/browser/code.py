@@ -30,8 +30,8 @@ def answer(request: Json, box: Sandbox) -> Json | None:
     track = request["track"]
     exercise = exercise_of(track)
     with box.entered():
-        is_begun = exercise in attempt.begun()
-    if is_begun:  # make it the current one
+        has_attempt = exercise in attempt.stored_attempts()
+    if has_attempt:  # make it the current one
         box.run(["ex", "start", exercise], mute=True)
     result: Json = {"exercise": exercise}
     if request["action"] == "check":
@@ -41,8 +41,8 @@ def answer(request: Json, box: Sandbox) -> Json | None:
             name: [TRACKS[name].starter(lang) for lang in LANGUAGES] for name in TRACKS
         }
     with box.entered():
-        result["step"] = _current_step() if is_begun else None
-        result["attempts"] = _packed(attempt.classroom(), box.home.parent)
+        result["step"] = _current_step() if has_attempt else None
+        result["attempts"] = _packed_files(attempt.classroom(), box.home.parent)
     return result
 
 
@@ -57,8 +57,8 @@ def _check(track: str, code: str, box: Sandbox) -> Json:
     """Check the editor's code, and replay a failing run in the browser's lab."""
     source = Source(code, f"{track}.py")
     if len(code.encode(errors="replace")) > SIZE_MAX:
-        kb = SIZE_MAX // 1024
-        raise LabError.of("code.too-large", USAGE, path=source.filename, kb=kb)
+        limit_kb = SIZE_MAX // 1024
+        raise LabError.of("code.too-large", USAGE, path=source.filename, kb=limit_kb)
     Path(source.filename).write_text(code, encoding="utf-8", errors="replace")
     report = check(source, _post_progress)
     with box.entered():
@@ -88,7 +88,7 @@ def _lesson(report: Report, positions: list[int]) -> Json:
     lesson = {
         "status": report.status.value,
         "written": report.written,
-        "tried": _translations_of(report.tried),
+        "tried": _translations_of(report.search_summary),
     }
     return lesson | (_failure(report.failure, positions) if report.failure else {})
 
@@ -135,7 +135,7 @@ def _current_step() -> Json:
     }
 
 
-def _packed(folder: Path, root: Path) -> dict[str, str]:
+def _packed_files(folder: Path, root: Path) -> dict[str, str]:
     """Serialize a folder's files in the format of the `restore` request."""
     files = {}
     for path in filter(Path.is_file, folder.rglob("*")):

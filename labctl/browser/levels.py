@@ -44,7 +44,7 @@ class Game:
     def play(self, args: Sequence[str], lang: str) -> str:
         """Make a move or undo one; return the error message if it fails."""
         is_undo = list(args) == ["undo"] and bool(self.played)
-        if not is_undo and move_name(args) not in self._available():
+        if not is_undo and move_name(args) not in self._available_moves():
             return ""
         before = self.played
         error = self.box.run(list(args), mute=True).err.partition("\n")[0]
@@ -70,7 +70,7 @@ class Game:
         return {
             "deadEnd": bool(dead_end and judge(dead_end, state).passed),
             "played": [shlex.join(args) for args in self.played],
-            "available": self._available(),
+            "available": self._available_moves(),
             "value": next(unused_values, "Z"),
             "solved": all(judge(check.form, state).passed for check in self.checks),
         }
@@ -98,7 +98,7 @@ class Game:
                     raise error
             return name, path.read_bytes()
 
-    def _available(self) -> list[str]:
+    def _available_moves(self) -> list[str]:
         return available_moves(self.puzzle, self.played)
 
 

@@ -19,7 +19,7 @@ try {{
   process.exitCode = 1;
 }}
 """
-_WHY_MAX = 300  # characters
+_REASON_LENGTH_MAX = 300  # characters
 
 
 def precompile(app: Path) -> bool:
@@ -57,4 +57,4 @@ def _run(app: Path, code: str) -> subprocess.CompletedProcess[str]:
 def _require_success(result: subprocess.CompletedProcess[str]) -> None:
     if result.returncode:
         reason = result.stderr.strip().rpartition("\n")[2]
-        raise LabError.of("site.broken", ENVIRONMENT, why=reason[:_WHY_MAX])
+        raise LabError.of("site.broken", ENVIRONMENT, why=reason[:_REASON_LENGTH_MAX])

@@ -10,7 +10,7 @@ from labctl.execution.sandbox import Sandbox
 from labctl.pictures.entries import Entries, Entry
 from labctl.pictures.frames import Scene
 
-_UNUSED = ("votes", "logs")  # only the protocol views show these
+_UNUSED_FIELDS = ("votes", "logs")  # only the protocol views show these
 
 
 def record(
@@ -46,7 +46,7 @@ def _run(box: Sandbox, lines: Sequence[str]) -> None:
 
 
 def _drawn_fields(scene: Scene) -> Scene:
-    return {name: part for name, part in scene.items() if name not in _UNUSED}
+    return {name: part for name, part in scene.items() if name not in _UNUSED_FIELDS}
 
 
 def _writes_in_flight(entries: Sequence[Entry]) -> list[dict[str, Any]]:

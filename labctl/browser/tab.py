@@ -30,8 +30,8 @@ from labctl.faults import stepping
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import ENGLISH, Text, text
 from labctl.runtimes.sim_script import Script, read_script, simulated
-from labctl.shipped import at_hand
-from labctl.simulation.checkpoint import KEPT, KEPT_IN_MEMORY
+from labctl.shipped import local_or_bundled
+from labctl.simulation.checkpoint import KEPT_IN_MEMORY, KEPT_ON_DISK
 from labctl.web.feed import Feed
 from labctl.web.guard import target_parts
 
@@ -40,7 +40,7 @@ if TYPE_CHECKING:
 
 Json = dict[str, Any]
 Files = dict[str, bytes]
-_LAB = "default"
+_LAB_NAME = "default"
 _WARM_UP_PACKAGES = (
     "labctl.faults",
     "labctl.clients",
@@ -70,13 +70,13 @@ class Tab:
         self.lang = ENGLISH
         self.seed = link.SEED
         self.box = Sandbox(self.seed, root / "home")
-        self.feed = Feed(_LAB, (), ())
+        self.feed = Feed(_LAB_NAME, (), ())
         self.script = Script(self.seed)  # the commands that the feed covers
         self.offsets: dict[Path, int] = {}  # in the files of events
         self.bookmarks: list[_Bookmark] = []
         self.warm_up_steps = _warm_up_steps()
         self.game: Game | None = None
-        self.before: Files = {}  # the files before the last command, for a rerun
+        self.files_before: Files = {}  # the files before the last command, for a rerun
         self.saved: Files = {}  # as the last `save` read them; empty once they change
 
     def close(self) -> None:
@@ -135,9 +135,9 @@ class Tab:
             raise LabError.of("site.inside", USAGE)
         lines = request.get("input", [])
         if not lines:
-            self.before = self.saved or _read_files(self.root)
-        elif self.before != _read_files(self.root):
-            self._reset(self.seed, self.before)
+            self.files_before = self.saved or _read_files(self.root)
+        elif self.files_before != _read_files(self.root):
+            self._reset(self.seed, self.files_before)
         self.saved = {}
         mtimes = self._file_mtimes()
         display = SpanStream()
@@ -145,9 +145,9 @@ class Tab:
         previous_script = self._stored_script()
         code = self.box.run(args, stdin=keyboard, out=display).code
         written_paths = sorted(path for path, _ in self._file_mtimes() - mtimes)
-        return _output_response(display, code, keyboard.waits_at) | {
+        return _output_response(display, code, keyboard.prompt_offset) | {
             "differs": _replays_differently(previous_script, self._stored_script()),
-            "waits": keyboard.waits_at is not None,
+            "waits": keyboard.prompt_offset is not None,
             "files": {path.name: _base64(path.read_bytes()) for path in written_paths},
         }
 
@@ -161,7 +161,7 @@ class Tab:
 
     def _builtin(self, command: str, *names: str) -> Json:
         """Run a shell built-in: ls, cat, edit, clear or help."""
-        paths = [at_hand(Path(name).expanduser()) for name in names]
+        paths = [local_or_bundled(Path(name).expanduser()) for name in names]
         try:
             if command == "ls":
                 folders = paths or [self.work_dir]
@@ -225,14 +225,14 @@ class Tab:
                 stream.seek(self.offsets.get(path, 0))
                 lines += stream.read().decode().splitlines()
                 self.offsets[path] = stream.tell()
-        run = parse(_LAB, lines)
+        run = parse(_LAB_NAME, lines)
         if not bookmarks:
             self.feed.close()
-            self.feed = Feed(_LAB, run.voters, run.observers)
+            self.feed = Feed(_LAB_NAME, run.voters, run.observers)
         for record in run.records:
             self.feed.append(record)
-        bookmarked = bookmarks and bookmarks[-1].script == self.script
-        if self.script.commands and not bookmarked:
+        is_bookmarked = bookmarks and bookmarks[-1].script == self.script
+        if self.script.commands and not is_bookmarked:
             bookmarks.append(
                 _Bookmark(self.script, self.feed.fork(), dict(self.offsets))
             )
@@ -241,7 +241,7 @@ class Tab:
     def _step_mode_status(self) -> Json:
         if self.script.commands:
             with self.box.entered():
-                lab = open_lab(_LAB, Console(self.lang))
+                lab = open_lab(_LAB_NAME, Console(self.lang))
                 if stepping.is_step_mode(lab):
                     from labctl.web.serve import step_mode_status
 
@@ -289,17 +289,19 @@ class Tab:
         self.box.script = Script(seed, origin_ms=origin_ms)
         lines = []
         for index, (args, stdin) in enumerate(commands):
-            if index >= max(KEPT, len(commands) - KEPT):  # a few replay quickly
+            if index >= max(
+                KEPT_ON_DISK, len(commands) - KEPT_ON_DISK
+            ):  # a few replay quickly
                 self.box.checkpoint(self.box.folder)
             result = self.box.run(args, stdin=stdin, mute=True)
             lines.append(f"$ labctl {join_command(args)}\n{result.err}")
-        differs = events_digest not in ("", self._events_digest())
-        notice = text(Text("site.link.differs"), self.lang) if differs else ""
+        events_differ = events_digest not in ("", self._events_digest())
+        notice = text(Text("site.link.differs"), self.lang) if events_differ else ""
         return _text_response("".join(lines)) | {"notice": notice}
 
     def _save(self, _request: Json) -> Json:
         """Return all files, compressed, for the page to store."""
-        self.box.work_ahead()
+        self.box.precompute()
         self.saved = _read_files(self.root)
         files = self.saved.items()
         encoded_files = {name: _base64(zlib.compress(data, 1)) for name, data in files}

@@ -28,7 +28,7 @@ class Keyboard(io.StringIO):
         super().__init__("".join(f"{line}\n" for line in lines if line is not None))
         self.display = display
         self.ended = None in lines
-        self.waits_at: int | None = None  # in the output
+        self.prompt_offset: int | None = None  # in the output
 
     def isatty(self) -> bool:
         """Claim to be a terminal, so that commands may prompt the user."""
@@ -38,8 +38,8 @@ class Keyboard(io.StringIO):
         """Return the next line, and echo it."""
         line = super().readline(size)
         self.display.write(line)
-        if not line and not self.ended and self.waits_at is None:
-            self.waits_at = self.display.tell()
+        if not line and not self.ended and self.prompt_offset is None:
+            self.prompt_offset = self.display.tell()
         return line
 
     def read(self, size: int | None = -1, /) -> str:

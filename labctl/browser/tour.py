@@ -34,20 +34,20 @@ class Story(NamedTuple):
     question: Question
 
 
-def _who_leads(*choices: int) -> Question:
+def _leader_question(*choices: int) -> Question:
     return Question("leader", choices, lambda scene: scene["leader"])
 
 
-def _holders(scene: Scene, label: str) -> int:
+def _holder_count(scene: Scene, label: str) -> int:
     disks = scene["blocks"].values()
     return sum(any(block["label"] == label for block in disk) for disk in disks)
 
 
-def _survives(label: str) -> Question:
-    return Question("survives", (1, 0), lambda scene: bool(_holders(scene, label)))
+def _survival(label: str) -> Question:
+    return Question("survives", (1, 0), lambda scene: bool(_holder_count(scene, label)))
 
 
-def _who_commits(scene: Scene) -> int:
+def _committing_leader(scene: Scene) -> int:
     """Return the leader of the epoch in which the last write was acknowledged."""
     last_receipt = [
         receipt for receipt in scene["receipts"] if receipt["status"] == "ok"
@@ -70,27 +70,27 @@ STORIES = (
         "alone",
         ("up --config conf/single1.cfg", _WRITE_ON_N1),
         ("kill 1", "wipe 1 --out-of-model", "start 1", 'do "get /x"'),
-        _survives("x=1"),
+        _survival("x=1"),
     ),
     Story(
         "write",
         ("up", 'do --async --later --node 2 "create /x 1"', _SLOW_N3),
         ("send",),
-        Question("disks", (1, 2, 3), lambda scene: _holders(scene, "x=1")),
+        Question("disks", (1, 2, 3), lambda scene: _holder_count(scene, "x=1")),
     ),
-    Story("crash", ("up", _CREATE), ("kill 2",), _who_leads(1, 3)),
+    Story("crash", ("up", _CREATE), ("kill 2",), _leader_question(1, 3)),
     Story(
         "survive",
         ("up", _CREATE, _prepare(2), _SLOW_N3, "send"),
         ("kill 2", 'do --node 3 "get /x"'),
-        _survives("x=2"),
+        _survival("x=2"),
     ),
-    Story("vanish", _MID_WRITE, ("kill 2", "heal --all", "start 2"), _survives("x=2")),
+    Story("vanish", _MID_WRITE, ("kill 2", "heal --all", "start 2"), _survival("x=2")),
     Story(
         "return",
         _MID_WRITE,
         ("kill all", "heal --all", "start 2", "start 1", "start 3"),
-        _survives("x=2"),
+        _survival("x=2"),
     ),
     Story(
         "longer",
@@ -99,32 +99,32 @@ STORIES = (
             *("heal --all", 'do --node 3 "set /x 4"', "kill 3"),
         ),
         ("start 2",),
-        _who_leads(1, 2),
+        _leader_question(1, 2),
     ),
     Story(
         "four",
         ("up --nodes 4", _WRITE_ON_N1, "kill 1"),
         ("kill leader",),
-        _who_leads(4, NOBODY),
+        _leader_question(4, NOBODY),
     ),
     Story(
         "split",
         ("up --nodes 5", _WRITE_ON_N1),
         ("partition 3,4 / rest",),
-        _who_leads(3, 5),
+        _leader_question(3, 5),
     ),
     Story(
         "rivals",
         ("up", _CREATE, _prepare(2), "pause 2"),
         ('do --node 3 "set /x 3"', "send", "resume 2"),
-        Question("commits", (2, 3, NOBODY), _who_commits),
+        Question("commits", (2, 3, NOBODY), _committing_leader),
     ),
-    Story("late", ("up", "kill 3"), ("start 3",), _who_leads(2, 3)),
+    Story("late", ("up", "kill 3"), ("start 3",), _leader_question(2, 3)),
     Story(
         "final",
         ("up --nodes 5", _WRITE_ON_N1, "kill 4 5", 'do "set /x 2"', "kill 2 3"),
         ("start 2 5",),
-        _who_leads(1, 2, 5),
+        _leader_question(1, 2, 5),
     ),
 )
 
@@ -152,7 +152,7 @@ def recorded(story: Story) -> dict[str, Any]:
     }
 
 
-def openings(stories: Sequence[dict[str, Any]]) -> list[dict[str, Any]]:
+def preview_scenes(stories: Sequence[dict[str, Any]]) -> list[dict[str, Any]]:
     """Return the preview scenes shown while Python loads; the first is a new lab."""
     pictures = [
         {"link": link_of([line]), "recording": record([line])[0]}

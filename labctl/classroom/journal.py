@@ -143,7 +143,7 @@ EXERCISE_EVENTS: dict[str, Any] = {
     for name, kind in list(globals().items())
     if isinstance(kind, type) and kind.__module__ == __name__
 }
-KNOWN = {**LAB_EVENTS, **EXERCISE_EVENTS}
+KNOWN_EVENTS = {**LAB_EVENTS, **EXERCISE_EVENTS}
 Event = TypeVar("Event")
 
 
@@ -196,12 +196,12 @@ def seals_are_valid(records: Iterable[Record], seed: int) -> bool:
     return True
 
 
-def later_name(records: Iterable[Record]) -> str:
+def name_given_later(records: Iterable[Record]) -> str:
     """Return the student name given after the attempt began, or ""."""
     return next((event.name for event in events_of(StudentNamed, records)), "")
 
 
 def read_records(lines: Iterable[str]) -> list[Record]:
     """Decode lab and journal events, skipping lines that are invalid."""
-    records = (decode(line, KNOWN) for line in lines)
+    records = (decode(line, KNOWN_EVENTS) for line in lines)
     return [record for record in records if record is not None]

@@ -9,7 +9,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.classroom.attempts.exhibit import revealed
+from labctl.classroom.attempts.exhibit import reveal_events
 from labctl.classroom.attempts.scripted_lab import ScriptedLab, ScriptedProcessLab
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import (
@@ -26,7 +26,7 @@ from labctl.classroom.journal import PredictionLocked, StepBegan
 from labctl.classroom.levels.simulate import level_problems
 from labctl.classroom.scoring import answers
 from labctl.classroom.scoring.marking import Marks, mark, replay_states
-from labctl.classroom.scoring.matching import Unresolved
+from labctl.classroom.scoring.matching import UnresolvedVariable
 from labctl.console.console import Console
 from labctl.errors import USAGE, LabError
 from labctl.events.lab_events import VerbGiven
@@ -34,7 +34,7 @@ from labctl.glossary.explain import find_term
 from labctl.i18n.text import Text
 from node.events import LeaderEstablished, Record
 
-REVEAL = "labctl ex reveal"
+REVEAL_COMMAND = "labctl ex reveal"
 ROUNDING_TOLERANCE = 0.06  # percent: marks are rounded to one place
 
 
@@ -57,14 +57,14 @@ def lint(path: Path, seeds: int, *, real: bool = False) -> Iterator[Problem]:
     for text in _unknown_terms(base):
         yield Problem(base.name, text)
     for variant in ("", *(entry.id for entry in base.variants)):
-        warned = set()
+        seen_warnings = set()
         for case in range(base.cases or 1):
             exercise = load(path, variant, case)
             for text in _solution_problems(exercise, seeds, real=real):
                 problem = Problem(exercise.name, text, case + 1 if base.cases else 0)
-                if not problem.warning or text.key not in warned or not case:
+                if not problem.warning or text.key not in seen_warnings or not case:
                     yield problem
-                warned.add(text.key)
+                seen_warnings.add(text.key)
 
 
 def perform(
@@ -76,10 +76,10 @@ def perform(
             lab.note(StepBegan(exercise.id, step.id, ""))
             for command in step.solution:
                 variables: Variables = {}
-                if command == REVEAL or placeholders_in(command):
+                if command == REVEAL_COMMAND or placeholders_in(command):
                     variables = mark(exercise, lab.records, seed).variables
-                if command == REVEAL:
-                    for event in revealed(exercise, step, variables, seed):
+                if command == REVEAL_COMMAND:
+                    for event in reveal_events(exercise, step, variables, seed):
                         lab.note(event)
                 else:
                     lab.perform(fill(command, variables))
@@ -114,7 +114,7 @@ def predicted(
 def _answer(question: Question, variables: Variables) -> str:
     if question.answer is None:
         return "-"
-    return answers.normalize(question, answers.truth(question, variables))
+    return answers.normalize(question, answers.correct_answer(question, variables))
 
 
 def _unknown_terms(exercise: Exercise) -> Iterator[Text]:
@@ -153,37 +153,37 @@ def _run_problems(
     try:
         records = perform(exercise, seed, lab_type)
         if seed == 1:
-            yield from _races(records)
+            yield from _start_races(records)
         yield from scores(exercise, records, seed)
     except LabError as error:
-        cannot = Text("lint.cannot", {"seed": seed, "why": error.message})
-        yield cannot if lab_type is ScriptedLab else error.message
-    except (Unresolved, answers.InvalidAnswer) as error:
+        failure_text = Text("lint.cannot", {"seed": seed, "why": error.message})
+        yield failure_text if lab_type is ScriptedLab else error.message
+    except (UnresolvedVariable, answers.InvalidAnswer) as error:
         yield Text("lint.unresolved", {"seed": seed, "name": str(error)})
 
 
 def _stated_answers(exercise: Exercise) -> Iterator[str]:
     """Yield the questions with a hard-coded answer that no check verifies."""
-    captured = {capture.name for step in exercise.steps for capture in step.captures}
+    capture_ids = {capture.name for step in exercise.steps for capture in step.captures}
     for step in exercise.steps:
         for question in step.questions:
-            captures_used = captured & set(placeholders_in(str(question.answer)))
+            captures_used = capture_ids & set(placeholders_in(str(question.answer)))
             if question.answer is not None and not captures_used and not question.basis:
                 yield f"{step.id}/{question.id}"
 
 
-def _races(records: Sequence[Record]) -> Iterator[Text]:
+def _start_races(records: Sequence[Record]) -> Iterator[Text]:
     """Yield each simultaneous start in which a quorum could form without the leader."""
     step = ""
-    starting: tuple[int, ...] = ()
+    starting_sids: tuple[int, ...] = ()
     for _, record, cluster in replay_states(records):
         match record.event:
             case StepBegan(step=step):
-                starting = ()
+                starting_sids = ()
             case VerbGiven(words=words, nodes=nodes):
-                starting = nodes if "--together" in words else ()
-            case LeaderEstablished() if record.node in starting:
-                others = {*starting, *(peer.sid for peer in cluster.alive())}
+                starting_sids = nodes if "--together" in words else ()
+            case LeaderEstablished() if record.node in starting_sids:
+                others = {*starting_sids, *(peer.sid for peer in cluster.alive())}
                 if cluster.agree(sorted(others & {*cluster.voters} - {record.node})):
                     yield Text("lint.doubt.race", {"step": step, "sid": record.node})
 
@@ -201,9 +201,9 @@ def scores(exercise: Exercise, records: Sequence[Record], seed: int) -> Iterator
         )
         yield Text("lint.solution", _score_params(best, seed) | {"failed": failed})
     step_starts = [record for record in records if isinstance(record.event, StepBegan)]
-    idle = mark(exercise, step_starts, seed)
-    if idle.score > 0:
-        yield Text("lint.idle", _score_params(idle, seed))
+    idle_marks = mark(exercise, step_starts, seed)
+    if idle_marks.score > 0:
+        yield Text("lint.idle", _score_params(idle_marks, seed))
     for misconception in exercise.misconceptions:
         wrong = misconception.step, misconception.question, misconception.answer
         marks = mark(exercise, predicted(exercise, records, variables, wrong), seed)

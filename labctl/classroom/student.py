@@ -9,8 +9,8 @@ from labctl.classroom.attempts import attempt, code_files, submission
 from labctl.classroom.attempts.attempt import Attempt, StartOptions
 from labctl.classroom.attempts.feedback import (
     answer_form,
-    as_typed,
     evidence_of,
+    for_lab,
     heading_params,
     hint_offer,
     print_text,
@@ -21,7 +21,7 @@ from labctl.classroom.attempts.feedback import (
     show_obstacle,
     show_question,
     show_step,
-    show_sum,
+    show_total,
 )
 from labctl.classroom.attempts.obstacles import obstacle
 from labctl.classroom.attempts.progress import progress
@@ -61,7 +61,7 @@ from node.events import Record
 
 def ls(console: Console) -> None:
     """List the exercises, easiest first, with the student's progress."""
-    attempts = attempt.begun()
+    attempts = attempt.stored_attempts()
     finished = _finished(attempts, console)
     for path in [*library.files(), *library.code_files()]:
         exercise = library.find(str(path))
@@ -93,7 +93,7 @@ def _finished(attempts: Mapping[str, Attempt], console: Console) -> set[str]:
     return finished
 
 
-def _recommend(begun: Container[str], finished: set[str], console: Console) -> None:
+def _recommend(stored: Container[str], finished: set[str], console: Console) -> None:
     """Offer the easiest unfinished exercise whose prerequisites are finished."""
     exercises = [library.find(str(path)) for path in library.files()]
     remaining = [exercise for exercise in exercises if exercise.id not in finished]
@@ -101,7 +101,7 @@ def _recommend(begun: Container[str], finished: set[str], console: Console) -> N
     ready = [
         exercise for exercise in remaining if unfinished.isdisjoint(exercise.requires)
     ] or remaining
-    ready.sort(key=lambda exercise: exercise.id not in begun)  # begun ones first
+    ready.sort(key=lambda exercise: exercise.id not in stored)  # begun ones first
     if ready:
         console.print(Text("ex.ls.next", {"id": ready[0].id}))
     else:
@@ -114,7 +114,7 @@ def _print_ending(active: Attempt, console: Console) -> None:
         console.print(Text("ex.after.code"))
     elif attempt.is_complete(active):
         console.print(Text("ex.after.last", params))
-        attempts = attempt.begun()
+        attempts = attempt.stored_attempts()
         finished = _finished(attempts, console)
         if active.exercise.puzzle:
             levels.recommend_level(finished, console)
@@ -132,7 +132,7 @@ def show(name: str, variant: str, console: Console) -> None:
         return
     exercise = library.find(name, variant)
     show_head(exercise, console)
-    variables = exercise.drawn(seed_of(DEFAULT_STUDENT, exercise.id))
+    variables = exercise.variables_for(seed_of(DEFAULT_STUDENT, exercise.id))
     variables["files"] = attempt.files_of(exercise)
     for step in exercise.steps:
         params = {"id": step.id, "text": step.say.render(console.lang, variables)}
@@ -185,12 +185,12 @@ def predict(entry: str, name: str, console: Console) -> int:
     params: dict[str, object] = {
         "ask": question.ask.render(console.lang, marks.variables)
     }
-    for locked in events_of(PredictionLocked, attempt.journal_of_step(active)):
-        if locked.question == question.id:
-            params |= {"said": question.shown(locked.answer, console.lang)}
+    for lock_event in events_of(PredictionLocked, attempt.journal_of_step(active)):
+        if lock_event.question == question.id:
+            params |= {"said": question.shown(lock_event.answer, console.lang)}
             console.print(Text("ex.locked.already", params))
-            return DONE if locked.answer == entry.strip() else ASKED_FALSE
-    sids = step.brings_up or _server_ids(records)
+            return DONE if lock_event.answer == entry.strip() else ASKED_FALSE
+    sids = step.started_sids or _server_ids(records)
     try:
         answer = answers.normalize(question, entry, sids)
     except answers.InvalidAnswer as error:
@@ -246,7 +246,7 @@ def check(console: Console) -> int:
     if not blocked:
         attempt.finish(active, step, records)
         print_text(console, step.explain, marks.variables, "ex.explain")
-    show_sum(marks, console)
+    show_total(marks, console)
     if len(active.exercise.steps) > 1:
         step_total = {"score": f"{sum(mark.score for mark in step_marks):g}"}
         step_total["most"] = f"{sum(mark.max_score for mark in step_marks):g}"
@@ -275,7 +275,7 @@ def advance(console: Console, *, skip: bool) -> int:
         raise LabError.of("ex.not-done", ASKED_FALSE)
     next_index = active.exercise.steps.index(step) + 1
     if next_index == len(active.exercise.steps):
-        show_sum(marks, console)
+        show_total(marks, console)
         _print_ending(active, console)
         return DONE
     next_step = active.exercise.steps[next_index]
@@ -291,12 +291,12 @@ def hint(console: Console) -> None:
     if count == len(step.hints):
         console.print(Text("ex.hint.none"))
         return
-    offered = step.hints[count]
+    new_hint = step.hints[count]
     free = attempt.is_finished(active.journal)  # the step is already scored
     attempt.note(active, HintTaken(step.id, count + 1, ""))
-    params = {"number": count + 1, "all": len(step.hints), "cost": f"{offered.cost:g}"}
+    params = {"number": count + 1, "all": len(step.hints), "cost": f"{new_hint.cost:g}"}
     console.print(Text("ex.hint.free" if free else "ex.hint", params))
-    print_text(console, offered.text, marks.variables)
+    print_text(console, new_hint.text, marks.variables)
 
 
 def solve(console: Console, *, sure: bool) -> None:
@@ -312,7 +312,7 @@ def solve(console: Console, *, sure: bool) -> None:
     if not events:
         attempt.note(active, SolutionShown(step.id, ""))
     for command in split_commands(step.solution, marks.variables):
-        line = as_typed(active.exercise, command, active.lab)
+        line = for_lab(active.exercise, command, active.lab)
         console.print(Text("ex.solve", {"command": line}))
     print_text(console, step.explain, marks.variables, "ex.explain")
 
@@ -336,7 +336,7 @@ def submit(destination: Path | None, console: Console, student: str = "") -> int
     except submission.Refused as refused:
         hint = Text("ex.submit.hint")
         raise LabError(refused.why, hint, CONFLICT) from None
-    show_sum(marks, console)
+    show_total(marks, console)
     console.print(Text("ex.submitted", {"path": path, "events": len(records)}))
     if active.student == DEFAULT_STUDENT:
         console.print(Text("ex.unnamed"))
@@ -376,9 +376,9 @@ def _select_question(active: Attempt, step: Step, name: str) -> Question:
         if question.id == name:
             return question
     question_ids = [question.id for question in step.questions]
-    near = difflib.get_close_matches(name, question_ids, 1, 0.6) or question_ids
+    similar = difflib.get_close_matches(name, question_ids, 1, 0.6) or question_ids
     hint = "ex.no-such-question.hint"
-    raise LabError.of("ex.no-question", NO_MATCH, hint, name=name, known=tuple(near))
+    raise LabError.of("ex.no-question", NO_MATCH, hint, name=name, known=tuple(similar))
 
 
 def _server_ids(records: list[Record]) -> tuple[int, ...]:

@@ -125,7 +125,7 @@ def _write_gradebook(
         "unassigned": len(book.unassigned),
         "damaged": sum(result.why is not None for result in graded),
         "copies": sum(bool(result.copies) for result in graded),
-        "misnamed": book.misnamed,
+        "misnamed": book.misnamed_count,
         "layout": layout.capitalize(),
     }
     report(Text("book.sum", params))
@@ -182,7 +182,7 @@ def print_result(result: Graded, path: Path, console: Console, *, full: bool) ->
             console.print(Text("grade.why", {"file": path}))
 
 
-def only(path: Path, name: str, options: GradeOptions, console: Console) -> int:
+def report_check(path: Path, name: str, options: GradeOptions, console: Console) -> int:
     """Report whether one check passed: exit 0 or 1, or 9 if it was not reached."""
     result = grade(path, console, options.rerun_seed, run_code=options.run_code)
     if result.marks is None:

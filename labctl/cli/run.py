@@ -6,12 +6,12 @@ from typing import NoReturn
 
 from labctl.browser.command import load
 from labctl.console.streams import configure_stream
-from labctl.errors import READER_LEFT
+from labctl.errors import PIPE_ERRNOS
 from labctl.execution.context import Caller
 from labctl.execution.execute import run_command_line
 from labctl.execution.pasted import repair
 
-_COMPLETING = "_LABCTL_COMPLETE"  # the shell sets this variable when TAB is pressed
+_COMPLETION_ENV = "_LABCTL_COMPLETE"  # the shell sets this variable when TAB is pressed
 _COMPLETION_FLAGS = ("--install-completion", "--show-completion")
 
 
@@ -21,10 +21,10 @@ def run() -> NoReturn:
     args = repair(sys.argv[1:])
     for stream in (sys.stdout, sys.stderr):
         configure_stream(stream)
-    if _COMPLETING in os.environ or (args and args[0] in _COMPLETION_FLAGS):
+    if _COMPLETION_ENV in os.environ or (args and args[0] in _COMPLETION_FLAGS):
         from labctl.cli.shell_completion import run_typer
 
-        run_typer(completing=_COMPLETING in os.environ)
+        run_typer(completing=_COMPLETION_ENV in os.environ)
     _exit(run_command_line(args, Caller()).code)
 
 
@@ -34,7 +34,7 @@ def _exit(code: int) -> NoReturn:
         try:
             stream.flush()
         except OSError as error:
-            if error.errno not in READER_LEFT:
+            if error.errno not in PIPE_ERRNOS:
                 raise
             os.dup2(os.open(os.devnull, os.O_WRONLY), stream.fileno())
     sys.exit(code)

@@ -64,7 +64,7 @@ def status_path(folder: Path, what: str, name: str) -> Path:
 
 
 @contextlib.contextmanager
-def registered(folder: Path, what: str, detail: str, name: str = "") -> Iterator[Path]:
+def status_file(folder: Path, what: str, detail: str, name: str = "") -> Iterator[Path]:
     """Create this client's status file, and remove it when the client is done."""
     path = status_path(folder, what, name or clock.token(3))
     path.parent.mkdir(parents=True, exist_ok=True)
@@ -125,7 +125,7 @@ def stop_all(folder: Path, what: str = "") -> int:
 
     def still_running() -> bool:
         if simulated := clock.virtual():
-            return len(simulated.machine.living_clients()) > len(running(folder))
+            return len(simulated.machine.live_clients()) > len(running(folder))
         return any(client.pid and is_alive(client.pid) for client in clients)
 
     deadline = clock.monotonic() + _EXIT_TIMEOUT_S

@@ -72,13 +72,13 @@ def check_file(path: Path, servers: Sequence[Entries]) -> "HistoryReport":
     sessions = {call.session for call in history.calls}
     by_zxid: list[str] | None = None
     try:
-        final = final_history(servers)
+        final_txns = final_history(servers)
     except Contradiction as error:
         by_zxid = [str(error)]
     else:
-        doubt = _missing_logs(history, final)
+        doubt = _missing_logs(history, final_txns)
         if doubt is None:
-            own_txns = [txn for txn in final if txn.session in sessions]
+            own_txns = [txn for txn in final_txns if txn.session in sessions]
             by_zxid = zxid_order.check(history, own_txns)
         else:
             doubts.append(doubt)
@@ -90,12 +90,12 @@ def check_file(path: Path, servers: Sequence[Entries]) -> "HistoryReport":
     return HistoryReport(path, history, by_zxid, by_order, stale, synced, doubts)
 
 
-def _missing_logs(history: History, final: Sequence[TxnHeader]) -> Text | None:
+def _missing_logs(history: History, final_txns: Sequence[TxnHeader]) -> Text | None:
     zxids = [write.zxid for write in history.acknowledged]
-    if not final:
+    if not final_txns:
         return Text("data.doubt.no-logs")
-    if zxids and final[0].zxid > min(zxids):
-        params = {"first": show(final[0].zxid), "asked": show(min(zxids))}
+    if zxids and final_txns[0].zxid > min(zxids):
+        params = {"first": show(final_txns[0].zxid), "asked": show(min(zxids))}
         return Text("data.doubt.late-logs", params)
     return None
 

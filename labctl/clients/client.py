@@ -17,7 +17,7 @@ from node.wire.client import Err, EventType, Op
 from node.wire.jute import INT, pack, read, read_buffer, read_ustring
 
 OPEN_ACL = (wire.ACL(wire.Perm.ALL, wire.Id("world", "anyone")),)
-DATA, EXIST, CHILD = range(3)  # the lists of SetWatches
+DATA_WATCHES, EXISTS_WATCHES, CHILD_WATCHES = range(3)  # the lists of SetWatches
 _PROCESS_CHECK_S = 0.25  # between checks that our server's process is alive
 _REPLY_HEAD = struct.Struct(">iqi")
 _OPS = {
@@ -31,10 +31,10 @@ _OPS = {
     "ping": Op.PING,
 }
 _WATCHES_FIRED = {
-    EventType.NODE_CREATED: (DATA, EXIST),
-    EventType.NODE_DATA_CHANGED: (DATA, EXIST),
-    EventType.NODE_DELETED: (DATA, EXIST, CHILD),
-    EventType.NODE_CHILDREN_CHANGED: (CHILD,),
+    EventType.NODE_CREATED: (DATA_WATCHES, EXISTS_WATCHES),
+    EventType.NODE_DATA_CHANGED: (DATA_WATCHES, EXISTS_WATCHES),
+    EventType.NODE_DELETED: (DATA_WATCHES, EXISTS_WATCHES, CHILD_WATCHES),
+    EventType.NODE_CHILDREN_CHANGED: (CHILD_WATCHES,),
 }
 
 
@@ -80,7 +80,7 @@ class Client:
         self.connecting = asyncio.Lock()
         self.writer: asyncio.StreamWriter | None = None
         self.calls: dict[int, Call] = {}  # unanswered, by xid
-        self.watched: tuple[set[str], set[str], set[str]] = (set(), set(), set())
+        self.watched_paths: tuple[set[str], set[str], set[str]] = (set(), set(), set())
         self.last_received = 0.0
         self.tasks: list[asyncio.Task[None]] = []
         self.replies: dict[int, asyncio.Future[Any]] = {}  # awaited, by xid
@@ -122,10 +122,10 @@ class Client:
         reply: Reply = await self._request(self.cxid, op, body)
         return reply
 
-    async def authenticate(self, scheme: str, proof: str) -> None:
+    async def authenticate(self, scheme: str, credentials: str) -> None:
         """Authenticate for the lifetime of this connection."""
         await self.connect()
-        packet = wire.AuthPacket(0, scheme, proof.encode())
+        packet = wire.AuthPacket(0, scheme, credentials.encode())
         await self._request(wire.Xid.AUTH, Op.AUTH, pack(packet))
 
     def _request(self, xid: int, op: int, body: bytes) -> "asyncio.Future[Any]":
@@ -204,7 +204,7 @@ class Client:
         self.password = bytes(16)
         self.last_zxid = 0
         self.cxid = 0
-        for paths in self.watched:
+        for paths in self.watched_paths:
             paths.clear()
 
     def _on_connected(
@@ -220,8 +220,8 @@ class Client:
             loops.append(self._watch_process(writer, self.has_exited))
         for coroutine in loops:
             self.tasks.append(asyncio.get_running_loop().create_task(coroutine))
-        if any(self.watched):
-            lists = [tuple(sorted(paths)) for paths in self.watched]
+        if any(self.watched_paths):
+            lists = [tuple(sorted(paths)) for paths in self.watched_paths]
             request = wire.SetWatches(self.last_zxid, *lists)
             self._write(wire.Xid.SET_WATCHES, Op.SET_WATCHES, pack(request))
 
@@ -304,7 +304,7 @@ class Client:
     def _on_watch_event(self, zxid: int, body: bytes) -> None:
         event = read(wire.WatcherEvent, body, 0)[0]
         for kind in _WATCHES_FIRED[event.type]:
-            self.watched[kind].discard(event.path)
+            self.watched_paths[kind].discard(event.path)
         fired = Event(
             self.number,
             self.session,
@@ -320,11 +320,11 @@ class Client:
 
     def _track_watch(self, call: Call) -> None:
         if call.kind == "children" and not call.err:
-            self.watched[CHILD].add(call.path)
+            self.watched_paths[CHILD_WATCHES].add(call.path)
         elif call.kind == "exists" and call.err == Err.NO_NODE:
-            self.watched[EXIST].add(call.path)
+            self.watched_paths[EXISTS_WATCHES].add(call.path)
         elif not call.err:
-            self.watched[DATA].add(call.path)
+            self.watched_paths[DATA_WATCHES].add(call.path)
 
 
 def request_body(call: Call | Command) -> bytes:

@@ -18,7 +18,7 @@ from labctl.clients.background import (
     status_path,
 )
 from labctl.clients.endpoints import (
-    LIMIT_S,
+    TIMEOUT_S,
     client_session,
     nodes_to_try,
     record_result,
@@ -98,7 +98,7 @@ def do(lab: OpenLab, options: DoOptions) -> SessionReplies:
     return SessionReplies(results)
 
 
-def do_as(lab: OpenLab, options: DoOptions, name: str) -> SessionReplies:
+def do_as_named_client(lab: OpenLab, options: DoOptions, name: str) -> SessionReplies:
     """Execute each client command in the persistent session of a named client."""
     for line in options.lines:
         parse_command(line)
@@ -183,21 +183,21 @@ def do_async(
 
 def send(lab: OpenLab) -> None:
     """Send the write prepared by `do --async --later`, and wait until it is sent."""
-    prepared = [writer for writer in running(lab.folder) if writer.stage == OPEN]
-    if not prepared:
+    open_writers = [writer for writer in running(lab.folder) if writer.stage == OPEN]
+    if not open_writers:
         raise LabError.of("data.send.none", NO_MATCH)
     lab.record_command("send", (), ())
-    deadline = clock.monotonic() + LIMIT_S
-    for writer in prepared:
+    deadline = clock.monotonic() + TIMEOUT_S
+    for writer in open_writers:
         set_stage(writer.path, SEND_REQUESTED)
-    for writer in prepared:
+    for writer in open_writers:
         while (stage := stage_of(writer.path)) == SEND_REQUESTED:
             if clock.monotonic() > deadline:
                 raise LabError.of(
                     "data.send.late",
                     TIMED_OUT,
                     line=writer.detail,
-                    limit=f"{LIMIT_S:g}",
+                    limit=f"{TIMEOUT_S:g}",
                 )
             clock.sleep(_POLL_S)
         if stage != SENT:
@@ -209,12 +209,12 @@ def _session_of(
     writer: ClientProcess, path: Path, stages: Sequence[str], node: int
 ) -> str:
     """Wait until the background writer reaches a stage; return its session id."""
-    deadline = clock.monotonic() + LIMIT_S
+    deadline = clock.monotonic() + TIMEOUT_S
     while (entry := read_status(path)).get("stage") not in stages:
         if clock.monotonic() > deadline:
             writer.kill()
             raise LabError.of(
-                "data.async.none", TIMED_OUT, nodes=(node,), limit=f"{LIMIT_S:g}"
+                "data.async.none", TIMED_OUT, nodes=(node,), limit=f"{TIMEOUT_S:g}"
             )
         clock.sleep(_POLL_S)
     return str(entry["session"])
@@ -288,9 +288,9 @@ class NodeReplies(Result):
         if len(leaders) > 1 and has_planted_bug():
             console.print(Text("data.call.split", {"leaders": leaders}))
             return
-        behind = tuple(s for s, r in replies.items() if r and r.call.zxid < newest)
-        key = "data.call.differ" if behind else "data.call.diverged"
-        console.print(Text(key, {"nodes": behind, "zxid": show(newest)}))
+        lagging = tuple(s for s, r in replies.items() if r and r.call.zxid < newest)
+        key = "data.call.differ" if lagging else "data.call.diverged"
+        console.print(Text(key, {"nodes": lagging, "zxid": show(newest)}))
 
     def document(self, console: Console) -> Json:
         """Return the replies by node."""

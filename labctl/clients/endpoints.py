@@ -20,7 +20,7 @@ from labctl.system import clock
 
 T = TypeVar("T")
 SESSION_MS = 10_000
-LIMIT_S = 10.0  # how long a person waits for one answer
+TIMEOUT_S = 10.0  # how long a person waits for one answer
 
 
 def nodes_by_port(lab: OpenLab) -> dict[int, int]:
@@ -106,7 +106,7 @@ async def run_command(
     nodes = nodes_by_port(lab)
     sids = [nodes[port] for _, port in client.addresses]
 
-    async def until_answered() -> CommandResult:
+    async def retry_until_answered() -> CommandResult:
         while True:
             try:
                 return await execute_command(client, command, nodes)
@@ -117,11 +117,11 @@ async def run_command(
                     )
                     raise
 
-    return await with_timeout(until_answered(), sorted(sids))
+    return await with_timeout(retry_until_answered(), sorted(sids))
 
 
 async def with_timeout(
-    reply: Awaitable[T], sids: Sequence[int], limit_s: float = LIMIT_S
+    reply: Awaitable[T], sids: Sequence[int], limit_s: float = TIMEOUT_S
 ) -> T:
     """Await a reply; raise LabError (exit 6) on a timeout or a lost connection."""
     params: dict[str, Any] = {"nodes": tuple(sids), "limit": f"{limit_s:g}"}

@@ -134,8 +134,8 @@ def result_text(result: CommandResult) -> Text:
     part = call.value or ""  # of a multi: create /a
     kind, _, path = (part or f"{command.kind} {command.path}").partition(" ")
     params |= {"path": path, "parent": path.rpartition("/")[0]}
-    orphan = (kind, call.err) == ("create", Err.NO_NODE)
-    reason = "NO_PARENT" if orphan else result.result
+    parent_is_missing = (kind, call.err) == ("create", Err.NO_NODE)
+    reason = "NO_PARENT" if parent_is_missing else result.result
     cause = text_or_literal(f"data.err.{reason}", result.result, params)
     failed = {"result": result.result, "why": cause, "part": part}
     key = "data.failed.multi" if command.kind == "multi" else "data.failed"

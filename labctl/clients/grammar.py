@@ -80,8 +80,8 @@ def parse_command(line: str) -> Command:
 def _parse_single(kind: str, args: list[str], line: str) -> Command:
     letters, args, version = _parse_flags(args, line)
     allowed = {"create": "es", "get": "w", "children": "ws", "exists": "w"}
-    if bad := [letter for letter in letters if letter not in allowed.get(kind, "")]:
-        raise _usage_error("data.unknown-flag", flag=f"-{bad[0]}", line=line)
+    if unknown := [letter for letter in letters if letter not in allowed.get(kind, "")]:
+        raise _usage_error("data.unknown-flag", flag=f"-{unknown[0]}", line=line)
     if not args:
         args = ["/" if kind == "children" else ""]
     path, *rest_args = args

@@ -103,11 +103,11 @@ class History:
         """Write one JSON object per line."""
         path.write_text("".join(self.lines()), encoding="utf-8")
 
-    def lines(self, calls_from: int = 0, events_from: int = 0) -> Iterator[str]:
+    def lines(self, first_call: int = 0, first_event: int = 0) -> Iterator[str]:
         """Yield the calls and events from these indices on, as JSON lines."""
-        for call in self.calls[calls_from:]:
+        for call in self.calls[first_call:]:
             yield json.dumps({"call": call._asdict()}) + "\n"
-        for event in self.events[events_from:]:
+        for event in self.events[first_event:]:
             yield json.dumps({"event": event._asdict()}) + "\n"
 
 

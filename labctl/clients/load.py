@@ -17,7 +17,7 @@ from pathlib import Path
 from random import Random
 from typing import NamedTuple, TextIO
 
-from labctl.clients.background import registered, running, start, stop_all
+from labctl.clients.background import running, start, status_file, stop_all
 from labctl.clients.client import Client, ConnectionLost
 from labctl.clients.endpoints import addresses, nodes_by_port
 from labctl.clients.history import READS, History
@@ -30,11 +30,11 @@ from labctl.system import clock
 from node.system.signals import on_stop_signal
 from node.wire.client import Err
 
-KEYS = 8
+KEY_COUNT = 8
 SESSION_MS = 6000
-_START_S = 10.0
+_START_TIMEOUT_S = 10.0
 _FOREVER_S = 86_400
-_SAVE_S = 0.25
+_SAVE_INTERVAL_S = 0.25
 _GAP_S = 1.0  # report a gap of this length between acknowledged writes
 
 
@@ -115,7 +115,7 @@ async def load(lab: OpenLab, plan: LoadPlan) -> LoadSummary:
     params |= {"reads": plan.reads, "writes": 100 - plan.reads, "seed": plan.seed}
     lab.console.print(Text("data.load.plan", params))
     start_s = clock.monotonic()
-    with registered(lab.folder, "load", root) as file:
+    with status_file(lab.folder, "load", root) as file:
         runner = _LoadRunner(lab, plan, history, root, file.exists)
         with contextlib.closing(journal):
             await runner.run(journal.save)
@@ -148,8 +148,8 @@ class _LoadRunner:
     root: str
     should_run: Callable[[], bool]  # false once somebody removed our file
     last_ack = 0.0
-    scanned = 0  # calls looked through for acknowledged writes
-    silent = False
+    calls_scanned = 0  # calls looked through for acknowledged writes
+    is_silent = False
 
     async def run(self, save: Callable[[], None]) -> None:
         """Run the clients until the time is up, Ctrl-C, or the status file is gone."""
@@ -160,8 +160,8 @@ class _LoadRunner:
         clients = []
         for number in range(self.plan.clients):
             first = number % len(endpoints)
-            rotated = endpoints[first:] + endpoints[:first]
-            clients.append(Client(number, rotated, self.history, SESSION_MS))
+            rotated_endpoints = endpoints[first:] + endpoints[:first]
+            clients.append(Client(number, rotated_endpoints, self.history, SESSION_MS))
         work = asyncio.create_task(self._work(clients))
         deadline = clock.monotonic() + self.plan.seconds
         self.last_ack = clock.monotonic()
@@ -169,7 +169,7 @@ class _LoadRunner:
             if clock.monotonic() > deadline or not self.should_run():
                 break
             with contextlib.suppress(TimeoutError):
-                async with asyncio.timeout(_SAVE_S):
+                async with asyncio.timeout(_SAVE_INTERVAL_S):
                     await interrupted.wait()
             save()
             self._watch_for_gaps()
@@ -184,7 +184,7 @@ class _LoadRunner:
 
     async def _prepare(self, client: Client) -> None:
         """Create the znodes, retrying when a reply is lost."""
-        for path in (self.root, *map(self._key, range(KEYS))):
+        for path in (self.root, *map(self._key, range(KEY_COUNT))):
             while True:
                 with contextlib.suppress(ConnectionLost):
                     await client.call("create", path, data="0")
@@ -203,12 +203,12 @@ class _LoadRunner:
                 await self._random_request(client, rng, f"{client.number}.{count}")
 
     async def _random_request(self, client: Client, rng: Random, data: str) -> None:
-        path = self._key(rng.randrange(KEYS))
+        path = self._key(rng.randrange(KEY_COUNT))
         if rng.randrange(100) < self.plan.reads:
             if rng.randrange(4):
                 await client.call("get", path)
             else:
-                await self._then_read(client, "sync", path)
+                await self._send_then_read(client, "sync", path)
             return
         match rng.randrange(12):
             case 0 | 1 | 2:
@@ -220,11 +220,11 @@ class _LoadRunner:
                 version = current.stat.version if current.stat else -1
                 await client.call("set", path, data=data, version=version)
             case 6 | 7:
-                await self._then_read(client, "set", path, data=data)
+                await self._send_then_read(client, "set", path, data=data)
             case _:
                 await client.call("set", path, data=data)
 
-    async def _then_read(
+    async def _send_then_read(
         self, client: Client, kind: str, path: str, **fields: object
     ) -> None:
         """Send a sync or a write, immediately followed by a read."""
@@ -237,18 +237,18 @@ class _LoadRunner:
 
     def _watch_for_gaps(self) -> None:
         """Report when service stops, and when it resumes."""
-        new_calls = self.history.calls[self.scanned :]
-        self.scanned += len(new_calls)
+        new_calls = self.history.calls[self.calls_scanned :]
+        self.calls_scanned += len(new_calls)
         acks = [call.returned or 0.0 for call in new_calls if call.acknowledged]
         now = clock.monotonic()
         if acks:
-            if self.silent:
+            if self.is_silent:
                 gap = f"{min(acks) - self.last_ack:.1f}"
                 self.lab.console.print(Text("data.load.again", {"gap": gap}))
-            self.silent = False
+            self.is_silent = False
             self.last_ack = max(acks)
-        elif now - self.last_ack > _GAP_S and not self.silent:
-            self.silent = True
+        elif now - self.last_ack > _GAP_S and not self.is_silent:
+            self.is_silent = True
             self.lab.console.print(Text("data.load.silent", {"gap": f"{_GAP_S:g}"}))
         self.lab.console.pipe.flush()
 
@@ -271,7 +271,7 @@ def in_background(lab: OpenLab, plan: LoadPlan) -> None:
                 console.render(await load(open_lab(lab.topology.lab, console), plan))
 
     child = start(work, ["labctl", *args, "--lang", lab.console.page_lang], log)
-    deadline = clock.monotonic() + _START_S
+    deadline = clock.monotonic() + _START_TIMEOUT_S
     while clock.monotonic() < deadline and child.poll() is None:
         if any(client.path not in before for client in running(lab.folder)):
             params = {"pid": child.pid, "log": log, "lab": lab.suffix}

@@ -16,16 +16,16 @@ from typing import NamedTuple
 
 from labctl.clients.background import (
     read_status,
-    registered,
     running,
     set_stage,
     stage_of,
     start,
+    status_file,
     status_path,
 )
 from labctl.clients.client import Client, ConnectionLost
 from labctl.clients.endpoints import (
-    LIMIT_S,
+    TIMEOUT_S,
     addresses,
     nodes_by_port,
     record_result,
@@ -37,7 +37,7 @@ from labctl.clients.history import Call, History, ZnodeStat
 from labctl.cluster.lab import OpenLab, open_lab
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, TIMED_OUT, USAGE, LabError
-from labctl.faults.client_targets import CLIENT_NAME, NAMED, session_name
+from labctl.faults.client_targets import CLIENT_NAME, NAMED_CLIENT, session_name
 from labctl.runtimes.base import wait_until
 from labctl.system import clock
 
@@ -59,7 +59,7 @@ def request(lab: OpenLab, spec: ClientSpec, line: str) -> CommandResult:
     """Send one request through a named client, starting the client if needed."""
     if not re.fullmatch(CLIENT_NAME, spec.name):
         raise LabError.of("data.client.name", USAGE, name=spec.name)
-    path = status_path(lab.folder, NAMED, spec.name)
+    path = status_path(lab.folder, NAMED_CLIENT, spec.name)
     if all(client.path != path for client in running(lab.folder)):
         start(lambda: _serve(spec), (__name__, json.dumps(spec)), Path(os.devnull))
     elif stage_of(path) == _REQUESTED:
@@ -80,16 +80,16 @@ def request(lab: OpenLab, spec: ClientSpec, line: str) -> CommandResult:
 
 
 def _wait_until_idle(path: Path, spec: ClientSpec) -> None:
-    if not wait_until(lambda: stage_of(path) == _IDLE, LIMIT_S, _POLL_S):
+    if not wait_until(lambda: stage_of(path) == _IDLE, TIMEOUT_S, _POLL_S):
         nodes = tuple(spec.sids)
-        raise LabError.of("data.silent", TIMED_OUT, nodes=nodes, limit=f"{LIMIT_S:g}")
+        raise LabError.of("data.silent", TIMED_OUT, nodes=nodes, limit=f"{TIMEOUT_S:g}")
 
 
 async def _serve(spec: ClientSpec) -> None:
     """Send each request found in the status file, until that file is removed."""
     lab = open_lab(spec.lab, Console("en"))
     client = Client(0, addresses(lab, spec.sids), History(), spec.timeout_ms)
-    with registered(lab.folder, NAMED, spec.name, spec.name) as path:
+    with status_file(lab.folder, NAMED_CLIENT, spec.name, spec.name) as path:
         set_stage(path, _IDLE)
         sending: asyncio.Task[None] | None = None
         while path.exists():

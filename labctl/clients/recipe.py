@@ -44,7 +44,7 @@ class _Round:
         self.remaining = count  # clients that have not held the lock yet
         self.holders = self.most_inside = 0
         self.woken: list[int] = []
-        self.notified = 0
+        self.notification_count = 0
         for client in self.clients:
             client.on_event = self._on_event
 
@@ -63,7 +63,7 @@ class _Round:
         return LockCost(how, tuple(self.woken), requests, self.most_inside)
 
     def _on_event(self, event: Event) -> None:
-        self.notified += 1
+        self.notification_count += 1
         self.waiting.discard(event.client)
         if event.client in self.wakeups:
             self.wakeups.pop(event.client).set()
@@ -106,13 +106,13 @@ class _Round:
             await asyncio.sleep(_POLL_S)
         await asyncio.sleep(_SETTLE_S)
         if self.woken:
-            self.woken[-1] = self.notified - sum(self.woken[:-1])
+            self.woken[-1] = self.notification_count - sum(self.woken[:-1])
         self.holders -= 1
         self.woken.append(0)
         await client.call("delete", path)
         if not self.remaining:
             await asyncio.sleep(_SETTLE_S)
-            self.woken[-1] = self.notified - sum(self.woken[:-1])
+            self.woken[-1] = self.notification_count - sum(self.woken[:-1])
 
 
 def lock(lab: OpenLab, count: int, *, good: bool) -> "LockCost":

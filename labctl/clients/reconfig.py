@@ -18,7 +18,7 @@ from node.members import parse_server
 from node.wire.client import Err, Op, ReconfigRequest
 from node.wire.jute import pack
 
-CONFIG = "/zookeeper/config"  # the znode that lists the members
+CONFIG_PATH = "/zookeeper/config"  # the znode that lists the members
 LIMIT_S = 30.0
 _RETRY_S = 0.1
 _TRANSIENT_ERRORS = (  # a retry may succeed
@@ -91,7 +91,7 @@ async def _reconfigure(
 
 
 async def _read_config(client: Client) -> Members:
-    text = (await client.call("get", CONFIG)).value or ""
+    text = (await client.call("get", CONFIG_PATH)).value or ""
     pairs = [line.partition("=")[::2] for line in text.splitlines()]
     servers = {
         int(key.removeprefix("server.")): parse_server(value)

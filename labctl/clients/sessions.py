@@ -25,7 +25,7 @@ class SessionInfo(NamedTuple):
 
 
 def _query_all(lab: OpenLab, name: str) -> dict[int, dict[str, Any]]:
-    documents = {sid: lab.admin.look_at(sid, name) for sid in lab.topology.sids}
+    documents = {sid: lab.admin.fetch_json(sid, name) for sid in lab.topology.sids}
     return {
         sid: document for sid, document in documents.items() if document is not None
     }
@@ -94,9 +94,9 @@ class SessionList(Result):
         table = console.table(
             "session", "timeout", "node", "ephemerals", overflow="fold"
         )
-        not_connected = console.text(Text("data.sessions.nowhere"))
+        not_connected_text = console.text(Text("data.sessions.nowhere"))
         for info in self.sessions:
-            node = f"n{info.node}" if info.node else not_connected
+            node = f"n{info.node}" if info.node else not_connected_text
             if self.is_isolated(info):
                 node = console.text(Text("data.sessions.isolated", {"node": node}))
             ephemerals = " ".join(info.ephemerals) or "-"

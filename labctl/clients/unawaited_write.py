@@ -23,10 +23,10 @@ from labctl.clients.background import (
     SEND_REQUESTED,
     SENT,
     ClientProcess,
-    registered,
     set_stage,
     stage_of,
     start,
+    status_file,
 )
 from labctl.clients.client import Client, ConnectionLost
 from labctl.clients.endpoints import (
@@ -69,23 +69,23 @@ async def run_writer(spec: WriteSpec, name: str) -> None:
     lab = open_lab(spec.lab, Console("en"))
     first = addresses(lab, [spec.node])
     client = Client(0, first, History(), spec.timeout_ms)
-    with registered(lab.folder, "async", spec.line, name) as path:
+    with status_file(lab.folder, "async", spec.line, name) as path:
         await client.connect()
         later = math.isinf(spec.after_s)
         set_stage(path, OPEN if later else SEND_REQUESTED, session=show(client.session))
 
-        def too_early() -> bool:
+        def is_too_early() -> bool:
             return stage_of(path) == OPEN if later else path.exists()
 
-        alive = await _keep_alive(client, too_early, spec.after_s)
+        alive = await _keep_alive(client, is_too_early, spec.after_s)
         others = [node.sid for node in lab.topology.nodes if node.sid != spec.node]
         client.addresses = [*addresses(lab, others), *first]
         if alive:  # what is sent without a connection would be lost
 
-            def unconnected() -> bool:
+            def is_disconnected() -> bool:
                 return client.writer is None and path.exists()
 
-            alive = await _keep_alive(client, unconnected, math.inf)
+            alive = await _keep_alive(client, is_disconnected, math.inf)
         if not alive or not path.exists():  # it expired, or the lab went down
             return
         request = asyncio.create_task(_send(lab, client, spec))

@@ -92,13 +92,13 @@ def _replay(
 ) -> Iterator[str]:
     """Rule 3: replaying the writes in zxid order gives the reported results."""
     model = Model(znodes)
-    closings = deque((t.zxid, t.session) for t in txns if t.type == Op.CLOSE_SESSION)
-    for zxid, call, logged_as in writes:
-        while closings and closings[0][0] < zxid:
-            model.close(*closings.popleft())
+    close_txns = deque((t.zxid, t.session) for t in txns if t.type == Op.CLOSE_SESSION)
+    for zxid, call, logged_type in writes:
+        while close_txns and close_txns[0][0] < zxid:
+            model.close(*close_txns.popleft())
         has_returned = call.returned is not None
         if (has_returned and call.err in SESSION_ERRORS) or (
-            not has_returned and logged_as == Op.ERROR
+            not has_returned and logged_type == Op.ERROR
         ):
             continue
         err, value, stat = model.write(zxid, call)
@@ -110,7 +110,7 @@ def _replay(
             yield f"rule 3: {_name(call)} made {call.value}, history says {value}"
         elif call.stat is not None and call.stat != stat:
             yield f"rule 3: {_name(call)} said {call.stat}, history says {stat}"
-    for closing in closings:
+    for closing in close_txns:
         model.close(*closing)
 
 
@@ -139,9 +139,9 @@ def _check_watches(
     history: History, sessions: dict[int, list[Call]], znodes: ZnodeHistory
 ) -> Iterator[str]:
     """Rule 6: a watch event arrives before any reply newer than its change."""
-    watched: dict[tuple[int, str], list[Event]] = defaultdict(list)
+    events_by_watch: dict[tuple[int, str], list[Event]] = defaultdict(list)
     for event in history.events:
-        watched[event.session, event.path].append(event)
+        events_by_watch[event.session, event.path].append(event)
     for session, calls in sessions.items():
         zxids = [call.zxid for call in calls]
         for index, call in enumerate(calls):
@@ -157,7 +157,7 @@ def _check_watches(
             kinds = _CHILD_EVENTS if call.kind == "children" else _DATA_EVENTS
             if not any(
                 call.order < event.order < later_call.order and event.kind in kinds
-                for event in watched[session, call.path]
+                for event in events_by_watch[session, call.path]
             ):
                 yield (
                     f"rule 6: {_name(call)} left a watch, 0x{change:x} changed that,"

@@ -16,8 +16,8 @@ from labctl.runtimes.base import Runtime
 from labctl.system import clock
 
 TIMEOUT_S = 5.0
-LOOK_TIMEOUT_S = 1.0  # read-only commands give up quickly
-STARTING_S = 30.0  # how long a new process may take to open its AdminServer
+QUERY_TIMEOUT_S = 1.0  # read-only commands give up quickly
+STARTUP_S = 30.0  # how long a new process may take to open its AdminServer
 _POLL_S = 0.05
 LAB = "quorumlab"  # our own command, which ZooKeeper does not have
 _BODY_MAX = 1 << 20
@@ -73,7 +73,7 @@ def over_tcp(
                 return status, reply
 
 
-def look_at(
+def fetch_json(
     node: Node, command: str, exchange: Exchange = over_tcp
 ) -> dict[str, Any] | None:
     """Return the JSON response to `/commands/COMMAND`; None if it is invalid."""
@@ -81,7 +81,7 @@ def look_at(
         return None
     try:
         status, body = exchange(
-            node, LOOK_TIMEOUT_S, ("GET", f"/commands/{command}"), b"", ""
+            node, QUERY_TIMEOUT_S, ("GET", f"/commands/{command}"), b"", ""
         )
         document = json.loads(body) if status == HTTPStatus.OK else None
     except (OSError, h11.ProtocolError, ValueError):
@@ -101,12 +101,12 @@ class AdminClient:
 
     topology: Topology
     token: str
-    lives: Callable[[int], bool] = lambda _sid: False  # whether a node's process runs
+    is_up: Callable[[int], bool] = lambda _sid: False  # whether a node's process runs
     exchange: Exchange = over_tcp
 
-    def look_at(self, sid: int, command: str) -> dict[str, Any] | None:
+    def fetch_json(self, sid: int, command: str) -> dict[str, Any] | None:
         """Return a node's response to an AdminServer command, or None."""
-        return look_at(self.topology.node(sid), command, self.exchange)
+        return fetch_json(self.topology.node(sid), command, self.exchange)
 
     def send(self, sid: int, kind: str, body: object) -> Any:
         """Send one command; return the active faults of its kind."""
@@ -165,11 +165,11 @@ class AdminClient:
         A node that has just started opens its port a little later.
         """
         node = self.topology.node(sid)
-        deadline = clock.monotonic() + (STARTING_S if request_line[0] != "GET" else 0.0)
+        deadline = clock.monotonic() + (STARTUP_S if request_line[0] != "GET" else 0.0)
         while True:
             try:
                 return self.exchange(node, TIMEOUT_S, request_line, body, self.token)
             except ConnectionError:
-                if clock.monotonic() >= deadline or not self.lives(sid):
+                if clock.monotonic() >= deadline or not self.is_up(sid):
                     raise
             clock.sleep(_POLL_S)

@@ -8,7 +8,7 @@ from shutil import disk_usage, rmtree
 from typing import TYPE_CHECKING, Any
 
 from labctl.cluster.admin import AdminClient, exchange_of
-from labctl.cluster.spent_faults import forget_spent, full_disk, unspent
+from labctl.cluster.spent_faults import full_disk, remaining_faults, remove_used_up
 from labctl.cluster.status import NodeView, look, verdict, verdict_phrase
 from labctl.config.fault_ledger import Ledger, token
 from labctl.config.topology import Topology, load, save, traits
@@ -24,7 +24,7 @@ from labctl.system.home import default_runtime, lab_folder, no_such_lab
 from labctl.system.lock import locked
 
 if TYPE_CHECKING:  # read-only commands need no narrator, which saves 60 modules
-    from labctl.cluster.monitor import EventMonitor, Hooks, Show, StartPoint, Tails
+    from labctl.cluster.monitor import EventMonitor, Hooks, ShowLine, StartPoint, Tails
     from labctl.events.cluster_state import NodeState
     from labctl.events.recorder import Recorder
 
@@ -41,7 +41,7 @@ class OpenLab:
         self.runtime = runtime
         self.folder = folder
         self.console = console
-        self.ending = folder / "ending"  # `down` has begun
+        self.down_marker = folder / "ending"  # `down` has begun
         self.changed: Callable[[], None] = lambda: None  # lets others change it
         self.command_id = ""  # of the latest command
         self.settles = True  # False: a change returns without waiting for its outcome
@@ -126,17 +126,17 @@ class OpenLab:
         from labctl.cluster.wire_tap import Wiretap
         from labctl.narration.narrator.java import java_log
 
-        tapped = self.console.level == WIRE
-        if tapped and self.topology.java:
+        taps_wire = self.console.level == WIRE
+        if taps_wire and self.topology.java:
             self.console.print(Text("java.unlogged", {"nodes": self.topology.java}))
         hooks = hooks._replace(
-            gone=lambda: self.ending.exists() or not self.folder.exists(),
+            is_gone=lambda: self.down_marker.exists() or not self.folder.exists(),
             java=java_log(self.console.release, brief=brief),
-            tap=Wiretap(self.admin, self.runtime, self.folder) if tapped else None,
+            tap=Wiretap(self.admin, self.runtime, self.folder) if taps_wire else None,
         )
         return EventMonitor(self.topology.lab, self.runtime, start, hooks)
 
-    def monitor(self, show: "Show | None" = None) -> "closing[EventMonitor]":
+    def monitor(self, show: "ShowLine | None" = None) -> "closing[EventMonitor]":
         """Query the nodes' state once, and monitor their events from then on."""
         from labctl.cluster.monitor import (
             Hooks,
@@ -149,12 +149,12 @@ class OpenLab:
         tails = self.tails()  # before the look: nothing may fall between the two
         views = self.look()
         self.console.origin_ms = clock.now_ms()
-        eventless = {v.node.sid for v in views if v.answer and not v.answer.lab}
-        eventless -= {*self.topology.java}  # their logs speak for them
+        polled_sids = {v.node.sid for v in views if v.answer and not v.answer.lab}
+        polled_sids -= {*self.topology.java}  # their logs speak for them
 
         def poll_eventless() -> "dict[int, NodeState]":
-            peers = eventless_peers(self.topology, self.look()) if eventless else {}
-            return {sid: peer for sid, peer in peers.items() if sid in eventless}
+            peers = eventless_peers(self.topology, self.look()) if polled_sids else {}
+            return {sid: peer for sid, peer in peers.items() if sid in polled_sids}
 
         hooks = Hooks(
             show=show or (lambda line, _record: self.console.narrate(line)),
@@ -215,7 +215,7 @@ class OpenLab:
         }
         if paused:
             return Text("next.resume", params)
-        active = unspent(Ledger(self.folder), self.admin)
+        active = remaining_faults(Ledger(self.folder), self.admin)
         if full := [fault for sid in down_sids if (fault := full_disk(active, sid))]:
             return Text("next.heal", {**params, "fault": full[0]})
         if len(down_sids) == len(views):
@@ -257,7 +257,7 @@ def changing(name: str, command: str, console: Console) -> Iterator[OpenLab]:
     folder = lab_folder(name)
     with locked(folder, command) as lock:
         lab = open_lab(name, console)
-        lab.ending.unlink(missing_ok=True)  # of a `down` that was killed
+        lab.down_marker.unlink(missing_ok=True)  # of a `down` that was killed
         lab.changed = lock.release
-        forget_spent(Ledger(folder), lab.admin)
+        remove_used_up(Ledger(folder), lab.admin)
         yield lab

@@ -39,10 +39,10 @@ from node.events import (
 
 _REORDER_MS = 60.0  # a slower stream may still deliver earlier events
 _POLL_S = 0.02
-_LIVENESS_S = 0.25
+_LIVENESS_CHECK_S = 0.25
 
 Tails = dict[int, LineTail]  # of each node
-Show = Callable[[Line, Record | None], None]  # None: the lab's own line
+ShowLine = Callable[[Line, Record | None], None]  # None: the lab's own line
 
 
 class StartPoint(NamedTuple):
@@ -53,7 +53,7 @@ class StartPoint(NamedTuple):
     views: Sequence[NodeView] = ()  # the nodes' answers, if the state is made of them
     known: Collection[str] = ()  # the records' ids, if it is made of those
 
-    def holds(self, record: Record) -> bool:
+    def includes(self, record: Record) -> bool:
         """Return whether the initial state already includes this event."""
         return record.id in self.known or any(
             (view.node.sid, view.run.boot) == (record.node, record.boot)
@@ -66,10 +66,10 @@ class StartPoint(NamedTuple):
 class Hooks(NamedTuple):
     """The callbacks of an event monitor."""
 
-    show: Show = lambda _line, _record: None
+    show: ShowLine = lambda _line, _record: None
     on_record: Callable[[Record], None] = lambda _record: None
     on_exit: Callable[[int], None] = lambda _sid: None  # a node ended by itself
-    gone: Callable[[], bool] = lambda: False  # the lab was taken down
+    is_gone: Callable[[], bool] = lambda: False  # the lab was taken down
     poll_eventless: Callable[[], Mapping[int, NodeState]] = (
         dict  # nodes that only answer `srvr`
     )
@@ -123,7 +123,7 @@ class EventMonitor:
         while True:
             self._read()
             self._release(clock.now_ms())
-            if self.hooks.gone():
+            if self.hooks.is_gone():
                 raise LabError.of("lab.gone", CONFLICT, lab=self.lab)
             self._check_liveness()
             now = clock.monotonic()
@@ -167,13 +167,15 @@ class EventMonitor:
         for tail in self.start.tails.values():
             records = (decode(line, LAB_EVENTS) for line in tail.read())
             ours = (record for record in records if record and record.lab == self.lab)
-            self.buffer.add([record for record in ours if not self.start.holds(record)])
+            self.buffer.add(
+                [record for record in ours if not self.start.includes(record)]
+            )
 
     def _release(self, now_ms: float) -> None:
         for record in self.buffer.release(now_ms):
             line = narrate(self.cluster, record)
             if line is not None and self.hooks.java is not None:
-                line = self.hooks.java.beside(line, self.cluster, record)
+                line = self.hooks.java.with_logs(line, self.cluster, record)
             peer = self.cluster.peers.get(record.node)
             if isinstance(record.event, ElectionStarted) and peer and peer.voter:
                 self.elections += 1
@@ -191,13 +193,13 @@ class EventMonitor:
         now = clock.monotonic()
         if now < self.next_check_s:
             return
-        self.next_check_s = now + _LIVENESS_S
+        self.next_check_s = now + _LIVENESS_CHECK_S
         self.cluster = self.cluster._replace(
             peers={**self.cluster.peers, **self.hooks.poll_eventless()}
         )
         down_sids = [s for s in self.expected if self.runtime.run(s).condition == DOWN]
         for sid in sorted(down_sids):
-            params = {"why": self.runtime.last_words(sid)}
+            params = {"why": self.runtime.last_output(sid)}
             self.note(
                 sid, Text("NodeEnded.unasked"), Text("NodeEnded.unasked.why", params)
             )
@@ -210,19 +212,19 @@ def eventless_peers(
 ) -> dict[int, NodeState]:
     """Return the state of nodes without event streams; no reply means LOOKING."""
     peers = state_from_views(topology, views).peers
-    eventless = (view for view in views if view.answer is None or not view.answer.lab)
-    silent = {view.node.sid: peers[view.node.sid] for view in eventless}
+    polled = (view for view in views if view.answer is None or not view.answer.lab)
+    silent = {view.node.sid: peers[view.node.sid] for view in polled}
     return {s: p._replace(state=p.state or LOOKING) for s, p in silent.items()}
 
 
 def state_from_views(topology: Topology, views: Sequence[NodeView]) -> ClusterState:
     """Build a cluster state from the status that the nodes report."""
     peers = dict(initial_state(topology.voters, topology.observers).peers)
-    following = {v.node.sid: v.answer.leader for v in views if v.answer is not None}
+    leader_of = {v.node.sid: v.answer.leader for v in views if v.answer is not None}
     for view in views:
         sid = view.node.sid
         answer = view.answer
-        learners = {s for s, leader in following.items() if leader == sid and s != sid}
+        learners = {s for s, leader in leader_of.items() if leader == sid and s != sid}
         peer = NodeState(
             sid,
             view.node.voter,

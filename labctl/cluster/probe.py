@@ -9,7 +9,7 @@ import re
 import socket
 from typing import Any, NamedTuple
 
-from labctl.cluster.admin import LAB, LOOK_TIMEOUT_S, Exchange, look_at, over_tcp
+from labctl.cluster.admin import LAB, QUERY_TIMEOUT_S, Exchange, fetch_json, over_tcp
 from labctl.config.topology import Node
 from node.zxid import counter_of, epoch_of
 
@@ -38,14 +38,14 @@ class NodeAnswer(NamedTuple):
 
 def query_admin(node: Node, exchange: Exchange = over_tcp) -> NodeAnswer | None:
     """Query a node's status; None if no lab node responds at its address."""
-    document = look_at(node, LAB, exchange)
+    document = fetch_json(node, LAB, exchange)
     try:
         return None if document is None else _parse(document)
     except (ValueError, KeyError, TypeError):
         return None
 
 
-def query_srvr(node: Node, limit_s: float = LOOK_TIMEOUT_S) -> NodeAnswer | None:
+def query_srvr(node: Node, limit_s: float = QUERY_TIMEOUT_S) -> NodeAnswer | None:
     """Ask a node that has no AdminServer, using the four-letter word `srvr`.
 
     The answer has no lab name or boot id, so query only a process known to be ours.  A

@@ -8,10 +8,10 @@ from contextlib import closing
 from pathlib import Path
 
 from labctl.config import config_files
-from labctl.config.fault_ledger import TOKEN
+from labctl.config.fault_ledger import TOKEN_FILE
 from labctl.config.topology import Topology, from_json, save
 from labctl.errors import LabError
-from labctl.runtimes.owner import marks_of
+from labctl.runtimes.owner import lab_labels
 from labctl.system.atomic import write_secret
 from labctl.system.home import home
 
@@ -24,7 +24,7 @@ def recovered(name: str, folder: Path) -> Topology | None:
         except (LabError, ValueError, KeyError, TypeError):
             continue  # no engine, or nothing of this lab
         if token:
-            write_secret(folder / TOKEN, token)
+            write_secret(folder / TOKEN_FILE, token)
         for sid in topology.sids:
             config_files.write_container(folder, topology, sid)
         save(topology, folder)  # last: this file is what makes it a lab
@@ -36,7 +36,7 @@ def _read_from_engine(name: str, folder: Path) -> tuple[Topology, str]:
     from labctl.runtimes import engine, labels
 
     with closing(engine.connect()) as client:
-        text, token = labels.description(client, marks_of(name, folder))
+        text, token = labels.description(client, lab_labels(name, folder))
         return from_json(text)._replace(engine=engine.endpoint()), token
 
 
@@ -46,8 +46,8 @@ def _read_from_kubernetes(name: str, folder: Path) -> tuple[Topology, str]:
     from labctl.runtimes import cluster, objects
 
     descriptions = [
-        objects.description(cluster.connect(context), name, marks_of(name, folder))
-        for context in sorted(objects.places())
+        objects.description(cluster.connect(context), name, lab_labels(name, folder))
+        for context in sorted(objects.contexts_with_labs())
     ]
     text, token = next((found for found in descriptions if found[0]), ("", ""))
     return from_json(text), token

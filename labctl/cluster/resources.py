@@ -26,7 +26,7 @@ from labctl.system.lock import locked
 from labctl.system.processes.local import nodes
 from node.system.sharing import retry_while_in_use
 
-OF_A_LAB, LEFT_OVER, ELSEWHERE = "lab", "left-over", "elsewhere"
+OWNED_BY_LAB, LEFT_OVER, IN_OTHER_HOME = "lab", "left-over", "elsewhere"
 
 
 class Inventory(NamedTuple):
@@ -49,11 +49,13 @@ def find(lab: str = "", *, engine: bool = True) -> Inventory:
     found = []
     warnings = []
     try:
-        found += [*_processes(), *_half_removed()]  # a hidden one may use them
+        found += [*_processes(), *_incomplete_folders()]  # a hidden one may use them
     except LabError as error:
         warnings.append(Text("unasked.processes", {"why": error.message}))
-    searches = {"engine": _docker_resources, "cluster": _in_clusters} if engine else {}
-    for place, search in searches.items():
+    finders = (
+        {"engine": _docker_resources, "cluster": _kube_resources} if engine else {}
+    )
+    for place, search in finders.items():
         try:
             found += search(lab)
         except LabError as error:
@@ -65,19 +67,19 @@ def find(lab: str = "", *, engine: bool = True) -> Inventory:
 def ownership(resource: Resource) -> str:
     """Classify a resource as in use by a lab, left over, or somebody else's."""
     if not resource.ours or (resource.kind != "image" and not resource.folder):
-        return ELSEWHERE
+        return IN_OTHER_HOME
     if resource.kind == "image" or _marked_for_deletion(Path(resource.name)):
         return LEFT_OVER
     try:
-        return OF_A_LAB if _in_use(resource) else LEFT_OVER
+        return OWNED_BY_LAB if _in_use(resource) else LEFT_OVER
     except PermissionError:
-        return ELSEWHERE
+        return IN_OTHER_HOME
 
 
-def of_home(resource: Resource) -> bool:
+def is_listed(resource: Resource) -> bool:
     """Return whether a resource belongs to a lab that `labctl ls` already lists."""
     is_in_home = resource.folder == str(home() / "labs" / resource.lab)
-    return is_in_home and ownership(resource) == OF_A_LAB
+    return is_in_home and ownership(resource) == OWNED_BY_LAB
 
 
 def remove_all(resources: Iterable[Resource]) -> Iterator[Resource]:
@@ -129,7 +131,7 @@ def _processes() -> Iterator[Resource]:
             yield Resource("process", str(pid), folder.name, str(folder), boot, ours)
 
 
-def _half_removed() -> Iterator[Resource]:
+def _incomplete_folders() -> Iterator[Resource]:
     """Yield the incomplete folders that a killed command left in LABCTL_HOME."""
     for path in sorted(home().glob("labs/*/")):
         if _marked_for_deletion(path) or not (path / "lab.json").exists():
@@ -178,14 +180,14 @@ def _docker_resources(lab: str) -> list[Resource]:
         return [*labels.resources(client, {LAB: lab}), *images]
 
 
-def _in_clusters(lab: str) -> list[Resource]:
+def _kube_resources(lab: str) -> list[Resource]:
     if not (home() / "clusters").exists():
         return []
     from labctl.runtimes import cluster, objects
 
     return [
         resource._replace(name=f"{place} {resource.name}")
-        for place in sorted(objects.places())
+        for place in sorted(objects.contexts_with_labs())
         for resource in objects.resources(cluster.connect(place), lab)
     ]
 

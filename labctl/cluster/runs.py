@@ -28,13 +28,13 @@ from node.events import SCHEMA_VERSION, NodeStarted, NodeStopped, Record, encode
 if TYPE_CHECKING:
     from labctl.cluster.monitor import EventMonitor, Hooks
 
-KEPT = 20
+RECORDINGS_KEPT = 20
 _MAX_ID_SHIFT_S = 1000
 _MTIME_TOLERANCE_S = (
     2  # between a gzip header's whole second and the end of writing the file
 )
 LATEST = "latest"
-_HINT = "run.hint"
+_HINT_KEY = "run.hint"
 _SUFFIXES = (".jsonl.gz", ".jsonl")
 
 
@@ -72,7 +72,7 @@ def archive(recording: Recording) -> Path:
     path = folder() / f"{ids[ids.index(newest) + 1 if newest else 0]}{_SUFFIXES[0]}"
     path.parent.mkdir(parents=True, exist_ok=True)
     write(path, recording.records)
-    for old in saved_paths()[:-KEPT]:
+    for old in saved_paths()[:-RECORDINGS_KEPT]:
         old.unlink(missing_ok=True)
     return path
 
@@ -119,7 +119,7 @@ def find(
         params = {"lab": lab, "names": tuple(others), "first": others[0]}
         raise LabError.of("run.no-lab", NO_MATCH, "run.other-labs", **params)
     if newest or not name:
-        raise LabError.of("run.no-lab", NO_MATCH, _HINT, lab=lab)
+        raise LabError.of("run.no-lab", NO_MATCH, _HINT_KEY, lab=lab)
     path = Path(name).expanduser()
     if path.suffix in (".gz", ".jsonl") and path.is_file():
         return load(path)
@@ -136,12 +136,12 @@ def load(path: Path) -> Recording:
         lines = text.decode("utf-8", "replace").splitlines()
     except (OSError, EOFError, zlib.error) as error:
         params = {"path": path, "why": str(error)}
-        raise LabError.of("run.unreadable", NO_MATCH, _HINT, **params) from error
+        raise LabError.of("run.unreadable", NO_MATCH, _HINT_KEY, **params) from error
     if (version := _version(lines)) > SCHEMA_VERSION:
         raise newer_format(path, version, SCHEMA_VERSION)
     recording = parse(run_id(path), lines)
     if not recording.records:
-        raise LabError.of("run.empty", NO_MATCH, _HINT, path=path)
+        raise LabError.of("run.empty", NO_MATCH, _HINT_KEY, path=path)
     return recording
 
 
@@ -253,7 +253,7 @@ def _by_id(name: str) -> Recording:
     paths = [path for path in saved_paths() if run_id(path).startswith(name)]
     if len(paths) > 1:
         ids = tuple(map(run_id, paths))
-        raise LabError.of("run.several", USAGE, _HINT, name=name, ids=ids)
+        raise LabError.of("run.several", USAGE, _HINT_KEY, name=name, ids=ids)
     if not paths:
-        raise LabError.of("run.none", NO_MATCH, _HINT, name=name)
+        raise LabError.of("run.none", NO_MATCH, _HINT_KEY, name=name)
     return load(paths[0])

@@ -10,15 +10,15 @@ from typing import Any
 from labctl.cluster.admin import AdminClient
 from labctl.config.fault_ledger import CLIENT_FAULTS, Entry, Ledger
 
-_LINKS = "link-faults"
+_LINK_FAULTS = "link-faults"
 
 
-def unspent(ledger: Ledger, admin: AdminClient) -> list[Entry]:
+def remaining_faults(ledger: Ledger, admin: AdminClient) -> list[Entry]:
     """Return the ledger's active faults, except those the nodes have exhausted."""
     return [entry for entry in ledger.active() if not _is_used_up(entry, admin)]
 
 
-def forget_spent(ledger: Ledger, admin: AdminClient) -> None:
+def remove_used_up(ledger: Ledger, admin: AdminClient) -> None:
     """Remove exhausted faults from the ledger; the caller must hold the lab's lock."""
     for entry in ledger.active():
         if _is_used_up(entry, admin):
@@ -41,8 +41,8 @@ def used_up_client_faults(listings: Iterable[Mapping[str, Any] | None]) -> set[s
     One node's report suffices: a restarted node may not know the count yet.
     """
     rows = [row for kinds in listings for row in (kinds or {}).get(CLIENT_FAULTS, [])]
-    used_up = {row["id"] for row in rows if row.get("used_up")}
-    return used_up - {row["id"] for row in rows if row.get("holding")}
+    used_up_ids = {row["id"] for row in rows if row.get("used_up")}
+    return used_up_ids - {row["id"] for row in rows if row.get("holding")}
 
 
 def _is_used_up(entry: Entry, admin: AdminClient) -> bool:
@@ -54,9 +54,9 @@ def _is_used_up(entry: Entry, admin: AdminClient) -> bool:
         return False
     for sid, kinds in entry.commands.items():
         active = admin.active_faults(sid)
-        ids = {command["id"] for command in kinds.get(_LINKS, [])}
+        ids = {command["id"] for command in kinds.get(_LINK_FAULTS, [])}
         if active is None or ids & {
-            fault.get("id") for fault in active.get(_LINKS, [])
+            fault.get("id") for fault in active.get(_LINK_FAULTS, [])
         }:
             return False
     return True

@@ -80,8 +80,10 @@ def _query_node(topology: Topology, node: Node, runtime: Runtime) -> NodeView:
     if not traits(topology.runtime).has_ports:
         return NodeView(node, run, answer)
     if run.condition == DOWN:
-        foreign = node.host == LOOPBACK and not traits(topology.runtime).forwarded
-        is_held = answer is not None or (foreign and is_port_in_use(node.client))
+        may_be_foreign = (
+            node.host == LOOPBACK and not traits(topology.runtime).forwarded
+        )
+        is_held = answer is not None or (may_be_foreign and is_port_in_use(node.client))
         return NodeView(node, run, None, stranger=is_held)
     if answer is None:
         return NodeView(node, run, probe.query_srvr(node))  # no AdminServer
@@ -103,8 +105,8 @@ def _with_leader(view: NodeView, epoch: int, leader: int) -> NodeView:
 
 def groups_of(views: Iterable[NodeView]) -> Groups | None:
     """Return the groups of a hierarchical quorum; None for a simple majority."""
-    grouped = (v.answer.groups for v in views if v.answer is not None)
-    return parse_groups(next(filter(None, grouped), ""))
+    reported_groups = (v.answer.groups for v in views if v.answer is not None)
+    return parse_groups(next(filter(None, reported_groups), ""))
 
 
 def verdict(views: Sequence[NodeView]) -> LabVerdict:
@@ -140,7 +142,7 @@ def verdict_phrase(
     }
     key = "verdict.start" if short > 0 else "verdict.no"
     quorum = Text("verdict.yes" if status.quorum else key, params)
-    rule = Quorum(status.voters, groups_of(views)).applicable(rule)
+    rule = Quorum(status.voters, groups_of(views)).active_rule(rule)
     if rule and not status.quorum:  # a planted bug changed the quorum rule
         serving = sum(view.serving for view in views if view.node.voter)
         short = rule.need - len(status.voters) + len(stopped)

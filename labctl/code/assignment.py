@@ -54,7 +54,7 @@ def watch_file(ctx: Context, path: Path, on_report: OnReport) -> None:
         ctx.console.print(Text("code.checking", {"path": str(path), "number": number}))
         try:
             report = _check_until_saved(ctx, path, source)
-        except _SavedAgain:
+        except _FileChanged:
             source = _reread(path, source)
             continue
         _show_report(ctx, path, source, report, on_report)
@@ -64,7 +64,7 @@ def watch_file(ctx: Context, path: Path, on_report: OnReport) -> None:
         source = saved_source
 
 
-class _SavedAgain(Exception):
+class _FileChanged(Exception):
     """The file has changed during its check."""
 
 
@@ -73,7 +73,7 @@ def _check_until_saved(ctx: Context, path: Path, source: Source) -> Report:
 
         def progress(done: int, total: int) -> None:
             if _reread(path, source) != source:
-                raise _SavedAgain
+                raise _FileChanged
             draw(done, total)
 
         return check(source, progress)

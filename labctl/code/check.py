@@ -15,14 +15,14 @@ TRACKS = {track.name: track for track in _TRACKS}
 
 def track_of(source: Source) -> Track:
     """Return the assignment whose functions the file defines, or raise CodeError."""
-    defined = source.functions()
-    matches = [track for track in _TRACKS if defined.keys() & set(track.functions)]
+    functions = source.functions()
+    matches = [track for track in _TRACKS if functions.keys() & set(track.functions)]
     if matches:
         return max(
-            matches, key=lambda track: len(defined.keys() & set(track.functions))
+            matches, key=lambda track: len(functions.keys() & set(track.functions))
         )
     expected = [name for track in _TRACKS for name in track.functions]
-    for name, function in defined.items():
+    for name, function in functions.items():
         if close := get_close_matches(name, expected, n=1):
             message = Text("code.misspelled", {"name": name, "close": close[0]})
             raise CodeError(message, function.lineno)

@@ -67,7 +67,7 @@ class Report(NamedTuple):
 
     status: Status
     written: tuple[str, ...] = ()  # the track's functions that the file fills in
-    tried: Text | None = None  # how much was explored, for a pass
+    search_summary: Text | None = None  # how much was explored, for a pass
     failure: Failure | None = None
     answers: Answers = MappingProxyType({})
     stages: tuple[str, ...] = ()  # those of `Track.stages` that the file passes

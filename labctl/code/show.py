@@ -26,8 +26,8 @@ def progress_bar(console: Console) -> Iterator[Progress]:
         console.pipe.flush()
 
     def progress(done: int, total: int) -> None:
-        filled = "#" * (_BAR_WIDTH * done // total)
-        draw(f" [{filled:<{_BAR_WIDTH}}] {done}/{total}")
+        filled_bar = "#" * (_BAR_WIDTH * done // total)
+        draw(f" [{filled_bar:<{_BAR_WIDTH}}] {done}/{total}")
 
     try:
         yield progress
@@ -41,7 +41,7 @@ def lines(report: Report, source: Source) -> Iterator[Text]:
         yield Text("code.empty", {"file": source.filename})
     elif report.failure is None:
         yield Text("code.passed", {"names": report.written})
-        yield Text("code.tried", {"tried": report.tried})
+        yield Text("code.tried", {"tried": report.search_summary})
         yield Text("code.no-proof")
     else:
         yield from _failure_lines(report.failure, source)

@@ -24,14 +24,16 @@ def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
         ownership.pause_others(ctx.lab, None, console)
         return run()
     require_move(owner, ctx.invocation.rewritten(without=["lab"]), console)
-    reveals = command.reveals_outcome and not attempt.step_of(owner).exhibits
-    if reveals and (
+    is_spoiler = command.reveals_outcome and not attempt.step_of(owner).is_exhibit
+    if is_spoiler and (
         command.creates_lab or attempt.has_lab(owner, console) or ctx.has_lab
     ):
         guidance.confirm_forfeit(owner, console, sure=ctx.options.yes)
     ownership.pause_others(ctx.lab, owner, console)
     restore = partial(run_silently, ctx, restoring=True)
-    ownership.take_lab(owner, command.name, restore, console, sure=ctx.options.yes)
+    ownership.resume_attempt(
+        owner, command.name, restore, console, sure=ctx.options.yes
+    )
     args = ctx.invocation.rewritten(without=("lab", "lang"))
     if command.access is not Access.REWIND:
         ownership.record_command(owner, args)

@@ -44,7 +44,7 @@ def play(
     play(answer, base_port, ctx.console)
 
 
-EX = Command(name="ex", example="labctl ex start first-quorum", topic="learn")
+EX_GROUP = Command(name="ex", example="labctl ex start first-quorum", topic="learn")
 
 
 @command("labctl ex ls", name="ex ls")
@@ -273,4 +273,4 @@ def grade(
         return teacher.grade_all(paths, options, ctx.console)
     if file or roster or file_format != teacher.TEXT or len(paths) > 1:
         raise LabError.of("grade.only.alone", USAGE)
-    return teacher.only(paths[0], only, options, ctx.console)
+    return teacher.report_check(paths[0], only, options, ctx.console)

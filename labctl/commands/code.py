@@ -11,7 +11,7 @@ from labctl.execution.params import Argument
 
 _ASSIGNMENTS = ("rules", "counter", "watcher", "lock", "election", "fencing")
 
-CODE = Command(name="code", example="labctl code new rules", topic="learn")
+CODE_GROUP = Command(name="code", example="labctl code new rules", topic="learn")
 
 
 @command("labctl code new rules", name="code new", unattended=False)

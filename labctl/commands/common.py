@@ -42,7 +42,7 @@ RecordingOption = Annotated[
     str, Option("--run", metavar="RUN", complete=completers.recordings)
 ]
 
-For = Annotated[str, Option("--for", metavar="TIME", is_duration=True)]
+ForOption = Annotated[str, Option("--for", metavar="TIME", is_duration=True)]
 OutputFile = Annotated[Path | None, Option("--output --out -o")]
 BasePort = Annotated[int | None, Option(min=1024, max=65000)]
 WebPort = Annotated[int, Option(min=0, max=65535)]

@@ -43,9 +43,9 @@ def links(folder: Path) -> Iterable[str]:
 def conditions(folder: Path) -> Iterable[str]:
     """Return the conditions that `labctl wait` accepts."""
     states = ("LOOKING", "FOLLOWING", "LEADING", "OBSERVING", "DOWN")
-    of_nodes = (f"n{sid}={state}" for sid in node_ids(folder) for state in states)
-    of_lab = ("quorum", "leader", "synced", "no-leader", "no-quorum", "down")
-    return (*of_lab, "no-sessions", "sent", *of_nodes)
+    node_states = (f"n{sid}={state}" for sid in node_ids(folder) for state in states)
+    lab_conditions = ("quorum", "leader", "synced", "no-leader", "no-quorum", "down")
+    return (*lab_conditions, "no-sessions", "sent", *node_states)
 
 
 def faults(folder: Path) -> Iterable[str]:

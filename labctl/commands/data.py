@@ -50,7 +50,7 @@ def do(
     lab = ctx.open_lab()
     requests = do.DoOptions(as_lines(lines), node, parse_duration_ms(session_timeout))
     if client:
-        return do.do_as(lab, requests, client)
+        return do.do_as_named_client(lab, requests, client)
     if not is_async:
         return do.do(lab, requests)
     hold_ms = parse_duration_ms(hold) if hold else requests.timeout_ms
@@ -183,9 +183,9 @@ def compare(
 ) -> Result:
     """Run a script on Python, Java and mixed ensembles, and compare the responses."""
     from labctl.lifecycle.compare import compare
-    from labctl.shipped import at_hand
+    from labctl.shipped import local_or_bundled
 
-    return compare(at_hand(file), impl, base_port, ctx.console, strict=strict)
+    return compare(local_or_bundled(file), impl, base_port, ctx.console, strict=strict)
 
 
 @client("labctl recipe lock --bad", rerun="never")

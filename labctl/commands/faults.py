@@ -4,7 +4,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Annotated, Literal
 
 from labctl.commands import completers
-from labctl.commands.common import PAGE_LINK, PAGE_NODE, For, Targets, no_targets
+from labctl.commands.common import PAGE_LINK, PAGE_NODE, ForOption, Targets, no_targets
 from labctl.console.results import Result
 from labctl.errors import USAGE, LabError
 from labctl.execution.context import Context
@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
 fault_command = partial(command, topic="break", access=Access.CHANGE)
 
-_LOSABLE = {"request": "requests", "reply": "replies"}
+_LOSS_KIND = {"request": "requests", "reply": "replies"}
 _CLIENT_OPTIONS = ("messages", "op", "path", "count", "skip")
 _TYPES = ("PROPOSAL", "ACK", "COMMIT", "NEWLEADER", "UPTODATE", "INFORM", "PING", "fle")
 LinkOrClient = Annotated[
@@ -30,11 +30,11 @@ LinkOrClient = Annotated[
     ),
 ]
 Client = Annotated[str, Argument(metavar="CLIENT", complete=("clients", "owner:/"))]
-Messages = Annotated[str, one_of("requests|replies|events")]
+MessagesOption = Annotated[str, one_of("requests|replies|events")]
 Operation = Annotated[str, Option(metavar="OP")]
 PathPattern = Annotated[str, Option(metavar="PATTERN")]
-Count = Annotated[int, Option(min=0)]
-Skip = Annotated[int, Option(min=0)]
+CountOption = Annotated[int, Option(min=0)]
+SkipOption = Annotated[int, Option(min=0)]
 
 
 @fault_command("labctl kill leader", common=4, page_args=(PAGE_NODE,), stops_nodes=True)
@@ -57,7 +57,7 @@ def partition(
             names_nodes=True,
         ),
     ],
-    duration: For = "",
+    duration: ForOption = "",
     real: bool = False,
 ) -> None:
     """Split the network into groups; clients still reach every node."""
@@ -88,7 +88,7 @@ def heal(
 
 
 @fault_command("labctl pause leader --for 8s", page_args=(PAGE_NODE,))
-def pause(ctx: Context, targets: Targets, duration: For = "") -> None:
+def pause(ctx: Context, targets: Targets, duration: ForOption = "") -> None:
     """Pause nodes with SIGSTOP."""
     from labctl.lifecycle import change
 
@@ -140,14 +140,14 @@ def wipe(
 def cut(
     ctx: Context,
     link: LinkOrClient,
-    duration: For = "",
+    duration: ForOption = "",
     lose: Annotated[str, Option(metavar="TYPE")] = "",
     count: Annotated[int, Option(min=1, max=256)] = 1,
     out_of_model: bool = False,
     real: bool = False,
     op: Operation = "",
     path: PathPattern = "",
-    skip: Skip = 0,
+    skip: SkipOption = 0,
 ) -> None:
     """Cut a link or a client off. With --real, `cut 2` cuts n2 off from clients too."""
     from labctl.faults import link_faults
@@ -160,10 +160,10 @@ def cut(
             ctx.refuse_options("client.needs-lose", "count", "op", "path", "skip")
             _set_client_fault(ctx, ClientFaultSpec("isolate", link, for_ms=for_ms))
             return
-        if lose not in _LOSABLE:
-            raise LabError.of("client.messages", USAGE, word=lose, known=(*_LOSABLE,))
+        if lose not in _LOSS_KIND:
+            raise LabError.of("client.messages", USAGE, word=lose, known=(*_LOSS_KIND,))
         selection = RequestFilter(op or "write", path, count, skip)
-        spec = ClientFaultSpec("lose", link, _LOSABLE[lose], selection, for_ms=for_ms)
+        spec = ClientFaultSpec("lose", link, _LOSS_KIND[lose], selection, for_ms=for_ms)
         _set_client_fault(ctx, spec)
         return
     if lose and real:
@@ -186,12 +186,12 @@ def hold(
     ctx: Context,
     link: LinkOrClient,
     first_type: Annotated[str, Option("--from", metavar="TYPE", complete=_TYPES)] = "",
-    duration: For = "",
-    messages: Messages = "requests",
+    duration: ForOption = "",
+    messages: MessagesOption = "requests",
     op: Operation = "",
     path: PathPattern = "",
-    count: Count = 0,
-    skip: Skip = 0,
+    count: CountOption = 0,
+    skip: SkipOption = 0,
 ) -> None:
     """Hold back the messages of a link or a client, in order."""
     from labctl.faults import link_faults
@@ -213,13 +213,13 @@ def delay(
     ctx: Context,
     link: LinkOrClient,
     latency: Annotated[str, Argument(metavar="TIME")],
-    duration: For = "",
+    duration: ForOption = "",
     real: bool = False,
-    messages: Messages = "requests",
+    messages: MessagesOption = "requests",
     op: Operation = "",
     path: PathPattern = "",
-    count: Count = 0,
-    skip: Skip = 0,
+    count: CountOption = 0,
+    skip: SkipOption = 0,
 ) -> None:
     """Delay the messages of a link or a client, in order."""
     from labctl.faults import grammar, link_faults
@@ -279,7 +279,7 @@ def disk(
     fsync_delay: Annotated[str | None, Option(metavar="800ms")] = None,
     full: bool = False,
     torn_tail: bool = False,
-    duration: For = "",
+    duration: ForOption = "",
     full_after: Annotated[int | None, Option(min=1, max=1000)] = None,
 ) -> None:
     """Make the disks of nodes slow or full, or tear the log at the next crash."""
@@ -288,7 +288,7 @@ def disk(
 
     full = full or full_after is not None
     options = {"fsync-delay": fsync_delay, "full": full, "torn-tail": torn_tail}
-    actions = [action for action, given in options.items() if given]
+    actions = [action for action, is_given in options.items() if is_given]
     if len(actions) != 1:
         raise LabError.of("disk.one", USAGE)
     spec = NodeFaultSpec(
@@ -300,7 +300,7 @@ def disk(
 
 
 @fault_command("labctl clock 2 +30s")
-def clock(ctx: Context, targets: Targets, duration: For = "") -> None:
+def clock(ctx: Context, targets: Targets, duration: ForOption = "") -> None:
     """Skew the wall clocks of nodes; one of the arguments is the offset."""
     from labctl.faults.node_faults import NodeFaultSpec
     from labctl.lifecycle.damage import inject
@@ -323,7 +323,7 @@ def limit(
     targets: Targets,
     memory: Annotated[str, Option(metavar="64m")] = "",
     cpus: Annotated[float | None, Option(min=0.01, max=64)] = None,
-    duration: For = "",
+    duration: ForOption = "",
 ) -> None:
     """Give the containers of nodes less memory or CPU time."""
     from labctl.cluster.status import select_sids
@@ -348,7 +348,7 @@ def chaos(
         str, Option(metavar="KIND,KIND", complete=completers.chaos_faults)
     ] = "kill,crash,pause,partition,cut,delay,disk,clock",  # a hold ends like a cut
     every: Annotated[str, Option(metavar="TIME")] = "8s",
-    duration: For = "60s",
+    duration: ForOption = "60s",
     spare: Annotated[str, Option(metavar="NODES", complete=completers.nodes)] = "",
     dry_run: bool = False,
 ) -> Result:
@@ -362,8 +362,8 @@ def chaos(
     if seed is None:
         seed = chaos.random_seed()
     with ctx.changing() as lab:
-        spared = select_sids([spare], lab.look()) if spare else ()
-        spec = chaos.ChaosSpec(seed, kinds, every_ms, for_ms, spared)
+        spared_sids = select_sids([spare], lab.look()) if spare else ()
+        spec = chaos.ChaosSpec(seed, kinds, every_ms, for_ms, spared_sids)
         steps = chaos.plan(spec, lab.topology.sids)
         chaos.print_plan(lab, spec, steps)
         if not dry_run:

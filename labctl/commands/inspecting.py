@@ -24,14 +24,14 @@ from labctl.i18n.text import Text
 if TYPE_CHECKING:
     from labctl.narration.timeline import Timeline
 
-inspecting = partial(command, topic="see", access=Access.RECORDING)
+read_command = partial(command, topic="see", access=Access.RECORDING)
 
-_CLIENT = "clients|0x[0-9a-f]{13,}|owner:/.*"
+_CLIENT_PATTERN = "clients|0x[0-9a-f]{13,}|owner:/.*"
 _EXPORT_FORMATS = ("svg", "html", "mermaid", "text", "csv", "jsonl", "cast")
 _QUESTION_MAX = 100_000  # characters
 
 
-@inspecting("labctl status", access=Access.STATUS, common=2, suggested_for=("ps",))
+@read_command("labctl status", access=Access.STATUS, common=2, suggested_for=("ps",))
 def status(
     ctx: Context,
     targets: OptionalTargets = None,
@@ -51,7 +51,7 @@ def status(
     return None
 
 
-@inspecting("labctl why leader", common=3)
+@read_command("labctl why leader", common=3)
 def why(
     ctx: Context,
     targets: OptionalTargets = None,
@@ -68,9 +68,9 @@ def _why(
     from labctl.narration.client_timeline import healed_fault
     from labctl.reports.why import Explanation, is_question, reasons
 
-    of_client = False
-    if targets and not event and re.fullmatch(_CLIENT, targets[0]):
-        of_client = True
+    is_about_client = False
+    if targets and not event and re.fullmatch(_CLIENT_PATTERN, targets[0]):
+        is_about_client = True
         event = _session_event(ctx, run, targets[0])
     if targets and not event and is_question(targets):
         from labctl.reports import answer
@@ -84,7 +84,7 @@ def _why(
         raise LabError.of("why.no-event", NO_MATCH, number=event, last=len(timeline))
     explanations = reasons(timeline, targets or [], event)
     remarks = []
-    if of_client and (fault := healed_fault(timeline.recording, event)):
+    if is_about_client and (fault := healed_fault(timeline.recording, event)):
         remarks.append(Text("client.healed-since", {"fault": fault}))
     if not run and not event and ctx.has_lab:
         lab = ctx.open_lab()  # a full disk cannot record its own failure
@@ -93,7 +93,7 @@ def _why(
     return Explanation(timeline.recording.name, explanations, remarks)
 
 
-@inspecting("labctl export --format html -o story.html", common=9, unattended=False)
+@read_command("labctl export --format html -o story.html", common=9, unattended=False)
 def export(
     ctx: Context,
     run: RecordingArgument = "",
@@ -109,7 +109,7 @@ def export(
     """Export a recording as a diagram, an HTML page or text."""
     from labctl.cluster.runs import find
     from labctl.pictures.saving import save
-    from labctl.reports.export import Moments, draw
+    from labctl.reports.export import TimeOptions, draw
 
     if file and not ctx.given_flags("file_format"):
         file_format = format_of(file, _EXPORT_FORMATS)
@@ -120,7 +120,7 @@ def export(
     if file_format != "svg":
         ctx.warn_unused(f"--format {file_format}", "real_time")
     recording = find(run, ctx.lab, ctx.console)
-    moments = Moments(first, last, at)
+    moments = TimeOptions(first, last, at)
     lang = ctx.console.page_lang
     drawing = draw(recording, moments, file_format, lang, real_time=real_time)
     if file is None:
@@ -129,7 +129,7 @@ def export(
         save(file, drawing, ctx.console)
 
 
-@inspecting("labctl watch --columns", access=Access.STATUS, unattended=False)
+@read_command("labctl watch --columns", access=Access.STATUS, unattended=False)
 def watch(
     ctx: Context,
     columns: bool = False,
@@ -163,7 +163,7 @@ def watch(
     Watch(ctx.open_lab(), topic_names, columns=columns).run()
 
 
-@inspecting("labctl votes")
+@read_command("labctl votes")
 def votes(ctx: Context, run: RecordingOption = "") -> Result:
     """Show the last election as a matrix."""
     from labctl.narration.votes import VoteMatrix
@@ -172,7 +172,7 @@ def votes(ctx: Context, run: RecordingOption = "") -> Result:
     return VoteMatrix(timeline.at(timeline.end))
 
 
-@inspecting("labctl log")
+@read_command("labctl log")
 def log(
     ctx: Context,
     targets: OptionalTargets = None,
@@ -197,7 +197,7 @@ def log(
     return LogComparison(log_rows(state, entries, lines), sids, java_nodes)
 
 
-@inspecting("labctl logs -f leader", access=Access.STATUS, unattended=False)
+@read_command("labctl logs -f leader", access=Access.STATUS, unattended=False)
 def logs(
     ctx: Context,
     targets: OptionalTargets = None,
@@ -212,7 +212,7 @@ def logs(
     show_logs(ctx.open_lab(), targets or ["all"], last=lines, follow=follow)
 
 
-@inspecting("labctl read zookeeper.log", access=Access.NONE)
+@read_command("labctl read zookeeper.log", access=Access.NONE)
 def read(
     ctx: Context,
     files: Annotated[list[str], Argument(metavar="FILE…", globs=True)],
@@ -232,7 +232,7 @@ def read(
     return LogReport(parsed, LineFilter(unknown, transitions))
 
 
-@inspecting("labctl explain TRUNC")
+@read_command("labctl explain TRUNC")
 def explain(
     ctx: Context,
     term: Annotated[
@@ -252,7 +252,7 @@ def explain(
     return answer.explain(question, ctx) if term else TermList()
 
 
-@inspecting("labctl config 2", access=Access.NONE)
+@read_command("labctl config 2", access=Access.NONE)
 def config(
     ctx: Context,
     node: Annotated[

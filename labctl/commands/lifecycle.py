@@ -17,13 +17,13 @@ from labctl.system.home import default_runtime, has_attempts
 if TYPE_CHECKING:
     from labctl.runtimes.sim_script import Script
 
-lifecycle = partial(command, topic="life", access=Access.CHANGE)
+lifecycle_command = partial(command, topic="life", access=Access.CHANGE)
 
 RuntimeName = Literal["auto", "docker", "kubernetes", "process", "sim", "swarm"]
-Together = Annotated[bool | None, Option("--together/--no-together")]
+TogetherOption = Annotated[bool | None, Option("--together/--no-together")]
 
 
-@lifecycle(
+@lifecycle_command(
     "labctl up --nodes 3",
     common=1,
     creates_lab=True,
@@ -38,7 +38,7 @@ def up(
     observers: Annotated[int | None, Option(min=0, max=99)] = None,
     runtime: RuntimeName = "auto",
     base_port: BasePort = None,
-    together: Together = None,
+    together: TogetherOption = None,
     dynamic: bool | None = None,
     patient: bool = False,
     config: Annotated[str | None, Option(metavar="GLOB")] = None,
@@ -52,7 +52,7 @@ def up(
 ) -> int:
     """Create a lab, or start those of its nodes that are down."""
     from labctl.cluster.status import status_of
-    from labctl.config.topology import PATIENT, LabSpec, traits
+    from labctl.config.topology import PATIENT_SETTINGS, LabSpec, traits
     from labctl.execution.simulated import run_in_virtual_time
     from labctl.lifecycle.up import replay_up, up
 
@@ -65,11 +65,11 @@ def up(
     if file is not None:
         from labctl.config.lab_file import read_lab_file  # it imports YAML
 
-        spec, file_says_together = read_lab_file(file, spec)
-        if file_says_together and together is None:
+        spec, together_in_file = read_lab_file(file, spec)
+        if together_in_file and together is None:
             together = True
             ctx.invocation.args.append("--together")  # a replay reads no file
-    if settings := {**ctx.caller.settings, **(PATIENT if patient else {})}:
+    if settings := {**ctx.caller.settings, **(PATIENT_SETTINGS if patient else {})}:
         spec = spec._replace(settings={**(spec.settings or {}), **settings})
     is_new = not ctx.has_lab
     if ctx.caller.sandbox or (is_new and spec.runtime is None):
@@ -138,7 +138,7 @@ def _check_seed_and_bug(folder: Path, seed: int | None, bug: str | None) -> None
         raise LabError.of("sim.other", CONFLICT, hint="sim.anew", seed=script.seed)
 
 
-@lifecycle("labctl down", common=10, removes_lab=True, reveals_outcome=False)
+@lifecycle_command("labctl down", common=10, removes_lab=True, reveals_outcome=False)
 def down(ctx: Context) -> None:
     """Stop a lab and delete it with its data."""
     from labctl.lifecycle.down import down
@@ -147,8 +147,8 @@ def down(ctx: Context) -> None:
         down(ctx.lab, ctx.console, sure=ctx.options.yes)
 
 
-@lifecycle("labctl start down", common=5, page_args=(PAGE_NODE,))
-def start(ctx: Context, targets: Targets, together: Together = None) -> None:
+@lifecycle_command("labctl start down", common=5, page_args=(PAGE_NODE,))
+def start(ctx: Context, targets: Targets, together: TogetherOption = None) -> None:
     """Start nodes that are down."""
     from labctl.lifecycle import change
 
@@ -156,7 +156,7 @@ def start(ctx: Context, targets: Targets, together: Together = None) -> None:
         change.start(lab, targets, together=bool(together))
 
 
-@lifecycle("labctl stop 3", stops_nodes=True)
+@lifecycle_command("labctl stop 3", stops_nodes=True)
 def stop(ctx: Context, targets: Targets) -> None:
     """Stop nodes with SIGTERM."""
     from labctl.lifecycle import change
@@ -165,7 +165,7 @@ def stop(ctx: Context, targets: Targets) -> None:
         change.stop(lab, targets)
 
 
-@lifecycle("labctl restart followers")
+@lifecycle_command("labctl restart followers")
 def restart(
     ctx: Context,
     targets: Targets,
@@ -178,7 +178,7 @@ def restart(
         change.restart(lab, targets, rolling=rolling)
 
 
-@lifecycle("labctl swap 3 --impl java", real_only=True)
+@lifecycle_command("labctl swap 3 --impl java", real_only=True)
 def swap(ctx: Context, impl: str, targets: Targets) -> None:
     """Restart nodes as Java or Python servers on the same data."""
     from labctl.lifecycle.swap import swap
@@ -187,7 +187,7 @@ def swap(ctx: Context, impl: str, targets: Targets) -> None:
         swap(lab, targets, impl)
 
 
-@lifecycle("labctl add 4,5", rerun="events")
+@lifecycle_command("labctl add 4,5", rerun="events")
 def add(
     ctx: Context,
     ids: Annotated[list[str] | None, Argument(metavar="[IDS]")] = None,
@@ -200,7 +200,7 @@ def add(
         members.add(lab, ids or [], observer=observer)
 
 
-@lifecycle("labctl remove leader")
+@lifecycle_command("labctl remove leader")
 def remove(ctx: Context, targets: Targets) -> None:
     """Remove servers from the ensemble, then stop them."""
     from labctl.lifecycle import members
@@ -209,7 +209,7 @@ def remove(ctx: Context, targets: Targets) -> None:
         members.remove(lab, targets)
 
 
-@lifecycle("labctl reconfig 4=observer")
+@lifecycle_command("labctl reconfig 4=observer")
 def reconfig(
     ctx: Context,
     changes: Annotated[
@@ -227,7 +227,7 @@ def reconfig(
         members.change(lab, changes)
 
 
-@lifecycle(
+@lifecycle_command(
     "labctl wait quorum --timeout 30",
     reveals_outcome=False,
     rerun="events",  # a rerun keeps the pace of the recording anyway
@@ -243,7 +243,7 @@ def wait(
     wait(ctx.open_lab(), condition, timeout)
 
 
-@lifecycle("labctl ls -a", access=Access.NONE, suggested_for=("ps",))
+@lifecycle_command("labctl ls -a", access=Access.NONE, suggested_for=("ps",))
 def ls(ctx: Context, everything: Annotated[bool, Option("--all -a")] = False) -> Result:
     """List the labs on this machine."""
     from labctl.reports.labs import list_labs
@@ -251,10 +251,10 @@ def ls(ctx: Context, everything: Annotated[bool, Option("--all -a")] = False) ->
     return list_labs(ctx.console, everything=everything)
 
 
-@lifecycle("labctl prune --dry-run", access=Access.NONE)
+@lifecycle_command("labctl prune --dry-run", access=Access.NONE)
 def prune(ctx: Context, dry_run: bool = False) -> None:
     """Remove the resources that old labs left behind."""
     from labctl.lifecycle.prune import prune
 
-    only_lab = lab_name(ctx.options.lab, ctx.caller, default="")
-    prune(only_lab, ctx.console, dry_run=dry_run, sure=ctx.options.yes)
+    lab_filter = lab_name(ctx.options.lab, ctx.caller, default="")
+    prune(lab_filter, ctx.console, dry_run=dry_run, sure=ctx.options.yes)

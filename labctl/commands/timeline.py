@@ -15,10 +15,10 @@ from labctl.execution.params import Argument, Option
 from labctl.i18n.text import Text
 from labctl.system.home import has_attempts
 
-timeline = partial(command, topic="time")
+timeline_command = partial(command, topic="time")
 
 
-@timeline("labctl step", access=Access.CHANGE, page_args=(r"\d{1,3}",))
+@timeline_command("labctl step", access=Access.CHANGE, page_args=(r"\d{1,3}",))
 def step(
     ctx: Context,
     count: Annotated[int | None, Argument(metavar="[N]", min=0, max=10_000)] = None,
@@ -30,7 +30,7 @@ def step(
         return stepping.step(lab, count)
 
 
-@timeline(
+@timeline_command(
     'labctl deliver "n2>n1#1"',
     access=Access.CHANGE,
     page_args=(r"n\d{1,3}>n\d{1,3}#\d{1,9}",),
@@ -47,7 +47,7 @@ def deliver(
         return stepping.deliver(lab, message, out_of_model=out_of_model)
 
 
-@timeline("labctl go", access=Access.CHANGE, page_args=())
+@timeline_command("labctl go", access=Access.CHANGE, page_args=())
 def go(ctx: Context) -> None:
     """Leave step mode."""
     from labctl.faults import stepping
@@ -56,7 +56,7 @@ def go(ctx: Context) -> None:
         stepping.go(lab)
 
 
-@timeline("labctl undo 3", access=Access.REWIND, reveals_outcome=False)
+@timeline_command("labctl undo 3", access=Access.REWIND, reveals_outcome=False)
 def undo(ctx: Context, count: Annotated[int, Argument(min=1)] = 1) -> None:
     """Take back the last commands of a simulated lab."""
     from labctl.execution.simulated import simulation_of
@@ -77,13 +77,13 @@ def undo(ctx: Context, count: Annotated[int, Argument(min=1)] = 1) -> None:
 
             rewind_journal(ctx.lab, kept_commands[-1].at_ms, count)
         simulation.rewind(script._replace(commands=kept_commands), ctx.console)
-    for undone in reversed(script.commands[-count:]):
-        ctx.console.print(Text("undo.done", {"verb": shlex.join(undone.args)}))
+    for undone_entry in reversed(script.commands[-count:]):
+        ctx.console.print(Text("undo.done", {"verb": shlex.join(undone_entry.args)}))
     with clock.using(CachedClock(folder)):
         ctx.open_lab().conclude()
 
 
-@timeline("labctl runs")
+@timeline_command("labctl runs")
 def runs(ctx: Context) -> Result:
     """List the recordings."""
     from labctl.cluster.runs import summaries
@@ -92,7 +92,7 @@ def runs(ctx: Context) -> Result:
     return RunList(*summaries(ctx.console))
 
 
-@timeline("labctl replay latest --speed 0.2")
+@timeline_command("labctl replay latest --speed 0.2")
 def replay(
     ctx: Context,
     run: RecordingArgument = "",
@@ -116,7 +116,7 @@ def replay(
     replay.replay(recording, ctx.console, time_range, speed)
 
 
-@timeline("labctl diff RUN RUN")
+@timeline_command("labctl diff RUN RUN")
 def diff(
     ctx: Context,
     a: Annotated[str, Argument(metavar="RUN", complete=completers.recordings)],

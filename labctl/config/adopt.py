@@ -12,7 +12,7 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.config.config_files import escape, lab_lines, unless_set
+from labctl.config.config_files import escape, lab_lines, missing_defaults
 from labctl.config.topology import LabSpec, Node, Topology
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.i18n.text import Text
@@ -23,7 +23,7 @@ from node.members import parse_server
 from node.properties import decode_settings
 
 _SETTING = re.compile(r"^\s*([^\s=:#!]+)\s*[=:]\s*(.*?)\s*$")
-_WINDOWS = re.compile(r"^[A-Za-z]:[\\/]|\\")
+_WINDOWS_PATH = re.compile(r"^[A-Za-z]:[\\/]|\\")
 _LAB_KEY_PREFIX = "quorumlab."  # keys that only our node knows
 
 
@@ -58,8 +58,8 @@ def adopt(spec: LabSpec, lab: str, folder: Path) -> Topology:
 
 def matches(pattern: str) -> list[Path]:
     """Expand the pattern as a shell would; LabError if nothing matches."""
-    shipped = str(SHIPPED / pattern)  # the article's files work from any folder
-    names = sorted(glob.glob(pattern) or glob.glob(shipped))  # noqa: PTH207  (absolute)
+    bundled_pattern = str(SHIPPED / pattern)  # the article's files work from any folder
+    names = sorted(glob.glob(pattern) or glob.glob(bundled_pattern))  # noqa: PTH207  (absolute)
     if not names:
         raise LabError.of("config.no-match", NO_MATCH, glob=pattern)
     return [Path(name) for name in names]
@@ -78,14 +78,14 @@ def adopted_cfg(topology: Topology, node: Node, events: str) -> str:
             lines.append(f"# {line}")
         else:
             lines.append(line)
-    added = [
+    added_lines = [
         *([f"clientPortAddress={LOOPBACK}"] if "clientPort" in file.settings else []),
         f"admin.serverAddress={LOOPBACK}",
         *lab_lines(topology.lab, escape(events)),
     ]
     lines.append("# added by labctl")
     file_keys = {key for key in file.settings if not key.startswith(_LAB_KEY_PREFIX)}
-    lines += unless_set(added, file_keys)
+    lines += missing_defaults(added_lines, file_keys)
     return "\n".join(lines) + "\n"
 
 
@@ -98,8 +98,8 @@ def _overrides(file: _ConfigFile, node: Node) -> dict[str, str]:
     key = f"server.{node.sid}"
     server = parse_server(file.settings[key])
     if server and server.client_port and "clientPortAddress" not in file.settings:
-        on_loopback = server._replace(client_host=LOOPBACK, secure_host=LOOPBACK)
-        replacements[key] = on_loopback.describe()
+        loopback_server = server._replace(client_host=LOOPBACK, secure_host=LOOPBACK)
+        replacements[key] = loopback_server.describe()
     return replacements
 
 
@@ -150,7 +150,7 @@ def _node(file: _ConfigFile, folder: Path) -> Node:
         params = {"key": f"server.{sid}", "value": line}
         raise _config_error(file.path, Text("doctor.server-line", params))
     observer = "observer" in (server.role, file.settings.get("peerType", "").lower())
-    mapped = _needs_mapping(data_dir)
+    needs_mapping = _needs_mapping(data_dir)
     return Node(
         sid=sid,
         role="observer" if observer else "participant",
@@ -158,8 +158,8 @@ def _node(file: _ConfigFile, folder: Path) -> Node:
         quorum=server.quorum_port,
         election=server.election_port,
         admin=_admin_port(file.settings),
-        data_dir=str(folder / f"n{sid}" / "data") if mapped else data_dir,
-        owns_data=mapped,
+        data_dir=str(folder / f"n{sid}" / "data") if needs_mapping else data_dir,
+        owns_data=needs_mapping,
     )
 
 
@@ -174,7 +174,7 @@ def _members(file: _ConfigFile) -> dict[int, str]:
 
 def _needs_mapping(data_dir: str) -> bool:
     """Return whether dataDir must move: it is relative, or its drive is missing."""
-    if os.name != "nt" and _WINDOWS.search(data_dir):
+    if os.name != "nt" and _WINDOWS_PATH.search(data_dir):
         return True
     path = Path(data_dir)
     return not (path.is_absolute() and os.path.isdir(path.anchor))  # noqa: PTH112  (never raises)

@@ -58,16 +58,16 @@ def zoo_cfg(topology: Topology, node: Node, folder: Path) -> str:
     settings = topology.settings.items()
     overrides = {key.removeprefix(JVM_PREFIX): value for key, value in settings}
     lines = [
-        *unless_set(defaults, overrides),
+        *missing_defaults(defaults, overrides),
         *(f"{key}={escape(value)}" for key, value in overrides.items()),
         *(server_line(topology, peer) for peer in topology.nodes),
         *(_reconfig_lines(folder) if topology.dynamic else ()),
-        *unless_set(lab_lines(topology.lab, escape(events)), overrides),
+        *missing_defaults(lab_lines(topology.lab, escape(events)), overrides),
     ]
     return "\n".join(lines) + "\n"
 
 
-def unless_set(lines: list[str], keys: Container[str]) -> list[str]:
+def missing_defaults(lines: list[str], keys: Container[str]) -> list[str]:
     """Return the lines of a zoo.cfg, except those that set one of these keys."""
     return [line for line in lines if line.partition("=")[0] not in keys]
 

@@ -15,10 +15,10 @@ from typing import Any, NamedTuple
 from labctl.system import clock
 from labctl.system.atomic import load_or_create_secret, write_atomically
 
-FILE = "faults.json"
-TOKEN = "token"  # noqa: S105  (a file's name)
-STEPPING = "stepping"  # this file exists while step mode is on
-TRACING = "tracing"  # this file exists while clients are traced
+LEDGER_FILE = "faults.json"
+TOKEN_FILE = "token"  # noqa: S105  (a file's name)
+STEPPING_MARKER = "stepping"  # this file exists while step mode is on
+TRACING_MARKER = "tracing"  # this file exists while clients are traced
 CLIENT_FAULTS = "client-faults"  # every node gets the same commands of this kind
 CONTAINER_FAULTS = "impairments"  # commands for a node's container rather than the node
 
@@ -56,7 +56,7 @@ class Entry(NamedTuple):
         return self.commands.get(sid, {})
 
     @property
-    def over(self) -> bool:
+    def has_expired(self) -> bool:
         """Whether the fault has expired."""
         return bool(self.until_ms) and clock.now_ms() >= self.until_ms
 
@@ -73,7 +73,7 @@ class Ledger:
 
     def __init__(self, folder: Path) -> None:
         """Load the ledger; a missing or unreadable one holds no faults."""
-        self.path = folder / FILE
+        self.path = folder / LEDGER_FILE
         self.number = 0
         self.entries: tuple[Entry, ...] = ()
         with suppress(OSError, ValueError, KeyError, TypeError, AttributeError):
@@ -86,7 +86,7 @@ class Ledger:
 
     def active(self) -> list[Entry]:
         """Return the faults that have not expired."""
-        return [entry for entry in self.entries if not entry.over]
+        return [entry for entry in self.entries if not entry.has_expired]
 
     def next_id(self, ids_in_use: Iterable[str] = ()) -> str:
         """Return an id that no fault of this lab ever had."""
@@ -169,9 +169,9 @@ def environment(folder: Path, sid: int) -> dict[str, str]:
     commands: dict[str, Any] = {**Ledger(folder).commands_for(sid)}
     if is_wire_watched(folder):
         commands["tap"] = {"for_ms": TAP_MS}
-    if (folder / STEPPING).exists():
+    if (folder / STEPPING_MARKER).exists():
         commands["step"] = {"on": True}
-    if (folder / TRACING).exists():
+    if (folder / TRACING_MARKER).exists():
         commands["client-trace"] = {"on": True}
     if commands:
         variables["QUORUMLAB_FAULTS"] = json.dumps(commands, separators=(",", ":"))
@@ -180,7 +180,7 @@ def environment(folder: Path, sid: int) -> dict[str, str]:
 
 def token(folder: Path) -> str:
     """Return the token that authenticates commands to the lab's nodes."""
-    return load_or_create_secret(folder / TOKEN)
+    return load_or_create_secret(folder / TOKEN_FILE)
 
 
 def _migrate_v1(old: dict[str, Any]) -> dict[str, Any]:

@@ -14,7 +14,7 @@ from typing import NamedTuple
 from labctl.config.config_files import LOCAL_KEYS, LOCAL_PREFIXES
 from labctl.config.topology import LabSpec
 from labctl.i18n.text import Text
-from labctl.shipped import at_hand
+from labctl.shipped import local_or_bundled
 from labctl.system.checked_yaml import CheckedYaml
 from node.config_keys import find_key as known_key
 from node.config_keys import nearest_key
@@ -31,7 +31,7 @@ class LabFile(NamedTuple):
 
 def read_lab_file(path: Path, options: LabSpec) -> LabFile:
     """Parse a lab file; command-line options override its values."""
-    file = CheckedYaml(at_hand(path), SCHEMA, Text("lab-file.hint"))
+    file = CheckedYaml(local_or_bundled(path), SCHEMA, Text("lab-file.hint"))
     settings = {
         key: _setting_value(v) for key, v in file.data.get("settings", {}).items()
     }

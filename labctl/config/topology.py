@@ -14,7 +14,7 @@ from labctl.system.ports import LOOPBACK, is_port_in_use
 # that they lack; newer files are refused.
 # 1: 3c1348b and eb8646a; the first knew nothing after `sync_limit_s`.
 # 2: Java servers.  A lab that never had one is still written as 1.
-FORMAT = 2
+FORMAT_VERSION = 2
 PYTHON, JAVA = "python", "java"
 VOTER, OBSERVER = "participant", "observer"
 SIM = "sim"  # the runtime in virtual time
@@ -22,9 +22,9 @@ MAX_NODES_UNCONFIRMED = 9  # more nodes than this need confirmation
 TICK_MS = 2000  # these three as in ZooKeeper's own sample
 INIT_LIMIT = 10
 SYNC_LIMIT = 5
-PATIENT = {"syncLimit": "1800"}  # an hour of ticks: `up --patient`
+PATIENT_SETTINGS = {"syncLimit": "1800"}  # an hour of ticks: `up --patient`
 _PORT_BLOCK = 100  # from one family of ports to the next with --base-port
-_ARTICLE_PORTS = (2181, 2888, 3888, 8081)  # client, quorum, election, admin
+_DEFAULT_PORTS = (2181, 2888, 3888, 8081)  # client, quorum, election, admin
 
 
 class Traits(NamedTuple):
@@ -67,7 +67,7 @@ class Node(NamedTuple):
     impl: str = PYTHON
     distribution: str = ""  # of Java, a folder or an image; kept for a swap back
 
-    def listens(self, runtime: str) -> tuple[int, ...]:
+    def host_ports(self, runtime: str) -> tuple[int, ...]:
         """Return the ports that the node uses on the host, for this runtime."""
         if self.host != LOOPBACK or not traits(runtime).has_ports:
             return ()
@@ -131,7 +131,7 @@ class Topology(NamedTuple):
     @property
     def ports(self) -> tuple[int, ...]:
         """All ports that the lab has on this machine."""
-        return tuple(p for node in self.nodes for p in node.listens(self.runtime))
+        return tuple(p for node in self.nodes for p in node.host_ports(self.runtime))
 
     @property
     def connection(self) -> str:
@@ -215,7 +215,7 @@ def _nodes(roles: Mapping[int, str], base_port: int, folder: Path) -> tuple[Node
 
 
 def _first_ports(base_port: int, count: int) -> tuple[int, ...]:
-    first_ports: tuple[int, ...] = _ARTICLE_PORTS
+    first_ports: tuple[int, ...] = _DEFAULT_PORTS
     if base_port:
         first_ports = tuple(base_port + _PORT_BLOCK * step for step in range(4))
     if count > _PORT_BLOCK or first_ports[-1] + count > 65536:
@@ -260,7 +260,7 @@ def to_json(topology: Topology, indent: int | None = None) -> str:
     document = topology._asdict()
     document["nodes"] = [node._asdict() for node in topology.nodes]
     if any(node.distribution for node in topology.nodes):
-        return json.dumps({"v": FORMAT, **document}, indent=indent)
+        return json.dumps({"v": FORMAT_VERSION, **document}, indent=indent)
     del document["blind"]
     for node in document["nodes"]:
         del node["impl"], node["distribution"]
@@ -270,8 +270,8 @@ def to_json(topology: Topology, indent: int | None = None) -> str:
 def from_json(text: str) -> Topology:
     """Parse a topology; ValueError, KeyError or TypeError if it is invalid."""
     document = json.loads(text)
-    if (version := document.pop("v")) > FORMAT:
-        raise newer_format("lab.json", version, FORMAT)
+    if (version := document.pop("v")) > FORMAT_VERSION:
+        raise newer_format("lab.json", version, FORMAT_VERSION)
     document["nodes"] = tuple(Node(**node) for node in document["nodes"])
     document["left"] = tuple(document.get("left", ()))
     document["files"] = {int(sid): name for sid, name in document["files"].items()}
@@ -294,6 +294,6 @@ def load(folder: Path) -> Topology | None:
     except (ValueError, KeyError, TypeError, AttributeError) as error:
         why = error if isinstance(error, ValueError) else repr(error)  # not a bare key
         params = {"path": path, "folder": folder, "why": why}
-        processes = any(folder.glob("n*/run.json"))
-        hint = "lab.unreadable.files" if processes else "lab.unreadable.engine"
+        has_run_files = any(folder.glob("n*/run.json"))
+        hint = "lab.unreadable.files" if has_run_files else "lab.unreadable.engine"
         raise LabError.of("lab.unreadable", ENVIRONMENT, hint, **params) from error

@@ -21,7 +21,7 @@ from labctl.console.line import STORY, Line
 from labctl.console.spans import COLOURS, SpanStream
 from labctl.console.streams import can_encode
 from labctl.console.wrap import fold
-from labctl.errors import READER_LEFT, LabError
+from labctl.errors import PIPE_ERRNOS, LabError
 from labctl.i18n.text import CHINESE, ENGLISH, Text, text
 from node.wording.line import RELEASES, Release, logger
 
@@ -30,9 +30,9 @@ if TYPE_CHECKING:
 
 _COLUMN_CELLS_MIN = 20
 _STACKED_INDENT = 10  # the width of the time column
-_WHAT_CELLS = 26  # what happened; the reason follows
+_EVENT_COLUMN_CELLS = 26  # what happened; the reason follows
 _MARGIN = " "
-_WIDE = 400
+_NO_WRAP_WIDTH = 400
 _GLYPHS = "●▲◇✕❚→"
 _HAN = "中"  # any Chinese character
 _LABEL = re.compile(r" *(?:\S{1,12} {2,})?")  # "plan     ", or just the margin
@@ -82,7 +82,7 @@ class Pipe(TextIOBase):
         try:
             yield
         except OSError as error:
-            if error.errno not in READER_LEFT:
+            if error.errno not in PIPE_ERRNOS:
                 raise
             self.broken = True
 
@@ -131,7 +131,7 @@ class Console:
         self.ascii = bare or not can_encode(_GLYPHS, self.pipe.encoding)
         self.quiet = False  # the output is JSON, so text is withheld
         self.has_document = False  # whether JSON was printed
-        self._withheld: list[Text | RenderableType] = []  # while it was quiet
+        self._suppressed: list[Text | RenderableType] = []  # while it was quiet
         self.hidden_keys: frozenset[str] = frozenset()  # texts that are not printed
         self.origin_ms = 0.0  # t+0 of the narration
         self.release: Release | None = None  # whose log lines accompany the narration
@@ -143,7 +143,7 @@ class Console:
             force_terminal=False if plain else None,
         )
         if not self.out.is_terminal:
-            self.out.width = _WIDE  # a file has no edge
+            self.out.width = _NO_WRAP_WIDTH  # a file has no edge
         self.err = RichConsole(stderr=True, highlight=False, markup=False, emoji=False)
 
     @property
@@ -174,10 +174,10 @@ class Console:
         if message.key in self.hidden_keys:
             return
         if self.quiet:
-            self._withheld.append(message)
+            self._suppressed.append(message)
         else:
             for content in (_MARGIN + self.text(message)).splitlines():
-                for line in self._folded(content):
+                for line in self._wrap(content):
                     self._print(coloured(line))
 
     def narrate(self, line: Line, *, tag: str = "", src: str = "") -> None:
@@ -186,12 +186,12 @@ class Console:
         The tag is the event's number; `src` the line of our source that saw it.
         """
         if self.quiet:
-            if tag or line.shows(self.level):
+            if tag or line.is_shown_at(self.level):
                 node = f"n{line.node} " if line.node else ""
-                self._withheld.append(node + self.text(line.what))
+                self._suppressed.append(node + self.text(line.what))
         elif line.bare:
             self.java(line)
-        elif tag or line.shows(self.level):
+        elif tag or line.is_shown_at(self.level):
             self._event(line, tag, src)
             for row in line.below:
                 self._print(RichText(self.fit(f"{'':16}{row}"), style="dim"))
@@ -210,7 +210,7 @@ class Console:
             return
         number = f"{tag:<6}" if tag else ""
         head = f"{_MARGIN}t+{elapsed_s:<6.2f} {number}{node_label:<4}"
-        gap = " " * max(2, _WHAT_CELLS - cell_len(summary)) if cause else ""
+        gap = " " * max(2, _EVENT_COLUMN_CELLS - cell_len(summary)) if cause else ""
         source = f"  [{src}]" if src else ""
         width = self.out.width if self.out.is_terminal else math.inf
         if cause or cell_len(head + summary + source) <= width:
@@ -261,11 +261,11 @@ class Console:
         self.pipe.write("}\n" if document else "{}\n")
         self.pipe.flush()
 
-    def withheld_lines(self) -> list[str]:
+    def suppressed_lines(self) -> list[str]:
         """Return the text lines that were suppressed in JSON mode."""
-        renderer = RichConsole(file=StringIO(), width=_WIDE, color_system=None)
+        renderer = RichConsole(file=StringIO(), width=_NO_WRAP_WIDTH, color_system=None)
         lines = []
-        for item in self._withheld:
+        for item in self._suppressed:
             if isinstance(item, Text):
                 lines += self.text(item).splitlines()
             elif isinstance(item, str):
@@ -285,7 +285,7 @@ class Console:
     def raw(self, line: str) -> None:
         """Print a line as it is."""
         if self.quiet:
-            self._withheld.append(line)
+            self._suppressed.append(line)
         else:
             self.pipe.write(self.fit(line) + "\n")
 
@@ -293,7 +293,7 @@ class Console:
         """Print a file's content; a pipe gets UTF-8 regardless of the locale."""
         shown_text = ascii_only(content) if self.bare else content
         if self.quiet:
-            self._withheld.append(shown_text)
+            self._suppressed.append(shown_text)
         else:
             self.pipe.write_utf8(shown_text.rstrip("\n") + "\n")
 
@@ -309,7 +309,7 @@ class Console:
     def show(self, renderable: RenderableType) -> None:
         """Print something that rich can render."""
         if self.quiet:
-            self._withheld.append(renderable)
+            self._suppressed.append(renderable)
         else:
             _render(self.out, renderable)
 
@@ -327,8 +327,8 @@ class Console:
     def _print_error(self, prefix: str, style: str, content: str) -> None:
         """Print to standard error, wrapping at word boundaries on a terminal."""
         width = self.err.width - cell_len(prefix)
-        folds = self.err.is_terminal and cell_len(content) > width
-        pieces = fold(content, width) if folds else [content]
+        needs_wrapping = self.err.is_terminal and cell_len(content) > width
+        pieces = fold(content, width) if needs_wrapping else [content]
         for piece in pieces:
             line = RichText.assemble((prefix, style), piece)
             _render(self.err, line, wrap=False)
@@ -353,13 +353,13 @@ class Console:
             self._print(coloured(left + why))
             return
         if width < _COLUMN_CELLS_MIN:
-            self._stacked(left, why)
+            self._print_stacked(left, why)
             return
         for number, piece in enumerate(fold(why, width)):
             before = left if number == 0 else " " * cell_len(left)
             self._print(coloured(before + piece))
 
-    def _stacked(self, left: str, why: str) -> None:
+    def _print_stacked(self, left: str, why: str) -> None:
         """Print the reason below the event, for narrow terminals."""
         indent = " " * _STACKED_INDENT
         width = max(self.out.width - _STACKED_INDENT, _COLUMN_CELLS_MIN)
@@ -368,7 +368,7 @@ class Console:
         for piece in (*rest, *fold(why, width)):
             self._print(coloured(indent + piece))
 
-    def _folded(self, content: str) -> list[str]:
+    def _wrap(self, content: str) -> list[str]:
         """Wrap a sentence into lines with a hanging indent."""
         if not self.out.is_terminal or cell_len(content) <= self.out.width:
             return [content]

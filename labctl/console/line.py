@@ -25,7 +25,7 @@ class Line(NamedTuple):
     below: tuple[str, ...] = ()
     turning: bool = False
 
-    def shows(self, level: str) -> bool:
+    def is_shown_at(self, level: str) -> bool:
         """Whether the line is shown at this verbosity level."""
         if level == BRIEF:
             return self.turning

@@ -12,7 +12,7 @@ from contextlib import contextmanager, redirect_stderr, redirect_stdout
 from io import StringIO, TextIOWrapper
 from typing import TextIO
 
-_ERRORS = "labctl.escaped"
+_ERROR_HANDLER = "labctl.escaped"
 _PLAIN_LOCALES = ("C", "POSIX")
 
 
@@ -24,9 +24,9 @@ def configure_stream(stream: TextIO) -> None:
     """
     if isinstance(stream, TextIOWrapper):
         is_plain = os.environ.get("LC_ALL") in _PLAIN_LOCALES and not stream.isatty()
-        codecs.register_error(_ERRORS, _escaped)
+        codecs.register_error(_ERROR_HANDLER, _escaped)
         encoding = "ascii" if is_plain else stream.encoding
-        stream.reconfigure(encoding=encoding, errors=_ERRORS)
+        stream.reconfigure(encoding=encoding, errors=_ERROR_HANDLER)
 
 
 @contextmanager

@@ -13,9 +13,9 @@ from rich.cells import cell_len
 _CLOSERS = "，。；：、！？）》」』”’…·"
 _OPENERS = "（《「『“‘"
 _WIDE = "\u2e80-\u9fff\uff00-\uffef"
-_MEASURE = r"[\d.]+ (?:ms|s|min|MB|KiB)\b"
+_AMOUNT = r"[\d.]+ (?:ms|s|min|MB|KiB)\b"
 # Compiled at its first use: that takes milliseconds, and most lines fit.
-_PIECE = rf" +|[{_OPENERS}]*(?:{_MEASURE}|[{_WIDE}]|[^ {_WIDE}]+)[{_CLOSERS}]*"
+_PIECE = rf" +|[{_OPENERS}]*(?:{_AMOUNT}|[{_WIDE}]|[^ {_WIDE}]+)[{_CLOSERS}]*"
 
 
 def fold(content: str, width: int) -> list[str]:

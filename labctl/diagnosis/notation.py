@@ -29,9 +29,9 @@ class Notation(NamedTuple):
 
     def rewrite(self, advice: str) -> str:
         """Return the advice with each `key=value` in this notation."""
-        return _SETTING.sub(lambda match: self._spell(match[1], match[2]), advice)
+        return _SETTING.sub(lambda match: self._format(match[1], match[2]), advice)
 
-    def _spell(self, key: str, value: str) -> str:
+    def _format(self, key: str, value: str) -> str:
         dialect = self.dialect
         if key in self.values:
             return f"{self.values[key]}: {value}"

@@ -8,7 +8,9 @@ from labctl.events.states import LOOKING
 from node import events
 
 NO_VOTE = -(2**63)  # the candidate in an observer's vote
-_Voting = events.ElectionStarted | events.NotificationReceived | events.ElectionDecided
+_VoteEvent = (
+    events.ElectionStarted | events.NotificationReceived | events.ElectionDecided
+)
 
 
 class Ballot(NamedTuple):
@@ -110,7 +112,7 @@ def advance_ballots(ballots: Ballots, record: events.Record) -> Ballots:
             return ballots
 
 
-def _ballot(event: _Voting, state: str) -> Ballot:
+def _ballot(event: _VoteEvent, state: str) -> Ballot:
     leader = 0 if event.leader == NO_VOTE else event.leader
     return Ballot(leader, event.peer_epoch, event.zxid, event.round, state)
 

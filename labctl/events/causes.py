@@ -12,10 +12,10 @@ from labctl.events.client_causes import client_fault_cause
 from node import events, fault_events
 from node.events import Record
 
-_STARTS = ("up", "start", "restart", "crash", "wipe", "swap")
+_START_COMMANDS = ("up", "start", "restart", "crash", "wipe", "swap")
 _VOTES = (events.ElectionStarted, events.VoteChanged)
-_ARRIVALS = (events.NotificationReceived, events.PacketReceived)
-_HEALINGS = (lab_events.FaultHealed, fault_events.LinkFaultCleared)
+_RECEIVE_EVENTS = (events.NotificationReceived, events.PacketReceived)
+_HEAL_EVENTS = (lab_events.FaultHealed, fault_events.LinkFaultCleared)
 
 
 def latest_cause(
@@ -71,15 +71,15 @@ def inferred_cause(records: Sequence[Record], index: int) -> int | None:
     is_cause = _node_cause_filter(record) or _fault_cause_filter(record)
     if is_cause is None:
         return None
-    healed: set[str] = set()
+    healed_ids: set[str] = set()
     fallback = None  # a fault that was healed by then, if nothing else explains it
     for prior_index in range(index - 1, -1, -1):
         event = records[prior_index].event
-        if isinstance(event, _HEALINGS):
-            healed.add(event.fault.partition(">")[0])
+        if isinstance(event, _HEAL_EVENTS):
+            healed_ids.add(event.fault.partition(">")[0])
         if not is_cause(records[prior_index]):
             continue
-        if not (isinstance(event, lab_events.FaultSet) and event.fault in healed):
+        if not (isinstance(event, lab_events.FaultSet) and event.fault in healed_ids):
             return prior_index
         if fallback is None:
             fallback = prior_index
@@ -91,7 +91,7 @@ def unblocking_event(records: Sequence[Record], sent: int, received: int) -> int
 
     `sent` and `received` are the indices of the message's two ends.
     """
-    if not isinstance(records[received].event, _ARRIVALS):
+    if not isinstance(records[received].event, _RECEIVE_EVENTS):
         return None
     pair = records[sent].node, records[received].node
     for index in range(received - 1, sent, -1):
@@ -123,7 +123,9 @@ def _node_cause_filter(record: Record) -> Callable[[Record], bool] | None:
     own_sid = record.node
     match record.event:
         case events.NodeStarted():
-            return lambda r: _is(r, lab_events.VerbGiven) and _starts(r.event, own_sid)
+            return lambda r: (
+                _is(r, lab_events.VerbGiven) and _starts_node(r.event, own_sid)
+            )
         case (
             events.LeaderLost(leader=sid, why=why)
             | events.LearnerLost(sid=sid, why=why)
@@ -143,11 +145,11 @@ def _node_cause_filter(record: Record) -> Callable[[Record], bool] | None:
         case events.NewLeaderAcked(sid=sid):
             return lambda r: r.node == sid and _is(r, events.EpochSaved)
         case events.TxnsLogged(first=first):
-            return lambda r: _covers(r, events.TxnsProposed, first)
+            return lambda r: _covers_zxid(r, events.TxnsProposed, first)
         case events.TxnsCommitted(last=last):
             return lambda r: (
-                (r.node != own_sid and _covers(r, events.TxnsLogged, last))
-                or _covers(r, events.TxnsProposed, last)
+                (r.node != own_sid and _covers_zxid(r, events.TxnsLogged, last))
+                or _covers_zxid(r, events.TxnsProposed, last)
             )
         case events.LeadershipLost():
             return lambda r: r.node == own_sid and _is(r, events.LearnerLost)
@@ -161,8 +163,8 @@ def _is(record: Record, *kinds: type) -> bool:
     return isinstance(record.event, kinds)
 
 
-def _starts(command: lab_events.VerbGiven, sid: int) -> bool:
-    return command.verb in _STARTS and sid in command.nodes
+def _starts_node(command: lab_events.VerbGiven, sid: int) -> bool:
+    return command.verb in _START_COMMANDS and sid in command.nodes
 
 
 def _prompts_connection(record: Record, pair: tuple[int, int]) -> bool:
@@ -205,6 +207,6 @@ def _peer_left(record: Record, sid: int) -> bool:
     return record.node == sid and isinstance(record.event, exit_events)
 
 
-def _covers(record: Record, kind: type[Any], zxid: int) -> bool:
+def _covers_zxid(record: Record, kind: type[Any], zxid: int) -> bool:
     event = record.event
     return isinstance(event, kind) and bool(event.first <= zxid <= event.last)

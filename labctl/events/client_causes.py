@@ -6,19 +6,19 @@ from labctl.events.lab_events import FaultSet, VerbGiven
 from node import events, fault_events
 from node.events import Record
 
-_LOOKBACK = 500  # records; a lab may open and close thousands of sessions
-_DROPS = (
+_LOOKBACK_RECORDS = 500  # records; a lab may open and close thousands of sessions
+_DISCONNECT_EVENTS = (
     fault_events.ClientDisconnected,
     fault_events.RequestLost,
     fault_events.ReplyLost,
 )
-_SILENCES = (fault_events.ClientIsolated, fault_events.MessageDelayed)
-_FAULT_EFFECTS = (*_SILENCES, fault_events.RequestLost, fault_events.ReplyLost)
+_SILENCING_EVENTS = (fault_events.ClientIsolated, fault_events.MessageDelayed)
+_FAULT_EFFECTS = (*_SILENCING_EVENTS, fault_events.RequestLost, fault_events.ReplyLost)
 # The events that can explain each event of the same session.
-_EXPLAINED_BY: dict[type, tuple[type, ...]] = {
-    events.ClientLost: (*_DROPS, *_SILENCES),
-    events.SessionOpened: _DROPS,
-    events.SessionExpired: _SILENCES,
+_CAUSES_BY_EVENT: dict[type, tuple[type, ...]] = {
+    events.ClientLost: (*_DISCONNECT_EVENTS, *_SILENCING_EVENTS),
+    events.SessionOpened: _DISCONNECT_EVENTS,
+    events.SessionExpired: _SILENCING_EVENTS,
     events.SessionClosed: (fault_events.SessionRevoked, events.SessionExpired),
     events.SessionRefused: (fault_events.SessionRevoked, events.SessionExpired),
 }
@@ -33,15 +33,15 @@ def client_fault_cause(records: Sequence[Record], index: int) -> int | None:
         )
     if isinstance(event, fault_events.SessionRevoked | fault_events.ClientDisconnected):
         return _latest(records, index, lambda e: isinstance(e, VerbGiven))
-    if type(event) not in _EXPLAINED_BY:
+    if type(event) not in _CAUSES_BY_EVENT:
         return None
-    for prior_index in range(index - 1, max(-1, index - _LOOKBACK), -1):
+    for prior_index in range(index - 1, max(-1, index - _LOOKBACK_RECORDS), -1):
         other = records[prior_index].event
         if getattr(other, "session", None) != event.session:
             continue
         if isinstance(other, events.SessionOpened):
             return None  # it had a working connection since
-        if isinstance(other, _EXPLAINED_BY[type(event)]):
+        if isinstance(other, _CAUSES_BY_EVENT[type(event)]):
             timed_out = isinstance(other, events.SessionExpired)
             if timed_out and client_fault_cause(records, prior_index) is None:
                 return None

@@ -17,7 +17,7 @@ from node.groups import Groups, parse_groups
 
 _SERVING_EVENTS = (events.UpToDate, events.ServingClients)
 _EMPTY: frozenset[int] = frozenset()
-_FAULT_ENDS = (fault_events.LinkFaultCleared, fault_events.ClientFaultCleared)
+_FAULT_CLEARED_EVENTS = (fault_events.LinkFaultCleared, fault_events.ClientFaultCleared)
 _NO_FAULTS: Mapping[str, lab_events.FaultSet] = {}
 
 
@@ -78,7 +78,7 @@ class ClusterState(NamedTuple):
     @property
     def changed_rule(self) -> lab_events.QuorumRuleChanged | None:
         """The quorum rule changed by a planted bug, if it applies to these voters."""
-        return Quorum(self.voters, self.groups).applicable(self.rule)
+        return Quorum(self.voters, self.groups).active_rule(self.rule)
 
     @property
     def effective_quorum_size(self) -> int:
@@ -154,7 +154,7 @@ def advance(cluster: ClusterState, record: events.Record) -> ClusterState:
         return with_node_down(cluster, record.node)
     if isinstance(event, events.NodeStarted):
         return with_peer(cluster, _stopped(peer)._replace(up=True, ballots=Ballots()))
-    if isinstance(event, _FAULT_ENDS) and event.why != "asked":
+    if isinstance(event, _FAULT_CLEARED_EVENTS) and event.why != "asked":
         cluster = _healed(cluster, event.fault.partition(">")[0])
     if isinstance(event, events.QuorumGrouped):
         cluster = cluster._replace(groups=parse_groups(event.lines))

@@ -15,7 +15,7 @@ LOGGED = "logged"  # on this disk; it may or may not survive
 COMMITTED = "committed"  # agreed, and applied here
 DOOMED = "doomed"  # on this disk, but an epoch began without it: TRUNC or SNAP follows
 CUT = "cut"  # was on this disk until TRUNC, SNAP or a power cut removed it
-BEFORE = "before"  # in the snapshot that came by SNAP: not a record of its own
+IN_SNAPSHOT = "before"  # in the snapshot that came by SNAP: not a record of its own
 
 
 class NodeLog(NamedTuple):
@@ -146,7 +146,7 @@ def doomed(log: NodeLog, agreed: Spans, epoch: int) -> Spans:
     return tuple(span for span in rest if epoch_of(span[1]) < epoch)
 
 
-def fate(log: NodeLog, zxid: int, agreed: Spans, epoch: int) -> str:
+def zxid_status(log: NodeLog, zxid: int, agreed: Spans, epoch: int) -> str:
     """Return this zxid's status in a node's log; "" if it was never logged."""
     if spans_contain(log.logged, zxid):
         if spans_contain(log.committed, zxid):
@@ -154,4 +154,4 @@ def fate(log: NodeLog, zxid: int, agreed: Spans, epoch: int) -> str:
         return DOOMED if spans_contain(doomed(log, agreed, epoch), zxid) else LOGGED
     if spans_contain(log.cut, zxid):
         return CUT
-    return BEFORE if zxid <= log.base else ""
+    return IN_SNAPSHOT if zxid <= log.base else ""

@@ -15,7 +15,7 @@ from node.events import Record
 from node.zxid import epoch_of
 
 LATE_MS = 100.0  # no node publishes a write later than this after it happened
-STUCK_MS = 2 * LATE_MS  # a longer wait means a cycle
+CYCLE_WAIT_MS = 2 * LATE_MS  # a longer wait means a cycle
 _WRITES = (events.TxnsProposed, events.TxnsLogged, events.TxnsCommitted)
 
 
@@ -43,7 +43,7 @@ def causal_order(records: Iterable[Record]) -> list[Record]:
         while oldest not in remaining:
             oldest += 1
         late_ms = by_time[ready[0]].at_ms - by_time[oldest].at_ms if ready else inf
-        index = oldest if late_ms > STUCK_MS else heappop(ready)
+        index = oldest if late_ms > CYCLE_WAIT_MS else heappop(ready)
         if index not in remaining:
             continue
         remaining.discard(index)
@@ -96,18 +96,18 @@ def _causes(by_time: Sequence[Record]) -> list[set[int]]:
         last_index[incarnation] = index
         if isinstance(record.event, _WRITES):
             causes |= _write_causes(record, published, leaders)
-        nearby = {c for c in causes if by_time[c].at_ms - record.at_ms <= LATE_MS}
-        all_causes.append(nearby - {index})
+        near_causes = {c for c in causes if by_time[c].at_ms - record.at_ms <= LATE_MS}
+        all_causes.append(near_causes - {index})
     return all_causes
 
 
 Key = tuple[type, int | None]  # which kind of batch, and whose
-Published = dict[Key, list[tuple[int, int, int]]]  # first zxid, last zxid, index
+BatchIndex = dict[Key, list[tuple[int, int, int]]]  # first zxid, last zxid, index
 
 
-def _index_batches(by_time: Sequence[Record]) -> tuple[Published, dict[int, int]]:
+def _index_batches(by_time: Sequence[Record]) -> tuple[BatchIndex, dict[int, int]]:
     """Return the write batches by type and node, and the leader of each epoch."""
-    published: Published = {}
+    published: BatchIndex = {}
     leaders: dict[int, int] = {}
     for index, record in enumerate(by_time):
         event = record.event
@@ -122,7 +122,7 @@ def _index_batches(by_time: Sequence[Record]) -> tuple[Published, dict[int, int]
 
 
 def _write_causes(
-    record: Record, published: Published, leaders: dict[int, int]
+    record: Record, published: BatchIndex, leaders: dict[int, int]
 ) -> set[int]:
     """Return the indices of the records that must precede a write event.
 

@@ -23,7 +23,7 @@ class Quorum(NamedTuple):
             else len(self.voters) // 2 + 1
         )
 
-    def applicable(self, rule: QuorumRuleChanged | None) -> QuorumRuleChanged | None:
+    def active_rule(self, rule: QuorumRuleChanged | None) -> QuorumRuleChanged | None:
         """Return the changed rule if it applies to this ensemble, or else None."""
         applies = rule and self.groups is None and rule.voters == len(self.voters)
         return rule if applies else None

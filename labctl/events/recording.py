@@ -48,8 +48,8 @@ def _build_recording(name: str, decoded: Iterable[Record | None]) -> Recording:
     records = causal_order(record for record in decoded if record is not None)
     starts = [r.event for r in records if isinstance(r.event, LabOpened)]
     voters = starts[0].voters if starts else tuple({r.node for r in records if r.node})
-    added = {r.event.sid for r in records if isinstance(r.event, NodeAdded)}
-    observers = {*(starts[0].observers if starts else ()), *added} - {*voters}
+    added_sids = {r.event.sid for r in records if isinstance(r.event, NodeAdded)}
+    observers = {*(starts[0].observers if starts else ()), *added_sids} - {*voters}
     return Recording(
         name, tuple(records), tuple(sorted(voters)), tuple(sorted(observers))
     )

@@ -9,8 +9,8 @@ from collections.abc import Iterable
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.states import LOOKING
 
-Blocked = frozenset[tuple[int, int]]  # one-way links: (sender, receiver)
-NONE_BLOCKED: Blocked = frozenset()
+LinkSet = frozenset[tuple[int, int]]  # one-way links: (sender, receiver)
+NO_BLOCKED_LINKS: LinkSet = frozenset()
 
 
 def has_started_voting(cluster: ClusterState, sid: int) -> bool:
@@ -23,7 +23,7 @@ def serving(cluster: ClusterState) -> tuple[int, ...]:
     return tuple(peer.sid for peer in cluster.alive() if peer.serving)
 
 
-def settled(cluster: ClusterState, blocked: Blocked = NONE_BLOCKED) -> bool:
+def settled(cluster: ClusterState, blocked: LinkSet = NO_BLOCKED_LINKS) -> bool:
     """Return whether the ensemble has reached a stable state.
 
     An island with a majority: one leader, and every living node serves under it.
@@ -35,7 +35,7 @@ def settled(cluster: ClusterState, blocked: Blocked = NONE_BLOCKED) -> bool:
     return all(_island_settled(cluster, island) for island in groups)
 
 
-def blocked_by(cluster: ClusterState) -> Blocked:
+def blocked_by(cluster: ClusterState) -> LinkSet:
     """Return the one-way links that the active faults block."""
     cuts = [f for f in cluster.faults.values() if f.kind in ("cut", "partition")]
     links = [link.split(">") for fault in cuts for link in fault.links]
@@ -43,7 +43,7 @@ def blocked_by(cluster: ClusterState) -> Blocked:
 
 
 def islands(
-    cluster: ClusterState, blocked: Blocked
+    cluster: ClusterState, blocked: LinkSet
 ) -> tuple[tuple[int, ...], ...] | None:
     """Group the running nodes by connectivity; None unless the partition is clean.
 

@@ -41,7 +41,7 @@ def _default_document(ctx: Context) -> dict[str, object]:
     """Return the fallback JSON output of a command: the text it would print."""
     console = ctx.console
     document: dict[str, object] = {"v": 1, "command": ctx.command.name}
-    document["output"] = console.withheld_lines()
+    document["output"] = console.suppressed_lines()
     if ctx.command.changes_lab and ctx.has_lab:
         from labctl.cluster.status import status_of
 
@@ -54,8 +54,8 @@ def _warn_of_format_as_file(ctx: Context) -> None:
     """Warn if `-o json` was given to a command whose `-o` expects a file name."""
     for position, param in ctx.invocation.owners.items():
         flag, name = ctx.invocation.words[position - 1], ctx.invocation.words[position]
-        names_file = flag in ("-o", "--output") and param.type is Path
-        if names_file and name in ("json", "text", "csv", "html", "svg"):
+        is_output_file = flag in ("-o", "--output") and param.type is Path
+        if is_output_file and name in ("json", "text", "csv", "html", "svg"):
             ctx.console.remark(Text("output.is-file", {"flag": flag, "name": name}))
 
 

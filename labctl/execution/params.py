@@ -153,8 +153,8 @@ def _param(parameter: inspect.Parameter) -> Param:
         value_type = get_args(value_type)[0]
     if not spec.flags and not isinstance(spec, Argument):
         name = parameter.name.replace("_", "-")
-        negated = f"/--no-{name}" if parameter.default is True else ""
-        spec = replace(spec, flags=f"--{name}{negated}")
+        negative_flag = f"/--no-{name}" if parameter.default is True else ""
+        spec = replace(spec, flags=f"--{name}{negative_flag}")
     return Param(parameter.name, spec, value_type, parameter.default, count)
 
 

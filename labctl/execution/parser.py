@@ -23,7 +23,7 @@ from labctl.i18n.text import Text
 _OPTION = re.compile(r"-\D")  # `-`, `-1` and `-2h` are arguments
 # argparse gets each value as this mark and its position: it would take a value that
 # begins with a dash for an option, and it does not tell where a value stood.
-_MARK = "\0"
+_PLACEHOLDER_PREFIX = "\0"
 
 
 @dataclass
@@ -136,14 +136,14 @@ def _assign(args: Sequence[str], invocation: Invocation) -> None:
     """Assign the arguments to parameters with argparse, translating its errors."""
     namespace = Namespace()
     invocation.given = vars(namespace)
-    marked = list(_marked(args, invocation))
+    marked = list(_with_placeholders(args, invocation))
     try:
         _, extra = _parser(invocation).parse_known_intermixed_args(marked, namespace)
     except ArgumentError as error:
         flag = str(error.argument_name)
         key = "usage.needs-value" if invocation.flags[flag].count else "usage.no-value"
         raise LabError.of(key, USAGE, option=flag) from None
-    if unknown := [arg for arg in extra if not arg.startswith(_MARK)]:
+    if unknown := [arg for arg in extra if not arg.startswith(_PLACEHOLDER_PREFIX)]:
         is_long = unknown[0].startswith("--")
         flag = unknown[0].partition("=")[0] if is_long else unknown[0][:2]
         long_flags = [flag for flag in invocation.flags if flag.startswith("--")]
@@ -156,36 +156,36 @@ def _assign(args: Sequence[str], invocation: Invocation) -> None:
         raise LabError.of("usage.extra", USAGE, words=words, example=example)
 
 
-def _marked(args: Sequence[str], invocation: Invocation) -> Iterator[str]:
+def _with_placeholders(args: Sequence[str], invocation: Invocation) -> Iterator[str]:
     """Fill in `words`, and yield them with a placeholder for each value."""
     flags = invocation.flags
     free_text = any(param.spec.free_text for param in invocation.params)
     words = invocation.words = []
-    values_due = 0.0
+    values_left = 0.0
     for arg in args:
         flag, equals, value = arg.partition("=")
-        if arg == "--" and not values_due:
+        if arg == "--" and not values_left:
             words.append(arg)
-            values_due = math.inf
-        elif values_due or not (flag in flags if free_text else _OPTION.match(arg)):
-            yield f"{_MARK}{len(words)}"
+            values_left = math.inf
+        elif values_left or not (flag in flags if free_text else _OPTION.match(arg)):
+            yield f"{_PLACEHOLDER_PREFIX}{len(words)}"
             words.append(arg)
-            values_due = max(0, values_due - 1)
+            values_left = max(0, values_left - 1)
         elif equals and flag in flags and flags[flag].count:
-            yield from (flag, f"{_MARK}{len(words) + 1}")
+            yield from (flag, f"{_PLACEHOLDER_PREFIX}{len(words) + 1}")
             words += [flag, value]
-            values_due = abs(flags[flag].count) - 1
+            values_left = abs(flags[flag].count) - 1
         else:
             yield arg
             words.append(arg)
-            values_due = abs(flags[arg].count) if arg in flags else 0
+            values_left = abs(flags[arg].count) if arg in flags else 0
 
 
 def _parser(invocation: Invocation) -> ArgumentParser:
     """Return an argparse parser without defaults, built-in help or error output."""
 
-    def unmarked(param: Param, arg: str) -> str:
-        if not arg.startswith(_MARK):  # the 5 of `-n5`
+    def original_arg(param: Param, arg: str) -> str:
+        if not arg.startswith(_PLACEHOLDER_PREFIX):  # the 5 of `-n5`
             return arg
         invocation.owners[int(arg[1:])] = param
         return invocation.words[int(arg[1:])]
@@ -195,10 +195,10 @@ def _parser(invocation: Invocation) -> ArgumentParser:
     )
     add = partial(parser.add_argument, default=SUPPRESS)
     for param in invocation.params:
-        repeats = param.count == ANY_NUMBER
-        text = partial(unmarked, param)
+        is_repeatable = param.count == ANY_NUMBER
+        text = partial(original_arg, param)
         if param.positional:
-            add(param.name, type=text, nargs="*" if repeats else "?")
+            add(param.name, type=text, nargs="*" if is_repeatable else "?")
         for flag in param.all_flags:
             if param.count == 0:
                 add(
@@ -208,7 +208,7 @@ def _parser(invocation: Invocation) -> ArgumentParser:
                     const=flag in param.flags,
                 )
             else:
-                action = "extend" if repeats else "store"
+                action = "extend" if is_repeatable else "store"
                 add(
                     flag,
                     dest=param.name,

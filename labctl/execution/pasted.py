@@ -14,16 +14,16 @@ def repair(args: Sequence[str]) -> list[str]:
     for prefix in ("$", "labctl"):
         if pending[:1] == [prefix]:
             del pending[0]
-    repaired = []
+    repaired_args = []
     while pending:
         closing = _CLOSING_QUOTES.get(pending[0][:1])
         ends = [n for n, arg in enumerate(pending) if closing and arg.endswith(closing)]
         if ends and not os.path.exists(pending[0]):  # noqa: PTH110  (it never raises)
-            repaired.append(" ".join(pending[: ends[0] + 1])[1:-1])
+            repaired_args.append(" ".join(pending[: ends[0] + 1])[1:-1])
             del pending[: ends[0] + 1]
         else:
-            repaired.append(pending.pop(0))
-    return repaired
+            repaired_args.append(pending.pop(0))
+    return repaired_args
 
 
 def _split(arg: str) -> list[str]:

@@ -125,7 +125,7 @@ class Sandbox(ResidentLabs):
         lines = [line for text in texts for line in text.splitlines()]
         return self.parser.parse(self.folder.name, lines).records
 
-    def work_ahead(self) -> None:
+    def precompute(self) -> None:
         """Use idle time to precompute what `undo`, `why`, `votes` and `log` need."""
         self.checkpoint(self.folder)
         # Whatever is wrong with the lab, the next command will report it.

@@ -7,7 +7,7 @@ from labctl.execution.params import Option, one_of, params_of
 from labctl.system.home import lab_names
 
 _LAB = Option(metavar="NAME", complete=lambda _folder: lab_names())
-_WORDING = Option(
+_WORDING_OPTION = Option(
     "--as",
     metavar="zookeeper[-3.N]",
     complete=("zookeeper", *(f"zookeeper-3.{minor}" for minor in (4, 5, 8, 9))),
@@ -26,7 +26,7 @@ class SharedOptions:
     yes: Annotated[bool, Option("--yes -y")] = False
     plain: bool = False
     ascii: bool = False
-    wording: Annotated[str, _WORDING] = ""
+    wording: Annotated[str, _WORDING_OPTION] = ""
     help: Annotated[bool, Option("--help -h")] = False
 
 

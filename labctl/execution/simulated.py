@@ -95,8 +95,8 @@ def run_in_virtual_time(ctx: Context, action: Action, new: Script | None = None)
         if script is None or (script.rules and ctx.command.removes_lab):
             # The script or the student's code may be gone.
             script = Script(0, origin_ms=read_cached_status(simulation.folder).now_ms)
-        monitored = script.bug or script.rules
-        with _printing_verdicts(ctx) if monitored else nullcontext():
+        needs_monitor = script.bug or script.rules
+        with _printing_verdicts(ctx) if needs_monitor else nullcontext():
             return simulation.perform(script, ctx.invocation.args, action, console)
 
 

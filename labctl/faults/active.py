@@ -62,8 +62,8 @@ def fault_rows(lab: OpenLab) -> list[FaultRow]:
         if condition == UP:
             applied_ids = {row.part_id for row in rows if row.sid == sid}
             rows += _unapplied(ledger, sid, applied_ids)
-    used_up = used_up_client_faults(listings)
-    return [row for row in rows if row.fault not in used_up]
+    used_up_ids = used_up_client_faults(listings)
+    return [row for row in rows if row.fault not in used_up_ids]
 
 
 def faults(lab: OpenLab) -> tuple[Fault, ...]:
@@ -88,11 +88,11 @@ def blocked_links(lab: OpenLab) -> frozenset[tuple[int, int]]:
 
 def _merge_fault(name: str, rows: Sequence[FaultRow]) -> Fault:
     left_ms = [row.left_ms for row in rows]
-    on_nodes = [row for row in rows if row.command != CLIENT_FAULTS]
+    node_rows = [row for row in rows if row.command != CLIENT_FAULTS]
     return Fault(
         id=name,
         kind=rows[0].kind,
-        nodes=tuple(sorted({sid for row in on_nodes for sid in row.link if sid})),
+        nodes=tuple(sorted({sid for row in node_rows for sid in row.link if sid})),
         links=tuple(sorted({"{}>{}".format(*row.link) for row in rows if row.to})),
         detail=rows[0].detail,
         left_ms=None

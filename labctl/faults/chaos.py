@@ -18,7 +18,7 @@ from labctl.faults.active import faults
 from labctl.faults.grammar import Delay, Link, format_groups, links_between
 from labctl.faults.inject import LinkFaultSpec, heal, set_links
 from labctl.faults.node_faults import NodeFaultSpec, cut_power, set_node_fault
-from labctl.faults.outcome import RIPPLE_S, SETTLE_LIMIT_S, settle
+from labctl.faults.outcome import CLOSE_GRACE_S, SETTLE_LIMIT_S, settle
 from labctl.faults.pausing import pause_nodes
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, PAUSED, UP
@@ -28,7 +28,7 @@ from labctl.system.durations import duration_error
 KINDS = tuple("kill crash pause partition cut hold delay disk clock".split())
 
 _DELAYS_MS = (50, 200, 800)
-_JUMPS_S = (30, -30, 300)
+_CLOCK_JUMPS_S = (30, -30, 300)
 
 
 class ChaosStep(NamedTuple):
@@ -97,7 +97,7 @@ def plan(spec: ChaosSpec, sids: Sequence[int]) -> tuple[ChaosStep, ...]:
         if kind in ("disk", "delay"):
             detail = f"{rng.choice(_DELAYS_MS)} ms"
         elif kind == "clock":
-            detail = f"{rng.choice(_JUMPS_S):+d} s"
+            detail = f"{rng.choice(_CLOCK_JUMPS_S):+d} s"
         steps.append(ChaosStep(at_ms, kind, nodes, links, detail, for_ms))
     return tuple(steps)
 
@@ -139,9 +139,9 @@ def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
     """Run and narrate the plan, then heal all faults and report the outcome."""
     if java := lab.topology.java:
         can_cut = len(java) == 1 or lab.topology.runtime == "docker"
-        possible = ["kill", "pause", *(["partition", "cut"] if can_cut else [])]
-        if any(step.kind not in possible for step in steps):
-            raise LabError.of("java.chaos", USAGE, kinds=",".join(possible))
+        possible_kinds = ["kill", "pause", *(["partition", "cut"] if can_cut else [])]
+        if any(step.kind not in possible_kinds for step in steps):
+            raise LabError.of("java.chaos", USAGE, kinds=",".join(possible_kinds))
     with lab.monitor() as monitor:
         lab.record_command("chaos", (), lab.topology.sids)
         start_s = clock.monotonic()
@@ -154,7 +154,7 @@ def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
         finally:
             _heal_all(lab, monitor)
         monitor.until(lambda cluster: _all_voting(monitor, cluster), SETTLE_LIMIT_S)
-        settle(lab, monitor, stable_s=RIPPLE_S)
+        settle(lab, monitor, stable_s=CLOSE_GRACE_S)
         params = {"n": len(steps), "leaderless": f"{leaderless.longest_s:.1f}"}
         lab.console.print(Text("chaos.over", {**params, "votes": monitor.elections}))
     lab.conclude()

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor
 from labctl.cluster.status import verdict
-from labctl.config.fault_ledger import CLIENT_FAULTS, TRACING
+from labctl.config.fault_ledger import CLIENT_FAULTS, TRACING_MARKER
 from labctl.config.topology import CONTAINERS
 from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError
 from labctl.events.lab_events import FaultHealed, FaultSet
@@ -87,8 +87,8 @@ def set_client_fault(lab: OpenLab, spec: ClientFaultSpec) -> str:
     with lab.monitor() as monitor:
         lab.record_command(*_command_line(spec), ())
         description = Text("as-is", {"text": f"{spec.kind} {detail}"})
-        expectation = spec.kind.replace("hold", "delay")
-        cause = Text(f"client.expect.{expectation}")
+        expectation_key = spec.kind.replace("hold", "delay")
+        cause = Text(f"client.expect.{expectation_key}")
         monitor.note(0, Text("fault.set", {"fault": fault, "what": description}), cause)
         lab.record_event(event)  # first: the fault may fire before the last node has it
         commands = {sid: [command] for sid in lab.topology.sids}
@@ -155,7 +155,7 @@ def disconnect_clients(lab: OpenLab, client: str) -> list[str]:
 
 def trace_clients(lab: OpenLab) -> None:
     """Make the nodes publish every client's writes and watches from now on."""
-    (lab.folder / TRACING).touch()
+    (lab.folder / TRACING_MARKER).touch()
     for sid in lab.nodes(UP):
         lab.admin.send(sid, "client-trace", {"on": True})
 
@@ -176,10 +176,10 @@ def _await_expiry(lab: OpenLab, monitor: EventMonitor, sessions: list[int]) -> N
     delayed_nodes = {row.link[1] for row in fault_rows(lab) if row.to}
     delayed_nodes.discard(verdict(monitor.before).leader)
 
-    def gone(_state: object) -> bool:
-        return live_sessions(lab, except_at=delayed_nodes).keys().isdisjoint(sessions)
+    def have_expired(_state: object) -> bool:
+        return live_sessions(lab, excluded=delayed_nodes).keys().isdisjoint(sessions)
 
-    if not monitor.until(gone, EXPIRE_LIMIT_S):
+    if not monitor.until(have_expired, EXPIRE_LIMIT_S):
         raise LabError.of("client.expire-slow", TIMED_OUT, limit=int(EXPIRE_LIMIT_S))
 
 

@@ -12,9 +12,9 @@ from labctl.errors import NO_MATCH, USAGE, LabError
 
 EVERY_CLIENT = 0
 ALL_CLIENTS = "clients"
-NAMED = "named"  # the kind of background client that `do --client` starts
+NAMED_CLIENT = "named"  # the kind of background client that `do --client` starts
 CLIENT_NAME = "[A-Za-z0-9]{1,20}"
-_OWNER = "owner:"
+_OWNER_PREFIX = "owner:"
 _SESSION_ID = re.compile(r"0[xX][0-9a-fA-F]{1,16}")
 _ID_RANGE = 1 << 64
 
@@ -33,8 +33,8 @@ def resolve_client(lab: OpenLab, target: str) -> int:
     """Resolve a client selector to a session id, or to EVERY_CLIENT."""
     if target in (ALL_CLIENTS, "all"):
         return EVERY_CLIENT
-    if target.startswith(f"{_OWNER}/"):
-        return _owner_of(lab, target.removeprefix(_OWNER))
+    if target.startswith(f"{_OWNER_PREFIX}/"):
+        return _owner_of(lab, target.removeprefix(_OWNER_PREFIX))
     if match := re.fullmatch(f"client:({CLIENT_NAME})", target):
         target = _session_of_named(lab, match[1])
     if not _SESSION_ID.fullmatch(target):
@@ -47,11 +47,11 @@ def resolve_client(lab: OpenLab, target: str) -> int:
     return session
 
 
-def live_sessions(lab: OpenLab, except_at: Container[int] = ()) -> dict[int, list[str]]:
+def live_sessions(lab: OpenLab, excluded: Container[int] = ()) -> dict[int, list[str]]:
     """Return the sessions that any serving node knows, with their ephemeral znodes."""
     sessions: dict[int, list[str]] = {}
     for sid, dump in _serving_responses(lab, "dump").items():
-        if sid in except_at:
+        if sid in excluded:
             continue
         ephemerals = dump["session_id_to_ephemeral_paths"]
         for session in dump["session_id_to_timeout_ms"]:
@@ -74,14 +74,14 @@ def connected_sessions(lab: OpenLab) -> dict[int, int]:
 
 def _serving_responses(lab: OpenLab, command: str) -> dict[int, dict[str, Any]]:
     serving = [view.node.sid for view in lab.look() if view.serving]
-    responses = {sid: lab.admin.look_at(sid, command) for sid in serving}
+    responses = {sid: lab.admin.fetch_json(sid, command) for sid in serving}
     return {sid: response for sid, response in responses.items() if response}
 
 
 def _session_of_named(lab: OpenLab, name: str) -> str:
     """Return a named client's session id, read from its status file."""
     with suppress(OSError, ValueError, KeyError):
-        status = (lab.folder / "clients" / f"{NAMED}-{name}.json").read_bytes()
+        status = (lab.folder / "clients" / f"{NAMED_CLIENT}-{name}.json").read_bytes()
         return str(json.loads(status)["session"])
     raise LabError.of("client.no-name", NO_MATCH, target=f"client:{name}")
 

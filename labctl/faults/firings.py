@@ -5,7 +5,7 @@ from labctl.runtimes.base import wait_until
 from node import fault_events
 from node.events import decode
 
-_FIRINGS = (
+_FAULT_FIRED_EVENTS = (
     fault_events.ClientIsolated,
     fault_events.MessageDelayed,
     fault_events.RequestLost,
@@ -22,7 +22,7 @@ def has_fired(lab: OpenLab, fault: str, timeout_s: float = 0.0) -> bool:
         for sid in lab.topology.sids:
             lines = (line for line in lab.runtime.history(sid) if field in line)
             for record in map(decode, lines):
-                if record is not None and isinstance(record.event, _FIRINGS):
+                if record is not None and isinstance(record.event, _FAULT_FIRED_EVENTS):
                     return True
         return False
 

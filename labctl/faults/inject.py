@@ -16,7 +16,7 @@ from labctl.shipped import python
 from labctl.system import clock
 from labctl.system.processes.spawn import spawn
 
-Bodies = Mapping[int, list[dict[str, Any]]]  # the commands for each node
+BodiesByNode = Mapping[int, list[dict[str, Any]]]  # the commands for each node
 
 
 class LinkFaultSpec(NamedTuple):
@@ -48,7 +48,7 @@ def next_id(lab: OpenLab) -> str:
     return Ledger(lab.folder).next_id(row.fault for row in fault_rows(lab))
 
 
-def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: Bodies) -> None:
+def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: BodiesByNode) -> None:
     """Send a fault's commands to the nodes; roll all back if one node refuses.
 
     A node that is down or paused gets its part when it starts or resumes.
@@ -72,12 +72,12 @@ def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: Bodies) -> None:
     except LabError:
         ledger.drop(fault_id)
         for sid in reached_sids if command == CONTAINER_FAULTS else reached_sids[:-1]:
-            _lift(lab, sid, command, fault_id)
+            _clear_on_node(lab, sid, command, fault_id)
         raise
     ledger.mark_applied(fault_id)
 
 
-def _lift(lab: OpenLab, sid: int, command: str, name: str) -> None:
+def _clear_on_node(lab: OpenLab, sid: int, command: str, name: str) -> None:
     """Clear a fault on one node, after it was removed from the ledger."""
     if command == CONTAINER_FAULTS:
         enforce(lab, [sid])
@@ -120,7 +120,7 @@ def enforce(lab: OpenLab, sids: Iterable[int]) -> None:
         lab.runtime.impair(sid, ledger.parts_of(sid).get(CONTAINER_FAULTS, []))
 
 
-def enforce_again(lab: OpenLab) -> None:
+def reapply_container_faults(lab: OpenLab) -> None:
     """Reapply all container faults after a start, since addresses may change."""
     parts = (part for entry in Ledger(lab.folder) for part in entry.commands.values())
     if any(CONTAINER_FAULTS in part for part in parts):
@@ -137,7 +137,7 @@ def heal(lab: OpenLab, names: Sequence[str]) -> None:
     for sid, command, name in sorted({(r.sid, r.command, r.fault) for r in rows}):
         try:
             if command:
-                _lift(lab, sid, command, name)
+                _clear_on_node(lab, sid, command, name)
             elif lab.condition(sid) == PAUSED:
                 resume_process(lab, sid)
                 reconcile(lab, sid)
@@ -156,7 +156,7 @@ def heal_links(lab: OpenLab, links: Iterable[Link]) -> None:
     for row in fault_rows(lab):
         if row.link in set(links):
             ledger.drop_command(row.fault, row.sid, row.part_id)
-            _lift(lab, row.sid, row.command, row.part_id)
+            _clear_on_node(lab, row.sid, row.command, row.part_id)
     for name in sorted(before - {row.fault for row in fault_rows(lab)}):
         ledger.drop(name)
         lab.record_event(FaultHealed(name, "asked"))
@@ -183,7 +183,7 @@ def reconcile(lab: OpenLab, sid: int) -> None:
             lab.admin.send(sid, command, missing)
 
 
-def _commands(name: str, spec: LinkFaultSpec, java: Sequence[int]) -> Bodies:
+def _commands(name: str, spec: LinkFaultSpec, java: Sequence[int]) -> BodiesByNode:
     commands: dict[int, list[dict[str, Any]]] = {}
     for sender, receiver in spec.links:
         command = {
@@ -218,13 +218,13 @@ def schedule_expiry(lab: OpenLab, fault: str) -> None:
         entry = next(entry for entry in Ledger(lab.folder) if entry.id == fault)
         left_s = (entry.until_ms - clock.now_ms()) / 1000
         simulated.machine.timers.call_later(
-            left_s, _time_is_up, lab.topology.lab, fault
+            left_s, _heal_expired, lab.topology.lab, fault
         )
         return
     spawn(python("-m", "labctl.faults.timekeeper", str(lab.folder), fault), cwd="/")
 
 
-def _time_is_up(name: str, fault: str) -> None:
+def _heal_expired(name: str, fault: str) -> None:
     lab = open_lab(name, Console("en"))
     if entry := Ledger(lab.folder).get(fault):
         with suppress(LabError):  # do not fail the unrelated, waiting command

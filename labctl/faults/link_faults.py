@@ -23,7 +23,7 @@ from labctl.faults.inject import (
 )
 from labctl.faults.matrix import print_faults
 from labctl.faults.outcome import (
-    RIPPLE_S,
+    CLOSE_GRACE_S,
     print_detections,
     print_fault_end,
     print_outcome,
@@ -151,8 +151,8 @@ def _heal_clients(lab: OpenLab, target: str, active: Sequence[Fault]) -> None:
     if not session.startswith("0x"):
         resolved = resolve_client(lab, target)
         session = session_name(resolved) if resolved else ""
-    on_clients = [fault for fault in active if not fault.nodes]
-    names = [f.id for f in on_clients if session in ("", f.detail.partition(" ")[0])]
+    client_rows = [fault for fault in active if not fault.nodes]
+    names = [f.id for f in client_rows if session in ("", f.detail.partition(" ")[0])]
     if not names:
         params = {"fault": target, "active": tuple(fault.id for fault in active)}
         raise LabError.of("heal.gone", NO_MATCH, "heal.hint", **params)
@@ -191,11 +191,11 @@ def _disrupt(lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text) -> None:
             if not settle(lab, monitor, links, fault_ended=expired) and expired():
                 monitor.note(0, Text("fault.over", {"fault": fault}))
                 links = blocked_links(lab)
-                settle(lab, monitor, links, stable_s=RIPPLE_S)
+                settle(lab, monitor, links, stable_s=CLOSE_GRACE_S)
             print_detections(lab, monitor)
             if not monitor.losses:
                 lab.console.print(Text("noticed.nobody"))
-            print_outcome(lab, monitor, always=False)
+            print_outcome(lab, monitor, even_if_unchanged=False)
             print_sides(lab, monitor.cluster, links)
         if not expired():
             print_fault_end(
@@ -252,10 +252,12 @@ def _heal(
     """Heal, then narrate until the ensemble has settled again."""
     rows = [row for row in fault_rows(lab) if row.fault in names]
     paused = [row.sid for row in rows if not row.command]
-    reconnects = links or paused or any(row.to for row in rows)  # not a disk or clock
+    reopens_links = (
+        links or paused or any(row.to for row in rows)
+    )  # not a disk or clock
     with lab.monitor() as monitor:
         lab.record_command("heal", [_format_argument(links)] if links else names, ())
-        monitor.note(0, what, Text("heal.why") if reconnects else None)
+        monitor.note(0, what, Text("heal.why") if reopens_links else None)
         if links:
             heal_links(lab, links)
         else:
@@ -268,8 +270,8 @@ def _heal(
         still_blocked = blocked_links(lab)
         only_clients = {row.command for row in rows} == {CLIENT_FAULTS}
         if not only_clients and not skips_settling(lab, monitor):
-            settle(lab, monitor, still_blocked, stable_s=RIPPLE_S)
-        print_outcome(lab, monitor, always=False)
+            settle(lab, monitor, still_blocked, stable_s=CLOSE_GRACE_S)
+        print_outcome(lab, monitor, even_if_unchanged=False)
         print_sides(lab, monitor.cluster, still_blocked)
         if remaining_ids := tuple(fault.id for fault in faults(lab)):
             lab.console.print(Text("heal.left", {"faults": remaining_ids}))

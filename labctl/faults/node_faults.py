@@ -15,7 +15,7 @@ from labctl.faults.pausing import resume_node
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, PAUSED
 
-WIPES = {
+WIPE_GLOBS = {
     "log": ("log.*",),
     "snapshots": ("snapshot.*",),
     "epochs": ("acceptedEpoch", "currentEpoch"),
@@ -84,7 +84,7 @@ def cut_power(
 def wipe(lab: OpenLab, sids: Sequence[int], what: str) -> None:
     """Empty the disks of nodes that are down."""
     for sid in sids:
-        removed = lab.runtime.wipe(sid, WIPES[what])
+        removed = lab.runtime.wipe(sid, WIPE_GLOBS[what])
         lab.recorder.record(NodeWiped(sid, what))
         params = {"sid": sid, "count": removed, "what": Text(f"wipe-of.{what}")}
         lab.console.print(Text("wiped", params))
@@ -92,13 +92,15 @@ def wipe(lab: OpenLab, sids: Sequence[int], what: str) -> None:
 
 def wipe_kind(what: str) -> str:
     """Validate the argument of `--what`."""
-    if what not in WIPES:
-        raise LabError.of("wipe.unknown", USAGE, what=what, kinds=" | ".join(WIPES))
+    if what not in WIPE_GLOBS:
+        raise LabError.of(
+            "wipe.unknown", USAGE, what=what, kinds=" | ".join(WIPE_GLOBS)
+        )
     return what
 
 
 def check_wipe_is_safe(
-    views: Sequence[NodeView], wiped: Sequence[int], *, out_of_model: bool
+    views: Sequence[NodeView], wiped_sids: Sequence[int], *, out_of_model: bool
 ) -> Text | None:
     """Refuse a wipe that could lose an acknowledged write.
 
@@ -108,7 +110,7 @@ def check_wipe_is_safe(
     """
     voters = {view.node.sid for view in views if view.node.voter}
     absent_sids = voters - {view.node.sid for view in views if view.serving}
-    wiped_voters = voters & set(wiped)
+    wiped_voters = voters & set(wiped_sids)
     quorum_size = len(voters) // 2 + 1
     if not wiped_voters or len(wiped_voters | absent_sids) < quorum_size:
         return None

@@ -11,8 +11,8 @@ from labctl.errors import TIMED_OUT, LabError
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.quorum import rule_text
 from labctl.events.settled import (
-    NONE_BLOCKED,
-    Blocked,
+    NO_BLOCKED_LINKS,
+    LinkSet,
     fingerprint,
     islands,
     leader_of,
@@ -26,30 +26,30 @@ from labctl.system import clock
 from node import events
 
 SETTLE_LIMIT_S = 40.0
-RIPPLE_S = 1.5  # lets connections that were abandoned during a fault close
+CLOSE_GRACE_S = 1.5  # lets connections that were abandoned during a fault close
 
 
 class SettledCheck:
     """Checks whether a lab has settled while some links are blocked."""
 
     def __init__(
-        self, lab: OpenLab, cluster: ClusterState, blocked_links: Blocked
+        self, lab: OpenLab, cluster: ClusterState, blocked_links: LinkSet
     ) -> None:
         self.blocked = blocked_links
-        self.partial = islands(cluster, blocked_links) is None
+        self.is_partial = islands(cluster, blocked_links) is None
         sync_limit_s = lab.topology.sync_limit_s
         # Every node has noticed by syncLimit; allow one more tick to settle.
-        self.stable_s = sync_limit_s * 1.2 + 1.0 if self.partial else 0.0
+        self.stable_s = sync_limit_s * 1.2 + 1.0 if self.is_partial else 0.0
         self.limit_s = SETTLE_LIMIT_S + sync_limit_s + self.stable_s
         self.last_fingerprint: object = None
-        self.unsettled: ClusterState | None = None  # no need to check it again
+        self.last_unsettled: ClusterState | None = None  # no need to check it again
 
     def __call__(self, cluster: ClusterState) -> bool:
         """Return whether the lab has settled (in a partial partition: is unchanged)."""
-        if cluster is self.unsettled or not settled(cluster, self.blocked):
-            self.unsettled = cluster
+        if cluster is self.last_unsettled or not settled(cluster, self.blocked):
+            self.last_unsettled = cluster
             return False
-        if not self.partial:
+        if not self.is_partial:
             return True
         before = self.last_fingerprint
         self.last_fingerprint = fingerprint(cluster)
@@ -62,8 +62,8 @@ def print_detections(lab: OpenLab, monitor: EventMonitor) -> None:
     A connection that ends is noticed at once, and the event's own line says so.
     """
     for sid, record in sorted(monitor.losses.items(), key=lambda item: item[1].at_ms):
-        at_once = record.event.why in ("closed", "reset")
-        if at_once or lab.condition(sid) == DOWN:
+        is_immediate = record.event.why in ("closed", "reset")
+        if is_immediate or lab.condition(sid) == DOWN:
             continue
         after = max(0.0, record.at_ms - lab.console.origin_ms) / 1000
         rule = _detection_rule(record.event, lab.topology.sync_limit_s)
@@ -93,12 +93,12 @@ def refresh_resumed_nodes(
             monitor.cluster = state_from_views(lab.topology, views)._replace(
                 rule=monitor.cluster.rule
             )
-            _report_zombies(monitor)
+            _report_stale_leaders(monitor)
             return
         monitor.until(lambda _cluster: True, 0.2)
 
 
-def _report_zombies(monitor: EventMonitor) -> None:
+def _report_stale_leaders(monitor: EventMonitor) -> None:
     """Report a resumed node that still acts as leader of an older epoch."""
     leader = monitor.cluster.leader()
     for peer in monitor.cluster.alive():
@@ -110,7 +110,7 @@ def _report_zombies(monitor: EventMonitor) -> None:
 def settle(
     lab: OpenLab,
     monitor: EventMonitor,
-    blocked_links: Blocked = NONE_BLOCKED,
+    blocked_links: LinkSet = NO_BLOCKED_LINKS,
     *,
     stable_s: float = 0.0,
     fault_ended: Callable[[], bool] = lambda: False,
@@ -134,7 +134,7 @@ def settle(
 
     if monitor.until(done, check.limit_s):
         return not has_ended
-    if check.partial:
+    if check.is_partial:
         lab.console.print(Text("settle.never", {"limit": int(check.limit_s)}))
         return False
     lab.conclude()
@@ -166,7 +166,7 @@ def print_fault_end(lab: OpenLab, fault: str, left_s: float | None) -> None:
     lab.console.print(Text("fault.active" if left_s is None else "fault.ends", params))
 
 
-def print_sides(lab: OpenLab, cluster: ClusterState, blocked_links: Blocked) -> None:
+def print_sides(lab: OpenLab, cluster: ClusterState, blocked_links: LinkSet) -> None:
     """Report the outcome on each side of a partition, if there is one."""
     parts = islands(cluster, blocked_links)
     if parts is None:
@@ -188,16 +188,18 @@ def print_sides(lab: OpenLab, cluster: ClusterState, blocked_links: Blocked) -> 
         lab.console.print(Text("side.leads" if leader else "side.mute", params))
 
 
-def print_outcome(lab: OpenLab, monitor: EventMonitor, *, always: bool = True) -> None:
+def print_outcome(
+    lab: OpenLab, monitor: EventMonitor, *, even_if_unchanged: bool = True
+) -> None:
     """Print which node leads now, and whether that has changed.
 
-    Without `always`, report only a change from one leader to another.
+    Without `even_if_unchanged`, report only a change from one leader to another.
     """
     before = verdict(monitor.before)
     leader = monitor.cluster.leader()
     previous = (before.leader, before.epoch)
     has_changed = leader is not None and previous != (leader.sid, leader.epoch)
-    if not always and not (has_changed and before.leader):
+    if not even_if_unchanged and not (has_changed and before.leader):
         return
     params = {
         "old": before.leader,

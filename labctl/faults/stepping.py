@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor
-from labctl.config.fault_ledger import STEPPING
+from labctl.config.fault_ledger import STEPPING_MARKER
 from labctl.console.console import Console
 from labctl.console.line import PROTOCOL, STORY, WIRE, Line
 from labctl.console.results import Json, Result
@@ -24,10 +24,10 @@ from labctl.runtimes.base import UP
 from labctl.system import clock
 from node.events import Record
 
-QUIET_S = 0.35  # a node publishes its writes within a fifth of a second
+QUIET_PERIOD_S = 0.35  # a node publishes its writes within a fifth of a second
 QUIET_LIMIT_S = 3.0
-GO_LIMIT_S = 40.0
-SHOWN = 12  # messages
+RESUME_TIMEOUT_S = 40.0
+SHOWN_MAX = 12  # messages
 
 
 class Timer(NamedTuple):
@@ -40,7 +40,7 @@ class Timer(NamedTuple):
 
 def is_step_mode(lab: OpenLab) -> bool:
     """Return whether the lab is in step mode."""
-    return (lab.folder / STEPPING).exists()
+    return (lab.folder / STEPPING_MARKER).exists()
 
 
 def held_messages(lab: OpenLab) -> "HeldMessages":
@@ -64,13 +64,13 @@ def held_messages(lab: OpenLab) -> "HeldMessages":
 
 def step(lab: OpenLab, count: int | None) -> "HeldMessages":
     """Enter step mode, or deliver the oldest messages; then list the rest."""
-    entered = _enter_step_mode(lab)
-    if entered:
-        lab.console.print(Text("step.entered", {"nodes": tuple(entered)}))
+    entered_sids = _enter_step_mode(lab)
+    if entered_sids:
+        lab.console.print(Text("step.entered", {"nodes": tuple(entered_sids)}))
     args = [] if count is None else [str(count)]
     lab.record_command("step", args, held_messages(lab).on)
-    number = count if count is not None else (0 if entered else 1)
-    with _narrating(lab) as monitor:
+    number = count if count is not None else (0 if entered_sids else 1)
+    with _message_monitor(lab) as monitor:
         for _ in range(number):
             messages = held_messages(lab)
             ready = [message for message in messages.waiting if message.first]
@@ -98,7 +98,7 @@ def deliver(lab: OpenLab, name: str, *, out_of_model: bool) -> "HeldMessages":
         before = _first_on_link(waiting, message)
         raise LabError.of("deliver.order", CONFLICT, id=message.id, before=before)
     lab.record_command("deliver", [message.id], (message.sender, message.to))
-    with _narrating(lab) as monitor:
+    with _message_monitor(lab) as monitor:
         if not message.first:
             lab.console.print(Text("deliver.beyond"))
         _deliver(lab, monitor, message)
@@ -111,14 +111,14 @@ def go(lab: OpenLab) -> None:
     was_stepping = is_step_mode(lab) or bool(messages.on)
     lab.record_command("go", [], messages.on)
     with lab.monitor() as monitor:
-        (lab.folder / STEPPING).unlink(missing_ok=True)
+        (lab.folder / STEPPING_MARKER).unlink(missing_ok=True)
         for sid in _running(lab):
             lab.admin.send(sid, "step", {"on": False})
         if not was_stepping:
             lab.console.print(Text("step.not"))
             return
         lab.console.print(Text("step.gone", {"waiting": len(messages.waiting)}))
-        monitor.until(settled, GO_LIMIT_S, stable_s=QUIET_S)
+        monitor.until(settled, RESUME_TIMEOUT_S, stable_s=QUIET_PERIOD_S)
     lab.conclude()
 
 
@@ -140,12 +140,12 @@ class HeldMessages(Result):
             count = len(self.waiting)
             key = "step.waiting" if count > 1 else "step.waiting.one"
             console.print(Text(key, {"count": count}))
-        for message in self.waiting[:SHOWN]:
+        for message in self.waiting[:SHOWN_MAX]:
             key = "step.line" if message.first else "step.line.behind"
             console.print(Text(key, _message_params(message)))
-        if len(self.waiting) > SHOWN:
-            console.print(Text("step.more", {"count": len(self.waiting) - SHOWN}))
-        ready = [message.id for message in self.waiting[:SHOWN] if message.first]
+        if len(self.waiting) > SHOWN_MAX:
+            console.print(Text("step.more", {"count": len(self.waiting) - SHOWN_MAX}))
+        ready = [message.id for message in self.waiting[:SHOWN_MAX] if message.first]
         key = "step.next.deliver" if ready else "step.next"
         console.print(Text(key, {"id": tuple(ready[-1:]), "lab": console.lab}))
 
@@ -172,11 +172,11 @@ class HeldMessages(Result):
 
 def wait_until_quiet(monitor: EventMonitor) -> None:
     """Narrate until the nodes have been quiet for a moment."""
-    monitor.until(lambda _cluster: True, QUIET_LIMIT_S, stable_s=QUIET_S)
+    monitor.until(lambda _cluster: True, QUIET_LIMIT_S, stable_s=QUIET_PERIOD_S)
 
 
 @contextmanager
-def _narrating(lab: OpenLab) -> Iterator[EventMonitor]:
+def _message_monitor(lab: OpenLab) -> Iterator[EventMonitor]:
     """Narrate individual messages, as step mode requires."""
 
     def show(line: Line, _record: Record | None) -> None:
@@ -222,13 +222,13 @@ def _advance_to_next_timer(
 def _enter_step_mode(lab: OpenLab) -> list[int]:
     """Put every running node in step mode; return those that were not in it."""
     lab.topology.require_python(lab.topology.sids, "step")
-    (lab.folder / STEPPING).touch()
-    entered = []
+    (lab.folder / STEPPING_MARKER).touch()
+    entered_sids = []
     for sid in _running(lab):
         if not lab.admin.listed(sid, "step")["on"]:
             lab.admin.send(sid, "step", {"on": True})
-            entered.append(sid)
-    return entered
+            entered_sids.append(sid)
+    return entered_sids
 
 
 def _running(lab: OpenLab) -> list[int]:
@@ -236,25 +236,25 @@ def _running(lab: OpenLab) -> list[int]:
     return lab.nodes(UP, among=python_nodes)
 
 
-def _parse_message(sender: int, listed: Mapping[str, Any]) -> Message:
+def _parse_message(sender: int, fields: Mapping[str, Any]) -> Message:
     return Message(
         sender,
-        int(listed["to"]),
-        int(listed["number"]),
-        str(listed["kind"]),
-        bytes.fromhex(listed["data"]),
-        float(listed["at_ms"]),
-        bool(listed["first"]),
+        int(fields["to"]),
+        int(fields["number"]),
+        str(fields["kind"]),
+        bytes.fromhex(fields["data"]),
+        float(fields["at_ms"]),
+        bool(fields["first"]),
     )
 
 
 def _first_on_link(waiting: tuple[Message, ...], message: Message) -> str:
     """Return the earliest pending message on this message's connection."""
     link = (message.sender, message.to)
-    older = [m for m in waiting if m.first and (m.sender, m.to) == link]
+    older_messages = [m for m in waiting if m.first and (m.sender, m.to) == link]
     vote = message.kind == "NOTIFICATION"
-    same_link = [m for m in older if (m.kind == "NOTIFICATION") == vote]
-    return (same_link or older)[0].id
+    same_link = [m for m in older_messages if (m.kind == "NOTIFICATION") == vote]
+    return (same_link or older_messages)[0].id
 
 
 def _message_params(message: Message) -> dict[str, object]:

@@ -32,13 +32,13 @@ def main(folder: Path, fault: str) -> None:
         left_s = entry.until_ms / 1000 - time.time()
         if left_s <= 0:
             expire(lab, entry)
-            while not _enforced(lab, entry):
+            while not _lift_faults(lab, entry):
                 time.sleep(_RETRY_S)
             return
         time.sleep(min(left_s, _POLL_S))
 
 
-def _enforced(lab: OpenLab, entry: Entry) -> bool:
+def _lift_faults(lab: OpenLab, entry: Entry) -> bool:
     """Lift container faults, unless another command is changing the lab."""
     if not lab.folder.exists():
         return True

@@ -37,11 +37,11 @@ def find_term(word: str, other_names: Iterable[str] = ()) -> str:
     `other_names` are names that are explained elsewhere: one may be what was meant.
     """
     names = _names()
-    wanted_name = word.strip().casefold()
-    if wanted_name in names:
-        return names[wanted_name]
+    folded_name = word.strip().casefold()
+    if folded_name in names:
+        return names[folded_name]
     names = names | {other.casefold(): other for other in other_names}
-    similar = difflib.get_close_matches(wanted_name[:80], names, n=3, cutoff=0.6)
+    similar = difflib.get_close_matches(folded_name[:80], names, n=3, cutoff=0.6)
     suggestions = [match.term for match in matches(word)] + [
         names[name] for name in similar
     ]
@@ -197,7 +197,7 @@ def _log(source: ExampleSource) -> Text:
     return Text("live.log", {"sid": peer.sid, "count": count(peer.log.logged)})
 
 
-def _doomed(source: ExampleSource) -> Text:
+def _uncommitted_example(source: ExampleSource) -> Text:
     cluster = source.cluster
     lost_counts = {
         peer.sid: count(doomed(peer.log, cluster.agreed, cluster.epoch))
@@ -288,7 +288,7 @@ _EXAMPLES: Mapping[str, Callable[[ExampleSource], Text | None]] = {
     "round": _round,
     "finalize": _election_time,
     **dict.fromkeys(("log", "committed"), _log),
-    "ghost": _doomed,
+    "ghost": _uncommitted_example,
     **dict.fromkeys(("session", "ephemeral", "watch", "lock"), _sessions),
     **dict.fromkeys(("partition", "crash", "FIFO"), _faults),
     **dict.fromkeys(("tick", "initLimit", "syncLimit", "PING", "pause"), _tick),

@@ -12,7 +12,7 @@ from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.glossary.questions import asked_words, is_off_topic, matches, words_in
+from labctl.glossary.questions import is_off_topic, matches, question_words, words_in
 from labctl.glossary.terms import TERMS
 from labctl.i18n.text import CATALOG, CHINESE, Text, text
 from labctl.shipped import SHIPPED
@@ -43,7 +43,7 @@ def nearest(question: str, lang: str) -> list[Passage]:
     The glossary's best match comes first, unless another entry has all of the
     question's words.
     """
-    words = asked_words(question)
+    words = question_words(question)
     if not words:
         return []
     index = _index(lang)

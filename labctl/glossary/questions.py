@@ -16,7 +16,7 @@ from typing import NamedTuple
 from labctl.glossary.terms import TERMS
 from labctl.i18n.text import CATALOG
 
-CERTAIN = 0.9  # the score above which no alternatives are offered
+CERTAIN_SCORE = 0.9  # the score above which no alternatives are offered
 _LIKELY_SCORE = 0.55  # below this, a match is only suggested
 _POSSIBLE_SCORE = 0.3  # below this, it is not even suggested
 _MIN_MARGIN = 0.05  # how far a likely match must be ahead of the next
@@ -25,7 +25,7 @@ _QUESTION_MAX = 400  # characters that are looked at
 _UNKNOWN_WORD_WEIGHT = 2.5  # the weight of a word that no entry has
 _COMMON_WORDS = ("zookeeper", "server")  # in any question
 _FILLER = "filler"
-_ENDING = re.compile(r"(?<=\w{3})(?:(?<=([gmnpt]))\1(?:ing|ed)|ing|ed|es|(?<!s)s|e)$")
+_SUFFIX = re.compile(r"(?<=\w{3})(?:(?<=([gmnpt]))\1(?:ing|ed)|ing|ed|es|(?<!s)s|e)$")
 _WORD = re.compile(r"[a-z0-9]+|[\u3400-\u9fff]")
 
 Words = frozenset[str]
@@ -40,7 +40,7 @@ class Match(NamedTuple):
 
 def matches(question: str) -> list[Match]:
     """Return the terms that may answer the question, the best first."""
-    words = asked_words(question)
+    words = question_words(question)
     if not words:
         return []
     ranked = [Match(_score(words, term), term) for term in TERMS]
@@ -51,11 +51,11 @@ def matches(question: str) -> list[Match]:
 def best_term(question: str) -> str | None:
     """Return the term that answers the question; None if that would be a guess."""
     best, second, *_ = *matches(question), Match(0, ""), Match(0, "")
-    if best.score >= CERTAIN:
+    if best.score >= CERTAIN_SCORE:
         return best.term
     if best.score < max(_LIKELY_SCORE, second.score + _MIN_MARGIN):
         return None
-    if is_off_topic(asked_words(question)):
+    if is_off_topic(question_words(question)):
         return None
     return best.term
 
@@ -67,9 +67,9 @@ def is_off_topic(words: Words) -> bool:
     return not jargon and len(unknown) / len(words) >= _OFF_TOPIC_SHARE
 
 
-def covers(term: str, question: str) -> bool:
+def covers_question(term: str, question: str) -> bool:
     """Return whether a term's entry covers every word of the question."""
-    return asked_words(question) <= _explanation(term).union(
+    return question_words(question) <= _explanation(term).union(
         *_index()[term], _COMMON_WORDS
     )
 
@@ -79,7 +79,7 @@ def words_in(sentence: str) -> list[str]:
     return _normalize(_stems(sentence))
 
 
-def asked_words(question: str) -> Words:
+def question_words(question: str) -> Words:
     """Return the words of a question, with misspellings corrected."""
     return _words(
         [_correct_spelling(stem) for stem in _stems(question[:_QUESTION_MAX])]
@@ -94,8 +94,8 @@ def _score(words: Words, term: str) -> float:
         for form in forms
     )
     matched_words = words & frozenset().union(*forms)
-    mentioned = (words - matched_words) & _explanation(term)
-    coverage = (_weight(matched_words) + _weight(mentioned) / 2) / _weight(words)
+    mentioned_words = (words - matched_words) & _explanation(term)
+    coverage = (_weight(matched_words) + _weight(mentioned_words) / 2) / _weight(words)
     return 0.6 * closest + 0.4 * coverage
 
 
@@ -133,13 +133,13 @@ def _synonyms() -> dict[tuple[str, ...], str]:
     lines = [
         " | ".join(pair).split(" | ") for pair in zip(english, chinese, strict=True)
     ]
-    whole = {  # 快照 is one word, although 快 is another
+    whole_words = {  # 快照 is one word, although 快 is another
         tuple(alias): "-".join(_stems(name))
         for name, term in TERMS.items()
         for alias in term.aliases.split(",")
         if not alias.isascii()
     }
-    return whole | {
+    return whole_words | {
         tuple(_stems(wording)): line[0] for line in lines for wording in line
     }
 
@@ -152,15 +152,15 @@ def _stems(sentence: str) -> list[str]:
     """Tokenize a sentence into English word stems and single Chinese characters."""
     text = unicodedata.normalize("NFKC", sentence).casefold()
     text = re.sub(r"\bn\d+\b", "server", re.sub("['’]", "", text), flags=re.ASCII)
-    return [_ENDING.sub("", word) for word in _WORD.findall(text)]
+    return [_SUFFIX.sub("", word) for word in _WORD.findall(text)]
 
 
 def _correct_spelling(stem: str) -> str:
     if len(stem) < 5 or stem in _rarity() or (stem,) in _synonyms():
         return stem
     vocabulary = {*_rarity(), *(word for wording in _synonyms() for word in wording)}
-    alike = [word for word in vocabulary if word[:2] == stem[:2] and len(word) > 4]
-    return next(iter(difflib.get_close_matches(stem, alike, 1, 0.83)), stem)
+    similar = [word for word in vocabulary if word[:2] == stem[:2] and len(word) > 4]
+    return next(iter(difflib.get_close_matches(stem, similar, 1, 0.83)), stem)
 
 
 def _words(stems: list[str]) -> Words:

@@ -23,7 +23,7 @@ _ELECTION, _VOTE = "node/election/machine.py", "node/rules.py"
 _LEADER_PY, _LEARNER_PY = "node/broadcast/leader.py", "node/broadcast/learner.py"
 _SYNC, _PACKETS = "node/broadcast/sync.py", "node/wire/quorum.py"
 
-BASICS: Theme = {
+BASIC_TERMS: Theme = {
     "ZooKeeper": Term(
         "zk",
         "node/peer.py",
@@ -74,7 +74,7 @@ BASICS: Theme = {
     ),
 }
 
-ENSEMBLE: Theme = {
+ENSEMBLE_TERMS: Theme = {
     "ensemble": Term(
         "cluster,集群", "node/config.py", "QuorumPeerConfig.java", "quorum"
     ),
@@ -140,7 +140,7 @@ ENSEMBLE: Theme = {
     ),
 }
 
-ZAB: Theme = {
+ZAB_TERMS: Theme = {
     "Zab": Term("atomic broadcast,原子广播", _LEADER_PY, _PAPER, "discovery broadcast"),
     "epoch": Term("term,纪元,任期", "node/zxid.py", _PAPER, "acceptedEpoch zxid"),
     "acceptedEpoch": Term(
@@ -169,7 +169,7 @@ ZAB: Theme = {
     "SYNC": Term("sync()", _LEADER_PY, "SyncRequestProcessor.java", "stale-read"),
 }
 
-HISTORY: Theme = {
+HISTORY_TERMS: Theme = {
     "zxid": Term("transaction id,事务编号", "node/zxid.py", "ZxidUtils.java", "epoch"),
     "transaction": Term("txn,事务", "node/wire/txn.py", "TxnHeader", "zxid log"),
     "log": Term(
@@ -219,7 +219,7 @@ HISTORY: Theme = {
     ),
 }
 
-CLIENTS: Theme = {
+CLIENT_TERMS: Theme = {
     "znode": Term("node,节点", "node/tree/znodes.py", "DataTree.java", "version"),
     "session": Term(
         "会话", "node/clients/session.py", "SessionTrackerImpl.java", "ephemeral tick"
@@ -267,7 +267,7 @@ CLIENTS: Theme = {
     ),
 }
 
-TROUBLE: Theme = {
+FAILURE_TERMS: Theme = {
     "tick": Term("tickTime", "node/settings.py", "QuorumPeer.java", "syncLimit"),
     "initLimit": Term("", "node/settings.py", "QuorumPeer.java", "syncLimit tick"),
     "syncLimit": Term("", "node/settings.py", "QuorumPeer.java", "tick PING"),
@@ -289,7 +289,7 @@ TROUBLE: Theme = {
     "FIFO": Term("order,顺序", "node/shell/quorum_port.py", _PAPER, "Zab"),
 }
 
-OPERATIONS: Theme = {
+OPERATIONS_TERMS: Theme = {
     "ports": Term("端口", "node/config.py", "QuorumPeerConfig.java", "cannot-connect"),
     "cannot-connect": Term(
         "", "node/clients/service.py", "ClientCnxn.java", "ports no-quorum session"
@@ -305,13 +305,13 @@ OPERATIONS: Theme = {
 }
 
 THEMES: Mapping[str, Theme] = {
-    "basics": BASICS,
-    "ensemble": ENSEMBLE,
-    "zab": ZAB,
-    "history": HISTORY,
-    "clients": CLIENTS,
-    "trouble": TROUBLE,
-    "operations": OPERATIONS,
+    "basics": BASIC_TERMS,
+    "ensemble": ENSEMBLE_TERMS,
+    "zab": ZAB_TERMS,
+    "history": HISTORY_TERMS,
+    "clients": CLIENT_TERMS,
+    "trouble": FAILURE_TERMS,
+    "operations": OPERATIONS_TERMS,
 }
 TERMS: Theme = {name: term for theme in THEMES.values() for name, term in theme.items()}
 

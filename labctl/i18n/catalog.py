@@ -22,17 +22,17 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 
 # The files that most commands need are read first.
-_READ_FIRST = (
+_COMMON_FILES = (
     "help lab errors cluster election zab life service faults step why settings sim"
     " glossary pictures web data"
 ).split()
 _LANGUAGE_TAGS = ("en", "zh")
-_QUOTE = r"\{@([\w.-]+)\}"
+_KEY_REFERENCE = r"\{@([\w.-]+)\}"
 FOLDER = Path(__file__).parent
-_DIAGNOSIS = FOLDER.parent / "diagnosis" / "i18n"
-_ALL_FILES = (*sorted(FOLDER.glob("*.txt")), *sorted(_DIAGNOSIS.glob("*.txt")))
+_DIAGNOSIS_FOLDER = FOLDER.parent / "diagnosis" / "i18n"
+_ALL_FILES = (*sorted(FOLDER.glob("*.txt")), *sorted(_DIAGNOSIS_FOLDER.glob("*.txt")))
 FILES = tuple(
-    dict.fromkeys([*(FOLDER / f"{name}.txt" for name in _READ_FIRST), *_ALL_FILES])
+    dict.fromkeys([*(FOLDER / f"{name}.txt" for name in _COMMON_FILES), *_ALL_FILES])
 )
 
 Translations = tuple[str, str]  # English, 简体中文
@@ -42,24 +42,24 @@ class Catalog(Mapping[str, Translations]):
     """English and Chinese texts by key; files are read until the key is found."""
 
     def __init__(self) -> None:
-        self._known: dict[str, Translations] = {}
-        self._unread = iter(FILES)
+        self._translations: dict[str, Translations] = {}
+        self._unread_files = iter(FILES)
 
     def __getitem__(self, key: str) -> Translations:
         """Return a text in both languages; KeyError if no file has it."""
-        while key not in self._known and self._read_one():
+        while key not in self._translations and self._read_one():
             pass
-        english, chinese = self._known[key]
+        english, chinese = self._translations[key]
         if "{@" in english:
-            english = re.sub(_QUOTE, lambda quote: self[quote[1]][0], english)
-            chinese = re.sub(_QUOTE, lambda quote: self[quote[1]][1], chinese)
+            english = re.sub(_KEY_REFERENCE, lambda quote: self[quote[1]][0], english)
+            chinese = re.sub(_KEY_REFERENCE, lambda quote: self[quote[1]][1], chinese)
         return english, chinese
 
     def __iter__(self) -> Iterator[str]:
         """Iterate over the keys of all files."""
         while self._read_one():
             pass
-        return iter(self._known)
+        return iter(self._translations)
 
     def __len__(self) -> int:
         """Count the keys of all files."""
@@ -70,9 +70,9 @@ class Catalog(Mapping[str, Translations]):
         return [key.removeprefix(prefix) for key in self if key.startswith(prefix)]
 
     def _read_one(self) -> bool:
-        path = next(self._unread, None)
+        path = next(self._unread_files, None)
         if path is not None:
-            self._known.update(
+            self._translations.update(
                 parse_catalog(path.read_text(encoding="utf-8"), path.name)
             )
         return path is not None

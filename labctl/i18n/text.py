@@ -58,10 +58,10 @@ def text(message: Text, lang: str, lab: str = "") -> str:
     if "{typed " in template:
         params |= _quoted_params(values)
     if "(s)" in template:
-        singular = {name for name, value in params.items() if value in (1, "1")}
+        singular_params = {name for name, value in params.items() if value in (1, "1")}
         template = re.sub(
             _PLURAL,
-            lambda noun: noun[1] + ("" if noun[2] in singular else "s"),
+            lambda noun: noun[1] + ("" if noun[2] in singular_params else "s"),
             template,
         )
     try:

@@ -11,7 +11,7 @@ from labctl.events.settled import islands
 from labctl.faults.active import blocked_links
 from labctl.faults.node_faults import cut_power
 from labctl.faults.outcome import (
-    RIPPLE_S,
+    CLOSE_GRACE_S,
     print_detections,
     print_fault_end,
     print_outcome,
@@ -80,7 +80,7 @@ def resume(lab: OpenLab, targets: Sequence[str]) -> None:
             resume_node(lab, sid)
             monitor.set_paused(sid, paused=False)
         refresh_resumed_nodes(lab, monitor, target_sids)
-        _settle(lab, monitor, stable_s=RIPPLE_S)
+        _settle(lab, monitor, stable_s=CLOSE_GRACE_S)
 
 
 def start(lab: OpenLab, targets: Sequence[str], *, together: bool) -> None:
@@ -88,7 +88,7 @@ def start(lab: OpenLab, targets: Sequence[str], *, together: bool) -> None:
     with lab.monitor() as monitor:
         args = ("--together",) if together else ()
         target_sids = _resolve_targets(lab, "start", targets, monitor.before, args)
-        _start_down(lab, monitor, target_sids, together=together)
+        _start_stopped_nodes(lab, monitor, target_sids, together=together)
         lab.changed()
         if lab.settles:
             print_outcome(lab, monitor)
@@ -108,7 +108,7 @@ def restart(lab: OpenLab, targets: Sequence[str], *, rolling: bool = False) -> N
             stop_nodes(lab, monitor, target_sids, graceful=True)
             if not skips_settling(lab, monitor):
                 settle(lab, monitor, blocked_links(lab))
-            _start_down(lab, monitor, target_sids, together=False)
+            _start_stopped_nodes(lab, monitor, target_sids, together=False)
         if lab.settles:
             print_outcome(lab, monitor)
     lab.conclude()
@@ -139,7 +139,7 @@ def _resolve_targets(
     return target_sids
 
 
-def _start_down(
+def _start_stopped_nodes(
     lab: OpenLab, monitor: EventMonitor, chosen: Sequence[int], *, together: bool
 ) -> None:
     down_sids = lab.nodes(DOWN, among=chosen)
@@ -195,20 +195,22 @@ def _settle(
     """Narrate until the lab settles (again after a timed pause); print the status."""
 
     def resumed() -> bool:
-        return bool(pause and pause.over and not lab.nodes(PAUSED, among=pause.paused))
+        return bool(
+            pause and pause.has_expired and not lab.nodes(PAUSED, among=pause.paused)
+        )
 
     lab.changed()
     if skips_settling(lab, monitor):
         return
     links = blocked_links(lab)
-    at_rest = settle(lab, monitor, links, stable_s=stable_s, fault_ended=resumed)
-    if pause and not at_rest and resumed():
+    has_settled = settle(lab, monitor, links, stable_s=stable_s, fault_ended=resumed)
+    if pause and not has_settled and resumed():
         for sid in pause.paused:
             monitor.note(sid, Text("NodeResumed"), Text("NodeResumed.alone"))
             monitor.set_paused(sid, paused=False)
         refresh_resumed_nodes(lab, monitor, pause.paused)
         links = blocked_links(lab)
-        settle(lab, monitor, links, stable_s=RIPPLE_S)
+        settle(lab, monitor, links, stable_s=CLOSE_GRACE_S)
     print_detections(lab, monitor)
     if pause and not resumed():
         left_s = (pause.until_ms - clock.now_ms()) / 1000

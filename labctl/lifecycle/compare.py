@@ -113,13 +113,13 @@ class Comparison(Result):
 
     def show(self, console: Console) -> None:
         """Print the differences and how much was compared."""
-        unequal = list(differences(self.outcomes))
-        for kind, place, seen in unequal:
+        mismatches = list(differences(self.outcomes))
+        for kind, place, seen in mismatches:
             console.print(Text(f"compare.{kind}", {"place": place}))
             for ensemble, text in seen.items():
                 console.raw(f"   {ensemble:<7} {text or '-'}")
-        verdict = "compare.differ" if unequal else "compare.same"
-        console.print(Text(verdict, {**self.counts, "count": len(unequal)}))
+        verdict = "compare.differ" if mismatches else "compare.same"
+        console.print(Text(verdict, {**self.counts, "count": len(mismatches)}))
 
     def document(self, console: Console) -> Json:
         """Return the differences between the ensembles as JSON."""

@@ -11,7 +11,7 @@ from labctl.i18n.text import Text
 from labctl.lifecycle import change
 from labctl.runtimes.base import PAUSED, UP
 
-_ARRIVAL_S = 1.0  # a fault has reached its node by then
+_FAULT_DELAY_S = 1.0  # a fault has reached its node by then
 
 
 def wipe(
@@ -44,16 +44,16 @@ def inject(
         for view in views:
             if view.node.sid in sids and view.answer is None:
                 lab.console.print(Text("fault.later", {"sid": view.node.sid}))
-        monitor.until(lambda _state: True, _ARRIVAL_S, stable_s=_ARRIVAL_S / 3)
-        were_up = [view.node.sid for view in views if view.up and view.node.sid in sids]
-        died = tuple(sid for sid in were_up if sid not in monitor.expected)
-        if died:  # they had to write at once
+        monitor.until(lambda _state: True, _FAULT_DELAY_S, stable_s=_FAULT_DELAY_S / 3)
+        up_sids = [view.node.sid for view in views if view.up and view.node.sid in sids]
+        exited_sids = tuple(sid for sid in up_sids if sid not in monitor.expected)
+        if exited_sids:  # they had to write at once
             if not skips_settling(lab, monitor):
                 settle(lab, monitor, blocked_links(lab))
             print_outcome(lab, monitor)
     params = {"fault": fault_id, "lab": lab.suffix, "s": f"{fault.for_ms / 1000:g}"}
-    if died:
-        lab.console.print(Text("fault.struck", {**params, "nodes": died}))
+    if exited_sids:
+        lab.console.print(Text("fault.struck", {**params, "nodes": exited_sids}))
         return
     params["nodes"] = ",".join(map(str, sids))
     lab.console.print(Text(f"fault.expect.{fault.action}", params))

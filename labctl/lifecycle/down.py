@@ -101,7 +101,7 @@ def _take_down(
         console.print(Text("down.kept", {"lab": name}))
         return False
     lab = OpenLab.at(topology, folder, console)
-    lab.ending.touch()
+    lab.down_marker.touch()
     try:
         end_helpers(folder)
         running = lab.nodes(UP, PAUSED)
@@ -112,7 +112,7 @@ def _take_down(
         record = archive_lab(lab)
         removed = lab.remove()
     except BaseException:
-        lab.ending.unlink(missing_ok=True)  # the lab is still there
+        lab.down_marker.unlink(missing_ok=True)  # the lab is still there
         raise
     params = {"lab": name, "nodes": tuple(running), "what": ", ".join(removed)}
     console.print(Text("down.done", params))

@@ -48,12 +48,12 @@ def add(lab: OpenLab, args: Sequence[str], *, observer: bool) -> None:
     _check_quorum(lab.look())
     new_sids = [sid for sid in joining if sid not in current]
     check_ports_free(target, new_sids)
-    without_vote = {**current, **dict.fromkeys(new_sids, OBSERVER)}
+    as_observers = {**current, **dict.fromkeys(new_sids, OBSERVER)}
     lab.set_topology(target)
     for sid in new_sids:
         lab.runtime.configure(sid)
         lab.record_event(NodeAdded(sid))
-    lab.set_topology(with_roles(target, without_vote, lab.folder))
+    lab.set_topology(with_roles(target, as_observers, lab.folder))
     with lab.monitor() as monitor:
         for sid in new_sids:
             monitor.note(sid, Text("NodeAdded"), Text("NodeAdded.why"))

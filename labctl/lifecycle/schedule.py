@@ -28,20 +28,20 @@ from labctl.i18n.text import Text
 from labctl.lifecycle.up import prepare
 from labctl.narration.guarantees import record_verdicts, recorded_verdicts
 from labctl.system import clock
-from simulator.host import EIO, KILL, POWER, Host
+from simulator.host import FSYNC_FAILURE, KILL, POWER_CUT, Host
 from simulator.lab.hosted import ClientSocket, HostedProcess
 from simulator.lab.machine import VirtualMachine
 from simulator.network import NORMAL_DELAY_MS, Channel, Closed, Links, Network
 from simulator.world import TICK_MS, Scenario, World
 
 # A lab has no events for these.
-REMARKS = ("reset", "client", "repaired", "stall", "kept-down", "peace")
+REMARK_KINDS = ("reset", "client", "repaired", "stall", "kept-down", "peace")
 _SETTINGS = {"tickTime": str(TICK_MS), "syncLimit": "4", "standaloneEnabled": "false"}
-_EXIT_KINDS = {KILL: "killed", POWER: "unsynced-lost", EIO: "died"}
+_EXIT_KINDS = {KILL: "killed", POWER_CUT: "unsynced-lost", FSYNC_FAILURE: "died"}
 
 
 @contextmanager
-def scheduled(
+def scheduled_lab(
     seed: int, scenario: Scenario, console: Console
 ) -> Iterator["ScheduledLab"]:
     """Yield a lab whose servers have not started yet; remove it afterwards."""
@@ -95,7 +95,7 @@ class ScheduledLab(World):
 
     def report(self, kind: str, *sids: int) -> None:
         """Add a narration line, unless the lab records this event itself."""
-        if kind in REMARKS:
+        if kind in REMARK_KINDS:
             words = Text(f"sim.{kind}"), Text(f"sim.{kind}.why")
             self.remarks += [
                 Line(clock.now_ms(), n, STORY, *words) for n in sids or [0]
@@ -131,12 +131,12 @@ class _LabNetwork(Network):
             name = set_links(self.world.lab, LinkFaultSpec(kind, links, **more))
             self.world.faults[key].append(name)
 
-    def open_cut(self, pairs: Links) -> None:
-        super().open_cut(pairs)
+    def cut_links(self, pairs: Links) -> None:
+        super().cut_links(pairs)
         self._set(tuple(pairs), "cut", pairs)
 
-    def close_cut(self, pairs: Links) -> None:
-        super().close_cut(pairs)
+    def restore_links(self, pairs: Links) -> None:
+        super().restore_links(pairs)
         self.world.heal_oldest(tuple(pairs))
 
     def hold(self, pairs: Links, from_type: str) -> None:

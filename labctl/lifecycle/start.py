@@ -15,7 +15,7 @@ from labctl.errors import ASKED_FALSE, TIMED_OUT, LabError
 from labctl.events.cluster_state import ClusterState
 from labctl.events.settled import has_started_voting, settled
 from labctl.faults.active import blocked_links
-from labctl.faults.inject import enforce_again
+from labctl.faults.inject import reapply_container_faults
 from labctl.faults.stepping import is_step_mode
 from labctl.i18n.text import Text
 from labctl.system import clock
@@ -31,7 +31,7 @@ def start_nodes(
     for batch in [order] if together else [[sid] for sid in order]:
         for sid in batch:
             lab.runtime.start(sid)
-            enforce_again(lab)
+            reapply_container_faults(lab)
             monitor.expect_running(sid)
         _await_start(lab, monitor, batch)
 
@@ -62,7 +62,7 @@ def _await_start(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> No
             params = {
                 "sid": sid,
                 "code": "?" if run.exit_code is None else run.exit_code,
-                "why": lab.runtime.last_words(sid),
+                "why": lab.runtime.last_output(sid),
             }
             fault = full_disk(Ledger(lab.folder).active(), sid)
             hint = Text("start.died.full", {"fault": fault, "lab": lab.suffix})

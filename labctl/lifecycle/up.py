@@ -44,8 +44,8 @@ def up(
         existing = plans.load(folder) if local else find_topology(name, folder)
         if existing is not None:
             lab = OpenLab.at(existing, folder, console)
-            lab.ending.unlink(missing_ok=True)  # of a `down` that was killed
-            return lab, _converge(lab, spec, together=together)
+            lab.down_marker.unlink(missing_ok=True)  # of a `down` that was killed
+            return lab, _start_existing(lab, spec, together=together)
         _check_size(spec, console, sure=sure)
         lab = _planned_lab(name, spec, console, together=together)
         try:
@@ -94,7 +94,7 @@ def _check_size(spec: LabSpec, console: Console, *, sure: bool) -> None:
         raise LabError.of("up.many", USAGE, n=count)
 
 
-def _converge(lab: OpenLab, spec: LabSpec, *, together: bool) -> list[NodeView]:
+def _start_existing(lab: OpenLab, spec: LabSpec, *, together: bool) -> list[NodeView]:
     """Start an existing lab's stopped nodes; refuse a spec that differs from it."""
     existing = lab.topology
     console = lab.console
@@ -147,7 +147,7 @@ def replay_up(name: str, console: Console, *, together: bool) -> None:
     if is_first_command:
         _bring_up(lab, fresh=True, together=together)
     else:
-        _converge(lab, LabSpec(), together=together)
+        _start_existing(lab, LabSpec(), together=together)
 
 
 def _print_differences(differences: Sequence[Text], console: Console) -> None:
@@ -179,7 +179,7 @@ def check_ports_free(
 ) -> None:
     """Raise LabError if a port of these nodes is already in use."""
     for sid in sids:
-        for port in topology.node(sid).listens(topology.runtime):
+        for port in topology.node(sid).host_ports(topology.runtime):
             if is_port_in_use(port):
                 owner = describe_listener(port)
                 key = "port.holder" if owner else "port.taken"
@@ -240,8 +240,8 @@ def _print_java(topology: Topology, console: Console) -> None:
 def warn_of_ephemeral_ports(topology: Topology, console: Console) -> None:
     """Warn if any of the lab's ports is in the system's ephemeral port range."""
     port_range = ephemeral_range()
-    if port_range is not None and (risky := port_range.of(topology.ports)):
-        params = port_range.params(risky)
+    if port_range is not None and (risky_ports := port_range.of(topology.ports)):
+        params = port_range.params(risky_ports)
         if topology.files:
             params["instead"] = Text("ephemeral.files", {"first": port_range.first})
         console.print(Text("plan.ephemeral", params))
@@ -264,7 +264,7 @@ def prepare(lab: OpenLab, sids: Sequence[int], *, fresh: bool, together: bool) -
             LabOpened(topology.voters, topology.observers, topology.runtime)
         )
     flags = {"--together": together, "--dynamic": topology.dynamic}
-    flags["--patient"] = plans.PATIENT.items() <= topology.settings.items()
+    flags["--patient"] = plans.PATIENT_SETTINGS.items() <= topology.settings.items()
     lab.record_command("up", [flag for flag, is_set in flags.items() if is_set], sids)
     for step in lab.runtime.create():
         lab.console.print(step)

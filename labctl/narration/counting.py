@@ -17,7 +17,7 @@ def count_text(
     groups = cluster.groups
     if groups is None:
         return simple_count
-    won_groups = groups.won(sids)
+    won_groups = groups.groups_won(sids)
     params = {
         "votes": tuple(sids),
         "won": ", ".join(map(str, won_groups)),

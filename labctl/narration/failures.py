@@ -11,7 +11,7 @@ from node import events, login_events
 _OLDER_EPOCH = re.compile(r"Leaders epoch, (\d+) is less than accepted epoch, (\d+)")
 _PEER_PORTS = ("election", "quorum")
 # How connections end when a server stops or a link is cut; the story covers those.
-_ROUTINE = ("closed", "reset", "silent", "refused", "replaced")
+_ROUTINE_REASONS = ("closed", "reset", "silent", "refused", "replaced")
 
 
 def failure_reason(why: str) -> Text:
@@ -61,8 +61,8 @@ def _failures_of(
             if isinstance(event, events.ListenerOpened) and event.port_of == "election":
                 settled.add(record.node)
             peer, failure = record.node, _refusal(record.node, sid, event)
-        outdated = peer in settled and isinstance(event, events.PeerUnreachable)
-        if failure is not None and not outdated and failure not in failures:
+        is_outdated = peer in settled and isinstance(event, events.PeerUnreachable)
+        if failure is not None and not is_outdated and failure not in failures:
             failures.append(failure)
             settled.add(peer)
     return failures[::-1]
@@ -73,9 +73,9 @@ def _own_failure(
 ) -> tuple[int, Text | None]:
     """Return the peer (0 if unknown) and the connection failure in this event."""
     match event:
-        case events.LeaderLost(leader=peer, why=why) if why not in _ROUTINE:
+        case events.LeaderLost(leader=peer, why=why) if why not in _ROUTINE_REASONS:
             return peer, _failure("why.failed.leader", own_sid, why, peer=peer)
-        case events.PeerLost(sid=peer, why=why) if why not in _ROUTINE:
+        case events.PeerLost(sid=peer, why=why) if why not in _ROUTINE_REASONS:
             return peer, _failure("why.failed.lost", own_sid, why, peer=peer)
         case events.PeerUnreachable(sid=peer, host=host, port=port, why=why):
             is_running = any(other.sid == peer for other in cluster.alive())
@@ -86,7 +86,7 @@ def _own_failure(
             return 0, _failure("why.failed.caller", own_sid, f"TLS: {why}")
         case login_events.PeerLoginRefused(why=why):
             return 0, _failure("why.failed.caller", own_sid, f"SASL: {why}")
-        case events.PeerRefused(why=why) if why not in _ROUTINE:
+        case events.PeerRefused(why=why) if why not in _ROUTINE_REASONS:
             return 0, _failure("why.failed.caller", own_sid, why)
     return 0, None
 
@@ -95,7 +95,7 @@ def _refusal(peer: int, own_sid: int, event: Any) -> Text | None:
     """Return why a peer rejected this server's connection, if the event says so."""
     if not isinstance(event, events.PeerRefused | events.LearnerLost):
         return None
-    if event.sid != own_sid or event.why in _ROUTINE:
+    if event.sid != own_sid or event.why in _ROUTINE_REASONS:
         return None
     return _failure("why.failed.refused", own_sid, event.why, peer=peer)
 

@@ -11,7 +11,7 @@ from node.zxid import show
 if TYPE_CHECKING:
     from simulator.lab.machine import VirtualMachine
 
-_BOOT = "verdict"
+_VERDICT_BOOT_ID = "verdict"
 _DELAY_MS = 0.003  # a verdict comes after the event that led to it
 
 
@@ -32,12 +32,12 @@ def verdict_line(event: GuaranteeBroken) -> Text:
 
 def recorded_verdicts(folder: Path) -> list[GuaranteeBroken]:
     """Return the guarantee violations in a lab's recording, oldest first."""
-    return [event for _, event in dated_verdicts(folder)]
+    return [event for _, event in timed_verdicts(folder)]
 
 
-def dated_verdicts(folder: Path) -> list[tuple[float, GuaranteeBroken]]:
+def timed_verdicts(folder: Path) -> list[tuple[float, GuaranteeBroken]]:
     """Return the recorded violations, each with its time since the lab opened."""
-    records = read_events(folder, _BOOT, "LabOpened")
+    records = read_events(folder, _VERDICT_BOOT_ID, "LabOpened")
     opened_ms = next((r.at_ms for r in records if isinstance(r.event, LabOpened)), 0)
     return [
         ((record.at_ms - opened_ms) / 1000, record.event)
@@ -56,7 +56,7 @@ def record_verdicts(machine: "VirtualMachine", folder: Path) -> None:
     machine.monitor.inspect()
     verdict_count = len(recorded_verdicts(folder))
     new = list(machine.monitor.verdicts.values())[verdict_count:]
-    origin = Origin(folder.name, _BOOT, "simulator/lab/monitored.py:1")
+    origin = Origin(folder.name, _VERDICT_BOOT_ID, "simulator/lab/monitored.py:1")
     for number, (after_ms, verdict) in enumerate(new, start=verdict_count + 1):
         at_ms = machine.origin_ms + after_ms + _DELAY_MS
         append_event(folder, origin, number, at_ms, GuaranteeBroken(*verdict))

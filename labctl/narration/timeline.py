@@ -54,7 +54,7 @@ def narrated(
     for number, (record, cluster) in enumerate(fold(recording), start=1):
         line = narrate(before, record)
         if line is not None and java is not None:
-            line = java.beside(line, before, record)
+            line = java.with_logs(line, before, record)
         if line is not None:
             yield number, record, line
         before = cluster
@@ -72,9 +72,9 @@ class Timeline:
                 takewhile(bool, map(is_, earlier.recording.records, recording.records))
             )
             self.checkpoints = earlier.checkpoints[: shared // _CHECKPOINT_EVERY + 1]
-        folded = (len(self.checkpoints) - 1) * _CHECKPOINT_EVERY
+        applied_count = (len(self.checkpoints) - 1) * _CHECKPOINT_EVERY
         rest = recording._replace(
-            records=recording.records[folded:], before=self.checkpoints[-1]
+            records=recording.records[applied_count:], before=self.checkpoints[-1]
         )
         for number, (_, cluster) in enumerate(fold(rest), start=1):
             if number % _CHECKPOINT_EVERY == 0:

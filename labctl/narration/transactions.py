@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 from labctl.console.console import Console
 from labctl.console.results import Json, Result
 from labctl.events.cluster_state import ClusterState
-from labctl.events.log_comparison import Spans, fate, spans_contain, union_spans
+from labctl.events.log_comparison import Spans, spans_contain, union_spans, zxid_status
 from labctl.i18n.text import Text
 from node.wire.client import Op
 from node.wire.jute import read_ustring
@@ -81,7 +81,7 @@ def _status_by_node(
 ) -> dict[int, str]:
     fates = {}
     for sid, peer in sorted(cluster.peers.items()):
-        outcome = fate(peer.log, zxid, cluster.agreed, cluster.epoch)
+        outcome = zxid_status(peer.log, zxid, cluster.agreed, cluster.epoch)
         if not outcome and zxid in entries.get(sid, {}):
             outcome = "committed" if spans_contain(cluster.agreed, zxid) else "logged"
         fates[sid] = outcome

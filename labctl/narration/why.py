@@ -31,14 +31,14 @@ _ELECTION_EVENTS = (
     events.ElectionStarted,
     events.NotificationReceived,
 )
-_RESULTS = (
+_RESULT_EVENTS = (
     events.EpochProposed,
     events.SyncPlanned,
     events.LeaderEstablished,
     events.UpToDate,
     events.LeadershipLost,
 )
-_DECISIONS = (
+_DECISION_EVENTS = (
     events.ElectionDecided,
     events.ElectionStarted,
     events.LeaderLost,
@@ -100,14 +100,14 @@ def explain_event(timeline: Timeline, number: int, sid: int = 0) -> Reason:
     line = timeline.line(number)
     description = line.what if line else Text("as-is", {"text": type(event).__name__})
     steps = [step for n in timeline.chain(number) if (step := _step(timeline, n))]
-    election = isinstance(event, _ELECTION_EVENTS) and subject_sid in cluster.peers
+    is_election = isinstance(event, _ELECTION_EVENTS) and subject_sid in cluster.peers
     return Reason(
         sid=subject_sid,
         number=number,
         state=description,
-        votes=ballots(cluster, subject_sid) if election else (),
+        votes=ballots(cluster, subject_sid) if is_election else (),
         tally=_tally(cluster, record),
-        rules=vote_comparisons(cluster, subject_sid) if election else (),
+        rules=vote_comparisons(cluster, subject_sid) if is_election else (),
         chain=tuple(steps),
     )
 
@@ -146,10 +146,10 @@ def state_of(cluster: ClusterState, sid: int) -> Text:
 
 def ballots(cluster: ClusterState, sid: int) -> tuple[CastVote, ...]:
     """Return each voter's vote, as this node received it."""
-    election = cluster.peers[sid].ballots
+    is_election = cluster.peers[sid].ballots
     rows = {
         peer: CastVote(peer, vote, heard=True)
-        for peer, vote in election.received.items()
+        for peer, vote in is_election.received.items()
     }
     for peer in participants(cluster, sid).values():
         vote = peer.ballots.vote
@@ -160,29 +160,29 @@ def ballots(cluster: ClusterState, sid: int) -> tuple[CastVote, ...]:
 
 def vote_comparisons(cluster: ClusterState, sid: int) -> tuple[Text, ...]:
     """Explain why this node's vote beats each rival, and list unheard voters."""
-    election = cluster.peers[sid].ballots
-    decision = election.decided
+    is_election = cluster.peers[sid].ballots
+    decision = is_election.decided
     if decision is not None and decision.how == "join" and decision.leader != sid:
         params = {"leader": decision.leader, "have": len(decision.votes)}
         return (Text("why.joined", {**params, "need": decision.need}),)
-    best = election.vote
+    best = is_election.vote
     if best is None or best.leader not in cluster.peers:
         return ()
     heard_sids = {sid} | {
-        s for s, vote in election.received.items() if vote.round == best.round
+        s for s, vote in is_election.received.items() if vote.round == best.round
     }
     reasons = []
-    unheard = []
+    unheard_sids = []
     for peer in participants(cluster, sid).values():
         initial_vote = peer.ballots.changes[0].vote  # each began with a vote for itself
         if initial_vote.leader != peer.sid or peer.sid == best.leader:
             continue
         if peer.sid not in heard_sids:
-            unheard.append(peer.sid)
+            unheard_sids.append(peer.sid)
         elif best.advantage_over(initial_vote):
             reasons.append(_why_vote_wins(best, initial_vote))
-    if unheard:
-        unheard_params = {"sid": sid, "nodes": tuple(unheard), "round": best.round}
+    if unheard_sids:
+        unheard_params = {"sid": sid, "nodes": tuple(unheard_sids), "round": best.round}
         reasons.append(Text("why.not-compared", unheard_params))
     return tuple(reasons)
 
@@ -258,13 +258,13 @@ def _quorum_text(cluster: ClusterState) -> Text:
 def _deciding_event(timeline: Timeline, sid: int) -> int:
     """Return the number of the event that put the node in its current state."""
     peer = timeline.at(timeline.end).peers[sid]
-    halted = peer.paused or not peer.up
+    is_halted = peer.paused or not peer.up
     for number in range(timeline.end, 0, -1):
         record = timeline.recording.records[number - 1]
         event = record.event
-        if halted and isinstance(event, NodeEnded | NodePaused) and event.sid == sid:
+        if is_halted and isinstance(event, NodeEnded | NodePaused) and event.sid == sid:
             return number
-        if isinstance(event, _DECISIONS) and record.node == sid:
+        if isinstance(event, _DECISION_EVENTS) and record.node == sid:
             return number
     return 0
 
@@ -273,16 +273,16 @@ def _consequences(timeline: Timeline, sid: int, number: int) -> tuple[ChainStep,
     """Return the events between a node's decision and its serving clients."""
     if not number:
         return ()
-    following = []
+    consequences = []
     for later_number in range(number + 1, timeline.end + 1):
         record = timeline.recording.records[later_number - 1]
         event = record.event
         subject = event.sid if isinstance(event, events.SyncPlanned) else record.node
-        if isinstance(event, _RESULTS) and subject == sid:
+        if isinstance(event, _RESULT_EVENTS) and subject == sid:
             step = _step(timeline, later_number)
             if step is not None and step.line.level == STORY:
-                following.append(step)
-    return tuple(following[:6])
+                consequences.append(step)
+    return tuple(consequences[:6])
 
 
 def _step(timeline: Timeline, number: int) -> ChainStep | None:

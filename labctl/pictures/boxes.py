@@ -3,8 +3,8 @@
 from typing import NamedTuple
 from unicodedata import east_asian_width
 
-_BUCKET = 64  # pixels
-_PAD = 6  # left and right of the text, together
+_BUCKET_PX = 64  # pixels
+_PADDING_PX = 6  # left and right of the text, together
 
 
 class Box(NamedTuple):
@@ -46,12 +46,12 @@ class Boxes:
 
 
 def _rows(box: Box) -> range:
-    return range(int(box.top // _BUCKET), int(box.bottom // _BUCKET) + 1)
+    return range(int(box.top // _BUCKET_PX), int(box.bottom // _BUCKET_PX) + 1)
 
 
 def width_of(text: str) -> float:
     """Return the maximum width of 12 px text, including padding."""
-    return _PAD + sum(map(_character_width, text))
+    return _PADDING_PX + sum(map(_character_width, text))
 
 
 def _character_width(char: str) -> float:

@@ -15,20 +15,20 @@ from labctl.events.states import LEADING, LOOKING, OBSERVING
 from labctl.i18n.text import Text
 from labctl.narration.deviations import deviation
 from labctl.narration.guarantees import guarantee_text
-from labctl.pictures.write_captions import Caption, caption, of_sync, of_write
+from labctl.pictures.write_captions import Caption, caption, sync_caption, write_caption
 from labctl.pictures.writes import Writes, holders
 from node import events, service_events
 from node.zxid import counter_of
 
 _RULES = {"higher id": "id", "newer zxid": "zxid", "newer epoch": "epoch"}
 _LINK_FAULTS = ("cut", "hold", "delay")
-_NARRATED = (  # the narrator's own line will do
+_NARRATED_EVENTS = (  # the narrator's own line will do
     lab_events.FaultSet,
     events.ConfigActivated,
     events.SessionExpired,
     service_events.ReadOnlyStarted,
 )
-_DISTURBANCES = (
+_FAULT_EVENTS = (
     events.NodeStarted,
     lab_events.NodeEnded,
     lab_events.NodePaused,
@@ -36,7 +36,7 @@ _DISTURBANCES = (
     lab_events.FaultSet,
     lab_events.FaultHealed,
 )
-_AFTER_ELECTION = (events.LeaderEstablished, events.SyncPlanned)
+_POST_ELECTION_EVENTS = (events.LeaderEstablished, events.SyncPlanned)
 
 
 class Captions:
@@ -63,9 +63,9 @@ class Captions:
         event = record.event
         if isinstance(event, lab_events.VerbGiven):
             self.killed = event.nodes if event.verb == "kill" else ()
-        if isinstance(event, _DISTURBANCES):
+        if isinstance(event, _FAULT_EVENTS):
             self.reported.clear()
-        if isinstance(event, (*_DISTURBANCES, *_AFTER_ELECTION)):
+        if isinstance(event, (*_FAULT_EVENTS, *_POST_ELECTION_EVENTS)):
             self.majorities = None
             self.marks = {}
         if isinstance(event, lab_events.NodeEnded):
@@ -76,12 +76,12 @@ class Captions:
             _lab_caption(before, state, event)
             or self._election_caption(record.node, event, writes)
             or _server_caption(state, record.node, event)
-            or of_write(record, state, writes)
-            or of_sync(record, before, state, writes)
+            or write_caption(record, state, writes)
+            or sync_caption(record, before, state, writes)
         )
         if (
             not result
-            and isinstance(event, _NARRATED)
+            and isinstance(event, _NARRATED_EVENTS)
             and line
             and line.level == "story"
         ):
@@ -174,10 +174,10 @@ class Captions:
         """Caption an election once two servers vote, or a minority cannot elect."""
         state = self.state
         side = _reachable_voters(state, sid)
-        looking = sum(state.peers[voter].state == LOOKING for voter in side)
+        looking_count = sum(state.peers[voter].state == LOOKING for voter in side)
         needed_count = min(2, len(side)) if state.agree(side) else len(side)
         if (
-            looking < needed_count
+            looking_count < needed_count
             or leader_of(state, side)
             or not self._is_first_report(side)
         ):
@@ -253,10 +253,8 @@ def _repair_caption(fault: lab_events.FaultSet | None) -> Text:
 
 
 def _crash_caption(before: ClusterState, state: ClusterState, sid: int) -> Caption:
-    others_lead = any(
-        peer.up and peer.state == LEADING for peer in state.peers.values()
-    )
-    if before.peers[sid].state == LEADING and not others_lead and len(state.peers) > 1:
+    has_leader = any(peer.up and peer.state == LEADING for peer in state.peers.values())
+    if before.peers[sid].state == LEADING and not has_leader and len(state.peers) > 1:
         return caption("leader-down", node=sid)
     leader = state.backed_leader()
     if leader and leader_of(state, _reachable_voters(state, leader.sid)) == leader:

@@ -26,7 +26,7 @@ from node.events import Record
 STORY, PROTOCOL, SOURCE = range(3)  # the depth at which an event begins to be shown
 
 # The page has one colour for each of these topics.
-_PURPOSES: Mapping[str, str] = {
+_PURPOSE_BY_MESSAGE: Mapping[str, str] = {
     "vote": "election",
     "txn": "broadcast",
     "session": "client",
@@ -81,7 +81,7 @@ class Entries:
             "majorities": self.captions.majorities,
             "marks": self.captions.marks,
         }
-        optional = {
+        optional_fields = {
             "changes": self.frames.update(self.state, self.writes, extras),
             "cause": self.causes.add(record),
             "line": line and _line(record, line),
@@ -89,15 +89,15 @@ class Entries:
             "messages": messages,
         }
         entry: Entry = {"ms": round(record.at_ms - self.began_ms)}
-        return entry | {name: part for name, part in optional.items() if part}
+        return entry | {name: part for name, part in optional_fields.items() if part}
 
     def _message(self, number: int, arrow: Arrow) -> dict[str, Any]:
         """Serialize a message in full when sent; afterwards, only its outcome."""
         if arrow.sent != self.number or arrow.received or arrow.lost:
-            ending = (
+            outcome = (
                 {"arrived": arrow.received} if arrow.received else {"lost": arrow.lost}
             )
-            return {"number": number, "target": arrow.target, **ending}
+            return {"number": number, "target": arrow.target, **outcome}
         message = {
             "number": number,
             "kind": arrow.kind,
@@ -107,11 +107,11 @@ class Entries:
             "sent": arrow.sent,
             "contents": arrow.label.removeprefix(arrow.kind).strip(),
         }
-        if carried := self._carried(arrow):
-            message["blocks"] = carried
+        if carried_writes := self._carried_writes(arrow):
+            message["blocks"] = carried_writes
         return message
 
-    def _carried(self, arrow: Arrow) -> list[dict[str, Any]]:
+    def _carried_writes(self, arrow: Arrow) -> list[dict[str, Any]]:
         """Return the writes that a protocol message carries or refers to."""
         if arrow.zxids:
             return blocks(self.writes.between(*arrow.zxids))
@@ -131,7 +131,7 @@ class Entries:
 
 def purpose(event: object) -> str:
     """Return the topic by which the page colours an event."""
-    return _PURPOSES.get(topic_of(event), "sync")
+    return _PURPOSE_BY_MESSAGE.get(topic_of(event), "sync")
 
 
 def translations(phrase: Text) -> list[str]:

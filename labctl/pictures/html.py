@@ -12,7 +12,7 @@ from labctl.narration.timeline import fold, last_before_down, start_state
 from labctl.pictures.entries import Entries
 from labctl.pictures.log_rows import LogRows
 from labctl.pictures.page import page
-from labctl.pictures.spacetime import EVENTS_MAX, Layout, Scope, layout, narrowed
+from labctl.pictures.spacetime import EVENTS_MAX, Layout, Scope, for_phone, layout
 from labctl.pictures.svg import pieces
 
 Names = tuple[str, str]  # in English, in 简体中文
@@ -75,13 +75,13 @@ def diagram(placed: Layout, lang: str, before: int = 0) -> dict[str, Any]:
 
     `before` is the number of the record before the diagram's first.
     """
-    narrow = narrowed(placed)
+    narrow_layout = for_phone(placed)
     return {
         "before": before,
         "height": placed.height,
-        "y": placed.y_of,
+        "y": placed.row_y,
         **_width_dependent_parts(placed, lang),
-        "narrow": narrow and _width_dependent_parts(narrow, lang),
+        "narrow": narrow_layout and _width_dependent_parts(narrow_layout, lang),
     }
 
 

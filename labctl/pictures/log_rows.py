@@ -7,7 +7,7 @@ from labctl.events.cluster_state import ClusterState
 from node.zxid import counter_of, epoch_of
 
 ROWS_MAX = 120  # the newest
-SINGLE_MAX = 60  # up to this many get a row each
+SINGLE_ROWS_MAX = 60  # up to this many get a row each
 _SPANS_MAX = 400
 
 
@@ -53,7 +53,7 @@ class LogRows:
             for low, high in itertools.pairwise(edges[-2 * ROWS_MAX :])
             if any(first <= low <= last for first, last in spans)
         ]
-        if sum(row.last - row.first + 1 for row in pieces) <= SINGLE_MAX:
+        if sum(row.last - row.first + 1 for row in pieces) <= SINGLE_ROWS_MAX:
             pieces = [
                 LogSpan(zxid, zxid)
                 for row in pieces

@@ -80,10 +80,10 @@ class Messages:
             case events.TxnsProposed():
                 yield from self._propose(record_number, record, state)
             case events.TxnsLogged(first=first, last=last):
-                for batch in self._covered(first, last):
+                for batch in self._batches_up_to(first, last):
                     yield from self._logged(batch, record_number, record.node)
             case events.TxnsCommitted(first=first, last=last):
-                for batch in self._covered(first, last):
+                for batch in self._batches_up_to(first, last):
                     yield from self._committed(batch, record_number, record.node)
             case _:
                 yield from self._lose_on_disconnect(record_number, record)
@@ -109,7 +109,7 @@ class Messages:
             number, arrow = self._pop(oldest)
             yield number, arrow._replace(lost=record_number)
 
-    def _covered(self, first: int, last: int) -> list["_Batch"]:
+    def _batches_up_to(self, first: int, last: int) -> list["_Batch"]:
         """Return the batches up to zxid `last`; acknowledgements are cumulative.
 
         Those of older epochs were another leader's.
@@ -158,13 +158,13 @@ class Messages:
             for learner in sorted(batch.voters | batch.observers):
                 kind = "COMMIT" if learner in batch.voters else "INFORM"
                 yield self._send(kind, batch, (sid, learner), record_number)
-                if learner in batch.ahead:
+                if learner in batch.early_committers:
                     yield from batch.arrive(kind, (sid, learner), record_number)
         elif sid != batch.leader:
             # A quorum may be quicker than this disk: then COMMIT is seen first.  And a
             # learner may publish that it has committed before its leader does.
             if not batch.committed:
-                batch.ahead.add(sid)
+                batch.early_committers.add(sid)
             for kind in ("PROPOSAL", "COMMIT", "INFORM"):
                 yield from batch.arrive(kind, (batch.leader, sid), record_number)
         if batch.committed and not batch.open:
@@ -180,8 +180,8 @@ class Messages:
             return
         sid = event.sid if isinstance(event, lab_events.NodeEnded) else record.node
         for record_id, (number, arrow) in list(self.in_flight.items()):
-            affected = sid in (arrow.source, arrow.target)
-            if affected and (has_exited or arrow.purpose != ELECTION):
+            is_affected = sid in (arrow.source, arrow.target)
+            if is_affected and (has_exited or arrow.purpose != ELECTION):
                 self._pop(record_id)
                 yield number, arrow._replace(lost=record_number)
         for batch in list(self.batches):
@@ -206,7 +206,7 @@ class _Batch:
         self.observers = set(learners) - self.voters
         self.waiting = set(self.voters)  # followers that have not logged it
         self.committed = False  # by the leader
-        self.ahead = set[int]()  # learners that committed before it
+        self.early_committers = set[int]()  # learners that committed before it
         self.open: dict[tuple[str, int, int], NumberedArrow] = {}
 
     def arrive(
@@ -272,16 +272,16 @@ def arrows(run: Recording) -> tuple[Arrow, ...]:
     by_number: dict[int, Arrow] = {}
     for record_number, (record, state) in enumerate(fold(run), start=1):
         by_number.update(messages.update(record_number, record, state))
-    inferred = ("ACK", "COMMIT", "INFORM")
-    certain = [
+    inferred_types = ("ACK", "COMMIT", "INFORM")
+    certain_arrows = [
         arrow
         for arrow in by_number.values()
-        if arrow.received or arrow.kind not in inferred
+        if arrow.received or arrow.kind not in inferred_types
     ]
-    return tuple(sorted(certain, key=lambda arrow: (arrow.sent, arrow.received)))
+    return tuple(sorted(certain_arrows, key=lambda arrow: (arrow.sent, arrow.received)))
 
 
-def folded(messages: Sequence[Arrow]) -> tuple[Arrow, ...]:
+def merge_votes(messages: Sequence[Arrow]) -> tuple[Arrow, ...]:
     """Return the messages with repeated identical votes merged into one.
 
     A vote that is sent again to the same peer, with the same contents, adds

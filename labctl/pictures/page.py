@@ -57,24 +57,24 @@ def _modules(entry: str) -> dict[str, str]:
     while pending:
         name = pending.pop()
         if _PREFIX + name not in urls:
-            source, imported = _make_imports_absolute(name)
+            source, imported_modules = _make_imports_absolute(name)
             source += f"//# sourceURL={_PREFIX}{name}"  # for stack traces
             encoded = source.translate(_URL_ESCAPES)
             urls[_PREFIX + name] = f"data:text/javascript;charset=utf-8,{encoded}"
-            pending += imported
+            pending += imported_modules
     return urls
 
 
 def _make_imports_absolute(name: str) -> tuple[str, list[str]]:
     """Return a module's source for the import map, and the modules that it imports."""
-    imported = []
+    imported_modules = []
 
     def resolve(statement: re.Match[str]) -> str:
         path = posixpath.normpath(posixpath.join(posixpath.dirname(name), statement[2]))
-        imported.append(path)
+        imported_modules.append(path)
         return f'{statement[1]}{_PREFIX}{path}"'
 
-    return _IMPORT.sub(resolve, read(name)), imported
+    return _IMPORT.sub(resolve, read(name)), imported_modules
 
 
 def _phrases(prefix: str) -> dict[str, list[str]]:

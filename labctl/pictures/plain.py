@@ -24,17 +24,22 @@ def columns(run: Recording, scope: Scope, lang: str) -> str:
     """Return one line per arrow or change of state, one column per node."""
     diagram = layout(run, scope)
     sids = list(diagram.lanes)
-    x_of = {sid: _MARGIN + number * _COLUMN for number, sid in enumerate(sids)}
+    lane_x = {sid: _MARGIN + number * _COLUMN for number, sid in enumerate(sids)}
     rows: list[tuple[int, int, int, str]] = []
     for item in diagram.arrows:
         arrow = item.arrow
-        ends = x_of[arrow.source], x_of.get(arrow.target, x_of[arrow.source] + _COLUMN)
+        ends = (
+            lane_x[arrow.source],
+            lane_x.get(arrow.target, lane_x[arrow.source] + _COLUMN),
+        )
         label = arrow.kind + (f" x{arrow.repeats}" if arrow.repeats > 1 else "")
-        line = _line(x_of, _arrow_text(ends, label, lost=not arrow.received))
+        line = _line(lane_x, _arrow_text(ends, label, lost=not arrow.received))
         rows.append((item.y2, item.y1, arrow.received or arrow.sent, line))
     for mark in diagram.marks:
         label = f"{GLYPHS[mark.state]} {mark.state}"
-        rows.append((mark.y, mark.y, mark.number, _line(x_of, (x_of[mark.sid], label))))
+        rows.append(
+            (mark.y, mark.y, mark.number, _line(lane_x, (lane_x[mark.sid], label)))
+        )
     start_ms = run.records[0].at_ms
     head = " " * (_MARGIN - 1) + "".join(f"n{sid}".ljust(_COLUMN) for sid in sids)
     out = [head.rstrip()]
@@ -48,9 +53,9 @@ def columns(run: Recording, scope: Scope, lang: str) -> str:
     return "\n".join(out) + "\n"
 
 
-def _line(x_of: dict[int, int], piece: tuple[int, str]) -> str:
-    cells = [" "] * (max(x_of.values()) + _COLUMN)
-    for x in x_of.values():
+def _line(lane_x: dict[int, int], piece: tuple[int, str]) -> str:
+    cells = [" "] * (max(lane_x.values()) + _COLUMN)
+    for x in lane_x.values():
         cells[x] = "│"
     x, label = piece
     cells[x : x + len(label)] = label
@@ -60,8 +65,8 @@ def _line(x_of: dict[int, int], piece: tuple[int, str]) -> str:
 def _arrow_text(ends: tuple[int, int], label: str, *, lost: bool) -> tuple[int, str]:
     """Return the start column and the text of an arrow in a text diagram."""
     left, right = sorted(ends)
-    room = right - left - 1
-    body = f" {label} "[: room - 2].center(room - 1, "─")
+    width = right - left - 1
+    body = f" {label} "[: width - 2].center(width - 1, "─")
     forward = ends[1] > ends[0]
     head = "✕" if lost else "▶" if forward else "◀"
     return left + 1, body + head if forward else head + body
@@ -117,7 +122,7 @@ def table(run: Recording, scope: Scope, lang: str) -> str:
     return out.getvalue()
 
 
-def cast(run: Recording, scope: Scope, lang: str) -> str:
+def asciicast(run: Recording, scope: Scope, lang: str) -> str:
     """Return the narration as an asciinema v2 recording, without long pauses."""
     header = {"version": 2, "width": 100, "height": 30, "title": run.name}
     out = [json.dumps(header)]

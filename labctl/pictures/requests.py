@@ -5,7 +5,7 @@
 
 from labctl.events.lab_events import ClientDid
 
-_TYPED_AS = {"children": "ls"}
+_COMMAND_BY_OP = {"children": "ls"}
 _UNNAMED = ("do", "call", "shell")  # what `ClientDid.client` holds without `--client`
 
 
@@ -16,7 +16,7 @@ def client_of(event: ClientDid) -> str:
 
 def request_of(event: ClientDid) -> str:
     """Return the request: its operation, its path, and the data of a write."""
-    words = [_TYPED_AS.get(event.op, event.op), event.path]
+    words = [_COMMAND_BY_OP.get(event.op, event.op), event.path]
     created_path = event.op == "create" and event.value.startswith(event.path)
     if event.op in ("create", "set") and not created_path:
         words.append(event.value)

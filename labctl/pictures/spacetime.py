@@ -11,19 +11,19 @@ from typing import NamedTuple
 from labctl.events.cluster_state import ClusterState
 from labctl.events.recording import Recording
 from labctl.narration.timeline import fold, start_state
-from labctl.pictures.messages import Arrow, arrows, folded
+from labctl.pictures.messages import Arrow, arrows, merge_votes
 
-ROW = 24  # pixels
-TOP = 64  # pixels
-LEFT = 108  # pixels
-LANE = 236  # pixels
-_PHONE = 350  # pixels
+ROW_PX = 24  # pixels
+TOP_PX = 64  # pixels
+LEFT_PX = 108  # pixels
+LANE_PX = 236  # pixels
+_PHONE_PX = 350  # pixels
 _PHONE_LEFT = 26  # pixels
 _PHONE_LANE_MIN = 44  # pixels
 EVENTS_MAX = 10_000
 _CONTEXT_RECORDS = 30  # records before a moment that are drawn with it
 _FAULT_TARGETS_MAX = 4  # links or nodes of a fault that are named
-_GAP_MAX = 10 * ROW  # of real time: a longer silence is cut to this
+_GAP_MAX = 10 * ROW_PX  # of real time: a longer silence is cut to this
 _MS_PER_ROW = 20.0
 
 
@@ -62,14 +62,14 @@ class Layout(NamedTuple):
     width: int
     height: int
     lanes: Mapping[int, int]  # sid: x
-    y_of: Sequence[int]  # of each record; [0] is the beginning
+    row_y: Sequence[int]  # of each record; [0] is the beginning
     arrows: tuple[PlacedArrow, ...]
     marks: tuple[Mark, ...]
     bands: tuple[Band, ...]
     times: tuple[tuple[int, float], ...]  # y, seconds since the beginning
     left_out: int  # records beyond the cap
-    left: int = LEFT  # where the lanes begin
-    lane: int = LANE  # how wide each is
+    left: int = LEFT_PX  # where the lanes begin
+    lane: int = LANE_PX  # how wide each is
 
 
 class Scope(NamedTuple):
@@ -84,7 +84,7 @@ def whole(run: Recording) -> Scope:
     return Scope(1, len(run.records))
 
 
-def around(run: Recording, number: int) -> Scope:
+def scope_around(run: Recording, number: int) -> Scope:
     """Return the scope of one record and those shortly before it."""
     return Scope(max(1, number - _CONTEXT_RECORDS), min(len(run.records), number + 1))
 
@@ -93,7 +93,7 @@ def layout(run: Recording, scope: Scope, *, real: bool = False) -> Layout:
     """Return the diagram of this part of a run; `real` scales it by time."""
     last = min(scope.last, scope.first + EVENTS_MAX - 1)
     messages = [
-        arrow for arrow in folded(arrows(run)) if scope.first <= arrow.sent <= last
+        arrow for arrow in merge_votes(arrows(run)) if scope.first <= arrow.sent <= last
     ]
     messages = [
         arrow if arrow.received <= last else arrow._replace(received=0)
@@ -101,42 +101,45 @@ def layout(run: Recording, scope: Scope, *, real: bool = False) -> Layout:
     ]
     states = [start_state(run), *(state for _, state in fold(run))]
     span = Scope(scope.first, last)
-    y_of = _rows(run, span, messages, states, real=real)
+    row_y = _rows(run, span, messages, states, real=real)
     sids = sorted((*run.voters, *run.observers))
-    lanes = {sid: LEFT + LANE // 2 + column * LANE for column, sid in enumerate(sids)}
-    bottom = y_of[last] + 2 * ROW
+    lanes = {
+        sid: LEFT_PX + LANE_PX // 2 + column * LANE_PX
+        for column, sid in enumerate(sids)
+    }
+    bottom = row_y[last] + 2 * ROW_PX
     return Layout(
-        width=LEFT + LANE * len(sids) + 20,
-        height=bottom + ROW,
+        width=LEFT_PX + LANE_PX * len(sids) + 20,
+        height=bottom + ROW_PX,
         lanes=lanes,
-        y_of=y_of,
+        row_y=row_y,
         arrows=tuple(
             filter(
-                _points_down, (_place_arrow(arrow, lanes, y_of) for arrow in messages)
+                _points_down, (_place_arrow(arrow, lanes, row_y) for arrow in messages)
             )
         ),
-        marks=tuple(_marks(states, y_of, span)),
-        bands=tuple(_bands(states, y_of, span, bottom)),
-        times=tuple(_times(run, y_of, span)),
+        marks=tuple(_marks(states, row_y, span)),
+        bands=tuple(_bands(states, row_y, span, bottom)),
+        times=tuple(_times(run, row_y, span)),
         left_out=scope.last - last,
     )
 
 
-def narrowed(wide: Layout) -> Layout | None:
+def for_phone(wide_layout: Layout) -> Layout | None:
     """Return a narrow layout for phones, without times; None if it cannot fit."""
-    lane = (_PHONE - _PHONE_LEFT) // max(1, len(wide.lanes))
+    lane = (_PHONE_PX - _PHONE_LEFT) // max(1, len(wide_layout.lanes))
     if lane < _PHONE_LANE_MIN:
         return None
 
     def narrow_x(x: int) -> int:
-        return _PHONE_LEFT + (x - LEFT) * lane // LANE
+        return _PHONE_LEFT + (x - LEFT_PX) * lane // LANE_PX
 
-    return wide._replace(
-        width=_PHONE,
-        lanes={sid: narrow_x(x) for sid, x in wide.lanes.items()},
+    return wide_layout._replace(
+        width=_PHONE_PX,
+        lanes={sid: narrow_x(x) for sid, x in wide_layout.lanes.items()},
         arrows=tuple(
             arrow._replace(x1=narrow_x(arrow.x1), x2=narrow_x(arrow.x2))
-            for arrow in wide.arrows
+            for arrow in wide_layout.arrows
         ),
         times=(),
         left=_PHONE_LEFT,
@@ -158,25 +161,25 @@ def _rows(
     for arrow in messages:
         if arrow.received:
             sender.setdefault(arrow.received, []).append(arrow.sent)
-    y_of = [TOP] * (len(run.records) + 1)
+    row_y = [TOP_PX] * (len(run.records) + 1)
     last_y: dict[int, int] = {}
-    y = TOP
+    y = TOP_PX
     before = run.records[scope.first - 1].at_ms
     for number in range(scope.first, scope.last + 1):
         record = run.records[number - 1]
         changed_node = _changed_node(states[number - 1], states[number])
         if number in ends or changed_node:
             sid = changed_node or record.node
-            lower_bounds = [y, last_y.get(sid, TOP) + ROW]
-            lower_bounds += [y_of[sent] + ROW for sent in sender.get(number, ())]
+            lower_bounds = [y, last_y.get(sid, TOP_PX) + ROW_PX]
+            lower_bounds += [row_y[sent] + ROW_PX for sent in sender.get(number, ())]
             if real:
-                elapsed = (record.at_ms - before) / _MS_PER_ROW * ROW
+                elapsed = (record.at_ms - before) / _MS_PER_ROW * ROW_PX
                 lower_bounds.append(y + min(max(0, int(elapsed)), _GAP_MAX))
             y = max(lower_bounds)
             before = record.at_ms
             last_y[sid] = y
-        y_of[number] = y
-    return y_of
+        row_y[number] = y
+    return row_y
 
 
 def _changed_node(before: ClusterState, after: ClusterState) -> int:
@@ -188,35 +191,35 @@ def _changed_node(before: ClusterState, after: ClusterState) -> int:
 
 
 def _place_arrow(
-    arrow: Arrow, lanes: Mapping[int, int], y_of: Sequence[int]
+    arrow: Arrow, lanes: Mapping[int, int], row_y: Sequence[int]
 ) -> PlacedArrow:
     x1 = lanes[arrow.source]
-    y1 = y_of[arrow.sent]
-    x2 = lanes.get(arrow.target, x1 + LANE // 2)
+    y1 = row_y[arrow.sent]
+    x2 = lanes.get(arrow.target, x1 + LANE_PX // 2)
     if arrow.received:
-        return PlacedArrow(arrow, x1, y1, x2, y_of[arrow.received])
-    short = x1 + (LANE * 2 // 5 if x2 > x1 else -LANE * 2 // 5)
-    return PlacedArrow(arrow, x1, y1, short, y1 + ROW // 2)
+        return PlacedArrow(arrow, x1, y1, x2, row_y[arrow.received])
+    stub_x = x1 + (LANE_PX * 2 // 5 if x2 > x1 else -LANE_PX * 2 // 5)
+    return PlacedArrow(arrow, x1, y1, stub_x, y1 + ROW_PX // 2)
 
 
 def _marks(
-    states: Sequence[ClusterState], y_of: Sequence[int], scope: Scope
+    states: Sequence[ClusterState], row_y: Sequence[int], scope: Scope
 ) -> list[Mark]:
     return [
-        Mark(number, sid, y_of[number], states[number].peers[sid].status)
+        Mark(number, sid, row_y[number], states[number].peers[sid].status)
         for number in range(scope.first, scope.last + 1)
         if (sid := _changed_node(states[number - 1], states[number]))
     ]
 
 
 def _bands(
-    states: Sequence[ClusterState], y_of: Sequence[int], scope: Scope, bottom: int
+    states: Sequence[ClusterState], row_y: Sequence[int], scope: Scope, bottom: int
 ) -> list[Band]:
     """Return the shaded spans for downtime, pauses, phases, faults and epochs."""
     starts: dict[tuple[str, int, str], int] = {}
     out: list[Band] = []
     for number in range(scope.first - 1, scope.last + 1):
-        y = y_of[number] if number >= scope.first else TOP
+        y = row_y[number] if number >= scope.first else TOP_PX
         now = _active_bands(states[number])
         for key in [key for key in starts if key not in now]:
             kind, sid, label = key
@@ -236,10 +239,10 @@ def _active_bands(state: ClusterState) -> list[tuple[str, int, str]]:
         elif peer.phase:
             bands.append((peer.phase, sid, ""))
     for name, fault in state.faults.items():
-        ends = [*fault.links] or [f"n{sid}" for sid in fault.nodes]
-        targets = ", ".join(ends[:_FAULT_TARGETS_MAX])
-        if len(ends) > _FAULT_TARGETS_MAX:
-            targets += f" +{len(ends) - _FAULT_TARGETS_MAX}"
+        fault_targets = [*fault.links] or [f"n{sid}" for sid in fault.nodes]
+        targets = ", ".join(fault_targets[:_FAULT_TARGETS_MAX])
+        if len(fault_targets) > _FAULT_TARGETS_MAX:
+            targets += f" +{len(fault_targets) - _FAULT_TARGETS_MAX}"
         bands.append(("fault", 0, f"{name} {fault.kind} {targets}"))
     leader = state.leader()
     if leader is not None:
@@ -253,11 +256,11 @@ def _points_down(placed: PlacedArrow) -> bool:
 
 
 def _times(
-    run: Recording, y_of: Sequence[int], scope: Scope
+    run: Recording, row_y: Sequence[int], scope: Scope
 ) -> list[tuple[int, float]]:
     out: list[tuple[int, float]] = []
     for number in range(scope.first, scope.last + 1):
-        if not out or y_of[number] >= out[-1][0] + 2 * ROW:
+        if not out or row_y[number] >= out[-1][0] + 2 * ROW_PX:
             elapsed = (run.records[number - 1].at_ms - run.records[0].at_ms) / 1000
-            out.append((y_of[number], elapsed))
+            out.append((row_y[number], elapsed))
     return out

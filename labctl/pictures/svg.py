@@ -13,7 +13,7 @@ from typing import NamedTuple
 from labctl.console.glyphs import GLYPHS, shape
 from labctl.i18n.text import Text, text, text_or_literal
 from labctl.pictures.boxes import Box, Boxes, width_of
-from labctl.pictures.spacetime import LANE, ROW, Band, Layout, Mark, PlacedArrow
+from labctl.pictures.spacetime import LANE_PX, ROW_PX, Band, Layout, Mark, PlacedArrow
 
 _STYLE = Path(__file__).parents[1] / "frontend" / "stage" / "diagram.css"
 _PHASE_WIDTH = 150  # how wide a phase's shade is
@@ -60,7 +60,7 @@ def svg(layout: Layout, title: str, lang: str) -> str:
         f"<style>{_STYLE.read_text(encoding='utf-8')}</style>",
         '<rect class="paper" width="100%" height="100%"/>',
         *_lanes(layout),
-        *(piece.markup for piece in sorted(pieces(layout, lang, described=True))),
+        *(piece.markup for piece in sorted(pieces(layout, lang, with_titles=True))),
     ]
     return "\n".join([*parts, "</svg>\n"])
 
@@ -79,48 +79,50 @@ MARKERS = (
 
 def _lanes(layout: Layout) -> Iterator[str]:
     for sid, x in layout.lanes.items():
-        end = layout.height - ROW
+        end = layout.height - ROW_PX
         yield f'<line class="lane" x1="{x}" y1="52" x2="{x}" y2="{end}"/>'
         yield f'<text class="node" x="{x}" y="30">n{sid}</text>'
 
 
-def pieces(layout: Layout, lang: str, *, described: bool = False) -> Iterator[Piece]:
+def pieces(layout: Layout, lang: str, *, with_titles: bool = False) -> Iterator[Piece]:
     """Yield the SVG fragments (except lanes), each with its vertical range.
 
-    With `described`, each arrow gets a description for screen readers.
+    With `with_titles`, each arrow gets a description for screen readers.
     """
     labels = place_labels(layout, lang)
     for band, label in zip(layout.bands, labels.bands, strict=True):
         yield Piece(0, band.top, band.bottom, _band(band, label, layout, lang))
     for y, elapsed in layout.times:
         markup = f'<text class="time" x="14" y="{y + 4}">t+{elapsed:.2f}</text>'
-        yield Piece(0, y - ROW, y + ROW, markup)
+        yield Piece(0, y - ROW_PX, y + ROW_PX, markup)
     for item, label in zip(layout.arrows, labels.arrows, strict=True):
         top, bottom = sorted((item.y1, item.y2))
         numbers = " ".join(map(str, item.arrow.ids))
-        description = _description(item, lang) if described else ""
-        yield Piece(1, top - ROW, bottom + ROW, _arrow(item, numbers, description))
+        description = _description(item, lang) if with_titles else ""
+        yield Piece(
+            1, top - ROW_PX, bottom + ROW_PX, _arrow(item, numbers, description)
+        )
         if label.text:
             kind = f"label {item.arrow.purpose}"
-            plate = _label_markup(label, kind, f' data-n="{numbers}"')
-            yield Piece(3, int(label.box.top), int(label.box.bottom), plate)
+            label_svg = _label_markup(label, kind, f' data-n="{numbers}"')
+            yield Piece(3, int(label.box.top), int(label.box.bottom), label_svg)
     for mark, label in zip(layout.marks, labels.marks, strict=True):
         x = layout.lanes[mark.sid]
-        yield Piece(2, mark.y - ROW, mark.y + ROW, _mark(mark, x, label))
+        yield Piece(2, mark.y - ROW_PX, mark.y + ROW_PX, _mark(mark, x, label))
     if layout.left_out:
         params = {"count": layout.left_out}
         notice = text(Text("picture.left-out", params), lang)
         y = layout.height
         markup = f'<text class="notice" x="14" y="{y - 6}">{notice}</text>'
-        yield Piece(3, y - ROW, y, markup)
+        yield Piece(3, y - ROW_PX, y, markup)
 
 
 def place_labels(layout: Layout, lang: str) -> Labels:
     """Place every label: states first, then faults, then messages."""
     boxes = Boxes()
-    if layout.lane < LANE:  # on a phone, words could run over the edges
-        boxes.add(Box(-LANE, 0, 0, layout.height))
-        boxes.add(Box(layout.width, 0, layout.width + LANE, layout.height))
+    if layout.lane < LANE_PX:  # on a phone, words could run over the edges
+        boxes.add(Box(-LANE_PX, 0, 0, layout.height))
+        boxes.add(Box(layout.width, 0, layout.width + LANE_PX, layout.height))
     for x in layout.lanes.values():
         boxes.add(Box(x - 40, 12, x + 40, 36))  # the names of the nodes
     for mark in layout.marks:
@@ -164,7 +166,9 @@ def _arrow_label(placed: PlacedArrow, lane: int, taken: Boxes) -> Label:
     times = f" ×{arrow.repeats}" if arrow.repeats > 1 else ""
     span = abs(x2 - x1) / lane or 1
     near = (0.5 / span, 1 - 0.5 / span)  # in the first gap, in the last
-    is_narrow = lane < LANE  # there a label would hide its arrow: short, and above it
+    is_narrow = (
+        lane < LANE_PX
+    )  # there a label would hide its arrow: short, and above it
     places = (
         (caption + times, x1 + (x2 - x1) * part, y1 + (y2 - y1) * part - 12 * is_narrow)
         for caption in (arrow.label, arrow.kind)[is_narrow:]
@@ -181,8 +185,8 @@ def band_name(band: Band, lang: str) -> str:
     if band.kind == "fault":
         name, kind, targets = (*band.label.split(" ", 2), "")[:3]
         params = {"fault": name, "where": targets}
-        kind_ = text_or_literal(f"page.fault.{kind}", kind)
-        return text(Text("picture.fault", {**params, "kind": kind_}), lang)
+        kind_text = text_or_literal(f"page.fault.{kind}", kind)
+        return text(Text("picture.fault", {**params, "kind": kind_text}), lang)
     return text(Text(f"picture.{band.kind}", {"node": band.sid}), lang)
 
 
@@ -197,7 +201,7 @@ def _band(band: Band, label: Label, layout: Layout, lang: str) -> str:
         if height > width_of(name):
             markup = f'<text class="ribbon" {rotation}>{escape(name)}</text>'
     elif band.sid:
-        width = _PHASE_WIDTH * layout.lane // LANE
+        width = _PHASE_WIDTH * layout.lane // LANE_PX
         x = layout.lanes[band.sid] - width // 2
     else:
         x = layout.left
@@ -245,13 +249,13 @@ def _description(placed: PlacedArrow, lang: str) -> str:
 def _arrow(placed: PlacedArrow, numbers: str, description: str) -> str:
     arrow = placed.arrow
     lost_class = "" if arrow.received else " lost"
-    tip = placed.x2 - (2 if placed.x2 > placed.x1 else -2)  # short of the lane's line
-    cross = ""
+    tip_x = placed.x2 - (2 if placed.x2 > placed.x1 else -2)  # short of the lane's line
+    cross_svg = ""
     if lost_class:
-        cross = f'<text class="cross" x="{placed.x2}" y="{placed.y2 + 4}">✕</text>'
+        cross_svg = f'<text class="cross" x="{placed.x2}" y="{placed.y2 + 4}">✕</text>'
     return (
         f'<g class="arrow {arrow.purpose}{lost_class}" data-n="{numbers}">'
         f"<title>{escape(arrow.label)}</title>{description}"
-        f'<path d="M{placed.x1} {placed.y1}L{tip} {placed.y2}"'
-        f' marker-end="url(#to-{arrow.purpose})"/>{cross}</g>'
+        f'<path d="M{placed.x1} {placed.y1}L{tip_x} {placed.y2}"'
+        f' marker-end="url(#to-{arrow.purpose})"/>{cross_svg}</g>'
     )

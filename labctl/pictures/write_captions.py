@@ -11,7 +11,7 @@ from labctl.pictures.writes import WRITE_OPS, Write, Writes, holders, label_of
 from node import events
 from node.zxid import epoch_of
 
-_NAMED_MAX = 3  # writes in one caption
+_WRITES_NAMED_MAX = 3  # writes in one caption
 
 
 class Caption(NamedTuple):
@@ -27,7 +27,7 @@ def caption(name: str, why: str = "", /, **params: object) -> Caption:
     return Caption(Text(f"caption.{name}", params), Text(reason, params))
 
 
-def of_write(
+def write_caption(
     record: events.Record, state: ClusterState, writes: Writes
 ) -> Caption | None:
     """Return a caption if this record is a step in a write's replication."""
@@ -56,7 +56,7 @@ def of_write(
             return None
 
 
-def of_sync(
+def sync_caption(
     record: events.Record, before: ClusterState, state: ClusterState, writes: Writes
 ) -> Caption | None:
     """Return a caption if this record changes a rejoining server's log."""
@@ -75,9 +75,9 @@ def of_sync(
                 result = caption("dropped", why, node=sid, write=_named(dropped_writes))
                 return result._replace(why=None) if state.changed_rule else result
         case events.LeaderEstablished(epoch=epoch) if len(state.voters) > 1:
-            adopted = _named(writes.became_safe)
-            why = "adopted" if adopted else ""
-            return caption("epoch", why, node=sid, epoch=epoch, write=adopted)
+            adopted_writes = _named(writes.newly_safe)
+            why = "adopted" if adopted_writes else ""
+            return caption("epoch", why, node=sid, epoch=epoch, write=adopted_writes)
         case _:
             pass
     return None
@@ -87,14 +87,14 @@ def _sync_sent(
     mode: str, leader: int, learner: int, state: ClusterState, writes: Writes
 ) -> Caption | None:
     missing = writes.missing_on(learner, leader, state)
-    surplus = writes.missing_on(leader, learner, state)
-    ends = {"node": learner, "leader": leader}
-    if mode == "SNAP" and (missing or surplus):
-        return caption("snapshot", **ends)
-    if mode == "TRUNC" and surplus:
-        return caption("truncated", write=_named(surplus), **ends)
+    extra_writes = writes.missing_on(leader, learner, state)
+    node_params = {"node": learner, "leader": leader}
+    if mode == "SNAP" and (missing or extra_writes):
+        return caption("snapshot", **node_params)
+    if mode == "TRUNC" and extra_writes:
+        return caption("truncated", write=_named(extra_writes), **node_params)
     if missing:
-        return caption("caught-up", write=_named(missing), **ends)
+        return caption("caught-up", write=_named(missing), **node_params)
     return None
 
 
@@ -105,7 +105,7 @@ def _logged(
     if not logged or not state.peers[sid].voter or not state.peers[sid].serving:
         return None
     write = logged[-1]
-    if write.safe and write not in writes.became_safe:
+    if write.safe and write not in writes.newly_safe:
         return None
     reason = "majority" if write.safe else ""
     if state.groups or state.reconfiguring:
@@ -149,6 +149,6 @@ def _reply_caption(event: lab_events.ClientDid) -> Caption:
 
 def _named(writes: list[Write]) -> str:
     labels = [write.label for write in writes]
-    if len(labels) > _NAMED_MAX:
+    if len(labels) > _WRITES_NAMED_MAX:
         return f"{labels[0]} … {labels[-1]}"
     return ", ".join(labels)

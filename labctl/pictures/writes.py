@@ -56,14 +56,14 @@ class Writes:
     def __init__(self) -> None:
         self.by_zxid: dict[int, Write] = {}
         self.proposed: list[Write] = []  # by the last record
-        self.became_safe: list[Write] = []  # with the last record
+        self.newly_safe: list[Write] = []  # with the last record
         self.version = 0  # changes whenever a block does
 
     def update(self, record: events.Record, state: ClusterState) -> None:
         """Apply one record; `state` is the cluster after it."""
         event = record.event
         self.proposed = []
-        self.became_safe = []
+        self.newly_safe = []
         if isinstance(event, events.TxnsProposed):
             self._forget_from(event.first)
             self.proposed = list(_proposed(event, state))
@@ -126,8 +126,8 @@ class Writes:
             if epoch_of(write.zxid) >= state.epoch or spans_contain(
                 state.agreed, write.zxid
             ):
-                self.became_safe.append(write._replace(safe=True))
-        self._add(self.became_safe)
+                self.newly_safe.append(write._replace(safe=True))
+        self._add(self.newly_safe)
 
     def _mark_committed(self, event: events.TxnsCommitted) -> None:
         """Mark committed writes as safe, even if a planted bug lowered the quorum."""

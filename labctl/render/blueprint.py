@@ -24,7 +24,7 @@ class Blueprint(NamedTuple):
     def shared(self) -> dict[str, str]:
         """The settings that are the same on every server."""
         first, *others = self.settings.values()
-        common = (k for k in first if all(o.get(k) == first[k] for o in others))
+        common = (k for k in first if all(other.get(k) == first[k] for other in others))
         return {key: first[key] for key in common}
 
     def comment(self, key: str, **params: object) -> list[str]:

@@ -80,7 +80,7 @@ def _services(
     ]
     for node in nodes:
         node_variables = variables(blueprint.settings[node.sid]).items()
-        specific = {
+        own_variables = {
             name: text for name, text in node_variables if shared.get(name) != text
         }
         lines += [
@@ -91,7 +91,7 @@ def _services(
             f'    volumes: ["n{node.sid}:/data"]',
             "    environment:",
             "      <<: *ensemble",
-            *_entries("      ", {"ZOO_MY_ID": str(node.sid), **specific}),
+            *_entries("      ", {"ZOO_MY_ID": str(node.sid), **own_variables}),
         ]
     volumes = [f"  n{node.sid}:" for node in nodes]
     return [*lines, "", *volume_comment, "volumes:", *volumes]

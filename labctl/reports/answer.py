@@ -20,7 +20,7 @@ from labctl.glossary.explain import (
     term_in,
 )
 from labctl.glossary.passages import Passage, nearest
-from labctl.glossary.questions import CERTAIN, covers, matches
+from labctl.glossary.questions import CERTAIN_SCORE, covers_question, matches
 from labctl.i18n.text import CHINESE, ENGLISH, LANGUAGES, Text, text
 from labctl.narration.timeline import Timeline
 
@@ -90,13 +90,13 @@ def explain(question: str, ctx: Context) -> Result:
     if answer := lookup.answer(question):
         return LogAnswer(answer)
     term = term_in(question)
-    if term is None or not covers(term, question):
+    if term is None or not covers_question(term, question):
         passages = [] if is_name(question) else nearest(question, ctx.console.lang)
         if passages:
             return NearestPassages(passages, term)
     entry = _entry(term or find_term(question, lookup.names()), ctx)
     best, *others = matches(question)[:3]
-    if best.score < CERTAIN:
+    if best.score < CERTAIN_SCORE:
         entry.also = [Text("explain.also", suggestion(other.term)) for other in others]
     return entry
 
@@ -113,8 +113,8 @@ def _adopt_language(question: str, ctx: Context) -> None:
 
 def servers_in(question: str) -> list[str]:
     """Return the servers whose state is asked about, as in "why did n3 win"."""
-    about_data = any(match.term in _DATA_TERMS for match in matches(question)[:1])
-    if about_data or _HYPOTHETICAL.search(question):
+    is_about_data = any(match.term in _DATA_TERMS for match in matches(question)[:1])
+    if is_about_data or _HYPOTHETICAL.search(question):
         return []
     return _SERVER.findall(question)
 

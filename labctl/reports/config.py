@@ -13,7 +13,7 @@ from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import Text
 from node.config_keys import find_key, nearest_key
 
-_COLUMN = 44
+_COMMENT_COLUMN = 44
 _COMMENT_CELLS_MIN = 24  # cells that a comment gets at least
 
 
@@ -55,10 +55,10 @@ def _with_comment(lab: OpenLab, line: str, note: Text) -> str:
     """Return the line with its comment, which a terminal shows in a column."""
     out = lab.console.out
     comment = lab.console.text(note)
-    gap = " " * max(2, _COLUMN - cell_len(line))
+    gap = " " * max(2, _COMMENT_COLUMN - cell_len(line))
     if not out.is_terminal or cell_len(line + gap + comment) + 2 <= out.width:
         return f"{line}{gap}# {comment}"
-    pieces = fold(comment, max(_COMMENT_CELLS_MIN, out.width - _COLUMN - 2))
-    inline_text = pieces.pop(0) if cell_len(line) < _COLUMN else ""
-    later_lines = "".join(f"\n{'':{_COLUMN}}# {piece}" for piece in pieces)
+    pieces = fold(comment, max(_COMMENT_CELLS_MIN, out.width - _COMMENT_COLUMN - 2))
+    inline_text = pieces.pop(0) if cell_len(line) < _COMMENT_COLUMN else ""
+    later_lines = "".join(f"\n{'':{_COMMENT_COLUMN}}# {piece}" for piece in pieces)
     return (f"{line}{gap}# {inline_text}" if inline_text else line) + later_lines

@@ -8,7 +8,7 @@ from labctl.events.recording import Recording
 from labctl.i18n.text import Text, text
 from labctl.pictures import plain
 from labctl.pictures.html import html
-from labctl.pictures.spacetime import Scope, around, layout
+from labctl.pictures.spacetime import Scope, layout, scope_around
 from labctl.pictures.svg import svg
 from labctl.system.durations import seconds
 
@@ -17,11 +17,11 @@ _TEXT_WRITERS = {
     "text": plain.columns,
     "csv": plain.table,
     "jsonl": plain.jsonl,
-    "cast": plain.cast,
+    "cast": plain.asciicast,
 }
 
 
-class Moments(NamedTuple):
+class TimeOptions(NamedTuple):
     """The `--from`, `--to` and `--at` values: seconds, an event (e118), or empty."""
 
     first: str
@@ -30,7 +30,12 @@ class Moments(NamedTuple):
 
 
 def draw(
-    run: Recording, moments: Moments, file_format: str, lang: str, *, real_time: bool
+    run: Recording,
+    moments: TimeOptions,
+    file_format: str,
+    lang: str,
+    *,
+    real_time: bool,
 ) -> str:
     """Render the selected part of a recording in the given format."""
     first, last, at = moments
@@ -45,7 +50,7 @@ def draw(
     if at and (first or last):
         raise LabError.of("picture.at-alone", USAGE)
     if at:
-        scope = Scope(*around(run, focus))
+        scope = Scope(*scope_around(run, focus))
     if file_format == "svg":
         title = text(Text("picture.title", {"run": run.name}), lang)
         return svg(layout(run, scope, real=real_time), title, lang)

@@ -7,7 +7,7 @@ from typing import Any
 from rich.table import Table
 
 from labctl.cluster.lab import OpenLab
-from labctl.cluster.resources import LEFT_OVER, Inventory, find, of_home, ownership
+from labctl.cluster.resources import LEFT_OVER, Inventory, find, is_listed, ownership
 from labctl.cluster.status import status_of
 from labctl.config.topology import load
 from labctl.console.console import Console
@@ -31,7 +31,7 @@ class LabList(Result):
     def others(self) -> list[Resource]:
         """The resources that belong to no lab of this state folder."""
         resources = self.inventory.resources if self.inventory else ()
-        return [resource for resource in resources if not of_home(resource)]
+        return [resource for resource in resources if not is_listed(resource)]
 
     def show(self, console: Console) -> None:
         """Print one row for each lab, then one for each stray resource."""

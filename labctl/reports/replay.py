@@ -31,7 +31,7 @@ def narrated_lines(
     return [
         (number, line)
         for number, _, line in narrated(run, java)
-        if (line.shows(console.level) or line.bare)
+        if (line.is_shown_at(console.level) or line.bare)
         and time_range.from_s <= (line.at_ms - start_ms) / 1000 <= time_range.to_s
     ]
 

@@ -53,7 +53,7 @@ class RunDiff(Result):
     a: Recording
     b: Recording
     divergence: Divergence | None  # None: they are the same
-    alike: int  # how many milestones they share
+    shared_milestones: int  # how many milestones they share
 
     @property
     def code(self) -> int:
@@ -63,9 +63,9 @@ class RunDiff(Result):
     def show(self, console: Console) -> None:
         """Print each side's first differing event."""
         if self.divergence is None:
-            console.print(Text("diff.same", {"steps": self.alike}))
+            console.print(Text("diff.same", {"steps": self.shared_milestones}))
             return
-        console.print(Text("diff.alike", {"steps": self.alike}))
+        console.print(Text("diff.alike", {"steps": self.shared_milestones}))
         for side, run, milestone in (
             ("A", self.a, self.divergence.a),
             ("B", self.b, self.divergence.b),
@@ -82,7 +82,7 @@ class RunDiff(Result):
         divergence = self.divergence
         return {
             "same": divergence is None,
-            "alike": self.alike,
+            "alike": self.shared_milestones,
             "node": divergence.node if divergence else None,
             "a": _document(divergence.a, console) if divergence else None,
             "b": _document(divergence.b, console) if divergence else None,

@@ -12,7 +12,7 @@ from labctl.errors import BROKEN, DONE, USAGE, LabError
 from labctl.events.lab_events import GuaranteeBroken
 from labctl.events.recording import Recording
 from labctl.i18n.text import CATALOG, Text, text_or_literal
-from labctl.lifecycle.schedule import ScheduledLab, scheduled
+from labctl.lifecycle.schedule import ScheduledLab, scheduled_lab
 from labctl.narration.guarantees import guarantee_text
 from labctl.reports.replay import TimeRange, narrated_lines
 from simulator.bugs.bug import Bug
@@ -61,7 +61,9 @@ def simulate(request: SimRequest, console: Console) -> int:
     with planted(request.bug) if request.bug is not None else nullcontext():
         for seed in range(request.seed, request.seed + request.schedules):
             rng = Random(seed)
-            with scheduled(seed, Scenario.drawn(rng, request.nodes), console) as lab:
+            with scheduled_lab(
+                seed, Scenario.drawn(rng, request.nodes), console
+            ) as lab:
                 if request.bug is not None:
                     lab.virtual.start_monitor()
                 results.append(play(lab, rng, kinds, biased=request.drills))

@@ -23,7 +23,7 @@ from labctl.faults.active import Fault, faults
 from labctl.faults.matrix import document as fault_document
 from labctl.faults.matrix import print_faults
 from labctl.i18n.text import Text
-from labctl.narration.guarantees import dated_verdicts, guarantee_text
+from labctl.narration.guarantees import guarantee_text, timed_verdicts
 from labctl.system import clock
 
 _POLL_S = 0.05
@@ -50,8 +50,8 @@ class StatusReport(Result):
         """Print the quorum status and a row for each node."""
         console.print(verdict_phrase(self.views, self.lab.changed_rule()))
         for after_s, event in self.broken:
-            dated = {"after": f"{after_s:.0f}", "verdict": guarantee_text(event)}
-            console.print(Text("guarantee.earlier", dated))
+            time_params = {"after": f"{after_s:.0f}", "verdict": guarantee_text(event)}
+            console.print(Text("guarantee.earlier", time_params))
         shown_views = [view for view in self.views if view.node.sid in self.sids]
         console.show(_table(self.lab, shown_views, self.active))
         if disk_message := self.lab.full_disk(self.views):
@@ -81,7 +81,7 @@ def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> StatusReport:
     """Query the lab; by default, every node is selected."""
     views = lab.look()
     sids = select_sids(targets, views) if targets else lab.topology.sids
-    return StatusReport(lab, views, sids, faults(lab), dated_verdicts(lab.folder))
+    return StatusReport(lab, views, sids, faults(lab), timed_verdicts(lab.folder))
 
 
 def _verdict_document(lab: OpenLab, event: GuaranteeBroken) -> dict[str, object]:

@@ -75,7 +75,7 @@ class Watch:
             return True
         if self.topics and line.level != WIRE:
             return topic_of(record.event) in self.topics
-        return line.shows(self.lab.console.level)
+        return line.is_shown_at(self.lab.console.level)
 
     def _print_header(self) -> None:
         """Print the nodes' states, if they have changed."""

@@ -114,7 +114,7 @@ class Runtime(Protocol):
     def txn_logs(self, sid: int) -> list[bytes]:
         """Return the node's transaction log files as they are now, in order."""
 
-    def last_words(self, sid: int) -> str:
+    def last_output(self, sid: int) -> str:
         """Return the last line that the node wrote before it exited, or ""."""
 
     def save_logs(self, to: Path) -> None:

@@ -28,8 +28,8 @@ from labctl.i18n.text import Text
 from labctl.runtimes import impairment
 from labctl.runtimes.base import DOWN, PAUSED, UP, Impairments, NodeRun, Signal
 from labctl.runtimes.build_context import pack
-from labctl.runtimes.engine import SOURCE, call, connect, find, ready, run_once
-from labctl.runtimes.engine_clock import Reading
+from labctl.runtimes.engine import SOURCE_LABEL, call, connect, find, ready, run_once
+from labctl.runtimes.engine_clock import ClockReading
 from labctl.runtimes.java import container as java
 from labctl.runtimes.java.distribution import is_image
 from labctl.runtimes.labels import description, labels_on, remove, resources
@@ -44,8 +44,8 @@ from labctl.runtimes.remote import (
 from labctl.system.ports import LOOPBACK
 
 _UID = 1000  # the image's user
-_CLIENT = config_files.CONTAINER_CLIENT  # inside every container
-_ADMIN = 8080
+_CLIENT_PORT = config_files.CONTAINER_CLIENT  # inside every container
+_ADMIN_PORT = 8080
 _MARGIN_S = 2e-6  # a timestamp has nanoseconds, of which Python keeps microseconds
 
 
@@ -150,7 +150,7 @@ class DockerRuntime(RemoteFiles):
         archive = find(lambda: b"".join(container.get_archive("/data/version-2")[0]))
         return [] if archive is None else logs_in(archive)
 
-    def last_words(self, sid: int) -> str:
+    def last_output(self, sid: int) -> str:
         """Return the container's last output line that is not a JSON event."""
         container = self._container(sid)
         if container is None:
@@ -188,11 +188,11 @@ class DockerRuntime(RemoteFiles):
         logs = partial(container.logs, stream=True, stdout=not events, stderr=events)
         return Output(run, partial(follow, logs), partial(_end_of_log, container))
 
-    def _read_clock(self) -> Reading:
+    def _read_clock(self) -> ClockReading:
         now = datetime.fromisoformat(call(self.client.info)["SystemTime"])
-        return Reading(now.timestamp() * 1000)
+        return ClockReading(now.timestamp() * 1000)
 
-    def _existing_marks(self) -> tuple[Mapping[str, str], str]:
+    def _existing_labels(self) -> tuple[Mapping[str, str], str]:
         network = find(self.client.networks.get, self.prefix)
         marks = labels_on(network) if network else {}
         if FOLDER not in marks:
@@ -231,8 +231,8 @@ class DockerRuntime(RemoteFiles):
         self.client.volumes.create(volume, labels=labels)
         host = LOOPBACK if member.host == LOOPBACK else "0.0.0.0"
         ports: Any = {
-            f"{_CLIENT}/tcp": (host, member.client),
-            f"{_ADMIN}/tcp": (host, member.admin),
+            f"{_CLIENT_PORT}/tcp": (host, member.client),
+            f"{_ADMIN_PORT}/tcp": (host, member.admin),
         }
         api = self.client.api
         network: Any = {self.prefix: api.create_endpoint_config(aliases=[f"n{sid}"])}
@@ -250,7 +250,7 @@ class DockerRuntime(RemoteFiles):
             hostname=f"n{sid}",
             labels={**labels, BOOT: boot, TOPOLOGY: to_json(self.topology)},
             environment={**lab_environment(self.folder, sid), "QUORUMLAB_BOOT": boot},
-            ports=[_CLIENT, _ADMIN],
+            ports=[_CLIENT_PORT, _ADMIN_PORT],
             host_config=api.create_host_config(
                 port_bindings=ports, binds=binds, tmpfs=tmpfs
             ),
@@ -284,7 +284,7 @@ class DockerRuntime(RemoteFiles):
             return b""
         if not self._is_ours(old, sid):
             raise _name_taken_error("container", old)
-        if SOURCE in old.labels:  # not an image of Apache's server
+        if SOURCE_LABEL in old.labels:  # not an image of Apache's server
             self.image = self.image or str(old.attrs["Image"])
         files = b""
         if self.topology.dynamic:

@@ -28,7 +28,7 @@ from labctl.system.ports import LOOPBACK
 P = ParamSpec("P")
 T = TypeVar("T")
 
-SOURCE = "quorumlab.source"  # label: the digest of what was built
+SOURCE_LABEL = "quorumlab.source"  # label: the digest of what was built
 _TIMEOUT_S = 20
 _LOCAL_BASE = "quorumlab-base:local"  # .ci/docker-base makes it without a registry
 _HTTP_CONFLICT = 409
@@ -157,7 +157,7 @@ def ready(client: DockerClient) -> Generator[Text, None, str]:
     checkout, so it is left for `labctl prune`.
     """
     context = BuildContext.collect()
-    filters: Any = {"label": f"{SOURCE}={context.digest}"}
+    filters: Any = {"label": f"{SOURCE_LABEL}={context.digest}"}
     for image in call(client.images.list, filters=filters):
         if IMAGE not in image.tags:
             call(image.tag, *IMAGE.split(":"))
@@ -166,8 +166,8 @@ def ready(client: DockerClient) -> Generator[Text, None, str]:
     for step in _build(client, context):
         yield Text("docker.step", {"step": step})
     yield Text("docker.built", {"image": IMAGE})
-    built = call(client.images.list, filters=filters)
-    return str(built[0].id) if built else IMAGE
+    built_images = call(client.images.list, filters=filters)
+    return str(built_images[0].id) if built_images else IMAGE
 
 
 def _build(client: DockerClient, context: BuildContext) -> Iterator[str]:
@@ -180,7 +180,7 @@ def _build(client: DockerClient, context: BuildContext) -> Iterator[str]:
             custom_context=True,
             tag=IMAGE,
             buildargs={"BASE_IMAGE": base} if base else {},
-            labels={SOURCE: context.digest},
+            labels={SOURCE_LABEL: context.digest},
             rm=True,
             forcerm=True,  # a step that fails leaves no container either
             decode=True,

@@ -18,15 +18,15 @@ from typing import NamedTuple
 from labctl.errors import LabError
 from labctl.system import clock
 
-FILE = "clock.jsonl"
-_VALID_S = 5.0  # a long-running command measures again after this time
+OFFSETS_FILE = "clock.jsonl"
+_OFFSET_VALID_S = 5.0  # a long-running command measures again after this time
 _PRECISION_MS = 25.0
 _REFINE_S = 1.2  # long enough to see a clock with a resolution of one second tick
 _REFINE_PAUSE_S = 0.01
 _STAMP = re.compile(r'(?<="at_ms":)[0-9.]+')
 
 
-class Reading(NamedTuple):
+class ClockReading(NamedTuple):
     """A clock reading from a Docker engine or Kubernetes cluster."""
 
     at_ms: float
@@ -43,8 +43,8 @@ class Offset(NamedTuple):
 class EngineClock:
     """The clock of the engine or cluster that runs one lab's nodes."""
 
-    def __init__(self, folder: Path, read: Callable[[], Reading]) -> None:
-        self.path = folder / FILE
+    def __init__(self, folder: Path, read: Callable[[], ClockReading]) -> None:
+        self.path = folder / OFFSETS_FILE
         self.read = read
         self.offsets: list[Offset] = []
         self.valid_until = -math.inf
@@ -65,7 +65,7 @@ class EngineClock:
         """Measure the clock offset unless just measured, and store it if it changed."""
         if time.monotonic() < self.valid_until:
             return
-        self.valid_until = time.monotonic() + _VALID_S
+        self.valid_until = time.monotonic() + _OFFSET_VALID_S
         self.offsets = self._load()
         known_ms = self.offsets[-1].ahead_ms if self.offsets else 0.0
         with suppress(LabError):  # the stored offsets still apply without an engine

@@ -3,9 +3,9 @@
 from io import BufferedReader
 from pathlib import Path
 
-from node.system.sharing import EXCLUSIVE
+from node.system.sharing import LOCKS_FILES
 
-_CHUNK = 1 << 20
+_CHUNK_BYTES = 1 << 20
 
 
 class FileTail:
@@ -27,10 +27,10 @@ class FileTail:
                 return []
             self.file.seek(self.at)
         lines: list[str] = []
-        while chunk := self.file.read(_CHUNK):
+        while chunk := self.file.read(_CHUNK_BYTES):
             *whole, self.partial_line = (self.partial_line + chunk).split(b"\n")
             lines += [line.rstrip(b"\r").decode("utf-8", "replace") for line in whole]
-        if EXCLUSIVE:  # or `down` could not delete the lab while somebody watches it
+        if LOCKS_FILES:  # or `down` could not delete the lab while somebody watches it
             self.at = self.file.tell()
             self.close()
         return lines

@@ -96,7 +96,7 @@ def serve() -> dict[str, Any] | None:
     return None
 
 
-def become(folder: Path, environment: Mapping[str, str]) -> None:
+def set_up_child(folder: Path, environment: Mapping[str, str]) -> None:
     """Set up a forked child with a node's environment, directory and streams."""
     os.environ.clear()
     os.environ.update(environment)
@@ -123,7 +123,7 @@ def main() -> None:
         if request is None:  # the input has ended, or the server has failed
             os.killpg(0, signal.SIGKILL)
     if request is not None:
-        become(Path(request["folder"]), request["environment"])
+        set_up_child(Path(request["folder"]), request["environment"])
         program.main()
 
 

@@ -26,14 +26,14 @@ from labctl.system.ports import LOOPBACK
 from labctl.system.processes import table
 from labctl.system.processes.spawn import spawn
 
-_FILE = "forwarding.pid"
+_PID_FILE = "forwarding.pid"
 _CHECK_S = 1.0  # how often to check that the lab still exists
 _LINGER_S = 1.0  # for the reply to a client that has finished sending
 _EXIT_S = 5.0
 _POLL_S = 0.02
 
 
-def ensure(folder: Path) -> None:
+def ensure_forwarded(folder: Path) -> None:
     """Make sure that the lab's ports are forwarded; LabError if they are taken."""
     if _pid(folder):
         return
@@ -64,7 +64,7 @@ def _pid(folder: Path) -> int:
 def _recorded_pid(folder: Path) -> int:
     """Return the forwarder pid recorded in the lab's folder; 0 if there is none."""
     with suppress(OSError, ValueError):
-        return int((folder / _FILE).read_text(encoding="ascii"))
+        return int((folder / _PID_FILE).read_text(encoding="ascii"))
     return 0
 
 
@@ -82,7 +82,7 @@ def main(folder: Path) -> None:
             for port, pod_port in ports:
                 listener = stack.enter_context(_listen(port))
                 listeners[listener] = (pod, pod_port)
-        (folder / _FILE).write_text(str(os.getpid()), encoding="ascii")
+        (folder / _PID_FILE).write_text(str(os.getpid()), encoding="ascii")
         sys.stdout.write("ready\n")
         sys.stdout.flush()
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())

@@ -22,8 +22,8 @@ from labctl.runtimes.engine import call
 CUT, DELAY, UNPLUG, LIMIT = "cut", "delay", "unplug", "limit"
 _CHAIN = "QUORUMLAB"
 _PERIOD_US = 100_000  # of the kernel's CPU scheduler
-_BANDS = 3  # those that tc's prio has for everybody
-_ENGINES_ROOT = "/engine"
+_DEFAULT_BANDS = 3  # those that tc's prio has for everybody
+_ENGINE_MOUNT = "/engine"
 _ENVIRONMENT = {
     "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
     "XTABLES_LOCKFILE": "/dev/null",  # the engine's root is read-only for us
@@ -58,9 +58,9 @@ def script(impairments: Impairments, address: Callable[[int], str]) -> str:
     ]
     lines.append("tc qdisc del dev eth0 root 2>/dev/null || true")
     if delayed:
-        bands = _BANDS + len(delayed)
+        bands = _DEFAULT_BANDS + len(delayed)
         lines.append(f"tc qdisc add dev eth0 root handle 1: prio bands {bands}")
-    for band, entry in enumerate(delayed, _BANDS + 1):
+    for band, entry in enumerate(delayed, _DEFAULT_BANDS + 1):
         wait = f"{entry['delay_ms']}ms {entry['jitter_ms']}ms"
         lines += [
             f"tc qdisc add dev eth0 parent 1:{band} netem delay {wait}",
@@ -74,11 +74,11 @@ def set_rules(run_once: Callable[..., bytes], node: Container, commands: str) ->
     """Run commands in the node's network namespace, with the Docker host's tools."""
     try:
         run_once(
-            ["chroot", _ENGINES_ROOT, "/bin/sh", "-c", commands],
+            ["chroot", _ENGINE_MOUNT, "/bin/sh", "-c", commands],
             user="0",
             cap_add=["NET_ADMIN", "NET_RAW"],
             network_mode=f"container:{node.id}",
-            volumes={"/": {"bind": _ENGINES_ROOT, "mode": "ro"}},
+            volumes={"/": {"bind": _ENGINE_MOUNT, "mode": "ro"}},
             environment=_ENVIRONMENT,
         )
     except LabError as error:

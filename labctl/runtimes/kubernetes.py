@@ -29,9 +29,9 @@ from labctl.runtimes.base import (
     Signal,
     wait_until,
 )
-from labctl.runtimes.engine_clock import Reading
+from labctl.runtimes.engine_clock import ClockReading
 from labctl.runtimes.manifests import Object
-from labctl.runtimes.objects import marks_on
+from labctl.runtimes.objects import annotations_of
 from labctl.runtimes.owner import BOOT, FOLDER, TOPOLOGY, store_owner
 from labctl.runtimes.remote import (
     Output,
@@ -41,13 +41,18 @@ from labctl.runtimes.remote import (
     wipe_command,
 )
 
-_PAUSED = "quorumlab.paused"
+_PAUSED_KEY = "quorumlab.paused"
 _START_S = 180.0  # a host may have to fetch the image first
 _POLL_S = 0.1
 _DISK_POD_S = 600  # the lifetime of a pod that only mounts a disk
-_STUCK = ("ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull")
+_IMAGE_ERRORS = (
+    "ErrImagePull",
+    "ImagePullBackOff",
+    "InvalidImageName",
+    "ErrImageNeverPull",
+)
 # Signal only the process that carries this boot's nonce, which is the node.
-_SIGNAL = (
+_SIGNAL_SCRIPT = (
     "for found in $(grep -lzs '^QUORUMLAB_BOOT={boot}$' /proc/[0-9]*/environ); do"
     " pid=${{found#/proc/}}; pid=${{pid%/environ}};"
     " [ $pid = $$ ] || kill -{name} $pid 2>/dev/null; done; true"
@@ -64,14 +69,14 @@ class KubernetesRuntime(RemoteFiles):
         self.cluster = cluster.connect(topology.engine)
         super().__init__(topology, folder)
         if (folder / "lab.json").exists():
-            forwarding.ensure(folder)
+            forwarding.ensure_forwarded(folder)
 
     def create(self) -> Iterator[Text]:
         """Create the ConfigMap, Services, network policy and volumes for the pods."""
         place = {"place": self.cluster.place, "namespace": self.cluster.namespace}
         yield Text("cluster.at", place)
         if existing := self.cluster.get(cluster.CONFIGS, self.prefix):
-            folder = marks_on(existing).get(FOLDER, "?")
+            folder = annotations_of(existing).get(FOLDER, "?")
             if folder != self.labels[FOLDER]:
                 params = {"lab": self.topology.lab, "name": self.prefix}
                 raise LabError.of("cluster.held", CONFLICT, folder=folder, **params)
@@ -79,7 +84,7 @@ class KubernetesRuntime(RemoteFiles):
         for sid in self.topology.sids:
             self.configure(sid)
         texts = {sid: self._zoo_cfg(sid) for sid in self.topology.sids}
-        objects.remember(self.cluster)
+        objects.remember_context(self.cluster)
         annotation = {TOPOLOGY: to_json(self.topology)}
         self._apply(manifests.config_map(self.topology, texts), annotation)
         for make in (manifests.peers, manifests.clients, manifests.network_policy):
@@ -88,7 +93,7 @@ class KubernetesRuntime(RemoteFiles):
             claim = manifests.claim_of(self.topology, sid)
             if self.cluster.get(cluster.CLAIMS, claim["metadata"]["name"]) is None:
                 self._apply(claim)
-        forwarding.ensure(self.folder)
+        forwarding.ensure_forwarded(self.folder)
 
     def start(self, sid: int) -> None:
         """Replace the node's pod with a new one on the same disk; wait for it."""
@@ -109,7 +114,7 @@ class KubernetesRuntime(RemoteFiles):
         """Signal the node from inside its pod."""
         run = self.run(sid)
         if run.condition != DOWN:
-            command = _SIGNAL.format(boot=run.boot, name=name)
+            command = _SIGNAL_SCRIPT.format(boot=run.boot, name=name)
             self.cluster.run(f"{self.prefix}-{sid}", ["sh", "-c", command])
 
     def terminate(self, sid: int) -> None:
@@ -120,7 +125,7 @@ class KubernetesRuntime(RemoteFiles):
     def kill(self, sid: int) -> None:
         """Send SIGKILL; a pod that is still pending is deleted."""
         pod = self._pod(sid)
-        if pod is not None and _ended(pod) is None and "running" not in _state(pod):
+        if pod is not None and _exit_info(pod) is None and "running" not in _state(pod):
             self._remove_pod(f"{self.prefix}-{sid}")
         self.send_signal(sid, "KILL")
 
@@ -150,11 +155,11 @@ class KubernetesRuntime(RemoteFiles):
         pod = self._pod(sid)
         if pod is None:
             return NodeRun(DOWN)
-        boot = marks_on(pod).get(BOOT, "")
-        termination = _ended(pod)
+        boot = annotations_of(pod).get(BOOT, "")
+        termination = _exit_info(pod)
         if termination is not None or "running" not in _state(pod):
             return NodeRun(DOWN, boot, exit_code=(termination or {}).get("exitCode"))
-        return NodeRun(PAUSED if _PAUSED in marks_on(pod) else UP, boot)
+        return NodeRun(PAUSED if _PAUSED_KEY in annotations_of(pod) else UP, boot)
 
     def log(self, sid: int, *, last: int) -> tuple[list[str], LineTail]:
         """Return the log's last lines and a tail, which is started first."""
@@ -167,10 +172,10 @@ class KubernetesRuntime(RemoteFiles):
         with self._disk(sid) as pod:
             return logs_in(self.cluster.run(pod, ["sh", "-c", pack]))
 
-    def last_words(self, sid: int) -> str:
+    def last_output(self, sid: int) -> str:
         """Return the pod's last log line, or else why Kubernetes stopped it."""
         lines = [line.strip() for line in self._lines(sid, events=False) if line]
-        termination = _ended(self._pod(sid) or {}) or {}
+        termination = _exit_info(self._pod(sid) or {}) or {}
         reason = termination.get("message") or termination.get("reason") or ""
         return lines[-1] if lines else str(reason)
 
@@ -191,7 +196,7 @@ class KubernetesRuntime(RemoteFiles):
     def _zoo_cfg(self, sid: int) -> str:
         settings = config_files.ensemble_settings(self.folder, sid)
         lab_lines = config_files.lab_lines(self.topology.lab, "stderr")
-        added = config_files.unless_set(lab_lines, settings)
+        added = config_files.missing_defaults(lab_lines, settings)
         return manifests.zoo_cfg(self.topology, sid, settings) + "\n".join(added) + "\n"
 
     def _pod(self, sid: int) -> Object | None:
@@ -215,9 +220,9 @@ class KubernetesRuntime(RemoteFiles):
         while (pod := self.cluster.get(cluster.PODS, name)) is not None:
             state = _state(pod)
             why = _waiting_reason(pod)
-            if "running" in state or _ended(pod) is not None:
+            if "running" in state or _exit_info(pod) is not None:
                 return
-            if state.get("waiting", {}).get("reason") in _STUCK:
+            if state.get("waiting", {}).get("reason") in _IMAGE_ERRORS:
                 image = _container(pod)["image"]
                 raise LabError.of("cluster.no-image", ENVIRONMENT, image=image, why=why)
             if time.monotonic() > deadline:
@@ -232,7 +237,7 @@ class KubernetesRuntime(RemoteFiles):
         wait_until(lambda: not self.cluster.get(cluster.PODS, name), _START_S)
 
     def _mark_paused(self, sid: int, mark: str | None) -> None:
-        marks = {"annotations": {_PAUSED: mark}}
+        marks = {"annotations": {_PAUSED_KEY: mark}}
         self.cluster.patch(cluster.PODS, f"{self.prefix}-{sid}", {"metadata": marks})
 
     @contextmanager
@@ -265,7 +270,7 @@ class KubernetesRuntime(RemoteFiles):
 
         def is_running() -> bool:
             current = self._pod(sid)
-            if current is None or _uid(current) != _uid(pod) or _ended(current):
+            if current is None or _uid(current) != _uid(pod) or _exit_info(current):
                 return False
             time.sleep(_POLL_S)
             return True
@@ -278,12 +283,12 @@ class KubernetesRuntime(RemoteFiles):
         # The cluster is asked for the last so many seconds, which our clock counts.
         return Output(_uid(pod), chunks, time.time)
 
-    def _read_clock(self) -> Reading:
-        return Reading(self.cluster.time_s() * 1000, resolution_ms=1000)
+    def _read_clock(self) -> ClockReading:
+        return ClockReading(self.cluster.time_s() * 1000, resolution_ms=1000)
 
-    def _existing_marks(self) -> tuple[Mapping[str, str], str]:
+    def _existing_labels(self) -> tuple[Mapping[str, str], str]:
         config = self.cluster.get(cluster.CONFIGS, self.prefix)
-        marks = marks_on(config) if config else {}
+        marks = annotations_of(config) if config else {}
         if FOLDER not in marks:
             return {}, ""
         owner = {FOLDER: marks[FOLDER]}
@@ -306,11 +311,11 @@ def _state(pod: Object) -> Object:
     return statuses[0].get("state") or {}
 
 
-def _ended(pod: Object) -> Object | None:
+def _exit_info(pod: Object) -> Object | None:
     """Return a pod's termination state; None if it has not terminated."""
     status = pod.get("status", {})
-    is_over = status.get("phase") in ("Succeeded", "Failed")
-    return _state(pod).get("terminated") or (status if is_over else None)
+    has_finished = status.get("phase") in ("Succeeded", "Failed")
+    return _state(pod).get("terminated") or (status if has_finished else None)
 
 
 def _waiting_reason(pod: Object) -> str:

@@ -9,10 +9,10 @@ from docker.models.resource import Model
 
 from labctl.config.config_files import IMAGE
 from labctl.runtimes.base import Resource
-from labctl.runtimes.engine import SOURCE, call, find
-from labctl.runtimes.owner import TOPOLOGY, resource_from_marks
+from labctl.runtimes.engine import SOURCE_LABEL, call, find
+from labctl.runtimes.owner import TOPOLOGY, resource_from_labels
 
-_SERVICE = "com.docker.swarm.service.name"
+_SERVICE_LABEL = "com.docker.swarm.service.name"
 _REMOVAL_S = 30.0  # the engine itself kills after 10
 _TOKEN = "QUORUMLAB_TOKEN="  # noqa: S105  (a variable's name)
 
@@ -40,7 +40,7 @@ def resources(client: DockerClient, labels: Mapping[str, str]) -> list[Resource]
         collection = getattr(client, f"{kind}s")
         items = call(collection.list, filters=with_labels(labels), **options)
         found += sorted(
-            resource_from_marks(kind, item.name, labels_on(item)) for item in items
+            resource_from_labels(kind, item.name, labels_on(item)) for item in items
         )
     return found
 
@@ -65,7 +65,7 @@ def old_images(client: DockerClient) -> Iterator[Resource]:
     """Yield our outdated images that no container uses."""
     containers = call(client.containers.list, all=True, sparse=True)
     used_images = {str(container.attrs["ImageID"]) for container in containers}
-    for image in call(client.images.list, filters={"label": SOURCE}):
+    for image in call(client.images.list, filters={"label": SOURCE_LABEL}):
         if IMAGE not in image.tags and image.id not in used_images:
             name = next(iter(image.tags), str(image.id))
             yield Resource("image", name, "", "")
@@ -87,7 +87,7 @@ def _remove_container(client: DockerClient, name: str) -> None:
     """Remove a container; the swarm itself removes those of a service that is gone."""
     deadline = time.monotonic() + _REMOVAL_S
     while container := find(client.containers.get, name):
-        if _SERVICE not in container.labels or time.monotonic() > deadline:
+        if _SERVICE_LABEL not in container.labels or time.monotonic() > deadline:
             find(container.remove, force=True, v=True)
             return
         time.sleep(0.1)

@@ -9,8 +9,8 @@ from labctl.errors import CONFLICT, LabError
 from labctl.runtimes.base import LineTail, Runtime
 from labctl.runtimes.files import FileTail, last_lines, log_files
 from labctl.system.lock import lock_holder
-from node.system.folder_lock import LOCK
-from node.system.sharing import EXCLUSIVE, retry_while_in_use
+from node.system.folder_lock import LOCK_FILE
+from node.system.sharing import LOCKS_FILES, retry_while_in_use
 
 
 class LocalFiles(Runtime):
@@ -71,7 +71,7 @@ class LocalFiles(Runtime):
             return []
         return log_files(logs / "version-2")
 
-    def last_words(self, sid: int) -> str:
+    def last_output(self, sid: int) -> str:
         """Return the last line on stderr, else the last of the log."""
         for name in ("stderr.log", "node.log"):
             lines, _ = last_lines(self._folder(sid) / name, 1)
@@ -92,7 +92,7 @@ class LocalFiles(Runtime):
         """Delete the lab's folder, data and all; nodes must be down already."""
         if not self.folder.exists():
             return []
-        for lock in self.folder.glob(f"n*/data/version-2/{LOCK}"):
+        for lock in self.folder.glob(f"n*/data/version-2/{LOCK_FILE}"):
             if holder := lock_holder(lock):
                 raise LabError.of("data.held", CONFLICT, folder=lock.parent, who=holder)
         trash_path = self.folder.with_name(f".{self.folder.name}.gone")
@@ -102,7 +102,7 @@ class LocalFiles(Runtime):
                 lambda: self.folder.rename(trash_path)
             )  # at once, for any late writer
         except PermissionError as error:
-            if not EXCLUSIVE:
+            if not LOCKS_FILES:
                 raise
             raise LabError.of("folder.in-use", CONFLICT, folder=self.folder) from error
         retry_while_in_use(lambda: shutil.rmtree(trash_path))

@@ -17,15 +17,15 @@ ADMIN = 8080
 _QUORUM = 2888
 _ELECTION = 3888
 _UID = 1000  # the image's user
-_HEALTH = ("python3", "-S", "-E", "/opt/quorumlab/node/image/quick_health.py")
-_INDEX = "apps.kubernetes.io/pod-index"
-INSTANCE = "app.kubernetes.io/instance"  # the label that names the lab
+_HEALTH_COMMAND = ("python3", "-S", "-E", "/opt/quorumlab/node/image/quick_health.py")
+_POD_INDEX_LABEL = "apps.kubernetes.io/pod-index"
+INSTANCE_LABEL = "app.kubernetes.io/instance"  # the label that names the lab
 _APP_LABEL = {"app.kubernetes.io/name": "quorumlab"}
 
 
 def labels(lab: str = "") -> dict[str, str]:
     """Return the labels common to this lab's objects, or to those of any lab."""
-    return {**_APP_LABEL, INSTANCE: lab} if lab else dict(_APP_LABEL)
+    return {**_APP_LABEL, INSTANCE_LABEL: lab} if lab else dict(_APP_LABEL)
 
 
 def config_map(topology: Topology, configs: Mapping[int, str]) -> Object:
@@ -103,10 +103,10 @@ def pod_of(topology: Topology, sid: int) -> Object:
     metadata = servers["template"]["metadata"]
     spec = servers["template"]["spec"]
     metadata["name"] = name = f"{topology.prefix}-{sid}"
-    metadata["labels"][_INDEX] = str(sid)
+    metadata["labels"][_POD_INDEX_LABEL] = str(sid)
     spec |= {"hostname": name, "subdomain": servers["serviceName"]}
-    claimed = {"claimName": claim_of(topology, sid)["metadata"]["name"]}
-    spec["volumes"].append({"name": "data", "persistentVolumeClaim": claimed})
+    claim_reference = {"claimName": claim_of(topology, sid)["metadata"]["name"]}
+    spec["volumes"].append({"name": "data", "persistentVolumeClaim": claim_reference})
     return {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec}
 
 
@@ -130,7 +130,7 @@ def zoo_cfg(topology: Topology, sid: int, settings: Mapping[str, str]) -> str:
 
 
 def _pod(topology: Topology) -> Object:
-    spread = {
+    spread_constraint = {
         "maxSkew": 1,
         "topologyKey": "kubernetes.io/hostname",
         "whenUnsatisfiable": "ScheduleAnyway",
@@ -139,7 +139,7 @@ def _pod(topology: Topology) -> Object:
     return {
         "automountServiceAccountToken": False,
         "enableServiceLinks": False,  # a Service `zoo` would set ZOO_PORT
-        "topologySpreadConstraints": [spread],
+        "topologySpreadConstraints": [spread_constraint],
         "securityContext": {
             "runAsNonRoot": True,
             **dict.fromkeys(("runAsUser", "runAsGroup", "fsGroup"), _UID),
@@ -152,7 +152,7 @@ def _pod(topology: Topology) -> Object:
 
 def _container() -> Object:
     ports = {"client": CONTAINER_CLIENT, "quorum": _QUORUM, "election": _ELECTION}
-    index = f"metadata.labels['{_INDEX}']"
+    index = f"metadata.labels['{_POD_INDEX_LABEL}']"
     config = {"name": "config", "mountPath": "/conf/zoo.cfg", "readOnly": True}
     return {
         "name": "zookeeper",
@@ -181,7 +181,7 @@ def _container() -> Object:
 
 def _probe(*arguments: str, every_s: int, failures: int) -> Object:
     return {
-        "exec": {"command": [*_HEALTH, *arguments]},
+        "exec": {"command": [*_HEALTH_COMMAND, *arguments]},
         "periodSeconds": every_s,
         "timeoutSeconds": 5,
         "failureThreshold": failures,

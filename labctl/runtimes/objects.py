@@ -10,7 +10,7 @@ from pathlib import Path
 from labctl.runtimes.base import Resource
 from labctl.runtimes.cluster import CONFIGS, KINDS, PODS, Cluster
 from labctl.runtimes.manifests import Object, labels
-from labctl.runtimes.owner import TOPOLOGY, resource_from_marks
+from labctl.runtimes.owner import TOPOLOGY, resource_from_labels
 from labctl.system.home import home
 
 _TOKEN = "QUORUMLAB_TOKEN"  # noqa: S105  (a variable's name)
@@ -19,8 +19,8 @@ _TOKEN = "QUORUMLAB_TOKEN"  # noqa: S105  (a variable's name)
 def resources(cluster: Cluster, lab: str = "") -> list[Resource]:
     """Return the objects of this lab, or of any lab, in order of removal."""
     return [
-        resource_from_marks(
-            "object", f"{kind}/{item['metadata']['name']}", marks_on(item)
+        resource_from_labels(
+            "object", f"{kind}/{item['metadata']['name']}", annotations_of(item)
         )
         for kind in KINDS.values()
         for item in cluster.with_labels(kind, labels(lab))
@@ -31,7 +31,7 @@ def remove(cluster: Cluster, item: Resource) -> None:
     """Delete a Kubernetes object; unregister the cluster if it was our last."""
     cluster.delete(*item.name.split("/"))
     if not any(other.ours for other in resources(cluster)):
-        _write(places() - {cluster.place})
+        _write(contexts_with_labs() - {cluster.place})
 
 
 def description(
@@ -41,26 +41,26 @@ def description(
 
     def marked(kind: str) -> list[Object]:
         items = cluster.with_labels(kind, labels(lab))
-        return [item for item in items if marks.items() <= marks_on(item).items()]
+        return [item for item in items if marks.items() <= annotations_of(item).items()]
 
-    descriptions = [marks_on(item)[TOPOLOGY] for item in marked(CONFIGS)]
+    descriptions = [annotations_of(item)[TOPOLOGY] for item in marked(CONFIGS)]
     pods = marked(PODS)
     variables = [entry for pod in pods for entry in pod["spec"]["containers"][0]["env"]]
     tokens = [str(entry["value"]) for entry in variables if entry["name"] == _TOKEN]
     return next(iter(descriptions), ""), next(iter(tokens), "")
 
 
-def marks_on(item: Object) -> dict[str, str]:
+def annotations_of(item: Object) -> dict[str, str]:
     """Return a Kubernetes object's annotations, which record its ownership."""
     return item["metadata"].get("annotations") or {}
 
 
-def remember(cluster: Cluster) -> None:
+def remember_context(cluster: Cluster) -> None:
     """Record in LABCTL_HOME that this Kubernetes cluster holds lab objects."""
-    _write(places() | {cluster.place})
+    _write(contexts_with_labs() | {cluster.place})
 
 
-def places() -> set[str]:
+def contexts_with_labs() -> set[str]:
     """Return the kubeconfig contexts in which our labs have objects."""
     return set(_file().read_text("utf-8").splitlines()) if _file().exists() else set()
 

@@ -21,19 +21,19 @@ FOLDER = "quorumlab.folder"
 OWNER_FILE = "owner"
 
 
-def marks_of(lab: str, folder: Path) -> dict[str, str]:
+def lab_labels(lab: str, folder: Path) -> dict[str, str]:
     """Return the ownership labels that all of this lab's resources carry."""
     return {LAB: lab, FOLDER: f"{stored_owner(folder) or _machine()}:{folder}"}
 
 
-def resource_from_marks(kind: str, name: str, marks: Mapping[str, str]) -> Resource:
+def resource_from_labels(kind: str, name: str, marks: Mapping[str, str]) -> Resource:
     """Build a `Resource` from its labels; another host's is not removable."""
-    owner, folder = split_mark(marks)
+    owner, folder = parse_owner(marks)
     is_ours = bool(owner) and owner in (_machine(), stored_owner(Path(folder)))
     return Resource(kind, name, marks.get(LAB, ""), folder, ours=is_ours)
 
 
-def split_mark(marks: Mapping[str, str]) -> tuple[str, str]:
+def parse_owner(marks: Mapping[str, str]) -> tuple[str, str]:
     """Return the owning host and the state folder from ownership labels."""
     owner, _, folder = marks.get(FOLDER, "").partition(":")
     return owner, folder
@@ -49,7 +49,7 @@ def stored_owner(folder: Path) -> str:
 
 def store_owner(folder: Path, marks: Mapping[str, str]) -> None:
     """Store the owning host name from these labels in the lab's folder."""
-    owner, _ = split_mark(marks)
+    owner, _ = parse_owner(marks)
     write_atomically(folder / OWNER_FILE, owner.encode())
 
 

@@ -55,6 +55,6 @@ def place(topology: Topology, folder: Path) -> Topology:
     topology = topology._replace(nodes=nodes, engine=engine.endpoint())
     if topology.runtime != "swarm":
         return topology
-    from labctl.runtimes.swarm import spread
+    from labctl.runtimes.swarm import assign_hosts
 
-    return spread(topology)
+    return assign_hosts(topology)

@@ -15,8 +15,8 @@ from labctl.config import config_files
 from labctl.config.fault_ledger import token
 from labctl.config.topology import Topology
 from labctl.runtimes.base import LineTail, Runtime
-from labctl.runtimes.engine_clock import EngineClock, Reading
-from labctl.runtimes.owner import marks_of, split_mark, store_owner, stored_owner
+from labctl.runtimes.engine_clock import ClockReading, EngineClock
+from labctl.runtimes.owner import lab_labels, parse_owner, store_owner, stored_owner
 
 _CHECK_S = 0.2  # asking for the present run costs milliseconds
 
@@ -36,7 +36,7 @@ class OutputTail:
     def __init__(self, find: Callable[[], Output | None]) -> None:
         """Follow the present run from now, later ones from their start."""
         self.find = find
-        self.arrived: queue.SimpleQueue[bytes] = queue.SimpleQueue()
+        self.received_chunks: queue.SimpleQueue[bytes] = queue.SimpleQueue()
         self.partial_line = b""
         self.current_run = ""
         self.closed = False
@@ -48,8 +48,8 @@ class OutputTail:
     def read(self) -> list[str]:
         """Return the complete lines that arrived."""
         self._follow()
-        while not self.arrived.empty():
-            self.partial_line += self.arrived.get_nowait()
+        while not self.received_chunks.empty():
+            self.partial_line += self.received_chunks.get_nowait()
         *full_lines, self.partial_line = self.partial_line.split(b"\n")
         return [line.decode("utf-8", "replace") for line in full_lines]
 
@@ -79,7 +79,7 @@ class OutputTail:
         for chunk in output.chunks(position):
             if self.closed:
                 return
-            self.arrived.put(chunk)
+            self.received_chunks.put(chunk)
 
 
 class RemoteFiles(Runtime):
@@ -93,15 +93,15 @@ class RemoteFiles(Runtime):
         self.clock = EngineClock(folder, self._read_clock)
         if (folder / "lab.json").exists() and not stored_owner(folder):
             self._recover_owner()
-        self.labels = {**self.extra_labels, **marks_of(topology.lab, folder)}
+        self.labels = {**self.extra_labels, **lab_labels(topology.lab, folder)}
 
     def _recover_owner(self) -> None:
         """Restore a lab folder's missing owner name from its containers' labels.
 
         Another host may use the same path, but its nodes have another token.
         """
-        marks, nodes_token = self._existing_marks()
-        _, folder = split_mark(marks)
+        marks, nodes_token = self._existing_labels()
+        _, folder = parse_owner(marks)
         if folder == str(self.folder) and nodes_token in ("", token(self.folder)):
             store_owner(self.folder, marks)
 
@@ -143,11 +143,11 @@ class RemoteFiles(Runtime):
                 file.writelines(f"{line}\n" for line in self._lines(sid, events=events))
 
     @abstractmethod
-    def _existing_marks(self) -> tuple[Mapping[str, str], str]:
+    def _existing_labels(self) -> tuple[Mapping[str, str], str]:
         """Return the labels and token of an existing remote lab with our name."""
 
     @abstractmethod
-    def _read_clock(self) -> Reading:
+    def _read_clock(self) -> ClockReading:
         """Read the Docker engine's or the Kubernetes cluster's clock."""
 
     @abstractmethod

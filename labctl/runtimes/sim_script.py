@@ -15,9 +15,9 @@ from labctl.errors import ENVIRONMENT, LabError, newer_format
 from labctl.system.atomic import write_atomically
 from labctl.system.clock import Clock
 
-SCRIPT = "sim/script.json"
+SCRIPT_FILE = "sim/script.json"
 CACHED_STATUS = "sim/still.json"
-FORMAT = 1
+FORMAT_VERSION = 1
 
 
 class ScriptEntry(NamedTuple):
@@ -72,11 +72,11 @@ def simulated(folder: Path) -> bool:
 
 def read_script(folder: Path) -> Script:
     """Return the lab's script; LabError if it cannot be read."""
-    path = folder / SCRIPT
+    path = folder / SCRIPT_FILE
     try:
         document = json.loads(path.read_bytes())
-        if (version := document.pop("v")) > FORMAT:
-            raise newer_format(path, version, FORMAT)
+        if (version := document.pop("v")) > FORMAT_VERSION:
+            raise newer_format(path, version, FORMAT_VERSION)
         commands = [
             ScriptEntry(tuple(entry.pop("words")), **entry)
             for entry in document.pop("verbs")
@@ -90,13 +90,13 @@ def read_script(folder: Path) -> Script:
 
 def write_script(folder: Path, script: Script) -> None:
     """Write the lab's script."""
-    document: dict[str, Any] = {"v": FORMAT, **script._asdict()}
+    document: dict[str, Any] = {"v": FORMAT_VERSION, **script._asdict()}
     document["verbs"] = [entry._asdict() for entry in document.pop("commands")]
     for entry in document["verbs"]:
         entry["words"] = entry.pop("args")
     if not script.rules:
         del document["rules"]  # earlier releases can then read the script
-    write_atomically(folder / SCRIPT, json.dumps(document).encode())
+    write_atomically(folder / SCRIPT_FILE, json.dumps(document).encode())
 
 
 def read_cached_status(folder: Path) -> CachedStatus:

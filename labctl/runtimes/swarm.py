@@ -68,7 +68,7 @@ def hosts_of(client: DockerClient) -> dict[str, str]:
     return hosts
 
 
-def spread(topology: Topology) -> Topology:
+def assign_hosts(topology: Topology) -> Topology:
     """Assign hosts to nodes round-robin; a node stays where its disk is."""
     with closing(connect(topology.engine)) as client:
         hosts = list(hosts_of(client))
@@ -149,7 +149,7 @@ class SwarmRuntime(DockerRuntime):
         ]
         return NodeRun(DOWN, exit_code=codes[0] if codes else None)
 
-    def last_words(self, sid: int) -> str:
+    def last_output(self, sid: int) -> str:
         """Return the swarm task's error, or else the node's last log line."""
         errors = [str(task["Status"].get("Err") or "") for task in self._tasks(sid)]
         return next(filter(None, errors + self._lines(sid, events=False)[-1:]), "")

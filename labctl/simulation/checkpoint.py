@@ -17,11 +17,13 @@ from labctl.system.atomic import load_or_create_secret, write_atomically
 from node import VERSION
 from simulator.lab.machine import VirtualMachine
 
-KEPT = 4  # the newest ones, so that `undo` is quick too
+KEPT_ON_DISK = 4  # the newest ones, so that `undo` is quick too
 KEPT_IN_MEMORY = 12  # the same in memory, where they cost less
 Files = dict[str, bytes]  # by their paths in the lab
 # What commands and servers write into a lab's folder.
-_WRITTEN = "lab.json* faults.json stepping wire load.log clients/* histories/* n*/**/*"
+_FILE_GLOBS = (
+    "lab.json* faults.json stepping wire load.log clients/* histories/* n*/**/*"
+)
 _SIGNATURE_BYTES = 32
 _BLOCK_BYTES = 1 << 14
 
@@ -50,7 +52,7 @@ class CheckpointCache:
         """Save the state after the whole script, if it can be pickled now."""
         from simulator.lab.pickling import dump_machine
 
-        checkpoints = self._leading_to(script)
+        checkpoints = self._prefix_checkpoints(script)
         if (checkpoints and checkpoints[-1].script == script) or not (
             pickled := dump_machine(machine)
         ):
@@ -67,13 +69,13 @@ class CheckpointCache:
 
     def load(self, script: Script) -> Checkpoint | None:
         """Return the newest cached checkpoint taken at a prefix of this script."""
-        if not (checkpoints := self._leading_to(script)):
+        if not (checkpoints := self._prefix_checkpoints(script)):
             return None
         prefix, pickled, blocks = checkpoints[-1]
         files = {name: b"".join(file) for name, file in blocks.items()}
         return Checkpoint(len(prefix.commands), pickle.loads(pickled), files)  # noqa: S301
 
-    def _leading_to(self, script: Script) -> list[_CachedCheckpoint]:
+    def _prefix_checkpoints(self, script: Script) -> list[_CachedCheckpoint]:
         return [entry for entry in self._entries if script.begins_with(entry.script)]
 
 
@@ -89,7 +91,9 @@ def save(folder: Path, script: Script, machine: VirtualMachine) -> None:
         body = pickle.dumps((pickled, read_files(folder)))
         count = len(script.commands)
         write_atomically(_path(folder, count), _signature(folder, script, body) + body)
-        for old in [n for n in range(count) if _path(folder, n).exists()][: 1 - KEPT]:
+        for old in [n for n in range(count) if _path(folder, n).exists()][
+            : 1 - KEPT_ON_DISK
+        ]:
             _path(folder, old).unlink()
 
 
@@ -124,8 +128,8 @@ def _signature(folder: Path, script: Script, body: bytes) -> bytes:
 
 def _code() -> tuple[str, str, int]:
     """Return a fingerprint of the source code, which a student may have edited."""
-    shipped = Path(simulator.__file__).parents[1]
-    sources = (*shipped.glob("node/**/*.py"), *shipped.glob("simulator/**/*.py"))
+    root = Path(simulator.__file__).parents[1]
+    sources = (*root.glob("node/**/*.py"), *root.glob("simulator/**/*.py"))
     return VERSION, sys.version, max(path.stat().st_mtime_ns for path in sources)
 
 
@@ -133,7 +137,7 @@ def read_files(folder: Path) -> Files:
     """Return the contents of the files that commands and servers have written."""
     return {
         path.relative_to(folder).as_posix(): path.read_bytes()
-        for pattern in _WRITTEN.split()
+        for pattern in _FILE_GLOBS.split()
         for path in sorted(folder.glob(pattern))
         if path.is_file()
     }

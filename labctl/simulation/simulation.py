@@ -29,7 +29,7 @@ from labctl.errors import INTERRUPTED, USAGE, LabError
 from labctl.events.recording import parse
 from labctl.i18n.text import Text
 from labctl.narration.guarantees import record_verdicts
-from labctl.runtimes.sim import CONFIGS, cached_status_of, texts
+from labctl.runtimes.sim import CONFIG_GLOB, cached_status_of, texts
 from labctl.runtimes.sim_script import (
     CACHED_STATUS,
     Script,
@@ -48,14 +48,14 @@ from simulator.lab.machine import TimeLimitExceeded, VirtualMachine
 
 Replay = Callable[[Sequence[str]], int]  # runs a command of the script again
 TYPING_S = 0.25  # passes after each command: nobody types the next one sooner
-_BUSY = "sim/busy"  # the folder is ahead of the script
-_STREAMS = ("lab.jsonl", "n*/events.jsonl")
+_BUSY_MARKER = "sim/busy"  # the folder is ahead of the script
+_EVENT_LOGS = ("lab.jsonl", "n*/events.jsonl")
 _ADDED_FIELDS = re.compile(  # a release's digests were made without them
     rb',"requests":\[.*\],"sessions":\[[-\d,]*\]|,"reconfig_enabled":\w+'
 )
 _SOURCE = re.compile(rb'"src":"[^"]*",')  # line numbers are not part of the digest
-_RULE = re.compile(rb'(?m)^.*"QuorumRuleChanged".*\n')  # describes the run only
-_CONFIG = re.compile(r"lab\.json|n\d+/(zoo\.cfg|data/myid)")
+_RULE_EVENT = re.compile(rb'(?m)^.*"QuorumRuleChanged".*\n')  # describes the run only
+_CONFIG_FILE = re.compile(r"lab\.json|n\d+/(zoo\.cfg|data/myid)")
 
 
 class Simulation:
@@ -135,7 +135,7 @@ class Simulation:
     def close(self) -> None:
         """Discard the simulation without running its clients' cleanup."""
         if self.machine is not None:
-            files = self.machine.living_clients() and checkpoint.read_files(self.folder)
+            files = self.machine.live_clients() and checkpoint.read_files(self.folder)
             with clock.using(clock.VirtualClock(self.machine)):
                 self.machine.close()
             if files:
@@ -146,7 +146,7 @@ class Simulation:
     def _patched_servers(self, script: Script) -> Iterator[None]:
         """Patch the servers with the script's planted bug, or a student's rules."""
         if not script.rules:
-            with _planted(script.bug):
+            with _with_planted_bug(script.bug):
                 yield
         elif self.given_rules is not None:  # its owner handles a CodeError
             with self.given_rules.installed():
@@ -159,14 +159,14 @@ class Simulation:
                 raise student_rules.as_lab_error(error, script.rules) from None
 
     def _run_and_save(self, entry: ScriptEntry, action: Callable[[], int]) -> int:
-        (self.folder / _BUSY).touch()
+        (self.folder / _BUSY_MARKER).touch()
         finished, outcome = self._run(entry, action)
         if (self.folder / "lab.json").exists() and finished is not None:
             self.script = self.script._replace(
                 commands=(*self.script.commands, finished)
             )
             self._save()
-        (self.folder / _BUSY).unlink(missing_ok=True)
+        (self.folder / _BUSY_MARKER).unlink(missing_ok=True)
         if isinstance(outcome, LabError):
             raise outcome
         return outcome
@@ -199,7 +199,7 @@ class Simulation:
             with path.open("rb") as stream:
                 stream.seek(sizes.get(path, 0))
                 published = _ADDED_FIELDS.sub(b"", stream.read())
-                events_hash.update(_SOURCE.sub(b"", _RULE.sub(b"", published)))
+                events_hash.update(_SOURCE.sub(b"", _RULE_EVENT.sub(b"", published)))
         if (self.folder / "lab.json").exists():
             record_verdicts(
                 machine, self.folder
@@ -225,7 +225,7 @@ class Simulation:
         if not script.commands:
             return
         recorded = b"".join(path.read_bytes() for path in self._streams())
-        (self.folder / _BUSY).touch()
+        (self.folder / _BUSY_MARKER).touch()
         checkpoint.restore_files(self.folder, start.files)
         replayed = map(self._replay, script.commands[start.commands :])
         commands = (*script.commands[: start.commands], *replayed)
@@ -234,7 +234,7 @@ class Simulation:
             self._report_difference(script, recorded, console)
         if start.commands < len(commands):
             self._save()
-        (self.folder / _BUSY).unlink(missing_ok=True)
+        (self.folder / _BUSY_MARKER).unlink(missing_ok=True)
 
     def _new_machine(self, script: Script) -> VirtualMachine:
         machine = VirtualMachine(script.seed, script.origin_ms)
@@ -285,22 +285,22 @@ class Simulation:
 
     def _edits(self) -> dict[str, str]:
         """Return each zoo.cfg that was edited since the last command."""
-        if (self.folder / _BUSY).exists():
+        if (self.folder / _BUSY_MARKER).exists():
             return {}
         known = read_cached_status(self.folder).configs
-        configs = texts(self.folder, CONFIGS).items()
+        configs = texts(self.folder, CONFIG_GLOB).items()
         return {name: text for name, text in configs if known.get(name, text) != text}
 
     def _write(self, files: Mapping[str, str]) -> None:
-        for name in filter(_CONFIG.fullmatch, files):
+        for name in filter(_CONFIG_FILE.fullmatch, files):
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
             write_atomically(self.folder / name, files[name].encode())
 
     def _streams(self) -> list[Path]:
-        return [path for name in _STREAMS for path in sorted(self.folder.glob(name))]
+        return [path for name in _EVENT_LOGS for path in sorted(self.folder.glob(name))]
 
 
-def _planted(bug: str) -> AbstractContextManager[object]:
+def _with_planted_bug(bug: str) -> AbstractContextManager[object]:
     if not bug:
         return nullcontext()
     from simulator.bugs.plant import BUGS, planted

@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from labctl.i18n.text import Text
 
-_KERNEL = Path("/proc/sys/net/ipv4")
+_KERNEL_SETTINGS = Path("/proc/sys/net/ipv4")
 _SUGGESTED_PORTS_END = 22_400  # a lab at the base port that we suggest ends below this
 
 
@@ -42,9 +42,9 @@ class EphemeralRange(NamedTuple):
         return {**params, "instead": advice}
 
 
-def ephemeral_range(kernel: Path = _KERNEL) -> EphemeralRange | None:
+def ephemeral_range(kernel: Path = _KERNEL_SETTINGS) -> EphemeralRange | None:
     """Return this system's ephemeral port range; None if it is unknown."""
-    if sys.platform in ("darwin", "win32") and kernel == _KERNEL:
+    if sys.platform in ("darwin", "win32") and kernel == _KERNEL_SETTINGS:
         return EphemeralRange(49_152, 65_535)  # the default of both
     try:
         first, last = map(int, (kernel / "ip_local_port_range").read_text().split())

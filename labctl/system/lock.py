@@ -10,7 +10,7 @@ from typing import TextIO
 
 from labctl.errors import CONFLICT, LabError
 from node.system.folder_lock import LockHeldError, take
-from node.system.sharing import EXCLUSIVE, retry_while_in_use
+from node.system.sharing import LOCKS_FILES, retry_while_in_use
 
 TIMEKEEPER_COMMAND = "heal in time"  # it holds the lock only briefly
 _TIMEKEEPER_WAIT_S = 20.0
@@ -29,7 +29,7 @@ class LabLock:
 
     def remove(self) -> None:
         """Delete the lock file of a lab that is gone, unless it is still open."""
-        if EXCLUSIVE:
+        if LOCKS_FILES:
             self.release()
         with contextlib.suppress(FileNotFoundError, PermissionError):
             self.path.unlink()

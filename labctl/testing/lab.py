@@ -109,7 +109,7 @@ class ZooKeeperLab(Lab):
         self._bring_up(language(), getattr(sys.stdout, "encoding", None) or "utf-8")
         self._request("trace_clients")
 
-    def _leave(self, host: Host) -> None:
+    def _release_host(self, host: Host) -> None:
         host.request(self._name, "remove")
 
     def _echo(self, text: str) -> None:

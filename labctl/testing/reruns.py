@@ -10,7 +10,7 @@ from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text, text
 from labctl.testing.lab import ZooKeeperLab, language
 
-WRITES = pytest.StashKey[int]()  # how many writes the test's latest run made
+WRITE_COUNT_KEY = pytest.StashKey[int]()  # how many writes the test's latest run made
 LOSE_REPLY = pytest.StashKey[int]()  # the write whose reply this run loses, from 1
 LAB = pytest.StashKey[ZooKeeperLab]()  # the lab that is prepared for this run
 
@@ -32,7 +32,7 @@ def prepare_lab(value: object, request: pytest.FixtureRequest) -> None:
         value.lose_reply(skip=number - 1)
 
     def count_writes() -> None:
-        stash[WRITES] = value.write_count
+        stash[WRITE_COUNT_KEY] = value.write_count
 
     request.addfinalizer(count_writes)
 
@@ -43,7 +43,7 @@ def run_losing_each_reply(item: pytest.Item, nextitem: pytest.Item | None) -> No
     item.stash[LOSE_REPLY] = 0
     reports = runtestprotocol(item, log=False, nextitem=nextitem)
     passed = all(report.passed for report in reports)
-    writes = item.stash.get(WRITES, 0) if passed else 0
+    writes = item.stash.get(WRITE_COUNT_KEY, 0) if passed else 0
     for number in range(1, writes + 1):
         item.stash[LOSE_REPLY] = number
         item._report_sections.clear()  # noqa: SLF001  (the earlier runs' output)

@@ -21,7 +21,7 @@ _PRINTED_MAX = 10  # lines
 _WIDTH_MAX = 200  # characters of a message or a printed line
 
 
-class Suspend(BaseException):
+class SuspendProgram(BaseException):
     """Base class of control-flow exceptions that `Program.call` lets propagate."""
 
 
@@ -69,7 +69,7 @@ class Program:
             self._raise(what, self._budget.interruption)
         return result
 
-    def interrupt(self, signal: Suspend | CodeError) -> NoReturn:
+    def interrupt(self, signal: SuspendProgram | CodeError) -> NoReturn:
         """Abort the student's code; `call` re-raises `signal` even if it is caught."""
         if self._budget.interruption is None:
             self._budget.interruption = signal
@@ -83,7 +83,7 @@ class Program:
         return frame.f_lineno if frame is not None else 0
 
     def _raise(self, what: str, error: BaseException) -> NoReturn:
-        if isinstance(error, Suspend):
+        if isinstance(error, SuspendProgram):
             raise error
         if isinstance(error, CodeError):
             error.printed = tuple(self.printed)

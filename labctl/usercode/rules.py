@@ -79,7 +79,7 @@ RULES = {
     ),
     "session_expiry": Rule(lambda *args: args, _is_int),
 }
-OURS: dict[str, Callable[..., Any]] = {name: getattr(rules, name) for name in RULES}
+BUILT_IN: dict[str, Callable[..., Any]] = {name: getattr(rules, name) for name in RULES}
 
 
 class Question(NamedTuple):
@@ -117,7 +117,7 @@ class StudentRules:
         stubs = {name for name, node in source.functions().items() if is_stub(node)}
         rule_names = tuple(n for n in RULES if n in program.names and n not in stubs)
         # The student's functions may call the ones that are still ours.
-        program.names.update({n: OURS[n] for n in RULES if n not in rule_names})
+        program.names.update({n: BUILT_IN[n] for n in RULES if n not in rule_names})
         return cls(rule_names, program)
 
     @classmethod
@@ -153,7 +153,7 @@ class StudentRules:
         if question.text not in self.answers:
             self.answers[question.text] = self._run(question)
         if self.overruled is not None and self.overruled(question):
-            return OURS[name](*args)
+            return BUILT_IN[name](*args)
         return self.answers[question.text]
 
     def line_of(self, name: str) -> int:
@@ -180,7 +180,7 @@ class StudentRules:
         except CodeError as error:
             if not error.line:  # the call itself failed
                 error.line = self.line_of(name)
-                names = ", ".join(inspect.signature(OURS[name]).parameters)
+                names = ", ".join(inspect.signature(BUILT_IN[name]).parameters)
                 error.hint = Text("rules.signature", {"signature": f"{name}({names})"})
             raise
         if not rule.accepts(answer):

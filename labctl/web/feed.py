@@ -28,8 +28,8 @@ from labctl.pictures.html import diagram, rows
 from labctl.pictures.spacetime import layout, whole
 from node.events import Record
 
-CHUNK = 500  # entries
-IN_MEMORY = 4  # chunks
+CHUNK_ENTRIES = 500  # entries
+CHUNKS_IN_MEMORY = 4  # chunks
 _CAUSES_MAX = 2_000  # records in which a cause is looked for
 _ANY_BOOT = "BOOT"  # a placeholder in the file, which outlasts a boot
 
@@ -67,7 +67,7 @@ class Feed:
         self.file = SpooledTemporaryFile(max_size=1 << 16)  # noqa: SIM115
         self.archived: list[tuple[int, int]] = []  # of older chunks: offset, bytes
         self.waiting = ""  # what step mode holds back, as JSON
-        self.over = False  # the lab is gone
+        self.has_ended = False  # the lab is gone
         self.version = 0
         self.updated = asyncio.Event()
         self.diagram_cache: tuple[tuple[int, str], str] = ((0, ""), "")
@@ -87,7 +87,7 @@ class Feed:
         if isinstance(record.event, NodeAdded) and record.event.sid not in self.sids:
             self._add_node(record.event.sid)
         chunk = self.chunks[-1]
-        if len(chunk.entries) == CHUNK:
+        if len(chunk.entries) == CHUNK_ENTRIES:
             scene = _compact_json(self.entries.frames.scene)
             chunk = Chunk(self.newest, scene, self.entries.state)
             self.chunks.append(chunk)
@@ -126,17 +126,17 @@ class Feed:
 
     def end(self) -> None:
         """Mark the lab as removed."""
-        self.over = True
+        self.has_ended = True
         self._notify()
 
     def since(self, number: int) -> list[str] | None:
         """Return the entries after this one; None if they are not in memory."""
         if not self.chunks[0].before <= number <= self.newest:
             return None
-        joined: list[str] = []
+        joined_entries: list[str] = []
         for chunk in self.chunks:
-            joined += chunk.entries[max(0, number - chunk.before) :]
-        return joined
+            joined_entries += chunk.entries[max(0, number - chunk.before) :]
+        return joined_entries
 
     def view(self, name: str, query: dict[str, str], lang: str) -> str | None:
         """Return the named view as JSON; None if there is no such view."""
@@ -150,7 +150,7 @@ class Feed:
         """Return the chunk that ends before this entry; 0 gets the newest two."""
         if not before:
             return _merge_chunks([*self.chunks][-2:]).text(self.boot)
-        index = (before - 2) // CHUNK
+        index = (before - 2) // CHUNK_ENTRIES
         if index < 0 or before - 1 > self.newest:
             return None
         if index < len(self.archived):
@@ -176,7 +176,7 @@ class Feed:
         return self.diagram_cache[1]
 
     def _archive_old_chunks(self) -> None:
-        while len(self.chunks) > IN_MEMORY:
+        while len(self.chunks) > CHUNKS_IN_MEMORY:
             data = self.chunks.popleft().text(_ANY_BOOT).encode()
             offset = self.file.seek(0, 2)
             self.file.write(data)
@@ -200,11 +200,11 @@ def entry_number(text: str) -> int:
 
 
 def _merge_chunks(chunks: list[Chunk]) -> Chunk:
-    joined = Chunk(chunks[0].before, chunks[0].scene, chunks[0].state)
+    merged_chunk = Chunk(chunks[0].before, chunks[0].scene, chunks[0].state)
     for chunk in chunks:
-        joined.entries += chunk.entries
-        joined.records += chunk.records
-    return joined
+        merged_chunk.entries += chunk.entries
+        merged_chunk.records += chunk.records
+    return merged_chunk
 
 
 def _compact_json(value: Any) -> str:

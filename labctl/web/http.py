@@ -17,7 +17,7 @@ BODY_MAX = 1 << 12
 REQUEST_TIMEOUT_S = 10.0  # to send a whole request, or the next one
 DRAIN_TIMEOUT_S = 30.0  # for the client to read what was written
 CONNECTIONS_MAX = 300
-_WRITE_AHEAD = 1 << 16  # bytes that wait for a slow reader
+_WRITE_BUFFER_BYTES = 1 << 16  # bytes that wait for a slow reader
 
 Headers = Sequence[tuple[str, str]]
 
@@ -63,7 +63,7 @@ class HttpServer:
     def __init__(self, respond: Handler) -> None:
         self.respond = respond
         self.server: asyncio.Server | None = None
-        self.idle: dict[asyncio.StreamWriter, None] = {}  # the oldest first
+        self.idle_connections: dict[asyncio.StreamWriter, None] = {}  # the oldest first
         self.open: set[asyncio.StreamWriter] = set()
         self.tasks: set[asyncio.Task[None] | None] = set()
 
@@ -93,7 +93,7 @@ class HttpServer:
         self.open.add(writer)
         task = asyncio.current_task()
         self.tasks.add(task)
-        writer.transport.set_write_buffer_limits(_WRITE_AHEAD)
+        writer.transport.set_write_buffer_limits(_WRITE_BUFFER_BYTES)
         connection = Connection(reader, writer)
         try:
             await self._serve(connection)
@@ -102,7 +102,7 @@ class HttpServer:
         finally:
             self.tasks.discard(task)
             self.open.discard(writer)
-            self.idle.pop(writer, None)
+            self.idle_connections.pop(writer, None)
             if connection.broken:
                 writer.transport.abort()
             else:
@@ -112,20 +112,20 @@ class HttpServer:
         """Close the oldest idle connection if needed; False if none can be closed."""
         if len(self.open) < CONNECTIONS_MAX:
             return True
-        if not self.idle:
+        if not self.idle_connections:
             return False
-        oldest = next(iter(self.idle))
-        self.idle.pop(oldest)
+        oldest = next(iter(self.idle_connections))
+        self.idle_connections.pop(oldest)
         self.open.discard(oldest)
         oldest.transport.abort()
         return True
 
     async def _serve(self, connection: "Connection") -> None:
         while True:
-            self.idle[connection.writer] = None
+            self.idle_connections[connection.writer] = None
             async with asyncio.timeout(REQUEST_TIMEOUT_S):
                 request = await connection.request()
-            self.idle.pop(connection.writer, None)
+            self.idle_connections.pop(connection.writer, None)
             if request is None:
                 return
             if isinstance(request, Response):  # it could not be understood
@@ -187,8 +187,8 @@ class Connection:
         if close or self.http.our_state is h11.MUST_CLOSE:
             headers.append(("Connection", "close"))
         await self._write(h11.Response(status_code=response.status, headers=headers))
-        for offset in range(0, len(response.body), _WRITE_AHEAD):
-            part = response.body[offset : offset + _WRITE_AHEAD]
+        for offset in range(0, len(response.body), _WRITE_BUFFER_BYTES):
+            part = response.body[offset : offset + _WRITE_BUFFER_BYTES]
             await self._write(h11.Data(data=part))  # each has its own timeout
         await self._write(h11.EndOfMessage())
 

@@ -134,7 +134,7 @@ def local_address() -> str:
 
 async def _serve_until_lab_ends(lab: OpenLab, feed: Feed, site: Site) -> None:
     """Run until the lab ends; poll step mode while a page is connected."""
-    while not feed.over:
+    while not feed.has_ended:
         await asyncio.sleep(_STEP_POLL_S)
         if site.watchers and stepping.is_step_mode(lab):
             feed.set_waiting(await asyncio.to_thread(step_mode_status, lab))
@@ -143,7 +143,7 @@ async def _serve_until_lab_ends(lab: OpenLab, feed: Feed, site: Site) -> None:
     lab.console.print(Text("watch.over", {"lab": lab.topology.lab}))
     with suppress(TimeoutError):
         async with asyncio.timeout(_SHUTDOWN_GRACE_S):
-            await site.unwatched.wait()  # every page learns that the lab is gone
+            await site.no_viewers.wait()  # every page learns that the lab is gone
 
 
 def step_mode_status(lab: OpenLab) -> dict[str, object]:

@@ -12,8 +12,8 @@ from labctl.web.feed import Feed, entry_number
 from labctl.web.guard import Guard, target_parts
 from labctl.web.http import HttpRequest, Response, Stream, text_response
 
-GATHER_S = 0.05  # entries within this time are sent together
-BEAT_S = 15.0  # between heartbeats, which detect a disconnected client
+BATCH_WINDOW_S = 0.05  # entries within this time are sent together
+HEARTBEAT_S = 15.0  # between heartbeats, which detect a disconnected client
 _ENTRIES_PER_EVENT = 200  # entries in one event
 
 
@@ -29,8 +29,8 @@ class Site:
         self.lang = lang
         self.commands = commands
         self.watchers = 0
-        self.unwatched = asyncio.Event()
-        self.unwatched.set()
+        self.no_viewers = asyncio.Event()
+        self.no_viewers.set()
 
     async def respond(self, request: HttpRequest) -> Response | Stream:
         """Return the response to one request."""
@@ -93,7 +93,7 @@ class Site:
         version = -1
         waiting = ""
         self.watchers += 1
-        self.unwatched.clear()
+        self.no_viewers.clear()
         try:
             while True:
                 entries = feed.since(position) if boot == feed.boot else None
@@ -109,19 +109,19 @@ class Site:
                 if feed.waiting != waiting:
                     waiting = feed.waiting
                     yield _server_sent_event("waiting", waiting)
-                if feed.over:
+                if feed.has_ended:
                     yield _server_sent_event("over", "{}")
                     return
                 try:
-                    async with asyncio.timeout(BEAT_S):
+                    async with asyncio.timeout(HEARTBEAT_S):
                         version = await feed.changed(version)
                 except TimeoutError:
                     yield b":\n\n"
-                await asyncio.sleep(GATHER_S)
+                await asyncio.sleep(BATCH_WINDOW_S)
         finally:
             self.watchers -= 1
             if not self.watchers:
-                self.unwatched.set()
+                self.no_viewers.set()
 
 
 def _server_sent_event(name: str, data: str, id_: str = "") -> bytes:

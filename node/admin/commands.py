@@ -105,8 +105,8 @@ class Commands:
         primary = self.primary_names.get(name)
         if primary is None:
             return {"command": name, "error": f"Unknown command: {name}"}
-        answering = self.view.node.service.answering
-        if not answering and primary not in _ANSWERED_WHILE_LOOKING:
+        is_serving = self.view.node.service.answering
+        if not is_serving and primary not in _ANSWERED_WHILE_LOOKING:
             return {"command": name, "error": NOT_SERVING}
         try:
             document, error = self.by_name[name](query), None
@@ -162,11 +162,11 @@ class Commands:
 
     def _hash(self, _: Query) -> Document:
         """Return the history of tree digests, taken every 128 transactions."""
-        remembered = self.view.node.service.tree.digest.remembered
+        digest_history = self.view.node.service.tree.digest.history
         return {
             "digests": [
                 {"zxid": zxid, "digestVersion": DIGEST_VERSION, "digest": digest}
-                for zxid, digest in remembered
+                for zxid, digest in digest_history
             ]
         }
 
@@ -187,7 +187,7 @@ class Commands:
         view, service = self.view, self.view.node.service
         data_bytes, log_bytes = view.disk_bytes()
         # Sizes of answers are not kept: -1 is "none yet" in ZooKeeper.
-        sizes = {f"{which}_buffer_size": -1 for which in ("last", "min", "max")}
+        sizes = {f"{statistic}_buffer_size": -1 for statistic in ("last", "min", "max")}
         stats: Document = {
             "version": view.version(),
             "read_only": service.read_only,
@@ -217,8 +217,8 @@ class Commands:
         }
         if view.mode == "leader":
             stats["proposal_stats"] = {
-                f"{which}_buffer_size": size
-                for which, size in view.proposal_sizes().items()
+                f"{statistic}_buffer_size": size
+                for statistic, size in view.proposal_sizes().items()
             }
         return stats | {"node_count": len(service.tree.nodes)}
 
@@ -302,7 +302,7 @@ class Commands:
         if isinstance(role, Leader):
             links, learners = set(role.agreement.observers), role.learners
         elif isinstance(role, Learner):
-            links, learners = set(role.observers.informed), role.observers.handlers
+            links, learners = set(role.observers.recipients), role.observers.handlers
         else:
             return {"synced_observers": 0, "observers": []}
         observers = [

@@ -27,8 +27,10 @@ def session_name(session: int) -> str:
 
 def ephemerals(service: Service) -> dict[int, list[str]]:
     """Return the paths of the ephemeral nodes, by owning session."""
-    owned = service.tree.ephemerals
-    return {session: sorted(paths) for session, paths in owned.items() if paths}
+    paths_by_owner = service.tree.ephemerals
+    return {
+        session: sorted(paths) for session, paths in paths_by_owner.items() if paths
+    }
 
 
 def timeouts(service: Service) -> dict[int, int]:

@@ -33,7 +33,7 @@ COUNTERS = (
     "stale_sessions_expired",
     "unsuccessful_handshake",
 )
-_TOO_MANY = ("too-many-connections", "throttled")
+_LIMIT_REASONS = ("too-many-connections", "throttled")
 QUOTA_EXCEEDED = "quota_exceeded_error_per_namespace"
 SUMMARIES = (
     "election_time",
@@ -53,7 +53,7 @@ class Metrics(Measures):
 
     def __init__(self) -> None:
         super().__init__(COUNTERS, SUMMARIES)
-        self.keyed: dict[str, Counter[str]] = {QUOTA_EXCEEDED: Counter()}
+        self.keyed_counters: dict[str, Counter[str]] = {QUOTA_EXCEEDED: Counter()}
         self.fsync_times = self.summaries["fsynctime"]  # the disk's threads add to it
         self.batch_sizes = self.summaries["sync_processor_batch_size"]
         self.slow_syncs = 0  # beyond fsync.warningthresholdms
@@ -104,8 +104,8 @@ class Metrics(Measures):
                 self._unavailable_since_ms = now_ms
 
     def _serving_clients(self, event: on.ServingClients, now_ms: int) -> None:
-        leads = event.state == "LEADING"
-        if leads:
+        is_leader = event.state == "LEADING"
+        if is_leader:
             self.leading_since_ms = now_ms
         else:
             kind = "follower" if event.state == "FOLLOWING" else "observer"
@@ -114,7 +114,7 @@ class Metrics(Measures):
         if self._unavailable_since_ms is not None:
             took_ms = now_ms - self._unavailable_since_ms
             self.summaries["unavailable_time"].add(took_ms)
-            if leads:
+            if is_leader:
                 self.summaries["leader_unavailable_time"].add(took_ms)
             self._unavailable_since_ms = None
 
@@ -133,8 +133,8 @@ class Metrics(Measures):
             self.counters["learner_proposal_received_count"] += event.txns
 
     def _txns_committed(self, event: on.TxnsCommitted, _: int) -> None:
-        leads = self._state == "LEADING"
-        name = "commit_count" if leads else "learner_commit_received_count"
+        is_leader = self._state == "LEADING"
+        name = "commit_count" if is_leader else "learner_commit_received_count"
         self.counters[name] += event.txns
 
     def _slow_sync(self, _event: on.SlowSync, _: int) -> None:
@@ -147,7 +147,7 @@ class Metrics(Measures):
         self.counters["stale_sessions_expired"] += 1
 
     def _session_refused(self, event: on.SessionRefused, _: int) -> None:
-        self.counters["connection_rejected"] += event.why in _TOO_MANY
+        self.counters["connection_rejected"] += event.why in _LIMIT_REASONS
 
     def _requests_throttled(
         self, event: service_events.RequestsThrottled, _: int
@@ -156,7 +156,9 @@ class Metrics(Measures):
 
     def _quota_exceeded(self, event: service_events.QuotaExceeded, _: int) -> None:
         if event.hard:
-            self.keyed[QUOTA_EXCEEDED][top_namespace(event.path)] += event.writes
+            self.keyed_counters[QUOTA_EXCEEDED][top_namespace(event.path)] += (
+                event.writes
+            )
 
 
 def mntr_values(measures: Measures) -> dict[str, float]:
@@ -173,8 +175,8 @@ def mntr_values(measures: Measures) -> dict[str, float]:
         }
         if name in WITH_PERCENTILES:
             values |= {
-                f"{short}_{name}": int(summary.quantile(share))
-                for short, share in PERCENTILES.items()
+                f"{suffix}_{name}": int(summary.quantile(share))
+                for suffix, share in PERCENTILES.items()
             }
     return values
 
@@ -182,12 +184,12 @@ def mntr_values(measures: Measures) -> dict[str, float]:
 def exposition(
     numbers: Mapping[str, Any],
     keyed: Mapping[str, Mapping[str, int]],
-    counted: Iterable[Measures],
+    all_measures: Iterable[Measures],
 ) -> str:
     """Return all metrics in Prometheus's text format, version 0.0.4.
 
     `numbers` are the current gauges; text values (the version, the state) are
-    skipped. `keyed` holds the labelled metrics.
+    skipped. `keyed_counters` holds the labelled metrics.
     """
     lines = []
     for name, value in numbers.items():
@@ -199,7 +201,7 @@ def exposition(
         for key, value in values.items():
             label = key.replace("\\", "\\\\").replace('"', '\\"')
             lines.append(f'{name}{{key="{label}"}} {float(value)}')
-    for measures in counted:
+    for measures in all_measures:
         for name, count in measures.counters.items():
             lines += [f"# TYPE {name} counter", f"{name} {float(count)}"]
         for name, summary in measures.summaries.items():

@@ -1,6 +1,6 @@
 """A read-only view of a node, for the four-letter words and the AdminServer.
 
-Nothing here changes the node, which in production is `node.shell.server.ViewedNode`.
+Nothing here changes the node, which in production is `node.shell.server.Node`.
 """
 
 import os
@@ -43,7 +43,7 @@ class EventStreamInfo(Protocol):
     seq: int  # of the last event
 
 
-class ViewedNode(Protocol):
+class NodeInterface(Protocol):
     """The node interface that the admin `View` reads."""
 
     config: Config
@@ -99,7 +99,7 @@ class ViewedNode(Protocol):
 class View:
     """Computes a node's status and metrics."""
 
-    def __init__(self, node: ViewedNode) -> None:
+    def __init__(self, node: NodeInterface) -> None:
         """Store `node`; its state is read anew on every call."""
         self.node = node
         self.trace_mask = TRACE_MASK
@@ -148,7 +148,7 @@ class View:
         metrics: dict[str, Mapping[str, int]] = dict(
             per_namespace(self.node.service.tree)
         )
-        return metrics | self.node.metrics.keyed
+        return metrics | self.node.metrics.keyed_counters
 
     def gauges(self) -> dict[str, Any]:
         """Return the metrics that describe the current state, by name."""
@@ -185,10 +185,10 @@ class View:
             metrics["synced_non_voting_followers"] = 0
             metrics["pending_syncs"] = len(agreement.pending_syncs)
             metrics["leader_uptime"] = node.now_ms() - node.metrics.leading_since_ms
-            for which, size in self.proposal_sizes().items():
-                metrics[f"{which}_proposal_size"] = size
+            for statistic, size in self.proposal_sizes().items():
+                metrics[f"{statistic}_proposal_size"] = size
         elif isinstance(node.peer.role, Learner) and node.peer.role.observers.port:
-            metrics["synced_observers"] = len(node.peer.role.observers.informed)
+            metrics["synced_observers"] = len(node.peer.role.observers.recipients)
         return metrics
 
     def proposal_sizes(self) -> dict[str, int]:
@@ -256,7 +256,7 @@ class View:
         ahead_ms = node.wall_ms() - node.now_ms()
         return {
             ends_ms + ahead_ms: sessions
-            for ends_ms, sessions in node.tracker.ends().items()
+            for ends_ms, sessions in node.tracker.by_expiry_time().items()
         }
 
     def environment(self) -> dict[str, object]:

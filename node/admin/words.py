@@ -55,8 +55,8 @@ class FourLetterWords:
                 f"{word} is not executed because it is not in the whitelist.\n".encode()
             )
         if not self.view.node.service.answering and word not in ALWAYS_ANSWERED:
-            no_line_end = {"isro": b"null", "hash": NOT_SERVING.encode()}
-            return no_line_end.get(word, f"{NOT_SERVING}\n".encode())
+            bare_replies = {"isro": b"null", "hash": NOT_SERVING.encode()}
+            return bare_replies.get(word, f"{NOT_SERVING}\n".encode())
         if word == "stmk" and argument is not None:
             self.view.trace_mask = argument
         return self._answers[word]().encode()
@@ -75,10 +75,10 @@ class FourLetterWords:
         latency = service.latency
         average = f"{latency.average_ms():.4f}".rstrip("0")
         average += "0" if average.endswith(".") else ""
-        reads_only = ["READ-ONLY mode; serving only read-only clients"]
+        read_only_notice = ["READ-ONLY mode; serving only read-only clients"]
         lines = [
             f"Zookeeper version: {view.version()}",
-            *(reads_only if service.read_only else ()),
+            *(read_only_notice if service.read_only else ()),
             *clients,
             f"Latency min/avg/max: {latency.min_ms}/{average}/{latency.max_ms}",
             f"Received: {service.recved}",
@@ -142,8 +142,8 @@ class FourLetterWords:
         return f"{text}membership: \n{config.membership()}"
 
     def _hash(self) -> str:
-        remembered = self.view.node.service.tree.digest.remembered
-        return "".join(f"{zxid:x}: {digest}\n" for zxid, digest in remembered)
+        digest_history = self.view.node.service.tree.digest.history
+        return "".join(f"{zxid:x}: {digest}\n" for zxid, digest in digest_history)
 
     def _dirs(self) -> str:
         data_bytes, log_bytes = self.view.disk_bytes()
@@ -171,15 +171,15 @@ class FourLetterWords:
         This server closes a connection when its session ends, and not before.
         """
         service = self.view.node.service
-        owned = _with_session_names(holdings.ephemerals(service))
+        ephemerals = _with_session_names(holdings.ephemerals(service))
         connections = [
             f"\tip: /{conn.address} sessionId: {holdings.session_name(conn.session)}\n"
             for conn in service.connections
         ]
         return (
             f"SessionTracker dump:\n{self._session_sets()}"
-            f"ephemeral nodes dump:\nSessions with Ephemerals ({len(owned)}):\n"
-            f"{_indented(owned, colon=':', end='')}"
+            f"ephemeral nodes dump:\nSessions with Ephemerals ({len(ephemerals)}):\n"
+            f"{_indented(ephemerals, colon=':', end='')}"
             f"Connections dump:\nConnections Sets (0)/({len(connections)}):\n"
             f"{''.join(connections)}"
         )
@@ -207,8 +207,10 @@ class FourLetterWords:
         )
 
     def _wchp(self) -> str:
-        watched = holdings.sessions_by_path(self.view.node.service)
-        names = {p: [*map(holdings.session_name, w)] for p, w in watched.items()}
+        sessions_by_path = holdings.sessions_by_path(self.view.node.service)
+        names = {
+            p: [*map(holdings.session_name, w)] for p, w in sessions_by_path.items()
+        }
         return _indented(names)
 
     def _wchs(self) -> str:

@@ -48,7 +48,7 @@ class Agreement:
         """Recompute which learners get broadcasts, after one joins or leaves."""
         self.followers = self.observers = self.receiving_snap = ()
         for link, learner in self.learners.items():
-            if learner.stage not in FORWARDING:
+            if learner.stage not in FORWARDING_STAGES:
                 continue
             if learner.observer:
                 self.observers += (link,)
@@ -128,8 +128,8 @@ class Agreement:
             commits = packet_per_zxid(PacketType.COMMIT, batch)
             effects.append(do.Send(self.followers, [commits]))
             if self.observers:
-                informs = Batch(PacketType.INFORM, batch)
-                effects.append(do.Send(self.observers, [informs]))
+                inform_batch = Batch(PacketType.INFORM, batch)
+                effects.append(do.Send(self.observers, [inform_batch]))
             if self.receiving_snap:
                 effects.append(self._send_after_snap(batch))
             effects.append(do.Deliver(batch))
@@ -200,7 +200,7 @@ class Agreement:
         return acked_zxids
 
 
-FORWARDING = (Stage.SYNCHRONIZING, Stage.ACKED_NEWLEADER, Stage.BROADCASTING)
+FORWARDING_STAGES = (Stage.SYNCHRONIZING, Stage.ACKED_NEWLEADER, Stage.BROADCASTING)
 
 
 def _sync_answer(link: int) -> do.Effect:

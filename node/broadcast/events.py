@@ -24,7 +24,7 @@ class ListenFailed(NamedTuple):
     why: str
 
 
-class OracleSaid(NamedTuple):
+class OracleAnswered(NamedTuple):
     """The oracle of a two-server ensemble says whether we may continue alone."""
 
     alone: bool
@@ -108,7 +108,7 @@ class SyncRequested(NamedTuple):
 Event = (
     Listening
     | ListenFailed
-    | OracleSaid
+    | OracleAnswered
     | LinkUp
     | LinkDown
     | DialFailed

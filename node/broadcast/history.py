@@ -16,7 +16,7 @@ from typing import NamedTuple, TypeAlias
 from node.rules import Epochs
 from node.wire import limits
 
-WINDOW = 500  # zookeeper.commitLogCount
+COMMIT_LOG_COUNT = 500  # zookeeper.commitLogCount
 
 
 # A transaction in flight, or in the window: its zxid and its entry.  There are so many
@@ -51,7 +51,7 @@ class History:
         accepted_epoch: int = 0,
         current_epoch: int = 0,
         recent: Iterable[Proposal] = (),
-        window: int = WINDOW,
+        window: int = COMMIT_LOG_COUNT,
     ) -> None:
         """Initialize from the state that recovery read from disk."""
         self.last_zxid = last_zxid
@@ -84,11 +84,11 @@ class History:
         """Remove and return everything after `zxid`, which is being truncated."""
         last_zxid = self.last_zxid
         committed_zxid = self.committed_zxid
-        forgotten: deque[Proposal] = deque()
+        removed_proposals: deque[Proposal] = deque()
         while self.recent and last_in(self.recent) > zxid:
-            forgotten.appendleft(self.recent.pop())
+            removed_proposals.appendleft(self.recent.pop())
         self.last_zxid = self.committed_zxid = zxid
-        return Tail(last_zxid, committed_zxid, tuple(forgotten))
+        return Tail(last_zxid, committed_zxid, tuple(removed_proposals))
 
     def undo_cut(self, tail: Tail) -> None:
         """Undo `cut`: truncation failed, so the disk still holds everything."""

@@ -220,10 +220,12 @@ class Leader:
         would let a single packet from any peer end our leadership.
         """
         learner.stage = Stage.KNOWN
-        joined = LearnerJoined(learner.sid, learner.observer, learner.accepted_epoch)
+        join_event = LearnerJoined(
+            learner.sid, learner.observer, learner.accepted_epoch
+        )
         if not self.epoch:
-            return [note(joined), *self._propose_epoch()]
-        return [note(joined), leader_info_packet(learner.link, self.epoch)]
+            return [note(join_event), *self._propose_epoch()]
+        return [note(join_event), leader_info_packet(learner.link, self.epoch)]
 
     def _resolve_sid_claims(self) -> list[do.Effect]:
         """Decide which of two links with one sid to keep: the older, if alive.
@@ -238,33 +240,33 @@ class Leader:
             if learner.stage is Stage.CLAIMING
         ]
         for claim in claims:
-            older = same_sid_link(self.learners, claim, Stage.SYNCHRONIZING)
-            waited = self.half_ticks > claim.claimed_at + CLAIM_HALF_TICKS
-            if older is None:
+            older_link = same_sid_link(self.learners, claim, Stage.SYNCHRONIZING)
+            claim_expired = self.half_ticks > claim.claimed_at + CLAIM_HALF_TICKS
+            if older_link is None:
                 effects += self._send_epoch(claim)
-            elif older.last_packet_at > claim.claimed_at:
+            elif older_link.last_packet_at > claim.claimed_at:
                 effects += self._disconnect(claim, "sid-taken")
-            elif waited and older.stage is Stage.SYNCHRONIZING:
+            elif claim_expired and older_link.stage is Stage.SYNCHRONIZING:
                 effects += self._send_epoch(claim)
-            elif waited:
-                effects += self._disconnect(older, "replaced")
+            elif claim_expired:
+                effects += self._disconnect(older_link, "replaced")
         return effects
 
     def _propose_epoch(self) -> list[do.Effect]:
         """Once a quorum has reported, propose an epoch above all accepted ones."""
-        identified = [
+        known_learners = [
             learner
             for learner in self.learners.values()
             if learner.stage is not Stage.CONNECTED
         ]
         reported = {
             self.sid,
-            *(learner.sid for learner in identified if learner.votes(self.quorum)),
+            *(learner.sid for learner in known_learners if learner.votes(self.quorum)),
         }
         if not self.quorum.agrees(reported):
             return []
         epoch = rules.new_epoch(
-            self.history.epochs, [learner.accepted_epoch for learner in identified]
+            self.history.epochs, [learner.accepted_epoch for learner in known_learners]
         )
         if epoch > EPOCH_MAX:
             return self._step_down(NO_EPOCH_LEFT)
@@ -275,7 +277,10 @@ class Leader:
             note(EpochProposed(self.epoch, tuple(sorted(reported)), self.quorum.need)),
             note(EpochAccepted(self.epoch, self.sid, already=False)),
             SetTimer("init", self.limits.init_limit * self.limits.tick_ms),
-            *[leader_info_packet(learner.link, self.epoch) for learner in identified],
+            *[
+                leader_info_packet(learner.link, self.epoch)
+                for learner in known_learners
+            ],
             *self._start_synchronization(),
         ]
 
@@ -283,12 +288,14 @@ class Leader:
         """Handle ACKEPOCH: the learner accepts our epoch and reports its last zxid."""
         current_epoch = learner.epoch_acked(packet)
         # Both votes carry our id, so that only the histories are compared.
-        ours = rules.Vote(self.sid, self.history.last_zxid, self.history.current_epoch)
-        theirs = rules.Vote(self.sid, packet.zxid, current_epoch)
-        if self.phase is Phase.DISCOVERY and rules.vote_beats(theirs, ours):
+        our_vote = rules.Vote(
+            self.sid, self.history.last_zxid, self.history.current_epoch
+        )
+        their_vote = rules.Vote(self.sid, packet.zxid, current_epoch)
+        if self.phase is Phase.DISCOVERY and rules.vote_beats(their_vote, our_vote):
             raise ProtocolViolation(
-                f"Follower is ahead of the leader, leader summary: {ours.peer_epoch}"
-                f" (current epoch), {ours.zxid} (last zxid)"
+                f"Follower is ahead of the leader, leader summary:"
+                f" {our_vote.peer_epoch} (current epoch), {our_vote.zxid} (last zxid)"
             )
         effects = [note(EpochAcked(learner.sid, current_epoch, packet.zxid))]
         if self.phase is not Phase.DISCOVERY:
@@ -360,8 +367,10 @@ class Leader:
         learner.stage = Stage.ACKED_NEWLEADER
         learner.acked = max(learner.acked, learner.synced_to)
         effects = [note(NewLeaderAcked(learner.sid, self.epoch)), *commits]
-        while (older := same_sid_link(self.learners, learner, Stage.KNOWN)) is not None:
-            effects += self._disconnect(older, "replaced")  # one server, one vote
+        while (
+            older_link := same_sid_link(self.learners, learner, Stage.KNOWN)
+        ) is not None:
+            effects += self._disconnect(older_link, "replaced")  # one server, one vote
         if self.phase is Phase.BROADCAST:
             return effects + self._up_to_date(learner)
         return effects + self._establish()
@@ -373,10 +382,14 @@ class Leader:
             return []
         self.phase = Phase.BROADCAST
         quorum = self.quorum
-        have = tuple(sorted(sids & quorum.voters))
+        synced_voters = tuple(sorted(sids & quorum.voters))
         effects: list[do.Effect] = [
             StopTimer("init"),
-            note(LeaderEstablished(self.epoch, have, quorum.need, len(quorum.voters))),
+            note(
+                LeaderEstablished(
+                    self.epoch, synced_voters, quorum.need, len(quorum.voters)
+                )
+            ),
             note(PhaseChanged("LEADING", "broadcast", self.epoch)),
             *complete(self.membership),
             do.Serve("LEADING", self.epoch),
@@ -430,13 +443,13 @@ class Leader:
         if self.half_ticks % 2:
             return effects
         self.zxids_at_ticks.append(self.agreement.last_zxid)
-        overdue = (
+        overdue_zxid = (
             self.zxids_at_ticks[0]
             if len(self.zxids_at_ticks) == self.zxids_at_ticks.maxlen
             else -1
         )
         since = self.tick - self.limits.sync_limit
-        for learner in timed_out(self.learners, self.tick, overdue, since):
+        for learner in timed_out(self.learners, self.tick, overdue_zxid, since):
             effects += self._disconnect(learner, "silent")
         if self.phase is Phase.BROADCAST and not self.quorum.agrees(
             self._synced_sids()
@@ -465,7 +478,7 @@ class Leader:
             self.learners, learner, Stage.KNOWN
         ):
             return refused(learner, "quorum", why)
-        have = {
+        remaining_sids = {
             self.sid,
             *(
                 learner.sid
@@ -473,7 +486,7 @@ class Leader:
                 if not learner.observer
             ),
         }
-        return [note(lost(learner, why, have, self.quorum))]
+        return [note(lost(learner, why, remaining_sids, self.quorum))]
 
     def _step_down(self, why: str) -> list[do.Effect]:
         alive = self.quorum.voters & self._synced_sids()

@@ -19,7 +19,7 @@ from node.broadcast import events as on
 from node.broadcast.batches import check_order, packet_per_zxid, take_committed
 from node.broadcast.effects import UPSTREAM
 from node.broadcast.history import History, Proposal, Tail, last_in
-from node.broadcast.learner_config import LearnerConfig, designation
+from node.broadcast.learner_config import LearnerConfig, read_designation
 from node.broadcast.limits import Limits
 from node.broadcast.observer_master import ObserverMaster
 from node.broadcast.phase import Phase
@@ -203,17 +203,17 @@ class Learner:
             raise ProtocolViolation(
                 f"Leaders epoch, {epoch} is less than accepted epoch, {accepted}"
             )
-        already = epoch == accepted
+        already_accepted = epoch == accepted
         self.epoch = self.history.accepted_epoch = epoch
         self.phase = Phase.SYNCHRONIZATION
-        current = -1 if already else self.history.current_epoch
+        current = -1 if already_accepted else self.history.current_epoch
         last_zxid = 0 if self.history.needs_tree else self.history.last_zxid
         answer = Batch.of(
             PacketType.ACKEPOCH, last_zxid, current.to_bytes(4, "big", signed=True)
         )
         return [
-            *([] if already else [do.SaveEpoch("acceptedEpoch", epoch)]),
-            note(EpochAccepted(epoch, self.leader, already)),
+            *([] if already_accepted else [do.SaveEpoch("acceptedEpoch", epoch)]),
+            note(EpochAccepted(epoch, self.leader, already_accepted)),
             self._send(answer),
             note(PhaseChanged(self.state, "synchronization", epoch)),
         ]
@@ -380,21 +380,21 @@ class Learner:
 
     def _activate(self, packet: Batch) -> list[do.Effect]:
         """Handle a committed reconfig, which may designate another leader."""
-        leader, _ = designation(packet)
+        leader, _ = read_designation(packet)
         proposals = take_committed(self.pending, packet.pairs)
         self.history.committed(proposals)
-        informs = self.observers.activate(proposals[0], leader)
-        effects = [do.Deliver(proposals), *informs]
+        inform_effects = self.observers.activate(proposals[0], leader)
+        effects = [do.Deliver(proposals), *inform_effects]
         _, entry = proposals[0]
         return self.config.activate(entry, leader, effects)
 
     def _inform_and_activate(self, packet: Batch) -> list[do.Effect]:
         """Handle INFORMANDACTIVATE: a reconfig's proposal and commit in one packet."""
-        leader, entry = designation(packet)
-        informed = self._inform([(packet.zxid, entry)])
+        leader, entry = read_designation(packet)
+        inform_effects = self._inform([(packet.zxid, entry)])
         if not self.accepted:
-            return informed  # NEWLEADER will bring the configuration
-        return self.config.activate(entry, leader, informed)
+            return inform_effects  # NEWLEADER will bring the configuration
+        return self.config.activate(entry, leader, inform_effects)
 
     def _check_order(self, proposals: Sequence[Proposal]) -> int:
         """Check that proposals continue our log; return the last one's zxid."""
@@ -408,13 +408,13 @@ class Learner:
         """Handle broadcast-phase packets other than proposals and commits."""
         match batch.type:
             case PacketType.PING:
-                return self._pinged(batch)
+                return self._on_ping(batch)
             case PacketType.INFORM if self.observer:
                 return self._inform(batch.pairs)
             case PacketType.INFORMANDACTIVATE if self.observer:
                 return self._inform_and_activate(batch)
             case PacketType.REVALIDATE:
-                return self._revalidated(batch)
+                return self._on_revalidated(batch)
             case PacketType.SYNC:
                 return [do.SyncDone() for _ in batch.pairs]
             case PacketType.PROPOSAL | PacketType.COMMIT | PacketType.COMMITANDACTIVATE:
@@ -422,7 +422,7 @@ class Learner:
             case _:
                 raise ProtocolViolation(f"packet type {batch.type} in broadcast")
 
-    def _pinged(self, batch: Batch) -> list[do.Effect]:
+    def _on_ping(self, batch: Batch) -> list[do.Effect]:
         """Answer the last PING; a PING with data lists sessions that have moved."""
         effects: list[do.Effect] = []
         for _, data in batch.pairs:
@@ -433,7 +433,7 @@ class Learner:
             effects.append(do.Pong(pings[-1]))
         return effects
 
-    def _revalidated(self, batch: Batch) -> list[do.Effect]:
+    def _on_revalidated(self, batch: Batch) -> list[do.Effect]:
         """Pass on the leader's answers about sessions that want to resume.
 
         The leader cannot see a move between us and our observers, so we announce it.
@@ -442,7 +442,7 @@ class Learner:
         effects: list[do.Effect] = []
         for _, data in batch.pairs:
             session, alive = unpack_revalidation(data)
-            if alive and self.observers.informed:
+            if alive and self.observers.recipients:
                 effects += self._sessions_moved([session])
             effects.append(do.Revalidated(session, alive))
         return effects
@@ -450,8 +450,8 @@ class Learner:
     def _sessions_moved(self, sessions: list[int]) -> list[do.Effect]:
         """Close the old connections of sessions, here and at our observers."""
         effects: list[do.Effect] = [do.SessionsMoved(sessions)]
-        if self.observers.informed:
-            effects.append(do.Send(self.observers.informed, [moved_notice(sessions)]))
+        if self.observers.recipients:
+            effects.append(do.Send(self.observers.recipients, [moved_notice(sessions)]))
         return effects
 
     # --- liveness -----------------------------------------------------------------

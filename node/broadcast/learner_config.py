@@ -81,7 +81,7 @@ class LearnerConfig:
         return self.observer != (self.membership.me in config.observers)
 
 
-def designation(packet: Batch) -> tuple[int, bytes]:
+def read_designation(packet: Batch) -> tuple[int, bytes]:
     """Return the leader that a reconfig designates, and the remaining bytes."""
     data = packet.data or b""
     if len(data) < DESIGNATION_BYTES:

@@ -170,8 +170,8 @@ def same_sid_link(
 ) -> LearnerHandler | None:
     """Return another link with the same sid that has reached at least this stage."""
     for other in learners.values():
-        same = other.sid == learner.sid and other is not learner
-        if same and other.stage >= reached:
+        has_same_sid = other.sid == learner.sid and other is not learner
+        if has_same_sid and other.stage >= reached:
             return other
     return None
 
@@ -187,14 +187,14 @@ def successor(learners: dict[int, LearnerHandler], quorum: Majority) -> int:
 
 
 def lost(
-    learner: LearnerHandler, why: str, have: set[int], quorum: Majority
+    learner: LearnerHandler, why: str, remaining_sids: set[int], quorum: Majority
 ) -> LearnerLost:
     """Return the event that reports a lost learner and the remaining sids."""
     return LearnerLost(
         learner.sid,
         learner.observer,
         why,
-        len(have & quorum.voters),
+        len(remaining_sids & quorum.voters),
         quorum.need,
         len(quorum.voters),
     )
@@ -208,12 +208,12 @@ def refused(learner: LearnerHandler, port_of: str, why: str) -> list[do.Effect]:
 
 
 def timed_out(
-    learners: dict[int, LearnerHandler], tick: int, overdue: int, since: int
+    learners: dict[int, LearnerHandler], tick: int, overdue_zxid: int, since: int
 ) -> list[LearnerHandler]:
-    """Return learners that have timed out or not acked the `overdue` zxid.
+    """Return learners that have timed out or not acked the `overdue_zxid` zxid.
 
-    `overdue` was proposed at tick `since`.  A learner that got UPTODATE after that is
-    spared: proposals queue up during a long SNAP and take a while to log.
+    `overdue_zxid` was proposed at tick `since`.  A learner that got UPTODATE after that
+    is spared: proposals queue up during a long SNAP and take a while to log.
     """
     return [
         learner
@@ -222,7 +222,7 @@ def timed_out(
         or (
             learner.stage is Stage.BROADCASTING
             and not learner.observer
-            and learner.acked < overdue
+            and learner.acked < overdue_zxid
             and learner.up_to_date_at < since
         )
     ]

@@ -38,7 +38,7 @@ from node.zxid import counter_of, epoch_of, make_zxid
 
 # Packets to forward to the leader.  They are parsed first, so a malformed one closes
 # the observer's link rather than our link to the leader.
-_RELAYED: Mapping[int, Callable[[bytes | None], Any]] = {
+_RELAYED_PACKETS: Mapping[int, Callable[[bytes | None], Any]] = {
     PacketType.PING: unpack_touches,
     PacketType.REVALIDATE: unpack_touches,
     PacketType.REQUEST: unpack_request,
@@ -58,7 +58,7 @@ class ObserverMaster:
         self.epoch = 0  # the epoch we follow in, once known
         self.port = False  # whether observers may connect
         self.handlers: dict[int, LearnerHandler] = {}  # by link
-        self.informed: tuple[int, ...] = ()  # links that get an INFORM per commit
+        self.recipients: tuple[int, ...] = ()  # links that get an INFORM per commit
         self.half_ticks = 0
 
     def serve(self, epoch: int) -> list[do.Effect]:
@@ -93,9 +93,9 @@ class ObserverMaster:
         if not self.handlers:
             return []
         effects: list[do.Effect] = []
-        if self.informed:
+        if self.recipients:
             effects.append(
-                do.Send(self.informed, [Batch(PacketType.INFORM, proposals)])
+                do.Send(self.recipients, [Batch(PacketType.INFORM, proposals)])
             )
         for observer in list(self.handlers.values()):
             if observer.stage is Stage.EPOCH_ACKED:
@@ -105,7 +105,7 @@ class ObserverMaster:
     def activate(self, proposal: Proposal, leader: int) -> list[do.Effect]:
         """Tell the observers about a committed reconfig and the next leader."""
         inform = inform_and_activate(proposal, leader)
-        return [do.Send(self.informed, [inform])] if self.informed else []
+        return [do.Send(self.recipients, [inform])] if self.recipients else []
 
     def half_tick(self) -> list[do.Effect]:
         """Ping the observers, and disconnect those that have timed out."""
@@ -130,9 +130,9 @@ class ObserverMaster:
         match observer.stage, batch.type:
             case Stage.BROADCASTING, PacketType.ACK:
                 return []  # it answers UPTODATE; its acks never count
-            case Stage.BROADCASTING, kind if kind in _RELAYED:
+            case Stage.BROADCASTING, kind if kind in _RELAYED_PACKETS:
                 for _, data in batch.pairs:
-                    _RELAYED[kind](data)
+                    _RELAYED_PACKETS[kind](data)
                 return [do.Relay(observer.link, batch)]
             case Stage.CONNECTED, PacketType.OBSERVERINFO:
                 return self._on_learner_info(observer, batch)
@@ -155,8 +155,8 @@ class ObserverMaster:
             observer, packet, self.membership, self.history.accepted_epoch
         )
         observer.stage = Stage.KNOWN
-        joined = LearnerJoined(observer.sid, True, observer.accepted_epoch)  # noqa: FBT003
-        return [note(joined), leader_info_packet(observer.link, self.epoch)]
+        join_event = LearnerJoined(observer.sid, True, observer.accepted_epoch)  # noqa: FBT003
+        return [note(join_event), leader_info_packet(observer.link, self.epoch)]
 
     def _synchronize(self, observer: LearnerHandler) -> list[do.Effect]:
         """Send an observer every committed transaction that it lacks.
@@ -188,7 +188,7 @@ class ObserverMaster:
         ]
 
     def _update_recipients(self) -> None:
-        self.informed = tuple(
+        self.recipients = tuple(
             link
             for link, observer in self.handlers.items()
             if observer.stage in (Stage.SYNCHRONIZING, Stage.BROADCASTING)

@@ -58,8 +58,8 @@ def version_config(membership: Membership, epoch: int) -> list[do.Effect]:
     """
     if not membership.dynamic or membership.last_seen.version:
         return []
-    dated = membership.committed.with_version(make_zxid(epoch, 0))
-    return reconfigured(membership, dated, committed=False)
+    versioned_config = membership.committed.with_version(make_zxid(epoch, 0))
+    return reconfigured(membership, versioned_config, committed=False)
 
 
 def complete(membership: Membership) -> list[do.Effect]:

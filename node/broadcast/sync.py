@@ -104,8 +104,8 @@ def request_log_read(
     on our own disk.
     """
     reached = last_in(learner.from_log) if learner.from_log else learner.last_zxid
-    behind = counter_of(reached) and reached < history.window[0]
-    if history.sends_tree or not behind or learner.log_reads == LOG_READS_MAX:
+    is_before_window = counter_of(reached) and reached < history.window[0]
+    if history.sends_tree or not is_before_window or learner.log_reads == LOG_READS_MAX:
         return []
     learner.log_reads += 1
     newest = min(history.committed_zxid, durable)
@@ -121,17 +121,21 @@ def log_read(learner: LearnerHandler, txns: Sequence[Proposal]) -> LearnerHandle
 
 
 def plan_sync(
-    learner_last: int, history: History, older: Sequence[Proposal] = ()
+    learner_last: int, history: History, older_proposals: Sequence[Proposal] = ()
 ) -> Plan:
     """Plan how a learner whose log ends with `learner_last` gets our history.
 
-    `older` are transactions from our log, the learner's last one first.
+    `older_proposals` are transactions from our log, the learner's last one first.
     """
     oldest, newest = history.window
     if history.sends_tree:
         return Plan("SNAP", "forced")
-    from_log = bool(older) and last_in(older) >= oldest
-    known = [*older, *history.after(last_in(older))] if from_log else history.recent
+    from_log = bool(older_proposals) and last_in(older_proposals) >= oldest
+    known = (
+        [*older_proposals, *history.after(last_in(older_proposals))]
+        if from_log
+        else history.recent
+    )
     zxids = [zxid for zxid, _ in known]
     if newest not in zxids:
         zxids.append(newest)  # the last zxid of a snapshot
@@ -141,8 +145,8 @@ def plan_sync(
     else:
         mode = rules.sync_mode(learner_last, zxids)
     if mode == "SNAP":
-        too_far = learner_last < oldest
-        return Plan("SNAP", "too-far-behind" if too_far else "other-epoch")
+        too_far_behind = learner_last < oldest
+        return Plan("SNAP", "too-far-behind" if too_far_behind else "other-epoch")
     missing = tuple(txn for txn in known if txn[0] > learner_last)
     if mode == "TRUNC":
         shared = max((zxid for zxid in zxids if zxid < learner_last), default=0)

@@ -25,9 +25,9 @@ from node.wire.client import (
 )
 from node.wire.jute import MalformedRecord, read
 
-_CREATIONS = (Op.CREATE, Op.CREATE2, Op.CREATE_CONTAINER, Op.CREATE_TTL)
+_CREATE_OPS = (Op.CREATE, Op.CREATE2, Op.CREATE_CONTAINER, Op.CREATE_TTL)
 _OPERATIONS = {
-    **dict.fromkeys(_CREATIONS, ("create", CreateRequest)),
+    **dict.fromkeys(_CREATE_OPS, ("create", CreateRequest)),
     Op.DELETE: ("delete", DeleteRequest),
     Op.SET_DATA: ("setData", SetDataRequest),
     Op.SET_ACL: ("setAcl", SetACLRequest),
@@ -41,7 +41,7 @@ _MODES = (
     "persistent_with_ttl",
     "persistent_sequential_with_ttl",
 )
-_LETTERS = (
+_PERMISSION_LETTERS = (
     (Perm.CREATE, "c"),
     (Perm.DELETE, "d"),
     (Perm.READ, "r"),
@@ -113,7 +113,9 @@ def _users(ids: Iterable[Id]) -> Iterator[str]:
 
 
 def _entry(entry: RequestedACL | ACL) -> str:
-    perms = "".join(letter for perm, letter in _LETTERS if entry.perms & perm)
+    perms = "".join(
+        letter for perm, letter in _PERMISSION_LETTERS if entry.perms & perm
+    )
     name = entry.id.id
     if entry.id.scheme in ("digest", "auth") and name and ":" in name:
         name = name.partition(":")[0] + ":x"  # a password or its hash, as getACL masks

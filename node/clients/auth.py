@@ -56,7 +56,7 @@ def authenticate(
     return scheme == "ip"
 
 
-def certify(conn: Connection, name: str, settings: AuthSettings) -> None:
+def add_certificate_id(conn: Connection, name: str, settings: AuthSettings) -> None:
     """Add the client certificate's subject (RFC 2253) as an identity."""
     if name and name == settings.super_subject:
         add(conn, Id("super", name))

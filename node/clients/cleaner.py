@@ -47,8 +47,8 @@ class Cleaner:
             self._allowance = MINUTE_MS  # allow one deletion immediately
         else:
             saved = min(self._allowance, MINUTE_MS)  # cap it, to avoid a burst later
-            earned = (now_ms - self._last_run_ms) * self.limits.per_minute
-            self._allowance = saved + earned
+            new_allowance = (now_ms - self._last_run_ms) * self.limits.per_minute
+            self._allowance = saved + new_allowance
         self._last_run_ms = now_ms
         return self._scan(wall_ms)
 

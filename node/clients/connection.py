@@ -98,6 +98,7 @@ class Connection:
     __slots__ = (
         "address",
         "argument",
+        "bytes_needed",
         "closing",
         "command",
         "established_ms",
@@ -111,7 +112,6 @@ class Connection:
         "last_zxid",
         "latency",
         "login",
-        "needed",
         "out",
         "paused",
         "pending",
@@ -156,7 +156,7 @@ class Connection:
         # Bytes of a frame that is not complete: kept in pieces until it is.
         self.waiting: list[bytes] = []
         self.waiting_bytes = 0
-        self.needed = 0
+        self.bytes_needed = 0
         # What cons and stat show.
         self.established_ms = now_ms
         self.latency = Latency()

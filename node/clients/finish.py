@@ -13,7 +13,7 @@ from node.clients.connection import OPEN, PENDING_MAX, Connection, Pending
 from node.clients.handshake import Handshaker
 from node.clients.multi import requested_types
 from node.clients.reads import event_frame
-from node.clients.state import COMMITTED, ClientState
+from node.clients.state import TXN_OPS, ClientState
 from node.events import SessionClosed
 from node.service_events import SessionUpgraded
 from node.tree.apply import Applied, apply, reply_body
@@ -37,9 +37,9 @@ _SHOWN_TYPES = {Op.CREATE_CONTAINER: Op.CREATE2, Op.CREATE_TTL: Op.CREATE2}
 
 _SESSION_TYPES = frozenset((Op.CREATE_SESSION, Op.CLOSE_SESSION))
 # The writes whose body begins with a path.
-_WITH_PATH = COMMITTED - _SESSION_TYPES - {Op.MULTI, Op.RECONFIG}
+_WITH_PATH = TXN_OPS - _SESSION_TYPES - {Op.MULTI, Op.RECONFIG}
 
-_WATCHED = {
+_WATCH_METRICS = {
     EventType.NODE_CREATED: "node_created_watch_count",
     EventType.NODE_DELETED: "node_deleted_watch_count",
     EventType.NODE_DATA_CHANGED: "node_changed_watch_count",
@@ -113,13 +113,13 @@ class FinalProcessor:
         self.state.replied(conn, write_reply(request, applied), applied.zxid, took_ms)
         if self.state.settings.audit_user:
             self.state.notes.extend(audit_events(conn, request, applied))
-        if conn.pending and (conn.paused or conn.pending[0].op not in COMMITTED):
+        if conn.pending and (conn.paused or conn.pending[0].op not in TXN_OPS):
             self._drain(conn, now_ms)
 
     def _drain(self, conn: Connection, now_ms: int) -> None:
         """Answer the reads queued ahead of the connection's next write."""
         pending = conn.pending
-        while pending and not conn.closing and pending[0].op not in COMMITTED:
+        while pending and not conn.closing and pending[0].op not in TXN_OPS:
             if pending[0].op == Op.SYNC:
                 if not conn.syncs_done:
                     break
@@ -153,7 +153,7 @@ class FinalProcessor:
         for event_type, path, acl in applied.triggers:
             watchers = state.watches.fire(event_type, path)
             if watchers:
-                state.measures.summaries[_WATCHED[event_type]].add(len(watchers))
+                state.measures.summaries[_WATCH_METRICS[event_type]].add(len(watchers))
             frame = event_frame(event_type, path, applied.zxid) if watchers else b""
             for conn in watchers:
                 allowed = state.tree.acls.allows(acl, Perm.READ, conn.ids)
@@ -189,7 +189,7 @@ def _is_result_of(request: Pending, applied: Applied) -> bool:
     can tell them apart.
     """
     xid, op, body, _ = request
-    if xid != applied.cxid or op not in COMMITTED:
+    if xid != applied.cxid or op not in TXN_OPS:
         return False
     if applied.type != op:
         return applied.type == Op.ERROR
@@ -224,11 +224,11 @@ def _results(results: list[Applied], request: bytes) -> bytes:
     """
     if any(result.type == Op.ERROR for result in results):
         return b"".join([*(multi_error(result.err) for result in results), MULTI_END])
-    creates = any(result.type == Op.CREATE for result in results)
-    requested = requested_types(request) if creates else []
+    has_create = any(result.type == Op.CREATE for result in results)
+    requested = requested_types(request) if has_create else []
     parts = []
-    for result, wanted in zip_longest(results, requested[: len(results)]):
-        if result.type == Op.CREATE and wanted == Op.CREATE2:
+    for result, requested_type in zip_longest(results, requested[: len(results)]):
+        if result.type == Op.CREATE and requested_type == Op.CREATE2:
             parts.append(multi_result(Op.CREATE2, result.body + result.stat))
         else:
             shown = _SHOWN_TYPES.get(result.type, result.type)

@@ -91,7 +91,7 @@ class Handshaker:
         """Send the ConnectResponse once a client's session is open."""
         conn.state = OPEN
         conn.paused = False
-        conn.needed = 0  # requests that arrived early may be served
+        conn.bytes_needed = 0  # requests that arrived early may be served
         conn.last_op = Op.CREATE_SESSION
         self.state.put(conn, connect_response(conn, read_only=self.state.read_only))
         self.state.touched[conn.session] = conn.timeout_ms
@@ -109,9 +109,9 @@ class Handshaker:
         state.recved += 1
         state.measures.counters["connection_request_count"] += 1
         conn.sends_read_only_flag = request.read_only is not None
-        renews = request.session != 0
+        is_renewal = request.session != 0
         local = settings.local_sessions
-        if not self._bucket.take(now_ms, renews=renews, local=local):
+        if not self._bucket.take(now_ms, is_renewal=is_renewal, local=local):
             self._refuse(conn, request.session, "throttled")
             return
         if state.read_only and not request.read_only:

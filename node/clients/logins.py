@@ -36,8 +36,8 @@ class Logins:
 
     def reject_unauthenticated(self, conn: Connection, request: Pending) -> None:
         """Reply that a login is required, and close the connection."""
-        wanted = ",".join(sorted(self.settings.enforced))
-        self._note_refused(conn, wanted, "", "not-logged-in")
+        required_schemes = ",".join(sorted(self.settings.enforced))
+        self._note_refused(conn, required_schemes, "", "not-logged-in")
         self.state.put(conn, reply(request.xid, 0, Err.LOGIN_REQUIRED))
         self.state.close(conn)
 
@@ -110,12 +110,12 @@ class Logins:
     ) -> None:
         self._note_refused(conn, "sasl", refused.user, refused.why)
         required = "sasl" in self.settings.enforced
-        nothing = buffer_bytes(None)
+        empty_token = buffer_bytes(None)
         if self.settings.allow_failed_sasl and not required:
-            self.state.put(conn, reply(request.xid, 0, Err.OK, nothing))
+            self.state.put(conn, reply(request.xid, 0, Err.OK, empty_token))
             return
         err = Err.LOGIN_REQUIRED if required else Err.AUTH_FAILED
-        self.state.put(conn, reply(request.xid, 0, err, nothing))
+        self.state.put(conn, reply(request.xid, 0, err, empty_token))
         self.state.close(conn)
 
     def _note_refused(self, conn: Connection, scheme: str, user: str, why: str) -> None:

@@ -18,7 +18,7 @@ EPHEMERAL_FLAGS = (1, 3)
 CONTAINER_FLAG = 4
 TTL_FLAGS = (5, 6)
 
-_MEMBERS: dict[int, type[tuple[object, ...]]] = {
+_REQUEST_TYPES: dict[int, type[tuple[object, ...]]] = {
     Op.CREATE: CreateRequest,
     Op.CREATE2: CreateRequest,
     Op.CREATE_CONTAINER: CreateRequest,
@@ -50,7 +50,7 @@ def _parse(body: bytes) -> Iterator[tuple[int, int, bytes]]:
         at += MULTI_HEADER.size
         if done:
             return
-        record = _MEMBERS.get(requested)
+        record = _REQUEST_TYPES.get(requested)
         if record is None:
             raise MalformedRecord(f"multi with an operation of type {requested}")
         operation, end = read(record, body, at)

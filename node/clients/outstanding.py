@@ -89,7 +89,7 @@ class OutstandingChanges:
     def create(self, path: str, zxid: int, owner: int, acl: bytes, size: int) -> int:
         """Add a pending node; return the parent's total count of created children."""
         parent = self.edit(parent_of(path), zxid)
-        parent.cversion = wrapped(parent.cversion + 1)
+        parent.cversion = wrap_int32(parent.cversion + 1)
         parent.child_count += 1
         change = Change(zxid, owner, self.number(acl))
         change.size = size
@@ -154,6 +154,6 @@ def data_bytes(known: Change | Znode) -> int:
     return known.size if isinstance(known, Change) else len(known.data or b"")
 
 
-def wrapped(number: int) -> int:
+def wrap_int32(number: int) -> int:
     """Wrap an incremented number around to fit a signed 32-bit integer."""
     return number if number != 0x80000000 else -number

@@ -9,7 +9,7 @@ import re
 # Control characters, surrogates with the private area, and the specials at the end of
 # the plane; Java counts in UTF-16 units, so characters beyond it are pairs of
 # surrogates and are rejected as well.
-_FORBIDDEN = re.compile(
+_FORBIDDEN_IN_PATH = re.compile(
     "[\x00-\x1f\x7f-\x9f\ud800-\uf8ff\ufff0-\uffff\U00010000-\U0010ffff]"
 )
 
@@ -20,7 +20,7 @@ def is_valid(path: str) -> bool:
         return True
     if path[:1] != "/" or path[-1] == "/":
         return False
-    if not (path.isascii() and path.isprintable()) and _FORBIDDEN.search(path):
+    if not (path.isascii() and path.isprintable()) and _FORBIDDEN_IN_PATH.search(path):
         return False
     # Most paths can skip the check of each part.
     if "//" not in path and "/." not in path:

@@ -18,7 +18,7 @@ from node.clients.outstanding import (
     OutstandingChanges,
     child_count,
     data_bytes,
-    wrapped,
+    wrap_int32,
 )
 from node.clients.paths import is_valid
 from node.clients.reconfig import Reconfig, requested_config
@@ -61,9 +61,9 @@ from node.wire.jute import (
 from node.wire.txn import HEADER, pack_close_session
 
 SEQUENTIAL_FLAGS = (2, 3, 6)
-HEAD_AND_TAIL = 100  # the most bytes that we add around what a client sent
+TXN_OVERHEAD_BYTES = 100  # the most bytes that we add around what a client sent
 
-_int, _long = INT.unpack_from, LONG.unpack_from
+_unpack_int, _unpack_long = INT.unpack_from, LONG.unpack_from
 Outcome = tuple[int, bytes]  # type of the transaction, its record
 
 
@@ -131,7 +131,7 @@ class Preparer:
         """Drop the changes up to `zxid`, which have been applied to the tree."""
         self._outstanding.committed(zxid)
 
-    def changing(self) -> KeysView[str]:
+    def pending_paths(self) -> KeysView[str]:
         """Return the paths of all nodes with a change in flight."""
         return self._outstanding.paths()
 
@@ -160,21 +160,21 @@ class Preparer:
         # The most common write.  Its transaction is the request's own bytes with the
         # version replaced, so only the necessary fields are decoded.
         body = request.body
-        (length,) = _int(body)
+        (length,) = _unpack_int(body)
         if length == -1:
             read(SetDataRequest, body, 0)
             self._check_session()
             raise Refused(Err.BAD_ARGUMENTS)  # setData without a path
-        (size,) = _int(body, 4 + length) if length >= 0 else (-2,)
+        (size,) = _unpack_int(body, 4 + length) if length >= 0 else (-2,)
         if size < -1:
             raise MalformedRecord("setData")
         if size == -1:  # null
             size = 0
         end = 8 + length + size
-        (expected,) = _int(body, end)
+        (expected,) = _unpack_int(body, end)
         path = body[4 : 4 + length].decode("utf-8", "replace")
         self._check_session()
-        known = self._accessible(path, Perm.WRITE, request)
+        known = self._accessible_node(path, Perm.WRITE, request)
         if self.enforce_quota:
             self._check_quota(path, 0, size - data_bytes(known))
         change = self._outstanding.edit(path, zxid)
@@ -188,9 +188,9 @@ class Preparer:
         data, at = read_buffer(body, data_at)
         size = len(data or b"")
         acl_end = skip_acl(body, at)
-        (flags,) = _int(body, acl_end)
+        (flags,) = _unpack_int(body, acl_end)
         with_ttl = request.op == Op.CREATE_TTL
-        ttl_ms = _long(body, acl_end + INT.size)[0] if with_ttl else -1
+        ttl_ms = _unpack_long(body, acl_end + INT.size)[0] if with_ttl else -1
         if flags or with_ttl:
             self._check_mode(flags, ttl_ms, with_ttl=with_ttl)
         ephemeral = flags in EPHEMERAL_FLAGS
@@ -204,10 +204,10 @@ class Preparer:
             raise Refused(Err.BAD_ARGUMENTS)
         acl = self._normalized_acl(body[at:acl_end], request)
         parent = self._parent(path, Perm.CREATE, request)
-        named = body[:data_at]
+        path_field = body[:data_at]
         if flags in SEQUENTIAL_FLAGS:
             path += f"{parent.cversion:010d}"
-            named = ustring_bytes(path)
+            path_field = ustring_bytes(path)
         self._check_new(path, parent)
         if self.enforce_quota:
             self._check_quota(path, 1, size)
@@ -217,7 +217,7 @@ class Preparer:
         elif with_ttl:
             owner = TTL_MARK + ttl_ms
         cversion = INT.pack(self._outstanding.create(path, zxid, owner, acl, size))
-        record = named + body[data_at:at] + acl
+        record = path_field + body[data_at:at] + acl
         if with_ttl:
             return request.op, record + cversion + LONG.pack(ttl_ms)
         if request.op != Op.CREATE_CONTAINER:
@@ -257,7 +257,7 @@ class Preparer:
         path = read_ustring(request.body, 0)[0] or ""
         known = self._outstanding.at(path)
         if known is None or not path:
-            raise _missing(path)
+            raise _no_node_error(path)
         if child_count(known):
             raise Refused(Err.NOT_EMPTY)
         if not known.owner or is_session(known.owner):
@@ -272,7 +272,7 @@ class Preparer:
         if not is_valid(path):
             raise Refused(Err.BAD_ARGUMENTS)
         acl = self._normalized_acl(pack(RequestedAclList(parsed.acl)), request)
-        known = self._accessible(path, Perm.ADMIN, request)
+        known = self._accessible_node(path, Perm.ADMIN, request)
         version = _next_version(known.aversion, parsed.version)
         change = self._outstanding.edit(path, zxid)
         change.aversion = version
@@ -283,7 +283,7 @@ class Preparer:
         parsed = read(CheckVersionRequest, request.body, 0)[0]
         self._check_session()
         path = parsed.path or ""
-        known = self._accessible(path, Perm.READ, request)
+        known = self._accessible_node(path, Perm.READ, request)
         version = _next_version(known.version, parsed.version)
         return Op.CHECK, ustring_bytes(path) + INT.pack(version)
 
@@ -316,7 +316,7 @@ class Preparer:
         return Op.MULTI, INT.pack(len(txns)) + b"".join(txns)
 
     def _create_session(self, request: Request, _zxid: int) -> Outcome:
-        (timeout_ms,) = _int(request.body)
+        (timeout_ms,) = _unpack_int(request.body)
         if self.tracker is not None:
             self.tracker.add(request.session, timeout_ms)
             self.tracker.set_owner(request.session, request.owner)
@@ -341,7 +341,7 @@ class Preparer:
         ensemble = requested_config(reconfig, request.body, zxid)
         if isinstance(ensemble, int):
             raise Refused(ensemble)
-        self._accessible(CONFIG_PATH, Perm.WRITE, request)
+        self._accessible_node(CONFIG_PATH, Perm.WRITE, request)
         change = self._outstanding.edit(CONFIG_PATH, zxid)
         change.version = -1
         data = ustring_bytes(CONFIG_PATH) + buffer_bytes(ensemble.config.encode())
@@ -357,15 +357,19 @@ class Preparer:
     def _check_global_session(self, request: Request) -> None:
         """Refuse a request unless its session is global (not a local session)."""
         if self.tracker is not None:
-            err = self.tracker.check(request.session, request.owner, local_too=False)
+            err = self.tracker.check(
+                request.session, request.owner, include_local=False
+            )
             if err:
                 raise Refused(err)
 
-    def _accessible(self, path: str, perm: int, request: Request) -> Change | Znode:
+    def _accessible_node(
+        self, path: str, perm: int, request: Request
+    ) -> Change | Znode:
         """Return a node's pending state, if it exists and the request has `perm`."""
         known = self._outstanding.at(path)
         if known is None or not path:
-            raise _missing(path)
+            raise _no_node_error(path)
         if not self.tree.acls.allows(known.acl, perm, request.ids):
             raise Refused(Err.NO_AUTH)
         return known
@@ -411,7 +415,7 @@ class Preparer:
         return normalized
 
 
-def _missing(path: str) -> Refused:
+def _no_node_error(path: str) -> Refused:
     """Return the error for a path that has no node."""
     return Refused(Err.NO_NODE if is_valid(path) else Err.BAD_ARGUMENTS)
 
@@ -421,7 +425,7 @@ def _check_size(size: int) -> None:
 
     `auth` in an ACL may stand for many names, in each operation of a multi.
     """
-    if size > limits.record_max() - HEAD_AND_TAIL:
+    if size > limits.record_max() - TXN_OVERHEAD_BYTES:
         raise MalformedRecord("a transaction larger than jute.maxbuffer allows")
 
 
@@ -430,5 +434,5 @@ def _next_version(current: int, expected: int) -> int:
     if expected not in (-1, current):
         raise Refused(Err.BAD_VERSION)
     if current != -2:
-        return wrapped(current + 1)
+        return wrap_int32(current + 1)
     return 0  # -1 means "any" in a request

@@ -27,6 +27,10 @@ class QuotaReporter:
 
     def take(self) -> list[QuotaExceeded]:
         """Return the pending reports, and start the next reporting interval."""
-        gathered = [event for event in self._waiting.values() if event is not None]
-        self._waiting = dict.fromkeys((event.path, event.what) for event in gathered)
-        return gathered
+        pending_events = [
+            event for event in self._waiting.values() if event is not None
+        ]
+        self._waiting = dict.fromkeys(
+            (event.path, event.what) for event in pending_events
+        )
+        return pending_events

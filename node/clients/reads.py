@@ -48,8 +48,8 @@ from node.wire.jute import (
 SYNC_CONNECTED = 3
 _Paths = tuple[str, ...] | None
 MULTI_READ_MAX = 16 << 20  # bytes of one answer: no client accepts a larger one
-_PLAIN = frozenset((Op.GET_DATA, Op.EXISTS))
-_int, _size, _reply = INT.unpack_from, INT.pack, REPLY.pack
+_PLAIN_READS = frozenset((Op.GET_DATA, Op.EXISTS))
+_unpack_int, _pack_size, _pack_reply = INT.unpack_from, INT.pack, REPLY.pack
 
 
 def event_frame(event_type: int, path: str, zxid: int) -> bytes:
@@ -82,7 +82,7 @@ class Reads:
             Op.WHO_AM_I: self._who_am_i,
         }
 
-    def knows(self, op: int) -> bool:
+    def supports(self, op: int) -> bool:
         """Return whether this class handles the given request type."""
         return op in self._answers
 
@@ -103,23 +103,33 @@ class Reads:
         pending = conn.pending
         out = conn.out
         took_ms = []
-        node_at = self.tree.nodes.get
+        get_node = self.tree.nodes.get
         granted = self.tree.acls.world.get
         zxid = self.tree.processed_zxid
         while pending and conn.unsent_bytes <= UNSENT_BYTES_MAX:
             xid, op, body, at_ms = pending[0]
             size = len(body) - INT.size - 1  # of the path; the watch flag follows it
-            if op not in _PLAIN or size < 0 or body[-1] or _int(body)[0] != size:
+            if (
+                op not in _PLAIN_READS
+                or size < 0
+                or body[-1]
+                or _unpack_int(body)[0] != size
+            ):
                 break
-            node = node_at(str(body[4:-1], "utf-8", "replace"))
+            node = get_node(str(body[4:-1], "utf-8", "replace"))
             if not node or node.data is None or not granted(node.acl, 0) & Perm.READ:
                 break
             stat = node.stat or node.packed_stat()
             size = len(node.data)
             if op == Op.EXISTS:
-                out += (_reply(84, xid, zxid, 0), stat)
+                out += (_pack_reply(84, xid, zxid, 0), stat)
             else:
-                out += (_reply(88 + size, xid, zxid, 0), _size(size), node.data, stat)
+                out += (
+                    _pack_reply(88 + size, xid, zxid, 0),
+                    _pack_size(size),
+                    node.data,
+                    stat,
+                )
                 conn.unsent_bytes += size
             took_ms.append(now_ms - at_ms)
             pending.popleft()
@@ -127,7 +137,7 @@ class Reads:
 
     def _get_data(self, conn: Connection, body: bytes) -> bytes:
         path, watch = _path_and_watch(body)
-        node = self._readable(conn, path)
+        node = self._readable_node(conn, path)
         if watch:
             self.watches.add(DATA, path, conn)
         return buffer_bytes(node.data) + node.packed_stat()
@@ -137,14 +147,14 @@ class Reads:
         if "\0" in path:
             raise Refused(Err.BAD_ARGUMENTS)
         if path in self.tree.nodes:
-            self._readable(conn, path)
+            self._readable_node(conn, path)
         if watch:  # even on a missing node: that is the point of exists
             self.watches.add(DATA, path, conn)
         return self._node(path).packed_stat()
 
     def _get_children(self, conn: Connection, body: bytes) -> bytes:
         path, watch = _path_and_watch(body)
-        node = self._readable(conn, path)
+        node = self._readable_node(conn, path)
         if watch:
             self.watches.add(CHILD, path, conn)
         return _names(node.names())
@@ -187,13 +197,13 @@ class Reads:
     def _set_watches(self, conn: Connection, body: bytes) -> bytes:
         """Restore an earlier connection's watches, or send the events it missed."""
         parsed = read(SetWatches, body, 0)[0]
-        return self._watch_again(conn, parsed.relative_zxid, parsed[1:])
+        return self._restore_watches(conn, parsed.relative_zxid, parsed[1:])
 
     def _set_watches2(self, conn: Connection, body: bytes) -> bytes:
         parsed = read(SetWatches2, body, 0)[0]
-        return self._watch_again(conn, parsed.relative_zxid, parsed[1:])
+        return self._restore_watches(conn, parsed.relative_zxid, parsed[1:])
 
-    def _watch_again(
+    def _restore_watches(
         self, conn: Connection, since_zxid: int, lists: tuple[_Paths, ...]
     ) -> bytes:
         for list_index, paths in enumerate(lists):
@@ -233,12 +243,12 @@ class Reads:
 
     def _get_ephemerals(self, conn: Connection, body: bytes) -> bytes:
         prefix = read(PathRequest, body, 0)[0].path or ""  # null: all of them
-        owned = self.tree.ephemerals.get(conn.session, {})
-        return _names([path for path in owned if path.startswith(prefix)])
+        own_paths = self.tree.ephemerals.get(conn.session, {})
+        return _names([path for path in own_paths if path.startswith(prefix)])
 
     def _get_all_children_number(self, conn: Connection, body: bytes) -> bytes:
         path = _path(body)
-        self._readable(conn, path)
+        self._readable_node(conn, path)
         if path == "/":
             return INT.pack(len(self.tree.nodes) - 2)  # the root has two paths
         below = path + "/"
@@ -253,7 +263,7 @@ class Reads:
             raise Refused(Err.NO_NODE)
         return node
 
-    def _readable(self, conn: Connection, path: str) -> Znode:
+    def _readable_node(self, conn: Connection, path: str) -> Znode:
         node = self.tree.nodes.get(path)
         if node is None:
             raise Refused(Err.NO_NODE)

@@ -59,7 +59,7 @@ def _new_ensemble(
     try:
         if request.new_members is not None:
             lines = request.new_members.replace("\n", ",").split(",")
-            grouping = [line for line in lines if line.strip().startswith(KEYS)]
+            group_lines = [line for line in lines if line.strip().startswith(KEYS)]
             others = (*KEYS, "version=")  # `reconfig -file` sends a version, too
             servers = _parse_servers(
                 [s for s in lines if not s.strip().startswith(others)]
@@ -67,7 +67,7 @@ def _new_ensemble(
             voters = [
                 server.sid for server in servers.values() if server.role == PARTICIPANT
             ]
-            pairs = (line.strip().partition("=") for line in grouping)
+            pairs = (line.strip().partition("=") for line in group_lines)
             groups = read_groups({key: value for key, _, value in pairs}, voters)
         elif old.quorum.groups:
             return None  # as in ZooKeeper: it is unclear which groups they would join

@@ -13,7 +13,7 @@ write's commit, even if the write came on an earlier connection: see
 import struct
 from collections.abc import Callable, Iterable
 
-from node.clients.auth import certify
+from node.clients.auth import add_certificate_id
 from node.clients.connection import (
     CONNECTING,
     OPEN,
@@ -27,8 +27,8 @@ from node.clients.logins import NO_LOGIN_NEEDED, Logins
 from node.clients.multi import makes_ephemeral
 from node.clients.reply_sizes import reserve_reply_bytes
 from node.clients.state import (
-    END_LOCAL,
-    NOT_READ_ONLY,
+    END_LOCAL_SESSION,
+    REFUSED_IF_READ_ONLY,
     WRITES,
     ClientSettings,
     ClientState,
@@ -41,17 +41,17 @@ from node.wire import limits
 from node.wire.client import REPLY, Err, Op, Perm
 from node.wire.jute import INT
 
-SESSIONLESS_MS = 10_000  # how long a connection may take to open a session
+HANDSHAKE_TIMEOUT_MS = 10_000  # how long a connection may take to open a session
 HEAD_BYTES = 8  # xid and type: the smallest possible request
-LARGE = 4096  # replies this large count toward back pressure
+LARGE_REPLY_BYTES = 4096  # replies this large count toward back pressure
 
 # What the hot loop needs, as globals: each saves an attribute lookup.
 _HEAD = struct.Struct(">iiii")  # frame length, xid, type, and the path's length
 _SHORT_HEAD = struct.Struct(">iii")  # of a frame without a path, at a chunk's end
 _DATA_HEAD = struct.Struct(">iiqii")  # a reply's head and the data's length
-_head, _short_head = _HEAD.unpack_from, _SHORT_HEAD.unpack_from
-_reply, _data_reply = REPLY.pack, _DATA_HEAD.pack
-_new = tuple.__new__  # makes a NamedTuple in half the time
+_unpack_head, _unpack_short_head = _HEAD.unpack_from, _SHORT_HEAD.unpack_from
+_pack_reply, _pack_data = REPLY.pack, _DATA_HEAD.pack
+_new_tuple = tuple.__new__  # makes a NamedTuple in half the time
 _GET_DATA, _EXISTS, _READ = Op.GET_DATA, Op.EXISTS, Perm.READ
 
 
@@ -140,7 +140,10 @@ class Service:
         self.state.report_throttled()
         self.state.expire_local()
         for conn in self.connections:
-            if conn.state != OPEN and now_ms - conn.established_ms > SESSIONLESS_MS:
+            if (
+                conn.state != OPEN
+                and now_ms - conn.established_ms > HANDSHAKE_TIMEOUT_MS
+            ):
                 self.state.measures.counters["sessionless_connections_expired"] += 1
                 self.state.close(conn)
 
@@ -194,7 +197,7 @@ class Service:
 
     def certified(self, conn: Connection, name: str) -> None:
         """Add the identity from a client's trusted certificate."""
-        certify(conn, name, self.settings.auth)
+        add_certificate_id(conn, name, self.settings.auth)
 
     def disconnect(self, conn: Connection) -> None:
         """Unregister a connection that either side has closed."""
@@ -224,7 +227,7 @@ class Service:
         if conn.waiting:
             conn.waiting.append(chunk)
             conn.waiting_bytes += len(chunk)
-            if conn.waiting_bytes < conn.needed or conn.state == CONNECTING:
+            if conn.waiting_bytes < conn.bytes_needed or conn.state == CONNECTING:
                 return
             chunk = b"".join(conn.waiting)
             conn.waiting.clear()
@@ -250,15 +253,15 @@ class Service:
         """
         tree, out, pending = self.state.tree, conn.out, conn.pending
         nodes, direct = self._fast_path(conn)
-        node_at, granted, submit = nodes.get, tree.acls.world.get, self.state.submit
+        get_node, granted, submit = nodes.get, tree.acls.world.get, self.state.submit
         zxid, end = tree.processed_zxid, len(chunk)
         at = answered = others = 0
         xid, op = conn.last_cxid, conn.last_op
         while conn.unsent_bytes + conn.reserved_bytes <= UNSENT_BYTES_HIGH:
             if end - at >= 16:
-                length, xid, op, path_bytes = _head(chunk, at)
+                length, xid, op, path_bytes = _unpack_head(chunk, at)
             elif end - at >= 12:
-                length, xid, op, path_bytes = *_short_head(chunk, at), -1
+                length, xid, op, path_bytes = *_unpack_short_head(chunk, at), -1
             else:
                 break
             stop = at + 4 + length
@@ -270,20 +273,20 @@ class Service:
                 and not chunk[stop - 1]  # no watch
                 and not pending
             ):
-                node = node_at(chunk[at + 16 : stop - 1].decode("utf-8", "replace"))
+                node = get_node(chunk[at + 16 : stop - 1].decode("utf-8", "replace"))
                 if node and node.data is not None and granted(node.acl, 0) & _READ:
                     stat, data = node.stat or node.packed_stat(), node.data
                     if op == _EXISTS:
-                        out += (_reply(84, xid, zxid, 0), stat)
+                        out += (_pack_reply(84, xid, zxid, 0), stat)
                     else:
                         size = len(data)
-                        out += (_data_reply(88 + size, xid, zxid, 0, size), data, stat)
-                        conn.unsent_bytes += size if size > LARGE else 0
+                        out += (_pack_data(88 + size, xid, zxid, 0, size), data, stat)
+                        conn.unsent_bytes += size if size > LARGE_REPLY_BYTES else 0
                     answered += 1
                     at = stop
                     continue
             (submit if op in direct else self._request)(
-                conn, _new(Pending, (xid, op, chunk[at + 12 : stop], now_ms))
+                conn, _new_tuple(Pending, (xid, op, chunk[at + 12 : stop], now_ms))
             )
             others += 1
             at = stop
@@ -325,14 +328,14 @@ class Service:
         A large frame comes in many chunks; they are joined only when it is complete, or
         a slow sender could make us copy endlessly.
         """
-        conn.needed = INT.size
+        conn.bytes_needed = INT.size
         if len(rest) >= INT.size and conn.state != CONNECTING:
             (length,) = INT.unpack_from(rest)
             minimum = HEAD_BYTES if conn.state == OPEN else 0
             if not minimum <= length <= limits.buffer_max:
                 self.state.close(conn)
                 return
-            conn.needed = INT.size + length
+            conn.bytes_needed = INT.size + length
         conn.waiting = [rest]
         conn.waiting_bytes = len(rest)
 
@@ -344,10 +347,10 @@ class Service:
             self._logins.answer(conn, request)
         elif not self._logins.may_forward(conn):
             self._logins.reject_unauthenticated(conn, request)
-        elif state.read_only and op in NOT_READ_ONLY:
+        elif state.read_only and op in REFUSED_IF_READ_ONLY:
             self._answer_in_order(conn, refusal(request, Err.NOT_READ_ONLY))
         elif op == Op.CLOSE_SESSION and conn.session in state.local:
-            self._answer_in_order(conn, request._replace(op=END_LOCAL))
+            self._answer_in_order(conn, request._replace(op=END_LOCAL_SESSION))
         elif (
             op in WRITES
             and conn.session in state.local
@@ -405,15 +408,15 @@ class Service:
         If its client connected twice, only the second answer counts.  A question that
         is still in flight could take the session back after it has moved on.
         """
-        if left := self.state.pending_revalidations.pop(session, 1) - 1:
-            self.state.pending_revalidations[session] = left
+        if remaining := self.state.pending_revalidations.pop(session, 1) - 1:
+            self.state.pending_revalidations[session] = remaining
             return
         conn = self.state.by_session.get(session)
         if conn is not None and conn.state == CONNECTING and not conn.pending:
             self._handshaker.revalidated(conn, alive=ok)
             self._serve_buffered(session)
 
-    def moved_away(self, sessions: Iterable[int]) -> None:
+    def close_moved_sessions(self, sessions: Iterable[int]) -> None:
         """Close the connections of sessions that have resumed at another server."""
         for session in sessions:
             conn = self.state.by_session.get(session)

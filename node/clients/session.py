@@ -102,13 +102,13 @@ class SessionTracker:
         known = self._sessions.get(session)
         return known.owner if known is not None else None
 
-    def check(self, session: int, owner: object, *, local_too: bool = True) -> int:
+    def check(self, session: int, owner: object, *, include_local: bool = True) -> int:
         """Return 0 if this owner may send the session's requests, else the error.
 
-        With `local_too`, accept an unknown session: it may be local to another server.
+        With `include_local`, accept an unknown session: it may be local elsewhere.
         """
         known = self._sessions.get(session)
-        if known is None and local_too and self.may_be_local(session, owner):
+        if known is None and include_local and self.may_be_local(session, owner):
             return Err.OK
         if known is None or known.closing:
             return Err.SESSION_EXPIRED
@@ -134,7 +134,7 @@ class SessionTracker:
         known = self._sessions.get(session)
         return known.timeout_ms if known is not None else 0
 
-    def ends(self) -> dict[int, list[int]]:
+    def by_expiry_time(self) -> dict[int, list[int]]:
         """Return the sessions grouped by expiry time, in monotonic milliseconds."""
         return {
             ends_ms + self.clock.stalled_ms: [*self._buckets[ends_ms]]

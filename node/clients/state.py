@@ -39,13 +39,13 @@ WRITES = frozenset(
         Op.CLOSE_SESSION,
     )
 )
-COMMITTED = WRITES | {Op.CREATE_SESSION}
-TO_LEADER = COMMITTED | {Op.SYNC}
+TXN_OPS = WRITES | {Op.CREATE_SESSION}
+FORWARDED_OPS = TXN_OPS | {Op.SYNC}
 # What a server without a leader refuses; after ReadOnlyRequestProcessor.
-NOT_READ_ONLY = WRITES - {Op.CLOSE_SESSION} | {Op.SYNC}
+REFUSED_IF_READ_ONLY = WRITES - {Op.CLOSE_SESSION} | {Op.SYNC}
 # Internal types for writes that this server answers itself, in the client's order.
 # No client can send these numbers: on the wire an op has 32 bits.
-END_LOCAL, REFUSE = 1 << 32, 2 << 32
+END_LOCAL_SESSION, REFUSE = 1 << 32, 2 << 32
 
 
 COUNTERS = (
@@ -182,10 +182,10 @@ class ClientState:
         xid, op, body, at_ms = request
         if op == Op.PING:
             xid = Xid.PING  # whatever xid the client sent, as in ZooKeeper
-        if op == END_LOCAL:
+        if op == END_LOCAL_SESSION:
             self._end_local(conn, xid)
             return
-        if op != REFUSE and not self.reads.knows(op):
+        if op != REFUSE and not self.reads.supports(op):
             self.put(conn, reply(xid, -1, Err.UNIMPLEMENTED))
             self.close(conn)
             return
@@ -261,7 +261,7 @@ class ClientState:
 
     def drop_pending(self, conn: Connection) -> None:
         """Drop the pending requests of a connection that is closing."""
-        self.outstanding -= sum(request.op in TO_LEADER for request in conn.pending)
+        self.outstanding -= sum(request.op in FORWARDED_OPS for request in conn.pending)
         conn.pending.clear()
         if self.throttled:
             waiting = [entry for entry in self.throttled if entry[0] is not conn]

@@ -30,7 +30,7 @@ class TokenBucket:
         self.tokens = self.capacity
         self.filled_ms = 0
 
-    def take(self, now_ms: int, *, renews: bool, local: bool) -> bool:
+    def take(self, now_ms: int, *, is_renewal: bool, local: bool) -> bool:
         """Take a session's cost in tokens; False if there are not enough."""
         if not self.capacity:
             return True
@@ -39,16 +39,16 @@ class TokenBucket:
             refill = passed_ms * self.fill_count // self.limits.fill_ms
             self.tokens = min(self.tokens + refill, self.capacity)
             self.filled_ms = now_ms
-        need = self._cost(renews=renews, local=local)
+        need = self._cost(is_renewal=is_renewal, local=local)
         if self.tokens < need:
             return False
         self.tokens -= need
         return True
 
-    def _cost(self, *, renews: bool, local: bool) -> int:
+    def _cost(self, *, is_renewal: bool, local: bool) -> int:
         limits = self.limits
         if not limits.weighted:
             return 1
-        if renews:
+        if is_renewal:
             return limits.renew_weight
         return limits.local_weight if local else limits.global_weight

@@ -11,7 +11,9 @@ from collections.abc import Callable, Sequence
 from node.measures import Measures, Summary
 from node.wire.txn import time_of
 
-COUNTED_MAX = 256  # writes; well below the number that the quantiles are taken from
+PENDING_WRITES_MAX = (
+    256  # writes; well below the number that the quantiles are taken from
+)
 SUMMARIES = (
     "commit_propagation_latency",
     "local_write_committed_time_ms",
@@ -32,10 +34,10 @@ class WriteTimes:
     def __init__(self, wall_ms: Callable[[], int], answered: Summary) -> None:
         self.wall_ms = wall_ms
         self.answered = answered
-        self._answered = answered.count  # its value before the next batch
+        self._answered_count = answered.count  # its value before the next batch
         self._measures = Measures((), SUMMARIES)
         self._counts: dict[tuple[str, int], int] = defaultdict(int)  # by name and ms
-        self._counted = 0  # writes in `_counts`
+        self._pending_writes = 0  # writes in `_counts`
 
     def proposed(self, proposals: Sequence[tuple[int, bytes]]) -> None:
         """Record the latency of proposals received from the leader."""
@@ -43,20 +45,22 @@ class WriteTimes:
         age_ms = self.wall_ms() - time_of(first)
         self._counts["proposal_latency", age_ms] += len(proposals)
 
-    def applied(self, entries: Sequence[bytes], took_ms: int, *, leads: bool) -> None:
+    def applied(
+        self, entries: Sequence[bytes], took_ms: int, *, is_leader: bool
+    ) -> None:
         """Record the latency of a batch that was committed `took_ms` ago."""
-        ours = self.answered.count - self._answered
+        own_writes = self.answered.count - self._answered_count
         writes = len(entries)
-        self._answered += ours
+        self._answered_count += own_writes
         age_ms = self.wall_ms() - time_of(entries[0])
-        name = "quorum_ack_latency" if leads else "commit_propagation_latency"
+        name = "quorum_ack_latency" if is_leader else "commit_propagation_latency"
         counts = self._counts
         counts[name, age_ms - took_ms] += writes
         counts["propagation_latency", age_ms] += writes
-        counts["local_write_committed_time_ms", took_ms] += ours
-        counts["server_write_committed_time_ms", took_ms] += writes - ours
-        self._counted += writes
-        if self._counted >= COUNTED_MAX:
+        counts["local_write_committed_time_ms", took_ms] += own_writes
+        counts["server_write_committed_time_ms", took_ms] += writes - own_writes
+        self._pending_writes += writes
+        if self._pending_writes >= PENDING_WRITES_MAX:
             self.summarize()
 
     def summarize(self) -> Measures:
@@ -65,5 +69,5 @@ class WriteTimes:
             if took_ms >= 0 and writes > 0:
                 self._measures.summaries[name].add(took_ms, writes)
         self._counts.clear()
-        self._counted = 0
+        self._pending_writes = 0
         return self._measures

@@ -139,10 +139,10 @@ class Election:
         """Accept the leader that a reconfig designates; return our own role."""
         self.vote = vote
         self.decided_round = self.round
-        self.state = self._state_under(vote.leader)
+        self.state = self._state_for_leader(vote.leader)
         return self.state
 
-    def _state_under(self, leader: int) -> PeerState:
+    def _state_for_leader(self, leader: int) -> PeerState:
         if self.membership.observes:
             return OBSERVING
         return LEADING if leader == self.sid else FOLLOWING
@@ -199,7 +199,7 @@ class Election:
         how: str,
         took_ms: int,
     ) -> list[Effect]:
-        self.state = self._state_under(vote.leader)
+        self.state = self._state_for_leader(vote.leader)
         self.vote = vote
         self.decided_round = self.round = round_
         received = self.ballots
@@ -262,7 +262,9 @@ class Election:
             if self.joined_older_round:
                 return []  # with two live rounds we would alternate forever
             self.joined_older_round = True
-        theirs = Vote(notification.leader, notification.zxid, notification.peer_epoch)
+        their_vote = Vote(
+            notification.leader, notification.zxid, notification.peer_epoch
+        )
         effects: list[Effect] = []
         # A server that cannot win has no round of its own.
         if notification.round != self.round:
@@ -271,13 +273,15 @@ class Election:
             )
             self.round = notification.round
             self.ballots = {}
-            better = theirs if rules.vote_beats(theirs, self.ballot) else self.ballot
-            effects += self._adopt(better, received)
+            winner = (
+                their_vote if rules.vote_beats(their_vote, self.ballot) else self.ballot
+            )
+            effects += self._adopt(winner, received)
             effects += self._broadcast_vote()
-        elif rules.vote_beats(theirs, self.vote):
-            effects += self._adopt(theirs, received)
+        elif rules.vote_beats(their_vote, self.vote):
+            effects += self._adopt(their_vote, received)
             effects += self._broadcast_vote()
-        elif rules.vote_beats(self.vote, theirs):
+        elif rules.vote_beats(self.vote, their_vote):
             # It may have been following when we broadcast our vote.  ZooKeeper
             # lets it wait for the next repetition; one message saves 200 ms.
             effects.append(self._send_vote(received.sender))
@@ -347,13 +351,13 @@ class Election:
         quorum = self.membership.committed.quorum
         if notification.round == self.round:
             self.ballots[received.sender] = received
-            votes = self._agreeing(self.ballots, notification)
+            votes = self._agreeing_voters(self.ballots, notification)
             if quorum.confirms(votes) and self._leader_confirms(
                 self.ballots, notification
             ):
                 return self._follow(received, votes)
         self.decisions[received.sender] = received
-        votes = self._agreeing(self.decisions, notification)
+        votes = self._agreeing_voters(self.decisions, notification)
         if quorum.confirms(votes) and self._leader_confirms(
             self.decisions, notification
         ):
@@ -366,7 +370,7 @@ class Election:
         took_ms = received.now_ms - self.started_ms
         return self._decide(vote, notification.round, votes, "join", took_ms)
 
-    def _agreeing(
+    def _agreeing_voters(
         self, received: dict[int, VoteReceived], claim: Notification
     ) -> tuple[int, ...]:
         sids = (

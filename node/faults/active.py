@@ -31,18 +31,20 @@ F = TypeVar("F", bound=TimedFault)
 class ActiveFaults(Generic[F]):
     """All active faults of one kind; when time is up, `end(id, why)` is called."""
 
-    def __init__(self, kind: str, most: int, end: Callable[[str, str], None]) -> None:
-        """`most` limits the number of faults that are active at once."""
+    def __init__(
+        self, kind: str, max_faults: int, end: Callable[[str, str], None]
+    ) -> None:
+        """`max_faults` limits the number of faults that are active at once."""
         self.kind = kind
-        self.most = most
+        self.max_faults = max_faults
         self.end = end
         self.by_id: dict[str, F] = {}
         self._timers: dict[str, asyncio.TimerHandle] = {}
 
     def add(self, faults: Sequence[F]) -> None:
         """Add all faults, replacing those with the same id, or raise CommandRefused."""
-        if len(self.by_id) + len(faults) > self.most:
-            raise CommandRefused(f"more than {self.most} {self.kind}")
+        if len(self.by_id) + len(faults) > self.max_faults:
+            raise CommandRefused(f"more than {self.max_faults} {self.kind}")
         for fault in faults:
             self._stop(fault.id)
             self.by_id[fault.id] = fault
@@ -53,15 +55,15 @@ class ActiveFaults(Generic[F]):
 
     def take(self, name: str) -> list[F]:
         """Remove a fault ("f1"), its part on one link ("f1>3"), or all faults ("*")."""
-        gone = [
+        removed = [
             fault
             for fault in self.by_id.values()
             if name in ("*", fault.id, fault.id.partition(">")[0])
         ]
-        for fault in gone:
+        for fault in removed:
             del self.by_id[fault.id]
             self._stop(fault.id)
-        return gone
+        return removed
 
     def left_ms(self, name: str) -> int | None:
         """Return the fault's remaining time, or None if it has no time limit."""

@@ -34,7 +34,7 @@ class ClientFault(NamedTuple):
     detail: str = ""
 
     @property
-    def selective(self) -> bool:
+    def is_selective(self) -> bool:
         """Whether the fault selects only some messages; if not, it hits pings too."""
         return bool(self.op or self.path or self.count)
 
@@ -85,7 +85,7 @@ def _check_consistent(fault: ClientFault) -> None:
         raise CommandRefused("skip needs count")
     if fault.action == LOSE and (not fault.count or fault.messages == EVENTS):
         raise CommandRefused("lose needs count, and takes requests or replies")
-    if fault.action == ISOLATE and fault.selective:
+    if fault.action == ISOLATE and fault.is_selective:
         raise CommandRefused("isolate takes no op, path or count")
     if fault.messages == EVENTS and fault.op:
         raise CommandRefused("watch events are selected by path, not by op")
@@ -102,4 +102,4 @@ def _one_of(fields: dict[str, Any], key: str, choices: tuple[str, ...]) -> str:
 def _admin_ports(ports: object) -> dict[int, int]:
     if not isinstance(ports, dict) or not all(map(str.isdecimal, ports)):
         raise CommandRefused("admin_ports must map server ids to ports")
-    return {int(sid): number(ports, sid, PORT_MAX, least=1) for sid in ports}
+    return {int(sid): number(ports, sid, PORT_MAX, minimum=1) for sid in ports}

@@ -102,12 +102,18 @@ class ClientProxy(asyncio.Protocol):
         self._unparsed = bytearray().join(self.conn.waiting)
         self.conn.waiting.clear()
         self._awaits_handshake = self.conn.state == GREETING
-        self._unframed = bool(self.conn.command)  # not the client protocol: it passes
+        self._is_passthrough = bool(
+            self.conn.command
+        )  # not the client protocol: it passes
         self._claimed_session = 0  # by a handshake that the server has yet to see
-        self._reported: set[str] = set()  # faults that have fired on this connection
+        self._reported_faults: set[str] = (
+            set()
+        )  # faults that have fired on this connection
         # By xid: the requests whose replies are affected, and the faults that do it.
-        self._marked: dict[int, tuple[RequestSummary, list[ClientFault]]] = {}
-        self._doomed = False  # a reply will be lost, so no further request arrives
+        self._faults_by_xid: dict[int, tuple[RequestSummary, list[ClientFault]]] = {}
+        self._will_lose_reply = (
+            False  # a reply will be lost, so no further request arrives
+        )
         self._server_closed = False
         self.socket.set_protocol(self)
         client.transport = self
@@ -120,7 +126,7 @@ class ClientProxy(asyncio.Protocol):
     def holds_message_for(self, fault: ClientFault) -> bool:
         """Return whether a message matched by this fault is still in transit."""
         selected = [*(self.inbound.faults or ()), *(self.outbound.faults or ())]
-        for _, faults in self._marked.values():
+        for _, faults in self._faults_by_xid.values():
             selected += faults
         return fault in selected
 
@@ -132,7 +138,9 @@ class ClientProxy(asyncio.Protocol):
         self._parse()
         self.inbound.flush()
         self.outbound.flush()
-        in_use = self.inbound or self.outbound or self._marked or self._server_closed
+        in_use = (
+            self.inbound or self.outbound or self._faults_by_xid or self._server_closed
+        )
         if not (self.table.needs_proxies or in_use or self.socket.is_closing()):
             self._detach()
 
@@ -151,7 +159,7 @@ class ClientProxy(asyncio.Protocol):
 
     def data_received(self, data: bytes) -> None:
         """Queue the client's complete messages."""
-        if self._doomed or self._server_closed:
+        if self._will_lose_reply or self._server_closed:
             return
         self._unparsed += data
         self._parse()
@@ -179,11 +187,11 @@ class ClientProxy(asyncio.Protocol):
 
     def _parse(self) -> None:
         """Queue complete messages; pass unframed input on to the server as it is."""
-        while not self._unframed and len(self._unparsed) >= INT.size:
+        while not self._is_passthrough and len(self._unparsed) >= INT.size:
             (length,) = INT.unpack_from(self._unparsed)
             is_command = bytes(self._unparsed[:4]) in FOUR_LETTER_WORDS
             if is_command or not 0 <= length <= limits.buffer_max:
-                self._unframed = True
+                self._is_passthrough = True
                 break
             end = INT.size + length
             if len(self._unparsed) < end:
@@ -193,7 +201,7 @@ class ClientProxy(asyncio.Protocol):
             if self._awaits_handshake and not self.inbound:
                 self._claimed_session = _session_in_handshake(frame)
             self.inbound.put(frame)
-        if self._unframed and self._unparsed:
+        if self._is_passthrough and self._unparsed:
             rest = bytes(self._unparsed)
             self._unparsed.clear()
             self.inbound.flush()
@@ -203,7 +211,7 @@ class ClientProxy(asyncio.Protocol):
 
     def write(self, data: bytes) -> None:
         """Queue the server's messages."""
-        if self._unframed:
+        if self._is_passthrough:
             self._write_to_socket(data)
             return
         for frame in _frames(data):
@@ -258,9 +266,9 @@ class ClientProxy(asyncio.Protocol):
         for fault in self.table.for_session(self.session):
             if fault.action == ISOLATE or fault.messages == EVENTS:
                 continue
-            if not fault.selective:
+            if not fault.is_selective:
                 if fault.messages == REQUESTS:
-                    match.certain.append(fault)
+                    match.definite_faults.append(fault)
             elif request is not None and request.matches(fault.op, fault.path):
                 match.add(fault)
         return match
@@ -272,16 +280,18 @@ class ClientProxy(asyncio.Protocol):
         request = None if self._awaits_handshake else summarize_request(frame)
         self._awaits_handshake = False
         if request is not None:
-            lose = _losing(faults)
-            if lose is not None and lose.messages == REQUESTS:
-                event = RequestLost(lose.id, self.session, request.name, request.path)
+            loss_fault = _loss_fault(faults)
+            if loss_fault is not None and loss_fault.messages == REQUESTS:
+                event = RequestLost(
+                    loss_fault.id, self.session, request.name, request.path
+                )
                 self.table.publish(note(event, EXTERNAL_CAUSE))
                 self._drop_connection()
                 return
             if on_reply := [fault for fault in faults if fault.messages == REPLIES]:
-                self._marked[request.xid] = request, on_reply
-            if lose is not None:
-                self._doomed = True
+                self._faults_by_xid[request.xid] = request, on_reply
+            if loss_fault is not None:
+                self._will_lose_reply = True
                 self.inbound.clear()
                 self._unparsed.clear()
             if self.table.tracing:
@@ -294,12 +304,12 @@ class ClientProxy(asyncio.Protocol):
     def _match_response(self, frame: bytes) -> Match:
         xid = None if frame == CLOSE else reply_xid(frame)
         match = Match([], [])
-        if xid in self._marked:
-            match.certain.extend(self._marked[xid][1])
+        if xid in self._faults_by_xid:
+            match.definite_faults.extend(self._faults_by_xid[xid][1])
         for fault in self.table.for_session(self.session):
             if xid != Xid.EVENT:
-                if fault.messages == REPLIES and not fault.selective:
-                    match.certain.append(fault)
+                if fault.messages == REPLIES and not fault.is_selective:
+                    match.definite_faults.append(fault)
             elif fault.messages == EVENTS:
                 path = summarize_event(frame).path
                 if path_matches(path, fault.path):
@@ -310,11 +320,13 @@ class ClientProxy(asyncio.Protocol):
         if frame == CLOSE:
             self._close_socket()
             return
-        request, faults = self._marked.pop(reply_xid(frame), (None, []))
-        lose = _losing(faults)
-        if request is not None and lose is not None:
+        request, faults = self._faults_by_xid.pop(reply_xid(frame), (None, []))
+        loss_fault = _loss_fault(faults)
+        if request is not None and loss_fault is not None:
             zxid, result, path = summarize_reply(request, frame)
-            event = ReplyLost(lose.id, self.session, request.name, path, result, zxid)
+            event = ReplyLost(
+                loss_fault.id, self.session, request.name, path, result, zxid
+            )
             self.table.publish(note(event, EXTERNAL_CAUSE))
             self._drop_connection()
             return
@@ -329,7 +341,7 @@ class ClientProxy(asyncio.Protocol):
 
     def _is_isolated(self) -> bool:
         """Return whether the client is isolated; publish an event the first time."""
-        if self._unframed or (self._awaits_handshake and not self.inbound):
+        if self._is_passthrough or (self._awaits_handshake and not self.inbound):
             return False  # it may be a four-letter word, which the lab itself needs
         for fault in self.table.for_session(self.session):
             if fault.action == ISOLATE:
@@ -347,8 +359,8 @@ class ClientProxy(asyncio.Protocol):
             self.table.publish(note(event, EXTERNAL_CAUSE))
 
     def _is_first_time(self, fault: ClientFault) -> bool:
-        first = fault.id not in self._reported
-        self._reported.add(fault.id)
+        first = fault.id not in self._reported_faults
+        self._reported_faults.add(fault.id)
         return first
 
     def _drop_connection(self) -> None:
@@ -371,25 +383,27 @@ class ClientProxy(asyncio.Protocol):
         self._server_closed = True
         self.inbound.clear()
         self.resume_reading()  # to notice when the client gives up
-        asyncio.get_running_loop().call_soon(self._tell_server_closed)
+        asyncio.get_running_loop().call_soon(self._notify_server_closed)
 
-    def _tell_server_closed(self) -> None:
+    def _notify_server_closed(self) -> None:
         self._trace.closed(self.session)
-        for request, faults in self._marked.values():
-            if lose := _losing(faults):  # the connection broke before there was a reply
-                where = (lose.id, self.session, request.name, request.path)
+        for request, faults in self._faults_by_xid.values():
+            if loss_fault := _loss_fault(
+                faults
+            ):  # the connection broke before there was a reply
+                where = (loss_fault.id, self.session, request.name, request.path)
                 if not self.outbound:
                     self.table.publish(
                         note(ReplyLost(*where, "unknown", 0), EXTERNAL_CAUSE)
                     )
         if not self.outbound:
-            self._marked.clear()
+            self._faults_by_xid.clear()
         self.client.connection_lost(None)
         if self.socket.is_closing():
             self.table.proxies.pop(self, None)
 
 
-def _losing(faults: list[ClientFault]) -> ClientFault | None:
+def _loss_fault(faults: list[ClientFault]) -> ClientFault | None:
     return next((fault for fault in faults if fault.action == LOSE), None)
 
 

@@ -37,15 +37,15 @@ class FaultTable(Protocol):
 class Match(NamedTuple):
     """The faults that match one message."""
 
-    certain: list[ClientFault]
-    to_count: list[ClientFault]  # whether these affect it depends on their count
+    definite_faults: list[ClientFault]
+    counted_faults: list[ClientFault]  # whether these affect it depends on their count
 
     def add(self, fault: ClientFault) -> None:
         """Add a fault whose filter matches the message."""
         if fault.count:
-            self.to_count.append(fault)
+            self.counted_faults.append(fault)
         else:
-            self.certain.append(fault)
+            self.definite_faults.append(fault)
 
 
 class Route(NamedTuple):
@@ -69,7 +69,7 @@ class MessageQueue:
         self.faults: list[ClientFault] | None = None
         self._messages: deque[tuple[float, bytes]] = deque()  # with arrival times
         self._due_s: dict[str, float] = {}  # for the first message
-        self._counting: asyncio.Task[None] | None = None
+        self._count_task: asyncio.Task[None] | None = None
         self._timer: asyncio.TimerHandle | None = None
 
     def __len__(self) -> int:
@@ -87,14 +87,14 @@ class MessageQueue:
         self.faults = None
         if self._timer is not None:
             self._timer.cancel()
-        if self._counting is not None:
-            self._counting.cancel()
-            self._counting = None
+        if self._count_task is not None:
+            self._count_task.cancel()
+            self._count_task = None
 
     def flush(self) -> None:
         """Deliver messages until one has to wait."""
         loop = asyncio.get_running_loop()
-        while self._messages and not self._counting and not self.route.is_blocked():
+        while self._messages and not self._count_task and not self.route.is_blocked():
             message = self._messages[0][1]
             if self.faults is None:
                 self._match(message)
@@ -111,18 +111,20 @@ class MessageQueue:
 
     def _match(self, message: bytes) -> None:
         match = self.route.match(message)
-        if match.to_count:
-            self._counting = asyncio.get_running_loop().create_task(self._count(match))
+        if match.counted_faults:
+            self._count_task = asyncio.get_running_loop().create_task(
+                self._count(match)
+            )
         else:
-            self._schedule(match.certain)
+            self._schedule(match.definite_faults)
 
     async def _count(self, match: Match) -> None:
-        faults = [*match.certain]
-        for fault in match.to_count:
+        faults = [*match.definite_faults]
+        for fault in match.counted_faults:
             already_lost = any(other.action == LOSE for other in faults)
             if not already_lost and await self.table.count(fault):
                 faults.append(fault)
-        self._counting = None
+        self._count_task = None
         self._schedule(faults)
         self.flush()
 

@@ -30,34 +30,36 @@ def document(body: bytes) -> Any:
         raise CommandRefused(f"this is no JSON: {error}") from None
 
 
-def to_clear(asked: Any) -> str | None:
+def name_to_clear(command: Any) -> str | None:
     """Return the name in `{"clear": name}`, or None for any other command."""
-    if isinstance(asked, dict) and set(asked) == {"clear"}:
-        return str(asked["clear"])
+    if isinstance(command, dict) and set(command) == {"clear"}:
+        return str(command["clear"])
     return None
 
 
-def checked(asked: Any, what: str, fields: Collection[str]) -> dict[str, Any]:
+def checked(command: Any, what: str, fields: Collection[str]) -> dict[str, Any]:
     """Check that the command is a JSON object with only these fields; return it."""
-    if not isinstance(asked, dict):
+    if not isinstance(command, dict):
         raise CommandRefused(f"{what} is a JSON object")
-    unknown = set(asked) - set(fields)
+    unknown = set(command) - set(fields)
     if unknown:
         raise CommandRefused(f"{what} has no {', '.join(sorted(unknown))}")
-    return asked
+    return command
 
 
-def number(asked: dict[str, Any], key: str, most: int, least: int = 0) -> int:
+def number(command: dict[str, Any], key: str, maximum: int, minimum: int = 0) -> int:
     """Return a numeric field of the command, or 0 if it is missing."""
-    value = asked.get(key) or 0
-    if type(value) is not int or not least <= value <= most:
-        raise CommandRefused(f"{key} {value!r} is no number from {least} to {most}")
+    value = command.get(key) or 0
+    if type(value) is not int or not minimum <= value <= maximum:
+        raise CommandRefused(
+            f"{key} {value!r} is no number from {minimum} to {maximum}"
+        )
     return value
 
 
-def text(asked: dict[str, Any], key: str, default: str = "") -> str:
+def text(command: dict[str, Any], key: str, default: str = "") -> str:
     """Return a string field of the command, checking its length."""
-    value = str(asked.get(key) or default)
+    value = str(command.get(key) or default)
     if len(value) > TEXT_MAX:
         raise CommandRefused(f"{key} has at most {TEXT_MAX} characters")
     return value
@@ -85,15 +87,15 @@ class AllCommands:
     def handle(self, body: bytes) -> Any:
         """Apply `{kind: body}` in order, stopping at the first invalid command."""
         try:
-            asked = dict(document(body))
+            request = dict(document(body))
         except (ValueError, TypeError) as error:
             raise CommandRefused(f"this is no JSON object: {error}") from None
-        unknown = set(asked) - set(self.handlers)
+        unknown = set(request) - set(self.handlers)
         if unknown:
             raise CommandRefused(
                 f"no such fault commands: {', '.join(sorted(unknown))}"
             )
-        for kind, command in asked.items():
+        for kind, command in request.items():
             self.handlers[kind].handle(json.dumps(command).encode())
         return self.listed()
 

@@ -42,7 +42,7 @@ class Undo(NamedTuple):
     written: bytes
 
 
-class Lost(NamedTuple):
+class LostData(NamedTuple):
     """The data that a power cut lost."""
 
     txns: int  # whole records of the log
@@ -57,7 +57,7 @@ class FaultyFiles:
         """Wrap `folder`; every operation checks `faults`."""
         self.folder = folder
         self.faults = faults
-        self._step = threading.RLock()  # a power cut falls between two steps
+        self._step_lock = threading.RLock()  # a power cut falls between two steps
         self._undo: list[Undo] = []
 
     # --- the disk ---------------------------------------------------------------
@@ -76,7 +76,7 @@ class FaultyFiles:
 
     def write(self, name: str, offset: int, data: bytes) -> None:
         """Write to the page cache, unless a full-disk fault is active."""
-        with self._step:
+        with self._step_lock:
             self._need_space()
             size = self.size(name) if self._path(name).exists() else -1
             before = self.read(name, offset, len(data)) if size > offset else b""
@@ -88,43 +88,43 @@ class FaultyFiles:
         delay_ms = self.faults.fsync_delay_ms
         if delay_ms:
             time.sleep(delay_ms / 1000)
-        with self._step:
+        with self._step_lock:
             self.folder.sync(name)
-            self._durable({name})
+            self._mark_durable({name})
 
     def replace(self, name: str, data: bytes) -> None:
         """Replace a file durably, unless a full-disk fault is active."""
-        with self._step:
+        with self._step_lock:
             self._need_space()
             self.folder.replace(name, data)
-            self._durable({name})
+            self._mark_durable({name})
 
     def rename(self, old: str, new: str) -> None:
         """Rename durably; earlier writes to either file can no longer be undone."""
-        with self._step:
+        with self._step_lock:
             self.folder.rename(old, new)
-            self._durable({old, new})
+            self._mark_durable({old, new})
 
     def truncate(self, name: str, size: int) -> None:
         """Truncate a file, which also syncs it."""
-        with self._step:
+        with self._step_lock:
             self.folder.truncate(name, size)
-            self._durable({name})
+            self._mark_durable({name})
 
     def remove(self, name: str) -> None:
         """Delete a file, durably."""
-        with self._step:
+        with self._step_lock:
             self.folder.remove(name)
-            self._durable({name})
+            self._mark_durable({name})
 
     # --- the power cut ----------------------------------------------------------
 
-    def lose_power(self, *, torn: bool) -> Lost:
+    def lose_power(self, *, torn: bool) -> LostData:
         """Undo all unsynced writes, and block further ones.
 
         The lock is never released: the disk's thread ends with the process.
         """
-        self._step.acquire()
+        self._step_lock.acquire()
         appended = [
             undo
             for undo in self._undo
@@ -134,8 +134,8 @@ class FaultyFiles:
             self._undo_write(undo)
         txns = sum(whole_records(undo.written) for undo in appended)
         lost = sum(len(undo.written) for undo in appended)
-        left = torn and self._tear(appended)
-        return Lost(txns, lost, left)
+        is_torn = torn and self._tear_last_write(appended)
+        return LostData(txns, lost, is_torn)
 
     def _undo_write(self, undo: Undo) -> None:
         if undo.size < 0:
@@ -146,7 +146,7 @@ class FaultyFiles:
             file.write(undo.before)
             file.truncate(undo.size)
 
-    def _tear(self, appended: list[Undo]) -> bool:
+    def _tear_last_write(self, appended: list[Undo]) -> bool:
         """Simulate a torn write: leave half a record at the end of the log."""
         if appended and self._path(appended[0].name).exists():
             name = appended[0].name
@@ -163,7 +163,7 @@ class FaultyFiles:
             file.write(half)
         return True
 
-    def _durable(self, names: Collection[str]) -> None:
+    def _mark_durable(self, names: Collection[str]) -> None:
         self.faults.syncs_until_full -= 1
         self._undo = [undo for undo in self._undo if undo.name not in names]
 

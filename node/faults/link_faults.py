@@ -37,17 +37,17 @@ from node.faults.commands import (
     CommandRefused,
     checked,
     document,
+    name_to_clear,
     number,
     text,
-    to_clear,
 )
-from node.faults.transport import Split, Transport
+from node.faults.transport import SplitMessages, Transport
 from node.wire.quorum import PacketType, unpack_packet
 
 ACTIONS = ("cut", "hold", "delay", "lose", "ignore")
-BLOCKING = ("cut", "hold")
+BLOCKING_ACTIONS = ("cut", "hold")
 NOTIFICATION = "NOTIFICATION"
-TYPES = frozenset({NOTIFICATION, *PacketType.__members__})
+MESSAGE_TYPES = frozenset({NOTIFICATION, *PacketType.__members__})
 HELD_MAX = 256 << 20  # bytes kept back on one connection before it is given up
 FAULTS_MAX = 256
 
@@ -79,11 +79,11 @@ class LinkFaults:
         lab: str,
         sids: Iterable[int],
         publish: Callable[[Note], object] = lambda _note: None,
-        chance: random.Random | None = None,
+        rng: random.Random | None = None,
     ) -> None:
         """Create the fault table; faults can be set only if `lab` is named."""
         self.publish = publish
-        self.chance = chance or random.Random()
+        self.rng = rng or random.Random()
         self.enabled = bool(lab)
         self.sids = frozenset(sids)
         self.active: ActiveFaults[LinkFault] = ActiveFaults(
@@ -97,7 +97,7 @@ class LinkFaults:
         """Allow faults towards these servers, after a reconfig changed the members."""
         self.sids = frozenset(sids)
 
-    def wrap(self, transport: Transport, split: Split) -> Transport:
+    def wrap(self, transport: Transport, split: SplitMessages) -> Transport:
         """Return the transport to write to; in a lab, it applies link faults."""
         return FaultyTransport(self, transport, split) if self.enabled else transport
 
@@ -112,7 +112,7 @@ class LinkFaults:
         if isinstance(transport, FaultyTransport):
             transport.lost()
 
-    def towards(self, sid: int) -> list[LinkFault]:
+    def faults_to(self, sid: int) -> list[LinkFault]:
         """Return the faults of the link to a peer."""
         return [fault for fault in self.active.by_id.values() if fault.to == sid]
 
@@ -120,15 +120,15 @@ class LinkFaults:
         """Return whether the link to this peer is cut."""
         return any(
             fault.action in ("cut", "ignore") and not fault.from_type
-            for fault in self.towards(sid)
+            for fault in self.faults_to(sid)
         )
 
-    async def reachable(self, sid: int) -> None:
+    async def wait_reachable(self, sid: int) -> None:
         """Wait until the link to this peer is not cut; the caller sets the timeout."""
         while self.cut(sid):
             await self._changed.wait()
 
-    def loses(self, faults: Iterable[LinkFault], kind: str) -> bool:
+    def drops_message(self, faults: Iterable[LinkFault], kind: str) -> bool:
         """Return whether a `lose` fault drops this message, and count the drop."""
         for fault in faults:
             if fault.action != "lose" or fault.from_type not in ("", kind):
@@ -150,13 +150,13 @@ class LinkFaults:
         A fault with the id of another replaces it.  Either the whole list is set
         or, with CommandRefused, nothing of it.  Returns the active faults.
         """
-        asked = document(body)
-        name = to_clear(asked)
+        command = document(body)
+        name = name_to_clear(command)
         if name is not None:
             self.clear(name)
             return self.listed()
-        wanted = asked if isinstance(asked, list) else [asked]
-        faults = [self._parse(one) for one in wanted]
+        entries = command if isinstance(command, list) else [command]
+        faults = [self._parse(entry) for entry in entries]
         self.active.add(faults)
         for fault in faults:
             where = (fault.id, fault.to, fault.action)
@@ -185,29 +185,29 @@ class LinkFaults:
             rows.append({**fault._asdict(), **more})
         return rows
 
-    def _parse(self, one: Any) -> LinkFault:
-        asked = checked(one, "a link fault", LinkFault._fields)
-        action = asked.get("action")
-        to = asked.get("to")
+    def _parse(self, entry: Any) -> LinkFault:
+        fields = checked(entry, "a link fault", LinkFault._fields)
+        action = fields.get("action")
+        to = fields.get("to")
         if action not in ACTIONS:
             raise CommandRefused(f"action {action!r} is none of {', '.join(ACTIONS)}")
         if type(to) is not int or to not in self.sids:
             raise CommandRefused(f"there is no other server {to!r}")
-        from_type = asked.get("from_type") or ""
-        if from_type and from_type not in TYPES:
+        from_type = fields.get("from_type") or ""
+        if from_type and from_type not in MESSAGE_TYPES:
             raise CommandRefused(f"from_type {from_type!r} is no type of message")
         delay_ms, for_ms, jitter_ms = (
-            number(asked, key, LONGEST_MS)
+            number(fields, key, LONGEST_MS)
             for key in ("delay_ms", "for_ms", "jitter_ms")
         )
         if (action == "delay") != bool(delay_ms) or jitter_ms > delay_ms:
             raise CommandRefused("delay_ms goes with delay, jitter_ms is less than it")
-        times = number(asked, "times", FAULTS_MAX) or 1
-        name = str(asked.get("id") or f"fault{next(self._numbers)}")
+        times = number(fields, "times", FAULTS_MAX) or 1
+        name = str(fields.get("id") or f"fault{next(self._numbers)}")
         if name == "*" or len(name) > 64:
             raise CommandRefused(f"{name[:64]!r} cannot be a fault's id")
         numbers = (delay_ms, for_ms, jitter_ms, times)
-        labels = (text(asked, "kind", action), text(asked, "detail"))
+        labels = (text(fields, "kind", action), text(fields, "detail"))
         return LinkFault(name, to, action, from_type, *numbers, *labels)
 
     def _apply(self) -> None:
@@ -224,29 +224,33 @@ class FaultyTransport:
     No fault applies until `identify_peer` identifies the peer.
     """
 
-    def __init__(self, faults: LinkFaults, transport: Transport, split: Split) -> None:
+    def __init__(
+        self, faults: LinkFaults, transport: Transport, split: SplitMessages
+    ) -> None:
         self.sid = -1
         self.faults = faults
         self.transport = transport
         self.split = split
-        self.unheard = False  # it connected across a cut, so ignore its bytes
+        self.opened_across_cut = False  # it connected across a cut, so ignore its bytes
         self.held = 0  # bytes
-        self._mine: list[LinkFault] = []
-        self._begun: set[str] = set()  # faults whose `from_type` has been seen
+        self._link_faults: list[LinkFault] = []
+        self._triggered_faults: set[str] = (
+            set()
+        )  # faults whose `from_type` has been seen
         self._queue: deque[tuple[float, bytes]] = deque()  # when due, bytes
         self._timer: asyncio.TimerHandle | None = None
         self._closing = False
-        self._ignoring = False
+        self._reading_paused = False
         faults.transports[self] = None
 
     def identify_peer(self, sid: int) -> bool:
         """Identify the peer; return False if it connected across a cut."""
         self.sid = sid
         if self.faults.cut(sid):
-            self.unheard = True
+            self.opened_across_cut = True
             self.transport.pause_reading()
         self.reload_faults()
-        return not self.unheard
+        return not self.opened_across_cut
 
     def lost(self) -> None:
         """Forget a connection that has ended."""
@@ -258,39 +262,41 @@ class FaultyTransport:
 
     def reload_faults(self) -> None:
         """Reload the link's faults, and send the data that none of them holds."""
-        self._mine = self.faults.towards(self.sid) if self.sid >= 0 else []
-        self._begun &= {fault.id for fault in self._mine}
-        if self.unheard and not self.faults.cut(self.sid):
+        self._link_faults = self.faults.faults_to(self.sid) if self.sid >= 0 else []
+        self._triggered_faults &= {fault.id for fault in self._link_faults}
+        if self.opened_across_cut and not self.faults.cut(self.sid):
             self._closing = True  # the peer may connect again
         self._drain()
-        if self._ignoring != any(fault.action == "ignore" for fault in self._mine):
-            self._ignoring = not self._ignoring
+        if self._reading_paused != any(
+            fault.action == "ignore" for fault in self._link_faults
+        ):
+            self._reading_paused = not self._reading_paused
             self._update_reading()
             # A busy link resumes once by itself.
             _loop().call_soon(self._update_reading)
 
     def _update_reading(self) -> None:
-        if self.unheard or self.is_closing():
+        if self.opened_across_cut or self.is_closing():
             return
-        if self._ignoring:
+        if self._reading_paused:
             self.transport.pause_reading()
         else:
             cast("asyncio.Transport", self.transport).resume_reading()
 
     def write(self, data: bytes) -> None:
         """Send the data, or queue it if a fault applies."""
-        if not self._mine and not self._queue:
+        if not self._link_faults and not self._queue:
             self.transport.write(data)
             return
         now = _loop().time()
         for kind, message in self.split(data):
-            if self.faults.loses(self._mine, kind):
+            if self.faults.drops_message(self._link_faults, kind):
                 continue
             delay_ms = 0.0
-            for fault in self._mine:
+            for fault in self._link_faults:
                 if fault.from_type in ("", kind):
-                    self._begun.add(fault.id)
-                    delay_ms = max(delay_ms, _delay_of(fault, self.faults.chance))
+                    self._triggered_faults.add(fault.id)
+                    delay_ms = max(delay_ms, _delay_of(fault, self.faults.rng))
             # A message behind one that a fault holds waits, too.
             due = math.inf if self._shut_down() else now + delay_ms / 1000
             self._queue.append((due, message))
@@ -305,7 +311,7 @@ class FaultyTransport:
             return
         self._closing = True
         self._drain()
-        if not self.transport.is_closing() and not self.unheard:
+        if not self.transport.is_closing() and not self.opened_across_cut:
             self.transport.pause_reading()  # a side that has closed does not listen
 
     def abort(self) -> None:
@@ -330,14 +336,17 @@ class FaultyTransport:
 
     def _shut_down(self) -> bool:
         return any(
-            fault.action in BLOCKING and fault.id in self._begun for fault in self._mine
+            fault.action in BLOCKING_ACTIONS and fault.id in self._triggered_faults
+            for fault in self._link_faults
         )
 
     def _drain(self) -> None:
         """Send the data that is due, then finish a pending close."""
         now = _loop().time()
-        shut = any(f.action in BLOCKING and not f.from_type for f in self._mine)
-        while self._queue and not shut:
+        is_blocked = any(
+            f.action in BLOCKING_ACTIONS and not f.from_type for f in self._link_faults
+        )
+        while self._queue and not is_blocked:
             due, message = self._queue[0]
             if due == math.inf and self._shut_down():
                 return
@@ -347,14 +356,14 @@ class FaultyTransport:
             self._queue.popleft()
             self.held -= len(message)
             self.transport.write(message)
-        if self._closing and not shut and not self._shut_down():
+        if self._closing and not is_blocked and not self._shut_down():
             self.transport.close()
 
     def _wake(self, due: float) -> None:
         if self._timer is None or self._timer.cancelled():
-            self._timer = _loop().call_at(due, self._on_time)
+            self._timer = _loop().call_at(due, self._on_timer)
 
-    def _on_time(self) -> None:
+    def _on_timer(self) -> None:
         self._timer = None
         self._drain()
 
@@ -375,10 +384,10 @@ def packets_in(data: bytes) -> Iterable[tuple[str, bytes]]:
         at = end
 
 
-def _delay_of(fault: LinkFault, chance: random.Random) -> float:
+def _delay_of(fault: LinkFault, rng: random.Random) -> float:
     """Return how long this fault delays a message, in milliseconds."""
-    spread = fault.jitter_ms
-    return fault.delay_ms + chance.uniform(-spread, spread)
+    jitter_ms = fault.jitter_ms
+    return fault.delay_ms + rng.uniform(-jitter_ms, jitter_ms)
 
 
 def _loop() -> asyncio.AbstractEventLoop:

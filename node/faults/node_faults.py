@@ -19,13 +19,13 @@ from node.faults.commands import (
     CommandRefused,
     checked,
     document,
+    name_to_clear,
     number,
     text,
-    to_clear,
 )
 
 FSYNC_DELAY, FULL, TORN_TAIL, CLOCK = "fsync-delay", "full", "torn-tail", "clock"
-TAKES_MS = {FSYNC_DELAY: True, FULL: False, TORN_TAIL: False, CLOCK: True}
+NEEDS_MS_ARGUMENT = {FSYNC_DELAY: True, FULL: False, TORN_TAIL: False, CLOCK: True}
 DELAY_MAX_MS = 10 * 60 * 1000
 OFFSET_MAX_MS = 100 * 365 * LONGEST_MS
 FAULTS_MAX = 64
@@ -60,13 +60,14 @@ class NodeFaults:
 
     def handle(self, body: bytes) -> list[dict[str, Any]]:
         """Set a list of faults or clear one; CommandRefused changes nothing."""
-        asked = document(body)
-        name = to_clear(asked)
+        command = document(body)
+        name = name_to_clear(command)
         if name is not None:
             self.clear(name)
             return self.listed()
         faults = [
-            _parse(one) for one in (asked if isinstance(asked, list) else [asked])
+            _parse(entry)
+            for entry in (command if isinstance(command, list) else [command])
         ]
         self.active.add(faults)
         for fault in faults:
@@ -95,31 +96,33 @@ class NodeFaults:
     def _apply(self) -> None:
         """Combine the active faults; delays and offsets add up."""
         faults = self.active.by_id.values()
-        ms_of = {
+        ms_by_action = {
             action: [fault.ms for fault in faults if fault.action == action]
-            for action in TAKES_MS
+            for action in NEEDS_MS_ARGUMENT
         }
-        self.fsync_delay_ms = sum(ms_of[FSYNC_DELAY])
-        self.full = bool(ms_of[FULL])
-        self.torn_tail = bool(ms_of[TORN_TAIL])
-        self.clock_ms = sum(ms_of[CLOCK])
+        self.fsync_delay_ms = sum(ms_by_action[FSYNC_DELAY])
+        self.full = bool(ms_by_action[FULL])
+        self.torn_tail = bool(ms_by_action[TORN_TAIL])
+        self.clock_ms = sum(ms_by_action[CLOCK])
 
 
-def _parse(one: Any) -> NodeFault:
-    asked = checked(one, "a node fault", NodeFault._fields)
-    action = asked.get("action")
-    if action not in TAKES_MS:
-        raise CommandRefused(f"action {action!r} is none of {', '.join(TAKES_MS)}")
-    off = action == CLOCK
-    highest = OFFSET_MAX_MS if off else DELAY_MAX_MS
-    ms = number(asked, "ms", highest, -highest if off else 0)
-    for_ms = number(asked, "for_ms", LONGEST_MS)
-    if TAKES_MS[action] != bool(ms):
+def _parse(entry: Any) -> NodeFault:
+    fields = checked(entry, "a node fault", NodeFault._fields)
+    action = fields.get("action")
+    if action not in NEEDS_MS_ARGUMENT:
+        raise CommandRefused(
+            f"action {action!r} is none of {', '.join(NEEDS_MS_ARGUMENT)}"
+        )
+    is_clock_offset = action == CLOCK
+    highest = OFFSET_MAX_MS if is_clock_offset else DELAY_MAX_MS
+    ms = number(fields, "ms", highest, -highest if is_clock_offset else 0)
+    for_ms = number(fields, "for_ms", LONGEST_MS)
+    if NEEDS_MS_ARGUMENT[action] != bool(ms):
         raise CommandRefused("ms goes with fsync-delay and clock, and only with them")
-    name = asked.get("id")
+    name = fields.get("id")
     if not isinstance(name, str) or name in ("", "*") or len(name) > 64:
         raise CommandRefused(f"{str(name)[:64]!r} cannot be a fault's id")
-    kind = text(asked, "kind", "clock" if off else "disk")
-    detail = text(asked, "detail", action)
-    after_syncs = number(asked, "after_syncs", SYNCS_MAX)
+    kind = text(fields, "kind", "clock" if is_clock_offset else "disk")
+    detail = text(fields, "detail", action)
+    after_syncs = number(fields, "after_syncs", SYNCS_MAX)
     return NodeFault(name, action, ms, for_ms, kind, detail, after_syncs)

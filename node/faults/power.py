@@ -9,7 +9,7 @@ from typing import Any
 
 from node.faults.commands import CommandRefused, document
 
-ANSWER_S = 0.05  # time to send the response before the power is cut
+RESPONSE_DELAY_S = 0.05  # time to send the response before the power is cut
 
 
 class PowerCut:
@@ -37,4 +37,4 @@ class PowerCut:
         return []
 
     def _cut_soon(self, *, torn: bool) -> None:
-        asyncio.get_running_loop().call_later(ANSWER_S, self.cut, torn)
+        asyncio.get_running_loop().call_later(RESPONSE_DELAY_S, self.cut, torn)

@@ -19,7 +19,7 @@ from node.fault_events import MessageDelivered, SteppingChanged
 from node.faults.commands import CommandRefused, document
 from node.faults.link_faults import LinkFaults
 from node.faults.tap import Tap
-from node.faults.transport import Split, Transport
+from node.faults.transport import SplitMessages, Transport
 
 SHOWN_BYTES = 8192  # of a message's content
 ADVANCE_MAX_MS = 3_600_000
@@ -41,7 +41,7 @@ class StoppableClock(Protocol):
         """Return each timer's remaining time, earliest first."""
 
 
-class Waiting(NamedTuple):
+class PendingMessage(NamedTuple):
     """A message that waits to be delivered."""
 
     number: int  # position among the messages to this peer, from 1
@@ -67,18 +67,22 @@ class Stepping:
         self.wall_s = wall_s
         self.publish = publish
         self.tap = Tap(publish)
-        self.moved: Callable[[], None] = lambda: None  # a command moved our clock
+        self.on_clock_moved: Callable[[], None] = lambda: (
+            None
+        )  # a command moved our clock
         self.on = False
         self.numbers: Counter[int] = Counter()
         self.transports: list[SteppedTransport] = []
 
     # --- before the ports -------------------------------------------------------
 
-    def wrap(self, transport: Transport, split: Split) -> "SteppedTransport":
+    def wrap(self, transport: Transport, split: SplitMessages) -> "SteppedTransport":
         """Return the transport that a connection must write to."""
-        stepped = SteppedTransport(self, self.link_faults.wrap(transport, split), split)
-        self.transports.append(stepped)
-        return stepped
+        stepped_transport = SteppedTransport(
+            self, self.link_faults.wrap(transport, split), split
+        )
+        self.transports.append(stepped_transport)
+        return stepped_transport
 
     def identify_peer(self, transport: Transport, sid: int) -> bool:
         """Identify a connection's peer; return False if a fault blocks that peer."""
@@ -94,9 +98,9 @@ class Stepping:
             transport.queue.clear()
             self.link_faults.lost(transport.below)
 
-    async def reachable(self, sid: int) -> None:
+    async def wait_reachable(self, sid: int) -> None:
         """Wait until the link to this peer is not cut."""
-        await self.link_faults.reachable(sid)
+        await self.link_faults.wait_reachable(sid)
 
     # --- commands ---------------------------------------------------------------
 
@@ -109,21 +113,21 @@ class Stepping:
         """
         match document(body):
             case {"on": bool(on)}:
-                self.turn(on=on)
+                self.set_step_mode(on=on)
             case {"deliver": int(number), "to": int(to), **more}:
                 self._deliver(to, number, out_of_order=bool(more.get("out_of_order")))
             case {"advance_ms": int(by_ms)} if 0 <= by_ms <= ADVANCE_MAX_MS:
                 if not self.on:
                     raise CommandRefused("not stepping: the clock goes by itself")
                 self.clock.advance(by_ms)
-                self.moved()
+                self.on_clock_moved()
             case _:
                 raise CommandRefused("on, deliver and to, or advance_ms")
         return self.listed()
 
     def clear(self) -> None:
         """Leave step mode."""
-        self.turn(on=False)
+        self.set_step_mode(on=False)
 
     def listed(self) -> dict[str, Any]:
         """Return whether step mode is on, and the pending messages and timers."""
@@ -146,7 +150,7 @@ class Stepping:
             "timers": self.clock.left_ms() if self.on else {},
         }
 
-    def turn(self, *, on: bool) -> None:
+    def set_step_mode(self, *, on: bool) -> None:
         """Enter step mode, or leave it, releasing all messages and the clock."""
         if on == self.on:
             return
@@ -180,12 +184,14 @@ class Stepping:
 class SteppedTransport:
     """One connection's sending side, whose messages wait to be delivered."""
 
-    def __init__(self, stepping: Stepping, below: Transport, split: Split) -> None:
+    def __init__(
+        self, stepping: Stepping, below: Transport, split: SplitMessages
+    ) -> None:
         self.sid = -1
         self.stepping = stepping
         self.below = below
         self.split = split
-        self.queue: list[Waiting] = []
+        self.queue: list[PendingMessage] = []
         self._closing = False
 
     def write(self, data: bytes) -> None:
@@ -200,7 +206,7 @@ class SteppedTransport:
                 self.stepping.numbers[self.sid] += 1
                 number = self.stepping.numbers[self.sid]
                 now_ms = self.stepping.wall_s() * 1000
-                self.queue.append(Waiting(number, kind, message, 0, now_ms))
+                self.queue.append(PendingMessage(number, kind, message, 0, now_ms))
             elif self.queue:  # a piece of the tree that belongs to the SNAP before
                 last = self.queue[-1]
                 self.queue[-1] = last._replace(

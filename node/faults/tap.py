@@ -14,8 +14,8 @@ from node.faults.commands import checked, document, number
 
 LONGEST_MS = 60_000
 SHOWN_BYTES = 256  # of one message
-MOST, WINDOW_S = 20, 0.1  # messages published in a tenth of a second
-LEFT_OUT = ("PING", "")  # not published; "" is a chunk of a snapshot
+MESSAGES_MAX, WINDOW_S = 20, 0.1  # messages published in a tenth of a second
+SKIPPED_TYPES = ("PING", "")  # not published; "" is a chunk of a snapshot
 # The scheme of an id that holds `user:password` or `user:hash`, and the id's length.
 _CREDENTIAL = re.compile(rb"\0\0\0(?:\x06digest|\x04auth)(\0\0..)", re.DOTALL)
 
@@ -51,8 +51,8 @@ class Tap:
 
     def handle(self, body: bytes) -> dict[str, Any]:
         """Apply `{"for_ms": N}`: publish peer messages for the next N ms."""
-        asked = checked(document(body), "a tap", ("for_ms",))
-        for_ms = number(asked, "for_ms", LONGEST_MS, least=1)
+        fields = checked(document(body), "a tap", ("for_ms",))
+        for_ms = number(fields, "for_ms", LONGEST_MS, minimum=1)
         self._until_s = self.now_s() + for_ms / 1000
         return self.listed()
 
@@ -68,12 +68,12 @@ class Tap:
     def sent(self, to: int, messages: Iterable[tuple[str, bytes]]) -> None:
         """Publish messages that are sent to a peer, up to a rate limit."""
         for kind, data in messages:
-            if kind in LEFT_OUT:
+            if kind in SKIPPED_TYPES:
                 continue
             if self.now_s() - self._window_s >= WINDOW_S:
                 self._window_s = self.now_s()
                 self._published = 0
-            if self._published >= MOST:
+            if self._published >= MESSAGES_MAX:
                 self._left_out += 1
                 continue
             self._published += 1

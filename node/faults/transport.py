@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable
 from typing import Any, Protocol
 
 # Splits what is written into messages, each with the name of its type.
-Split = Callable[[bytes], Iterable[tuple[str, bytes]]]
+SplitMessages = Callable[[bytes], Iterable[tuple[str, bytes]]]
 
 
 class Transport(Protocol):
@@ -35,7 +35,7 @@ class Transport(Protocol):
 class InjectionPoint(Protocol):
     """The hooks that peer ports call before they connect or write to a peer."""
 
-    def wrap(self, transport: Transport, split: Split) -> Transport:
+    def wrap(self, transport: Transport, split: SplitMessages) -> Transport:
         """Return the transport that a connection must write to."""
 
     def identify_peer(self, transport: Transport, sid: int) -> bool:
@@ -44,5 +44,5 @@ class InjectionPoint(Protocol):
     def lost(self, transport: Transport | None) -> None:
         """Forget a connection that has ended."""
 
-    async def reachable(self, sid: int) -> None:
+    async def wait_reachable(self, sid: int) -> None:
         """Wait until no fault prevents connecting to this peer."""

@@ -52,9 +52,9 @@ def main() -> None:
 def _report_health(args: Sequence[str]) -> None:
     state, message = health(str(config_path(os.environ)))
     sys.stdout.write(f"{message}\n")
-    lenient = args == ["alive"] or (args == ["auto"] and in_swarm())
-    good = (SERVING, ALIVE) if lenient else (SERVING,)
-    sys.exit(0 if state in good else 1)
+    liveness_only = args == ["alive"] or (args == ["auto"] and in_swarm())
+    healthy_states = (SERVING, ALIVE) if liveness_only else (SERVING,)
+    sys.exit(0 if state in healthy_states else 1)
 
 
 def _exec(command: list[str]) -> None:
@@ -68,7 +68,7 @@ def _exec(command: list[str]) -> None:
 def prepare(environment: Mapping[str, str], host: str) -> Path:
     """Write zoo.cfg and myid if needed; return the path of the zoo.cfg to use."""
     my_id = folders(environment)[0] / "myid"
-    kept_id = my_id.read_text() if my_id.exists() else ""
+    stored_id = my_id.read_text() if my_id.exists() else ""
     config = config_path(environment)
     if config.exists() and not config.read_bytes().startswith(
         GENERATED_MARKER.encode()
@@ -76,13 +76,13 @@ def prepare(environment: Mapping[str, str], host: str) -> Path:
         _warn_ignored_variables(config, environment)
         sid = environment.get(dialect_of(environment).my_id, "").strip()
     else:
-        generated = read(environment, host=host, kept_id=kept_id)
+        generated = read(environment, host=host, stored_id=stored_id)
         if generated.reconfigures and not config.exists():
             config = _writable(Path(generated.data_dir) / config.name)
         config = _write(config, generated)
         sid = generated.my_id
     _warn_if_empty(config)
-    if sid and not kept_id:
+    if sid and not stored_id:
         _writable(my_id).write_text(f"{sid}\n")
     return config
 
@@ -96,11 +96,13 @@ def folders(environment: Mapping[str, str]) -> list[Path]:
 
 def config_path(environment: Mapping[str, str]) -> Path:
     """Return the path of the zoo.cfg in use, or its default location."""
-    usual = Path(environment.get("ZOO_CONF_DIR") or "/conf") / "zoo.cfg"
-    candidates = [usual, folders(environment)[0] / "zoo.cfg"]
+    default_path = Path(environment.get("ZOO_CONF_DIR") or "/conf") / "zoo.cfg"
+    candidates = [default_path, folders(environment)[0] / "zoo.cfg"]
     if dialect_of(environment) is BITNAMI:
         candidates.append(Path(BITNAMI.conf_dir) / "zoo.cfg")
-    return next((candidate for candidate in candidates if candidate.exists()), usual)
+    return next(
+        (candidate for candidate in candidates if candidate.exists()), default_path
+    )
 
 
 def with_file_variables(environment: Mapping[str, str]) -> dict[str, str]:
@@ -180,11 +182,11 @@ def _writable(path: Path) -> Path:
     return path
 
 
-def _drop_root(*owned: Path) -> None:
+def _drop_root(*folders_to_own: Path) -> None:
     """If running as root, chown the data to the node's user and switch to it."""
     if sys.platform == "win32" or os.getuid() != 0:
         return
-    for folder in owned:
+    for folder in folders_to_own:
         folder.mkdir(parents=True, exist_ok=True)
         for below, _, files in os.walk(folder):
             for path in [Path(below), *(Path(below) / name for name in files)]:

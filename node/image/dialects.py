@@ -7,11 +7,11 @@ zookeeper-env.sh of Bitnami's (3.9), and the properties template of Confluent's.
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-YES = ("yes", "true", "1")
+TRUTHY = ("yes", "true", "1")
 EXTRA, ANY_KEY = "ZOO_CFG_EXTRA", "ZOO_CFG_"
 TLS_CLIENT, TLS_QUORUM = "ZOO_TLS_CLIENT_ENABLE", "ZOO_TLS_QUORUM_ENABLE"
-METRICS = "ZOO_ENABLE_PROMETHEUS_METRICS"
-LOGINS = frozenset(
+METRICS_VARIABLE = "ZOO_ENABLE_PROMETHEUS_METRICS"
+LOGIN_VARIABLES = frozenset(
     """
     ALLOW_ANONYMOUS_LOGIN ALLOW_EMPTY_PASSWORD ZOO_ENABLE_AUTH ZOO_ENABLE_QUORUM_AUTH
     ZOO_SERVER_USERS ZOO_SERVER_PASSWORDS ZOO_CLIENT_USER ZOO_CLIENT_PASSWORD
@@ -74,8 +74,8 @@ class Dialect(NamedTuple):
         """Yield variable, key and value for each setting of zoo.cfg, in order."""
         for variable, default, key, yes_no, switch in self.settings:
             value = environment.get(variable) or default
-            if value and (not switch or environment.get(switch, "").lower() in YES):
-                flag = "true" if value.lower() in YES else "false"
+            if value and (not switch or environment.get(switch, "").lower() in TRUTHY):
+                flag = "true" if value.lower() in TRUTHY else "false"
                 yield variable, key, flag if yes_no else value
         for name, value in environment.items():
             if self is BITNAMI and name.startswith(ANY_KEY) and name != EXTRA:
@@ -169,12 +169,12 @@ BITNAMI = Dialect(
             "ZOO_PROMETHEUS_METRICS_PORT_NUMBER",
             "7000",
             "metricsProvider.httpPort",
-            switch=METRICS,
+            switch=METRICS_VARIABLE,
         ),
     ),
     others=_SCRIPT_VARIABLES.union(
-        LOGINS,
-        (TLS_CLIENT, METRICS, "ZOO_CONF_DIR", "ZOO_CONF_FILE"),
+        LOGIN_VARIABLES,
+        (TLS_CLIENT, METRICS_VARIABLE, "ZOO_CONF_DIR", "ZOO_CONF_FILE"),
         ("ZOO_HEAP_SIZE", "ZOO_LOG_LEVEL", "ZOO_HC_TIMEOUT", "ZOO_FIPS_MODE"),
     ),
 )

@@ -47,9 +47,9 @@ def with_saved_members(text: str, config: Path, me: int) -> tuple[str, str]:
         return with_dynamic_pointer(text, path, saved, me), warning
     observer = own_server._replace(role=OBSERVER)
     known = ensemble_of([*saved.servers, observer], 0, saved.quorum.groups)
-    listed = known.config.rpartition("\n")[0]
+    member_lines = known.config.rpartition("\n")[0]
     warning += f"; server.{me} is none of them, and follows without a vote"
-    return f"{without_members(text)}{listed}\n", warning
+    return f"{without_members(text)}{member_lines}\n", warning
 
 
 def _newest_dynamic_file(config: Path) -> Path | None:

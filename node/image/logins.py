@@ -10,7 +10,7 @@ import re
 from collections.abc import Mapping
 from typing import NamedTuple
 
-from node.image.dialects import YES
+from node.image.dialects import TRUTHY
 from node.image.members import ImageError
 
 CLIENT_AUTH, QUORUM_AUTH = "ZOO_ENABLE_AUTH", "ZOO_ENABLE_QUORUM_AUTH"
@@ -37,7 +37,7 @@ def logins(environment: Mapping[str, str]) -> LoginConfig:
         if not _is_enabled(environment, ALLOW_ANONYMOUS):
             lines.append("sessionRequireClientSASLAuth=true")
         sections.append(_section("Server", _users(environment, "ZOO_SERVER")))
-        credentials = _credentials(environment, "ZOO_CLIENT", must=False)
+        credentials = _credentials(environment, "ZOO_CLIENT", required=False)
         sections.append(_section("Client", credentials) if credentials else "")
     if _is_enabled(environment, QUORUM_AUTH):
         lines.append("quorum.auth.enableSasl=true")
@@ -45,13 +45,13 @@ def logins(environment: Mapping[str, str]) -> LoginConfig:
         lines.append("quorum.auth.serverRequireSasl=true")
         users = _users(environment, "ZOO_QUORUM_SERVER")
         sections.append(_section("QuorumServer", users))
-        credentials = _credentials(environment, "ZOO_QUORUM_LEARNER", must=True)
+        credentials = _credentials(environment, "ZOO_QUORUM_LEARNER", required=True)
         sections.append(_section("QuorumLearner", credentials))
     return LoginConfig(tuple(lines), "".join(sections))
 
 
 def _is_enabled(environment: Mapping[str, str], name: str) -> bool:
-    return environment.get(name, "").lower() in YES
+    return environment.get(name, "").lower() in TRUTHY
 
 
 def _users(environment: Mapping[str, str], name: str) -> dict[str, str]:
@@ -72,13 +72,13 @@ def _users(environment: Mapping[str, str], name: str) -> dict[str, str]:
 
 
 def _credentials(
-    environment: Mapping[str, str], name: str, *, must: bool
+    environment: Mapping[str, str], name: str, *, required: bool
 ) -> dict[str, str]:
     """Return the JAAS options with the user name and password to log in with."""
     user, password = (
         environment.get(f"{name}_{suffix}", "") for suffix in ("USER", "PASSWORD")
     )
-    if must and not (user and password):
+    if required and not (user and password):
         raise ImageError(f"{name}_USER and {name}_PASSWORD must say who we log in as")
     return {"username": user, "password": password} if user else {}
 

@@ -55,14 +55,14 @@ def server_lines(servers: Mapping[int, str]) -> list[str]:
 
 
 def identify(
-    servers: Mapping[int, str], variable: str, host: str = "", kept_id: str = ""
+    servers: Mapping[int, str], variable: str, host: str = "", stored_id: str = ""
 ) -> OwnIdentity:
     """Determine this member's id; ImageError if it is unknown or contradictory."""
     variable = variable.strip()
-    kept_id = kept_id.strip()
-    if variable and kept_id and variable != kept_id:
+    stored_id = stored_id.strip()
+    if variable and stored_id and variable != stored_id:
         raise ImageError(
-            f"the volume's myid says {kept_id}, the variable {variable}: mount the"
+            f"the volume's myid says {stored_id}, the variable {variable}: mount the"
             f" volume of server {variable}, or correct the variable"
         )
     warnings = [
@@ -70,15 +70,15 @@ def identify(
         for sid, text in servers.items()
         if _parsed(text).host in _WILDCARD_HOSTS
     ]
-    sid = variable or kept_id
+    sid = variable or stored_id
     if len(servers) > 1 and not sid:
         sid = _sid_by_host(servers, host)
         warnings.append(f"no id is given: {host} is server.{sid}, so it is {sid}")
     if sid and not sid.isdecimal():
         raise ImageError(f"the id must be a number from 1 to 255, not {sid!r}")
     if len(servers) > 1 and int(sid) not in servers:
-        listed = ", ".join(map(str, servers))
-        raise ImageError(f"ZOO_SERVERS has no server.{sid}: it lists {listed}")
+        id_list = ", ".join(map(str, servers))
+        raise ImageError(f"ZOO_SERVERS has no server.{sid}: it lists {id_list}")
     own_line = servers.get(int(sid or 1), "")
     return OwnIdentity(sid, ";" in own_line, tuple(warnings))
 
@@ -89,22 +89,22 @@ def _sid_by_host(servers: Mapping[int, str], host: str) -> str:
     matches = [s for s, h in hosts.items() if host and h.partition(".")[0] == host]
     if len(matches) == 1:
         return str(matches[0])
-    listed = ", ".join(f"{sid} ({name})" for sid, name in hosts.items())
+    id_list = ", ".join(f"{sid} ({name})" for sid, name in hosts.items())
     raise ImageError(
-        f"ZOO_SERVERS names an ensemble: say which of {listed} this is by ZOO_MY_ID"
+        f"ZOO_SERVERS names an ensemble: say which of {id_list} this is by ZOO_MY_ID"
     )
 
 
 def _split_official(variable: str) -> Iterator[tuple[int, str]]:
     """Split the official image's list: space-separated `server.N=…` entries."""
     for entry in variable.split():
-        named = _SERVER_LINE.fullmatch(entry)
-        if named is None or "," in entry:
+        match = _SERVER_LINE.fullmatch(entry)
+        if match is None or "," in entry:
             raise ImageError(
                 f"ZOO_SERVERS: {entry!r} is no server.N=host:port:port;client port;"
                 " between two of them there is a space"
             )
-        yield int(named[1]), named[2]
+        yield int(match[1]), match[2]
 
 
 def _split_bitnami(variable: str) -> Iterator[tuple[int, str]]:

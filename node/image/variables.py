@@ -15,10 +15,10 @@ from node.image import logins
 from node.image.dialects import (
     BITNAMI,
     EXTRA,
-    METRICS,
+    METRICS_VARIABLE,
     OFFICIAL,
     TLS_CLIENT,
-    YES,
+    TRUTHY,
     Dialect,
 )
 from node.image.members import ImageError, identify, members, server_lines
@@ -28,8 +28,8 @@ CLIENT_PORT = 2181
 _PROMETHEUS = "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider"
 _OLDER_NAMES = {"ZOO_TLS_QUORUM_AUTH": "ZOO_TLS_QUORUM_CLIENT_AUTH"}
 ALLOW_VARIABLES = (logins.ALLOW_ANONYMOUS, "ALLOW_EMPTY_PASSWORD")
-_JVM = ("JVMFLAGS", "SERVER_JVMFLAGS")
-_UNSUPPORTED = ("ZOO_PORT", "ZOO_CONF_FILE", "ZOO_DATADIR_AUTOCREATE_DISABLE")
+_JVM_VARIABLES = ("JVMFLAGS", "SERVER_JVMFLAGS")
+_UNSUPPORTED_VARIABLES = ("ZOO_PORT", "ZOO_CONF_FILE", "ZOO_DATADIR_AUTOCREATE_DISABLE")
 NO_EFFECT = frozenset(
     "ZOO_HEAP_SIZE ZOO_LOG4J_PROP ZOO_LOG_LEVEL ZOO_HC_TIMEOUT ZOO_FIPS_MODE"
     " ZK_SERVER_HEAP ZK_CLIENT_HEAP CLIENT_JVMFLAGS".split()
@@ -59,11 +59,11 @@ class GeneratedConfig(NamedTuple):
 
 
 def read(
-    environment: Mapping[str, str], *, host: str = "", kept_id: str = ""
+    environment: Mapping[str, str], *, host: str = "", stored_id: str = ""
 ) -> GeneratedConfig:
     """Generate the config that the official or Bitnami image would produce.
 
-    `host` is this container's name, `kept_id` what its volume says already.
+    `host` is this container's name, `stored_id` what its volume says already.
     """
     renamed = {
         _OLDER_NAMES.get(name, name): value for name, value in environment.items()
@@ -74,15 +74,17 @@ def read(
     dialect = dialect_of(environment)
     _check_auth_variables(environment, dialect)
     accounts = logins.logins(environment)
-    listed = environment.get("ZOO_SERVERS", "")
+    server_list = environment.get("ZOO_SERVERS", "")
     my_id = environment.get(dialect.my_id, "")
     standalone = environment.get("ZOO_STANDALONE_ENABLED", "").lower() != "false"
-    if dialect is OFFICIAL and not standalone and len(listed.split()) <= 1:
-        my_id = my_id or kept_id.strip() or "1"  # a quorum of one, with its defaults
+    if dialect is OFFICIAL and not standalone and len(server_list.split()) <= 1:
+        my_id = my_id or stored_id.strip() or "1"  # a quorum of one, with its defaults
         if "server." not in environment.get(EXTRA, ""):
-            listed = listed or f"server.{my_id}=localhost:2888:3888;{CLIENT_PORT}"
-    servers = members(listed, bitnami=dialect is BITNAMI)
-    own = identify(servers, my_id, host, kept_id)
+            server_list = (
+                server_list or f"server.{my_id}=localhost:2888:3888;{CLIENT_PORT}"
+            )
+    servers = members(server_list, bitnami=dialect is BITNAMI)
+    own = identify(servers, my_id, host, stored_id)
     extra = tuple(environment.get(EXTRA, "").split())
     flags, jvm_warnings = _parse_jvm_flags(environment)
     data_dir = environment.get("ZOO_DATA_DIR") or dialect.data_dir
@@ -107,14 +109,14 @@ def _check_auth_variables(environment: Mapping[str, str], dialect: Dialect) -> N
     """Raise ImageError if the authentication variables contradict each other."""
     values = {name: environment.get(name, "").lower() for name in _BITNAMI_ONLY}
     for name in logins.SWITCHES:
-        if values[name] in YES and dialect is OFFICIAL:
-            instead = "name a JAAS file in zoo.cfg, or use ZOO_SERVER_ID"
-            raise ImageError(f"{name} is Bitnami's, ZOO_MY_ID is not: {instead}")
+        if values[name] in TRUTHY and dialect is OFFICIAL:
+            advice = "name a JAAS file in zoo.cfg, or use ZOO_SERVER_ID"
+            raise ImageError(f"{name} is Bitnami's, ZOO_MY_ID is not: {advice}")
     for name in ALLOW_VARIABLES:
         if (
             values[name]
-            and values[name] not in YES
-            and values[logins.CLIENT_AUTH] not in YES
+            and values[name] not in TRUTHY
+            and values[logins.CLIENT_AUTH] not in TRUTHY
         ):
             users = "ZOO_ENABLE_AUTH=yes, ZOO_SERVER_USERS and ZOO_SERVER_PASSWORDS"
             raise ImageError(
@@ -131,16 +133,16 @@ def dialect_of(environment: Mapping[str, str]) -> Dialect:
 
 def _bitnami_derived_lines(environment: Mapping[str, str]) -> Iterator[str]:
     """Return the zoo.cfg lines implied by Bitnami's on/off variables."""
-    if environment.get(TLS_CLIENT, "").lower() not in YES:
+    if environment.get(TLS_CLIENT, "").lower() not in TRUTHY:
         yield f"clientPort={environment.get(BITNAMI.client_port) or CLIENT_PORT}"
-    if environment.get(METRICS, "").lower() in YES:
+    if environment.get(METRICS_VARIABLE, "").lower() in TRUTHY:
         yield f"metricsProvider.className={_PROMETHEUS}"
 
 
 def _parse_jvm_flags(environment: Mapping[str, str]) -> tuple[list[str], list[str]]:
     """Split JVM flags into `-Dzookeeper.KEY=VALUE` settings and JVM-only flags."""
     lines, jvm_warnings = [], []
-    for name in _JVM:
+    for name in _JVM_VARIABLES:
         for flag in shlex.split(environment.get(name, "")):
             key, _, value = flag.removeprefix("-D").partition("=")
             known = find_key(key)
@@ -168,8 +170,8 @@ def _ignored_variable_warnings(
         elif name in NO_EFFECT:
             yield f"{name} has no effect here: there is no JVM"
         elif not dialect.reads(name):
-            near = difflib.get_close_matches(name, dialect.variables, 1, 0.8)
-            hint = f"; did you mean {near[0]}?" if near else ""
+            similar_names = difflib.get_close_matches(name, dialect.variables, 1, 0.8)
+            hint = f"; did you mean {similar_names[0]}?" if similar_names else ""
             yield f"{name} is not a variable of {image}{hint}"
-        elif name in _UNSUPPORTED:
+        elif name in _UNSUPPORTED_VARIABLES:
             yield f"{name} has no effect here"

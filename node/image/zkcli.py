@@ -15,7 +15,7 @@ from node.wire.client import Err, Op
 from node.wire.jute import INT, pack, read_buffer, read_ustring, ustring_bytes
 
 _REPLY = struct.Struct(">iqi")  # xid, zxid, error
-_OPEN = (wire.ACL(wire.Perm.ALL, wire.Id("world", "anyone")),)
+_OPEN_ACL = (wire.ACL(wire.Perm.ALL, wire.Id("world", "anyone")),)
 _COMMANDS = {  # options, and how it is typed
     "ls": ("sR", "ls [-s] [-R] path"),
     "get": ("s", "get [-s] path"),
@@ -183,7 +183,7 @@ def _request(
         yield "null" if value is None else value.decode("utf-8", "replace")
     elif command == "create":
         flags = ("-e" in options) + 2 * ("-s" in options)
-        body = pack(wire.CreateRequest(path, data, _OPEN, flags))
+        body = pack(wire.CreateRequest(path, data, _OPEN_ACL, flags))
         yield f"Created {read_ustring(session.request(Op.CREATE, path, body), 0)[0]}"
     elif command == "set":
         session.request(

@@ -40,7 +40,7 @@ class DigestServer:
         self.users = users
         self.nonce = nonce
         self.uri = uri
-        self.challenged = False
+        self.challenge_sent = False
         self.user = ""  # once it has logged in
 
     def answer(self, token: bytes) -> bytes:
@@ -50,8 +50,8 @@ class DigestServer:
         """
         import hmac
 
-        if not self.challenged:  # whatever the first token says
-            self.challenged = True
+        if not self.challenge_sent:  # whatever the first token says
+            self.challenge_sent = True
             challenge = f'realm="{self.uri[1]}",nonce="{self.nonce}",charset=utf-8'
             return f"{challenge},algorithm=md5-sess".encode()
         directives = read_directives(token)
@@ -68,12 +68,12 @@ class DigestServer:
         if password is None:
             raise LoginRefused("unknown-user", user)
         if not hmac.compare_digest(
-            _proof(directives, password, "AUTHENTICATE").encode(),
+            _response_hash(directives, password, "AUTHENTICATE").encode(),
             directives["response"].encode(),
         ):
             raise LoginRefused("wrong-password", user)
         self.user = user
-        return f"rspauth={_proof(directives, password, '')}".encode()
+        return f"rspauth={_response_hash(directives, password, '')}".encode()
 
 
 class DigestClient:
@@ -112,8 +112,8 @@ class DigestClient:
             "maxbuf": "65536",
             "qop": "auth",
         }
-        self.expected = _proof(response, self.password, "")
-        response["response"] = _proof(response, self.password, "AUTHENTICATE")
+        self.expected = _response_hash(response, self.password, "")
+        response["response"] = _response_hash(response, self.password, "AUTHENTICATE")
         return ",".join(_directive(*pair) for pair in response.items()).encode()
 
 
@@ -150,7 +150,7 @@ def _directive(name: str, value: str) -> str:
     return f'{name}="{escaped}"'
 
 
-def _proof(directives: Mapping[str, str], password: str, method: str) -> str:
+def _response_hash(directives: Mapping[str, str], password: str, method: str) -> str:
     """Compute the DIGEST-MD5 response hash from the password (RFC 2831, 2.1.2.1)."""
     secret = _md5(
         _bytes(f"{directives['username']}:{directives.get('realm', '')}:{password}")

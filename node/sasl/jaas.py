@@ -40,7 +40,7 @@ class Login(NamedTuple):
 class _Token(NamedTuple):
     text: str
     line: int
-    is_sign: bool
+    is_punctuation: bool
 
 
 def read_jaas(text: str) -> dict[str, Login]:
@@ -49,7 +49,7 @@ def read_jaas(text: str) -> dict[str, Login]:
     sections = {}
     while tokens[0].text:
         name = _expect_word(tokens, "a section's name")
-        _expect_sign(tokens, "{")
+        _expect_punctuation(tokens, "{")
         module = ""
         options = dict[str, str]()
         while tokens[0] != ("}", tokens[0].line, True):
@@ -60,13 +60,13 @@ def read_jaas(text: str) -> dict[str, Login]:
                 raise JaasError(
                     f"the flag is not one of {', '.join(_FLAGS)}", tokens[0].line
                 )
-            while not tokens[0].is_sign:
+            while not tokens[0].is_punctuation:
                 key = _expect_word(tokens, "an option")
-                _expect_sign(tokens, "=")
+                _expect_punctuation(tokens, "=")
                 options[key] = _expect_word(tokens, "the value of an option")
-            _expect_sign(tokens, ";")
-        _expect_sign(tokens, "}")
-        _expect_sign(tokens, ";")
+            _expect_punctuation(tokens, ";")
+        _expect_punctuation(tokens, "}")
+        _expect_punctuation(tokens, ";")
         sections[name] = Login(module, options)
     return sections
 
@@ -82,25 +82,27 @@ def _tokens(text: str) -> list[_Token]:
         at = match.end()
         if match["quoted"] is not None:
             tokens.append(
-                _Token(re.sub(r"\\(.)", r"\1", match["quoted"]), line, is_sign=False)
+                _Token(
+                    re.sub(r"\\(.)", r"\1", match["quoted"]), line, is_punctuation=False
+                )
             )
         elif match["blank"] is None:
             tokens.append(_Token(match[0], line, match["sign"] is not None))
     end = text.count("\n") + 1
-    return [*tokens, _Token("", end, is_sign=True)]
+    return [*tokens, _Token("", end, is_punctuation=True)]
 
 
 def _expect_word(tokens: list[_Token], expected: str) -> str:
     token = tokens.pop(0) if len(tokens) > 1 else tokens[0]
-    if token.is_sign:
+    if token.is_punctuation:
         raise JaasError(
             f"{expected} is missing before {token.text or 'the end'}", token.line
         )
     return token.text
 
 
-def _expect_sign(tokens: list[_Token], sign: str) -> None:
+def _expect_punctuation(tokens: list[_Token], symbol: str) -> None:
     token = tokens.pop(0) if len(tokens) > 1 else tokens[0]
-    if not token.is_sign or token.text != sign:
-        shown = token.text if token.is_sign else "what follows"
-        raise JaasError(f"{sign} is missing before {shown or 'the end'}", token.line)
+    if not token.is_punctuation or token.text != symbol:
+        shown = token.text if token.is_punctuation else "what follows"
+        raise JaasError(f"{symbol} is missing before {shown or 'the end'}", token.line)

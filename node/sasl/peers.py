@@ -25,8 +25,10 @@ class PeerLoginSettings(NamedTuple):
     users: Mapping[str, str]  # passwords of those that may call
     user: str  # who we are when we call
     password: str
-    must: bool  # quorum.auth.serverRequireSasl: reject peers that do not log in
-    logs_in: bool  # quorum.auth.learnerRequireSasl: prove who we are
+    login_required: (
+        bool  # quorum.auth.serverRequireSasl: reject peers that do not log in
+    )
+    sends_login: bool  # quorum.auth.learnerRequireSasl: prove who we are
 
 
 class PeerLogin:

@@ -59,11 +59,11 @@ class Listeners:
     """The listeners of one port, one per address."""
 
     def __init__(self) -> None:
-        self.all: list[asyncio.Server | TlsListener] = []
+        self.listeners: list[asyncio.Server | TlsListener] = []
 
     def close(self) -> None:
         """Stop listening."""
-        for listener in self.all:
+        for listener in self.listeners:
             listener.close()
 
 
@@ -75,7 +75,7 @@ async def listen(
     try:
         for host, port in dict.fromkeys(host_ports):
             try:
-                listeners.all.append(await sockets.listen(factory, host, port))
+                listeners.listeners.append(await sockets.listen(factory, host, port))
             except OSError as error:
                 local = (
                     []
@@ -85,7 +85,9 @@ async def listen(
                 if not local:
                     raise
                 for address in local:
-                    listeners.all.append(await sockets.listen(factory, address, port))
+                    listeners.listeners.append(
+                        await sockets.listen(factory, address, port)
+                    )
     except (OSError, asyncio.CancelledError):
         listeners.close()
         raise
@@ -142,9 +144,9 @@ async def _connect_first(host_ports: HostPorts) -> tuple[socket.socket, HostPort
     finally:
         for attempt in attempts:
             attempt.cancel()
-        for late in await asyncio.gather(*attempts, return_exceptions=True):
-            if isinstance(late, tuple) and late is not winner:
-                late[0].close()
+        for result in await asyncio.gather(*attempts, return_exceptions=True):
+            if isinstance(result, tuple) and result is not winner:
+                result[0].close()
 
 
 async def _connect_after(

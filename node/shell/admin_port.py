@@ -62,7 +62,7 @@ class AdminPort:
         self, config: Config, commands: Commands, owner: AdminPortOwner
     ) -> None:
         servers = config.servers.values()
-        hosts = [one.host for server in servers for one in server.addresses]
+        hosts = [address.host for server in servers for address in server.addresses]
         hosts.append(config.extra.get("admin.serverAddress", "localhost"))
         self.names = {"localhost", *map(str.lower, hosts)}
         self.config = config
@@ -89,7 +89,7 @@ class AdminPort:
         sockets = Sockets(
             credentials_of(admin_tls(self.config)),
             self._on_tls_refused,
-            also_plain=not self.config.flag("admin.forceHttps"),
+            accepts_plaintext=not self.config.flag("admin.forceHttps"),
             admission=Admission("admin", self.owner.publish),
         )
         try:
@@ -115,8 +115,8 @@ class AdminPort:
         ):
             return True
         name = host.decode("latin-1").lower()
-        bracketed = name.startswith("[")
-        name = name[1:].partition("]")[0] if bracketed else name.partition(":")[0]
+        is_bracketed = name.startswith("[")
+        name = name[1:].partition("]")[0] if is_bracketed else name.partition(":")[0]
         return name.rstrip(".") in self.names or is_address(name)
 
     def _command_name(self, path: str) -> str:

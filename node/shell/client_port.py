@@ -95,9 +95,11 @@ class ClientPort:
         listeners = Listeners()
         factory = partial(Client, self)
         for sock in bound:
-            listeners.all.append(await sockets.adopt(factory, sock))
+            listeners.listeners.append(await sockets.adopt(factory, sock))
         if not bound:
-            listeners.all.append(await sockets.listen(factory, host or None, port))
+            listeners.listeners.append(
+                await sockets.listen(factory, host or None, port)
+            )
         self.owner.publish(note(ListenerOpened(name, host or "0.0.0.0", port)))
         return listeners
 

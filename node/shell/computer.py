@@ -41,7 +41,7 @@ class Computer:
         future = asyncio.get_running_loop().run_in_executor(None, job)
         future.add_done_callback(lambda _: done(future.result()))
 
-    def complain(self, line: str) -> None:
+    def print_error(self, line: str) -> None:
         """Write a line to standard error."""
         sys.stderr.write(f"{line}\n")
         sys.stderr.flush()

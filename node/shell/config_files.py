@@ -14,9 +14,9 @@ from pathlib import Path
 
 from node.config import Config
 from node.dynamic_files import (
+    DYNAMIC_FILE_KEY,
     DYNAMIC_SUFFIX,
     NEXT_SUFFIX,
-    POINTER,
     with_dynamic_pointer,
 )
 from node.properties import decode_settings
@@ -63,7 +63,7 @@ class ConfigFiles:
         members = self.path.with_name(name)
         data = self.path.read_bytes()
         text = decode_settings(data)
-        if f"{POINTER}={members.as_posix()}" in text.splitlines():
+        if f"{DYNAMIC_FILE_KEY}={members.as_posix()}" in text.splitlines():
             return
         backup = f"{self.path.name}.bak"
         if backup not in self.disk.names():

@@ -18,7 +18,7 @@ from node.system.folder_lock import LockHeldError, lock, open_lock
 LOG_LOCATION_FILE = (
     "quorumlab.dataLogDir"  # beside the snapshots: where the log is, if apart
 )
-INITIALIZE = "initialize"  # beside myid: this server is new, so it has no data yet
+INITIALIZE_FILE = "initialize"  # beside myid: this server is new, so it has no data yet
 
 
 class FolderError(Exception):
@@ -56,8 +56,8 @@ def expects_data(config: Config) -> bool:
         return False
     is_new = False
     for folder in (config.data_dir, config.data_log_dir):
-        if Path(folder, INITIALIZE).exists():
-            Files(Path(folder)).remove(INITIALIZE)
+        if Path(folder, INITIALIZE_FILE).exists():
+            Files(Path(folder)).remove(INITIALIZE_FILE)
             is_new = True
     return bool(config.servers) and not is_new
 
@@ -114,18 +114,18 @@ def _check_log_location(config: Config, data: Path, log: Path) -> list[str]:
 
     Java begins with the last snapshot, and what was written since is forgotten.
     """
-    former = Path(_recorded_log_location(data))
+    old_folder = Path(_recorded_log_location(data))
     where = config.where("dataLogDir")
-    if not former.is_absolute() or any(log.glob(f"{txnlog.PREFIX}*")):
+    if not old_folder.is_absolute() or any(log.glob(f"{txnlog.PREFIX}*")):
         return []
-    if any(former.glob(f"{txnlog.PREFIX}*")):
+    if any(old_folder.glob(f"{txnlog.PREFIX}*")):
         raise FolderError(
-            f"{where}: the log is in {former}: move {txnlog.PREFIX}* from there to"
-            f" {log}, or let dataLogDir be {former.parent}"
+            f"{where}: the log is in {old_folder}: move {txnlog.PREFIX}* from there to"
+            f" {log}, or let dataLogDir be {old_folder.parent}"
         )
-    if former.exists():
+    if old_folder.exists():
         return []
-    problem = f"the log was in {former}, and that is gone: is its disk mounted?"
+    problem = f"the log was in {old_folder}, and that is gone: is its disk mounted?"
     return [f"{where}: {problem} What came after the last snapshot is missing here"]
 
 

@@ -17,15 +17,15 @@ from node.service_events import DescriptorsExhausted
 from node.system.ports import BACKLOG
 from node.system.resources import file_limits
 
-DISK_MIN, DISK_MAX = 32, 2048
-PEER_RESERVE = 32
+DISK_DESCRIPTORS_MIN, DISK_DESCRIPTORS_MAX = 32, 2048
+PEER_DESCRIPTORS = 32
 REPORT_EVERY_S = 10.0
 PEER_PORTS = ("quorum", "election")
 
 
-def disk_reserve(limit: int) -> int:
+def descriptors_for_disk(limit: int) -> int:
     """Return how many file descriptors are reserved for the disk."""
-    return min(max(limit // 16, DISK_MIN), DISK_MAX, limit // 4)
+    return min(max(limit // 16, DISK_DESCRIPTORS_MIN), DISK_DESCRIPTORS_MAX, limit // 4)
 
 
 class Admission:
@@ -42,9 +42,9 @@ class Admission:
     def admits(self, descriptor: int) -> bool:
         """Return whether this descriptor is below the range that is reserved."""
         limit, _ = file_limits() or (0, 0)
-        reserved = disk_reserve(limit)
+        reserved = descriptors_for_disk(limit)
         if self.port_of not in PEER_PORTS:
-            reserved += min(PEER_RESERVE, limit // 8)
+            reserved += min(PEER_DESCRIPTORS, limit // 8)
         if limit <= 0 or descriptor < limit - reserved:
             return True
         now_s = asyncio.get_running_loop().time()
@@ -69,21 +69,23 @@ async def listen(
     """
     loop = asyncio.get_running_loop()
     limit, _ = file_limits() or (0, 0)
-    small_reserve = limit > 0 and disk_reserve(limit) < DISK_MAX
+    has_few_descriptors = (
+        limit > 0 and descriptors_for_disk(limit) < DISK_DESCRIPTORS_MAX
+    )
 
-    def gate() -> _Gate:
-        return _Gate(factory, admission)
+    def new_protocol() -> _AdmissionProtocol:
+        return _AdmissionProtocol(factory, admission)
 
-    if not (small_reserve and isinstance(loop, asyncio.SelectorEventLoop)):
-        return await loop.create_server(gate, **where)
-    server = await loop.create_server(gate, backlog=1, **where)
+    if not (has_few_descriptors and isinstance(loop, asyncio.SelectorEventLoop)):
+        return await loop.create_server(new_protocol, **where)
+    server = await loop.create_server(new_protocol, backlog=1, **where)
     for listening in server.sockets:
         with suppress(OSError), listening.dup() as duplicate:
             duplicate.listen(BACKLOG)
     return server
 
 
-class _Gate(asyncio.Protocol):
+class _AdmissionProtocol(asyncio.Protocol):
     """Hands a new connection to its port, or closes it if descriptors are short."""
 
     def __init__(self, factory: Callable[[], Any], admission: Admission) -> None:

@@ -40,7 +40,7 @@ from node.shell.addresses import (
     listen,
 )
 from node.shell.eventlog import message_id
-from node.shell.failures import close_reason, system_reason, why_not_reached
+from node.shell.failures import close_reason, connect_failure_reason, system_reason
 from node.shell.secure import Sockets, format_address
 from node.wire.errors import ProtocolViolation
 from node.wire.notification import (
@@ -97,9 +97,9 @@ class ElectionPort:
         self.directory = AddressBook(config.ensemble(), config.next_ensemble)
         self.me = config.servers.get(self.sid)  # None: standalone
         self.sockets.greeting = greeting_of(self.me)
-        self.connect_s = config.number("cnxTimeout", 5000, least=1) / 1000
+        self.connect_s = config.number("cnxTimeout", 5000, minimum=1) / 1000
         # With 0 there is no limit.
-        self.bind_tries = config.number("electionPortBindRetry", 3, least=0)
+        self.bind_tries = config.number("electionPortBindRetry", 3, minimum=0)
         self.keepalive = config.flag("tcpKeepAlive")
         self.links: dict[int, _Link] = {}  # the one connection per peer
         self.last: dict[int, tuple[Notification, tuple[str, ...]]] = {}
@@ -152,9 +152,9 @@ class ElectionPort:
     async def _listen(self) -> None:
         me = self.me
         assert me is not None
-        everywhere = self.config.listen_on_all_ips
+        on_all_ips = self.config.listen_on_all_ips
         host_ports = [
-            (None if everywhere else host, port) for host, port in me.election_addresses
+            (None if on_all_ips else host, port) for host, port in me.election_addresses
         ]
         self.server = await listen(self.sockets, lambda: _Link(self, None), host_ports)
         self.publish(
@@ -195,12 +195,12 @@ class ElectionPort:
     async def _dial(self, to: int, host_ports: HostPorts) -> None:
         try:
             async with asyncio.timeout(self.connect_s):
-                await self.faults.reachable(to)
+                await self.faults.wait_reachable(to)
                 await connect(
                     self.sockets, lambda: _Link(self, to, host_ports[0]), host_ports
                 )
         except OSError as error:
-            why = why_not_reached(error)
+            why = connect_failure_reason(error)
             self.publish(note(PeerUnreachable(to, *host_ports[0], why), EXTERNAL_CAUSE))
         except ValueError:  # a greeting may name anything as its host
             event = PeerUnreachable(to, *host_ports[0], "invalid host name")
@@ -292,7 +292,7 @@ class _Link(asyncio.Protocol):
         if self.dialed_sid is None:
             return
         faults.identify_peer(self.transport, self.dialed_sid)
-        if not self.port.sockets.greets:
+        if not self.port.sockets.sends_greeting:
             self.transport.write(self.port.sockets.greeting)
         if self.dialed_sid > self.port.sid:
             self.port.publish(note(ConnectionYielded(self.dialed_sid), EXTERNAL_CAUSE))
@@ -407,11 +407,11 @@ def greeting_of(own_server: ServerSpec | None) -> bytes:
     """Return a server's encoded greeting; b"" for a standalone server."""
     if own_server is None:
         return b""
-    named = [
+    address_texts = [
         f"[{host}]:{port}" if ":" in host else f"{host}:{port}"
         for host, port in own_server.election_addresses
     ]
-    return pack_greeting(Greeting(own_server.sid, tuple(named)))
+    return pack_greeting(Greeting(own_server.sid, tuple(address_texts)))
 
 
 def set_socket_options(transport: Any, *, keepalive: bool = False) -> None:

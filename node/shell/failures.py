@@ -6,7 +6,14 @@ import ssl
 
 _NOT_TLS = ("HTTP_REQUEST", "WRONG_VERSION_NUMBER", "UNKNOWN_PROTOCOL", "RECORD_LAYER")
 _NOT_YET_VALID, _EXPIRED = 9, 10  # OpenSSL's X509_V_ERR_CERT_* codes
-_UNTRUSTED = (2, 7, 18, 19, 20, 21)  # no chain of signatures ends in the trust store
+_UNTRUSTED_CODES = (
+    2,
+    7,
+    18,
+    19,
+    20,
+    21,
+)  # no chain of signatures ends in the trust store
 
 
 class WrongHostError(OSError):
@@ -17,7 +24,7 @@ class HandshakeError(OSError):
     """The TCP connection opened, but the TLS handshake failed."""
 
 
-def why_refused(error: OSError) -> str:
+def handshake_failure_reason(error: OSError) -> str:
     """Return why a TLS handshake failed.
 
     One of the words that `node.wording.failures` knows, or else OpenSSL's own text.
@@ -25,7 +32,7 @@ def why_refused(error: OSError) -> str:
     if isinstance(error, WrongHostError):
         return "wrong-host"
     if isinstance(error, ssl.SSLCertVerificationError):
-        return _why_unverified(error)
+        return _certificate_reason(error)
     if isinstance(error, TimeoutError | ConnectionAbortedError):
         return "silent"
     reason = getattr(error, "reason", None)
@@ -44,22 +51,22 @@ def why_refused(error: OSError) -> str:
     return str(reason).lower().replace("_", " ")
 
 
-def _why_unverified(error: ssl.SSLCertVerificationError) -> str:
+def _certificate_reason(error: ssl.SSLCertVerificationError) -> str:
     if error.verify_code == _EXPIRED:
         return "expired"
     if error.verify_code == _NOT_YET_VALID:
         return "not-yet-valid"
-    if error.verify_code in _UNTRUSTED:
+    if error.verify_code in _UNTRUSTED_CODES:
         return "foreign"
     return error.verify_message
 
 
-def why_not_reached(error: OSError) -> str:
+def connect_failure_reason(error: OSError) -> str:
     """Return why an outgoing connection failed, in TCP, TLS or SASL."""
     if isinstance(error, HandshakeError):
         return f"TLS: {error}"
     if isinstance(error, ssl.SSLError):
-        return f"TLS: {why_refused(error)}"
+        return f"TLS: {handshake_failure_reason(error)}"
     if isinstance(error, ConnectionRefusedError):
         return "Connection refused"
     if isinstance(error, TimeoutError):
@@ -81,5 +88,5 @@ def close_reason(error: Exception | None) -> str:
     if error is None:
         return "closed"
     if isinstance(error, ssl.SSLError):
-        return f"TLS: {why_refused(error)}"
+        return f"TLS: {handshake_failure_reason(error)}"
     return "reset" if isinstance(error, ConnectionError) else str(error)

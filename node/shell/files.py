@@ -25,16 +25,16 @@ class Files:
         directory: str | Path,
         synced: Callable[[float], None] | None = None,
         *,
-        forced: bool = True,
+        force_sync: bool = True,
     ) -> None:
         """Open the directory; `synced` gets each sync's duration in milliseconds.
 
-        Unless `forced`, `sync` does nothing, so a power cut may lose acknowledged
+        Unless `force_sync`, `sync` does nothing, so a power cut may lose acknowledged
         writes.
         """
         self.directory = Path(directory).absolute()
         self._synced = synced
-        self._forced = forced
+        self._force_sync = force_sync
         durable.make_folder(self.directory)
         self._open_name = ""
         self._open_fd = -1
@@ -65,12 +65,12 @@ class Files:
 
     def sync(self, name: str) -> None:
         """Make what was written to a file, and the file's name, survive a crash."""
-        if not self._forced:
+        if not self._force_sync:
             return
-        began = time.perf_counter()
+        start_s = time.perf_counter()
         durable.sync_data(self._fd(name))
         if self._synced is not None:
-            self._synced((time.perf_counter() - began) * 1000)
+            self._synced((time.perf_counter() - start_s) * 1000)
         if name in self._unsynced_names or not self._names_synced:
             self._sync_name(name)
 

@@ -17,7 +17,7 @@ ZNODES_MAX = 10_000
 DATA_MAX = 4096  # bytes of each znode
 
 
-class Glance:
+class TreeQuery:
     """Handles `{"path": "/a", "deep": true}` by returning znodes; it has no state."""
 
     def __init__(self, tree: Callable[[], Tree]) -> None:
@@ -25,11 +25,11 @@ class Glance:
         self.tree = tree
 
     def handle(self, body: bytes) -> dict[str, Any]:
-        """Return the znode, and with `deep` everything below it."""
+        """Return the znode, and with `recursive` everything below it."""
         try:
             request = json.loads(body)
             path = request["path"]
-            deep = bool(request.get("deep"))
+            recursive = bool(request.get("deep"))
         except (ValueError, KeyError, TypeError, AttributeError):
             raise CommandRefused('{"path": "/a", "deep": true} is asked for') from None
         if not isinstance(path, str) or not path.startswith("/"):
@@ -42,7 +42,9 @@ class Glance:
             if current in tree.nodes:
                 znodes[current] = _describe_znode(tree, current)
                 prefix = current.rstrip("/")
-                stack += [f"{prefix}/{n}" for n in znodes[current]["names"] if deep]
+                stack += [
+                    f"{prefix}/{n}" for n in znodes[current]["names"] if recursive
+                ]
         return {"zxid": tree.processed_zxid, "znodes": znodes}
 
     def clear(self) -> None:

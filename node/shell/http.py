@@ -12,7 +12,7 @@ from node.faults.commands import CommandHandler
 
 IDLE_TIMEOUT_S = 30.0  # zookeeper.admin.idleTimeout
 BODY_MAX = 1 << 16  # bytes; only a restore may post more
-TURN_BYTES = 32 << 10  # read from one client before yielding to others
+BYTES_PER_TURN = 32 << 10  # read from one client before yielding to others
 TOKEN_HEADER = b"x-quorumlab-token"
 UNKNOWN_HOST_MESSAGE = (
     b"under this name the server only tells how it is: call it by its address,"
@@ -120,7 +120,7 @@ class HttpConnection(asyncio.Protocol):
         self.timer: asyncio.TimerHandle | None = None
         self.method = ""
         self.consumer: BodyConsumer | None = None
-        self.sending: asyncio.Task[None] | None = None
+        self.send_task: asyncio.Task[None] | None = None
         self.drained = asyncio.Event()
 
     def connection_made(self, transport: Any) -> None:
@@ -158,7 +158,7 @@ class HttpConnection(asyncio.Protocol):
                 self._handle_event(event)
         except h11.RemoteProtocolError as error:
             self._respond((error.error_status_hint, "text/plain", b"not HTTP\n"))
-        if len(data) >= TURN_BYTES and not self.transport.is_closing():
+        if len(data) >= BYTES_PER_TURN and not self.transport.is_closing():
             self.transport.pause_reading()
             asyncio.get_running_loop().call_soon(self._resume_reading)
 
@@ -218,8 +218,8 @@ class HttpConnection(asyncio.Protocol):
         """Cancel the idle timer and any download."""
         if self.timer is not None:
             self.timer.cancel()
-        if self.sending is not None:
-            self.sending.cancel()
+        if self.send_task is not None:
+            self.send_task.cancel()
 
     def _respond(self, response: Response) -> None:
         """Send a response and close; a streamed body is sent in the background."""
@@ -230,7 +230,7 @@ class HttpConnection(asyncio.Protocol):
         headers += [header for mapping in more for header in mapping.items()]
         if not isinstance(body, bytes):
             sending = self._send_download(status, headers, body)
-            self.sending = asyncio.get_running_loop().create_task(sending)
+            self.send_task = asyncio.get_running_loop().create_task(sending)
             return
         self._send_head(status, headers, len(body))
         self._send_end(body)

@@ -17,7 +17,7 @@ from node.shell.http import HttpConnection, Response
 from node.shell.secure import Sockets, TlsListener, credentials_of
 from node.tls.settings import metrics_tls
 
-TEXT = "text/plain; version=0.0.4; charset=utf-8"
+CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8"
 
 
 class MetricsPort:
@@ -70,7 +70,7 @@ class MetricsPort:
             return 405, "text/plain", b"only GET is understood here\n"
         if target.partition("?")[0] != "/metrics":
             return 404, "text/plain", b"try /metrics\n"
-        return 200, TEXT, self.exposition().encode()
+        return 200, CONTENT_TYPE, self.exposition().encode()
 
     def handler(self, _target: str) -> CommandHandler | None:
         """Return None: only the AdminServer takes fault commands."""

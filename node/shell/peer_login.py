@@ -18,8 +18,10 @@ from node.shell.secure import Factory, Sockets, TlsListener, format_address
 from node.wire.errors import ProtocolViolation
 from node.wire.notification import unpack_greeting
 
-LOGIN_S = 10.0  # from the connection to the end of the login
-DETECTION_S = 0.5  # from a greeting to the start of a login, if that is optional
+LOGIN_TIMEOUT_S = 10.0  # from the connection to the end of the login
+DETECTION_TIMEOUT_S = (
+    0.5  # from a greeting to the start of a login, if that is optional
+)
 
 
 class SaslSockets(Sockets):
@@ -36,12 +38,12 @@ class SaslSockets(Sockets):
         super().__init__(
             plain.credentials,
             plain.refused,
-            also_plain=plain.also_plain,
-            calls_tls=plain.calls_tls,
+            accepts_plaintext=plain.accepts_plaintext,
+            connects_with_tls=plain.connects_with_tls,
             admission=plain.admission,
         )
         self.logins = logins
-        self.greets = logins.logs_in and port_of == "election"
+        self.sends_greeting = logins.sends_login and port_of == "election"
         self.port_of = port_of
         self.publish = publish
 
@@ -59,11 +61,11 @@ class SaslSockets(Sockets):
         self, factory: Factory, host: str, port: int, sock: socket.socket | None = None
     ) -> Any:
         """Connect, log in and return the protocol; OSError if the login fails."""
-        if not self.logins.logs_in:
+        if not self.logins.sends_login:
             return await super().connect(factory, host, port, sock)
         outgoing = await super().connect(lambda: _OutgoingLogin(self), host, port, sock)
         try:
-            async with asyncio.timeout(LOGIN_S):
+            async with asyncio.timeout(LOGIN_TIMEOUT_S):
                 await outgoing.finished
         except TimeoutError:
             outgoing.transport.abort()
@@ -111,8 +113,8 @@ class _LoginProtocol(asyncio.Protocol):
         protocol = factory()
         self.transport.set_protocol(protocol)
         protocol.connection_made(self.transport)
-        if early := before + self.login.rest:
-            protocol.data_received(early)
+        if early_bytes := before + self.login.rest:
+            protocol.data_received(early_bytes)
         return protocol
 
     def address(self) -> str:
@@ -139,10 +141,10 @@ class _IncomingLogin(_LoginProtocol):
         self.pending = pending  # the logins in progress, including this one
 
     def connection_made(self, transport: Any) -> None:
-        """Wait for the login, up to LOGIN_S."""
+        """Wait for the login, up to LOGIN_TIMEOUT_S."""
         super().connection_made(transport)
         self.pending.add(self)
-        asyncio.get_running_loop().call_later(LOGIN_S, self._time_out)
+        asyncio.get_running_loop().call_later(LOGIN_TIMEOUT_S, self._time_out)
 
     def _time_out(self) -> None:
         if self in self.pending:
@@ -163,7 +165,7 @@ class _IncomingLogin(_LoginProtocol):
     def _admit_without_login(self) -> None:
         """Hand over a peer that has greeted but has not begun to log in."""
         if self in self.pending and not (
-            self.login_started or self.sockets.logins.must
+            self.login_started or self.sockets.logins.login_required
         ):
             self.pending.remove(self)
             self.hand_over(self.factory, self.greeting)
@@ -209,18 +211,20 @@ class _IncomingLogin(_LoginProtocol):
         self.greeted = True
         # A server without SASL that calls us back may have nothing more to say until it
         # gets our vote.
-        asyncio.get_running_loop().call_later(DETECTION_S, self._admit_without_login)
+        asyncio.get_running_loop().call_later(
+            DETECTION_TIMEOUT_S, self._admit_without_login
+        )
         rest = self.greeting[unpacked[1] :]
         self.greeting = self.greeting[: unpacked[1]]
         return rest
 
     def _refuse(self, refused: LoginRefused) -> None:
         self.pending.discard(self)
-        required = self.sockets.logins.must
-        tried = refused.why != "no-login"
-        if required or tried:
+        required = self.sockets.logins.login_required
+        tried_login = refused.why != "no-login"
+        if required or tried_login:
             self._report(refused.user, refused.why)
-        if tried:
+        if tried_login:
             self.transport.write(packet(REFUSED, b""))
         if required:
             self.transport.close()

@@ -21,7 +21,7 @@ from node.settings import observers_port
 from node.shell.addresses import AddressBook, HostPorts, Listeners, connect, listen
 from node.shell.election_port import set_socket_options
 from node.shell.eventlog import message_id
-from node.shell.failures import close_reason, system_reason, why_not_reached
+from node.shell.failures import close_reason, connect_failure_reason, system_reason
 from node.shell.secure import Sockets
 from node.storage.snapshot import StreamReader
 from node.wire.errors import ProtocolViolation
@@ -36,7 +36,7 @@ from node.wire.quorum import (
 )
 
 UNSENT_MAX = 256 << 20  # bytes: a learner this far behind is disconnected
-TURN_BYTES = 32 << 10  # read from one peer before yielding to others
+BYTES_PER_TURN = 32 << 10  # read from one peer before yielding to others
 LEARNER_INFO_TYPES = (PacketType.FOLLOWERINFO, PacketType.OBSERVERINFO)
 LEARNER_INFO_MAX = 64  # bytes accepted from an unidentified peer
 
@@ -115,10 +115,10 @@ class QuorumPort:
             port_of = "observer master"
             host_ports = self._for_observers(host_ports)
         address, port = host_ports[0]
-        everywhere = self.config.listen_on_all_ips
-        address = "0.0.0.0" if everywhere else address
+        on_all_ips = self.config.listen_on_all_ips
+        address = "0.0.0.0" if on_all_ips else address
         bind_addresses = [
-            (None if everywhere else host, port) for host, port in host_ports
+            (None if on_all_ips else host, port) for host, port in host_ports
         ]
         try:
             self.server = await listen(self.sockets, self._accept, bind_addresses)
@@ -147,12 +147,12 @@ class QuorumPort:
         limit_s = self.config.tick_ms * ticks / 1000
         try:
             async with asyncio.timeout(limit_s):
-                await self.faults.reachable(sid)
+                await self.faults.wait_reachable(sid)
                 link, host_port = await connect(
                     self.sockets, lambda: Link(self, UPSTREAM, sid), host_ports
                 )
         except OSError as error:
-            self.owner.server.dial_failed(*host_ports[0], why_not_reached(error))
+            self.owner.server.dial_failed(*host_ports[0], connect_failure_reason(error))
             return
         self.owner.publish(note(LeaderDialed(sid, *host_port)))
         link.ready()
@@ -206,7 +206,7 @@ class Link(asyncio.Protocol):
         self.sent = self.received = 0
         self.reader: StreamReader | None = None
         self.tree_zxid = 0
-        self.streaming: asyncio.Task[None] | None = None
+        self.stream_task: asyncio.Task[None] | None = None
         self.drained = asyncio.Event()
         self.local_address: Any = None
         self.remote_address: Any = None
@@ -256,7 +256,7 @@ class Link(asyncio.Protocol):
         After a large chunk, reading pauses for one loop turn; otherwise receiving a
         tree would starve all other connections.
         """
-        if len(data) >= TURN_BYTES:
+        if len(data) >= BYTES_PER_TURN:
             self.socket.pause_reading()
             asyncio.get_running_loop().call_soon(self._resume_reading)
         try:
@@ -325,13 +325,13 @@ class Link(asyncio.Protocol):
 
     def _split(self, data: bytes) -> Iterable[tuple[str, bytes]]:
         """Split outgoing bytes into packets, for faults that match a packet type."""
-        return packets_in(data) if self.streaming is None else (("", data),)
+        return packets_in(data) if self.stream_task is None else (("", data),)
 
     def send_tree(self, chunks: Iterator[bytes]) -> None:
         """Stream a tree; packets queued meanwhile are sent after it."""
         self.write()
         loop = asyncio.get_running_loop()
-        self.streaming = loop.create_task(self._stream(chunks))
+        self.stream_task = loop.create_task(self._stream(chunks))
 
     async def _stream(self, chunks: Iterator[bytes]) -> None:
         for chunk in chunks:
@@ -339,12 +339,12 @@ class Link(asyncio.Protocol):
             await self.drained.wait()
             self.port.owner.server.tree_progressed(self.number)
             await asyncio.sleep(0)
-        self.streaming = None
+        self.stream_task = None
         self.write()
 
     def write(self) -> None:
         """Write all queued packets at once, unless a tree is being streamed."""
-        if self.streaming is None:
+        if self.stream_task is None:
             data = b"".join(self.out)
             self.out.clear()
             self.waiting = 0
@@ -355,19 +355,19 @@ class Link(asyncio.Protocol):
 
     def hang_up(self) -> None:
         """Close the connection without telling the server, which asked for it."""
-        if self.out and self.streaming is None:
+        if self.out and self.stream_task is None:
             self.transport.write(b"".join(self.out))
         if self.port.links.get(self.number) is self:
             del self.port.links[self.number]
-        if self.streaming is not None:
-            self.streaming.cancel()
+        if self.stream_task is not None:
+            self.stream_task.cancel()
         if self.transport is not None:
             self.transport.close()
 
     def _report_closed(self, why: str) -> None:
         if self.port.links.get(self.number) is self:
             del self.port.links[self.number]
-            if self.streaming is not None:
-                self.streaming.cancel()
+            if self.stream_task is not None:
+                self.stream_task.cancel()
             self.port.owner.server.link_down(self.number, why)
             self.port.owner.settle()

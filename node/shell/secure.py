@@ -15,7 +15,7 @@ from typing import Any
 
 from node.config import ConfigError
 from node.shell.descriptors import Admission, listen
-from node.shell.failures import HandshakeError, WrongHostError, why_refused
+from node.shell.failures import HandshakeError, WrongHostError, handshake_failure_reason
 from node.shell.tls_alerts import AlertingSSLObject, sending_alerts
 from node.system.ports import listening_socket
 from node.tls.jks import KeyStoreError
@@ -23,7 +23,7 @@ from node.tls.names import Certificate, matches_host
 from node.tls.settings import NEED, NONE, PROTOCOLS, TlsSettings
 from node.tls.stores import KeyStoreFile, Pem, read_store
 
-HANDSHAKE_S = 10.0  # from the first byte to the last of a handshake
+HANDSHAKE_TIMEOUT_S = 10.0  # from the first byte to the last of a handshake
 HANDSHAKES_MAX = 1000  # at once; further connections are closed
 ACCEPT_RETRY_S = 1.0
 _RECORD_HANDSHAKE = b"\x16"
@@ -72,12 +72,16 @@ class Credentials:
 
     def _contexts(self) -> tuple[ssl.SSLContext, ssl.SSLContext]:
         settings = self.settings
-        key_store = self._read(settings.key_store, settings.places[0])
-        trust_store = self._read(settings.trust_store, settings.places[1])
+        key_store = self._read(settings.key_store, settings.key_locations[0])
+        trust_store = self._read(settings.trust_store, settings.key_locations[1])
         if not key_store.identity:
-            raise ConfigError(f"{settings.places[0]}: the key store holds no key")
+            raise ConfigError(
+                f"{settings.key_locations[0]}: the key store holds no key"
+            )
         if not trust_store.trusted:
-            raise ConfigError(f"{settings.places[1]}: nobody is in the trust store")
+            raise ConfigError(
+                f"{settings.key_locations[1]}: nobody is in the trust store"
+            )
         server = self._context(ssl.PROTOCOL_TLS_SERVER, key_store, trust_store)
         verify_mode = (
             ssl.CERT_REQUIRED if settings.client_auth == NEED else ssl.CERT_OPTIONAL
@@ -109,7 +113,7 @@ class Credentials:
         ]
         context.minimum_version = allowed[0]
         context.maximum_version = allowed[-1]
-        where = self.settings.places
+        where = self.settings.key_locations
         try:
             with _as_file(key_store.identity) as path:
                 context.load_cert_chain(path, password=key_store.password)
@@ -164,7 +168,7 @@ def _as_file(content: bytes) -> Iterator[str]:
 class Sockets:
     """Listens and connects for one kind of port: with TLS, without, or both."""
 
-    greets = False  # whether `connect` itself sends our greeting
+    sends_greeting = False  # whether `connect` itself sends our greeting
     greeting = b""  # how we introduce ourselves on an election connection
 
     def __init__(
@@ -172,15 +176,15 @@ class Sockets:
         credentials: Credentials | None,
         refused: RefusedCallback,
         *,
-        also_plain: bool = False,
-        calls_tls: bool = True,
+        accepts_plaintext: bool = False,
+        connects_with_tls: bool = True,
         admission: Admission | None = None,
     ) -> None:
         """Configure the sockets; without `credentials`, TLS is off."""
         self.credentials = credentials
         self.refused = refused
-        self.also_plain = also_plain
-        self.calls_tls = calls_tls
+        self.accepts_plaintext = accepts_plaintext
+        self.connects_with_tls = connects_with_tls
         self.admission = admission or Admission()
 
     async def listen(
@@ -218,7 +222,7 @@ class Sockets:
         """
         loop = asyncio.get_running_loop()
         where: dict[str, Any] = {"sock": sock} if sock else {"host": host, "port": port}
-        if self.credentials is None or not self.calls_tls:
+        if self.credentials is None or not self.connects_with_tls:
             return (await loop.create_connection(factory, **where))[1]
         paused = PausedProtocol()
         try:
@@ -227,14 +231,14 @@ class Sockets:
                     lambda: paused,
                     ssl=self.credentials.client(),
                     server_hostname=host,
-                    ssl_handshake_timeout=HANDSHAKE_S,
+                    ssl_handshake_timeout=HANDSHAKE_TIMEOUT_S,
                     **where,
                 )
             if self.credentials.settings.checks_servers:
                 await self._check_host(transport, paused.address, host)
             return paused.hand_over(transport, factory)
         except (ConnectionResetError, ConnectionAbortedError, WrongHostError) as error:
-            raise HandshakeError(why_refused(error)) from error
+            raise HandshakeError(handshake_failure_reason(error)) from error
 
     async def _check_host(self, transport: Any, address: str, *known: str) -> None:
         """Raise WrongHostError unless the peer's certificate names its host."""
@@ -258,7 +262,7 @@ class Sockets:
         assert self.credentials is not None
         settings = self.credentials.settings
         loop = asyncio.get_running_loop()
-        if self.also_plain:
+        if self.accepts_plaintext:
             async with asyncio.timeout(settings.detection_ms / 1000):
                 first = await _first_byte(sock)
             if first != _RECORD_HANDSHAKE:
@@ -270,7 +274,7 @@ class Sockets:
                 lambda: paused,
                 sock,
                 ssl=self.credentials.server(),
-                ssl_handshake_timeout=HANDSHAKE_S,
+                ssl_handshake_timeout=HANDSHAKE_TIMEOUT_S,
             )
         if settings.checks_clients and transport.get_extra_info("peercert"):
             await self._check_host(transport, paused.address)
@@ -335,7 +339,7 @@ class TlsListener:
             await self.sockets.admit(sock, self.factory)
         except (OSError, TimeoutError) as error:
             sock.close()
-            self.sockets.refused(address, why_refused(error))
+            self.sockets.refused(address, handshake_failure_reason(error))
         except asyncio.CancelledError:  # the port closes
             sock.close()
             raise
@@ -375,10 +379,10 @@ class PausedProtocol(asyncio.Protocol):
 async def _first_byte(sock: socket.socket) -> bytes:
     """Wait for the first byte and peek at it without consuming it."""
     loop = asyncio.get_running_loop()
-    arrived = asyncio.Event()
-    loop.add_reader(sock, arrived.set)
+    data_arrived = asyncio.Event()
+    loop.add_reader(sock, data_arrived.set)
     try:
-        await arrived.wait()
+        await data_arrived.wait()
         return sock.recv(1, socket.MSG_PEEK)
     finally:
         loop.remove_reader(sock)

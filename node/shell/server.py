@@ -34,7 +34,7 @@ from node.shell.config_files import ConfigFiles
 from node.shell.descriptors import Admission
 from node.shell.election_port import ElectionPort
 from node.shell.eventlog import EventLog
-from node.shell.glance import Glance
+from node.shell.glance import TreeQuery
 from node.shell.oracle import OracleFile
 from node.shell.quorum_port import QuorumPort
 from node.shell.secure import Sockets, credentials_of
@@ -43,7 +43,7 @@ from node.shell.zklog import ZkLog
 from node.storage.disk import Disk
 from node.storage.store import run_now
 from node.tls.settings import client_tls, quorum_tls, secure_endpoint
-from node.txn_ranges import GATHER_MS
+from node.txn_ranges import GATHER_WRITES_MS
 from node.wire.notification import Notification
 from node.wire.quorum import Batch
 
@@ -109,14 +109,14 @@ class Node:
             self.link_faults, self.timers, self.publish, computer.wall_s
         )
         self.stepping.tap.now_s = self.loop.time
-        self.stepping.moved = self.server.clock_stepped
-        injection = self.stepping if lab else self.link_faults
+        self.stepping.on_clock_moved = self.server.clock_stepped
+        injection_point = self.stepping if lab else self.link_faults
         self.token = computer.variables.get("QUORUMLAB_TOKEN", "")  # allows commands
         self.election_port = ElectionPort(
-            config, self, injection, self._peer_sockets("election")
+            config, self, injection_point, self._peer_sockets("election")
         )
         self.quorum_port = QuorumPort(
-            config, self, injection, self._peer_sockets("quorum")
+            config, self, injection_point, self._peer_sockets("quorum")
         )
         self.config_files = ConfigFiles(config)
         self.client_port = ClientPort(
@@ -148,7 +148,7 @@ class Node:
             "client-faults": client_faults,
             "client-trace": ClientTracing(client_faults),
             "link-faults": self.link_faults,
-            "glance": Glance(lambda: self.service.tree),
+            "glance": TreeQuery(lambda: self.service.tree),
             "node-faults": self.node_faults,
             "power": PowerCut(self._lose_power),
             "step": self.stepping,
@@ -168,12 +168,12 @@ class Node:
         """Return the client endpoints: plain, TLS, or both on one port."""
         config = self.config
         endpoints = []
-        unified = config.flag("client.portUnification")
+        port_unification = config.flag("client.portUnification")
         if config.client_port:
             sockets = Sockets(
-                self.client_credentials if unified else None,
+                self.client_credentials if port_unification else None,
                 self._tls_refusal_reporter("client"),
-                also_plain=True,
+                accepts_plaintext=True,
                 admission=Admission("client", self.publish),
             )
             plain = Endpoint("client", config.client_host, config.client_port, sockets)
@@ -193,8 +193,8 @@ class Node:
         sockets = Sockets(
             self.peer_credentials,
             self._tls_refusal_reporter(port_of),
-            also_plain=config.flag("portUnification"),
-            calls_tls=config.flag("sslQuorum"),
+            accepts_plaintext=config.flag("portUnification"),
+            connects_with_tls=config.flag("sslQuorum"),
             admission=Admission(port_of, self.publish),
         )
         logins = peer_logins(config)
@@ -225,10 +225,12 @@ class Node:
         if config.servers:
             await self.election_port.open()
         self.server.boot()  # before any incoming connection is handled
-        self._every(config.tick_ms / 2000, self.server.half_tick)
-        oracle = OracleFile(config.extra.get("oraclePath", ""), self.server.oracle_said)
-        self._every(config.tick_ms / 2000, oracle.poll)
-        self._every(EVENTS_FLUSH_S, self._flush_events)
+        self._repeat_every(config.tick_ms / 2000, self.server.half_tick)
+        oracle = OracleFile(
+            config.extra.get("oraclePath", ""), self.server.oracle_answered
+        )
+        self._repeat_every(config.tick_ms / 2000, oracle.poll)
+        self._repeat_every(EVENTS_FLUSH_S, self._flush_events)
 
     async def _open_admin(self) -> None:
         """Open the AdminServer, or warn that h11 is missing and do without."""
@@ -276,7 +278,7 @@ class Node:
             self.publish(note(NodeStopped(f"disk: {error}", EXIT_DISK)))
             self.events.flush()
             self.log.close(LOG_CLOSE_S)
-            self.computer.complain(f"{self.config.where('dataDir')}: disk: {error}")
+            self.computer.print_error(f"{self.config.where('dataDir')}: disk: {error}")
         finally:  # whatever cannot be written on a full disk, the process ends
             self.computer.exit(EXIT_DISK)
 
@@ -284,8 +286,11 @@ class Node:
         """Drop all unsynced writes and exit with the code of a SIGKILL, 137."""
         torn = torn or self.node_faults.torn_tail
         disks = (self.store.log_disk, self.store.snap_disk)
-        faulty = [disk for disk in disks if isinstance(disk, FaultyFiles)]
-        lost = [disk.lose_power(torn=torn and disk is faulty[0]) for disk in faulty]
+        faulty_disks = [disk for disk in disks if isinstance(disk, FaultyFiles)]
+        lost = [
+            disk.lose_power(torn=torn and disk is faulty_disks[0])
+            for disk in faulty_disks
+        ]
         self.publish(note(PowerLost(*lost[0])))
         self.events.flush()
         self.log.close(LOG_CLOSE_S)
@@ -374,7 +379,7 @@ class Node:
         """Publish the batched write events after a short real-time delay."""
         if not self.publish_scheduled:
             self.publish_scheduled = True
-            self.loop.call_later(GATHER_MS / 1000, self._flush_events)
+            self.loop.call_later(GATHER_WRITES_MS / 1000, self._flush_events)
 
     def run_in_background(
         self, job: Callable[[], T], done: Callable[[T], None]
@@ -412,8 +417,8 @@ class Node:
             return
         why = error.strerror or str(error)
         path = str(self.config_files.path)
-        unwritten = ConfigUnwritten(path, why, newest.version, newest.reconfigured)
-        self.publish(note(unwritten))
+        event = ConfigUnwritten(path, why, newest.version, newest.reconfigured)
+        self.publish(note(event))
         if newest.reconfigured:
             sys.stderr.write(
                 f"{path}: {why}: the members of reconfig {newest.version:x} are not"
@@ -466,7 +471,7 @@ class Node:
         self.server.publish_txn_ranges()
         self.events.flush()
 
-    def _every(self, seconds: float, callback: Callable[[], None]) -> None:
+    def _repeat_every(self, seconds: float, callback: Callable[[], None]) -> None:
         def repeat() -> None:
             callback()
             if not self.stopped.done():

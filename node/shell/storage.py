@@ -46,23 +46,23 @@ def open_store(config: Config, owner: StoreOwner, faults: NodeFaults | None) -> 
     In a lab, `faults` says which faults the disk has.
     """
 
-    def disk(directory: str, *, forced: bool = True) -> Disk:
+    def disk(directory: str, *, force_sync: bool = True) -> Disk:
         folder = Path(directory, "version-2")
-        files = Files(folder, owner.metrics.fsync_times.add, forced=forced)
+        files = Files(folder, owner.metrics.fsync_times.add, force_sync=force_sync)
         return files if faults is None else FaultyFiles(files, faults)
 
-    forced = config.extra.get("forceSync", "yes") != "no"
+    force_sync = config.extra.get("forceSync", "yes") != "no"
     env = StoreEnvironment(
         snap_disk=disk(config.data_dir),
-        log_disk=disk(config.data_log_dir, forced=forced),
-        syncer=WorkerThread("SyncThread"),
-        snapper=WorkerThread("SnapThread"),
+        log_disk=disk(config.data_log_dir, force_sync=force_sync),
+        sync_worker=WorkerThread("SyncThread"),
+        snapshot_worker=WorkerThread("SnapThread"),
         publish=owner.publish,
         fail=owner.disk_failed,
         logged=owner.logged,
         settle=owner.settle,
         now_ms=monotonic_ms,
-        draw=lambda most: Random().randint(0, most),
+        draw=lambda maximum: Random().randint(0, maximum),
     )
     return Store(config, env, expects_data=expects_data(config))
 

@@ -57,8 +57,10 @@ class Timers:
     def left_ms(self) -> dict[str, int]:
         """Return each timer's remaining time, soonest first."""
         now_ms = self.now_ms()
-        left = {name: max(0, due - now_ms) for name, due in self._due_ms.items()}
-        return dict(sorted(left.items(), key=lambda item: item[1]))
+        remaining_ms = {
+            name: max(0, due - now_ms) for name, due in self._due_ms.items()
+        }
+        return dict(sorted(remaining_ms.items(), key=lambda item: item[1]))
 
     def pause(self) -> None:
         """Stop the clock; nothing happens if it is stopped already."""

@@ -91,7 +91,7 @@ class ZkLog:
         for line in lines_for(self.me, note.event):
             self._write(line, note.src.rpartition(":")[2])
 
-    def say(self, line: Line) -> None:
+    def write_line(self, line: Line) -> None:
         """Write a log line that is not derived from an event."""
         self._write(line, str(sys._getframe(1).f_lineno))
 
@@ -113,7 +113,7 @@ class ZkLog:
             message = f"{self._dropped} log lines were dropped: the output was blocked"
             warning = Line("main", "QuorumPeer", message, "WARN")
             text = self._format(warning, str(sys._getframe().f_lineno)) + text
-        self._dropped = 0 if self._writer.offer(text) else self._dropped + 1
+        self._dropped = 0 if self._writer.try_enqueue(text) else self._dropped + 1
 
     def _format(self, line: Line, number: str) -> str:
         now = self.now()
@@ -138,7 +138,7 @@ class LogWriter:
         self._thread = threading.Thread(target=self._run, name="LogThread", daemon=True)
         self._thread.start()
 
-    def offer(self, text: str) -> bool:
+    def try_enqueue(self, text: str) -> bool:
         """Queue text; return False if the backlog is full."""
         if self._queued - self._written > BACKLOG_MAX:
             return False
@@ -172,7 +172,7 @@ def log_context(config: Config) -> LogContext:
         V3_5, config.my_id, f"{shown}:{config.client_port}", _servers(config)
     )
     me.folder = f"{config.data_dir}/version-2"
-    me.created = (
+    me.startup_message = (
         f"Created server with tickTime {config.tick_ms}"
         f" minSessionTimeout {config.min_session_ms}"
         f" maxSessionTimeout {config.max_session_ms}"
@@ -188,14 +188,14 @@ def log_configuration(config: Config, log: ZkLog) -> None:
         f"Reading configuration from: {config.path}",
         f"clientPortAddress is {config.client_host or '0.0.0.0'}:{config.client_port}",
     ):
-        log.say(Line("main", "QuorumPeerConfig", text))
+        log.write_line(Line("main", "QuorumPeerConfig", text))
     if not any(Path(log.me.folder).glob("*.*")):
         notice = f"{log.me.folder} has no data: this server starts empty"
-        log.say(Line("main", "QuorumPeerConfig", notice))
+        log.write_line(Line("main", "QuorumPeerConfig", notice))
     for java_class, text in _quorum_tls_lines(config):
-        log.say(Line("main", java_class, text))
+        log.write_line(Line("main", java_class, text))
     for warning in config_warnings(config):
-        log.say(Line("main", "QuorumPeerConfig", warning, "WARN"))
+        log.write_line(Line("main", "QuorumPeerConfig", warning, "WARN"))
 
 
 def _quorum_tls_lines(config: Config) -> list[tuple[str, str]]:
@@ -204,10 +204,10 @@ def _quorum_tls_lines(config: Config) -> list[tuple[str, str]]:
     unified = config.flag("portUnification")
     if not (tls or unified):
         return []
-    using = "TLS encrypted" if tls else "insecure (non-TLS)"
+    transport_name = "TLS encrypted" if tls else "insecure (non-TLS)"
     kind = "TLS-enabled" if unified else "TLS-only"
     return [
-        ("QuorumPeer", f"Using {using} quorum communication"),
+        ("QuorumPeer", f"Using {transport_name} quorum communication"),
         ("QuorumPeer", f"Port unification {'enabled' if unified else 'disabled'}"),
         ("QuorumCnxManager$Listener", f"Creating {kind} quorum server socket"),
     ]

@@ -10,7 +10,7 @@ from zlib import adler32
 
 from node.storage import seals
 from node.storage.disk import StorageError
-from node.storage.seals import END, SEAL_BYTES
+from node.storage.seals import END_OF_NODES, SEAL_BYTES
 from node.storage.snapshot import (
     CHUNK_BYTES,
     HEADER,
@@ -49,7 +49,7 @@ class Image:
 
     def sizes(self) -> Iterator[int]:
         """Yield the size of each piece of the file; the sum is its length."""
-        yield len(HEADER) + len(self.head) + len(END) + SEAL_BYTES
+        yield len(HEADER) + len(self.head) + len(END_OF_NODES) + SEAL_BYTES
         for _, size in self._pieces():
             yield size
 
@@ -67,7 +67,7 @@ class Image:
             )
             checksum = adler32(chunk, checksum)
             yield chunk
-        yield END + LONG.pack(adler32(END, checksum)) + END
+        yield END_OF_NODES + LONG.pack(adler32(END_OF_NODES, checksum)) + END_OF_NODES
 
     def _pieces(self) -> Iterator[tuple[list[str], int]]:
         """Yield the paths of each piece and its size in bytes."""
@@ -116,10 +116,10 @@ class ImageReader:
             raise StorageError("snapshot: there is data after its end")
 
     def _consume(self, end: int) -> None:
-        taken = bytes(self._buffer[:end])
-        if not self._header_read and taken != HEADER:
-            raise StorageError(f"not a snapshot: it begins with {taken!r}")
-        self._checksum = adler32(taken, self._checksum)
+        data = bytes(self._buffer[:end])
+        if not self._header_read and data != HEADER:
+            raise StorageError(f"not a snapshot: it begins with {data!r}")
+        self._checksum = adler32(data, self._checksum)
         del self._buffer[:end]
 
     def finish(self) -> Tree:

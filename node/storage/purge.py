@@ -41,9 +41,11 @@ def plan_purge(
     if not kept:
         return PurgePlan([], [], -1)
     oldest = zxid_in(kept[-1]) or 0
-    older = [name for name in reversed(snapshots) if (zxid_in(name) or 0) < oldest]
+    older_snapshots = [
+        name for name in reversed(snapshots) if (zxid_in(name) or 0) < oldest
+    ]
     before = [name for name in log_names(names) if first_zxid(name) <= oldest]
-    return PurgePlan(older, before[:-1], oldest)
+    return PurgePlan(older_snapshots, before[:-1], oldest)
 
 
 class Autopurge:

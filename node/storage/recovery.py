@@ -48,9 +48,9 @@ def recover(snap_disk: Disk, log_disk: Disk, *, whole: bool = False) -> Recovery
             " broken! (snapshot.trust.empty=true accepts a log that begins with the"
             " first transaction)"
         )
-    empty = check_files(log_disk, max(snapshot_zxid, 0))
-    if empty is not None:
-        log_disk.remove(empty)
+    empty_logs = check_files(log_disk, max(snapshot_zxid, 0))
+    if empty_logs is not None:
+        log_disk.remove(empty_logs)
     log = TxnLog(log_disk)
     recent: deque[tuple[int, bytes]] = deque()
     replayed = recent_bytes = 0

@@ -15,8 +15,10 @@ from node.wire.jute import LONG, ustring_bytes
 from node.wire.txn import DIGEST_VERSION
 from node.zxid import counter_of
 
-END = ustring_bytes("/")  # also where the next path would be: there are no more nodes
-SEAL_BYTES = 8 + len(END)
+END_OF_NODES = ustring_bytes(
+    "/"
+)  # also where the next path would be: there are no more nodes
+SEAL_BYTES = 8 + len(END_OF_NODES)
 _DIGEST = struct.Struct(">qiq")
 _NO_DIGEST = _DIGEST.pack(0, DIGEST_VERSION, 0)
 _PART_SIZES: dict[int, tuple[int, ...]] = {  # by their length, seals included
@@ -39,7 +41,7 @@ def pack_trailer(checksum: int, digest: TreeDigest, last_zxid: int) -> bytes:
     written = b""
     for part in parts if digest.enabled else parts[:1]:
         checksum = adler32(part, checksum)
-        seal = LONG.pack(checksum) + END
+        seal = LONG.pack(checksum) + END_OF_NODES
         checksum = adler32(seal, checksum)
         written += part + seal
     return written
@@ -61,7 +63,7 @@ def verify_trailer(trailer: bytes, checksum: int, name: str) -> tuple[int, int]:
             recorded = part
         checksum = adler32(part, checksum)
         at += size
-        seal = LONG.pack(checksum) + END
+        seal = LONG.pack(checksum) + END_OF_NODES
         if trailer[at : at + SEAL_BYTES] != seal:
             raise StorageError(f"{name}: CRC corruption")
         checksum = adler32(seal, checksum)

@@ -16,7 +16,7 @@ from zlib import adler32
 from node.storage import seals, snappy
 from node.storage.disk import Disk, StorageError
 from node.storage.names import zxid_after_prefix
-from node.storage.seals import END
+from node.storage.seals import END_OF_NODES
 from node.tree import quotas
 from node.tree.acl import AclTable
 from node.tree.digest import TreeDigest
@@ -31,7 +31,7 @@ from node.wire.jute import (
 )
 
 PREFIX = "snapshot."
-TEMPORARY = ".tmp"  # the suffix of a snapshot until it is complete
+TEMP_SUFFIX = ".tmp"  # the suffix of a snapshot until it is complete
 HEADER = struct.pack(">4siq", b"ZKSN", 2, -1)
 SIGNATURE = ustring_bytes("BenWasHere")
 NODES_PER_CHUNK = 256
@@ -39,10 +39,10 @@ CHUNK_BYTES = 1 << 20  # a chunk ends with the node that takes it past this size
 ANY_LENGTH = (1 << 31) - 1
 ACL_ENTRY_BYTES = 3 * INT.size  # the minimum: permissions and two lengths
 
-_GZIP = 16 + zlib.MAX_WBITS  # with gzip's header and trailer
+_GZIP_WBITS = 16 + zlib.MAX_WBITS  # with gzip's header and trailer
 # The extension of a compressed file -> its decompressor.
-_COMPRESSED: Mapping[str, Callable[[bytes], bytes]] = {
-    ".gz": lambda data: zlib.decompress(data, _GZIP),
+_DECOMPRESSORS: Mapping[str, Callable[[bytes], bytes]] = {
+    ".gz": lambda data: zlib.decompress(data, _GZIP_WBITS),
     ".snappy": snappy.decompress,
 }
 
@@ -79,7 +79,7 @@ def load_file(data: bytes, name: str = "snapshot") -> Tree:
 
     The checksums are those of the plain bytes.
     """
-    for suffix, decompress in _COMPRESSED.items():
+    for suffix, decompress in _DECOMPRESSORS.items():
         if name.endswith(suffix):
             try:
                 data = decompress(data)
@@ -90,7 +90,7 @@ def load_file(data: bytes, name: str = "snapshot") -> Tree:
 
 def read_file(disk: Disk, name: str) -> Tree:
     """Load a snapshot like `load_file`, but stream it if it is uncompressed."""
-    if name.endswith(tuple(_COMPRESSED)):
+    if name.endswith(tuple(_DECOMPRESSORS)):
         return load_file(disk.read(name), name)
     return _load(partial(disk.read, name), name)
 
@@ -120,7 +120,7 @@ def _load(read: Callable[[int, int], bytes], name: str) -> Tree:
     recorded = seals.verify_trailer(read(offset, CHUNK_BYTES), checksum, name)
     tree = finish_loading(body.tree)
     tree.digest.recorded = recorded
-    tree.digest.doubt(recorded[0])
+    tree.digest.mark_fuzzy(recorded[0])
     return tree
 
 
@@ -158,10 +158,12 @@ def looks_complete(disk: Disk, name: str) -> bool:
     compressed file tell us nothing.
     """
     size = disk.size(name)
-    if size < len(HEADER) or name.endswith(tuple(_COMPRESSED)):
+    if size < len(HEADER) or name.endswith(tuple(_DECOMPRESSORS)):
         return size >= len(HEADER)
     try:
-        return disk.read(name, size - len(END), len(END)) == END
+        return (
+            disk.read(name, size - len(END_OF_NODES), len(END_OF_NODES)) == END_OF_NODES
+        )
     except FileNotFoundError:  # something else is also cleaning up here
         return False
 
@@ -177,12 +179,12 @@ def temporary_names(names: list[str]) -> list[str]:
 
     They would otherwise stay forever, and a large one can fill a disk.
     """
-    return [n for n in names if n.startswith(PREFIX) and n.endswith(TEMPORARY)]
+    return [n for n in names if n.startswith(PREFIX) and n.endswith(TEMP_SUFFIX)]
 
 
 def zxid_in(name: str) -> int | None:
     """Return the zxid in a snapshot's name; None for any other name."""
-    for end in _COMPRESSED:
+    for end in _DECOMPRESSORS:
         name = name.removesuffix(end)
     return zxid_after_prefix(PREFIX, name)
 
@@ -205,7 +207,7 @@ def _body(tree: Tree) -> Iterator[bytes]:
     number.
     """
     head = sessions_and_acls(tree)
-    listed = tree.acls.last_id
+    last_acl_id = tree.acls.last_id
     start = 0
     while len(head) - start > CHUNK_BYTES:
         yield head[start : start + CHUNK_BYTES]
@@ -222,7 +224,7 @@ def _body(tree: Tree) -> Iterator[bytes]:
         node = tree.nodes.get(path)
         if node is None:
             continue  # deleted since its parent was written
-        if node.acl > listed and node.acl in tree.acls.raw and not node.aversion:
+        if node.acl > last_acl_id and node.acl in tree.acls.raw and not node.aversion:
             continue  # created with a new ACL
         parts.append(node_bytes(path, node))
         if node.children:
@@ -233,7 +235,7 @@ def _body(tree: Tree) -> Iterator[bytes]:
             yield b"".join(parts)
             parts = []
             count = size = 0
-    parts.append(END)
+    parts.append(END_OF_NODES)
     yield b"".join(parts)
 
 
@@ -259,7 +261,7 @@ def node_size(path: str, node: Znode) -> int:
 
 def node_bytes(path: str, node: Znode) -> bytes:
     """Serialize a node for a snapshot."""
-    fixed = _ACL_AND_STAT.pack(
+    acl_and_stat = _ACL_AND_STAT.pack(
         node.acl,
         node.czxid,
         node.mzxid,
@@ -271,12 +273,12 @@ def node_bytes(path: str, node: Znode) -> bytes:
         node.owner,
         node.pzxid,
     )
-    return ustring_bytes(path) + buffer_bytes(node.data) + fixed
+    return ustring_bytes(path) + buffer_bytes(node.data) + acl_and_stat
 
 
 def finish_loading(tree: Tree) -> Tree:
     """Rebuild the parts of a loaded tree that a snapshot does not store."""
-    tree.digest.doubt()
+    tree.digest.mark_fuzzy()
     tree.acls.keep({node.acl for node in tree.nodes.values()}, len(tree.nodes))
     tree.add_missing_system_nodes()
     quotas.find_all(tree)

@@ -10,8 +10,8 @@ from collections.abc import Callable
 
 from node.config import Config
 
-TXNS = 100_000  # snapCount
-KILOBYTES = 4 << 20  # snapSizeLimitInKb
+DEFAULT_SNAP_COUNT = 100_000  # snapCount
+DEFAULT_SNAP_SIZE_KB = 4 << 20  # snapSizeLimitInKb
 
 
 class SnapshotTrigger:
@@ -20,9 +20,9 @@ class SnapshotTrigger:
     def __init__(self, config: Config, draw: Callable[[int], int]) -> None:
         """`draw(n)` returns a random integer from 0 up to n."""
         self.txns = 0  # since the last snapshot; for the owner to add to
-        self._count = max(2, config.number("snapCount", TXNS))
+        self._count = max(2, config.number("snapCount", DEFAULT_SNAP_COUNT))
         self._count_is_set = "snapCount" in config.extra
-        self._bytes_max = config.number("snapSizeLimitInKb", KILOBYTES) << 10
+        self._bytes_max = config.number("snapSizeLimitInKb", DEFAULT_SNAP_SIZE_KB) << 10
         self._random_int = draw
         self.restart(0, 0)
 
@@ -36,5 +36,5 @@ class SnapshotTrigger:
 
     def due(self, written: int) -> bool:
         """Return whether a snapshot is due; a size limit of 0 or less is ignored."""
-        large = 0 < self._bytes_due < written - self._written
-        return self.txns >= self._txns_due or large
+        log_is_large = 0 < self._bytes_due < written - self._written
+        return self.txns >= self._txns_due or log_is_large

@@ -23,7 +23,7 @@ from node.storage.purge import Autopurge
 from node.storage.recovery import Recovery, recover
 from node.storage.snapshot import (
     PREFIX,
-    TEMPORARY,
+    TEMP_SUFFIX,
     file_chunks,
     newer_than,
     snapshot_names,
@@ -73,8 +73,8 @@ class StoreEnvironment(NamedTuple):
 
     snap_disk: Disk
     log_disk: Disk
-    syncer: Worker
-    snapper: Worker
+    sync_worker: Worker
+    snapshot_worker: Worker
     publish: Callable[[Note], object]
     fail: Callable[[OSError], None]  # exit the process
     logged: Callable[[int, int, int], None]  # a batch: first, last, how many
@@ -97,7 +97,7 @@ class Store:
         self.expects_data = expects_data
         self.snap_disk = env.snap_disk
         self.log_disk = env.log_disk
-        preallocate = config.number("preAllocSize", 65536, least=0) * 1024
+        preallocate = config.number("preAllocSize", 65536, minimum=0) * 1024
         self.log = TxnLog(self.log_disk, preallocate)
         self.slow_sync_ms = config.number("fsync.warningthresholdms", SLOW_SYNC_MS)
         self.trusts_log = config.flag("snapshot.trust.empty")
@@ -108,8 +108,8 @@ class Store:
         self._waiting: list[Job] = []
         self._queued_jobs = 0  # of `run_before_next_write`
         self._snapshot: Iterator[Job] | None = None
-        self._temporary = ""  # the file that it is written to
-        self._when_written: Job | None = None
+        self._temp_name = ""  # the file that it is written to
+        self._on_tree_written: Job | None = None
         self._prewritten_zxid = -1  # of the tree that `write_ahead` has written
         self._standalone = not config.servers
         self._epoch = EPOCH_MAX  # the newest epoch that the epoch files cover
@@ -187,7 +187,7 @@ class Store:
         No snapshot is due meanwhile, because it could hold such a transaction too.
         """
         self._queued_jobs += 1
-        self.env.syncer.enqueue(job, partial(self._queued_job_done, done))
+        self.env.sync_worker.enqueue(job, partial(self._queued_job_done, done))
 
     def _queued_job_done(self, done: DoneCallback, error: OSError | None) -> None:
         self._queued_jobs -= 1
@@ -204,7 +204,7 @@ class Store:
             return
         self._syncing = batch
         done = partial(self._synced, batch, callbacks, self.env.now_ms())
-        self.env.syncer.start(partial(self.log.write, batch), done)
+        self.env.sync_worker.start(partial(self.log.write, batch), done)
 
     def _synced(
         self,
@@ -237,7 +237,7 @@ class Store:
         self._waiting = []
         running, self._syncing = self._syncing, None
         if running is not None or self._queued_jobs:
-            self._run_or_fail(self.env.syncer.finish)
+            self._run_or_fail(self.env.sync_worker.finish)
         if running is not None:
             self.env.logged(running.first, running.last, running.txns)
         batch = self.log.take()
@@ -255,13 +255,13 @@ class Store:
         """
         self.flush()
         self._stop_purge()
-        if not self._reaches(zxid):
+        if not self._can_restore(zxid):
             return None
         self.drop_snapshot()
         self._run_or_fail(partial(self._forget_after, zxid))
         return recover(self.snap_disk, self.log_disk)
 
-    def _reaches(self, zxid: int) -> bool:
+    def _can_restore(self, zxid: int) -> bool:
         """Return whether a snapshot plus the log can restore exactly this zxid."""
         names = snapshot_names(self.snap_disk.names())
         usable = [at for at in (zxid_in(name) or 0 for name in names) if at <= zxid]
@@ -292,9 +292,9 @@ class Store:
         """
         self.flush()
         self._mark_new_epoch(zxid)
-        written = self._temporary if self._prewritten_zxid == zxid else ""
+        written = self._temp_name if self._prewritten_zxid == zxid else ""
         if written:
-            self._temporary = ""
+            self._temp_name = ""
         self.drop_snapshot()
         if written:
             name = f"{PREFIX}{zxid:x}"
@@ -317,18 +317,18 @@ class Store:
         self, tree: Tree, zxid: int, on_progress: Job, done: Job
     ) -> Iterator[Job]:
         for job in self._file_jobs(
-            f"{PREFIX}{zxid:x}{TEMPORARY}", file_chunks(tree, zxid)
+            f"{PREFIX}{zxid:x}{TEMP_SUFFIX}", file_chunks(tree, zxid)
         ):
             on_progress()
             yield job
         self._prewritten_zxid = zxid
-        self._when_written = done
+        self._on_tree_written = done
 
     def _write_tree(self, tree: Tree, zxid: int) -> None:
         """Write a snapshot synchronously, streaming it in chunks."""
         disk = self.snap_disk
         name = f"{PREFIX}{zxid:x}"
-        temporary = f"{name}{TEMPORARY}"
+        temporary = f"{name}{TEMP_SUFFIX}"
         if disk.size(temporary):
             disk.remove(temporary)
         offset = 0
@@ -375,9 +375,9 @@ class Store:
     ) -> Iterator[Job]:
         """Yield a snapshot's write jobs; clients are served between them."""
         started_ms = self.env.now_ms()
-        length = yield from self._file_jobs(f"{name}{TEMPORARY}", chunks)
-        yield partial(self.snap_disk.rename, f"{name}{TEMPORARY}", name)
-        self._temporary = ""
+        length = yield from self._file_jobs(f"{name}{TEMP_SUFFIX}", chunks)
+        yield partial(self.snap_disk.rename, f"{name}{TEMP_SUFFIX}", name)
+        self._temp_name = ""
         took_ms = self.env.now_ms() - started_ms
         self.env.publish(note(SnapshotTaken(zxid, took_ms, length)))
 
@@ -387,7 +387,7 @@ class Store:
         """Yield the jobs that write a whole file durably; return its length."""
         disk = self.snap_disk
         offset = 0
-        self._temporary = name
+        self._temp_name = name
         yield partial(disk.remove, name)
         for chunk in chunks:
             yield partial(disk.write, name, offset, chunk)
@@ -401,10 +401,10 @@ class Store:
             return
         job = next(self._snapshot, None) if self._snapshot is not None else None
         if job is not None:
-            self.env.snapper.start(job, self._run_next_job)
+            self.env.snapshot_worker.start(job, self._run_next_job)
             return
         self._snapshot = None
-        done, self._when_written = self._when_written, None
+        done, self._on_tree_written = self._on_tree_written, None
         if done is not None:
             done()
 
@@ -415,18 +415,18 @@ class Store:
         of the log and bring them back from a snapshot that has an older zxid.
         """
         self._prewritten_zxid = -1
-        self._when_written = None
+        self._on_tree_written = None
         self._autopurge.running = False
         if self._snapshot is not None:
             self._snapshot = None
-            self._run_or_fail(self.env.snapper.finish)
-        if self._temporary:
-            self._run_or_fail(partial(self.snap_disk.remove, self._temporary))
-            self._temporary = ""
+            self._run_or_fail(self.env.snapshot_worker.finish)
+        if self._temp_name:
+            self._run_or_fail(partial(self.snap_disk.remove, self._temp_name))
+            self._temp_name = ""
 
     def purge(self) -> None:
         """Start removing old files, if a purge is due and nothing is being written."""
-        free = self._snapshot is None and not self._temporary
+        free = self._snapshot is None and not self._temp_name
         if free and self._autopurge.due(now_ms := self.env.now_ms()):
             self._snapshot = self._autopurge.jobs(now_ms)
             self._run_next_job(None)
@@ -440,8 +440,8 @@ class Store:
         """Write any pending data, and stop the workers."""
         self.flush()
         self.drop_snapshot()
-        self.env.syncer.close()
-        self.env.snapper.close()
+        self.env.sync_worker.close()
+        self.env.snapshot_worker.close()
 
     def _run_or_fail(self, job: Job) -> None:
         try:

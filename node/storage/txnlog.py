@@ -54,7 +54,7 @@ class TxnLog:
         # it is filled with records, and with zeros after them, and its length.
         self._name = ""
         self._end = 0
-        self._zeroed = 0
+        self._zeroed_end = 0
         self._size = 0
         self.written = 0  # bytes, since the start
 
@@ -145,7 +145,7 @@ class TxnLog:
         self.disk.write(name, 0, HEADER)
         self.disk.sync(name)
         self._name = name
-        self._end = self._zeroed = self._size = len(HEADER)
+        self._end = self._zeroed_end = self._size = len(HEADER)
 
     def _flush(self, parts: list[bytes]) -> None:
         if not parts:
@@ -153,7 +153,7 @@ class TxnLog:
         data = b"".join(parts)
         parts.clear()
         needed = self._end + len(data) + MARGIN_BYTES
-        if needed >= self._zeroed and self._preallocate_bytes:
+        if needed >= self._zeroed_end and self._preallocate_bytes:
             self._reserve(needed)
         self.disk.write(self._name, self._end, data)
         self.disk.sync(self._name)
@@ -170,11 +170,11 @@ class TxnLog:
             while needed >= self._size:
                 self._size += self._preallocate_bytes
             self.disk.write(self._name, self._size - 1, b"\0")
-        if needed >= self._zeroed < self._size:
-            ahead = min(max(self._zeroed, ZEROS_BYTES), ZEROS_MAX_BYTES)
-            zeros = min(needed + ahead, self._size) - self._zeroed
-            self.disk.write(self._name, self._zeroed, bytes(zeros))
-            self._zeroed += zeros
+        if needed >= self._zeroed_end < self._size:
+            reserve_bytes = min(max(self._zeroed_end, ZEROS_BYTES), ZEROS_MAX_BYTES)
+            zero_count = min(needed + reserve_bytes, self._size) - self._zeroed_end
+            self.disk.write(self._name, self._zeroed_end, bytes(zero_count))
+            self._zeroed_end += zero_count
 
 
 def log_names(names: list[str]) -> list[str]:
@@ -194,8 +194,8 @@ def first_zxid(name: str) -> int:
 def files_after(names: list[str], zxid: int) -> list[str]:
     """Return the log files that may hold transactions after `zxid`, oldest first."""
     logs = log_names(names)
-    older = sum(first_zxid(name) <= zxid + 1 for name in logs)
-    return logs[max(older - 1, 0) :]
+    older_count = sum(first_zxid(name) <= zxid + 1 for name in logs)
+    return logs[max(older_count - 1, 0) :]
 
 
 def check_files(disk: Disk, after_zxid: int = 0) -> str | None:
@@ -213,7 +213,7 @@ def check_files(disk: Disk, after_zxid: int = 0) -> str | None:
         head = disk.read(name, 0, len(HEADER))
         if head == HEADER:
             continue
-        if name == logs[-1] and _only_part_of_a_header(disk, name):
+        if name == logs[-1] and _has_partial_header(disk, name):
             return name
         raise StorageError(f"{name}: not a transaction log: it begins with {head!r}")
     return None
@@ -229,8 +229,8 @@ def end_of_log(disk: Disk) -> tuple[str, int] | None:
     names = log_names(disk.names())
     if not names:
         return None
-    ends = [end for _, _, end in _records(disk, names[-1], TxnLog(disk))]
-    return names[-1], ends[-1] if ends else len(HEADER)
+    record_ends = [end for _, _, end in _records(disk, names[-1], TxnLog(disk))]
+    return names[-1], record_ends[-1] if record_ends else len(HEADER)
 
 
 def whole_records(data: bytes) -> int:
@@ -258,7 +258,7 @@ def _zxid_in(name: str) -> int | None:
     return zxid_after_prefix(PREFIX, name)
 
 
-def _only_part_of_a_header(disk: Disk, name: str) -> bool:
+def _has_partial_header(disk: Disk, name: str) -> bool:
     """Return whether the file is a partial header followed only by zeros."""
     pieces = range(0, disk.size(name), READ_BYTES)
     buffer = (disk.read(name, at, READ_BYTES).rstrip(b"\0") for at in pieces)
@@ -293,10 +293,10 @@ def _records(disk: Disk, name: str, log: TxnLog) -> Iterator[tuple[int, bytes, i
             start = at
             head = 0
         end = head + _RECORD.size + length
-        marked = buffer[end : end + 1] == END_MARK
-        if length < HEADER_BYTES or (length > entry_max and not marked):
+        has_end_mark = buffer[end : end + 1] == END_MARK
+        if length < HEADER_BYTES or (length > entry_max and not has_end_mark):
             raise StorageError(f"{name}: unreasonable length {length} at offset {at}")
-        if not marked:
+        if not has_end_mark:
             log.torn = True  # "Last transaction was partial."
             return
         entry = buffer[end - length : end]

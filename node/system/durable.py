@@ -23,7 +23,7 @@ fcntl = import_module("fcntl") if sys.platform == "darwin" else None
 READ_WRITE = os.O_RDWR | getattr(os, "O_BINARY", 0)
 
 # Some drives and file systems do not support it; a disk that fails says EIO.
-_UNSUPPORTED = (errno.EINVAL, errno.ENOTSUP, errno.ENOTTY)
+_UNSUPPORTED_ERRNOS = (errno.EINVAL, errno.ENOTSUP, errno.ENOTTY)
 
 
 def sync(fd: int) -> None:
@@ -63,14 +63,14 @@ def make_folder(folder: Path) -> None:
 
 def write_at(fd: int, data: bytes, offset: int) -> None:
     """Write all of `data` at this offset of an open file."""
-    left = memoryview(data)
-    while left:
+    remaining = memoryview(data)
+    while remaining:
         if hasattr(os, "pwrite"):
-            written = os.pwrite(fd, left, offset)
+            written = os.pwrite(fd, remaining, offset)
         else:  # Windows
             os.lseek(fd, offset, os.SEEK_SET)
-            written = os.write(fd, left)
-        left = left[written:]
+            written = os.write(fd, remaining)
+        remaining = remaining[written:]
         offset += written
 
 
@@ -81,7 +81,7 @@ def _full_fsync(fd: int) -> bool:
     try:
         fcntl.fcntl(fd, fcntl.F_FULLFSYNC)
     except OSError as error:
-        if error.errno in _UNSUPPORTED:
+        if error.errno in _UNSUPPORTED_ERRNOS:
             return False
         raise
     return True

@@ -11,7 +11,9 @@ import sys
 from contextlib import suppress
 from pathlib import Path
 
-LOCK = "quorumlab.lock"  # Java looks at names that begin with `log.` and `snapshot.`
+LOCK_FILE = (
+    "quorumlab.lock"  # Java looks at names that begin with `log.` and `snapshot.`
+)
 _LOCKED_ERRNOS = (errno.EAGAIN, errno.EACCES, errno.EDEADLK)  # by another process
 _LOCK_OFFSET = 1 << 20  # past the owner's name: Windows cannot read locked bytes
 
@@ -22,7 +24,7 @@ class LockHeldError(Exception):
 
 def open_lock(folder: Path) -> int:
     """Return the descriptor of a folder's lock file."""
-    return os.open(folder / LOCK, os.O_RDWR | os.O_CREAT, 0o644)
+    return os.open(folder / LOCK_FILE, os.O_RDWR | os.O_CREAT, 0o644)
 
 
 def lock(file: int) -> None:

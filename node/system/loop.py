@@ -12,7 +12,7 @@ import sys
 import time
 from contextlib import suppress
 
-_BATCH = 500  # select() on Windows takes at most 512 sockets
+_SELECT_BATCH = 500  # select() on Windows takes at most 512 sockets
 _POLL_S = 0.001
 
 
@@ -34,13 +34,13 @@ class _BatchSelector(selectors.SelectSelector):
     def select(
         self, timeout: float | None = None
     ) -> list[tuple[selectors.SelectorKey, int]]:
-        if len(self.get_map()) <= _BATCH:
+        if len(self.get_map()) <= _SELECT_BATCH:
             return super().select(timeout)
         read, write = selectors.EVENT_READ, selectors.EVENT_WRITE
         keys = list(self.get_map().values())
         ready = []
-        for first in range(0, len(keys), _BATCH):
-            batch = keys[first : first + _BATCH]
+        for first in range(0, len(keys), _SELECT_BATCH):
+            batch = keys[first : first + _SELECT_BATCH]
             readers = [key.fd for key in batch if key.events & read]
             writers = [key.fd for key in batch if key.events & write]
             readable, writable, refused = select.select(readers, writers, writers, 0)

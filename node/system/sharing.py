@@ -11,8 +11,8 @@ from typing import TypeVar
 
 T = TypeVar("T")
 
-EXCLUSIVE = sys.platform == "win32"  # whether an open file is in other people's way
-_RETRIES = 250 if EXCLUSIVE else 0
+LOCKS_FILES = sys.platform == "win32"  # whether an open file is in other people's way
+_RETRIES = 250 if LOCKS_FILES else 0
 _PAUSE_S = 0.02
 
 

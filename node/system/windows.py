@@ -10,8 +10,8 @@ from threading import Thread
 
 assert sys.platform == "win32"
 
-_KERNEL = ctypes.WinDLL("kernel32", use_last_error=True)
-_NATIVE = ctypes.WinDLL("ntdll")
+_KERNEL32 = ctypes.WinDLL("kernel32", use_last_error=True)
+_NTDLL = ctypes.WinDLL("ntdll")
 _EVENT_MODIFY_STATE = 0x2
 _THREAD_QUERY_INFORMATION = 0x40
 _THREAD_SUSPEND_COUNT = 35
@@ -20,10 +20,12 @@ _INFINITE = wintypes.DWORD(0xFFFFFFFF)
 
 def on_stop_event(stop: Callable[[], object]) -> None:
     """Call `stop`, in another thread, when somebody sets this process's stop event."""
-    event = wintypes.HANDLE(_KERNEL.CreateEventW(None, 1, 0, _stop_event(os.getpid())))
+    event = wintypes.HANDLE(
+        _KERNEL32.CreateEventW(None, 1, 0, _stop_event(os.getpid()))
+    )
 
     def wait() -> None:
-        if _KERNEL.WaitForSingleObject(event, _INFINITE) == 0:
+        if _KERNEL32.WaitForSingleObject(event, _INFINITE) == 0:
             stop()
 
     Thread(target=wait, daemon=True).start()
@@ -31,36 +33,36 @@ def on_stop_event(stop: Callable[[], object]) -> None:
 
 def set_stop_event(pid: int) -> bool:
     """Ask a process to shut down; return False if it does not listen for that."""
-    event = _KERNEL.OpenEventW(_EVENT_MODIFY_STATE, 0, _stop_event(pid))
+    event = _KERNEL32.OpenEventW(_EVENT_MODIFY_STATE, 0, _stop_event(pid))
     if event:
-        _KERNEL.SetEvent(wintypes.HANDLE(event))
-        _KERNEL.CloseHandle(wintypes.HANDLE(event))
+        _KERNEL32.SetEvent(wintypes.HANDLE(event))
+        _KERNEL32.CloseHandle(wintypes.HANDLE(event))
     return bool(event)
 
 
 def is_suspended(thread_id: int) -> bool:
     """Return whether a thread is suspended, or has a suspension pending."""
     access = _THREAD_QUERY_INFORMATION
-    thread = wintypes.HANDLE(_KERNEL.OpenThread(access, 0, thread_id))
+    thread = wintypes.HANDLE(_KERNEL32.OpenThread(access, 0, thread_id))
     count = wintypes.ULONG()
-    _NATIVE.NtQueryInformationThread(
+    _NTDLL.NtQueryInformationThread(
         thread, _THREAD_SUSPEND_COUNT, ctypes.byref(count), ctypes.sizeof(count), None
     )
-    _KERNEL.CloseHandle(thread)
+    _KERNEL32.CloseHandle(thread)
     return count.value > 0
 
 
 def lock_byte(file: int, offset: int) -> None:
     """Lock one byte of an open file; PermissionError if it is already locked."""
     handle = wintypes.HANDLE(msvcrt.get_osfhandle(file))
-    if not _KERNEL.LockFile(handle, offset, 0, 1, 0):
+    if not _KERNEL32.LockFile(handle, offset, 0, 1, 0):
         raise ctypes.WinError(ctypes.get_last_error())
 
 
 def memory() -> tuple[int, int]:
     """Return the machine's free and total memory, in bytes."""
     status = (ctypes.c_uint64 * 8)(64)  # MEMORYSTATUSEX begins with its own size
-    _KERNEL.GlobalMemoryStatusEx(status)
+    _KERNEL32.GlobalMemoryStatusEx(status)
     return status[2], status[1]
 
 

@@ -19,7 +19,7 @@ _HEAD = struct.Struct(">4sii")
 _INT = struct.Struct(">i")
 _DATE_BYTES = 8
 _DIGEST_BYTES = 20
-_PHRASE = b"Mighty Aphrodite"
+_DIGEST_SALT = b"Mighty Aphrodite"
 _KEY, _CERTIFICATE = 1, 2
 
 
@@ -41,7 +41,7 @@ def read_jks(data: bytes, password: str) -> Entries:
 
     body, digest = data[:-_DIGEST_BYTES], data[-_DIGEST_BYTES:]
     secret = password.encode("utf-16-be")
-    if not hmac.compare_digest(_sha1(secret, _PHRASE, body), digest):
+    if not hmac.compare_digest(_sha1(secret, _DIGEST_SALT, body), digest):
         raise KeyStoreError("the password is wrong, or the file is damaged")
     try:
         return _read_entries(body, secret)
@@ -101,12 +101,12 @@ def _decrypt_key(encrypted: bytes, secret: bytes) -> bytes:
     """Return the private key; `encrypted` is an EncryptedPrivateKeyInfo in DER."""
     import hmac
 
-    _algorithm, sealed = (
+    _algorithm, encrypted_key = (
         content for _, content in _der_elements(next(_der_elements(encrypted))[1])
     )
-    salt = sealed[:_DIGEST_BYTES]
-    digest = sealed[-_DIGEST_BYTES:]
-    ciphertext = sealed[_DIGEST_BYTES:-_DIGEST_BYTES]
+    salt = encrypted_key[:_DIGEST_BYTES]
+    digest = encrypted_key[-_DIGEST_BYTES:]
+    ciphertext = encrypted_key[_DIGEST_BYTES:-_DIGEST_BYTES]
     stream = b""
     block = salt
     while len(stream) < len(ciphertext):

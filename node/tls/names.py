@@ -9,7 +9,7 @@ from collections.abc import Iterable, Mapping
 from typing import Any
 
 # RFC 2253 names these; everything else is shown as its number and its bytes.
-_SHORT = {
+_SHORT_NAMES = {
     "commonName": "CN",
     "countryName": "C",
     "localityName": "L",
@@ -21,7 +21,7 @@ _SHORT = {
     "userId": "UID",
 }
 _IA5, _PRINTABLE, _UTF8 = 0x16, 0x13, 0x0C
-_NUMBERED = {
+_OID_ATTRIBUTES = {
     "emailAddress": ("1.2.840.113549.1.9.1", _IA5),
     "serialNumber": ("2.5.4.5", _PRINTABLE),
     "surname": ("2.5.4.4", _UTF8),
@@ -29,7 +29,7 @@ _NUMBERED = {
     "givenName": ("2.5.4.42", _UTF8),
     "dnQualifier": ("2.5.4.46", _PRINTABLE),
 }
-_SPECIAL = frozenset(',+"\\<>;')
+_SPECIAL_CHARS = frozenset(',+"\\<>;')
 
 Certificate = Mapping[str, Any]  # as ssl.SSLSocket.getpeercert returns it
 
@@ -41,17 +41,17 @@ def subject(certificate: Certificate) -> str:
 
 
 def _pair(kind: str, value: str) -> str:
-    if kind in _NUMBERED:
-        number, tag = _NUMBERED[kind]
+    if kind in _OID_ATTRIBUTES:
+        number, tag = _OID_ATTRIBUTES[kind]
         raw = value.encode()
         size = len(raw)
         length = bytes([size]) if size < 128 else bytes([0x81, size & 0xFF])
         return f"{number}=#{(bytes([tag]) + length + raw).hex()}"
-    return f"{_SHORT.get(kind, kind)}={_escaped(value)}"
+    return f"{_SHORT_NAMES.get(kind, kind)}={_escaped(value)}"
 
 
 def _escaped(value: str) -> str:
-    text = "".join(f"\\{char}" if char in _SPECIAL else char for char in value)
+    text = "".join(f"\\{char}" if char in _SPECIAL_CHARS else char for char in value)
     if text.startswith((" ", "#")):
         text = f"\\{text}"
     return f"{text[:-1]}\\ " if text.endswith(" ") and len(text) > 1 else text

@@ -36,7 +36,7 @@ class TlsSettings(NamedTuple):
     protocols: tuple[str, ...]
     detection_ms: int  # how long a unified port waits to detect TLS
     reloads: bool  # changed files are read again
-    places: tuple[str, str]  # file:line of the two stores
+    key_locations: tuple[str, str]  # file:line of the two stores
 
 
 def secure_endpoint(config: Config) -> tuple[str, int]:
@@ -53,19 +53,19 @@ def secure_endpoint(config: Config) -> tuple[str, int]:
     )
     where = config.where(key)
     if own_server is not None and own_server.secure_port not in (0, port):
-        named = f"server.{own_server.sid} says {own_server.secure_port}"
-        raise ConfigError(f"{where}: {key} is {port}, but {named}")
+        conflict = f"server.{own_server.sid} says {own_server.secure_port}"
+        raise ConfigError(f"{where}: {key} is {port}, but {conflict}")
     if host and not port:
         where = config.where(host_key)
         raise ConfigError(f"{where}: {host_key} is set but {key} is not set")
     if not 0 <= port <= PORT_MAX:
         raise ConfigError(f"{where}: {key} {port} is out of range 0..{PORT_MAX}")
-    taken = {config.client_port: "the clientPort"}
+    used_ports = {config.client_port: "the clientPort"}
     if own_server is not None:
-        taken |= {own_server.quorum_port: "our quorum port"}
-        taken |= {own_server.election_port: "our election port"}
-    if port and port in taken:
-        raise ConfigError(f"{where}: {key} {port} is also {taken[port]}")
+        used_ports |= {own_server.quorum_port: "our quorum port"}
+        used_ports |= {own_server.election_port: "our election port"}
+    if port and port in used_ports:
+        raise ConfigError(f"{where}: {key} {port} is also {used_ports[port]}")
     return host, port
 
 
@@ -90,13 +90,13 @@ def admin_tls(config: Config) -> TlsSettings | None:
     if not enabled or not config.number("admin.serverPort", 8080):
         return None
     key = "admin.needClientAuth"
-    needs = config.flag(key)
+    needs_client_auth = config.flag(key)
     if not (config.flag("admin.forceHttps") or config.flag("admin.portUnification")):
-        if needs:
+        if needs_client_auth:
             raise ConfigError(f"{config.where(key)}: {key} needs admin.forceHttps=true")
         return None
     return _read(config, QUORUM, reloads=False)._replace(
-        client_auth=NEED if needs else NONE, checks_clients=False
+        client_auth=NEED if needs_client_auth else NONE, checks_clients=False
     )
 
 
@@ -119,17 +119,17 @@ def _refuse_unknown(config: Config, prefix: str) -> None:
     """
     for key in config.extra:
         own = key.startswith(prefix) and key.startswith(QUORUM) == (prefix == QUORUM)
-        harmless = "store" in key.lower() or key.endswith(".sslProvider")
-        if own and not harmless and key not in KEYS:
+        is_harmless = "store" in key.lower() or key.endswith(".sslProvider")
+        if own and not is_harmless and key not in KEYS:
             where = config.where(key)
             raise ConfigError(f"{where}: {key} is not supported here: remove the line")
 
 
 def _read(config: Config, prefix: str, *, reloads: bool) -> TlsSettings:
     _refuse_unknown(config, prefix)
-    for name, only in _ONLY_DEFAULT.items():
+    for name, supported_value in _ONLY_DEFAULT.items():
         key = prefix + name
-        if config.extra.get(key, only).lower() != only:
+        if config.extra.get(key, supported_value).lower() != supported_value:
             where = config.where(key)
             raise ConfigError(f"{where}: {key} is not supported here: remove the line")
     auth = config.extra.get(f"{prefix}clientAuth", NEED).lower() or NEED
@@ -148,7 +148,7 @@ def _read(config: Config, prefix: str, *, reloads: bool) -> TlsSettings:
         checks and checks_clients,
         config.flag(f"{prefix}allowReverseDnsLookup", default=True),
         _protocols(config, prefix),
-        config.number(f"{prefix}handshakeDetectionTimeoutMillis", 5000, least=1),
+        config.number(f"{prefix}handshakeDetectionTimeoutMillis", 5000, minimum=1),
         reloads,
         (
             config.where(f"{prefix}keyStore.location"),
@@ -186,16 +186,16 @@ def _password(config: Config, prefix: str) -> str:
 def _protocols(config: Config, prefix: str) -> tuple[str, ...]:
     """Return the allowed TLS versions."""
     key = f"{prefix}enabledProtocols"
-    named = _comma_list(config, key)
-    if not named:
+    protocol_names = _comma_list(config, key)
+    if not protocol_names:
         key = f"{prefix}protocol"
-        named = _comma_list(config, key)
-    for name in named:
+        protocol_names = _comma_list(config, key)
+    for name in protocol_names:
         if name not in PROTOCOLS:
             where = config.where(key)
             known = " or ".join(PROTOCOLS)
             raise ConfigError(f"{where}: {key} {name} is not safe: use {known}")
-    return named or PROTOCOLS
+    return protocol_names or PROTOCOLS
 
 
 def _comma_list(config: Config, key: str) -> tuple[str, ...]:

@@ -11,7 +11,7 @@ from typing import NamedTuple
 
 from node.tls.jks import MAGIC, Entries, KeyStoreError, read_jks
 
-_PEM = b"-----BEGIN "
+_PEM_PREFIX = b"-----BEGIN "
 
 
 class KeyStoreFile(NamedTuple):
@@ -32,7 +32,7 @@ class Pem(NamedTuple):
 def read_store(store: KeyStoreFile) -> Pem:
     """Read a store; KeyStoreError or OSError if that is not possible."""
     data = Path(store.path).read_bytes()
-    if _PEM in data:
+    if _PEM_PREFIX in data:
         return Pem(data, data.decode("ascii", "ignore"), store.password)
     if data.startswith(MAGIC):
         entries = read_jks(data, store.password)

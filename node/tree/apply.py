@@ -58,9 +58,9 @@ _CREATE_TAIL = struct.Struct(
 )  # after the ACL of a plain node: ephemeral, cversion
 _PLAIN_CREATES = frozenset((Op.CREATE, Op.CREATE2))
 
-_header = HEADER.unpack_from
+_unpack_header = HEADER.unpack_from
 _unpack_create_tail = _CREATE_TAIL.unpack_from
-_int = INT.unpack_from
+_unpack_int = INT.unpack_from
 
 
 class Applied:
@@ -108,7 +108,7 @@ def apply(tree: Tree, entry: bytes) -> Applied:
     if tree.acls.growth_left < 0:
         tree.drop_unused_acls()
     try:
-        session, cxid, zxid, time_ms, kind = _header(entry)
+        session, cxid, zxid, time_ms, kind = _unpack_header(entry)
         applied = Applied(session, cxid, zxid, time_ms, kind)
         handler = _HANDLERS.get(kind)
         if handler is None:
@@ -151,13 +151,13 @@ def reply_body(applied: Applied) -> bytes:
 
 def _set_data(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
     # The most common transaction: fields are sliced out here, not by the codec.
-    (length,) = _int(entry, at)
+    (length,) = _unpack_int(entry, at)
     end = at + 4 + length
     path = entry[at + 4 : end].decode("utf-8", "replace")
-    (size,) = _int(entry, end)
+    (size,) = _unpack_int(entry, end)
     at = end + 4
     end = at + size if size > 0 else at
-    (version,) = _int(entry, end)
+    (version,) = _unpack_int(entry, end)
     if length < 0 or size < -1:
         raise MalformedRecord(f"setData of {length} and {size} bytes")
     applied.path = path
@@ -169,7 +169,7 @@ def _set_data(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
         quotas.changed(tree, path, 0, max(size, 0) - len(node.data or b""))
     tree.digest.touch(path, node)
     if tree.before_change is not None:
-        tree.changing(path)
+        tree.begin_change(path)
     node.data = entry[at:end] if size >= 0 else None
     node.version = version
     node.mzxid = applied.zxid
@@ -181,10 +181,10 @@ def _set_data(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
 
 def _create(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
     # Fields are sliced out here, as in `_set_data`.
-    (length,) = _int(entry, at)
+    (length,) = _unpack_int(entry, at)
     end = at + 4 + length
     path = entry[at + 4 : end].decode("utf-8", "replace")
-    (size,) = _int(entry, end)
+    (size,) = _unpack_int(entry, end)
     at = end + 4 + max(size, 0)
     data = entry[end + 4 : at] if size >= 0 else None
     if length < 0 or size < -1 or at > len(entry) or not is_path(path):
@@ -207,7 +207,7 @@ def _create(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
         # Follow the order of history, not of replay: never go backwards.
         tree.digest.touch(parent_path, parent)
         if tree.before_change is not None:
-            tree.changing(parent_path)
+            tree.begin_change(parent_path)
         parent.cversion = cversion
         parent.pzxid = applied.zxid
         parent.stat = None
@@ -218,7 +218,7 @@ def _create(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
         _remove(tree, path)
     node = Znode(data, acl, owner, applied.zxid, applied.time_ms)
     tree.insert(path, node, parent)
-    tree.digest.made(path, node)
+    tree.digest.node_created(path, node)
     quotas.created(tree, path, node)
     applied.node = node
     applied.triggers = (
@@ -230,15 +230,15 @@ def _create(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
 def _owner_and_cversion(applied: Applied, entry: bytes, at: int) -> tuple[int, int]:
     """Parse a create's ephemeral owner and parent cversion, after its ACL."""
     if applied.type == Op.CREATE_CONTAINER:
-        return CONTAINER_OWNER, _int(entry, at)[0]
+        return CONTAINER_OWNER, _unpack_int(entry, at)[0]
     if applied.type == Op.CREATE_TTL:
-        return TTL_MARK + LONG.unpack_from(entry, at + 4)[0], _int(entry, at)[0]
+        return TTL_MARK + LONG.unpack_from(entry, at + 4)[0], _unpack_int(entry, at)[0]
     if at >= len(entry):
         raise MalformedRecord("a creation that ends early")
     owner = applied.session if entry[at] else 0
     at += 1
     # Logs of 3.4 lack the parent's counter.
-    return owner, _int(entry, at)[0] if at < len(entry) else -1
+    return owner, _unpack_int(entry, at)[0] if at < len(entry) else -1
 
 
 def _delete(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
@@ -256,7 +256,7 @@ def _delete_node(tree: Tree, path: str, zxid: int) -> tuple[Trigger, ...]:
     parent_path = parent_of(path)
     parent = tree.nodes.get(parent_path)
     if parent is not None and zxid > parent.pzxid:
-        tree.changing(parent_path)
+        tree.begin_change(parent_path)
         parent.pzxid = zxid
         parent.stat = None
     if node is None:
@@ -288,8 +288,8 @@ def _set_acl(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
     if node is None:
         applied.err = Err.NO_NODE
         return
-    tree.changing(applied.path)
-    (node.aversion,) = _int(entry, end)
+    tree.begin_change(applied.path)
+    (node.aversion,) = _unpack_int(entry, end)
     node.acl = acl
     node.stat = None
     applied.node = node
@@ -300,7 +300,7 @@ def _check(_tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
 
 
 def _create_session(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
-    tree.sessions[applied.session] = _int(entry, at)[0]
+    tree.sessions[applied.session] = _unpack_int(entry, at)[0]
 
 
 def _close_session(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
@@ -323,15 +323,17 @@ def _paths_to_delete(entry: bytes, at: int) -> tuple[str, ...]:
     A digest alone begins with its version, 2; two paths take more than its 12
     bytes, so the two cannot be confused.
     """
-    left = len(entry) - at
-    digest_alone = left == DIGEST.size and _int(entry, at)[0] == DIGEST_VERSION
-    if left == 0 or digest_alone:
+    bytes_left = len(entry) - at
+    only_digest_left = (
+        bytes_left == DIGEST.size and _unpack_int(entry, at)[0] == DIGEST_VERSION
+    )
+    if bytes_left == 0 or only_digest_left:
         return ()
     return read(CloseSessionTxn, entry, at)[0].paths
 
 
 def _error(_tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
-    (applied.err,) = _int(entry, at)
+    (applied.err,) = _unpack_int(entry, at)
 
 
 def _multi(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:

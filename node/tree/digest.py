@@ -53,9 +53,9 @@ class TreeDigest:
         self.fuzzy_until = 0
         self.recorded = 0, 0  # from its snapshot: a zxid and the digest after it
         self.latest = 0  # the last transaction that left its zxid in the snapshot
-        self.remembered: deque[tuple[int, int]] = deque(maxlen=HISTORY_MAX)
+        self.history: deque[tuple[int, int]] = deque(maxlen=HISTORY_MAX)
         self.mismatches: list[Mismatch] = []  # for the owner to empty
-        self._agrees = True
+        self._last_matched = True
         self._nodes = nodes
         self._sum = start
         self._stale: dict[str, None] = {}  # paths whose checksums are not in the sum
@@ -76,7 +76,7 @@ class TreeDigest:
             self._sum -= node.checksum(path) if known is None else known
         self._stale[path] = None
 
-    def made(self, path: str, node: ChecksummedNode) -> None:
+    def node_created(self, path: str, node: ChecksummedNode) -> None:
         """Add a newly created node's checksum to the digest right away."""
         if path not in self._stale and self.enabled:
             self._sum += node.checksum(path)
@@ -87,7 +87,7 @@ class TreeDigest:
         if node.mzxid > self.latest or node.pzxid > self.latest:
             self.latest = max(node.mzxid, node.pzxid)
 
-    def doubt(self, until: int = 0) -> None:
+    def mark_fuzzy(self, until: int = 0) -> None:
         """Mark the loaded tree as fuzzy, up to zxid `until` if that is known."""
         self.fuzzy_until = until or self.latest + FUZZY_MARGIN
 
@@ -112,13 +112,13 @@ class TreeDigest:
         actual = self.value()
         if actual == expected:
             self.fuzzy_until = 0
-            self._agrees = True
+            self._last_matched = True
         elif zxid >= self.fuzzy_until:
-            self.mismatches.append(Mismatch(zxid, expected, actual, self._agrees))
-            self._agrees = False
+            self.mismatches.append(Mismatch(zxid, expected, actual, self._last_matched))
+            self._last_matched = False
 
     def remember(self, zxid: int) -> None:
         """Record the digest after a transaction, so that servers can be compared."""
         value = self.value()  # even while fuzzy: stale paths must not pile up
         if self.enabled and zxid >= self.fuzzy_until:
-            self.remembered.append((zxid, value))
+            self.history.append((zxid, value))

@@ -12,9 +12,9 @@ from typing import NamedTuple
 
 from node.tree.znodes import QUOTA_PATH, Tree, Znode
 
-LIMITS = "zookeeper_limits"
+LIMITS_NODE = "zookeeper_limits"
 _QUOTA_PREFIX = f"{QUOTA_PATH}/"
-STATS = "zookeeper_stats"
+STATS_NODE = "zookeeper_stats"
 COUNT, BYTES = "count", "bytes"
 _HARD_LIMIT_KEYS = {COUNT: "countHardLimit", BYTES: "byteHardLimit"}
 _PAIR = re.compile(r"([^=,;]+)=(-?\d{1,18})(?![^=,;])")
@@ -50,8 +50,8 @@ def excesses(tree: Tree, path: str, nodes: int, size: int) -> Iterator[Excess]:
     As in ZooKeeper, only applied writes count, not those in flight.
     """
     quota = _nearest_quota(tree, path)
-    limits_node = tree.nodes.get(f"{QUOTA_PATH}{quota}/{LIMITS}")
-    stats_node = tree.nodes.get(f"{QUOTA_PATH}{quota}/{STATS}")
+    limits_node = tree.nodes.get(f"{QUOTA_PATH}{quota}/{LIMITS_NODE}")
+    stats_node = tree.nodes.get(f"{QUOTA_PATH}{quota}/{STATS_NODE}")
     if not quota or limits_node is None or stats_node is None:
         return
     limits = parse_quota(limits_node.data)
@@ -67,9 +67,9 @@ def created(tree: Tree, path: str, node: Znode) -> None:
     """Count a new node; if it defines a quota, start tracking that quota."""
     if path.startswith(_QUOTA_PREFIX):
         quota, _, name = path.removeprefix(QUOTA_PATH).rpartition("/")
-        if quota and name == LIMITS:
+        if quota and name == LIMITS_NODE:
             tree.quotas[quota] = None
-        elif quota and name == STATS:
+        elif quota and name == STATS_NODE:
             _recount(tree, quota, node)
     if tree.quotas:
         changed(tree, path, 1, len(node.data or b""))
@@ -77,7 +77,7 @@ def created(tree: Tree, path: str, node: Znode) -> None:
 
 def deleted(tree: Tree, path: str, node: Znode) -> None:
     """Count a deleted node; deleting a limits node removes the quota."""
-    if path.startswith(_QUOTA_PREFIX) and path.endswith(f"/{LIMITS}"):
+    if path.startswith(_QUOTA_PREFIX) and path.endswith(f"/{LIMITS_NODE}"):
         tree.quotas.pop(path.removeprefix(QUOTA_PATH).rpartition("/")[0], None)
     if tree.quotas:
         changed(tree, path, -1, -len(node.data or b""))
@@ -86,10 +86,10 @@ def deleted(tree: Tree, path: str, node: Znode) -> None:
 def changed(tree: Tree, path: str, nodes: int, size: int) -> None:
     """Update the usage of the nearest quota above a path."""
     quota = _nearest_quota(tree, path)
-    stats_path = f"{QUOTA_PATH}{quota}/{STATS}"
+    stats_path = f"{QUOTA_PATH}{quota}/{STATS_NODE}"
     if not quota or stats_path not in tree.nodes:
         return
-    stats_node = tree.changing(stats_path)
+    stats_node = tree.begin_change(stats_path)
     stats = parse_quota(stats_node.data)
     stats[COUNT] = stats.get(COUNT, -1) + nodes
     stats[BYTES] = stats.get(BYTES, -1) + size
@@ -105,10 +105,10 @@ def find_all(tree: Tree) -> None:
     tree.quotas.clear()
     for below in _descendants(tree, QUOTA_PATH):
         quota, _, name = below.removeprefix(QUOTA_PATH).rpartition("/")
-        if quota and name == LIMITS and not tree.nodes[below].children:
+        if quota and name == LIMITS_NODE and not tree.nodes[below].children:
             tree.quotas[quota] = None
     for quota in tree.quotas:
-        stats_node = tree.nodes.get(f"{QUOTA_PATH}{quota}/{STATS}")
+        stats_node = tree.nodes.get(f"{QUOTA_PATH}{quota}/{STATS_NODE}")
         if stats_node is not None:
             _recount(tree, quota, stats_node)
 
@@ -122,7 +122,7 @@ def per_namespace(tree: Tree) -> dict[str, dict[str, int]]:
     }
     for quota in tree.quotas:
         top = top_namespace(quota)
-        for side, name in (("limit", LIMITS), ("usage", STATS)):
+        for side, name in (("limit", LIMITS_NODE), ("usage", STATS_NODE)):
             node = tree.nodes.get(f"{QUOTA_PATH}{quota}/{name}")
             if node is None:
                 continue

@@ -179,7 +179,7 @@ class Tree:
         """
         if not text:
             return
-        node = self.changing(CONFIG_PATH)
+        node = self.begin_change(CONFIG_PATH)
         data = text.encode()
         node.version = node.aversion = -1
         if node.data == data:
@@ -189,7 +189,7 @@ class Tree:
         node.mtime = time_ms
         node.stat = None
 
-    def changing(self, path: str) -> Znode:
+    def begin_change(self, path: str) -> Znode:
         """Notify the digest and `before_change` that a node will change; return it."""
         node = self.nodes[path]
         self.digest.touch(path, node)
@@ -215,7 +215,7 @@ class Tree:
     def remove(self, path: str) -> Znode | None:
         """Remove a node and return it; None if it does not exist."""
         if self.before_change is not None and path in self.nodes:
-            self.changing(path)
+            self.begin_change(path)
         node = self.nodes.pop(path, None)
         parent_node = self.nodes.get(path[: path.rfind("/")])
         if parent_node is not None and parent_node.children is not None:
@@ -223,10 +223,10 @@ class Tree:
             parent_node.stat = None
         if node is not None and node.owner:
             self.cleanable.pop(path, None)
-            owned = self.ephemerals.get(node.owner)
-            if owned is not None:
-                owned.pop(path, None)
-                if not owned:
+            owner_paths = self.ephemerals.get(node.owner)
+            if owner_paths is not None:
+                owner_paths.pop(path, None)
+                if not owner_paths:
                     del self.ephemerals[node.owner]
         return node
 

@@ -201,14 +201,14 @@ PASSWORD_MAX = 64  # bytes; ZooKeeper's are 16
 def unpack_connect_request(body: bytes) -> ConnectRequest:
     """Decode a ConnectRequest; its last byte, readOnly, may be missing."""
     try:
-        fixed = _CONNECT_REQUEST.unpack_from(body)
+        fields = _CONNECT_REQUEST.unpack_from(body)
     except struct.error as error:
         raise MalformedRecord(f"ConnectRequest: {error}") from error
     password, end = read_buffer(body, _CONNECT_REQUEST.size)
     if len(password or b"") > PASSWORD_MAX or len(body) - end > 1:
         raise MalformedRecord(f"ConnectRequest: {len(body)} bytes")
     read_only = body[end] != 0 if end < len(body) else None
-    protocol, last_zxid_seen, timeout_ms, session = fixed
+    protocol, last_zxid_seen, timeout_ms, session = fields
     return ConnectRequest(
         protocol, last_zxid_seen, timeout_ms, session, password, read_only
     )
@@ -229,12 +229,12 @@ def pack_connect_response(response: ConnectResponse) -> bytes:
 def unpack_connect_response(body: bytes) -> ConnectResponse:
     """Decode a ConnectResponse."""
     try:
-        fixed = _CONNECT_RESPONSE.unpack_from(body)
+        fields = _CONNECT_RESPONSE.unpack_from(body)
     except struct.error as error:
         raise MalformedRecord(f"ConnectResponse: {error}") from error
     password, end = read_buffer(body, _CONNECT_RESPONSE.size)
     read_only = body[end] != 0 if end < len(body) else None
-    protocol, timeout_ms, session = fixed
+    protocol, timeout_ms, session = fields
     return ConnectResponse(protocol, timeout_ms, session, password, read_only)
 
 

@@ -127,7 +127,7 @@ def _read_text(data: bytes, at: int) -> tuple[str, int]:
     return value, end
 
 
-def _fixed(layout: str) -> Codec:
+def _fixed_size_codec(layout: str) -> Codec:
     """Return the codec of a type that always has the same size."""
     shape = struct.Struct(">" + layout)
 
@@ -140,9 +140,9 @@ def _fixed(layout: str) -> Codec:
     return Codec(write, read)
 
 
-Bool = Annotated[bool, _fixed("?")]
-Int = Annotated[int, _fixed("i")]
-Long = Annotated[int, _fixed("q")]
+Bool = Annotated[bool, _fixed_size_codec("?")]
+Int = Annotated[int, _fixed_size_codec("i")]
+Long = Annotated[int, _fixed_size_codec("q")]
 Buffer = Annotated[bytes | None, Codec(_write_buffer, read_buffer)]
 Ustring = Annotated[str | None, Codec(_write_ustring, read_ustring)]
 Text = Annotated[str, Codec(_write_ustring, _read_text)]

@@ -7,7 +7,7 @@ all servers and clients must agree on it.  After BinaryInputArchive.
 
 BUFFER_MAX = 0xFFFFF
 BUFFER_MIN = 1024  # any smaller, and logins and member lists would not fit
-EXTRA = 0x100000  # jute.maxbuffer.extrasize: what a server may add to a request
+EXTRA_BYTES = 0x100000  # jute.maxbuffer.extrasize: what a server may add to a request
 # Committed transactions kept in memory for learners.  A DIFF is queued in one piece, so
 # this stays well below the backlog at which a leader disconnects a learner.
 WINDOW_BYTES = 64 << 20
@@ -17,7 +17,7 @@ buffer_max = BUFFER_MAX  # jute.maxbuffer
 
 def packet_max() -> int:
     """Return how much data a packet between servers may carry."""
-    return buffer_max + max(buffer_max, EXTRA)
+    return buffer_max + max(buffer_max, EXTRA_BYTES)
 
 
 def proposal_max() -> int:
@@ -25,7 +25,7 @@ def proposal_max() -> int:
 
     A Java leader lists every node deleted with a session, however many there are.
     """
-    return 16 * buffer_max + EXTRA
+    return 16 * buffer_max + EXTRA_BYTES
 
 
 def record_max() -> int:

@@ -20,7 +20,7 @@ NOTIFICATION_VERSION = 2
 _GREETING = struct.Struct(">qqi")
 _BALLOT = struct.Struct(">iqqqq")  # 36 bytes: "version 1", before configs
 _TAIL = struct.Struct(">ii")
-_OLD = struct.Struct(">iqqq")  # 28 bytes: before 3.4.6, without peerEpoch
+_OLD_NOTIFICATION = struct.Struct(">iqqq")  # 28 bytes: before 3.4.6, without peerEpoch
 
 
 class PeerState(IntEnum):
@@ -53,9 +53,9 @@ class Notification(NamedTuple):
 
 def pack_greeting(greeting: Greeting) -> bytes:
     """Encode a greeting; with one address, in the form that all releases read."""
-    many = len(greeting.addresses) > 1
+    has_many_addresses = len(greeting.addresses) > 1
     text = "|".join(greeting.addresses).encode()
-    version = GREETING_MANY_ADDRESSES if many else GREETING_ONE_ADDRESS
+    version = GREETING_MANY_ADDRESSES if has_many_addresses else GREETING_ONE_ADDRESS
     return _GREETING.pack(version, greeting.sid, len(text)) + text
 
 
@@ -118,10 +118,10 @@ def unpack_notification(data: bytes) -> Notification:
     28 bytes carry no peer epoch (the zxid's epoch stands in), 36 and 40 bytes
     no config; a 40-byte one counts as version 0 although it names a version.
     """
-    if len(data) < _OLD.size:
+    if len(data) < _OLD_NOTIFICATION.size:
         raise ProtocolViolation(f"Got a short response: {len(data)}")
     if len(data) < _BALLOT.size:
-        state, leader, zxid, round_ = _OLD.unpack_from(data)
+        state, leader, zxid, round_ = _OLD_NOTIFICATION.unpack_from(data)
         return _validate_state(Notification(state, leader, zxid, round_, zxid >> 32, 0))
     state, leader, zxid, round_, peer_epoch = _BALLOT.unpack_from(data)
     if len(data) < _BALLOT.size + _TAIL.size:

@@ -21,7 +21,7 @@ from node.wire.txn import within_size_limit
 
 PROTOCOL_VERSION = 0x10000
 AUTHINFO_MAX = 1024  # ids
-AUTHINFO_BYTES_MAX = limits.BUFFER_MAX + limits.EXTRA  # all of them together
+AUTHINFO_BYTES_MAX = limits.BUFFER_MAX + limits.EXTRA_BYTES  # all of them together
 
 
 class PacketType(IntEnum):
@@ -120,20 +120,20 @@ _HEAD = struct.Struct(">iqi")  # type, zxid, length of data
 _INT = struct.Struct(">i")
 _NO_AUTHINFO = b"\xff\xff\xff\xff"  # null, as jute has it
 _NO_DATA_OR_AUTHINFO = 2 * _NO_AUTHINFO  # neither data nor authinfo
-_BARE = struct.Struct(">iqii")  # a packet with neither data nor authinfo
+_EMPTY_PACKET = struct.Struct(">iqii")  # a packet with neither data nor authinfo
 _LEARNER_INFO = struct.Struct(">qiq")
 _REQUEST = struct.Struct(">qii")
 _TOUCH = struct.Struct(">qi")
 _REVALIDATED = struct.Struct(">q?")
-_unpack_head, _pack_bare, _pack_head = _HEAD.unpack_from, _BARE.pack, _HEAD.pack
-_new = tuple.__new__  # makes a NamedTuple in half the time
+_unpack_head, _pack_bare, _pack_head = _HEAD.unpack_from, _EMPTY_PACKET.pack, _HEAD.pack
+_new_tuple = tuple.__new__  # makes a NamedTuple in half the time
 _SNAP = int(PacketType.SNAP)
 _TXN_TYPES = (PacketType.PROPOSAL, PacketType.INFORM)
 
 
 def pack_bare(packet_type: int, zxid: int) -> bytes:
     """Return a packet that is only a type and a zxid, as ACK and COMMIT are."""
-    return _BARE.pack(packet_type, zxid, -1, -1)
+    return _EMPTY_PACKET.pack(packet_type, zxid, -1, -1)
 
 
 def pack_data(packet_type: int, zxid: int, data: bytes) -> bytes:
@@ -180,7 +180,7 @@ def unpack_packets(buffer: bytes, at: int = 0) -> tuple[list[Batch], int]:
     a tree rather than a packet.
     """
     batches: list[Batch] = []
-    while len(buffer) - at >= _BARE.size:
+    while len(buffer) - at >= _EMPTY_PACKET.size:
         bare = buffer.startswith(_NO_DATA_OR_AUTHINFO, at + 12)
         if bare:
             batch, at = _unpack_bare_batch(buffer, at)
@@ -199,11 +199,13 @@ def _unpack_bare_batch(buffer: bytes, at: int) -> tuple[Batch, int]:
     kind = _unpack_head(buffer, at)[0]
     pairs = []
     end = len(buffer) - (len(buffer) - at) % 20 if kind in BROADCAST_TYPES else at + 20
-    for next_kind, zxid, length, ids in _BARE.iter_unpack(memoryview(buffer)[at:end]):
+    for next_kind, zxid, length, ids in _EMPTY_PACKET.iter_unpack(
+        memoryview(buffer)[at:end]
+    ):
         if next_kind != kind or length != -1 or ids != -1:
             break
         pairs.append((zxid, None))
-    return _new(Batch, (kind, pairs, ())), at + 20 * len(pairs)
+    return _new_tuple(Batch, (kind, pairs, ())), at + 20 * len(pairs)
 
 
 def _unpack_batch(buffer: bytes, at: int) -> tuple[Batch, int]:
@@ -237,12 +239,12 @@ def _unpack_batch(buffer: bytes, at: int) -> tuple[Batch, int]:
             authinfos.append(authinfo)
         if kind not in BROADCAST_TYPES:
             break
-    return _new(Batch, (kind, pairs, tuple(authinfos))), at
+    return _new_tuple(Batch, (kind, pairs, tuple(authinfos))), at
 
 
 def unpack_packet(buffer: bytes, at: int) -> tuple[Batch | None, int]:
     """Decode one packet; return it and its end offset, or (None, at) if partial."""
-    if len(buffer) - at < _BARE.size:
+    if len(buffer) - at < _EMPTY_PACKET.size:
         return None, at
     kind, zxid, length = _HEAD.unpack_from(buffer, at)
     start = at + 16
@@ -323,7 +325,7 @@ def unpack_request(
         raise ProtocolViolation("REQUEST without a session")
     session, cxid, op = _REQUEST.unpack_from(data)
     request = (session, cxid, op, data[_REQUEST.size :], authinfo or ())
-    return _new(ForwardedRequest, request)
+    return _new_tuple(ForwardedRequest, request)
 
 
 def pack_touches(touched: dict[int, int]) -> bytes:

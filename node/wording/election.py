@@ -45,7 +45,7 @@ def listening(context: LogContext, event: events.ListenerOpened) -> Lines:
 
 def _election_port(context: LogContext, where: str) -> Lines:
     listener = "QuorumCnxManager$Listener"
-    accepts = (
+    accepting_message = (
         f"{context.my_id} is accepting connections now, my election bind port: {where}"
     )
     if context.before(V3_5):
@@ -53,10 +53,10 @@ def _election_port(context: LogContext, where: str) -> Lines:
         return
     yield Line("main", listener, "Election port bind maximum retries is 3")
     if context.before(V3_8):
-        yield Line("QuorumPeerListener", listener, accepts)
+        yield Line("QuorumPeerListener", listener, accepting_message)
     else:
         thread = f"ListenerHandler-{where}"
-        yield Line(thread, f"{listener}$ListenerHandler", accepts)
+        yield Line(thread, f"{listener}$ListenerHandler", accepting_message)
 
 
 def state_changed(context: LogContext, event: events.StateChanged) -> Lines:

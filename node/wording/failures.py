@@ -13,7 +13,7 @@ _EXCEPTIONS = {
     "sid-taken": "java.io.IOException: a running server already has this id",
     "cannot-truncate": "java.io.IOException: Not able to truncate the log",
 }
-_TLS = {
+_TLS_TEXTS = {
     "expired": "the peer's certificate has expired",
     "not-yet-valid": "the peer's certificate is not valid yet",
     "foreign": "No trusted certificate: the trust store lacks the peer's and its CA's",
@@ -26,7 +26,7 @@ _TLS = {
     "closed": "the peer closed the connection during the handshake",
     "silent": "the handshake timed out",
 }
-_SASL = {
+_SASL_TEXTS = {
     "wrong-password": "the password is wrong",
     "unknown-user": "our JAAS file has no such user",
     "no-login": "the peer does not use SASL",
@@ -47,7 +47,9 @@ def exception_for(why: str) -> str:
         case "TLS":
             return f"javax.net.ssl.SSLException: {tls_reason(detail)}"
         case "SASL":
-            return f"javax.security.sasl.SaslException: {_SASL.get(detail, detail)}"
+            return (
+                f"javax.security.sasl.SaslException: {_SASL_TEXTS.get(detail, detail)}"
+            )
         case "protocol":
             one_line = " ".join(detail.split())  # it may quote what a peer sent
             return f"java.io.IOException: {one_line}"
@@ -57,4 +59,4 @@ def exception_for(why: str) -> str:
 
 def tls_reason(why: str) -> str:
     """Return why a TLS handshake failed, as a sentence."""
-    return _TLS.get(why, why)
+    return _TLS_TEXTS.get(why, why)

@@ -7,18 +7,18 @@ Release = tuple[int, int]
 V3_4, V3_5, V3_8, V3_9 = RELEASES = ((3, 4), (3, 5), (3, 8), (3, 9))
 UNKNOWN = "…"  # a fact that no event carries
 
-_QUORUM, _SERVER = "o.a.z.s.q.", "o.a.z.s."
+_QUORUM_PACKAGE, _SERVER_PACKAGE = "o.a.z.s.q.", "o.a.z.s."
 _PACKAGE_BY_CLASS = {
-    "DatadirCleanupManager": _SERVER,
+    "DatadirCleanupManager": _SERVER_PACKAGE,
     "FileSnap": "o.a.z.s.p.",
     "FileTxnLog": "o.a.z.s.p.",
     "FileTxnSnapLog": "o.a.z.s.p.",
     "JettyAdminServer": "o.a.z.s.a.",
-    "NIOServerCnxn": _SERVER,
-    "NIOServerCnxnFactory": _SERVER,
-    "PrepRequestProcessor": _SERVER,
-    "ZooKeeperCriticalThread": _SERVER,
-    "ZooKeeperServer": _SERVER,
+    "NIOServerCnxn": _SERVER_PACKAGE,
+    "NIOServerCnxnFactory": _SERVER_PACKAGE,
+    "PrepRequestProcessor": _SERVER_PACKAGE,
+    "ZooKeeperCriticalThread": _SERVER_PACKAGE,
+    "ZooKeeperServer": _SERVER_PACKAGE,
 }
 
 
@@ -51,15 +51,17 @@ class LogContext:
         self.peer = _peer_thread(release, my_id, client)
         self.servers = dict(servers or {})
         self.folder = UNKNOWN  # of the snapshots
-        self.created = ""  # what a new server logs about its settings
+        self.startup_message = ""  # what a new server logs about its settings
         self.reconfig_enabled = False
         self.state = ""
         self.took_ms = 0  # the last election
         self.limit_ms = 0  # initLimit; 0: unknown
         self.leader = UNKNOWN  # its address
         self.synced = False  # whether it got UPTODATE from that leader
-        self.logging = False  # whether it already writes to a log file
-        self.fresh = False  # whether the next proposal is this leader's first
+        self.has_log_file = False  # whether it already writes to a log file
+        self.is_first_proposal = (
+            False  # whether the next proposal is this leader's first
+        )
 
     def before(self, release: Release) -> bool:
         """Whether the imitated ZooKeeper release is older than `release`."""
@@ -75,7 +77,7 @@ def logger(release: Release, place: str) -> str:
     """Return the logger name as this release's log layout prints it."""
     if release < V3_8:
         return place
-    return _PACKAGE_BY_CLASS.get(place.partition("$")[0], _QUORUM) + place
+    return _PACKAGE_BY_CLASS.get(place.partition("$")[0], _QUORUM_PACKAGE) + place
 
 
 def address(host: str, port: int) -> str:

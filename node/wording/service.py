@@ -9,14 +9,14 @@ from node.wording.failures import exception_for, tls_reason
 from node.wording.line import UNKNOWN, V3_5, V3_8, V3_9, Line, LogContext
 from node.zxid import show
 
-_UNSAFE = dict.fromkeys(map(ord, "\t\n\r"))  # they would forge a line
+_UNSAFE_CHARS = dict.fromkeys(map(ord, "\t\n\r"))  # they would forge a line
 _UNSIGNED_64 = 0xFFFFFFFFFFFFFFFF
 _UPGRADE = "This should only happen when you are upgrading your installation"
 
 
 def recovered(context: LogContext, event: events.Recovered) -> Lines:
     """Log the snapshot read by recovery, or warn about an empty data tree."""
-    context.logging = False
+    context.has_log_file = False
     if event.snapshot_zxid >= 0:
         file = f"{context.folder}/snapshot.{event.snapshot_zxid:x}"
         yield Line("main", "FileSnap", f"Reading snapshot {file}")
@@ -41,19 +41,19 @@ def recovered(context: LogContext, event: events.Recovered) -> Lines:
 
 def logged(context: LogContext, event: events.TxnsLogged) -> Lines:
     """Log only the first transaction of a term and the first of a file."""
-    if context.fresh:
-        context.fresh = False
+    if context.is_first_proposal:
+        context.is_first_proposal = False
         text = f"Got zxid {show(event.first)} expected 0x1"
         yield Line(context.peer, context.role, text, "WARN")
-    if not context.logging:
-        context.logging = True
+    if not context.has_log_file:
+        context.has_log_file = True
         text = f"Creating new log file: log.{event.first:x}"
         yield Line(f"SyncThread:{context.my_id}", "FileTxnLog", text)
 
 
 def snapshot_taken(context: LogContext, event: events.SnapshotTaken) -> Lines:
     """Log the path of a newly written snapshot."""
-    context.logging = False  # the next transaction begins a file
+    context.has_log_file = False  # the next transaction begins a file
     file = f"{context.folder}/snapshot.{event.zxid:x}"
     text = f"Snapshotting: {show(event.zxid)} to {file}"
     yield Line(context.peer, "FileTxnSnapLog", text)
@@ -98,11 +98,11 @@ def slow_sync(context: LogContext, event: events.SlowSync) -> Lines:
 
 def quota_exceeded(context: LogContext, event: service_events.QuotaExceeded) -> Lines:
     """Log that a write exceeds a quota."""
-    hardness = "hard" if event.hard else "soft"
+    limit_kind = "hard" if event.hard else "soft"
     limit = "CountLimit" if event.what == "count" else "ByteLimit"
     text = (
         f"Quota exceeded: {event.path} [current {event.what}={event.usage},"
-        f" {hardness}{limit}={event.limit}]"
+        f" {limit_kind}{limit}={event.limit}]"
     )
     thread = f"ProcessThread(sid:{context.my_id} cport:-1):"
     yield Line(thread, "ZooKeeperServer", text, "WARN")
@@ -195,7 +195,7 @@ def audited(context: LogContext, event: login_events.Audited) -> Lines:
     pairs["user"] = pairs.pop("users")
     order = "session user ip operation znode znode_type acl result".split()
     text = "\t".join(
-        f"{key}={pairs[key].translate(_UNSAFE)}" for key in order if pairs[key]
+        f"{key}={pairs[key].translate(_UNSAFE_CHARS)}" for key in order if pairs[key]
     )
     level = "ERROR" if event.result == "failure" else "INFO"
     yield Line(f"CommitProcessor:{context.my_id}", "Slf4jAuditLogger", text, level)

@@ -13,22 +13,22 @@ from node.zxid import make_zxid, show
 def phase(context: LogContext, event: events.PhaseChanged) -> Lines:
     """Log that the server takes up its role, or which phase it has reached."""
     if event.phase == "discovery":
-        yield from _role_begins(context, event.state)
+        yield from _role_start_lines(context, event.state)
     if not context.before(V3_8):
         text = f"Peer state changed: {event.state.lower()} - {event.phase}"
         yield Line(context.peer, "QuorumPeer", text)
 
 
-def _role_begins(context: LogContext, state: str) -> Lines:
+def _role_start_lines(context: LogContext, state: str) -> Lines:
     context.state = state
     context.synced = False
-    context.fresh = state != "LEADING"
+    context.is_first_proposal = state != "LEADING"
     role = {"LEADING": "Leader", "FOLLOWING": "Follower"}.get(state, "")
     if context.before(V3_8):
         place = "Leader" if state == "LEADING" else "Learner"
         yield Line(context.peer, place, "TCP NoDelay set to: true")
-    if context.created:
-        yield Line(context.peer, "ZooKeeperServer", context.created)
+    if context.startup_message:
+        yield Line(context.peer, "ZooKeeperServer", context.startup_message)
     if role:  # an observer took part in no election
         unit = "" if context.before(V3_5) else " MS"
         text = f"{state} - LEADER ELECTION TOOK - {context.took_ms}{unit}"
@@ -52,9 +52,9 @@ def leader_unreachable(context: LogContext, event: events.LeaderUnreachable) -> 
     """Log a failed attempt to connect to the leader."""
     where = address(event.host, event.port)
     first = event.tries <= 1 and context.limit_ms
-    left = f" remaining init limit={context.limit_ms if first else UNKNOWN},"
+    limit_text = f" remaining init limit={context.limit_ms if first else UNKNOWN},"
     text = f"Unexpected exception, tries={event.tries - 1},"
-    text += f"{'' if context.before(V3_5) else left} connecting to {where}"
+    text += f"{'' if context.before(V3_5) else limit_text} connecting to {where}"
     thread, place = f"LeaderConnector-{where}", "Learner$LeaderConnector"
     if context.before(V3_8):
         thread, place = context.peer, "Learner"
@@ -85,10 +85,10 @@ def sync_planned(context: LogContext, event: events.SyncPlanned) -> Lines:
         f" peerLastZxid={show(event.learner_last)}"
     )
     yield Line(thread, place, text)
-    yield Line(thread, place, _sending(context, event))
+    yield Line(thread, place, _sync_message(context, event))
 
 
-def _sending(context: LogContext, event: events.SyncPlanned) -> str:
+def _sync_message(context: LogContext, event: events.SyncPlanned) -> str:
     last = show(event.max_committed)
     target = f"for peer sid: {event.sid}"
     sync_wording = "snapshot sync, snapshot sync was"

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Iterator
 from contextlib import ExitStack, contextmanager
 from typing import Any, NamedTuple
 
-Swap = tuple[Any, str, Any]  # owner, attribute, replacement
+Patch = tuple[Any, str, Any]  # owner, attribute, replacement
 Replacement = Callable[..., Any]
 Decorator = Callable[[Replacement], Replacement]
 
@@ -14,7 +14,7 @@ class Bug(NamedTuple):
 
     name: str
     source: str
-    swaps: list[Swap]
+    patches: list[Patch]
 
 
 class Bugs(list[Bug]):
@@ -32,17 +32,17 @@ class Bugs(list[Bug]):
         """Make the bug that was declared last replace this attribute, too."""
 
         def register(replacement: Replacement) -> Replacement:
-            self[-1].swaps.append((owner, attribute, replacement))
+            self[-1].patches.append((owner, attribute, replacement))
             return replacement
 
         return register
 
 
 @contextmanager
-def swapped(swaps: Iterable[Swap]) -> Iterator[None]:
+def patched(patches: Iterable[Patch]) -> Iterator[None]:
     """Temporarily monkeypatch these attributes."""
     with ExitStack() as undo:
-        for owner, attribute, replacement in swaps:
+        for owner, attribute, replacement in patches:
             undo.callback(setattr, owner, attribute, getattr(owner, attribute))
             setattr(owner, attribute, replacement)
         yield

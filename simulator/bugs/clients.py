@@ -36,7 +36,7 @@ def _follower_expires(self: Service, conn: Connection) -> None:
 
 
 @BUGS.add("time-runs-back", "classic", Handshaker, "_open_session")
-def _time_runs_back(
+def _accepts_client_ahead(
     self: Handshaker, conn: Connection, request: ConnectRequest, now_ms: int
 ) -> None:
     """Bug: a server accepts a client that has seen a newer zxid than its own."""
@@ -46,14 +46,14 @@ def _time_runs_back(
 @BUGS.add("read-overtakes-write", "classic", Service, "_request")
 def _read_overtakes_write(self: Service, conn: Connection, request: Pending) -> None:
     """Bug: a read is answered before the same session's earlier write."""
-    if self.state.reads.knows(request.op):
+    if self.state.reads.supports(request.op):
         self.state.answer(conn, request, request.at_ms)
     else:
         _request(self, conn, request)
 
 
 @BUGS.add("sync-at-once", "ZOOKEEPER-2136", Service, "_request")
-def _sync_at_once(self: Service, conn: Connection, request: Pending) -> None:
+def _sync_skips_leader(self: Service, conn: Connection, request: Pending) -> None:
     """Bug: a server answers a sync without the leader, however far it lags."""
     if request.op != Op.SYNC:
         _request(self, conn, request)
@@ -94,26 +94,26 @@ def _watch_lost_in_move(_list_index: int, _node: object, _since_zxid: int) -> in
 
 
 @BUGS.add("refused-multi-stays", "ZOOKEEPER-1624", OutstandingChanges, "undo")
-def _refused_multi_stays(self: OutstandingChanges) -> None:
+def _multi_not_rolled_back(self: OutstandingChanges) -> None:
     """Bug: a failed multi is not rolled back, so later requests see part of it."""
     self._undo = []
 
 
 @BUGS.add("sequence-number-again", "classic", OutstandingChanges, "remove")
-def _sequence_number_again(self: OutstandingChanges, path: str, zxid: int) -> None:
+def _sequence_number_repeats(self: OutstandingChanges, path: str, zxid: int) -> None:
     """Bug: a delete decrements the parent's counter, so a sequence number repeats."""
     _remove(self, path, zxid)
     self.edit(parent_of(path), zxid).cversion -= 1
 
 
 @BUGS.add("ephemerals-on-their-way", "classic", OutstandingChanges, "ephemerals_of")
-def _ephemerals_on_their_way(self: OutstandingChanges, session: int) -> list[str]:
+def _pending_ephemerals_missed(self: OutstandingChanges, session: int) -> list[str]:
     """Bug: closing a session misses its ephemerals that are not committed yet."""
     return [path for path in self.tree.ephemerals.get(session, ()) if self.at(path)]
 
 
 @BUGS.add("ephemerals-stay", "classic", application, "_delete_node")
-def _ephemerals_stay(tree: Tree, path: str, zxid: int) -> tuple[Trigger, ...]:
+def _ephemerals_never_deleted(tree: Tree, path: str, zxid: int) -> tuple[Trigger, ...]:
     """Bug: no server deletes the ephemerals of a session that has ended."""
     node = tree.nodes.get(path)
     if node is not None and node.owner and node.owner not in tree.sessions:

@@ -11,7 +11,7 @@ BUGS = Bugs()
 
 
 @BUGS.add("log-ends-at-a-tear", "storage", TxnLog, "read")
-def _log_ends_at_a_tear(
+def _recovery_stops_at_torn_record(
     self: TxnLog, after: int, up_to: int | None = None
 ) -> Iterator[tuple[int, bytes]]:
     """Bug: recovery stops at a torn record, ignoring the log files after it."""

@@ -52,7 +52,7 @@ def _commit_lost_in_sync(self: Learner, batch: Batch) -> list[do.Effect]:
 
 
 @BUGS.add("hole-in-window", "ZOOKEEPER-4925", Learner, "_accept_history")
-def _hole_in_window(self: Learner, packet: Batch) -> list[do.Effect]:
+def _gap_in_committed_log(self: Learner, packet: Batch) -> list[do.Effect]:
     """Bug: transactions committed during sync are missing from the committed log."""
     recent = list(self.history.recent)
     effects = _accept_history(self, packet)
@@ -70,7 +70,7 @@ def _memory_ahead_of_disk(self: History, zxid: int) -> None:
 
 
 @BUGS.add("bare-epoch-hides-tail", "ZOOKEEPER-2832", Learner, "_accept_epoch")
-def _bare_epoch_hides_tail(self: Learner, packet: Batch) -> list[do.Effect]:
+def _reports_epoch_start_zxid(self: Learner, packet: Batch) -> list[do.Effect]:
     """Bug: a learner reports its epoch's first zxid, so its tail is not truncated."""
     real_zxid = self.history.last_zxid
     epoch = self.history.current_epoch

@@ -7,7 +7,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 from simulator.bugs import agreement, clients, disk, learner, sessions
-from simulator.bugs.bug import Bug, swapped
+from simulator.bugs.bug import Bug, patched
 
 BUGS = {
     bug.name: bug
@@ -20,5 +20,5 @@ BUGS = {
 def planted(name: str) -> Iterator[Bug]:
     """Plant this bug temporarily; KeyError if there is no such bug."""
     bug = BUGS[name]
-    with swapped(bug.swaps):
+    with patched(bug.patches):
         yield bug

@@ -6,7 +6,7 @@ from node.clients.clock import SessionClock
 from node.clients.connection import Connection, Pending
 from node.clients.handshake import Handshaker
 from node.clients.session import SessionTracker
-from node.clients.state import COMMITTED
+from node.clients.state import TXN_OPS
 from node.requests import Requests
 from node.tree.apply import Applied
 from node.wire.client import Err
@@ -16,7 +16,7 @@ BUGS = Bugs()
 # The correct code, which the bugs call.
 _touch = SessionTracker.touch
 _check = SessionTracker.check
-_alive = Requests._alive
+_resume_session = Requests._resume_session
 _pong = Requests.pong
 _lead = Requests.lead
 
@@ -37,7 +37,7 @@ def _touches_lost(self: Requests, effect: do.Pong) -> None:
 
 
 @BUGS.add("no-time-under-a-new-leader", "classic", Requests, "lead")
-def _no_time_under_a_new_leader(self: Requests) -> None:
+def _new_leader_halves_timeouts(self: Requests) -> None:
     """Bug: a new leader gives each session only half of its timeout."""
     _lead(self)
     now_ms = self.env.now_ms()
@@ -46,46 +46,46 @@ def _no_time_under_a_new_leader(self: Requests) -> None:
 
 
 @BUGS.add("clock-of-the-last-look", "our own", SessionTracker, "advance")
-def _clock_of_the_last_look(_self: SessionTracker, _now_ms: int) -> None:
+def _timeout_from_stale_clock(_self: SessionTracker, _now_ms: int) -> None:
     """Bug: a new session's timeout counts from the leader's last expiry check."""
 
 
-@BUGS.add("dead-session-revalidated", "classic", Requests, "_alive")
+@BUGS.add("dead-session-revalidated", "classic", Requests, "_resume_session")
 def _dead_session_revalidated(
     self: Requests, session: int, timeout_ms: int, owner: object
 ) -> bool:
     """Bug: a leader revalidates a session that has already ended."""
-    _alive(self, session, timeout_ms, owner)
+    _resume_session(self, session, timeout_ms, owner)
     return True
 
 
 @BUGS.add("dead-session-writes", "ZOOKEEPER-1208", SessionTracker, "check")
 def _dead_session_writes(
-    self: SessionTracker, session: int, owner: object, *, local_too: bool = True
+    self: SessionTracker, session: int, owner: object, *, include_local: bool = True
 ) -> int:
     """Bug: a write is accepted from a session that has ended."""
-    err = _check(self, session, owner, local_too=local_too)
+    err = _check(self, session, owner, include_local=include_local)
     return Err.OK if err == Err.SESSION_EXPIRED else err
 
 
 @BUGS.add("session-moved-unchecked", "ZOOKEEPER-710", SessionTracker, "check")
 def _session_moved_unchecked(
-    self: SessionTracker, session: int, owner: object, *, local_too: bool = True
+    self: SessionTracker, session: int, owner: object, *, include_local: bool = True
 ) -> int:
     """Bug: a server accepts requests of a session that has moved to another one."""
-    err = _check(self, session, owner, local_too=local_too)
+    err = _check(self, session, owner, include_local=include_local)
     return Err.OK if err == Err.SESSION_MOVED else err
 
 
-@BUGS.add("session-may-not-move", "classic", Requests, "_alive")
+@BUGS.add("session-may-not-move", "classic", Requests, "_resume_session")
 def _session_may_not_move(
     self: Requests, session: int, timeout_ms: int, owner: object
 ) -> bool:
     """Bug: every server except a session's first one rejects that session."""
-    tracked = self.tracker._sessions.get(session)
-    if tracked is not None and tracked.owner not in (None, owner):
+    tracked_session = self.tracker._sessions.get(session)
+    if tracked_session is not None and tracked_session.owner not in (None, owner):
         return False
-    return _alive(self, session, timeout_ms, owner)
+    return _resume_session(self, session, timeout_ms, owner)
 
 
 @BUGS.add("reconnect-forgets-writes", "our own", Handshaker, "_catch_up")
@@ -95,7 +95,7 @@ def _reconnect_forgets_writes(_self: Handshaker, _conn: Connection) -> None:
 
 @BUGS.also(finish, "_is_result_of")
 def _has_same_xid(request: Pending, applied: Applied) -> bool:
-    return request.xid == applied.cxid and request.op in COMMITTED
+    return request.xid == applied.cxid and request.op in TXN_OPS
 
 
 @BUGS.add("stall-expires-sessions", "our own", SessionClock, "read")

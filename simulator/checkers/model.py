@@ -30,7 +30,7 @@ from node.wire.txn import (
 )
 from simulator.checkers.violation import Violation
 
-_NUMBERED = re.compile(r"\d{10}$")
+_SEQUENCE_SUFFIX = re.compile(r"\d{10}$")
 
 
 class Node(NamedTuple):
@@ -48,7 +48,7 @@ class Node(NamedTuple):
 
 
 _FIELDS = attrgetter(*Node._fields)
-_SYSTEM = Node(b"", 0, 0, 0, 0, 0, 0, 0, 0)
+_SYSTEM_NODE = Node(b"", 0, 0, 0, 0, 0, 0, 0, 0)
 
 
 class Model:
@@ -65,7 +65,7 @@ class Model:
         self.changed: list[str] = []  # the paths that the last transaction changed
         self.cleaned = 0  # containers and TTL nodes that a leader deleted
         for path in ("/", "/zookeeper", "/zookeeper/quota"):
-            self._put(path, _SYSTEM)
+            self._put(path, _SYSTEM_NODE)
 
     def apply(self, entry: bytes) -> TxnHeader:
         """Apply a transaction; Violation if the current state does not allow it."""
@@ -186,7 +186,7 @@ class Model:
         self._check_version(
             header, parent_path, txn.parent_cversion, parent.cversion + 1
         )
-        if _NUMBERED.search(path):
+        if _SEQUENCE_SUFFIX.search(path):
             number = int(path[-10:])
             last = self.numbers.get(parent_path, -1)
             if number <= last:

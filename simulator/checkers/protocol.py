@@ -36,7 +36,7 @@ from simulator.checkers.history import AgreedHistory
 from simulator.checkers.lock import Lock
 from simulator.checkers.model import difference, fingerprint
 from simulator.checkers.sessions import SessionChecker
-from simulator.checkers.spec import Grouping, Spec
+from simulator.checkers.spec import Spec, VoterGroups
 from simulator.checkers.violation import Violation
 from simulator.checkers.writes import WriteChecker
 from simulator.disk import SimDisk
@@ -76,7 +76,7 @@ class ServingPeriod:
 class Checker:
     """Checks the invariants of one simulated ensemble."""
 
-    def __init__(self, voters: frozenset[int], groups: Grouping = ()) -> None:
+    def __init__(self, voters: frozenset[int], groups: VoterGroups = ()) -> None:
         self.version = 0  # of the newest configuration that is in force anywhere
         self.agreed_history = AgreedHistory()
         self.sessions = SessionChecker(self.agreed_history.model)
@@ -88,9 +88,9 @@ class Checker:
         self.leaders: dict[int, int] = {}  # epoch -> the sid of its leader
         self.epoch_starts: dict[int, int] = {}  # epoch -> its leader's last zxid
         self.votes: set[tuple[int, ...]] = set()  # (sid, round, leader, zxid, epoch)
-        self.served: dict[int, ServingPeriod] = {}
+        self.serving_periods: dict[int, ServingPeriod] = {}
         self.epochs: dict[int, dict[str, int]] = {}
-        self.saved_by: dict[int, set[int]] = {}  # epoch -> sids that ever saved it
+        self.epoch_savers: dict[int, set[int]] = {}  # epoch -> sids that ever saved it
         self.epoch_files: dict[int, tuple[object, object]] = {}
         self.truncating: dict[int, tuple[object, int]] = {}  # sid -> its role, zxid
         self.elections = 0
@@ -135,7 +135,7 @@ class Checker:
         if getattr(server.env, "in_step_mode", False):
             gap_max_ms = inf
         now_ms = host.now_ms()
-        self.sessions.stepped(host.sid, now_ms, gap_max_ms)
+        self.sessions.record_step(host.sid, now_ms, gap_max_ms)
         return now_ms
 
     def _check_epoch_unsaved(self, host: CheckedServer, epoch: int) -> None:
@@ -165,7 +165,7 @@ class Checker:
         disks = host.disks
         voters = self.spec.voters
         on_disk = {s for s in voters if _epochs_on(disks[s]).get(CURRENT) == epoch}
-        saved_by = sorted(on_disk | self.saved_by.get(epoch, set()) & voters)
+        saved_by = sorted(on_disk | self.epoch_savers.get(epoch, set()) & voters)
         if self.spec.lacks_quorum(saved_by, voters):
             raise Violation(f"n{host.sid} serves, epoch {epoch} is only on {saved_by}")
 
@@ -216,7 +216,7 @@ class Checker:
                 self._check_proposal(host, zxid, entry)
         elif batch.type == PacketType.COMMITANDACTIVATE:
             # A leader that hands over looks for another one in the same step.
-            self._agree_up_to(host.sid, batch.zxid)
+            self._mark_agreed_up_to(host.sid, batch.zxid)
         elif (
             batch.type == PacketType.PING and batch.zxid >= 0 and batch.data is not None
         ):
@@ -264,12 +264,12 @@ class Checker:
             self._check_epoch_files(host)
         peer = host.server.peer
         if not peer.serving:
-            self.served.pop(host.sid, None)
+            self.serving_periods.pop(host.sid, None)
             return
-        served = self.served.get(host.sid)
+        served = self.serving_periods.get(host.sid)
         period = host.incarnation, peer.history.current_epoch
         if served is None or (served.incarnation, served.epoch) != period:
-            served = self.served[host.sid] = ServingPeriod(*period)
+            served = self.serving_periods[host.sid] = ServingPeriod(*period)
             self._check_history(host, served, dying=dying)
         elif served.zxid != peer.history.committed_zxid:
             self._check_deliveries(host, served, dying=dying)
@@ -283,7 +283,7 @@ class Checker:
             if epochs.get(name, 0) < before:
                 raise Violation(f"n{sid} lowered its {name} from {before} to {epochs}")
         self.epochs[sid] = epochs
-        self.saved_by.setdefault(epochs.get(CURRENT, 0), set()).add(sid)
+        self.epoch_savers.setdefault(epochs.get(CURRENT, 0), set()).add(sid)
         if epochs.get(ACCEPTED, 0) < epochs.get(CURRENT, 0):
             raise Violation(f"n{sid} claims an epoch it never accepted: {epochs}")
 
@@ -294,7 +294,7 @@ class Checker:
         reference = self.agreed_history
         history = host.server.peer.history
         end = served.zxid = history.committed_zxid
-        self._agree_up_to(host.sid, end)
+        self._mark_agreed_up_to(host.sid, end)
         served.index = index = reference.index.get(end, -1)
         for age, proposal in enumerate(reversed(history.recent)):
             agreed_entry = reference.agreed[index - age] if age <= index else (0, b"")
@@ -327,7 +327,7 @@ class Checker:
         for proposal in reversed(delivered):
             served.index += 1
             if served.index == len(reference.agreed):
-                self._agree(host.sid, proposal)
+                self._mark_agreed(host.sid, proposal)
             elif reference.agreed[served.index] != proposal:
                 raise Violation(
                     f"TotalOrder: n{host.sid} delivered {proposal[0]:#x} where"
@@ -350,7 +350,7 @@ class Checker:
             served.deliveries = 0
             self.compare(host)
 
-    def _agree_up_to(self, sid: int, end: int) -> None:
+    def _mark_agreed_up_to(self, sid: int, end: int) -> None:
         """Treat the whole history that a server starts serving with as agreed.
 
         It may hold a tail that no server ever delivered: it was proposed, and
@@ -368,9 +368,9 @@ class Checker:
                 f"TotalOrder: n{sid} serves {end:#x}, which branches off at {zxid:#x}"
             )
         for zxid in reversed(chain):
-            self._agree(sid, (zxid, self.proposed.get(zxid, b"")))
+            self._mark_agreed(sid, (zxid, self.proposed.get(zxid, b"")))
 
-    def _agree(self, sid: int, txn: tuple[int, bytes]) -> None:
+    def _mark_agreed(self, sid: int, txn: tuple[int, bytes]) -> None:
         if self.proposed.get(txn[0]) != txn[1]:
             raise Violation(f"Integrity: n{sid}: {txn[0]:#x} was never proposed so")
         header = self.agreed_history.extend(txn)
@@ -379,13 +379,13 @@ class Checker:
 
     def compare(self, host: CheckedServer) -> None:
         """Check that a server's tree equals the model's at the same zxid."""
-        served = self.served[host.sid]
+        served = self.serving_periods[host.sid]
         reference = self.agreed_history
         tree = host.server.service.tree
         if fingerprint(tree) == reference.fingerprints[served.index + 1]:
             return
-        at_end = served.index + 1 == len(reference.agreed)
-        reason = difference(tree, reference.model) if at_end else "an older state"
+        is_current = served.index + 1 == len(reference.agreed)
+        reason = difference(tree, reference.model) if is_current else "an older state"
         raise Violation(f"Agreement: n{host.sid}'s tree at {served.zxid:#x}: {reason}")
 
     def finish(self, hosts: Iterable[CheckedServer]) -> None:

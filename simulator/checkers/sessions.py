@@ -49,7 +49,7 @@ class SessionChecker:
 
     # --- no early expiry ------------------------------------------------------------
 
-    def stepped(self, sid: int, now_ms: int, gap_max_ms: float) -> None:
+    def record_step(self, sid: int, now_ms: int, gap_max_ms: float) -> None:
         """Record a server's step; a gap above `gap_max_ms` counts as a stall."""
         gap_ms = now_ms - self.stepped_ms.get(sid, now_ms)
         self.stepped_ms[sid] = now_ms

@@ -38,24 +38,24 @@ class Server:
         return f"n{self.sid}"
 
 
-Grouping = tuple[frozenset[int], ...]  # groups of voters; empty: a simple majority
+VoterGroups = tuple[frozenset[int], ...]  # groups of voters; empty: a simple majority
 
 
 class Spec:
     """Checks the events of one ensemble against the specification."""
 
-    def __init__(self, voters: Iterable[int], groups: Grouping = ()) -> None:
+    def __init__(self, voters: Iterable[int], groups: VoterGroups = ()) -> None:
         self.voters = frozenset(voters)
         self.groups = groups
         self.servers: dict[int, Server] = {}
         self.leaders: dict[int, int] = {}  # epoch -> the sid of its leader
-        self.voters_of: dict[int, frozenset[int]] = {}  # epoch -> its voters
+        self.voters_by_epoch: dict[int, frozenset[int]] = {}  # epoch -> its voters
         self.initial_zxids: dict[int, int] = {}  # epoch -> the last zxid before it
         self.proposed: dict[int, tuple[int, int]] = {}  # epoch -> (leader, last)
         self.committed: dict[int, tuple[int, int]] = {}  # epoch -> (sid, last)
         self.saved: set[tuple[int, int]] = set()  # (sid, epoch)
         self.ended: set[int] = set()  # epochs whose leader ended in an orderly way
-        self.fed = 0
+        self.event_count = 0
 
     def lacks_quorum(self, sids: Iterable[int], voters: frozenset[int]) -> bool:
         """Return whether these servers fall short of a quorum."""
@@ -67,7 +67,7 @@ class Spec:
 
     def feed(self, record: events.Record) -> None:
         """Check a server's next event; raise Violation if it is illegal."""
-        self.fed += 1
+        self.event_count += 1
         rule = _RULES.get(type(record.event))
         if rule is not None:
             server = self.servers.setdefault(record.node, Server(record.node))
@@ -95,7 +95,7 @@ class Spec:
                         f"PrimaryIntegrity: n{self.leaders[successor]} led epoch"
                         f" {successor} without {last:#x}"
                     )
-        for epoch, voters in self.voters_of.items():
+        for epoch, voters in self.voters_by_epoch.items():
             savers = {sid for sid, saved in self.saved if saved == epoch}
             if self.lacks_quorum(savers, voters):
                 raise Violation(f"epoch {epoch} is on the disks of {sorted(savers)}")
@@ -214,7 +214,7 @@ class Spec:
             raise Violation(
                 f"epoch {event.epoch} was established by {names}: no majority"
             )
-        self.voters_of[event.epoch] = self.voters
+        self.voters_by_epoch[event.epoch] = self.voters
         if server.current != event.epoch:
             raise Violation(
                 f"{server} leads epoch {event.epoch}, its disk says otherwise"

@@ -11,7 +11,7 @@ from simulator.checkers.history import AgreedHistory
 from simulator.checkers.violation import Violation
 
 DATA, CHILD = "data", "child"
-CATCHING_UP = -1  # the zxid of an event that was due while the client was away
+MISSED_EVENT_ZXID = -1  # the zxid of an event that was due while the client was away
 
 Key = tuple[str, str]  # kind, path
 
@@ -73,7 +73,7 @@ class WatchChecker:
             raise Violation(f"Watches: {path} at {zxid:#x}: nobody waits for that")
         if kind == DATA and (event.type == EventType.NODE_CREATED) == existed:
             raise Violation(f"Watches: {path} at {zxid:#x}: event {event.type}")
-        if zxid == CATCHING_UP:
+        if zxid == MISSED_EVENT_ZXID:
             return
         if zxid < last_zxid:
             raise Violation(f"Watches: event {zxid:#x} after {last_zxid:#x} was shown")

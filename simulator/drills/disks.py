@@ -12,7 +12,7 @@ from simulator.drills.steps import (
     send_writes,
     with_leader,
 )
-from simulator.host import KILL, POWER, Host
+from simulator.host import KILL, POWER_CUT, Host
 from simulator.world import World
 
 
@@ -31,7 +31,7 @@ def acked_on_slow_disks(world: World, rng: Random, leader: Host) -> Iterator[Wai
     world.end(leader, KILL)
     for host in rest:
         host.slow()
-        world.end(host, POWER)
+        world.end(host, POWER_CUT)
     yield rng.randint(5, 50)
     for host in rest:
         world.boot(host)
@@ -50,7 +50,7 @@ def log_torn_and_continued(world: World, rng: Random, leader: Host) -> Iterator[
         yield rng.randint(10, 25)
         send_writes(client, rng, 1, times=70)  # spans sectors of the disk
         yield lambda: torn.up and torn.workers[0].job is not None
-        world.end(torn, POWER, steps=1)  # between a write and its sync
+        world.end(torn, POWER_CUT, steps=1)  # between a write and its sync
         yield rng.randint(2, 10)
         world.boot(torn)
         yield lambda: is_serving(torn)

@@ -20,7 +20,7 @@ from simulator.drills.steps import (
     slow_links,
     with_leader,
 )
-from simulator.host import KILL, POWER, Host
+from simulator.host import KILL, POWER_CUT, Host
 from simulator.world import World
 
 
@@ -69,19 +69,19 @@ def snapshot_beyond_the_cut(world: World, rng: Random) -> Iterator[Wait]:
     Its older snapshot and log end at the next leader's last zxid; the snapshot that
     it was writing is newer than that.
     """
-    crashing, first = yield from _create_divergent_logs(world, rng)
-    last = other_voters(world, crashing, first)[0]
-    crash_kind = rng.choice((KILL, POWER))
+    crashing_host, first = yield from _create_divergent_logs(world, rng)
+    last = other_voters(world, crashing_host, first)[0]
+    crash_kind = rng.choice((KILL, POWER_CUT))
     world.boot(first)
-    world.boot(crashing)
-    crashing.crash_trigger = "NewLeaderReceived", rng.randint(3, 9), crash_kind
-    yield lambda: not crashing.up
+    world.boot(crashing_host)
+    crashing_host.crash_trigger = "NewLeaderReceived", rng.randint(3, 9), crash_kind
+    yield lambda: not crashing_host.up
     world.end(first, KILL)
     world.boot(last)
-    yield lambda: is_serving(last) and is_serving(crashing)
+    yield lambda: is_serving(last) and is_serving(crashing_host)
     world.boot(first)
-    for each_client in world.clients:
-        each_client.reconnect()
+    for any_client in world.clients:
+        any_client.reconnect()
 
 
 def cut_below_a_snapshot(world: World, rng: Random) -> Iterator[Wait]:
@@ -107,8 +107,8 @@ def cut_below_a_snapshot(world: World, rng: Random) -> Iterator[Wait]:
     world.boot(receiver)
     yield lambda: is_serving(receiver)
     world.boot(first)
-    for each_client in world.clients:
-        each_client.reconnect()
+    for any_client in world.clients:
+        any_client.reconnect()
 
 
 def _create_divergent_logs(
@@ -142,8 +142,8 @@ def _log_proposals_alone(
     with held_links(world, *[(leader.sid, host.sid) for host in followers]):
         send_writes(client, rng, 1)
         yield has_logged_proposal(leader)
-        for each_client in world.clients:
-            each_client.leave()
+        for any_client in world.clients:
+            any_client.leave()
         world.end(leader, KILL)
     return leader
 

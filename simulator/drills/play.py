@@ -34,11 +34,11 @@ DRILLS: tuple[Drill, ...] = (
 
 
 # The voters that these drills need; with enough, they are drawn more often.
-VOTERS: Mapping[str, int] = {
+VOTERS_BY_DRILL: Mapping[str, int] = {
     histories.snapshot_beyond_the_cut.__name__: 3,
     histories.cut_below_a_snapshot.__name__: 5,
 }
-_MORE_OFTEN = 3
+_EXTRA_WEIGHT = 3
 
 
 class Drills:
@@ -50,9 +50,9 @@ class Drills:
         self.rng = rng
         self.drills: list[Drill] = []
         for drill in DRILLS:
-            voters = VOTERS.get(drill.__name__)
+            voters = VOTERS_BY_DRILL.get(drill.__name__)
             if only in ("", drill.__name__) and voters in (None, len(world.voters)):
-                self.drills += [drill] * (_MORE_OFTEN if voters else 1)
+                self.drills += [drill] * (_EXTRA_WEIGHT if voters else 1)
         self.steps: Iterator[Wait] = iter(())
         world.later(rng.randint(300, 900), self._advance)
 

@@ -32,13 +32,13 @@ def with_leader(drill: Callable[[World, Random, Host], Iterator[Wait]]) -> Drill
 def held_links(world: World, *pairs: tuple[int, int]) -> Iterator[None]:
     """Hold back the messages on these links while the block runs."""
     cut = list(pairs)
-    world.network.open_cut(cut)
+    world.network.cut_links(cut)
     world.report("partition", *sorted({sender for sender, _ in cut}))
     try:
         yield
     finally:
         if not world.faults_over:  # which has ended all cuts already
-            world.network.close_cut(cut)
+            world.network.restore_links(cut)
 
 
 @contextmanager

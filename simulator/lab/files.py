@@ -20,21 +20,21 @@ class Output:
 
     def __init__(self, path: Path) -> None:
         self.path = path
-        self.unsaved: list[str] = []
+        self.unsaved_names: list[str] = []
 
     def write(self, text: str) -> None:
         """Buffer text until `save`."""
-        self.unsaved.append(text)
+        self.unsaved_names.append(text)
 
     def flush(self) -> None:
         """Do nothing: the file is not read while the simulation runs."""
 
     def save(self) -> None:
         """Append the buffered text to the file."""
-        if self.unsaved:
+        if self.unsaved_names:
             with self.path.open("ab") as file:
-                file.write("".join(self.unsaved).encode())
-            self.unsaved.clear()
+                file.write("".join(self.unsaved_names).encode())
+            self.unsaved_names.clear()
 
 
 class Folder:
@@ -96,7 +96,7 @@ class Disk(FaultyFiles):
     def sync(self, name: str) -> None:
         """Sync a file now, or at the end of the current worker job."""
         if self.syncing is None:
-            self._durable({name})
+            self._mark_durable({name})
         else:
             self.syncing.append(name)
 

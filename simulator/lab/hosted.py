@@ -9,7 +9,7 @@ from node.shell.server import Node
 from node.shell.zklog import ZkLog
 from node.storage.store import Store
 from simulator.checkers.protocol import Checker
-from simulator.host import EIO, Crashed, Host
+from simulator.host import FSYNC_FAILURE, Crashed, Host
 from simulator.lab.checked import CheckedNode
 from simulator.lab.server import ServerProcess
 from simulator.lab.sockets import LOOPBACK, Socket
@@ -62,7 +62,7 @@ class HostedProcess(ServerProcess):
 
     def exit(self, _code: int) -> NoReturn:
         """Crash after a failed fsync."""
-        raise Crashed(EIO)
+        raise Crashed(FSYNC_FAILURE)
 
 
 class ClientSocket(Socket):

@@ -102,10 +102,10 @@ class VirtualMachine:
             task.result()
 
         process.create_task(work).add_done_callback(end)
-        self.clients = [*self.living_clients(), process]
+        self.clients = [*self.live_clients(), process]
         return process
 
-    def living_clients(self) -> list[Process]:
+    def live_clients(self) -> list[Process]:
         """Return the background clients that have not exited."""
         return [client for client in self.clients if client.exit_code is None]
 

@@ -62,9 +62,9 @@ class Monitor:
             for fault in node.link_faults.active.by_id.values()
         )
         for sid in (self.servers.keys() - healthy.keys()).union(*impaired):
-            self.clients.sessions.disturbed_ms[sid] = self.now_ms
-        refusing = {sid for sid, p in processes if p.exit_code == _EXIT_BAD_DATA}
-        self.service.check_starts(self.voters, refusing)
+            self.clients.sessions.last_fault_ms[sid] = self.now_ms
+        refusing_sids = {sid for sid, p in processes if p.exit_code == _EXIT_BAD_DATA}
+        self.service.check_starts(self.voters, refusing_sids)
         self.service.check_leaders(serving)
         self.clients.data.inspect(serving)
         self.service.check_progress(healthy, impaired, self.now_ms)

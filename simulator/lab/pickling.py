@@ -16,7 +16,7 @@ import cloudpickle  # type: ignore[import-untyped]
 from simulator.lab.loop import Loop
 from simulator.lab.machine import VirtualMachine
 
-_LOCK = type(threading.RLock())
+_LOCK_TYPE = type(threading.RLock())
 
 
 def dump_machine(machine: VirtualMachine) -> bytes | None:
@@ -37,7 +37,7 @@ class _Pickler(cloudpickle.Pickler):  # type: ignore[misc]
             return _future, (obj.get_loop(), obj.done())
         if isinstance(obj, asyncio.StreamReaderProtocol):  # of a client that has left
             return asyncio.Protocol, ()
-        if isinstance(obj, _LOCK):
+        if isinstance(obj, _LOCK_TYPE):
             return threading.RLock, ()
         if isinstance(obj, struct.Struct):
             return struct.Struct, (obj.format,)

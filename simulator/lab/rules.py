@@ -6,7 +6,7 @@ from typing import Any
 
 from node import rules
 from node.shell.server import Node
-from simulator.bugs.bug import Swap, swapped
+from simulator.bugs.bug import Patch, patched
 
 _buffered_send = Node.send
 
@@ -15,10 +15,10 @@ def replaced_rules(
     functions: Mapping[str, Callable[..., Any]],
 ) -> AbstractContextManager[None]:
     """Replace these functions of `node.rules` temporarily."""
-    swaps: list[Swap] = [(rules, name, rule) for name, rule in functions.items()]
+    swaps: list[Patch] = [(rules, name, rule) for name, rule in functions.items()]
     if "newleader_steps" in functions:
         swaps.append((Node, "send", _send_at_once))
-    return swapped(swaps)
+    return patched(swaps)
 
 
 def _send_at_once(node: Node, links: tuple[int, ...], batches: Sequence[Any]) -> None:

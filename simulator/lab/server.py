@@ -95,7 +95,7 @@ class ServerProcess(Process, Computer):
         return Node(config, events, log, self)
 
     def _fail(self, code: int, line: str) -> None:
-        self.complain(line)
+        self.print_error(line)
         self.kill(code)
 
     def perform(self, callback: Callable[..., Any], args: tuple[Any, ...]) -> None:
@@ -105,7 +105,7 @@ class ServerProcess(Process, Computer):
         except Exited:
             return
         except Exception:  # noqa: BLE001  (a planted bug may raise anything)
-            self.complain(traceback.format_exc().rstrip())
+            self.print_error(traceback.format_exc().rstrip())
         if self.node is not None and self.node.stopped.done():
             self.kill(self.node.stopped.result())
 
@@ -161,14 +161,14 @@ class ServerProcess(Process, Computer):
         environment = StoreEnvironment(
             snap_disk=snapshots,
             log_disk=log,
-            syncer=Worker(self, log, self.rng),
-            snapper=Worker(self, snapshots, self.rng),
+            sync_worker=Worker(self, log, self.rng),
+            snapshot_worker=Worker(self, snapshots, self.rng),
             publish=owner.publish,
             fail=owner.disk_failed,
             logged=owner.logged,
             settle=owner.settle,
             now_ms=self.monotonic_ms,
-            draw=lambda most: self.rng.randint(0, most),
+            draw=lambda maximum: self.rng.randint(0, maximum),
         )
         return Store(config, environment)
 
@@ -178,7 +178,7 @@ class ServerProcess(Process, Computer):
         """Run a job at once, in no virtual time."""
         done(job())
 
-    def complain(self, line: str) -> None:
+    def print_error(self, line: str) -> None:
         """Write a line to stderr.log."""
         self.errors.write(f"{line}\n")
 

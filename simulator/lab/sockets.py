@@ -142,8 +142,8 @@ class Socket:
 
     def get_extra_info(self, name: str, default: Any = None) -> Any:
         """Return the address of either end."""
-        ends = {"sockname": self.address, "peername": self.peer.address}
-        return ends.get(name, default)
+        addresses = {"sockname": self.address, "peername": self.peer.address}
+        return addresses.get(name, default)
 
     def get_write_buffer_size(self) -> int:
         """Return 0: simulated writes are never buffered."""

@@ -25,13 +25,13 @@ class DataMonitor:
         self.acknowledged: dict[str, Write] = {}  # the last of each path
         self.readable: dict[str, Write] = {}
         self.missing: set[tuple[int, Write]] = set()  # (sid, a write that it lacks)
-        self.inspected: object = None
+        self.last_inspected_state: object = None
 
     def acknowledge(self, write: Write, earlier: Write | None) -> None:
         """Record an acknowledged write; `earlier` was acked before it was sent."""
         if earlier is not None and earlier.sid != write.sid:
-            unordered = write.zxid <= earlier.zxid
-            if unordered or (write.sid, earlier) in self.missing:
+            is_out_of_order = write.zxid <= earlier.zxid
+            if is_out_of_order or (write.sid, earlier) in self.missing:
                 self.report(Verdict("conflict", (earlier.sid, write.sid), write.path))
         last = self.acknowledged.get(write.path)
         if last is None or last.zxid < write.zxid:
@@ -43,14 +43,14 @@ class DataMonitor:
             (sid, required_position(server), len(server.service.tree.nodes))
             for sid, server in serving.items()
         ]
-        if state == self.inspected:
+        if state == self.last_inspected_state:
             return
-        self.inspected = state
-        at_position: dict[int, int] = {}
+        self.last_inspected_state = state
+        sid_by_position: dict[int, int] = {}
         for sid, server in serving.items():
             self._check_writes(sid, server)
             self._check_ephemerals(sid, server.service.tree)
-            other = at_position.setdefault(required_position(server), sid)
+            other = sid_by_position.setdefault(required_position(server), sid)
             if other != sid:
                 trees = (serving[other].service.tree, server.service.tree)
                 if path := _first_difference(*trees):
@@ -62,7 +62,7 @@ class DataMonitor:
         tree = server.service.tree
         required = required_position(server)
         for write in self.acknowledged.values():
-            if write.zxid <= required and not _reflects(tree, write):
+            if write.zxid <= required and not _has_write(tree, write):
                 self.missing.add((sid, write))
                 kind = "lost-update" if write.path in tree.nodes else "lost"
                 kind = "lost-delete" if write.deletes else kind
@@ -70,7 +70,7 @@ class DataMonitor:
         for write in self.readable.values():
             acknowledged = self.acknowledged.get(write.path)
             reported = (sid, acknowledged) in self.missing
-            if write.zxid <= required and not reported and not _reflects(tree, write):
+            if write.zxid <= required and not reported and not _has_write(tree, write):
                 self.report(Verdict("lost-readable", (sid,), write.path))
 
     def _check_ephemerals(self, sid: int, tree: Tree) -> None:
@@ -84,7 +84,7 @@ class DataMonitor:
                 self.readable[path] = Write(path, zxid, sid)
 
 
-def _reflects(tree: Tree, write: Write) -> bool:
+def _has_write(tree: Tree, write: Write) -> bool:
     """Return whether the tree holds this write, or a later change of its znode."""
     znode = tree.nodes.get(write.path)
     if znode is not None:
@@ -106,5 +106,5 @@ def _contents(tree: Tree) -> dict[str, tuple[int, bytes | None]]:
 
 
 def _first_difference(first: Tree, second: Tree) -> str:
-    different = _contents(first).items() ^ _contents(second).items()
-    return min((path for path, _ in different), default="")
+    differences = _contents(first).items() ^ _contents(second).items()
+    return min((path for path, _ in differences), default="")

@@ -34,7 +34,7 @@ class Request(NamedTuple):
     watch: bool = False
     sequential: bool = False
     earlier_write: Write | None = None  # to its path, acknowledged before it arrived
-    sync_to: int = 0  # the newest zxid that a client had seen before it arrived
+    required_zxid: int = 0  # the newest zxid that a client had seen before it arrived
 
 
 class Clients:
@@ -91,7 +91,7 @@ class ConnectionMonitor:
             watch=op in _READS and message[-1] == 1,
             sequential=op in _CREATES and bool(message[-1] & _SEQUENTIAL),
             earlier_write=self.clients.data.acknowledged.get(path),
-            sync_to=max((seen[e] for e in seen if e <= self.epoch), default=0),
+            required_zxid=max((seen[e] for e in seen if e <= self.epoch), default=0),
         )
 
     def reply(self, message: bytes) -> None:
@@ -132,9 +132,9 @@ class ConnectionMonitor:
         if newest is None or newest.connect_ms <= self.connect_ms:
             self.clients.newest[self.session] = self
 
-    def _check_state(self, zxid: int, seen_before: int) -> None:
-        if zxid < seen_before:
-            self._report("back-in-time", zxid=seen_before)
+    def _check_state(self, zxid: int, last_seen_zxid: int) -> None:
+        if zxid < last_seen_zxid:
+            self._report("back-in-time", zxid=last_seen_zxid)
         if path := self.watches.overdue(self.server.service.tree, zxid):
             self._report("watch-late", path)
         seen = self.clients.seen
@@ -154,8 +154,8 @@ class ConnectionMonitor:
     def _check_result(
         self, request: Request, zxid: int, error: int, message: bytes
     ) -> None:
-        if request.op == Op.SYNC and error == Err.OK and zxid < request.sync_to:
-            self._report("stale-sync", zxid=request.sync_to)
+        if request.op == Op.SYNC and error == Err.OK and zxid < request.required_zxid:
+            self._report("stale-sync", zxid=request.required_zxid)
         elif request.op in _WRITES and error == Err.OK:
             self._check_success(request, zxid, message)
         elif request.op in _WRITES:

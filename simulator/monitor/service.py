@@ -56,10 +56,10 @@ class ServiceMonitor:
             if now_ms - self.since_ms[verdict] >= limit_ms:
                 self.report(verdict)
 
-    def check_starts(self, voters: frozenset[int], refusing: set[int]) -> None:
+    def check_starts(self, voters: frozenset[int], refusing_sids: set[int]) -> None:
         """Report voters that refuse to start on their data, if that loses quorum."""
-        if voters and 2 * len(voters - refusing) <= len(voters):
-            self.report(Verdict("cannot-start", tuple(sorted(voters & refusing))))
+        if voters and 2 * len(voters - refusing_sids) <= len(voters):
+            self.report(Verdict("cannot-start", tuple(sorted(voters & refusing_sids))))
 
 
 def _followers(sid: int, servers: Mapping[int, Server]) -> list[int]:
@@ -106,8 +106,10 @@ def _idle_majority(healthy: Mapping[int, Server], impaired: Links) -> tuple[int,
         connected = impaired.isdisjoint(permutations(group, 2))
         idle = not any(healthy[voter].peer.serving for voter in group)
         # A server outside the group that has a fault may keep winning their votes.
-        misled = any(healthy[v].peer.leader not in (None, *group) for v in group)
-        quorate = 2 * len(group) > len(quorum.voters)  # the server's rule may be wrong
-        if quorum.groups is None and quorate and connected and idle and not misled:
+        is_misled = any(healthy[v].peer.leader not in (None, *group) for v in group)
+        is_quorum = 2 * len(group) > len(
+            quorum.voters
+        )  # the server's rule may be wrong
+        if quorum.groups is None and is_quorum and connected and idle and not is_misled:
             return tuple(group)
     return ()

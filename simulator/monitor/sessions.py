@@ -32,7 +32,7 @@ class SessionMonitor:
         self.report = report
         self.sessions: dict[int, Session] = {}
         self.serving_since_ms: dict[int, float] = {}  # by sid
-        self.disturbed_ms: dict[int, float] = {}  # by sid: when it last had a fault
+        self.last_fault_ms: dict[int, float] = {}  # by sid: when it last had a fault
 
     def connected(
         self,
@@ -43,7 +43,7 @@ class SessionMonitor:
     ) -> None:
         """Check the reply to a connect request that arrived at `requested_ms`."""
         sid = server.membership.me
-        tracked = self.sessions.get(request.session)
+        tracked_session = self.sessions.get(request.session)
         if response.session:
             new_session = Session(response.password, response.timeout_ms)
             session = self.sessions.setdefault(response.session, new_session)
@@ -52,9 +52,9 @@ class SessionMonitor:
             closed = session.closed_zxid and session.closed_ms < requested_ms
             if closed and epoch_of(session.closed_zxid) <= epoch(server):
                 self.report(Verdict("session-revived", (sid,), "", response.session))
-        elif tracked and tracked.password == request.password:
+        elif tracked_session and tracked_session.password == request.password:
             alive = request.session in server.service.tree.sessions
-            if alive and not tracked.closing:
+            if alive and not tracked_session.closing:
                 self.report(Verdict("session-refused", (sid,), "", request.session))
 
     def heard(self, session_id: int, sid: int, now_ms: float) -> None:
@@ -84,7 +84,7 @@ class SessionMonitor:
         contacts_ms = [leads_since_ms]  # a new leader restarts every timeout
         for at_ms, sid in session.heard:
             # A learner reports its clients in its answer to the next PING.
-            healthy_ms = max(self.disturbed_ms.get(sid, 0), self.serving_since_ms[sid])
+            healthy_ms = max(self.last_fault_ms.get(sid, 0), self.serving_since_ms[sid])
             is_reported = at_ms > healthy_ms and now_ms - at_ms > tick_ms
             if sid == leader or is_reported:
                 contacts_ms.append(at_ms)
@@ -95,7 +95,7 @@ class SessionMonitor:
         """Check that a leader keeps no session that has been silent for too long."""
         sid = leader.membership.me
         healthy_since_ms = max(
-            [self.serving_since_ms[sid], *self.disturbed_ms.values()]
+            [self.serving_since_ms[sid], *self.last_fault_ms.values()]
         )
         slack_ms = _EXPIRY_SLACK_TICKS * leader.config.tick_ms
         for session_id in leader.service.tree.sessions:

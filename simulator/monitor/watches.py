@@ -4,7 +4,7 @@ from node.tree.znodes import Tree
 from node.wire.client import EventType, SetWatches
 
 DATA, EXISTS, CHILDREN = "data", "exists", "children"
-_FIRES = {
+_WATCH_KINDS = {
     EventType.NODE_CREATED: (DATA, EXISTS),
     EventType.NODE_DATA_CHANGED: (DATA, EXISTS),
     EventType.NODE_DELETED: (DATA, EXISTS, CHILDREN),
@@ -33,7 +33,7 @@ class Watches:
 
     def fire(self, event_type: int, path: str) -> bool:
         """Consume the watches that an event fires; return whether there were any."""
-        keys = self.since.keys() & {(kind, path) for kind in _FIRES[event_type]}
+        keys = self.since.keys() & {(kind, path) for kind in _WATCH_KINDS[event_type]}
         for key in keys:
             del self.since[key]
         return bool(keys)

@@ -15,12 +15,12 @@ from tests.browser.chromium import Page
 from tests.unit.pictures.generated import big_run
 
 PICTURES = Path(__file__).parents[2] / "docs" / "pictures"
-SETUP = ("up", 'do --async --later --node 2 "create /x 1"', 'hold "2->3"')
-ACTION = ("send", "kill 2", 'do --node 3 "get /x"')
+SETUP_COMMANDS = ("up", 'do --async --later --node 2 "create /x 1"', 'hold "2->3"')
+ACTION_COMMANDS = ("send", "kill 2", 'do --node 3 "get /x"')
 FRAME_MS = 95
 READING_MS = 1700
 # Only the stage, and time passes only when a frame is taken.
-PREPARE = """(recording) => {
+PREPARE_JS = """(recording) => {
   document.querySelector("header").hidden = true;
   document.querySelector("#panel").hidden = true;
   document.querySelector("main").style.display = "contents";
@@ -33,33 +33,35 @@ PREPARE = """(recording) => {
   quorumlab.stage.configure({});
   quorumlab.stage.load(recording);
 }"""
-STEP = """(() => {
+STEP_JS = """(() => {
   quorumlab.player.forward();
   window.moving = quorumlab.stage.picture.messages.getAnimations({subtree: true});
   moving.forEach((animation) => animation.pause());
   const ends = moving.map((animation) => animation.effect.getComputedTiming().endTime);
   return [quorumlab.player.step.arrivalMs, Math.max(0, ...ends)];
 })()"""
-SETTLE = "document.getAnimations().forEach((it) => moving.includes(it) || it.finish())"
+SETTLE_JS = (
+    "document.getAnimations().forEach((it) => moving.includes(it) || it.finish())"
+)
 
 
-def frames(page: Page, shot: Path) -> Iterator[tuple[Image.Image, int]]:
+def frames(page: Page, screenshot_path: Path) -> Iterator[tuple[Image.Image, int]]:
     """Yield each frame of the animation with its duration."""
     while not page.evaluate("quorumlab.player.atEnd"):
-        arrival_ms, end_ms = page.evaluate(STEP)
+        arrival_ms, end_ms = page.evaluate(STEP_JS)
         for ms in range(FRAME_MS if end_ms else 0, end_ms + 1, FRAME_MS):
             page.evaluate(f"moving.forEach((it) => {{ it.currentTime = {ms}; }})")
             if ms == arrival_ms > 0:
                 page.evaluate("arrive()")
-            page.evaluate(SETTLE)
-            page.picture(shot)
-            with Image.open(shot) as image:
+            page.evaluate(SETTLE_JS)
+            page.picture(screenshot_path)
+            with Image.open(screenshot_path) as image:
                 yield image.convert("RGB"), READING_MS if ms == end_ms else FRAME_MS
 
 
 def main() -> None:
     """Write the animation in both languages."""
-    recording, _ = record(SETUP, ACTION)
+    recording, _ = record(SETUP_COMMANDS, ACTION_COMMANDS)
     run = big_run(3, 10)  # any page will do
     with tempfile.TemporaryDirectory() as name, Page(Path(name, "profile")) as page:
         page.size(880, 600)
@@ -68,7 +70,7 @@ def main() -> None:
             file.write_text(html(run, whole(run), lang), encoding="utf-8")
             page.open(file.as_uri())
             page.until("Boolean(window.quorumlab)")
-            page.evaluate(f"({PREPARE})({json.dumps(recording)})")
+            page.evaluate(f"({PREPARE_JS})({json.dumps(recording)})")
             page.picture(Path(name, "laid-out.png"))
             images, durations = zip(*frames(page, Path(name, "frame.png")), strict=True)
             images[0].save(

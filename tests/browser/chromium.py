@@ -35,8 +35,8 @@ def chinese_missing() -> str:
     """Return why Chinese text cannot be rendered, or an empty string."""
     if shutil.which("fc-list") is None:
         return "fontconfig is not installed"
-    asked = subprocess.run(["fc-list", ":lang=zh"], capture_output=True, check=True)
-    return "" if asked.stdout.strip() else "no font has Chinese"
+    font_list = subprocess.run(["fc-list", ":lang=zh"], capture_output=True, check=True)
+    return "" if font_list.stdout.strip() else "no font has Chinese"
 
 
 class Page(Browser):
@@ -64,7 +64,9 @@ class Page(Browser):
         return webdriver.Chrome(options, service)
 
     def _collect(self) -> None:
-        self._complaints += [line["message"] for line in self.driver.get_log("browser")]
+        self._console_errors += [
+            line["message"] for line in self.driver.get_log("browser")
+        ]
         for line in self.driver.get_log("performance"):
             event = json.loads(line["message"])["message"]
             if event["method"] == "Network.requestWillBeSent":
@@ -80,7 +82,7 @@ class Page(Browser):
         self.reopen()
         self.ask("Storage.clearDataForOrigin", origin=origin, storageTypes="all")
         self.ask("Network.clearBrowserCookies")
-        self.complaints.clear()
+        self.console_errors.clear()
         self.requests.clear()
 
     def evaluate(self, expression: str) -> Any:
@@ -104,13 +106,13 @@ class Page(Browser):
             mobile=phone,
         )
 
-    def prefer(self, **features: str) -> None:
+    def emulate_media(self, **features: str) -> None:
         """Emulate media preferences, such as prefers_color_scheme="dark"."""
-        named = [
+        media_features = [
             {"name": name.replace("_", "-"), "value": value}
             for name, value in features.items()
         ]
-        self.ask("Emulation.setEmulatedMedia", features=named)
+        self.ask("Emulation.setEmulatedMedia", features=media_features)
 
     def controls(self) -> list[tuple[str, str]]:
         """Return the role and accessible name of every interactive element."""

@@ -8,7 +8,7 @@ import pytest
 from labctl.execution.sandbox import Sandbox
 from labctl.shipped import SHIPPED
 from tests.browser.chromium import Page
-from tests.browser.site import hosted
+from tests.browser.site import serve_site
 
 
 @pytest.fixture(scope="module")
@@ -34,5 +34,5 @@ def site(tmp_path_factory) -> Path:
 
 @pytest.fixture
 def url(site):
-    with hosted(site) as address:
+    with serve_site(site) as address:
         yield address

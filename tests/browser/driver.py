@@ -7,7 +7,7 @@ from contextlib import ExitStack
 from pathlib import Path
 from typing import Any, Self
 
-from tests.waiting import LONG_S, wait_for
+from tests.waiting import WAIT_LIMIT_S, wait_for
 
 # WebDriver's code points for the keys that have a name.
 _KEYS = {
@@ -34,7 +34,7 @@ class Browser:
     def __init__(self, profile: Path) -> None:
         self.profile = profile
         self.pointer = "mouse"  # or "touch"
-        self._complaints: list[str] = []
+        self._console_errors: list[str] = []
         self._requests: list[str] = []
 
     def _start(self, stack: ExitStack) -> Any:
@@ -50,8 +50,8 @@ class Browser:
         with ExitStack() as stack:
             self.driver = self._start(stack)
             stack.callback(self.driver.quit)
-            self.driver.command_executor.client_config.timeout = 2 * LONG_S
-            self.driver.set_script_timeout(LONG_S)
+            self.driver.command_executor.client_config.timeout = 2 * WAIT_LIMIT_S
+            self.driver.set_script_timeout(WAIT_LIMIT_S)
             self._resources = stack.pop_all()
         return self
 
@@ -64,10 +64,10 @@ class Browser:
         return self.driver.service.process
 
     @property
-    def complaints(self) -> list[str]:
+    def console_errors(self) -> list[str]:
         """Console errors and warnings, and uncaught exceptions."""
         self._collect()
-        return self._complaints
+        return self._console_errors
 
     @property
     def requests(self) -> list[str]:

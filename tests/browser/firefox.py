@@ -66,7 +66,7 @@ class Firefox(Browser):
 
     def _on_log(self, entry: Any) -> None:
         if entry.level in ("error", "warn"):
-            self._complaints.append(entry.text)
+            self._console_errors.append(entry.text)
 
     def _on_request(self, event: dict[str, Any]) -> None:
         self._requests.append(event["request"]["url"])

@@ -8,7 +8,7 @@ from tests.e2e.labs import Cli
 from tests.waiting import wait_for
 
 
-class Served:
+class LiveServer:
     """A running `watch --web` process and its URL."""
 
     def __init__(self, process: subprocess.Popen[str], link: str) -> None:
@@ -18,14 +18,14 @@ class Served:
 
 
 @contextmanager
-def served(cli: Cli, *words: str) -> Iterator[Served]:
+def served(cli: Cli, *words: str) -> Iterator[LiveServer]:
     """Serve the lab's live page on a port from the lab's port range."""
     port = str(cli.base_port + 390)
     process = cli.popen("watch", "--web", "--port", port, *words)
     try:
         assert process.stdout is not None
         line = wait_for(process.stdout.readline, "the page's link")
-        yield Served(process, line.split()[-1])
+        yield LiveServer(process, line.split()[-1])
     finally:
         process.terminate()
         process.communicate(timeout=30)

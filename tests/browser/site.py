@@ -16,11 +16,11 @@ from tests.browser.webkit import CONSOLE_RECORDER, WebKit
 
 BROWSERS = ("chromium", "firefox")
 ALL_BROWSERS = (*BROWSERS, "webkit")
-IDLE = "document.body.dataset.busy === '0' && !document.querySelector('#loading')"
+IS_IDLE = "document.body.dataset.busy === '0' && !document.querySelector('#loading')"
 TIMELINE = "quorumlab.player.timeline"
 _SCREEN = "quorumlab.lab.terminal.screen"
 # Scrolls to an element and returns its middle, unless something covers it.
-_AIM = """(selector, index) => {
+_CLICK_POINT = """(selector, index) => {
   const part = document.querySelectorAll(selector)[index];
   part.scrollIntoView({block: "center", behavior: "instant"});
   const box = part.getBoundingClientRect();
@@ -32,8 +32,8 @@ _AIM = """(selector, index) => {
 
 
 def missing() -> str:
-    needed = (program() or "firefox", "WebKitWebDriver", "Xvfb", "npm")
-    absent = [name for name in needed if not shutil.which(name)]
+    programs = (program() or "firefox", "WebKitWebDriver", "Xvfb", "npm")
+    absent = [name for name in programs if not shutil.which(name)]
     if not geckodriver():
         absent.append("geckodriver (make .venv/geckodriver/ready)")
     return f"not installed: {', '.join(absent)}" if absent else ""
@@ -56,7 +56,7 @@ class _Handler(SimpleHTTPRequestHandler):
 
 
 @contextmanager
-def hosted(folder: Path) -> Iterator[str]:
+def serve_site(folder: Path) -> Iterator[str]:
     """Serve a site as `python -m http.server` would, from a subfolder."""
     handler = partial(_Handler, directory=folder.parent)
     with ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
@@ -86,7 +86,7 @@ class Reader:
 
     def _await_idle(self) -> None:
         self.page.evaluate("quorumlab.session.idle.then(() => null)")  # no polling
-        self.page.until(IDLE)
+        self.page.until(IS_IDLE)
 
     def _await_start(self) -> None:
         self.page.until("Boolean(window.quorumlab)")
@@ -96,7 +96,7 @@ class Reader:
 
     def click(self, selector: str, index: int = 0) -> None:
         """Click with the mouse: unlike a scripted event, that also moves the focus."""
-        point = self.page.evaluate(f"({_AIM})({json.dumps(selector)}, {index})")
+        point = self.page.evaluate(f"({_CLICK_POINT})({json.dumps(selector)}, {index})")
         self.page.click_at(*point)
         self._await_idle()
 
@@ -154,11 +154,11 @@ def reading(
     elif browser == "webkit":
         page = WebKit(profile)
     else:
-        colours = f"--blink-settings=preferredColorScheme={int(scheme == 'light')}"
-        motion = [] if animated else ["--force-prefers-reduced-motion"]
-        page = Page(profile, colours, *motion)
+        colour_flag = f"--blink-settings=preferredColorScheme={int(scheme == 'light')}"
+        motion_flags = [] if animated else ["--force-prefers-reduced-motion"]
+        page = Page(profile, colour_flag, *motion_flags)
     with page:
         yield Reader(page, profile / "downloads")
-        assert page.complaints == [], page.complaints
+        assert page.console_errors == [], page.console_errors
         own = ("http://127.0.0.1:", "data:", "blob:", "file:")
         assert [url for url in page.requests if not url.startswith(own)] == []

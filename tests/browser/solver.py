@@ -61,7 +61,7 @@ def _facts(tab: Tab) -> Variables:
 
 
 def _prediction(question: Question, variables: Variables) -> str:
-    answer = answers.normalize(question, answers.truth(question, variables))
+    answer = answers.normalize(question, answers.correct_answer(question, variables))
     if question.kind == "choice":
         return str(question.options.index(answer) + 1)
     return f"n{answer}" if question.kind == "node" else answer

@@ -15,9 +15,9 @@ from tests.e2e.test_process import NodeSetup
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]
 
-REBOUND = "--host-resolver-rules=MAP evil.example 127.0.0.1"
-TEXT = "document.body.innerText"
-FAULTS = "/commands/quorumlab/link-faults"
+DNS_REBINDING_FLAG = "--host-resolver-rules=MAP evil.example 127.0.0.1"
+BODY_TEXT = "document.body.innerText"
+FAULTS_URL = "/commands/quorumlab/link-faults"
 CUT = '[{"to": 2, "action": "cut", "id": "x", "for_ms": 60000}]'
 
 
@@ -33,12 +33,12 @@ def server(tmp_path: Path) -> Iterator[str]:
 
 @pytest.fixture
 def page(tmp_path: Path) -> Iterator[Page]:
-    with Page(tmp_path / "profile", REBOUND) as opened:
+    with Page(tmp_path / "profile", DNS_REBINDING_FLAG) as opened:
         yield opened
 
 
 def active(server: str) -> object:
-    with urlopen(f"http://127.0.0.1{server}{FAULTS}", timeout=10) as answer:
+    with urlopen(f"http://127.0.0.1{server}{FAULTS_URL}", timeout=10) as answer:
         return json.load(answer)
 
 
@@ -46,9 +46,9 @@ def test_foreign_host_name_cannot_read_system_properties(
     page: Page, server: str
 ) -> None:
     page.open(f"http://localhost{server}/commands/system_properties")
-    assert "zookeeper.quorumlab.lab" in page.evaluate(TEXT)
+    assert "zookeeper.quorumlab.lab" in page.evaluate(BODY_TEXT)
     page.open(f"http://evil.example{server}/commands/system_properties")
-    assert page.evaluate(TEXT).startswith("under this name the server only tells")
+    assert page.evaluate(BODY_TEXT).startswith("under this name the server only tells")
 
 
 def test_web_page_cannot_inject_a_fault_from_any_origin(
@@ -56,7 +56,7 @@ def test_web_page_cannot_inject_a_fault_from_any_origin(
 ) -> None:
     for host in ("evil.example", "localhost", "127.0.0.1"):
         page.open(f"http://{host}{server}/commands/ruok")
-        post = f"fetch('{FAULTS}', {{method: 'POST', body: {json.dumps(CUT)}}})"
+        post = f"fetch('{FAULTS_URL}', {{method: 'POST', body: {json.dumps(CUT)}}})"
         status = page.evaluate(f"{post}.then(answer => answer.status)")
         assert status == (421 if host == "evil.example" else 403), host
     assert active(server) == []

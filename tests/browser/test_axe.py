@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.browser.axe import load_axe, serious
+from tests.browser.axe import load_axe, serious_violations
 from tests.browser.chromium import Page
 from tests.browser.test_page import file, page
 
@@ -15,10 +15,10 @@ pytestmark = [pytest.mark.browser, pytest.mark.stories, pytest.mark.timeout(300)
 def test_axe_finds_no_serious_accessibility_violations(
     page: Page, scheme: str, lang: str
 ) -> None:
-    page.prefer(prefers_color_scheme=scheme, prefers_reduced_motion="reduce")
+    page.emulate_media(prefers_color_scheme=scheme, prefers_reduced_motion="reduce")
     if lang == "zh":
         page.press("l")
     load_axe(page)
     for tab in "1234":
         page.press(tab)
-        assert serious(page) == [], tab
+        assert serious_violations(page) == [], tab

@@ -31,4 +31,4 @@ def test_large_recording_opens_and_plays_without_errors(tmp_path: Path) -> None:
         page.until("document.querySelectorAll('#view-diagram .arrow').length > 0")
         parts = page.evaluate("document.querySelectorAll('*').length")
         assert parts < 8_000, "the document holds what is in sight"
-        assert page.complaints == []
+        assert page.console_errors == []

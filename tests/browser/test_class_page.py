@@ -7,7 +7,7 @@ import pytest
 from labctl.classroom.grader.grading import grade
 from labctl.classroom.reports.page import render
 from labctl.console.console import Console
-from tests.browser.axe import load_axe, serious
+from tests.browser.axe import load_axe, serious_violations
 from tests.browser.chromium import Page
 from tests.browser.test_page import SIZES, shown_in
 from tests.unit.classroom.handing_in import hand_in, solved, submissions
@@ -27,8 +27,8 @@ ANSWERS = {  # whose prediction differs from the right one, and how
 def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Four students' submissions, and one file that is not a submission."""
     found = tmp_path_factory.mktemp("class")
-    for student, instead in ANSWERS.items():
-        hand_in(found, EXERCISE, student, solved(EXERCISE, student, instead))
+    for student, wrong_answer in ANSWERS.items():
+        hand_in(found, EXERCISE, student, solved(EXERCISE, student, wrong_answer))
     (found / "notes.sub.gz").touch()
     return found
 
@@ -46,20 +46,20 @@ def test_class_page_fits_the_window_in_screenshots(
     file = tmp_path / "class.html"
     file.write_text(render(graded, lang), encoding="utf-8")
     browser.renew()
-    for name, (wide, high) in SIZES.items():
-        browser.size(wide, high, phone=name == "phone")
+    for name, (width, height) in SIZES.items():
+        browser.size(width, height, phone=name == "phone")
         browser.open(file.as_uri())
-        assert browser.evaluate("document.documentElement.scrollWidth") <= wide
+        assert browser.evaluate("document.documentElement.scrollWidth") <= width
     browser.size(1024, 900)
     browser.open(file.as_uri())
     browser.evaluate("document.querySelectorAll('details')[1].open = true")
     browser.until("document.querySelector('details[open] img').naturalWidth > 300")
     load_axe(browser)
-    assert serious(browser) == []
+    assert serious_violations(browser) == []
     end = "" if lang == "en" else ".zh"
     browser.picture(shown_in(tmp_path) / f"class{end}.png")
     browser.evaluate("scrollTo(0, document.documentElement.scrollHeight)")
     names = "document.querySelector('table').getBoundingClientRect().bottom"
     assert browser.evaluate(names) <= 0, "the predictions are shown without any marks"
-    assert browser.complaints == []
+    assert browser.console_errors == []
     assert [r for r in browser.requests if not r.startswith(("file:", "data:"))] == []

@@ -4,7 +4,7 @@ import pytest
 
 from labctl.classroom.grader.grading import grade
 from labctl.console.console import Console
-from tests.browser.axe import load_axe, serious
+from tests.browser.axe import load_axe, serious_violations
 from tests.browser.driver import CONTROL
 from tests.browser.site import Reader
 from tests.unit.classroom.test_code_exercises import COUNTER
@@ -34,7 +34,7 @@ def test_starter_fails_and_its_run_can_be_explained_and_undone(reader, url):
     reader.page.evaluate("quorumlab.player.end()")
     assert "start 3" in reader.texts("#lesson [aria-current=true]")[0]
     load_axe(reader.page)
-    assert not serious(reader.page)
+    assert not serious_violations(reader.page)
     reader.click("#code-why")
     assert "n3 leads epoch 2" in reader.texts("#code-output")[0]
     reader.page.press("Escape")

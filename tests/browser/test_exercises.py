@@ -13,7 +13,7 @@ from labctl.execution.sandbox import Sandbox
 from tests.browser.site import Reader, reading
 from tests.browser.solver import Edit, solve
 from tests.browser.storage import saved_files
-from tests.unit.code.solutions import RIGHT
+from tests.unit.code.solutions import CORRECT_RULES
 from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.stories]
@@ -22,7 +22,11 @@ pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.stories]
 IN_EVERY_BROWSER = ("kill-leader", "first-quorum", "read-the-log")
 CASES = [
     *(("chromium", name) for name in folders.ids()),
-    *((one, name) for one in ("firefox", "webkit") for name in IN_EVERY_BROWSER),
+    *(
+        (browser_name, name)
+        for browser_name in ("firefox", "webkit")
+        for name in IN_EVERY_BROWSER
+    ),
 ]
 RECIPES = Path(__file__).parents[1] / "data" / "recipes" / "right"
 OUTCOMES = (
@@ -39,7 +43,7 @@ def test_exercise_earns_full_marks(browser, name, url, tmp_path):
         reader.fill("#student", "Ada")
         click(reader, f".exercise[data-id={name}]")
         steps = solve(saved_state(reader), tmp_path / "solver")
-        until_reload = (sum(step.commands for step in steps) + 1) // 2
+        commands_before_reload = (sum(step.commands for step in steps) + 1) // 2
         for step in steps:
             for index, prediction in enumerate(step.predictions):
                 predict(reader, index, prediction)
@@ -47,14 +51,14 @@ def test_exercise_earns_full_marks(browser, name, url, tmp_path):
                 repair(reader, edit)
             for index in range(len(reader.texts("#card .run"))):
                 run_command(reader, index)
-                until_reload -= 1
-                if until_reload == 0:
+                commands_before_reload -= 1
+                if commands_before_reload == 0:
                     reload(reader)
             click(reader, "#ex-check")
             assert reader.code == 0, reader.output
             if step is not steps[-1]:
                 click(reader, "#ex-next")
-        assert until_reload <= 0
+        assert commands_before_reload <= 0
         (heading,) = reader.texts("#card h2")
         submission = submit(reader, browser, tmp_path)
     with Sandbox() as box:
@@ -97,7 +101,7 @@ def test_code_exercise_earns_full_marks(name, url, tmp_path):
 
 def solution(track: str) -> str:
     if track == "rules":
-        return RIGHT["reference"]
+        return CORRECT_RULES["reference"]
     return min(RECIPES.glob(f"{track}-*.txt")).read_text("utf-8")
 
 

@@ -11,7 +11,7 @@ from urllib.request import ProxyHandler, build_opener
 
 import pytest
 
-from tests.browser.axe import load_axe, serious
+from tests.browser.axe import load_axe, serious_violations
 from tests.browser.chromium import Page
 from tests.e2e.labs import ROOT
 from tests.goldens import rewriting
@@ -20,8 +20,10 @@ from tests.unit.classroom.handing_in import hand_in, solved
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(300)]
 
 COURSE = ROOT / "docs" / "course"
-SHOWN = "document.querySelector('section:not([hidden])')"
-COUNTS = f"[...{SHOWN}.querySelectorAll('em')].map(e => e.textContent).join()"
+VISIBLE_SLIDE = "document.querySelector('section:not([hidden])')"
+VOTE_COUNTS = (
+    f"[...{VISIBLE_SLIDE}.querySelectorAll('em')].map(e => e.textContent).join()"
+)
 # Loopback counts as unreachable for phones; spelt like this, it gets its QR code.
 HOST = "127.1"
 
@@ -44,10 +46,10 @@ def tap(link, **form):
 def test_slides_count_phone_votes_and_raised_hands_before_the_answer(
     browser, links, tmp_path
 ):
-    wall, link = links
+    projector_link, link = links
     browser.renew()
     browser.size(1280, 720)
-    browser.open(wall)
+    browser.open(projector_link)
     browser.press("ArrowRight")
     with Page(tmp_path / "phone") as phone:
         phone.size(390, 700, phone=True)
@@ -56,7 +58,7 @@ def test_slides_count_phone_votes_and_raised_hands_before_the_answer(
         phone.evaluate("$('choices').children[1].click()")
         phone.until("!$('counted').hidden")
         phone.picture(tmp_path / "phone.png")
-        assert phone.complaints == []
+        assert phone.console_errors == []
     for number in [*range(29), 0]:  # one taps twice
         tap(link, phone=number, poll="copies", answer=1 + number % 3)
     assert tap(link, phone=0, poll="copies", answer="<7>")["refusal"].startswith(
@@ -68,29 +70,31 @@ def test_slides_count_phone_votes_and_raised_hands_before_the_answer(
     browser.evaluate("refresh()")
     assert "closed" in tap(link, phone="late", poll="copies", answer=2)["refusal"]
     for row, key in enumerate("4x"):
-        browser.evaluate(f"{SHOWN}.querySelectorAll('input')[{row}].focus()")
+        browser.evaluate(f"{VISIBLE_SLIDE}.querySelectorAll('input')[{row}].focus()")
         browser.press(key)
-    assert browser.evaluate(COUNTS) == "14,11,9"
+    assert browser.evaluate(VOTE_COUNTS) == "14,11,9"
     assert browser.evaluate("$('wrong').innerText").startswith("x is not a number")
     assert "✓" not in browser.evaluate("document.body.innerText")
     browser.picture(tmp_path / "count.png")
     browser.press("PageDown")
     assert "✓ 2" in browser.evaluate("document.body.innerText")
     load_axe(browser)
-    assert serious(browser) == []
+    assert serious_violations(browser) == []
     browser.ask("Runtime.evaluate", expression="$('notes').click()", userGesture=True)
     assert "one crash closes the shop" in browser.evaluate(
         "notes.document.body.innerText"
     )
-    assert browser.complaints == []
+    assert browser.console_errors == []
 
 
 @pytest.mark.stories
 def test_thirty_submissions_are_graded_into_an_html_class_report(cli, tmp_path):
     for number in range(30):
-        instead = ("newer", "next", "3") if number % 3 else ("", "", "")
+        wrong_answer = ("newer", "next", "3") if number % 3 else ("", "", "")
         name = f"student-{number}"
-        hand_in(tmp_path, "kill-leader", name, solved("kill-leader", name, instead))
+        hand_in(
+            tmp_path, "kill-leader", name, solved("kill-leader", name, wrong_answer)
+        )
     page = cli.ok("grade", str(tmp_path), "--format", "html")
     assert re.findall(r"</span> (\d+)</td>", page) == ["30", "20", "10"]
 

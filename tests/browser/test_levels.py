@@ -5,7 +5,7 @@ import json
 import pytest
 
 from labctl.execution.sandbox import Sandbox
-from tests.browser.axe import load_axe, serious
+from tests.browser.axe import load_axe, serious_violations
 from tests.browser.levels import click_move, settle, solve
 from tests.browser.site import Reader, reading
 from tests.waiting import wait_for
@@ -34,7 +34,7 @@ def test_level_screen_supports_undo_hints_claims_and_challenge_links(
     link = browser.evaluate("document.querySelector('#level-link').value")
     assert link.endswith("#level=next-leader&beat=1")
     load_axe(browser)
-    assert not serious(browser)
+    assert not serious_violations(browser)
     reader.click("#to-levels")
     reader.reload()
     assert reader.texts(".tile[data-solved]") == ["2The next leader★ fewest moves"]

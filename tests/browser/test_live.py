@@ -8,10 +8,10 @@ from pathlib import Path
 import pytest
 
 from labctl.i18n.text import LANGUAGES
-from tests.browser.axe import load_axe, serious
+from tests.browser.axe import load_axe, serious_violations
 from tests.browser.chromium import Page, chinese_missing
-from tests.browser.live import Served, served
-from tests.browser.test_page import IN_SIGHT, caption, text_of
+from tests.browser.live import LiveServer, served
+from tests.browser.test_page import CURRENT_IS_VISIBLE, caption, text_of
 from tests.browser.test_page import shown_in as shown
 from tests.e2e.labs import Cli
 from tests.e2e.test_labctl_node_faults import silent_client
@@ -24,10 +24,10 @@ pytestmark = [
     pytest.mark.timeout(300),
 ]
 TIMELINE = "quorumlab.player.timeline"
-HELD = "quorumlab.stage.stepping.messages"
+HELD_MESSAGES = "quorumlab.stage.stepping.messages"
 CONNECTED = f"document.body.dataset.status === 'on' && {TIMELINE}.last > 20"
 # The ring is drawn again by a ResizeObserver, which runs at the end of a frame.
-REDRAWN = (
+AFTER_REDRAW = (
     "new Promise(requestAnimationFrame).then(() => new Promise(requestAnimationFrame))"
 )
 
@@ -38,20 +38,20 @@ def cli(lab_cli: Cli) -> Cli:
 
 
 @pytest.fixture
-def web(cli: Cli) -> Iterator[Served]:
+def web(cli: Cli) -> Iterator[LiveServer]:
     with served(cli) as found:
         yield found
 
 
 @pytest.fixture
-def page(browser: Page, web: Served) -> Iterator[Page]:
+def page(browser: Page, web: LiveServer) -> Iterator[Page]:
     watch(browser, web)
     yield browser
-    assert browser.complaints == []
+    assert browser.console_errors == []
     assert [r for r in browser.requests if not r.startswith((web.root, "data:"))] == []
 
 
-def watch(browser: Page, web: Served) -> None:
+def watch(browser: Page, web: LiveServer) -> None:
     browser.renew()
     browser.size(1440, 900)
     browser.open(web.link)
@@ -68,8 +68,12 @@ def point(page: Page, key: str) -> None:
 def click(page: Page, key: str, command: str) -> None:
     """Select a server or a link, then click the button for this command."""
     point(page, key)
-    shows = f"(it) => it.querySelector('code').textContent === {json.dumps(command)}"
-    page.evaluate(f"[...document.querySelectorAll('.move')].find({shows}).click()")
+    shows_command = (
+        f"(it) => it.querySelector('code').textContent === {json.dumps(command)}"
+    )
+    page.evaluate(
+        f"[...document.querySelectorAll('.move')].find({shows_command}).click()"
+    )
 
 
 def narrated(words: str) -> str:
@@ -79,8 +83,8 @@ def narrated(words: str) -> str:
 
 def command_ended(page: Page) -> str:
     page.until("!document.getElementById('output').textContent.endsWith('…')")
-    said: str = page.evaluate("document.getElementById('output').textContent")
-    return said
+    output: str = page.evaluate("document.getElementById('output').textContent")
+    return output
 
 
 def test_clicking_kill_on_the_leader_shows_the_new_leader(page: Page, cli: Cli) -> None:
@@ -116,28 +120,28 @@ def test_live_page_screenshots_at_three_window_sizes(
         page.press("l")
     for key in "-dd":  # as it opens
         page.press(key)
-    ending = "" if lang == "en" else f".{lang}"
+    suffix = "" if lang == "en" else f".{lang}"
     cli.ok("do", f"create /{lang} 1")
     page.until(narrated(f"/{lang}"))
     page.press("End")
-    page.prefer(prefers_reduced_motion="reduce")  # else a disk is seen half full
-    for wide, high in ((1440, 900), (1024, 768), (390, 844)):
-        page.size(wide, high, phone=wide == 390)
-        page.until(f"innerWidth === {wide}")
-        page.evaluate(REDRAWN)
-        assert page.evaluate("document.documentElement.scrollWidth") <= wide
-        small = page.evaluate(SMALL)
+    page.emulate_media(prefers_reduced_motion="reduce")  # else a disk is seen half full
+    for width, height in ((1440, 900), (1024, 768), (390, 844)):
+        page.size(width, height, phone=width == 390)
+        page.until(f"innerWidth === {width}")
+        page.evaluate(AFTER_REDRAW)
+        assert page.evaluate("document.documentElement.scrollWidth") <= width
+        small = page.evaluate(SMALL_CONTROLS)
         assert small == [], "a finger needs 44 pixels"
         # The ring and its legend need no scrolling, once they have the new size.
-        ring = "document.getElementById('view-ring')"
-        page.until(f"{ring}.scrollHeight - {ring}.clientHeight <= 1")
-        if wide > 390:
-            page.until(IN_SIGHT)
-        seen(page, tmp_path, f"live-{wide}{ending}")
+        ring_view = "document.getElementById('view-ring')"
+        page.until(f"{ring_view}.scrollHeight - {ring_view}.clientHeight <= 1")
+        if width > 390:
+            page.until(CURRENT_IS_VISIBLE)
+        seen(page, tmp_path, f"live-{width}{suffix}")
     page.size(1440, 900)
     page.until("innerWidth === 1440")
     point(page, "n2")
-    seen(page, tmp_path, f"live-choices{ending}")
+    seen(page, tmp_path, f"live-choices{suffix}")
 
 
 def seen(page: Page, tmp_path: Path, name: str) -> None:
@@ -150,18 +154,18 @@ def seen(page: Page, tmp_path: Path, name: str) -> None:
 def test_axe_finds_no_serious_violations_on_the_live_page(
     page: Page, scheme: str
 ) -> None:
-    page.prefer(prefers_color_scheme=scheme, prefers_reduced_motion="reduce")
+    page.emulate_media(prefers_color_scheme=scheme, prefers_reduced_motion="reduce")
     load_axe(page)
     for _ in ("en", "zh"):
-        assert serious(page) == []
+        assert serious_violations(page) == []
         point(page, "n1")
-        assert serious(page) == [], "with a server's choices open"
+        assert serious_violations(page) == [], "with a server's choices open"
         page.evaluate("quorumlab.stage.select(null)")
         page.press("l")
 
 
 # What can be pressed and is smaller than a finger.
-SMALL = """[...document.querySelectorAll('button, select')]
+SMALL_CONTROLS = """[...document.querySelectorAll('button, select')]
   .filter((it) => it.offsetParent || it.ownerSVGElement)
   .filter((it) => { const { width, height } = it.getBoundingClientRect();
     return width && (width < 43.5 || height < 43.5); })
@@ -192,7 +196,7 @@ def test_exercise_can_be_completed_on_the_live_page(browser: Page, cli: Cli) -> 
             run(browser, *line.split())
         assert "you predicted 1" in run(browser, "ex", "check")
         assert "✓ 2/2  n1, with the newer data, leads n3" in command_ended(browser)
-        assert browser.complaints == []
+        assert browser.console_errors == []
 
 
 def run(page: Page, *words: str) -> str:
@@ -206,9 +210,9 @@ def test_user_can_rewind_while_the_lab_runs_and_return_to_live(
 ) -> None:
     page.press("Home")
     assert page.evaluate("document.getElementById('past').checkVisibility()")
-    here = page.evaluate(f"{TIMELINE}.last")
+    position = page.evaluate(f"{TIMELINE}.last")
     cli.ok("do", "create /back 1")
-    page.until(f"{TIMELINE}.last > {here}")
+    page.until(f"{TIMELINE}.last > {position}")
     assert page.evaluate("quorumlab.player.position") == 0
     page.press("End")
     assert page.evaluate("document.getElementById('past').hidden")
@@ -252,7 +256,7 @@ def test_page_reconnects_after_the_web_server_restarts(browser: Page, cli: Cli) 
         browser.until(narrated("/away"))
         cli.ok("do", "create /again 1")
         browser.until(narrated("/again"))
-    refused = [c for c in browser.complaints if "ERR_CONNECTION" not in c]
+    refused = [c for c in browser.console_errors if "ERR_CONNECTION" not in c]
     refused = [c for c in refused if "ERR_INCOMPLETE_CHUNKED" not in c]
     assert refused == []
 
@@ -273,17 +277,17 @@ def test_held_messages_can_be_delivered_by_clicking(page: Page, cli: Cli) -> Non
         page.evaluate("void quorumlab.run(['step', '0'])")
         command_ended(page)
         client.ask("create", CREATE, create("/stepped", b""), wait=False)
-        page.until(f"{HELD}.filter((m) => m.type === 'PROPOSAL').length === 2")
+        page.until(f"{HELD_MESSAGES}.filter((m) => m.type === 'PROPOSAL').length === 2")
         page.until("document.querySelectorAll('[data-move=deliver]').length")
         page.press("n")
         assert "PROPOSAL" in command_ended(page)
-        page.until(f"{HELD}.some((m) => m.type === 'ACK')")
+        page.until(f"{HELD_MESSAGES}.some((m) => m.type === 'ACK')")
         page.evaluate("document.querySelector('[data-move=deliver]').click()")
         command_ended(page)
         page.evaluate("void quorumlab.run(['go'])")
         command_ended(page)
         page.until("!document.querySelector('[data-move=go]')")
-        assert b"/stepped" in client.hear_reply("create")
+        assert b"/stepped" in client.read_reply("create")
 
 
 def test_client_command_is_sent_to_the_selected_server(page: Page) -> None:

@@ -16,10 +16,10 @@ from tests.goldens import rewriting
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]
 
 ROOT = Path(__file__).parents[2]
-RUN = ROOT / "tests" / "vectors" / "runs" / "ghost.jsonl.gz"  # a TRUNC in it
+RECORDING = ROOT / "tests" / "vectors" / "runs" / "ghost.jsonl.gz"  # a TRUNC in it
 STYLES = ROOT / "labctl" / "frontend"
 SHIFT = 8
-READY = "Boolean(window.quorumlab)"
+IS_READY = "Boolean(window.quorumlab)"
 PLAYER = "quorumlab.player"
 POSITION = "quorumlab.player.position"
 SIZES = {"wide": (1440, 900), "middle": (1024, 768), "phone": (390, 844)}
@@ -27,7 +27,7 @@ SIZES = {"wide": (1440, 900), "middle": (1024, 768), "phone": (390, 844)}
 
 @pytest.fixture(scope="module")
 def file(tmp_path_factory: pytest.TempPathFactory) -> Path:
-    run = load(RUN)
+    run = load(RECORDING)
     file = tmp_path_factory.mktemp("page") / "page.html"
     file.write_text(html(run, whole(run), "en"), encoding="utf-8")
     return file
@@ -38,14 +38,16 @@ def page(browser: Page, file: Path) -> Iterator[Page]:
     browser.renew()
     browser.size(*SIZES["wide"])
     browser.open(file.as_uri())
-    browser.until(READY)
+    browser.until(IS_READY)
     yield browser
-    assert browser.complaints == []
-    asked = [r for r in browser.requests if not r.startswith(("file:", "data:"))]
-    assert asked == []
+    assert browser.console_errors == []
+    external_requests = [
+        r for r in browser.requests if not r.startswith(("file:", "data:"))
+    ]
+    assert external_requests == []
 
 
-def in_sight(part: str, box: str) -> str:
+def is_visible_script(part: str, box: str) -> str:
     """Return a JavaScript expression: is the element visible within its container?"""
     return f"""(() => {{
       const box = document.querySelector("{box}").getBoundingClientRect();
@@ -54,7 +56,7 @@ def in_sight(part: str, box: str) -> str:
     }})()"""
 
 
-IN_SIGHT = in_sight(".events [aria-current]", ".events")
+CURRENT_IS_VISIBLE = is_visible_script(".events [aria-current]", ".events")
 
 
 def count(selector: str) -> str:
@@ -77,13 +79,13 @@ def test_page_can_be_played_and_rewound_with_the_keyboard(page: Page) -> None:
     assert caption(page) == "n1 starts."
     page.press("ArrowRight")
     assert caption(page) == "No leader for n1."
-    here = page.evaluate(POSITION)
+    position = page.evaluate(POSITION)
     page.press("ArrowLeft")
-    assert page.evaluate(POSITION) < here
+    assert page.evaluate(POSITION) < position
     page.press("ArrowRight")
-    assert page.evaluate(POSITION) == here
+    assert page.evaluate(POSITION) == position
     page.press("ArrowRight", modifiers=SHIFT)
-    assert here < page.evaluate(POSITION) < here + 4
+    assert position < page.evaluate(POSITION) < position + 4
     page.press("+")
     page.press(" ")
     page.until(f"{PLAYER}.atEnd && !{PLAYER}.playing")
@@ -92,7 +94,7 @@ def test_page_can_be_played_and_rewound_with_the_keyboard(page: Page) -> None:
 
 
 def test_seeking_backwards_and_forwards_shows_the_same_scenes(page: Page) -> None:
-    differ = page.evaluate(
+    mismatches = page.evaluate(
         """(() => {
           const { player, stage } = quorumlab;
           const shown = (stop) => (player.seek(stop), stage.element.innerText);
@@ -102,7 +104,7 @@ def test_seeking_backwards_and_forwards_shows_the_same_scenes(page: Page) -> Non
           return forwards.filter((scene, i) => scene !== back[i]).length;
         })()"""
     )
-    assert differ == 0
+    assert mismatches == 0
 
 
 def test_log_view_shows_an_uncommitted_write_being_truncated(
@@ -166,7 +168,7 @@ def test_every_view_shows_five_servers(page: Page, tmp_path: Path, size: str) ->
         box.run(["export", "--format", "html", "-o", str(tmp_path / "five.html")])
     page.size(*SIZES[size], phone=size == "phone")
     page.open((tmp_path / "five.html").as_uri())
-    page.until(f"{count('.server')} === 5 && {READY}")
+    page.until(f"{count('.server')} === 5 && {IS_READY}")
     views = (
         ("diagram", "#lanes b", 5),
         ("logs", "thead th", 6),
@@ -183,9 +185,9 @@ def test_url_fragment_opens_the_page_at_an_event(page: Page) -> None:
     page.evaluate("location.hash = '#seq=118'")
     page.until(f"{POSITION} === 118")
     page.press("d")
-    page.until(IN_SIGHT)
+    page.until(CURRENT_IS_VISIBLE)
     page.press("2")
-    page.until(in_sight("#cursor-line", "#view-diagram"))
+    page.until(is_visible_script("#cursor-line", "#view-diagram"))
 
 
 def test_clicking_a_message_arrow_highlights_it(page: Page) -> None:
@@ -203,16 +205,16 @@ def test_clicking_a_message_arrow_highlights_it(page: Page) -> None:
 def test_page_fits_the_window_in_screenshots(
     page: Page, name: str, scheme: str, tmp_path: Path
 ) -> None:
-    wide, _ = SIZES[name]
+    width, _ = SIZES[name]
     page.size(*SIZES[name], phone=name == "phone")
-    page.prefer(prefers_color_scheme=scheme, prefers_reduced_motion="reduce")
-    page.until(f"innerWidth === {wide}")
+    page.emulate_media(prefers_color_scheme=scheme, prefers_reduced_motion="reduce")
+    page.until(f"innerWidth === {width}")
     page.evaluate("location.hash = '#seq=262'")
     page.until(f"{POSITION} === 262")
-    assert page.evaluate("document.documentElement.scrollWidth") <= wide
-    paper = page.evaluate("getComputedStyle(document.body).backgroundColor")
-    light = sum(map(int, re.findall(r"\d+", paper)[:3])) > 3 * 128
-    assert light == (scheme == "light")
+    assert page.evaluate("document.documentElement.scrollWidth") <= width
+    background = page.evaluate("getComputedStyle(document.body).backgroundColor")
+    is_light = sum(map(int, re.findall(r"\d+", background)[:3])) > 3 * 128
+    assert is_light == (scheme == "light")
     picture = shown_in(tmp_path) / f"page-{name}-{scheme}.png"
     page.picture(picture)
     assert picture.stat().st_size > 20_000
@@ -225,7 +227,7 @@ def test_chinese_text_renders_and_fits_in_the_screenshot(
     page.press("l")
     page.evaluate("location.hash = '#seq=262'")
     page.until(f"{POSITION} === 262")
-    shapes, letters = page.evaluate(_SHAPES)
+    shapes, letters = page.evaluate(_SHAPES_JS)
     assert letters > 60
     assert shapes == letters, "a letter no font has looks like every other such letter"
     assert (
@@ -241,7 +243,7 @@ def test_chinese_text_renders_and_fits_in_the_screenshot(
 
 
 # How many different letters the page has in Chinese, and how many shapes they have.
-_SHAPES = """(() => {
+_SHAPES_JS = """(() => {
   const letters = [...new Set(document.body.innerText.match(/[\\u4e00-\\u9fff]/g))];
   const options = {willReadFrequently: true};
   const canvas = new OffscreenCanvas(40, 40).getContext("2d", options);
@@ -268,26 +270,30 @@ def test_text_has_enough_contrast_in_light_and_dark_themes(sheet: str) -> None:
     root = r"(?::root|\.spacetime) \{([^}]*--paper[^}]*)\}"
     themes = [dict(_colours(found)) for found in re.findall(root, css)]
     assert len(themes) == 2 + (sheet == "stage/diagram.css")
-    inks = {
+    text_colours = {
         "pages/base.css": ("ink", "soft"),
         "stage/diagram.css": ("ink", "soft", "sync"),
     }
     for theme in themes[:2]:
-        for ink in inks[sheet]:
-            for paper in {"paper", "card", "mark"} & theme.keys():
-                assert _contrast(theme[ink], theme[paper]) >= 4.5, (sheet, ink, paper)
+        for text_colour in text_colours[sheet]:
+            for background in {"paper", "card", "mark"} & theme.keys():
+                assert _contrast(theme[text_colour], theme[background]) >= 4.5, (
+                    sheet,
+                    text_colour,
+                    background,
+                )
 
 
 def _colours(block: str) -> list[tuple[str, str]]:
     return re.findall(r"--([a-z]+): (#[0-9a-f]{6})", block)
 
 
-def _contrast(one: str, other: str) -> float:
-    low, high = sorted((_light(one), _light(other)))
+def _contrast(first: str, other: str) -> float:
+    low, high = sorted((_luminance(first), _luminance(other)))
     return (high + 0.05) / (low + 0.05)
 
 
-def _light(colour: str) -> float:
+def _luminance(colour: str) -> float:
     parts = [int(colour[at : at + 2], 16) / 255 for at in (1, 3, 5)]
     linear = [
         p / 12.92 if p <= 0.04045 else ((p + 0.055) / 1.055) ** 2.4 for p in parts

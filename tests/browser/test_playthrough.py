@@ -9,7 +9,7 @@ import pytest
 from labctl.browser.tour import STORIES
 from labctl.classroom.levels.level_map import level_ids
 from tests import sample
-from tests.browser.axe import load_axe, serious
+from tests.browser.axe import load_axe, serious_violations
 from tests.browser.levels import solve
 from tests.browser.site import ALL_BROWSERS, Reader, reading
 from tests.browser.test_page import SIZES
@@ -23,7 +23,7 @@ pytestmark = [
 
 RIGHT_CHOICE = "quorumlab.app.screen.story.choices.findIndex(({right}) => right)"
 # Steps through the frames on the stage, and lists what cannot be read in any of them.
-UNREADABLE = """(() => {
+FIND_UNREADABLE_TEXT = """(() => {
   const { player } = quorumlab;
   const problems = new Set();
   const hasText = (part) => [...part.childNodes].some((node) => node.data?.trim());
@@ -67,17 +67,21 @@ def test_every_story_and_level_is_playable_readable_and_accessible(
         assert page.evaluate("innerWidth") == SIZES[size][0]
         assert page.evaluate("document.documentElement.lang").startswith(lang)
         load_axe(page)
-        problems = {"first screen": serious(page)}
+        problems = {"first screen": serious_violations(page)}
         for index in sorted(sample.some(range(len(STORIES)))):
             play_story(reader, index)
-            problems[STORIES[index].name] = page.evaluate(UNREADABLE) + serious(page)
+            problems[STORIES[index].name] = page.evaluate(
+                FIND_UNREADABLE_TEXT
+            ) + serious_violations(page)
             reader.click("#answers .primary")
         reader.click("#to-levels")
-        problems["map"] = serious(page)
+        problems["map"] = serious_violations(page)
         for level_id in sample.some(level_ids()):
             reader.click(f'.tile[href="#level={level_id}"]')
             solve(reader, level_id)
-            problems[level_id] = page.evaluate(UNREADABLE) + serious(page)
+            problems[level_id] = page.evaluate(
+                FIND_UNREADABLE_TEXT
+            ) + serious_violations(page)
             reader.click("#to-levels")
         assert {place: found for place, found in problems.items() if found} == {}
 
@@ -86,9 +90,9 @@ def play_story(reader: Reader, index: int) -> None:
     """Play a lesson to its conclusion, answering correctly in every second one."""
     if reader.page.evaluate("quorumlab.app.screen.index") != index:
         reader.click("#progress button", index)
-    right = reader.page.evaluate(RIGHT_CHOICE)
-    choice = right if index % 2 else int(right == 0)
+    correct_choice = reader.page.evaluate(RIGHT_CHOICE)
+    choice = correct_choice if index % 2 else int(correct_choice == 0)
     reader.click(".choice", choice)
     reader.click("#last")
     (verdict,) = reader.texts("#telling .verdict")
-    assert verdict[0] == ("✓" if choice == right else "✕")
+    assert verdict[0] == ("✓" if choice == correct_choice else "✕")

@@ -11,8 +11,15 @@ from labctl.browser import build
 from labctl.errors import BUG, ENVIRONMENT
 from labctl.execution.declaration import subcommands
 from labctl.execution.sandbox import Sandbox
-from tests.browser.axe import load_axe, serious
-from tests.browser.site import ALL_BROWSERS, BROWSERS, IDLE, Reader, hosted, reading
+from tests.browser.axe import load_axe, serious_violations
+from tests.browser.site import (
+    ALL_BROWSERS,
+    BROWSERS,
+    IS_IDLE,
+    Reader,
+    reading,
+    serve_site,
+)
 from tests.browser.storage import saved_files
 from tests.browser.test_page import ROOT, SIZES, shown_in
 from tests.e2e.labs import labs
@@ -21,9 +28,9 @@ from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.stories]
 
-FOLDED = "#chapter details:not([open]):has(.run:not(.inline)) > summary"
-COMMANDS = "#chapter .run:not(.inline)"
-OVERFLOW = """[document.documentElement].flatMap((all) =>
+CLOSED_SECTIONS = "#chapter details:not([open]):has(.run:not(.inline)) > summary"
+COMMAND_SELECTOR = "#chapter .run:not(.inline)"
+FIND_OVERFLOW = """[document.documentElement].flatMap((all) =>
   [all.scrollWidth > innerWidth, all.scrollHeight > innerHeight])"""
 
 
@@ -75,19 +82,19 @@ def test_a_double_click_does_not_answer_the_next_question(url, tmp_path):
 def test_course_chapters_can_be_completed_by_clicking_their_commands(reader):
     reader.click("#to-lab")
     for path in sorted((ROOT / "docs/course").glob("0[1-4]*[!h].md")):
-        clicked = []
+        clicked_commands = []
         last_card = False
         with Sandbox(7) as box, pytest.MonkeyPatch.context() as patch:
             patch.chdir(box.home)
             while not last_card:
-                while reader.texts(FOLDED):
-                    reader.click(FOLDED)
-                for index, command in enumerate(reader.texts(COMMANDS)):
-                    clicked.append(command)
-                    reader.click(COMMANDS, index)
+                while reader.texts(CLOSED_SECTIONS):
+                    reader.click(CLOSED_SECTIONS)
+                for index, command in enumerate(reader.texts(COMMAND_SELECTOR)):
+                    clicked_commands.append(command)
+                    reader.click(COMMAND_SELECTOR, index)
                     if command.startswith("labctl ex start"):
-                        focused = reader.page.evaluate("document.activeElement.id")
-                        assert focused == "student"
+                        focused_id = reader.page.evaluate("document.activeElement.id")
+                        assert focused_id == "student"
                         reader.click("#tab-course")
                         continue
                     assert reader.code == box.run(command).code, reader.output
@@ -95,7 +102,7 @@ def test_course_chapters_can_be_completed_by_clicking_their_commands(reader):
                 last_card = bool(reader.texts("#card-next[data-last=true]"))
                 reader.click("#card-next")
         lines = path.read_text("utf-8").splitlines()
-        assert clicked == [line[2:] for line in lines if line.startswith("$ ")]
+        assert clicked_commands == [line[2:] for line in lines if line.startswith("$ ")]
 
 
 def test_browser_submissions_get_the_same_grade_from_the_cli(reader):
@@ -137,7 +144,7 @@ def test_terminal_runs_every_command_with_completion_colour_and_prompts(reader):
     reader.click("#to-lab")
     reader.type("labctl kill l", "Tab")
     reader.page.press("Enter")
-    reader.page.until(f"{IDLE} && !quorumlab.player.playing")
+    reader.page.until(f"{IS_IDLE} && !quorumlab.player.playing")
     assert reader.texts("#caption h2") == ["n3 begins epoch 2."], "it plays to the end"
     assert reader.leader == 3
     assert "? LOOKING" in reader.texts("#screen .yellow")
@@ -180,7 +187,7 @@ def test_shared_link_reproduces_the_run_in_another_browser(browsers, url, tmp_pa
 @pytest.mark.parametrize("browser", BROWSERS)
 def test_reopened_tab_restores_its_lab_offline(browser, site, tmp_path):
     with reading(browser, tmp_path) as reader:
-        with hosted(site) as url:
+        with serve_site(site) as url:
             reader.visit(url)
             reader.click("#to-lab")
             reader.type('do "create /kept mine"')
@@ -210,15 +217,15 @@ def test_storage_written_by_a_release_opens(url, tmp_path):
 
 
 def test_a_command_or_a_link_that_takes_too_long_is_stopped(reader):
-    endless = "load --clients 20 --for 50m"
+    endless_command = "load --clients 20 --for 50m"
     reader.click("#to-lab")
     reader.type("kill leader")
-    reader.page.evaluate(f"void quorumlab.lab.run('{endless}')")
+    reader.page.evaluate(f"void quorumlab.lab.run('{endless_command}')")
     reader.click("#stop")
     assert "Stopped" in reader.output
     assert "leader n3" in reader.type("status")
     reader.page.evaluate(
-        f"quorumlab.lab.linkLimitMs = 50, location.hash = 'do=up&do={endless}'"
+        f"quorumlab.lab.linkLimitMs = 50, location.hash = 'do=up&do={endless_command}'"
     )
     reader.page.until("quorumlab.lab.terminal.screen.textContent.includes('a minute')")
     assert "leader n2" in reader.type("up")
@@ -329,7 +336,7 @@ def test_browser_console_errors_fail_the_test(browser, tmp_path):
     (tmp_path / "noisy/index.html").write_text(f"<script>{script}</script>")
     with (
         pytest.raises(AssertionError, match="(?s)(?=.*logged)(?=.*thrown)"),
-        hosted(tmp_path / "noisy") as url,
+        serve_site(tmp_path / "noisy") as url,
         reading(browser, tmp_path) as reader,
     ):
         reader.page.open(url)
@@ -337,14 +344,14 @@ def test_browser_console_errors_fail_the_test(browser, tmp_path):
 
 def test_stories_play_when_the_python_runtime_fails_to_load(site, tmp_path):
     shutil.copytree(site, tmp_path / "lab", ignore=shutil.ignore_patterns("*.bin"))
-    with hosted(tmp_path / "lab") as url, reading("chromium", tmp_path) as reader:
+    with serve_site(tmp_path / "lab") as url, reading("chromium", tmp_path) as reader:
         reader.page.open(url)
         reader.page.until("document.body.dataset.status === 'failed'")
         assert answer(reader, 1)[-1] == "The client asks n1 for x: not found."
-        assert "404" in reader.page.complaints.pop()
+        assert "404" in reader.page.console_errors.pop()
 
 
-DOCUMENTED = {
+DOCUMENTED_SCREENSHOTS = {
     "site-question-wide-light",
     "site-rule-phone-dark",
     "site-lab-wide-light",
@@ -355,8 +362,8 @@ DOCUMENTED = {
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 @pytest.mark.parametrize("browser", BROWSERS)
 def test_layout_and_accessibility_in_screenshots(browser, scheme, url, tmp_path):
-    def look(moment: str, command: str = "") -> None:
-        for ending in ("", ".zh"):
+    def check_layout(moment: str, command: str = "") -> None:
+        for suffix in ("", ".zh"):
             page.size(*SIZES["wide"])
             if command:
                 reader.type(command)
@@ -366,12 +373,12 @@ def test_layout_and_accessibility_in_screenshots(browser, scheme, url, tmp_path)
                 page.size(width, height)
                 page.until(f"innerWidth === {width}")
                 name = f"site-{moment}-{size}-{scheme}"
-                assert serious(page) == [], name
-                kept = browser == "chromium" and name in DOCUMENTED
+                assert serious_violations(page) == [], name
+                kept = browser == "chromium" and name in DOCUMENTED_SCREENSHOTS
                 folder = shown_in(tmp_path) if kept else tmp_path
-                page.picture(folder / f"{name}{ending}.png")
+                page.picture(folder / f"{name}{suffix}.png")
                 may_scroll = size == "phone"
-                assert page.evaluate(OVERFLOW) in ([0, 0], [0, may_scroll]), name
+                assert page.evaluate(FIND_OVERFLOW) in ([0, 0], [0, may_scroll]), name
             reader.click("#language")
 
     with reading(browser, tmp_path, scheme) as reader:
@@ -380,15 +387,15 @@ def test_layout_and_accessibility_in_screenshots(browser, scheme, url, tmp_path)
         assert page.evaluate(f"matchMedia('(prefers-color-scheme: {scheme})').matches")
         load_axe(page)
         reader.click("#progress button", 4)
-        look("question")
+        check_layout("question")
         reader.click("#progress button", 3)
         answer(reader, 1)
-        look("rule")
+        check_layout("rule")
         page.size(*SIZES["wide"])
         reader.click("#to-lab")
         reader.click("[data-move=write]")
         reader.click("[data-move=kill-leader]")
-        look("lab", "labctl do 'set /x 2'")
+        check_layout("lab", "labctl do 'set /x 2'")
         page.size(*SIZES["wide"])
         reader.click("#tab-exercises")
         reader.fill("#student", "Ada")
@@ -397,7 +404,7 @@ def test_layout_and_accessibility_in_screenshots(browser, scheme, url, tmp_path)
         reader.click("#card .run")
         reader.click("#last")
         reader.click("#depth-1")
-        look("exercise")
+        check_layout("exercise")
 
 
 def test_a_reload_before_a_command_is_saved_returns_to_the_exercise(url, tmp_path):

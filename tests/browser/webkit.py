@@ -60,8 +60,8 @@ class WebKit(Browser):
         return webdriver.WebKitGTK(options, service)
 
     def _collect(self) -> None:
-        complaints, requests = map(json.loads, self.evaluate(_TAKE_RECORDS))
-        self._complaints += complaints
+        console_errors, requests = map(json.loads, self.evaluate(_TAKE_RECORDS))
+        self._console_errors += console_errors
         self._requests += requests
 
     def reopen(self) -> None:

@@ -15,11 +15,13 @@ SETTINGS = {  # key of zoo.cfg: healthy value, official variable, Bitnami's, Con
     " AUTOPURGE_SNAP_RETAIN_COUNT",
     "4lw.commands.whitelist": "ruok,srvr" + " 4LW_COMMANDS_WHITELIST" * 3,
 }
-COUNTS = "echo $((${HOSTNAME##*-} + 1)) > /data/myid && exec /docker-entrypoint.sh"
+ID_FROM_HOSTNAME = (
+    "echo $((${HOSTNAME##*-} + 1)) > /data/myid && exec /docker-entrypoint.sh"
+)
 
 
 class Ensemble(NamedTuple):
-    listed: int = 3
+    listed_servers: int = 3
     running: int = 3
     changed: dict = {}  # noqa: RUF012
     ports: str = "2888:3888"
@@ -37,7 +39,9 @@ class Ensemble(NamedTuple):
         }
 
     def entries(self, first=0):
-        roles = [""] * (self.listed - self.observers) + [":observer"] * self.observers
+        roles = [""] * (self.listed_servers - self.observers) + [
+            ":observer"
+        ] * self.observers
         return [
             f"{self.name}-{n}:{self.ports}{role}" for n, role in enumerate(roles, first)
         ]
@@ -181,7 +185,7 @@ def _stateful_set(e, data, *mounted, **container):
         {"name": item, "mountPath": f"/{item}"} for item in (*disks, *mounted)
     ]
     if not e.same_id:
-        container["command"] = ["sh", "-c", COUNTS]
+        container["command"] = ["sh", "-c", ID_FROM_HOSTNAME]
     pod = {
         "containers": [container],
         "volumes": [{"name": "conf", "configMap": {"name": "c"}}],
@@ -207,7 +211,7 @@ def env_from(e):
 
 def helm(e):
     values = {"replicaCount": e.running, "persistence": {"enabled": not e.ephemeral}}
-    if e.observers or e.listed != e.running or e.ports != Ensemble().ports:
+    if e.observers or e.listed_servers != e.running or e.ports != Ensemble().ports:
         return {"values.yaml": values | {"configuration": e.cfg(), "minServerId": 1}}
     for key, value in e.settings().items():
         *sections, name = key.replace("4lw.commands.w", "fourlwCommandsW").split(".")

@@ -8,18 +8,21 @@ from pathlib import Path
 import yaml
 
 TABLE = yaml.safe_load(Path(__file__).with_name("metrics.yaml").read_text("utf-8"))
-OURS: dict[str, list[str]] = TABLE["ours"]
+OUR_METRICS: dict[str, list[str]] = TABLE["ours"]
 MISSING: list[tuple[list[str], list[str]]] = [
     (row["why"], row["names"].split()) for row in TABLE["missing"]
 ]
-PART = re.compile(r"(avg|min|max|cnt|sum|p\d+)_(?=.)")
+STATISTIC_PREFIX = re.compile(r"(avg|min|max|cnt|sum|p\d+)_(?=.)")
 KEYED_SUFFIX = "_per_namespace"
 
 
 def metric_of(name: str, names: Iterable[str]) -> str:
     """Return the metric behind an `mntr` key, which may add a prefix such as avg_."""
-    if PART.match(name) and f"cnt_{PART.sub('', name, count=1)}" in names:
-        name = PART.sub("", name, count=1)
+    if (
+        STATISTIC_PREFIX.match(name)
+        and f"cnt_{STATISTIC_PREFIX.sub('', name, count=1)}" in names
+    ):
+        name = STATISTIC_PREFIX.sub("", name, count=1)
     if name.endswith(KEYED_SUFFIX) and "_quota_" in name:
         return name[name.index("quota_") :]  # without the namespace prefix
     return name
@@ -32,7 +35,7 @@ def unexplained(names: Iterable[str]) -> set[str]:
     patterns = [pattern for _, row in MISSING for pattern in row]
     return {
         name
-        for name in metrics - OURS.keys()
+        for name in metrics - OUR_METRICS.keys()
         if not any(fnmatchcase(name, pattern) for pattern in patterns)
     }
 
@@ -40,8 +43,8 @@ def unexplained(names: Iterable[str]) -> set[str]:
 def page(language: int) -> Iterator[str]:
     """Yield the lines of docs/reference/metrics.md; 0 is English, 1 is Chinese."""
     yield from (("# Metrics", "# 指标")[language], "", TABLE["intro"][language])
-    yield from (HEAD[language], "| --- | --- |")
-    for name, meaning in OURS.items():
+    yield from (TABLE_HEADERS[language], "| --- | --- |")
+    for name, meaning in OUR_METRICS.items():
         yield f"| `{name}` | {meaning[language]} |"
     yield from ("", ("## Not here, and why", "## 未提供的指标及原因")[language])
     for reason, names in MISSING:
@@ -49,4 +52,4 @@ def page(language: int) -> Iterator[str]:
         yield " ".join(f"`{name}`" for name in names)
 
 
-HEAD = ("| metric | meaning |", "| 指标 | 含义 |")
+TABLE_HEADERS = ("| metric | meaning |", "| 指标 | 含义 |")

@@ -15,7 +15,7 @@ class LogFields(NamedTuple):
     second: int = 0
 
 
-LIFE = (
+SAMPLE_LINES = (
     LogFields("INFO", "QuorumPeer", "QuorumPeer[myid=2]/0.0.0.0:2181", "LOOKING"),
     LogFields(
         *("INFO", "FastLeaderElection", "QuorumPeer[myid=2]/0.0.0.0:2181"),
@@ -35,14 +35,14 @@ LIFE = (
     LogFields("ERROR", "QuorumPeer", "main", "Unable to load database on disk", 4),
 )
 KEYS = ("looking", "election", "open", "asks", "following", "data.load")
-_FULL = "org.apache.zookeeper.server.quorum."
+_PACKAGE = "org.apache.zookeeper.server.quorum."
 
 
 def _stamp(text: LogFields) -> str:
     return f"2024-02-11 08:20:{text.second:02},101"
 
 
-INNER: dict[str, Callable[[LogFields], str]] = {
+LINE_LAYOUTS: dict[str, Callable[[LogFields], str]] = {
     "log4j": lambda s: (
         f"{_stamp(s)} [myid:2] - {s.level:<5} [{s.thread}:{s.cls}@12] - {s.message}"
     ),
@@ -53,23 +53,23 @@ INNER: dict[str, Callable[[LogFields], str]] = {
     "debian": lambda s: (
         f"{_stamp(s)} - {s.level:<5} [{s.thread}:{s.cls}@12] - {s.message}"
     ),
-    "kafka": lambda s: f"[{_stamp(s)}] {s.level} {s.message} ({_FULL}{s.cls})",
+    "kafka": lambda s: f"[{_stamp(s)}] {s.level} {s.message} ({_PACKAGE}{s.cls})",
     "strimzi": lambda s: (
-        f"{_stamp(s)} {s.level} {s.message} ({_FULL}{s.cls}) [{s.thread}]"
+        f"{_stamp(s)} {s.level} {s.message} ({_PACKAGE}{s.cls}) [{s.thread}]"
     ),
     "homebrew": lambda s: f"{_stamp(s)[:19]} {s.cls} [{s.level}] {s.message}",
     "short": lambda s: f"[{s.level}] o.a.z.{s.cls} - {s.message}",
-    "simple": lambda s: f"12 [{s.thread}] {s.level} {_FULL}{s.cls} - {s.message}",
+    "simple": lambda s: f"12 [{s.thread}] {s.level} {_PACKAGE}{s.cls} - {s.message}",
     "spring": lambda s: (
-        f"{_stamp(s).replace(',', '.')}  {s.level} 7 --- [main] {_FULL}{s.cls} :"
+        f"{_stamp(s).replace(',', '.')}  {s.level} 7 --- [main] {_PACKAGE}{s.cls} :"
         f" {s.message}"
     ),
-    "brackets": lambda s: f"[{_stamp(s)}][{s.level:<5}][{_FULL}{s.cls}] {s.message}",
+    "brackets": lambda s: f"[{_stamp(s)}][{s.level:<5}][{_PACKAGE}{s.cls}] {s.message}",
     "logback-json": lambda s: json.dumps(
         {
             "@timestamp": _stamp(s).replace(" ", "T").replace(",", ".") + "Z",
             "level": s.level,
-            "logger_name": _FULL + s.cls,
+            "logger_name": _PACKAGE + s.cls,
             "thread_name": s.thread,
             "message": s.message,
         }
@@ -78,14 +78,14 @@ INNER: dict[str, Callable[[LogFields], str]] = {
         {
             "instant": {"epochSecond": 1707639600 + s.second, "nanoOfSecond": 0},
             "level": s.level,
-            "loggerName": _FULL + s.cls,
+            "loggerName": _PACKAGE + s.cls,
             "thread": s.thread,
             "message": s.message,
         }
     ),
-    "undated": lambda s: f"{s.level} {s.message} ({_FULL}{s.cls})",
+    "undated": lambda s: f"{s.level} {s.message} ({_PACKAGE}{s.cls})",
 }
-OUTER: dict[str, str] = {
+LINE_WRAPPERS: dict[str, str] = {
     "none": "{line}",
     "compose": "zoo2_1  | {line}",
     "swarm": "zk.1.2xuz86nwidp8@node-1    | {line}",
@@ -108,7 +108,7 @@ OUTER: dict[str, str] = {
     "kubectl-containerd": "[pod/zk-1/zookeeper] 2024-02-11T08:20:{n:02}.1Z stdout F"
     " {line}",
 }
-_ESCAPED: dict[str, Callable[[str], str]] = {
+_ESCAPERS: dict[str, Callable[[str], str]] = {
     "docker-json": lambda line: json.dumps(line + "\n"),
     "quoted": lambda line: line.replace('"', '\\"'),
     "csv": lambda line: line.replace('"', '""'),
@@ -118,11 +118,11 @@ _ESCAPED: dict[str, Callable[[str], str]] = {
 
 def wrapped(outer: str, line: str, n: int) -> str:
     """Return the line with this prefix around it."""
-    inner_line = _ESCAPED[outer](line) if outer in _ESCAPED else line
-    return OUTER[outer].format(line=inner_line, n=n)
+    inner_line = _ESCAPERS[outer](line) if outer in _ESCAPERS else line
+    return LINE_WRAPPERS[outer].format(line=inner_line, n=n)
 
 
-ENCODED: dict[str, Callable[[list[str]], bytes]] = {
+ENCODERS: dict[str, Callable[[list[str]], bytes]] = {
     "utf-8": lambda lines: "\n".join(lines).encode(),
     "crlf": lambda lines: "\r\n".join(lines).encode(),
     "bom": lambda lines: b"\xef\xbb\xbf" + "\n".join(lines).encode(),
@@ -133,9 +133,10 @@ ENCODED: dict[str, Callable[[list[str]], bytes]] = {
 
 def layout_combinations() -> Iterator[tuple[str, list[str]]]:
     """Yield the name and lines of each combination of prefix and layout."""
-    for outer in OUTER:
-        for inner, write in INNER.items():
+    for outer in LINE_WRAPPERS:
+        for inner, write in LINE_LAYOUTS.items():
             lines = [
-                wrapped(outer, write(text), index) for index, text in enumerate(LIFE)
+                wrapped(outer, write(text), index)
+                for index, text in enumerate(SAMPLE_LINES)
             ]
             yield f"{outer}/{inner}", lines

@@ -9,14 +9,14 @@ from labctl import diagnosis
 from labctl.i18n.catalog import parse_catalog
 from labctl.i18n.text import CATALOG
 
-WRITTEN = {
+ADVICE_TEXTS = {
     key: sentences
     for path in (Path(diagnosis.__file__).parent / "i18n").glob("*.txt")
     for key, sentences in parse_catalog(
         path.read_text(encoding="utf-8"), path.name
     ).items()
 }
-DESTROYS = (
+DESTRUCTIVE_WORDS = (
     r"\b(?:delet|remov|eras|wip|discard|truncat|overwrit|reinstall)(?:e|ing)?\b"
     r"|\b(?:rm|del|drop|clear|clean|prune|empty it|may go)\b|down -v|formatZK"
     r"|forceSync=no|删|清空|清除|清理|丢弃|覆盖"
@@ -29,7 +29,7 @@ MOVES_DATA = (
 CHANGES_DATA_DIR = (
     r"data(?:Log)?Dir(?:=| on)|(?:one|a|named|persistent) volume for|replace the disk"
 )
-HARMLESS = (  # a warning, or about something other than data
+HARMLESS_PHRASES = (  # a warning, or about something other than data
     r"(?:never|[Dd]o not|no) (?:delete|drop|down -v)|不要 ?(?:删|down -v)"
     r"|(?:delete|remove) (?:the (?:line|setting|switch)|skipACL)|drop require"
     r"|删掉这行|删掉 clientPort|删除该设置|delete statefulset \S+ --cascade=orphan"
@@ -38,34 +38,38 @@ HARMLESS = (  # a warning, or about something other than data
 
 
 def destructive_words(advice):
-    own_text = re.sub(rf"{HARMLESS}|\{{@[^}}]*\}}", "", advice)
-    guarded = re.search(r"@step\.(?:relocate|evacuate|rejoin)", advice)
-    rehoused = [] if guarded else re.findall(CHANGES_DATA_DIR, own_text)
-    return re.findall(f"{DESTROYS}|{MOVES_DATA}", own_text) + rehoused
+    own_text = re.sub(rf"{HARMLESS_PHRASES}|\{{@[^}}]*\}}", "", advice)
+    has_safe_procedure = re.search(r"@step\.(?:relocate|evacuate|rejoin)", advice)
+    data_dir_changes = (
+        [] if has_safe_procedure else re.findall(CHANGES_DATA_DIR, own_text)
+    )
+    return re.findall(f"{DESTRUCTIVE_WORDS}|{MOVES_DATA}", own_text) + data_dir_changes
 
 
 def test_no_repair_advice_contains_its_own_destructive_steps():
     advice = [
-        key for key in WRITTEN if re.search(r"\.(repair|keep)$|^(act|depends)\.", key)
+        key
+        for key in ADVICE_TEXTS
+        if re.search(r"\.(repair|keep)$|^(act|depends)\.", key)
     ]
     assert len(advice) > 300
     assert [
         (key, destructive_words(item))
         for key in advice
-        for item in WRITTEN[key]
+        for item in ADVICE_TEXTS[key]
         if destructive_words(item)
     ] == []
 
 
 def test_every_data_repair_step_copies_first_and_deletes_nothing():
-    steps = [key for key in WRITTEN if key.startswith("step.")]
+    steps = [key for key in ADVICE_TEXTS if key.startswith("step.")]
     assert steps
     for key in steps:
         for sentence, word in zip(CATALOG[key], ("copy", "复制"), strict=True):
             before, copies, _ = sentence.partition(word)
             assert copies, key
             assert not re.search(MOVES_DATA, before), key
-            assert not re.search(DESTROYS, sentence), key
+            assert not re.search(DESTRUCTIVE_WORDS, sentence), key
 
 
 @pytest.mark.parametrize(
@@ -89,4 +93,4 @@ def test_every_cause_with_a_pattern_has_a_repair():
 
     for key, kind, _ in patterns():
         assert kind in ("act", "depends")
-        assert f"cause.{key}.repair" in WRITTEN
+        assert f"cause.{key}.repair" in ADVICE_TEXTS

@@ -19,27 +19,27 @@ from labctl.diagnosis.logs.findings import find
 from labctl.diagnosis.logs.report import read_files
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import LANGUAGES, text
-from tests.cases.test_folders import GOOD, LINE
+from tests.cases.test_folders import HEALTHY_FILES, LINE
 
 CFG = (
     b"tickTime=2000\ninitLimit=10\nsynclimit=5\ndataDir=/var/lib/zk\nclientPort=2181\n"
     b"server.1=zk-a:2888:3888\nserver.2=zk-b:2888:3888\nserver.3=zk-c:2888:3888\n"
 )
 LOG = LINE.format(m=1).encode() + LINE.format(m=2).encode()
-ALL: Mapping[str, bytes] = {
+ALL_FILES: Mapping[str, bytes] = {
     "a/conf/zoo.cfg": CFG,
-    **{f"a/var/lib/zk/{name}": data for name, data in GOOD.items()},
+    **{f"a/var/lib/zk/{name}": data for name, data in HEALTHY_FILES.items()},
     "a/var/lib/zk/version-2/log.200000002": b"",
     "a/logs/zookeeper.log": LOG,
     "b/logs/zookeeper.log.1.gz": gzip.compress(LOG),
     "b/photo.png": bytes(200_000),
 }
-Pack = Callable[[Path, Mapping[str, bytes]], Path]
+Packer = Callable[[Path, Mapping[str, bytes]], Path]
 
 
-def tar(mode: str, ending: str) -> Pack:
+def tar(mode: str, suffix: str) -> Packer:
     def pack(folder: Path, files: Mapping[str, bytes]) -> Path:
-        path = folder / f"bundle{ending}"
+        path = folder / f"bundle{suffix}"
         with tarfile.open(path, mode) as archive:  # type: ignore[call-overload]
             for name, data in files.items():
                 info = tarfile.TarInfo(f"./{name}")
@@ -50,7 +50,7 @@ def tar(mode: str, ending: str) -> Pack:
     return pack
 
 
-def zipped(folder: Path, files: Mapping[str, bytes]) -> Path:
+def zip_archive(folder: Path, files: Mapping[str, bytes]) -> Path:
     path = folder / "bundle.zip"
     with zipfile.ZipFile(path, "w", zipfile.ZIP_DEFLATED) as archive:
         for name, data in files.items():
@@ -58,18 +58,18 @@ def zipped(folder: Path, files: Mapping[str, bytes]) -> Path:
     return path
 
 
-PACKS: Mapping[str, Pack] = {
+PACKERS: Mapping[str, Packer] = {
     "tar": tar("w", ".tar"),
     "tar.gz": tar("w:gz", ".tar.gz"),
     "tgz": tar("w:gz", ".tgz"),
     "tar.xz": tar("w:xz", ".tar.xz"),
-    "zip": zipped,
+    "zip": zip_archive,
 }
 
 
-@pytest.mark.parametrize("pack", PACKS)
+@pytest.mark.parametrize("pack", PACKERS)
 def test_doctor_examines_files_inside_an_archive(tmp_path: Path, pack: str) -> None:
-    path = PACKS[pack](tmp_path, ALL)
+    path = PACKERS[pack](tmp_path, ALL_FILES)
     findings = report.check_files([path], lambda _: ["192.0.2.1"])
     locations = {finding.key: finding.where for finding in findings}
     assert locations["typo"] == f"{path}!a/conf/zoo.cfg:3"
@@ -78,9 +78,9 @@ def test_doctor_examines_files_inside_an_archive(tmp_path: Path, pack: str) -> N
     assert sorted(tmp_path.iterdir()) == [path]
 
 
-@pytest.mark.parametrize("pack", PACKS)
+@pytest.mark.parametrize("pack", PACKERS)
 def test_the_logs_of_an_archive_are_read(tmp_path: Path, pack: str) -> None:
-    reads = read_files([str(PACKS[pack](tmp_path, ALL))])
+    reads = read_files([str(PACKERS[pack](tmp_path, ALL_FILES))])
     assert [entry.key for entry in reads if entry.key] == ["looking"] * 4
     (result,) = [finding for finding in find(reads) if finding.key == "one-myid"]
     assert dict(result.params)["hosts"] == "zookeeper.log, zookeeper.log.1.gz"
@@ -89,13 +89,13 @@ def test_the_logs_of_an_archive_are_read(tmp_path: Path, pack: str) -> None:
 
 def test_files_with_the_same_name_are_distinguished_by_folder(tmp_path: Path) -> None:
     files = {"zk-a/logs/zookeeper.log": LOG, "zk-b/logs/zookeeper.log": LOG}
-    (finding,) = find(read_files([str(zipped(tmp_path, files))]))
+    (finding,) = find(read_files([str(zip_archive(tmp_path, files))]))
     assert dict(finding.params)["hosts"] == (
         "zk-a/logs/zookeeper.log, zk-b/logs/zookeeper.log"
     )
 
 
-def link(target: str, kind: bytes = tarfile.SYMTYPE) -> Pack:
+def link(target: str, kind: bytes = tarfile.SYMTYPE) -> Packer:
     def pack(folder: Path, _: Mapping[str, bytes]) -> Path:
         with tarfile.open(folder / "x.tar", "w") as archive:
             info = tarfile.TarInfo("conf/zoo.cfg")
@@ -114,11 +114,11 @@ def zip_link(folder: Path, _: Mapping[str, bytes]) -> Path:
     return folder / "x.zip"
 
 
-def with_member_name(name: str, pack: Pack) -> Pack:
+def with_member_name(name: str, pack: Packer) -> Packer:
     return lambda folder, _: pack(folder, {name: b"tickTime=1\n"})
 
 
-def raw(name: str, data: bytes) -> Pack:
+def raw(name: str, data: bytes) -> Packer:
     def pack(folder: Path, _: Mapping[str, bytes]) -> Path:
         (folder / name).write_bytes(data)
         return folder / name
@@ -132,28 +132,31 @@ def pax_bomb(folder: Path, _: Mapping[str, bytes]) -> Path:
     info.type, info.size = tarfile.XHDTYPE, 300 << 20
     with gzip.open(folder / "x.tar.gz", "wb", compresslevel=1) as archive:
         archive.write(info.tobuf(tarfile.USTAR_FORMAT))
-        for _each in range(300):
+        for _index in range(300):
             archive.write(bytes(1 << 20))
     return folder / "x.tar.gz"
 
 
 def truncated_archive(folder: Path, _: Mapping[str, bytes]) -> Path:
     noise = random.Random(1).randbytes(99_999)
-    path = PACKS["tar.gz"](folder, {"zoo.cfg": noise, "a.log": noise})
+    path = PACKERS["tar.gz"](folder, {"zoo.cfg": noise, "a.log": noise})
     path.write_bytes(path.read_bytes()[:50_000])
     return path
 
 
-HOSTILE: Mapping[str, tuple[str, Pack]] = {
+HOSTILE_ARCHIVES: Mapping[str, tuple[str, Packer]] = {
     "a tar's name leads out": (
         "outside",
-        with_member_name("../../etc/zoo.cfg", PACKS["tar"]),
+        with_member_name("../../etc/zoo.cfg", PACKERS["tar"]),
     ),
-    "a zip's name leads out": ("outside", with_member_name("../zoo.cfg", zipped)),
-    "a zip's name is absolute": ("outside", with_member_name("/etc/zoo.cfg", zipped)),
+    "a zip's name leads out": ("outside", with_member_name("../zoo.cfg", zip_archive)),
+    "a zip's name is absolute": (
+        "outside",
+        with_member_name("/etc/zoo.cfg", zip_archive),
+    ),
     "a zip's name has a drive": (
         "outside",
-        with_member_name("C:\\zk\\zoo.cfg", zipped),
+        with_member_name("C:\\zk\\zoo.cfg", zip_archive),
     ),
     "a link leads out": ("outside", link("../../etc/passwd")),
     "a link is absolute": ("outside", link("/etc/passwd")),
@@ -166,9 +169,9 @@ HOSTILE: Mapping[str, tuple[str, Pack]] = {
 }
 
 
-@pytest.mark.parametrize("name", HOSTILE)
+@pytest.mark.parametrize("name", HOSTILE_ARCHIVES)
 def test_a_hostile_archive_is_refused_with_one_line(tmp_path: Path, name: str) -> None:
-    reason, pack = HOSTILE[name]
+    reason, pack = HOSTILE_ARCHIVES[name]
     assert_rejected(pack(tmp_path, {}), reason)
 
 
@@ -192,20 +195,20 @@ def test_archive_with_too_many_members_is_rejected(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, pack: str
 ) -> None:
     monkeypatch.setattr(archives, "MEMBERS_MAX", 50)
-    path = PACKS[pack](tmp_path, {f"logs/{n}.log": b"" for n in range(51)})
+    path = PACKERS[pack](tmp_path, {f"logs/{n}.log": b"" for n in range(51)})
     assert_rejected(path, "members")
 
 
 def test_oversized_zip_directory_is_rejected_before_parsing(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    path = zipped(tmp_path, {f"{n}.log": b"" for n in range(300)})
+    path = zip_archive(tmp_path, {f"{n}.log": b"" for n in range(300)})
     monkeypatch.setattr(archives, "_HEADER_MAX", 1000)
 
-    def never(*_: object) -> None:
+    def fail_if_called(*_: object) -> None:
         pytest.fail("the list was read")
 
-    monkeypatch.setattr(zipfile, "ZipFile", never)
+    monkeypatch.setattr(zipfile, "ZipFile", fail_if_called)
     assert_rejected(path, "members")
 
 
@@ -213,22 +216,22 @@ def test_oversized_zip_directory_is_rejected_before_parsing(
 def test_decompression_bomb_is_rejected(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch, pack: str
 ) -> None:
-    monkeypatch.setattr(archives, "UNFOLDED_MAX", 1 << 20)
-    assert_rejected(PACKS[pack](tmp_path, {"a.log": bytes(8 << 20)}), "unfolds")
+    monkeypatch.setattr(archives, "UNPACKED_BYTES_MAX", 1 << 20)
+    assert_rejected(PACKERS[pack](tmp_path, {"a.log": bytes(8 << 20)}), "unfolds")
 
 
 def test_memory_held_for_archive_members_is_limited(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(in_memory, "KEPT_MAX", 5000)
-    path = zipped(tmp_path, {f"{n}.cfg": b"#" * 1000 for n in range(9)})
+    monkeypatch.setattr(in_memory, "CACHE_MAX", 5000)
+    path = zip_archive(tmp_path, {f"{n}.cfg": b"#" * 1000 for n in range(9)})
     with pytest.raises(LabError) as raised:
         report.check_files([path], lambda _: [])
     assert raised.value.message.key == "archive.refused"
 
 
 def test_escape_sequences_in_member_names_are_neutralized(tmp_path: Path) -> None:
-    path = PACKS["tar"](tmp_path, {"\x1b[2J/zoo.cfg": CFG})
+    path = PACKERS["tar"](tmp_path, {"\x1b[2J/zoo.cfg": CFG})
     findings = report.check_files([path], lambda _: ["192.0.2.1"])
     assert findings
     assert all(finding.where.isprintable() for finding in findings)
@@ -244,7 +247,7 @@ def files_of(path: Path) -> Iterator[str]:
 
 @pytest.mark.parametrize("folder", [True, False])
 def test_input_without_logs_is_reported(tmp_path: Path, folder: bool) -> None:
-    path = tmp_path if folder else zipped(tmp_path, {"zoo.cfg": CFG})
+    path = tmp_path if folder else zip_archive(tmp_path, {"zoo.cfg": CFG})
     with pytest.raises(LabError) as raised:
         read_files([str(path)])
     assert raised.value.message.key == "read.no-logs"

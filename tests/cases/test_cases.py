@@ -37,8 +37,8 @@ def read(case: Case, lang: str) -> set[str]:
     """Run `read` on a log; return the keys of its findings and verdicts."""
     lines = case["text"].strip("\n").split("\n")
     reads = explain_log(merged([attribute_lines(read_lines(lines))]))
-    unsure = pytest.raises(LabError, match="not sure")
-    with unsure if case.get("unsure") else nullcontext():
+    expect_unsure = pytest.raises(LabError, match="not sure")
+    with expect_unsure if case.get("unsure") else nullcontext():
         Console(lang).render(LogReport(reads, LineFilter()))
     verdicts = {entry.verdict.how.key for entry in reads if entry.verdict}
     return verdicts | {finding.key for finding in find(reads)}
@@ -56,8 +56,8 @@ def examine(case: Case, lang: str, folder: Path) -> set[str]:
     if "beside" in case:
         (folder / case["beside"]).write_text(case["beside_text"].lstrip("\n"))
     findings = doctor.check_files([path], lambda _: ["192.0.2.1"])
-    monkey = pytest.MonkeyPatch()
-    with monkey.context() as patch:
+    monkeypatch = pytest.MonkeyPatch()
+    with monkeypatch.context() as patch:
         patch.setattr(doctor, "check_files", lambda *_: findings)
         Console(lang).render(doctor.doctor([path]))
     return {finding.key for finding in findings} - {"unread"}

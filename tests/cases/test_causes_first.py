@@ -19,12 +19,12 @@ CLIENTS = dict(
     .read_text("utf-8")
     .split("\n== ")[1:]
 )
-START = 1707639600
-SESSION = (
+START_S = 1707639600
+SESSION_LINE = (
     "2024-02-11 16:40:00 o.a.z.ClientCnxn [INFO] Session establishment complete on"
     " server zk/192.0.2.1:2181, sessionid = 0x1001, negotiated timeout = 20000"
 )
-STORM = next(iter(CLIENTS.values()))
+CLIENT_NOISE = next(iter(CLIENTS.values()))
 
 
 @pytest.fixture
@@ -56,13 +56,13 @@ def test_a_client_that_never_connected_is_one_finding(case, read):
 
 
 def test_each_failing_client_gets_a_separate_finding(read):
-    findings, _ = read(STORM, SESSION, STORM.replace("2181", "2182"))
+    findings, _ = read(CLIENT_NOISE, SESSION_LINE, CLIENT_NOISE.replace("2181", "2182"))
     assert [Path(finding.who).name for finding in findings] == ["0.log", "2.log"]
 
 
 def test_client_that_had_a_session_is_diagnosed_as_unable_to_reconnect(read):
-    assert read(f"{STORM}\n{SESSION}")[0] == []
-    _, output = read(f"{SESSION.replace('16:40', '16:00')}\n{STORM}")
+    assert read(f"{CLIENT_NOISE}\n{SESSION_LINE}")[0] == []
+    _, output = read(f"{SESSION_LINE.replace('16:40', '16:00')}\n{CLIENT_NOISE}")
     assert "cannot reconnect" in output
     assert "never got" not in output
 
@@ -70,12 +70,12 @@ def test_client_that_had_a_session_is_diagnosed_as_unable_to_reconnect(read):
 def test_connection_error_of_another_program_is_not_attributed_to_zookeeper(read):
     other = "2024-02-11 16:41:00 c.m.Pool [ERROR] Could not connect to db:3306"
     with pytest.raises(LabError, match="not sure"):  # so there is no finding
-        read(f"{SESSION}\n{other}\njava.net.ConnectException: refused")
+        read(f"{SESSION_LINE}\n{other}\njava.net.ConnectException: refused")
 
 
-def as_json(time_s, level, logger, message, thrown):
+def as_json(time_s, level, logger, message, trace):
     iso = datetime.fromtimestamp(time_s, UTC).strftime("%Y-%m-%dT%H:%M:%S.250Z")
-    kind, _, reason = thrown.partition(": ")
+    kind, _, reason = trace.partition(": ")
     *words, last = message.split(" ")
     return {
         "ecs": {
@@ -90,7 +90,7 @@ def as_json(time_s, level, logger, message, thrown):
             "log": {"level": level, "logger": logger},
             "@timestamp": iso,
             "message": message,
-            "error": {"stack_trace": thrown},
+            "error": {"stack_trace": trace},
         },
         "log4j2": {
             "instant": {"epochSecond": time_s, "nanoOfSecond": 250_000_000},
@@ -112,7 +112,7 @@ def as_json(time_s, level, logger, message, thrown):
             "timestampNanos": 250_000_000,
             "severity": level.replace("WARN", "WARNING"),
             "_logger": logger,
-            "message": f"{message} {thrown}",
+            "message": f"{message} {trace}",
         },
         "gelf": {
             "version": "1.1",
@@ -120,27 +120,27 @@ def as_json(time_s, level, logger, message, thrown):
             "level": {"INFO": 6, "WARN": 4, "ERROR": 3}[level],
             "_logger": logger,
             "short_message": message,
-            "full_message": thrown,
+            "full_message": trace,
         },
     }
 
 
-def layouts(second, level, cls, message, thrown=""):
+def layouts(second, level, cls, message, trace=""):
     """Return one event formatted in each log layout."""
-    time_s = START + second
+    time_s = START_S + second
     stamp = datetime.fromtimestamp(time_s, UTC).strftime("%Y-%m-%d %H:%M:%S.250")
     logger = f"org.apache.zookeeper.server.{cls}"
-    records = as_json(time_s, level, logger, message, thrown)
-    plain = f"{stamp} [myid:1] - {level} [main:{cls}@1] - {message}\n{thrown}".strip()
+    records = as_json(time_s, level, logger, message, trace)
+    plain = f"{stamp} [myid:1] - {level} [main:{cls}@1] - {message}\n{trace}".strip()
     texts = {name: json.dumps(record) for name, record in records.items()}
     texts |= {f"pod-{name}": f"[pod/zk-0/zk] {item}" for name, item in texts.items()}
     for prefix in ("", "zk-1  | ", "<<web#7>> ", "app[zk.1]: ", f"{time_s} eu/prod ~ "):
         texts[f"plain {prefix[:5]}"] = prefix + plain.replace("\n", f"\n{prefix}")
     return texts | {
         "log4j2-indented": json.dumps(records["log4j2"], indent=2),
-        "kafka": f"[{stamp}] {level} {message} ({logger})\n{thrown}",
-        "unknown": f"~{level}~ {stamp} ~~ {message}\n{thrown}",
-        "no level": f"@ {stamp} @ {message}\n{thrown}",
+        "kafka": f"[{stamp}] {level} {message} ({logger})\n{trace}",
+        "unknown": f"~{level}~ {stamp} ~~ {message}\n{trace}",
+        "no level": f"@ {stamp} @ {message}\n{trace}",
     }
 
 
@@ -149,21 +149,23 @@ def log(layout, *events):
 
 
 LAYOUTS = pytest.mark.parametrize("layout", layouts(0, "INFO", "", ""))
-REFUSES = (
+REFUSAL_LINE = (
     9,
     "WARN",
     "NIOServerCnxn",
     "Close of session 0x0",
     "java.io.IOException: ZooKeeperServer not running",
 )
-FSYNC = (
+FSYNC_MESSAGE = (
     "fsync-ing the write ahead log in SyncThread:1 took 8012ms which will adversely"
     " effect operation latency."
 )
-PAUSE = "Detected pause in JVM or host machine (eg GC): pause of approximately 9000 ms"
-ROOTS = {
-    "disk-slow": ("WARN", "FileTxnLog", FSYNC),
-    "long-pause": ("INFO", "JvmPauseMonitor", PAUSE),
+PAUSE_MESSAGE = (
+    "Detected pause in JVM or host machine (eg GC): pause of approximately 9000 ms"
+)
+ROOT_CAUSES = {
+    "disk-slow": ("WARN", "FileTxnLog", FSYNC_MESSAGE),
+    "long-pause": ("INFO", "JvmPauseMonitor", PAUSE_MESSAGE),
     "no-space": (
         "WARN",
         "Learner",
@@ -187,8 +189,8 @@ ROOTS = {
 
 @LAYOUTS
 def test_root_cause_finding_is_listed_before_its_consequence(layout, read):
-    for key, event in ROOTS.items():
-        findings, output = read(log(layout, (1, *event), REFUSES))
+    for key, event in ROOT_CAUSES.items():
+        findings, output = read(log(layout, (1, *event), REFUSAL_LINE))
         assert [finding.key for finding in findings] == [key, "not-serving"]
         assert findings[1].after.key == key
         assert findings[1].at_ms - findings[0].at_ms == 8000
@@ -205,7 +207,7 @@ def test_root_cause_is_found_at_the_end_of_a_long_stack_trace(read):
 
 
 def test_old_disk_stall_is_not_linked_to_a_later_failure(read):
-    findings, _ = read(log("kafka", (-3600, *ROOTS["disk-slow"]), REFUSES))
+    findings, _ = read(log("kafka", (-3600, *ROOT_CAUSES["disk-slow"]), REFUSAL_LINE))
     assert [finding.after for finding in findings] == [None, None]
 
 
@@ -251,7 +253,9 @@ def test_periodic_connections_without_a_session_are_a_health_probe(layout, read)
 
 
 def test_rejected_client_is_not_mistaken_for_a_health_probe(read):
-    events = [item for n in (0, 10, 20) for item in ((n, *REFUSES[1:]), old_close(n))]
+    events = [
+        item for n in (0, 10, 20) for item in ((n, *REFUSAL_LINE[1:]), old_close(n))
+    ]
     assert [entry.key for entry in read(log("kafka", *events))[0]] == ["not-serving"]
 
 
@@ -261,7 +265,7 @@ def log_line(cls, message, level="WARN", myid=1):
     )
 
 
-STANDALONE = log_line(
+STANDALONE_LINE = log_line(
     "QuorumPeerMain", "Either no config or no quorum defined in config"
 )
 
@@ -270,7 +274,7 @@ def test_a_healthy_start_needs_no_action(read):
     findings, output = read(
         "zookeeper 09:00:00.01 WARN  ==> You have set the environment variable"
         " ALLOW_ANONYMOUS_LOGIN=yes.\n"
-        + STANDALONE
+        + STANDALONE_LINE
         + log_line("ZooKeeperServer", "|_|  (_)", "INFO")
         + log_line("ContextHandler", "Empty contextPath")
         + log_line("ClientCnxn", "An exception was thrown while closing send thread")
@@ -286,7 +290,7 @@ def test_duplicate_myid_is_reported_only_for_ensemble_members(read):
     broker = "kafka_1 | " + log_line("KafkaServer", "started", "INFO", myid="")
     assert read(f"zk | {member}{broker}")[0] == []
     assert read(f"zk | {member}", broker)[0] == []
-    assert read(f"a | {STANDALONE}b | {STANDALONE}")[0] == []
+    assert read(f"a | {STANDALONE_LINE}b | {STANDALONE_LINE}")[0] == []
     assert read(f"a | {member}b | {member}")[0][0].key == "one-myid"
 
 
@@ -294,11 +298,11 @@ def test_unresolved_peer_that_joins_later_is_not_reported(read):
     log = log_line("QuorumPeer", "Failed to resolve address: b.zk") + log_line(
         "QuorumCnxManager", "Cannot open channel to 2 at election address b.zk:3888"
     )
-    joins = log_line(
+    join_line = log_line(
         "LearnerHandler", "Follower sid: 2 : info : b.zk:2888:3888", "INFO"
     )
     assert read(log)[0][0].key == "name-unknown"
-    assert read(log + joins)[0] == []
+    assert read(log + join_line)[0] == []
 
 
 @pytest.mark.parametrize(
@@ -326,7 +330,7 @@ def test_a_client_that_goes_on_without_sasl_keeps_its_session(failure, read):
             "set ZOOKEEPER_SERVER_ID",
         ),
         ("java.net.BindException: Cannot assign requested address", "wrong myid"),
-        (STORM, "a connection attempt failed"),
+        (CLIENT_NOISE, "a connection attempt failed"),
         ("Opening socket connection to server ::1/::1:2181", "(::1/::1:2181)"),
         (
             log_line(

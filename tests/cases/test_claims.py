@@ -22,9 +22,9 @@ def log_line(cls, message, *trace):
     return "\n".join((head, *trace, ""))
 
 
-def client_fails(thrown):
+def client_fails(exception_text):
     message = "Session 0x0 for server zk/203.0.113.1:2181, unexpected error"
-    return log_line("ClientCnxn", message, thrown)
+    return log_line("ClientCnxn", message, exception_text)
 
 
 @pytest.fixture

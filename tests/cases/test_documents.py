@@ -9,7 +9,7 @@ from labctl.diagnosis.logs import documents
 from labctl.diagnosis.logs.findings import find
 from labctl.diagnosis.logs.report import read_files
 
-FULL = (
+DISK_FULL_MESSAGE = (
     "2024-02-11 08:20:12,100 [myid:2] - ERROR [SyncThread:2:ZooKeeperCriticalThread@48]"
     " - Severe unrecoverable error, from thread : SyncThread:2"
 )
@@ -21,25 +21,35 @@ def _console() -> object:
     pod = {"labels": {"container_name": "zookeeper", "pod_name": "zoo-1"}}
     return [
         {"resource": pod, "textPayload": text, "timestamp": timestamp}
-        for text, timestamp in ((CAUSE, LATE), (FULL, EARLY))  # the newest comes first
+        for text, timestamp in (
+            (CAUSE, LATE),
+            (DISK_FULL_MESSAGE, EARLY),
+        )  # the newest comes first
     ]
 
 
 def _index() -> object:
     hits = [
         {"_source": {"@timestamp": at, "message": text, "kubernetes": {"pod": "zoo-1"}}}
-        for text, at in ((CAUSE, LATE), (FULL, EARLY))
+        for text, at in ((CAUSE, LATE), (DISK_FULL_MESSAGE, EARLY))
     ]
     return {"took": 3, "hits": {"total": 2, "hits": hits}}
 
 
 def _streams() -> object:
-    values = [["1707639612100000000", FULL], ["1707639612101000000", CAUSE]]
+    values = [
+        ["1707639612100000000", DISK_FULL_MESSAGE],
+        ["1707639612101000000", CAUSE],
+    ]
     return {"data": {"result": [{"stream": {"pod": "zoo-1"}, "values": values}]}}
 
 
 def _events() -> object:
-    return {"events": [{"timestamp": 1707639612100, "message": f"{FULL}\n{CAUSE}"}]}
+    return {
+        "events": [
+            {"timestamp": 1707639612100, "message": f"{DISK_FULL_MESSAGE}\n{CAUSE}"}
+        ]
+    }
 
 
 @pytest.mark.parametrize("make", [_console, _index, _streams, _events])
@@ -57,7 +67,9 @@ def test_log_records_in_a_json_document_are_read_in_order(
 
 def test_concatenated_json_documents_are_read(tmp_path: Path) -> None:
     path = tmp_path / "journal.json"
-    records = [{"_HOSTNAME": "zk2", "MESSAGE": text} for text in (FULL, CAUSE)]
+    records = [
+        {"_HOSTNAME": "zk2", "MESSAGE": text} for text in (DISK_FULL_MESSAGE, CAUSE)
+    ]
     path.write_text("\n".join(json.dumps(record, indent=1) for record in records))
     (read,) = read_files([str(path)])
     assert (read.node, read.line.more) == (2, (CAUSE,))
@@ -66,7 +78,7 @@ def test_concatenated_json_documents_are_read(tmp_path: Path) -> None:
 @pytest.mark.parametrize("text", ['[ [ "cut', "[" * 50_000, '{\n "a": 1 }', "[[1]]"])
 def test_json_without_log_records_is_read_as_lines(text: str, tmp_path: Path) -> None:
     path = tmp_path / "odd.json"
-    path.write_text(f"{text}\n{FULL}\n")
+    path.write_text(f"{text}\n{DISK_FULL_MESSAGE}\n")
     assert read_files([str(path)])[-1].node == 2
 
 

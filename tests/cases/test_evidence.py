@@ -5,7 +5,7 @@ import pytest
 from labctl.diagnosis.doctor import addresses
 from labctl.execution.sandbox import Sandbox
 
-HANDLER = "Unexpected exception causing shutdown while sock still open"
+HANDLER_MESSAGE = "Unexpected exception causing shutdown while sock still open"
 MEMBERS = "server.1=a:2888:3888\nserver.2=b:2888:3888\nserver.3=c:2888:3888\n"
 COMPLETE_CONFIG = (
     "tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir=/srv/zk\nclientPort=2181\n"
@@ -32,15 +32,22 @@ def run(tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     "log",
     [
-        log_line("LearnerHandler", HANDLER),
+        log_line("LearnerHandler", HANDLER_MESSAGE),
         log_line("NIOServerCnxn", "Exception causing close of session 0x0: Kaputt"),
         log_line("NIOServerCnxn", "Unable to read additional data from client, oddly"),
         log_line(
-            "LearnerHandler", HANDLER, "java.io.FileNotFoundException: /d (Refusé)"
+            "LearnerHandler",
+            HANDLER_MESSAGE,
+            "java.io.FileNotFoundException: /d (Refusé)",
         ),
-        log_line("LearnerHandler", HANDLER, "java.io.IOException: 设备上没有空间"),
         log_line(
-            "LearnerHandler", HANDLER, "java.io.EOFException", "Caused by: a.BError"
+            "LearnerHandler", HANDLER_MESSAGE, "java.io.IOException: 设备上没有空间"
+        ),
+        log_line(
+            "LearnerHandler",
+            HANDLER_MESSAGE,
+            "java.io.EOFException",
+            "Caused by: a.BError",
         ),
         log_line(
             "QuorumCnxManager", "Exception when using channel: java.io.IOError: x"
@@ -64,12 +71,14 @@ def test_known_log_message_with_unknown_detail_is_reported_as_unrecognized(log, 
 
 
 def test_known_log_message_with_its_usual_exception_is_classed_as_expected(run):
-    reply = run("read", log_line("LearnerHandler", HANDLER, "java.io.EOFException"))
+    reply = run(
+        "read", log_line("LearnerHandler", HANDLER_MESSAGE, "java.io.EOFException")
+    )
     assert (reply.code, "expected:" in reply.out) == (0, True)
 
 
 @pytest.mark.parametrize(
-    ("log", "expected_text", "unsaid"),
+    ("log", "expected_text", "absent_text"),
     [
         (
             log_line(
@@ -97,10 +106,12 @@ def test_known_log_message_with_its_usual_exception_is_classed_as_expected(run):
         ),
     ],
 )
-def test_finding_claims_only_what_the_log_line_shows(log, expected_text, unsaid, run):
+def test_finding_claims_only_what_the_log_line_shows(
+    log, expected_text, absent_text, run
+):
     out = run("read", log).out
     assert expected_text in out
-    assert unsaid not in out
+    assert absent_text not in out
 
 
 @pytest.mark.parametrize(

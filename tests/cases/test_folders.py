@@ -19,7 +19,7 @@ from node.__main__ import main
 
 LOG = struct.pack(">4siq", b"ZKLG", 2, 0)
 SNAPSHOT = struct.pack(">4siq", b"ZKSN", 2, -1)
-GOOD: Mapping[str, bytes] = {
+HEALTHY_FILES: Mapping[str, bytes] = {
     "myid": b"1\n",
     "version-2/acceptedEpoch": b"2",
     "version-2/currentEpoch": b"2",
@@ -56,7 +56,7 @@ def write_files(folder: Path, files: Mapping[str, bytes | None]) -> Path:
 def test_data_dir_is_examined_without_modification(
     tmp_path: Path, key: str, change: Mapping[str, bytes | None]
 ) -> None:
-    folder = write_files(tmp_path, {**GOOD, **change})
+    folder = write_files(tmp_path, {**HEALTHY_FILES, **change})
     before = file_metadata(folder)
     finding_keys = {finding.key for finding in data_folder.examine(folder)}
     assert key in finding_keys
@@ -81,7 +81,7 @@ _MILD_FINDINGS = ("data-no-my-id", "data-snapshot-bad", "data-many")  # to be co
 
 
 def test_mixed_directory_is_searched_for_configs_and_data(tmp_path: Path) -> None:
-    write_files(tmp_path / "srv/zk1", {**GOOD, "version-2/log.200000002": b""})
+    write_files(tmp_path / "srv/zk1", {**HEALTHY_FILES, "version-2/log.200000002": b""})
     cfg = b"tickTime=2000\ndataDir=/srv\nclientPort=2181\nsynclimit=5\n"
     compose = b"services: {a: {image: zookeeper:3.9}, b: {image: zookeeper:3.9}}\n"
     other_yaml = b"name: some pipeline\n"
@@ -102,10 +102,10 @@ def test_mixed_directory_is_searched_for_configs_and_data(tmp_path: Path) -> Non
 def test_config_is_read_from_standard_input(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    class Standard:
+    class FakeStdin:
         buffer = io.BytesIO(b"tickTime=2000\ndataDir=/srv/zk\nclientport=2181\n")
 
-    monkeypatch.setattr(sys, "stdin", Standard)
+    monkeypatch.setattr(sys, "stdin", FakeStdin)
     findings = report.check_files([Path("-")], lambda _: ["192.0.2.1"])
     assert "typo" in {finding.key for finding in findings}
     assert all(finding.severity != FINE for finding in findings)

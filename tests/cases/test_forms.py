@@ -64,13 +64,13 @@ def test_healthy_ensemble_has_no_findings_in_any_deployment_format(ensemble, tmp
         assert finding_severities(form, ensemble, tmp_path) == set(), form.__name__
 
 
-@pytest.mark.parametrize(("key", "ensemble", "able"), FAULTS)
+@pytest.mark.parametrize(("key", "ensemble", "applicable_forms"), FAULTS)
 def test_mistake_gives_the_same_finding_in_every_deployment_format(
-    key, ensemble, able, tmp_path
+    key, ensemble, applicable_forms, tmp_path
 ):
-    first = finding_severities(able[0], ensemble, tmp_path)
+    first = finding_severities(applicable_forms[0], ensemble, tmp_path)
     assert [item for item, _ in first] == [key]
-    for form in able[1:]:
+    for form in applicable_forms[1:]:
         assert finding_severities(form, ensemble, tmp_path) == first, form.__name__
 
 

@@ -30,20 +30,20 @@ class Stream(io.RawIOBase):
     """A stream that repeats one block and counts the blocks that remain."""
 
     def __init__(self, block: bytes, blocks: int) -> None:
-        self.block, self.left = block, blocks
-        self.taken = 0
+        self.block, self.blocks_left = block, blocks
+        self.bytes_read = 0
 
     def readable(self) -> bool:
         return True
 
-    def readinto(self, into: object) -> int:
-        view = memoryview(into).cast("B")  # type: ignore[arg-type]
-        if not self.left:
+    def readinto(self, buffer: object) -> int:
+        view = memoryview(buffer).cast("B")  # type: ignore[arg-type]
+        if not self.blocks_left:
             return 0
         data = self.block[: len(view)]
         view[: len(data)] = data
-        self.left -= 1
-        self.taken += len(data)
+        self.blocks_left -= 1
+        self.bytes_read += len(data)
         return len(data)
 
 
@@ -69,12 +69,12 @@ def control_characters(shown: str) -> set[str]:
 def test_escape_sequences_never_reach_the_terminal(
     write: str, escape: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    coded = (
+    encoded_escape = (
         escape.encode("unicode_escape").decode() if write.startswith("{{") else escape
     )
     entities = "".join(f"&#{ord(char)};" for char in escape)
     lines = [
-        write.format(e=coded, h=entities),
+        write.format(e=encoded_escape, h=entities),
         "java.io.IOException: Permission denied" + escape,
     ]
     reads = explain_log(attribute_lines(read_lines(lines)))
@@ -99,7 +99,7 @@ def test_escape_sequences_in_a_question_are_not_printed() -> None:
 def test_endless_line_is_truncated() -> None:
     stream = Stream(b"x" * (1 << 16), 2_000)  # 131 MB without a line's end
     (line,) = sources.split(io.BufferedReader(stream))
-    assert stream.left == 0
+    assert stream.blocks_left == 0
     assert len(line) == sources.LINE_MAX
 
 
@@ -145,16 +145,16 @@ def test_few_log_templates_are_tried_per_log_line(
     """Counts template matches instead of measuring time."""
     attempts = 0
 
-    def counting(probe: Callable[..., Sized]) -> Callable[..., Sized]:
-        def counted(*args: str) -> Sized:
+    def count_calls(probe: Callable[..., Sized]) -> Callable[..., Sized]:
+        def counting_probe(*args: str) -> Sized:
             nonlocal attempts
             result = probe(*args)
             attempts += len(result)
             return result
 
-        return counted
+        return counting_probe
 
-    counter = counting(rare_templates._candidates)
+    counter = count_calls(rare_templates._candidates)
     monkeypatch.setattr(rare_templates, "_candidates", counter)
     templates._recognise_by_class.cache_clear()  # other tests have filled it
     reads = read_files([str(LOG)])
@@ -166,7 +166,7 @@ def test_few_log_templates_are_tried_per_log_line(
 def test_a_gzip_bomb_is_refused(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(sources, "UNFOLDED_MAX", 1 << 20)
+    monkeypatch.setattr(sources, "UNPACKED_BYTES_MAX", 1 << 20)
     path = tmp_path / "bomb.log.gz"
     path.write_bytes(gzip.compress(bytes(64 << 20)))
     with pytest.raises(LabError) as raised:
@@ -219,10 +219,10 @@ def test_a_huge_configuration_is_refused(tmp_path: Path) -> None:
 def test_standard_input_is_handled_like_a_log_file(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    class Standard:
+    class FakeStdin:
         buffer = io.BytesIO(b"[2024-02-11 08:20:00,101] INFO LOOKING (a.QuorumPeer)\n")
 
-    monkeypatch.setattr(sys, "stdin", Standard)
+    monkeypatch.setattr(sys, "stdin", FakeStdin)
     (entry,) = read_files(["-"])
     assert entry.key == "looking"
 

@@ -13,16 +13,16 @@ from labctl.diagnosis.logs.patterns import guess_pattern
 from labctl.diagnosis.logs.report import LineFilter, LogReport, named_layout, read_files
 from labctl.errors import USAGE, LabError
 from tests.cases.layouts import (
-    ENCODED,
-    INNER,
+    ENCODERS,
     KEYS,
-    LIFE,
-    OUTER,
+    LINE_LAYOUTS,
+    LINE_WRAPPERS,
+    SAMPLE_LINES,
     layout_combinations,
     wrapped,
 )
 
-COMBINED = dict(layout_combinations())
+LAYOUT_COMBINATIONS = dict(layout_combinations())
 STAMP = "2024-02-11 08:20:00,101"
 
 
@@ -32,56 +32,58 @@ def keys(lines: list[str]) -> list[str | None]:
 
 
 def test_layout_matrix_has_at_least_250_combinations() -> None:
-    assert len(COMBINED) >= 250
+    assert len(LAYOUT_COMBINATIONS) >= 250
 
 
-@pytest.mark.parametrize("outer", OUTER)
+@pytest.mark.parametrize("outer", LINE_WRAPPERS)
 def test_every_prefix_and_layout_combination_is_parsed(outer: str) -> None:
-    keys_by_layout = {inner: keys(COMBINED[f"{outer}/{inner}"]) for inner in INNER}
-    assert keys_by_layout == {key: list(KEYS) for key in INNER}
+    keys_by_layout = {
+        inner: keys(LAYOUT_COMBINATIONS[f"{outer}/{inner}"]) for inner in LINE_LAYOUTS
+    }
+    assert keys_by_layout == {key: list(KEYS) for key in LINE_LAYOUTS}
 
 
-@pytest.mark.parametrize("outer", OUTER)
+@pytest.mark.parametrize("outer", LINE_WRAPPERS)
 def test_an_exception_below_a_line_is_found_through_every_layout(outer: str) -> None:
     trace = (
         "java.io.EOFException",
         "\tat org.apache.zookeeper.server.persistence.FileHeader.deserialize(F.java:6)",
     )
     found = {}
-    for inner, write in INNER.items():
-        lines = [wrapped(outer, line, 4) for line in (write(LIFE[-1]), *trace)]
+    for inner, write in LINE_LAYOUTS.items():
+        lines = [wrapped(outer, line, 4) for line in (write(SAMPLE_LINES[-1]), *trace)]
         reads = explain_log(attribute_lines(read_lines(lines)))
         found[inner] = [entry.verdict.how.key for entry in reads if entry.verdict]
-    assert found == {key: ["cause.log-empty"] for key in INNER}
+    assert found == {key: ["cause.log-empty"] for key in LINE_LAYOUTS}
 
 
-@pytest.mark.parametrize("packed", [False, True])
-@pytest.mark.parametrize("encoding", ENCODED)
+@pytest.mark.parametrize("is_gzipped", [False, True])
+@pytest.mark.parametrize("encoding", ENCODERS)
 def test_logs_are_read_in_any_encoding_and_with_gzip(
-    tmp_path: Path, encoding: str, packed: bool
+    tmp_path: Path, encoding: str, is_gzipped: bool
 ) -> None:
     found = {}
-    for inner in INNER:
-        data = ENCODED[encoding](COMBINED[f"none/{inner}"])
+    for inner in LINE_LAYOUTS:
+        data = ENCODERS[encoding](LAYOUT_COMBINATIONS[f"none/{inner}"])
         path = tmp_path / "zookeeper.log"
-        path.write_bytes(gzip.compress(data) if packed else data)
+        path.write_bytes(gzip.compress(data) if is_gzipped else data)
         reads = read_files([str(path)])
         found[inner] = [entry.key for entry in reads if entry.key]
-    assert found == {key: list(KEYS) for key in INNER}
+    assert found == {key: list(KEYS) for key in LINE_LAYOUTS}
 
 
 @pytest.mark.parametrize("write", ["%% {m}", "{l} :: {m}", "@{c} >> {m} <<", "({m})"])
 def test_messages_are_recognized_in_an_unknown_layout(write: str) -> None:
     lines = [
         write.format(l=text.level, c=text.cls, m=text.message)
-        for text in LIFE
+        for text in SAMPLE_LINES
         if text.message not in ("LOOKING", "FOLLOWING")
     ]
     assert keys(lines) == ["election", "open", "asks", "data.load"]
 
 
 def test_log_layout_can_be_specified_explicitly() -> None:
-    lines = [f"{s.cls}~{s.level}~{_at(s.second)}~{s.message}" for s in LIFE]
+    lines = [f"{s.cls}~{s.level}~{_at(s.second)}~{s.message}" for s in SAMPLE_LINES]
     layout = named_layout("%c~%p~%d~%m")
     findings = explain_log(attribute_lines(read_lines(lines, layout)))
     assert [finding.key for finding in findings if finding.key] == list(KEYS)
@@ -117,7 +119,7 @@ def test_a_layout_is_guessed_from_a_line(line: str, pattern: str) -> None:
 def test_detected_layout_is_reported_in_one_line(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    lines = COMBINED["compose/kafka"]
+    lines = LAYOUT_COMBINATIONS["compose/kafka"]
     Console("en").render(
         LogReport(explain_log(attribute_lines(read_lines(lines))), LineFilter())
     )
@@ -126,8 +128,8 @@ def test_detected_layout_is_reported_in_one_line(
 
 
 def test_truncated_line_is_still_recognized() -> None:
-    whole = COMBINED["none/kafka"]
-    assert keys([whole[0], f"[{STAMP}] ERROR Unable to load database on disk"]) == [
+    full_line = LAYOUT_COMBINATIONS["none/kafka"]
+    assert keys([full_line[0], f"[{STAMP}] ERROR Unable to load database on disk"]) == [
         "looking",
         "data.load",
     ]
@@ -140,13 +142,13 @@ def test_layout_detection_attempts_are_limited_on_noise() -> None:
     attempts = 0
     real_find = layout.find_layout
 
-    def counting(text: str) -> layout.Layout | None:
+    def counting_find(text: str) -> layout.Layout | None:
         nonlocal attempts
         attempts += 1
         return real_find(text)
 
     patch = pytest.MonkeyPatch()
-    patch.setattr(layout, "find_layout", counting)
+    patch.setattr(layout, "find_layout", counting_find)
     try:
         assert len(list(read_lines(f"noise {n}" for n in range(6000)))) == 6000
     finally:

@@ -12,14 +12,14 @@ from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
 from labctl.errors import ASKED_FALSE, INCONCLUSIVE, LabError
 from labctl.i18n.text import text
 
-RESOURCE = """\
+RESOURCE_YAML = """\
 kind: ZookeeperCluster
 spec:
   replicas: 3
   config: {initLimit: 10, tickTime: 2000, syncLimit: 5}
 """
-VALUES = "zookeeper:\n  replicaCount: 3\n  tickTime: 2000\n"
-RUN = "docker run -d \\\n  -e ZOO_MY_ID=1 \\\n  -p 2181:2181 zookeeper\n"
+HELM_VALUES = "zookeeper:\n  replicaCount: 3\n  tickTime: 2000\n"
+DOCKER_RUN = "docker run -d \\\n  -e ZOO_MY_ID=1 \\\n  -p 2181:2181 zookeeper\n"
 
 
 def write_input(path, content):
@@ -32,7 +32,7 @@ def read(tmp_path, content):
     Console("en").render(LogReport(reads, LineFilter()))
 
 
-@pytest.mark.parametrize("content", [RESOURCE, VALUES])
+@pytest.mark.parametrize("content", [RESOURCE_YAML, HELM_VALUES])
 def test_an_unread_generated_configuration_is_inconclusive(content, tmp_path, capsys):
     assert (
         Console("en").render(doctor([write_input(tmp_path / "zk.yaml", content)]))
@@ -43,7 +43,7 @@ def test_an_unread_generated_configuration_is_inconclusive(content, tmp_path, ca
     assert "none of the checks found a problem" not in output
 
 
-@pytest.mark.parametrize("content", [RUN, f"NAME=zk\n{RUN}"])
+@pytest.mark.parametrize("content", [DOCKER_RUN, f"NAME=zk\n{DOCKER_RUN}"])
 def test_docker_run_command_is_rejected_with_a_hint_to_use_compose(content, tmp_path):
     with pytest.raises(LabError) as raised:
         Console("en").render(doctor([write_input(tmp_path / "run.sh", content)]))
@@ -64,16 +64,16 @@ def test_a_purge_interval_with_a_unit_names_the_releases_that_accept_it(
 
 
 @pytest.mark.parametrize(
-    ("line", "advised"),
+    ("line", "is_advised"),
     [
         ("2024-01-02 03:04:05.678 [main] INFO org.example.Shop - opens", False),
         ("nginx: 192.0.2.7 GET /health 200", True),
     ],
 )
-def test_a_layout_is_advised_only_if_none_was_detected(line, advised, tmp_path):
+def test_a_layout_is_advised_only_if_none_was_detected(line, is_advised, tmp_path):
     with pytest.raises(LabError) as raised:
         read(tmp_path, line)
-    assert ("--layout" in text(raised.value.hint, "en")) == advised
+    assert ("--layout" in text(raised.value.hint, "en")) == is_advised
 
 
 @pytest.mark.parametrize(

@@ -41,21 +41,21 @@ def sandbox(monkeypatch):
 
 @pytest.mark.parametrize("name", EXPECTED)
 def test_sample_file_gets_the_expected_diagnosis(name, sandbox):
-    code, expected, never = EXPECTED[name]
+    code, expected, forbidden = EXPECTED[name]
     reply = sandbox.run(
         ["read" if name.endswith(".log") else "doctor", str(SAMPLES / name)]
     )
     assert reply.code == code
-    assert never not in reply.out.replace(str(SAMPLES), "")
+    assert forbidden not in reply.out.replace(str(SAMPLES), "")
     rest = reply.out
     for words in expected:
         assert words in rest
         rest = rest.partition(words)[2]
 
 
-def log_line(second, myid, cls, message, thrown=""):
+def log_line(second, myid, cls, message, exception_text=""):
     head = f"2024-06-03 12:00:{second:02},000 [myid:{myid}] - WARN  [main:{cls}@1]"
-    return f"{head} - {message}\n{thrown}\n"
+    return f"{head} - {message}\n{exception_text}\n"
 
 
 REFUSED = log_line(
@@ -71,7 +71,7 @@ PEER_REACHED = (
 
 
 @pytest.mark.parametrize(
-    ("evidence", "gone"),
+    ("evidence", "removed_cause"),
     [
         (
             log_line(5, 2, "FastLeaderElection", "Notification time out: 400"),
@@ -80,21 +80,25 @@ PEER_REACHED = (
         (log_line(5, 1, "QuorumCnxManager", PEER_REACHED), "no election connection"),
     ],
 )
-def test_contrary_evidence_removes_a_cause(evidence, gone, sandbox, tmp_path):
+def test_contrary_evidence_removes_a_cause(evidence, removed_cause, sandbox, tmp_path):
     log = tmp_path / "zk.log"
     log.write_text(REFUSED)
-    assert gone in sandbox.run(["read", str(log)]).out
+    assert removed_cause in sandbox.run(["read", str(log)]).out
     log.write_text(REFUSED + evidence)
-    assert gone not in sandbox.run(["read", str(log)]).out
+    assert removed_cause not in sandbox.run(["read", str(log)]).out
 
 
 def test_unknown_exception_below_a_known_line_is_inconclusive(sandbox, tmp_path):
     log = tmp_path / "zk.log"
-    fatal = "Unexpected exception, exiting abnormally"
-    log.write_text(log_line(1, 1, "QuorumPeerMain", fatal, "java.lang.Error: odd"))
+    fatal_message = "Unexpected exception, exiting abnormally"
+    log.write_text(
+        log_line(1, 1, "QuorumPeerMain", fatal_message, "java.lang.Error: odd")
+    )
     reply = sandbox.run(["read", str(log)])
     assert reply.code == 9
-    assert f"not understood, line 1: {fatal} | java.lang.Error: odd" in reply.out
+    assert (
+        f"not understood, line 1: {fatal_message} | java.lang.Error: odd" in reply.out
+    )
 
 
 def test_follower_timeout_is_not_classified_as_expected(sandbox, tmp_path):
@@ -118,8 +122,8 @@ def test_follower_timeout_is_not_classified_as_expected(sandbox, tmp_path):
 )
 def test_similar_exception_is_not_given_a_known_cause(exception, sandbox, tmp_path):
     log = tmp_path / "zk.log"
-    fatal = "Unexpected exception, exiting abnormally"
-    log.write_text(log_line(1, 1, "QuorumPeerMain", fatal, exception))
+    fatal_message = "Unexpected exception, exiting abnormally"
+    log.write_text(log_line(1, 1, "QuorumPeerMain", fatal_message, exception))
     assert sandbox.run(["read", str(log)]).code == 9
 
 

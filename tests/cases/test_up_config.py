@@ -40,8 +40,8 @@ def file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 def test_up_reports_config_errors_like_doctor_and_starts_nothing(
     key: str, lang: str, file: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    faulty = file.read_text().replace(*FAULTS[key])
-    file.write_text(faulty.replace("FOLDER", file.parent.as_posix()))
+    faulty_text = file.read_text().replace(*FAULTS[key])
+    file.write_text(faulty_text.replace("FOLDER", file.parent.as_posix()))
     findings = report.check_files([file], lambda _: ["192.0.2.1"])
     faults = [finding for finding in findings if finding.severity == FIX]
     assert key in {finding.key for finding in faults}

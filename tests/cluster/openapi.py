@@ -20,7 +20,7 @@ _OPERATION = re.compile(
     re.DOTALL,
 )
 _QUERY = re.compile(r"_query_params\.append\(\('(\w+)'")
-_BODIES = re.compile(r"select_header_content_type\(\s*\[(.*?)\]", re.DOTALL)
+_BODY_TYPES = re.compile(r"select_header_content_type\(\s*\[(.*?)\]", re.DOTALL)
 
 
 class Operation(NamedTuple):
@@ -45,7 +45,7 @@ def operations() -> tuple[Operation, ...]:
             operation["method"],
             re.compile(re.sub(r"\{\w+\}", "[^/]+", operation["path"])),
             frozenset(_QUERY.findall(operation[0])),
-            "".join(_BODIES.findall(operation[0])),
+            "".join(_BODY_TYPES.findall(operation[0])),
         )
         for operation in matches
     )

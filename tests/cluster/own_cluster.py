@@ -19,7 +19,7 @@ from tests.waiting import wait_for
 
 PROGRAMS = ROOT / ".venv" / "kubernetes"
 _NAME, _NETWORK = "quorumlab-kube", "10.203.18"
-_PAUSE = "quorumlab-pause:local"  # holds a pod's namespaces, and only sleeps
+_PAUSE_IMAGE = "quorumlab-pause:local"  # holds a pod's namespaces, and only sleeps
 _NSENTER = f"nsenter --net=/run/netns/{_NAME}".split()
 _UNSHARE = "unshare --mount --pid --mount-proc --fork --kill-child bash".split()
 
@@ -42,11 +42,15 @@ def own_cluster(folder: Path, role: dict[str, Any]) -> Iterator[None]:
     is the administrator's.
     """
     image = engine.build()
-    asleep = f'FROM {engine.base_image()}\nCMD ["sleep", "infinity"]\n'
-    build = ["docker", "build", "-t", _PAUSE, "-"]
-    subprocess.run(build, input=asleep.encode(), check=True, capture_output=True)
+    sleep_dockerfile = f'FROM {engine.base_image()}\nCMD ["sleep", "infinity"]\n'
+    build = ["docker", "build", "-t", _PAUSE_IMAGE, "-"]
+    subprocess.run(
+        build, input=sleep_dockerfile.encode(), check=True, capture_output=True
+    )
     images = folder / "images.tar"
-    subprocess.run(["docker", "save", "-o", str(images), image, _PAUSE], check=True)
+    subprocess.run(
+        ["docker", "save", "-o", str(images), image, _PAUSE_IMAGE], check=True
+    )
     (folder / "role.json").write_text(json.dumps(role))
     _delete_namespace()  # leftovers of a killed run
     _create_namespace()

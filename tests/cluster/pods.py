@@ -17,14 +17,14 @@ from typing import Any
 from tests.e2e.labs import ROOT
 
 Object = dict[str, Any]
-Find = Callable[[str, str], Object | None]  # kind, name -> what the cluster has
+FindObject = Callable[[str, str], Object | None]  # kind, name -> what the cluster has
 
 
 class Pod:
     """A pod, run as a local process."""
 
     def __init__(
-        self, manifest: Object, find: Find, folder: Path, network: str
+        self, manifest: Object, find: FindObject, folder: Path, network: str
     ) -> None:
         """Mark the pod as pending; nothing runs yet."""
         self.object = manifest
@@ -37,11 +37,11 @@ class Pod:
         self.process: asyncio.subprocess.Process | None = None
         self.environment: dict[str, str] = {}
         self.mounts: dict[str, Path] = {}
-        self.announced(
+        self.announce_status(
             {"phase": "Pending"}, {"waiting": {"reason": "ContainerCreating"}}
         )
 
-    def announced(self, status: Object, state: Object) -> None:
+    def announce_status(self, status: Object, state: Object) -> None:
         """Update the pod's status in the API server."""
         container = {"name": self.container["name"], "state": state}
         self.object["status"] = {**status, "containerStatuses": [container]}
@@ -56,7 +56,7 @@ class Pod:
         assert self.spec["restartPolicy"] == "Never"
         if self.container["image"].startswith("nowhere/"):
             reason = {"reason": "ErrImagePull", "message": "pull access denied"}
-            self.announced({"phase": "Pending"}, {"waiting": reason})
+            self.announce_status({"phase": "Pending"}, {"waiting": reason})
             return
         self.environment = self._environment()
         self._mount()
@@ -70,13 +70,13 @@ class Pod:
             limit=1 << 24,
             start_new_session=True,
         )
-        self.announced({"phase": "Running"}, {"running": {"startedAt": _now()}})
+        self.announce_status({"phase": "Running"}, {"running": {"startedAt": _now()}})
         assert self.process.stdout is not None
         async for line in self.process.stdout:
             self.lines.append((time.time(), line))
         code = await self.process.wait()
         finished = {"exitCode": code if code >= 0 else 128 - code, "finishedAt": _now()}
-        self.announced(
+        self.announce_status(
             {"phase": "Failed" if code else "Succeeded"}, {"terminated": finished}
         )
 
@@ -130,24 +130,24 @@ class Pod:
         key = config["subPathExpr"].replace("$(ZOO_MY_ID)", sid)
         path = self.folder / f"{self.object['metadata']['uid']}.cfg"
         text = config_map["data"][key]
-        path.write_text(self._configured(text) if "hostname" in self.spec else text)
+        path.write_text(self._local_config(text) if "hostname" in self.spec else text)
         self.mounts[config["mountPath"]] = path
 
-    def _configured(self, text: str) -> str:
+    def _local_config(self, text: str) -> str:
         """Return the zoo.cfg with local paths and addresses."""
         lines = []
         for line in text.splitlines():
             key, _, value = line.partition("=")
             if key.startswith("server."):
                 host, _, ports = value.partition(":")
-                lines.append(f"{key}={self._resolved(host)}:{ports}")
+                lines.append(f"{key}={self._resolve_host(host)}:{ports}")
             else:
                 lines.append(self._container_path(line))
         lines += [f"clientPortAddress={self.address}"]
         lines += [f"admin.serverAddress={self.address}"]
         return "\n".join(lines) + "\n"
 
-    def _resolved(self, host: str) -> str:
+    def _resolve_host(self, host: str) -> str:
         """Resolve a pod's host name to its loopback address."""
         name, _, domain = host.partition(".")
         if domain:

@@ -63,11 +63,11 @@ class ApiServer:
             return _status(HTTPStatus.BAD_REQUEST, self.violations[-1])
         if request.headers.get("authorization") != f"Bearer {_TOKEN}":
             return _status(HTTPStatus.UNAUTHORIZED, "Unauthorized")
-        if lacking := self._missing_permission(request.method, match):
-            return _status(HTTPStatus.FORBIDDEN, lacking)
+        if permission := self._missing_permission(request.method, match):
+            return _status(HTTPStatus.FORBIDDEN, permission)
         kind, name = match["kind"], match["name"] or ""
         if request.method == "POST":
-            return self._created(kind, await request.json())
+            return self._create(kind, await request.json())
         if not name:
             return self._listed(kind, request.query["labelSelector"])
         if (kind, name) not in self.objects:
@@ -100,21 +100,21 @@ class ApiServer:
         missing = set(verbs) - allowed
         return f"cannot {' or '.join(missing)} {resource}" if missing else ""
 
-    def _created(self, kind: str, wanted: Object) -> web.Response:
-        name = wanted["metadata"]["name"]
-        if error := openapi.check(wanted):
+    def _create(self, kind: str, manifest: Object) -> web.Response:
+        name = manifest["metadata"]["name"]
+        if error := openapi.check(manifest):
             self.violations.append(error)
             return _status(HTTPStatus.UNPROCESSABLE_ENTITY, error)
         if (kind, name) in self.objects:
             return _status(HTTPStatus.CONFLICT, f'{kind} "{name}" already exists')
-        wanted["metadata"]["uid"] = secrets.token_hex(8)
-        self.objects[kind, name] = wanted
+        manifest["metadata"]["uid"] = secrets.token_hex(8)
+        self.objects[kind, name] = manifest
         if kind == "pods":
             find = lambda kind, name: self.objects.get((kind, name))  # noqa: E731
-            pod = self.pods[name] = Pod(wanted, find, self.folder, self.network)
+            pod = self.pods[name] = Pod(manifest, find, self.folder, self.network)
             task = asyncio.create_task(pod.run())
             self.tasks.add(task)
-        return web.json_response(wanted, status=HTTPStatus.CREATED)
+        return web.json_response(manifest, status=HTTPStatus.CREATED)
 
     def _listed(self, kind: str, selector: str) -> web.Response:
         labels = dict(item.split("=") for item in selector.split(","))
@@ -174,7 +174,7 @@ async def _log(request: web.Request, pod: Pod) -> web.StreamResponse:
     sent = 0
     with suppress(ConnectionError):  # the client disconnected
         while True:
-            is_over = pod.object["status"]["phase"] in ("Succeeded", "Failed")
+            has_finished = pod.object["status"]["phase"] in ("Succeeded", "Failed")
             new_lines = pod.lines[sent:]
             sent += len(new_lines)
             if text := b"".join(
@@ -183,7 +183,7 @@ async def _log(request: web.Request, pod: Pod) -> web.StreamResponse:
                 if offset >= since_s
             ):
                 await answer.write(text)
-            if is_over or "follow" not in request.query:
+            if has_finished or "follow" not in request.query:
                 break
             await asyncio.sleep(_POLL_S)
     return answer
@@ -222,12 +222,12 @@ async def _portforward(request: web.Request, pod: Pod) -> web.StreamResponse:
         await link.close()
         return link
 
-    async def back() -> None:
+    async def copy_replies() -> None:
         while data := await reader.read(1 << 16):
             await link.send_bytes(b"\0" + data)
         await link.close()
 
-    task = asyncio.create_task(back())
+    task = asyncio.create_task(copy_replies())
     async for message in link:
         if message.type is WSMsgType.BINARY:
             writer.write(message.data[1:])

@@ -10,11 +10,11 @@ from typing import NamedTuple
 from labctl.events.lab_events import LAB_EVENTS
 
 TABLE = Path(__file__).with_name("table.txt")
-MORE = "…"
+ELLIPSIS = "…"
 Labctl = Callable[[list[str], str], tuple[int, str]]  # words, stdin -> code, output
 
 # The servers' events that no race decides, and which of their fields count.
-_DECIDED = {
+_COMPARED_FIELDS = {
     "NodeStarted": ("role",),
     "NodeStopped": ("exit_code",),
     "PowerLost": (),
@@ -27,7 +27,7 @@ _DECIDED = {
     "SteppingChanged": ("on",),
 }
 _LAB_FIELDS = ("verb", "fault", "sid", "how", "why", "op", "path", "value")
-_VARIES = {
+_VARYING_TEXT = {
     r"^t\+\S+": "t+",
     r"\b\d+(\.\d+)? (m?s)\b": r"# \2",
     r"0x[0-9a-f]{12,}": "SESSION",
@@ -77,34 +77,34 @@ def perform(rows: list[Row], labctl: Labctl, scratch: Path) -> Iterator[Row]:
         records = [json.loads(line) for line in recording.read_text().splitlines()]
         events = sorted(_event(r) for r in records if r["id"] not in known_names)
         known_names |= {record["id"] for record in records}
-        lines = [_bare(line) for line in output.splitlines() if line.strip()]
+        lines = [_normalize(line) for line in output.splitlines() if line.strip()]
         yield Row(row.command, code, states, " · ".join(filter(None, events)), lines)
 
 
-def differences(due: Row, real: Row) -> Iterator[str]:
+def differences(expected: Row, actual: Row) -> Iterator[str]:
     """Yield each difference between a command's expected and actual outcome."""
     for name in ("code", "states", "events"):
-        if getattr(due, name) not in (MORE, getattr(real, name)):
-            yield f"{name}: {getattr(real, name)!r}, not {getattr(due, name)!r}"
-    for pattern in due.lines:
-        if pattern != MORE and not any(
-            _matches_pattern(pattern, line) for line in real.lines
+        if getattr(expected, name) not in (ELLIPSIS, getattr(actual, name)):
+            yield f"{name}: {getattr(actual, name)!r}, not {getattr(expected, name)!r}"
+    for pattern in expected.lines:
+        if pattern != ELLIPSIS and not any(
+            _matches_pattern(pattern, line) for line in actual.lines
         ):
             yield f"does not say: {pattern}"
-    for line in real.lines:
+    for line in actual.lines:
         if not line.startswith("t+") and not any(
-            _matches_pattern(p, line) for p in due.lines
+            _matches_pattern(p, line) for p in expected.lines
         ):
             yield f"also says: {line}"
 
 
 def _matches_pattern(pattern: str, line: str) -> bool:
-    return bool(re.fullmatch(".*".join(map(re.escape, pattern.split(MORE))), line))
+    return bool(re.fullmatch(".*".join(map(re.escape, pattern.split(ELLIPSIS))), line))
 
 
-def _bare(line: str) -> str:
+def _normalize(line: str) -> str:
     line = " ".join(line.split())
-    for pattern, name in _VARIES.items():
+    for pattern, name in _VARYING_TEXT.items():
         line = re.sub(pattern, name, line)
     return line
 
@@ -119,8 +119,12 @@ def _event(record: dict[str, object]) -> str:
     name = str(record["event"])
     if name in LAB_EVENTS:
         fields = [name, *filter(None, map(record.get, _LAB_FIELDS))]
-    elif name in _DECIDED:
-        fields = [f"n{record['node']}", name, *(record[key] for key in _DECIDED[name])]
+    elif name in _COMPARED_FIELDS:
+        fields = [
+            f"n{record['node']}",
+            name,
+            *(record[key] for key in _COMPARED_FIELDS[name]),
+        ]
     else:
         fields = []
     return " ".join(map(str, fields))

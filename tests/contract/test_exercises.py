@@ -17,7 +17,7 @@ from labctl.classroom.scoring import answers
 from labctl.errors import CONFLICT
 from labctl.execution.sandbox import Sandbox
 from tests.e2e.labs import Cli
-from tests.e2e.solving import EXPECTED, simulated, solve
+from tests.e2e.solving import EXPECTED_EXIT_CODES, simulated, solve
 from tests.e2e.test_classroom import solutions
 
 
@@ -34,18 +34,23 @@ def ok(sandbox: Sandbox, line: str | list[str]) -> str:
 
 def hand_in(sandbox: Sandbox, name: str, variant: str = "") -> Path:
     """Predict correctly, run the commands that `ex solve` prints, and submit."""
-    truth = simulated(name, variant)
+    correct_answers = simulated(name, variant)
     ok(sandbox, f"ex start {name} --variant '{variant}'")
     for step in library.find(name, variant).steps:
         for question in step.questions:
-            ok(sandbox, ["ex", "predict", answers.truth(question, truth)])
+            ok(
+                sandbox,
+                ["ex", "predict", answers.correct_answer(question, correct_answers)],
+            )
         printed = ok(sandbox, "ex solve").splitlines()[: len(step.solution)]
         for line in printed:
             words = shlex.split(re.findall(r"(?:labctl|sed) .*", line)[0])
             if words[0] == "sed":
                 subprocess.run(words, check=True)
             else:
-                assert (result := sandbox.run(words)).code in EXPECTED, result
+                assert (result := sandbox.run(words)).code in EXPECTED_EXIT_CODES, (
+                    result
+                )
         ok(sandbox, "ex next")
     ok(sandbox, ["ex", "submit", "-o", str(sandbox.home / "mine.sub.gz")])
     return sandbox.home / "mine.sub.gz"
@@ -91,10 +96,10 @@ def test_lint_runs_the_exercise_solution_on_the_process_runtime(
     cli: Cli, tmp_path: Path
 ) -> None:
     path = tmp_path / "kill-leader.yaml"
-    right = library.path_of("kill-leader").read_text(encoding="utf-8")
-    path.write_text(right, encoding="utf-8")
+    original_text = library.path_of("kill-leader").read_text(encoding="utf-8")
+    path.write_text(original_text, encoding="utf-8")
     assert "no problems" in cli.ok("ex", "lint", str(path), "--real")
-    path.write_text(right.replace("kill leader", "kill 9"), encoding="utf-8")
+    path.write_text(original_text.replace("kill leader", "kill 9"), encoding="utf-8")
     result = cli.run("ex", "lint", str(path), "--real")
     assert result.returncode == 1
     assert "on processes: kill 9" in result.stdout

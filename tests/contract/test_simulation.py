@@ -16,13 +16,13 @@ from labctl.errors import CONFLICT, ENVIRONMENT, INTERRUPTED, NO_MATCH, USAGE
 from labctl.execution.context import Caller
 from labctl.execution.execute import run_command_line
 from labctl.execution.sandbox import Sandbox
-from labctl.runtimes.sim_script import SCRIPT, read_script
+from labctl.runtimes.sim_script import SCRIPT_FILE, read_script
 from labctl.simulation.simulation import Simulation
 from tests.forked import ROOT
 
-UP = "up --runtime sim --seed 7 --dynamic"
-STORY = (
-    UP,
+UP_COMMAND = "up --runtime sim --seed 7 --dynamic"
+COMMANDS = (
+    UP_COMMAND,
     "do 'create /a 1' 'create -e /b 2' 'create -e /c 3'",
     "delay 2-1 30ms±20ms --for 9s",
     "pause leader --for 14s",
@@ -51,11 +51,11 @@ def replayed(monkeypatch: pytest.MonkeyPatch) -> list[str]:
     verbs = []
     replay = Simulation._replay
 
-    def counted(simulation, command_name):
+    def counting_replay(simulation, command_name):
         verbs.append(command_name.args[0])
         return replay(simulation, command_name)
 
-    monkeypatch.setattr(Simulation, "_replay", counted)
+    monkeypatch.setattr(Simulation, "_replay", counting_replay)
     return verbs
 
 
@@ -70,10 +70,10 @@ def recording(folder: Path) -> list[bytes]:
 
 
 def test_sandbox_checkpoints_and_replay_give_identical_recordings(folder: Path) -> None:
-    run_commands(*STORY)
+    run_commands(*COMMANDS)
     story = recording(folder)
     with Sandbox() as sandbox:
-        for line in STORY:
+        for line in COMMANDS:
             sandbox.run(line)
             sandbox.run("tree")  # looking changes nothing
         assert recording(sandbox.folder) == story
@@ -93,13 +93,15 @@ def test_simulated_lab_opens_no_socket_and_starts_no_process(
 ) -> None:
     monkeypatch.setattr(socket, "socket", None)
     monkeypatch.setattr(subprocess.Popen, "__init__", None)
-    run_commands(UP, "do --async 'create /a 1'", "pause 1 --for 1s", "kill 2", "status")
+    run_commands(
+        UP_COMMAND, "do --async 'create /a 1'", "pause 1 --for 1s", "kill 2", "status"
+    )
     run_commands("down --yes")
     assert [path.name for path in folder.parents[1].iterdir()] == ["runs"]
 
 
 def test_undo_restores_the_exact_previous_state(folder: Path) -> None:
-    run_commands(UP, "do 'create /a 1'")
+    run_commands(UP_COMMAND, "do 'create /a 1'")
     before = recording(folder)
     run_commands("kill leader")
     after = recording(folder)
@@ -111,7 +113,7 @@ def test_undo_restores_the_exact_previous_state(folder: Path) -> None:
 
 
 def test_checkpoint_avoids_a_replay_unless_the_lab_was_copied(folder, replayed) -> None:
-    run_commands(UP, "kill 1", "start 1", "kill 2", "undo")
+    run_commands(UP_COMMAND, "kill 1", "start 1", "kill 2", "undo")
     assert replayed == []
     shutil.copytree(folder.rename(folder.with_name("original")), folder)
     run_commands("tree", "tree")
@@ -120,7 +122,7 @@ def test_checkpoint_avoids_a_replay_unless_the_lab_was_copied(folder, replayed) 
 
 @pytest.mark.usefixtures("folder")
 def test_version_change_triggers_a_replay_and_reports_differences(monkeypatch, capsys):
-    run_commands(UP, "do 'create /a 1'", "start 1")
+    run_commands(UP_COMMAND, "do 'create /a 1'", "start 1")
     monkeypatch.setattr("labctl.simulation.checkpoint.VERSION", "99")
     monkeypatch.setattr("labctl.clients.do.record_result", lambda *_: None)
     run_commands("tree")
@@ -136,7 +138,7 @@ def test_interrupted_command_is_not_recorded(folder: Path, monkeypatch) -> None:
     def interrupt(_lab: OpenLab) -> None:
         raise KeyboardInterrupt
 
-    run_commands(UP)
+    run_commands(UP_COMMAND)
     before = recording(folder)
     monkeypatch.setattr(OpenLab, "conclude", interrupt)
     run_commands("kill leader", code=INTERRUPTED)
@@ -175,10 +177,12 @@ def test_rejected_commands_are_not_added_to_the_script(
     settings = {"jute.maxbuffer": 4096}
     lab = {"apiVersion": "labctl/v1", "kind": "Lab", "settings": settings}
     file.write_text(json.dumps(lab))
-    run_commands("up --runtime process --seed 1", f"{UP} --bug none", code=USAGE)
-    run_commands(f"{UP} -f {file}", code=USAGE)
+    run_commands(
+        "up --runtime process --seed 1", f"{UP_COMMAND} --bug none", code=USAGE
+    )
+    run_commands(f"{UP_COMMAND} -f {file}", code=USAGE)
     assert not folder.exists()
-    run_commands(UP, UP)
+    run_commands(UP_COMMAND, UP_COMMAND)
     run_commands("up --seed 8", code=CONFLICT)
     run_commands("kill 9", code=NO_MATCH)
     assert len(read_script(folder).commands) == 1
@@ -186,8 +190,8 @@ def test_rejected_commands_are_not_added_to_the_script(
 
 
 def test_a_lab_whose_script_is_damaged_can_be_taken_down(folder: Path) -> None:
-    run_commands(UP)
-    (folder / SCRIPT).write_text("{")
+    run_commands(UP_COMMAND)
+    (folder / SCRIPT_FILE).write_text("{")
     run_commands("kill 1", code=ENVIRONMENT)
     run_commands("down --yes", "why leader --run latest")
 

@@ -19,9 +19,9 @@ RUNTIMES = ["sim", "process", pytest.param("docker", marks=pytest.mark.docker)]
 def assert_contract(scene: str, labctl: Labctl, scratch: Path) -> None:
     rows = SCENES[scene]
     broken = [
-        f"{due.command}: {difference}"
-        for due, real in zip(rows, perform(rows, labctl, scratch), strict=True)
-        for difference in differences(due, real)
+        f"{expected.command}: {difference}"
+        for expected, actual in zip(rows, perform(rows, labctl, scratch), strict=True)
+        for difference in differences(expected, actual)
     ]
     assert not broken, "\n".join(broken)
 
@@ -94,6 +94,6 @@ def test_contract_table_covers_every_scriptable_command() -> None:
 def test_contract_comparison_detects_every_differing_field(
     change: dict[str, object],
 ) -> None:
-    due = Row("kill 1", 0, "LEADING", "NodeEnded", ["a"])
-    assert not list(differences(due, due))
-    assert list(differences(due, due._replace(**change)))
+    expected = Row("kill 1", 0, "LEADING", "NodeEnded", ["a"])
+    assert not list(differences(expected, expected))
+    assert list(differences(expected, expected._replace(**change)))

@@ -71,9 +71,7 @@ def _replace_long(
     data[offset : offset + 8] = struct.pack(">q", number)
 
 
-def _truncate(
-    data: bytearray, offset: int, _chance: Random, _: Sequence[bytes]
-) -> None:
+def _truncate(data: bytearray, offset: int, _rng: Random, _: Sequence[bytes]) -> None:
     del data[offset:]
 
 

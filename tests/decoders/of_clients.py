@@ -13,13 +13,13 @@ class _Clients:
     """An in-memory server shared by the fuzz checks, and rebuilt periodically."""
 
     def __init__(self) -> None:
-        self.left = 0
+        self.uses_left = 0
         self.world: Standalone
 
-    def fresh(self) -> Standalone:
-        if not self.left:
-            self.world, self.left = Standalone(), 400
-        self.left -= 1
+    def current_server(self) -> Standalone:
+        if not self.uses_left:
+            self.world, self.uses_left = Standalone(), 400
+        self.uses_left -= 1
         return self.world
 
 
@@ -28,7 +28,7 @@ _clients = _Clients()
 
 def check_client(data: bytes) -> None:
     """Any client input leads to complete reply frames or a disconnect."""
-    harness = _clients.fresh()
+    harness = _clients.current_server()
     conn, received = _send_in_turns(harness, [data])
     if conn.command:
         assert conn.command.encode() in FOUR_LETTER_WORDS
@@ -44,10 +44,10 @@ def check_client(data: bytes) -> None:
 def check_client_bytewise(data: bytes) -> None:
     """A client that sends one byte at a time gets the same answers."""
     hello, rest = data[:49], data[49:400]  # the prefix of most seeds
-    at_once, received = _send_in_turns(Standalone(), [hello, rest])
+    output_whole, received = _send_in_turns(Standalone(), [hello, rest])
     drop, output_bytewise = _send_in_turns(Standalone(), [_bytes(hello), _bytes(rest)])
     assert received == output_bytewise
-    assert (at_once.closing, at_once.command) == (drop.closing, drop.command)
+    assert (output_whole.closing, output_whole.command) == (drop.closing, drop.command)
 
 
 def _bytes(data: bytes) -> list[bytes]:
@@ -110,7 +110,7 @@ def check_four_letters(data: bytes) -> None:
     """A four-letter word is recognized however the input is split."""
     records = []
     for turn in (data, _bytes(data)):
-        conn, _ = _send_in_turns(_clients.fresh(), [turn])
+        conn, _ = _send_in_turns(_clients.current_server(), [turn])
         records.append(conn.command)
     word = data[:4].decode("latin-1") if data[:4] in FOUR_LETTER_WORDS else ""
     assert records == [word, word]

@@ -6,7 +6,7 @@ from zlib import adler32
 from node.storage.disk import StorageError
 from node.storage.epochfiles import read_epoch, save_epoch
 from node.storage.recovery import recover
-from node.storage.seals import END
+from node.storage.seals import END_OF_NODES
 from node.storage.snapshot import (
     StreamReader,
     file_chunks,
@@ -19,14 +19,14 @@ from node.wire import jute
 from node.wire.jute import LONG, MalformedRecord
 from tests.unit.memory_disk import MemoryDisk
 
-_BASE = b"".join(file_chunks(Tree(), 0))
+_EMPTY_SNAPSHOT = b"".join(file_chunks(Tree(), 0))
 _LOG_RECORD = struct.Struct(">qi")
 
 
 def check_log(data: bytes) -> None:
     """A log is rejected, or its transactions survive writing and reading."""
     disk = MemoryDisk()
-    disk.replace("snapshot.0", _BASE)
+    disk.replace("snapshot.0", _EMPTY_SNAPSHOT)
     disk.replace("log.1", _fix_checksums(data) if len(data) % 2 else data)
     try:
         recovery = recover(disk, disk)
@@ -78,7 +78,7 @@ def _entries(log: bytes) -> list[bytes]:
 def check_snapshot(data: bytes) -> None:
     """A snapshot is rejected, or its tree survives writing and reading."""
     if len(data) % 2 and len(data) > 13:  # a right seal, so that damage comes past it
-        data = data[:-13] + LONG.pack(adler32(data[:-13])) + END
+        data = data[:-13] + LONG.pack(adler32(data[:-13])) + END_OF_NODES
     try:
         tree = load_file(data, "snapshot.7")
     except StorageError as error:

@@ -39,8 +39,8 @@ def check_quorum_bytewise(data: bytes) -> None:
             batches.append(quorum.Batch.of(-1, -1))
         results.append(batches)
     # A violation in the same chunk hides the packets before it; their link ends.
-    at_once, bytewise = results
-    assert at_once == bytewise or at_once[-1:] == bytewise[-1:]
+    whole_result, bytewise = results
+    assert whole_result == bytewise or whole_result[-1:] == bytewise[-1:]
 
 
 def check_payloads(data: bytes) -> None:

@@ -11,14 +11,14 @@ from node.shell.admin_port import AdminPort
 from node.shell.http import HttpConnection
 from tests.decoders import seeds
 
-_PLACE = Path(gettempdir(), "quorumlab-decoders")
+_SCRATCH_DIR = Path(gettempdir(), "quorumlab-decoders")
 
 
 def config_seeds() -> tuple[bytes, ...]:
     """Return valid configurations whose data directory has a `myid`."""
-    _PLACE.mkdir(exist_ok=True)
-    (_PLACE / "myid").write_text("1\n")
-    text = seeds.CONFIG.replace("DATA", str(_PLACE))
+    _SCRATCH_DIR.mkdir(exist_ok=True)
+    (_SCRATCH_DIR / "myid").write_text("1\n")
+    text = seeds.CONFIG.replace("DATA", str(_SCRATCH_DIR))
     return (text.encode(), text.partition("server.")[0].encode())
 
 

@@ -17,14 +17,14 @@ from tests.decoders.mutate import mutate
 
 # Time only raises a suspicion, at what a fast machine needs for the steps allowed; the
 # steps are lines of Python.  What a loop in C does is bounded by the far limit.
-SUSPECT_S = 0.005
+SLOW_INPUT_S = 0.005
 STEPS_MAX = 50_000
-FAR_S = 2.0
+TIME_LIMIT_S = 2.0
 MEMORY_EVERY = 250  # tracemalloc costs a hundredfold
 # Python objects are larger than the bytes they stand for; what matters is that
 # no length in the input is believed before it is checked.
 MEMORY_PER_BYTE = 100
-MEMORY_MORE = 1 << 20
+MEMORY_SLACK_BYTES = 1 << 20
 
 
 TraceFunction = Callable[[FrameType, str, Any], Any]
@@ -61,9 +61,9 @@ def run(decoder: Decoder, inputs: int, seed: int, first: int = 0) -> Result:
         except Exception as error:
             raise PropertyViolation(_replay(decoder, seed, index, data)) from error
         elapsed_s = clock() - before
-        if elapsed_s > SUSPECT_S:
+        if elapsed_s > SLOW_INPUT_S:
             step_count = steps(decoder.check, data)
-            if step_count > STEPS_MAX or elapsed_s > FAR_S:
+            if step_count > STEPS_MAX or elapsed_s > TIME_LIMIT_S:
                 reason = f"takes {step_count} steps and {1000 * elapsed_s:.1f} ms"
                 raise PropertyViolation(
                     _replay(decoder, seed, index, data) + f"\n{reason}"
@@ -71,7 +71,7 @@ def run(decoder: Decoder, inputs: int, seed: int, first: int = 0) -> Result:
         slowest = max(slowest, elapsed_s)
         if index % MEMORY_EVERY == 0:
             used_bytes = _memory(decoder, data)
-            if used_bytes > MEMORY_PER_BYTE * len(data) + MEMORY_MORE:
+            if used_bytes > MEMORY_PER_BYTE * len(data) + MEMORY_SLACK_BYTES:
                 reason = f"takes {used_bytes} bytes for {len(data)}"
                 raise PropertyViolation(
                     _replay(decoder, seed, index, data) + f"\n{reason}"
@@ -85,7 +85,7 @@ def steps(check: Callable[[bytes], None], data: bytes) -> int:
     """Count the executed lines, a machine-independent measure of work."""
     lines = 0
 
-    def count(_frame: FrameType, event: str, _what: object) -> TraceFunction:
+    def count(_frame: FrameType, event: str, _arg: object) -> TraceFunction:
         nonlocal lines
         lines += event == "line"
         return count

@@ -160,9 +160,9 @@ def logs() -> tuple[bytes, ...]:
     if batch is None:
         raise AssertionError("nothing to write")
     log.write(batch)
-    ours = disk.read("log.1")
+    our_log = disk.read("log.1")
     samples = [path.read_bytes().rstrip(b"\0") for path in DISK.glob("log.*")]
-    return (ours, ours + bytes(64), java.LOG[:2000], *(r[:1500] for r in samples))
+    return (our_log, our_log + bytes(64), java.LOG[:2000], *(r[:1500] for r in samples))
 
 
 @cache

@@ -15,11 +15,11 @@ from tests.decoders.decoders import DECODERS, Decoder
 from tests.decoders.mutate import mutate
 from tests.decoders.run import PropertyViolation, Result, run
 from tests.sample import times
-from tests.simulator.lanes import side_by_side
+from tests.simulator.lanes import parallel_map
 from tests.torture import figures
 
-FEW = 2_000
-MANY = int(os.environ.get("QUORUMLAB_MUTANTS", times(80_000)))
+QUICK_MUTATIONS = 2_000
+FULL_MUTATIONS = int(os.environ.get("QUORUMLAB_MUTANTS", times(80_000)))
 RANDOM_SEED = int(  # set for all lanes
     os.environ.setdefault("QUORUMLAB_SEED", str(SystemRandom().randrange(1 << 31)))
 )
@@ -32,14 +32,14 @@ EACH_DECODER = pytest.mark.parametrize(
 def test_decoder_accepts_or_cleanly_rejects_a_few_mutated_inputs(
     decoder: Decoder,
 ) -> None:
-    assert run(decoder, FEW, seed=1).inputs == FEW
+    assert run(decoder, QUICK_MUTATIONS, seed=1).inputs == QUICK_MUTATIONS
 
 
 def fuzz_decoder(name: str) -> Result | str:
     """Fuzz one decoder; return its statistics or its failure."""
     decoder = next(decoder for decoder in DECODERS if decoder.name == name)
     try:
-        return run(decoder, int(MANY * decoder.share), RANDOM_SEED)
+        return run(decoder, int(FULL_MUTATIONS * decoder.share), RANDOM_SEED)
     except PropertyViolation as broken:
         return str(broken)
 
@@ -48,7 +48,7 @@ def fuzz_decoder(name: str) -> Result | str:
 def outcomes() -> Mapping[str, Result | str]:
     """Fuzz all decoders in parallel."""
     names = [decoder.name for decoder in DECODERS]
-    return dict(zip(names, side_by_side(fuzz_decoder, names), strict=True))
+    return dict(zip(names, parallel_map(fuzz_decoder, names), strict=True))
 
 
 @pytest.mark.torture

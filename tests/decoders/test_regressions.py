@@ -43,7 +43,7 @@ def create_txn(path: str) -> bytes:
     return pack_entry(TxnHeader(5, 1, 1, 10, Op.CREATE), record)
 
 
-def root_twice() -> bytes:
+def snapshot_with_two_roots() -> bytes:
     data = b"".join(file_chunks(seeds.tree(), 1))
     root = data.index(b"\0\0\0\0\0\0\0\0\xff\xff\xff\xff\xff\xff\xff\xff", len(HEADER))
     return data[: root + 80] + data[root:]
@@ -62,7 +62,7 @@ LINE = seeds.lines()[0]
         ("transaction log", log_of(close_session_txn("/"))),
         ("transaction log", log_of(create_txn("/a/"))),
         ("transaction log", log_of(create_txn("//"))),
-        ("snapshot file", root_twice()),
+        ("snapshot file", snapshot_with_two_roots()),
         ("epoch files", b"-5"),
         ("epoch files", b"1_0"),
         ("epoch files", b"4294967296"),

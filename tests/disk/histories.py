@@ -20,7 +20,7 @@ from node.zxid import counter_of, epoch_of
 from tests.disk.power import Image, PowerDisk
 
 OPEN = (ACL(31, Id("world", "anyone")),)
-BASE = b"".join(file_chunks(Tree(), 0))
+EMPTY_SNAPSHOT = b"".join(file_chunks(Tree(), 0))
 
 
 @cache

@@ -23,7 +23,7 @@ class PowerDisk:
         self.files: Image = dict(image or {})
         self.durable: Image = dict(image or {})
         self.images: list[tuple[str, Image]] = []
-        self._chance = Random(1)
+        self._rng = Random(1)
 
     # --- reading --------------------------------------------------------------
 
@@ -44,12 +44,12 @@ class PowerDisk:
     def write(self, name: str, offset: int, data: bytes) -> None:
         before = self.files.get(name, b"").ljust(offset, b"\0")
         self.files[name] = before[:offset] + data + before[offset + len(data) :]
-        self._torn(f"write {name}", name)
+        self._record_torn_images(f"write {name}", name)
 
     def sync(self, name: str) -> None:
-        self._torn(f"sync {name}", name)
+        self._record_torn_images(f"sync {name}", name)
         self.durable[name] = self.files[name]
-        self._whole(f"synced {name}")
+        self._record_intact_images(f"synced {name}")
 
     def replace(self, name: str, data: bytes) -> None:
         temporary = name + ".tmp"
@@ -60,41 +60,41 @@ class PowerDisk:
 
     def rename(self, old: str, new: str) -> None:
         self.files[new] = self.files.pop(old)
-        self._whole(f"rename {old} {new}")
+        self._record_intact_images(f"rename {old} {new}")
         self.durable[new] = self.durable.pop(old)
-        self._whole(f"renamed {old} {new}")
+        self._record_intact_images(f"renamed {old} {new}")
 
     def truncate(self, name: str, size: int) -> None:
         self.files[name] = self.files[name][:size].ljust(size, b"\0")
-        self._whole(f"truncate {name} {size}")
+        self._record_intact_images(f"truncate {name} {size}")
         self.durable[name] = self.files[name]
-        self._whole(f"truncated {name} {size}")
+        self._record_intact_images(f"truncated {name} {size}")
 
     def remove(self, name: str) -> None:
         self.files.pop(name, None)
-        self._whole(f"remove {name}")
+        self._record_intact_images(f"remove {name}")
         self.durable.pop(name, None)
-        self._whole(f"removed {name}")
+        self._record_intact_images(f"removed {name}")
 
     def close(self) -> None:
         """Do nothing: this disk has no open files."""
 
     # --- where the power may go -------------------------------------------------
 
-    def _whole(self, when: str) -> None:
+    def _record_intact_images(self, cut_point: str) -> None:
         """Record the images in which none or all of the unsynced data survives."""
-        self.images.append((when, dict(self.durable)))
-        self.images.append((when, dict(self.files)))
+        self.images.append((cut_point, dict(self.durable)))
+        self.images.append((cut_point, dict(self.files)))
 
-    def _torn(self, when: str, name: str) -> None:
+    def _record_torn_images(self, cut_point: str, name: str) -> None:
         """Record images in which only some sectors of one file survive."""
-        self._whole(when)
+        self._record_intact_images(cut_point)
         old, new = self.durable.get(name, b""), self.files[name]
         for _ in range(8):
-            kept_sectors = [self._chance.random() < 0.5 for _ in sectors(new)]
+            kept_sectors = [self._rng.random() < 0.5 for _ in sectors(new)]
             torn = dict(self.durable)
             torn[name] = with_sectors_kept(old, new, kept_sectors)
-            self.images.append((f"{when}, torn", torn))
+            self.images.append((f"{cut_point}, torn", torn))
 
 
 def sectors(data: bytes) -> range:

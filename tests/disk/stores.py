@@ -7,7 +7,7 @@ from node.storage.disk import Disk
 from node.storage.store import DoneCallback, Job, Store, StoreEnvironment
 from node.storage.txnlog import TxnLog
 
-DAILY = "autopurge.purgeInterval=24"
+DAILY_PURGE = "autopurge.purgeInterval=24"
 
 
 class SynchronousWorker:
@@ -26,7 +26,9 @@ class SynchronousWorker:
 
 def storage_on(disk: Disk, folder: Path, preallocate_bytes: int = 1024) -> Store:
     """Return a real `Store` on this disk."""
-    config = read_config("zoo.cfg", f"dataDir={folder}\npreAllocSize=1\n{DAILY}\n")
+    config = read_config(
+        "zoo.cfg", f"dataDir={folder}\npreAllocSize=1\n{DAILY_PURGE}\n"
+    )
 
     def fail(error: OSError) -> None:
         raise error
@@ -34,8 +36,8 @@ def storage_on(disk: Disk, folder: Path, preallocate_bytes: int = 1024) -> Store
     env = StoreEnvironment(
         snap_disk=disk,
         log_disk=disk,
-        syncer=SynchronousWorker(),
-        snapper=SynchronousWorker(),
+        sync_worker=SynchronousWorker(),
+        snapshot_worker=SynchronousWorker(),
         publish=lambda _: None,
         fail=fail,
         logged=lambda *_: None,

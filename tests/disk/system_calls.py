@@ -26,7 +26,7 @@ import pytest
 from node.system import durable
 from tests.disk.power import SECTOR
 
-RECORDED = "open close pwrite write ftruncate fsync replace unlink mkdir"
+RECORDED_CALLS = "open close pwrite write ftruncate fsync replace unlink mkdir"
 FULLFSYNC = 51  # what macOS calls F_FULLFSYNC; Linux knows no such number
 SUBSETS_MAX = 4  # up to this many changed names, try losing every subset
 
@@ -57,13 +57,13 @@ class Recorder:
         self._open: dict[int, int | str] = {}  # descriptor -> file, or a folder's name
         self._count = 0
         for name, data in sorted(on_disk(root).items()):
-            self._found(name, data)
+            self._record_existing(name, data)
 
     def promise(self, promise: Any) -> None:
         """Record what must be durable from this point on."""
         self.calls.append(Call("promise", promise=promise))
 
-    def _found(self, name: str, data: bytes) -> None:
+    def _record_existing(self, name: str, data: bytes) -> None:
         """Record the files that already exist as durable."""
         folder, name = name.endswith("/"), name.rstrip("/")
         if not folder:
@@ -90,11 +90,11 @@ class Recorder:
         if Path(path).is_dir():
             if self.system == "win32":
                 raise PermissionError(13, "Permission denied", str(path))
-            fd = REAL.open(path, flags, mode, **kwargs)
+            fd = REAL_OS.open(path, flags, mode, **kwargs)
             self._open[fd] = "." if name is None else name
             return int(fd)
         existed = Path(path).exists()
-        fd = REAL.open(path, flags, mode, **kwargs)
+        fd = REAL_OS.open(path, flags, mode, **kwargs)
         if name is not None:
             if not existed:
                 self._count += 1
@@ -107,23 +107,23 @@ class Recorder:
 
     def close(self, fd: int) -> None:
         self._open.pop(fd, None)
-        REAL.close(fd)
+        REAL_OS.close(fd)
 
     def pwrite(self, fd: int, data: Any, offset: int) -> int:
-        byte_count = REAL.pwrite(fd, data, offset)
+        byte_count = REAL_OS.pwrite(fd, data, offset)
         self._wrote(fd, bytes(data)[:byte_count], offset)
         return int(byte_count)
 
     def write(self, fd: int, data: Any) -> int:
         if fd not in self._open:
-            return int(REAL.write(fd, data))
+            return int(REAL_OS.write(fd, data))
         offset = os.lseek(fd, 0, os.SEEK_CUR)
-        byte_count = REAL.write(fd, data)
+        byte_count = REAL_OS.write(fd, data)
         self._wrote(fd, bytes(data)[:byte_count], offset)
         return int(byte_count)
 
     def ftruncate(self, fd: int, size: int) -> None:
-        REAL.ftruncate(fd, size)
+        REAL_OS.ftruncate(fd, size)
         file = self._open[fd]
         assert isinstance(file, int)
         self.calls.append(Call("resize", file, offset=size))
@@ -141,7 +141,7 @@ class Recorder:
     def replace(self, old: Any, new: Any) -> None:
         number = self._closed_file_number(old)
         self._closed_file_number(new)
-        REAL.replace(old, new)
+        REAL_OS.replace(old, new)
         before, after = self.name_of(old), self.name_of(new)
         if before is None or after is None:
             return
@@ -151,7 +151,7 @@ class Recorder:
 
     def unlink(self, path: Any, **kwargs: Any) -> None:
         number = self._closed_file_number(path)
-        REAL.unlink(path, **kwargs)
+        REAL_OS.unlink(path, **kwargs)
         name = self.name_of(path)
         if name is not None:
             del self._files[name]
@@ -165,7 +165,7 @@ class Recorder:
         return number
 
     def mkdir(self, path: Any, mode: int = 0o777, **kwargs: Any) -> None:
-        REAL.mkdir(path, mode, **kwargs)
+        REAL_OS.mkdir(path, mode, **kwargs)
         name = self.name_of(path)
         if name is not None:
             self.calls.append(Call("made", 0, name))
@@ -183,7 +183,7 @@ class Recorder:
                 self.calls.append(Call("names", name=folder))
 
 
-REAL: Any = SimpleNamespace(**vars(os))
+REAL_OS: Any = SimpleNamespace(**vars(os))
 
 
 @contextmanager
@@ -191,7 +191,7 @@ def recorded(root: Path, system: str = "linux") -> Iterator[Recorder]:
     """Record the system calls under a directory, emulating the given system."""
     recorder = Recorder(root, system)
     with pytest.MonkeyPatch.context() as patch:
-        for name in RECORDED.split():
+        for name in RECORDED_CALLS.split():
             patch.setattr(os, name, getattr(recorder, name))
         patch.setattr(os, "rename", recorder.replace)
         patch.setattr(os, "remove", recorder.unlink)
@@ -219,13 +219,15 @@ class _File:
         self.data = b""
         self.durable = b""
 
-    def left(self) -> list[bytes]:
+    def possible_images(self) -> list[bytes]:
         """Return the contents that a power cut may leave."""
         if self.data == self.durable:
             return [self.durable]
         pairs = enumerate(zip(self.data, self.durable, strict=False))
-        shorter = min(len(self.data), len(self.durable))
-        first = next((offset for offset, (new, old) in pairs if new != old), shorter)
+        common_length = min(len(self.data), len(self.durable))
+        first = next(
+            (offset for offset, (new, old) in pairs if new != old), common_length
+        )
         last = max(first, len(self.data.rstrip(b"\0")))
         torn = (first + last) // 2
         sector = (first // SECTOR + 1) * SECTOR
@@ -242,8 +244,8 @@ class _Change(NamedTuple):
     """One change to a directory's entries."""
 
     folder: str
-    gone: str  # a name that ends, or ""
-    come: str  # a name that begins, or ""
+    old_name: str  # a name that ends, or ""
+    new_name: str  # a name that begins, or ""
     file: int  # what it names; 0: a folder
 
 
@@ -288,30 +290,34 @@ class CallReplayer:
 
     def seen(self) -> Image:
         """Return the files as a running process sees them."""
-        names = _after(self.names, self.changes)
+        names = _apply_changes(self.names, self.changes)
         return self._image(names, {n: f.data for n, f in self.files.items()})
 
-    def left(self) -> Iterator[Image]:
+    def possible_images(self) -> Iterator[Image]:
         """Yield every disk image that a power cut may leave at this point."""
         ordered = self.system == "win32"
         for changes in _prefixes(self.changes) if ordered else _subsets(self.changes):
-            names = _after(self.names, changes)
+            names = _apply_changes(self.names, changes)
             linked_files = {number for number in names.values() if number}
-            unsure_files = [n for n in linked_files if len(self.files[n].left()) > 1]
+            unsure_files = [
+                n for n in linked_files if len(self.files[n].possible_images()) > 1
+            ]
             is_certain = not unsure_files or (ordered and changes != self.changes)
             for variant in range(1 if is_certain else 4):
-                content = {n: self.files[n].left()[0] for n in linked_files}
+                content = {n: self.files[n].possible_images()[0] for n in linked_files}
                 for number in unsure_files:
-                    content[number] = self.files[number].left()[variant]
+                    content[number] = self.files[number].possible_images()[variant]
                 yield self._image(names, content)
 
-    def _change(self, gone: str, come: str, file: int) -> None:
-        folder = str(Path(come or gone).parent)
-        self.changes.append(_Change(folder, gone, come, file))
+    def _change(self, old_name: str, new_name: str, file: int) -> None:
+        folder = str(Path(new_name or old_name).parent)
+        self.changes.append(_Change(folder, old_name, new_name, file))
 
-    def _settle(self, which: Callable[[_Change], bool]) -> None:
-        self.names = _after(self.names, [c for c in self.changes if which(c)])
-        self.changes = [c for c in self.changes if not which(c)]
+    def _settle(self, is_selected: Callable[[_Change], bool]) -> None:
+        self.names = _apply_changes(
+            self.names, [c for c in self.changes if is_selected(c)]
+        )
+        self.changes = [c for c in self.changes if not is_selected(c)]
 
     def _image(self, names: dict[str, int], content: dict[int, bytes]) -> Image:
         image = {}
@@ -322,12 +328,12 @@ class CallReplayer:
         return image
 
 
-def _after(names: dict[str, int], changes: Sequence[_Change]) -> dict[str, int]:
+def _apply_changes(names: dict[str, int], changes: Sequence[_Change]) -> dict[str, int]:
     remaining = dict(names)
     for change in changes:
-        remaining.pop(change.gone, None)
-        if change.come:
-            remaining[change.come] = change.file
+        remaining.pop(change.old_name, None)
+        if change.new_name:
+            remaining[change.new_name] = change.file
     return remaining
 
 

@@ -6,28 +6,28 @@ import pytest
 
 from node.storage.disk import StorageError
 from simulator.bugs import disk, plant
-from tests.disk.test_real_files import judge_a_life
+from tests.disk.test_real_files import check_all_power_cuts
 from tests.mutation.mutants import planted
 from tests.mutation.report import load_verdicts
 
-ESCAPED = [
+SURVIVING_MUTANTS = [
     key
     for key, (verdict, test_name) in load_verdicts().items()
     if (verdict, test_name) == ("test", "tests/disk/test_real_files.py")
 ]
 
 
-@pytest.mark.parametrize("key", ESCAPED)
+@pytest.mark.parametrize("key", SURVIVING_MUTANTS)
 def test_a_planted_bug_is_found(tmp_path: Path, key: str) -> None:
     with planted(key), pytest.raises((AssertionError, StorageError)):
-        judge_a_life(tmp_path, "linux", 0)
+        check_all_power_cuts(tmp_path, "linux", 0)
 
 
 @pytest.mark.parametrize("name", [bug.name for bug in disk.BUGS])
 def test_rare_simulator_bugs_are_found_by_power_cuts(tmp_path: Path, name: str) -> None:
     with plant.planted(name), pytest.raises((AssertionError, StorageError)):
-        judge_a_life(tmp_path, "linux", 0)
+        check_all_power_cuts(tmp_path, "linux", 0)
 
 
 def test_at_least_ten_disk_bugs_are_planted() -> None:
-    assert len(ESCAPED) >= 10
+    assert len(SURVIVING_MUTANTS) >= 10

@@ -16,7 +16,7 @@ from node.storage.snapshot import snapshot_names
 from node.storage.store import Store
 from node.zxid import make_zxid
 from tests.disk.histories import (
-    BASE,
+    EMPTY_SNAPSHOT,
     RecoveryOutcome,
     entry,
     recover_image,
@@ -33,25 +33,29 @@ E3 = [make_zxid(3, n) for n in range(1, 10)]
 
 
 def power_cut_outcomes(
-    disk: PowerDisk, folder: Path, act: Callable[[Store], None], *, least: int = 4
+    disk: PowerDisk,
+    folder: Path,
+    operation: Callable[[Store], None],
+    *,
+    minimum: int = 4,
 ) -> list[tuple[str, Image, RecoveryOutcome]]:
     """Run an action; return the recovery outcome of every possible power cut."""
     storage = storage_on(disk, folder)
-    act(storage)
+    operation(storage)
     storage.close()
     images = [*disk.images, ("at the end", dict(disk.files))]
-    assert len(images) >= least, "nothing was written: this test shows nothing"
+    assert len(images) >= minimum, "nothing was written: this test shows nothing"
     return [(cut_point, image, recover_image(image)) for cut_point, image in images]
 
 
-def prefixes(zxids: list[int], least: int) -> list[tuple[int, ...]]:
-    return [tuple(zxids[:end]) for end in range(least, len(zxids) + 1)]
+def prefixes(zxids: list[int], minimum: int) -> list[tuple[int, ...]]:
+    return [tuple(zxids[:end]) for end in range(minimum, len(zxids) + 1)]
 
 
 def test_power_cut_during_a_batch_leaves_a_prefix_of_it(
     tmp_path: Path,
 ) -> None:
-    disk = PowerDisk({"snapshot.0": BASE})
+    disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT})
     write_log(disk, E1[:3])
     disk.images.clear()
 
@@ -67,7 +71,7 @@ def test_power_cut_during_a_batch_leaves_a_prefix_of_it(
 
 
 def test_flushed_transactions_are_durable(tmp_path: Path) -> None:
-    disk = PowerDisk({"snapshot.0": BASE})
+    disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT})
     storage = storage_on(disk, tmp_path)
     for count, zxid in enumerate(E1, 1):
         storage.append([(zxid, entry(zxid))])
@@ -80,7 +84,7 @@ def test_flushed_transactions_are_durable(tmp_path: Path) -> None:
 def test_power_cut_during_truncate_keeps_the_retained_prefix(
     tmp_path: Path, keep: int
 ) -> None:
-    disk = PowerDisk({"snapshot.0": BASE})
+    disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT})
     for index in (0, 3, 6):
         write_log(disk, E1[index : index + 3])
     disk.replace(f"snapshot.{E1[7]:x}", snapshot_of(E1[:8]))
@@ -98,7 +102,7 @@ def test_power_cut_during_truncate_keeps_the_retained_prefix(
 
 
 def test_truncate_below_an_adopted_snapshot_is_crash_safe(tmp_path: Path) -> None:
-    disk = PowerDisk({"snapshot.0": BASE})
+    disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT})
     write_log(disk, E1[:3])
     disk.replace(f"snapshot.{E1[7]:x}", snapshot_of(E1[:8]))  # it came with SNAP
     write_log(disk, E1[8:])
@@ -124,7 +128,7 @@ def disk_with_uncommitted_tail(*, purged: bool) -> PowerDisk:
     """Return a disk with epoch 1 and an uncommitted tail of epoch 2."""
     disk = PowerDisk({f"snapshot.{E1[2]:x}": snapshot_of(E1[:3])})
     if not purged:
-        disk = PowerDisk({"snapshot.0": BASE})
+        disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT})
         write_log(disk, E1[:3])
     write_log(disk, E1[3:6])
     write_log(disk, E2[:2])
@@ -139,25 +143,27 @@ def disk_with_uncommitted_tail(*, purged: bool) -> PowerDisk:
 
 @pytest.mark.parametrize("purged", [False, True])
 @pytest.mark.parametrize(
-    "theirs",
+    "leader_zxids",
     [E1[:3], E1[:5], E1[:6] + E2[:1], E1[:6] + E2[:3], E1[:5] + E3[:2], E1[:6] + E3],
     ids=["far-back", "back", "inside", "near", "other-epoch", "ahead"],
 )
 def test_power_cut_during_adopt_leaves_the_old_or_new_history(
-    tmp_path: Path, theirs: list[int], purged: bool
+    tmp_path: Path, leader_zxids: list[int], purged: bool
 ) -> None:
     """A mix of old and new history would be a state that no server ever had."""
     old = E1[:6] + E2[:4]
     disk = disk_with_uncommitted_tail(purged=purged)
 
     results = power_cut_outcomes(
-        disk, tmp_path, lambda storage: storage.adopt(tree_of(theirs), theirs[-1])
+        disk,
+        tmp_path,
+        lambda storage: storage.adopt(tree_of(leader_zxids), leader_zxids[-1]),
     )
 
     for cut_point, image, result in results:
-        allowed = [*prefixes(old, 3), tuple(theirs)]
+        allowed = [*prefixes(old, 3), tuple(leader_zxids)]
         assert result.zxids in allowed, (cut_point, sorted(image), result)
-    assert results[-1][2].zxids == tuple(theirs)
+    assert results[-1][2].zxids == tuple(leader_zxids)
 
 
 @pytest.mark.parametrize("purged", [False, True])
@@ -179,7 +185,7 @@ def test_logging_after_an_adopted_tree_is_crash_safe(
 
 
 def test_power_cut_during_a_snapshot_loses_nothing(tmp_path: Path) -> None:
-    disk = PowerDisk({"snapshot.0": BASE})
+    disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT})
     write_log(disk, E1)
     disk.images.clear()
 
@@ -221,9 +227,9 @@ def corruptions(data: bytes) -> list[bytes]:
     """Return the file truncated at every length, and with each bit flipped."""
     images = [data[:length] for length in range(len(data))]
     for bit in range(8 * len(data)):
-        flipped = bytearray(data)
-        flipped[bit // 8] ^= 1 << bit % 8
-        images.append(bytes(flipped))
+        corrupted = bytearray(data)
+        corrupted[bit // 8] ^= 1 << bit % 8
+        images.append(bytes(corrupted))
     return images
 
 
@@ -268,7 +274,7 @@ def test_corrupt_epoch_file_is_parsed_or_rejected_by_name() -> None:
 
 def test_power_cut_during_recovery_loses_nothing() -> None:
     """Recovery writes too: it deletes an empty log left by an earlier crash."""
-    disk = PowerDisk({"snapshot.0": BASE, f"log.{E1[3]:x}": bytes(10)})
+    disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT, f"log.{E1[3]:x}": bytes(10)})
     write_log(disk, E1[:3])
     disk.images.clear()
 
@@ -284,14 +290,14 @@ def test_power_cut_during_purge_keeps_every_snapshot_recoverable(
     tmp_path: Path,
 ) -> None:
     """Older snapshots stay recoverable even if the newer ones are corrupt."""
-    disk = PowerDisk({"snapshot.0": BASE})
+    disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT})
     for end in range(1, 7):
         write_log(disk, E1[end - 1 : end])
         disk.replace(f"snapshot.{E1[end - 1]:x}", snapshot_of(E1[:end]))
     write_log(disk, E1[6:8])
     disk.images.clear()
 
-    results = power_cut_outcomes(disk, tmp_path, Store.purge, least=14)
+    results = power_cut_outcomes(disk, tmp_path, Store.purge, minimum=14)
     for cut_point, image, result in results:
         assert result.zxids == tuple(E1[:8]), cut_point
         remaining = dict(image)
@@ -306,17 +312,17 @@ def test_power_cut_during_purge_keeps_every_snapshot_recoverable(
 
 
 def test_interrupted_purge_completes_on_the_next_run(tmp_path: Path) -> None:
-    disk = PowerDisk({"snapshot.0": BASE})
+    disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT})
     for end in range(1, 7):
         write_log(disk, E1[end - 1 : end])
         disk.replace(f"snapshot.{E1[end - 1]:x}", snapshot_of(E1[:end]))
     disk.images.clear()
-    results = power_cut_outcomes(disk, tmp_path, Store.purge, least=14)
-    ends = set()
+    results = power_cut_outcomes(disk, tmp_path, Store.purge, minimum=14)
+    final_states = set()
     for cut_point, image, _ in results:
         restarted = PowerDisk(image)
         storage = storage_on(restarted, tmp_path)
         assert storage.recover().last_zxid == E1[5], cut_point
         storage.purge()
-        ends.add(tuple(restarted.names()))
-    assert ends == {tuple(sorted(results[-1][1]))}
+        final_states.add(tuple(restarted.names()))
+    assert final_states == {tuple(sorted(results[-1][1]))}

@@ -18,7 +18,7 @@ reconfigEnabled=true
 server.1=a:2888:3888
 server.2=b:2888:3888
 """
-THREE = "server.3=c:2888:3888:participant;0.0.0.0:2181\nversion=100000005"
+THIRD_SERVER = "server.3=c:2888:3888:participant;0.0.0.0:2181\nversion=100000005"
 
 
 def versions(folder: Path, image: Image) -> tuple[int, int]:
@@ -39,21 +39,27 @@ def test_power_cut_during_reconfig_leaves_the_old_or_new_members(
     path.write_text(CFG.format(data=tmp_path))
     (tmp_path / "myid").write_text("1\n")
     config = load_config(str(path))
-    two = membership(config).committed.with_version(0x100000000)
-    three = read_ensemble(f"{two.config.rpartition(chr(10))[0]}\n{THREE}")
+    two_servers = membership(config).committed.with_version(0x100000000)
+    three_servers = read_ensemble(
+        f"{two_servers.config.rpartition(chr(10))[0]}\n{THIRD_SERVER}"
+    )
     state = (0, 0)
     with recorded(tmp_path, system) as recorder:
         files = ConfigFiles(config)
-        for now, coming in ((two, two), (two, three), (three, three)):
-            next_state = now.version, coming.version
+        for now, next_config in (
+            (two_servers, two_servers),
+            (two_servers, three_servers),
+            (three_servers, three_servers),
+        ):
+            next_state = now.version, next_config.version
             recorder.promise({state, next_state})
-            files.save(now, coming)
+            files.save(now, next_config)
             recorder.promise({state := next_state})
     machine, allowed, checked_count = CallReplayer(recorder), {(0, 0)}, 0
     for call in recorder.calls:
         machine.do(call)
         allowed = call.promise or allowed
-        for image in machine.left():
+        for image in machine.possible_images():
             assert versions(tmp_path, image) in allowed, sorted(image)
             checked_count += 1
     assert checked_count > 40

@@ -22,8 +22,8 @@ from tests.unit.memory_disk import MemoryDisk
 
 E1 = [make_zxid(1, n) for n in range(1, 20)]
 E2 = [make_zxid(2, n) for n in range(1, 20)]
-DATA = "data/version-2/"
-LONG = 700  # bytes: a record that spans sectors
+DATA_DIR = "data/version-2/"
+LONG_RECORD_BYTES = 700  # bytes: a record that spans sectors
 
 
 class DiskState(NamedTuple):
@@ -38,11 +38,13 @@ class DiskState(NamedTuple):
 
         A server with transactions of an epoch may also have it as its current epoch.
         """
-        same = sum(a == b for a, b in zip(self.zxids, other.zxids, strict=False))
+        shared_count = sum(
+            a == b for a, b in zip(self.zxids, other.zxids, strict=False)
+        )
         histories = {
             state.zxids[:end]
             for state in (self, other)
-            for end in range(same, len(state.zxids) + 1)
+            for end in range(shared_count, len(state.zxids) + 1)
         }
         return [
             DiskState(zxids, accepted, current)
@@ -69,25 +71,25 @@ class Server:
         self.recorder.promise((self.held, state))
         if self.files is not None:
             self.files.close()  # as a process exit does
-        self.files = Files(self.folder / DATA)
+        self.files = Files(self.folder / DATA_DIR)
         self.store = storage_on(self.files, self.folder, self.preallocate_bytes)
         recovery = self.store.recover()
         assert zxids_in(recovery) == state.zxids
         assert self.store.epochs(recovery.last_zxid) == state[1:]
-        self.promised(state)
+        self.expect_durable(state)
 
-    def do(self, act: Callable[[], object], **next_state: Any) -> None:
+    def do(self, operation: Callable[[], object], **next_state: Any) -> None:
         """Run an action, then record what the disk must hold from now on."""
         state = self.held._replace(**next_state)
         self.recorder.promise((self.held, state))
-        act()
-        self.promised(state)
+        operation()
+        self.expect_durable(state)
 
-    def promised(self, state: DiskState) -> None:
+    def expect_durable(self, state: DiskState) -> None:
         self.held = state
         self.recorder.promise((state, state))
 
-    def write(self, *zxids: int, size: int = LONG) -> None:
+    def write(self, *zxids: int, size: int = LONG_RECORD_BYTES) -> None:
         """Log transactions in one batch, the first of them a long one."""
 
         def log() -> None:
@@ -126,18 +128,21 @@ def run_every_operation(server: Server) -> None:
     server.do(lambda: server.store.truncate(E1[4]), zxids=tuple(E1[:5]))
     server.write(E1[5])
     server.do(lambda: server.store.save_epoch(ACCEPTED, 2), accepted=2)
-    theirs = E1[:5] + E2[:2]
-    server.do(lambda: server.store.adopt(tree_of(theirs), E2[1]), zxids=tuple(theirs))
+    leader_zxids = E1[:5] + E2[:2]
+    server.do(
+        lambda: server.store.adopt(tree_of(leader_zxids), E2[1]),
+        zxids=tuple(leader_zxids),
+    )
     server.do(lambda: server.store.save_epoch(CURRENT, 2), current=2)
     for zxid in E2[2:6]:
         server.write(zxid)
         server.save_tree()
     server.write(E2[6])
     server.do(server.store.purge)
-    theirs = E1[:5] + E2[:9]
-    ahead = tree_of(theirs), E2[8]
-    server.do(lambda: server.store.write_ahead(*ahead, lambda: None, lambda: None))
-    server.do(lambda: server.store.adopt(*ahead), zxids=tuple(theirs))
+    leader_zxids = E1[:5] + E2[:9]
+    prewritten = tree_of(leader_zxids), E2[8]
+    server.do(lambda: server.store.write_ahead(*prewritten, lambda: None, lambda: None))
+    server.do(lambda: server.store.adopt(*prewritten), zxids=tuple(leader_zxids))
     server.write(E2[9])
 
 
@@ -158,9 +163,9 @@ class RecoveryChecker:
 
     def _start(self, image: Image) -> DiskState:
         files = {
-            name.removeprefix(DATA): data
+            name.removeprefix(DATA_DIR): data
             for name, data in image.items()
-            if name.startswith(DATA) and name != DATA
+            if name.startswith(DATA_DIR) and name != DATA_DIR
         }
         store = self._store(files)
         recovery = store.recover()
@@ -181,7 +186,7 @@ class RecoveryChecker:
         return storage_on(disk, self.folder, self.preallocate_bytes)
 
 
-def judge_a_life(folder: Path, system: str, preallocate_bytes: int) -> int:
+def check_all_power_cuts(folder: Path, system: str, preallocate_bytes: int) -> int:
     """Check every possible power cut; return the number of distinct disk images."""
     with recorded(folder, system) as recorder:
         run_every_operation(Server(folder, recorder, preallocate_bytes))
@@ -192,7 +197,7 @@ def judge_a_life(folder: Path, system: str, preallocate_bytes: int) -> int:
         if call.kind == "promise":
             state, next_state = call.promise
         allowed = state.transition_states(next_state)
-        for image in machine.left():
+        for image in machine.possible_images():
             assert judge.start(image) in allowed, (number, call, sorted(image))
     return len(judge.found)
 
@@ -202,4 +207,4 @@ def judge_a_life(folder: Path, system: str, preallocate_bytes: int) -> int:
 def test_acknowledged_data_survives_a_power_cut_at_any_system_call(
     tmp_path: Path, system: str, preallocate_bytes: int
 ) -> None:
-    assert judge_a_life(tmp_path, system, preallocate_bytes) > 50
+    assert check_all_power_cuts(tmp_path, system, preallocate_bytes) > 50

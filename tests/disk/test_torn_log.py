@@ -9,22 +9,22 @@ from collections.abc import Iterator
 import pytest
 
 from node.storage.txnlog import HEADER
-from tests.disk.histories import BASE, entry, recover_image, write_log
+from tests.disk.histories import EMPTY_SNAPSHOT, entry, recover_image, write_log
 from tests.disk.power import Image, PowerDisk, sectors, subsets, with_sectors_kept
 from tests.torture import figures
 
 pytestmark = pytest.mark.counted
 
-SYNCED = [1, 2, 3]
-IMAGES = {"lengths": 4_000, "bits": 6_000, "sectors": 11_000, "behind": 400}
-counted: dict[str, int] = {}
+SYNCED_ZXIDS = [1, 2, 3]
+IMAGE_COUNTS = {"lengths": 4_000, "bits": 6_000, "sectors": 11_000, "behind": 400}
+image_counts: dict[str, int] = {}
 
 
 def log_of(first: int, more: list[int], size: int) -> tuple[bytes, bytes]:
     """Return a log before and after the last write; `first` shifts its sectors."""
     disk = PowerDisk()
-    write_log(disk, SYNCED[:1], first)
-    synced = disk.files["log.1"] + records(SYNCED[1:], 20)
+    write_log(disk, SYNCED_ZXIDS[:1], first)
+    synced = disk.files["log.1"] + records(SYNCED_ZXIDS[1:], 20)
     return synced, synced + records(more, size)
 
 
@@ -36,20 +36,24 @@ def records(zxids: list[int], size: int) -> bytes:
 
 def check_images(kind: str, images: Iterator[bytes], appended: list[int]) -> None:
     """Check the recovery of every image, and count the images."""
-    allowed = [tuple(appended[:end]) for end in range(len(SYNCED), len(appended) + 1)]
+    allowed = [
+        tuple(appended[:end]) for end in range(len(SYNCED_ZXIDS), len(appended) + 1)
+    ]
     count = refused_count = 0
     for data in images:
         count += 1
-        result = recover_image({"snapshot.0": BASE, "log.1": data})
+        result = recover_image({"snapshot.0": EMPTY_SNAPSHOT, "log.1": data})
         if result.refused:
             refused_count += 1
             assert "log.1" in result.refused
         else:
             assert result.zxids in allowed, (kind, count, result)
         if count % 16 == 0 and not result.refused:
-            assert_accepts_writes({"snapshot.0": BASE, "log.1": data}, result.zxids)
+            assert_accepts_writes(
+                {"snapshot.0": EMPTY_SNAPSHOT, "log.1": data}, result.zxids
+            )
     assert refused_count < count, "who always refuses keeps nothing"
-    counted[kind] = counted.get(kind, 0) + count
+    image_counts[kind] = image_counts.get(kind, 0) + count
     figures.count("disk", "images of a torn log judged", count)
     figures.count("disk", "of them refused, with the file named", refused_count)
 
@@ -84,13 +88,13 @@ def test_recovery_handles_any_truncation_followed_by_zero_padding() -> None:
 def test_recovery_handles_any_flipped_bit_in_the_last_record(size: int) -> None:
     synced, full_log = log_of(20, [4], size)
 
-    def flipped() -> Iterator[bytes]:
+    def logs_with_flipped_bit() -> Iterator[bytes]:
         for bit in range(8 * len(synced), 8 * len(full_log)):
             data = bytearray(full_log.ljust(4096, b"\0"))
             data[bit // 8] ^= 1 << bit % 8
             yield bytes(data)
 
-    check_images("bits", flipped(), [1, 2, 3, 4])
+    check_images("bits", logs_with_flipped_bit(), [1, 2, 3, 4])
 
 
 @pytest.mark.parametrize("first", range(0, 512, 23))
@@ -103,7 +107,7 @@ def test_recovery_handles_any_subset_of_the_last_eight_sectors(
     flags = [True] * (len(sectors(full_log)) - 8)
     assert len(flags) * 512 <= len(synced) + 512, "the last write has eight sectors"
     images = (with_sectors_kept(old, full_log, flags + subset) for subset in subsets(8))
-    check_images("sectors", images, [*SYNCED, *extra])
+    check_images("sectors", images, [*SYNCED_ZXIDS, *extra])
 
 
 def test_recovery_handles_trailing_zeros_or_garbage() -> None:
@@ -120,13 +124,13 @@ def test_recovery_handles_trailing_zeros_or_garbage() -> None:
         yield full_log + stale
 
     check_images("behind", images(), [1, 2, 3, 4])
-    result = recover_image({"snapshot.0": BASE, "log.1": full_log + stale})
+    result = recover_image({"snapshot.0": EMPTY_SNAPSHOT, "log.1": full_log + stale})
     assert "log.1" in result.refused, "an old record behind a newer one is no history"
 
 
 def test_corruption_before_the_last_record_is_rejected() -> None:
     _synced, full_log = log_of(20, [4], 40)
-    later_disk = PowerDisk({"snapshot.0": BASE, "log.1": full_log})
+    later_disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT, "log.1": full_log})
     write_log(later_disk, [5, 6])
     lost_count = 0
     for bit in range(8 * len(HEADER), 8 * len(full_log)):
@@ -138,8 +142,10 @@ def test_corruption_before_the_last_record_is_rejected() -> None:
 
 
 def test_enough_disk_images_were_checked() -> None:
-    if len(counted) < len(IMAGES):
+    if len(image_counts) < len(IMAGE_COUNTS):
         return  # asked for by hand: only a part of this file ran
-    assert all(counted[kind] >= minimum for kind, minimum in IMAGES.items()), counted
-    assert sum(counted.values()) >= 20_000, counted
+    assert all(
+        image_counts[kind] >= minimum for kind, minimum in IMAGE_COUNTS.items()
+    ), image_counts
+    assert sum(image_counts.values()) >= 20_000, image_counts
     assert entry(1) != entry(2)

@@ -17,9 +17,9 @@ from typing import Literal
 
 from tests.waiting import wait_for
 
-_HERE = "10.203.17.254"
-_SWITCH = "quorumlab-switch"
-_DISK = "600m"
+_HOST_IP = "10.203.17.254"
+_BRIDGE_NAME = "quorumlab-switch"
+_DISK_SIZE = "600m"
 # A host has its own /run, and in it the engine's socket, where engines have it.
 _OWN_SOCKET = 'mount -t tmpfs none /run && exec dockerd -H unix:///run/docker.sock "$@"'
 
@@ -52,25 +52,25 @@ def switch() -> Iterator[None]:
 
     The bridge has its own namespace, so that no engine's firewall rules affect it.
     """
-    with machine_lock(_SWITCH):
-        _run("ip", "netns", "add", _SWITCH)
+    with machine_lock(_BRIDGE_NAME):
+        _run("ip", "netns", "add", _BRIDGE_NAME)
         try:
-            _run(*f"ip -n {_SWITCH} link add switch type bridge".split())
-            _run(*f"ip -n {_SWITCH} link set switch up".split())
+            _run(*f"ip -n {_BRIDGE_NAME} link add switch type bridge".split())
+            _run(*f"ip -n {_BRIDGE_NAME} link set switch up".split())
             _connect_to_bridge(0, "qltest")
-            _run(*f"ip addr add {_HERE}/24 dev qltest".split())
+            _run(*f"ip addr add {_HOST_IP}/24 dev qltest".split())
             _run(*"ip link set qltest up".split())
             yield
         finally:  # the cable by itself: a namespace ends when the kernel has time
             subprocess.run(["ip", "link", "del", "qltest"], check=False)
-            _run("ip", "netns", "del", _SWITCH)
+            _run("ip", "netns", "del", _BRIDGE_NAME)
 
 
-def _connect_to_bridge(port: int, interface: str, *into: str) -> None:
+def _connect_to_bridge(port: int, interface: str, *namespace_args: str) -> None:
     """Connect a bridge port to a new interface with a veth pair."""
-    end = f"peer name port{port} netns {_SWITCH}"
-    _run("ip", *into, *f"link add {interface} type veth {end}".split())
-    _run(*f"ip -n {_SWITCH} link set port{port} master switch up".split())
+    end = f"peer name port{port} netns {_BRIDGE_NAME}"
+    _run("ip", *namespace_args, *f"link add {interface} type veth {end}".split())
+    _run(*f"ip -n {_BRIDGE_NAME} link set port{port} master switch up".split())
 
 
 class DisposableEngine:
@@ -89,14 +89,14 @@ class DisposableEngine:
         self.run.mkdir()
         self.disk = folder / "disk"
         self.disk.mkdir()
-        _run("mount", "-t", "tmpfs", "-o", f"size={_DISK}", "none", str(self.disk))
+        _run("mount", "-t", "tmpfs", "-o", f"size={_DISK_SIZE}", "none", str(self.disk))
         _run("ip", "netns", "add", self.name)
         _connect_to_bridge(number, "cable", "-n", self.name)
         _run(*f"ip -n {self.name} addr add {self.host}/24 dev cable".split())
         _run(*f"ip -n {self.name} link set lo up".split())
-        self.cable("up")
+        self.set_link_state("up")
 
-    def cable(self, state: Literal["up", "down"]) -> None:
+    def set_link_state(self, state: Literal["up", "down"]) -> None:
         """Set the host's network link up or down."""
         _run(*f"ip -n {self.name} link set cable {state}".split())
 
@@ -109,10 +109,10 @@ class DisposableEngine:
             *("--containerd-plugins-namespace", f"{self.name}-plugins"),
             *("--default-address-pool", "base=10.204.16.0/23,size=24"),
         ]
-        on_host = ("nsenter", f"--net=/run/netns/{self.name}", "unshare", "--mount")
+        enter_host = ("nsenter", f"--net=/run/netns/{self.name}", "unshare", "--mount")
         with (self.folder / "log").open("ab") as log:
             self.process = subprocess.Popen(
-                [*on_host, "sh", "-c", _OWN_SOCKET, "dockerd", *options],
+                [*enter_host, "sh", "-c", _OWN_SOCKET, "dockerd", *options],
                 stdout=log,
                 stderr=log,
                 start_new_session=True,

@@ -14,7 +14,7 @@ import yaml
 
 from labctl.runtimes.build_context import BuildContext
 from tests.docker import engine
-from tests.docs.examples import documented, words
+from tests.docs.examples import documented_lines, words
 from tests.e2e.ensemble import ROOT, free_ports
 from tests.waiting import wait_for
 
@@ -64,8 +64,8 @@ class Project:
     def startup_log(self) -> str:
         """Start one server; return its log up to the first election."""
         self.run("up", "-d", "zoo1")
-        looks = lambda: "LOOKING" in self.run("logs", "zoo1")  # noqa: E731
-        wait_for(looks, "it looks for a leader")
+        is_looking = lambda: "LOOKING" in self.run("logs", "zoo1")  # noqa: E731
+        wait_for(is_looking, "it looks for a leader")
         return self.run("logs", "zoo1")
 
     def states(self) -> list[str]:
@@ -90,16 +90,20 @@ def project(tmp_path: Path) -> Iterator[Project]:
         project.run("--profile", "observers", "down", "-v", "--rmi", "all")
 
 
-EMPTY = "quorumlab: /data has no data: this server starts empty"
+EMPTY_DATA_NOTICE = "quorumlab: /data has no data: this server starts empty"
 
 
 def test_compose_brings_up_a_quorum_and_observers_if_asked(project: Project) -> None:
     project.run("up", "-d", "--build")
-    three = ["", "", "follower", "follower", "leader"]
-    wait_for(lambda: sorted(project.states()) == three, "a quorum", project.states)
+    three_modes = ["", "", "follower", "follower", "leader"]
+    wait_for(
+        lambda: sorted(project.states()) == three_modes, "a quorum", project.states
+    )
     project.run("--profile", "observers", "up", "-d")
-    five = ["follower", "follower", "leader", "observer", "observer"]
-    wait_for(lambda: sorted(project.states()) == five, "observers", project.states)
+    five_modes = ["follower", "follower", "leader", "observer", "observer"]
+    wait_for(
+        lambda: sorted(project.states()) == five_modes, "observers", project.states
+    )
 
 
 def test_empty_volumes_of_a_renamed_compose_project_are_reported(
@@ -107,16 +111,16 @@ def test_empty_volumes_of_a_renamed_compose_project_are_reported(
 ) -> None:
     """The project name changes when its directory is renamed, for example."""
     default_name = project.variables["COMPOSE_PROJECT_NAME"]
-    assert EMPTY in project.startup_log()
+    assert EMPTY_DATA_NOTICE in project.startup_log()
     project.run("down")
     project.variables["COMPOSE_PROJECT_NAME"] = f"{default_name}-renamed"
-    assert EMPTY in project.startup_log()
+    assert EMPTY_DATA_NOTICE in project.startup_log()
     project.run("down", "-v")
     project.variables["COMPOSE_PROJECT_NAME"] = default_name
-    assert EMPTY not in project.startup_log()
+    assert EMPTY_DATA_NOTICE not in project.startup_log()
 
 
-@pytest.mark.parametrize("line", documented("compose"))
+@pytest.mark.parametrize("line", documented_lines("compose"))
 def test_documented_project_name_selects_the_volumes(
     line: str, project: Project
 ) -> None:

@@ -43,7 +43,7 @@ class DockerEnsemble:
             for sid in (1, 2, 3)
         ]
 
-    def owned(self) -> set[str]:
+    def resource_ids(self) -> set[str]:
         """Return the ids of this test's Docker resources."""
         found = {self.network.id[:12]} if self.network.id else set()
         for sid in (1, 2, 3):
@@ -106,7 +106,7 @@ def ensemble(image: str) -> Iterator[DockerEnsemble]:
     """Run three servers in containers, and assert that nothing remains afterwards."""
     with ExitStack() as stack:
         ensemble = DockerEnsemble(image, stack)
-        resources = ensemble.owned()
+        resources = ensemble.resource_ids()
         assert resources <= engine.resource_ids(), "what is looked for can be found"
         yield ensemble
     assert not resources & engine.resource_ids()

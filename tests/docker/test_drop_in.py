@@ -79,13 +79,18 @@ def test_the_official_compose_example_runs_with_our_image(
 
     def modes() -> dict[str, int]:
         health = [
-            docker("exec", item, *_HEALTH) for item in compose("ps", "-q").split()
+            docker("exec", item, *_HEALTH_COMMAND)
+            for item in compose("ps", "-q").split()
         ]
         return {text: health.count(text) for text in health}
 
     def leaders() -> list[str]:
         nodes = compose("ps", "-q").split()
-        return [n for n in nodes if docker("exec", n, *_HEALTH) == "serves as leader"]
+        return [
+            n
+            for n in nodes
+            if docker("exec", n, *_HEALTH_COMMAND) == "serves as leader"
+        ]
 
     try:
         compose("up", "-d")
@@ -105,7 +110,7 @@ def test_the_official_compose_example_runs_with_our_image(
         compose("down", "-v")
 
 
-_HEALTH = ("python3", "-m", "node.image", "health")
+_HEALTH_COMMAND = ("python3", "-m", "node.image", "health")
 
 
 def test_image_runs_read_only_and_has_no_build_tools(
@@ -127,13 +132,20 @@ def test_image_runs_read_only_and_has_no_build_tools(
 
 
 def test_container_without_a_quorum_is_not_healthy(containers: Containers) -> None:
-    two = "server.1=me:2888:3888;2181 server.2=gone.invalid:2888:3888;2181"
+    two_servers = "server.1=me:2888:3888;2181 server.2=gone.invalid:2888:3888;2181"
     name = containers.run(
-        *("--hostname", "me", "-e", f"ZOO_SERVERS={two}", "--health-interval", "1s"),
+        *(
+            "--hostname",
+            "me",
+            "-e",
+            f"ZOO_SERVERS={two_servers}",
+            "--health-interval",
+            "1s",
+        ),
         *("--health-start-period", "1ms"),
     )
     wait_for(lambda: containers.health(name) == "unhealthy", "unhealthy")
-    assert docker("exec", name, *_HEALTH) == "alive, serves nobody: no quorum"
+    assert docker("exec", name, *_HEALTH_COMMAND) == "alive, serves nobody: no quorum"
     health = containers.state(name)["Health"]["Log"]
     assert "alive, serves nobody: no quorum\n" in [entry["Output"] for entry in health]
     assert containers.state(name)["Running"]

@@ -15,7 +15,7 @@ from tests.waiting import wait_for
 pytestmark = [pytest.mark.docker, pytest.mark.stories, pytest.mark.timeout(900)]
 
 EXTRA = " ".join(f"{key}={value}" for key, value in SETTINGS.items())
-HEALTH = ("python3", "-m", "node.image", "health")
+HEALTH_COMMAND = ("python3", "-m", "node.image", "health")
 
 
 def docker(*words: str) -> str:
@@ -46,9 +46,9 @@ class Members:
         """Return where clients reach a server from outside."""
         return f"127.0.0.1:{self.ports[sid]}"
 
-    def make(self, sid: int, listed: int, *options: str) -> None:
-        """Create a server's container, with `listed` members in its environment."""
-        servers = " ".join(self.line(sid) for sid in range(1, listed + 1))
+    def make(self, sid: int, count: int, *options: str) -> None:
+        """Create a server's container, with `count` members in its environment."""
+        servers = " ".join(self.line(sid) for sid in range(1, count + 1))
         created = docker(
             *("run", "-d", "--name", self.of(sid), "--network", self.name),
             *("--network-alias", f"zoo{sid}", "-p", f"{self.address(sid)}:2181"),
@@ -71,7 +71,7 @@ class Members:
 
     def role(self, sid: int) -> str:
         """Return the output of a server's health check."""
-        return docker("exec", self.of(sid), *HEALTH).strip()
+        return docker("exec", self.of(sid), *HEALTH_COMMAND).strip()
 
     def wait_logged(self, sid: int, words: str, after: str = "") -> None:
         """Wait until a server logs `words`, after the text `after`."""

@@ -82,7 +82,7 @@ def scripts_of(group: str) -> list[tuple[str, ...]]:
     return found
 
 
-def documented(group: str) -> list[str]:
+def documented_lines(group: str) -> list[str]:
     """Return the lines that the test of this group must run."""
     return [line for script in scripts_of(group) for line in script]
 

@@ -17,7 +17,7 @@ _CONTINUATION_INDENT = " " * 9  # the indent of a line that continues the one ab
 _NUMBER = re.compile(r"0x[0-9a-f]+|\d+")
 _TIME = r"t\+\d+\.\d\d"
 # All that may differ between two runs of a transcript on real servers.
-_VARIES = re.compile(
+_VARYING_TEXT = re.compile(
     rf"""
     {_TIME}
     | (?<=answered\ in\ )\d+(?=\ ms)
@@ -54,19 +54,21 @@ def matches_real(shown: list[str], printed: list[str]) -> bool:
 
 def masked(line: str) -> str:
     """Mask the values in a line that vary on real servers, and their padding."""
-    return " ".join(_VARIES.sub("#", line).split())
+    return " ".join(_VARYING_TEXT.sub("#", line).split())
 
 
-def falsified(shown: list[str], *, real: bool = False) -> Iterator[list[str]]:
+def with_wrong_numbers(shown: list[str], *, real: bool = False) -> Iterator[list[str]]:
     """Yield copies of the lines, each with one of their numbers increased.
 
     Node names, counts, epochs and zxids are all numbers.  With `real`, the numbers
     that vary on real servers are left alone.
     """
     for index, line in enumerate(shown):
-        varying = [match.span() for match in _VARIES.finditer(line)] if real else []
+        varying_spans = (
+            [match.span() for match in _VARYING_TEXT.finditer(line)] if real else []
+        )
         for number in _NUMBER.finditer(line):
-            if any(start <= number.start() < end for start, end in varying):
+            if any(start <= number.start() < end for start, end in varying_spans):
                 continue
             if number[0].startswith("0x"):
                 raised = hex(int(number[0], 16) + 1)
@@ -76,7 +78,7 @@ def falsified(shown: list[str], *, real: bool = False) -> Iterator[list[str]]:
             yield [*shown[:index], new_line, *shown[index + 1 :]]
 
 
-def renewed(shown: list[str], printed: list[str]) -> list[str]:
+def updated_excerpt(shown: list[str], printed: list[str]) -> list[str]:
     """Return the excerpt of the new output that best matches the page's old one."""
     if matches(shown, printed):
         return shown

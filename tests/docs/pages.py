@@ -15,9 +15,9 @@ _FILES = ("README*.md", "docs/**/*.md")
 PAGES = sorted(
     {path.relative_to(ROOT).as_posix() for name in _FILES for path in ROOT.glob(name)}
 )
-ENGLISH = [page for page in PAGES if ".zh" not in page]
+ENGLISH_PAGES = [page for page in PAGES if ".zh" not in page]
 # Apache ZooKeeper cannot be simulated.
-JAVA = ["docs/guides/apache-zookeeper.md", "docs/guides/apache-zookeeper.zh.md"]
+JAVA_PAGES = ["docs/guides/apache-zookeeper.md", "docs/guides/apache-zookeeper.zh.md"]
 PROMPT = "[y/N] "
 
 _BLOCK = re.compile(r"^```console\n(.*?)^```$", re.MULTILINE | re.DOTALL)
@@ -97,4 +97,4 @@ def write(page: str, outputs: Sequence[list[str]]) -> None:
     (ROOT / page).write_text(_BLOCK.sub(renew, read(page)), encoding="utf-8")
 
 
-SIMULATED = [page for page in PAGES if page not in JAVA and commands(page)]
+SIMULATED_PAGES = [page for page in PAGES if page not in JAVA_PAGES and commands(page)]

@@ -16,12 +16,12 @@ from tests.forked import labctl
 
 SEED = 1  # the default of `labctl up`
 # These pages show what a terminal shows; the others show what a pipe receives.
-IN_A_TERMINAL = ["docs/start/quick-start.md", "docs/start/quick-start.zh.md"]
+TERMINAL_PAGES = ["docs/start/quick-start.md", "docs/start/quick-start.zh.md"]
 
 _HOME = "~/.local/state/quorumlab"
 _RECORDING = re.compile(r"\b\d{8}-\d{6}(?=-)")  # named after the wall clock
 _STYLE = re.compile(r"\x1b\[[0-9;]*m")
-_ARTICLE = "conf/zoo_sample*.cfg"
+_SAMPLE_CONFIGS = "conf/zoo_sample*.cfg"
 
 Outputs = Iterator[tuple[Command, list[str]]]
 
@@ -34,8 +34,8 @@ class _Display(Capture):
 class _Keyboard(io.StringIO):
     """A fake terminal standard input that echoes what is typed."""
 
-    def __init__(self, typed: str, display: Capture) -> None:
-        super().__init__(typed + "\n")
+    def __init__(self, input_text: str, display: Capture) -> None:
+        super().__init__(input_text + "\n")
         self.display = display
 
     def isatty(self) -> bool:
@@ -66,12 +66,12 @@ def in_process(page: str, folder: Path) -> Outputs:
             if "--runtime" in words:  # the sandbox would ignore it
                 assert words[words.index("--runtime") + 1] == "sim", command.line
             output, stdin = Capture(), io.StringIO()
-            if page in IN_A_TERMINAL:
+            if page in TERMINAL_PAGES:
                 output = _Display()
                 stdin = _Keyboard(command.answer, output)
             with patch.dict(os.environ, environment, clear=True), chdir(folder):
                 code = box.run(words, stdin=stdin, out=output).code
-            yield command, _checked(command, code, output.getvalue(), box.home)
+            yield command, _checked_output(command, code, output.getvalue(), box.home)
         _assert_no_lab(box.home)
 
 
@@ -93,7 +93,7 @@ def with_cli(page: str, cli: Cli, folder: Path, runtime: str) -> Outputs:
             words = _use_free_ports(words, cli.base_port, folder)
         result = labctl(words, environment, cwd=folder)
         output = result.stdout + result.stderr
-        yield command, _checked(command, result.returncode, output, cli.home)
+        yield command, _checked_output(command, result.returncode, output, cli.home)
     _assert_no_lab(cli.home)
 
 
@@ -111,13 +111,13 @@ def _link_inputs(folder: Path) -> None:
 
 
 def _use_free_ports(words: list[str], base_port: int, folder: Path) -> list[str]:
-    if _ARTICLE in words:
+    if _SAMPLE_CONFIGS in words:
         files = sample_config_files(folder, base_port)
-        return [files if word == _ARTICLE else word for word in words]
+        return [files if word == _SAMPLE_CONFIGS else word for word in words]
     return [*words, "--base-port", str(base_port)]
 
 
-def _checked(command: Command, code: int, output: str, home: Path) -> list[str]:
+def _checked_output(command: Command, code: int, output: str, home: Path) -> list[str]:
     assert code == command.code, f"$ {command.line}\n{output}(exit {code})"
     return lines_of(output, home)
 

@@ -33,7 +33,7 @@ def test_documented_command_works(script):
             result = box.run(line, mute=True)
             assert result.code == 0, f"{line}\n{result.out}{result.err}"
         for name, source in setup.get("files", {}).items():
-            provide(Path(name), source)
+            create_input_file(Path(name), source)
         for line in script:
             requirements = examples.lookup("simulated", line) or {}
             words = examples.words(line, **requirements.get("with", {}))
@@ -43,7 +43,7 @@ def test_documented_command_works(script):
             assert result.error is None, output
 
 
-def provide(path, source):
+def create_input_file(path, source):
     """Create an example's input file: a zip, a docs page's YAML block, or a copy."""
     if path.suffix == ".zip":
         shutil.make_archive(path.stem, "zip", source)

@@ -2,7 +2,12 @@
 
 import pytest
 
-from tests.docs.excerpts import falsified, matches, matches_real, renewed
+from tests.docs.excerpts import (
+    matches,
+    matches_real,
+    updated_excerpt,
+    with_wrong_numbers,
+)
 
 PRINTED_LINES = ["n1 starts", "n2 starts", "n2 leads epoch 1", "quorum: yes (2/3)"]
 
@@ -32,13 +37,13 @@ def test_real_servers_may_differ_in_times_ports_sessions_and_order() -> None:
     printed = ["t+10.31 n2  at zxid 0x100000002", "t+10.40 n1 :24000 0x100008df12e0000"]
     assert matches_real(shown_lines, printed)
     assert not matches_real(shown_lines[:1], printed)
-    variants = list(falsified(shown_lines, real=True))
+    variants = list(with_wrong_numbers(shown_lines, real=True))
     assert len(variants) == 3  # n1, n2 and the zxid
     assert not any(matches_real(lines, printed) for lines in variants)
 
 
 def test_falsified_yields_one_variant_per_changed_number() -> None:
-    assert list(falsified(["n2 · 2/3 · epoch 1", "0x1f"])) == [
+    assert list(with_wrong_numbers(["n2 · 2/3 · epoch 1", "0x1f"])) == [
         ["n3 · 2/3 · epoch 1", "0x1f"],
         ["n2 · 3/3 · epoch 1", "0x1f"],
         ["n2 · 2/4 · epoch 1", "0x1f"],
@@ -57,4 +62,4 @@ def test_falsified_yields_one_variant_per_changed_number() -> None:
     ],
 )
 def test_regenerated_excerpt_keeps_its_omission_markers(shown, expected) -> None:
-    assert renewed(shown, PRINTED_LINES) == expected
+    assert updated_excerpt(shown, PRINTED_LINES) == expected

@@ -11,8 +11,8 @@ from tests.docs.examples import PLAN, SCRIPTS
 
 LINES = {line: page for script, page in SCRIPTS.items() for line in script}
 # Blocks in these languages are file contents or output.
-DATA = {"text", "yaml", "properties", "jaas", "json", "dockerfile"}
-CHECKED_HERE = {"ci", "dry_run", "named"}
+DATA_LANGUAGES = {"text", "yaml", "properties", "jaas", "json", "dockerfile"}
+GROUPS_CHECKED_HERE = {"ci", "dry_run", "named"}
 
 
 def test_every_command_is_assigned_to_a_test():
@@ -25,10 +25,10 @@ def test_every_command_is_assigned_to_a_test():
 
 
 def test_every_pattern_matches_a_documented_command():
-    grouped = [pattern for group in PLAN["groups"].values() for pattern in group]
+    group_patterns = [pattern for group in PLAN["groups"].values() for pattern in group]
     unused = [
         pattern
-        for pattern in (*PLAN["simulated"], *grouped, *PLAN["not_run"])
+        for pattern in (*PLAN["simulated"], *group_patterns, *PLAN["not_run"])
         if not any(examples.matches(line, pattern) for line in LINES)
     ]
     assert not unused
@@ -37,7 +37,7 @@ def test_every_pattern_matches_a_documented_command():
 def test_every_group_of_documented_commands_is_used_by_a_test():
     sources = [path.read_text("utf-8") for path in pages.ROOT.glob("tests/*/test_*.py")]
     used = re.findall(r'\b(?:documented|scripts_of)\("(\w+)"\)', "".join(sources))
-    assert set(used) | CHECKED_HERE == {"simulated", *PLAN["groups"]}
+    assert set(used) | GROUPS_CHECKED_HERE == {"simulated", *PLAN["groups"]}
 
 
 def test_every_python_example_is_on_a_page_that_a_test_reads():
@@ -54,18 +54,22 @@ def test_every_python_example_is_on_a_page_that_a_test_reads():
 
 def test_no_command_appears_in_an_unchecked_kind_of_code_block():
     for page in examples.PAGES:
-        tested = {"sh", "python", "console" if page in pages.PAGES else "diff"}
-        assert examples.block_languages(page) <= DATA | tested, page
+        tested_languages = {
+            "sh",
+            "python",
+            "console" if page in pages.PAGES else "diff",
+        }
+        assert examples.block_languages(page) <= DATA_LANGUAGES | tested_languages, page
         lines = "".join(examples.blocks(page, "text")).splitlines()
         assert not [line for line in lines if examples.looks_like_a_command(line)], page
 
 
 def test_ci_runs_the_documented_make_targets_assigned_to_it():
     in_ci = re.findall(r"(?m)^left (make [\w-]+)", pages.read(".ci/run"))
-    assert set(examples.documented("ci")) - set(in_ci) == {".ci/run"}
+    assert set(examples.documented_lines("ci")) - set(in_ci) == {".ci/run"}
 
 
-@pytest.mark.parametrize("line", examples.documented("dry_run"))
+@pytest.mark.parametrize("line", examples.documented_lines("dry_run"))
 def test_make_target_exists_and_names_existing_modules(line):
     command = [*examples.words(line), "--dry-run", "PYTHON=python3"]
     recipe = subprocess.check_output(command, cwd=pages.ROOT, text=True)

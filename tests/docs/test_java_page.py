@@ -7,19 +7,19 @@ from pathlib import Path
 
 import pytest
 
-from tests.docs.excerpts import falsified, matches_real
-from tests.docs.pages import JAVA
+from tests.docs.excerpts import matches_real, with_wrong_numbers
+from tests.docs.pages import JAVA_PAGES
 from tests.docs.running import with_cli
 from tests.e2e.labs import Cli
 
 
 @pytest.mark.stories
 @pytest.mark.interop
-@pytest.mark.parametrize("page", JAVA)
+@pytest.mark.parametrize("page", JAVA_PAGES)
 def test_java_page_transcripts_match_real_output(
     page: str, cli: Cli, tmp_path: Path
 ) -> None:
     for command, printed in with_cli(page, cli, tmp_path, "process"):
         assert matches_real(command.shown, printed), "\n".join([command.line, *printed])
-        for lines in falsified(command.shown, real=True):
+        for lines in with_wrong_numbers(command.shown, real=True):
             assert not matches_real(lines, printed), lines

@@ -4,15 +4,15 @@ import re
 
 import pytest
 
-from labctl.cluster.runs import KEPT
+from labctl.cluster.runs import RECORDINGS_KEPT
 from labctl.i18n.text import CATALOG
 from tests.docs import pages
 from tests.docs.excerpts import GAP, masked
-from tests.docs.running import IN_A_TERMINAL
+from tests.docs.running import TERMINAL_PAGES
 
 # The prose of each page relies on these lines.  Regenerating a transcript must not
 # lose one: change the demonstration, or the prose and this table.
-RELIED_ON = {
+REQUIRED_LINES = {
     "README.md": ["new leader: n2 → n3"],
     "docs/course/article.md": [
         "cannot open channel to 3",
@@ -68,13 +68,13 @@ def shown(page: str) -> list[str]:
     return [line for command in pages.commands(page) for line in command.shown]
 
 
-@pytest.mark.parametrize("page", RELIED_ON)
+@pytest.mark.parametrize("page", REQUIRED_LINES)
 def test_transcripts_contain_the_output_that_the_docs_text_refers_to(page: str) -> None:
     text = "\n".join(" ".join(line.split()) for line in shown(page))
-    assert [phrase for phrase in RELIED_ON[page] if phrase not in text] == []
+    assert [phrase for phrase in REQUIRED_LINES[page] if phrase not in text] == []
 
 
-@pytest.mark.parametrize("page", pages.SIMULATED)
+@pytest.mark.parametrize("page", pages.SIMULATED_PAGES)
 def test_simulated_output_is_labelled(page: str) -> None:
     commands = [command.words for command in pages.commands(page)]
     plain_up = any(words[:1] == ["up"] and "sim" not in words for words in commands)
@@ -82,7 +82,7 @@ def test_simulated_output_is_labelled(page: str) -> None:
         assert "`LABCTL_RUNTIME=sim`" in pages.read(page)
 
 
-@pytest.mark.parametrize("page", pages.ENGLISH)
+@pytest.mark.parametrize("page", pages.ENGLISH_PAGES)
 def test_both_languages_run_the_same_commands(page: str) -> None:
     english, chinese = (
         [(line.line, line.code, bool(line.shown)) for line in pages.commands(name)]
@@ -91,7 +91,7 @@ def test_both_languages_run_the_same_commands(page: str) -> None:
     assert english == chinese
 
 
-@pytest.mark.parametrize("page", sorted(set(pages.ENGLISH) - set(IN_A_TERMINAL)))
+@pytest.mark.parametrize("page", sorted(set(pages.ENGLISH_PAGES) - set(TERMINAL_PAGES)))
 def test_both_languages_show_the_same_lines(page: str) -> None:
     """The Chinese excerpts must include the same lines as the English ones."""
     english, chinese = (
@@ -107,15 +107,15 @@ def test_both_languages_show_the_same_lines(page: str) -> None:
 def test_java_pages_show_the_same_numbers() -> None:
     english, chinese = (
         [sorted(_NUMBER.findall(masked(line))) for line in shown(page)]
-        for page in pages.JAVA
+        for page in pages.JAVA_PAGES
     )
     assert english == chinese
 
 
 @pytest.mark.parametrize("page", pages.PAGES)
 def test_narration_appears_only_in_checked_blocks(page: str) -> None:
-    unchecked = re.sub(r"(?ms)^```console\n.*?^```$", "", pages.read(page))
-    assert re.findall(r"(?m)^ (?:t\+\d|quorum:).*", unchecked) == []
+    prose = re.sub(r"(?ms)^```console\n.*?^```$", "", pages.read(page))
+    assert re.findall(r"(?m)^ (?:t\+\d|quorum:).*", prose) == []
 
 
 @pytest.mark.parametrize("page", pages.PAGES)
@@ -135,5 +135,5 @@ def test_index_lists_every_page(index: str) -> None:
 
 def test_help_says_how_many_recordings_are_kept() -> None:
     english, chinese = CATALOG["help.runs"]
-    assert f"newest {KEPT} " in english
-    assert f" {KEPT} 份" in chinese
+    assert f"newest {RECORDINGS_KEPT} " in english
+    assert f" {RECORDINGS_KEPT} 份" in chinese

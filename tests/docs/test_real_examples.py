@@ -20,9 +20,9 @@ import pytest
 from labctl.runtimes.build_context import BuildContext
 from tests.docker import engine
 from tests.docs import examples
-from tests.docs.examples import documented, scripts_of, words
+from tests.docs.examples import documented_lines, scripts_of, words
 from tests.docs.pages import ROOT
-from tests.docs.shell import activated, run
+from tests.docs.shell import run, with_venv_on_path
 from tests.e2e.ensemble import Ensemble
 from tests.waiting import wait_for
 
@@ -80,7 +80,7 @@ def test_copied_volume_restores_the_old_tree(cli, tmp_path):
 
 def test_downloaded_snapshot_restores_the_old_tree(cli, tmp_path):
     cli.up()
-    download, upload = documented("snapshot")
+    download, upload = documented_lines("snapshot")
     ports = {"8081": cli.base_port + 300, "8082": cli.base_port + 301}
     cli.ok("do", "--node", "1", "create /a old")
     run(words(download, **ports), tmp_path)
@@ -91,7 +91,7 @@ def test_downloaded_snapshot_restores_the_old_tree(cli, tmp_path):
 
 
 @pytest.mark.docker
-@pytest.mark.parametrize("line", documented("container_faults"))
+@pytest.mark.parametrize("line", documented_lines("container_faults"))
 def test_container_fault_is_listed_and_healed(line, cli):
     cli.runtime = "docker"
     cli.up()
@@ -111,7 +111,7 @@ def test_image_builds_and_its_tools_work(cli, tmp_path):
     with tarfile.open(fileobj=BuildContext.collect().as_tar()) as tar:
         tar.extractall(tmp_path / "project", filter="data")
     name = f"quorumlab-test-{cli.environment['LABCTL_LAB']}"
-    (build,) = documented("image_build")
+    (build,) = documented_lines("image_build")
     offline = ["--network", "none", "--build-arg", f"BASE_IMAGE={engine.base_image()}"]
     run([*words(build, **{"quorumlab:local": name}), *offline], tmp_path / "project")
     try:
@@ -119,7 +119,7 @@ def test_image_builds_and_its_tools_work(cli, tmp_path):
         health = ["docker", "exec", name, "zkServer.sh", "status"]
         serving = lambda: not subprocess.run(health, check=False).returncode  # noqa: E731
         wait_for(serving, "the server in the container")
-        for line in documented("image_tools"):
+        for line in documented_lines("image_tools"):
             tool = words(line, HOST="localhost", PORT=2181)
             run(["docker", "exec", name, *tool], ROOT)
     finally:
@@ -137,7 +137,7 @@ def test_submission_is_graded_in_a_container(cli, tmp_path):
     path = f"ENV PYTHONPATH={ROOT}:{sysconfig.get_path('purelib')}"
     lines = [f"FROM {engine.base_image()}", path, *settings]
     (tmp_path / "Dockerfile").write_text("\n".join(lines))
-    script = "\n".join(documented("grader")).replace(" grader", f" {name}")
+    script = "\n".join(documented_lines("grader")).replace(" grader", f" {name}")
     script = script.replace("docker run", f"docker run -v {ROOT}:{ROOT}:ro")
 
     environment = {**cli.environment, "LABCTL_RUNTIME": "sim"}
@@ -151,14 +151,14 @@ def test_submission_is_graded_in_a_container(cli, tmp_path):
 
 
 @pytest.mark.interop
-@pytest.mark.parametrize("line", documented("java"))
+@pytest.mark.parametrize("line", documented_lines("java"))
 def test_command_that_starts_java_works(line, cli):
     cli.up()
     assert "Java" in labctl(cli, line)
 
 
 def test_server_starts_from_a_config_file(tmp_path):
-    (line,) = documented("server")
+    (line,) = documented_lines("server")
 
     def launch(config):
         return [sys.executable, *words(line, **{"zoo.cfg": config})[1:]]
@@ -184,7 +184,7 @@ def in_background(command, cli, folder):
         process = subprocess.Popen(
             command,
             cwd=folder,
-            env=activated(cli.environment),
+            env=with_venv_on_path(cli.environment),
             stdin=subprocess.DEVNULL,
             stdout=output,
             stderr=output,
@@ -203,7 +203,7 @@ def in_background(command, cli, folder):
         process.wait()
 
 
-@pytest.mark.parametrize("line", documented("following"))
+@pytest.mark.parametrize("line", documented_lines("following"))
 def test_documented_follow_mode_command_prints_new_events(line, cli, tmp_path):
     cli.up()
     with in_background(words(line), cli, tmp_path) as output:
@@ -229,20 +229,20 @@ def served_page(line, cli, folder):
             return response.read().decode()
 
 
-@pytest.mark.parametrize("line", documented("web"))
+@pytest.mark.parametrize("line", documented_lines("web"))
 def test_web_command_serves_a_page(line, cli, tmp_path):
     cli.up()
     assert "<html" in served_page(line, cli, tmp_path)
 
 
 @pytest.mark.site
-@pytest.mark.parametrize("line", documented("site_served"))
+@pytest.mark.parametrize("line", documented_lines("site_served"))
 def test_site_is_served(line, cli):
     assert "<html" in served_page(line, cli, ROOT)
 
 
 @pytest.mark.site
-@pytest.mark.parametrize("line", documented("site_written"))
+@pytest.mark.parametrize("line", documented_lines("site_written"))
 def test_site_is_written(line, cli, tmp_path):
     (tmp_path / "folder").mkdir()
     run(["labctl", "ex", "new", "ours"], tmp_path / "folder", cli.environment)
@@ -255,7 +255,7 @@ def test_site_is_written(line, cli, tmp_path):
 
 def test_tour_runs_to_its_end(cli):
     """`play` starts real servers, so it must not run inside pytest's process."""
-    (line,) = documented("tour")
+    (line,) = documented_lines("tour")
     output = cli.ok(
         *words(line)[1:], "--answer", "n3", "--base-port", str(cli.base_port)
     )

@@ -8,7 +8,7 @@ import venv
 import pytest
 
 from tests.docs import examples
-from tests.docs.examples import documented, words
+from tests.docs.examples import documented_lines, words
 from tests.docs.pages import ROOT
 from tests.docs.shell import run
 
@@ -18,13 +18,13 @@ pytestmark = [pytest.mark.stories, pytest.mark.timeout(900)]
 @pytest.fixture
 def user(tmp_path):
     """The environment of a user with an empty home, whose labs are simulated."""
-    inherited = {
+    inherited_env = {
         name: value
         for name, value in os.environ.items()
         if not name.startswith(("LABCTL_", "XDG_", "PIPX_", "UV_TOOL_", "MAKE"))
     }
     return {
-        **inherited,
+        **inherited_env,
         "HOME": str(tmp_path),
         "SHELL": "/bin/bash",
         "LABCTL_LANG": "en",
@@ -32,26 +32,26 @@ def user(tmp_path):
     }
 
 
-@pytest.mark.parametrize("line", documented("shell"))
+@pytest.mark.parametrize("line", documented_lines("shell"))
 def test_shell_command_works_and_leaves_labctl_usable(line, user):
     before = "make up" if line == "make down" else "true"
     script = f"{before} && {line} && labctl version"
-    assert "labctl 0." in run(["bash", "-c", script], ROOT, user, typed="3\n\n\n")
+    assert "labctl 0." in run(["bash", "-c", script], ROOT, user, input_text="3\n\n\n")
 
 
-@pytest.mark.parametrize("line", documented("tool_install"))
+@pytest.mark.parametrize("line", documented_lines("tool_install"))
 def test_tool_installer_provides_labctl(line, user, tmp_path):
     run(words(line), ROOT, user)
     assert "leader n2" in run([tmp_path / ".local/bin/labctl", "up"], tmp_path, user)
 
 
 def test_uv_puts_its_tools_on_the_path(user, tmp_path):
-    (line,) = documented("tool_path")
+    (line,) = documented_lines("tool_path")
     run(words(line), tmp_path, user)
     assert ".local/bin" in (tmp_path / ".bashrc").read_text()
 
 
-@pytest.mark.parametrize("line", documented("pip_install"))
+@pytest.mark.parametrize("line", documented_lines("pip_install"))
 def test_pip_installs_into_a_new_environment(line, tmp_path):
     """The new environment sees our dependencies, so that pip need not fetch them."""
     venv.create(tmp_path)
@@ -65,12 +65,12 @@ def test_pip_installs_into_a_new_environment(line, tmp_path):
 
 
 def test_pip_builds_the_wheel_for_the_grading_workflow(tmp_path):
-    (line,) = documented("pip_wheel")
+    (line,) = documented_lines("pip_wheel")
     run(words(line, **{"PATH-TO-QUORUMLAB": ROOT}), tmp_path)
     assert len(list(tmp_path.glob("tools/quorumlab-*.whl"))) == 1
 
 
-@pytest.mark.parametrize("line", documented("developer"))
+@pytest.mark.parametrize("line", documented_lines("developer"))
 def test_developer_command_works(line):
     """No files are rewritten, and two seeds are run instead of 500."""
     command = [word for word in words(line, **{"499": 1}) if word != "--rewrite"]

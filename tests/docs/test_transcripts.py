@@ -11,7 +11,7 @@ from pathlib import Path
 import pytest
 
 from tests.docs import pages
-from tests.docs.excerpts import falsified, matches, renewed
+from tests.docs.excerpts import matches, updated_excerpt, with_wrong_numbers
 from tests.docs.running import in_process
 from tests.goldens import approve, rewriting
 
@@ -19,16 +19,18 @@ _DIAGRAM = re.compile(r"\]\((pictures/.+?\.svg)\)")
 
 
 @pytest.mark.stories
-@pytest.mark.parametrize("page", pages.SIMULATED)
+@pytest.mark.parametrize("page", pages.SIMULATED_PAGES)
 def test_page_shows_the_exact_output(page: str, tmp_path: Path) -> None:
     outputs = list(in_process(page, tmp_path))
     if rewriting():
-        pages.write(page, [renewed(old.shown, printed) for old, printed in outputs])
+        pages.write(
+            page, [updated_excerpt(old.shown, printed) for old, printed in outputs]
+        )
 
     for command, (_, printed) in zip(pages.commands(page), outputs, strict=True):
         assert matches(command.shown, printed), difference(command, printed)
         # The comparison must be able to fail: change each number of the page in turn.
-        for lines in falsified(command.shown):
+        for lines in with_wrong_numbers(command.shown):
             assert not matches(lines, printed), (
                 f"$ {command.line}: {set(lines) - set(command.shown)} passes too,"
                 " because the page leaves out a similar line; show that line"
@@ -40,6 +42,6 @@ def test_page_shows_the_exact_output(page: str, tmp_path: Path) -> None:
 
 
 def difference(command: pages.Command, printed: list[str]) -> str:
-    actual = renewed(command.shown, printed)
+    actual = updated_excerpt(command.shown, printed)
     lines = unified_diff(command.shown, actual, "page", "labctl", lineterm="")
     return "\n".join([f"$ {command.line}", *lines, "regenerate with --rewrite"])

@@ -19,7 +19,7 @@ from typing import Any, NamedTuple, TypeVar
 
 from labctl.system.processes import table
 from labctl.system.processes.spawn import spawn
-from tests.waiting import LONG_S, wait_for
+from tests.waiting import WAIT_LIMIT_S, wait_for
 
 T = TypeVar("T")
 ROOT = Path(__file__).resolve().parents[2]
@@ -38,7 +38,7 @@ def ours(config: Path) -> list[str]:
 ENDLESS_MS = 3_600_000
 
 # Small ticks, generous limits: quick to notice, patient on a busy machine.
-FAST: Mapping[str, object] = {
+FAST_SETTINGS: Mapping[str, object] = {
     "tickTime": 200,
     "initLimit": 50,
     "syncLimit": 20,
@@ -214,7 +214,7 @@ class Ensemble:
         for server in self.servers:
             server.observer = server.sid in set(observers)
         for server in self.servers:
-            self._configure(server, {**FAST, **(settings or {})})
+            self._configure(server, {**FAST_SETTINGS, **(settings or {})})
 
     def __enter__(self) -> "Ensemble":
         return self
@@ -276,7 +276,7 @@ class Ensemble:
         self.wait_for(lambda: len({s.zxid() for s in self.servers}) == 1, level)
 
     def wait_for(
-        self, probe: Callable[[], T], what: str, within_s: float = LONG_S
+        self, probe: Callable[[], T], what: str, within_s: float = WAIT_LIMIT_S
     ) -> T:
         """Wait for a condition; on timeout, show the end of every server's log."""
         return wait_for(probe, what, self._log_tails, within_s)

@@ -18,11 +18,15 @@ from labctl.system.processes import table
 from tests.forked import ROOT, labctl
 
 __all__ = ["ROOT", "Cli", "labs", "sample_config_files"]
-_FIRST, _LAST, _BLOCK = 24_000, 32_000, 400  # below the kernel's ephemeral ports
-_RESERVED = 99  # the last port of the client family; no lab here is that big
+_FIRST_PORT, _LAST_PORT, _PORT_BLOCK = (
+    24_000,
+    32_000,
+    400,
+)  # below the kernel's ephemeral ports
+_RESERVED_OFFSET = 99  # the last port of the client family; no lab here is that big
 
 # Kills the command as soon as every node has applied its fault.
-_KILLED_WHEN_SET = """
+_KILL_AFTER_FAULT_CODE = """
 import os, signal
 from labctl.__main__ import main
 from labctl.config.fault_ledger import Ledger
@@ -58,10 +62,10 @@ class Cli:
     def run(self, *words: str, **kwargs: str) -> subprocess.CompletedProcess[str]:
         return labctl(words, {**self.environment, **kwargs})
 
-    def killed_when_set(self, *words: str) -> None:
+    def kill_after_fault(self, *words: str) -> None:
         """Run a fault command, and kill labctl as soon as the fault is set."""
         process = subprocess.run(
-            [sys.executable, "-c", _KILLED_WHEN_SET, *words],
+            [sys.executable, "-c", _KILL_AFTER_FAULT_CODE, *words],
             env=self.environment,
             cwd=ROOT,
             capture_output=True,
@@ -121,13 +125,15 @@ class Cli:
 
 def labs(home: Path) -> Iterator[Cli]:
     """Yield a `Cli` with an exclusively reserved port range."""
-    for base_port in range(_FIRST, _LAST, _BLOCK):
+    for base_port in range(_FIRST_PORT, _LAST_PORT, _PORT_BLOCK):
         with closing(socket.socket()) as claim:
             try:
-                claim.bind(("127.0.0.1", base_port + _RESERVED))
+                claim.bind(("127.0.0.1", base_port + _RESERVED_OFFSET))
             except OSError:
                 continue
-            if not all(_free(base_port + family) for family in (0, 100, 200, 300)):
+            if not all(
+                _ports_are_free(base_port + family) for family in (0, 100, 200, 300)
+            ):
                 continue
             cli = Cli(home, base_port)
             try:
@@ -140,11 +146,15 @@ def labs(home: Path) -> Iterator[Cli]:
 
 def _is_healthy(status: dict[str, Any]) -> bool:
     serving = all(node["serving"] for node in status["nodes"])
-    led = (status["leader"], status["epoch"])
-    return serving and led == (2, 1) and not (status["faults"] or status["stepping"])
+    leadership = (status["leader"], status["epoch"])
+    return (
+        serving
+        and leadership == (2, 1)
+        and not (status["faults"] or status["stepping"])
+    )
 
 
-def _free(first: int) -> bool:
+def _ports_are_free(first: int) -> bool:
     return not any(map(is_port_in_use, range(first, first + 6)))
 
 
@@ -153,15 +163,15 @@ def sample_config_files(folder: Path, base_port: int, *, tick_ms: int = 2000) ->
 
     With a shorter tick a client may still ask for a session of a minute.
     """
-    shifts = {}
+    port_offsets = {}
     for index in range(3):
-        shifts[2181 + index] = base_port + index
-        shifts[2888 + index] = base_port + 100 + index
-        shifts[3888 + index] = base_port + 200 + index
-        shifts[8081 + index] = base_port + 300 + index
+        port_offsets[2181 + index] = base_port + index
+        port_offsets[2888 + index] = base_port + 100 + index
+        port_offsets[3888 + index] = base_port + 200 + index
+        port_offsets[8081 + index] = base_port + 300 + index
     for source in sorted(ROOT.glob("conf/zoo_sample*.cfg")):
         text = source.read_text()
-        for old, new in shifts.items():
+        for old, new in port_offsets.items():
             text = text.replace(str(old), str(new))
         if tick_ms != 2000:
             ticks = f"tickTime={tick_ms}\nmaxSessionTimeout=60000"

@@ -7,13 +7,15 @@ from tests.e2e.ensemble import Ensemble, Launcher, Server
 from tests.e2e.kazoos import connected
 from tests.e2e.reconfiguring import SETTINGS, server_line, superuser
 
-ALONE = {"standaloneEnabled": "false"}
+NOT_STANDALONE = {"standaloneEnabled": "false"}
 
 
 def observers_are_served(folder: Path, kinds: Sequence[Launcher]) -> None:
     """Check that a single voter serves its observers in any start order."""
     observer_sids = range(2, len(kinds) + 1)
-    with Ensemble(folder, kinds, observers=observer_sids, settings=ALONE) as servers:
+    with Ensemble(
+        folder, kinds, observers=observer_sids, settings=NOT_STANDALONE
+    ) as servers:
         for server in reversed(servers.servers):
             server.start()
         assert servers.wait_serving() is servers[1]
@@ -22,7 +24,7 @@ def observers_are_served(folder: Path, kinds: Sequence[Launcher]) -> None:
 
 def grow_from_one(folder: Path, kinds: Sequence[Launcher]) -> None:
     """Grow an ensemble from one server by adding the others one at a time."""
-    with Ensemble(folder, kinds, settings={**SETTINGS, **ALONE}) as servers:
+    with Ensemble(folder, kinds, settings={**SETTINGS, **NOT_STANDALONE}) as servers:
         first, *others = servers.servers
         _remove_other_members(first, others)
         servers.start(first.sid)
@@ -41,7 +43,7 @@ def grow_from_one(folder: Path, kinds: Sequence[Launcher]) -> None:
 
 def shrink_to_one(folder: Path, kinds: Sequence[Launcher]) -> None:
     """Turn all but one server into observers, then restart the only voter."""
-    with Ensemble(folder, kinds, settings={**SETTINGS, **ALONE}) as servers:
+    with Ensemble(folder, kinds, settings={**SETTINGS, **NOT_STANDALONE}) as servers:
         servers.start()
         voter = servers.leader()
         others = [server for server in servers.servers if server is not voter]

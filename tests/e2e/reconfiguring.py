@@ -78,10 +78,13 @@ def _change_members(servers: Ensemble, writer: Writer) -> tuple[Server, Server, 
     Return the removed leader, the new leader and the other removed server.
     """
     with superuser(servers[1].address) as client:
-        coming = [server_line(servers[4]), server_line(servers[5])]
-        data, stat = client.reconfig(",".join(coming), None, None)
+        joining_lines = [server_line(servers[4]), server_line(servers[5])]
+        data, stat = client.reconfig(",".join(joining_lines), None, None)
         assert stat.version == -1
-        assert data.decode().splitlines()[-3:] == [*coming, f"version={stat.mzxid:x}"]
+        assert data.decode().splitlines()[-3:] == [
+            *joining_lines,
+            f"version={stat.mzxid:x}",
+        ]
         assert client.get("/zookeeper/config")[0] == data
     writer.wait_for_more(servers, 10)
     first = servers.leader()

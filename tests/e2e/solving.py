@@ -19,7 +19,11 @@ from labctl.classroom.scoring.marking import mark
 from labctl.errors import ASKED_FALSE, DONE, PARTLY
 from tests.e2e.labs import Cli
 
-EXPECTED = (DONE, ASKED_FALSE, PARTLY)  # a write is refused, a node does not serve
+EXPECTED_EXIT_CODES = (
+    DONE,
+    ASKED_FALSE,
+    PARTLY,
+)  # a write is refused, a node does not serve
 
 
 def solve(cli: Cli, name: str, variant: str = "") -> None:
@@ -28,14 +32,14 @@ def solve(cli: Cli, name: str, variant: str = "") -> None:
     seed = seed_of(DEFAULT_STUDENT, name)
     variant_args = ("--variant", variant) if variant else ()
     cli.ok("ex", "start", name, *variant_args)
-    truth = dict(simulated(name, variant))
-    truth["files"] = cli.home / "classroom" / name / "files"
+    correct_answers = dict(simulated(name, variant))
+    correct_answers["files"] = cli.home / "classroom" / name / "files"
     for step in exercise.steps:
         for question in step.questions:
-            answer = answers.truth(question, truth)
+            answer = answers.correct_answer(question, correct_answers)
             cli.ok("ex", "predict", answer, "--question", question.id)
         for command in step.solution:
-            run_solution_line(cli, fill(command, truth))
+            run_solution_line(cli, fill(command, correct_answers))
         output = cli.run("ex", "check")
         assert output.returncode == 0, output.stdout
         assert "✗" not in output.stdout, output.stdout
@@ -44,8 +48,10 @@ def solve(cli: Cli, name: str, variant: str = "") -> None:
     cli.ok("ex", "submit", "-o", str(file))
     (submission,) = json.loads(cli.ok("grade", str(file), "-f", "json"))["submissions"]
     assert submission["percent"] == 100
-    real = [r for r in read(file).records if not isinstance(r.event, PredictionLocked)]
-    assert list(scores(exercise, real, seed)) == []
+    lab_records = [
+        r for r in read(file).records if not isinstance(r.event, PredictionLocked)
+    ]
+    assert list(scores(exercise, lab_records, seed)) == []
 
 
 def simulated(name: str, variant: str) -> Variables:
@@ -64,6 +70,6 @@ def run_solution_line(cli: Cli, command: str) -> None:
         cli.up(*words[1:])
     else:
         process = cli.run(*words)
-        assert process.returncode in EXPECTED, (
+        assert process.returncode in EXPECTED_EXIT_CODES, (
             f"{command}: {process.stdout}{process.stderr}"
         )

@@ -18,7 +18,7 @@ from tests.waiting import wait_for
 
 COLUMNS, ROWS = 80, 24
 PROMPT = "$ "
-_HISTORY = 5000
+_HISTORY_LINES = 5000
 
 
 def missing() -> str:
@@ -46,7 +46,7 @@ class Terminal:
         size = ("-x", str(COLUMNS), "-y", str(ROWS))
         shell = f"bash --noprofile --rcfile {start}"
         self._tmux("-f", os.devnull, "new-session", "-d", *size, shell)
-        self._tmux("set-option", "-g", "history-limit", str(_HISTORY))
+        self._tmux("set-option", "-g", "history-limit", str(_HISTORY_LINES))
         self.wait_exited(1)
         return self
 

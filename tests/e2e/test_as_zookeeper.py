@@ -8,7 +8,7 @@ from labctl.narration.narrator.java import WORDINGS
 from tests.e2e.labs import ROOT, Cli
 
 pytestmark = pytest.mark.e2e
-RUN = str(ROOT / "tests" / "vectors" / "runs" / "ghost.jsonl.gz")
+RECORDING = str(ROOT / "tests" / "vectors" / "runs" / "ghost.jsonl.gz")
 _LOG_LINE = re.compile(r"^ {10}n\d  ┊ (INFO |WARN |ERROR) \S+ - ", re.MULTILINE)
 
 
@@ -51,28 +51,32 @@ def test_live_narration_is_interleaved_with_zookeeper_log_lines(cli: Cli) -> Non
 def test_replay_supports_every_log_style(cli: Cli) -> None:
     logged = {}
     for wording in WORDINGS:
-        story = cli.ok("replay", RUN, "--speed", "0", "--as", wording)
-        long = wording in ("zookeeper", "zookeeper-3.8", "zookeeper-3.9")
+        story = cli.ok("replay", RECORDING, "--speed", "0", "--as", wording)
+        is_long_layout = wording in ("zookeeper", "zookeeper-3.8", "zookeeper-3.9")
         logged[wording] = len(_LOG_LINE.findall(story))
         assert logged[wording] > 40
-        assert ("o.a.z.s.q.QuorumPeer - LEADING" in story) == long
+        assert ("o.a.z.s.q.QuorumPeer - LEADING" in story) == is_long_layout
         assert "Truncating log to get in sync with the leader 0x100000005" in story
-    full_text = cli.ok("replay", RUN, "--speed", "0", "--as", "zookeeper", "-v")
+    full_text = cli.ok("replay", RECORDING, "--speed", "0", "--as", "zookeeper", "-v")
     assert len(_LOG_LINE.findall(full_text)) > logged["zookeeper"]
     assert "Peer state changed: following - broadcast" in full_text
 
 
 def test_plain_mode_prints_full_log_lines(cli: Cli) -> None:
-    plain_output = cli.ok("replay", RUN, "--speed", "0", "--plain", "--as", "zookeeper")
+    plain_output = cli.ok(
+        "replay", RECORDING, "--speed", "0", "--plain", "--as", "zookeeper"
+    )
     thread = r"QuorumPeer\[myid=1\]\(plain=127\.0\.0\.1:\d+\)\(secure=disabled\)"
     line = rf"^n1 logs: INFO \[{thread}:o\.a\.z\.s\.q\.QuorumPeer\] - LOOKING$"
     assert re.search(line, plain_output, re.MULTILINE)
-    ascii_only = cli.ok("replay", RUN, "--speed", "0", "--ascii", "--as", "zookeeper")
+    ascii_only = cli.ok(
+        "replay", RECORDING, "--speed", "0", "--ascii", "--as", "zookeeper"
+    )
     assert ascii_only.isascii()
 
 
 def test_unknown_log_style_is_a_usage_error(cli: Cli) -> None:
-    process = cli.run("replay", RUN, "--as", "etcd")
+    process = cli.run("replay", RECORDING, "--as", "etcd")
     assert process.returncode == 2
     assert "there is no log style 'etcd'" in process.stderr
     assert "zookeeper-3.4" in process.stderr

@@ -12,7 +12,7 @@ from kazoo.exceptions import ConnectionLoss
 from labctl.api.fault import FaultNotFiredError
 from labctl.errors import LabError
 from labctl.testing.lab import ZooKeeperLab
-from tests.docs.examples import documented, words
+from tests.docs.examples import documented_lines, words
 
 pytestmark = pytest.mark.e2e
 
@@ -59,11 +59,13 @@ def test_dropping_each_reply_in_turn_exposes_an_unsafe_retry(tmp_path):
     source = examples()["test_counter.py"]
     without_fault = source.replace('zookeeper_lab.lose_reply(path="/hits/*"), ', "")
     files = {"conftest.py": examples()["conftest.py"], "test_hits.py": without_fault}
-    lose_each, lose_one = (words(line)[1:] for line in documented("lose_replies"))
-    output = run_pytest(tmp_path, files, *lose_each)
+    each_reply_args, one_reply_args = (
+        words(line)[1:] for line in documented_lines("lose_replies")
+    )
+    output = run_pytest(tmp_path, files, *each_reply_args)
     assert "test_counter[right] PASSED" in output
     assert "the reply to write 2 of 2 is lost" in output
-    assert "1 failed, 1 passed" in run_pytest(tmp_path, files, *lose_one)
+    assert "1 failed, 1 passed" in run_pytest(tmp_path, files, *one_reply_args)
 
 
 OWN_FIXTURE = """

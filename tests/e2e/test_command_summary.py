@@ -14,7 +14,7 @@ pytestmark = [pytest.mark.stories, pytest.mark.timeout(900)]
 
 
 @contextmanager
-def writing(cli: Cli) -> Iterator[None]:
+def background_writer(cli: Cli) -> Iterator[None]:
     """Keep a client writing in the background."""
     hosts = ",".join(f"127.0.0.1:{cli.base_port + sid}" for sid in range(3))
     client = KazooClient(hosts=hosts, timeout=30)
@@ -41,7 +41,7 @@ def writing(cli: Cli) -> Iterator[None]:
 
 
 def test_immediate_exit_on_a_full_disk_is_reported_as_such(lab_cli: Cli) -> None:
-    with writing(lab_cli):
+    with background_writer(lab_cli):
         output = lab_cli.ok("disk", "leader", "--full")
     assert "No space left on device" in output
     assert "new leader: " in output

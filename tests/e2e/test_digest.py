@@ -13,9 +13,9 @@ from tests.e2e.kazoos import connected
 pytestmark = pytest.mark.e2e
 
 
-def falsify(server: Server, path: str, data: bytes) -> None:
+def tamper_with_snapshot(server: Server, path: str, data: bytes) -> None:
     """Modify a znode in the newest snapshot, keeping the checksum valid."""
-    disk = Files(server.data, lambda _took_ms: None, forced=False)
+    disk = Files(server.data, lambda _took_ms: None, force_sync=False)
     tree = recover(disk, disk).tree
     tree.nodes[path].data = data
     name = f"snapshot.{tree.processed_zxid:x}"
@@ -30,16 +30,16 @@ def test_diverged_tree_is_detected_and_counted(tmp_path: Path) -> None:
             client.create("/account", b"100")
             servers.wait_in_sync()
             follower.stop()
-            falsify(follower, "/account", b"900")
+            tamper_with_snapshot(follower, "/account", b"900")
             follower.start()
             servers.wait_for(follower.mode, "it serves again")
             client.create("/any")
             servers.wait_in_sync()
 
-        def differs() -> list[object]:
+        def mismatch_events() -> list[object]:
             return [*follower.events_named("TreeDiffers")]
 
-        (_event,) = servers.wait_for(differs, "it says that its tree differs")
+        (_event,) = servers.wait_for(mismatch_events, "it says that its tree differs")
         assert "digest_mismatches_count\t0\n" not in follower.ask("mntr")
         assert "digest_mismatches_count\t0\n" in other.ask("mntr")
         assert other.events_named("TreeDiffers") == []

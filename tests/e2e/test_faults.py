@@ -58,7 +58,7 @@ class Writer(threading.Thread):
         self.client = KazooClient(hosts=hosts, timeout=4)
         self.client.start(timeout=60)
         self.client.ensure_path("/load")
-        self.kept: list[str] = []
+        self.acknowledged: list[str] = []
         self.done = threading.Event()
 
     def run(self) -> None:
@@ -68,7 +68,7 @@ class Writer(threading.Thread):
             path = f"/load/{number}"
             try:
                 self.client.create(path)
-                self.kept.append(path)
+                self.acknowledged.append(path)
             except KazooException:
                 self.done.wait(0.05)
             self.done.wait(0.005)
@@ -77,24 +77,27 @@ class Writer(threading.Thread):
 
     def wait_for_more(self) -> None:
         """Wait for twenty more writes."""
-        goal = len(self.kept) + 20
-        wait_for(lambda: len(self.kept) >= goal, "twenty more writes")
+        goal = len(self.acknowledged) + 20
+        wait_for(lambda: len(self.acknowledged) >= goal, "twenty more writes")
 
 
 @pytest.mark.stories
 def test_held_commits_cause_a_stale_read_until_healed(lab_cli: Cli) -> None:
-    fast_client, behind = client_of(lab_cli, 1), client_of(lab_cli, 3)
+    fast_client, lagging_client = client_of(lab_cli, 1), client_of(lab_cli, 3)
     fast_client.create("/x", b"old")
-    behind.sync("/x")
+    lagging_client.sync("/x")
     output = lab_cli.ok("hold", "leader->3", "--from", "COMMIT")
     assert "n2 is the leader" in output
     assert "a read on n3 still shows the old value" in output
     fast_client.set("/x", b"new")
     assert fast_client.get("/x")[0] == b"new"
-    assert behind.get("/x")[0] == b"old"
+    assert lagging_client.get("/x")[0] == b"old"
     lab_cli.ok("heal", "2->3")
-    wait_for(lambda: behind.retry(behind.get, "/x")[0] == b"new", "the new value")
-    for client in (fast_client, behind):
+    wait_for(
+        lambda: lagging_client.retry(lagging_client.get, "/x")[0] == b"new",
+        "the new value",
+    )
+    for client in (fast_client, lagging_client):
         client.stop()
         client.close()
 
@@ -128,7 +131,7 @@ def test_timed_fault_expires(lab_cli: Cli) -> None:
 
 
 def test_timed_pause_expires_even_if_labctl_is_killed(lab_cli: Cli) -> None:
-    lab_cli.killed_when_set("pause", "3", "--for", "2s")
+    lab_cli.kill_after_fault("pause", "3", "--for", "2s")
     until_healed(lab_cli)
     wait_for(
         lambda: lab_cli.status()["nodes"][2]["serving"], "n3 serves", lab_cli.status
@@ -167,7 +170,7 @@ def test_losing_a_commit_requires_out_of_model_and_the_fault_expires(
 
 
 def test_partition_set_by_a_killed_labctl_can_be_healed(lab_cli: Cli) -> None:
-    lab_cli.killed_when_set("partition", "leader", "/", "rest")
+    lab_cli.kill_after_fault("partition", "leader", "/", "rest")
     (fault,) = lab_cli.status()["faults"]
     assert fault["kind"] == "partition"
     lab_cli.ok("heal", fault["id"])
@@ -195,7 +198,7 @@ def test_a_leader_in_the_minority_loses_no_acknowledged_write(lab_cli: Cli) -> N
         reader = client_of(lab_cli, sid)
         reader.sync("/load")
         existing = {f"/load/{name}" for name in reader.get_children("/load")}
-        assert set(writer.kept) <= existing
+        assert set(writer.acknowledged) <= existing
         reader.stop()
         reader.close()
     assert fault_ids(lab_cli) == []

@@ -16,15 +16,15 @@ from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(900)]
 TICK_MS = 200  # syncLimit 5: a second of silence is noticed
-BUSY = 3  # acknowledged writes that a lab in order has soon
+MIN_WRITES = 3  # acknowledged writes that a lab in order has soon
 
 
 class Case(NamedTuple):
     """A fault command, its expected status, and the command that clears it."""
 
     verb: str  # as it is typed
-    stands: str  # a fault's kind, a node's state, or both
-    ends: tuple[str, ...] = ("heal --all",)
+    visible_effect: str  # a fault's kind, a node's state, or both
+    heal_commands: tuple[str, ...] = ("heal --all",)
 
 
 CASES = (
@@ -41,7 +41,7 @@ CASES = (
     Case("clock leader +30s", "clock"),
     Case("wipe follower:1 --yes", "DOWN", ("start down",)),
 )
-DEATHS = (
+NODE_FAILURES = (
     "pause leader",
     "partition leader / rest",
     "hold leader->follower:1",
@@ -77,8 +77,8 @@ def faults_and_states(cli: Cli) -> set[str]:
     return kinds | {node["state"] for node in status["nodes"]}
 
 
-def stands(cli: Cli, case: Case) -> bool:
-    return set(case.stands.split()) <= faults_and_states(cli)
+def is_in_effect(cli: Cli, case: Case) -> bool:
+    return set(case.visible_effect.split()) <= faults_and_states(cli)
 
 
 def is_healthy(cli: Cli) -> bool:
@@ -90,7 +90,7 @@ def is_healthy(cli: Cli) -> bool:
 def wait_for_writes(cli: Cli) -> None:
     """Wait until more of the load's writes are acknowledged."""
     before = acknowledged(cli)
-    wait_for(lambda: acknowledged(cli) >= before + BUSY, "the load goes on")
+    wait_for(lambda: acknowledged(cli) >= before + MIN_WRITES, "the load goes on")
 
 
 def test_faults_within_the_model_violate_no_guarantee_under_load(cli: Cli) -> None:
@@ -98,10 +98,10 @@ def test_faults_within_the_model_violate_no_guarantee_under_load(cli: Cli) -> No
     for case in CASES:
         wait_for_writes(cli)
         process = cli.popen(*case.verb.split())
-        wait_for(partial(stands, cli, case), case.verb)
+        wait_for(partial(is_in_effect, cli, case), case.verb)
         output, error = process.communicate(timeout=60)
         assert process.returncode == 0, f"{case.verb}: {output}{error}"
-        for end in case.ends:
+        for end in case.heal_commands:
             cli.ok(*end.split())
         assert is_healthy(cli), f"{case.verb} is not over"
     wait_for_writes(cli)
@@ -118,8 +118,8 @@ def test_faults_within_the_model_violate_no_guarantee_under_load(cli: Cli) -> No
 
 
 def test_every_fault_set_by_a_killed_labctl_is_listed_and_healed(cli: Cli) -> None:
-    for number, words in enumerate(DEATHS, start=1):
-        cli.killed_when_set(*words.split())
+    for number, words in enumerate(NODE_FAILURES, start=1):
+        cli.kill_after_fault(*words.split())
         assert [f["id"] for f in cli.status()["faults"]] == [f"f{number}"], words
         cli.ok("heal", "--all")
         assert is_healthy(cli), f"{words} is not over"

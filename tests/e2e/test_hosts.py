@@ -23,14 +23,14 @@ pytestmark = [
 @pytest.fixture
 def hosts(tmp_path: Path) -> Iterator[list[DisposableEngine]]:
     """A drained swarm manager and three worker hosts."""
-    with ExitStack() as ending:
-        ending.enter_context(switch())
+    with ExitStack() as cleanup:
+        cleanup.enter_context(switch())
         engines = []
         for number in range(1, 5):
             folder = tmp_path / f"host{number}"
             folder.mkdir()
             engines.append(DisposableEngine(folder, number))
-            ending.callback(engines[-1].end)
+            cleanup.callback(engines[-1].end)
             engines[-1].start()
         manager, *workers = engines
         manager.docker("swarm", "init", "--advertise-addr", manager.host)
@@ -54,17 +54,17 @@ def test_swarm_lab_survives_a_partitioned_host(
     cli.environment["DOCKER_HOST"] = hosts[0].url
     assert "n2 ▲ leads epoch 1" in " ".join(cli.up().split())
     connection = str(cli.status()["connection"])
-    places = [address.partition(":")[0] for address in connection.split(",")]
-    assert sorted(places) == [host.host for host in hosts[1:]]
-    of_leader = next(host for host in hosts if host.host == places[1])
+    node_hosts = [address.partition(":")[0] for address in connection.split(",")]
+    assert sorted(node_hosts) == [host.host for host in hosts[1:]]
+    leader_host = next(host for host in hosts if host.host == node_hosts[1])
 
     with connected(connection) as client:
         client.create("/kept", b"on three hosts")
-        of_leader.cable("down")
+        leader_host.set_link_state("down")
         wait_for(lambda: cli.status()["nodes"][1]["state"] == "DOWN", "n2 is missed")
         assert cli.status()["leader"] in (1, 3)
         client.retry(client.set, "/kept", b"on two hosts")
-        of_leader.cable("up")
+        leader_host.set_link_state("up")
         wait_for(lambda: cli.status()["nodes"][1]["serving"], "n2 is back")
     with connected(connection.split(",")[1]) as client:
         client.sync("/kept")

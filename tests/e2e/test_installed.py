@@ -20,7 +20,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(300)]
 
 REPOSITORY = "https://example.org/quorumlab"
 USER_MODULE = "MINE = True\n"
-TEST = """\
+TEST_SOURCE = """\
 import node
 
 
@@ -70,7 +70,7 @@ class InstalledProject:
 
 
 @pytest.fixture(params=["node.py", "node/", "a distribution"])
-def elsewhere(request, tmp_path: Path, wheel: Path) -> InstalledProject:
+def installed(request, tmp_path: Path, wheel: Path) -> InstalledProject:
     project = InstalledProject(tmp_path, wheel)
     if request.param == "node.py":
         (project.project / "node.py").write_text(USER_MODULE)
@@ -103,29 +103,29 @@ def test_wheel_is_typed_and_its_readme_links_are_absolute(wheel: Path):
 
 
 def test_installed_lab_works_beside_another_module_named_node(
-    elsewhere: InstalledProject,
+    installed: InstalledProject,
 ):
-    (elsewhere.project / "test_it.py").write_text(TEST)
-    elsewhere.run("-m", "pytest", "-q", "-p", "no:cacheprovider", "test_it.py")
-    for cli in labs(elsewhere.project / "home"):
-        exercise_lab(elsewhere, cli)
+    (installed.project / "test_it.py").write_text(TEST_SOURCE)
+    installed.run("-m", "pytest", "-q", "-p", "no:cacheprovider", "test_it.py")
+    for cli in labs(installed.project / "home"):
+        exercise_lab(installed, cli)
 
 
-def exercise_lab(elsewhere: InstalledProject, cli: Cli) -> None:
+def exercise_lab(installed: InstalledProject, cli: Cli) -> None:
     """Start a lab with background load, and send commands from its live page."""
     own_env = {key: cli.environment[key] for key in ("LABCTL_HOME", "LABCTL_LANG")}
     ports = ("--runtime", "process", "--base-port", str(cli.base_port))
 
     def labctl(*words: str) -> str:
-        return elsewhere.run("-m", "labctl", *words, **own_env)
+        return installed.run("-m", "labctl", *words, **own_env)
 
     labctl("up", *ports)
     labctl("load", "--background", "--rate", "20", "--for", "60s")
     labctl("do", "--async", "create /later 1")
     port = str(cli.base_port + 390)
     with subprocess.Popen(
-        [elsewhere.python, "-m", "labctl", "watch", "--web", "--port", port],
-        cwd=elsewhere.project,
+        [installed.python, "-m", "labctl", "watch", "--web", "--port", port],
+        cwd=installed.project,
         env={**os.environ, **own_env, "PYTHONPATH": ""},
         stdout=subprocess.PIPE,
         text=True,

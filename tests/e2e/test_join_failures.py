@@ -21,7 +21,7 @@ def why(servers, sid):
     return "\n".join(document(reason, "en")["failures"])
 
 
-def check_kept_out(servers, sid, logged, shown):
+def assert_cannot_join(servers, sid, logged, shown):
     """Start this server last; assert that it cannot join, and reports why."""
     servers.start(*({1, 2, 3} - {sid}))
     server = servers[sid]
@@ -37,7 +37,7 @@ def test_join_failure_explains_a_newer_accepted_epoch(tmp_path):
         for server in servers.servers:
             server.kill()
         (servers[3].data / "acceptedEpoch").write_text("7")
-        check_kept_out(
+        assert_cannot_join(
             servers,
             3,
             "is less than accepted epoch, 7",
@@ -57,7 +57,7 @@ def test_join_failure_explains_an_expired_certificate(tmp_path, sid):
         expired = authority.sign("zk", days=-1).pem(tmp_path / "expired")
         configure(servers[sid], {"ssl.quorum.keyStore.location": expired})
         reason = "says that our certificate has expired"
-        check_kept_out(servers, sid, reason, reason)
+        assert_cannot_join(servers, sid, reason, reason)
         peer = servers[2]
         seen = "the peer's certificate has expired"
         servers.wait_for(lambda: seen in peer.log(), seen)
@@ -77,7 +77,7 @@ def test_join_failure_explains_a_wrong_sasl_password(tmp_path):
     settings = {f"quorum.auth.{key}": "true" for key in keys} | jaas("right")
     with Ensemble(tmp_path, [ours] * 3, settings=settings) as servers:
         configure(servers[1], jaas("wrong"))
-        check_kept_out(
+        assert_cannot_join(
             servers, 1, "rejected our user name or password", "rejected our SASL user"
         )
 
@@ -91,6 +91,8 @@ def test_join_failure_explains_a_tls_mismatch(tmp_path):
     }
     with Ensemble(tmp_path, [ours] * 3) as servers:
         configure(servers[3], settings)
-        check_kept_out(servers, 3, "during the handshake", "during the TLS handshake")
+        assert_cannot_join(
+            servers, 3, "during the handshake", "during the TLS handshake"
+        )
         seen = "the peer uses TLS, but sslQuorum is off here"
         servers.wait_for(lambda: seen in servers[1].log(), seen)

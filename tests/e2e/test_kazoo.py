@@ -91,8 +91,8 @@ def test_client_of_a_killed_follower_only_has_to_reconnect(ensemble: Ensemble):
     with connected(f"{follower.address},{other.address}") as client:
         session = client.client_id
         client.create("/f", b"", ephemeral=True)
-        attached = follower if "0x" in follower.ask("cons") else other
-        attached.kill()
+        client_server = follower if "0x" in follower.ask("cons") else other
+        client_server.kill()
         assert client.retry(client.exists, "/f") is not None
         assert client.client_id == session
         assert ensemble.leader() is leader, "no election for a dead follower"
@@ -219,18 +219,21 @@ def test_a_lock_has_one_holder_at_a_time(ensemble: Ensemble):
 
 
 def test_election_recipe_elects_each_candidate_in_turn(ensemble: Ensemble):
-    won: Queue[str] = Queue()
+    winners: Queue[str] = Queue()
 
     def run(name: str) -> None:
         with connected(ensemble.hosts) as candidate:
-            candidate.Election("/election", name).run(won.put, name)
+            candidate.Election("/election", name).run(winners.put, name)
 
     threads = [Thread(target=run, args=(name,)) for name in ("ada", "barbara")]
     for thread in threads:
         thread.start()
     for thread in threads:
         thread.join(60)
-    assert sorted([won.get(timeout=60), won.get(timeout=60)]) == ["ada", "barbara"]
+    assert sorted([winners.get(timeout=60), winners.get(timeout=60)]) == [
+        "ada",
+        "barbara",
+    ]
 
 
 def test_all_servers_return_the_same_data_after_a_sync(
@@ -251,13 +254,17 @@ def test_oversized_request_closes_only_its_connection(
 ):
     client.create("/big", b"x" * 1_000_000)
     assert len(client.get("/big")[0]) == 1_000_000
-    rude = Client(ensemble[1])
-    rude.link.sendall(b"\x7f\xff\xff\xff")
-    assert rude.link.recv(1) == b""
+    oversized_client = Client(ensemble[1])
+    oversized_client.link.sendall(b"\x7f\xff\xff\xff")
+    assert oversized_client.link.recv(1) == b""
     assert client.exists("/big")
 
 
 def test_session_timeout_is_clamped_to_the_server_limits(ensemble: Ensemble):
-    for asked_ms, given_ms in ((1500, 1500), (10, 400), (ENDLESS_MS + 1, ENDLESS_MS)):
-        with Client(ensemble[2], timeout_ms=asked_ms) as session:
-            assert session.timeout_ms == given_ms  # 2 ticks, maxSessionTimeout
+    for requested_ms, granted_ms in (
+        (1500, 1500),
+        (10, 400),
+        (ENDLESS_MS + 1, ENDLESS_MS),
+    ):
+        with Client(ensemble[2], timeout_ms=requested_ms) as session:
+            assert session.timeout_ms == granted_ms  # 2 ticks, maxSessionTimeout

@@ -17,7 +17,9 @@ from tests.waiting import wait_for
 pytestmark = pytest.mark.e2e
 
 
-def piped(cli: Cli, lines: str, *words: str) -> subprocess.CompletedProcess[str]:
+def run_with_stdin(
+    cli: Cli, lines: str, *words: str
+) -> subprocess.CompletedProcess[str]:
     return labctl(words, cli.environment, lines)
 
 
@@ -35,9 +37,9 @@ def test_write_by_one_client_is_readable_on_every_node(lab_cli: Cli) -> None:
     assert "/: a  e  zookeeper" in story
     result = lab_cli.run("do", "create /a 1")
     assert (result.returncode, "NODE_EXISTS" in result.stdout) == (1, True)
-    atomic = lab_cli.run("do", "multi 'set /a 2' 'rm /nothing'", "get /a")
-    assert "NO_NODE at “delete /nothing”: no part of the multi" in atomic.stdout
-    assert "/a = 1" in atomic.stdout
+    failed_multi = lab_cli.run("do", "multi 'set /a 2' 'rm /nothing'", "get /a")
+    assert "NO_NODE at “delete /nothing”: no part of the multi" in failed_multi.stdout
+    assert "/a = 1" in failed_multi.stdout
     assert "nobody" not in lab_cli.ok("call", "get /a")
     document = json.loads(lab_cli.ok("call", "get /a", "-o", "json"))
     assert document["same"] is True
@@ -51,12 +53,12 @@ def test_write_by_one_client_is_readable_on_every_node(lab_cli: Cli) -> None:
 def test_piped_shell_input_is_executed_line_by_line(lab_cli: Cli) -> None:
     lines = "# a comment\ncreate /p 1\nwatch /p\nset /p 2\nget /p\nfly\nget /p\n"
     lines += "quit\nrm /p\n"
-    process = piped(lab_cli, lines, "sh", "--node", "3")
+    process = run_with_stdin(lab_cli, lines, "sh", "--node", "3")
     assert process.returncode == 1, process.stderr
     assert "watch: /p has new data" in process.stdout
     assert process.stdout.count("/p = 2") == 2
     assert "fly is not a command" in process.stderr
-    assert piped(lab_cli, "get /p\n", "sh").returncode == 0
+    assert run_with_stdin(lab_cli, "get /p\n", "sh").returncode == 0
 
 
 def test_naive_lock_causes_a_herd_effect_and_the_correct_lock_does_not(
@@ -102,7 +104,7 @@ def test_watches_and_sessions_are_listed_on_the_connected_node(lab_cli: Cli) -> 
     assert "no watches are set" in lab_cli.ok("watches")
 
 
-def tell_another_truth(path: Path) -> None:
+def corrupt_history(path: Path) -> None:
     """Corrupt one response in a history with a zxid that no server issued."""
     lines = path.read_text().splitlines()
     index = next(
@@ -139,7 +141,7 @@ def test_history_check_passes_after_a_kill_and_detects_a_tampered_history(
     assert "verdict: every guarantee held" in verdict
 
     (path,) = lab_cli.home.glob("labs/default/histories/*.jsonl")
-    tell_another_truth(path)
+    corrupt_history(path)
     process = lab_cli.run("check", "history")
     assert (process.returncode, "BROKEN" in process.stdout) == (8, True), process.stdout
 

@@ -11,7 +11,7 @@ import pytest
 
 from tests.cluster.role import documented_role
 from tests.cluster.server import ApiServer, api_server
-from tests.docs.examples import documented, words
+from tests.docs.examples import documented_lines, words
 from tests.e2e.kazoos import connected
 from tests.e2e.labs import ROOT, Cli
 
@@ -31,7 +31,7 @@ def server(cli: Cli, tmp_path: Path) -> Iterator[ApiServer]:
 def test_kubernetes_lab_supports_faults_and_leaves_no_resources(
     cli: Cli, server: ApiServer
 ) -> None:
-    export, up_args = (words(line)[1:] for line in documented("kubernetes"))
+    export, up_args = (words(line)[1:] for line in documented_lines("kubernetes"))
     variable, image = export[0].split("=")
     cli.environment[variable] = image
     story = " ".join(cli.ok(*up_args, "--base-port", str(cli.base_port)).split())

@@ -39,13 +39,13 @@ def held_messages(cli: Cli, count: int = 0) -> list[dict[str, Any]]:
     return messages
 
 
-def in_background(act: Any) -> Future[Any]:
+def in_background(action: Any) -> Future[Any]:
     """Run a call in a thread, because it blocks until messages are delivered."""
     future: Future[Any] = Future()
 
     def run() -> None:
         try:
-            future.set_result(act())
+            future.set_result(action())
         except BaseException as error:  # noqa: BLE001  (the test will see it)
             future.set_exception(error)
 
@@ -124,10 +124,10 @@ def test_node_recovers_from_a_torn_log_and_from_a_wipe(lab_cli: Cli) -> None:
 
 @pytest.mark.stories
 def test_paused_node_can_be_crashed_or_wiped(lab_cli: Cli) -> None:
-    paused_then_struck(lab_cli)
+    check_paused_node_recovers(lab_cli)
 
 
-def paused_then_struck(cli: Cli) -> None:
+def check_paused_node_recovers(cli: Cli) -> None:
     """Check that a paused n1 recovers from a crash, and then from a wipe."""
     cli.ok("pause", "1")
     story = cli.ok("crash", "1")
@@ -191,7 +191,7 @@ def test_write_can_be_stepped_from_proposal_to_commit(lab_cli: Cli) -> None:
         assert {m["type"] for m in held_messages(lab_cli)} == {"PROPOSAL", "ACK"}
         assert select.select([client.link], [], [], 0)[0] == [], "no answer yet"
         lab_cli.ok("step", "2")
-        assert b"/by-hand" in client.hear_reply("create")
+        assert b"/by-hand" in client.read_reply("create")
         commits = [m for m in held_messages(lab_cli) if m["type"] == "COMMIT"]
         assert len(commits) == 2
 
@@ -205,7 +205,7 @@ def test_write_can_be_stepped_from_proposal_to_commit(lab_cli: Cli) -> None:
         result = lab_cli.run("deliver", second_message["id"])
         assert (result.returncode, "not first in line" in result.stderr) == (5, True)
         assert "step mode is off" in lab_cli.ok("go")
-        assert b"/behind" in client.hear_reply("create")
+        assert b"/behind" in client.read_reply("create")
         assert lab_cli.status()["stepping"] is False
 
 

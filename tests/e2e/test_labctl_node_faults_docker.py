@@ -7,7 +7,7 @@ import pytest
 from kazoo.client import KazooClient
 
 from tests.e2e.labs import Cli
-from tests.e2e.test_labctl_node_faults import paused_then_struck
+from tests.e2e.test_labctl_node_faults import check_paused_node_recovers
 
 pytestmark = [pytest.mark.docker, pytest.mark.stories, pytest.mark.timeout(900)]
 
@@ -26,7 +26,7 @@ def test_crash_wipe_and_step_work_in_containers(cli: Cli) -> None:
         assert re.search(r"n1: [1-9]\d* files deleted", story), story
         assert re.search(r"syncs n1 by (SNAP|DIFF)", cli.ok("start", "1"))
 
-        paused_then_struck(cli)
+        check_paused_node_recovers(cli)
 
         cli.ok("step")
         pending_create = client.create_async("/by-hand")

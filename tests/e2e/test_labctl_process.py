@@ -207,9 +207,9 @@ def test_commands_during_a_partition_report_the_outcome_and_a_hint(
 
 
 def test_failed_request_names_the_missing_znode(lab_cli: Cli) -> None:
-    orphan = lab_cli.run("do", "create /x/y/z 1", "get /x")
-    assert "its parent /x/y does not exist" in orphan.stdout
-    assert "there is no /x\n" in orphan.stdout
+    no_parent = lab_cli.run("do", "create /x/y/z 1", "get /x")
+    assert "its parent /x/y does not exist" in no_parent.stdout
+    assert "there is no /x\n" in no_parent.stdout
     assert 'labctl do "get …"' in lab_cli.run("get", "/x").stderr
 
 
@@ -284,10 +284,10 @@ def test_lab_started_with_together_is_listed_and_down_is_idempotent(cli: Cli) ->
 
 
 def test_a_taken_port_is_found_before_anything_starts(cli: Cli) -> None:
-    with socket.socket() as squatter:
-        squatter.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
-        squatter.bind(("127.0.0.1", cli.base_port + 101))
-        squatter.listen()
+    with socket.socket() as port_holder:
+        port_holder.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        port_holder.bind(("127.0.0.1", cli.base_port + 101))
+        port_holder.listen()
         done = cli.run("up", "--runtime", "process", "--base-port", str(cli.base_port))
     assert done.returncode == 3
     assert (
@@ -357,8 +357,10 @@ def test_invalid_node_config_is_reported_and_no_lab_remains(
     cli: Cli, tmp_path: Path
 ) -> None:
     files = sample_config_files(tmp_path, cli.base_port)
-    bad = tmp_path / "zoo_sample2.cfg"
-    bad.write_text(bad.read_text().replace("tickTime=2000", "tickTime=soon"))
+    bad_config = tmp_path / "zoo_sample2.cfg"
+    bad_config.write_text(
+        bad_config.read_text().replace("tickTime=2000", "tickTime=soon")
+    )
     process = cli.run("up", "--config", files)
     assert process.returncode == 2
     assert "zoo_sample2.cfg:1  tickTime" in process.stdout

@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from tests.docker.own_engine import machine_lock
-from tests.docs.examples import documented, words
+from tests.docs.examples import documented_lines, words
 from tests.e2e.kazoos import connected
 from tests.e2e.labs import Cli
 from tests.waiting import wait_for
@@ -52,7 +52,7 @@ def swarm() -> Iterator[None]:
 def test_swarm_lab_lifecycle_leaves_no_resources(cli: Cli, tmp_path: Path) -> None:
     lab = cli.environment["LABCTL_LAB"]
     cli.runtime = "swarm"
-    up_args, restart = (words(line)[1:] for line in documented("swarm"))
+    up_args, restart = (words(line)[1:] for line in documented_lines("swarm"))
     story = cli.ok(*up_args, "--base-port", str(cli.base_port))
     assert "n2 ▲ leads epoch 1" in " ".join(story.split())
     connection = str(cli.status()["connection"])
@@ -77,6 +77,6 @@ def test_swarm_lab_lifecycle_leaves_no_resources(cli: Cli, tmp_path: Path) -> No
     finally:
         docker("stack", "rm", lab)
         label_filter = f"label=com.docker.stack.namespace={lab}"
-        left = lambda: docker("ps", "-aq", "--filter", label_filter)  # noqa: E731
-        wait_for(lambda: not left(), "the stack is gone", left)
+        containers_left = lambda: docker("ps", "-aq", "--filter", label_filter)  # noqa: E731
+        wait_for(lambda: not containers_left(), "the stack is gone", containers_left)
         docker("volume", "rm", *(f"{lab}_n{sid}" for sid in (1, 2, 3)))

@@ -11,7 +11,7 @@ import pytest
 from tests.docker.engine import base_image, resource_ids
 from tests.e2e.labs import ROOT
 from tests.e2e.test_labctl_docker import lab_resources
-from tests.e2e.test_leftovers import lab_name, lose_the_folder
+from tests.e2e.test_leftovers import delete_lab_folder, lab_name
 from tests.released.trees import OldCli
 
 pytestmark = [pytest.mark.docker, pytest.mark.stories, pytest.mark.timeout(900)]
@@ -86,7 +86,7 @@ def test_released_lab_is_recognized_after_a_change_of_host_name(cli):
 def test_down_fails_if_it_cannot_tell_who_owns_the_containers(cli):
     cli.runtime = "docker"
     cli.up()
-    lose_the_folder(cli)
+    delete_lab_folder(cli)
     process = run_patched(cli, RENAME_HOST_CODE, "down", "--yes")
     assert process.returncode == 5
     assert f"quorumlab-{lab_name(cli)}-1" in process.stderr
@@ -115,12 +115,12 @@ def test_image_is_built_although_the_credential_helper_is_missing(cli, tmp_path)
     (tmp_path / "config.json").write_text('{"credsStore": "uninstalled"}')
     cli.environment["DOCKER_CONFIG"] = str(tmp_path)
     cli.environment["BASE_IMAGE"] = base_image()
-    unbuilt = (
+    force_build_code = (
         "from labctl.runtimes.build_context import BuildContext\n"
         f"BuildContext.digest = {lab_name(cli)!r}"
     )
     options = ("--runtime", "docker", "--base-port", str(cli.base_port))
-    process = run_patched(cli, unbuilt, "up", *options)
+    process = run_patched(cli, force_build_code, "up", *options)
     assert (process.returncode, process.stderr) == (0, "")
     assert "Step 1/" in process.stdout
 

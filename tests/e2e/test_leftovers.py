@@ -39,7 +39,7 @@ def alive(pids: list[int]) -> list[int]:
     return [pid for pid in pids if local.is_alive(pid)]
 
 
-def lose_the_folder(cli: Cli) -> None:
+def delete_lab_folder(cli: Cli) -> None:
     shutil.rmtree(cli.home / "labs" / lab_name(cli))
 
 
@@ -47,7 +47,7 @@ def test_down_stops_processes_whose_lab_folder_is_gone(cli: Cli) -> None:
     cli.up()
     running = pids(cli)
     assert leftovers(cli) == []
-    lose_the_folder(cli)
+    delete_lab_folder(cli)
     remaining = leftovers(cli, LABCTL_HOME=str(cli.home / "elsewhere"))
     assert [int(resource["name"]) for resource in remaining] == sorted(running)
     assert {(resource["kind"], resource["whose"]) for resource in remaining} == {
@@ -73,7 +73,7 @@ def test_prune_needs_confirmation_and_spares_existing_labs(cli: Cli) -> None:
     assert {resource["whose"] for resource in leftovers(cli, **other_env)} == {"lab"}
     assert cli.run("prune", "--yes", **other_env).returncode == 0
     assert alive(running) == running
-    lose_the_folder(cli)
+    delete_lab_folder(cli)
     listing = cli.ok("prune", "--dry-run")
     assert all(f"process {pid} of lab {lab_name(cli)}" in listing for pid in running)
     result = cli.run("prune")

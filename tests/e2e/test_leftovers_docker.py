@@ -10,7 +10,7 @@ import pytest
 from tests.docker.engine import base_image, build, resource_ids
 from tests.e2e.labs import Cli
 from tests.e2e.test_labctl_docker import lab_resources
-from tests.e2e.test_leftovers import lab_name, leftovers, lose_the_folder
+from tests.e2e.test_leftovers import delete_lab_folder, lab_name, leftovers
 
 pytestmark = [pytest.mark.docker, pytest.mark.stories, pytest.mark.timeout(900)]
 NO_RESOURCES: dict[str, set[str]] = {
@@ -28,7 +28,7 @@ def test_down_removes_containers_whose_lab_folder_is_gone(cli: Cli) -> None:
     assert {resource["whose"] for resource in leftovers(cli, **other_env)} == {"lab"}
     assert cli.run("prune", "--yes", **other_env).returncode == 0
     assert cli.status()["quorum"], "a lab that stands is not touched"
-    lose_the_folder(cli)
+    delete_lab_folder(cli)
     with closing(docker.from_env()) as client:  # as a restart of the engine leaves it
         client.containers.get(f"quorumlab-{lab_name(cli)}-1").kill()
     remaining = {
@@ -64,16 +64,18 @@ def test_prune_clears_networks_volumes_and_old_images(cli: Cli) -> None:
     import docker  # only where an engine is
 
     from labctl.runtimes import labels
-    from labctl.runtimes.engine import SOURCE
-    from labctl.runtimes.owner import marks_of
+    from labctl.runtimes.engine import SOURCE_LABEL
+    from labctl.runtimes.owner import lab_labels
 
-    labelled: Any = marks_of(lab_name(cli), cli.home / "labs" / lab_name(cli))
+    labelled: Any = lab_labels(lab_name(cli), cli.home / "labs" / lab_name(cli))
     with closing(docker.from_env()) as client:
         client.networks.create(f"quorumlab-{lab_name(cli)}", labels=labelled)
         client.volumes.create(f"quorumlab-{lab_name(cli)}-1-data", labels=labelled)
         file = io.BytesIO(f"FROM {base_image()}\n".encode())
         tag = f"quorumlab/node:{lab_name(cli)}"
-        client.images.build(fileobj=file, tag=tag, labels={SOURCE: "old"}, rm=True)
+        client.images.build(
+            fileobj=file, tag=tag, labels={SOURCE_LABEL: "old"}, rm=True
+        )
         assert "removed 2" in cli.ok("prune", "--yes")
         assert lab_resources(cli) == NO_RESOURCES
         # Not `prune`: it would remove others' old images from this machine, too.

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.browser.live import Served, served
+from tests.browser.live import LiveServer, served
 from tests.e2e.labs import Cli
 from tests.waiting import wait_for
 
@@ -16,11 +16,11 @@ LINE_MAX = 1 << 22
 Streams = tuple[asyncio.StreamReader, asyncio.StreamWriter]
 
 
-def port_of(web: Served) -> int:
+def port_of(web: LiveServer) -> int:
     return int(web.root.rsplit(":", 1)[1].strip("/"))
 
 
-def connections(web: Served) -> list[str]:
+def connections(web: LiveServer) -> list[str]:
     """Return the connections that the page's server holds, open or half closed."""
     table = Path("/proc/net/tcp").read_text(encoding="ascii").splitlines()[1:]
     rows = [line.split() for line in table]
@@ -28,16 +28,16 @@ def connections(web: Served) -> list[str]:
     return [row[2] for row in rows if row[1] == address and row[3] in {"01", "08"}]
 
 
-async def ask(web: Served, path: str) -> Streams:
+async def ask(web: LiveServer, path: str) -> Streams:
     port = port_of(web)
-    ends = await asyncio.open_connection("127.0.0.1", port, limit=LINE_MAX)
+    connection = await asyncio.open_connection("127.0.0.1", port, limit=LINE_MAX)
     cookie = f"Cookie: quorumlab-{port}={web.token}"
     head = (f"GET {path} HTTP/1.1", f"Host: 127.0.0.1:{port}", cookie, "", "")
-    ends[1].write("\r\n".join(head).encode())
-    return ends
+    connection[1].write("\r\n".join(head).encode())
+    return connection
 
 
-async def newest_entry(web: Served) -> tuple[str, int]:
+async def newest_entry(web: LiveServer) -> tuple[str, int]:
     """Return the feed's boot id and the number of its newest entry."""
     reader, writer = await ask(web, "/window")
     head = await reader.readuntil(b"\r\n\r\n")
@@ -47,9 +47,11 @@ async def newest_entry(web: Served) -> tuple[str, int]:
     return window["boot"], window["before"] + len(window["entries"])
 
 
-async def count_entries(ends: Streams, start: int, end: asyncio.Future[int]) -> int:
+async def count_entries(
+    connection: Streams, start: int, end: asyncio.Future[int]
+) -> int:
     """Read the event stream to its end; return the number of entries."""
-    reader, writer = ends
+    reader, writer = connection
     index = start
     while not (end.done() and index >= end.result()):
         line = await reader.readline()
@@ -64,7 +66,7 @@ async def count_entries(ends: Streams, start: int, end: asyncio.Future[int]) -> 
 
 
 def test_live_page_serves_fifty_viewers_despite_a_stalled_one(cli: Cli) -> None:
-    async def scene(web: Served) -> None:
+    async def scene(web: LiveServer) -> None:
         boot, start = await newest_entry(web)
         slow = await ask(web, f"/events?after={boot}-0")
         streams = [
@@ -72,7 +74,8 @@ def test_live_page_serves_fifty_viewers_despite_a_stalled_one(cli: Cli) -> None:
         ]
         end: asyncio.Future[int] = asyncio.get_running_loop().create_future()
         viewers = [
-            asyncio.create_task(count_entries(ends, start, end)) for ends in streams
+            asyncio.create_task(count_entries(connection, start, end))
+            for connection in streams
         ]
         killed = await asyncio.to_thread(cli.ok, "kill", "leader")
         assert "new leader" in killed

@@ -16,18 +16,18 @@ def test_lab_grows_and_shrinks_under_load_without_losing_writes(cli: Cli) -> Non
     first = cli.status()["leader"]
     load_output = cli.ok(*"load --background --rate 60 --mix r30w70 --for 5m".split())
     pid = int(load_output.split("process ")[1].split(";")[0])
-    grown = cli.ok("add", "4,5")
-    assert "2 of the old n1, n2, n3, and 3 of the new" in grown
-    assert "quorum: yes (5/5 voters)" in grown
+    grow_output = cli.ok("add", "4,5")
+    assert "2 of the old n1, n2, n3, and 3 of the new" in grow_output
+    assert "quorum: yes (5/5 voters)" in grow_output
     result = cli.ok("remove", "leader")
     assert f"new leader: n{first} → n" in result
     assert "takes over without an election" in result
     others = [sid for sid in range(1, 6) if sid != first]
     leader = cli.status()["leader"]
     last = next(sid for sid in others if sid != leader)
-    shrunk = cli.ok("remove", str(last))
+    shrink_output = cli.ok("remove", str(last))
     other_sids = [sid for sid in others if sid != last]
-    assert "quorum: yes (3/3 voters)" in shrunk
+    assert "quorum: yes (3/3 voters)" in shrink_output
     assert [node["id"] for node in cli.status()["nodes"]] == other_sids
     cli.ok("kill", "leader")
     cli.ok("start", "down")

@@ -26,7 +26,12 @@ proposal_count proposal_latency quorum_size readlatency server_write_committed_t
 snapshottime synced_followers synced_non_voting_followers synced_observers updatelatency
 uptime watch_count znode_count
 """.split()
-COUNTED = ("fsynctime", "local_write_committed_time_ms", "readlatency", "updatelatency")
+SUMMARY_METRICS = (
+    "fsynctime",
+    "local_write_committed_time_ms",
+    "readlatency",
+    "updatelatency",
+)
 
 
 @pytest.fixture(scope="module")
@@ -59,12 +64,12 @@ def test_metrics_used_by_dashboards_are_exported(exposition: str) -> None:
     )
     counts = {
         sample.name: sample.value
-        for name in (*COUNTED, "znode_count")
+        for name in (*SUMMARY_METRICS, "znode_count")
         for sample in families[name].samples
     }
     assert counts["znode_count"] == 6
     assert min(counts.values()) >= 0
-    assert min(counts[f"{name}_count"] for name in COUNTED) >= 1
+    assert min(counts[f"{name}_count"] for name in SUMMARY_METRICS) >= 1
 
 
 @pytest.mark.promtool

@@ -13,13 +13,13 @@ from tests.unit.clients.standalone import connect_request
 
 pytestmark = pytest.mark.e2e
 
-FILES = 512
-CALLS = 300  # at each of two ports
+FILE_LIMIT = 512
+CONNECTIONS = 300  # at each of two ports
 
 
 def low_file_limit_command(config: Path) -> list[str]:
     """Return the command that runs our node with a low open-file limit."""
-    return ["sh", "-c", f'ulimit -n {FILES}; exec "$@"', "sh", *ours(config)]
+    return ["sh", "-c", f'ulimit -n {FILE_LIMIT}; exec "$@"', "sh", *ours(config)]
 
 
 def test_idle_connections_do_not_exhaust_the_leader_file_descriptors(
@@ -31,7 +31,7 @@ def test_idle_connections_do_not_exhaust_the_leader_file_descriptors(
         followers = ",".join(follower.address for follower in ensemble.followers())
         with ExitStack() as stack:
             for port in (leader.ports.quorum, leader.ports.election):
-                for _ in range(CALLS):
+                for _ in range(CONNECTIONS):
                     with suppress(OSError):
                         link = socket.create_connection((LOOPBACK, port), 1)
                         stack.enter_context(link)
@@ -53,23 +53,23 @@ def test_follower_rejoins_a_leader_at_its_open_file_limit(
         follower.kill()
         admitted = 0
         with ExitStack() as stack:
-            for _ in range(FILES):
+            for _ in range(FILE_LIMIT):
                 link = socket.create_connection((LOOPBACK, leader.ports.client), 30)
                 stack.enter_context(link)
                 with suppress(ConnectionError):
                     link.sendall(connect_request(timeout_ms=60_000))
                     admitted += bool(link.recv(100))
-            assert FILES - 100 < admitted < FILES
+            assert FILE_LIMIT - 100 < admitted < FILE_LIMIT
             follower.start()
             ensemble.wait_for(lambda: follower.mode() == "follower", "it rejoins")
         assert "Too many open files: the client port" in leader.log()
 
 
 def test_server_raises_its_open_file_limit_to_the_hard_limit(tmp_path: Path) -> None:
-    def modest(config: Path) -> list[str]:
+    def low_soft_limit_command(config: Path) -> list[str]:
         return ["sh", "-c", 'ulimit -Sn 100; exec "$@"', "sh", *ours(config)]
 
-    with Ensemble(tmp_path, [modest]) as standalone:
+    with Ensemble(tmp_path, [low_soft_limit_command]) as standalone:
         standalone[1].start()
         standalone.wait_for(standalone[1].mode, "it serves")
         granted = resource.getrlimit(resource.RLIMIT_NOFILE)[1]

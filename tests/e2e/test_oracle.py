@@ -17,20 +17,20 @@ def test_one_of_two_servers_keeps_serving_while_the_oracle_allows_it(
         for server in servers.servers:
             with server.config.open("a") as config:
                 config.write(f"oraclePath={server.folder}/oracle\n")
-        gone = servers.start()
+        victim = servers.start()
         (survivor,) = servers.followers()
-        gone.kill()
+        victim.kill()
         oracle = survivor.folder / "oracle"
         oracle.write_text("1\n")
         assert servers.leader() is survivor
         with connected(survivor.address) as client:
             client.create("/alone", b"x")
-            gone.start()
-            servers.wait_for(lambda: gone.mode() == "follower", "the other follows")
+            victim.start()
+            servers.wait_for(lambda: victim.mode() == "follower", "the other follows")
             oracle.write_text("0\n")
             client.create("/together", b"y")
-        with connected(gone.address) as client:
+        with connected(victim.address) as client:
             client.sync("/")
             assert set(client.get_children("/")) >= {"alone", "together"}
             survivor.kill()
-        servers.wait_for(lambda: not gone.mode(), "one alone serves nobody")
+        servers.wait_for(lambda: not victim.mode(), "one alone serves nobody")

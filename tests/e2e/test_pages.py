@@ -11,8 +11,8 @@ from pathlib import Path
 import pytest
 
 from tests.docs.excerpts import GAP, matches, matches_real
-from tests.docs.pages import ENGLISH, SIMULATED, commands
-from tests.docs.running import IN_A_TERMINAL, with_cli
+from tests.docs.pages import ENGLISH_PAGES, SIMULATED_PAGES, commands
+from tests.docs.running import TERMINAL_PAGES, with_cli
 from tests.e2e.labs import Cli
 
 pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(900)]
@@ -20,8 +20,8 @@ pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(900)]
 STORIES = "docs/course/scenarios.md"
 PAGES_WITH_LABS = [
     page
-    for page in SIMULATED
-    if page in ENGLISH
+    for page in SIMULATED_PAGES
+    if page in ENGLISH_PAGES
     and any(command.words[:1] == ["up"] for command in commands(page))
 ]
 # The README has its own test, and the page on simulation starts no real server.
@@ -32,7 +32,7 @@ _VERDICT = re.compile(r" (quorum:|new leader:|no election:|no leader:|points) ")
 _DATA_LOST = "written but not yet synced"
 
 
-@pytest.mark.parametrize("page", sorted(set(PAGES_WITH_LABS) - set(IN_A_TERMINAL)))
+@pytest.mark.parametrize("page", sorted(set(PAGES_WITH_LABS) - set(TERMINAL_PAGES)))
 def test_cli_output_matches_the_docs_exactly(
     page: str, cli: Cli, tmp_path: Path
 ) -> None:

@@ -14,7 +14,7 @@ pytestmark = pytest.mark.e2e
 OTHER_LOOPBACK = "127.0.0.2"
 
 
-def listens(host: str, port: int) -> bool:
+def is_listening(host: str, port: int) -> bool:
     try:
         socket.create_connection((host, port), 60).close()
     except ConnectionRefusedError:
@@ -31,16 +31,18 @@ def test_listen_on_all_ips_opens_both_peer_ports(all_ips: bool, tmp_path: Path) 
     with Ensemble(tmp_path, [ours], settings=settings) as servers:
         leader = servers.start()
         for port in (leader.ports.quorum, leader.ports.election):
-            servers.wait_for(lambda port=port: listens(LOOPBACK, port), "it listens")
-            assert listens(OTHER_LOOPBACK, port) is all_ips
-        assert not listens(OTHER_LOOPBACK, leader.ports.client)
+            servers.wait_for(
+                lambda port=port: is_listening(LOOPBACK, port), "it listens"
+            )
+            assert is_listening(OTHER_LOOPBACK, port) is all_ips
+        assert not is_listening(OTHER_LOOPBACK, leader.ports.client)
 
 
 def test_only_the_connection_from_the_higher_id_is_kept(tmp_path: Path) -> None:
     with Ensemble(tmp_path, [ours] * 3) as servers:
         servers[2].start()
         port = servers[2].ports.election
-        servers.wait_for(lambda: listens(LOOPBACK, port), "it listens")
+        servers.wait_for(lambda: is_listening(LOOPBACK, port), "it listens")
 
         def first_frame(sid: int) -> bytes:
             address = f"{LOOPBACK}:{servers[sid].ports.election}"

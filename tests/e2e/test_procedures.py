@@ -13,7 +13,7 @@ from tests.e2e.ensemble import Ensemble, free_ports, ours
 from tests.e2e.kazoos import connected, written_numbers
 from tests.e2e.procedures import configure, list_members, under_load
 from tests.e2e.reconfiguring import SETTINGS, server_line, superuser
-from tests.e2e.test_snapshot_command import ANYBODY, fetch
+from tests.e2e.test_snapshot_command import UNPRIVILEGED_AUTH, fetch
 from tests.interop.java import java_main
 
 pytestmark = [pytest.mark.e2e, pytest.mark.stories]
@@ -49,14 +49,14 @@ def test_data_dir_autocreation_can_be_disabled(tmp_path):
         operator.rolling_restart({"datadir.autocreate": "false"})
         server = servers[1]
         assert server.stop() == 0
-        mistyped = tmp_path / "mistyped"
-        mistyped.mkdir()
-        shutil.copy(server.data.parent / "myid", mistyped)
-        configure(server, {"dataDir": mistyped})
+        mistyped_dir = tmp_path / "mistyped"
+        mistyped_dir.mkdir()
+        shutil.copy(server.data.parent / "myid", mistyped_dir)
+        configure(server, {"dataDir": mistyped_dir})
         server.start()
         assert server.process.wait(60) == 3
         assert "Missing data directory" in server.log()
-        assert [path.name for path in mistyped.iterdir()] == ["myid"]
+        assert [path.name for path in mistyped_dir.iterdir()] == ["myid"]
         configure(server, {"dataDir": server.data.parent})
         operator.start(server)
 
@@ -151,25 +151,27 @@ def test_snapshot_and_restore_after_quorum_loss(tmp_path):
     with Ensemble(tmp_path, [ours] * 3, settings=settings) as servers:
         with under_load(servers) as operator:
             acknowledged = set(operator.writer.acknowledged)
-            backup = fetch(servers.leader(), ANYBODY, "snapshot?streaming=true")
+            backup = fetch(
+                servers.leader(), UNPRIVILEGED_AUTH, "snapshot?streaming=true"
+            )
             assert backup.status == 200
             operator.check_health()
-        too_late = operator.writer.acknowledged[-1]
+        lost_write = operator.writer.acknowledged[-1]
         for server in servers.servers:
             server.kill()
             server.data.rename(server.folder / "moved-away")
-        restored = fetch(servers.start(), ANYBODY, "restore", backup.body)
+        restored = fetch(servers.start(), UNPRIVILEGED_AUTH, "restore", backup.body)
         assert restored.status == 200, restored.body
         servers.wait_serving()
         for server in servers.servers:
             with connected(server.address) as client:
                 assert acknowledged <= written_numbers(client)
-                assert too_late not in written_numbers(client)
+                assert lost_write not in written_numbers(client)
         for server in servers.servers:
             server.kill()
         with under_load(servers) as operator:
             # The writer finds the restored nodes first; wait for new ones.
-            operator.writer.wait_for_more(servers, too_late)
+            operator.writer.wait_for_more(servers, lost_write)
             operator.kill_leader()
 
 
@@ -196,23 +198,28 @@ def keytool(store, *args):
 @pytest.mark.interop
 def test_quorum_tls_with_self_signed_keytool_certificates(tmp_path):
     """Each certificate names its host only in the CN, so DNS must confirm it."""
-    trust = tmp_path / "truststore.jks"
+    trust_store = tmp_path / "truststore.jks"
     settings = {
         "sslQuorum": "true",
         "serverCnxnFactory": NETTY,
         "ssl.quorum.keyStore.password": PASSWORD,
-        "ssl.quorum.trustStore.location": trust,
+        "ssl.quorum.trustStore.location": trust_store,
         "ssl.quorum.trustStore.password": PASSWORD,
     }
     with Ensemble(tmp_path, [ours] * 3, settings=settings) as servers:
         for server in servers.servers:
-            keys, public = server.folder / "keystore.jks", server.folder / "host.cer"
+            keys, certificate = (
+                server.folder / "keystore.jks",
+                server.folder / "host.cer",
+            )
             alias = ("-alias", f"host{server.sid}")
             keytool(
                 keys, "-genkeypair", *alias, "-keyalg", "RSA", "-dname", "cn=localhost"
             )
-            keytool(keys, "-exportcert", *alias, "-file", public, "-rfc")
-            keytool(trust, "-importcert", *alias, "-file", public, "-noprompt")
+            keytool(keys, "-exportcert", *alias, "-file", certificate, "-rfc")
+            keytool(
+                trust_store, "-importcert", *alias, "-file", certificate, "-noprompt"
+            )
             configure(server, {"ssl.quorum.keyStore.location": keys})
         with under_load(servers) as operator:
             operator.restart(servers[1])
@@ -381,9 +388,9 @@ def test_bulk_reconfig_to_hierarchical_quorums(tmp_path):
         Ensemble(tmp_path, [ours] * 3, settings=SETTINGS) as servers,
         under_load(servers) as operator,
     ):
-        heavy = servers.leader()
+        heaviest_server = servers.leader()
         lines = [server_line(server) for server in servers.servers]
-        lines += ["group.1=1:2:3", f"weight.{heavy.sid}=3"]
+        lines += ["group.1=1:2:3", f"weight.{heaviest_server.sid}=3"]
         # As `reconfig -file` sends it: one line each, and a version.
         reconfig(operator, members="\n".join([*lines, "version=0"]))
         for server in servers.followers():

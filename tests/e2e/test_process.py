@@ -105,8 +105,8 @@ def test_log_line_numbers_point_to_the_right_source_lines(setting: NodeSetup) ->
             Path(file).read_text().splitlines()[int(number) - 1 : int(number)]
             for file in SOURCE_FILES[location]
         ]
-        noticed = re.search(r"note\(|say\(", str(lines))
-        assert noticed, f"{location}@{number}: {message}: {lines}"
+        logs_here = re.search(r"note\(|say\(", str(lines))
+        assert logs_here, f"{location}@{number}: {message}: {lines}"
 
 
 def test_node_imports_few_modules_at_startup(setting: NodeSetup) -> None:
@@ -133,9 +133,9 @@ def test_a_busy_admin_port_is_a_warning(setting: NodeSetup) -> None:
 
 def test_busy_client_port_exits_with_a_one_line_error(setting: NodeSetup) -> None:
     """No file may change: the port's owner could be a Java server, without a lock."""
-    unfinished = setting.folder / "data/version-2/snapshot.5.tmp"
-    unfinished.parent.mkdir()
-    unfinished.touch()
+    partial_snapshot = setting.folder / "data/version-2/snapshot.5.tmp"
+    partial_snapshot.parent.mkdir()
+    partial_snapshot.touch()
     with (
         socket.create_server(("127.0.0.1", setting.ports.client)),
         setting.running() as process,
@@ -145,7 +145,7 @@ def test_busy_client_port_exits_with_a_one_line_error(setting: NodeSetup) -> Non
         output = process.stderr.read()
     assert output.count("\n") == 1
     assert f"{setting.folder}/zoo.cfg:5: client port" in output
-    assert unfinished.exists()
+    assert partial_snapshot.exists()
 
 
 def test_second_instance_exits_without_disturbing_the_first(
@@ -153,8 +153,8 @@ def test_second_instance_exits_without_disturbing_the_first(
 ) -> None:
     with setting.running() as first:
         setting.wait_looking()
-        unfinished = setting.folder / "data/version-2/snapshot.5.tmp"
-        unfinished.touch()
+        partial_snapshot = setting.folder / "data/version-2/snapshot.5.tmp"
+        partial_snapshot.touch()
         second = subprocess.run(
             [sys.executable, "-m", "node", str(setting.folder / "zoo.cfg")],
             capture_output=True,
@@ -162,9 +162,9 @@ def test_second_instance_exits_without_disturbing_the_first(
             check=False,
         )
         assert setting.ask(b"ruok") == "imok"
-        assert unfinished.exists()
+        assert partial_snapshot.exists()
     assert (second.returncode, second.stdout) == (3, "")
-    location = f"{setting.folder}/zoo.cfg:4: {unfinished.parent}"
+    location = f"{setting.folder}/zoo.cfg:4: {partial_snapshot.parent}"
     text = f"{location}: a server runs there already: process {first.pid} on "
     assert second.stderr.startswith(text)
     assert second.stderr.count("\n") == 1
@@ -190,8 +190,8 @@ PROMETHEUS = "metricsProvider.className=PrometheusMetricsProvider\n"
 
 
 def test_busy_metrics_port_exits_with_a_one_line_error(setting: NodeSetup) -> None:
-    with socket.create_server(("127.0.0.1", 0)) as occupant:
-        port = occupant.getsockname()[1]
+    with socket.create_server(("127.0.0.1", 0)) as port_holder:
+        port = port_holder.getsockname()[1]
         setting.text += f"{PROMETHEUS}metricsProvider.httpHost=127.0.0.1\n"
         setting.text += f"metricsProvider.httpPort={port}\n"
         with setting.running() as process:
@@ -214,7 +214,7 @@ def test_prometheus_port_without_h11_is_a_config_error(setting: NodeSetup) -> No
 
 
 @pytest.mark.parametrize(
-    ("edit", "complaint"),
+    ("edit", "error_text"),
     [
         (("server.1=127.0.0.1", "server.1=no.such.host.invalid"), ":10: unknown host"),
         (("server.1=127.0.0.1:", "server.1=127.0.0.1;"), "does not have the form"),
@@ -223,14 +223,14 @@ def test_prometheus_port_without_h11_is_a_config_error(setting: NodeSetup) -> No
     ],
 )
 def test_invalid_config_exits_with_one_line_and_code_2(
-    setting: NodeSetup, edit: tuple[str, str], complaint: str
+    setting: NodeSetup, edit: tuple[str, str], error_text: str
 ) -> None:
     setting.text = setting.text.replace(*edit)
     with setting.running() as process:
         assert process.wait(60) == 2
         assert process.stderr is not None
         output = process.stderr.read()
-    assert complaint in output
+    assert error_text in output
     assert output.count("\n") == 1
     assert str(setting.folder) in output
 
@@ -257,9 +257,9 @@ def test_corrupt_log_exits_with_a_one_line_error(setting: NodeSetup) -> None:
 
 def test_election_port_bind_retry_zero_retries_forever(setting: NodeSetup) -> None:
     setting.text += "electionPortBindRetry=0\n"
-    occupant = socket.create_server(("127.0.0.1", setting.ports.election))
+    port_holder = socket.create_server(("127.0.0.1", setting.ports.election))
     with setting.running() as process:
-        with occupant, pytest.raises(subprocess.TimeoutExpired):
+        with port_holder, pytest.raises(subprocess.TimeoutExpired):
             process.wait(4)  # one with three tries has ended by then
         setting.wait_looking()
 

@@ -9,7 +9,7 @@ from rich.cells import cell_len
 
 from tests.docs.excerpts import matches
 from tests.docs.pages import PROMPT, Command, commands, language
-from tests.docs.running import IN_A_TERMINAL, lines_of
+from tests.docs.running import TERMINAL_PAGES, lines_of
 from tests.e2e.labs import Cli
 from tests.e2e.terminal import COLUMNS, Terminal
 
@@ -39,7 +39,7 @@ def output_of(command: Command, window: list[str]) -> list[str]:
 
 
 @pytest.mark.stories
-@pytest.mark.parametrize("page", IN_A_TERMINAL)
+@pytest.mark.parametrize("page", TERMINAL_PAGES)
 def test_quick_start_output_matches_the_docs_in_a_real_terminal(
     page: str, cli: Cli, tmp_path: Path
 ) -> None:
@@ -66,7 +66,7 @@ def test_quick_start_output_matches_the_docs_in_a_real_terminal(
     assert not list(cli.home.glob("labs/*/lab.json")), "a page takes its lab down"
 
 
-@pytest.mark.parametrize("page", IN_A_TERMINAL)
+@pytest.mark.parametrize("page", TERMINAL_PAGES)
 def test_quick_start_output_fits_the_terminal(page: str) -> None:
     assert len(commands(page)) >= 10
     for command in commands(page):

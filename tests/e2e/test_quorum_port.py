@@ -16,17 +16,17 @@ def test_leader_retries_binding_a_busy_quorum_port_until_it_succeeds(
     settings = {"initLimit": 10}
     with (
         Ensemble(tmp_path, [ours] * 3, settings=settings) as ensemble,
-        socket.socket() as outsider,
+        socket.socket() as port_holder,
     ):
         elected = ensemble[3]
         pair = (ensemble[2], elected)  # each needs the other's vote: 3 is elected
-        outsider.bind((LOOPBACK, elected.ports.quorum))
+        port_holder.bind((LOOPBACK, elected.ports.quorum))
         for server in pair:
             server.start()
-        complaint = f"Couldn't bind to port {elected.ports.quorum}"
-        ensemble.wait_for(lambda: elected.log().count(complaint) > 1, complaint)
+        error_text = f"Couldn't bind to port {elected.ports.quorum}"
+        ensemble.wait_for(lambda: elected.log().count(error_text) > 1, error_text)
         assert all(server.running for server in pair)
         assert not any(server.mode() for server in pair)
         assert '"event":"PortUnavailable"' in elected.events.read_text()
-        outsider.close()
+        port_holder.close()
         assert ensemble.wait_serving(2, 3) is elected

@@ -15,7 +15,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.timeout(900)]
 
 READMES = {"README.md": "en", "README.zh-CN.md": "zh"}
 CLIENT_GUIDES = {"docs/guides/clients.md": "en", "docs/guides/clients.zh.md": "zh"}
-_KILL = {"en": "# now, in a terminal: ", "zh": "# 现在，在终端里："}
+_KILL_COMMENT = {"en": "# now, in a terminal: ", "zh": "# 现在，在终端里："}
 _VERDICTS = "quorum:|new leader|no election|法定人数|换了|没有选举"
 _VERDICT = re.compile(rf"^ ({_VERDICTS}).*", re.MULTILINE)
 
@@ -95,10 +95,12 @@ def snippet(code: str, cli: Cli, lang: str) -> None:
     """Run the kazoo snippet, and kill the leader where it says to."""
     for index in range(3):
         code = code.replace(f":{2181 + index}", f":{cli.base_port + index}")
-    aside = _KILL[lang] + "labctl kill leader"
-    assert aside in code
+    kill_comment = _KILL_COMMENT[lang] + "labctl kill leader"
+    assert kill_comment in code
     kill = [sys.executable, "-m", "labctl", "kill", "leader"]
-    code = code.replace(aside, f"import subprocess; subprocess.run({kill}, check=True)")
+    code = code.replace(
+        kill_comment, f"import subprocess; subprocess.run({kill}, check=True)"
+    )
     process = subprocess.run(
         [sys.executable, "-c", code],
         env={**os.environ, **cli.environment},

@@ -89,11 +89,11 @@ def test_real_cut_and_resource_limits_apply_to_a_java_container(cli: Cli) -> Non
 def test_real_fault_expires_even_if_labctl_is_killed(cli: Cli) -> None:
     cli.runtime = "docker"
     cli.up()
-    cli.killed_when_set("cut", "2->1", "--real", "--for", "5s")
+    cli.kill_after_fault("cut", "2->1", "--real", "--for", "5s")
     assert drop_rule_count(cli, 2) == 1
     wait_for(lambda: drop_rule_count(cli, 2) == 0, "its time is up")
     assert "no fault is active" in cli.ok("fault", "ls")
-    cli.killed_when_set("cut", "3", "--real", "--for", "5s")
+    cli.kill_after_fault("cut", "3", "--real", "--for", "5s")
     assert srvr(cli, 3) == "", "its only cable is pulled: clients are cut off, too"
     wait_for(lambda: "Mode: " in srvr(cli, 3), "plugged in again")
     cli.ok("down", "--yes")  # even in the moment in which the fault ends

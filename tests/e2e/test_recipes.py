@@ -126,9 +126,9 @@ def test_each_item_of_a_queue_is_taken_once(
             assert queue.consume()
         return taken_items
 
-    taken = [item for batch in thread_pool.map(take, clients) for item in batch]
-    assert len(taken) == 12
-    assert set(taken) == items
+    all_taken = [item for batch in thread_pool.map(take, clients) for item in batch]
+    assert len(all_taken) == 12
+    assert set(all_taken) == items
 
 
 def test_double_barrier_waits_for_all_clients(
@@ -136,7 +136,7 @@ def test_double_barrier_waits_for_all_clients(
 ) -> None:
     holders = []
 
-    def meet(client: KazooClient) -> int:
+    def pass_barrier(client: KazooClient) -> int:
         barrier = client.DoubleBarrier("/b", len(clients))
         barrier.enter()
         client.sync("/b")
@@ -144,7 +144,9 @@ def test_double_barrier_waits_for_all_clients(
         barrier.leave()
         return len(holders)
 
-    assert list(thread_pool.map(meet, clients)) == [3, 3, 3], "nobody leaves alone"
+    assert list(thread_pool.map(pass_barrier, clients)) == [3, 3, 3], (
+        "nobody leaves alone"
+    )
 
 
 def test_party_drops_a_member_whose_session_closes(clients: list[KazooClient]) -> None:
@@ -201,11 +203,13 @@ def test_tree_cache_tracks_changes(clients: list[KazooClient]) -> None:
 def test_set_partitioner_assigns_each_item_once(
     clients: list[KazooClient], thread_pool: ThreadPoolExecutor
 ) -> None:
-    whole = tuple(range(6))
+    all_items = tuple(range(6))
 
     def share(client: KazooClient) -> list[int]:
         name = str(clients.index(client))
-        part = client.SetPartitioner("/set", whole, identifier=name, time_boundary=0.2)
+        part = client.SetPartitioner(
+            "/set", all_items, identifier=name, time_boundary=0.2
+        )
 
         def settled() -> bool:
             if part.release:
@@ -218,4 +222,4 @@ def test_set_partitioner_assigns_each_item_once(
         return list(part)
 
     parts = [item for part in thread_pool.map(share, clients) for item in part]
-    assert sorted(parts) == list(whole)
+    assert sorted(parts) == list(all_items)

@@ -27,11 +27,11 @@ def test_an_ensemble_grows_and_shrinks_while_it_runs(tmp_path: Path) -> None:
             (event["event"], tuple(event["voters"]))
             for event in servers[2].events_named("ConfigProposed", "ConfigActivated")
         ]
-        three_sids, five = (1, 2, 3), (1, 2, 3, 4, 5)
+        three_sids, five_sids = (1, 2, 3), (1, 2, 3, 4, 5)
         # A latecomer to the first election learns only the three-server configuration.
         assert events[events.index(("ConfigActivated", three_sids)) + 1 :][:2] == [
-            ("ConfigProposed", five),
-            ("ConfigActivated", five),
+            ("ConfigProposed", five_sids),
+            ("ConfigActivated", five_sids),
         ]
 
 
@@ -41,7 +41,7 @@ def test_a_reconfig_moves_a_client_port(tmp_path: Path) -> None:
         servers.start()
         moved_server = servers[1]
         old, new = moved_server.ports, free_ports()
-        with superuser(moved_server.address) as client, socket.socket() as outsider:
+        with superuser(moved_server.address) as client, socket.socket() as port_holder:
             moved_server.ports = old._replace(client=new.client)
             client.reconfig(server_line(moved_server), None, None)
             wait_for(moved_server.mode, "it answers at the new port", moved_server.log)
@@ -50,8 +50,8 @@ def test_a_reconfig_moves_a_client_port(tmp_path: Path) -> None:
             assert client.get_children("/") == ["zookeeper"], "still connected"
             assert f"clientPort={new.client}" in moved_server.ask("conf")
 
-            outsider.bind((LOOPBACK, new.admin))
-            outsider.listen()
+            port_holder.bind((LOOPBACK, new.admin))
+            port_holder.listen()
             moved_server.ports = old._replace(client=new.admin)
             client.reconfig(server_line(moved_server), None, None)
             text = "Error reconfiguring client port"
@@ -70,9 +70,9 @@ def test_reconfig_moves_quorum_and_election_ports(tmp_path: Path) -> None:
             server.ports = server.ports._replace(
                 quorum=free.quorum, election=free.election
             )
-        with socket.socket() as occupant, superuser(follower.address) as client:
-            occupant.bind((LOOPBACK, leader.ports.election))
-            occupant.listen()
+        with socket.socket() as port_holder, superuser(follower.address) as client:
+            port_holder.bind((LOOPBACK, leader.ports.election))
+            port_holder.listen()
             with suppress(ConnectionLoss):  # the leader hands over
                 client.reconfig(",".join(map(server_line, servers.servers)), None, None)
             text = "Exception while listening to address"

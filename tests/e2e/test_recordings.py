@@ -134,21 +134,21 @@ def test_run_is_recorded_explained_replayed_and_diffed(cli: Cli) -> None:
     assert "in your lab" in cli.ok("explain", "quorum")
     log = json.loads(cli.ok("log", "-o", "json"))
     assert log["v"] == 1
-    first = _down(cli)
+    first = _take_down(cli)
     cli.up()
-    second = _down(cli)
+    second = _take_down(cli)
     runs = json.loads(cli.ok("runs", "-o", "json"))["runs"]
     assert [run["id"] for run in runs] == [first, second]
     story = cli.ok("replay", first)
     assert "▲ leads epoch 2" in story
     assert "$ labctl kill leader" in story
-    parted = cli.run("diff", first, second)
-    assert parted.returncode == 1
-    assert "$ labctl kill leader" in parted.stdout
+    diff_result = cli.run("diff", first, second)
+    assert diff_result.returncode == 1
+    assert "$ labctl kill leader" in diff_result.stdout
     assert cli.run("diff", first, first).returncode == 0
 
 
-def _down(cli: Cli) -> str:
+def _take_down(cli: Cli) -> str:
     output = cli.ok("down", "--yes")
     line = next(line for line in output.splitlines() if "labctl replay" in line)
     return line.partition("labctl replay ")[2].split()[0]

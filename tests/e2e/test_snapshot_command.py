@@ -16,7 +16,7 @@ from tests.e2e.kazoos import connected
 pytestmark = pytest.mark.e2e
 
 
-ANYBODY = "digest anybody:x"
+UNPRIVILEGED_AUTH = "digest anybody:x"
 INVALID = {
     b"": "Request body is required",
     b"{}": "Missing required field: percentage",
@@ -97,15 +97,15 @@ def test_restore_replaces_the_tree_on_every_server(tmp_path: Path) -> None:
         leader = ensemble.start()
         with connected(leader.address) as client:
             client.create("/kept", b"then")
-            file = fetch(leader, ANYBODY).body
+            file = fetch(leader, UNPRIVILEGED_AUTH).body
             client.set("/kept", b"later")
             client.create("/lost")
         follower = ensemble.followers()[0]
-        response = fetch(follower, ANYBODY, "restore", file)
+        response = fetch(follower, UNPRIVILEGED_AUTH, "restore", file)
         assert (response.status, b"leads" in response.body) == (409, True)
         assert fetch(leader, "", "restore", file).status == 401
-        assert fetch(leader, ANYBODY, "restore", file[:-1]).status == 500
-        restored = fetch(leader, ANYBODY, "restore", file)
+        assert fetch(leader, UNPRIVILEGED_AUTH, "restore", file[:-1]).status == 500
+        restored = fetch(leader, UNPRIVILEGED_AUTH, "restore", file)
         assert restored.status == 200, restored.body
         ensemble.wait_serving()
         for server in ensemble.servers:
@@ -127,15 +127,20 @@ def test_shed_clients_reconnect_elsewhere_and_keep_their_sessions(
             session = client.client_id
             client.create("/mine", ephemeral=True)
             client.set_hosts(second.address)
-            answered = fetch(first, ANYBODY, "shed_connections", b'{"percentage": 100}')
+            answered = fetch(
+                first, UNPRIVILEGED_AUTH, "shed_connections", b'{"percentage": 100}'
+            )
             document = json.loads(answered.body)
             assert (document["connections_shed"], document["error"]) == (2, None)
             assert client.retry(client.exists, "/mine").ephemeralOwner == session[0]
             assert client.client_id == session
         page = f"http://localhost:{first.ports.admin}"
-        assert fetch(first, ANYBODY, "shed", b'{"percentage": 0}', page).status == 403
+        assert (
+            fetch(first, UNPRIVILEGED_AUTH, "shed", b'{"percentage": 0}', page).status
+            == 403
+        )
         for body, reason in INVALID.items():
-            response = fetch(first, ANYBODY, "shed", body)
+            response = fetch(first, UNPRIVILEGED_AUTH, "shed", body)
             assert (response.status, json.loads(response.body)["error"]) == (
                 400,
                 reason,

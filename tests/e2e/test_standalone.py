@@ -6,7 +6,7 @@ import pytest
 
 from tests.e2e.ensemble import Ensemble, ours
 from tests.e2e.kazoos import connected
-from tests.e2e.test_snapshot_command import ANYBODY, fetch
+from tests.e2e.test_snapshot_command import UNPRIVILEGED_AUTH, fetch
 
 pytestmark = [pytest.mark.e2e, pytest.mark.stories]
 
@@ -16,19 +16,21 @@ def test_member_started_as_standalone_causes_no_data_loss(
 ) -> None:
     with Ensemble(tmp_path, [ours] * 3) as servers:
         servers.start()
-        astray, *others = servers.servers
-        astray.stop()
+        standalone_server, *others = servers.servers
+        standalone_server.stop()
         with connected(others[0].address) as client:
             client.create("/acknowledged")
-        full_text = astray.config.read_text()
+        full_text = standalone_server.config.read_text()
         lines = full_text.splitlines()
         own_lines = [text for text in lines if not text.startswith("server.")]
-        astray.config.write_text("\n".join(own_lines) + "\n")
+        standalone_server.config.write_text("\n".join(own_lines) + "\n")
         for _ in range(3):
-            astray.start()
-            servers.wait_for(lambda: astray.mode() == "standalone", "it serves alone")
-            astray.stop()
-        astray.config.write_text(full_text)
+            standalone_server.start()
+            servers.wait_for(
+                lambda: standalone_server.mode() == "standalone", "it serves alone"
+            )
+            standalone_server.stop()
+        standalone_server.config.write_text(full_text)
         for server in others:
             server.stop()
         servers.start()
@@ -43,11 +45,11 @@ def test_restore_can_be_repeated_on_a_standalone_server(tmp_path: Path) -> None:
         server = servers.start_alone()
         with connected(server.address) as client:
             client.create("/kept")
-        file = fetch(server, ANYBODY).body
+        file = fetch(server, UNPRIVILEGED_AUTH).body
         for number in range(2):
             with connected(server.address) as client:
                 client.create(f"/lost{number}")
-            assert fetch(server, ANYBODY, "restore", file).status == 200
+            assert fetch(server, UNPRIVILEGED_AUTH, "restore", file).status == 200
             with connected(server.address) as client:
                 assert set(client.get_children("/")) == {"kept", "zookeeper"}
                 client.create("/later")

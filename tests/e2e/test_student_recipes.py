@@ -10,18 +10,18 @@ from kazoo.client import KazooClient
 
 from labctl.testing.lab import ZooKeeperLab
 from tests.e2e.kazoos import SESSION_S, connected
-from tests.unit.code.recipes import FOLDER, RIGHT
-from tests.waiting import LONG_S, wait_for
+from tests.unit.code.recipes import CORRECT_RECIPES, FOLDER
+from tests.waiting import WAIT_LIMIT_S, wait_for
 
 pytestmark = [pytest.mark.e2e, pytest.mark.stories]
 
 
-class Finished(BaseException):
+class StopRecipe(BaseException):
     """Raised to stop a recipe that would otherwise run forever."""
 
 
 def solutions(recipe):
-    names = [name for name in RIGHT if name.startswith(recipe)]
+    names = [name for name in CORRECT_RECIPES if name.startswith(recipe)]
     assert len(names) == 2
     return pytest.mark.parametrize("solution", names)
 
@@ -61,12 +61,14 @@ def clients(lab):
             admin.delete(path, recursive=True)
             admin.create(path, b"v1" if path == "/config" else b"")
     with ExitStack() as stack:
-        named = {name: KazooClient(lab.connection, SESSION_S) for name in "ABC"}
-        for client in named.values():
-            client.start(LONG_S)
+        clients_by_name = {
+            name: KazooClient(lab.connection, SESSION_S) for name in "ABC"
+        }
+        for client in clients_by_name.values():
+            client.start(WAIT_LIMIT_S)
             stack.callback(client.close)
             stack.callback(client.stop)
-        yield named
+        yield clients_by_name
 
 
 @solutions("counter")
@@ -76,7 +78,7 @@ def test_counter_counts_each_call_once(lab, clients, solution):
         assert increment(clients["A"], "A") == 1
     with lab.lose_request():
         calls = [run_in_thread(increment, clients[name], name) for name in "BC"]
-        assert sorted(call.result(LONG_S) for call in calls) == [2, 3]
+        assert sorted(call.result(WAIT_LIMIT_S) for call in calls) == [2, 3]
 
 
 @solutions("lock")
@@ -88,7 +90,7 @@ def test_lock_admits_one_client_at_a_time(lab, clients, solution):
     def start(name):
         def work():
             finished.append(name)
-            assert finish[name].wait(LONG_S)
+            assert finish[name].wait(WAIT_LIMIT_S)
 
         return run_in_thread(run_locked, clients[name], name, work)
 
@@ -102,7 +104,7 @@ def test_lock_admits_one_client_at_a_time(lab, clients, solution):
     assert finished == ["A"]
     with lab.lose_reply(clients["A"].client_id[0]):  # of its delete
         finish["A"].set()
-        calls[0].result(LONG_S)
+        calls[0].result(WAIT_LIMIT_S)
     wait_for(lambda: len(finished) > 1, "a second holder")
     (last,) = set("BC") - {finished[1]}
     wait_for(lambda: is_watching(clients[last]), "the third client waits")
@@ -110,7 +112,7 @@ def test_lock_admits_one_client_at_a_time(lab, clients, solution):
     for name in "BC":
         finish[name].set()
     for call in calls:
-        call.result(LONG_S)
+        call.result(WAIT_LIMIT_S)
     assert sorted(finished) == ["A", "B", "C"]
 
 
@@ -126,7 +128,7 @@ def test_paused_holder_has_the_lowest_token(lab, clients, solution):
             with lab.lose_reply(clients[name].client_id[0]):
                 run_fenced(clients[name], name, tokens.append)
 
-    run_in_thread(run_fenced, clients["A"], "A", pause).result(LONG_S)
+    run_in_thread(run_fenced, clients["A"], "A", pause).result(WAIT_LIMIT_S)
     assert tokens[0] < tokens[1] < tokens[2]
 
 
@@ -139,7 +141,7 @@ def test_clients_agree_on_a_new_leader(lab, clients, solution):
     def start(name):
         def announce(leader):
             if stop_events[name].is_set():
-                raise Finished
+                raise StopRecipe
             announced[name] = leader
 
         run_in_thread(elect, clients[name], name, announce)

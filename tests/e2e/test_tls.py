@@ -25,7 +25,7 @@ class TlsEnsemble:
     def __init__(self, folder: Path) -> None:
         self.folder = folder
         self.authority = Authority()
-        self.trust = self.authority.trust_store(folder / "ca.pem")
+        self.trust_store = self.authority.trust_store(folder / "ca.pem")
         keystore = self.authority.sign("server").pkcs12(folder / "server.p12")
         self.port = free_ports().client
         stores = {
@@ -34,7 +34,7 @@ class TlsEnsemble:
             for key, value in {
                 "keyStore.location": keystore,
                 "keyStore.password": PASSWORD,
-                "trustStore.location": self.trust,
+                "trustStore.location": self.trust_store,
             }.items()
         }
         self.ensemble = Ensemble(
@@ -57,23 +57,25 @@ class TlsEnsemble:
         return KazooClient(
             f"{LOOPBACK}:{self.port}",
             use_ssl=True,
-            ca=str(self.trust),
+            ca=str(self.trust_store),
             certfile=path,
             keyfile=path,
         )
 
 
 @pytest.fixture(scope="module")
-def secured(tmp_path_factory: pytest.TempPathFactory) -> Iterator[TlsEnsemble]:
-    secured = TlsEnsemble(tmp_path_factory.mktemp("tls"))
-    with secured.ensemble:
-        secured.ensemble.start()
-        yield secured
+def tls_servers(tmp_path_factory: pytest.TempPathFactory) -> Iterator[TlsEnsemble]:
+    tls_servers = TlsEnsemble(tmp_path_factory.mktemp("tls"))
+    with tls_servers.ensemble:
+        tls_servers.ensemble.start()
+        yield tls_servers
 
 
-def test_client_certificate_is_usable_as_an_acl_identity(secured: TlsEnsemble) -> None:
-    ada = secured.client(secured.authority.sign("ada"), "ada")
-    bob = secured.client(secured.authority.sign("bob"), "bob")
+def test_client_certificate_is_usable_as_an_acl_identity(
+    tls_servers: TlsEnsemble,
+) -> None:
+    ada = tls_servers.client(tls_servers.authority.sign("ada"), "ada")
+    bob = tls_servers.client(tls_servers.authority.sign("bob"), "bob")
     ada.start()
     bob.start()
     try:
@@ -88,25 +90,31 @@ def test_client_certificate_is_usable_as_an_acl_identity(secured: TlsEnsemble) -
             client.close()
 
 
-def test_unified_client_port_accepts_plain_and_tls(secured: TlsEnsemble) -> None:
-    first = secured.ensemble[1]
+def test_unified_client_port_accepts_plain_and_tls(tls_servers: TlsEnsemble) -> None:
+    first = tls_servers.ensemble[1]
     assert first.mode() in ("leader", "follower")  # without TLS
-    ada = secured.authority.sign("ada").pem(secured.folder / "both.pem")
-    assert b"Mode: " in _srvr(secured, first.ports.client, ada)
+    ada = tls_servers.authority.sign("ada").pem(tls_servers.folder / "both.pem")
+    assert b"Mode: " in _srvr(tls_servers, first.ports.client, ada)
 
 
 @pytest.mark.skipif(shutil.which("openssl") is None, reason="openssl is not installed")
-def test_four_letter_word_works_through_openssl(secured: TlsEnsemble) -> None:
-    ada = str(secured.authority.sign("ada").pem(secured.folder / "openssl.pem"))
-    address = f"{LOOPBACK}:{secured.port}"
+def test_four_letter_word_works_through_openssl(tls_servers: TlsEnsemble) -> None:
+    ada = str(tls_servers.authority.sign("ada").pem(tls_servers.folder / "openssl.pem"))
+    address = f"{LOOPBACK}:{tls_servers.port}"
     command = ["openssl", "s_client", "-quiet", "-connect", address, "-cert", ada]
-    command += ["-key", ada, "-CAfile", str(secured.trust), "-verify_return_error"]
+    command += [
+        "-key",
+        ada,
+        "-CAfile",
+        str(tls_servers.trust_store),
+        "-verify_return_error",
+    ]
     process = subprocess.run(command, input=b"ruok", capture_output=True, check=False)
     assert process.stdout == b"imok", process.stderr
 
 
 UNTRUSTED_CLIENTS = {
-    "expired": lambda secured: secured.authority.sign("old", days=-1),
+    "expired": lambda tls_servers: tls_servers.authority.sign("old", days=-1),
     "foreign": lambda _: Authority("strangers").sign("eve"),
     "no-certificate": lambda _: None,
 }
@@ -114,26 +122,26 @@ UNTRUSTED_CLIENTS = {
 
 @pytest.mark.parametrize("reason", UNTRUSTED_CLIENTS)
 def test_client_without_a_valid_certificate_is_rejected(
-    secured: TlsEnsemble, reason: str
+    tls_servers: TlsEnsemble, reason: str
 ) -> None:
-    server = secured.ensemble[1]
-    identity = UNTRUSTED_CLIENTS[reason](secured)
-    path = identity.pem(secured.folder / "x.pem") if identity else None
+    server = tls_servers.ensemble[1]
+    identity = UNTRUSTED_CLIENTS[reason](tls_servers)
+    path = identity.pem(tls_servers.folder / "x.pem") if identity else None
     with pytest.raises(OSError):  # noqa: PT011
-        _srvr(secured, secured.port, path)
-    _refused(secured, server, "secure client", reason)
+        _srvr(tls_servers, tls_servers.port, path)
+    _refused(tls_servers, server, "secure client", reason)
 
 
 def test_peer_certificate_for_the_wrong_host_is_rejected(
-    secured: TlsEnsemble,
+    tls_servers: TlsEnsemble,
 ) -> None:
-    leader = secured.ensemble.leader()
-    path = secured.authority.sign("elsewhere", hosts=False)
-    identity = path.pem(secured.folder / "elsewhere.pem")
+    leader = tls_servers.ensemble.leader()
+    path = tls_servers.authority.sign("elsewhere", hosts=False)
+    identity = path.pem(tls_servers.folder / "elsewhere.pem")
     with pytest.raises(OSError):  # noqa: PT011
-        _srvr(secured, leader.ports.election, identity)
-    _refused(secured, leader, "election", "wrong-host")
-    assert secured.ensemble.leader() is leader
+        _srvr(tls_servers, leader.ports.election, identity)
+    _refused(tls_servers, leader, "election", "wrong-host")
+    assert tls_servers.ensemble.leader() is leader
 
 
 def test_missing_key_store_fails_before_any_data_is_written(
@@ -151,32 +159,32 @@ def test_missing_key_store_fails_before_any_data_is_written(
 
 @pytest.mark.parametrize("port_of", ["secure client", "quorum", "election"])
 def test_plaintext_connection_to_a_tls_port_is_closed(
-    secured: TlsEnsemble, port_of: str
+    tls_servers: TlsEnsemble, port_of: str
 ) -> None:
-    leader = secured.ensemble.leader()
-    server = secured.ensemble[1] if port_of == "secure client" else leader
+    leader = tls_servers.ensemble.leader()
+    server = tls_servers.ensemble[1] if port_of == "secure client" else leader
     ports = {
-        "secure client": secured.port,
+        "secure client": tls_servers.port,
         "quorum": server.ports.quorum,
         "election": server.ports.election,
     }
     with socket.create_connection((LOOPBACK, ports[port_of]), 10) as link:
         link.sendall(b"srvr" * 4)
         assert link.recv(100) in (b"", b"\x15\x03\x01\x00\x02\x02\x46")
-    _refused(secured, server, port_of, "not-tls")
-    assert secured.ensemble.leader() is leader
+    _refused(tls_servers, server, port_of, "not-tls")
+    assert tls_servers.ensemble.leader() is leader
 
 
-def _refused(secured: TlsEnsemble, server: Server, port_of: str, why: str) -> None:
+def _refused(tls_servers: TlsEnsemble, server: Server, port_of: str, why: str) -> None:
     def probe() -> bool:
         events = server.events_named("TlsRefused")
         return (port_of, why) in [(e["port_of"], e["why"]) for e in events]
 
-    secured.ensemble.wait_for(probe, f"{port_of}: {why}")
+    tls_servers.ensemble.wait_for(probe, f"{port_of}: {why}")
 
 
-def _srvr(secured: TlsEnsemble, port: int, identity: Path | None) -> bytes:
-    context = ssl.create_default_context(cafile=str(secured.trust))
+def _srvr(tls_servers: TlsEnsemble, port: int, identity: Path | None) -> bytes:
+    context = ssl.create_default_context(cafile=str(tls_servers.trust_store))
     if identity is not None:
         context.load_cert_chain(identity)
     with (

@@ -28,9 +28,9 @@ from tests.load.crowd import memory_mb
 
 pytestmark = pytest.mark.e2e
 
-UNKNOWN = 99
+UNKNOWN_SID = 99
 TIMEOUT_S = 10
-LOST = ("LearnerLost", "LeadershipLost", "LeaderLost", "ServingStopped")
+LOSS_EVENTS = ("LearnerLost", "LeadershipLost", "LeaderLost", "ServingStopped")
 ROUND_MAX = (1 << 63) - 1
 
 
@@ -169,7 +169,7 @@ def test_follower_does_not_listen_on_its_quorum_port(
     [
         pack_greeting(Greeting(3, ("127.0.0.1:9",))),
         pack_greeting(Greeting(-7, ("127.0.0.1:9",))),
-        struct.pack(">q", UNKNOWN),
+        struct.pack(">q", UNKNOWN_SID),
         struct.pack(">q", -1),
         struct.pack(">qqi", -65536, 1, 0x7FFFFFFF),
         struct.pack(">qqi", -65536, 1, -1),
@@ -201,7 +201,7 @@ def test_invalid_notification_length_closes_the_connection(
 def test_spoofed_votes_do_not_disturb_a_serving_ensemble(
     ensemble: Ensemble, state: PeerState, round_: int
 ) -> None:
-    vote = Notification(state, UNKNOWN, make_zxid(EPOCH_MAX, 1), round_, EPOCH_MAX)
+    vote = Notification(state, UNKNOWN_SID, make_zxid(EPOCH_MAX, 1), round_, EPOCH_MAX)
     payload = pack_notification(vote)
     with _connect(ensemble[1].ports.election) as link:
         link.sendall(pack_greeting(Greeting(2, ("127.0.0.1:9",))))
@@ -236,5 +236,5 @@ def _losses(ensemble: Ensemble) -> list[str]:
     return [
         str(event)
         for server in ensemble.servers
-        for event in server.events_named(*LOST)
+        for event in server.events_named(*LOSS_EVENTS)
     ]

@@ -13,20 +13,20 @@ pytestmark = [pytest.mark.e2e, pytest.mark.stories]
 def test_servers_keep_serving_when_zoo_cfg_is_unwritable(tmp_path: Path) -> None:
     with Ensemble(tmp_path, [ours] * 3, settings=SETTINGS) as servers:
 
-        def all_say(words: str) -> None:
-            said = lambda: all(words in one.log() for one in servers.servers)  # noqa: E731
-            servers.wait_for(said, f"all say {words}")
+        def wait_until_all_log(words: str) -> None:
+            logged = lambda: all(words in one.log() for one in servers.servers)  # noqa: E731
+            servers.wait_for(logged, f"all say {words}")
 
         for server in servers.servers:
             (server.folder / "zoo.cfg.tmp").mkdir()  # the temporary file's path
         servers.start()
-        all_say("Error writing next dynamic config file to disk")
+        wait_until_all_log("Error writing next dynamic config file to disk")
         assert "are not in it" not in servers[1].log(), "nobody asked for others"
 
         follower = servers.followers()[0]
         with superuser(servers.leader().address) as client:
             client.reconfig(server_line(follower, "observer"), None, None)
-        all_say("the members of reconfig 10000000")
+        wait_until_all_log("the members of reconfig 10000000")
         servers.wait_for(lambda: follower.mode() == "observer", "it observes")
 
         for server in servers.servers:

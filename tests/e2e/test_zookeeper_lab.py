@@ -15,7 +15,7 @@ from labctl import Lab
 from labctl.config.config_files import IMAGE
 from labctl.errors import LabError
 from labctl.testing.lab import ZooKeeperLab
-from tests.docs.examples import documented
+from tests.docs.examples import documented_lines
 from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(300)]
@@ -49,7 +49,7 @@ def run(folder: Path, name: str) -> str:
 def test_testing_guide_examples_pass(tmp_path: Path):
     test_source = "def test_five(five):\n    assert five.connection.count(':') == 5\n"
     (tmp_path / "test_five.py").write_text(test_source)
-    (command,) = documented("pytest_guide")
+    (command,) = documented_lines("pytest_guide")
     assert "2 passed" in run(tmp_path, command.removeprefix("pytest "))
     assert "1 passed" in run(tmp_path, "test_five.py")
 
@@ -175,9 +175,9 @@ def test_leader_can_be_read_while_other_threads_kill_and_start(zookeeper_lab):
 
     with ThreadPoolExecutor() as threads:
         first = lab.leader
-        restarting = threads.submit(restart, first)
-        readers = [threads.submit(read_leaders, restarting) for _ in range(4)]
-        restarting.result()
+        restart_future = threads.submit(restart, first)
+        readers = [threads.submit(read_leaders, restart_future) for _ in range(4)]
+        restart_future.result()
         seen = set().union(*(reader.result() for reader in readers))
     assert lab.leader not in (0, first)
     assert lab.leader in seen

@@ -79,7 +79,9 @@ class Client:
         self.server = server
         self.session, self.password = 0, PASSWORD
         self.xid = 0
-        self.asked: deque[tuple[int, int]] = deque()  # xid and operation, not answered
+        self.unanswered: deque[tuple[int, int]] = (
+            deque()
+        )  # xid and operation, not answered
         self.link: socket.socket
         self.connect()
         server.sessions.append(self.session)
@@ -99,11 +101,11 @@ class Client:
     def close(self) -> None:
         """Close the connection, but not the session."""
         self.link.close()
-        self.asked.clear()
+        self.unanswered.clear()
 
     def close_session(self) -> None:
         """Close the session after all pending replies."""
-        while self.asked:
+        while self.unanswered:
             self.receive()
         self.send(RandomRequest(drawn.CLOSE_SESSION, b""))
         while self.receive().err == CLOSED:  # by an earlier request, and opened again
@@ -114,7 +116,7 @@ class Client:
         """Send a request."""
         self.xid += 1
         xid = drawn.SPECIAL_XID.get(request.op, self.xid)
-        self.asked.append((xid, request.op))
+        self.unanswered.append((xid, request.op))
         body = request.body
         if request.since is not None:
             body = struct.pack(">q", self.server.first_zxid + request.since) + body
@@ -135,7 +137,7 @@ class Client:
             if xid != EVENT:
                 break
             events.append(reply[EVENT_HEAD:])
-        request, op = self.asked.popleft()
+        request, op = self.unanswered.popleft()
         assert xid == request
         return Answer(
             events, self.server.zxid(zxid), err, self._body(op, reply[REPLY.size :])

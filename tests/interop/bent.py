@@ -9,7 +9,7 @@ from functools import cache
 from pathlib import Path
 
 from node.storage.txnlog import TxnLog
-from node.system.folder_lock import LOCK
+from node.system.folder_lock import LOCK_FILE
 from node.zxid import epoch_of, make_zxid
 from tests.disk.histories import entry, snapshot_of
 from tests.unit.memory_disk import MemoryDisk
@@ -18,7 +18,7 @@ Files = Mapping[str, bytes | None]  # by path; None: there is none
 
 ZXIDS = [make_zxid(epoch, count) for epoch in (1, 2, 3) for count in range(1, 6)]
 SNAPSHOTS = (0, 3, 7, 12)  # how many transactions each holds
-TXNS = 4  # in a log file
+TXNS_PER_LOG = 4  # in a log file
 CONFIG: Mapping[str, str | None] = {
     "dataDir": "{folder}/data",
     "tickTime": "2000",
@@ -36,7 +36,7 @@ def intact_files(txns: int = len(ZXIDS), log: str = "data") -> Mapping[str, byte
     """Return the intact files of a server that has this many transactions."""
     zxids = ZXIDS[:txns]
     epoch = b"%d" % (epoch_of(zxids[-1]) if zxids else 0)
-    files = {"data/myid": b"1\n", f"data/version-2/{LOCK}": b"process 1 on zk1"}
+    files = {"data/myid": b"1\n", f"data/version-2/{LOCK_FILE}": b"process 1 on zk1"}
     files |= {f"data/version-2/{name}Epoch": epoch for name in ("accepted", "current")}
     for count in (
         snapshot_zxid for snapshot_zxid in SNAPSHOTS if snapshot_zxid <= txns
@@ -46,7 +46,7 @@ def intact_files(txns: int = len(ZXIDS), log: str = "data") -> Mapping[str, byte
     disk = MemoryDisk()
     writer = TxnLog(disk, 0)
     for number, zxid in enumerate(zxids):
-        if number % TXNS == 0:
+        if number % TXNS_PER_LOG == 0:
             writer.roll()
         writer.append([(zxid, entry(zxid))])
     if batch := writer.take():
@@ -89,18 +89,18 @@ def damaged_data_dir(folder: Path, seed: int) -> tuple[Path, str]:
     return write_server_files(folder, config, files), ", ".join(done)
 
 
-def _lose(_mine: bytes, _theirs: bytes | None, _chance: random.Random) -> None:
+def _omit_file(_data: bytes, _leader_data: bytes | None, _rng: random.Random) -> None:
     """Damage the directory by omitting this file."""
 
 
-def _cut(data: bytes, _theirs: bytes | None, rng: random.Random) -> bytes:
+def _cut(data: bytes, _leader_data: bytes | None, rng: random.Random) -> bytes:
     return data[: rng.randrange(len(data) + 1)]
 
 
-def _swap(data: bytes, theirs: bytes | None, _chance: random.Random) -> bytes:
+def _swap(data: bytes, leader_data: bytes | None, _rng: random.Random) -> bytes:
     """Replace a file with another server's copy, or with an older version."""
-    return data if theirs is None else theirs
+    return data if leader_data is None else leader_data
 
 
 CORRUPTIONS: tuple[Callable[[bytes, bytes | None, random.Random], bytes | None], ...]
-CORRUPTIONS = _lose, _cut, _swap
+CORRUPTIONS = _omit_file, _cut, _swap

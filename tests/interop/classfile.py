@@ -10,7 +10,7 @@ from typing import NamedTuple
 TEXT, CLASS, STRING = 1, 7, 8  # tags of constants
 _SIZES = {3: 4, 4: 4, 5: 8, 6: 8, CLASS: 2, STRING: 2, 15: 3, 16: 2, 19: 2, 20: 2}
 _SIZES |= dict.fromkeys((9, 10, 11, 12, 17, 18), 4)
-_TWO_PLACES = (5, 6)  # a long or a double takes up two numbers
+_TWO_SLOT_TAGS = (5, 6)  # a long or a double takes up two numbers
 
 TABLESWITCH, LOOKUPSWITCH, WIDE = 0xAA, 0xAB, 0xC4
 _LENGTHS = dict.fromkeys((0x10, 0x12, *range(0x15, 0x1A), *range(0x36, 0x3B)), 2)
@@ -41,7 +41,7 @@ class ClassFile:
             tag = self._take(1)[0]
             size = self._short() if tag == TEXT else _SIZES[tag]
             self._constants[number] = (tag, self._take(size))
-            number += 2 if tag in _TWO_PLACES else 1
+            number += 2 if tag in _TWO_SLOT_TAGS else 1
         self._take(6)  # access, the class itself, the one above
         self._take(2 * self._short())  # interfaces
         for _ in range(self._short()):  # fields

@@ -10,19 +10,22 @@ from typing import Any, NamedTuple
 
 from tests.vectors.raw import NULL, buffer
 
-HOME = b"/r"  # below it all happens, but for quotas
-NAMES = [HOME, *(HOME + name for name in (b"/a", b"/b", b"/a/c", b"/a/c/d", b"/n/o"))]
+ROOT_PATH = b"/r"  # below it all happens, but for quotas
+NAMES = [
+    ROOT_PATH,
+    *(ROOT_PATH + name for name in (b"/a", b"/b", b"/a/c", b"/a/c/d", b"/n/o")),
+]
 # Persistent watches have paths of their own, one mode each: on one path 3.8.0 keeps
 # only the last mode, 3.9 and ours keep every one (ZOOKEEPER-4466).
-WATCHED = {b"/r/p": 0, b"/r/p/a": 1, b"/r/q": 0, b"/r/q/a/c": 1}
+WATCHED_PATHS = {b"/r/p": 0, b"/r/p/a": 1, b"/r/q": 0, b"/r/q/a/c": 1}
 ODD_NAMES = [
     b"", b"r", b"/r/", b"/r//a", b"/r/./a", b"/r/../a", b"/r/.", b"/r/a\0b",
     b"/r/a\x01", b"/r/\xc2\x9f", b"/r/\xee\x80\x80", b"/r/\xff",
     b"/r/\xe5\xad\x97", b"/r/a b", b"/", b"/zookeeper",
 ]  # fmt: skip
 QUOTA = b"/zookeeper/quota"
-LIMITS, STATS = (
-    QUOTA + HOME + name for name in (b"/zookeeper_limits", b"/zookeeper_stats")
+LIMITS_PATH, STATS_PATH = (
+    QUOTA + ROOT_PATH + name for name in (b"/zookeeper_limits", b"/zookeeper_stats")
 )
 LIMIT_TEXTS = [
     b"count=-1,bytes=-1",
@@ -53,10 +56,10 @@ def create_request(path: bytes, data: bytes = NULL) -> "RandomRequest":
 
 
 # The znodes that set a quota on the test's root.
-A_QUOTA = (
-    (QUOTA + HOME, NULL),
-    (LIMITS, buffer(LIMIT_TEXTS[1])),
-    (STATS, buffer(b"count=0,bytes=0")),
+QUOTA_NODES = (
+    (QUOTA + ROOT_PATH, NULL),
+    (LIMITS_PATH, buffer(LIMIT_TEXTS[1])),
+    (STATS_PATH, buffer(b"count=0,bytes=0")),
 )
 
 
@@ -72,12 +75,14 @@ class RequestGenerator:
     """Generates one sequence of random requests."""
 
     def __init__(self, seed: int) -> None:
-        self.chance = random.Random(seed)
-        self.clients = self.chance.choice([1, 3, 3])
-        self.quota = self.chance.random() < 0.25  # home has one
-        self.made: list[bytes] = []  # sequential nodes, by the names they were given
-        self.nulls = 0.01  # how often a path is null
-        self.odd_modes = [5, 6]  # create modes that ask for a time to live
+        self.rng = random.Random(seed)
+        self.clients = self.rng.choice([1, 3, 3])
+        self.quota = self.rng.random() < 0.25  # home has one
+        self.sequential_paths: list[
+            bytes
+        ] = []  # sequential nodes, by the names they were given
+        self.null_rate = 0.01  # how often a path is null
+        self.ttl_modes = [5, 6]  # create modes that ask for a time to live
         self._bodies = {
             CREATE: self._create,
             CREATE2: self._create,
@@ -96,8 +101,8 @@ class RequestGenerator:
             CHECK: lambda: self._path() + self._version(),
             MULTI: self._multi,
             MULTI_READ: self._multi_read,
-            CHECK_WATCHES: self._watches_of_a_type,
-            REMOVE_WATCHES: self._watches_of_a_type,
+            CHECK_WATCHES: self._watch_type_body,
+            REMOVE_WATCHES: self._watch_type_body,
             DELETE_CONTAINER: self._path,
             AUTH: self._auth,
             GET_EPHEMERALS: self._path,
@@ -114,7 +119,7 @@ class RequestGenerator:
         requests: list[RandomRequest] = []
         if self.quota:
             maximum = 1  # 3.8.0 does not count what is on its way
-        for _ in range(self.chance.randint(1, maximum)):
+        for _ in range(self.rng.randint(1, maximum)):
             requests.append(self._draw())
             if requests[-1].op == AUTH:
                 return requests[-1:]  # its answer would overtake the others
@@ -125,60 +130,62 @@ class RequestGenerator:
     def learn(self, request: RandomRequest, reply: tuple[Any, ...]) -> None:
         """Remember the name of a sequential znode that a request created."""
         if request.op in CREATES and reply and reply[0][-10:].isdigit():
-            self.made.append(reply[0])
+            self.sequential_paths.append(reply[0])
 
     def _draw(self) -> RandomRequest:
-        pick = self.chance.choice
-        if len(self.made) > 20:
-            return RandomRequest(DELETE, buffer(self.made.pop(0)) + self._version())
+        pick = self.rng.choice
+        if len(self.sequential_paths) > 20:
+            return RandomRequest(
+                DELETE, buffer(self.sequential_paths.pop(0)) + self._version()
+            )
         common_ops = [CREATE, CREATE, DELETE, SET_DATA, SET_DATA, MULTI]
         alone = [op for op in self._bodies if op != CHECK]  # 3.8.0 has ZOOKEEPER-2623
         op = pick([*common_ops, *common_ops, *alone, SET_WATCHES, SET_WATCHES2])
         if op in (SET_WATCHES, SET_WATCHES2):
-            return RandomRequest(op, self._watches(op), self.chance.randrange(-5, 200))
+            return RandomRequest(op, self._watches(op), self.rng.randrange(-5, 200))
         body = self._bodies[op]()
-        if self.chance.random() < 0.01:
-            body = body[: self.chance.randrange(len(body) + 1)]
+        if self.rng.random() < 0.01:
+            body = body[: self.rng.randrange(len(body) + 1)]
         return RandomRequest(op, body)
 
     # --- the fields ---------------------------------------------------------------
 
     def _name(self) -> bytes:
         """Return a path, occasionally an invalid one."""
-        rng = self.chance.random()
+        rng = self.rng.random()
         if rng < 0.08:
-            return self.chance.choice(ODD_NAMES)
-        if rng < 0.2 and self.made:
-            return self.chance.choice(self.made)
-        return self.chance.choice([*NAMES, *NAMES, *WATCHED])
+            return self.rng.choice(ODD_NAMES)
+        if rng < 0.2 and self.sequential_paths:
+            return self.rng.choice(self.sequential_paths)
+        return self.rng.choice([*NAMES, *NAMES, *WATCHED_PATHS])
 
     def _path(self) -> bytes:
-        return NULL if self.chance.random() < self.nulls else buffer(self._name())
+        return NULL if self.rng.random() < self.null_rate else buffer(self._name())
 
     def _version(self) -> bytes:
-        return struct.pack(">i", self.chance.choice([-1, -1, -1, 0, 1, 2, -2]))
+        return struct.pack(">i", self.rng.choice([-1, -1, -1, 0, 1, 2, -2]))
 
     def _path_and_watch(self) -> bytes:
         """Return a path and whether to watch it."""
-        if self.quota and self.chance.random() < 0.2:
-            return buffer(STATS) + b"\0"
+        if self.quota and self.rng.random() < 0.2:
+            return buffer(STATS_PATH) + b"\0"
         name = self._name()
-        watch = name not in WATCHED and self.chance.random() < 0.5
+        watch = name not in WATCHED_PATHS and self.rng.random() < 0.5
         return buffer(name) + struct.pack(">?", watch)
 
     def _acl(self) -> bytes:
         """Return an access control list."""
-        if self.chance.random() < 0.6:
+        if self.rng.random() < 0.6:
             return OPEN
-        if self.chance.random() < 0.1:
+        if self.rng.random() < 0.1:
             return NULL
-        entries = [self._entry() for _ in range(self.chance.randrange(4))]
+        entries = [self._entry() for _ in range(self.rng.randrange(4))]
         if any(entry.endswith(NULL) for entry in entries):
             entries = entries[:1]  # 3.8.0 cannot compare an id that is null
         return struct.pack(">i", len(entries)) + b"".join(entries)
 
     def _entry(self) -> bytes:
-        scheme, name = self.chance.choice(
+        scheme, name = self.rng.choice(
             [
                 (b"world", buffer(b"anyone")),
                 (b"world", buffer(b"nobody")),
@@ -194,88 +201,90 @@ class RequestGenerator:
                 (b"unheard-of", buffer(b"x")),
             ]
         )
-        perms = self.chance.choice([31, 31, 1, 3, 15, 16, 0, 63, -1])
+        perms = self.rng.choice([31, 31, 1, 3, 15, 16, 0, 63, -1])
         return struct.pack(">i", perms) + buffer(scheme) + name
 
     # --- the bodies ---------------------------------------------------------------
 
     def _create(self) -> bytes:
-        flags = self.chance.choice([0, 0, 0, 1, 1, 2, 2, 3, 4, 7, -1, *self.odd_modes])
-        data = self.chance.choice(DATA)
+        flags = self.rng.choice([0, 0, 0, 1, 1, 2, 2, 3, 4, 7, -1, *self.ttl_modes])
+        data = self.rng.choice(DATA)
         return self._path() + data + self._acl() + struct.pack(">i", flags)
 
     def _create_container(self) -> bytes:
         # With an ephemeral's mode it is one to Java's leader until it is committed.
-        flags = self.chance.choice([4, 4, 4, 0, 2, 7])
-        data = self.chance.choice(DATA)
+        flags = self.rng.choice([4, 4, 4, 0, 2, 7])
+        data = self.rng.choice(DATA)
         return self._path() + data + self._acl() + struct.pack(">i", flags)
 
     def _create_ttl(self) -> bytes:
         # A mode without a time to live ends 3.8.0's server when it applies it.
-        flags = self.chance.choice([5, 6])
-        ttl_ms = self.chance.choice([DAY_MS, DAY_MS, 0, -1, (1 << 40) - 1, 1 << 40])
-        body = self._path() + self.chance.choice(DATA) + self._acl()
+        flags = self.rng.choice([5, 6])
+        ttl_ms = self.rng.choice([DAY_MS, DAY_MS, 0, -1, (1 << 40) - 1, 1 << 40])
+        body = self._path() + self.rng.choice(DATA) + self._acl()
         return body + struct.pack(">iq", flags, ttl_ms)
 
     def _set_data(self) -> bytes:
-        if self.quota and self.chance.random() < 0.1:
-            limits = self.chance.choice(LIMIT_TEXTS)
-            return buffer(LIMITS) + buffer(limits) + struct.pack(">i", -1)
-        return self._path() + self.chance.choice(DATA) + self._version()
+        if self.quota and self.rng.random() < 0.1:
+            limits = self.rng.choice(LIMIT_TEXTS)
+            return buffer(LIMITS_PATH) + buffer(limits) + struct.pack(">i", -1)
+        return self._path() + self.rng.choice(DATA) + self._version()
 
     def _multi(self) -> bytes:
         """Return a multi, occasionally with an operation that is not allowed in it."""
         # What 3.8.0 cannot read in a multi stays half done there: later requests
         # meet it, or are never answered.
-        body, nulls, odd_modes = b"", self.nulls, self.odd_modes
-        self.nulls, self.odd_modes = 0, []
-        for _ in range(self.chance.randrange(5)):
+        body, null_rate, ttl_modes = b"", self.null_rate, self.ttl_modes
+        self.null_rate, self.ttl_modes = 0, []
+        for _ in range(self.rng.randrange(5)):
             # No create2: 3.8.0 omits its Stat in a multi (ZOOKEEPER-4026).
-            op = self.chance.choice([1, 1, 1, 1, 2, 2, 5, 5, 13, 13, 19, 21])
-            if self.chance.random() < 0.02:
-                op = self.chance.choice([EXISTS, GET_DATA, SET_ACL, CLOSE_SESSION])
+            op = self.rng.choice([1, 1, 1, 1, 2, 2, 5, 5, 13, 13, 19, 21])
+            if self.rng.random() < 0.02:
+                op = self.rng.choice([EXISTS, GET_DATA, SET_ACL, CLOSE_SESSION])
             part = self._bodies.get(op, self._path)()
             body += struct.pack(">i?i", op, False, -1) + part
-        self.nulls, self.odd_modes = nulls, odd_modes
+        self.null_rate, self.ttl_modes = null_rate, ttl_modes
         return body + struct.pack(">i?i", -1, True, -1)
 
     def _multi_read(self) -> bytes:
         body = b""
-        for _ in range(self.chance.randrange(5)):
-            op = self.chance.choice([GET_DATA, GET_CHILDREN])
+        for _ in range(self.rng.randrange(5)):
+            op = self.rng.choice([GET_DATA, GET_CHILDREN])
             body += struct.pack(">i?i", op, False, -1) + self._path_and_watch()
         return body + struct.pack(">i?i", -1, True, -1)
 
-    def _watches_of_a_type(self) -> bytes:
+    def _watch_type_body(self) -> bytes:
         name = self._name()
         if name[:1] != b"/":  # 3.8.0 looks above a path, too, and falls over there
-            name = HOME
+            name = ROOT_PATH
         # One type names both modes of persistent watches in 3.8.0, and none in 3.9.
-        kind = 3 if name in WATCHED else self.chance.choice([1, 2, 3])
+        kind = 3 if name in WATCHED_PATHS else self.rng.choice([1, 2, 3])
         return buffer(name) + struct.pack(">i", kind)
 
     def _add_watch(self) -> bytes:
-        name = self.chance.choice(list(WATCHED))
-        return buffer(name) + struct.pack(">i", WATCHED[name])
+        name = self.rng.choice(list(WATCHED_PATHS))
+        return buffer(name) + struct.pack(">i", WATCHED_PATHS[name])
 
     def _watches(self, op: int) -> bytes:
         """Return the path lists of a setWatches request."""
-        lists = [self._some(NAMES) for _ in range(3)]
+        lists = [self._random_list(NAMES) for _ in range(3)]
         if op == SET_WATCHES2:
             lists += [
-                self._some([name for name, mode in WATCHED.items() if mode == wanted])
+                self._random_list(
+                    [name for name, mode in WATCHED_PATHS.items() if mode == wanted]
+                )
                 for wanted in (0, 1)
             ]
         return b"".join(lists)
 
-    def _some(self, names: list[bytes]) -> bytes:
-        if self.chance.random() < 0.02:
+    def _random_list(self, names: list[bytes]) -> bytes:
+        if self.rng.random() < 0.02:
             return NULL
-        subset = self.chance.sample(names, self.chance.randrange(len(names)))
+        subset = self.rng.sample(names, self.rng.randrange(len(names)))
         return struct.pack(">i", len(subset)) + b"".join(map(buffer, subset))
 
     def _auth(self) -> bytes:
-        scheme, auth = self.chance.choice(
+        scheme, auth = self.rng.choice(
             [
                 *((b"digest", buffer(user)) for user in USERS * 3),
                 (b"ip", buffer(b"")),

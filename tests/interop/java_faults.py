@@ -19,7 +19,7 @@ from pathlib import Path
 from tests.interop.java import java, java_main
 
 CLIENT, QUORUM, ELECTION = 18581, 18588, 18589
-DATED = "-Dorg.slf4j.simpleLogger.dateTimeFormat=yyyy-MM-dd HH:mm:ss,SSS"
+DATE_FORMAT_FLAG = "-Dorg.slf4j.simpleLogger.dateTimeFormat=yyyy-MM-dd HH:mm:ss,SSS"
 DIGEST = "org.apache.zookeeper.server.auth.DigestLoginModule required"
 TIMEOUT_S = 120
 
@@ -54,7 +54,7 @@ class JavaProcesses:
     def _start(self, name, command, flags):
         log = self.folder / f"{name}.out"
         process = subprocess.Popen(
-            [command[0], DATED, *flags, *command[1:]],
+            [command[0], DATE_FORMAT_FLAG, *flags, *command[1:]],
             stdin=subprocess.PIPE,
             stdout=self.stack.enter_context(log.open("w")),
             stderr=subprocess.STDOUT,
@@ -177,5 +177,5 @@ if __name__ == "__main__":
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     (target / fault).mkdir()
     with ExitStack() as running:
-        brought = globals()[fault](JavaProcesses(target / fault, running))
-    (target / f"{fault}.log").write_text(brought)
+        fault_result = globals()[fault](JavaProcesses(target / fault, running))
+    (target / f"{fault}.log").write_text(fault_result)

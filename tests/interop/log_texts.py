@@ -45,7 +45,10 @@ def texts(jar: Path) -> list[Text]:
                 cls = Path(name).stem.partition("$")[0]
                 read = ClassFile(archive.read(name))
                 for code in read.methods:
-                    log_texts |= {Text(cls, *said) for said in _Method(read).said(code)}
+                    log_texts |= {
+                        Text(cls, *logger_call)
+                        for logger_call in _Method(read).logger_calls(code)
+                    }
     return sorted(log_texts)
 
 
@@ -54,13 +57,13 @@ def unknown(jar: Path) -> list[Text]:
     return [
         text
         for text in texts(jar)
-        if re.search("[A-Za-z]", text.text) and not _known(text)
+        if re.search("[A-Za-z]", text.text) and not _is_recognized(text)
     ]
 
 
-def _known(text: Text) -> bool:
+def _is_recognized(text: Text) -> bool:
     head = f"2021-05-04 08:00:00,100 [myid:1] - {text.level:<5} [main:{text.cls}@1] - "
-    lines = [head + text.text.replace(PLACEHOLDER, filled) for filled in ("3", "")]
+    lines = [head + text.text.replace(PLACEHOLDER, value) for value in ("3", "")]
     return any(recognise(parse(line)) is not None for line in lines)
 
 
@@ -75,56 +78,59 @@ class _Method:
         self.last: tuple[str, ...] = ()  # texts from the previous instruction
         self.other: tuple[str, ...] = ()  # texts from the other branch
         self.kept: dict[int, tuple[str, ...]] = {}  # by local variable
-        self.built: list[str] = []  # being joined, the innermost last
-        self.outside = 0  # how many were, when the logger was named
+        self.open_builders: list[str] = []  # being joined, the innermost last
+        self.outer_builders = 0  # how many were, when the logger was named
         self.message_texts: tuple[str, ...] = ()  # the first text since then
 
-    def said(self, code: bytes) -> Iterator[tuple[str, str]]:
+    def logger_calls(self, code: bytes) -> Iterator[tuple[str, str]]:
         """Yield the level and message template of each logger call."""
         for opcode, rest in instructions(code):
             before, self.last = self.last, ()
             if opcode in _CONSTANT:
-                self._give(self.cls.string(rest))
+                self._push_text(self.cls.string(rest))
             elif opcode == _GOTO:
                 self.other = before
                 continue
             elif opcode == _NEW and self.cls.text(rest) in _BUILDERS:
-                self.built.append("")
+                self.open_builders.append("")
             elif opcode in _FIELD or opcode in _CALL:
                 yield from self._member(self.cls.member(rest), before)
             elif (slot := _local(opcode, rest, _STORE)) is not None:
                 self.kept[slot] = before
             elif (slot := _local(opcode, rest, _LOAD)) is not None:
                 for text in self.kept.get(slot, ()):
-                    self._give(text)
+                    self._push_text(text)
             self.other = ()
 
-    def _give(self, text: str | None) -> None:
+    def _push_text(self, text: str | None) -> None:
         if text is None:
             return
         self.last = (*self.other, text)
-        if len(self.built) <= self.outside and self.message_texts in ((), self.other):
+        if len(self.open_builders) <= self.outer_builders and self.message_texts in (
+            (),
+            self.other,
+        ):
             self.message_texts = self.last
 
     def _member(
-        self, called: Member, before: tuple[str, ...]
+        self, member: Member, before: tuple[str, ...]
     ) -> Iterator[tuple[str, str]]:
-        if called.types.endswith(f"L{_LOGGER};"):  # a field, or an outer class's
-            self.message_texts, self.outside = (), len(self.built)
-        elif called.owner == _LOGGER and called.name in LEVELS:
+        if member.types.endswith(f"L{_LOGGER};"):  # a field, or an outer class's
+            self.message_texts, self.outer_builders = (), len(self.open_builders)
+        elif member.owner == _LOGGER and member.name in LEVELS:
             for text in self.message_texts or (PLACEHOLDER,):
-                yield called.name.upper(), _FORMAT_FIELD.sub(PLACEHOLDER, text)
-        elif called.owner in _BUILDERS and self.built:
-            if called.name == "toString":
-                self._give(self.built.pop())
-            elif called.name == "append" or called.types.startswith("(Ljava/lang/S"):
-                self.built[-1] += before[0] if len(before) == 1 else PLACEHOLDER
+                yield member.name.upper(), _FORMAT_FIELD.sub(PLACEHOLDER, text)
+        elif member.owner in _BUILDERS and self.open_builders:
+            if member.name == "toString":
+                self._push_text(self.open_builders.pop())
+            elif member.name == "append" or member.types.startswith("(Ljava/lang/S"):
+                self.open_builders[-1] += before[0] if len(before) == 1 else PLACEHOLDER
 
 
 def _local(opcode: int, rest: int, family: tuple[int, int]) -> int | None:
     """Return which local variable an instruction loads or stores, if it does."""
-    anyone, first = family
-    if opcode == anyone:
+    generic_opcode, first = family
+    if opcode == generic_opcode:
         return rest
     return opcode - first if first <= opcode < first + 4 else None
 

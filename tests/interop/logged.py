@@ -8,15 +8,15 @@ class names, logback since.
 
 from pathlib import Path
 
-from tests.e2e.ensemble import ENDLESS_MS, FAST, Ensemble, Launcher
+from tests.e2e.ensemble import ENDLESS_MS, FAST_SETTINGS, Ensemble, Launcher
 from tests.e2e.kazoos import connected
 from tests.interop.java import classpath, java
 from tests.vectors.client import CREATE, Client, create
 
-MORE_THAN_THE_LEADER_REMEMBERS = 600  # commitLogCount is 500
+BEYOND_COMMIT_LOG = 600  # commitLogCount is 500
 OBSERVER = 4
 _LAYOUT = "%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %m%n"
-_SETTINGS = {**FAST, "syncLimit": 6, "preAllocSize": 64}
+_SETTINGS = {**FAST_SETTINGS, "syncLimit": 6, "preAllocSize": 64}
 
 
 def run_all_transitions(folder: Path) -> dict[int, str]:
@@ -30,8 +30,8 @@ def run_all_transitions(folder: Path) -> dict[int, str]:
         servers.start(3, OBSERVER)
         _kill_the_leader(servers)
         _pause_the_leader(servers)
-        _leave_one_behind(servers)
-        _write_where_nobody_hears(servers)
+        _make_follower_lag(servers)
+        _write_on_isolated_leader(servers)
         _lose_the_quorum(servers)
         return {server.sid: server.log() for server in servers.servers}
 
@@ -53,20 +53,19 @@ def _pause_the_leader(servers: Ensemble) -> None:
     servers.wait_serving()
 
 
-def _leave_one_behind(servers: Ensemble) -> None:
+def _make_follower_lag(servers: Ensemble) -> None:
     follower = servers.followers()[0]
     follower.kill()
     with connected(servers.leader().address) as client:
         pending = [
-            client.create_async(f"/n{number}")
-            for number in range(MORE_THAN_THE_LEADER_REMEMBERS)
+            client.create_async(f"/n{number}") for number in range(BEYOND_COMMIT_LOG)
         ]
         for answer in pending:
             answer.get(timeout=60)
     servers.start(follower.sid)
 
 
-def _write_where_nobody_hears(servers: Ensemble) -> None:
+def _write_on_isolated_leader(servers: Ensemble) -> None:
     leader = servers.leader()
     session = Client(leader, ENDLESS_MS)
     servers.wait_in_sync()

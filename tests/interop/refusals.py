@@ -10,10 +10,10 @@ from typing import NamedTuple
 
 from tests.interop.bent import CONFIG, Files, intact_files, write_server_files
 
-STARTS = (0, "300000005")  # with all of its data: the last zxid
-LOSES = (0, "300000002")  # what the damaged file held
+STARTS_INTACT = (0, "300000005")  # with all of its data: the last zxid
+STARTS_WITH_LOSS = (0, "300000002")  # what the damaged file held
 
-V2 = "data/version-2"
+VERSION_DIR = "data/version-2"
 LOGS = {name: data for name, data in intact_files().items() if "/log." in name}
 SNAPSHOTS = {
     name: data for name, data in intact_files().items() if "/snapshot." in name
@@ -24,7 +24,7 @@ DYNAMIC_FILE = {**NO_SERVERS, "dynamicConfigFile": "{folder}/members"}
 MEMBERS = "".join(f"{k}={v}\n" for k, v in CONFIG.items() if k in NO_SERVERS).encode()
 EMPTY_LIST = "standaloneEnabled = false then number of participants should be >0"
 TWO_PORTS = "127.0.0.1:12889:13889"
-NOTHING: Mapping[str, None] = {}  # is other than in a server that starts
+NO_CHANGES: Mapping[str, None] = {}  # is other than in a server that starts
 
 
 class Row(NamedTuple):
@@ -34,8 +34,10 @@ class Row(NamedTuple):
     chinese: str
     java: tuple[int, str]
     ours: tuple[int, str]
-    lines: Mapping[str, str | None] = NOTHING  # zoo.cfg overrides; None removes a key
-    files: Files = NOTHING
+    lines: Mapping[str, str | None] = (
+        NO_CHANGES  # zoo.cfg overrides; None removes a key
+    )
+    files: Files = NO_CHANGES
 
     def write(self, folder: Path) -> Path:
         """Write the files that trigger this failure; return the zoo.cfg path."""
@@ -149,7 +151,7 @@ IN_CONFIG = (
     Row(
         "the dynamic file is empty, and standalone mode is on",
         "动态文件为空，允许单机运行",
-        STARTS,
+        STARTS_INTACT,
         (2, "no servers to join (a standalone server has no dynamicConfigFile)"),
         DYNAMIC_FILE,
         {"members": b""},
@@ -250,38 +252,47 @@ IN_DATA = (
         "`currentEpoch` 比日志旧",
         (1, "The current epoch, 2, is older than the last zxid"),
         (1, "The current epoch, 2, is older than the last zxid"),
-        files={f"{V2}/currentEpoch": b"2"},
+        files={f"{VERSION_DIR}/currentEpoch": b"2"},
     ),
     Row(
         "the same, and `currentEpoch.tmp` says why: a crash",
         "同上，而 `currentEpoch.tmp` 说明原因：崩溃",
-        *(STARTS, STARTS),
-        files={f"{V2}/currentEpoch": b"2", f"{V2}/currentEpoch.tmp": b"3"},
+        *(STARTS_INTACT, STARTS_INTACT),
+        files={
+            f"{VERSION_DIR}/currentEpoch": b"2",
+            f"{VERSION_DIR}/currentEpoch.tmp": b"3",
+        },
     ),
     Row(
         "`acceptedEpoch` is below `currentEpoch`",
         "`acceptedEpoch` 小于 `currentEpoch`",
         (1, "The accepted epoch, 2 is less than the current epoch, 3"),
         (1, "The accepted epoch, 2 is less than the current epoch, 3"),
-        files={f"{V2}/acceptedEpoch": b"2"},
+        files={f"{VERSION_DIR}/acceptedEpoch": b"2"},
     ),
     Row(
         "both are missing: they are taken from the log",
         "两者都没有：取自日志",
-        *(STARTS, STARTS),
-        files={f"{V2}/acceptedEpoch": None, f"{V2}/currentEpoch": None},
+        *(STARTS_INTACT, STARTS_INTACT),
+        files={
+            f"{VERSION_DIR}/acceptedEpoch": None,
+            f"{VERSION_DIR}/currentEpoch": None,
+        },
     ),
     Row(
         "`acceptedEpoch` alone is missing, and the log is older than `currentEpoch`",
         "只缺 `acceptedEpoch`，而日志比 `currentEpoch` 旧",
         (1, "The accepted epoch, 3 is less than the current epoch, 4"),
         (1, "The accepted epoch, 3 is less than the current epoch, 4"),
-        files={f"{V2}/acceptedEpoch": None, f"{V2}/currentEpoch": b"4"},
+        files={
+            f"{VERSION_DIR}/acceptedEpoch": None,
+            f"{VERSION_DIR}/currentEpoch": b"4",
+        },
     ),
     Row(
         *("one of them is not a number", "其中之一不是数字"),
         *((1, "Found two in"), (1, "currentEpoch: not an epoch: b'two'")),
-        files={f"{V2}/currentEpoch": b"two"},
+        files={f"{VERSION_DIR}/currentEpoch": b"two"},
     ),
     Row(
         *("a log file in the wrong format", "日志文件格式不对"),
@@ -308,20 +319,20 @@ IN_DATA = (
     Row(
         "the newest log ends within its header: the same",
         "最新日志在文件头里就断了：同上",
-        *((1, "null"), LOSES),
+        *((1, "null"), STARTS_WITH_LOSS),
         files={LAST_LOG: LOGS[LAST_LOG][:9]},
     ),
     Row(
         "a log in the middle is missing",
         "中间缺一个日志",
-        STARTS,
+        STARTS_INTACT,
         (1, "zxid 0x300000003 after 0x200000003"),
         files={sorted(LOGS)[-2]: None, LAST_SNAPSHOT: None},
     ),
     Row(
         "the newest snapshot is incomplete: an older one is used",
         "最新快照只写了一部分：改用更旧的",
-        *(STARTS, STARTS),
+        *(STARTS_INTACT, STARTS_INTACT),
         files={LAST_SNAPSHOT: SNAPSHOTS[LAST_SNAPSHOT][:200]},
     ),
     Row(

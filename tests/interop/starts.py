@@ -25,7 +25,7 @@ class StartupOutcome(NamedTuple):
     """The outcome of a server startup."""
 
     code: int  # 0: the server would run
-    said: str  # of a server that would run: its last zxid
+    message: str  # of a server that would run: its last zxid
 
 
 def our_start(config: Path) -> StartupOutcome:
@@ -38,10 +38,10 @@ def our_start(config: Path) -> StartupOutcome:
 
     output = StringIO()
     arguments = patch.object(sys, "argv", ["node", str(config)])
-    until_it_listens = patch.object(Node, "start", start)
+    patched_start = patch.object(Node, "start", start)
     streams = redirect_stdout(StringIO()), redirect_stderr(output)
     try:
-        with arguments, until_it_listens, streams[0], streams[1]:
+        with arguments, patched_start, streams[0], streams[1]:
             main()
     except SystemExit as end:
         code = end.code

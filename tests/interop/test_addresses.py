@@ -25,8 +25,13 @@ def test_servers_with_two_addresses_elect_and_write(tmp_path: Path):
     ) as servers:
         for server in servers.servers:
             lines = server.config.read_text()
-            twice = r"=127\.0\.0\.1:(\d+:\d+)$", r"=127.0.0.1:\1|127.0.0.2:\1"
-            server.config.write_text(re.sub(*twice, lines, flags=re.MULTILINE))
+            add_second_address = (
+                r"=127\.0\.0\.1:(\d+:\d+)$",
+                r"=127.0.0.1:\1|127.0.0.2:\1",
+            )
+            server.config.write_text(
+                re.sub(*add_second_address, lines, flags=re.MULTILINE)
+            )
         leader = servers.start()
         with connected(servers[1].address) as client:
             client.create("/one")

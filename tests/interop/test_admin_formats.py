@@ -32,7 +32,7 @@ COMMANDS = (
 ).split()
 # Fields that only we report: a Java follower's `dump` lists no sessions.
 ONLY_OURS = {"dump": {"session_id_to_timeout_ms"}}
-ANSWERED = {"command", "error"}  # the last fields of every response
+COMMON_FIELDS = {"command", "error"}  # the last fields of every response
 SETTINGS = {"admin.enableServer": "true"}
 
 
@@ -83,7 +83,7 @@ def query_server(server: Server) -> Responses:
         words = {word: server.ask(word) for word in WORDS}
         client.get("/zookeeper")  # the counters begin again
         commands = {name: command(server, name) for name in (*COMMANDS, "monitor")}
-        return Responses(words, commands, listed(server))
+        return Responses(words, commands, listed_commands(server))
 
 
 def create_state(client: KazooClient) -> None:
@@ -92,7 +92,7 @@ def create_state(client: KazooClient) -> None:
     client.exists("/none", watch=print)
 
 
-def listed(server: Server) -> set[str]:
+def listed_commands(server: Server) -> set[str]:
     url = f"http://{LOOPBACK}:{server.ports.admin}/commands"
     with urllib.request.urlopen(url) as answer:
         return set(re.findall(r">(\w+)</a>", answer.read().decode()))
@@ -175,7 +175,7 @@ def test_our_metrics_match_java_in_name_and_type(
 def test_every_java_metric_is_implemented_or_has_a_documented_reason(
     roles: dict[str, ResponsePair], role: str
 ) -> None:
-    assert not unexplained(roles[role].java.commands["monitor"].keys() - ANSWERED)
+    assert not unexplained(roles[role].java.commands["monitor"].keys() - COMMON_FIELDS)
 
 
 def test_every_java_admin_command_is_implemented_and_compared(

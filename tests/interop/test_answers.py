@@ -23,7 +23,7 @@ from tests.interop.asking import Client
 from tests.interop.asking import Server as Asked
 from tests.interop.java import JARS, java
 from tests.interop.test_admin_formats import text_shape
-from tests.interop.test_read_only import java_that_reads_on
+from tests.interop.test_read_only import java_read_only_mode
 
 pytestmark = pytest.mark.interop
 
@@ -44,7 +44,7 @@ zabstate nosuch
 WORDS = ("isro", "mntr", "ruok", "srvr", "stat")
 # We tell how a server is set up, and what is on its disk, while it serves nobody, too;
 # Java's `monitor` breaks then.
-MORE_WHILE_LOOKING = {
+EXTRA_WHILE_LOOKING = {
     *("configuration", "conf", "config", "initial_configuration", "icfg"),
     *("last_snapshot", "lsnp", "monitor", "mntr", "voting_view"),
 }
@@ -87,11 +87,11 @@ def states(tmp_path_factory: pytest.TempPathFactory) -> dict[str, ResponsePair]:
             *(query_standalone(folder / n, kind) for n, kind in KINDS)
         ),
         "looking": ResponsePair(
-            *(one_of_three(folder / n, kind, {}) for n, kind in KINDS)
+            *(query_lone_member(folder / n, kind, {}) for n, kind in KINDS)
         ),
         "reading": ResponsePair(
-            one_of_three(folder / "c", ours, reads),
-            one_of_three(folder / "d", java_that_reads_on, reads),
+            query_lone_member(folder / "c", ours, reads),
+            query_lone_member(folder / "d", java_read_only_mode, reads),
         ),
     }
 
@@ -110,7 +110,9 @@ def query_standalone(folder: Path, launcher: Launcher) -> Responses:
         return collect_responses(server)._replace(acls=acl_outcomes(server), ping=ping)
 
 
-def one_of_three(folder: Path, launcher: Launcher, extra: dict[str, str]) -> Responses:
+def query_lone_member(
+    folder: Path, launcher: Launcher, extra: dict[str, str]
+) -> Responses:
     """Query an ensemble member whose peers are down."""
     settings = SETTINGS | extra
     with Ensemble(folder / "three", [launcher] * 3, settings=settings) as servers:
@@ -118,11 +120,11 @@ def one_of_three(folder: Path, launcher: Launcher, extra: dict[str, str]) -> Res
         ready = "ro" if extra else "imok"
         word = "isro" if extra else "ruok"
         servers.wait_for(lambda: servers[1].ask(word) == ready, "it is there")
-        servers.wait_for(lambda: listens(servers[1]), "its AdminServer is there")
+        servers.wait_for(lambda: is_listening(servers[1]), "its AdminServer is there")
         return collect_responses(servers[1])
 
 
-def listens(server: Server) -> bool:
+def is_listening(server: Server) -> bool:
     try:
         return bool(command(server, "ruok"))
     except urllib.error.URLError:
@@ -191,7 +193,7 @@ def test_admin_command_names_and_errors_match_java(
     states: dict[str, ResponsePair], state: str
 ) -> None:
     our_result, java_result = states[state]
-    extra_names = MORE_WHILE_LOOKING if state == "looking" else set()
+    extra_names = EXTRA_WHILE_LOOKING if state == "looking" else set()
     for name in {*COMMANDS} - extra_names - REFUSED:
         assert our_result.commands[name] == java_result.commands[name]
     assert {our_result.commands[name] for name in REFUSED} == {

@@ -15,7 +15,7 @@ LONG_SESSION_MS = 30_000
 SHORT_SESSION_MS = 2000
 
 
-def reconnects(client):
+def does_reconnect(client):
     return [client.next("state"), client.next("state")] == ["disconnected", "connected"]
 
 
@@ -26,7 +26,7 @@ def exists(observer, path):
 
 def check_disconnect(lab, client, observer):
     lab.disconnect(OWNER)
-    assert reconnects(client)
+    assert does_reconnect(client)
     assert exists(observer, "/lock")
 
 
@@ -34,7 +34,7 @@ def check_lose_request(lab, client, observer):
     with lab.lose_request(op="create", path="/lost-*"):
         assert client.request("create /other") == OK
         assert client.request("create /lost-request") == CONNECTION_LOSS
-        assert reconnects(client)
+        assert does_reconnect(client)
         assert not exists(observer, "/lost-request")
         assert client.request("create /lost-request") == OK
 
@@ -43,7 +43,7 @@ def check_lose_reply(lab, client, observer):
     with lab.lose_reply(OWNER):
         assert client.request("create /lost-reply") == CONNECTION_LOSS
         assert exists(observer, "/lost-reply")
-        assert reconnects(client)
+        assert does_reconnect(client)
         assert client.request("create /lost-reply") == NODE_EXISTS
 
 

@@ -17,10 +17,10 @@ from tests.interop.java import java
 from tests.interop.test_mixed import dump_tree
 from tests.vectors.load import COMPRESSED
 
-RECORDED = sorted(path.name for path in COMPRESSED.iterdir())
+RECORDED_FILES = sorted(path.name for path in COMPRESSED.iterdir())
 
 
-@pytest.mark.parametrize("name", RECORDED)
+@pytest.mark.parametrize("name", RECORDED_FILES)
 def test_recorded_snapshot_of_each_compression_format_is_read(name: str) -> None:
     tree = load_file((COMPRESSED / name).read_bytes(), name)
     count = sum(path.startswith("/compressed-") for path in tree.nodes)
@@ -30,7 +30,7 @@ def test_recorded_snapshot_of_each_compression_format_is_read(name: str) -> None
         assert tree.nodes[f"/compressed-{number}"].data == data
 
 
-@pytest.mark.parametrize("name", RECORDED)
+@pytest.mark.parametrize("name", RECORDED_FILES)
 def test_truncated_compressed_snapshot_is_skipped(name: str, tmp_path: Path) -> None:
     data = (COMPRESSED / name).read_bytes()
     for cut in (8, len(data) // 2, len(data) - 1):

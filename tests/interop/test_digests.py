@@ -10,7 +10,7 @@ import pytest
 from tests.e2e.ensemble import Ensemble, Server, ours
 from tests.interop import asking
 from tests.interop.asking import Client
-from tests.interop.drawn import HOME, RequestGenerator, create_request
+from tests.interop.drawn import ROOT_PATH, RequestGenerator, create_request
 from tests.interop.java import java
 
 pytestmark = [pytest.mark.e2e, pytest.mark.interop]
@@ -24,7 +24,7 @@ def send_random_requests(server: Server, seed: int) -> None:
     generator, our_count = RequestGenerator(seed), asking.Server(server.ports.client)
     generator.quota = False
     client, sent = Client(our_count), 0
-    client.send(create_request(HOME))
+    client.send(create_request(ROOT_PATH))
     our_count.first_zxid = client.receive().zxid
     while sent < REQUESTS:
         requests = generator.draw_batch(12)
@@ -32,7 +32,7 @@ def send_random_requests(server: Server, seed: int) -> None:
             client.send(request)
         for request in requests:
             generator.learn(request, client.receive().body)
-            if not client.asked:
+            if not client.unanswered:
                 break
         sent += len(requests)
     client.close_session()
@@ -66,12 +66,12 @@ def test_digests_agree_with_java_under_either_leader(tmp_path: Path) -> None:
         servers.start(2)
         send_random_requests(servers[1], 1)
         assert mismatches(servers, (1, 2, 3)) == [0, 0, 0]
-        under_ours = digests(servers, 1, 2, 3)
-        assert under_ours > 1
+        with_our_leader = digests(servers, 1, 2, 3)
+        assert with_our_leader > 1
         servers[3].kill()
         assert servers.wait_serving(1, 2).sid == 2
         send_random_requests(servers[1], 2)
-        assert digests(servers, 1, 2) > under_ours + 1
+        assert digests(servers, 1, 2) > with_our_leader + 1
         # A container that is asked for as a plain node, or the other way round, is
         # foreseen wrongly by Java's leader: it says so itself, and so do we.
         our_count, java_result = mismatches(servers, (1, 2))

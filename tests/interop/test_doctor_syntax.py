@@ -13,10 +13,10 @@ from tests.interop.java import java_main
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
 JAVA_SOURCE = Path(__file__).with_name("ParseConfigs.java")
-FILES = 500
+FILE_COUNT = 500
 SEED = 1
 # The findings which say that a file cannot be parsed.
-SYNTAX = {
+SYNTAX_FINDINGS = {
     *("broken", "refused", "java-refuses", "not-a-number", "not-a-flag"),
     *("server-line", "role", "utf-16"),
 }
@@ -30,7 +30,7 @@ server.1=127.0.0.1:2888:3888
 server.2=127.0.0.2:2888:3888:participant
 server.3=127.0.0.3:2888:3888;2181
 """.splitlines()
-EXTRAS = """\
+EXTRA_LINES = """\
 maxClientCnxns=60
 minSessionTimeout=4000
 maxSessionTimeout=40000
@@ -63,25 +63,25 @@ group.1=1:2:3
 weight.1=1
 dynamicConfigFile=DATA/none
 """.splitlines()
-ENDINGS = [*' \t\xa0\u3000;:,.\\"', " # note", "s", ":observer", ";2181", ":2181"]
-INSERTS = [*" \t\xa0:;-+_,=", "\u200b", "\\ "]
+LINE_SUFFIXES = [*' \t\xa0\u3000;:,.\\"', " # note", "s", ":observer", ";2181", ":2181"]
+INSERTED_TEXTS = [*" \t\xa0:;-+_,=", "\u200b", "\\ "]
 VALUES = ["", "0", "-1", "+7", "70000", "99999999999", "1.5", "0x10", "yes", "TRUE"]
 
 
 def mutate(line, rng):
     """Return a line with one random typing mistake, as zero or more lines."""
     key, _, value = line.partition("=")
-    places = [match.end() for match in re.finditer("[=:;.]", line)] or [0]
-    index = rng.choice(places)
+    positions = [match.end() for match in re.finditer("[=:;.]", line)] or [0]
+    index = rng.choice(positions)
     numbers = [*re.finditer(r"(?<=[=:;])\d+(?![.\d])|(?<=^server\.)\d+", line)]
     number = rng.choice(numbers).span() if numbers else (len(key) + 1, len(line))
     return rng.choice(
         [
             [],
-            [line + rng.choice(ENDINGS)],
-            [line + rng.choice(ENDINGS)],
-            [line[:index] + rng.choice(INSERTS) + line[index:]],
-            [line[: index - 1] + rng.choice(INSERTS) + line[index:]],
+            [line + rng.choice(LINE_SUFFIXES)],
+            [line + rng.choice(LINE_SUFFIXES)],
+            [line[:index] + rng.choice(INSERTED_TEXTS) + line[index:]],
+            [line[: index - 1] + rng.choice(INSERTED_TEXTS) + line[index:]],
             [line[: number[0]] + rng.choice(VALUES) + line[number[1] :]],
             [key + rng.choice((" = ", ": ", " ", "==")) + value],
             [rng.choice(" \t#\xa0") + line],
@@ -92,8 +92,8 @@ def mutate(line, rng):
     )
 
 
-def mutated(folder, rng):
-    lines = BASE + rng.sample(EXTRAS, rng.randrange(3))
+def mutated_config(folder, rng):
+    lines = BASE + rng.sample(EXTRA_LINES, rng.randrange(3))
     encoding = rng.choices(("utf-8", "utf-8-sig", "utf-16"), (48, 1, 1))[0]
     for _ in range(rng.choice((1, 1, 2)) if encoding == "utf-8" else 0):
         index = rng.randrange(len(lines))
@@ -118,14 +118,14 @@ def java_refusals(paths, hosts):
 
 def test_doctor_flags_what_java_refuses_and_no_other_syntax(tmp_path):
     rng = Random(SEED)
-    paths = [mutated(tmp_path / str(n), rng) for n in range(FILES)]
+    paths = [mutated_config(tmp_path / str(n), rng) for n in range(FILE_COUNT)]
     (tmp_path / "hosts").write_text("127.0.0.1 localhost\n")
     refusals = java_refusals(paths, tmp_path / "hosts")
     disagreements = []
     for path, refusal in zip(paths, refusals, strict=True):
         findings = check_files([path], lambda _: ["127.0.0.1"])
         faults = {finding.key for finding in findings if finding.severity == "fix"}
-        if (refusal and not faults) or (not refusal and faults & SYNTAX):
+        if (refusal and not faults) or (not refusal and faults & SYNTAX_FINDINGS):
             disagreements.append((path.read_bytes(), refusal, faults))
     assert disagreements == []
-    assert FILES / 4 < sum(map(bool, refusals)) < FILES * 3 / 4
+    assert FILE_COUNT / 4 < sum(map(bool, refusals)) < FILE_COUNT * 3 / 4

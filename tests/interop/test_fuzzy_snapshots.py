@@ -22,8 +22,13 @@ from tests.interop.workload import mismatches
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
 OPEN_ACL_ENTRY = make_acl("world", "anyone", all=True)
-LISTS = [[OPEN_ACL_ENTRY, make_digest_acl(f"u{n}", "p", read=True)] for n in range(200)]
-QUICK = {"snapCount": 500, "forceSync": "no"}  # a kill takes nothing that was written
+ACL_LISTS = [
+    [OPEN_ACL_ENTRY, make_digest_acl(f"u{n}", "p", read=True)] for n in range(200)
+]
+FREQUENT_SNAPSHOTS = {
+    "snapCount": 500,
+    "forceSync": "no",
+}  # a kill takes nothing that was written
 FILLER_NODES = 2000  # nodes that make a snapshot take a while
 PATHS = [f"/busy/{n}" for n in range(300)]
 
@@ -43,7 +48,7 @@ def change(client: KazooClient, rng: random.Random, count: int) -> None:
     """Send many writes at once; some fail, because they share a few paths."""
     pending = []
     for _ in range(count):
-        path, acl = rng.choice(PATHS), rng.choice(LISTS)
+        path, acl = rng.choice(PATHS), rng.choice(ACL_LISTS)
         match rng.randrange(6):
             case 0 | 1:
                 pending.append(client.create_async(path, b"made", acl))
@@ -65,10 +70,10 @@ def change(client: KazooClient, rng: random.Random, count: int) -> None:
         answer.wait(60)
 
 
-def go_on_changing(client: KazooClient, enough: Event) -> None:
-    """Keep writing until `enough` is set."""
+def keep_writing(client: KazooClient, stop_event: Event) -> None:
+    """Keep writing until `stop_event` is set."""
     rng = random.Random(0)
-    while not enough.is_set():
+    while not stop_event.is_set():
         change(client, rng, 500)
 
 
@@ -84,8 +89,11 @@ def client_view(client: KazooClient) -> dict[str, object]:
         ]
         names = [client.get_children_async(path) for path in waiting]
         waiting = []
-        for (path, got, listed), children in zip(level, names, strict=True):
-            (data, stat), (acl, _) = got.get(timeout=60), listed.get(timeout=60)
+        for (path, data_result, acl_result), children in zip(level, names, strict=True):
+            (data, stat), (acl, _) = (
+                data_result.get(timeout=60),
+                acl_result.get(timeout=60),
+            )
             child_paths = {f"{path}/{name}" for name in children.get(timeout=60)}
             entries = [(acl_entry.perms, *acl_entry.id) for acl_entry in acl]
             results[path] = data, tuple(stat), entries, child_paths
@@ -109,19 +117,19 @@ def recovered_view(tree: Tree) -> dict[str, object]:
 def test_every_fuzzy_java_snapshot_recovers_to_the_same_tree(
     tmp_path: Path,
 ) -> None:
-    with Ensemble(tmp_path, [java], settings=QUICK) as servers:
+    with Ensemble(tmp_path, [java], settings=FREQUENT_SNAPSHOTS) as servers:
         server = servers.start_alone()
         with connected(server.address) as client:
             fill(client)
             for seed in range(10):
                 change(client, random.Random(seed), 500)
-            truth = client_view(client)
+            expected_tree = client_view(client)
             server.kill()
     folder = Files(server.data)
     names = snapshot_names(folder.names())
     assert len(names) > 10
     for name in names:
-        assert recovered_view(recover(folder, folder).tree) == truth, name
+        assert recovered_view(recover(folder, folder).tree) == expected_tree, name
         folder.remove(name)
 
 
@@ -135,21 +143,24 @@ def test_every_fuzzy_java_snapshot_recovers_to_the_same_tree(
 def test_snap_sync_from_a_busy_leader_gives_the_same_tree(
     launchers: list[Launcher], tmp_path: Path
 ) -> None:
-    settings = {**QUICK, "snapshotSizeFactor": -1}  # no DIFF out of the log
+    settings = {
+        **FREQUENT_SNAPSHOTS,
+        "snapshotSizeFactor": -1,
+    }  # no DIFF out of the log
     with Ensemble(tmp_path, launchers, settings=settings) as servers:
         leader = servers.start(2, 3)
         with connected(leader.address) as client:
             fill(client)
             stop_event = Event()
-            busy = Thread(target=go_on_changing, args=(client, stop_event))
-            busy.start()
+            writer_thread = Thread(target=keep_writing, args=(client, stop_event))
+            writer_thread.start()
             servers[1].start()
             servers.wait_serving(1)
             stop_event.set()
-            busy.join()
-            truth = client_view(client)
+            writer_thread.join()
+            expected_tree = client_view(client)
             with connected(servers[1].address) as other:
-                assert client_view(other) == truth
+                assert client_view(other) == expected_tree
             assert mismatches(servers[1].address) == 0
     if launchers[0] is ours:
         (synced,) = servers[1].events_named("SyncReceived")

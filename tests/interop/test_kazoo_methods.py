@@ -43,7 +43,7 @@ def bob(client: KazooClient) -> list[Any]:
     return [make_digest_acl("bob", "secret", all=True)]
 
 
-def listened(client: KazooClient) -> object:
+def listener_states(client: KazooClient) -> object:
     records, end_event = [], Event()
 
     def on_event(state: str) -> None:
@@ -78,16 +78,16 @@ def transaction(client: KazooClient) -> object:
     bad_multi.delete("/b")
     results = good_multi.commit() + bad_multi.commit_async().get()
     return [
-        shape(result) if isinstance(result, ZnodeStat) else named(result)
+        shape(result) if isinstance(result, ZnodeStat) else type_name_if_error(result)
         for result in results
     ]
 
 
-def named(one: object) -> object:
-    return type(one).__name__ if isinstance(one, Exception) else one
+def type_name_if_error(value: object) -> object:
+    return type(value).__name__ if isinstance(value, Exception) else value
 
 
-def watched(client: KazooClient) -> object:
+def watch_events(client: KazooClient) -> object:
     """Return the events that a data watch and a child watch received, in order."""
     client.create("/w", b"0")
     seen: list[object] = []
@@ -108,16 +108,16 @@ def watched(client: KazooClient) -> object:
 def children(client: KazooClient) -> object:
     client.create("/w")
     seen: list[list[str]] = []
-    arrival = Event()
+    event_arrived = Event()
 
     @client.ChildrenWatch("/w")  # type: ignore[untyped-decorator]
     def names(found: list[str]) -> None:
         seen.append(found)
         if found:
-            arrival.set()
+            event_arrived.set()
 
     client.create("/w/a")
-    assert arrival.wait(ACQUIRE_TIMEOUT_S)
+    assert event_arrived.wait(ACQUIRE_TIMEOUT_S)
     return seen
 
 
@@ -129,17 +129,17 @@ def acquire_and_release(recipe: Any) -> object:
 
 
 def barrier(client: KazooClient) -> object:
-    gate = client.Barrier("/w")
-    gate.create()
-    closed = gate.wait(0)
-    return closed, gate.remove(), gate.wait(ACQUIRE_TIMEOUT_S)
+    zk_barrier = client.Barrier("/w")
+    zk_barrier.create()
+    closed = zk_barrier.wait(0)
+    return closed, zk_barrier.remove(), zk_barrier.wait(ACQUIRE_TIMEOUT_S)
 
 
 def double_barrier(client: KazooClient) -> object:
-    gate = client.DoubleBarrier("/w", 1, "me")
-    gate.enter()
+    zk_barrier = client.DoubleBarrier("/w", 1, "me")
+    zk_barrier.enter()
     child_names = client.get_children("/w")
-    gate.leave()
+    zk_barrier.leave()
     return len(child_names), client.get_children("/w")
 
 
@@ -149,7 +149,7 @@ def elected(client: KazooClient) -> object:
     return leaders
 
 
-def counted(client: KazooClient) -> object:
+def counter_values(client: KazooClient) -> object:
     counter = client.Counter("/w")
     counter += 2
     counter -= 1
@@ -177,12 +177,12 @@ def party(client: KazooClient, name: str) -> object:
     return len(member_list), list(members)
 
 
-def partitioned(client: KazooClient) -> object:
-    sharer = client.SetPartitioner("/w", ("a", "b"), time_boundary=0.2)
-    while not sharer.acquired:
-        sharer.wait_for_acquire(ACQUIRE_TIMEOUT_S)
-    our_result = sorted(sharer)
-    sharer.finish()
+def set_partitioner(client: KazooClient) -> object:
+    partitioner = client.SetPartitioner("/w", ("a", "b"), time_boundary=0.2)
+    while not partitioner.acquired:
+        partitioner.wait_for_acquire(ACQUIRE_TIMEOUT_S)
+    our_result = sorted(partitioner)
+    partitioner.finish()
     return our_result
 
 
@@ -203,8 +203,8 @@ def reconfig(client: KazooClient) -> object:
 CASES: dict[str, Case] = {
     "Barrier": barrier,
     "ChildrenWatch": children,
-    "Counter": counted,
-    "DataWatch": watched,
+    "Counter": counter_values,
+    "DataWatch": watch_events,
     "DoubleBarrier": double_barrier,
     "Election": elected,
     "Lock": lambda client: acquire_and_release(client.Lock("/w")),
@@ -219,12 +219,12 @@ CASES: dict[str, Case] = {
     "Queue": queued,
     "ReadLock": lambda client: acquire_and_release(client.ReadLock("/w")),
     "Semaphore": lambda client: acquire_and_release(client.Semaphore("/w")),
-    "SetPartitioner": partitioned,
+    "SetPartitioner": set_partitioner,
     "ShallowParty": lambda client: party(client, "ShallowParty"),
     "WriteLock": lambda client: acquire_and_release(client.WriteLock("/w")),
     "add_auth": lambda client: client.add_auth("digest", "bob:secret"),
     "add_auth_async": lambda client: client.add_auth_async("nobody", "x").get(),
-    "add_listener": listened,
+    "add_listener": listener_states,
     "close": lambda client: (client.stop(), client.close(), client.start()),
     "command": lambda client: client.command(b"ruok"),
     "create": lambda client: client.create("/a/b", b"x", makepath=True),
@@ -250,7 +250,7 @@ CASES: dict[str, Case] = {
     ),
     "reconfig": reconfig,
     "reconfig_async": lambda client: client.reconfig_async(None, "9", None, -1).get(),
-    "remove_listener": listened,
+    "remove_listener": listener_states,
     "restart": lambda client: (client.restart(), client.connected),
     "retry": lambda client: client.retry(client.get_children, "/"),
     "server_version": lambda client: client.server_version()[:2],
@@ -299,12 +299,12 @@ def servers(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Server, 
         Ensemble(folders[0], kinds[:1]) as our_server,
         Ensemble(folders[1], kinds[1:]) as java_server,
     ):
-        both = our_server[1], java_server[1]
-        for server in both:
+        both_servers = our_server[1], java_server[1]
+        for server in both_servers:
             server.start()
         for ensemble in (our_server, java_server):
             ensemble.wait_for(ensemble[1].mode, "it serves alone")
-        yield both
+        yield both_servers
 
 
 def test_every_public_method_of_the_client_has_a_case():

@@ -16,7 +16,7 @@ pytestmark = [pytest.mark.interop, pytest.mark.stories, pytest.mark.timeout(900)
 
 
 @pytest.fixture
-def quick(tmp_path):
+def short_timeouts(tmp_path):
     """Return `up` options for a lab that detects a silent peer in three seconds."""
     file = tmp_path / "lab.yaml"
     settings = "{tickTime: 500, initLimit: 40, syncLimit: 6}"
@@ -28,8 +28,8 @@ def states(cli):
     return [node["state"] for node in cli.status()["nodes"]]
 
 
-def test_a_java_leader_is_narrated_explained_and_cut_off(cli, quick):
-    assert "LEADING" in cli.up("--impl", "2=java", *quick)
+def test_a_java_leader_is_narrated_explained_and_cut_off(cli, short_timeouts):
+    assert "LEADING" in cli.up("--impl", "2=java", *short_timeouts)
     assert servers(cli) == ["python", "java", "python"]
     assert "n1, n2" in cli.ok("why", "2")
     assert "org.apache.zookeeper" in cli.ok("logs", "2")
@@ -124,9 +124,11 @@ def java_image(tmp_path):
 
 
 @pytest.mark.docker
-def test_two_java_servers_in_containers_can_be_partitioned(java_image, cli, quick):
+def test_two_java_servers_in_containers_can_be_partitioned(
+    java_image, cli, short_timeouts
+):
     cli.runtime = "docker"
-    cli.up("--impl", "1=java", "--impl", f"2=java:{java_image}", *quick)
+    cli.up("--impl", "1=java", "--impl", f"2=java:{java_image}", *short_timeouts)
     assert servers(cli) == ["java", "java", "python"]
     cli.ok("do", "create /kept yes")
     assert "new leader: n2 →" in cli.ok("partition", "2", "/", "rest")

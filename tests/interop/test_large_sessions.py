@@ -11,13 +11,13 @@ from tests.interop.java import java
 
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
-MANY = 30_000
+EPHEMERAL_COUNT = 30_000
 NAME = "an-ephemeral-whose-name-is-as-long-as-that-of-a-service-often-is"
 
 
 def create_many_ephemerals(client: KazooClient) -> None:
     client.create("/services")
-    for begin in range(0, MANY, 1000):
+    for begin in range(0, EPHEMERAL_COUNT, 1000):
         multi = client.transaction()
         for number in range(begin, begin + 1000):
             multi.create(f"/services/{NAME}-{number}", ephemeral=True)

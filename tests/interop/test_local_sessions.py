@@ -17,7 +17,7 @@ from tests.interop.java import java
 
 pytestmark = [pytest.mark.e2e, pytest.mark.interop]
 
-PLACES = (
+PLACEMENTS = (
     *("ours under ours", "java under ours", "ours leads"),
     *("java leads", "ours under java"),
 )
@@ -30,11 +30,11 @@ class SessionResults(NamedTuple):
     answers: dict[str, str]
     written: tuple[int, int]  # after plain writes
     ephemeral: tuple[int, int]  # after ephemerals
-    elsewhere: bool  # it went on with its session at another server
-    left: list[str]  # of its nodes, once it has closed
+    resumed_elsewhere: bool  # it went on with its session at another server
+    remaining_nodes: list[str]  # of its nodes, once it has closed
 
 
-def upgrading(on: str) -> dict[str, object]:
+def upgrade_settings(on: str) -> dict[str, object]:
     return {"localSessionsEnabled": "true", "localSessionsUpgradingEnabled": on}
 
 
@@ -44,7 +44,7 @@ def stories(
 ) -> tuple[str, dict[str, SessionResults]]:
     """Run the same client scenario against each server."""
     folder: Path = tmp_path_factory.mktemp("local")
-    settings = upgrading(request.param)
+    settings = upgrade_settings(request.param)
     with Ensemble(folder, [ours, java, ours], settings=settings) as servers:
         assert servers.start(1, 3).sid == 3
         servers.start(2)
@@ -91,10 +91,12 @@ def run_session(servers: Ensemble, server: Server, other: Server) -> SessionResu
         resumes_elsewhere = can_resume(other, session)
     with connected(other.address) as client:
         servers.wait_for(lambda: quiet(client), "the ephemerals are gone")
-        left = sorted(client.get_children("/s"))
+        remaining_nodes = sorted(client.get_children("/s"))
         client.delete("/s", recursive=True)
         servers.wait_for(lambda: not sessions(server)[0], "no local session is left")
-    return SessionResults(opened, answers, written, ephemeral, resumes_elsewhere, left)
+    return SessionResults(
+        opened, answers, written, ephemeral, resumes_elsewhere, remaining_nodes
+    )
 
 
 def quiet(client: KazooClient) -> bool:
@@ -142,7 +144,7 @@ def sessions(server: Server) -> tuple[int, int]:
     return int(values["zk_local_sessions"]), int(values["zk_global_sessions"])
 
 
-@pytest.mark.parametrize("role", PLACES)
+@pytest.mark.parametrize("role", PLACEMENTS)
 def test_local_session_behaves_the_same_on_every_server(
     stories: tuple[str, dict[str, SessionResults]], role: str
 ) -> None:
@@ -157,7 +159,7 @@ def test_local_session_behaves_the_same_on_every_server(
     if upgrades == "true":
         assert created == {"done"}
         assert our_result.ephemeral == (0, 1)
-        assert our_result.elsewhere
+        assert our_result.resumed_elsewhere
     else:
         # Java's follower asks the leader all the same, which does not know the
         # session; under load it passes that answer on.
@@ -166,5 +168,5 @@ def test_local_session_behaves_the_same_on_every_server(
             refusals.add("SessionExpiredError")
         assert created <= refusals
         assert our_result.ephemeral == (1, 0)
-        assert not our_result.elsewhere
-    assert our_result.left == ["p"]
+        assert not our_result.resumed_elsewhere
+    assert our_result.remaining_nodes == ["p"]

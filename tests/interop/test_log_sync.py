@@ -30,16 +30,20 @@ def test_learner_beyond_the_commit_window_syncs_from_the_log(tmp_path: Path) -> 
 
             servers.wait_for(saved, "the leader has a snapshot that is worth sparing")
             last = b"/large149"
-            for behind in (servers[1], servers[2]):
-                servers.wait_for(partial(behind.logged, last), "it misses nothing yet")
-                behind.kill()
+            for lagging_server in (servers[1], servers[2]):
+                servers.wait_for(
+                    partial(lagging_server.logged, last), "it misses nothing yet"
+                )
+                lagging_server.kill()
                 for number in range(20):
-                    client.create(f"/missed-by-{behind.sid}-{number}")
-                last = f"/missed-by-{behind.sid}-{number}".encode()
-                behind.start()
-                servers.wait_for(behind.mode, f"server {behind.sid} is back")
+                    client.create(f"/missed-by-{lagging_server.sid}-{number}")
+                last = f"/missed-by-{lagging_server.sid}-{number}".encode()
+                lagging_server.start()
+                servers.wait_for(
+                    lagging_server.mode, f"server {lagging_server.sid} is back"
+                )
                 plan = leader.events_named("SyncPlanned")[-1]
-                assert (plan["sid"], plan["mode"]) == (behind.sid, "DIFF")
+                assert (plan["sid"], plan["mode"]) == (lagging_server.sid, "DIFF")
                 assert (plan["because"], plan["sent_txns"]) == ("in-log", 20)
             servers.wait_in_sync()
         for server in servers.servers:

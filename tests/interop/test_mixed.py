@@ -23,16 +23,16 @@ LAYOUTS: dict[str, list[Launcher]] = {
 }
 # The layouts in which server 1 syncs from a server 3 of the other implementation.
 FROM_JAVA, FROM_OURS = "Java leads Java and ours", "ours leads ours and Java"
-MORE_THAN_THE_LEADER_REMEMBERS = 600  # commitLogCount is 500
+BEYOND_COMMIT_LOG = 600  # commitLogCount is 500
 
 
-def layouts(*always: str) -> pytest.MarkDecorator:
+def layouts(*always_run: str) -> pytest.MarkDecorator:
     """Parametrize a test by ensemble layout; tests of one layout share an ensemble.
 
-    The layouts in `always` run with `make test`, the rest with `make stories`.
+    The layouts in `always_run` run with `make test`, the rest with `make stories`.
     """
     params = [
-        pytest.param(name, marks=() if name in always else pytest.mark.stories)
+        pytest.param(name, marks=() if name in always_run else pytest.mark.stories)
         for name in LAYOUTS
     ]
     return pytest.mark.parametrize("shared", params, indirect=True)
@@ -52,10 +52,10 @@ def shared(
 @pytest.fixture
 def mixed(shared: Ensemble) -> Ensemble:
     """The shared ensemble, reset so that server 3 leads."""
-    return third_leads(shared)
+    return make_third_leader(shared)
 
 
-def third_leads(servers: Ensemble) -> Ensemble:
+def make_third_leader(servers: Ensemble) -> Ensemble:
     """Start any stopped servers, and make server 3 the leader."""
     if not any(server.running for server in servers.servers):
         servers.start(2, 3)
@@ -64,10 +64,10 @@ def third_leads(servers: Ensemble) -> Ensemble:
             servers.start(server.sid)
     if servers.wait_serving().sid != 3:
         servers.wait_in_sync()  # with equal logs, the higher id leads
-        deposed = servers.leader()
-        deposed.kill()
+        old_leader = servers.leader()
+        old_leader.kill()
         servers.leader()
-        servers.start(deposed.sid)
+        servers.start(old_leader.sid)
     assert servers.leader().sid == 3
     return servers
 
@@ -95,10 +95,10 @@ def test_writes_through_any_server_are_visible_on_all(mixed: Ensemble):
 def test_a_learner_far_behind_gets_a_snapshot(mixed: Ensemble):
     mixed[1].kill()
     with connected(mixed[3].address) as client:
-        _create_many(client, MORE_THAN_THE_LEADER_REMEMBERS)
+        _create_many(client, BEYOND_COMMIT_LOG)
     mixed[1].start()
     mixed.wait_serving(1)
-    assert synced_by(mixed[1]) == "SNAP"
+    assert last_sync_mode(mixed[1]) == "SNAP"
     assert dump_tree(mixed[1]) == dump_tree(mixed[3])
 
 
@@ -111,7 +111,7 @@ def test_slightly_lagging_learner_gets_a_diff(mixed: Ensemble):
         _create_many(client, 30)
     mixed[1].start()
     mixed.wait_serving(1)
-    assert synced_by(mixed[1]) == "DIFF"
+    assert last_sync_mode(mixed[1]) == "DIFF"
     assert dump_tree(mixed[1]) == dump_tree(mixed[3])
 
 
@@ -129,7 +129,7 @@ def test_write_logged_only_by_the_dead_leader_is_truncated(
 ):
     """Pauses both followers, writes once, and then kills the leader."""
     with Ensemble(tmp_path, launchers) as servers:
-        _write_and_cut_off(third_leads(servers))
+        _write_and_cut_off(make_third_leader(servers))
 
 
 def _write_and_cut_off(mixed: Ensemble) -> None:
@@ -145,7 +145,7 @@ def _write_and_cut_off(mixed: Ensemble) -> None:
     assert mixed.start(1, 2) is not mixed[3]
     mixed[3].start()
     mixed.wait_serving(3)
-    assert synced_by(mixed[3]) == "TRUNC"
+    assert last_sync_mode(mixed[3]) == "TRUNC"
     with connected(mixed[3].address) as client:
         assert client.exists("/never-agreed-on") is None
         client.create("/after")
@@ -215,7 +215,7 @@ def test_a_leader_that_died_with_nothing_in_flight_returns_by_diff(mixed: Ensemb
     with connected(mixed.leader().address) as client:
         _create_many(client, 20)
     mixed.start(3)
-    assert synced_by(mixed[3]) == "DIFF"
+    assert last_sync_mode(mixed[3]) == "DIFF"
     assert dump_tree(mixed[3]) == dump_tree(mixed[1])
 
 
@@ -291,7 +291,7 @@ def dump_tree(server: Server) -> dict[str, object]:
     return results
 
 
-def synced_by(server: Server) -> str:
+def last_sync_mode(server: Server) -> str:
     """Return how this learner was last synchronized: DIFF, TRUNC or SNAP."""
     if server.launcher is ours:
         return str(server.events_named("SyncReceived")[-1]["mode"])

@@ -17,7 +17,7 @@ from tests.vectors.raw import NULL, PASSWORD, RecordingConnection, buffer
 pytestmark = [pytest.mark.e2e, pytest.mark.interop, pytest.mark.timeout(600)]
 
 ANY = struct.pack(">i", -1)  # any version
-NONE = struct.pack(">i", 0)
+ZERO = struct.pack(">i", 0)
 ROOT = buffer(b"/")
 HELLO = struct.pack(">iqiq", 0, 0, 10000, 0)
 CLOSED = "closed"
@@ -29,8 +29,8 @@ def acl(scheme: bytes, name: bytes) -> bytes:
 
 
 OPEN = acl(buffer(b"world"), buffer(b"anyone"))
-CREATOR = acl(buffer(b"auth"), NULL)  # as kazoo sends CREATOR_ALL_ACL
-ONE_NULL = struct.pack(">i", 1) + NULL
+CREATOR_ACL = acl(buffer(b"auth"), NULL)  # as kazoo sends CREATOR_ALL_ACL
+LIST_OF_ONE_NULL = struct.pack(">i", 1) + NULL
 NO_ZXID = struct.pack(">q", 0)
 
 
@@ -42,7 +42,7 @@ class Request(NamedTuple):
 
 
 def _create(path: bytes, data: bytes, entries: bytes) -> bytes:
-    return path + data + entries + NONE
+    return path + data + entries + ZERO
 
 
 def _multi(op: int, body: bytes) -> bytes:
@@ -66,7 +66,7 @@ def cases(below: bytes) -> dict[str, Request]:
             )
             for scheme in (b"world", b"auth", b"digest", b"ip", b"unheard-of")
         },
-        "create: auth id, proved": Request(1, _create(new(b"p"), NULL, CREATOR)),
+        "create: auth id, proved": Request(1, _create(new(b"p"), NULL, CREATOR_ACL)),
         "create: scheme": Request(1, _create(new(b"s"), NULL, acl(NULL, buffer(b"x")))),
         "create: scheme and id": Request(1, _create(new(b"t"), NULL, acl(NULL, NULL))),
         "delete: path": Request(2, NULL + ANY),
@@ -89,24 +89,24 @@ def cases(below: bytes) -> dict[str, Request]:
         "removeWatches: path": Request(18, NULL + struct.pack(">i", 3)),
         "createContainer: path": Request(19, NULL + NULL + OPEN + struct.pack(">i", 4)),
         "multiRead: getData path": Request(22, _multi(4, NULL + b"\0")),
-        "auth: scheme": Request(100, NONE + NULL + buffer(b"a:b")),
-        "auth: auth": Request(100, NONE + buffer(b"digest") + NULL),
+        "auth: scheme": Request(100, ZERO + NULL + buffer(b"a:b")),
+        "auth: auth": Request(100, ZERO + buffer(b"digest") + NULL),
         "setWatches: lists": Request(101, NO_ZXID + NULL * 3),
-        "setWatches: a path": Request(101, NO_ZXID + NONE + ONE_NULL + NONE),
+        "setWatches: a path": Request(101, NO_ZXID + ZERO + LIST_OF_ONE_NULL + ZERO),
         "getEphemerals: path": Request(103, NULL),
         "getAllChildrenNumber: path": Request(104, NULL),
         "setWatches2: lists": Request(105, NO_ZXID + NULL * 5),
-        "addWatch: path": Request(106, NULL + NONE),
+        "addWatch: path": Request(106, NULL + ZERO),
     }  # fmt: skip
 
 
 MULTI = 14
 SPECIAL_XID = {100: -4, 101: -8, 105: -8}
-PROOF = Request(100, NONE + buffer(b"digest") + buffer(b"bob:pw"))
+AUTH_REQUEST = Request(100, ZERO + buffer(b"digest") + buffer(b"bob:pw"))
 
 
 def error_code(
-    port: int, step_request: Request, password: bytes, *, proved: bool = False
+    port: int, step_request: Request, password: bytes, *, authenticated: bool = False
 ) -> str:
     """Send one request in a new session; return its error code, or the disconnect."""
     with socket.create_connection((LOOPBACK, port), 10) as link:
@@ -115,7 +115,7 @@ def error_code(
         link.sendall(struct.pack(">i", len(hello)) + hello)
         try:
             line.frame()
-            for request in [PROOF] * proved + [step_request]:
+            for request in [AUTH_REQUEST] * authenticated + [step_request]:
                 xid = SPECIAL_XID.get(request.op, 1)
                 body = struct.pack(">ii", xid, request.op) + request.body
                 link.sendall(struct.pack(">i", len(body)) + body)
@@ -130,7 +130,9 @@ def answers(port: int, below: bytes) -> dict[str, str]:
     """Send every case to one server, and return the results."""
     requests = cases(below)
     messages = {
-        name: error_code(port, request, buffer(PASSWORD), proved="proved" in name)
+        name: error_code(
+            port, request, buffer(PASSWORD), authenticated="proved" in name
+        )
         for name, request in requests.items()
     }
     messages["connect: password"] = error_code(port, requests["sync: path"], NULL)
@@ -162,10 +164,12 @@ def ports(
 def test_null_is_answered_as_java_answers_it(
     ports: dict[str, list[int]], user: str
 ) -> None:
-    our_result, theirs = (answers(port, user.encode()) for port in ports[user])
-    assert theirs["create: auth id, proved"] == "0"
-    assert len(set(theirs.values())) > 4, "the table asks for different answers"
-    differ = {
-        k: (our_result[k], theirs[k]) for k in our_result if our_result[k] != theirs[k]
+    our_result, java_result = (answers(port, user.encode()) for port in ports[user])
+    assert java_result["create: auth id, proved"] == "0"
+    assert len(set(java_result.values())) > 4, "the table asks for different answers"
+    differences = {
+        k: (our_result[k], java_result[k])
+        for k in our_result
+        if our_result[k] != java_result[k]
     }
-    assert not differ, f"as (ours, Java's): {differ}"
+    assert not differences, f"as (ours, Java's): {differences}"

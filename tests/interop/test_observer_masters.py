@@ -39,8 +39,8 @@ def test_observer_master_works_across_implementations(
             client.create("/through-a-follower", b"x")
         # Our leader drops this connection when its session moves.  If the client
         # reconnected, it would take the session back.
-        once = {"max_tries": 0}
-        client = KazooClient(servers[2].address, SESSION_S, connection_retry=once)
+        no_retry = {"max_tries": 0}
+        client = KazooClient(servers[2].address, SESSION_S, connection_retry=no_retry)
         with ExitStack() as stack:
             start(client, stack)
             session = client.client_id

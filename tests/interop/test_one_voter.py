@@ -11,20 +11,20 @@ from tests.interop.java import java
 
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
-WALKS = (
+SCENARIOS = (
     one_voter.observers_are_served,
     one_voter.grow_from_one,
     one_voter.shrink_to_one,
 )
 
 
-@pytest.mark.parametrize("walk", WALKS, ids=lambda walk: walk.__name__)
+@pytest.mark.parametrize("scenario", SCENARIOS, ids=lambda scenario: scenario.__name__)
 @pytest.mark.parametrize(
     "kinds", [(java, ours, ours), (ours, java, java)], ids=["Java votes", "ours votes"]
 )
 def test_java_and_ours_agree_on_a_single_voter(
-    walk: Callable[[Path, Sequence[Launcher]], None],
+    scenario: Callable[[Path, Sequence[Launcher]], None],
     kinds: Sequence[Launcher],
     tmp_path: Path,
 ) -> None:
-    walk(tmp_path, kinds)
+    scenario(tmp_path, kinds)

@@ -25,11 +25,11 @@ def jaas(path: Path, password: str) -> Path:
     return path
 
 
-def settings(users: Path, *, must: bool = True) -> dict[str, object]:
+def settings(users: Path, *, required: bool = True) -> dict[str, object]:
     return {
         "quorum.auth.enableSasl": "true",
         "quorum.auth.learnerRequireSasl": "true",
-        "quorum.auth.serverRequireSasl": str(must).lower(),
+        "quorum.auth.serverRequireSasl": str(required).lower(),
         "java.security.auth.login.config": users,
     }
 
@@ -79,8 +79,8 @@ def test_server_with_a_wrong_password_cannot_join(tmp_path: Path) -> None:
 
 def test_server_without_sasl_can_join_when_it_is_optional(tmp_path: Path) -> None:
     users = jaas(tmp_path / "users", "right")
-    optional = settings(users, must=False)
-    with Ensemble(tmp_path, [ours, ours, ours], settings=optional) as servers:
+    optional_login = settings(users, required=False)
+    with Ensemble(tmp_path, [ours, ours, ours], settings=optional_login) as servers:
         for server in servers.servers[:2]:  # as before a rolling upgrade
             lines = server.config.read_text().splitlines()
             plain_lines = [line for line in lines if not line.startswith("quorum.auth")]

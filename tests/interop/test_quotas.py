@@ -19,7 +19,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.interop]
 
 QUOTA = "/zookeeper/quota"
 SETTINGS = {"enforceQuota": "true"}
-REFUSALS = "_quota_exceeded_error_per_namespace"
+REFUSAL_METRIC = "_quota_exceeded_error_per_namespace"
 
 
 class Step(NamedTuple):
@@ -76,7 +76,7 @@ STEPS = [
     Step("delete", f"{QUOTA}/none/zookeeper_stats"),
     Step("create", "/none/uncounted"),
 ]
-SHELL = (
+SHELL_COMMANDS = (
     "create /shell",
     "setquota -N 3 /shell",
     "setquota -B 20 /shell",
@@ -118,10 +118,10 @@ def run_steps(folder: Path, launcher: Launcher) -> QuotaResults:
             answers = [(step, *run_step(client, step)) for step in STEPS]
             refused = sum(err.startswith("QuotaExceeded") for _, err, _ in answers)
 
-            def counted() -> bool:
-                return sum(metrics_matching(server, REFUSALS).values()) == refused
+            def all_counted() -> bool:
+                return sum(metrics_matching(server, REFUSAL_METRIC).values()) == refused
 
-            servers.wait_for(counted, f"{refused} refusals are counted")
+            servers.wait_for(all_counted, f"{refused} refusals are counted")
             metrics = metrics_matching(server, "_quota_")
         server.stop()
         servers.start_alone()
@@ -163,7 +163,7 @@ def shell(server: Server) -> list[str]:
     """Run zkCli's quota commands; return the response lines."""
     process = subprocess.run(
         java_main("org.apache.zookeeper.ZooKeeperMain", "-server", server.address),
-        input="\n".join(SHELL),
+        input="\n".join(SHELL_COMMANDS),
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,

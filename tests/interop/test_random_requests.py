@@ -16,7 +16,7 @@ import pytest
 from tests.e2e.ensemble import Ensemble, ours
 from tests.interop import drawn
 from tests.interop.asking import Answer, Client, Server
-from tests.interop.drawn import HOME, OPEN, QUOTA, RandomRequest, RequestGenerator
+from tests.interop.drawn import OPEN, QUOTA, ROOT_PATH, RandomRequest, RequestGenerator
 from tests.interop.java import java
 from tests.vectors.raw import NULL, buffer
 
@@ -25,7 +25,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.interop, pytest.mark.stories]
 SEQUENCES = int(os.environ.get("RANDOM_SEQUENCES", "15"))
 SEED = int(os.environ.get("RANDOM_SEED", "1"))
 REQUESTS = 100  # per sequence
-AT_ONCE = 12  # requests that a client may send before it reads a reply
+PIPELINE_DEPTH = 12  # requests that a client may send before it reads a reply
 SETTINGS = {
     "extendedTypesEnabled": "true",
     "enforceQuota": "true",
@@ -35,8 +35,8 @@ SUPER = RandomRequest(
     drawn.AUTH, struct.pack(">i", 0) + buffer(b"digest") + buffer(b"super:s")
 )
 NO_AUTH = -102
-KEPT = (b"/zookeeper", QUOTA, b"/zookeeper/config")
-ANY = struct.pack(">i", -1)  # version
+SYSTEM_PATHS = (b"/zookeeper", QUOTA, b"/zookeeper/config")
+ANY_VERSION = struct.pack(">i", -1)  # version
 
 
 class Difference(NamedTuple):
@@ -62,26 +62,32 @@ def delete_subtree(client: Client, path: bytes) -> None:
     for name in answer.body[0]:
         child = path + b"/" + name
         delete_subtree(client, child)
-        if child not in KEPT:
+        if child not in SYSTEM_PATHS:
             deleted = send_request(
-                client, RandomRequest(drawn.DELETE, buffer(child) + ANY)
+                client, RandomRequest(drawn.DELETE, buffer(child) + ANY_VERSION)
             )
             assert deleted.err == 0, child
 
 
 def reset_server(server: Server, *, quota: bool) -> None:
     """Reset a server to an empty home znode, optionally with a quota."""
-    keeper = Client(server)
-    assert send_request(keeper, SUPER).err == 0
-    delete_subtree(keeper, b"")
-    for kept in (b"/", *KEPT):
-        send_request(keeper, RandomRequest(drawn.SET_ACL, buffer(kept) + OPEN + ANY))
-        send_request(keeper, RandomRequest(drawn.SET_DATA, buffer(kept) + NULL + ANY))
-    server.first_zxid = send_request(keeper, drawn.create_request(HOME)).zxid
+    admin_client = Client(server)
+    assert send_request(admin_client, SUPER).err == 0
+    delete_subtree(admin_client, b"")
+    for kept in (b"/", *SYSTEM_PATHS):
+        send_request(
+            admin_client,
+            RandomRequest(drawn.SET_ACL, buffer(kept) + OPEN + ANY_VERSION),
+        )
+        send_request(
+            admin_client,
+            RandomRequest(drawn.SET_DATA, buffer(kept) + NULL + ANY_VERSION),
+        )
+    server.first_zxid = send_request(admin_client, drawn.create_request(ROOT_PATH)).zxid
     if quota:
-        for path, data in drawn.A_QUOTA:
-            assert send_request(keeper, drawn.create_request(path, data)).err == 0
-    keeper.close_session()
+        for path, data in drawn.QUOTA_NODES:
+            assert send_request(admin_client, drawn.create_request(path, data)).err == 0
+    admin_client.close_session()
 
 
 class ClientPair:
@@ -90,18 +96,18 @@ class ClientPair:
     def __init__(self, servers: list[Server]) -> None:
         """Open a session on each server."""
         self.servers = servers
-        self.both = [Client(server) for server in servers]
-        self.shuffled = False  # the next events may come in any order
+        self.clients = [Client(server) for server in servers]
+        self.any_event_order = False  # the next events may come in any order
 
     def reconnect(self) -> None:
         """Close both connections and reconnect."""
-        for client in self.both:
+        for client in self.clients:
             client.close()
             client.connect()
 
     def close_session(self) -> None:
         """Close the sessions on both servers."""
-        for client in self.both:
+        for client in self.clients:
             client.close_session()
 
     def ask(
@@ -109,16 +115,16 @@ class ClientPair:
     ) -> Iterator[tuple[RandomRequest, Answer, Answer]]:
         """Send the requests, and yield each pair of replies."""
         for request in requests:
-            for client in self.both:
+            for client in self.clients:
                 client.send(request)
         for request in requests:
-            our_result, java_result = (client.receive() for client in self.both)
-            if self.shuffled:
+            our_result, java_result = (client.receive() for client in self.clients)
+            if self.any_event_order:
                 our_result = our_result._replace(events=sorted(our_result.events))
                 java_result = java_result._replace(events=sorted(java_result.events))
-                self.shuffled = False
+                self.any_event_order = False
             yield request, our_result, java_result
-            if not self.both[0].asked:
+            if not self.clients[0].unanswered:
                 return  # it was closed on the way
 
 
@@ -131,28 +137,30 @@ def difference(ports: list[int], seed: int) -> Difference | None:
     pairs = [ClientPair(servers) for _ in range(generator.clients)]
     found = first_difference(generator, pairs)
     if found is None:
-        for twins in pairs:
-            twins.close_session()
+        for client_pair in pairs:
+            client_pair.close_session()
     return found and Difference(seed, *found)
 
 
 def first_difference(
-    generator: RequestGenerator, everybody: list[ClientPair]
+    generator: RequestGenerator, all_pairs: list[ClientPair]
 ) -> tuple[RandomRequest, Answer, Answer] | None:
     """Let the clients send requests in turn; return the first difference, if any."""
     sent = 0
     while sent < REQUESTS:
-        twins = generator.chance.choice(everybody)
-        if generator.chance.random() < 0.03:
-            twins.reconnect()
-        if generator.chance.random() < 0.03:
-            twins.close_session()
-            twins.both = [Client(server) for server in twins.servers]
-            for other in everybody:
-                other.shuffled = True  # ephemerals go with a session in any order
-        requests = generator.draw_batch(AT_ONCE)
+        client_pair = generator.rng.choice(all_pairs)
+        if generator.rng.random() < 0.03:
+            client_pair.reconnect()
+        if generator.rng.random() < 0.03:
+            client_pair.close_session()
+            client_pair.clients = [Client(server) for server in client_pair.servers]
+            for other in all_pairs:
+                other.any_event_order = (
+                    True  # ephemerals go with a session in any order
+                )
+        requests = generator.draw_batch(PIPELINE_DEPTH)
         sent += len(requests)
-        for request, our_result, java_result in twins.ask(requests):
+        for request, our_result, java_result in client_pair.ask(requests):
             if request.op == drawn.EXISTS and our_result.err == NO_AUTH:
                 return None  # 3.8.0 asks for no permission here, 3.9 and ours do
             if our_result != java_result:

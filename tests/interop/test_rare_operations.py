@@ -142,7 +142,7 @@ class LeaderResults(NamedTuple):
     """The replies that kazoo received under one implementation's leader."""
 
     answers: dict[str, object]
-    left: list[str]  # on the other kind, after the leader had cleaned up
+    remaining: list[str]  # on the other kind, after the leader had cleaned up
 
 
 @pytest.fixture(scope="module")
@@ -151,24 +151,26 @@ def ensemble_results(
 ) -> Iterator[dict[str, LeaderResults]]:
     """Send the same requests under our leader, then under Java's."""
     folder = tmp_path_factory.mktemp("rare")
-    with Ensemble(folder, [ours, java_that_cleans, ours], settings=SETTINGS) as servers:
+    with Ensemble(
+        folder, [ours, java_with_cleanup, ours], settings=SETTINGS
+    ) as servers:
         leader = servers.start(1, 3)
         assert leader.sid == 3
         servers.start(2)
-        by_ours = LeaderResults(
+        our_results = LeaderResults(
             answers(leader), remaining_after_cleanup(servers, leader, servers[2])
         )
         leader.kill()
         java_leader = servers.wait_serving(1, 2)
         assert java_leader is servers[2]
-        by_java = LeaderResults(
+        java_results = LeaderResults(
             answers(java_leader),
             remaining_after_cleanup(servers, java_leader, servers[1]),
         )
-        yield {"ours": by_ours, "java": by_java}
+        yield {"ours": our_results, "java": java_results}
 
 
-def java_that_cleans(config: Path) -> list[str]:
+def java_with_cleanup(config: Path) -> list[str]:
     """Return Java's command with the cleanup interval, which zoo.cfg cannot set."""
     command = java(config)
     return [
@@ -234,16 +236,16 @@ def remaining_after_cleanup(
             assert isinstance(answer(client, requests), (bytes, tuple)), requests
         client.delete("/c/emptied/x")
 
-        def left() -> list[str]:
+        def remaining_children() -> list[str]:
             reader.sync("/c")
             names: list[str] = reader.get_children("/c")
             return sorted(names)
 
         def quiet() -> Any:
-            return {"emptied", "short"}.isdisjoint(left())
+            return {"emptied", "short"}.isdisjoint(remaining_children())
 
         servers.wait_for(quiet, "the leader cleans up")
-        found = left()
+        found = remaining_children()
         client.delete("/c", recursive=True)
         return found
 
@@ -261,7 +263,7 @@ def test_ttl_and_container_responses_match_java(
 def test_expired_ttl_and_container_nodes_are_removed_across_implementations(
     ensemble_results: dict[str, LeaderResults], leader: str
 ) -> None:
-    assert ensemble_results[leader].left == [
+    assert ensemble_results[leader].remaining == [
         "full",
         "long",
         "never-used",

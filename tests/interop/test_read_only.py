@@ -21,7 +21,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.interop]
 SETTINGS = {"readonlymode.enabled": "true", "localSessionsEnabled": "true"}
 
 
-def java_that_reads_on(config: Path) -> list[str]:
+def java_read_only_mode(config: Path) -> list[str]:
     command = java(config)
     return [command[0], "-Dreadonlymode.enabled=true", *command[1:]]
 
@@ -32,7 +32,7 @@ class Responses(NamedTuple):
     words: dict[str, str]
     answers: dict[str, object]
     rejected: bool  # a client that wants to write
-    afterwards: list[object]
+    later_reads: list[object]
 
 
 @pytest.fixture(scope="module")
@@ -40,7 +40,7 @@ def by_server(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Responses]:
     folder = tmp_path_factory.mktemp("read-only")
     return {
         "ours": query_without_quorum(folder / "ours", ours),
-        "java": query_without_quorum(folder / "java", java_that_reads_on),
+        "java": query_without_quorum(folder / "java", java_read_only_mode),
     }
 
 
@@ -58,14 +58,14 @@ def query_without_quorum(folder: Path, launcher: Launcher) -> Responses:
         words = {"isro": lone_server.ask("isro"), "mode": lone_server.mode()}
         with read_only_client(servers.hosts) as client:
             answers = request_outcomes(client)
-            turned_away = not accepts_writer(lone_server)
+            writer_rejected = not accepts_writer(lone_server)
             servers[2].start()
             servers.wait_for(lambda: lone_server.ask("isro") == "rw", "it has a leader")
             wait_for(lambda: client.state == KazooState.CONNECTED, "kazoo is back")
             wait_for(lambda: not is_read_only(client), "kazoo may write")
             client.retry(client.set, "/a", b"after")
-            afterwards = [client.get("/a")[0], client.exists("/none")]
-        return Responses(words, answers, turned_away, afterwards)
+            later_reads = [client.get("/a")[0], client.exists("/none")]
+        return Responses(words, answers, writer_rejected, later_reads)
 
 
 @contextlib.contextmanager
@@ -154,4 +154,4 @@ def test_client_without_the_read_only_flag_is_rejected(
 def test_read_only_client_can_write_once_a_leader_is_elected(
     by_server: dict[str, Responses], name: str
 ) -> None:
-    assert by_server[name].afterwards == [b"after", None]
+    assert by_server[name].later_reads == [b"after", None]

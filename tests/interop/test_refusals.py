@@ -20,8 +20,10 @@ SEEDS = range(40)
 MORE_SEEDS = range(40, 1500)
 
 # Where the verdicts may differ: ours, Java's, and a part of what the refusal says.
-STRICTER = re.compile(r"log\.\w+: zxid \w+ after|not able to find valid snapshots")
-BETTER = re.compile(r"null|Incorrent format of InputArchive")
+ONLY_WE_REFUSE = re.compile(
+    r"log\.\w+: zxid \w+ after|not able to find valid snapshots"
+)
+ONLY_JAVA_FAILS = re.compile(r"null|Incorrent format of InputArchive")
 
 
 def case_id(row: Row) -> str:
@@ -31,22 +33,24 @@ def case_id(row: Row) -> str:
 @pytest.mark.parametrize("row", ROWS, ids=case_id)
 def test_our_startup_errors_match_the_documentation(row: Row, tmp_path: Path) -> None:
     start = our_start(row.write(tmp_path))
-    assert start.code == row.ours[0], start.said
-    assert row.ours[1] in start.said
-    assert start.said.count("\n") == 0
+    assert start.code == row.ours[0], start.message
+    assert row.ours[1] in start.message
+    assert start.message.count("\n") == 0
 
 
 @pytest.mark.interop
 @pytest.mark.stories
 def test_java_startup_errors_match_the_documentation(tmp_path: Path) -> None:
     folders = [tmp_path / str(number) for number in range(len(ROWS))]
-    starts = java_starts(row.write(it) for row, it in zip(ROWS, folders, strict=True))
-    differ = [
+    starts = java_starts(
+        row.write(folder) for row, folder in zip(ROWS, folders, strict=True)
+    )
+    mismatches = [
         (row.cause, start)
         for row, start in zip(ROWS, starts, strict=True)
-        if start.code != row.java[0] or row.java[1] not in start.said
+        if start.code != row.java[0] or row.java[1] not in start.message
     ]
-    assert not differ
+    assert not mismatches
 
 
 @pytest.mark.interop
@@ -87,16 +91,16 @@ def differences(
     java_result = java_starts(configs)
     assert {0, 1, 3} <= {start.code for start in java_result}, "folders of every kind"
     return [
-        told
-        for told in zip(seeds, done, our_results, java_result, strict=True)
-        if not _outcomes_match(*told[2:])
+        comparison
+        for comparison in zip(seeds, done, our_results, java_result, strict=True)
+        if not _outcomes_match(*comparison[2:])
     ]
 
 
 def _outcomes_match(ours: StartupOutcome, java: StartupOutcome) -> bool:
     """Return whether two startup outcomes match, or differ in a documented way."""
     if ours.code == java.code:
-        return ours.code > 0 or ours.said == java.said
+        return ours.code > 0 or ours.message == java.message
     if ours.code == 0:
-        return BETTER.match(java.said) is not None
-    return java.code == 0 and STRICTER.search(ours.said) is not None
+        return ONLY_JAVA_FAILS.match(java.message) is not None
+    return java.code == 0 and ONLY_WE_REFUSE.search(ours.message) is not None

@@ -12,14 +12,14 @@ from collections.abc import Iterator
 import pytest
 
 from tests.e2e.ensemble import LOOPBACK, Ensemble, Server, ours
-from tests.vectors.load import as_3_8_0_reads_it, conversation
+from tests.vectors.load import conversation, downgrade_create2
 from tests.vectors.raw import RecordedMessage
 
 pytestmark = pytest.mark.e2e
 
 # Milliseconds since 1970 as a long, from 2022 to 2039.
-_CLOCK = re.compile(rb"\x00\x00[\x01][\x7e-\xff]....", re.DOTALL)
-_EVENT = b"\xff" * 4  # the xid of a watch event
+_TIMESTAMP = re.compile(rb"\x00\x00[\x01][\x7e-\xff]....", re.DOTALL)
+_EVENT_XID = b"\xff" * 4  # the xid of a watch event
 _SESSION_AT = 12  # in a ConnectResponse, length included
 
 
@@ -51,7 +51,7 @@ def test_replies_match_the_recorded_java_conversation(server: Server):
             link = socket.create_connection((LOOPBACK, server.ports.client), 5)
             java_session = answers[0][_SESSION_AT : _SESSION_AT + 8]
         assert link is not None
-        link.sendall(as_3_8_0_reads_it(request.data))
+        link.sendall(downgrade_create2(request.data))
         our_result = [_frame(link) for _ in answers]
         if request.what == "ConnectRequest":
             session = our_result[0][_SESSION_AT : _SESSION_AT + 8]
@@ -95,9 +95,9 @@ def _read_exactly(link: socket.socket, count: int) -> bytes:
 
 def _mask_frame(frame: bytes, session: bytes) -> bytes:
     """Mask times and the session id in a frame, and sort any list of children."""
-    if frame[4:8] == _EVENT:  # 3.8.0 writes -1 here, newer Javas and we the zxid
+    if frame[4:8] == _EVENT_XID:  # 3.8.0 writes -1 here, newer Javas and we the zxid
         frame = frame[:8] + bytes(8) + frame[16:]
-    blank = _CLOCK.sub(bytes(8), frame.replace(session, bytes(8)))
+    blank = _TIMESTAMP.sub(bytes(8), frame.replace(session, bytes(8)))
     names = re.findall(rb"\x00\x00\x00.[a-z/][\w\-./]*", blank[20:], re.DOTALL)
     if len(names) > 1:
         for name in names:
@@ -107,8 +107,8 @@ def _mask_frame(frame: bytes, session: bytes) -> bytes:
 
 
 def _describe_difference(
-    request: RecordedMessage, theirs: list[bytes], our_result: list[bytes]
+    request: RecordedMessage, java_frames: list[bytes], our_result: list[bytes]
 ) -> str:
-    java = " ".join(frame.hex() for frame in theirs)
-    us = " ".join(frame.hex() for frame in our_result)
-    return f"{request.what}\n  java {java}\n  ours {us}"
+    java = " ".join(frame.hex() for frame in java_frames)
+    our_hex = " ".join(frame.hex() for frame in our_result)
+    return f"{request.what}\n  java {java}\n  ours {our_hex}"

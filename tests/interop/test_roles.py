@@ -7,7 +7,7 @@ import pytest
 from tests.e2e.ensemble import ENDLESS_MS, Ensemble, ours
 from tests.e2e.kazoos import connected
 from tests.interop.java import java
-from tests.interop.test_mixed import dump_tree, synced_by
+from tests.interop.test_mixed import dump_tree, last_sync_mode
 from tests.vectors.client import CREATE, Client, create
 
 pytestmark = [pytest.mark.interop, pytest.mark.stories, pytest.mark.timeout(900)]
@@ -32,11 +32,11 @@ def test_mixed_ensemble_handles_elections_late_joins_sessions_and_watches(
                 for answer in [client.set_async(path, b"") for _ in range(writes)]:
                     answer.get(timeout=60)
             servers.start(2)
-            assert synced_by(servers[2]) == mode
-        die_with_a_lone_write(servers, leader)
+            assert last_sync_mode(servers[2]) == mode
+        kill_with_uncommitted_write(servers, leader)
         assert servers.start(*range(majority - 1, size)).launcher is other
         servers.start(*(server.sid for server in servers.servers if not server.running))
-        assert synced_by(leader) == "TRUNC"
+        assert last_sync_mode(leader) == "TRUNC"
         trees = [dump_tree(server) for server in servers.servers]
         assert all(tree == trees[0] for tree in trees)
         assert "/lone" not in trees[0]
@@ -57,7 +57,7 @@ def move_a_session(follower, leader):
         assert client.client_id[0] == session
 
 
-def die_with_a_lone_write(servers, leader):
+def kill_with_uncommitted_write(servers, leader):
     session = Client(leader, ENDLESS_MS)
     session.ask("create", CREATE, create("/shared", b""))
     servers.wait_for(lambda: all(s.logged(b"/shared") for s in servers.servers), "logs")

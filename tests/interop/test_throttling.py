@@ -12,7 +12,7 @@ from tests.interop.java import java
 pytestmark = [pytest.mark.e2e, pytest.mark.interop]
 
 HOUR_MS = 3_600_000
-both = pytest.mark.parametrize("launcher", [ours, java])
+on_both_servers = pytest.mark.parametrize("launcher", [ours, java])
 
 
 def standalone(
@@ -26,7 +26,7 @@ def metric(server: Server, name: str) -> int:
     return int(next(value for key, _, value in lines if key == f"zk_{name}"))
 
 
-@both
+@on_both_servers
 def test_requests_beyond_the_limit_wait_and_are_all_done_in_order(
     tmp_path: Path, launcher: Launcher
 ) -> None:
@@ -39,11 +39,11 @@ def test_requests_beyond_the_limit_wait_and_are_all_done_in_order(
             pending = [client.create_async("/q/n-", sequence=True) for _ in range(100)]
             names = [request.get(timeout=60) for request in pending]
         assert names == [f"/q/n-{n:010d}" for n in range(100)]
-        counted = "request_throttle_wait_count"
-        servers.wait_for(lambda: metric(server, counted) > 0, "waits are counted")
+        metric_name = "request_throttle_wait_count"
+        servers.wait_for(lambda: metric(server, metric_name) > 0, "waits are counted")
 
 
-@both
+@on_both_servers
 def test_connections_beyond_the_token_limit_are_rejected(
     tmp_path: Path, launcher: Launcher
 ) -> None:

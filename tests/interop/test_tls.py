@@ -18,12 +18,12 @@ pytestmark = [
 def test_java_follows_and_leads_over_tls(tmp_path: Path) -> None:
     authority = Authority()
     keystore = authority.sign("server").pkcs12(tmp_path / "server.p12")
-    trust = authority.trust_store(tmp_path / "ca.pem")
+    trust_store = authority.trust_store(tmp_path / "ca.pem")
     settings = {
         "sslQuorum": "true",
         "ssl.quorum.keyStore.location": keystore,
         "ssl.quorum.keyStore.password": PASSWORD,
-        "ssl.quorum.trustStore.location": trust,
+        "ssl.quorum.trustStore.location": trust_store,
     }
     launchers = [ours, ours, java]
     with Ensemble(tmp_path, launchers, settings=settings) as servers:

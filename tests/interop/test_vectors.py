@@ -18,12 +18,12 @@ from tests.vectors.raw import RecordedMessage
 QUORUM = ("follower-snap", "follower-diff", "follower-trunc", "observer", "leader")
 
 
-def recorded_message(name: str, description: str, by: str = "java") -> bytes:
+def recorded_message(name: str, description: str, sender: str = "java") -> bytes:
     """Return the first recorded message of this type."""
     return next(
         m.data
         for m in conversation(name)
-        if m.by == by and m.what.partition(":")[0] == description
+        if m.by == sender and m.what.partition(":")[0] == description
     )
 
 
@@ -99,13 +99,13 @@ def test_one_chunk_and_single_bytes_give_the_same_packets(name: str):
     )  # fmt: skip
     complete, end = quorum.unpack_packets(stream)
     assert end == len(stream)
-    dripped, rest = [], b""
+    bytewise_packets, rest = [], b""
     for offset in range(len(stream)):
         rest += stream[offset : offset + 1]
         packets, consumed = quorum.unpack_packets(rest)
-        dripped += packets
+        bytewise_packets += packets
         rest = rest[consumed:]
-    assert [*one_by_one(dripped)] == [*one_by_one(complete)]
+    assert [*one_by_one(bytewise_packets)] == [*one_by_one(complete)]
     assert rest == b""
 
 

@@ -79,9 +79,9 @@ def test_every_transaction_survives_decoding_and_encoding():
 
 
 def test_multi_operations_survive_decoding_and_encoding():
-    multis = [e for _, e in entries() if txn.header_of(e).type == Op.MULTI]
-    assert len(multis) == 3
-    for entry in multis:
+    multi_entries = [e for _, e in entries() if txn.header_of(e).type == Op.MULTI]
+    assert len(multi_entries) == 3
+    for entry in multi_entries:
         for kind, record in read(txn.MultiTxn, entry, txn.HEADER_BYTES)[0].operations:
             assert record is not None
             member, end = read(RECORDS[kind], record, 0)
@@ -153,9 +153,11 @@ def test_a_snap_may_arrive_byte_by_byte():
         m.data for m in conversation("follower-snap") if m.what == "snapshot stream"
     ]
     reader = snapshot.StreamReader()
-    fed = [reader.feed(stream[offset : offset + 1]) for offset in range(len(stream))]
-    assert fed[-1] == b""
-    assert set(fed[:-1]) == {None}
+    feed_results = [
+        reader.feed(stream[offset : offset + 1]) for offset in range(len(stream))
+    ]
+    assert feed_results[-1] == b""
+    assert set(feed_results[:-1]) == {None}
 
 
 # --- the whole folder -------------------------------------------------------------
@@ -174,12 +176,12 @@ def test_our_server_recovers_from_a_java_data_directory(disk: Files):
 def test_java_snapshot_equals_the_replay_of_the_java_log():
     """Replaying the whole log into an empty tree gives Java's snapshot."""
     offset = int(SNAPSHOTS[-1].partition(".")[2], 16)
-    dumped = snapshot.load_file((DISK / SNAPSHOTS[-1]).read_bytes())
+    java_snapshot = snapshot.load_file((DISK / SNAPSHOTS[-1]).read_bytes())
     replayed = snapshot.load_file((DISK / SNAPSHOTS[0]).read_bytes())
     for zxid, entry in entries():
         if zxid <= offset:
             apply(replayed, entry)
-    assert _comparable_znodes(replayed) == _comparable_znodes(dumped)
+    assert _comparable_znodes(replayed) == _comparable_znodes(java_snapshot)
 
 
 def test_epoch_files_contain_plain_numbers(disk: Files, tmp_path: Path):
@@ -205,9 +207,9 @@ def parts_of(data: bytes) -> dict[str, Any]:
     acls = set()
     for _ in range(count):
         start = offset
-        (entries_,) = struct.unpack_from(">i", data, offset + 8)
+        (entry_count,) = struct.unpack_from(">i", data, offset + 8)
         offset += 12
-        for _ in range(entries_):
+        for _ in range(entry_count):
             offset = _skip(data, _skip(data, offset + 4))
         acls.add(data[start:offset])
     head, nodes = offset, {}

@@ -16,21 +16,23 @@ class Workload:
 
     def __init__(self, clients):
         self.clients = clients
-        self.writer, self.watcher, *self.lockers = clients
+        self.writer, self.watcher, *self.lock_clients = clients
         self.sessions = [client.client_id[0] for client in clients]
         self.acknowledged = []
-        self.watched = []
+        self.watch_events = []
         self.turns = 0
         self.holder = None
-        self.enough = Event()
+        self.stop_event = Event()
         self.tasks = []
         self.writer.create("/log", b"-1")
         for number, client in enumerate(clients):
             client.create(f"/session-{number}", ephemeral=True)
-        self.watcher.DataWatch("/log", lambda data, _: self.watched.append(int(data)))
+        self.watcher.DataWatch(
+            "/log", lambda data, _: self.watch_events.append(int(data))
+        )
 
     def write(self):
-        while not self.enough.wait(0.01):
+        while not self.stop_event.wait(0.01):
             number = len(self.acknowledged)
             with suppress(NodeExistsError):  # only the answer was lost
                 self.writer.retry(self.writer.create, f"/log/{number}")
@@ -39,11 +41,11 @@ class Workload:
 
     def lock(self, client):
         lock = client.Lock("/lock")
-        while not self.enough.is_set():
+        while not self.stop_event.is_set():
             with suppress(ConnectionLoss), lock:
                 assert self.holder is None
                 self.holder = client
-                self.enough.wait(0.02)
+                self.stop_event.wait(0.02)
                 self.turns += 1
                 self.holder = None
 
@@ -53,19 +55,21 @@ class Workload:
         def counts():
             for task in self.tasks:
                 assert not task.done(), task.result()
-            return len(self.acknowledged), len(self.watched), self.turns
+            return len(self.acknowledged), len(self.watch_events), self.turns
 
         before = counts()
         wait_for(lambda: all(map(int.__gt__, counts(), before)), "progress", counts)
 
     def verify(self, addresses):
         """Assert that no write is lost, and that all trees and digests are equal."""
-        wait_for(lambda: self.watched[-1] == self.acknowledged[-1], "the last event")
-        assert self.watched == sorted(self.watched)
+        wait_for(
+            lambda: self.watch_events[-1] == self.acknowledged[-1], "the last event"
+        )
+        assert self.watch_events == sorted(self.watch_events)
         trees = [self._tree(address) for address in addresses]
         for address, tree in zip(addresses, trees, strict=True):
-            different = sorted(tree.items() ^ trees[0].items())
-            assert not different, (address, different[:6])
+            differences = sorted(tree.items() ^ trees[0].items())
+            assert not differences, (address, differences[:6])
         for number, session in enumerate(self.sessions):
             assert trees[0][f"/session-{number}"][1].ephemeralOwner == session
         for _ in range(130):  # servers remember the digest of every 128th zxid
@@ -98,13 +102,13 @@ def under_load(cli):
     with ExitStack() as stack:
         pool = stack.enter_context(ThreadPoolExecutor(3))
         load = Workload([stack.enter_context(connected(hosts)) for _ in range(4)])
-        stack.callback(load.enough.set)
-        load.tasks = [pool.submit(load.lock, client) for client in load.lockers]
+        stack.callback(load.stop_event.set)
+        load.tasks = [pool.submit(load.lock, client) for client in load.lock_clients]
         load.tasks.append(pool.submit(load.write))
         load.progress()
         yield load
         load.progress()
-        load.enough.set()
+        load.stop_event.set()
         for task in load.tasks:
             task.result(120)
         load.verify(hosts.split(","))

@@ -29,7 +29,7 @@ class LoadClient:
         self.reader = reader
         self.writer = writer
 
-    def say(self, data: bytes) -> None:
+    def send_bytes(self, data: bytes) -> None:
         """Send bytes without waiting for a reply."""
         self.writer.write(data)
 
@@ -44,7 +44,7 @@ class LoadClient:
         """Wait for this many replies."""
         return [await self.receive() for _ in range(count)]
 
-    def hang_up(self) -> None:
+    def abort(self) -> None:
         """Abort the connection."""
         self.writer.transport.abort()
 
@@ -59,11 +59,11 @@ async def open_session(server: Server, *, timeout_ms: int = 30_000) -> LoadClien
     reader, writer = await asyncio.open_connection(sock=link, limit=SMALL_BUFFER)
     writer.write(connect_request(timeout_ms=timeout_ms))
     try:
-        welcome = await reader.readexactly(4 + 37)
+        connect_reply = await reader.readexactly(4 + 37)
     except (asyncio.IncompleteReadError, ConnectionError):
         writer.transport.abort()
         raise
-    assert any(welcome[12:20]), "no session was opened"
+    assert any(connect_reply[12:20]), "no session was opened"
     return LoadClient(reader, writer)
 
 

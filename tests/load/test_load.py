@@ -19,8 +19,8 @@ from tests.unit.clients.standalone import OPEN_ACL, request
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(600)]
 
-IDLE, BUSY = 1000, 200
-BIG = b"x" * 500_000
+IDLE_CLIENTS, BUSY_CLIENTS = 1000, 200
+BIG_VALUE = b"x" * 500_000
 
 
 @pytest.fixture(autouse=True)
@@ -43,7 +43,9 @@ def node(folder: Path, **settings: object) -> Ensemble:
 
 
 async def create_znode(caller: LoadClient, path: str, data: bytes = b"") -> None:
-    caller.say(request(1, Op.CREATE, pack(CreateRequest(path, data, OPEN_ACL, 0))))
+    caller.send_bytes(
+        request(1, Op.CREATE, pack(CreateRequest(path, data, OPEN_ACL, 0)))
+    )
     assert (await caller.receive()).err == 0
 
 
@@ -56,37 +58,39 @@ def write(xid: int, path: str, data: bytes) -> bytes:
 
 
 def test_node_serves_1000_idle_and_200_busy_sessions(tmp_path: Path) -> None:
-    async def busy(caller: LoadClient, number: int) -> int:
+    async def busy_client(caller: LoadClient, number: int) -> int:
         path = f"/busy{number}"
         await create_znode(caller, path)
         reply_count = 0
         for turn in range(20):
             requests = [write(turn, path, b"%d" % turn), *[read(turn, path)] * 4]
-            caller.say(b"".join(requests))
+            caller.send_bytes(b"".join(requests))
             replies = await caller.receive_all(len(requests))
             assert [(r.xid, r.err) for r in replies] == [(turn, 0)] * len(requests)
             assert all(b"%d" % turn in r.body for r in replies[1:]), "its own write"
             reply_count += len(requests)
         return reply_count
 
-    async def crowd(server: Server) -> None:
+    async def run_clients(server: Server) -> None:
         first = await open_session(server)
         before = memory_mb(server)
-        idle = await open_sessions(server, IDLE)
-        callers = await open_sessions(server, BUSY)
-        counts = await asyncio.gather(*[busy(c, n) for n, c in enumerate(callers)])
-        assert sum(counts) == BUSY * 100
-        for caller in idle:
-            caller.say(request(-2, Op.PING))
-        pongs = await asyncio.gather(*[caller.receive() for caller in idle])
+        idle_sessions = await open_sessions(server, IDLE_CLIENTS)
+        callers = await open_sessions(server, BUSY_CLIENTS)
+        counts = await asyncio.gather(
+            *[busy_client(c, n) for n, c in enumerate(callers)]
+        )
+        assert sum(counts) == BUSY_CLIENTS * 100
+        for caller in idle_sessions:
+            caller.send_bytes(request(-2, Op.PING))
+        pongs = await asyncio.gather(*[caller.receive() for caller in idle_sessions])
         assert {pong.xid for pong in pongs} == {-2}
         # A session costs a connection, a transport and some table rows: < 40 KiB.
         assert memory_mb(server) - before < 80
-        for caller in [*idle, *callers, first]:
-            caller.hang_up()
+        for caller in [*idle_sessions, *callers, first]:
+            caller.abort()
 
     with node(tmp_path) as alone:
-        asyncio.run(crowd(alone[1]))
+        asyncio.run(run_clients(alone[1]))
         metric_line = "zk_num_alive_connections\t1\n"
         alone.wait_for(lambda: metric_line in alone[1].ask("mntr"), "all have gone")
 
@@ -94,50 +98,50 @@ def test_node_serves_1000_idle_and_200_busy_sessions(tmp_path: Path) -> None:
 def test_clients_that_never_read_cannot_exhaust_memory(tmp_path: Path) -> None:
     """30 clients each request 500 x 500 KB: 7.5 GB if all replies were buffered."""
 
-    async def crowd(server: Server) -> None:
+    async def run_clients(server: Server) -> None:
         first = await open_session(server)
-        await create_znode(first, "/big", BIG)
+        await create_znode(first, "/big", BIG_VALUE)
         before = memory_mb(server)
         idle_clients = await open_sessions(server, 30)
         for caller in idle_clients:
-            caller.say(b"".join(read(n, "/big") for n in range(500)))
+            caller.send_bytes(b"".join(read(n, "/big") for n in range(500)))
         for turn in range(50):  # meanwhile others are served
-            first.say(write(turn, "/big", BIG) + read(turn, "/big"))
+            first.send_bytes(write(turn, "/big", BIG_VALUE) + read(turn, "/big"))
             assert [r.err for r in await first.receive_all(2)] == [0, 0]
         # Each may owe 1 MB in `out`, as much in the transport, and one answer more.
         # The log's window of the last 500 transactions holds 50 x 500 KB.
         assert peak_mb(server) - before < 30 * 4 + 50 + 60
         for caller in [*idle_clients, first]:
-            caller.hang_up()
+            caller.abort()
 
     with node(tmp_path) as standalone:
-        asyncio.run(crowd(standalone[1]))
+        asyncio.run(run_clients(standalone[1]))
 
 
 def test_slow_readers_eventually_get_every_reply(tmp_path: Path) -> None:
     async def slow(caller: LoadClient) -> list[int]:
-        caller.say(b"".join(read(n, "/big") for n in range(40)))
+        caller.send_bytes(b"".join(read(n, "/big") for n in range(40)))
         records = []
         for _ in range(40):
             await asyncio.sleep(0.01)
             reply = await caller.receive()
-            assert len(reply.body) == 4 + len(BIG) + 68
+            assert len(reply.body) == 4 + len(BIG_VALUE) + 68
             records.append(reply.xid)
         return records
 
-    async def crowd(server: Server) -> None:
+    async def run_clients(server: Server) -> None:
         first = await open_session(server)
-        await create_znode(first, "/big", BIG)
+        await create_znode(first, "/big", BIG_VALUE)
         before = memory_mb(server)
         callers = await open_sessions(server, 10)
         replies = await asyncio.gather(*[slow(caller) for caller in callers])
         assert replies == [list(range(40))] * 10
         assert peak_mb(server) - before < 10 * 4 + 60  # of 200 MB of answers
         for caller in [*callers, first]:
-            caller.hang_up()
+            caller.abort()
 
     with node(tmp_path) as standalone:
-        asyncio.run(crowd(standalone[1]))
+        asyncio.run(run_clients(standalone[1]))
 
 
 def test_write_flood_is_held_back_by_the_outstanding_limit(
@@ -148,7 +152,9 @@ def test_write_flood_is_held_back_by_the_outstanding_limit(
 
     async def flood(caller: LoadClient, number: int) -> None:
         await create_znode(caller, f"/n{number}")
-        caller.say(b"".join(write(n, f"/n{number}", data) for n in range(writes)))
+        caller.send_bytes(
+            b"".join(write(n, f"/n{number}", data) for n in range(writes))
+        )
         replies = await caller.receive_all(writes)
         assert [(r.xid, r.err) for r in replies] == [(n, 0) for n in range(writes)]
 
@@ -162,7 +168,7 @@ def test_write_flood_is_held_back_by_the_outstanding_limit(
             ]
             await asyncio.sleep(0.02)
 
-    async def crowd(server: Server) -> None:
+    async def run_clients(server: Server) -> None:
         callers = await open_sessions(server, clients)
         before = memory_mb(server)
         seen: list[int] = []
@@ -175,20 +181,20 @@ def test_write_flood_is_held_back_by_the_outstanding_limit(
         # Twice what is on its way, and the log's window of 500 transactions.
         assert peak_mb(server) - before < 2 * 12 + 10 + 60
         for caller in callers:
-            caller.hang_up()
+            caller.abort()
 
     with node(tmp_path, globalOutstandingLimit=100) as standalone:
-        asyncio.run(crowd(standalone[1]))
+        asyncio.run(run_clients(standalone[1]))
 
 
 def test_one_host_cannot_use_up_all_connections(tmp_path: Path) -> None:
-    async def crowd(server: Server) -> None:
+    async def run_clients(server: Server) -> None:
         callers = await open_sessions(server, 60)
         with pytest.raises((asyncio.IncompleteReadError, ConnectionError)):
             await open_session(server)
-        callers[0].say(request(-2, Op.PING))
+        callers[0].send_bytes(request(-2, Op.PING))
         assert (await callers[0].receive()).xid == -2
-        callers.pop().hang_up()
+        callers.pop().abort()
         while True:
             try:
                 callers.append(await open_session(server))
@@ -196,7 +202,7 @@ def test_one_host_cannot_use_up_all_connections(tmp_path: Path) -> None:
             except (asyncio.IncompleteReadError, ConnectionError):
                 await asyncio.sleep(0.02)  # the server has not yet seen it go
         for caller in callers:
-            caller.hang_up()
+            caller.abort()
 
     with node(tmp_path, maxClientCnxns=60) as standalone:
-        asyncio.run(crowd(standalone[1]))
+        asyncio.run(run_clients(standalone[1]))

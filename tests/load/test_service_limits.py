@@ -21,16 +21,16 @@ from tests.unit.clients.standalone import (
     take_frames,
 )
 
-BIG = b"x" * 500_000
-READ_BIG = pack(PathRequest("/big")) + b"\0"
-CHILDREN = pack(PathRequest("/many")) + b"\0"
+BIG_VALUE = b"x" * 500_000
+GET_BIG_REQUEST = pack(PathRequest("/big")) + b"\0"
+CHILDREN_REQUEST = pack(PathRequest("/many")) + b"\0"
 
 
 @pytest.fixture
 def harness() -> Standalone:
     world = Standalone()
     conn = world.connect()
-    world.ask(conn, Op.CREATE, pack(CreateRequest("/big", BIG, OPEN_ACL, 0)))
+    world.ask(conn, Op.CREATE, pack(CreateRequest("/big", BIG_VALUE, OPEN_ACL, 0)))
     world.ask(conn, Op.CREATE, pack(CreateRequest("/many", b"", OPEN_ACL, 0)))
     for number in range(300):
         path = f"/many/{number:0200}"
@@ -38,7 +38,7 @@ def harness() -> Standalone:
     return world
 
 
-def unwritten(conn: Connection) -> int:
+def unsent_bytes(conn: Connection) -> int:
     return sum(map(len, conn.out))
 
 
@@ -52,7 +52,8 @@ def drain_and_resume(harness: Standalone, conn: Connection) -> list[bytes]:
 
 
 @pytest.mark.parametrize(
-    ("op", "body"), [(Op.GET_DATA, READ_BIG), (Op.GET_CHILDREN, CHILDREN)]
+    ("op", "body"),
+    [(Op.GET_DATA, GET_BIG_REQUEST), (Op.GET_CHILDREN, CHILDREN_REQUEST)],
 )
 def test_large_replies_are_flushed_before_more_are_generated(
     harness: Standalone, op: int, body: bytes
@@ -63,7 +64,7 @@ def test_large_replies_are_flushed_before_more_are_generated(
 
     received: list[bytes] = []
     while conn.out:
-        assert unwritten(conn) <= UNSENT_BYTES_HIGH + len(BIG) + 200
+        assert unsent_bytes(conn) <= UNSENT_BYTES_HIGH + len(BIG_VALUE) + 200
         received += drain_and_resume(harness, conn)
 
     assert [REPLY.unpack_from(frame)[1] for frame in received] == list(range(200))
@@ -74,8 +75,10 @@ def test_partial_frame_after_large_replies_is_completed_later(
 ) -> None:
     conn = harness.connect()
     take_frames(conn)
-    last = request(9, Op.GET_DATA, READ_BIG)
-    requests = b"".join(request(n, Op.GET_DATA, READ_BIG) for n in range(3)) + last[:9]
+    last = request(9, Op.GET_DATA, GET_BIG_REQUEST)
+    requests = (
+        b"".join(request(n, Op.GET_DATA, GET_BIG_REQUEST) for n in range(3)) + last[:9]
+    )
     harness.service.feed(conn, requests, 0)
     while conn.out:
         drain_and_resume(harness, conn)
@@ -90,26 +93,28 @@ def test_connection_is_closed_when_queued_replies_exceed_the_limit(
 ) -> None:
     conn = harness.connect()
     take_frames(conn)
-    inflate = request(1, Op.SET_DATA, pack(SetDataRequest("/many", BIG, -1)))
-    harness.service.feed(harness.connect(), inflate, 0)
+    large_write = request(1, Op.SET_DATA, pack(SetDataRequest("/many", BIG_VALUE, -1)))
+    harness.service.feed(harness.connect(), large_write, 0)
     create = pack(CreateRequest("/n", b"", OPEN_ACL, 0))
-    requests = request(1, Op.CREATE, create) + request(2, Op.GET_DATA, CHILDREN) * 900
+    requests = (
+        request(1, Op.CREATE, create) + request(2, Op.GET_DATA, CHILDREN_REQUEST) * 900
+    )
     harness.service.feed(conn, requests, 0)
-    assert unwritten(conn) == 0
+    assert unsent_bytes(conn) == 0
     harness.commit()
 
     assert conn.closing
-    assert unwritten(conn) <= UNSENT_BYTES_MAX + 2 * len(BIG)
+    assert unsent_bytes(conn) <= UNSENT_BYTES_MAX + 2 * len(BIG_VALUE)
 
 
 def test_oversized_multi_read_is_rejected(harness: Standalone) -> None:
     conn = harness.connect()
     take_frames(conn)
-    read_op = b"\0\0\0\4\0\xff\xff\xff\xff" + READ_BIG[:-1] + b"\0"
-    count = MULTI_READ_MAX // len(BIG)
+    read_op = b"\0\0\0\4\0\xff\xff\xff\xff" + GET_BIG_REQUEST[:-1] + b"\0"
+    count = MULTI_READ_MAX // len(BIG_VALUE)
 
     harness.ask(conn, Op.MULTI_READ, read_op * (count - 1) + MULTI_END)
-    assert unwritten(conn) > len(BIG) * (count - 2)
+    assert unsent_bytes(conn) > len(BIG_VALUE) * (count - 2)
     drain_and_resume(harness, conn)
     harness.ask(conn, Op.MULTI_READ, read_op * (count + 2) + MULTI_END)
 

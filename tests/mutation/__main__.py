@@ -19,35 +19,45 @@ from tests.mutation import report
 from tests.mutation.lanes import MutantRunner, Outcome
 from tests.mutation.mutants import ROOT, Mutant, of_package, plant, sample
 
-SIMULATOR = (
+SIMULATOR_TESTS = (
     "tests/simulator/test_drills.py",
     "tests/simulator/test_ports.py",
     "tests/simulator/test_promises.py",
     "tests/simulator/test_schedules.py",
 )
-LEFT_OUT = (  # slow tests that kill few mutants; regression seeds stay in
+SKIPPED_TESTS = (  # slow tests that kill few mutants; regression seeds stay in
     "test_guarantees_hold_under_random_schedules",
     "test_seed_is_deterministic",
     "test_drill_finds_its_target_bug",
 )
 REAL_FILES = ("tests/disk/test_real_files.py", "tests/disk/test_real_config_files.py")
-RULES = ("tests/unit/test_rules.py",)
+RULE_TESTS = ("tests/unit/test_rules.py",)
 TESTS = {
-    "election": ("tests/scenarios", "tests/unit/election", *SIMULATOR),
-    "broadcast": ("tests/scenarios", "tests/unit/broadcast", *RULES, *SIMULATOR),
-    "storage": ("tests/unit/storage", *REAL_FILES, *SIMULATOR),
+    "election": ("tests/scenarios", "tests/unit/election", *SIMULATOR_TESTS),
+    "broadcast": (
+        "tests/scenarios",
+        "tests/unit/broadcast",
+        *RULE_TESTS,
+        *SIMULATOR_TESTS,
+    ),
+    "storage": ("tests/unit/storage", *REAL_FILES, *SIMULATOR_TESTS),
     "shell": ("tests/unit/shell", "tests/unit/storage/test_files.py", *REAL_FILES),
-    "clients": ("tests/unit/clients", "tests/unit/test_server.py", *SIMULATOR),
-    "tree": ("tests/unit/tree", "tests/unit/storage", "tests/unit/clients", *SIMULATOR),
+    "clients": ("tests/unit/clients", "tests/unit/test_server.py", *SIMULATOR_TESTS),
+    "tree": (
+        "tests/unit/tree",
+        "tests/unit/storage",
+        "tests/unit/clients",
+        *SIMULATOR_TESTS,
+    ),
 }
-COUNTS = {"election": 120, "broadcast": 120, "storage": 120, "shell": 60}
-COUNTS |= {"clients": 60, "tree": 60}
+MUTANT_COUNTS = {"election": 120, "broadcast": 120, "storage": 120, "shell": 60}
+MUTANT_COUNTS |= {"clients": 60, "tree": 60}
 
 
 def main() -> int:
     """Run a sample of mutants, save the results and write the report."""
     args = _arguments()
-    packages = [args.package] if args.package else list(COUNTS)
+    packages = [args.package] if args.package else list(MUTANT_COUNTS)
     if args.report:
         return 0 if report.write() else 1
     if args.equivalent:
@@ -59,13 +69,15 @@ def main() -> int:
     mutants = [
         mutant
         for package in packages
-        for mutant in sample(package, args.seed, args.count or COUNTS[package])
+        for mutant in sample(package, args.seed, args.count or MUTANT_COUNTS[package])
     ]
     outcomes = [Outcome(m, "survived") for m in mutants if _is_equivalent(m)]
     waiting = [mutant for mutant in mutants if not _is_equivalent(mutant)]
     outcomes += _run(packages, waiting, args.lanes)
     for package in packages:
-        package_outcomes = [o for o in outcomes if _package(o.mutant) == package]
+        package_outcomes = [
+            outcome for outcome in outcomes if _package(outcome.mutant) == package
+        ]
         report.save_run(package, args.seed, package_outcomes)
     return 0 if report.write() else 1
 
@@ -103,13 +115,15 @@ class _Setup:
         hypothesis.settings.load_profile("mutants")
 
     def pytest_collection_modifyitems(self, items: list[pytest.Item]) -> None:
-        """Deselect the tests in LEFT_OUT."""
-        items[:] = [i for i in items if not any(name in i.nodeid for name in LEFT_OUT)]
+        """Deselect the tests in SKIPPED_TESTS."""
+        items[:] = [
+            i for i in items if not any(name in i.nodeid for name in SKIPPED_TESTS)
+        ]
 
 
 def _package(mutant: Mutant) -> str:
-    room = mutant.file.split("/")[1]
-    return "shell" if room == "system" else room
+    package = mutant.file.split("/")[1]
+    return "shell" if package == "system" else package
 
 
 def _tests(mutant: Mutant) -> tuple[str, ...]:
@@ -122,14 +136,18 @@ def _plant(mutant: Mutant) -> None:
 
 
 def _print(outcome: Outcome) -> None:
-    mutant, by = outcome.mutant, outcome.by.rpartition("::")[2]
-    sys.stdout.write(f"{outcome.fate:9} {mutant.line:4} {mutant.key}  {by[:60]}\n")
+    mutant, killing_test = outcome.mutant, outcome.killed_by.rpartition("::")[2]
+    sys.stdout.write(
+        f"{outcome.fate:9} {mutant.line:4} {mutant.key}  {killing_test[:60]}\n"
+    )
     sys.stdout.flush()
 
 
 def _arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="make mutants")
-    parser.add_argument("--package", choices=COUNTS, help="one package; else all")
+    parser.add_argument(
+        "--package", choices=MUTANT_COUNTS, help="one package; else all"
+    )
     parser.add_argument("--seed", type=int, default=1, help="which sample is drawn")
     parser.add_argument("--count", type=int, help="mutants of each package")
     parser.add_argument("--lanes", type=int, default=2, help="processes at a time")

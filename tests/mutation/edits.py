@@ -34,8 +34,8 @@ _OPERATORS: dict[type[ast.operator], type[ast.operator]] = {
     ast.BitAnd: ast.BitOr,
     ast.BitOr: ast.BitAnd,
 }
-_EXTREMES = {"min": "max", "max": "min", "any": "all", "all": "any"}
-_EMPTY = {"list": "[]", "tuple": "()", "dict": "{}", "set": "set()", "int": "-7"}
+_OPPOSITE_CALLS = {"min": "max", "max": "min", "any": "all", "all": "any"}
+_EMPTY_VALUES = {"list": "[]", "tuple": "()", "dict": "{}", "set": "set()", "int": "-7"}
 
 
 Undo = Callable[[], object]
@@ -52,7 +52,7 @@ class Edit(NamedTuple):
     path: Path = ()  # its ancestors
     after: str = ""  # if the tree cannot say it
 
-    def described(self) -> tuple[int, str, str]:
+    def describe(self) -> tuple[int, str, str]:
         """Return the line number, and the abbreviated code before and after."""
         shown = self.node
         for outer in reversed(self.path):
@@ -89,15 +89,15 @@ def _scope_edits(scope: ast.AST, name: str) -> Iterator[Edit]:
 def _function_edits(function: ast.FunctionDef, where: str) -> Iterator[Edit]:
     if not isinstance(function.body[0], ast.Expr) or len(function.body) > 1:
         yield from _block_edits(function, "body", where)
-    lists = _lists(function)
+    lists = _list_variables(function)
     for node, path in _walk(function):
         if isinstance(node, ast.Return):
             yield from _return_edits(node, function, where)
-        elif not _joins(node, lists):
+        elif not _is_concatenation(node, lists):
             yield from _node_edits(node, path, where)
 
 
-def _lists(function: ast.FunctionDef) -> set[str]:
+def _list_variables(function: ast.FunctionDef) -> set[str]:
     """Return the variables of a function that hold lists."""
     found = set()
     for node in ast.walk(function):
@@ -111,7 +111,7 @@ def _lists(function: ast.FunctionDef) -> set[str]:
     return found
 
 
-def _joins(node: ast.AST, lists: set[str]) -> bool:
+def _is_concatenation(node: ast.AST, lists: set[str]) -> bool:
     """Return whether this `+` concatenates; changing it to `-` would only raise."""
     match node:
         case ast.BinOp(left=one, op=ast.Add(), right=other):
@@ -164,15 +164,19 @@ def _node_edits(node: ast.AST, path: Path, where: str) -> Iterator[Edit]:
             swapped = ast.Or() if isinstance(op, ast.And) else ast.And()
             yield Edit(where, "and/or", node, partial(_set, node, "op", swapped), path)
         case ast.BinOp(op=op) | ast.AugAssign(op=op) if type(op) in _OPERATORS:
-            turned = _OPERATORS[type(op)]()
-            yield Edit(where, "operator", node, partial(_set, node, "op", turned), path)
+            replacement = _OPERATORS[type(op)]()
+            yield Edit(
+                where, "operator", node, partial(_set, node, "op", replacement), path
+            )
         case ast.Constant(value=bool()):
-            turn = not node.value
-            yield Edit(where, "boolean", node, partial(_set, node, "value", turn), path)
+            opposite = not node.value
+            yield Edit(
+                where, "boolean", node, partial(_set, node, "value", opposite), path
+            )
         case ast.Constant(value=int()):
-            yield from _one_more_one_less(node, path, where)
-        case ast.Call(func=ast.Name(id=name) as called) if name in _EXTREMES:
-            other_name = _EXTREMES[name]
+            yield from _off_by_one_edits(node, path, where)
+        case ast.Call(func=ast.Name(id=name) as called) if name in _OPPOSITE_CALLS:
+            other_name = _OPPOSITE_CALLS[name]
             yield Edit(
                 where, "extreme", node, partial(_set, called, "id", other_name), path
             )
@@ -193,17 +197,17 @@ def _block_edits(owner: ast.AST, field: str, where: str) -> Iterator[Edit]:
     """Yield the mutations that drop a statement or change a jump in a block."""
     block: list[ast.stmt] = getattr(owner, field)
     for index, statement in enumerate(block):
-        fresh: ast.stmt
+        new_code: ast.stmt
         if isinstance(statement, ast.Continue):
-            kind, fresh = "jump", ast.Break()
+            kind, new_code = "jump", ast.Break()
         elif isinstance(statement, ast.Break):
-            kind, fresh = "jump", ast.Continue()
+            kind, new_code = "jump", ast.Continue()
         elif _can_be_left_out(statement):
-            kind, fresh = "dropped statement", ast.Pass()
+            kind, new_code = "dropped statement", ast.Pass()
         else:
             continue
-        put = partial(_put, block, index, [fresh])
-        yield Edit(where, kind, statement, put, after=ast.unparse(fresh))
+        put = partial(_put, block, index, [new_code])
+        yield Edit(where, kind, statement, put, after=ast.unparse(new_code))
 
 
 def _can_be_left_out(statement: ast.stmt) -> bool:
@@ -227,21 +231,21 @@ def _return_edits(
     """Yield mutations that return a different value of the annotated type."""
     if node.value is None:
         return
-    promised = ast.unparse(function.returns) if function.returns else ""
-    kind = promised.partition("[")[0]
+    return_type = ast.unparse(function.returns) if function.returns else ""
+    kind = return_type.partition("[")[0]
     before = ast.unparse(node.value)
     if kind == "bool" and not isinstance(node.value, ast.Compare):
         other: ast.expr = ast.UnaryOp(ast.Not(), node.value)
-    elif kind in _EMPTY and before != _EMPTY[kind]:
-        other = ast.parse(_EMPTY[kind], mode="eval").body
-    elif "None" in promised and before != "None":
+    elif kind in _EMPTY_VALUES and before != _EMPTY_VALUES[kind]:
+        other = ast.parse(_EMPTY_VALUES[kind], mode="eval").body
+    elif "None" in return_type and before != "None":
         other = ast.Constant(None)
     else:
         return
     yield Edit(where, "returned value", node, partial(_set, node, "value", other))
 
 
-def _one_more_one_less(node: ast.Constant, path: Path, where: str) -> Iterator[Edit]:
+def _off_by_one_edits(node: ast.Constant, path: Path, where: str) -> Iterator[Edit]:
     for step in (1, -1):
         moved = int(str(node.value)) + step
         yield Edit(where, "number", node, partial(_set, node, "value", moved), path)
@@ -251,7 +255,7 @@ def _numbers(statement: ast.Assign, where: str) -> Iterator[Edit]:
     """Yield mutations that change each integer in a module constant by one."""
     for node in ast.walk(statement.value):
         if isinstance(node, ast.Constant) and type(node.value) is int:
-            yield from _one_more_one_less(node, (statement,), where)
+            yield from _off_by_one_edits(node, (statement,), where)
 
 
 def _drop_element_edits(elements: list[ast.expr], where: str) -> Iterator[Edit]:
@@ -262,16 +266,16 @@ def _drop_element_edits(elements: list[ast.expr], where: str) -> Iterator[Edit]:
 
 def _is_a_comparison(test: ast.expr) -> bool:
     """Return whether the `comparison` mutation already negates this test."""
-    same = (ast.Eq, ast.NotEq, ast.Is, ast.IsNot, ast.In, ast.NotIn)
-    return isinstance(test, ast.Compare) and isinstance(test.ops[0], same)
+    equality_ops = (ast.Eq, ast.NotEq, ast.Is, ast.IsNot, ast.In, ast.NotIn)
+    return isinstance(test, ast.Compare) and isinstance(test.ops[0], equality_ops)
 
 
 def _negation_edit(node: ast.AST, field: str, where: str) -> Edit:
     test: ast.expr = getattr(node, field)
-    negative = isinstance(test, ast.UnaryOp) and isinstance(test.op, ast.Not)
-    turned = test.operand if negative else ast.UnaryOp(ast.Not(), test)  # type: ignore[attr-defined]
-    after = ast.unparse(turned)
-    put = partial(_set, node, field, turned)
+    is_negated = isinstance(test, ast.UnaryOp) and isinstance(test.op, ast.Not)
+    replacement = test.operand if is_negated else ast.UnaryOp(ast.Not(), test)  # type: ignore[attr-defined]
+    after = ast.unparse(replacement)
+    put = partial(_set, node, field, replacement)
     return Edit(where, "negated condition", test, put, after=after)
 
 
@@ -281,11 +285,11 @@ def _set(node: ast.AST, field: str, value: object) -> Undo:
     return partial(setattr, node, field, old)
 
 
-def _put(block: list[Any], index: int, fresh: list[Any]) -> Undo:
+def _put(block: list[Any], index: int, new_code: list[Any]) -> Undo:
     """Replace one statement of a block with the given statements."""
     old = block[index]
-    block[index : index + 1] = fresh
-    return partial(block.__setitem__, slice(index, index + len(fresh)), [old])
+    block[index : index + 1] = new_code
+    return partial(block.__setitem__, slice(index, index + len(new_code)), [old])
 
 
 def _one_line(text: str) -> str:

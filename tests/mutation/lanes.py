@@ -22,7 +22,7 @@ import pytest
 from tests.mutation.mutants import InvalidMutant, Mutant
 
 ENDLESS_CPU_S = 3.0  # no test may take ten times what it takes by itself, and this
-WAITS_S = 100  # wall-clock limit, for a test that blocks
+WALL_LIMIT_S = 100  # wall-clock limit, for a test that blocks
 MEMORY_BYTES = 3 << 30
 SURVIVED, KILLED, INVALID = 0, 1, 2
 
@@ -32,7 +32,7 @@ class Outcome(NamedTuple):
 
     mutant: Mutant
     fate: str  # survived | killed | endless | stillborn
-    by: str = ""  # the test
+    killed_by: str = ""  # the test
 
 
 class MutantRunner:
@@ -91,18 +91,18 @@ class MutantRunner:
         for line in text.splitlines():
             cost_s, _, name = line.partition(" ")
             self._cost_s[name] = float(cost_s)
-        unpriced = [i.nodeid for i in items if i.nodeid not in self._cost_s]
-        if unpriced:
-            raise pytest.UsageError(f"fails without any mutant: {unpriced[0]}")
+        untimed_tests = [i.nodeid for i in items if i.nodeid not in self._cost_s]
+        if untimed_tests:
+            raise pytest.UsageError(f"fails without any mutant: {untimed_tests[0]}")
 
     def _time_tests(self, items: list[pytest.Item]) -> tuple[int, str]:
         costs = []
-        for item, following in zip(items, [*items[1:], None], strict=True):
-            began = time.process_time()
-            _run(item, following)
+        for item, next_item in zip(items, [*items[1:], None], strict=True):
+            start_s = time.process_time()
+            _run(item, next_item)
             if self._failed:
                 break
-            costs.append(f"{time.process_time() - began:.4f} {item.nodeid}")
+            costs.append(f"{time.process_time() - start_s:.4f} {item.nodeid}")
         return SURVIVED, "\n".join(costs)
 
     def _run_mutant(self, mutant: Mutant, items: list[pytest.Item]) -> tuple[int, str]:
@@ -110,34 +110,34 @@ class MutantRunner:
             self.plant(mutant)
         except InvalidMutant as error:
             return INVALID, str(error)
-        for item, following in zip(items, [*items[1:], None], strict=True):
+        for item, next_item in zip(items, [*items[1:], None], strict=True):
             limit_s = ENDLESS_CPU_S + 10 * self._cost_s[item.nodeid]
             signal.setitimer(signal.ITIMER_VIRTUAL, limit_s)
-            signal.setitimer(signal.ITIMER_REAL, WAITS_S)
-            _run(item, following)
+            signal.setitimer(signal.ITIMER_REAL, WALL_LIMIT_S)
+            _run(item, next_item)
             if self._failed:
                 return KILLED, item.nodeid
         return SURVIVED, ""
 
     def _fork(self, work: Callable[[], tuple[int, str]]) -> tuple[int, int]:
         """Run a function in a child process; return its pid and its result pipe."""
-        answer, say = os.pipe()
+        answer, write_fd = os.pipe()
         pid = os.fork()
         if pid:
-            os.close(say)
+            os.close(write_fd)
             return pid, answer
         code, text = INVALID, ""
         try:
             resource.setrlimit(resource.RLIMIT_AS, (MEMORY_BYTES, MEMORY_BYTES))
             signal.signal(signal.SIGALRM, signal.SIG_DFL)
-            silence = os.open(os.devnull, os.O_RDWR)
-            os.dup2(silence, 1)
-            os.dup2(silence, 2)
+            devnull = os.open(os.devnull, os.O_RDWR)
+            os.dup2(devnull, 1)
+            os.dup2(devnull, 2)
             code, text = work()
         except BaseException as error:  # noqa: BLE001  (a mutant may raise anything)
             code, text = KILLED, f"{type(error).__name__}: {error}"
         finally:
-            with os.fdopen(say, "wb") as file:
+            with os.fdopen(write_fd, "wb") as file:
                 file.write(text.encode())
             os._exit(code)
 
@@ -159,8 +159,8 @@ def _tests_other_module(mutant: Mutant, item: pytest.Item) -> bool:
     return not item.path.stem.startswith(f"test_{name}")
 
 
-def _run(item: pytest.Item, following: pytest.Item | None) -> None:
-    item.ihook.pytest_runtest_protocol(item=item, nextitem=following)
+def _run(item: pytest.Item, next_item: pytest.Item | None) -> None:
+    item.ihook.pytest_runtest_protocol(item=item, nextitem=next_item)
 
 
 def _read_all(pipe: int) -> str:

@@ -16,7 +16,7 @@ from tests.mutation.edits import edits
 
 ROOT = Path(__file__).resolve().parents[2]
 # In the shell, only file handling is mutated: the rest needs a network.
-ONLY = {
+FILES_BY_PACKAGE = {
     "shell": ("system/durable.py", "shell/files.py"),
     "broadcast": ("broadcast/*.py", "rules.py"),
 }
@@ -42,15 +42,15 @@ class Mutant(NamedTuple):
     def key(self) -> str:
         """An identifier that stays stable when other parts of the file change."""
         location = f"{self.file} {self.where or 'constant'}"
-        again = f" #{self.number}" if self.number > 1 else ""
-        return f"{location}: {self.before} → {self.after}{again}"
+        ordinal_suffix = f" #{self.number}" if self.number > 1 else ""
+        return f"{location}: {self.before} → {self.after}{ordinal_suffix}"
 
 
 @cache
 def of_package(package: str) -> tuple[Mutant, ...]:
     """Return every mutant of a package of the node, in a fixed order."""
     node = ROOT / "node"
-    patterns = ONLY.get(package, (f"{package}/*.py",))
+    patterns = FILES_BY_PACKAGE.get(package, (f"{package}/*.py",))
     paths = [path for pattern in patterns for path in sorted(node.glob(pattern))]
     return tuple(mutant for path in paths for mutant in of_file(path))
 
@@ -62,7 +62,7 @@ def of_file(path: Path) -> list[Mutant]:
     seen: Counter[str] = Counter()
     found = []
     for index, edit in enumerate(list(edits(tree))):
-        line, before, after = edit.described()
+        line, before, after = edit.describe()
         mutant = Mutant(shown, index, line, edit.where, edit.kind, before, after)
         if before != after:
             seen[mutant.key] += 1
@@ -74,8 +74,8 @@ def sample(package: str, seed: int, count: int) -> list[Mutant]:
     """Draw a seeded sample of a package's mutants; all of them if there are fewer."""
     all_mutants = of_package(package)
     rng = random.Random(f"{seed} {package}")
-    drawn = rng.sample(all_mutants, min(count, len(all_mutants)))
-    return sorted(drawn, key=lambda mutant: (mutant.file, mutant.edit))
+    chosen = rng.sample(all_mutants, min(count, len(all_mutants)))
+    return sorted(chosen, key=lambda mutant: (mutant.file, mutant.edit))
 
 
 def plant(file: str, source: str, number: int) -> None:
@@ -108,12 +108,12 @@ def planted(key: str) -> Iterator[None]:
     mutant = next(mutant for mutant in of_file(path) if mutant.key == key)
     name = mutant.file.removesuffix(".py").replace("/", ".")
     function = _function(vars(import_module(name)), mutant.where)
-    right = function.__code__
+    original_code = function.__code__
     plant(mutant.file, path.read_text(encoding="utf-8"), mutant.edit)
     try:
         yield
     finally:
-        function.__code__ = right
+        function.__code__ = original_code
 
 
 def _function(names: Any, where: str) -> FunctionType:

@@ -18,8 +18,8 @@ from tests.mutation.mutants import ROOT, of_package
 
 PAGE = ROOT / "build" / "mutation.md"
 HERE = Path(__file__).parent
-BAR_PERCENT = 90
-BOUND = (
+TARGET_PERCENT = 90
+PACKAGES_WITH_TARGET = (
     "election",
     "broadcast",
     "storage",
@@ -56,7 +56,7 @@ make mutants ARGS="--equivalent"                         those judged equivalent
 make mutants ARGS="--report"                             this page, from what ran last
 ```
 """
-MEANING = {
+VERDICT_LABELS = {
     "equivalent": "equivalent",
     "accepted": "accepted",
     "test": "a test was added",
@@ -76,20 +76,22 @@ class Run(NamedTuple):
     def share(self, verdicts: dict[str, tuple[str, str]]) -> float:
         """Return the percentage of non-equivalent mutants that were killed."""
         killed = self.fates.get("killed", 0) + self.fates.get("endless", 0)
-        left = len(self.survivors) - self.equivalent(verdicts)
-        return 100 * killed / max(1, killed + left)
+        real_survivors = len(self.survivors) - self.equivalent(verdicts)
+        return 100 * killed / max(1, killed + real_survivors)
 
     def equivalent(self, verdicts: dict[str, tuple[str, str]]) -> int:
         """Return how many survivors are equivalent mutants."""
-        said = (verdicts.get(key, ("", ""))[0] for key in self.survivors)
-        return sum(verdict == "equivalent" for verdict in said)
+        verdict_kinds = (verdicts.get(key, ("", ""))[0] for key in self.survivors)
+        return sum(verdict == "equivalent" for verdict in verdict_kinds)
 
 
 def save_run(package: str, seed: int, outcomes: Iterable[Outcome]) -> None:
     """Save a sample's results to its file."""
     outcomes = list(outcomes)
     fate_counts = Counter(outcome.fate for outcome in outcomes)
-    survivors = sorted(o.mutant.key for o in outcomes if o.fate == "survived")
+    survivors = sorted(
+        outcome.mutant.key for outcome in outcomes if outcome.fate == "survived"
+    )
     run = Run(package, seed, len(of_package(package)), dict(fate_counts), survivors)
     path = HERE / "results" / f"{package}-{seed}.json"
     path.parent.mkdir(exist_ok=True)
@@ -102,7 +104,8 @@ def saved_runs() -> list[Run]:
     files = (HERE / "results").glob("*.json")
     runs = [Run(**json.loads(path.read_text(encoding="utf-8"))) for path in files]
     order = {
-        package: index for index, package in enumerate((*BOUND, "clients", "tree"))
+        package: index
+        for index, package in enumerate((*PACKAGES_WITH_TARGET, "clients", "tree"))
     }
     return sorted(runs, key=lambda run: (order[run.package], run.seed))
 
@@ -121,32 +124,32 @@ def load_verdicts() -> dict[str, tuple[str, str]]:
 def write() -> bool:
     """Write the report; return whether every required package meets the threshold."""
     runs, verdicts = saved_runs(), load_verdicts()
-    lines = [INTRODUCTION.format(bar=BAR_PERCENT), *_table(runs, verdicts)]
+    lines = [INTRODUCTION.format(bar=TARGET_PERCENT), *_table(runs, verdicts)]
     for run in runs:
         lines += _survivors(run, verdicts)
-    lines += _killed_since(runs, verdicts)
+    lines += _killed_by_new_tests(runs, verdicts)
     PAGE.parent.mkdir(exist_ok=True)
     PAGE.write_text("\n".join(lines) + "\n", encoding="utf-8")
-    bound = [run for run in runs if run.package in BOUND]
-    return all(run.share(verdicts) >= BAR_PERCENT for run in bound)
+    bound = [run for run in runs if run.package in PACKAGES_WITH_TARGET]
+    return all(run.share(verdicts) >= TARGET_PERCENT for run in bound)
 
 
 def _table(runs: list[Run], verdicts: dict[str, tuple[str, str]]) -> Iterator[str]:
     yield "## What ran\n"
-    heads = "package seed possible drawn killed survived equivalent share".split()
-    yield f"| {' | '.join(heads)} |"
-    yield f"| --- {'| --: ' * (len(heads) - 1)}|"
+    headings = "package seed possible drawn killed survived equivalent share".split()
+    yield f"| {' | '.join(headings)} |"
+    yield f"| --- {'| --: ' * (len(headings) - 1)}|"
     for run in runs:
         killed = run.fates.get("killed", 0) + run.fates.get("endless", 0)
-        same = run.equivalent(verdicts)
+        equivalent = run.equivalent(verdicts)
         drawn = sum(run.fates.values()) - run.fates.get("stillborn", 0)
         yield (
             f"| `{run.package}` | {run.seed} | {run.possible} | {drawn} | {killed}"
-            f" | {len(run.survivors)} | {same} | {run.share(verdicts):.1f} % |"
+            f" | {len(run.survivors)} | {equivalent} | {run.share(verdicts):.1f} % |"
         )
-    endless = sum(run.fates.get("endless", 0) for run in runs)
+    endless_count = sum(run.fates.get("endless", 0) for run in runs)
     yield (
-        f"\nKilled includes the {endless} that never ended: a test took ten times"
+        f"\nKilled includes the {endless_count} that never ended: a test took ten times"
         " the processor time that it takes without the mutant, or more."
     )
 
@@ -163,12 +166,16 @@ def _survivors(run: Run, verdicts: dict[str, tuple[str, str]]) -> Iterator[str]:
         location, _, change = key.partition(": ")
         file, _, where = location.partition(" ")
         verdict, reason = verdicts.get(key, ("", ""))
-        said = f"{MEANING[verdict]}: {reason}" if reason else MEANING[verdict]
+        explanation = (
+            f"{VERDICT_LABELS[verdict]}: {reason}"
+            if reason
+            else VERDICT_LABELS[verdict]
+        )
         at = f"{file}:{lines[key]}" if key in lines else f"{file}, changed since"
-        yield f"| `{at}` `{where}` | {_code(change)} | {said} |"
+        yield f"| `{at}` `{where}` | {_code(change)} | {explanation} |"
 
 
-def _killed_since(
+def _killed_by_new_tests(
     runs: list[Run], verdicts: dict[str, tuple[str, str]]
 ) -> Iterator[str]:
     survivors = {key for run in runs for key in run.survivors}

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from tests.mutation import report
-from tests.mutation.__main__ import COUNTS, TESTS
+from tests.mutation.__main__ import MUTANT_COUNTS, TESTS
 from tests.mutation.lanes import Outcome
 from tests.mutation.mutants import ROOT, Mutant, of_file, of_package, sample
 
@@ -42,7 +42,7 @@ def steps(wanted):
         at += 1
     return at
 '''
-TEST = """from thing import BASE, Limits, count, steps
+TEST_SOURCE = """from thing import BASE, Limits, count, steps
 
 def test_count():
     assert count([1, 2, 3, 4]) == [2, 4]
@@ -52,7 +52,7 @@ def test_count():
 def test_steps():
     assert steps(3) == 3
 """
-RUN = """
+RUN_SCRIPT = """
 import json, sys
 from pathlib import Path
 import pytest
@@ -68,7 +68,7 @@ it = lanes.MutantRunner(
 code = pytest.main(
     ["-q", "-s", "-p", "no:cacheprovider", "--rootdir=.", "test_thing.py"], plugins=[it]
 )
-fates = {o.mutant.key: [o.fate, o.by] for o in it.outcomes}
+fates = {o.mutant.key: [o.fate, o.killed_by] for o in it.outcomes}
 Path("fates.json").write_text(json.dumps([int(code), len(mutants), fates]))
 """
 
@@ -77,18 +77,18 @@ def run(folder: Path, test: str) -> tuple[int, int, dict[str, list[str]]]:
     """Run every mutant of the sample module against a test, in a pytest process."""
     (folder / "thing.py").write_text(SAMPLE_SOURCE)
     (folder / "test_thing.py").write_text(test)
-    ran = subprocess.run(
-        [sys.executable, "-c", RUN], cwd=folder, capture_output=True, text=True,
+    process = subprocess.run(
+        [sys.executable, "-c", RUN_SCRIPT], cwd=folder, capture_output=True, text=True,
         env={"PYTHONPATH": f"{ROOT}:{folder}", "PATH": ""}, check=False,
     )  # fmt: skip
     results_path = folder / "fates.json"
-    assert results_path.exists(), ran.stdout + ran.stderr
+    assert results_path.exists(), process.stdout + process.stderr
     code, count, outcomes = json.loads(results_path.read_text())
     return code, count, outcomes
 
 
 def test_tested_mutants_are_killed_and_untested_ones_survive(tmp_path: Path):
-    code, count, outcomes = run(tmp_path, TEST)
+    code, count, outcomes = run(tmp_path, TEST_SOURCE)
     assert code == 0
     assert len(outcomes) == count
 
@@ -102,12 +102,14 @@ def test_tested_mutants_are_killed_and_untested_ones_survive(tmp_path: Path):
     assert outcome_of("count: continue → break") == "survived", "no number is negative"
     assert outcome_of("count: unused = max(found) → unused = min(found)") == "survived"
     assert outcome_of("steps: at += 1 → pass") == "endless"
-    by = outcomes["thing.py steps: at += 1 → at += 2"]
-    assert by == ["killed", "test_thing.py::test_steps"]
+    outcome = outcomes["thing.py steps: at += 1 → at += 2"]
+    assert outcome == ["killed", "test_thing.py::test_steps"]
 
 
 def test_mutation_run_aborts_if_the_tests_already_fail(tmp_path: Path):
-    code, _, outcomes = run(tmp_path, TEST + "\ndef test_wrong():\n    assert False\n")
+    code, _, outcomes = run(
+        tmp_path, TEST_SOURCE + "\ndef test_wrong():\n    assert False\n"
+    )
     assert code != 0
     assert outcomes == {}
 
@@ -123,7 +125,7 @@ def test_every_mutation_kind_is_generated(tmp_path: Path):
     assert not [m for m in of_file(path) if m.before == m.after]
 
 
-@pytest.mark.parametrize("package", COUNTS)
+@pytest.mark.parametrize("package", MUTANT_COUNTS)
 def test_mutant_sample_is_reproducible_and_keys_are_unique(
     package: str,
 ):
@@ -133,7 +135,7 @@ def test_mutant_sample_is_reproducible_and_keys_are_unique(
     assert (
         len({mutant.key for mutant in all_mutants})
         == len(all_mutants)
-        >= COUNTS[package]
+        >= MUTANT_COUNTS[package]
     )
     for path in TESTS[package]:
         assert (ROOT / path).exists(), path
@@ -165,8 +167,8 @@ def test_report_combines_results_with_recorded_verdicts(
 
 
 def test_every_recorded_verdict_refers_to_an_existing_mutant():
-    keys = {mutant.key for package in COUNTS for mutant in of_package(package)}
+    keys = {mutant.key for package in MUTANT_COUNTS for mutant in of_package(package)}
     assert {verdict for verdict, _ in report.load_verdicts().values()} <= set(
-        report.MEANING
+        report.VERDICT_LABELS
     )
     assert not report.load_verdicts().keys() - keys, "the code has changed: judge again"

@@ -148,13 +148,13 @@ accepted:
     how much is read at once only affects the size of a buffer
   "node/storage/txnlog.py constant: READ_BYTES = 1 << 20 → READ_BYTES = 1 << 21": *read
   "node/storage/txnlog.py constant: READ_BYTES = 1 << 20 → READ_BYTES = 1 << 19": *read
-  "node/storage/snapshot.py constant: _GZIP = 16 + zlib.MAX_WBITS → _GZIP = 15 + zlib.MAX_WBITS":
+  "node/storage/snapshot.py constant: _GZIP_WBITS = 16 + zlib.MAX_WBITS → _GZIP_WBITS = 15 + zlib.MAX_WBITS":
     it reads all that Java writes but the largest window
   "node/storage/snappy.py constant: _BLOCK_MAX = 1 << 29 → _BLOCK_MAX = 1 << 28":
     a sanity limit; a test would need a block of 256 MiB
   "node/storage/snappy.py _varint: range(5) → range(4)":
     the fifth byte only occurs in blocks that the bound rejects
-  "node/storage/snapshot_trigger.py constant: TXNS = 100000 → TXNS = 100001":
+  "node/storage/snapshot_trigger.py constant: DEFAULT_SNAP_COUNT = 100000 → DEFAULT_SNAP_COUNT = 100001":
     a test would only repeat the number
 
 test:
@@ -209,7 +209,7 @@ test:
   "node/clients/service.py Service.disconnect: self.state.drop_pending(conn) → pass": *service
   "node/clients/handshake.py Handshaker.handshake: len(chunk) < 4 + length → len(chunk) < 3 + length":
     tests/unit/clients/test_handshake.py
-  "node/clients/prepare.py Preparer._accessible: raise Refused(Err.NO_AUTH) → pass":
+  "node/clients/prepare.py Preparer._accessible_node: raise Refused(Err.NO_AUTH) → pass":
     tests/unit/clients/test_prepare_multi.py
   "node/clients/reads.py _missed_event: list_index == _CHILD and node.pzxid > since_zxid → list_index == _CHILD and node.pzxid >= since_zxid": &reads
     tests/unit/clients/test_service_reads.py
@@ -243,7 +243,7 @@ test:
   "node/storage/txnlog.py TxnLog._flush: self.disk.sync(self._name) → pass": *life
   "node/storage/store.py Store.recover: self._run_or_fail(partial(disk.sync, name)) → pass": *life
   "node/storage/store.py Store._forget_after: self.snap_disk.remove(name) → pass": *life
-  "node/storage/recovery.py recover: log_disk.remove(empty) → pass": *life
+  "node/storage/recovery.py recover: log_disk.remove(empty_logs) → pass": *life
   "node/system/durable.py write_at: offset += written → pass": &durable
     tests/unit/shell/test_durable.py
   "node/system/durable.py write_at: offset += written → offset -= written": *durable
@@ -257,11 +257,11 @@ test:
   "node/shell/files.py Files.replace: 438 → 439": *durable
   "node/shell/files.py Files._fd: self._open_fd = os.open(path, _WRITE_FLAGS, 438) → self._open_fd = os.open(path, _WRITE_FLAGS, 439)": *durable
   "node/shell/files.py Files._fd: self._open_fd = os.open(path, _WRITE_FLAGS, 438) → self._open_fd = os.open(path, _WRITE_FLAGS, 437)": *durable
-  "node/shell/files.py Files.sync: self._synced((time.perf_counter() - began) * 1000) → self._synced((time.perf_counter() - began) // 1000)": &took
+  "node/shell/files.py Files.sync: self._synced((time.perf_counter() - start_s) * 1000) → self._synced((time.perf_counter() - start_s) // 1000)": &took
     tests/unit/shell/test_files.py
-  "node/shell/files.py Files.sync: self._synced((time.perf_counter() - began) * 1000) → self._synced((time.perf_counter() + began) * 1000)": *took
-  "node/shell/files.py Files.sync: self._synced((time.perf_counter() - began) * 1000) → self._synced((time.perf_counter() - began) * 1001)": *took
-  "node/shell/files.py Files.sync: self._synced((time.perf_counter() - began) * 1000) → self._synced((time.perf_counter() - began) * 999)": *took
+  "node/shell/files.py Files.sync: self._synced((time.perf_counter() - start_s) * 1000) → self._synced((time.perf_counter() + start_s) * 1000)": *took
+  "node/shell/files.py Files.sync: self._synced((time.perf_counter() - start_s) * 1000) → self._synced((time.perf_counter() - start_s) * 1001)": *took
+  "node/shell/files.py Files.sync: self._synced((time.perf_counter() - start_s) * 1000) → self._synced((time.perf_counter() - start_s) * 999)": *took
   "node/shell/files.py Files.remove: self._close({name}) → pass": &open
     tests/unit/storage/test_files.py
   "node/shell/files.py Files.close: self._close({self._open_name}) → pass": *open

@@ -17,7 +17,7 @@ from tests.reasons.claims import (
     Context,
     faults_in,
     faults_in_decision,
-    old_and_new,
+    old_and_new_vote,
     was_sent,
 )
 from tests.reasons.facts import Facts, Vote
@@ -58,8 +58,8 @@ class Checker:
         self.checked[source] += 1
         self.findings += [f"e{self.number} {source}: {words!r}: {f}" for f in faults]
 
-    def _expect(self, source, words, *, true):
-        self._report(source, words, () if true else ["false"])
+    def _expect(self, source, words, *, is_true):
+        self._report(source, words, () if is_true else ["false"])
 
     def _narration(self, entry, record, context):
         reasons = {}
@@ -73,23 +73,31 @@ class Checker:
 
     def _page(self, entry, context):
         self.scene.update(entry.get("changes", {}).get("servers", {}))
-        if turn := entry.get("caption"):
-            words = " ".join(part[0] for part in (turn["what"], turn["why"]) if part)
+        if caption := entry.get("caption"):
+            words = " ".join(
+                part[0] for part in (caption["what"], caption["why"]) if part
+            )
             if context.kind == "ClientDid":
-                self._expect("caption", words, true=_is_request(words, context.event))
+                self._expect(
+                    "caption", words, is_true=_is_request(words, context.event)
+                )
             else:
                 self._report("caption", words, faults_in_decision(words, context))
         scene_node = self.scene.get(context.sid)
         if context.kind == "LeadershipLost":
-            self._expect("frame", "steps down", true=scene_node["state"] != "LEADING")
+            self._expect(
+                "frame", "steps down", is_true=scene_node["state"] != "LEADING"
+            )
         if scene_node and scene_node["state"] == "LOOKING" and scene_node["vote"]:
             election = context.election
-            true = not election.decided and election.vote.leader == scene_node["vote"]
-            self._expect("frame", f"votes for n{scene_node['vote']}", true=true)
+            is_true = (
+                not election.decided and election.vote.leader == scene_node["vote"]
+            )
+            self._expect("frame", f"votes for n{scene_node['vote']}", is_true=is_true)
 
     def _questions(self):
-        so_far = self.run._replace(records=self.run.records[: self.number])
-        timeline = Timeline(so_far, self.timeline)
+        run_so_far = self.run._replace(records=self.run.records[: self.number])
+        timeline = Timeline(run_so_far, self.timeline)
         for reason in (
             explain_lab(timeline),
             *(explain_node(timeline, s) for s in self.facts.nodes),
@@ -101,7 +109,7 @@ class Checker:
         console = _VotesScreen()
         VoteMatrix(timeline.at(self.number)).show(console)
         for *_, words in console.rows:
-            self._expect("votes", words, true=_is_vote_change(words, self.facts))
+            self._expect("votes", words, is_true=_is_vote_change(words, self.facts))
         for words in console.sentences:
             if match := re.match(r"n(\d+) decides", words):
                 node = self.facts.nodes[int(match[1])]
@@ -120,7 +128,7 @@ class Checker:
         for words in answer["rules"]:
             self._report(source, words, faults_in(words, context))
         for row in answer["votes"]:
-            self._expect(source, row, true=_is_ballot(row, context))
+            self._expect(source, row, is_true=_is_ballot(row, context))
         return answer
 
 
@@ -128,9 +136,9 @@ def _is_request(words, event):
     """Return whether a caption shows a value as part of the right request or reply."""
     name = event.path.rpartition("/")[2]
     if words.startswith(("The client hears", "The client reads")):
-        wrote = words.startswith("The client hears")
-        right = event.result.startswith("ok") and wrote == (event.op != "get")
-        return right and f"{name}={event.value}".rstrip("=")[:15] in words
+        is_write = words.startswith("The client hears")
+        is_correct = event.result.startswith("ok") and is_write == (event.op != "get")
+        return is_correct and f"{name}={event.value}".rstrip("=")[:15] in words
     if words.startswith("The client gets no answer"):
         return event.result == "unknown" and name[:15] in words
     if "not found" in words:
@@ -171,16 +179,18 @@ def _is_vote_change(words, facts):
     election = node.election
     if own := re.search(r"votes for itself: epoch (\d+), zxid (\w+)", words):
         return Vote(int(own[1]), int(own[2], 0), node.sid) in node.own_votes
-    if joins := re.search(r"hears that n(\d+) leads already", words):
+    if join_match := re.search(r"hears that n(\d+) leads already", words):
         decision = election.decided
-        return (decision.how, decision.leader) == ("join", int(joins[1]))
+        return (decision.how, decision.leader) == ("join", int(join_match[1]))
     sender = re.search(r"heard n(\d+):", words)
     changes = [c for c in election.changes if sender and c.heard_from == int(sender[1])]
     if newer := re.search(r"the round is (\d+), old votes are void", words):
         return any(change.round == int(newer[1]) for change in changes)
     for pattern, predicate in _CHANGES.items():
         if match := re.search(pattern, words):
-            return any(predicate(*old_and_new(c), int(match[1], 0)) for c in changes)
+            return any(
+                predicate(*old_and_new_vote(c), int(match[1], 0)) for c in changes
+            )
     return False
 
 

@@ -107,7 +107,7 @@ def _numbers_of(context):
     return {*_NUMBER.findall(str(fields)), *(f"{value % 2**64:#x}" for value in ints)}
 
 
-def counted_by(context):
+def counted_and_eligible(context):
     """Return the servers that a decision counted, and those it could legally count."""
     event = context.event
     node = context.node
@@ -135,9 +135,9 @@ def broken_rules(context):
             broken.add("gives up")
         if not event.why.endswith(("quorum", "acks")):
             return broken
-    elif context.kind in _GOES_AHEAD:
-        counted_sids, proven = counted_by(context)
-        if counted_sids - proven:
+    elif context.kind in _QUORUM_DECISIONS:
+        counted_sids, eligible_sids = counted_and_eligible(context)
+        if counted_sids - eligible_sids:
             broken.add("unproven")
         if len(counted_sids) < majority:
             broken.add("too few")
@@ -146,7 +146,12 @@ def broken_rules(context):
     return broken | ({"need"} if event.need != majority else set())
 
 
-_GOES_AHEAD = ("ElectionDecided", "QuorumAgreed", "EpochProposed", "LeaderEstablished")
+_QUORUM_DECISIONS = (
+    "ElectionDecided",
+    "QuorumAgreed",
+    "EpochProposed",
+    "LeaderEstablished",
+)
 
 # --- changed rules ------------------------------------------------------------------
 
@@ -154,8 +159,8 @@ _GOES_AHEAD = ("ElectionDecided", "QuorumAgreed", "EpochProposed", "LeaderEstabl
 @claim("changed rule: a majority of <#> (?:is|should be) <#>")
 def need_was_changed(c, voters, majority):
     quorum_size = getattr(c.event, "need", c.facts.need)
-    right = (len(c.facts.voters), c.facts.majority)
-    return (voters, majority) == right and quorum_size != majority
+    expected = (len(c.facts.voters), c.facts.majority)
+    return (voters, majority) == expected and quorum_size != majority
 
 
 @claim("changed rule: these servers need <#>, a majority of <#> is <#>")
@@ -164,12 +169,12 @@ def effective_quorum_size(c, need, voters, majority):
 
 
 @claim("changed rule: it goes ahead without a majority")
-def went_ahead(c):
+def decided_with_too_few(c):
     return "too few" in broken_rules(c)
 
 
 @claim("changed rule: it gives up although it has a majority")
-def gave_up(c):
+def gave_up_despite_quorum(c):
     return "gives up" in broken_rules(c)
 
 
@@ -178,8 +183,11 @@ def gave_up(c):
     "changed rule: it counts <L> without an ACK of NEWLEADER",
 )
 def counted_without_proof(c, missing, round_=None):
-    counted_sids, proven = counted_by(c)
-    return missing == counted_sids - proven and round_ in (None, c.election.round)
+    counted_sids, eligible_sids = counted_and_eligible(c)
+    return missing == counted_sids - eligible_sids and round_ in (
+        None,
+        c.election.round,
+    )
 
 
 # --- comparisons of votes -----------------------------------------------------------
@@ -218,7 +226,7 @@ def rivals_unheard(c, sid, rivals, round_):
     return silent and (sid, round_) == (c.sid, c.election.round)
 
 
-def old_and_new(change):
+def old_and_new_vote(change):
     old = Vote(change.old_epoch, change.old_zxid, change.old_leader)
     return old, Vote(change.new_epoch, change.new_zxid, change.new_leader)
 
@@ -229,7 +237,7 @@ def was_sent(election, sender, vote):
 
 def _adopted(c, old, new):
     was_heard = was_sent(c.election, c.event.heard_from, new) or new.leader == c.sid
-    return was_heard and new > old and (old, new) == old_and_new(c.event)
+    return was_heard and new > old and (old, new) == old_and_new_vote(c.event)
 
 
 @claim("<N>'s vote is better: newer epoch <#>, not <#>")
@@ -268,7 +276,7 @@ def observer_heard(c, sender, leader):
 
 
 @claim("<N>'s vote is the best it has seen")
-def best_seen(c, _sender):
+def holds_best_vote(c, _sender):
     return c.election.vote == max(r.vote for r in c.election.received)
 
 
@@ -290,9 +298,13 @@ def count_includes_leader(c, leader):
     "<#> of <#>(?: votes| reported| disks hold its history| with it)?: <L>; need <#>"
 )
 def count(c, available, voters, sids, need):
-    counted_sids, _ = counted_by(c)
-    stated = (available, voters, need) == (len(sids), len(c.facts.voters), c.event.need)
-    return stated and sids == counted_sids and sids <= c.facts.voters
+    counted_sids, _ = counted_and_eligible(c)
+    numbers_agree = (available, voters, need) == (
+        len(sids),
+        len(c.facts.voters),
+        c.event.need,
+    )
+    return numbers_agree and sids == counted_sids and sids <= c.facts.voters
 
 
 @claim("they are for <N>, whose own vote is not in this count")
@@ -302,7 +314,7 @@ def count_lacks_leader(c, leader):
 
 @claim(r"It has <#> of <#> votes\. That is more than half: a majority\.")
 def more_than_half(c, available, voters):
-    counted_sids, _ = counted_by(c)
+    counted_sids, _ = counted_and_eligible(c)
     numbers_match = (available, voters) == (len(counted_sids), len(c.facts.voters))
     return numbers_match and 2 * available > voters
 
@@ -329,8 +341,8 @@ def lost_majority(c):
 
 @claim(": a majority$")
 def is_majority(c):
-    counted_sids, proven = counted_by(c)
-    return len(counted_sids & proven) >= c.facts.majority
+    counted_sids, eligible_sids = counted_and_eligible(c)
+    return len(counted_sids & eligible_sids) >= c.facts.majority
 
 
 @claim(
@@ -338,7 +350,7 @@ def is_majority(c):
     "A leader that cannot hear from a majority must stop leading",
     r"too few \w+ (?:its \w+ )?within initLimit",
 )
-def too_few(c):
+def too_few_synced(c):
     return len(c.event.synced) < c.facts.majority
 
 
@@ -348,7 +360,7 @@ def nobody_leads(c):
 
 
 @claim("no better vote for <#> ms")
-def waited(c, ms):
+def waited_for_better_vote(c, ms):
     election = c.election
     candidates = [r for r in election.received if r.state == "LOOKING"]
     votes = [r.vote for r in candidates if r.round == election.round]
@@ -357,17 +369,17 @@ def waited(c, ms):
 
 
 @claim("opened by the higher id: <N> calls back")
-def yields(c, sid):
+def yields_to_higher_sid(c, sid):
     return sid == c.event.sid > c.sid
 
 
 @claim("<N> is down, so the connection was refused")
-def refused_by_dead(c, sid):
+def dialed_dead_leader(c, sid):
     return sid == c.event.leader and not c.facts.nodes[sid].up
 
 
 @claim("waits 200 ms for a better one")
-def waits(c):
+def awaits_finalize(c):
     return c.kind == "QuorumAgreed"
 
 
@@ -375,34 +387,44 @@ def waits(c):
     "<N> already leads, a majority says so: no new election",
     "A majority already backs <N>, so there is no new election",
 )
-def joined(c, leader):
+def joined_existing_leader(c, leader):
     election = c.election
-    says = any((r.sender, r.state) == (leader, "LEADING") for r in election.received)
-    backers = election.supporters() & c.facts.voters
-    return says and election.vote.leader == leader and len(backers) >= c.facts.majority
+    leader_confirms = any(
+        (r.sender, r.state) == (leader, "LEADING") for r in election.received
+    )
+    supporters = election.supporters() & c.facts.voters
+    return (
+        leader_confirms
+        and election.vote.leader == leader
+        and len(supporters) >= c.facts.majority
+    )
 
 
 @claim("<N> already leads; a higher id does not overthrow it")
 def joined_with_higher_id(c, leader):
-    return joined(c, leader) and c.sid > leader
+    return joined_existing_leader(c, leader) and c.sid > leader
 
 
 @claim(r"<N> was already the leader, as <#> confirmed \(need <#>\)")
 def confirmed(c, leader, available, need):
     decision = c.election.decided
-    stated = (leader, available, need) == (
+    numbers_agree = (leader, available, need) == (
         decision.leader,
         len(decision.votes),
         decision.need,
     )
-    return stated and leader != c.sid and set(decision.votes) <= c.election.supporters()
+    return (
+        numbers_agree
+        and leader != c.sid
+        and set(decision.votes) <= c.election.supporters()
+    )
 
 
 @claim("one above the highest they know")
 def next_epoch(c):
-    known_epochs = {c.node.promised_before, *c.node.reported.values()}
+    known_epochs = {c.node.epoch_at_election, *c.node.reported.values()}
     connected = (c.node.reported[sid] for sid in c.node.connected)
-    highest = max([c.node.promised_before, *connected])
+    highest = max([c.node.epoch_at_election, *connected])
     return c.event.epoch - 1 in known_epochs and c.event.epoch > highest
 
 
@@ -424,28 +446,28 @@ def silent_after_synchronization(c):
 # --- synchronization ----------------------------------------------------------------
 
 
-def _reported(c, zxid):
+def _reported_zxid(c, zxid):
     return c.node.last_zxids[c.event.sid] == zxid
 
 
 @claim("same history, both end at <Z>")
 def same_history(c, zxid):
-    return _reported(c, zxid) and zxid == c.event.max_committed
+    return _reported_zxid(c, zxid) and zxid == c.event.max_committed
 
 
 @claim("it ends at <Z>, inside our window <Z>…<Z>")
 def inside_window(c, zxid, low, high):
-    return _reported(c, zxid) and low <= zxid < high == c.event.max_committed
+    return _reported_zxid(c, zxid) and low <= zxid < high == c.event.max_committed
 
 
 @claim("it ends at <Z>, before our window <Z>…<Z>")
 def before_window(c, zxid, low, high):
-    return _reported(c, zxid) and zxid < low <= high == c.event.max_committed
+    return _reported_zxid(c, zxid) and zxid < low <= high == c.event.max_committed
 
 
 @claim("it ends at <Z>, past the (?:leader's|agreed) history: truncate to <Z>")
 def past_history(c, zxid, end):
-    return _reported(c, zxid) and zxid > end == c.event.max_committed
+    return _reported_zxid(c, zxid) and zxid > end == c.event.max_committed
 
 
 @claim("in sync with <N>, epoch <#>")
@@ -459,7 +481,7 @@ def client_is_ahead(c):
 
 
 @claim(r"; for [\d.]+ s$")
-def lasts(c):
+def has_duration(c):
     return c.event.for_ms > 0
 
 
@@ -478,7 +500,7 @@ def follows(c, sid, leader, epoch):
 
 
 def _has_quorum(c, leader):
-    return len(c.facts.backers(leader)) >= c.facts.majority
+    return len(c.facts.supporters_of(leader)) >= c.facts.majority
 
 
 @claim("quorum: yes · <N> leads epoch <#>")
@@ -492,15 +514,15 @@ def no_quorum(c):
 
 
 @claim("<#> of <#> voters live, need <#>")
-def living(c, available, voters, need):
+def running_voters_match(c, available, voters, need):
     facts = c.facts
-    right = (len(facts.running() & facts.voters), len(facts.voters), facts.need)
-    return (available, voters, need) == right
+    expected = (len(facts.running() & facts.voters), len(facts.voters), facts.need)
+    return (available, voters, need) == expected
 
 
 @claim("<#> of <#> voters live")
 def living_count(c, available, voters):
-    return living(c, available, voters, c.facts.need)
+    return running_voters_match(c, available, voters, c.facts.need)
 
 
 @claim(
@@ -517,7 +539,7 @@ def rival_leaders(c, leaders):
 
 
 @claim(r"<#> more must run, for example: labctl \w+ [\d,]+")
-def short_of(c, short):
+def is_short_by(c, short):
     return short == c.facts.need - len(c.facts.running() & c.facts.voters)
 
 
@@ -566,18 +588,22 @@ def _named_writes(c, pattern):
 
 @claim(r"It is on <#> of <#> disks: a majority\.")
 def on_a_majority(c, available, voters):
-    counted = any(c.facts.copies(zxid) == available for zxid in _batch(c))
-    return counted and voters == len(c.facts.voters) and available >= c.facts.majority
+    copies_match = any(c.facts.copies(zxid) == available for zxid in _batch(c))
+    return (
+        copies_match and voters == len(c.facts.voters) and available >= c.facts.majority
+    )
 
 
 @claim(r"It is on <#> of <#> disks\. The block stays hollow until a majority has it")
 def on_a_minority(c, available, voters):
-    counted = any(c.facts.copies(zxid) == available for zxid in _batch(c))
-    return counted and voters == len(c.facts.voters) and available < c.facts.majority
+    copies_match = any(c.facts.copies(zxid) == available for zxid in _batch(c))
+    return (
+        copies_match and voters == len(c.facts.voters) and available < c.facts.majority
+    )
 
 
 @claim("The client asks <N> to ", "<N> passes it to the leader")
-def asked_at(c, sid):
+def was_requested_at(c, sid):
     return sid in {c.facts.session_servers.get(session) for session in c.event.sessions}
 
 
@@ -601,27 +627,37 @@ def dropped_saved(c):
 
 
 @claim("Its whole log is now on a majority of disks, so .+ is committed too")
-def adopted(c):
+def majority_adopted(c):
     return len({c.sid, *c.node.acks} & c.facts.voters) >= c.facts.majority
 
 
 @claim(r"majorities overlap in <L>\. <L> saved \S+; <L> elected the leader")
 def overlap(c, shared, saved, voted):
-    both = min(len(saved), len(voted)) >= c.facts.majority
-    return both and shared == saved & voted and voted == set(c.election.decided.votes)
+    both_are_majorities = min(len(saved), len(voted)) >= c.facts.majority
+    return (
+        both_are_majorities
+        and shared == saved & voted
+        and voted == set(c.election.decided.votes)
+    )
 
 
 @claim(r"No leader for <L>\. <#> of <#> is not a majority\. It takes <#> votes to win")
 def minority(c, sids, available, voters, need):
     facts = c.facts
-    stated = (available, voters, need) == (len(sids), len(facts.voters), facts.majority)
+    numbers_agree = (available, voters, need) == (
+        len(sids),
+        len(facts.voters),
+        facts.majority,
+    )
     looking = all(facts.nodes[sid].state == "LOOKING" for sid in sids)
-    return stated and looking and available < need
+    return numbers_agree and looking and available < need
 
 
 @claim("<N> still has a majority, so there is no election")
 def leader_unharmed(c, leader):
-    heard_sids = {s for s in c.facts.backers(leader) if not c.facts.is_cut(s, leader)}
+    heard_sids = {
+        s for s in c.facts.supporters_of(leader) if not c.facts.is_cut(s, leader)
+    }
     return leader in c.facts.leaders() and len(heard_sids) >= c.facts.majority
 
 
@@ -636,7 +672,7 @@ def all_down(c, sids):
 
 
 @claim("That leaves <#> of <#> running")
-def left_running(c, available, voters):
+def running_count_matches(c, available, voters):
     return living_count(c, available, voters)
 
 
@@ -647,7 +683,7 @@ def sides(c, first, other):
 
 
 @claim(r"<N> observes <N>\.", r"<N> follows <N>\.")
-def chose(c, sid, leader):
+def chose_leader(c, sid, leader):
     as_observer = (" observes " in c.text) == (c.event.state == "OBSERVING")
     return as_observer and (sid, leader) == (c.sid, c.node.leader)
 
@@ -679,5 +715,5 @@ def cannot_start(c, sids):
 
 
 @claim("an earlier request of the same client")
-def overtaken(c):
+def was_overtaken(c):
     return c.event.kind == "overtaken"

@@ -54,7 +54,7 @@ class Node:
     serving: bool = False
     synced: bool = False  # since it last chose a leader
     accepted_epoch: int = 0
-    promised_before: int = 0  # the accepted epoch when it was elected
+    epoch_at_election: int = 0  # the accepted epoch when it was elected
     election: Election | None = None
     own_votes: set[Vote] = field(default_factory=set)  # that it ever began with
     reported: dict[int, int] = field(default_factory=dict)  # learner: accepted epoch
@@ -89,7 +89,7 @@ class Facts:
         nodes = (self.nodes[sid] for sid in self.running())
         return {node.sid for node in nodes if node.state == "LEADING" and node.serving}
 
-    def backers(self, leader):
+    def supporters_of(self, leader):
         running = self.running() & self.voters
         return {sid for sid in running if self.nodes[sid].leader == leader}
 
@@ -104,8 +104,8 @@ class Facts:
     def zxids_of(self, label):
         """Return the zxids of the writes that match a `name=value` caption label."""
         name, _, value = label.partition("=")
-        ending = f"/{name} {value}".rstrip()
-        return [zxid for zxid, line in self.requests.items() if line.endswith(ending)]
+        suffix = f"/{name} {value}".rstrip()
+        return [zxid for zxid, line in self.requests.items() if line.endswith(suffix)]
 
     def _track_writes(self, sid, name, event):
         if name == "TxnsProposed":
@@ -184,7 +184,7 @@ def _role(node, name, event):
         node.state = event.state
         node.leader = event.leader
         node.synced = False
-        node.promised_before = node.accepted_epoch
+        node.epoch_at_election = node.accepted_epoch
     elif name == "ServingClients":
         node.state = event.state
         node.epoch = event.epoch

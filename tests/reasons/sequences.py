@@ -21,7 +21,7 @@ from simulator.bugs.plant import BUGS
 from tests.reasons.checker import Checker
 
 SEQUENCES = 500
-COMMANDS = 5  # after `up`
+COMMANDS_PER_SEQUENCE = 5  # after `up`
 NO_BUG = "none"  # changes nothing, but the monitor runs as it does for a bug
 ONE_VOTER = "ONE-VOTER.cfg"  # `up --nodes` starts at two, so this takes a zoo.cfg
 _ONE_VOTER_CONFIG = """\
@@ -47,16 +47,16 @@ def sequence(seed):
         up += " --together"
     up += f" --bug {sorted(BUGS)[seed // 2 % len(BUGS)] if seed % 2 else NO_BUG}"
     sids = range(1, voters + observers + 1)
-    return [up, *(_command(rng, sids) for _ in range(COMMANDS))]
+    return [up, *(_command(rng, sids) for _ in range(COMMANDS_PER_SEQUENCE))]
 
 
 def _command(rng, sids):
     target = rng.choice(sids)
-    either = rng.choice((target, "leader"))
+    target_or_leader = rng.choice((target, "leader"))
     choices = [
-        f"kill {either}",
-        f"crash {either}",
-        f"restart {either}",
+        f"kill {target_or_leader}",
+        f"crash {target_or_leader}",
+        f"restart {target_or_leader}",
         "start all",
         f"disk {target} --fsync-delay 3s --for 12s",
         f"do --node {target} --async --session-timeout 4s --hold 9s 'create -e /s 1'",
@@ -69,11 +69,11 @@ def _command(rng, sids):
         packet = rng.choice(("ACK", "PROPOSAL", "COMMIT", "NEWLEADER", "NOTIFICATION"))
         choices += [
             f"partition {side} / rest",
-            f"partition {either} / rest",
+            f"partition {target_or_leader} / rest",
             f"kill {side}",
             f"cut '{target}->{other}' --for 12s",
             f"hold '{target}->{other}' --from {packet}",
-            f"pause {either} --for 12s",
+            f"pause {target_or_leader} --for 12s",
             "heal --all",
             "heal --all",
         ]

@@ -22,15 +22,15 @@ def test_split_brain_is_attributed_to_the_changed_quorum_rule():
         sandbox.run("do --node 1 'create /a 1'")
         sandbox.run("do --node 3 'create /a 2'")
         call = output(sandbox, "call 'get /a'")
-        healed = output(sandbox, "heal f1")
+        heal_output = output(sandbox, "heal f1")
         why_output = output(sandbox, "why")
     assert "1 of 4, needs 2; changed rule: a majority of 4 is 3" in started
     assert "needs 3" not in started
     assert f"4/4 voters serving, at most 2 under one leader; {rule}" in status
     assert "n2, n4 each lead with a history of their own" in call
     assert "Not yet at zxid" not in call
-    assert f"still led by n2, n4 after 50 s; {rule}" in healed
-    assert "heal --all" not in healed
+    assert f"still led by n2, n4 after 50 s; {rule}" in heal_output
+    assert "heal --all" not in heal_output
     assert "nobody may serve" not in why_output
     assert "ask again" not in why_output
 

@@ -67,8 +67,8 @@ def pattern_of(kind):
 def test_every_bug_has_a_verdict_or_is_documented_as_unobservable():
     assert sorted([*HARMS, *UNOBSERVED_BUGS]) == sorted(BUGS)
     for page in ("simulation.md", "simulation.zh.md"):
-        manual = (ROOT / "docs" / "guides" / page).read_text(encoding="utf-8")
-        assert [bug for bug in UNOBSERVED_BUGS if f"`{bug}`" not in manual] == []
+        guide_text = (ROOT / "docs" / "guides" / page).read_text(encoding="utf-8")
+        assert [bug for bug in UNOBSERVED_BUGS if f"`{bug}`" not in guide_text] == []
 
 
 @pytest.mark.torture
@@ -92,7 +92,7 @@ def test_verdict_is_shown_by_command_status_replay_and_page():
     with Sandbox() as sandbox:
         split = play(sandbox, "half-is-enough", ["up", "partition 1 / rest"])
         assert "✕ verdict  n1, n2 both lead and accept writes" in split
-        sandbox.work_ahead()
+        sandbox.precompute()
         sandbox.unload()  # the monitor must survive a snapshot
         output = sandbox.run("do --node 2 'create /b 1'").out
         assert output.endswith(f"✕ verdict  {english}\n")
@@ -143,12 +143,12 @@ def test_every_kind_of_verdict_has_a_sentence():
 
 
 def test_exercise_run_has_no_verdict_and_names_no_changed_rule(tmp_path):
-    counting, sessions = (
+    counting_exercise, sessions = (
         library.find(f"bug-{name}") for name in ("counting", "sessions")
     )
     replays = {}
     *_, last_run = sessions.steps[0].simulated.values()
-    for run in (*counting.steps[0].simulated.values(), last_run):
+    for run in (*counting_exercise.steps[0].simulated.values(), last_run):
         parts = exhibit.simulated(run, 1)
         path = tmp_path / f"{run.bug}.jsonl.gz"
         runs.write(path, tuple(record for part in parts for record in part.records))

@@ -8,7 +8,7 @@ from typing import Any
 from tests.released.trees import ROOT
 
 # Commands to run while the lab's servers are up.
-LIVE = (
+LIVE_COMMANDS = (
     ("up", "--runtime", "process"),
     ("do", "create /json 1", "get /json", "ls /", "stat /json", "set /json 2"),
     ("do", "create -e -s /json/e- x", "multi 'set /json 3' 'check /json 2'"),
@@ -27,7 +27,7 @@ LIVE = (
     ("step", "0"),
 )
 # Commands that also work while the servers are down.
-DOWN = (
+COMMANDS_AFTER_DOWN = (
     ("ls",),
     ("status",),
     ("net",),
@@ -47,14 +47,15 @@ DOWN = (
 Run = Callable[..., str]  # the words of a command -> what it prints
 
 
-def fields(run: Run, asked: tuple[tuple[str, ...], ...], when: str) -> set[str]:
+def fields(run: Run, commands: tuple[tuple[str, ...], ...], lab_state: str) -> set[str]:
     """Run these commands; return the fields of their JSON output, by command."""
     found = set()
-    for words in asked:
+    for words in commands:
         for line in run(*words, "-o", "json").splitlines():
             command_name = " ".join(words[:2] if words[0] == "check" else words[:1])
             found |= {
-                f"{when} {command_name} {path}" for path in _paths(json.loads(line))
+                f"{lab_state} {command_name} {path}"
+                for path in _paths(json.loads(line))
             }
     return found
 

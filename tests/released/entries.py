@@ -17,13 +17,13 @@ def unpacked(entry: str, home: Path, first_port: int = 0) -> Path:
     with tarfile.open(HERE / entry / "home.tar.gz") as archive:
         archive.extractall(home, filter="data")
     lab_json = json.loads((home / "labs" / "default" / "lab.json").read_text())
-    was_at = lab_json["nodes"][0]["data_dir"].partition("/labs/")[0]
+    original_home = lab_json["nodes"][0]["data_dir"].partition("/labs/")[0]
     base = lab_json["base_port"]
     families = [base + 100 * family for family in range(4)]
     own_ports = "|".join(str(port // 100) for port in families)
     port = re.compile(rf"\b(?:{own_ports})\d\d\b")
     for path in (*home.glob("labs/*/lab.json"), *home.glob("labs/*/n*/zoo.cfg")):
-        text = path.read_text(encoding="utf-8").replace(was_at, str(home))
+        text = path.read_text(encoding="utf-8").replace(original_home, str(home))
         if first_port:
             text = port.sub(lambda at: str(int(at[0]) - base + first_port), text)
         path.write_text(text, encoding="utf-8")
@@ -35,8 +35,8 @@ def unpacked_simulation(entry: str, home: Path) -> Path:
     with tarfile.open(HERE / entry / "simulated.tar.gz") as archive:
         archive.extractall(home, filter="data")
     lab_json = json.loads((home / "labs" / "default" / "lab.json").read_text())
-    was_at = lab_json["nodes"][0]["data_dir"].partition("/labs/")[0]
+    original_home = lab_json["nodes"][0]["data_dir"].partition("/labs/")[0]
     for path in (*home.rglob("*.json"), *home.rglob("zoo.cfg")):
-        text = path.read_text(encoding="utf-8").replace(was_at, str(home))
+        text = path.read_text(encoding="utf-8").replace(original_home, str(home))
         path.write_text(text, encoding="utf-8")
     return home

@@ -8,25 +8,25 @@ from pathlib import Path
 
 from tests.e2e.kazoos import connected
 from tests.released import znodes
-from tests.released.documents import DOWN, LIVE, fields
+from tests.released.documents import COMMANDS_AFTER_DOWN, LIVE_COMMANDS, fields
 from tests.released.trees import OldCli
 
 HERE = Path(__file__).parent
 
 # The submission is written by that commit's own tests, in its own simulator.
-_HAND_IN = """
+_SUBMIT_CODE = """
 import sys
 from pathlib import Path
 from tests.unit.classroom.handing_in import hand_in, solved
 name, student = "first-quorum", "安娜 Ana"
 hand_in(Path(sys.argv[1]), name, student, solved(name, student))
 """
-_LINK = """
+_LINK_CODE = """
 import shlex, sys
 from labctl.browser.link import Command, Link
 print(Link(7, tuple(Command(tuple(shlex.split(line))) for line in sys.argv[1:])))
 """
-SIMULATED = (
+SIMULATED_COMMANDS = (
     'do "create /fig 无花果"',
     "kill leader",
     'do "set /fig ripe"',
@@ -43,9 +43,9 @@ def make(commit: str) -> Path:
     cli = OldCli(commit, home)
     home.mkdir()  # it must be ours alone
     try:
-        names = _live(cli, entry)
+        names = _record_live_labs(cli, entry)
         if (cli.tree / "tests/unit/classroom/handing_in.py").exists():
-            _python(cli, "-c", _HAND_IN, str(home / "submissions"))
+            _python(cli, "-c", _SUBMIT_CODE, str(home / "submissions"))
         if (cli.tree / "labctl/browser/link.py").exists():
             _simulate(cli, entry)
         shutil.rmtree(home / "failed", ignore_errors=True)
@@ -59,7 +59,7 @@ def make(commit: str) -> Path:
     return entry
 
 
-def _live(cli: OldCli, entry: Path) -> set[str]:
+def _record_live_labs(cli: OldCli, entry: Path) -> set[str]:
     """Run two labs and remove one; return the JSON fields that `labctl` printed."""
     first = 5200 + int(entry.name, 16) % 10 * 400  # outside the tests' port ranges
     hosts = ",".join(f"127.0.0.1:{first + n}" for n in range(3))
@@ -76,7 +76,7 @@ def _live(cli: OldCli, entry: Path) -> set[str]:
         znodes.create_persistent_znodes(client)
     cli.ok("kill", "leader")
     cli.ok("start", "down")
-    names = fields(cli.ok, LIVE, "json")
+    names = fields(cli.ok, LIVE_COMMANDS, "json")
     cli.ok("go")  # the last of them stepped
     cli.ok("delay", "3->1", "20ms")
     with connected(hosts) as client:
@@ -84,7 +84,7 @@ def _live(cli: OldCli, entry: Path) -> set[str]:
         (entry / "znodes.json").write_text(znodes.shown(client), encoding="utf-8")
         cli.ok("kill", "all")  # before the session ends: its ephemerals stay
         client.stop()
-    return names | fields(cli.ok, DOWN, "json-down")
+    return names | fields(cli.ok, COMMANDS_AFTER_DOWN, "json-down")
 
 
 def _simulate(cli: OldCli, entry: Path) -> None:
@@ -94,14 +94,14 @@ def _simulate(cli: OldCli, entry: Path) -> None:
     home.mkdir()
     try:
         simulated.ok("up", "--runtime", "sim", "--seed", "7")
-        for command in SIMULATED:
+        for command in SIMULATED_COMMANDS:
             simulated.ok(*shlex.split(command))
         status = simulated.ok("status", "-o", "json")
         (entry / "simulated.json").write_text(status, encoding="utf-8")
         _pack(home, entry / "simulated.tar.gz")
     finally:
         shutil.rmtree(home)
-    link = _python(cli, "-c", _LINK, "up", *SIMULATED)
+    link = _python(cli, "-c", _LINK_CODE, "up", *SIMULATED_COMMANDS)
     (entry / "link.txt").write_text(link, encoding="utf-8")
 
 

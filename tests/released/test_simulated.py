@@ -14,7 +14,7 @@ from tests.unit.tab.test_tab import ask, do
 ENTRIES = [entry for entry in RELEASED if (HERE / entry / "link.txt").exists()]
 
 
-def essentials(status):
+def status_summary(status):
     states = [node["state"] for node in status["nodes"]]
     links = [fault["links"] for fault in status["faults"]]
     return status["leader"], status["epoch"], states, links
@@ -27,9 +27,9 @@ def stored_status(entry):
 @pytest.mark.parametrize("entry", ENTRIES)
 def test_simulated_lab_keeps_its_state_data_and_history(entry, tmp_path):
     cli = Cli(unpacked_simulation(entry, tmp_path), 0)
-    assert essentials(cli.status()) == essentials(stored_status(entry))
+    assert status_summary(cli.status()) == status_summary(stored_status(entry))
     assert "/fig = ripe" in cli.ok("do", "get /fig")
-    assert essentials(cli.status()) == essentials(stored_status(entry))
+    assert status_summary(cli.status()) == status_summary(stored_status(entry))
     for _ in ("get", "cut", "start", "set"):
         cli.ok("undo")
     assert "/fig = 无花果" in cli.ok("do", "get /fig")
@@ -41,5 +41,5 @@ def test_browser_link_leads_to_the_same_lab(entry, tmp_path):
     with closing(Tab(tmp_path)) as tab:
         ask(tab, "follow", link=link)
         status = json.loads(do(tab, "status -o json"))
-        assert essentials(status) == essentials(stored_status(entry))
+        assert status_summary(status) == status_summary(stored_status(entry))
         assert "/fig = ripe" in do(tab, 'do "get /fig"')

@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from labctl.config.topology import FORMAT, load, to_json
+from labctl.config.topology import FORMAT_VERSION, load, to_json
 from node.shell.files import Files
 from node.storage.recovery import recover
 from node.tree.znodes import Tree
@@ -38,13 +38,15 @@ def test_stored_znodes_match_what_the_release_reported(cli: Cli, entry: str) -> 
     assert newest.snapshot_zxid > 0
     assert newest.replayed > 0, "its snapshot is not all that is read"
     assert not newest.tree.digest.mismatches
-    found_there = {path: _seen(newest.tree, path) for path in newest.tree.nodes if path}
-    for usage in (found_there, expected):  # the first release did not count it
+    stored_znodes = {
+        path: _znode_row(newest.tree, path) for path in newest.tree.nodes if path
+    }
+    for usage in (stored_znodes, expected):  # the first release did not count it
         del usage["/zookeeper/quota/limited/zookeeper_stats"]
-    assert found_there == expected
+    assert stored_znodes == expected
 
 
-def _seen(tree: Tree, path: str) -> list[Any]:
+def _znode_row(tree: Tree, path: str) -> list[Any]:
     """Return a znode as `tests.released.znodes.shown` writes it."""
     node = tree.nodes[path]
     granted = tree.acls.entries(node.acl)
@@ -94,9 +96,12 @@ def test_released_solutions_still_earn_full_marks(tmp_path: Path) -> None:
 def test_changed_lab_json_fields_require_a_higher_format_number(tmp_path: Path) -> None:
     """Changing `lab.json` needs a higher FORMAT and an entry of the prior commit."""
     folder = unpacked(RELEASED[-1], tmp_path / "home") / "labs" / "default"
-    then = json.loads((folder / "lab.json").read_text(encoding="utf-8"))
+    released_json = json.loads((folder / "lab.json").read_text(encoding="utf-8"))
     topology = load(folder)
     assert topology is not None
-    today = json.loads(to_json(topology))
-    old_keys = (then.keys(), then["nodes"][0].keys())
-    assert then["v"] < FORMAT or (today.keys(), today["nodes"][0].keys()) == old_keys
+    current_json = json.loads(to_json(topology))
+    old_keys = (released_json.keys(), released_json["nodes"][0].keys())
+    assert (
+        released_json["v"] < FORMAT_VERSION
+        or (current_json.keys(), current_json["nodes"][0].keys()) == old_keys
+    )

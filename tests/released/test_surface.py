@@ -13,7 +13,7 @@ from labctl.lifecycle.wait import _parse_condition
 from labctl.system.durations import parse_duration_ms
 from node.events import SCHEMA_VERSION
 from tests.e2e.labs import Cli, labs
-from tests.released.documents import DOWN, LIVE, fields
+from tests.released.documents import COMMANDS_AFTER_DOWN, LIVE_COMMANDS, fields
 from tests.released.entries import HERE, unpacked
 from tests.released.surface import surface
 from tests.released.trees import RELEASED
@@ -28,8 +28,12 @@ def released_names(entry: str) -> frozenset[str]:
 
 def expected(names: frozenset[str]) -> set[str]:
     """Return the names that must still exist, with old event names translated."""
-    todays = f"event {SCHEMA_VERSION} "
-    old = {name for name in names if name.startswith("event ") and todays not in name}
+    current_prefix = f"event {SCHEMA_VERSION} "
+    old = {
+        name
+        for name in names
+        if name.startswith("event ") and current_prefix not in name
+    }
     return {name for name in names - old if not name.startswith(("json", "word"))}
 
 
@@ -69,7 +73,7 @@ def test_every_released_json_field_is_printed_for_a_stopped_lab(
     cli = Cli(unpacked(entry, tmp_path / "home"), 0)
     names = {name for name in released_names(entry) if name.startswith("json-down ")}
     assert len(names) > 100
-    assert sorted(names - fields(cli.ok, DOWN, "json-down")) == []
+    assert sorted(names - fields(cli.ok, COMMANDS_AFTER_DOWN, "json-down")) == []
 
 
 @pytest.fixture(scope="module")
@@ -77,7 +81,7 @@ def printed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[set[str]]:
     """The fields that today's `labctl` prints of a lab whose servers run."""
     for cli in labs(tmp_path_factory.mktemp("live") / "home"):
         cli.up("--observers", "1")
-        yield fields(cli.ok, LIVE, "json")
+        yield fields(cli.ok, LIVE_COMMANDS, "json")
 
 
 @pytest.mark.stories

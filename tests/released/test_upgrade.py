@@ -17,7 +17,7 @@ SIZES = (
     pytest.param(3, marks=pytest.mark.stories),
     pytest.param(5, marks=pytest.mark.torture),
 )
-BETWEEN = 100  # writes that are acknowledged between two servers
+WRITES_PER_UPGRADE = 100  # writes that are acknowledged between two servers
 
 
 def launcher_of(commit: str) -> Callable[[Path], list[str]]:
@@ -39,13 +39,13 @@ def test_rolling_upgrade_loses_no_acknowledged_write(
         start_s = time.monotonic()
         with Workload(endpoints(ensemble), seed=size, timeout_ms=10_000) as work:
             for server in [*ensemble.followers(), leader]:
-                work.wait_for_more(BETWEEN)
+                work.wait_for_more(WRITES_PER_UPGRADE)
                 assert str(tree(commit)) in server.process.args
                 server.stop()
                 server.launcher = ours
                 server.start()
                 ensemble.wait_serving()
-            work.wait_for_more(BETWEEN)
+            work.wait_for_more(WRITES_PER_UPGRADE)
         elapsed_s = time.monotonic() - start_s
         check_history("upgrades", work.history, ensemble, archive)
         for server in ensemble.servers:

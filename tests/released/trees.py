@@ -20,7 +20,9 @@ RELEASED = ("3c1348b", "eb8646a", "7d925a5f")
 _LIBRARIES = Path(sys.prefix, "released")
 
 # `python -m node` or `labctl` of another tree than the one that runs this test.
-_RUN = "import runpy, sys; sys.path[0] = sys.argv.pop(1); runpy.run_module({!r}, {{}},"
+_RUN_MODULE_CODE = (
+    "import runpy, sys; sys.path[0] = sys.argv.pop(1); runpy.run_module({!r}, {{}},"
+)
 _AS_MAIN = " '__main__', True)"
 
 
@@ -42,7 +44,7 @@ def tree(commit: str) -> Path:
 
 def program(commit: str, module: str, *words: str) -> list[str]:
     """Return the command line of a module of that commit, run by our interpreter."""
-    code = _RUN.format(module) + _AS_MAIN
+    code = _RUN_MODULE_CODE.format(module) + _AS_MAIN
     return [sys.executable, "-c", code, str(tree(commit)), *words]
 
 

@@ -80,7 +80,7 @@ class Player:
 
     def __init__(self) -> None:
         self.stage = Stage()
-        self.masters = False  # whether followers serve observers
+        self.observer_masters = False  # whether followers serve observers
         self.stopped: set[int] = set()  # by SIGSTOP: they receive nothing
 
     def play(self, command: str) -> list[str]:
@@ -100,7 +100,7 @@ class Player:
     # --- the world ---
 
     def do_masters(self) -> None:
-        self.masters = True
+        self.observer_masters = True
 
     def do_servers(self, voters: str, *extra: str) -> None:
         observers = int(extra[1]) if extra else 0
@@ -131,7 +131,7 @@ class Player:
         for server in map(self._server, sids):
             server.up = True
             server.tree = server.disk.history()
-            server.behind_sync, server.timers = [], {}
+            server.awaiting_sync, server.timers = [], {}
             epochs = server.disk.epochs
             history = History(
                 server.tree[-1][0] if server.tree else 0,
@@ -143,19 +143,21 @@ class Player:
             voters = self.stage.quorum
             observers = frozenset(self.stage.servers) - voters.voters
             ensemble = Ensemble(voters, "", observers)
-            members = Membership(server.sid, ensemble, observer_masters=self.masters)
+            members = Membership(
+                server.sid, ensemble, observer_masters=self.observer_masters
+            )
             if len(voters.voters) == 2:
                 members.set_oracle_answer(alone=False)
             member = Member(members, limits)
             server.peer = Peer(member, history)
-            self.stage.tell(server, Boot())
+            self.stage.send_event(server, Boot())
 
     def do_crash(self, *sids: str) -> None:
         stage = self.stage
         for server in map(self._server, sids):
             server.up, server.listening = False, ""
             del server.disk.log[server.disk.synced :]
-            server.behind_sync = []
+            server.awaiting_sync = []
             for peer in stage.servers:
                 stage.wires.pop((server.sid, peer), None)
                 stage.wires.pop((peer, server.sid), None)
@@ -180,7 +182,7 @@ class Player:
         while is_moving:
             is_moving = self._deliver_next()
             for server in self.stage.servers.values():
-                while server.up and server.behind_sync:
+                while server.up and server.awaiting_sync:
                     is_moving = True
                     self.do_synced(str(server.sid))
 
@@ -253,11 +255,11 @@ class Player:
     def do_wrote(self, line: str) -> None:
         sender, receiver = wire(line)
         progress = on.TreeProgressed(self.stage.links[sender, receiver])
-        self.stage.tell(self.stage.servers[sender], progress)
+        self.stage.send_event(self.stage.servers[sender], progress)
 
     def do_read(self, line: str) -> None:
         progress = on.TreeProgressed(do.UPSTREAM)
-        self.stage.tell(self.stage.servers[wire(line)[1]], progress)
+        self.stage.send_event(self.stage.servers[wire(line)[1]], progress)
 
     # --- time and disks ---
 
@@ -266,7 +268,7 @@ class Player:
         if name not in server.timers:
             raise AssertionError(f"server {sid} has no timer {name}: {server.timers}")
         self.stage.now_ms += server.timers.pop(name)
-        self.stage.tell(server, TimerFired(name))
+        self.stage.send_event(server, TimerFired(name))
 
     def do_tick(self, sid: str, times: str = "1") -> None:
         for _ in range(int(times)):
@@ -276,13 +278,13 @@ class Player:
     def do_stale(self, sid: str, name: str) -> None:
         server = self._server(sid)
         assert name not in server.timers, f"{name} is still to come: use `fire`"
-        self.stage.tell(server, TimerFired(name))
+        self.stage.send_event(server, TimerFired(name))
 
     def do_synced(self, sid: str) -> None:
         server = self._server(sid)
         server.disk.sync()
-        self.stage.say(f"n{sid} disk: synced to {show(server.disk.log[-1][0])}")
-        tails, server.behind_sync = server.behind_sync, []
+        self.stage.print_line(f"n{sid} disk: synced to {show(server.disk.log[-1][0])}")
+        tails, server.awaiting_sync = server.awaiting_sync, []
         for tail in tails:
             self.stage.perform(server, tail)
 
@@ -293,16 +295,16 @@ class Player:
         role: Any = server.peer.role
         next_zxid = role.next_zxid
         proposal = next_zxid, entry(show(next_zxid))
-        self.stage.tell(server, on.Propose([proposal]))
+        self.stage.send_event(server, on.Propose([proposal]))
 
     def do_restore(self, sid: str, *txns: str) -> None:
         server = self._server(sid)
         server.incoming_tree = tuple((zxid(txn), entry(txn)) for txn in txns)
         last = server.peer.history.current_epoch << 32 | COUNTER_MAX
-        self.stage.tell(server, on.TreeReceived(last))
+        self.stage.send_event(server, on.TreeReceived(last))
 
     def do_oracle(self, sid: str, response: str) -> None:
-        self.stage.tell(self._server(sid), on.OracleSaid(response == "alone"))
+        self.stage.send_event(self._server(sid), on.OracleAnswered(response == "alone"))
 
     def do_counter(self, sid: str, counter: str) -> None:
         role: Any = self._server(sid).peer.role
@@ -318,7 +320,7 @@ class Player:
         server = self._server(sid)
         leader = server.peer.leader
         if leader == server.sid:
-            self.stage.tell(server, on.SyncRequested())
+            self.stage.send_event(server, on.SyncRequested())
             return
         request = pack_request(7, 1, SYNC_OP, b"")
         self._upstream(server, Batch.of(PacketType.REQUEST, -1, request))
@@ -342,19 +344,23 @@ class Player:
     def do_tree(self, *sids: str) -> None:
         for sid in sids:
             tree_text = " ".join(show(item) for item, _ in self._server(sid).tree)
-            self.stage.say(f"n{sid} tree: {tree_text or 'empty'}")
+            self.stage.print_line(f"n{sid} tree: {tree_text or 'empty'}")
 
     def do_state(self, *sids: str) -> None:
         for server in map(self._server, sids):
             peer, disk = server.peer, server.disk
-            whom = f" n{peer.leader}" if peer.leader not in (None, server.sid) else ""
+            leader_suffix = (
+                f" n{peer.leader}" if peer.leader not in (None, server.sid) else ""
+            )
             log = " ".join(show(item) for item, _ in disk.history()) or "nothing"
             accepted = disk.epochs.get("acceptedEpoch", 0)
             current = disk.epochs.get("currentEpoch", 0)
             description = (
-                f"{peer.state.name}{whom}, {peer.phase}" if server.up else "down"
+                f"{peer.state.name}{leader_suffix}, {peer.phase}"
+                if server.up
+                else "down"
             )
-            self.stage.say(
+            self.stage.print_line(
                 f"n{server.sid} is {description}; acceptedEpoch {accepted},"
                 f" currentEpoch {current}, on disk: {log}"
             )
@@ -366,7 +372,7 @@ class Player:
                 for kind, message in waiting
             ]
             if messages:
-                self.stage.say(
+                self.stage.print_line(
                     f"on the way n{sender} -> n{receiver}: {' '.join(messages)}"
                 )
 
@@ -384,7 +390,9 @@ class Player:
         peer_sid = self.stage.peer_on(server.sid, do.UPSTREAM)
         assert peer_sid is not None, f"server {server.sid} follows nobody"
         name = PacketType(packet.type).name
-        self.stage.say(f"n{server.sid} -> n{peer_sid}: {name} {show(packet.zxid)}")
+        self.stage.print_line(
+            f"n{server.sid} -> n{peer_sid}: {name} {show(packet.zxid)}"
+        )
         self.stage.send(server.sid, peer_sid, "packet", packet)
 
 

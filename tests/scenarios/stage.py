@@ -26,18 +26,18 @@ class Stage:
         self.wires: dict[Line, deque[tuple[str, Any]]] = {}
         self.answers: list[str] = []
         self.links: dict[Line, int] = {}  # (server, peer) -> link number there
-        self.dials = do.UPSTREAM
+        self.last_link_number = do.UPSTREAM
         self.cut_pairs: set[Line] = set()
         self.sessions: dict[int, dict[int, int]] = {}  # touched since the last PING
         self.now_ms = 0
 
-    def say(self, answer: str) -> None:
+    def print_line(self, answer: str) -> None:
         """Append a line to the scenario's output."""
         self.answers.append(answer)
 
     # --- messages ---
 
-    def tell(self, server: Server, event: Any) -> None:
+    def send_event(self, server: Server, event: Any) -> None:
         """Pass an event to a server, and perform the resulting effects."""
         self.perform(server, server.peer.handle(event, self.now_ms))
 
@@ -53,17 +53,17 @@ class Stage:
             return
         link = self.links.get((receiver, sender))
         if kind == "vote":
-            self.tell(server, VoteReceived(sender, message, "", self.now_ms))
+            self.send_event(server, VoteReceived(sender, message, "", self.now_ms))
         elif kind == "down":
-            self.tell(server, on.LinkDown(message, "closed"))
+            self.send_event(server, on.LinkDown(message, "closed"))
         elif link is None:
             return
         elif kind == "tree":
             server.incoming_tree = message
             last = message[-1][0] if message else 0
-            self.tell(server, on.TreeReceived(last))
+            self.send_event(server, on.TreeReceived(last))
         else:
-            self.tell(server, on.Received(link, message))
+            self.send_event(server, on.Received(link, message))
 
     def dial(self, caller: int, leader: int, listening: str = "learners") -> None:
         """Open a quorum connection immediately; its messages still await delivery."""
@@ -72,19 +72,19 @@ class Stage:
         if (caller, leader) in self.cut_pairs:
             reason = "unreachable"
         if reason:
-            self.tell(self.servers[caller], on.DialFailed("", leader, reason))
+            self.send_event(self.servers[caller], on.DialFailed("", leader, reason))
             return
-        self.dials += 1
+        self.last_link_number += 1
         self.links[caller, leader] = do.UPSTREAM
-        self.links[leader, caller] = self.dials
-        self.tell(callee, on.LinkUp(self.dials))
-        self.tell(self.servers[caller], on.LinkUp(do.UPSTREAM))
+        self.links[leader, caller] = self.last_link_number
+        self.send_event(callee, on.LinkUp(self.last_link_number))
+        self.send_event(self.servers[caller], on.LinkUp(do.UPSTREAM))
 
     def call(self, outsider: int, leader: int) -> None:
         """Connect a peer that is not one of the scenario's servers."""
-        self.dials += 1
-        self.links[leader, outsider] = self.dials
-        self.tell(self.servers[leader], on.LinkUp(self.dials))
+        self.last_link_number += 1
+        self.links[leader, outsider] = self.last_link_number
+        self.send_event(self.servers[leader], on.LinkUp(self.last_link_number))
 
     def hang_up(self, first: int, other: int) -> None:
         """Close a quorum connection, and notify each end that is still running."""
@@ -108,7 +108,7 @@ class Stage:
         """Perform a server's effects; those after a Sync wait for the disk."""
         for index, effect in enumerate(effects):
             if isinstance(effect, do.Sync):
-                server.behind_sync.append(effects[index + 1 :])
+                server.awaiting_sync.append(effects[index + 1 :])
                 return
             self._perform_one(server, effect)
 
@@ -117,21 +117,21 @@ class Stage:
         match effect:
             case Note(event):
                 if type(event).__name__ not in _HIDDEN_EVENTS:
-                    self.say(f"n{sid} {describe(event)}")
+                    self.print_line(f"n{sid} {describe(event)}")
             case SendVote(to, notification):
-                self.say(format_vote(sid, effect))
+                self.print_line(format_vote(sid, effect))
                 self.send(sid, to, "vote", notification)
             case do.Send(links, runs):
                 peers = [*filter(None, (self.peer_on(sid, link) for link in links))]
                 for packet, peer in product(one_by_one(runs), peers):
                     kind = PacketType(packet.type).name
-                    self.say(f"n{sid} -> n{peer}: {kind} {show(packet.zxid)}")
+                    self.print_line(f"n{sid} -> n{peer}: {kind} {show(packet.zxid)}")
                     self.send(sid, peer, "packet", packet)
             case do.SendTree(link):
                 peer_sid = self.peer_on(sid, link) or 0
-                self.say(f"n{sid} -> n{peer_sid}: the whole tree")
+                self.print_line(f"n{sid} -> n{peer_sid}: the whole tree")
                 self.send(sid, peer_sid, "tree", tuple(server.tree))
-                self.tell(server, on.TreeSent(link))
+                self.send_event(server, on.TreeSent(link))
             case SetTimer(name, after_ms):
                 server.timers[name] = after_ms
             case StopTimer(name):
@@ -140,40 +140,40 @@ class Stage:
                 self._perform_disk(server, effect)
 
     def _perform_disk(self, server: Server, effect: Any) -> None:
-        sid, disk, say = server.sid, server.disk, self.say
+        sid, disk, print_line = server.sid, server.disk, self.print_line
         match effect:
             case do.Append(proposals):
                 disk.log += proposals
                 for zxid, _ in proposals:
-                    say(f"n{sid} disk: append {show(zxid)}")
+                    print_line(f"n{sid} disk: append {show(zxid)}")
             case do.Flush():
                 if disk.synced < len(disk.log):
-                    say(f"n{sid} disk: flush to {show(disk.log[-1][0])}")
+                    print_line(f"n{sid} disk: flush to {show(disk.log[-1][0])}")
                 disk.sync()
-                server.behind_sync = []
+                server.awaiting_sync = []
             case do.SaveEpoch(name, epoch):
                 disk.epochs[name] = epoch
-                say(f"n{sid} disk: {name} {epoch}")
+                print_line(f"n{sid} disk: {name} {epoch}")
             case do.Truncate(zxid):
                 if not disk.truncate(zxid):
-                    say(f"n{sid} disk: cannot truncate to {show(zxid)}")
-                    self.tell(server, on.CannotTruncate(zxid))
+                    print_line(f"n{sid} disk: cannot truncate to {show(zxid)}")
+                    self.send_event(server, on.CannotTruncate(zxid))
                     return
                 server.tree = disk.history()
-                say(f"n{sid} disk: truncate to {show(zxid)}")
+                print_line(f"n{sid} disk: truncate to {show(zxid)}")
             case do.AdoptTree(zxid):
                 disk.snapshot = server.incoming_tree
                 disk.log = [txn for txn in disk.log if txn[0] <= zxid]
                 disk.sync()
                 server.tree = list(server.incoming_tree)
                 server.incoming_tree = ()
-                say(f"n{sid} disk: adopt the tree of {show(zxid)}")
+                print_line(f"n{sid} disk: adopt the tree of {show(zxid)}")
             case do.Deliver(proposals) | do.ApplyTail(proposals):
                 server.tree += proposals
                 for zxid, _ in proposals:
-                    say(f"n{sid} applies {show(zxid)}")
+                    print_line(f"n{sid} applies {show(zxid)}")
             case do.AckSelf(zxid):
-                self.tell(server, on.OwnAck(zxid))
+                self.send_event(server, on.OwnAck(zxid))
             case _:
                 self._perform_link(server, effect)
 
@@ -187,14 +187,14 @@ class Stage:
             case do.ReadLog(link, first, last):
                 log = server.disk.log
                 read = [txn for txn in log if first <= txn[0] <= last]
-                self.say(f"n{sid} disk: reads {show(first)} to {show(last)}")
+                self.print_line(f"n{sid} disk: reads {show(first)} to {show(last)}")
                 known = read and read[0][0] == first
-                self.tell(server, on.LogRead(link, read if known else []))
+                self.send_event(server, on.LogRead(link, read if known else []))
             case do.Dial(called, follower):
                 self.dial(sid, called, "observers" if follower else "learners")
             case do.Listen(observers):
                 server.listening = "observers" if observers else "learners"
-                self.tell(server, on.Listening())
+                self.send_event(server, on.Listening())
             case do.CloseLinks():
                 server.listening, server.incoming_tree = "", ()
                 for other in self.servers:
@@ -202,7 +202,7 @@ class Stage:
             case do.CloseLink(link):
                 peer = self.peer_on(sid, link)
                 if peer is not None:
-                    self.say(f"n{sid} hangs up on n{peer}")
+                    self.print_line(f"n{sid} hangs up on n{peer}")
                     self.hang_up(sid, peer)
             case _:
                 self._perform_service(sid, effect)
@@ -210,25 +210,27 @@ class Stage:
     def _perform_service(self, sid: int, effect: Any) -> None:
         match effect:
             case do.Relay(link, run):
-                near = self.peer_on(sid, link)
-                self.say(f"n{sid} passes on what n{near} asks")
+                link_peer = self.peer_on(sid, link)
+                self.print_line(f"n{sid} passes on what n{link_peer} asks")
                 self._perform_one(self.servers[sid], do.Send((do.UPSTREAM,), [run]))
             case do.Touch(link, sessions) if sessions:
-                near = self.peer_on(sid, link)
+                link_peer = self.peer_on(sid, link)
                 alive = ", ".join(map(str, sessions))
-                self.say(f"n{sid} hears from n{near} of session {alive}")
+                self.print_line(f"n{sid} hears from n{link_peer} of session {alive}")
             case do.Prepare(link, requests):
-                near = self.peer_on(sid, link)
+                link_peer = self.peer_on(sid, link)
                 for request in requests:
                     order = f"to order request {request.cxid}"
-                    self.say(f"n{sid} is asked by n{near} {order}")
+                    self.print_line(f"n{sid} is asked by n{link_peer} {order}")
             case do.Revalidate(link, session):
-                near = self.peer_on(sid, link)
-                self.say(f"n{sid} is asked by n{near} whether session {session} lives")
+                link_peer = self.peer_on(sid, link)
+                self.print_line(
+                    f"n{sid} is asked by n{link_peer} whether session {session} lives"
+                )
             case do.Revalidated(session, alive):
-                lives = "lives" if alive else "is gone"
-                self.say(f"n{sid} learns that session {session} {lives}")
+                status_text = "lives" if alive else "is gone"
+                self.print_line(f"n{sid} learns that session {session} {status_text}")
             case do.SyncDone():
-                self.say(f"n{sid} completes a sync")
+                self.print_line(f"n{sid} completes a sync")
             case _:
                 pass  # effects visible only to clients

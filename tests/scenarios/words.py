@@ -8,10 +8,10 @@ from node.zxid import counter_of, epoch_of, make_zxid
 
 Line = tuple[int, int]  # sender, receiver
 
-_ZXIDS = frozenset(
+_ZXID_FIELDS = frozenset(
     "learner_last min_committed max_committed truncate_to was first last".split()
 )
-_TIMES = ("took_ms", "after_ms")
+_TIME_FIELDS = ("took_ms", "after_ms")
 
 
 def wire(text: str) -> Line:
@@ -48,12 +48,12 @@ def vote(state: str, leader: str, last: str, round_: str, epoch: str) -> Notific
     return Notification(peer_state, int(leader), zxid(last), int(round_), int(epoch))
 
 
-def format_vote(sid: int, tell: SendVote) -> str:
+def format_vote(sid: int, effect: SendVote) -> str:
     """Format an outgoing vote."""
-    said = tell.notification
+    vote = effect.notification
     return (
-        f"n{sid} -> n{tell.to}: {PeerState(said.state).name} in round {said.round},"
-        f" votes for n{said.leader} ({show(said.zxid)}, epoch {said.peer_epoch})"
+        f"n{sid} -> n{effect.to}: {PeerState(vote.state).name} in round {vote.round},"
+        f" votes for n{vote.leader} ({show(vote.zxid)}, epoch {vote.peer_epoch})"
     )
 
 
@@ -61,8 +61,8 @@ def describe(event: Any) -> str:
     """Return an event with its fields; times are left out."""
     fields = []
     for name, value in event._asdict().items():
-        if name in _TIMES:
+        if name in _TIME_FIELDS:
             continue
-        is_zxid = "zxid" in name or name in _ZXIDS
+        is_zxid = "zxid" in name or name in _ZXID_FIELDS
         fields.append(f"{name}={show(value) if is_zxid else value}")
     return f"{type(event).__name__}({', '.join(fields)})"

@@ -23,10 +23,10 @@ from node.settings import started
 from node.storage.snapshot import StreamReader
 from node.wire.notification import Notification
 from node.wire.quorum import BROADCAST_TYPES, Batch, PacketType
-from simulator.drills.play import VOTERS
-from simulator.host import EIO, POWER, Crashed, Host
+from simulator.drills.play import VOTERS_BY_DRILL
+from simulator.host import FSYNC_FAILURE, POWER_CUT, Crashed, Host
 from simulator.network import NORMAL_DELAY_MS, Channel, Closed, Frames, Network
-from simulator.schedule import Kinds, Result, play
+from simulator.schedule import FaultKinds, Result, play
 from simulator.world import Scenario, World
 
 
@@ -45,7 +45,7 @@ def run_schedule(
     seed: int,
     *,
     nodes: int = 0,
-    kinds: Kinds = None,
+    kinds: FaultKinds = None,
     biased: bool = True,
     purging: bool = False,
     expiring: bool = False,
@@ -63,7 +63,7 @@ def run_schedule(
     groups of voters; in `relaying` ones followers serve three observers.
     """
     rng = Random(seed)
-    voters = nodes or VOTERS.get(drill, 0)
+    voters = nodes or VOTERS_BY_DRILL.get(drill, 0)
     scenario = Scenario.drawn(rng, voters)._replace(purging=purging, expiring=expiring)
     if reconfiguring:
         scenario = Scenario(5, 0, scenario.snap_count, reconfiguring=True)
@@ -105,7 +105,7 @@ class FastWorld(World):
             str(host.incarnation),
             host.seq,
             float(self.now_ms),
-            tuple(c for c in published.cause if c) or host.because_ids,
+            tuple(c for c in published.cause if c) or host.cause_ids,
             published.src,
             published.event,
         )
@@ -135,12 +135,12 @@ class FastHost(Host):
         self.incarnation += 1
         self.up = True
         self.seq = 0  # events of this life
-        self.because_ids: tuple[str, ...] = ()
+        self.cause_ids: tuple[str, ...] = ()
         self.links: dict[int, Link] = {}
         self.link_count = effects.UPSTREAM
         self.listening = ""  # a leader for "learners", a follower for "observers"
         self.timers: dict[str, int] = {}
-        self.settling = False
+        self.settle_scheduled = False
         self.clients: dict[Connection, Channel] = {}  # the way back to each
         self.frames: defaultdict[Connection, Frames] = defaultdict(Frames)
         self.publish(note(started(self.config, self.incarnation)))
@@ -150,11 +150,15 @@ class FastHost(Host):
         self.later(self.config.tick_ms // 2, self._half_tick)
 
     def _disconnect(self, mode: str) -> None:
-        late_ms = self.world.rng.randint(0, 1500) if mode == POWER else 0
+        late_ms = self.world.rng.randint(0, 1500) if mode == POWER_CUT else 0
         for link in list(self.links.values()):
-            link.abort_stream("closed", losing=mode == POWER, after_ms=late_ms)
+            link.abort_stream(
+                "closed", drop_in_flight=mode == POWER_CUT, after_ms=late_ms
+            )
         for channel in self.clients.values():
-            channel.end(Closed("closed"), losing=mode == POWER, after_ms=late_ms)
+            channel.end(
+                Closed("closed"), drop_in_flight=mode == POWER_CUT, after_ms=late_ms
+            )
 
     def slow(self, by_ms: int = NORMAL_DELAY_MS) -> None:
         """Set the extra delay of disk jobs."""
@@ -168,7 +172,7 @@ class FastHost(Host):
         """Break the quorum connections; return whether there were any."""
         links = list(self.links.values())
         for link in links:
-            link.abort_stream("reset", losing=True)
+            link.abort_stream("reset", drop_in_flight=True)
             self.later(0, self.server.link_down, link.number, "reset")
         return bool(links)
 
@@ -189,7 +193,7 @@ class FastHost(Host):
     def disk_failed(self, error: OSError) -> None:
         """Crash the server after a disk failure."""
         self.publish(note(events.NodeStopped(f"disk: {error}", 10)))
-        raise Crashed(EIO)
+        raise Crashed(FSYNC_FAILURE)
 
     # --- the environment, as `node.environment` names it ----------------------------
 
@@ -207,13 +211,13 @@ class FastHost(Host):
         self.seq += 1
         name = message_id or f"{self.sid}.{self.incarnation}.{self.seq}"
         self.world.published(self, published, name)
-        self.because_ids = (name,)
+        self.cause_ids = (name,)
         self.check_crash_trigger(published.event)
         return name
 
     def because(self, cause: tuple[str, ...]) -> None:
         """Name the cause of the events that follow."""
-        self.because_ids = cause
+        self.cause_ids = cause
 
     def set_timer(self, name: str, after_ms: int) -> None:
         """Set a timer that wakes the server."""
@@ -233,8 +237,8 @@ class FastHost(Host):
 
     def settle_soon(self) -> None:
         """Schedule `settle` after all currently ready events have been handled."""
-        if not self.settling:
-            self.settling = True
+        if not self.settle_scheduled:
+            self.settle_scheduled = True
             self.later(0, self.settle)
 
     def publish_soon(self) -> None:
@@ -242,7 +246,7 @@ class FastHost(Host):
 
     def settle(self) -> None:
         """Let the server empty its queues."""
-        self.settling = False
+        self.settle_scheduled = False
         self.server.settle()
 
     def run_in_background(self, job: Callable[[], Any], on_done: Callable) -> None:
@@ -370,7 +374,7 @@ class FastHost(Host):
             conn.out.clear()
         if conn.closing:
             del self.clients[conn]
-            channel.end(Closed("closed"), losing=False)
+            channel.end(Closed("closed"), drop_in_flight=False)
             self.later(0, self.server.service.disconnect, conn)
 
 
@@ -422,13 +426,17 @@ class Link:
         """Close the connection without notifying our own server."""
         if self.chunks is None:
             self.flush()
-        self.abort_stream("closed", losing=False)
+        self.abort_stream("closed", drop_in_flight=False)
 
-    def abort_stream(self, reason: str, *, losing: bool, after_ms: int = 0) -> None:
+    def abort_stream(
+        self, reason: str, *, drop_in_flight: bool, after_ms: int = 0
+    ) -> None:
         """Close our end of the connection, and notify the peer."""
         self.host.links.pop(self.number, None)
         self.chunks = None
-        self.channel.end(Closed(reason), losing=losing, after_ms=after_ms)
+        self.channel.end(
+            Closed(reason), drop_in_flight=drop_in_flight, after_ms=after_ms
+        )
 
     def arrived(self, item: Any) -> None:
         """Deliver an item, unless the receiver has restarted since it was sent."""
@@ -438,7 +446,7 @@ class Link:
         if self.host.links.get(self.number) is not self:
             return
         if isinstance(item, Closed):
-            self.abort_stream("closed", losing=False)
+            self.abort_stream("closed", drop_in_flight=False)
             self.host.server.link_down(self.number, item.why)
         elif isinstance(item, bytes):
             self._read_tree(item)
@@ -487,7 +495,7 @@ def _count_before_hold(
     for index, run in enumerate(runs):
         if PacketType(run.type).name == network.holds.get(link):
             del network.holds[link]
-            network.open_cut([link])
+            network.cut_links([link])
             return index
     return len(runs)
 

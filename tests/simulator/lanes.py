@@ -8,15 +8,17 @@ from typing import TypeVar
 
 from labctl.commands import load
 
-LANES = min(4, os.cpu_count() or 1)
+WORKER_COUNT = min(4, os.cpu_count() or 1)
 
 Item = TypeVar("Item")
 Outcome = TypeVar("Outcome")
 
 
-def side_by_side(
+def parallel_map(
     work: Callable[[Item], Outcome], items: Iterable[Item]
 ) -> Iterator[Outcome]:
     """Yield `work(item)` for each item in order, computed in parallel."""
-    with ProcessPoolExecutor(LANES, get_context("spawn"), initializer=load) as lanes:
+    with ProcessPoolExecutor(
+        WORKER_COUNT, get_context("spawn"), initializer=load
+    ) as lanes:
         yield from lanes.map(work, items)

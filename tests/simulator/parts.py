@@ -46,6 +46,6 @@ class Server:
         self.tree: list[Txn] = []
         self.listening = ""  # for "learners" or "observers"
         self.timers: dict[str, int] = {}
-        self.behind_sync: list[list[Any]] = []
+        self.awaiting_sync: list[list[Any]] = []
         self.syncing = False
         self.incoming_tree: tuple[Txn, ...] = ()

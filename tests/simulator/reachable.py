@@ -1,10 +1,11 @@
 """The packet and state pairs, and the sync plans, that a full run must cover.
 
-`ALWAYS` are reached by at least one schedule in thirty, so a run of a thousand must not
-miss any. `SELDOM` are rare, or impossible with our own servers; the reason says which.
+At least one schedule in thirty reaches each of `ALWAYS_REACHED`, so a run of a thousand
+must not miss any. Those in `RARELY_REACHED` are rare, or impossible with our own
+servers; the reason says which.
 """
 
-ALWAYS = frozenset(
+ALWAYS_REACHED = frozenset(
     line.strip()
     for line in """
     FOLLOWING <- FOLLOWING, same round
@@ -94,37 +95,39 @@ ALWAYS = frozenset(
     if line.strip()
 )
 
-CROSSED = "two votes crossed on the way"
-LATE = "a decision of an earlier election was on its way for long"
-ASKED = "an observer answers whoever looks for a leader, sometimes late"
-BEHIND = "the learner is behind the window, and what it lacks is small beside the tree"
+VOTES_CROSSED = "two votes crossed on the way"
+LATE_DECISION = "a decision of an earlier election was on its way for long"
+OBSERVER_ANSWERS = "an observer answers whoever looks for a leader, sometimes late"
+LEARNER_BEHIND = (
+    "the learner is behind the window, and what it lacks is small beside the tree"
+)
 
-SELDOM = {
+RARELY_REACHED = {
     **{
-        f"{state} <- OBSERVING, {age} round": ASKED
+        f"{state} <- OBSERVING, {age} round": OBSERVER_ANSWERS
         for state in ("FOLLOWING", "LEADING", "LOOKING", "OBSERVING")
         for age in ("newer", "older", "same")
     },
-    "FOLLOWING <- FOLLOWING, newer round": LATE,
-    "FOLLOWING <- FOLLOWING, older round": LATE,
-    "FOLLOWING <- LEADING, newer round": LATE,
-    "FOLLOWING <- LEADING, older round": LATE,
-    "LEADING <- FOLLOWING, newer round": LATE,
-    "LEADING <- FOLLOWING, older round": LATE,
-    "LEADING <- FOLLOWING, same round": CROSSED,
-    "LEADING <- LEADING, newer round": LATE,
-    "LEADING <- LEADING, older round": LATE,
-    "LEADING <- LEADING, same round": CROSSED,
-    "OBSERVING <- FOLLOWING, newer round": LATE,
-    "OBSERVING <- FOLLOWING, older round": LATE,
-    "OBSERVING <- LEADING, newer round": LATE,
-    "OBSERVING <- LEADING, older round": LATE,
-    "OBSERVING <- LEADING, same round": CROSSED,
-    "OBSERVING <- LOOKING, newer round": LATE,
-    "OBSERVING <- LOOKING, older round": LATE,
-    "OBSERVING <- LOOKING, same round": CROSSED,
+    "FOLLOWING <- FOLLOWING, newer round": LATE_DECISION,
+    "FOLLOWING <- FOLLOWING, older round": LATE_DECISION,
+    "FOLLOWING <- LEADING, newer round": LATE_DECISION,
+    "FOLLOWING <- LEADING, older round": LATE_DECISION,
+    "LEADING <- FOLLOWING, newer round": LATE_DECISION,
+    "LEADING <- FOLLOWING, older round": LATE_DECISION,
+    "LEADING <- FOLLOWING, same round": VOTES_CROSSED,
+    "LEADING <- LEADING, newer round": LATE_DECISION,
+    "LEADING <- LEADING, older round": LATE_DECISION,
+    "LEADING <- LEADING, same round": VOTES_CROSSED,
+    "OBSERVING <- FOLLOWING, newer round": LATE_DECISION,
+    "OBSERVING <- FOLLOWING, older round": LATE_DECISION,
+    "OBSERVING <- LEADING, newer round": LATE_DECISION,
+    "OBSERVING <- LEADING, older round": LATE_DECISION,
+    "OBSERVING <- LEADING, same round": VOTES_CROSSED,
+    "OBSERVING <- LOOKING, newer round": LATE_DECISION,
+    "OBSERVING <- LOOKING, older round": LATE_DECISION,
+    "OBSERVING <- LOOKING, same round": VOTES_CROSSED,
     "observer in synchronization <- INFORM": "a commit while a SNAP is written",
-    "sync DIFF in-log": BEHIND,
-    "sync DIFF in-log + outstanding": BEHIND,
+    "sync DIFF in-log": LEARNER_BEHIND,
+    "sync DIFF in-log + outstanding": LEARNER_BEHIND,
     "sync TRUNC unknown-tail": "zxids of one epoch have no holes: a foreign log only",
 }

@@ -7,7 +7,7 @@ from contextlib import nullcontext
 from simulator.bugs.plant import BUGS, planted
 from tests.simulator.fast_mode import Listener, run_schedule
 
-REPLAY = "python -m tests.simulator.replay"
+REPLAY_COMMAND = "python -m tests.simulator.replay"
 
 
 def show(at_ms: float, description: object, sids: tuple[int, ...]) -> None:
@@ -17,7 +17,7 @@ def show(at_ms: float, description: object, sids: tuple[int, ...]) -> None:
 
 def main(words: list[str]) -> str | None:
     """Replay a seed; return the violated guarantee, if there is one."""
-    parser = argparse.ArgumentParser(REPLAY, description=__doc__)
+    parser = argparse.ArgumentParser(REPLAY_COMMAND, description=__doc__)
     parser.add_argument("--seed", type=int, default=0)
     parser.add_argument("--bug", choices=BUGS, metavar="NAME")
     parser.add_argument("--no-drills", dest="drills", action="store_false")

@@ -11,18 +11,18 @@ from simulator.bugs.plant import BUGS, planted
 from simulator.schedule import Result
 from tests.sample import some
 from tests.simulator.fast_mode import run_schedule
-from tests.simulator.lanes import side_by_side
-from tests.simulator.replay import REPLAY, main
+from tests.simulator.lanes import parallel_map
+from tests.simulator.replay import REPLAY_COMMAND, main
 from tests.torture import figures
 
 STAGE = "simulator"
-FOUND = f"planted bugs found (of {len(BUGS)})"
+FOUND_LABEL = f"planted bugs found (of {len(BUGS)})"
 
 SCHEDULES_MAX = 200
-SOON = 5
+QUICK_SEEDS = 5
 OWN_ERRORS = ("n?: TypeError", "n?: AttributeError", "n?: NameError", "n?: LabError")
 # Each is found within the first few schedules; the others by the long run only.
-QUICK = (
+QUICKLY_FOUND_BUGS = (
     "ack-before-history",
     "all-must-agree",
     "diff-never-logged",
@@ -54,24 +54,24 @@ def find(name: str, schedules: int = SCHEDULES_MAX) -> int | None:
 
 
 @pytest.mark.sim
-@pytest.mark.parametrize("name", QUICK)
+@pytest.mark.parametrize("name", QUICKLY_FOUND_BUGS)
 def test_planted_bug_is_found_within_a_few_seeds(name: str) -> None:
-    assert find(name, SOON) is not None, f"see: {REPLAY} --bug {name}"
+    assert find(name, QUICK_SEEDS) is not None, f"see: {REPLAY_COMMAND} --bug {name}"
 
 
 @pytest.mark.torture
 @pytest.mark.timeout(900)
 def test_every_planted_bug_is_found() -> None:
     names = some(sorted(BUGS))
-    results = dict(zip(names, side_by_side(find, names), strict=True))
+    results = dict(zip(names, parallel_map(find, names), strict=True))
     seeds = [seed for seed in results.values() if seed is not None]
-    figures.count(STAGE, FOUND, len(seeds))
+    figures.count(STAGE, FOUND_LABEL, len(seeds))
     figures.note(STAGE, "schedules until the last of them", max(seeds) + 1)
     missed = [name for name, seed in results.items() if seed is None]
-    assert not missed, f"see: {REPLAY} --bug {missed[0]}"
+    assert not missed, f"see: {REPLAY_COMMAND} --bug {missed[0]}"
 
 
-def exit_code_of_the_verb(name: str) -> int:
+def sim_exit_code(name: str) -> int:
     with Sandbox() as sandbox:
         result = sandbox.run(f"sim --bug {name} --schedules {SCHEDULES_MAX}")
     assert not any(error in result.out for error in OWN_ERRORS), result.out
@@ -82,7 +82,7 @@ def exit_code_of_the_verb(name: str) -> int:
 @pytest.mark.timeout(1800)
 def test_every_planted_bug_is_found_on_a_lab() -> None:
     names = some(sorted(BUGS))
-    codes = dict(zip(names, side_by_side(exit_code_of_the_verb, names), strict=True))
+    codes = dict(zip(names, parallel_map(sim_exit_code, names), strict=True))
     assert codes == dict.fromkeys(names, 8)
 
 
@@ -113,10 +113,10 @@ def parameters(function: Callable[..., object]) -> list[tuple[object, bool]]:
 @pytest.mark.parametrize("name", BUGS)
 def test_planted_bug_has_the_signature_of_the_function_it_replaces(name: str) -> None:
     """A mismatch would raise a TypeError, which would count as finding the bug."""
-    for owner, attribute, replacement in BUGS[name].swaps:
-        right = getattr(owner, attribute)
-        if callable(right):
-            assert parameters(replacement) == parameters(right), attribute
+    for owner, attribute, replacement in BUGS[name].patches:
+        original = getattr(owner, attribute)
+        if callable(original):
+            assert parameters(replacement) == parameters(original), attribute
 
 
 @pytest.mark.sim

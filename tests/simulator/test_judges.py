@@ -29,25 +29,29 @@ from simulator.checkers.replies import PendingRequest, ReplyChecker
 from simulator.checkers.sessions import SessionChecker
 from simulator.checkers.spec import Spec
 from simulator.checkers.violation import Violation
-from tests.simulator.test_spec import FRESH, record
+from tests.simulator.test_spec import EMPTY_RECOVERY, record
 
 OPEN_ACL = (ACL(31, Id("world", "anyone")),)
-S, OTHER = 0x100000000000001, 0x200000000000001
+SESSION, OTHER_SESSION = 0x100000000000001, 0x200000000000001
 BASE = 1 << 32
 
 
 def entry(
-    counter: int, kind: int, expected_events: object, session: int = S, cxid: int = 0
+    counter: int,
+    kind: int,
+    expected_events: object,
+    session: int = SESSION,
+    cxid: int = 0,
 ) -> bytes:
     body = pack(expected_events)  # type: ignore[arg-type]
     return pack_entry(TxnHeader(session, cxid, BASE + counter, 7, kind), body)
 
 
-def create_session_txn(counter: int = 1, session: int = S) -> bytes:
+def create_session_txn(counter: int = 1, session: int = SESSION) -> bytes:
     return entry(counter, Op.CREATE_SESSION, CreateSessionTxn(1200), session)
 
 
-def close_session_txn(counter: int, *paths: str, session: int = S) -> bytes:
+def close_session_txn(counter: int, *paths: str, session: int = SESSION) -> bytes:
     return entry(counter, Op.CLOSE_SESSION, CloseSessionTxn(paths), session)
 
 
@@ -180,7 +184,7 @@ def test_model_and_node_agree_on_container_and_ttl_cleanup() -> None:
         ([create_txn(2, "/a", 1), close_session_txn(3, "/a")], "Ephemerals"),
         ([create_session_txn(2)], "again"),
         ([close_session_txn(2), set_data_txn(3, "/zookeeper", 1)], "Session death"),
-        ([entry(2, Op.DELETE, DeleteTxn("/zookeeper"), OTHER)], "never began"),
+        ([entry(2, Op.DELETE, DeleteTxn("/zookeeper"), OTHER_SESSION)], "never began"),
         (
             [create_container_txn(2, "/box", 1), delete_container_txn(3, "/box")],
             "Cleaner.*0 children",
@@ -198,7 +202,10 @@ def test_model_and_node_agree_on_container_and_ttl_cleanup() -> None:
             "Cleaner.* 10 ms old",
         ),
         (
-            [create_ttl_txn(2, "/t", 1, 10), delete_container_txn(3, "/t", 99, S)],
+            [
+                create_ttl_txn(2, "/t", 1, 10),
+                delete_container_txn(3, "/t", 99, SESSION),
+            ],
             "Cleaner: .* is of",
         ),
         ([create_txn(2, "/a", 1), delete_container_txn(3, "/a", 99)], "Cleaner"),
@@ -252,15 +259,17 @@ def test_sync_older_than_an_observed_write_is_a_violation() -> None:
     reply_checker = ReplyChecker(history_of(create_session_txn()))
     reply_checker.epoch = 1
     sent = pending_request(Op.SYNC, seen={1: BASE + 3})
-    reply_checker.answer(S, sent, reply_frame(3, ustring_bytes("/a")))
+    reply_checker.answer(SESSION, sent, reply_frame(3, ustring_bytes("/a")))
     late_checker = ReplyChecker(history_of(create_session_txn()))
     late_checker.epoch = 1
     with pytest.raises(Violation, match="Sync"):
-        late_checker.answer(S, sent, reply_frame(2, ustring_bytes("/a")))
-    deposed = ReplyChecker(
+        late_checker.answer(SESSION, sent, reply_frame(2, ustring_bytes("/a")))
+    deposed_checker = ReplyChecker(
         history_of(create_session_txn())
     )  # its leader cannot know what came after it
-    deposed.answer(S, pending_request(Op.SYNC, seen={7: 7 << 32 | 3}), reply_frame(2))
+    deposed_checker.answer(
+        SESSION, pending_request(Op.SYNC, seen={7: 7 << 32 | 3}), reply_frame(2)
+    )
 
 
 def stat(version: int) -> bytes:
@@ -272,11 +281,11 @@ def test_write_stored_with_different_data_is_a_violation() -> None:
         create_session_txn(), create_txn(2, "/a", 1), set_data_txn(3, "/a", 1, cxid=5)
     )
     ReplyChecker(agreed_history).answer(
-        S, pending_request(Op.SET_DATA, data=b"y"), reply_frame(3, stat(1))
+        SESSION, pending_request(Op.SET_DATA, data=b"y"), reply_frame(3, stat(1))
     )
     with pytest.raises(Violation, match="not as acked"):
         ReplyChecker(agreed_history).answer(
-            S, pending_request(Op.SET_DATA, data=b"z"), reply_frame(3, stat(1))
+            SESSION, pending_request(Op.SET_DATA, data=b"z"), reply_frame(3, stat(1))
         )
 
 
@@ -284,9 +293,11 @@ def test_unjustified_error_reply_is_a_violation() -> None:
     error = entry(3, Op.ERROR, ErrorTxn(Err.NODE_EXISTS), cxid=5)
     agreed_history = history_of(create_session_txn(), create_txn(2, "/a", 1), error)
     body = reply_frame(3, err=Err.NODE_EXISTS)
-    ReplyChecker(agreed_history).answer(S, pending_request(Op.CREATE), body)
+    ReplyChecker(agreed_history).answer(SESSION, pending_request(Op.CREATE), body)
     with pytest.raises(Violation, match="Refusal"):
-        ReplyChecker(agreed_history).answer(S, pending_request(Op.CREATE, "/b"), body)
+        ReplyChecker(agreed_history).answer(
+            SESSION, pending_request(Op.CREATE, "/b"), body
+        )
 
 
 def test_partly_failed_multi_is_a_violation() -> None:
@@ -299,11 +310,11 @@ def test_partly_failed_multi_is_a_violation() -> None:
     error = b"\xff\xff\xff\xff\0" + bytes(4) + (-101).to_bytes(4, "big", signed=True)
     end = b"\xff\xff\xff\xff\1" + b"\xff" * 4
     ReplyChecker(agreed_history).answer(
-        S, pending_request(Op.MULTI), reply_frame(3, op_result + op_result + end)
+        SESSION, pending_request(Op.MULTI), reply_frame(3, op_result + op_result + end)
     )
     with pytest.raises(Violation, match="Multi"):
         ReplyChecker(agreed_history).answer(
-            S, pending_request(Op.MULTI), reply_frame(3, op_result + error + end)
+            SESSION, pending_request(Op.MULTI), reply_frame(3, op_result + error + end)
         )
 
 
@@ -366,56 +377,62 @@ def test_missed_child_watch_event_is_a_violation() -> None:
 
 
 def sessions(*entries: bytes) -> SessionChecker:
-    watched = SessionChecker(apply_to_model(create_session_txn(), *entries))
-    watched.proposed(3, create_session_txn(), 1000)
-    return watched
+    checker = SessionChecker(apply_to_model(create_session_txn(), *entries))
+    checker.proposed(3, create_session_txn(), 1000)
+    return checker
 
 
 def test_early_session_expiry_is_a_violation() -> None:
-    watched = sessions()
-    watched.expired(3, S, 2200)
+    checker = sessions()
+    checker.expired(3, SESSION, 2200)
     with pytest.raises(Violation, match="after 1199 of 1200 ms"):
-        watched.expired(3, S, 2199)
-    watched.leader_heard(3, S, 2000)
+        checker.expired(3, SESSION, 2199)
+    checker.leader_heard(3, SESSION, 2000)
     with pytest.raises(Violation, match="Session life"):
-        watched.expired(3, S, 3000)
-    watched.serves(2, leading=True, now_ms=5000)
+        checker.expired(3, SESSION, 3000)
+    checker.serves(2, leading=True, now_ms=5000)
     with pytest.raises(Violation, match="n2 expired"):
-        watched.expired(2, S, 6000)
+        checker.expired(2, SESSION, 6000)
 
 
 def test_unreported_session_touch_is_a_violation() -> None:
-    watched = sessions()
-    watched.learner_heard(1, S)
-    watched.pinged(1, {S: 1200})
-    watched.pinged(1, {})
-    watched.learner_heard(1, S)
+    checker = sessions()
+    checker.learner_heard(1, SESSION)
+    checker.pinged(1, {SESSION: 1200})
+    checker.pinged(1, {})
+    checker.learner_heard(1, SESSION)
     with pytest.raises(Violation, match="in vain"):
-        watched.pinged(1, {OTHER: 1200})
+        checker.pinged(1, {OTHER_SESSION: 1200})
 
 
 def test_resuming_a_dead_session_or_refusing_a_live_one_is_a_violation() -> None:
     alive = sessions()
-    alive.resumed(alive.resume_requested(S), S, 1)
+    alive.resumed(alive.resume_requested(SESSION), SESSION, 1)
     with pytest.raises(Violation, match="nothing ended it"):
-        alive.refused(alive.resume_requested(S), 1)
+        alive.refused(alive.resume_requested(SESSION), 1)
     alive.proposed(3, close_session_txn(2), 1500)
-    alive.refused(alive.resume_requested(S), 1)  # its end is on its way
-    dead = sessions(close_session_txn(2))
-    dead.refused(dead.resume_requested(S), 1)
-    dead.resumed(dead.resume_requested(S), S, 0)  # by a leader deposed before it ended
+    alive.refused(alive.resume_requested(SESSION), 1)  # its end is on its way
+    closed_checker = sessions(close_session_txn(2))
+    closed_checker.refused(closed_checker.resume_requested(SESSION), 1)
+    closed_checker.resumed(
+        closed_checker.resume_requested(SESSION), SESSION, 0
+    )  # by a leader deposed before it ended
     with pytest.raises(Violation, match="Session death"):
-        dead.resumed(dead.resume_requested(S), S, 1)
+        closed_checker.resumed(closed_checker.resume_requested(SESSION), SESSION, 1)
 
 
 def test_write_from_the_old_connection_of_a_moved_session_is_a_violation() -> None:
-    watched = sessions()
-    watched.moved(S, 1, connection=9)
-    watched.agreed(TxnHeader(S, 1, BASE + 2, 0, Op.SET_DATA), 9)
-    watched.agreed(TxnHeader(S, 1, BASE + 1, 0, Op.SET_DATA), 8)  # proposed before
-    watched.agreed(TxnHeader(S, 1, 2 << 32 | 1, 0, Op.SET_DATA), 8)  # another leader
+    checker = sessions()
+    checker.moved(SESSION, 1, connection=9)
+    checker.agreed(TxnHeader(SESSION, 1, BASE + 2, 0, Op.SET_DATA), 9)
+    checker.agreed(
+        TxnHeader(SESSION, 1, BASE + 1, 0, Op.SET_DATA), 8
+    )  # proposed before
+    checker.agreed(
+        TxnHeader(SESSION, 1, 2 << 32 | 1, 0, Op.SET_DATA), 8
+    )  # another leader
     with pytest.raises(Violation, match="Ownership"):
-        watched.agreed(TxnHeader(S, 1, BASE + 2, 0, Op.SET_DATA), 8)
+        checker.agreed(TxnHeader(SESSION, 1, BASE + 2, 0, Op.SET_DATA), 8)
 
 
 # --- Zab ----------------------------------------------------------------------------
@@ -424,7 +441,7 @@ def test_write_from_the_old_connection_of_a_moved_session_is_a_violation() -> No
 def test_a_leader_behind_its_follower_is_illegal() -> None:
     spec = Spec((1, 2, 3))
     for item in (
-        FRESH,
+        EMPTY_RECOVERY,
         events.StateChanged("LOOKING", "LEADING", "elected"),
         events.PhaseChanged("LEADING", "discovery", 0),
     ):

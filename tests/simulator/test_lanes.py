@@ -3,10 +3,10 @@
 import pytest
 
 from tests.simulator.fast_mode import run_schedule
-from tests.simulator.lanes import side_by_side
+from tests.simulator.lanes import parallel_map
 
 
 @pytest.mark.sim
 def test_parallel_run_gives_the_same_results_as_a_sequential_one() -> None:
     seeds = range(3)
-    assert list(side_by_side(run_schedule, seeds)) == [run_schedule(s) for s in seeds]
+    assert list(parallel_map(run_schedule, seeds)) == [run_schedule(s) for s in seeds]

@@ -11,8 +11,8 @@ from tests.simulator.fast_mode import FastWorld, Listener
 pytestmark = pytest.mark.sim
 
 
-def run_seconds(world: FastWorld, wanted: int) -> None:
-    world.run(wanted * 1000)
+def run_seconds(world: FastWorld, seconds: int) -> None:
+    world.run(seconds * 1000)
 
 
 def test_elected_server_retries_its_busy_quorum_port_and_then_leads() -> None:

@@ -26,7 +26,7 @@ def test_counting_only_one_config_during_reconfig_is_detected(
     config_index: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     def agrees(self: JointMajority, sids: Iterable[int]) -> bool:
-        return self.both[config_index].agrees(frozenset(sids))
+        return self.majorities[config_index].agrees(frozenset(sids))
 
     monkeypatch.setattr(JointMajority, "agrees", agrees)
     violations = (run_schedule(seed, reconfiguring=True).broken for seed in range(200))

@@ -16,8 +16,8 @@ from node.events import OldFilesRemoved, Record
 from simulator.schedule import Result
 from tests.sample import times
 from tests.simulator.fast_mode import Listener, run_schedule
-from tests.simulator.lanes import side_by_side
-from tests.simulator.replay import REPLAY
+from tests.simulator.lanes import parallel_map
+from tests.simulator.replay import REPLAY_COMMAND
 from tests.torture import figures
 
 STAGE = "simulator"
@@ -29,7 +29,7 @@ LONG_RUNS = [
     *(range(start, start + times(90)) for start in range(1000, 1360, 90)),
 ]
 # pytest-xdist's lanes must agree on the tests' names: one environment for all.
-FRESH_FROM = int(
+FIRST_FRESH_SEED = int(
     os.environ.setdefault(
         "QUORUMLAB_FRESH_SEED", str(SystemRandom().randrange(10**6, 10**9))
     )
@@ -49,7 +49,9 @@ def run_clean(results: Iterable[Result], *, fresh: bool = False) -> None:
     results = list(results)
     for result in results:
         if result.broken:
-            pytest.fail(f"{result.broken}\nreplay: {REPLAY} --seed {result.seed}")
+            pytest.fail(
+                f"{result.broken}\nreplay: {REPLAY_COMMAND} --seed {result.seed}"
+            )
 
     count = len(results)
     partitions = sum(r.faults.get("partition", 0) for r in results)
@@ -62,7 +64,7 @@ def run_clean(results: Iterable[Result], *, fresh: bool = False) -> None:
     figures.count(STAGE, "deaths in them", sum(r.deaths for r in results))
     figures.count(STAGE, "partitions in them", partitions)
     figures.count(STAGE, "operations answered", sum(r.operations for r in results))
-    figures.reach(r.reached for r in results)
+    figures.record_coverage(r.reached for r in results)
 
 
 @pytest.mark.sim
@@ -75,17 +77,17 @@ def test_guarantees_hold_under_random_schedules(seeds: range) -> None:
 @pytest.mark.timeout(900)
 @pytest.mark.parametrize("seeds", LONG_RUNS, ids=str)
 def test_guarantees_hold_under_many_more_schedules(seeds: range) -> None:
-    run_clean(side_by_side(run_schedule, seeds))
+    run_clean(parallel_map(run_schedule, seeds))
 
 
 @pytest.mark.torture
 @pytest.mark.timeout(900)
-@pytest.mark.parametrize("lot", range(5))
-def test_guarantees_hold_under_fresh_seeds(lot: int) -> None:
-    first = FRESH_FROM + BATCH_SIZE * lot
+@pytest.mark.parametrize("batch", range(5))
+def test_guarantees_hold_under_fresh_seeds(batch: int) -> None:
+    first = FIRST_FRESH_SEED + BATCH_SIZE * batch
     seeds = range(first, first + BATCH_SIZE)
     sys.stderr.write(f"fresh seeds {seeds}\n")
-    run_clean(side_by_side(run_schedule, seeds), fresh=True)
+    run_clean(parallel_map(run_schedule, seeds), fresh=True)
 
 
 @pytest.mark.sim
@@ -93,7 +95,7 @@ def test_guarantees_hold_under_fresh_seeds(lot: int) -> None:
 def test_regression_seeds_still_pass(seed: int, how: str) -> None:
     result = run_schedule(seed, biased=how == "steered")
     flag = "" if how == "steered" else "--no-drills "
-    replay_command = f"replay: {REPLAY} {flag}--seed {seed}"
+    replay_command = f"replay: {REPLAY_COMMAND} {flag}--seed {seed}"
     assert not result.broken, f"{result.broken}; {replay_command}"
     assert result.commits > 0
 

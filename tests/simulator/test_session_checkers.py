@@ -11,14 +11,14 @@ from simulator.checkers.replies import ReplyChecker
 from simulator.checkers.violation import Violation
 from simulator.checkers.writes import Write, WriteChecker
 from tests.simulator.fast_mode import run_schedule
-from tests.simulator.test_judges import BASE, S, entry
+from tests.simulator.test_judges import BASE, SESSION, entry
 
 SEEDS = 30
-STALLS = "reconnects_while_commits_stall"
+STALL_DRILL = "reconnects_while_commits_stall"
 # The checks that would notice the same bug first.
-REPLY = [(WriteChecker, "acked"), (ReplyChecker, "_check_write")]
-ORDER = [(WriteChecker, "agreed"), (WriteChecker, "replied")]
-TREES = [
+REPLY_CHECKS = [(WriteChecker, "acked"), (ReplyChecker, "_check_write")]
+ORDER_CHECKS = [(WriteChecker, "agreed"), (WriteChecker, "replied")]
+TREE_CHECKS = [
     (Checker, "compare"),
     (ReplyChecker, "_check_children"),
     (ReplyChecker, "_check_read"),
@@ -27,19 +27,25 @@ TREES = [
 
 @pytest.mark.sim
 @pytest.mark.parametrize(
-    ("bug", "muted", "message"),
+    ("bug", "muted_checks", "message"),
     [
-        ("reconnect-forgets-writes", ORDER, "Replies: "),
-        ("reconnect-forgets-writes", REPLY, "overtook its own earlier write"),
-        ("reconnect-forgets-writes", REPLY + ORDER, "waits behind its own node"),
-        ("follower-expires", [*TREES, (Lock, "queued")], "both hold it"),
+        ("reconnect-forgets-writes", ORDER_CHECKS, "Replies: "),
+        ("reconnect-forgets-writes", REPLY_CHECKS, "overtook its own earlier write"),
+        (
+            "reconnect-forgets-writes",
+            REPLY_CHECKS + ORDER_CHECKS,
+            "waits behind its own node",
+        ),
+        ("follower-expires", [*TREE_CHECKS, (Lock, "queued")], "both hold it"),
     ],
 )
-def test_checker_finds_a_planted_bug(bug, muted, message, monkeypatch):
-    for owner, check in muted:
+def test_checker_finds_a_planted_bug(bug, muted_checks, message, monkeypatch):
+    for owner, check in muted_checks:
         monkeypatch.setattr(owner, check, lambda *_: None)
     with planted(bug):
-        violations = (run_schedule(seed, drill=STALLS).broken for seed in range(SEEDS))
+        violations = (
+            run_schedule(seed, drill=STALL_DRILL).broken for seed in range(SEEDS)
+        )
         assert any(message in broken for broken in violations)
 
 
@@ -53,8 +59,8 @@ def two_writes_with_one_xid() -> tuple[WriteChecker, Write, Write]:
         Write(1, 1, Op.SET_DATA, "/a", b"old"),
         Write(2, 1, Op.SET_DATA, "/a", b"new"),
     )
-    writes.sent(S, old)
-    writes.sent(S, new)
+    writes.sent(SESSION, old)
+    writes.sent(SESSION, new)
     return writes, old, new
 
 
@@ -82,7 +88,7 @@ def test_deposed_leader_need_not_know_an_earlier_write():
     writes, _, _ = two_writes_with_one_xid()
     writes.proposed(set_data(1, 1, b"old"))
     writes.agreed(header_of(set_data(1, 1, b"old")))
-    writes.replied(S, connection=2, epoch=0, zxid=5)
-    writes.replied(S, connection=2, epoch=1, zxid=BASE + 1)
+    writes.replied(SESSION, connection=2, epoch=0, zxid=5)
+    writes.replied(SESSION, connection=2, epoch=1, zxid=BASE + 1)
     with pytest.raises(Violation, match="overtook"):
-        writes.replied(S, connection=2, epoch=1, zxid=BASE)
+        writes.replied(SESSION, connection=2, epoch=1, zxid=BASE)

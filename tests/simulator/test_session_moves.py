@@ -21,8 +21,11 @@ from tests.unit.clients.standalone import connect_request, request
 
 pytestmark = pytest.mark.sim
 STALL_MS = 300
-SOON_MS = 40
-UPGRADING = {"localSessionsEnabled": "true", "localSessionsUpgradingEnabled": "true"}
+SHORT_WAIT_MS = 40
+UPGRADE_SETTINGS = {
+    "localSessionsEnabled": "true",
+    "localSessionsUpgradingEnabled": "true",
+}
 ROLES = ("leader", "follower", "observer")
 RELAYED_ROLES = ("leader", "master", "other master", "observer", "sibling", "cousin")
 MOVES = [
@@ -46,7 +49,7 @@ class RawClient:
         reply_channel = Channel(host.world.network, (host.sid, -1), self._received)
         self.conn = host.accept("10.0.0.1:1", reply_channel)
         self._send(connect_request(session=session, password=password_of(session)))
-        host.world.run(SOON_MS)
+        host.world.run(SHORT_WAIT_MS)
 
     def _send(self, data: bytes) -> None:
         self.host.run(self.host.incarnation, self.host.feed, self.conn, data)
@@ -106,7 +109,7 @@ def test_resumed_session_waits_for_its_uncommitted_write(relaying, old_role, new
     old = RawClient(hosts[old_role])
     stall_commits(world)
     old.ask(Op.CREATE, create("/lock", flags=1))
-    world.run(SOON_MS)
+    world.run(SHORT_WAIT_MS)
 
     new = RawClient(hosts[new_role], old.session)
     assert new.session == old.session, "the handshake does not wait for the commit"
@@ -116,7 +119,7 @@ def test_resumed_session_waits_for_its_uncommitted_write(relaying, old_role, new
 
     stall_commits(world)
     new.ask(Op.CREATE, create("/note"))
-    world.run(SOON_MS)
+    world.run(SHORT_WAIT_MS)
     new_client = RawClient(hosts[old_role], old.session)
     new_client.ask(Op.EXISTS, read_request("/note"))
     world.run(3 * STALL_MS)
@@ -139,12 +142,12 @@ def test_write_that_arrives_after_the_move_is_refused(
     host = hosts[old_role]
     old = RawClient(host)
     uplink = [(host.sid, host.server.peer.upstream_sid)]
-    world.network.open_cut(uplink)
+    world.network.cut_links(uplink)
     old.ask(Op.CREATE, create(old_path))
     new = RawClient(hosts[new_role], old.session)
     new.ask(Op.CREATE, create("/new"))
-    world.run(SOON_MS)
-    world.network.close_cut(uplink)
+    world.run(SHORT_WAIT_MS)
+    world.network.restore_links(uplink)
     world.run(STALL_MS)
 
     assert new.errors == [Err.OK]
@@ -166,7 +169,7 @@ def test_session_that_returns_to_its_server_stays_connected(role):
 
 @pytest.mark.parametrize("role", ROLES)
 def test_resumed_local_session_waits_for_all_its_writes(role):
-    world, hosts = ensemble(settings=UPGRADING)
+    world, hosts = ensemble(settings=UPGRADE_SETTINGS)
     world.checker.agreed_history.model.local_sessions = True
     old = RawClient(hosts[role])
     stall_commits(world)
@@ -181,7 +184,7 @@ def test_resumed_local_session_waits_for_all_its_writes(role):
 
 @pytest.mark.parametrize("role", ROLES)
 def test_write_just_before_a_session_upgrade_succeeds(role):
-    world, hosts = ensemble(settings=UPGRADING)
+    world, hosts = ensemble(settings=UPGRADE_SETTINGS)
     world.checker.agreed_history.model.local_sessions = True
     client = RawClient(hosts[role])
     client.ask(Op.CREATE, create("/plain"))

@@ -14,7 +14,7 @@ pytestmark = pytest.mark.sim
 PAUSE_MS = 1500  # below syncLimit, above the session's time-out
 
 
-def opened_behind_a_pause() -> Client:
+def session_opened_after_pause() -> Client:
     world = FastWorld(7, Scenario(3, 0, 60))
     world.boot_all()
     world.run(2000)
@@ -33,11 +33,11 @@ def opened_behind_a_pause() -> Client:
 
 
 def test_session_opened_after_a_leader_pause_gets_its_full_timeout() -> None:
-    client = opened_behind_a_pause()
+    client = session_opened_after_pause()
     assert client.state == OPEN
     assert client.session in client.world.checker.agreed_history.model.sessions
 
 
 def test_early_expiry_from_a_stale_clock_is_detected() -> None:
     with planted("clock-of-the-last-look"), pytest.raises(Violation, match="expired"):
-        opened_behind_a_pause()
+        session_opened_after_pause()

@@ -23,39 +23,39 @@ def check_events(*expected_events: tuple[int, object]) -> None:
     spec.finish()
 
 
-FRESH = events.Recovered(0, 0, 0, 0, 0, torn=False)
+EMPTY_RECOVERY = events.Recovered(0, 0, 0, 0, 0, torn=False)
 
 
 def test_forgetting_the_accepted_epoch_on_restart_is_illegal() -> None:
     accepted = events.EpochAccepted(5, 2, already=False)
     with pytest.raises(Violation, match="forgot acceptedEpoch 5"):
-        check_events((1, FRESH), (1, accepted), (1, FRESH))
+        check_events((1, EMPTY_RECOVERY), (1, accepted), (1, EMPTY_RECOVERY))
 
 
 def test_losing_the_log_on_restart_is_illegal() -> None:
     log_event = events.TxnsLogged(0x100000001, 0x100000004, 4)
     with pytest.raises(Violation, match="lost its log"):
-        check_events((1, FRESH), (1, log_event), (1, FRESH))
+        check_events((1, EMPTY_RECOVERY), (1, log_event), (1, EMPTY_RECOVERY))
 
 
 def test_two_leaders_of_one_epoch_are_illegal() -> None:
-    def led(sid: int) -> list[tuple[int, object]]:
+    def leader_events(sid: int) -> list[tuple[int, object]]:
         return [
-            (sid, FRESH),
+            (sid, EMPTY_RECOVERY),
             (sid, events.EpochAccepted(1, sid, already=False)),
             (sid, events.EpochSaved(1, "LEADING")),
             (sid, events.LeaderEstablished(1, (1, 2), 2, 3)),
         ]
 
     with pytest.raises(Violation, match="Leadership"):
-        check_events(*led(1), *led(2))
+        check_events(*leader_events(1), *leader_events(2))
 
 
 def test_a_commit_that_skips_a_transaction_is_illegal() -> None:
     first = events.TxnsCommitted(0x100000001, 0x100000001, 1)
     third = events.TxnsCommitted(0x100000003, 0x100000003, 1)
     with pytest.raises(Violation, match="skipped"):
-        check_events((1, FRESH), (1, first), (1, third))
+        check_events((1, EMPTY_RECOVERY), (1, first), (1, third))
 
 
 @pytest.mark.e2e
@@ -81,5 +81,5 @@ def test_events_of_a_real_failover_satisfy_the_spec(tmp_path: Path) -> None:
                     spec.feed(expected_events)
     spec.finish()
     assert len(spec.leaders) == 2, "void: it should have had two leaders"
-    assert spec.fed > 100
+    assert spec.event_count > 100
     assert sum(last & 0xFFFFFFFF for _, last in spec.committed.values()) >= 60

@@ -45,22 +45,33 @@ NEED_POSIX = {
         unit/shell/test_addresses.py::test_listen_binds_all_addresses
     """,
 }
-_LACKING = {"linux": {}, "win32": NEED_LINUX | NEED_POSIX}.get(sys.platform, NEED_LINUX)
-LEFT_OUT = tuple(f"tests/{name}" for name in " ".join(_LACKING.values()).split())
+_MISSING_FEATURES = {"linux": {}, "win32": NEED_LINUX | NEED_POSIX}.get(
+    sys.platform, NEED_LINUX
+)
+SKIPPED_TESTS = tuple(
+    f"tests/{name}" for name in " ".join(_MISSING_FEATURES.values()).split()
+)
 _LINUX_MARKERS = {"browser", "cluster", "compose", "docker", "engine"}
 
 
 def pytest_report_header():
-    return [f"left out on {sys.platform}: tests that need {need}" for need in _LACKING]
+    return [
+        f"left out on {sys.platform}: tests that need {need}"
+        for need in _MISSING_FEATURES
+    ]
 
 
 def pytest_ignore_collect(collection_path):
-    return any(collection_path == TESTS.parent / name for name in LEFT_OUT) or None
+    return any(collection_path == TESTS.parent / name for name in SKIPPED_TESTS) or None
 
 
 def pytest_itemcollected(item):
-    is_listed = any("::" in name and item.nodeid.startswith(name) for name in LEFT_OUT)
-    if is_listed or (LEFT_OUT and any(map(item.get_closest_marker, _LINUX_MARKERS))):
+    is_listed = any(
+        "::" in name and item.nodeid.startswith(name) for name in SKIPPED_TESTS
+    )
+    if is_listed or (
+        SKIPPED_TESTS and any(map(item.get_closest_marker, _LINUX_MARKERS))
+    ):
         item.add_marker(pytest.mark.skip(f"the test cannot run on {sys.platform}"))
 
 

@@ -14,7 +14,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.classroom.grader.limits import TooSlow, cpu_limit
+from labctl.classroom.grader.limits import CpuLimitExceeded, cpu_limit
 from labctl.clients.background import running
 from labctl.system.lock import locked
 from labctl.system.processes.local import is_alive
@@ -86,10 +86,13 @@ def test_the_fixture_partitions_and_pauses(zookeeper_lab):
 
 def test_a_server_takes_more_clients_than_one_select_can_watch():
     settings = {"maxClientCnxns": 0, "tickTime": 2000}
-    with ZooKeeperLab(runtime="process", settings=settings) as lab, ExitStack() as ends:
+    with (
+        ZooKeeperLab(runtime="process", settings=settings) as lab,
+        ExitStack() as cleanup,
+    ):
         host, port = lab.connection_to(1).split(":")
         for _ in range(550):
-            ends.enter_context(socket.create_connection((host, int(port))))
+            cleanup.enter_context(socket.create_connection((host, int(port))))
         with connected(lab.connection_to(1)) as client:
             assert client.create("/crowded") == "/crowded"
 
@@ -111,7 +114,7 @@ def test_files_are_written_without_newline_translation(tmp_path):
 
 
 def test_cpu_limit_interrupts_an_infinite_loop():
-    with pytest.raises(TooSlow), cpu_limit(0.01):
+    with pytest.raises(CpuLimitExceeded), cpu_limit(0.01):
         any(False for _ in iter(int, 1))
 
 

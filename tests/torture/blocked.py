@@ -35,8 +35,8 @@ def cut(ensemble: Ensemble, pairs: Iterable[tuple[int, int]], **kwargs: object) 
         fault = {"to": receiver, "action": "cut", **kwargs}
         commands.setdefault(sender, []).append(fault)
     for sender, faults in commands.items():
-        set_now = command(ensemble[sender], "POST", faults)
-        assert len(set_now) >= len(faults), "a fault that did not happen"
+        response = command(ensemble[sender], "POST", faults)
+        assert len(response) >= len(faults), "a fault that did not happen"
 
 
 def heal(ensemble: Ensemble) -> None:

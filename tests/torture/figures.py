@@ -9,14 +9,14 @@ from pathlib import Path
 from typing import NamedTuple
 
 from simulator.bugs.plant import BUGS
-from tests.simulator.reachable import ALWAYS, SELDOM
+from tests.simulator.reachable import ALWAYS_REACHED, RARELY_REACHED
 
-PAIRS = "packet and state pairs that must be reached"
+PAIRS_LABEL = "packet and state pairs that must be reached"
 # The minimum coverage that a full run must reach in order to pass.
-BAR = {
+MINIMUMS = {
     ("simulator", "schedules without a broken promise"): 1_000,
     ("simulator", f"planted bugs found (of {len(BUGS)})"): len(BUGS),
-    ("simulator", PAIRS): len(ALWAYS),
+    ("simulator", PAIRS_LABEL): len(ALWAYS_REACHED),
     ("disk", "images of a torn log judged"): 20_000,
     ("decoders", "mutated inputs read or refused"): 1_200_000,
     ("kill -9", "kills survived"): 40,
@@ -29,15 +29,15 @@ BAR = {
 class Figure(NamedTuple):
     """One row of the summary: a required and an observed value.
 
-    Counted figures with the same name are summed; `least` is their minimum.
+    Counted figures with the same name are summed; `minimum` is their minimum.
     """
 
     stage: str
     what: str
     seen: str
-    asked: str
+    requirement: str
     total: int = 0
-    least: int = -1  # -1: not counted
+    minimum: int = -1  # -1: not counted
 
 
 def sheet() -> Path:
@@ -49,20 +49,22 @@ def sheet() -> Path:
     return Path(name)
 
 
-def note(stage: str, metric: str, seen: object, asked: object = "") -> None:
+def note(stage: str, metric: str, seen: object, requirement: object = "") -> None:
     """Record a statistic for the torture run's summary."""
     with sheet().open("a") as file:
-        file.write(json.dumps(Figure(stage, metric, str(seen), str(asked))) + "\n")
+        file.write(
+            json.dumps(Figure(stage, metric, str(seen), str(requirement))) + "\n"
+        )
 
 
 def count(stage: str, metric: str, seen: int = 1) -> None:
-    """Add to a statistic that is summed across tests; its minimum is in BAR."""
-    minimum = BAR.get((stage, metric), 0)
+    """Add to a statistic that is summed across tests; see MINIMUMS."""
+    minimum = MINIMUMS.get((stage, metric), 0)
     with sheet().open("a") as file:
         file.write(json.dumps(Figure(stage, metric, "", "", seen, minimum)) + "\n")
 
 
-def reach(batches: Iterable[Mapping[str, int]]) -> None:
+def record_coverage(batches: Iterable[Mapping[str, int]]) -> None:
     """Record the protocol coverage that some schedules reached."""
     counts = Counter(pair for batch in batches for pair in batch)
     with sheet().open("a") as file:
@@ -76,7 +78,7 @@ class RunStatistics(NamedTuple):
     reached: Counter[str]  # pair -> in how many schedules
 
 
-NOTHING = RunStatistics([], Counter())
+NO_STATISTICS = RunStatistics([], Counter())
 
 
 def take() -> RunStatistics:
@@ -91,47 +93,49 @@ def take() -> RunStatistics:
         if isinstance(line, dict):
             counts.update(line["schedules"])
     if counts:
-        minimum = BAR["simulator", PAIRS]
-        reached_count = len(ALWAYS & counts.keys())
-        figures.append(Figure("simulator", PAIRS, "", "", reached_count, minimum))
-    return RunStatistics(summed(figures), counts)
+        minimum = MINIMUMS["simulator", PAIRS_LABEL]
+        reached_count = len(ALWAYS_REACHED & counts.keys())
+        figures.append(Figure("simulator", PAIRS_LABEL, "", "", reached_count, minimum))
+    return RunStatistics(sum_by_name(figures), counts)
 
 
-def unreached(reached: Counter[str]) -> list[str]:
+def unreached_pairs(reached: Counter[str]) -> list[str]:
     """List the packet and state pairs never reached, and any unexpected ones."""
-    messages = [f"never reached: {pair}" for pair in sorted(ALWAYS - reached.keys())]
-    for pair, reason in SELDOM.items():
+    messages = [
+        f"never reached: {pair}" for pair in sorted(ALWAYS_REACHED - reached.keys())
+    ]
+    for pair, reason in RARELY_REACHED.items():
         if pair not in reached:
             messages.append(f"not reached this time: {pair} ({reason})")
-    unknown = sorted(reached.keys() - ALWAYS - SELDOM.keys())
+    unknown = sorted(reached.keys() - ALWAYS_REACHED - RARELY_REACHED.keys())
     return messages + [f"reached, in no table: {pair}" for pair in unknown]
 
 
-def summed(figures: Iterable[Figure]) -> list[Figure]:
+def sum_by_name(figures: Iterable[Figure]) -> list[Figure]:
     """Sum the counters that have the same name."""
     by_key: dict[object, Figure] = {}
     for number, figure in enumerate(figures):
-        key = number if figure.least < 0 else figure[:2]
+        key = number if figure.minimum < 0 else figure[:2]
         before = by_key.get(key)
         by_key[key] = _written(figure, before.total if before else 0)
-    return sorted(by_key.values(), key=lambda figure: figure.least < 0)
+    return sorted(by_key.values(), key=lambda figure: figure.minimum < 0)
 
 
 def _written(figure: Figure, before: int) -> Figure:
-    if figure.least < 0:
+    if figure.minimum < 0:
         return figure
     total = figure.total + before
-    expected = f">= {figure.least:,}" if figure.least else ""
-    return figure._replace(seen=f"{total:,}", asked=expected, total=total)
+    expected = f">= {figure.minimum:,}" if figure.minimum else ""
+    return figure._replace(seen=f"{total:,}", requirement=expected, total=total)
 
 
 def below_minimum(figures: Iterable[Figure]) -> list[str]:
     """Return the counts that are missing or below their minimum."""
-    done = {figure[:2]: figure for figure in figures if figure.least >= 0}
+    done = {figure[:2]: figure for figure in figures if figure.minimum >= 0}
     return [
         f"{stage}: {what}: {done[stage, what].seen if (stage, what) in done else 0}"
         f" of {minimum:,}"
-        for (stage, what), minimum in BAR.items()
+        for (stage, what), minimum in MINIMUMS.items()
         if (stage, what) not in done or done[stage, what].total < minimum
     ]
 

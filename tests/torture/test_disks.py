@@ -33,9 +33,14 @@ SMALL_DISK_KB = 768
 SETTINGS: dict[str, object] = {"preAllocSize": 64, "snapCount": 100_000}
 
 
-def failing_fsync_launcher(when: int) -> Launcher:
-    """Return a launcher for a node whose `when`-th fdatasync call fails."""
-    rules = ["-e", "trace=fdatasync", "-e", f"inject=fdatasync:error=EIO:when={when}"]
+def failing_fsync_launcher(failing_call: int) -> Launcher:
+    """Return a launcher for a node whose `failing_call`-th fdatasync call fails."""
+    rules = [
+        "-e",
+        "trace=fdatasync",
+        "-e",
+        f"inject=fdatasync:error=EIO:when={failing_call}",
+    ]
     quiet_flags = ["strace", "-D", "-f", "-qq", "-o", "/dev/null", "--seccomp-bpf"]
     return lambda config: [*quiet_flags, *rules, *ours(config)]
 
@@ -66,8 +71,8 @@ def test_twenty_failing_fsyncs_end_the_node_and_lose_nothing(tmp_path: Path, see
                     victim.kill()
         check_current_logs("failing fsync", work.history, ensemble, tmp_path)
         text = victim.log().count("disk: ")
-    tens = exits.count(EXIT_DISK)
-    figures.note("failing fsync", "nodes that ended with code 10", tens, FAILURES)
+    disk_exits = exits.count(EXIT_DISK)
+    figures.note("failing fsync", "nodes that ended with code 10", disk_exits, FAILURES)
     assert exits == [EXIT_DISK] * FAILURES
     assert text == FAILURES, "each end must be explained in one line"
     figures.count("failing fsync", "ends by EIO survived", len(exits))
@@ -126,10 +131,10 @@ def small_files(server: Server) -> Iterator[Callable[[], None]]:
     """Limit the size of a server's files; yield a function that lifts the limit."""
     server.launcher = size_limit_launcher
 
-    def lift() -> None:
+    def remove_limit() -> None:
         server.launcher = ours
 
-    yield lift
+    yield remove_limit
 
 
 DISKS = {"tmpfs": small_file_system, "file size limit": small_files}

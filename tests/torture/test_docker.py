@@ -81,7 +81,7 @@ class Fault(NamedTuple):
     """A network fault to apply to the leader."""
 
     name: str
-    strike: Callable[[containers.DockerEnsemble, int], AbstractContextManager[None]]
+    inject: Callable[[containers.DockerEnsemble, int], AbstractContextManager[None]]
 
 
 # tick 0.5 s: syncLimit is 5 s of silence, initLimit 10 s.  A leader that hears
@@ -100,7 +100,7 @@ def test_a_real_partition_of_the_leader_loses_nothing(
     seed: int,
     fault: Fault,
 ):
-    if fault.strike is dropping_peer_packets and (
+    if fault.inject is dropping_peer_packets and (
         os.getuid() or not shutil.which("iptables")
     ):
         pytest.skip("iptables in a container's network needs root and iptables")
@@ -112,9 +112,9 @@ def test_a_real_partition_of_the_leader_loses_nothing(
     ]
     with Workload(endpoints, seed, timeout_ms=4000) as work:
         work.wait_acknowledged(time.monotonic())
-        with fault.strike(ensemble, leader_sid):
+        with fault.inject(ensemble, leader_sid):
             cut_at = time.monotonic()
-            wait_for(lambda: _leads(ensemble, rest), "the majority leads")
+            wait_for(lambda: _has_leader(ensemble, rest), "the majority leads")
             write = work.wait_acknowledged(cut_at)
             wait_for(
                 lambda: not ensemble.mode(leader_sid), f"{leader_sid} serves nobody"
@@ -148,20 +148,20 @@ def test_containers_that_are_killed_or_paused_lose_nothing(
         for number in range(faults):
             leader_sid = ensemble.leader()
             victim = leader_sid if number % 2 == 0 else leader_sid % len(SIDS) + 1
-            struck_at = time.monotonic()
+            injected_at = time.monotonic()
             if how == "kill":
                 ensemble.docker(victim).kill()
             else:
                 ensemble.docker(victim).pause()
-            write = work.wait_acknowledged(struck_at + 0.1)
+            write = work.wait_acknowledged(injected_at + 0.1)
             assert write.returned is not None
-            rejoin_times.append(write.returned - struck_at)
+            rejoin_times.append(write.returned - injected_at)
             if how == "kill":
                 # A SNAP at the return replaces the log: keep what all three hold.
                 logs += _logs_of(ensemble, tmp_path / f"fault{number}")
                 ensemble.docker(victim).start()
             else:
-                time.sleep(max(0.0, struck_at + PAUSE_S - time.monotonic()))
+                time.sleep(max(0.0, injected_at + PAUSE_S - time.monotonic()))
                 ensemble.docker(victim).unpause()
             ensemble.wait_serving()
             work.wait_for_more(WRITES_MIN // faults + 1)
@@ -176,7 +176,7 @@ def test_containers_that_are_killed_or_paused_lose_nothing(
     )
 
 
-def _leads(ensemble: containers.DockerEnsemble, sids: list[int]) -> bool:
+def _has_leader(ensemble: containers.DockerEnsemble, sids: list[int]) -> bool:
     return any(ensemble.mode(sid) == "leader" for sid in sids)
 
 

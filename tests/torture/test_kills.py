@@ -39,14 +39,14 @@ def test_forty_kills_lose_no_acknowledged_write(tmp_path: Path, seed: int):
                 ensemble.wait_serving()
                 work.wait_for_more(WRITES_BETWEEN_KILLS)
         check_history(STAGE, work.history, ensemble, archive)
-    after_leader = [s for was_leader, s in rejoin_times if was_leader]
-    middle, worst = median(after_leader), max(after_leader)
-    figures.note(STAGE, "of them leaders", len(after_leader), f">= {KILLS // 2}")
+    leader_rejoin_times = [s for was_leader, s in rejoin_times if was_leader]
+    middle, worst = median(leader_rejoin_times), max(leader_rejoin_times)
+    figures.note(STAGE, "of them leaders", len(leader_rejoin_times), f">= {KILLS // 2}")
     figures.note(STAGE, "acknowledged writes/s", f"{work.rate:.0f}")
     figures.note(STAGE, "leader killed: back, median", f"{middle:.2f} s")
     figures.note(STAGE, "leader killed: back, worst", f"{worst:.2f} s")
     assert len(rejoin_times) == KILLS, "void"
-    assert len(after_leader) >= KILLS // 2, "void"
+    assert len(leader_rejoin_times) >= KILLS // 2, "void"
     assert len(work.history.acknowledged) >= KILLS * WRITES_BETWEEN_KILLS, (
         "void: hardly a write"
     )
@@ -57,7 +57,7 @@ def test_forty_kills_lose_no_acknowledged_write(tmp_path: Path, seed: int):
 def _kill(victim: Server, work: Workload) -> float:
     """Kill a server; return the seconds until a new write is acknowledged."""
     victim.kill()
-    dead = time.monotonic()
-    write = work.wait_acknowledged(dead)
+    killed_at = time.monotonic()
+    write = work.wait_acknowledged(killed_at)
     assert write.returned is not None
-    return write.returned - dead
+    return write.returned - killed_at

@@ -14,9 +14,9 @@ from tests.torture.workload import Workload, endpoints
 pytestmark = [pytest.mark.torture, pytest.mark.timeout(600)]
 
 STAGE = "large tree"
-FOLDERS, IN_EACH = times(1_000), 1_000
+FOLDERS, NODES_PER_FOLDER = times(1_000), 1_000
 LAST_ZXID = 0x100000001
-LIMITS = {"tickTime": 2000, "initLimit": 10, "syncLimit": 5}
+TIMEOUT_SETTINGS = {"tickTime": 2000, "initLimit": 10, "syncLimit": 5}
 PEAK_MAX = 1.5  # times what the tree takes
 JOIN_S = 300
 
@@ -24,7 +24,7 @@ JOIN_S = 300
 def test_empty_server_syncs_a_million_znodes_on_the_first_attempt(
     tmp_path: Path, seed: int
 ) -> None:
-    with Ensemble(tmp_path, [ours] * 3, settings=LIMITS) as ensemble:
+    with Ensemble(tmp_path, [ours] * 3, settings=TIMEOUT_SETTINGS) as ensemble:
         first, second, third = ensemble.servers
         _grow(first, second)
         for server in (first, second):
@@ -54,7 +54,7 @@ def _grow(*servers: Server) -> None:
     tree = Tree()
     for folder in range(FOLDERS):
         tree.insert(f"/big{folder}", Znode(b"", -1, 0, LAST_ZXID))
-        for number in range(IN_EACH):
+        for number in range(NODES_PER_FOLDER):
             path = f"/big{folder}/znode-{number:06}"
             tree.insert(
                 path, Znode(b"a value of 32 bytes, like many a", -1, 0, LAST_ZXID)

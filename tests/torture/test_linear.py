@@ -23,7 +23,9 @@ def stat(version: int) -> ZnodeStat:
     return ZnodeStat(1, 1, version, 0, 0, 0, 1)
 
 
-def act(kind: str, called: float, returned: float, **more: object) -> Operation:
+def make_operation(
+    kind: str, called: float, returned: float, **more: object
+) -> Operation:
     call = Call(1, 1, 1, kind, "/k", called, None)._replace(**more)  # type: ignore[arg-type]  # keywords by name
     return Operation(called, returned, call)
 
@@ -31,60 +33,68 @@ def act(kind: str, called: float, returned: float, **more: object) -> Operation:
 def create(
     called: float, returned: float, data: str = "a", **kwargs: object
 ) -> Operation:
-    return act("create", called, returned, data=data, **kwargs)
+    return make_operation("create", called, returned, data=data, **kwargs)
 
 
-def wrote(called: float, returned: float, data: str, version: int) -> Operation:
-    return act("set", called, returned, data=data, stat=stat(version))
+def write(called: float, returned: float, data: str, version: int) -> Operation:
+    return make_operation("set", called, returned, data=data, stat=stat(version))
 
 
 def read(called: float, returned: float, value: str, version: int) -> Operation:
-    return act("get", called, returned, value=value, stat=stat(version))
+    return make_operation("get", called, returned, value=value, stat=stat(version))
 
 
-def right(*acts: Operation) -> bool:
-    return is_linearizable(acts, None, step)
+def linearizable(*operations: Operation) -> bool:
+    return is_linearizable(operations, None, step)
 
 
 def test_calls_that_overlap_may_take_either_order() -> None:
-    first, second = wrote(2, 9, "b", 2), wrote(3, 8, "c", 1)
-    assert right(create(0, 1), first, second, read(10, 11, "b", 2))
-    assert not right(create(0, 1), first, second, read(10, 11, "c", 1))
+    first, second = write(2, 9, "b", 2), write(3, 8, "c", 1)
+    assert linearizable(create(0, 1), first, second, read(10, 11, "b", 2))
+    assert not linearizable(create(0, 1), first, second, read(10, 11, "c", 1))
 
 
 def test_a_write_that_returned_cannot_come_after_a_later_call() -> None:
-    assert not right(create(0, 1), wrote(2, 3, "b", 2), wrote(4, 5, "c", 1))
+    assert not linearizable(create(0, 1), write(2, 3, "b", 2), write(4, 5, "c", 1))
 
 
 def test_a_stale_read_is_found() -> None:
-    assert not right(create(0, 1), wrote(2, 3, "b", 1), read(4, 5, "a", 0))
+    assert not linearizable(create(0, 1), write(2, 3, "b", 1), read(4, 5, "a", 0))
 
 
 def test_a_lost_write_is_found() -> None:
-    assert not right(create(0, 1), create(2, 3, "c"))
+    assert not linearizable(create(0, 1), create(2, 3, "c"))
 
 
 def test_an_unanswered_write_may_have_happened_late_or_never() -> None:
-    lost_write = act("set", 2, math.inf, data="b")
-    assert right(create(0, 1), lost_write, read(3, 4, "a", 0))
-    assert right(create(0, 1), lost_write, read(3, 4, "a", 0), read(5, 6, "b", 1))
-    assert not right(create(0, 1), lost_write, read(3, 4, "b", 1), read(5, 6, "a", 0))
+    lost_write = make_operation("set", 2, math.inf, data="b")
+    assert linearizable(create(0, 1), lost_write, read(3, 4, "a", 0))
+    assert linearizable(
+        create(0, 1), lost_write, read(3, 4, "a", 0), read(5, 6, "b", 1)
+    )
+    assert not linearizable(
+        create(0, 1), lost_write, read(3, 4, "b", 1), read(5, 6, "a", 0)
+    )
 
 
 def test_an_unanswered_write_cannot_happen_twice() -> None:
-    lost_write = act("set", 2, math.inf, data="b")
-    assert right(create(0, 1), lost_write, wrote(3, 4, "c", 2), read(5, 6, "c", 2))
-    assert not right(create(0, 1), lost_write, wrote(3, 4, "c", 3))
+    lost_write = make_operation("set", 2, math.inf, data="b")
+    assert linearizable(
+        create(0, 1), lost_write, write(3, 4, "c", 2), read(5, 6, "c", 2)
+    )
+    assert not linearizable(create(0, 1), lost_write, write(3, 4, "c", 3))
 
 
 def test_only_reads_that_directly_follow_a_write_are_checked() -> None:
     created = Call(1, 7, 1, "create", "/k", 0.0, 1.0, data="a", stat=stat(0))
-    later = created._replace(cxid=2, kind="set", called=2.0, returned=3.0, stat=stat(1))
+    later_write = created._replace(
+        cxid=2, kind="set", called=2.0, returned=3.0, stat=stat(1)
+    )
     stale = Call(2, 8, 9, "get", "/k", 4.0, 5.0, value="a", stat=stat(0))
-    assert check(History([created, later, stale])) == []
+    assert check(History([created, later_write, stale])) == []
     other = created._replace(session=8, cxid=8, path="/o", called=3.5, returned=3.8)
     own_read = stale._replace(behind=8)
-    assert check(History([created, later, other, own_read])) == [
+    assert check(History([created, later_write, other, own_read])) == [
         "no order explains the 3 calls on /k"
     ]
 
@@ -103,9 +113,9 @@ def concurrent(seed: int, size: int) -> Iterator[Operation]:
         if rng.random() < 0.01:
             end = math.inf
         kind = rng.choice(("create", "set", "set", "set", "delete", "get"))
-        one = act(kind, start, end, data=str(number))
+        operation = make_operation(kind, start, end, data=str(number))
         before: Znode = state
-        state = step(before, one._replace(returned=math.inf))
+        state = step(before, operation._replace(returned=math.inf))
         if end == math.inf and rng.random() < 0.5:
             state = before  # it never arrived
         err = Err.OK
@@ -115,7 +125,9 @@ def concurrent(seed: int, size: int) -> Iterator[Operation]:
             err = Err.NO_NODE
         seen = None if err or state is None else stat(state[1])
         value = state[0] if state else None
-        yield one._replace(call=one.call._replace(err=err, stat=seen, value=value))
+        yield operation._replace(
+            call=operation.call._replace(err=err, stat=seen, value=value)
+        )
 
 
 class CountingStep:
@@ -124,24 +136,26 @@ class CountingStep:
     def __init__(self) -> None:
         self.steps = 0
 
-    def __call__(self, state: Any, act: Operation) -> Any:
+    def __call__(self, state: Any, operation: Operation) -> Any:
         self.steps += 1
-        return step(state, act)
+        return step(state, operation)
 
 
 def test_large_concurrent_history_is_checked_in_bounded_steps() -> None:
     for seed in range(5):
-        acts = list(concurrent(seed, 1000))
+        operations = list(concurrent(seed, 1000))
         counting_step = CountingStep()
-        assert is_linearizable(acts, None, counting_step), f"seed {seed}"
+        assert is_linearizable(operations, None, counting_step), f"seed {seed}"
         assert counting_step.steps <= STEPS_MAX, f"seed {seed}"
 
 
 def test_checker_finds_one_wrong_reply_among_a_thousand() -> None:
     for seed in range(5):
-        acts = list(concurrent(seed, 1000))
-        reads = [a for a in acts if a.call.kind == "get" and a.call.stat is not None]
+        operations = list(concurrent(seed, 1000))
+        reads = [
+            a for a in operations if a.call.kind == "get" and a.call.stat is not None
+        ]
         victim = random.Random(seed).choice([r for r in reads if r.returned < 1e9])
         bad_call = victim._replace(call=victim.call._replace(value="never written"))
-        acts[acts.index(victim)] = bad_call
-        assert not is_linearizable(acts, None, step), f"seed {seed}"
+        operations[operations.index(victim)] = bad_call
+        assert not is_linearizable(operations, None, step), f"seed {seed}"

@@ -19,11 +19,11 @@ from tests.unit.clients.standalone import OPEN_ACL, request
 pytestmark = [pytest.mark.torture, pytest.mark.timeout(600)]
 
 STAGE = "many sessions"
-AT_ONCE = times(1_000)
-SESSIONS = 10 * AT_ONCE
+CONNECT_BATCH = times(1_000)
+SESSIONS = 10 * CONNECT_BATCH
 TIMEOUT_MS = 40_000  # between two rounds of pings, on any machine
-FILES = SESSIONS + 1_000
-LIMITS = {"tickTime": 2000, "maxSessionTimeout": TIMEOUT_MS}
+FILE_LIMIT = SESSIONS + 1_000
+TIMEOUT_SETTINGS = {"tickTime": 2000, "maxSessionTimeout": TIMEOUT_MS}
 PING = request(-2, Op.PING)
 TIMEOUT_S = 300.0
 
@@ -32,59 +32,61 @@ TIMEOUT_S = 300.0
 def many_files() -> Iterator[None]:
     """Raise the open-file limit to allow one socket per session."""
     soft, hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)
-    if hard_limit < FILES:
-        pytest.skip(f"{FILES} open files are needed, {hard_limit} are allowed here")
+    if hard_limit < FILE_LIMIT:
+        pytest.skip(
+            f"{FILE_LIMIT} open files are needed, {hard_limit} are allowed here"
+        )
     resource.setrlimit(resource.RLIMIT_NOFILE, (hard_limit, hard_limit))
     yield
     resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard_limit))
 
 
 def test_only_idle_sessions_expire_among_ten_thousand(tmp_path: Path) -> None:
-    with Ensemble(tmp_path, [ours] * 3, settings=LIMITS) as servers:
+    with Ensemble(tmp_path, [ours] * 3, settings=TIMEOUT_SETTINGS) as servers:
         servers.start()
-        living = asyncio.run(open_many_sessions(servers))
+        live_sessions = asyncio.run(open_many_sessions(servers))
         expired_ids = _expired_sessions(servers)
-        assert len(expired_ids) == len(set(expired_ids)) == SESSIONS - living
+        assert len(expired_ids) == len(set(expired_ids)) == SESSIONS - live_sessions
         figures.note(STAGE, "sessions that fell silent, and ended", len(expired_ids))
-        figures.note(STAGE, "sessions that lived, and stayed", living)
+        figures.note(STAGE, "sessions that lived, and stayed", live_sessions)
 
 
 async def open_many_sessions(servers: Ensemble) -> int:
     """Open all sessions and keep every second one alive; return how many are alive."""
     callers: list[LoadClient] = []
     while len(callers) < SESSIONS:
-        server = servers[len(callers) // AT_ONCE % 3 + 1]
+        server = servers[len(callers) // CONNECT_BATCH % 3 + 1]
         await ping(callers)  # opening them all may take longer than a time-out
-        callers += await open_sessions(server, AT_ONCE, timeout_ms=TIMEOUT_MS)
+        callers += await open_sessions(server, CONNECT_BATCH, timeout_ms=TIMEOUT_MS)
     for number, caller in enumerate(callers):
         create = CreateRequest(f"/s{number}", b"", OPEN_ACL, 1)
-        caller.say(request(1, Op.CREATE, pack(create)))
+        caller.send_bytes(request(1, Op.CREATE, pack(create)))
     replies = await asyncio.gather(*[caller.receive() for caller in callers])
     assert {reply.err for reply in replies} == {0}
-    living = range(0, SESSIONS, 2)
+    live_sessions = range(0, SESSIONS, 2)
     silent = [caller for number, caller in enumerate(callers) if number % 2]
     closed = asyncio.gather(*[caller.reader.read() for caller in silent])
     async with asyncio.timeout(TIMEOUT_S):
         while not closed.done():
-            await ping([callers[number] for number in living])
+            await ping([callers[number] for number in live_sessions])
             await asyncio.sleep(0.5)
     assert set(closed.result()) == {b""}, "they were hung up on, without a word"
-    await ping([callers[number] for number in living])
-    expected = f"zk_ephemerals_count\t{len(living)}\n"
+    await ping([callers[number] for number in live_sessions])
+    expected = f"zk_ephemerals_count\t{len(live_sessions)}\n"
     for server in servers.servers:
         words = await asyncio.to_thread(server.ask, "mntr")
         assert expected in words, f"server {server.sid}"
     existing = await asyncio.to_thread(_names, servers)
-    assert existing == {f"s{number}" for number in living}
+    assert existing == {f"s{number}" for number in live_sessions}
     for caller in callers:
-        caller.hang_up()
-    return len(living)
+        caller.abort()
+    return len(live_sessions)
 
 
 async def ping(callers: Sequence[LoadClient]) -> None:
     """Ping on every session, and wait for the replies."""
     for caller in callers:
-        caller.say(PING)
+        caller.send_bytes(PING)
     replies = await asyncio.gather(*[caller.receive() for caller in callers])
     assert {(reply.xid, reply.err) for reply in replies} <= {(-2, 0)}
 

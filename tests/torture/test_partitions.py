@@ -55,7 +55,7 @@ def isolate(sid: int, others: Iterable[int]) -> Pairs:
     return both_ways([sid], others)
 
 
-def ring(members: list[int]) -> Pairs:
+def ring_cuts(members: list[int]) -> Pairs:
     """Return the cuts that leave each server linked only to its two neighbours."""
     size = len(members)
     return [
@@ -75,8 +75,8 @@ FAULTS = [
     ),
     Fault(
         "majority ring",
-        lambda leader_sid, rest: ring([leader_sid, *rest]),
-        lambda _lead, _rest: [],
+        lambda leader_sid, rest: ring_cuts([leader_sid, *rest]),
+        lambda _leader, _others: [],
     ),
     Fault(
         "one-way: the leader is not heard",
@@ -88,7 +88,7 @@ FAULTS = [
         lambda leader_sid, rest: [(other, leader_sid) for other in rest],
         lambda leader_sid, _: [leader_sid],
     ),
-    Fault("flapping leader", isolate, lambda _lead, _rest: [], flaps=5),
+    Fault("flapping leader", isolate, lambda _leader, _others: [], flaps=5),
     Fault(
         "follower alone",
         lambda leader_sid, rest: isolate(rest[0], [leader_sid, *rest[1:]]),
@@ -102,7 +102,7 @@ FAULTS = [
     Fault(
         "bridge: two halves that share one server",
         lambda leader_sid, rest: both_ways([leader_sid, rest[0]], rest[2:]),
-        lambda _lead, _rest: [],
+        lambda _leader, _others: [],
     ),
     Fault(
         "two groups and the leader between them alone",
@@ -119,14 +119,14 @@ class LoadedEnsemble(NamedTuple):
 
     ensemble: Ensemble
     work: Workload
-    pinned: dict[int, int]  # client by server
+    pinned_clients: dict[int, int]  # client by server
 
 
 class PartitionResult(NamedTuple):
     """The measurements taken during one partition."""
 
     recovery_s: float  # until the majority acknowledged a new write
-    asked: int  # writes that a minority was asked for
+    minority_writes: int  # writes that a minority was asked for
     acknowledged: int  # there, while it was one
 
 
@@ -140,7 +140,7 @@ def test_ten_partitions_lose_nothing_and_no_minority_acknowledges(
     ):
         ensemble.start()
         work = Workload(endpoints(ensemble), seed, timeout_ms=SESSION_MS)
-        pinned = {
+        pinned_clients = {
             sid: work.pin(endpoint)
             for sid, endpoint in enumerate(endpoints(ensemble), 1)
         }
@@ -149,14 +149,14 @@ def test_ten_partitions_lose_nothing_and_no_minority_acknowledges(
             faults = some(FAULTS)
             for fault in faults:
                 results[fault.name] = _run_partition(
-                    fault, LoadedEnsemble(ensemble, work, pinned)
+                    fault, LoadedEnsemble(ensemble, work, pinned_clients)
                 )
                 ensemble.wait_serving()
                 work.wait_for_more(WRITES_MIN // len(faults) + 1)
         check_history("partitions", work.history, ensemble, archive)
     slowest = max(results, key=lambda name: results[name].recovery_s)
     summary = f"{results[slowest].recovery_s:.2f} s ({slowest})"
-    request_count = sum(item.asked for item in results.values())
+    request_count = sum(item.minority_writes for item in results.values())
     acknowledged = sum(item.acknowledged for item in results.values())
     figures.note("partitions", "majority serves again, worst", summary)
     figures.note("partitions", "writes asked in a minority", request_count, "> 0")
@@ -169,7 +169,7 @@ def test_ten_partitions_lose_nothing_and_no_minority_acknowledges(
 
 def _run_partition(fault: Fault, scene: LoadedEnsemble) -> PartitionResult:
     """Apply a partition, check both sides, and heal it."""
-    ensemble, work, pinned = scene
+    ensemble, work, pinned_clients = scene
     leader_sid = ensemble.leader().sid
     rest = [(leader_sid + n - 1) % NODES + 1 for n in range(1, NODES)]
     pairs, minority = fault.pairs(leader_sid, rest), fault.minority(leader_sid, rest)
@@ -178,14 +178,14 @@ def _run_partition(fault: Fault, scene: LoadedEnsemble) -> PartitionResult:
         time.sleep(0.5)  # three tenths cut, two tenths whole
     blocked.cut(ensemble, pairs)
     cut_at = time.monotonic()
-    majority = [client for sid, client in pinned.items() if sid not in minority]
+    majority = [client for sid, client in pinned_clients.items() if sid not in minority]
     write = work.wait_acknowledged(cut_at, *majority)
     for sid in minority:
         ensemble.wait_for(partial(_is_silent, ensemble[sid]), f"{sid} serves nobody")
     time.sleep(max(0.0, cut_at + 1.5 - time.monotonic()))  # beyond every syncLimit
     healed_at = time.monotonic()
     blocked.heal(ensemble)
-    clients = {pinned[sid] for sid in minority}
+    clients = {pinned_clients[sid] for sid in minority}
     requests = [
         call
         for call in work.history.writes

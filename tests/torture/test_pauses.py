@@ -35,7 +35,7 @@ def test_ensemble_survives_pauses_longer_than_the_sync_limit(tmp_path: Path, see
     ):
         ensemble.start()
         work = Workload(endpoints(ensemble), seed, timeout_ms=SESSION_MS)
-        pinned = {
+        pinned_clients = {
             sid: work.pin(endpoint)
             for sid, endpoint in enumerate(endpoints(ensemble), 1)
         }
@@ -44,8 +44,10 @@ def test_ensemble_survives_pauses_longer_than_the_sync_limit(tmp_path: Path, see
             for number in range(PAUSES):
                 followers = ensemble.followers()
                 server = rng.choice(followers) if number % 2 else ensemble.leader()
-                awake = [pinned[s.sid] for s in ensemble.servers if s is not server]
-                rejoin_times.append(_pause(server, work, awake))
+                running_clients = [
+                    pinned_clients[s.sid] for s in ensemble.servers if s is not server
+                ]
+                rejoin_times.append(_pause(server, work, running_clients))
                 ensemble.wait_serving()
                 work.wait_for_more(WRITES_MIN // PAUSES + 1)
         check_history("pauses", work.history, ensemble, archive)
@@ -58,12 +60,12 @@ def test_ensemble_survives_pauses_longer_than_the_sync_limit(tmp_path: Path, see
     delete_server_files(tmp_path)
 
 
-def _pause(server: Server, work: Workload, awake: list[int]) -> float:
+def _pause(server: Server, work: Workload, running_clients: list[int]) -> float:
     """Pause a server; return how long the others took to acknowledge a write."""
     server.pause()
     since_s = time.monotonic()
     try:
-        write = work.wait_acknowledged(since_s, *awake)
+        write = work.wait_acknowledged(since_s, *running_clients)
         time.sleep(max(0.0, since_s + PAUSE_S - time.monotonic()))
     finally:
         server.resume()

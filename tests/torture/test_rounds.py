@@ -23,11 +23,13 @@ def cli(cli: Cli) -> Cli:
 
 def processes(cli: Cli) -> str:
     """Return the processes that name this lab's folder or its containers."""
-    listed = subprocess.run(
+    ps_result = subprocess.run(
         ["ps", "-eo", "pid,args"], capture_output=True, text=True, check=True
     ).stdout
     names = (str(cli.home), cli.environment["LABCTL_LAB"])
-    return "\n".join(row for row in listed.splitlines() if any(n in row for n in names))
+    return "\n".join(
+        row for row in ps_result.splitlines() if any(n in row for n in names)
+    )
 
 
 def test_twenty_docker_lab_cycles_leave_no_resources(cli: Cli) -> None:

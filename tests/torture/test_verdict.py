@@ -36,14 +36,14 @@ def test_log_starting_after_a_snapshot_is_completed_from_another(tmp_path: Path)
 
 def test_tail_skipped_by_another_log_is_treated_as_uncommitted(tmp_path: Path):
     continued_log = log(tmp_path / "a", (1, 1), (2, 1), (2, 2))
-    behind_a_snapshot = log(tmp_path / "b", (1, 1), (1, 2), (2, 2))
-    assert read(continued_log, behind_a_snapshot) == [(1, 1), (2, 1), (2, 2)]
+    log_after_snapshot = log(tmp_path / "b", (1, 1), (1, 2), (2, 2))
+    assert read(continued_log, log_after_snapshot) == [(1, 1), (2, 1), (2, 2)]
 
 
 def test_gap_covered_by_a_snapshot_is_not_a_contradiction(tmp_path: Path):
-    holed = log(tmp_path / "a", (1, 1), (1, 5))
+    log_with_gap = log(tmp_path / "a", (1, 1), (1, 5))
     full_log = log(tmp_path / "b", (1, 1), (1, 2), (1, 3), (1, 4), (1, 5))
-    assert len(read(holed, full_log)) == 5
+    assert len(read(log_with_gap, full_log)) == 5
 
 
 def test_two_logs_that_disagree_are_found(tmp_path: Path):

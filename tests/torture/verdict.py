@@ -35,7 +35,7 @@ class Archive:
 
     def __init__(self, ensemble: Ensemble, folder: Path):
         self.servers = {s.data: folder / f"logs{s.sid}" for s in ensemble.servers}
-        self._over = threading.Event()
+        self._stop_event = threading.Event()
         self._thread = threading.Thread(target=self._run, daemon=True)
 
     @property
@@ -52,15 +52,15 @@ class Archive:
 
     def __exit__(self, *_: object) -> None:
         """Archive any last files, and stop watching."""
-        self._over.set()
+        self._stop_event.set()
         self._thread.join(10)
-        self.look()
+        self.link_new_logs()
 
     def _run(self) -> None:
-        while not self._over.wait(0.05):
-            self.look()
+        while not self._stop_event.wait(0.05):
+            self.link_new_logs()
 
-    def look(self) -> None:
+    def link_new_logs(self) -> None:
         """Hard-link any new log files."""
         for data, kept in self.servers.items():
             for log in data.glob("log.*"):
@@ -74,7 +74,7 @@ def check_history(
     """Run both checkers, once all servers are healed and in sync."""
     settle(ensemble)
     read_all_znodes(history, endpoints(ensemble))
-    archive.look()
+    archive.link_new_logs()
     keep_dir = archive.folders[0].parent
     check_against_logs(stage, history, merged_history(archive.folders), keep_dir)
 
@@ -88,7 +88,7 @@ def check_against_logs(
     """
     assert final, "void: no final history to judge by"
     report = zxid_order.check(history, final)
-    orders = linearizability.check(history)
+    order_violations = linearizability.check(history)
     write_counts = Counter((txn.session, txn.cxid) for txn in final)
     counts = [write_counts[write.session, write.cxid] for write in history.acknowledged]
     answers = f"{len(history.acknowledged)}, {len(history.unknown)}"
@@ -99,12 +99,12 @@ def check_against_logs(
     figures.note(stage, "acknowledged but lost, twice, zxids back", summary, "0, 0, 0")
     call_count = sum(map(len, linearizability.by_znode(history).values()))
     description = f"violations: zxid order, linearizability of {call_count} calls"
-    figures.note(stage, description, f"{len(report)}, {len(orders)}", "0, 0")
+    figures.note(stage, description, f"{len(report)}, {len(order_violations)}", "0, 0")
     assert len(counts) >= WRITES_MIN, f"void: only {len(counts)} acknowledged writes"
-    if report or orders:
+    if report or order_violations:
         history_path = keep / "history.jsonl"
         history.save(history_path)
-        summary = "\n".join((report + orders)[:10])
+        summary = "\n".join((report + order_violations)[:10])
         raise AssertionError(f"see {history_path}\n{summary}")
 
 

@@ -54,7 +54,7 @@ class Workload:
             for n in range(writers)
         ]
         self.started = self.ended = 0.0
-        self._over = threading.Event()
+        self._stop_event = threading.Event()
         self._thread = threading.Thread(target=self._run, daemon=True)
 
     def pin(self, server: Address) -> int:
@@ -73,7 +73,7 @@ class Workload:
 
     def __exit__(self, *_: object) -> None:
         """Stop the clients, and report any failure in them."""
-        self._over.set()
+        self._stop_event.set()
         self._thread.join(30)
         self.ended = time.monotonic()
         assert not self._thread.is_alive(), "a client does not come to an end"
@@ -116,11 +116,11 @@ class Workload:
     def _wait_for(self, probe: Callable[[], T], description: str) -> T:
         """Wait for a condition, or until a client fails."""
 
-        def look_at_both() -> T:
+        def checked_condition() -> T:
             assert not self.failures, self.failures
             return probe()
 
-        return wait_for(look_at_both, description)
+        return wait_for(checked_condition, description)
 
     def _run(self) -> None:
         try:
@@ -142,7 +142,7 @@ class Workload:
             for client in clients
             if len(client.addresses) == 1
         ]
-        stop_task = asyncio.create_task(asyncio.to_thread(self._over.wait))
+        stop_task = asyncio.create_task(asyncio.to_thread(self._stop_event.wait))
         await asyncio.wait([stop_task, *tasks], return_when=asyncio.FIRST_COMPLETED)
         for work in tasks:
             if work.done():
@@ -183,18 +183,18 @@ class _Worker:
         self.rng = rng
         self.count = 0
         self.versions: dict[str, int] = {}
-        self.mine: list[str] = []  # children we made in queues
+        self.own_children: list[str] = []  # children we made in queues
 
     async def work(self) -> None:
         """Run operations forever, continuing after lost connections."""
         while True:
             try:
-                await self._one()
+                await self._run_one_operation()
             except ConnectionLost:
                 continue
             await asyncio.sleep(PAUSE_S)
 
-    async def _one(self) -> None:
+    async def _run_one_operation(self) -> None:
         client, rng = self.client, self.rng
         key = f"/k{rng.randrange(KEYS):02}"
         self.count += 1
@@ -229,14 +229,14 @@ class _Worker:
     async def _queue(self, data: str) -> None:
         """Create a sequential child, or delete one of this client's."""
         client, queue = self.client, f"/q{self.rng.randrange(QUEUES)}"
-        if len(self.mine) > QUEUE_MAX:
-            await client.call("delete", self.mine.pop(0))
+        if len(self.own_children) > QUEUE_MAX:
+            await client.call("delete", self.own_children.pop(0))
             return
         create_reply = await client.call("create", f"{queue}/n-", data=data, flags=2)
         if create_reply.err:
             await client.call("create", queue)
         elif create_reply.value:
-            self.mine.append(create_reply.value)
+            self.own_children.append(create_reply.value)
 
     async def _write_then_read(self, key: str, data: str) -> None:
         write = await self.client.send("set", key, data=data)

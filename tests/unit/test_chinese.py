@@ -12,8 +12,8 @@ READ = ("labctl", "conf", "docs", "README.zh-CN.md")
 SUFFIXES = {".md", ".txt", ".yaml", ".yml", ".js", ".html", ".svg"}
 
 # 多数派 is a majority, and a quorum need not be one; 实验室 is a room.
-BETTER = {"实验室": "实验", "仲裁端口": "quorum 端口", "仲裁服务器": "服务器"}
-ALIKE = {
+PREFERRED_TERMS = {"实验室": "实验", "仲裁端口": "quorum 端口", "仲裁服务器": "服务器"}
+FIXED_TRANSLATIONS = {
     r"\brecordings?\b": "录像",
     r"(?<=[a-z] )quorums?\b(?! (?:port|and election|protocol|connections))": "法定人数",
 }
@@ -22,16 +22,16 @@ ALIKE = {
 def discouraged_terms(name: str, text: str) -> list[str]:
     """Return each use of a discouraged term, with its replacement."""
     return [
-        f"{name}:{number}: {word} → {BETTER[word]}"
+        f"{name}:{number}: {word} → {PREFERRED_TERMS[word]}"
         for number, line in enumerate(text.splitlines(), 1)
-        for word in BETTER
+        for word in PREFERRED_TERMS
         if word in line
     ]
 
 
 def test_no_discouraged_chinese_term_is_used() -> None:
-    tops = [ROOT / name for name in READ]
-    files = [path for top in tops for path in (top, *top.rglob("*")) if path.is_file()]
+    roots = [ROOT / name for name in READ]
+    files = [path for top in roots for path in (top, *top.rglob("*")) if path.is_file()]
     texts = {path: path.read_text("utf-8") for path in files if path.suffix in SUFFIXES}
     assert len(texts) > 100, "void: hardly a file is read"
     assert not [
@@ -47,22 +47,22 @@ def test_discouraged_term_is_reported_with_file_and_line() -> None:
     ]
 
 
-@pytest.mark.parametrize("english", ALIKE)
+@pytest.mark.parametrize("english", FIXED_TRANSLATIONS)
 def test_recording_and_quorum_each_have_one_chinese_translation(english: str) -> None:
-    chinese = ALIKE[english]
-    unlike = [
+    chinese = FIXED_TRANSLATIONS[english]
+    mismatches = [
         f"{key}: {messages[0]} | {messages[1]}"
         for key, messages in CATALOG.items()
         if re.search(english, messages[0]) and chinese not in messages[1]
     ]
-    assert not unlike, "\n".join(unlike)
+    assert not mismatches, "\n".join(mismatches)
 
 
 def test_a_state_glyph_is_the_same_in_chinese() -> None:
     glyph = re.compile(r"(?:^|→ )[?●▲◇]")
-    unlike = [
+    mismatches = [
         f"{key}: {messages[0]} | {messages[1]}"
         for key, messages in CATALOG.items()
         if glyph.findall(messages[0]) != glyph.findall(messages[1])
     ]
-    assert not unlike, "\n".join(unlike)
+    assert not mismatches, "\n".join(mismatches)

@@ -22,12 +22,12 @@ def write(folder: Path, text: str, myid: str | None = "1\n") -> str:
 def test_sample_config_with_java_escapes_is_read(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    article = Path("conf/zoo_sample2.cfg").resolve()
+    sample_path = Path("conf/zoo_sample2.cfg").resolve()
     monkeypatch.chdir(tmp_path)
     data = Path("D:\\zookeeper\\data2")
     data.mkdir()
     (data / "myid").write_text("2\n")
-    config = load_config(str(article))
+    config = load_config(str(sample_path))
     assert config.data_dir == "D:\\zookeeper\\data2"
     assert config.voters == {1, 2, 3}
     assert config.servers[3].election_port == 3890
@@ -37,7 +37,7 @@ def test_sample_config_with_java_escapes_is_read(
 
 
 @pytest.mark.parametrize(
-    ("text", "myid", "complaint"),
+    ("text", "myid", "error_text"),
     [
         ("dataDir=DATA\n" + SERVERS, "1", "initLimit is not set"),
         (BASE + SERVERS, "1", "dataDir is not set"),
@@ -98,11 +98,11 @@ def test_sample_config_with_java_escapes_is_read(
     ],
 )
 def test_invalid_config_gives_a_one_line_error_with_its_path(
-    tmp_path: Path, text: str, myid: str | None, complaint: str
+    tmp_path: Path, text: str, myid: str | None, error_text: str
 ) -> None:
     with pytest.raises(ConfigError) as caught:
         load_config(write(tmp_path, text, myid))
-    assert complaint in str(caught.value)
+    assert error_text in str(caught.value)
     assert str(tmp_path) in str(caught.value)
     assert "\n" not in str(caught.value)
 
@@ -167,14 +167,14 @@ def test_utf_16_myid_is_reported_as_not_a_number(tmp_path: Path) -> None:
         load_config(path)
 
 
-@pytest.mark.parametrize(("voters", "warned"), [(3, False), (4, True), (5, False)])
+@pytest.mark.parametrize(("voters", "is_warned"), [(3, False), (4, True), (5, False)])
 def test_an_even_number_of_voters_triggers_a_warning(
-    tmp_path: Path, voters: int, warned: bool
+    tmp_path: Path, voters: int, is_warned: bool
 ) -> None:
     lines = [f"server.{n}=127.0.0.1:288{n}:388{n}\n" for n in range(1, voters + 1)]
     config = load_config(write(tmp_path, BASE + "dataDir=DATA\n" + "".join(lines)))
     warning = "Non-optimal configuration, consider an odd number of servers."
-    assert config.warnings == ((warning,) if warned else ())
+    assert config.warnings == ((warning,) if is_warned else ())
 
 
 @pytest.mark.parametrize("myid", [1, 3])

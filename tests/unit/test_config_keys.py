@@ -45,8 +45,8 @@ def written(tmp_path: Path):
 )
 def test_key_without_effect_produces_a_warning(written: Write, key: Key):
     name = key.name.replace(".*", ".some")
-    flipped = {"true": "false", "false": "true"}.get(key.default, "13")
-    path = written(f"{name}={flipped}")
+    other_value = {"true": "false", "false": "true"}.get(key.default, "13")
+    path = written(f"{name}={other_value}")
     text = f"{path}:6: {name} has no effect here"
     default = key.default == "13"
     assert load_config(path).warnings == (() if default else (text,))
@@ -94,7 +94,7 @@ def test_client_address_is_read_from_the_own_server_line(written: Write):
 
 
 @pytest.mark.parametrize(
-    ("host", "line", "warned"),
+    ("host", "line", "is_warned"),
     [
         ("localhost", "127.0.0.1", True),
         ("::", "127.0.0.1", True),
@@ -103,13 +103,13 @@ def test_client_address_is_read_from_the_own_server_line(written: Write):
     ],
 )
 def test_equivalent_client_addresses_are_accepted(
-    written: Write, host: str, line: str, warned: bool
+    written: Write, host: str, line: str, is_warned: bool
 ):
     servers = SERVERS.replace("3882", f"3882;{line}:2181")
     config = load_config(written(f"clientPortAddress={host}", servers=servers))
     assert config.client_host == line
     warnings = [w for w in config.warnings if "clientPortAddress is ignored" in w]
-    assert len(warnings) == warned
+    assert len(warnings) == is_warned
 
 
 def test_conflicting_client_addresses_are_rejected(written: Write):
@@ -160,7 +160,7 @@ def test_members_are_read_from_a_dynamic_file(written: Write, tmp_path: Path):
 
 
 @pytest.mark.parametrize(
-    ("dynamic", "static", "complaint"),
+    ("dynamic", "static", "error_text"),
     [
         (None, "", "zoo.cfg:6: .*dynamic cannot be read"),
         (SERVERS, SERVERS, "zoo.cfg:7: parameter: server.1 must be in a separate"),
@@ -170,12 +170,12 @@ def test_members_are_read_from_a_dynamic_file(written: Write, tmp_path: Path):
     ],
 )
 def test_invalid_dynamic_file_is_reported(
-    written: Write, tmp_path: Path, dynamic: str | None, static: str, complaint: str
+    written: Write, tmp_path: Path, dynamic: str | None, static: str, error_text: str
 ):
     path = tmp_path / "dynamic"
     if dynamic is not None:
         path.write_text(dynamic)
-    with pytest.raises(ConfigError, match=complaint):
+    with pytest.raises(ConfigError, match=error_text):
         load_config(written(f"dynamicConfigFile={path}", servers=static))
 
 

@@ -74,9 +74,9 @@ def file_of(test: str) -> Path:
 
 def read_row(line: str) -> Feature:
     """Parse one row of the feature table."""
-    head, english, chinese, cited, *reason = line.split(" | ")
+    head, english, chinese, cited_tests, *reason = line.split(" | ")
     number, status = head.split()
-    tests = () if cited == "-" else tuple(cited.split())
+    tests = () if cited_tests == "-" else tuple(cited_tests.split())
     reasons = (reason[0], reason[1]) if reason else ("", "")
     return Feature(number, status, (english, chinese), tests, reasons)
 
@@ -127,13 +127,15 @@ def test_feature_table_rows_are_numbered_consecutively() -> None:
 
 
 def test_only_differing_or_missing_features_have_a_reason() -> None:
-    unreasoned = [r.number for r in features() if all(r.why) != (r.status != "yes")]
-    assert not unreasoned
+    unexplained_rows = [
+        r.number for r in features() if all(r.why) != (r.status != "yes")
+    ]
+    assert not unexplained_rows
 
 
 def test_every_cited_test_exists() -> None:
-    cited = {test for row in features() for test in row.tests}
-    assert [test for test in sorted(cited) if not exists(test)] == []
+    cited_tests = {test for row in features() for test in row.tests}
+    assert [test for test in sorted(cited_tests) if not exists(test)] == []
 
 
 def exists(test: str) -> bool:

@@ -7,12 +7,12 @@ import pytest
 from node.groups import Groups, parse_groups, read_groups
 from node.quorum import HierarchicalMajority, read_ensemble
 
-NINE = "group.1=1:2:3 group.2=4:5:6 group.3=7:8:9"
+THREE_GROUPS = "group.1=1:2:3 group.2=4:5:6 group.3=7:8:9"
 UNEVEN_GROUPS = "group.1=1:2 group.2=3:4:5 group.3=6 weight.2=0 weight.3=3 weight.6=0"
 SERVERS = "\n".join(f"server.{n}=h{n}:1:2:participant" for n in range(1, 7))
 
 
-def grouped(text: str) -> Groups:
+def groups_from(text: str) -> Groups:
     groups = parse_groups(text)
     assert groups is not None
     return groups
@@ -21,7 +21,9 @@ def grouped(text: str) -> Groups:
 def agree(groups: Groups, sids: set[int]) -> bool:
     """Decide a quorum directly from the definition in ZooKeeper's guide."""
     weight = dict(groups.weights)
-    group_weights = {n: sum(weight[s] for s in sids_) for n, sids_ in groups.members}
+    group_weights = {
+        n: sum(weight[s] for s in members) for n, members in groups.members
+    }
     won_groups = [
         n
         for n, members in groups.members
@@ -30,9 +32,9 @@ def agree(groups: Groups, sids: set[int]) -> bool:
     return len(won_groups) > sum(map(bool, group_weights.values())) / 2
 
 
-@pytest.mark.parametrize("text", [NINE, UNEVEN_GROUPS, "group.7=1:2:3:4"])
+@pytest.mark.parametrize("text", [THREE_GROUPS, UNEVEN_GROUPS, "group.7=1:2:3:4"])
 def test_hierarchical_quorum_matches_a_brute_force_check(text: str) -> None:
-    groups = grouped(text)
+    groups = groups_from(text)
     sids = [sid for sid, _ in groups.weights]
     subsets = chain.from_iterable(combinations(sids, n) for n in range(len(sids) + 1))
     quorums = [set(subset) for subset in subsets if agree(groups, set(subset))]
@@ -46,7 +48,7 @@ def test_hierarchical_quorum_matches_a_brute_force_check(text: str) -> None:
 
 
 def test_four_of_nine_can_form_a_quorum_while_five_may_not() -> None:
-    quorum = HierarchicalMajority(grouped(NINE))
+    quorum = HierarchicalMajority(groups_from(THREE_GROUPS))
     assert quorum.need == 4
     assert quorum.agrees({1, 2, 4, 5})
     assert not quorum.agrees({1, 2, 3, 4, 7})
@@ -56,7 +58,7 @@ def test_four_of_nine_can_form_a_quorum_while_five_may_not() -> None:
 
 
 def test_server_with_zero_weight_cannot_lead() -> None:
-    assert grouped(UNEVEN_GROUPS).candidates == {1, 3, 4, 5}
+    assert groups_from(UNEVEN_GROUPS).candidates == {1, 3, 4, 5}
 
 
 def test_group_and_weight_lines_round_trip() -> None:

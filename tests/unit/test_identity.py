@@ -10,11 +10,11 @@ from node.identity import acl_rules, auth_settings
 
 SASL = "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider"
 MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule"
-Read = Callable[..., Config]
+ReadConfig = Callable[..., Config]
 
 
 @pytest.fixture
-def read(tmp_path: Path) -> Read:
+def read(tmp_path: Path) -> ReadConfig:
     """Return a function that reads a zoo.cfg with these lines."""
 
     def load(*lines: str, users: str = "") -> Config:
@@ -28,7 +28,7 @@ def read(tmp_path: Path) -> Read:
     return load
 
 
-def test_sasl_users_are_read_from_the_jaas_file(read: Read) -> None:
+def test_sasl_users_are_read_from_the_jaas_file(read: ReadConfig) -> None:
     users = f"Server {{ {MODULE} required user_ada=a user_super=b debug=c; }};"
     settings = auth_settings(read(users=users))
     assert settings.users == {"ada": "a", "super": "b"}
@@ -40,7 +40,7 @@ def test_sasl_users_are_read_from_the_jaas_file(read: Read) -> None:
     assert auth_settings(read()).users is None
 
 
-def test_enabled_acl_schemes_follow_the_config(read: Read) -> None:
+def test_enabled_acl_schemes_follow_the_config(read: ReadConfig) -> None:
     assert acl_rules(read()).schemes == {"world", "ip", "digest"}
     digest_off = "DigestAuthenticationProvider.enabled=false"
     rules = acl_rules(read(digest_off, SASL, "secureClientPort=2281", "skipACL=yes"))
@@ -48,7 +48,7 @@ def test_enabled_acl_schemes_follow_the_config(read: Read) -> None:
     assert rules.skip
 
 
-def test_multiple_super_users_can_be_configured(read: Read) -> None:
+def test_multiple_super_users_can_be_configured(read: ReadConfig) -> None:
     config = read("superUser=ada", "superUser.2=bob", "superUser.x=", "superUsers=eve")
     assert auth_settings(config).super_users == {"ada", "bob"}
     assert [text.partition(" ")[2] for text in config.warnings] == [
@@ -56,7 +56,7 @@ def test_multiple_super_users_can_be_configured(read: Read) -> None:
     ]
 
 
-def test_enforced_auth_schemes_follow_the_config(read: Read) -> None:
+def test_enforced_auth_schemes_follow_the_config(read: ReadConfig) -> None:
     users = f"Server {{ {MODULE} required user_ada=a; }};"
     config = read(SASL, "sessionRequireClientSASLAuth=true", users=users)
     assert auth_settings(config).enforced == {"sasl"}
@@ -80,7 +80,7 @@ def test_enforced_auth_schemes_follow_the_config(read: Read) -> None:
     ],
 )
 def test_invalid_auth_setting_is_reported_with_its_line(
-    read: Read, lines: list[str], reason: str
+    read: ReadConfig, lines: list[str], reason: str
 ) -> None:
     config = read(*lines)
     with pytest.raises(ConfigError, match=f"zoo.cfg:2: .*{reason}"):
@@ -94,6 +94,8 @@ def test_invalid_auth_setting_is_reported_with_its_line(
         ("Server {\n x }", "jaas.conf:2: required is missing before }"),
     ],
 )
-def test_invalid_jaas_file_is_reported(read: Read, users: str, reason: str) -> None:
+def test_invalid_jaas_file_is_reported(
+    read: ReadConfig, users: str, reason: str
+) -> None:
     with pytest.raises(ConfigError, match=reason):
         auth_settings(read(users=users))

@@ -85,9 +85,9 @@ def test_only_configured_observers_have_the_observer_role() -> None:
 
 def test_new_config_is_extracted_from_a_reconfig_transaction() -> None:
     config = ensemble(1, 2, version=9)
-    brought = new_config(reconfig(config))
-    assert brought is not None
-    assert (brought.config, brought.version) == (config.config, 9)
+    extracted = new_config(reconfig(config))
+    assert extracted is not None
+    assert (extracted.config, extracted.version) == (config.config, 9)
     assert new_config(HEADER.pack(1, 1, 9, 0, Op.SET_DATA) + b"rest") is None
     broken = config._replace(config="server.1=nonsense")
     with pytest.raises(MalformedRecord, match="is not a valid member"):

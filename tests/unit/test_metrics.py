@@ -51,12 +51,12 @@ def test_exposition_is_parsed_by_the_prometheus_client() -> None:
     assert families["znode_count"].samples[0].value == 5
     assert "version" not in families
     assert families["election_time"].type == "summary"
-    shares = {
+    quantiles = {
         sample.labels["quantile"]: sample.value
         for sample in families["election_time"].samples
         if "quantile" in sample.labels
     }
-    assert shares == {"0.5": 50, "0.9": 50, "0.95": 50, "0.99": 50}
+    assert quantiles == {"0.5": 50, "0.9": 50, "0.95": 50, "0.99": 50}
     assert families["looking_count"].type == "counter"
     type_names = [line.split()[2] for line in text.splitlines() if line[0] == "#"]
     assert len(type_names) == len(set(type_names)), "a name is typed once"
@@ -69,7 +69,7 @@ def test_writes_beyond_quotas_are_counted_by_their_top_namespace() -> None:
             service_events.QuotaExceeded(path, "count", 3, 2, is_hard, writes), 0
         )
 
-    text = exposition({}, metrics.keyed, [metrics])
+    text = exposition({}, metrics.keyed_counters, [metrics])
 
     families = {family.name: family for family in text_string_to_metric_families(text)}
     (sample,) = families["quota_exceeded_error_per_namespace"].samples

@@ -9,7 +9,7 @@ import pytest
 
 from node.admin.metrics import Metrics, mntr_values
 from node.clients.state import COUNTERS, SUMMARIES
-from tests.cases.java_metrics import OURS, page, unexplained
+from tests.cases.java_metrics import OUR_METRICS, page, unexplained
 from tests.goldens import approve
 
 DOCS = Path(__file__).parents[2] / "docs" / "reference"
@@ -23,8 +23,8 @@ def test_metrics_page_matches_the_metrics_table(name: str, language: int) -> Non
 
 
 def test_every_metric_is_in_the_table() -> None:
-    assert set(Metrics().counters) <= OURS.keys()
-    assert {*Metrics().summaries, *COUNTERS, *SUMMARIES} <= OURS.keys()
+    assert set(Metrics().counters) <= OUR_METRICS.keys()
+    assert {*Metrics().summaries, *COUNTERS, *SUMMARIES} <= OUR_METRICS.keys()
 
 
 def test_undocumented_metric_name_is_detected() -> None:

@@ -8,7 +8,7 @@ import pytest
 from node.broadcast.learner_handler import EPOCHS_AHEAD_MAX
 from node.election.machine import ROUNDS_AHEAD_MAX
 from node.wire.client import Op
-from node.wire.limits import BUFFER_MAX, EXTRA
+from node.wire.limits import BUFFER_MAX, EXTRA_BYTES
 from node.wire.notification import GREETING_MAX, NOTIFICATION_MAX
 from node.wire.quorum import AUTHINFO_MAX, PacketType
 from node.zxid import EPOCH_MAX
@@ -16,7 +16,7 @@ from node.zxid import EPOCH_MAX
 ROOT = Path(__file__).parents[2]
 PAGES = sorted((ROOT / "docs/design/protocol").glob("*.md"))
 CODES = {**{p.name: int(p) for p in PacketType}, **vars(Op)}
-BOTH = {"SYNC", "PING"}  # a request of a client, and a packet between servers
+SHARED_NAMES = {"SYNC", "PING"}  # a request of a client, and a packet between servers
 
 
 def test_opcodes_on_the_wire_page_match_the_code() -> None:
@@ -24,7 +24,10 @@ def test_opcodes_on_the_wire_page_match_the_code() -> None:
     rows = re.findall(r"\| ([A-Z][A-Z0-9_]+) \| (\d+) ?(?=\|)", page)
     assert len(rows) > 35
     for name, code in rows:
-        known_codes = {CODES[name], *([int(PacketType[name])] if name in BOTH else [])}
+        known_codes = {
+            CODES[name],
+            *([int(PacketType[name])] if name in SHARED_NAMES else []),
+        }
         assert int(code) in known_codes, name
 
 
@@ -32,7 +35,7 @@ def test_opcodes_on_the_wire_page_match_the_code() -> None:
     ("page", "number"),
     [
         ("wire.md", BUFFER_MAX),
-        ("wire.md", BUFFER_MAX + EXTRA),
+        ("wire.md", BUFFER_MAX + EXTRA_BYTES),
         ("wire.md", AUTHINFO_MAX),
         ("election.md", GREETING_MAX),
         ("election.md", NOTIFICATION_MAX),
@@ -49,8 +52,8 @@ def test_paths_cited_in_protocol_docs_and_code_exist() -> None:
         for page in PAGES
         for found in re.findall(r"`(node/[\w/.]*)`", page.read_text(encoding="utf-8"))
     }
-    for room in ("node", "labctl", "simulator", "tests"):
-        for path in (ROOT / room).rglob("*.py"):
+    for package in ("node", "labctl", "simulator", "tests"):
+        for path in (ROOT / package).rglob("*.py"):
             text = path.read_text(encoding="utf-8")
             cited_tests |= set(re.findall(r"docs/design/protocol/[\w-]+\.md", text))
     assert len(cited_tests) > 10
@@ -62,8 +65,8 @@ def test_untrusted_input_page_cites_existing_tests() -> None:
         encoding="utf-8"
     )
     rows = [line for line in page.splitlines() if line.startswith("| ")]
-    proofs = [row.split("|")[-2].strip().strip("`") for row in rows]
-    cited_tests = [proof for proof in proofs if proof not in {"test", "---"}]
+    test_cells = [row.split("|")[-2].strip().strip("`") for row in rows]
+    cited_tests = [cell for cell in test_cells if cell not in {"test", "---"}]
     scenes = {path.stem for path in (ROOT / "tests" / "scenarios").glob("*.txt")}
     test_names = {
         test_name

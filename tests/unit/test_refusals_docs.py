@@ -9,17 +9,17 @@ from pathlib import Path
 import pytest
 
 from tests.goldens import approve
-from tests.interop.refusals import IN_CONFIG, IN_DATA, STARTS, Row
+from tests.interop.refusals import IN_CONFIG, IN_DATA, STARTS_INTACT, Row
 
 DOCS = Path(__file__).parents[2] / "docs" / "reference"
 TABLE = re.compile(r"^\| \S.* \| Java \| .*\n(?:\|.*\n)+", re.MULTILINE)
 HERE = ("here", "本节点")
 START_OUTCOMES = {
-    STARTS[1]: ("starts", "启动"),
+    STARTS_INTACT[1]: ("starts", "启动"),
     "0": ("starts, empty", "启动，数据为空"),
     "": ("starts without it", "丢弃该部分后启动"),
 }
-SAME = ("the same", "相同")
+SAME_TEXT = ("the same", "相同")
 SILENT = ("no message", "没有说明")
 
 
@@ -39,7 +39,7 @@ def table(title: str, rows: tuple[Row, ...], language: int) -> str:
         cause = (row.cause, row.chinese)[language]
         java, ours = outcome_cell(row.java, language), outcome_cell(row.ours, language)
         lines.append(
-            f"| {cause} | {java} | {SAME[language] if ours == java else ours} |"
+            f"| {cause} | {java} | {SAME_TEXT[language] if ours == java else ours} |"
         )
     return "\n".join(lines) + "\n"
 

@@ -16,7 +16,7 @@ from node.wire.quorum import (
     pack_touches,
 )
 
-ONE, OTHER = 1, 2  # two observers' links
+FIRST_LINK, SECOND_LINK = 1, 2  # two observers' links
 S = 0x77  # a session
 UP = do.UPSTREAM
 
@@ -57,62 +57,65 @@ def harness() -> RelayHarness:
 def test_sync_replies_are_routed_to_their_senders_in_order(
     harness: RelayHarness,
 ) -> None:
-    harness.forward(OTHER, Op.SYNC)
+    harness.forward(SECOND_LINK, Op.SYNC)
     assert harness.relay.may_forward(UP, S, Op.SYNC)
-    harness.forward(ONE, Op.SYNC)
+    harness.forward(FIRST_LINK, Op.SYNC)
     harness.sent.clear()
     for _ in range(3):
         harness.relay.sync_done(do.SyncDone())
-    assert harness.sent == [(OTHER, PacketType.SYNC), (ONE, PacketType.SYNC)]
+    assert harness.sent == [
+        (SECOND_LINK, PacketType.SYNC),
+        (FIRST_LINK, PacketType.SYNC),
+    ]
     assert harness.heard == ["synced"]
 
 
 def test_revalidation_result_is_routed_to_the_requester(harness: RelayHarness) -> None:
-    harness.move(ONE)
+    harness.move(FIRST_LINK)
     harness.sent.clear()
     harness.relay.revalidated(do.Revalidated(S + 1, alive=True))
     harness.relay.revalidated(do.Revalidated(S, alive=True))
     harness.relay.revalidated(do.Revalidated(S, alive=False))
-    assert harness.sent == [(ONE, PacketType.REVALIDATE)]
+    assert harness.sent == [(FIRST_LINK, PacketType.REVALIDATE)]
     assert harness.heard == [(S + 1, True), (S, False)]
 
 
 def test_own_pending_revalidation_is_not_routed_to_an_observer(harness):
     harness.relay.claim(S, UP)
-    harness.move(ONE)
+    harness.move(FIRST_LINK)
     harness.sent.clear()
     harness.relay.revalidated(do.Revalidated(S, alive=True))
     assert (harness.sent, harness.heard) == ([], [(S, True)])
     harness.relay.revalidated(do.Revalidated(S, alive=True))
-    assert harness.sent == [(ONE, PacketType.REVALIDATE)]
+    assert harness.sent == [(FIRST_LINK, PacketType.REVALIDATE)]
 
 
 def test_request_from_the_old_server_of_a_moved_session_is_dropped(
     harness: RelayHarness,
 ) -> None:
-    harness.forward(ONE, Op.CREATE)
-    harness.move(OTHER)
+    harness.forward(FIRST_LINK, Op.CREATE)
+    harness.move(SECOND_LINK)
     harness.sent.clear()
-    harness.forward(ONE, Op.CREATE)
+    harness.forward(FIRST_LINK, Op.CREATE)
     assert not harness.relay.may_forward(UP, S, Op.CREATE)
     assert harness.sent == []
-    harness.forward(OTHER, Op.CREATE)
-    harness.forward(ONE, Op.CLOSE_SESSION)
+    harness.forward(SECOND_LINK, Op.CREATE)
+    harness.forward(FIRST_LINK, Op.CLOSE_SESSION)
     assert harness.sent == [(UP, PacketType.REQUEST)] * 2
 
 
 def test_sync_of_a_moved_session_is_still_answered(harness: RelayHarness) -> None:
     """Otherwise each later sync reply would be matched to the previous request."""
-    harness.move(OTHER)
+    harness.move(SECOND_LINK)
     harness.sent.clear()
-    harness.forward(ONE, Op.SYNC)
+    harness.forward(FIRST_LINK, Op.SYNC)
     harness.relay.sync_done(do.SyncDone())
-    assert harness.sent == [(UP, PacketType.REQUEST), (ONE, PacketType.SYNC)]
+    assert harness.sent == [(UP, PacketType.REQUEST), (FIRST_LINK, PacketType.SYNC)]
 
 
 def test_observer_session_touches_are_reported_once(harness: RelayHarness) -> None:
     data = pack_touches({S: 4000})
-    harness.relay.forward(do.Relay(ONE, Batch.of(PacketType.PING, -1, data)))
+    harness.relay.forward(do.Relay(FIRST_LINK, Batch.of(PacketType.PING, -1, data)))
     assert harness.relay.take_touched() == {S: 4000}
     assert harness.relay.take_touched() == {}
 
@@ -120,8 +123,8 @@ def test_observer_session_touches_are_reported_once(harness: RelayHarness) -> No
 def test_pending_requests_are_dropped_when_the_leader_is_lost(
     harness: RelayHarness,
 ) -> None:
-    harness.forward(OTHER, Op.SYNC)
-    harness.move(ONE)
+    harness.forward(SECOND_LINK, Op.SYNC)
+    harness.move(FIRST_LINK)
     harness.relay.forget()
     harness.sent.clear()
     harness.relay.sync_done(do.SyncDone())

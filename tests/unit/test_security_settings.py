@@ -101,10 +101,11 @@ def test_with_https_the_plain_metrics_port_opens_only_on_request() -> None:
 
 
 @pytest.mark.parametrize(
-    ("off", "client_auth"), [((), NEED), (("need",), WANT), (("need", "want"), NONE)]
+    ("extra_lines", "client_auth"),
+    [((), NEED), (("need",), WANT), (("need", "want"), NONE)],
 )
-def test_scrapers_need_a_certificate_by_default(off, client_auth: str) -> None:
-    lines = [f"metricsProvider.ssl.{name}.client.auth=false" for name in off]
+def test_scrapers_need_a_certificate_by_default(extra_lines, client_auth: str) -> None:
+    lines = [f"metricsProvider.ssl.{name}.client.auth=false" for name in extra_lines]
     settings = metrics_tls(config_of(*HTTPS, *lines))
     assert settings is not None
     assert settings.client_auth == client_auth

@@ -32,7 +32,7 @@ class Disk:
 
     def __init__(self) -> None:
         self.appended: list[int] = []
-        self.promises: list[Callable[[], None]] = []
+        self.on_durable: list[Callable[[], None]] = []
 
     def recover(self) -> Recovery:
         return Recovery(Tree(), 0, 0, 0, [], torn=False)
@@ -45,13 +45,13 @@ class Disk:
             assert entry
             self.appended.append(zxid)
 
-    def when_durable(self, promise: Callable[[], None]) -> None:
-        self.promises.append(promise)
+    def when_durable(self, callback: Callable[[], None]) -> None:
+        self.on_durable.append(callback)
 
     def synced(self) -> None:
-        promises, self.promises = self.promises, []
-        for promise in promises:
-            promise()
+        on_durable, self.on_durable = self.on_durable, []
+        for callback in on_durable:
+            callback()
 
     def snapshot_due(self) -> bool:
         return False
@@ -97,8 +97,8 @@ def server_of(world: StubEnvironment, folder: Path, servers: str, sid: int) -> S
     path.write_text(
         f"tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir={folder}\n{servers}"
     )
-    any_world: Any = world
-    return Server(load_config(str(path)), any_world)
+    untyped_env: Any = world
+    return Server(load_config(str(path)), untyped_env)
 
 
 @pytest.fixture
@@ -118,7 +118,7 @@ def test_observer_log_is_synced_although_no_ack_waits_for_it(
     entry = b"\0" * 28 + b"\xff\xff\xff\xf6" + b"\0\0\x10\0"
     server.perform([do.Append([(1, entry)]), do.Sync()])
     assert world.store.appended == [1]
-    assert len(world.store.promises) == 1
+    assert len(world.store.on_durable) == 1
 
 
 def test_zxid_counter_overflow_ends_the_leader_role_without_proposing(
@@ -149,10 +149,10 @@ def test_requests_are_batched_while_two_batches_are_in_flight(
     request_sessions(standalone, 2, 3)
     request_sessions(standalone, 4)
     request_sessions(standalone, 5, 6)
-    assert (len(world.store.appended), len(world.store.promises)) == (3, 2)
+    assert (len(world.store.appended), len(world.store.on_durable)) == (3, 2)
     world.store.synced()
     standalone.settle()  # its own ack makes a majority: both are applied
-    assert (len(world.store.appended), len(world.store.promises)) == (6, 1)
+    assert (len(world.store.appended), len(world.store.on_durable)) == (6, 1)
     assert set(standalone.service.tree.sessions) == {1, 2, 3}
 
 
@@ -255,7 +255,7 @@ def test_simultaneous_expirations_are_processed_in_batches(
     world.ms = 6000
     standalone.half_tick()
     proposed = [0, len(world.store.appended)]
-    while world.store.promises:
+    while world.store.on_durable:
         world.store.synced()
         standalone.settle()  # its own ack makes a majority: the batch is applied
         standalone.settle()
@@ -426,10 +426,10 @@ def test_closing_links_cancels_the_incoming_snapshot(
     assert env.store.dropped == 1
 
 
-PRIVATE = (ACL(31, Id("ip", "10.0.0.1")),)
+PRIVATE_ACL = (ACL(31, Id("ip", "10.0.0.1")),)
 WRITES = [
     (Op.CREATE, CreateRequest("/open", b"1", (OPEN,), 0), "create /open 1"),
-    (Op.CREATE, CreateRequest("/pin", b"1234", PRIVATE, 0), "create"),
+    (Op.CREATE, CreateRequest("/pin", b"1234", PRIVATE_ACL, 0), "create"),
     (Op.SET_DATA, SetDataRequest("/pin", b"4321", -1), "set"),
     (Op.CREATE, CreateRequest("/pin/a", b"1", (OPEN,), 0), "create"),
     (Op.DELETE, DeleteRequest("/pin/a", -1), "delete"),

@@ -32,12 +32,15 @@ def test_model_fit_recovers_the_generating_parameters() -> None:
 
 
 @pytest.mark.parametrize(
-    ("rates", "least_s"),
+    ("rates", "minimum_s"),
     [
         ([100 * n for n in range(1, 21)], 0),
         ([*[100] * 8, *range(200, 2001, 200)], 10),  # a pause before the rise
     ],
 )
-def test_warm_up_lasts_until_the_rate_stops_rising(rates, least_s):
-    rising = iter(rates)
-    assert warm_up.steady_rate(lambda _count: next(rising, 2000), 1, least_s) == 2000
+def test_warm_up_lasts_until_the_rate_stops_rising(rates, minimum_s):
+    rate_samples = iter(rates)
+    assert (
+        warm_up.steady_rate(lambda _count: next(rate_samples, 2000), 1, minimum_s)
+        == 2000
+    )

@@ -6,8 +6,8 @@ from tests.waiting import wait_for
 
 
 def test_wait_for_returns_the_first_truthy_value() -> None:
-    looks = iter(["", "", "here"])
-    assert wait_for(lambda: next(looks), "a word") == "here"
+    results = iter(["", "", "here"])
+    assert wait_for(lambda: next(results), "a word") == "here"
 
 
 def test_wait_for_timeout_reports_the_expected_and_last_seen_value() -> None:

@@ -84,13 +84,13 @@ class Client(RecordingConnection):
 
     def ask(self, what: str, kind: int, body: bytes, wait: bool = True) -> bytes:
         """Send a request and read its reply, recording any watch events."""
-        special = {PING: -2, AUTH: -4, SET_WATCHES: -8, SET_WATCHES2: -8}
-        self.xid += kind not in special
-        xid = special.get(kind, self.xid)
+        special_xids = {PING: -2, AUTH: -4, SET_WATCHES: -8, SET_WATCHES2: -8}
+        self.xid += kind not in special_xids
+        xid = special_xids.get(kind, self.xid)
         self.send(what, buffer(struct.pack(">ii", xid, kind) + body))
-        return self.hear_reply(what) if wait else b""
+        return self.read_reply(what) if wait else b""
 
-    def hear_reply(self, what: str) -> bytes:
+    def read_reply(self, what: str) -> bytes:
         """Read frames until one is not a watch event, and return it."""
         while True:
             reply = self.frame()
@@ -114,7 +114,7 @@ def play_client(servers: Ensemble) -> list[RecordedMessage]:
     _rare_requests(client)
     client.ask("closeSession", CLOSE, b"")
     client.link.close()
-    return client.said + _refused(servers[1])
+    return client.messages + _refused(servers[1])
 
 
 def _nodes(client: Client) -> None:
@@ -208,4 +208,4 @@ def _refused(server: Server) -> list[RecordedMessage]:
     line.note("ConnectResponse: refused")
     client = Client(server)
     client.ask("unknown operation", 4242, b"")
-    return line.said + client.said
+    return line.messages + client.messages

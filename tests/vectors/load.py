@@ -22,7 +22,7 @@ def conversation(name: str) -> tuple[RecordedMessage, ...]:
     )
 
 
-def as_3_8_0_reads_it(request: bytes) -> bytes:
+def downgrade_create2(request: bytes) -> bytes:
     """Turn each create2 in a multi into a plain create (ZOOKEEPER-4026)."""
     if request[8:12] != INT.pack(Op.MULTI):
         return request

@@ -22,13 +22,13 @@ def play_election_peer(servers: Ensemble) -> list[RecordedMessage]:
         connection.note("initial message of server 1, which then hangs up")
         line = _connect_for_election(servers, 1)
         first = raw.read_notification(line, "LOOKING: server 1 votes for itself")
-        lower = Ballot(LOOKING, 3, 0, first.election_epoch - 1, 0)
-        line.send("LOOKING in an older round", raw.notification(lower, config))
+        older_ballot = Ballot(LOOKING, 3, 0, first.election_epoch - 1, 0)
+        line.send("LOOKING in an older round", raw.notification(older_ballot, config))
         raw.read_notification(line, "LOOKING: its vote, in its newer round")
         newer = Ballot(LOOKING, 3, 7, 5, 0)
         line.send("LOOKING in a newer round", raw.notification(newer, config))
         raw.read_notification(line, "LOOKING: it adopts the better vote and round")
-        received = connection.said + line.said
+        received = connection.messages + line.messages
         line.link.close()
         servers[1].kill()
     servers.start(1, 2)
@@ -37,9 +37,9 @@ def play_election_peer(servers: Ensemble) -> list[RecordedMessage]:
         line.send("LOOKING", raw.notification(Ballot(LOOKING, 3, 0, 1, 0), config))
         while raw.read_notification(line, f"from server {sid}").state == LOOKING:
             pass  # a stale vote that it re-sends first
-        answer = line.said.pop()
-        line.said.append(answer._replace(what=f"{state}: to a late starter"))
-        received += line.said
+        answer = line.messages.pop()
+        line.messages.append(answer._replace(what=f"{state}: to a late starter"))
+        received += line.messages
         line.link.close()
     return received
 
@@ -66,7 +66,7 @@ def play_follower(servers: Ensemble, last: int, epoch: int) -> list[RecordedMess
         line.send("PING", raw.packet("PING", ping.zxid, touched))
     raw.read_packets_until(line, "COMMIT")  # the client's closeSession
     line.link.close()
-    return line.said
+    return line.messages
 
 
 def play_observer(servers: Ensemble) -> list[RecordedMessage]:
@@ -80,7 +80,7 @@ def play_observer(servers: Ensemble) -> list[RecordedMessage]:
         line.send("PING", raw.packet("PING", ping.zxid, b""))
     raw.read_packets_until(line, "INFORM")
     line.link.close()
-    return line.said
+    return line.messages
 
 
 def play_leader(servers: Ensemble) -> list[RecordedMessage]:
@@ -101,11 +101,11 @@ def play_leader(servers: Ensemble) -> list[RecordedMessage]:
         link, _ = quorum.accept()
         vote.send("LEADING", raw.notification(Ballot(LEADING, 3, 0, 1, 0), config))
         line = RecordingConnection(link, "leader 3")
-        _lead(line, servers[1], config)
-        return line.said
+        _act_as_leader(line, servers[1], config)
+        return line.messages
 
 
-def _lead(line: RecordingConnection, follower: Server, config: bytes) -> None:
+def _act_as_leader(line: RecordingConnection, follower: Server, config: bytes) -> None:
     raw.read_packets_until(line, "FOLLOWERINFO")
     epoch = 6
     new = epoch << 32
@@ -130,7 +130,7 @@ def _lead(line: RecordingConnection, follower: Server, config: bytes) -> None:
     client.ask("sync", 9, raw.buffer(b"/"), wait=False)
     raw.read_packets_until(line, "REQUEST")
     line.send("SYNC", raw.packet("SYNC", 0))
-    client.hear_reply("sync")
+    client.read_reply("sync")
     client.link.close()
 
 

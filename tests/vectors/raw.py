@@ -37,20 +37,20 @@ class RecordingConnection:
         """Record the traffic on `link`, labelling our messages with `me`."""
         self.link = link
         self.me = me
-        self.said: list[RecordedMessage] = []
+        self.messages: list[RecordedMessage] = []
         self._received = b""
         link.settimeout(60)
         link.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
 
     def send(self, what: str, data: bytes) -> None:
         """Send a message and record it."""
-        self.said.append(RecordedMessage(self.me, what, data))
+        self.messages.append(RecordedMessage(self.me, what, data))
         self.link.sendall(data)
 
     def note(self, what: str) -> bytes:
         """Record the bytes received since the last message, and return them."""
         data, self._received = self._received, b""
-        self.said.append(RecordedMessage("java", what, data))
+        self.messages.append(RecordedMessage("java", what, data))
         return data
 
     def drop(self) -> None:

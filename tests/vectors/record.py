@@ -10,7 +10,7 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from tests.e2e.ensemble import FAST, Ensemble
+from tests.e2e.ensemble import FAST_SETTINGS, Ensemble
 from tests.interop.java import java
 from tests.vectors import client, peers
 from tests.vectors.raw import RecordedMessage
@@ -18,7 +18,7 @@ from tests.vectors.raw import RecordedMessage
 HERE = Path(__file__).parent
 
 # A 64 KiB log instead of 64 MiB, so that the vector is small.
-SETTINGS = {**FAST, "preAllocSize": 64, "tickTime": 500}
+SETTINGS = {**FAST_SETTINGS, "preAllocSize": 64, "tickTime": 500}
 
 
 def main() -> None:
@@ -38,9 +38,10 @@ def main() -> None:
             _save_conversation(
                 "follower-diff", peers.play_follower(servers, last=zxid - 3, epoch=1)
             )
-            ahead = servers.leader().zxid() + 3
+            future_zxid = servers.leader().zxid() + 3
             _save_conversation(
-                "follower-trunc", peers.play_follower(servers, last=ahead, epoch=1)
+                "follower-trunc",
+                peers.play_follower(servers, last=future_zxid, epoch=1),
             )
             _save_conversation("observer", peers.play_observer(servers))
             _save_data_dir(servers)
@@ -48,8 +49,8 @@ def main() -> None:
             _save_conversation("leader", peers.play_leader(servers))
 
 
-def _save_conversation(name: str, said: list[RecordedMessage]) -> None:
-    lines = ",\n  ".join(json.dumps(message.as_json()) for message in said)
+def _save_conversation(name: str, messages: list[RecordedMessage]) -> None:
+    lines = ",\n  ".join(json.dumps(message.as_json()) for message in messages)
     (HERE / f"{name}.json").write_text(f"[\n  {lines}\n]\n")
 
 

@@ -44,7 +44,7 @@ from labctl.classroom.journal import (
     is_paused,
     is_sealed,
     lab_events,
-    later_name,
+    name_given_later,
     read_records,
     sealed,
 )
@@ -94,7 +94,7 @@ class Attempt(NamedTuple):
     """An attempt's student, exercise, start time and lab."""
 
     exercise: Exercise
-    begun_as: str
+    initial_student: str
     lab: str
     began_ms: float
     path: str  # the exercise's file, if it is not a bundled one
@@ -106,7 +106,7 @@ class Attempt(NamedTuple):
     @property
     def student(self) -> str:
         """The student's name, whether given at the start or later."""
-        return later_name(self.journal) or self.begun_as
+        return name_given_later(self.journal) or self.initial_student
 
     @property
     def lab_is_up(self) -> bool:
@@ -116,7 +116,7 @@ class Attempt(NamedTuple):
     @property
     def seed(self) -> int:
         """The seed that selects this student's variables."""
-        return self.origin.seed_for(self.begun_as, self.exercise.id)
+        return self.origin.seed_for(self.initial_student, self.exercise.id)
 
     @property
     def folder(self) -> Path:
@@ -159,27 +159,27 @@ def begin(options: StartOptions) -> tuple[Attempt, bool]:
 
 def can_reseed(attempt: Attempt) -> bool:
     """Return whether no work is done yet, so the seed may still be changed."""
-    untouched = len(attempt.journal) == 1 and bool(attempt.origin.token)
-    edited = bool(attempt.exercise.files)  # edits of its files leave no event
-    return not attempt.origin.personal and untouched and not edited
+    is_untouched = len(attempt.journal) == 1 and bool(attempt.origin.token)
+    has_files = bool(attempt.exercise.files)  # edits of its files leave no event
+    return not attempt.origin.personal and is_untouched and not has_files
 
 
 def _create(options: StartOptions, folder: Path, origin: Origin) -> Attempt:
     name, variant, student, lab, _, seed = options
     student = _printable(student)
-    personal = bool(student) or seed is not None
+    is_personal = bool(student) or seed is not None
     if not student:
         with suppress(LabError):  # the name carries over from the last exercise
             last = current()
             student = last.student
-            personal = personal or (
-                last.origin.personal and last.begun_as != DEFAULT_STUDENT
+            is_personal = is_personal or (
+                last.origin.personal and last.initial_student != DEFAULT_STUDENT
             )
     student = student or DEFAULT_STUDENT
-    version = library.find(name, personal=personal).version
-    origin = origin._replace(version=version, personal=personal, seed=seed)
+    version = library.find(name, personal=is_personal).version
+    origin = origin._replace(version=version, personal=is_personal, seed=seed)
     student_seed = origin.seed_for(student, folder.name)
-    exercise = library.attempted(name, variant, origin, student_seed)
+    exercise = library.load_for_attempt(name, variant, origin, student_seed)
     shutil.rmtree(folder, ignore_errors=True)
     folder.mkdir(parents=True)
     header = {
@@ -251,7 +251,7 @@ def _conflict_error(attempt: Attempt) -> LabError:
 def _copy_files(attempt: Attempt) -> None:
     """Copy the exercise's files, filling in this student's variables."""
     source = attempt.exercise.folder / attempt.exercise.files
-    variables = {**attempt.exercise.drawn(attempt.seed), "files": attempt.files}
+    variables = {**attempt.exercise.variables_for(attempt.seed), "files": attempt.files}
     for path in sorted(source.rglob("*")):
         if path.is_file():
             copy = attempt.files / path.relative_to(source)
@@ -273,7 +273,7 @@ def _set_current(name: str) -> None:
     (classroom() / "current").write_text(name + "\n", encoding="utf-8")
 
 
-def begun() -> dict[str, Attempt]:
+def stored_attempts() -> dict[str, Attempt]:
     """Return all readable stored attempts, keyed by exercise."""
     attempts = {}
     for path in sorted(classroom().glob("*/attempt.json")):
@@ -310,7 +310,7 @@ def _read(folder: Path) -> Attempt:
         origin = origin_from(header.get("origin", {}))
         seed = origin.seed_for(header["student"], header["exercise"])
         name = header["path"] or header["exercise"]
-        exercise = library.attempted(name, header["variant"], origin, seed)
+        exercise = library.load_for_attempt(name, header["variant"], origin, seed)
         return Attempt(
             exercise,
             header["student"],
@@ -361,11 +361,11 @@ def hints_taken(attempt: Attempt) -> int:
 
 def unanswered(attempt: Attempt, step: Step) -> list[Question]:
     """Return the step's questions that have no prediction yet."""
-    locked = {
+    predicted_ids = {
         event.question
         for event in events_of(PredictionLocked, journal_of_step(attempt))
     }
-    return [question for question in step.questions if question.id not in locked]
+    return [question for question in step.questions if question.id not in predicted_ids]
 
 
 def step_of(attempt: Attempt) -> Step:

@@ -5,7 +5,7 @@ from contextlib import suppress
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.code_files import CheckedFile, store
-from labctl.classroom.attempts.feedback import show_marks, show_sum
+from labctl.classroom.attempts.feedback import show_marks, show_total
 from labctl.classroom.exercises.exercise import Step
 from labctl.classroom.journal import CodeChecked
 from labctl.classroom.scoring.marking import Marks
@@ -51,7 +51,7 @@ def record_and_show(console: Console, source: Source, report: Report) -> None:
     show_marks(marks.of(step.id), marks, {}, console)
     if _counts_earlier_file(step, marks, report):
         console.print(Text("ex.code.earlier"))
-    show_sum(marks, console)
+    show_total(marks, console)
     if all(mark.passed for mark in marks.of(step.id)):
         console.print(Text("ex.next-action", {"command": "labctl ex check"}))
 

@@ -59,7 +59,7 @@ def attachments(folder: Path, records: Sequence[Record]) -> Iterator[Record]:
             yield last._replace(id=f"{last.id}.{check.digest}.{start}", event=part)
 
 
-def attached(records: Sequence[Record], digest: str) -> CheckedFile:
+def attached_file(records: Sequence[Record], digest: str) -> CheckedFile:
     """Return a file from an untrusted submission; ValueError if it is unusable."""
     parts = events_of(CodeAttached, records)
     encoded = "".join(part.text for part in parts if part.digest == digest)

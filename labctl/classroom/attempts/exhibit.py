@@ -16,8 +16,8 @@ from labctl.classroom.attempts.feedback import hint_offer
 from labctl.classroom.attempts.guidance import confirm_forfeit
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises.exercise import (
+    BugRun,
     Exercise,
-    Simulated,
     Step,
     Variables,
     fill,
@@ -67,7 +67,7 @@ def reveal(console: Console, *, sure: bool = False) -> None:
     """Explain the step's logs or simulated run, and record that in the journal."""
     active, step, variables = _current_exhibit(console)
     confirm_forfeit(active, console, sure=sure)
-    events = revealed(active.exercise, step, variables, active.seed)
+    events = reveal_events(active.exercise, step, variables, active.seed)
     files = log_files(active.exercise, step, variables)
     if files:
         file_names = tuple(map(str, files))
@@ -81,7 +81,7 @@ def reveal(console: Console, *, sure: bool = False) -> None:
     console.print(Text("ex.then", {"hint": hint_offer(active, step)}))
 
 
-def revealed(
+def reveal_events(
     exercise: Exercise, step: Step, variables: Variables, seed: int
 ) -> list[Any]:
     """Return the journal events that describe the step's logs or run."""
@@ -110,21 +110,21 @@ def log_files(exercise: Exercise, step: Step, variables: Variables) -> list[Path
     return [exercise.folder / fill(name, variables) for name in step.logs]
 
 
-class Part(NamedTuple):
+class RunPart(NamedTuple):
     """One command of a simulated run, and its outcome."""
 
     command: str
     records: tuple[Record, ...]
 
 
-def simulated(run: Simulated, seed: int) -> list[Part]:
+def simulated(run: BugRun, seed: int) -> list[RunPart]:
     """Run the commands with the bug planted and the checkers off."""
-    parts: list[Part] = []
+    parts: list[RunPart] = []
     with ScriptedLab(seed, run.bug) as lab:
         for line in run.do:
             lab.act(split_command(line, {})[1:])
             record_count = sum(len(part.records) for part in parts)
-            parts.append(Part(line, tuple(_hide_bug(lab.records))[record_count:]))
+            parts.append(RunPart(line, tuple(_hide_bug(lab.records))[record_count:]))
     return parts
 
 
@@ -137,7 +137,7 @@ def _hide_bug(records: Sequence[Record]) -> Iterator[Record]:
             yield record._replace(id=f"{record.id}.hidden", event=BugHidden())
 
 
-def broken_guarantee(run: Simulated, seed: int) -> str:
+def broken_guarantee(run: BugRun, seed: int) -> str:
     """Return the guarantee that the checkers find broken, or ""."""
     with ScriptedLab(seed, run.bug, judged=True) as lab:
         for line in run.do:
@@ -148,12 +148,12 @@ def broken_guarantee(run: Simulated, seed: int) -> str:
 
 def _current_exhibit(console: Console) -> tuple[Attempt, Step, Variables]:
     active, step, marks, _ = attempt.current_state(console)
-    if not step.exhibits:
+    if not step.is_exhibit:
         raise LabError.of("ex.look.none", NO_MATCH)
     return active, step, marks.variables
 
 
-def _show_parts(parts: Sequence[Part], console: Console) -> None:
+def _show_parts(parts: Sequence[RunPart], console: Console) -> None:
     """Print the commands, their narration, and the clients' replies."""
     states = replay_states(record for part in parts for record in part.records)
     console.origin_ms = EPOCH_MS

@@ -32,7 +32,7 @@ from labctl.i18n.text import CATALOG, Text, text_or_literal
 from labctl.narration.narrator.narrate import narrate
 from node.events import Record
 
-SIGNS = {True: "✓", False: "✗", None: "·"}
+SYMBOLS = {True: "✓", False: "✗", None: "·"}
 _LOG_STATES = ("looking", "following", "leading", "observing")
 _SYNC_MODES = ("diff", "snap", "trunc")
 _EVIDENCE_SHOWN_MAX = 3  # events per mark
@@ -68,7 +68,7 @@ def show_step(
     if step.puzzle:
         _show_rules(attempt.exercise, step.puzzle, console)
         return
-    if step.exhibits:
+    if step.is_exhibit:
         console.print(Text("ex.look.first"))
     for question in unanswered(attempt, step):
         show_question(step, question, variables, console)
@@ -113,7 +113,7 @@ def show_obstacle(attempt: Attempt, obstacle: Obstacle, console: Console) -> Non
 def repair_of(attempt: Attempt, obstacle: Obstacle) -> list[str]:
     """Return the commands that unblock a step, with this student's variables."""
     lines = [
-        as_typed(attempt.exercise, command, attempt.lab) for command in obstacle.repair
+        for_lab(attempt.exercise, command, attempt.lab) for command in obstacle.repair
     ]
     return lines or ["labctl ex retry --yes"]
 
@@ -173,10 +173,10 @@ def commands(
     exercise: Exercise, step: Step, variables: Variables, lab: str
 ) -> list[str]:
     """Return the step's commands as this student types them."""
-    return [as_typed(exercise, split_command(line, variables), lab) for line in step.do]
+    return [for_lab(exercise, split_command(line, variables), lab) for line in step.do]
 
 
-def as_typed(exercise: Exercise, command: Command, lab: str) -> str:
+def for_lab(exercise: Exercise, command: Command, lab: str) -> str:
     """Return an exercise's command with the options needed for this lab.
 
     `up` defaults to containers when Docker is available, so an exercise may opt out.
@@ -206,11 +206,11 @@ def show_marks(
         for item in described(mark.evidence[:_EVIDENCE_SHOWN_MAX], evidence):
             console.print(Text("ex.evidence", item._asdict()))
         if moments and (moment := moments.get(mark.id)):
-            if moment.never:
+            if moment.no_match:
                 console.print(Text("moment.never", {"event": moment.name}))
             console.print(Text("moment.see", {"command": moment.command}))
         if mark.rerun:
-            console.print(Text("rerun.mark", {"words": compared(mark)}))
+            console.print(Text("rerun.mark", {"words": rerun_comparison(mark)}))
         if mark.rule is not None and mark.passed is not None:
             rule = mark.rule.render(console.lang, marks.variables)
             console.print(Text("ex.rule", {"rule": rule}))
@@ -220,7 +220,7 @@ def _headline(mark: Mark, variables: Variables, console: Console) -> Text:
     title = mark.title.render(console.lang, variables)
     key = "ex.unreached" if mark.passed is None else "ex.mark"
     points = f"{mark.score:g}/{mark.max_score:g}"
-    return Text(key, {"sign": SIGNS[mark.passed], "title": title, "points": points})
+    return Text(key, {"sign": SYMBOLS[mark.passed], "title": title, "points": points})
 
 
 def outcome(mark: Mark, lang: str) -> Iterator[Text]:
@@ -235,14 +235,14 @@ def outcome(mark: Mark, lang: str) -> Iterator[Text]:
         yield Text("ex.wrong-scores")
 
 
-def compared(mark: Mark) -> Text:
+def rerun_comparison(mark: Mark) -> Text:
     """Return an item's result in the submitted recording and in the rerun."""
     scores = {"recorded": mark.recorded, "rerun": mark.rerun}
     params = {name: Text(f"rerun.{word}") for name, word in scores.items()}
     return Text("rerun.words", params)
 
 
-def show_sum(marks: Marks, console: Console) -> None:
+def show_total(marks: Marks, console: Console) -> None:
     """Print the points of the whole exercise so far."""
     params: dict[str, object] = {
         "score": f"{marks.score:g}",

@@ -2,7 +2,7 @@
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
-from labctl.classroom.attempts.feedback import answer_form, as_typed
+from labctl.classroom.attempts.feedback import answer_form, for_lab
 from labctl.classroom.attempts.obstacles import obstacle
 from labctl.classroom.attempts.progress import Command, actions_of
 from labctl.classroom.exercises.exercise import Step
@@ -64,11 +64,11 @@ def next_action(active: Attempt, console: Console) -> str:
     remaining = blocked.repair
     if remaining and _was_just_run(active, step, remaining[0]):
         remaining = remaining[1:]
-    return as_typed(active.exercise, remaining[0], active.lab) if remaining else _CHECK
+    return for_lab(active.exercise, remaining[0], active.lab) if remaining else _CHECK
 
 
 def _was_just_run(active: Attempt, step: Step, command: Command) -> bool:
     """Return whether a command that leaves no event was the student's last one."""
     events = events_of(CommandGiven, attempt.journal_of_step(active))
     is_last = bool(events) and events[-1].words[0] == command[1]
-    return is_last and not step.exhibits and not actions_of(command)
+    return is_last and not step.is_exhibit and not actions_of(command)

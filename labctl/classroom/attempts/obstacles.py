@@ -44,13 +44,13 @@ def obstacle(
         cause = Text("blocked.code", {"track": step.track})
         is_new = not Path(f"{step.track}.py").exists()
         return Obstacle(cause, commands if is_new else commands[-1:])
-    if step.exhibits:
+    if step.is_exhibit:
         return Obstacle(Text("blocked.remaining"), commands)
     if window.rebuilding:
         return Obstacle(Text("blocked.interrupted"))
     lab_is_up = has_lab(active, console)
     if step.starts_lab and not events_of(LabOpened, window.records):
-        return _not_started(commands, window, lab_is_up=lab_is_up)
+        return _not_started_obstacle(commands, window, lab_is_up=lab_is_up)
     if not lab_is_up:
         return Obstacle(Text("blocked.no-lab"))
     if (
@@ -59,28 +59,28 @@ def obstacle(
         and any(map(is_action, window.records))
     ):
         return Obstacle(Text("blocked.time"))
-    if step.brings_up and len(window.cluster.peers) < len(step.brings_up):
-        sizes = {"has": len(window.cluster.peers), "needs": len(step.brings_up)}
+    if step.started_sids and len(window.cluster.peers) < len(step.started_sids):
+        sizes = {"has": len(window.cluster.peers), "needs": len(step.started_sids)}
         return Obstacle(Text("blocked.size", sizes))
     remaining, unexpected = progress(commands, window.records)
-    setup_commands = split_commands(active.exercise.preparation(step), variables)
+    setup_commands = split_commands(active.exercise.setup_commands(step), variables)
     if down_sids := _unplanned_down_nodes(window, [*setup_commands, *commands]):
         start = ("labctl", "start", *map(str, down_sids))
         untouched = all(action.verb in _stop_commands() for action in unexpected)
         repair = [start, *remaining] if remaining and untouched else []
         return Obstacle(Text("blocked.down", {"nodes": down_sids}), repair)
-    if not step.starts_lab and _jumped_ahead(window.lab_records):
+    if not step.starts_lab and _changed_between_steps(window.lab_records):
         return Obstacle(Text("blocked.early"))
     if not remaining and (fault := _unfired_fault(window.records)):
         return Obstacle(Text("blocked.unfired", fault._asdict()))
     if not remaining:  # this step is complete: check the earlier ones
-        overall = progress([*setup_commands, *commands], window.lab_records)
-        if not overall.remaining:
-            unexpected = overall.unexpected
+        overall_progress = progress([*setup_commands, *commands], window.lab_records)
+        if not overall_progress.remaining:
+            unexpected = overall_progress.unexpected
     return _deviation(remaining, unexpected)
 
 
-def _not_started(
+def _not_started_obstacle(
     commands: Sequence[Command], window: Window, *, lab_is_up: bool
 ) -> Obstacle:
     rest = [command for command in commands if command[1] != "down"]
@@ -122,7 +122,7 @@ def _unfired_fault(records: Sequence[Record]) -> FaultSet | None:
     return None
 
 
-def _jumped_ahead(lab_records: Sequence[Record]) -> bool:
+def _changed_between_steps(lab_records: Sequence[Record]) -> bool:
     """Whether the lab was changed between the end of a step and `ex next`."""
     kinds = [
         type(record.event)

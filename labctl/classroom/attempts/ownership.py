@@ -42,7 +42,7 @@ def pause_others(lab: str, owner: Attempt | None, console: Console) -> None:
                 attempt.pause(other, console)
 
 
-def take_lab(
+def resume_attempt(
     owner: Attempt, command_name: str, perform: Perform, console: Console, *, sure: bool
 ) -> None:
     """Resume a paused attempt before a command, rebuilding its lab if possible."""

@@ -64,9 +64,9 @@ def actions_of(command: Command) -> list[Action]:
     if name in ("do", "call"):
         return [action for line in words for action in _client_actions(line)]
     if name == "recipe":
-        quality = "bad" if "--bad" in words else "good"
+        lock_variant = "bad" if "--bad" in words else "good"
         return [
-            Action(name, f"lock --{quality} --clients {number}")
+            Action(name, f"lock --{lock_variant} --clients {number}")
             for number in _numbers(words)[:1]
         ]
     if name in names_of(lambda c: c.takes_nodes):

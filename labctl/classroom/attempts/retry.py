@@ -26,7 +26,7 @@ def retry(perform: Callable[[Command], None], console: Console, *, sure: bool) -
         raise LabError.of(
             "ex.retry.done", CONFLICT, id=active.path or active.exercise.id
         )
-    commands = split_commands(active.exercise.preparation(step), marks.variables)
+    commands = split_commands(active.exercise.setup_commands(step), marks.variables)
     if commands and "--config" not in commands[0]:
         commands[0] += _runtime_and_port_options(active, records, console)
     if active.lab_is_up and step.needs_lab:

@@ -50,7 +50,7 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
         self.box = Sandbox()
         self.box.script = Script(seed, bug, EPOCH_MS)
         self.box.judged = judged
-        self.past: list[Record] = []  # of labs that are down
+        self.past_records: list[Record] = []  # of labs that are down
         self.notes: list[Record] = []
 
     def __exit__(self, *_: object) -> None:
@@ -60,7 +60,7 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
     @property
     def records(self) -> list[Record]:
         """Everything that was recorded, in order."""
-        return merged([*self.past, *self._present()], self.notes)
+        return merged([*self.past_records, *self._current_records()], self.notes)
 
     @property
     def now_ms(self) -> float:
@@ -101,9 +101,9 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
                 raise LabError.of("stage.no-fault", NO_MATCH, fault=name)
         result = self.act(args)
         key = result.error.message.key if result.error else ""
-        unanswered = args[0] == "do" and not key.startswith("target.")
-        if result.code not in _EXPECTED_EXIT_CODES and not unanswered:
-            raise _refused(args, result)
+        got_no_reply = args[0] == "do" and not key.startswith("target.")
+        if result.code not in _EXPECTED_EXIT_CODES and not got_no_reply:
+            raise _refusal_error(args, result)
 
     def act(self, args: Sequence[str], stdin: str = "") -> Captured:
         """Run a command that may fail; LabError only if it is invalid."""
@@ -112,17 +112,17 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
             return Captured(0, "", "")
         result = self._run([*args, "--yes"] if args[0] == "down" else [*args], stdin)
         for path in self.box.home.glob("runs/*"):
-            self.past += runs.load(path).records
+            self.past_records += runs.load(path).records
             path.unlink()
-            later_ms = int(self.past[-1].at_ms) + 1000
+            later_ms = int(self.past_records[-1].at_ms) + 1000
             self.box.script = self.box.script._replace(origin_ms=later_ms)
         if result.code == INTERRUPTED:
             raise KeyboardInterrupt
         if result.code in (USAGE, BUG):
-            raise _refused(args, result)
+            raise _refusal_error(args, result)
         return result
 
-    def _present(self) -> Sequence[Record]:
+    def _current_records(self) -> Sequence[Record]:
         return self.box.records()
 
     def _run(self, args: list[str], stdin: str = "") -> Captured:
@@ -163,7 +163,7 @@ class ScriptedProcessLab(ScriptedLab):
         )
         return Captured(process.returncode, process.stdout, process.stderr)
 
-    def _present(self) -> Sequence[Record]:
+    def _current_records(self) -> Sequence[Record]:
         """Read the current recording, parsing Java servers' events from logs."""
         folder = self.box.folder
         if (topology := load(folder)) is None:
@@ -174,23 +174,23 @@ class ScriptedProcessLab(ScriptedLab):
 
 def parse_allowed(args: Sequence[str]) -> Invocation:
     """Parse an untrusted command; LabError unless it stays within its own lab."""
-    not_allowed = LabError.of("stage.no-verb", USAGE, command=shlex.join(args))
+    not_allowed_error = LabError.of("stage.no-verb", USAGE, command=shlex.join(args))
     try:
         invocation = parse(args)
     except LabError as error:
         if error.message.key.startswith("usage.no-verb"):
-            raise not_allowed from None
-        raise _refused(args, Captured(error.code, "", "", error)) from None
+            raise not_allowed_error from None
+        raise _refusal_error(args, Captured(error.code, "", "", error)) from None
     command = invocation.command
     if command is None or command.access in (Access.NONE, Access.REWIND):
-        raise not_allowed
-    names_jars = any(re.search(r"(^|=)java:|^--rules", arg) for arg in args)
-    if invocation.shared.lab or names_jars:
-        raise not_allowed
+        raise not_allowed_error
+    names_local_files = any(re.search(r"(^|=)java:|^--rules", arg) for arg in args)
+    if invocation.shared.lab or names_local_files:
+        raise not_allowed_error
     return invocation
 
 
-def _refused(args: Sequence[str], result: Captured) -> LabError:
+def _refusal_error(args: Sequence[str], result: Captured) -> LabError:
     reason = result.error.message if result.error else result.err.partition("\n")[0]
     return LabError.of(
         "stage.refused",

@@ -20,7 +20,7 @@ from typing import Any, NamedTuple, get_args, get_origin, get_type_hints
 
 from labctl.classroom.exercises.exercise import DEFAULT_STUDENT
 from labctl.classroom.exercises.origin import Origin, origin_from
-from labctl.classroom.journal import later_name, read_records, seals_are_valid
+from labctl.classroom.journal import name_given_later, read_records, seals_are_valid
 from labctl.i18n.text import Text
 from node.events import Record, encode
 
@@ -50,8 +50,10 @@ class Submission(NamedTuple):
     @property
     def seed(self) -> int:
         """The seed that selects the student's variables."""
-        begun_as = DEFAULT_STUDENT if later_name(self.records) else self.student
-        return self.origin.seed_for(begun_as, self.exercise)
+        initial_name = (
+            DEFAULT_STUDENT if name_given_later(self.records) else self.student
+        )
+        return self.origin.seed_for(initial_name, self.exercise)
 
 
 class Refused(Exception):
@@ -88,7 +90,7 @@ def file_name(exercise: str, student: str) -> str:
 
 def read(path: Path) -> Submission:
     """Read a submission; Refused explains a failure in one sentence."""
-    return parse(packed(path))
+    return parse(read_gzip(path))
 
 
 def parse(content: bytes) -> Submission:
@@ -103,7 +105,7 @@ def parse(content: bytes) -> Submission:
     records = []
     for number, line in enumerate(body, start=2):
         decoded = read_records([line])
-        if not decoded or not well_typed(decoded[0]):
+        if not decoded or not is_well_typed(decoded[0]):
             raise Refused("line", line=number)
         records.append(decoded[0])
     try:
@@ -115,13 +117,13 @@ def parse(content: bytes) -> Submission:
     )
     intact = (
         header["digest"] == _digest(body, header.get("origin"))
-        and later_name(records) in ("", submission.student)
+        and name_given_later(records) in ("", submission.student)
         and seals_are_valid(records, submission.seed)
     )
     return submission._replace(intact=intact)
 
 
-def packed(path: Path) -> bytes:
+def read_gzip(path: Path) -> bytes:
     """Return the file's bytes, reading no more than the size limit."""
     flags = os.O_RDONLY | getattr(os, "O_NOFOLLOW", 0) | getattr(os, "O_NONBLOCK", 0)
     try:
@@ -199,7 +201,7 @@ def _digest(lines: Sequence[str], origin: object = None) -> str:
 _type_hints = cache(get_type_hints)
 
 
-def well_typed(record: Record) -> bool:
+def is_well_typed(record: Record) -> bool:
     """Return whether every field of the record has its declared type."""
     kind: type = type(record.event)
     envelope = (

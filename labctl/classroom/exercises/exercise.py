@@ -81,7 +81,7 @@ class Capture(NamedTuple):
     after: Mapping[str, Any] | None  # search only after the last match of this
 
 
-class Simulated(NamedTuple):
+class BugRun(NamedTuple):
     """A simulated run with a planted bug, and the rule that the bug breaks."""
 
     bug: str  # the student's variable `bug` selects the run
@@ -131,7 +131,7 @@ class Step(NamedTuple):
     hints: tuple[Hint, ...]
     explain: Bilingual
     logs: tuple[str, ...]  # third-party logs, relative to the exercise file
-    simulated: Mapping[str, Simulated]  # by bug
+    simulated: Mapping[str, BugRun]  # by bug
     limit: Bilingual | None = None  # warns of a timeout that may expire
     puzzle: Puzzle | None = None
 
@@ -141,7 +141,7 @@ class Step(NamedTuple):
         return any(line.startswith("labctl up") for line in self.do)
 
     @property
-    def brings_up(self) -> tuple[int, ...]:
+    def started_sids(self) -> tuple[int, ...]:
         """The ids of the servers that the step's `labctl up` starts, if it has one."""
         for line in self.do:
             if line.startswith("labctl up") and "--config" not in line:
@@ -153,7 +153,7 @@ class Step(NamedTuple):
         return ()
 
     @property
-    def exhibits(self) -> bool:
+    def is_exhibit(self) -> bool:
         """Whether the step shows logs or a simulated run, and so needs no lab."""
         return bool(self.logs or self.simulated)
 
@@ -166,7 +166,7 @@ class Step(NamedTuple):
     @property
     def needs_lab(self) -> bool:
         """Whether the step is done on a lab."""
-        return not self.exhibits and not self.track
+        return not self.is_exhibit and not self.track
 
     @property
     def solution(self) -> tuple[str, ...]:
@@ -257,7 +257,7 @@ class Exercise(NamedTuple):
         """Return the step of this name."""
         return next(step for step in self.steps if step.id == name)
 
-    def preparation(self, step: Step) -> list[str]:
+    def setup_commands(self, step: Step) -> list[str]:
         """Return the commands, from `up` on, that lead to the beginning of a step."""
         if step.puzzle:
             return list(step.puzzle.setup)
@@ -267,7 +267,7 @@ class Exercise(NamedTuple):
         lines = [
             line
             for previous in earlier_steps
-            if not previous.exhibits
+            if not previous.is_exhibit
             for line in previous.do
         ]
         for index in reversed(range(len(lines))):
@@ -275,7 +275,7 @@ class Exercise(NamedTuple):
                 return lines[index:]
         return ["labctl up", *lines]
 
-    def drawn(self, seed: int) -> dict[str, Any]:
+    def variables_for(self, seed: int) -> dict[str, Any]:
         """Return the exercise variables that this seed selects."""
         return {
             name: options[_stable_hash(f"{seed}:{name}") % len(options)]

@@ -32,8 +32,8 @@ def versions(path: Path) -> dict[int, Path]:
     """Return an exercise's files by version: NAME.yaml is 1, v2/NAME.yaml is 2."""
     if (version := version_of(path)) > 1:
         return {version: path}
-    later_files = (folder / path.name for folder in path.parent.glob("v[0-9]*"))
-    version_files = {version_of(file): file for file in later_files if file.is_file()}
+    newer_files = (folder / path.name for folder in path.parent.glob("v[0-9]*"))
+    version_files = {version_of(file): file for file in newer_files if file.is_file()}
     return dict(sorted((version_files | {1: path}).items()))
 
 

@@ -37,7 +37,7 @@ def find(name: str, variant: str = "", *, personal: bool = False) -> Exercise:
     return _load_cached(next(suitable, newest_first[0]), variant)
 
 
-def attempted(name: str, variant: str, origin: Origin, seed: int) -> Exercise:
+def load_for_attempt(name: str, variant: str, origin: Origin, seed: int) -> Exercise:
     """Load the exercise in the version and case that an attempt began with."""
     path = versions(path_of(name)).get(origin.version)
     if path is None:
@@ -67,14 +67,14 @@ def path_of(name: str) -> Path:
     if is_file_name(name) and Path(name).is_file():
         return Path(name)
     # These need Apache ZooKeeper, so they are not listed with the course's.
-    with_java = {file.stem: file for file in SHIPPED.glob("conf/java/*.yaml")}
+    java_exercises = {file.stem: file for file in SHIPPED.glob("conf/java/*.yaml")}
     levels = {file.stem: file for file in SHIPPED.glob("conf/exercises/levels/*.yaml")}
-    with_code = {file.stem: file for file in code_files()}
-    if path := (with_java | levels | with_code | by_id()).get(name):
+    code_exercises = {file.stem: file for file in code_files()}
+    if path := (java_exercises | levels | code_exercises | by_id()).get(name):
         return path
     if Path(name).is_file():
         raise LabError.of("ex.suffix", NO_MATCH, name=name)
-    suggestions = difflib.get_close_matches(name, [*ids(), *with_code], 1, 0.6)
+    suggestions = difflib.get_close_matches(name, [*ids(), *code_exercises], 1, 0.6)
     hint = Text("ex.none.hint")
     if suggestions:
         hint = Text("ex.none.near", {"name": suggestions[0]})

@@ -7,6 +7,7 @@ from typing import Any
 from labctl.classroom.exercises.exercise import (
     LEVEL_SEED,
     Bilingual,
+    BugRun,
     Capture,
     Check,
     Exercise,
@@ -15,7 +16,6 @@ from labctl.classroom.exercises.exercise import (
     PlantedLine,
     Puzzle,
     Question,
-    Simulated,
     Step,
     Variant,
     fill,
@@ -150,7 +150,7 @@ def _parse_step(data: Mapping[str, Any]) -> Step:
         limit=_parse_text(data["limit"]) if "limit" in data else None,
         logs=tuple(data.get("logs", ())),
         simulated={
-            bug: Simulated(bug, entry["breaks"], tuple(entry["do"]))
+            bug: BugRun(bug, entry["breaks"], tuple(entry["do"]))
             for bug, entry in data.get("simulated", {}).items()
         },
     )

@@ -7,14 +7,14 @@ from pathlib import Path
 from typing import Any
 
 from labctl.classroom.exercises.exercise import Form, placeholders_in
-from labctl.classroom.journal import KNOWN
+from labctl.classroom.journal import KNOWN_EVENTS
 from labctl.i18n.text import Text
 from labctl.system.checked_yaml import CheckedYaml, Field
 from node.events import EVENTS
 
 KINDS = "eventually never sequence count before state history code all any not".split()
 SCHEMA = Path(__file__).with_name("schema.json")
-EVENT_KINDS: dict[str, Any] = {**KNOWN, **EVENTS}
+EVENT_KINDS: dict[str, Any] = {**KNOWN_EVENTS, **EVENTS}
 _RECORD_FIELDS = ("event", "node")
 
 

@@ -9,7 +9,7 @@ from collections.abc import Sequence
 from functools import lru_cache
 from typing import NamedTuple
 
-from labctl.classroom.attempts.code_files import attached, decisive_checks
+from labctl.classroom.attempts.code_files import attached_file, decisive_checks
 from labctl.classroom.exercises.exercise import Exercise
 from labctl.classroom.grader.code_process import answers_of
 from labctl.classroom.grader.limits import cpu_limit
@@ -33,7 +33,7 @@ class SubmittedFile(NamedTuple):
     source: str
 
 
-class Confirmed(NamedTuple):
+class VerifiedRecords(NamedTuple):
     """A submission's records, with unverified code check results removed."""
 
     records: list[Record]
@@ -43,14 +43,14 @@ class Confirmed(NamedTuple):
 
 def confirm(
     exercise: Exercise, records: Sequence[Record], *, run_code: bool
-) -> Confirmed:
+) -> VerifiedRecords:
     """Replay the code checks that earned points; `run_code` runs the source."""
     checks = [c for c in decisive_checks(records) if c.track in exercise.tracks]
     checks_max = sum(len(TRACKS[track].stages) for track in exercise.tracks)
     files = []
     remarks = []
     for check in checks[:checks_max]:
-        file, problem = _repeat(check, records, run_code=run_code)
+        file, problem = _replay_check(check, records, run_code=run_code)
         files.append(file)
         if problem is not None:
             params = {"track": check.track, "why": problem}
@@ -62,16 +62,16 @@ def confirm(
         for record in records
         if not isinstance(record.event, CodeAttached)
     ]
-    return Confirmed(checked_records, tuple(remarks), tuple(files))
+    return VerifiedRecords(checked_records, tuple(remarks), tuple(files))
 
 
-def _repeat(
+def _replay_check(
     check: CodeChecked, records: Sequence[Record], *, run_code: bool
 ) -> tuple[SubmittedFile, Text | None]:
     """Replay one code check; return its file, and the reason if it now fails."""
     file = SubmittedFile(check.track, (), "")
     try:
-        source, answers = attached(records, check.digest)
+        source, answers = attached_file(records, check.digest)
         file = file._replace(source=source)
         if run_code:
             answers = answers_of(check.track, source)

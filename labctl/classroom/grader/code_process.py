@@ -25,18 +25,18 @@ TIME_LIMIT_S = 300
 MEMORY_LIMIT_MB = 1024
 _FILE_BYTES_MAX = 64 << 20
 _INHERITED = ("PYTHONPATH", "PYTHONIOENCODING", "SYSTEMROOT")  # so no CI token is
-_SOURCE = "submitted.py"
-_ANSWERS = "answers.json"
+_SOURCE_FILE = "submitted.py"
+_ANSWERS_FILE = "answers.json"
 
 
 def answers_of(track: str, source: str) -> dict[str, Any]:
     """Run a code check in a subprocess; LabError if it fails or exceeds a limit."""
     with TemporaryDirectory(prefix="labctl-", ignore_cleanup_errors=True) as name:
         folder = Path(name)
-        (folder / _SOURCE).write_text(source, encoding="utf-8")
+        (folder / _SOURCE_FILE).write_text(source, encoding="utf-8")
         _run(track, folder)
         try:
-            with (folder / _ANSWERS).open("rb") as file:
+            with (folder / _ANSWERS_FILE).open("rb") as file:
                 return dict(json.loads(file.read(_FILE_BYTES_MAX)))
         except (OSError, ValueError, TypeError, RecursionError):
             raise LabError.of(
@@ -89,8 +89,8 @@ def _limit_resources() -> None:
 def check_in_this_process(track: str) -> None:
     """Check the file in the working directory, and save its recorded results."""
     _limit_resources()
-    source = Source(Path(_SOURCE).read_text(encoding="utf-8"), _SOURCE)
-    answers_path = Path(_ANSWERS).absolute()
+    source = Source(Path(_SOURCE_FILE).read_text(encoding="utf-8"), _SOURCE_FILE)
+    answers_path = Path(_ANSWERS_FILE).absolute()
     report = TRACKS[track].check(source, no_progress)
     if report.status in (Status.PASSED, Status.FAILED):
         answers_path.write_text(json.dumps(dict(report.answers)), encoding="utf-8")

@@ -32,9 +32,9 @@ class Decoder:
 
     def __init__(self) -> None:
         # Lines of `do` that were recorded before it ran.
-        self.announced: list[tuple[Command, Args]] = []
+        self.pending_commands: list[tuple[Command, Args]] = []
         self.call: Args = ()  # the `call` that is under way
-        self.asked: set[int] = set()  # the nodes that it has asked
+        self.queried_sids: set[int] = set()  # the nodes that it has asked
 
     def end_command(self) -> None:
         """Mark a command boundary: later events belong to the next command."""
@@ -50,7 +50,7 @@ class Decoder:
             self.end_command()
         if args := _command_args(event, cluster):
             if args[0] == "do" and "--async" not in args:
-                self.announced.append((parse_command(args[-1]), args))
+                self.pending_commands.append((parse_command(args[-1]), args))
             else:
                 sids = getattr(event, "nodes", ()) or (getattr(event, "sid", 0),)
                 yield _with_targets(args, sids)
@@ -58,20 +58,20 @@ class Decoder:
     def _client(self, operation: ClientDid) -> Iterator[Args]:
         if operation.client == "call":
             call = ("call", _client_command(operation))
-            if call != self.call or operation.node in self.asked:
-                self.asked = set()
+            if call != self.call or operation.node in self.queried_sids:
+                self.queried_sids = set()
                 yield call
-            self.asked.add(operation.node)
+            self.queried_sids.add(operation.node)
             self.call = call
         elif operation.client in ("do", "sh"):
             yield _with_targets(self._announced_args(operation), [operation.node])
 
     def _announced_args(self, operation: ClientDid) -> Args:
         """Return a request's arguments, preferring the recorded command line."""
-        for index, (command, words) in enumerate(self.announced):
+        for index, (command, words) in enumerate(self.pending_commands):
             same_op = command.kind == operation.op and command.path == operation.path
             if same_op and (not command.data or command.data == operation.value):
-                del self.announced[index]
+                del self.pending_commands[index]
                 return words
         return ("do", _client_command(operation))
 

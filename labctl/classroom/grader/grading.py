@@ -12,7 +12,7 @@ from labctl.classroom.exercises.exercise import Exercise, Variables
 from labctl.classroom.exercises.origin import Origin
 from labctl.classroom.grader.code import SubmittedFile, confirm
 from labctl.classroom.grader.conduct import Conduct, conduct_of, fingerprints
-from labctl.classroom.grader.limits import TooSlow, cpu_limit
+from labctl.classroom.grader.limits import CpuLimitExceeded, cpu_limit
 from labctl.classroom.grader.rerun import verify
 from labctl.classroom.journal import is_journal_record, lab_events
 from labctl.classroom.lms.downloads import SubmissionFile, file_on_disk, uploader_of
@@ -77,8 +77,8 @@ class Graded(NamedTuple):
     @property
     def is_common(self) -> bool:
         """Whether the student got the default case by starting without a name."""
-        unnamed = bool(self.origin.token) and not self.origin.personal
-        return unnamed and library.has_cases(self.exercise)
+        is_anonymous = bool(self.origin.token) and not self.origin.personal
+        return is_anonymous and library.has_cases(self.exercise)
 
     def remarks(self) -> list[Text]:
         """Return remarks on rejection, the rerun, and hints or restarts used."""
@@ -120,7 +120,7 @@ def grade(
         with cpu_limit(CPU_LIMIT_S):
             submission = parse(file.read())
             student, exercise_id = submission.student, submission.exercise
-            exercise = library.attempted(
+            exercise = library.load_for_attempt(
                 exercise_id, submission.variant, submission.origin, submission.seed
             )
             if not (exercise.tracks and submission.intact):
@@ -137,7 +137,7 @@ def grade(
         reason = Text("sub.no-exercise", {"name": exercise_id or "?"})
         if error.message.key == "ex.no-version":
             reason = error.message
-    except (TooSlow, MemoryError, RecursionError):
+    except (CpuLimitExceeded, MemoryError, RecursionError):
         reason = Text("sub.slow")
     except bounds.StateTooLarge:
         reason = Text("sub.piles-up")
@@ -162,7 +162,7 @@ def _score(
     if rerun_seed is not None and submission.intact:
         marks, remark = verify(marks, records, submission.seed, rerun_seed)
     evidence = evidence_of(marks.marks, records, numbers(records), console)
-    lost_moments = moments(marks.marks, records, file.path)
+    failure_moments = moments(marks.marks, records, file.path)
     return Graded(
         file.name,
         submission.student,
@@ -170,7 +170,7 @@ def _score(
         marks,
         reason,
         evidence,
-        lost_moments,
+        failure_moments,
         remark,
         conduct_of(submission),
         fingerprints(submission),

@@ -34,7 +34,7 @@ from node.events import NodeStarted, Record
 
 COMMANDS_MAX = 200
 GAP_MS_MAX = 60_000  # of virtual time between two commands
-WHOLE_MS_MAX = 600_000  # of virtual time in all of these together
+TOTAL_MS_MAX = 600_000  # of virtual time in all of these together
 _TYPING_MS = int(TYPING_S * 1000)  # that `wait` takes beyond what it is asked for
 _NODE = re.compile(r"(?<![\w:.#])(n?)(\d+)(?![\w.])")
 
@@ -63,24 +63,26 @@ def verify(
     exercise = marks.exercise
     if exercise.puzzle:
         rerun_seed = LEVEL_SEED
-        repeated = Rerun(rerun_level(exercise, records), None)
-    elif repeatable(exercise):
-        repeated = rerun(exercise, records, seed, rerun_seed)
+        rerun_mark = Rerun(rerun_level(exercise, records), None)
+    elif can_rerun(exercise):
+        rerun_mark = rerun(exercise, records, seed, rerun_seed)
     else:
         return marks, Text("rerun.unrepeatable")
-    key = "rerun.stopped" if repeated.stopped else "rerun.seed"
-    params = {"seed": rerun_seed, "why": repeated.stopped or Text("nothing")}
-    return confirmed(marks, repeated.marks), Text(key, params)
+    key = "rerun.stopped" if rerun_mark.stopped else "rerun.seed"
+    params = {"seed": rerun_seed, "why": rerun_mark.stopped or Text("nothing")}
+    return confirmed(marks, rerun_mark.marks), Text(key, params)
 
 
-def repeatable(exercise: Exercise) -> bool:
+def can_rerun(exercise: Exercise) -> bool:
     """Return whether a recording of this exercise holds every command that was run.
 
     A recipe's clients are not lab commands, and shown logs and runs are precomputed.
     """
     commands = [command for step in exercise.steps for command in step.solution]
-    typed = all(_rerun_mode(command.split()[1]) != "never" for command in commands)
-    return typed and not exercise.files and exercise.can_be_simulated
+    is_complete = all(
+        _rerun_mode(command.split()[1]) != "never" for command in commands
+    )
+    return is_complete and not exercise.files and exercise.can_be_simulated
 
 
 def _rerun_mode(name: str) -> str:
@@ -121,12 +123,12 @@ def confirmed(first: Marks, second: Marks) -> Marks:
     outcomes = {True: "passed", False: "failed", None: "unreached"}
     marks = tuple(
         recorded_mark._replace(
-            passed=repeated.passed if recorded_mark.passed else recorded_mark.passed,
-            score=min(recorded_mark.score, repeated.score),
-            rerun=outcomes[repeated.passed],
+            passed=rerun_mark.passed if recorded_mark.passed else recorded_mark.passed,
+            score=min(recorded_mark.score, rerun_mark.score),
+            rerun=outcomes[rerun_mark.passed],
             recorded=outcomes[recorded_mark.passed],
         )
-        for recorded_mark, repeated in zip(first.marks, second.marks, strict=True)
+        for recorded_mark, rerun_mark in zip(first.marks, second.marks, strict=True)
     )
     return first._replace(marks=marks)
 
@@ -146,7 +148,7 @@ def commands_in(records: Sequence[Record]) -> Iterator[ReplayEntry]:
     explained_ids = {
         record.id for command in as_given.values() for record in command.effects
     }
-    rebuilt = _rebuild_event_ids(records)
+    rebuild_ids = _rebuild_event_ids(records)
     decoder = Decoder()
     for cluster, record, _ in replay_states(records):
         blank = ReplayEntry(record.at_ms, (), cluster)
@@ -156,7 +158,7 @@ def commands_in(records: Sequence[Record]) -> Iterator[ReplayEntry]:
             decoder.end_command()
             if not isinstance(record.event, CommandGiven):
                 yield blank._replace(event=record.event)
-        elif record.id not in explained_ids and record.id not in rebuilt:
+        elif record.id not in explained_ids and record.id not in rebuild_ids:
             if isinstance(record.event, LabOpened):
                 yield blank._replace(words=("down",))
             for args in decoder.decode(record, cluster):
@@ -165,15 +167,15 @@ def commands_in(records: Sequence[Record]) -> Iterator[ReplayEntry]:
 
 def _rebuild_event_ids(records: Sequence[Record]) -> set[str]:
     """Return the ids of the events that restored the lab after a pause."""
-    rebuilt: set[str] = set()
+    rebuild_ids: set[str] = set()
     pause: list[str] = []
     for record in records:
         if isinstance(record.event, AttemptPaused):
             pause = []
         elif isinstance(record.event, AttemptResumed) and record.event.restored:
-            rebuilt.update(pause)
+            rebuild_ids.update(pause)
         pause.append(record.id)
-    return rebuilt
+    return rebuild_ids
 
 
 # --- running the commands -----------------------------------------------------------
@@ -183,7 +185,7 @@ def _perform(
     lab: ScriptedLab, script: Sequence[ReplayEntry], scale: float, gap_ms_max: int
 ) -> None:
     """Run the script; its pauses are multiplied by `scale`, up to `gap_ms_max`."""
-    left_ms = WHOLE_MS_MAX
+    left_ms = TOTAL_MS_MAX
     recorded_ms = began_ms = 0.0  # when the last command was given: recorded, and now
     command_count = 0
     for entry in script:
@@ -203,7 +205,7 @@ def _perform(
                 left_ms -= wait_ms
         recorded_ms = entry.at_ms
         began_ms = lab.now_ms
-        words = _scaled(_for_current_roles(entry, lab), scale)
+        words = _scale_durations(_for_current_roles(entry, lab), scale)
         error = lab.act(words, entry.stdin or "").error
         if error and error.message.key == "target.unknown-id":
             raise error
@@ -217,7 +219,7 @@ def _scale(records: Sequence[Record]) -> float:
     return 1.0
 
 
-def _scaled(words: Sequence[str], scale: float) -> list[str]:
+def _scale_durations(words: Sequence[str], scale: float) -> list[str]:
     """Return the arguments with `labctl do` durations multiplied by `scale`."""
 
     def scale_duration(param: Param, value: str) -> str:
@@ -237,18 +239,20 @@ def _for_current_roles(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
     to the new one.
     """
     invocation = parse_allowed(entry.words)
-    declared = invocation.command
-    is_repeatable = declared and declared.changes_lab and declared.rerun != "events"
+    declaration = invocation.command
+    is_repeatable = (
+        declaration and declaration.changes_lab and declaration.rerun != "events"
+    )
     if entry.stdin is not None and not is_repeatable:
         raise ValueError(entry.words[0])
     swap = {}
     if (old_leader := entry.cluster.leader()) and (new_leader := lab.leader):
         swap = {old_leader.sid: new_leader, new_leader: old_leader.sid}
 
-    def exchanged(node: re.Match[str]) -> str:
+    def swap_node(node: re.Match[str]) -> str:
         return f"{node[1]}{swap.get(int(node[2]), node[2])}"
 
     def retarget(param: Param, value: str) -> str:
-        return _NODE.sub(exchanged, value) if param.spec.names_nodes else value
+        return _NODE.sub(swap_node, value) if param.spec.names_nodes else value
 
     return invocation.rewritten(retarget)

@@ -10,7 +10,7 @@ from labctl.classroom.scoring.mark import Mark
 from labctl.i18n.text import LANGUAGES, Text, text
 from node.events import Record
 
-CLAIM = "impossible"  # claims are recorded as answers to a question with this id
+CLAIM_ID = "impossible"  # claims are recorded as answers to a question with this id
 
 
 def bilingual(key: str, **params: object) -> Bilingual:

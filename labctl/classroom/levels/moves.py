@@ -8,9 +8,9 @@ from labctl.classroom.exercises.exercise import Puzzle
 
 _SERVER = r"(n?\d+|leader)"
 _LINK = r"n?\d+(-|<->)n?\d+"
-_VIA = rf"(--node[ =]{_SERVER})"
+_NODE_OPTION = rf"(--node[ =]{_SERVER})"
 _PATTERNS = {
-    "write": rf"do ({_VIA} )?set /x \S+( {_VIA})?",
+    "write": rf"do ({_NODE_OPTION} )?set /x \S+( {_NODE_OPTION})?",
     "read": r"call get /x",
     "send": r"send",
     "kill": rf"kill {_SERVER}",

@@ -13,7 +13,7 @@ from labctl.classroom.journal import (
     StepBegan,
     StepRetried,
 )
-from labctl.classroom.levels.marks import CLAIM, played_moves
+from labctl.classroom.levels.marks import CLAIM_ID, played_moves
 from labctl.classroom.levels.moves import are_legal, move_name
 from labctl.classroom.scoring.marking import Marks, mark, split
 from labctl.errors import LabError
@@ -30,7 +30,7 @@ def play(
     (step,) = level.steps
     with ScriptedLab(LEVEL_SEED) as lab:
         lab.note(StepBegan(level.id, step.id, ""))
-        for line in level.preparation(step):
+        for line in level.setup_commands(step):
             lab.perform(line)
         lab.note(StepRetried(step.id, ready=True, seal=""))
         for event in journal:
@@ -69,15 +69,15 @@ def _problems(level: Exercise) -> Iterator[Text]:
     solution = [split_command(line, {})[1:] for line in step.solve]
     claims = []
     if puzzle.impossible:
-        claims.append(PredictionLocked(step.id, CLAIM, puzzle.impossible, ""))
+        claims.append(PredictionLocked(step.id, CLAIM_ID, puzzle.impossible, ""))
     if play(level, solution, claims).percent < 100:
         yield Text("level.lint.solution", {"par": puzzle.par})
     # Judge an impossible goal by its checks here: a wrong attempt might reach it.
-    as_possible = step._replace(puzzle=puzzle._replace(impossible=""))
+    solvable_step = step._replace(puzzle=puzzle._replace(impossible=""))
     for lines in ((), *puzzle.wrong):
         moves = [split_command(line, {})[1:] for line in lines]
         params = {"moves": "; ".join(map(shlex.join, moves)) or "-"}
         if not are_legal(puzzle, moves):
             yield Text("level.lint.illegal", params)
-        elif not play(level._replace(steps=(as_possible,)), moves).unfinished_steps():
+        elif not play(level._replace(steps=(solvable_step,)), moves).unfinished_steps():
             yield Text("level.lint.wrong", params)

@@ -9,7 +9,7 @@ from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import Puzzle, split_command
 from labctl.classroom.journal import PredictionLocked, StepRetried, events_of
 from labctl.classroom.levels.level_map import chapters, level_ids
-from labctl.classroom.levels.marks import CLAIM, played_moves
+from labctl.classroom.levels.marks import CLAIM_ID, played_moves
 from labctl.classroom.levels.moves import available_moves, move_name
 from labctl.classroom.scoring.marking import split
 from labctl.console.console import Console
@@ -45,7 +45,7 @@ def set_up(active: Attempt, perform: Callable[[Sequence[str]], None]) -> None:
     (step,) = active.exercise.steps
     if active.lab_is_up:
         perform(["down", "--yes"])
-    for line in active.exercise.preparation(step):
+    for line in active.exercise.setup_commands(step):
         perform(split_command(line, {})[1:])
     attempt.note(active, StepRetried(step.id, ready=True, seal=""))
 
@@ -88,7 +88,7 @@ def claim(entry: str, console: Console) -> int:
         console.print(Text("level.claim.how"))
         return USAGE if entry else DONE
     step = active.exercise.steps[0]
-    attempt.note(active, PredictionLocked(step.id, CLAIM, choices[entry], ""))
+    attempt.note(active, PredictionLocked(step.id, CLAIM_ID, choices[entry], ""))
     console.print(claim_reply(puzzle, choices[entry]))
     if choices[entry] != puzzle.impossible:
         return ASKED_FALSE

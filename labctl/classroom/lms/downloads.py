@@ -16,7 +16,7 @@ from functools import partial
 from pathlib import Path, PurePosixPath
 from typing import IO, NamedTuple
 
-from labctl.classroom.attempts.submission import FILE_BYTES_MAX, Refused, packed
+from labctl.classroom.attempts.submission import FILE_BYTES_MAX, Refused, read_gzip
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.i18n.text import Text
 
@@ -28,8 +28,8 @@ SUBMISSION_NAME = "*.sub*.gz"  # a browser saves the second one as "ada.sub (1).
 _UTF8_NAME = 0x800  # a flag of a zip entry
 _READ_ERRORS = (zipfile.BadZipFile, zlib.error, OSError, EOFError, ValueError)
 _UNSUPPORTED = (RuntimeError, NotImplementedError)  # encrypted, or an unknown method
-_MOODLE = re.compile(r"(?P<name>.+?)_(?P<id>\d+)_assignsubmission_")
-_CANVAS = re.compile(
+_MOODLE_NAME = re.compile(r"(?P<name>.+?)_(?P<id>\d+)_assignsubmission_")
+_CANVAS_NAME = re.compile(
     r"(?P<name>[^\W\d]\w*?)(?P<late>_LATE|_late)?_(?P<id>\d+)_(\d+_.|text\.|link\.)"
 )
 
@@ -60,17 +60,17 @@ class Skipped(NamedTuple):
 
 def file_on_disk(name: str, path: Path) -> SubmissionFile:
     """Return a submission file that is not inside an archive."""
-    return SubmissionFile(name, str(path), partial(packed, path))
+    return SubmissionFile(name, str(path), partial(read_gzip, path))
 
 
 def uploader_of(name: str) -> Uploader | None:
     """Return the uploader that an LMS encoded in this file path, if any."""
     parts = PurePosixPath(name).parts
     for part in parts:
-        if match := _MOODLE.match(part):
+        if match := _MOODLE_NAME.match(part):
             return Uploader("moodle", match["name"], match["id"])
     for part in parts:
-        if Path(part).suffix and (match := _CANVAS.match(part)):
+        if Path(part).suffix and (match := _CANVAS_NAME.match(part)):
             return Uploader("canvas", match["name"], match["id"], bool(match["late"]))
     return None
 

@@ -36,7 +36,7 @@ class Gradebook:
     ) -> None:
         self.roster = roster
         self.unassigned: list[Text] = []  # files that are in nobody's row
-        self.misnamed = 0  # files signed by another student than their uploader
+        self.misnamed_count = 0  # files signed by another student than their uploader
         self.maxima: dict[str, float] = {}  # by exercise
         self._directory = Directory(roster)
         self.rows = [Row(student, {}, [], []) for student in roster.students]
@@ -85,9 +85,9 @@ class Gradebook:
             remarks.insert(0, Text("book.late"))
         signers = self._directory.signers(result.student)
         if signers and row.student not in signers:
-            self.misnamed += 1
-            signed = Text("book.other-name", params)
-            row.remarks.insert(0, Text("book.about", params | {"what": signed}))
+            self.misnamed_count += 1
+            name_remark = Text("book.other-name", params)
+            row.remarks.insert(0, Text("book.about", params | {"what": name_remark}))
         row.remarks.extend(
             Text("book.about", params | {"what": remark}) for remark in remarks
         )
@@ -98,8 +98,8 @@ class Gradebook:
                 params = {"exercise": exercise, "count": len(files)}
                 row.remarks.append(Text("book.several", params))
         damaged = {self._exercise_of(result) for result in row.damaged}
-        handed_in = {*row.files, *damaged}
-        if absent_ids := tuple(sorted(self.maxima.keys() - handed_in)):
+        submitted_files = {*row.files, *damaged}
+        if absent_ids := tuple(sorted(self.maxima.keys() - submitted_files)):
             # A damaged file that names no exercise may be any of these.
             key = "book.unscored" if "" in damaged else "book.missing"
             row.remarks.append(Text(key, {"ids": absent_ids}))
@@ -129,10 +129,10 @@ class Gradebook:
 
 def render(book: Gradebook, layout: str, lang: str) -> str:
     """Return the gradebook as CSV in the given LMS layout."""
-    canvas = layout == "canvas"
+    is_canvas = layout == "canvas"
     headings = [text(Text(f"book.{name}"), lang) for name in ("total", "remarks")]
     columns = [kind for kind in book.roster.headings if kind != "status"]
-    if canvas:
+    if is_canvas:
         maxima = [f"{book.maxima[name]:g}" for name in book.exercises]
         identity = ["Student", "ID", "SIS User ID", "SIS Login ID", "Section"]
         table = [
@@ -143,12 +143,12 @@ def render(book: Gradebook, layout: str, lang: str) -> str:
         identity = [safe_cell(book.roster.headings[kind]) for kind in columns]
         table = [[*identity, *book.exercises, *headings]]
     for row in book.rows:
-        if canvas:
+        if is_canvas:
             identity = _canvas_identity(row.student, book.roster)
         else:
             identity = [row.student.get(kind) for kind in columns]
         scores = book.scores(row)
-        missing = "" if canvas else "-"  # how each of them writes "no grade"
+        missing = "" if is_canvas else "-"  # how each of them writes "no grade"
         cells = [missing if score is None else f"{score:g}" for score in scores]
         total = f"{sum(score or 0 for score in scores):g}"
         remarks = safe_cell("; ".join(text(remark, lang) for remark in row.remarks))

@@ -21,13 +21,13 @@ class Directory:
             for spelling in _spellings(student) - {""}:
                 self.by_name[spelling].append(student)
 
-    def candidates(self, uploader: Uploader | None, signed: str) -> list[Student]:
+    def candidates(self, uploader: Uploader | None, signed_name: str) -> list[Student]:
         """Return the students that a file may belong to.
 
         The uploader recorded by the LMS takes precedence. The student name in the file
         only breaks ties between equal names, or stands in for a missing uploader.
         """
-        signers = self.signers(signed)
+        signers = self.signers(signed_name)
         if uploader is None:
             return signers
         matches = self._by_lms_id(uploader)
@@ -36,14 +36,14 @@ class Directory:
         named = self.by_name.get(plain(uploader.name), [])
         return [student for student in named if student in signers] or named or signers
 
-    def signers(self, signed: str) -> list[Student]:
+    def signers(self, signed_name: str) -> list[Student]:
         """Return the students matching an id, a name, or both, as in "张伟 007"."""
-        words = _normalize(signed).split()
+        words = _normalize(signed_name).split()
         for word in (" ".join(words), *re.split(r"[\s_(),]+", " ".join(words))):
             is_id = len(words) == 1 or not word.isalpha()
             if is_id and word in self.by_id:
                 return self.by_id[word]
-        return self.by_name.get(plain(signed), [])
+        return self.by_name.get(plain(signed_name), [])
 
     def _by_lms_id(self, uploader: Uploader) -> list[Student] | None:
         """Look up the LMS's own id; None if the roster has no such column."""

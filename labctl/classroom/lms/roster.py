@@ -31,7 +31,7 @@ _HEADINGS = {
 }
 _COLUMNS = {word: kind for kind, words in _HEADINGS.items() for word in words.split()}
 IDS = ("number", "id", "login", "email")
-_NAMES = ("name", "first", "last")
+_NAME_COLUMNS = ("name", "first", "last")
 
 
 class Student(NamedTuple):
@@ -83,7 +83,7 @@ def read_roster(path: Path) -> Roster:
     text = _read_text(path)
     tables = [_parse_table(text, delimiter) for delimiter in ",;\t|"]
     columns, headings, rows = max(tables, key=lambda table: len(table[0]))
-    if not {*_NAMES, *IDS} & set(columns):
+    if not {*_NAME_COLUMNS, *IDS} & set(columns):
         raise LabError.of("roster.no-heading", USAGE, path=path)
     students: list[Student] = []
     seen = set()

@@ -45,7 +45,7 @@ class Polls:
         }
         self.secret = secrets.token_urlsafe(12)
         self.link = ""  # for phones; empty if they cannot reach us
-        self.open = ""  # the poll that takes answers
+        self.open_poll = ""  # the poll that takes answers
         self.votes: dict[str, dict[str, str]] = {}  # poll -> phone -> answer
         with suppress(OSError, ValueError, TypeError, AttributeError):
             document = json.loads(file.read_text(encoding="utf-8"))
@@ -54,18 +54,18 @@ class Polls:
     async def respond(self, request: HttpRequest) -> Response:
         """Handle a request from a phone or from the presenter's page."""
         path = request.target.partition("?")[0][1:]
-        presenter = secrets.compare_digest(path.encode(), self.secret.encode())
-        if path and not presenter:
+        is_presenter = secrets.compare_digest(path.encode(), self.secret.encode())
+        if path and not is_presenter:
             return text_response(404, "not found")
         if request.method == "POST":
             form = dict(parse_qsl(request.body.decode(errors="replace")))
             state = (
-                self._presenter_state(form) if presenter else self._phone_state(form)
+                self._presenter_state(form) if is_presenter else self._phone_state(form)
             )
             return Response(200, "application/json", json.dumps(state).encode())
         html = (
             deck(self.parts, self.lang, self._invitation())
-            if presenter
+            if is_presenter
             else page("phone.html", self.lang)
         )
         return Response(200, "text/html; charset=utf-8", html.encode())
@@ -78,7 +78,7 @@ class Polls:
 
     def _presenter_state(self, form: dict[str, str]) -> dict[str, object]:
         poll = self.polls.get(form.get("poll", ""))
-        self.open = poll.id if poll and form.get("kind") == "ask" else ""
+        self.open_poll = poll.id if poll and form.get("kind") == "ask" else ""
         if poll is None:
             return {}
         counts = Counter(self.votes.get(poll.id, {}).values())
@@ -89,22 +89,22 @@ class Polls:
     def _phone_state(self, form: dict[str, str]) -> dict[str, object]:
         phone = form.get("phone", "")[:40]
         refusal = self._vote(phone, form) if "answer" in form else ""
-        poll = self.polls.get(self.open)
+        poll = self.polls.get(self.open_poll)
         return {
-            "poll": self.open,
+            "poll": self.open_poll,
             "ask": poll.ask if poll else catalog_html("slides.phone.wait"),
             "choices": list(poll.choices.items()) if poll else [],
-            "answer": self.votes.get(self.open, {}).get(phone),
+            "answer": self.votes.get(self.open_poll, {}).get(phone),
             "refusal": refusal,
         }
 
     def _vote(self, phone: str, form: dict[str, str]) -> str:
         """Record a vote; return the reason if it is rejected."""
-        if not self.open or form.get("poll") != self.open:
+        if not self.open_poll or form.get("poll") != self.open_poll:
             return catalog_html("slides.phone.closed")
-        if form["answer"] not in self.polls[self.open].choices:
+        if form["answer"] not in self.polls[self.open_poll].choices:
             return f"{escape(form['answer'])}: {catalog_html('slides.phone.no-choice')}"
-        votes = self.votes.setdefault(self.open, {})
+        votes = self.votes.setdefault(self.open_poll, {})
         if phone not in votes and len(votes) >= PHONES_MAX:
             return catalog_html("slides.phone.full")
         votes[phone] = form["answer"]

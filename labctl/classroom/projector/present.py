@@ -38,12 +38,12 @@ from labctl.classroom.exercises.exercise import (
     fill,
 )
 from labctl.classroom.grader.grading import CPU_LIMIT_S
-from labctl.classroom.grader.limits import TooSlow, cpu_limit
+from labctl.classroom.grader.limits import CpuLimitExceeded, cpu_limit
 from labctl.classroom.journal import PredictionLocked
 from labctl.classroom.lms.downloads import FILES_MAX, SUBMISSION_NAME
 from labctl.classroom.projector.talk import Talk, prepare_talk
 from labctl.classroom.scoring import answers
-from labctl.classroom.scoring.matching import Unresolved
+from labctl.classroom.scoring.matching import UnresolvedVariable
 from labctl.console.console import Console
 from labctl.console.line import BRIEF
 from labctl.i18n.quoting import requote
@@ -180,8 +180,8 @@ def _histogram(talk: Talk, page: Page, position: Position, console: Console) -> 
         console.print(Text("present.nobody"))
     highest = max(counts.values(), default=1)
     for answer, number in counts.most_common(BARS_MAX):
-        right = answers.right(question, answer, talk.variables) if reveal else None
-        sign = "✓" if right else " "
+        is_correct = answers.right(question, answer, talk.variables) if reveal else None
+        sign = "✓" if is_correct else " "
         answer_text = question.shown(answer, console.lang)
         bar = "█" * max(1, round(_BAR_CELLS * number / highest))
         words = f" {sign} {_fit_column(answer_text)} {bar} {number}"
@@ -196,14 +196,16 @@ def _reveal(
     talk: Talk, step: Step, question: Question, counts: Counter[str], console: Console
 ) -> None:
     try:
-        correct = question.shown(answers.truth(question, talk.variables), console.lang)
-    except Unresolved:
+        correct = question.shown(
+            answers.correct_answer(question, talk.variables), console.lang
+        )
+    except UnresolvedVariable:
         return
     if question.answer is not None:
         console.print(Text("ex.was", {"true": correct}))
     for misconception in talk.exercise.misconceptions_of(step, question):
-        as_answer = question._replace(answer=misconception.answer)
-        if any(answers.right(as_answer, answer, talk.variables) for answer in counts):
+        mistaken = question._replace(answer=misconception.answer)
+        if any(answers.right(mistaken, answer, talk.variables) for answer in counts):
             answer_text = question.shown(
                 fill(misconception.answer, talk.variables), console.lang
             )
@@ -243,7 +245,7 @@ def _predictions(path: Path, _mtime_ns: int) -> dict[tuple[str, ...], dict[str, 
     try:
         with cpu_limit(CPU_LIMIT_S):
             handed_in = submission.read(path)
-    except (submission.Refused, TooSlow):
+    except (submission.Refused, CpuLimitExceeded):
         return {}
     exercise = (handed_in.exercise, handed_in.variant, str(handed_in.origin.version))
     student = path.name if handed_in.student == DEFAULT_STUDENT else handed_in.student
@@ -264,13 +266,13 @@ def _apply_entry(
         return Text("present.not-here", {"entry": entry})
     step = talk.exercise.steps[page.step]
     question = step.questions[page.part]
-    invalid = Text("present.wrong", {"entry": entry})
+    invalid_text = Text("present.wrong", {"entry": entry})
     if not (match := _TALLY_ENTRY.fullmatch(entry)):
-        return invalid
+        return invalid_text
     try:
         answer = answers.normalize(question, match[1], talk.servers(step.id))
     except answers.InvalidAnswer:
-        return invalid
+        return invalid_text
     name = f"{step.id}/{question.id}"
     counts = {**position.counted.get(name, {}), answer: int(match[2])}
     nonzero_counts = {choice: number for choice, number in counts.items() if number}

@@ -10,7 +10,7 @@ from typing import NamedTuple
 from labctl.classroom.exercises.exercise import Bilingual, Question, Step, fill
 from labctl.classroom.projector.talk import NarratedLine, Talk
 from labctl.classroom.scoring import answers
-from labctl.classroom.scoring.matching import Unresolved
+from labctl.classroom.scoring.matching import UnresolvedVariable
 from labctl.events.cluster_state import ClusterState
 from labctl.i18n.text import LANGUAGES, Text, text
 
@@ -114,9 +114,9 @@ def _reveal_slide(poll: Poll, right: Sequence[str], notes: str) -> Slide:
 
 
 def _step_slides(talk: Talk, step: Step) -> Iterator[Slide]:
-    note = catalog_html("slides.note.exhibit" if step.exhibits else "slides.note.say")
+    note = catalog_html("slides.note.exhibit" if step.is_exhibit else "slides.note.say")
     yield Slide("text", f"<p>{_exercise_html(talk, step.say)}</p>", note)
-    reveals = []
+    reveal_slides = []
     for question in step.questions:
         prompt = _exercise_html(talk, question.ask)
         if question.kind == "text":
@@ -137,11 +137,11 @@ def _step_slides(talk: Talk, step: Step) -> Iterator[Slide]:
         right = [
             entry for entry in choices if answers.right(question, entry, talk.variables)
         ]
-        reveals.append(_reveal_slide(poll, right, notes))
+        reveal_slides.append(_reveal_slide(poll, right, notes))
     narration = talk.narration.get(step.id, ())
     picture = _draw_servers(narration[-1].cluster) if narration else ""
     yield from _narration_slides(narration)
-    yield from reveals
+    yield from reveal_slides
     check_rules = [check.rule for check in step.checks if check.rule]
     rules = "".join(f"<p>{_exercise_html(talk, rule)}</p>" for rule in check_rules)
     yield Slide(
@@ -158,9 +158,9 @@ def _choices(talk: Talk, step: Step, question: Question, wrong: list[str]) -> li
     if question.kind == "node" and talk.servers(step.id):
         return [str(sid) for sid in talk.servers(step.id)]
     try:
-        likely_answers = [answers.truth(question, talk.variables), *wrong]
+        likely_answers = [answers.correct_answer(question, talk.variables), *wrong]
         choices = {answers.normalize(question, answer) for answer in likely_answers}
-    except (Unresolved, answers.InvalidAnswer):
+    except (UnresolvedVariable, answers.InvalidAnswer):
         choices = set()
     if question.kind == "order":
         choices |= {
@@ -242,13 +242,13 @@ EXERCISES = ("first-quorum", "even-numbers", "split-brain-impossible")
 
 def lesson(talks: Sequence[Talk]) -> list[Part]:
     """Return the slides of the built-in lesson, including its three exercises."""
-    first, even, split = map(part_of, talks)
+    first, even_part, split = map(part_of, talks)
     opening = [_slide("title"), *_poll("copies", "123", "2"), _slide("majority")]
     return [
         Part(catalog_html("lesson.title"), opening),
         first,
         Part(catalog_html("lesson.turn"), [_slide("turn"), _slide("rule")]),
-        even,
+        even_part,
         split,
         Part(catalog_html("lesson.end"), [*_poll("six", "12345", "2"), _slide("end")]),
     ]

@@ -53,7 +53,7 @@ def prepare_talk(exercise: Exercise, folder: Path | None) -> Talk:
             variables = mark(exercise, records, seed).variables
             narration = _narration_by_step(exercise, records)
             return Talk(exercise, variables, narration, folder)
-    return Talk(exercise, {**exercise.drawn(seed), "files": "…"}, {}, folder)
+    return Talk(exercise, {**exercise.variables_for(seed), "files": "…"}, {}, folder)
 
 
 def _narration_by_step(
@@ -72,7 +72,7 @@ def _narration_by_step(
             last = ""
         elif command and command.verb == "down":
             continue
-        elif line is not None and line.shows(BRIEF):
+        elif line is not None and line.is_shown_at(BRIEF):
             last = record.id
             lines[last] = NarratedLine(line, cluster, command)
         elif last:

@@ -4,7 +4,12 @@ import json
 from collections.abc import Mapping, Sequence
 from typing import Any
 
-from labctl.classroom.attempts.feedback import Evidence, compared, described, outcome
+from labctl.classroom.attempts.feedback import (
+    Evidence,
+    described,
+    outcome,
+    rerun_comparison,
+)
 from labctl.classroom.exercises.exercise import Variables
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.lms.downloads import Skipped
@@ -101,7 +106,7 @@ def reasons(mark: Mark, result: Graded, lang: str, *, picture: bool = False) -> 
     """
     parts = [rationale(mark, result.variables, result.evidence, lang)]
     if mark.rerun:
-        parts.append(text(compared(mark), lang))
+        parts.append(text(rerun_comparison(mark), lang))
     if moment := result.moments.get(mark.id):
         parts.append(f"{moment.title(lang)} · {moment.command}")
         if picture:

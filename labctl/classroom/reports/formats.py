@@ -42,11 +42,11 @@ def _add_suite(root: ET.Element, result: Graded, lang: str) -> None:
     properties = ET.SubElement(suite, "properties")  # a case may have none
     for line in lines:
         for key, value in (("score", line.score), ("max_score", line.max_score)):
-            named = {"name": f"{line.id}.{key}", "value": f"{value:g}"}
-            ET.SubElement(properties, "property", named)
+            property_fields = {"name": f"{line.id}.{key}", "value": f"{value:g}"}
+            ET.SubElement(properties, "property", property_fields)
     for remark in result.code_remarks:
-        named = {"name": "code", "value": _xml_safe(text(remark, lang))}
-        ET.SubElement(properties, "property", named)
+        property_fields = {"name": "code", "value": _xml_safe(text(remark, lang))}
+        ET.SubElement(properties, "property", property_fields)
     if result.why is not None:
         case = ET.SubElement(
             suite, "testcase", name="file", classname=_xml_safe(result.file)

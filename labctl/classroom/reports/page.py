@@ -5,7 +5,7 @@ from collections import Counter
 from collections.abc import Sequence
 from html import escape
 
-from labctl.classroom.attempts.feedback import SIGNS
+from labctl.classroom.attempts.feedback import SYMBOLS
 from labctl.classroom.exercises.exercise import Exercise
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.reports.documents import reasons
@@ -45,7 +45,7 @@ def render(graded: Sequence[Graded], lang: str) -> str:
 
     rows = "".join(_row(result, lang) for result in graded)
     names = ("student", "exercise", "points")
-    heads = "".join(
+    header_cells = "".join(
         f"<th scope=col{' class=n' * (name == 'points')}>{heading(name)}</th>"
         for name in names
     )
@@ -54,7 +54,7 @@ def render(graded: Sequence[Graded], lang: str) -> str:
         f'<!doctype html><html lang="{tag}"><head><meta charset="utf-8">'
         f'<meta name="viewport" content="width=device-width">'
         f"<title>{heading('title')}</title><style>{_STYLE}</style></head><body>"
-        f"<h1>{heading('title')}</h1><table><thead><tr>{heads}</tr></thead>"
+        f"<h1>{heading('title')}</h1><table><thead><tr>{header_cells}</tr></thead>"
         f"<tbody>{rows}</tbody></table>"
         f"<section><h2>{heading('predictions')}</h2>{_histograms(graded, lang)}"
         "</section></body></html>\n"
@@ -96,7 +96,7 @@ def _mark_details(result: Graded, line: Mark, lang: str) -> str:
     reason = escape(reasons(line, result, lang))
     picture = _picture(result.moments.get(line.id), lang)
     points = f"{line.score:g}/{line.max_score:g}"
-    head = f"{SIGNS[line.passed]} {word} · {points} · {title}"
+    head = f"{SYMBOLS[line.passed]} {word} · {points} · {title}"
     return f"<div>{head}<pre>{reason}</pre>{picture}</div>"
 
 
@@ -138,12 +138,12 @@ def _scenario(exercise: Exercise) -> str:
 
 def _bars(counts: Counter[tuple[str, bool]], lang: str) -> str:
     highest = max(counts.values())
-    right = escape(text(Text("grade.page.right"), lang))
+    correct_label = escape(text(Text("grade.page.right"), lang))
     rows = []
     for (answer, correct), number in counts.most_common():
         width = _BAR_PERCENT * number / highest
         bar = f'<span class=bar style="width:{width:.0f}%"></span>'
-        mark = f" ✓ {right}" if correct else ""
+        mark = f" ✓ {correct_label}" if correct else ""
         kind = ' class="right"' if correct else ""
         rows.append(
             f"<tr{kind}><td>{escape(answer)}{mark}</td>"

@@ -3,7 +3,7 @@
 from typing import Any
 
 from labctl.classroom.exercises.exercise import Question, Variables
-from labctl.classroom.scoring.matching import Unresolved, resolved
+from labctl.classroom.scoring.matching import UnresolvedVariable, resolved
 
 
 class InvalidAnswer(Exception):
@@ -22,8 +22,8 @@ def normalize(question: Question, prediction: str, sids: tuple[int, ...] = ()) -
                 for part in prediction.replace(" ", ",").split(",")
                 if part
             ]
-            not_single = question.kind == "node" and len(nodes) != 1
-            if not nodes or not_single or (sids and not set(nodes) <= set(sids)):
+            wrong_node_count = question.kind == "node" and len(nodes) != 1
+            if not nodes or wrong_node_count or (sids and not set(nodes) <= set(sids)):
                 raise InvalidAnswer(prediction)
             return ",".join(str(sid) for sid in sorted(set(nodes)))
         case "choice":
@@ -47,15 +47,15 @@ def right(question: Question, prediction: str, variables: Variables) -> bool | N
     if question.answer is None:
         return None
     try:
-        correct = truth(question, variables)
+        correct = correct_answer(question, variables)
         if question.kind == "number":
             return abs(float(prediction) - float(correct)) <= question.tolerance
         return normalize(question, correct) == normalize(question, prediction)
-    except (Unresolved, InvalidAnswer, ValueError):
+    except (UnresolvedVariable, InvalidAnswer, ValueError):
         return None
 
 
-def truth(question: Question, variables: Variables) -> str:
+def correct_answer(question: Question, variables: Variables) -> str:
     """Return the correct answer; Unresolved if it is not known yet."""
     answer: Any = resolved(question.answer, variables)
     if isinstance(answer, list):

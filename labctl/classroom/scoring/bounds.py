@@ -11,7 +11,9 @@ from labctl.events.cluster_state import ClusterState
 from node.events import Record
 
 GAPS_MAX = 100  # transaction ranges in one log; a real log has one per epoch
-CARRIED_MAX = 2000  # open sessions, faults that are active, changes of one node's vote
+OPEN_ITEMS_MAX = (
+    2000  # open sessions, faults that are active, changes of one node's vote
+)
 
 
 class StateTooLarge(Exception):
@@ -34,4 +36,4 @@ def _exceeds_limits(cluster: ClusterState, sid: int) -> bool:
         gaps = max(gaps, len(log.logged), len(log.committed), len(log.cut))
         sizes = (peer.sessions, peer.learners, peer.connected_peers, ballots.received)
         open_items = max(open_items, len(ballots.changes), *map(len, sizes))
-    return gaps > GAPS_MAX or open_items > CARRIED_MAX
+    return gaps > GAPS_MAX or open_items > OPEN_ITEMS_MAX

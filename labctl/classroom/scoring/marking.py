@@ -29,7 +29,7 @@ from labctl.classroom.journal import (
 from labctl.classroom.levels.marks import level_marks
 from labctl.classroom.scoring import answers
 from labctl.classroom.scoring.mark import Mark
-from labctl.classroom.scoring.matching import Unresolved, field, matching
+from labctl.classroom.scoring.matching import UnresolvedVariable, field, matching
 from labctl.classroom.scoring.verdicts import StepState, is_action, judge
 from labctl.events.cluster_state import ClusterState, advance, initial_state
 from labctl.events.lab_events import LabOpened, VerbGiven
@@ -37,7 +37,7 @@ from node.events import Record
 
 PREDICTION, CHECK = "prediction", "check"
 # When a prediction was made: in time, after acting, never, or after the solution.
-ON_TIME, LATE, UNSAID, SHOWN = "on-time", "late", "unsaid", "shown"
+ON_TIME, LATE, NOT_PREDICTED, SOLUTION_SHOWN = "on-time", "late", "unsaid", "shown"
 
 
 class Marks(NamedTuple):
@@ -98,7 +98,7 @@ def mark(
     `files` is where the student's copy of the exercise's files is.
     """
     windows = split(exercise, records)
-    variables: dict[str, Any] = exercise.drawn(seed)
+    variables: dict[str, Any] = exercise.variables_for(seed)
     if files:
         variables["files"] = files
     sources: dict[str, str] = {}  # captured variable -> id of its event
@@ -121,8 +121,8 @@ def mark(
             checks = level_marks(step.puzzle, window.records, window.tries, checks)
         if exercise.waits_for_checks and not all(check.passed for check in checks):
             # What an unfinished step has captured is not final.
-            captured = {capture.name for capture in step.captures}
-            final = {name: variables[name] for name in variables.keys() - captured}
+            capture_names = {capture.name for capture in step.captures}
+            final = {name: variables[name] for name in variables.keys() - capture_names}
             step_state = step_state._replace(variables=final)
         for question in step.questions:
             prediction = _mark_prediction(
@@ -147,8 +147,8 @@ def split(exercise: Exercise, records: Sequence[Record]) -> dict[str, Window]:
     step_records: list[Record] = []
     lab_records: list[Record] = []
     began_ms = 0.0
-    exhibits = False
-    foreign = _foreign_event_ids(records)
+    is_exhibit = False
+    foreign_ids = _foreign_event_ids(records)
     for before, record, cluster in replay_states(records):
         event = record.event
         if isinstance(event, StepBegan) and event.step in step_ids - {name, *windows}:
@@ -157,12 +157,14 @@ def split(exercise: Exercise, records: Sequence[Record]) -> dict[str, Window]:
             name = event.step
             step_records = []
             began_ms = record.at_ms
-            exhibits = exercise.step(name).exhibits
+            is_exhibit = exercise.step(name).is_exhibit
         if isinstance(event, LabOpened):
             lab_records = []
         lab_records.append(record)
         # An event that was reordered to follow its cause predates the step.
-        counts = is_journal_record(record) or not (exhibits or record.id in foreign)
+        counts = is_journal_record(record) or not (
+            is_exhibit or record.id in foreign_ids
+        )
         if record.at_ms >= began_ms and counts:
             step_records.append(record)
         if isinstance(event, StepDone) and event.step == name:
@@ -179,8 +181,8 @@ def _foreign_event_ids(records: Sequence[Record]) -> set[str]:
     These are the events during a pause, and the shutdown of an earlier lab that the
     attempt only removed.
     """
-    foreign = set()
-    has_begun = paused = was_used = clearing = False
+    foreign_ids = set()
+    has_begun = paused = was_used = is_clearing = False
     for record in records:
         event = record.event
         if isinstance(event, StepBegan):
@@ -191,14 +193,14 @@ def _foreign_event_ids(records: Sequence[Record]) -> set[str]:
             paused = False
             was_used = event.restored
         elif isinstance(event, LabOpened):
-            was_used = clearing = False
+            was_used = is_clearing = False
         elif isinstance(event, VerbGiven) and event.verb == "down" and not paused:
-            clearing = not was_used
+            is_clearing = not was_used
             continue
         was_used = was_used or (has_begun and is_action(record))
-        if paused or clearing:
-            foreign.add(record.id)
-    return foreign
+        if paused or is_clearing:
+            foreign_ids.add(record.id)
+    return foreign_ids
 
 
 def _window(
@@ -259,7 +261,7 @@ def _capture(
         try:
             searched = _after_last_match(capture.after, records, variables)
             candidates = list(matching(capture.pattern, searched, variables))
-        except Unresolved:
+        except UnresolvedVariable:
             continue
         if candidates:
             record = candidates[-1 if capture.last else 0]
@@ -288,17 +290,17 @@ def _mark_prediction(
 ) -> Mark:
     prediction, timing, evidence = _first_prediction(question, tries)
     blank = _unreached_mark(step, question)._replace(
-        timing=timing, correct_answer=_truth(question, step_state)
+        timing=timing, correct_answer=_correct_answer(question, step_state)
     )
-    if timing == UNSAID:
-        return blank._replace(passed=False if step_state.acted else None)
+    if timing == NOT_PREDICTED:
+        return blank._replace(passed=False if step_state.has_acted else None)
     correct = answers.right(question, prediction, step_state.variables)
     passed = correct if question.answer is not None else True  # None: not known yet
     if timing != ON_TIME:
         passed = False
-    earned = timing == ON_TIME and passed is not None
+    earns_points = timing == ON_TIME and passed is not None
     if exercise.correct_only and not passed:
-        earned = False
+        earns_points = False
     replies = (
         misconception.text
         for misconception in exercise.misconceptions_of(step, question)
@@ -310,7 +312,7 @@ def _mark_prediction(
     )
     return blank._replace(
         passed=passed,
-        score=question.points if earned else 0.0,
+        score=question.points if earns_points else 0.0,
         evidence=evidence,
         predicted=prediction,
         reply=next(replies, None) if correct is False else None,
@@ -323,12 +325,12 @@ def _is_unproven(step: Step, question: Question, checks: Sequence[Mark]) -> bool
     return any(check.id == basis and not check.passed for check in checks)
 
 
-def _truth(question: Question, step_state: StepState) -> str:
-    if question.answer is None or not step_state.acted:
+def _correct_answer(question: Question, step_state: StepState) -> str:
+    if question.answer is None or not step_state.has_acted:
         return ""
     try:
-        return answers.truth(question, step_state.variables)
-    except Unresolved:
+        return answers.correct_answer(question, step_state.variables)
+    except UnresolvedVariable:
         return ""
 
 
@@ -336,19 +338,19 @@ def _first_prediction(
     question: Question, records: Sequence[Record]
 ) -> tuple[str, str, tuple[str, ...]]:
     """Return the first prediction, whether it was in time, and its event."""
-    acted = was_shown = False
+    has_acted = was_shown = False
     for record in records:
         event = record.event
-        acted = acted or is_action(record)
+        has_acted = has_acted or is_action(record)
         was_shown = was_shown or isinstance(event, SolutionShown)
         if isinstance(event, PredictionLocked) and event.question == question.id:
             timing = ON_TIME
-            if acted:
+            if has_acted:
                 timing = LATE
             elif was_shown:
-                timing = SHOWN
+                timing = SOLUTION_SHOWN
             return event.answer, timing, (record.id,)
-    return "", UNSAID, ()
+    return "", NOT_PREDICTED, ()
 
 
 def _prerequisites(step: Step, check_id: str) -> set[str]:

@@ -19,7 +19,7 @@ _COMPARISONS = {
 _COMPARISON = re.compile(r"(>=|<=|!=|==|>|<) *(.+)")
 
 
-class Unresolved(Exception):
+class UnresolvedVariable(Exception):
     """A pattern uses a variable that has not been captured."""
 
 
@@ -30,7 +30,7 @@ def matching(
     expected = {name: resolved(value, variables) for name, value in pattern.items()}
     for record in records:
         if type(record.event).__name__ == expected["event"] and all(
-            fits(value, field(record, name))
+            value_matches(value, field(record, name))
             for name, value in expected.items()
             if name != "event"
         ):
@@ -45,7 +45,7 @@ def resolved(value: Any, variables: Variables) -> Any:
         return value
     for name in placeholders_in(value):
         if name not in variables:
-            raise Unresolved(name)
+            raise UnresolvedVariable(name)
     return fill(value, variables)
 
 
@@ -59,24 +59,24 @@ def field(record: Record, name: str) -> Any:
     return getattr(record.event, name, record.node if name == "node" else None)
 
 
-def fits(expected: Any, value: Any) -> bool:
+def value_matches(expected: Any, value: Any) -> bool:
     """Return whether a value matches the expected one.
 
     A list matches any of its items; a field with several values needs one match. `>1`
     and the like are comparisons, and `ok *` matches any successful reply.
     """
     if isinstance(value, tuple):
-        return any(fits(expected, item) for item in value)
+        return any(value_matches(expected, item) for item in value)
     if isinstance(expected, list):
-        return any(fits(item, value) for item in expected)
+        return any(value_matches(item, value) for item in expected)
     if isinstance(expected, str) and (comparison := _COMPARISON.fullmatch(expected)):
-        return compares(comparison[1], value, comparison[2])
+        return compare(comparison[1], value, comparison[2])
     if expected == "ok *":
         return str(value).partition(" ")[0] == "ok"
-    return compares("==", value, expected)
+    return compare("==", value, expected)
 
 
-def compares(symbol: str, value: Any, limit: Any) -> bool:
+def compare(symbol: str, value: Any, limit: Any) -> bool:
     """Apply the comparison operator `symbol` to a value and a limit."""
     compare = _COMPARISONS[symbol]
     left = _as_number(value)

@@ -15,7 +15,7 @@ from labctl.events.recording import Recording
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text, text
 from labctl.pictures.plain import columns
-from labctl.pictures.spacetime import EVENTS_MAX, Scope, around, layout
+from labctl.pictures.spacetime import EVENTS_MAX, Scope, layout, scope_around
 from labctl.pictures.svg import svg
 from node.events import Record
 
@@ -25,7 +25,7 @@ class Moment(NamedTuple):
 
     name: str  # eN
     file: str
-    never: bool  # nothing of the kind happened: this is the last event of the step
+    no_match: bool  # nothing of the kind happened: this is the last event of the step
     run: Recording
     number: int  # in that run
 
@@ -36,7 +36,7 @@ class Moment(NamedTuple):
 
     def title(self, lang: str) -> str:
         """Return the picture's title."""
-        key = "moment.until" if self.never else "moment.at"
+        key = "moment.until" if self.no_match else "moment.at"
         return text(Text(key, {"event": self.name}), lang)
 
     def columns(self, lang: str) -> str:
@@ -53,7 +53,7 @@ class Moment(NamedTuple):
         if len(self.run.records) > EVENTS_MAX:
             return ""
         try:
-            return draw(around(self.run, self.number))
+            return draw(scope_around(self.run, self.number))
         except (ArithmeticError, LookupError, TypeError, ValueError):
             return ""
 
@@ -69,7 +69,7 @@ def moments(
     marks: Sequence[Mark], records: Sequence[Record], file: str
 ) -> dict[str, Moment]:
     """Return the key event for each item that lost points, keyed by item id."""
-    lost_moments: dict[str, Moment] = {}
+    failure_moments: dict[str, Moment] = {}
     number_of = numbers(records)
     runs = list(_split_by_lab(lab_events(records)))
     ends = _last_event_numbers(records)
@@ -79,10 +79,10 @@ def moments(
             number = shown[-1] if shown else ends.get(mark.id.partition("/")[0], 0)
             for before, run in runs:
                 if 0 < (number_in_run := number - before) <= len(run.records):
-                    lost_moments[mark.id] = Moment(
+                    failure_moments[mark.id] = Moment(
                         f"e{number}", file, not shown, run, number_in_run
                     )
-    return lost_moments
+    return failure_moments
 
 
 def _split_by_lab(records: Sequence[Record]) -> Iterator[tuple[int, Recording]]:

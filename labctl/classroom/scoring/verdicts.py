@@ -10,11 +10,11 @@ from labctl.classroom.exercises.exercise import Form, Variables
 from labctl.classroom.journal import CodeChecked, LogRead, RunJudged
 from labctl.classroom.scoring.histories import lost_ack, lost_write, stale_read
 from labctl.classroom.scoring.matching import (
-    Unresolved,
-    compares,
-    fits,
+    UnresolvedVariable,
+    compare,
     matching,
     resolved,
+    value_matches,
 )
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import ClientDid, NodeEnded, RecipeDone, VerbGiven
@@ -34,7 +34,7 @@ class StepState(NamedTuple):
     lab_records: Sequence[Record] = ()  # since the lab came up
 
     @property
-    def acted(self) -> bool:
+    def has_acted(self) -> bool:
         """Whether the student did anything in the step."""
         return any(is_action(record) for record in self.records)
 
@@ -62,11 +62,11 @@ def judge(form: Form, step_state: StepState) -> Verdict:
     """Evaluate a condition; its result is None if nothing has been done yet."""
     if "code" in form:
         return _code(form["code"], step_state)
-    if not step_state.acted:
+    if not step_state.has_acted:
         return Verdict(None)
     try:
         return _evaluate(form, step_state)
-    except Unresolved:
+    except UnresolvedVariable:
         return Verdict(None)
 
 
@@ -82,7 +82,7 @@ def _evaluate(form: Form, step_state: StepState) -> Verdict:
         case "count":
             return _count(spec, step_state)
         case "before":
-            return _before(spec, step_state)
+            return _check_order(spec, step_state)
         case "state":
             return _state(spec, step_state)
         case "history" if spec == "no-lost-writes":
@@ -107,7 +107,7 @@ def _code(spec: Any, step_state: StepState) -> Verdict:
         is_of_track = isinstance(event, CodeChecked) and event.track == spec["track"]
         if is_of_track and spec["stage"] in event.stages:
             return Verdict(passed=True, evidence=(record.id,))
-    return Verdict(False if step_state.acted else None)
+    return Verdict(False if step_state.has_acted else None)
 
 
 def _first_match(pattern: Any, step_state: StepState) -> Record | None:
@@ -127,11 +127,11 @@ def _sequence(patterns: Any, step_state: StepState) -> Verdict:
 
 def _count(spec: Any, step_state: StepState) -> Verdict:
     hits = list(matching(spec["match"], step_state.records, step_state.variables))
-    passed = fits(spec["is"], len(hits))
+    passed = value_matches(spec["is"], len(hits))
     return Verdict(passed, tuple(record.id for record in hits[:_EVIDENCE_MAX]))
 
 
-def _before(spec: Any, step_state: StepState) -> Verdict:
+def _check_order(spec: Any, step_state: StepState) -> Verdict:
     second = _first_match(spec["then"], step_state)
     if second is None:
         return Verdict(None)
@@ -156,14 +156,14 @@ def _state(spec: Any, step_state: StepState) -> Verdict:
         "servers": sum(1 for peer in cluster.alive() if peer.serving),
     }
     if "node" in expected:
-        sids = [sid for sid in cluster.peers if compares("==", expected["node"], sid)]
+        sids = [sid for sid in cluster.peers if compare("==", expected["node"], sid)]
         if not sids:
             return Verdict(None)
         peer = cluster.peers[sids[0]]
         actual = {"word": peer.status, "leader": peer.leader, "epoch": peer.epoch}
         actual["serving"] = peer.serving
     passed = all(
-        fits(value, actual.get(name))
+        value_matches(value, actual.get(name))
         for name, value in expected.items()
         if name != "node"
     )
@@ -176,13 +176,13 @@ def _state(spec: Any, step_state: StepState) -> Verdict:
 def _combine(kind: str, forms: Any, step_state: StepState) -> Verdict:
     """Combine verdicts with all or any, in three-valued logic."""
     verdicts = [_evaluate(form, step_state) for form in forms]
-    decisive = kind == "any"  # a single verdict with this value decides
+    deciding_value = kind == "any"  # a single verdict with this value decides
     event_ids = dict.fromkeys(
         event_id for verdict in verdicts for event_id in verdict.evidence
     )
     evidence = tuple(event_ids)[:_EVIDENCE_MAX]
-    if any(verdict.passed is decisive for verdict in verdicts):
-        return Verdict(decisive, evidence)
+    if any(verdict.passed is deciding_value for verdict in verdicts):
+        return Verdict(deciding_value, evidence)
     if any(verdict.passed is None for verdict in verdicts):
         return Verdict(None, evidence)
-    return Verdict(not decisive, evidence)
+    return Verdict(not deciding_value, evidence)

@@ -55,14 +55,14 @@ class Point:
     def _since_same_action(self) -> History:
         for index in reversed(range(len(self.history))):
             action, reply = self.history[index]
-            if reply.events or action.kind == WORK or wrote(action, reply):
+            if reply.events or action.kind == WORK or did_write(action, reply):
                 break
             if action == self.action:
                 return self.history[index:]
         return ()
 
 
-def wrote(action: Action, reply: Reply) -> bool:
+def did_write(action: Action, reply: Reply) -> bool:
     """Return whether a reply says that a write was carried out."""
     command = action.command
     if command is None or not command.writes or reply.err:

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from labctl.clients.grammar import EPHEMERAL, Command
 from labctl.code.recipes.actions import CLEAR, RAISE, WORK, client_of
-from labctl.code.recipes.behavior import wrote
+from labctl.code.recipes.behavior import did_write
 from labctl.code.recipes.search import Counterexample
 from labctl.code.recipes.world import (
     CRASH,
@@ -13,7 +13,7 @@ from labctl.code.recipes.world import (
     EXPIRE_REQUEST,
     LOSE_REPLY,
     LOSE_REQUEST,
-    Happening,
+    RunStep,
 )
 
 # Harms that one call explains, whichever faults led to it.
@@ -28,7 +28,7 @@ _HINT_OF_FAULT = {
 }
 
 
-def blame(found: Counterexample) -> tuple[Happening | None, str]:
+def blame(found: Counterexample) -> tuple[RunStep | None, str]:
     """Return the step to cite, if any, and the name of a hint."""
     harm, steps = found
     calls = [step for step in steps if step.reply is not None]
@@ -44,8 +44,10 @@ def blame(found: Counterexample) -> tuple[Happening | None, str]:
         if step.client.point.action.kind == CLEAR and step.reply and step.reply.events:
             return step, "cleared"
     if harm.kind in _WORK_HARMS:
-        works = [step for step in own_steps if step.client.point.action.kind == WORK]
-        return works[-1], harm.kind
+        work_steps = [
+            step for step in own_steps if step.client.point.action.kind == WORK
+        ]
+        return work_steps[-1], harm.kind
     for step in reversed(steps):
         if step.move in _HINT_OF_FAULT:
             victim = step.client.point.name
@@ -54,20 +56,20 @@ def blame(found: Counterexample) -> tuple[Happening | None, str]:
             culprit = _blame_fault(step, calls, _last_request(own_steps))
             return culprit, _HINT_OF_FAULT[step.move]
     if harm.kind == "stuck":
-        return last_request, _why_stuck(last_request)
+        return last_request, _stuck_reason(last_request)
     if harm.kind == "same-count" and not any(map(_has_written, calls)):
         return last_request or own_steps[-1], "no-write"
     return last_request or (own_steps[-1] if own_steps else None), harm.kind
 
 
-def _has_written(step: Happening) -> bool:
+def _has_written(step: RunStep) -> bool:
     action = step.client.point.action
-    return bool(action.command and step.reply and wrote(action, step.reply))
+    return bool(action.command and step.reply and did_write(action, step.reply))
 
 
 def _blame_fault(
-    fault: Happening, calls: Sequence[Happening], last_request: Happening | None
-) -> Happening | None:
+    fault: RunStep, calls: Sequence[RunStep], last_request: RunStep | None
+) -> RunStep | None:
     """Return the request that a fault hit, or whose znode outlived a crash."""
     if fault.reply is not None:
         return fault
@@ -85,22 +87,26 @@ def _blame_fault(
     return last_request
 
 
-def _why_stuck(last_request: Happening | None) -> str:
+def _stuck_reason(last_request: RunStep | None) -> str:
     command = last_request.client.point.action.command if last_request else None
     if last_request is None or command is None or not command.watch:
         return "stuck"
     return "stuck" if command.path in last_request.tree.znodes else "already-gone"
 
 
-def _last_request(steps: Sequence[Happening]) -> Happening | None:
+def _last_request(steps: Sequence[RunStep]) -> RunStep | None:
     requests = [step for step in steps if step.client.point.action.command]
     return requests[-1] if requests else None
 
 
-def _deletes_foreign_znode(step: Happening) -> bool:
+def _deletes_foreign_znode(step: RunStep) -> bool:
     """Return whether a step deleted another client's ephemeral znode."""
     action = step.client.point.action
-    if action.command is None or step.reply is None or not wrote(action, step.reply):
+    if (
+        action.command is None
+        or step.reply is None
+        or not did_write(action, step.reply)
+    ):
         return False
     parts: Sequence[Command] = action.command.parts or (action.command,)
     for part in parts:

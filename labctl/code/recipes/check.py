@@ -51,6 +51,6 @@ def _report(
     if failure is not None:
         status = Status.ERROR if failure.kind == ERROR else Status.FAILED
         return report._replace(status=status, failure=failure)
-    key = "recipes.tried.partly" if result.cut_short else "recipes.tried"
-    tried = Text(key, {"states": f"{result.states:,}", "rounds": result.cut_short})
-    return report._replace(status=Status.PASSED, tried=tried)
+    key = "recipes.tried.partly" if result.truncated else "recipes.tried"
+    tried = Text(key, {"states": f"{result.states:,}", "rounds": result.truncated})
+    return report._replace(status=Status.PASSED, search_summary=tried)

@@ -31,10 +31,10 @@ _NAMES = {
 BY_CODE: dict[int, type[ZookeeperError]] = {
     code: type(name, (ZookeeperError,), {"code": code}) for code, name in _NAMES.items()
 }
-_ALL: tuple[type, ...] = (
+_ALL_EXCEPTIONS: tuple[type, ...] = (
     KazooException,
     ZookeeperError,
     *BY_CODE.values(),
     type("ConnectionClosedError", (BY_CODE[Err.SESSION_EXPIRED],), {}),
 )
-BY_NAME = {error.__name__: error for error in _ALL}
+BY_NAME = {error.__name__: error for error in _ALL_EXCEPTIONS}

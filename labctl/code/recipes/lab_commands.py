@@ -12,20 +12,20 @@ from labctl.code.recipes.world import (
     EXPIRE_REQUEST,
     LOSE_REPLY,
     LOSE_REQUEST,
-    Happening,
+    RunStep,
 )
 
-_VERBS = {"children": "ls"}
+_COMMAND_BY_OP = {"children": "ls"}
 _LOST = {LOSE_REQUEST: "request", LOSE_REPLY: "reply"}
 
 
-def lab_commands(spec: Spec, steps: Sequence[Happening]) -> tuple[str, ...]:
+def lab_commands(spec: Spec, steps: Sequence[RunStep]) -> tuple[str, ...]:
     """Return the commands, `up` first.  Those whose request fails exit non-zero."""
     setup = " ".join([*SETUP_COMMAND, _quoted(_line(spec.setup))])
     return ("up", setup, *_commands(steps))
 
 
-def _commands(steps: Sequence[Happening]) -> Iterator[str]:
+def _commands(steps: Sequence[RunStep]) -> Iterator[str]:
     connected = set()  # a client's session begins with its first request
     for step in steps:
         name = step.client.point.name
@@ -47,7 +47,7 @@ def _line(command: Command) -> str:
     """Return a request in the syntax of `labctl do`."""
     if command.kind == "multi":
         return shlex.join(["multi", *map(_line, command.parts)])
-    words = [_VERBS.get(command.kind, command.kind)]
+    words = [_COMMAND_BY_OP.get(command.kind, command.kind)]
     flags = {
         "-e": command.flags & EPHEMERAL,
         "-s": command.flags & SEQUENTIAL,

@@ -20,12 +20,12 @@ from labctl.code.recipes.process import EVENT_TYPES
 from labctl.code.recipes.search import Counterexample
 from labctl.code.recipes.state import Harm
 from labctl.code.recipes.student import StudentRecipe
-from labctl.code.recipes.world import ACT, DISCONNECT, Happening
+from labctl.code.recipes.world import ACT, DISCONNECT, RunStep
 from labctl.code.report import Call, Failure, Step
 from labctl.i18n.text import Text
 from labctl.usercode.source import Source
 
-_ENDLESS_STEPS = 10  # shown of a run that never ends
+_ENDLESS_STEPS_SHOWN = 10  # shown of a run that never ends
 
 
 def summary(harm: Harm) -> Text:
@@ -39,7 +39,7 @@ def lesson(student: StudentRecipe, found: Counterexample) -> Failure:
     last = found.steps[-1].client.point if found.steps else None
     shown_steps = [step for step in found.steps if _is_shown(step)]
     if harm.kind == "endless":
-        shown_steps = shown_steps[:_ENDLESS_STEPS]
+        shown_steps = shown_steps[:_ENDLESS_STEPS_SHOWN]
         found = found._replace(steps=tuple(shown_steps))
     steps = tuple(
         _step(step)._replace(commands=_command_range(student, found, step))
@@ -71,7 +71,7 @@ def lesson(student: StudentRecipe, found: Counterexample) -> Failure:
 
 
 def _command_range(
-    student: StudentRecipe, found: Counterexample, step: Happening
+    student: StudentRecipe, found: Counterexample, step: RunStep
 ) -> range:
     """Return which of the lab's commands repeat this step."""
     index = next(i for i, other in enumerate(found.steps) if other is step)
@@ -79,7 +79,7 @@ def _command_range(
     return range(start, len(lab_commands(student.spec, found.steps[: index + 1])))
 
 
-def _is_shown(step: Happening) -> bool:
+def _is_shown(step: RunStep) -> bool:
     """Whether to list a step: not if it repeats the summary or has no effect."""
     action = step.client.point.action
     if step.reply is None:
@@ -91,7 +91,7 @@ def _is_shown(step: Happening) -> bool:
     return action.kind not in (RAISE, ERROR)
 
 
-def _step(step: Happening) -> Step:
+def _step(step: RunStep) -> Step:
     point = step.client.point
     action = point.action
     params = {"client": point.name, "value": action.value}
@@ -111,7 +111,7 @@ def _step(step: Happening) -> Step:
     return Step(text, _event(LOST) if LOST in events else None)
 
 
-def _ephemerals_lost(step: Happening) -> Text | None:
+def _ephemerals_lost(step: RunStep) -> Text | None:
     paths = tuple(
         path
         for path, (_, stat) in step.tree.znodes.items()
@@ -131,7 +131,7 @@ def _event(event: Event) -> Text:
     return Text("recipes.event.watch", {"type": EVENT_TYPES[event_type], "path": path})
 
 
-def _call_and_result(step: Happening) -> str:
+def _call_and_result(step: RunStep) -> str:
     action = step.client.point.action
     if action.command is None or step.reply is None:
         return call_text(action)
@@ -141,8 +141,8 @@ def _call_and_result(step: Happening) -> str:
 def _call(
     student: StudentRecipe,
     found: Counterexample,
-    culprit: Happening,
-    shown: list[Happening],
+    culprit: RunStep,
+    shown: list[RunStep],
 ) -> Call | None:
     numbers = [number for number, step in enumerate(shown, 1) if step is culprit]
     if not numbers:
@@ -166,5 +166,5 @@ def _call(
 
 def _line(source: Source, action: Action) -> int:
     """Return the source line that made the call, skipping retry helpers."""
-    naming = (line for line in action.stack if method_of(action) in source.line(line))
-    return next(naming, action.stack[0] if action.stack else 0)
+    callers = (line for line in action.stack if method_of(action) in source.line(line))
+    return next(callers, action.stack[0] if action.stack else 0)

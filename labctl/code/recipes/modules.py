@@ -12,7 +12,7 @@ from labctl.code.recipes.exceptions import BY_NAME
 from labctl.code.recipes.process import EVENT_TYPES, Process, WatchedEvent
 from labctl.i18n.text import Text
 
-_REFUSED = ("asyncio", "concurrent", "datetime", "multiprocessing", "secrets")
+_REFUSED_MODULES = ("asyncio", "concurrent", "datetime", "multiprocessing", "secrets")
 
 
 class Event:
@@ -114,7 +114,7 @@ def stand_ins(process: Process, client_type: type) -> dict[str, object | None]:
     lock = partial(Lock, process)
     event = partial(Event, process)
     return {
-        **dict.fromkeys(_REFUSED),
+        **dict.fromkeys(_REFUSED_MODULES),
         **_kazoo(process, client_type),
         "queue": module("queue", Queue=partial(Queue, process), Empty=queue.Empty),
         "random": process.random,

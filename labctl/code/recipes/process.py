@@ -23,7 +23,7 @@ from labctl.code.recipes.actions import (
 )
 from labctl.i18n.text import Text
 from labctl.usercode.budget import TICK
-from labctl.usercode.program import Program, Suspend
+from labctl.usercode.program import Program, SuspendProgram
 from labctl.usercode.source import CodeError
 from node.wire.client import Err, EventType
 
@@ -44,7 +44,7 @@ class WatchedEvent(NamedTuple):
     path: str | None
 
 
-class NextAction(Suspend):
+class NextAction(SuspendProgram):
     """Raised when the student's code reaches an action with no recorded reply."""
 
     def __init__(self, action: Action) -> None:
@@ -70,7 +70,7 @@ class Process:
         self.locks_held = 0  # callbacks wait while this is not 0
         self._history = iter(history)
         self._watchers: dict[tuple[bool, str], list[Callback]] = {}  # on children?
-        self._due: deque[tuple[Callback, WatchedEvent]] = deque()
+        self._pending_callbacks: deque[tuple[Callback, WatchedEvent]] = deque()
 
     def perform(
         self,
@@ -111,8 +111,8 @@ class Process:
 
     def run_callbacks(self) -> None:
         """Call the watches that have fired."""
-        while self._due and not self.locks_held:
-            callback, event = self._due.popleft()
+        while self._pending_callbacks and not self.locks_held:
+            callback, event = self._pending_callbacks.popleft()
             self.locks_held += 1
             try:
                 callback(event)
@@ -157,7 +157,7 @@ class Process:
     def _fire(self, keys: list[tuple[bool, str]], event: WatchedEvent) -> None:
         for key in keys:
             for callback in self._watchers.pop(key, ()):
-                self._due.append((callback, event))
+                self._pending_callbacks.append((callback, event))
 
 
 def _student_lines() -> tuple[int, ...]:

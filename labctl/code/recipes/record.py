@@ -59,8 +59,8 @@ class RecordedRecipe:
             rows, order = json.loads(
                 zlib.decompressobj().decompress(encoded, _BYTES_MAX)
             )
-            distinct = [_action(spec, *row) for row in rows]
-            actions: list[Action] = [distinct[number] for number in order]
+            distinct_actions = [_action(spec, *row) for row in rows]
+            actions: list[Action] = [distinct_actions[number] for number in order]
         except (LookupError, TypeError, RecursionError, struct.error, zlib.error):
             raise ValueError("the recorded actions are malformed") from None
         self._actions = iter(actions)

@@ -16,8 +16,8 @@ from labctl.code.recipes.world import (
     ACT,
     CONNECTION_FAULTS,
     SESSION_FAULTS,
-    Happening,
     Move,
+    RunStep,
     World,
     is_busy,
 )
@@ -65,7 +65,7 @@ class Counterexample(NamedTuple):
     """A run that violates the recipe's guarantee."""
 
     harm: Harm
-    steps: tuple[Happening, ...]
+    steps: tuple[RunStep, ...]
 
 
 class Result(NamedTuple):
@@ -74,14 +74,14 @@ class Result(NamedTuple):
     counterexample: Counterexample | None
     stages: tuple[str, ...]  # that have passed
     states: int
-    cut_short: int  # rounds that reached STATES_MAX
+    truncated: int  # rounds that reached STATES_MAX
 
 
 def search(world: World, progress: Progress) -> Result:
     """Search with increasing bounds until a violation is found."""
     rounds = [bounds for bounds in ROUNDS if bounds.clients > bool(world.spec.admin)]
     total = 100
-    states = cut_short = 0
+    states = truncated = 0
     for done_count, bounds in enumerate(rounds):
 
         def report(visited: int, done: int = done_count) -> None:
@@ -91,10 +91,10 @@ def search(world: World, progress: Progress) -> Result:
         states += visited
         if counterexample is not None:
             passed = STAGES[: STAGES.index(bounds.stage)]
-            return Result(counterexample, passed, states, cut_short)
-        cut_short += visited == STATES_MAX
+            return Result(counterexample, passed, states, truncated)
+        truncated += visited == STATES_MAX
     progress(total, total)
-    return Result(None, STAGES, states, cut_short)
+    return Result(None, STAGES, states, truncated)
 
 
 def _explore(
@@ -102,7 +102,7 @@ def _explore(
 ) -> tuple[Counterexample | None, int]:
     """Return the shortest violating run, if any, and the number of states visited."""
     start = _Visit(world.start(bounds.clients, bounds.faults), bounds.switches)
-    reached_by: dict[_Visit, tuple[_Visit, Move] | None] = {start: None}
+    predecessors: dict[_Visit, tuple[_Visit, Move] | None] = {start: None}
     frontier = deque([start])
     visited = 0
     while frontier and visited < STATES_MAX:
@@ -115,11 +115,11 @@ def _explore(
             for move in world.moves(visit.state, bounds.kinds):
                 moves = [move]
                 successor = _successor(world, visit, move)
-                if successor is not None and successor not in reached_by:
-                    reached_by[successor] = (visit, move)
+                if successor is not None and successor not in predecessors:
+                    predecessors[successor] = (visit, move)
                     frontier.append(successor)
         except Harm as harm:
-            while (link := reached_by[visit]) is not None:
+            while (link := predecessors[visit]) is not None:
                 visit, move = link
                 moves.insert(0, move)
             return Counterexample(harm, _steps(world, start.state, moves)), visited
@@ -141,9 +141,9 @@ def _successor(world: World, visit: _Visit, move: Move) -> _Visit | None:
     return _Visit(state, switches_left, index if continues else None)
 
 
-def _steps(world: World, state: State, moves: list[Move]) -> tuple[Happening, ...]:
+def _steps(world: World, state: State, moves: list[Move]) -> tuple[RunStep, ...]:
     """Repeat a run, and return each of its steps."""
-    steps: list[Happening] = []
+    steps: list[RunStep] = []
     world.log = steps
     with suppress(Harm):
         for move in moves:

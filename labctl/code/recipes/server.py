@@ -11,7 +11,7 @@ from labctl.clients.grammar import Command
 from labctl.code.recipes.actions import Reply, StatFields
 from node.wire.client import STAT, Op, Stat
 from node.wire.jute import INT, read_buffer, read_ustring
-from simulator.single_server import SingleServer, Watch, Written
+from simulator.single_server import SingleServer, Watch, WriteResult
 
 # kazoo's names for the fields of a Stat, in their order.
 STAT_FIELDS = (
@@ -46,7 +46,7 @@ class TreeState:
     ) -> None:
         self._fields = fields
         self._server = server or SingleServer()
-        self._known = {} if known is None else known
+        self._known_states = {} if known is None else known
         self._outcomes: dict[tuple[int, Command | None], Outcome] = {}
         self.znodes = self._server.znodes()
         self.owners = {stat.ephemeral_owner for _, stat in self.znodes.values()}
@@ -68,7 +68,7 @@ class TreeState:
         if session not in self.owners:
             return Outcome(Reply(), self)
         result = self._server.write(session, Op.CLOSE_SESSION, b"")
-        return Outcome(Reply(), self._after(result), result.triggers)
+        return Outcome(Reply(), self._after_write(result), result.triggers)
 
     def _write(self, session: int, command: Command) -> Outcome:
         if command.kind == "multi":
@@ -76,7 +76,7 @@ class TreeState:
         else:
             op, body = _WRITES[command.kind], request_body(command)
         result = self._server.write(session, op, body)
-        tree = self._after(result) if result.triggers else self
+        tree = self._after_write(result) if result.triggers else self
         replies = tuple(
             Reply(err, path, tree.stat_of(path))
             for err, path in zip(result.errors, result.paths, strict=True)
@@ -100,15 +100,15 @@ class TreeState:
         stat = self._visible(Stat(*STAT.unpack(body[-STAT.size :])))
         return Outcome(Reply(0, value, stat), self, watches=watches)
 
-    def _after(self, written: Written) -> "TreeState":
-        tree = TreeState(self._fields, written.server, self._known)
+    def _after_write(self, written: WriteResult) -> "TreeState":
+        tree = TreeState(self._fields, written.server, self._known_states)
         znodes = frozenset(
             (path, data, stat.cversion, stat.ephemeral_owner, self._visible(stat))
             for path, (data, stat) in tree.znodes.items()
         )
         reads_zxids = any(field.endswith("zxid") for field in self._fields)
         key = (znodes, len(written.server.log) if reads_zxids else 0)
-        return self._known.setdefault(key, tree)
+        return self._known_states.setdefault(key, tree)
 
     def stat_of(self, path: str) -> StatFields:
         """Return the visible Stat of a znode; () if there is none."""

@@ -33,7 +33,7 @@ class Spec:
     signature: str
     setup: Command  # runs before any client
     admin: tuple[Command, ...] = ()  # the requests of ADMIN, if it takes part
-    nothing_observed: Any
+    no_observations: Any
     value_types: Mapping[str, Any]  # of its own kinds of action
 
     def run(self, recipe: Recipe, name: str, process: Process) -> int | None:
@@ -48,14 +48,14 @@ class Spec:
         """Update the observations after a client's session has ended."""
         return observed
 
-    def check_at_rest(self, state: State) -> None:
+    def check_final_state(self, state: State) -> None:
         """Raise Harm if the state is invalid once no student client can act."""
         for client in state.clients:
             if client.running:
                 raise Harm("stuck", client.point.name)
 
 
-class _Counted(NamedTuple):
+class _Increments(NamedTuple):
     floors: frozenset[tuple[str, int]] = frozenset()  # the highest result at each start
     results: frozenset[tuple[int, str]] = frozenset()
 
@@ -67,14 +67,14 @@ class Counter(Spec):
     function = "increment"
     signature = "increment(zk, name)"
     setup = Command("create", "/counter")
-    nothing_observed = _Counted()
+    no_observations = _Increments()
     value_types = MappingProxyType({RETURN: int})
 
     def run(self, recipe: Recipe, name: str, process: Process) -> int:
         """Call the student's counter function, and return the new count."""
         return _checked_int(process, recipe(name), "recipes.type.count")
 
-    def observe(self, state: State, client: ClientState, action: Action) -> _Counted:
+    def observe(self, state: State, client: ClientState, action: Action) -> _Increments:
         """Check each result against the calls that have begun and ended."""
         floors, results = state.observed
         name = client.point.name
@@ -91,12 +91,12 @@ class Counter(Spec):
             if count <= (floor := dict(floors)[name]):
                 raise Harm("low-count", name, count=count, floor=floor)
             results |= {(count, name)}
-        return _Counted(floors, results)
+        return _Increments(floors, results)
 
 
-class _Locked(NamedTuple):
+class _LockState(NamedTuple):
     holder: str = ""
-    worked: frozenset[str] = frozenset()
+    workers: frozenset[str] = frozenset()
 
 
 class Lock(Spec):
@@ -106,7 +106,7 @@ class Lock(Spec):
     function = "run_locked"
     signature = "run_locked(zk, name, work)"
     setup = Command("create", "/lock")
-    nothing_observed = _Locked()
+    no_observations = _LockState()
     value_types = MappingProxyType({WORK: type(None)})
 
     def run(self, recipe: Recipe, name: str, process: Process) -> None:
@@ -117,27 +117,27 @@ class Lock(Spec):
 
         recipe(name, work)
 
-    def observe(self, state: State, client: ClientState, action: Action) -> _Locked:
+    def observe(self, state: State, client: ClientState, action: Action) -> _LockState:
         """Count a client as working from `work()` until its next action."""
         name = client.point.name
         holder = self.session_ended(state.observed, name).holder
-        work_steps = _once_each(state.observed.worked, name, action)
-        if action.kind == WORK and not client.unaware:
+        work_steps = _record_work(state.observed.workers, name, action)
+        if action.kind == WORK and not client.missed_expiry:
             if holder:
                 raise Harm("two-holders", name, other=holder)
             holder = name
-        return _Locked(holder, work_steps)
+        return _LockState(holder, work_steps)
 
-    def session_ended(self, observed: _Locked, name: str) -> _Locked:
+    def session_ended(self, observed: _LockState, name: str) -> _LockState:
         """Stop counting a holder whose session ended: no lock can exclude it."""
         return observed._replace(holder="") if observed.holder == name else observed
 
 
-class _Stored(NamedTuple):
+class _FenceState(NamedTuple):
     highest: tuple[int, str] | None = None  # token, and the client that showed it
     writer: str = ""  # of the stored value
     up_to_date: frozenset[str] = frozenset()  # have read since the last write
-    worked: frozenset[str] = frozenset()
+    workers: frozenset[str] = frozenset()
 
 
 class Fencing(Spec):
@@ -147,7 +147,7 @@ class Fencing(Spec):
     function = "run_fenced"
     signature = "run_fenced(zk, name, work)"
     setup = Command("create", "/lock")
-    nothing_observed = _Stored()
+    no_observations = _FenceState()
     value_types = MappingProxyType({WORK: int, WRITE: int})
 
     def run(self, recipe: Recipe, name: str, process: Process) -> None:
@@ -160,17 +160,17 @@ class Fencing(Spec):
 
         recipe(name, work)
 
-    def observe(self, state: State, client: ClientState, action: Action) -> _Stored:
+    def observe(self, state: State, client: ClientState, action: Action) -> _FenceState:
         """Simulate the external storage, which rejects stale fencing tokens."""
         name = client.point.name
-        stored: _Stored = state.observed
-        stored = stored._replace(worked=_once_each(stored.worked, name, action))
+        stored: _FenceState = state.observed
+        stored = stored._replace(workers=_record_work(stored.workers, name, action))
         if action.kind not in (WORK, WRITE):
             return stored
         token = action.value
         assert isinstance(token, int)
         if stored.highest is not None and token < stored.highest[0]:
-            if client.unaware:
+            if client.missed_expiry:
                 return stored
             highest, other = stored.highest
             raise Harm("refused", name, token=token, other=other, highest=highest)
@@ -182,7 +182,7 @@ class Fencing(Spec):
         return stored._replace(writer=name, up_to_date=frozenset())
 
 
-class _Elected(NamedTuple):
+class _Leadership(NamedTuple):
     leader: str = ""  # has announced itself, in a session that is alive
     announced: tuple[str | None, ...] = (None,) * len(NAMES)
 
@@ -194,7 +194,7 @@ class Election(Spec):
     function = "elect"
     signature = "elect(zk, name, announce)"
     setup = Command("create", "/election")
-    nothing_observed = _Elected()
+    no_observations = _Leadership()
     value_types = MappingProxyType({ANNOUNCE: str | None})
 
     def run(self, recipe: Recipe, name: str, process: Process) -> None:
@@ -208,34 +208,34 @@ class Election(Spec):
         recipe(name, announce)
         process.wait_for(lambda: False, None)
 
-    def observe(self, state: State, client: ClientState, action: Action) -> _Elected:
+    def observe(self, state: State, client: ClientState, action: Action) -> _Leadership:
         """Count a client as leader while its latest announcement names itself."""
-        elected: _Elected = state.observed
+        elected: _Leadership = state.observed
         if action.kind != ANNOUNCE:
             return elected
         name = client.point.name
         leader = self.session_ended(elected, name).leader
-        if action.value == name and not client.unaware:
+        if action.value == name and not client.missed_expiry:
             if leader:
                 raise Harm("two-leaders", name, other=leader)
             leader = name
-        return _Elected(leader, _replace_at(elected.announced, name, action.value))
+        return _Leadership(leader, _replace_at(elected.announced, name, action.value))
 
-    def session_ended(self, observed: _Elected, name: str) -> _Elected:
+    def session_ended(self, observed: _Leadership, name: str) -> _Leadership:
         """Stop counting a leader whose session ended; it cannot know that yet."""
         return observed._replace(leader="") if observed.leader == name else observed
 
-    def check_at_rest(self, state: State) -> None:
+    def check_final_state(self, state: State) -> None:
         """Require all live clients to agree on a live leader."""
         announced = dict(zip(NAMES, state.observed.announced, strict=True))
-        living = [client.point.name for client in state.clients if client.running]
-        for name in living:
+        live_clients = [client.point.name for client in state.clients if client.running]
+        for name in live_clients:
             leader = announced[name]
             if leader is None:
                 raise Harm("no-leader", name)
-            if leader not in living:
+            if leader not in live_clients:
                 raise Harm("dead-leader", name, leader=leader)
-            first = living[0]
+            first = live_clients[0]
             if leader != announced[first]:
                 params = {"leader": leader, "other": first, "theirs": announced[first]}
                 raise Harm("disagreement", name, **params)
@@ -253,7 +253,7 @@ class Watcher(Spec):
         Command("delete", "/config"),
         Command("create", "/config", "v3"),
     )
-    nothing_observed = (None,) * len(NAMES)  # what each client has applied last
+    no_observations = (None,) * len(NAMES)  # what each client has applied last
     value_types = MappingProxyType({APPLY: str})
 
     def run(self, recipe: Recipe, _name: str, process: Process) -> None:
@@ -281,7 +281,7 @@ class Watcher(Spec):
             raise Harm("older-config", name, value=action.value, previous=previous)
         return _replace_at(state.observed, name, action.value)
 
-    def check_at_rest(self, state: State) -> None:
+    def check_final_state(self, state: State) -> None:
         """Require every live client to have the current configuration."""
         if self.setup.path not in state.tree.znodes:
             return
@@ -296,15 +296,15 @@ SPECS = {
 }
 
 
-def _once_each(worked: frozenset[str], name: str, action: Action) -> frozenset[str]:
+def _record_work(workers: frozenset[str], name: str, action: Action) -> frozenset[str]:
     """Return the clients that have called `work`; each must call it exactly once."""
-    if action.kind == RETURN and name not in worked:
+    if action.kind == RETURN and name not in workers:
         raise Harm("no-work", name)
     if action.kind != WORK:
-        return worked
-    if name in worked:
+        return workers
+    if name in workers:
         raise Harm("worked-twice", name)
-    return worked | {name}
+    return workers | {name}
 
 
 def _replace_at(values: tuple[Any, ...], name: str, value: object) -> tuple[Any, ...]:

@@ -14,7 +14,7 @@ class ClientState(NamedTuple):
     session: int
     watches: frozenset[tuple[int, str]] = frozenset()
     events: tuple[Event, ...] = ()  # on their way to it
-    unaware: bool = False  # its session has expired since its last request
+    missed_expiry: bool = False  # its session has expired since its last request
     running: bool = True  # it has neither returned nor crashed
 
 

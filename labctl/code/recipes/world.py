@@ -37,15 +37,15 @@ CONNECTION_FAULTS = frozenset((LOSE_REQUEST, LOSE_REPLY, DISCONNECT))
 SESSION_FAULTS = frozenset((EXPIRE, EXPIRE_REQUEST, CRASH))
 
 ACTIONS_MAX = 120  # of one client
-_LONG_RUNNING = 30  # actions, after which a client lets the others go first
+_LONG_RUN = 30  # actions, after which a client lets the others go first
 # These happen as early as they can, which is the worst case for every recipe.
-_IMMEDIATE = frozenset((WORK, ANNOUNCE, APPLY, RETURN, RAISE, ERROR))
+_IMMEDIATE_ACTIONS = frozenset((WORK, ANNOUNCE, APPLY, RETURN, RAISE, ERROR))
 _fire = lru_cache(maxsize=4096)(fire)
 
 Move = tuple[int, str]  # the index of a client, and ACT or a fault
 
 
-class Happening(NamedTuple):
+class RunStep(NamedTuple):
     """One step of a run, for its explanation."""
 
     client: ClientState  # before the step
@@ -59,7 +59,7 @@ class World:
 
     def __init__(self, spec: Spec, decide: Decide, stat_fields: frozenset[str]) -> None:
         self.spec = spec
-        self.log: list[Happening] | None = None  # steps are added to it, if it is set
+        self.log: list[RunStep] | None = None  # steps are added to it, if it is set
         self._tree = TreeState(stat_fields).execute(0, spec.setup).tree
         self._clients = [_new_client(decide, name) for name in NAMES]
         self._admins = [_new_client(scripted(spec.admin), ADMIN)] if spec.admin else []
@@ -68,13 +68,13 @@ class World:
         """Return the initial state for this many clients and allowed faults."""
         students = self._clients[: clients - len(self._admins)]
         all_clients = (*students, *self._admins)
-        return State(self._tree, all_clients, self.spec.nothing_observed, faults)
+        return State(self._tree, all_clients, self.spec.no_observations, faults)
 
     def moves(self, state: State, faults: frozenset[str]) -> Iterator[Move]:
         """Yield the possible next moves; raise Harm if the clients are stuck."""
         ready = [i for i, client in enumerate(state.clients) if _can_act(state, client)]
         if all(state.clients[index].point.name == ADMIN for index in ready):
-            self.spec.check_at_rest(state)
+            self.spec.check_final_state(state)
         ready = _schedulable_clients(state, ready)
         for index in ready:
             yield index, ACT
@@ -93,9 +93,11 @@ class World:
             state = state._replace(faults_left=state.faults_left - 1)
         if kind in (DISCONNECT, EXPIRE, CRASH):
             if self.log is not None:
-                self.log.append(Happening(state.clients[index], state.tree, kind, None))
+                self.log.append(RunStep(state.clients[index], state.tree, kind, None))
             if kind == DISCONNECT:
-                return _with(state, index, _disconnect_client(state.clients[index]))
+                return _with_client(
+                    state, index, _disconnect_client(state.clients[index])
+                )
             return self._end_session(state, index, crashed=kind == CRASH)
         state = self._act(state, index, kind)
         while _continues_at_once(state.clients[index]):
@@ -110,18 +112,18 @@ class World:
         if action.command is not None:
             state, reply = self._request(state, index, kind)
         client = state.clients[index]
-        if client.events and action.kind not in _IMMEDIATE:
+        if client.events and action.kind not in _IMMEDIATE_ACTIONS:
             reply = reply._replace(events=client.events)
             client = client._replace(events=())
         if self.log is not None:
-            self.log.append(Happening(before.clients[index], before.tree, kind, reply))
+            self.log.append(RunStep(before.clients[index], before.tree, kind, reply))
         if action.kind in (RAISE, ERROR):
             raise Harm(action.kind, point.name, error=action.value)
         if len(point.history) >= ACTIONS_MAX:
             raise Harm("endless", point.name, steps=ACTIONS_MAX)
         observed = self.spec.observe(state, client, action)
         if action.kind == RETURN:
-            client = self._ended(client)
+            client = self._stopped_state(client)
         else:
             client = ClientState(point.after(reply), *client[1:])
         clients = (*state.clients[:index], client, *state.clients[index + 1 :])
@@ -130,34 +132,36 @@ class World:
     def _request(self, state: State, index: int, kind: str) -> tuple[State, Reply]:
         if kind == EXPIRE_REQUEST:
             state = self._end_session(state, index, crashed=False)
-            client = state.clients[index]._replace(unaware=False)
-            return _with(state, index, client), Reply(Err.SESSION_EXPIRED)
+            client = state.clients[index]._replace(missed_expiry=False)
+            return _with_client(state, index, client), Reply(Err.SESSION_EXPIRED)
         client = state.clients[index]
         outcome = state.tree.execute(client.session, client.point.action.command)
         if kind != ACT:
-            state = _with(state, index, _disconnect_client(client))
-        elif outcome.watches or client.unaware:
+            state = _with_client(state, index, _disconnect_client(client))
+        elif outcome.watches or client.missed_expiry:
             watches = client.watches | outcome.watches
-            state = _with(state, index, client._replace(watches=watches, unaware=False))
+            state = _with_client(
+                state, index, client._replace(watches=watches, missed_expiry=False)
+            )
         if kind != LOSE_REQUEST:
-            state = _applied(state, outcome)
+            state = _with_outcome(state, outcome)
         return state, outcome.reply if kind == ACT else Reply(CONNECTION_LOSS)
 
     def _end_session(self, state: State, index: int, *, crashed: bool) -> State:
         client = state.clients[index]
         outcome = state.tree.execute(client.session, None)
         if crashed:
-            client = self._ended(client)
+            client = self._stopped_state(client)
         else:
             events = (*client.events, LOST)
             client = ClientState(
-                client.point, client.session + 1, events=events, unaware=True
+                client.point, client.session + 1, events=events, missed_expiry=True
             )
         observed = self.spec.session_ended(state.observed, client.point.name)
-        state = _with(state._replace(observed=observed), index, client)
-        return _applied(state, outcome)
+        state = _with_client(state._replace(observed=observed), index, client)
+        return _with_outcome(state, outcome)
 
-    def _ended(self, client: ClientState) -> ClientState:
+    def _stopped_state(self, client: ClientState) -> ClientState:
         """Return the state of a stopped client, with its history discarded."""
         if client.point.name != ADMIN:
             client = self._clients[NAMES.index(client.point.name)]
@@ -192,16 +196,16 @@ def _schedulable_clients(state: State, ready: list[int]) -> list[int]:
     """
     lengths = [len(client.point.history) for client in state.clients]
     if len(lengths) == len(NAMES) and 0 in lengths:
-        not_begun = [
+        unstarted = [
             index
             for index in ready
             if not lengths[index] and state.clients[index].point.name != ADMIN
         ]
-        ready = [index for index in ready if index not in not_begun[1:]]
-    short_running = [index for index in ready if lengths[index] < _LONG_RUNNING]
-    if short_running or not ready:
-        return short_running
-    return [min(ready, key=lambda index: lengths[index] // _LONG_RUNNING)]
+        ready = [index for index in ready if index not in unstarted[1:]]
+    short_runners = [index for index in ready if lengths[index] < _LONG_RUN]
+    if short_runners or not ready:
+        return short_runners
+    return [min(ready, key=lambda index: lengths[index] // _LONG_RUN)]
 
 
 def _faults(state: State, client: ClientState, *, ready: bool) -> Iterator[str]:
@@ -226,7 +230,7 @@ def is_busy(state: State, index: int) -> bool:
     client = state.clients[index]
     if not _can_act(state, client):
         return False
-    return len(client.point.history) < _LONG_RUNNING and not _is_working(client.point)
+    return len(client.point.history) < _LONG_RUN and not _is_working(client.point)
 
 
 def _is_working(point: Point) -> bool:
@@ -235,7 +239,7 @@ def _is_working(point: Point) -> bool:
 
 def _continues_at_once(client: ClientState) -> bool:
     point = client.point
-    if not client.running or point.action.kind not in _IMMEDIATE:
+    if not client.running or point.action.kind not in _IMMEDIATE_ACTIONS:
         return False
     return not _is_working(point) and not point.polling_loop
 
@@ -244,12 +248,12 @@ def _disconnect_client(client: ClientState) -> ClientState:
     return client._replace(watches=frozenset(), events=(*client.events, SUSPENDED))
 
 
-def _with(state: State, index: int, client: ClientState) -> State:
+def _with_client(state: State, index: int, client: ClientState) -> State:
     clients = (*state.clients[:index], client, *state.clients[index + 1 :])
     return State(state.tree, clients, state.observed, state.faults_left)
 
 
-def _applied(state: State, outcome: Outcome) -> State:
+def _with_outcome(state: State, outcome: Outcome) -> State:
     """Return the state after a write: the tree updated, watch events queued."""
     if not outcome.triggers:
         return state

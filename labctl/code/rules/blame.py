@@ -7,12 +7,12 @@ from bisect import bisect_left
 from typing import Any
 
 from labctl.code.rules.trial import Trial, play
-from labctl.usercode.rules import OURS, Question, StudentRules
+from labctl.usercode.rules import BUILT_IN, Question, StudentRules
 
 
 def differs(student: StudentRules, question: Question) -> bool:
     """Return whether the student's result differs from the reference rule's."""
-    our_answer = OURS[question.name](*question.args)
+    our_answer = BUILT_IN[question.name](*question.args)
     if isinstance(our_answer, tuple):
         our_answer = list(our_answer)
     return bool(student.answers[question.text] != our_answer)
@@ -29,7 +29,7 @@ def _is_free_choice(question: Question, answer: Any) -> bool:
         case "vote_beats", (a, b):
             return bool(a != b and (a.peer_epoch, a.zxid) == (b.peer_epoch, b.zxid))
         case "new_epoch", args:
-            return bool(answer > OURS["new_epoch"](*args))
+            return bool(answer > BUILT_IN["new_epoch"](*args))
         case "sync_mode", _:
             return bool(answer == "SNAP")
         case "session_expiry", (now_ms, timeout_ms, tick_ms):
@@ -53,7 +53,7 @@ def blame(student: StudentRules, trial: Trial) -> Question | None:
     if not suspects:
         return None
 
-    def harms(count: int) -> bool:
+    def causes_harm(count: int) -> bool:
         allowed = {question.text for question in suspects[:count]}
         student.overruled = lambda q: q.text not in allowed and test(student, q)
         try:
@@ -61,4 +61,4 @@ def blame(student: StudentRules, trial: Trial) -> Question | None:
         finally:
             student.overruled = None
 
-    return suspects[bisect_left(range(1, len(suspects)), True, key=harms)]  # noqa: FBT003
+    return suspects[bisect_left(range(1, len(suspects)), True, key=causes_harm)]  # noqa: FBT003

@@ -2,7 +2,7 @@
 
 from labctl.code.report import Call, Failure, Step
 from labctl.code.rules.blame import blame
-from labctl.code.rules.trial import SEED, WITHOUT_LAB, Played, Trial
+from labctl.code.rules.trial import HARMS_WITHOUT_LAB, SEED, Trial, TrialStep
 from labctl.events.lab_events import GuaranteeBroken
 from labctl.i18n.text import Text
 from labctl.narration.guarantees import guarantee_text
@@ -13,7 +13,7 @@ from node.zxid import show
 def summary(trial: Trial) -> Text:
     """Return a one-line description of the failure that a client observed."""
     assert trial.harm is not None
-    if trial.harm.kind in WITHOUT_LAB:
+    if trial.harm.kind in HARMS_WITHOUT_LAB:
         return Text(f"rules.{trial.harm.kind}")
     return guarantee_text(GuaranteeBroken(*trial.harm))
 
@@ -22,14 +22,14 @@ def lesson(student: StudentRules, trial: Trial) -> Failure:
     """Return the explanation of a failing trial."""
     assert trial.harm is not None
     question = blame(student, trial)
-    without_lab = trial.harm.kind in WITHOUT_LAB
+    leaves_no_lab = trial.harm.kind in HARMS_WITHOUT_LAB
     return Failure(
         kind=trial.harm.kind,
         summary=summary(trial),
         steps=_steps(trial),
         call=_call(student, trial, question) if question else None,
         hint=_hint(question) if question else None,
-        commands=trial.commands[:-1] if without_lab else trial.commands,
+        commands=trial.commands[:-1] if leaves_no_lab else trial.commands,
         seed=SEED,
         uses_rules=True,
     )
@@ -59,7 +59,7 @@ def _steps(trial: Trial) -> tuple[Step, ...]:
     return tuple(steps)
 
 
-def _remark(played: Played, previous: Played | None) -> Text | None:
+def _remark(played: TrialStep, previous: TrialStep | None) -> Text | None:
     """Describe a command's effect: a write's outcome, or a change of leader."""
     if played.command.startswith("do ") and "--async" not in played.command:
         return Text("rules.step.written" if played.succeeded else "rules.step.refused")

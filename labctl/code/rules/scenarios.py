@@ -51,7 +51,7 @@ def _disk_fills(syncs: int) -> Iterator[Scenario]:
     )
 
 
-DIRECTED = (
+FIXED_SCENARIOS = (
     _scenario(
         "a follower is down, and returns",
         "is_quorum may_follow commit_point sync_mode",
@@ -194,4 +194,4 @@ def random_scenario(seed: int) -> Scenario:
     return _scenario(f"random run {seed}", "", *lines, "heal --all", "start down")
 
 
-RANDOM = tuple(random_scenario(seed) for seed in range(1, RANDOM_RUNS + 1))
+RANDOM_SCENARIOS = tuple(random_scenario(seed) for seed in range(1, RANDOM_RUNS + 1))

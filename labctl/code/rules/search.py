@@ -7,7 +7,7 @@ from typing import Any
 from labctl.code.report import Answers, Failure, Report, Status, error_report
 from labctl.code.rules.blame import is_suspect
 from labctl.code.rules.lesson import lesson, summary
-from labctl.code.rules.scenarios import DIRECTED, RANDOM, Scenario
+from labctl.code.rules.scenarios import FIXED_SCENARIOS, RANDOM_SCENARIOS, Scenario
 from labctl.code.rules.shrink import shrink
 from labctl.code.rules.trial import Trial, play
 from labctl.code.track import Progress
@@ -52,7 +52,7 @@ def replay(answers: Answers, progress: Progress) -> Report:
 
 def _search(student: StudentRules, progress: Progress) -> tuple[Trial | None, int]:
     """Return the first failing trial, if any, and how many commands were run."""
-    scenarios = [*_most_promising_first(student), *RANDOM]
+    scenarios = [*_most_promising_first(student), *RANDOM_SCENARIOS]
     commands = 0
     for done_count, scenario in enumerate(scenarios):
         progress(done_count, len(scenarios))
@@ -66,8 +66,8 @@ def _search(student: StudentRules, progress: Progress) -> tuple[Trial | None, in
 
 def _passing_report(student: StudentRules, commands: int) -> Report:
     params = {
-        "directed": len(DIRECTED),
-        "random": len(RANDOM),
+        "directed": len(FIXED_SCENARIOS),
+        "random": len(RANDOM_SCENARIOS),
         "commands": commands,
         "calls": len(student.answers),
     }
@@ -88,7 +88,7 @@ def _most_promising_first(student: StudentRules) -> list[Scenario]:
             if any(is_suspect(student, question) for question in student.asked):
                 suspects.add(name)
     return sorted(
-        DIRECTED,
+        FIXED_SCENARIOS,
         key=lambda scenario: (
             scenario.tests.isdisjoint(suspects),
             scenario.tests.isdisjoint(student.written),

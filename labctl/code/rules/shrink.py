@@ -4,7 +4,7 @@ from labctl.code.rules.trial import Trial, play
 from labctl.usercode.rules import StudentRules
 
 _TRIALS_MAX = 40
-_SHORT = 12  # commands; from here on they are dropped one by one
+_SHORT_SCRIPT_LENGTH = 12  # commands; from here on they are dropped one by one
 
 
 def shrink(student: StudentRules, trial: Trial) -> Trial:
@@ -12,15 +12,15 @@ def shrink(student: StudentRules, trial: Trial) -> Trial:
     assert trial.harm is not None
     kind = trial.harm.kind
     tried_commands = {trial.commands}
-    size = 3 if len(trial.played) > _SHORT else 1
+    size = 3 if len(trial.played) > _SHORT_SCRIPT_LENGTH else 1
     while True:
         length = len(trial.played)
         start = length - size
         while start >= 1 and len(tried_commands) <= _TRIALS_MAX:  # `up` stays
-            fewer = trial.commands[:start] + trial.commands[start + size :]
-            if fewer not in tried_commands:
-                tried_commands.add(fewer)
-                shorter = play(student, fewer)
+            fewer_commands = trial.commands[:start] + trial.commands[start + size :]
+            if fewer_commands not in tried_commands:
+                tried_commands.add(fewer_commands)
+                shorter = play(student, fewer_commands)
                 same_harm = shorter.harm is not None and shorter.harm.kind == kind
                 if same_harm and len(shorter.played) < len(trial.played):
                     trial = shorter

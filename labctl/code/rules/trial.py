@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 from labctl.errors import BUG, DONE, INTERRUPTED, TIMED_OUT
 from labctl.execution.sandbox import Sandbox
 from labctl.runtimes.sim_script import Script
-from labctl.usercode.rules import OURS, EndlessElection, Question, StudentRules
+from labctl.usercode.rules import BUILT_IN, EndlessElection, Question, StudentRules
 from node.rules import Vote
 from simulator.lab import EPOCH_MS
 from simulator.monitor.verdict import Verdict
@@ -15,14 +15,17 @@ from simulator.monitor.verdict import Verdict
 SEED = 1
 ENDLESS_ELECTION = "endless-election"
 NEVER_STARTS = "never-starts"
-WITHOUT_LAB = (ENDLESS_ELECTION, NEVER_STARTS)  # the last command leaves no run to open
-_PATIENCE = "wait 35s"  # a little more than the monitor allows for an election
-_RETRIES = "wait 2m"
+HARMS_WITHOUT_LAB = (
+    ENDLESS_ELECTION,
+    NEVER_STARTS,
+)  # the last command leaves no run to open
+_ELECTION_WAIT = "wait 35s"  # a little more than the monitor allows for an election
+_RETRY_WAIT = "wait 2m"
 # Two leaders count only once their clients see different data.
-_NOT_YET_HARM = frozenset({"two-leaders"})
+_TOLERATED_VERDICTS = frozenset({"two-leaders"})
 
 
-class Played(NamedTuple):
+class TrialStep(NamedTuple):
     """One command of a trial, and its outcome."""
 
     command: str
@@ -34,7 +37,7 @@ class Played(NamedTuple):
 class Trial(NamedTuple):
     """One scenario run: its commands up to the first violation, or all of them."""
 
-    played: tuple[Played, ...]
+    played: tuple[TrialStep, ...]
     harm: Verdict | None
 
     @property
@@ -58,21 +61,23 @@ class _Player:
 
     def play(self, commands: Sequence[str]) -> Trial:
         played = []
-        for command in self._resolved(commands):
+        for command in self._resolve_roles(commands):
             try:
                 succeeded = self._run(command)
             except EndlessElection:
                 asked = tuple(self.student.asked)
-                played.append(Played(command, succeeded=False, leaders=(), asked=asked))
+                played.append(
+                    TrialStep(command, succeeded=False, leaders=(), asked=asked)
+                )
                 return Trial(tuple(played), Verdict(ENDLESS_ELECTION, ()))
             asked = tuple(self.student.asked)
-            played.append(Played(command, succeeded, self._leaders(), asked))
+            played.append(TrialStep(command, succeeded, self._leaders(), asked))
             if self.sandbox.machine(self.sandbox.folder) is None:  # `up` timed out
                 return Trial(tuple(played), Verdict(NEVER_STARTS, ()))
             harm = self._harm()
-            if harm is not None and harm.kind == "stalled" and self._recovers():
+            if harm is not None and harm.kind == "stalled" and self._await_recovery():
                 leaders = self._leaders()
-                played.append(Played(_RETRIES, True, leaders, ()))  # noqa: FBT003
+                played.append(TrialStep(_RETRY_WAIT, True, leaders, ()))  # noqa: FBT003
                 harm = self._harm()
             if harm is not None:
                 return Trial(tuple(played), harm)
@@ -83,36 +88,36 @@ class _Player:
         result = self.sandbox.run(command, mute=True)
         if result.code == INTERRUPTED:
             raise KeyboardInterrupt
-        no_lab = self.sandbox.machine(self.sandbox.folder) is None
-        unexpected = result.code == BUG or (no_lab and result.code != TIMED_OUT)
+        lab_is_missing = self.sandbox.machine(self.sandbox.folder) is None
+        unexpected = result.code == BUG or (lab_is_missing and result.code != TIMED_OUT)
         if result.error is not None and unexpected:
             raise result.error
         return result.code == DONE
 
-    def _recovers(self) -> bool:
+    def _await_recovery(self) -> bool:
         """Wait for service to resume: a correct rule may need several elections."""
-        self._run(_RETRIES)
+        self._run(_RETRY_WAIT)
         machine = self.sandbox.machine(self.sandbox.folder)
         if not self._leaders() or machine is None or machine.monitor is None:
             return False
         del machine.monitor.verdicts["stalled"]
         return True
 
-    def _resolved(self, commands: Sequence[str]) -> Iterator[str]:
+    def _resolve_roles(self, commands: Sequence[str]) -> Iterator[str]:
         """Yield the commands with roles filled in, then a wait if a server is idle."""
         yield commands[0]
         roles = self._roles() if any("{" in command for command in commands) else {}
         for command in commands[1:]:
             yield command.format_map(roles)
         if not all(node.peer.serving for node in self._running().values()):
-            yield _PATIENCE
+            yield _ELECTION_WAIT
 
     def _roles(self) -> dict[str, int]:
         def compare(a: int, b: int) -> int:
             votes = (Vote(a, 0, 0), Vote(b, 0, 0))
             if "vote_beats" in self.student.written:
                 return 1 if self.student.ask("vote_beats", *votes) else -1
-            return 1 if OURS["vote_beats"](*votes) else -1
+            return 1 if BUILT_IN["vote_beats"](*votes) else -1
 
         leaders = [sid for sid, _ in self._leaders()[:1]]
         others = sorted(self._running().keys() - leaders)
@@ -136,5 +141,5 @@ class _Player:
     def _harm(self) -> Verdict | None:
         machine = self.sandbox.machine(self.sandbox.folder)
         verdicts = machine.monitor.verdicts if machine and machine.monitor else {}
-        harms = (v for _, v in verdicts.values() if v.kind not in _NOT_YET_HARM)
+        harms = (v for _, v in verdicts.values() if v.kind not in _TOLERATED_VERDICTS)
         return next(harms, None)

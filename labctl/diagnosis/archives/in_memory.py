@@ -7,7 +7,7 @@ from pathlib import Path, PurePosixPath
 
 from labctl.diagnosis.archives.members import members, refused
 
-KEPT_MAX = 64 << 20  # bytes of one archive that are kept in memory
+CACHE_MAX = 64 << 20  # bytes of one archive that are kept in memory
 
 
 @dataclass(frozen=True)
@@ -77,8 +77,8 @@ AnyPath = Path | ArchivePath  # on the disk, or in an archive
 
 def children_of(folder: AnyPath) -> list[AnyPath]:
     """Return a folder's children, sorted by name."""
-    places: list[AnyPath] = [*folder.iterdir()]
-    return sorted(places, key=str)
+    children: list[AnyPath] = [*folder.iterdir()]
+    return sorted(children, key=str)
 
 
 class LoadedArchive:
@@ -94,8 +94,8 @@ class LoadedArchive:
         for path, file in members(archive):
             self.files[path] = data = file.read(keep(path))
             kept_bytes += len(data)
-            if kept_bytes > KEPT_MAX:
-                raise refused(archive, "archive.unfolds", mb=KEPT_MAX >> 20)
+            if kept_bytes > CACHE_MAX:
+                raise refused(archive, "archive.unfolds", mb=CACHE_MAX >> 20)
             child = path
             for parent in path.parents:
                 self.folders.setdefault(parent, set()).add(child)

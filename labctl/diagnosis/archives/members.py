@@ -25,7 +25,7 @@ if TYPE_CHECKING:
     from _typeshed import WriteableBuffer as Buffer
 
 MEMBERS_MAX = 20_000
-UNFOLDED_MAX = 4 << 30  # decompressed bytes of one archive
+UNPACKED_BYTES_MAX = 4 << 30  # decompressed bytes of one archive
 _HEADER_MAX = 8 << 20  # bytes between two files of a tar, and of a zip's list
 _SUFFIXES = (".tar", ".tgz", ".tar.gz", ".tar.bz2", ".tar.xz", ".zip")
 _READ_ERRORS = (
@@ -51,9 +51,9 @@ def is_archive(path: Path) -> bool:
 
 def members(archive: Path) -> Iterator[Member]:
     """Yield the files of an archive in its own order; LabError if it is refused."""
-    zipped = archive.name.lower().endswith(".zip")
+    is_zip = archive.name.lower().endswith(".zip")
     with _archive_errors(archive):
-        for path, file in _zip_members(archive) if zipped else _tar_members(archive):
+        for path, file in _zip_members(archive) if is_zip else _tar_members(archive):
             yield path, io.BufferedReader(_MemberFile(archive, file))
 
 
@@ -67,8 +67,8 @@ class _MemberFile(io.RawIOBase):
     def readable(self) -> bool:
         return True
 
-    def readinto(self, into: "Buffer") -> int:
-        view = memoryview(into)
+    def readinto(self, buffer: "Buffer") -> int:
+        view = memoryview(buffer)
         with _archive_errors(self.archive):
             data = self.file.read(len(view))
         view[: len(data)] = data
@@ -115,7 +115,7 @@ class _LimitedStream(io.RawIOBase):
         self.archive = archive
         self.file = file
         self.total = 0
-        self.allowed = _HEADER_MAX  # until the next file is reached
+        self.bytes_allowed = _HEADER_MAX  # until the next file is reached
 
     def readable(self) -> bool:
         return True
@@ -123,24 +123,24 @@ class _LimitedStream(io.RawIOBase):
     def read(self, size: int = -1) -> bytes:
         data = self.file.read(size if size >= 0 else _HEADER_MAX)
         self.total += len(data)
-        self.allowed -= len(data)
-        if self.total > UNFOLDED_MAX:
-            raise refused(self.archive, "archive.unfolds", mb=UNFOLDED_MAX >> 20)
-        if self.allowed < 0:
+        self.bytes_allowed -= len(data)
+        if self.total > UNPACKED_BYTES_MAX:
+            raise refused(self.archive, "archive.unfolds", mb=UNPACKED_BYTES_MAX >> 20)
+        if self.bytes_allowed < 0:
             raise refused(self.archive, "archive.headers", mb=_HEADER_MAX >> 20)
         return data
 
 
 def _tar_members(archive: Path) -> Iterator[Member]:
     with archive.open("rb") as raw:
-        limited = _LimitedStream(archive, _decompressed(raw))
-        stream = cast(IO[bytes], limited)
+        limited_stream = _LimitedStream(archive, _decompressed(raw))
+        stream = cast(IO[bytes], limited_stream)
         with tarfile.open(fileobj=stream, mode="r|") as tar:
             for number, info in enumerate(tar):
                 if number >= MEMBERS_MAX:
                     raise refused(archive, "archive.members", n=MEMBERS_MAX)
                 path = _safe_path(archive, info.name)
-                limited.allowed = info.size + _HEADER_MAX
+                limited_stream.bytes_allowed = info.size + _HEADER_MAX
                 if info.issym() or info.islnk():
                     link_path = PurePosixPath("x") if info.islnk() else path
                     _check_link(archive, link_path, info.linkname)
@@ -160,17 +160,17 @@ def _decompressed(raw: io.BufferedReader) -> IO[bytes]:
 def _zip_members(archive: Path) -> Iterator[Member]:
     _check_zip_directory(archive)
     total = 0
-    with zipfile.ZipFile(archive) as zipped:
-        for number, info in enumerate(zipped.infolist()):
+    with zipfile.ZipFile(archive) as zip_file:
+        for number, info in enumerate(zip_file.infolist()):
             if number >= MEMBERS_MAX:
                 raise refused(archive, "archive.members", n=MEMBERS_MAX)
             path = _safe_path(archive, info.filename)
             total += info.file_size
-            if total > UNFOLDED_MAX:
-                raise refused(archive, "archive.unfolds", mb=UNFOLDED_MAX >> 20)
+            if total > UNPACKED_BYTES_MAX:
+                raise refused(archive, "archive.unfolds", mb=UNPACKED_BYTES_MAX >> 20)
             if info.is_dir():
                 continue
-            with zipped.open(info) as file:
+            with zip_file.open(info) as file:
                 if stat.S_ISLNK(info.external_attr >> 16):
                     _check_link(
                         archive, path, file.read(4096).decode("utf-8", "replace")

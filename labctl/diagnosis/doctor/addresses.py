@@ -9,7 +9,7 @@ from labctl.diagnosis.doctor.model import Config, is_loopback
 Resolver = Callable[[str], Sequence[str]]
 
 
-def is_here(config: Config, resolve: Resolver) -> bool:
+def on_this_host(config: Config, resolve: Resolver) -> bool:
     """Return whether a config names this host, or puts all servers on localhost."""
     hosts = [member.line.host for member in config.members.values()]
     local = [host for host in hosts if any(map(_is_local, resolve(host)))]

@@ -8,7 +8,7 @@ from labctl.diagnosis.doctor.finding import FINE, FIX, Finding, consider, fix
 from node.zxid import epoch_of
 
 _LOG_MAGIC, _SNAPSHOT_MAGIC = b"ZKLG", b"ZKSN"
-_HEADER = 16  # bytes: magic, version, database id
+_HEADER_BYTES = 16  # bytes: magic, version, database id
 HEAD_BYTES = 100  # bytes of any of its files that are looked at
 _FILES_MAX = 100_000
 _MANY_SNAPSHOTS = 30  # snapshots: nobody purges
@@ -69,7 +69,7 @@ def _check_logs(
         head = _read_head(path)
         if head is None:
             yield fix("data-unreadable", str(path))
-        elif len(head) < _HEADER:
+        elif len(head) < _HEADER_BYTES:
             key = "data-log-empty" if path == logs[-1] else "data-log-short"
             yield fix(key, str(path), size=len(head))
         elif not head.startswith(_LOG_MAGIC):

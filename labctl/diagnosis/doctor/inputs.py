@@ -24,7 +24,7 @@ from labctl.system.yaml_lines import YamlError
 
 _FILES_MAX = 500  # of one folder
 _SERVERS_MAX = 500
-_CONFIGURATION = re.compile(
+_CONFIG_FILE_NAME = re.compile(
     r"\.(?:(?:cfg|conf|properties|dynamic)(?:\.\w+)?|ya?ml|env|service)$"
 )
 _YAML = (".yml", ".yaml")
@@ -45,23 +45,23 @@ class Inputs:
     """The servers parsed from the input paths, and the problems found in parsing."""
 
     def __init__(
-        self, paths: Sequence[Path], is_here: Callable[[Config], bool]
+        self, paths: Sequence[Path], on_this_host: Callable[[Config], bool]
     ) -> None:
         """Read all paths; LabError if none holds a ZooKeeper configuration."""
         self.servers: list[Server] = []
         self.findings: list[Finding] = []
-        self.named: set[AnyPath] = {*paths}
-        self.is_here = is_here
+        self.given_paths: set[AnyPath] = {*paths}
+        self.on_this_host = on_this_host
         self.objects: list[Located] = []  # of Kubernetes, from all files
-        self.used: set[str] = set()  # files that are part of another one
-        self.understood = False
+        self.included_files: set[str] = set()  # files that are part of another one
+        self.any_recognized = False
         self.variables: Variables = {}
         files = {place: file for path in paths for place, file in self._files(path)}
         for path in paths:
             if ".env" in path.name and path in files:
                 self.variables |= dotenv(files[path])
         for place in sorted(files, key=lambda p: _sort_key(p, files[p])):
-            if realpath(str(place)) not in self.used:
+            if realpath(str(place)) not in self.included_files:
                 self._read(place, files[place])
         self.servers += kubernetes.servers(self.objects)
         names = ", ".join(map(str, paths))
@@ -69,14 +69,14 @@ class Inputs:
             raise LabError.of(
                 "doctor.too-many", NO_MATCH, path=names, most=_SERVERS_MAX
             )
-        if not self.servers and not self.understood:
+        if not self.servers and not self.any_recognized:
             script = any(_RUN_LINE.search(file.text) for file in files.values())
             key = "doctor.is-script" if script else "doctor.nothing"
             raise LabError.of(key, NO_MATCH, path=names)
 
     def _add_findings(self, findings: Sequence[Finding]) -> None:
         self.findings += findings
-        self.understood = True
+        self.any_recognized = True
 
     def _files(self, path: Path) -> Iterator[tuple[AnyPath, Located]]:
         """Yield the configuration files at a path, and examine its data folders."""
@@ -84,21 +84,21 @@ class Inputs:
             self._add_findings([*data_folder.check_my_id(path.parent)])
         elif path.is_dir() or is_archive(path):
             root = path if path.is_dir() else LoadedArchive(path, _bytes_needed).root
-            places = _walk(root, 4)
-            for place in islice(places, _FILES_MAX):
+            paths_found = _walk(root, 4)
+            for place in islice(paths_found, _FILES_MAX):
                 if place.is_dir():
                     self._add_findings(data_folder.examine(place))
                 elif file := first_file(place):
                     yield place, file
                 else:
                     self.findings.append(unread(str(place)))
-            self.findings += [unread(f"{rest} …") for rest in islice(places, 1)]
+            self.findings += [unread(f"{rest} …") for rest in islice(paths_found, 1)]
         else:
             yield path, located.read_file(path)
 
     def _read(self, path: AnyPath, file: Located) -> None:
-        named = path in self.named
-        if named and not file.text.strip() and self.named == {path}:
+        named = path in self.given_paths
+        if named and not file.text.strip() and self.given_paths == {path}:
             raise LabError.of("doctor.empty", NO_MATCH, path=file.path)
         if named and path.suffix not in _YAML and _LOG_LINE.search(file.text[:20_000]):
             raise LabError.of("doctor.is-log", NO_MATCH, path=file.path)
@@ -128,7 +128,7 @@ class Inputs:
         if ".dynamic" in path.name or not zoo_cfg.is_zoo_cfg(file.text):
             self.findings.append(unread(file.path))
             return
-        server = zoo_cfg.on_host(path, file, self.is_here)
+        server = zoo_cfg.host_server(path, file, self.on_this_host)
         config = server.config
         values = [s for s in config.settings if "password" not in s.key]
         if any(PLACEHOLDER.search(f"{i.key} {i.value}") for i in values):
@@ -139,10 +139,10 @@ class Inputs:
             server.config = replace(config, settings=lines)
             server.mark_unread(Text("doctor.unread.excerpt"))
         self.servers.append(server)
-        self.used.add(realpath(config.dynamic.path))
+        self.included_files.add(realpath(config.dynamic.path))
 
     def _yaml(self, path: AnyPath, file: Located) -> None:
-        named = path in self.named
+        named = path in self.given_paths
         try:
             parsed = documents(file.text, file.path)
         except YamlError as error:
@@ -154,16 +154,16 @@ class Inputs:
         for document in parsed:
             servers = []
             kind = document.get("kind").text
-            sized = "replicaCount" in document.entries and not document.get("image")
+            is_chart = "replicaCount" in document.entries and not document.get("image")
             if kind:
                 self.objects += document.get("items").items or [document]
-            elif document.get("services") or not helm.is_values(document):
+            elif document.get("services") or not helm.is_chart_values(document):
                 project = Project(path, document, self.variables)
                 servers = project.servers()
-                self.used.update(map(realpath, project.used))
+                self.included_files.update(map(realpath, project.included_files))
             if not servers and kind in ("", "Kafka", "ZookeeperCluster", "HelmRelease"):
                 servers = [*helm.servers(document)]
-            if not servers and sized:  # nothing says whose values these are
+            if not servers and is_chart:  # nothing says whose values these are
                 servers = [*helm.servers(document, "zookeeper" if named else file.path)]
             if named and not servers and not kind:
                 self.findings.append(unread(file.path))
@@ -190,21 +190,21 @@ def _sort_key(path: AnyPath, file: Located) -> tuple[bool, ...]:
 
 def _bytes_needed(path: PurePosixPath) -> int:
     """Return how many bytes of a file in an archive to keep."""
-    needs_all = _CONFIGURATION.search(path.name) or path.suffix == ".sh"
-    return SIZE_MAX + 1 if needs_all else data_folder.HEAD_BYTES
+    needs_whole_file = _CONFIG_FILE_NAME.search(path.name) or path.suffix == ".sh"
+    return SIZE_MAX + 1 if needs_whole_file else data_folder.HEAD_BYTES
 
 
 def _walk(folder: AnyPath, depth: int) -> Iterator[AnyPath]:
     """Yield data folders and configuration files."""
     if data_folder.is_data_folder(folder):
         yield folder
-    spares = ("zoo_sample.cfg", "zoo.cfg.bak") if (folder / "zoo.cfg").is_file() else ()
+    unused = ("zoo_sample.cfg", "zoo.cfg.bak") if (folder / "zoo.cfg").is_file() else ()
     if depth < 0:
         return
     for path in children_of(folder):
-        if path.is_symlink() or path.name in ("version-2", ".git", *spares):
+        if path.is_symlink() or path.name in ("version-2", ".git", *unused):
             continue
         if path.is_dir():
             yield from _walk(path, depth - 1)
-        elif _CONFIGURATION.search(path.name):
+        elif _CONFIG_FILE_NAME.search(path.name):
             yield path

@@ -12,7 +12,7 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
-from labctl.cluster.resources import LEFT_OVER, find, of_home, ownership
+from labctl.cluster.resources import LEFT_OVER, find, is_listed, ownership
 from labctl.config.topology import Topology, load
 from labctl.diagnosis.doctor.finding import CONSIDER, FINE, FIX, Finding
 from labctl.errors import LabError
@@ -35,9 +35,9 @@ _CLOCK_OFF_MS = 20.0
 
 def examine() -> list[Finding]:
     """Check this machine; the findings include the checks that passed."""
-    software = (_check_python, _check_engine, _check_ports, _check_port_range)
+    software_checks = (_check_python, _check_engine, _check_ports, _check_port_range)
     resources = (_check_clock, _check_disk, _check_file_limit, _check_leftovers)
-    return [finding for check in (*software, *resources) for finding in check()]
+    return [finding for check in (*software_checks, *resources) for finding in check()]
 
 
 def _check_python() -> Iterator[Finding]:
@@ -61,21 +61,21 @@ def _check_engine() -> Iterator[Finding]:
 
 
 def _check_ports() -> Iterator[Finding]:
-    busy = {
+    busy_ports = {
         port: kind
         for kind, first in _PORTS.items()
         for port in range(first, first + 3)
         if is_port_in_use(port)
     }
-    if not busy:
+    if not busy_ports:
         yield Finding(FINE, "ports-free")
     for lab in _labs():
-        if own_ports := [port for port in _in_use(lab) if busy.pop(port, None)]:
+        if own_ports := [port for port in _in_use(lab) if busy_ports.pop(port, None)]:
             params = {"ports": ", ".join(map(str, sorted(own_ports))), "lab": lab.lab}
             yield Finding(FINE, "ports-own", "", params)
-    for port, kind in busy.items():
-        taken_by = {"port": port, "kind": kind, "who": describe_listener(port) or "?"}
-        yield Finding(CONSIDER, "port-taken", "", taken_by)
+    for port, kind in busy_ports.items():
+        conflict = {"port": port, "kind": kind, "who": describe_listener(port) or "?"}
+        yield Finding(CONSIDER, "port-taken", "", conflict)
 
 
 def _labs() -> Iterator[Topology]:
@@ -90,7 +90,7 @@ def _in_use(lab: Topology) -> list[int]:
     with contextlib.suppress(LabError):
         runtime = make_runtime(lab, lab_folder(lab.lab))
         nodes = [node for node in lab.nodes if runtime.run(node.sid).condition != DOWN]
-        return [port for node in nodes for port in node.listens(lab.runtime)]
+        return [port for node in nodes for port in node.host_ports(lab.runtime)]
     return []
 
 
@@ -102,20 +102,20 @@ def _check_port_range() -> Iterator[Finding]:
     ports = {port + offset for port in _PORTS.values() for offset in range(3)}
     for lab in _labs():
         ports.update(lab.ports)
-    if risky := kernel_range.of(ports):
-        yield Finding(CONSIDER, "ports-ephemeral", "", kernel_range.params(risky))
+    if risky_ports := kernel_range.of(ports):
+        yield Finding(CONSIDER, "ports-ephemeral", "", kernel_range.params(risky_ports))
     else:
         params = {"first": kernel_range.first, "last": kernel_range.last}
         yield Finding(FINE, "ports-kept", "", params)
 
 
 def _check_clock() -> Iterator[Finding]:
-    wall, steady = time.time(), time.monotonic()
+    wall_s, monotonic_s = time.time(), time.monotonic()
     time.sleep(_CLOCK_SPAN_S)
-    off_ms = ((time.time() - wall) - (time.monotonic() - steady)) * 1000
-    key = "clock-jumps" if abs(off_ms) > _CLOCK_OFF_MS else "clock"
+    drift_ms = ((time.time() - wall_s) - (time.monotonic() - monotonic_s)) * 1000
+    key = "clock-jumps" if abs(drift_ms) > _CLOCK_OFF_MS else "clock"
     severity = CONSIDER if key == "clock-jumps" else FINE
-    yield Finding(severity, key, "", {"off": f"{off_ms:+.1f}"})
+    yield Finding(severity, key, "", {"off": f"{drift_ms:+.1f}"})
 
 
 def _check_disk() -> Iterator[Finding]:
@@ -175,7 +175,7 @@ def _check_leftovers() -> Iterator[Finding]:
     totals = Counter(
         (ownership(resource), resource.kind, resource.lab)
         for resource in find().resources
-        if resource.lab and not of_home(resource)
+        if resource.lab and not is_listed(resource)
     )
     for (owner, kind, lab), count in sorted(totals.items()):
         params = {"n": count, "kind": Text(f"kind.{kind}"), "lab": lab}

@@ -106,7 +106,7 @@ class Lifetime(Enum):
 
     RESTART = auto()  # emptyDir, tmpfs: gone without anyone asking
     CONTAINER = auto()  # anonymous: left behind when the container is removed
-    LASTING = auto()
+    PERSISTENT = auto()
 
 
 class Volume(NamedTuple):
@@ -115,12 +115,12 @@ class Volume(NamedTuple):
     source: str
     target: str
     where: str
-    lifetime: Lifetime = Lifetime.LASTING
+    lifetime: Lifetime = Lifetime.PERSISTENT
     shared: bool = False  # the same source means the same files for every server
     read: Callable[[str], Located] | None = None  # for one that brings files along
     files: Sequence[str] = ()  # their names, where known
 
-    def inside(self, path: str) -> str:
+    def relative_path(self, path: str) -> str:
         """Return a container path relative to this volume's mount point."""
         return str(PurePosixPath(path).relative_to(self.target))
 
@@ -140,17 +140,17 @@ class Pods(NamedTuple):
     service: Located  # serviceName
     selected: bool  # the files hold some Service for them
     headless: Sequence[str]  # the Services that could name them
-    hides_unready: str  # where its Service is, if that names only ready pods
+    ready_only_service: str  # where its Service is, if that names only ready pods
     readiness: str  # the probe
-    one_by_one: bool  # each must be ready before the next one starts
+    starts_in_order: bool  # each must be ready before the next one starts
 
 
 class IdSource(Enum):
     """Where a server's id comes from."""
 
-    WRITTEN = auto()  # `Server.id_text` holds it
-    COUNTED = auto()  # each copy counts up from `Server.id_text`
-    NOWHERE = auto()
+    LITERAL = auto()  # `Server.id_text` holds it
+    ORDINAL = auto()  # each copy counts up from `Server.id_text`
+    MISSING = auto()
     UNKNOWN = auto()
 
 
@@ -162,18 +162,18 @@ class Server:
     where: str
     config: Config = field(default_factory=Config)
     copies: int = 1
-    runs_all: bool = False  # its copies are the whole ensemble
+    is_full_ensemble: bool = False  # its copies are the whole ensemble
     id_source: IdSource = IdSource.UNKNOWN
     id_text: Located = ABSENT
     notation: Notation = field(default_factory=Notation)
     unread: list[str | Text] = field(default_factory=list)
     complete: bool = True  # nothing unread could add a setting
-    dynamic_here: bool = False  # it names a dynamic file in its own folder
+    has_dynamic_file: bool = False  # it names a dynamic file in its own folder
     # In a container:
     image: str = ""
     dialect: Dialect | None = None
-    guessed: bool = False  # the dialect: its image or entrypoint is not a known one
-    modern: bool = True  # ZooKeeper 3.5 or later
+    is_guessed: bool = False  # the dialect: its image or entrypoint is not a known one
+    is_3_5_or_later: bool = True  # ZooKeeper 3.5 or later
     variables: dict[str, Located] = field(default_factory=dict)
     script: str = ""  # what it runs instead of the image's own command
     own_entrypoint: bool = False  # the script replaces the entrypoint, too
@@ -201,10 +201,10 @@ class Server:
     def volume(self, path: str) -> Volume | None:
         """Return the innermost volume that holds a path."""
         is_below = PurePosixPath(path).is_relative_to
-        containing = [v for v in self.volumes or () if is_below(v.target)]
-        return max(containing, key=lambda v: len(v.target), default=None)
+        matching_volumes = [v for v in self.volumes or () if is_below(v.target)]
+        return max(matching_volumes, key=lambda v: len(v.target), default=None)
 
-    def answers_to(self, host: str) -> bool:
+    def is_named(self, host: str) -> bool:
         """Return whether a host name refers to this server, ignoring the domain."""
         host = host.lower().removeprefix("tasks.")  # Swarm's name for the containers
         return host in self.names or host.partition(".")[0] in self.names
@@ -213,7 +213,7 @@ class Server:
     def ids(self) -> range:
         """The server ids of its replicas; empty if they are unknown."""
         first = re.match(r"\s*(-?\d{1,18})\s*$", self.id_text.text, re.MULTILINE)
-        count = self.copies if self.id_source is IdSource.COUNTED else 1
+        count = self.copies if self.id_source is IdSource.ORDINAL else 1
         return range(int(first[1]), int(first[1]) + count) if first else range(0)
 
     @property
@@ -226,7 +226,7 @@ def ensembles(servers: Sequence[Server]) -> list[list[Server]]:
     """Group the servers into ensembles."""
     groups: list[list[Server]] = []
     for server in servers:
-        group = next((group for group in groups if _belongs(server, group)), None)
+        group = next((group for group in groups if _fits_group(server, group)), None)
         if group is None:
             groups.append([server])
         else:
@@ -234,7 +234,7 @@ def ensembles(servers: Sequence[Server]) -> list[list[Server]]:
     return groups
 
 
-def _belongs(server: Server, group: Sequence[Server]) -> bool:
+def _fits_group(server: Server, group: Sequence[Server]) -> bool:
     if server.network != group[0].network:
         return False
     if not server.network:
@@ -244,7 +244,7 @@ def _belongs(server: Server, group: Sequence[Server]) -> bool:
     return any(
         peer.config.hosts & server.config.hosts
         or not peer.config.hosts | server.config.hosts
-        or any(map(peer.answers_to, server.config.hosts))
-        or any(map(server.answers_to, peer.config.hosts))
+        or any(map(peer.is_named, server.config.hosts))
+        or any(map(server.is_named, peer.config.hosts))
         for peer in group
     )

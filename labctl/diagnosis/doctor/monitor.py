@@ -8,8 +8,8 @@ from contextlib import suppress
 from labctl.diagnosis.doctor.finding import Finding, consider, fix
 
 _ROW = re.compile(r"^zk_(\w+)[ \t]+(\S{1,30})", re.MULTILINE)
-_FILES_SHARE = 0.9  # of the limit: from there on it is a matter of hours
-_LIMITS = (
+_OPEN_FILES_RATIO_MAX = 0.9  # of the limit: from there on it is a matter of hours
+_METRIC_THRESHOLDS = (
     ("m-waiting", "outstanding_requests", 100),
     ("m-latency", "avg_latency", 100),  # ms: ten times what a busy disk takes
     ("m-fsync", "fsync_threshold_exceed_count", 1),
@@ -32,13 +32,13 @@ def examine(path: str, text: str) -> Iterator[Finding]:
                 value[row[1]] = int(row[2]) if row[2].isdecimal() else float(row[2])
     files = value["open_file_descriptor_count"]
     limit = value["max_file_descriptor_count"]
-    if files >= _FILES_SHARE * limit > 0:
+    if files >= _OPEN_FILES_RATIO_MAX * limit > 0:
         line = where["open_file_descriptor_count"]
         yield fix("m-files", line, files=files, most=limit)
     name = "learners" if "learners" in where else "followers"
     synced = value["synced_followers"] + value["synced_observers"]
     if value[name] > synced >= 0:
         yield consider("m-behind", where[name], synced=f"{synced:g}", all=value[name])
-    for key, metric, threshold in _LIMITS:
+    for key, metric, threshold in _METRIC_THRESHOLDS:
         if value[metric] >= threshold:
             yield consider(key, where[metric], count=value[metric], ms=value[metric])

@@ -25,7 +25,7 @@ from labctl.diagnosis.doctor.model import Config, ensembles
 from labctl.errors import ASKED_FALSE, DONE, INCONCLUSIVE, USAGE, LabError
 from labctl.i18n.text import Text, text
 
-_GENERAL = ("no-purge", "words-few", "log-dir")  # they fit almost any file
+_COMMON_KEYS = ("no-purge", "words-few", "log-dir")  # they fit almost any file
 _OLDER_KEYS = {  # by today's key and, for what is left over, its kind
     ("ports-ephemeral", ""): "ports-lent",
     ("left-over", "kind.process"): "orphan-process",
@@ -39,7 +39,7 @@ class Diagnosis(Result):
 
     findings: list[Finding]  # the most severe first
     unread: list[Text]  # what could not be examined
-    of_files: bool
+    has_files: bool
     lacks_settings: bool
 
     @property
@@ -56,20 +56,20 @@ class Diagnosis(Result):
 
     def show(self, console: Console) -> None:
         """Print the findings and the verdict."""
-        specific = [item for item in self.findings if item.key not in _GENERAL]
+        specific = [item for item in self.findings if item.key not in _COMMON_KEYS]
         _show_all(console, specific)
-        general = {item.key: item for item in self.findings if item.key in _GENERAL}
+        general = {item.key: item for item in self.findings if item.key in _COMMON_KEYS}
         if line := " · ".join(item.brief(console.lang) for item in general.values()):
             console.print(Text("doctor.sum.general", {"text": line}))
-        if self.of_files:
+        if self.has_files:
             console.print(Text("doctor.sum.scope"))
         if names := tuple(map(console.text, self.unread)):
             console.print(Text("doctor.sum.unread", {"names": names}))
         if self.code != DONE:
             verdict = "bad" if self.must_fix else "unsure"
-        elif self.of_files:
-            warns = any(finding.severity != FINE for finding in specific)
-            verdict = "doubts" if warns else "partly"
+        elif self.has_files:
+            has_warnings = any(finding.severity != FINE for finding in specific)
+            verdict = "doubts" if has_warnings else "partly"
         else:
             verdict = "good"
         total = {"fix": self.must_fix, "rest": len(self.findings) - self.must_fix}
@@ -83,7 +83,7 @@ class Diagnosis(Result):
             "must_mend": self.must_fix,  # its older name
             "findings": [*rows, *_aliases(self.findings, console.lang)],
             "not_read": [*map(console.text, self.unread)],
-            "scope": console.text(Text("doctor.sum.scope")) if self.of_files else None,
+            "scope": console.text(Text("doctor.sum.scope")) if self.has_files else None,
         }
 
 
@@ -98,7 +98,7 @@ def doctor(files: Sequence[Path]) -> Diagnosis:
     if files and not findings and not lacks_settings:
         findings = [Finding(FINE, "files-good")]
     findings.sort(
-        key=lambda item: ([*GLYPHS].index(item.severity), item.key in _GENERAL)
+        key=lambda item: ([*GLYPHS].index(item.severity), item.key in _COMMON_KEYS)
     )
     return Diagnosis(findings, unreadable, bool(files), lacks_settings)
 
@@ -138,12 +138,12 @@ def check_files(files: Sequence[Path], resolver: addresses.Resolver) -> list[Fin
     resolve = cache(resolver)
     local: list[Config] = []
 
-    def is_here(config: Config) -> bool:
-        if is_local := addresses.is_here(config, resolve):
+    def on_this_host(config: Config) -> bool:
+        if is_local := addresses.on_this_host(config, resolve):
             local.append(config)
         return is_local
 
-    inputs = Inputs(files, is_here)
+    inputs = Inputs(files, on_this_host)
     findings = inputs.findings
     for ensemble in ensembles(inputs.servers):
         findings += examine(ensemble)
@@ -164,8 +164,8 @@ def _aliases(findings: Sequence[Finding], lang: str) -> Iterator[dict[str, objec
     """Duplicate findings under their legacy keys, for backward compatibility."""
     for finding in findings:
         kind = getattr(finding.params.get("kind"), "key", "")
-        if older := _OLDER_KEYS.get((finding.key, kind)):
-            yield _row(finding, lang) | {"key": older, "alias_of": finding.key}
+        if older_key := _OLDER_KEYS.get((finding.key, kind)):
+            yield _row(finding, lang) | {"key": older_key, "alias_of": finding.key}
 
 
 def _row(finding: Finding, lang: str) -> dict[str, object]:

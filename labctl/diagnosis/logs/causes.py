@@ -8,7 +8,7 @@ from typing import NamedTuple
 from labctl.diagnosis.logs.layout import LogLine
 from labctl.i18n.text import Text
 
-ACT, DEPENDS = "act", "depends"
+NEEDS_ACTION, MAY_NEED_ACTION = "act", "depends"
 OWN_ADDRESS = re.compile(r"QuorumPeer\[myid=\d+\]\S*")  # in the name of a thread
 NOT_LOGGED = Text("cause.address-not-said")
 
@@ -28,7 +28,7 @@ _CATALOG_FOLDER = Path(__file__).parents[1] / "i18n"
 _LAG_MAX = 100  # transactions that a healthy follower may be behind
 _DEFAULTS = dict.fromkeys(("path", "sid", "key", "host", "value"), "?")
 _TEXT_MAX = 20_000  # characters of a line and what is below it
-_LENGTH = re.compile(
+_LENGTH_ERROR = re.compile(
     r"(?:advertised length of|(?:Len error|Packet len|Unreasonable length"
     r"|Unreasonable buffer length|Invalid message length|Missing signature\. Got)"
     r"(?=[ =:]*-?\d))[ =:]*(?P<number>-?\d{1,20})"
@@ -41,7 +41,7 @@ _FOUR_LETTER_WORDS = """
 """.split()
 _MB = 1 << 20
 _PACKET_MAX = 1 << 30  # no packet of ZooKeeper's is longer
-_SNAPSHOT = re.compile(
+_SNAPSHOT_ERROR = re.compile(
     r"FileTxnLog|FileSnap|FileTxnSnapLog|loadDataBase|SerializeUtils"
 )
 
@@ -81,7 +81,7 @@ def cause_of(line: LogLine) -> LogVerdict | None:
 
 @lru_cache(maxsize=128)  # a log says the same again and again
 def _cause_in(trace: str) -> LogVerdict | None:
-    if match := _LENGTH.search(trace):
+    if match := _LENGTH_ERROR.search(trace):
         return length_cause(int(match["number"]), trace)
     for key, kind, pattern in patterns():
         if match := pattern.search(trace):
@@ -99,9 +99,9 @@ def _cause(key: str, kind: str, params: dict[str, str], caller: str) -> LogVerdi
         zxid = int(params["zxid"])
         params["zxid"] = f"0x{zxid:x}: epoch {zxid >> 32}"
     if key == "client-ahead":
-        ours = int(params["ours"], 16)
-        lagging = ours >> 32 and int(params["theirs"], 16) - ours < _LAG_MAX
-        kind = DEPENDS if lagging else kind
+        our_zxid = int(params["ours"], 16)
+        is_lagging = our_zxid >> 32 and int(params["theirs"], 16) - our_zxid < _LAG_MAX
+        kind = MAY_NEED_ACTION if is_lagging else kind
     how = Text(f"cause.{key}", {"who": caller or NOT_LOGGED, **_DEFAULTS, **params})
     return LogVerdict(kind, how)
 
@@ -112,13 +112,13 @@ def length_cause(number: int, trace: str = "") -> LogVerdict:
     caller = caller_in(trace) or NOT_LOGGED
     params = {"number": number, "text": _as_text(number), "size": size, "who": caller}
     if protocol := _protocol(number):
-        return LogVerdict(ACT, Text(f"cause.length.{protocol}", params))
-    if _SNAPSHOT.search(trace):
-        return LogVerdict(ACT, Text("cause.length.disk", params))
+        return LogVerdict(NEEDS_ACTION, Text(f"cause.length.{protocol}", params))
+    if _SNAPSHOT_ERROR.search(trace):
+        return LogVerdict(NEEDS_ACTION, Text("cause.length.disk", params))
     kind = "large" if 0 <= number < _PACKET_MAX else "odd"
     if kind == "large" and "Packet len" in trace:
-        return LogVerdict(ACT, Text("cause.length.answer", params))
-    return LogVerdict(DEPENDS, Text(f"cause.length.{kind}", params))
+        return LogVerdict(NEEDS_ACTION, Text("cause.length.answer", params))
+    return LogVerdict(MAY_NEED_ACTION, Text(f"cause.length.{kind}", params))
 
 
 def _protocol(length: int) -> str:

@@ -122,7 +122,7 @@ _KAZOO: tuple[tuple[str, str], ...] = (
     ("cl.app-timeout", r"Failed connecting to Zookeeper within .*"),
     ("cl.auth", r"AUTH closing.*|Authentication failed.*"),
 )
-_C: tuple[tuple[str, str], ...] = (
+_C_CLIENT: tuple[tuple[str, str], ...] = (
     ("cl.refused", r"Socket \[(?P<server>[^\]]*)\] zk retcode=-4, errno=111.*"),
     (
         "cl.silent",
@@ -150,7 +150,7 @@ _C: tuple[tuple[str, str], ...] = (
     ("setting", r"Client environment:.*"),
     ("cl.dials", r"initiated connection to server \[(?P<server>[^\]]*)\]"),
 )
-_GO: tuple[tuple[str, str], ...] = (
+_GO_CLIENT: tuple[tuple[str, str], ...] = (
     ("cl.reaches", r"[Cc]onnected to (?P<server>\S+)"),
     ("cl.app-up", r"[Aa]uthenticated: id=.*"),
     ("cl.app-expired", r"[Aa]uthentication expired: .*"),
@@ -169,8 +169,8 @@ _TEMPLATES_BY_CLASS = {
     "RecoverableZooKeeper": _HBASE,
     "ConnectionManager": _SOLR,
     "kazoo": _KAZOO,
-    "ZOO": _C,
-    "go": _GO,
+    "ZOO": _C_CLIENT,
+    "go": _GO_CLIENT,
 }
 CLASSES = {
     name: [(key, re.compile(text)) for key, text in table]

@@ -30,7 +30,7 @@ _CONNECTED_TEXT = re.compile(
     r"|Zookeeper connection established|[Aa]uthenticated: id=|zkClient has connected"
     r"|(?:is|\)) (?:re)?connected to ZooKeeper|Connected to ZooKeeper|\] Connected\."
 )
-_HAD_SESSION = re.compile(
+_HAD_SESSION_PATTERN = re.compile(
     r"[Ss]ession ?(?:[iI]d)?[ :=]*0x0*[1-9a-f]|State change: SUSPENDED"
     r"|session (?:has been|was) expired|Session (?:has )?expired"
     r"|Zookeeper connection lost|Transition to CONNECTING"
@@ -60,11 +60,11 @@ _FAILURE_TEXT = re.compile(
     """,
     re.VERBOSE,
 )
-_LOSS = re.compile(
+_CONNECTION_LOSS = re.compile(
     r"ConnectionLoss|CONNECTIONLOSS|Connection loss|retry gave up"
     r"|ZooKeeper \w+ failed after"
 )
-_GAVE_UP = re.compile(r"Timed out waiting for conn|(?:Zk|Kazoo)Timeout|within \d+ ?ms")
+_TIMEOUT = re.compile(r"Timed out waiting for conn|(?:Zk|Kazoo)Timeout|within \d+ ?ms")
 _CLIENT_STARTED = "Initiating client connection"
 _HOST_PORT = r"[\w\[/][\w.:/<>%()\[\]-]{0,300}:\d{2,5}(?!\d)"
 _ADDRESSES = re.compile(
@@ -78,7 +78,7 @@ _DEFAULT_PORT = re.compile(r"(?<![\w.-])[\w.-]+:2181\b")
 _NEW_ENTRY = re.compile(r"\d\d:\d\d:\d\d|\b(?:INFO|WARN|ERROR)\b")
 _ATTEMPT = re.compile(r"\(version .{1,60}\), \S+:\d+\s*$")  # ClickHouse lists each
 _FAILURE_KEYS = ("cl.fails", "cl.refused", "cl.turned-away", "cl.app-timeout")
-_PROMPT_MS = 1000  # from starting a client to its first attempt
+_FIRST_TRY_MS = 1000  # from starting a client to its first attempt
 _CONTINUATION_LINES_MAX = 30  # lines that continue a failure
 _SHOWN_MAX = 9  # addresses
 
@@ -130,16 +130,16 @@ class _Client:
             self.failed.clear()
             self.continuations = 0
             return
-        self.had_session = self.had_session or bool(_HAD_SESSION.search(text))
+        self.had_session = self.had_session or bool(_HAD_SESSION_PATTERN.search(text))
         is_failure = key in _FAILURE_KEYS or bool(_FAILURE_TEXT.search(text))
         new_entry = line.has_layout or _NEW_ENTRY.search(text)
-        continues = self.continuations and (not new_entry or _ATTEMPT.search(text))
-        self.continuations = self.continuations - 1 if continues else 0
-        if is_failure or (_LOSS.search(text) and not continues):
+        is_continued = self.continuations and (not new_entry or _ATTEMPT.search(text))
+        self.continuations = self.continuations - 1 if is_continued else 0
+        if is_failure or (_CONNECTION_LOSS.search(text) and not is_continued):
             self.confirmed |= is_failure or self.has_tried
             addresses = _addresses(text) or _addresses(line.thread) or self.latest
             self.failed[index] = (failure_kind(text), addresses)
-            if not _GAVE_UP.search(text):
+            if not _TIMEOUT.search(text):
                 self.times.pop("connected", None)
             self.named |= dict.fromkeys(addresses)
             self.last_failure = index
@@ -148,7 +148,7 @@ class _Client:
             self.has_tried = True
             self.latest = _addresses(text) or self.latest
             self.named |= dict.fromkeys(self.latest)
-        elif continues and (kind := failure_kind(text)):
+        elif is_continued and (kind := failure_kind(text)):
             _, addresses = self.failed[self.last_failure]
             self.failed[index] = (kind, _addresses(text) or addresses)
 
@@ -173,10 +173,10 @@ class _Client:
                 return
         kinds = [k for k in FAILURE_KINDS if k in counts] or [UNKNOWN]
         kinds.sort(key=lambda k: (k != "protocol", k == "silent", -counts[k]))
-        main, *reasons = [reason(kind, _listed(self._targets(kind))) for kind in kinds]
+        main, *reasons = [reason(kind, _shorten(self._targets(kind))) for kind in kinds]
         why = join_texts([main, *(r for r in reasons if r.params != main.params)])
         state = "again" if self.had_session else "never"
-        text = Text(f"failure.{state}", {"server": _listed([*self.named]), "why": why})
+        text = Text(f"failure.{state}", {"server": _shorten([*self.named]), "why": why})
         first, *others = [
             index
             for index, (kind, _) in self.failed.items()
@@ -195,13 +195,13 @@ class _Client:
         idle = (self.times.get("dialed", start_time) - start_time) / 1000
         if took < 1:
             return None  # it was not late, so the program waited for something else
-        params = {"server": _listed(self.latest), "took": int(took), "idle": int(idle)}
+        params = {"server": _shorten(self.latest), "took": int(took), "idle": int(idle)}
         self.evidence |= {"accepted", "delayed"} if idle > took / 2 else {"accepted"}
         return self._failure("late", Text("failure.late", params))
 
     def _failure(self, how: str, what: Text) -> Failure:
         evidence = self.evidence | ({"worked-before"} if self.had_session else set())
-        if 0 < self.times.get("dialed", 0) < self.times.get("began", 0) + _PROMPT_MS:
+        if 0 < self.times.get("dialed", 0) < self.times.get("began", 0) + _FIRST_TRY_MS:
             evidence.add("prompt")
         address = next(iter(self._targets(how)), "")
         return Failure(f"client-{how}", "session", how, address, evidence, what)
@@ -217,7 +217,7 @@ def _addresses(text: str) -> list[str]:
     return named or _DEFAULT_PORT.findall(text) or _HOST.findall(text)
 
 
-def _listed(addresses: Sequence[str]) -> tuple[str, ...] | Text:
+def _shorten(addresses: Sequence[str]) -> tuple[str, ...] | Text:
     """Deduplicate addresses for display; zk/10.0.0.1:2181 covers zk:2181 and zk."""
     unique = [*dict.fromkeys(a.replace("/<unresolved>", "") for a in addresses)]
     implied = {re.sub(r"[/(].*:", ":", a) for a in unique if re.search("[/(]", a)}

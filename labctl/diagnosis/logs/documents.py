@@ -22,7 +22,7 @@ _DEPTH_MAX = 12
 _RECORDS_MAX = 200_000
 
 
-def may_begin(start: bytes) -> bool:
+def may_start_document(start: bytes) -> bool:
     """Return whether a file that starts like this may be one JSON document."""
     return _DOCUMENT_START.match(start) is not None
 
@@ -75,9 +75,9 @@ def _source_name(value: object, depth: int) -> str:
     if not isinstance(value, dict) or not depth:
         return ""
     for key in NAME_KEYS:
-        named = value.get(key)
-        if isinstance(named, dict):
-            named = named.get("name")
-        if isinstance(named, str) and named:
-            return named
+        name_value = value.get(key)
+        if isinstance(name_value, dict):
+            name_value = name_value.get("name")
+        if isinstance(name_value, str) and name_value:
+            return name_value
     return next((n for v in value.values() if (n := _source_name(v, depth - 1))), "")

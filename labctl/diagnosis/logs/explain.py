@@ -147,11 +147,11 @@ def _sync_reason(key: str, own_zxid: str, last: str) -> Text:
     return Text(f"logwhy.{key}", {"mine": own_zxid})
 
 
-def _soon_after(then_ms: float | None, now_ms: float | None) -> bool:
+def _soon_after(earlier_ms: float | None, now_ms: float | None) -> bool:
     """Return whether the second time is shortly after the first."""
-    if then_ms is None or now_ms is None:
+    if earlier_ms is None or now_ms is None:
         return False
-    return 0 <= now_ms - then_ms <= _PAUSE_EFFECT_MS
+    return 0 <= now_ms - earlier_ms <= _PAUSE_EFFECT_MS
 
 
 def _record_vote(node: _NodeState, own_sid: int, params: Mapping[str, str]) -> None:

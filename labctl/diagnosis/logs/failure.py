@@ -76,7 +76,7 @@ class Failure(NamedTuple):
         """Return the causes that fit, the likeliest first."""
         host, port = host_and_port(self.address)
         evidence = self._with_conclusions(host)
-        fitting = []
+        matching_causes = []
         for key, row in catalog_rows("candidate"):
             kinds, phases, conditions, command = row.split("|", 3)
             matches = self.how in kinds.split() and self.phase in phases.split()
@@ -84,8 +84,8 @@ class Failure(NamedTuple):
                 (s[1:] in evidence) == (s[0] == "+") for s in conditions.split()
             ):
                 check = command.strip().format(host=host or "HOST", port=port or "PORT")
-                fitting.append(PossibleCause(key, check))
-        return fitting
+                matching_causes.append(PossibleCause(key, check))
+        return matching_causes
 
     def advice(self) -> Text:
         """Describe all possible causes in one sentence."""
@@ -99,7 +99,7 @@ class Failure(NamedTuple):
         if self.how in ("refused", "no-route"):
             evidence = evidence - {"accepted"}  # that was before this failure
         loopback = host in ("localhost", "::1") or host.startswith("127.")
-        old_on_new = evidence >= {"old-client", "new-java"}
+        is_old_client = evidence >= {"old-client", "new-java"}
         two_ports = bool(re.fullmatch(r"[^:]+:\d+:\d+", self.address))
         conclusions = {
             "loopback": loopback,
@@ -107,7 +107,8 @@ class Failure(NamedTuple):
             "numeric": loopback or bool(re.fullmatch(r"[\d.]+|[\da-f]*:.*:.*", host)),
             "two-ports": two_ports,
             "pod": bool(re.match(r"[a-z][\w-]*-\d+\.(?:[\w-]+$|.*\bsvc\b)", host)),
-            "cannot-parse": two_ports or (old_on_new and "looked-up" not in evidence),
+            "cannot-parse": two_ports
+            or (is_old_client and "looked-up" not in evidence),
             "dropped": self.how == "silent" and "accepted" not in evidence,
         }
         return {*evidence, *(name for name, holds in conclusions.items() if holds)}
@@ -131,8 +132,8 @@ def host_and_port(address: str) -> tuple[str, str]:
     """Split name/192.0.2.1:2181 into host and port, dropping shell-unsafe parts."""
     host, port = re.sub(r"^(.*):(\d+)$", r"\1 \2", address).partition(" ")[::2]
     host = next(filter(None, re.split("[/(]", host)), "").strip("[]")
-    safe = re.fullmatch(r"[\w:][\w.:-]*", host, re.ASCII)
-    return host if safe else "", port if port.isdecimal() else ""
+    is_safe_host = re.fullmatch(r"[\w:][\w.:-]*", host, re.ASCII)
+    return host if is_safe_host else "", port if port.isdecimal() else ""
 
 
 def reason(how: str, server: object) -> Text:

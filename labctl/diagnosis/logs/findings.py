@@ -8,7 +8,12 @@ from typing import NamedTuple
 from labctl.diagnosis.logs.causes import caller_in, cause_of
 from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.failure import Failure, evidence_in, host_and_port
-from labctl.diagnosis.logs.peers import GENERIC, SERVES, larger_id, peer_failures
+from labctl.diagnosis.logs.peers import (
+    SERVING_KEYS,
+    VAGUE_KEYS,
+    larger_id,
+    peer_failures,
+)
 from labctl.diagnosis.logs.verdicts import STALLS, stall_ms
 from labctl.i18n.text import CATALOG, Text
 
@@ -38,9 +43,9 @@ _SESSION_LOST_KEYS = ("cl.expired", "cl.app-expired", "cl.lost")
 _DISCONNECT_KEYS = ("cl.fails", "cl.silent", "cl.server-closed")
 _SOCKET_KEYS = ("client", "client-left", "client.io", "word", "caller")
 _RELEVANT_KEYS = {"vote", "looking", "gave-up", "expires", "cl.session", "cl.begins"}
-_RELEVANT_KEYS.update(SERVES, _VOTE_REQUEST_KEYS, _SOCKET_KEYS)
+_RELEVANT_KEYS.update(SERVING_KEYS, _VOTE_REQUEST_KEYS, _SOCKET_KEYS)
 _RELEVANT_KEYS.update(_SESSION_LOST_KEYS, _DISCONNECT_KEYS)
-_ADDRESS = re.compile(r"(?:^|/)(?P<ip>0\.0\.0\.0|::|127\.0\.1\.1)[:/]")
+_SUSPECT_ADDRESS = re.compile(r"(?:^|/)(?P<ip>0\.0\.0\.0|::|127\.0\.1\.1)[:/]")
 _NO_PURGE = re.compile(
     r"autopurge\.purgeInterval set to (?:0|-\d+)$|Purge task is not scheduled"
 )
@@ -113,10 +118,10 @@ def find(entries: Log) -> list[LogFinding]:
     findings = [finding for check in checks for finding in check(relevant)]
     keys = {item.key for item in findings}
     if "no-space" in keys:  # otherwise it is a choice
-        unpurged = [entry for entry in entries if _NO_PURGE.search(entry.line.message)]
-        findings += [finding_of("no-purge", entry, {}) for entry in unpurged]
+        no_purge = [entry for entry in entries if _NO_PURGE.search(entry.line.message)]
+        findings += [finding_of("no-purge", entry, {}) for entry in no_purge]
     for entry, failure, blocks in peer_failures(entries):
-        if _ADDRESS.search(failure.address):
+        if _SUSPECT_ADDRESS.search(failure.address):
             continue  # it calls itself, which `_addresses` reports
         named = ("name-unknown", host_and_port(failure.address)[0])
         findings = [f for f in findings if (f.key, f.params.get("host")) != named]
@@ -147,8 +152,8 @@ def _rank(finding: LogFinding) -> tuple[bool, ...]:
 
 
 def _is_root_cause(finding: LogFinding) -> bool:
-    between_servers = finding.failure and finding.failure.phase != "session"
-    return finding.key in _ROOT_CAUSES or bool(between_servers)
+    is_peer_failure = finding.failure and finding.failure.phase != "session"
+    return finding.key in _ROOT_CAUSES or bool(is_peer_failure)
 
 
 def _root_cause(finding: LogFinding, roots: Sequence[LogFinding]) -> LogFinding | None:
@@ -157,8 +162,8 @@ def _root_cause(finding: LogFinding, roots: Sequence[LogFinding]) -> LogFinding 
         return None
     for root in roots:
         later_ms = finding.at_ms - root.at_ms if finding.at_ms and root.at_ms else 0
-        is_over = root.key in STALLS.values() and later_ms > _IMPACT_MS
-        if later_ms > -_IMPACT_MS and not is_over:
+        effect_has_ended = root.key in STALLS.values() and later_ms > _IMPACT_MS
+        if later_ms > -_IMPACT_MS and not effect_has_ended:
             return root
     return None
 
@@ -177,7 +182,7 @@ def _causes(entries: Log) -> Iterator[LogFinding]:
         if entry.verdict is None or not entry.verdict.how.key.startswith("cause."):
             continue
         kind, (key, params) = entry.verdict
-        if entry.key in ("open", "broken") and key in GENERIC:
+        if entry.key in ("open", "broken") and key in VAGUE_KEYS:
             continue  # peers.py says more
         key = key.removeprefix("cause.")
         caller = str(params.get("who")).rpartition(":")[0]
@@ -201,8 +206,8 @@ def _failure(finding: LogFinding, entry: LogEntry, entries: Log) -> Failure | No
     traces = [e.line.text for e in entries if e.verdict and "Exception" in e.line.text]
     evidence = evidence_in(" ".join(traces))
     phase = "election" if "Quorum" in entry.line.cls else "session"
-    thrown = entry.line.more[0] if entry.line.more else entry.line.message
-    params = {"what": finding.what, "text": thrown[:300]}
+    exception_text = entry.line.more[0] if entry.line.more else entry.line.message
+    params = {"what": finding.what, "text": exception_text[:300]}
     description = Text(f"failure.{phase}.handshake", params)
     return Failure(finding.key, phase, kind, "", evidence, description)
 
@@ -213,10 +218,10 @@ def _shared_ids(entries: Log) -> Iterator[LogFinding]:
         if entry.host:
             hosts.setdefault(entry.node, {}).setdefault(entry.host, entry)
     standalone = {entry.host for entry in entries if entry.key == "standalone"}
-    for sid, sharing in hosts.items():
-        if len(sharing.keys() - standalone) > 1:
-            first = next(iter(sharing.values()))
-            params = {"hosts": ", ".join(sorted(sharing)), "sid": sid}
+    for sid, hosts_with_id in hosts.items():
+        if len(hosts_with_id.keys() - standalone) > 1:
+            first = next(iter(hosts_with_id.values()))
+            params = {"hosts": ", ".join(sorted(hosts_with_id)), "sid": sid}
             yield LogFinding("one-myid", params, "", first.line.number)
 
 
@@ -226,7 +231,7 @@ def _addresses(entries: Log) -> Iterator[LogFinding]:
         if entry.node in seen or entry.key != "open":
             continue
         params = entry.params
-        match = _ADDRESS.search(params["addr"])
+        match = _SUSPECT_ADDRESS.search(params["addr"])
         if match and int(params["sid"]) != entry.node:
             wildcard = match["ip"] in ("0.0.0.0", "::")
             key = "own-address" if wildcard else "loopback-address"
@@ -239,20 +244,25 @@ def _isolated(entries: Log) -> Iterator[LogFinding]:
     """Report servers that asked for votes until the log ends, and got none."""
     attempts: dict[int, LogEntry] = {}
     larger_sids: dict[int, set[int]] = {}
-    progressed = set()
+    progressed_nodes = set()
     for entry in entries:
         key = entry.key
         if key in _VOTE_REQUEST_KEYS:
             attempts.setdefault(entry.node, entry)
         if peer := larger_id(entry):
             larger_sids.setdefault(entry.node, set()).add(peer)
-        elif key in SERVES or (
+        elif key in SERVING_KEYS or (
             key == "vote" and int(entry.params["sid"]) != entry.node
         ):
-            progressed.add(entry.node)
+            progressed_nodes.add(entry.node)
     in_election = {entry.node for entry in entries if entry.key == "asks"}
     for node, entry in attempts.items():
-        if node in progressed or node not in in_election or entry.host or not node:
+        if (
+            node in progressed_nodes
+            or node not in in_election
+            or entry.host
+            or not node
+        ):
             continue
         if ids := larger_sids.get(node):
             params = {"who": node, "larger": ", ".join(f"n{n}" for n in sorted(ids))}
@@ -271,8 +281,11 @@ def _stalls(entries: Log) -> Iterator[LogFinding]:
         elif entry.key not in _STALL_EFFECT_KEYS:
             continue
         for kind, stall in latest.items():
-            soon = (entry.line.at_ms or 0) - (stall.line.at_ms or 0) < _IMPACT_MS
-            weight = (soon and entry.key in _STALL_EFFECT_KEYS, stall_ms(stall.line))
+            is_recent = (entry.line.at_ms or 0) - (stall.line.at_ms or 0) < _IMPACT_MS
+            weight = (
+                is_recent and entry.key in _STALL_EFFECT_KEYS,
+                stall_ms(stall.line),
+            )
             if kind not in worst or weight > worst[kind][:2]:
                 worst[kind] = (*weight, stall)
     for harmful, ms, entry in sorted(worst.values(), key=lambda item: -item[1]):
@@ -294,10 +307,10 @@ def _elections(entries: Log) -> Iterator[LogFinding]:
         if entry.key == "looking" and not entry.host:
             looking_entries.setdefault(entry.node, []).append(entry)
     for node, times in looking_entries.items():
-        caused = [e for e in times if e.why and not e.why.key.endswith("start")]
-        if len(caused) >= _ELECTIONS_MIN:
-            params = {"who": node, "count": len(caused)}
-            yield finding_of("elections", caused[0], params, act=False)
+        with_cause = [e for e in times if e.why and not e.why.key.endswith("start")]
+        if len(with_cause) >= _ELECTIONS_MIN:
+            params = {"who": node, "count": len(with_cause)}
+            yield finding_of("elections", with_cause[0], params, act=False)
 
 
 def _clocks(entries: Log) -> Iterator[LogFinding]:
@@ -425,7 +438,7 @@ def _period(times: Sequence[float]) -> float:
     for stride in (1, 2, 3):
         gaps = [b - a for a, b in zip(times, times[stride:], strict=False)]
         if len(gaps) > stride and (period := median(gaps)) >= _PERIOD_MIN_MS:
-            steady = sum(abs(gap - period) <= _JITTER * period for gap in gaps)
-            if steady >= 0.75 * len(gaps):
+            regular_gaps = sum(abs(gap - period) <= _JITTER * period for gap in gaps)
+            if regular_gaps >= 0.75 * len(gaps):
                 return period
     return 0

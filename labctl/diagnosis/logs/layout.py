@@ -29,9 +29,9 @@ _TRACE = re.compile(
     r"|\s*(?!Error: |(?:Exception|Error) (?!in thread))"
     r"(?:[\w$]+\.)*[\w$]*(?:Exception|Error|Throwable)(?::|$|\s)"
 )
-_STAMP_INSIDE = re.compile(STAMP)
+_EMBEDDED_STAMP = re.compile(STAMP)
 _DATED_TRACE = re.compile(rf"{STAMP}\s+(?={_TRACE.pattern})")
-_TRACE_INSIDE = re.compile(
+_EMBEDDED_TRACE = re.compile(
     r"(?<![\w.$])(?:at [\w.$/@<>]+\(|Caused by: |[\w.$]+(?:Exception|Error)(?::|$))"
 )
 _ANY_DIGIT = str.maketrans("123456789", "0" * 9)
@@ -45,7 +45,7 @@ _LEVELS = {"WARNING": "WARN", "SEVERE": "ERROR", "CRITICAL": "FATAL", "NOTICE": 
 _CLASSLESS = "no-class"
 _SYSLOG_TIME_FORMAT = "%Y %b %d %H:%M:%S"
 _MONTH_NAME_FORMAT = "%d-%b-%Y %H:%M:%S"
-_GROUPS = ("at", "myid", "level", "thread", "cls", "message")
+_GROUP_NAMES = ("at", "myid", "level", "thread", "cls", "message")
 _USUAL_STAMP_LENGTH = len("2024-02-11 08:20:10,101")
 _FRACTION = re.compile(r"[.,:](\d{1,9})")
 
@@ -82,19 +82,19 @@ LineParser = Callable[[str, int], LogLine | None]  # a line and its number
 class Layout(NamedTuple):
     """A log format: its prefixes from outermost to innermost, and its pattern."""
 
-    outers: tuple[str, ...]
+    wrappers: tuple[str, ...]
     inner: str  # a name in `inners()`, "json", or a conversion pattern
 
     def __str__(self) -> str:
-        return " › ".join((*self.outers, self.inner))
+        return " › ".join((*self.wrappers, self.inner))
 
 
-def layout_of(names_text: str) -> Layout:
+def layout_of(layout_names: str) -> Layout:
     """Parse a user-specified log layout; ValueError names any unknown part."""
-    if "%" in names_text:
-        compile_pattern(names_text)
-        return Layout((), names_text)
-    names = [name.strip() for name in re.split("[,›>]", names_text) if name.strip()]
+    if "%" in layout_names:
+        compile_pattern(layout_names)
+        return Layout((), layout_names)
+    names = [name.strip() for name in re.split("[,›>]", layout_names) if name.strip()]
     known_names = {*line_patterns(), *PREFIXES}
     if unknown := [name for name in names if name not in known_names]:
         raise ValueError(unknown[0])
@@ -137,19 +137,19 @@ def _trim_trace(trace: str) -> tuple[str, ...]:
     return tuple(line for index, line in lines if _should_keep(index, line))
 
 
-def _trace_line(above: LogLine, line: LogLine) -> str:
+def _trace_line(previous: LogLine, line: LogLine) -> str:
     """Return a stack trace line without its shared prefix; None for other lines."""
-    if above.source not in ("", line.source):
+    if previous.source not in ("", line.source):
         return ""
     if _TRACE.match(line.message):
         return line.message
     if not any(map(line.raw.__contains__, ("at ", "Exception", "Error"))):
         return ""
-    match = _TRACE_INSIDE.search(line.raw, 0, _PREFIX_MAX)
+    match = _EMBEDDED_TRACE.search(line.raw, 0, _PREFIX_MAX)
     if match is None:
         return ""
     prefix = line.raw[: match.start()].rstrip().translate(_ANY_DIGIT)
-    is_shared = prefix == "!" or above.raw.translate(_ANY_DIGIT).startswith(prefix)
+    is_shared = prefix == "!" or previous.raw.translate(_ANY_DIGIT).startswith(prefix)
     return line.raw[match.start() :] if is_shared else ""
 
 
@@ -161,9 +161,9 @@ def _parse_lines(
     )
     sample = list(islice(cleaned, _SAMPLE))
     votes = Counter(
-        fitting
+        detected
         for _, text in sample
-        if chosen is None and not _TRACE.match(text) and (fitting := find_layout(text))
+        if chosen is None and not _TRACE.match(text) and (detected := find_layout(text))
     )
     # A layout that names a class beats one that only has a level.
     layouts = sorted(
@@ -179,11 +179,11 @@ def _parse_lines(
                 break
         if line is None and searches and position >= _SAMPLE and not _TRACE.match(text):
             searches -= 1
-            if fitting := find_layout(text):
-                layouts.append(fitting)
-                parsers.append(_parser_for(fitting))
+            if detected := find_layout(text):
+                layouts.append(detected)
+                parsers.append(_parser_for(detected))
                 line = parsers[-1](text, number)
-        yield line or _unparsed(text, number, layouts[0].outers if layouts else ())
+        yield line or _unparsed(text, number, layouts[0].wrappers if layouts else ())
 
 
 def parse(text: str, number: int = 1) -> LogLine:
@@ -196,20 +196,20 @@ def parse(text: str, number: int = 1) -> LogLine:
 def find_layout(text: str) -> Layout | None:
     """Return the first layout that this line fits: a known one, or an inferred one."""
     candidates = []
-    for outers, rest in _unwrapped(text, _PREFIXES_MAX):  # usually the first one fits
-        candidates.append((outers, rest))
+    for wrappers, rest in _unwrapped(text, _PREFIXES_MAX):  # usually the first one fits
+        candidates.append((wrappers, rest))
         if (fields := json_fields(rest)) is not None and event(fields):
-            return Layout(outers, "json")
+            return Layout(wrappers, "json")
         for name, pattern in line_patterns().items():
             if not name.startswith(_CLASSLESS) and pattern.fullmatch(rest):
-                return Layout(outers, name)
-    for outers, rest in candidates:
-        if guessed := patterns.infer_pattern(rest):
-            return Layout(outers, guessed)
-    for outers, rest in candidates:
+                return Layout(wrappers, name)
+    for wrappers, rest in candidates:
+        if inferred_pattern := patterns.infer_pattern(rest):
+            return Layout(wrappers, inferred_pattern)
+    for wrappers, rest in candidates:
         for name, pattern in line_patterns().items():
             if name.startswith(_CLASSLESS) and pattern.fullmatch(rest):
-                return Layout(outers, name)
+                return Layout(wrappers, name)
     return None
 
 
@@ -219,39 +219,39 @@ def _unwrapped(text: str, depth: int) -> Iterator[tuple[tuple[str, ...], str]]:
     for name, unwrap in PREFIXES.items() if depth else ():
         if (unwrapped := unwrap(text)) is not None and unwrapped.rest:
             first = unwrapped.rest.partition("\n")[0]
-            for outers, rest in _unwrapped(first, depth - 1):
-                yield (name, *outers), rest
+            for wrappers, rest in _unwrapped(first, depth - 1):
+                yield (name, *wrappers), rest
 
 
-def _strip_prefixes(text: str, outers: tuple[str, ...]) -> Unwrapped | None:
-    if len(outers) == 1:  # most often
-        return PREFIXES[outers[0]](text)
-    whole = Unwrapped(text)
-    for name in outers:
-        if (unwrapped := PREFIXES[name](whole.rest)) is None:
+def _strip_prefixes(text: str, wrappers: tuple[str, ...]) -> Unwrapped | None:
+    if len(wrappers) == 1:  # most often
+        return PREFIXES[wrappers[0]](text)
+    whole_line = Unwrapped(text)
+    for name in wrappers:
+        if (unwrapped := PREFIXES[name](whole_line.rest)) is None:
             return None
-        source = unwrapped.source or whole.source
-        whole = Unwrapped(unwrapped.rest, source, unwrapped.at or whole.at)
-    return whole
+        source = unwrapped.source or whole_line.source
+        whole_line = Unwrapped(unwrapped.rest, source, unwrapped.at or whole_line.at)
+    return whole_line
 
 
 @cache
 def _parser_for(layout: Layout) -> LineParser:
     """Return the parser for this layout; it runs for every line."""
-    outers = layout.outers
+    wrappers = layout.wrappers
     name = str(layout)
     if layout.inner == "json":
-        return lambda text, number: _parse_json(text, number, outers)
+        return lambda text, number: _parse_json(text, number, wrappers)
     pattern = line_patterns().get(layout.inner) or compile_pattern(layout.inner)
     default_class = "go" if layout.inner == "go-client" else ""  # Go logs no class
     # The last group is empty: it stands for what the pattern does not have.
-    fields_of = itemgetter(*(pattern.groupindex.get(g, 0) - 1 for g in _GROUPS))
+    fields_of = itemgetter(*(pattern.groupindex.get(g, 0) - 1 for g in _GROUP_NAMES))
 
     def parse_line(text: str, number: int) -> LogLine | None:
         rest = text
         source = prefix_stamp = trace = ""
-        if outers:
-            if (unwrapped := _strip_prefixes(text, outers)) is None:
+        if wrappers:
+            if (unwrapped := _strip_prefixes(text, wrappers)) is None:
                 return None
             rest, source, prefix_stamp = unwrapped
             if "\n" in rest:  # a record holds the stack trace, too
@@ -276,8 +276,8 @@ def _parser_for(layout: Layout) -> LineParser:
     return parse_line
 
 
-def _parse_json(text: str, number: int, outers: tuple[str, ...]) -> LogLine | None:
-    unwrapped = _strip_prefixes(text, outers)
+def _parse_json(text: str, number: int, wrappers: tuple[str, ...]) -> LogLine | None:
+    unwrapped = _strip_prefixes(text, wrappers)
     fields = json_fields(unwrapped.rest) if unwrapped else None
     if unwrapped is None or fields is None or (record := event(fields)) is None:
         return None
@@ -298,13 +298,13 @@ def _parse_json(text: str, number: int, outers: tuple[str, ...]) -> LogLine | No
     )
 
 
-def _unparsed(text: str, number: int, outers: tuple[str, ...]) -> LogLine:
-    rest, source, _ = _strip_prefixes(text, outers) or Unwrapped(text)
+def _unparsed(text: str, number: int, wrappers: tuple[str, ...]) -> LogLine:
+    rest, source, _ = _strip_prefixes(text, wrappers) or Unwrapped(text)
     rest, _, trace_text = rest.partition("\n")
-    if dated := _DATED_TRACE.match(rest):  # a collector dated every line
-        rest = rest[dated.end() :]
+    if trace_match := _DATED_TRACE.match(rest):  # a collector dated every line
+        rest = rest[trace_match.end() :]
     trace_lines = _trim_trace(trace_text)
-    stamp = _STAMP_INSIDE.search(text, 0, _PREFIX_MAX)
+    stamp = _EMBEDDED_STAMP.search(text, 0, _PREFIX_MAX)
     at_ms = parse_time(stamp[0]) if stamp else None
     return LogLine(number, at_ms, None, "", "", "", rest, text, trace_lines, source)
 
@@ -355,8 +355,8 @@ def _split_fraction(stamp: str) -> tuple[str, str]:
 
 
 @lru_cache(maxsize=1024)
-def _second_ms(whole: str) -> float:
-    return datetime.fromisoformat(re.sub("[/.]", "-", whole)).timestamp() * 1000
+def _second_ms(whole_seconds: str) -> float:
+    return datetime.fromisoformat(re.sub("[/.]", "-", whole_seconds)).timestamp() * 1000
 
 
 def format_time(at_ms: float | None) -> str:

@@ -20,7 +20,7 @@ _PORT = re.compile(r"(?:port\s*|:)?(\d{2,5})", re.IGNORECASE)
 _QUESTION_MAX = 200  # characters: a longer text is not a question
 # Also names of an error or a metric, but not in a sentence.
 _COMMON_WORDS = ("system", "followers", "learners", "version")
-_ABOUT_A_STATE = re.compile(r"(?!PeerState)[\w ']+(?:LOOKING|FOLLOWING|LEADING)")
+_STATE_QUESTION = re.compile(r"(?!PeerState)[\w ']+(?:LOOKING|FOLLOWING|LEADING)")
 _LONG_NUMBER = re.compile(r"-?\d{7,20}")
 _SUMMARY_SUFFIX = re.compile(r"_(?:avg|min|max|cnt|sum|count|total|p\d+)$")
 _KEY_LINE = re.compile(r"(?:-D)?(?:zookeeper\.)?([\w.]+)\s*(?:=.*)?")
@@ -126,7 +126,7 @@ def _explain_keeper_error(query: str) -> Answer | None:
 
 
 def _error_answer(name: str, because: Text) -> Answer:
-    code = next(code for code, named in CODES.items() if named == name)
+    code = next(code for code, code_name in CODES.items() if code_name == name)
     title = Text("ask.error", {"name": name, "code": code})
     return Answer(title, Text(f"ask.error.{name}"), because)
 
@@ -135,8 +135,8 @@ def _explain_key(query: str) -> Answer | None:
     match = _KEY_LINE.fullmatch(query)
     key_info = find_key(match[1]) if match else None
     if key_info is None and match:
-        folded = {name.lower(): name for name in KEYS}
-        key_info = KEYS.get(folded.get(match[1].lower(), ""))
+        keys_by_lowercase = {name.lower(): name for name in KEYS}
+        key_info = KEYS.get(keys_by_lowercase.get(match[1].lower(), ""))
     if key_info is None or f"set.{key_info.name}" not in CATALOG:
         return None
     title = Text("ask.key", {"name": key_info.name})
@@ -219,7 +219,7 @@ def _explain_log_line(query: str) -> Answer | None:
     """Explain a log line, or an exception and its message."""
     first, *extra_lines = query.splitlines() or [""]
     line = parse(first)._replace(more=tuple(extra_lines))
-    if not line.level and _ABOUT_A_STATE.fullmatch(query):
+    if not line.level and _STATE_QUESTION.fullmatch(query):
         return None
     recognized = recognise(line)
     cause = cause_of(line)

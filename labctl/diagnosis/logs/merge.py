@@ -56,13 +56,13 @@ def _attribute_source(parsed: list[LogLine], guess: int, file: str) -> list[LogE
     for index in reversed(range(len(parsed) - 1)):
         next_ids[index] = own_ids[index] or next_ids[index + 1]
     current = 0
-    attributed = []
+    node_lines = []
     for index, line in enumerate(parsed):
         if line.thread in _STARTUP_THREADS or not current:
             current = next_ids[index]
         current = own_ids[index] or current
-        attributed.append(LogEntry(current, line, file))
-    return attributed
+        node_lines.append(LogEntry(current, line, file))
+    return node_lines
 
 
 def _guess_ids(sources: list[str]) -> dict[str, int]:
@@ -116,15 +116,15 @@ def merged(files: list[Log], names: Sequence[str] = ()) -> list[LogEntry]:
     """Return all lines by time, or file by file if one has no timestamps."""
     _label_hosts(files, names)
     logs = [file for file in files if file]
-    timed: list[tuple[float, LogEntry]] = []
+    timed_lines: list[tuple[float, LogEntry]] = []
     for file in logs:
         last = next((e.line.at_ms for e in file if e.line.at_ms is not None), None)
         if last is None:
             return [entry for log in logs for entry in log]
         for entry in file:
             last = entry.line.at_ms if entry.line.at_ms is not None else last
-            timed.append((last, entry))
-    return [entry for _, entry in sorted(timed, key=lambda pair: pair[0])]
+            timed_lines.append((last, entry))
+    return [entry for _, entry in sorted(timed_lines, key=lambda pair: pair[0])]
 
 
 def _own_id(line: LogLine) -> int:
@@ -132,8 +132,8 @@ def _own_id(line: LogLine) -> int:
         return sid
     if line.has_layout:
         return _number(_OWN_ID.match(line.message)) or line.myid or 0
-    is_likely = any(words in line.message for words in _OWN_ID_WORDS)
-    return _number(_OWN_ID.search(line.message)) if is_likely else 0
+    may_name_id = any(words in line.message for words in _OWN_ID_WORDS)
+    return _number(_OWN_ID.search(line.message)) if may_name_id else 0
 
 
 @lru_cache(maxsize=1024)

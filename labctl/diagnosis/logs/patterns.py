@@ -24,7 +24,7 @@ _DOTTED_CLASS = r"(?P<cls>[A-Za-z_~][\w~]*(?:\.[\w$~-]+)+)"  # nothing else mark
 _HEAD_LENGTH = 400  # characters in which a line tells all but its message
 
 _PART = re.compile(r"%-?(?:\d*\.)?-?\d*(X\{\w+\}|[a-zA-Z]+)(?:\{[^}]*\})*|(\s+)|(.)")
-_PARTS: Mapping[str, str] = {
+_CONVERSIONS: Mapping[str, str] = {
     **dict.fromkeys(("d", "date"), rf"(?P<at>{STAMP})"),
     **dict.fromkeys(("r", "relative"), r"(?P<at>\d{1,12})"),
     **dict.fromkeys(("p", "level", "le"), rf" *(?P<level>{LEVELS}) *"),
@@ -125,10 +125,10 @@ def compile_pattern(pattern: str) -> re.Pattern[str]:
             parts.append(r"\s+")
         elif other:
             parts.append(re.escape(other))
-        elif word not in _PARTS:
+        elif word not in _CONVERSIONS:
             raise ValueError(f"%{word}")
         else:
-            regex = _PARTS[word]
+            regex = _CONVERSIONS[word]
             name = re.match(r"\(\?P<(\w+)>", regex)
             is_repeated = name is not None and name[1] in used_groups
             parts.append("(?:" + regex[name.end() :] if name and is_repeated else regex)

@@ -16,13 +16,13 @@ from labctl.diagnosis.logs.failure import (
 from labctl.diagnosis.logs.verdicts import leader_loss
 from labctl.i18n.text import Text
 
-SERVES = ("following", "leading", "observing")
+SERVING_KEYS = ("following", "leading", "observing")
 _SYNCED_KEYS = ("uptodate", "newleader", "first-proposal", "snapshot", "leading")
-GENERIC = ("cause.name-unknown", "cause.tls-common", "cause.sasl-login")
-_KEYS = {"refused": "peer-down", UNKNOWN: "peer-down", "no-name": "name-unknown"}
+VAGUE_KEYS = ("cause.name-unknown", "cause.tls-common", "cause.sasl-login")
+_CAUSE_KEYS = {"refused": "peer-down", UNKNOWN: "peer-down", "no-name": "name-unknown"}
 _LARGER_SID = re.compile(r"(?:\(|sid:)(\d{1,18})[,)]")  # (2, 1) or (myId:1 --> sid:2)
-_LEADER = re.compile(r"(?:connecting|Failed connect) to (\S+:\d+)")
-_JOINING = re.compile(r"(?:connectTo|registerWith|syncWith)Leader|Failed connect")
+_LEADER_ADDRESS = re.compile(r"(?:connecting|Failed connect) to (\S+:\d+)")
+_JOIN_ATTEMPT = re.compile(r"(?:connectTo|registerWith|syncWith)Leader|Failed connect")
 
 
 PeerFailure = tuple[LogEntry, Failure, bool]
@@ -59,8 +59,8 @@ def _elections(
             heard.add(int(entry.params["sid"]))
         elif entry.key == "yields":
             failed.pop(larger_id(entry), None)
-        elif entry.key in (*SERVES, "looking"):
-            has_served = entry.key in SERVES
+        elif entry.key in (*SERVING_KEYS, "looking"):
+            has_served = entry.key in SERVING_KEYS
         elif entry.verdict and entry.verdict.how.key == "cause.name-unknown":
             unresolved.add(entry.verdict.how.params["host"])
     for sid, tries in failed.items():
@@ -78,7 +78,7 @@ def _elections(
             evidence.add("peer-up")
         cause = reason(kind, address or f"n{sid}")
         description = Text("failure.election", {"sid": sid, "why": cause})
-        key = _KEYS.get(kind, f"peer-{kind}")
+        key = _CAUSE_KEYS.get(kind, f"peer-{kind}")
         failure = Failure(key, "election", kind, address, evidence, description)
         yield tries[0], failure, not has_served
 
@@ -91,14 +91,14 @@ def _join_failure(entries: Sequence[LogEntry]) -> Iterator[PeerFailure]:
         if entry.key in _SYNCED_KEYS:
             failed.clear()
         elif entry.key in ("lost", "no-leader", "retry") and _is_unexplained(entry):
-            match = _LEADER.search(entry.line.text)
+            match = _LEADER_ADDRESS.search(entry.line.text)
             address = match[1] if match else address
-            if entry.key != "lost" or _JOINING.search(entry.line.text):
+            if entry.key != "lost" or _JOIN_ATTEMPT.search(entry.line.text):
                 failed.append(entry)
-    classified = [entry for entry in failed if failure_kind(entry.line.text)]
-    if not classified or (len(failed) < 3 and failed[-1].key == "retry"):
+    known_failures = [entry for entry in failed if failure_kind(entry.line.text)]
+    if not known_failures or (len(failed) < 3 and failed[-1].key == "retry"):
         return  # a new leader's port opens a moment after the election
-    last = classified[-1]
+    last = known_failures[-1]
     kind = failure_kind(last.line.text)
     phase = "sync" if "syncWithLeader" in last.line.text else "join"
     cause = reason(kind, address or "leader")
@@ -115,4 +115,4 @@ def _is_unexplained(entry: LogEntry) -> bool:
     if entry.verdict is None or entry.verdict.kind == "expected":
         return False
     key = entry.verdict.how.key
-    return key in GENERIC or not key.startswith(("cause.", "read.look"))
+    return key in VAGUE_KEYS or not key.startswith(("cause.", "read.look"))

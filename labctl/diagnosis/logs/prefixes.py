@@ -25,17 +25,17 @@ class Unwrapped(NamedTuple):
 
 
 Unwrapper = Callable[[str], Unwrapped | None]
-_ISO = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)"
+_ISO_TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)"
 _MONTHS = "Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec"
 _PREFIXES: Mapping[str, str] = {
     "compose": r"(?P<source>[A-Za-z0-9][\w.@-]{0,127}?)\s*\|(?:\s|$)",
     "kubectl": r"\[pod/(?P<source>[\w.-]{1,253})/[\w.-]{1,253}\]\s",
-    "containerd": rf"(?P<at>{_ISO}) (?:stdout|stderr) [FP] ",
+    "containerd": rf"(?P<at>{_ISO_TIME}) (?:stdout|stderr) [FP] ",
     "syslog": rf"(?:<\d{{1,3}}>)?(?P<at>(?:{_MONTHS}) [ \d]\d \d\d:\d\d:\d\d"
-    rf"|{_ISO}) (?P<source>[\w.:-]{{1,253}}) [\w.@/-]{{1,64}}(?:\[\d+\])?: ?",
-    "rfc5424": rf"<\d{{1,3}}>1 (?P<at>{_ISO}) (?P<source>\S{{1,253}}) \S+ \S+ \S+"
+    rf"|{_ISO_TIME}) (?P<source>[\w.:-]{{1,253}}) [\w.@/-]{{1,64}}(?:\[\d+\])?: ?",
+    "rfc5424": rf"<\d{{1,3}}>1 (?P<at>{_ISO_TIME}) (?P<source>\S{{1,253}}) \S+ \S+ \S+"
     r" (?:-|\[[^\]]*\]) ",
-    "docker-t": rf"(?P<at>{_ISO})\s+(?=\S)",
+    "docker-t": rf"(?P<at>{_ISO_TIME})\s+(?=\S)",
     "stern": r"(?P<source>[a-z0-9.-]{1,253}-\d+) [a-z0-9-]{1,63} (?=[\[\d])",
     "dated": rf"(?P<at>{STAMP})\s+(?=\S)",
     "grep": r"(?P<source>[\w./-]{1,200}\.(?:log|out|txt)[\w.-]{0,20})[:-](?:\d+[:-])?",

@@ -73,12 +73,12 @@ def _candidates(cls: str, start: str) -> tuple[tuple[re.Pattern[str], str], ...]
 
 
 @cache
-def compiled(text: str, hole: str = ".*?", before: str = "") -> re.Pattern[str]:
+def compiled(text: str, wildcard: str = ".*?", before: str = "") -> re.Pattern[str]:
     """Return a template as a pattern; a space stands for any run of spaces.
 
     The part after the last colon is optional: exceptions often have no message.
     """
     start = text.removesuffix(" <>") if text.endswith(": <>") else text
     words = (re.escape(word) for word in start.split("<>"))
-    pattern = before + hole.join(words).replace(r"\ ", r"\s+")
-    return re.compile(pattern if start == text else rf"{pattern}(?:\s+{hole})?")
+    pattern = before + wildcard.join(words).replace(r"\ ", r"\s+")
+    return re.compile(pattern if start == text else rf"{pattern}(?:\s+{wildcard})?")

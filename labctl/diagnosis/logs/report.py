@@ -23,7 +23,7 @@ from labctl.diagnosis.logs.patterns import guess_pattern, line_patterns
 from labctl.diagnosis.logs.prefixes import PREFIXES
 from labctl.diagnosis.logs.routine_errors import is_understood
 from labctl.diagnosis.logs.sources import read_sources
-from labctl.diagnosis.logs.templates import FOLDED, has_second_entry
+from labctl.diagnosis.logs.templates import COLLAPSED_KEYS, has_second_entry
 from labctl.diagnosis.logs.verdicts import KINDS
 from labctl.diagnosis.notation import Notation, settings_in
 from labctl.errors import INCONCLUSIVE, USAGE, LabError
@@ -35,7 +35,7 @@ _ADDRESS = re.compile(
     r"(?<![\w./-])[\w.-]*/(?:\d+(?:\.\d+){3}|\[?[0-9a-f]*:[0-9a-f:]*[0-9a-f]\]?"
     r"|<unresolved>)(?::\d+)?|(?<= )[\w.-]+:[23][18]\d\d\b"
 )
-_addresses = lru_cache(maxsize=1024)(_ADDRESS.findall)
+_find_addresses = lru_cache(maxsize=1024)(_ADDRESS.findall)
 _CONNECTION_PREFIXES = tuple("cl caller word port goodbye auth sasl nio cnx".split())
 _ID_FINDINGS = ("my-id-file", "my-id-strange", "one-myid")
 _BATCH_LINES = 200  # lines that are written
@@ -49,7 +49,7 @@ _CONFIGURATION = re.compile(  # or an answer to mntr
     r"(?:dataDir|clientPort|tickTime|server\.\d+|ZOO\w+) *=|zk_\w+\s"
     r"|(?:services|apiVersion|replicaCount):"
 )
-_KNOWN_MIN = 0.1  # of the lines: with fewer known ones there is no verdict
+_KNOWN_SHARE_MIN = 0.1  # of the lines: with fewer known ones there is no verdict
 
 
 class LineFilter(NamedTuple):
@@ -98,10 +98,10 @@ def _gc_paused() -> Iterator[None]:
         gc.enable()
 
 
-def named_layout(names_text: str) -> Layout | None:
+def named_layout(layout_names: str) -> Layout | None:
     """Return the layout that the user specified, if any."""
     try:
-        return layout_of(names_text) if names_text else None
+        return layout_of(layout_names) if layout_names else None
     except ValueError as error:
         params = {"word": str(error), "names": ", ".join((*PREFIXES, *line_patterns()))}
         raise LabError.of("read.layout-unknown", USAGE, **params) from None
@@ -118,13 +118,13 @@ class LogReport(Result):
         self.totals = summary(entries)
         layouts = Counter(entry.line.layout for entry in entries if entry.line.layout)
         self.layouts = dict(layouts.most_common(3))
-        self.unclear = _not_understood(entries, self.findings)
-        self.mistake = None if self.findings else _not_a_log(entries)
+        self.unexplained = _unexplained_entries(entries, self.findings)
+        self.wrong_input_hint = None if self.findings else _not_a_log(entries)
 
     def check(self) -> None:
         """Raise LabError if too little was understood to call the logs healthy."""
-        if self.mistake:
-            raise LabError.of(self.mistake, INCONCLUSIVE)
+        if self.wrong_input_hint:
+            raise LabError.of(self.wrong_input_hint, INCONCLUSIVE)
         known_count = self.totals["known"]
         params = {"known": known_count, "lines": len(self.entries)}
         if not known_count and not self.findings:
@@ -134,14 +134,14 @@ class LogReport(Result):
             params |= {"text": sample[:120], "layout": guess_pattern(sample)}
             raise LabError.of("read.stranger", INCONCLUSIVE, **params)
         urgent = [finding for finding in self.findings if finding.act]
-        if known_count < _KNOWN_MIN * len(self.entries) and not urgent:
+        if known_count < _KNOWN_SHARE_MIN * len(self.entries) and not urgent:
             raise LabError.of("read.few", INCONCLUSIVE, **params)
-        if self.unclear and all(finding.unsure for finding in urgent):
-            raise LabError.of("read.unsure", INCONCLUSIVE, count=len(self.unclear))
+        if self.unexplained and all(finding.unsure for finding in urgent):
+            raise LabError.of("read.unsure", INCONCLUSIVE, count=len(self.unexplained))
 
     def show(self, console: Console) -> None:
         """Print the lines, the summary and the findings."""
-        if self.mistake:
+        if self.wrong_input_hint:
             return
         names = ", ".join(f"{name} {count}" for name, count in self.layouts.items())
         key = "read.layout" if names else "read.no-layout"
@@ -154,14 +154,14 @@ class LogReport(Result):
             console.print(Text("read.verdicts", self.totals["verdicts"]))
         for finding in self.findings:
             self._show_finding(console, finding)
-        for item in self.unclear[:_QUOTED_MAX]:
+        for item in self.unexplained[:_QUOTED_MAX]:
             causes = [line for line in item.line.more if "Caused by" in line]
             quoted = " | ".join(
                 (item.line.message, *(causes[-1:] or item.line.more[:1]))
             )
             params = {"line": item.line.number, "text": quoted[:300]}
             console.print(Text("read.not-understood", params))
-        if not (self.findings or self.unclear or self.totals["verdicts"]["act"]):
+        if not (self.findings or self.unexplained or self.totals["verdicts"]["act"]):
             console.print(Text("read.no-cause"))
         console.print(Text("read.scope"))
 
@@ -172,7 +172,7 @@ class LogReport(Result):
             "lines": (_entry_json(console, item) for item in self.chosen),
             "findings": [self._finding_json(console, item) for item in self.findings],
             "summary": self.totals,
-            "not_understood": [item.line.number for item in self.unclear],
+            "not_understood": [item.line.number for item in self.unexplained],
         }
 
     def _show_finding(self, console: Console, finding: LogFinding) -> None:
@@ -189,8 +189,8 @@ class LogReport(Result):
             console.print(Text("read.found.maybe", params))
         if not candidates:
             console.print(Text("read.found.repair", {"text": finding.repair}))
-        by_image = _variables(finding.key, console.text(finding.repair), self.images)
-        for image, variables in by_image.items():
+        image_vars = _variables(finding.key, console.text(finding.repair), self.images)
+        for image, variables in image_vars.items():
             console.print(Text("read.found.image", {"image": image, "text": variables}))
 
     def _finding_json(self, console: Console, finding: LogFinding) -> Json:
@@ -216,11 +216,11 @@ def _not_a_log(entries: list[LogEntry]) -> str | None:
         return "read.empty"
     if any(entry.line.level or entry.line.at_ms or entry.verdict for entry in entries):
         return None
-    for_doctor = any(_CONFIGURATION.match(entry.line.raw) for entry in entries)
-    return "read.for-doctor" if for_doctor else None
+    is_configuration = any(_CONFIGURATION.match(entry.line.raw) for entry in entries)
+    return "read.for-doctor" if is_configuration else None
 
 
-def _not_understood(
+def _unexplained_entries(
     entries: list[LogEntry], findings: list[LogFinding]
 ) -> list[LogEntry]:
     """Return the distinct error-like lines that have no known cause."""
@@ -235,8 +235,8 @@ def _not_understood(
         elif entry.verdict and text_key == "read.look":
             unclear = True
         else:  # a known line can come with an exception that is not
-            explained = text_key.startswith(("cause.", "failure.", "read.unconnected"))
-            unclear = bool(line.more) and not (explained or is_understood(line))
+            is_known = text_key.startswith(("cause.", "failure.", "read.unconnected"))
+            unclear = bool(line.more) and not (is_known or is_understood(line))
         if unclear or (entry.verdict and line.number in unsure_lines):
             distinct.setdefault(re.sub(r"\d+", "", line.message), entry)
     return sorted(distinct.values(), key=lambda entry: entry.line.level == "WARN")
@@ -247,10 +247,12 @@ def _narration_lines(console: Console, entries: list[LogEntry]) -> Iterator[str]
     fold = console.level == STORY
     for (_, _, key), group in groupby(entries, attrgetter("node", "host", "key")):
         lines = list(group)
-        if fold and key in FOLDED and len(lines) > 1:
+        if fold and key in COLLAPSED_KEYS and len(lines) > 1:
             description = Text(f"log.{key}", lines[0].params)
-            folded = Text("read.folded", {"count": len(lines), "what": description})
-            yield _line_prefix(lines[0]) + text(folded, console.lang)
+            summary_text = Text(
+                "read.folded", {"count": len(lines), "what": description}
+            )
+            yield _line_prefix(lines[0]) + text(summary_text, console.lang)
         else:
             yield from (_format_entry(console, entry) for entry in lines)
 
@@ -259,8 +261,10 @@ def _images(entries: list[LogEntry]) -> list[Dialect]:
     """Return the container images that may have produced this log."""
     start = " ".join(entry.line.raw for entry in entries[:_BATCH_LINES]).lower()
     images = (BITNAMI, CONFLUENT)
-    signs = {image: (image.name, image.conf_dir, image.data_dir) for image in images}
-    named = [image for image in signs if any(sign in start for sign in signs[image])]
+    markers = {image: (image.name, image.conf_dir, image.data_dir) for image in images}
+    named = [
+        image for image in markers if any(sign in start for sign in markers[image])
+    ]
     return named or [OFFICIAL, BITNAMI]
 
 
@@ -318,7 +322,7 @@ def _meaning(entry: LogEntry) -> Text:
     if entry.verdict is None and not entry.key.startswith(_CONNECTION_PREFIXES):
         return meaning
     message = entry.line.message if entry.line.has_layout else ""  # else: prefixed
-    addresses = _addresses(
+    addresses = _find_addresses(
         OWN_ADDRESS.sub("", " ".join((message, *entry.line.more[:1])))
     )
     address = entry.params.get("server", "?")

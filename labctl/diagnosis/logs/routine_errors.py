@@ -5,10 +5,10 @@ import re
 from labctl.diagnosis.logs.failure import failure_kind
 from labctl.diagnosis.logs.layout import LogLine
 
-_THROWN = re.compile(r"\b(?:\w+\.)+[\w$]*(?:Exception|Error)\b.*|\bEndOfStreamExc.*")
+_EXCEPTION = re.compile(r"\b(?:\w+\.)+[\w$]*(?:Exception|Error)\b.*|\bEndOfStreamExc.*")
 _REASON = re.compile(r"close of session 0x\w+: (.+)")  # a message without its class
 _FRAME = re.compile(r"\s*(?:at\s|\.\.\. \d+)")
-_ORDINARY = re.compile(  # the class without its package, and the whole message
+_ROUTINE = re.compile(  # the class without its package, and the whole message
     r"(?:EOF|Interrupted|ClosedChannel|AsynchronousClose|CancelledKey)Exception"
     r"(?:: null|: sleep interrupted)?"
     r"|(?:Socket|IO|NativeIo)Exception: (?:Socket (?:is )?closed|Broken pipe"
@@ -25,7 +25,7 @@ _NETWORK = re.compile(r"(?:Socket|Connect|Host|Address|SSL|Sasl|Session)\w*Excep
 
 def exceptions(line: LogLine) -> list[str]:
     """Return the exception class names in a log line and its stack trace."""
-    thrown = _THROWN.findall(line.message)
+    thrown = _EXCEPTION.findall(line.message)
     thrown = thrown or [f"IOException: {t}" for t in _REASON.findall(line.message)]
     thrown += [t for t in line.more if not _FRAME.match(t)]
     return [re.sub(r"^\s*(?:Caused by: )?(?:\w+[.$])*", "", t).strip() for t in thrown]
@@ -35,14 +35,14 @@ def is_harmless(line: LogLine) -> bool:
     """Return whether a usually harmless line shows no sign of a real error."""
     thrown = exceptions(line)
     if not thrown:  # if it speaks of a failure, the reason is missing
-        fails = line.level in ("ERROR", "FATAL") or "exception" in line.message.lower()
-        return line.message.replace("…", "").isascii() and not fails
-    return all(map(_ORDINARY.fullmatch, thrown))
+        failed = line.level in ("ERROR", "FATAL") or "exception" in line.message.lower()
+        return line.message.replace("…", "").isascii() and not failed
+    return all(map(_ROUTINE.fullmatch, thrown))
 
 
 def is_understood(line: LogLine) -> bool:
     """Return whether each exception is routine, or a known network failure."""
     return all(
-        _ORDINARY.fullmatch(error) or (_NETWORK.search(error) and failure_kind(error))
+        _ROUTINE.fullmatch(error) or (_NETWORK.search(error) and failure_kind(error))
         for error in exceptions(line)
     )

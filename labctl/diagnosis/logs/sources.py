@@ -17,19 +17,19 @@ from itertools import islice
 from pathlib import Path
 from typing import IO, NamedTuple, cast
 
-from labctl.diagnosis.archives.members import UNFOLDED_MAX, is_archive, members
+from labctl.diagnosis.archives.members import UNPACKED_BYTES_MAX, is_archive, members
 from labctl.diagnosis.logs import documents
 from labctl.errors import NO_MATCH, LabError
 
 LINES_MAX = 200_000  # of one file that are kept: the newest
 CHARACTERS_MAX = 100_000_000  # of one file that are kept
 LINE_MAX = 8192  # characters of one line
-_BLOCK = 1 << 16
-_PEEK = 200  # bytes by which a JSON document is told from lines
+_BLOCK_BYTES = 1 << 16
+_PEEK_BYTES = 200  # bytes by which a JSON document is told from lines
 _FILES_MAX = 100  # of one folder or archive
 _DEPTH_MAX = 4  # folders below one another
-_LOG = re.compile(r"\.(?:log|out|err|txt)\b|\.log-")
-_GZIP = b"\x1f\x8b"
+_LOG_SUFFIX = re.compile(r"\.(?:log|out|err|txt)\b|\.log-")
+_GZIP_MAGIC = b"\x1f\x8b"
 
 
 class Source(NamedTuple):
@@ -57,16 +57,16 @@ def read_sources(names: Sequence[str]) -> Iterator[Source]:
 def _folder_logs(folder: Path) -> Iterator[Source]:
     for where, folders, files in os.walk(folder):
         directory = Path(where)
-        deep = len(directory.relative_to(folder).parts) >= _DEPTH_MAX
-        folders[:] = [] if deep else sorted({*folders} - {"version-2", ".git"})
+        is_too_deep = len(directory.relative_to(folder).parts) >= _DEPTH_MAX
+        folders[:] = [] if is_too_deep else sorted({*folders} - {"version-2", ".git"})
         for name in sorted(files):
-            if _LOG.search(name) and (directory / name).is_file():
+            if _LOG_SUFFIX.search(name) and (directory / name).is_file():
                 yield read_source(str(directory / name))
 
 
 def _archive_logs(archive: Path) -> Iterator[Source]:
     for path, file in members(archive):
-        if _LOG.search(path.name) and "version-2" not in path.parts:
+        if _LOG_SUFFIX.search(path.name) and "version-2" not in path.parts:
             yield _read_stream(f"{archive}!{path}", file)
 
 
@@ -86,15 +86,17 @@ def _read_stream(name: str, file: IO[bytes]) -> Source:
     buffered = cast(io.BufferedReader, file)
     if not isinstance(file, io.BufferedReader):
         buffered = io.BufferedReader(cast(io.RawIOBase, file))
-    if not buffered.peek(2).startswith(_GZIP):
+    if not buffered.peek(2).startswith(_GZIP_MAGIC):
         return _lines(name, _entries(buffered))
     with gzip.GzipFile(fileobj=buffered) as decompressed:
-        return _lines(name, _entries(io.BufferedReader(decompressed), UNFOLDED_MAX))
+        return _lines(
+            name, _entries(io.BufferedReader(decompressed), UNPACKED_BYTES_MAX)
+        )
 
 
 def _entries(file: io.BufferedReader, max_bytes: int = 0) -> Iterator[str]:
     """Yield a file's lines, or its records if it is a JSON document."""
-    if not documents.may_begin(file.peek(_PEEK)[:_PEEK]):
+    if not documents.may_start_document(file.peek(_PEEK_BYTES)[:_PEEK_BYTES]):
         return split(file, max_bytes)
     start = file.read(documents.DOCUMENT_MAX)
     records = documents.records(start) if not file.peek(1) else None
@@ -118,7 +120,7 @@ def split(file: IO[bytes], max_bytes: int = 0, start: bytes = b"") -> Iterator[s
 
     `start` holds the bytes that were already read.
     """
-    start = start or file.read(_BLOCK)
+    start = start or file.read(_BLOCK_BYTES)
     encoding = encoding_of(start)
     decoder = io.IncrementalNewlineDecoder(
         codecs.getincrementaldecoder(encoding)("replace"), translate=True
@@ -135,7 +137,7 @@ def split(file: IO[bytes], max_bytes: int = 0, start: bytes = b"") -> Iterator[s
         for other in others:
             yield line
             line = other[:LINE_MAX]
-        block = file.read(_BLOCK)
+        block = file.read(_BLOCK_BYTES)
     if last := (line + decoder.decode(b"", final=True))[:LINE_MAX]:
         yield last
 

@@ -11,11 +11,11 @@ from typing import NamedTuple
 
 from labctl.diagnosis.logs.sanitize import clean
 
-_SYSLOG = dict(
+_SYSLOG_LEVELS = dict(
     zip("01234567", "FATAL FATAL FATAL ERROR WARN INFO INFO DEBUG".split(), strict=True)
 )
 _WRAPPERS = ("jsonPayload", "mdc", "contextMap", "fields", "@fields", "labels")
-_THROWN = ("thrown", "throwable", "exception", "error")
+_EXCEPTION_FIELDS = ("thrown", "throwable", "exception", "error")
 _WRAPPED_LINE = re.compile(  # a whole line of a log, or of a stack trace
     r"\d\d:\d\d:\d\d|INFO|WARN|ERROR|^(?:$|\s|at |Caused by|\S+(?:Exception|Error))"
 )
@@ -46,10 +46,10 @@ def event(record: Fields) -> JsonEvent | None:
         return None
     if isinstance(arguments := fields.get("arguments"), list):
         values = (clean(str(arg)) for arg in arguments)
-        message = re.sub(r"\{\}", lambda hole: next(values, hole[0]), message)
+        message = re.sub(r"\{\}", lambda slot: next(values, slot[0]), message)
     return JsonEvent(
         at=_time(fields),
-        level=_SYSLOG.get(level, level),
+        level=_SYSLOG_LEVELS.get(level, level),
         logger=logger,
         thread=_first(fields, "threadname thread processthreadname"),
         myid=_first(fields, "myid"),
@@ -75,7 +75,7 @@ def _time(fields: Fields) -> str:
 
 def _trace(fields: Fields, message: str) -> Iterator[str]:
     yield _first(fields, "stacktrace fullmessage").removeprefix(message).strip()
-    for name in _THROWN:
+    for name in _EXCEPTION_FIELDS:
         yield _first(fields, name)
         for depth in range(_DEPTH_MAX):
             prefix = name + "cause" * depth

@@ -17,7 +17,7 @@ _LITERAL = re.compile(r"(?<![A-Za-z)\\])([A-Za-z]{3,})(?![A-Za-z)(\[?*+{])")
 _LETTERS = re.compile(r"[A-Za-z]+")
 _LITERALS_MIN = 21  # literal letters in a pattern
 _TEXT_MIN = 14  # literal letters in a template
-_TOO_COMMON = frozenset({"ending", "audit", "setting"})
+_GENERIC_THEMES = frozenset({"ending", "audit", "setting"})
 
 
 class Rule(NamedTuple):
@@ -92,7 +92,7 @@ def _index() -> Mapping[str, list[tuple[re.Pattern[str], str]]]:
     for _, text, theme in sorted(templates(), key=lambda t: -len(t.text)):
         literals = text.replace("<>", "")
         first = _LETTERS.match(text)
-        if first is None or theme in _TOO_COMMON:
+        if first is None or theme in _GENERIC_THEMES:
             continue
         if len(literals) < _TEXT_MIN or len(literals.split()) < 2:
             continue

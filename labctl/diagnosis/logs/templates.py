@@ -17,7 +17,7 @@ from labctl.diagnosis.logs.template_search import rules, search, theme_in
 
 _HEX = r"(?:0x)?[0-9a-f-]+"
 _CLIENT_LEFT = r"(?: sessionid \S+)?(?:,? (?:likely client|it probably) .*)?"
-_TABLE: tuple[tuple[str, str], ...] = (
+_TEMPLATES: tuple[tuple[str, str], ...] = (
     ("looking", r"LOOKING"),
     ("following", r"FOLLOWING"),
     ("leading", r"LEADING"),
@@ -148,7 +148,7 @@ _TABLE: tuple[tuple[str, str], ...] = (
 )
 _RULES = tuple(
     (key, re.compile(pattern.replace(" ?", r"\s*").replace(" ", r"\s+")))
-    for key, pattern in _TABLE
+    for key, pattern in _TEMPLATES
 )
 _ANY_RULE = re.compile(  # all at once; the group that matches tells which
     "|".join(re.sub(r"\?P<\w+>", "?:", f"(?:{rule.pattern})()") for _, rule in _RULES)
@@ -157,7 +157,7 @@ _ANY_RULE = re.compile(  # all at once; the group that matches tells which
 _SETTING = re.compile(
     r"zookeeper\.[\w.]+\s*[=:].*|[a-z]\w*[A-Z.][\w.]* set to .*|[\w.]+=\S*"
 )
-FOLDED = frozenset({"setting", "ending", "banner", "word", "jmx", "audit"})
+COLLAPSED_KEYS = frozenset({"setting", "ending", "banner", "word", "jmx", "audit"})
 # What a shell, a kubelet or Java itself says of a failure, without those words.
 _FAILURE_TEXT = re.compile(
     r"unexpected EOF|No such file|Permission denied|probe failed|找不到"
@@ -170,15 +170,15 @@ _STATE_AT_END = re.compile(rf"(?:.*[\s:\]>-])?(?P<state>{'|'.join(_STATES)})\s*"
 _INLINE_EXCEPTION = re.compile(
     r" (?:=> )?(?=(?:\w+\.){0,9}[\w$]+(?:Exception|Error)\b)"
 )
-_OUR_CODE = re.compile(r"org\.apache\.zookeeper\.(?:server|common|client|Login)\b")
+_ZK_PACKAGE = re.compile(r"org\.apache\.zookeeper\.(?:server|common|client|Login)\b")
 _SCRIPT = re.compile(r"==>|Using config: |JMX enabled by default|Bitnami zookeeper")
 _BANNER = re.compile(r"[\s_|/\\()<'.]*")
-_JETTY = re.compile(  # what it warns of at every start of the AdminServer
+_JETTY_WARNING = re.compile(  # what it warns of at every start of the AdminServer
     r"contextPath ends with /|Empty contextPath|has uncovered http methods for path"
 )
 _KAFKA_NAME = re.compile(r"^\[ZooKeeperClient[^\]]*\] ")
 _ENTRY = re.compile(r"\d\d:\d\d:\d\d.{0,60}?\b(?:INFO|WARN|ERROR|FATAL)\b")
-_ANY_CLASS_RULES = rules(_TABLE)
+_ANY_CLASS_RULES = rules(_TEMPLATES)
 
 
 class Recognized(NamedTuple):
@@ -216,7 +216,7 @@ def recognise(line: LogLine) -> Recognized | None:
 
 def _recognise_error(line: LogLine, *, is_ours: bool) -> Recognized | None:
     """Recognise an error from ZooKeeper's code, whichever program logged it."""
-    is_ours = is_ours or any(map(_OUR_CODE.search, line.more))
+    is_ours = is_ours or any(map(_ZK_PACKAGE.search, line.more))
     if line.more and is_ours and cause_of(line) is not None:
         return Recognized("exception", {"text": line.more[0]})
     return None
@@ -228,7 +228,7 @@ def _recognise_by_class(cls: str, level: str, message: str) -> Recognized | None
         cls == "ZooKeeperServer" and _BANNER.fullmatch(message)
     ):
         return Recognized("banner", {})
-    if cls.endswith("Handler") and _JETTY.search(message):
+    if cls.endswith("Handler") and _JETTY_WARNING.search(message):
         return Recognized("jetty", {})
     for key, pattern in CLASSES.get(cls, ()):
         if match := pattern.fullmatch(_KAFKA_NAME.sub("", message)):
@@ -248,8 +248,8 @@ def _recognise_by_class(cls: str, level: str, message: str) -> Recognized | None
 def _recognise_by_text(line: LogLine) -> Recognized | None:
     """Search a truncated line, or one of unknown layout, for a template."""
     text = line.message
-    ends = text.rstrip().endswith(_STATES)
-    if ends and (match := _STATE_AT_END.fullmatch(text)):
+    ends_with_state = text.rstrip().endswith(_STATES)
+    if ends_with_state and (match := _STATE_AT_END.fullmatch(text)):
         return Recognized(match["state"].lower(), {})
     if server := search(_ANY_CLASS_RULES, text):
         return Recognized(server[0], _captures(server[1]))

@@ -83,8 +83,8 @@ def _confirm_harmless(verdict: LogVerdict, line: LogLine) -> LogVerdict:
     """Drop a "harmless" classification unless the line's exceptions support it."""
     by_template = verdict.how.key.startswith(("expected.", "read.sessionless"))
     by_template &= verdict.how.key != "expected.retry"  # that one did succeed later
-    supported = is_harmless(line) if by_template else is_understood(line)
-    if supported or verdict.kind == "act":
+    is_confirmed = is_harmless(line) if by_template else is_understood(line)
+    if is_confirmed or verdict.kind == "act":
         return verdict
     return LogVerdict("depends", Text("read.look"))
 
@@ -95,7 +95,7 @@ class LogJudge:
     def __init__(self, entries: Sequence[LogEntry]) -> None:
         """Index the lines that show each peer alive, and count each kind of line."""
         self.entries = entries
-        self.heard: dict[tuple[Writer, int], list[tuple[int, str]]] = {}
+        self.peer_contacts: dict[tuple[Writer, int], list[tuple[int, str]]] = {}
         self.elections: dict[Writer, list[tuple[int, str]]] = {}
         self.recovered: set[int] = set()  # retries that succeeded before an election
         retries: dict[Writer, list[int]] = {}
@@ -108,7 +108,7 @@ class LogJudge:
             elif entry.key in _PEER_ALIVE_KEYS:
                 pair = (entry.writer, int(entry.params["sid"]))
                 moment = (i, format_time(entry.line.at_ms))
-                self.heard.setdefault(pair, []).append(moment)
+                self.peer_contacts.setdefault(pair, []).append(moment)
             elif entry.key == "open":
                 host = re.split("[/:]", entry.params["addr"])[0]
                 self.peers[host] = int(entry.params["sid"])
@@ -127,9 +127,9 @@ class LogJudge:
         """Classify the log line at index `i`; None if it needs no classification."""
         entry = self.entries[i]
         line, key = entry.line, entry.key
-        serious = _needs_verdict(line, key)
+        is_serious = _needs_verdict(line, key)
         bare_trace = key and line.more and not line.level
-        if not (serious or key in _PEER_KEYS or bare_trace):
+        if not (is_serious or key in _PEER_KEYS or bare_trace):
             return None
         cause = cause_of(line)
         if cause and not key and not cause.how.key.startswith(_CLIENT_CAUSES):
@@ -149,7 +149,7 @@ class LogJudge:
             return _confirm_harmless(peer, line)
         if verdict and (key not in _LOSS_KEYS or verdict.how.key in _CAUSES_OF_LOSS):
             return verdict
-        if not serious:
+        if not is_serious:
             return None
         return _confirm_harmless(self._by_template(i, entry), line)
 
@@ -190,7 +190,7 @@ class LogJudge:
 
     def _judge_peer(self, i: int, entry: LogEntry, sid: int) -> LogVerdict:
         """Classify a lost or unreachable peer by whether it responds later."""
-        times = self.heard.get((entry.writer, sid), [])
+        times = self.peer_contacts.get((entry.writer, sid), [])
         position = bisect_right(times, (i, "\U0010ffff"))
         params: dict[str, object] = {"sid": sid}
         elections = [seen for seen in self.elections.get((sid, ""), ()) if seen[0] > i]
@@ -203,8 +203,8 @@ class LogJudge:
             kind = failure_kind("\n".join(entry.line.more)) or UNKNOWN
             params["why"] = reason(kind, entry.params.get("addr", f"n{sid}"))
             return LogVerdict("act", Text("read.open.never", params))
-        later_index, when = times[position]
-        params["when"] = when or f"+{later_index - i}"
+        later_index, later_ms = times[position]
+        params["when"] = later_ms or f"+{later_index - i}"
         was_heard_before = entry.key == "broken" or position
         key = "read.open.again" if was_heard_before else "read.open.later"
         return LogVerdict("expected", Text(key, params))

@@ -30,7 +30,7 @@ def _reply_lost(event: fault_events.ReplyLost) -> Narration:
     return turning("ReplyLost", reason_key)
 
 
-def _wrote(event: fault_events.ClientWrote) -> Narration:
+def _client_wrote(event: fault_events.ClientWrote) -> Narration:
     request = f"{event.op} {event.path}"
     if event.value:
         request += f" {event.value!r}"
@@ -51,7 +51,7 @@ NARRATORS: Narrators = {
     fault_events.MessageDelayed: _message_delayed,
     fault_events.RequestLost: turning("RequestLost", "RequestLost.why"),
     fault_events.ReplyLost: _reply_lost,
-    fault_events.ClientWrote: _wrote,
+    fault_events.ClientWrote: _client_wrote,
     fault_events.WatchRequested: detail("WatchRequested"),
     fault_events.WatchFired: detail("WatchFired"),
 }

@@ -10,7 +10,7 @@ from labctl.narration.failures import failure_reason
 from labctl.narration.narrator.narration import (
     Narration,
     Narrators,
-    WithState,
+    StatefulNarrator,
     detail,
     story,
     turning,
@@ -55,7 +55,7 @@ def _round_joined(event: events.RoundJoined) -> Narration:
     return story("RoundJoined", "RoundJoined.why" if newer else "RoundJoined.back")
 
 
-def _grouped(event: events.QuorumGrouped) -> Narration:
+def _quorum_grouped(event: events.QuorumGrouped) -> Narration:
     """Narrate a change to or from counting votes by groups."""
     groups = parse_groups(event.lines)
     if groups is None:
@@ -76,8 +76,8 @@ def _grouped(event: events.QuorumGrouped) -> Narration:
 def _agreed(cluster: ClusterState, sid: int, event: events.QuorumAgreed) -> Narration:
     """Narrate that a quorum agrees on a vote, before the finalize wait."""
     if problem := deviation(cluster, sid, event):
-        why_not = with_deviation(cluster, vote_count(event), problem)
-        return detail("QuorumAgreed.settles", why_not)
+        deviation_reason = with_deviation(cluster, vote_count(event), problem)
+        return detail("QuorumAgreed.settles", deviation_reason)
     reason = count_text(cluster, "QuorumAgreed.why", event.votes)
     return detail("QuorumAgreed", reason, have=len(event.votes))
 
@@ -86,8 +86,8 @@ def _election_decided(
     cluster: ClusterState, sid: int, event: events.ElectionDecided
 ) -> Narration:
     """Narrate the end of the election for this server."""
-    observes = event.state == OBSERVING
-    text_key = "ElectionDecided.observes" if observes else "ElectionDecided.follows"
+    is_observer = event.state == OBSERVING
+    text_key = "ElectionDecided.observes" if is_observer else "ElectionDecided.follows"
     if event.state == LEADING:
         text_key = "ElectionDecided.leads"
     if problem := deviation(cluster, sid, event):
@@ -96,7 +96,7 @@ def _election_decided(
         reason = count_text(cluster, "ElectionDecided.majority", event.votes)
     elif event.state == LEADING or event.how != "join":
         reason = count_text(cluster, vote_count(event), event.votes)
-    elif sid > event.leader and not observes:
+    elif sid > event.leader and not is_observer:
         reason = "ElectionDecided.no-coup"
     else:
         reason = "ElectionDecided.join"
@@ -130,18 +130,18 @@ def _peer_refused(event: events.PeerRefused) -> Narration:
 
 
 NARRATORS: Narrators = {
-    events.ElectionStarted: WithState(_started),
+    events.ElectionStarted: StatefulNarrator(_started),
     events.NotificationSent: _notification,
     events.NotificationReceived: _notification,
     events.NotificationTimedOut: detail("NotificationTimedOut"),
-    events.VoteChanged: WithState(_vote_changed),
+    events.VoteChanged: StatefulNarrator(_vote_changed),
     events.RoundJoined: _round_joined,
-    events.QuorumGrouped: _grouped,
-    events.QuorumAgreed: WithState(_agreed),
-    events.ElectionDecided: WithState(_election_decided),
+    events.QuorumGrouped: _quorum_grouped,
+    events.QuorumAgreed: StatefulNarrator(_agreed),
+    events.ElectionDecided: StatefulNarrator(_election_decided),
     events.PeerConnected: detail("PeerConnected"),
     events.PeerLost: _peer_lost,
-    events.PeerUnreachable: WithState(_peer_unreachable),
+    events.PeerUnreachable: StatefulNarrator(_peer_unreachable),
     events.PeerRefused: _peer_refused,
     events.ConnectionYielded: detail("ConnectionYielded", "ConnectionYielded.why"),
 }

@@ -57,7 +57,9 @@ class JavaLog:
             case _:
                 return lines
 
-    def beside(self, line: Line, cluster: ClusterState, record: events.Record) -> Line:
+    def with_logs(
+        self, line: Line, cluster: ClusterState, record: events.Record
+    ) -> Line:
         """Return the narration line with its Java log lines attached."""
         log_lines = self.log_lines_for(cluster, record)
         if not self.brief or line.level == STORY:
@@ -78,7 +80,7 @@ class JavaLog:
         peer = cluster.peers[record.node]
         context.state = peer.state
         context.synced = peer.serving
-        context.logging = True
+        context.has_log_file = True
         return context
 
 

@@ -8,7 +8,7 @@ from labctl.narration.guarantees import guarantee_text
 from labctl.narration.narrator.narration import (
     Narration,
     Narrators,
-    WithState,
+    StatefulNarrator,
     detail,
     story,
     turning,
@@ -71,7 +71,7 @@ NARRATORS: Narrators = {
     lab_events.NodeResumed: turning("NodeResumed", "NodeResumed.why"),
     lab_events.NodeWiped: story("NodeWiped.{what}"),
     lab_events.FaultSet: _fault_set,
-    lab_events.FaultHealed: WithState(_healed),
+    lab_events.FaultHealed: StatefulNarrator(_healed),
     lab_events.ClientDid: _client_request,
     lab_events.GuaranteeBroken: _guarantee_broken,
     lab_events.QuorumRuleChanged: detail("QuorumRuleChanged"),

@@ -18,7 +18,7 @@ from labctl.narration.narrator import (
     reconfig,
     zab,
 )
-from labctl.narration.narrator.narration import Narrators, WithState, Wording
+from labctl.narration.narrator.narration import Narrators, StatefulNarrator, Wording
 from labctl.narration.narrator.wire import message_tapped
 from node import events
 from node.zxid import show
@@ -32,7 +32,7 @@ NARRATORS: Narrators = {
     **faults.NARRATORS,
     **client_faults.NARRATORS,
     **lab.NARRATORS,
-    events.MessageTapped: WithState(message_tapped),
+    events.MessageTapped: StatefulNarrator(message_tapped),
 }
 _HEX_FIELDS = frozenset(  # session ids and zxids
     """
@@ -49,7 +49,7 @@ def narrate(cluster: ClusterState, record: events.Record) -> Line | None:
     if narrator is None or not (is_lab_event or record.node in cluster.peers):
         return None
     event = with_epoch(cluster, record).event
-    if isinstance(narrator, WithState):
+    if isinstance(narrator, StatefulNarrator):
         narration = narrator.narrate(cluster, record.node, event)
     else:
         narration = narrator(event) if callable(narrator) else narrator

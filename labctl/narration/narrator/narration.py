@@ -25,14 +25,14 @@ class Narration(NamedTuple):
     turning: bool = False  # a turning point: beginners see it too
 
 
-class WithState(NamedTuple):
+class StatefulNarrator(NamedTuple):
     """A narrator that needs the state before the event, and the node's id."""
 
     narrate: Callable[[ClusterState, int, Any], Narration]
 
 
 # For each type of event: a fixed narration, or a pure function of the event.
-Narrators = dict[type, Narration | Callable[[Any], Narration] | WithState]
+Narrators = dict[type, Narration | Callable[[Any], Narration] | StatefulNarrator]
 
 
 def turning(

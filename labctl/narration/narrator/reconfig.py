@@ -6,7 +6,7 @@ from labctl.i18n.text import Text
 from labctl.narration.narrator.narration import (
     Narration,
     Narrators,
-    WithState,
+    StatefulNarrator,
     detail,
     story,
     turning,
@@ -25,8 +25,8 @@ def _config(
     It is news when the leader reports a requested change; the others only repeat it.
     Counter 0 is the list from zoo.cfg, which a new leader only gives a version.
     """
-    is_news = counter_of(event.version) > 0 and cluster.peers[sid].state == LEADING
-    level = turning if is_news else detail
+    is_new = counter_of(event.version) > 0 and cluster.peers[sid].state == LEADING
+    level = turning if is_new else detail
     text_key = type(event).__name__
     why = f"{text_key}.same" if event.voters == event.old_voters else f"{text_key}.why"
     key = "Config.observers" if event.observers else "Config.voters"
@@ -53,8 +53,8 @@ def _leader_designated(
 
 
 NARRATORS: Narrators = {
-    events.ConfigProposed: WithState(_config),
-    events.ConfigActivated: WithState(_config),
+    events.ConfigProposed: StatefulNarrator(_config),
+    events.ConfigActivated: StatefulNarrator(_config),
     events.ConfigUnwritten: _config_not_saved,
-    events.LeaderDesignated: WithState(_leader_designated),
+    events.LeaderDesignated: StatefulNarrator(_leader_designated),
 }

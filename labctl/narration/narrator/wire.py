@@ -32,7 +32,7 @@ _TXN: Sequence[Field] = (
     ("i", "txnType"),
 )
 _TXN_PACKETS = ("PROPOSAL", "INFORM")
-_HEX = ("zxid", "session", "electionEpoch", "peerEpoch")
+_HEX_NAMES = ("zxid", "session", "electionEpoch", "peerEpoch")
 _RAW_BYTES_SHOWN = 8  # bytes shown of data that we do not decode
 _NO_AUTHINFO_BYTES = 4  # bytes: -1, there is no authinfo
 
@@ -88,4 +88,4 @@ def _value(name: str, value: int) -> str:
         return f"{value} {PacketType(value).name}"
     if name == "txnType":
         return f"{value} {op_name(value)}"
-    return show(value) if name in _HEX else str(value)
+    return show(value) if name in _HEX_NAMES else str(value)

@@ -9,7 +9,7 @@ from labctl.narration.failures import failure_reason
 from labctl.narration.narrator.narration import (
     Narration,
     Narrators,
-    WithState,
+    StatefulNarrator,
     detail,
     story,
     turning,
@@ -93,8 +93,8 @@ def _synced(event: events.LearnerSynced) -> Narration:
 def _up_to_date(cluster: ClusterState, sid: int, _event: events.UpToDate) -> Narration:
     """Narrate that a learner is up to date and may serve."""
     peer = cluster.peers[sid]
-    follows = peer.voter or peer.state == FOLLOWING
-    text_key = "UpToDate.follower" if follows else "UpToDate.observer"
+    is_follower = peer.voter or peer.state == FOLLOWING
+    text_key = "UpToDate.follower" if is_follower else "UpToDate.observer"
     return story(text_key, "UpToDate.why" if peer.voter else "UpToDate.observer.why")
 
 
@@ -183,7 +183,7 @@ NARRATORS: Narrators = {
     events.PacketSent: _packet,
     events.PacketReceived: _packet,
     events.LearnerJoined: _learner_joined,
-    events.EpochProposed: WithState(_epoch_proposed),
+    events.EpochProposed: StatefulNarrator(_epoch_proposed),
     events.EpochAccepted: _epoch_accepted,
     events.EpochAcked: detail("EpochAcked"),
     events.SyncPlanned: _sync_planned,
@@ -191,15 +191,15 @@ NARRATORS: Narrators = {
     events.EpochSaved: detail("EpochSaved", "EpochSaved.why"),
     events.NewLeaderReceived: detail("NewLeaderReceived", "NewLeaderReceived.why"),
     events.NewLeaderAcked: detail("NewLeaderAcked"),
-    events.LeaderEstablished: WithState(_established),
+    events.LeaderEstablished: StatefulNarrator(_established),
     events.LearnerSynced: _synced,
-    events.UpToDate: WithState(_up_to_date),
+    events.UpToDate: StatefulNarrator(_up_to_date),
     events.ServingClients: detail("ServingClients"),
     events.TxnsProposed: _txns,
     events.TxnsLogged: _txns,
     events.TxnsCommitted: _txns,
     events.ServingStopped: detail("ServingStopped", "ServingStopped.{why}"),
-    events.LeaderLost: WithState(_leader_lost),
-    events.LearnerLost: WithState(_learner_lost),
-    events.LeadershipLost: WithState(_stepped_down),
+    events.LeaderLost: StatefulNarrator(_leader_lost),
+    events.LearnerLost: StatefulNarrator(_learner_lost),
+    events.LeadershipLost: StatefulNarrator(_stepped_down),
 }

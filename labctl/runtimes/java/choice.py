@@ -14,7 +14,7 @@ from labctl.runtimes.java.distribution import is_image, locate
 from labctl.system.ports import LOOPBACK
 
 RANDOM = "random"
-_FORM = re.compile(r"(?:([\w,-]+)=)?(?:python|(java)(?::(.+))?)")
+_CHOICE_PATTERN = re.compile(r"(?:([\w,-]+)=)?(?:python|(java)(?::(.+))?)")
 
 
 class Choice(NamedTuple):
@@ -27,7 +27,7 @@ class Choice(NamedTuple):
 
 def parse(word: str) -> Choice:
     """Parse the value of one `--impl` option."""
-    form = _FORM.fullmatch(word)
+    form = _CHOICE_PATTERN.fullmatch(word)
     if form is None:
         raise LabError.of("impl.form", USAGE, word=word)
     return Choice(form[1] or "", form[2] or PYTHON, locate(form[3]) if form[3] else "")

@@ -8,10 +8,10 @@ from labctl.runtimes.java import distribution
 
 _EMPTY_LOGS = 'for f in /data/version-2/log.*; do [ -s "$f" ] || rm -f "$f"; done'
 # Where the official image, Bitnami's and self-made ones keep their jars.
-_HOMES = '"$ZOOKEEPER_HOME" /apache-zookeeper-* /opt/bitnami/zookeeper /opt/zookeeper'
+_ZK_DIRS = '"$ZOOKEEPER_HOME" /apache-zookeeper-* /opt/bitnami/zookeeper /opt/zookeeper'
 _CONTAINER_SCRIPT = f"""\
 jars={":".join(path.as_posix() for path in distribution.debian_jars())}
-for home in {_HOMES}; do
+for home in {_ZK_DIRS}; do
   if [ -n "$home" ] && [ -d "$home/lib" ]; then jars="$home/lib/*"; break; fi
 done
 exec java -cp "/conf:$jars" "$@"

@@ -21,18 +21,18 @@ _DEBIAN_JARS = ("zookeeper", "slf4j-simple", "jetty9-util-ajax", "servlet-api")
 _HOMEBREW = ("/opt/homebrew/opt", "/usr/local/opt", "/home/linuxbrew/.linuxbrew/opt")
 _MACOS_LAUNCHER = ("Darwin", "/usr/bin/java")  # present even without a JDK
 
-_TIME = "yyyy-MM-dd'T'HH:mm:ss.SSSZ"
+_TIME_FORMAT = "yyyy-MM-dd'T'HH:mm:ss.SSSZ"
 # One layout for each logger that a distribution may come with.
 LOGGING = {
     "simplelogger.properties": f"""\
 org.slf4j.simpleLogger.logFile=System.out
 org.slf4j.simpleLogger.showDateTime=true
-org.slf4j.simpleLogger.dateTimeFormat={_TIME}
+org.slf4j.simpleLogger.dateTimeFormat={_TIME_FORMAT}
 """,
     "logback.xml": f"""\
 <configuration>
   <appender name="out" class="ch.qos.logback.core.ConsoleAppender">
-    <encoder><pattern>%d{{"{_TIME}"}} [%t] %p %c - %m%n</pattern></encoder>
+    <encoder><pattern>%d{{"{_TIME_FORMAT}"}} [%t] %p %c - %m%n</pattern></encoder>
   </appender>
   <root level="INFO"><appender-ref ref="out"/></root>
 </configuration>
@@ -41,7 +41,7 @@ org.slf4j.simpleLogger.dateTimeFormat={_TIME}
 log4j.rootLogger=INFO, out
 log4j.appender.out=org.apache.log4j.ConsoleAppender
 log4j.appender.out.layout=org.apache.log4j.PatternLayout
-log4j.appender.out.layout.ConversionPattern=%d{{{_TIME}}} [%t] %p %c - %m%n
+log4j.appender.out.layout.ConversionPattern=%d{{{_TIME_FORMAT}}} [%t] %p %c - %m%n
 """,
 }
 

@@ -5,7 +5,7 @@ from pathlib import Path
 
 from labctl.runtimes.base import LineTail, Runtime
 
-_ALL = 10**7  # lines
+_ALL_LINES = 10**7  # lines
 
 
 class EventTail:
@@ -31,10 +31,10 @@ class EventTail:
 
     def _logged(self) -> list[str]:
         if self.log is None:
-            if not _ever_java(self.runtime, self.folder, self.sid):
+            if not _has_run_java(self.runtime, self.folder, self.sid):
                 return []
             self.translate = _translator(self.runtime, self.sid)
-            lines, self.log = self.runtime.log(self.sid, last=_ALL)
+            lines, self.log = self.runtime.log(self.sid, last=_ALL_LINES)
             return self.translate(lines)
         return self.translate(self.log.read())
 
@@ -42,14 +42,14 @@ class EventTail:
 def history(runtime: Runtime, folder: Path, sid: int) -> list[str]:
     """Return all events of a node so far; `folder` is the lab's."""
     events = runtime.history(sid)
-    if _ever_java(runtime, folder, sid):
+    if _has_run_java(runtime, folder, sid):
         events += _logged_history(runtime, folder, sid)
     return runtime.to_local_time(events)
 
 
 def _logged_history(runtime: Runtime, folder: Path, sid: int) -> list[str]:
     """Return the events that a Java node's log shows so far."""
-    lines, tail = runtime.log(sid, last=_ALL)
+    lines, tail = runtime.log(sid, last=_ALL_LINES)
     tail.close()
     old_log_path = folder / f"n{sid}" / "node.log"  # of containers that were replaced
     if runtime.name == "docker" and old_log_path.exists():
@@ -57,7 +57,7 @@ def _logged_history(runtime: Runtime, folder: Path, sid: int) -> list[str]:
     return _translator(runtime, sid)(lines)
 
 
-def _ever_java(runtime: Runtime, folder: Path, sid: int) -> bool:
+def _has_run_java(runtime: Runtime, folder: Path, sid: int) -> bool:
     return sid in runtime.topology.java or (folder / f"n{sid}" / "java").exists()
 
 

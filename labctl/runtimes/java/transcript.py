@@ -18,7 +18,7 @@ from node import events
 from node.zxid import epoch_of
 
 _LINE = re.compile(r"(\d{4}-\d\d-\d\dT[\d:.]+[+-]\d{4}) \[(.*?)\] [A-Z]+ (\S+) - (.*)")
-_BOOT = "Reading configuration from: "
+_BOOT_MESSAGE = "Reading configuration from: "
 _ROUND_UP_MS = 0.9  # the log rounds down, and an effect must not precede its cause
 _NO_VOTE = -(2**63)
 _DISCONNECT_REASONS = {  # what an exception says -> how the connection ended
@@ -26,7 +26,7 @@ _DISCONNECT_REASONS = {  # what an exception says -> how the connection ended
     "Connection reset": "reset",
     "Failed connect": "refused",
 }
-_RESIGNS = {
+_STEP_DOWNS = {
     "Not sufficient followers": "no-quorum",
     "Waiting for a quorum": "no-newleader-quorum",
     "rolled over": "rollover",
@@ -46,7 +46,7 @@ class Transcript:
         records: list[events.Record] = []
         for line in lines:
             parts = _LINE.match(line)
-            if parts and parts[4].startswith(_BOOT) and parts[2] == "main":
+            if parts and parts[4].startswith(_BOOT_MESSAGE) and parts[2] == "main":
                 self.boot = _Boot(self.topology, self.sid, parts)
             if self.boot is not None:
                 records += self.boot.read_line(line, parts)
@@ -322,7 +322,9 @@ class _Boot:
             )
 
     def resigned(self, reason: str) -> None:
-        matches = (cause for fragment, cause in _RESIGNS.items() if fragment in reason)
+        matches = (
+            cause for fragment, cause in _STEP_DOWNS.items() if fragment in reason
+        )
         why = next(matches, reason if self.epoch else "no-epoch-quorum")
         synced = _sids(reason.partition("sids:")[2]) or (self.sid,)
         self.cause = (self.note(events.LeadershipLost(why, synced, self.need)),)
@@ -332,7 +334,7 @@ class _Boot:
 
 _HEX = "0x([0-9a-f]+)"
 _HANDLERS: dict[str, Callable[..., object]] = {
-    _BOOT: _Boot.started,
+    _BOOT_MESSAGE: _Boot.started,
     r"Reading snapshot .*snapshot\.([0-9a-f]+)": lambda boot, zxid: boot.loaded(
         snapshot_zxid=_signed(zxid)
     ),

@@ -11,7 +11,7 @@ from typing import NamedTuple
 from labctl.errors import LabError
 
 BOOT = "QUORUMLAB_BOOT"  # in a node's environment: the nonce of its boot
-_NODE = " -m node "
+_NODE_COMMAND = " -m node "
 # The property tells a lab's Java server from any other ZooKeeper on this machine.
 JAVA_NODE = " -Dquorumlab.node org.apache.zookeeper.server.quorum.QuorumPeerMain "
 
@@ -52,7 +52,7 @@ def nodes() -> Iterator[NodeProcess]:
     from labctl.system.processes import table
 
     for pid, command in table.all_processes():
-        mark = JAVA_NODE if JAVA_NODE in command else _NODE
+        mark = JAVA_NODE if JAVA_NODE in command else _NODE_COMMAND
         _, is_node, config = command.partition(mark)  # paths may have blanks
         if is_node and config.endswith(f"{os.sep}zoo.cfg"):
             boot = table.environment_variable(pid, BOOT)

@@ -10,7 +10,7 @@ from tests.docs.references.markdown import table
 
 _HEADER = {"en": ("variable", "effect"), "zh": ("变量", "作用")}
 _DESCRIPTIONS = Path(__file__).with_name("environment.yaml")
-_READ = re.compile(r'(?:environ\.get\(|environ\[|getenv\()"([A-Z]\w+)"')
+_ENV_READ = re.compile(r'(?:environ\.get\(|environ\[|getenv\()"([A-Z]\w+)"')
 _OWN_VARIABLE = re.compile(r'"((?:LABCTL|QUORUMLAB)_[A-Z_]+)"')
 
 
@@ -29,5 +29,5 @@ def _variables_in_source() -> set[str]:
     for package in ("labctl", "node", "simulator", "conf"):
         for path in (ROOT / package).rglob("*.py"):
             source = path.read_text(encoding="utf-8")
-            names.update(_READ.findall(source), _OWN_VARIABLE.findall(source))
+            names.update(_ENV_READ.findall(source), _OWN_VARIABLE.findall(source))
     return {name for name in names if not name.startswith("ZOO_")}

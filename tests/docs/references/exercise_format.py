@@ -25,7 +25,7 @@ _TITLES = {
     "misconception": "An entry of `misconceptions`",
     "variant": "An entry of `variants`",
 }
-_STRUCTURAL = ("properties", "additionalProperties", "items", "definitions")
+_STRUCTURAL_KEYS = ("properties", "additionalProperties", "items", "definitions")
 
 
 def parts(lang: str) -> dict[str, str]:
@@ -49,7 +49,7 @@ def _objects(name: str, schema: Any) -> Iterator[tuple[str, dict[str, Any]]]:
     if "properties" in schema:
         yield name, schema
     for key, child in schema.items():
-        yield from _objects(name if key in _STRUCTURAL else key, child)
+        yield from _objects(name if key in _STRUCTURAL_KEYS else key, child)
 
 
 def _rows(name: str, definition: dict[str, Any], lang: str) -> Iterator[list[str]]:

@@ -55,11 +55,11 @@ class Outcome(NamedTuple):
     histories: set[tuple[int, ...]]  # shown in the states where nothing more happens
 
 
-def replaced(items: tuple, index: int, item) -> tuple:
+def replace_at(items: tuple, index: int, item) -> tuple:
     return (*items[:index], item, *items[index + 1 :])
 
 
-def spend(world: World, kind: str) -> World:
+def spend_budget(world: World, kind: str) -> World:
     remaining = getattr(world.budget, kind) - 1
     return world._replace(budget=world.budget._replace(**{kind: remaining}))
 
@@ -76,7 +76,7 @@ class Search:
         self.events: list[tuple] = []
         self.event_numbers: dict[tuple, int] = {}
         self.steps: dict[tuple[int, int], tuple[int, Output]] = {}
-        self.trying = (0, 0)  # sid and event, for the last line of a trace
+        self.current_move = (0, 0)  # sid and event, for the last line of a trace
 
     def run(self, budget: Budget) -> Outcome:
         """Visit every reachable state; raise Violation with a trace for a bad one."""
@@ -103,7 +103,7 @@ class Search:
         return Outcome(len(parents), histories)
 
     def _serving_ensemble(self) -> World:
-        world = World(tuple(self._down(sid, Disk()) for sid in SIDS))
+        world = World(tuple(self._down_state_number(sid, Disk()) for sid in SIDS))
         for sid in SIDS:
             world = self._act(Move(world, sid, self._event("boot")))
         while moves := self._moves(world):
@@ -115,7 +115,7 @@ class Search:
         return max((peer.election.round for peer in peers if peer), default=0)
 
     def _trace(self, parents: dict, key: int) -> str:
-        steps = [self.trying]
+        steps = [self.current_move]
         while parents[key] is not None:
             key, step = parents[key]
             steps.append(step)
@@ -142,7 +142,7 @@ class Search:
             self.pickles.append(pickle.dumps(server))
         return self.server_numbers[key]
 
-    def _down(self, sid: int, disk: Disk) -> int:
+    def _down_state_number(self, sid: int, disk: Disk) -> int:
         if (sid, disk) not in self.down_numbers:
             self.down_numbers[sid, disk] = self._state(Server(sid, disk))
         return self.down_numbers[sid, disk]
@@ -163,13 +163,13 @@ class Search:
 
     def _successors(self, world: World) -> Iterator[tuple[tuple, World]]:
         for move in self._moves(world):
-            self.trying = move.sid, move.event
-            yield self.trying, self._act(move)
+            self.current_move = move.sid, move.event
+            yield self.current_move, self._act(move)
             if world.budget.crashes:
                 output = self._step(move)[1]
                 for disk, count in output.crash_points[:-1]:
                     after = self._send(move.before, move.sid, output.sent[:count])
-                    step = *self.trying, "and crashes in mid-step"
+                    step = *self.current_move, "and crashes in mid-step"
                     yield step, self._crash(after, move.sid, disk)
         for sid in SIDS:
             server = self._server(world, sid)
@@ -188,16 +188,20 @@ class Search:
         for sid in SIDS:
             server = self._server(world, sid)
             if world.budget.writes and server.listening and server.peer.serving:
-                moves.append(Move(spend(world, "writes"), sid, self._event("write")))
+                moves.append(
+                    Move(spend_budget(world, "writes"), sid, self._event("write"))
+                )
             if world.budget.restarts and not server.peer:
-                moves.append(Move(spend(world, "restarts"), sid, self._event("boot")))
+                moves.append(
+                    Move(spend_budget(world, "restarts"), sid, self._event("boot"))
+                )
         return moves
 
     def _deliveries(self, world: World, kind: str) -> Iterator[Move]:
         queues = getattr(world, kind)
         for wire, queue in enumerate(queues):
             if queue:
-                before = world._replace(**{kind: replaced(queues, wire, queue[1:])})
+                before = world._replace(**{kind: replace_at(queues, wire, queue[1:])})
                 yield Move(before, WIRES[wire][1], queue[0])
 
     def _local_moves(self, world: World) -> Iterator[Move]:
@@ -210,8 +214,10 @@ class Search:
                 yield Move(world, sid, self._event("timer", "finalize"))
             replies = leader and self._server(world, leader).listening
             if replies and not world.packets[WIRE[sid, leader]]:
-                linked = world._replace(links=world.links | {(sid, leader)})
-                accepted = self._act(Move(linked, leader, self._event("link up", sid)))
+                linked_world = world._replace(links=world.links | {(sid, leader)})
+                accepted = self._act(
+                    Move(linked_world, leader, self._event("link up", sid))
+                )
                 yield Move(accepted, sid, self._event("link up", 0))
 
     def _timeouts(self, world: World) -> Iterator[Move]:
@@ -230,7 +236,7 @@ class Search:
 
     def _act(self, move: Move) -> World:
         state, output = self._step(move)
-        servers = replaced(move.before.servers, move.sid - 1, state)
+        servers = replace_at(move.before.servers, move.sid - 1, state)
         return self._send(move.before._replace(servers=servers), move.sid, output.sent)
 
     def _send(self, world: World, sid: int, sent: list[tuple]) -> World:
@@ -242,7 +248,7 @@ class Search:
             elif kind == "leads":
                 world = check_leader(world, sid, *content)
             elif kind == "shows":
-                world = check_shown(world, sid, *content)
+                world = check_visible_history(world, sid, *content)
             else:
                 world = self._packet(world, sid, receiver, kind, *content)
         return world
@@ -252,7 +258,7 @@ class Search:
         queue = world.votes[WIRE[sid, receiver]]
         if not self._server(world, receiver).peer or queue[-1:] == (vote,):
             return world  # it is lost, or repeats the vote before it
-        votes = replaced(world.votes, WIRE[sid, receiver], (*queue, vote))
+        votes = replace_at(world.votes, WIRE[sid, receiver], (*queue, vote))
         return world._replace(votes=votes)
 
     def _packet(
@@ -266,13 +272,13 @@ class Search:
             return world
         queue = (*world.packets[WIRE[sid, receiver]], event)
         return world._replace(
-            packets=replaced(world.packets, WIRE[sid, receiver], queue)
+            packets=replace_at(world.packets, WIRE[sid, receiver], queue)
         )
 
     def _close(self, world: World, sid: int, other: int) -> World:
         world = self._packet(world, sid, other, "link down")
         return world._replace(
-            packets=replaced(world.packets, WIRE[other, sid], ()),
+            packets=replace_at(world.packets, WIRE[other, sid], ()),
             links=world.links - {(sid, other), (other, sid)},
         )
 
@@ -284,12 +290,12 @@ class Search:
                 n for n in world.packets[out] if self.events[n][0] == "link down"
             ]
             world = world._replace(
-                votes=replaced(replaced(world.votes, out, ()), inbound, ()),
-                packets=replaced(world.packets, out, tuple(endpoints)),
+                votes=replace_at(replace_at(world.votes, out, ()), inbound, ()),
+                packets=replace_at(world.packets, out, tuple(endpoints)),
             )
             world = self._close(world, sid, other)
-        servers = replaced(world.servers, sid - 1, self._down(sid, disk))
-        return spend(world._replace(servers=servers), "crashes")
+        servers = replace_at(world.servers, sid - 1, self._down_state_number(sid, disk))
+        return spend_budget(world._replace(servers=servers), "crashes")
 
     # --- the guarantees ---------------------------------------------------------
 
@@ -310,15 +316,15 @@ class Search:
 
 def check_leader(world: World, sid: int, tree: tuple[int, ...], epoch: int) -> World:
     """Check that an epoch has one leader, and the newest has all visible writes."""
-    if any(led == epoch for led, _ in world.leaders):
+    if any(led_epoch == epoch for led_epoch, _ in world.leaders):
         raise Violation(f"Leadership: n{sid} is the second leader of epoch {epoch}")
-    newest = all(led < epoch for led, _ in world.leaders)
+    newest = all(led_epoch < epoch for led_epoch, _ in world.leaders)
     if newest and len(tree) < len(world.shown):
         raise Violation(f"PrimaryIntegrity: n{sid} leads without {_hex(world.shown)}")
     return world._replace(leaders=world.leaders | {(epoch, sid)})
 
 
-def check_shown(world: World, sid: int, tree: tuple[int, ...]) -> World:
+def check_visible_history(world: World, sid: int, tree: tuple[int, ...]) -> World:
     """Of any two histories that clients see, one is a prefix of the other."""
     shorter, longer = sorted((tree, world.shown), key=len)
     if longer[: len(shorter)] != shorter:

@@ -148,7 +148,7 @@ class Server:
             if self.disk() != before:
                 output.crash_points.append((self.disk(), len(output.sent)))
             self._serve(effect, output)
-            self._communicate(effect, output)
+            self._perform_network_effect(effect, output)
 
     def _store(self, effect, output: Output) -> None:
         match effect:
@@ -189,7 +189,7 @@ class Server:
             case SetTimer("finalize") | StopTimer("finalize"):
                 self.finalizing = isinstance(effect, SetTimer)
 
-    def _communicate(self, effect, output: Output) -> None:
+    def _perform_network_effect(self, effect, output: Output) -> None:
         sent = output.sent
         others = [sid for sid in SIDS if sid != self.sid]
         match effect:

@@ -9,38 +9,42 @@ import fcntl
 import os
 import sys
 
-OURS = ("node", "labctl", "simulator")
+OUR_PACKAGES = ("node", "labctl", "simulator")
 MISSING = frozenset(os.environ.get("QUORUMLAB_MISSING", "").split())
 MODULES = {"sys", "psutil", *(name.partition(".")[0] for name in MISSING)}
 real_import = builtins.__import__
 
 
-class OnMac:
+class MacModuleProxy:
     """A proxy for a module that hides what macOS lacks."""
 
     def __init__(self, module):
         vars(self)["module"] = module
 
     def __getattr__(self, name):
-        dotted = f"{self.module.__name__}.{name}"
-        if dotted in MISSING:
-            raise AttributeError(f"macOS has no {dotted}")
-        if dotted == "psutil.net_connections":  # for root only
+        dotted_name = f"{self.module.__name__}.{name}"
+        if dotted_name in MISSING:
+            raise AttributeError(f"macOS has no {dotted_name}")
+        if dotted_name == "psutil.net_connections":  # for root only
             raise self.module.AccessDenied
-        return "darwin" if dotted == "sys.platform" else getattr(self.module, name)
+        return "darwin" if dotted_name == "sys.platform" else getattr(self.module, name)
 
     def __setattr__(self, name, value):
         setattr(self.module, name, value)
 
 
 def is_ours(namespace):
-    return ((namespace or {}).get("__package__") or "").partition(".")[0] in OURS
+    return ((namespace or {}).get("__package__") or "").partition(".")[
+        0
+    ] in OUR_PACKAGES
 
 
 def import_on_mac(name, *options, **kwargs):
     module = real_import(name, *options, **kwargs)
     return (
-        OnMac(module) if name in MODULES and options and is_ours(options[0]) else module
+        MacModuleProxy(module)
+        if name in MODULES and options and is_ours(options[0])
+        else module
     )
 
 

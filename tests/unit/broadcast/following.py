@@ -14,7 +14,7 @@ from node.zxid import make_zxid
 from tests.unit.broadcast.leading import ENTRY, LIMITS, TICK
 from tests.unit.effects import events
 
-UP = do.UPSTREAM
+UPSTREAM = do.UPSTREAM
 
 
 def z(epoch: int, counter: int) -> int:
@@ -33,16 +33,16 @@ class LearnerHarness:
     def __init__(self, history: History | None = None, *, observer: bool = False):
         self.history = history or History()
         self.learner = Learner(3, membership(), self.history, LIMITS, observer=observer)
-        self.opening = self.learner.start()
+        self.start_effects = self.learner.start()
 
     def receive(
         self, kind: PacketType, zxid: int = 0, data: bytes | None = None
     ) -> list[do.Effect]:
-        return self.learner.handle(on.Received(UP, Batch.of(kind, zxid, data)))
+        return self.learner.handle(on.Received(UPSTREAM, Batch.of(kind, zxid, data)))
 
     def syncing(self, epoch: int = 1) -> "LearnerHarness":
         """Drive the learner through discovery, so that it accepts this epoch."""
-        self.learner.handle(on.LinkUp(UP))
+        self.learner.handle(on.LinkUp(UPSTREAM))
         self.receive(PacketType.LEADERINFO, z(epoch, 0))
         return self
 
@@ -63,7 +63,7 @@ class LearnerHarness:
     def tail(self) -> list[int]:
         return [zxid for zxid, _ in self.learner.tail]
 
-    def silence(self) -> int:
+    def ticks_until_timeout(self) -> int:
         """Advance half ticks until the learner times out; return how many passed."""
         passed = 0
         while not (loss_events := events(LeaderLost, self.learner.handle(TICK))):

@@ -33,7 +33,7 @@ def sent(effects: list[do.Effect], *links: int) -> list[tuple[str, int]]:
 
 def stepped_down(effects: list[do.Effect]) -> list[str]:
     """Return the reason why the leader stepped down, if it did."""
-    return [abandon.why for abandon in of(do.Abandon, effects)]
+    return [effect.why for effect in of(do.Abandon, effects)]
 
 
 def packets(effects: list[do.Effect]) -> list[Batch]:
@@ -52,7 +52,7 @@ class LeaderHarness:
         self.observers = observer_ids
         ensemble = Ensemble(Majority(range(1, voters + 1)), "list", observer_ids)
         self.leader = Leader(Membership(1, ensemble), history or History(), LIMITS)
-        self.opening = self.leader.start()
+        self.start_effects = self.leader.start()
 
     def receive(
         self, link: int, kind: PacketType, zxid: int, data: bytes | None = None

@@ -17,7 +17,7 @@ from node.wire.quorum import (
 )
 from tests.packets import one_by_one
 from tests.simulator.fast_mode import merge_batches
-from tests.unit.broadcast.following import UP, LearnerHarness, z
+from tests.unit.broadcast.following import UPSTREAM, LearnerHarness, z
 from tests.unit.broadcast.leading import ENTRY, LeaderHarness, sent
 from tests.unit.effects import of
 
@@ -34,7 +34,9 @@ def bare(kind: PacketType, *zxids: int) -> Batch:
 
 def test_batch_is_logged_with_one_sync_and_every_proposal_is_acked() -> None:
     harness = LearnerHarness().serving()
-    append, sync, acks = harness.learner.handle(on.Received(UP, proposals(1, 2, 3)))
+    append, sync, acks = harness.learner.handle(
+        on.Received(UPSTREAM, proposals(1, 2, 3))
+    )
     assert append == do.Append([(z(1, n), ENTRY) for n in (1, 2, 3)])
     assert sync == do.Sync()
     assert sent([acks]) == [("ACK", z(1, n)) for n in (1, 2, 3)]
@@ -44,16 +46,16 @@ def test_batch_with_a_gap_leaves_the_history_unchanged() -> None:
     """Otherwise the next vote would claim transactions that were never logged."""
     harness = LearnerHarness().serving()
     with pytest.raises(ProtocolViolation, match="Got zxid"):
-        harness.learner.handle(on.Received(UP, proposals(1, 2, 4)))
+        harness.learner.handle(on.Received(UPSTREAM, proposals(1, 2, 4)))
     assert (harness.history.last_zxid, harness.tail()) == (0, [])
 
 
 def test_commit_batch_beyond_the_last_proposal_commits_nothing() -> None:
     harness = LearnerHarness().serving()
-    harness.learner.handle(on.Received(UP, proposals(1, 2)))
+    harness.learner.handle(on.Received(UPSTREAM, proposals(1, 2)))
     commits = bare(PacketType.COMMIT, z(1, 1), z(1, 2), z(1, 3))
     with pytest.raises(ProtocolViolation, match="next pending txn none"):
-        harness.learner.handle(on.Received(UP, commits))
+        harness.learner.handle(on.Received(UPSTREAM, commits))
     assert (harness.history.committed_zxid, harness.tail()) == (0, [z(1, 1), z(1, 2)])
 
 
@@ -119,10 +121,10 @@ def test_outcome_does_not_depend_on_how_packets_are_batched(
     """Covers single packets too, as step mode delivers them."""
     committed = data.draw(st.lists(st.integers(0, 8), max_size=4).map(sorted))
     stream: list[Batch] = []
-    for logged, upto in enumerate(committed, 1):
+    for logged, commit_limit in enumerate(committed, 1):
         stream += one_by_one([proposals(*range(logged * 8 - 7, logged * 8 + 1))])
         commit_count = sum(packet.type == PacketType.COMMIT for packet in stream)
-        new_zxids = range(commit_count + 1, (logged - 1) * 8 + upto + 1)
+        new_zxids = range(commit_count + 1, (logged - 1) * 8 + commit_limit + 1)
         stream += [Batch.of(PacketType.COMMIT, z(1, n)) for n in new_zxids]
     cuts = sorted(data.draw(st.sets(st.integers(0, len(stream)))))
     pieces = [stream[a:b] for a, b in zip([0, *cuts], [*cuts, None], strict=True)]
@@ -132,9 +134,11 @@ def test_outcome_does_not_depend_on_how_packets_are_batched(
 def outcome(pieces: list[list[Batch]]) -> tuple[object, ...]:
     """Return what a follower logs, acknowledges and applies, in order."""
     harness = LearnerHarness().serving()
-    arrived = chain.from_iterable(map(merge_batches, pieces))
+    received_batches = chain.from_iterable(map(merge_batches, pieces))
     effects = [
-        e for run in arrived for e in harness.learner.handle(on.Received(UP, run))
+        e
+        for run in received_batches
+        for e in harness.learner.handle(on.Received(UPSTREAM, run))
     ]
     logged_txns = [txn for append in of(do.Append, effects) for txn in append.proposals]
     applied = [txn for deliver in of(do.Deliver, effects) for txn in deliver.proposals]

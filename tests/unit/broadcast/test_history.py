@@ -1,6 +1,6 @@
 """`History`: a server's last zxid and its window of committed transactions."""
 
-from node.broadcast.history import WINDOW, History
+from node.broadcast.history import COMMIT_LOG_COUNT, History
 
 ENTRY = b"x"
 
@@ -20,7 +20,7 @@ def test_commit_window_keeps_500_transactions() -> None:
     history = History()
     for zxid in range(1, 503):
         history.committed([(zxid, ENTRY)])
-    assert WINDOW == 500
+    assert COMMIT_LOG_COUNT == 500
     assert history.window == (3, 502)
 
 

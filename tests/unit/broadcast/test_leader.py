@@ -32,7 +32,7 @@ from tests.unit.broadcast.leading import (
 )
 from tests.unit.effects import events, of, timers
 
-INIT = TimerFired("init")
+INIT_TIMER = TimerFired("init")
 
 
 def lost_learners(effects: list[do.Effect]) -> list[tuple[int, str]]:
@@ -44,8 +44,8 @@ def lost_learners(effects: list[do.Effect]) -> list[tuple[int, str]]:
 
 def test_leader_starts_the_init_limit_and_half_tick_timers() -> None:
     harness = LeaderHarness()
-    assert timers(harness.opening) == {"init": 20_000, "tick": 1000}
-    assert events(PhaseChanged, harness.opening) == [
+    assert timers(harness.start_effects) == {"init": 20_000, "tick": 1000}
+    assert events(PhaseChanged, harness.start_effects) == [
         PhaseChanged("LEADING", "discovery", 0)
     ]
     assert timers(harness.leader.handle(TICK)) == {"tick": 1000}
@@ -61,11 +61,13 @@ def test_init_limit_restarts_for_each_leader_phase() -> None:
     assert packet.data == b"\0\1\0\0", "version 0x10000 of the protocol"
     bound = harness.ack_epoch(2)
     assert timers(bound) == {"init": 20_000}
-    served = harness.ack(2)
-    assert StopTimer("init") in served
-    assert events(LeaderEstablished, served) == [LeaderEstablished(1, (1, 2), 2, 3)]
-    assert events(LearnerSynced, served) == [LearnerSynced(2, False)]
-    assert harness.leader.handle(INIT) == [], "left over"
+    serve_effects = harness.ack(2)
+    assert StopTimer("init") in serve_effects
+    assert events(LeaderEstablished, serve_effects) == [
+        LeaderEstablished(1, (1, 2), 2, 3)
+    ]
+    assert events(LearnerSynced, serve_effects) == [LearnerSynced(2, False)]
+    assert harness.leader.handle(INIT_TIMER) == [], "left over"
 
 
 @pytest.mark.parametrize(
@@ -83,7 +85,7 @@ def test_leader_steps_down_without_a_majority_within_init_limit(
         harness.ack_epoch(2)
         harness.ack_epoch(3)
         harness.ack(2)
-    effects = harness.leader.handle(INIT)
+    effects = harness.leader.handle(INIT_TIMER)
     assert stepped_down(effects) == [reason]
     acked_sids = (1, 2) if steps > 1 else (1,)
     assert events(LeadershipLost, effects) == [LeadershipLost(reason, acked_sids, 3)]
@@ -91,8 +93,8 @@ def test_leader_steps_down_without_a_majority_within_init_limit(
 
 def test_single_voter_serves_immediately() -> None:
     harness = LeaderHarness(voters=1)
-    assert of(do.Serve, harness.opening) == [do.Serve("LEADING", 1)]
-    assert of(do.SaveEpoch, harness.opening) == [
+    assert of(do.Serve, harness.start_effects) == [do.Serve("LEADING", 1)]
+    assert of(do.SaveEpoch, harness.start_effects) == [
         do.SaveEpoch("acceptedEpoch", 1),
         do.SaveEpoch("currentEpoch", 1),
     ]
@@ -146,12 +148,14 @@ def test_a_negative_epoch_is_refused() -> None:
         LeaderHarness().add_learner(2, accepted=-1)
 
 
-@pytest.mark.parametrize(("accepted", "named"), [(0, EPOCH_MAX), (1, 0)])
-def test_leader_steps_down_when_epochs_are_exhausted(accepted: int, named: int) -> None:
+@pytest.mark.parametrize(("accepted", "expected_epoch"), [(0, EPOCH_MAX), (1, 0)])
+def test_leader_steps_down_when_epochs_are_exhausted(
+    accepted: int, expected_epoch: int
+) -> None:
     harness = LeaderHarness(history=History(accepted_epoch=EPOCH_MAX - 1 + accepted))
     effects = harness.add_learner(2)
-    assert harness.leader.epoch == named
-    assert stepped_down(effects) == ([] if named else [NO_EPOCH_LEFT])
+    assert harness.leader.epoch == expected_epoch
+    assert stepped_down(effects) == ([] if expected_epoch else [NO_EPOCH_LEFT])
 
 
 def test_repeated_ackepoch_does_not_count_for_quorum() -> None:
@@ -224,8 +228,8 @@ def test_newleader_is_sent_only_after_the_snapshot_transfer():
         harness.ack(3)
     new_leader = ("NEWLEADER", make_zxid(1, 0))
     assert sent(harness.leader.handle(on.TreeSent(4))) == [new_leader]
-    ending = harness.leader.handle(on.TreeSent(3))
-    assert sent(ending) == [new_leader, ("PROPOSAL", first + 1)]
+    closing_effects = harness.leader.handle(on.TreeSent(3))
+    assert sent(closing_effects) == [new_leader, ("PROPOSAL", first + 1)]
     assert sent(harness.ack(2, first + 1), 3) == [("COMMIT", first + 1)]
 
 
@@ -340,9 +344,9 @@ def test_snapshot_progress_resets_the_learner_timeout() -> None:
     assert lost_learners(harness.half_ticks(1, 2)) == [(3, "silent")]
 
 
-@pytest.mark.parametrize(("half_ticks", "bears"), [(0, 11), (2, 11), (3, 10)])
+@pytest.mark.parametrize(("half_ticks", "tolerated"), [(0, 11), (2, 11), (3, 10)])
 def test_follower_that_pings_but_never_acks_is_disconnected(
-    half_ticks: int, bears: int
+    half_ticks: int, tolerated: int
 ) -> None:
     """The follower's disk may be stuck, and unacked proposals would pile up."""
     harness = LeaderHarness(voters=5).serve(2, 3, 4)
@@ -354,7 +358,7 @@ def test_follower_that_pings_but_never_acks_is_disconnected(
     while not (losses := lost_learners(harness.half_ticks(1, 2, 3, 4))):
         passed += 1
     assert losses == [(4, "silent")]
-    assert passed == bears
+    assert passed == tolerated
 
 
 def test_newly_synced_follower_gets_an_extra_tick_to_ack() -> None:

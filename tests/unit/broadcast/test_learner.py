@@ -16,7 +16,7 @@ from node.events import (
 from node.quorum import Majority
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, PacketType, pack_revalidation
-from tests.unit.broadcast.following import UP, LearnerHarness, z
+from tests.unit.broadcast.following import UPSTREAM, LearnerHarness, z
 from tests.unit.broadcast.leading import ENTRY, TICK, packets, sent
 from tests.unit.effects import events, of, timers
 
@@ -25,10 +25,10 @@ from tests.unit.effects import events, of, timers
 
 def test_learner_connects_to_the_leader_and_starts_the_half_tick_timer() -> None:
     harness = LearnerHarness()
-    assert of(do.Dial, harness.opening) == [do.Dial(3)]
-    assert timers(harness.opening) == {"tick": 1000}
+    assert of(do.Dial, harness.start_effects) == [do.Dial(3)]
+    assert timers(harness.start_effects) == {"tick": 1000}
     phase = PhaseChanged("FOLLOWING", "discovery", 0)
-    assert events(PhaseChanged, harness.opening) == [phase]
+    assert events(PhaseChanged, harness.start_effects) == [phase]
     assert timers(harness.learner.handle(TICK)) == {"tick": 1000}
 
 
@@ -52,7 +52,7 @@ def test_learner_tries_to_connect_five_times_with_backoff() -> None:
 def test_reconnect_timer_is_ignored_once_connected() -> None:
     harness = LearnerHarness()
     harness.learner.handle(on.DialFailed("host", 2888, "refused"))
-    harness.learner.handle(on.LinkUp(UP))
+    harness.learner.handle(on.LinkUp(UPSTREAM))
     assert harness.learner.handle(TimerFired("redial")) == []
 
 
@@ -63,8 +63,8 @@ def test_learner_sends_its_accepted_epoch_on_connecting(
     kind: str, *, observer: bool
 ) -> None:
     harness = LearnerHarness(History(accepted_epoch=4), observer=observer)
-    effects = harness.learner.handle(on.LinkUp(UP))
-    assert sent(effects, UP) == [(kind, z(4, 0))]
+    effects = harness.learner.handle(on.LinkUp(UPSTREAM))
+    assert sent(effects, UPSTREAM) == [(kind, z(4, 0))]
     assert harness.learner.state == ("OBSERVING" if observer else "FOLLOWING")
 
 
@@ -111,9 +111,9 @@ def test_learner_that_needs_a_snapshot_reports_zxid_zero() -> None:
 
 def test_rejected_learner_waits_half_a_tick_before_giving_up() -> None:
     harness = LearnerHarness()
-    harness.learner.handle(on.LinkUp(UP))
-    assert harness.learner.handle(on.LinkDown(UP, "protocol: no")) == []
-    assert harness.learner.handle(on.LinkDown(UP, "closed")) == []
+    harness.learner.handle(on.LinkUp(UPSTREAM))
+    assert harness.learner.handle(on.LinkDown(UPSTREAM, "protocol: no")) == []
+    assert harness.learner.handle(on.LinkDown(UPSTREAM, "closed")) == []
     effects = harness.learner.handle(TICK)
     assert events(LeaderLost, effects) == [LeaderLost(3, "protocol: no", 1000)]
     assert of(do.Abandon, effects) == [do.Abandon("leader-lost")]
@@ -136,15 +136,15 @@ def test_proposal_is_acked_only_after_the_log_is_synced() -> None:
 
 
 @pytest.mark.parametrize(
-    ("zxid", "fits"),
+    ("zxid", "is_accepted"),
     [
         (z(1, 1), True), (z(1, 2), False), (z(1, 0), False), (z(0, 2), False),
         (z(2, 1), True), (z(2, 2), False), (z(2, 0), False),
     ],
 )  # fmt: skip
-def test_gap_in_proposals_is_rejected(zxid: int, *, fits: bool) -> None:
+def test_gap_in_proposals_is_rejected(zxid: int, *, is_accepted: bool) -> None:
     harness = LearnerHarness().serving()
-    if fits:
+    if is_accepted:
         harness.propose(zxid, zxid + 1)
     else:
         with pytest.raises(ProtocolViolation, match="Got zxid"):
@@ -231,9 +231,9 @@ def test_inform_before_newleader_is_applied_at_newleader() -> None:
 
 
 def test_timeout_is_init_limit_while_syncing_and_sync_limit_afterwards() -> None:
-    assert LearnerHarness().silence() == 20
-    assert LearnerHarness().syncing().silence() == 20
-    assert LearnerHarness().serving().silence() == 10
+    assert LearnerHarness().ticks_until_timeout() == 20
+    assert LearnerHarness().syncing().ticks_until_timeout() == 20
+    assert LearnerHarness().serving().ticks_until_timeout() == 10
 
 
 def test_ping_from_the_leader_resets_the_timeout() -> None:
@@ -241,23 +241,25 @@ def test_ping_from_the_leader_resets_the_timeout() -> None:
     for _ in range(9):
         harness.learner.handle(TICK)
     harness.receive(PacketType.PING)
-    assert harness.silence() == 10
+    assert harness.ticks_until_timeout() == 10
 
 
-@pytest.mark.parametrize("sign", [on.TreeProgressed(UP), on.TreeReceived(z(1, 5))])
-def test_snapshot_progress_resets_the_timeout(sign: on.Event) -> None:
+@pytest.mark.parametrize(
+    "progress_event", [on.TreeProgressed(UPSTREAM), on.TreeReceived(z(1, 5))]
+)
+def test_snapshot_progress_resets_the_timeout(progress_event: on.Event) -> None:
     harness = LearnerHarness().syncing()
     for _ in range(19):
         harness.learner.handle(TICK)
-    harness.learner.handle(sign)
-    assert harness.silence() == 20
+    harness.learner.handle(progress_event)
+    assert harness.ticks_until_timeout() == 20
 
 
 def test_closed_connection_loses_the_leader_immediately() -> None:
     harness = LearnerHarness().serving()
     harness.learner.handle(TICK)
     harness.learner.handle(TICK)
-    effects = harness.learner.handle(on.LinkDown(UP, "closed"))
+    effects = harness.learner.handle(on.LinkDown(UPSTREAM, "closed"))
     assert events(LeaderLost, effects) == [LeaderLost(3, "closed", 2000)]
 
 

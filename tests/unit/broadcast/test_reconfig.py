@@ -13,7 +13,7 @@ from node.quorum import Ensemble
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, LearnerInfo, PacketType, pack_learner_info
 from node.zxid import make_zxid
-from tests.unit.broadcast.following import UP
+from tests.unit.broadcast.following import UPSTREAM
 from tests.unit.broadcast.leading import LIMITS, LeaderHarness, packets, sent
 from tests.unit.effects import events, of
 from tests.unit.test_membership import ensemble, reconfig
@@ -109,14 +109,14 @@ class ReconfigLearner:
         self.membership = Membership(1, config, dynamic=True)
         self.learner = Learner(3, self.membership, History(), LIMITS, observer=observer)
         self.learner.start()
-        self.learner.handle(on.LinkUp(UP))
+        self.learner.handle(on.LinkUp(UPSTREAM))
         self.receive(PacketType.LEADERINFO, make_zxid(1, 0))
         self.receive(PacketType.DIFF, 0)
 
     def receive(
         self, kind: PacketType, zxid: int, data: bytes | None = None
     ) -> list[do.Effect]:
-        return self.learner.handle(on.Received(UP, Batch.of(kind, zxid, data)))
+        return self.learner.handle(on.Received(UPSTREAM, Batch.of(kind, zxid, data)))
 
     def serve(self, config: Ensemble) -> list[do.Effect]:
         self.receive(PacketType.NEWLEADER, make_zxid(1, 0), config.config.encode())

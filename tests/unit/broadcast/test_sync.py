@@ -4,7 +4,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.broadcast.history import WINDOW, History
+from node.broadcast.history import COMMIT_LOG_COUNT, History
 from node.broadcast.sync import plan_sync
 from tests.unit.broadcast.following import z
 
@@ -14,7 +14,7 @@ def history(*zxids: int) -> History:
     return History(zxids[-1], recent=[(zxid, b"x") for zxid in zxids])
 
 
-LEADER = history(z(1, 5), z(1, 6), z(1, 7), z(2, 1), z(2, 2))
+LEADER_HISTORY = history(z(1, 5), z(1, 6), z(1, 7), z(2, 1), z(2, 2))
 
 
 @pytest.mark.parametrize(
@@ -33,7 +33,7 @@ LEADER = history(z(1, 5), z(1, 6), z(1, 7), z(2, 1), z(2, 2))
 def test_sync_plan_picks_the_cheapest_safe_mode(
     last: int, mode: str, because: str, cut: int, sent: int
 ) -> None:
-    plan = plan_sync(last, LEADER)
+    plan = plan_sync(last, LEADER_HISTORY)
     assert (plan.mode, plan.because) == (mode, because)
     assert plan.truncate_to == cut
     assert len(plan.missing) == sent
@@ -78,11 +78,11 @@ def test_applying_the_sync_plan_reproduces_the_leader_log(
 
 
 def test_commit_window_drops_the_oldest_transactions() -> None:
-    long = History()
-    for n in range(1, WINDOW + 3):
-        long.committed([(z(1, n), b"")])
-    assert long.window == (z(1, 3), z(1, WINDOW + 2))
-    assert [zxid for zxid, _ in long.after(z(1, WINDOW))] == [
-        z(1, WINDOW + 1),
-        z(1, WINDOW + 2),
+    long_history = History()
+    for n in range(1, COMMIT_LOG_COUNT + 3):
+        long_history.committed([(z(1, n), b"")])
+    assert long_history.window == (z(1, 3), z(1, COMMIT_LOG_COUNT + 2))
+    assert [zxid for zxid, _ in long_history.after(z(1, COMMIT_LOG_COUNT))] == [
+        z(1, COMMIT_LOG_COUNT + 1),
+        z(1, COMMIT_LOG_COUNT + 2),
     ]

@@ -9,7 +9,7 @@ _FORMAT = {"enum": ["text", "html", "simple_format", "md", "ansi"]}
 _NUMBER, _TEXT = {"type": "number"}, {"type": "string"}
 
 # https://gradescope-autograders.readthedocs.io/en/latest/specs/#output-format
-GRADESCOPE: dict[str, Any] = {
+GRADESCOPE_SCHEMA: dict[str, Any] = {
     "type": "object",
     "additionalProperties": False,
     "required": ["score", "tests"],
@@ -48,7 +48,7 @@ GRADESCOPE: dict[str, Any] = {
 }
 
 # .github/classroom/autograding.json of GitHub Classroom
-GITHUB: dict[str, Any] = {
+GITHUB_SCHEMA: dict[str, Any] = {
     "type": "object",
     "additionalProperties": False,
     "required": ["tests"],
@@ -76,7 +76,7 @@ GITHUB: dict[str, Any] = {
 }
 
 # Jenkins' junit-10.xsd: each element's allowed children and required attributes.
-_JUNIT: dict[str, tuple[set[str], set[str], set[str]]] = {
+_JUNIT_SCHEMA: dict[str, tuple[set[str], set[str], set[str]]] = {
     "testsuites": ({"testsuite"}, set(), {"name", "time", "tests", "failures"}),
     "testsuite": (
         {"properties", "testcase", "system-out", "system-err"},
@@ -98,7 +98,7 @@ _JUNIT: dict[str, tuple[set[str], set[str], set[str]]] = {
 
 def is_junit(element: ET.Element) -> None:
     """Assert that an XML element and its children conform to the JUnit schema."""
-    children, required, optional = _JUNIT[element.tag]
+    children, required, optional = _JUNIT_SCHEMA[element.tag]
     assert {child.tag for child in element} <= children, element.tag
     assert required <= set(element.attrib) <= required | optional, element.tag
     for name in {"tests", "failures", "errors", "skipped"} & set(element.attrib):

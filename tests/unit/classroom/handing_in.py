@@ -20,28 +20,34 @@ labctl_commands.load()  # tests/released/making.py uses this module without pyte
 def solved(
     name: str,
     student: str,
-    instead: tuple[str, str, str] = ("", "", ""),
+    wrong_answer: tuple[str, str, str] = ("", "", ""),
     variant: str = "",
 ) -> list[Record]:
     """Return a whole solution's records, with one prediction replaced."""
     exercise = library.find(name, variant)
-    values = tuple(exercise.drawn(seed_of(student, name)).items())
+    values = tuple(exercise.variables_for(seed_of(student, name)).items())
     records = _run_solution((name, variant), values, seed_of(student, name))
     variables = mark(exercise, records, seed_of(student, name)).variables
-    return predicted(exercise, records, variables, instead)
+    return predicted(exercise, records, variables, wrong_answer)
 
 
 _SOLUTION_CACHE: dict[tuple[tuple[str, str], object], list[Record]] = {}
 
 
-def _run_solution(which: tuple[str, str], drawn: object, seed: int) -> list[Record]:
+def _run_solution(
+    exercise_key: tuple[str, str], variables: object, seed: int
+) -> list[Record]:
     """Run the reference solution, cached for each distinct set of variables."""
-    if (which, drawn) not in _SOLUTION_CACHE:
-        _SOLUTION_CACHE[which, drawn] = perform(library.find(*which), seed)
-    return _SOLUTION_CACHE[which, drawn]
+    if (exercise_key, variables) not in _SOLUTION_CACHE:
+        _SOLUTION_CACHE[exercise_key, variables] = perform(
+            library.find(*exercise_key), seed
+        )
+    return _SOLUTION_CACHE[exercise_key, variables]
 
 
-def sealed_up(records: Sequence[Record], student: str, name: str) -> list[Record]:
+def with_valid_seals(
+    records: Sequence[Record], student: str, name: str
+) -> list[Record]:
     """Return the records with a valid journal hash chain."""
     before, found = "", []
     for record in records:
@@ -58,7 +64,7 @@ def hand_in(
 ) -> Path:
     """Write a submission as `ex submit` does."""
     path = folder / submission.file_name(name, student)
-    records = sealed_up(records, student, name)
+    records = with_valid_seals(records, student, name)
     submission.write(path, submission.Submission(name, variant, student, records))
     return path
 
@@ -67,7 +73,7 @@ def submissions(folder: Path) -> list[Path]:
     return sorted(folder.glob("*.sub.gz"))
 
 
-def road(
+def records_for_commands(
     name: str, student: str, *steps: Sequence[str], answered: bool = True
 ) -> list[Record]:
     """Return the records of a student who typed these commands in each step."""
@@ -85,6 +91,6 @@ def road(
     return predicted(exercise, records, variables)
 
 
-def idle(name: str) -> list[Record]:
+def idle_records(name: str) -> list[Record]:
     """Return the records of a student who started an exercise and did nothing."""
     return [r for r in solved(name, "x") if isinstance(r.event, StepBegan)][:1]

@@ -19,8 +19,8 @@ class Student:
     def type(self, *lines):
         return "".join(self.run(line) for line in lines)
 
-    def predict(self, screen):
-        self.type(*(form.replace(" N", " 1") for form in _PREDICT.findall(screen)))
+    def predict(self, output_text):
+        self.type(*(form.replace(" N", " 1") for form in _PREDICT.findall(output_text)))
 
     def finish_step(self):
         """Follow `ex check`'s advice; its first suggestion must finish the step."""
@@ -28,33 +28,35 @@ class Student:
         if cause := re.search(r"^ blocked +(.*)", output, re.MULTILINE):
             self.causes.append(cause[1])
             self.predict(output)
-            repaired = self.type(*commands(output))
+            repair_output = self.type(*commands(output))
             if "ex retry" in commands(output)[0]:
-                repaired += self.type(*commands(repaired))
+                repair_output += self.type(*commands(repair_output))
             output = self.type("labctl ex check")
-            assert " blocked " not in output, f"{cause[1]}\n{repaired}{output}"
+            assert " blocked " not in output, f"{cause[1]}\n{repair_output}{output}"
         return output
 
-    def work(self, screen, turn):
+    def work(self, output_text, turn):
         """Work through all steps; `turn` may modify each step's command lines."""
         for number in range(1, 10):
-            self.type(*turn(number, screen))
-            screen = self.finish_step()
-            if "labctl ex submit" in screen:
-                return screen
-            screen = self.type(re.search(r"^ next +(.*)", screen, re.MULTILINE)[1])
-        raise AssertionError(screen)
+            self.type(*turn(number, output_text))
+            output_text = self.finish_step()
+            if "labctl ex submit" in output_text:
+                return output_text
+            output_text = self.type(
+                re.search(r"^ next +(.*)", output_text, re.MULTILINE)[1]
+            )
+        raise AssertionError(output_text)
 
 
-def commands(screen):
-    return _COMMAND.findall(screen)
+def commands(output_text):
+    return _COMMAND.findall(output_text)
 
 
-def copied(sandbox):
+def copied_commands(sandbox):
     """Return the step's commands with another student's variable values."""
     with sandbox.entered():
         attempt_state = attempt.current()
-    own_values = attempt_state.exercise.drawn(attempt_state.seed)
+    own_values = attempt_state.exercise.variables_for(attempt_state.seed)
     other_values = {
         name: next(item for item in options if item != own_values[name])
         for name, options in attempt_state.exercise.choices.items()

@@ -17,7 +17,7 @@ from labctl.console.console import Console
 from labctl.errors import CONFLICT, NO_MATCH, USAGE, LabError
 from labctl.i18n.text import text
 from node.events import Record
-from tests.unit.classroom.test_load import GOOD
+from tests.unit.classroom.test_load import VALID_EXERCISE
 
 START_OPTIONS = StartOptions("first-quorum", "", "ada", "default", again=False)
 
@@ -152,9 +152,9 @@ def test_user_exercise_folder_takes_precedence(
 ) -> None:
     own_folder = tmp_path / "own"
     own_folder.mkdir()
-    (own_folder / "small.yaml").write_text(GOOD, encoding="utf-8")
+    (own_folder / "small.yaml").write_text(VALID_EXERCISE, encoding="utf-8")
     (own_folder / "kill-leader.yaml").write_text(
-        GOOD.replace("id: small", "id: kill-leader"), encoding="utf-8"
+        VALID_EXERCISE.replace("id: small", "id: kill-leader"), encoding="utf-8"
     )
     shipped = len(library.files())
     monkeypatch.setenv("LABCTL_EXERCISES", str(own_folder))
@@ -180,7 +180,7 @@ def test_user_exercise_folder_takes_precedence(
 )
 def test_step_knows_the_server_ids_of_its_lab(do: str, sids: tuple[int, ...]) -> None:
     step = library.find("first-quorum").steps[0]
-    assert step._replace(do=(do,)).brings_up == sids
+    assert step._replace(do=(do,)).started_sids == sids
 
 
 @pytest.mark.parametrize("expected_text", ["", " ", "the tall one", "9", "0", "n4"])

@@ -10,7 +10,7 @@ import pytest
 from labctl.classroom.attempts.attempt import merged
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.load import load
-from labctl.classroom.journal import KNOWN, StepBegan
+from labctl.classroom.journal import KNOWN_EVENTS, StepBegan
 from labctl.classroom.scoring import bounds
 from labctl.classroom.scoring.marking import mark
 from labctl.events.lab_events import LabOpened
@@ -18,7 +18,7 @@ from node.events import EVENTS, Record
 from tests.unit.classroom.handing_in import solved
 
 NAME = "stale-read"  # judges histories as well
-KINDS = {**EVENTS, **KNOWN}
+KINDS = {**EVENTS, **KNOWN_EVENTS}
 ACCUMULATING_EVENTS = {
     "TxnsLogged",
     "TxnsCommitted",
@@ -27,7 +27,7 @@ ACCUMULATING_EVENTS = {
     "PeerConnected",
 }
 ACCUMULATING_EVENTS |= {"NotificationReceived", "LearnerSynced", "VoteChanged"}
-MANY = bounds.CARRIED_MAX + 100
+OVER_LIMIT = bounds.OPEN_ITEMS_MAX + 100
 
 
 def make_events(name: str, count: int) -> list[Record]:
@@ -95,10 +95,10 @@ def test_grading_work_is_linear_in_events(name: str) -> None:
 
 @pytest.mark.parametrize("name", sorted(ACCUMULATING_EVENTS))
 def test_oversized_state_is_refused_at_the_first_excess_event(name: str) -> None:
-    records = make_events(name, MANY)
+    records = make_events(name, OVER_LIMIT)
     with pytest.raises(bounds.StateTooLarge) as caught:
         bounds.check(records)
-    limits = (bounds.GAPS_MAX, bounds.CARRIED_MAX)
+    limits = (bounds.GAPS_MAX, bounds.OPEN_ITEMS_MAX)
     assert int(str(caught.value)[1:]) - 1 in [limit + 1 for limit in limits]
 
 
@@ -110,6 +110,6 @@ def test_oversized_state_is_refused_at_the_first_excess_event(name: str) -> None
 def test_normal_recording_is_far_below_the_size_limits(
     path: Any, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    for name in ("GAPS_MAX", "CARRIED_MAX"):
+    for name in ("GAPS_MAX", "OPEN_ITEMS_MAX"):
         monkeypatch.setattr(bounds, name, getattr(bounds, name) // 10)
     bounds.check(solved(path.stem, "ada"))

@@ -42,8 +42,8 @@ def score(sandbox):
     return marks.score
 
 
-@pytest.mark.parametrize(("prediction", "in_the_end"), [(2, 1), (3, 2)])
-def test_prediction_is_not_scored_before_the_step_is_done(prediction, in_the_end):
+@pytest.mark.parametrize(("prediction", "final_result"), [(2, 1), (3, 2)])
+def test_prediction_is_not_scored_before_the_step_is_done(prediction, final_result):
     with Sandbox() as sandbox:
         attempt_at(sandbox, "v2", f"ex predict {prediction}", "up")
         console = sandbox.run("ex check").out
@@ -52,7 +52,7 @@ def test_prediction_is_not_scored_before_the_step_is_done(prediction, in_the_end
         assert score(sandbox) == 0
         sandbox.run("kill 2")
         sandbox.run("start 2")
-        assert score(sandbox) == in_the_end
+        assert score(sandbox) == final_result
 
 
 def test_other_commands_do_not_make_a_wrong_prediction_true():

@@ -21,15 +21,17 @@ from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import text
 from tests.unit.classroom.students import Student, commands
 
-CLASS = [f"Student {number}" for number in range(30)]
-WITH_CASES = [path.stem for path in library.files() if library.has_cases(path.stem)]
-VARYING_EXERCISES = [*WITH_CASES, "herd-effect", "stale-read"]
+STUDENTS = [f"Student {number}" for number in range(30)]
+EXERCISES_WITH_CASES = [
+    path.stem for path in library.files() if library.has_cases(path.stem)
+]
+VARYING_EXERCISES = [*EXERCISES_WITH_CASES, "herd-effect", "stale-read"]
 
 
 def own_exercise(name, student):
     version = library.find(name, personal=True).version
     origin = Origin(version=version, personal=True)
-    return library.attempted(name, "", origin, seed_of(student, name))
+    return library.load_for_attempt(name, "", origin, seed_of(student, name))
 
 
 def test_exercise_variant_depends_only_on_the_student_name_or_seed():
@@ -66,10 +68,12 @@ def test_student_name_can_be_set_until_the_work_begins():
 
 def test_released_exercise_definitions_are_unchanged():
     """Old submissions are graded against these files; edit a new version instead."""
-    unreleased = ("ambiguous-write", "paused-holder")
-    paths = [path for path in sorted(library.files()) if path.stem not in unreleased]
+    unreleased_ids = ("ambiguous-write", "paused-holder")
+    paths = [
+        path for path in sorted(library.files()) if path.stem not in unreleased_ids
+    ]
     exercises = [load(path) for path in paths]
-    scored = [
+    scoring = [
         [
             item.correct_only,
             item.choices,
@@ -87,10 +91,10 @@ def test_released_exercise_definitions_are_unchanged():
         for item in exercises
         for step in item.steps
     ]
-    assert sha256(json.dumps(scored).encode()).hexdigest()[:12] == "e4c226377e99"
+    assert sha256(json.dumps(scoring).encode()).hexdigest()[:12] == "e4c226377e99"
 
 
-@pytest.mark.parametrize("name", WITH_CASES)
+@pytest.mark.parametrize("name", EXERCISES_WITH_CASES)
 def test_every_exercise_version_has_the_same_maximum_score(name):
     first, second = (load(path) for path in versions(library.path_of(name)).values())
     assert mark(first, [], 0).max_score == mark(second, [], 0).max_score
@@ -101,7 +105,7 @@ def test_at_least_fifteen_exercises_have_per_student_variants():
 
 
 @pytest.mark.stories
-@pytest.mark.parametrize("name", WITH_CASES)
+@pytest.mark.parametrize("name", EXERCISES_WITH_CASES)
 def test_lint_solves_every_exercise_variant(name):
     remarks = list(lint(versions(library.path_of(name))[2], 1))
     assert [
@@ -115,20 +119,20 @@ def test_lint_solves_every_exercise_variant(name):
 @pytest.mark.parametrize("name", VARYING_EXERCISES)
 def test_copied_answers_lose_points_for_most_of_the_class(name):
     work = {}  # by what was drawn: a solution, and the right predictions
-    drawn_for = {}
-    for student in CLASS:
+    values_by_student = {}
+    for student in STUDENTS:
         exercise = own_exercise(name, student)
         seed = seed_of(student, name)
         values = {
             k: v
-            for k, v in exercise.drawn(seed).items()
+            for k, v in exercise.variables_for(seed).items()
             if k in ("clients", "old", "new")
         }
-        drawn = drawn_for[student] = (exercise.case, *values.values())
-        if drawn not in work:
+        own_draw = values_by_student[student] = (exercise.case, *values.values())
+        if own_draw not in work:
             records = perform(exercise, seed)
             variables = mark(exercise, records, seed).variables
-            work[drawn] = exercise, predicted(exercise, records, variables), seed
+            work[own_draw] = exercise, predicted(exercise, records, variables), seed
 
     @cache
     def percent(copier, source):
@@ -136,26 +140,26 @@ def test_copied_answers_lose_points_for_most_of_the_class(name):
         predictions = (
             r.event for r in work[source][1] if isinstance(r.event, PredictionLocked)
         )
-        copied = [
+        copied_records = [
             r._replace(event=next(predictions))
             if isinstance(r.event, PredictionLocked)
             else r
             for r in records
         ]
-        return mark(exercise, copied, seed).percent
+        return mark(exercise, copied_records, seed).percent
 
-    for source in CLASS:
-        assert percent(drawn_for[source], drawn_for[source]) == 100
+    for source in STUDENTS:
+        assert percent(values_by_student[source], values_by_student[source]) == 100
         others = [
-            percent(drawn_for[item], drawn_for[source])
-            for item in CLASS
+            percent(values_by_student[item], values_by_student[source])
+            for item in STUDENTS
             if item != source
         ]
         assert sum(score < 100 for score in others) > len(others) / 2
 
 
 @pytest.mark.stories
-@pytest.mark.parametrize("name", WITH_CASES)
+@pytest.mark.parametrize("name", EXERCISES_WITH_CASES)
 def test_named_student_passes_by_following_the_printed_commands(name):
     with Sandbox() as sandbox:
         student = Student(lambda line: sandbox.run(line).out)

@@ -18,8 +18,8 @@ from labctl.console.console import Console
 from labctl.errors import ASKED_FALSE, DONE
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import text
-from tests.unit.classroom.handing_in import sealed_up
-from tests.unit.code.solutions import RIGHT
+from tests.unit.classroom.handing_in import with_valid_seals
+from tests.unit.code.solutions import CORRECT_RULES
 
 RECIPES = Path(__file__).parents[2] / "data" / "recipes"
 COUNTER = (RECIPES / "right" / "counter-list.txt").read_text("utf-8")
@@ -39,7 +39,7 @@ def check(sandbox, track, code):
 
 
 @pytest.fixture(scope="module")
-def honest(tmp_path_factory):
+def genuine_work(tmp_path_factory):
     """A genuine submission whose counter recipe passes only the first stage."""
     folder = tmp_path_factory.mktemp("honest")
     (folder / "counter.py").write_text(NO_RETRY, encoding="utf-8")
@@ -50,21 +50,21 @@ def honest(tmp_path_factory):
     return submission.read(folder / "ann.sub.gz")
 
 
-def forged(honest, folder, *, stages=None, **changes):
+def forged_submission(genuine_work, folder, *, stages=None, **changes):
     """Write the submission with a forged file or result, and valid checksums."""
-    (event,) = code_files.decisive_checks(honest.records)
-    file = code_files.attached(honest.records, event.digest)
+    (event,) = code_files.decisive_checks(genuine_work.records)
+    file = code_files.attached_file(genuine_work.records, event.digest)
     digest = code_files.store(folder, CheckedFile(**file._asdict() | changes))
     claim = event._replace(digest=digest, stages=stages or event.stages)
     records = [
         record._replace(event=claim) if record.event == event else record
-        for record in honest.records
+        for record in genuine_work.records
         if not isinstance(record.event, CodeAttached)
     ]
-    records = sealed_up(records, "Ann", honest.exercise)
+    records = with_valid_seals(records, "Ann", genuine_work.exercise)
     path = folder / "forged.sub.gz"
     content = [*records, *code_files.attachments(folder, records)]
-    submission.write(path, honest._replace(student="Ann", records=content))
+    submission.write(path, genuine_work._replace(student="Ann", records=content))
     return path
 
 
@@ -75,14 +75,14 @@ def graded(path, **options):
 
 
 def test_the_bundled_exercises_score_every_stage_of_every_track():
-    scored = [
+    scored_stages = [
         (check.form["code"]["track"], check.form["code"]["stage"])
         for path in library.code_files()
         for step in library.find(path.stem).steps
         for check in step.checks
     ]
     stages = [(name, stage) for name in TRACKS for stage in TRACKS[name].stages]
-    assert sorted(scored) == sorted(stages)
+    assert sorted(scored_stages) == sorted(stages)
 
 
 @pytest.mark.parametrize(
@@ -110,19 +110,21 @@ def test_a_step_stays_open_until_every_stage_passes(sandbox):
         "this file is for step 3"
         in check(sandbox, "lock", "def run_locked(): 1 / 0").out
     )
-    worse = check(sandbox, "counter", "def increment(zk, name):\n    return 1").out
-    assert "an earlier version of your file passed" in worse
-    assert "counter.py:2: " in worse
-    assert "nothing was written" in worse
+    worse_output = check(
+        sandbox, "counter", "def increment(zk, name):\n    return 1"
+    ).out
+    assert "an earlier version of your file passed" in worse_output
+    assert "counter.py:2: " in worse_output
+    assert "nothing was written" in worse_output
     assert sandbox.run("ex next").code == ASKED_FALSE
     sandbox.run("ex hint")
     assert "0.5 of 15" in sandbox.run("ex submit").out
 
 
-def test_grade_runs_no_submitted_code_and_says_so(honest, tmp_path):
+def test_grade_runs_no_submitted_code_and_says_so(genuine_work, tmp_path):
     marker = tmp_path / "ran"
     source = f"open({str(marker)!r}, 'w').close()\n{NO_RETRY}"
-    score, notes = graded(forged(honest, tmp_path, source=source))
+    score, notes = graded(forged_submission(genuine_work, tmp_path, source=source))
     assert (score, marker.exists()) == (1, False)
     assert "code not run" in notes
 
@@ -136,17 +138,17 @@ def test_grade_runs_no_submitted_code_and_says_so(honest, tmp_path):
     ],
 )
 def test_stage_scores_only_if_its_recorded_answers_pass(
-    honest, tmp_path, changes, score, note
+    genuine_work, tmp_path, changes, score, note
 ):
-    actual_score, notes = graded(forged(honest, tmp_path, **changes))
+    actual_score, notes = graded(forged_submission(genuine_work, tmp_path, **changes))
     assert actual_score == score
     assert note in notes
 
 
-def test_superseded_code_checks_are_not_replayed(honest):
+def test_superseded_code_checks_are_not_replayed(genuine_work):
     def record(*stages):
         event = CodeChecked("rules", "passed", stages, "", "")
-        return honest.records[0]._replace(event=event)
+        return genuine_work.records[0]._replace(event=event)
 
     records = [record("a"), record("b"), record("a", "c"), record()]
     decisive = code_files.decisive_checks(records)
@@ -171,20 +173,24 @@ def test_superseded_code_checks_are_not_replayed(honest):
     ids=["honest", "borrowed-answers", "exits", "environment", "memory"],
 )
 def test_run_code_option_grades_the_submitted_source(  # noqa: PLR0917
-    honest, tmp_path, monkeypatch, source, score, note
+    genuine_work, tmp_path, monkeypatch, source, score, note
 ):
     monkeypatch.setenv("CI_TOKEN", "example")
-    path = forged(honest, tmp_path, source=source)
+    path = forged_submission(genuine_work, tmp_path, source=source)
     actual_score, notes = graded(path, run_code=True)
     assert actual_score == score
     assert note in notes
 
 
 @pytest.mark.stories
-def test_run_code_option_times_out_on_an_endless_loop(honest, tmp_path, monkeypatch):
+def test_run_code_option_times_out_on_an_endless_loop(
+    genuine_work, tmp_path, monkeypatch
+):
     monkeypatch.setattr(code_process, "TIME_LIMIT_S", 3)
     source = f"import itertools\nall(itertools.count(1))\n{NO_RETRY}"
-    score, notes = graded(forged(honest, tmp_path, source=source), run_code=True)
+    score, notes = graded(
+        forged_submission(genuine_work, tmp_path, source=source), run_code=True
+    )
     assert score == 0
     assert "still running after 3 s" in notes
 
@@ -203,7 +209,7 @@ def test_a_recipe_is_solved_handed_in_and_graded(sandbox):
 @pytest.mark.stories
 def test_file_implementing_every_rule_completes_all_exercise_steps(sandbox):
     sandbox.run("ex start write-rules --student Ann")
-    assert check(sandbox, "rules", RIGHT["reference"]).code == DONE
+    assert check(sandbox, "rules", CORRECT_RULES["reference"]).code == DONE
     assert [sandbox.run("ex next").code for _ in range(5)] == [DONE] * 5
     sandbox.run("ex submit -o ann.sub.gz")
     assert graded(Path("ann.sub.gz"))[0] == 16

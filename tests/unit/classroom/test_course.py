@@ -26,7 +26,7 @@ HEAD = {
 }
 _VARIABLE_FIELD = re.compile(r"\{\w+\}")  # differs from student to student
 
-every_language = pytest.mark.parametrize("ending", LANGUAGES)
+every_language = pytest.mark.parametrize("suffix", LANGUAGES)
 
 
 def table(lang: str) -> Iterator[str]:
@@ -54,35 +54,35 @@ def table(lang: str) -> Iterator[str]:
 
 
 @every_language
-def test_teaching_table_matches_the_exercise_files(ending: str) -> None:
-    page = COURSE / f"teaching{ending}"
+def test_teaching_table_matches_the_exercise_files(suffix: str) -> None:
+    page = COURSE / f"teaching{suffix}"
     before, head, _ = page.read_text(encoding="utf-8").partition(
-        HEAD[LANGUAGES[ending]]
+        HEAD[LANGUAGES[suffix]]
     )
     assert head
-    text = before + "\n".join(table(LANGUAGES[ending])) + "\n"
+    text = before + "\n".join(table(LANGUAGES[suffix])) + "\n"
     approve(page, text)
 
 
 @every_language
-def test_every_exercise_has_a_chapter_and_a_week(ending: str) -> None:
-    text = (COURSE / f"teaching{ending}").read_text(encoding="utf-8")
-    for part in text.partition(HEAD[LANGUAGES[ending]])[0].split("\n## 12 "):
+def test_every_exercise_has_a_chapter_and_a_week(suffix: str) -> None:
+    text = (COURSE / f"teaching{suffix}").read_text(encoding="utf-8")
+    for part in text.partition(HEAD[LANGUAGES[suffix]])[0].split("\n## 12 "):
         assert set(re.findall(r"`([a-z-]+)`", part)) >= set(EXERCISES)
 
 
 @every_language
-def test_chapter_one_shows_the_articles_first_file(ending: str) -> None:
-    page = (COURSE / f"01-three-config-files{ending}").read_text(encoding="utf-8")
+def test_chapter_one_shows_the_articles_first_file(suffix: str) -> None:
+    page = (COURSE / f"01-three-config-files{suffix}").read_text(encoding="utf-8")
     (excerpt,) = re.findall(r"```text\n(.*?)```", page, re.DOTALL)
     assert excerpt.split() == (ROOT / "conf/zoo_sample1.cfg").read_text().split()
 
 
 def test_eight_chapters_each_start_an_exercise() -> None:
-    for ending in LANGUAGES:
-        chapters = sorted(COURSE.glob(f"0[1-8]-*{ending}"))
+    for suffix in LANGUAGES:
+        chapters = sorted(COURSE.glob(f"0[1-8]-*{suffix}"))
         chapters = [
-            item for item in chapters if ending != ".md" or ".zh" not in item.name
+            item for item in chapters if suffix != ".md" or ".zh" not in item.name
         ]
         assert len(chapters) == 8
         for chapter in chapters:

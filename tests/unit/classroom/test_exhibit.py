@@ -49,10 +49,10 @@ def test_exhibit_shows_the_raw_log_and_then_explains_it(
 def test_exhibit_does_not_reveal_the_bug_name(
     name: str, lang: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    drawn = set()
+    drawn_bugs = set()
     for student in ("a", "b", "c", "d", "e", "f"):
         attempt_state = begin_attempt(name, student)
-        drawn.add(attempt_state.exercise.drawn(attempt_state.seed)["bug"])
+        drawn_bugs.add(attempt_state.exercise.variables_for(attempt_state.seed)["bug"])
         exhibit.look(Console(lang))
         exhibit.reveal(Console(lang))
         output = capsys.readouterr().out
@@ -62,7 +62,7 @@ def test_exhibit_does_not_reveal_the_bug_name(
             assert CATALOG[f"bug.{bug.name}"][0] not in output + saved_text
         (judgement,) = journal_events(RunJudged)
         assert judgement.verdict in output.replace("\n", " ")
-    assert drawn == set(attempt_state.exercise.choices["bug"])
+    assert drawn_bugs == set(attempt_state.exercise.choices["bug"])
 
 
 def test_each_bugs_broken_rule_is_an_answer_option() -> None:
@@ -83,7 +83,7 @@ def test_showing_an_exhibit_fails_if_the_step_has_none() -> None:
 
 def test_files_are_handed_out_with_the_student_s_own_values() -> None:
     attempt_state = begin_attempt("broken-ensemble")
-    variables = attempt_state.exercise.drawn(attempt_state.seed)
+    variables = attempt_state.exercise.variables_for(attempt_state.seed)
     text = (attempt_state.files / "swapped" / "zoo2.cfg").read_text()
     assert f"dataDir={attempt_state.files}/swapped/data2\n" in text
     assert f"clientPort=24{variables['block']}2\n" in text

@@ -49,7 +49,7 @@ def test_a_step_fits_a_plain_terminal(
         file=output, width=COLUMNS, force_terminal=True, color_system=None
     )
     attempt = Attempt(exercise, "ada", "default", 0.0, "", [])
-    variables = {"old": 20, "new": 11, "winner": 3, **exercise.drawn(1)}
+    variables = {"old": 20, "new": 11, "winner": 3, **exercise.variables_for(1)}
     show_step(attempt, exercise.step(name), variables, console)
     lines = output.getvalue().splitlines()
     assert len(lines) <= LINES
@@ -99,5 +99,9 @@ def test_log_change_evidence_is_described_in_words(key: str, reason: str) -> Non
     assert (" (" in english) == ("（" in chinese) == bool(reason)
     assert "{" not in english + chinese
     terms = r"LOOKING|FOLLOWING|LEADING|OBSERVING|DIFF|SNAP|TRUNC"
-    ours = r"n3|GC|epoch|zxid|id|leader|follower|quorum|syncLimit|initLimit"
-    assert not re.findall(r"[A-Za-z]+", re.sub(rf"\b({terms}|{ours})\b", "", chinese))
+    untranslated_terms = (
+        r"n3|GC|epoch|zxid|id|leader|follower|quorum|syncLimit|initLimit"
+    )
+    assert not re.findall(
+        r"[A-Za-z]+", re.sub(rf"\b({terms}|{untranslated_terms})\b", "", chinese)
+    )

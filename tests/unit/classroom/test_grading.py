@@ -26,8 +26,8 @@ from labctl.classroom.teacher import (
     FORMATS,
     GradeOptions,
     grade_all,
-    only,
     print_result,
+    report_check,
 )
 from labctl.console.console import Console
 from labctl.errors import ASKED_FALSE, DONE, INCONCLUSIVE, LabError
@@ -35,9 +35,15 @@ from labctl.events.lab_events import FaultSet
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import LANGUAGES
 from node.events import Record
-from tests.unit.classroom.consumers import GITHUB, GRADESCOPE, is_junit
-from tests.unit.classroom.handing_in import hand_in, idle, road, solved, submissions
-from tests.unit.classroom.test_submission import bomb
+from tests.unit.classroom.consumers import GITHUB_SCHEMA, GRADESCOPE_SCHEMA, is_junit
+from tests.unit.classroom.handing_in import (
+    hand_in,
+    idle_records,
+    records_for_commands,
+    solved,
+    submissions,
+)
+from tests.unit.classroom.test_submission import write_gzip_bomb
 
 HOSTILE_NAME = '=cmd|"<b>&'  # a formula, a tag, an entity
 NAMES = ("first-quorum", "kill-leader", "stale-read")
@@ -49,7 +55,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     class_dir = tmp_path_factory.mktemp("class")
     for name in NAMES:
         hand_in(class_dir, name, "right", solved(name, "right"))
-        hand_in(class_dir, name, "idle", idle(name))
+        hand_in(class_dir, name, "idle", idle_records(name))
         records = solved(name, "half")
         step_starts = [
             index for index, r in enumerate(records) if isinstance(r.event, StepBegan)
@@ -64,11 +70,11 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
         path.write_bytes(path.read_bytes()[:-9])
     hand_in(class_dir, NAMES[0], HOSTILE_NAME, solved(NAMES[0], HOSTILE_NAME))
     hand_in(class_dir, NAMES[1], "road", alternative_solution("road"))
-    tampered(hand_in(class_dir, NAMES[1], "tampered", solved(NAMES[1], "tampered")))
+    tamper_with(hand_in(class_dir, NAMES[1], "tampered", solved(NAMES[1], "tampered")))
     hand_in(class_dir, NAMES[1], "piles-up", too_many_faults())
     (class_dir / "empty.sub.gz").touch()
     (class_dir / "noise.sub.gz").write_bytes(bytes(range(256)))
-    bomb(class_dir / "bomb.sub.gz", [])
+    write_gzip_bomb(class_dir / "bomb.sub.gz", [])
     (class_dir / "link.sub.gz").symlink_to("/etc/passwd")
     (class_dir / "readme.txt").touch()
     for number in range(30 - len(submissions(class_dir))):
@@ -81,10 +87,12 @@ def alternative_solution(student: str) -> list[Record]:
     """Solve it differently: restart a follower, then kill the leader by its id."""
     _, newer = library.find("kill-leader").steps
     first = ("up", "do 'create {path} 1'", "kill 1", "start 1", "status", "kill 2")
-    return road("kill-leader", student, [f"labctl {c}" for c in first], newer.solution)
+    return records_for_commands(
+        "kill-leader", student, [f"labctl {c}" for c in first], newer.solution
+    )
 
 
-def tampered(path: Path) -> None:
+def tamper_with(path: Path) -> None:
     """Change a submission's prediction without updating its hash chain."""
     lines = gzip.decompress(path.read_bytes()).decode().splitlines()
     edited_lines = [line.replace('"answer":"3"', '"answer":"1"') for line in lines]
@@ -98,7 +106,7 @@ def too_many_faults() -> list[Record]:
     record = next(r for r in records if type(r.event).__name__ == "VerbGiven")
     faults = [
         record._replace(id=f"f{n}", event=FaultSet(f"f{n}", "cut", (), (), "", 0))
-        for n in range(bounds.CARRIED_MAX + 10)
+        for n in range(bounds.OPEN_ITEMS_MAX + 10)
     ]
     return [*records, *faults]
 
@@ -190,27 +198,27 @@ def test_missing_event_is_illustrated_with_the_final_state_of_its_step(
     tmp_path: Path,
 ) -> None:
     first = [f"labctl {c}" for c in ("up", "do 'create {path} 1'", "kill 1")]
-    records = road("kill-leader", "never", first, (), answered=False)
+    records = records_for_commands("kill-leader", "never", first, (), answered=False)
     submission = grade(
         hand_in(tmp_path, "kill-leader", "never", records), Console("en")
     )
     moment = submission.moments["equal/killed"]
-    assert moment.never
+    assert moment.no_match
     assert moment.title("en") == f"Nothing like this had happened by {moment.name}"
     assert moment.svg("en").startswith("<svg")
 
 
 def test_class_page_escapes_untrusted_text(tmp_path: Path) -> None:
-    hostile = "</title><script>alert(1)</script>"
+    script_injection = "</title><script>alert(1)</script>"
     wrong_answer = ("equal", "next", "1")
     records = [
-        r._replace(event=r.event._replace(type=hostile), node=r.node)
+        r._replace(event=r.event._replace(type=script_injection), node=r.node)
         if type(r.event).__name__ == "PacketSent"
         else r
-        for r in solved("kill-leader", hostile, wrong_answer)
+        for r in solved("kill-leader", script_injection, wrong_answer)
     ]
     submission = grade(
-        hand_in(tmp_path, "kill-leader", hostile, records), Console("en")
+        hand_in(tmp_path, "kill-leader", script_injection, records), Console("en")
     )
     markup = page.render([submission], "en")
     assert "<script" not in markup
@@ -298,9 +306,9 @@ def test_class_page_is_self_contained_and_has_no_scripts(
 
 def test_gradescope_gets_its_fields(graded: list[Graded]) -> None:
     submission = find_graded(graded, "kill-leader", "half")
-    accepts = fastjsonschema.compile(GRADESCOPE)
+    validate = fastjsonschema.compile(GRADESCOPE_SCHEMA)
     for other in graded:
-        accepts(json.loads(formats.as_gradescope([other], "zh")))
+        validate(json.loads(formats.as_gradescope([other], "zh")))
     result = json.loads(formats.as_gradescope([submission], "en"))
     assert result["score"] == submission.score
     assert sum(test["max_score"] for test in result["tests"]) == submission.max_score
@@ -315,7 +323,7 @@ def test_github_classroom_gets_a_command_for_each_mark(
 ) -> None:
     submission = find_graded(graded, "kill-leader", "half")
     document = json.loads(formats.as_github([submission], "en"))
-    fastjsonschema.compile(GITHUB)(document)
+    fastjsonschema.compile(GITHUB_SCHEMA)(document)
     tests = document["tests"]
     assert [test["points"] for test in tests] == [
         line.max_score for line in submission.lines
@@ -323,14 +331,18 @@ def test_github_classroom_gets_a_command_for_each_mark(
     codes = set()
     for test, line in zip(tests, submission.lines, strict=True):
         *_, name = test["run"].split()
-        code = only(folder / submission.file, name, GradeOptions("text"), Console("en"))
+        code = report_check(
+            folder / submission.file, name, GradeOptions("text"), Console("en")
+        )
         assert (code == DONE) == (line.passed is True)
         assert (code == INCONCLUSIVE) == (line.passed is None)
         codes.add(code)
     assert codes == {DONE, INCONCLUSIVE}
     wrong = find_graded(graded, "kill-leader", "wrong0")
     assert (
-        only(folder / wrong.file, "equal/next", GradeOptions("text"), Console("en"))
+        report_check(
+            folder / wrong.file, "equal/next", GradeOptions("text"), Console("en")
+        )
         == ASKED_FALSE
     )
 
@@ -362,7 +374,7 @@ def test_unknown_format_or_check_gives_a_one_line_error(folder: Path) -> None:
     with pytest.raises(LabError):
         grade_all([folder], GradeOptions("gradescope"), Console("en"))
     with pytest.raises(LabError):
-        only(path, "no/such", GradeOptions("text"), Console("en"))
+        report_check(path, "no/such", GradeOptions("text"), Console("en"))
 
 
 def test_too_many_submissions_are_refused_not_skipped(tmp_path):
@@ -385,7 +397,9 @@ def test_the_text_report_goes_to_the_file_that_is_named(folder, tmp_path, capsys
 
 @pytest.mark.parametrize("option", ["-o", "-f"])
 def test_grade_only_flag_cannot_be_combined_with_report_options(folder, option):
-    one = folder / "first-quorum-right.sub.gz"
+    submission_path = folder / "first-quorum-right.sub.gz"
     with Sandbox(seed=1) as sandbox:
-        result = sandbox.run(["grade", str(one), "--only", "equal/next", option, "csv"])
+        result = sandbox.run(
+            ["grade", str(submission_path), "--only", "equal/next", option, "csv"]
+        )
     assert result.error.message.key == "grade.only.alone"

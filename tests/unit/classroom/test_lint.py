@@ -67,14 +67,14 @@ def test_a_planted_mistake_is_found(
 
 
 @pytest.mark.parametrize(
-    ("name", "doubts"),
+    ("name", "warnings"),
     [
         ("first-quorum", {"lint.doubt.race"}),
         ("kill-leader", set()),
         ("broken-ensemble", {"lint.doubt.files"}),
     ],
 )
-def test_unprovable_answers_are_warnings(name: str, doubts: set[str]) -> None:
+def test_unprovable_answers_are_warnings(name: str, warnings: set[str]) -> None:
     remarks = list(lint(library.path_of(name), 1, real=False))
-    assert {remark.what.key for remark in remarks} == doubts
+    assert {remark.what.key for remark in remarks} == warnings
     assert all(remark.warning for remark in remarks)

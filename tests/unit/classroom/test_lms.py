@@ -14,14 +14,14 @@ from labctl.classroom.lms.downloads import Uploader, uploader_of
 from labctl.classroom.lms.identify import Directory
 from labctl.classroom.lms.roster import read_roster
 from labctl.execution.sandbox import Sandbox
-from tests.unit.classroom.handing_in import sealed_up, solved
+from tests.unit.classroom.handing_in import solved, with_valid_seals
 
 NAME = "first-quorum"
-WRONG = ("in-order", "leader", "3")  # 8 of 10
+WRONG_ANSWER = ("in-order", "leader", "3")  # 8 of 10
 # Family name, given name. The first two are namesakes.
 CLASS = [("张", "伟"), ("张", "伟"), ("=1+1", "Eve"), ("Müller", "Zoë")]
 CLASS += [(f"Family{chr(97 + n)}", f"Given{chr(97 + n)}") for n in range(26)]
-LATE, MISSING, TWICE, DAMAGED, WRONG_FILE, ZIPPED, COPIED = range(4, 11)
+LATE, MISSING, SUBMITTED_TWICE, DAMAGED, WRONG_FILE, ZIPPED, COPIED = range(4, 11)
 
 
 @pytest.fixture
@@ -33,7 +33,7 @@ def sandbox(tmp_path, monkeypatch):
 
 def write_submission(folder, student, wrong=("", "", "")):
     path = folder / "scratch.sub.gz"
-    records = sealed_up(solved(NAME, student, wrong), student, NAME)
+    records = with_valid_seals(solved(NAME, student, wrong), student, NAME)
     submission.write(
         path,
         submission.Submission(
@@ -43,7 +43,7 @@ def write_submission(folder, student, wrong=("", "", "")):
     return path.read_bytes()
 
 
-def zipped(files):
+def zip_bytes(files):
     buffer = io.BytesIO()
     with zipfile.ZipFile(buffer, "w", zipfile.ZIP_DEFLATED) as archive:
         for name, content in files.items():
@@ -53,29 +53,29 @@ def zipped(files):
 
 def uploads(folder, number):
     """Return one student's uploads; even-numbered students make one mistake."""
-    signed = f"{number:04}" if number == 0 else " ".join(reversed(CLASS[number]))
+    signed_name = f"{number:04}" if number == 0 else " ".join(reversed(CLASS[number]))
     own = (
-        write_submission(folder, signed)
+        write_submission(folder, signed_name)
         if number % 2
-        else write_submission(folder, signed, WRONG)
+        else write_submission(folder, signed_name, WRONG_ANSWER)
     )
-    if number == TWICE:
-        return {"w.sub.gz": own, "w.sub-1.gz": write_submission(folder, signed)}
+    if number == SUBMITTED_TWICE:
+        return {"w.sub.gz": own, "w.sub-1.gz": write_submission(folder, signed_name)}
     if number == COPIED:
         return uploads(folder, COPIED + 1)
-    special = {
+    special_uploads = {
         MISSING: {},
         DAMAGED: {"w.sub.gz": own[:200]},
         WRONG_FILE: {"essay.pdf": b"%PDF"},
-        ZIPPED: {"all.zip": zipped({"w.sub.gz": own})},
+        ZIPPED: {"all.zip": zip_bytes({"w.sub.gz": own})},
     }
-    return special.get(number, {"w.sub.gz": own})
+    return special_uploads.get(number, {"w.sub.gz": own})
 
 
-def expected_scores(none):
+def expected_scores(missing_score):
     scores = ["10" if number % 2 else "8" for number in range(30)]
-    scores[TWICE] = scores[COPIED] = "10"
-    scores[MISSING] = scores[DAMAGED] = scores[WRONG_FILE] = none
+    scores[SUBMITTED_TWICE] = scores[COPIED] = "10"
+    scores[MISSING] = scores[DAMAGED] = scores[WRONG_FILE] = missing_score
     return scores
 
 
@@ -86,7 +86,7 @@ def table(path):
 
 def check_remarks(remarks):
     assert remarks[MISSING] == f"missing: {NAME}"
-    assert "2 files, the best counts" in remarks[TWICE]
+    assert "2 files, the best counts" in remarks[SUBMITTED_TWICE]
     assert "the gzip file is incomplete" in remarks[DAMAGED]
     assert "essay.pdf" in remarks[WRONG_FILE]
     assert "same work as" in remarks[COPIED + 1]
@@ -107,10 +107,12 @@ def test_canvas_download_becomes_a_canvas_gradebook(sandbox, tmp_path):
             f'"{family}, {given}",{100 + number},{number:04},u{number},A,3,60'
         )
         name = "".join(filter(str.isalpha, family + given)).lower()
-        late = "_LATE" if number == LATE else ""
+        late_suffix = "_LATE" if number == LATE else ""
         for file, content in uploads(tmp_path, number).items():
-            files[f"{name}{late}_{100 + number}_{5000 + number}_{file}"] = content
-    (tmp_path / "submissions.zip").write_bytes(zipped(files))
+            files[f"{name}{late_suffix}_{100 + number}_{5000 + number}_{file}"] = (
+                content
+            )
+    (tmp_path / "submissions.zip").write_bytes(zip_bytes(files))
     (tmp_path / "roster.csv").write_text("\n".join(roster), encoding="utf-8")
     result = sandbox.run("grade submissions.zip --roster roster.csv -o grades.csv")
     assert result.code == 9
@@ -138,7 +140,7 @@ def test_moodle_download_becomes_a_moodle_gradebook(sandbox, tmp_path):
         folder = f"{given} {family}_{700 + number}_assignsubmission_file"
         for file, content in uploads(tmp_path, number).items():
             files[f"{folder}/{file}"] = content
-    (tmp_path / "download.zip").write_bytes(zipped(files))
+    (tmp_path / "download.zip").write_bytes(zip_bytes(files))
     (tmp_path / "roster.csv").write_bytes("\r\n".join(roster).encode("gb18030"))
     result = sandbox.run("grade download.zip --roster roster.csv -o grades.csv")
     assert result.code == 9
@@ -163,7 +165,7 @@ def test_gradebook_notes_unfinished_and_damaged_work_but_omits_the_seed(
         "Ada_1_assignsubmission_file/a.sub.gz": content,
         f"Bob_2_assignsubmission_file/{NAME}-Bob.sub.gz": content[:50],
     }
-    (tmp_path / "all.zip").write_bytes(zipped(files))
+    (tmp_path / "all.zip").write_bytes(zip_bytes(files))
     (tmp_path / "roster.csv").write_text("Name\nAda\nBob\n")
     sandbox.run("grade all.zip --rerun --roster roster.csv -o grades.csv")
     _, ada, bob = table(tmp_path / "grades.csv")
@@ -190,7 +192,7 @@ def test_roster_is_read_in_common_encodings_and_layouts(tmp_path, written, encod
 
 
 @pytest.mark.parametrize(
-    ("uploader", "signed", "numbers"),
+    ("uploader", "signed_name", "numbers"),
     [
         (None, "张伟", ["007", "008"]),
         (None, "张伟 008", ["008"]),
@@ -201,10 +203,12 @@ def test_roster_is_read_in_common_encodings_and_layouts(tmp_path, written, encod
         (Uploader("moodle", "Participant", "5"), "007", ["007"]),
     ],
 )
-def test_ambiguous_student_match_is_not_guessed(tmp_path, uploader, signed, numbers):
+def test_ambiguous_student_match_is_not_guessed(
+    tmp_path, uploader, signed_name, numbers
+):
     path = tmp_path / "roster.csv"
     path.write_text("姓名,学号\n张伟,007\n张伟,008\nAda Byron,010", encoding="utf-8")
-    matches = Directory(read_roster(path)).candidates(uploader, signed)
+    matches = Directory(read_roster(path)).candidates(uploader, signed_name)
     assert [student.get("number") for student in matches] == numbers
 
 
@@ -221,7 +225,7 @@ def test_subfolders_and_several_arguments_are_graded_and_the_rest_is_listed(
     )
     (tmp_path / "in" / "notes.txt").touch()
     (tmp_path / "in" / "cut.zip").write_bytes(b"PK")
-    (tmp_path / "b.sub.gz").write_bytes(write_submission(tmp_path, "bob", WRONG))
+    (tmp_path / "b.sub.gz").write_bytes(write_submission(tmp_path, "bob", WRONG_ANSWER))
     report = json.loads(sandbox.run("grade in b.sub.gz -f json").out)
     assert [(item["file"], item["score"]) for item in report["submissions"]] == [
         ("in/ada/a.sub.gz", 10),
@@ -268,11 +272,11 @@ def test_the_teacher_sees_restarts_hints_and_solutions(sandbox):
 
 def test_copied_attempt_is_flagged_but_identical_honest_work_is_not(sandbox, tmp_path):
     lines = (f"ex start {NAME}", "ex predict 2", "up")
-    with Sandbox() as honest:
+    with Sandbox() as own_sandbox:
         for line in lines:
             sandbox.run(line)
-            honest.run(line)
-        honest.run("ex submit --student cy")
+            own_sandbox.run(line)
+        own_sandbox.run("ex submit --student cy")
     shutil.copytree(sandbox.home, tmp_path / ".copy")
     sandbox.run("ex submit --student ada")
     with Sandbox(home=tmp_path / ".copy") as copy:

@@ -12,7 +12,7 @@ from labctl.errors import USAGE, LabError
 from labctl.i18n.text import LANGUAGES, text
 from labctl.system.yaml_lines import read
 
-GOOD = """\
+VALID_EXERCISE = """\
 apiVersion: labctl/v1
 kind: Exercise
 id: small
@@ -43,9 +43,9 @@ misconceptions:
 
 
 def broken(tmp_path: Path, old: str, new: str) -> LabError:
-    assert old in GOOD
+    assert old in VALID_EXERCISE
     path = tmp_path / "small.yaml"
-    path.write_text(GOOD.replace(old, new), encoding="utf-8")
+    path.write_text(VALID_EXERCISE.replace(old, new), encoding="utf-8")
     with pytest.raises(LabError) as caught:
         load(path)
     return caught.value
@@ -104,7 +104,7 @@ def test_error_names_its_line_and_field(
 
 
 def test_all_errors_are_reported_at_once(tmp_path: Path) -> None:
-    source = GOOD
+    source = VALID_EXERCISE
     for old, new in (
         ("level: 1", "lvel: 1\nminuts: 2"),
         ("runtimes: [sim]", "runtimes: []"),
@@ -135,20 +135,22 @@ def test_all_errors_are_reported_at_once(tmp_path: Path) -> None:
 )
 def test_only_v2_files_default_to_correctness_scoring(tmp_path, version, scoring):
     path = tmp_path / "small.yaml"
-    path.write_text(GOOD.replace("labctl/v1", f"labctl/{version}"), encoding="utf-8")
+    path.write_text(
+        VALID_EXERCISE.replace("labctl/v1", f"labctl/{version}"), encoding="utf-8"
+    )
     assert load(path).scoring == scoring
 
 
 def test_valid_file_loads(tmp_path: Path) -> None:
     path = tmp_path / "small.yaml"
-    path.write_text(GOOD, encoding="utf-8")
+    path.write_text(VALID_EXERCISE, encoding="utf-8")
     exercise = load(path)
     assert exercise.steps[0].checks[0].form["eventually"] == {
         "event": "LeaderEstablished",
         "epoch": 1,
     }
-    assert {exercise.drawn(seed)["path"] for seed in range(20)} == {"/a", "/b"}
-    assert exercise.drawn(7) == exercise.drawn(7)
+    assert {exercise.variables_for(seed)["path"] for seed in range(20)} == {"/a", "/b"}
+    assert exercise.variables_for(7) == exercise.variables_for(7)
 
 
 def test_line_tracking_loader_gives_the_same_data_as_yaml() -> None:

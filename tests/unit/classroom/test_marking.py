@@ -8,9 +8,9 @@ from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import Bilingual, Question, seed_of
 from labctl.classroom.journal import HintTaken, PredictionLocked, StepBegan
 from labctl.classroom.scoring.answers import InvalidAnswer, normalize
-from labctl.classroom.scoring.marking import LATE, ON_TIME, UNSAID, Marks, mark
+from labctl.classroom.scoring.marking import LATE, NOT_PREDICTED, ON_TIME, Marks, mark
 from node.events import Record
-from tests.unit.classroom.handing_in import idle, solved
+from tests.unit.classroom.handing_in import idle_records, solved
 
 NAME = "kill-leader"
 
@@ -21,7 +21,7 @@ def marks_for(records: list[Record]) -> Marks:
 
 def test_solution_scores_full_marks_and_doing_nothing_scores_zero() -> None:
     assert marks_for(solved(NAME, "ada")).percent == 100
-    idle_marks = marks_for(idle(NAME))
+    idle_marks = marks_for(idle_records(NAME))
     assert idle_marks.score == 0
     assert {answer.passed for answer in idle_marks.marks} == {None}
 
@@ -37,11 +37,15 @@ def test_checks_of_an_unreached_step_are_not_marked_as_failed() -> None:
     assert 0 < marks.percent < 100
 
 
-def move_later(records: list[Record], kind: type, by: int) -> list[Record]:
+def move_later(records: list[Record], kind: type, offset: int) -> list[Record]:
     """Return the records with the first event of this type moved later."""
     index = next(index for index, r in enumerate(records) if isinstance(r.event, kind))
     other_records = records[:index] + records[index + 1 :]
-    return [*other_records[: index + by], records[index], *other_records[index + by :]]
+    return [
+        *other_records[: index + offset],
+        records[index],
+        *other_records[index + offset :],
+    ]
 
 
 def test_late_prediction_scores_nothing() -> None:
@@ -57,7 +61,7 @@ def test_missing_prediction_is_reported_as_missing() -> None:
     answers = [
         answer for answer in marks_for(records).marks if answer.kind == "prediction"
     ]
-    assert {answer.timing for answer in answers} == {UNSAID}
+    assert {answer.timing for answer in answers} == {NOT_PREDICTED}
     assert {answer.passed for answer in answers} == {False}
 
 
@@ -96,7 +100,7 @@ def question(kind: str, *options: str) -> Question:
 
 
 @pytest.mark.parametrize(
-    ("asked", "expected_text", "plain"),
+    ("given_question", "expected_text", "plain"),
     [
         (question("node"), "n2", "2"),
         (question("node"), " 2 ", "2"),
@@ -109,13 +113,13 @@ def question(kind: str, *options: str) -> Question:
     ],
 )
 def test_valid_answers_are_normalized(
-    asked: Question, expected_text: str, plain: str
+    given_question: Question, expected_text: str, plain: str
 ) -> None:
-    assert normalize(asked, expected_text) == plain
+    assert normalize(given_question, expected_text) == plain
 
 
 @pytest.mark.parametrize(
-    ("asked", "expected_text"),
+    ("given_question", "expected_text"),
     [
         (question("node"), "leader"),
         (question("node"), "1,2"),
@@ -125,9 +129,11 @@ def test_valid_answers_are_normalized(
         (question("order", "a", "b"), "1,1"),
     ],
 )
-def test_invalid_answer_is_refused(asked: Question, expected_text: str) -> None:
+def test_invalid_answer_is_refused(
+    given_question: Question, expected_text: str
+) -> None:
     with pytest.raises(InvalidAnswer):
-        normalize(asked, expected_text)
+        normalize(given_question, expected_text)
 
 
 def test_check_earns_nothing_while_an_indirect_prerequisite_fails() -> None:

@@ -24,7 +24,7 @@ def test_file_extension_is_case_insensitive(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize(
-    ("old", "new", "named"),
+    ("old", "new", "expected_text"),
     [
         ("level: 1", 'level: "1"', ':9: level: "1" is text'),
         ("level: 1", "level:\xa01", ":9: a no-break space"),
@@ -38,10 +38,10 @@ def test_file_extension_is_case_insensitive(tmp_path, monkeypatch):
         ("id: killed", "id: no", "put it in quotes"),
     ],
 )
-def test_hard_to_see_mistakes_get_a_specific_error(tmp_path, old, new, named):
+def test_hard_to_see_mistakes_get_a_specific_error(tmp_path, old, new, expected_text):
     with pytest.raises(LabError) as caught:
         load(write_exercise(tmp_path, old, new))
-    assert named in text(caught.value.message, "en")
+    assert expected_text in text(caught.value.message, "en")
 
 
 KILL = "VerbGiven, verb: kill, nodes: [1]"
@@ -59,12 +59,14 @@ def test_exercise_check_can_match_on_the_vote_count(tmp_path, count, solved):
 
 
 @pytest.mark.parametrize(
-    ("basis", "doubts"),
+    ("basis", "warnings"),
     [("", ["lint.doubt.stated"]), ("basis: written", []), ("basis: reasoning", [])],
 )
-def test_lint_warns_about_a_fixed_answer_without_a_basis_field(tmp_path, basis, doubts):
+def test_lint_warns_about_a_fixed_answer_without_a_basis_field(
+    tmp_path, basis, warnings
+):
     path = write_exercise(tmp_path, 'answer: "{leader}"', f"answer: 2\n        {basis}")
-    assert [remark.what.key for remark in lint(path, 1)] == doubts
+    assert [remark.what.key for remark in lint(path, 1)] == warnings
 
 
 def test_basis_field_must_name_a_check_of_the_same_step(tmp_path):

@@ -33,7 +33,7 @@ def run(sandbox, *lines):
         if "{" in line:
             with sandbox.entered():
                 attempt_state = attempt.current()
-            variables = attempt_state.exercise.drawn(attempt_state.seed)
+            variables = attempt_state.exercise.variables_for(attempt_state.seed)
         result = sandbox.run(line.format(**variables))
     return result.out + result.err
 
@@ -92,8 +92,8 @@ def test_rerun_skips_rejected_and_undone_commands(sandbox):
     run(sandbox, "--lang zh kill leader", "ex submit -o work.sub.gz")
     records = submission.read(sandbox.home.parent / "work.sub.gz").records
     assert ("kill", "9") in [item.words for item in events_of(CommandGiven, records)]
-    acts = [action for action in commands_in(records) if action.stdin is not None]
-    assert [(shlex.join(action.words), action.stdin) for action in acts] == [
+    actions = [action for action in commands_in(records) if action.stdin is not None]
+    assert [(shlex.join(action.words), action.stdin) for action in actions] == [
         ("sh --yes --node 3", "create /a 1\nget /a\n"),
         ("kill --yes leader", ""),
     ]

@@ -20,7 +20,7 @@ from labctl.classroom.projector.present import (
 from labctl.classroom.projector.slides import part_of
 from labctl.console.console import Console
 from labctl.i18n.text import LANGUAGES, Text
-from tests.unit.classroom.handing_in import hand_in, idle, solved
+from tests.unit.classroom.handing_in import hand_in, idle_records, solved
 
 COLUMNS, ROWS = 80, 23  # and one for what is typed
 NAME = "first-quorum"
@@ -34,14 +34,16 @@ def terminal(lang: str = "en") -> tuple[Console, io.StringIO]:
     return console, output
 
 
-def presented(
+def run_presentation(
     monkeypatch: pytest.MonkeyPatch,
-    said: Sequence[str],
+    input_lines: Sequence[str],
     folder: Path | None = None,
     name: str = NAME,
 ) -> str:
     """Run `ex present` with these input lines, then EOF; return the output."""
-    monkeypatch.setattr("sys.stdin", io.StringIO("".join(f"{s}\n" for s in said)))
+    monkeypatch.setattr(
+        "sys.stdin", io.StringIO("".join(f"{s}\n" for s in input_lines))
+    )
     console, output = terminal()
     present.present(name, "", folder, console, again=False)
     return output.getvalue()
@@ -88,10 +90,10 @@ def test_predictions_are_counted_before_the_answer_is_shown(
         student = f"s{number}"
         wrong_answer = ("in-order", "leader", "3") if number < 2 else ("", "", "")
         hand_in(folder, NAME, student, solved(NAME, student, wrong_answer))
-    hand_in(folder, NAME, "idle", idle(NAME))
+    hand_in(folder, NAME, "idle", idle_records(NAME))
     hand_in(folder, "kill-leader", "s0", solved("kill-leader", "s0"))
     (folder / "noise.sub.gz").write_bytes(b"noise")
-    output = presented(monkeypatch, ["", "", "3 4", "", "", "", ""], folder)
+    output = run_presentation(monkeypatch, ["", "", "3 4", "", "", "", ""], folder)
     pages = output.split("\x1b[2J\x1b[H")[1:]
     before, tally_page, do, story, reveal = pages[2:7]
     assert [line.split()[0::2] for line in rows(before)] == [["2", "3"], ["3", "2"]]
@@ -109,16 +111,18 @@ def rows(page: str) -> list[str]:
 def test_presentation_keeps_its_page_and_tally_after_the_terminal_closes(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    presented(monkeypatch, ["", "2 14"])  # and the terminal is closed
-    screen_text = presented(monkeypatch, ["", "b", "nonsense", "q"])
+    run_presentation(monkeypatch, ["", "2 14"])  # and the terminal is closed
+    screen_text = run_presentation(monkeypatch, ["", "b", "nonsense", "q"])
     assert "resuming at page 2" in screen_text
     assert "█ 14" in screen_text
     assert 'not counted: "nonsense"' in screen_text.split("\x1b[2J")[-1]
-    assert 'not counted: "14 2"' in presented(monkeypatch, ["14 2"])  # there is no n14
+    assert 'not counted: "14 2"' in run_presentation(
+        monkeypatch, ["14 2"]
+    )  # there is no n14
     assert "page 3 of 14" in screen_text
-    output = presented(monkeypatch, [""] * 15)
+    output = run_presentation(monkeypatch, [""] * 15)
     assert "labctl ex start first-quorum" in output
-    assert "resuming at page" not in presented(monkeypatch, ["q"])
+    assert "resuming at page" not in run_presentation(monkeypatch, ["q"])
 
 
 @pytest.mark.parametrize("kept", ["", "[]", '{"page": "x"}', '{"counted": 3}'])
@@ -129,7 +133,7 @@ def test_damaged_position_file_restarts_the_presentation(
     path = present._position_file(exercise)
     path.parent.mkdir(parents=True)
     path.write_text(kept)
-    assert "page 1 of 14" in presented(monkeypatch, ["q"])
+    assert "page 1 of 14" in run_presentation(monkeypatch, ["q"])
 
 
 def test_exercise_without_simulation_is_presented_without_narration() -> None:

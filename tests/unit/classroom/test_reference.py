@@ -26,9 +26,9 @@ def test_single_language_exercise_works_and_grade_names_its_scoring_rule(
     monkeypatch.setenv("LABCTL_EXERCISES", str(tmp_path))
     monkeypatch.chdir(tmp_path)
     with Sandbox() as sandbox:
-        linted = sandbox.run("ex lint follower-dies --seeds 1")
-        assert linted.code == 0
-        assert rule in linted.out
+        lint_result = sandbox.run("ex lint follower-dies --seeds 1")
+        assert lint_result.code == 0
+        assert rule in lint_result.out
         for line in ("ex start follower-dies", "ex predict 3", "up", "kill 1"):
             assert sandbox.run(line).code == 0
         assert score in sandbox.run("ex submit -o work.sub.gz").out

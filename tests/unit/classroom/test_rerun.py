@@ -27,7 +27,7 @@ from labctl.i18n.text import text
 from node.events import NodeStarted, Record
 from tests.unit.classroom.handing_in import hand_in, solved
 
-STUDENT, FRESH = "ada", 4_711
+STUDENT, RERUN_SEED = "ada", 4_711
 NAME = "kill-leader"
 
 
@@ -35,7 +35,7 @@ def grade_with_rerun(
     folder: Path, records: Sequence[Record], name: str = NAME
 ) -> Graded:
     path = hand_in(folder, name, STUDENT, records)
-    return grade(path, Console("en"), rerun_seed=FRESH)
+    return grade(path, Console("en"), rerun_seed=RERUN_SEED)
 
 
 def outcomes(graded: Graded) -> dict[str, tuple[str, str]]:
@@ -45,7 +45,7 @@ def outcomes(graded: Graded) -> dict[str, tuple[str, str]]:
 def solutions() -> list[tuple[str, str]]:
     found = []
     for path in library.files():
-        if rerun.repeatable(load(path)):
+        if rerun.can_rerun(load(path)):
             names = ("", *(variant.id for variant in load(path).variants))
             found += [(path.stem, name) for name in names]
     return found
@@ -57,7 +57,7 @@ def test_honest_solution_keeps_full_marks_in_a_rerun(
 ) -> None:
     records = solved(name, STUDENT, variant=variant)
     path = hand_in(tmp_path, name, STUDENT, records, variant)
-    result = grade(path, Console("en"), rerun_seed=FRESH)
+    result = grade(path, Console("en"), rerun_seed=RERUN_SEED)
     assert result.remark is not None
     assert result.remark.key == "rerun.seed", result.remark
     assert result.percent == 100, outcomes(result)
@@ -193,7 +193,9 @@ def test_invalid_command_stops_the_rerun(name: str) -> None:
     up_event = VerbGiven("up", (), (1, 2, 3))
     events = [event, up_event] if not open_events else [OPENED, up_event, event]
     exercise = library.find(NAME)
-    done = rerun.rerun(exercise, lab_records(*events), seed_of(STUDENT, NAME), FRESH)
+    done = rerun.rerun(
+        exercise, lab_records(*events), seed_of(STUDENT, NAME), RERUN_SEED
+    )
     assert done.stopped is not None
     assert text(done.stopped, "zh")
 
@@ -203,35 +205,35 @@ def test_commands_and_virtual_time_are_bounded(
 ) -> None:
     up_event = VerbGiven("up", (), (1, 2, 3))
     get_event = client_event("call", 1, "get", "/a")
-    given_often = [OPENED, up_event, *[get_event] * (2 * rerun.COMMANDS_MAX)]
-    exercise, waited = library.find(NAME), list[int]()
-    acts: list[str] = []
+    too_many_commands = [OPENED, up_event, *[get_event] * (2 * rerun.COMMANDS_MAX)]
+    exercise, waits_ms = library.find(NAME), list[int]()
+    commands_run: list[str] = []
     original_act = ScriptedLab.act
 
-    def counted(lab: ScriptedLab, words: list[str], _stdin: str = "") -> Any:
+    def recording_act(lab: ScriptedLab, words: list[str], _stdin: str = "") -> Any:
         if words[0] == "wait":
-            waited.append(int(words[1].removesuffix("ms")))
+            waits_ms.append(int(words[1].removesuffix("ms")))
         else:
-            acts.append(words[0])
+            commands_run.append(words[0])
         return original_act(lab, words) if words[0] == "up" else Captured(0, "", "")
 
-    monkeypatch.setattr(ScriptedLab, "act", counted)
-    rerun_result = rerun.rerun(exercise, lab_records(*given_often), 1, FRESH)
+    monkeypatch.setattr(ScriptedLab, "act", recording_act)
+    rerun_result = rerun.rerun(exercise, lab_records(*too_many_commands), 1, RERUN_SEED)
     assert rerun_result.stopped is not None
-    assert len(acts) == 2 * rerun.COMMANDS_MAX  # at two paces
-    waited.clear()
+    assert len(commands_run) == 2 * rerun.COMMANDS_MAX  # at two paces
+    waits_ms.clear()
     slow = [
         record._replace(at_ms=1e9 * index)
         for index, record in enumerate(lab_records(OPENED, up_event, *[get_event] * 30))
     ]
-    rerun.rerun(exercise, slow, 1, FRESH)
-    assert max(waited) <= rerun.GAP_MS_MAX
-    assert sum(waited) <= rerun.WHOLE_MS_MAX
+    rerun.rerun(exercise, slow, 1, RERUN_SEED)
+    assert max(waits_ms) <= rerun.GAP_MS_MAX
+    assert sum(waits_ms) <= rerun.TOTAL_MS_MAX
 
 
 def test_client_durations_are_scaled_to_the_rerun() -> None:
     args = ["do", "--session-timeout", "2s", "--hold", "60s", "create /a 1"]
-    assert rerun._scaled(args, 0.5) == [
+    assert rerun._scale_durations(args, 0.5) == [
         *("do", "--session-timeout", "1000ms", "--hold", "30000ms", "create /a 1")
     ]
 

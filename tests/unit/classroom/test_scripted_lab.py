@@ -21,9 +21,10 @@ def run_commands(*lines: str) -> ScriptedLab:
 
 
 def answers(lab: ScriptedLab) -> list[tuple[int, str, str]]:
-    did = [r.event for r in lab.records if isinstance(r.event, ClientDid)]
+    client_events = [r.event for r in lab.records if isinstance(r.event, ClientDid)]
     return [
-        (d.node, d.op, d.value if d.result.startswith("ok") else d.result) for d in did
+        (d.node, d.op, d.value if d.result.startswith("ok") else d.result)
+        for d in client_events
     ]
 
 

@@ -28,7 +28,7 @@ def lines(tmp_path_factory: pytest.TempPathFactory) -> list[str]:
     return gzip.decompress(path.read_bytes()).decode().splitlines()
 
 
-def packed(path: Path, lines: list[str]) -> None:
+def write_gzipped(path: Path, lines: list[str]) -> None:
     path.write_bytes(gzip.compress("".join(f"{line}\n" for line in lines).encode()))
 
 
@@ -47,7 +47,7 @@ def change_first_event(kind: str, **variables: object) -> Write:
 
     def write(path: Path, lines: list[str]) -> None:
         index = first_index(lines, kind)
-        packed(
+        write_gzipped(
             path,
             [*lines[:index], changed(lines[index], **variables), *lines[index + 1 :]],
         )
@@ -56,12 +56,12 @@ def change_first_event(kind: str, **variables: object) -> Write:
 
 
 def head(**variables: object) -> Write:
-    return lambda path, lines: packed(
+    return lambda path, lines: write_gzipped(
         path, [changed(lines[0], **variables), *lines[1:]]
     )
 
 
-def bomb(path: Path, _lines: list[str]) -> None:
+def write_gzip_bomb(path: Path, _lines: list[str]) -> None:
     with gzip.open(path, "wb") as file:
         for _ in range(submission.BYTES_MAX // (1 << 20) + 1):
             file.write(bytes(1 << 20))
@@ -69,14 +69,14 @@ def bomb(path: Path, _lines: list[str]) -> None:
 
 def truncated(part: slice) -> Write:
     def write(path: Path, lines: list[str]) -> None:
-        packed(path, lines)
+        write_gzipped(path, lines)
         path.write_bytes(path.read_bytes()[part])
 
     return write
 
 
-def written_twice(path: Path, lines: list[str]) -> None:
-    packed(path, lines)
+def write_two_gzip_members(path: Path, lines: list[str]) -> None:
+    write_gzipped(path, lines)
     path.write_bytes(path.read_bytes() * 2)
 
 
@@ -86,21 +86,21 @@ def as_symlink(path: Path, _lines: list[str]) -> None:
 
 
 def append_line(words: str) -> Write:
-    return lambda path, lines: packed(path, [*lines, words])
+    return lambda path, lines: write_gzipped(path, [*lines, words])
 
 
-HOSTILE: dict[str, tuple[Write, str]] = {
+HOSTILE_FILES: dict[str, tuple[Write, str]] = {
     "empty": (lambda path, _: path.write_bytes(b""), "empty"),
     "no-gzip": (lambda path, _: path.write_text("hello"), "not-packed"),
     "half": (truncated(slice(-20)), "not-packed"),
-    "two-in-one": (written_twice, "not-packed"),
-    "nothing-inside": (lambda path, _: packed(path, []), "empty"),
+    "two-in-one": (write_two_gzip_members, "not-packed"),
+    "nothing-inside": (lambda path, _: write_gzipped(path, []), "empty"),
     "no-text": (
         lambda path, _: path.write_bytes(gzip.compress(b"\xff\xfe")),
         "no-text",
     ),
-    "no-head": (lambda path, lines: packed(path, lines[1:]), "head"),
-    "deep": (lambda path, _: packed(path, ["[" * 60_000]), "head"),
+    "no-head": (lambda path, lines: write_gzipped(path, lines[1:]), "head"),
+    "deep": (lambda path, _: write_gzipped(path, ["[" * 60_000]), "head"),
     "newer": (head(submission=submission.FORMAT + 1), "newer"),
     "path-as-exercise": (head(exercise="../../etc/passwd"), "head"),
     "file-as-exercise": (head(exercise="x.yaml"), "head"),
@@ -116,7 +116,7 @@ HOSTILE: dict[str, tuple[Write, str]] = {
     "many-in-list": (change_first_event("LeaderEstablished", sids=[1] * 300), "line"),
     "node-of-nowhere": (change_first_event("LeaderEstablished", node=100_000), "line"),
     "time-without-end": (change_first_event("LeaderEstablished", at_ms=1e300), "line"),
-    "bomb": (bomb, "bomb"),
+    "bomb": (write_gzip_bomb, "bomb"),
     "link": (as_symlink, "no-file"),
     "pipe": (lambda path, _: os.mkfifo(path), "no-file"),
     "folder": (lambda path, _: path.mkdir(), "no-file"),
@@ -127,11 +127,11 @@ HOSTILE: dict[str, tuple[Write, str]] = {
 }
 
 
-@pytest.mark.parametrize("name", HOSTILE)
+@pytest.mark.parametrize("name", HOSTILE_FILES)
 def test_malformed_submission_is_refused_with_a_reason(
     name: str, tmp_path: Path, lines: list[str]
 ) -> None:
-    write, reason = HOSTILE[name]
+    write, reason = HOSTILE_FILES[name]
     path = tmp_path / f"eve{submission.SUFFIX}"
     write(path, lines)
     result = grade(path, Console("en"))
@@ -145,7 +145,7 @@ def test_malformed_submission_is_refused_with_a_reason(
 
 def test_unmodified_submission_is_intact(tmp_path: Path, lines: list[str]) -> None:
     path = tmp_path / "ada.sub.gz"
-    packed(path, lines)
+    write_gzipped(path, lines)
     loaded = read(path)
     assert (loaded.student, loaded.exercise, loaded.intact) == ("ada", NAME, True)
     result = grade(path, Console("en"))
@@ -160,7 +160,7 @@ def test_unmodified_submission_is_intact(tmp_path: Path, lines: list[str]) -> No
         change_first_event("LeaderEstablished", node=3),
         head(student="bob"),
         head(digest="0" * 64),
-        lambda path, lines: packed(path, lines[:-1]),
+        lambda path, lines: write_gzipped(path, lines[:-1]),
     ],
     ids=["answer", "time", "leader", "student", "digest", "last-line"],
 )
@@ -182,7 +182,7 @@ def test_changed_prediction_is_detected_even_with_a_recomputed_digest(
     index = first_index(lines, "PredictionLocked")
     body = [*lines[1:index], changed(lines[index], answer="3"), *lines[index + 1 :]]
     digest = submission._digest(body, json.loads(lines[0])["origin"])
-    packed(tmp_path / "eve.sub.gz", [changed(lines[0], digest=digest), *body])
+    write_gzipped(tmp_path / "eve.sub.gz", [changed(lines[0], digest=digest), *body])
     assert not read(tmp_path / "eve.sub.gz").intact
 
 
@@ -193,7 +193,7 @@ def test_grading_ends_when_its_time_is_up(
     # Hypothesis leaves a callback behind, in which the signal could strike.
     old_callbacks, gc.callbacks[:] = [*gc.callbacks], []
     path = tmp_path / "ada.sub.gz"
-    packed(path, lines)
+    write_gzipped(path, lines)
     try:
         result = grade(path, Console("en"))
     finally:
@@ -210,9 +210,10 @@ def test_student_name_cannot_change_the_file_path() -> None:
 
 def test_oversized_submission_is_not_written(tmp_path: Path) -> None:
     records = solved(NAME, "ada")
-    many = records * (submission.RECORDS_MAX // len(records) + 1)
+    too_many_records = records * (submission.RECORDS_MAX // len(records) + 1)
     with pytest.raises(Refused):
         submission.write(
-            tmp_path / "a.sub.gz", submission.Submission(NAME, "", "ada", many)
+            tmp_path / "a.sub.gz",
+            submission.Submission(NAME, "", "ada", too_many_records),
         )
     assert list(tmp_path.iterdir()) == []

@@ -14,15 +14,15 @@ def record(number: int, node: int, event: Any) -> Record:
     return Record(f"r{number}", "x", node, "b", number, float(number), (), "", event)
 
 
-def did(op: str, value: str, result: str, at: float = 0.0) -> ClientDid:
+def client_event(op: str, value: str, result: str, at: float = 0.0) -> ClientDid:
     return ClientDid("do", 1, op, "/a", value, result, at, 1.0)
 
 
-ACT = record(0, 0, VerbGiven("kill", ("2",), (2,)))
+KILL_RECORD = record(0, 0, VerbGiven("kill", ("2",), (2,)))
 NODE_ENDED = record(1, 0, NodeEnded(2, "killed"))
-LEADS = record(2, 3, LeaderEstablished(2, (1, 3), 2, 3))
-COMMITS = record(3, 3, TxnsCommitted(0x200000001, 0x200000001, 1))
-STORY = (ACT, NODE_ENDED, LEADS, COMMITS)
+LEADER_RECORD = record(2, 3, LeaderEstablished(2, (1, 3), 2, 3))
+COMMIT_RECORD = record(3, 3, TxnsCommitted(0x200000001, 0x200000001, 1))
+RECORDS = (KILL_RECORD, NODE_ENDED, LEADER_RECORD, COMMIT_RECORD)
 
 LEADER = {"event": "LeaderEstablished"}
 COMMIT = {"event": "TxnsCommitted"}
@@ -30,7 +30,7 @@ ABSENT_EVENT = {"event": "LeadershipLost"}
 
 
 def verdict_for(
-    kind: str, spec: Any, records: tuple[Record, ...] = STORY, **variables: Any
+    kind: str, spec: Any, records: tuple[Record, ...] = RECORDS, **variables: Any
 ) -> bool | None:
     return judge(
         {kind: spec}, StepState(records, initial_state((1, 2, 3), ()), variables)
@@ -90,11 +90,11 @@ def test_a_check_is_true_false_or_not_reached(
 
 @pytest.mark.parametrize("kind", ["eventually", "never"])
 def test_checks_are_unreached_without_any_action(kind: str) -> None:
-    assert verdict_for(kind, LEADER, (LEADS,)) is None
+    assert verdict_for(kind, LEADER, (LEADER_RECORD,)) is None
 
 
 def test_evidence_lists_the_matching_events() -> None:
-    step_state = StepState(STORY, initial_state((1, 2, 3), ()), {})
+    step_state = StepState(RECORDS, initial_state((1, 2, 3), ()), {})
     assert judge({"sequence": [LEADER, COMMIT]}, step_state).evidence == ("r2", "r3")
     assert judge({"never": LEADER}, step_state).evidence == ("r2",)
 
@@ -102,32 +102,48 @@ def test_evidence_lists_the_matching_events() -> None:
 @pytest.mark.parametrize(
     ("history", "lost", "stale"),
     [
-        ([did("create", "1", "ok 0x1")], True, True),
-        ([did("create", "1", "ok 0x1"), did("get", "", "NO_NODE", 9)], False, False),
-        ([did("create", "1", "unknown"), did("get", "", "NO_NODE", 9)], True, True),
+        ([client_event("create", "1", "ok 0x1")], True, True),
         (
             [
-                did("create", "1", "ok 0x1"),
-                did("set", "2", "ok 0x2", 5),
-                did("get", "1", "ok", 9),
+                client_event("create", "1", "ok 0x1"),
+                client_event("get", "", "NO_NODE", 9),
+            ],
+            False,
+            False,
+        ),
+        (
+            [
+                client_event("create", "1", "unknown"),
+                client_event("get", "", "NO_NODE", 9),
+            ],
+            True,
+            True,
+        ),
+        (
+            [
+                client_event("create", "1", "ok 0x1"),
+                client_event("set", "2", "ok 0x2", 5),
+                client_event("get", "1", "ok", 9),
             ],
             True,
             False,
         ),
         (
             [
-                did("create", "1", "ok 0x1"),
-                did("set", "2", "ok 0x2", 5),
-                did("get", "2", "ok", 5.5),  # began before the set was answered
+                client_event("create", "1", "ok 0x1"),
+                client_event("set", "2", "ok 0x2", 5),
+                client_event(
+                    "get", "2", "ok", 5.5
+                ),  # began before the set was answered
             ],
             True,
             True,
         ),
         (
             [
-                did("create", "1", "ok 0x1"),
-                did("delete", "", "ok 0x2", 5),
-                did("get", "", "NO_NODE", 9),
+                client_event("create", "1", "ok 0x1"),
+                client_event("delete", "", "ok 0x2", 5),
+                client_event("get", "", "NO_NODE", 9),
             ],
             True,
             True,
@@ -145,5 +161,5 @@ def test_history_checks_judge_client_replies(
 def test_down_command_does_not_count_as_a_student_action() -> None:
     down_record = record(0, 0, VerbGiven("down", (), ()))
     assert not is_action(down_record)
-    assert is_action(ACT)
+    assert is_action(KILL_RECORD)
     assert verdict_for("never", LEADER, (down_record,)) is None, "not reached"

@@ -1,6 +1,6 @@
 """Tests which events belong to a step, and which one supplies its answer."""
 
-from labctl.classroom.attempts.exhibit import revealed
+from labctl.classroom.attempts.exhibit import reveal_events
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import seed_of
@@ -63,7 +63,9 @@ def test_lab_commands_during_an_exhibit_do_not_forfeit_a_prediction() -> None:
     lab = ScriptedLab(1)
     lab.note(StepBegan(name, "found", ""))
     lab.perform("labctl up")
-    (judgement,) = revealed(exercise, exercise.steps[0], exercise.drawn(seed), seed)
+    (judgement,) = reveal_events(
+        exercise, exercise.steps[0], exercise.variables_for(seed), seed
+    )
     lab.note(PredictionLocked("found", "rule", judgement.breaks, ""))
     lab.note(judgement)
     assert mark(exercise, lab.records, seed).percent == 100

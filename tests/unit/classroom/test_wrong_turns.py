@@ -11,14 +11,14 @@ from labctl.classroom.exercises import library
 from labctl.classroom.exercises.folders import ids
 from labctl.classroom.grades import points
 from labctl.execution.sandbox import Sandbox
-from tests.unit.classroom.students import Student, commands, copied
+from tests.unit.classroom.students import Student, commands, copied_commands
 
 TABLE = Path(__file__).parents[2] / "cases" / "wrong_turns.txt"
-TURNS = [
-    (line.split()[0], int(step), turn)
+MISTAKES = [
+    (line.split()[0], int(step), mistake)
     for line in TABLE.read_text().splitlines()
     if not line.startswith("#")
-    for step, turn in re.findall(r" (\d) (\S+)", line)
+    for step, mistake in re.findall(r" (\d) (\S+)", line)
 ]
 CAUSES = {  # a turn that is not here must not block anybody
     "leftover": "older than this step",
@@ -55,9 +55,9 @@ def student(sandbox):
     return Student(run)
 
 
-def mistaken_commands(sandbox, student, console, turn):
+def mistaken_commands(sandbox, student, console, mistake):
     """Return a step's commands as typed by a student who makes this mistake."""
-    kind, _, number = turn.partition(":")
+    kind, _, number = mistake.partition(":")
     lines, index = commands(console), int(number or 1) - 1
     if kind == "hasty":
         student.type(*lines)
@@ -66,7 +66,7 @@ def mistaken_commands(sandbox, student, console, turn):
     student.predict(console)
     before, current, after = lines[:index], lines[index : index + 1], lines[index + 1 :]
     return {
-        "copied": copied(sandbox),
+        "copied": copied_commands(sandbox),
         "no-lab": ["labctl down --yes", *lines],
         "down": [f"labctl kill {number}", *lines],
         "skip": before + after,
@@ -78,33 +78,35 @@ def mistaken_commands(sandbox, student, console, turn):
 
 
 def test_every_exercise_has_three_mistake_scenarios():
-    assert sorted(name for name, _, _ in TURNS) == sorted(ids() * 3)
+    assert sorted(name for name, _, _ in MISTAKES) == sorted(ids() * 3)
 
 
 @pytest.mark.parametrize(
-    ("name", "step", "turn"),
+    ("name", "step", "mistake"),
     [
         pytest.param(
             *item, marks=[] if item[:2] == ("kill-leader", 1) else pytest.mark.stories
         )
-        for item in TURNS
+        for item in MISTAKES
         if item[0]
         != "broken-ensemble"  # real files: tests/e2e/test_exercise_recovery.py
     ],
 )
-def test_student_recovers_from_a_mistake(sandbox, student, name, step, turn):
+def test_student_recovers_from_a_mistake(sandbox, student, name, step, mistake):
     def lines(number, console):
-        typed = mistaken_commands(
-            sandbox, student, console, turn if number == step else ""
+        typed_commands = mistaken_commands(
+            sandbox, student, console, mistake if number == step else ""
         )
-        if turn == "no-next" and number == step - 1:
-            typed += ["labctl ex check", *library.find(name).steps[number].do]
-        return typed
+        if mistake == "no-next" and number == step - 1:
+            typed_commands += ["labctl ex check", *library.find(name).steps[number].do]
+        return typed_commands
 
-    if turn == "leftover":
+    if mistake == "leftover":
         student.type("labctl up")
     student.work(student.type(f"labctl ex start {name}"), lines)
-    cause = None if (name, turn) in HARMLESS else CAUSES.get(turn.partition(":")[0])
+    cause = (
+        None if (name, mistake) in HARMLESS else CAUSES.get(mistake.partition(":")[0])
+    )
     assert len(student.causes) == bool(cause), student.causes
     assert not cause or re.search(cause, student.causes[0])
 
@@ -112,30 +114,42 @@ def test_student_recovers_from_a_mistake(sandbox, student, name, step, turn):
 def mistype_commands(run):
     """Misspell each command, then type the correction that the error suggests."""
 
-    def careless(line):
+    def mistype(line):
         words = line.split(" ")
         index = 2 if words[1] == "ex" else 1
         words[index] += words[index][-1]
         words[index] = re.search(r"did you mean (?:ex )?(\w+)", run(" ".join(words)))[1]
         return run(" ".join(words))
 
-    return careless
+    return mistype
 
 
 @pytest.mark.stories
-@pytest.mark.parametrize("habit", ["leftover", "copied", "slow", "typos", "closes"])
-def test_a_student_reaches_the_end_of_three_exercises(sandbox, student, habit):
+@pytest.mark.parametrize(
+    "repeated_mistake", ["leftover", "copied", "slow", "typos", "closes"]
+)
+def test_a_student_reaches_the_end_of_three_exercises(
+    sandbox, student, repeated_mistake
+):
     def lines(_number, console):
-        typed = mistaken_commands(sandbox, student, console, habit)
-        if habit == "slow":
-            return [item for line in typed for item in (line, "labctl wait 2m")]
-        return typed[:1] if habit == "closes" else typed  # the rest is off the screen
+        typed_commands = mistaken_commands(sandbox, student, console, repeated_mistake)
+        if repeated_mistake == "slow":
+            return [
+                item for line in typed_commands for item in (line, "labctl wait 2m")
+            ]
+        return (
+            typed_commands[:1] if repeated_mistake == "closes" else typed_commands
+        )  # the rest is off the screen
 
-    if habit == "typos":
+    if repeated_mistake == "typos":
         student.run = mistype_commands(student.run)
     for name in ("kill-leader", "stale-read", "trunc-uncommitted"):
-        student.type("labctl up" if habit == "leftover" else "labctl down --yes")
-        student.work(student.type(f"labctl ex start {name} --student {habit}"), lines)
+        student.type(
+            "labctl up" if repeated_mistake == "leftover" else "labctl down --yes"
+        )
+        student.work(
+            student.type(f"labctl ex start {name} --student {repeated_mistake}"), lines
+        )
         student.type("labctl ex submit -o work.sub.gz")
         (work,) = json.loads(
             sandbox.run("grade work.sub.gz --rerun --seed 3 -f json").out
@@ -143,7 +157,7 @@ def test_a_student_reaches_the_end_of_three_exercises(sandbox, student, habit):
         assert all(
             result["passed"] for result in work["results"] if result["kind"] == "check"
         ), name
-    assert bool(student.causes) == (habit not in ("slow", "typos"))
+    assert bool(student.causes) == (repeated_mistake not in ("slow", "typos"))
 
 
 def test_time_limit_is_announced_and_reported_when_exceeded(student):

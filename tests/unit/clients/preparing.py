@@ -98,4 +98,6 @@ def multi(*operations: tuple[int, tuple[object, ...]]) -> bytes:
 
 
 def operation_types(entry: bytes) -> list[int]:
-    return [sub.type for sub in read(MultiTxn, entry, HEADER_BYTES)[0].operations]
+    return [
+        sub_txn.type for sub_txn in read(MultiTxn, entry, HEADER_BYTES)[0].operations
+    ]

@@ -2,7 +2,7 @@
 
 import pytest
 
-from node.clients.auth import AuthSettings, authenticate, certify, log_in
+from node.clients.auth import AuthSettings, add_certificate_id, authenticate, log_in
 from node.clients.connection import Connection, Latency
 from node.tree.acl import digest_id
 from node.wire.client import Id
@@ -60,10 +60,10 @@ def test_auth_ids_are_limited_to_what_fits_in_a_forwarded_request() -> None:
 
 
 def test_digest_algorithm_is_configurable() -> None:
-    hashed = Id("digest", "x:EnTihmhrVP52XsQHNWZbS/eJzuKlsiEkxeBJGojhUnE=")  # Java's
+    hashed_id = Id("digest", "x:EnTihmhrVP52XsQHNWZbS/eJzuKlsiEkxeBJGojhUnE=")  # Java's
     assert ids_after_auth("digest", b"x:y", AuthSettings(digest="sha256")) == (
         IP,
-        hashed,
+        hashed_id,
     )
 
 
@@ -84,8 +84,8 @@ def test_invalid_auth_fails_and_adds_no_id(scheme: str, auth: bytes | None) -> N
 def test_certificate_or_sasl_login_can_grant_super_user_rights() -> None:
     settings = AuthSettings(super_subject="CN=root", super_users=frozenset(("root",)))
     conn = client()
-    certify(conn, "CN=ada", settings)
-    certify(conn, "CN=root", settings)
+    add_certificate_id(conn, "CN=ada", settings)
+    add_certificate_id(conn, "CN=root", settings)
     assert conn.ids[1:] == (
         *(Id("x509", "CN=ada"), Id("super", "CN=root"), Id("x509", "CN=root")),
     )

@@ -54,20 +54,22 @@ def test_emptied_container_is_due_for_deletion() -> None:
     assert first_scan(tree, 10**12) == ["/0"]
 
 
-@pytest.mark.parametrize(("age_ms", "over"), [(500, False), (501, True)])
+@pytest.mark.parametrize(("age_ms", "has_expired"), [(500, False), (501, True)])
 def test_unused_container_expires_after_the_configured_time(
-    age_ms: int, over: bool
+    age_ms: int, has_expired: bool
 ) -> None:
     tree = tree_with_owners(CONTAINER_OWNER, mtime_ms=100, used=False)
     limits = LIMITS._replace(never_used_ms=500)
-    assert first_scan(tree, 100 + age_ms, limits) == (["/0"] if over else [])
+    assert first_scan(tree, 100 + age_ms, limits) == (["/0"] if has_expired else [])
     assert first_scan(tree, 10**12) == [], "without a limit it stays for ever"
 
 
-@pytest.mark.parametrize(("age_ms", "over"), [(30, False), (31, True)])
-def test_ttl_node_expires_when_unmodified_for_its_ttl(age_ms: int, over: bool) -> None:
+@pytest.mark.parametrize(("age_ms", "has_expired"), [(30, False), (31, True)])
+def test_ttl_node_expires_when_unmodified_for_its_ttl(
+    age_ms: int, has_expired: bool
+) -> None:
     tree = tree_with_owners(TTL_MARK + 30, mtime_ms=100, used=False)
-    assert first_scan(tree, 100 + age_ms) == (["/0"] if over else [])
+    assert first_scan(tree, 100 + age_ms) == (["/0"] if has_expired else [])
 
 
 def test_a_ttl_node_with_children_or_without_extended_types_stays() -> None:
@@ -183,19 +185,19 @@ def test_cleaner_cannot_delete_regular_or_non_empty_nodes() -> None:
 def test_preparer_tracks_paths_with_pending_changes() -> None:
     leader = Leader(ttl_nodes=True)
     leader.ask(Op.CREATE_TTL, CreateTTLRequest("/t", b"", OPEN, 5, 9))
-    assert "/t" in leader.preparer.changing()
+    assert "/t" in leader.preparer.pending_paths()
     leader.commit()
-    assert not leader.preparer.changing()
+    assert not leader.preparer.pending_paths()
     leader.ask(Op.SET_DATA, SetDataRequest("/t", b"new", -1))
-    assert "/t" in leader.preparer.changing()
+    assert "/t" in leader.preparer.pending_paths()
 
 
 def test_client_cannot_send_delete_container() -> None:
     server = Standalone()
     conn = server.connect()
     take_frames(conn)
-    boxed = CreateRequest("/box", b"", OPEN, 4)
-    server.ask(conn, Op.CREATE_CONTAINER, pack(boxed))
+    container_request = CreateRequest("/box", b"", OPEN, 4)
+    server.ask(conn, Op.CREATE_CONTAINER, pack(container_request))
     take_frames(conn)
     server.ask(conn, Op.DELETE_CONTAINER, ustring_bytes("/box"), xid=9)
     assert take_headers(conn) == [(9, 3, Err.BAD_ARGUMENTS)]

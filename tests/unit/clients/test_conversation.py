@@ -8,12 +8,14 @@ from node.wire.txn import header_of
 from tests.unit.clients.standalone import Standalone, connect_request, take_frames
 from tests.unit.java import HELLOS, LOG, STEPS
 from tests.unit.memory_disk import MemoryDisk
-from tests.vectors.load import as_3_8_0_reads_it
+from tests.vectors.load import downgrade_create2
 
 DIGEST_BYTES = 12
 EVENT_XID = b"\xff\xff\xff\xff"
 # Java lists these in hash order: the same bytes, shuffled.
-LISTS = [INT.pack(op) for op in (Op.GET_CHILDREN, Op.GET_CHILDREN2, Op.GET_EPHEMERALS)]
+LISTING_OPS = [
+    INT.pack(op) for op in (Op.GET_CHILDREN, Op.GET_CHILDREN2, Op.GET_EPHEMERALS)
+]
 
 
 def without_digest(entry: bytes) -> bytes:
@@ -52,18 +54,18 @@ def test_transactions_and_replies_match_java_byte_for_byte() -> None:
         commit()
         assert take_frames(conn) == [expected]
         conns.append(conn)
-    hung_up: set[Connection] = set()
+    closed_conns: set[Connection] = set()
     for number, step in enumerate(STEPS):
-        harness.service.feed(conns[step.client], as_3_8_0_reads_it(step.request), 0)
+        harness.service.feed(conns[step.client], downgrade_create2(step.request), 0)
         commit()
         for conn, expected_frames in zip(conns, step.replies, strict=True):
             frames: list[bytes | None] = list(take_frames(conn))
-            if conn.closing and conn not in hung_up:
-                hung_up.add(conn)
+            if conn.closing and conn not in closed_conns:
+                closed_conns.add(conn)
                 frames.append(None)
             our_replies = [mask_event_zxid(reply) for reply in frames]
             java_result = [mask_event_zxid(reply) for reply in expected_frames]
-            if step.request[8:12] in LISTS:
+            if step.request[8:12] in LISTING_OPS:
                 assert [sorted(f or b"") for f in our_replies] == [
                     sorted(f or b"") for f in java_result
                 ]

@@ -20,6 +20,6 @@ def test_session_tracker_groups_sessions_by_expiry_time() -> None:
     tracker.add(1, 250, now_ms=0)
     tracker.add(2, 260, now_ms=0)
     tracker.add(3, 900, now_ms=0)
-    assert tracker.ends() == {300: [1, 2], 1000: [3]}
+    assert tracker.by_expiry_time() == {300: [1, 2], 1000: [3]}
     tracker.close(3)
-    assert tracker.ends() == {300: [1, 2]}
+    assert tracker.by_expiry_time() == {300: [1, 2]}

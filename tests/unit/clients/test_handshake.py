@@ -31,15 +31,15 @@ from tests.unit.clients.standalone import (
 
 
 @pytest.mark.parametrize(
-    ("expected", "given"), [(10_000, 10_000), (1, 4000), (10**9, 40_000), (-5, 4000)]
+    ("expected", "granted"), [(10_000, 10_000), (1, 4000), (10**9, 40_000), (-5, 4000)]
 )
-def test_session_timeout_is_clamped(expected: int, given: int) -> None:
+def test_session_timeout_is_clamped(expected: int, granted: int) -> None:
     harness = Standalone()
     conn = harness.connect(timeout_ms=expected)
 
-    assert read_connect_response(conn)[1] == given
-    assert harness.service.touched() == {conn.session: given}
-    assert harness.tree.sessions == {conn.session: given}
+    assert read_connect_response(conn)[1] == granted
+    assert harness.service.touched() == {conn.session: granted}
+    assert harness.tree.sessions == {conn.session: granted}
 
 
 @pytest.mark.parametrize(("flag", "size"), [(False, 37), (None, 36)])
@@ -100,10 +100,10 @@ def test_wrong_password_gets_an_empty_response_and_is_disconnected() -> None:
 def test_wrong_password_does_not_affect_the_session_owner() -> None:
     harness = Standalone()
     owner = harness.connect()
-    outsider = harness.connect(session=owner.session, password=b"x" * 16)
-    harness.service.disconnect(outsider)
+    intruder = harness.connect(session=owner.session, password=b"x" * 16)
+    harness.service.disconnect(intruder)
 
-    assert outsider.closing
+    assert intruder.closing
     assert not owner.closing
     assert harness.service.revalidations == []
     take_frames(owner)
@@ -213,12 +213,12 @@ def test_connections_per_host_are_limited() -> None:
 
 
 def test_per_host_limit_check_does_not_scan_all_connections() -> None:
-    class Many(dict[Connection, None]):
+    class NonIterableDict(dict[Connection, None]):
         def __iter__(self) -> NoReturn:
             raise AssertionError("with ten thousand clients this takes milliseconds")
 
     harness = Standalone(SETTINGS._replace(max_client_cnxns=2))
-    harness.service.connections = harness.service.state.connections = Many()
+    harness.service.connections = harness.service.state.connections = NonIterableDict()
     for port in range(2):
         assert harness.service.connect(f"10.0.0.1:{port}", 0) is not None
     assert harness.service.connect("10.0.0.1:3", 0) is None
@@ -252,13 +252,13 @@ def test_leader_rejects_clients_when_leader_serves_is_off(leading: bool) -> None
 
 def test_connection_without_a_handshake_times_out() -> None:
     harness = Standalone()
-    conn, guest = harness.connect(), harness.service.connect("h:1", 0)
-    assert guest is not None
+    conn, bare_conn = harness.connect(), harness.service.connect("h:1", 0)
+    assert bare_conn is not None
 
     harness.service.tick(10_000)
-    assert not guest.closing
+    assert not bare_conn.closing
     harness.service.tick(10_001)
-    assert guest.closing
+    assert bare_conn.closing
     assert not conn.closing
 
 
@@ -287,12 +287,15 @@ def test_stmk_command_reads_its_trace_mask() -> None:
 def test_non_serving_server_accepts_only_four_letter_words() -> None:
     harness = Standalone()
     harness.service.stop()
-    conn, guest = harness.service.connect("h:1", 0), harness.service.connect("h:2", 0)
+    conn, bare_conn = (
+        harness.service.connect("h:1", 0),
+        harness.service.connect("h:2", 0),
+    )
     assert conn is not None
-    assert guest is not None
+    assert bare_conn is not None
 
     harness.service.feed(conn, connect_request(), 0)
-    harness.service.feed(guest, b"ruok", 0)
+    harness.service.feed(bare_conn, b"ruok", 0)
 
     assert conn.closing
-    assert guest.command == "ruok"
+    assert bare_conn.command == "ruok"

@@ -23,7 +23,7 @@ from tests.unit.clients.standalone import SETTINGS, Standalone, request
 from tests.unit.effort import effort
 
 GROWTH_MAX = 12  # work for 10 times the size, with slack for containers that double
-Work = Callable[[], object]
+Workload = Callable[[], object]
 
 
 class PopulatedServer(Standalone):
@@ -43,7 +43,7 @@ class PopulatedServer(Standalone):
         for path in self.paths:
             self.ask(client, Op.GET_DATA, read_request(path, watch=True))
 
-    def together(self, op: int, bodies: list[bytes]) -> Work:
+    def together(self, op: int, bodies: list[bytes]) -> Workload:
         """Return the cost of requests that arrive together, as one batch."""
 
         def work() -> None:
@@ -55,78 +55,78 @@ class PopulatedServer(Standalone):
         return work
 
 
-def end_of_a_session(count: int) -> Work:
+def close_session(count: int) -> Workload:
     server = PopulatedServer(count, flags=1)
     server.watch(server.connect())
     return lambda: server.ask(server.client, Op.CLOSE_SESSION)
 
 
-def digest_behind_the_end_of_a_session(count: int) -> Work:
+def digest_after_session_close(count: int) -> Workload:
     server = PopulatedServer(count, flags=1)
     server.service.feed(server.client, request(1, Op.CLOSE_SESSION), 0)
-    entries, changing = server.prepare(), server.preparer.changing()
-    return lambda: digest_after(server.tree, changing, entries)
+    entries, pending_paths = server.prepare(), server.preparer.pending_paths()
+    return lambda: digest_after(server.tree, pending_paths, entries)
 
 
-def children_made(count: int) -> Work:
+def create_children(count: int) -> Workload:
     server = PopulatedServer(0)
     return server.together(Op.CREATE, [create(f"/p/{n}") for n in range(count)])
 
 
-def children_deleted(count: int) -> Work:
+def delete_children(count: int) -> Workload:
     server = PopulatedServer(count)
     deletes = [pack(DeleteRequest(path, -1)) for path in server.paths]
     return server.together(Op.DELETE, deletes)
 
 
-def children_listed(count: int) -> Work:
+def list_children(count: int) -> Workload:
     server = PopulatedServer(count)
     return lambda: server.ask(server.client, Op.GET_CHILDREN2, read_request("/p"))
 
 
-def ephemerals_listed(count: int) -> Work:
+def list_ephemerals(count: int) -> Workload:
     server = PopulatedServer(count, flags=1)
     return lambda: server.ask(server.client, Op.GET_EPHEMERALS, ustring_bytes(""))
 
 
-def a_multi(count: int) -> Work:
+def run_multi(count: int) -> Workload:
     server = PopulatedServer(count)
     body = multi(*((Op.DELETE, DeleteRequest(path, -1)) for path in server.paths))
     return lambda: server.ask(server.client, Op.MULTI, body)
 
 
-def a_multi_that_is_refused(count: int) -> Work:
+def run_refused_multi(count: int) -> Workload:
     server = PopulatedServer(count)
     deletes = (DeleteRequest(path, -1) for path in (*server.paths, "/none"))
     body = multi(*((Op.DELETE, item) for item in deletes))
     return lambda: server.ask(server.client, Op.MULTI, body)
 
 
-def watches_left(count: int) -> Work:
+def set_watches(count: int) -> Workload:
     server = PopulatedServer(count)
     return lambda: server.watch(server.client)
 
 
-def watches_left_again(count: int) -> Work:
+def restore_watches(count: int) -> Workload:
     server = PopulatedServer(count)
     body = pack(SetWatches(1 << 40, tuple(server.paths), (), ()))
     return lambda: server.ask(server.client, Op.SET_WATCHES, body)
 
 
-def watches_forgotten(count: int) -> Work:
+def drop_watches(count: int) -> Workload:
     server = PopulatedServer(count)
     server.watch(server.client)
     return lambda: server.service.disconnect(server.client)
 
 
-def watchers_told(count: int) -> Work:
+def notify_watchers(count: int) -> Workload:
     server = PopulatedServer(1)
     for _ in range(count):
         server.ask(server.connect(), Op.ADD_WATCH, pack(AddWatchRequest("/p", 1)))
     return lambda: server.ask(server.client, Op.SET_DATA, set_data("/p/0000"))
 
 
-def lists(count: int) -> Work:
+def lists(count: int) -> Workload:
     server = PopulatedServer(0)
     bodies = [
         pack(CreateRequest(f"/p/{n}", b"", (ACL(31, Id("ip", f"10.0.0.{n}")),), 0))
@@ -135,44 +135,44 @@ def lists(count: int) -> Work:
     return server.together(Op.CREATE, bodies)
 
 
-def sessions(count: int) -> Work:
+def sessions(count: int) -> Workload:
     server = PopulatedServer(0)
     return lambda: [server.connect() for _ in range(count)]
 
 
-def sessions_that_expire(count: int) -> Work:
+def expire_sessions(count: int) -> Workload:
     server = PopulatedServer(0)
     for _ in range(count):
         server.connect()
     return lambda: [*iter(lambda: server.tracker.expired(1 << 40, 16), [])]
 
 
-def a_snapshot(count: int) -> Work:
+def take_snapshot(count: int) -> Workload:
     server = PopulatedServer(count)
     return lambda: load_file(b"".join(file_chunks(server.tree, 1)))
 
 
 @pytest.mark.parametrize(
-    ("build_workload", "many"),
+    ("build_workload", "full_size"),
     [
-        *((end_of_a_session, 1000), (a_multi, 1000)),  # lists grow there
+        *((close_session, 1000), (run_multi, 1000)),  # lists grow there
         *(
             (build_workload, 200)
             for build_workload in (
-                *(digest_behind_the_end_of_a_session, sessions, sessions_that_expire),
-                *(children_made, children_deleted, children_listed, ephemerals_listed),
-                *(a_multi_that_is_refused, watches_left, watches_left_again),
-                *(watches_forgotten, watchers_told, lists, a_snapshot),
+                *(digest_after_session_close, sessions, expire_sessions),
+                *(create_children, delete_children, list_children, list_ephemerals),
+                *(run_refused_multi, set_watches, restore_watches),
+                *(drop_watches, notify_watchers, lists, take_snapshot),
             )
         ),
     ],
 )
 def test_work_scales_linearly_with_load(
-    build_workload: Callable[[int], Work], many: int
+    build_workload: Callable[[int], Workload], full_size: int
 ) -> None:
-    tenth, full_effort = (
-        effort(build_workload(many // 10)),
-        effort(build_workload(many)),
+    tenth_effort, full_effort = (
+        effort(build_workload(full_size // 10)),
+        effort(build_workload(full_size)),
     )
-    assert full_effort.calls <= GROWTH_MAX * tenth.calls
-    assert full_effort.copied <= GROWTH_MAX * tenth.copied
+    assert full_effort.calls <= GROWTH_MAX * tenth_effort.calls
+    assert full_effort.copied <= GROWTH_MAX * tenth_effort.copied

@@ -24,12 +24,12 @@ from tests.unit.clients.standalone import (
     take_headers,
 )
 
-LOCAL = SETTINGS._replace(local_sessions=True)
-UPGRADING = LOCAL._replace(upgrade_sessions=True)
+LOCAL_SETTINGS = SETTINGS._replace(local_sessions=True)
+UPGRADE_SETTINGS = LOCAL_SETTINGS._replace(upgrade_sessions=True)
 
 
 def open_local_session(
-    settings: ClientSettings = LOCAL,
+    settings: ClientSettings = LOCAL_SETTINGS,
 ) -> tuple[Standalone, Connection]:
     """Return a server and a connected client with a local session."""
     harness = Standalone(settings)
@@ -40,7 +40,7 @@ def open_local_session(
     return harness, conn
 
 
-def errs(conn: Connection) -> list[tuple[int, int]]:
+def error_codes(conn: Connection) -> list[tuple[int, int]]:
     return [(xid, err) for xid, _, err in take_headers(conn)]
 
 
@@ -59,7 +59,7 @@ def test_local_session_can_read_and_write() -> None:
     harness.ask(conn, Op.CREATE, create("/a"), xid=1)
     harness.ask(conn, Op.SET_DATA, set_data("/a", b"x"), xid=2)
     harness.ask(conn, Op.GET_DATA, read_request("/a"), xid=3)
-    assert errs(conn) == [(1, 0), (2, 0), (3, 0)]
+    assert error_codes(conn) == [(1, 0), (2, 0), (3, 0)]
 
 
 def test_local_session_cannot_create_ephemerals_without_upgrading() -> None:
@@ -68,7 +68,7 @@ def test_local_session_cannot_create_ephemerals_without_upgrading() -> None:
     member = (Op.CREATE, CreateRequest("/e", b"", OPEN_ACL, 3))
     harness.ask(conn, Op.MULTI, multi(member), xid=2)
     error_code = Err.EPHEMERAL_ON_LOCAL_SESSION
-    assert errs(conn) == [(1, error_code), (2, error_code)]
+    assert error_codes(conn) == [(1, error_code), (2, error_code)]
     assert not conn.closing
 
 
@@ -76,21 +76,21 @@ def test_ephemeral_rejection_is_ordered_after_earlier_writes() -> None:
     harness, conn = open_local_session()
     frames = [(1, Op.CREATE, create("/a")), (2, Op.CREATE, create("/e", flags=1))]
     for frame in frames:
-        harness.service.feed(conn, asked(*frame), 0)
+        harness.service.feed(conn, request_frame(*frame), 0)
     assert take_frames(conn) == []
     harness.commit()
-    assert errs(conn) == [(1, 0), (2, Err.EPHEMERAL_ON_LOCAL_SESSION)]
+    assert error_codes(conn) == [(1, 0), (2, Err.EPHEMERAL_ON_LOCAL_SESSION)]
 
 
 def test_first_ephemeral_upgrades_the_session_to_global() -> None:
-    harness, conn = open_local_session(UPGRADING)
-    harness.service.feed(conn, asked(1, Op.CREATE, create("/e", flags=1)), 0)
-    harness.service.feed(conn, asked(2, Op.CREATE, create("/f", flags=1)), 0)
-    harness.service.feed(conn, asked(3, Op.EXISTS, read_request("/f")), 0)
+    harness, conn = open_local_session(UPGRADE_SETTINGS)
+    harness.service.feed(conn, request_frame(1, Op.CREATE, create("/e", flags=1)), 0)
+    harness.service.feed(conn, request_frame(2, Op.CREATE, create("/f", flags=1)), 0)
+    harness.service.feed(conn, request_frame(3, Op.EXISTS, read_request("/f")), 0)
     entries = harness.commit()
 
     assert len(entries) == 3, "one upgrade, two creations"
-    assert errs(conn) == [(1, 0), (2, 0), (3, 0)]
+    assert error_codes(conn) == [(1, 0), (2, 0), (3, 0)]
     assert harness.tree.sessions == {conn.session: 10_000}
     assert harness.service.notes[-1] == SessionUpgraded(conn.session)
     assert harness.service.outstanding == 0
@@ -114,16 +114,16 @@ def test_local_session_resumes_although_the_leader_does_not_know_it() -> None:
 
 def test_local_session_closes_after_its_writes_without_a_transaction() -> None:
     harness, conn = open_local_session()
-    harness.service.feed(conn, asked(1, Op.CREATE, create("/a")), 0)
-    harness.service.feed(conn, asked(2, Op.CLOSE_SESSION, b""), 0)
+    harness.service.feed(conn, request_frame(1, Op.CREATE, create("/a")), 0)
+    harness.service.feed(conn, request_frame(2, Op.CLOSE_SESSION, b""), 0)
     assert not conn.closing
     assert len(harness.commit()) == 1
-    assert errs(conn) == [(1, 0), (2, 0)]
+    assert error_codes(conn) == [(1, 0), (2, 0)]
     assert conn.closing
     assert len(harness.service.state.local) == 0
 
 
-def asked(xid: int, op: int, body: bytes) -> bytes:
+def request_frame(xid: int, op: int, body: bytes) -> bytes:
     return request(xid, op, body)
 
 
@@ -131,10 +131,10 @@ def test_tracker_accepts_a_local_session_except_where_global_is_required() -> No
     tracker = SessionTracker(2000, may_be_local=lambda session, _: session == 7)
     owner = object()
     assert tracker.check(7, owner) == Err.OK
-    assert tracker.check(7, owner, local_too=False) == Err.SESSION_EXPIRED
+    assert tracker.check(7, owner, include_local=False) == Err.SESSION_EXPIRED
     assert tracker.check(8, owner) == Err.SESSION_EXPIRED
     tracker.add(7, 4000, 0)
-    assert tracker.check(7, owner, local_too=False) == Err.OK
+    assert tracker.check(7, owner, include_local=False) == Err.OK
     tracker.close(7)
     assert tracker.check(7, owner) == Err.SESSION_EXPIRED
 
@@ -145,7 +145,7 @@ def test_session_id_contains_the_server_id(sid: int) -> None:
 
 
 @pytest.mark.parametrize(
-    ("op", "body", "makes"),
+    ("op", "body", "is_ephemeral"),
     [
         (Op.CREATE, create("/a", flags=0), False),
         (Op.CREATE, create("/a", flags=1), True),
@@ -160,6 +160,6 @@ def test_session_id_contains_the_server_id(sid: int) -> None:
     ],
 )
 def test_requests_that_create_ephemerals_are_detected(
-    op: int, body: bytes, makes: bool
+    op: int, body: bytes, is_ephemeral: bool
 ) -> None:
-    assert makes_ephemeral(op, body) is makes
+    assert makes_ephemeral(op, body) is is_ephemeral

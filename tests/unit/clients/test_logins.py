@@ -21,14 +21,14 @@ from tests.unit.clients.standalone import (
 
 USERS = {"ada": "secret"}
 ROOT = ustring_bytes("/") + b"\0"
-ALL = AclRules(frozenset(("digest", "ensemble", "ip", "sasl", "world")))
+ALL_SCHEMES = AclRules(frozenset(("digest", "ensemble", "ip", "sasl", "world")))
 IP = Id("ip", "127.0.0.1")
 
 
 class Login(Standalone):
     """A server with these auth settings, and one connected client."""
 
-    def __init__(self, rules: AclRules = ALL, **settings: Any) -> None:
+    def __init__(self, rules: AclRules = ALL_SCHEMES, **settings: Any) -> None:
         super().__init__(
             SETTINGS._replace(auth=AuthSettings(**settings), acl_rules=rules)
         )

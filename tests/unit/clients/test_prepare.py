@@ -190,9 +190,9 @@ def test_permissions_are_checked_against_an_uncommitted_acl() -> None:
 
     assert err_of(leader.ask(Op.SET_DATA, request)) == Err.NO_AUTH
     assert err_of(leader.ask(Op.SET_DATA, request, ids=(BOB,))) == 0
-    open_it = SetACLRequest("/a", OPEN, -1)
-    assert err_of(leader.ask(Op.SET_ACL, open_it)) == Err.NO_AUTH
-    assert err_of(leader.ask(Op.SET_ACL, open_it, ids=(BOB,))) == 0
+    open_acl_request = SetACLRequest("/a", OPEN, -1)
+    assert err_of(leader.ask(Op.SET_ACL, open_acl_request)) == Err.NO_AUTH
+    assert err_of(leader.ask(Op.SET_ACL, open_acl_request, ids=(BOB,))) == 0
     assert err_of(leader.ask(Op.SET_DATA, request)) == 0
     assert err_of(leader.ask(Op.SET_ACL, SetACLRequest("/a", OPEN, 0))) == -103
 

@@ -88,15 +88,15 @@ def test_multi_whose_transaction_is_too_large_is_rejected() -> None:
     leader = Leader()
     ids = tuple(Id("digest", f"user{n}:" + "x" * 28) for n in range(100))
     own_acl = (ACL(31, Id("auth", "")),)
-    creates = [
+    create_ops = [
         (Op.CREATE, CreateRequest(f"/m{n}", b"", own_acl, 0)) for n in range(500)
     ]
 
-    assert len(leader.ask(Op.MULTI, multi(*creates[:300]), ids=ids)) < record_max()
+    assert len(leader.ask(Op.MULTI, multi(*create_ops[:300]), ids=ids)) < record_max()
     leader.commit()
     assert "/m0" in leader.tree.nodes
     deletes = [(Op.DELETE, DeleteRequest(f"/m{n}", -1)) for n in range(300)]
-    entry = leader.ask(Op.MULTI, multi(*deletes, *creates), ids=ids)
+    entry = leader.ask(Op.MULTI, multi(*deletes, *create_ops), ids=ids)
     assert err_of(entry) == Err.MARSHALLING
     assert err_of(leader.create("/m0")) == Err.NODE_EXISTS
 
@@ -138,9 +138,9 @@ def test_create2_in_a_multi_returns_the_stat_and_is_logged_as_a_create() -> None
     server.service.feed(conn, request(1, Op.MULTI, body), 0)
     (entry,) = server.commit()
     assert operation_types(entry) == [Op.CREATE, Op.CREATE]
-    childless = STAT.pack(2, 2, 1000, 1000, 0, 0, 0, 0, 3, 0, 2)
+    leaf_stat = STAT.pack(2, 2, 1000, 1000, 0, 0, 0, 0, 3, 0, 2)
     assert take_frames(conn)[0][20:] == (
-        multi_result(Op.CREATE2, ustring_bytes("/a") + childless)
+        multi_result(Op.CREATE2, ustring_bytes("/a") + leaf_stat)
         + multi_result(Op.CREATE, ustring_bytes("/a/b"))
         + MULTI_END
     )

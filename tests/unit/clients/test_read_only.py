@@ -4,7 +4,7 @@ import pytest
 
 from node.clients.connection import OPEN, Connection
 from node.clients.session import password_of
-from node.clients.state import NOT_READ_ONLY
+from node.clients.state import REFUSED_IF_READ_ONLY
 from node.events import SessionClosed, SessionExpired, SessionRefused
 from node.wire.client import Err, Op, unpack_connect_response
 from tests.unit.clients.asking import (
@@ -83,10 +83,10 @@ def test_reads_are_answered_and_everything_else_is_refused() -> None:
     harness.ask(conn, Op.GET_DATA, read_request("/a", watch=True), xid=2)
     harness.ask(conn, Op.SET_DATA, set_data("/a"), xid=3)
     harness.ask(conn, Op.PING, xid=-2)
-    errs = [(xid, err) for xid, _, err in take_headers(conn)]
-    assert errs == [(1, 0), (2, 0), (3, Err.NOT_READ_ONLY), (-2, 0)]
+    error_codes = [(xid, err) for xid, _, err in take_headers(conn)]
+    assert error_codes == [(1, 0), (2, 0), (3, Err.NOT_READ_ONLY), (-2, 0)]
 
-    for op in sorted(NOT_READ_ONLY):
+    for op in sorted(REFUSED_IF_READ_ONLY):
         harness.ask(conn, op, b"whatever it says", xid=9)
         ((xid, zxid, err),) = take_headers(conn)
         assert (xid, zxid, err) == (
@@ -134,8 +134,8 @@ def test_read_only_sessions_end_when_a_leader_is_available() -> None:
     harness.service.start()
     assert not harness.service.read_only
     assert len(harness.service.state.local) == 0
-    greeted_again = harness.connect(read_only=True)
-    answer = unpack_connect_response(take_frames(greeted_again)[0][4:])
+    second_conn = harness.connect(read_only=True)
+    answer = unpack_connect_response(take_frames(second_conn)[0][4:])
     assert answer.read_only is False
-    harness.ask(greeted_again, Op.SET_DATA, set_data("/a"))
-    assert [err for _, _, err in take_headers(greeted_again)] == [0]
+    harness.ask(second_conn, Op.SET_DATA, set_data("/a"))
+    assert [err for _, _, err in take_headers(second_conn)] == [0]

@@ -15,21 +15,23 @@ from node.wire.jute import pack
 from node.wire.txn import header_of
 
 SUPER = (Id("super", ""),)
-THREE = "\n".join(f"server.{n}=h{n}:2888:3888:participant;2181" for n in (1, 2, 3))
-FOUR = "server.4=h4:2888:3888;2181"
+THREE_SERVERS = "\n".join(
+    f"server.{n}=h{n}:2888:3888:participant;2181" for n in (1, 2, 3)
+)
+FOURTH_SERVER = "server.4=h4:2888:3888;2181"
 
 
 class ReconfigPreparer:
     """A leader of three voters that prepares reconfig requests."""
 
-    def __init__(self, *, dynamic: bool = True, in_step: bool = True) -> None:
-        config = read_ensemble(f"{THREE}\nversion=5")
+    def __init__(self, *, dynamic: bool = True, quorum_synced: bool = True) -> None:
+        config = read_ensemble(f"{THREE_SERVERS}\nversion=5")
         self.membership = Membership(1, config, dynamic=dynamic)
-        self.asked: list[Majority] = []
+        self.queried_quorums: list[Majority] = []
 
         def judge(quorum: Majority) -> bool:
-            self.asked.append(quorum)
-            return in_step
+            self.queried_quorums.append(quorum)
+            return quorum_synced
 
         reconfig = Reconfig(self.membership, judge, standalone=True)
         self.preparer = Preparer(Tree(), None, reconfig=reconfig)
@@ -63,22 +65,31 @@ def voters(entry: bytes) -> set[int]:
 
 
 def test_servers_join_and_leave() -> None:
-    assert voters(ReconfigPreparer().ask(joining=FOUR)) == {1, 2, 3, 4}
+    assert voters(ReconfigPreparer().ask(joining=FOURTH_SERVER)) == {1, 2, 3, 4}
     assert voters(ReconfigPreparer().ask(leaving="3")) == {1, 2}
-    assert voters(ReconfigPreparer().ask(joining=FOUR, leaving="1, 2")) == {3, 4}
-    assert voters(ReconfigPreparer().ask(joining=FOUR.replace(";", ":observer;"))) == {
+    assert voters(ReconfigPreparer().ask(joining=FOURTH_SERVER, leaving="1, 2")) == {
+        3,
+        4,
+    }
+    assert voters(
+        ReconfigPreparer().ask(joining=FOURTH_SERVER.replace(";", ":observer;"))
+    ) == {
         1,
         2,
         3,
     }
-    assert voters(ReconfigPreparer().ask(whole=f"{THREE.splitlines()[0]},{FOUR}")) == {
+    assert voters(
+        ReconfigPreparer().ask(whole=f"{THREE_SERVERS.splitlines()[0]},{FOURTH_SERVER}")
+    ) == {
         1,
         4,
     }
 
 
 def test_joining_server_may_omit_the_prefix() -> None:
-    assert voters(ReconfigPreparer().ask(joining=FOUR.removeprefix("server."))) == {
+    assert voters(
+        ReconfigPreparer().ask(joining=FOURTH_SERVER.removeprefix("server."))
+    ) == {
         1,
         2,
         3,
@@ -87,7 +98,9 @@ def test_joining_server_may_omit_the_prefix() -> None:
 
 
 def test_version_line_of_a_member_file_is_ignored() -> None:
-    assert voters(ReconfigPreparer().ask(whole=f"{THREE}\n{FOUR}\nversion=0")) == {
+    assert voters(
+        ReconfigPreparer().ask(whole=f"{THREE_SERVERS}\n{FOURTH_SERVER}\nversion=0")
+    ) == {
         1,
         2,
         3,
@@ -116,18 +129,30 @@ def test_invalid_reconfig_returns_bad_arguments(change: dict[str, Any]) -> None:
 
 
 def test_reconfig_errors_are_checked_in_priority_order() -> None:
-    nonsense = "nonsense"
+    invalid_spec = "nonsense"
     static_preparer = ReconfigPreparer(dynamic=False)
-    assert err_of(static_preparer.ask(joining=nonsense)) == Err.RECONFIG_DISABLED
-    busy = ReconfigPreparer()
-    busy.membership.propose(read_ensemble(f"{THREE}\n{FOUR}\nversion=8"))
-    assert err_of(busy.ask(joining=nonsense, version=4)) == Err.RECONFIG_IN_PROGRESS
-    assert (
-        err_of(ReconfigPreparer().ask(joining=nonsense, version=4)) == Err.BAD_VERSION
+    assert err_of(static_preparer.ask(joining=invalid_spec)) == Err.RECONFIG_DISABLED
+    busy_preparer = ReconfigPreparer()
+    busy_preparer.membership.propose(
+        read_ensemble(f"{THREE_SERVERS}\n{FOURTH_SERVER}\nversion=8")
     )
-    assert err_of(ReconfigPreparer().ask(joining=nonsense, ids=())) == Err.BAD_ARGUMENTS
-    late_preparer = ReconfigPreparer(in_step=False)
-    assert err_of(late_preparer.ask(joining=FOUR, ids=())) == Err.NEW_CONFIG_NO_QUORUM
-    assert late_preparer.asked[0].voters == {1, 2, 3, 4}
-    assert err_of(ReconfigPreparer().ask(joining=FOUR, ids=())) == Err.NO_AUTH
-    assert err_of(ReconfigPreparer().ask(joining=FOUR, version=5)) == Err.OK
+    assert (
+        err_of(busy_preparer.ask(joining=invalid_spec, version=4))
+        == Err.RECONFIG_IN_PROGRESS
+    )
+    assert (
+        err_of(ReconfigPreparer().ask(joining=invalid_spec, version=4))
+        == Err.BAD_VERSION
+    )
+    assert (
+        err_of(ReconfigPreparer().ask(joining=invalid_spec, ids=()))
+        == Err.BAD_ARGUMENTS
+    )
+    late_preparer = ReconfigPreparer(quorum_synced=False)
+    assert (
+        err_of(late_preparer.ask(joining=FOURTH_SERVER, ids=()))
+        == Err.NEW_CONFIG_NO_QUORUM
+    )
+    assert late_preparer.queried_quorums[0].voters == {1, 2, 3, 4}
+    assert err_of(ReconfigPreparer().ask(joining=FOURTH_SERVER, ids=())) == Err.NO_AUTH
+    assert err_of(ReconfigPreparer().ask(joining=FOURTH_SERVER, version=5)) == Err.OK

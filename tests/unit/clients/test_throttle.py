@@ -19,30 +19,32 @@ from tests.unit.clients.standalone import (
 def test_token_bucket_allows_a_burst_and_then_refills() -> None:
     bucket = TokenBucket(ThrottleLimits(3, fill_ms=100, fill_count=2))
 
-    def come(now_ms: int) -> bool:
-        return bucket.take(now_ms, renews=False, local=False)
+    def try_connect(now_ms: int) -> bool:
+        return bucket.take(now_ms, is_renewal=False, local=False)
 
-    assert [come(0) for _ in range(4)] == [True, True, True, False]
-    assert not come(100), "only after more than the time"
-    assert [come(101) for _ in range(3)] == [True, True, False]
-    assert [come(100_000) for _ in range(4)] == [True, True, True, False]
+    assert [try_connect(0) for _ in range(4)] == [True, True, True, False]
+    assert not try_connect(100), "only after more than the time"
+    assert [try_connect(101) for _ in range(3)] == [True, True, False]
+    assert [try_connect(100_000) for _ in range(4)] == [True, True, True, False]
 
 
 def test_unlimited_token_bucket_always_admits() -> None:
     bucket = TokenBucket(ThrottleLimits())
-    assert all(bucket.take(0, renews=False, local=False) for _ in range(1000))
+    assert all(bucket.take(0, is_renewal=False, local=False) for _ in range(1000))
 
 
 @pytest.mark.parametrize(
-    ("renews", "local", "sessions"),
+    ("is_renewal", "local", "sessions"),
     [(False, False, 2), (True, False, 3), (True, True, 3), (False, True, 6)],
 )
 def test_weighted_throttle_charges_by_session_type(
-    renews: bool, local: bool, sessions: int
+    is_renewal: bool, local: bool, sessions: int
 ) -> None:
     bucket = TokenBucket(ThrottleLimits(2, 3_600_000, 1, weighted=True))
-    taken = [bucket.take(0, renews=renews, local=local) for _ in range(sessions + 1)]
-    assert taken == [True] * sessions + [False]
+    admitted = [
+        bucket.take(0, is_renewal=is_renewal, local=local) for _ in range(sessions + 1)
+    ]
+    assert admitted == [True] * sessions + [False]
 
 
 def test_connection_over_the_rate_limit_is_rejected() -> None:
@@ -102,11 +104,11 @@ def test_throttled_sync_keeps_its_order() -> None:
 
 def test_throttled_requests_of_a_disconnected_client_are_dropped() -> None:
     harness = throttled_server(1)
-    closed_conn, stays = harness.connect(), harness.connect()
-    take_frames(stays)
+    closed_conn, open_conn = harness.connect(), harness.connect()
+    take_frames(open_conn)
     harness.service.feed(closed_conn, request(1, Op.CREATE, create("/sent")), 0)
     harness.service.feed(closed_conn, request(2, Op.CREATE, create("/waits")), 0)
-    harness.service.feed(stays, request(1, Op.CREATE, create("/other")), 0)
+    harness.service.feed(open_conn, request(1, Op.CREATE, create("/other")), 0)
     harness.service.disconnect(closed_conn)
     while harness.commit():
         pass

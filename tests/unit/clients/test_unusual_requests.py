@@ -93,8 +93,8 @@ def test_invalid_auth_gets_auth_failed_and_is_disconnected(
     conn = harness.connect()
     take_frames(conn)
     scheme_bytes = ustring_bytes(scheme) if scheme is not None else INT.pack(-1)
-    proof = INT.pack(-1) if auth is None else INT.pack(len(auth)) + auth
-    body = INT.pack(0) + scheme_bytes + proof
+    auth_bytes = INT.pack(-1) if auth is None else INT.pack(len(auth)) + auth
+    body = INT.pack(0) + scheme_bytes + auth_bytes
     harness.service.feed(
         conn, request(-4, Op.AUTH, body) + request(5, Op.EXISTS, read_request("/")), 0
     )

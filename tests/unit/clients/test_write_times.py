@@ -24,11 +24,11 @@ def test_follower_records_proposal_and_commit_latencies() -> None:
     answered = Summary()
     times = WriteTimes(lambda: 1_040, answered)
     answered.add(3)
-    times.applied(txns_at(1_040), 0, leads=False)
+    times.applied(txns_at(1_040), 0, is_leader=False)
 
     times.proposed(list(enumerate(txns_at(1_030, 1_030))))
     answered.add(9)
-    times.applied(txns_at(1_000, 1_000, 1_000), 4, leads=False)
+    times.applied(txns_at(1_000, 1_000, 1_000), 4, is_leader=False)
 
     assert latency_summaries(times) == {
         "proposal_latency": (2, 10),
@@ -41,7 +41,7 @@ def test_follower_records_proposal_and_commit_latencies() -> None:
 
 def test_leader_records_quorum_ack_latency() -> None:
     times = WriteTimes(lambda: 1_040, Summary())
-    times.applied(txns_at(1_000), 4, leads=True)
+    times.applied(txns_at(1_000), 4, is_leader=True)
     assert latency_summaries(times)["quorum_ack_latency"] == (1, 36)
     assert "commit_propagation_latency" not in latency_summaries(times)
 
@@ -49,5 +49,5 @@ def test_leader_records_quorum_ack_latency() -> None:
 def test_latency_is_not_recorded_when_the_leader_clock_is_ahead() -> None:
     times = WriteTimes(lambda: 1_000, Summary())
     times.proposed(list(enumerate(txns_at(1_001))))
-    times.applied(txns_at(1_001), 0, leads=False)
+    times.applied(txns_at(1_001), 0, is_leader=False)
     assert set(latency_summaries(times)) == {"server_write_committed_time_ms"}

@@ -6,9 +6,9 @@ from labctl.code.check import check
 from labctl.usercode.source import Source
 
 FOLDER = Path(__file__).parents[2] / "data" / "recipes"
-RIGHT = sorted(path.stem for path in FOLDER.glob("right/*.txt"))
+CORRECT_RECIPES = sorted(path.stem for path in FOLDER.glob("right/*.txt"))
 # name: the harm, the stages passed, and a part of the line that is blamed
-WRONG = {
+WRONG_RECIPES = {
     "counter-blind-retry": ("high-count", 1, "zk.set"),
     "counter-no-retry": ("uncaught", 1, "zk.get"),
     "counter-no-version": ("same-count", 0, "zk.set"),

@@ -21,7 +21,7 @@ def ranked_by(key):
     return file(VOTE, f"({key.replace('X', 'a')}) > ({key.replace('X', 'b')})")
 
 
-WRONG = {
+WRONG_RULES = {
     "vote-id-only": ranked_by("X.leader"),
     "vote-no-epoch": ranked_by("X.zxid, X.leader"),
     "vote-no-tie-break": ranked_by("X.peer_epoch, X.zxid"),
@@ -61,7 +61,7 @@ WRONG = {
     "session-in-ticks": file(EXPIRY, "now + timeout * tick"),
 }
 
-RIGHT = {
+CORRECT_RULES = {
     "reference": Path(rules.__file__).read_text(encoding="utf-8"),
     "lowest-id-wins": ranked_by("X.peer_epoch, X.zxid, -X.leader"),
     "epoch-plus-ten": file(EPOCH, "max([own.accepted, *reported]) + 10"),
@@ -75,7 +75,7 @@ RIGHT = {
 
 # Written after the scenarios, to see whether those catch more than they were tuned on.
 # No scenario catches a twelfth one: new_epoch as min([own.accepted, *reported]) + 1.
-LATER = {
+HARD_TO_BREAK = {
     "vote-id-first": ranked_by("X.leader, X.peer_epoch, X.zxid"),
     "vote-no-zxid": ranked_by("X.peer_epoch, X.leader"),
     "vote-shorter-log": ranked_by("X.peer_epoch, -X.zxid, X.leader"),

@@ -6,7 +6,7 @@ import pytest
 
 from labctl.errors import LabError
 from labctl.i18n.text import text
-from labctl.usercode.program import Program, Suspend
+from labctl.usercode.program import Program, SuspendProgram
 from labctl.usercode.source import SIZE_MAX, CodeError, Source, is_stub, read_source
 
 
@@ -47,9 +47,9 @@ def test_an_interrupt_passes_through_a_retry_loop_that_catches_everything():
 
     def ask():
         lines.append(program.current_line())
-        program.interrupt(Suspend())
+        program.interrupt(SuspendProgram())
 
-    with pytest.raises(Suspend):
+    with pytest.raises(SuspendProgram):
         program.call("f()", program.names["f"], ask)
     assert lines == [3]
 

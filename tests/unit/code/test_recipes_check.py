@@ -17,7 +17,7 @@ from labctl.code.track import no_progress
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import LANGUAGES, text
 from labctl.usercode.source import Source
-from tests.unit.code.recipes import FOLDER, WRONG, check_text, source_of
+from tests.unit.code.recipes import FOLDER, WRONG_RECIPES, check_text, source_of
 
 STARTER_HARMS = {
     "counter": "same-count",
@@ -33,7 +33,7 @@ WATCHER = "def watch_config(zk, apply):\n    "
 
 
 def test_every_wrong_recipe_has_an_expected_failure():
-    assert {path.stem for path in FOLDER.glob("wrong/*.txt")} == WRONG.keys()
+    assert {path.stem for path in FOLDER.glob("wrong/*.txt")} == WRONG_RECIPES.keys()
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -145,7 +145,7 @@ def test_same_file_gives_the_same_report_with_what_it_printed():
 def test_passing_report_mentions_an_incomplete_search(monkeypatch):
     monkeypatch.setattr(search, "STATES_MAX", 20)
     report = check(source_of("counter-list"))
-    assert "too many orders to finish" in text(report.tried, "en")
+    assert "too many orders to finish" in text(report.search_summary, "en")
 
 
 @pytest.fixture(scope="module")

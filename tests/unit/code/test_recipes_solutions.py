@@ -17,16 +17,21 @@ from labctl.code.track import no_progress
 from labctl.errors import TIMED_OUT
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import LANGUAGES, text
-from tests.unit.code.recipes import RIGHT, WRONG, check_text, source_of
+from tests.unit.code.recipes import (
+    CORRECT_RECIPES,
+    WRONG_RECIPES,
+    check_text,
+    source_of,
+)
 
 pytestmark = pytest.mark.stories
 
 
-@pytest.mark.parametrize("name", RIGHT)
+@pytest.mark.parametrize("name", CORRECT_RECIPES)
 def test_correct_recipe_passes_after_a_complete_search(name):
     report = check(source_of(name))
     assert report.status is Status.PASSED
-    assert report.tried.key == "recipes.tried"
+    assert report.search_summary.key == "recipes.tried"
     assert report.stages == TRACKS[name.split("-")[0]].stages
 
 
@@ -38,21 +43,21 @@ def test_recipe_that_polls_passes():
     assert report.status is Status.PASSED
 
 
-@pytest.mark.parametrize("name", WRONG)
+@pytest.mark.parametrize("name", WRONG_RECIPES)
 def test_wrong_recipe_fails_in_a_few_steps(name):
-    kind, stages, blamed = WRONG[name]
+    kind, stages, blamed_code = WRONG_RECIPES[name]
     source = source_of(name)
     report = check(source)
     failure = report.failure
     assert (failure.kind, len(report.stages)) == (kind, stages)
     assert 1 <= len(failure.steps) <= (11 if name == "lock-no-second-look" else 10)
-    assert blamed in source.line(failure.call.line)
+    assert blamed_code in source.line(failure.call.line)
     texts = [failure.summary, failure.hint, failure.call.text]
     texts += [part for step in failure.steps for part in step if part]
     assert all(text(part, lang) for part in texts for lang in LANGUAGES)
 
 
-@pytest.mark.parametrize("name", WRONG)
+@pytest.mark.parametrize("name", WRONG_RECIPES)
 def test_simulated_lab_gives_the_replies_of_the_counterexample(name):
     """Equal replies make the clients act alike, so the same violation occurs."""
     source = source_of(name)

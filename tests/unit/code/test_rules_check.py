@@ -13,7 +13,15 @@ from labctl.code.track import no_progress
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import text
 from labctl.usercode.source import Source
-from tests.unit.code.solutions import EPOCH, LATER, QUORUM, RIGHT, VOTE, WRONG, file
+from tests.unit.code.solutions import (
+    CORRECT_RULES,
+    EPOCH,
+    HARD_TO_BREAK,
+    QUORUM,
+    VOTE,
+    WRONG_RULES,
+    file,
+)
 
 
 def checked(code):
@@ -59,18 +67,18 @@ def test_incomplete_recorded_answers_are_refused():
 
 
 @pytest.mark.stories
-@pytest.mark.parametrize("name", WRONG | LATER)
+@pytest.mark.parametrize("name", WRONG_RULES | HARD_TO_BREAK)
 def test_a_typical_mistake_fails_and_its_recorded_answers_fail_too(name):
-    report = checked((WRONG | LATER)[name])
+    report = checked((WRONG_RULES | HARD_TO_BREAK)[name])
     assert report.status is Status.FAILED
     answers = json.loads(json.dumps(dict(report.answers)))
     assert replay(answers, no_progress).failure.kind == report.failure.kind
 
 
 @pytest.mark.stories
-@pytest.mark.parametrize("name", RIGHT)
+@pytest.mark.parametrize("name", CORRECT_RULES)
 def test_a_correct_solution_passes(name):
-    assert checked(RIGHT[name]).status is Status.PASSED
+    assert checked(CORRECT_RULES[name]).status is Status.PASSED
 
 
 @pytest.mark.parametrize(
@@ -98,4 +106,4 @@ def test_printed_text_is_shown_with_an_error(body):
     ],
 )
 def test_each_wrong_vote_gets_its_own_hint(name, hint):
-    assert hint in text(checked(WRONG[name]).failure.hint, "en")
+    assert hint in text(checked(WRONG_RULES[name]).failure.hint, "en")

@@ -18,7 +18,7 @@ from node.wire.notification import Notification
 from tests.unit.effects import events, of, timers
 from tests.unit.election.voting import (
     FOLLOWING,
-    LAST,
+    LAST_ZXID,
     LEADING,
     LOOKING,
     OBSERVING,
@@ -42,10 +42,10 @@ def test_election_timeouts_match_zookeeper_defaults() -> None:
 
 def test_election_starts_by_broadcasting_a_vote_for_self() -> None:
     machine = election(2)
-    effects = machine.handle(Start(Vote(2, LAST, 1), 1000))
+    effects = machine.handle(Start(Vote(2, LAST_ZXID, 1), 1000))
     assert of(SendVote, effects) == [SendVote(1, vote_for(2)), SendVote(3, vote_for(2))]
     assert timers(effects) == {"resend": 200}
-    assert events(ElectionStarted, effects) == [ElectionStarted(1, 2, LAST, 1)]
+    assert events(ElectionStarted, effects) == [ElectionStarted(1, 2, LAST_ZXID, 1)]
     assert StopTimer("finalize") in effects, "one of three agrees with itself"
 
 
@@ -53,7 +53,7 @@ def test_new_election_increments_the_round_and_discards_old_votes() -> None:
     machine = started(1)
     machine.handle(received_from(2, vote_for(2)))
     machine.handle(FINALIZE)
-    effects = machine.handle(Start(Vote(1, LAST, 1), 9000))
+    effects = machine.handle(Start(Vote(1, LAST_ZXID, 1), 9000))
     assert {send.notification.round for send in of(SendVote, effects)} == {2}
     assert events(QuorumAgreed, effects) == []
     assert machine.handle(FINALIZE) == [], "nobody has agreed in this round"
@@ -75,7 +75,7 @@ def test_vote_is_resent_with_exponential_backoff() -> None:
 def test_new_election_resets_the_resend_backoff() -> None:
     machine = started()
     machine.handle(RESEND)
-    assert timers(machine.handle(Start(Vote(1, LAST, 1), 2000))) == {"resend": 200}
+    assert timers(machine.handle(Start(Vote(1, LAST_ZXID, 1), 2000))) == {"resend": 200}
 
 
 def test_received_vote_restarts_the_resend_timer() -> None:
@@ -112,10 +112,10 @@ def test_decision_event_reports_the_voters_and_duration() -> None:
     machine.handle(received_from(5, vote_for(5), 1050))
     machine.handle(received_from(2, vote_for(2), 1070))
     effects = machine.handle(FINALIZE)
-    assert elected(effects) == Elected(FOLLOWING, Vote(5, LAST, 1))
+    assert elected(effects) == Elected(FOLLOWING, Vote(5, LAST_ZXID, 1))
     (decision,) = events(ElectionDecided, effects)
     assert decision == ElectionDecided(
-        *("FOLLOWING", 1, 5, LAST, 1),
+        *("FOLLOWING", 1, 5, LAST_ZXID, 1),
         votes=(1, 3, 5), need=3, voters=5, how="vote", took_ms=50 + 200,
     )  # fmt: skip
     assert causes(ElectionDecided, effects) == [("n3@1020", "n5@1050")]
@@ -126,7 +126,7 @@ def test_server_with_the_best_vote_becomes_leader() -> None:
     machine = started(3)
     machine.handle(received_from(1, vote_for(3), 1030))
     effects = machine.handle(FINALIZE)
-    assert elected(effects) == Elected(LEADING, Vote(3, LAST, 1))
+    assert elected(effects) == Elected(LEADING, Vote(3, LAST_ZXID, 1))
     assert events(ElectionDecided, effects)[0].took_ms == 230
 
 
@@ -236,7 +236,7 @@ def test_a_server_without_history_does_not_lead_its_former_followers() -> None:
     machine = election(1)
     machine.handle(Start(Vote(1, -1, 0), 0))
     for sid in (2, 3):
-        machine.handle(received_from(sid, Notification(FOLLOWING, 1, LAST, 1, 1)))
+        machine.handle(received_from(sid, Notification(FOLLOWING, 1, LAST_ZXID, 1, 1)))
     assert machine.state is LOOKING
 
 
@@ -302,12 +302,12 @@ def test_observer_falls_back_to_an_older_round_only_once_per_resend() -> None:
 
 def test_observer_casts_no_vote_and_follows_the_elected_leader() -> None:
     machine = election(4, observers=(4,))
-    effects = machine.handle(Start(Vote(4, LAST, 1), 1000))
+    effects = machine.handle(Start(Vote(4, LAST_ZXID, 1), 1000))
     assert {t.notification.leader for t in of(SendVote, effects)} == {NO_VOTE}
     assert recipients(effects) == [1, 2, 3]
     machine.handle(received_from(3, vote_for(3, LEADING), 1010))
     effects = machine.handle(received_from(1, vote_for(3, FOLLOWING), 1040))
-    assert elected(effects) == Elected(OBSERVING, Vote(3, LAST, 1))
+    assert elected(effects) == Elected(OBSERVING, Vote(3, LAST_ZXID, 1))
     (decision,) = events(ElectionDecided, effects)
     assert (decision.votes, decision.how, decision.took_ms) == ((1, 3), "join", 40)
     assert recipients(machine.handle(received_from(1, vote_for(1)))) == [1], (
@@ -330,7 +330,7 @@ def test_late_starting_server_adopts_the_election_round_of_the_leader() -> None:
     machine = started(1)
     machine.handle(received_from(2, vote_for(3, FOLLOWING, round_=7), 1010))
     effects = machine.handle(received_from(3, vote_for(3, LEADING, round_=7), 1025))
-    assert elected(effects) == Elected(FOLLOWING, Vote(3, LAST, 1))
+    assert elected(effects) == Elected(FOLLOWING, Vote(3, LAST_ZXID, 1))
     assert causes(ElectionDecided, effects) == [("n2@1010", "n3@1025")]
     assert events(ElectionDecided, effects)[0].took_ms == 25
     assert machine.round == 7
@@ -384,7 +384,7 @@ def test_new_election_discards_earlier_decisions() -> None:
         elected(machine.handle(received_from(3, vote_for(5, FOLLOWING, round_=7))))
         is not None
     )
-    machine.handle(Start(Vote(1, LAST, 1), 9000))
+    machine.handle(Start(Vote(1, LAST_ZXID, 1), 9000))
     assert (
         elected(machine.handle(received_from(4, vote_for(5, FOLLOWING, round_=7))))
         is None
@@ -399,7 +399,7 @@ def test_server_accepts_leadership_only_from_followers_of_its_own_round() -> Non
         is None
     )
     effects = machine.handle(received_from(1, vote_for(3, FOLLOWING)))
-    assert elected(effects) == Elected(LEADING, Vote(3, LAST, 1))
+    assert elected(effects) == Elected(LEADING, Vote(3, LAST_ZXID, 1))
 
 
 def test_observing_notifications_are_ignored() -> None:
@@ -418,13 +418,13 @@ def test_a_decided_server_answers_candidates_with_its_decision() -> None:
     machine.established(4)
     effects = machine.handle(received_from(3, vote_for(3, round_=2)))
     (send,) = of(SendVote, effects)
-    assert send == SendVote(3, Notification(FOLLOWING, 2, LAST, 1, 4))
+    assert send == SendVote(3, Notification(FOLLOWING, 2, LAST_ZXID, 1, 4))
     assert recipients(machine.handle(received_from(2, vote_for(2, LEADING)))) == []
 
 
 def test_a_notification_carries_the_member_list() -> None:
     machine = election(1, config="server.1=a:1:2:participant\nversion=100000000")
-    effects = machine.handle(Start(Vote(1, LAST, 1), 0))
+    effects = machine.handle(Start(Vote(1, LAST_ZXID, 1), 0))
     assert {t.notification.config for t in of(SendVote, effects)} == {
         machine.membership.committed.config
     }

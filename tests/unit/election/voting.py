@@ -20,7 +20,7 @@ from tests.unit.effects import of
 
 LOOKING, FOLLOWING = PeerState.LOOKING, PeerState.FOLLOWING
 LEADING, OBSERVING = PeerState.LEADING, PeerState.OBSERVING
-LAST = 0x100000005  # the default last zxid
+LAST_ZXID = 0x100000005  # the default last zxid
 T = TypeVar("T")
 
 
@@ -43,7 +43,7 @@ def started(
 ) -> Election:
     """Return an election in which the server has voted for itself."""
     machine = election(sid, voters, observers)
-    machine.handle(Start(Vote(sid, LAST, 1), now_ms))
+    machine.handle(Start(Vote(sid, LAST_ZXID, 1), now_ms))
     return machine
 
 
@@ -51,7 +51,7 @@ def vote_for(
     leader: int, state: PeerState = LOOKING, round_: int = 1, version: int = 2
 ) -> Notification:
     """Return a vote for this leader."""
-    return Notification(state, leader, LAST, round_, 1, version)
+    return Notification(state, leader, LAST_ZXID, round_, 1, version)
 
 
 def received_from(

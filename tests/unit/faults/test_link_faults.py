@@ -16,7 +16,9 @@ COMMIT = pack_bare(PacketType.COMMIT, 7)
 PROPOSAL = pack_data(PacketType.PROPOSAL, 8, b"x" * 40)
 
 
-def in_a_loop(test: Callable[[], Coroutine[Any, Any, None]]) -> Callable[[], None]:
+def run_in_event_loop(
+    test: Callable[[], Coroutine[Any, Any, None]],
+) -> Callable[[], None]:
     def run() -> None:
         leaping.run(test())
 
@@ -39,7 +41,7 @@ def test_connections_are_not_wrapped_outside_a_lab() -> None:
     assert faults.identify_peer(wire, 2)
 
 
-@in_a_loop
+@run_in_event_loop
 async def test_cut_link_holds_packets_and_releases_them_in_order() -> None:
     faults, wire, line = lab()
     faults.handle(b'{"to": 2, "action": "cut", "id": "x"}')
@@ -52,7 +54,7 @@ async def test_cut_link_holds_packets_and_releases_them_in_order() -> None:
     assert faults.listed() == []
 
 
-@in_a_loop
+@run_in_event_loop
 async def test_close_is_deferred_until_the_cut_is_healed() -> None:
     faults, wire, line = lab()
     faults.handle(b'{"to": 2, "action": "cut"}')
@@ -63,7 +65,7 @@ async def test_close_is_deferred_until_the_cut_is_healed() -> None:
     assert wire.closed
 
 
-@in_a_loop
+@run_in_event_loop
 async def test_link_fault_does_not_affect_other_peers() -> None:
     faults, _, _ = lab()
     other = FakeTransport()
@@ -74,7 +76,7 @@ async def test_link_fault_does_not_affect_other_peers() -> None:
     assert other.sent == COMMIT
 
 
-@in_a_loop
+@run_in_event_loop
 async def test_hold_from_commit_also_holds_every_later_packet() -> None:
     faults, wire, line = lab()
     faults.handle(b'{"to": 2, "action": "hold", "from_type": "COMMIT", "id": "g"}')
@@ -85,7 +87,7 @@ async def test_hold_from_commit_also_holds_every_later_packet() -> None:
     assert wire.sent == PROPOSAL + COMMIT + PROPOSAL + PROPOSAL
 
 
-@in_a_loop
+@run_in_event_loop
 async def test_hold_on_a_packet_type_lets_votes_through() -> None:
     faults, _, _ = lab()
     wire = FakeTransport()
@@ -96,7 +98,7 @@ async def test_hold_on_a_packet_type_lets_votes_through() -> None:
     assert wire.sent == b"vote"
 
 
-@in_a_loop
+@run_in_event_loop
 async def test_delayed_link_keeps_packet_order_and_closes_last() -> None:
     faults, wire, line = lab()
     faults.handle(b'{"to": 2, "action": "delay", "delay_ms": 20}')
@@ -108,7 +110,7 @@ async def test_delayed_link_keeps_packet_order_and_closes_last() -> None:
     assert (wire.sent, wire.closed) == (PROPOSAL, True)
 
 
-@in_a_loop
+@run_in_event_loop
 async def test_link_fault_expires_after_its_duration() -> None:
     faults, wire, line = lab()
     answer = faults.handle(b'{"to": 2, "action": "hold", "for_ms": 20}')
@@ -121,18 +123,18 @@ async def test_link_fault_expires_after_its_duration() -> None:
     assert faults.listed() == []
 
 
-@in_a_loop
+@run_in_event_loop
 async def test_outgoing_connection_waits_while_the_link_is_cut() -> None:
     faults, _, _ = lab()
     faults.handle(b'{"to": 2, "action": "cut", "id": "g"}')
-    connect_task = asyncio.create_task(faults.reachable(2))
+    connect_task = asyncio.create_task(faults.wait_reachable(2))
     await asyncio.sleep(0)
     assert not connect_task.done()
     faults.clear("g")
     await asyncio.wait_for(connect_task, 1)
 
 
-@in_a_loop
+@run_in_event_loop
 async def test_incoming_connection_over_a_cut_link_is_ignored_then_closed() -> None:
     faults, _, _ = lab()
     faults.handle(b'{"to": 3, "action": "cut", "id": "g"}')
@@ -166,7 +168,7 @@ def test_invalid_link_fault_command_changes_nothing(order: bytes, reason: str) -
     assert faults.listed() == []
 
 
-@in_a_loop
+@run_in_event_loop
 async def test_lose_fault_drops_one_packet_and_passes_the_rest() -> None:
     faults, wire, line = lab()
     faults.handle(b'{"to": 2, "action": "lose", "from_type": "COMMIT", "id": "f1>2"}')
@@ -177,7 +179,7 @@ async def test_lose_fault_drops_one_packet_and_passes_the_rest() -> None:
     assert wire.sent == PROPOSAL * 2 + COMMIT
 
 
-@in_a_loop
+@run_in_event_loop
 async def test_clearing_a_fault_id_clears_all_its_links() -> None:
     events: list[Any] = []
     faults = LinkFaults("lab", {2, 3}, lambda record: events.append(record.event))
@@ -191,7 +193,7 @@ async def test_clearing_a_fault_id_clears_all_its_links() -> None:
     assert {event.why for event in events[3:]} == {"asked"}
 
 
-@in_a_loop
+@run_in_event_loop
 async def test_jitter_keeps_the_packet_order() -> None:
     faults, wire, line = lab()
     faults.handle(b'{"to": 2, "action": "delay", "delay_ms": 20, "jitter_ms": 20}')
@@ -200,7 +202,7 @@ async def test_jitter_keeps_the_packet_order() -> None:
     assert wire.sent == (PROPOSAL + COMMIT) * 2
 
 
-@in_a_loop
+@run_in_event_loop
 async def test_an_ignored_peer_is_not_read_but_still_written_to() -> None:
     faults, wire, line = lab()
     faults.handle(b'{"to": 2, "action": "ignore"}')

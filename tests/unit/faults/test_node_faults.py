@@ -108,8 +108,8 @@ def test_full_disk_fault_raises_enospc_until_cleared(tmp_path: Path) -> None:
 
 
 def test_node_faults_add_up_and_are_listed_until_cleared() -> None:
-    happened: list[Any] = []
-    faults = NodeFaults(lambda note: happened.append(note.event))
+    notes: list[Any] = []
+    faults = NodeFaults(lambda note: notes.append(note.event))
     set_fault(faults, action="clock", ms=-5000)
     listing = set_fault(faults, id="f2", action="clock", ms=2000)
     assert faults.clock_ms == -3000
@@ -119,7 +119,7 @@ def test_node_faults_add_up_and_are_listed_until_cleared() -> None:
     ]
     faults.handle(b'{"clear": "f1"}')
     assert faults.clock_ms == 2000
-    assert happened == [
+    assert notes == [
         NodeFaultSet("f1", "clock", -5000, 0),
         NodeFaultSet("f2", "clock", 2000, 0),
         NodeFaultCleared("f1", "clock", "asked"),
@@ -128,15 +128,15 @@ def test_node_faults_add_up_and_are_listed_until_cleared() -> None:
 
 def test_node_fault_expires_after_its_duration() -> None:
     async def live() -> None:
-        happened: list[Any] = []
-        faults = NodeFaults(lambda note: happened.append(note.event))
+        notes: list[Any] = []
+        faults = NodeFaults(lambda note: notes.append(note.event))
         listing = set_fault(faults, action="fsync-delay", ms=800, for_ms=40)
         assert listing[0]["left_ms"] == 40
         await asyncio.sleep(0.039)
         assert faults.fsync_delay_ms == 800
         await asyncio.sleep(0.002)
         assert (faults.fsync_delay_ms, faults.listed()) == (0, [])
-        assert happened[1:] == [NodeFaultCleared("f1", "fsync-delay", "time-up")]
+        assert notes[1:] == [NodeFaultCleared("f1", "fsync-delay", "time-up")]
 
     leaping.run(live())
 

@@ -35,7 +35,7 @@ def stepping() -> Iterator[tuple[Stepping, SteppedTransport, FakeTransport]]:
             wire = FakeTransport()
             line = node.wrap(wire, packets_in)
             assert node.identify_peer(line, 2)
-            node.turn(on=True)
+            node.set_step_mode(on=True)
             yield node, line, wire
         finally:
             asyncio.events._set_running_loop(None)
@@ -126,7 +126,7 @@ def test_clock_can_be_advanced_only_in_step_mode() -> None:
         timers = cast(Timers, node.clock)
         timers.set("tick", 500)
         moved: list[int] = []
-        node.moved = lambda: moved.append(timers.now_ms())
+        node.on_clock_moved = lambda: moved.append(timers.now_ms())
         assert send_command(node, advance_ms=200)["timers"] == {"tick": 300}
         assert len(moved) == 1
         send_command(node, on=False)

@@ -7,7 +7,7 @@ import pytest
 from node.effects import Note
 from node.events import MessageTapped
 from node.faults.commands import CommandRefused
-from node.faults.tap import MOST, SHOWN_BYTES, Tap
+from node.faults.tap import MESSAGES_MAX, SHOWN_BYTES, Tap
 
 
 class TapHarness:
@@ -22,7 +22,7 @@ class TapHarness:
         self.tap.handle(json.dumps(order).encode())
 
     @property
-    def told(self) -> list[MessageTapped]:
+    def tapped_events(self) -> list[MessageTapped]:
         events = [note.event for note in self.notes]
         return [event for event in events if isinstance(event, MessageTapped)]
 
@@ -45,19 +45,19 @@ def test_tap_reports_message_type_size_and_first_bytes() -> None:
     harness = TapHarness()
     harness.tap.sent(3, [("COMMIT", b"\x00\x01"), ("PING", b"\x02"), ("", b"a tree")])
     harness.tap.sent(2, [("PROPOSAL", bytes(1000))])
-    first, second = harness.told
+    first, second = harness.tapped_events
     assert first == MessageTapped(3, "COMMIT", 2, "0001", 0)
     assert (second.size, len(second.data)) == (1000, 2 * SHOWN_BYTES)
 
 
 def test_tap_is_rate_limited_and_counts_skipped_messages() -> None:
     harness = TapHarness()
-    harness.tap.sent(2, [("COMMIT", b"x")] * (MOST * 10))
-    assert len(harness.told) == MOST
+    harness.tap.sent(2, [("COMMIT", b"x")] * (MESSAGES_MAX * 10))
+    assert len(harness.tapped_events) == MESSAGES_MAX
     harness.now_s += 1
     harness.tap.sent(2, [("COMMIT", b"x")])
-    assert len(harness.told) == MOST + 1
-    assert harness.told[-1].left_out == MOST * 9
+    assert len(harness.tapped_events) == MESSAGES_MAX + 1
+    assert harness.tapped_events[-1].left_out == MESSAGES_MAX * 9
 
 
 @pytest.mark.parametrize("order", [{}, {"for_ms": 0}, {"for_ms": 10**9}, {"on": True}])

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from node.image.dialects import BITNAMI, LOGINS, OFFICIAL
+from node.image.dialects import BITNAMI, LOGIN_VARIABLES, OFFICIAL
 from node.image.variables import NO_EFFECT
 
 DOCS = Path(__file__).resolve().parents[3] / "docs" / "reference"
@@ -14,16 +14,18 @@ UNDOCUMENTED_VARIABLES = {"ZK_SERVER_HEAP", "ZK_CLIENT_HEAP", "CLIENT_JVMFLAGS"}
 @pytest.mark.parametrize("page", ["image.md", "image.zh.md"])
 def test_every_variable_is_documented(page: str) -> None:
     text = (DOCS / page).read_text(encoding="utf-8")
-    official, bitnamis = text.split("Bitnami", 1)
+    official, bitnami_section = text.split("Bitnami", 1)
     rows = {line.split("`")[1]: line for line in official.splitlines() if "| `" in line}
     for setting in OFFICIAL.settings:
         row = rows[setting.variable]
         assert f"`{setting.key}`" in row
         assert setting.default is None or setting.default in row
     for setting in BITNAMI.settings:
-        assert f"`{setting.variable}`" in bitnamis
-        assert f"`{setting.key}`" in bitnamis
-        assert setting.default is None or setting.default in bitnamis
-    names = LOGINS | {setting.switch for setting in BITNAMI.settings if setting.switch}
+        assert f"`{setting.variable}`" in bitnami_section
+        assert f"`{setting.key}`" in bitnami_section
+        assert setting.default is None or setting.default in bitnami_section
+    names = LOGIN_VARIABLES | {
+        setting.switch for setting in BITNAMI.settings if setting.switch
+    }
     for name in (names | NO_EFFECT) - UNDOCUMENTED_VARIABLES:
         assert f"`{name}`" in text

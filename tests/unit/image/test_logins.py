@@ -46,7 +46,7 @@ def test_auth_variables_configure_client_and_quorum_logins(folders: dict[str, st
     peers = peer_logins(config)
     assert peers is not None
     assert (peers.users, peers.user, peers.password) == ({"peer": "p"}, "peer", "p")
-    assert peers.must, "who does not log in is hung up on"
+    assert peers.login_required, "who does not log in is hung up on"
     assert path.with_name("jaas.conf").stat().st_mode & 0o077 == 0
 
 

@@ -20,7 +20,7 @@ from node.quorum import read_ensemble
 from node.shell.config_files import ConfigFiles
 
 MAIN = [sys.executable, "-m", "node.image"]
-TWO = "server.1=a:2888:3888;2181 server.2=b:2888:3888;2181"
+TWO_SERVERS = "server.1=a:2888:3888;2181 server.2=b:2888:3888;2181"
 
 
 def variables(folder: Path, **kwargs: str) -> dict[str, str]:
@@ -50,7 +50,7 @@ def folder(tmp_path: Path) -> Path:
 
 
 def test_zoo_cfg_is_regenerated_from_the_variables_on_each_start(folder: Path) -> None:
-    env = variables(folder, ZOO_SERVERS=TWO, ZOO_MY_ID="2")
+    env = variables(folder, ZOO_SERVERS=TWO_SERVERS, ZOO_MY_ID="2")
     config = image.prepare(env, "host")
     first = config.read_text()
     assert config == folder / "conf" / "zoo.cfg"
@@ -90,17 +90,17 @@ def save_membership(config: Path, *lines: str, version: int = 0x100000005) -> No
     ConfigFiles(load_config(str(config))).save(members, members)
 
 
-THREE = f"{TWO} server.3=c:2888:3888;2181"
+THREE_SERVERS = f"{TWO_SERVERS} server.3=c:2888:3888;2181"
 
 
 def test_restart_keeps_reconfigured_members_and_applies_other_variables(
     folder: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    env = variables(folder, ZOO_MY_ID="1", ZOO_SERVERS=TWO)
+    env = variables(folder, ZOO_MY_ID="1", ZOO_SERVERS=TWO_SERVERS)
     env["ZOO_CFG_EXTRA"] = "reconfigEnabled=true"
     config = image.prepare(env, "")
     assert config.parent == folder / "data", "it outlives the container"
-    save_membership(config, *THREE.split())
+    save_membership(config, *THREE_SERVERS.split())
     capsys.readouterr()
 
     for _ in range(2):
@@ -112,16 +112,18 @@ def test_restart_keeps_reconfigured_members_and_applies_other_variables(
         assert "changed the members to 1, 2, 3: they count" in output
         assert "not those of ZOO_SERVERS, 1, 2" in output
 
-    image.prepare({**env, "ZOO_SERVERS": THREE}, "")
+    image.prepare({**env, "ZOO_SERVERS": THREE_SERVERS}, "")
     assert "changed the members" not in capsys.readouterr().err
 
 
 def test_zoo_servers_changes_apply_until_the_first_reconfig(folder: Path) -> None:
-    env = variables(folder, ZOO_MY_ID="1", ZOO_SERVERS=TWO)
+    env = variables(folder, ZOO_MY_ID="1", ZOO_SERVERS=TWO_SERVERS)
     env["ZOO_CFG_EXTRA"] = "reconfigEnabled=true"
     config = image.prepare(env, "")
-    save_membership(config, *TWO.split(), version=0x100000000)  # at the first election
-    config_path = image.prepare({**env, "ZOO_SERVERS": THREE}, "")
+    save_membership(
+        config, *TWO_SERVERS.split(), version=0x100000000
+    )  # at the first election
+    config_path = image.prepare({**env, "ZOO_SERVERS": THREE_SERVERS}, "")
     assert load_config(str(config_path)).voters == {1, 2, 3}
 
 
@@ -129,9 +131,9 @@ def test_removed_member_restarts_as_an_observer(
     folder: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     """Two removed servers must not elect a leader from their old member list."""
-    env = variables(folder, ZOO_MY_ID="3", ZOO_SERVERS=THREE)
+    env = variables(folder, ZOO_MY_ID="3", ZOO_SERVERS=THREE_SERVERS)
     env["ZOO_CFG_EXTRA"] = "reconfigEnabled=true"
-    save_membership(image.prepare(env, ""), *TWO.split())
+    save_membership(image.prepare(env, ""), *TWO_SERVERS.split())
     for _ in range(2):
         reloaded = load_config(str(image.prepare(env, "")))
         assert reloaded.voters == {1, 2}
@@ -140,7 +142,7 @@ def test_removed_member_restarts_as_an_observer(
 
 
 def test_unreadable_dynamic_config_is_an_error(folder: Path) -> None:
-    env = variables(folder, ZOO_MY_ID="1", ZOO_SERVERS=TWO)
+    env = variables(folder, ZOO_MY_ID="1", ZOO_SERVERS=TWO_SERVERS)
     (folder / "conf" / "zoo.cfg.dynamic.100000005").write_text("what?\n")
     with pytest.raises(ImageError, match="that a reconfig left, cannot be read"):
         image.prepare(env, "")
@@ -176,7 +178,7 @@ def test_invalid_variables_exit_with_a_one_line_error(
 ) -> None:
     monkeypatch.setattr(image, "_drop_root", lambda *_: None)  # we may be root here
     monkeypatch.setattr(sys, "argv", ["image"])
-    for name, value in variables(folder, ZOO_SERVERS=TWO).items():
+    for name, value in variables(folder, ZOO_SERVERS=TWO_SERVERS).items():
         monkeypatch.setenv(name, value)
     with pytest.raises(SystemExit) as raised:
         image.main()
@@ -206,12 +208,12 @@ def test_uncreatable_data_dir_raises_an_error(folder: Path) -> None:
 
 
 @pytest.fixture
-def answering(tmp_path: Path) -> Iterator[Callable[[str], str]]:
+def fake_server(tmp_path: Path) -> Iterator[Callable[[str], str]]:
     """Serve one fixed response on a port, and return a zoo.cfg that points to it."""
     with socket.create_server(("127.0.0.1", 0)) as server:
 
         def serve(answer: str) -> str:
-            def always() -> None:
+            def serve_forever() -> None:
                 with suppress(OSError):  # until the port is closed
                     while True:
                         link, _ = server.accept()
@@ -219,13 +221,15 @@ def answering(tmp_path: Path) -> Iterator[Callable[[str], str]]:
                             link.recv(4)
                             link.sendall(answer.encode())
 
-            threading.Thread(target=always, daemon=True).start()
+            threading.Thread(target=serve_forever, daemon=True).start()
             config = tmp_path / "zoo.cfg"
             port = server.getsockname()[1]
-            config.write_text(f"dataDir={tmp_path}\nclientPort={port}\n{off}")
+            config.write_text(
+                f"dataDir={tmp_path}\nclientPort={port}\n{admin_disabled}"
+            )
             return str(config)
 
-        off = "admin.enableServer=false\n"
+        admin_disabled = "admin.enableServer=false\n"
         yield serve
 
 
@@ -238,17 +242,17 @@ def answering(tmp_path: Path) -> Iterator[Callable[[str], str]]:
     ],
 )
 def test_health_distinguishes_serving_from_merely_alive(
-    answering: Callable[[str], str], answer: str, state: str
+    fake_server: Callable[[str], str], answer: str, state: str
 ) -> None:
-    assert health(answering(answer))[0] == state
+    assert health(fake_server(answer))[0] == state
 
 
 @pytest.mark.parametrize("words", [[], ["alive"]])
 @pytest.mark.parametrize("answer", ["x\nMode: leader\ny\n", "not currently serving\n"])
 def test_quick_health_check_agrees_with_the_full_one(
-    answering: Callable[[str], str], answer: str, words: list[str]
+    fake_server: Callable[[str], str], answer: str, words: list[str]
 ) -> None:
-    folder = str(Path(answering(answer)).parent)
+    folder = str(Path(fake_server(answer)).parent)
     quick_command = [sys.executable, "-S", "-E", quick_health.__file__, *words]
     environment = {**os.environ, "ZOO_CONF_DIR": folder}
     process = subprocess.run(
@@ -259,11 +263,11 @@ def test_quick_health_check_agrees_with_the_full_one(
 
 
 def test_health_check_works_before_the_server_is_a_member(
-    answering: Callable[[str], str],
+    fake_server: Callable[[str], str],
 ) -> None:
-    config = Path(answering("Zookeeper version: x\nMode: follower\n"))
+    config = Path(fake_server("Zookeeper version: x\nMode: follower\n"))
     members = config.with_name("zoo.cfg.dynamic.100000000")
-    members.write_text(TWO.replace(" ", "\n"))
+    members.write_text(TWO_SERVERS.replace(" ", "\n"))
     (config.parent / "myid").write_text("3\n")
     text = config.read_text()
     extra_lines = f"initLimit=5\nsyncLimit=2\ndynamicConfigFile={members}\n"
@@ -280,9 +284,9 @@ def test_health_fails_without_a_listener_or_a_zoo_cfg(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(("words", "code"), [([], 1), (["alive"], 0)])
 def test_liveness_check_passes_without_a_quorum_while_the_default_fails(
-    answering: Callable[[str], str], words: list[str], code: int
+    fake_server: Callable[[str], str], words: list[str], code: int
 ) -> None:
-    config = answering("This ZooKeeper instance is not currently serving requests\n")
+    config = fake_server("This ZooKeeper instance is not currently serving requests\n")
     process = run("health", *words, ZOO_CONF_DIR=str(Path(config).parent))
     assert (process.returncode, process.stdout) == (
         code,

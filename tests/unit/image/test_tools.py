@@ -14,11 +14,13 @@ from tests.e2e.ensemble import ROOT, Ensemble, free_ports, ours
 @pytest.fixture(scope="module")
 def server(tmp_path_factory):
     settings = {"admin.enableServer": "true", "admin.serverAddress": "127.0.0.1"}
-    with Ensemble(tmp_path_factory.mktemp("tools"), [ours], settings=settings) as one:
-        yield one.start_alone()
+    with Ensemble(
+        tmp_path_factory.mktemp("tools"), [ours], settings=settings
+    ) as ensemble:
+        yield ensemble.start_alone()
 
 
-def piped(text, *words):
+def run_with_stdin(text, *words):
     command = [sys.executable, "-m", "node.image.tools", *words]
     return subprocess.run(
         command, input=text, cwd=ROOT, capture_output=True, text=True, check=False
@@ -36,7 +38,9 @@ def test_status_prints_the_server_mode_or_fails(server, tmp_path, capsys):
 def test_nc_sends_a_four_letter_word_and_probes_a_port(server):
     port = str(server.ports.client)
     for option in ("-w2", "-q1"):
-        assert piped("ruok\n", "nc", option, "127.0.0.1", port).stdout == "imok"
+        assert (
+            run_with_stdin("ruok\n", "nc", option, "127.0.0.1", port).stdout == "imok"
+        )
     assert run("nc", "-vz", "127.0.0.1", port) == 0
     assert run("nc", "-z", "127.0.0.1", str(free_ports().client)) == 1
 
@@ -63,7 +67,7 @@ def test_zkcli_runs_a_script(server):
         deleteall /a
         ls /
         get /a"""
-    process = piped(script, "zkCli.sh", "-server", server.address)
+    process = run_with_stdin(script, "zkCli.sh", "-server", server.address)
     lines = process.stdout.splitlines()
     assert lines[1:5] == ["Created /a", "Created /a/n-0000000000", "null", "one two"]
     assert lines[-2:] == ["numChildren = 1", "[zookeeper]"]
@@ -78,8 +82,8 @@ def test_zkcli_runs_a_script(server):
 @pytest.mark.parametrize("line", ["zkServer.sh stop", "nc -l", "curl", "wget -r"])
 def test_unsupported_tool_usage_prints_a_one_line_error(line, capsys):
     assert run(*line.split()) == 2
-    (complaint,) = capsys.readouterr().err.splitlines()
-    assert "stand-in" in complaint
+    (error_line,) = capsys.readouterr().err.splitlines()
+    assert "stand-in" in error_line
 
 
 @pytest.mark.parametrize(

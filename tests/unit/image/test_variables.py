@@ -10,7 +10,7 @@ from node.image.members import ImageError
 from node.image.variables import NO_EFFECT, GeneratedConfig, read
 
 SERVERS = " ".join(f"server.{n}=zoo{n}:2888:3888;2181" for n in (1, 2, 3))
-THREE = "zoo1:2888:3888,zoo2:2888:3888;zoo3:2888:3888:observer"
+THREE_SERVERS = "zoo1:2888:3888,zoo2:2888:3888;zoo3:2888:3888:observer"
 
 
 def read_with_three_servers(**variables: str) -> GeneratedConfig:
@@ -31,9 +31,9 @@ def test_defaults_match_the_official_image() -> None:
     "setting", OFFICIAL.settings, ids=lambda setting: setting.variable
 )
 def test_each_official_variable_sets_its_key(setting: Setting) -> None:
-    sheet = read_with_three_servers(**{setting.variable: "7"})
-    assert f"{setting.key}=7" in sheet.lines
-    assert sheet.warnings == ()
+    generated = read_with_three_servers(**{setting.variable: "7"})
+    assert f"{setting.key}=7" in generated.lines
+    assert generated.warnings == ()
 
 
 def test_zoo_cfg_extra_overrides_other_settings() -> None:
@@ -104,11 +104,11 @@ def test_invalid_variables_raise_a_one_line_error(
 def test_data_volume_of_another_server_is_refused() -> None:
     """Swapping volumes between servers would mix their histories."""
     with pytest.raises(ImageError, match="myid says 3, the variable 1"):
-        read({"ZOO_SERVERS": SERVERS, "ZOO_MY_ID": "1"}, kept_id="3\n")
+        read({"ZOO_SERVERS": SERVERS, "ZOO_MY_ID": "1"}, stored_id="3\n")
 
 
 def test_missing_id_is_taken_from_myid_or_the_host_name() -> None:
-    assert read({"ZOO_SERVERS": SERVERS}, kept_id="2\n").my_id == "2"
+    assert read({"ZOO_SERVERS": SERVERS}, stored_id="2\n").my_id == "2"
     by_name = read({"ZOO_SERVERS": SERVERS}, host="zoo3")
     assert by_name.my_id == "3"
     assert by_name.warnings == ("no id is given: zoo3 is server.3, so it is 3",)
@@ -117,15 +117,15 @@ def test_missing_id_is_taken_from_myid_or_the_host_name() -> None:
 
 
 def test_wildcard_peer_address_produces_a_warning() -> None:
-    sheet = read_with_three_servers(ZOO_SERVERS=SERVERS.replace("zoo1", "0.0.0.0"))
-    assert [text[:19] for text in sheet.warnings] == ["server.1 is 0.0.0.0"]
+    generated = read_with_three_servers(ZOO_SERVERS=SERVERS.replace("zoo1", "0.0.0.0"))
+    assert [text[:19] for text in generated.warnings] == ["server.1 is 0.0.0.0"]
 
 
 def test_ignored_or_misspelled_variables_produce_warnings() -> None:
-    sheet = read_with_three_servers(
+    generated = read_with_three_servers(
         ZOO_HEAP_SIZE="9", ZOO_SERVER="x", ZOO_LOG_DIR="/logs", HOME="/"
     )
-    assert sheet.warnings == (
+    assert generated.warnings == (
         "ZOO_HEAP_SIZE has no effect here: there is no JVM",
         "ZOO_SERVER is not a variable of the official image; did you mean ZOO_SERVERS?",
         "ZOO_LOG_DIR has no effect here: the log goes to standard output",
@@ -133,42 +133,44 @@ def test_ignored_or_misspelled_variables_produce_warnings() -> None:
 
 
 def test_zookeeper_properties_in_jvmflags_become_settings() -> None:
-    sheet = read_with_three_servers(
+    generated = read_with_three_servers(
         JVMFLAGS="-Xmx1g -Dzookeeper.snapCount=12 -Djute.maxbuffer=9"
     )
-    assert sheet.lines[:2] == ("snapCount=12", "jute.maxbuffer=9")
-    assert [text.split()[1] for text in sheet.warnings] == ["-Xmx1g"]
+    assert generated.lines[:2] == ("snapCount=12", "jute.maxbuffer=9")
+    assert [text.split()[1] for text in generated.warnings] == ["-Xmx1g"]
 
 
 # --- Bitnami's ----------------------------------------------------------------------
 
 
 def read_bitnami(**variables: str) -> GeneratedConfig:
-    return read({"ZOO_SERVER_ID": "2", "ZOO_SERVERS": THREE, **variables})
+    return read({"ZOO_SERVER_ID": "2", "ZOO_SERVERS": THREE_SERVERS, **variables})
 
 
 def test_bitnamis_variables_have_their_own_names_and_defaults() -> None:
-    sheet = read_bitnami(ALLOW_ANONYMOUS_LOGIN="yes", ZOO_PORT_NUMBER="2191")
+    generated = read_bitnami(ALLOW_ANONYMOUS_LOGIN="yes", ZOO_PORT_NUMBER="2191")
     assert {
         *("dataDir=/bitnami/zookeeper/data", "initLimit=10", "syncLimit=5"),
         *("clientPort=2191", "4lw.commands.whitelist=srvr, mntr"),
         *("server.1=zoo1:2888:3888", "server.3=zoo3:2888:3888:observer"),
         *("admin.enableServer=false", "quorumListenOnAllIPs=false"),
-    } <= set(sheet.lines)
-    assert (sheet.my_id, sheet.warnings) == ("2", ())
+    } <= set(generated.lines)
+    assert (generated.my_id, generated.warnings) == ("2", ())
 
 
-@pytest.mark.parametrize("setting", BITNAMI.settings, ids=lambda one: one.variable)
+@pytest.mark.parametrize(
+    "setting", BITNAMI.settings, ids=lambda setting: setting.variable
+)
 def test_each_variable_of_bitnamis_sets_its_key(setting: Setting) -> None:
     variables = {setting.switch: "yes", setting.variable: "yes"}
-    sheet = read_bitnami(**variables)
-    assert f"{setting.key}={'true' if setting.yes_no else 'yes'}" in sheet.lines
-    assert sheet.warnings == ()
+    generated = read_bitnami(**variables)
+    assert f"{setting.key}={'true' if setting.yes_no else 'yes'}" in generated.lines
+    assert generated.warnings == ()
 
 
 def test_bitnami_server_list_may_include_server_ids() -> None:
-    sheet = read_bitnami(ZOO_SERVERS="a:2888:3888::4 b:2888:3888::2")
-    assert sheet.lines[-2:] == ("server.4=a:2888:3888", "server.2=b:2888:3888")
+    generated = read_bitnami(ZOO_SERVERS="a:2888:3888::4 b:2888:3888::2")
+    assert generated.lines[-2:] == ("server.4=a:2888:3888", "server.2=b:2888:3888")
 
 
 def test_bitnami_tls_disables_the_plain_client_port() -> None:
@@ -195,16 +197,18 @@ def test_bitnami_free_form_and_metrics_variables_are_applied() -> None:
 
 def test_zoo_my_id_selects_the_official_image_defaults() -> None:
     """One Bitnami variable among official ones keeps the official defaults."""
-    sheet = read_with_three_servers(ALLOW_ANONYMOUS_LOGIN="yes")
-    assert "dataDir=/data" in sheet.lines
+    generated = read_with_three_servers(ALLOW_ANONYMOUS_LOGIN="yes")
+    assert "dataDir=/data" in generated.lines
 
 
 def test_invalid_setting_in_zoo_cfg_extra_is_rejected(tmp_path: Path) -> None:
     (tmp_path / "myid").write_text("1\n")
     refused = "quorumListenOnAllIPs=perhaps"
-    sheet = read_with_three_servers(ZOO_CFG_EXTRA=refused, ZOO_DATA_DIR=str(tmp_path))
+    generated = read_with_three_servers(
+        ZOO_CFG_EXTRA=refused, ZOO_DATA_DIR=str(tmp_path)
+    )
     with pytest.raises(ConfigError, match="Invalid option perhaps"):
-        read_config("zoo.cfg", "\n".join(sheet.lines))
+        read_config("zoo.cfg", "\n".join(generated.lines))
 
 
 def test_variable_tables_have_no_duplicates() -> None:
@@ -215,6 +219,8 @@ def test_variable_tables_have_no_duplicates() -> None:
 
 @pytest.mark.parametrize("name", ["ZOO_TLS_QUORUM_CLIENT_AUTH", "ZOO_TLS_QUORUM_AUTH"])
 def test_quorum_tls_client_auth_accepts_both_variable_names(name: str) -> None:
-    sheet = read({"ZOO_SERVER_ID": "1", "ZOO_TLS_QUORUM_ENABLE": "yes", name: "want"})
-    assert "ssl.quorum.clientAuth=want" in sheet.lines
-    assert sheet.warnings == ()
+    generated = read(
+        {"ZOO_SERVER_ID": "1", "ZOO_TLS_QUORUM_ENABLE": "yes", name: "want"}
+    )
+    assert "ssl.quorum.clientAuth=want" in generated.lines
+    assert generated.warnings == ()

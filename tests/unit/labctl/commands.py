@@ -33,15 +33,19 @@ def suggested_commands(text: str) -> Iterator[str]:
 
 def _command_part(rest: str) -> str:
     """Return the command part of a sentence: `logs 2` from `logs 2 shows why`."""
-    taken: list[str] = []
+    command_words: list[str] = []
     for match in _WORD.finditer(rest):
         word = match[0].rstrip(",;:.)")
-        if taken and re.fullmatch("[a-z]+", word) and not _is_argument(word, taken):
+        if (
+            command_words
+            and re.fullmatch("[a-z]+", word)
+            and not _is_argument(word, command_words)
+        ):
             break
-        taken.append(word)
+        command_words.append(word)
         if word != match[0]:
             break
-    return " ".join(taken)
+    return " ".join(command_words)
 
 
 def _is_argument(word: str, before: list[str]) -> bool:

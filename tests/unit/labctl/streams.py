@@ -20,8 +20,8 @@ class Stream:
         self.records: list[Record] = []
         self.seqs: dict[int, int] = {}
 
-    def at(self, second: float, node: int, *happened: object) -> None:
-        for event in happened:
+    def at(self, second: float, node: int, *new_events: object) -> None:
+        for event in new_events:
             seq = self.seqs[node] = self.seqs.get(node, 0) + 1
             self.records.append(
                 Record(
@@ -71,7 +71,7 @@ def synced(leader: int, learner: int, epoch: int, plan: events.SyncPlanned) -> P
     yield leader, events.NewLeaderAcked(learner, epoch)
 
 
-def serves(leader: int, learner: int, epoch: int) -> Pairs:
+def serving_events(leader: int, learner: int, epoch: int) -> Pairs:
     yield leader, events.LearnerSynced(learner, observer=False)
     yield learner, events.UpToDate(epoch, leader)
     yield learner, events.PhaseChanged(FOLLOWING, "broadcast", epoch)
@@ -110,7 +110,7 @@ def first_quorum() -> Stream:
         events.QuorumAgreed(1, 2, (1, 2), 2, 3),
     )
     stream.at(0.65, 2, vote_from(1, 2, 1), events.QuorumAgreed(1, 2, (1, 2), 2, 3))
-    _lead(stream, 0.85, leader=2, learner=1, epoch=1, plan=diff(1))
+    _become_leader(stream, 0.85, leader=2, learner=1, epoch=1, plan=diff(1))
     stream.at(1.2, 3, started(3), events.StateChanged("", LOOKING, "start"))
     stream.at(1.21, 3, votes_for_itself(3, 1), decided(3, 2, 1, how="join"))
     stream.at(1.22, 3, events.StateChanged(LOOKING, FOLLOWING, "elected"))
@@ -138,11 +138,11 @@ def leader_killed() -> Stream:
         events.VoteChanged(2, 1, 3, "higher id", 3, EPOCH_1, EPOCH_1, 1, 1),
     )
     stream.at(0.03, 3, vote_from(1, 3, 2, EPOCH_1, 1))
-    _lead(stream, 0.25, leader=3, learner=1, epoch=2, plan=diff(1, EPOCH_1))
+    _become_leader(stream, 0.25, leader=3, learner=1, epoch=2, plan=diff(1, EPOCH_1))
     return stream
 
 
-def _lead(
+def _become_leader(
     stream: Stream,
     time_s: float,
     *,
@@ -170,7 +170,7 @@ def _lead(
     time_s += 0.02
     stream.at(time_s, leader, events.LeaderEstablished(epoch, voter_ids, 2, 3))
     stream.at(time_s, leader, events.ServingClients(LEADING, epoch))
-    for number, (node, event) in enumerate(serves(leader, learner, epoch)):
+    for number, (node, event) in enumerate(serving_events(leader, learner, epoch)):
         stream.at(time_s + 0.001 + number / 1000, node, event)
 
 
@@ -183,6 +183,9 @@ def _join(
     epoch: int,
     plan: events.SyncPlanned,
 ) -> None:
-    both = [*synced(leader, learner, epoch, plan), *serves(leader, learner, epoch)]
-    for number, (node, event) in enumerate(both):
+    event_pairs = [
+        *synced(leader, learner, epoch, plan),
+        *serving_events(leader, learner, epoch),
+    ]
+    for number, (node, event) in enumerate(event_pairs):
         stream.at(time_s + number / 1000, node, event)

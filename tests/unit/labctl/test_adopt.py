@@ -27,7 +27,7 @@ def test_sample_config_files_produce_the_expected_ports_and_voters(
     assert lab.sync_limit_s == 10.0
 
 
-MODERN = """tickTime=2000
+DYNAMIC_CONFIG = """tickTime=2000
 initLimit=10
 syncLimit=5
 dataDir={data}
@@ -43,7 +43,7 @@ def write_configs_with_client_ports(tmp_path: Path) -> str:
         data = tmp_path / f"d{sid}"
         data.mkdir()
         (data / "myid").write_text(f"{sid}\n")
-        (tmp_path / f"zoo{sid}.cfg").write_text(MODERN.format(data=data))
+        (tmp_path / f"zoo{sid}.cfg").write_text(DYNAMIC_CONFIG.format(data=data))
     return str(tmp_path / "zoo*.cfg")
 
 
@@ -62,7 +62,7 @@ def test_client_port_is_read_from_the_server_line(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("asked", "refused"),
+    ("requested", "refused"),
     [
         (LabSpec(nodes=3), "--nodes"),
         (LabSpec(observers=1, base_port=3000), "--observers, --base-port"),
@@ -70,10 +70,10 @@ def test_client_port_is_read_from_the_server_line(tmp_path: Path) -> None:
     ],
 )
 def test_flags_that_conflict_with_config_files_are_rejected(
-    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, asked: LabSpec, refused: str
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, requested: LabSpec, refused: str
 ) -> None:
     monkeypatch.setenv("LABCTL_HOME", str(tmp_path / "home"))
-    spec = asked._replace(config=write_configs_with_client_ports(tmp_path))
+    spec = requested._replace(config=write_configs_with_client_ports(tmp_path))
     with pytest.raises(LabError) as error:
         up("x", spec, Console("en"), together=False, sure=True)
     assert error.value.code == USAGE

@@ -6,12 +6,12 @@ import pytest
 
 from labctl.i18n.text import CATALOG, LANGUAGES
 
-_ENDS = re.compile(
+_DESTRUCTIVE_COMMAND = re.compile(
     r"labctl (down|wipe|prune(?! --dry-run))|\brm -|volume rm|(?<!no )(?<!不要 )down -v"
 )
 _ADVICE = (".hint", ".repair", ".next", ".files", ".engine", ".cfg")
 # After `up`, `down` is one of three suggested commands; it asks for confirmation.
-_MENU = "next.break"
+_FAULT_MENU_KEY = "next.break"
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -19,4 +19,6 @@ def test_no_advice_suggests_a_destructive_command(lang: str) -> None:
     advice = [key for key in CATALOG if key.endswith(_ADVICE) or key[:5] == "next."]
     messages = {key: CATALOG[key][LANGUAGES.index(lang)] for key in advice}
     assert len(messages) > 100
-    assert [key for key, words in messages.items() if _ENDS.search(words)] == [_MENU]
+    assert [
+        key for key, words in messages.items() if _DESTRUCTIVE_COMMAND.search(words)
+    ] == [_FAULT_MENU_KEY]

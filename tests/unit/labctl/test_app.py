@@ -18,7 +18,7 @@ from labctl.i18n.text import CATALOG
 from tests import forked
 from tests.forked import ROOT
 
-VERBS = tuple(subcommands())
+COMMAND_NAMES = tuple(subcommands())
 
 
 def labctl(home: Path, *words: str, **kwargs: str) -> subprocess.CompletedProcess[str]:
@@ -29,7 +29,7 @@ def labctl(home: Path, *words: str, **kwargs: str) -> subprocess.CompletedProces
 def test_help_all_lists_every_command(tmp_path: Path) -> None:
     process = labctl(tmp_path, "help", "--all")
     assert process.returncode == 0
-    for command_name in VERBS:
+    for command_name in COMMAND_NAMES:
         assert f" {command_name} " in process.stdout
 
 
@@ -73,7 +73,9 @@ def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
     untranslated = [
         english for english, chinese in texts.values() if english == chinese
     ]
-    assert [one for one in untranslated if re.search(r"[.\])]$", one)] == []  # examples
+    assert [
+        text for text in untranslated if re.search(r"[.\])]$", text)
+    ] == []  # examples
     output = labctl(tmp_path, "up", "--help", "--lang", "zh", COLUMNS="80").stdout
     assert "投票节点数 [3]。" in output
     assert "…" not in output
@@ -164,7 +166,9 @@ def test_every_command_appears_in_the_docs() -> None:
     pages = [ROOT / "README.md", *(ROOT / "docs").glob("*/*[!h].md")]
     output = "\n".join(page.read_text(encoding="utf-8") for page in pages)
     missing = [
-        command_name for command_name in VERBS if f"labctl {command_name}" not in output
+        command_name
+        for command_name in COMMAND_NAMES
+        if f"labctl {command_name}" not in output
     ]
     missing = [
         command_name for command_name in missing if f"`{command_name}" not in output
@@ -217,11 +221,19 @@ def test_square_brackets_of_a_help_text_are_shown(
             assert word.rstrip(".") in output, word
 
 
-HEAVY = {"docker", "kubernetes", "requests", "kazoo", "pydantic", "yaml", "asyncio"}
+SLOW_IMPORTS = {
+    "docker",
+    "kubernetes",
+    "requests",
+    "kazoo",
+    "pydantic",
+    "yaml",
+    "asyncio",
+}
 
 
 @pytest.mark.parametrize(
-    ("words", "limit", "never"),
+    ("words", "limit", "forbidden"),
     [
         (("--help",), 110, ("labctl.cluster.lab", "h11", "socket", "rich.console")),
         (("--version",), 110, ("labctl.cluster.lab", "h11", "socket")),
@@ -233,7 +245,7 @@ HEAVY = {"docker", "kubernetes", "requests", "kazoo", "pydantic", "yaml", "async
     ],
 )
 def test_command_imports_only_the_modules_it_needs(
-    tmp_path: Path, words: tuple[str, ...], limit: int, never: tuple[str, ...]
+    tmp_path: Path, words: tuple[str, ...], limit: int, forbidden: tuple[str, ...]
 ) -> None:
     program = (
         "import atexit, sys\n"
@@ -253,7 +265,7 @@ def test_command_imports_only_the_modules_it_needs(
     )
     assert process.returncode == 0, process.stderr
     modules = process.stderr.split()
-    assert set(modules) & {*never, *HEAVY} == set()
+    assert set(modules) & {*forbidden, *SLOW_IMPORTS} == set()
     assert len(modules) <= limit
 
 

@@ -13,9 +13,9 @@ from labctl.clients.background import (
     OPEN,
     SEND_REQUESTED,
     SENT,
-    registered,
     running,
     set_stage,
+    status_file,
 )
 from labctl.clients.unawaited_write import WriteSpec, run_writer
 from labctl.errors import TIMED_OUT, USAGE, LabError
@@ -32,12 +32,12 @@ class AdminServers:
 
     def __init__(self, *dumps: tuple[int, ...]) -> None:
         self.dumps = list(dumps)
-        self.asked = 0
+        self.query_count = 0
 
-    def look_at(self, _sid: int, name: str) -> dict[str, Any]:
+    def fetch_json(self, _sid: int, name: str) -> dict[str, Any]:
         if name == "cons":
             return {"connections": []}
-        self.asked += 1
+        self.query_count += 1
         ids = self.dumps.pop(0) if len(self.dumps) > 1 else self.dumps[0]
         return {
             "session_id_to_timeout_ms": dict.fromkeys(map(str, ids), 4000),
@@ -65,7 +65,7 @@ def test_wait_no_sessions_polls_until_the_last_session_ends(
     admin = AdminServers((7, 8), (8,), ())
     fake_lab = lab(admin)
     wait(fake_lab, "no-sessions", FOREVER_S)
-    assert (admin.asked, len(pauses)) == (3, 2)
+    assert (admin.query_count, len(pauses)) == (3, 2)
     assert fake_lab.said == ["wait.yes"]
 
 
@@ -124,9 +124,9 @@ def test_async_session_is_held_for_the_requested_time(
 ) -> None:
     sessions: list[tuple[float, str, bool]] = []
 
-    async def live(_client: object, wanted: Any, seconds: float) -> bool:
+    async def live(_client: object, condition: Any, seconds: float) -> bool:
         (helper,) = running(tmp_path)
-        sessions.append((seconds, helper.stage, wanted()))
+        sessions.append((seconds, helper.stage, condition()))
         return True
 
     messages = reported_stages(monkeypatch, tmp_path, live, after_s)
@@ -157,34 +157,37 @@ def test_nothing_is_sent_once_the_session_has_expired(
 
 
 @pytest.mark.parametrize(
-    ("last", "told"), [(SENT, ["data.send.sent"]), (None, ["data.send.ended"])]
+    ("last", "expected_keys"), [(SENT, ["data.send.sent"]), (None, ["data.send.ended"])]
 )
 def test_send_reports_success_only_after_the_write_is_sent(
-    last: str | None, told: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+    last: str | None,
+    expected_keys: list[str],
+    tmp_path: Path,
+    monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     fake_lab = lab(AdminServers(()))
     fake_lab.folder, fake_lab.record_command = tmp_path, lambda *_: None
-    with registered(tmp_path, "async", "create /a 1") as path:
+    with status_file(tmp_path, "async", "create /a 1") as path:
         set_stage(path, OPEN)
 
-        def helper_ends(_seconds: float) -> None:
+        def end_helper(_seconds: float) -> None:
             if last is None:
                 path.unlink()
             else:
                 set_stage(path, last)
 
-        monkeypatch.setattr("labctl.system.clock.sleep", helper_ends)
+        monkeypatch.setattr("labctl.system.clock.sleep", end_helper)
         try:
             do.send(fake_lab)
         except LabError as refused:
             fake_lab.said.append(refused.message.key)
-    assert fake_lab.said == told
+    assert fake_lab.said == expected_keys
 
 
 def test_a_session_that_expired_is_not_replaced() -> None:
-    class Expired(Client):
+    class ExpiredClient(Client):
         writer = None
-        left = False
+        was_closed = False
 
         async def connect(self) -> None:
             """Get a new session, because the old one has expired."""
@@ -192,11 +195,11 @@ def test_a_session_that_expired_is_not_replaced() -> None:
 
         async def close_session(self) -> None:
             """Record that the session was closed."""
-            self.left = True
+            self.was_closed = True
 
-    client: Any = Expired()
+    client: Any = ExpiredClient()
     assert not asyncio.run(unawaited_write._keep_alive(client, lambda: True, FOREVER_S))
-    assert client.left
+    assert client.was_closed
 
 
 def test_keep_alive_gives_up_when_no_server_is_reachable(
@@ -233,11 +236,11 @@ def test_async_command_is_recorded_with_its_options(
     monkeypatch.setattr(do, "select_nodes", lambda *_: [1])
     monkeypatch.setattr(do, "_session_of", lambda *_: "0x77")
 
-    def leave_behind(spec: WriteSpec, _name: str) -> Any:
+    def fake_start_writer(spec: WriteSpec, _name: str) -> Any:
         specs.append(spec)
         return SimpleNamespace(pid=1)
 
-    monkeypatch.setattr(do, "start_writer", leave_behind)
+    monkeypatch.setattr(do, "start_writer", fake_start_writer)
     options = do.DoOptions(["create /a 1"], "1", 6000)
     do.do_async(fake_lab, options, hold_s, after_s)
     assert commands == [["--async", *recorded, "create /a 1"]]

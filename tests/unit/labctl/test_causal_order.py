@@ -25,10 +25,10 @@ PROPOSED, LOGGED, COMMITTED = (
 )
 
 
-def records_at(*happened: tuple[float, int, object]) -> list[Record]:
+def records_at(*timed_events: tuple[float, int, object]) -> list[Record]:
     """Return records built from (milliseconds, node, event) tuples."""
     stream = Stream()
-    for at_ms, node, event in happened:
+    for at_ms, node, event in timed_events:
         stream.at(at_ms / 1000, node, event)
     return stream.records
 
@@ -70,7 +70,7 @@ def test_causal_cycle_loses_no_records() -> None:
     assert sorted(causal_order([first, other])) == sorted([first, other])
 
 
-Drawn = tuple[float, int, Any, int, int]
+RandomEvent = tuple[float, int, Any, int, int]
 writes = st.lists(
     st.tuples(
         st.floats(0, 300),
@@ -85,12 +85,14 @@ writes = st.lists(
 
 @given(writes)
 def test_causal_sort_keeps_every_record_and_the_order_within_each_node(
-    drawn: list[Drawn],
+    random_events: list[RandomEvent],
 ) -> None:
     records = records_at(
         *(
             (at_ms, node, kind(low, low + extra, extra + 1))
-            for at_ms, node, kind, low, extra in sorted(drawn, key=lambda item: item[0])
+            for at_ms, node, kind, low, extra in sorted(
+                random_events, key=lambda item: item[0]
+            )
         )
     )
     ordered = causal_order(records)

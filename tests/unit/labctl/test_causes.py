@@ -27,9 +27,9 @@ def cleared(name: str, reason: str) -> fault_events.LinkFaultCleared:
     return fault_events.LinkFaultCleared(f"{name}>1", 1, "cut", reason)
 
 
-def records_of(*happened: tuple[int, object]) -> list[Record]:
+def records_of(*node_events: tuple[int, object]) -> list[Record]:
     stream = Stream()
-    for second, (node, event) in enumerate(happened):
+    for second, (node, event) in enumerate(node_events):
         stream.at(second, node, event)
     return stream.records
 

@@ -33,8 +33,8 @@ class Server:
 
     def __init__(self, behaviour: str) -> None:
         self.behaviour = behaviour
-        self.asked = 0
-        self.met = asyncio.Event()
+        self.request_count = 0
+        self.connected = asyncio.Event()
 
     async def serve(
         self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter
@@ -44,8 +44,8 @@ class Server:
             writer.write(CONNECT_RESPONSE)
             while True:
                 (xid,) = struct.unpack_from(">i", await self._read(reader))
-                self.asked += 1
-                self.met.set()
+                self.request_count += 1
+                self.connected.set()
                 if self.behaviour == "hangs up":
                     break
                 if self.behaviour == "answers":
@@ -64,14 +64,14 @@ class Ensemble:
         self.servers: list[Server] = []
         self.ports: list[int] = []
         self.ended: set[int] = set()
-        self.told: list[Any] = []
+        self.recorded_events: list[Any] = []
 
     @property
     def lab(self) -> Any:
         nodes = [SimpleNamespace(client=p, sid=n) for n, p in enumerate(self.ports, 1)]
         return SimpleNamespace(
             topology=SimpleNamespace(nodes=nodes),
-            recorder=SimpleNamespace(record=self.told.append),
+            recorder=SimpleNamespace(record=self.recorded_events.append),
             condition=lambda sid: DOWN if sid in self.ended else UP,
         )
 
@@ -103,7 +103,7 @@ def test_read_is_retried_on_the_next_server_after_a_disconnect() -> None:
             answer = await servers.do(client, "get /a")
             await client.close()
             assert (answer.node, answer.result) == (2, "NO_NODE")
-            assert [server.asked for server in servers.servers] == [1, 1]
+            assert [server.request_count for server in servers.servers] == [1, 1]
 
     asyncio.run(live())
 
@@ -116,8 +116,10 @@ def test_write_with_a_lost_reply_is_not_retried_and_has_unknown_outcome() -> Non
                 await servers.do(client, "create /a 1")
             await client.close()
             assert (lost.value.message.key, lost.value.code) == ("data.lost", TIMED_OUT)
-            assert [server.asked for server in servers.servers] == [1, 0]
-            assert [(did.node, did.result) for did in servers.told] == [(1, "unknown")]
+            assert [server.request_count for server in servers.servers] == [1, 0]
+            assert [
+                (event.node, event.result) for event in servers.recorded_events
+            ] == [(1, "unknown")]
 
     asyncio.run(live())
 
@@ -126,10 +128,10 @@ def test_client_leaves_a_silent_server_once_its_process_has_exited() -> None:
     async def live() -> None:
         async with ensemble("is silent", "answers") as servers:
             client = servers.client()
-            asking = asyncio.create_task(servers.do(client, "get /a"))
-            await servers.servers[0].met.wait()
+            request_task = asyncio.create_task(servers.do(client, "get /a"))
+            await servers.servers[0].connected.wait()
             servers.ended.add(1)
-            assert (await asking).node == 2
+            assert (await request_task).node == 2
             await client.close()
 
     asyncio.run(live())
@@ -142,7 +144,7 @@ def test_client_skips_a_server_whose_process_has_exited() -> None:
             client = servers.client()
             assert (await servers.do(client, "get /a")).node == 2
             await client.close()
-            assert servers.servers[0].asked == 0
+            assert servers.servers[0].request_count == 0
 
     asyncio.run(live())
 

@@ -15,7 +15,7 @@ from labctl.execution.declaration import subcommands
 from labctl.glossary.terms import TERMS
 from tests.e2e import terminal
 from tests.forked import ROOT, labctl
-from tests.unit.labctl.test_app import HEAVY
+from tests.unit.labctl.test_app import SLOW_IMPORTS
 
 SHELLS = ("bash", "zsh", "fish")
 _LISTS_MODULES = (
@@ -82,7 +82,7 @@ def parse_completions(shell: str, answer: str) -> list[str]:
 
 
 @pytest.mark.parametrize(
-    ("line", "offered"),
+    ("line", "expected_words"),
     [
         ("labctl ", set(subcommands())),
         ("labctl st", {"status", "start", "stop", "step"}),
@@ -103,15 +103,15 @@ def parse_completions(shell: str, answer: str) -> list[str]:
     ],
 )
 def test_completion_offers_the_expected_candidates(
-    line: str, offered: set[str], home: Path
+    line: str, expected_words: set[str], home: Path
 ) -> None:
     completions = parse_completions("bash", request_completions("bash", line, home))
-    assert offered
+    assert expected_words
     if "1," in line:  # and the roles
-        assert offered <= set(completions)
+        assert expected_words <= set(completions)
         assert "1,1" not in completions
     else:
-        assert set(completions) == offered
+        assert set(completions) == expected_words
 
 
 @pytest.mark.parametrize("shell", SHELLS)
@@ -160,7 +160,7 @@ def test_completion_imports_few_modules(home: Path, tmp_path: Path) -> None:
             check=True,
         )
         modules = modules_path.read_text().split()
-        assert set(modules) & HEAVY == set()
+        assert set(modules) & SLOW_IMPORTS == set()
         assert len(modules) <= limit, line
 
 

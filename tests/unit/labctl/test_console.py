@@ -72,11 +72,11 @@ def test_a_terminal_that_cannot_encode_glyphs_gets_ascii(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     buffer = io.BytesIO()
-    latin = io.TextIOWrapper(buffer, encoding="latin-1")
-    monkeypatch.setattr("sys.stdout", latin)
+    latin1_stream = io.TextIOWrapper(buffer, encoding="latin-1")
+    monkeypatch.setattr("sys.stdout", latin1_stream)
     console = Console("en")
     console.narrate(Line(0.0, 2, STORY, Text("ElectionDecided.leads"), None))
-    latin.flush()
+    latin1_stream.flush()
     assert b"? -> L LEADING" in buffer.getvalue()
 
 

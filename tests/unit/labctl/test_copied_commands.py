@@ -27,7 +27,7 @@ ROOT = Path(__file__).parents[3]
 PAGES = ("README*.md", "docs/**/*.md")
 # Characters that a shell interprets: anywhere, and between double quotes.
 # Single quotes hold words together in two of the three: cmd knows no such thing.
-SPECIAL = {
+SPECIAL_CASES = {
     "bash": (r"[|&;<>()$`\\'*?\[\]{}~#!]", r"[$`\\!]"),
     "PowerShell": (r"[|&;<>()$`'{}@#]", r"[$`]"),
     "cmd": (r"[|&<>()^%!']", r"[%!]"),
@@ -35,9 +35,9 @@ SPECIAL = {
 _WORD = re.compile(r'"([^"]*)"|([^\s"]+)')
 # Facts that need no quotes: numbers, names of labs, faults and exercises.  Any other
 # one stays in < and >, which no shell takes: it is to be named {typed …}.
-_PLAIN = "down event fault id name nodes number paused pick sid terms"
+_PLAIN_PARAMS = "down event fault id name nodes number paused pick sid terms"
 # Commands that need no lab, or find one themselves.
-LABLESS = {
+COMMANDS_WITHOUT_LAB = {
     *(
         name
         for name, command in all_commands().items()
@@ -46,11 +46,11 @@ LABLESS = {
     *("up", "explain", "code", "--install-completion"),
 } - {"render"}
 # A glossary term, a third-party log, a submission; and a sentence about a command.
-WITHOUT_LAB = (
+TEXTS_WITHOUT_LAB = (
     *("term.herd-effect", "cause.log-crc.repair", "grade.why", "consent.needed"),
     "option.do.later",
 )
-_AS_SHOWN = {"lab": " --lab class", "hint": "", "deliver": "", "verb": "kill"}
+_SAMPLE_PARAMS = {"lab": " --lab class", "hint": "", "deliver": "", "verb": "kill"}
 
 
 def fill_sample_values(sentence: str) -> str:
@@ -58,13 +58,17 @@ def fill_sample_values(sentence: str) -> str:
     sentence = re.sub(r"--lab \{lab\}", "--lab class", sentence)
     sentence = sentence.replace("{verb}--help", "kill --help")
 
-    def fact(found: re.Match[str]) -> str:
+    def sample_value(found: re.Match[str]) -> str:
         name = found[1]
         if name.startswith("typed "):
             return '"a b"'
-        return "7" if name in _PLAIN.split() else _AS_SHOWN.get(name, f"<{name}>")
+        return (
+            "7"
+            if name in _PLAIN_PARAMS.split()
+            else _SAMPLE_PARAMS.get(name, f"<{name}>")
+        )
 
-    return re.sub(r"\{([\w ]+)\}", fact, sentence)
+    return re.sub(r"\{([\w ]+)\}", sample_value, sentence)
 
 
 def catalog_commands() -> Iterator[tuple[str, str]]:
@@ -89,7 +93,7 @@ def page_commands() -> Iterator[tuple[str, str]]:
         yield from ((path.name, command) for command in commands)
 
 
-def of_exercises() -> Iterator[tuple[str, str]]:
+def exercise_commands() -> Iterator[tuple[str, str]]:
     def strings(value: Any) -> Iterator[str]:
         if isinstance(value, dict | list):
             for command in value.values() if isinstance(value, dict) else value:
@@ -111,15 +115,20 @@ def of_exercises() -> Iterator[tuple[str, str]]:
 @cache
 def all_suggestions() -> frozenset[tuple[str, str]]:
     """Return every suggested command, with the place that suggests it."""
-    sources = (catalog_commands(), help_commands(), page_commands(), of_exercises())
+    sources = (
+        catalog_commands(),
+        help_commands(),
+        page_commands(),
+        exercise_commands(),
+    )
     command_sets = [set(source) for source in sources]
     assert min(map(len, command_sets)) > 50, "a source has fallen silent"
     return frozenset().union(*command_sets)
 
 
-@pytest.mark.parametrize("shell", SPECIAL)
+@pytest.mark.parametrize("shell", SPECIAL_CASES)
 def test_suggested_commands_have_no_unquoted_shell_metacharacters(shell: str) -> None:
-    unquoted, quoted = SPECIAL[shell]
+    unquoted, quoted = SPECIAL_CASES[shell]
     problems = [
         (location, command)
         for location, command in all_suggestions()
@@ -186,8 +195,8 @@ def test_suggested_commands_include_the_lab_option() -> None:
     problems = [
         (location, command)
         for location, command in catalog_commands()
-        if command.split()[1] not in LABLESS and "--help" not in command
-        if "--lab " not in command and location not in WITHOUT_LAB
+        if command.split()[1] not in COMMANDS_WITHOUT_LAB and "--help" not in command
+        if "--lab " not in command and location not in TEXTS_WITHOUT_LAB
     ]
     assert not problems
 

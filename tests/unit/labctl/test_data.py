@@ -170,7 +170,7 @@ def test_torn_log_files_yield_no_entries():
 
 
 @pytest.mark.parametrize(
-    ("typed", "meant"),
+    ("args", "expected"),
     [
         (["create", "/a", "my data"], ["create /a 'my data'"]),
         (["set", "/a", "get"], ["set /a get"]),
@@ -180,9 +180,9 @@ def test_torn_log_files_yield_no_entries():
     ],
 )
 def test_single_client_command_needs_no_quotes(
-    typed: list[str], meant: list[str]
+    args: list[str], expected: list[str]
 ) -> None:
-    assert as_lines(typed) == meant
+    assert as_lines(args) == expected
 
 
 def test_non_utf8_data_is_decoded_with_replacement_characters():

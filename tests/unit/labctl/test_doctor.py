@@ -15,7 +15,7 @@ from labctl.i18n.text import CATALOG
 from labctl.runtimes.base import DOWN, UP, NodeRun
 
 SERVERS = [f"server.{n}=zk{n}:2888:3888" for n in (1, 2, 3)]
-GOOD = [
+VALID_CONFIG = [
     "tickTime=2000",
     "initLimit=10",
     "syncLimit=5",
@@ -34,7 +34,7 @@ def ensemble(folder: Path, change: Change, *, of: int = 1) -> list[Path]:
         data = folder / f"data{sid}"
         data.mkdir()
         (data / "myid").write_text(f"{sid}\n")
-        lines = [*GOOD, f"dataDir={data}", f"dataLogDir={folder / f'log{sid}'}"]
+        lines = [*VALID_CONFIG, f"dataDir={data}", f"dataLogDir={folder / f'log{sid}'}"]
         path = folder / f"zoo{sid}.cfg"
         path.write_text("\n".join(change(lines) if sid == of else lines) + "\n")
         paths.append(path)
@@ -61,7 +61,7 @@ def drop(start: str) -> Change:
     return lambda lines: [line for line in lines if not line.startswith(start)]
 
 
-SABOTAGE: list[tuple[str, str, Change]] = [
+CONFIG_MISTAKES: list[tuple[str, str, Change]] = [
     ("id-twice", FIX, add("server.2=zk9:2888:3888")),
     ("key-twice", CONSIDER, add("tickTime=2000")),
     ("typo", FIX, swap("tickTime", "ticktime")),
@@ -124,7 +124,7 @@ def test_valid_ensemble_has_no_findings(tmp_path: Path):
     assert findings_for(ensemble(tmp_path, lambda lines: lines)) == []
 
 
-@pytest.mark.parametrize(("key", "severity", "change"), SABOTAGE)
+@pytest.mark.parametrize(("key", "severity", "change"), CONFIG_MISTAKES)
 def test_each_config_mistake_is_reported_with_its_severity(
     tmp_path: Path, key: str, severity: str, change: Change
 ):
@@ -133,8 +133,8 @@ def test_each_config_mistake_is_reported_with_its_severity(
     assert findings_of_key, f"only {[finding.key for finding in findings]}"
     assert {finding.severity for finding in findings_of_key} == {severity}
     if severity == CONSIDER and key != "unresolved":
-        grave = [finding.key for finding in findings if finding.severity == FIX]
-        assert set(grave) <= {"list-lacks"}, "advice is no error"
+        must_fix_keys = [finding.key for finding in findings if finding.severity == FIX]
+        assert set(must_fix_keys) <= {"list-lacks"}, "advice is no error"
 
 
 def test_finding_gives_the_file_and_line_number(tmp_path: Path):
@@ -142,7 +142,7 @@ def test_finding_gives_the_file_and_line_number(tmp_path: Path):
     locations = [
         finding.where for finding in findings_for(paths) if finding.key == "no-fsync"
     ]
-    assert locations == [f"{paths[0]}:{len(GOOD) + 3}"]
+    assert locations == [f"{paths[0]}:{len(VALID_CONFIG) + 3}"]
 
 
 @pytest.mark.parametrize(
@@ -183,7 +183,9 @@ def test_servers_on_one_host_must_not_share_ports_or_directories(tmp_path: Path)
 
 def test_paths_from_another_machine_are_not_errors(tmp_path: Path):
     path = tmp_path / "zoo.cfg"
-    path.write_text("\n".join([*GOOD, r"dataDir=D:\\zk\\data", "dataLogDir=E:/log"]))
+    path.write_text(
+        "\n".join([*VALID_CONFIG, r"dataDir=D:\\zk\\data", "dataLogDir=E:/log"])
+    )
     assert [f.key for f in findings_for([path])] == ["unread", "unread"]
 
 
@@ -201,7 +203,7 @@ def test_doctor_exits_with_1_when_something_must_be_fixed(
 
 def test_every_finding_has_cause_and_repair():
     keys = {key.removeprefix("doctor.") for key in CATALOG if key.startswith("doctor.")}
-    for key, severity, _ in SABOTAGE:
+    for key, severity, _ in CONFIG_MISTAKES:
         assert {key, f"{key}.why", f"{key}.repair"} <= keys, severity
 
 

@@ -9,15 +9,20 @@ from labctl.diagnosis.doctor.finding import FIX, escape_controls
 from labctl.diagnosis.doctor.forms.environment import interpolated
 from labctl.diagnosis.doctor.located import Located, documents
 
-HERE, ELSEWHERE = "127.0.0.1", "192.0.2.1"
-ADVICE = {"no-purge", "log-dir", "words-few", "unread"}  # on any image's defaults
+LOCAL_IP, REMOTE_IP = "127.0.0.1", "192.0.2.1"
+GENERIC_FINDINGS = {
+    "no-purge",
+    "log-dir",
+    "words-few",
+    "unread",
+}  # on any image's defaults
 GIVEN_VARIABLES = {"HOST": Located("10.1.4.20"), "EMPTY": Located("")}
 
 
-def keys(path: Path, address: str = ELSEWHERE) -> set[str]:
+def keys(path: Path, address: str = REMOTE_IP) -> set[str]:
     return {
         finding.key for finding in report.check_files([path], lambda _: [address])
-    } - ADVICE
+    } - GENERIC_FINDINGS
 
 
 @pytest.mark.parametrize(
@@ -41,8 +46,8 @@ def test_variables_are_interpolated_as_in_compose(written: str, read: str) -> No
 
 def test_variable_expansion_is_limited_in_size() -> None:
     (document,) = documents("a: " + "$A" * 20_000)
-    filled = interpolated(document, {"A": Located("x" * 4_000)})
-    assert len(filled.entries["a"].text) < 5_000 * 4_000 + 40_000
+    expanded = interpolated(document, {"A": Located("x" * 4_000)})
+    assert len(expanded.entries["a"].text) < 5_000 * 4_000 + 40_000
 
 
 OWN_ENTRY_COMPOSE = """
@@ -108,7 +113,7 @@ spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: zk}}
 
 
 @pytest.mark.parametrize(
-    ("expected_text", "called", "service", "right"),
+    ("expected_text", "pod_domain", "service", "correct_name"),
     [
         ("peers", "peers.data.svc", SERVICE, ""),
         ("peers", "peers", "", ""),  # the Service may be in another file
@@ -120,17 +125,17 @@ spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: zk}}
     ],
 )
 def test_pod_host_names_must_match_the_headless_service(
-    tmp_path: Path, expected_text: str, called: str, service: str, right: str
+    tmp_path: Path, expected_text: str, pod_domain: str, service: str, correct_name: str
 ) -> None:
     path = tmp_path / "zk.yaml"
     path.write_text(
-        PODS.replace("SAID", expected_text).replace("CALLED", called) + service
+        PODS.replace("SAID", expected_text).replace("CALLED", pod_domain) + service
     )
-    findings = report.check_files([path], lambda _: [ELSEWHERE])
+    findings = report.check_files([path], lambda _: [REMOTE_IP])
     suggestions = [
         finding.params["right"] for finding in findings if finding.key == "c-pod-names"
     ]
-    assert suggestions == ([right] if right else [])
+    assert suggestions == ([correct_name] if correct_name else [])
 
 
 def test_local_files_are_ignored_when_checking_a_remote_config(tmp_path: Path) -> None:
@@ -139,12 +144,14 @@ def test_local_files_are_ignored_when_checking_a_remote_config(tmp_path: Path) -
     servers = "".join(f"server.{n}=zk{n}:2888:3888\n" for n in (1, 2, 3))
     path = tmp_path / "zoo.cfg"
     path.write_text(f"dataDir={tmp_path}/data\nclientPort=2181\n{servers}")
-    assert "my-id-text" in keys(path, HERE)
-    assert "my-id-text" not in keys(path, ELSEWHERE)
+    assert "my-id-text" in keys(path, LOCAL_IP)
+    assert "my-id-text" not in keys(path, REMOTE_IP)
     assert report.check_files([path], lambda _: []) == report.check_files(
-        [path], lambda _: [ELSEWHERE]
+        [path], lambda _: [REMOTE_IP]
     )
-    unknown = report.check_files([path], lambda host: [HERE] if host == "zk1" else [])
+    unknown = report.check_files(
+        [path], lambda host: [LOCAL_IP] if host == "zk1" else []
+    )
     (lost,) = [finding for finding in unknown if finding.key == "unresolved"]
     assert lost.params["hosts"] == "zk2, zk3"
 
@@ -155,7 +162,7 @@ def test_missing_dynamic_file_is_reported_only_inside_the_given_folder(
     path = tmp_path / "zoo.cfg"
     for folder, severity in ((tmp_path, [FIX]), (tmp_path.parent, [])):
         path.write_text(f"dataDir=/srv/zk\ndynamicConfigFile={folder}/zoo.dynamic\n")
-        findings = report.check_files([path], lambda _: [HERE])
+        findings = report.check_files([path], lambda _: [LOCAL_IP])
         severities = [
             finding.severity for finding in findings if finding.key == "dynamic-missing"
         ]

@@ -16,20 +16,20 @@ from labctl.i18n.text import text as put
 from labctl.runtimes import docker as runtimes
 from labctl.runtimes.engine import address, call, connect, find, ready
 
-HOLDER = "4f2a" * 16
+HOLDER_ID = "4f2a" * 16
 NAME_IN_USE_ERROR = (
-    f'The container name "/quorumlab-x-1" is already in use by container "{HOLDER}"'
+    f'The container name "/quorumlab-x-1" is already in use by container "{HOLDER_ID}"'
 )
 
 
 def api_error(
-    status: int, said: str, kind: type[APIError] = APIError
+    status: int, explanation: str, kind: type[APIError] = APIError
 ) -> Callable[[], Any]:
     response = requests.Response()
     response.status_code = status
 
     def refuse() -> NoReturn:
-        raise kind("refused", response, said)
+        raise kind("refused", response, explanation)
 
     return refuse
 
@@ -39,9 +39,9 @@ def text(phrase: Text | None, lang: str) -> str:
     return put(phrase, lang)
 
 
-def lab_error_of(act: Callable[[], Any]) -> LabError:
+def lab_error_of(operation: Callable[[], Any]) -> LabError:
     with pytest.raises(LabError) as caught:
-        call(act)
+        call(operation)
     return caught.value
 
 
@@ -51,8 +51,8 @@ def test_container_name_conflict_is_reported_with_a_hint(lang: str) -> None:
     assert error.code == CONFLICT
     message, hint = text(error.message, lang), text(error.hint, lang)
     assert "/quorumlab-x-1" in message
-    assert HOLDER[:12] in message
-    assert HOLDER not in message, "nobody reads 64 digits"
+    assert HOLDER_ID[:12] in message
+    assert HOLDER_ID not in message, "nobody reads 64 digits"
     for words in ("labctl ls -a", "--lab NAME"):
         assert words in hint
 

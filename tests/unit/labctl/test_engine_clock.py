@@ -5,7 +5,7 @@ import json
 import pytest
 
 from labctl.errors import LabError
-from labctl.runtimes.engine_clock import EngineClock, Offset, Reading, local_ms
+from labctl.runtimes.engine_clock import ClockReading, EngineClock, Offset, local_ms
 from labctl.system import clock
 
 
@@ -18,18 +18,20 @@ class FixedClock(clock.Clock):
 
 @pytest.fixture
 def host():
-    with clock.using(fixed := FixedClock()):
-        yield fixed
+    with clock.using(fixed_clock := FixedClock()):
+        yield fixed_clock
 
 
-def converted(folder, read, at_ms):
+def to_local_ms(folder, read, at_ms):
     line = json.dumps({"at_ms": at_ms}, separators=(",", ":"))
     (line,) = EngineClock(folder, read).to_local([line])
     return json.loads(line)["at_ms"]
 
 
 def test_synchronized_clocks_need_no_offset(tmp_path, host):
-    assert converted(tmp_path, lambda: Reading(host.at_ms), 999_000.5) == 999_000.5
+    assert (
+        to_local_ms(tmp_path, lambda: ClockReading(host.at_ms), 999_000.5) == 999_000.5
+    )
     assert not list(tmp_path.iterdir())
 
 
@@ -37,13 +39,13 @@ def test_synchronized_clocks_need_no_offset(tmp_path, host):
 def test_measured_offset_still_applies_when_the_engine_is_unreachable(
     tmp_path, host, ahead_ms
 ):
-    EngineClock(tmp_path, lambda: Reading(host.at_ms + ahead_ms)).synchronize()
+    EngineClock(tmp_path, lambda: ClockReading(host.at_ms + ahead_ms)).synchronize()
     host.at_ms += 5000
 
     def unreachable():
         raise LabError.of("docker.no-engine", 3, why="")
 
-    assert converted(tmp_path, unreachable, 1_002_000 + ahead_ms) == 1_002_000
+    assert to_local_ms(tmp_path, unreachable, 1_002_000 + ahead_ms) == 1_002_000
 
 
 def test_past_events_keep_their_time_when_the_engine_falls_behind():

@@ -36,7 +36,7 @@ def test_ephemeral_range_excludes_the_kernel_reserved_ports(tmp_path: Path) -> N
 
 
 @pytest.mark.parametrize(
-    ("base_port", "runtime", "risky"),
+    ("base_port", "runtime", "risky_ports"),
     [
         (0, "process", []),
         (32467, "process", [32768, 32769]),  # only the AdminServers of n2 and n3
@@ -45,17 +45,17 @@ def test_ephemeral_range_excludes_the_kernel_reserved_ports(tmp_path: Path) -> N
     ],
 )
 def test_only_host_ports_are_checked_against_the_ephemeral_range(
-    base_port: int, runtime: str, risky: list[int]
+    base_port: int, runtime: str, risky_ports: list[int]
 ) -> None:
-    assert LINUX.of(planned(base_port, runtime).ports) == risky
+    assert LINUX.of(planned(base_port, runtime).ports) == risky_ports
 
 
 class Console:
     def __init__(self) -> None:
-        self.said: list[Text] = []
+        self.printed: list[Text] = []
 
     def print(self, phrase: Text) -> None:
-        self.said.append(phrase)
+        self.printed.append(phrase)
 
 
 @pytest.mark.parametrize(("base_port", "warnings"), [(40000, 1), (22000, 0)])
@@ -65,9 +65,9 @@ def test_up_warns_about_ephemeral_ports_in_one_line(
     monkeypatch.setattr(up, "ephemeral_range", lambda: LINUX)
     console = Console()
     up.warn_of_ephemeral_ports(planned(base_port), console)  # type: ignore[arg-type]
-    assert len(console.said) == warnings
+    assert len(console.printed) == warnings
     for lang in LANGUAGES if warnings else ():
-        message = text(console.said[0], lang)
+        message = text(console.printed[0], lang)
         assert "\n" not in message
         assert "40000-40302" in message
         assert "32768-60999" in message

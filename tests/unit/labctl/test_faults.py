@@ -18,7 +18,7 @@ from labctl.runtimes.base import UP
 from labctl.runtimes.sim import SimRuntime
 from labctl.system import clock
 
-FIVE = [
+FIVE_NODES = [
     SelectableNode(
         sid, voter=True, up=True, state="LEADING" if sid == 3 else "FOLLOWING"
     )
@@ -43,13 +43,13 @@ FIVE = [
 def test_link_syntax_expands_to_directed_links(
     word: str, links: set[tuple[int, int]]
 ) -> None:
-    assert set(grammar.parse_links(word, FIVE)) == links
+    assert set(grammar.parse_links(word, FIVE_NODES)) == links
 
 
 @pytest.mark.parametrize("word", ["3->", "3-", "->1", "3", "1->1", "3->9", "a->b", ""])
 def test_invalid_link_is_rejected_with_a_hint(word: str) -> None:
     with pytest.raises(LabError) as raised:
-        grammar.parse_links(word, FIVE)
+        grammar.parse_links(word, FIVE_NODES)
     assert raised.value.hint is not None
 
 
@@ -67,7 +67,7 @@ def test_invalid_link_is_rejected_with_a_hint(word: str) -> None:
 def test_partition_groups_cover_every_node(
     words: list[str], groups: tuple[tuple[int, ...], ...]
 ) -> None:
-    assert grammar.parse_groups(words, FIVE) == groups
+    assert grammar.parse_groups(words, FIVE_NODES) == groups
 
 
 def test_node_in_two_partition_groups_stays_connected_to_both() -> None:
@@ -79,7 +79,7 @@ def test_node_in_two_partition_groups_stays_connected_to_both() -> None:
 @pytest.mark.parametrize("words", [["/"], ["1", "/"], ["all"], ["1-5", "/", "all"]])
 def test_partition_that_cuts_no_link_is_rejected(words: list[str]) -> None:
     with pytest.raises(LabError):
-        grammar.parse_groups(words, FIVE)
+        grammar.parse_groups(words, FIVE_NODES)
 
 
 def test_jitter_must_not_exceed_the_delay() -> None:
@@ -99,8 +99,10 @@ def test_ledger_returns_only_the_active_faults_of_a_node(tmp_path: Path) -> None
     ledger = Ledger(tmp_path)
     part = {"id": "f1>2", "to": 2, "action": "cut"}
     ledger.add(Entry(ledger.next_id(), "cut", "", 0, {1: {"link-faults": [part]}}))
-    soon = time.time() * 1000 + 60_000
-    ledger.add(Entry(ledger.next_id(), "cut", "", soon, {1: {"link-faults": [part]}}))
+    expiry_ms = time.time() * 1000 + 60_000
+    ledger.add(
+        Entry(ledger.next_id(), "cut", "", expiry_ms, {1: {"link-faults": [part]}})
+    )
     ledger.add(Entry(ledger.next_id(), "cut", "", 1.0, {1: {"link-faults": [part]}}))
     remaining_ms = [
         order["for_ms"] for order in Ledger(tmp_path).commands_for(1)["link-faults"]
@@ -127,14 +129,14 @@ def test_per_node_rows_of_one_fault_are_merged() -> None:
         FaultRow("f2", 1, "link-faults", "partition", "1 / 2", 500, "f2>2", 2, "cut"),
         FaultRow("f2", 2, "link-faults", "partition", "1 / 2", 400, "f2>1", 1, "cut"),
     ]
-    second, ten = merge_rows(rows)
+    second, tenth = merge_rows(rows)
     assert (second.id, second.nodes, second.links, second.left_ms) == (
         "f2",
         (1, 2),
         ("1>2", "2>1"),
         500,
     )
-    assert (ten.id, ten.left_ms) == ("f10", None)
+    assert (tenth.id, tenth.left_ms) == ("f10", None)
 
 
 def partitioned_cluster(*, minority: str) -> ClusterState:
@@ -150,18 +152,18 @@ def partitioned_cluster(*, minority: str) -> ClusterState:
     return state._replace(peers=peers)
 
 
-ALONE = frozenset({(1, 3), (3, 1), (2, 3), (3, 2)})
+N3_ISOLATED = frozenset({(1, 3), (3, 1), (2, 3), (3, 2)})
 
 
 def test_partition_settles_once_the_minority_is_looking() -> None:
-    assert settled(partitioned_cluster(minority="LOOKING"), ALONE)
-    assert not settled(partitioned_cluster(minority="FOLLOWING"), ALONE)
+    assert settled(partitioned_cluster(minority="LOOKING"), N3_ISOLATED)
+    assert not settled(partitioned_cluster(minority="FOLLOWING"), N3_ISOLATED)
     assert not settled(partitioned_cluster(minority="LOOKING"))
 
 
 def test_one_way_cut_does_not_count_as_a_partition() -> None:
     state = partitioned_cluster(minority="LOOKING")
-    assert islands(state, ALONE) == ((1, 2), (3,))
+    assert islands(state, N3_ISOLATED) == ((1, 2), (3,))
     assert islands(state, frozenset({(3, 2)})) is None
     assert islands(state, frozenset({(3, 2), (2, 3)})) is None
     assert settled(state, frozenset({(3, 2)}))
@@ -203,15 +205,15 @@ def test_chaos_restarts_a_node_that_is_slow_to_exit(monkeypatch):
         exits[sid] = clock.monotonic() + 3  # after its planned restart
         kill(runtime, sid)
 
-    def lingering(runtime, sid):
-        real = run(runtime, sid)
+    def run_of_slow_exit(runtime, sid):
+        real_run = run(runtime, sid)
         has_exited = clock.monotonic() >= exits.get(sid, 0)
-        return real if has_exited else real._replace(condition=UP)
+        return real_run if has_exited else real_run._replace(condition=UP)
 
     with Sandbox(seed=1) as sandbox:
         sandbox.run(["up"])
         monkeypatch.setattr(SimRuntime, "kill", kill_slowly)
-        monkeypatch.setattr(SimRuntime, "run", lingering)
+        monkeypatch.setattr(SimRuntime, "run", run_of_slow_exit)
         result = sandbox.run(
             "chaos --seed 1 --faults kill --every 3s --for 24s".split()
         )

@@ -9,7 +9,7 @@ from threading import Thread
 import pytest
 
 from labctl.cluster.admin import AdminClient
-from labctl.cluster.spent_faults import forget_spent, full_disk, unspent
+from labctl.cluster.spent_faults import full_disk, remaining_faults, remove_used_up
 from labctl.config.fault_ledger import Entry, Ledger
 from labctl.config.topology import LabSpec, plan
 
@@ -87,8 +87,8 @@ def test_exhausted_message_loss_fault_is_removed_from_the_ledger(
     for name in ("f1", "f2"):
         commands = {1: {"link-faults": [{"id": f"{name}>2"}]}}
         ledger.add(Entry(name, "lose", "1 × PING", commands=commands, applied=True))
-    assert [entry.id for entry in unspent(ledger, client)] == ["f1"]
-    forget_spent(ledger, client)
+    assert [entry.id for entry in remaining_faults(ledger, client)] == ["f1"]
+    remove_used_up(ledger, client)
     assert [entry.id for entry in Ledger(tmp_path)] == ["f1"]
 
 

@@ -83,17 +83,19 @@ def logged(name):
 def test_java_log_of_a_failover_is_converted_to_events(name, sid, old, reason):
     records = Transcript(LAB, sid).read(logged(name))
 
-    def all_of(kind):
+    def events_of(kind):
         return [record.event for record in records if isinstance(record.event, kind)]
 
-    assert [(e.state, e.leader, e.how) for e in all_of(events.ElectionDecided)] == [
+    assert [(e.state, e.leader, e.how) for e in events_of(events.ElectionDecided)] == [
         ("FOLLOWING", old, "join"),
         ("LEADING", sid, "vote"),
     ]
-    assert [(e.leader, e.why) for e in all_of(events.LeaderLost)] == [(old, reason)]
-    assert [e.sids for e in all_of(events.LeaderEstablished)] == [(1, sid)]
-    slowly = Transcript(LAB, sid)
-    assert [item for line in logged(name) for item in slowly.read([line])] == records
+    assert [(e.leader, e.why) for e in events_of(events.LeaderLost)] == [(old, reason)]
+    assert [e.sids for e in events_of(events.LeaderEstablished)] == [(1, sid)]
+    line_by_line = Transcript(LAB, sid)
+    assert [
+        item for line in logged(name) for item in line_by_line.read([line])
+    ] == records
 
 
 def test_compare_reports_a_znode_missing_from_one_ensemble():

@@ -12,9 +12,9 @@ REFUSED = events.PeerUnreachable(2, "h", 3888, "Connection refused")
 OLDER_EPOCH_ERROR = "protocol: Leaders epoch, 2 is less than accepted epoch, 3"
 
 
-def failures(*happened):
+def failures(*node_events):
     stream = Stream()
-    for node, event in [(1, started(1)), (2, started(2)), *happened]:
+    for node, event in [(1, started(1)), (2, started(2)), *node_events]:
         stream.at(0.0, node, event)
     state = initial_state((1, 2, 3), ())
     for record in stream.records:
@@ -44,7 +44,7 @@ def test_rejection_logged_only_by_the_leader_is_shown():
 
 
 @pytest.mark.parametrize(
-    "later",
+    "later_event",
     [
         (1, events.PeerConnected(2)),
         (1, events.ServingClients("FOLLOWING", 1)),
@@ -54,8 +54,8 @@ def test_rejection_logged_only_by_the_leader_is_shown():
     ],
     ids=lambda pair: type(pair[1]).__name__,
 )
-def test_outdated_failure_is_not_shown(later):
-    assert failures((1, REFUSED), later) == []
+def test_outdated_failure_is_not_shown(later_event):
+    assert failures((1, REFUSED), later_event) == []
 
 
 def test_leader_crash_is_not_a_join_failure():

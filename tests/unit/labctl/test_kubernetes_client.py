@@ -38,8 +38,8 @@ def test_the_current_context_is_the_default(tmp_path, monkeypatch):
     assert cluster.connect().place == "b"
 
 
-@pytest.mark.parametrize("abrupt", [False, True])
-def test_pod_log_interrupted_at_any_byte_yields_each_line_once(abrupt):
+@pytest.mark.parametrize("ends_abruptly", [False, True])
+def test_pod_log_interrupted_at_any_byte_yields_each_line_once(ends_abruptly):
     log_lines = [
         ("1.1", "a"),
         ("2.1", "same"),
@@ -49,17 +49,17 @@ def test_pod_log_interrupted_at_any_byte_yields_each_line_once(abrupt):
     ]
     log = [f"2024-02-11T08:20:0{stamp}Z {line}\n" for stamp, line in log_lines]
 
-    class Cut(cluster.Cluster):
+    class InterruptedCluster(cluster.Cluster):
         def __init__(self, cuts):
             self.cuts = cuts
 
         def _log(self, pod, query, timeout_s):
             yield "".join(log).encode()[: self.cuts.pop()]
-            if abrupt:
+            if ends_abruptly:
                 with cluster._connection_errors():
                     raise OSError
 
     for index in range(len("".join(log))):
         cuts = [None, index // 2, index]
-        lines = Cut(cuts).follow("zk-1", None, cuts.__len__)
+        lines = InterruptedCluster(cuts).follow("zk-1", None, cuts.__len__)
         assert b"".join(lines) == b"a\nsame\nsame\nb\nc\n", index

@@ -42,7 +42,7 @@ def test_setting_may_use_the_java_system_property_name(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(
-    ("body", "blamed"),
+    ("body", "expected_error"),
     [
         ("node: 3", "lab.yaml:3: node: is not known here; known: nodes"),
         ("nodes: many", "lab.yaml:3: nodes: must be a whole number, not many"),
@@ -54,14 +54,14 @@ def test_setting_may_use_the_java_system_property_name(tmp_path: Path) -> None:
     ],
 )
 def test_lab_file_error_gives_the_line_number(
-    body: str, blamed: str, tmp_path: Path
+    body: str, expected_error: str, tmp_path: Path
 ) -> None:
     path = tmp_path / "lab.yaml"
     path.write_text(HEAD + body)
     with pytest.raises(LabError) as raised:
         read_lab_file(path, LabSpec())
     assert raised.value.code == 2
-    assert blamed in text(raised.value.message, "en")
+    assert expected_error in text(raised.value.message, "en")
 
 
 @pytest.mark.parametrize("key", ["tickTime", "syncLimit"])

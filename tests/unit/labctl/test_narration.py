@@ -71,7 +71,7 @@ def narrate_as_text(
     ]
 
 
-def led_by(leader: int) -> ClusterState:
+def cluster_led_by(leader: int) -> ClusterState:
     """Return a cluster whose three nodes serve under this leader in epoch 1."""
     state = initial_state((1, 2, 3), ())
     for sid in (1, 2, 3):
@@ -167,7 +167,7 @@ def narrated_keys() -> set[str]:
         changes = {name: others[name] for name in kind._fields if name in others}
         stream.at(0.0, 1, sample(kind))
         stream.at(0.0, 1, sample(kind)._replace(**changes))
-    story = [narrate(led_by(1), record) for record in stream.records]
+    story = [narrate(cluster_led_by(1), record) for record in stream.records]
     return {phrase.key for line in story for phrase in (line.what, line.why) if phrase}
 
 
@@ -179,8 +179,8 @@ def test_every_catalog_text_is_used() -> None:
     code = "\n".join(path.read_text() for path in sources)
     # f"lost.{why}", or a narrator's "SessionRefused.{why}"
     family = r'(?:f"|"(?=[A-Z]))([A-Za-z][A-Za-z.-]*\.)\{'
-    for_pages = r'_phrases\("([a-z]+\.)"\)'  # handed to the front end whole
-    families = (*set(re.findall(family, code)), *re.findall(for_pages, code))
+    page_prefix_pattern = r'_phrases\("([a-z]+\.)"\)'  # handed to the front end whole
+    families = (*set(re.findall(family, code)), *re.findall(page_prefix_pattern, code))
     options = set(parse_catalog((root / "i18n/options.txt").read_text("utf-8"), ""))
     bugs = {f"bug.{name}" for name in BUGS}
     for key in set(CATALOG) - options - bugs - narrated_keys():
@@ -196,7 +196,7 @@ def test_first_quorum_narration_matches_the_golden_file(lang: str) -> None:
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_leader_crash_narration_matches_the_golden_file(lang: str) -> None:
-    state = led_by(2)
+    state = cluster_led_by(2)
     state = with_peer(state, NodeState(2, voter=True))
     _approve(
         f"narration-leader-killed.{lang}.txt",
@@ -220,7 +220,8 @@ def test_vote_change_narration_names_the_deciding_rule() -> None:
         change = events.VoteChanged(3, 1, 2, reason, 2, old_zxid, 7, old_epoch, 2)
         stream.at(0.0, 1, change)
     reasons = [
-        line.partition(" | ")[2] for line in narrate_as_text(stream, led_by(2), ENGLISH)
+        line.partition(" | ")[2]
+        for line in narrate_as_text(stream, cluster_led_by(2), ENGLISH)
     ]
     assert reasons == [
         "n2's vote is better: newer epoch 2, not 1",
@@ -243,21 +244,21 @@ def test_election_result_is_compared_with_received_votes(vote_round, votes, devi
     stream = Stream()
     stream.at(0.0, 2, votes_for_itself(2, 2), vote_from(1, 2, vote_round))
     stream.at(0.2, 2, decided(2, 2, 2)._replace(votes=votes))
-    line = narrate_as_text(stream, led_by(3), ENGLISH)[-1]
+    line = narrate_as_text(stream, cluster_led_by(3), ENGLISH)[-1]
     assert line.partition("; changed rule: ")[2] == deviation
 
 
 def test_follower_loss_narration_explains_why_there_is_no_election() -> None:
     stream = Stream()
     stream.at(0.0, 2, events.LearnerLost(1, False, "closed", 2, 2, 3))
-    (line,) = narrate_as_text(stream, led_by(2), ENGLISH)
+    (line,) = narrate_as_text(stream, cluster_led_by(2), ENGLISH)
     assert "2 of 3 remain, need 2: still a majority, it stays leader" in line
 
 
 def test_replaced_follower_connection_is_narrated_as_a_reconnect() -> None:
     stream = Stream()
     stream.at(0.0, 2, events.LearnerLost(1, False, "replaced", 3, 2, 3))
-    (line,) = narrate_as_text(stream, led_by(2), ENGLISH)
+    (line,) = narrate_as_text(stream, cluster_led_by(2), ENGLISH)
     assert line.endswith("it reconnected; it is already back")
 
 
@@ -265,7 +266,7 @@ def test_losing_the_majority_explains_why_the_leader_steps_down() -> None:
     stream = Stream()
     stream.at(0.0, 2, events.LearnerLost(1, False, "closed", 1, 2, 3))
     stream.at(0.0, 2, events.LeadershipLost("no-quorum", (2,), 2))
-    loss_line, second_line = narrate_as_text(stream, led_by(2), ENGLISH)
+    loss_line, second_line = narrate_as_text(stream, cluster_led_by(2), ENGLISH)
     assert "no majority, may not lead" in loss_line
     assert "only 1 of 3 with it: n2; need 2" in second_line
 
@@ -288,7 +289,7 @@ def test_each_sync_mode_is_narrated_with_its_reason(
 ) -> None:
     stream = Stream()
     stream.at(0.0, 2, events.SyncPlanned(1, mode, because, 5, 1, 9, 3, 0))
-    (line,) = narrate_as_text(stream, led_by(2), ENGLISH)
+    (line,) = narrate_as_text(stream, cluster_led_by(2), ENGLISH)
     assert mode in line
     assert reason in line
 
@@ -303,7 +304,7 @@ def test_a_higher_id_does_not_overthrow_a_leader() -> None:
     stream.at(
         0.0, 3, events.ElectionDecided("FOLLOWING", 1, 2, 0, 0, (1, 2), 2, 3, "join", 9)
     )
-    (line,) = narrate_as_text(stream, led_by(2), ENGLISH)
+    (line,) = narrate_as_text(stream, cluster_led_by(2), ENGLISH)
     assert line.endswith("n2 already leads; a higher id does not overthrow it")
 
 
@@ -320,7 +321,7 @@ def test_peer_messages_are_narrated_only_at_protocol_level() -> None:
 def test_event_from_an_unknown_node_is_not_narrated() -> None:
     stream = Stream()
     stream.at(0.0, 9, events.NewLeaderReceived(1))
-    assert narrate_as_text(stream, led_by(2), ENGLISH, level="protocol") == []
+    assert narrate_as_text(stream, cluster_led_by(2), ENGLISH, level="protocol") == []
 
 
 def test_cluster_state_tracks_the_final_leader() -> None:
@@ -333,5 +334,5 @@ def test_cluster_state_tracks_the_final_leader() -> None:
 def test_a_zxid_is_shown_as_zookeeper_prints_it() -> None:
     stream = Stream()
     stream.at(0.0, 1, events.ElectionStarted(2, 1, EPOCH_1, 1))
-    (line,) = narrate_as_text(stream, led_by(2), CHINESE)
+    (line,) = narrate_as_text(stream, cluster_led_by(2), CHINESE)
     assert "0x100000000" in line

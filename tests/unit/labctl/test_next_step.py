@@ -18,7 +18,7 @@ def test_next_step_hint_suggests_delivering_a_held_message(
     ):
         console.render(stepping.HeldMessages("class", (1, 2, 3), waiting, ()))
         output = capsys.readouterr().out.splitlines()[-1]
-        offer = f"labctl {middle} --lab class · " if middle else ""
+        suggestion = f"labctl {middle} --lab class · " if middle else ""
         assert output.endswith(
-            f"labctl step --lab class · {offer}labctl go --lab class"
+            f"labctl step --lab class · {suggestion}labctl go --lab class"
         )

@@ -29,17 +29,17 @@ def test_wiping_a_minority_of_voters_is_allowed() -> None:
     assert check_wipe_is_safe(views, [1, 4], out_of_model=False) is None
 
 
-@pytest.mark.parametrize(("wiped", "down"), [((1, 2), 0), ((1,), 3)])
+@pytest.mark.parametrize(("wiped_sids", "down"), [((1, 2), 0), ((1,), 3)])
 def test_wiping_a_majority_requires_the_out_of_model_flag(
-    wiped: tuple[int, ...], down: int
+    wiped_sids: tuple[int, ...], down: int
 ) -> None:
     views = [view(sid, up=sid != down) for sid in (1, 2, 3)]
     with pytest.raises(LabError) as raised:
-        check_wipe_is_safe(views, wiped, out_of_model=False)
+        check_wipe_is_safe(views, wiped_sids, out_of_model=False)
     assert raised.value.code == CONFLICT
-    beyond = check_wipe_is_safe(views, wiped, out_of_model=True)
-    assert beyond is not None
-    assert "the disks of a majority keep" in text(beyond, "en")
+    is_out_of_model = check_wipe_is_safe(views, wiped_sids, out_of_model=True)
+    assert is_out_of_model is not None
+    assert "the disks of a majority keep" in text(is_out_of_model, "en")
 
 
 def describe_message(kind: str, data: bytes, lang: str = "en") -> str:
@@ -48,8 +48,8 @@ def describe_message(kind: str, data: bytes, lang: str = "en") -> str:
 
 def test_held_vote_and_proposal_messages_are_decoded() -> None:
     vote = pack_notification(Notification(0, 3, 0x100000002, 2, 1))
-    framed = struct.pack(">i", len(vote)) + vote
-    assert describe_message("NOTIFICATION", framed) == (
+    vote_frame = struct.pack(">i", len(vote)) + vote
+    assert describe_message("NOTIFICATION", vote_frame) == (
         "votes for n3 (epoch 1, zxid 0x100000002), round 2; is LOOKING"
     )
     path = b"\0\0\0\2/a"

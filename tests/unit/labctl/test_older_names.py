@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from labctl.clients import check, do
-from labctl.clients.background import SEND_REQUESTED, SENT, registered, set_stage
+from labctl.clients.background import SEND_REQUESTED, SENT, set_stage, status_file
 from labctl.clients.history import History
 from labctl.clients.history import load as read_history
 from labctl.console.console import Console
@@ -104,7 +104,7 @@ def write_delay(monkeypatch: pytest.MonkeyPatch, *words: str) -> float:
     """Return the write delay that `do --async` derives from these options."""
     calls: list[float] = []
     monkeypatch.setattr("labctl.execution.context.Context.open_lab", lambda *_: None)
-    monkeypatch.setattr(do, "do_async", lambda *them: calls.append(them[3]))
+    monkeypatch.setattr(do, "do_async", lambda *args: calls.append(args[3]))
     line = ["do", "--async", *words, "create /a 1"]
     execute(parse(line), Caller())
     (after_s,) = calls
@@ -127,15 +127,15 @@ def test_wait_sent_returns_once_the_async_write_is_sent(
 ) -> None:
     console = SimpleNamespace(print=lambda _phrase: None)
     lab: Any = SimpleNamespace(folder=tmp_path, look=lambda: (), console=console)
-    with registered(tmp_path, "async", "create /a 1") as path:
+    with status_file(tmp_path, "async", "create /a 1") as path:
         set_stage(path, SEND_REQUESTED)
         poll_times: list[float] = []
 
-        def leaves(pause_s: float) -> None:
+        def fake_sleep(pause_s: float) -> None:
             poll_times.append(pause_s)
             set_stage(path, SENT)
 
-        monkeypatch.setattr("labctl.system.clock.sleep", leaves)
+        monkeypatch.setattr("labctl.system.clock.sleep", fake_sleep)
         wait(lab, "sent", 3600.0)
     assert len(poll_times) == 1
 

@@ -15,7 +15,7 @@ from labctl.i18n.text import Text
 from tests.forked import ROOT
 
 
-def printed_through(encoding: str, write: str) -> str:
+def print_with_encoding(encoding: str, write: str) -> str:
     """Return the text as it comes out of a stream with this encoding."""
     buffer = io.BytesIO()
     stream = io.TextIOWrapper(buffer, encoding=encoding)
@@ -28,13 +28,13 @@ def printed_through(encoding: str, write: str) -> str:
 @pytest.mark.parametrize("encoding", ["ascii", "cp1252", "cp437", "gbk"])
 def test_unencodable_characters_are_escaped_as_in_json(encoding: str) -> None:
     text = "né 中文 🦆"
-    output = printed_through(encoding, json.dumps(text, ensure_ascii=False))
+    output = print_with_encoding(encoding, json.dumps(text, ensure_ascii=False))
     assert json.loads(output) == text
 
 
 def test_unencodable_symbols_fall_back_to_ascii() -> None:
-    assert printed_through("cp1252", "● n1 → n2 · é") == "F n1 -> n2 · é"
-    assert printed_through("ascii", "● n1 → n2") == "F n1 -> n2"
+    assert print_with_encoding("cp1252", "● n1 → n2 · é") == "F n1 -> n2 · é"
+    assert print_with_encoding("ascii", "● n1 → n2") == "F n1 -> n2"
 
 
 def test_console_falls_back_to_english_if_it_cannot_encode_chinese(

@@ -7,7 +7,7 @@ from labctl.narration.votes import matrix
 from node.events import ElectionDecided
 
 
-def voted(first_ms: float, sid: int, leader: int, number: int = 1) -> Ballots:
+def ballots_of(first_ms: float, sid: int, leader: int, number: int = 1) -> Ballots:
     """Return the ballots of a node that voted for itself and then decided."""
     own, last = (Ballot(sender, 1, 0x100000000, number) for sender in (sid, leader))
     changes = (
@@ -31,9 +31,9 @@ def peer(sid: int, ballots: Ballots, *, up: bool = True) -> NodeState:
 
 def test_stale_vote_of_a_dead_voter_is_excluded_from_a_new_election() -> None:
     after = world(
-        peer(1, voted(9_000, 1, 3)),
-        peer(2, voted(0, 2, 2), up=False),
-        peer(3, voted(9_005, 3, 3)),
+        peer(1, ballots_of(9_000, 1, 3)),
+        peer(2, ballots_of(0, 2, 2), up=False),
+        peer(3, ballots_of(9_005, 3, 3)),
     )
     assert set(last_election(after)) == {1, 3}
     assert set(participants(after, 1)) == {1, 3}
@@ -43,27 +43,27 @@ def test_stale_vote_of_a_dead_voter_is_excluded_from_a_new_election() -> None:
 
 def test_last_election_is_chosen_by_time_not_by_round_number() -> None:
     after = world(
-        peer(1, voted(9_000, 1, 3)),
-        peer(2, voted(0, 2, 2, number=3), up=False),
-        peer(3, voted(9_005, 3, 3)),
+        peer(1, ballots_of(9_000, 1, 3)),
+        peer(2, ballots_of(0, 2, 2, number=3), up=False),
+        peer(3, ballots_of(9_005, 3, 3)),
     )
     assert set(last_election(after)) == {1, 3}
 
 
 def test_late_joiner_counts_as_an_election_participant() -> None:
     after = world(
-        peer(1, voted(0, 1, 2)),
-        peer(2, voted(5, 2, 2)),
-        peer(3, voted(60_000, 3, 2)),
+        peer(1, ballots_of(0, 1, 2)),
+        peer(2, ballots_of(5, 2, 2)),
+        peer(3, ballots_of(60_000, 3, 2)),
     )
     assert set(last_election(after)) == {1, 2, 3}
 
 
 def test_voter_that_died_after_the_decision_counts_as_a_participant() -> None:
     after = world(
-        peer(1, voted(0, 1, 2)),
-        peer(2, voted(5, 2, 2)),
-        peer(3, voted(3, 3, 2), up=False),
+        peer(1, ballots_of(0, 1, 2)),
+        peer(2, ballots_of(5, 2, 2)),
+        peer(3, ballots_of(3, 3, 2), up=False),
     )
     assert set(last_election(after)) == {1, 2, 3}
 

@@ -20,7 +20,7 @@ from labctl.system.ports import describe_listener, is_port_in_use
 from tests.waiting import wait_for
 
 # The runtime needs only this from a node: a line on stdout, a nonce, a process.
-_FAKE = (
+_FAKE_NODE = (
     "import os, signal, sys\n"
     "print('started', os.environ['QUORUMLAB_BOOT'], flush=True)\n"
     "signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))\n"
@@ -32,7 +32,7 @@ _FAKE = (
 def runtime(tmp_path: Path) -> Iterator[ProcessRuntime]:
     lab = plan(LabSpec(nodes=1, base_port=21900), "x", "process", tmp_path)
     fake = tmp_path / "fake.py"
-    fake.write_text(_FAKE)
+    fake.write_text(_FAKE_NODE)
     command = (sys.executable, str(fake))
     runtime = ProcessRuntime(lab, tmp_path)
     runtime.launcher = partial(launch, command=command)
@@ -105,8 +105,8 @@ def test_each_start_gets_a_new_boot_id(runtime: ProcessRuntime) -> None:
 def test_process_with_a_reused_pid_is_not_signalled(
     runtime: ProcessRuntime,
 ) -> None:
-    idle = [sys.executable, "-c", "input()"]
-    with subprocess.Popen(idle, stdin=subprocess.PIPE) as p:
+    idle_command = [sys.executable, "-c", "input()"]
+    with subprocess.Popen(idle_command, stdin=subprocess.PIPE) as p:
         run = runtime.folder / "n1" / "run.json"
         run.write_text(f'{{"pid": {p.pid}, "boot": "old"}}')
         assert runtime.run(1).condition == DOWN
@@ -165,13 +165,13 @@ def test_process_holding_a_port_is_identified(tmp_path: Path) -> None:
         stdout=subprocess.PIPE,
         text=True,
         cwd=tmp_path,
-    ) as squatter:
-        assert squatter.stdout is not None
-        port = int(squatter.stdout.readline())
+    ) as port_holder:
+        assert port_holder.stdout is not None
+        port = int(port_holder.stdout.readline())
         assert is_port_in_use(port)
         if Path("/proc/net/tcp").exists():
-            assert describe_listener(port).startswith(f"pid {squatter.pid} (")
-        squatter.communicate("")
+            assert describe_listener(port).startswith(f"pid {port_holder.pid} (")
+        port_holder.communicate("")
     assert not is_port_in_use(port)
     assert describe_listener(port) == ""
 
@@ -211,7 +211,7 @@ def test_node_is_found_by_boot_id_if_its_pid_was_never_written(
     package = tmp_path / "n1" / "node"  # found first: a node runs in its folder
     package.mkdir(parents=True)
     (package / "__init__.py").touch()
-    (package / "__main__.py").write_text(_FAKE)
+    (package / "__main__.py").write_text(_FAKE_NODE)
     starter = ProcessRuntime(lab, tmp_path)
     for _ in starter.create():
         pass

@@ -16,15 +16,15 @@ def test_cluster_state_counts_a_quorum_by_groups_when_configured() -> None:
     assert count_text(state, PLAIN_MAJORITY, (1, 2, 3)) is PLAIN_MAJORITY
 
     lines = "group.1=1:2:3 group.2=4 group.3=5"
-    grouped = advance(state, groups_record(lines))
-    assert grouped.need == 2
-    assert grouped.agree((4, 5))
-    assert not grouped.agree((1, 2, 3))
-    message = count_text(grouped, PLAIN_MAJORITY, (1, 2, 3))
+    grouped_state = advance(state, groups_record(lines))
+    assert grouped_state.need == 2
+    assert grouped_state.agree((4, 5))
+    assert not grouped_state.agree((1, 2, 3))
+    message = count_text(grouped_state, PLAIN_MAJORITY, (1, 2, 3))
     assert text(message, "en") == (
         "n1, n2, n3: more than half of group 1; 1 of 3 groups, need 2"
     )
-    assert advance(grouped, groups_record("")).need == 3
+    assert advance(grouped_state, groups_record("")).need == 3
 
 
 def groups_record(lines: str) -> Record:

@@ -168,7 +168,9 @@ def line(cls: str, message: str, level: str = "WARN", second: int = 0) -> str:
     return f"{stamp} [myid:1] - {level:<5} [main:{cls}@1] - {message}"
 
 
-SLOW = line("FileTxnLog", "fsync-ing the write ahead log in S took 9ms which will x")
+SLOW_FSYNC_LINE = line(
+    "FileTxnLog", "fsync-ing the write ahead log in S took 9ms which will x"
+)
 OPEN = line(
     "QuorumCnxManager", "Cannot open channel to 2 at election address /1.1.1.1:3"
 )
@@ -179,8 +181,11 @@ DIFF = line("Learner", "Getting a diff from the leader 0x0", "INFO")
 
 
 def test_slow_fsync_needs_action_only_when_repeated() -> None:
-    assert verdicts(SLOW) == [("depends", "depends.fsync")]
-    assert verdicts(SLOW, SLOW, SLOW) == [("act", "read.often")] * 3
+    assert verdicts(SLOW_FSYNC_LINE) == [("depends", "depends.fsync")]
+    assert (
+        verdicts(SLOW_FSYNC_LINE, SLOW_FSYNC_LINE, SLOW_FSYNC_LINE)
+        == [("act", "read.often")] * 3
+    )
 
 
 def test_failed_peer_connection_is_expected_if_the_peer_responds_later() -> None:

@@ -51,11 +51,11 @@ def rows() -> list[Row]:
     return [Row(*line.split("\t")) for line in lines if not line.startswith("#")]
 
 
-def filled(text: str) -> str:
+def fill_placeholders(text: str) -> str:
     """Return the template with a plausible value for each placeholder."""
 
-    def fill(hole: re.Match[str]) -> str:
-        name = hole[0].lower()
+    def fill(placeholder: re.Match[str]) -> str:
+        name = placeholder[0].lower()
         if "zxid" in name or "hex" in name:
             return "1000000ab"
         if "file" in name or "path" in name:
@@ -71,7 +71,7 @@ def filled(text: str) -> str:
 def test_every_log_template_of_zookeeper_3_5_and_3_9_is_recognized(layout: str) -> None:
     unknown = []
     for row in rows():
-        text = filled(row.text)
+        text = fill_placeholders(row.text)
         message = LAYOUTS[layout].format(
             level=LEVELS[row.level], cls=row.cls, text=text
         )
@@ -83,7 +83,9 @@ def test_every_log_template_of_zookeeper_3_5_and_3_9_is_recognized(layout: str) 
 
 def test_every_warning_and_error_template_gets_a_verdict() -> None:
     lines = [
-        LAYOUTS["log4j"].format(level=LEVELS[r.level], cls=r.cls, text=filled(r.text))
+        LAYOUTS["log4j"].format(
+            level=LEVELS[r.level], cls=r.cls, text=fill_placeholders(r.text)
+        )
         for r in rows()
         if r.level != "I"
     ]
@@ -99,8 +101,8 @@ def test_every_warning_and_error_template_gets_a_verdict() -> None:
 def test_every_log_theme_has_a_text_and_no_text_is_unused() -> None:
     used_themes = {template.theme for template in templates()}
     assert {theme for theme in used_themes if f"log.{theme}" not in CATALOG} == set()
-    idle = set(CATALOG.below("log.")) - used_themes - KEYS
-    assert idle == {"none"}, "that one is of `labctl log`"
+    unused_themes = set(CATALOG.below("log.")) - used_themes - KEYS
+    assert unused_themes == {"none"}, "that one is of `labctl log`"
     kinds = [set(CATALOG.below(f"{kind}.")) for kind in ("expected", "act", "depends")]
     shared = [a & b for n, a in enumerate(kinds) for b in kinds[n + 1 :]]
     assert shared[0] | shared[2] == set(), "a thing is not expected and to be acted on"
@@ -147,16 +149,18 @@ def _missing_params(
     found = []
     for key, pattern in rules:
         sentences = [f"{kind}.{key}" for kind in ("log", *KINDS)]
-        needs = set(re.findall(r"\{(\w+)\}", str([CATALOG.get(s) for s in sentences])))
-        if lacking := needs - set(pattern.groupindex):
-            found.append((key, lacking))
+        needed_params = set(
+            re.findall(r"\{(\w+)\}", str([CATALOG.get(s) for s in sentences]))
+        )
+        if missing := needed_params - set(pattern.groupindex):
+            found.append((key, missing))
     return found
 
 
 def test_every_log_pattern_captures_the_parameters_of_its_explanation() -> None:
     assert _missing_params(_RULES) == []
     assert [
-        lacks for rules in CLASSES.values() for lacks in _missing_params(rules)
+        problem for rules in CLASSES.values() for problem in _missing_params(rules)
     ] == []
     assert _missing_params([("cl.fails", re.compile(".*errno=104.*"))]) == [
         ("cl.fails", {"server"})

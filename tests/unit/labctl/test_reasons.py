@@ -15,11 +15,11 @@ from labctl.events.log_comparison import (
     batch_spans,
     count,
     doomed,
-    fate,
     recovered,
     subtract_spans,
     truncated,
     union_spans,
+    zxid_status,
 )
 from labctl.events.recording import Recording
 from labctl.glossary.explain import ExampleSource, find_term, live_example
@@ -47,9 +47,11 @@ def timeline(name: str) -> Timeline:
     return Timeline(run(name))
 
 
-def causes(played: Timeline, record: events.Record) -> list[type]:
-    numbers = played.chain(played.number_of[record.id])
-    return [type(played.recording.records[number - 1].event) for number in numbers]
+def causes(run_timeline: Timeline, record: events.Record) -> list[type]:
+    numbers = run_timeline.chain(run_timeline.number_of[record.id])
+    return [
+        type(run_timeline.recording.records[number - 1].event) for number in numbers
+    ]
 
 
 def in_english(phrase: Text | None) -> str:
@@ -57,10 +59,10 @@ def in_english(phrase: Text | None) -> str:
     return text(phrase, ENGLISH)
 
 
-def number_of(played: Timeline, kind: type, node: int) -> int:
+def number_of(run_timeline: Timeline, kind: type, node: int) -> int:
     numbers = [
         number
-        for number, record in enumerate(played.recording.records, start=1)
+        for number, record in enumerate(run_timeline.recording.records, start=1)
         if isinstance(record.event, kind) and record.node == node
     ]
     return numbers[-1]
@@ -86,9 +88,11 @@ def test_timeline_end_is_the_state_just_before_the_lab_shutdown() -> None:
 
 
 def test_election_is_traced_back_to_the_kill_command() -> None:
-    played = timeline("leader-killed")
-    record = played.recording.records[number_of(played, events.ElectionDecided, 3) - 1]
-    kinds = causes(played, record)
+    run_timeline = timeline("leader-killed")
+    record = run_timeline.recording.records[
+        number_of(run_timeline, events.ElectionDecided, 3) - 1
+    ]
+    kinds = causes(run_timeline, record)
     assert kinds[:3] == [VerbGiven, NodeEnded, events.LeaderLost]
     assert kinds[-1] is events.ElectionDecided
     assert events.NotificationReceived in kinds
@@ -104,8 +108,8 @@ def test_lost_leadership_is_traced_to_the_partition() -> None:
 
 
 def test_fault_appears_in_cluster_state_only_while_active() -> None:
-    worlds = [state for _, state in fold(run("partition"))]
-    active_faults = [set(state.faults) for state in worlds]
+    states = [state for _, state in fold(run("partition"))]
+    active_faults = [set(state.faults) for state in states]
     assert {"f1"} in active_faults
     assert active_faults[0] == active_faults[-1] == set()
 
@@ -187,10 +191,10 @@ def test_uncommitted_write_goes_from_logged_to_doomed_to_truncated() -> None:
     zxid = E1 + 6
     outcomes: list[str] = []
     for _, state in fold(history.recording):
-        now = fate(state.peers[2].log, zxid, state.agreed, state.epoch)
+        now = zxid_status(state.peers[2].log, zxid, state.agreed, state.epoch)
         if not outcomes or outcomes[-1] != now:
             outcomes.append(now)
-        assert fate(state.peers[1].log, zxid, state.agreed, state.epoch) == ""
+        assert zxid_status(state.peers[1].log, zxid, state.agreed, state.epoch) == ""
     assert outcomes == ["", "logged", "doomed", "cut"]
 
 
@@ -222,8 +226,8 @@ def test_zxid_ranges_of_different_epochs_are_not_merged() -> None:
 def test_snap_sync_replaces_the_tracked_log() -> None:
     node_log = NodeLog(logged=((E1 + 1, E1 + 3),), committed=((E1 + 1, E1 + 2),))
     node_log = advance_log(node_log, events.SyncReceived("SNAP", E2 + 5, E1 + 3))
-    assert fate(node_log, E1 + 1, (), 2) == "before"
-    assert fate(node_log, E1 + 3, (), 2) == "cut"
+    assert zxid_status(node_log, E1 + 1, (), 2) == "before"
+    assert zxid_status(node_log, E1 + 3, (), 2) == "cut"
     assert node_log.last == E2 + 5
 
 
@@ -245,9 +249,9 @@ def test_only_uncommitted_entries_of_an_older_epoch_are_doomed() -> None:
 
 
 def test_recording_does_not_differ_from_itself() -> None:
-    divergence, alike = compare(run("ghost"), run("ghost"))
+    divergence, shared_count = compare(run("ghost"), run("ghost"))
     assert divergence is None
-    assert alike > 30
+    assert shared_count > 30
 
 
 def test_diff_finds_the_first_differing_user_action() -> None:

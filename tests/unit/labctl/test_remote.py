@@ -62,7 +62,7 @@ def test_log_lines_and_events_are_read_as_separate_streams(runtime):
     assert lines == ["second"]
     assert wait_for(tail.read, "the log is followed")[0] == "first"
     assert wait_for(runtime.events(1).read, "events are followed") == ['{"seq":1}']
-    assert runtime.last_words(1) == "second"
+    assert runtime.last_output(1) == "second"
 
 
 def test_event_history_includes_archived_events(runtime, tmp_path):

@@ -37,7 +37,7 @@ def test_compose_file_passes_the_lab_settings_to_the_image(
     assert list(services) == ["n1", "n2", "n3", "n4"]
     assert services["n4"]["ports"] == ["127.0.0.1:21003:2181", "127.0.0.1:21303:8080"]
     for name, service in services.items():
-        sheet = read(service["environment"], host=service["hostname"], kept_id="")
+        sheet = read(service["environment"], host=service["hostname"], stored_id="")
         config = tmp_path / f"{name}.cfg"
         config.write_text("\n".join(sheet.lines))
         (tmp_path / "myid").write_text(sheet.my_id)

@@ -7,9 +7,9 @@ import pytest
 
 from labctl.cluster import resources as belongings
 from labctl.cluster.resources import (
-    ELSEWHERE,
+    IN_OTHER_HOME,
     LEFT_OVER,
-    OF_A_LAB,
+    OWNED_BY_LAB,
     ownership,
     remove_all,
 )
@@ -36,24 +36,24 @@ def container(folder: str) -> Resource:
 
 def test_process_belongs_to_the_lab_that_recorded_its_boot_id(tmp_path: Path) -> None:
     folder = lab(tmp_path / "x", "process")
-    assert ownership(process(folder)) == OF_A_LAB
+    assert ownership(process(folder)) == OWNED_BY_LAB
     assert ownership(process(folder, "b2")) == LEFT_OVER
     assert ownership(process(tmp_path / "gone")) == LEFT_OVER
-    assert ownership(process(tmp_path / "gone", ours=False)) == ELSEWHERE
+    assert ownership(process(tmp_path / "gone", ours=False)) == IN_OTHER_HOME
 
 
 def test_container_belongs_only_to_an_existing_docker_lab(tmp_path: Path) -> None:
-    assert ownership(container(str(lab(tmp_path / "x", "docker")))) == OF_A_LAB
+    assert ownership(container(str(lab(tmp_path / "x", "docker")))) == OWNED_BY_LAB
     assert ownership(container(str(lab(tmp_path / "y", "process")))) == LEFT_OVER
     assert ownership(container(str(tmp_path / "gone"))) == LEFT_OVER
-    assert ownership(container("")) == ELSEWHERE, "it names no folder: nobody knows"
+    assert ownership(container("")) == IN_OTHER_HOME, "it names no folder: nobody knows"
 
 
 def test_unreadable_lab_json_does_not_make_a_process_a_leftover(tmp_path: Path) -> None:
     folder = tmp_path / "x"
     folder.mkdir()
     (folder / "lab.json").write_text("{")
-    assert ownership(process(folder)) == OF_A_LAB
+    assert ownership(process(folder)) == OWNED_BY_LAB
 
 
 def test_cleanup_skips_a_locked_lab(
@@ -76,29 +76,34 @@ def test_cleanup_skips_a_resource_that_a_new_lab_has_claimed(
     removed: list[Resource] = []
     monkeypatch.setattr(belongings, "remove", removed.append)
     resource = process(tmp_path / "x")
-    removing = remove_all([resource])
+    removals = remove_all([resource])
     lab(tmp_path / "x", "process")
-    assert (list(removing), removed) == ([], [])
+    assert (list(removals), removed) == ([], [])
 
 
 def test_cleanup_removes_incomplete_attempts_and_keeps_started_ones(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("LABCTL_HOME", str(tmp_path))
-    begun, half = (tmp_path / "classroom" / name for name in ("begun", "half"))
-    for folder in (begun, half):
+    begun_folder, partial_folder = (
+        tmp_path / "classroom" / name for name in ("begun", "half")
+    )
+    for folder in (begun_folder, partial_folder):
         folder.mkdir(parents=True)
-    (begun / "attempt.json").touch()
-    (begun.parent / "current").touch()
+    (begun_folder / "attempt.json").touch()
+    (begun_folder.parent / "current").touch()
     # Leftovers of other labs on this machine are found too, and left alone.
     left_over = belongings.find(engine=False).left_over()
     (leftover,) = [
         resource for resource in left_over if resource.name.startswith(str(tmp_path))
     ]
-    assert leftover.name == str(half)
+    assert leftover.name == str(partial_folder)
     assert belongings.count_attempts() == 1
-    (half / "attempt.json").touch()  # it was begun meanwhile
+    (partial_folder / "attempt.json").touch()  # it was begun meanwhile
     assert list(remove_all([leftover])) == []
-    (half / "attempt.json").unlink()
+    (partial_folder / "attempt.json").unlink()
     assert list(remove_all([leftover])) == [leftover]
-    assert sorted(path.name for path in begun.parent.iterdir()) == ["begun", "current"]
+    assert sorted(path.name for path in begun_folder.parent.iterdir()) == [
+        "begun",
+        "current",
+    ]

@@ -15,7 +15,7 @@ LAB = [
 
 
 @pytest.mark.parametrize(
-    ("words", "meant"),
+    ("words", "expected"),
     [
         (["2"], (2,)),
         (["n2"], (2,)),
@@ -45,9 +45,9 @@ LAB = [
     ],
 )
 def test_selector_resolves_to_the_expected_nodes(
-    words: list[str], meant: tuple[int, ...]
+    words: list[str], expected: tuple[int, ...]
 ) -> None:
-    assert select(words, LAB) == meant
+    assert select(words, LAB) == expected
 
 
 @pytest.mark.parametrize(

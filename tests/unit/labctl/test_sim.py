@@ -14,7 +14,7 @@ from labctl.errors import ENVIRONMENT
 from labctl.execution.sandbox import Sandbox
 from labctl.faults.active import faults
 from labctl.i18n.text import CATALOG
-from labctl.lifecycle.schedule import REMARKS, scheduled
+from labctl.lifecycle.schedule import REMARK_KINDS, scheduled_lab
 from simulator.faults import KINDS
 from simulator.schedule import play
 from simulator.world import Scenario
@@ -76,7 +76,7 @@ def test_unknown_bug_or_fault_name_lists_the_valid_ones(tmp_path: Path) -> None:
 
 
 def test_every_simulator_remark_has_a_text() -> None:
-    for kind in REMARKS:
+    for kind in REMARK_KINDS:
         assert f"sim.{kind}" in CATALOG
         assert f"sim.{kind}.why" in CATALOG
 
@@ -100,7 +100,7 @@ TRACES = {
 @pytest.mark.parametrize("kind", KINDS)
 @pytest.mark.stories
 def test_every_simulator_fault_is_applied_to_the_lab_and_healed(kind: str) -> None:
-    with scheduled(2, Scenario(3, 0, 60), Console("en")) as world:
+    with scheduled_lab(2, Scenario(3, 0, 60), Console("en")) as world:
         assert not play(world, Random(2), [kind], biased=False).broken
         events = [record.event for record in world.recording().records]
         assert not faults(world.lab)

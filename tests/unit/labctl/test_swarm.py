@@ -15,9 +15,9 @@ def manager(*hosts: tuple[str, str, str], control: bool = True) -> Any:
         {
             "ID": name,
             "Status": {"State": state, "Addr": f"{name}.example"},
-            "Spec": {"Availability": takes},
+            "Spec": {"Availability": availability},
         }
-        for name, state, takes in hosts
+        for name, state, availability in hosts
     ]
     swarm = {"ControlAvailable": control, "NodeID": hosts[0][0] if hosts else ""}
     return SimpleNamespace(

@@ -7,7 +7,7 @@ import pytest
 
 from labctl.config import config_files, topology
 from labctl.config.topology import (
-    FORMAT,
+    FORMAT_VERSION,
     OBSERVER,
     VOTER,
     LabSpec,
@@ -58,9 +58,11 @@ def test_observers_come_after_the_voters(tmp_path: Path) -> None:
 
 def test_duplicate_admin_port_is_rejected_with_a_hint(tmp_path: Path) -> None:
     lab = plan(LabSpec(), "x", "process", tmp_path)
-    same = lab._replace(nodes=tuple(node._replace(admin=8080) for node in lab.nodes))
+    clashing_lab = lab._replace(
+        nodes=tuple(node._replace(admin=8080) for node in lab.nodes)
+    )
     with pytest.raises(LabError) as raised:
-        check_ports(same)
+        check_ports(clashing_lab)
     assert raised.value.hint is not None
     assert raised.value.hint.key == "port.twice.admin"
 
@@ -159,11 +161,11 @@ def test_added_node_gets_ports_by_id_and_existing_nodes_keep_theirs(
 ) -> None:
     lab = plan(LabSpec(base_port=21000, dynamic=True), "x", "process", tmp_path)
     roles = {1: VOTER, 3: OBSERVER, 5: VOTER}
-    grown = with_roles(lab, roles, tmp_path)
-    assert {node.sid: node.role for node in grown.nodes} == roles
-    assert grown.node(1) == lab.node(1)
-    assert grown.node(5).client == 21004
-    assert load_after(grown, tmp_path) == grown
+    larger_lab = with_roles(lab, roles, tmp_path)
+    assert {node.sid: node.role for node in larger_lab.nodes} == roles
+    assert larger_lab.node(1) == lab.node(1)
+    assert larger_lab.node(5).client == 21004
+    assert load_after(larger_lab, tmp_path) == larger_lab
 
 
 def load_after(lab: Topology, folder: Path) -> Topology | None:
@@ -185,7 +187,7 @@ def test_newer_lab_format_is_rejected_with_an_upgrade_hint(tmp_path: Path) -> No
     save(plan(LabSpec(), "x", "process", tmp_path), tmp_path)
     path = tmp_path / "lab.json"
     document = json.loads(path.read_text())
-    path.write_text(json.dumps({**document, "v": FORMAT + 1, "new": 1}))
+    path.write_text(json.dumps({**document, "v": FORMAT_VERSION + 1, "new": 1}))
     with pytest.raises(LabError) as raised:
         load(tmp_path)
     assert raised.value.message.key == "newer-format"

@@ -67,14 +67,14 @@ def test_runs_reports_unreadable_recordings_and_lists_the_others(
 
 
 def test_fault_ledger_of_the_first_release_is_read(tmp_path: Path) -> None:
-    gate = {"id": "f1>3", "to": 3, "action": "cut"}
+    link_fault = {"id": "f1>3", "to": 3, "action": "cut"}
     body = {"id": "f2", "action": "full"}
-    orders = {"1": {"gates": [gate], "ills": [body]}}
+    node_commands = {"1": {"gates": [link_fault], "ills": [body]}}
     fault = {"id": "f1", "kind": "cut", "detail": "", "until_ms": 0.0}
-    fault |= {"orders": orders, "frozen": [2]}
+    fault |= {"orders": node_commands, "frozen": [2]}
     document = {"v": 1, "number": 1, "faults": [fault]}
     (tmp_path / "faults.json").write_text(json.dumps(document))
     (entry,) = Ledger(tmp_path).active()
     assert entry.paused == (2,)
-    assert entry.commands == {1: {"link-faults": [gate], "node-faults": [body]}}
+    assert entry.commands == {1: {"link-faults": [link_fault], "node-faults": [body]}}
     assert Ledger(tmp_path).unapplied() == []

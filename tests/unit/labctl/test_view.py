@@ -104,8 +104,8 @@ def one_node(
 ) -> NodeView:
     lab = plan(LabSpec(nodes=1), "x", "process", tmp_path)
     node = lab.nodes[0]._replace(admin=admin_port, client=client)
-    only_runs: Any = _FakeRuntime(run)
-    (view,) = look(lab._replace(nodes=(node,)), only_runs)
+    fake_runtime: Any = _FakeRuntime(run)
+    (view,) = look(lab._replace(nodes=(node,)), fake_runtime)
     return view
 
 
@@ -172,8 +172,8 @@ def test_newer_epoch_wins_when_two_nodes_report_leader_mode(
         nodes.append(node._replace(admin=0, client=port))
     runs: Any = _FakeRuntime(NodeRun(UP, "b1", 7))
     views = look(lab._replace(nodes=tuple(nodes)), runs)
-    followed = [view.answer.leader for view in views if view.answer]
-    assert followed == [1, 1, 3]
+    leaders = [view.answer.leader for view in views if view.answer]
+    assert leaders == [1, 1, 3]
     assert verdict(views).leader == 1
 
 
@@ -201,18 +201,18 @@ def views_of(tmp_path: Path, states: str) -> list[NodeView]:
             run = NodeRun(DOWN if letter == "x" else PAUSED, "b")
             views.append(NodeView(node, run, None))
             continue
-        serves = letter in "LF"
+        is_serving = letter in "LF"
         answer = probe.NodeAnswer(
             lab="x",
             node=node.sid,
             boot="b",
             pid=1,
             state=names[letter],
-            phase="broadcast" if serves else "election",
-            leader=leader if serves else 0,
+            phase="broadcast" if is_serving else "election",
+            leader=leader if is_serving else 0,
             epoch=4,
             zxid=0x400000001,
-            serving=serves,
+            serving=is_serving,
             sessions=0,
         )
         views.append(NodeView(node, NodeRun(UP, "b", 1), answer))
@@ -274,12 +274,12 @@ def test_initial_cluster_state_is_built_from_node_responses(tmp_path: Path) -> N
 
 
 @pytest.mark.parametrize(
-    ("processed", "shown"), [(3 << 32, 5), (3 << 32 | 1, 3 << 32 | 1)]
+    ("processed_zxid", "shown"), [(3 << 32, 5), (3 << 32 | 1, 3 << 32 | 1)]
 )
 def test_leader_zxid_is_its_last_transaction_not_the_epoch_start(
-    servers: Any, processed: int, shown: int
+    servers: Any, processed_zxid: int, shown: int
 ) -> None:
-    body = json.dumps({**ANSWER, "processed_zxid": processed}).encode()
+    body = json.dumps({**ANSWER, "processed_zxid": processed_zxid}).encode()
     answer = probe.query_admin(node_at(servers(ThreadingHTTPServer, admin(body))))
     assert answer is not None
     assert answer.zxid == shown

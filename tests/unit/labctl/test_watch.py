@@ -4,7 +4,7 @@ from collections.abc import Callable
 from types import SimpleNamespace
 from typing import Any
 
-from labctl.cluster.monitor import EventMonitor, Hooks, Show, StartPoint, Tails
+from labctl.cluster.monitor import EventMonitor, Hooks, ShowLine, StartPoint, Tails
 from labctl.cluster.status import NodeView
 from labctl.console.line import Line
 from labctl.events.cluster_state import initial_state
@@ -47,7 +47,7 @@ class RecordedRuntime:
     def run(self, _sid: int) -> NodeRun:
         return NodeRun(self.condition, "b")
 
-    def last_words(self, sid: int) -> str:
+    def last_output(self, sid: int) -> str:
         return f"n{sid} cannot bind"
 
 
@@ -55,7 +55,7 @@ def monitor_of(runtime: RecordedRuntime, show: Callable[[Line], None]) -> EventM
     state = initial_state((1, 2, 3), ())
     recorded: Any = runtime  # it does what a watch asks of a runtime
     tails: Tails = {sid: recorded.events(sid) for sid in state.peers}
-    show_line: Show = lambda line, _record: show(line)  # noqa: E731
+    show_line: ShowLine = lambda line, _record: show(line)  # noqa: E731
     return EventMonitor("default", recorded, StartPoint(tails, state), Hooks(show_line))
 
 
@@ -75,16 +75,16 @@ def test_malformed_lines_and_events_of_other_labs_are_ignored() -> None:
     other = first_quorum().records[0]._replace(lab="other")
     noise = ("not json", "{}", '{"v": 99}', encode(other), "null", '"text"')
     quiet_lines: list[Line] = []
-    noisy: list[Line] = []
-    for lines, extra in ((quiet_lines, ()), (noisy, noise)):
+    noisy_lines: list[Line] = []
+    for lines, extra in ((quiet_lines, ()), (noisy_lines, noise)):
         watch = monitor_of(RecordedRuntime(first_quorum(), noise=extra), lines.append)
         assert watch.until(lambda w: settled(w) and len(w.alive()) == 3, 60.0)
-    assert noisy == quiet_lines
+    assert noisy_lines == quiet_lines
 
 
 def test_waiting_for_a_condition_returns_false_on_timeout() -> None:
     watch = monitor_of(RecordedRuntime(Stream()), lambda _line: None)
-    assert not watch.until(lambda _world: False, 0.05)
+    assert not watch.until(lambda _cluster: False, 0.05)
 
 
 def test_unexpected_exit_is_narrated_with_the_last_log_line() -> None:
@@ -93,7 +93,7 @@ def test_unexpected_exit_is_narrated_with_the_last_log_line() -> None:
     watch = monitor_of(runtime, lines.append)
     watch.expect_running(2)
     runtime.condition = DOWN
-    assert watch.until(lambda _world: 2 not in watch.expected, 60.0)
+    assert watch.until(lambda _cluster: 2 not in watch.expected, 60.0)
     (line,) = lines
     assert line.node == 2
     assert line.why is not None
@@ -107,7 +107,7 @@ def test_expected_exit_is_not_reported() -> None:
     watch.expect_running(2)
     watch.expect_exit(2)
     runtime.condition = DOWN
-    assert watch.until(lambda _world: True, 60.0, stable_s=0.3)
+    assert watch.until(lambda _cluster: True, 60.0, stable_s=0.3)
     assert lines == []
 
 
@@ -122,6 +122,6 @@ def test_events_already_reflected_in_the_state_are_not_narrated_again() -> None:
         for sid, boot in ((1, "b1"), (2, "an earlier run"))
     ]
     watch.start = watch.start._replace(views=views)
-    watch.until(lambda _world: False, 0.2)
+    watch.until(lambda _cluster: False, 0.2)
     assert {line.node for line in lines} == {2, 3}
     assert not watch.cluster.peers[1].up

@@ -16,9 +16,11 @@ def test_noun_is_pluralized_by_count_and_params_are_untouched(count, noun):
 
 
 def test_every_plural_mark_is_resolved():
-    marked = {key: english for key, (english, _) in CATALOG.items() if "(s)" in english}
-    assert marked
-    for key, english in marked.items():
+    plural_texts = {
+        key: english for key, (english, _) in CATALOG.items() if "(s)" in english
+    }
+    assert plural_texts
+    for key, english in plural_texts.items():
         assert not key.startswith(("page.", "tab."))
         names = [name.split()[-1] for _, name, *_ in Formatter().parse(english) if name]
         assert "(s)" not in text(Text(key, dict.fromkeys(names, "1")), "en"), key

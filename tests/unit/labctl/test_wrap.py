@@ -20,9 +20,9 @@ def test_chinese_text_wraps_at_full_width_without_losing_characters() -> None:
 
 
 def test_wrapped_lines_fit_and_never_start_with_closing_punctuation() -> None:
-    for room in range(10, 60):
-        for line in fold(CHINESE, room):
-            assert cell_len(line) <= room
+    for width in range(10, 60):
+        for line in fold(CHINESE, width):
+            assert cell_len(line) <= width
             assert line[0] not in "，；：）"
 
 

@@ -5,7 +5,7 @@ from random import Random
 
 from labctl.console.console import Console
 from labctl.events.recording import Recording
-from labctl.lifecycle.schedule import scheduled
+from labctl.lifecycle.schedule import scheduled_lab
 from simulator.schedule import play
 from simulator.world import Scenario
 
@@ -17,10 +17,10 @@ class EnoughEvents(Exception):
 def seeded_run(seed: int, events: int) -> Recording:
     """Return a recording of the first events of this seed's fault schedule."""
     rng = Random(seed)
-    with scheduled(seed, Scenario.drawn(rng), Console("en")) as world:
+    with scheduled_lab(seed, Scenario.drawn(rng), Console("en")) as world:
 
         def count() -> None:
-            if world.checker.spec.fed >= events:
+            if world.checker.spec.event_count >= events:
                 raise EnoughEvents  # ends the schedule
             world.later(1, count)
 
@@ -33,9 +33,9 @@ def seeded_run(seed: int, events: int) -> Recording:
 @cache
 def big_run(voters: int, events: int) -> Recording:
     """Return a recording of this many events, with repeated leader failures."""
-    with scheduled(1, Scenario(voters, 0, 100_000), Console("en")) as world:
+    with scheduled_lab(1, Scenario(voters, 0, 100_000), Console("en")) as world:
         world.boot_all()
-        while world.checker.spec.fed < events:
+        while world.checker.spec.event_count < events:
             world.run(2_000)
             leader = world.leader()
             if leader is not None:

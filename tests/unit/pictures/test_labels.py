@@ -9,7 +9,7 @@ from labctl.pictures.spacetime import layout, whole
 from labctl.pictures.svg import place_labels, svg
 from tests.unit.pictures.generated import seeded_run
 
-SEEDS, TOGETHER = 200, 20
+SEEDS, SEEDS_PER_TEST = 200, 20
 EVENTS = 160
 STYLES = Path(__file__).parents[3] / "labctl" / "frontend"
 
@@ -17,10 +17,10 @@ STYLES = Path(__file__).parents[3] / "labctl" / "frontend"
 @pytest.mark.sim
 @pytest.mark.stories
 @pytest.mark.timeout(300)
-@pytest.mark.parametrize("first", range(0, SEEDS, TOGETHER))
+@pytest.mark.parametrize("first", range(0, SEEDS, SEEDS_PER_TEST))
 def test_labels_do_not_overlap_in_generated_diagrams(first: int) -> None:
     arrows = label_count = 0
-    for seed in range(first, first + TOGETHER):
+    for seed in range(first, first + SEEDS_PER_TEST):
         run = seeded_run(seed, EVENTS)
         diagram = layout(run, whole(run))
         found = place_labels(diagram, "zh" if seed % 2 else "en")

@@ -4,7 +4,7 @@ import pytest
 
 from labctl.console.console import Console
 from labctl.events.cluster_state import initial_state, with_peer
-from labctl.lifecycle.schedule import scheduled
+from labctl.lifecycle.schedule import scheduled_lab
 from labctl.pictures.messages import NOTIFICATION, Arrow, Messages, arrows
 from node.events import Record, TxnsCommitted, TxnsLogged, TxnsProposed
 from node.zxid import make_zxid, show
@@ -12,7 +12,7 @@ from simulator.world import Scenario
 
 
 def test_an_observer_that_votes_for_nobody_is_shown_without_numbers() -> None:
-    with scheduled(1, Scenario(3, 1, 100_000), Console("en")) as world:
+    with scheduled_lab(1, Scenario(3, 1, 100_000), Console("en")) as world:
         world.boot_all()
         world.run(3_000)
         run = world.recording()

@@ -119,7 +119,7 @@ def test_mermaid_diagram_limits_the_number_of_arrows() -> None:
 
 
 def test_asciicast_has_a_header_and_no_long_pauses(run: Recording) -> None:
-    head, *events = map(json.loads, plain.cast(run, whole(run), "zh").splitlines())
+    head, *events = map(json.loads, plain.asciicast(run, whole(run), "zh").splitlines())
     assert head["version"] == 2
     times = [event[0] for event in events]
     assert max(b - a for a, b in pairwise(times)) <= 2.001

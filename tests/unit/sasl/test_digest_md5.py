@@ -11,7 +11,7 @@ RESPONSE = (
     b'digest-uri="imap/elwood.innosoft.com",'
     b"response=d388dad90d4bbd760a152321f2143af7,qop=auth"
 )
-PROOF = b"rspauth=ea40f60335c427b5527b84dbabcdfffd"
+SERVER_RESPONSE = b"rspauth=ea40f60335c427b5527b84dbabcdfffd"
 
 
 def acceptor() -> DigestServer:
@@ -23,13 +23,13 @@ def test_exchange_matches_the_rfc_2831_example() -> None:
     client = DigestClient("chris", "secret", "OA6MHXh6VqTrRk", URI)
     answer = client.answer(server.answer(b""))
     assert b"response=d388dad90d4bbd760a152321f2143af7" in answer
-    assert server.answer(answer) == PROOF
+    assert server.answer(answer) == SERVER_RESPONSE
     assert server.user == "chris"
-    assert client.answer(PROOF) == b""
+    assert client.answer(SERVER_RESPONSE) == b""
     assert b"nonce" in acceptor().answer(RESPONSE), "nobody has asked him that"
 
 
-def after_the_challenge(answer: bytes) -> str:
+def refusal_for(answer: bytes) -> str:
     server = acceptor()
     server.answer(b"")
     with pytest.raises(LoginRefused) as raised:
@@ -58,7 +58,7 @@ def after_the_challenge(answer: bytes) -> str:
 def test_invalid_digest_response_is_rejected(
     old: bytes, new: bytes, reason: str
 ) -> None:
-    assert after_the_challenge(RESPONSE.replace(old, new)) == reason
+    assert refusal_for(RESPONSE.replace(old, new)) == reason
 
 
 def test_digest_response_cannot_be_replayed() -> None:
@@ -75,7 +75,7 @@ def test_client_detects_a_server_that_does_not_know_the_password() -> None:
     impostor = DigestServer({"chris": "guess"}, "n", URI)
     client.answer(impostor.answer(b""))
     with pytest.raises(LoginRefused, match="stranger"):
-        client.answer(PROOF)
+        client.answer(SERVER_RESPONSE)
 
 
 def test_credentials_may_contain_quotes_and_non_ascii_characters() -> None:

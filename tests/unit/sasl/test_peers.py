@@ -6,17 +6,17 @@ from node.sasl.digest_md5 import DigestClient, DigestServer, LoginRefused
 from node.sasl.peers import DONE, IN_PROGRESS, REFUSED, URI, PeerLogin, packet
 
 
-def accepting() -> PeerLogin:
+def server_login() -> PeerLogin:
     return PeerLogin(DigestServer({"zk": "secret"}, "n", URI))
 
 
-def calling(password: str = "secret") -> PeerLogin:
+def client_login(password: str = "secret") -> PeerLogin:
     return PeerLogin(DigestClient("zk", password, "c", URI))
 
 
 @pytest.mark.parametrize("piece", [1, 7, 1000])
 def test_handshake_completes_and_preserves_trailing_bytes(piece: int) -> None:
-    server_side, client_side = accepting(), calling()
+    server_side, client_side = server_login(), client_login()
     to_remote, to_local = packet(IN_PROGRESS, b""), b""
     while not (server_side.done and client_side.done):
         while to_remote:
@@ -31,7 +31,7 @@ def test_handshake_completes_and_preserves_trailing_bytes(piece: int) -> None:
 
 
 def test_wrong_password_is_rejected_on_both_sides() -> None:
-    server_side, client_side = accepting(), calling("guess")
+    server_side, client_side = server_login(), client_login("guess")
     answer = client_side.feed(server_side.feed(packet(IN_PROGRESS, b"")))
     with pytest.raises(LoginRefused, match="wrong-password"):
         server_side.feed(answer)
@@ -40,11 +40,11 @@ def test_wrong_password_is_rejected_on_both_sides() -> None:
 
 
 def test_success_without_a_valid_server_proof_is_rejected() -> None:
-    client_side = calling()
+    client_side = client_login()
     with pytest.raises(LoginRefused):
         client_side.feed(packet(DONE, b""))
-    client_side = calling()
-    client_side.feed(accepting().feed(packet(IN_PROGRESS, b"")))
+    client_side = client_login()
+    client_side.feed(server_login().feed(packet(IN_PROGRESS, b"")))
     with pytest.raises(LoginRefused, match="stranger"):
         client_side.feed(packet(DONE, b"rspauth=0"))
 
@@ -59,4 +59,4 @@ def test_success_without_a_valid_server_proof_is_rejected() -> None:
 )
 def test_non_sasl_data_is_rejected_immediately(data: bytes, reason: str) -> None:
     with pytest.raises(LoginRefused, match=reason):
-        accepting().feed(data)
+        server_login().feed(data)

@@ -17,30 +17,30 @@ SOCKETS = Sockets(None, lambda *_: None)
 class CallbackProtocol(asyncio.Protocol):
     """A protocol that reports each connection to a callback."""
 
-    def __init__(self, made: Callable[[Any], None]) -> None:
-        self.made = made
+    def __init__(self, on_connect: Callable[[Any], None]) -> None:
+        self.on_connect = on_connect
 
     def connection_made(self, transport: Any) -> None:
         """Pass the transport to the callback."""
-        self.made(transport)
+        self.on_connect(transport)
 
 
 def test_connect_falls_back_to_the_second_address() -> None:
     port = free_ports().quorum
 
     async def identify_peer() -> tuple[str, int]:
-        arrival = asyncio.Event()
+        connected = asyncio.Event()
         listeners = await listen(
             SOCKETS,
-            lambda: CallbackProtocol(lambda _: arrival.set()),
+            lambda: CallbackProtocol(lambda _: connected.set()),
             [("127.0.0.1", port)],
         )
-        places = [("127.0.0.1", free_ports().quorum), ("127.0.0.1", port)]
+        addresses = [("127.0.0.1", free_ports().quorum), ("127.0.0.1", port)]
         calls: list[Any] = []
         _, address = await connect(
-            SOCKETS, lambda: CallbackProtocol(calls.append), places
+            SOCKETS, lambda: CallbackProtocol(calls.append), addresses
         )
-        await arrival.wait()
+        await connected.wait()
         calls[0].close()
         listeners.close()
         return address
@@ -59,10 +59,10 @@ def test_listen_skips_resolved_addresses_that_are_not_local(
         return [(*kind, (host, port)) for host in ("203.0.113.1", "127.0.0.1")]
 
     async def identify_peer() -> None:
-        with monkeypatch.context() as patched:
-            patched.setattr(socket, "getaddrinfo", resolved)
+        with monkeypatch.context() as patch:
+            patch.setattr(socket, "getaddrinfo", resolved)
             listeners = await listen(SOCKETS, asyncio.Protocol, [("localhost", port)])
-        servers: list[Any] = listeners.all
+        servers: list[Any] = listeners.listeners
         assert [server.sockets[0].getsockname()[0] for server in servers] == [
             "127.0.0.1"
         ]
@@ -72,9 +72,9 @@ def test_listen_skips_resolved_addresses_that_are_not_local(
 
 
 def test_connect_fails_when_every_address_refuses() -> None:
-    places = [("127.0.0.1", free_ports().quorum), ("127.0.0.1", free_ports().quorum)]
+    addresses = [("127.0.0.1", free_ports().quorum), ("127.0.0.1", free_ports().quorum)]
     with pytest.raises(ConnectionRefusedError):
-        asyncio.run(connect(SOCKETS, asyncio.Protocol, places))
+        asyncio.run(connect(SOCKETS, asyncio.Protocol, addresses))
 
 
 def test_listen_binds_all_addresses_or_none() -> None:
@@ -82,10 +82,10 @@ def test_listen_binds_all_addresses_or_none() -> None:
 
     async def identify_peer() -> None:
         other = await SOCKETS.listen(asyncio.Protocol, "127.0.0.1", busy_port)
-        places = [("127.0.0.1", free), ("127.0.0.1", busy_port)]
+        addresses = [("127.0.0.1", free), ("127.0.0.1", busy_port)]
         with pytest.raises(OSError, match="in use"):
-            await listen(SOCKETS, asyncio.Protocol, places)
+            await listen(SOCKETS, asyncio.Protocol, addresses)
         other.close()
-        (await listen(SOCKETS, asyncio.Protocol, places)).close()
+        (await listen(SOCKETS, asyncio.Protocol, addresses)).close()
 
     asyncio.run(identify_peer())

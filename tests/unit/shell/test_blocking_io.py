@@ -123,9 +123,9 @@ def test_blocked_output_drops_log_lines_and_reports_how_many(monkeypatch):
     log.write_in_background()
     monkeypatch.setattr(zklog, "BACKLOG_MAX", 2500)
     for number in range(10):
-        log.say(Line("main", "QuorumPeer", f"line {number}".ljust(1000)))
+        log.write_line(Line("main", "QuorumPeer", f"line {number}".ljust(1000)))
     monkeypatch.undo()
-    log.say(Line("main", "QuorumPeer", "last"))
+    log.write_line(Line("main", "QuorumPeer", "last"))
     out.open.set()
     log.close()
     messages = [line.split("] - ")[-1].strip() for line in out.getvalue().splitlines()]

@@ -34,26 +34,26 @@ def test_a_configuration_survives_a_restart(tmp_path: Path) -> None:
     assert first.version == 0
     assert first.quorum.voters == {1, 2, 3}
 
-    dated = first.with_version(0x100000000)
-    files.save(dated, dated)
+    versioned = first.with_version(0x100000000)
+    files.save(versioned, versioned)
     assert (tmp_path / "zoo.cfg.bak").read_text() == CFG.format(data=tmp_path)
     text = path.read_text()
     assert text.startswith("# ours\n")
     assert "server." not in text.replace(str(tmp_path), "")
     assert "clientPort=2181" in text  # the line of server 1 has none
     members = tmp_path / "zoo.cfg.dynamic.100000000"
-    assert members.read_text() == dated.config.rpartition("\n")[0]
+    assert members.read_text() == versioned.config.rpartition("\n")[0]
 
-    four = read_ensemble(f"{members.read_text()}\n{FOUR}\nversion=100000005")
-    files.save(dated, four)
+    four_servers = read_ensemble(f"{members.read_text()}\n{FOUR}\nversion=100000005")
+    files.save(versioned, four_servers)
     loaded = membership(load_config(str(path)))
     assert loaded.in_flight
     assert loaded.committed.version == 0x100000000
-    assert loaded.last_seen.config == four.config
+    assert loaded.last_seen.config == four_servers.config
 
-    files.save(four, four)
+    files.save(four_servers, four_servers)
     loaded = membership(load_config(str(path)))
-    assert (loaded.committed.config, loaded.in_flight) == (four.config, False)
+    assert (loaded.committed.config, loaded.in_flight) == (four_servers.config, False)
     names = {p.name for p in tmp_path.iterdir()}
     assert names == {
         "myid",
@@ -78,11 +78,11 @@ def test_a_start_by_a_relative_path_can_be_repeated_from_anywhere(
     configured(tmp_path)
     monkeypatch.chdir(tmp_path)
     config = load_config("zoo.cfg")
-    dated = membership(config).committed.with_version(0x100000000)
-    ConfigFiles(config).save(dated, dated)
+    versioned = membership(config).committed.with_version(0x100000000)
+    ConfigFiles(config).save(versioned, versioned)
     monkeypatch.chdir("/")
     reloaded = load_config(os.path.relpath(tmp_path / "zoo.cfg"))
-    assert membership(reloaded).committed.config == dated.config
+    assert membership(reloaded).committed.config == versioned.config
 
 
 def test_failed_save_leaves_no_temporary_files(
@@ -98,9 +98,9 @@ def test_failed_save_leaves_no_temporary_files(
         rename(old, new)
 
     monkeypatch.setattr(files.disk, "rename", renamed)
-    dated = membership(config).committed.with_version(0x100000000)
+    versioned = membership(config).committed.with_version(0x100000000)
     with pytest.raises(OSError, match="busy"):
-        files.save(dated, dated)
+        files.save(versioned, versioned)
     assert not list(tmp_path.glob("*.tmp"))
 
 
@@ -110,14 +110,16 @@ def test_reconfig_is_remembered_when_zoo_cfg_cannot_be_replaced(tmp_path: Path) 
     (tmp_path / "zoo.cfg.tmp").mkdir()
     config = load_config(str(path))
     files = ConfigFiles(config)
-    dated = membership(config).committed.with_version(0x100000000)
+    versioned = membership(config).committed.with_version(0x100000000)
     with pytest.raises(OSError, match="directory"):
-        files.save(dated, dated)
+        files.save(versioned, versioned)
     assert not membership(load_config(str(path))).in_flight, "nobody asked for one"
 
-    four = read_ensemble(f"{dated.config.rpartition(chr(10))[0]}\n{FOUR}\nversion=105")
+    four_servers = read_ensemble(
+        f"{versioned.config.rpartition(chr(10))[0]}\n{FOUR}\nversion=105"
+    )
     with pytest.raises(OSError, match="directory"):
-        files.save(four, four)
+        files.save(four_servers, four_servers)
     members = membership(load_config(str(path)))
     assert members.committed.quorum.voters == {1, 2, 3}
-    assert members.last_seen.config == four.config, "both majorities must agree"
+    assert members.last_seen.config == four_servers.config, "both majorities must agree"

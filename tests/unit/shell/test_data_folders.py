@@ -13,7 +13,7 @@ from labctl.diagnosis.doctor.data_folder import examine
 from node.config import Config, load_config
 from node.settings import config_warnings
 from node.shell.data_folders import FolderError, expects_data, locked_data_folders
-from node.system.folder_lock import LOCK
+from node.system.folder_lock import LOCK_FILE
 
 
 def config(folder: Path, *lines: str) -> Config:
@@ -36,8 +36,10 @@ def test_two_servers_cannot_share_a_data_log_dir(tmp_path: Path) -> None:
     first_config = config(tmp_path, f"dataLogDir={tmp_path}/log")
     (tmp_path / "other").mkdir()
     other = config(tmp_path / "other", f"dataLogDir={tmp_path}/log")
-    taken = pytest.raises(FolderError, match=r"zoo.cfg:2: .*/log/version-2: a server")
-    with locked_data_folders(first_config), taken, locked_data_folders(other):
+    raises_in_use = pytest.raises(
+        FolderError, match=r"zoo.cfg:2: .*/log/version-2: a server"
+    )
+    with locked_data_folders(first_config), raises_in_use, locked_data_folders(other):
         pass
     with locked_data_folders(other):
         pass
@@ -70,7 +72,7 @@ def test_a_killed_server_leaves_no_lock(tmp_path: Path) -> None:
     )
     assert process.returncode == -9
     with locked_data_folders(settings):
-        assert str(os.getpid()) in (tmp_path / "data/version-2" / LOCK).read_text()
+        assert str(os.getpid()) in (tmp_path / "data/version-2" / LOCK_FILE).read_text()
 
 
 def test_unsupported_file_locking_produces_a_warning(
@@ -91,8 +93,10 @@ def test_read_only_data_dir_error_names_the_setting(
         raise OSError(errno.EROFS, "Read-only file system", str(path))
 
     monkeypatch.setattr(os, "open", refuse)
-    named = pytest.raises(FolderError, match="cfg:1: dataDir: .*Read-only file system:")
-    with named, locked_data_folders(config(tmp_path)):
+    raises_error = pytest.raises(
+        FolderError, match="cfg:1: dataDir: .*Read-only file system:"
+    )
+    with raises_error, locked_data_folders(config(tmp_path)):
         pass
 
 
@@ -103,8 +107,10 @@ def test_changing_data_log_dir_without_moving_the_logs_is_rejected(
     with locked_data_folders(split_config):
         (tmp_path / "log/version-2/log.1").touch()
     for lines in ((), (f"dataLogDir={tmp_path}/new",)):
-        named = pytest.raises(FolderError, match=f": the log is in {tmp_path}/log/ver")
-        with named, locked_data_folders(config(tmp_path, *lines)):
+        raises_error = pytest.raises(
+            FolderError, match=f": the log is in {tmp_path}/log/ver"
+        )
+        with raises_error, locked_data_folders(config(tmp_path, *lines)):
             pass
     with locked_data_folders(split_config):
         pass
@@ -157,10 +163,10 @@ def test_doctor_can_inspect_a_locked_data_dir(tmp_path: Path) -> None:
 
 
 def test_missing_folders_are_created_unless_autocreate_is_off(tmp_path: Path) -> None:
-    refusing = config(tmp_path, "datadir.autocreate=false")
+    no_autocreate = config(tmp_path, "datadir.autocreate=false")
     with (
         pytest.raises(FolderError, match="Missing data directory"),
-        locked_data_folders(refusing),
+        locked_data_folders(no_autocreate),
     ):
         pass
     assert not (tmp_path / "data").exists()
@@ -181,10 +187,10 @@ def member_config(folder: Path, *lines: str) -> Config:
 def test_initialize_file_allows_one_start_without_data(
     tmp_path: Path, folder: str
 ) -> None:
-    validating = member_config(tmp_path, "db.autocreate=false")
+    no_autocreate = member_config(tmp_path, "db.autocreate=false")
     (tmp_path / folder / "initialize").touch()
-    assert not expects_data(validating)
-    assert expects_data(validating)
+    assert not expects_data(no_autocreate)
+    assert expects_data(no_autocreate)
 
 
 @pytest.mark.parametrize("line", ["", "db.autocreate=true", "db.autocreate=maybe"])

@@ -46,7 +46,7 @@ def test_outgoing_connections_to_non_members_are_limited(tmp_path: Path) -> None
     parts: list[Any] = [Owner(), Sockets(), Link()]
     owner, sockets, link = parts
 
-    async def called() -> set[int]:
+    async def dialed_sids() -> set[int]:
         port = ElectionPort(config, owner, LinkFaults("", ()), sockets)
         address = ("10.0.0.1:3888",)
         for sid in range(NON_MEMBERS_MAX):
@@ -59,4 +59,4 @@ def test_outgoing_connections_to_non_members_are_limited(tmp_path: Path) -> None
         port.close()
         return dialed
 
-    assert asyncio.run(called()) == {*range(NON_MEMBERS_MAX), 899}
+    assert asyncio.run(dialed_sids()) == {*range(NON_MEMBERS_MAX), 899}

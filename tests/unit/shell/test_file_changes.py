@@ -43,17 +43,19 @@ def _writes(args: list[ast.expr]) -> bool:
 
 
 def test_durable_file_changes_happen_only_in_the_storage_modules() -> None:
-    places = ("node/system/durable.py", "node/shell/files.py")
+    allowed_files = ("node/system/durable.py", "node/shell/files.py")
     found = {
         f"{path.relative_to(ROOT).as_posix()} {change}"
         for path in (ROOT / "node").rglob("*.py")
         if "from pathlib import Path" in path.read_text(encoding="utf-8")
         for change in changes(path)
     }
-    assert {location for location in found if location.startswith(places)}, (
+    assert {location for location in found if location.startswith(allowed_files)}, (
         "void: none is seen"
     )
-    unexpected = {location for location in found if not location.startswith(places)}
+    unexpected = {
+        location for location in found if not location.startswith(allowed_files)
+    }
     assert unexpected <= EXEMPT.keys(), (
         "use node.shell.files, or durable.make_folder: a power cut would take this back"
     )

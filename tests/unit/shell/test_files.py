@@ -17,20 +17,20 @@ def synced(monkeypatch: pytest.MonkeyPatch) -> list[int]:
     return calls
 
 
-@pytest.mark.parametrize("forced", [True, False])
+@pytest.mark.parametrize("force_sync", [True, False])
 def test_fsync_is_skipped_only_when_force_sync_is_off(
     tmp_path: Path,
     synced: list[int],
-    forced: bool,
+    force_sync: bool,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     clock = iter((7.0, 7.25))
     monkeypatch.setattr(time, "perf_counter", lambda: next(clock))
     durations: list[float] = []
-    files = Files(tmp_path, durations.append, forced=forced)
+    files = Files(tmp_path, durations.append, force_sync=force_sync)
     files.write("log.1", 0, b"data")
     files.sync("log.1")
-    assert len(synced) == forced
-    assert durations == [250.0] * forced
+    assert len(synced) == force_sync
+    assert durations == [250.0] * force_sync
     assert files.read("log.1") == b"data"
     files.close()

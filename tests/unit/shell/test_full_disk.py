@@ -54,5 +54,5 @@ class FullFile(io.StringIO):
 def test_logging_to_a_full_disk_does_not_raise() -> None:
     full_file = FullFile()
     log = ZkLog(LogContext(V3_5, 1, "", {}), full_file)
-    log.say(Line("main", "QuorumPeerConfig", "a line"))
+    log.write_line(Line("main", "QuorumPeerConfig", "a line"))
     assert full_file.getvalue() == ""

@@ -8,7 +8,7 @@ import pytest
 from node.config import read_config
 from node.sasl.peers import PeerLoginSettings
 from node.shell import peer_login
-from node.shell.failures import close_reason, why_not_reached
+from node.shell.failures import close_reason, connect_failure_reason
 from node.shell.secure import Credentials, Sockets
 from node.system.loop import new_loop
 from node.tls.settings import quorum_tls
@@ -50,16 +50,16 @@ class RecordingProtocol(asyncio.Protocol):
         self.record(close_reason(exc))
 
 
-async def connect(accepting, calling, *, hang_up=False):
+async def connect(acceptor, dialer, *, hang_up=False):
     """Send a greeting; return what the accepting and the calling side saw."""
     server, caller = RecordingProtocol(), RecordingProtocol()
-    accepting.refused = lambda _address, reason: server.record(reason)
+    acceptor.refused = lambda _address, reason: server.record(reason)
     port = free_ports().election
-    listener = await accepting.listen(lambda: server, LOOPBACK, port)
+    listener = await acceptor.listen(lambda: server, LOOPBACK, port)
     try:
-        await calling.connect(lambda: caller, LOOPBACK, port)
+        await dialer.connect(lambda: caller, LOOPBACK, port)
     except OSError as error:
-        caller.record(why_not_reached(error))
+        caller.record(connect_failure_reason(error))
     else:
         caller.transport.write(GREETING)
         if hang_up:
@@ -78,10 +78,10 @@ def tls(tmp_path_factory):
     def sockets(identity, trusted, *lines):
         folder = tmp_path_factory.mktemp("stores")
         keys = identity.pem(folder / "key.pem")
-        trust = trusted.trust_store(folder / "trust.pem")
+        trust_store = trusted.trust_store(folder / "trust.pem")
         lines += ("dataDir=/d", "sslQuorum=true")
         lines += (f"ssl.quorum.keyStore.location={keys.as_posix()}",)
-        lines += (f"ssl.quorum.trustStore.location={trust.as_posix()}",)
+        lines += (f"ssl.quorum.trustStore.location={trust_store.as_posix()}",)
         settings = quorum_tls(read_config("zoo.cfg", "\n".join(lines)))
         return Sockets(Credentials(settings), print)
 
@@ -89,7 +89,7 @@ def tls(tmp_path_factory):
 
 
 def test_trusting_only_the_issuing_ca_is_sufficient(run, tls):
-    issuer = Authority("issuer", by=ROOT)
+    issuer = Authority("issuer", issuer=ROOT)
     contexts = [tls(issuer.sign(name), issuer) for name in ("a", "b")]
     assert run(connect(*contexts)) == (GREETING, b"welcome")
 
@@ -105,17 +105,25 @@ def test_trusting_one_certificate_does_not_trust_its_siblings(run, tls):
 
 
 @pytest.mark.parametrize(
-    ("bad", "theirs", "ours"),
+    ("bad", "their_reason", "our_reason"),
     [
         (ROOT.sign("old", days=-1), "expired", "ours-expired"),
         (Authority("other").sign("eve"), "foreign", "ours-refused"),
     ],
     ids=["expired", "foreign"],
 )
-def test_both_sides_learn_why_a_certificate_is_refused(run, tls, bad, theirs, ours):
-    good = ROOT.sign("good")
-    assert run(connect(tls(good, ROOT), tls(bad, ROOT))) == (theirs, f"TLS: {ours}")
-    assert run(connect(tls(bad, ROOT), tls(good, ROOT))) == (ours, f"TLS: {theirs}")
+def test_both_sides_learn_why_a_certificate_is_refused(
+    run, tls, bad, their_reason, our_reason
+):
+    valid_identity = ROOT.sign("good")
+    assert run(connect(tls(valid_identity, ROOT), tls(bad, ROOT))) == (
+        their_reason,
+        f"TLS: {our_reason}",
+    )
+    assert run(connect(tls(bad, ROOT), tls(valid_identity, ROOT))) == (
+        our_reason,
+        f"TLS: {their_reason}",
+    )
 
 
 def test_both_sides_learn_that_tls_versions_differ(run, tls):
@@ -138,19 +146,19 @@ def test_reverse_dns_lookup_setting_controls_host_name_verification(
 
 
 def test_greeting_survives_a_disconnect_during_the_reverse_lookup(run, tls):
-    accepting, calling = tls(ROOT.sign("a"), ROOT), tls(ROOT.sign_name_only("b"), ROOT)
-    assert run(connect(accepting, calling, hang_up=True))[0] == GREETING
+    acceptor, dialer = tls(ROOT.sign("a"), ROOT), tls(ROOT.sign_name_only("b"), ROOT)
+    assert run(connect(acceptor, dialer, hang_up=True))[0] == GREETING
 
 
 @pytest.mark.parametrize("required", [False, True])
 def test_peer_without_sasl_is_accepted_unless_sasl_is_required(
     run, monkeypatch, required
 ):
-    monkeypatch.setattr(peer_login, "DETECTION_S", 0)
+    monkeypatch.setattr(peer_login, "DETECTION_TIMEOUT_S", 0)
     if required:
-        monkeypatch.setattr(peer_login, "LOGIN_S", 0.05)
+        monkeypatch.setattr(peer_login, "LOGIN_TIMEOUT_S", 0.05)
     logins = PeerLoginSettings(
-        {"zk": "pw"}, "zk", "pw", must=required, logs_in=required
+        {"zk": "pw"}, "zk", "pw", login_required=required, sends_login=required
     )
     plain = Sockets(None, print)
 

@@ -104,13 +104,13 @@ def test_other_commands_require_localhost_or_an_ip_as_host_header(
     admin: AdminPort,
 ) -> None:
     for command in {*admin.commands.names(), "srst", "snap", "icfg"} - {*READ}:
-        posted = command in ("restore", "shed_connections")
-        method = "POST" if posted else "GET"
+        needs_post = command in ("restore", "shed_connections")
+        method = "POST" if needs_post else "GET"
         for target in (f"/commands/{command}", f"/commands//{command}/?a=b"):
             assert request_status(admin, target, "zookeeper:8080", method) == 421, (
                 command
             )
-            if not posted:
+            if not needs_post:
                 for name in ("localhost:8080", "10.0.0.7", "[::1]:8080"):
                     assert request_status(admin, target, name) == 200, command
     assert request_status(admin, "/commands/ruok", "zookeeper:8080", "POST") == 421

@@ -5,7 +5,7 @@ from typing import Any
 
 import pytest
 
-from node.shell.quorum_port import TURN_BYTES, Link
+from node.shell.quorum_port import BYTES_PER_TURN, Link
 
 
 class Socket:
@@ -48,9 +48,9 @@ def link(monkeypatch: pytest.MonkeyPatch) -> Any:
 
 def test_large_read_pauses_reading_for_one_loop_iteration(link: Any) -> None:
     async def turns() -> list[bool]:
-        link.data_received(bytes(TURN_BYTES - 1))
+        link.data_received(bytes(BYTES_PER_TURN - 1))
         seen = [link.socket.reading]
-        link.data_received(bytes(TURN_BYTES))
+        link.data_received(bytes(BYTES_PER_TURN))
         seen.append(link.socket.reading)
         await asyncio.sleep(0)
         return [*seen, link.socket.reading]
@@ -60,7 +60,7 @@ def test_large_read_pauses_reading_for_one_loop_iteration(link: Any) -> None:
 
 def test_closed_link_does_not_resume_reading(link: Any) -> None:
     async def turns() -> bool:
-        link.data_received(bytes(TURN_BYTES))
+        link.data_received(bytes(BYTES_PER_TURN))
         link.socket.closing = True
         await asyncio.sleep(0)
         return bool(link.socket.reading)

@@ -66,26 +66,26 @@ def test_each_sent_snapshot_chunk_reports_progress() -> None:
         owner = Server()
         _, link, _ = connected(owner)
         link.send_tree(iter([b"one", b"two", b"three"]))
-        assert link.streaming is not None
-        await link.streaming
+        assert link.stream_task is not None
+        await link.stream_task
         return owner.moved
 
     assert asyncio.run(send()) == [7, 7, 7]
 
 
-@pytest.mark.parametrize("gets_a_tree", [False, True])
+@pytest.mark.parametrize("receives_snapshot", [False, True])
 def test_learner_that_does_not_read_is_disconnected_at_the_buffer_limit(
-    monkeypatch: pytest.MonkeyPatch, gets_a_tree: bool
+    monkeypatch: pytest.MonkeyPatch, receives_snapshot: bool
 ) -> None:
     monkeypatch.setattr(quorum_port, "UNSENT_MAX", 999)
 
     def tree() -> Iterator[bytes]:
         yield bytes(100)
 
-    async def send_on() -> tuple[Server, StalledTransport]:
+    async def keep_sending() -> tuple[Server, StalledTransport]:
         owner = Server()
         port, link, transport = connected(owner)
-        if gets_a_tree:
+        if receives_snapshot:
             link.pause_writing()
             link.send_tree(tree())
         for _ in range(7):
@@ -97,6 +97,6 @@ def test_learner_that_does_not_read_is_disconnected_at_the_buffer_limit(
         port.flush()
         return owner, transport
 
-    owner, deaf = asyncio.run(send_on())
+    owner, stalled_transport = asyncio.run(keep_sending())
     assert owner.lost == [(7, "unread")]
-    assert deaf.closed
+    assert stalled_transport.closed

@@ -5,20 +5,20 @@ import json
 import pytest
 
 from node.faults.commands import CommandRefused
-from node.shell.glance import Glance
+from node.shell.glance import TreeQuery
 from node.tree.znodes import Tree, Znode
 
 
-def glance() -> Glance:
+def tree_query() -> TreeQuery:
     tree = Tree()
     tree.insert("/a", Znode(b"one", 1, 0, 5))
     tree.insert("/a/b", Znode("é".encode(), 1, 0, 6))
     tree.processed_zxid = 6
-    return Glance(lambda: tree)
+    return TreeQuery(lambda: tree)
 
 
-def query(**asked_for: object) -> dict[str, object]:
-    text = glance().handle(json.dumps(asked_for).encode())
+def query(**fields: object) -> dict[str, object]:
+    text = tree_query().handle(json.dumps(fields).encode())
     assert json.loads(json.dumps(text)) == text
     return text
 
@@ -44,4 +44,4 @@ def test_missing_path_returns_no_znodes():
 )
 def test_invalid_query_is_rejected(body: bytes):
     with pytest.raises(CommandRefused):
-        glance().handle(body)
+        tree_query().handle(body)

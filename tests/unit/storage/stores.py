@@ -62,25 +62,25 @@ class StoreHarness:
         text = "\n".join((f"dataDir={folder}", "clientPort=0", *lines))
         config.write_text(text + "\n")
         self.disk, self.logs = MemoryDisk(), MemoryDisk()
-        self.syncer, self.snapper = Worker(), Worker()
-        self.said: list[Any] = []  # events, batches and "settle", as they came
+        self.sync_worker, self.snapshot_worker = Worker(), Worker()
+        self.outputs: list[Any] = []  # events, batches and "settle", as they came
         self.failed: list[OSError] = []
-        self.drawn: list[int] = []
+        self.random_bounds: list[int] = []
         self.draw = 0
         self.now_ms = 0
         env = StoreEnvironment(
-            *(self.disk, self.logs, self.syncer, self.snapper),
-            publish=lambda note: self.said.append(note.event),
+            *(self.disk, self.logs, self.sync_worker, self.snapshot_worker),
+            publish=lambda note: self.outputs.append(note.event),
             fail=self.failed.append,
-            logged=lambda *batch: self.said.append(batch),
-            settle=lambda: self.said.append("settle"),
+            logged=lambda *batch: self.outputs.append(batch),
+            settle=lambda: self.outputs.append("settle"),
             now_ms=lambda: self.now_ms,
             draw=self._draw,
         )
         self.store = Store(load_config(str(config)), env)
 
     def _draw(self, maximum: int) -> int:
-        self.drawn.append(maximum)
+        self.random_bounds.append(maximum)
         return self.draw
 
     def append(self, *zxids: int) -> None:

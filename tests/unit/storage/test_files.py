@@ -62,15 +62,15 @@ def test_only_the_last_written_file_stays_open(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     files = Files(tmp_path)
-    shut: list[int] = []
-    monkeypatch.setattr(os, "close", shut.append)
+    closed_fds: list[int] = []
+    monkeypatch.setattr(os, "close", closed_fds.append)
     files.write("a", 0, b"")
     files.write("a", 0, b"")
-    assert len(shut) == 0
+    assert len(closed_fds) == 0
     files.write("b", 0, b"")
-    assert len(shut) == 1
+    assert len(closed_fds) == 1
     files.close()
-    assert len(shut) == 2
+    assert len(closed_fds) == 2
     monkeypatch.undo()
-    for number in shut:
+    for number in closed_fds:
         os.close(number)

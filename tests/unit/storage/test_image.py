@@ -81,7 +81,7 @@ def test_image_is_unaffected_by_concurrent_tree_changes(seed: int) -> None:
 
 
 @pytest.mark.parametrize(
-    "spoil",
+    "corrupt",
     [
         lambda file: b"PK" + file[2:],
         lambda file: file[:-1],
@@ -91,7 +91,7 @@ def test_image_is_unaffected_by_concurrent_tree_changes(seed: int) -> None:
     ],
     ids=["another kind", "no end", "hardly begun", "a bent byte", "more behind it"],
 )
-def test_damaged_image_is_rejected(spoil: Callable[[bytes], bytes]) -> None:
-    file = spoil(b"".join(file_chunks(populated_tree(20), 0)))
+def test_damaged_image_is_rejected(corrupt: Callable[[bytes], bytes]) -> None:
+    file = corrupt(b"".join(file_chunks(populated_tree(20), 0)))
     with pytest.raises((StorageError, MalformedRecord)):
         read(file, Random(1))

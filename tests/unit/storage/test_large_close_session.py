@@ -27,65 +27,70 @@ PATHS = tuple(f"{parent}/{n}{'x' * 100}" for parent in PARENTS for n in range(10
 
 
 @pytest.fixture
-def crowded(monkeypatch: pytest.MonkeyPatch) -> TreeHistory:
+def large_session(monkeypatch: pytest.MonkeyPatch) -> TreeHistory:
     """A leader with a session whose ephemerals' paths exceed jute.maxbuffer."""
     monkeypatch.setattr(limits, "buffer_max", 1024)
-    past = TreeHistory()
-    past.ask(Op.CREATE_SESSION, INT.pack(4000), SESSION)
+    history = TreeHistory()
+    history.ask(Op.CREATE_SESSION, INT.pack(4000), SESSION)
     for path in (*PARENTS, *PATHS):
         ephemeral = path in PATHS
-        past.ask(Op.CREATE, CreateRequest(path, b"", OPEN, int(ephemeral)), SESSION)
-    past.commit()
-    return past
+        history.ask(Op.CREATE, CreateRequest(path, b"", OPEN, int(ephemeral)), SESSION)
+    history.commit()
+    return history
 
 
-def named_in(entry: bytes) -> tuple[str, ...]:
+def paths_in(entry: bytes) -> tuple[str, ...]:
     return read(CloseSessionTxn, entry, HEADER_BYTES)[0].paths
 
 
 def test_close_session_transaction_stays_within_the_size_limit(
-    crowded: TreeHistory,
+    large_session: TreeHistory,
 ) -> None:
-    entry = crowded.ask(Op.CLOSE_SESSION, b"", SESSION)
+    entry = large_session.ask(Op.CLOSE_SESSION, b"", SESSION)
     assert len(entry) < 1024 + 50
-    assert {path.rpartition("/")[0] for path in named_in(entry)} == set(PARENTS)
-    run = Batch.of(PacketType.PROPOSAL, crowded.zxid, entry)
+    assert {path.rpartition("/")[0] for path in paths_in(entry)} == set(PARENTS)
+    run = Batch.of(PacketType.PROPOSAL, large_session.zxid, entry)
     assert unpack_packets(pack_packets(run))[0] == [run]
 
 
 def test_close_session_deletes_listed_and_unlisted_ephemerals(
-    crowded: TreeHistory,
+    large_session: TreeHistory,
 ) -> None:
-    before = crowded.zxid
-    crowded.ask(Op.CLOSE_SESSION, b"", SESSION)
-    changing = crowded.preparer.changing()
-    foreseen = digest_after(crowded.tree, changing, crowded.waiting)
-    crowded.commit()
-    assert crowded.tree.nodes.keys().isdisjoint(PATHS)
-    assert crowded.tree.digest.value() == foreseen
+    before = large_session.zxid
+    large_session.ask(Op.CLOSE_SESSION, b"", SESSION)
+    pending_paths = large_session.preparer.pending_paths()
+    predicted = digest_after(large_session.tree, pending_paths, large_session.waiting)
+    large_session.commit()
+    assert large_session.tree.nodes.keys().isdisjoint(PATHS)
+    assert large_session.tree.digest.value() == predicted
 
-    behind = {path: len(crowded.moments) - 1 for path in PATHS}
-    disk = crowded.disk(before, lambda part: behind.get(part, crowded.behind(before)))
-    assert full_state(recover(disk, disk).tree) == full_state(crowded.tree)
+    final_moments = {path: len(large_session.moments) - 1 for path in PATHS}
+    disk = large_session.disk(
+        before, lambda part: final_moments.get(part, large_session.index_after(before))
+    )
+    assert full_state(recover(disk, disk).tree) == full_state(large_session.tree)
 
 
 def test_oversized_close_session_from_a_java_log_is_read_and_forwarded(
-    crowded: TreeHistory,
+    large_session: TreeHistory,
 ) -> None:
     """Java writes such an oversized record, but cannot read it back."""
-    before = crowded.zxid
-    entry = crowded.ask(Op.CLOSE_SESSION, b"", SESSION)
-    crowded.commit()
+    before = large_session.zxid
+    entry = large_session.ask(Op.CLOSE_SESSION, b"", SESSION)
+    large_session.commit()
     encoded = pack_entry(header_of(entry), pack(CloseSessionTxn(PATHS)))
-    crowded.log[-1] = crowded.zxid, with_digest(encoded, crowded.tree.digest.value())
+    large_session.log[-1] = (
+        large_session.zxid,
+        with_digest(encoded, large_session.tree.digest.value()),
+    )
     assert len(encoded) > limits.entry_max()
-    disk = crowded.disk(before, lambda _part: crowded.behind(before))
+    disk = large_session.disk(before, lambda _part: large_session.index_after(before))
 
     recovered = recover(disk, disk)
-    assert full_state(recovered.tree) == full_state(crowded.tree)
+    assert full_state(recovered.tree) == full_state(large_session.tree)
     reader = LogReader(disk, disk, share=100)
-    entries = reader.read(crowded.zxid, crowded.zxid)
+    entries = reader.read(large_session.zxid, large_session.zxid)
     for _, sent in (recovered.recent[-1], *entries):
-        assert sent == with_digest(entry, crowded.tree.digest.value())
-        assert digest_in(sent) == crowded.tree.digest.value()
-    assert list(TxnLog(disk).read(before)) == crowded.log[-1:]
+        assert sent == with_digest(entry, large_session.tree.digest.value())
+        assert digest_in(sent) == large_session.tree.digest.value()
+    assert list(TxnLog(disk).read(before)) == large_session.log[-1:]

@@ -8,7 +8,7 @@ from node.storage.txnlog import TxnLog
 from tests.unit.memory_disk import MemoryDisk
 from tests.unit.storage.stores import create, wide_tree
 
-FIRST = 5
+FIRST_ZXID = 5
 
 
 def reader(txns: int, tree_bytes: int = 10_000_000, share: float = 0.33) -> LogReader:
@@ -18,7 +18,7 @@ def reader(txns: int, tree_bytes: int = 10_000_000, share: float = 0.33) -> LogR
     for n in range(txns):
         if n == txns // 2:
             log.roll()
-        log.append([(FIRST + n, create(FIRST + n))])
+        log.append([(FIRST_ZXID + n, create(FIRST_ZXID + n))])
     batch = log.take()
     assert batch is not None
     log.write(batch)
@@ -32,32 +32,34 @@ def read(log: LogReader, first: int, last: int) -> list[int]:
 
 @pytest.mark.parametrize("txns", [3, 2001])
 def test_reader_returns_the_whole_requested_range(txns: int) -> None:
-    last = FIRST + txns - 1
-    assert read(reader(txns), FIRST + 1, last) == list(range(FIRST + 1, last + 1))
+    last = FIRST_ZXID + txns - 1
+    assert read(reader(txns), FIRST_ZXID + 1, last) == list(
+        range(FIRST_ZXID + 1, last + 1)
+    )
 
 
 def test_reader_returns_nothing_if_the_learner_zxid_is_not_in_the_log() -> None:
     log = reader(10)
-    assert read(log, FIRST + 10, FIRST + 20) == []
-    log.log_disk.remove(f"log.{FIRST:x}")  # purged
-    assert read(log, FIRST + 2, FIRST + 9) == []
-    assert read(log, FIRST + 6, FIRST + 9) == [
-        FIRST + 6,
-        FIRST + 7,
-        FIRST + 8,
-        FIRST + 9,
+    assert read(log, FIRST_ZXID + 10, FIRST_ZXID + 20) == []
+    log.log_disk.remove(f"log.{FIRST_ZXID:x}")  # purged
+    assert read(log, FIRST_ZXID + 2, FIRST_ZXID + 9) == []
+    assert read(log, FIRST_ZXID + 6, FIRST_ZXID + 9) == [
+        FIRST_ZXID + 6,
+        FIRST_ZXID + 7,
+        FIRST_ZXID + 8,
+        FIRST_ZXID + 9,
     ]
 
 
 def test_reader_returns_nothing_before_the_start_of_trusted_history() -> None:
     log = reader(10)
-    log.since = FIRST + 4
-    assert read(log, FIRST + 3, FIRST + 9) == []
-    assert len(read(log, FIRST + 4, FIRST + 9)) == 6
+    log.since = FIRST_ZXID + 4
+    assert read(log, FIRST_ZXID + 3, FIRST_ZXID + 9) == []
+    assert len(read(log, FIRST_ZXID + 4, FIRST_ZXID + 9)) == 6
 
 
 @pytest.mark.parametrize(("tree_bytes", "share"), [(1000, 0.33), (10_000_000, -1)])
 def test_reader_returns_nothing_when_a_snapshot_is_cheaper(
     tree_bytes: int, share: float
 ) -> None:
-    assert read(reader(50, tree_bytes, share), FIRST, FIRST + 49) == []
+    assert read(reader(50, tree_bytes, share), FIRST_ZXID, FIRST_ZXID + 49) == []

@@ -21,7 +21,7 @@ NAMES = [
 ]
 VALID_SNAPSHOT = b"".join(file_chunks(Tree(), 0))
 HOUR_MS = 3_600_000
-DAILY = "autopurge.purgeInterval=24"
+DAILY_PURGE = "autopurge.purgeInterval=24"
 
 
 def test_purge_removes_old_snapshots_and_the_logs_before_them() -> None:
@@ -74,7 +74,7 @@ def test_snapshots_are_ordered_numerically_by_zxid() -> None:
 
 
 @pytest.mark.parametrize(
-    ("name", "data", "whole"),
+    ("name", "data", "is_complete"),
     [
         ("snapshot.5", VALID_SNAPSHOT, True),
         ("snapshot.5", VALID_SNAPSHOT[:-1], False),
@@ -85,19 +85,19 @@ def test_snapshots_are_ordered_numerically_by_zxid() -> None:
     ],
 )
 def test_snapshot_is_complete_if_it_has_its_end_marker(
-    name: str, data: bytes, whole: bool
+    name: str, data: bytes, is_complete: bool
 ) -> None:
     disk = MemoryDisk()
     disk.replace(name, data)
-    assert looks_complete(disk, name) is whole
+    assert looks_complete(disk, name) is is_complete
 
 
 def test_concurrently_deleted_snapshot_is_not_complete() -> None:
-    class Vanishing(MemoryDisk):
+    class VanishingFileDisk(MemoryDisk):
         def size(self, name: str) -> int:
             return 1000
 
-    assert not looks_complete(Vanishing(), "snapshot.5")
+    assert not looks_complete(VanishingFileDisk(), "snapshot.5")
 
 
 def add_snapshots_and_logs(harness: StoreHarness) -> None:
@@ -111,30 +111,30 @@ def add_snapshots_and_logs(harness: StoreHarness) -> None:
         log.write(batch)
 
 
-KEPT = ["snapshot.3", "snapshot.4", "snapshot.5"]
+SNAPSHOTS_KEPT = ["snapshot.3", "snapshot.4", "snapshot.5"]
 LOGS_KEPT = ["log.3", "log.4", "log.5"]
 
 
 def test_purge_runs_at_startup_and_after_every_interval(
     tmp_path: Path,
 ) -> None:
-    harness = StoreHarness(tmp_path, DAILY)
+    harness = StoreHarness(tmp_path, DAILY_PURGE)
     add_snapshots_and_logs(harness)
     harness.store.purge()
-    assert harness.snapper.work_all() == 5, "one look, and four files"
-    assert harness.disk.names() == KEPT
+    assert harness.snapshot_worker.work_all() == 5, "one look, and four files"
+    assert harness.disk.names() == SNAPSHOTS_KEPT
     assert harness.logs.names() == LOGS_KEPT
-    assert harness.said == [OldFilesRemoved(2, 2, 3)]
+    assert harness.outputs == [OldFilesRemoved(2, 2, 3)]
 
     add_snapshots_and_logs(harness)
     harness.now_ms = 24 * HOUR_MS - 1
     harness.store.purge()
-    assert harness.snapper.work_all() == 0, "not yet"
+    assert harness.snapshot_worker.work_all() == 0, "not yet"
     harness.now_ms += 1
     harness.store.purge()
-    harness.snapper.work_all()
-    assert harness.disk.names() == KEPT
-    assert harness.said[1:] == [OldFilesRemoved(2, 2, 3)]
+    harness.snapshot_worker.work_all()
+    assert harness.disk.names() == SNAPSHOTS_KEPT
+    assert harness.outputs[1:] == [OldFilesRemoved(2, 2, 3)]
 
 
 @pytest.mark.parametrize(
@@ -145,79 +145,82 @@ def test_without_an_interval_nothing_is_ever_purged(tmp_path: Path, line: str) -
     add_snapshots_and_logs(harness)
     harness.now_ms = 1000 * HOUR_MS
     harness.store.purge()
-    assert harness.snapper.jobs == []
+    assert harness.snapshot_worker.jobs == []
 
 
 def test_more_snapshots_are_kept_if_zoo_cfg_says_so(tmp_path: Path) -> None:
-    harness = StoreHarness(tmp_path, DAILY, "autopurge.snapRetainCount=4")
+    harness = StoreHarness(tmp_path, DAILY_PURGE, "autopurge.snapRetainCount=4")
     add_snapshots_and_logs(harness)
     harness.store.purge()
-    harness.snapper.work_all()
-    assert harness.disk.names() == ["snapshot.2", *KEPT]
+    harness.snapshot_worker.work_all()
+    assert harness.disk.names() == ["snapshot.2", *SNAPSHOTS_KEPT]
     assert harness.logs.names() == ["log.2", *LOGS_KEPT]
 
 
 def test_purge_waits_while_a_snapshot_is_written(tmp_path: Path) -> None:
-    harness = StoreHarness(tmp_path, DAILY)
+    harness = StoreHarness(tmp_path, DAILY_PURGE)
     add_snapshots_and_logs(harness)
     harness.store.save_tree(wide_tree(3, 10), 9)
-    harness.snapper.work()
+    harness.snapshot_worker.work()
     harness.store.purge()
-    harness.snapper.work_all()
+    harness.snapshot_worker.work_all()
     assert len(harness.disk.names()) == 6, "the snapshot, and nothing less"
     harness.store.purge()
-    harness.snapper.work_all()
+    harness.snapshot_worker.work_all()
     assert harness.disk.names() == ["snapshot.4", "snapshot.5", "snapshot.9"]
-    assert [type(event) for event in harness.said] == [SnapshotTaken, OldFilesRemoved]
+    assert [type(event) for event in harness.outputs] == [
+        SnapshotTaken,
+        OldFilesRemoved,
+    ]
 
 
 def test_purge_waits_until_a_received_snapshot_is_adopted(
     tmp_path: Path,
 ) -> None:
-    harness = StoreHarness(tmp_path, DAILY)
+    harness = StoreHarness(tmp_path, DAILY_PURGE)
     add_snapshots_and_logs(harness)
     tree, callbacks = wide_tree(3, 10), []
     harness.store.write_ahead(tree, 9, lambda: None, lambda: callbacks.append(9))
     harness.store.purge()
-    harness.snapper.work_all()
+    harness.snapshot_worker.work_all()
     assert callbacks == [9]
     harness.store.purge()
-    assert harness.snapper.jobs == [], "its tree has no name yet"
+    assert harness.snapshot_worker.jobs == [], "its tree has no name yet"
     harness.store.adopt(tree, 9)
     harness.store.purge()
-    harness.snapper.work_all()
+    harness.snapshot_worker.work_all()
     assert harness.disk.names() == ["snapshot.9"]
-    assert harness.said == [OldFilesRemoved(0, 0, 9)]
+    assert harness.outputs == [OldFilesRemoved(0, 0, 9)]
 
 
 def test_snapshot_interrupts_a_purge_which_resumes_later(
     tmp_path: Path,
 ) -> None:
-    harness = StoreHarness(tmp_path, DAILY)
+    harness = StoreHarness(tmp_path, DAILY_PURGE)
     add_snapshots_and_logs(harness)
     harness.store.purge()
-    harness.snapper.work()
+    harness.snapshot_worker.work()
     harness.store.save_tree(wide_tree(3, 10), 9)
     assert harness.disk.names()[0] == "snapshot.2", "the file at hand was removed"
-    harness.snapper.work_all()
-    assert harness.said == [SnapshotTaken(9, 0, harness.disk.size("snapshot.9"))]
+    harness.snapshot_worker.work_all()
+    assert harness.outputs == [SnapshotTaken(9, 0, harness.disk.size("snapshot.9"))]
     harness.store.purge()
-    harness.snapper.work_all()
+    harness.snapshot_worker.work_all()
     assert harness.disk.names() == ["snapshot.4", "snapshot.5", "snapshot.9"]
     assert harness.logs.names() == ["log.4", "log.5"]
-    assert harness.said[1:] == [OldFilesRemoved(2, 3, 4)]
+    assert harness.outputs[1:] == [OldFilesRemoved(2, 3, 4)]
 
 
 def test_truncation_stops_a_running_purge(tmp_path: Path) -> None:
-    harness = StoreHarness(tmp_path, DAILY)
+    harness = StoreHarness(tmp_path, DAILY_PURGE)
     harness.disk.replace("snapshot.0", VALID_SNAPSHOT)
     add_snapshots_and_logs(harness)
     harness.store.purge()
-    harness.snapper.work()
+    harness.snapshot_worker.work()
     recovery = harness.store.truncate(4)
     assert recovery is not None
     assert recovery.last_zxid == 4
-    assert harness.snapper.jobs == []
+    assert harness.snapshot_worker.jobs == []
     assert harness.disk.names() == [
         "snapshot.1",
         "snapshot.2",
@@ -225,12 +228,12 @@ def test_truncation_stops_a_running_purge(tmp_path: Path) -> None:
         "snapshot.4",
     ]
     harness.store.purge()
-    harness.snapper.work_all()
+    harness.snapshot_worker.work_all()
     assert harness.disk.names() == ["snapshot.2", "snapshot.3", "snapshot.4"]
 
 
 def test_failed_purge_is_fatal(tmp_path: Path) -> None:
-    harness = StoreHarness(tmp_path, DAILY)
+    harness = StoreHarness(tmp_path, DAILY_PURGE)
     add_snapshots_and_logs(harness)
     harness.store.purge()
 
@@ -238,9 +241,9 @@ def test_failed_purge_is_fatal(tmp_path: Path) -> None:
         raise OSError(30, "Read-only file system")
 
     harness.disk.remove = fail  # type: ignore[method-assign,assignment]
-    harness.snapper.work_all()
+    harness.snapshot_worker.work_all()
     assert [error.errno for error in harness.failed] == [30]
-    assert harness.snapper.jobs == []
+    assert harness.snapshot_worker.jobs == []
 
 
 def test_retain_count_below_three_produces_a_warning(tmp_path: Path) -> None:
@@ -273,18 +276,18 @@ def test_the_interval_is_in_hours_or_has_a_unit(tmp_path: Path, interval, ms) ->
 
 
 def test_recovery_purges_before_anything_is_written(tmp_path: Path) -> None:
-    harness = StoreHarness(tmp_path, DAILY)
+    harness = StoreHarness(tmp_path, DAILY_PURGE)
     add_snapshots_and_logs(harness)
     assert harness.store.recover().last_zxid == 5
-    assert (harness.disk.names(), harness.logs.names()) == (KEPT, LOGS_KEPT)
-    assert harness.said == [OldFilesRemoved(2, 2, 3)]
+    assert (harness.disk.names(), harness.logs.names()) == (SNAPSHOTS_KEPT, LOGS_KEPT)
+    assert harness.outputs == [OldFilesRemoved(2, 2, 3)]
 
 
 def test_the_purge_at_start_keeps_the_snapshot_that_recovery_used(tmp_path: Path):
-    harness = StoreHarness(tmp_path, DAILY)
+    harness = StoreHarness(tmp_path, DAILY_PURGE)
     add_snapshots_and_logs(harness)
-    for name in KEPT:
+    for name in SNAPSHOTS_KEPT:
         harness.disk.write(name, 40, b"damaged")
     assert harness.store.recover().snapshot_zxid == 2
     assert harness.store.recover().last_zxid == 5
-    assert harness.disk.names() == ["snapshot.1", "snapshot.2", *KEPT]
+    assert harness.disk.names() == ["snapshot.1", "snapshot.2", *SNAPSHOTS_KEPT]

@@ -120,11 +120,11 @@ def test_an_empty_log_file_at_the_end_is_deleted() -> None:
 
 def test_snapshots_and_logs_can_be_on_separate_disks() -> None:
     disk = disk_with([0], range(1, 5))
-    snaps, logs = MemoryDisk(), MemoryDisk()
-    snaps.replace("snapshot.0", disk.read("snapshot.0"))
+    snapshots, logs = MemoryDisk(), MemoryDisk()
+    snapshots.replace("snapshot.0", disk.read("snapshot.0"))
     logs.replace("log.1", disk.read("log.1"))
 
-    assert recover(snaps, logs).last_zxid == 4
+    assert recover(snapshots, logs).last_zxid == 4
 
 
 def test_malformed_transaction_error_gives_its_zxid() -> None:

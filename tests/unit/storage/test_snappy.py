@@ -26,13 +26,13 @@ def literal(data: bytes) -> bytes:
     return bytes([59 + count << 2]) + size.to_bytes(count, "little") + data
 
 
-def copy(back: int, length: int) -> bytes:
+def copy(distance: int, length: int) -> bytes:
     """Encode a copy tag in its shortest form."""
-    if back < 1 << 11 and 4 <= length < 12:
-        return bytes([back >> 8 << 5 | length - 4 << 2 | 1, back & 0xFF])
-    if back < 1 << 16:
-        return bytes([length - 1 << 2 | 2]) + back.to_bytes(2, "little")
-    return bytes([length - 1 << 2 | 3]) + back.to_bytes(4, "little")
+    if distance < 1 << 11 and 4 <= length < 12:
+        return bytes([distance >> 8 << 5 | length - 4 << 2 | 1, distance & 0xFF])
+    if distance < 1 << 16:
+        return bytes([length - 1 << 2 | 2]) + distance.to_bytes(2, "little")
+    return bytes([length - 1 << 2 | 3]) + distance.to_bytes(4, "little")
 
 
 def stream(*blocks: bytes) -> bytes:

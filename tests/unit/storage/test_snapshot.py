@@ -8,7 +8,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from node.storage.disk import StorageError
-from node.storage.seals import END
+from node.storage.seals import END_OF_NODES
 from node.storage.snapshot import (
     HEADER,
     StreamReader,
@@ -54,7 +54,7 @@ def populated_tree(count: int) -> Tree:
 
 
 def assert_same_tree(first: Tree, other: Tree) -> None:
-    def all_of(tree: Tree) -> object:
+    def full_state(tree: Tree) -> object:
         nodes = {
             path: (
                 node.data,
@@ -69,7 +69,7 @@ def assert_same_tree(first: Tree, other: Tree) -> None:
         ephemerals = {session: set(paths) for session, paths in tree.ephemerals.items()}
         return nodes, ephemerals, tree.sessions
 
-    assert all_of(first) == all_of(other)
+    assert full_state(first) == full_state(other)
 
 
 def test_java_snapshot_equals_the_replay_of_its_log() -> None:
@@ -107,7 +107,7 @@ def test_trailing_sections_are_optional_but_checksummed(
     data = b"".join(file_chunks(tree, 5))
     for size in extra:
         data += bytes(size)
-        data += struct.pack(">q", adler32(data)) + END
+        data += struct.pack(">q", adler32(data)) + END_OF_NODES
 
     assert_same_tree(load_file(data), tree)
     with pytest.raises(StorageError, match="CRC corruption"):
@@ -136,9 +136,9 @@ def test_snapshot_digest_is_verified_after_replay() -> None:
 def test_a_snapshot_with_any_byte_missing_or_wrong_is_refused() -> None:
     data = b"".join(file_chunks(populated_tree(1), 3))
     seals = [
-        offset + len(END)
+        offset + len(END_OF_NODES)
         for offset in range(len(data))
-        if data[offset:].startswith(END)
+        if data[offset:].startswith(END_OF_NODES)
     ]
     for size in set(range(len(data))) - set(seals[-3:]):
         with pytest.raises(StorageError):

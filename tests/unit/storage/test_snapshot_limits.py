@@ -7,7 +7,7 @@ from zlib import adler32
 import pytest
 
 from node.storage.disk import StorageError
-from node.storage.seals import END
+from node.storage.seals import END_OF_NODES
 from node.storage.snapshot import (
     ACL_ENTRY_BYTES,
     SIGNATURE,
@@ -37,7 +37,7 @@ def node(path: str, data: bytes | None, acl: int = -1) -> bytes:
 
 
 def body(*parts: bytes, acls: bytes = EMPTY_LIST) -> bytes:
-    return EMPTY_LIST + acls + b"".join(parts) + END + SIGNATURE
+    return EMPTY_LIST + acls + b"".join(parts) + END_OF_NODES + SIGNATURE
 
 
 def read(stream: bytes) -> Tree:
@@ -69,8 +69,8 @@ def test_parents_are_written_before_children() -> None:
     for path in ("/b", "/a", "/a/2", "/a/1", "/a/1/x"):
         tree.insert(path, Znode(path.encode(), -1, 0, 1))
     stream = b"".join(stream_chunks(tree))
-    places = [stream.index(text(path)) for path in ("/b", "/a", "/a/2", "/a/1")]
-    assert places == sorted(places), "children in the order in which they came"
+    offsets = [stream.index(text(path)) for path in ("/b", "/a", "/a/2", "/a/1")]
+    assert offsets == sorted(offsets), "children in the order in which they came"
     assert read(stream).nodes.keys() == tree.nodes.keys()
 
 
@@ -94,7 +94,7 @@ def test_chunk_holds_a_few_hundred_znodes() -> None:
         tree.insert(f"/n{number}", Znode(b"", -1, 0, 1))
     sizes = [len(chunk) for chunk in stream_chunks(tree)]
     assert len(sizes) == 2 + 2, "two full pieces, the end, the signature"
-    assert sizes[2] == len(END)
+    assert sizes[2] == len(END_OF_NODES)
 
 
 @pytest.mark.parametrize(
@@ -112,9 +112,9 @@ def test_misplaced_znode_path_is_malformed(path: str, reason: str) -> None:
 # --- counts and lengths ---------------------------------------------------------------
 
 
-def acl(number: int, entries: int, given: int = -1) -> bytes:
+def acl(number: int, entries: int, declared_count: int = -1) -> bytes:
     acl_entry = struct.pack(">i", 31) + text("world") + text("anyone")
-    count = entries if given < 0 else given
+    count = entries if declared_count < 0 else declared_count
     return struct.pack(">iqi", 1, number, entries) + acl_entry * max(count, 0)
 
 
@@ -132,11 +132,11 @@ LARGEST_ACL = 2 * BUFFER_MAX // ACL_ENTRY_BYTES
 @pytest.mark.parametrize("entries", [-2, LARGEST_ACL + 1])
 def test_an_acl_of_an_absurd_size_is_malformed(entries: int) -> None:
     with pytest.raises(MalformedRecord, match=f"an ACL of {entries} entries"):
-        read(EMPTY_LIST + acl(5, entries, given=0))
+        read(EMPTY_LIST + acl(5, entries, declared_count=0))
 
 
 def test_reader_waits_for_the_rest_of_a_maximum_size_acl() -> None:
-    partial_data = EMPTY_LIST + acl(5, LARGEST_ACL, given=2)
+    partial_data = EMPTY_LIST + acl(5, LARGEST_ACL, declared_count=2)
     assert StreamReader().feed(partial_data) is None
 
 
@@ -184,11 +184,11 @@ def pieces(data: bytes, size: int) -> Iterator[bytes]:
 @pytest.mark.parametrize("size", [1, 2, 3, 7])
 def test_sessions_and_acls_can_be_split_at_any_byte(size: int) -> None:
     sessions = struct.pack(">iqiqi", 2, 77, 4000, -78, 5000)
-    stream = sessions + acl(5, 3) + node("", b"", 5) + END + SIGNATURE
+    stream = sessions + acl(5, 3) + node("", b"", 5) + END_OF_NODES + SIGNATURE
     reader = StreamReader()
-    ends = [reader.feed(piece) for piece in pieces(stream, size)]
-    assert ends[:-1] == [None] * (len(ends) - 1)
-    assert ends[-1] == b""
+    feed_results = [reader.feed(piece) for piece in pieces(stream, size)]
+    assert feed_results[:-1] == [None] * (len(feed_results) - 1)
+    assert feed_results[-1] == b""
     assert reader.tree.sessions == {77: 4000, -78: 5000}
     assert len(reader.tree.acls.entries(5)) == 3
 
@@ -222,7 +222,7 @@ def test_every_section_checksum_is_verified(extra: tuple[int, ...], seal: int) -
     for size in extra:
         data += bytes(size)
         seals.append(len(data))
-        data += struct.pack(">q", adler32(data)) + END
+        data += struct.pack(">q", adler32(data)) + END_OF_NODES
     load_file(data)
     if seal < len(seals):
         offset = seals[seal] + 7

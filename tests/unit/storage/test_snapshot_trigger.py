@@ -23,7 +23,7 @@ def test_a_snapshot_is_due_after_half_to_all_of_snapcount(
     assert harness.store.snapshot_due()
     harness.store.save_tree(Tree(), due_after)
     assert not harness.store.snapshot_due()
-    assert set(harness.drawn) == {5}
+    assert set(harness.random_bounds) == {5}
 
 
 @pytest.mark.parametrize(("limit_kb", "due"), [(4, True), (9, False), (-1, False)])
@@ -49,7 +49,7 @@ def test_default_snapcount_grows_with_the_tree_size(
     harness.store.recover()
     (tree := Tree()).nodes |= dict.fromkeys(map(str, range(149_995)), Tree().nodes[""])
     harness.store.save_tree(tree, 0)
-    assert harness.drawn[-1] == maximum // 2
+    assert harness.random_bounds[-1] == maximum // 2
 
 
 def test_snapcount_below_two_is_raised_to_two(tmp_path: Path) -> None:
@@ -57,8 +57,8 @@ def test_snapcount_below_two_is_raised_to_two(tmp_path: Path) -> None:
     assert not harness.store.snapshot_due()
     harness.append(1)
     assert harness.store.snapshot_due()
-    assert harness.drawn == [1]
+    assert harness.random_bounds == [1]
 
 
 def test_default_snapcount_is_100000(tmp_path: Path) -> None:
-    assert StoreHarness(tmp_path).drawn == [50_000]
+    assert StoreHarness(tmp_path).random_bounds == [50_000]

@@ -20,7 +20,7 @@ def harness(tmp_path: Path) -> StoreHarness:
 
 
 def record_callback(harness: StoreHarness, name: str) -> Callable[[], None]:
-    return lambda: harness.said.append(name)
+    return lambda: harness.outputs.append(name)
 
 
 # --- group commit --------------------------------------------------------------------
@@ -30,10 +30,10 @@ def test_durable_callback_runs_right_after_the_sync(harness: StoreHarness) -> No
     harness.append(1, 2)
     harness.store.when_durable(record_callback(harness, "ack"))
     harness.store.sync()
-    assert harness.said == []
+    assert harness.outputs == []
     assert harness.logged() == []
-    harness.syncer.work()
-    assert harness.said == [(1, 2, 2), "ack", "settle"]
+    harness.sync_worker.work()
+    assert harness.outputs == [(1, 2, 2), "ack", "settle"]
     assert harness.logged() == [1, 2]
 
 
@@ -48,14 +48,14 @@ def test_appends_during_a_sync_are_batched_into_the_next_one(
     for name in ("2", "3"):
         store.when_durable(record_callback(harness, name))
         store.sync()
-    harness.syncer.work()
-    assert harness.said == [(1, 1, 1), "1", "settle"]
-    assert harness.syncer.jobs == []
+    harness.sync_worker.work()
+    assert harness.outputs == [(1, 1, 1), "1", "settle"]
+    assert harness.sync_worker.jobs == []
     store.sync()
-    harness.syncer.work()
-    assert harness.said[3:] == [(2, 3, 2), "2", "3", "settle"]
+    harness.sync_worker.work()
+    assert harness.outputs[3:] == [(2, 3, 2), "2", "3", "settle"]
     store.sync()
-    assert harness.syncer.jobs == [], "nobody waits"
+    assert harness.sync_worker.jobs == [], "nobody waits"
 
 
 def test_durable_callback_runs_immediately_if_nothing_is_pending(
@@ -63,17 +63,17 @@ def test_durable_callback_runs_immediately_if_nothing_is_pending(
 ) -> None:
     harness.store.when_durable(record_callback(harness, "nothing"))
     harness.store.sync()
-    assert harness.said == ["nothing", "settle"]
+    assert harness.outputs == ["nothing", "settle"]
     harness.append(1)
     harness.store.when_durable(record_callback(harness, "1"))
     harness.store.sync()
-    assert len(harness.syncer.jobs) == 1, "the next sync is not held up"
+    assert len(harness.sync_worker.jobs) == 1, "the next sync is not held up"
 
 
 def test_nothing_is_synced_without_a_durable_callback(harness: StoreHarness) -> None:
     harness.append(1)
     harness.store.sync()
-    assert harness.syncer.jobs == []
+    assert harness.sync_worker.jobs == []
 
 
 @pytest.mark.parametrize(("took_ms", "slow"), [(1000, []), (1001, [SlowSync(1001)])])
@@ -85,8 +85,8 @@ def test_slow_sync_is_reported(
     harness.store.when_durable(record_callback(harness, "ack"))
     harness.store.sync()
     harness.now_ms += took_ms
-    harness.syncer.work()
-    assert harness.said == [(1, 1, 1), *slow, "ack", "settle"]
+    harness.sync_worker.work()
+    assert harness.outputs == [(1, 1, 1), *slow, "ack", "settle"]
 
 
 def test_failed_sync_is_fatal_and_runs_no_callbacks(harness: StoreHarness) -> None:
@@ -94,9 +94,9 @@ def test_failed_sync_is_fatal_and_runs_no_callbacks(harness: StoreHarness) -> No
     harness.store.when_durable(record_callback(harness, "ack"))
     harness.store.sync()
     harness.logs.fail_sync = True
-    harness.syncer.work()
+    harness.sync_worker.work()
     assert [str(error) for error in harness.failed] == ["planned"]
-    assert harness.said == []
+    assert harness.outputs == []
 
 
 def test_flush_writes_everything_and_drops_pending_callbacks(
@@ -109,15 +109,15 @@ def test_flush_writes_everything_and_drops_pending_callbacks(
     harness.append(2)
     store.when_durable(record_callback(harness, "2"))
     store.flush()
-    assert harness.said == [(1, 1, 1), (2, 2, 1)]
+    assert harness.outputs == [(1, 1, 1), (2, 2, 1)]
     assert harness.logged() == [1, 2]
     store.flush()
-    assert len(harness.said) == 2, "nothing is left to write"
+    assert len(harness.outputs) == 2, "nothing is left to write"
     harness.append(3)
     store.when_durable(record_callback(harness, "3"))
     store.sync()
-    harness.syncer.work()
-    assert harness.said[2:] == [(3, 3, 1), "3", "settle"]
+    harness.sync_worker.work()
+    assert harness.outputs[2:] == [(3, 3, 1), "3", "settle"]
 
 
 def test_closing_writes_what_is_left_and_ends_the_workers(
@@ -127,9 +127,9 @@ def test_closing_writes_what_is_left_and_ends_the_workers(
     harness.store.save_tree(Tree(), 1)
     harness.store.close()
     assert harness.logged() == [1]
-    assert harness.syncer.closed
-    assert harness.snapper.closed
-    assert harness.snapper.jobs == []
+    assert harness.sync_worker.closed
+    assert harness.snapshot_worker.closed
+    assert harness.snapshot_worker.jobs == []
 
 
 # --- recovery and epochs -----------------------------------------------------------
@@ -197,46 +197,46 @@ def test_snapshot_is_written_in_chunks_and_renamed_when_complete(
     tree = wide_tree(600, 10)
     harness.append(1)
     harness.store.flush()
-    harness.said.clear()
+    harness.outputs.clear()
     harness.disk.write("snapshot.1.tmp", 0, b"left over" * 1000)
     harness.now_ms = 100
     harness.store.save_tree(tree, 1)
     pieces = 0
     while "snapshot.1" not in harness.disk.names():
-        harness.snapper.work()
+        harness.snapshot_worker.work()
         pieces += 1
     harness.now_ms = 130
     encoded = b"".join(file_chunks(tree, 1))
     assert pieces > 5
     assert harness.disk.durable["snapshot.1"] == encoded
     assert "snapshot.1.tmp" not in harness.disk.names()
-    assert harness.snapper.jobs == []
-    assert harness.said == [SnapshotTaken(1, 0, len(encoded))]
+    assert harness.snapshot_worker.jobs == []
+    assert harness.outputs == [SnapshotTaken(1, 0, len(encoded))]
 
 
 def test_snapshot_duration_is_reported(harness: StoreHarness) -> None:
     harness.now_ms = 100
     harness.store.save_tree(Tree(), 3)
     harness.now_ms = 130
-    harness.snapper.work_all()
-    (event,) = harness.said
+    harness.snapshot_worker.work_all()
+    (event,) = harness.outputs
     assert (event.zxid, event.took_ms) == (3, 30)
 
 
 def test_only_one_snapshot_is_written_at_a_time(harness: StoreHarness) -> None:
     harness.store.save_tree(Tree(), 3)
     harness.store.save_tree(Tree(), 4)
-    harness.snapper.work_all()
+    harness.snapshot_worker.work_all()
     assert "snapshot.3" in harness.disk.names()
     assert "snapshot.4" not in harness.disk.names()
     harness.store.save_tree(Tree(), 4)
-    harness.snapper.work_all()
+    harness.snapshot_worker.work_all()
     assert "snapshot.4" in harness.disk.names()
 
 
 def test_existing_snapshot_is_not_rewritten(harness: StoreHarness) -> None:
     harness.store.save_tree(Tree(), 0)
-    assert harness.snapper.jobs == []
+    assert harness.snapshot_worker.jobs == []
     harness.append(1, 2)
     harness.store.flush()
     assert harness.logs.names() == ["log.1"], "and the log goes on in its file"
@@ -253,11 +253,13 @@ def test_log_rolls_after_a_snapshot(harness: StoreHarness) -> None:
 def test_cancelled_snapshot_is_not_reported(harness: StoreHarness) -> None:
     harness.store.save_tree(Tree(), 3)
     harness.store.drop_snapshot()
-    assert harness.snapper.jobs == [], "the piece that was being written is waited for"
+    assert harness.snapshot_worker.jobs == [], (
+        "the piece that was being written is waited for"
+    )
     harness.store.drop_snapshot()
-    assert harness.said == []
+    assert harness.outputs == []
     harness.store.save_tree(Tree(), 4)
-    harness.snapper.work_all()
+    harness.snapshot_worker.work_all()
     assert "snapshot.4" in harness.disk.names()
 
 
@@ -289,7 +291,7 @@ def test_truncate_cancels_a_snapshot_in_progress(harness: StoreHarness) -> None:
     harness.append(1, 2)
     harness.store.save_tree(Tree(), 1)
     harness.store.truncate(1)
-    assert harness.snapper.work_all() == 0
+    assert harness.snapshot_worker.work_all() == 0
     assert "snapshot.1" not in harness.disk.names()
 
 
@@ -336,7 +338,7 @@ def test_adopting_a_tree_cancels_a_snapshot_in_progress(
     harness.append(7)
     harness.store.save_tree(Tree(), 7)
     harness.store.adopt(Tree(), 5)
-    assert harness.snapper.work_all() == 0
+    assert harness.snapshot_worker.work_all() == 0
     assert harness.store.recover().snapshot_zxid == 5
 
 
@@ -346,15 +348,17 @@ def test_a_large_tree_is_written_in_pieces_of_a_megabyte(
     callbacks: list[tuple[int, int]] = []
     write = harness.disk.write
 
-    def watched(name: str, offset: int, data: bytes) -> None:
+    def recording_write(name: str, offset: int, data: bytes) -> None:
         callbacks.append((offset, len(data)))
         write(name, offset, data)
 
-    monkeypatch.setattr(harness.disk, "write", watched)
+    monkeypatch.setattr(harness.disk, "write", recording_write)
     harness.store.adopt(wide_tree(1300, 2000), 5)
     assert len(callbacks) > 2
     assert all(1 << 20 <= size < 1600_000 for _, size in callbacks[:-1])
-    assert all(item[0] + item[1] == next_[0] for item, next_ in pairwise(callbacks))
+    assert all(
+        item[0] + item[1] == next_item[0] for item, next_item in pairwise(callbacks)
+    )
     assert callbacks[0][0] == 0
 
 

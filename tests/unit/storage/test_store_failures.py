@@ -111,7 +111,7 @@ def test_cancelled_snapshot_never_gets_its_final_name(
 ):
     store = open_store_with_log(tmp_path)
     slow = DeferredWorker()
-    store.env = store.env._replace(snapper=slow)
+    store.env = store.env._replace(snapshot_worker=slow)
     store.save_tree(Tree(), 2)
     assert slow.jobs
     store.drop_snapshot()

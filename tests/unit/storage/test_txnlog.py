@@ -154,7 +154,7 @@ def test_empty_zxid_range_yields_nothing() -> None:
 
 
 FOUR = write_log(1, 2, 3, 4).read("log.1").rstrip(b"\0")
-ENDS = [
+RECORD_ENDS = [
     len(HEADER) + n * (len(FOUR) - len(HEADER)) // 4 for n in range(5)
 ]  # where each record ends; they are of one size
 
@@ -166,15 +166,15 @@ def test_a_tail_torn_at_any_byte_loses_only_the_record_it_tears(
 ) -> None:
     disk = MemoryDisk()
     disk.write("log.1", 0, FOUR[:size] + bytes(padding))
-    record_count = sum(end <= size for end in ENDS) - 1
+    record_count = sum(end <= size for end in RECORD_ENDS) - 1
     log = TxnLog(disk)
 
     # A hole inside a record that still has its end mark would be decay; a tail
     # of zeros has none, so it is a torn tail and no more.
     assert [zxid for zxid, _ in log.read(0)] == list(range(1, record_count + 1))
-    if size not in ENDS and any(FOUR[ENDS[record_count] : size]):
-        length_came = size >= ENDS[record_count] + 12
-        assert log.torn is (length_came or padding == 0)
+    if size not in RECORD_ENDS and any(FOUR[RECORD_ENDS[record_count] : size]):
+        has_length_field = size >= RECORD_ENDS[record_count] + 12
+        assert log.torn is (has_length_field or padding == 0)
 
 
 @given(st.integers(0, (len(FOUR) - len(HEADER)) * 8 - 1))
@@ -195,7 +195,7 @@ def test_flipped_bit_never_yields_a_wrong_record(bit: int) -> None:
 
 def test_reading_continues_in_the_next_file_after_a_torn_record() -> None:
     disk = MemoryDisk()
-    disk.write("log.1", 0, FOUR[: ENDS[2] + 20])
+    disk.write("log.1", 0, FOUR[: RECORD_ENDS[2] + 20])
     write_log(3, 4, disk=disk)
 
     assert zxids_in(disk) == [1, 2, 3, 4]
@@ -217,7 +217,7 @@ def test_truncation_cuts_after_the_record_and_deletes_later_files() -> None:
     log.truncate(2)
 
     assert disk.names() == ["log.1"]
-    assert disk.size("log.1") == ENDS[2]
+    assert disk.size("log.1") == RECORD_ENDS[2]
     assert zxids_in(disk) == [1, 2]
     disk.crash()
     assert zxids_in(disk) == [1, 2]

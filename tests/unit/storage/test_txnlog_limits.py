@@ -17,7 +17,7 @@ from node.storage.txnlog import (
 from node.wire.limits import entry_max
 from node.zxid import follows
 from tests.unit.memory_disk import MemoryDisk
-from tests.unit.storage.test_txnlog import ENDS, FOUR, entry, write_log, zxids_in
+from tests.unit.storage.test_txnlog import FOUR, RECORD_ENDS, entry, write_log, zxids_in
 
 # --- names and zxids ------------------------------------------------------------------
 
@@ -56,9 +56,9 @@ def test_reading_from_an_early_zxid_starts_at_the_first_log_file() -> None:
 def test_log_end_offset_follows_the_last_complete_record() -> None:
     assert end_of_log(MemoryDisk()) is None
     disk = write_log(1, 2)
-    assert end_of_log(disk) == ("log.1", ENDS[2])
+    assert end_of_log(disk) == ("log.1", RECORD_ENDS[2])
     write_log(3, disk=disk)
-    assert end_of_log(disk) == ("log.3", ENDS[1])
+    assert end_of_log(disk) == ("log.3", RECORD_ENDS[1])
     disk.write("log.9", 0, HEADER)
     assert end_of_log(disk) == ("log.9", len(HEADER))
 
@@ -67,23 +67,25 @@ def test_helpers_count_whole_records_and_build_torn_ones() -> None:
     records = FOUR[len(HEADER) :]
     assert whole_records(records) == 4
     assert whole_records(b"") == 0
-    assert whole_records(records[: ENDS[1] - len(HEADER)]) == 1
+    assert whole_records(records[: RECORD_ENDS[1] - len(HEADER)]) == 1
     half = half_a_record(records)
-    size = ENDS[1] - ENDS[0]
+    size = RECORD_ENDS[1] - RECORD_ENDS[0]
     assert records.startswith(half)
     torn = torn_record()
     assert 2 * (len(torn) - 12) == int.from_bytes(torn[8:12], "big")
     assert 12 + 32 // 2 < len(half) < size - 1, "its length is whole, its entry is not"
 
 
-@pytest.mark.parametrize("tear", [torn_record(), half_a_record(FOUR[len(HEADER) :])])
-def test_half_a_record_at_the_end_is_a_torn_tail(tear: bytes) -> None:
+@pytest.mark.parametrize(
+    "torn_bytes", [torn_record(), half_a_record(FOUR[len(HEADER) :])]
+)
+def test_half_a_record_at_the_end_is_a_torn_tail(torn_bytes: bytes) -> None:
     disk = write_log(1, 2)
-    disk.write("log.1", ENDS[2], tear)
+    disk.write("log.1", RECORD_ENDS[2], torn_bytes)
     log = TxnLog(disk)
     assert [zxid for zxid, _ in log.read(0)] == [1, 2]
     assert log.torn
-    disk.truncate("log.1", ENDS[2])
+    disk.truncate("log.1", RECORD_ENDS[2])
     assert [zxid for zxid, _ in log.read(0)] == [1, 2]
     assert not log.torn
 
@@ -95,8 +97,8 @@ def test_half_a_record_at_the_end_is_a_torn_tail(tear: bytes) -> None:
 def test_invalid_record_length_is_rejected(length: int) -> None:
     disk = write_log(1)
     field = (7).to_bytes(8, "big") + length.to_bytes(4, "big", signed=True)
-    disk.write("log.1", ENDS[1], field)
-    message = rf"log\.1: unreasonable length {length} at offset {ENDS[1]}"
+    disk.write("log.1", RECORD_ENDS[1], field)
+    message = rf"log\.1: unreasonable length {length} at offset {RECORD_ENDS[1]}"
     with pytest.raises(StorageError, match=message):
         zxids_in(disk)
 
@@ -116,8 +118,10 @@ def test_the_smallest_and_the_largest_record_are_read(size: int) -> None:
 
 def test_checksum_error_gives_the_offset() -> None:
     disk = write_log(1, 2)
-    disk.files["log.1"][ENDS[1] + 20] ^= 1
-    with pytest.raises(StorageError, match=f"CRC check failed at offset {ENDS[1]}"):
+    disk.files["log.1"][RECORD_ENDS[1] + 20] ^= 1
+    with pytest.raises(
+        StorageError, match=f"CRC check failed at offset {RECORD_ENDS[1]}"
+    ):
         zxids_in(disk)
 
 
@@ -153,9 +157,9 @@ def test_preallocation_grows_before_the_margin_is_used_up() -> None:
 def test_overwriting_a_torn_log_file_leaves_no_stale_bytes() -> None:
     """A long first record is torn, then overwritten by a shorter one."""
     disk = write_log(1)
-    long = MemoryDisk()
-    sizes_after_writes(long, 3000)
-    disk.files["log.1"] = long.files["log.1"][:2900]
+    long_disk = MemoryDisk()
+    sizes_after_writes(long_disk, 3000)
+    disk.files["log.1"] = long_disk.files["log.1"][:2900]
     write_log(1, disk=disk)
     log = TxnLog(disk)
     assert [zxid for zxid, _ in log.read(0)] == [1]
@@ -179,11 +183,11 @@ def test_truncation_deletes_the_newest_files_first(
     removed: list[str] = []
     remove = disk.remove
 
-    def watched(name: str) -> None:
+    def recording_remove(name: str) -> None:
         removed.append(name)
         remove(name)
 
-    monkeypatch.setattr(disk, "remove", watched)
+    monkeypatch.setattr(disk, "remove", recording_remove)
     TxnLog(disk).truncate(1)
     assert removed == ["log.4", "log.3", "log.2"]
     assert disk.names() == ["log.1"]
@@ -209,6 +213,6 @@ def test_torn_flag_reflects_the_latest_read() -> None:
     assert not log.torn
     assert len(list(log.read(0))) == 3
     assert log.torn
-    disk.truncate("log.1", ENDS[3])
+    disk.truncate("log.1", RECORD_ENDS[3])
     list(log.read(0))
     assert not log.torn

@@ -20,16 +20,16 @@ class WriteAheadRecorder:
     """Records the progress and completion callbacks of `write_ahead`."""
 
     def __init__(self, store: Store, tree: Tree, zxid: int) -> None:
-        self.pieces = self.ends = 0
+        self.pieces = self.done_count = 0
         self.slow = DeferredWorker()
-        store.env = store.env._replace(snapper=self.slow)
+        store.env = store.env._replace(snapshot_worker=self.slow)
         store.write_ahead(tree, zxid, self.moved, self.done)
 
     def moved(self) -> None:
         self.pieces += 1
 
     def done(self) -> None:
-        self.ends += 1
+        self.done_count += 1
 
 
 def test_received_tree_stays_in_a_temp_file_until_adopted(
@@ -38,7 +38,7 @@ def test_received_tree_stays_in_a_temp_file_until_adopted(
     store, tree = open_store_with_log(tmp_path), large_tree()
     recorder = WriteAheadRecorder(store, tree, 9)
     recorder.slow.finish()
-    assert recorder.ends == 1
+    assert recorder.done_count == 1
     assert recorder.pieces >= 5, "removed, three chunks or more, synced"
     before = {"log.1", "snapshot.0"}
     assert set(store.snap_disk.names()) == before | {"snapshot.9.tmp"}
@@ -57,7 +57,7 @@ def test_cancelled_write_ahead_is_rewritten_on_adopt(
     recorder = WriteAheadRecorder(store, tree, 9)
     store.drop_snapshot()
     recorder.slow.finish()
-    assert recorder.ends == 0
+    assert recorder.done_count == 0
     assert set(store.snap_disk.names()) == {"log.1", "snapshot.0"}
     tree.nodes["/n0"].data = b"changed since"
     store.adopt(tree, 9)
@@ -70,7 +70,7 @@ def test_snapshot_can_start_from_the_write_ahead_callback(
 ) -> None:
     store, tree = open_store_with_log(tmp_path), large_tree()
     slow = DeferredWorker()
-    store.env = store.env._replace(snapper=slow)
+    store.env = store.env._replace(snapshot_worker=slow)
 
     def done() -> None:
         store.adopt(tree, 9)

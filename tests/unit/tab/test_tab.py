@@ -60,8 +60,8 @@ def test_shell_session_is_interactive_and_reproducible_from_a_link(tab, other):
     do(tab, "ex predict 3")
     do(tab, 'up --config "conf/zoo_sample*.cfg"')
     lines = ["create /a 1", "get /a", None]
-    waits = [ask(tab, "do", line="sh", input=lines[:n])["waits"] for n in range(4)]
-    assert waits == [True, True, True, False]
+    is_waiting = [ask(tab, "do", line="sh", input=lines[:n])["waits"] for n in range(4)]
+    assert is_waiting == [True, True, True, False]
     assert [command_name.stdin for command_name in tab.box.commands] == [
         "",
         "create /a 1\nget /a\n",
@@ -70,7 +70,7 @@ def test_shell_session_is_interactive_and_reproducible_from_a_link(tab, other):
     assert other.box.records() == tab.box.records()
 
 
-def counting(owner, name):
+def spy_on(owner, name):
     return patch.object(owner, name, autospec=True, side_effect=getattr(owner, name))
 
 
@@ -79,7 +79,7 @@ HISTORY = ("up", "kill leader", 'do "create /a 1"', "start down", "pause 1", "re
 
 def test_undo_and_shell_avoid_a_replay_but_give_the_same_records(tab):
     lines = (*HISTORY, "undo", "undo 2", "start down", "kill leader", "undo")
-    with counting(Simulation, "_replay") as replay, Sandbox(tab.seed) as sandbox:
+    with spy_on(Simulation, "_replay") as replay, Sandbox(tab.seed) as sandbox:
         for line in lines:
             assert ask(tab, "do", line=line)["code"] == 0
         for typed_lines in ([], ["set /a 2"], ["set /a 2", None]):
@@ -93,10 +93,12 @@ def test_undo_and_shell_avoid_a_replay_but_give_the_same_records(tab):
 
 
 def test_undo_rewinds_the_feed_without_reprocessing_events(tab, other, monkeypatch):
-    monkeypatch.setattr("labctl.web.feed.CHUNK", 20)  # most chunks go to the file
+    monkeypatch.setattr(
+        "labctl.web.feed.CHUNK_ENTRIES", 20
+    )  # most chunks go to the file
     for line in HISTORY:
         do(tab, line)
-    with counting(Entries, "add") as counter:
+    with spy_on(Entries, "add") as counter:
         do(tab, "undo 4")
     assert counter.call_count == 0
     do(tab, "start down")
@@ -111,7 +113,7 @@ def test_undo_rewinds_the_feed_without_reprocessing_events(tab, other, monkeypat
 def test_queries_do_not_reprocess_the_whole_history(tab):
     for line in (*HISTORY, "undo 3", "start down", "kill leader"):
         do(tab, line)
-    with counting(run, "causal_order") as order, counting(timeline, "fold") as fold:
+    with spy_on(run, "causal_order") as order, spy_on(timeline, "fold") as fold:
         answers = {
             command_name: tab.box.run(command_name)
             for command_name in ("why", "votes", "log")
@@ -216,10 +218,12 @@ OUTCOMES = {
 @pytest.mark.parametrize("story", STORIES, ids=lambda story: story.name)
 def test_each_story_recording_has_its_expected_outcome_and_reason(story):
     outcome, reason = OUTCOMES[story.name]
-    played = recorded(story)
-    assert played["outcome"][0] == outcome
-    assert sum(choice["right"] for choice in played["choices"]) == 1
-    captions = str([entry.get("caption") for entry in played["recording"]["entries"]])
+    story_recording = recorded(story)
+    assert story_recording["outcome"][0] == outcome
+    assert sum(choice["right"] for choice in story_recording["choices"]) == 1
+    captions = str(
+        [entry.get("caption") for entry in story_recording["recording"]["entries"]]
+    )
     assert reason in captions
     assert not any(term in captions for term in ("zxid", "quorum", "number"))
 

@@ -24,7 +24,7 @@ def test_subject_name_is_formatted_as_in_java(
     assert subject({"subject": tuple((part,) for part in parts)}) == name
 
 
-NAMED = {
+CERTIFICATE_WITH_NAMES = {
     "subjectAltName": (
         ("DNS", "zoo1.example"),
         ("DNS", "*.lab.example"),
@@ -35,7 +35,7 @@ NAMED = {
 
 
 @pytest.mark.parametrize(
-    ("host", "is_its"),
+    ("host", "is_match"),
     [
         ("zoo1.example", True),
         ("ZOO1.example.", True),
@@ -49,17 +49,17 @@ NAMED = {
     ],
 )
 def test_host_is_matched_against_subject_alternative_names(
-    host: str, *, is_its: bool
+    host: str, *, is_match: bool
 ) -> None:
-    assert matches_host(NAMED, [host]) is is_its
+    assert matches_host(CERTIFICATE_WITH_NAMES, [host]) is is_match
 
 
-@pytest.mark.parametrize(("host", "is_its"), [("zoo1", True), ("zoo2", False)])
+@pytest.mark.parametrize(("host", "is_match"), [("zoo1", True), ("zoo2", False)])
 def test_without_alternative_names_the_common_name_counts(
-    host: str, *, is_its: bool
+    host: str, *, is_match: bool
 ) -> None:
     subject = ((("organizationName", "lab"),), (("commonName", "zoo1"),))
-    assert matches_host({"subject": subject}, [host]) is is_its
+    assert matches_host({"subject": subject}, [host]) is is_match
     other = {"subject": subject, "subjectAltName": (("DNS", "elsewhere"),)}
     assert not matches_host(other, [host])
 

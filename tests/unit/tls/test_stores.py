@@ -95,9 +95,12 @@ def test_changed_key_store_is_reloaded_unless_half_written(
     authority: Authority, tmp_path: Path
 ) -> None:
     keystore = authority.sign("ada").pem(tmp_path / "me.pem")
-    trust = authority.trust_store(tmp_path / "ca.pem")
+    trust_store = authority.trust_store(tmp_path / "ca.pem")
     lines = ["dataDir=/d", "secureClientPort=2182", "client.certReload=true"]
-    lines += [f"ssl.keyStore.location={keystore}", f"ssl.trustStore.location={trust}"]
+    lines += [
+        f"ssl.keyStore.location={keystore}",
+        f"ssl.trustStore.location={trust_store}",
+    ]
     settings = client_tls(read_config("zoo.cfg", "\n".join(lines)))
     assert settings is not None
     credentials = Credentials(settings)

@@ -11,7 +11,7 @@ from copy import copy
 from typing import NamedTuple
 from zlib import adler32
 
-from node.storage.seals import END
+from node.storage.seals import END_OF_NODES
 from node.storage.snapshot import HEADER, SIGNATURE, node_bytes
 from node.storage.txnlog import TxnLog
 from node.tree.apply import apply
@@ -44,9 +44,11 @@ class JavaAclIds:
 
     def __init__(self) -> None:
         self.lists: dict[int, bytes] = {}
-        self._uses: Counter[int] = Counter()
-        self._of: dict[str, tuple[int, bytes | None, int]] = {}  # created, list, number
-        self._last = 0
+        self._use_counts: Counter[int] = Counter()
+        self._acl_by_path: dict[
+            str, tuple[int, bytes | None, int]
+        ] = {}  # created, list, number
+        self._last_id = 0
 
     def follow(self, tree: Tree) -> dict[str, int]:
         """Update the ACL ids after one more step; return each znode's ACL id."""
@@ -54,27 +56,27 @@ class JavaAclIds:
             path: (node.czxid, tree.acls.raw.get(node.acl))
             for path, node in tree.nodes.items()
         }
-        for path, (*known, number) in list(self._of.items()):
+        for path, (*known, number) in list(self._acl_by_path.items()):
             if snapshot.get(path) != tuple(known):
                 self._release(number)
-                del self._of[path]
-        for path in snapshot.keys() - self._of.keys():
-            self._of[path] = (*snapshot[path], self._number(snapshot[path][1]))
-        return {path: number for path, (_, _, number) in self._of.items()}
+                del self._acl_by_path[path]
+        for path in snapshot.keys() - self._acl_by_path.keys():
+            self._acl_by_path[path] = (*snapshot[path], self._number(snapshot[path][1]))
+        return {path: number for path, (_, _, number) in self._acl_by_path.items()}
 
     def _number(self, raw: bytes | None) -> int:
         if raw is None:
             return -1
         acl_ids = [number for number, other in self.lists.items() if other == raw]
         if not acl_ids:
-            self._last += 1
-            acl_ids, self.lists[self._last] = [self._last], raw
-        self._uses[acl_ids[0]] += 1
+            self._last_id += 1
+            acl_ids, self.lists[self._last_id] = [self._last_id], raw
+        self._use_counts[acl_ids[0]] += 1
         return acl_ids[0]
 
     def _release(self, number: int) -> None:
-        self._uses[number] -= 1
-        if not self._uses[number]:
+        self._use_counts[number] -= 1
+        if not self._use_counts[number]:
             self.lists.pop(number, None)
 
 
@@ -84,7 +86,7 @@ class TreeHistory(Leader):
     def __init__(self) -> None:
         super().__init__(ttl_nodes=True)
         self.log: list[tuple[int, bytes]] = []
-        self._steps = Tree()
+        self._step_tree = Tree()
         self._numbers = JavaAclIds()
         self.moments: list[Moment] = []
         self._remember(0)
@@ -94,21 +96,21 @@ class TreeHistory(Leader):
             zxid = header_of(entry).zxid
             for step in _steps(entry):
                 self._remember(zxid - 1)
-                apply(self._steps, step)
+                apply(self._step_tree, step)
             self._remember(zxid)
             self.log.append((zxid, entry))
         super().commit()
 
     def _remember(self, zxid: int) -> None:
-        numbers, nodes = self._numbers.follow(self._steps), {}
-        for path, node in self._steps.nodes.items():
+        numbers, nodes = self._numbers.follow(self._step_tree), {}
+        for path, node in self._step_tree.nodes.items():
             nodes[path] = seen = copy(node)
             seen.children = dict(node.children or {})
             seen.acl = numbers[path]
-        lists, sessions = dict(self._numbers.lists), dict(self._steps.sessions)
+        lists, sessions = dict(self._numbers.lists), dict(self._step_tree.sessions)
         self.moments.append(Moment(zxid, nodes, sessions, lists))
 
-    def behind(self, zxid: int) -> int:
+    def index_after(self, zxid: int) -> int:
         """Return the index of the first recorded state after a transaction."""
         return next(n for n, item in enumerate(self.moments) if item.zxid == zxid)
 
@@ -130,13 +132,15 @@ class TreeHistory(Leader):
             if node is not None:
                 parts.append(node_bytes(path, node))
                 waiting += node.children or ()
-        return b"".join(parts) + END
+        return b"".join(parts) + END_OF_NODES
 
     def disk(self, zxid: int, moment_of: Callable[[str], int]) -> MemoryDisk:
         """Return a disk with a snapshot that was started after `zxid`, and the log."""
         data = HEADER + self.snapshot(moment_of)
         disk = MemoryDisk()
-        disk.write(f"snapshot.{zxid:x}", 0, data + LONG.pack(adler32(data)) + END)
+        disk.write(
+            f"snapshot.{zxid:x}", 0, data + LONG.pack(adler32(data)) + END_OF_NODES
+        )
         log = TxnLog(disk, preallocate_bytes=0)
         log.append(self.log)
         if batch := log.take():

@@ -89,7 +89,7 @@ def test_uncached_acl_is_checked_from_its_bytes() -> None:
 
 
 @pytest.mark.parametrize(
-    ("pattern", "address", "fits"),
+    ("pattern", "address", "is_match"),
     [
         ("127.0.0.1", "127.0.0.1", True),
         ("127.0.0.0/8", "127.9.9.9", True),
@@ -100,11 +100,11 @@ def test_uncached_acl_is_checked_from_its_bytes() -> None:
         ("2001:db8::/32", "127.0.0.1", False),
     ],
 )
-def test_ip_acl_matches_by_prefix(pattern: str, address: str, fits: bool) -> None:
+def test_ip_acl_matches_by_prefix(pattern: str, address: str, is_match: bool) -> None:
     table = AclTable()
     number = table.number(acl_bytes((ACL(Perm.READ, Id("ip", pattern)),)))
 
-    assert table.allows(number, Perm.READ, (Id("ip", address),)) is fits
+    assert table.allows(number, Perm.READ, (Id("ip", address),)) is is_match
 
 
 def test_auth_scheme_expands_to_the_authenticated_ids() -> None:

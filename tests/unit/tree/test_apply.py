@@ -205,8 +205,8 @@ def test_error_transaction_advances_only_the_zxid() -> None:
     assert tree.processed_zxid == 8
 
 
-def multi(zxid: int, *subs: tuple[int, tuple[object, ...]]) -> bytes:
-    members = tuple(SubTxn(kind, pack(record)) for kind, record in subs)
+def multi(zxid: int, *operations: tuple[int, tuple[object, ...]]) -> bytes:
+    members = tuple(SubTxn(kind, pack(record)) for kind, record in operations)
     return entry(zxid, Op.MULTI, MultiTxn(members))
 
 

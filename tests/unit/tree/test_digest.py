@@ -38,14 +38,14 @@ def test_empty_tree_digest_matches_java() -> None:
 def test_tree_digest_is_checked_against_a_java_log() -> None:
     disk = MemoryDisk()
     disk.write("log.1", 0, LOG)
-    tree, carried = Tree(), 0
+    tree, digests_seen = Tree(), 0
     for _, entry in TxnLog(disk).read(0):
         apply(tree, entry)
-        carried += digest_in(entry) is not None
+        digests_seen += digest_in(entry) is not None
     # There a plain create asked for a container: Java makes a plain node of it, but
     # foresees a container, and finds a mismatch itself.
     assert [mismatch.zxid for mismatch in tree.digest.mismatches] == [0x26]
-    assert carried == 47
+    assert digests_seen == 47
     assert tree.digest.value() == computed_digest(tree)
 
 
@@ -53,7 +53,7 @@ def test_leader_predicts_the_digest_of_uncommitted_writes() -> None:
     rng = random.Random(3)
     leader = Leader(ttl_nodes=True)
 
-    def ask_something() -> None:
+    def send_random_request() -> None:
         path = rng.choice(PATHS)
         session, data = rng.choice((5, 6)), rng.randbytes(rng.randrange(9))
         set_data = SetDataRequest(path, data, -1)
@@ -71,21 +71,21 @@ def test_leader_predicts_the_digest_of_uncommitted_writes() -> None:
                 multi_request = multi((Op.SET_DATA, set_data), (Op.CHECK, check))
                 leader.ask(Op.MULTI, multi_request)
             case _:
-                timed = CreateTTLRequest(f"{path}-t", data, OPEN, 5, 9)
-                leader.ask(Op.CREATE_TTL, timed)
+                ttl_request = CreateTTLRequest(f"{path}-t", data, OPEN, 5, 9)
+                leader.ask(Op.CREATE_TTL, ttl_request)
         if not rng.randrange(40):
             leader.ask(Op.CLOSE_SESSION, b"", session)
 
     for _ in range(400):
         for _ in range(rng.randrange(1, 9)):
-            ask_something()
-        changing = leader.preparer.changing()
-        foreseen = digest_after(leader.tree, changing, leader.waiting)
-        leader.waiting[-1] = with_digest(leader.waiting[-1], foreseen)
+            send_random_request()
+        pending_paths = leader.preparer.pending_paths()
+        predicted = digest_after(leader.tree, pending_paths, leader.waiting)
+        leader.waiting[-1] = with_digest(leader.waiting[-1], predicted)
         if rng.randrange(3):
             leader.commit()
             assert (
-                leader.tree.digest.value() == foreseen == computed_digest(leader.tree)
+                leader.tree.digest.value() == predicted == computed_digest(leader.tree)
             )
     assert leader.tree.digest.mismatches == []
     assert len(leader.tree.nodes) > len(PATHS)
@@ -106,7 +106,7 @@ def test_every_digest_mismatch_is_recorded_and_only_one_is_marked_first() -> Non
 def test_digest_after_a_fuzzy_load_is_enforced_only_once_it_has_matched() -> None:
     digest = Tree().digest
     digest.latest = 50
-    digest.doubt()
+    digest.mark_fuzzy()
     digest.compare(51, 7)
     assert digest.mismatches == []  # perhaps a part of 52 was in it already
     digest.compare(52, digest.value())
@@ -126,7 +126,7 @@ def test_digest_history_is_recorded_at_a_fixed_interval() -> None:
     for n in range(2 * HISTORY_INTERVAL + 1):
         leader.create(f"/n{n}")
         leader.commit()
-    assert [zxid for zxid, _ in leader.tree.digest.remembered] == [
+    assert [zxid for zxid, _ in leader.tree.digest.history] == [
         HISTORY_INTERVAL,
         2 * HISTORY_INTERVAL,
     ]

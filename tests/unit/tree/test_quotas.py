@@ -127,8 +127,8 @@ def test_deleting_the_limits_znode_removes_the_quota() -> None:
 def test_multi_over_quota_is_rejected_entirely() -> None:
     leader = leader_with_quota(b"count=-1,bytes=-1=;byteHardLimit=2")
     larger_write = (Op.SET_DATA, SetDataRequest("/a/x", b"345", -1))
-    smaller = (Op.SET_DATA, SetDataRequest("/a/x", b"3", -1))
-    leader.ask(Op.MULTI, multi(smaller, larger_write))
+    smaller_write = (Op.SET_DATA, SetDataRequest("/a/x", b"3", -1))
+    leader.ask(Op.MULTI, multi(smaller_write, larger_write))
     leader.commit()
     assert leader.tree.nodes["/a/x"].data == b"12"
 

@@ -32,7 +32,7 @@ ADA_ACL, BOB_ACL = ((ACL(31, digest_id(user)),) for user in ("ada:1", "bob:2"))
 Step = tuple[Any, ...]  # a request, and optionally its session
 
 
-def make(path: str, acl: tuple[ACL, ...] = OPEN, data: bytes = b"") -> Step:
+def create(path: str, acl: tuple[ACL, ...] = OPEN, data: bytes = b"") -> Step:
     return Op.CREATE, CreateRequest(path, data, acl, 0)
 
 
@@ -52,7 +52,7 @@ def drop(path: str) -> Step:
     return Op.DELETE, DeleteRequest(path, -1)
 
 
-def open_(session: int) -> Step:
+def open_session(session: int) -> Step:
     return Op.CREATE_SESSION, INT.pack(4000), session
 
 
@@ -65,120 +65,132 @@ TTL = Op.CREATE_TTL, CreateTTLRequest("/a", b"", OPEN, 5, 999)
 
 CASES: dict[str, tuple[list[Step], int, dict[str, int]]] = {
     "create: its list is not in the table": (
-        [make("/a"), make("/b", ADA_ACL)],
+        [create("/a"), create("/b", ADA_ACL)],
         *(1, {"": 2, "/b": 2}),
     ),
     "create: the number of its list is another's by now": (
         # Ada's list is used no more when the table is written; here it gets a number.
         [
-            make("/a", ADA_ACL),
+            create("/a", ADA_ACL),
             drop("/a"),
-            make("/b", ADA_ACL),
+            create("/b", ADA_ACL),
             drop("/b"),
-            make("/c", BOB_ACL),
+            create("/c", BOB_ACL),
         ],
         *(2, {"": 5, "/c": 5}),
     ),
     "create: the path was another node's, who wrote last": (
-        [make("/a"), write("/a", b"old"), drop("/a"), make("/a", BOB_ACL, b"new")],
+        [create("/a"), write("/a", b"old"), drop("/a"), create("/a", BOB_ACL, b"new")],
         *(1, {"/a": 4}),
     ),
     "create: the parent was written before": (
-        [make("/a"), make("/a/b"), make("/a/c")],
+        [create("/a"), create("/a/b"), create("/a/c")],
         *(1, {"/a/b": 2}),
     ),
     "create: the parent was written behind it": (
-        [make("/a"), make("/a/b"), make("/a/c"), drop("/a/b")],
+        [create("/a"), create("/a/b"), create("/a/c"), drop("/a/b")],
         *(1, {"/a": 4, "/a/c": 4}),
     ),
     "create: below a parent that has gone": (
-        [make("/a"), make("/a/b"), drop("/a/b"), drop("/a"), make("/a", BOB_ACL)],
+        [create("/a"), create("/a/b"), drop("/a/b"), drop("/a"), create("/a", BOB_ACL)],
         *(1, {"/a": 4}),
     ),
     "delete: gone already, and the parent does not know": (
-        [make("/a"), make("/a/b"), drop("/a/b")],
+        [create("/a"), create("/a/b"), drop("/a/b")],
         *(2, {"/a/b": 3}),
     ),
     "delete: the path has children by now": (
-        [make("/a"), drop("/a"), make("/a"), make("/a/b"), make("/a/b/c")],
+        [create("/a"), drop("/a"), create("/a"), create("/a/b"), create("/a/b/c")],
         *(1, {"/a": 5, "/a/b": 5, "/a/b/c": 5}),
     ),
     "setData: gone already": (
-        [make("/a"), write("/a", b"1"), drop("/a")],
+        [create("/a"), write("/a", b"1"), drop("/a")],
         *(1, {"/a": 3}),
     ),
     "setData: newer already": (
-        [make("/a"), write("/a", b"1"), write("/a", b"22"), set_acl("/a", BOB_ACL)],
+        [create("/a"), write("/a", b"1"), write("/a", b"22"), set_acl("/a", BOB_ACL)],
         *(1, {"/a": 3}),
     ),
     "setACL: its list is not in the table": (
-        [make("/a"), set_acl("/a", ADA_ACL), set_acl("/a", BOB_ACL)],
+        [create("/a"), set_acl("/a", ADA_ACL), set_acl("/a", BOB_ACL)],
         *(1, {"/a": 3}),
     ),
     "setACL: gone already": (
-        [make("/a"), set_acl("/a", ADA_ACL), drop("/a")],
+        [create("/a"), set_acl("/a", ADA_ACL), drop("/a")],
         *(1, {"/a": 3}),
     ),
     "multi: all of it is there": (
         [
-            make("/a"),
-            (Op.MULTI, multi(make("/a/b", ADA_ACL), write("/a/b", b"1"), drop("/a/b"))),
-            (Op.MULTI, multi(make("/a/b", BOB_ACL), make("/a/c"), write("/a", b"2"))),
+            create("/a"),
+            (
+                Op.MULTI,
+                multi(create("/a/b", ADA_ACL), write("/a/b", b"1"), drop("/a/b")),
+            ),
+            (
+                Op.MULTI,
+                multi(create("/a/b", BOB_ACL), create("/a/c"), write("/a", b"2")),
+            ),
         ],
         *(1, {"/a": 3, "/a/b": 3, "/a/c": 3}),
     ),
     "container: a plain node by now": (
-        [CONTAINER, drop("/a"), make("/a")],
+        [CONTAINER, drop("/a"), create("/a")],
         *(1, {"/a": 3}),
     ),
     "container: none before": (
-        [make("/a"), drop("/a"), CONTAINER, make("/a/b")],
+        [create("/a"), drop("/a"), CONTAINER, create("/a/b")],
         *(1, {"/a": 4}),
     ),
     "container: cleaned already": (
         [
             CONTAINER,
-            make("/a/b"),
+            create("/a/b"),
             drop("/a/b"),
             (Op.DELETE_CONTAINER, ustring_bytes("/a")),
         ],
         *(1, {"/a": 4}),
     ),
     "time to live: a container by now": ([TTL, drop("/a"), CONTAINER], 1, {"/a": 3}),
-    "time to live: none before": ([make("/a"), drop("/a"), TTL], 1, {"/a": 3}),
+    "time to live: none before": ([create("/a"), drop("/a"), TTL], 1, {"/a": 3}),
     "ephemeral: another session's by now": (
         [
-            open_(1),
+            open_session(1),
             create_ephemeral(1, "/e"),
             close(1),
-            open_(2),
+            open_session(2),
             create_ephemeral(2, "/e"),
             write("/e", b"2"),
         ],
         *(2, {"/e": 6}),
     ),
     "ephemeral: a plain node with children by now": (
-        [open_(1), create_ephemeral(1, "/e"), close(1), make("/e"), make("/e/f")],
+        [
+            open_session(1),
+            create_ephemeral(1, "/e"),
+            close(1),
+            create("/e"),
+            create("/e/f"),
+        ],
         *(2, {"/e": 5, "/e/f": 5}),
     ),
     "closeSession: its ephemerals have gone, the parent does not know": (
-        [open_(1), make("/a"), create_ephemeral(1, "/a/e"), close(1)],
+        [open_session(1), create("/a"), create_ephemeral(1, "/a/e"), close(1)],
         *(3, {"/a/e": 4}),
     ),
     "closeSession: the sessions were written behind it": (
-        [open_(1), create_ephemeral(1, "/e"), close(1), open_(2)],
+        [open_session(1), create_ephemeral(1, "/e"), close(1), open_session(2)],
         *(1, {"sessions": 4, "": 2, "/e": 2}),
     ),
     "cversion and pzxid: a child came and went": (
-        [make("/a"), make("/a/b"), drop("/a/b"), make("/b")],
+        [create("/a"), create("/a/b"), drop("/a/b"), create("/b")],
         *(1, {"": 4}),
     ),
     "a quota: counted when it is made, and behind that": (
         [
-            *(make("/a"), make("/zookeeper/quota/a"), make("/a/b", data=b"12")),
-            make("/zookeeper/quota/a/zookeeper_limits"),
-            make("/zookeeper/quota/a/zookeeper_stats"),
-            *(write("/a/b", b"345"), make("/a/c"), drop("/a/b")),
+            *(create("/a"), create("/zookeeper/quota/a"), create("/a/b", data=b"12")),
+            create("/zookeeper/quota/a/zookeeper_limits"),
+            create("/zookeeper/quota/a/zookeeper_stats"),
+            *(write("/a/b", b"345"), create("/a/c"), drop("/a/b")),
         ],
         *(1, {"/a": 7, "/a/b": 7, "/a/c": 7}),
     ),
@@ -186,52 +198,56 @@ CASES: dict[str, tuple[list[Step], int, dict[str, int]]] = {
 
 
 def history_of(steps: list[Step]) -> TreeHistory:
-    past = TreeHistory()
+    history = TreeHistory()
     for step in steps:
-        past.ask(*step)
-        past.commit()
-    return past
+        history.ask(*step)
+        history.commit()
+    return history
 
 
-def always(moment: int) -> Callable[[str], int]:
+def at_moment(moment: int) -> Callable[[str], int]:
     return lambda _part: moment
 
 
-def replayed(past: TreeHistory, zxid: int, seen: dict[str, int]) -> Tree:
-    disk = past.disk(zxid, lambda part: past.behind(seen.get(part, zxid)))
+def replayed(history: TreeHistory, zxid: int, seen: dict[str, int]) -> Tree:
+    disk = history.disk(zxid, lambda part: history.index_after(seen.get(part, zxid)))
     return recover(disk, disk).tree
 
 
 @pytest.mark.parametrize("case", CASES)
 def test_replay_over_a_snapshot_that_is_ahead_restores_the_tree(case: str) -> None:
     steps, zxid, seen = CASES[case]
-    past = history_of(steps)
-    assert full_state(replayed(past, zxid, seen)) == full_state(past.tree)
+    history = history_of(steps)
+    assert full_state(replayed(history, zxid, seen)) == full_state(history.tree)
 
 
 def test_partly_snapshotted_multi_is_replayed_in_full() -> None:
-    multi_request = multi(make("/a/b", ADA_ACL), make("/a/c", BOB_ACL), drop("/a/b"))
-    past = history_of([make("/a"), (Op.MULTI, multi_request)])
-    window = range(past.behind(1), past.behind(2))
+    multi_request = multi(
+        create("/a/b", ADA_ACL), create("/a/c", BOB_ACL), drop("/a/b")
+    )
+    history = history_of([create("/a"), (Op.MULTI, multi_request)])
+    window = range(history.index_after(1), history.index_after(2))
     assert len(window) > 3
     for moment in window:
-        disk = past.disk(1, always(moment))
-        assert full_state(recover(disk, disk).tree) == full_state(past.tree)
+        disk = history.disk(1, at_moment(moment))
+        assert full_state(recover(disk, disk).tree) == full_state(history.tree)
 
 
 def test_legacy_close_session_replays_over_a_fuzzy_snapshot() -> None:
     """A re-created ephemeral must not keep the previous owner's data."""
-    steps = [open_(1), create_ephemeral(1, "/e"), write("/e", b"1"), close(1)]
-    past = history_of([*steps, open_(2), create_ephemeral(2, "/e")])
-    past.log[3] = 4, past.log[3][1][:HEADER_BYTES]
-    assert full_state(replayed(past, 2, {"": 6, "/e": 6})) == full_state(past.tree)
+    steps = [open_session(1), create_ephemeral(1, "/e"), write("/e", b"1"), close(1)]
+    history = history_of([*steps, open_session(2), create_ephemeral(2, "/e")])
+    history.log[3] = 4, history.log[3][1][:HEADER_BYTES]
+    assert full_state(replayed(history, 2, {"": 6, "/e": 6})) == full_state(
+        history.tree
+    )
 
 
 def test_legacy_create_replay_does_not_count_children_twice() -> None:
     """Replay must not count a child that the parent's snapshot already counts."""
-    past = history_of([make("/a"), make("/a/b"), make("/a/c"), make("/a/d")])
-    past.log = [(zxid, entry[:-4]) for zxid, entry in past.log]
-    assert full_state(replayed(past, 1, {"/a": 3})) == full_state(past.tree)
+    history = history_of([create("/a"), create("/a/b"), create("/a/c"), create("/a/d")])
+    history.log = [(zxid, entry[:-4]) for zxid, entry in history.log]
+    assert full_state(replayed(history, 1, {"/a": 3})) == full_state(history.tree)
 
 
 def test_replayed_create_of_a_system_znode_returns_node_exists() -> None:

@@ -91,8 +91,8 @@ def test_forgetting_a_watcher_removes_all_its_watches() -> None:
 
 def test_watcher_type_codes_match_zookeeper() -> None:
     all_types = (DATA, CHILD, PERSISTENT, RECURSIVE)
-    one_each = {1: (CHILD,), 2: (DATA,), 4: (PERSISTENT,), 5: (RECURSIVE,)}
-    assert one_each | {3: all_types} == KINDS_OF_TYPE
+    single_kinds = {1: (CHILD,), 2: (DATA,), 4: (PERSISTENT,), 5: (RECURSIVE,)}
+    assert single_kinds | {3: all_types} == KINDS_OF_TYPE
     assert len(set(all_types)) == 4
 
 

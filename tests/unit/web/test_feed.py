@@ -7,7 +7,7 @@ from labctl.cluster.runs import load
 from labctl.events.cluster_state import initial_state
 from labctl.events.lab_events import NodeAdded
 from labctl.pictures.entries import Entries
-from labctl.web.feed import CHUNK, IN_MEMORY, Feed
+from labctl.web.feed import CHUNK_ENTRIES, CHUNKS_IN_MEMORY, Feed
 from tests.unit.pictures.generated import big_run
 from tests.unit.pictures.test_pictures import RUNS
 
@@ -34,9 +34,9 @@ def test_live_feed_has_the_same_entries_as_the_export() -> None:
 
 
 def test_feed_memory_is_bounded_and_old_entries_load_on_demand() -> None:
-    events = (IN_MEMORY + 3) * CHUNK
+    events = (CHUNKS_IN_MEMORY + 3) * CHUNK_ENTRIES
     feed = feed_with_events(events)
-    assert len(feed.chunks) == IN_MEMORY
+    assert len(feed.chunks) == CHUNKS_IN_MEMORY
     assert feed.since(0) is None
     assert feed.since(events) == []
     before, seen = events + 1, 0
@@ -49,13 +49,13 @@ def test_feed_memory_is_bounded_and_old_entries_load_on_demand() -> None:
 
 
 def test_feed_window_starts_with_the_complete_scene_state() -> None:
-    run = big_run(3, 3 * CHUNK)
-    feed = feed_with_events(3 * CHUNK)
+    run = big_run(3, 3 * CHUNK_ENTRIES)
+    feed = feed_with_events(3 * CHUNK_ENTRIES)
     entries = Entries(initial_state(run.voters, run.observers))
-    for record in run.records[:CHUNK]:
+    for record in run.records[:CHUNK_ENTRIES]:
         entries.add(record)
     window = json.loads(feed.window() or "")
-    assert window["before"] == CHUNK
+    assert window["before"] == CHUNK_ENTRIES
     assert window["scene"] == json.loads(json.dumps(entries.frames.scene))
     feed.close()
 

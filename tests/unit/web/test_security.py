@@ -16,10 +16,10 @@ from tests.unit.pictures.generated import big_run
 
 TOKEN = "s3cret"
 TIMEOUT_S = 60.0
-Scene = Callable[["Served"], Awaitable[None]]
+Scene = Callable[["LiveServer"], Awaitable[None]]
 
 
-class Served:
+class LiveServer:
     """A live page server on its own port, with its event feed."""
 
     def __init__(self, server: HttpServer, feed: Feed, port: int) -> None:
@@ -54,36 +54,39 @@ class Served:
 
 
 @asynccontextmanager
-async def serving(*, hands: bool = False) -> AsyncIterator[Served]:
+async def serving(*, with_controls: bool = False) -> AsyncIterator[LiveServer]:
     run = big_run(3, 300)
     feed = Feed("x", run.voters, run.observers)
     for record in run.records:
         feed.append(record)
     guard = Guard(TOKEN, 0, exposed=False)
     server = HttpServer(
-        Site(feed, guard, "en", CommandRunner("x") if hands else None).respond
+        Site(feed, guard, "en", CommandRunner("x") if with_controls else None).respond
     )
     await server.listen("127.0.0.1", 0)
     assert server.server is not None
     port = server.server.sockets[0].getsockname()[1]
     guard.use_port(port)
     try:
-        yield Served(server, feed, port)
+        yield LiveServer(server, feed, port)
     finally:
         await server.close()
         feed.close()
 
 
-def play(scene: Scene, *, hands: bool = False) -> None:
+def play(scene: Scene, *, with_controls: bool = False) -> None:
     unhandled: list[object] = []
 
-    async def whole() -> None:
+    async def run_scene() -> None:
         loop = asyncio.get_running_loop()
         loop.set_exception_handler(lambda _loop, context: unhandled.append(context))
-        async with asyncio.timeout(TIMEOUT_S), serving(hands=hands) as web:
+        async with (
+            asyncio.timeout(TIMEOUT_S),
+            serving(with_controls=with_controls) as web,
+        ):
             await scene(web)
 
-    asyncio.run(whole())
+    asyncio.run(run_scene())
     assert unhandled == [], "no stranger makes the terminal show a traceback"
 
 
@@ -92,7 +95,7 @@ def status(answer: bytes) -> int:
 
 
 def test_page_requires_the_token_from_the_link_or_its_cookie() -> None:
-    async def scene(web: Served) -> None:
+    async def scene(web: LiveServer) -> None:
         assert status(await web.ask("GET /")) == 403
         assert status(await web.ask("GET /?token=wrong")) == 403
         for path in ("/", "/window", "/rows", "/diagram", "/events?after=x-0"):
@@ -110,7 +113,7 @@ def test_page_requires_the_token_from_the_link_or_its_cookie() -> None:
     "host", ["evil.example", "evil.example:{port}", "127.0.0.1", "192.0.2.1:{port}", ""]
 )
 def test_a_foreign_host_is_refused(host: str) -> None:
-    async def scene(web: Served) -> None:
+    async def scene(web: LiveServer) -> None:
         name = f"Host: {host.format(port=web.port)}"
         assert status(await web.ask("GET /", name, web.cookie)) == 421
 
@@ -118,22 +121,24 @@ def test_a_foreign_host_is_refused(host: str) -> None:
 
 
 def test_foreign_origin_can_neither_read_nor_send_commands() -> None:
-    async def scene(web: Served) -> None:
+    async def scene(web: LiveServer) -> None:
         own = f"Origin: http://127.0.0.1:{web.port}"
         for origin in ("http://evil.example", "null", "http://127.0.0.1:1"):
-            foreign = f"Origin: {origin}"
-            assert status(await web.ask("GET /window", web.cookie, foreign)) == 403
-            answer = await web.ask("POST /do", web.cookie, foreign, body=b"{}")
+            origin_header = f"Origin: {origin}"
+            assert (
+                status(await web.ask("GET /window", web.cookie, origin_header)) == 403
+            )
+            answer = await web.ask("POST /do", web.cookie, origin_header, body=b"{}")
             assert status(answer) == 403
         assert status(await web.ask("POST /do", web.cookie, body=b"{}")) == 403
         assert status(await web.ask("POST /do", own, body=b"{}")) == 403
         assert status(await web.ask("POST /do", web.cookie, own, body=b"{}")) == 400
 
-    play(scene, hands=True)
+    play(scene, with_controls=True)
 
 
 def test_read_only_page_rejects_commands() -> None:
-    async def scene(web: Served) -> None:
+    async def scene(web: LiveServer) -> None:
         own = f"Origin: http://127.0.0.1:{web.port}"
         body = b'{"words": ["kill", "2"], "lang": "en"}'
         assert status(await web.ask("POST /do", web.cookie, own, body=body)) == 403
@@ -152,14 +157,14 @@ def test_read_only_page_rejects_commands() -> None:
     ],
 )
 def test_file_paths_return_404(path: str) -> None:
-    async def scene(web: Served) -> None:
+    async def scene(web: LiveServer) -> None:
         assert status(await web.ask(f"GET {path}", web.cookie)) == 404
 
     play(scene)
 
 
 def test_ten_megabytes_of_headers_are_refused_unread() -> None:
-    async def scene(web: Served) -> None:
+    async def scene(web: LiveServer) -> None:
         flood = b"GET / HTTP/1.1\r\nX: " + b"x" * (10 << 20)
         assert status(await web.send(flood)) in (0, 431)
         assert status(await web.ask("GET /", web.cookie)) == 200
@@ -168,7 +173,7 @@ def test_ten_megabytes_of_headers_are_refused_unread() -> None:
 
 
 def test_oversized_body_is_rejected() -> None:
-    async def scene(web: Served) -> None:
+    async def scene(web: LiveServer) -> None:
         body = b"x" * 100_000
         assert status(await web.ask("POST /do", web.cookie, body=body)) in (0, 413)
 
@@ -176,7 +181,7 @@ def test_oversized_body_is_rejected() -> None:
 
 
 def test_idle_connections_do_not_block_new_clients() -> None:
-    async def scene(web: Served) -> None:
+    async def scene(web: LiveServer) -> None:
         idle = [
             await asyncio.open_connection("127.0.0.1", web.port) for _ in range(1000)
         ]
@@ -202,7 +207,7 @@ def test_idle_connections_do_not_block_new_clients() -> None:
 def test_invalid_request_target_or_host_is_rejected(
     line: str, header: str, refused: int
 ) -> None:
-    async def scene(web: Served) -> None:
+    async def scene(web: LiveServer) -> None:
         extra_lines = (header,) if header else ()
         assert status(await web.ask(line, *extra_lines)) == refused
         assert status(await web.ask("GET /", web.cookie)) == 200
@@ -211,16 +216,16 @@ def test_invalid_request_target_or_host_is_rejected(
 
 
 def test_deeply_nested_json_body_is_rejected() -> None:
-    async def scene(web: Served) -> None:
+    async def scene(web: LiveServer) -> None:
         own_origin = f"Origin: http://127.0.0.1:{web.port}"
         answer = await web.ask("POST /do", web.cookie, own_origin, body=b"[" * 4000)
         assert status(answer) == 400
 
-    play(scene, hands=True)
+    play(scene, with_controls=True)
 
 
 def test_server_shuts_down_cleanly_with_open_connections() -> None:
-    async def scene(web: Served) -> None:
+    async def scene(web: LiveServer) -> None:
         reader, watcher = await asyncio.open_connection("127.0.0.1", web.port)
         line = f"GET /events?after={web.feed.boot}-0 HTTP/1.1"
         watcher.write("\r\n".join((line, web.host, web.cookie, "", "")).encode())

@@ -3,15 +3,15 @@
 import asyncio
 import json
 
-from labctl.web.feed import CHUNK, IN_MEMORY
+from labctl.web.feed import CHUNK_ENTRIES, CHUNKS_IN_MEMORY
 from tests.unit.pictures.generated import big_run
-from tests.unit.web.test_security import Served, play
+from tests.unit.web.test_security import LiveServer, play
 
 WATCHERS = 50
 EVENTS = 3_000
 
 
-async def watch(web: Served, until: int, *, after: int) -> list[int]:
+async def watch(web: LiveServer, until: int, *, after: int) -> list[int]:
     """Follow the event stream like a browser, resuming and reloading as needed."""
     seen: list[int] = []
     while after < until:
@@ -30,7 +30,7 @@ async def watch(web: Served, until: int, *, after: int) -> list[int]:
 
 
 def test_stalled_viewer_does_not_affect_fifty_others() -> None:
-    async def scene(web: Served) -> None:
+    async def scene(web: LiveServer) -> None:
         run = big_run(3, 300 + EVENTS)
         start = web.feed.newest
         _, slow = await asyncio.open_connection("127.0.0.1", web.port)
@@ -46,15 +46,15 @@ def test_stalled_viewer_does_not_affect_fifty_others() -> None:
                 await asyncio.sleep(0.06)
         for seen in await asyncio.gather(*watchers):
             assert seen == list(range(start + 1, end + 1))
-        assert len(web.feed.chunks) <= IN_MEMORY
+        assert len(web.feed.chunks) <= CHUNKS_IN_MEMORY
         slow.close()
 
     play(scene)
 
 
 def test_viewer_with_a_stale_position_is_told_to_reload() -> None:
-    async def scene(web: Served) -> None:
-        for record in big_run(3, (IN_MEMORY + 2) * CHUNK).records[300:]:
+    async def scene(web: LiveServer) -> None:
+        for record in big_run(3, (CHUNKS_IN_MEMORY + 2) * CHUNK_ENTRIES).records[300:]:
             web.feed.append(record)
         for position in (f"{web.feed.boot}-10", "another-10", "x"):
             reader, writer = await asyncio.open_connection("127.0.0.1", web.port)

@@ -68,11 +68,11 @@ def test_a_short_connect_request_is_malformed(size: int) -> None:
 def test_stat_struct_and_codec_produce_the_same_68_bytes(
     fields: tuple[int, ...],
 ) -> None:
-    by_hand = STAT.pack(*fields)
+    struct_bytes = STAT.pack(*fields)
 
-    assert len(by_hand) == 68
-    assert unpack(Stat, by_hand) == Stat(*fields)
-    assert pack(Stat(*fields)) == by_hand
+    assert len(struct_bytes) == 68
+    assert unpack(Stat, struct_bytes) == Stat(*fields)
+    assert pack(Stat(*fields)) == struct_bytes
 
 
 def test_create_request_encodes_to_the_expected_bytes() -> None:

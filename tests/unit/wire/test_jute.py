@@ -38,14 +38,14 @@ class Everything(NamedTuple):
     large: Long
     data: Buffer
     text: Ustring
-    some: tuple[Inner, ...]
-    maybe: tuple[Inner, ...] | None
+    items: tuple[Inner, ...]
+    optional_items: tuple[Inner, ...] | None
 
 
 INTS = st.integers(-(1 << 31), (1 << 31) - 1)
 LONGS = st.integers(-(1 << 63), (1 << 63) - 1)
 TEXTS = st.text(st.characters(exclude_categories=["Cs"]))
-INNERS = st.lists(st.builds(Inner, INTS, TEXTS), max_size=4).map(tuple)
+INNER_LISTS = st.lists(st.builds(Inner, INTS, TEXTS), max_size=4).map(tuple)
 RECORDS = st.builds(
     Everything,
     st.booleans(),
@@ -53,8 +53,8 @@ RECORDS = st.builds(
     LONGS,
     st.none() | st.binary(),
     st.none() | TEXTS,
-    INNERS,
-    st.none() | INNERS,
+    INNER_LISTS,
+    st.none() | INNER_LISTS,
 )
 
 

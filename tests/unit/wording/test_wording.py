@@ -25,7 +25,7 @@ from node.wording.say import FORMATTERS, lines_for
 VECTORS = Path(__file__).parents[2] / "vectors" / "logs"
 E1 = 1 << 32
 VOTE = events.NotificationReceived(3, "LOOKING", 1, 3, E1, 1, 2, 0, "LOOKING")
-TAIL = (E1 + 1, E1, E1 + 5)
+TAIL_ZXIDS = (E1 + 1, E1, E1 + 5)
 
 # One of each, and what `labctl read` should call it.
 KNOWN: tuple[tuple[events.Record | object, tuple[str, ...]], ...] = (
@@ -75,7 +75,7 @@ def log_context(release: Release, *, state: str = "LOOKING") -> LogContext:
     return context
 
 
-def read_back(release: Release, log_entry: Line) -> LogLine:
+def format_and_parse(release: Release, log_entry: Line) -> LogLine:
     """Format a line in that release's layout, and parse it as `labctl read` does."""
     location = logger(release, log_entry.place)
     return parse(
@@ -92,7 +92,7 @@ def test_generated_log_lines_are_recognized_by_the_log_reader(
     event, keys = row
     keys = RELEASE_DIFFERENCES.get((release, type(event).__name__), keys)
     lines = [
-        read_back(release, log_entry)
+        format_and_parse(release, log_entry)
         for log_entry in lines_for(log_context(release), event)
     ]
     recognized = [recognise(line) for line in lines]
@@ -102,13 +102,13 @@ def test_generated_log_lines_are_recognized_by_the_log_reader(
 @pytest.mark.parametrize("release", RELEASES, ids=str)
 @pytest.mark.parametrize("mode", ["DIFF", "SNAP", "TRUNC"])
 def test_leader_and_learner_both_log_the_sync_mode(release: Release, mode: str) -> None:
-    planned = events.SyncPlanned(2, mode, "behind", *TAIL, E1 + 1, 4)
+    planned = events.SyncPlanned(2, mode, "behind", *TAIL_ZXIDS, E1 + 1, 4)
     leader = lines_for(log_context(release, state="LEADING"), planned)
     learner = lines_for(
         log_context(release, state="FOLLOWING"), events.SyncReceived(mode, E1 + 5, E1)
     )
-    plan = recognise(read_back(release, leader[0]))
-    recognized = recognise(read_back(release, learner[-1]))
+    plan = recognise(format_and_parse(release, leader[0]))
+    recognized = recognise(format_and_parse(release, learner[-1]))
     assert plan is not None
     assert plan.key == "plan"
     assert recognized is not None
@@ -119,7 +119,7 @@ def test_leader_and_learner_both_log_the_sync_mode(release: Release, mode: str) 
 def test_vote_fields_round_trip_through_the_log() -> None:
     for release in RELEASES:
         (log_entry,) = lines_for(log_context(release), VOTE)
-        recognized = recognise(read_back(release, log_entry))
+        recognized = recognise(format_and_parse(release, log_entry))
         assert recognized is not None
         assert recognized.params == {
             "mine": "LOOKING",
@@ -193,9 +193,9 @@ LIFECYCLE: tuple[object, ...] = (
     events.StateChanged("LOOKING", "LEADING", "elected"),
     events.PhaseChanged("LEADING", "discovery", 0),
     events.LearnerJoined(2, observer=False, accepted_epoch=1),
-    events.SyncPlanned(2, "DIFF", "behind", *TAIL, -1, 4),
-    events.SyncPlanned(2, "TRUNC", "ahead", *TAIL, E1, 4),
-    events.SyncPlanned(2, "SNAP", "other-epoch", *TAIL, -1, 0),
+    events.SyncPlanned(2, "DIFF", "behind", *TAIL_ZXIDS, -1, 4),
+    events.SyncPlanned(2, "TRUNC", "ahead", *TAIL_ZXIDS, E1, 4),
+    events.SyncPlanned(2, "SNAP", "other-epoch", *TAIL_ZXIDS, -1, 0),
     events.LeaderEstablished(1, (1, 2), 2, 3),
     events.LearnerLost(2, False, "closed", 2, 2, 3),
     events.LeadershipLost("no-quorum", (1,), 2),
@@ -234,7 +234,7 @@ def test_log_wording_matches_the_zookeeper_3_5_sample() -> None:
     """The sample has no timestamps or levels, and mixes three servers."""
     java_lines = {entry.removeprefix(" ") for entry in java_shapes(["article.log"])}
     context = LogContext(V3_5, 1, "[0:0:0:0:0:0:0:0]:2181")
-    context.created = (
+    context.startup_message = (
         "Created server with tickTime 2000 minSessionTimeout 4000 maxSessionTimeout"
         " 40000 datadir D:\\zookeeper\\data3\\version-2 snapdir"
         " D:\\zookeeper\\data3\\version-2"
@@ -245,8 +245,8 @@ def test_log_wording_matches_the_zookeeper_3_5_sample() -> None:
         for line in lines_for(context, event)
     }
     assert len(java_lines) > 15
-    unsaid = {item for item in java_lines if item not in log_entry}
-    assert {item for item in unsaid if "Snapshotting" not in item} == set()
+    missing_lines = {item for item in java_lines if item not in log_entry}
+    assert {item for item in missing_lines if "Snapshotting" not in item} == set()
 
 
 @pytest.mark.parametrize("release", RELEASES, ids=str)
@@ -265,7 +265,7 @@ def test_observer_vote_is_logged_as_unsigned_hex() -> None:
         (log_entry,) = lines_for(log_context(release), vote)
         assert "0x8000000000000000" in log_entry.message
         assert "0x-" not in log_entry.message
-        assert recognise(read_back(release, log_entry)) is not None
+        assert recognise(format_and_parse(release, log_entry)) is not None
 
 
 def test_unknown_values_get_a_placeholder_and_some_events_log_nothing() -> None:

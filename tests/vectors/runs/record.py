@@ -35,8 +35,8 @@ def write(cli: Cli, sid: int, *paths: str) -> None:
 def cut(lab: OpenLab, fault: str, links: list[str], **kwargs: object) -> None:
     for link in links:
         sender, _, receiver = link.partition(">")
-        gate = {"id": f"{fault}>{receiver}", "to": int(receiver), "action": "cut"}
-        lab.admin.send(int(sender), "link-faults", {**gate, **kwargs})
+        link_fault = {"id": f"{fault}>{receiver}", "to": int(receiver), "action": "cut"}
+        lab.admin.send(int(sender), "link-faults", {**link_fault, **kwargs})
     nodes = tuple(sorted({int(end) for link in links for end in link.split(">")}))
     detail = f"from {kwargs['from_type']}" if kwargs else ""
     lab.record_event(FaultSet(fault, "cut", nodes, tuple(links), detail, 0))
@@ -61,13 +61,13 @@ def leader_killed(cli: Cli, _lab: OpenLab) -> None:
 
 def ghost(cli: Cli, lab: OpenLab) -> None:
     write(cli, 1, "/agreed", "/agreed/too")
-    doomed = client(cli, 2)
+    isolated_client = client(cli, 2)
     cut(lab, "f1", ["2>1", "2>3"], from_type="PROPOSAL")
-    doomed.create_async("/ghost", b"nobody was promised this")
+    isolated_client.create_async("/ghost", b"nobody was promised this")
     time.sleep(0.3)  # a recorder may wait: the leader's disk needs a moment
     cli.ok("kill", "2")
-    doomed.stop()
-    doomed.close()
+    isolated_client.stop()
+    isolated_client.close()
     lab.record_event(FaultHealed("f1", "node-gone"))
     cli.ok("start", "2")
     write(cli, 2, "/after")

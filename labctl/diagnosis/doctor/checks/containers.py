@@ -5,7 +5,7 @@ import posixpath
 import re
 from collections.abc import Iterator
 
-from labctl.diagnosis.doctor.checks.settings import WHITELIST
+from labctl.diagnosis.doctor.checks.settings import WHITELIST_KEY
 from labctl.diagnosis.doctor.finding import Finding, consider, fix, unread
 from labctl.diagnosis.doctor.model import (
     ANY_ADDRESS,
@@ -15,19 +15,19 @@ from labctl.diagnosis.doctor.model import (
     is_loopback,
 )
 from node.image import dialects
-from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL, YES, Dialect
+from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL, TRUTHY, Dialect
 
 _NEEDS_QUORUM = re.compile(r"zkServer\.sh status|\b(?:srvr|stat|mntr)\b|ls\s+/")
-_HOLDS_DATA = re.compile(r"data|(?:lib|mnt|bitnami)/zookeeper/?$|^/(?:zookeeper)?$")
+_DATA_PATH = re.compile(r"data|(?:lib|mnt|bitnami)/zookeeper/?$|^/(?:zookeeper)?$")
 _HOST_PORT = re.compile(r"(?<![\w.-])([\w.-]+):(\d{2,5})(?!\d)")
-_UNPREFIXED = re.compile(  # ZooKeeper's system properties begin with zookeeper.
+_BARE_PROPERTY = re.compile(  # ZooKeeper's system properties begin with zookeeper.
     r"-D(4lw\.commands\.whitelist|snapCount|skipACL|snapshot\.trust\.empty"
     r"|admin\.(?:enableServer|serverPort)|extendedTypesEnabled)="
 )
-_SENT_WORD = re.compile(
+_FOUR_LETTER_PROBE = re.compile(
     r"(?:echo|printf)\W+(?:n\W+)?(ruok|stat|mntr|conf|isro|envi|cons)\b"
 )
-_READS_ANSWER = re.compile(r"grep|==|\[\[?\s|\btest\b")
+_REPLY_CHECK = re.compile(r"grep|==|\[\[?\s|\btest\b")
 
 
 def _variable_keys(dialect: Dialect) -> dict[str, str]:
@@ -49,7 +49,7 @@ def _check_variables(server: Server) -> Iterator[Finding]:
     # We list only some of Confluent's own variables.
     prefixes = ("ZOO_",) if dialect is CONFLUENT else ("ZOO_", "ZOOKEEPER_", "ZK_")
     for name, value in server.variables.items():
-        for key in _UNPREFIXED.findall(value.text):
+        for key in _BARE_PROPERTY.findall(value.text):
             yield fix("c-property", value.where, name=name, key=key)
         if dialect.reads(name) or name in scripts or not name.startswith(prefixes):
             continue
@@ -57,10 +57,10 @@ def _check_variables(server: Server) -> Iterator[Finding]:
         suggestion = names.get(meanings.get(name, "")) or next(iter(close), "")
         key = meanings.get(suggestion, "")
         default = {"clientPort": "2181", "myid": "1"}.get(key)
-        harmless = value.text == (server.config.value(key) or default)
+        is_harmless = value.text == (server.config.value(key) or default)
         params = {"name": name, "image": dialect.name, "near": suggestion}
         if suggestion and suggestion not in server.variables:
-            report = consider if harmless or not server.complete else fix
+            report = consider if is_harmless or not server.complete else fix
             yield report("c-variable-near", value.where, **params)
         elif server.complete:
             yield consider("c-variable", value.where, **params)
@@ -84,7 +84,7 @@ def _check_image(server: Server) -> Iterator[Finding]:
         return
     switches = ("ZOO_ENABLE_AUTH", "ALLOW_ANONYMOUS_LOGIN", "ALLOW_EMPTY_PASSWORD")
     answers = [server.variable(name).text.lower() for name in switches]
-    if "bitnami" in server.image and not any(a in YES or "$" in a for a in answers):
+    if "bitnami" in server.image and not any(a in TRUTHY or "$" in a for a in answers):
         yield fix("c-anonymous", server.where, name=server.name)
     users = server.variable("ZOO_SERVER_USERS")
     if users.text and not any(
@@ -106,12 +106,12 @@ def _check_mounted_config(server: Server) -> Iterator[Finding]:
                 params = {"target": volume.target, "folder": dialect.conf_dir}
                 yield consider("c-config-astray", volume.where, **params)
         return
-    replaced = {dialect.servers, dialects.EXTRA, *dialect.keys} - {"ZOO_DATA_DIR"}
-    if unused := sorted(replaced & server.variables.keys()):
+    overridden = {dialect.servers, dialects.EXTRA, *dialect.keys} - {"ZOO_DATA_DIR"}
+    if unused := sorted(overridden & server.variables.keys()):
         yield consider("c-idle", server.variable(unused[0]).where, names=tuple(unused))
     expected = server.variable("ZOO_DATA_DIR").text or dialect.data_dir
     folder = config.value("dataDir").rstrip("/")
-    by_variable = server.id_source is IdSource.WRITTEN and (
+    by_variable = server.id_source is IdSource.LITERAL and (
         server.id_text == server.variable(dialect.my_id)
     )
     if config.members and by_variable and folder not in ("", expected.rstrip("/")):
@@ -130,13 +130,13 @@ def _check_storage(server: Server) -> Iterator[Finding]:
     if not data and not server.volumes:
         data = "dataDir"  # wherever that is
     elif not data.startswith("/"):  # then go by the volumes: is none of them lasting?
-        disks = [v for v in server.volumes if _HOLDS_DATA.search(v.target)]
-        if not disks or any(d.lifetime is not Lifetime.RESTART for d in disks):
+        disks = [v for v in server.volumes if _DATA_PATH.search(v.target)]
+        if not disks or any(disk.lifetime is not Lifetime.RESTART for disk in disks):
             return
         data = disks[0].target
     log = server.config.value("dataLogDir") or data
     snapshots = server.volume(posixpath.join(data, "version-2"))
-    transactions = server.volume(posixpath.join(log, "version-2"))
+    txn_log_volume = server.volume(posixpath.join(log, "version-2"))
     if snapshots is None or snapshots.lifetime is Lifetime.CONTAINER:
         if server.complete or not server.volumes:
             folders = tuple(dict.fromkeys((data, log)))
@@ -145,7 +145,7 @@ def _check_storage(server: Server) -> Iterator[Finding]:
         # A single server on such a volume is usually a deliberate throwaway.
         report = fix if max(server.copies, len(server.config.members)) > 1 else consider
         yield report("c-ephemeral", snapshots.where, name=name, volume=snapshots.source)
-    elif transactions is None or transactions.lifetime is not Lifetime.LASTING:
+    elif txn_log_volume is None or txn_log_volume.lifetime is not Lifetime.PERSISTENT:
         yield fix("c-log-not-kept", server.where, name=name, log=log, data=data)
 
 
@@ -155,7 +155,7 @@ def _check_bind_address(server: Server) -> Iterator[Finding]:
         return
     line, place = server.own
     host = line.host
-    if host in ANY_ADDRESS or is_loopback(host) or server.answers_to(host):
+    if host in ANY_ADDRESS or is_loopback(host) or server.is_named(host):
         return
     params = {"name": server.name, "sid": line.sid, "host": host}
     inner = {port.outer: port.inner for port in server.ports}
@@ -164,7 +164,7 @@ def _check_bind_address(server: Server) -> Iterator[Finding]:
     # For an unset variable, the published ports suggest that it names the host.
     if not (wrong if "$" in host else {".", ":"} & {*host}):
         return
-    if server.config.value("quorumListenOnAllIPs").lower() not in YES:
+    if server.config.value("quorumListenOnAllIPs").lower() not in TRUTHY:
         if server.complete:
             yield fix("c-own-outside", place, **params, **ports)
     elif wrong:
@@ -176,10 +176,10 @@ def _check_callers(server: Server) -> Iterator[Finding]:
     own_port = server.own.line.client_port if server.own else 0
     correct = server.config.number("clientPort", own_port)
     others = ("secureClientPort", "admin.serverPort", "metricsProvider.httpPort")
-    listens = {correct, 8080, 7000, *(server.config.number(key, 0) for key in others)}
+    own_ports = {correct, 8080, 7000, *(server.config.number(key, 0) for key in others)}
     for name, variable, value in server.callers if correct and server.complete else ():
         for host, port in _HOST_PORT.findall(value.text):
-            if host in server.names and int(port) not in listens:
+            if host in server.names and int(port) not in own_ports:
                 params = {"name": name, "variable": variable, "right": correct}
                 yield fix("c-wrong-port", value.where, **params, host=host, port=port)
 
@@ -192,11 +192,11 @@ def _check_pods(server: Server) -> Iterator[Finding]:
     name = server.name
     if server.copies > 1 and _NEEDS_QUORUM.search(pods.readiness):
         # nc succeeds whatever the answer is, unless the probe looks at it.
-        strict = "nc " not in pods.readiness or _READS_ANSWER.search(pods.readiness)
-        if strict and pods.one_by_one:
+        strict = "nc " not in pods.readiness or _REPLY_CHECK.search(pods.readiness)
+        if strict and pods.starts_in_order:
             yield fix("c-ready-ring", server.where, name=name, probe=pods.readiness)
-        if strict and pods.hides_unready:
-            yield fix("c-not-ready-hidden", pods.hides_unready, name=name)
+        if strict and pods.ready_only_service:
+            yield fix("c-not-ready-hidden", pods.ready_only_service, name=name)
     service = pods.service.text
     pattern = rf"(?<!\S){re.escape(name)}-\d+\.([a-z0-9-]+)"
     wrong_names = {*re.findall(pattern, " ".join(server.config.hosts))} - {service}
@@ -230,12 +230,12 @@ def _size(size: str) -> float:
 
 def _check_probes(server: Server) -> Iterator[Finding]:
     """Report probes that need a four-letter word that the server refuses."""
-    allowed = server.config.value(WHITELIST).replace(" ", "") or "srvr"
-    if "*" in allowed or not server.modern or not server.complete:
+    allowed = server.config.value(WHITELIST_KEY).replace(" ", "") or "srvr"
+    if "*" in allowed or not server.is_3_5_or_later or not server.complete:
         return
     for probe in server.probes:
-        word = _SENT_WORD.search(probe.text)
-        if word and _READS_ANSWER.search(probe.text) and word[1] not in allowed:
+        word = _FOUR_LETTER_PROBE.search(probe.text)
+        if word and _REPLY_CHECK.search(probe.text) and word[1] not in allowed:
             params = {"name": server.name, "word": word[1], "allowed": allowed}
             yield fix("c-probe-word", probe.where, **params)
 

@@ -53,12 +53,14 @@ def _check_server(server: Server) -> list[Finding]:
     checks = (*settings.CHECKS, *members.CHECKS, *containers.CHECKS)
     findings = [finding for check in checks for finding in check(server)]
     findings += [*syntax.examine(server, findings)]
-    if server.guessed and (unchecked := [f for f in findings if f.key in _IMAGE_KEYS]):
-        findings = [item for item in findings if item not in unchecked]
+    if server.is_guessed and (
+        uncertain := [f for f in findings if f.key in _IMAGE_KEYS]
+    ):
+        findings = [item for item in findings if item not in uncertain]
         params = {"image": server.dialect and server.dialect.name}
-        for skipped in unchecked:
-            doubt = Text("doctor.unread.if", params | {"what": skipped.what})
-            findings.append(unread(doubt))
+        for skipped in uncertain:
+            caveat = Text("doctor.unread.if", params | {"what": skipped.what})
+            findings.append(unread(caveat))
         findings.append(unread(NO_SETTINGS))
     findings += map(unread, server.unread)
     return findings if server.complete else [*findings, unread(NO_SETTINGS)]
@@ -66,13 +68,13 @@ def _check_server(server: Server) -> list[Finding]:
 
 def _standalone(server: Server) -> bool:
     config = server.config
-    listed = any(s.key.startswith(("server.", "dynamic")) for s in config.settings)
-    return server.complete and not listed and not config.broken
+    has_members = any(s.key.startswith(("server.", "dynamic")) for s in config.settings)
+    return server.complete and not has_members and not config.broken
 
 
 def _is_unknown(host: str, server: Server, ensemble: Sequence[Server]) -> bool:
     """Return whether a host name should refer to a container but matches none."""
-    if any(peer.answers_to(host) for peer in ensemble):
+    if any(peer.is_named(host) for peer in ensemble):
         return False
     if server.pods and re.match(rf"{re.escape(server.name)}-\d+(?:\.|$)", host):
         return True
@@ -95,8 +97,8 @@ def _check_hosts(server: Server, ensemble: Sequence[Server]) -> Iterator[Finding
         exists = running or any(sid in peer.ids for peer in ensemble)
         if exists and _is_unknown(host, server, ensemble):
             yield fix("c-stranger", location, sid=sid, host=host)
-        is_taken = sid in server.ids and any(peer.answers_to(host) for peer in ensemble)
-        if is_taken and not server.answers_to(host):
+        is_taken = sid in server.ids and any(peer.is_named(host) for peer in ensemble)
+        if is_taken and not server.is_named(host):
             yield fix("c-own-other", location, name=server.name, sid=sid, host=host)
 
 
@@ -111,7 +113,7 @@ def _check_absent(ensemble: Sequence[Server]) -> Iterator[Finding]:
         sid
         for sid, member in config.members.items()
         if not any(sid in peer.ids for peer in ensemble)
-        and (server.runs_all or _is_unknown(member.line.host, server, ensemble))
+        and (server.is_full_ensemble or _is_unknown(member.line.host, server, ensemble))
     ]
     if not absent:
         params = {"n": len(config.members) - copies, "all": len(config.members)}
@@ -134,17 +136,17 @@ def _check_absent(ensemble: Sequence[Server]) -> Iterator[Finding]:
 def _check_unconnected(ensemble: Sequence[Server]) -> Iterator[Finding]:
     """Report several servers that do not list one another."""
     first = ensemble[0]
-    counted = first.copies > 1 and first.id_source is IdSource.COUNTED
-    if not (counted or len(ensemble) > 1) or not all(map(_standalone, ensemble)):
+    has_ordinals = first.copies > 1 and first.id_source is IdSource.ORDINAL
+    if not (has_ordinals or len(ensemble) > 1) or not all(map(_standalone, ensemble)):
         return
-    called_as_one = any(
+    listed_together = any(
         sum(f"{peer.name}:" in value.text for peer in ensemble) > 1
         for _, _, value in first.callers
     )
-    numbered = len({peer.ids for peer in ensemble if peer.ids}) > 1
+    ids_differ = len({peer.ids for peer in ensemble if peer.ids}) > 1
     dialect = first.notation.dialect
     # Otherwise they may be separate on purpose, one for each application.
-    report = fix if counted or called_as_one or numbered else consider
+    report = fix if has_ordinals or listed_together or ids_differ else consider
     names = tuple(peer.name for peer in ensemble)
     variable = dialect.servers if dialect else "server.N"
     yield report("c-no-servers", first.where, names=names, variable=variable)
@@ -158,7 +160,7 @@ def _check_shared_volumes(ensemble: Sequence[Server]) -> Iterator[Finding]:
             volume = server.volume(path)
             if volume is None or not volume.shared:
                 continue
-            folder = PurePosixPath(volume.source, volume.inside(path))
+            folder = PurePosixPath(volume.source, volume.relative_path(path))
             other = users.setdefault(folder, server)
             params = {"name": server.name, "folder": volume.source.rstrip("/")}
             if other is not server:
@@ -169,16 +171,16 @@ def _check_shared_volumes(ensemble: Sequence[Server]) -> Iterator[Finding]:
 
 def _compare_configs(first: Config, second: Config) -> Iterator[Finding]:
     """Report where two servers disagree about members and limits."""
-    for with_entry, without in ((first, second), (second, first)):
-        for sid in sorted(with_entry.members.keys() - without.members.keys()):
-            yield fix("list-lacks", without.where, sid=sid, other=with_entry.where)
+    for holder, other in ((first, second), (second, first)):
+        for sid in sorted(holder.members.keys() - other.members.keys()):
+            yield fix("list-lacks", other.where, sid=sid, other=holder.where)
     shared_sids = sorted(first.members.keys() & second.members.keys())
     pairs = [(first.members[sid].line, *second.members[sid]) for sid in shared_sids]
     hosts = second.hosts
-    crossed = [a.sid for a, b, _ in pairs if a.host != b.host and a.host in hosts]
-    if len(crossed) > 1:
-        ids = ", ".join(f"server.{sid}" for sid in crossed)
-        place = second.members[crossed[0]].where
+    swapped_sids = [a.sid for a, b, _ in pairs if a.host != b.host and a.host in hosts]
+    if len(swapped_sids) > 1:
+        ids = ", ".join(f"server.{sid}" for sid in swapped_sids)
+        place = second.members[swapped_sids[0]].where
         yield fix("list-crossed", place, ids=ids, other=first.where)
     for left, right, place in pairs:
         params = {"sid": left.sid, "other": first.where}
@@ -193,7 +195,7 @@ def _compare_configs(first: Config, second: Config) -> Iterator[Finding]:
             yield report("list-ports", place, **params, ports=ports, theirs=theirs)
         if left.role != right.role:
             yield fix("list-roles", place, **params, role=left.role, their=right.role)
-        if left.host != right.host and not is_wildcard and len(crossed) < 2:
+        if left.host != right.host and not is_wildcard and len(swapped_sids) < 2:
             yield consider(
                 "list-hosts", place, **params, host=left.host, their=right.host
             )
@@ -251,5 +253,5 @@ def _data_dir(server: Server) -> PurePosixPath:
 
 def _admin_port(server: Server) -> int:
     off = server.config.value("admin.enableServer").lower() == "false"
-    is_known = server.modern and server.complete
+    is_known = server.is_3_5_or_later and server.complete
     return server.config.number("admin.serverPort", 8080) if is_known and not off else 0

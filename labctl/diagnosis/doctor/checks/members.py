@@ -21,15 +21,15 @@ def _check_id(server: Server) -> Iterator[Finding]:
     id_text = server.id_text
     # A variable has a line; a myid file is read whole.
     holder = server.dialect.my_id if server.dialect and id_text.line else "myid"
-    if server.copies > 1 and server.id_source in (IdSource.WRITTEN, IdSource.NOWHERE):
+    if server.copies > 1 and server.id_source in (IdSource.LITERAL, IdSource.MISSING):
         yield fix("c-copies", server.where, name=server.name, n=server.copies)
     if not config.members:
         return
-    if server.id_source is IdSource.NOWHERE:
+    if server.id_source is IdSource.MISSING:
         if server.dialect is None:
             path = f"{config.value('dataDir').rstrip('/')}/myid"
             yield fix("my-id-missing", config.at("dataDir"), path=path)
-        elif server.copies == 1 and not _first_by_default(server):
+        elif server.copies == 1 and not _default_id_fits(server):
             variable = server.dialect.my_id
             yield fix("c-no-my-id", server.where, name=server.name, variable=variable)
     elif not id_text:
@@ -46,12 +46,12 @@ def _check_id(server: Server) -> Iterator[Finding]:
         yield consider("my-id-range", id_text.where, my_id=server.ids[-1])
 
 
-def _first_by_default(server: Server) -> bool:
+def _default_id_fits(server: Server) -> bool:
     """Return whether server id 1, the default in most images, suits this server."""
     first = server.config.members.get(1)
     if len(server.config.members) == 1:
         return True
-    is_first_host = first is not None and server.answers_to(first.line.host)
+    is_first_host = first is not None and server.is_named(first.line.host)
     return is_first_host and server.dialect is not CONFLUENT
 
 
@@ -79,7 +79,7 @@ def _check_entries(server: Server) -> Iterator[Finding]:
 
 def _check_addresses(server: Server) -> Iterator[Finding]:
     config = server.config
-    distributed = server.isolated or not all(map(is_loopback, config.hosts))
+    is_distributed = server.isolated or not all(map(is_loopback, config.hosts))
     for sid, (line, location) in config.members.items():
         if line.host in ANY_ADDRESS and {*server.ids} - {sid}:
             yield fix("any-address-other", location, sid=sid, host=line.host)
@@ -87,15 +87,15 @@ def _check_addresses(server: Server) -> Iterator[Finding]:
             # The images' own examples do this; it works until the list is passed on.
             report = fix if config.value("reconfigEnabled") == "true" else consider
             yield report("any-address", location, sid=sid, host=line.host)
-        elif is_loopback(line.host) and distributed and len(config.members) > 1:
+        elif is_loopback(line.host) and is_distributed and len(config.members) > 1:
             yield fix("loopback", location, sid=sid, host=line.host)
 
 
 def _check_own_entry(server: Server) -> Iterator[Finding]:
     config = server.config
     if server.own is None:  # whichever it is: do all entries disagree?
-        per_member = [[*_client_address(config, m)] for m in config.members.values()]
-        yield from per_member[0] if per_member and all(per_member) else ()
+        entry_issues = [[*_client_address(config, m)] for m in config.members.values()]
+        yield from entry_issues[0] if entry_issues and all(entry_issues) else ()
         return
     line = server.own.line
     port = config.number("clientPort", line.client_port)

@@ -10,12 +10,12 @@ from labctl.i18n.text import Text
 from node import config_keys
 from node.config_keys import HIDDEN, JVM_ONLY, JVM_PREFIX, find_key, is_secret
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL
-from node.java_rules import FLAGS, INTEGERS, is_integer
+from node.java_rules import BOOLEAN_KEYS, INTEGER_KEYS, is_integer
 
 _PROPERTIES = ("admin.serverPort", "snapCount")  # Java ignores what is not a number
 _SANE_TICK_MS = range(100, 60_001)
-_PURGE, _RETAIN = "autopurge.purgeInterval", "autopurge.snapRetainCount"
-WHITELIST = "4lw.commands.whitelist"
+_PURGE, _RETAIN_KEY = "autopurge.purgeInterval", "autopurge.snapRetainCount"
+WHITELIST_KEY = "4lw.commands.whitelist"
 
 
 def _check_file(server: Server) -> Iterator[Finding]:
@@ -60,11 +60,11 @@ def _check_keys(server: Server) -> Iterator[Finding]:
             yield consider("jvm-only", location, key=key)
         if value != server.config.value(key):
             continue  # a later line wins
-        if key in FLAGS and value.lower() not in ("true", "false"):
+        if key in BOOLEAN_KEYS and value.lower() not in ("true", "false"):
             yield fix("not-a-flag", location, key=key, value=value)
         elif key in _PROPERTIES and not is_integer(value):
             yield consider("ignored", location, key=key, value=value)
-        elif key in INTEGERS and not is_integer(value):
+        elif key in INTEGER_KEYS and not is_integer(value):
             has_unit = key == _PURGE and re.fullmatch(r"(?i)\d+(?:ms|[smhd])", value)
             note = Text("doctor.purge-unit") if has_unit else ""
             yield fix("not-a-number", location, key=key, value=value, note=note)
@@ -85,10 +85,10 @@ def _check_values(server: Server) -> Iterator[Finding]:
         yield consider("relative", config.at("dataDir"), folder=folder)
     if config.number(_PURGE, 1) <= 0:
         yield consider("no-purge", config.at(_PURGE))
-    if (retain := config.number(_RETAIN, 3)) < 3:
-        yield consider("retain", config.at(_RETAIN), retain=retain)
-    if "*" in config.value(WHITELIST) and not config.value("quorumlab.lab"):
-        yield consider("words-all", config.at(WHITELIST))
+    if (retain := config.number(_RETAIN_KEY, 3)) < 3:
+        yield consider("retain", config.at(_RETAIN_KEY), retain=retain)
+    if "*" in config.value(WHITELIST_KEY) and not config.value("quorumlab.lab"):
+        yield consider("words-all", config.at(WHITELIST_KEY))
 
 
 def _check_timeouts(server: Server) -> Iterator[Finding]:
@@ -102,12 +102,12 @@ def _check_timeouts(server: Server) -> Iterator[Finding]:
     for key in ("initLimit", "syncLimit"):
         if config.members and config.number(key, 1) <= 0:
             yield fix("limit-zero", config.at(key), key=key)
-    init = config.number("initLimit", 10)
+    init_limit = config.number("initLimit", 10)
     sync = config.number("syncLimit", 5)
     if sync == 1 or 0 < sync * tick < 1000:
         yield consider("sync-short", config.at("syncLimit"), sync=sync, tick=tick)
-    if 0 < init < sync:
-        yield consider("init-short", config.at("initLimit"), sync=sync, init=init)
+    if 0 < init_limit < sync:
+        yield consider("init-short", config.at("initLimit"), sync=sync, init=init_limit)
     low = config.number("minSessionTimeout", -1)
     high = config.number("maxSessionTimeout", -1)
     location = config.at("maxSessionTimeout" if low == -1 else "minSessionTimeout")
@@ -133,12 +133,12 @@ def _check_missing(server: Server) -> Iterator[Finding]:
         yield consider("log-dir", config.at("dataLogDir"), folder=data)
     if not config.value(_PURGE):
         yield consider("no-purge", config.where)
-    if not config.value(WHITELIST) and server.modern:
+    if not config.value(WHITELIST_KEY) and server.is_3_5_or_later:
         yield consider("words-few", config.where)
     yield from _check_tls(server)
     dynamic = config.value("dynamicConfigFile")
     if dynamic and not config.dynamic:
-        if server.dynamic_here:  # otherwise it is listed as not read
+        if server.has_dynamic_file:  # otherwise it is listed as not read
             yield fix("dynamic-missing", config.at("dynamicConfigFile"), path=dynamic)
     elif dynamic and not config.members:
         yield fix("dynamic-empty", config.dynamic.where)
@@ -172,9 +172,9 @@ def _check_tls(server: Server) -> Iterator[Finding]:
         store = f"{prefix}.keyStore.location"
         if config.value(key).lower() not in ("", "false") and not config.value(store):
             yield fix("no-keystore", config.at(key), key=key, store=store)
-    netty = config.value("serverCnxnFactory").endswith("NettyServerCnxnFactory")
-    by_image = server.notation.dialect is BITNAMI
-    if config.value("secureClientPort") and not netty and not by_image:
+    uses_netty = config.value("serverCnxnFactory").endswith("NettyServerCnxnFactory")
+    is_set_by_image = server.notation.dialect is BITNAMI
+    if config.value("secureClientPort") and not uses_netty and not is_set_by_image:
         yield fix("needs-netty", config.at("secureClientPort"))
 
 

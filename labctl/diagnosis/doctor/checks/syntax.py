@@ -16,7 +16,7 @@ _LOOKALIKE = re.compile("[\xa0\u3000\uff1a]")
 def examine(server: Server, others: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the syntax errors that other findings do not already cover."""
     config = server.config
-    faulty = {other.where for other in others if other.severity == FIX}
+    faulty_locations = {other.where for other in others if other.severity == FIX}
     refusals = {config.at(key): reason for key, reason in _refusals(server)}
     for number, line in enumerate(re.split("\r\n|[\r\n]", config.file.text), 1):
         location = config.file.at(number)
@@ -30,35 +30,35 @@ def examine(server: Server, others: Sequence[Finding]) -> Iterator[Finding]:
             shown_line = f"{key}={HIDDEN}" if is_secret(key) else line.strip()
             yield consider("trailing", location, line=shown_line)
     for location, cause in refusals.items():
-        if location not in faulty:
+        if location not in faulty_locations:
             yield fix(JAVA_ONLY, location, why=cause)
-    if not faulty:
-        yield from _refused_by_our_node(server, java_too=bool(refusals))
+    if not faulty_locations:
+        yield from _refused_by_our_node(server, java_refuses=bool(refusals))
 
 
 def lookalike(line: str) -> Text | None:
     """Name the first Unicode look-alike of a space or a colon in a line."""
-    if sign := _LOOKALIKE.search(line):
-        return Text(f"ex.sign.{ord(sign[0]):04x}", {"column": sign.end()})
+    if match := _LOOKALIKE.search(line):
+        return Text(f"ex.sign.{ord(match[0]):04x}", {"column": match.end()})
     return None
 
 
 def _refusals(server: Server) -> Iterator[java_rules.Refusal]:
-    if not server.modern:
+    if not server.is_3_5_or_later:
         return
     config = server.config
     raw_values = {setting.key: setting.value for setting in config.settings}
-    static = java_rules.as_java_reads(config.file.text)
+    static_config = java_rules.as_java_reads(config.file.text)
     if config.file and server.complete and not PLACEHOLDER.search(config.file.text):
-        yield from java_rules.conflicts(static)
-    untrimmed = static | java_rules.as_java_reads(config.dynamic.text)
+        yield from java_rules.conflicts(static_config)
+    untrimmed = static_config | java_rules.as_java_reads(config.dynamic.text)
     settings = {key: untrimmed.get(key, value) for key, value in raw_values.items()}
     for refusal in java_rules.bad_lines(settings):
         if not PLACEHOLDER.search(settings[refusal.key]):
             yield refusal
 
 
-def _refused_by_our_node(server: Server, *, java_too: bool) -> Iterator[Finding]:
+def _refused_by_our_node(server: Server, *, java_refuses: bool) -> Iterator[Finding]:
     config = server.config
     if server.network or not (config.file and server.ids and server.complete):
         return
@@ -69,7 +69,7 @@ def _refused_by_our_node(server: Server, *, java_too: bool) -> Iterator[Finding]
         checked = ("myid", config.value("dynamicConfigFile"))
         if any(name and name in str(error) for name in checked):
             return
-        if java_too and not isinstance(error, UnsupportedConfigError):
+        if java_refuses and not isinstance(error, UnsupportedConfigError):
             yield fix("refused", location, why=reason)
         else:
             yield consider("not-here", location, why=reason)

@@ -25,7 +25,7 @@ class Project:
     def __init__(self, path: AnyPath, document: Located, variables: Variables) -> None:
         """`variables` are from .env files that the user named; they take precedence."""
         self.folder = path.parent
-        self.used = {v.path for v in variables.values()}  # included files
+        self.included_files = {v.path for v in variables.values()}  # included files
         self.parsed: dict[str, Located] = {}
         self.variables = environment.dotenv(self._file(".env")) | variables
         override = f"{path.name.removesuffix(path.suffix)}.override{path.suffix}"
@@ -35,8 +35,8 @@ class Project:
     def servers(self) -> list[Server]:
         """Return the compose project's ZooKeeper servers."""
         services = (self.raw.get("services") or self.raw).entries
-        extended = {name: self._extended(spec) for name, spec in services.items()}
-        document = self.raw.with_value(extended)
+        full_services = {name: self._extended(spec) for name, spec in services.items()}
+        document = self.raw.with_value(full_services)
         services = environment.interpolated(document, self.variables).entries
         containers = [
             self._container(name, spec)
@@ -68,7 +68,7 @@ class Project:
         if name.startswith("/"):
             return ABSENT
         file = first_file(self.folder / posixpath.normpath(name.replace("\\", "/")))
-        self.used.add(file.path)
+        self.included_files.add(file.path)
         return file
 
     def _yaml(self, name: str) -> Located:
@@ -78,7 +78,7 @@ class Project:
             with suppress(YamlError, IndexError):
                 self.parsed[name] = documents(file.text, file.path)[0]
             if not self.parsed[name]:
-                self.used.discard(file.path)
+                self.included_files.discard(file.path)
         return self.parsed[name]
 
     def _extended(self, service: Located) -> Located:

@@ -24,7 +24,7 @@ from node.config_keys import find_key
 from node.image.dialects import BITNAMI, CONFLUENT, DIALECTS, EXTRA, OFFICIAL, Dialect
 
 ORDINAL, SLOT = "$(pod-index)", "{{.Task.Slot}}"  # a copy's number, from 0 and from 1
-_TOOL = re.compile(r"exporter|operator|navigator|backup|\b(?:ui|web|cli|client)\b")
+_TOOL_NAME = re.compile(r"exporter|operator|navigator|backup|\b(?:ui|web|cli|client)\b")
 _IMAGES = (
     (BITNAMI, r"bitnami\w*[/-]zookeeper"),
     (CONFLUENT, r"cp-zookeeper"),
@@ -39,7 +39,7 @@ _EDITS_CONFIG = re.compile(
     r"(?:>|\b(?:sed|tee)\b.{0,200})\s*\S{0,200}\.(?:cfg|properties)|\bZOO(?!\w*_ID)\w+="
 )
 _LISTS_SERVERS = re.compile(r"\bserver\.[\d$%]|_SERVERS=")
-_SETS_ID = re.compile(r"myid|MY_ID|SERVER_ID")
+_ID_ASSIGNMENT = re.compile(r"myid|MY_ID|SERVER_ID")
 _ID_FROM_ZERO = re.compile(r'_ID="?\$\{HOSTNAME##\*-\}|echo "?\$\{HOSTNAME##\*-\}"? *>')
 _PROPERTY = re.compile(
     r"-Dzookeeper\.((?:4lw|ssl|admin)\.[\w.]+|serverCnxnFactory|forceSync)=([^\s\"']+)"
@@ -51,7 +51,7 @@ def is_zookeeper(server: Server) -> bool:
     name = re.split("[:@]", server.image.rpartition("/")[2])[0]
     if _STARTS_SERVER.search(server.script):
         return True
-    if _TOOL.search(name) or re.search("zkCli|zookeeper-shell", server.script):
+    if _TOOL_NAME.search(name) or re.search("zkCli|zookeeper-shell", server.script):
         return False
     return bool(re.search("zookeeper|k8szk", name)) or any(
         image.my_id in server.variables
@@ -61,24 +61,28 @@ def is_zookeeper(server: Server) -> bool:
     )
 
 
-def configure(server: Server, preparation: str = "") -> Server:
-    """Derive a server's config and id; `preparation` is the init containers' code."""
+def configure(server: Server, init_script: str = "") -> Server:
+    """Derive a server's config and id; `init_script` is the init containers' code."""
     server.dialect = _dialect(server)
     if release := re.search(r":v?(\d{1,3})\.(\d{1,3})[^/]*$", server.image):
         min_version = (5, 4) if server.dialect is CONFLUENT else (3, 5)
-        server.modern = (int(release[1]), int(release[2])) >= min_version
+        server.is_3_5_or_later = (int(release[1]), int(release[2])) >= min_version
     # Elsewhere a custom image is taken for a rebuild; for pods it often derives ids.
-    stock = any(re.search(pattern, server.image) for _, pattern in _IMAGES)
-    if server.dialect is None or (server.pods and not stock):
+    is_stock = any(re.search(pattern, server.image) for _, pattern in _IMAGES)
+    if server.dialect is None or (server.pods and not is_stock):
         server.mark_unread(Text("doctor.unread.image", {"image": server.image}))
-    _follow_scripts(server, preparation)
-    bypassed = server.own_entrypoint and not _STOCK_SCRIPT.search(server.script)
+    _follow_scripts(server, init_script)
+    skips_entrypoint = server.own_entrypoint and not _STOCK_SCRIPT.search(server.script)
     # A script that is handed the official member list is taken to pass it on.
-    if bypassed and server.dialect is OFFICIAL and not server.variable("ZOO_SERVERS"):
+    if (
+        skips_entrypoint
+        and server.dialect is OFFICIAL
+        and not server.variable("ZOO_SERVERS")
+    ):
         server.dialect = None  # only its entrypoint reads the variables
-    is_known_image = (stock or "quorumlab" in server.image) and not bypassed
-    server.guessed = server.dialect is not None and not is_known_image
-    id_unread = not server.complete
+    is_known_image = (is_stock or "quorumlab" in server.image) and not skips_entrypoint
+    server.is_guessed = server.dialect is not None and not is_known_image
+    id_is_unknown = not server.complete
     if _EDITS_CONFIG.search(server.script) or _LISTS_SERVERS.search(server.script):
         server.mark_unread(Text("doctor.unread.command", {"name": server.name}))
     config = _mounted_config(server)
@@ -95,24 +99,24 @@ def configure(server: Server, preparation: str = "") -> Server:
     if server.pods and not server.complete and not server.config.members:
         settings = [*server.config.settings, *_counted_members(server)]
         server.config = replace(server.config, settings=settings)
-    _identify(server, id_unread=id_unread)
+    _identify(server, id_is_unknown=id_is_unknown)
     return server
 
 
 def set_config(server: Server, config: Config) -> None:
     """Set a server's configuration, leaving out unfilled placeholders."""
     settings = []
-    listed = not _LISTS_SERVERS.search(server.script)
+    knows_members = not _LISTS_SERVERS.search(server.script)
     for setting in config.settings:
         placeholders = PLACEHOLDER.findall(f"{setting.key} {setting.value}")
         if placeholders and "password" not in setting.key:
             server.unread += placeholders
             if Member.of(setting) is None:
                 server.complete = False
-                listed = listed and not setting.key.startswith("server.")
+                knows_members = knows_members and not setting.key.startswith("server.")
                 continue
         settings.append(setting)
-    settings = [i for i in settings if listed or not i.key.startswith("server.")]
+    settings = [i for i in settings if knows_members or not i.key.startswith("server.")]
     server.config = replace(config, settings=settings)
     if (name := config.value("dynamicConfigFile")) and not config.dynamic:
         server.mark_unread(name)
@@ -147,20 +151,20 @@ def _dialect(server: Server) -> Dialect | None:
     for dialect in (OFFICIAL, CONFLUENT):
         if names & {dialect.my_id, dialect.servers}:
             return dialect
-    likeliest = max(DIALECTS, key=lambda image: len(names & image.variables))
-    return None if server.image else likeliest
+    best_match = max(DIALECTS, key=lambda image: len(names & image.variables))
+    return None if server.image else best_match
 
 
 def _read(server: Server, path: str) -> Located:
     """Return a file as the container sees it, if a local volume provides it."""
     volume = server.volume(path)
-    return volume.read(volume.inside(path)) if volume and volume.read else ABSENT
+    return volume.read(volume.relative_path(path)) if volume and volume.read else ABSENT
 
 
-def _follow_scripts(server: Server, preparation: str) -> None:
+def _follow_scripts(server: Server, init_script: str) -> None:
     """Add the mounted scripts that the command calls, and note unavailable ones."""
     command = server.script
-    server.script = f"{preparation}\n{command}".strip()
+    server.script = f"{init_script}\n{command}".strip()
     for path in dict.fromkeys(re.findall(r"[\w./-]+", server.script)):
         if script := _read(server, path) if path.endswith(".sh") else ABSENT:
             server.script += "\n" + script.text
@@ -192,7 +196,7 @@ def _mounted_config(server: Server) -> Config | None:
         if volume and volume.read and not volume.files:
             missing = volume.source
             if volume.target != path:  # a folder, which the image may yet fill
-                server.mark_unread(f"{missing}: {volume.inside(path)}")
+                server.mark_unread(f"{missing}: {volume.relative_path(path)}")
                 missing = ""
     if not missing:
         return None
@@ -213,7 +217,7 @@ def _generated_config(server: Server) -> Iterator[Setting]:
             yield Setting(key, value, server.variable(name).where or server.where)
     members = server.variable(dialect.servers)
     port = server.variable(dialect.client_port)
-    if dialect is OFFICIAL and server.modern:
+    if dialect is OFFICIAL and server.is_3_5_or_later:
         if not members.text and server.complete:
             yield Setting("clientPort", "2181", server.where)
     elif port.text or (dialect is not CONFLUENT and server.complete):
@@ -230,37 +234,37 @@ def _generated_config(server: Server) -> Iterator[Setting]:
         yield Setting(f"server.{sid}", line, members.where)
 
 
-def _identify(server: Server, *, id_unread: bool) -> None:
+def _identify(server: Server, *, id_is_unknown: bool) -> None:
     """Determine the server id from a script, a mounted myid, or a variable."""
     dialect = server.dialect or OFFICIAL
     path = f"{server.config.value('dataDir') or dialect.data_dir}/myid"
     id_text = _read(server, path) or server.variable(dialect.my_id)
     counter = id_text.text.replace(" ", "")
-    scripted = _SETS_ID.search(server.script)
-    verbatim = server.pods and "HOSTNAME" in counter  # no shell expands a pod's env
+    scripted = _ID_ASSIGNMENT.search(server.script)
+    is_literal = server.pods and "HOSTNAME" in counter  # no shell expands a pod's env
     volume = server.volume(path)
-    if server.pods and (scripted or (id_unread and (server.script or not id_text))):
+    if server.pods and (scripted or (id_is_unknown and (server.script or not id_text))):
         members = server.config.members
-        own = [sid for sid, m in members.items() if server.answers_to(m.line.host)]
+        own = [sid for sid, m in members.items() if server.is_named(m.line.host)]
         first = min(own or members, default=1)  # assume that the script counts right
         if _ID_FROM_ZERO.search(server.script) and "+" not in server.script:
             first = 0
-        server.id_source = IdSource.COUNTED
+        server.id_source = IdSource.ORDINAL
         server.id_text = Located(str(first), server.where)
     elif scripted:
         server.unread.append(Text("doctor.unread.command", {"name": server.name}))
     elif counter == SLOT or re.fullmatch(rf"{re.escape(ORDINAL)}(\+\d+)?", counter):
         offset = counter.partition("+")[2]
-        server.id_source = IdSource.COUNTED
+        server.id_source = IdSource.ORDINAL
         server.id_text = id_text.with_value("1" if counter == SLOT else offset or "0")
-    elif not verbatim and (placeholders := PLACEHOLDER.findall(id_text.text)):
+    elif not is_literal and (placeholders := PLACEHOLDER.findall(id_text.text)):
         server.unread += placeholders
     elif id_text.text:
-        server.id_source = IdSource.WRITTEN
+        server.id_source = IdSource.LITERAL
         server.id_text = id_text
     elif volume and volume.target == path:
         server.unread.append(volume.source)
     elif id_file := server.variable(f"{dialect.my_id}_FILE").text:
         server.unread.append(id_file)
-    elif not id_unread:
-        server.id_source = IdSource.NOWHERE
+    elif not id_is_unknown:
+        server.id_source = IdSource.MISSING

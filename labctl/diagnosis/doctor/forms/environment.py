@@ -11,12 +11,12 @@ from labctl.diagnosis.doctor.located import Located
 
 Variables = dict[str, Located]
 
-_FILLED_MAX = 5_000  # references filled in per file
+_EXPANSIONS_MAX = 5_000  # references filled in per file
 _VALUE_MAX = 4_000  # characters: a longer value is not filled in
-_DEFAULT = r"(?P<how>:?[-+?])(?P<other>(?:[^{}]|\{[^{}]*\}){0,4000})"
+_DEFAULT_VALUE = r"(?P<how>:?[-+?])(?P<other>(?:[^{}]|\{[^{}]*\}){0,4000})"
 _REFERENCE = re.compile(
     r"\$(?:(?P<dollar>\$)|(?P<bare>[A-Za-z_]\w*)"
-    rf"|\{{(?P<name>[A-Za-z_]\w*)(?:{_DEFAULT})?\}})"
+    rf"|\{{(?P<name>[A-Za-z_]\w*)(?:{_DEFAULT_VALUE})?\}})"
 )
 _ASSIGNMENT = re.compile(
     r"^[ \t]*(?:export[ \t]+|- )?(?P<name>[A-Za-z_][\w.]*)[ \t]*[=:]"
@@ -31,13 +31,13 @@ def dotenv(file: Located, outer: Variables | None = None) -> Variables:
     """Return the variables of an .env file; values may use earlier and outer ones."""
     variables: Variables = {}
     scope = ChainMap(outer or {}, variables)
-    budget = iter(range(_FILLED_MAX))
+    budget = iter(range(_EXPANSIONS_MAX))
     text = file.text.removeprefix("\ufeff")
     line = 1
-    counted = 0
+    counted_length = 0
     for match in _ASSIGNMENT.finditer(text):
-        line += text.count("\n", counted, match.start())
-        counted = match.start()
+        line += text.count("\n", counted_length, match.start())
+        counted_length = match.start()
         value = match["quoted"]
         if match["quote"] == "'":
             value = value.replace("\\'", "'").replace("$", "$$")
@@ -66,7 +66,7 @@ def variables_of(environment: Located) -> Variables:
 
 def interpolated(document: Located, variables: Variables) -> Located:
     """Return a compose file with these variables filled in."""
-    budget = iter(range(_FILLED_MAX))
+    budget = iter(range(_EXPANSIONS_MAX))
 
     def fill(part: Located) -> Located:
         if isinstance(part.value, str):

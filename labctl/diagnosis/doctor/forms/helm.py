@@ -35,19 +35,21 @@ _KEYS = {  # in the values → in zoo.cfg; repairs use the last name of each
     autopurge.purgeInterval autopurge.snapRetainCount
     """.split()
 }
-_COPIES = ("replicaCount", "replicas", "servers")
-_ENVIRONMENTS = ("env", "extraEnv", "extraEnvVars", "environment")
-_EPHEMERAL = (
+_REPLICA_KEYS = ("replicaCount", "replicas", "servers")
+_ENV_KEYS = ("env", "extraEnv", "extraEnvVars", "environment")
+_EPHEMERAL_SETTINGS = (
     ("persistence.enabled", "false"),
     ("storageType", "ephemeral"),
     ("storage.type", "ephemeral"),
 )
 
 
-def is_values(document: Located) -> bool:
+def is_chart_values(document: Located) -> bool:
     """Return whether a document is a chart's values rather than a compose file."""
     sections = (document, *document.entries.values())
-    return any(_first(part, *_COPIES, *_KEYS, "image.tag", "env") for part in sections)
+    return any(
+        _first(part, *_REPLICA_KEYS, *_KEYS, "image.tag", "env") for part in sections
+    )
 
 
 def servers(values: Located, name: str = "", origin: str = "chart") -> Iterator[Server]:
@@ -58,9 +60,11 @@ def servers(values: Located, name: str = "", origin: str = "chart") -> Iterator[
         origin = "operator"
     image = _first(values, "image.repository", "image").text
     server = Server("zookeeper", values.where, image=image, network=values.where)
-    for key in _ENVIRONMENTS:
+    for key in _ENV_KEYS:
         server.variables |= variables_of(values.get(key))
-    has_size = _first(values, *_COPIES).text.isdecimal() or values.get("persistence")
+    has_size = _first(values, *_REPLICA_KEYS).text.isdecimal() or values.get(
+        "persistence"
+    )
     named = "zookeeper" in name.lower() and has_size
     if named or container.is_zookeeper(server) or _first(values, *_KEYS, "minServerId"):
         server.mark_unread(Text(f"doctor.unread.{origin}"))
@@ -79,7 +83,7 @@ def _first(values: Located, *paths: str) -> Located:
 def _chart(server: Server, values: Located) -> Server:
     server.script = values.get("command").text
     server.own_entrypoint = bool(server.script)
-    copies = _first(values, *_COPIES)
+    copies = _first(values, *_REPLICA_KEYS)
     server.copies = copies.number(1)
     server.where = copies.where or server.where
     first = values.get("minServerId").number(1)
@@ -106,12 +110,12 @@ def _chart(server: Server, values: Located) -> Server:
         members = container.pod_members(server.name, server.copies, server.where, first)
         config = replace(config, settings=[*config.settings, *members])
     container.set_config(server, config)
-    server.id_source = IdSource.COUNTED if copies else IdSource.UNKNOWN
+    server.id_source = IdSource.ORDINAL if copies else IdSource.UNKNOWN
     server.id_text = copies.with_value(str(first)) if copies else ABSENT
-    server.runs_all = bool(copies)
+    server.is_full_ensemble = bool(copies)
     if (claim := values.get("persistence", "existingClaim")).text:
         server.volumes = [Volume(claim.text, "/", claim.where, shared=True)]
-    for path, word in _EPHEMERAL:
+    for path, word in _EPHEMERAL_SETTINGS:
         if (switch := _first(values, path)).text == word:
             source = f"emptyDir ({path}: {word})"
             server.volumes = [Volume(source, "/", switch.where, Lifetime.RESTART)]

@@ -24,19 +24,19 @@ def servers(objects: Sequence[Located]) -> list[Server]:
         if obj.get("kind").text != "Job"
         for server in _Workload(obj, objects).servers()
     ]
-    mounted = {server.config.file.where for server in running}
+    mounted_files = {server.config.file.where for server in running}
     return running + [
-        _unmounted(obj, name)
+        _server_from_config_map(obj, name)
         for obj in objects
         for name, file in obj.get("data").entries.items()
         if obj.get("kind").text == "ConfigMap"
         and re.search(r"\.cfg$|^zookeeper\.properties$", name)
         and re.search("dataDir|clientPort|tickTime", file.text)
-        and file.where not in mounted
+        and file.where not in mounted_files
     ]
 
 
-def _unmounted(config_map: Located, name: str) -> Server:
+def _server_from_config_map(config_map: Located, name: str) -> Server:
     files = config_map.get("data")
     source = f"ConfigMap {_name(config_map)}"
     location = files.get(name).where
@@ -77,8 +77,8 @@ class _Workload:
             self._environment(server, container)
             if containers.is_zookeeper(server):
                 self._describe_pod(server, container)
-                preparation = map(_command, self.pod.get("initContainers").items)
-                yield containers.configure(server, "\n".join(preparation))
+                init_commands = map(_command, self.pod.get("initContainers").items)
+                yield containers.configure(server, "\n".join(init_commands))
                 return
 
     def _of_kind(self, kind: str) -> list[Located]:
@@ -122,8 +122,8 @@ class _Workload:
                 text = ORDINAL
             elif field == "metadata.name" and name.endswith("_ID"):
                 text = f"{server.name}-0"
-            mapped = self._data(key).get(key.get("key").text) if key else ABSENT
-            server.variables[name] = mapped or written.with_value(text[:_VALUE_MAX])
+            map_value = self._data(key).get(key.get("key").text) if key else ABSENT
+            server.variables[name] = map_value or written.with_value(text[:_VALUE_MAX])
 
     def _describe_pod(self, server: Server, container: Located) -> None:
         """Fill in the server's replica count, host names, volumes and probes."""
@@ -157,15 +157,15 @@ class _Workload:
         name = self.spec.get("serviceName")
         service = self._named("Service", name.text)
         is_published = service.get("spec", "publishNotReadyAddresses").text == "true"
-        parallel = self.spec.get("podManagementPolicy").text == "Parallel"
+        is_parallel = self.spec.get("podManagementPolicy").text == "Parallel"
         headless = [s for s in services if s.get("spec", "clusterIP").text == "None"]
         return Pods(
             selected=bool(services),
             service=name,
             headless=[*map(_name, headless)],
-            hides_unready="" if is_published else service.where,
+            ready_only_service="" if is_published else service.where,
             readiness=readiness,
-            one_by_one=not parallel,
+            starts_in_order=not is_parallel,
         )
 
     def _volume(self, mount: Located) -> Volume:

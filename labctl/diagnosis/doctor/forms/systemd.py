@@ -23,7 +23,7 @@ _DOCKER_RUN = re.compile(
     r"(?:docker|podman|nerdctl)(?:\s+container)?\s+(?:run|create)\s"
 )
 _SCRIPT = re.compile(r"zkServer|zookeeper-server|org\.apache\.zookeeper")
-_FORKS = re.compile(r"zkServer\.sh\s+(?:--config\s+\S+\s+)?(?:re)?start(?!-)\b")
+_FORKING_START = re.compile(r"zkServer\.sh\s+(?:--config\s+\S+\s+)?(?:re)?start(?!-)\b")
 _VARIABLE = re.compile(r"([A-Za-z_]\w*)=(.*)", re.DOTALL)
 
 
@@ -44,7 +44,7 @@ def read(file: Located) -> tuple[list[Server], list[Finding]]:
         server = _container(command, variables)
         return [configure(server)] if is_zookeeper(server) else [], findings
     kind = unit.get("Type").text or "simple"
-    if kind in ("simple", "exec") and _FORKS.search(command.text):
+    if kind in ("simple", "exec") and _FORKING_START.search(command.text):
         findings.append(fix("c-unit-forks", command.where, kind=kind))
     if names := [name for name in variables if name in _IMAGE_VARIABLES]:
         location = variables[names[0]].where

@@ -37,8 +37,8 @@ def is_zoo_cfg(text: str) -> bool:
 
 def is_excerpt(config: Config) -> bool:
     """Return whether a file is clearly only an excerpt of a zoo.cfg."""
-    basics = config.value("dataDir") or config.value("tickTime")
-    return not basics or bool(_EXCERPT.search(config.file.text))
+    has_basic_keys = config.value("dataDir") or config.value("tickTime")
+    return not has_basic_keys or bool(_EXCERPT.search(config.file.text))
 
 
 def parse(file: Located, read: Callable[[str], Located] | None = None) -> Config:
@@ -58,34 +58,36 @@ def parse(file: Located, read: Callable[[str], Located] | None = None) -> Config
     return replace(config, settings=settings + members, dynamic=dynamic)
 
 
-def on_host(path: AnyPath, file: Located, is_here: Callable[[Config], bool]) -> Server:
+def host_server(
+    path: AnyPath, file: Located, on_this_host: Callable[[Config], bool]
+) -> Server:
     """Return the server described by a zoo.cfg that no container mounts.
 
     A myid or dynamic file beside it wins: the files may come from another machine,
     and whatever is at the same paths here may be another server's.
     """
 
-    def named(name: Path) -> AnyPath | None:
+    def locate_file(name: Path) -> AnyPath | None:
         return name if isinstance(path, Path) else path.locate(name)
 
     def dynamic(name: str) -> Located:
         sibling_path = path.parent / name.replace("\\", "/").rpartition("/")[2]
-        return first_file(sibling_path, named(Path(name)), path.parent / name)
+        return first_file(sibling_path, locate_file(Path(name)), path.parent / name)
 
     config = parse(file, dynamic)
     server = Server(file.path, file.path, config)
-    local = isinstance(path, Path) and is_here(config)
+    local = isinstance(path, Path) and on_this_host(config)
     data = Path(config.value("dataDir"))
     visible = data.is_absolute() and (local or not isinstance(path, Path))
-    in_data = named(data / "myid") if visible else None
-    server.id_text = first_file(path.parent / "myid", in_data)
+    myid_in_data_dir = locate_file(data / "myid") if visible else None
+    server.id_text = first_file(path.parent / "myid", myid_in_data_dir)
     if server.id_text:
-        server.id_source = IdSource.WRITTEN
+        server.id_source = IdSource.LITERAL
     elif visible and local and isdir(data):  # noqa: PTH112  (never raises)
-        server.id_source = IdSource.NOWHERE
+        server.id_source = IdSource.MISSING
     elif config.members:
         server.unread.append("myid")
     if (name := config.value("dynamicConfigFile")) and not config.dynamic:
         server.unread.append(name)
-        server.dynamic_here = Path(name).parent == Path(file.path).absolute().parent
+        server.has_dynamic_file = Path(name).parent == Path(file.path).absolute().parent
     return server
