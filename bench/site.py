@@ -45,6 +45,7 @@ SNAPSHOT_CACHED = "caches.match('memory').then(Boolean)"
 WATCH_MOVE = """void (window.watched = new Promise((resolve) => {
   const { player, stage } = quorumlab;
   const result = { intervals: [] };
+  const start = player.position;
   const onClick = ({ timeStamp }) => {
     let previous;
     const frame = (time) => {
@@ -53,7 +54,7 @@ WATCH_MOVE = """void (window.watched = new Promise((resolve) => {
         result.animated = elapsed;
       }
       if (result.events) result.intervals.push(time - previous);
-      else if (player.playing) result.events = elapsed;
+      else if (player.position > start) result.events = elapsed;
       previous = time;
       if (result.events && (!player.playing || elapsed > 3000)) resolve(result);
       else requestAnimationFrame(frame);

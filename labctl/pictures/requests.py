@@ -6,7 +6,7 @@
 from labctl.events.lab_events import ClientDid
 
 _COMMAND_BY_OP = {"children": "ls"}
-_UNNAMED = ("do", "call", "shell")  # what `ClientDid.client` holds without `--client`
+_UNNAMED = ("do", "call")  # what `ClientDid.client` holds without `--client`
 
 
 def client_of(event: ClientDid) -> str:

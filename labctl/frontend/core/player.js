@@ -37,6 +37,7 @@ export class Player extends EventTarget {
   step = { from: 0, animated: false, flights: [], legMs: 0, arrivalMs: 0 };
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
+  #held = false;
 
   get scene() {
     return this.timeline.sceneAt(this.position);
@@ -126,7 +127,21 @@ export class Player extends EventTarget {
     }
   }
 
+  /**
+   * Let playback wait for `work`, which would otherwise make its animation stutter.
+   * @param {() => Promise<unknown>} work
+   */
+  async holdDuring(work) {
+    this.#held = true;
+    await work().finally(() => {
+      this.#held = false;
+      clearTimeout(this.#timer);
+      if (this.playing) this.#advance();
+    });
+  }
+
   #advance() {
+    if (this.#held) return;
     if (this.atEnd) {
       this.pause();
       return;

@@ -104,7 +104,8 @@ export class Lab extends EventTarget {
   }
 
   /**
-   * Run a command. If it asks a question, it is run again with the answer, into the same output.
+   * Run a command, save the lab, then play its events.
+   * If it asks a question, it is run again with the answer, into the same output.
    * @param {Job} job
    * @param {string} line
    * @param {RunOptions} options
@@ -118,18 +119,20 @@ export class Lab extends EventTarget {
     const before = stage.player.timeline.last;
     setUnsavedCommand(line);
     const result = await job.request("do", { line, input, columns: terminal.columns });
-    await job.show();
-    terminal.print([[`$ ${line}\n`, "echo"], ...result.spans], output);
-    output.dataset.code = result.code;
-    this.waiting = result.waits ? { line, options: { ...options, input, output } } : null;
-    terminal.prompt.textContent = result.waits ? ">" : "$";
-    if (!result.waits) options.onExit?.(result.code);
-    if (job.isCurrent()) {
-      this.showAddress();
-      this.#present(result, output, before, options);
-    }
-    await this.save(job);
-    this.dispatchEvent(new Event("change"));
+    await stage.player.holdDuring(async () => {
+      await job.show();
+      terminal.print([[`$ ${line}\n`, "echo"], ...result.spans], output);
+      output.dataset.code = result.code;
+      this.waiting = result.waits ? { line, options: { ...options, input, output } } : null;
+      terminal.prompt.textContent = result.waits ? ">" : "$";
+      if (!result.waits) options.onExit?.(result.code);
+      if (job.isCurrent()) {
+        this.showAddress();
+        this.#present(result, output, before, options);
+      }
+      await this.save(job);
+      this.dispatchEvent(new Event("change"));
+    });
   }
 
   /**
