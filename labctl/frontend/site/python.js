@@ -56,7 +56,7 @@ export class Python {
     worker.onmessage = ({ data }) => {
       if (typeof data === "number") this.onProgress(data);
       else if (data.error) this.#fail(data.error);
-      else if (data.snapshot) this.#snapshot = new Blob([data.snapshot]);
+      else if (data.snapshot) this.#keepForNextStart(data);
       else this.#pending.shift()?.resolve(JSON.parse(new TextDecoder().decode(data.answer)));
     };
     const buffers = await Promise.all([bundle, snapshot].filter((blob) => blob !== undefined).map((blob) => blob.arrayBuffer()));
@@ -92,6 +92,12 @@ export class Python {
     if (!(await cache.match(name))) await cache.put(name, new Response(this.#bundle));
     await navigator.serviceWorker.register("offline.js");
     if (this.#snapshot && !(await cache.match(SNAPSHOT))) await cache.put(SNAPSHOT, new Response(this.#snapshot));
+  }
+
+  /** @param {{snapshot: ArrayBuffer, bundle: ArrayBuffer}} buffers */
+  #keepForNextStart({ snapshot, bundle }) {
+    this.#snapshot = new Blob([snapshot]);
+    this.#bundle = new Blob([bundle]);
   }
 
   /**

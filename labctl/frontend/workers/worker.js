@@ -7,13 +7,21 @@ sys.path[0] = "/app"  # not the folder with the reader's files
 from labctl.browser.start import preload, start
 preload()`;
 
+const GZIP_FIRST_BYTE = 0x1f;
+
+/** @param {ArrayBuffer} bundle Gzipped as it is downloaded, or plain as the page keeps it. */
+async function decompress(bundle) {
+  if (new Uint8Array(bundle)[0] !== GZIP_FIRST_BYTE) return bundle;
+  const stream = new Response(bundle).body?.pipeThrough(new DecompressionStream("gzip"));
+  return new Response(stream).arrayBuffer();
+}
+
 /**
  * @param {ArrayBuffer} bundle As labctl/browser/build.py packs it.
- * @returns {Promise<Map<string, Uint8Array<ArrayBuffer>>>}
+ * @returns {Map<string, Uint8Array<ArrayBuffer>>}
  */
-async function unpack(bundle) {
-  const stream = new Response(bundle).body?.pipeThrough(new DecompressionStream("gzip"));
-  const bytes = new Uint8Array(await new Response(stream).arrayBuffer());
+function unpack(bundle) {
+  const bytes = new Uint8Array(bundle);
   let offset = bytes.indexOf(10) + 1;
   /** @type {[string, number][]} */
   const index = JSON.parse(new TextDecoder().decode(bytes.subarray(0, offset)));
@@ -59,19 +67,21 @@ async function loadInterpreter(files, snapshot) {
 }
 
 /**
- * Start Python from a snapshot of its memory; without one, import the lab and send the page one.
+ * Start Python from a snapshot of its memory; without one, import the lab and send the page
+ * a snapshot and the decompressed bundle, for the next start.
  * @param {[ArrayBuffer, ArrayBuffer?]} message
  */
-async function start([bundle, snapshot]) {
-  const files = await unpack(bundle);
-  const python = await loadInterpreter(files, snapshot);
-  /** @type {any[]} Pyodide would keep these alive. */
-  const buffers = [files.values().next().value?.buffer, snapshot];
-  for (const buffer of buffers) buffer?.transfer?.(0);
-  if (!snapshot) {
+async function start([received, snapshot]) {
+  const bundle = await decompress(received);
+  const python = await loadInterpreter(unpack(bundle), snapshot);
+  if (snapshot) {
+    /** @type {any[]} Pyodide would keep these alive. */
+    const buffers = [bundle, snapshot];
+    for (const buffer of buffers) buffer.transfer?.(0);
+  } else {
     python.runPython(IMPORT_LAB);
     const { buffer } = python.makeMemorySnapshot();
-    postMessage({ snapshot: buffer }, { transfer: [buffer] });
+    postMessage({ snapshot: buffer, bundle }, { transfer: [buffer, bundle] });
   }
   return python.runPython("start()");
 }
