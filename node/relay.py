@@ -97,7 +97,7 @@ class ObserverRelay:
             self.env.send((link,), [Batch.of(PacketType.SYNC, 0)])
 
     def revalidated(self, effect: do.Revalidated) -> None:
-        """Pass the leader's revalidation answer to whoever asked first."""
+        """Pass the leader's revalidation answer to the oldest waiting requester."""
         session, alive = effect
         link, *others = self.moved.pop(session, [UPSTREAM])
         if others:

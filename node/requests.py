@@ -363,7 +363,7 @@ class Requests:
         self.env.send((effect.link,), [packet])
 
     def expire(self) -> None:
-        """Expire the sessions whose timeout has passed without a sign of life."""
+        """Expire the sessions whose timeout has passed without a request or ping."""
         self.touch(self.service.touched())
         self.expiring = True
 

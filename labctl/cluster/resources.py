@@ -65,7 +65,7 @@ def find(lab: str = "", *, engine: bool = True) -> Inventory:
 
 
 def ownership(resource: Resource) -> str:
-    """Classify a resource as in use by a lab, left over, or somebody else's."""
+    """Classify a resource as in use by a lab, left over, or foreign."""
     if not resource.ours or (resource.kind != "image" and not resource.folder):
         return IN_OTHER_HOME
     if resource.kind == "image" or _marked_for_deletion(Path(resource.name)):

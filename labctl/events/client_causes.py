@@ -25,7 +25,7 @@ _CAUSES_BY_EVENT: dict[type, tuple[type, ...]] = {
 
 
 def client_fault_cause(records: Sequence[Record], index: int) -> int | None:
-    """Return the index of this record's cause, if a client fault is behind it."""
+    """Return the index of this record's cause, if a client fault caused it."""
     event = records[index].event
     if isinstance(event, _FAULT_EFFECTS):
         return _latest(

@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 
 class Term(NamedTuple):
-    """One entry; its texts are `heading.NAME` and `term.NAME`."""
+    """A glossary entry; its texts are `heading.NAME` and `term.NAME`."""
 
     aliases: str  # split at commas; Chinese ones too
     source_file: str  # in this project

@@ -12,7 +12,7 @@ _SPANS_MAX = 400
 
 
 class LogSpan(NamedTuple):
-    """One row: a transaction, or several with the same status on every node."""
+    """A log view row: transactions that have the same status on every node."""
 
     first: int  # zxids
     last: int

@@ -92,7 +92,7 @@ class FinalProcessor:
             self.state.send_throttled()
 
     def _complete(self, conn: Connection, applied: Applied, now_ms: int) -> None:
-        """Answer a write, and the reads that waited behind it."""
+        """Answer a write, and the reads that were queued after it."""
         request = conn.pending.popleft()
         self.state.outstanding -= 1
         if request.op == Op.CREATE_SESSION:

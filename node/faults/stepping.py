@@ -1,4 +1,4 @@
-"""Step mode: every peer message waits in its sender until somebody delivers it.
+"""Step mode: every peer message waits in its sender until it is delivered.
 
 In step mode no message leaves for a peer by itself, on election and quorum
 connections alike, and the clock of the node stands still, so no time limit runs

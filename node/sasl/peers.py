@@ -1,4 +1,4 @@
-"""How servers authenticate each other: DIGEST-MD5 in packets of their own.
+"""SASL authentication between servers: DIGEST-MD5 in dedicated packets.
 
     magic (long), status (int: 0 go on, 1 done, -1 refused), token (buffer)
 

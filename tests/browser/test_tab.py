@@ -452,7 +452,7 @@ def test_the_page_says_when_a_link_or_a_saved_lab_replays_differently(url, tmp_p
 
 
 @pytest.mark.parametrize("browser", ALL_BROWSERS)
-def test_a_second_visit_starts_from_the_memory_snapshot(browser, url, tmp_path):
+def test_second_visit_loads_python_from_a_memory_snapshot(browser, url, tmp_path):
     link = f"{url}#do=up&do=kill+leader"
     with reading(browser, tmp_path) as reader:
         reader.visit(link)

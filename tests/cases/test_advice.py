@@ -46,7 +46,7 @@ def destructive_words(advice):
     return re.findall(f"{DESTRUCTIVE_WORDS}|{MOVES_DATA}", own_text) + data_dir_changes
 
 
-def test_no_repair_advice_contains_its_own_destructive_steps():
+def test_repair_advice_has_destructive_steps_only_in_safe_procedures():
     advice = [
         key
         for key in ADVICE_TEXTS

@@ -141,7 +141,7 @@ def test_missing_myid_is_reported_only_for_a_local_server(
     assert ("there is no" in out, "not read: myid" in out) == (missing, not missing)
 
 
-def test_summary_mentions_warnings_instead_of_an_all_clear(run):
+def test_summary_mentions_warnings_instead_of_saying_all_is_fine(run):
     for address, last in (("0.0.0.0", "the warnings (!)"), ("203.0.113.1", "no fault")):
         reply = run("doctor", "dataDir=/srv/zk\n" + ENSEMBLE.format(own=address))
         assert reply.code == 0

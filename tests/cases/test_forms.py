@@ -294,7 +294,7 @@ def test_operator_resource_is_reported_as_not_fully_checked(tmp_path, capsys):
     assert "not read: what the operator generates" in capsys.readouterr().out
 
 
-def test_wurstmeisters_image_is_not_taken_for_the_official_one(tmp_path):
+def test_wurstmeister_image_is_not_mistaken_for_the_official_one(tmp_path):
     service = {
         "image": "wurstmeister/zookeeper",
         "environment": {"ZOO_MY_ID": 1},

@@ -119,7 +119,7 @@ def test_explicit_language_overrides_the_language_of_the_question(sandbox, monke
     assert "Ephemeral nodes" in sandbox.run(question).out
 
 
-def test_a_sentence_is_not_taken_for_a_metric(sandbox):
+def test_question_is_not_mistaken_for_a_metric_name(sandbox):
     assert "catches up" in sandbox.run("explain followers are behind").out
     assert "a metric" in sandbox.run("explain followers 2").out
 

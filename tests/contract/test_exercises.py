@@ -69,7 +69,7 @@ def test_printed_solution_earns_full_marks(name: str, variant: str) -> None:
 
 @pytest.mark.stories
 @pytest.mark.parametrize("name", ["first-quorum", "session-expiry", "reconfig"])
-def test_five_seeds_twice_give_identical_recordings(name: str) -> None:
+def test_same_seed_gives_an_identical_recording(name: str) -> None:
     def recording(seed: int) -> bytes:
         with Sandbox(seed) as sandbox:
             content = gzip.decompress(hand_in(sandbox, name).read_bytes())

@@ -17,7 +17,7 @@ from tests.e2e.ensemble import ROOT
 
 
 @pytest.mark.parametrize("sid", [1, 2, 3, 4, 5])
-def test_the_compose_file_describes_servers_that_load(sid: int, tmp_path: Path):
+def test_compose_file_gives_each_server_a_valid_config(sid: int, tmp_path: Path):
     compose: Any = yaml.safe_load((ROOT / "docker-compose.yml").read_text())
     service = compose["services"][f"zoo{sid}"]
     published_ports = [port.split(":") for port in service["ports"]]

@@ -42,7 +42,7 @@ def test_real_servers_may_differ_in_times_ports_sessions_and_order() -> None:
     assert not any(matches_real(lines, printed) for lines in variants)
 
 
-def test_falsified_yields_one_variant_per_changed_number() -> None:
+def test_with_wrong_numbers_yields_one_variant_per_number() -> None:
     assert list(with_wrong_numbers(["n2 · 2/3 · epoch 1", "0x1f"])) == [
         ["n3 · 2/3 · epoch 1", "0x1f"],
         ["n2 · 3/3 · epoch 1", "0x1f"],

@@ -43,7 +43,7 @@ def test_examples_are_short_and_the_same_in_both_languages():
 
 
 @pytest.mark.stories
-def test_wrong_examples_fail_with_a_timeline_and_right_ones_pass(tmp_path):
+def test_buggy_examples_fail_with_a_timeline_and_fixed_ones_pass(tmp_path):
     output = run_pytest(tmp_path, examples())
     for name in ("lock", "election", "counter"):
         assert f"test_{name}[wrong] FAILED" in output

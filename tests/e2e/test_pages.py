@@ -55,7 +55,7 @@ def test_documented_verdicts_hold_on_real_processes(
 @pytest.mark.parametrize(
     "runtime", ["process", pytest.param("docker", marks=pytest.mark.docker)]
 )
-def test_documented_stories_hold_on_real_servers(
+def test_documented_scenarios_hold_on_real_servers(
     runtime: str, cli: Cli, tmp_path: Path
 ) -> None:
     for command, printed in with_cli(STORIES, cli, tmp_path, runtime):

@@ -117,7 +117,7 @@ def test_lock_admits_one_client_at_a_time(lab, clients, solution):
 
 
 @solutions("fencing")
-def test_paused_holder_has_the_lowest_token(lab, clients, solution):
+def test_paused_lock_holder_has_the_lowest_fencing_token(lab, clients, solution):
     run_fenced = load(solution, "run_fenced")
     tokens = []
 

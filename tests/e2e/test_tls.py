@@ -199,7 +199,7 @@ def _srvr(tls_servers: TlsEnsemble, port: int, identity: Path | None) -> bytes:
 
 
 @pytest.mark.parametrize("forced", [False, True])
-def test_the_admin_server_speaks_https_and_http_unless_forced(
+def test_admin_server_accepts_plain_http_unless_https_is_forced(
     tmp_path: Path, forced: bool
 ) -> None:
     authority = Authority()

@@ -97,7 +97,7 @@ def test_compare_finds_only_the_known_differences(cli):
     assert not list(cli.home.glob("labs/*/lab.json"))
 
 
-def test_which_is_java_exercise_is_solvable(cli):
+def test_exercise_of_finding_the_java_node_is_solvable(cli):
     cli.ok("ex", "lint", "which-is-java", "--real")
 
 

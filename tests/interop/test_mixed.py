@@ -207,7 +207,7 @@ def test_a_dead_leader_is_replaced_and_returns_as_a_follower(mixed: Ensemble):
 
 @pytest.mark.stories
 @layouts(FROM_JAVA, FROM_OURS)
-def test_a_leader_that_died_with_nothing_in_flight_returns_by_diff(mixed: Ensemble):
+def test_leader_killed_without_pending_writes_rejoins_by_diff(mixed: Ensemble):
     with connected(mixed.hosts) as client:
         _create_many(client, 20)
     mixed.wait_in_sync()

@@ -161,7 +161,7 @@ def ports(
 
 
 @pytest.mark.parametrize("user", ["leader", "follower"])
-def test_null_is_answered_as_java_answers_it(
+def test_null_request_fields_get_the_same_reply_as_in_java(
     ports: dict[str, list[int]], user: str
 ) -> None:
     our_result, java_result = (answers(port, user.encode()) for port in ports[user])

@@ -22,7 +22,7 @@ SCENARIOS = (
 @pytest.mark.parametrize(
     "kinds", [(java, ours, ours), (ours, java, java)], ids=["Java votes", "ours votes"]
 )
-def test_java_and_ours_agree_on_a_single_voter(
+def test_single_voter_ensemble_behaves_as_in_java(
     scenario: Callable[[Path, Sequence[Launcher]], None],
     kinds: Sequence[Launcher],
     tmp_path: Path,

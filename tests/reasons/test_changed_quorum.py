@@ -35,7 +35,7 @@ def test_split_brain_is_attributed_to_the_changed_quorum_rule():
     assert "ask again" not in why_output
 
 
-def test_advice_counts_the_votes_that_the_servers_need():
+def test_repair_advice_uses_the_changed_quorum_size():
     rule = "changed rule: these servers need 3, a majority of 3 is 2"
     with Sandbox() as sandbox:
         sandbox.run("up --bug all-must-agree")

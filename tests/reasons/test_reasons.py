@@ -58,7 +58,7 @@ def test_checker_finds_a_false_sentence(monkeypatch, commands, key, false_senten
     assert check(commands).findings
 
 
-def test_why_compares_only_votes_that_were_heard():
+def test_why_compares_only_received_votes():
     with Sandbox() as sandbox:
         sandbox.run("up")
         sandbox.run("partition leader / rest")

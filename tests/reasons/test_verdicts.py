@@ -114,7 +114,7 @@ def test_verdict_is_shown_by_command_status_replay_and_page():
     assert chinese in page
 
 
-def test_conflicting_writes_get_a_verdict_and_undo_takes_it_back():
+def test_conflicting_writes_are_reported_as_a_violation_until_undone():
     commands = ["up", "do 'create /a 1'", "partition 1 / rest"]
     commands += ["do --node 1 'set /a 2'", "do --node 2 'set /a 3'"]
     conflict = "two servers (n1, n2) acknowledged conflicting writes to /a"
@@ -142,7 +142,7 @@ def test_every_kind_of_verdict_has_a_sentence():
     assert {kind for kind, _ in HARMS.values()} <= kinds
 
 
-def test_exercise_run_has_no_verdict_and_names_no_changed_rule(tmp_path):
+def test_bug_exercise_hides_the_verdict_and_the_changed_rule(tmp_path):
     counting_exercise, sessions = (
         library.find(f"bug-{name}") for name in ("counting", "sessions")
     )
@@ -162,7 +162,7 @@ def test_exercise_run_has_no_verdict_and_names_no_changed_rule(tmp_path):
 
 
 @pytest.mark.torture
-def test_why_keeps_the_votes_of_settled_servers_after_a_change_of_round():
+def test_why_keeps_votes_of_decided_servers_after_a_new_round():
     _, commands = HARMS["leader-behind-follower"]
     steps = commands[1:]
     for step in (

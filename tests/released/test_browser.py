@@ -87,7 +87,7 @@ RELEASED_DIGESTS = {
 }
 
 
-def test_link_with_every_common_move_gives_the_released_events(tab):
+def test_link_with_all_common_commands_gives_the_released_events(tab):
     ask(tab, "follow", link="&".join(f"do={line}" for line in RELEASED_DIGESTS))
     digests = [command.digest for command in tab.box.commands]
     assert digests == list(RELEASED_DIGESTS.values())

@@ -80,7 +80,7 @@ def sim_exit_code(name: str) -> int:
 
 @pytest.mark.torture
 @pytest.mark.timeout(1800)
-def test_every_planted_bug_is_found_on_a_lab() -> None:
+def test_every_planted_bug_is_found_in_a_simulated_lab() -> None:
     names = some(sorted(BUGS))
     codes = dict(zip(names, parallel_map(sim_exit_code, names), strict=True))
     assert codes == dict.fromkeys(names, 8)

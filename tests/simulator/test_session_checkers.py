@@ -84,7 +84,7 @@ def test_writes_are_applied_in_the_order_of_their_connections():
         writes.agreed(header_of(second))
 
 
-def test_deposed_leader_need_not_know_an_earlier_write():
+def test_checker_allows_a_deposed_leader_to_miss_an_earlier_write():
     writes, _, _ = two_writes_with_one_xid()
     writes.proposed(set_data(1, 1, b"old"))
     writes.agreed(header_of(set_data(1, 1, b"old")))

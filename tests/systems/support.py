@@ -39,7 +39,7 @@ NEED_POSIX = {
         unit/labctl/test_doctor.py
         unit/labctl/test_doctor_addresses.py::test_local_files_are_ignored
         unit/labctl/test_unreadable_labs.py::test_ls_reports_an_unreadable_lab
-        unit/shell/test_config_files.py::test_a_start_by_a_relative_path
+        unit/shell/test_config_files.py::test_server_started_with_a_relative_path
         unit/shell/test_config_files.py::test_reconfig_is_remembered
         unit/tls/test_settings.py::test_password_is_read_from
         unit/shell/test_addresses.py::test_listen_binds_all_addresses

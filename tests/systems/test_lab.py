@@ -53,7 +53,7 @@ def test_write_survives_kill_crash_and_restart(cli):
     assert "*.md" in cli.ok("do", "--node", "1", "get /kept")
 
 
-def test_down_removes_a_lab_that_is_loaded_and_watched(cli):
+def test_down_removes_a_lab_while_load_and_watch_are_running(cli):
     cli.up()
     cli.ok("load", "--rate", "5", "--background")
     cli.ok("do", "--async", "--later", "create /unawaited 1")

@@ -28,7 +28,7 @@ def read(*folders: Path) -> list[tuple[int, int]]:
     return [(t.zxid >> 32, t.zxid & 0xFFFFFFFF) for t in merged_history([*folders])]
 
 
-def test_log_starting_after_a_snapshot_is_completed_from_another(tmp_path: Path):
+def test_log_starting_after_a_snapshot_is_merged_with_an_older_log(tmp_path: Path):
     full_log = log(tmp_path / "a", (1, 1), (1, 2), (2, 1), (2, 2))
     late_log = log(tmp_path / "b", (2, 1), (2, 2), (2, 3))
     assert read(full_log, late_log) == [(1, 1), (1, 2), (2, 1), (2, 2), (2, 3)]

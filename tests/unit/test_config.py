@@ -131,7 +131,7 @@ def test_ipv6_observer_line_with_a_client_address_is_parsed(
     assert config.servers[4].describe().endswith(":2884:3884:observer;::1:2184")
 
 
-def test_unknown_keys_are_kept_as_zookeepers_properties(tmp_path: Path) -> None:
+def test_unknown_keys_are_kept_as_system_properties(tmp_path: Path) -> None:
     text = BASE + "dataDir=DATA\nsnapCount=7\nsome.thing: else\n"
     config = load_config(write(tmp_path, text))
     assert config.extra == {"snapCount": "7", "some.thing": "else"}

@@ -47,7 +47,7 @@ def test_hierarchical_quorum_matches_a_brute_force_check(text: str) -> None:
     assert hierarchy.need == min(map(len, quorums))
 
 
-def test_four_of_nine_can_form_a_quorum_while_five_may_not() -> None:
+def test_with_groups_four_of_nine_can_be_a_quorum_while_five_may_not() -> None:
     quorum = HierarchicalMajority(groups_from(THREE_GROUPS))
     assert quorum.need == 4
     assert quorum.agrees({1, 2, 4, 5})

@@ -26,7 +26,9 @@ server.3=127.0.0.3:2888:3888
         ("2181", "2181\xa0", 5),
     ],
 )
-def test_node_starts_with_a_warning_and_doctor_flags_it(old, new, line, tmp_path):
+def test_node_accepts_a_config_that_java_rejects_and_doctor_flags_it(
+    old, new, line, tmp_path
+):
     path = tmp_path / "zoo.cfg"
     path.write_text(FILE.replace(old, new).format(folder=tmp_path.as_posix()), "utf-8")
     (tmp_path / "myid").write_text("1\n")

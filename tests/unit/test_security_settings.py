@@ -104,7 +104,9 @@ def test_with_https_the_plain_metrics_port_opens_only_on_request() -> None:
     ("extra_lines", "client_auth"),
     [((), NEED), (("need",), WANT), (("need", "want"), NONE)],
 )
-def test_scrapers_need_a_certificate_by_default(extra_lines, client_auth: str) -> None:
+def test_https_metrics_require_a_client_certificate_by_default(
+    extra_lines, client_auth: str
+) -> None:
     lines = [f"metricsProvider.ssl.{name}.client.auth=false" for name in extra_lines]
     settings = metrics_tls(config_of(*HTTPS, *lines))
     assert settings is not None

@@ -439,7 +439,9 @@ WRITES = [
 
 
 @pytest.mark.parametrize("lab", ["", "quorumlab.lab=test\n"])
-def test_events_describe_only_public_writes_and_only_in_a_lab(world, tmp_path, lab):
+def test_events_include_only_world_readable_writes_and_only_in_a_lab(
+    world, tmp_path, lab
+):
     server = server_of(world, tmp_path, lab, 0)
     server.boot()
     server.listening()

@@ -32,7 +32,7 @@ class Action(NamedTuple):
 
 
 class Progress(NamedTuple):
-    """Where the recording diverges from the commands."""
+    """How far a student has come through a step's commands."""
 
     remaining: Sequence[Command]  # the commands still to be run
     unexpected: list[Action]  # actions that were not expected at that point

@@ -18,7 +18,7 @@ _CHOICE_PATTERN = re.compile(r"(?:([\w,-]+)=)?(?:python|(java)(?::(.+))?)")
 
 
 class Choice(NamedTuple):
-    """One `--impl [NODES=]java[:DISTRIBUTION]`."""
+    """A parsed `--impl [NODES=]java[:DISTRIBUTION]` option."""
 
     nodes: str  # "": all
     impl: str

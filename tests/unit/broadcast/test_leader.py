@@ -263,7 +263,7 @@ def test_newleader_ack_also_acks_the_synced_transactions() -> None:
     assert harness.ack(3, zxids[0]) == []
 
 
-def test_early_ack_is_counted_when_newleader_is_acked() -> None:
+def test_proposal_ack_before_the_newleader_ack_is_counted_later() -> None:
     """A Java learner acks the transactions of a DIFF as soon as they are on disk."""
     harness = LeaderHarness().serve(2)
     (zxid,) = harness.propose()
@@ -322,7 +322,7 @@ def test_a_silent_follower_is_cut_off_after_synclimit() -> None:
     assert lost_learners(harness.half_ticks(1, 2, 3)) == [(4, "silent")]
 
 
-def test_sync_limit_starts_at_uptodate_for_an_early_learner() -> None:
+def test_sync_limit_of_a_waiting_learner_starts_at_uptodate() -> None:
     harness = LeaderHarness(voters=5)
     for sid in (2, 3):
         harness.add_learner(sid)

@@ -23,7 +23,7 @@ CREATE = 'do "create -s {path}/n- 1"'
         ),
     ],
 )
-def test_check_explains_a_deviation_from_the_steps_instead_of_a_count(commands, cause):
+def test_check_explains_how_the_student_deviated_from_the_steps(commands, cause):
     with Sandbox() as sandbox:
         path = re.search(r"/\w+", sandbox.run("ex start ambiguous-write").out)[0]
         for line in ("ex predict 2", "up", 'do "create {path} 0"', *commands):

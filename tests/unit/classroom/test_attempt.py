@@ -42,7 +42,7 @@ def test_resumed_attempt_keeps_its_sealed_journal() -> None:
     assert attempt.step_of(resumed).id == "in-order"
 
 
-def test_starting_as_another_student_conflicts_unless_again_is_set() -> None:
+def test_starting_as_another_student_requires_the_again_option() -> None:
     attempt.begin(START_OPTIONS)
     with pytest.raises(LabError) as caught:
         attempt.begin(START_OPTIONS._replace(student="bob"))
@@ -94,7 +94,7 @@ def test_evidence_has_no_event_number_after_the_lab_is_gone(
     assert "--event" not in output
 
 
-def test_locked_prediction_shows_the_students_own_question(
+def test_locked_prediction_shows_the_question_with_student_values(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     attempt_state, _ = attempt.begin(START_OPTIONS._replace(name="stale-read"))

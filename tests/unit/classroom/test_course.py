@@ -72,7 +72,7 @@ def test_every_exercise_has_a_chapter_and_a_week(suffix: str) -> None:
 
 
 @every_language
-def test_chapter_one_shows_the_articles_first_file(suffix: str) -> None:
+def test_chapter_one_shows_the_first_sample_config(suffix: str) -> None:
     page = (COURSE / f"01-three-config-files{suffix}").read_text(encoding="utf-8")
     (excerpt,) = re.findall(r"```text\n(.*?)```", page, re.DOTALL)
     assert excerpt.split() == (ROOT / "conf/zoo_sample1.cfg").read_text().split()

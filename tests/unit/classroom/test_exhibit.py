@@ -29,7 +29,7 @@ def journal_events(kind: type) -> list[Any]:
     return [r.event for r in attempt.current().journal if isinstance(r.event, kind)]
 
 
-def test_exhibit_shows_the_raw_log_and_then_explains_it(
+def test_log_exercise_shows_the_raw_log_and_then_explains_it(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     begin_attempt("read-the-log")
@@ -65,7 +65,7 @@ def test_exhibit_does_not_reveal_the_bug_name(
     assert drawn_bugs == set(attempt_state.exercise.choices["bug"])
 
 
-def test_each_bugs_broken_rule_is_an_answer_option() -> None:
+def test_rule_broken_by_each_bug_is_an_answer_option() -> None:
     for name in BUG_EXERCISES:
         (step,) = library.find(name).steps
         (question,) = step.questions
@@ -81,7 +81,7 @@ def test_showing_an_exhibit_fails_if_the_step_has_none() -> None:
         assert caught.value.code == NO_MATCH
 
 
-def test_files_are_handed_out_with_the_student_s_own_values() -> None:
+def test_exercise_files_are_filled_with_per_student_values() -> None:
     attempt_state = begin_attempt("broken-ensemble")
     variables = attempt_state.exercise.variables_for(attempt_state.seed)
     text = (attempt_state.files / "swapped" / "zoo2.cfg").read_text()

@@ -55,7 +55,7 @@ def test_extra_moves_lose_the_par_point_until_a_retry(sandbox):
     assert graded_score(sandbox, "--rerun") == 5
 
 
-def test_forbidden_moves_are_refused_and_wrong_claims_cost_par(sandbox):
+def test_forbidden_moves_are_refused_and_wrong_claims_lose_the_par_point(sandbox):
     run_all(sandbox, "ex start any-one-crash")
     assert sandbox.run("kill 1,2").code == sandbox.run("cut 1-2").code == 2
     run_all(sandbox, "kill 2")
@@ -66,7 +66,7 @@ def test_forbidden_moves_are_refused_and_wrong_claims_cost_par(sandbox):
     assert graded_score(sandbox) == graded_score(sandbox, "--rerun") == 4
 
 
-def test_level_does_not_replace_a_users_lab_unasked(sandbox):
+def test_level_does_not_replace_a_lab_without_confirmation(sandbox):
     run_all(sandbox, "up", 'do "create /mine 1"')
     assert sandbox.run("ex start next-leader").code == 5
     run_all(

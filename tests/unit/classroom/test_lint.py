@@ -19,7 +19,7 @@ def test_bundled_exercise_passes_lint(path: Path) -> None:
 
 
 @pytest.mark.parametrize("path", library.files(), ids=lambda path: path.stem)
-def test_a_shipped_exercise_is_translated_and_replies_to_wrong_answers(path):
+def test_bundled_exercise_is_translated_and_explains_wrong_answers(path):
     exercise = library.find(str(path))
     texts = [
         exercise.title,
@@ -53,7 +53,7 @@ def test_a_shipped_exercise_is_translated_and_replies_to_wrong_answers(path):
         ),
     ],
 )
-def test_a_planted_mistake_is_found(
+def test_lint_finds_a_planted_mistake_in_an_exercise(
     tmp_path: Path, old: str, new: str, key: str
 ) -> None:
     source = library.path_of("kill-leader").read_text(encoding="utf-8")
@@ -74,7 +74,9 @@ def test_a_planted_mistake_is_found(
         ("broken-ensemble", {"lint.doubt.files"}),
     ],
 )
-def test_unprovable_answers_are_warnings(name: str, warnings: set[str]) -> None:
+def test_lint_warns_about_answers_that_no_check_proves(
+    name: str, warnings: set[str]
+) -> None:
     remarks = list(lint(library.path_of(name), 1, real=False))
     assert {remark.what.key for remark in remarks} == warnings
     assert all(remark.warning for remark in remarks)

@@ -136,7 +136,7 @@ def test_invalid_answer_is_refused(
         normalize(given_question, expected_text)
 
 
-def test_check_earns_nothing_while_an_indirect_prerequisite_fails() -> None:
+def test_check_scores_zero_if_an_indirect_prerequisite_fails() -> None:
     """The check `caught-up` needs `newer-wins`, which needs the second write."""
     records = [
         record

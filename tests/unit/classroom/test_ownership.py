@@ -132,7 +132,7 @@ def test_a_real_lab_is_replaced_only_with_consent(sandbox, monkeypatch, answer, 
     assert total(sandbox) == score
 
 
-def test_script_is_warned_once_and_its_late_prediction_fails(sandbox):
+def test_non_interactive_user_is_warned_once_about_a_late_prediction(sandbox):
     run(sandbox, "ex start first-quorum")
     result = sandbox.run("up")
     assert result.code == 0
@@ -154,7 +154,7 @@ def test_the_hint_after_a_command_names_the_next_action_of_the_step(sandbox):
         assert hints == [f" next     {next_line}"]
 
 
-def test_finished_work_is_shown_and_prerequisites_come_first(sandbox):
+def test_listing_shows_finished_exercises_and_recommends_prerequisites(sandbox):
     assert run(sandbox, "ex ls").endswith("labctl ex start first-quorum\n")
     run(
         sandbox,

@@ -82,7 +82,7 @@ def verdict_for(
         ),
     ],
 )
-def test_a_check_is_true_false_or_not_reached(
+def test_check_verdict_is_passed_failed_or_not_reached(
     kind: str, spec: Any, passed: bool | None
 ) -> None:
     assert verdict_for(kind, spec, three=3) is passed

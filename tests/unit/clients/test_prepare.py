@@ -89,7 +89,7 @@ def test_sequential_names_count_all_creations_under_the_parent() -> None:
     assert path_of(leader.create("/a/", 2)) == "/a/0000000003"
 
 
-def test_a_set_data_transaction_is_the_requests_bytes_and_the_new_version() -> None:
+def test_set_data_transaction_has_the_request_bytes_and_new_version() -> None:
     leader = Leader()
     leader.create("/a")
     body = pack(SetDataRequest("/a", b"xyz", -1))
@@ -99,7 +99,7 @@ def test_a_set_data_transaction_is_the_requests_bytes_and_the_new_version() -> N
     assert entry[HEADER_BYTES:] == body[:-4] + INT.pack(1)
 
 
-def test_forget_discards_uncommitted_changes() -> None:
+def test_preparer_forget_discards_uncommitted_changes() -> None:
     leader = Leader()
     leader.create("/a")
     leader.preparer.forget()

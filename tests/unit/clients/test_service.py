@@ -94,7 +94,7 @@ def test_syncs_are_completed_in_the_order_they_were_asked() -> None:
     harness.service.sync_done()  # one too many does no harm
 
 
-def test_a_sync_behind_a_write_waits_for_both() -> None:
+def test_sync_queued_after_a_write_waits_for_the_write_and_the_leader() -> None:
     harness = Standalone()
     conn = harness.connect()
     take_frames(conn)

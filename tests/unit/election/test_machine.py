@@ -97,7 +97,7 @@ def test_a_timer_of_an_election_that_has_ended_does_nothing(timer: TimerFired) -
 # --- a quorum and its last wait ----------------------------------------------------
 
 
-def test_a_quorum_waits_two_hundred_milliseconds_for_a_better_vote() -> None:
+def test_election_waits_200_ms_for_a_better_vote_after_a_quorum() -> None:
     machine = started(1)
     effects = machine.handle(received_from(2, vote_for(2), 1010))
     assert timers(effects)["finalize"] == 200
@@ -187,7 +187,7 @@ def test_newer_round_is_joined_unless_implausibly_far_ahead() -> None:
     assert machine.round == far_round
 
 
-def test_a_newer_round_dissolves_a_quorum_and_keeps_the_better_vote() -> None:
+def test_newer_round_resets_the_quorum_and_keeps_the_better_vote() -> None:
     machine = started(3)
     machine.handle(received_from(1, vote_for(3)))
     assert machine.agreed

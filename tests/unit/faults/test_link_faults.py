@@ -203,7 +203,7 @@ async def test_jitter_keeps_the_packet_order() -> None:
 
 
 @run_in_event_loop
-async def test_an_ignored_peer_is_not_read_but_still_written_to() -> None:
+async def test_ignore_fault_stops_reading_from_a_peer_but_not_writing() -> None:
     faults, wire, line = lab()
     faults.handle(b'{"to": 2, "action": "ignore"}')
     line.write(COMMIT)

@@ -107,7 +107,7 @@ def test_full_disk_fault_raises_enospc_until_cleared(tmp_path: Path) -> None:
     assert read(tmp_path)[0] == [1, 2]
 
 
-def test_node_faults_add_up_and_are_listed_until_cleared() -> None:
+def test_node_faults_accumulate_and_are_listed_until_cleared() -> None:
     notes: list[Any] = []
     faults = NodeFaults(lambda note: notes.append(note.event))
     set_fault(faults, action="clock", ms=-5000)

@@ -147,7 +147,7 @@ def read_bitnami(**variables: str) -> GeneratedConfig:
     return read({"ZOO_SERVER_ID": "2", "ZOO_SERVERS": THREE_SERVERS, **variables})
 
 
-def test_bitnamis_variables_have_their_own_names_and_defaults() -> None:
+def test_bitnami_variables_have_their_own_names_and_defaults() -> None:
     generated = read_bitnami(ALLOW_ANONYMOUS_LOGIN="yes", ZOO_PORT_NUMBER="2191")
     assert {
         *("dataDir=/bitnami/zookeeper/data", "initLimit=10", "syncLimit=5"),
@@ -161,7 +161,7 @@ def test_bitnamis_variables_have_their_own_names_and_defaults() -> None:
 @pytest.mark.parametrize(
     "setting", BITNAMI.settings, ids=lambda setting: setting.variable
 )
-def test_each_variable_of_bitnamis_sets_its_key(setting: Setting) -> None:
+def test_each_bitnami_variable_sets_its_key(setting: Setting) -> None:
     variables = {setting.switch: "yes", setting.variable: "yes"}
     generated = read_bitnami(**variables)
     assert f"{setting.key}={'true' if setting.yes_no else 'yes'}" in generated.lines

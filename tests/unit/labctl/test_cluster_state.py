@@ -55,7 +55,7 @@ def test_cluster_settles_once_the_leader_notices_a_dead_follower() -> None:
     assert settled(state_after(stream, state))
 
 
-def test_a_paused_node_counts_as_gone_until_it_is_resumed() -> None:
+def test_paused_node_counts_as_down_until_it_is_resumed() -> None:
     state = with_pause(state_after(first_quorum()), 3, paused=True)
     assert [peer.sid for peer in state.alive()] == [1, 2]
     assert not settled(state)

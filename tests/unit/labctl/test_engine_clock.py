@@ -53,6 +53,6 @@ def test_past_events_keep_their_time_when_the_engine_falls_behind():
     assert [local_ms(time_ms, offsets) for time_ms in (1500, 2500)] == [1500, 62_500]
 
 
-def test_event_after_an_unmeasured_jump_stays_before_the_next_command():
+def test_event_after_a_clock_jump_is_ordered_before_the_next_command():
     offsets = [Offset(1000, -60_000), Offset(70_000, 0)]
     assert local_ms(69_000, offsets) == 70_000

@@ -34,7 +34,7 @@ def test_zookeeper_and_jdk_of_an_intel_mac_are_found(homebrew):
     assert distribution.jvm() == java
 
 
-def test_homebrews_jdk_is_preferred_only_to_the_macos_launcher(
+def test_homebrew_jdk_is_used_instead_of_the_macos_java_stub(
     homebrew, tmp_path, monkeypatch
 ):
     java = program(homebrew / "openjdk@17/bin/java")

@@ -299,7 +299,7 @@ def test_every_sync_reason_has_a_text_in_both_languages() -> None:
         assert len(CATALOG[f"SyncPlanned.{reason}"]) == len(LANGUAGES)
 
 
-def test_a_higher_id_does_not_overthrow_a_leader() -> None:
+def test_late_server_with_a_higher_id_follows_the_current_leader() -> None:
     stream = Stream()
     stream.at(
         0.0, 3, events.ElectionDecided("FOLLOWING", 1, 2, 0, 0, (1, 2), 2, 3, "join", 9)

@@ -35,7 +35,7 @@ def sandbox():
         "export --format csv",
     ],
 )
-def test_json_holds_what_the_command_would_print(sandbox, line):
+def test_json_output_includes_the_text_of_the_command(sandbox, line):
     printed = sandbox.run(line).out.split()
     assert printed
     assert (
@@ -171,7 +171,7 @@ def test_watch_prints_one_json_document_for_each_event(sandbox, monkeypatch):
     assert (2, "NodeStarted") in [(event["node"], event["kind"]) for event in events]
 
 
-def test_site_takes_its_folder_from_out(sandbox, tmp_path, monkeypatch):
+def test_site_accepts_its_folder_as_the_out_option(sandbox, tmp_path, monkeypatch):
     monkeypatch.setattr("labctl.browser.build.bundle", lambda *_: b"")
     monkeypatch.setattr("labctl.browser.build.site", lambda *_: {"index.html": b"x"})
     folder = tmp_path / "public"

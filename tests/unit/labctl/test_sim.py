@@ -75,7 +75,7 @@ def test_unknown_bug_or_fault_name_lists_the_valid_ones(tmp_path: Path) -> None:
         assert valid_name in output.stderr
 
 
-def test_every_simulator_remark_has_a_text() -> None:
+def test_every_simulator_remark_has_a_catalog_text() -> None:
     for kind in REMARK_KINDS:
         assert f"sim.{kind}" in CATALOG
         assert f"sim.{kind}.why" in CATALOG

@@ -33,7 +33,7 @@ def test_write_is_drawn_as_safe_once_on_a_majority_and_reads_draw_nothing():
     assert receipts == [("x=1", "ok"), ("x=1", "read")]
 
 
-def test_session_records_are_marked_only_when_they_decide_an_election():
+def test_session_transactions_are_drawn_only_if_they_decide_an_election():
     setup = ["up", CREATE, "kill 3", 'do "get /x"', "kill 2"]
     recording, last = record(setup, ["start 3"])
     (marks, *_) = [scene["marks"] for scene in scenes(recording) if scene["marks"]]
@@ -51,7 +51,7 @@ def test_pause_has_one_caption():
     assert headings(recording) == ["n1 freezes."]
 
 
-def test_majorities_are_not_said_to_overlap_when_the_last_write_is_lost():
+def test_caption_omits_majority_overlap_if_the_last_write_is_lost():
     setup = ["up", CREATE, "kill 3", 'do "set /x 2"', "kill all"]
     recording, _ = record([*setup, "wipe 1 --out-of-model"], ["start 1 3"])
     assert "n3 is the new leader." in headings(recording)
@@ -68,7 +68,7 @@ def test_added_server_follows_and_then_votes():
     ]
 
 
-def test_named_client_and_the_end_of_its_session_are_shown():
+def test_picture_shows_a_named_client_and_the_end_of_its_session():
     commands = ['do --client A "create -e /x 1"', "expire client:A"]
     recording, last = record(["up"], commands)
     assert [receipt["label"] for receipt in last["receipts"]] == ["A: x=1"]

@@ -72,7 +72,7 @@ def configured(folder: Path) -> Path:
     return path
 
 
-def test_a_start_by_a_relative_path_can_be_repeated_from_anywhere(
+def test_server_started_with_a_relative_path_restarts_from_any_folder(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     configured(tmp_path)

@@ -15,7 +15,9 @@ def test_a_new_disk_gets_an_empty_snapshot(tmp_path: Path) -> None:
     assert harness.store.recover().snapshot_zxid == 0
 
 
-def test_log_without_a_snapshot_is_accepted_with_trust_empty(tmp_path: Path) -> None:
+def test_log_without_a_snapshot_is_accepted_if_trust_empty_is_set(
+    tmp_path: Path,
+) -> None:
     """The log may still be truncated, so the snapshot written for it is empty."""
     harness = StoreHarness(tmp_path)
     harness.store.recover()

@@ -56,7 +56,7 @@ def read(file: bytes, rng: Random) -> Tree:
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_image_is_unaffected_by_concurrent_tree_changes(seed: int) -> None:
+def test_snapshot_image_is_unaffected_by_concurrent_tree_changes(seed: int) -> None:
     tree, rng = populated_tree(3000), Random(seed)
     for _ in range(500):
         change(tree, rng)
@@ -91,7 +91,7 @@ def test_image_is_unaffected_by_concurrent_tree_changes(seed: int) -> None:
     ],
     ids=["another kind", "no end", "hardly begun", "a bent byte", "more behind it"],
 )
-def test_damaged_image_is_rejected(corrupt: Callable[[bytes], bytes]) -> None:
+def test_damaged_snapshot_image_is_rejected(corrupt: Callable[[bytes], bytes]) -> None:
     file = corrupt(b"".join(file_chunks(populated_tree(20), 0)))
     with pytest.raises((StorageError, MalformedRecord)):
         read(file, Random(1))

@@ -149,7 +149,7 @@ def test_a_snapshot_with_any_byte_missing_or_wrong_is_refused() -> None:
 
 
 @given(st.integers(1, 40))
-def test_a_stream_may_come_in_pieces_of_any_size(size: int) -> None:
+def test_snapshot_stream_is_parsed_in_pieces_of_any_size(size: int) -> None:
     tree = populated_tree(20)
     stream = b"".join(stream_chunks(tree)) + b"NEWLEADER"
     reader = StreamReader()

@@ -130,7 +130,7 @@ LARGEST_ACL = 2 * BUFFER_MAX // ACL_ENTRY_BYTES
 
 
 @pytest.mark.parametrize("entries", [-2, LARGEST_ACL + 1])
-def test_an_acl_of_an_absurd_size_is_malformed(entries: int) -> None:
+def test_oversized_acl_is_malformed(entries: int) -> None:
     with pytest.raises(MalformedRecord, match=f"an ACL of {entries} entries"):
         read(EMPTY_LIST + acl(5, entries, declared_count=0))
 
@@ -142,7 +142,7 @@ def test_reader_waits_for_the_rest_of_a_maximum_size_acl() -> None:
 
 @pytest.mark.parametrize(("length", "reason"), [(-2, "length -2"),
                          (2 * BUFFER_MAX + 1, "unreasonable length")])  # fmt: skip
-def test_an_absurd_length_is_malformed(length: int, reason: str) -> None:
+def test_oversized_length_field_is_malformed(length: int, reason: str) -> None:
     path = EMPTY_LIST * 2 + struct.pack(">i", length)
     with pytest.raises(MalformedRecord, match=reason):
         StreamReader().feed(path)

@@ -9,7 +9,7 @@ from tests.unit.storage.stores import StoreHarness
 
 
 @pytest.mark.parametrize(("draw", "due_after"), [(0, 5), (3, 8)])
-def test_a_snapshot_is_due_after_half_to_all_of_snapcount(
+def test_snapshot_is_due_between_half_of_snapcount_and_snapcount(
     tmp_path: Path, draw: int, due_after: int
 ) -> None:
     harness = StoreHarness(tmp_path, "snapCount=10")

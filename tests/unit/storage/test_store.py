@@ -149,7 +149,9 @@ def test_recovery_syncs_the_newest_files_it_read(tmp_path: Path) -> None:
     assert set(restarted.logs.durable) == {"log.2"}
 
 
-def test_missing_epochs_come_from_the_log_and_are_kept(harness: StoreHarness) -> None:
+def test_missing_epochs_are_derived_from_the_log_and_saved(
+    harness: StoreHarness,
+) -> None:
     assert harness.store.epochs(0x500000007) == (5, 5)
     assert harness.disk.read("acceptedEpoch") == b"5"
     assert harness.disk.read("currentEpoch") == b"5"

@@ -161,9 +161,7 @@ RECORD_ENDS = [
 
 @pytest.mark.parametrize("padding", [0, 100])
 @pytest.mark.parametrize("size", range(len(HEADER), len(FOUR) + 1))
-def test_a_tail_torn_at_any_byte_loses_only_the_record_it_tears(
-    size: int, padding: int
-) -> None:
+def test_torn_tail_loses_only_the_incomplete_record(size: int, padding: int) -> None:
     disk = MemoryDisk()
     disk.write("log.1", 0, FOUR[:size] + bytes(padding))
     record_count = sum(end <= size for end in RECORD_ENDS) - 1

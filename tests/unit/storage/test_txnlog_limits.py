@@ -193,7 +193,7 @@ def test_truncation_deletes_the_newest_files_first(
     assert disk.names() == ["log.1"]
 
 
-def test_truncation_to_nothing_deletes_every_file() -> None:
+def test_truncation_before_the_first_record_deletes_every_file() -> None:
     disk = write_log(1, 2)
     TxnLog(disk).truncate(0)
     assert disk.names() == []

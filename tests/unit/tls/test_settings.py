@@ -27,7 +27,7 @@ def test_tls_defaults_match_zookeeper() -> None:
     assert not tls_settings.reloads
 
 
-def test_quorum_tls_verifies_both_ends() -> None:
+def test_quorum_tls_verifies_server_and_client() -> None:
     lines = ["dataDir=/d", "sslQuorum=true", "sslQuorumReloadCertFiles=true"]
     lines += [f"ssl.quorum.{key}={value}" for key, value in STORES.items()]
     tls_settings = quorum_tls(read_config("zoo.cfg", "\n".join(lines)))

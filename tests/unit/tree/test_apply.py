@@ -145,7 +145,7 @@ def test_set_acl_increments_aversion_and_fires_no_watch() -> None:
     assert result.triggers == ()
 
 
-def test_containers_and_ttl_nodes_show_no_owner() -> None:
+def test_containers_and_ttl_nodes_report_no_ephemeral_owner() -> None:
     tree = Tree()
     apply(tree, entry(1, Op.CREATE_CONTAINER, CreateContainerTxn("/c", b"", OPEN, 1)))
     apply(tree, entry(2, Op.CREATE_TTL, CreateTTLTxn("/t", b"", OPEN, 2, 1000)))

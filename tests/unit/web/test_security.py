@@ -163,7 +163,7 @@ def test_file_paths_return_404(path: str) -> None:
     play(scene)
 
 
-def test_ten_megabytes_of_headers_are_refused_unread() -> None:
+def test_oversized_headers_are_refused_without_reading_them() -> None:
     async def scene(web: LiveServer) -> None:
         flood = b"GET / HTTP/1.1\r\nX: " + b"x" * (10 << 20)
         assert status(await web.send(flood)) in (0, 431)
