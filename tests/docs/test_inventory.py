@@ -36,7 +36,7 @@ def test_every_pattern_matches_a_documented_command():
 
 def test_every_group_of_documented_commands_is_used_by_a_test():
     sources = [path.read_text("utf-8") for path in pages.ROOT.glob("tests/*/test_*.py")]
-    used = re.findall(r'\b(?:documented|scripts_of)\("(\w+)"\)', "".join(sources))
+    used = re.findall(r'\b(?:documented_lines|scripts_of)\("(\w+)"\)', "".join(sources))
     assert set(used) | GROUPS_CHECKED_HERE == {"simulated", *PLAN["groups"]}
 
 

@@ -105,7 +105,7 @@ def test_log_line_numbers_point_to_the_right_source_lines(setting: NodeSetup) ->
             Path(file).read_text().splitlines()[int(number) - 1 : int(number)]
             for file in SOURCE_FILES[location]
         ]
-        logs_here = re.search(r"note\(|say\(", str(lines))
+        logs_here = re.search(r"note\(|write_line\(", str(lines))
         assert logs_here, f"{location}@{number}: {message}: {lines}"
 
 
