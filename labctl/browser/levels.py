@@ -15,6 +15,7 @@ from labctl.classroom.levels.moves import available_moves, move_name
 from labctl.classroom.levels.terminal import claim_reply
 from labctl.classroom.scoring.marking import replay_states
 from labctl.classroom.scoring.verdicts import StepState, judge
+from labctl.events.lab_events import ClientDid
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import Text, text
 
@@ -47,9 +48,12 @@ class Game:
         if not is_undo and move_name(args) not in self._available_moves():
             return ""
         before = self.played
+        replies = self._replies()
         error = self.box.run(list(args), mute=True).err.partition("\n")[0]
-        if move_name(args) == "read" and self.played == before:
-            return text(Text("level.read.refused"), lang)
+        if move_name(args) in ("read", "write") and self._replies() == replies:
+            if self.played != before:
+                self.box.run(["undo"], mute=True)
+            return text(Text("level.refused"), lang)
         return error
 
     def status(self) -> Json:
@@ -97,6 +101,10 @@ class Game:
                 if error and args[0] == "ex":
                     raise error
             return name, path.read_bytes()
+
+    def _replies(self) -> int:
+        """Count the requests that reached a server, answered or not."""
+        return sum(isinstance(record.event, ClientDid) for record in self.box.records())
 
     def _available_moves(self) -> list[str]:
         return available_moves(self.puzzle, self.played)

@@ -137,8 +137,12 @@ class Captions:
         rule = _RULES.get(reason_for(event))
         side = _reachable_voters(state, sid)
         is_relevant = {sid, new} <= {*side} and state.agree(side)
-        if not (is_relevant and rule and new != old and self._is_first_report(new)):
+        if not (is_relevant and rule and new != old):
             return None
+        # A server whose earlier change was shown must not seem to keep that vote.
+        if not self._is_first_report(new) and ("voter", sid) not in self.reported:
+            return None
+        self.reported.add(("voter", sid))
         if rule == "zxid" and old in state.peers:
             held_writes = writes.held_by(new, state)
             if writes.by_zxid and held_writes == writes.held_by(old, state):

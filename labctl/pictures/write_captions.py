@@ -38,6 +38,9 @@ def write_caption(
             reason = "forwarded" if write.via not in (0, sid) else ""
             if len(state.voters) == 1:
                 reason = "alone"
+            successor = state.backed_leader()
+            if successor and successor.epoch > state.peers[sid].epoch:
+                reason = "replaced"
             labels_text = _named(writes.proposed)
             proposed = caption(
                 "proposed", reason, write=labels_text, node=write.via, leader=sid

@@ -40,6 +40,18 @@ def test_level_screen_supports_undo_hints_claims_and_challenge_links(
     assert reader.texts(".tile[data-solved]") == ["2The next leader★ fewest moves"]
 
 
+def test_used_up_move_and_reply_to_a_claim_are_visible(browser, url, tmp_path):
+    reader = Reader(browser, tmp_path)
+    reader.visit(f"{url}#level=any-one-crash", (1440, 700))
+    settle(reader)
+    click_move(reader, "labctl kill 2")
+    assert "Crash (used up)" in reader.texts(".allowed")[0]
+    reader.click("#level-impossible")
+    reader.click("#level-reason-0")
+    reply = "document.querySelector('.reasons .hint').getBoundingClientRect()"
+    assert browser.evaluate(f"{reply}.bottom") <= 700
+
+
 def test_a_level_is_handed_in_and_graded(url, tmp_path):
     with reading("chromium", tmp_path) as reader:
         reader.visit(f"{url}#level=two-of-three")

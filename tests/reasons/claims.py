@@ -688,6 +688,12 @@ def chose_leader(c, sid, leader):
     return as_observer and (sid, leader) == (c.sid, c.node.leader)
 
 
+@claim("<N> sends a proposal, but a majority has joined a newer epoch")
+def proposed_after_replacement(c, sid):
+    sides = [c.facts.supporters_of(rival) for rival in c.facts.nodes if rival != sid]
+    return sid == c.sid and any(len(side) >= c.facts.majority for side in sides)
+
+
 @claim(r"The voters are now <L>\.")
 def new_voters(c, sids):
     return sids == set(c.event.voters) != set(c.event.old_voters)

@@ -98,6 +98,7 @@ const ICONS = {
   end: "M4 3l5 5-5 5M12 3v10",
   play: "M5 3l8 5-8 5z",
   pause: "M5 3v10M11 3v10",
+  more: "M3 8h.5M7.75 8h.5M12.5 8h.5",
   crown: "M2 13L1 4l4 3 3-5 3 5 4-3-1 9z",
   cross: "M4 4l8 8M12 4l-8 8",
   clock: "M8 2a6 6 0 100 12A6 6 0 008 2zM8 5v3l2 2",

@@ -97,7 +97,7 @@ export function handleOf({ a, b, fault, middle }, { enabled, onlyHolds, selected
   if (!fault && !enabled) return null;
   const name = [t("link", { a, b }), fault && faultName(fault)].filter(Boolean).join(": ");
   const directions = fault?.links.filter((link) => link.includes(a) && link.includes(b)) ?? [];
-  const sign = onlyHolds ? "pause" : "scissors";
+  const sign = onlyHolds ? "more" : "scissors";
   const oneWay = directions.length === 1 && fault?.kind === "cut";
   return el("button", {
     type: "button",

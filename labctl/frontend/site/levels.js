@@ -15,6 +15,9 @@ import { readSetting, writeSetting } from "./storage.js";
  *   bug: {correct: string, planted: string} | null, recording: Recording}} Level
  */
 
+/** @param {Level} level */
+const isImpossible = (level) => level.reasons.some(({ correct }) => correct);
+
 export class LevelsScreen {
   name = "levels";
   panel = el("div", { class: "levels" });
@@ -177,7 +180,8 @@ export class LevelsScreen {
   /** @param {Level} level */
   #tile(level) {
     const best = this.best[level.id];
-    const badge = best <= level.par ? `★ ${t("level.at-par")}` : `✓ ${t("level.done")}`;
+    const star = t(isImpossible(level) ? "level.right-reason" : "level.at-par");
+    const badge = best <= level.par ? `★ ${star}` : `✓ ${t("level.done")}`;
     return el("a", { class: "tile", href: `#level=${level.id}`, "data-solved": Boolean(best) },
       el("b", {}, String(this.levels.indexOf(level) + 1)), local(level.title), Boolean(best) && el("small", {}, badge));
   }
@@ -198,8 +202,8 @@ export class LevelsScreen {
   /** @param {Level} level */
   #playingView(level) {
     const played = this.status?.played ?? [];
-    const moveNames = level.moves.map((name) => t(`level.move.${name}`) + (level.limits[name] ? ` ×${level.limits[name]}` : ""));
-    const hasPar = !level.reasons.some(({ correct }) => correct); // an impossible level counts claims
+    const moveNames = level.moves.map((name) => this.#describeMove(level, name));
+    const hasPar = !isImpossible(level); // an impossible level counts claims
     const lastClaim = this.claims.at(-1);
     return [
       el("p", { class: "allowed" }, t("level.allowed", { moves: moveNames.join(" · ") })),
@@ -217,6 +221,16 @@ export class LevelsScreen {
         ...level.reasons.map((reason, index) => this.#action(`reason-${index}`, () => this.#claim(reason), this.claims.includes(reason), local(reason.text))),
         lastClaim && el("p", { class: "hint", role: "status" }, local(lastClaim.reply))),
     ];
+  }
+
+  /**
+   * @param {Level} level
+   * @param {string} name
+   */
+  #describeMove({ limits }, name) {
+    const move = t(`level.move.${name}`);
+    if (this.status && !this.status.available.includes(name)) return t("level.used-up", { move });
+    return limits[name] ? `${move} ×${limits[name]}` : move;
   }
 
   /** @param {Level} level */
@@ -240,6 +254,11 @@ export class LevelsScreen {
     ];
   }
 
+  /** @param {string} selector */
+  #scrollToLast(selector) {
+    [...this.panel.querySelectorAll(selector)].at(-1)?.scrollIntoView({ block: "nearest" });
+  }
+
   /**
    * @param {string} name
    * @param {() => unknown} onClick
@@ -250,6 +269,8 @@ export class LevelsScreen {
     return button(attributes, singleClick(() => {
       onClick();
       this.#draw();
+      if (name === "hint") this.#scrollToLast(":scope > .hint");
+      if (name === "impossible" || name.startsWith("reason-")) this.#scrollToLast(".reasons");
     }), label);
   }
 }

@@ -46,6 +46,18 @@ def test_killing_all_servers_is_one_step():
     assert headings(recording) == ["n1, n2, n3 are down."]
 
 
+def test_each_change_of_a_vote_that_was_shown_is_shown_too():
+    recording, _ = record(["up --nodes 5", CREATE], ["partition 3,4 / rest"])
+    changes = [text for text in headings(recording) if text.startswith("n1 changes")]
+    assert changes == ["n1 changes its vote to n2.", "n1 changes its vote to n5."]
+
+
+def test_replaced_leader_is_said_to_propose_in_vain():
+    prepare = 'do --async --later --node 2 --session-timeout 40s "set /x 2"'
+    recording, _ = record(["up", CREATE, prepare, "pause 2"], ["send", "resume 2"])
+    assert "a majority has joined a newer epoch" in str(recording["entries"])
+
+
 def test_pause_has_one_caption():
     recording, _ = record(["up"], ["pause 1"])
     assert headings(recording) == ["n1 freezes."]

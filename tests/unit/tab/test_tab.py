@@ -301,6 +301,13 @@ def test_level_reports_a_dead_end_until_the_move_is_undone(tab):
     assert not ask(tab, "level", args=["undo"])["deadEnd"]
 
 
+def test_write_that_reaches_no_server_is_not_a_move(tab):
+    ask(tab, "level", id="two-of-three")
+    status = ask(tab, "level", args=["do", "--node", "2", "set /x B"])
+    assert (status["played"], status["value"]) == ([], "B")
+    assert "does not count as a move" in status["error"]
+
+
 def test_write_committed_under_a_changed_quorum_rule_is_drawn_as_safe(tab):
     ask(tab, "level", id="half-a-majority")
     ask(tab, "level", args=["do", "set /x B"])
