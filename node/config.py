@@ -9,7 +9,12 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import NamedTuple, NoReturn
 
-from node.config_keys import MEMBERSHIP_PREFIXES, ignored_warning, ignores_protection
+from node.config_keys import (
+    MEMBERSHIP_PREFIXES,
+    has_joined_secret,
+    ignored_warning,
+    ignores_protection,
+)
 from node.dynamic_files import next_ensemble, version_of
 from node.groups import KEYS as GROUP_KEYS
 from node.groups import Groups, read_groups
@@ -37,6 +42,7 @@ METRICS_PROVIDERS = ("DefaultMetricsProvider", PROMETHEUS, "NullMetricsProvider"
 METRICS_PORT = 7000
 TICK_MAX_MS = 0x3FFFFFFF  # a session timeout of two ticks must fit in an `int`
 _SECURITY_NOTE = "(a security setting: correct or remove the line)"
+_JOINED = "runs into another setting: put each on a line of its own"
 
 
 class ConfigError(Exception):
@@ -166,6 +172,8 @@ class _Reader:
             raise ConfigError(f"{path}:{error.line}: {error}") from None
         by_key = {prop.key: prop for prop in properties}
         for key, value, line in properties:
+            if has_joined_secret(key, value):  # any later message might quote it
+                raise ConfigError(f"{path}:{line}: {key} {_JOINED}")
             if value != by_key[key].value:
                 # Without the value: it may be a password.
                 warning = f"{key} is ignored here: line {by_key[key].line} sets it"

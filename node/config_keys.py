@@ -10,6 +10,7 @@ each one means.
 """
 
 import heapq
+import re
 from collections.abc import Mapping
 from functools import lru_cache
 from itertools import pairwise
@@ -314,6 +315,14 @@ ssl.quorum.crl ssl.quorum.ocsp ssl.quorum.ciphersuites ssl.quorum.enabledProtoco
 """
 _PROTECTION_BY_LOWER = {name.lower(): KEYS[name] for name in _SECURITY_KEYS.split()}
 _CANDIDATES_MAX = 6  # difflib is slow: it sees only the keys that share the most pairs
+_SIMILARITY = 0.75
+_SIMILARITY_IN_FAMILY = 0.85  # the shared prefix alone makes such keys look alike
+# A key that may hold a secret, with its separator.
+_SECRET_KEY = (
+    r"(?i)(?:metricsProvider\.)?ssl\.[\w.]{1,60}\s*="  # noqa: S105
+    r"|(?:pas+w|secret)\w{0,20}\s*="
+    r"|(?:Store\.password|superPassword|superDigest)[\s=:]"
+)
 _WILDCARD_KEYS = [key for key in KEYS.values() if key.name.endswith(".*")]
 
 
@@ -325,7 +334,7 @@ def find_key(name: str) -> Key | None:
     return next((k for k in _WILDCARD_KEYS if plain.startswith(k.name[:-1])), None)
 
 
-def nearest_key(name: str) -> str:
+def nearest_key(name: str, similarity: float = _SIMILARITY) -> str:
     """Return the known key that was probably meant; "" if there is none."""
     import difflib
 
@@ -334,7 +343,18 @@ def nearest_key(name: str) -> str:
     candidates = heapq.nlargest(
         _CANDIDATES_MAX, KEYS, lambda key: len(pairs & _bigrams(key))
     )
-    return next(iter(difflib.get_close_matches(name, candidates, 1, 0.75)), "")
+    return next(iter(difflib.get_close_matches(name, candidates, 1, similarity)), "")
+
+
+def intended_key(name: str) -> str:
+    """Return the key that a misspelled one stands for; "" if it is not misspelled."""
+    key = find_key(name)
+    if key is None:
+        return nearest_key(name)
+    if key.fate == IGNORED and key in _WILDCARD_KEYS:  # ssl.* matches its own typos, too
+        near = nearest_key(name, _SIMILARITY_IN_FAMILY)
+        return "" if near.endswith("*") else near
+    return ""
 
 
 @lru_cache(2 * len(KEYS))
@@ -349,10 +369,12 @@ def ignored_warning(name: str, value: str) -> str:
     It never holds the value, which may be a password under a mistyped key.
     """
     key = find_key(name)
+    near = intended_key(name)
+    name = printable_key(name, value)
     plain = name.removeprefix(JVM_PREFIX)
+    if near:
+        return f"unknown key {name}; did you mean {near}?"
     if key is None:
-        if similar_key := nearest_key(name):
-            return f"unknown key {name}; did you mean {similar_key}?"
         if not value.strip("="):  # perhaps a password that slipped to its own line
             return "an unknown key without a value has no effect here"
         return f"unknown key {name}"
@@ -367,10 +389,12 @@ def ignored_warning(name: str, value: str) -> str:
 def ignores_protection(name: str, value: str) -> bool:
     """Return whether an ignored setting tries to enable a security feature.
 
-    Its key may have Java's prefix, the wrong case, or a byte order mark before it.
+    Its key may have a typo, the wrong case, Java's prefix or a byte order mark.
     """
     plain = name.removeprefix("\ufeff").lower().removeprefix(JVM_PREFIX)
     key = _PROTECTION_BY_LOWER.get(plain)
+    if key is None:
+        key = _PROTECTION_BY_LOWER.get(intended_key(name).lower())
     return key is not None and value.lower() not in ("", key.default.lower())
 
 
@@ -383,6 +407,26 @@ def is_secret(name: str) -> bool:
     if plain in KEYS:
         return "password" in plain.lower() or plain.endswith(".superDigest")
     return not plain.startswith((*MEMBERSHIP_PREFIXES, "authProvider.", "superUser."))
+
+
+def hide_secret(text: str) -> str:
+    """Return one line of text, cut off where the value of a secret key begins."""
+    for match in re.finditer(_SECRET_KEY, text):
+        if is_secret(match[0].rstrip("=: \t")):  # ssl.protocol, say, is not
+            return text[: match.end()] + HIDDEN
+    return text
+
+
+def has_joined_secret(name: str, value: str) -> bool:
+    """Return whether a missing line break has made a secret part of this value."""
+    return not is_secret(name) and hide_secret(value) != value
+
+
+def printable_key(name: str, value: str) -> str:
+    """Return a key without the password that a missing `=` has made part of it."""
+    if value or name.removeprefix(JVM_PREFIX) in KEYS:
+        return name
+    return re.sub(r"(?is)(password|superDigest).+", rf"\1{HIDDEN}", name)
 
 
 def without_secrets(text: str) -> str:

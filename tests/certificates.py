@@ -33,6 +33,13 @@ class Identity(NamedTuple):
         path.write_bytes(key + self.certificate.public_bytes(Encoding.PEM))
         return path
 
+    def encrypted_pem(self, path: Path) -> Path:
+        """Write the key, protected by PASSWORD, and the certificate to one PEM file."""
+        encryption = BestAvailableEncryption(PASSWORD.encode())
+        key = self.key.private_bytes(Encoding.PEM, PrivateFormat.PKCS8, encryption)
+        path.write_bytes(key + self.certificate.public_bytes(Encoding.PEM))
+        return path
+
     def trust_store(self, path: Path) -> Path:
         """Write only the certificate, as a trust store."""
         path.write_bytes(self.certificate.public_bytes(Encoding.PEM))

@@ -11,7 +11,7 @@ from labctl.config.topology import traits
 from labctl.console.wrap import fold
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import Text
-from node.config_keys import find_key, nearest_key
+from node.config_keys import find_key, hide_secret, nearest_key
 
 _COMMENT_COLUMN = 44
 _COMMENT_CELLS_MIN = 24  # cells that a comment gets at least
@@ -30,13 +30,16 @@ def explain_key(name: str) -> Iterator[Text]:
 
 
 def explain(lab: OpenLab, sid: int, *, comments: bool) -> Iterator[str]:
-    """Yield the lines of zoo.cfg and myid, as the node was started with them."""
+    """Yield the lines of zoo.cfg and myid, as the node was started with them.
+
+    Passwords are hidden, except without comments: that form is a copy of the file.
+    """
     if sid not in lab.topology.sids:
         raise unknown_id_error(sid, lab.topology.sids)
     path = lab.folder / f"n{sid}" / "zoo.cfg"
     yield f"# {path}"
     for line in path.read_text(encoding="utf-8").splitlines():
-        yield _annotate_line(lab, line) if comments else line
+        yield _annotate_line(lab, hide_secret(line)) if comments else line
     yield ""
     if traits(lab.topology.runtime).local:
         yield f"# {Path(lab.topology.node(sid).data_dir) / 'myid'}"

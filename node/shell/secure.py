@@ -18,7 +18,7 @@ from node.shell.descriptors import Admission, listen
 from node.shell.failures import HandshakeError, WrongHostError, handshake_failure_reason
 from node.shell.tls_alerts import AlertingSSLObject, sending_alerts
 from node.system.ports import listening_socket
-from node.tls.jks import KeyStoreError
+from node.tls.jks import KeyStoreError, PasswordError
 from node.tls.names import Certificate, matches_host
 from node.tls.settings import NEED, NONE, PROTOCOLS, TlsSettings
 from node.tls.stores import KeyStoreFile, Pem, read_store
@@ -94,6 +94,8 @@ class Credentials:
     def _read(self, store: KeyStoreFile, where: str) -> Pem:
         try:
             return read_store(store)
+        except PasswordError:
+            raise ConfigError(store.password_error) from None
         except (OSError, KeyStoreError) as error:
             why = error.strerror if isinstance(error, OSError) else str(error)
             raise ConfigError(f"{where}: {store.path}: {why}") from None
@@ -118,7 +120,10 @@ class Credentials:
             with _as_file(key_store.identity) as path:
                 context.load_cert_chain(path, password=key_store.password)
         except (ssl.SSLError, OSError) as error:
-            why = getattr(error, "reason", None) or "no such key, or a wrong password"
+            why = getattr(error, "reason", None)
+            if not why and b"ENCRYPTED" in key_store.identity:
+                raise ConfigError(self.settings.key_store.password_error) from None
+            why = why or "the file must hold a private key and its certificate"
             raise ConfigError(f"{where[0]}: the key cannot be used: {why}") from None
         try:
             context.load_verify_locations(cadata=trust_store.trusted)

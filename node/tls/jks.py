@@ -27,6 +27,13 @@ class KeyStoreError(Exception):
     """A key store that cannot be read; the text is one clear line."""
 
 
+class PasswordError(KeyStoreError):
+    """A key store that the password does not open."""
+
+    def __init__(self) -> None:
+        super().__init__("the password is wrong, or the file is damaged")
+
+
 class Entries(NamedTuple):
     """A key store's contents as DER: the first key, its chain, trusted certificates."""
 
@@ -42,7 +49,7 @@ def read_jks(data: bytes, password: str) -> Entries:
     body, digest = data[:-_DIGEST_BYTES], data[-_DIGEST_BYTES:]
     secret = password.encode("utf-16-be")
     if not hmac.compare_digest(_sha1(secret, _DIGEST_SALT, body), digest):
-        raise KeyStoreError("the password is wrong, or the file is damaged")
+        raise PasswordError
     try:
         return _read_entries(body, secret)
     except (struct.error, IndexError, ValueError, StopIteration) as error:

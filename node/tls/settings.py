@@ -8,7 +8,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from node.config import Config, ConfigError
-from node.config_keys import KEYS
+from node.config_keys import KEYS, intended_key, printable_key
 from node.tls.stores import KeyStoreFile
 
 CLIENT, QUORUM, METRICS = "ssl.", "ssl.quorum.", "metricsProvider.ssl."
@@ -121,8 +121,10 @@ def _refuse_unknown(config: Config, prefix: str) -> None:
         own = key.startswith(prefix) and key.startswith(QUORUM) == (prefix == QUORUM)
         is_harmless = "store" in key.lower() or key.endswith(".sslProvider")
         if own and not is_harmless and key not in KEYS:
+            near = intended_key(key)
+            advice = f"did you mean {near}?" if near else "remove the line"
             where = config.where(key)
-            raise ConfigError(f"{where}: {key} is not supported here: remove the line")
+            raise ConfigError(f"{where}: {key} is not supported here: {advice}")
 
 
 def _read(config: Config, prefix: str, *, reloads: bool) -> TlsSettings:
@@ -161,12 +163,37 @@ def _store(config: Config, prefix: str) -> KeyStoreFile:
     key = f"{prefix}location"
     path = config.extra.get(key, "")
     if not path:
-        raise ConfigError(f"{config.path}: {key} is missing: TLS needs it")
+        hint = _misspelling(config, key)
+        raise ConfigError(f"{config.path}: {key} is missing: TLS needs it{hint}")
     kind = config.extra.get(f"{prefix}type", "")
     if kind.lower() not in STORE_TYPES:
         where = config.where(f"{prefix}type")
         raise ConfigError(f"{where}: {prefix}type {kind}: use PEM, JKS or PKCS12")
-    return KeyStoreFile(path, _password(config, prefix))
+    return KeyStoreFile(
+        path, _password(config, prefix), _password_error(config, prefix)
+    )
+
+
+def _password_error(config: Config, prefix: str) -> str:
+    """Return the error message for a store that its password does not open."""
+    location = f"{prefix}location"
+    path = config.extra[location]
+    for key in (f"{prefix}passwordPath", f"{prefix}password"):
+        if config.extra.get(key):
+            why = f"the password from {key} is wrong, or the file is damaged"
+            return f"{config.where(key)}: {path}: {why}"
+    key = f"{prefix}password"
+    why = f"it needs a password, but {key} is not set{_misspelling(config, key)}"
+    return f"{config.where(location)}: {path}: {why}"
+
+
+def _misspelling(config: Config, key: str) -> str:
+    """Return a hint at the line that misspells a missing key; "" if there is none."""
+    for name, value in config.extra.items():
+        if intended_key(name) == key:
+            shown = printable_key(name, value)
+            return f"; {config.where(name)} has {shown}: did you mean {key}?"
+    return ""
 
 
 def _password(config: Config, prefix: str) -> str:

@@ -9,9 +9,11 @@ import textwrap
 from pathlib import Path
 from typing import NamedTuple
 
-from node.tls.jks import MAGIC, Entries, KeyStoreError, read_jks
+from node.tls.jks import MAGIC, Entries, KeyStoreError, PasswordError, read_jks
 
 _PEM_PREFIX = b"-----BEGIN "
+_PKCS12 = b"\x02\x01\x03\x30"  # version 3 and a SEQUENCE, after the outer header
+_PKCS12_HEAD_BYTES = 10
 
 
 class KeyStoreFile(NamedTuple):
@@ -19,6 +21,7 @@ class KeyStoreFile(NamedTuple):
 
     path: str
     password: str = ""
+    password_error: str = ""  # for the user, if the password does not open the file
 
 
 class Pem(NamedTuple):
@@ -36,8 +39,10 @@ def read_store(store: KeyStoreFile) -> Pem:
         return Pem(data, data.decode("ascii", "ignore"), store.password)
     if data.startswith(MAGIC):
         entries = read_jks(data, store.password)
-    else:
+    elif _PKCS12 in data[:_PKCS12_HEAD_BYTES]:
         entries = _read_pkcs12(data, store.password)
+    else:
+        raise KeyStoreError("neither PEM, JKS nor PKCS #12")
     key = _pem("PRIVATE KEY", entries.key) if entries.key else ""
     chain = "".join(_pem("CERTIFICATE", certificate) for certificate in entries.chain)
     trusted = "".join(
@@ -61,8 +66,8 @@ def _read_pkcs12(data: bytes, password: str) -> Entries:
         ) from None
     try:
         bundle = pkcs12.load_pkcs12(data, password.encode())
-    except ValueError as error:
-        raise KeyStoreError(f"neither PEM, JKS nor PKCS #12: {error}") from None
+    except ValueError:
+        raise PasswordError from None
     others = tuple(
         certificate.certificate.public_bytes(Encoding.DER)
         for certificate in bundle.additional_certs

@@ -43,6 +43,17 @@ SECRET_LINES = [
     f"ssl.keyStore.password=\n{SECRET}",
     f"ssl.keyStore.password=\\\n  {SECRET}",
     f"ssl.keyStore.password={SECRET}\nssl.keyStore.password=new",
+    f"ssl.keyStore.password{SECRET}",
+]
+JOINED_LINES = [
+    f"maxClientCnxns=60 ssl.keyStore.password={SECRET}",
+    f"maxClientCnxns=60ssl.keyStore.password={SECRET}",
+    f"tickTime=2000\\\nssl.quorum.trustStore.pw = {SECRET}",
+    f"sslQuorum=true ssl.quorum.keyStore.password {SECRET}",
+    f"dataLogDir=log ssl.keyStore.password:{SECRET}",
+    f"server.4=h:1:2 ssl.keyStore.password=a;b:{SECRET}",
+    f"peerType=observer DigestAuthenticationProvider.superDigest=super:{SECRET}",
+    f"snapCount=9 SASLAuthenticationProvider.superPassword={SECRET} ",
 ]
 
 
@@ -54,6 +65,11 @@ def config_of(*lines: str) -> Config:
     "line",
     [
         "sslquorum=true",
+        "sslQuorom=true",
+        "sessionRequireClientSASLAut=true",
+        "zookeeper.quorum.auth.enabledSasl=true",
+        "metricsProvider.httpsPrt=7443",
+        "ssl.quorum.ciphersuite=TLS_AES_256_GCM_SHA384",
         "\ufeffsslQuorum=true",
         "zookeeper.secureClientPort=2281",
         "zookeeper.audit.enable=true",
@@ -66,6 +82,38 @@ def config_of(*lines: str) -> Config:
 def test_unsupported_security_setting_prevents_startup(line: str) -> None:
     with pytest.raises(ConfigError, match=r"zoo\.cfg:2: .*a security setting"):
         config_of(line)
+
+
+@pytest.mark.parametrize(
+    "line",
+    [
+        "sslQuorom=false",
+        "tickTme=2000",
+        "ssl.sslProvider=JDK",
+        "ssl.quorum.sslProvider=JDK",
+        "metricsProvider.exportJvmInfo=true",
+        "quorum.auth.kerberos.servicePrincipal=zk/_HOST",
+    ],
+)
+def test_ignored_key_that_enables_no_protection_only_warns(line: str) -> None:
+    assert len(config_of(line).warnings) == 1
+
+
+def test_misspelled_tls_key_gets_a_suggestion() -> None:
+    (warning,) = config_of("ssl.quorum.keyStore.pasword=x").warnings
+    assert warning.endswith("did you mean ssl.quorum.keyStore.password?")
+
+
+@pytest.mark.parametrize("line", JOINED_LINES)
+def test_secret_joined_to_another_line_stops_the_start_unquoted(line: str) -> None:
+    with pytest.raises(ConfigError, match=r"cfg:2: .* on a line of its own") as error:
+        config_of(line)
+    assert SECRET not in str(error.value)
+
+
+def test_password_and_subject_may_look_like_settings() -> None:
+    subject = "X509AuthenticationProvider.superUser=CN=ssl.example.org,O=lab"
+    assert config_of(subject, "ssl.keyStore.password=password=1").warnings == ()
 
 
 def test_an_unknown_tls_setting_stops_the_start_only_with_tls() -> None:

@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from labctl.diagnosis.notation import Notation, settings_in
 from labctl.i18n.text import CATALOG, Text, text
+from node.config_keys import hide_secret
 
 FIX = "fix"
 CONSIDER = "consider"
@@ -75,7 +76,9 @@ def _printable(value: object) -> object:
         return Text(value.key, {k: _printable(v) for k, v in value.params.items()})
     if isinstance(value, tuple):
         return tuple(map(_printable, value))
-    return escape_controls(str(value)) if isinstance(value, str | Path) else value
+    if isinstance(value, str | Path):
+        return escape_controls(hide_secret(str(value)))
+    return value
 
 
 def escape_controls(raw: str) -> str:

@@ -13,6 +13,7 @@ from labctl.diagnosis.doctor.finding import CONSIDER, FINE, FIX, Finding
 from labctl.errors import LabError
 from labctl.i18n.text import CATALOG
 from labctl.runtimes.base import DOWN, UP, NodeRun
+from tests.unit.test_security_settings import JOINED_LINES, SECRET, SECRET_LINES
 
 SERVERS = [f"server.{n}=zk{n}:2888:3888" for n in (1, 2, 3)]
 VALID_CONFIG = [
@@ -66,6 +67,8 @@ CONFIG_MISTAKES: list[tuple[str, str, Change]] = [
     ("key-twice", CONSIDER, add("tickTime=2000")),
     ("typo", FIX, swap("tickTime", "ticktime")),
     ("typo", FIX, add("zookeeper.skipACL=yes")),
+    ("typo", FIX, add("ssl.quorum.keyStore.pasword=x")),
+    ("joined", FIX, add("maxClientCnxns=60 ssl.keyStore.password=x")),
     ("unknown", CONSIDER, add("colour=blue")),
     ("jvm-only", CONSIDER, add("jute.maxbuffer=1")),
     ("jvm-only", CONSIDER, add("znode.container.maxPerMinute=9")),
@@ -244,3 +247,24 @@ def test_no_finding_shows_a_password(tmp_path: Path, value: str) -> None:
     findings = repr(findings_for(ensemble(tmp_path, lambda lines: [*lines, line])))
     assert "***" in findings
     assert "hunter2" not in findings
+
+
+def report_for(folder: Path, line: str) -> str:
+    diagnosis = report.Diagnosis(
+        findings_for(ensemble(folder, add(line))),
+        unread=[],
+        of_files=True,
+        lacks_settings=False,
+    )
+    return str(diagnosis.document(Console("en")))
+
+
+@pytest.mark.parametrize("line", [*JOINED_LINES, *SECRET_LINES])
+def test_no_finding_shows_a_secret(line: str, tmp_path: Path) -> None:
+    assert SECRET not in report_for(tmp_path, line)
+
+
+def test_report_says_that_it_judges_for_apache_zookeeper(tmp_path: Path) -> None:
+    output = report_for(tmp_path, "java.security.auth.login.config=/jaas.conf")
+    assert "checked for Apache ZooKeeper" in output
+    assert "this lab's own node obeys it" in output

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from node.config import read_config
+from node.config import ConfigError, read_config
 from node.shell.secure import Credentials
 from node.tls.jks import MAGIC, KeyStoreError
 from node.tls.settings import client_tls
@@ -39,8 +39,41 @@ def test_pkcs12_gives_key_and_certificate(authority: Authority, tmp_path: Path) 
 
 def test_wrong_store_password_is_reported(authority: Authority, tmp_path: Path) -> None:
     path = authority.sign("ada").pkcs12(tmp_path / "ada.p12")
-    with pytest.raises(KeyStoreError, match="neither PEM, JKS nor PKCS #12"):
+    with pytest.raises(KeyStoreError, match="the password is wrong"):
         read_store(KeyStoreFile(str(path), "guess"))
+
+
+def test_file_of_another_format_is_reported(tmp_path: Path) -> None:
+    path = tmp_path / "notes.p12"
+    path.write_text("not a key store")
+    with pytest.raises(KeyStoreError, match="neither PEM, JKS nor PKCS #12"):
+        read_store(KeyStoreFile(str(path), PASSWORD))
+
+
+@pytest.mark.parametrize("kind", ["pkcs12", "encrypted_pem"])
+@pytest.mark.parametrize(
+    ("line", "complaint"),
+    [
+        ("ssl.keyStore.password=guess", r"cfg:5: .*ssl\.keyStore\.password is wrong"),
+        ("", r"cfg:3: .*ssl\.keyStore\.password is not set$"),
+        (
+            "ssl.keyStore.pasword=guess",
+            r"not set; zoo\.cfg:5 has ssl\.keyStore\.pasword: did you mean",
+        ),
+    ],
+)
+def test_password_error_names_the_setting(
+    authority: Authority, tmp_path: Path, kind: str, line: str, complaint: str
+) -> None:
+    store = getattr(authority.sign("ada"), kind)(tmp_path / "ada").as_posix()
+    trust = authority.trust_store(tmp_path / "ca.pem").as_posix()
+    lines = ["dataDir=/d", "secureClientPort=2182", f"ssl.keyStore.location={store}"]
+    lines += [f"ssl.trustStore.location={trust}", line]
+    settings = client_tls(read_config("zoo.cfg", "\n".join(lines)))
+    assert settings is not None
+    with pytest.raises(ConfigError, match=complaint) as error:
+        Credentials(settings)
+    assert "guess" not in str(error.value)
 
 
 @pytest.fixture(scope="module")

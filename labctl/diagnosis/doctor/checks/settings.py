@@ -44,7 +44,7 @@ def _check_keys(server: Server) -> Iterator[Finding]:
     values = {s.key: s.value for s in reversed(server.config.settings)}  # first
     lacks_secret = False  # the previous line: its password may have slipped to this one
     for key, value, location in server.config.settings:
-        shown_key = HIDDEN if lacks_secret else key
+        shown_key = HIDDEN if lacks_secret else config_keys.printable_key(key, value)
         lacks_secret = not value and find_key(key) is not None and is_secret(key)
         if key in seen and key.startswith("server.") and values[key] != value:
             yield fix("id-twice", location, key=key, first=seen[key])
@@ -52,15 +52,20 @@ def _check_keys(server: Server) -> Iterator[Finding]:
             yield consider("key-twice", location, key=key, first=seen[key])
         seen[key] = location.rpartition(":")[2]
         known_key = None if key.startswith(JVM_PREFIX) else find_key(key)
-        if known_key is None and (suggestion := config_keys.nearest_key(key)):
-            yield fix("typo", location, key=key, near=suggestion)
+        suggest = config_keys.intended_key if known_key else config_keys.nearest_key
+        if suggestion := suggest(key):
+            yield fix("typo", location, key=shown_key, near=suggestion)
         elif known_key is None:
             yield consider("unknown", location, key=shown_key)
-        elif known_key.fate == JVM_ONLY or known_key.name in config_keys.JVM_PROPERTIES:
-            yield consider("jvm-only", location, key=key)
-        if value != server.config.value(key):
+        elif known_key.fate == JVM_ONLY:
+            yield consider("jvm-only", location, key=key, note="")
+        elif known_key.name in config_keys.JVM_PROPERTIES:
+            yield consider("jvm-only", location, key=key, note=Text("doctor.obeyed"))
+        if config_keys.has_joined_secret(key, value):
+            yield fix("joined", location, key=key)
+        elif value != server.config.value(key):
             continue  # a later line wins
-        if key in BOOLEAN_KEYS and value.lower() not in ("true", "false"):
+        elif key in BOOLEAN_KEYS and value.lower() not in ("true", "false"):
             yield fix("not-a-flag", location, key=key, value=value)
         elif key in _PROPERTIES and not is_integer(value):
             yield consider("ignored", location, key=key, value=value)
