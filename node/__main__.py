@@ -19,6 +19,7 @@ from typing import NoReturn
 from node.config import Config, ConfigError, load_config
 from node.shell.data_folders import FolderError, locked_data_folders
 from node.shell.eventlog import EventLog
+from node.shell.own_certificate import host_warnings
 from node.shell.secure import credentials_of
 from node.shell.server import Node
 from node.shell.zklog import ZkLog, log_configuration, log_context
@@ -47,7 +48,7 @@ def main() -> None:
     try:
         config = load_config(sys.argv[1])
         _check_own_host(config)
-        _check_key_stores(config)
+        config = config._replace(warnings=config.warnings + _check_key_stores(config))
         client_sockets = []
         if config.wants_free_port:
             client_sockets = _listen_on_free_port(config)
@@ -134,10 +135,11 @@ def _listen_on_free_port(config: Config) -> list[socket.socket]:
         raise ConfigError(f"{where}: client port: {error}") from None
 
 
-def _check_key_stores(config: Config) -> None:
-    """Raise ConfigError for unreadable key stores, before creating directories."""
-    for read_settings in (client_tls, quorum_tls, admin_tls, metrics_tls):
+def _check_key_stores(config: Config) -> tuple[str, ...]:
+    """Return warnings about the key stores; ConfigError if one is unreadable."""
+    for read_settings in (client_tls, admin_tls, metrics_tls):
         credentials_of(read_settings(config))
+    return host_warnings(config, credentials_of(quorum_tls(config)))
 
 
 def _corrupt_data_message(config: Config, error: str) -> str:

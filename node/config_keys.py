@@ -351,7 +351,9 @@ def intended_key(name: str) -> str:
     key = find_key(name)
     if key is None:
         return nearest_key(name)
-    if key.fate == IGNORED and key in _WILDCARD_KEYS:  # ssl.* matches its own typos, too
+    if (
+        key.fate == IGNORED and key in _WILDCARD_KEYS
+    ):  # ssl.* matches its own typos, too
         near = nearest_key(name, _SIMILARITY_IN_FAMILY)
         return "" if near.endswith("*") else near
     return ""

@@ -220,7 +220,12 @@ def eventless_peers(
 def state_from_views(topology: Topology, views: Sequence[NodeView]) -> ClusterState:
     """Build a cluster state from the status that the nodes report."""
     peers = dict(initial_state(topology.voters, topology.observers).peers)
-    leader_of = {v.node.sid: v.answer.leader for v in views if v.answer is not None}
+    # In discovery a learner has chosen its leader, but may never have reached it.
+    leader_of = {
+        view.node.sid: view.answer.leader
+        for view in views
+        if view.answer is not None and view.answer.phase != "discovery"
+    }
     for view in views:
         sid = view.node.sid
         answer = view.answer

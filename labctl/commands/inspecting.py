@@ -66,7 +66,7 @@ def _why(
     ctx: Context, targets: list[str] | None, event: int = 0, run: str = ""
 ) -> Result:
     from labctl.narration.client_timeline import healed_fault
-    from labctl.reports.why import Explanation, is_question, reasons
+    from labctl.reports.why import Explanation, is_question, reasons, with_exit_messages
 
     is_about_client = False
     if targets and not event and re.fullmatch(_CLIENT_PATTERN, targets[0]):
@@ -90,6 +90,10 @@ def _why(
         lab = ctx.open_lab()  # a full disk cannot record its own failure
         if warning := lab.full_disk(lab.look()):
             remarks.append(warning)
+        explanations = [
+            with_exit_messages(reason, timeline, lab.runtime.last_words)
+            for reason in explanations
+        ]
     return Explanation(timeline.recording.name, explanations, remarks)
 
 

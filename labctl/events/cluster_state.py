@@ -43,6 +43,8 @@ class NodeState(NamedTuple):
     accepted_epoch: int = 0  # on disk: it follows no older epoch
     current_epoch: int = 0  # on disk: the epoch of its history
     log: NodeLog = NodeLog()  # on disk: its transactions
+    quorum_port: int = 0  # where it listens as leader; 0: it does not, or unknown
+    failed_dial: events.LeaderUnreachable | None = None  # since its last election
 
     @property
     def status(self) -> str:
@@ -267,6 +269,8 @@ def _track_role(peer: NodeState, event: object) -> NodeState:
                 leader=0,
                 serving=False,
                 learners=_EMPTY,
+                quorum_port=0,
+                failed_dial=None,
             )
         case events.StateChanged(new=new):
             return peer._replace(state=new)
@@ -316,6 +320,10 @@ def _track_connections(peer: NodeState, event: object) -> NodeState:
             return peer._replace(connected_peers=peer.connected_peers | {sid})
         case events.PeerUnreachable():
             return peer._replace(reported_unreachable=True)
+        case events.ListenerOpened(port_of="quorum", port=port):
+            return peer._replace(quorum_port=port)
+        case events.LeaderUnreachable():
+            return peer._replace(failed_dial=event)
         case events.SessionOpened(session=session):
             return peer._replace(sessions=peer.sessions | {session})
         case (

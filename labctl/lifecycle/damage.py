@@ -4,6 +4,7 @@ from collections.abc import Sequence
 
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.status import select_sids
+from labctl.config.fault_ledger import Ledger
 from labctl.faults import node_faults
 from labctl.faults.active import blocked_links
 from labctl.faults.outcome import print_outcome, settle, skips_settling
@@ -12,6 +13,7 @@ from labctl.lifecycle import change
 from labctl.runtimes.base import PAUSED, UP
 
 _FAULT_DELAY_S = 1.0  # a fault has reached its node by then
+_SLOW = "fsync-delay"
 
 
 def wipe(
@@ -56,5 +58,14 @@ def inject(
         lab.console.print(Text("fault.struck", {**params, "nodes": exited_sids}))
         return
     params["nodes"] = ",".join(map(str, sids))
-    lab.console.print(Text(f"fault.expect.{fault.action}", params))
+    expectation = f"fault.expect.{fault.action}"
+    if fault.action == _SLOW and not monitor.cluster.agree(_fast_nodes(lab)):
+        expectation = "fault.expect.fsync-delay.majority"
+    lab.console.print(Text(expectation, params))
     lab.console.print(Text("fault.name.for" if fault.for_ms else "fault.name", params))
+
+
+def _fast_nodes(lab: OpenLab) -> list[int]:
+    """Return the running nodes whose disks no fault has slowed."""
+    faults = [f for f in Ledger(lab.folder).active() if f.detail.startswith(_SLOW)]
+    return [sid for sid in lab.nodes(UP) if not any(sid in f.commands for f in faults)]

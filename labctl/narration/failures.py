@@ -30,17 +30,28 @@ def failure_reason(why: str) -> Text:
             return text_or_literal(f"lost.{kind}", why, {"rule": detail})
 
 
+def with_listening_port(
+    cluster: ClusterState, dial: events.LeaderUnreachable, failure: Text
+) -> Text:
+    """Add the leader's real port to a failure, if the learner dialed another."""
+    leader = cluster.peers.get(dial.leader)
+    if leader is None or leader.quorum_port in (0, dial.port):
+        return failure
+    params = {"failure": failure, "leader": leader.sid, "port": leader.quorum_port}
+    return Text("LeaderLost.refused.elsewhere", params)
+
+
 def join_failures(
     cluster: ClusterState, records: Sequence[events.Record], sid: int = 0
 ) -> tuple[Text, ...]:
     """Return the failures that keep a running node from serving; sid 0: any node."""
     waiting = [peer.sid for peer in cluster.alive() if not peer.serving]
-    return tuple(
-        failure
-        for node in waiting
-        if sid in (0, node)
-        for failure in _failures_of(cluster, records, node)
-    )
+    failures: list[Text] = []
+    for node in waiting:
+        if sid in (0, node):
+            found = _failures_of(cluster, records, node)
+            failures += [failure for failure in found if failure not in failures]
+    return tuple(failures)
 
 
 def _failures_of(
@@ -49,6 +60,7 @@ def _failures_of(
     """Return the latest failure with each peer since the node started or served."""
     failures: list[Text] = []
     settled: set[int] = set()  # peers whose earlier failures are out of date
+    listening: set[int] = set()  # the same for failures at a leader's quorum port
     for record in reversed(records):
         event = record.event
         if record.node == sid:
@@ -56,12 +68,17 @@ def _failures_of(
                 break
             if isinstance(event, events.PeerConnected | events.ConnectionYielded):
                 settled.add(event.sid)
+            if isinstance(event, events.LeaderDialed):
+                listening.add(event.leader)
             peer, failure = _own_failure(cluster, sid, event)
         else:
             if isinstance(event, events.ListenerOpened) and event.port_of == "election":
                 settled.add(record.node)
+            if isinstance(event, events.ListenerOpened) and event.port_of == "quorum":
+                listening.add(record.node)
             peer, failure = record.node, _refusal(record.node, sid, event)
         is_outdated = peer in settled and isinstance(event, events.PeerUnreachable)
+        is_outdated |= peer in listening and isinstance(event, events.LeaderUnreachable)
         if failure is not None and not is_outdated and failure not in failures:
             failures.append(failure)
             settled.add(peer)
@@ -82,6 +99,8 @@ def _own_failure(
             if is_running and not cluster.faults:
                 params = {"peer": peer, "host": host, "port": port}
                 return peer, _failure("why.failed.dial", own_sid, why, **params)
+        case events.LeaderUnreachable(why="refused" | "Connection refused"):
+            return event.leader, _refused_dial(cluster, own_sid, event)
         case events.TlsRefused(port_of=port, why=why) if port in _PEER_PORTS:
             return 0, _failure("why.failed.caller", own_sid, f"TLS: {why}")
         case login_events.PeerLoginRefused(why=why):
@@ -91,8 +110,25 @@ def _own_failure(
     return 0, None
 
 
+def _refused_dial(
+    cluster: ClusterState, own_sid: int, dial: events.LeaderUnreachable
+) -> Text | None:
+    """Describe a refused connection to a leader that is listening; else None."""
+    listeners = [peer.sid for peer in cluster.alive() if peer.quorum_port]
+    if dial.leader not in listeners or cluster.faults:
+        return None
+    params = {"peer": dial.leader, "host": dial.host, "port": dial.port}
+    failure = _failure("why.failed.dial", own_sid, dial.why, **params)
+    return with_listening_port(cluster, dial, failure)
+
+
 def _refusal(peer: int, own_sid: int, event: Any) -> Text | None:
     """Return why a peer rejected this server's connection, if the event says so."""
+    if isinstance(event, events.TlsRefused):
+        # The host is checked after the handshake, so the caller gets no alert.
+        if event.why == "wrong-host" and event.port_of in _PEER_PORTS:
+            return _failure("why.failed.caller", peer, f"TLS: {event.why}")
+        return None
     if not isinstance(event, events.PeerRefused | events.LearnerLost):
         return None
     if event.sid != own_sid or event.why in _ROUTINE_REASONS:

@@ -1,7 +1,7 @@
 """The result of `labctl why`: the votes, the rule, and the chain of events."""
 
 import re
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -12,6 +12,7 @@ from labctl.console.console import Console
 from labctl.console.line import STORY
 from labctl.console.results import Json, Result
 from labctl.events.cluster_state import ClusterState
+from labctl.events.lab_events import NodeEnded
 from labctl.i18n.text import Text, text
 from labctl.narration.failures import join_failures
 from labctl.narration.timeline import Timeline
@@ -58,6 +59,24 @@ def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reas
         answer._replace(failures=join_failures(cluster, records, answer.sid))
         for answer in answers
     ]
+
+
+def with_exit_messages(
+    reason: Reason, timeline: Timeline, last_words: Callable[[int], str]
+) -> Reason:
+    """Add the last output of each node that is down because it ended by itself.
+
+    A server that refuses its configuration exits before it can record an event.
+    """
+    cluster = timeline.at(timeline.end)
+    events = (record.event for record in timeline.recording.records)
+    endings = {event.sid: event.how for event in events if isinstance(event, NodeEnded)}
+    failures = list(reason.failures)
+    for sid, peer in sorted(cluster.peers.items()):
+        died = endings.get(sid) == "died" and not peer.up
+        if died and reason.sid in (0, sid) and (words := last_words(sid)):
+            failures.append(Text("why.failed.exit", {"sid": sid, "words": words}))
+    return reason._replace(failures=tuple(failures))
 
 
 def selectable_nodes(cluster: ClusterState) -> list[SelectableNode]:

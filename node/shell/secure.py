@@ -43,7 +43,7 @@ class Credentials:
         """Read the stores; ConfigError names the line of one that cannot be read."""
         self.settings = settings
         self._loaded_stamps = self._file_stamps()
-        self._server, self._client = self._contexts()
+        self._server, self._client = self.new_contexts()
 
     def server(self) -> ssl.SSLContext:
         """Return the context for incoming connections."""
@@ -61,7 +61,7 @@ class Credentials:
             and (stamps := self._file_stamps()) != self._loaded_stamps
         ):
             with suppress(ConfigError):  # the next caller tries again
-                self._server, self._client = self._contexts()
+                self._server, self._client = self.new_contexts()
                 self._loaded_stamps = stamps
 
     def _file_stamps(self) -> tuple[tuple[int, int], ...]:
@@ -70,7 +70,8 @@ class Credentials:
             for store in (self.settings.key_store, self.settings.trust_store)
         )
 
-    def _contexts(self) -> tuple[ssl.SSLContext, ssl.SSLContext]:
+    def new_contexts(self) -> tuple[ssl.SSLContext, ssl.SSLContext]:
+        """Read the stores; return a server context and a client context."""
         settings = self.settings
         key_store = self._read(settings.key_store, settings.key_locations[0])
         trust_store = self._read(settings.trust_store, settings.key_locations[1])

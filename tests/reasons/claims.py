@@ -378,6 +378,18 @@ def dialed_dead_leader(c, sid):
     return sid == c.event.leader and not c.facts.nodes[sid].up
 
 
+@claim(r"\S+:<#> refused the connection: nothing listens there")
+def dial_refused(c, port):
+    dial = c.node.failed_dial
+    return (dial.leader, dial.port) == (c.event.leader, port) and "refused" in dial.why
+
+
+@claim(r"<N> listens on port <#>: compare server\.<#> in their zoo\.cfg files")
+def listens_elsewhere(c, leader, port, line):
+    is_other = c.facts.nodes[leader].quorum_port == port != c.node.failed_dial.port
+    return is_other and leader == line == c.event.leader
+
+
 @claim("waits 200 ms for a better one")
 def awaits_finalize(c):
     return c.kind == "QuorumAgreed"

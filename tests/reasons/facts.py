@@ -61,6 +61,8 @@ class Node:
     last_zxids: dict[int, int] = field(default_factory=dict)  # as learners reported
     connected: set[int] = field(default_factory=set)
     acks: set[int] = field(default_factory=set)  # of NEWLEADER
+    quorum_port: int = 0  # where it last listened as leader
+    failed_dial: object = None  # its last LeaderUnreachable event
 
 
 class Facts:
@@ -207,6 +209,10 @@ def _learners(node, name, event):
         node.reported = {}
         node.connected = set()
         node.acks = set()
+    elif name == "ListenerOpened" and event.port_of == "quorum":
+        node.quorum_port = event.port
+    elif name == "LeaderUnreachable":
+        node.failed_dial = event
     elif name == "LearnerJoined":
         node.reported[event.sid] = event.accepted_epoch
         node.connected.add(event.sid)

@@ -27,7 +27,7 @@ _CAUSES_OF_LOSS = frozenset(  # causes that matter more than the lost connection
     f"cause.{key}"
     for key in """
     no-space disk-io read-only-disk no-memory open-files permission epoch-leader
-    length.large length.disk name-unknown tls-expired tls-trust
+    length.large length.disk name-unknown tls-expired tls-trust tls-ours
     """.split()
 )
 _CLIENT_CAUSES = tuple(  # causes that other programs' lines name, too

@@ -5,7 +5,7 @@ from labctl.events.states import FOLLOWING
 from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.counting import count_text
 from labctl.narration.deviations import deviation, with_deviation
-from labctl.narration.failures import failure_reason
+from labctl.narration.failures import failure_reason, with_listening_port
 from labctl.narration.narrator.narration import (
     Narration,
     Narrators,
@@ -115,10 +115,19 @@ def _leader_lost(
         params = {"master": event.leader, "leader": leader, "how": reason}
         return turning("LeaderLost.master", "LeaderLost.master.why", **params)
     if event.why == "refused":
-        is_down = event.leader in cluster.peers and not cluster.peers[event.leader].up
-        reason_key = "LeaderLost.refused.down" if is_down else "LeaderLost.refused.why"
-        return turning("LeaderLost.refused", reason_key)
+        return turning("LeaderLost.refused", _refusal(cluster, sid, event.leader))
     return turning("LeaderLost", "LeaderLost.why", how=reason)
+
+
+def _refusal(cluster: ClusterState, sid: int, leader: int) -> Text:
+    """Say what is known about a refused connection to the leader."""
+    if leader in cluster.peers and not cluster.peers[leader].up:
+        return Text("LeaderLost.refused.down", {"leader": leader})
+    dial = cluster.peers[sid].failed_dial
+    if dial is None:
+        return Text("LeaderLost.refused.why")
+    refused = Text("LeaderLost.refused.at", {"host": dial.host, "port": dial.port})
+    return with_listening_port(cluster, dial, refused)
 
 
 def _learner_lost(

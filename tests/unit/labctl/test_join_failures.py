@@ -60,3 +60,32 @@ def test_outdated_failure_is_not_shown(later_event):
 
 def test_leader_crash_is_not_a_join_failure():
     assert failures((1, events.LeaderLost(2, "closed", 5))) == []
+
+
+def leading(port):
+    return [
+        (2, events.StateChanged("LOOKING", "LEADING", "elected")),
+        (2, events.ListenerOpened("quorum", "h", port)),
+    ]
+
+
+DIAL_FAILED = (1, events.LeaderUnreachable(2, "h", 2999, 5, "Connection refused"))
+
+
+def test_wrong_quorum_port_is_shown_with_the_right_one():
+    assert failures(*leading(2888), DIAL_FAILED) == [
+        "n1 could not connect to n2 at h:2999: Connection refused;"
+        " n2 listens on port 2888: compare server.2 in their zoo.cfg files"
+    ]
+
+
+def test_refusal_before_the_leader_listened_is_not_shown():
+    assert failures(DIAL_FAILED, *leading(2999)) == []
+
+
+def test_host_name_rejection_logged_only_by_a_peer_is_shown():
+    refusal = events.TlsRefused("election", "127.0.0.1:54510", "wrong-host")
+    assert failures((2, refusal), (2, refusal._replace(address="127.0.0.1:54511"))) == [
+        "n2 refused a connection from a server: its certificate does not match the"
+        " host it connects from"
+    ]

@@ -1,0 +1,64 @@
+"""Checks at startup that the other servers will accept our certificate's host name.
+
+They verify it after the TLS handshake and then just close the connection, so this
+server could not tell later why it is turned away.
+"""
+
+import socket
+import ssl
+from contextlib import suppress
+
+from node.config import Config
+from node.shell.secure import Credentials
+from node.tls.names import Certificate, matches_host
+
+_ANY_ADDRESS = ("0.0.0.0", "::")
+_FLIGHTS = 3  # a handshake's messages go back and forth at most so many times
+
+
+def host_warnings(config: Config, credentials: Credentials | None) -> tuple[str, ...]:
+    """Return a warning if our quorum certificate does not name our own host."""
+    own = config.servers.get(config.my_id)
+    if credentials is None or own is None or own.host in _ANY_ADDRESS:
+        return ()
+    settings = credentials.settings
+    certificate = _own_certificate(credentials) if settings.checks_servers else None
+    if not certificate or matches_host(certificate, [own.host]):
+        return ()
+    if matches_host(certificate, _aliases(own.host, reverse=settings.reverse_lookup)):
+        return ()
+    where = settings.store_locations[0]
+    return (
+        f"{where}: our certificate does not name {own.host}, the host of"
+        f" server.{own.sid}: the other servers will refuse it",
+    )
+
+
+def _own_certificate(credentials: Credentials) -> Certificate | None:
+    """Return our certificate as a peer sees it; None if we would not trust it.
+
+    Python parses a certificate only in a handshake, so one is done in memory.
+    """
+    upstream, downstream = ssl.MemoryBIO(), ssl.MemoryBIO()
+    server_context, client_context = credentials.new_contexts()
+    server_context.sslobject_class = client_context.sslobject_class = ssl.SSLObject
+    server = server_context.wrap_bio(upstream, downstream, server_side=True)
+    client = client_context.wrap_bio(downstream, upstream)
+    try:
+        for side in (client, server) * _FLIGHTS:
+            with suppress(ssl.SSLWantReadError):
+                side.do_handshake()
+        return client.getpeercert()
+    except (ssl.SSLError, ValueError):  # a peer reports that with an alert
+        return None
+
+
+def _aliases(host: str, *, reverse: bool) -> list[str]:
+    """Return a host's addresses and, with `reverse`, the names that DNS gives them."""
+    aliases = []
+    with suppress(OSError):
+        for *_, address in socket.getaddrinfo(host, 0, type=socket.SOCK_STREAM):
+            aliases.append(str(address[0]))
+            if reverse:
+                aliases.append(socket.getnameinfo((str(address[0]), 0), 0)[0])
+    return aliases
