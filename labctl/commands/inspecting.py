@@ -91,7 +91,7 @@ def _why(
         if warning := lab.full_disk(lab.look()):
             remarks.append(warning)
         explanations = [
-            with_exit_messages(reason, timeline, lab.runtime.last_words)
+            with_exit_messages(reason, timeline, lab.runtime.last_output)
             for reason in explanations
         ]
     return Explanation(timeline.recording.name, explanations, remarks)

@@ -62,7 +62,7 @@ def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reas
 
 
 def with_exit_messages(
-    reason: Reason, timeline: Timeline, last_words: Callable[[int], str]
+    reason: Reason, timeline: Timeline, last_output: Callable[[int], str]
 ) -> Reason:
     """Add the last output of each node that is down because it ended by itself.
 
@@ -74,7 +74,7 @@ def with_exit_messages(
     failures = list(reason.failures)
     for sid, peer in sorted(cluster.peers.items()):
         died = endings.get(sid) == "died" and not peer.up
-        if died and reason.sid in (0, sid) and (words := last_words(sid)):
+        if died and reason.sid in (0, sid) and (words := last_output(sid)):
             failures.append(Text("why.failed.exit", {"sid": sid, "words": words}))
     return reason._replace(failures=tuple(failures))
 

@@ -27,7 +27,7 @@ def host_warnings(config: Config, credentials: Credentials | None) -> tuple[str,
         return ()
     if matches_host(certificate, _aliases(own.host, reverse=settings.reverse_lookup)):
         return ()
-    where = settings.store_locations[0]
+    where = settings.key_locations[0]
     return (
         f"{where}: our certificate does not name {own.host}, the host of"
         f" server.{own.sid}: the other servers will refuse it",

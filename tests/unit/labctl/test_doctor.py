@@ -253,7 +253,7 @@ def report_for(folder: Path, line: str) -> str:
     diagnosis = report.Diagnosis(
         findings_for(ensemble(folder, add(line))),
         unread=[],
-        of_files=True,
+        has_files=True,
         lacks_settings=False,
     )
     return str(diagnosis.document(Console("en")))
