@@ -13,6 +13,9 @@ KNOWN   = command -v labctl >/dev/null || \
 LANES  ?= 3
 FAST_TESTS = $(BIN)/python -m pytest -n $(LANES) --dist loadfile --no-loadscope-reorder
 test: LANES = 4  # none of its tests starts a JVM or a browser
+STYLE_TESTS = tests/test_tidy.py tests/test_architecture.py tests/test_layout.py
+# `make check` and `make test-external` run these; collecting them would only cost time.
+NOT_IN_TEST = $(addprefix --ignore=,$(STYLE_TESTS) tests/browser)
 # Without cached bytecode, each of thousands of processes would compile anew.
 unexport PYTHONDONTWRITEBYTECODE
 
@@ -30,7 +33,7 @@ down: $(READY)  ## end the lab and delete its data
 	$(BIN)/labctl down --yes
 
 test: $(DEV)  ## the fast tests that need neither Java nor a browser
-	$(FAST_TESTS) -m "not (torture or stories or interop or browser)" $(ARGS)
+	$(FAST_TESTS) $(NOT_IN_TEST) -m "not (torture or stories or interop or browser)" $(ARGS)
 
 test-external: $(DEV)  ## the fast tests with Java ZooKeeper or with a browser
 	$(FAST_TESTS) -m "(interop or browser) and not (torture or stories)" $(ARGS)
@@ -39,7 +42,7 @@ check: $(DEV) node_modules/ready  ## style, types, architecture
 	$(BIN)/ruff check . && $(BIN)/ruff format --check . && $(BIN)/mypy
 	$(BIN)/mypy --platform darwin --cache-dir .mypy_cache/darwin  # what a Mac lacks
 	$(BIN)/mypy --platform win32 --cache-dir .mypy_cache/win32
-	$(BIN)/lint-imports && $(BIN)/python -m pytest -q tests/test_tidy.py tests/test_architecture.py tests/test_layout.py
+	$(BIN)/lint-imports && $(BIN)/python -m pytest -q $(STYLE_TESTS)
 	npm run --silent check  # the front end: tsc, eslint and its unit tests
 
 node_modules/ready: package.json

@@ -94,6 +94,7 @@ def test_play_removes_its_lab_afterwards(cli: Cli, lang: str) -> None:
     assert not list(cli.home.glob("labs/*"))
 
 
+@pytest.mark.stories
 @pytest.mark.parametrize("end", [signal.SIGHUP, signal.SIGTERM])
 def test_interrupted_play_removes_its_lab(cli: Cli, end: signal.Signals) -> None:
     game = cli.popen("play", "--answer", "n3", "--base-port", str(cli.base_port))
@@ -113,6 +114,7 @@ os.execv(sys.executable, [sys.executable, *sys.argv[1:]])
 """
 
 
+@pytest.mark.stories
 def test_play_removes_its_lab_when_the_terminal_closes(cli: Cli) -> None:
     """Closing the terminal, as with `xterm -e labctl play`, sends several signals."""
     console, terminal = os.openpty()

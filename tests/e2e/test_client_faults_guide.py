@@ -89,6 +89,7 @@ def test_create(ensemble):
 """
 
 
+@pytest.mark.stories
 def test_replies_are_lost_in_a_users_own_fixture(tmp_path):
     output = run_pytest(tmp_path, {"test_own.py": OWN_FIXTURE}, "--zk-lose-replies")
     assert "the reply to write 1 of 1 is lost" in output

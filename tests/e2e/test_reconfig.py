@@ -20,6 +20,7 @@ from tests.waiting import wait_for
 pytestmark = pytest.mark.e2e
 
 
+@pytest.mark.stories
 def test_an_ensemble_grows_and_shrinks_while_it_runs(tmp_path: Path) -> None:
     with three_of_five(tmp_path, [ours] * 5) as servers:
         grow_and_shrink(servers)

@@ -57,6 +57,7 @@ def write(xid: int, path: str, data: bytes) -> bytes:
     return request(xid, Op.SET_DATA, pack(SetDataRequest(path, data, -1)))
 
 
+@pytest.mark.stories
 def test_node_serves_1000_idle_and_200_busy_sessions(tmp_path: Path) -> None:
     async def busy_client(caller: LoadClient, number: int) -> int:
         path = f"/busy{number}"
@@ -118,6 +119,7 @@ def test_clients_that_never_read_cannot_exhaust_memory(tmp_path: Path) -> None:
         asyncio.run(run_clients(standalone[1]))
 
 
+@pytest.mark.stories
 def test_slow_readers_eventually_get_every_reply(tmp_path: Path) -> None:
     async def slow(caller: LoadClient) -> list[int]:
         caller.send_bytes(b"".join(read(n, "/big") for n in range(40)))
@@ -144,6 +146,7 @@ def test_slow_readers_eventually_get_every_reply(tmp_path: Path) -> None:
         asyncio.run(run_clients(standalone[1]))
 
 
+@pytest.mark.stories
 def test_write_flood_is_held_back_by_the_outstanding_limit(
     tmp_path: Path,
 ) -> None:

@@ -57,6 +57,7 @@ def all_variants() -> list[tuple[str, str]]:
     ]
 
 
+@pytest.mark.stories
 @pytest.mark.parametrize(("name", "variant"), all_variants())
 def test_every_page_fits_a_plain_terminal(name: str, variant: str) -> None:
     """This includes the page that answers every misconception at once."""

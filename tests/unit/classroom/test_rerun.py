@@ -200,6 +200,7 @@ def test_invalid_command_stops_the_rerun(name: str) -> None:
     assert text(done.stopped, "zh")
 
 
+@pytest.mark.stories
 def test_commands_and_virtual_time_are_bounded(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

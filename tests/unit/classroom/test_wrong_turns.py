@@ -81,6 +81,7 @@ def test_every_exercise_has_three_mistake_scenarios():
     assert sorted(name for name, _, _ in MISTAKES) == sorted(ids() * 3)
 
 
+@pytest.mark.stories
 @pytest.mark.parametrize(
     ("name", "step", "mistake"),
     [

@@ -3,6 +3,8 @@
 import asyncio
 import json
 
+import pytest
+
 from labctl.web.feed import CHUNK_ENTRIES, CHUNKS_IN_MEMORY
 from tests.unit.pictures.generated import big_run
 from tests.unit.web.test_security import LiveServer, play
@@ -29,6 +31,7 @@ async def watch(web: LiveServer, until: int, *, after: int) -> list[int]:
     return seen
 
 
+@pytest.mark.stories
 def test_stalled_viewer_does_not_affect_fifty_others() -> None:
     async def scene(web: LiveServer) -> None:
         run = big_run(3, 300 + EVENTS)
@@ -52,6 +55,7 @@ def test_stalled_viewer_does_not_affect_fifty_others() -> None:
     play(scene)
 
 
+@pytest.mark.stories
 def test_viewer_with_a_stale_position_is_told_to_reload() -> None:
     async def scene(web: LiveServer) -> None:
         for record in big_run(3, (CHUNKS_IN_MEMORY + 2) * CHUNK_ENTRIES).records[300:]:
