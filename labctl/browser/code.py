@@ -19,6 +19,7 @@ from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import ENGLISH, LANGUAGES, Text, text
 from labctl.shipped import SHIPPED
 from labctl.usercode.source import SIZE_MAX, Source
+from node import rules
 
 Json = dict[str, Any]
 
@@ -27,6 +28,8 @@ def answer(request: Json, box: Sandbox) -> Json | None:
     """Handle a request from the Code screen; its `action` field says which."""
     if request["action"] == "editor":
         return json.loads((SHIPPED / "editor.json").read_bytes())  # type: ignore[no-any-return]
+    if request["action"] == "reference":
+        return {"source": Path(rules.__file__).read_text(encoding="utf-8")}
     track = request["track"]
     exercise = exercise_of(track)
     with box.entered():
@@ -59,12 +62,13 @@ def _check(track: str, code: str, box: Sandbox) -> Json:
     if len(code.encode(errors="replace")) > SIZE_MAX:
         limit_kb = SIZE_MAX // 1024
         raise LabError.of("code.too-large", USAGE, path=source.filename, kb=limit_kb)
-    Path(source.filename).write_text(code, encoding="utf-8", errors="replace")
     report = check(source, _post_progress)
     with box.entered():
         record_check(source, report)
     commands = []
     if report.failure and report.failure.commands:
+        code = source.without(report.failure.replaced).text
+        Path(source.filename).write_text(code, encoding="utf-8", errors="replace")
         commands = report.failure.lab_commands(source.filename)
     if box.folder.exists():
         box.run(["down", "--yes"], mute=True)
@@ -106,6 +110,7 @@ def _failure(failure: Failure, positions: list[int]) -> Json:
             }
             for step in failure.steps
         ],
+        "note": _translations_of(failure.note),
         "call": _translations_of(call.text if call else None),
         "printed": call.printed if call else failure.printed,
         "line": failure.line or (call.line if call else 0),

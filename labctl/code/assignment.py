@@ -4,6 +4,7 @@ from collections.abc import Callable
 from io import StringIO
 from itertools import count
 from pathlib import Path
+from tempfile import TemporaryDirectory
 
 from labctl.code import show
 from labctl.code.check import TRACKS, check
@@ -39,11 +40,11 @@ def write_starter(ctx: Context, name: str) -> None:
     ctx.console.print(Text("code.written.next", {"path": str(path)}))
 
 
-def check_file(ctx: Context, path: Path, source: Source, on_report: OnReport) -> int:
+def check_file(ctx: Context, source: Source, on_report: OnReport) -> int:
     """Check a file, report, and replay any failure in a lab; return the exit code."""
     with show.progress_bar(ctx.console) as progress:
         report = check(source, progress)
-    _show_report(ctx, path, source, report, on_report)
+    _show_report(ctx, source, report, on_report)
     return DONE if report.status is Status.PASSED else ASKED_FALSE
 
 
@@ -57,7 +58,7 @@ def watch_file(ctx: Context, path: Path, on_report: OnReport) -> None:
         except _FileChanged:
             source = _reread(path, source)
             continue
-        _show_report(ctx, path, source, report, on_report)
+        _show_report(ctx, source, report, on_report)
         ctx.console.print(Text("code.watching", {"path": str(path)}))
         while (saved_source := _reread(path, source)) == source:
             clock.sleep(_POLL_S)
@@ -91,13 +92,13 @@ def _reread(path: Path, last: Source) -> Source:
 
 
 def _show_report(
-    ctx: Context, path: Path, source: Source, report: Report, on_report: OnReport
+    ctx: Context, source: Source, report: Report, on_report: OnReport
 ) -> None:
     console = ctx.console
     for line in show.lines(report, source):
         console.print(line)
     if report.failure and report.failure.commands:
-        _open_lab(ctx, path, report.failure)
+        _open_lab(ctx, source, report.failure)
     on_report(source, report)
     if console.quiet:
         console.document(show.document(report, console))
@@ -109,18 +110,21 @@ def _shows_code(script: Script) -> bool:
     return bool(script.rules) or second_args[: len(SETUP_COMMAND)] == SETUP_COMMAND
 
 
-def _open_lab(ctx: Context, path: Path, failure: Failure) -> None:
+def _open_lab(ctx: Context, source: Source, failure: Failure) -> None:
     """Replay the failing run in a lab; only a lab from an earlier check is replaced."""
     name = ctx.options.lab or (ctx.lab if ctx.caller.sandbox else LAB)
     folder = lab_folder(name)
-    commands = failure.lab_commands(str(path))
+    commands = []
     if (folder / "lab.json").exists():
         if not simulated(folder) or not _shows_code(read_script(folder)):
             ctx.console.print(Text("code.lab-taken", {"name": name}))
             return
-        commands.insert(0, ["down", "--yes"])
+        commands.append(["down", "--yes"])
     caller = ctx.caller._replace(lab=name, mute=True, restoring=True)
-    with redirected("", StringIO(), StringIO()):
+    with TemporaryDirectory() as temporary, redirected("", StringIO(), StringIO()):
+        path = Path(temporary, source.filename)  # the lab keeps a copy of its own
+        path.write_text(source.without(failure.replaced).text, encoding="utf-8")
+        commands += failure.lab_commands(str(path))
         for args in commands:
             ctx.run_nested(args, caller)
     if (folder / "lab.json").exists():

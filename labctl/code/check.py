@@ -1,5 +1,7 @@
 """Finds the assignment that a student's file belongs to, and checks the file."""
 
+import ast
+from collections.abc import Mapping, Sequence
 from difflib import get_close_matches
 
 from labctl.code.recipes.track import TRACKS as RECIPE_TRACKS
@@ -7,7 +9,7 @@ from labctl.code.report import Report, error_report
 from labctl.code.rules.track import TRACK as RULES_TRACK
 from labctl.code.track import Progress, Track, no_progress
 from labctl.i18n.text import Text
-from labctl.usercode.source import CodeError, Source
+from labctl.usercode.source import CodeError, Source, is_stub
 
 _TRACKS: tuple[Track, ...] = (RULES_TRACK, *RECIPE_TRACKS)
 TRACKS = {track.name: track for track in _TRACKS}
@@ -22,17 +24,42 @@ def track_of(source: Source) -> Track:
             matches, key=lambda track: len(functions.keys() & set(track.functions))
         )
     expected = [name for track in _TRACKS for name in track.functions]
-    for name, function in functions.items():
-        if close := get_close_matches(name, expected, n=1):
-            message = Text("code.misspelled", {"name": name, "close": close[0]})
-            raise CodeError(message, function.lineno)
+    _refuse_misspelled(functions, expected, cutoff=0.6)
     hint = Text("code.no-track.hint", {"names": tuple(TRACKS)})
     raise CodeError(Text("code.no-track"), hint=hint)
+
+
+def check_spelling(source: Source, track: Track) -> None:
+    """Raise CodeError if an unused function is named almost like an unwritten one."""
+    functions = source.functions()
+    used = {node.id for node in ast.walk(source.parse()) if isinstance(node, ast.Name)}
+    unused = {
+        name: function
+        for name, function in functions.items()
+        if name not in used and name not in track.functions
+    }
+    unwritten = [
+        name
+        for name in track.functions
+        if name not in functions or is_stub(functions[name])
+    ]
+    _refuse_misspelled(unused, unwritten, cutoff=0.8)
+
+
+def _refuse_misspelled(
+    functions: Mapping[str, ast.FunctionDef], expected: Sequence[str], cutoff: float
+) -> None:
+    for name, function in functions.items():
+        if close := get_close_matches(name.lower(), expected, n=1, cutoff=cutoff):
+            message = Text("code.misspelled", {"name": name, "close": close[0]})
+            raise CodeError(message, function.lineno)
 
 
 def check(source: Source, progress: Progress = no_progress) -> Report:
     """Check a student's file.  This runs it."""
     try:
-        return track_of(source).check(source, progress)
+        track = track_of(source)
+        check_spelling(source, track)
+        return track.check(source, progress)
     except CodeError as error:
         return error_report(error)

@@ -52,6 +52,14 @@ class Failure(NamedTuple):
     commands: tuple[str, ...] = ()  # repeat the run on a simulated lab; `up` first
     seed: int = 1
     uses_rules: bool = False  # the lab's servers must run the student's file
+    replaced: tuple[str, ...] = ()  # its functions that ours stand in for in this run
+
+    @property
+    def note(self) -> Text | None:
+        """The remark that some of the student's functions took no part in the run."""
+        if not self.replaced:
+            return None
+        return Text("rules.replaced", {"names": self.replaced})
 
     def lab_commands(self, path: str) -> list[list[str]]:
         """Return the commands that repeat this run of the file at `path`."""

@@ -59,6 +59,8 @@ def _failure_lines(failure: Failure, source: Source) -> Iterator[Text]:
             key,
             {"number": f"{number:>2}", "action": step.action, "remark": step.remark},
         )
+    if failure.note:
+        yield Text("code.note", {"text": failure.note})
     if failure.call:
         place = f"{source.filename}:{failure.call.line}"
         yield Text("code.call", {"place": place, "text": failure.call.text})
@@ -78,6 +80,7 @@ def document(report: Report, console: Console) -> dict[str, Any]:
             "kind": failure.kind,
             "summary": console.text(failure.summary),
             "commands": list(failure.commands),
+            "replaced": list(failure.replaced),
             "call": console.text(failure.call.text) if failure.call else None,
             "line": failure.call.line if failure.call else failure.line,
         }

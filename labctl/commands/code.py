@@ -38,4 +38,4 @@ def check(ctx: Context, file: Annotated[Path, Argument()], watch: bool = False) 
     if watch:
         watch_file(ctx, file, on_report)
         return DONE
-    return check_file(ctx, file, read_source(file), on_report)
+    return check_file(ctx, read_source(file), on_report)

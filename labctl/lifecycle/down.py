@@ -20,7 +20,7 @@ from labctl.lifecycle.prune import (
 from labctl.lifecycle.up import kill_nodes
 from labctl.runtimes.base import PAUSED, UP
 from labctl.runtimes.owner import OWNER_FILE
-from labctl.system.home import default_runtime, lab_folder
+from labctl.system.home import default_runtime, lab_folder, lab_names
 from labctl.system.lock import locked
 
 
@@ -52,6 +52,9 @@ def _remove_orphans(name: str, console: Console, *, sure: bool) -> None:
     if not resources:
         _refuse_other_owner(name, inventory)
         console.print(Text("down.nothing", {"lab": name}))
+        if others := lab_names():
+            params = {"names": tuple(others), "lab": others[0]}
+            console.print(Text("down.other-labs", params))
         return
     print_resources(resources, console)
     question = Text("prune.sure", {"n": len(resources)})

@@ -6,7 +6,7 @@ results, so they can replay it without the student's code.
 
 import inspect
 from collections import Counter
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from contextlib import AbstractContextManager
 from functools import partial
 from typing import Any, NamedTuple
@@ -131,6 +131,14 @@ class StudentRules:
             names.add(name)
         student = cls(tuple(name for name in RULES if name in names), None)
         student.answers = dict(answers)
+        return student
+
+    def without(self, names: Collection[str]) -> "StudentRules":
+        """Return these rules with ours in place of some; the results stay shared."""
+        written = tuple(name for name in self.written if name not in names)
+        student = StudentRules(written, self.program)
+        student.answers = self.answers
+        student.printed = self.printed
         return student
 
     def installed(self) -> AbstractContextManager[None]:

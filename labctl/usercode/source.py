@@ -3,6 +3,9 @@
 import ast
 import codecs
 import warnings
+from collections.abc import Sequence
+from contextlib import suppress
+from difflib import get_close_matches
 from pathlib import Path
 from typing import NamedTuple
 
@@ -56,6 +59,12 @@ class Source(NamedTuple):
         body = self.parse().body
         return {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
 
+    def without(self, names: Sequence[str]) -> "Source":
+        """Return the file with these functions undefined, and its lines in place."""
+        if not names:
+            return self
+        return self._replace(text=f"{self.text}\n\ndel {', '.join(names)}\n")
+
 
 def is_stub(function: ast.FunctionDef) -> bool:
     """Return whether a function is still as in the starter file: nothing but `...`."""
@@ -75,12 +84,23 @@ def read_source(path: Path) -> Source:
         with path.open("rb") as file:
             data = file.read(SIZE_MAX + 1)
     except OSError as error:
-        cause = innermost(error)
-        raise LabError.of("code.unreadable", USAGE, path=str(path), why=cause) from None
+        raise _unreadable(path, error) from None
     if len(data) > SIZE_MAX:
         raise LabError.of("code.too-large", USAGE, path=str(path), kb=SIZE_MAX // 1024)
     text = _decode(data).replace("\r\n", "\n").replace("\r", "\n")
     return Source(text, path.name)
+
+
+def _unreadable(path: Path, error: OSError) -> LabError:
+    """Return the error for an unreadable file, with a similar name if there is one."""
+    failure = LabError.of(
+        "code.unreadable", USAGE, path=str(path), why=innermost(error)
+    )
+    with suppress(OSError):
+        files = {file.stem: file for file in path.parent.glob("*.py") if file != path}
+        if close := get_close_matches(path.stem, files, n=1, cutoff=0.7):
+            failure.hint = Text("code.similar-file", {"path": str(files[close[0]])})
+    return failure
 
 
 def _decode(data: bytes) -> str:

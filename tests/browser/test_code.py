@@ -8,6 +8,7 @@ from tests.browser.axe import load_axe, serious_violations
 from tests.browser.driver import CONTROL
 from tests.browser.site import Reader
 from tests.unit.classroom.test_code_exercises import COUNTER
+from tests.unit.code.solutions import CORRECT_RULES
 from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.browser, pytest.mark.stories, pytest.mark.timeout(600)]
@@ -33,6 +34,7 @@ def test_starter_fails_and_its_run_can_be_explained_and_undone(reader, url):
     assert reader.leader == 3
     reader.page.evaluate("quorumlab.player.end()")
     assert "start 3" in reader.texts("#lesson [aria-current=true]")[0]
+    assert lesson(reader).index("Line 16") < lesson(reader).index("labctl up")
     load_axe(reader.page)
     assert not serious_violations(reader.page)
     reader.click("#code-why")
@@ -85,7 +87,7 @@ def test_recipe_exercise_survives_other_screens_and_is_graded(reader, url):
     reader.click("#code-check")
     assert reader.texts("#lesson[data-status=failed] li")
     reader.click("#code-why")
-    assert "/counter" in reader.texts("#code-output")[0]
+    assert "counter = " in reader.texts("#code-output")[0]
     reader.page.press("Escape")
     reader.click("#to-lab")
     reader.click("#to-code")
@@ -101,3 +103,24 @@ def test_recipe_exercise_survives_other_screens_and_is_graded(reader, url):
     path = reader.downloads / "write-recipes-Ann.sub.gz"
     wait_for(path.exists, "the download")
     assert grade(path, Console("en")).score == 2.5
+    assert path.name in reader.texts("#code-submitted")[0]
+    reader.click(".code nav a")
+    assert (
+        reader.page.evaluate("document.querySelector('#code-student').value") == "Ann"
+    )
+
+
+def test_last_step_says_what_to_hand_in_and_shows_our_rules(reader, url):
+    reader.visit(f"{url}#code=rules")
+    reader.click("#code-exercise summary")
+    reader.fill("#code-student", "Ann")
+    reader.click("#code-start")
+    assert "whole file passes" in reader.texts("#code-exercise")[0]
+    reader.page.evaluate("window.confirm = () => true")
+    for _ in range(4):
+        reader.click("#code-skip")
+    reader.paste("#source", CORRECT_RULES["session-exact"])
+    reader.click("#code-check")
+    assert "Save submission" in reader.texts("#code-finished")[0]
+    reader.click("#code-reference")
+    assert "Zab on one page" in reader.texts("#code-output")[0]

@@ -78,8 +78,8 @@ steps:
         en: "Propose one more than the highest accepted epoch. Follow any epoch that is not older than your accepted one."
         zh: "提议的 epoch 应比已接受的最大值再大 1。只要不比自己已接受的 epoch 旧，就可以跟随。"
     explain:
-      en: "A quorum has promised to ignore older epochs, so the old leader can commit nothing more."
-      zh: "达到法定人数的服务器已承诺不再理会更旧的 epoch，所以旧 leader 再也无法提交任何写入。"
+      en: "A quorum has promised to ignore older epochs, so the old leader can commit nothing more. own.accepted + 1 passes too: a follower that has promised as much does not count toward that quorum, so the leader fails and tries again with a higher epoch. That is safe, but slower."
+      zh: "达到法定人数的服务器已承诺不再理会更旧的 epoch，所以旧 leader 再也无法提交任何写入。own.accepted + 1 也能通过：已经承诺过同样大或更大 epoch 的 follower 不计入法定人数，于是 leader 失败后会换更大的 epoch 重试。这样是安全的，只是更慢。"
   - id: sync
     say:
       en: "A follower returns with a log that may be behind the leader's, or may hold writes that were never committed. Add sync_mode and newleader_steps."

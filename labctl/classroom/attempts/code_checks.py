@@ -11,6 +11,7 @@ from labctl.classroom.journal import CodeChecked
 from labctl.classroom.scoring.marking import Marks
 from labctl.code.check import track_of
 from labctl.code.report import Report
+from labctl.code.rules.track import TRACK as RULES_TRACK
 from labctl.console.console import Console
 from labctl.errors import LabError
 from labctl.i18n.text import Text
@@ -49,10 +50,13 @@ def record_and_show(console: Console, source: Source, report: Report) -> None:
         return
     marks, _ = attempt.marks(active, console)
     show_marks(marks.of(step.id), marks, {}, console)
+    is_done = all(mark.passed for mark in marks.of(step.id))
+    if report.failure and track == RULES_TRACK.name and not is_done:
+        console.print(Text("ex.code.whole-file"))
     if _counts_earlier_file(step, marks, report):
         console.print(Text("ex.code.earlier"))
     show_total(marks, console)
-    if all(mark.passed for mark in marks.of(step.id)):
+    if is_done:
         console.print(Text("ex.next-action", {"command": "labctl ex check"}))
 
 

@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from labctl.clients.grammar import EPHEMERAL, Command
+from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL, Command
 from labctl.code.recipes.actions import CLEAR, RAISE, WORK, client_of
 from labctl.code.recipes.behavior import did_write
 from labctl.code.recipes.search import Counterexample
@@ -54,12 +54,27 @@ def blame(found: Counterexample) -> tuple[RunStep | None, str]:
             if step.move != CRASH:
                 own_steps = [call for call in calls if call.client.point.name == victim]
             culprit = _blame_fault(step, calls, _last_request(own_steps))
-            return culprit, _HINT_OF_FAULT[step.move]
+            return culprit, _fault_hint(step)
     if harm.kind == "stuck":
         return last_request, _stuck_reason(last_request)
     if harm.kind == "same-count" and not any(map(_has_written, calls)):
         return last_request or own_steps[-1], "no-write"
     return last_request or (own_steps[-1] if own_steps else None), harm.kind
+
+
+def _fault_hint(fault: RunStep) -> str:
+    """Return the name of the hint for a run that this fault broke."""
+    point = fault.client.point
+    command = point.action.command
+    if (
+        fault.move == LOSE_REPLY
+        and command
+        and command.flags & SEQUENTIAL
+        and point.name in command.data
+        and point.name not in command.path
+    ):
+        return "lost-reply.named"
+    return _HINT_OF_FAULT[fault.move]
 
 
 def _has_written(step: RunStep) -> bool:

@@ -6,7 +6,7 @@ from typing import Any
 
 from labctl.code.recipes.actions import ERROR, RAISE, RETURN, Action, History
 from labctl.code.recipes.client import STAT_ALIASES, KazooClient
-from labctl.code.recipes.exceptions import KazooException
+from labctl.code.recipes.exceptions import BY_NAME, KazooException
 from labctl.code.recipes.modules import stand_ins
 from labctl.code.recipes.process import NextAction, Process
 from labctl.code.recipes.server import STAT_FIELDS
@@ -47,6 +47,9 @@ class StudentRecipe:
             return reached.action
         except CodeError as error:
             self.error = error
+            cause = error.__cause__
+            if isinstance(cause, NameError) and cause.name in BY_NAME:
+                error.hint = Text("recipes.not-imported", {"name": cause.name})
             if not error.line:  # the call itself failed, or its result is wrong
                 error.line = self._line
                 signature = Text("rules.signature", {"signature": self.spec.signature})

@@ -1,5 +1,7 @@
 """Explains a failing trial: what a client observed, each step, and the faulty call."""
 
+import re
+
 from labctl.code.report import Call, Failure, Step
 from labctl.code.rules.blame import blame
 from labctl.code.rules.trial import HARMS_WITHOUT_LAB, SEED, Trial, TrialStep
@@ -8,6 +10,30 @@ from labctl.i18n.text import Text
 from labctl.narration.guarantees import guarantee_text
 from labctl.usercode.rules import Question, StudentRules
 from node.zxid import show
+
+_LOSSES = ("lost", "lost-readable")
+# The first pattern that matches a command names its remark.
+_MEANINGS = {
+    r"do .*--later": "prepared",
+    r"do .*--hold": "stays",
+    r"send$": "sent",
+    r"hold .*--from PROPOSAL": "held-proposal",
+    r"hold .*--from LEADERINFO": "held-leaderinfo",
+    r"hold .*--from ACKEPOCH": "held-ackepoch",
+    r"hold .*--from NEWLEADER": "held-newleader",
+    r"hold .*--from ACK": "held-ack",
+    r"hold ": "held",
+    r"disk (?P<sid>\S+) --full-after (?P<count>\d+)": "disk-fills",
+    r"disk (?P<sid>\S+) --fsync-delay (?P<delay>\S+)": "disk-slow",
+    r"crash ": "crashed",
+    r"wipe ": "wiped",
+    r"cut clients": "clients-cut",
+    r"cut ": "cut",
+    r"heal --all": "all-healed",
+    r"heal ": "healed",
+    r"step 0": "stepping",
+    r"step (?P<count>\d+)": "stepped",
+}
 
 
 def summary(trial: Trial) -> Text:
@@ -54,17 +80,27 @@ def _steps(trial: Trial) -> tuple[Step, ...]:
     previous = None
     for index, played in enumerate(trial.played):
         action = Text("as-is", {"text": f"labctl {played.command}"})
-        steps.append(Step(action, _remark(played, previous), range(index, index + 1)))
+        remark = _joined(command_meaning(played.command), _effect(played, previous))
+        if played is trial.played[-1]:
+            remark = _joined(remark, _loss(trial))
+        steps.append(Step(action, remark, range(index, index + 1)))
         previous = played
     return tuple(steps)
 
 
-def _remark(played: TrialStep, previous: TrialStep | None) -> Text | None:
+def _loss(trial: Trial) -> Text | None:
+    """Return the remark for the step in which a write turns out to be lost."""
+    if trial.harm is None or trial.harm.kind not in _LOSSES:
+        return None
+    return Text("rules.step.gone", {"path": trial.harm.path})
+
+
+def _effect(played: TrialStep, previous: TrialStep | None) -> Text | None:
     """Describe a command's effect: a write's outcome, or a change of leader."""
     if played.command.startswith("do ") and "--async" not in played.command:
         return Text("rules.step.written" if played.succeeded else "rules.step.refused")
     if previous is not None and previous.leaders == played.leaders:
-        return _meaning(played.command)
+        return None
     if len(played.leaders) > 1:
         nodes = tuple(sid for sid, _ in played.leaders)
         return Text("rules.step.leaders", {"nodes": nodes})
@@ -74,15 +110,18 @@ def _remark(played: TrialStep, previous: TrialStep | None) -> Text | None:
     return Text("rules.step.leader", {"sid": sid, "epoch": epoch})
 
 
-def _meaning(command: str) -> Text | None:
+def command_meaning(command: str) -> Text | None:
     """Explain a command that a student is unlikely to know."""
-    if "--later" in command:
-        return Text("rules.step.prepared")
-    if command.startswith("hold "):
-        return Text("rules.step.held")
-    if command == "send":
-        return Text("rules.step.sent")
+    for pattern, key in _MEANINGS.items():
+        if match := re.match(pattern, command):
+            return Text(f"rules.step.{key}", match.groupdict())
     return None
+
+
+def _joined(first: Text | None, second: Text | None) -> Text | None:
+    if first is None or second is None:
+        return first or second
+    return Text("rules.step.both", {"first": first, "second": second})
 
 
 def _call(student: StudentRules, trial: Trial, question: Question) -> Call:

@@ -20,7 +20,7 @@ class Scenario(NamedTuple):
     """A list of commands that tests the student's rules in one situation."""
 
     name: str
-    tests: frozenset[str]  # the rules that decide it; only used to order the search
+    tests: frozenset[str]  # the rules that decide it
     commands: tuple[str, ...]  # `up` first
 
 
@@ -151,6 +151,13 @@ FIXED_SCENARIOS = (
         "start {A}",
     ),
     _scenario(
+        "a leader's only follower has missed an epoch",
+        "new_epoch",
+        f"up; kill {{B}}; {_prepare('{C}', '/a')}; restart {{A}}; wait 3s",
+        'hold "{C}->*" --from PROPOSAL; send; kill {C}; heal --all; start {B}',
+        'do "create /b 1"; start {C}',
+    ),
+    _scenario(
         "a client is cut off",
         "session_expiry",
         'up; do --async --session-timeout 5900ms --hold 60m "create -e /lock 1"',
@@ -159,6 +166,19 @@ FIXED_SCENARIOS = (
     *_disk_fills(1),
     *_disk_fills(2),
     *_disk_fills(3),
+    _scenario(
+        "a follower fails while it adopts a write that only the leader has",
+        "newleader_steps",
+        f"up; kill {{C}}; {_leader_only('{A}', '/a')}; kill {{B}}; heal --all",
+        "disk {B} --full-after 1; start {B}; kill {A}; heal --all; start {B},{C}",
+    ),
+    _scenario(
+        "a follower fails to save its epoch, and a rival has a newer one",
+        "newleader_steps",
+        f"up; {_leader_only('{A}', '/a')}",
+        'hold "{C}->{B}" --from NEWLEADER; kill {A}; kill {B},{C}; heal --all',
+        "disk {B} --full-after 3; start {A},{B}; kill {A}; heal --all; start {B},{C}",
+    ),
     _scenario(
         "late votes lead a server back to a leader with an older epoch",
         "may_follow",

@@ -1,21 +1,40 @@
 """Checks a student's rules: plays every scenario, and explains the first failure."""
 
-from collections.abc import Iterator
+from collections.abc import Collection, Iterator
 from itertools import product
-from typing import Any
+from typing import Any, NamedTuple
 
 from labctl.code.report import Answers, Failure, Report, Status, error_report
-from labctl.code.rules.blame import is_suspect
+from labctl.code.rules.blame import differs, is_suspect
 from labctl.code.rules.lesson import lesson, summary
 from labctl.code.rules.scenarios import FIXED_SCENARIOS, RANDOM_SCENARIOS, Scenario
 from labctl.code.rules.shrink import shrink
 from labctl.code.rules.trial import Trial, play
 from labctl.code.track import Progress
 from labctl.i18n.text import Text
-from labctl.usercode.rules import MissingAnswer, StudentRules
+from labctl.usercode.rules import MissingAnswer, Question, StudentRules
 from labctl.usercode.source import CodeError, Source
 from node.rules import Epochs, Vote
 from node.zxid import make_zxid
+
+# These stay the student's in every run: commit_point must agree with is_quorum, and
+# the time at which a session ends hides no mistake.
+_NEVER_REPLACED = frozenset({"is_quorum", "session_expiry"})
+
+
+class _Run(NamedTuple):
+    """A scenario, and the student's functions that ours stand in for during it."""
+
+    scenario: Scenario
+    replaced: tuple[str, ...] = ()
+
+
+class _Outcome(NamedTuple):
+    """The result of a search."""
+
+    commands: int  # how many were run
+    trial: Trial | None = None  # the first that failed
+    replaced: tuple[str, ...] = ()  # in that trial
 
 
 def check(source: Source, progress: Progress) -> Report:
@@ -24,11 +43,12 @@ def check(source: Source, progress: Progress) -> Report:
     if not student.written:
         return Report(Status.EMPTY)
     try:
-        trial, commands = _search(student, progress)
+        commands, trial, replaced = _search(student, progress)
         if trial is None:
             return _passing_report(student, commands)
         answers = dict(student.answers)
-        failure = lesson(student, shrink(student, trial))
+        rules = student.without(replaced)
+        failure = lesson(rules, shrink(rules, trial))._replace(replaced=replaced)
     except CodeError as error:
         return error_report(error, student.written)
     return Report(Status.FAILED, student.written, failure=failure, answers=answers)
@@ -40,7 +60,7 @@ def replay(answers: Answers, progress: Progress) -> Report:
     if not student.written:
         return Report(Status.EMPTY)
     try:
-        trial, commands = _search(student, progress)
+        commands, trial, _ = _search(student, progress)
     except MissingAnswer as missing:
         raise ValueError(f"no answer to {missing.message.params['text']}") from None
     if trial is None:
@@ -50,18 +70,36 @@ def replay(answers: Answers, progress: Progress) -> Report:
     return Report(Status.FAILED, student.written, failure=failure, answers=answers)
 
 
-def _search(student: StudentRules, progress: Progress) -> tuple[Trial | None, int]:
-    """Return the first failing trial, if any, and how many commands were run."""
-    scenarios = [*_most_promising_first(student), *RANDOM_SCENARIOS]
+def _search(student: StudentRules, progress: Progress) -> _Outcome:
+    """Play every run until one fails."""
+    samples = _ask_samples(student)
+    scenarios = [*_most_promising_first(student, samples), *RANDOM_SCENARIOS]
+    runs = [*map(_Run, scenarios), *_unmasking_runs(student, samples)]
     commands = 0
-    for done_count, scenario in enumerate(scenarios):
-        progress(done_count, len(scenarios))
-        trial = play(student, scenario.commands)
+    for done_count, (scenario, replaced) in enumerate(runs):
+        progress(done_count, len(runs))
+        trial = play(student.without(replaced), scenario.commands)
         commands += len(trial.played)
         if trial.harm is not None:
-            return trial, commands
-    progress(len(scenarios), len(scenarios))
-    return None, commands
+            return _Outcome(commands, trial, replaced)
+    progress(len(runs), len(runs))
+    return _Outcome(commands)
+
+
+def _unmasking_runs(student: StudentRules, samples: Collection[Question]) -> list[_Run]:
+    """Return runs that try each suspect function among our versions of the others.
+
+    One function can hide another's mistake: after a SNAP, a follower has nothing left
+    to write, so any order of `newleader_steps` works.
+    """
+    suspects = _suspects(student, samples)
+    different = {question.name for question in samples if differs(student, question)}
+    runs = []
+    for name in student.written:
+        replaced = tuple(sorted(different - {name} - _NEVER_REPLACED))
+        if name in suspects and replaced:
+            runs += [_Run(s, replaced) for s in FIXED_SCENARIOS if name in s.tests]
+    return runs
 
 
 def _passing_report(student: StudentRules, commands: int) -> Report:
@@ -78,15 +116,23 @@ def _passing_report(student: StudentRules, commands: int) -> Report:
     )
 
 
-def _most_promising_first(student: StudentRules) -> list[Scenario]:
-    """Order scenarios so that rules that differ from the reference come first."""
-    suspects = set()
+def _ask_samples(student: StudentRules) -> list[Question]:
+    """Call each of the student's functions with typical arguments."""
     for name, args in _sample_calls():
         if name in student.written:
-            student.asked = []
             student.ask(name, *args)
-            if any(is_suspect(student, question) for question in student.asked):
-                suspects.add(name)
+    return list(student.asked)
+
+
+def _suspects(student: StudentRules, samples: Collection[Question]) -> set[str]:
+    return {question.name for question in samples if is_suspect(student, question)}
+
+
+def _most_promising_first(
+    student: StudentRules, samples: Collection[Question]
+) -> list[Scenario]:
+    """Order scenarios so that rules that differ from the reference come first."""
+    suspects = _suspects(student, samples)
     return sorted(
         FIXED_SCENARIOS,
         key=lambda scenario: (

@@ -2,6 +2,7 @@
 /** @import {Translated} from "../core/types.js" */
 import { button, el, singleClick } from "../core/dom.js";
 import { local, t } from "../core/i18n.js";
+import { readSetting, writeSetting } from "./storage.js";
 
 /**
  * As labctl/browser/code.py describes it.
@@ -21,9 +22,11 @@ import { local, t } from "../core/i18n.js";
 /** @param {(student: string) => void} start */
 export function startForm(start) {
   const field = el("input", { id: "code-student", type: "text", autocomplete: "name", required: true, pattern: ".*\\S.*" });
+  field.value = readSetting("code student") ?? "";
   /** @param {Event} event */
   const onsubmit = (event) => {
     event.preventDefault();
+    writeSetting("code student", field.value.trim());
     start(field.value.trim());
   };
   return el("form", { onsubmit },
@@ -34,11 +37,14 @@ export function startForm(start) {
 
 /**
  * @param {Step} step
- * @param {string} track The one in the editor.
- * @param {boolean} hasFailed Its latest check failed.
- * @param {(...args: string[]) => void} run Runs `labctl ex` with these arguments.
+ * @param {object} screen
+ * @param {string} screen.track The one in the editor.
+ * @param {boolean} screen.hasFailed Its latest check failed.
+ * @param {string} screen.submission The name of the file that was just saved, if any.
+ * @param {(...args: string[]) => void} screen.run Runs `labctl ex` with these arguments.
+ * @param {() => void} screen.showReference
  */
-export function stepView(step, track, hasFailed, run) {
+export function stepView(step, { track, hasFailed, submission, run, showReference }) {
   const done = step.marks.every(([passed]) => passed);
   const isLast = step.step === step.steps;
   /** @type {(args: string[], label: string, style?: string) => HTMLElement} */
@@ -50,11 +56,15 @@ export function stepView(step, track, hasFailed, run) {
     el("ul", {}, ...step.marks.map(([passed, title, points]) =>
       el("li", { class: "score", "data-right": String(passed) }, el("b", {}, passed ? `✓ ${points}/${points}` : `○ 0/${points}`), local(title)))),
     hasFailed && step.track === track && step.marks.some(([passed]) => passed) && el("p", { class: "note" }, t("code.earlier")),
+    !done && track === "rules" && el("p", { class: "note" }, t("code.whole-file")),
+    done && isLast && !submission && el("p", { id: "code-finished" }, el("b", {}, t("code.finished"))),
+    Boolean(submission) && el("p", { id: "code-submitted", role: "status" }, el("b", {}, t("code.submitted", { file: submission }))),
     ...(done ? [] : step.hints.map((hint) => el("p", { class: "hint" }, local(hint)))),
     el("div", { class: "buttons" },
       done && !isLast && action(["next"], t("do.ex.next"), "primary"),
       !done && step.cost !== null && action(["hint"], t("ex.hint", step)),
       action(["submit"], t("do.ex.submit"), done && isLast ? "primary" : undefined),
+      done && isLast && track === "rules" && button({ id: "code-reference" }, showReference, t("code.reference")),
       !done && !isLast && button({ id: "code-skip", class: "plain" }, skip, t("code.skip"))),
   ];
 }

@@ -16,6 +16,7 @@ import { local, t } from "../core/i18n.js";
  * @property {string[]} [printed]
  * @property {number} [line]
  * @property {Translated | null} [hint]
+ * @property {Translated | null} [note]
  */
 
 /**
@@ -23,7 +24,7 @@ import { local, t } from "../core/i18n.js";
  * @param {(line: number) => void} goToLine
  */
 export function lessonView(lesson, goToLine) {
-  const { status, steps = [], printed = [], line = 0, call, hint } = lesson;
+  const { status, steps = [], printed = [], line = 0, call, hint, note } = lesson;
   if (status === "empty") return [el("p", {}, t("code.empty"))];
   if (status === "passed") {
     return [
@@ -34,13 +35,14 @@ export function lessonView(lesson, goToLine) {
   }
   return [
     el("h2", {}, `✕ ${local(lesson.summary)}`),
-    steps.length > 0 && el("ol", {}, ...steps.map(({ action, remark }) =>
-      el("li", {}, el("code", {}, local(action)), remark && el("span", {}, local(remark))))),
     (line > 0 || Boolean(call)) && el("p", { class: "call" },
       line > 0 && button({ id: "code-line", class: "link-like" }, () => goToLine(line), t("code.line", { line })),
       call && el("code", {}, local(call))),
     printed.length > 0 && el("pre", {}, printed.join("\n")),
     hint && el("p", { class: "hint" }, local(hint)),
+    note && el("p", { class: "note" }, local(note)),
+    steps.length > 0 && el("ol", {}, ...steps.map(({ action, remark }) =>
+      el("li", {}, el("code", {}, local(action)), remark && el("span", {}, local(remark))))),
   ];
 }
 

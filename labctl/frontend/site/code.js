@@ -33,6 +33,8 @@ export class CodeScreen {
   checking = null;
   /** Why the last request failed. */
   error = "";
+  /** The name of the submission file, from its download until the next check or step. */
+  #submission = "";
   #hasLibrary = false;
   editor = new CodeEditor({
     change: (value) => this.#save(value),
@@ -43,8 +45,9 @@ export class CodeScreen {
   #checkButton = button({ id: "code-check", class: "primary" }, () => (this.checking ? this.#stop() : this.check()));
   #progress = el("progress", { "data-label": "code.checking" });
   #lesson = el("div", { id: "lesson", "aria-live": "polite" });
+  #explainButton = button({ id: "code-why" }, () => this.#run([this.track === "rules" ? "why" : "tree"]));
   #runButtons = el("div", { class: "buttons run-buttons" },
-    button({ id: "code-why", "data-text": "code.why" }, () => this.#run(this.track === "rules" ? ["why"] : ["why", "clients"])),
+    this.#explainButton,
     button({ id: "code-undo", "data-text": "undo" }, () => this.#run(["undo"])));
   #error = el("p", { id: "code-error", role: "alert" });
   #exerciseTitle = el("summary");
@@ -99,7 +102,7 @@ export class CodeScreen {
   open(route) {
     this.track = this.tracks.find((name) => name === route.get("code")) ?? this.tracks[0];
     this.lesson = this.step = null;
-    this.exercise = this.error = "";
+    this.exercise = this.error = this.#submission = "";
     this.#exercise.open = false;
     this.app.setAddress(this.home());
     this.app.remember(this.home());
@@ -124,7 +127,7 @@ export class CodeScreen {
     const check = { started: false };
     this.checking = check;
     this.lesson = null;
-    this.error = "";
+    this.error = this.#submission = "";
     this.#progress.removeAttribute("value");
     session.python.onProgress = (share) => (this.#progress.value = share);
     stage.player.pause();
@@ -219,7 +222,7 @@ export class CodeScreen {
       const { spans, code } = await job.request("do", { line, columns: OUTPUT_COLUMNS });
       await job.show();
       if (!job.isCurrent()) return;
-      if (args[0] === "why") openDialog(line, el("pre", { id: "code-output", tabindex: 0 }, plainText(spans)));
+      if (["why", "tree"].includes(args[0])) openDialog(line, el("pre", { id: "code-output", tabindex: 0 }, plainText(spans)));
       else this.app.stage.notify(code ? plainText(spans) : "");
     });
   }
@@ -230,10 +233,18 @@ export class CodeScreen {
       const { spans, code, files } = await job.request("do", { line: commandLine(["ex", ...args]), columns: OUTPUT_COLUMNS });
       this.error = code ? plainText(spans) : "";
       for (const [name, content] of Object.entries(files ?? {})) download(name, content);
+      this.#submission = Object.keys(files ?? {})[0] ?? "";
       await this.#request(job, "open");
       if (!job.isCurrent() || !["start", "next"].includes(args[0])) return;
       if (this.lesson?.status === "passed") this.lesson = null;
       if (this.step && this.step.track !== this.track) this.app.navigate(`code=${this.step.track}`);
+    });
+  }
+
+  #showReference() {
+    this.#queue(async (job) => {
+      const { source } = await job.request("code", { action: "reference" });
+      if (job.isCurrent()) openDialog("node/rules.py", el("pre", { id: "code-output", tabindex: 0 }, source));
     });
   }
 
@@ -271,6 +282,7 @@ export class CodeScreen {
     fill(this.#tracks, ...this.tracks.map((name) =>
       el("a", { href: `#code=${name}`, "aria-current": name === track && "page" }, t(`code.track.${name}`), this.#hasPassed(name) && " ✓")));
     this.#checkButton.textContent = t(this.checking ? "stop" : "do.ex.check");
+    this.#explainButton.textContent = t(track === "rules" ? "code.why" : "code.tree");
     this.#progress.hidden = !this.checking && Boolean(this.starter);
     this.#lesson.dataset.status = lesson?.status ?? "";
     fill(this.#lesson, ...(lesson ? lessonView(lesson, (line) => this.editor.goToLine(line)) : this.#introduction()));
@@ -279,7 +291,13 @@ export class CodeScreen {
     this.#exerciseTitle.textContent = step ? t("ex.step", step) : t("code.exercise");
     this.#exercise.hidden = !this.exercise;
     fillKeepingFocus(this.#exerciseBody, ...(step
-      ? stepView(step, track, lesson?.status === "failed" || lesson?.status === "error", (...args) => this.#runExercise(args))
+      ? stepView(step, {
+        track,
+        hasFailed: lesson?.status === "failed" || lesson?.status === "error",
+        submission: this.#submission,
+        run: (...args) => this.#runExercise(args),
+        showReference: () => this.#showReference(),
+      })
       : [startForm((student) => this.#runExercise(["start", this.exercise, `--student=${student}`]))]));
   }
 
@@ -287,7 +305,9 @@ export class CodeScreen {
     if (this.checking) return [el("h2", {}, t("code.checking")), el("p", { class: "note" }, t("code.checking.long"))];
     const kind = this.track === "rules" ? "rules" : "recipe";
     let state = t(`code.${kind}.starter`);
-    if (this.#saved !== null) state = t(this.#hasPassed(this.track) ? "code.has-passed" : "code.edited");
+    const isStepOpen = this.step?.track === this.track && this.step.marks.some(([passed]) => !passed);
+    if (this.#saved !== null) state = t("code.edited");
+    if (this.#hasPassed(this.track)) state = t(isStepOpen ? "code.step-open" : "code.has-passed");
     return [
       el("h2", {}, t(`code.${kind}.title`)),
       el("p", {}, t(`code.${kind}.intro`)),

@@ -213,3 +213,9 @@ def test_file_implementing_every_rule_completes_all_exercise_steps(sandbox):
     assert [sandbox.run("ex next").code for _ in range(5)] == [DONE] * 5
     sandbox.run("ex submit -o ann.sub.gz")
     assert graded(Path("ann.sub.gz"))[0] == 16
+
+
+def test_a_failing_rules_file_is_told_why_no_function_has_points(sandbox):
+    sandbox.run("ex start write-rules")
+    result = check(sandbox, "rules", "def is_quorum(): 1 / 0")
+    assert "only when the whole file passes" in result.out

@@ -57,6 +57,15 @@ WRONG_RULES = {
     "epoch-before-history": file(
         "newleader_steps()", "['save_epoch', 'write', 'fsync', 'ack']"
     ),
+    "ack-before-history": file(
+        "newleader_steps()", "['ack', 'write', 'fsync', 'save_epoch']"
+    ),
+    "ack-before-epoch": file(
+        "newleader_steps()", "['write', 'fsync', 'ack', 'save_epoch']"
+    ),
+    "epoch-of-followers": file(EPOCH, "max(reported) + 1"),
+    "epoch-lowest": file(EPOCH, "min([own.accepted, *reported]) + 1"),
+    "follow-from-current": file(FOLLOW, "offered >= own.current"),
     "session-rounded-down": file(EXPIRY, "(now + timeout) // tick * tick"),
     "session-in-ticks": file(EXPIRY, "now + timeout * tick"),
 }
@@ -74,7 +83,7 @@ CORRECT_RULES = {
 }
 
 # Written after the scenarios, to see whether those catch more than they were tuned on.
-# No scenario catches a twelfth one: new_epoch as min([own.accepted, *reported]) + 1.
+# A twelfth one, "epoch-lowest" above, was missed and needed a new scenario.
 HARD_TO_BREAK = {
     "vote-id-first": ranked_by("X.leader, X.peer_epoch, X.zxid"),
     "vote-no-zxid": ranked_by("X.peer_epoch, X.leader"),

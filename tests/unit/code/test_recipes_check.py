@@ -53,7 +53,9 @@ def test_second_code_check_replaces_the_lab_opened_by_the_first(tmp_path, monkey
     with Sandbox() as box:
         box.run("code new counter")
         assert box.run("code check counter.py").code == 1
-        assert "A waits forever" in box.run("code check orphan.py").out
+        report = box.run("code check orphan.py").out
+        assert "A waits forever" in report
+        assert "next     labctl tree" in report
         tree = box.run("tree").out
         assert "counter" not in tree
         assert tree.count("ephemeral") == 2
@@ -204,3 +206,21 @@ def test_empty_answers_or_answers_for_another_recipe_are_refused(passed):
         replayed({})
     with pytest.raises(ValueError, match="not a record of the recipe lock"):
         replayed(passed.answers, "lock")
+
+
+def test_a_kazoo_exception_that_is_not_imported_gets_its_import_line():
+    failure = check_text(LOCK + "raise ConnectionLoss").failure
+    assert "from kazoo.exceptions import ConnectionLoss" in text(failure.hint, "en")
+
+
+def test_a_name_that_is_only_in_the_data_is_advised_for_the_path():
+    create = "zk.create, '/lock/n-', name.encode(), ephemeral=True, sequence=True"
+    code = LOCK + (
+        f"own = zk.retry({create})\n"
+        "    while min(zk.retry(zk.get_children, '/lock')) != own[6:]:\n"
+        "        time.sleep(1)\n"
+        "    work()\n"
+        "    zk.retry(zk.delete, own, recursive=True)\n"
+        "import time"
+    )
+    assert "in the path" in text(check_text(code).failure.hint, "en")

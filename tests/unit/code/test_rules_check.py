@@ -5,17 +5,21 @@ from pathlib import Path
 
 import pytest
 
-from labctl.code.check import check
+from labctl.classroom.exercises import library
+from labctl.code.check import TRACKS, check, check_spelling
 from labctl.code.report import Status
+from labctl.code.rules.lesson import command_meaning
+from labctl.code.rules.scenarios import FIXED_SCENARIOS
 from labctl.code.rules.search import replay
 from labctl.code.show import lines
 from labctl.code.track import no_progress
 from labctl.execution.sandbox import Sandbox
-from labctl.i18n.text import text
+from labctl.i18n.text import LANGUAGES, text
 from labctl.usercode.source import Source
 from tests.unit.code.solutions import (
     CORRECT_RULES,
     EPOCH,
+    FOLLOW,
     HARD_TO_BREAK,
     QUORUM,
     VOTE,
@@ -36,8 +40,10 @@ def test_the_starter_file_loses_a_write_and_leaves_the_run_open(tmp_path, monkey
         result = box.run("code check rules.py")
         assert result.code == 1
         assert "/a was acknowledged and is now gone" in result.out
-        assert "rules.py:15: in step 5, vote_beats(" in result.out
+        assert "epoch 2; /a is gone here" in result.out
+        assert "rules.py:16: in step 5, vote_beats(" in result.out
         assert "add --lab default" in box.run("why --lab other").err
+        assert "labctl down --lab default" in box.run("down --yes --lab other").out
         Path("rules.py").unlink()  # the lab has its own copy
         assert box.run("undo").code == 0
         assert "/a was acknowledged and is now gone" in box.run("start 3").out
@@ -52,6 +58,7 @@ def test_the_starter_file_loses_a_write_and_leaves_the_run_open(tmp_path, monkey
         (file(EPOCH, "1.5"), 1, "returned 1.5"),
         (file("is_quorum(servers)", "True"), 1, "raised TypeError"),
         (file("vote_beat(a, b)", "True"), 1, "did you mean vote_beats?"),
+        (file(EPOCH, "1.5") + file("vote_beat(a, b)", "True"), 3, "mean vote_beats?"),
     ],
 )
 def test_a_broken_rule_is_reported_with_its_line(code, line, message):
@@ -107,3 +114,54 @@ def test_printed_text_is_shown_with_an_error(body):
 )
 def test_each_wrong_vote_gets_its_own_hint(name, hint):
     assert hint in text(checked(WRONG_RULES[name]).failure.hint, "en")
+
+
+@pytest.mark.parametrize(
+    "code",
+    [
+        file("has_quorum(a, b)", "True") + file(FOLLOW, "has_quorum(1, 2)"),
+        file("vote_beats2(a, b)", "True") + file(VOTE, "True"),
+        file("vote_key(a)", "1") + file(FOLLOW, "True"),
+    ],
+    ids=["used", "beside-the-rule", "another-name"],
+)
+def test_a_helper_function_is_not_taken_for_a_misspelled_rule(code):
+    check_spelling(Source(code, "rules.py"), TRACKS["rules"])
+
+
+@pytest.mark.parametrize("lang", LANGUAGES)
+def test_the_starter_lists_its_functions_in_the_order_of_the_exercise(lang):
+    steps = library.find("write-rules").steps
+    stages = [check.form["code"]["stage"] for step in steps for check in step.checks]
+    assert list(Source(TRACKS["rules"].starter(lang), "").functions()) == stages
+
+
+def test_every_command_with_an_option_is_explained():
+    for scenario in FIXED_SCENARIOS:
+        for command in scenario.commands:
+            is_plain_write = command.startswith("do ") and "--async" not in command
+            if " --" in command and not is_plain_write and not command.startswith("up"):
+                assert text(command_meaning(command), "en")
+
+
+def test_a_misspelled_file_name_suggests_the_file_beside_it(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    Path("lock.py").touch()
+    with Sandbox() as box:
+        assert "did you mean lock.py?" in box.run("code check lok.py").err
+        assert "code new" in box.run("code check election.py").err
+
+
+@pytest.mark.stories
+def test_always_choosing_snap_hides_no_wrong_newleader_steps(tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    wrong = file("newleader_steps()", "['fsync', 'write', 'save_epoch', 'ack']")
+    code = CORRECT_RULES["always-snap"] + wrong
+    report = checked(code)
+    assert (report.status, report.stages) == (Status.FAILED, ())
+    assert replay(dict(report.answers), no_progress).status is Status.FAILED
+    Path("rules.py").write_text(code, encoding="utf-8")
+    with Sandbox() as box:
+        assert "uses the lab's own sync_mode" in box.run("code check rules.py").out
+        assert box.run("undo").code == 0
+        assert "is now gone" in box.run(report.failure.commands[-1]).out
