@@ -1,6 +1,7 @@
 """Delta debugging: drops commands as long as the same kind of failure remains."""
 
 from labctl.code.rules.trial import Trial, play
+from labctl.errors import LabError
 from labctl.usercode.rules import StudentRules
 
 _TRIALS_MAX = 40
@@ -20,7 +21,7 @@ def shrink(student: StudentRules, trial: Trial) -> Trial:
             fewer_commands = trial.commands[:start] + trial.commands[start + size :]
             if fewer_commands not in tried_commands:
                 tried_commands.add(fewer_commands)
-                shorter = play(student, fewer_commands)
+                shorter = _try(student, fewer_commands)
                 same_harm = shorter.harm is not None and shorter.harm.kind == kind
                 if same_harm and len(shorter.played) < len(trial.played):
                     trial = shorter
@@ -28,3 +29,11 @@ def shrink(student: StudentRules, trial: Trial) -> Trial:
         if size == 1 and len(trial.played) == length:
             return trial
         size = 1
+
+
+def _try(student: StudentRules, commands: tuple[str, ...]) -> Trial:
+    """Play a candidate; if the lab cannot, the longer run is still worth reporting."""
+    try:
+        return play(student, commands)
+    except LabError:
+        return Trial((), None)

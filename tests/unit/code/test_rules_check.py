@@ -8,14 +8,18 @@ import pytest
 from labctl.classroom.exercises import library
 from labctl.code.check import TRACKS, check, check_spelling
 from labctl.code.report import Status
+from labctl.code.rules import shrink
 from labctl.code.rules.lesson import command_meaning
 from labctl.code.rules.scenarios import FIXED_SCENARIOS
 from labctl.code.rules.search import replay
+from labctl.code.rules.trial import Trial, TrialStep
 from labctl.code.show import lines
 from labctl.code.track import no_progress
+from labctl.errors import BUG, LabError
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import LANGUAGES, text
 from labctl.usercode.source import Source
+from simulator.monitor.verdict import Verdict
 from tests.unit.code.solutions import (
     CORRECT_RULES,
     EPOCH,
@@ -165,3 +169,13 @@ def test_always_choosing_snap_hides_no_wrong_newleader_steps(tmp_path, monkeypat
         assert "uses the lab's own sync_mode" in box.run("code check rules.py").out
         assert box.run("undo").code == 0
         assert "is now gone" in box.run(report.failure.commands[-1]).out
+
+
+def test_a_shorter_run_that_the_lab_cannot_play_is_skipped(monkeypatch):
+    def play(_student, _commands):
+        raise LabError.of("as-is", BUG, text="broken")
+
+    monkeypatch.setattr(shrink, "play", play)
+    step = TrialStep("up", succeeded=True, leaders=(), asked=())
+    trial = Trial((step, step), Verdict("lost", ()))
+    assert shrink.shrink(None, trial) is trial
