@@ -374,13 +374,16 @@ def one_notification(data: bytes) -> Iterable[tuple[str, bytes]]:
 
 
 def packets_in(data: bytes) -> Iterable[tuple[str, bytes]]:
-    """Split a write on a quorum connection into packets."""
+    """Split a write on a quorum connection into packets; a SNAP's tree has no type."""
     at = 0
     while at < len(data):
         packet, end = unpack_packet(data, at)
         if packet is None:
             raise AssertionError("half a packet was written")
         yield PacketType(packet.type).name, data[at:end]
+        if packet.type == PacketType.SNAP and end < len(data):
+            yield "", data[end:]
+            return
         at = end
 
 

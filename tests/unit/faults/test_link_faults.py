@@ -34,6 +34,14 @@ def lab() -> tuple[LinkFaults, FakeTransport, Any]:
     return faults, wire, line
 
 
+def test_tree_behind_a_snap_is_not_parsed_as_packets() -> None:
+    """Step mode delivers a SNAP and its tree in one write."""
+    snap, tree = pack_bare(PacketType.SNAP, 7), b"\x07" * 60
+    parts = [("COMMIT", COMMIT), ("SNAP", snap), ("", tree)]
+    assert list(packets_in(COMMIT + snap + tree)) == parts
+    assert list(packets_in(snap)) == [("SNAP", snap)]
+
+
 def test_connections_are_not_wrapped_outside_a_lab() -> None:
     faults, wire = LinkFaults("", {2}), FakeTransport()
     wrapped: object = faults.wrap(wire, packets_in)
