@@ -17,7 +17,7 @@ from labctl.classroom.scoring import answers
 from labctl.errors import CONFLICT
 from labctl.execution.sandbox import Sandbox
 from tests.e2e.labs import Cli
-from tests.e2e.solving import EXPECTED_EXIT_CODES, simulated, solve
+from tests.e2e.solving import expected_exit_codes, simulated, solve
 from tests.e2e.test_classroom import solutions
 
 
@@ -43,14 +43,13 @@ def hand_in(sandbox: Sandbox, name: str, variant: str = "") -> Path:
                 ["ex", "predict", answers.correct_answer(question, correct_answers)],
             )
         printed = ok(sandbox, "ex solve").splitlines()[: len(step.solution)]
-        for line in printed:
+        for index, line in enumerate(printed):
             words = shlex.split(re.findall(r"(?:labctl|sed) .*", line)[0])
             if words[0] == "sed":
                 subprocess.run(words, check=True)
             else:
-                assert (result := sandbox.run(words)).code in EXPECTED_EXIT_CODES, (
-                    result
-                )
+                result = sandbox.run(words)
+                assert result.code in expected_exit_codes(step.solution, index), result
         ok(sandbox, "ex next")
     ok(sandbox, ["ex", "submit", "-o", str(sandbox.home / "mine.sub.gz")])
     return sandbox.home / "mine.sub.gz"

@@ -16,14 +16,15 @@ from labctl.classroom.journal import PredictionLocked
 from labctl.classroom.lint import perform, scores
 from labctl.classroom.scoring import answers
 from labctl.classroom.scoring.marking import mark
-from labctl.errors import ASKED_FALSE, DONE, PARTLY
+from labctl.errors import ASKED_FALSE, DONE, PARTLY, TIMED_OUT
 from tests.e2e.labs import Cli
 
-EXPECTED_EXIT_CODES = (
-    DONE,
-    ASKED_FALSE,
-    PARTLY,
-)  # a write is refused, a node does not serve
+
+def expected_exit_codes(solution, index):
+    """Return the exit codes that are right for one line of a solution."""
+    if index and "--lose reply" in solution[index - 1]:
+        return (TIMED_OUT,)
+    return (DONE, ASKED_FALSE, PARTLY)  # a write is refused, a node does not serve
 
 
 def solve(cli: Cli, name: str, variant: str = "") -> None:
@@ -38,8 +39,9 @@ def solve(cli: Cli, name: str, variant: str = "") -> None:
         for question in step.questions:
             answer = answers.correct_answer(question, correct_answers)
             cli.ok("ex", "predict", answer, "--question", question.id)
-        for command in step.solution:
-            run_solution_line(cli, fill(command, correct_answers))
+        for index, command in enumerate(step.solution):
+            codes = expected_exit_codes(step.solution, index)
+            run_solution_line(cli, fill(command, correct_answers), codes)
         output = cli.run("ex", "check")
         assert output.returncode == 0, output.stdout
         assert "✗" not in output.stdout, output.stdout
@@ -61,7 +63,7 @@ def simulated(name: str, variant: str) -> Variables:
     return mark(exercise, records, seed).variables
 
 
-def run_solution_line(cli: Cli, command: str) -> None:
+def run_solution_line(cli: Cli, command: str, codes) -> None:
     """Run one command line of a solution."""
     program, *words = shlex.split(command)
     if program != "labctl":
@@ -70,6 +72,6 @@ def run_solution_line(cli: Cli, command: str) -> None:
         cli.up(*words[1:])
     else:
         process = cli.run(*words)
-        assert process.returncode in EXPECTED_EXIT_CODES, (
+        assert process.returncode in codes, (
             f"{command}: {process.stdout}{process.stderr}"
         )
