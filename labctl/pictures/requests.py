@@ -6,7 +6,7 @@
 from labctl.events.lab_events import ClientDid
 
 _COMMAND_BY_OP = {"children": "ls"}
-_UNNAMED = ("do", "call")  # what `ClientDid.client` holds without `--client`
+_UNNAMED = ("do", "async", "call", "sh")  # `ClientDid.client` without `--client`
 
 
 def client_of(event: ClientDid) -> str:

@@ -225,7 +225,7 @@ def test_each_story_recording_has_its_expected_outcome_and_reason(story):
         [entry.get("caption") for entry in story_recording["recording"]["entries"]]
     )
     assert reason in captions
-    assert not any(term in captions for term in ("zxid", "quorum", "number"))
+    assert not any(term in captions for term in ("zxid", "quorum", "number", "async"))
 
 
 def test_chapter_commands_are_rendered_as_buttons(tmp_path):
