@@ -53,7 +53,8 @@ def test_wrong_recipe_fails_in_a_few_steps(name):
     assert 1 <= len(failure.steps) <= (11 if name == "lock-no-second-look" else 10)
     assert blamed_code in source.line(failure.call.line)
     texts = [failure.summary, failure.hint, failure.call.text]
-    texts += [part for step in failure.steps for part in step if part]
+    texts += [step.action for step in failure.steps]
+    texts += [step.remark for step in failure.steps if step.remark]
     assert all(text(part, lang) for part in texts for lang in LANGUAGES)
 
 
