@@ -10,8 +10,8 @@ runtimes: [sim]
 steps:
   - id: election
     say:
-      en: "Real servers run on your functions. The starter's vote_beats is wrong: check it to see why. Then correct it, and write is_quorum."
-      zh: "真实的服务器将按你的函数运行。起始文件里的 vote_beats 是错的：先检查一次，看看错在哪里。然后改正它，并写出 is_quorum。"
+      en: "The real server code runs on your functions, in virtual time. The starter's vote_beats is wrong: check it to see why. Then correct it, and write is_quorum."
+      zh: "真实的服务器代码将在虚拟时间里按你的函数运行。起始文件里的 vote_beats 是错的：先检查一次，看看错在哪里。然后改正它，并写出 is_quorum。"
     do: [labctl code new rules, labctl code check rules.py]
     expect:
       - id: vote
