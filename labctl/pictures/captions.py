@@ -9,12 +9,13 @@ from typing import Any
 from labctl.console.line import Line
 from labctl.events import lab_events
 from labctl.events.ballots import reason_for
-from labctl.events.cluster_state import ClusterState
+from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.settled import blocked_by, islands, leader_of
 from labctl.events.states import LEADING, LOOKING, OBSERVING
 from labctl.i18n.text import Text
 from labctl.narration.deviations import deviation
 from labctl.narration.guarantees import guarantee_text
+from labctl.pictures.frames import current_vote, shown_epoch
 from labctl.pictures.write_captions import Caption, caption, sync_caption, write_caption
 from labctl.pictures.writes import Writes, holders
 from node import events, service_events
@@ -45,6 +46,7 @@ class Captions:
     def __init__(self, state: ClusterState) -> None:
         self.state = state
         self.reported: set[object] = set()  # since the last disturbance
+        self.starting = False  # whether that disturbance was a server's start
         self.killed: tuple[int, ...] = ()  # by the current command
         # What the picture adds to explain the last election:
         self.majorities: dict[str, Any] | None = None
@@ -65,6 +67,7 @@ class Captions:
             self.killed = event.nodes if event.verb == "kill" else ()
         if isinstance(event, _FAULT_EVENTS):
             self.reported.clear()
+            self.starting = isinstance(event, events.NodeStarted)
         if isinstance(event, (*_FAULT_EVENTS, *_POST_ELECTION_EVENTS)):
             self.majorities = None
             self.marks = {}
@@ -78,6 +81,7 @@ class Captions:
             or _server_caption(state, record.node, event)
             or write_caption(record, state, writes)
             or sync_caption(record, before, state, writes)
+            or _epoch_caption(before, state, record.node)
         )
         if (
             not result
@@ -136,7 +140,8 @@ class Captions:
         old, new = event.old_leader, event.new_leader
         rule = _RULES.get(reason_for(event))
         side = _reachable_voters(state, sid)
-        is_relevant = {sid, new} <= {*side} and state.agree(side)
+        # A minority's votes matter only while servers are starting to join it.
+        is_relevant = {sid, new} <= {*side} and (state.agree(side) or self.starting)
         if not (is_relevant and rule and new != old):
             return None
         # A server whose earlier change was shown must not seem to keep that vote.
@@ -187,7 +192,8 @@ class Captions:
         ):
             return None
         if state.agree(side):
-            return caption("election")
+            has_changed = any(_votes_for_another(state.peers[sid]) for sid in side)
+            return caption("election", "under-way" if has_changed else "")
         if state.changed_rule:
             return None  # a majority is not what these servers wait for
         if state.groups:
@@ -238,7 +244,7 @@ def _lab_caption(
         case lab_events.FaultSet(kind=kind, links=links) if kind in _LINK_FAULTS:
             return caption(kind, links=_directions(links))
         case lab_events.FaultHealed() if not resumed:
-            return Caption(_repair_caption(healed_fault), None)
+            return _repair_caption(state, healed_fault)
         case lab_events.GuaranteeBroken():
             return Caption(Text("caption.verdict"), guarantee_text(event))
         case _:
@@ -250,10 +256,30 @@ def _directions(links: tuple[str, ...]) -> tuple[str, ...]:
     return tuple(f"n{link.replace('>', ' → n')}" for link in links)
 
 
-def _repair_caption(fault: lab_events.FaultSet | None) -> Text:
-    if fault and fault.kind in _LINK_FAULTS:
-        return Text("caption.healed.links")
-    return Text("caption.healed")
+def _repair_caption(state: ClusterState, fault: lab_events.FaultSet | None) -> Caption:
+    if not fault or fault.kind not in _LINK_FAULTS:
+        return Caption(Text("caption.healed"), None)
+    running = {str(peer.sid) for peer in state.peers.values() if peer.up}
+    if any(set(link.split(">")) <= running for link in fault.links):
+        return Caption(Text("caption.healed.links"), None)
+    return caption("healed.links", "lost")
+
+
+def _epoch_caption(
+    before: ClusterState, state: ClusterState, sid: int
+) -> Caption | None:
+    """Caption the moment at which a new leader's card shows its new epoch."""
+    if sid not in before.peers or len(state.voters) == 1 or not _leads(state, sid):
+        return None
+    epoch = shown_epoch(state.peers[sid])
+    if epoch <= shown_epoch(before.peers[sid]):
+        return None
+    return caption("epoch", node=sid, epoch=epoch)
+
+
+def _votes_for_another(peer: NodeState) -> bool:
+    vote = current_vote(peer)
+    return peer.state == LOOKING and vote is not None and vote.leader != peer.sid
 
 
 def _crash_caption(before: ClusterState, state: ClusterState, sid: int) -> Caption:

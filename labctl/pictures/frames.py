@@ -114,7 +114,7 @@ def _fault(fault: FaultSet) -> dict[str, Any]:
 
 
 def _server(peer: NodeState, agreed: Spans) -> dict[str, Any]:
-    vote = _vote(peer)
+    vote = current_vote(peer)
     stored_spans = union_spans(
         peer.log.logged, up_to(agreed, peer.log.base)
     )  # log and snapshot
@@ -122,7 +122,7 @@ def _server(peer: NodeState, agreed: Spans) -> dict[str, Any]:
         "state": peer.status,
         "phase": peer.phase if peer.up else "",
         "leader": peer.leader,
-        "epoch": peer.current_epoch or peer.epoch,
+        "epoch": shown_epoch(peer),
         "serving": peer.serving,
         "zxid": show(peer.log.last),
         "transactions": count(stored_spans),
@@ -130,7 +130,12 @@ def _server(peer: NodeState, agreed: Spans) -> dict[str, Any]:
     }
 
 
-def _vote(peer: NodeState) -> Ballot | None:
+def shown_epoch(peer: NodeState) -> int:
+    """Return the epoch on a server's card: the one on its disk, if that is known."""
+    return peer.current_epoch or peer.epoch
+
+
+def current_vote(peer: NodeState) -> Ballot | None:
     """Return a server's current vote; none between leader loss and the election."""
     outdated = peer.state == LOOKING and peer.ballots.decided is not None
     return peer.ballots.vote if peer.up and not outdated else None
@@ -138,7 +143,7 @@ def _vote(peer: NodeState) -> Ballot | None:
 
 def _ballots(peer: NodeState) -> dict[str, str]:
     """Return the votes that this server has received, and its own."""
-    if _vote(peer) is None:
+    if current_vote(peer) is None:
         return {}
     ballots = peer.ballots
     votes = dict(ballots.received)

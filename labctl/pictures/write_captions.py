@@ -80,7 +80,8 @@ def sync_caption(
         case events.LeaderEstablished(epoch=epoch) if len(state.voters) > 1:
             adopted_writes = _named(writes.newly_safe)
             why = "adopted" if adopted_writes else ""
-            return caption("epoch", why, node=sid, epoch=epoch, write=adopted_writes)
+            result = caption("ready", why, node=sid, epoch=epoch, write=adopted_writes)
+            return result._replace(why=None) if state.groups else result
         case _:
             pass
     return None

@@ -46,6 +46,7 @@ def test_used_up_move_and_reply_to_a_claim_are_visible(browser, url, tmp_path):
     settle(reader)
     click_move(reader, "labctl kill 2")
     assert "Crash (used up)" in reader.texts(".allowed")[0]
+    assert reader.texts("#moves .subject") == ["Click n2 or n3."]
     reader.click("#level-impossible")
     reader.click("#level-reason-0")
     reply = "document.querySelector('.reasons .hint').getBoundingClientRect()"

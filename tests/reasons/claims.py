@@ -638,7 +638,10 @@ def dropped_saved(c):
     return any(c.facts.copies(z) >= majority for zxids in writes for z in zxids)
 
 
-@claim("Its whole log is now on a majority of disks, so .+ is committed too")
+@claim(
+    "Its whole log is now on a majority of disks, so .+ is committed too",
+    "A majority now has its log",
+)
 def majority_adopted(c):
     return len({c.sid, *c.node.acks} & c.facts.voters) >= c.facts.majority
 

@@ -206,9 +206,13 @@ export class Stage {
     if (!moves) return;
     const { latest, sids } = this.player.timeline;
     const offered = [...(selection ? [] : this.#stepMoves()), ...(sids.length ? moves(selection, latest) : [])];
-    const servers = sids.some((sid) => moves({ kind: "server", sid }, latest).length);
+    const movable = sids.filter((sid) => moves({ kind: "server", sid }, latest).length);
+    const servers = movable.length > 0;
     const links = sids.some((a) => sids.some((b) => a < b && moves({ kind: "link", a, b }, latest).length));
-    const parts = t(servers === links ? "moves.any" : `moves.${servers ? "server" : "link"}`);
+    let parts = t(servers === links ? "moves.any" : `moves.${servers ? "server" : "link"}`);
+    if (servers && !links && movable.length < sids.length) {
+      parts = new Intl.ListFormat(language(), { type: "disjunction" }).format(movable.map((sid) => `n${sid}`));
+    }
     let subject = servers || links ? t(offered.length ? "moves.hint" : "moves.choose", { parts }) : "";
     if (selection?.kind === "server") subject = `n${selection.sid}`;
     if (selection?.kind === "link") subject = t("link", selection);

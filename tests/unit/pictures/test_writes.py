@@ -58,6 +58,17 @@ def test_replaced_leader_is_said_to_propose_in_vain():
     assert "a majority has joined a newer epoch" in str(recording["entries"])
 
 
+def test_new_epoch_is_announced_when_the_leader_shows_it():
+    recording, _ = record(["up", "kill 3", CREATE, "kill 2"], ["start 3"])
+    frames = zip(recording["entries"], scenes(recording), strict=True)
+    first = next(entry for entry, scene in frames if scene["servers"][1]["epoch"] == 2)
+    assert first["caption"]["what"][0] == "n1 begins epoch 2."
+    assert headings(recording)[-2:] == [
+        "n1 sends n3 a full copy of its data.",
+        "n1 can accept writes.",
+    ]
+
+
 def test_pause_has_one_caption():
     recording, _ = record(["up"], ["pause 1"])
     assert headings(recording) == ["n1 freezes."]
