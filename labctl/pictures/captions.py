@@ -192,8 +192,9 @@ class Captions:
         ):
             return None
         if state.agree(side):
-            has_changed = any(_votes_for_another(state.peers[sid]) for sid in side)
-            return caption("election", "under-way" if has_changed else "")
+            if any(_votes_for_another(state.peers[voter]) for voter in side):
+                return caption("election.joined", node=sid)
+            return caption("election")
         if state.changed_rule:
             return None  # a majority is not what these servers wait for
         if state.groups:

@@ -53,6 +53,15 @@ def answer(reader: Reader, choice: int) -> list[str]:
     return list(dict.fromkeys(captions))
 
 
+def test_clicked_step_of_a_story_stays_in_view(reader, url):
+    reader.visit(f"{url}#story=return", (1440, 700))
+    reader.click(".choice")
+    reader.click("#last")
+    reader.click("#steps button")
+    assert reader.texts("#steps [aria-current=true]") == ["n1, n2, n3 are down."]
+    assert reader.page.evaluate("document.querySelector('#steps').scrollTop") == 0
+
+
 def test_story_continues_in_the_lab_and_the_back_button_returns_to_it(reader, url):
     reader.visit(f"{url}#story=1")  # as a released site wrote it
     assert answer(reader, 1) == [

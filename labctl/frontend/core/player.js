@@ -38,6 +38,7 @@ export class Player extends EventTarget {
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
   #held = false;
+  #paceChosen = false;
 
   get scene() {
     return this.timeline.sceneAt(this.position);
@@ -117,6 +118,13 @@ export class Player extends EventTarget {
   /** @param {Pace} pace */
   setPace(pace) {
     this.pace = pace;
+    this.#paceChosen = true;
+    this.#changed();
+  }
+
+  /** @param {Pace} pace Used until the reader chooses one. */
+  setDefaultPace(pace) {
+    if (!this.#paceChosen) this.pace = pace;
     this.#changed();
   }
 

@@ -96,7 +96,7 @@ export class App {
     this.setLayout("split");
     this.session.enter(screen.name);
     this.stage.player.pause();
-    this.stage.player.setPace("normal");
+    this.stage.player.setDefaultPace("normal");
     this.stage.overlay.replaceChildren();
     this.stage.configure({});
     screen.open(route, address);

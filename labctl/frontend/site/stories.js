@@ -70,7 +70,7 @@ export class StoriesScreen {
         return choice && (() => this.#answer(choice));
       },
     });
-    stage.player.setPace("slow");
+    stage.player.setDefaultPace("slow");
     stage.load(this.story.recording);
   }
 
@@ -100,8 +100,15 @@ export class StoriesScreen {
     fill(this.#steps, ...this.#stepsSoFar());
     const focused = this.#buttons.contains(document.activeElement);
     fillKeepingFocus(this.#buttons, ...this.#actions());
-    this.#steps.querySelector("[aria-current=true]")?.parentElement?.scrollTo(0, this.#steps.scrollHeight);
+    this.#showCurrentStep();
     if (this.finished && focused) this.#buttons.scrollIntoView({ block: "nearest" });
+  }
+
+  /** Scroll only the list: `scrollIntoView` would also move a phone's page away from the picture. */
+  #showCurrentStep() {
+    const step = this.#steps.querySelector("[aria-current=true]")?.getBoundingClientRect();
+    const list = this.#steps.getBoundingClientRect();
+    if (step) this.#steps.scrollTop += Math.max(0, step.bottom - list.bottom) + Math.min(0, step.top - list.top);
   }
 
   #sentences() {
