@@ -28,6 +28,7 @@ def test_level_screen_supports_undo_hints_claims_and_challenge_links(
         reader.click(f"#level-{control}")
     assert "can be done" in reader.texts(".levels .hint")[1]
     click_move(reader, "labctl kill 1")
+    assert reader.texts(".reasons") == []
     reader.click("#level-undo")
     solve(reader, "next-leader")
     reader.click("#level-share")

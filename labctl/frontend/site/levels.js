@@ -66,7 +66,6 @@ export class LevelsScreen {
     this.challenge = Math.max(0, parseInt(route.get("beat") ?? "", 10) || 0);
     this.status = null;
     this.claims = [];
-    this.choosingReason = false;
     this.hintsShown = 0;
     this.result = 0;
     this.sharedLink = "";
@@ -85,6 +84,7 @@ export class LevelsScreen {
   /** @param {{id: string} | {args: string[]}} body */
   #request(body) {
     const { session, stage } = this.app;
+    this.choosingReason = false;
     session.queue(async (job) => {
       if (!job.isCurrent()) return;
       /** @type {Status} */
