@@ -346,14 +346,13 @@ def nearest_key(name: str, similarity: float = _SIMILARITY) -> str:
     return next(iter(difflib.get_close_matches(name, candidates, 1, similarity)), "")
 
 
+@lru_cache(1)  # each line's warning and its security check both ask
 def intended_key(name: str) -> str:
     """Return the key that a misspelled one stands for; "" if it is not misspelled."""
     key = find_key(name)
     if key is None:
         return nearest_key(name)
-    if (
-        key.fate == IGNORED and key in _WILDCARD_KEYS
-    ):  # ssl.* matches its own typos, too
+    if key.fate == IGNORED and key in _WILDCARD_KEYS:  # ssl.* matches its typos, too
         near = nearest_key(name, _SIMILARITY_IN_FAMILY)
         return "" if near.endswith("*") else near
     return ""
