@@ -53,8 +53,7 @@ def _remove_orphans(name: str, console: Console, *, sure: bool) -> None:
         _refuse_other_owner(name, inventory)
         console.print(Text("down.nothing", {"lab": name}))
         if others := lab_names():
-            params = {"names": tuple(others), "lab": others[0]}
-            console.print(Text("down.other-labs", params))
+            console.print(Text("down.other-labs", {"names": tuple(others)}))
         return
     print_resources(resources, console)
     question = Text("prune.sure", {"n": len(resources)})

@@ -47,7 +47,7 @@ def test_the_starter_file_loses_a_write_and_leaves_the_run_open(tmp_path, monkey
         assert "epoch 2; /a is gone here" in result.out
         assert "rules.py:16: in step 5, vote_beats(" in result.out
         assert "add --lab default" in box.run("why --lab other").err
-        assert "labctl down --lab default" in box.run("down --yes --lab other").out
+        assert "other labs: default;" in box.run("down --yes --lab other").out
         Path("rules.py").unlink()  # the lab has its own copy
         assert box.run("undo").code == 0
         assert "/a was acknowledged and is now gone" in box.run("start 3").out
