@@ -92,6 +92,8 @@ def play_story(reader: Reader, index: int) -> None:
         reader.click("#progress button", index)
     correct_choice = reader.page.evaluate(RIGHT_CHOICE)
     choice = correct_choice if index % 2 else int(correct_choice == 0)
+    # A choice may lie where "Next story" was; two quick taps there are a double tap.
+    reader.click("#name")
     reader.click(".choice", choice)
     reader.click("#last")
     (verdict,) = reader.texts("#telling .verdict")
