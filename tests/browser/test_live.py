@@ -106,7 +106,7 @@ def test_live_page_plays_new_events_up_to_the_latest(page: Page) -> None:
         page.press(key)
     click(page, "n2", "kill 2")
     page.until("quorumlab.player.scene.leader === 3 && !quorumlab.player.playing")
-    assert caption(page) == "n3 can accept writes."
+    assert caption(page) == "n3 has established epoch 2."
     command_ended(page)
 
 

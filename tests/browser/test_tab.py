@@ -70,7 +70,7 @@ def test_story_continues_in_the_lab_and_the_back_button_returns_to_it(reader, ur
         "n1 changes its vote to n3.",
         "n3 is the new leader.",
         "n3 begins epoch 2.",
-        "n3 can accept writes.",
+        "n3 has established epoch 2.",
     ]
     recorded = [(entry["ms"], entry.get("caption")) for entry in reader.events]
     reader.click("#story-explore")
@@ -155,7 +155,7 @@ def test_terminal_runs_every_command_with_completion_colour_and_prompts(reader):
     reader.type("labctl kill l", "Tab")
     reader.page.press("Enter")
     reader.page.until(f"{IS_IDLE} && !quorumlab.player.playing")
-    assert reader.texts("#caption h2") == ["n3 can accept writes."], (
+    assert reader.texts("#caption h2") == ["n3 has established epoch 2."], (
         "it plays to the end"
     )
     assert reader.leader == 3

@@ -65,7 +65,7 @@ def test_new_epoch_is_announced_when_the_leader_shows_it():
     assert first["caption"]["what"][0] == "n1 begins epoch 2."
     assert headings(recording)[-2:] == [
         "n1 sends n3 a full copy of its data.",
-        "n1 can accept writes.",
+        "n1 has established epoch 2.",
     ]
 
 
