@@ -1,7 +1,6 @@
 """Apache's clients and file tools work with our server and its files."""
 
 import re
-import shutil
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
@@ -20,7 +19,7 @@ SCRIPTS = Path("/usr/share/zookeeper/bin")
 
 @pytest.fixture(scope="module")
 def ensemble(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ensemble]:
-    """Three of our servers with a tree and two snapshots on disk."""
+    """Three of our servers with a tree, and a snapshot that holds part of it."""
     folder = tmp_path_factory.mktemp("tools")
     with Ensemble(folder, [ours] * 3, settings={"snapCount": 50}) as servers:
         servers.start()
@@ -33,6 +32,8 @@ def ensemble(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ensemble]:
             transaction.delete("/n7")
             transaction.commit()
             client.set("/n8", b"changed")
+        servers.wait_in_sync()
+        servers.wait_for(lambda: len(snapshots_of(servers[1])) > 1, "a snapshot")
         yield servers
 
 
@@ -65,14 +66,14 @@ def test_java_log_reader_accepts_our_transaction_log(ensemble: Ensemble):
 
 
 def test_java_snapshot_reader_reads_our_snapshot(ensemble: Ensemble):
-    newest = max(ensemble[1].data.glob("snapshot.*"), key=zxid_of)
+    newest = snapshots_of(ensemble[1])[-1]
     output = run(f"{TOOLS}.SnapshotFormatter", "-d", str(newest))
     assert re.search(r"^/n3$", output, re.MULTILINE)
     assert "ZNode Details (count=" in output
 
 
 def test_java_snapshot_comparer_reads_our_snapshot(ensemble: Ensemble):
-    oldest, *_, newest = sorted(ensemble[1].data.glob("snapshot.*"), key=zxid_of)
+    oldest, *_, newest = snapshots_of(ensemble[1])
     files = ("--left", str(oldest), "--right", str(newest))
     output = run(
         f"{TOOLS}.SnapshotComparer", *files, "--bytes", "0", "--nodes", "0", "-d"
@@ -94,13 +95,29 @@ def test_zkserver_status_reports_our_mode(ensemble: Ensemble):
     assert "Mode: leader" in command_output(script)
 
 
-def test_java_purge_tool_keeps_the_files_we_need(ensemble: Ensemble, tmp_path: Path):
-    shutil.copytree(ensemble[1].data, tmp_path / "version-2")
-    snapshots = sorted(tmp_path.glob("*/snapshot.*"), key=zxid_of)
-    run(f"{TOOLS}.PurgeTxnLog", str(tmp_path), str(tmp_path), "-n", "3")
-    assert sorted(tmp_path.glob("*/snapshot.*"), key=zxid_of) == snapshots[-3:]
-    logs = sorted(tmp_path.glob("*/log.*"), key=zxid_of)
-    assert zxid_of(logs[0]) <= zxid_of(snapshots[-3:][0]) + 1
+def test_server_recovers_every_write_after_java_purges_its_files(tmp_path: Path):
+    """Snapshots come at random intervals, so the test writes until there are five."""
+    with Ensemble(tmp_path, [ours], settings={"snapCount": 10}) as servers:
+        server = servers.start_alone()
+        created = []
+        with connected(server.address) as client:
+            while len(snapshots_of(server)) < 5:
+                created.append(client.create("/n", sequence=True))
+        server.stop()
+        for unfinished in server.data.glob("snapshot.*.tmp"):
+            unfinished.unlink()  # Java would count it as one of the three to keep
+        before = snapshots_of(server)
+        first_log = min(server.data.glob("log.*"), key=zxid_of)
+
+        folder = str(server.data.parent)
+        run(f"{TOOLS}.PurgeTxnLog", folder, folder, "-n", "3")
+
+        assert snapshots_of(server) == before[-3:]
+        assert not first_log.exists()
+        servers.start_alone()
+        with connected(server.address) as client:
+            paths = {f"/{name}" for name in client.get_children("/")}
+        assert paths == {"/zookeeper", *created}
 
 
 @pytest.mark.cclient
@@ -114,6 +131,11 @@ def test_c_client_works_against_our_server(ensemble: Ensemble):
     assert "from-c" in ask("ls /")
     assert "rc = 0" in ask("delete /from-c")
     assert "rc = -101" in ask("get /from-c")
+
+
+def snapshots_of(server: Server) -> list[Path]:
+    """Return a server's finished snapshots, oldest first."""
+    return sorted(server.data.glob("snapshot.*[0-9a-f]"), key=zxid_of)
 
 
 def zxid_of(path: Path) -> int:
