@@ -12,7 +12,6 @@ from labctl.events.client_causes import client_fault_cause
 from node import events, fault_events
 from node.events import Record
 
-_START_COMMANDS = ("up", "start", "restart", "crash", "wipe", "swap")
 _VOTES = (events.ElectionStarted, events.VoteChanged)
 _RECEIVE_EVENTS = (events.NotificationReceived, events.PacketReceived)
 _HEAL_EVENTS = (lab_events.FaultHealed, fault_events.LinkFaultCleared)
@@ -122,10 +121,8 @@ def _node_cause_filter(record: Record) -> Callable[[Record], bool] | None:
     """Return a predicate for the cause of a node's event; None if it has none."""
     own_sid = record.node
     match record.event:
-        case events.NodeStarted():
-            return lambda r: (
-                _is(r, lab_events.VerbGiven) and _starts_node(r.event, own_sid)
-            )
+        case events.NodeStarted():  # by the last command that acted on it
+            return lambda r: _is(r, lab_events.VerbGiven) and own_sid in r.event.nodes
         case (
             events.LeaderLost(leader=sid, why=why)
             | events.LearnerLost(sid=sid, why=why)
@@ -161,10 +158,6 @@ def _node_cause_filter(record: Record) -> Callable[[Record], bool] | None:
 
 def _is(record: Record, *kinds: type) -> bool:
     return isinstance(record.event, kinds)
-
-
-def _starts_node(command: lab_events.VerbGiven, sid: int) -> bool:
-    return command.verb in _START_COMMANDS and sid in command.nodes
 
 
 def _prompts_connection(record: Record, pair: tuple[int, int]) -> bool:

@@ -11,7 +11,7 @@ from labctl.events.lab_events import (
 )
 from node import events, fault_events
 from node.events import Record
-from tests.unit.labctl.streams import LOOKING, Stream, votes_for_itself
+from tests.unit.labctl.streams import LOOKING, Stream, started, votes_for_itself
 
 LAB = 0
 SENT = events.NotificationSent(1, "LEADING", 1, 2, 0, 1)
@@ -98,6 +98,17 @@ def test_cleared_link_fault_is_attributed_to_its_expiry_or_to_heal() -> None:
         (LAB, VerbGiven("heal", ("f2",), ())),
         (2, cleared("f1", "time-up")),
         (2, cleared("f2", "asked")),
+    )
+    assert inferred_cause(records, 2) == 0
+    assert inferred_cause(records, 3) == 1
+
+
+def test_start_is_attributed_to_the_last_command_that_acted_on_the_node() -> None:
+    records = records_of(
+        (LAB, VerbGiven("up", (), (1, 2, 3))),
+        (LAB, VerbGiven("add", ("4",), (4,))),
+        (3, started(3)),
+        (4, started(4)),
     )
     assert inferred_cause(records, 2) == 0
     assert inferred_cause(records, 3) == 1
