@@ -31,9 +31,7 @@ def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
         guidance.confirm_forfeit(owner, console, sure=ctx.options.yes)
     ownership.pause_others(ctx.lab, owner, console)
     restore = partial(run_silently, ctx, restoring=True)
-    ownership.resume_attempt(
-        owner, command.name, restore, console, sure=ctx.options.yes
-    )
+    ownership.resume_attempt(owner, command, restore, console, sure=ctx.options.yes)
     args = ctx.invocation.rewritten(without=("lab", "lang"))
     if command.access is not Access.REWIND:
         ownership.record_command(owner, args)

@@ -91,6 +91,12 @@ class Command:
         """Whether the command's arguments select links or groups of nodes."""
         return any(param.label in ("LINK|CLIENT", "GROUPS") for param in self.params)
 
+    @cached_property
+    def takes_requests(self) -> bool:
+        """Whether the command's arguments are a client's requests."""
+        has_lines = any(param.label.startswith("COMMAND") for param in self.params)
+        return has_lines and self.changes_lab
+
     @property
     def scriptable(self) -> bool:
         """Whether the command may appear in a simulation script or a shared link."""

@@ -58,7 +58,7 @@ from labctl.cluster.runs import (
     saved_paths,
     write,
 )
-from labctl.config.topology import SIM
+from labctl.config.topology import traits
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, NO_MATCH, LabError
 from labctl.events.lab_events import LabOpened
@@ -484,7 +484,8 @@ class AttemptClock(Clock):
         elif folder.exists():
             times_ms.append(super().now_ms())
         else:
-            times_ms.append(EPOCH_MS if default_runtime() == SIM else super().now_ms())
+            is_virtual = traits(default_runtime()).virtual_time
+            times_ms.append(EPOCH_MS if is_virtual else super().now_ms())
             times_ms += [run.records[-1].at_ms + 1 for run in _saved_runs(attempt)]
         self.at_ms = max(times_ms)
         self.event_count = len(attempt.journal)
@@ -513,6 +514,6 @@ def _ended_during(attempt: Attempt, run: Recording, path: Path) -> bool:
     if attempt.earlier_runs is not None:
         return run_id(path) not in attempt.earlier_runs
     first = run.records[0].event
-    if isinstance(first, LabOpened) and first.runtime == SIM:
+    if isinstance(first, LabOpened) and traits(first.runtime).virtual_time:
         return saved_ms(path) >= attempt.began_ms  # its events have their own clock
     return run.records[-1].at_ms >= attempt.began_ms

@@ -14,6 +14,7 @@ from labctl.classroom.attempts.commands import RecordedCommand, commands_of_last
 from labctl.classroom.journal import CommandGiven, is_paused
 from labctl.console.console import Console
 from labctl.errors import LabError
+from labctl.execution.declaration import Command
 from labctl.i18n.quoting import join_command, lab_option
 from labctl.i18n.text import Text
 from labctl.runtimes.sim_script import simulated
@@ -43,7 +44,7 @@ def pause_others(lab: str, owner: Attempt | None, console: Console) -> None:
 
 
 def resume_attempt(
-    owner: Attempt, command_name: str, perform: Perform, console: Console, *, sure: bool
+    owner: Attempt, command: Command, perform: Perform, console: Console, *, sure: bool
 ) -> None:
     """Resume a paused attempt before a command, rebuilding its lab if possible."""
     if not is_paused(owner.journal):
@@ -51,11 +52,11 @@ def resume_attempt(
     script = commands_of_last_lab(attempt.records(owner, console))
     in_use = owner.lab_is_up
     has_real_servers = in_use and not simulated(lab_folder(owner.lab))
-    if command_name == "down" and (has_real_servers or not script):
+    if command.removes_lab and (has_real_servers or not script):
         return  # the lab being removed is not this attempt's
-    if command_name == "up" and not in_use:
+    if command.creates_lab and not in_use:
         script = []  # the student wants a new lab
-    elif command_name != "up" and not script:
+    elif not command.creates_lab and not script:
         script = None  # the student continues in the existing lab
     params = {"name": owner.lab, "id": owner.exercise.id, "lab": lab_option(owner.lab)}
     must_ask = script is not None and has_real_servers and not sure

@@ -5,8 +5,10 @@ from collections.abc import Iterable, Iterator, Sequence
 from itertools import takewhile
 from typing import NamedTuple
 
+from labctl.classroom.scoring.verdicts import is_action
 from labctl.events.lab_events import ClientDid, RecipeDone, VerbGiven
 from labctl.execution.declaration import Access, names_of
+from labctl.pictures.requests import client_of
 from node.events import Record
 
 Command = Sequence[str]  # the arguments, starting with `labctl`
@@ -61,7 +63,7 @@ def progress(commands: Sequence[Command], records: Sequence[Record]) -> Progress
 def actions_of(command: Command) -> list[Action]:
     """Return the actions that a command records; none if it is read-only."""
     _, name, *words = command
-    if name in ("do", "call"):
+    if name in names_of(lambda c: c.takes_requests):
         return [action for line in words for action in _client_actions(line)]
     if name == "recipe":
         lock_variant = "bad" if "--bad" in words else "good"
@@ -87,9 +89,11 @@ def _recorded_actions(records: Sequence[Record]) -> Iterator[Action]:
             case VerbGiven(verb="do", words=words):
                 if "--async" in words:
                     yield from _client_actions(words[-1])
-            case VerbGiven(verb=verb, nodes=nodes) if verb != "down":
+            case VerbGiven(verb=verb, nodes=nodes) if is_action(record):
                 yield Action(verb, nodes=nodes if verb in node_commands else ())
-            case ClientDid(client="do" | "call" | "sh") as operation:
+            case ClientDid(client="async"):
+                pass  # its command has been counted
+            case ClientDid() as operation if not client_of(operation):
                 yield from _client_actions(
                     f"{operation.op} {operation.path} {operation.value}"
                 )
