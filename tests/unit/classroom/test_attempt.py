@@ -193,3 +193,15 @@ def test_missing_answer_shows_the_expected_form(expected_text: str) -> None:
     explanation = text(caught.value.hint, "en")
     assert explanation.startswith("the servers are n1, n2, n3: labctl ex predict N;")
     assert "PredictionLocked" not in str(attempt.current().journal)
+
+
+def test_new_attempt_is_the_one_that_later_commands_read(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    """Its exercise is named by a relative path, which only `ex start` can resolve."""
+    (tmp_path / "own.yaml").write_text(VALID_EXERCISE, encoding="utf-8")
+    monkeypatch.chdir(tmp_path)
+    started, _ = attempt.begin(START_OPTIONS._replace(name="own.yaml"))
+    monkeypatch.chdir(tmp_path.parent)
+    assert started.exercise.folder == tmp_path
+    assert started == attempt.current()

@@ -37,6 +37,19 @@ def test_checks_of_an_unreached_step_are_not_marked_as_failed() -> None:
     assert 0 < marks.percent < 100
 
 
+def test_step_is_done_by_its_checks_alone() -> None:
+    """Its question is unanswered, and has the same id as one of its checks."""
+    exercise = library.find(NAME)
+    step = exercise.steps[0]
+    question = step.questions[0]._replace(id=step.checks[0].id)
+    step = step._replace(questions=(question,))
+    exercise = exercise._replace(steps=(step, *exercise.steps[1:]))
+    marks = mark(exercise, solved(NAME, "ada"), seed_of("ada", NAME))
+    assert marks.of(step.id)[0].passed is False
+    assert marks.is_done(step)
+    assert not marks_for(idle_records(NAME)).is_done(step)
+
+
 def move_later(records: list[Record], kind: type, offset: int) -> list[Record]:
     """Return the records with the first event of this type moved later."""
     index = next(index for index, r in enumerate(records) if isinstance(r.event, kind))

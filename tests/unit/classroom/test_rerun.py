@@ -158,6 +158,9 @@ def test_commands_on_the_leader_are_retargeted_to_the_new_leader() -> None:
     assert rerun._for_current_roles(hold_entry, now)[1] == "2->1,2->3"
     killed = ReplayEntry(0.0, ("kill", "3"), recorded)
     assert rerun._for_current_roles(killed, now) == ["kill", "2"]
+    delivery = lab_records(VerbGiven("deliver", ("n3>n1#3",), (3, 1)))
+    decoded = next(commands_in(delivery))._replace(cluster=recorded)
+    assert rerun._for_current_roles(decoded, now) == ["deliver", "n2>n1#3"]
 
 
 def test_unsupported_command_stops_the_rerun(tmp_path: Path) -> None:
