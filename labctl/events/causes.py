@@ -12,7 +12,6 @@ from labctl.events.client_causes import client_fault_cause
 from node import events, fault_events
 from node.events import Record
 
-_VOTES = (events.ElectionStarted, events.VoteChanged)
 _RECEIVE_EVENTS = (events.NotificationReceived, events.PacketReceived)
 _HEAL_EVENTS = (lab_events.FaultHealed, fault_events.LinkFaultCleared)
 
@@ -132,7 +131,7 @@ def _node_cause_filter(record: Record) -> Callable[[Record], bool] | None:
                 or (why != "silent" and _peer_left(r, sid))
             )
         case events.NotificationReceived(sender=sid, state="LOOKING"):
-            return lambda r: r.node == sid and _is(r, *_VOTES)  # from or to Java
+            return lambda r: r.node == sid and _sets_vote(r)  # from or to Java
         case events.PeerConnected(sid=sid):
             return lambda r: _prompts_connection(r, (own_sid, sid))
         case events.NotificationTimedOut():
@@ -158,6 +157,13 @@ def _node_cause_filter(record: Record) -> Callable[[Record], bool] | None:
 
 def _is(record: Record, *kinds: type) -> bool:
     return isinstance(record.event, kinds)
+
+
+def _sets_vote(record: Record) -> bool:
+    """Count the move to LOOKING too: Java may send a vote before it logs it."""
+    if isinstance(record.event, events.StateChanged):
+        return record.event.new == "LOOKING"
+    return _is(record, events.ElectionStarted, events.VoteChanged)
 
 
 def _prompts_connection(record: Record, pair: tuple[int, int]) -> bool:

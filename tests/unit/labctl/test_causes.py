@@ -112,3 +112,14 @@ def test_start_is_attributed_to_the_last_command_that_acted_on_the_node() -> Non
     )
     assert inferred_cause(records, 2) == 0
     assert inferred_cause(records, 3) == 1
+
+
+def test_vote_logged_before_its_election_is_not_traced_to_an_earlier_one() -> None:
+    """A Java server can answer a vote before it logs its own new election."""
+    records = records_of(
+        (3, votes_for_itself(3, 1)),
+        (3, LOST),
+        (3, events.StateChanged("FOLLOWING", LOOKING, "leader-lost")),
+        (1, events.NotificationReceived(3, LOOKING, 2, 3, 0, 1, 2, 0, LOOKING)),
+    )
+    assert inferred_cause(records, 3) == 2
