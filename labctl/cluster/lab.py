@@ -115,8 +115,7 @@ class OpenLab:
         """Start collecting the nodes' events, for a monitor to narrate later."""
         from labctl.runtimes.java.streams import EventTail
 
-        sids = self.topology.sids
-        return {sid: EventTail(self.runtime, self.folder, sid) for sid in sids}
+        return {sid: EventTail(self.runtime, sid) for sid in self.topology.sids}
 
     def event_monitor(
         self, start: "StartPoint", hooks: "Hooks", *, brief: bool
@@ -132,7 +131,7 @@ class OpenLab:
         hooks = hooks._replace(
             is_gone=lambda: self.down_marker.exists() or not self.folder.exists(),
             java=java_log(self.console.release, brief=brief),
-            tap=Wiretap(self.admin, self.runtime, self.folder) if taps_wire else None,
+            tap=Wiretap(self.admin, self.runtime) if taps_wire else None,
         )
         return EventMonitor(self.topology.lab, self.runtime, start, hooks)
 

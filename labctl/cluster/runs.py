@@ -191,7 +191,7 @@ def current_recording(lab: OpenLab, parser: Parser | None = None) -> Recording:
     if path.exists():
         lines += path.read_text(encoding="utf-8").splitlines()
     for sid in (*lab.topology.sids, *lab.topology.left):
-        lines += history(lab.runtime, lab.folder, sid)
+        lines += history(lab.runtime, sid)
     recording = (parser.parse if parser else parse)(lab.topology.lab, lines)
     topology = lab.topology
     if not topology.dynamic:  # else it began with other members

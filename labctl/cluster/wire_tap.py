@@ -1,7 +1,6 @@
 """Keeps message capture enabled on the nodes while a user is watching it."""
 
 from contextlib import suppress
-from pathlib import Path
 
 from labctl.cluster.admin import AdminClient
 from labctl.config.fault_ledger import TAP_MS, is_wire_watched
@@ -16,11 +15,10 @@ _RETRY_S = 0.1
 class Wiretap:
     """Asks every running node to publish each protocol message with its bytes."""
 
-    def __init__(self, admin: AdminClient, runtime: Runtime, folder: Path) -> None:
+    def __init__(self, admin: AdminClient, runtime: Runtime) -> None:
         # Retry later rather than wait for a node: the other taps would expire.
         self.admin = AdminClient(admin.topology, admin.token, exchange=admin.exchange)
         self.runtime = runtime
-        self.folder = folder
         self.due_s: dict[int, float] = {}
         self.next_mark_s = 0.0
 
@@ -29,7 +27,7 @@ class Wiretap:
         now_s = clock.monotonic()
         if now_s >= self.next_mark_s:
             self.next_mark_s = now_s + _RENEW_S
-            is_wire_watched(self.folder, now=True)
+            is_wire_watched(self.runtime.folder, now=True)
         for sid in self.admin.topology.sids:
             if now_s < self.due_s.get(sid, 0.0):
                 continue

@@ -50,13 +50,26 @@ class LineTail(Protocol):
 class Runtime(Protocol):
     """The interface for running a lab's nodes, as processes or containers."""
 
-    name: str
     topology: Topology
+    folder: Path  # the lab's
+
+    def __init__(self, topology: Topology, folder: Path) -> None:
+        self.topology = topology
+        self.folder = folder
+
+    @property
+    def name(self) -> str:
+        """The runtime's name, as `--runtime` takes it."""
+        return self.topology.runtime
 
     @property
     def prefix(self) -> str:
         """The name of the lab's network, with which its containers' names begin."""
         return self.topology.prefix
+
+    def node_folder(self, sid: int) -> Path:
+        """Return the folder of a node's files on this machine."""
+        return self.folder / f"n{sid}"
 
     def create(self) -> Iterator[Text]:
         """Create the resources that nodes need to start; yield progress messages."""

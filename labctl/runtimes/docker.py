@@ -52,7 +52,6 @@ _MARGIN_S = 2e-6  # a timestamp has nanoseconds, of which Python keeps microseco
 class DockerRuntime(RemoteFiles):
     """One lab's nodes as containers on a Docker engine."""
 
-    name = "docker"
     driver = "bridge"  # of its network
 
     def __init__(self, topology: Topology, folder: Path) -> None:
@@ -83,7 +82,7 @@ class DockerRuntime(RemoteFiles):
         if sid in self.topology.java:
             files = java.files() | files
         if not saved_conf:
-            files["conf/zoo.cfg"] = (self.folder / f"n{sid}" / "zoo.cfg").read_bytes()
+            files["conf/zoo.cfg"] = (self.node_folder(sid) / "zoo.cfg").read_bytes()
         boot = os.urandom(4).hex()
         container = call(self._new_container, sid, boot)
         archives = (saved_conf, pack(files, _UID))
@@ -242,7 +241,7 @@ class DockerRuntime(RemoteFiles):
         if sid in self.topology.java:
             image = member.distribution if is_image(member.distribution) else image
             binds += java.mounts(member.distribution)
-            options = java.options(member.distribution, self.folder / f"n{sid}")
+            options = java.options(member.distribution, self.node_folder(sid))
         tmpfs = dict.fromkeys(self._unused_volumes(image), "")
         container = api.create_container(
             image,

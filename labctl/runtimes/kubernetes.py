@@ -62,8 +62,6 @@ _SIGNAL_SCRIPT = (
 class KubernetesRuntime(RemoteFiles):
     """One lab's nodes as pods in the namespace of a kubeconfig context."""
 
-    name = "kubernetes"
-
     def __init__(self, topology: Topology, folder: Path) -> None:
         """Manage this lab's pods; its local ports are forwarded to them."""
         self.cluster = cluster.connect(topology.engine)

@@ -4,7 +4,6 @@ import shutil
 from collections.abc import Sequence
 from pathlib import Path
 
-from labctl.config.topology import Topology
 from labctl.errors import CONFLICT, LabError
 from labctl.runtimes.base import LineTail, Runtime
 from labctl.runtimes.files import FileTail, last_lines, log_files
@@ -16,15 +15,11 @@ from node.system.sharing import LOCKS_FILES, retry_while_in_use
 class LocalFiles(Runtime):
     """The file handling that the process and simulated runtimes share."""
 
-    def __init__(self, topology: Topology, folder: Path) -> None:
-        self.topology = topology
-        self.folder = folder
-
     def configure(self, sid: int) -> None:
         """Write a node's zoo.cfg and myid, and validate them with the node's parser."""
         from labctl.config import adopt, config_files
 
-        folder = self._folder(sid)
+        folder = self.node_folder(sid)
         member = self.topology.node(sid)
         if self.topology.files:
             events = str(folder / "events.jsonl")
@@ -48,16 +43,16 @@ class LocalFiles(Runtime):
 
     def events(self, sid: int) -> LineTail:
         """Follow events.jsonl from its end."""
-        return FileTail(self._folder(sid) / "events.jsonl")
+        return FileTail(self.node_folder(sid) / "events.jsonl")
 
     def history(self, sid: int) -> list[str]:
         """Read the whole of events.jsonl."""
-        path = self._folder(sid) / "events.jsonl"
+        path = self.node_folder(sid) / "events.jsonl"
         return path.read_text(encoding="utf-8").splitlines() if path.exists() else []
 
     def log(self, sid: int, *, last: int) -> tuple[list[str], LineTail]:
         """Return the end of node.log, and follow it."""
-        path = self._folder(sid) / "node.log"
+        path = self.node_folder(sid) / "node.log"
         lines, offset = last_lines(path, last)
         return lines, FileTail(path, at=offset)
 
@@ -74,7 +69,7 @@ class LocalFiles(Runtime):
     def last_output(self, sid: int) -> str:
         """Return the last line on stderr, else the last of the log."""
         for name in ("stderr.log", "node.log"):
-            lines, _ = last_lines(self._folder(sid) / name, 1)
+            lines, _ = last_lines(self.node_folder(sid) / name, 1)
             if lines and lines[-1].strip():
                 return lines[-1].strip()
         return ""
@@ -85,8 +80,8 @@ class LocalFiles(Runtime):
             target = to / f"n{sid}"
             target.mkdir(parents=True, exist_ok=True)
             for name in ("zoo.cfg", "node.log", "stderr.log", "events.jsonl"):
-                if (self._folder(sid) / name).exists():
-                    shutil.copy2(self._folder(sid) / name, target / name)
+                if (self.node_folder(sid) / name).exists():
+                    shutil.copy2(self.node_folder(sid) / name, target / name)
 
     def remove(self) -> list[str]:
         """Delete the lab's folder, data and all; nodes must be down already."""
@@ -108,12 +103,9 @@ class LocalFiles(Runtime):
         retry_while_in_use(lambda: shutil.rmtree(trash_path))
         return [str(self.folder)]
 
-    def _folder(self, sid: int) -> Path:
-        return self.folder / f"n{sid}"
-
     def _data_folders(self, sid: int) -> tuple[Path, Path]:
         """Return dataDir and dataLogDir, as the node's own zoo.cfg names them."""
         from node.config import load_config
 
-        config = load_config(str(self._folder(sid) / "zoo.cfg"))
+        config = load_config(str(self.node_folder(sid) / "zoo.cfg"))
         return Path(config.data_dir), Path(config.data_log_dir)

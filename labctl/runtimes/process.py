@@ -64,8 +64,6 @@ def launch(
 class ProcessRuntime(LocalFiles):
     """Runs a lab's nodes as detached local processes that outlive labctl."""
 
-    name = "process"
-
     launcher: Launcher = staticmethod(launch)  # see `fork_server.fork_nodes`
 
     def __init__(self, topology: Topology, folder: Path) -> None:
@@ -75,13 +73,15 @@ class ProcessRuntime(LocalFiles):
     def create(self) -> Iterator[Text]:
         """Write each node's config files, preserving dynamic membership files."""
         for sid in self.topology.sids:
-            if not (self.topology.dynamic and (self._folder(sid) / "zoo.cfg").exists()):
+            if not (
+                self.topology.dynamic and (self.node_folder(sid) / "zoo.cfg").exists()
+            ):
                 self.configure(sid)
         yield from ()
 
     def start(self, sid: int) -> None:
         """Start one node as a detached process."""
-        folder = self._folder(sid)
+        folder = self.node_folder(sid)
         boot = os.urandom(4).hex()
         variables = our_environment() | lab_environment(self.folder, sid) | {BOOT: boot}
         self._write_run_file(sid, 0, boot)  # first, so that we cannot lose track of it
@@ -100,7 +100,7 @@ class ProcessRuntime(LocalFiles):
         from labctl.runtimes.java.distribution import command, remove_empty_logs
 
         remove_empty_logs(self._data_folders(sid)[1])
-        args = command(self.topology.node(sid).distribution, self._folder(sid))
+        args = command(self.topology.node(sid).distribution, self.node_folder(sid))
         return lambda folder, variables: launch(folder, variables, args)
 
     def send_signal(self, sid: int, name: Signal) -> None:
@@ -136,7 +136,7 @@ class ProcessRuntime(LocalFiles):
         pid = 0
         boot = ""
         try:
-            text = (self._folder(sid) / "run.json").read_text(encoding="ascii")
+            text = (self.node_folder(sid) / "run.json").read_text(encoding="ascii")
             document = json.loads(text)
             pid = int(document["pid"])
             boot = str(document["boot"])
@@ -148,14 +148,14 @@ class ProcessRuntime(LocalFiles):
 
     def _write_run_file(self, sid: int, pid: int, boot: str) -> None:
         run = json.dumps({"pid": pid, "boot": boot})
-        write_atomically(self._folder(sid) / "run.json", run.encode())
+        write_atomically(self.node_folder(sid) / "run.json", run.encode())
 
     def _find_pid(self, sid: int, boot: str) -> int:
         """Find a process by its nonce, if labctl was killed before saving the pid.
 
         If the nonce is not visible, or the record is corrupt, match by zoo.cfg.
         """
-        config = str(self._folder(sid) / "zoo.cfg")
+        config = str(self.node_folder(sid) / "zoo.cfg")
         for process in nodes():
             if process.config == config and (
                 "" in (boot, process.boot) or process.boot == boot
@@ -173,6 +173,6 @@ class ProcessRuntime(LocalFiles):
             return child.poll() is None
         command = table.find(pid)
         if command and command.endswith(FORK_SERVER):  # its nodes look like it
-            return table.runs_in(pid, self._folder(sid))
-        config = str(self._folder(sid) / "zoo.cfg")
+            return table.runs_in(pid, self.node_folder(sid))
+        config = str(self.node_folder(sid) / "zoo.cfg")
         return command is not None and (not command or config in command)

@@ -88,8 +88,7 @@ class RemoteFiles(Runtime):
     extra_labels: ClassVar[dict[str, str]] = {}  # for every lab of this process
 
     def __init__(self, topology: Topology, folder: Path) -> None:
-        self.topology = topology
-        self.folder = folder
+        super().__init__(topology, folder)
         self.clock = EngineClock(folder, self._read_clock)
         if (folder / "lab.json").exists() and not stored_owner(folder):
             self._recover_owner()
@@ -120,7 +119,7 @@ class RemoteFiles(Runtime):
 
     def history(self, sid: int) -> list[str]:
         """Return the events of the node's earlier containers and its current one."""
-        path = self.folder / f"n{sid}" / "events.jsonl"
+        path = self.node_folder(sid) / "events.jsonl"
         archived_data = path.read_bytes() if path.exists() else b""
         return lines_of(archived_data) + self._lines(sid, events=True)
 

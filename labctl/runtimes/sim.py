@@ -30,8 +30,6 @@ _CACHED_PATHS = [f"/commands/quorumlab{kind}" for kind in ("", "/active", "/step
 class SimRuntime(LocalFiles):
     """One lab's nodes as simulated processes."""
 
-    name = "sim"
-
     @property
     def _clock(self) -> VirtualClock:
         if (virtual_clock := virtual()) is None:
@@ -44,7 +42,7 @@ class SimRuntime(LocalFiles):
         from simulator.lab.server import unsupported_settings
 
         for sid in self.topology.sids:
-            path = self._folder(sid) / "zoo.cfg"
+            path = self.node_folder(sid) / "zoo.cfg"
             if not path.exists():
                 self.configure(sid)
                 if unsupported := unsupported_settings(load_config(str(path))):
@@ -55,7 +53,9 @@ class SimRuntime(LocalFiles):
 
     def start(self, sid: int) -> None:
         """Start one node."""
-        self._clock.machine.start(sid, self._folder(sid), environment(self.folder, sid))
+        self._clock.machine.start(
+            sid, self.node_folder(sid), environment(self.folder, sid)
+        )
 
     def send_signal(self, sid: int, name: Signal) -> None:
         """Signal the node's simulated process, if it is running."""
@@ -104,7 +104,7 @@ class SimRuntime(LocalFiles):
         return server if server and server.exit_code is None else None
 
     def _data_folders(self, sid: int) -> tuple[Path, Path]:
-        data = self._folder(sid) / "data"
+        data = self.node_folder(sid) / "data"
         return data, data
 
 

@@ -79,7 +79,6 @@ def assign_hosts(topology: Topology) -> Topology:
 class SwarmRuntime(DockerRuntime):
     """One lab's nodes as services of the swarm that the engine manages."""
 
-    name = "swarm"
     driver = "overlay"
 
     def create(self) -> Iterator[Text]:
@@ -226,7 +225,7 @@ class SwarmRuntime(DockerRuntime):
 
     def _config(self, sid: int) -> ConfigReference:
         """Return the immutable swarm config object that holds the node's zoo.cfg."""
-        text = (self.folder / f"n{sid}" / "zoo.cfg").read_bytes()
+        text = (self.node_folder(sid) / "zoo.cfg").read_bytes()
         name = f"{self.prefix}-{sid}-{hashlib.sha256(text).hexdigest()[:8]}"
         configs = self.client.configs
         if existing := call(configs.list, filters={"name": name}):

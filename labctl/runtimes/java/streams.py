@@ -1,7 +1,6 @@
 """A node's event stream: published by our server, or parsed from Java's log."""
 
 from collections.abc import Callable, Iterable
-from pathlib import Path
 
 from labctl.runtimes.base import LineTail, Runtime
 
@@ -11,9 +10,8 @@ _ALL_LINES = 10**7  # lines
 class EventTail:
     """Tails a node's events, even if it is swapped between Python and Java."""
 
-    def __init__(self, runtime: Runtime, folder: Path, sid: int) -> None:
+    def __init__(self, runtime: Runtime, sid: int) -> None:
         self.runtime = runtime
-        self.folder = folder
         self.sid = sid
         self.published = runtime.events(sid)
         self.log: LineTail | None = None
@@ -31,7 +29,7 @@ class EventTail:
 
     def _logged(self) -> list[str]:
         if self.log is None:
-            if not _has_run_java(self.runtime, self.folder, self.sid):
+            if not _has_run_java(self.runtime, self.sid):
                 return []
             self.translate = _translator(self.runtime, self.sid)
             lines, self.log = self.runtime.log(self.sid, last=_ALL_LINES)
@@ -39,26 +37,21 @@ class EventTail:
         return self.translate(self.log.read())
 
 
-def history(runtime: Runtime, folder: Path, sid: int) -> list[str]:
-    """Return all events of a node so far; `folder` is the lab's."""
+def history(runtime: Runtime, sid: int) -> list[str]:
+    """Return all events of a node so far, also those that a Java log shows."""
     events = runtime.history(sid)
-    if _has_run_java(runtime, folder, sid):
-        events += _logged_history(runtime, folder, sid)
+    if _has_run_java(runtime, sid):
+        lines, tail = runtime.log(sid, last=_ALL_LINES)
+        tail.close()
+        archived = runtime.node_folder(sid) / "node.log"  # of replaced containers
+        if runtime.name == "docker" and archived.exists():
+            lines[:0] = archived.read_text("utf-8", "replace").splitlines()
+        events += _translator(runtime, sid)(lines)
     return runtime.to_local_time(events)
 
 
-def _logged_history(runtime: Runtime, folder: Path, sid: int) -> list[str]:
-    """Return the events that a Java node's log shows so far."""
-    lines, tail = runtime.log(sid, last=_ALL_LINES)
-    tail.close()
-    old_log_path = folder / f"n{sid}" / "node.log"  # of containers that were replaced
-    if runtime.name == "docker" and old_log_path.exists():
-        lines[:0] = old_log_path.read_text("utf-8", "replace").splitlines()
-    return _translator(runtime, sid)(lines)
-
-
-def _has_run_java(runtime: Runtime, folder: Path, sid: int) -> bool:
-    return sid in runtime.topology.java or (folder / f"n{sid}" / "java").exists()
+def _has_run_java(runtime: Runtime, sid: int) -> bool:
+    return sid in runtime.topology.java or (runtime.node_folder(sid) / "java").exists()
 
 
 def _translator(runtime: Runtime, sid: int) -> Callable[[Iterable[str]], list[str]]:

@@ -9,9 +9,8 @@ import pytest
 from labctl.config.topology import LabSpec, plan
 from labctl.runtimes import cluster, docker
 from labctl.runtimes.build_context import pack
-from labctl.runtimes.kubernetes import KubernetesRuntime
+from labctl.runtimes.registry import make_runtime
 from labctl.runtimes.remote import logs_in
-from labctl.runtimes.swarm import SwarmRuntime
 from tests.waiting import wait_for
 
 LOG = [b"first\n", b"second\n"]
@@ -29,7 +28,7 @@ def container_logs(*, stdout=True, stderr=True, stream=False, timestamps=False, 
     return chunks if stream else b"".join(chunks)
 
 
-@pytest.fixture(params=[docker.DockerRuntime, SwarmRuntime, KubernetesRuntime])
+@pytest.fixture(params=["docker", "swarm", "kubernetes"])
 def runtime(request, tmp_path, monkeypatch):
     container = SimpleNamespace(
         id="c", status="running", attrs={"State": {}}, logs=container_logs
@@ -50,9 +49,7 @@ def runtime(request, tmp_path, monkeypatch):
     )
     monkeypatch.setattr(docker, "connect", lambda _url: engine)
     monkeypatch.setattr(cluster, "connect", lambda _place: namespace)
-    runtime = request.param(
-        plan(LabSpec(), "x", request.param.name, tmp_path), tmp_path
-    )
+    runtime = make_runtime(plan(LabSpec(), "x", request.param, tmp_path), tmp_path)
     container.labels = {**runtime.labels, "quorumlab.node": "1"}
     return runtime
 
@@ -84,7 +81,7 @@ def test_an_archived_log_keeps_unicode_line_separators(runtime, tmp_path, monkey
     assert (tmp_path / "n1/node.log").read_bytes() == line
 
 
-@pytest.mark.parametrize("runtime", [KubernetesRuntime], indirect=True)
+@pytest.mark.parametrize("runtime", ["kubernetes"], indirect=True)
 def test_pod_log_stream_opens_before_the_log_is_fetched(runtime):
     calls = []
     runtime.cluster.get = lambda *_: calls.append("follow")
@@ -93,7 +90,7 @@ def test_pod_log_stream_opens_before_the_log_is_fetched(runtime):
     assert calls == ["follow", "fetch"]
 
 
-@pytest.mark.parametrize("runtime", [docker.DockerRuntime], indirect=True)
+@pytest.mark.parametrize("runtime", ["docker"], indirect=True)
 def test_container_log_stream_starts_just_after_the_last_line(runtime):
     position = runtime._stream(1, events=True).end()
     assert 1_000_000_000.5000009 < position < 1_000_000_000.50001
