@@ -10,46 +10,33 @@ import tarfile
 import zipfile
 from collections.abc import Mapping
 from importlib.metadata import distribution
-from typing import NamedTuple
 
 from labctl.shipped import SHIPPED
 
-_BUNDLED_PACKAGES = ("h11",)  # the AdminServer, through which faults are injected
 _SOURCE = SHIPPED / "node"
 
 
-class BuildContext(NamedTuple):
-    """The files of a Docker build, as a mapping from path to content."""
+def build_context() -> dict[str, bytes]:
+    """Return the build's files by path, from a checkout or an installed package."""
+    paths = {
+        path.relative_to(SHIPPED).as_posix(): path for path in _SOURCE.rglob("*.py")
+    }
+    paths["node/image/pinned.txt"] = _SOURCE / "image" / "pinned.txt"
+    paths["Dockerfile"] = SHIPPED / "Dockerfile"
+    paths |= {f"wheels/{w.name}": w for w in SHIPPED.glob("wheels/*.whl")}
+    files = {name: path.read_bytes() for name, path in paths.items()}
+    file_name, content = wheel_of("h11")  # for the AdminServer, which injects faults
+    files[f"wheels/{file_name}"] = content
+    return dict(sorted(files.items()))
 
-    files: dict[str, bytes]
 
-    @classmethod
-    def collect(cls) -> "BuildContext":
-        """Gather the files, from a checkout or from an installed package."""
-        paths = {
-            path.relative_to(SHIPPED).as_posix(): path for path in _SOURCE.rglob("*.py")
-        }
-        paths["node/image/pinned.txt"] = _SOURCE / "image" / "pinned.txt"
-        paths["Dockerfile"] = SHIPPED / "Dockerfile"
-        paths |= {f"wheels/{w.name}": w for w in SHIPPED.glob("wheels/*.whl")}
-        files = {name: path.read_bytes() for name, path in paths.items()}
-        for name in _BUNDLED_PACKAGES:
-            file_name, content = wheel_of(name)
-            files[f"wheels/{file_name}"] = content
-        return cls(dict(sorted(files.items())))
-
-    @property
-    def digest(self) -> str:
-        """Return a hash of everything that goes into the image."""
-        hasher = hashlib.sha256()
-        for name, content in self.files.items():
-            hasher.update(f"{name} {len(content)}\n".encode())
-            hasher.update(content)
-        return hasher.hexdigest()[:16]
-
-    def as_tar(self) -> io.BytesIO:
-        """Return the build context as a tar archive for the Docker engine."""
-        return io.BytesIO(pack(self.files))
+def digest(files: Mapping[str, bytes]) -> str:
+    """Return a hash of everything that goes into the image."""
+    hasher = hashlib.sha256()
+    for name, content in files.items():
+        hasher.update(f"{name} {len(content)}\n".encode())
+        hasher.update(content)
+    return hasher.hexdigest()[:16]
 
 
 def pack(files: Mapping[str, bytes], owner: int = 0) -> bytes:

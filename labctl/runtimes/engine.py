@@ -3,6 +3,7 @@
 The docker SDK is slow to import, so code outside `runtimes/` imports this lazily.
 """
 
+import io
 import os
 import re
 from collections.abc import Callable, Generator, Iterator, Mapping
@@ -21,7 +22,7 @@ from docker.utils import kwargs_from_env
 from labctl.config.config_files import IMAGE
 from labctl.errors import CONFLICT, ENVIRONMENT, LabError, innermost
 from labctl.i18n.text import Text
-from labctl.runtimes.build_context import BuildContext
+from labctl.runtimes.build_context import build_context, digest, pack
 from labctl.runtimes.credentials import tolerate_broken_helpers
 from labctl.system.ports import LOOPBACK
 
@@ -156,8 +157,8 @@ def ready(client: DockerClient) -> Generator[Text, None, str]:
     It is rebuilt whenever its inputs change. The previous image may belong to another
     checkout, so it is left for `labctl prune`.
     """
-    context = BuildContext.collect()
-    filters: Any = {"label": f"{SOURCE_LABEL}={context.digest}"}
+    context = build_context()
+    filters: Any = {"label": f"{SOURCE_LABEL}={digest(context)}"}
     for image in call(client.images.list, filters=filters):
         if IMAGE not in image.tags:
             call(image.tag, *IMAGE.split(":"))
@@ -170,17 +171,17 @@ def ready(client: DockerClient) -> Generator[Text, None, str]:
     return str(built_images[0].id) if built_images else IMAGE
 
 
-def _build(client: DockerClient, context: BuildContext) -> Iterator[str]:
+def _build(client: DockerClient, context: Mapping[str, bytes]) -> Iterator[str]:
     """Build the image from the project's Dockerfile; yield each step as it runs."""
     base = _base_image(client)
     output = ""
     try:
         messages = client.api.build(
-            fileobj=context.as_tar(),
+            fileobj=io.BytesIO(pack(context)),
             custom_context=True,
             tag=IMAGE,
             buildargs={"BASE_IMAGE": base} if base else {},
-            labels={SOURCE_LABEL: context.digest},
+            labels={SOURCE_LABEL: digest(context)},
             rm=True,
             forcerm=True,  # a step that fails leaves no container either
             decode=True,

@@ -4,7 +4,7 @@ import os
 import shutil
 import subprocess
 
-from labctl.runtimes.build_context import BuildContext
+from labctl.runtimes.build_context import build_context, pack
 
 IMAGE = "quorumlab-test:local"
 LOCAL_BASE = "quorumlab-base:local"  # made by .ci/docker-base, no registry needed
@@ -57,17 +57,19 @@ def base_image() -> str:
 
 def build() -> str:
     """Build the project's image and return its name."""
-    built = build_from(BuildContext.collect(), IMAGE)
+    built = build_from(build_context(), IMAGE)
     assert built.returncode == 0, built.stderr.decode()
     return IMAGE
 
 
-def build_from(context: BuildContext, name: str) -> subprocess.CompletedProcess[bytes]:
+def build_from(
+    context: dict[str, bytes], name: str
+) -> subprocess.CompletedProcess[bytes]:
     """Build an image from these files, without network access."""
     arguments = ["--network", "none", "--build-arg", f"BASE_IMAGE={base_image()}"]
     return subprocess.run(
         ["docker", "build", "--force-rm", *arguments, "-t", name, "-"],
-        input=context.as_tar().read(),
+        input=pack(context),
         capture_output=True,
         timeout=300,
         check=False,

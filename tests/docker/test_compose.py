@@ -1,5 +1,6 @@
 """Runs docker-compose.yml with the installed compose, v2 or 1.29."""
 
+import io
 import json
 import os
 import subprocess
@@ -12,7 +13,7 @@ from urllib.request import urlopen
 import pytest
 import yaml
 
-from labctl.runtimes.build_context import BuildContext
+from labctl.runtimes.build_context import build_context, pack
 from tests.docker import engine
 from tests.docs.examples import documented_lines, words
 from tests.e2e.ensemble import ROOT, free_ports
@@ -31,7 +32,7 @@ class Project:
 
     def __init__(self, folder: Path, name: str) -> None:
         """Copy the files that an offline build needs."""
-        with tarfile.open(fileobj=BuildContext.collect().as_tar()) as tar:
+        with tarfile.open(fileobj=io.BytesIO(pack(build_context()))) as tar:
             tar.extractall(folder, filter="data")
         compose: Any = yaml.safe_load((ROOT / "docker-compose.yml").read_text())
         self.admin = []

@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 import yaml
 
-from labctl.runtimes.build_context import BuildContext, wheel_of
+from labctl.runtimes.build_context import build_context, digest, wheel_of
 from node import VERSION
 from node.config import load_config
 from node.image.__main__ import prepare
@@ -42,16 +42,16 @@ def test_compose_file_gives_each_server_a_valid_config(sid: int, tmp_path: Path)
 
 
 def test_build_context_is_sufficient_for_an_offline_build():
-    files = BuildContext.collect().files
+    files = build_context()
     assert files["Dockerfile"] == (ROOT / "Dockerfile").read_bytes()
     assert "node/__main__.py" in files
     assert [name for name in files if name.startswith("wheels/h11-")]
     assert "node/image/pinned.txt" in files
-    assert BuildContext.collect().digest == BuildContext.collect().digest
+    assert digest(build_context()) == digest(build_context())
 
 
 def test_image_declares_its_version_and_pins_dependency_hashes():
-    files = BuildContext.collect().files
+    files = build_context()
     assert f"ARG VERSION={VERSION}\n".encode() in files["Dockerfile"]
     pinned = files["node/image/pinned.txt"].decode().splitlines()[1:]
     assert [line.partition("==")[0] for line in pinned] == ["h11", "uvloop"]
@@ -77,9 +77,9 @@ def test_wheel_rebuilt_from_an_installed_package_can_be_installed(tmp_path: Path
 
 @pytest.mark.docker
 def test_an_image_without_h11_is_refused_with_the_cause():
-    files = BuildContext.collect().files
+    files = build_context()
     source_files = {name: text for name, text in files.items() if "wheels/" not in name}
-    built = engine.build_from(BuildContext(source_files), "quorumlab-test:bare")
+    built = engine.build_from(source_files, "quorumlab-test:bare")
     assert built.returncode != 0
     assert b"quorumlab: h11 is missing: put it into wheels/" in built.stdout
 

@@ -3,6 +3,7 @@
 Only ports, addresses and names are changed, so that tests can run side by side.
 """
 
+import io
 import os
 import re
 import shutil
@@ -17,7 +18,7 @@ from urllib.request import HTTPCookieProcessor, build_opener
 
 import pytest
 
-from labctl.runtimes.build_context import BuildContext
+from labctl.runtimes.build_context import build_context, pack
 from tests.docker import engine
 from tests.docs import examples
 from tests.docs.examples import documented_lines, scripts_of, words
@@ -108,7 +109,7 @@ def test_container_fault_is_listed_and_healed(line, cli):
 @pytest.mark.docker
 def test_image_builds_and_its_tools_work(cli, tmp_path):
     """The build is offline, in a copy of the files that includes the wheels."""
-    with tarfile.open(fileobj=BuildContext.collect().as_tar()) as tar:
+    with tarfile.open(fileobj=io.BytesIO(pack(build_context()))) as tar:
         tar.extractall(tmp_path / "project", filter="data")
     name = f"quorumlab-test-{cli.environment['LABCTL_LAB']}"
     (build,) = documented_lines("image_build")
