@@ -29,7 +29,6 @@ from labctl.runtimes import impairment
 from labctl.runtimes.base import DOWN, PAUSED, UP, Impairments, NodeRun, Signal
 from labctl.runtimes.build_context import pack
 from labctl.runtimes.engine import SOURCE_LABEL, call, connect, find, ready, run_once
-from labctl.runtimes.engine_clock import ClockReading
 from labctl.runtimes.java import container as java
 from labctl.runtimes.java.distribution import is_image
 from labctl.runtimes.labels import description, labels_on, remove, resources
@@ -187,9 +186,9 @@ class DockerRuntime(RemoteFiles):
         logs = partial(container.logs, stream=True, stdout=not events, stderr=events)
         return Output(run, partial(follow, logs), partial(_end_of_log, container))
 
-    def _read_clock(self) -> ClockReading:
+    def _clock_ms(self) -> float:
         now = datetime.fromisoformat(call(self.client.info)["SystemTime"])
-        return ClockReading(now.timestamp() * 1000)
+        return now.timestamp() * 1000
 
     def _existing_labels(self) -> tuple[Mapping[str, str], str]:
         network = find(self.client.networks.get, self.prefix)

@@ -26,13 +26,6 @@ _REFINE_PAUSE_S = 0.01
 _STAMP = re.compile(r'(?<="at_ms":)[0-9.]+')
 
 
-class ClockReading(NamedTuple):
-    """A clock reading from a Docker engine or Kubernetes cluster."""
-
-    at_ms: float
-    resolution_ms: float = 0.0  # the true time may be up to this much later
-
-
 class Offset(NamedTuple):
     """The Docker engine's clock offset from ours, valid from a given engine time."""
 
@@ -43,9 +36,12 @@ class Offset(NamedTuple):
 class EngineClock:
     """The clock of the engine or cluster that runs one lab's nodes."""
 
-    def __init__(self, folder: Path, read: Callable[[], ClockReading]) -> None:
+    def __init__(
+        self, folder: Path, read_ms: Callable[[], float], resolution_ms: float = 0.0
+    ) -> None:
         self.path = folder / OFFSETS_FILE
-        self.read = read
+        self.read_ms = read_ms
+        self.resolution_ms = resolution_ms  # the true time may be this much later
         self.offsets: list[Offset] = []
         self.valid_until = -math.inf
 
@@ -76,10 +72,10 @@ class EngineClock:
     def _measure(self) -> tuple[float, float, float]:
         """Return the Docker engine's time, and bounds on its offset from ours."""
         sent_ms = clock.now_ms()
-        reading = self.read()
+        engine_ms = self.read_ms()
         received_ms = clock.now_ms()
-        latest_ms = reading.at_ms + reading.resolution_ms
-        return reading.at_ms, reading.at_ms - received_ms, latest_ms - sent_ms
+        latest_ms = engine_ms + self.resolution_ms
+        return engine_ms, engine_ms - received_ms, latest_ms - sent_ms
 
     def _refine(self, low_ms: float, high_ms: float) -> float:
         """Narrow the bounds of the clock offset, and return the lower bound.

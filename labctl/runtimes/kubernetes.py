@@ -29,7 +29,6 @@ from labctl.runtimes.base import (
     Signal,
     wait_until,
 )
-from labctl.runtimes.engine_clock import ClockReading
 from labctl.runtimes.manifests import Object
 from labctl.runtimes.objects import annotations_of
 from labctl.runtimes.owner import BOOT, FOLDER, TOPOLOGY, store_owner
@@ -61,6 +60,8 @@ _SIGNAL_SCRIPT = (
 
 class KubernetesRuntime(RemoteFiles):
     """One lab's nodes as pods in the namespace of a kubeconfig context."""
+
+    clock_resolution_ms = 1000.0
 
     def __init__(self, topology: Topology, folder: Path) -> None:
         """Manage this lab's pods; its local ports are forwarded to them."""
@@ -281,8 +282,8 @@ class KubernetesRuntime(RemoteFiles):
         # The cluster is asked for the last so many seconds, which our clock counts.
         return Output(_uid(pod), chunks, time.time)
 
-    def _read_clock(self) -> ClockReading:
-        return ClockReading(self.cluster.time_s() * 1000, resolution_ms=1000)
+    def _clock_ms(self) -> float:
+        return self.cluster.time_s() * 1000
 
     def _existing_labels(self) -> tuple[Mapping[str, str], str]:
         config = self.cluster.get(cluster.CONFIGS, self.prefix)

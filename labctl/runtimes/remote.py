@@ -15,7 +15,7 @@ from labctl.config import config_files
 from labctl.config.fault_ledger import token
 from labctl.config.topology import Topology
 from labctl.runtimes.base import LineTail, Runtime
-from labctl.runtimes.engine_clock import ClockReading, EngineClock
+from labctl.runtimes.engine_clock import EngineClock
 from labctl.runtimes.owner import lab_labels, parse_owner, store_owner, stored_owner
 
 _CHECK_S = 0.2  # asking for the present run costs milliseconds
@@ -86,10 +86,11 @@ class RemoteFiles(Runtime):
     """The configuration and output handling that container runtimes share."""
 
     extra_labels: ClassVar[dict[str, str]] = {}  # for every lab of this process
+    clock_resolution_ms = 0.0
 
     def __init__(self, topology: Topology, folder: Path) -> None:
         super().__init__(topology, folder)
-        self.clock = EngineClock(folder, self._read_clock)
+        self.clock = EngineClock(folder, self._clock_ms, self.clock_resolution_ms)
         if (folder / "lab.json").exists() and not stored_owner(folder):
             self._recover_owner()
         self.labels = {**self.extra_labels, **lab_labels(topology.lab, folder)}
@@ -146,7 +147,7 @@ class RemoteFiles(Runtime):
         """Return the labels and token of an existing remote lab with our name."""
 
     @abstractmethod
-    def _read_clock(self) -> ClockReading:
+    def _clock_ms(self) -> float:
         """Read the Docker engine's or the Kubernetes cluster's clock."""
 
     @abstractmethod

@@ -283,7 +283,7 @@ class SwarmRuntime(DockerRuntime):
             str(service.id),
             lambda position: follow(logs, int(position or 0)),
             # Asking for a service's last line would wait for a host that is cut off.
-            lambda: self._read_clock().at_ms / 1000,
+            lambda: self._clock_ms() / 1000,
         )
 
 

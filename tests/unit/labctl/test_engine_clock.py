@@ -5,7 +5,7 @@ import json
 import pytest
 
 from labctl.errors import LabError
-from labctl.runtimes.engine_clock import ClockReading, EngineClock, Offset, local_ms
+from labctl.runtimes.engine_clock import EngineClock, Offset, local_ms
 from labctl.system import clock
 
 
@@ -29,9 +29,7 @@ def to_local_ms(folder, read, at_ms):
 
 
 def test_synchronized_clocks_need_no_offset(tmp_path, host):
-    assert (
-        to_local_ms(tmp_path, lambda: ClockReading(host.at_ms), 999_000.5) == 999_000.5
-    )
+    assert to_local_ms(tmp_path, lambda: host.at_ms, 999_000.5) == 999_000.5
     assert not list(tmp_path.iterdir())
 
 
@@ -39,7 +37,7 @@ def test_synchronized_clocks_need_no_offset(tmp_path, host):
 def test_measured_offset_still_applies_when_the_engine_is_unreachable(
     tmp_path, host, ahead_ms
 ):
-    EngineClock(tmp_path, lambda: ClockReading(host.at_ms + ahead_ms)).synchronize()
+    EngineClock(tmp_path, lambda: host.at_ms + ahead_ms).synchronize()
     host.at_ms += 5000
 
     def unreachable():
