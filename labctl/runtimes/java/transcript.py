@@ -12,6 +12,7 @@ from datetime import datetime
 from typing import Any
 
 from labctl.config.topology import INIT_LIMIT, SYNC_LIMIT, TICK_MS, Topology
+from labctl.events.ballots import NO_VOTE, Ballot
 from labctl.events.lab_events import JavaStarted
 from labctl.events.states import LEADING, LOOKING
 from node import events
@@ -20,7 +21,6 @@ from node.zxid import epoch_of
 _LINE = re.compile(r"(\d{4}-\d\d-\d\dT[\d:.]+[+-]\d{4}) \[(.*?)\] [A-Z]+ (\S+) - (.*)")
 _BOOT_MESSAGE = "Reading configuration from: "
 _ROUND_UP_MS = 0.9  # the log rounds down, and an effect must not precede its cause
-_NO_VOTE = -(2**63)
 _DISCONNECT_REASONS = {  # what an exception says -> how the connection ended
     "timed out": "silent",
     "Connection reset": "reset",
@@ -159,8 +159,8 @@ class _Boot:
 
     def election(self, zxid: str) -> None:
         """Handle an election's start; its round and epoch come in a later line."""
-        if _signed(zxid) == _NO_VOTE:
-            self._begin(events.ElectionStarted(0, _NO_VOTE, _NO_VOTE, _NO_VOTE))
+        if _signed(zxid) == NO_VOTE:
+            self._begin(events.ElectionStarted(0, NO_VOTE, NO_VOTE, NO_VOTE))
 
     def _begin(self, event: events.ElectionStarted) -> None:
         self.zxid = max(event.zxid, self.disk.get("last_zxid", 0))
@@ -180,7 +180,7 @@ class _Boot:
         )
         if vote.sender != self.sid:
             self.vote_ids[vote.sender] = self.note(vote)
-        if ours != LOOKING or vote.leader == _NO_VOTE:
+        if ours != LOOKING or vote.leader == NO_VOTE:
             return
         self.votes[vote.sender] = vote
         if vote.sender == self.sid and state == self.state == LOOKING:
@@ -206,7 +206,7 @@ class _Boot:
                 round=new.round,
                 old_leader=old.leader,
                 new_leader=new.leader,
-                because=_winning_rule(old, new),
+                because=_ballot(new).advantage_over(_ballot(old)) or "newer round",
                 heard_from=source,
                 old_zxid=old.zxid,
                 new_zxid=new.zxid,
@@ -365,15 +365,8 @@ _HANDLERS: dict[str, Callable[..., object]] = {
 _RULES = [(re.compile(pattern), handler) for pattern, handler in _HANDLERS.items()]
 
 
-def _winning_rule(
-    old: events.NotificationReceived, new: events.NotificationReceived
-) -> str:
-    """Return the rule by which the new vote replaced the old one."""
-    if (new.peer_epoch, new.zxid, new.leader) < (old.peer_epoch, old.zxid, old.leader):
-        return "newer round"
-    if new.peer_epoch != old.peer_epoch:
-        return "newer epoch"
-    return "newer zxid" if new.zxid != old.zxid else "higher id"
+def _ballot(vote: events.NotificationReceived) -> Ballot:
+    return Ballot(vote.leader, vote.peer_epoch, vote.zxid, vote.round)
 
 
 def _time_ms(line: re.Match[str]) -> float:
