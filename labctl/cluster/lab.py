@@ -14,13 +14,14 @@ from labctl.config.fault_ledger import Ledger, token
 from labctl.config.topology import Topology, load, save, traits
 from labctl.console.console import Console
 from labctl.console.line import STORY, WIRE
+from labctl.errors import NO_MATCH, LabError
 from labctl.events.lab_events import LabOpened, QuorumRuleChanged
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
 from labctl.runtimes.base import PAUSED, UP, Runtime
 from labctl.runtimes.registry import make_runtime
 from labctl.system import clock
-from labctl.system.home import default_runtime, lab_folder, no_such_lab
+from labctl.system.home import default_runtime, lab_folder
 from labctl.system.lock import locked
 
 if TYPE_CHECKING:  # read-only commands need no narrator, which saves 60 modules
@@ -243,7 +244,7 @@ def open_lab(name: str, console: Console) -> OpenLab:
     folder = lab_folder(name)
     topology = find_topology(name, folder)
     if topology is None:
-        raise no_such_lab(name)
+        raise LabError.of("lab.none", NO_MATCH, lab=name)
     return OpenLab.at(topology, folder, console)
 
 

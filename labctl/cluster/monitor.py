@@ -86,6 +86,7 @@ class EventMonitor:
         self.lab = lab
         self.runtime = runtime
         self.start = start
+        self.before = start.views  # the nodes' status at the start
         self.hooks = hooks
         self.cluster = start.cluster
         self.buffer = ReorderBuffer(_REORDER_MS)
@@ -93,11 +94,6 @@ class EventMonitor:
         self.elections = 0  # how many times a voter began to vote
         self.losses: dict[int, Record] = {}  # the first that each node reported
         self.next_check_s = 0.0
-
-    @property
-    def before(self) -> Sequence[NodeView]:
-        """The state of the nodes at the start."""
-        return self.start.views
 
     def note(self, sid: int, what: Text, why: Text | None = None) -> None:
         """Narrate an action of this command, after all earlier events."""

@@ -9,7 +9,6 @@ settings:           # lines for every zoo.cfg
 """
 
 from pathlib import Path
-from typing import NamedTuple
 
 from labctl.config.config_files import LOCAL_KEYS, LOCAL_PREFIXES
 from labctl.config.topology import LabSpec
@@ -22,15 +21,8 @@ from node.config_keys import nearest_key
 SCHEMA = Path(__file__).with_name("lab_file.json")
 
 
-class LabFile(NamedTuple):
-    """The contents of a lab file."""
-
-    spec: LabSpec
-    together: bool
-
-
-def read_lab_file(path: Path, options: LabSpec) -> LabFile:
-    """Parse a lab file; command-line options override its values."""
+def read_lab_file(path: Path, options: LabSpec) -> tuple[LabSpec, bool]:
+    """Return a lab file's spec and its `together`; `options` override the spec."""
     file = CheckedYaml(local_or_bundled(path), SCHEMA, Text("lab-file.hint"))
     settings = {
         key: _setting_value(v) for key, v in file.data.get("settings", {}).items()
@@ -43,7 +35,7 @@ def read_lab_file(path: Path, options: LabSpec) -> LabFile:
         **{name: fields[name] for name in LabSpec._fields if name in fields}
     )._replace(settings=settings or None)
     overrides = {name: v for name, v in options._asdict().items() if v is not None}
-    return LabFile(spec._replace(**overrides), bool(fields.get("together")))
+    return spec._replace(**overrides), bool(fields.get("together"))
 
 
 def _setting_value(value: object) -> str:

@@ -318,7 +318,6 @@ def _exit_info(pod: Object) -> Object | None:
 
 
 def _waiting_reason(pod: Object) -> str:
-    """Return the reason that Kubernetes gives for a waiting pod."""
     waiting = _state(pod).get("waiting", {})
     conditions = pod.get("status", {}).get("conditions") or ()
     unmet = [c.get("message", "") for c in conditions if c["status"] == "False"]

@@ -73,9 +73,8 @@ class ProcessRuntime(LocalFiles):
     def create(self) -> Iterator[Text]:
         """Write each node's config files, preserving dynamic membership files."""
         for sid in self.topology.sids:
-            if not (
-                self.topology.dynamic and (self.node_folder(sid) / "zoo.cfg").exists()
-            ):
+            config = self.node_folder(sid) / "zoo.cfg"
+            if not (self.topology.dynamic and config.exists()):
                 self.configure(sid)
         yield from ()
 

@@ -18,7 +18,6 @@ class Engine(http.client.HTTPConnection):
     """A minimal HTTP client for the local Docker engine's Unix socket."""
 
     def __init__(self, path: str) -> None:
-        """Create a client for the Unix socket at `path`."""
         super().__init__("engine")
         self.path = path
 

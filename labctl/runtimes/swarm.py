@@ -294,5 +294,4 @@ def _all_hosts(client: DockerClient) -> list[dict[str, Any]]:
 
 
 def _container_status(task: dict[str, Any]) -> dict[str, Any]:
-    """Return the status of the task's container."""
     return task["Status"].get("ContainerStatus") or {}

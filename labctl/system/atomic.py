@@ -27,7 +27,6 @@ def write_secret(path: Path, value: str) -> None:
     """Write a secret to a file that only its owner can read."""
     path.parent.mkdir(parents=True, exist_ok=True)
     temporary = path.with_name(f"{path.name}.{os.getpid()}")
-    descriptor = os.open(temporary, os.O_WRONLY | os.O_CREAT | os.O_TRUNC, 0o600)
-    with os.fdopen(descriptor, "w", encoding="ascii") as file:
-        file.write(value)
+    temporary.touch(0o600)
+    temporary.write_text(value, encoding="ascii")
     retry_while_in_use(lambda: temporary.replace(path))

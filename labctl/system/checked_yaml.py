@@ -123,21 +123,19 @@ def _describe_violation(
 
 def _broken_rule(rule: str, expected: Any, value: Any) -> Text:
     listing = ", ".join(map(str, expected)) if isinstance(expected, list) else expected
-    params: dict[str, object] = {
-        "value": _truncate_text(value),
-        "rule": rule,
-        "wanted": listing,
-    }
+    text = str(value)
+    shown = text if len(text) <= 40 else text[:39] + "…"
+    params: dict[str, object] = {"value": shown, "rule": rule, "wanted": listing}
     if rule == "type":
-        return _wrong_type([expected] if isinstance(expected, str) else expected, value)
+        types = [expected] if isinstance(expected, str) else expected
+        return _wrong_type(types, value, params)
     if rule == "pattern" and expected in _PATTERNS:
         return Text(f"ex.schema.{_PATTERNS[expected]}", params)
     key = f"ex.schema.{rule}"
     return Text(key if key in CATALOG else "ex.schema.other", params)
 
 
-def _wrong_type(expected: list[str], value: Any) -> Text:
-    params: dict[str, object] = {"value": _truncate_text(value)}
+def _wrong_type(expected: list[str], value: Any, params: dict[str, object]) -> Text:
     if value is None:
         return Text("ex.schema.minLength")
     if "string" in expected and isinstance(value, int | float | Mapping):
@@ -146,8 +144,3 @@ def _wrong_type(expected: list[str], value: Any) -> Text:
     if quoted and expected[0] in ("integer", "number", "boolean"):
         return Text("ex.schema.quoted", params)
     return Text("ex.schema.type", params | {"wanted": Text(f"ex.type.{expected[0]}")})
-
-
-def _truncate_text(value: Any) -> str:
-    text = str(value)
-    return text if len(text) <= 40 else text[:39] + "…"

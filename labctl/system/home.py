@@ -21,7 +21,7 @@ import re
 import sys
 from pathlib import Path
 
-from labctl.errors import NO_MATCH, USAGE, LabError
+from labctl.errors import USAGE, LabError
 
 _NAME = re.compile(r"[a-z0-9][a-z0-9-]{0,39}")
 
@@ -59,8 +59,3 @@ def lab_folder(name: str) -> Path:
 def lab_names() -> list[str]:
     """Return the names of the labs that exist in the state folder."""
     return sorted(path.parent.name for path in home().glob("labs/[!.]*/lab.json"))
-
-
-def no_such_lab(name: str) -> LabError:
-    """Return the error for a lab that does not exist."""
-    return LabError.of("lab.none", NO_MATCH, lab=name)

@@ -108,7 +108,7 @@ def _check_link(archive: Path, path: PurePosixPath, target: str) -> None:
             raise refused(archive, "archive.outside", name=f"{path} → {target[:200]}")
 
 
-class _LimitedStream(io.RawIOBase):
+class _LimitedStream:
     """A stream with a limit on how much can be read."""
 
     def __init__(self, archive: Path, file: IO[bytes]) -> None:
@@ -116,9 +116,6 @@ class _LimitedStream(io.RawIOBase):
         self.file = file
         self.total = 0
         self.bytes_allowed = _HEADER_MAX  # until the next file is reached
-
-    def readable(self) -> bool:
-        return True
 
     def read(self, size: int = -1) -> bytes:
         data = self.file.read(size if size >= 0 else _HEADER_MAX)

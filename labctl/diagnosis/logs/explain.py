@@ -148,7 +148,6 @@ def _sync_reason(key: str, own_zxid: str, last: str) -> Text:
 
 
 def _soon_after(earlier_ms: float | None, now_ms: float | None) -> bool:
-    """Return whether the second time is shortly after the first."""
     if earlier_ms is None or now_ms is None:
         return False
     return 0 <= now_ms - earlier_ms <= _PAUSE_EFFECT_MS

@@ -16,17 +16,18 @@ SHIPPED = Path(__file__).parents[3] / "conf" / "lab.yaml"
 
 
 def test_command_line_options_override_the_lab_file() -> None:
-    spec = read_lab_file(SHIPPED, LabSpec(nodes=5, runtime="process"))
-    assert spec.spec == LabSpec(
+    spec, together = read_lab_file(SHIPPED, LabSpec(nodes=5, runtime="process"))
+    assert spec == LabSpec(
         nodes=5, runtime="process", dynamic=True, settings={"snapCount": "1000"}
     )
-    assert not spec.together
+    assert not together
 
 
 def test_lab_file_settings_override_defaults_in_every_zoo_cfg(tmp_path: Path) -> None:
     path = tmp_path / "lab.yaml"
     path.write_text(HEAD + "base-port: 21000\nsettings: {tickTime: 500, syncLimit: 4}")
-    lab = plan(read_lab_file(path, LabSpec()).spec, "x", "process", tmp_path)
+    spec, _ = read_lab_file(path, LabSpec())
+    lab = plan(spec, "x", "process", tmp_path)
     assert lab.sync_limit_s == 2.0
     for node in lab.nodes:
         lines = zoo_cfg(lab, node, tmp_path).splitlines()
@@ -37,7 +38,8 @@ def test_lab_file_settings_override_defaults_in_every_zoo_cfg(tmp_path: Path) ->
 def test_setting_may_use_the_java_system_property_name(tmp_path: Path) -> None:
     path = tmp_path / "lab.yaml"
     path.write_text(HEAD + "settings: {zookeeper.snapCount: 500}")
-    lab = plan(read_lab_file(path, LabSpec()).spec, "x", "process", tmp_path)
+    spec, _ = read_lab_file(path, LabSpec())
+    lab = plan(spec, "x", "process", tmp_path)
     assert "snapCount=500" in zoo_cfg(lab, lab.nodes[0], tmp_path).splitlines()
 
 
