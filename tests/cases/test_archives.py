@@ -251,3 +251,13 @@ def test_input_without_logs_is_reported(tmp_path: Path, folder: bool) -> None:
     with pytest.raises(LabError) as raised:
         read_files([str(path)])
     assert raised.value.message.key == "read.no-logs"
+
+
+@pytest.mark.parametrize("pack", ["tar", "zip"])
+def test_truncated_compressed_log_in_an_archive_is_refused(
+    tmp_path: Path, pack: str
+) -> None:
+    path = PACKERS[pack](tmp_path, {"zookeeper.log.1.gz": gzip.compress(LOG)[:-20]})
+    with pytest.raises(LabError) as raised:
+        read_files([str(path)])
+    assert raised.value.message.key == "archive.refused"

@@ -3,9 +3,10 @@
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from io import BytesIO
+from itertools import pairwise
 from pathlib import Path, PurePosixPath
 
-from labctl.diagnosis.archives.members import members, refused
+from labctl.diagnosis.archives.members import archive_errors, members, refused
 
 CACHE_MAX = 64 << 20  # bytes of one archive that are kept in memory
 
@@ -91,12 +92,12 @@ class LoadedArchive:
         self.folders: dict[PurePosixPath, set[PurePosixPath]] = {PurePosixPath(): set()}
         self.root = ArchivePath(self, PurePosixPath())
         kept_bytes = 0
-        for path, file in members(archive):
-            self.files[path] = data = file.read(keep(path))
-            kept_bytes += len(data)
-            if kept_bytes > CACHE_MAX:
-                raise refused(archive, "archive.unfolds", mb=CACHE_MAX >> 20)
-            child = path
-            for parent in path.parents:
+        with archive_errors(archive):
+            for path, file in members(archive):
+                self.files[path] = data = file.read(keep(path))
+                kept_bytes += len(data)
+                if kept_bytes > CACHE_MAX:
+                    raise refused(archive, "archive.unfolds", mb=CACHE_MAX >> 20)
+        for path in self.files:
+            for child, parent in pairwise((path, *path.parents)):
                 self.folders.setdefault(parent, set()).add(child)
-                child = parent

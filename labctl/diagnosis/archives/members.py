@@ -16,13 +16,10 @@ import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path, PurePosixPath
-from typing import IO, TYPE_CHECKING, cast
+from typing import IO, cast
 
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import Text
-
-if TYPE_CHECKING:
-    from _typeshed import WriteableBuffer as Buffer
 
 MEMBERS_MAX = 20_000
 UNPACKED_BYTES_MAX = 4 << 30  # decompressed bytes of one archive
@@ -50,33 +47,14 @@ def is_archive(path: Path) -> bool:
 
 
 def members(archive: Path) -> Iterator[Member]:
-    """Yield the files of an archive in its own order; LabError if it is refused."""
+    """Yield an archive's files in its own order; read them inside `archive_errors`."""
     is_zip = archive.name.lower().endswith(".zip")
-    with _archive_errors(archive):
-        for path, file in _zip_members(archive) if is_zip else _tar_members(archive):
-            yield path, io.BufferedReader(_MemberFile(archive, file))
-
-
-class _MemberFile(io.RawIOBase):
-    """A file of an archive, whose errors name the archive."""
-
-    def __init__(self, archive: Path, file: IO[bytes]) -> None:
-        self.archive = archive
-        self.file = file
-
-    def readable(self) -> bool:
-        return True
-
-    def readinto(self, buffer: "Buffer") -> int:
-        view = memoryview(buffer)
-        with _archive_errors(self.archive):
-            data = self.file.read(len(view))
-        view[: len(data)] = data
-        return len(data)
+    return _zip_members(archive) if is_zip else _tar_members(archive)
 
 
 @contextmanager
-def _archive_errors(archive: Path) -> Iterator[None]:
+def archive_errors(archive: Path) -> Iterator[None]:
+    """Turn an error in reading an archive or its files into a LabError."""
     try:
         yield
     except _READ_ERRORS as error:

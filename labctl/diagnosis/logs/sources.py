@@ -17,7 +17,12 @@ from itertools import islice
 from pathlib import Path
 from typing import IO, NamedTuple, cast
 
-from labctl.diagnosis.archives.members import UNPACKED_BYTES_MAX, is_archive, members
+from labctl.diagnosis.archives.members import (
+    UNPACKED_BYTES_MAX,
+    archive_errors,
+    is_archive,
+    members,
+)
 from labctl.diagnosis.logs import documents
 from labctl.errors import NO_MATCH, LabError
 
@@ -65,9 +70,10 @@ def _folder_logs(folder: Path) -> Iterator[Source]:
 
 
 def _archive_logs(archive: Path) -> Iterator[Source]:
-    for path, file in members(archive):
-        if _LOG_SUFFIX.search(path.name) and "version-2" not in path.parts:
-            yield _read_stream(f"{archive}!{path}", file)
+    with archive_errors(archive):
+        for path, file in members(archive):
+            if _LOG_SUFFIX.search(path.name) and "version-2" not in path.parts:
+                yield _read_stream(f"{archive}!{path}", file)
 
 
 def read_source(name: str) -> Source:
