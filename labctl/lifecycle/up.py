@@ -26,7 +26,6 @@ from labctl.system.ephemeral_ports import ephemeral_range
 from labctl.system.home import home, lab_folder
 from labctl.system.lock import locked
 from labctl.system.ports import describe_listener, is_port_in_use
-from labctl.system.processes.local import find
 
 _KILL_TIMEOUT_S = 30.0  # how long a killed process may take to disappear
 
@@ -135,6 +134,8 @@ def _new_lab(name: str, spec: LabSpec, folder: Path, console: Console) -> OpenLa
         topology = plans.plan(spec, name, runtime, folder)
     topology = choose(place(topology, folder), spec.impl or ())
     if topology.runtime == "process":
+        from labctl.system.processes.table import find  # a browser lacks psutil
+
         find(os.getpid())  # if we cannot see processes, we could never stop these
     plans.check_ports(topology)
     return OpenLab.at(topology, folder, console)

@@ -36,7 +36,7 @@ CASES: dict[str, Case] = {
 def read(case: Case, lang: str) -> set[str]:
     """Run `read` on a log; return the keys of its findings and verdicts."""
     lines = case["text"].strip("\n").split("\n")
-    reads = explain_log(merged([attribute_lines(read_lines(lines))]))
+    reads = explain_log(merged([attribute_lines(read_lines(lines))], ["log"]))
     expect_unsure = pytest.raises(LabError, match="not sure")
     with expect_unsure if case.get("unsure") else nullcontext():
         Console(lang).render(LogReport(reads, LineFilter()))

@@ -27,7 +27,7 @@ STAMP = "2024-02-11 08:20:00,101"
 
 
 def keys(lines: list[str]) -> list[str | None]:
-    reads = explain_log(merged([attribute_lines(read_lines(lines))]))
+    reads = explain_log(merged([attribute_lines(read_lines(lines))], ["log"]))
     return [entry.key or None for entry in reads]
 
 

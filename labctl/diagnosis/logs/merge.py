@@ -80,15 +80,14 @@ def _label_hosts(files: list[Log], names: Sequence[str]) -> None:
     """Label lines with their host where several hosts use one id at once."""
     if len(files) == 1 and not any(entry.line.source for entry in files[0]):
         return  # one host's
-    labels = names or [f"#{index + 1}" for index in range(len(files))]
     spans: dict[tuple[int, str], tuple[float, float]] = {}
-    for index, file in enumerate(files):
+    for name, file in zip(names, files, strict=True):
         # An id that was guessed from a name, such as kafka_1, is no evidence.
         servers = {entry.line.source for entry in file if _own_id(entry.line)}
         for entry in file:
             at_ms = entry.line.at_ms
             if entry.node and entry.line.source in servers and at_ms is not None:
-                key = (entry.node, entry.line.source or f"#{labels[index]}")
+                key = (entry.node, entry.line.source or f"#{name}")
                 low, high = spans.get(key) or (at_ms, at_ms)
                 if not low < at_ms <= high:
                     spans[key] = min(low, at_ms), max(high, at_ms)
@@ -98,10 +97,10 @@ def _label_hosts(files: list[Log], names: Sequence[str]) -> None:
         for (other_sid, b), other in spans.items()
         if sid == other_sid and a != b and _overlap(span, other, named="#" not in a + b)
     }
-    for index, file in enumerate(files):
+    for name, file in zip(names, files, strict=True):
         for entry in file:
             if entry.node in shared_sids:
-                entry.host = entry.line.source or labels[index]
+                entry.host = entry.line.source or name
 
 
 def _overlap(
@@ -112,7 +111,7 @@ def _overlap(
     return gap_ms < (_REPLACEMENT_GAP_MS if named else -1000)
 
 
-def merged(files: list[Log], names: Sequence[str] = ()) -> list[LogEntry]:
+def merged(files: list[Log], names: Sequence[str]) -> list[LogEntry]:
     """Return all lines by time, or file by file if one has no timestamps."""
     _label_hosts(files, names)
     logs = [file for file in files if file]

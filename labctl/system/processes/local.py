@@ -25,17 +25,12 @@ class NodeProcess(NamedTuple):
     ours: bool  # we are allowed to kill it
 
 
-def find(pid: int) -> str | None:
-    """Return a process's command line; "" while it exits, None if it is gone."""
-    from labctl.system.processes import table
-
-    return table.find(pid)
-
-
 def is_alive(pid: int, start: str = "") -> bool:
     """Return whether this pid, with this start time, runs or cannot be inspected."""
+    from labctl.system.processes import table
+
     try:
-        return find(pid) is not None and start in ("", start_time(pid))
+        return table.find(pid) is not None and start in ("", table.start_time(pid))
     except LabError:
         return True
 

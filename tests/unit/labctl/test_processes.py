@@ -39,7 +39,7 @@ def deny(*_):
 
 
 def test_process_is_identified_by_command_line_and_start_time(child):
-    command = wait_for(lambda: local.find(child.pid), "its command line shows")
+    command = wait_for(lambda: table.find(child.pid), "its command line shows")
     assert command.endswith("a b zoo.cfg")
     assert local.is_alive(child.pid, local.start_time(child.pid))
     assert not local.is_alive(child.pid, "another day"), "its id is another's by now"
@@ -61,7 +61,7 @@ def test_one_resume_undoes_any_number_of_pauses(child):
 
 def test_unreaped_process_counts_as_exited(child):
     table.kill(child.pid)
-    wait_for(lambda: local.find(child.pid) is None, "it has ended")
+    wait_for(lambda: table.find(child.pid) is None, "it has ended")
     assert not local.is_alive(child.pid)
     child.wait()
     table.kill(child.pid)  # there is nothing to do
@@ -76,7 +76,7 @@ def test_unreadable_proc_is_an_error_instead_of_a_missing_process(
         (tmp_path / "self").symlink_to("0")
     monkeypatch.setattr(psutil, "PROCFS_PATH", str(tmp_path))
     assert local.is_alive(os.getppid())
-    for probe in (lambda: local.find(os.getppid()), lambda: list(local.nodes())):
+    for probe in (lambda: table.find(os.getppid()), lambda: list(local.nodes())):
         with pytest.raises(LabError) as raised:
             probe()
         assert raised.value.code == ENVIRONMENT
@@ -88,10 +88,10 @@ def test_unreadable_command_line_is_an_error_only_for_python_processes(
 ):
     monkeypatch.setattr(psutil.Process, "cmdline", deny)
     monkeypatch.setattr(psutil.Process, "name", lambda _: "svchost.exe")
-    assert local.find(child.pid) == "svchost.exe"
+    assert table.find(child.pid) == "svchost.exe"
     monkeypatch.setattr(psutil.Process, "name", lambda _: "Python")
     with pytest.raises(LabError, match=str(child.pid)):
-        local.find(child.pid)
+        table.find(child.pid)
 
 
 def test_process_with_an_empty_command_line_is_still_alive(monkeypatch, child):

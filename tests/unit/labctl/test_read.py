@@ -262,7 +262,9 @@ def test_corrupt_gzip_file_is_rejected(tmp_path: Path) -> None:
 
 @given(st.lists(st.text(max_size=200), max_size=20))
 def test_random_input_never_crashes_the_log_reader(lines: list[str]):
-    assert len(explain_log(merged([attribute_lines(read_lines(lines))]))) <= len(lines)
+    assert len(
+        explain_log(merged([attribute_lines(read_lines(lines))], ["log"]))
+    ) <= len(lines)
 
 
 def test_repeated_line_is_classified_by_its_own_stack_trace() -> None:
