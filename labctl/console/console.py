@@ -42,7 +42,6 @@ class Pipe(TextIOBase):
     """An output stream that discards writes once its reader has closed it."""
 
     def __init__(self, stream: TextIO) -> None:
-        """Write to this stream until it breaks."""
         self.stream = stream
         self.broken = False
         self.lines_written = 0
@@ -131,7 +130,7 @@ class Console:
         self.ascii = bare or not can_encode(_GLYPHS, self.pipe.encoding)
         self.quiet = False  # the output is JSON, so text is withheld
         self.has_document = False  # whether JSON was printed
-        self._suppressed: list[Text | RenderableType] = []  # while it was quiet
+        self.suppressed_lines: list[str] = []  # the text that was withheld
         self.hidden_keys: frozenset[str] = frozenset()  # texts that are not printed
         self.origin_ms = 0.0  # t+0 of the narration
         self.release: Release | None = None  # whose log lines accompany the narration
@@ -174,7 +173,7 @@ class Console:
         if message.key in self.hidden_keys:
             return
         if self.quiet:
-            self._suppressed.append(message)
+            self.suppressed_lines += self.text(message).splitlines()
         else:
             for content in (_MARGIN + self.text(message)).splitlines():
                 for line in self._wrap(content):
@@ -188,7 +187,7 @@ class Console:
         if self.quiet:
             if tag or line.is_shown_at(self.level):
                 node = f"n{line.node} " if line.node else ""
-                self._suppressed.append(node + self.text(line.what))
+                self.suppressed_lines += (node + self.text(line.what)).splitlines()
         elif line.bare:
             self.java(line)
         elif tag or line.is_shown_at(self.level):
@@ -261,20 +260,6 @@ class Console:
         self.pipe.write("}\n" if document else "{}\n")
         self.pipe.flush()
 
-    def suppressed_lines(self) -> list[str]:
-        """Return the text lines that were suppressed in JSON mode."""
-        renderer = RichConsole(file=StringIO(), width=_NO_WRAP_WIDTH, color_system=None)
-        lines = []
-        for item in self._suppressed:
-            if isinstance(item, Text):
-                lines += self.text(item).splitlines()
-            elif isinstance(item, str):
-                lines += item.splitlines()
-            else:
-                rendered = "".join(segment.text for segment in renderer.render(item))
-                lines += map(str.rstrip, rendered.splitlines())
-        return lines
-
     def _list(self, items: Iterator[Any]) -> None:
         before = "["
         for item in items:
@@ -285,7 +270,7 @@ class Console:
     def raw(self, line: str) -> None:
         """Print a line as it is."""
         if self.quiet:
-            self._suppressed.append(line)
+            self.suppressed_lines += line.splitlines()
         else:
             self.pipe.write(self.fit(line) + "\n")
 
@@ -293,7 +278,7 @@ class Console:
         """Print a file's content; a pipe gets UTF-8 regardless of the locale."""
         shown_text = ascii_only(content) if self.bare else content
         if self.quiet:
-            self._suppressed.append(shown_text)
+            self.suppressed_lines += shown_text.splitlines()
         else:
             self.pipe.write_utf8(shown_text.rstrip("\n") + "\n")
 
@@ -309,7 +294,9 @@ class Console:
     def show(self, renderable: RenderableType) -> None:
         """Print something that rich can render."""
         if self.quiet:
-            self._suppressed.append(renderable)
+            wide = RichConsole(file=StringIO(), width=_NO_WRAP_WIDTH, color_system=None)
+            rendered = "".join(segment.text for segment in wide.render(renderable))
+            self.suppressed_lines += map(str.rstrip, rendered.splitlines())
         else:
             _render(self.out, renderable)
 

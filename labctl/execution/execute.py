@@ -41,7 +41,7 @@ def _default_document(ctx: Context) -> dict[str, object]:
     """Return the fallback JSON output of a command: the text it would print."""
     console = ctx.console
     document: dict[str, object] = {"v": 1, "command": ctx.command.name}
-    document["output"] = console.suppressed_lines()
+    document["output"] = console.suppressed_lines
     if ctx.command.changes_lab and ctx.has_lab:
         from labctl.cluster.status import status_of
 
