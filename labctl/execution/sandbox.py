@@ -9,12 +9,11 @@ import io
 import os
 import shlex
 import shutil
-import weakref
 from collections.abc import Iterator, Sequence
-from contextlib import AbstractContextManager, ExitStack, contextmanager, suppress
+from contextlib import AbstractContextManager, contextmanager, suppress
 from pathlib import Path
 from tempfile import mkdtemp
-from typing import NamedTuple, Self, TextIO
+from typing import NamedTuple, TextIO
 
 from labctl.console.console import Console
 from labctl.console.streams import redirected
@@ -59,26 +58,11 @@ class Sandbox(ResidentLabs):
     ) -> None:
         """`limit_s` caps each command's virtual time; `home` defaults to a temp dir."""
         super().__init__(Script(seed), limit_s)
-        self._cleanup = ExitStack()
-        weakref.finalize(self, self._cleanup.close)
         if home is None:
             home = Path(mkdtemp(prefix="labctl-"))
-            self._cleanup.callback(shutil.rmtree, home, ignore_errors=True)
-        self._cleanup.enter_context(self.open_simulations)
+            self.cleanup.callback(shutil.rmtree, home, ignore_errors=True)
         self.home = home.absolute()
         self.folder = self.home / "labs" / "default"
-
-    def __enter__(self) -> Self:
-        """Return the sandbox."""
-        return self
-
-    def __exit__(self, *_: object) -> None:
-        """Close the sandbox."""
-        self.close()
-
-    def close(self) -> None:
-        """Release the sandbox's simulated labs."""
-        self._cleanup.close()
 
     def run(
         self,
@@ -106,12 +90,6 @@ class Sandbox(ResidentLabs):
     def commands(self) -> list[ScriptEntry]:
         """The commands in the lab's script, `up` first."""
         return list(read_script(self.folder).commands) if simulated(self.folder) else []
-
-    @property
-    def seed(self) -> int:
-        """The seed of the lab, or of the next one."""
-        script = read_script(self.folder) if simulated(self.folder) else self.script
-        return script.seed
 
     @property
     def now_ms(self) -> float:

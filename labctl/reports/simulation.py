@@ -1,7 +1,6 @@
 """`labctl sim`: runs random schedules, and reports whether a guarantee broke."""
 
 from collections.abc import Sequence
-from contextlib import nullcontext
 from heapq import merge
 from pathlib import Path
 from random import Random
@@ -15,8 +14,9 @@ from labctl.i18n.text import CATALOG, Text, text_or_literal
 from labctl.lifecycle.schedule import ScheduledLab, scheduled_lab
 from labctl.narration.guarantees import guarantee_text
 from labctl.reports.replay import TimeRange, narrated_lines
+from labctl.simulation.simulation import with_planted_bug
 from simulator.bugs.bug import Bug
-from simulator.bugs.plant import BUGS, planted
+from simulator.bugs.plant import BUGS
 from simulator.faults import KINDS
 from simulator.schedule import Result, play
 from simulator.world import Scenario
@@ -51,14 +51,13 @@ class SimRequest(NamedTuple):
 def simulate(request: SimRequest, console: Console) -> int:
     """Run schedules until one breaks a guarantee; narrate a single schedule."""
     kinds = _kinds(request.faults)
-    if request.bug is not None and request.bug not in BUGS:
-        raise LabError.of("sim.no-bug", USAGE, name=request.bug, names=tuple(BUGS))
+    planted_bug = with_planted_bug(request.bug)
     console.print(Text("sim.plan", {"seed": request.seed}))
     if request.bug is not None:
         console.print(Text("sim.bug", _describe(BUGS[request.bug])))
     results = []
     verdicts: list[GuaranteeBroken] = []
-    with planted(request.bug) if request.bug is not None else nullcontext():
+    with planted_bug:
         for seed in range(request.seed, request.seed + request.schedules):
             rng = Random(seed)
             with scheduled_lab(

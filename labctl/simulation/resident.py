@@ -1,7 +1,9 @@
 """Keeps simulated labs in memory between commands."""
 
+import weakref
 from contextlib import ExitStack
 from pathlib import Path
+from typing import Self
 
 from labctl.cluster import runs
 from labctl.console.console import Console
@@ -22,15 +24,26 @@ class ResidentLabs:
         self.judged = False  # whether the simulator's checkers run
         self.rules: StudentRules | None = None  # stand in for a script's stored rules
         self.parser = Parser()
-        self.open_simulations = ExitStack()
+        self.cleanup = ExitStack()
+        weakref.finalize(self, self.cleanup.close)
         self.simulations: dict[Path, Simulation] = {}
         self._timeline: Timeline | None = None
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def close(self) -> None:
+        """Release the simulated labs."""
+        self.cleanup.close()
 
     def simulation(self, folder: Path, replay: Replay) -> Simulation:
         """Return the simulation of the lab in this folder."""
         if folder not in self.simulations:
             self.simulations[folder] = Simulation(folder, replay)
-            self.open_simulations.callback(self.simulations[folder].close)
+            self.cleanup.callback(self.simulations[folder].close)
         simulation = self.simulations[folder]
         simulation.resident = True
         simulation.judged = self.judged

@@ -1,7 +1,6 @@
 """Runs a command in a simulated lab: restore its state, run the command, save it.
 
-Restoring replays the lab's script, from a checkpoint if there is one.
-A command that
+Restoring replays the lab's script, from a checkpoint if there is one. A command that
 fails is recorded; an interrupted command is discarded.
 """
 
@@ -146,7 +145,7 @@ class Simulation:
     def _patched_servers(self, script: Script) -> Iterator[None]:
         """Patch the servers with the script's planted bug, or a student's rules."""
         if not script.rules:
-            with _with_planted_bug(script.bug):
+            with with_planted_bug(script.bug or None):
                 yield
         elif self.given_rules is not None:  # its owner handles a CodeError
             with self.given_rules.installed():
@@ -191,9 +190,8 @@ class Simulation:
             if machine.now_s == began_s or not self.folder.exists():
                 return None, outcome
             machine.run(TYPING_S)
-        machine.scheduler.now_us += (
-            1000  # without events: an exercise notes its own here
-        )
+        # A millisecond without events: an exercise notes its own here.
+        machine.scheduler.now_us += 1000
         events_hash = sha256()
         for path in self._streams():
             with path.open("rb") as stream:
@@ -201,9 +199,8 @@ class Simulation:
                 published = _ADDED_FIELDS.sub(b"", stream.read())
                 events_hash.update(_SOURCE.sub(b"", _RULE_EVENT.sub(b"", published)))
         if (self.folder / "lab.json").exists():
-            record_verdicts(
-                machine, self.folder
-            )  # they only observe: not in the digest
+            # They only observe, so they are not in the digest.
+            record_verdicts(machine, self.folder)
         stdin = "".join(f"{line}\n" for line in virtual.input_lines)
         files = {**entry.files, **virtual.files}
         digest = events_hash.hexdigest()[:16]
@@ -300,8 +297,9 @@ class Simulation:
         return [path for name in _EVENT_LOGS for path in sorted(self.folder.glob(name))]
 
 
-def _with_planted_bug(bug: str) -> AbstractContextManager[object]:
-    if not bug:
+def with_planted_bug(bug: str | None) -> AbstractContextManager[object]:
+    """Return a context in which the servers have this bug; LabError if unknown."""
+    if bug is None:
         return nullcontext()
     from simulator.bugs.plant import BUGS, planted
 
