@@ -58,7 +58,7 @@ class Guard:
         name, port = _split_host(host.lower())
         if port != self.port:
             return False
-        if name == "localhost" or _is_address(name, loopback=not self.exposed):
+        if name == "localhost" or is_address(name, loopback=not self.exposed):
             return True
         return self.exposed and name == socket.gethostname().lower()
 
@@ -97,7 +97,7 @@ def _split_host(host: str) -> tuple[str, int]:
     return name, int(port) if valid else 0
 
 
-def _is_address(name: str, *, loopback: bool) -> bool:
+def is_address(name: str, *, loopback: bool) -> bool:
     """Return whether a host is an IP address, which DNS rebinding cannot exploit."""
     try:
         address = ip_address(name)

@@ -40,12 +40,7 @@ class Response(NamedTuple):
     headers: Headers = ()
 
 
-class Stream(NamedTuple):
-    """A streaming response of server-sent events."""
-
-    parts: AsyncIterator[bytes]
-
-
+Stream = AsyncIterator[bytes]  # a response of server-sent events
 Handler = Callable[[HttpRequest], Awaitable[Response | Stream]]
 
 _COMMON_HEADERS = (
@@ -132,7 +127,7 @@ class HttpServer:
                 await connection.send(request, close=True)
                 return
             response = await self.respond(request)
-            if isinstance(response, Stream):
+            if isinstance(response, AsyncIterator):
                 await connection.stream(response)
                 return
             await connection.send(response)
@@ -192,7 +187,7 @@ class Connection:
             await self._write(h11.Data(data=part))  # each has its own timeout
         await self._write(h11.EndOfMessage())
 
-    async def stream(self, stream: Stream) -> None:
+    async def stream(self, parts: Stream) -> None:
         """Send parts until there are no more, or the client disconnects.
 
         Without the final chunk, a browser treats the connection as broken and may drop
@@ -207,7 +202,7 @@ class Connection:
         disconnected = asyncio.create_task(self._wait_for_disconnect())
         self.broken = True
         try:
-            async for part in stream.parts:
+            async for part in parts:
                 if disconnected.done():
                     return
                 await self._write(h11.Data(data=part))

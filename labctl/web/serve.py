@@ -4,10 +4,8 @@ import asyncio
 import os
 import socket
 import time
-from collections.abc import Callable
 from contextlib import suppress
 from errno import EADDRINUSE
-from ipaddress import ip_address
 from threading import Event, Thread
 from typing import NamedTuple
 
@@ -24,7 +22,7 @@ from labctl.runtimes.base import DOWN
 from labctl.system import clock
 from labctl.web.commands import CommandRunner
 from labctl.web.feed import Feed
-from labctl.web.guard import Guard, lab_token
+from labctl.web.guard import Guard, is_address, lab_token
 from labctl.web.http import HttpServer
 from labctl.web.site import Site
 from node.events import Record
@@ -46,12 +44,7 @@ class Address(NamedTuple):
     @property
     def exposed(self) -> bool:
         """Whether other machines can reach this address."""
-        if self.host == "localhost":
-            return False
-        try:
-            return not ip_address(self.host).is_loopback
-        except ValueError:
-            return True
+        return not (self.host == "localhost" or is_address(self.host, loopback=True))
 
     def link(self, port: int) -> str:
         """Return the URL under which a browser finds this port."""
@@ -66,12 +59,7 @@ def serve(lab: OpenLab, address: Address) -> None:
 
 async def _serve(lab: OpenLab, address: Address) -> None:
     topology = lab.topology
-    loop = asyncio.get_running_loop()
     feed = Feed(topology.lab, topology.voters, topology.observers)
-
-    def on_record(record: Record) -> None:
-        loop.call_soon_threadsafe(feed.append, record)
-
     commands = None if address.read_only else CommandRunner(topology.lab)
     guard = Guard(lab_token(lab.folder), address.port, exposed=address.exposed)
     site = Site(feed, guard, lab.console.page_lang, commands)
@@ -79,9 +67,7 @@ async def _serve(lab: OpenLab, address: Address) -> None:
     guard.use_port(await listen(server, address))
     _print_link(lab, address, guard)
     # After hours, the history takes seconds to read; early requests wait.
-    stream = LabStream(lab, on_record, lambda: loop.call_soon_threadsafe(feed.end))
-    for record in stream.past.records:
-        feed.append(record)
+    stream = LabStream(lab, feed)
     stream.thread.start()
     try:
         await _serve_until_lab_ends(lab, feed, site)
@@ -162,16 +148,14 @@ def step_mode_status(lab: OpenLab) -> dict[str, object]:
 class LabStream:
     """Reads the lab's events in a background thread that never waits for a page."""
 
-    def __init__(
-        self,
-        lab: OpenLab,
-        on_record: Callable[[Record], None],
-        on_end: Callable[[], object],
-    ) -> None:
-        """Pass new records to `on_record`; `past` holds the earlier ones."""
+    def __init__(self, lab: OpenLab, feed: Feed) -> None:
+        """Add the past records to the feed; the thread will add the new ones."""
         self.lab = lab
-        self.on_end = on_end
-        self.past, self.monitor = follow(lab, Hooks(on_record=on_record), brief=False)
+        self.feed = feed
+        self.loop = asyncio.get_running_loop()
+        past, self.monitor = follow(lab, Hooks(on_record=self._publish), brief=False)
+        for record in past.records:
+            feed.append(record)
         self.stopped = Event()
         self.thread = Thread(target=self._run, daemon=True)
         self.next_check = 0.0
@@ -183,12 +167,15 @@ class LabStream:
         self.thread.join()
         self.monitor.close()
 
+    def _publish(self, record: Record) -> None:
+        self.loop.call_soon_threadsafe(self.feed.append, record)
+
     def _run(self) -> None:
         try:
             with suppress(LabError):  # the lab was taken down
                 self.monitor.until(self._done, float("inf"))
         finally:
-            self.on_end()
+            self.loop.call_soon_threadsafe(self.feed.end)
 
     def _done(self, state: ClusterState) -> bool:
         if time.monotonic() >= self.next_check:
@@ -209,8 +196,6 @@ class LabStream:
             event = NodeEnded(sid, "died")
             name = f"{LAB}.seen.{sid}.{now_ms:.0f}"
             lab = self.lab.topology.lab
-            self.monitor.hooks.on_record(
-                Record(name, lab, LAB, "seen", 0, now_ms, (), "", event)
-            )
+            self._publish(Record(name, lab, LAB, "seen", 0, now_ms, (), "", event))
             self.monitor.mark_down(sid)
         self.missed = missed

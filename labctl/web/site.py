@@ -2,7 +2,6 @@
 
 import asyncio
 import json
-from collections.abc import AsyncIterator
 
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text, text
@@ -48,7 +47,7 @@ class Site:
             return Response(303, "text/plain", b"", headers)
         if path == "/events":
             after = request.headers.get("last-event-id") or query.get("after", "")
-            return Stream(self._events(after))
+            return self._events(after)
         return self._get(path, query)
 
     def _get(self, path: str, query: dict[str, str]) -> Response:
@@ -85,7 +84,7 @@ class Site:
             return text_response(504, "it took too long")
         return Response(200, "application/json", json.dumps(result).encode())
 
-    async def _events(self, after: str) -> AsyncIterator[bytes]:
+    async def _events(self, after: str) -> Stream:
         """Stream the entries after `after` as server-sent events."""
         feed = self.feed
         boot, _, number = after.partition("-")

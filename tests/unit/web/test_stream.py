@@ -11,7 +11,7 @@ async def parts() -> AsyncIterator[bytes]:
 
 
 async def respond(_request: HttpRequest) -> Stream:
-    return Stream(parts())
+    return parts()
 
 
 async def read_response() -> bytes:
