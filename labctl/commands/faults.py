@@ -34,7 +34,6 @@ MessagesOption = Annotated[str, one_of("requests|replies|events")]
 Operation = Annotated[str, Option(metavar="OP")]
 PathPattern = Annotated[str, Option(metavar="PATTERN")]
 CountOption = Annotated[int, Option(min=0)]
-SkipOption = Annotated[int, Option(min=0)]
 
 
 @fault_command("labctl kill leader", common=4, page_args=(PAGE_NODE,), stops_nodes=True)
@@ -147,7 +146,7 @@ def cut(
     real: bool = False,
     op: Operation = "",
     path: PathPattern = "",
-    skip: SkipOption = 0,
+    skip: CountOption = 0,
 ) -> None:
     """Cut a link or a client off. With --real, `cut 2` cuts n2 off from clients too."""
     from labctl.faults import link_faults
@@ -191,7 +190,7 @@ def hold(
     op: Operation = "",
     path: PathPattern = "",
     count: CountOption = 0,
-    skip: SkipOption = 0,
+    skip: CountOption = 0,
 ) -> None:
     """Hold back the messages of a link or a client, in order."""
     from labctl.faults import link_faults
@@ -219,7 +218,7 @@ def delay(
     op: Operation = "",
     path: PathPattern = "",
     count: CountOption = 0,
-    skip: SkipOption = 0,
+    skip: CountOption = 0,
 ) -> None:
     """Delay the messages of a link or a client, in order."""
     from labctl.faults import grammar, link_faults
@@ -291,10 +290,9 @@ def disk(
     actions = [action for action, is_given in options.items() if is_given]
     if len(actions) != 1:
         raise LabError.of("disk.one", USAGE)
-    spec = NodeFaultSpec(
-        "disk", actions[0], parse_duration_ms(fsync_delay), parse_duration_ms(duration)
-    )
-    spec = spec._replace(after_syncs=full_after or 0)
+    delay_ms = parse_duration_ms(fsync_delay)
+    for_ms = parse_duration_ms(duration)
+    spec = NodeFaultSpec("disk", actions[0], delay_ms, for_ms, full_after or 0)
     with ctx.changing() as lab:
         inject(lab, targets, spec)
 

@@ -3,7 +3,7 @@
 import re
 import sys
 from functools import partial
-from typing import TYPE_CHECKING, Annotated
+from typing import Annotated
 
 from labctl.commands import completers
 from labctl.commands.common import (
@@ -20,9 +20,6 @@ from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option
 from labctl.i18n.text import Text
-
-if TYPE_CHECKING:
-    from labctl.narration.timeline import Timeline
 
 read_command = partial(command, topic="see", access=Access.RECORDING)
 
@@ -79,7 +76,7 @@ def _why(
         targets = answer.servers_in(question)
         if not targets or not (run or ctx.has_lab):
             return answer.explain(question, ctx)
-    timeline = _timeline(ctx, run)
+    timeline = ctx.timeline(run)
     if event > len(timeline):
         raise LabError.of("why.no-event", NO_MATCH, number=event, last=len(timeline))
     explanations = reasons(timeline, targets or [], event)
@@ -172,7 +169,7 @@ def votes(ctx: Context, run: RecordingOption = "") -> Result:
     """Show the last election as a matrix."""
     from labctl.narration.votes import VoteMatrix
 
-    timeline = _timeline(ctx, run)
+    timeline = ctx.timeline(run)
     return VoteMatrix(timeline.at(timeline.end))
 
 
@@ -189,7 +186,7 @@ def log(
     from labctl.narration.transactions import LogComparison, log_rows
     from labctl.reports.why import selectable_nodes
 
-    timeline = _timeline(ctx, run)
+    timeline = ctx.timeline(run)
     state = timeline.at(timeline.end)
     sids = select(targets or ["all"], selectable_nodes(state))
     entries = {}
@@ -281,16 +278,6 @@ def config(
     ctx.console.file("\n\n".join(files))
 
 
-def _timeline(ctx: Context, run: str) -> "Timeline":
-    """Return the timeline of a recording, or of the lab."""
-    from labctl.cluster.runs import find
-    from labctl.narration.timeline import Timeline
-
-    if ctx.caller.sandbox and not run:
-        return ctx.caller.sandbox.timeline(ctx.lab, ctx.console)
-    return Timeline(find(run, ctx.lab, ctx.console))
-
-
 def _session_event(ctx: Context, run: str, client: str) -> int:
     """Return the number of the latest event of a session, or of any client."""
     from labctl.narration.client_timeline import latest_session_event
@@ -298,7 +285,7 @@ def _session_event(ctx: Context, run: str, client: str) -> int:
     session = "" if client == "clients" else client
     if client.startswith("owner:"):
         raise LabError.of("client.why-owner", USAGE)
-    number = latest_session_event(_timeline(ctx, run).recording, session)
+    number = latest_session_event(ctx.timeline(run).recording, session)
     if not number:
         raise LabError.of("client.no-event", NO_MATCH, target=client)
     return number

@@ -17,6 +17,7 @@ if TYPE_CHECKING:  # help and completion need none of these
     from labctl.cluster.lab import OpenLab
     from labctl.console.console import Console
     from labctl.console.results import Result
+    from labctl.narration.timeline import Timeline
     from labctl.simulation.resident import ResidentLabs
     from node.wording.line import Release
 
@@ -115,6 +116,15 @@ class Context:
         with changing(self.lab, self.command.name, self.console) as lab:
             lab.settles = self.caller.settles
             yield lab
+
+    def timeline(self, run: str = "") -> "Timeline":
+        """Return the timeline of a recording, or of the lab."""
+        from labctl.cluster.runs import find
+        from labctl.narration.timeline import Timeline
+
+        if self.caller.sandbox and not run:
+            return self.caller.sandbox.timeline(self.lab, self.console)
+        return Timeline(find(run, self.lab, self.console))
 
     def render(self, result: "Result | int | None") -> int:
         """Print a handler's result, and return its exit code."""

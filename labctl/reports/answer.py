@@ -5,7 +5,6 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from labctl.cluster.runs import find
 from labctl.console.console import Console
 from labctl.console.results import Json, Result
 from labctl.execution.context import Context
@@ -22,7 +21,6 @@ from labctl.glossary.explain import (
 from labctl.glossary.passages import Passage, nearest
 from labctl.glossary.questions import CERTAIN_SCORE, covers_question, matches
 from labctl.i18n.text import CHINESE, ENGLISH, LANGUAGES, Text, text
-from labctl.narration.timeline import Timeline
 
 if TYPE_CHECKING:
     from labctl.diagnosis.logs.lookup import Answer
@@ -123,6 +121,6 @@ def _entry(term: str, ctx: Context) -> TermEntry:
     """Return a term's entry, with an example if there is a lab."""
     if not ctx.has_lab:
         return TermEntry(term)
-    timeline = Timeline(find("", ctx.lab, ctx.console))
+    timeline = ctx.timeline()
     source = ExampleSource(timeline.recording, timeline.at(timeline.end))
     return TermEntry(term, live_example(term, source), lab_is_up=True)
