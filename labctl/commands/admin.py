@@ -105,11 +105,11 @@ def help_command(
         ),
     ] = None,
     everything: Annotated[bool, Option("--all -a")] = False,
-) -> Result:
+) -> None:
     """Show the help of a command or a topic, or list all commands."""
     from shutil import get_terminal_size
 
-    from labctl.execution.help import HelpPage, help_page, topic_page
+    from labctl.execution.help import help_page, show_page, topic_page
     from labctl.execution.parser import find_command
 
     name = " ".join(subject or ())
@@ -118,5 +118,11 @@ def help_command(
         ctx.warn_unused(name, "everything")
     if name in TOPICS or (everything and not name):
         topics = [name] if name else TOPICS
-        return HelpPage(topic_page(topics, lang, get_terminal_size().columns))
-    return HelpPage(help_page(find_command(name) if name else None, lang))
+        rows = topic_page(topics, lang, get_terminal_size().columns)
+    else:
+        rows = help_page(find_command(name) if name else None, lang)
+    if ctx.console.quiet:
+        for row in rows:
+            ctx.console.suppressed_lines.append("".join(span.text for span in row))
+    else:
+        show_page(rows, ctx.console.pipe.stream)

@@ -2,42 +2,21 @@
 
 import math
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
 from pathlib import Path
 from shutil import get_terminal_size
-from typing import TYPE_CHECKING, TextIO
+from typing import TextIO
 
-from labctl.console.results import Json, Result
 from labctl.console.spans import Span, write_spans
 from labctl.execution.declaration import TOPICS, Command, subcommands
 from labctl.execution.params import Param
 from labctl.execution.shared_options import SHARED_PARAMS
 from labctl.i18n.text import CATALOG, Text, text
 
-if TYPE_CHECKING:
-    from labctl.console.console import Console
-
 Row = list[Span]  # one line of a page
 _COMMAND_WIDTH = 11
 _PARAM_WIDTH = 25  # a longer name gets a line of its own
 _MAX_WIDTH = 100  # a longer line is hard to read
 _WIDTH_FOR_EXAMPLES = 124
-
-
-@dataclass
-class HelpPage(Result):
-    """The result of `labctl help`."""
-
-    rows: Iterable[Row]
-
-    def show(self, console: "Console") -> None:
-        """Print the page."""
-        show_page(self.rows, console.pipe.stream)
-
-    def document(self, console: "Console") -> Json:
-        """Return the page's lines."""
-        lines = ["".join(span.text for span in row) for row in self.rows]
-        return {"command": "help", "output": lines}
 
 
 def help_page(command: Command | None, lang: str) -> Iterator[Row]:
