@@ -254,7 +254,6 @@ class Lab:
     def _inject(
         self, command: str, *args: Node, wait: bool = True, **options: object
     ) -> Fault:
-        """Run a command that injects a fault, and return its handle."""
         output, fault_id = self._execute(
             _command_line(command, args, options), wait=wait
         )

@@ -200,22 +200,12 @@ def _parser(invocation: Invocation) -> ArgumentParser:
         if param.positional:
             add(param.name, type=text, nargs="*" if is_repeatable else "?")
         for flag in param.all_flags:
+            add_flag = partial(add, flag, dest=param.name)
             if param.count == 0:
-                add(
-                    flag,
-                    dest=param.name,
-                    action="store_const",
-                    const=flag in param.flags,
-                )
+                add_flag(action="store_const", const=flag in param.flags)
             else:
                 action = "extend" if is_repeatable else "store"
-                add(
-                    flag,
-                    dest=param.name,
-                    action=action,
-                    type=text,
-                    nargs=abs(param.count),
-                )
+                add_flag(action=action, type=text, nargs=abs(param.count))
     return parser
 
 

@@ -63,7 +63,7 @@ def best_term(question: str) -> str | None:
 def is_off_topic(words: Words) -> bool:
     """Return whether many of the words are unknown, and none is ZooKeeper jargon."""
     unknown = words.difference(_rarity(), *map(_explanation, TERMS))
-    jargon = words & _words(_stems(" ".join(CATALOG["jargon"])))
+    jargon = words & _words(" ".join(CATALOG["jargon"]))
     return not jargon and len(unknown) / len(words) >= _OFF_TOPIC_SHARE
 
 
@@ -81,9 +81,8 @@ def words_in(sentence: str) -> list[str]:
 
 def question_words(question: str) -> Words:
     """Return the words of a question, with misspellings corrected."""
-    return _words(
-        [_correct_spelling(stem) for stem in _stems(question[:_QUESTION_MAX])]
-    )
+    stems = [_correct_spelling(stem) for stem in _stems(question[:_QUESTION_MAX])]
+    return frozenset(_normalize(stems))
 
 
 def _score(words: Words, term: str) -> float:
@@ -101,7 +100,7 @@ def _score(words: Words, term: str) -> float:
 
 @cache
 def _explanation(term: str) -> Words:
-    return _words(_stems(" ".join(CATALOG[f"term.{term}"])))
+    return _words(" ".join(CATALOG[f"term.{term}"]))
 
 
 def _weight(words: Words) -> float:
@@ -121,8 +120,8 @@ def _index() -> dict[str, list[Words]]:
     for name, term in TERMS.items():
         wordings = [name, *term.aliases.split(",")]
         if f"asked.{name}" in CATALOG:
-            wordings += _listed(f"asked.{name}")
-        forms = (_words(_stems(wording)) for wording in wordings)
+            wordings += " | ".join(CATALOG[f"asked.{name}"]).split(" | ")
+        forms = map(_words, wordings)
         index[name] = [form for form in forms if form and form != {"server"}]
     return index
 
@@ -144,10 +143,6 @@ def _synonyms() -> dict[tuple[str, ...], str]:
     }
 
 
-def _listed(key: str) -> list[str]:
-    return " | ".join(CATALOG[key]).split(" | ")
-
-
 def _stems(sentence: str) -> list[str]:
     """Tokenize a sentence into English word stems and single Chinese characters."""
     text = unicodedata.normalize("NFKC", sentence).casefold()
@@ -163,8 +158,8 @@ def _correct_spelling(stem: str) -> str:
     return next(iter(difflib.get_close_matches(stem, similar, 1, 0.83)), stem)
 
 
-def _words(stems: list[str]) -> Words:
-    return frozenset(_normalize(stems))
+def _words(sentence: str) -> Words:
+    return frozenset(words_in(sentence))
 
 
 def _normalize(stems: list[str]) -> list[str]:

@@ -56,13 +56,11 @@ class Catalog(Mapping[str, Translations]):
         return english, chinese
 
     def __iter__(self) -> Iterator[str]:
-        """Iterate over the keys of all files."""
         while self._read_one():
             pass
         return iter(self._translations)
 
     def __len__(self) -> int:
-        """Count the keys of all files."""
         return sum(1 for _ in self)
 
     def below(self, prefix: str) -> list[str]:

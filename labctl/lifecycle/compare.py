@@ -154,9 +154,8 @@ async def _run_script(lab: OpenLab, script: Script, *, strict: bool) -> Outcome:
                 outcome[ANSWER, place] = _describe_reply(answer.call, strict=strict)
             except LabError:
                 outcome[ANSWER, place] = "CONNECTION_LOSS"
-            await with_timeout(
-                client.call("sync", "/"), [1]
-            )  # its events come before this
+            # The command's events arrive before this reply.
+            await with_timeout(client.call("sync", "/"), [1])
             if events:
                 outcome[EVENTS, place] = _events(events, strict=strict)
                 events.clear()

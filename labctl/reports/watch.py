@@ -107,7 +107,6 @@ class Watch:
 
 
 def _column_header(cluster: ClusterState, sid: int, width: int) -> str:
-    """Return the header of a node's column: its name, glyph and state."""
     peer = cluster.peers[sid]
     content = f"n{sid} {GLYPHS[peer.status]} {peer.status}"
     return content + " " * max(1, width - cell_len(content))

@@ -114,7 +114,6 @@ class Explanation(Result):
 
 
 def _show_reason(reason: Reason, console: Console) -> None:
-    """Print one explanation as text."""
     console.print(reason.state)
     if reason.votes:
         all_heard = all(row.heard for row in reason.votes)
