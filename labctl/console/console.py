@@ -4,8 +4,7 @@ import json
 import math
 import re
 import sys
-from collections.abc import Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import Callable, Iterator, Mapping
 from io import StringIO, TextIOBase
 from typing import TYPE_CHECKING, Any, Protocol, TextIO, cast
 
@@ -54,9 +53,7 @@ class Pipe(TextIOBase):
     def write(self, text: str) -> int:
         """Write text; discard it if the reader has closed the pipe."""
         self.lines_written += text.count("\n")
-        if not self.broken:
-            with self._ignoring_closed_pipe():
-                self.stream.write(text)
+        self._unless_broken(self.stream.write, text)
         return len(text)
 
     def write_utf8(self, text: str) -> None:
@@ -64,22 +61,19 @@ class Pipe(TextIOBase):
         buffer = getattr(self.stream, "buffer", None)
         if buffer is None or self.isatty():
             self.write(text)
-        elif not self.broken:
-            with self._ignoring_closed_pipe():
-                self.stream.flush()
-                buffer.write(text.encode("utf-8", "surrogateescape"))
-                buffer.flush()
+        else:
+            self.flush()
+            self._unless_broken(buffer.write, text.encode("utf-8", "surrogateescape"))
+            self._unless_broken(buffer.flush)
 
     def flush(self) -> None:
         """Flush the stream, ignoring a closed pipe."""
-        if not self.broken:
-            with self._ignoring_closed_pipe():
-                self.stream.flush()
+        self._unless_broken(self.stream.flush)
 
-    @contextmanager
-    def _ignoring_closed_pipe(self) -> Iterator[None]:
+    def _unless_broken(self, operation: Callable[..., object], *args: object) -> None:
         try:
-            yield
+            if not self.broken:
+                operation(*args)
         except OSError as error:
             if error.errno not in PIPE_ERRNOS:
                 raise
