@@ -24,8 +24,6 @@ SYNC = "sync"
 BROADCAST = "broadcast"
 NOTIFICATION = "NOTIFICATION"
 _IN_FLIGHT_MAX = 4_000  # messages on their way; older ones never arrive
-_NODE_EXITS = (events.NodeStopped, lab_events.NodeEnded)
-_DISCONNECTS = (events.LeaderLost, events.LeadershipLost, events.NodeStarted)
 _last_zxid = attrgetter("last")  # of a group commit
 
 
@@ -54,6 +52,7 @@ class Messages:
 
     def __init__(self) -> None:
         self.count = 0
+        self.record_number = 0  # of the record that is being applied
         self.in_flight: dict[str, NumberedArrow] = {}  # by the record's id
         self.queues: dict[_Link, dict[str, None]] = {}  # their ids, oldest first
         self.batches: list[_Batch] = []  # by their last zxid
@@ -62,52 +61,75 @@ class Messages:
         self, record_number: int, record: Record, state: ClusterState
     ) -> Iterator[NumberedArrow]:
         """Yield each message that record `record_number` sends, receives or loses."""
+        self.record_number = record_number
         match record.event:
             case events.NotificationSent() | events.PacketSent():
-                arrow = _sent_arrow(record_number, record)
-                numbered = self._number(arrow)
-                self.in_flight[record.id] = numbered
-                self.queues.setdefault(_link(arrow), {})[record.id] = None
-                yield numbered
-                if len(self.in_flight) > _IN_FLIGHT_MAX:
-                    self._pop(next(iter(self.in_flight)))
+                yield self._enqueue(record)
             case events.NotificationReceived() | events.PacketReceived():
                 for cause in record.cause:
                     if cause in self.in_flight:
-                        yield from self._lose_earlier(record_number, cause)
-                        number, arrow = self._pop(cause)
-                        yield number, _mark_received(arrow, record_number, record.node)
+                        yield from self._lose_earlier(cause)
+                        yield self._received(self._pop(cause), record.node)
             case events.TxnsProposed():
-                yield from self._propose(record_number, record, state)
+                yield from self._propose(record, state)
             case events.TxnsLogged(first=first, last=last):
                 for batch in self._batches_up_to(first, last):
-                    yield from self._logged(batch, record_number, record.node)
+                    yield from self._logged(batch, record.node)
             case events.TxnsCommitted(first=first, last=last):
                 for batch in self._batches_up_to(first, last):
-                    yield from self._committed(batch, record_number, record.node)
-            case _:
-                yield from self._lose_on_disconnect(record_number, record)
+                    yield from self._committed(batch, record.node)
+            case lab_events.NodeEnded(sid=sid):
+                yield from self._disconnect(sid, has_exited=True)
+            case events.NodeStopped():
+                yield from self._disconnect(record.node, has_exited=True)
+            case events.LeaderLost() | events.LeadershipLost() | events.NodeStarted():
+                yield from self._disconnect(record.node, has_exited=False)
 
-    def _number(self, arrow: Arrow) -> NumberedArrow:
+    def _sent(
+        self, kind: str, purpose: str, ends: tuple[int, int], label: str
+    ) -> NumberedArrow:
         self.count += 1
-        return self.count, arrow
+        sent = self.record_number
+        return self.count, Arrow(kind, purpose, *ends, sent, 0, label, (sent,))
+
+    def _received(self, numbered: NumberedArrow, sid: int) -> NumberedArrow:
+        number, arrow = numbered
+        ids = (arrow.sent, self.record_number)
+        return number, arrow._replace(received=self.record_number, target=sid, ids=ids)
+
+    def _lost(self, numbered: NumberedArrow) -> NumberedArrow:
+        number, arrow = numbered
+        return number, arrow._replace(lost=self.record_number)
+
+    def _enqueue(self, record: Record) -> NumberedArrow:
+        """Put a vote or a packet in flight on its connection."""
+        event = record.event
+        ends = (record.node, max(event.to, 0))
+        if isinstance(event, events.NotificationSent):
+            label = f"{NOTIFICATION} {_vote(event)}"
+            numbered = self._sent(NOTIFICATION, ELECTION, ends, label)
+        else:
+            label = f"{event.type} {show(event.zxid)}" if event.zxid > 0 else event.type
+            numbered = self._sent(event.type, SYNC, ends, label)
+        self.in_flight[record.id] = numbered
+        self.queues.setdefault(_link(numbered), {})[record.id] = None
+        if len(self.in_flight) > _IN_FLIGHT_MAX:
+            self._pop(next(iter(self.in_flight)))
+        return numbered
 
     def _pop(self, record_id: str) -> NumberedArrow:
         numbered = self.in_flight.pop(record_id)
-        self.queues[_link(numbered[1])].pop(record_id)
+        self.queues[_link(numbered)].pop(record_id)
         return numbered
 
-    def _lose_earlier(
-        self, record_number: int, record_id: str
-    ) -> Iterator[NumberedArrow]:
+    def _lose_earlier(self, record_id: str) -> Iterator[NumberedArrow]:
         """Mark earlier messages as lost: a connection delivers in order."""
-        link = _link(self.in_flight[record_id][1])
+        link = _link(self.in_flight[record_id])
         if not link[1]:
             return  # its receiver and connection are unknown
         queue = self.queues[link]
         while (oldest := next(iter(queue))) != record_id:
-            number, arrow = self._pop(oldest)
-            yield number, arrow._replace(lost=record_number)
+            yield self._lost(self._pop(oldest))
 
     def _batches_up_to(self, first: int, last: int) -> list["_Batch"]:
         """Return the batches up to zxid `last`; acknowledgements are cumulative.
@@ -119,74 +141,62 @@ class Messages:
         end = bisect_right(self.batches, last, begin, key=_last_zxid)
         return self.batches[begin:end]
 
-    def _propose(
-        self, record_number: int, record: Record, state: ClusterState
-    ) -> Iterator[NumberedArrow]:
+    def _propose(self, record: Record, state: ClusterState) -> Iterator[NumberedArrow]:
         batch = _Batch(record, state)
         insort(self.batches, batch, key=_last_zxid)
         if len(self.batches) > _IN_FLIGHT_MAX:
             del self.batches[0]
         for learner in sorted(batch.voters):
-            yield self._send("PROPOSAL", batch, (record.node, learner), record_number)
+            yield self._send("PROPOSAL", batch, (record.node, learner))
 
-    def _send(
-        self, kind: str, batch: "_Batch", ends: tuple[int, int], record_number: int
-    ) -> NumberedArrow:
-        label = f"{kind} {batch.label}"
-        arrow = Arrow(kind, BROADCAST, *ends, record_number, 0, label, (record_number,))
-        numbered = self._number(arrow._replace(zxids=(batch.first, batch.last)))
+    def _send(self, kind: str, batch: "_Batch", ends: tuple[int, int]) -> NumberedArrow:
+        number, arrow = self._sent(kind, BROADCAST, ends, f"{kind} {batch.label}")
+        numbered = number, arrow._replace(zxids=(batch.first, batch.last))
         batch.open[kind, *ends] = numbered
         return numbered
 
-    def _logged(
-        self, batch: "_Batch", record_number: int, sid: int
+    def _arrive(
+        self, kind: str, batch: "_Batch", ends: tuple[int, int]
     ) -> Iterator[NumberedArrow]:
+        if pending := batch.open.pop((kind, *ends), None):
+            yield self._received(pending, ends[1])
+
+    def _logged(self, batch: "_Batch", sid: int) -> Iterator[NumberedArrow]:
         if sid in batch.observers:
             return
-        yield from batch.arrive("PROPOSAL", (batch.leader, sid), record_number)
+        yield from self._arrive("PROPOSAL", batch, (batch.leader, sid))
         if sid in batch.waiting and not batch.committed:  # later, none is needed
             batch.waiting.discard(sid)
-            yield self._send("ACK", batch, (sid, batch.leader), record_number)
+            yield self._send("ACK", batch, (sid, batch.leader))
 
-    def _committed(
-        self, batch: "_Batch", record_number: int, sid: int
-    ) -> Iterator[NumberedArrow]:
+    def _committed(self, batch: "_Batch", sid: int) -> Iterator[NumberedArrow]:
         if sid == batch.leader and not batch.committed:
             batch.committed = True
             for learner in sorted(batch.voters):
-                yield from batch.arrive("ACK", (learner, sid), record_number)
+                yield from self._arrive("ACK", batch, (learner, sid))
             for learner in sorted(batch.voters | batch.observers):
                 kind = "COMMIT" if learner in batch.voters else "INFORM"
-                yield self._send(kind, batch, (sid, learner), record_number)
+                yield self._send(kind, batch, (sid, learner))
                 if learner in batch.early_committers:
-                    yield from batch.arrive(kind, (sid, learner), record_number)
+                    yield from self._arrive(kind, batch, (sid, learner))
         elif sid != batch.leader:
             # A quorum may be quicker than this disk: then COMMIT is seen first.  And a
             # learner may publish that it has committed before its leader does.
             if not batch.committed:
                 batch.early_committers.add(sid)
             for kind in ("PROPOSAL", "COMMIT", "INFORM"):
-                yield from batch.arrive(kind, (batch.leader, sid), record_number)
+                yield from self._arrive(kind, batch, (batch.leader, sid))
         if batch.committed and not batch.open:
             self.batches.remove(batch)
 
-    def _lose_on_disconnect(
-        self, record_number: int, record: Record
-    ) -> Iterator[NumberedArrow]:
+    def _disconnect(self, sid: int, *, has_exited: bool) -> Iterator[NumberedArrow]:
         """Drop the messages in flight to or from a node that left its leader."""
-        event = record.event
-        has_exited = isinstance(event, _NODE_EXITS)
-        if not has_exited and not isinstance(event, _DISCONNECTS):
-            return
-        sid = event.sid if isinstance(event, lab_events.NodeEnded) else record.node
-        for record_id, (number, arrow) in list(self.in_flight.items()):
+        for record_id, (_, arrow) in list(self.in_flight.items()):
             is_affected = sid in (arrow.source, arrow.target)
             if is_affected and (has_exited or arrow.purpose != ELECTION):
-                self._pop(record_id)
-                yield number, arrow._replace(lost=record_number)
+                yield self._lost(self._pop(record_id))
         for batch in list(self.batches):
-            for number, arrow in batch.drop(sid):
-                yield number, arrow._replace(lost=record_number)
+            yield from map(self._lost, batch.drop(sid))
             if sid == batch.leader or not (batch.voters | batch.observers):
                 self.batches.remove(batch)
 
@@ -209,13 +219,6 @@ class _Batch:
         self.early_committers = set[int]()  # learners that committed before it
         self.open: dict[tuple[str, int, int], NumberedArrow] = {}
 
-    def arrive(
-        self, kind: str, ends: tuple[int, int], record_number: int
-    ) -> Iterator[NumberedArrow]:
-        pending = self.open.pop((kind, *ends), None)
-        if pending is not None:
-            yield pending[0], _mark_received(pending[1], record_number, ends[1])
-
     def drop(self, sid: int) -> list[NumberedArrow]:
         """Remove a node from the batch; return the messages lost as a result."""
         keys = [key for key in self.open if sid in key[1:]]
@@ -225,36 +228,9 @@ class _Batch:
         return [self.open.pop(key) for key in keys]
 
 
-def _sent_arrow(record_number: int, record: Record) -> Arrow:
-    event = record.event
-    if isinstance(event, events.NotificationSent):
-        label = f"{NOTIFICATION} {_vote(event)}"
-        kind = NOTIFICATION
-        purpose = ELECTION
-    else:
-        kind = event.type
-        purpose = SYNC
-        label = f"{kind} {show(event.zxid)}" if event.zxid > 0 else kind
-    return Arrow(
-        kind,
-        purpose,
-        record.node,
-        max(event.to, 0),
-        record_number,
-        0,
-        label,
-        (record_number,),
-    )
-
-
-def _link(arrow: Arrow) -> _Link:
+def _link(numbered: NumberedArrow) -> _Link:
+    _, arrow = numbered
     return arrow.source, arrow.target, arrow.purpose
-
-
-def _mark_received(arrow: Arrow, record_number: int, sid: int) -> Arrow:
-    return arrow._replace(
-        received=record_number, target=sid, ids=(arrow.sent, record_number)
-    )
 
 
 def _vote(event: events.NotificationSent) -> str:
