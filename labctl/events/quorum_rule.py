@@ -4,7 +4,7 @@ from pathlib import Path
 
 from labctl.events.lab_events import QuorumRuleChanged
 from labctl.events.quorum import Quorum
-from labctl.events.recorder import Origin, append_event, read_events
+from labctl.events.recorder import Recorder, read_events
 from labctl.system import clock
 
 _DELAY_MS = 1  # after the lab has opened, before its first server starts
@@ -13,7 +13,7 @@ _DELAY_MS = 1  # after the lab has opened, before its first server starts
 def record_rule(folder: Path, voters: tuple[int, ...]) -> None:
     """Record the quorum size of a simulated lab's servers, unless it is a majority.
 
-    A `Recorder` would advance the virtual clock, and so change the run.
+    `Recorder.record` would advance the virtual clock, and so change the run.
     """
     simulated = clock.virtual()
     if simulated is None:
@@ -23,8 +23,7 @@ def record_rule(folder: Path, voters: tuple[int, ...]) -> None:
         return
     at_ms = simulated.machine.now_ms + _DELAY_MS
     event = QuorumRuleChanged(quorum_size, len(voters))
-    origin = Origin(folder.name, "rule", "node/quorum.py:1")
-    append_event(folder, origin, 1, at_ms, event)
+    Recorder(folder.name, folder, "rule").append(event, 1, at_ms, "node/quorum.py:1")
 
 
 def recorded_rule(folder: Path) -> QuorumRuleChanged | None:

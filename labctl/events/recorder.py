@@ -4,7 +4,7 @@ import contextlib
 import itertools
 import sys
 from pathlib import Path
-from typing import Any, NamedTuple
+from typing import Any
 
 from labctl.events.lab_events import LAB_EVENTS
 from labctl.system import clock
@@ -15,45 +15,30 @@ _WRAPPER_MODULE = "labctl.cluster.lab"  # it records on behalf of commands
 LAB = 0  # the node number of the lab itself
 
 
-class Origin(NamedTuple):
-    """The fields that identify a record's source."""
-
-    lab: str
-    boot: str
-    src: str  # file:line
-    cause: tuple[str, ...] = ()
-
-
 class Recorder:
     """Appends events to `lab.jsonl`; concurrent commands never interleave lines."""
 
-    def __init__(self, lab: str, folder: Path) -> None:
+    def __init__(self, lab: str, folder: Path, boot: str = "") -> None:
         self.lab = lab
         self.folder = folder
-        self.boot = clock.token(4)  # of this command
+        self.boot = boot or clock.token(4)  # of this command
         self.numbers = itertools.count(1)
 
     def record(self, event: Any, *cause: str) -> str:
         """Record an event now; return its id, for use as the cause of others."""
-        origin = Origin(self.lab, self.boot, _caller(), cause)
         at_ms = clock.current().stamp_ms()
-        return append_event(self.folder, origin, next(self.numbers), at_ms, event)
+        return self.append(event, next(self.numbers), at_ms, _caller(), *cause)
 
-
-def append_event(
-    folder: Path, origin: Origin, seq: int, at_ms: float, event: Any
-) -> str:
-    """Append an event with a given time, unless the lab is gone; return its id."""
-    lab, boot, src, cause = origin
-    record = Record(
-        f"{LAB}.{boot}.{seq}", lab, LAB, boot, seq, at_ms, cause, src, event
-    )
-    with (
-        contextlib.suppress(FileNotFoundError),
-        (folder / FILE).open("ab", buffering=0) as file,
-    ):
-        file.write(encode(record).encode() + b"\n")
-    return record.id
+    def append(self, event: Any, seq: int, at_ms: float, src: str, *cause: str) -> str:
+        """Append an event with a given time, unless the lab is gone; return its id."""
+        name = f"{LAB}.{self.boot}.{seq}"
+        record = Record(name, self.lab, LAB, self.boot, seq, at_ms, cause, src, event)
+        with (
+            contextlib.suppress(FileNotFoundError),
+            (self.folder / FILE).open("ab", buffering=0) as file,
+        ):
+            file.write(encode(record).encode() + b"\n")
+        return name
 
 
 def read_events(folder: Path, *markers: str) -> list[Record]:

@@ -4,7 +4,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from labctl.events.lab_events import GuaranteeBroken, LabOpened
-from labctl.events.recorder import Origin, append_event, read_events
+from labctl.events.recorder import Recorder, read_events
 from labctl.i18n.text import Text, text_or_literal
 from node.zxid import show
 
@@ -12,6 +12,7 @@ if TYPE_CHECKING:
     from simulator.lab.machine import VirtualMachine
 
 _VERDICT_BOOT_ID = "verdict"
+_VERDICT_SOURCE = "simulator/lab/monitored.py:1"
 _DELAY_MS = 0.003  # a verdict comes after the event that led to it
 
 
@@ -49,14 +50,14 @@ def timed_verdicts(folder: Path) -> list[tuple[float, GuaranteeBroken]]:
 def record_verdicts(machine: "VirtualMachine", folder: Path) -> None:
     """Record the monitor's new violations, each at the time it was detected.
 
-    A `Recorder` would use the present time, and advance the virtual clock.
+    `Recorder.record` would use the present time, and advance the virtual clock.
     """
     if machine.monitor is None:
         return
     machine.monitor.inspect()
     verdict_count = len(recorded_verdicts(folder))
     new = list(machine.monitor.verdicts.values())[verdict_count:]
-    origin = Origin(folder.name, _VERDICT_BOOT_ID, "simulator/lab/monitored.py:1")
+    recorder = Recorder(folder.name, folder, _VERDICT_BOOT_ID)
     for number, (after_ms, verdict) in enumerate(new, start=verdict_count + 1):
         at_ms = machine.origin_ms + after_ms + _DELAY_MS
-        append_event(folder, origin, number, at_ms, GuaranteeBroken(*verdict))
+        recorder.append(GuaranteeBroken(*verdict), number, at_ms, _VERDICT_SOURCE)
