@@ -129,15 +129,18 @@ def recovered(log: NodeLog, last: int) -> NodeLog:
     """Return the log state after a restart recovered up to zxid `last`."""
     if last <= log.last:
         return truncated(log, last)
-    previous_last = log.last
-    if epoch_of(previous_last) == epoch_of(last) and previous_last:
-        return log._replace(
-            logged=union_spans(log.logged, ((previous_last + 1, last),))
-        )
     if log == NodeLog():
         return NodeLog(base=last)  # an older history that no event mentioned
-    start = make_zxid(epoch_of(last), 1)
+    if log.last and epoch_of(log.last) == epoch_of(last):
+        start = log.last + 1
+    else:
+        start = make_zxid(epoch_of(last), 1)
     return log._replace(logged=union_spans(log.logged, ((start, last),)))
+
+
+def stored(log: NodeLog, agreed: Spans) -> Spans:
+    """Return the zxids in a node's log or in its snapshot."""
+    return union_spans(log.logged, up_to(agreed, log.base))
 
 
 def doomed(log: NodeLog, agreed: Spans, epoch: int) -> Spans:

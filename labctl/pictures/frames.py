@@ -14,9 +14,8 @@ from labctl.events.log_comparison import (
     Spans,
     count,
     doomed,
+    stored,
     subtract_spans,
-    union_spans,
-    up_to,
 )
 from labctl.events.states import LOOKING
 from labctl.pictures.writes import Writes, blocks
@@ -115,9 +114,6 @@ def _fault(fault: FaultSet) -> dict[str, Any]:
 
 def _server(peer: NodeState, agreed: Spans) -> dict[str, Any]:
     vote = current_vote(peer)
-    stored_spans = union_spans(
-        peer.log.logged, up_to(agreed, peer.log.base)
-    )  # log and snapshot
     return {
         "state": peer.status,
         "phase": peer.phase if peer.up else "",
@@ -125,7 +121,7 @@ def _server(peer: NodeState, agreed: Spans) -> dict[str, Any]:
         "epoch": shown_epoch(peer),
         "serving": peer.serving,
         "zxid": show(peer.log.last),
-        "transactions": count(stored_spans),
+        "transactions": count(stored(peer.log, agreed)),
         "vote": max(vote.leader, 0) if vote else 0,
     }
 
@@ -143,12 +139,10 @@ def current_vote(peer: NodeState) -> Ballot | None:
 
 def _ballots(peer: NodeState) -> dict[str, str]:
     """Return the votes that this server has received, and its own."""
-    if current_vote(peer) is None:
+    own_vote = current_vote(peer)
+    if own_vote is None:
         return {}
-    ballots = peer.ballots
-    votes = dict(ballots.received)
-    if ballots.vote is not None:
-        votes[peer.sid] = ballots.vote
+    votes = {**peer.ballots.received, peer.sid: own_vote}
     return {
         str(sid): f"n{vote.leader} ({vote.epoch}, {show(vote.zxid)})"
         for sid, vote in sorted(votes.items())

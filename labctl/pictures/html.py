@@ -10,7 +10,6 @@ from labctl.events.settled import blocked_by, settled
 from labctl.i18n.text import LANGUAGES, Text, text
 from labctl.narration.timeline import fold, last_before_down, start_state
 from labctl.pictures.entries import Entries
-from labctl.pictures.log_rows import LogRows
 from labctl.pictures.page import page
 from labctl.pictures.spacetime import EVENTS_MAX, Layout, Scope, for_phone, layout
 from labctl.pictures.svg import pieces
@@ -49,7 +48,7 @@ def _document(run: Recording, scope: Scope, lang: str, at: int) -> dict[str, Any
         "lang": lang,
         "at": at or opening_moment(run),
         "entries": _packed(timeline),
-        "rows": rows(entries.rows),
+        "rows": entries.rows.rows(),
         "diagram": _packed(diagram(layout(run, scope), lang)),
     }
 
@@ -63,11 +62,6 @@ def opening_moment(run: Recording) -> int:
         if number <= end and state.alive() and settled(state, blocked_by(state))
     ]
     return settled_numbers[-1] if settled_numbers else end
-
-
-def rows(log: LogRows) -> list[tuple[int, str]]:
-    """Return the last zxid and the label of each row of the log comparison."""
-    return [(row.last, row.label) for row in log.rows()]
 
 
 def diagram(placed: Layout, lang: str, before: int = 0) -> dict[str, Any]:

@@ -1,7 +1,6 @@
 """The rows of the log comparison: single transactions, or ranges of equal status."""
 
 import itertools
-from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
 from node.zxid import counter_of, epoch_of
@@ -9,20 +8,6 @@ from node.zxid import counter_of, epoch_of
 ROWS_MAX = 120  # the newest
 SINGLE_ROWS_MAX = 60  # up to this many get a row each
 _SPANS_MAX = 400
-
-
-class LogSpan(NamedTuple):
-    """A log view row: transactions that have the same status on every node."""
-
-    first: int  # zxids
-    last: int
-
-    @property
-    def label(self) -> str:
-        """The epoch and counter, such as `1·3` or `1·3–7`."""
-        start = f"{epoch_of(self.first)}·{counter_of(self.first)}"
-        end = counter_of(self.last)
-        return start if self.first == self.last else f"{start}–{end}"
 
 
 class LogRows:
@@ -44,19 +29,21 @@ class LogRows:
             newest = sorted(self.spans, key=lambda span: span[1])[-_SPANS_MAX:]
             self.spans = set(newest)
 
-    def rows(self) -> tuple[LogSpan, ...]:
-        """Return the newest rows, the oldest of them first."""
+    def rows(self) -> list[tuple[int, str]]:
+        """Return the last zxid and the label of the newest rows, oldest first."""
         spans = self.spans
         edges = sorted({edge for first, last in spans for edge in (first, last + 1)})
-        pieces = [
-            LogSpan(low, high - 1)
+        rows = [
+            range(low, high)
             for low, high in itertools.pairwise(edges[-2 * ROWS_MAX :])
             if any(first <= low <= last for first, last in spans)
         ]
-        if sum(row.last - row.first + 1 for row in pieces) <= SINGLE_ROWS_MAX:
-            pieces = [
-                LogSpan(zxid, zxid)
-                for row in pieces
-                for zxid in range(row.first, row.last + 1)
-            ]
-        return tuple(pieces[-ROWS_MAX:])
+        if sum(row.stop - row.start for row in rows) <= SINGLE_ROWS_MAX:
+            rows = [range(zxid, zxid + 1) for row in rows for zxid in row]
+        return [(row[-1], _label(row[0], row[-1])) for row in rows[-ROWS_MAX:]]
+
+
+def _label(first: int, last: int) -> str:
+    """Return the epoch and counter, such as `1·3` or `1·3–7`."""
+    start = f"{epoch_of(first)}·{counter_of(first)}"
+    return start if first == last else f"{start}–{counter_of(last)}"

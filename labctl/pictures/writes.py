@@ -13,8 +13,7 @@ from labctl.events.lab_events import ClientDid
 from labctl.events.log_comparison import (
     count,
     spans_contain,
-    subtract_spans,
-    union_spans,
+    stored,
     up_to,
 )
 from labctl.pictures.requests import request_of
@@ -91,12 +90,10 @@ class Writes:
 
     def session_records(self, sid: int, state: ClusterState) -> int:
         """Count the transactions in a server's log after its last write."""
-        log = state.peers[sid].log
         writes = self.held_by(sid, state)
-        stored = union_spans(log.logged, up_to(state.agreed, log.base))
-        return count(
-            subtract_spans(stored, up_to(stored, writes[-1].zxid if writes else 0))
-        )
+        last_write = writes[-1].zxid if writes else 0
+        spans = stored(state.peers[sid].log, state.agreed)
+        return count(spans) - count(up_to(spans, last_write))
 
     def _add(self, writes: Iterable[Write]) -> None:
         for write in writes:

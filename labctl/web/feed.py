@@ -24,7 +24,7 @@ from labctl.events.lab_events import NodeAdded
 from labctl.events.recording import Recording
 from labctl.i18n.text import LANGUAGES
 from labctl.pictures.entries import Entries
-from labctl.pictures.html import diagram, rows
+from labctl.pictures.html import diagram
 from labctl.pictures.spacetime import layout, whole
 from node.events import Record
 
@@ -144,7 +144,7 @@ class Feed:
             return self.window(entry_number(query.get("before", "0")))
         if name == "diagram" and lang in LANGUAGES and self.newest:
             return self.diagram(lang)
-        return _compact_json(rows(self.entries.rows)) if name == "rows" else None
+        return _compact_json(self.entries.rows.rows()) if name == "rows" else None
 
     def window(self, before: int = 0) -> str | None:
         """Return the chunk that ends before this entry; 0 gets the newest two."""
