@@ -162,17 +162,17 @@ class Captions:
         """Explain why the new leader has the last committed write that others lack."""
         state = self.state
         decision = state.peers[leader].ballots.decided
-        safe_writes = [write for write in writes.held_by(leader, state) if write.safe]
+        safe_writes = [write for write in writes.by_zxid.values() if write.safe]
         if not decision or not safe_writes or state.groups:
             return None
-        newest = max(write for write in writes.by_zxid.values() if write.safe)
-        if newest != safe_writes[-1]:
-            return None  # a wiped disk or a changed rule has lost a later one
-        savers = holders(safe_writes[-1], state)
+        newest = max(safe_writes)
+        if newest not in writes.held_by(leader, state):
+            return None  # a wiped disk or a changed rule has lost it
+        savers = holders(newest, state)
         voters = tuple(sorted(decision.votes))
         if {*voters} <= {*savers} or not (state.agree(savers) and state.agree(voters)):
             return None
-        write = safe_writes[-1].label
+        write = newest.label
         self.majorities = {"write": write, "saved": savers, "voted": voters}
         shared_sids = tuple(sid for sid in savers if sid in voters)
         return caption(

@@ -43,8 +43,8 @@ class Client:
         return messages
 
     def _request(self, number: int, write: Write, leader: int) -> list[Message]:
-        receipt = _receipt(write.label, "waiting", write.zxid)
-        self.receipts = [*self.receipts, receipt | {"path": write.path}]
+        receipt = _receipt(write.label, "waiting", write.zxid, write.path)
+        self.receipts = [*self.receipts, receipt]
         hops = [(CLIENT, write.via)]
         if write.via != leader:
             hops.append((write.via, leader))
@@ -57,18 +57,17 @@ class Client:
         status = _status(event)
         if event.op == "get" and status == "read":
             label = label_of(f"get {event.path} {event.value}")
-        receipt = _receipt(label, status, zxid) | {"path": event.path}
+        receipt = _receipt(label, status, zxid, event.path)
         pending = self._pending(event, zxid)
         if pending:
             receipt = pending | {"status": status}
-        if client := client_of(event):
-            receipt["label"] = f"{client}: {receipt['label']}"
-        if pending:
             self.receipts = [
                 receipt if old is pending else old for old in self.receipts
             ]
         else:
             self.receipts = [*self.receipts, receipt]
+        if client := client_of(event):
+            receipt["label"] = f"{client}: {receipt['label']}"
         if not event.node or status == "unknown":
             return []
         messages = []
@@ -118,10 +117,11 @@ def _status(event: ClientDid) -> str:
     return "missing" if missing else "error"
 
 
-def _receipt(label: str, status: str, zxid: int) -> Receipt:
+def _receipt(label: str, status: str, zxid: int, path: str) -> Receipt:
     return {
         "label": label,
         "status": status,
         "zxid": hex(zxid),
         "epoch": epoch_of(zxid),
+        "path": path,
     }

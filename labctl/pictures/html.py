@@ -26,22 +26,13 @@ def html(
     optional title in both languages.
     """
     last = min(scope.last, scope.first + EVENTS_MAX - 1)
-    truncated = run._replace(records=run.records[:last])
-    title = text(Text("page.title", {"name": run.name}), lang)
-    document = _document(truncated, Scope(scope.first, last), lang, at)
-    if name[0]:
-        title = name[LANGUAGES.index(lang)]
-        document["title"] = name
-    return page("export", document, title)
-
-
-def _document(run: Recording, scope: Scope, lang: str, at: int) -> dict[str, Any]:
+    run = run._replace(records=run.records[:last])
     entries = Entries(start_state(run))
     timeline = [entries.add(record) for record in run.records]
     for entry in timeline[: scope.first - 1]:
         entry.pop("line", None)
         entry.pop("caption", None)
-    return {
+    document = {
         "name": run.name,
         "voters": run.voters,
         "observers": run.observers,
@@ -49,8 +40,13 @@ def _document(run: Recording, scope: Scope, lang: str, at: int) -> dict[str, Any
         "at": at or opening_moment(run),
         "entries": _packed(timeline),
         "rows": entries.rows.rows(),
-        "diagram": _packed(diagram(layout(run, scope), lang)),
+        "diagram": _packed(diagram(layout(run, Scope(scope.first, last)), lang)),
     }
+    title = text(Text("page.title", {"name": run.name}), lang)
+    if name[0]:
+        title = name[LANGUAGES.index(lang)]
+        document["title"] = name
+    return page("export", document, title)
 
 
 def opening_moment(run: Recording) -> int:
@@ -80,7 +76,6 @@ def diagram(placed: Layout, lang: str, before: int = 0) -> dict[str, Any]:
 
 
 def _width_dependent_parts(placed: Layout, lang: str) -> dict[str, Any]:
-    """Return the parts of a diagram that depend on its width."""
     return {
         "width": placed.width,
         "lanes": placed.lanes,

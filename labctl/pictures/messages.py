@@ -66,10 +66,7 @@ class Messages:
             case events.NotificationSent() | events.PacketSent():
                 yield self._enqueue(record)
             case events.NotificationReceived() | events.PacketReceived():
-                for cause in record.cause:
-                    if cause in self.in_flight:
-                        yield from self._lose_earlier(cause)
-                        yield self._received(self._pop(cause), record.node)
+                yield from self._dequeue(record)
             case events.TxnsProposed():
                 yield from self._propose(record, state)
             case events.TxnsLogged(first=first, last=last):
@@ -84,6 +81,8 @@ class Messages:
                 yield from self._disconnect(record.node, has_exited=True)
             case events.LeaderLost() | events.LeadershipLost() | events.NodeStarted():
                 yield from self._disconnect(record.node, has_exited=False)
+            case _:
+                pass
 
     def _sent(
         self, kind: str, purpose: str, ends: tuple[int, int], label: str
@@ -122,14 +121,15 @@ class Messages:
         self.queues[_link(numbered)].pop(record_id)
         return numbered
 
-    def _lose_earlier(self, record_id: str) -> Iterator[NumberedArrow]:
-        """Mark earlier messages as lost: a connection delivers in order."""
-        link = _link(self.in_flight[record_id])
-        if not link[1]:
-            return  # its receiver and connection are unknown
-        queue = self.queues[link]
-        while (oldest := next(iter(queue))) != record_id:
-            yield self._lost(self._pop(oldest))
+    def _dequeue(self, record: Record) -> Iterator[NumberedArrow]:
+        """Deliver a message; those before it on its connection were lost."""
+        for cause in record.cause:
+            if cause in self.in_flight:
+                link = _link(self.in_flight[cause])
+                if link[1]:  # else its receiver and connection are unknown
+                    while (oldest := next(iter(self.queues[link]))) != cause:
+                        yield self._lost(self._pop(oldest))
+                yield self._received(self._pop(cause), record.node)
 
     def _batches_up_to(self, first: int, last: int) -> list["_Batch"]:
         """Return the batches up to zxid `last`; acknowledgements are cumulative.

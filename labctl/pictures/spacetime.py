@@ -41,9 +41,9 @@ class Band(NamedTuple):
 
     kind: str  # down | paused | fault | election | discovery | … | epoch
     sid: int
-    top: int
-    bottom: int
-    label: str = ""
+    details: tuple[str, ...] = ()  # epoch and leader, or a fault's id, kind and targets
+    top: int = 0
+    bottom: int = 0
 
 
 class PlacedArrow(NamedTuple):
@@ -93,11 +93,9 @@ def layout(run: Recording, scope: Scope, *, real: bool = False) -> Layout:
     """Return the diagram of this part of a run; `real` scales it by time."""
     last = min(scope.last, scope.first + EVENTS_MAX - 1)
     messages = [
-        arrow for arrow in merge_votes(arrows(run)) if scope.first <= arrow.sent <= last
-    ]
-    messages = [
         arrow if arrow.received <= last else arrow._replace(received=0)
-        for arrow in messages
+        for arrow in merge_votes(arrows(run))
+        if scope.first <= arrow.sent <= last
     ]
     states = [start_state(run), *(state for _, state in fold(run))]
     span = Scope(scope.first, last)
@@ -159,8 +157,7 @@ def _rows(
     ends = {end for arrow in messages for end in (arrow.sent, arrow.received) if end}
     sender: dict[int, list[int]] = {}
     for arrow in messages:
-        if arrow.received:
-            sender.setdefault(arrow.received, []).append(arrow.sent)
+        sender.setdefault(arrow.received, []).append(arrow.sent)
     row_y = [TOP_PX] * (len(run.records) + 1)
     last_y: dict[int, int] = {}
     y = TOP_PX
@@ -216,37 +213,36 @@ def _bands(
     states: Sequence[ClusterState], row_y: Sequence[int], scope: Scope, bottom: int
 ) -> list[Band]:
     """Return the shaded spans for downtime, pauses, phases, faults and epochs."""
-    starts: dict[tuple[str, int, str], int] = {}
+    tops: dict[Band, int] = {}  # of the spans that are still open
     out: list[Band] = []
     for number in range(scope.first - 1, scope.last + 1):
-        y = row_y[number] if number >= scope.first else TOP_PX
         now = _active_bands(states[number])
-        for key in [key for key in starts if key not in now]:
-            kind, sid, label = key
-            out.append(Band(kind, sid, starts.pop(key), y, label))
-        for key in now:
-            starts.setdefault(key, y)
-    out += [Band(k, sid, top, bottom, label) for (k, sid, label), top in starts.items()]
+        y = row_y[number]
+        ended = [band for band in tops if band not in now]
+        out += [band._replace(top=tops.pop(band), bottom=y) for band in ended]
+        for band in now:
+            tops.setdefault(band, y)
+    out += [band._replace(top=top, bottom=bottom) for band, top in tops.items()]
     visible_bands = [band for band in out if band.bottom > band.top]
     return sorted(visible_bands, key=lambda band: (band.top, band.kind, band.sid))
 
 
-def _active_bands(state: ClusterState) -> list[tuple[str, int, str]]:
+def _active_bands(state: ClusterState) -> list[Band]:
     bands = []
     for sid, peer in state.peers.items():
         if peer.status in ("DOWN", "PAUSED"):
-            bands.append((peer.status.lower(), sid, ""))
+            bands.append(Band(peer.status.lower(), sid))
         elif peer.phase:
-            bands.append((peer.phase, sid, ""))
+            bands.append(Band(peer.phase, sid))
     for name, fault in state.faults.items():
         fault_targets = [*fault.links] or [f"n{sid}" for sid in fault.nodes]
         targets = ", ".join(fault_targets[:_FAULT_TARGETS_MAX])
         if len(fault_targets) > _FAULT_TARGETS_MAX:
             targets += f" +{len(fault_targets) - _FAULT_TARGETS_MAX}"
-        bands.append(("fault", 0, f"{name} {fault.kind} {targets}"))
+        bands.append(Band("fault", 0, (name, fault.kind, targets)))
     leader = state.leader()
     if leader is not None:
-        bands.append(("epoch", 0, f"{leader.epoch} n{leader.sid}"))
+        bands.append(Band("epoch", 0, (str(leader.epoch), f"n{leader.sid}")))
     return bands
 
 

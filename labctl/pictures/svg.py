@@ -180,13 +180,13 @@ def _arrow_label(placed: PlacedArrow, lane: int, taken: Boxes) -> Label:
 def band_name(band: Band, lang: str) -> str:
     """Return the label of a shaded time span."""
     if band.kind == "epoch":
-        epoch, _, leader = band.label.partition(" ")
+        epoch, leader = band.details
         return text(Text("picture.epoch", {"epoch": epoch, "leader": leader}), lang)
     if band.kind == "fault":
-        name, kind, targets = (*band.label.split(" ", 2), "")[:3]
-        params = {"fault": name, "where": targets}
+        name, kind, targets = band.details
         kind_text = text_or_literal(f"page.fault.{kind}", kind)
-        return text(Text("picture.fault", {**params, "kind": kind_text}), lang)
+        params = {"fault": name, "kind": kind_text, "where": targets}
+        return text(Text("picture.fault", params), lang)
     return text(Text(f"picture.{band.kind}", {"node": band.sid}), lang)
 
 
@@ -214,12 +214,11 @@ def _band(band: Band, label: Label, layout: Layout, lang: str) -> str:
 
 
 def _mark(mark: Mark, x: int, label: Label) -> str:
-    word = mark.state
     return (
-        f'<g class="mark {word}" data-n="{mark.number}">'
-        f"<title>n{mark.sid} {escape(shape(word))} · e{mark.number}</title>"
+        f'<g class="mark {mark.state}" data-n="{mark.number}">'
+        f"<title>n{mark.sid} {escape(shape(mark.state))} · e{mark.number}</title>"
         f'<circle cx="{x}" cy="{mark.y}" r="10"/>'
-        f'<text class="glyph" x="{x}" y="{mark.y + 4}">{GLYPHS[word]}</text>'
+        f'<text class="glyph" x="{x}" y="{mark.y + 4}">{GLYPHS[mark.state]}</text>'
         f"{_label_markup(label, 'word') if label.text else ''}</g>"
     )
 
