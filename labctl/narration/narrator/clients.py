@@ -11,20 +11,17 @@ from node import events, login_events, service_events
 
 
 def _opened(event: events.SessionOpened) -> Narration:
-    """Narrate a session that was opened, or moved to this server."""
     if event.reattached:
         return story("SessionOpened.moved", "SessionOpened.moved.why")
     return detail("SessionOpened")
 
 
 def _login_refused(event: login_events.ClientLoginRefused) -> Narration:
-    """Narrate a client's failed or missing login."""
     text_key = "ClientLoginRefused" if event.user else "ClientLoginRefused.nobody"
     return story(text_key, "ClientLoginRefused.{why}")
 
 
 def _quota_exceeded(event: service_events.QuotaExceeded) -> Narration:
-    """Narrate a write that exceeds a quota."""
     key = "QuotaExceeded.bytes" if event.what == "bytes" else "QuotaExceeded.count"
     return story(key, "QuotaExceeded.refused" if event.hard else "QuotaExceeded.told")
 

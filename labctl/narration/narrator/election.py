@@ -24,7 +24,6 @@ Notification = events.NotificationSent | events.NotificationReceived
 def _started(
     cluster: ClusterState, sid: int, event: events.ElectionStarted
 ) -> Narration:
-    """Narrate the start of an election."""
     if event.leader == NO_VOTE or not cluster.peers[sid].voter:
         return story("ElectionStarted", "ElectionStarted.observer")
     quorum = {"need": cluster.effective_quorum_size, "voters": len(cluster.voters)}
@@ -35,7 +34,6 @@ def _started(
 
 
 def _notification(event: Notification) -> Narration:
-    """Narrate a vote that was sent or received."""
     key = "ballot.none" if event.leader == NO_VOTE else "ballot"
     return detail(type(event).__name__, vote=Text(key, {"leader": event.leader}))
 
@@ -43,7 +41,6 @@ def _notification(event: Notification) -> Narration:
 def _vote_changed(
     cluster: ClusterState, sid: int, event: events.VoteChanged
 ) -> Narration:
-    """Narrate a server's switch to a better candidate."""
     if event.old_leader == NO_VOTE or not cluster.peers[sid].voter:
         return story("VoteChanged.observer", "VoteChanged.observer.why")
     return story("VoteChanged", f"VoteChanged.{reason_for(event).replace(' ', '-')}")
@@ -85,7 +82,6 @@ def _agreed(cluster: ClusterState, sid: int, event: events.QuorumAgreed) -> Narr
 def _election_decided(
     cluster: ClusterState, sid: int, event: events.ElectionDecided
 ) -> Narration:
-    """Narrate the end of the election for this server."""
     is_observer = event.state == OBSERVING
     text_key = "ElectionDecided.observes" if is_observer else "ElectionDecided.follows"
     if event.state == LEADING:
@@ -104,7 +100,6 @@ def _election_decided(
 
 
 def _peer_lost(event: events.PeerLost) -> Narration:
-    """Narrate the loss of an election connection to a peer."""
     return detail("PeerLost", why=text_or_literal(f"PeerLost.{event.why}", event.why))
 
 

@@ -19,7 +19,6 @@ def _link_cleared(event: fault_events.LinkFaultCleared) -> Narration:
 
 
 def _node_set(event: fault_events.NodeFaultSet) -> Narration:
-    """Narrate the start of a disk or clock fault."""
     reason = text_or_literal(
         f"NodeFaultSet.{event.action}.why", event.fault, event._asdict()
     )
@@ -27,7 +26,6 @@ def _node_set(event: fault_events.NodeFaultSet) -> Narration:
 
 
 def _node_cleared(event: fault_events.NodeFaultCleared) -> Narration:
-    """Narrate the end of a disk or clock fault."""
     name = text_or_literal(f"NodeFaultCleared.name.{event.action}", event.action)
     return story("NodeFaultCleared", "NodeFaultCleared.{why}", what=name)
 
@@ -39,7 +37,6 @@ def _power_lost(event: fault_events.PowerLost) -> Narration:
 
 
 def _stepping_changed(event: fault_events.SteppingChanged) -> Narration:
-    """Narrate a node entering or leaving step mode."""
     text_key = "SteppingChanged.on" if event.on else "SteppingChanged.off"
     return detail(text_key, f"{text_key}.why")
 

@@ -16,7 +16,6 @@ from labctl.narration.narrator.narration import (
 
 
 def _opened(event: lab_events.LabOpened) -> Narration:
-    """Narrate the creation of a lab."""
     return story(
         "LabOpened.observers" if event.observers else "LabOpened",
         voters=len(event.voters),
@@ -26,7 +25,6 @@ def _opened(event: lab_events.LabOpened) -> Narration:
 
 
 def _command(event: lab_events.VerbGiven) -> Narration:
-    """Narrate a command that the user ran."""
     keep_args = event.verb == "do"  # its last word is a client's line
     arguments = event.words if keep_args else " ".join(event.words).split()
     return story(
@@ -35,7 +33,6 @@ def _command(event: lab_events.VerbGiven) -> Narration:
 
 
 def _fault_set(event: lab_events.FaultSet) -> Narration:
-    """Narrate an injected fault."""
     targets = ", ".join(event.links) or " ".join(f"n{sid}" for sid in event.nodes)
     text_key = "FaultSet.for" if event.for_ms else "FaultSet.until"
     if not targets:
@@ -46,18 +43,15 @@ def _fault_set(event: lab_events.FaultSet) -> Narration:
 def _healed(
     cluster: ClusterState, _sid: int, event: lab_events.FaultHealed
 ) -> Narration:
-    """Narrate a healed fault."""
     fault = cluster.faults.get(event.fault)
     return story("FaultHealed", "FaultHealed.{why}", kind=fault.kind if fault else "")
 
 
 def _client_request(event: lab_events.ClientDid) -> Narration:
-    """Narrate a client request that finished, or lost its response."""
     return detail("ClientDid", took=f"{event.took_ms:.0f}")
 
 
 def _guarantee_broken(event: lab_events.GuaranteeBroken) -> Narration:
-    """Narrate a guarantee that a planted bug has broken."""
     return turning("GuaranteeBroken", guarantee_text(event))
 
 

@@ -12,19 +12,16 @@ from node import events, login_events
 
 
 def _started(event: events.NodeStarted) -> Narration:
-    """Narrate the start of a server process."""
     reason = "NodeStarted.observer" if event.role == "observer" else "NodeStarted.voter"
     return turning("NodeStarted", reason)
 
 
 def _stopped(event: events.NodeStopped) -> Narration:
-    """Narrate a clean shutdown."""
     reason_key = "NodeStopped.why" if event.exit_code else "NodeStopped.asked"
     return story("NodeStopped", reason_key)
 
 
 def _state_changed(event: events.StateChanged) -> Narration:
-    """Narrate a state change, such as from LOOKING to FOLLOWING."""
     old = text_or_literal(f"shape.{event.old}", event.old)
     new = text_or_literal(f"shape.{event.new}", event.new)
     text_key = "StateChanged" if event.old else new
@@ -39,7 +36,6 @@ def _port_taken(event: events.PortUnavailable) -> Narration:
 
 
 def _recovered(event: events.Recovered) -> Narration:
-    """Narrate what a node recovered from its disk."""
     if event.torn:
         return story("Recovered", "Recovered.torn")
     if event.last_zxid <= 0 and event.current_epoch == 0:

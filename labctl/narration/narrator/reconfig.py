@@ -44,7 +44,6 @@ def _config_not_saved(event: events.ConfigUnwritten) -> Narration:
 def _leader_designated(
     _cluster: ClusterState, sid: int, event: events.LeaderDesignated
 ) -> Narration:
-    """Narrate that a reconfig designated the next leader."""
     if event.leader == sid:
         return story("LeaderDesignated.stays")
     if event.leader < 0:

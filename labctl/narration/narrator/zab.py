@@ -23,7 +23,6 @@ _JOINING = ("discovery", "synchronization")  # initLimit applies, not syncLimit
 
 
 def _phase_changed(event: events.PhaseChanged) -> Narration:
-    """Narrate a server entering discovery, synchronization or broadcast."""
     key = f"PhaseChanged.{event.phase}"
     reason = text_or_literal(f"{key}.why", "")
     return detail("PhaseChanged", reason, phase=text_or_literal(key, ""))
@@ -44,7 +43,6 @@ def _packet(event: Packet) -> Narration:
 
 
 def _learner_joined(event: events.LearnerJoined) -> Narration:
-    """Narrate a learner's FOLLOWERINFO or OBSERVERINFO."""
     packet = "OBSERVERINFO" if event.observer else "FOLLOWERINFO"
     return detail("LearnerJoined", "LearnerJoined.why", packet=packet)
 
@@ -52,7 +50,6 @@ def _learner_joined(event: events.LearnerJoined) -> Narration:
 def _epoch_proposed(
     cluster: ClusterState, sid: int, event: events.EpochProposed
 ) -> Narration:
-    """Narrate the leader's proposal of a new epoch."""
     if problem := deviation(cluster, sid, event):
         count = _count(event.heard, len(cluster.voters), event.need)
         return story("EpochProposed", with_deviation(cluster, count, problem))
@@ -91,7 +88,6 @@ def _synced(event: events.LearnerSynced) -> Narration:
 
 
 def _up_to_date(cluster: ClusterState, sid: int, _event: events.UpToDate) -> Narration:
-    """Narrate that a learner is up to date and may serve."""
     peer = cluster.peers[sid]
     is_follower = peer.voter or peer.state == FOLLOWING
     text_key = "UpToDate.follower" if is_follower else "UpToDate.observer"
@@ -99,7 +95,6 @@ def _up_to_date(cluster: ClusterState, sid: int, _event: events.UpToDate) -> Nar
 
 
 def _txns(event: Txns) -> Narration:
-    """Narrate transactions that were proposed, logged or committed."""
     ends = {"first": show(event.first), "last": show(event.last)}
     zxid_text = ends["first"] if event.first == event.last else Text("txns.span", ends)
     return detail(type(event).__name__, which=zxid_text)
@@ -108,7 +103,6 @@ def _txns(event: Txns) -> Narration:
 def _leader_lost(
     cluster: ClusterState, sid: int, event: events.LeaderLost
 ) -> Narration:
-    """Narrate a learner's loss of its leader."""
     leader = cluster.peers[sid].leader
     reason = _disconnect_reason(event.why, joining=cluster.peers[sid].phase in _JOINING)
     if leader not in (0, event.leader):  # an observer, served by a follower
@@ -156,7 +150,6 @@ def _learner_lost(
 def _stepped_down(
     cluster: ClusterState, sid: int, event: events.LeadershipLost
 ) -> Narration:
-    """Narrate a leader stepping down."""
     if problem := deviation(cluster, sid, event):
         count_params = _count(event.synced, len(cluster.voters), event.need)
         return turning("LeadershipLost", with_deviation(cluster, count_params, problem))
@@ -175,7 +168,6 @@ def _count(sids: tuple[int, ...], voters: int, need: int) -> Text:
 
 
 def _disconnect_reason(why: str, *, joining: bool) -> Text:
-    """Describe why a connection ended."""
     if why == "silent" and joining:
         return Text("lost.silent.joining")
     return failure_reason(why)
