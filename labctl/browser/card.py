@@ -6,7 +6,7 @@ from typing import Any
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.feedback import commands
 from labctl.classroom.exercises.exercise import DEFAULT_STUDENT, Question
-from labctl.classroom.journal import PredictionLocked
+from labctl.classroom.journal import PredictionLocked, events_of
 from labctl.console.console import Console
 from labctl.errors import LabError
 from labctl.i18n.quoting import join_command
@@ -22,11 +22,8 @@ def card(lang: str, sids: tuple[int, ...]) -> dict[str, Any] | None:
     step = attempt.step_of(active)
     marks, _ = attempt.marks(active, Console(lang))
     params = marks.variables
-    predictions = {
-        record.event.question: record.event.answer
-        for record in attempt.journal_of_step(active)
-        if isinstance(record.event, PredictionLocked)
-    }
+    locked = events_of(PredictionLocked, attempt.journal_of_step(active))
+    predictions = {event.question: event.answer for event in locked}
     hint_count = attempt.hints_taken(active)
     return {
         "id": exercise.id,

@@ -29,7 +29,7 @@ def latest_cause(
     if not causes:
         return inferred_cause(records, index)
     unblocked_at = unblocking_event(records, max(causes), index)
-    return max(causes) if unblocked_at is None else max(*causes, unblocked_at)
+    return max(causes) if unblocked_at is None else unblocked_at
 
 
 class Causes:

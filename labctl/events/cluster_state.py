@@ -18,7 +18,6 @@ from node.groups import Groups, parse_groups
 _SERVING_EVENTS = (events.UpToDate, events.ServingClients)
 _EMPTY: frozenset[int] = frozenset()
 _FAULT_CLEARED_EVENTS = (fault_events.LinkFaultCleared, fault_events.ClientFaultCleared)
-_NO_FAULTS: Mapping[str, lab_events.FaultSet] = {}
 
 
 class NodeState(NamedTuple):
@@ -58,7 +57,7 @@ class ClusterState(NamedTuple):
     """The state of all nodes of a lab, and the active faults."""
 
     peers: Mapping[int, NodeState]
-    faults: Mapping[str, lab_events.FaultSet] = _NO_FAULTS  # the active ones, by id
+    faults: Mapping[str, lab_events.FaultSet] = {}  # the active ones, by id
     agreed: Spans = ()  # transactions that some node has committed
     epoch: int = 0  # the newest that a leader was established in
     groups: Groups | None = None  # for hierarchical quorums; None: a majority
@@ -180,7 +179,6 @@ def with_epoch(cluster: ClusterState, record: events.Record) -> events.Record:
 
 
 def _advance_node(peer: NodeState, record: events.Record) -> NodeState:
-    """Return a node's state after its own event."""
     event = record.event
     peer = _track_role(_track_connections(_track_learners(peer, event), event), event)
     ballots = advance_ballots(peer.ballots, record)
@@ -219,7 +217,6 @@ def _apply_reconfig(
 
 
 def _apply_lab_event(cluster: ClusterState, event: object) -> ClusterState:
-    """Return the state after one of the lab's own events."""
     match event:
         case lab_events.NodeAdded(sid=sid) if sid not in cluster.peers:
             return with_peer(cluster, NodeState(sid, voter=False))
@@ -297,7 +294,6 @@ def _track_role(peer: NodeState, event: object) -> NodeState:
 
 
 def _track_learners(peer: NodeState, event: object) -> NodeState:
-    """Track the learners of a leader."""
     match event:
         case events.EpochProposed():
             return peer._replace(newleader_acks=_EMPTY)

@@ -82,7 +82,9 @@ def explain_node(timeline: Timeline, sid: int) -> Reason:
     cluster = timeline.at(timeline.end)
     state = state_of(cluster, sid)
     number = _deciding_event(timeline, sid)
-    reason = explain_event(timeline, number, sid) if number else Reason(sid, 0, state)
+    if not number:
+        return Reason(sid, 0, state, repair=repair_advice(cluster))
+    reason = explain_event(timeline, number, sid)
     chain = (*reason.chain, *_consequences(timeline, sid, number))
     if cluster.peers[sid].status == LOOKING and reason.votes:  # its election goes on
         reason = reason._replace(
@@ -146,10 +148,10 @@ def state_of(cluster: ClusterState, sid: int) -> Text:
 
 def ballots(cluster: ClusterState, sid: int) -> tuple[CastVote, ...]:
     """Return each voter's vote, as this node received it."""
-    is_election = cluster.peers[sid].ballots
+    election = cluster.peers[sid].ballots
     rows = {
         peer: CastVote(peer, vote, heard=True)
-        for peer, vote in is_election.received.items()
+        for peer, vote in election.received.items()
     }
     for peer in participants(cluster, sid).values():
         vote = peer.ballots.vote
@@ -160,16 +162,16 @@ def ballots(cluster: ClusterState, sid: int) -> tuple[CastVote, ...]:
 
 def vote_comparisons(cluster: ClusterState, sid: int) -> tuple[Text, ...]:
     """Explain why this node's vote beats each rival, and list unheard voters."""
-    is_election = cluster.peers[sid].ballots
-    decision = is_election.decided
+    election = cluster.peers[sid].ballots
+    decision = election.decided
     if decision is not None and decision.how == "join" and decision.leader != sid:
         params = {"leader": decision.leader, "have": len(decision.votes)}
         return (Text("why.joined", {**params, "need": decision.need}),)
-    best = is_election.vote
+    best = election.vote
     if best is None or best.leader not in cluster.peers:
         return ()
     heard_sids = {sid} | {
-        s for s, vote in is_election.received.items() if vote.round == best.round
+        s for s, vote in election.received.items() if vote.round == best.round
     }
     reasons = []
     unheard_sids = []
@@ -271,8 +273,6 @@ def _deciding_event(timeline: Timeline, sid: int) -> int:
 
 def _consequences(timeline: Timeline, sid: int, number: int) -> tuple[ChainStep, ...]:
     """Return the events between a node's decision and its serving clients."""
-    if not number:
-        return ()
     consequences = []
     for later_number in range(number + 1, timeline.end + 1):
         record = timeline.recording.records[later_number - 1]

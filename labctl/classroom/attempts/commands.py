@@ -73,7 +73,8 @@ def commands_of_last_lab(records: Sequence[Record]) -> list[RecordedCommand] | N
         event = record.event
         if command := commands.get(record.id):
             if starts := [r for r in command.effects if isinstance(r.event, LabOpened)]:
-                script = [_set_runtime(command, starts[0].event.runtime)]
+                words = (*command.words, "--runtime", starts[0].event.runtime)
+                script = [command._replace(words=words)]
             elif script and (command.effects or command.words[0] == "wait"):
                 script.append(command)
         elif isinstance(event, AttemptPaused):
@@ -85,7 +86,3 @@ def commands_of_last_lab(records: Sequence[Record]) -> list[RecordedCommand] | N
         elif isinstance(event, VerbGiven) and record.id not in own_events:
             script = None
     return script
-
-
-def _set_runtime(up: RecordedCommand, runtime: str) -> RecordedCommand:
-    return up._replace(words=(*up.words, "--runtime", runtime))

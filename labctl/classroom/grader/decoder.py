@@ -137,12 +137,10 @@ def _with_targets(args: Args, sids: Sequence[int]) -> Args:
 
 
 def _takes_nodes(verb: str) -> bool:
-    """Return whether the command's arguments are nodes."""
     return verb == "add" or verb in names_of(lambda command: command.takes_nodes)
 
 
 def _takes_links(verb: str, words: Sequence[str]) -> bool:
-    """Return whether the command's arguments name links."""
     if verb == "heal":  # or a fault's id
         return "-" in "".join(words)
     return verb in names_of(lambda command: command.takes_links)
@@ -153,7 +151,6 @@ def _flags(words: Sequence[str]) -> Args:
 
 
 def _client_command(operation: ClientDid) -> str:
-    """Reconstruct a client command from its recorded operation."""
     name = "ls" if operation.op == "children" else operation.op
     if operation.op not in ("create", "set"):
         return f"{name} {_quoted(operation.path)}"

@@ -223,11 +223,9 @@ def _scale_durations(words: Sequence[str], scale: float) -> list[str]:
     """Return the arguments with `labctl do` durations multiplied by `scale`."""
 
     def scale_duration(param: Param, value: str) -> str:
-        return (
-            f"{parse_duration_ms(value) * scale:.0f}ms"
-            if param.spec.is_duration
-            else value
-        )
+        if param.spec.is_duration:
+            return f"{parse_duration_ms(value) * scale:.0f}ms"
+        return value
 
     return parse_allowed(words).rewritten(scale_duration)
 

@@ -39,7 +39,7 @@ from labctl.classroom.exercises.exercise import (
 )
 from labctl.classroom.grader.grading import CPU_LIMIT_S
 from labctl.classroom.grader.limits import CpuLimitExceeded, cpu_limit
-from labctl.classroom.journal import PredictionLocked
+from labctl.classroom.journal import PredictionLocked, events_of
 from labctl.classroom.lms.downloads import FILES_MAX, SUBMISSION_NAME
 from labctl.classroom.projector.talk import Talk, prepare_talk
 from labctl.classroom.scoring import answers
@@ -251,8 +251,7 @@ def _predictions(path: Path, _mtime_ns: int) -> dict[tuple[str, ...], dict[str, 
     student = path.name if handed_in.student == DEFAULT_STUDENT else handed_in.student
     return {
         (*exercise, event.step, event.question): {student: event.answer}
-        for event in (record.event for record in handed_in.records)
-        if isinstance(event, PredictionLocked)
+        for event in events_of(PredictionLocked, handed_in.records)
     }
 
 

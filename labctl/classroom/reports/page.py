@@ -10,7 +10,7 @@ from labctl.classroom.exercises.exercise import Exercise
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.reports.documents import reasons
 from labctl.classroom.scoring.mark import Mark
-from labctl.classroom.scoring.marking import ON_TIME, PREDICTION
+from labctl.classroom.scoring.marking import ON_TIME
 from labctl.classroom.scoring.moments import Moment
 from labctl.i18n.text import Text, text
 
@@ -114,11 +114,7 @@ def _histograms(graded: Sequence[Graded], lang: str) -> str:
     titles: dict[tuple[str, str], str] = {}
     for result in graded:
         for line in result.lines:
-            if (
-                result.marks is None
-                or line.kind != PREDICTION
-                or line.timing != ON_TIME
-            ):
+            if result.marks is None or line.timing != ON_TIME:  # a check has no timing
                 continue
             key = (_scenario(result.marks.exercise), line.id)
             titles[key] = line.title.render(lang, result.variables)

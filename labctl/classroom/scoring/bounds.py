@@ -11,9 +11,7 @@ from labctl.events.cluster_state import ClusterState
 from node.events import Record
 
 GAPS_MAX = 100  # transaction ranges in one log; a real log has one per epoch
-OPEN_ITEMS_MAX = (
-    2000  # open sessions, faults that are active, changes of one node's vote
-)
+OPEN_ITEMS_MAX = 2000  # open sessions, active faults, changes of one node's vote
 
 
 class StateTooLarge(Exception):

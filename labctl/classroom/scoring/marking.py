@@ -236,7 +236,6 @@ def replay_states(
 
 
 def _unreached_mark(step: Step, item: Question | Check) -> Mark:
-    """Return the score entry for a question or check that was not reached."""
     name = f"{step.id}/{item.id}"
     if isinstance(item, Check):
         return Mark(name, CHECK, item.say, None, 0, item.points, rule=item.rule)

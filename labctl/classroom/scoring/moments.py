@@ -94,10 +94,8 @@ def _split_by_lab(records: Sequence[Record]) -> Iterator[tuple[int, Recording]]:
     ]
     for start, end in pairwise([*starts, len(records)]):
         opened = records[start].event
-        yield (
-            start,
-            Recording("", tuple(records[start:end]), opened.voters, opened.observers),
-        )
+        run = Recording("", tuple(records[start:end]), opened.voters, opened.observers)
+        yield start, run
 
 
 def _last_event_numbers(records: Sequence[Record]) -> dict[str, int]:
