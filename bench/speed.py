@@ -20,6 +20,7 @@ READMES = {"README.md": 0, "README.zh-CN.md": 1}
 QUOTED = (
     "set, 60×64",
     "one set at a time: p50",
+    "kazoo, one set at a time",
     "kazoo, one get at a time",
     "leader killed → next write",
     "memory, idle node",

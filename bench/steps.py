@@ -9,6 +9,8 @@ Only the allocations vary, by one or two.
     allocations   objects that outlive their line and come from no free list
     system calls  socket reads and writes, file writes and syncs, thread wake-ups
     turns         of the event loop
+
+In the list of functions, `<lambda>` is the constructor of any NamedTuple.
 """
 
 import argparse
@@ -16,6 +18,7 @@ import asyncio
 import gc
 import io
 import os
+import platform
 import sys
 import tempfile
 from collections import Counter, deque
@@ -291,14 +294,18 @@ def count(operation: str, size: int, via: int) -> dict[int, Tally]:
 
 def main() -> None:
     """Count and print the table; each figure is per write."""
-    parser = argparse.ArgumentParser(description="Count the steps of one write.")
+    parser = argparse.ArgumentParser(
+        description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
     parser.add_argument("--functions", action="store_true", help="list the calls")
     options = parser.parse_args()
     gc.disable()
     count("set", 1, LEADER)  # CPython allocates when it first traces a function
     count("create", 1, FOLLOWER)
+    print(f"{platform.python_implementation()} {platform.python_version()}\n")
     print(f"| per write | server | {' | '.join(COLUMNS)} |")
     print(f"| --- | --- |{' ---: |' * len(COLUMNS)}")
+    function_lines = []
     for operation, size, via in (
         ("set", 1, LEADER),
         ("set", 1, FOLLOWER),
@@ -313,11 +320,11 @@ def main() -> None:
         for role, sid in (("leader", LEADER), ("follower", FOLLOWER), ("other", 2)):
             figures = [tallies[sid].counts[name] / ROUNDS / size for name in COLUMNS]
             print(f"| {what} | {role} | {' | '.join(f'{n:,.1f}' for n in figures)} |")
-            if options.functions:
-                calls = tallies[sid].calls.most_common()
-                print(
-                    *(f"{name} {n / ROUNDS / size:.2g}" for name, n in calls), sep=", "
-                )
+            function_lines.append(f"\n{what}: {role}")
+            for name, calls in tallies[sid].calls.most_common():
+                function_lines.append(f"  {name:<48} {calls / ROUNDS / size:6.2f}")
+    if options.functions:
+        print("\n".join(function_lines))
 
 
 if __name__ == "__main__":
