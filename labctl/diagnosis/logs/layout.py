@@ -20,7 +20,7 @@ from typing import NamedTuple
 from labctl.diagnosis.logs import patterns
 from labctl.diagnosis.logs.patterns import STAMP, compile_pattern, line_patterns
 from labctl.diagnosis.logs.prefixes import PREFIXES, Unwrapped, json_fields
-from labctl.diagnosis.logs.sanitize import clean
+from labctl.diagnosis.logs.sanitize import clean, mask_secret, may_hold_secret
 from labctl.diagnosis.logs.structured import event
 
 _TRACE = re.compile(
@@ -183,7 +183,17 @@ def _parse_lines(
                 layouts.append(detected)
                 parsers.append(_parser_for(detected))
                 line = parsers[-1](text, number)
-        yield line or _unparsed(text, number, layouts[0].wrappers if layouts else ())
+        line = line or _unparsed(text, number, layouts[0].wrappers if layouts else ())
+        yield _masked(line) if may_hold_secret(text) else line
+
+
+def _masked(line: LogLine) -> LogLine:
+    """Mask secrets after parsing, because a layout may go on after the message."""
+    return line._replace(
+        message=mask_secret(line.message),
+        raw=mask_secret(line.raw),
+        more=tuple(map(mask_secret, line.more)),
+    )
 
 
 def parse(text: str, number: int = 1) -> LogLine:
