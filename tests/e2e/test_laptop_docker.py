@@ -116,8 +116,8 @@ def test_image_is_built_although_the_credential_helper_is_missing(cli, tmp_path)
     cli.environment["DOCKER_CONFIG"] = str(tmp_path)
     cli.environment["BASE_IMAGE"] = base_image()
     force_build_code = (
-        "from labctl.runtimes.build_context import BuildContext\n"
-        f"BuildContext.digest = {lab_name(cli)!r}"
+        "from labctl.runtimes import engine\n"
+        f"engine.digest = lambda _files: {lab_name(cli)!r}"
     )
     options = ("--runtime", "docker", "--base-port", str(cli.base_port))
     process = run_patched(cli, force_build_code, "up", *options)

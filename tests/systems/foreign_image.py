@@ -13,14 +13,14 @@ from labctl.config.topology import LabSpec
 from labctl.console.console import Console
 from labctl.lifecycle.down import down
 from labctl.lifecycle.up import up
-from labctl.runtimes.build_context import BuildContext
+from labctl.runtimes import engine
 from tests.e2e.labs import labs
 
 
 def main(archive):
     with tarfile.open(archive) as tar:
         files = {entry.name: tar.extractfile(entry).read() for entry in tar}
-    BuildContext.collect = lambda: BuildContext(files)
+    engine.build_context = lambda: files
     console = Console("en", plain=True)
     with TemporaryDirectory() as home:
         os.environ["LABCTL_HOME"] = home
