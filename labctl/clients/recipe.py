@@ -40,7 +40,7 @@ class _Round:
         ]
         self.root = f"/lock-{clock.token(3)}"
         self.wakeups: dict[int, asyncio.Event] = {}  # set by a notification
-        self.waiting: set[int] = set()  # clients that have set their watch
+        self.waiting: dict[int, str] = {}  # the path that each client watches
         self.remaining = count  # clients that have not held the lock yet
         self.holders = self.most_inside = 0
         self.woken: list[int] = []
@@ -64,7 +64,6 @@ class _Round:
 
     def _on_event(self, event: Event) -> None:
         self.notification_count += 1
-        self.waiting.discard(event.client)
         if event.client in self.wakeups:
             self.wakeups.pop(event.client).set()
 
@@ -95,7 +94,7 @@ class _Round:
             self.wakeups.pop(client.number, None)
             return
         if not deleted.is_set():
-            self.waiting.add(client.number)
+            self.waiting[client.number] = path
         await deleted.wait()
 
     async def _hold_lock(self, client: Client, path: str) -> None:
@@ -109,6 +108,8 @@ class _Round:
             self.woken[-1] = self.notification_count - sum(self.woken[:-1])
         self.holders -= 1
         self.woken.append(0)
+        # The next holder must wait for these, however late their notifications arrive.
+        self.waiting = {n: other for n, other in self.waiting.items() if other != path}
         await client.call("delete", path)
         if not self.remaining:
             await asyncio.sleep(_SETTLE_S)
