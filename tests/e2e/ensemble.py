@@ -9,6 +9,7 @@ be mixed in one ensemble and measured alike.
 import itertools
 import json
 import os
+import random
 import re
 import socket
 import subprocess
@@ -24,6 +25,7 @@ from tests.waiting import WAIT_LIMIT_S, wait_for
 T = TypeVar("T")
 ROOT = Path(__file__).resolve().parents[2]
 LOOPBACK = "127.0.0.1"
+_PORT_BLOCKS = range(10_000, 20_000, 400)  # the same as those of `labctl.Lab`
 
 Launcher = Callable[[Path], list[str]]  # zoo.cfg -> command line
 
@@ -307,30 +309,46 @@ class Ensemble:
 
 
 def free_ports() -> Ports:
-    """Return unused ports that this process has not handed out before.
-
-    They lie below the ranges of `labs` (24000…) and the kernel's ephemeral range. Each
-    pytest-xdist worker has its own range, whose start varies between runs to avoid
-    collisions. `QUORUMLAB_PORTS=17000` sets the start.
-    """
+    """Return unused ports that no other test will choose."""
     return Ports(*itertools.islice(_PORTS, len(Ports._fields)))
 
 
-def _count_free() -> Iterator[int]:
-    worker = os.environ.get("PYTEST_XDIST_WORKER", "")
-    run = os.getppid() if worker else os.getpid()
-    start = int(os.environ.get("QUORUMLAB_PORTS", 12000 + run * 64 % 6000))
-    start += int(worker.removeprefix("gw") or 0) % 4 * 1000
-    for port in itertools.count(start):
-        with socket.socket() as probe:
-            try:  # without SO_REUSEADDR: a port of a run just before is not free
-                probe.bind((LOOPBACK, port))
-            except OSError:
+def _reserved_ports() -> Iterator[int]:
+    """Yield the free ports of one reserved block after another.
+
+    A probe is not enough: a follower's quorum port and all ports of a killed server
+    look free. As in `labctl.Lab`, binding a block's first port reserves the block.
+    """
+    blocks = random.sample(_PORT_BLOCKS, len(_PORT_BLOCKS))
+    reservations: list[socket.socket] = []
+    try:
+        for first in itertools.cycle(blocks):
+            if (reservation := _bind(first)) is None:
                 continue
-        yield port
+            reservations.append(reservation)
+            if len(reservations) > 2:  # the previous block may still be in use
+                reservations.pop(0).close()
+            for port in range(first + 1, first + _PORT_BLOCKS.step):
+                if probe := _bind(port):
+                    probe.close()
+                    yield port
+    finally:
+        for reservation in reservations:
+            reservation.close()
 
 
-_PORTS = _count_free()
+def _bind(port: int) -> socket.socket | None:
+    """Bind without SO_REUSEADDR, so that a port which was just used is not free."""
+    bound = socket.socket()
+    try:
+        bound.bind((LOOPBACK, port))
+    except OSError:
+        bound.close()
+        return None
+    return bound
+
+
+_PORTS = _reserved_ports()
 
 
 def _server_line(server: Server) -> str:
