@@ -116,20 +116,6 @@ def test_one_way_cut_is_detected_by_the_receiving_side(lab_cli: Cli) -> None:
     assert "quorum: yes (3/3 voters)" in lab_cli.ok("heal", *fault_ids(lab_cli))
 
 
-def test_timed_fault_expires(lab_cli: Cli) -> None:
-    output = lab_cli.ok("delay", "1-3", "50ms±20ms", "--for", "3s")
-    delay = re.search(r"(f\d+) ends by itself", output)
-    assert delay is not None
-    until_healed(lab_cli)
-    ended = f'"fault":"{delay[1]}>3","to":3,"action":"delay","why":"time-up"'
-    assert (
-        ended in (lab_cli.home / "labs" / "default" / "n1" / "events.jsonl").read_text()
-    )
-    story = lab_cli.ok("partition", "1", "--for", "1s")
-    assert re.search(r"f\d+ is over: its time is up", story)
-    assert "noticed  by nobody" in story
-
-
 def test_timed_pause_expires_even_if_labctl_is_killed(lab_cli: Cli) -> None:
     lab_cli.kill_after_fault("pause", "3", "--for", "2s")
     until_healed(lab_cli)

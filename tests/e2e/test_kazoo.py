@@ -1,5 +1,6 @@
 """Runs kazoo, ZooKeeper's usual Python client, against three of our servers."""
 
+import socket
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from queue import Queue
@@ -18,8 +19,10 @@ from kazoo.exceptions import (
 )
 from kazoo.protocol.states import EventType
 
-from tests.e2e.ensemble import ENDLESS_MS, Ensemble, ours
+from node.clients.session import password_of
+from tests.e2e.ensemble import ENDLESS_MS, LOOPBACK, Ensemble, Server, ours
 from tests.e2e.kazoos import Writer, connected, written_numbers
+from tests.unit.clients.standalone import connect_request
 from tests.vectors.client import CREATE, Client, create
 
 pytestmark = pytest.mark.e2e
@@ -106,13 +109,25 @@ def test_server_without_a_quorum_stops_serving(ensemble: Ensemble):
     assert "not currently serving" in survivor.ask("srvr")
 
 
+def shorten_session(server: Server, session: int) -> None:
+    """Resume a session with a short timeout, and disconnect without closing it."""
+    request = connect_request(
+        timeout_ms=400, session=session, password=password_of(session)
+    )
+    with socket.create_connection((LOOPBACK, server.ports.client), 60) as link:
+        link.sendall(request)
+        assert link.recv(100)
+
+
 def test_a_client_that_falls_silent_loses_its_ephemerals(ensemble: Ensemble):
-    silent = Client(ensemble[1], timeout_ms=1000)
+    leader = ensemble.leader()
+    silent = Client(leader)
     silent.ask("create", CREATE, create("/silent", b"", 1))
     silent.link.close()
-    with connected(ensemble[2].address) as client:
+    with connected(ensemble.followers()[0].address) as client:
         deletions: Queue[Any] = Queue()
         assert client.exists("/silent", watch=deletions.put) is not None
+        shorten_session(leader, silent.session)  # only now that the watch is set
         assert deletions.get(timeout=60).type == EventType.DELETED
         assert client.exists("/silent") is None
 
@@ -266,5 +281,6 @@ def test_session_timeout_is_clamped_to_the_server_limits(ensemble: Ensemble):
         (10, 400),
         (ENDLESS_MS + 1, ENDLESS_MS),
     ):
-        with Client(ensemble[2], timeout_ms=requested_ms) as session:
-            assert session.timeout_ms == granted_ms  # 2 ticks, maxSessionTimeout
+        session = Client(ensemble[2], timeout_ms=requested_ms)
+        session.link.close()  # no closeSession: a short session may have expired
+        assert session.timeout_ms == granted_ms  # 2 ticks, maxSessionTimeout

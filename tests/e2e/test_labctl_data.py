@@ -127,8 +127,11 @@ def test_history_check_passes_after_a_kill_and_detects_a_tampered_history(
     pid = int(load_output.split("process ")[1].split(";")[0])
     assert "load" in lab_cli.ok("status")
     assert lab_cli.run("check", "history").returncode == 5
-    sessions = json.loads(lab_cli.ok("sessions", "-o", "json"))["sessions"]
-    assert len(sessions) == 4
+
+    def session_count() -> int:
+        return len(json.loads(lab_cli.ok("sessions", "-o", "json"))["sessions"])
+
+    wait_for(lambda: session_count() == 4, "four clients connect", session_count)
     lab_cli.ok("kill", "leader")
     lab_cli.ok("start", "down")
     subprocess.run(["kill", str(pid)], check=True)

@@ -80,6 +80,7 @@ def test_power_cut_loses_only_unacknowledged_writes(
                 number += 1
 
         writer = in_background(write_on)
+        wait_for(lambda: acknowledged, "a write is acknowledged")
         story = lab_cli.ok("crash", "1", "--lose-unsynced")
         stop_event.set()
         writer.result(60)

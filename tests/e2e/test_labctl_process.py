@@ -3,6 +3,7 @@
 import fcntl
 import json
 import os
+import re
 import signal
 import socket
 from pathlib import Path
@@ -142,6 +143,20 @@ def test_logs_are_followed_across_a_restart(lab_cli: Cli) -> None:
         follow_process.send_signal(signal.SIGINT)
         follow_process.communicate(timeout=60)
     assert follow_process.returncode == 130
+
+
+def test_timed_fault_expires(lab_cli: Cli) -> None:
+    output = lab_cli.ok("delay", "1-3", "50ms±20ms", "--for", "3s")
+    delay = re.search(r"(f\d+) ends by itself", output)
+    assert delay is not None
+    wait_for(lambda: not lab_cli.status()["faults"], "no fault is active")
+    ended = f'"fault":"{delay[1]}>3","to":3,"action":"delay","why":"time-up"'
+    assert (
+        ended in (lab_cli.home / "labs" / "default" / "n1" / "events.jsonl").read_text()
+    )
+    story = lab_cli.ok("partition", "1", "--for", "1s")
+    assert re.search(r"f\d+ is over: its time is up", story)
+    assert "noticed  by nobody" in story
 
 
 def test_a_killed_follower_starts_no_election_and_up_starts_only_it(

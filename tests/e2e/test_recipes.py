@@ -5,7 +5,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from datetime import timedelta
 from queue import SimpleQueue
-from threading import Event
+from threading import Barrier, Event
 
 import pytest
 from kazoo.client import KazooClient
@@ -134,19 +134,24 @@ def test_each_item_of_a_queue_is_taken_once(
 def test_double_barrier_waits_for_all_clients(
     clients: list[KazooClient], thread_pool: ThreadPoolExecutor
 ) -> None:
-    holders = []
+    all_entered = Barrier(len(clients))
+    member_counts = []
 
     def pass_barrier(client: KazooClient) -> int:
         barrier = client.DoubleBarrier("/b", len(clients))
         barrier.enter()
         client.sync("/b")
-        holders.append(len(client.get_children("/b")) >= len(clients))
+        member_count = len(client.get_children("/b"))
+        # kazoo's `enter` waits forever if another client has already begun to leave.
+        all_entered.wait(TIMEOUT_S)
+        member_counts.append(member_count)
         barrier.leave()
-        return len(holders)
+        return len(member_counts)
 
     assert list(thread_pool.map(pass_barrier, clients)) == [3, 3, 3], (
         "nobody leaves alone"
     )
+    assert min(member_counts) >= len(clients), "nobody enters alone"
 
 
 def test_party_drops_a_member_whose_session_closes(clients: list[KazooClient]) -> None:

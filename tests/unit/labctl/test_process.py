@@ -17,13 +17,14 @@ from labctl.runtimes.files import FileTail, last_lines
 from labctl.runtimes.process import ProcessRuntime, launch
 from labctl.system.lock import locked
 from labctl.system.ports import describe_listener, is_port_in_use
+from labctl.system.processes import table
 from tests.waiting import wait_for
 
 # The runtime needs only this from a node: a line on stdout, a nonce, a process.
 _FAKE_NODE = (
     "import os, signal, sys\n"
-    "print('started', os.environ['QUORUMLAB_BOOT'], flush=True)\n"
     "signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))\n"
+    "print('started', os.environ['QUORUMLAB_BOOT'], flush=True)\n"
     "while True: signal.pause()\n"
 )
 
@@ -107,6 +108,7 @@ def test_process_with_a_reused_pid_is_not_signalled(
 ) -> None:
     idle_command = [sys.executable, "-c", "input()"]
     with subprocess.Popen(idle_command, stdin=subprocess.PIPE) as p:
+        wait_for(lambda: table.find(p.pid), "its command line shows")
         run = runtime.folder / "n1" / "run.json"
         run.write_text(f'{{"pid": {p.pid}, "boot": "old"}}')
         assert runtime.run(1).condition == DOWN
