@@ -145,9 +145,15 @@ def test_container_without_a_quorum_is_not_healthy(containers: Containers) -> No
         *("--health-start-period", "1ms"),
     )
     wait_for(lambda: containers.health(name) == "unhealthy", "unhealthy")
-    assert docker("exec", name, *_HEALTH_COMMAND) == "alive, serves nobody: no quorum"
-    health = containers.state(name)["Health"]["Log"]
-    assert "alive, serves nobody: no quorum\n" in [entry["Output"] for entry in health]
+
+    def outputs() -> list[str]:
+        return [entry["Output"] for entry in containers.state(name)["Health"]["Log"]]
+
+    # On a slow machine, the first checks fail because the server is still starting.
+    no_quorum = "alive, serves nobody: no quorum"
+    wait_for(lambda: f"{no_quorum}\n" in outputs(), no_quorum, outputs)
+    assert containers.health(name) == "unhealthy"
+    assert docker("exec", name, *_HEALTH_COMMAND) == no_quorum
     assert containers.state(name)["Running"]
     assert "no id is given: me is server.1, so it is 1" in docker("logs", name)
 

@@ -24,9 +24,9 @@ LINE = re.compile(r"\buser=(\S+)\t(.*)$", re.MULTILINE)
 def audit_lines(folder: Path, launcher: Launcher) -> list[tuple[list[str], str]]:
     """Run a few requests, and return the resulting audit log lines."""
     with Ensemble(folder, [launcher], settings={"audit.enable": "true"}) as servers:
-        server = servers[1]
-        server.start()
-        servers.wait_for(lambda: server.mode() == "standalone", "it serves alone")
+        server = servers.start_alone()
+        # Java writes this line after it has begun to serve.
+        servers.wait_for(lambda: "serverStart" in server.log(), "the start is logged")
         with connected(server.address) as client:
             client.create("/a", b"1")
             client.create("/e", ephemeral=True, sequence=True)

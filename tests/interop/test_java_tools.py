@@ -82,10 +82,9 @@ def test_java_snapshot_comparer_reads_our_snapshot(ensemble: Ensemble):
 
 
 def test_zkcli_sh_script_works_against_our_server(ensemble: Ensemble):
-    server = ensemble[1]
-    output = command_output(
-        [str(SCRIPTS / "zkCli.sh"), "-server", server.address, "ls", "/"]
-    )
+    # Without the wait, another thread may print "WATCHER::" in the middle of the list.
+    options = ["-server", ensemble[1].address, "-waitforconnection"]
+    output = command_output([str(SCRIPTS / "zkCli.sh"), *options, "ls", "/"])
     assert re.search(r"^\[.*\bn3\b.*\]$", output, re.MULTILINE)
 
 

@@ -6,13 +6,14 @@ case here fails, so a new kazoo cannot bring one unnoticed.
 
 from collections.abc import Callable, Iterator
 from datetime import timedelta
+from queue import Queue
 from threading import Event
 from typing import Any
 
 import pytest
 from kazoo.client import KazooClient, TransactionRequest
 from kazoo.exceptions import KazooException
-from kazoo.protocol.states import KazooState, ZnodeStat
+from kazoo.protocol.states import ZnodeStat
 from kazoo.security import make_digest_acl
 
 from tests.e2e.ensemble import Ensemble, Launcher, Server, ours
@@ -44,21 +45,18 @@ def bob(client: KazooClient) -> list[Any]:
 
 
 def listener_states(client: KazooClient) -> object:
-    records, end_event = [], Event()
-
-    def on_event(state: str) -> None:
-        records.append(state)
-        if state == KazooState.LOST:
-            end_event.set()
-
-    client.add_listener(on_event)
+    """Return the states that a listener sees, and that it sees none once removed."""
+    states: Queue[str] = Queue()
+    # kazoo calls listeners on its connection thread, after it has woken `start`.
+    client.add_listener(states.put)
     client.stop()
-    assert end_event.wait(ACQUIRE_TIMEOUT_S)
+    stopped = states.get(timeout=ACQUIRE_TIMEOUT_S)
     client.start()
-    client.remove_listener(on_event)
+    started = states.get(timeout=ACQUIRE_TIMEOUT_S)
+    client.remove_listener(states.put)
     client.stop()
     client.start()
-    return records[:2]
+    return stopped, started, states.empty()
 
 
 def moved(client: KazooClient) -> object:

@@ -1,8 +1,8 @@
 """Mixed Java and Python ensembles: replication, sync and failover."""
 
 from collections.abc import Iterator
+from contextlib import ExitStack
 from pathlib import Path
-from threading import Event
 
 import pytest
 from kazoo.client import KazooClient
@@ -10,7 +10,7 @@ from kazoo.client import KazooClient
 from tests.e2e.ensemble import ENDLESS_MS, Ensemble, Launcher, Server, ours
 from tests.e2e.kazoos import Writer, connected, written_numbers
 from tests.interop.java import java
-from tests.vectors.client import CREATE, Client, create
+from tests.vectors.client import CREATE, PING, Client, create
 
 pytestmark = pytest.mark.interop
 
@@ -170,23 +170,28 @@ def test_session_moves_between_java_and_python_servers(mixed: Ensemble):
 
 @layouts()
 def test_pings_keep_a_session_alive_on_every_server(mixed: Ensemble):
-    """The leader expires sessions; learners report the live ones in PING replies."""
-    sessions = [Client(server, timeout_ms=1000) for server in mixed.servers]
-    for sid, session in enumerate(sessions, start=1):
-        session.ask("create", CREATE, create(f"/alive{sid}", b"", 1))
-    silent = Client(mixed[2], timeout_ms=1000)
-    silent.ask("create", CREATE, create("/silent", b"", 1))
-    alive = {f"alive{sid}" for sid in (1, 2, 3)}
-    for _ in range(15):  # three seconds, three time-outs
-        Event().wait(0.2)
-        for session in sessions:
-            session.ask("ping", 11, b"")
-    with connected(mixed[1].address) as client:
-        client.sync("/")
-        existing = {*client.get_children("/")}
-        assert {"alive1", "alive2", "alive3", "silent"} & existing == alive
-    for session in (*sessions, silent):
-        session.link.close()
+    """The leader expires sessions; learners report the live ones in PING replies.
+
+    The silent session has the same timeout and is younger, so without their pings the
+    others would expire first.
+    """
+    with ExitStack() as stack:
+        client = stack.enter_context(connected(mixed[1].address))
+        sessions = [stack.enter_context(Client(s, 4000)) for s in mixed.servers]
+        for sid, session in enumerate(sessions, start=1):
+            session.ask("create", CREATE, create(f"/alive{sid}", b"", 1))
+        silent = Client(mixed[2], 4000)
+        stack.callback(silent.link.close)
+        silent.ask("create", CREATE, create("/silent", b"", 1))
+
+        def ping_and_list() -> set[str]:
+            for session in sessions:
+                session.ask("ping", PING, b"")
+            client.sync("/")
+            return set(client.get_children("/"))
+
+        mixed.wait_for(lambda: "silent" not in ping_and_list(), "it has expired")
+        assert {"alive1", "alive2", "alive3"} <= ping_and_list()
 
 
 @layouts(FROM_JAVA, FROM_OURS)

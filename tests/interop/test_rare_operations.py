@@ -160,6 +160,7 @@ def ensemble_results(
         our_results = LeaderResults(
             answers(leader), remaining_after_cleanup(servers, leader, servers[2])
         )
+        servers.wait_in_sync()  # with equal logs, the higher id leads
         leader.kill()
         java_leader = servers.wait_serving(1, 2)
         assert java_leader is servers[2]

@@ -7,7 +7,7 @@ from typing import NamedTuple
 import pytest
 from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
-from kazoo.protocol.states import KazooState
+from kazoo.protocol.states import KeeperState
 
 from tests.e2e.ensemble import Ensemble, Launcher, Server, ours
 from tests.e2e.kazoos import SESSION_S, connected
@@ -61,8 +61,7 @@ def query_without_quorum(folder: Path, launcher: Launcher) -> Responses:
             writer_rejected = not accepts_writer(lone_server)
             servers[2].start()
             servers.wait_for(lambda: lone_server.ask("isro") == "rw", "it has a leader")
-            wait_for(lambda: client.state == KazooState.CONNECTED, "kazoo is back")
-            wait_for(lambda: not is_read_only(client), "kazoo may write")
+            wait_for(lambda: may_write(client), "kazoo may write")
             client.retry(client.set, "/a", b"after")
             later_reads = [client.get("/a")[0], client.exists("/none")]
         return Responses(words, answers, writer_rejected, later_reads)
@@ -80,8 +79,9 @@ def read_only_client(hosts: str):
         client.close()
 
 
-def is_read_only(client: KazooClient) -> bool:
-    return bool(client.client_state == "CONNECTED_RO")
+def may_write(client: KazooClient) -> bool:
+    """Return whether the client is connected, and not in read-only mode."""
+    return bool(client.client_state == KeeperState.CONNECTED)
 
 
 def accepts_writer(server: Server) -> bool:

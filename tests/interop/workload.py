@@ -6,9 +6,22 @@ from contextlib import ExitStack, contextmanager, suppress
 from threading import Event
 
 from kazoo.exceptions import ConnectionLoss, NodeExistsError
+from kazoo.recipe.lock import Lock
 
 from tests.e2e.kazoos import connected, written_numbers
 from tests.waiting import wait_for
+
+
+class FailoverLock(Lock):
+    """A lock that always finds its znode after the reply to the create was lost.
+
+    kazoo looks for it with a read, which a server can answer before the create is
+    committed. It then creates a second znode, and waits forever for the first to go.
+    """
+
+    def _find_node(self):
+        self.client.set(self.path, b"")  # a write is ordered after the create
+        return super()._find_node()
 
 
 class Workload:
@@ -40,7 +53,7 @@ class Workload:
             self.acknowledged.append(number)
 
     def lock(self, client):
-        lock = client.Lock("/lock")
+        lock = FailoverLock(client, "/lock")
         while not self.stop_event.is_set():
             with suppress(ConnectionLoss), lock:
                 assert self.holder is None
