@@ -62,7 +62,7 @@ def test_swarm_lab_survives_a_partitioned_host(
         client.create("/kept", b"on three hosts")
         leader_host.set_link_state("down")
         wait_for(lambda: cli.status()["nodes"][1]["state"] == "DOWN", "n2 is missed")
-        assert cli.status()["leader"] in (1, 3)
+        wait_for(lambda: cli.status()["leader"] in (1, 3), "another node leads")
         client.retry(client.set, "/kept", b"on two hosts")
         leader_host.set_link_state("up")
         wait_for(lambda: cli.status()["nodes"][1]["serving"], "n2 is back")
