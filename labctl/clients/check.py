@@ -15,7 +15,7 @@ from typing import NamedTuple
 from labctl.clients import linearizability, zxid_order
 from labctl.clients.background import running
 from labctl.clients.endpoints import nodes_by_port
-from labctl.clients.history import WRITES, Call, History
+from labctl.clients.history import Call, History
 from labctl.clients.history import load as read_history
 from labctl.clients.txn_logs import Contradiction, Entries, entries_in, final_history
 from labctl.cluster.lab import OpenLab
@@ -46,7 +46,7 @@ class StaleRead(NamedTuple):
     @property
     def late_ms(self) -> float:
         """The time from the write's acknowledgement to the start of the read."""
-        return (self.read.called - (self.missed.returned or 0.0)) * 1000
+        return (self.read.called - _reply_time(self.missed)) * 1000
 
 
 def newest_history(lab: OpenLab) -> Path:
@@ -114,14 +114,14 @@ def _has_other_writers(
 
 def stale_reads(history: History) -> tuple[list[StaleRead], list[StaleRead]]:
     """Return the stale plain reads, and the stale reads that followed a sync."""
-    writes: dict[str, list[Call]] = defaultdict(list)
-    for write in history.acknowledged:
-        writes[write.path].append(write)
+    # By path: each write that was the newest one when it was acknowledged.
+    newest: dict[str, list[Call]] = defaultdict(list)
+    for write in sorted(history.acknowledged, key=_reply_time):
+        writes = newest[write.path]
+        if not writes or write.zxid > writes[-1].zxid:
+            writes.append(write)
     syncs = {(c.session, c.cxid): c for c in history.calls if c.kind == "sync"}
-    write_ids = {(c.session, c.cxid) for c in history.calls if c.kind in WRITES}
-    newest_writes = {
-        path: _newest_by_time(versions) for path, versions in writes.items()
-    }
+    write_ids = {(write.session, write.cxid) for write in history.writes}
     reads: list[StaleRead] = []
     synced: list[StaleRead] = []
     for read in history.calls:
@@ -129,21 +129,15 @@ def stale_reads(history: History) -> tuple[list[StaleRead], list[StaleRead]]:
         if read.kind != "get" or read.returned is None or preceding in write_ids:
             continue
         started = syncs.get(preceding, read).called
-        ack_times, latest = newest_writes.get(read.path, ([], []))
-        index = bisect_left(ack_times, started) - 1
-        if index >= 0 and latest[index].zxid > read.zxid:
-            (synced if read.behind else reads).append(StaleRead(read, latest[index]))
+        writes = newest[read.path]
+        index = bisect_left(writes, started, key=_reply_time) - 1
+        if index >= 0 and writes[index].zxid > read.zxid:
+            (synced if read.behind else reads).append(StaleRead(read, writes[index]))
     return reads, synced
 
 
-def _newest_by_time(writes: list[Call]) -> tuple[list[float], list[Call]]:
-    """Return the acknowledgement times, and the newest write at each of them."""
-    ordered = sorted(writes, key=lambda write: write.returned or 0.0)
-    latest: list[Call] = []
-    for write in ordered:
-        last = latest[-1] if latest else write
-        latest.append(max(last, write, key=lambda call: call.zxid))
-    return [write.returned or 0.0 for write in ordered], latest
+def _reply_time(call: Call) -> float:
+    return call.returned or 0.0
 
 
 def check_history(lab: OpenLab, file: Path | None) -> "HistoryReport":

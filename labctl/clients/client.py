@@ -14,7 +14,7 @@ from labctl.clients.history import WRITES, Call, Event, History, ZnodeStat
 from labctl.system import clock
 from node.wire import client as wire
 from node.wire.client import Err, EventType, Op
-from node.wire.jute import INT, pack, read, read_buffer, read_ustring
+from node.wire.jute import INT, Text, pack, read, read_ustring, unpack
 
 OPEN_ACL = (wire.ACL(wire.Perm.ALL, wire.Id("world", "anyone")),)
 DATA_WATCHES, EXISTS_WATCHES, CHILD_WATCHES = range(3)  # the lists of SetWatches
@@ -52,6 +52,12 @@ class Reply(NamedTuple):
     zxid: int
     err: int
     body: bytes
+
+
+class Children(NamedTuple):
+    """The first field of the reply to a getChildren."""
+
+    names: tuple[Text, ...]
 
 
 class Client:
@@ -163,40 +169,38 @@ class Client:
             if all(self.has_exited(other) for _, other in self.addresses):
                 raise AllServersDown
             return
-        writer = None
         try:
             # Giving up early leaves a session behind that expires at a bad moment.
             async with asyncio.timeout(max(1.0, self.timeout_ms / 3000)):
-                reader, writer = await asyncio.open_connection(host, port)
-                request = wire.ConnectRequest(
-                    0,
-                    self.last_zxid,
-                    self.timeout_ms,
-                    self.session,
-                    self.password,
-                    read_only=False,
-                )
-                writer.write(wire.frame(wire.pack_connect_request(request)))
-                (length,) = INT.unpack(await reader.readexactly(4))
-                body = await reader.readexactly(length)
+                await self._handshake(*await asyncio.open_connection(host, port))
         except (OSError, EOFError):
-            if writer is not None:
-                writer.close()
             await asyncio.sleep(0.02)
-            return
-        except asyncio.CancelledError:
-            if writer is not None:
+
+    async def _handshake(
+        self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter
+    ) -> None:
+        """Open or resume the session, or else close this connection."""
+        request = wire.ConnectRequest(
+            0,
+            self.last_zxid,
+            self.timeout_ms,
+            self.session,
+            self.password,
+            read_only=False,
+        )
+        try:
+            writer.write(wire.frame(wire.pack_connect_request(request)))
+            response = wire.unpack_connect_response(await _read_frame(reader))
+            if not response.session:
+                self._reset_session()
+                return
+            self.session = response.session
+            self.password = response.password or b""
+            self.timeout_ms = response.timeout_ms
+            self._on_connected(reader, writer)
+        finally:
+            if self.writer is not writer:
                 writer.close()
-            raise
-        response = wire.unpack_connect_response(body)
-        if not response.session:
-            writer.close()
-            self._reset_session()
-            return
-        self.session = response.session
-        self.password = response.password or b""
-        self.timeout_ms = response.timeout_ms
-        self._on_connected(reader, writer)
 
     def _reset_session(self) -> None:
         """Forget all state of a session that has expired."""
@@ -248,14 +252,11 @@ class Client:
     async def _listen(
         self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter
     ) -> None:
-        try:
+        with contextlib.suppress(OSError, EOFError):
             while self.writer is writer:
-                (length,) = INT.unpack(await reader.readexactly(4))
-                body = await reader.readexactly(length)
+                body = await _read_frame(reader)
                 if self.writer is writer:
                     self._receive(body)
-        except (OSError, EOFError):
-            pass
         if self.writer is writer:
             self._disconnect()
 
@@ -327,6 +328,11 @@ class Client:
             self.watched_paths[DATA_WATCHES].add(call.path)
 
 
+async def _read_frame(reader: asyncio.StreamReader) -> bytes:
+    (length,) = INT.unpack(await reader.readexactly(INT.size))
+    return await reader.readexactly(length)
+
+
 def request_body(call: Call | Command) -> bytes:
     """Serialize the body of a request."""
     data = call.data.encode()
@@ -347,29 +353,12 @@ def request_body(call: Call | Command) -> bytes:
 
 def _with_reply(call: Call, body: bytes) -> Call:
     """Return the history record with the reply's fields filled in."""
-    offset = _REPLY_HEAD.size
-    match call.kind:
-        case "create":
-            path, offset = read_ustring(body, offset)
-            return call._replace(value=path, stat=_read_stat(body, offset))
-        case "set" | "exists":
-            return call._replace(stat=_read_stat(body, offset))
-        case "get":
-            data, offset = read_buffer(body, offset)
-            value = (data or b"").decode(errors="replace")
-            return call._replace(value=value, stat=_read_stat(body, offset))
-        case "children":
-            (count,) = INT.unpack_from(body, offset)
-            offset = offset + 4
-            names = []
-            for _ in range(count):
-                name, offset = read_ustring(body, offset)
-                names.append(name or "")
-            return call._replace(names=tuple(names), stat=_read_stat(body, offset))
-        case _:
-            return call
-
-
-def _read_stat(body: bytes, offset: int) -> ZnodeStat:
-    stat = wire.Stat(*wire.STAT.unpack_from(body, offset))
-    return ZnodeStat.of(stat._asdict())
+    if call.kind in ("delete", "sync", "ping"):
+        return call
+    stat = unpack(wire.Stat, body[-wire.STAT.size :])  # it ends every other reply
+    call = call._replace(stat=ZnodeStat.of(stat._asdict()))
+    if call.kind in ("create", "get"):  # the path that was made, or the data
+        return call._replace(value=read_ustring(body, _REPLY_HEAD.size)[0] or "")
+    if call.kind == "children":
+        return call._replace(names=read(Children, body, _REPLY_HEAD.size)[0].names)
+    return call

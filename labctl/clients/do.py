@@ -3,6 +3,7 @@
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -17,12 +18,13 @@ from labctl.clients.background import (
     stage_of,
     status_path,
 )
+from labctl.clients.client import Client
 from labctl.clients.endpoints import (
     TIMEOUT_S,
-    client_session,
     nodes_to_try,
     record_result,
     run_command,
+    run_in_session,
     select_nodes,
 )
 from labctl.clients.execute import (
@@ -94,7 +96,9 @@ def do(lab: OpenLab, options: DoOptions) -> SessionReplies:
     for line, command in zip(options.lines, commands, strict=True):
         if command.flags or command.version >= 0:  # its answer does not say so
             lab.record_command("do", [line], sids if options.node else ())
-    results = clock.run(_run_commands(lab, commands, sids, options.timeout_ms))
+    work = partial(_run_commands, lab, commands)
+    results = run_in_session(lab, sids, work, options.timeout_ms)
+    _explain_write_path(lab, results)
     return SessionReplies(results)
 
 
@@ -116,17 +120,15 @@ def do_as_named_client(lab: OpenLab, options: DoOptions, name: str) -> SessionRe
 
 
 async def _run_commands(
-    lab: OpenLab, commands: Sequence[Command], sids: Sequence[int], timeout_ms: int
+    lab: OpenLab, commands: Sequence[Command], client: Client
 ) -> list[CommandResult]:
     results = []
-    async with client_session(lab, sids, timeout_ms) as client:
-        for command in commands:
-            result = await run_command(lab, client, command, "do")
-            record_result(lab, result, "do")
-            lab.console.print(result_text(result))
-            lab.console.print(zxid_text(result))
-            results.append(result)
-    _explain_write_path(lab, results)
+    for command in commands:
+        result = await run_command(lab, client, command, "do")
+        record_result(lab, result, "do")
+        lab.console.print(result_text(result))
+        lab.console.print(zxid_text(result))
+        results.append(result)
     return results
 
 
@@ -230,19 +232,13 @@ def call(lab: OpenLab, args: Sequence[str]) -> "NodeReplies":
     command = parse_command(line)
     if command.writes:
         raise LabError.of("data.call.reads", USAGE)
-    replies = _read_all_nodes(lab, command)
-    return NodeReplies(replies, {view.node.sid: view for view in lab.look()})
-
-
-def _read_all_nodes(lab: OpenLab, command: Command) -> Replies:
     replies: Replies = {}
     for view in lab.look():
         sid = view.node.sid
         replies[sid] = read(lab, sid, command) if view.serving else None
-    for result in replies.values():
-        if result is not None:
-            record_result(lab, result, "call")
-    return replies
+    for result in filter(None, replies.values()):
+        record_result(lab, result, "call")
+    return NodeReplies(replies, {view.node.sid: view for view in lab.look()})
 
 
 @dataclass

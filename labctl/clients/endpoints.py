@@ -74,6 +74,21 @@ async def client_session(
         await client.close_session()
 
 
+def run_in_session(
+    lab: OpenLab,
+    sids: Sequence[int],
+    work: Callable[[Client], Awaitable[T]],
+    timeout_ms: int = SESSION_MS,
+) -> T:
+    """Run `work` in a session of its own with one of these nodes."""
+
+    async def run() -> T:
+        async with client_session(lab, sids, timeout_ms) as client:
+            return await work(client)
+
+    return clock.run(run())
+
+
 async def connect(lab: OpenLab, sids: Sequence[int], timeout_ms: int) -> Client:
     """Open a session, or explain why no server granted one."""
     client = Client(0, addresses(lab, sids), History(), timeout_ms, exit_check(lab))

@@ -47,13 +47,14 @@ async def execute_command(
     elif command.kind == "watch":
         call = await _watch(client, command)
     else:
-        fields = {
-            "data": command.data,
-            "version": command.version,
-            "flags": command.flags,
-            "watch": command.watch,
-        }
-        call = await client.call(command.kind, command.path, **fields)
+        call = await client.call(
+            command.kind,
+            command.path,
+            data=command.data,
+            version=command.version,
+            flags=command.flags,
+            watch=command.watch,
+        )
     took_ms = (clock.monotonic() - start_s) * 1000
     return CommandResult(command, call, nodes.get(client.endpoint, 0), took_ms)
 

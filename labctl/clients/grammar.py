@@ -92,13 +92,11 @@ def _parse_single(kind: str, args: list[str], line: str) -> Command:
     flags = 0
     if kind == "create":
         flags = sum(_CREATE_FLAGS[letter] for letter in set(letters))
-    if kind == "set":
-        if not rest_args:
-            raise _usage_error("data.no-data", line=line)
-        version = _parse_version(rest_args[1], line) if len(rest_args) > 1 else version
-    elif kind in ("delete", "check") and rest_args:
+    if kind == "set" and not rest_args:
+        raise _usage_error("data.no-data", line=line)
+    data = rest_args.pop(0) if rest_args and kind in ("create", "set") else ""
+    if rest_args:
         version = _parse_version(rest_args[0], line)
-    data = rest_args[0] if rest_args and kind in ("create", "set") else ""
     return Command(kind, path, data, version, flags, watch="w" in letters)
 
 
@@ -116,11 +114,10 @@ def _parse_flags(args: list[str], line: str) -> tuple[str, list[str], int]:
     letters = ""
     version = -1
     rest: list[str] = []
-    remaining = list(args)
-    while remaining:
-        arg = remaining.pop(0)
+    remaining = iter(args)
+    for arg in remaining:
         if arg == "-v":
-            version = _parse_version(remaining.pop(0) if remaining else "", line)
+            version = _parse_version(next(remaining, ""), line)
         elif len(arg) > 1 and arg[0] == "-" and arg[1:].isalpha() and not rest:
             letters += arg[1:]
         else:

@@ -103,11 +103,11 @@ class History:
         """Write one JSON object per line."""
         path.write_text("".join(self.lines()), encoding="utf-8")
 
-    def lines(self, first_call: int = 0, first_event: int = 0) -> Iterator[str]:
-        """Yield the calls and events from these indices on, as JSON lines."""
-        for call in self.calls[first_call:]:
+    def lines(self) -> Iterator[str]:
+        """Yield the calls and events as JSON lines."""
+        for call in self.calls:
             yield json.dumps({"call": call._asdict()}) + "\n"
-        for event in self.events[first_event:]:
+        for event in self.events:
             yield json.dumps({"event": event._asdict()}) + "\n"
 
 

@@ -12,15 +12,14 @@ import math
 import time
 from collections import Counter
 from collections.abc import Callable
-from dataclasses import dataclass
-from pathlib import Path
+from dataclasses import dataclass, field
 from random import Random
 from typing import NamedTuple, TextIO
 
 from labctl.clients.background import running, start, status_file, stop_all
 from labctl.clients.client import Client, ConnectionLost
 from labctl.clients.endpoints import addresses, nodes_by_port
-from labctl.clients.history import READS, History
+from labctl.clients.history import READS, Call, History
 from labctl.cluster.lab import OpenLab, open_lab
 from labctl.console.console import Console
 from labctl.console.results import Json, Result
@@ -78,48 +77,29 @@ class LoadSummary(Result):
         return vars(self)
 
 
-class Journal:
-    """Appends a growing history to a file."""
-
-    def __init__(self, path: Path, history: History, header: dict[str, object]) -> None:
-        path.parent.mkdir(parents=True, exist_ok=True)
-        self.history = history
-        self.file: TextIO = path.open("w", encoding="utf-8")
-        self.file.write(json.dumps({"load": header}) + "\n")
-        self.calls = self.events = 0
-
-    def save(self) -> None:
-        """Append the calls and events recorded since the last save."""
-        lines = self.history.lines(self.calls, self.events)
-        self.calls = len(self.history.calls)
-        self.events = len(self.history.events)
-        self.file.writelines(lines)
-        self.file.flush()
-
-    def close(self) -> None:
-        """Mark the history as complete, and close it."""
-        self.save()
-        self.file.write(json.dumps({"end": clock.now_ms() / 1000}) + "\n")
-        self.file.close()
-
-
 async def load(lab: OpenLab, plan: LoadPlan) -> LoadSummary:
     """Generate the load and return its summary."""
     time_of_day = time.strftime("%H%M%S", time.gmtime(clock.now_ms() / 1000))
     name = f"{time_of_day}-{clock.token(2)}"
-    history = History()
     path = lab.folder / "histories" / f"load-{name}.jsonl"
+    path.parent.mkdir(parents=True, exist_ok=True)
     root = f"/load-{name}"
-    journal = Journal(path, history, {"root": root, **plan._asdict()})
     params = {"clients": plan.clients, "rate": f"{plan.rate:g}", "root": root}
     params |= {"reads": plan.reads, "writes": 100 - plan.reads, "seed": plan.seed}
     lab.console.print(Text("data.load.plan", params))
     start_s = clock.monotonic()
-    with status_file(lab.folder, "load", root) as file:
-        runner = _LoadRunner(lab, plan, history, root, file.exists)
-        with contextlib.closing(journal):
-            await runner.run(journal.save)
-    return summary(history, clock.monotonic() - start_s, nodes_by_port(lab))
+    with (
+        status_file(lab.folder, "load", root) as status,
+        path.open("w", encoding="utf-8") as file,
+    ):
+        file.write(json.dumps({"load": {"root": root, **plan._asdict()}}) + "\n")
+        runner = _LoadRunner(lab, plan, root, file)
+        try:
+            await runner.run(status.exists)
+        finally:
+            runner.save()
+            file.write(json.dumps({"end": clock.now_ms() / 1000}) + "\n")
+    return summary(runner.history, clock.monotonic() - start_s, nodes_by_port(lab))
 
 
 def summary(history: History, seconds: float, nodes: dict[int, int]) -> LoadSummary:
@@ -144,15 +124,25 @@ class _LoadRunner:
 
     lab: OpenLab
     plan: LoadPlan
-    history: History
     root: str
-    should_run: Callable[[], bool]  # false once somebody removed our file
+    file: TextIO  # to which the history is appended
+    history: History = field(default_factory=History)
+    saved_calls = saved_events = 0
     last_ack = 0.0
-    calls_scanned = 0  # calls looked through for acknowledged writes
     is_silent = False
 
-    async def run(self, save: Callable[[], None]) -> None:
-        """Run the clients until the time is up, Ctrl-C, or the status file is gone."""
+    def save(self) -> list[Call]:
+        """Append the calls and events since the last save; return those calls."""
+        new_calls = self.history.calls[self.saved_calls :]
+        new_events = self.history.events[self.saved_events :]
+        self.saved_calls += len(new_calls)
+        self.saved_events += len(new_events)
+        self.file.writelines(History(new_calls, new_events).lines())
+        self.file.flush()
+        return new_calls
+
+    async def run(self, should_run: Callable[[], bool]) -> None:
+        """Run the clients until the time is up, Ctrl-C, or `should_run` is false."""
         interrupted = asyncio.Event()
         if clock.current().pid():  # only a real process gets signals
             on_stop_signal(lambda _signal: interrupted.set())
@@ -166,13 +156,12 @@ class _LoadRunner:
         deadline = clock.monotonic() + self.plan.seconds
         self.last_ack = clock.monotonic()
         while not interrupted.is_set() and not work.done():
-            if clock.monotonic() > deadline or not self.should_run():
+            if clock.monotonic() > deadline or not should_run():
                 break
             with contextlib.suppress(TimeoutError):
                 async with asyncio.timeout(_SAVE_INTERVAL_S):
                     await interrupted.wait()
-            save()
-            self._watch_for_gaps()
+            self._watch_for_gaps(self.save())
         work.cancel()
         with contextlib.suppress(asyncio.CancelledError):
             await work
@@ -194,11 +183,9 @@ class _LoadRunner:
         rng = Random(f"{self.plan.seed}/{client.number}")
         interval_s = self.plan.clients / self.plan.rate
         due = clock.monotonic() + rng.random() * interval_s
-        count = 0
-        while True:
+        for count in itertools.count(1):
             await asyncio.sleep(max(0.0, due - clock.monotonic()))
             due = max(due + interval_s, clock.monotonic())
-            count += 1
             with contextlib.suppress(ConnectionLost):
                 await self._random_request(client, rng, f"{client.number}.{count}")
 
@@ -235,10 +222,8 @@ class _LoadRunner:
     def _key(self, number: int) -> str:
         return f"{self.root}/k{number}"
 
-    def _watch_for_gaps(self) -> None:
+    def _watch_for_gaps(self, new_calls: list[Call]) -> None:
         """Report when service stops, and when it resumes."""
-        new_calls = self.history.calls[self.calls_scanned :]
-        self.calls_scanned += len(new_calls)
         acks = [call.returned or 0.0 for call in new_calls if call.acknowledged]
         now = clock.monotonic()
         if acks:

@@ -7,7 +7,7 @@ a client.
 
 from typing import Any
 
-from labctl.clients.endpoints import client_session, run_command
+from labctl.clients.endpoints import run_command, run_in_session
 from labctl.clients.execute import CommandResult
 from labctl.clients.grammar import Command
 from labctl.clients.history import READS, Call, ZnodeStat
@@ -22,30 +22,22 @@ def inspect_znodes(
 ) -> dict[str, Any] | None:
     """Return the node's zxid and its znodes by path; None if it cannot be asked."""
     try:
-        response: dict[str, Any] = lab.admin.send(
-            sid, "glance", {"path": path, "deep": deep}
-        )
+        return dict(lab.admin.send(sid, "glance", {"path": path, "deep": deep}))
     except LabError:
         return None
-    return response
 
 
 def read(lab: OpenLab, sid: int, command: Command) -> CommandResult | None:
     """Run a read on one node; None if the node does not reply."""
     start_s = clock.monotonic()
     state = inspect_znodes(lab, sid, command.path) if command.kind in READS else None
-    if state is None:
-        return clock.run(_read_as_client(lab, sid, command))
-    call = _as_call(command, state, start_s)
-    return CommandResult(command, call, sid, (clock.monotonic() - start_s) * 1000)
-
-
-async def _read_as_client(
-    lab: OpenLab, sid: int, command: Command
-) -> CommandResult | None:
+    if state is not None:
+        call = _as_call(command, state, start_s)
+        return CommandResult(command, call, sid, (clock.monotonic() - start_s) * 1000)
     try:
-        async with client_session(lab, [sid]) as client:
-            return await run_command(lab, client, command, "call")
+        return run_in_session(
+            lab, [sid], lambda client: run_command(lab, client, command, "call")
+        )
     except LabError:
         return None
 

@@ -39,12 +39,11 @@ class _Round:
             for n in range(count)
         ]
         self.root = f"/lock-{clock.token(3)}"
-        self.wakeups: dict[int, asyncio.Event] = {}  # set by a notification
+        self.wakeups = [asyncio.Event() for _ in self.clients]  # set by a notification
         self.waiting: dict[int, str] = {}  # the path that each client watches
         self.remaining = count  # clients that have not held the lock yet
         self.holders = self.most_inside = 0
-        self.woken: list[int] = []
-        self.notification_count = 0
+        self.woken: list[int] = []  # the notifications after each release
         for client in self.clients:
             client.on_event = self._on_event
 
@@ -63,9 +62,9 @@ class _Round:
         return LockCost(how, tuple(self.woken), requests, self.most_inside)
 
     def _on_event(self, event: Event) -> None:
-        self.notification_count += 1
-        if event.client in self.wakeups:
-            self.wakeups.pop(event.client).set()
+        if self.woken:
+            self.woken[-1] += 1
+        self.wakeups[event.client].set()
 
     async def _naive_lock(self, client: Client) -> None:
         path = f"{self.root}/lock"
@@ -88,10 +87,10 @@ class _Round:
 
     async def _wait_for(self, client: Client, path: str) -> None:
         """Wait until the znode is deleted; return at once if it does not exist."""
-        deleted = self.wakeups[client.number] = asyncio.Event()
+        deleted = self.wakeups[client.number]
+        deleted.clear()
         reply = await client.call("get", path, watch=True)
         if reply.err == Err.NO_NODE:
-            self.wakeups.pop(client.number, None)
             return
         if not deleted.is_set():
             self.waiting[client.number] = path
@@ -104,8 +103,6 @@ class _Round:
         while len(self.waiting) < self.remaining:  # noqa: ASYNC110 (two sides change it)
             await asyncio.sleep(_POLL_S)
         await asyncio.sleep(_SETTLE_S)
-        if self.woken:
-            self.woken[-1] = self.notification_count - sum(self.woken[:-1])
         self.holders -= 1
         self.woken.append(0)
         # The next holder must wait for these, however late their notifications arrive.
@@ -113,7 +110,6 @@ class _Round:
         await client.call("delete", path)
         if not self.remaining:
             await asyncio.sleep(_SETTLE_S)
-            self.woken[-1] = self.notification_count - sum(self.woken[:-1])
 
 
 def lock(lab: OpenLab, count: int, *, good: bool) -> "LockCost":

@@ -2,10 +2,11 @@
 
 import asyncio
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from typing import NamedTuple
 
 from labctl.clients.client import AllServersDown, Client, ConnectionLost
-from labctl.clients.endpoints import client_session, with_timeout
+from labctl.clients.endpoints import run_in_session, with_timeout
 from labctl.clients.execute import ERROR_NAMES
 from labctl.cluster.lab import OpenLab
 from labctl.config.config_files import server_line
@@ -13,7 +14,6 @@ from labctl.config.fault_ledger import token
 from labctl.config.topology import Topology
 from labctl.errors import ASKED_FALSE, TIMED_OUT, LabError
 from labctl.i18n.text import text_or_literal
-from labctl.system import clock
 from node.members import parse_server
 from node.wire.client import Err, Op, ReconfigRequest
 from node.wire.jute import pack
@@ -38,12 +38,9 @@ class Members(NamedTuple):
 
 def members(lab: OpenLab, sids: Sequence[int]) -> Members:
     """Read the ensemble's active configuration from one of these nodes."""
-
-    async def read() -> Members:
-        async with client_session(lab, sids) as client:
-            return await with_timeout(_read_config(client), sids)
-
-    return clock.run(read())
+    return run_in_session(
+        lab, sids, lambda client: with_timeout(_read_config(client), sids)
+    )
 
 
 def reconfigure(lab: OpenLab, sids: Sequence[int], target: Topology) -> Members | None:
@@ -54,36 +51,31 @@ def reconfigure(lab: OpenLab, sids: Sequence[int], target: Topology) -> Members 
     `sids` are tried in turn. A reply may be lost with its server, so each attempt first
     reads the configuration and makes its request conditional on that version.
     """
-    return clock.run(_reconfigure(lab, sids, target))
+    return run_in_session(lab, sids, lambda client: _reconfigure(lab, client, target))
 
 
 async def _reconfigure(
-    lab: OpenLab, sids: Sequence[int], target: Topology
+    lab: OpenLab, client: Client, target: Topology
 ) -> Members | None:
     roles = {node.sid: node.role for node in target.nodes}
     err = 0
     was_tried = False
-    async with client_session(lab, sids) as client:
-        try:
-            async with asyncio.timeout(LIMIT_S):
-                while True:
-                    try:
-                        await client.authenticate(
-                            "digest", f"super:{token(lab.folder)}"
-                        )
-                        current = await _read_config(client)
-                        if current.roles == roles:
-                            return current if was_tried else None
-                        request = _request(target, roles, current)
-                        was_tried = True
-                        err = (await client.request_raw(Op.RECONFIG, pack(request))).err
-                    except ConnectionLost:
-                        continue
-                    if err and err not in _TRANSIENT_ERRORS:
-                        break
-                    await asyncio.sleep(_RETRY_S if err else 0)
-        except (TimeoutError, AllServersDown):
-            pass
+    with suppress(TimeoutError, AllServersDown):
+        async with asyncio.timeout(LIMIT_S):
+            while True:
+                try:
+                    await client.authenticate("digest", f"super:{token(lab.folder)}")
+                    current = await _read_config(client)
+                    if current.roles == roles:
+                        return current if was_tried else None
+                    request = _request(target, roles, current)
+                    was_tried = True
+                    err = (await client.request_raw(Op.RECONFIG, pack(request))).err
+                except ConnectionLost:
+                    continue
+                if err and err not in _TRANSIENT_ERRORS:
+                    break
+                await asyncio.sleep(_RETRY_S if err else 0)
     name = ERROR_NAMES.get(err, str(err))
     reason = text_or_literal(f"reconfig.err.{name}", name)
     code = TIMED_OUT if err in _TRANSIENT_ERRORS else ASKED_FALSE

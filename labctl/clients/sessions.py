@@ -1,5 +1,6 @@
 """`labctl sessions` and `labctl watches`, from every node's AdminServer."""
 
+from collections import defaultdict
 from collections.abc import Sequence
 from dataclasses import dataclass
 from typing import Any, NamedTuple
@@ -33,10 +34,16 @@ def _query_all(lab: OpenLab, name: str) -> dict[int, dict[str, Any]]:
 
 def sessions(lab: OpenLab) -> list[SessionInfo]:
     """Return every session that any node knows."""
+    timeouts: dict[str, dict[int, int]] = defaultdict(dict)  # by session, then node
+    ephemerals: dict[str, set[str]] = defaultdict(set)
     dumps = _query_all(lab, "dump")
-    for dump in dumps.values():  # Java names a timeout only with the connection
+    for sid, dump in dumps.items():
         owners = dump["session_id_to_ephemeral_paths"]
-        dump.setdefault("session_id_to_timeout_ms", dict.fromkeys(owners, 0))
+        # Java names a timeout only with the connection.
+        known = dump.get("session_id_to_timeout_ms", dict.fromkeys(owners, 0))
+        for session, timeout_ms in known.items():
+            timeouts[session][sid] = timeout_ms
+            ephemerals[session].update(owners.get(session, ()))
     connections: dict[str, tuple[int, str]] = {}
     for sid, document in _query_all(lab, "cons").items():
         for conn in document["connections"]:
@@ -44,33 +51,16 @@ def sessions(lab: OpenLab) -> list[SessionInfo]:
                 session = str(conn["session_id"])
                 connections[session] = (sid, conn["remote_socket_address"])
                 if sid in lab.topology.java and sid in dumps:
-                    timeouts = dumps[sid]["session_id_to_timeout_ms"]
-                    timeouts[session] = conn["session_timeout"]
-    ids = {n for dump in dumps.values() for n in dump["session_id_to_timeout_ms"]}
-    merged = [
-        _merge_session(session, dumps, connections.get(session, (0, "")))
-        for session in ids
-    ]
-    return sorted(merged)
-
-
-def _merge_session(
-    session: str, dumps: dict[int, dict[str, Any]], connection: tuple[int, str]
-) -> SessionInfo:
-    timeouts = {
-        sid: dump["session_id_to_timeout_ms"][session]
-        for sid, dump in dumps.items()
-        if session in dump["session_id_to_timeout_ms"]
-    }
-    paths = {
-        path
-        for sid in timeouts
-        for path in dumps[sid]["session_id_to_ephemeral_paths"].get(session, ())
-    }
-    timeout_ms = max(timeouts.values())
-    ephemerals = tuple(sorted(paths))
-    return SessionInfo(
-        show(int(session)), timeout_ms, *connection, ephemerals, tuple(timeouts)
+                    timeouts[session][sid] = conn["session_timeout"]
+    return sorted(
+        SessionInfo(
+            show(int(session)),
+            max(by_node.values()),
+            *connections.get(session, (0, "")),
+            ephemerals=tuple(sorted(ephemerals[session])),
+            known_to=tuple(sorted(by_node)),
+        )
+        for session, by_node in timeouts.items()
     )
 
 

@@ -5,15 +5,13 @@ from dataclasses import dataclass
 from typing import NamedTuple
 
 from labctl.clients.client import Client
-from labctl.clients.endpoints import client_session, select_nodes, with_timeout
+from labctl.clients.endpoints import run_in_session, select_nodes, with_timeout
 from labctl.clients.node_reads import inspect_znodes
 from labctl.cluster.lab import OpenLab
 from labctl.console.console import Console
 from labctl.console.results import Json, Result
 from labctl.errors import ASKED_FALSE, DONE, NO_MATCH, LabError
 from labctl.i18n.text import Text
-from labctl.system import clock
-from node.wire.client import Err
 from node.zxid import show
 
 _DATA_SHOWN = 40  # characters
@@ -28,29 +26,41 @@ class Znode(NamedTuple):
     mzxid: int
 
 
-class Tree(NamedTuple):
-    """One node's tree below a path, as of a zxid."""
+@dataclass
+class Tree(Result):
+    """One node's znodes below a path, as of a zxid."""
 
     node: int
     zxid: int
     znodes: Mapping[str, Znode]
+    root: str = "/"
+
+    def show(self, console: Console) -> None:
+        """Print one line for each znode."""
+        params = {"node": self.node, "zxid": show(self.zxid), "count": len(self.znodes)}
+        console.print(Text("data.tree.head", params))
+        for path in sorted(self.znodes, key=_path_sort_key):
+            console.raw(_format_znode(path, self.root, self.znodes[path]))
+
+    def document(self, console: Console) -> Json:
+        """Return the znodes by path."""
+        znodes = {path: znode._asdict() for path, znode in self.znodes.items()}
+        return {"node": self.node, "zxid": show(self.zxid), "znodes": znodes}
 
 
-def fetch(lab: OpenLab, sid: int, root: str) -> Tree:
-    """Read the subtree at `root` from this node."""
+def fetch(lab: OpenLab, node: str | None, root: str) -> Tree:
+    """Read the subtree at `root` from the selected node."""
+    sid = select_nodes(lab, node)[0]
     reply = inspect_znodes(lab, sid, root, deep=True)
-    if reply is not None:
-        znodes = {
-            path: Znode(z["data"], z["version"], z["ephemeral_owner"], z["mzxid"])
-            for path, z in reply["znodes"].items()
-        }
-        return Tree(sid, reply["zxid"], znodes)
-
-    async def read() -> Tree:
-        async with client_session(lab, [sid]) as client:
-            return await with_timeout(_walk(client, sid, root), [sid])
-
-    return clock.run(read())
+    if reply is None:
+        return run_in_session(
+            lab, [sid], lambda client: with_timeout(_walk(client, sid, root), [sid])
+        )
+    znodes = {
+        path: Znode(z["data"], z["version"], z["ephemeral_owner"], z["mzxid"])
+        for path, z in reply["znodes"].items()
+    }
+    return Tree(sid, reply["zxid"], znodes, root)
 
 
 async def _walk(client: Client, sid: int, root: str) -> Tree:
@@ -67,39 +77,16 @@ async def _walk(client: Client, sid: int, root: str) -> Tree:
         znodes[path] = Znode(reply.value or "", stat.version, stat.owner, stat.mzxid)
         if stat.num_children:
             listing = await client.call("children", path)
-            if listing.err == Err.OK:
-                prefix = path.rstrip("/")
-                unvisited += [f"{prefix}/{name}" for name in listing.names]
-    return Tree(sid, zxid, znodes)
+            unvisited += [f"{path.rstrip('/')}/{name}" for name in listing.names]
+    return Tree(sid, zxid, znodes, root)
 
 
-def list_tree(lab: OpenLab, root: str, node: str | None) -> "TreeListing":
+def list_tree(lab: OpenLab, root: str, node: str | None) -> Tree:
     """Read one node's tree."""
-    tree = fetch(lab, select_nodes(lab, node)[0], root)
+    tree = fetch(lab, node, root)
     if not tree.znodes:
         raise LabError.of("data.tree.none", NO_MATCH, path=root, node=tree.node)
-    return TreeListing(tree, root)
-
-
-@dataclass
-class TreeListing(Result):
-    """One node's znodes below a path."""
-
-    tree: Tree
-    root: str
-
-    def show(self, console: Console) -> None:
-        """Print one line for each znode."""
-        tree = self.tree
-        params = {"node": tree.node, "zxid": show(tree.zxid), "count": len(tree.znodes)}
-        console.print(Text("data.tree.head", params))
-        for path in sorted(tree.znodes, key=_path_sort_key):
-            console.raw(_format_znode(path, self.root, tree.znodes[path]))
-
-    def document(self, console: Console) -> Json:
-        """Return the znodes by path."""
-        znodes = {path: znode._asdict() for path, znode in self.tree.znodes.items()}
-        return {"node": self.tree.node, "zxid": show(self.tree.zxid), "znodes": znodes}
+    return tree
 
 
 def _path_sort_key(path: str) -> list[str]:
@@ -129,7 +116,7 @@ def differences(
 
 def diff_trees(lab: OpenLab, pair: tuple[str, str], root: str) -> "TreeDiff":
     """Read the trees of two nodes."""
-    return TreeDiff(*(fetch(lab, select_nodes(lab, node)[0], root) for node in pair))
+    return TreeDiff(*(fetch(lab, node, root) for node in pair))
 
 
 @dataclass
@@ -162,9 +149,8 @@ class TreeDiff(Result):
         console.print(Text("data.diff.head", params))
         for path, (left, right) in differing.items():
             key = "both" if left and right else "left" if left else "right"
-            fields: dict[str, object] = {"path": path, "left": _brief(left)}
-            fields |= {"right": _brief(right), **params}
-            console.print(Text(f"data.diff.{key}", fields))
+            fields = {"path": path, "left": _brief(left), "right": _brief(right)}
+            console.print(Text(f"data.diff.{key}", params | fields))
         same_zxid = first.zxid == second.zxid
         console.print(Text("data.diff.level" if same_zxid else "data.diff.why", params))
 

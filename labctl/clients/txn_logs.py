@@ -35,10 +35,9 @@ def final_history(servers: Sequence[Entries]) -> list[TxnHeader]:
     entries = {zxid: entry for log in servers for zxid, entry in log.items()}
     runs = [run for log in servers for run in _contiguous_runs(sorted(log))]
     for run in runs:
-        present_zxids = set(run)
-        for zxid in [z for z in entries if run[0] < z < run[-1]]:
-            if zxid not in present_zxids:
-                del entries[zxid]
+        spanned = {zxid for zxid in entries if run[0] < zxid < run[-1]}
+        for zxid in spanned.difference(run):
+            del entries[zxid]
     return [header_of(entries[zxid]) for zxid in sorted(entries)]
 
 
@@ -63,13 +62,11 @@ def entries_in(files: Iterable[bytes]) -> dict[int, bytes]:
 
 
 def _contiguous_runs(zxids: Sequence[int]) -> list[list[int]]:
-    """Split a log's zxids into runs without gaps."""
+    """Split a log's sorted zxids into runs without gaps; a new epoch is no gap."""
     runs: list[list[int]] = []
-    last = None
     for zxid in zxids:
-        starts_epoch = last is not None and zxid > last and counter_of(zxid) == 1
-        if last is None or not (zxid == last + 1 or starts_epoch):
-            runs.append([])
-        runs[-1].append(zxid)
-        last = zxid
+        if runs and (zxid == runs[-1][-1] + 1 or counter_of(zxid) == 1):
+            runs[-1].append(zxid)
+        else:
+            runs.append([zxid])
     return runs

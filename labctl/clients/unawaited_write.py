@@ -35,7 +35,7 @@ from labctl.clients.endpoints import (
     record_result,
     record_unknown,
 )
-from labctl.clients.execute import CommandResult, execute_command
+from labctl.clients.execute import execute_command
 from labctl.clients.grammar import parse_command
 from labctl.clients.history import History
 from labctl.cluster.lab import OpenLab, open_lab
@@ -128,9 +128,7 @@ async def _send(lab: OpenLab, client: Client, spec: WriteSpec) -> None:
     """Send the write once, and record its result or that it is unknown."""
     command = parse_command(spec.line)
     try:
-        result: CommandResult = await execute_command(
-            client, command, nodes_by_port(lab)
-        )
+        result = await execute_command(client, command, nodes_by_port(lab))
     except (ConnectionLost, asyncio.CancelledError):
         record_unknown(lab, command, spec.node, "async")
         return

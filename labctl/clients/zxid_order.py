@@ -23,13 +23,19 @@ _DATA_EVENTS = (
     EventType.NODE_DATA_CHANGED,
 )
 _CHILD_EVENTS = (EventType.NODE_DELETED, EventType.NODE_CHILDREN_CHANGED)
+TxnsByRequest = dict[tuple[int, int], list[TxnHeader]]  # by session and cxid
+Writes = list[tuple[int, Call, int]]  # zxid, write, type in the log
 
 
 def check(history: History, final: Iterable[TxnHeader]) -> list[str]:
     """Return a message for each violation; none if the history is correct."""
     txns = sorted(final, key=lambda txn: txn.zxid)
-    problems = [*_check_durability(history, txns)]
-    writes = _ordered_writes(history, txns)
+    logged: TxnsByRequest = {}
+    for txn in txns:
+        if txn.type > 0 or txn.type == Op.ERROR:
+            logged.setdefault((txn.session, txn.cxid), []).append(txn)
+    problems = [*_check_durability(history, logged)]
+    writes = _ordered_writes(history, logged)
     problems += _check_distinct(writes)
     problems += _check_real_time(writes)
     znodes = ZnodeHistory()
@@ -42,34 +48,29 @@ def check(history: History, final: Iterable[TxnHeader]) -> list[str]:
     return problems
 
 
-def _ordered_writes(
-    history: History, txns: list[TxnHeader]
-) -> list[tuple[int, Call, int]]:
-    """Return (zxid, write, type in the log) in the order of zxids.
+def _ordered_writes(history: History, logged: TxnsByRequest) -> Writes:
+    """Return the writes in the order of zxids.
 
     A reply takes precedence over the log; rule 7 checks that the two agree.
     """
-    by_request = {
-        (t.session, t.cxid): t for t in txns if t.type > 0 or t.type == Op.ERROR
-    }
     ordered = []
     for write in history.writes:
-        txn = by_request.get((write.session, write.cxid))
+        txns = logged.get((write.session, write.cxid))
         if write.returned is not None:
-            ordered.append((write.zxid, write, txn.type if txn else 0))
-        elif txn is not None:
-            ordered.append((txn.zxid, write, txn.type))
+            ordered.append((write.zxid, write, txns[-1].type if txns else 0))
+        elif txns:
+            ordered.append((txns[-1].zxid, write, txns[-1].type))
     return sorted(ordered, key=lambda item: item[0])
 
 
-def _check_distinct(writes: list[tuple[int, Call, int]]) -> Iterator[str]:
+def _check_distinct(writes: Writes) -> Iterator[str]:
     """Rule 1: no two writes share a zxid."""
     for zxid, count in Counter(zxid for zxid, _, _ in writes).items():
         if count > 1:
             yield f"rule 1: {count} writes have zxid 0x{zxid:x}"
 
 
-def _check_real_time(writes: list[tuple[int, Call, int]]) -> Iterator[str]:
+def _check_real_time(writes: Writes) -> Iterator[str]:
     """Rule 2: a write answered before another was sent has the smaller zxid."""
     reply_times = sorted(
         (call.returned, zxid) for zxid, call, _ in writes if call.returned is not None
@@ -88,7 +89,7 @@ def _check_real_time(writes: list[tuple[int, Call, int]]) -> Iterator[str]:
 
 
 def _replay(
-    writes: list[tuple[int, Call, int]], txns: list[TxnHeader], znodes: ZnodeHistory
+    writes: Writes, txns: list[TxnHeader], znodes: ZnodeHistory
 ) -> Iterator[str]:
     """Rule 3: replaying the writes in zxid order gives the reported results."""
     model = Model(znodes)
@@ -175,17 +176,10 @@ def _watched_change(call: Call, znodes: ZnodeHistory) -> int | None:
     return changes[index] if index < len(changes) else None
 
 
-def _check_durability(history: History, txns: list[TxnHeader]) -> Iterator[str]:
+def _check_durability(history: History, logged: TxnsByRequest) -> Iterator[str]:
     """Rule 7: each acknowledged write is in the log at its zxid, and only once."""
-    logged_zxids: dict[tuple[int, int], list[int]] = defaultdict(list)
-    for txn in txns:
-        if txn.type > 0 or txn.type == Op.ERROR:
-            logged_zxids[txn.session, txn.cxid].append(txn.zxid)
-    requested = set()
     for write in history.writes:
-        key = write.session, write.cxid
-        requested.add(key)
-        zxids = logged_zxids.get(key, [])
+        zxids = [txn.zxid for txn in logged.get((write.session, write.cxid), ())]
         if len(zxids) > 1:
             yield f"rule 7: {_name(write)} was done {len(zxids)} times"
         if write.returned is None:
@@ -194,7 +188,8 @@ def _check_durability(history: History, txns: list[TxnHeader]) -> Iterator[str]:
             yield f"rule 7: {_name(write)}, answered at 0x{write.zxid:x}, is lost"
         elif write.zxid not in zxids:
             yield f"rule 7: {_name(write)} was answered at 0x{write.zxid:x}, is another"
-    for session, cxid in logged_zxids.keys() - requested:
+    requested = {(write.session, write.cxid) for write in history.writes}
+    for session, cxid in logged.keys() - requested:
         yield f"rule 7: nobody asked for 0x{session:x}/{cxid}"
 
 
