@@ -87,7 +87,7 @@ def blocked_links(lab: OpenLab) -> frozenset[tuple[int, int]]:
 
 
 def _merge_fault(name: str, rows: Sequence[FaultRow]) -> Fault:
-    left_ms = [row.left_ms for row in rows]
+    left_ms = [row.left_ms for row in rows if row.left_ms is not None]
     node_rows = [row for row in rows if row.command != CLIENT_FAULTS]
     return Fault(
         id=name,
@@ -95,9 +95,7 @@ def _merge_fault(name: str, rows: Sequence[FaultRow]) -> Fault:
         nodes=tuple(sorted({sid for row in node_rows for sid in row.link if sid})),
         links=tuple(sorted({"{}>{}".format(*row.link) for row in rows if row.to})),
         detail=rows[0].detail,
-        left_ms=None
-        if None in left_ms
-        else max(ms for ms in left_ms if ms is not None),
+        left_ms=max(left_ms) if len(left_ms) == len(rows) else None,
         unapplied=tuple(sorted({row.sid for row in rows if not row.in_force})),
     )
 

@@ -1,7 +1,8 @@
 """Random fault plans; the same seed and lab always give the same plan."""
 
+import math
 import random
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from operator import itemgetter
 from typing import NamedTuple
@@ -40,9 +41,6 @@ class ChaosStep(NamedTuple):
     links: tuple[Link, ...]
     detail: str
     for_ms: int
-
-
-Action = Callable[[OpenLab, EventMonitor, ChaosStep], None]
 
 
 class ChaosSpec(NamedTuple):
@@ -144,18 +142,22 @@ def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
             raise LabError.of("java.chaos", USAGE, kinds=",".join(possible_kinds))
     with lab.monitor() as monitor:
         lab.record_command("chaos", (), lab.topology.sids)
-        start_s = clock.monotonic()
-        leaderless = LeaderlessTimer()
+        timer = _PlanTimer(monitor)
+        actions = []
+        for step in steps:
+            actions.append((step.at_ms, _begin_step, step))
+            if step.kind in ("kill", "crash", "pause"):  # the others end by themselves
+                actions.append((step.at_ms + step.for_ms, _end_step, step))
         try:
-            for due, action, step in sorted(_timed_actions(steps), key=itemgetter(0)):
-                _wait_until(monitor, start_s + due / 1000, leaderless)
+            for due_ms, action, step in sorted(actions, key=itemgetter(0)):
+                timer.wait_until(due_ms)
                 action(lab, monitor, step)
-            _wait_until(monitor, start_s + for_ms / 1000, leaderless)
+            timer.wait_until(for_ms)
         finally:
             _heal_all(lab, monitor)
         monitor.until(lambda cluster: _all_voting(monitor, cluster), SETTLE_LIMIT_S)
         settle(lab, monitor, stable_s=CLOSE_GRACE_S)
-        params = {"n": len(steps), "leaderless": f"{leaderless.longest_s:.1f}"}
+        params = {"n": len(steps), "leaderless": f"{timer.leaderless_max_s:.1f}"}
         lab.console.print(Text("chaos.over", {**params, "votes": monitor.elections}))
     lab.conclude()
 
@@ -166,46 +168,35 @@ def _all_voting(monitor: EventMonitor, cluster: ClusterState) -> bool:
 
 
 def _describe_targets(step: ChaosStep) -> str:
-    """Describe the nodes or links that a step affects."""
     if step.kind == "partition":
         return step.detail
     targets = [f"n{a}→n{b}" for a, b in step.links] or [f"n{sid}" for sid in step.nodes]
     return " ".join((*targets, step.detail)).strip()
 
 
-class LeaderlessTimer:
-    """Measures the longest stretch without a leader."""
+class _PlanTimer:
+    """Waits for a plan's steps, and measures the longest time without a leader."""
 
-    def __init__(self) -> None:
-        self.since: float | None = None
-        self.longest_s = 0.0
+    def __init__(self, monitor: EventMonitor) -> None:
+        self.monitor = monitor
+        self.start_s = clock.monotonic()
+        self.leaderless_since_s = math.inf
+        self.leaderless_max_s = 0.0
 
-    def observe(self, *, leader: bool) -> None:
-        """Note whether there is a leader now."""
-        now = clock.monotonic()
-        if leader:
-            self.since = None
-            return
-        self.since = now if self.since is None else self.since
-        self.longest_s = max(self.longest_s, now - self.since)
+    def wait_until(self, at_ms: int) -> None:
+        due_s = self.start_s + at_ms / 1000
 
+        def is_due(cluster: ClusterState) -> bool:
+            now_s = clock.monotonic()
+            if cluster.leader() is None:
+                self.leaderless_since_s = min(self.leaderless_since_s, now_s)
+                leaderless_s = now_s - self.leaderless_since_s
+                self.leaderless_max_s = max(self.leaderless_max_s, leaderless_s)
+            else:
+                self.leaderless_since_s = math.inf
+            return now_s >= due_s
 
-def _wait_until(monitor: EventMonitor, due: float, leaderless: LeaderlessTimer) -> None:
-    def is_due(cluster: ClusterState) -> bool:
-        leaderless.observe(leader=cluster.leader() is not None)
-        return clock.monotonic() >= due
-
-    monitor.until(is_due, max(0.0, due - clock.monotonic()) + 1.0)
-
-
-def _timed_actions(
-    steps: Sequence[ChaosStep],
-) -> Iterator[tuple[int, Action, ChaosStep]]:
-    """Yield each fault's start, and its end if that requires an action."""
-    for step in steps:
-        yield step.at_ms, _begin_step, step
-        if step.kind in ("kill", "crash", "pause"):
-            yield step.at_ms + step.for_ms, _end_step, step
+        self.monitor.until(is_due, max(0.0, due_s - clock.monotonic()) + 1.0)
 
 
 def _begin_step(lab: OpenLab, monitor: EventMonitor, step: ChaosStep) -> None:

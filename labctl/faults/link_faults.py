@@ -126,18 +126,19 @@ def heal_faults(lab: OpenLab, target: str) -> None:
     if not active:
         lab.console.print(Text("heal.nothing"))
         return
-    if re.fullmatch(r"f\d+", target) and target not in names:
-        raise LabError.of(
-            "heal.gone", NO_MATCH, hint="heal.hint", fault=target, active=tuple(names)
-        )
     if is_client_target(target):
-        _heal_clients(lab, target, active)
-        return
-    if target and target not in ("all", *names):
+        fault_ids = _client_faults(lab, target, active)
+    elif target in ("", "all"):
+        fault_ids = names
+    elif target in names or re.fullmatch(r"f\d+", target):
+        fault_ids = [name for name in names if name == target]
+    else:
         links = grammar.parse_links(target, candidates(lab.look()))
         _heal(lab, Text("heal.links", {"links": _format_arrows(links)}), links=links)
         return
-    fault_ids = names if target in ("", "all") else [target]
+    if not fault_ids:
+        params = {"fault": target, "active": tuple(names)}
+        raise LabError.of("heal.gone", NO_MATCH, "heal.hint", **params)
     if not target:
         print_faults(lab.console, active)
         if not lab.console.confirm(Text("heal.sure")):
@@ -145,18 +146,14 @@ def heal_faults(lab: OpenLab, target: str) -> None:
     _heal(lab, Text("heal.done", {"faults": tuple(fault_ids)}), names=fault_ids)
 
 
-def _heal_clients(lab: OpenLab, target: str, active: Sequence[Fault]) -> None:
-    """Heal all client faults, or those of one session, which may have expired."""
+def _client_faults(lab: OpenLab, target: str, active: Sequence[Fault]) -> list[str]:
+    """Return the ids of all client faults, or of a session's; it may have expired."""
     session = target.lower()
     if not session.startswith("0x"):
         resolved = resolve_client(lab, target)
         session = session_name(resolved) if resolved else ""
-    client_rows = [fault for fault in active if not fault.nodes]
-    names = [f.id for f in client_rows if session in ("", f.detail.partition(" ")[0])]
-    if not names:
-        params = {"fault": target, "active": tuple(fault.id for fault in active)}
-        raise LabError.of("heal.gone", NO_MATCH, "heal.hint", **params)
-    _heal(lab, Text("heal.done", {"faults": tuple(names)}), names=names)
+    client_faults = [fault for fault in active if not fault.nodes]
+    return [f.id for f in client_faults if session in ("", f.detail.partition(" ")[0])]
 
 
 def parse_message_type(argument: str) -> str:
@@ -252,9 +249,8 @@ def _heal(
     """Heal, then narrate until the ensemble has settled again."""
     rows = [row for row in fault_rows(lab) if row.fault in names]
     paused = [row.sid for row in rows if not row.command]
-    reopens_links = (
-        links or paused or any(row.to for row in rows)
-    )  # not a disk or clock
+    # False for the faults of a disk or a clock.
+    reopens_links = links or paused or any(row.to for row in rows)
     with lab.monitor() as monitor:
         lab.record_command("heal", [_format_argument(links)] if links else names, ())
         monitor.note(0, what, Text("heal.why") if reopens_links else None)

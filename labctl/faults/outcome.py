@@ -6,9 +6,9 @@ from typing import Any
 
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor, state_from_views
-from labctl.cluster.status import LabVerdict, verdict
+from labctl.cluster.status import verdict
 from labctl.errors import TIMED_OUT, LabError
-from labctl.events.cluster_state import ClusterState, NodeState
+from labctl.events.cluster_state import ClusterState
 from labctl.events.quorum import rule_text
 from labctl.events.settled import (
     NO_BLOCKED_LINKS,
@@ -27,33 +27,6 @@ from node import events
 
 SETTLE_LIMIT_S = 40.0
 CLOSE_GRACE_S = 1.5  # lets connections that were abandoned during a fault close
-
-
-class SettledCheck:
-    """Checks whether a lab has settled while some links are blocked."""
-
-    def __init__(
-        self, lab: OpenLab, cluster: ClusterState, blocked_links: LinkSet
-    ) -> None:
-        self.blocked = blocked_links
-        self.is_partial = islands(cluster, blocked_links) is None
-        sync_limit_s = lab.topology.sync_limit_s
-        # Every node has noticed by syncLimit; allow one more tick to settle.
-        self.stable_s = sync_limit_s * 1.2 + 1.0 if self.is_partial else 0.0
-        self.limit_s = SETTLE_LIMIT_S + sync_limit_s + self.stable_s
-        self.last_fingerprint: object = None
-        self.last_unsettled: ClusterState | None = None  # no need to check it again
-
-    def __call__(self, cluster: ClusterState) -> bool:
-        """Return whether the lab has settled (in a partial partition: is unchanged)."""
-        if cluster is self.last_unsettled or not settled(cluster, self.blocked):
-            self.last_unsettled = cluster
-            return False
-        if not self.is_partial:
-            return True
-        before = self.last_fingerprint
-        self.last_fingerprint = fingerprint(cluster)
-        return before == self.last_fingerprint
 
 
 def print_detections(lab: OpenLab, monitor: EventMonitor) -> None:
@@ -120,33 +93,42 @@ def settle(
     Return whether it settled. LabError if neither happens in time, except in a partial
     partition, where that is only reported.
     """
-    check = SettledCheck(lab, monitor.cluster, blocked_links)
-    required_s = max(stable_s, check.stable_s)
+    is_partial = islands(monitor.cluster, blocked_links) is None
+    sync_limit_s = lab.topology.sync_limit_s
+    # Every node has noticed by syncLimit; allow one more tick to settle.
+    unchanged_s = sync_limit_s * 1.2 + 1.0 if is_partial else 0.0
+    limit_s = SETTLE_LIMIT_S + sync_limit_s + unchanged_s
     has_ended = False
     since_s = math.inf  # when it came to rest
+    last_fingerprint: object = None
+    last_unsettled: ClusterState | None = None  # no need to check it again
 
     def done(cluster: ClusterState) -> bool:
-        nonlocal has_ended, since_s
+        nonlocal has_ended, since_s, last_fingerprint, last_unsettled
         has_ended = has_ended or fault_ended()
         now = clock.monotonic()
-        since_s = min(since_s, now) if check(cluster) else math.inf
-        return has_ended or now - since_s >= required_s
+        since_s = min(since_s, now)
+        if cluster is last_unsettled or not settled(cluster, blocked_links):
+            last_unsettled = cluster
+            since_s = math.inf
+        elif is_partial and fingerprint(cluster) != last_fingerprint:
+            last_fingerprint = fingerprint(cluster)
+            since_s = math.inf
+        return has_ended or now - since_s >= max(stable_s, unchanged_s)
 
-    if monitor.until(done, check.limit_s):
+    if monitor.until(done, limit_s):
         return not has_ended
-    if check.is_partial:
-        lab.console.print(Text("settle.never", {"limit": int(check.limit_s)}))
+    if is_partial:
+        lab.console.print(Text("settle.never", {"limit": int(limit_s)}))
         return False
     lab.conclude()
     if rule := monitor.cluster.changed_rule:
         leaders = tuple(peer.sid for peer in monitor.cluster.leaders())
         key = "settle.leaders" if leaders else "settle.no-leader"
-        params = {"limit": int(check.limit_s), "leaders": leaders}
+        params = {"limit": int(limit_s), "leaders": leaders}
         message = Text(key, {**params, "rule": rule_text(rule)})
         raise LabError(message, Text("settle.why", {"lab": lab.suffix}), TIMED_OUT)
-    raise LabError.of(
-        "settle.slow", TIMED_OUT, limit=int(check.limit_s), lab=lab.suffix
-    )
+    raise LabError.of("settle.slow", TIMED_OUT, limit=int(limit_s), lab=lab.suffix)
 
 
 def skips_settling(lab: OpenLab, monitor: EventMonitor) -> bool:
@@ -196,38 +178,34 @@ def print_outcome(
     Without `even_if_unchanged`, report only a change from one leader to another.
     """
     before = verdict(monitor.before)
-    leader = monitor.cluster.leader()
+    cluster = monitor.cluster
+    leader = cluster.leader()
     previous = (before.leader, before.epoch)
     has_changed = leader is not None and previous != (leader.sid, leader.epoch)
     if not even_if_unchanged and not (has_changed and before.leader):
         return
-    params = {
+    live_voters = [peer.sid for peer in cluster.alive() if peer.voter]
+    params: dict[str, object] = {
         "old": before.leader,
         "new": leader.sid if leader else 0,
         "old_epoch": before.epoch,
         "epoch": leader.epoch if leader else 0,
-        "have": len([p for p in monitor.cluster.alive() if p.voter]),
-        "need": monitor.cluster.effective_quorum_size,
-        "voters": len(monitor.cluster.voters),
+        "have": len(live_voters),
+        "need": cluster.effective_quorum_size,
+        "voters": len(cluster.voters),
     }
-    if leader is None and (rule := monitor.cluster.changed_rule):
-        rule_params = {**params, "rule": rule_text(rule)}
-        lab.console.print(Text("outcome.none.changed-rule", rule_params))
-        return
-    lab.console.print(Text(f"outcome.{_outcome(monitor, before, leader)}", params))
-
-
-def _outcome(
-    monitor: EventMonitor, before: LabVerdict, leader: NodeState | None
-) -> str:
-    if leader is None:
-        voters = [peer.sid for peer in monitor.cluster.alive() if peer.voter]
-        return "none-agreed" if monitor.cluster.agree(voters) else "none"
-    if (before.leader, before.epoch) == (leader.sid, leader.epoch):
-        return "same" if monitor.elections == 0 else "same-joined"
-    if not before.leader:
-        return "first"
-    return "again" if before.leader == leader.sid else "new"
+    if leader is None and (rule := cluster.changed_rule):
+        outcome = "none.changed-rule"
+        params["rule"] = rule_text(rule)
+    elif leader is None:
+        outcome = "none-agreed" if cluster.agree(live_voters) else "none"
+    elif not has_changed:
+        outcome = "same" if monitor.elections == 0 else "same-joined"
+    elif not before.leader:
+        outcome = "first"
+    else:
+        outcome = "again" if before.leader == leader.sid else "new"
+    lab.console.print(Text(f"outcome.{outcome}", params))
 
 
 def _print_partial(lab: OpenLab, cluster: ClusterState) -> None:

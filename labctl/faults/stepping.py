@@ -76,7 +76,9 @@ def step(lab: OpenLab, count: int | None) -> "HeldMessages":
             ready = [message for message in messages.waiting if message.first]
             if ready:
                 _deliver(lab, monitor, ready[0])
-            elif not _advance_to_next_timer(lab, monitor, messages):
+            elif messages.timers:
+                _advance_to_next_timer(lab, monitor, messages)
+            else:
                 break
     return held_messages(lab)
 
@@ -205,10 +207,7 @@ def _deliver(lab: OpenLab, monitor: EventMonitor, message: Message) -> None:
 
 def _advance_to_next_timer(
     lab: OpenLab, monitor: EventMonitor, held: HeldMessages
-) -> bool:
-    """Advance every clock to the next timeout; False if there is none."""
-    if not held.timers:
-        return False
+) -> None:
     timer = held.timers[0]
     params = _timer_params(held)
     why = text_or_literal(f"timer.{timer.name}", timer.name, params)
@@ -216,7 +215,6 @@ def _advance_to_next_timer(
     for sid in sorted(held.on, key=lambda sid: sid == timer.sid):
         lab.admin.send(sid, "step", {"advance_ms": timer.left_ms})
     wait_until_quiet(monitor)
-    return True
 
 
 def _enter_step_mode(lab: OpenLab) -> list[int]:

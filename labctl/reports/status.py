@@ -20,7 +20,6 @@ from labctl.console.glyphs import shape
 from labctl.console.results import Json, Result, Status
 from labctl.events.lab_events import GuaranteeBroken
 from labctl.faults.active import Fault, faults
-from labctl.faults.matrix import document as fault_document
 from labctl.faults.matrix import print_faults
 from labctl.i18n.text import Text
 from labctl.narration.guarantees import guarantee_text, timed_verdicts
@@ -69,7 +68,7 @@ class StatusReport(Result):
     def document(self, console: Console) -> Json:
         """Return the status, with each fault in full."""
         fields = self.value.document(console)
-        fields["faults"] = [fault_document(fault) for fault in self.active]
+        fields["faults"] = [fault._asdict() for fault in self.active]
         if self.broken:
             fields["verdicts"] = [
                 _verdict_document(self.lab, e) for _, e in self.broken
