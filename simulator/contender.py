@@ -8,8 +8,8 @@ creates another.
 from enum import Enum, auto
 
 from node.wire.client import Err, Op
+from simulator.checkers.history import DATA
 from simulator.checkers.replies import PendingRequest, reply_children
-from simulator.checkers.watches import DATA
 from simulator.clients import Client
 
 PREFIX = "/lock-"

@@ -9,6 +9,7 @@ from abc import ABC, abstractmethod
 from collections import deque
 from collections.abc import Callable, Mapping
 from contextlib import suppress
+from dataclasses import dataclass
 from random import Random
 from typing import Any, Protocol
 
@@ -30,13 +31,11 @@ def server_spec(sid: int, role: str = members.PARTICIPANT) -> members.ServerSpec
     return members.ServerSpec(sid, f"n{sid}", 2888 + sid, 3888 + sid, role, "", 2181)
 
 
+@dataclass(eq=False)
 class Crashed(Exception):
     """Raised to crash a simulated server; `how` decides if unsynced data survives."""
 
-    def __init__(self, how: str) -> None:
-        """`how` is the kind of crash: KILL, POWER_CUT or FSYNC_FAILURE."""
-        super().__init__(how)
-        self.how = how
+    how: str  # KILL, POWER_CUT or FSYNC_FAILURE
 
 
 class HostWorld(Protocol):
@@ -46,13 +45,11 @@ class HostWorld(Protocol):
     network: Network
     checker: Checker
     hosts: "dict[int, Host]"
+    later: Callable[..., None]  # `Scheduler.later`
 
     @property
     def now_ms(self) -> int:
         """The simulated time."""
-
-    def later(self, after_ms: int, callback: Callable[..., None], *args: Any) -> None:
-        """Schedule a callback after a delay."""
 
     def crash_and_restart(self, host: "Host", how: str) -> None:
         """Crash a server, and restart it after a random delay."""

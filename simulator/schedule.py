@@ -129,7 +129,7 @@ def _leave_bare_quorum(world: World) -> None:
         rest = world.voters - world.kept_down - {sid}
         if not world.checker.spec.lacks_quorum(rest, world.voters):
             world.kept_down.add(sid)
-            world.end(world.hosts[sid], KILL)
+            world.kill(world.hosts[sid])
             world.report("kept-down", sid)
 
 

@@ -58,6 +58,7 @@ class World:
     ) -> None:
         """Build the world; no server is up before `boot_all`."""
         self.scheduler = Scheduler()
+        self.later: Callable[..., None] = self.scheduler.later
         self.seed = seed
         self.scenario = scenario
         self.rng = Random(seed)
@@ -79,12 +80,6 @@ class World:
         """The simulated time."""
         return self.scheduler.now_us // US_PER_MS
 
-    def later(
-        self, after_ms: int, callback: Callable[..., None], *args: object
-    ) -> None:
-        """Schedule a callback after a delay."""
-        self.scheduler.later(after_ms, callback, *args)
-
     def run(self, for_ms: int) -> None:
         """Advance the simulation by `for_ms` of virtual time."""
         self.scheduler.run(self.scheduler.now_us + for_ms * US_PER_MS)
@@ -93,14 +88,17 @@ class World:
 
     def boot_all(self) -> None:
         """Start every server."""
-        for host in self.hosts.values():
-            self.boot(host)
+        self.boot(*self.hosts.values())
 
-    def boot(self, host: Host) -> None:
-        """Start a host's server if it is down, repairing any power-cut damage.
+    def boot(self, *hosts: Host) -> None:
+        """Start the servers that are down, repairing any power-cut damage.
 
         A removed server also gets a member list that includes it, so it can rejoin.
         """
+        for host in hosts:
+            self._boot(host)
+
+    def _boot(self, host: Host) -> None:
         if host.up or host.sid in self.kept_down:
             return
         if host.sid not in host.config.servers:
@@ -139,6 +137,11 @@ class World:
             self.deaths += 1
             self.report(how, host.sid)
             host.die(how, steps)
+
+    def kill(self, *hosts: Host) -> None:
+        """Kill these servers; the data in their disk caches survives."""
+        for host in hosts:
+            self.end(host, KILL)
 
     def report(self, kind: str, *sids: int) -> None:
         """Record a fault that was applied to these servers; subclasses show it."""

@@ -3,11 +3,10 @@
 The simulator must find every one; `labctl sim --bug NAME` shows what it breaks.
 """
 
-from collections.abc import Iterator
-from contextlib import contextmanager
+from contextlib import AbstractContextManager
 
 from simulator.bugs import agreement, clients, disk, learner, sessions
-from simulator.bugs.bug import Bug, patched
+from simulator.bugs.bug import patched
 
 BUGS = {
     bug.name: bug
@@ -16,9 +15,6 @@ BUGS = {
 }
 
 
-@contextmanager
-def planted(name: str) -> Iterator[Bug]:
+def planted(name: str) -> AbstractContextManager[None]:
     """Plant this bug temporarily; KeyError if there is no such bug."""
-    bug = BUGS[name]
-    with patched(bug.patches):
-        yield bug
+    return patched(BUGS[name].patches)

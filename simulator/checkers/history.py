@@ -14,6 +14,8 @@ from simulator.checkers.model import Model, parent_of
 from simulator.checkers.violation import Violation
 
 Txn = tuple[int, bytes]  # zxid, entry
+DATA, CHILD = "data", "child"  # what changes: a znode itself, or its list of children
+Watched = tuple[str, str]  # DATA or CHILD, and a path
 
 
 class Znode(NamedTuple):
@@ -34,7 +36,7 @@ class AgreedHistory:
         self.model = Model()
         self.fingerprints = [self.model.fingerprint]  # after N transactions, by N
         self.znodes: dict[str, list[tuple[int, Znode | None]]] = {}
-        self.child_changes: dict[str, list[int]] = {}  # parent -> zxids
+        self.changes: dict[Watched, list[int]] = {}  # the zxids of its changes
         self.acked_zxid = 0  # the newest write that a client knows of
         self.seen: dict[int, int] = {}  # epoch: the newest zxid a client was shown
 
@@ -70,8 +72,9 @@ class AgreedHistory:
         if previous == current:
             return
         states.append((zxid, current))
+        self.changes.setdefault((DATA, path), []).append(zxid)
         if previous is None or current is None or previous.czxid != current.czxid:
-            self.child_changes.setdefault(parent_of(path), []).append(zxid)
+            self.changes.setdefault((CHILD, parent_of(path)), []).append(zxid)
 
     def at(self, path: str, zxid: int) -> Znode | None:
         """Return a znode's state as of the given zxid."""
@@ -79,15 +82,9 @@ class AgreedHistory:
         index = bisect_right(states, zxid, key=lambda item: item[0])
         return states[index - 1][1] if index else None
 
-    def changed(self, path: str, after: int, up_to: int) -> bool:
-        """Return whether a znode was created, changed or deleted between the zxids."""
-        states = self.znodes.get(path, [])
-        index = bisect_right(states, after, key=lambda item: item[0])
-        return index < len(states) and states[index][0] <= up_to
-
-    def children_changed(self, path: str, after: int, up_to: int) -> bool:
-        """Return whether a child was created or deleted between the zxids."""
-        zxids = self.child_changes.get(path, [])
+    def changed(self, watched: Watched, after: int, up_to: int) -> bool:
+        """Return whether the znode or its children changed between the zxids."""
+        zxids = self.changes.get(watched, [])
         index = bisect_right(zxids, after)
         return index < len(zxids) and zxids[index] <= up_to
 

@@ -75,12 +75,10 @@ class Model:
         match header.type:
             case Op.CREATE_SESSION:
                 self._begin_session(header, record)
-            case Op.RECONFIG:
+            case Op.ERROR | Op.RECONFIG:
                 pass  # servers may show the config znode differently
             case Op.CLOSE_SESSION:
                 self._end_session(header, record)
-            case Op.ERROR:
-                pass
             case Op.MULTI:
                 self._apply_multi(header, record)
             case Op.DELETE_CONTAINER:

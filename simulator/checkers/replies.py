@@ -10,12 +10,12 @@ from collections.abc import Mapping
 from typing import NamedTuple
 
 from node.wire.client import MULTI_HEADER, REPLY_HEAD_BYTES, STAT, Err, Op
-from node.wire.jute import INT, read_buffer, read_ustring
+from node.wire.jute import INT, Text, read, read_buffer, read_ustring
 from node.wire.txn import header_of
 from node.zxid import counter_of, epoch_of
-from simulator.checkers.history import AgreedHistory, Znode
+from simulator.checkers.history import CHILD, DATA, AgreedHistory, Znode
 from simulator.checkers.violation import Violation
-from simulator.checkers.watches import CHILD, DATA, WatchChecker
+from simulator.checkers.watches import WatchChecker
 
 CREATES = frozenset((Op.CREATE, Op.CREATE_CONTAINER, Op.CREATE_TTL))
 WRITES = CREATES | {Op.DELETE, Op.SET_DATA, Op.MULTI, Op.CLOSE_SESSION}
@@ -38,6 +38,10 @@ class PendingRequest(NamedTuple):
     data: bytes | None  # what it wants to store
     acked_zxid_at_send: int  # the newest acknowledged write when it was sent
     seen: Mapping[int, int]  # of a sync: epoch -> the newest zxid in any reply
+
+
+class _Children(NamedTuple):
+    names: tuple[Text, ...]
 
 
 class ReplyChecker:
@@ -209,15 +213,9 @@ def reply_zxid(body: bytes) -> int:
     return int.from_bytes(body[4:12], "big", signed=True)
 
 
-def reply_children(body: bytes) -> list[str]:
+def reply_children(body: bytes) -> tuple[str, ...]:
     """Return the names in the reply to a getChildren."""
-    (count,) = INT.unpack_from(body, REPLY_HEAD_BYTES)
-    names = []
-    offset = REPLY_HEAD_BYTES + INT.size
-    for _ in range(count):
-        name, offset = read_ustring(body, offset)
-        names.append(name or "")
-    return names
+    return read(_Children, body, REPLY_HEAD_BYTES)[0].names
 
 
 def _describe(znode: Znode | None) -> str:

@@ -7,13 +7,10 @@ time that request is answered.
 
 from node.wire.client import EventType, WatcherEvent
 from node.wire.jute import read
-from simulator.checkers.history import AgreedHistory
+from simulator.checkers.history import CHILD, DATA, AgreedHistory, Watched
 from simulator.checkers.violation import Violation
 
-DATA, CHILD = "data", "child"
 MISSED_EVENT_ZXID = -1  # the zxid of an event that was due while the client was away
-
-Key = tuple[str, str]  # kind, path
 
 
 class WatchChecker:
@@ -21,7 +18,7 @@ class WatchChecker:
 
     def __init__(self, history: AgreedHistory) -> None:
         self.history = history
-        self.registered: dict[Key, tuple[int, bool]] = {}  # zxid, whether it existed
+        self.registered: dict[Watched, tuple[int, bool]] = {}  # zxid, and if it existed
         self.reregistering = False  # between a disconnect and the setWatches reply
 
     def register(self, kind: str, path: str, zxid: int, *, existed: bool) -> None:
@@ -41,7 +38,7 @@ class WatchChecker:
         if self.reregistering:
             return
         for key, (since, _) in self.registered.items():
-            if self._changed(key, since, zxid):
+            if self.history.changed(key, since, zxid):
                 raise Violation(
                     f"Watches: {zxid:#x} was shown before the event of {key[1]},"
                     f" watched since {since:#x}"
@@ -52,7 +49,7 @@ class WatchChecker:
         for (kind, path), (since, existed) in self.registered.items():
             znode = self.history.at(path, zxid)
             if kind == CHILD:
-                missed = self.history.children_changed(path, since, zxid)
+                missed = self.history.changed((CHILD, path), since, zxid)
             elif existed:
                 missed = znode is None or znode.mzxid > since
             else:
@@ -77,13 +74,7 @@ class WatchChecker:
             return
         if zxid < last_zxid:
             raise Violation(f"Watches: event {zxid:#x} after {last_zxid:#x} was shown")
-        if not self._changed((kind, path), since, zxid):
+        if not self.history.changed((kind, path), since, zxid):
             raise Violation(f"Watches: {path} did not change at {zxid:#x}")
-        if self._changed((kind, path), since, zxid - 1):
+        if self.history.changed((kind, path), since, zxid - 1):
             raise Violation(f"Watches: {path} changed before {zxid:#x}, unheard")
-
-    def _changed(self, key: Key, after: int, up_to: int) -> bool:
-        kind, path = key
-        if kind == CHILD:
-            return self.history.children_changed(path, after, up_to)
-        return self.history.changed(path, after, up_to)

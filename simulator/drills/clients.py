@@ -14,7 +14,7 @@ from simulator.drills.steps import (
     send_writes,
     with_leader,
 )
-from simulator.host import KILL, Host
+from simulator.host import Host
 from simulator.world import World
 
 
@@ -94,18 +94,15 @@ def session_sleeps(world: World, rng: Random) -> Iterator[Wait]:
     yield rng.randint(10, 100)
 
 
-def reads_under_a_new_leader(world: World, rng: Random) -> Iterator[Wait]:
+@with_leader
+def reads_under_a_new_leader(world: World, rng: Random, old: Host) -> Iterator[Wait]:
     """Drill: a client sees a new epoch with no writes, then moves to a follower."""
-    yield lambda: all_serving(world)
-    old = world.leader()
     client = rng.choice(world.clients)
-    if old is None:
-        return
     try:
         client.busy = False
         for other_client in world.clients:
             other_client.leave()
-        world.end(old, KILL)
+        world.kill(old)
         rest = other_voters(world, old)
         yield lambda: any(is_leading(host, phase="broadcast") for host in rest)
         leader = next(host for host in rest if is_leading(host))

@@ -12,7 +12,7 @@ from simulator.drills.steps import (
     send_writes,
     with_leader,
 )
-from simulator.host import KILL, POWER_CUT, Host
+from simulator.host import POWER_CUT, Host
 from simulator.world import World
 
 
@@ -28,13 +28,12 @@ def acked_on_slow_disks(world: World, rng: Random, leader: Host) -> Iterator[Wai
     began_ms = world.now_ms
     send_writes(client, rng, 2)
     yield lambda: client.acked > before or world.now_ms - began_ms > 100
-    world.end(leader, KILL)
+    world.kill(leader)
     for host in rest:
         host.slow()
         world.end(host, POWER_CUT)
     yield rng.randint(5, 50)
-    for host in rest:
-        world.boot(host)
+    world.boot(*rest)
     yield lambda: any(is_leading(host, phase="broadcast") for host in rest)
     world.boot(leader)
 
@@ -56,6 +55,6 @@ def log_torn_and_continued(world: World, rng: Random, leader: Host) -> Iterator[
         yield lambda: is_serving(torn)
     send_writes(client, rng, 2)
     yield rng.randint(10, 30)
-    world.end(torn, KILL)
+    world.kill(torn)
     yield rng.randint(2, 10)
     world.boot(torn)

@@ -30,7 +30,7 @@ def joins_in_flight(world: World, rng: Random, leader: Host) -> Iterator[Wait]:
     joiner = rng.choice(other_voters(world, leader))
     client = rng.choice(world.clients)
     client_moved = move(client, leader)
-    world.end(joiner, KILL)
+    world.kill(joiner)
     yield client_moved
     rest = other_voters(world, leader, joiner)
     with held_links(world, *[(host.sid, leader.sid) for host in rest]):
@@ -52,10 +52,8 @@ def ahead_of_the_leader(world: World, rng: Random, old_leader: Host) -> Iterator
     with held_links(world, *[(old_leader.sid, host.sid) for host in rest]):
         send_writes(client, rng, 2)
         yield has_logged_proposal(old_leader)
-        for host in (*rest, old_leader):  # the proposals in flight are lost
-            world.end(host, KILL)
-    for host in rest:
-        world.boot(host)
+        world.kill(*rest, old_leader)  # the proposals in flight are lost
+    world.boot(*rest)
     with held_from_packet(world, "FOLLOWERINFO", *permutations(rest, 2)):
         yield lambda: any(is_leading(host, phase="discovery") for host in rest)
         world.boot(old_leader)
@@ -72,11 +70,10 @@ def snapshot_beyond_the_cut(world: World, rng: Random) -> Iterator[Wait]:
     crashing_host, first = yield from _create_divergent_logs(world, rng)
     last = other_voters(world, crashing_host, first)[0]
     crash_kind = rng.choice((KILL, POWER_CUT))
-    world.boot(first)
-    world.boot(crashing_host)
+    world.boot(first, crashing_host)
     crashing_host.crash_trigger = "NewLeaderReceived", rng.randint(3, 9), crash_kind
     yield lambda: not crashing_host.up
-    world.end(first, KILL)
+    world.kill(first)
     world.boot(last)
     yield lambda: is_serving(last) and is_serving(crashing_host)
     world.boot(first)
@@ -93,16 +90,13 @@ def cut_below_a_snapshot(world: World, rng: Random) -> Iterator[Wait]:
     rest = other_voters(world, receiver, first)
     third = rng.choice(rest)
     with held_from_packet(world, "NEWLEADER", (first, third)):
-        for host in (first, receiver, third):
-            world.boot(host)
+        world.boot(first, receiver, third)
         receiver.crash_trigger = "NewLeaderReceived", rng.randint(5, 7), KILL
         yield lambda: not receiver.up
-        world.end(first, KILL)
-        world.end(third, KILL)
+        world.kill(first, third)
     # The receiver may have restarted already; keep it out of this election.
     with held_links(world, *[(receiver.sid, host.sid) for host in rest]):
-        for host in rest:
-            world.boot(host)
+        world.boot(*rest)
         yield lambda: all(is_serving(host) for host in rest)
     world.boot(receiver)
     yield lambda: is_serving(receiver)
@@ -125,8 +119,7 @@ def _create_divergent_logs(
     )
     rest = other_voters(world, first_leader)
     second_leader = yield from _log_proposals_alone(world, rng, client, rest)
-    for host in rest:
-        world.end(host, KILL)
+    world.kill(*rest)
     return first_leader, second_leader
 
 
@@ -144,7 +137,7 @@ def _log_proposals_alone(
         yield has_logged_proposal(leader)
         for any_client in world.clients:
             any_client.leave()
-        world.end(leader, KILL)
+        world.kill(leader)
     return leader
 
 
@@ -160,8 +153,7 @@ def promised_a_newer_epoch(world: World, rng: Random) -> Iterator[Wait]:
     ):
         ahead = yield from _accept_epoch_alone(world, voters)
     rest = other_voters(world, ahead)
-    for host in rest:
-        world.boot(host)
+    world.boot(*rest)
     yield lambda: all(is_serving(host) for host in rest)
     world.boot(ahead)
     yield rng.randint(100, 300)
@@ -177,15 +169,12 @@ def _accept_epoch_alone(
     world: World, voters: list[Host]
 ) -> Generator[Wait, None, Host]:
     """Let a new leader accept an epoch that reaches nobody; then stop all voters."""
-    for host in voters:
-        world.end(host, KILL)
+    world.kill(*voters)
     before = {host: _accepted_epoch(host) for host in voters}
     with held_from_packet(world, "LEADERINFO", *permutations(voters, 2)):
-        for host in voters:
-            world.boot(host)
+        world.boot(*voters)
         yield lambda: any(_accepted_epoch(host) > before[host] for host in voters)
-        for host in voters:
-            world.end(host, KILL)
+        world.kill(*voters)
     return max(voters, key=_accepted_epoch)
 
 
@@ -193,13 +182,11 @@ def better_vote_comes_late(world: World, rng: Random) -> Iterator[Wait]:
     """Drill: a better candidate starts when an election is nearly over."""
     yield lambda: all_serving(world)
     voters = other_voters(world)
-    for host in voters:
-        world.end(host, KILL)
+    world.kill(*voters)
     late = max(voters, key=lambda host: (host.server.peer.history.last_zxid, host.sid))
     rest = other_voters(world, late)
     with slow_links(world, 60):
-        for host in rest:
-            world.boot(host)
+        world.boot(*rest)
         yield lambda: any(host.server.peer.election.agreed for host in rest)
         yield rng.randint(60, 200)
         world.boot(late)

@@ -2,14 +2,12 @@
 
 from collections import defaultdict
 from collections.abc import Callable, Mapping, Sequence
-from functools import partial
 from typing import Any
 
 from node.clients.connection import OPEN, Connection
 from node.config import Config
 from node.effects import Note
 from node.events import Record
-from node.server import Server
 from node.shell.eventlog import EventLog
 from node.shell.server import Node
 from node.shell.zklog import ZkLog
@@ -51,62 +49,53 @@ class LabChecker:
 
 
 class CheckedProcess(ServerProcess):
-    """A server that is checked after every step."""
+    """A server that is checked after every step; it is the checkers' CheckedServer."""
 
     def __init__(self, lab_checker: LabChecker, *args: Any) -> None:
         super().__init__(*args)
         self.lab_checker = lab_checker
+        self.incarnation = self.boot
 
     def make_node(self, config: Config, events: EventLog, log: ZkLog) -> Node:
         """Create a node that reports its events and messages to the checkers."""
-        self.lab_checker.checker = self.lab_checker.checker or Checker(
-            frozenset(config.voters)
-        )
-        return CheckedNode(self._check, config, events, log, self)
+        if self.lab_checker.checker is None:
+            self.lab_checker.checker = Checker(frozenset(config.voters))
+        self.sid = config.my_id
+        self.disk = self._disk(self.sid)
+        node = CheckedNode(self._check, config, events, log, self)
+        self.server = node.server
+        self.now_ms = node.now_ms
+        return node
 
-    def _check(self, node: Node, rule: Callable[..., None], *args: object) -> None:
-        self.lab_checker.check(rule, _NodeAdapter(node, self), *args)
+    @property
+    def disks(self) -> Mapping[int, EpochFiles]:
+        """The disks of all servers in the ensemble, by sid."""
+        assert self.node is not None
+        return {sid: self._disk(sid) for sid in self.node.config.servers}
+
+    def _disk(self, sid: int) -> EpochFiles:
+        return EpochFiles(self.folder.parent / f"n{sid}/data/version-2")
+
+    def _check(self, rule: Callable[..., None], *args: object) -> None:
+        self.lab_checker.check(rule, self, *args)
 
     def perform(self, callback: Callable[..., Any], args: tuple[Any, ...]) -> None:
         """Run one callback, then the invariant checks."""
         super().perform(callback, args)
         if self.node is not None:
-            self._check(self.node, Checker.check_state)
+            self._check(Checker.check_state)
 
     def compare(self) -> None:
         """Compare this server's tree with the agreed history, if it is serving."""
         if self.node is not None and self.node.peer.serving:
-            self._check(self.node, Checker.compare)
-
-
-class _NodeAdapter:
-    """Adapts a node to `simulator.checkers.protocol.CheckedServer`."""
-
-    def __init__(self, node: Node, process: ServerProcess) -> None:
-        self.node = node
-        self.sid = node.config.my_id
-        self.incarnation = process.boot
-        self.now_ms = node.now_ms
-        self.lab = process.folder.parent
-        self.disk = self._disk(self.sid)
-
-    @property
-    def server(self) -> Server:
-        return self.node.server
-
-    @property
-    def disks(self) -> Mapping[int, EpochFiles]:
-        return {sid: self._disk(sid) for sid in self.node.config.servers}
-
-    def _disk(self, sid: int) -> EpochFiles:
-        return EpochFiles(self.lab / f"n{sid}/data/version-2")
+            self._check(Checker.compare)
 
 
 class CheckedNode(Node):
     """A node that passes its events and messages to `check`."""
 
     def __init__(self, check: Callable[..., None], *args: Any) -> None:
-        self._check = partial(check, self)
+        self._check = check
         super().__init__(*args)
         receive = self.server.received
         feed = self.service.feed

@@ -34,7 +34,7 @@ class HostedProcess(ServerProcess):
         self.host.server = node.server
         return node
 
-    def _check(self, _node: Node, rule: Callable[..., None], *args: Any) -> None:
+    def _check(self, rule: Callable[..., None], *args: Any) -> None:
         is_event = rule is Checker.on_event
         if not (is_event and args[0].src.startswith(("node/shell/", "node/faults/"))):
             self.host.crash_point()  # only the server's own effects count

@@ -124,11 +124,8 @@ class Loop:
         """Schedule a coroutine as a task."""
         task = asyncio.Task(work, loop=self)
         self.tasks[task] = None
-        task.add_done_callback(self._finished)
+        task.add_done_callback(self.tasks.pop)
         return task
-
-    def _finished(self, task: "asyncio.Task[Any]") -> None:
-        del self.tasks[task]
 
     def call_exception_handler(self, _context: dict[str, Any]) -> None:
         """Do nothing: asyncio reports here the tasks that `kill` has cut short."""

@@ -107,9 +107,8 @@ def _idle_majority(healthy: Mapping[int, Server], impaired: Links) -> tuple[int,
         idle = not any(healthy[voter].peer.serving for voter in group)
         # A server outside the group that has a fault may keep winning their votes.
         is_misled = any(healthy[v].peer.leader not in (None, *group) for v in group)
-        is_quorum = 2 * len(group) > len(
-            quorum.voters
-        )  # the server's rule may be wrong
+        # Counted here, because the server's own rule may be wrong.
+        is_quorum = 2 * len(group) > len(quorum.voters)
         if quorum.groups is None and is_quorum and connected and idle and not is_misled:
             return tuple(group)
     return ()
