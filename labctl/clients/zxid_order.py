@@ -30,10 +30,10 @@ Writes = list[tuple[int, Call, int]]  # zxid, write, type in the log
 def check(history: History, final: Iterable[TxnHeader]) -> list[str]:
     """Return a message for each violation; none if the history is correct."""
     txns = sorted(final, key=lambda txn: txn.zxid)
-    logged: TxnsByRequest = {}
+    logged: TxnsByRequest = defaultdict(list)
     for txn in txns:
         if txn.type > 0 or txn.type == Op.ERROR:
-            logged.setdefault((txn.session, txn.cxid), []).append(txn)
+            logged[txn.session, txn.cxid].append(txn)
     problems = [*_check_durability(history, logged)]
     writes = _ordered_writes(history, logged)
     problems += _check_distinct(writes)

@@ -5,12 +5,12 @@ Equal states are one object, and each request is executed only once in a state.
 
 from typing import NamedTuple
 
-from labctl.clients.client import request_body
+from labctl.clients.client import Children, request_body
 from labctl.clients.execute import multi_body
 from labctl.clients.grammar import Command
 from labctl.code.recipes.actions import Reply, StatFields
 from node.wire.client import STAT, Op, Stat
-from node.wire.jute import INT, read_buffer, read_ustring
+from node.wire.jute import read, read_buffer
 from simulator.single_server import SingleServer, Watch, WriteResult
 
 # kazoo's names for the fields of a Stat, in their order.
@@ -96,7 +96,7 @@ class TreeState:
             value = (read_buffer(body, 0)[0] or b"").decode()
         elif command.kind == "children":
             # ZooKeeper promises no order, so code that relies on one must fail.
-            value = tuple(sorted(_names(body), reverse=True))
+            value = tuple(sorted(read(Children, body, 0)[0].names, reverse=True))
         stat = self._visible(Stat(*STAT.unpack(body[-STAT.size :])))
         return Outcome(Reply(0, value, stat), self, watches=watches)
 
@@ -120,13 +120,3 @@ class TreeState:
             for name, value in zip(STAT_FIELDS, stat, strict=True)
             if name == "version" or name in self._fields
         )
-
-
-def _names(body: bytes) -> list[str]:
-    (count,) = INT.unpack_from(body)
-    names = []
-    offset = INT.size
-    for _ in range(count):
-        name, offset = read_ustring(body, offset)
-        names.append(name or "")
-    return names
