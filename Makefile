@@ -98,7 +98,7 @@ docs-site: $(READY)  ## build the manual as a site in build/docs; a broken link 
 	NO_MKDOCS_2_WARNING=1 $(BIN)/mkdocs build
 
 pictures: $(DEV)  ## retake the screenshots in docs/pictures, and print the handouts
-	$(BIN)/python -m pytest -q --rewrite tests/browser -k "screenshot or handout"
+	$(BIN)/python -m pytest -q --rewrite tests/browser -k "screenshot or handout" $(ARGS)
 	$(BIN)/python -m tests.browser.animation
 
 torture: $(DEV)  ## minutes of kills, partitions and pauses, and a table of figures
@@ -132,9 +132,11 @@ $(NEWEST)/ready: pyproject.toml
 	  kubernetes-client=1.34 etcd coredns cni-plugins
 	touch $@
 
-# Selenium drives Firefox through geckodriver, which Debian does not package.
-.venv/geckodriver/ready:
-	micromamba create -q -y -p $(@D) -c conda-forge geckodriver
+# Selenium drives Firefox through geckodriver, which Debian does not package.  The tests
+# of the manual's commands install the others when they need them.
+CONDA_PACKAGES = geckodriver fish powershell kubernetes-helm
+$(CONDA_PACKAGES:%=.venv/%/ready):
+	micromamba create -q -y -p $(@D) -c conda-forge $(notdir $(@D))
 	touch $@
 
 clean:

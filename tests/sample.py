@@ -30,8 +30,19 @@ ALWAYS_RUN = (
     "unit/classroom/test_exhibit.py",
     "unit/labctl/test_sim.py",
 )
-# Each of these builds the browser lab, which tests/browser covers.
-NEVER_SAMPLED = "docs/test_real_examples.py::test_site_is_"
+NEVER_SAMPLED = (
+    # These build the browser lab, which tests/browser covers.
+    "docs/test_real_examples.py::test_site_is_",
+    "docs/test_make_targets.py::test_pictures_",
+    "docs/test_make_targets.py::test_stories_",
+    # Benchmarks take minutes, or download a CPython of their own.
+    "docs/test_make_targets.py::test_bench_",
+    # These download PowerShell, or Debian and Java.
+    "docs/test_setup_examples.py::test_powershell_",
+    "docs/test_tool_examples.py::test_apt_",
+    # Podman starts without images, so this copies the base image and builds ours.
+    "docs/test_tool_examples.py::test_lab_runs_on_podman",
+)
 
 
 def times(full_count: int) -> int:
@@ -56,7 +67,7 @@ def left_out(items: Iterable[pytest.Item]) -> set[pytest.Item]:
     files: dict[tuple[Path, str], list[pytest.Item]] = defaultdict(list)
     out = set()
     for item in items:
-        if NEVER_SAMPLED in item.nodeid:
+        if any(name in item.nodeid for name in NEVER_SAMPLED):
             out.add(item)
             continue
         for marker in SLOW_MARKERS:

@@ -15,7 +15,7 @@ import yaml
 
 from labctl.runtimes.build_context import build_context, pack
 from tests.docker import engine
-from tests.docs.examples import documented_lines, words
+from tests.docs.examples import documented_command, documented_lines, words
 from tests.e2e.ensemble import ROOT, free_ports
 from tests.waiting import wait_for
 
@@ -129,4 +129,5 @@ def test_documented_project_name_selects_the_volumes(
     variable, name = assignment.split("=")
     project.variables[variable] = unique = f"{name}-test-{os.getpid()}"
     project.run(*arguments, "-d", "zoo1")
-    assert f"{unique}_zoo1" in engine.resource_ids()
+    volumes = subprocess.check_output(documented_command("docker_volumes"), text=True)
+    assert f"{unique}_zoo1" in volumes.split()

@@ -11,6 +11,7 @@ import pytest
 import yaml
 
 from tests.docker import engine
+from tests.docs.examples import documented_command
 from tests.e2e.ensemble import free_ports
 from tests.e2e.kazoos import connected
 from tests.waiting import wait_for
@@ -127,7 +128,8 @@ def test_image_runs_read_only_and_has_no_build_tools(
         assert f"No module named '{tool}'" in output
     for tool in ("cc", "gcc", "pip", "pip3"):
         assert "not found" in docker("exec", name, tool, "--version")
-    docker("stop", name)  # the engine kills after its default of 10 s: exit code 137
+    # The engine kills after its default of 10 s: exit code 137.
+    docker(*documented_command("docker_stop")[1:], name)
     assert containers.state(name)["ExitCode"] == 0
 
 
@@ -147,7 +149,9 @@ def test_container_without_a_quorum_is_not_healthy(containers: Containers) -> No
     wait_for(lambda: containers.health(name) == "unhealthy", "unhealthy")
 
     def outputs() -> list[str]:
-        return [entry["Output"] for entry in containers.state(name)["Health"]["Log"]]
+        inspect = documented_command("docker_inspect")[1:]
+        (details,) = json.loads(docker(*inspect, name))
+        return [entry["Output"] for entry in details["State"]["Health"]["Log"]]
 
     # On a slow machine, the first checks fail because the server is still starting.
     no_quorum = "alive, serves nobody: no quorum"

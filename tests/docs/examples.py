@@ -20,7 +20,8 @@ PAGES = [*pages.PAGES, "CONTRIBUTING.md", *_DEVELOPER_PAGES]
 
 _BLOCK = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)
 _PROGRAMS = "|".join(map(re.escape, PLAN["programs"]))
-_COMMAND = re.compile(rf"(\w+=\S+ )*({_PROGRAMS}) \S|\.ci/run$")
+_WINDOWS_VARIABLE = r"set \w+=|\$env:\w+ \+?= "
+_COMMAND = re.compile(rf"(\w+=\S+ )*({_PROGRAMS}) \S|\.ci/run$|{_WINDOWS_VARIABLE}")
 
 
 def blocks(page: str, language: str) -> list[str]:
@@ -70,8 +71,6 @@ def group_of(line: str) -> str:
     for group, patterns in PLAN["groups"].items():
         if any(matches(line, pattern) for pattern in patterns):
             return group
-    if lookup("not_run", line):
-        return "not_run"
     return "simulated" if line.startswith("labctl ") else ""
 
 
@@ -85,6 +84,12 @@ def scripts_of(group: str) -> list[tuple[str, ...]]:
 def documented_lines(group: str) -> list[str]:
     """Return the lines that the test of this group must run."""
     return [line for script in scripts_of(group) for line in script]
+
+
+def documented_command(group: str) -> list[str]:
+    """Return the words of a group's only command."""
+    (line,) = documented_lines(group)
+    return words(line)
 
 
 def words(line: str, **values: object) -> list[str]:

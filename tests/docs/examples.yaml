@@ -1,8 +1,8 @@
 # How each command outside a transcript is tested.  `*` in a pattern matches any text.
 
-# Inline code that begins with one of these is a command.
+# Inline code is a command if it begins with one of these, or sets a variable on Windows.
 programs: [
-  labctl, make, '.\make', ., source, export, "$env:Path", python, python3, pytest,
+  labctl, make, '.\make', ., source, export, python, python3, pytest,
   .venv/bin/python, pip, pipx, uv, npm, git, docker, podman, kubectl, helm, systemctl,
   journalctl, curl, wget, nc, cp, mv, echo, openssl, java, zkServer.sh, zkCli.sh, sudo,
   apt, brew, xcode-select,
@@ -78,7 +78,8 @@ simulated:
     files: {submissions.zip: submissions, gradebook.csv: tests/docs/gradebook.csv}}
 
 # Commands that need real servers, containers or other programs.  The test of a group
-# gets its lines from the pages, with `documented(GROUP)` or `scripts_of(GROUP)`.
+# gets its lines from the pages, with `documented_lines`, `documented_command` or
+# `scripts_of`.
 groups:
   backup: [labctl start 1, labctl start all]
   snapshot: ["curl -H *"]
@@ -95,9 +96,16 @@ groups:
   following: [labctl watch, labctl watch --columns, "labctl logs -f *"]
   web: ["labctl * --web*", "labctl ex present * --host *"]
   site_served: ["labctl site --serve*", make site]
+  site_folder: [python -m http.server]
   site_written: ["labctl site *"]
   shell: ["source .venv/bin/activate", ". .venv/bin/activate", "export LABCTL_RUNTIME=*",
     make up, make play, make down, labctl --install-completion]
+  fish: [source .venv/bin/activate.fish]
+  powershell_path: ["$env:Path *"]
+  powershell_variable: ["$env:*"]
+  cmd_variable: ["set *"]
+  cmd_up: ['.\make up']
+  apt: [apt install zookeeper]
   tool_install: ["pipx install *", "uv tool install *"]
   tool_path: [uv tool update-shell]
   pip_install: ["pip install *"]
@@ -106,16 +114,38 @@ groups:
   lose_replies: ["pytest *--zk-lose-repl*"]
   developer: [".venv/bin/python -m pytest *", "python -m tests.reasons.sequences *"]
 
-  # test_inventory.py checks that .ci/run runs these,
+  # The prose only names most of these; their tests add the arguments.
+  docker_cp: [docker cp]
+  docker_inspect: [docker inspect]
+  docker_logs: [docker logs -t]
+  docker_run: [docker run]
+  docker_stop: [docker stop]
+  docker_volumes: [docker volume ls]
+  image_transfer: [docker load, docker save]
+  stack: [docker stack deploy]
+  podman: ["podman system service *"]
+  kubectl_logs: [kubectl logs --prefix]
+  helm: [helm template]
+  prune: [labctl prune]
+
+  make_fix: [make fix]
+  make_docs: [make docs]
+  make_pictures: [make pictures]
+  make_sim: [make sim]
+  make_stories: ["make stories ARGS=*"]
+  make_mutants: [make mutants]
+  make_geckodriver: [make .venv/geckodriver/ready]
+  make_bench: [make bench]
+  make_bench_scale: [make bench-scale]
+  make_bench_steps: [make bench-steps]
+  make_bench_sim: [make bench-sim]
+  make_bench_code: [make bench-code]
+  make_bench_site: ["make bench-site*"]
+  make_stalls: [make stalls]
+
+  # test_inventory.py checks that .ci/run runs these.
   ci: [make check, make test, make test-external, make stories, make torture,
     make windows, make macos, make docs-site, .ci/run]
-  # and that these expand to programs that exist: they rewrite files or take minutes.
-  dry_run: ["make *"]
-
-  # The prose names these commands, and does not tell the reader to type them as shown.
-  named: [docker run, docker cp, docker stop, docker inspect, docker save, docker load,
-    docker logs -t, docker stack deploy, docker volume ls, kubectl logs --prefix,
-    helm template, pip install, labctl prune, python -m http.server]
 
 # The test that runs the Python blocks of each page.
 python:
@@ -125,11 +155,3 @@ python:
   docs/guides/clients.md: tests/e2e/test_readme.py
   docs/guides/testing.md: tests/e2e/test_zookeeper_lab.py
   docs/reference/python-api.md: tests/docs/test_examples.py
-
-not_run:
-  apt install zookeeper: changes the system; .ci/run installs the same package
-  xcode-select --install: needs macOS
-  '.\make up': needs PowerShell; `make windows` runs make.cmd from cmd
-  $env:Path *: needs PowerShell
-  source .venv/bin/activate.fish: needs fish
-  podman system service: needs Podman

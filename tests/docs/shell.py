@@ -4,6 +4,17 @@ import os
 import subprocess
 import sys
 from pathlib import Path
+from shutil import which
+
+import pytest
+
+from tests.docker.own_engine import machine_lock
+from tests.docs.pages import ROOT
+
+# An outer make or pytest passes its options on in these.
+_OUTER_OPTIONS = (
+    "ARGS", "MAKE", "MFLAGS", "PYTEST_", "QUORUMLAB_SAMPLE", "QUORUMLAB_REWRITE",
+)  # fmt: skip
 
 
 def with_venv_on_path(environment):
@@ -25,3 +36,22 @@ def run(command, folder, environment=os.environ, input_text=""):
     )
     assert result.returncode == 0, f"{command}\n{result.stdout}{result.stderr}"
     return result.stdout
+
+
+def without_outer_options():
+    """Return the environment for a make or pytest that a test starts."""
+    return {
+        name: value
+        for name, value in os.environ.items()
+        if not name.startswith(_OUTER_OPTIONS)
+    }
+
+
+def installed(name):
+    """Let make install `.venv/NAME` from conda-forge; return its programs' folder."""
+    folder = ROOT / ".venv" / name
+    if not (folder / "ready").exists() and not which("micromamba"):
+        pytest.skip(f"installing {name} needs micromamba")
+    with machine_lock("quorumlab-install"):
+        run(["make", f".venv/{name}/ready"], ROOT, without_outer_options())
+    return folder / "bin"

@@ -1,10 +1,6 @@
 """Every command and Python example in the docs is assigned to a test."""
 
 import re
-import subprocess
-from importlib.util import find_spec
-
-import pytest
 
 from tests.docs import examples, pages
 from tests.docs.examples import PLAN, SCRIPTS
@@ -12,7 +8,6 @@ from tests.docs.examples import PLAN, SCRIPTS
 LINES = {line: page for script, page in SCRIPTS.items() for line in script}
 # Blocks in these languages are file contents or output.
 DATA_LANGUAGES = {"text", "yaml", "properties", "jaas", "json", "dockerfile"}
-GROUPS_CHECKED_HERE = {"ci", "dry_run", "named"}
 
 
 def test_every_command_is_assigned_to_a_test():
@@ -28,16 +23,17 @@ def test_every_pattern_matches_a_documented_command():
     group_patterns = [pattern for group in PLAN["groups"].values() for pattern in group]
     unused = [
         pattern
-        for pattern in (*PLAN["simulated"], *group_patterns, *PLAN["not_run"])
+        for pattern in (*PLAN["simulated"], *group_patterns)
         if not any(examples.matches(line, pattern) for line in LINES)
     ]
     assert not unused
 
 
 def test_every_group_of_documented_commands_is_used_by_a_test():
-    sources = [path.read_text("utf-8") for path in pages.ROOT.glob("tests/*/test_*.py")]
-    used = re.findall(r'\b(?:documented_lines|scripts_of)\("(\w+)"\)', "".join(sources))
-    assert set(used) | GROUPS_CHECKED_HERE == {"simulated", *PLAN["groups"]}
+    tests = [*pages.ROOT.glob("tests/*/test_*.py"), pages.ROOT / "tests/systems/wine"]
+    sources = "".join(path.read_text("utf-8") for path in tests)
+    call = r'\b(?:documented_command|documented_lines|scripts_of)\("(\w+)"\)'
+    assert set(re.findall(call, sources)) == {"simulated", *PLAN["groups"]}
 
 
 def test_every_python_example_is_on_a_page_that_a_test_reads():
@@ -67,11 +63,3 @@ def test_no_command_appears_in_an_unchecked_kind_of_code_block():
 def test_ci_runs_the_documented_make_targets_assigned_to_it():
     in_ci = re.findall(r"(?m)^left (make [\w-]+)", pages.read(".ci/run"))
     assert set(examples.documented_lines("ci")) - set(in_ci) == {".ci/run"}
-
-
-@pytest.mark.parametrize("line", examples.documented_lines("dry_run"))
-def test_make_target_exists_and_names_existing_modules(line):
-    command = [*examples.words(line), "--dry-run", "PYTHON=python3"]
-    recipe = subprocess.check_output(command, cwd=pages.ROOT, text=True)
-    for module in re.findall(r"python -m (\S+)", recipe):
-        assert find_spec(module), module

@@ -19,9 +19,10 @@ from urllib.request import HTTPCookieProcessor, build_opener
 import pytest
 
 from labctl.runtimes.build_context import build_context, pack
+from tests.browser.site import reading
 from tests.docker import engine
 from tests.docs import examples
-from tests.docs.examples import documented_lines, scripts_of, words
+from tests.docs.examples import documented_command, documented_lines, scripts_of, words
 from tests.docs.pages import ROOT
 from tests.docs.shell import run, with_venv_on_path
 from tests.e2e.ensemble import Ensemble
@@ -252,6 +253,19 @@ def test_site_is_written(line, cli, tmp_path):
     target = tmp_path / command[2]
     page = target if target.is_file() else target / "index.html"
     assert "<html" in page.read_text("utf-8")
+
+
+@pytest.mark.site
+def test_site_is_usable_from_a_plain_web_server(cli, tmp_path):
+    site, port = tmp_path / "site", cli.base_port + 390
+    cli.ok("site", str(site))
+    command = [*documented_command("site_folder"), "--bind", "127.0.0.1", str(port)]
+    with in_background(command, cli, site) as output:
+        wait_for(lambda: "Serving HTTP" in output(), "the web server")
+        with reading("chromium", tmp_path) as reader:
+            reader.visit(f"http://127.0.0.1:{port}/#seed=1&do=up")
+            reader.type("status")
+            assert "leader n2" in reader.output
 
 
 def test_tour_runs_to_its_end(cli):

@@ -10,7 +10,7 @@ import pytest
 from tests.docs import examples
 from tests.docs.examples import documented_lines, words
 from tests.docs.pages import ROOT
-from tests.docs.shell import run
+from tests.docs.shell import installed, run
 
 pytestmark = [pytest.mark.stories, pytest.mark.timeout(900)]
 
@@ -39,6 +39,39 @@ def test_shell_command_works_and_leaves_labctl_usable(line, user):
     assert "labctl 0." in run(["bash", "-c", script], ROOT, user, input_text="3\n\n\n")
 
 
+def test_fish_finds_labctl_after_activation(user):
+    (line,) = documented_lines("fish")
+    script = f"set PATH /usr/bin /bin; {line}; and labctl version"
+    assert "labctl 0." in run([installed("fish") / "fish", "-c", script], ROOT, user)
+
+
+def powershell(script, folder, environment):
+    # PowerShell would otherwise report its use, and look for updates.
+    offline = {"POWERSHELL_TELEMETRY_OPTOUT": "1", "POWERSHELL_UPDATECHECK": "Off"}
+    programs = installed("powershell")
+    runtime = {"DOTNET_ROOT": str(programs.parent / "lib/dotnet")}
+    command = [programs / "pwsh", "-NoProfile", "-Command", script]
+    return run(command, folder, environment | offline | runtime)
+
+
+def test_powershell_appends_the_folder_of_labctl_to_the_path(user, tmp_path):
+    """On Linux, `Path` is an ordinary variable, so the test looks labctl up itself."""
+    (line,) = documented_lines("powershell_path")
+    (tmp_path / ".venv").mkdir()
+    (tmp_path / ".venv/Scripts").symlink_to(sysconfig.get_path("scripts"))
+    look_up = "$old, $new = $env:Path -split ';'; $old; & $new/labctl version"
+    output = powershell(f"{line}; {look_up}", tmp_path, user | {"Path": "before"})
+    assert output.startswith("before\n")
+    assert "labctl 0." in output
+
+
+@pytest.mark.parametrize("line", documented_lines("powershell_variable"))
+def test_powershell_passes_a_variable_to_programs(line, user, tmp_path):
+    name, _, value = line.removeprefix("$env:").split()
+    user.pop(name, None)
+    assert powershell(f"{line}; printenv {name}", tmp_path, user) == f"{value[1:-1]}\n"
+
+
 @pytest.mark.parametrize("line", documented_lines("tool_install"))
 def test_tool_installer_provides_labctl(line, user, tmp_path):
     run(words(line), ROOT, user)
@@ -60,6 +93,8 @@ def test_pip_installs_into_a_new_environment(line, tmp_path):
     output = run([tmp_path / "bin/python", "-m", *words(line)], ROOT)
     if "." in line:
         assert (tmp_path / "bin/labctl").exists()
+        (entry_points,) = packages.glob("quorumlab-*/entry_points.txt")
+        assert "[pytest11]" in entry_points.read_text()
     else:
         assert f"already satisfied: {line.split()[-1]}" in output
 

@@ -1,5 +1,6 @@
 """A lab on a real Kubernetes cluster."""
 
+import json
 from collections.abc import Iterator
 from pathlib import Path
 from shutil import rmtree
@@ -10,6 +11,7 @@ from labctl.config.config_files import IMAGE
 from tests.cluster.own_cluster import kubectl, own_cluster
 from tests.cluster.role import documented_role
 from tests.docker import engine
+from tests.docs.examples import documented_command
 from tests.e2e.kazoos import connected
 from tests.e2e.labs import Cli
 
@@ -32,6 +34,16 @@ def cluster(cli: Cli, tmp_path: Path) -> Iterator[Path]:
         cli.end()  # while there is a cluster to remove it from
 
 
+def assert_pod_log_is_read(cli: Cli, cluster: Path) -> None:
+    """`labctl read` recognizes the prefix that kubectl puts before each line."""
+    pod = kubectl(cluster, "get", "pods", "-o", "name").split()[0]
+    log = cluster / "pod.log"
+    log.write_text(kubectl(cluster, *documented_command("kubectl_logs")[1:], pod))
+    report = json.loads(cli.run("read", str(log), "-o", "json").stdout)
+    assert list(report["layout"]) == ["kubectl › zookeeper"]
+    assert report["summary"]["transitions"] > 0
+
+
 def test_lab_and_rendered_manifests_run_on_real_kubernetes(
     cli: Cli, cluster: Path
 ) -> None:
@@ -40,6 +52,7 @@ def test_lab_and_rendered_manifests_run_on_real_kubernetes(
         client.create("/kept", b"through other pods")
         assert "new leader: n2 → n3" in cli.ok("kill", "leader")
         assert client.retry(client.get, "/kept")[0] == b"through other pods"
+    assert_pod_log_is_read(cli, cluster)
     cli.ok("wipe", "2", "--yes")
     rmtree(cli.home / "labs" / cli.environment["LABCTL_LAB"])
     assert "starting the nodes that are down: n2" in cli.up()

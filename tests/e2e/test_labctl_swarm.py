@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from tests.docker.own_engine import machine_lock
-from tests.docs.examples import documented_lines, words
+from tests.docs.examples import documented_command, documented_lines, words
 from tests.e2e.kazoos import connected
 from tests.e2e.labs import Cli
 from tests.waiting import wait_for
@@ -70,7 +70,7 @@ def test_swarm_lab_lifecycle_leaves_no_resources(cli: Cli, tmp_path: Path) -> No
     cli.ok("render", "swarm", "-o", str(tmp_path))
     cli.ok("down", "--yes")
     assert swarm_resources(lab) == []
-    docker("stack", "deploy", "-c", str(tmp_path / "stack.yml"), lab)
+    docker(*documented_command("stack")[1:], "-c", str(tmp_path / "stack.yml"), lab)
     try:
         with connected(connection) as client:
             client.create("/here", b"without labctl")

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 
 from labctl.system.processes import local
+from tests.docs.examples import documented_command
 from tests.e2e.labs import Cli
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(900)]
@@ -76,7 +77,7 @@ def test_prune_needs_confirmation_and_spares_existing_labs(cli: Cli) -> None:
     delete_lab_folder(cli)
     listing = cli.ok("prune", "--dry-run")
     assert all(f"process {pid} of lab {lab_name(cli)}" in listing for pid in running)
-    result = cli.run("prune")
+    result = cli.run(*documented_command("prune")[1:])
     assert (result.returncode, "--yes" in result.stderr) == (2, True)
     assert alive(running) == running
     assert "removed 3" in cli.ok("prune", "--yes")

@@ -1,0 +1,208 @@
+"""Checks what the pages say about Docker, Podman, Helm and apt, by running them."""
+
+import json
+import os
+import platform
+import shlex
+import subprocess
+import sysconfig
+from contextlib import ExitStack
+from shutil import which
+
+import pytest
+
+from tests.docker import engine
+from tests.docker.own_engine import DisposableEngine, switch
+from tests.docs.examples import documented_command, documented_lines, words
+from tests.docs.pages import ROOT
+from tests.docs.shell import installed, run, with_venv_on_path
+from tests.waiting import wait_for
+
+pytestmark = [pytest.mark.stories, pytest.mark.timeout(900)]
+
+SERVERS = " ".join(f"server.{n}=zoo{n}:2888:3888;2181" for n in (1, 2, 3))
+
+
+@pytest.fixture(scope="module")
+def image():
+    return engine.build()
+
+
+@pytest.fixture
+def container(image):
+    """A container whose server is serving."""
+    name = run(["docker", "run", "-d", image], ROOT).strip()
+    health = ["docker", "exec", name, "zkServer.sh", "status"]
+    try:
+        wait_for(lambda: not subprocess.call(health), "the server in the container")
+        yield name
+    finally:
+        run(["docker", "rm", "-fv", name], ROOT)
+
+
+def report(cli, command, text):
+    """Pipe text into `labctl doctor` or `labctl read`, and return its JSON."""
+    result = subprocess.run(
+        ["labctl", command, "-", "-o", "json"],
+        env=with_venv_on_path(cli.environment),
+        input=text,
+        capture_output=True,
+        text=True,
+        check=False,
+    )
+    assert result.stdout, result.stderr
+    return json.loads(result.stdout)
+
+
+def findings(cli, text):
+    return {finding["key"] for finding in report(cli, "doctor", text)["findings"]}
+
+
+@pytest.mark.docker
+def test_docker_cp_does_not_give_its_copies_to_the_server(container, tmp_path):
+    (tmp_path / "backup").mkdir()
+    run([*documented_command("docker_cp"), "backup", f"{container}:/data"], tmp_path)
+    owners = ["stat", "-c", "%u", "/proc/1", "/data/backup"]
+    server, copy = map(int, run(["docker", "exec", container, *owners], ROOT).split())
+    assert server == 1000
+    assert copy in (0, os.getuid())
+
+
+@pytest.mark.docker
+def test_read_recognizes_the_timestamps_of_docker_logs(container, cli):
+    command = [*documented_command("docker_logs"), container]
+    log = subprocess.check_output(command, stderr=subprocess.STDOUT, text=True)
+    result = report(cli, "read", log)
+    assert list(result["layout"]) == ["docker-t › zookeeper"]
+    assert "reads-config" in [line["key"] for line in result["lines"]]
+
+
+@pytest.mark.docker
+def test_doctor_predicts_the_failure_of_a_docker_run_in_a_unit(image, cli):
+    options = ["--rm", "-e", "ZOO_MY_ID=4", "-e", f"ZOO_SERVERS={SERVERS}", image]
+    command = [*documented_command("docker_run"), *options]
+    unit = f"[Service]\nExecStart={shlex.join(command)}\n"
+    assert "my-id-not-listed" in findings(cli, unit)
+    assert "my-id-not-listed" not in findings(cli, unit.replace("_ID=4", "_ID=3"))
+    result = subprocess.run(command, capture_output=True, text=True, check=False)
+    assert result.returncode == 2
+    assert "ZOO_SERVERS has no server.4" in result.stderr
+
+
+@pytest.mark.docker
+@pytest.mark.engine
+def test_saved_image_is_loaded_on_another_host(image, tmp_path):
+    load, save = map(words, documented_lines("image_transfer"))
+    with ExitStack() as cleanup:
+        cleanup.enter_context(switch())
+        host = DisposableEngine(tmp_path)
+        cleanup.callback(host.end)
+        host.start()
+        run([*save, "-o", "image.tar", image], tmp_path)
+        run(
+            [*load, "-i", "image.tar"], tmp_path, os.environ | {"DOCKER_HOST": host.url}
+        )
+        assert host.docker("images", "--format", "{{.Repository}}:{{.Tag}}") == image
+
+
+_HELM_TEMPLATE = """
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ .Chart.Name }}
+spec:
+  replicas: 1
+  template:
+    spec:
+      containers:
+      - name: zookeeper
+        image: zookeeper:3.9
+        env:
+        - {name: ZOO_MY_ID, value: {{ .Values.id | quote }} }
+        - {name: ZOO_SERVERS, value: {{ .Values.servers | quote }} }
+"""
+
+
+def test_doctor_finds_a_wrong_value_in_a_rendered_helm_chart(cli, tmp_path):
+    (tmp_path / "Chart.yaml").write_text("apiVersion: v2\nname: zoo\nversion: 1.0.0\n")
+    (tmp_path / "values.yaml").write_text(f"servers: {SERVERS}\n")
+    (tmp_path / "templates").mkdir()
+    (tmp_path / "templates/zoo.yaml").write_text(_HELM_TEMPLATE)
+    program, *arguments = documented_command("helm")
+    command = [installed("kubernetes-helm") / program, *arguments, ".", "--set"]
+    assert "my-id-not-listed" in findings(cli, run([*command, "id=4"], tmp_path))
+    assert "my-id-not-listed" not in findings(cli, run([*command, "id=3"], tmp_path))
+
+
+# Its own /run, network and processes, so that nothing outlives the script.
+_UNSHARE = "unshare --mount --net --pid --mount-proc --fork --kill-child".split()
+_PODMAN_CONFIG = {
+    "CONTAINERS_CONF": """
+        [network]
+        network_backend = "netavark"
+        network_config_dir = "/run/networks"
+    """,
+    "CONTAINERS_STORAGE_CONF": """
+        [storage]
+        driver = "overlay"
+        graphroot = "/run/images"
+        runroot = "/run/containers"
+    """,
+}
+_PODMAN_SCRIPT = """
+mount -t tmpfs none /run
+ip link set lo up
+podman load -i image.tar
+{service} &
+until [ -S /run/podman/podman.sock ]; do kill -0 $!; sleep 0.1; done
+export DOCKER_HOST=unix:///run/podman/podman.sock
+labctl up --runtime docker
+podman ps --format "running {{{{.Names}}}}"
+labctl kill leader
+labctl down --yes
+"""
+
+
+@pytest.mark.docker
+@pytest.mark.engine
+@pytest.mark.skipif(not which("podman"), reason="podman is not installed")
+def test_lab_runs_on_podman(cli, tmp_path):
+    (service,) = documented_lines("podman")
+    run(["docker", "save", "-o", "image.tar", engine.base_image()], tmp_path)
+    for name, text in _PODMAN_CONFIG.items():
+        (tmp_path / name).write_text(text)
+        cli.environment[name] = str(tmp_path / name)
+    script = _PODMAN_SCRIPT.format(service=service)
+    output = run([*_UNSHARE, "bash", "-ec", script], tmp_path, cli.environment)
+    assert output.count("running quorumlab-") == 3
+    assert "new leader: n2 → n3" in output
+
+
+@pytest.fixture
+def bare_debian(tmp_path):
+    """An image of this machine's Debian release, with only apt and Python."""
+    suite = platform.freedesktop_os_release()["VERSION_CODENAME"]
+    contents = ["--variant=apt", "--include=python3"]
+    run(["mmdebstrap", *contents, suite, "debian.tar"], tmp_path)
+    image = run(["docker", "import", "debian.tar"], tmp_path).strip()
+    yield image
+    run(["docker", "rmi", image], tmp_path)
+
+
+@pytest.mark.docker
+@pytest.mark.skipif(not which("mmdebstrap"), reason="mmdebstrap is not installed")
+def test_apt_provides_java_servers_on_a_bare_debian(bare_debian, cli):
+    """The container uses this machine's network, to reach the package mirror."""
+    (line,) = documented_lines("apt")
+    script = f"""
+        apt update
+        {line} --yes
+        python3 -m labctl up --impl java --base-port {cli.base_port}
+        python3 -m labctl status -o json
+    """
+    path = f"PYTHONPATH={ROOT}:{sysconfig.get_path('purelib')}"
+    options = ["--rm", "--network", "host", "-v", f"{ROOT}:{ROOT}:ro", "-e", path]
+    output = run(["docker", "run", *options, bare_debian, "bash", "-ec", script], ROOT)
+    status = json.loads(output.splitlines()[-1])
+    assert status["quorum"]
+    assert [node["impl"] for node in status["nodes"]] == ["java"] * 3
