@@ -21,7 +21,9 @@ from tests.simulator.replay import REPLAY_COMMAND
 from tests.torture import figures
 
 STAGE = "simulator"
-BATCH_SIZE = times(100)  # schedules that one pool of processes runs
+# Fresh schedules in one test. Many schedules have no partition, so a smaller batch
+# would fall short of the minimums in `run_clean` by chance.
+BATCH_SIZE = max(40, times(100))
 # `make test` runs the first twenty, `make sim` two hundred, `make torture` a thousand.
 SHORT_RUNS = [range(10), range(10, 20)]
 LONG_RUNS = [
