@@ -238,6 +238,7 @@ def test_old_events_are_dropped_and_reloaded_on_demand(page: Page, cli: Cli) -> 
     cli.ok("do", "create /much 1")
     page.until(f"{TIMELINE}.first > 0 && {TIMELINE}.entries.length <= 40")
     page.until("!document.getElementById('earlier').hidden")
+    page.evaluate("void (quorumlab.limits.entries = Infinity)")  # events may still come
     kept = page.evaluate(f"{TIMELINE}.entries.length")
     page.press("Home")
     page.evaluate("document.getElementById('earlier').click()")

@@ -97,7 +97,7 @@ def test_a_leader_whose_disk_fails_under_load_loses_nothing(tmp_path: Path, seed
             victim.launcher = ours
             victim.start()
             ensemble.wait_serving()
-            work.wait_for_more(50)
+            work.wait_for_more(WRITES_MIN)
         check_current_logs(
             "failing fsync of a leader", work.history, ensemble, tmp_path
         )

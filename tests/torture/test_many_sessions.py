@@ -72,6 +72,7 @@ async def open_many_sessions(servers: Ensemble) -> int:
             await asyncio.sleep(0.5)
     assert set(closed.result()) == {b""}, "they were hung up on, without a word"
     await ping([callers[number] for number in live_sessions])
+    await asyncio.to_thread(servers.wait_in_sync)
     expected = f"zk_ephemerals_count\t{len(live_sessions)}\n"
     for server in servers.servers:
         words = await asyncio.to_thread(server.ask, "mntr")

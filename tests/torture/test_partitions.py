@@ -170,6 +170,8 @@ def test_ten_partitions_lose_nothing_and_no_minority_acknowledges(
 def _run_partition(fault: Fault, scene: LoadedEnsemble) -> PartitionResult:
     """Apply a partition, check both sides, and heal it."""
     ensemble, work, pinned_clients = scene
+    for client in pinned_clients.values():  # without a session it would send nothing
+        work.wait_acknowledged(time.monotonic(), client)
     leader_sid = ensemble.leader().sid
     rest = [(leader_sid + n - 1) % NODES + 1 for n in range(1, NODES)]
     pairs, minority = fault.pairs(leader_sid, rest), fault.minority(leader_sid, rest)

@@ -42,8 +42,9 @@ def test_ensemble_survives_pauses_longer_than_the_sync_limit(tmp_path: Path, see
         with work:
             work.wait_acknowledged(time.monotonic())
             for number in range(PAUSES):
-                followers = ensemble.followers()
-                server = rng.choice(followers) if number % 2 else ensemble.leader()
+                leader = ensemble.leader()
+                followers = [s for s in ensemble.servers if s is not leader]
+                server = rng.choice(followers) if number % 2 else leader
                 running_clients = [
                     pinned_clients[s.sid] for s in ensemble.servers if s is not server
                 ]

@@ -24,6 +24,7 @@ QUEUES = 3
 QUEUE_MAX = 12  # children of one client in one queue
 WRITE_INTERVAL_S = 0.1  # between two writes that are not waited for
 PAUSE_S = 0.002  # between two requests of a client: the checkers must keep up
+READER_SESSION_MS = 60_000  # the final reads must outlast a stall
 
 
 Address = tuple[str, int]  # a server's client address
@@ -161,7 +162,7 @@ def read_all_znodes(history: History, endpoints: Sequence[Address]) -> None:
     paths = {write.value or write.path for write in history.writes}
 
     async def read(number: int, endpoint: Address) -> None:
-        client = Client(number, [endpoint], history)
+        client = Client(number, [endpoint], history, READER_SESSION_MS)
         await client.call("sync", "/")
         answers = [await client.send("get", path) for path in sorted(paths)]
         results = await asyncio.gather(*answers)
