@@ -9,8 +9,9 @@ from typing import TYPE_CHECKING, Any
 
 from labctl.cluster.admin import AdminClient, exchange_of
 from labctl.cluster.spent_faults import full_disk, remaining_faults, remove_used_up
-from labctl.cluster.status import NodeView, look, verdict, verdict_phrase
+from labctl.cluster.status import NodeView, candidates, look, verdict, verdict_phrase
 from labctl.config.fault_ledger import Ledger, token
+from labctl.config.selectors import select
 from labctl.config.topology import Topology, load, save, traits
 from labctl.console.console import Console
 from labctl.console.line import STORY, WIRE
@@ -77,6 +78,12 @@ class OpenLab:
     def look(self) -> list[NodeView]:
         """Query the status of every node."""
         return look(self.topology, self.runtime)
+
+    def select(
+        self, targets: Sequence[str], views: Sequence[NodeView]
+    ) -> tuple[int, ...]:
+        """Return the nodes that a command is to change; print a hint if one is due."""
+        return select(targets, candidates(views), self.console.print)
 
     @cached_property
     def recorder(self) -> "Recorder":

@@ -324,13 +324,12 @@ def limit(
     duration: ForOption = "",
 ) -> None:
     """Give the containers of nodes less memory or CPU time."""
-    from labctl.cluster.status import select_sids
     from labctl.faults import node_faults
 
     limits = node_faults.parse_limits(memory, cpus)
     for_ms = parse_duration_ms(duration)
     with ctx.changing() as lab:
-        sids = select_sids(targets, lab.look())
+        sids = lab.select(targets, lab.look())
         lab.record_command("limit", [*targets, limits.detail], sids)
         fault_id = node_faults.limit(lab, sids, limits, for_ms)
         lab.console.print(Text("limit.set", {"nodes": sids, "detail": limits.detail}))

@@ -12,6 +12,7 @@ from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import NamedTuple
 
 from labctl.errors import NO_MATCH, USAGE, LabError
+from labctl.i18n.text import Text
 
 
 class SelectableNode(NamedTuple):
@@ -38,18 +39,22 @@ _SINGLE = re.compile(rf"{_SINGLE_TERM}(,{_SINGLE_TERM})*")  # 2, 1-3, leader, fo
 
 
 def select(
-    selectors: Sequence[str], nodes: Sequence[SelectableNode]
+    selectors: Sequence[str],
+    nodes: Sequence[SelectableNode],
+    hint: Callable[[Text], None] | None = None,
 ) -> tuple[int, ...]:
     """Return the ids that the selectors match, ascending.
 
     Selectors of single nodes form a union (`stop 1 3`, `kill leader follower:1`), as do
     comma lists; selectors of a kind of node intersect (`start voters down`). An empty
-    selector is a usage error; one without a match has its own exit code.
+    selector is a usage error; one without a match has its own exit code. `hint` is
+    called if `follower` or `observer`, which read like one node, select several.
     """
     if not selectors:
         raise LabError.of("target.none", USAGE, hint="target.hint")
     specific = [selector for selector in selectors if _SINGLE.fullmatch(selector)]
-    for term in ",".join(selectors).split(","):
+    terms = ",".join(selectors).split(",")
+    for term in terms:
         if _SINGLE.fullmatch(term) and not _match_term(term, nodes):
             raise _no_match_error([term], nodes)
     groups = [",".join(specific)] if specific else []
@@ -59,6 +64,10 @@ def select(
         target_sids &= _union(group.split(","), nodes)
     if not target_sids:
         raise _no_match_error(selectors, nodes)
+    for role in ("follower", "observer"):
+        sids = frozenset(target_sids & _match_role(role, nodes))
+        if hint and role in terms and len(sids) > 1:
+            hint(Text("target.several", {"role": role, "nodes": sids}))
     return tuple(sorted(target_sids))
 
 

@@ -69,7 +69,7 @@ def cut(lab: OpenLab, link: str, for_ms: int, *, real: bool = False) -> None:
 def unplug(lab: OpenLab, targets: Sequence[str], for_ms: int) -> None:
     """Disconnect nodes from the network, so no peer or client reaches them."""
     nodes = _candidates(lab)
-    target_sids = select(targets, nodes)
+    target_sids = select(targets, nodes, lab.console.print)
     rest = [node.sid for node in nodes if node.sid not in target_sids]
     links = grammar.links_between([rest, *([sid] for sid in target_sids)])
     spec = LinkFaultSpec("unplug", links, for_ms=for_ms, unplug=target_sids, real=True)

@@ -4,7 +4,7 @@ from collections.abc import Sequence
 
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor
-from labctl.cluster.status import NodeView, select_sids, verdict
+from labctl.cluster.status import NodeView, verdict
 from labctl.config.fault_ledger import Entry
 from labctl.events.lab_events import NodeEnded
 from labctl.events.settled import islands
@@ -101,7 +101,7 @@ def restart(lab: OpenLab, targets: Sequence[str], *, rolling: bool = False) -> N
         batches = [targets]
         if rolling:  # the leader goes last, so there is only one election
             leader = verdict(monitor.before).leader
-            sids = select_sids(targets, monitor.before)
+            sids = lab.select(targets, monitor.before)
             batches = [[str(s)] for s in sorted(sids, key=lambda sid: sid == leader)]
         for args in batches:
             target_sids = _resolve_targets(lab, "restart", args, monitor.before)
@@ -131,7 +131,7 @@ def _resolve_targets(
     args: Sequence[str] = (),
 ) -> tuple[int, ...]:
     """Resolve the targets, print the selected nodes, and record the command."""
-    target_sids = select_sids(targets, views)
+    target_sids = lab.select(targets, views)
     states = {view.node.sid: view.state for view in views}
     for sid in target_sids:
         lab.console.print(Text(f"is.{states[sid]}", {"sid": sid}))

@@ -3,7 +3,6 @@
 from collections.abc import Sequence
 
 from labctl.cluster.lab import OpenLab
-from labctl.cluster.status import select_sids
 from labctl.config.fault_ledger import Ledger
 from labctl.faults import node_faults
 from labctl.faults.active import blocked_links
@@ -21,7 +20,7 @@ def wipe(
 ) -> None:
     """Empty the disks of nodes; running nodes are killed first."""
     views = lab.look()
-    sids = select_sids(targets, views)
+    sids = lab.select(targets, views)
     lab.record_command("wipe", targets, sids)
     warning = node_faults.check_wipe_is_safe(views, sids, out_of_model=out_of_model)
     if running := lab.nodes(UP, PAUSED, among=sids):
@@ -39,7 +38,7 @@ def inject(
 ) -> None:
     """Inject a fault, narrate the nodes' reaction, and print what to expect."""
     views = lab.look()
-    sids = select_sids(targets, views)
+    sids = lab.select(targets, views)
     lab.record_command(fault.kind, [*targets, fault.detail], sids)
     with lab.monitor() as monitor:
         fault_id = node_faults.set_node_fault(lab, sids, fault)

@@ -12,7 +12,7 @@ from labctl.clients import reconfig
 from labctl.clients.endpoints import nodes_to_try
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.monitor import EventMonitor, state_from_views
-from labctl.cluster.status import NodeView, select_sids, verdict
+from labctl.cluster.status import NodeView, verdict
 from labctl.config.topology import (
     MAX_NODES_UNCONFIRMED,
     OBSERVER,
@@ -67,7 +67,7 @@ def remove(lab: OpenLab, targets: Sequence[str]) -> None:
     """Take servers out of the ensemble, then stop them; their disks stay."""
     _check_dynamic(lab)
     with lab.monitor() as monitor:
-        leaving = select_sids(targets, monitor.before)
+        leaving = lab.select(targets, monitor.before)
         roles = _roles(lab.topology)
         remaining = {sid: role for sid, role in roles.items() if sid not in leaving}
         _check_voters(remaining)

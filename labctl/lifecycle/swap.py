@@ -3,7 +3,7 @@
 from collections.abc import Sequence
 
 from labctl.cluster.lab import OpenLab
-from labctl.cluster.status import select_sids, verdict
+from labctl.cluster.status import verdict
 from labctl.errors import CONFLICT, USAGE, LabError
 from labctl.faults.active import faults
 from labctl.faults.outcome import print_outcome, settle
@@ -24,7 +24,7 @@ def swap(lab: OpenLab, targets: Sequence[str], impl: str) -> None:
         raise LabError.of("swap.faults", CONFLICT)
     with lab.monitor() as monitor:
         before = verdict(monitor.before)
-        sids = select_sids(targets, monitor.before)
+        sids = lab.select(targets, monitor.before)
         target = assign(lab.topology, sids, choice)  # refused before anything stops
         lab.record_command("swap", [*targets, "--impl", impl], sids)
         down_sids = {view.node.sid for view in monitor.before if not view.up}

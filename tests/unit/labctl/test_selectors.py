@@ -4,6 +4,8 @@ import pytest
 
 from labctl.config.selectors import SelectableNode, select
 from labctl.errors import LabError
+from labctl.execution.sandbox import Sandbox
+from labctl.i18n.text import Text
 
 LAB = [
     SelectableNode(1, voter=True, up=True, state="FOLLOWING"),
@@ -86,3 +88,35 @@ def test_leader_selector_without_a_leader_has_a_specific_error() -> None:
         select(["leader"], [SelectableNode(1, voter=True, up=True, state="LOOKING")])
     assert raised.value.message.key == "target.no-leader"
     assert raised.value.code == 4
+
+
+@pytest.mark.parametrize(
+    ("lang", "hint"),
+    [
+        ("en", "follower selects n1, n3; follower:1 picks one"),
+        ("zh", "follower 选中了 n1、n3；只选一个请写 follower:1"),
+    ],
+)
+def test_singular_role_that_selects_several_nodes_says_so(lang: str, hint: str) -> None:
+    with Sandbox() as sandbox:
+        sandbox.run("up")
+        assert sandbox.run(f"kill follower --lang {lang}").out.count(hint) == 1
+
+
+@pytest.mark.parametrize(
+    ("selectors", "roles"),
+    [
+        (["observer"], ["observer"]),
+        (["leader,follower"], ["follower"]),
+        (["followers"], []),
+        (["follower:1", "follower:2"], []),
+        (["leader,observer", "up"], []),  # only one observer is up
+    ],
+)
+def test_only_a_singular_role_gets_the_hint(
+    selectors: list[str], roles: list[str]
+) -> None:
+    hints: list[Text] = []
+    nodes = [*LAB, SelectableNode(6, voter=False, up=False, state="")]
+    select(selectors, nodes, hints.append)
+    assert [hint.params["role"] for hint in hints] == roles
