@@ -43,7 +43,7 @@ def announce(address: Address, console: Console) -> None:
     if address.exposed and not console.plain:
         code = StringIO()
         segno.make_qr(link).terminal(code, compact=not console.ascii)
-        console.raw(code.getvalue())
+        console.file(code.getvalue())
     console.print(Text("web.link", {"link": link}))
     console.print(Text("site.serving"))
     console.pipe.flush()

@@ -5,6 +5,7 @@ from typing import NamedTuple
 from labctl.clients.client import Client, request_body
 from labctl.clients.grammar import Command
 from labctl.clients.history import Call
+from labctl.console.glyphs import CONTROL, one_line
 from labctl.i18n.text import Text, text_or_literal
 from labctl.system import clock
 from node.wire import client as wire
@@ -13,6 +14,7 @@ from node.wire.jute import INT, read_ustring
 from node.zxid import counter_of, epoch_of, show
 
 _MODES = ("plain", "ephemeral", "sequential", "both")  # by the flags of a create
+_BINARY_SHOWN = 100  # characters
 ERROR_NAMES = {code: name for name, code in vars(Err).items() if isinstance(code, int)}
 
 
@@ -117,7 +119,7 @@ def result_text(result: CommandResult) -> Text:
     params: dict[str, object] = {
         "path": command.path,
         "made": call.value or command.path,
-        "value": call.value or "",
+        "value": _shown_value(call.value or ""),
         "names": "  ".join(sorted(call.names)),
         "count": len(call.names),
         "version": call.stat.version if call.stat else 0,
@@ -141,6 +143,14 @@ def result_text(result: CommandResult) -> Text:
     failed = {"result": result.result, "why": cause, "part": part}
     key = "data.failed.multi" if command.kind == "multi" else "data.failed"
     return Text(key, {**params, **failed})
+
+
+def _shown_value(value: str) -> str | Text:
+    """Return text as it is, and the beginning of binary data on one line."""
+    if not CONTROL.search(value):
+        return value
+    head = one_line(value[:_BINARY_SHOWN])
+    return Text("data.binary", {"head": head}) if len(value) > _BINARY_SHOWN else head
 
 
 def zxid_text(result: CommandResult) -> Text:

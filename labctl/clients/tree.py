@@ -9,6 +9,7 @@ from labctl.clients.endpoints import run_in_session, select_nodes, with_timeout
 from labctl.clients.node_reads import inspect_znodes
 from labctl.cluster.lab import OpenLab
 from labctl.console.console import Console
+from labctl.console.glyphs import one_line
 from labctl.console.results import Json, Result
 from labctl.errors import ASKED_FALSE, DONE, NO_MATCH, LabError
 from labctl.i18n.text import Text
@@ -98,7 +99,7 @@ def _format_znode(path: str, root: str, znode: Znode) -> str:
     name = path if path == root else path.rpartition("/")[2]
     line = " " + "  " * depth + name
     if znode.data:
-        data = "".join(c if c.isprintable() else repr(c)[1:-1] for c in znode.data)
+        data = one_line(znode.data)
         short_data = data if len(data) <= _DATA_SHOWN else data[: _DATA_SHOWN - 1] + "…"
         line += f" = {short_data}"
     line += f"  v{znode.version}"

@@ -15,7 +15,7 @@ from rich.console import RenderableType
 from rich.style import Style
 from rich.text import Text as RichText
 
-from labctl.console.glyphs import STYLES, ascii_only
+from labctl.console.glyphs import STYLES, ascii_only, escape_controls
 from labctl.console.line import STORY, Line
 from labctl.console.spans import COLOURS, SpanStream
 from labctl.console.streams import can_encode
@@ -159,7 +159,8 @@ class Console:
         return self.fit(text(message, self.lang, self.lab))
 
     def fit(self, content: str) -> str:
-        """Replace glyphs that the terminal does not support with ASCII."""
+        """Escape control characters, and replace unsupported glyphs with ASCII."""
+        content = escape_controls(content)
         return ascii_only(content) if self.ascii else content
 
     def print(self, message: Text) -> None:
@@ -262,7 +263,7 @@ class Console:
         self.pipe.write("[]" if before == "[" else "]")
 
     def raw(self, line: str) -> None:
-        """Print a line as it is."""
+        """Print a line without margin, wrapping or colour."""
         if self.quiet:
             self.suppressed_lines += line.splitlines()
         else:

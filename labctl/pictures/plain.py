@@ -6,7 +6,7 @@ import json
 
 from rich.cells import cell_len
 
-from labctl.console.glyphs import GLYPHS
+from labctl.console.glyphs import GLYPHS, escape_controls
 from labctl.console.line import STORY
 from labctl.events.recording import Recording
 from labctl.i18n.text import Text, text
@@ -134,8 +134,8 @@ def asciicast(run: Recording, scope: Scope, lang: str) -> str:
         elapsed = (record.at_ms - start_ms) / 1000
         clock += min(_IDLE_MAX_S, elapsed - before)
         before = elapsed
-        summary = text(line.what, lang)
-        reason = text(line.why, lang) if line.why else ""
+        summary = escape_controls(text(line.what, lang))
+        reason = escape_controls(text(line.why, lang)) if line.why else ""
         gap = " " * max(2, 34 - cell_len(summary))
         node = f"n{line.node}" if line.node else "  "
         label = f"\x1b[2mt+{elapsed:<6.2f}\x1b[0m {node:4}{summary}"

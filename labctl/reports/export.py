@@ -3,6 +3,7 @@
 import re
 from typing import NamedTuple
 
+from labctl.console.glyphs import escape_controls
 from labctl.errors import USAGE, LabError
 from labctl.events.recording import Recording
 from labctl.i18n.text import Text, text
@@ -54,7 +55,7 @@ def draw(
     if file_format == "svg":
         title = text(Text("picture.title", {"run": run.name}), lang)
         return svg(layout(run, scope, real=real_time), title, lang)
-    return _TEXT_WRITERS[file_format](run, scope, lang)
+    return escape_controls(_TEXT_WRITERS[file_format](run, scope, lang))
 
 
 def _event_number(run: Recording, moment: str, *, is_end: bool = False) -> int:
