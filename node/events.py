@@ -543,7 +543,7 @@ class SlowSync(NamedTuple):
 
 
 class SessionOpened(NamedTuple):
-    """A client got a session, or brought one here from another server."""
+    """A client got a session, or reconnected with one that it had."""
 
     session: int
     timeout_ms: int
@@ -580,6 +580,11 @@ class ClientLost(NamedTuple):
 
     session: int
     client: str
+    # If the server closed it: too-large | malformed | unimplemented | login-refused |
+    # unread-replies | not-serving | moved | shed
+    why: str = ""
+    length: int = 0  # of a request that is too large
+    limit: int = 0  # jute.maxbuffer, for such a request
 
 
 EVENTS: dict[str, Any] = {

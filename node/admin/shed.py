@@ -35,7 +35,8 @@ class ShedCommand:
         connections = list(node.service.connections)
         count = round(len(connections) * percentage / 100)
         for nth in range(count):
-            node.service.state.close(connections[nth * len(connections) // count])
+            conn = connections[nth * len(connections) // count]
+            node.service.state.close(conn, "shed")
         shed = ConnectionsShed(count, len(connections), percentage)
         node.service.notes.append(shed)
         node.settle_soon()

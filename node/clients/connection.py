@@ -128,6 +128,7 @@ class Connection:
         "unsent_bytes",
         "waiting",
         "waiting_bytes",
+        "why_closed",
     )
 
     def __init__(self, address: str, now_ms: int) -> None:
@@ -143,6 +144,7 @@ class Connection:
         # Complete requests are buffered until `out` is written.
         self.has_backlog = False
         self.closing = False  # write what is in `out`, then close
+        self.why_closed = ""  # if the server closed it: see `ClientLost`
         self.paused = False  # stop reading for now
         self.command = ""  # a four-letter word, which the shell answers
         self.argument: int | None = None  # the argument of `stmk`

@@ -106,7 +106,7 @@ class FinalProcessor:
         if (applied.err or applied.results) and _refused_as_moved(applied):
             # The session has moved to another server, so this connection must
             # send nothing more to its client (ZOOKEEPER-710).
-            self.state.close(conn)
+            self.state.close(conn, "moved")
             return
         took_ms = now_ms - request.at_ms
         self.took_ms.append(took_ms)

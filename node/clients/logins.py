@@ -39,7 +39,7 @@ class Logins:
         required_schemes = ",".join(sorted(self.settings.enforced))
         self._note_refused(conn, required_schemes, "", "not-logged-in")
         self.state.put(conn, reply(request.xid, 0, Err.LOGIN_REQUIRED))
-        self.state.close(conn)
+        self.state.close(conn, "login-refused")
 
     def answer(self, conn: Connection, request: Pending) -> None:
         """Check the client's credentials at once, ahead of its pending requests."""
@@ -55,13 +55,13 @@ class Logins:
         try:
             packet = read(AuthPacket, request.body, 0)[0]
         except MalformedRecord:
-            self.state.close(conn)
+            self.state.close(conn, "malformed")
             return
         scheme = packet.scheme or ""
         if scheme == "ensemble" and not self._is_our_ensemble(packet.auth):
             # No reply: the client should try another server.
             self._note_refused(conn, scheme, "", "other-ensemble")
-            self.state.close(conn)
+            self.state.close(conn, "login-refused")
         elif scheme in self.state.tree.acls.rules.schemes and (
             scheme == "ensemble"
             or authenticate(conn, scheme, packet.auth, self.settings)
@@ -71,7 +71,7 @@ class Logins:
             shown = scheme.partition(":")[0]  # `user:password` in the wrong argument
             self._note_refused(conn, shown, "", "unknown-scheme")
             self.state.put(conn, reply(request.xid, 0, Err.AUTH_FAILED))
-            self.state.close(conn)
+            self.state.close(conn, "login-refused")
 
     def _is_our_ensemble(self, name: bytes | None) -> bool:
         known = self.settings.ensembles
@@ -87,7 +87,7 @@ class Logins:
             if token is None:
                 raise MalformedRecord("no token")
         except MalformedRecord:
-            self.state.close(conn)
+            self.state.close(conn, "malformed")
             return
         if settings.users is None:
             self.state.put(conn, reply(request.xid, 0, Err.OK, buffer_bytes(None)))
@@ -116,7 +116,7 @@ class Logins:
             return
         err = Err.LOGIN_REQUIRED if required else Err.AUTH_FAILED
         self.state.put(conn, reply(request.xid, 0, err, empty_token))
-        self.state.close(conn)
+        self.state.close(conn, "login-refused")
 
     def _note_refused(self, conn: Connection, scheme: str, user: str, why: str) -> None:
         self.state.measures.counters["auth_failed_count"] += 1

@@ -59,6 +59,13 @@ def _no_nonce() -> str:
     raise AssertionError("a SASL login needs a source of nonces")
 
 
+def _client_lost(conn: Connection) -> ClientLost:
+    event = ClientLost(conn.session, conn.address, conn.why_closed)
+    if event.why != "too-large":
+        return event
+    return event._replace(length=conn.bytes_needed - INT.size, limit=limits.buffer_max)
+
+
 class Service:
     """Serves all client connections of one server.
 
@@ -121,7 +128,7 @@ class Service:
         self.state.upgrading.clear()
         for conn in self.connections:
             if not conn.command:  # a four-letter word is still answered
-                self.state.close(conn)
+                self.state.close(conn, "not-serving")
         self.requests.clear()
         self.revalidations.clear()
         self.state.pending_revalidations.clear()
@@ -210,7 +217,7 @@ class Service:
         if self.state.by_session.get(conn.session) is conn:
             del self.state.by_session[conn.session]
             if conn.state == OPEN:
-                self.notes.append(ClientLost(conn.session, conn.address))
+                self.notes.append(_client_lost(conn))
 
     def feed(self, conn: Connection, chunk: bytes, now_ms: int) -> None:
         """Process bytes from a client and act on every frame that is complete.
@@ -332,10 +339,10 @@ class Service:
         if len(rest) >= INT.size and conn.state != CONNECTING:
             (length,) = INT.unpack_from(rest)
             minimum = HEAD_BYTES if conn.state == OPEN else 0
-            if not minimum <= length <= limits.buffer_max:
-                self.state.close(conn)
-                return
             conn.bytes_needed = INT.size + length
+            if not minimum <= length <= limits.buffer_max:
+                self.state.close(conn, "malformed" if length < minimum else "too-large")
+                return
         conn.waiting = [rest]
         conn.waiting_bytes = len(rest)
 
@@ -421,7 +428,7 @@ class Service:
         for session in sessions:
             conn = self.state.by_session.get(session)
             if conn is not None and conn.state == OPEN:
-                self.state.close(conn)
+                self.state.close(conn, "moved")
 
     def _serve_buffered(self, session: int) -> None:
         """Serve the requests that a client sent before its session was open."""

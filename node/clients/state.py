@@ -187,7 +187,7 @@ class ClientState:
             return
         if op != REFUSE and not self.reads.supports(op):
             self.put(conn, reply(xid, -1, Err.UNIMPLEMENTED))
-            self.close(conn)
+            self.close(conn, "unimplemented")
             return
         zxid = self.tree.processed_zxid
         try:
@@ -251,10 +251,14 @@ class ClientState:
         self.sent += 1
         self.dirty[conn] = None
         if conn.unsent_bytes > UNSENT_BYTES_MAX and not conn.closing:
-            self.close(conn)
+            self.close(conn, "unread-replies")
 
-    def close(self, conn: Connection) -> None:
-        """Mark a connection to be flushed and closed by the I/O layer."""
+    def close(self, conn: Connection, why: str = "") -> None:
+        """Mark a connection to be flushed and closed by the I/O layer.
+
+        `why` is for `ClientLost`, so it is needed if the connection has a session.
+        """
+        conn.why_closed = conn.why_closed or why
         conn.closing = True
         self.drop_pending(conn)
         self.dirty[conn] = None

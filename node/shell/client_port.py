@@ -131,7 +131,8 @@ class ClientPort:
             self.move_task.cancel()
         for server in self.servers:
             server.close()
-        for client in list(self.clients.values()):
+        for conn, client in list(self.clients.items()):
+            conn.why_closed = conn.why_closed or "not-serving"
             client.transport.close()
 
     def flush(self) -> None:
@@ -251,6 +252,7 @@ class Client(asyncio.Protocol):
             conn.out.clear()
             conn.unsent_bytes = 0
             if self.transport.get_write_buffer_size() > UNSENT_MAX:
+                conn.why_closed = "unread-replies"
                 self.transport.abort()
                 return
         if conn.closing:

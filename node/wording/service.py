@@ -220,9 +220,24 @@ def session_closed(context: LogContext, event: events.SessionClosed) -> Lines:
 
 
 def client_lost(context: LogContext, event: events.ClientLost) -> Lines:
-    """Log that a client's connection broke."""
+    """Log that a client's connection broke, or why the server closed it."""
     session = _session(event.session)
     thread = f"NIOWorkerThread-{UNKNOWN}"
+    if event.why == "too-large":
+        trace = (
+            f"java.io.IOException: Len error. A message from /{event.client} with"
+            f" advertised length of {event.length} is either a malformed message or too"
+            f" large to process (length is greater than jute.maxbuffer={event.limit})"
+        )
+        close = "Exception causing close" if context.before(V3_8) else "Close"
+        text = f"{close} of session {session}"
+        yield Line(thread, "NIOServerCnxn", text, "WARN", trace)
+        return
+    if event.why:
+        text = f"Closed socket connection for client /{event.client}"
+        text += f" which had sessionid {session}, reason: {event.why}"
+        yield Line(thread, "NIOServerCnxn", text)
+        return
     text = "Unable to read additional data from client"
     if context.before(V3_8):
         text += f" sessionid {session}, likely client has closed socket"

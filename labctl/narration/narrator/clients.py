@@ -12,8 +12,15 @@ from node import events, login_events, service_events
 
 def _opened(event: events.SessionOpened) -> Narration:
     if event.reattached:
-        return story("SessionOpened.moved", "SessionOpened.moved.why")
+        return story("SessionOpened.resumed", "SessionOpened.resumed.why")
     return detail("SessionOpened")
+
+
+def _lost(event: events.ClientLost) -> Narration:
+    if not event.why:
+        return detail("ClientLost", "ClientLost.why")
+    level = story if event.why == "too-large" else detail
+    return level("ClientLost.closed", "ClientLost.{why}")
 
 
 def _login_refused(event: login_events.ClientLoginRefused) -> Narration:
@@ -31,7 +38,7 @@ NARRATORS: Narrators = {
     events.SessionRefused: story("SessionRefused", "SessionRefused.{why}"),
     events.SessionExpired: story("SessionExpired", "SessionExpired.why"),
     events.SessionClosed: detail("SessionClosed", "SessionClosed.why"),
-    events.ClientLost: detail("ClientLost", "ClientLost.why"),
+    events.ClientLost: _lost,
     login_events.ClientLoggedIn: detail("ClientLoggedIn", "ClientLoggedIn.why"),
     login_events.ClientLoginRefused: _login_refused,
     login_events.Audited: detail("Audited", "Audited.why"),

@@ -336,3 +336,17 @@ def test_a_zxid_is_shown_as_zookeeper_prints_it() -> None:
     stream.at(0.0, 1, events.ElectionStarted(2, 1, EPOCH_1, 1))
     (line,) = narrate_as_text(stream, cluster_led_by(2), CHINESE)
     assert "0x100000000" in line
+
+
+@pytest.mark.parametrize(
+    ("lang", "expected"),
+    [(ENGLISH, "session 0x7 reconnected here"), (CHINESE, "会话 0x7 重新连接到这里")],
+)
+def test_session_that_returns_to_its_server_has_not_moved(
+    lang: str, expected: str
+) -> None:
+    stream = Stream()
+    stream.at(0.0, 3, events.SessionOpened(7, 4000, False, "127.0.0.1:5000"))
+    stream.at(1.0, 3, events.SessionOpened(7, 4000, True, "127.0.0.1:5001"))
+    (line,) = narrate_as_text(stream, cluster_led_by(1), lang)
+    assert expected in line
