@@ -216,7 +216,6 @@ def _values(invocation: Invocation, params: Iterable[Param]) -> dict[str, Any]:
 
 
 def _value(param: Param, given: bool | str | list[str] | None) -> Any:  # noqa: FBT001
-    """Return a parameter's typed value, or its default if it was not given."""
     if given is None:
         return _default(param)
     if isinstance(given, bool):

@@ -45,5 +45,4 @@ def _literal(text: str) -> str:
 
 
 def _quote(text: str) -> str:
-    """Quote one argument of a systemd command line."""
     return '"' + text.replace("\\", "\\\\").replace('"', '\\"') + '"'

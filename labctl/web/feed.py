@@ -28,8 +28,8 @@ from labctl.pictures.html import diagram
 from labctl.pictures.spacetime import layout, whole
 from node.events import Record
 
-CHUNK_ENTRIES = 500  # entries
-CHUNKS_IN_MEMORY = 4  # chunks
+CHUNK_ENTRIES = 500
+CHUNKS_IN_MEMORY = 4
 _CAUSES_MAX = 2_000  # records in which a cause is looked for
 _ANY_BOOT = "BOOT"  # a placeholder in the file, which outlasts a boot
 

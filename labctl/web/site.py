@@ -13,7 +13,7 @@ from labctl.web.http import HttpRequest, Response, Stream, text_response
 
 BATCH_WINDOW_S = 0.05  # entries within this time are sent together
 HEARTBEAT_S = 15.0  # between heartbeats, which detect a disconnected client
-_ENTRIES_PER_EVENT = 200  # entries in one event
+_ENTRIES_PER_EVENT = 200
 
 
 class Site:
