@@ -98,7 +98,7 @@ def ex_look(ctx: Context) -> None:
 @command("labctl ex predict 3", name="ex predict", page_args=(PAGE_TEXT,))
 def ex_predict(
     ctx: Context,
-    answer: Annotated[str, Argument(metavar="[ANSWER]")] = "",
+    answer: Annotated[str, Argument()] = "",
     question: Annotated[str, Option(metavar="NAME")] = "",
 ) -> int:
     """Record a prediction, which cannot be changed afterwards."""
@@ -108,9 +108,7 @@ def ex_predict(
 
 
 @command("labctl ex claim 1", name="ex claim")
-def ex_claim(
-    ctx: Context, reason: Annotated[str, Argument(metavar="[REASON]")] = ""
-) -> int:
+def ex_claim(ctx: Context, reason: Annotated[str, Argument()] = "") -> int:
     """Claim that a level's goal is impossible, and choose the reason."""
     from labctl.classroom.levels.terminal import claim
 
@@ -212,7 +210,7 @@ def ex_present(
 
 
 @command("labctl ex new my-first", name="ex new")
-def ex_new(ctx: Context, name: Annotated[str, Argument(metavar="NAME")]) -> None:
+def ex_new(ctx: Context, name: Annotated[str, Argument()]) -> None:
     """Write a small exercise as a template."""
     from labctl.classroom.exercises import template
 

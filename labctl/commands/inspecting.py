@@ -121,9 +121,9 @@ def export(
     if file_format != "svg":
         ctx.warn_unused(f"--format {file_format}", "real_time")
     recording = find(run, ctx.lab, ctx.console)
-    moments = TimeOptions(first, last, at)
+    times = TimeOptions(first, last, at)
     lang = ctx.console.page_lang
-    drawing = draw(recording, moments, file_format, lang, real_time=real_time)
+    drawing = draw(recording, times, file_format, lang, real_time=real_time)
     if file is None:
         ctx.console.file(drawing)
     else:
@@ -222,15 +222,10 @@ def read(
     layout: Annotated[str, Option(metavar="LAYOUT")] = "",
 ) -> Result:
     """Annotate ZooKeeper logs, and suggest likely causes."""
-    from labctl.diagnosis.logs.report import (
-        LineFilter,
-        LogReport,
-        named_layout,
-        read_files,
-    )
+    from labctl.diagnosis.logs import report
 
-    parsed = read_files(files, named_layout(layout), ctx.console)
-    return LogReport(parsed, LineFilter(unknown, transitions))
+    parsed = report.read_files(files, report.named_layout(layout), ctx.console)
+    return report.LogReport(parsed, report.LineFilter(unknown, transitions))
 
 
 @read_command("labctl explain TRUNC")

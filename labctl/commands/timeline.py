@@ -106,14 +106,14 @@ def replay(
     from labctl.reports import replay
 
     recording = find(run, ctx.lab, ctx.console)
-    time_range = replay.TimeRange(from_s, to_s)
+    period = replay.TimeRange(from_s, to_s)
     if step:
         ctx.warn_unused("--step", "speed")
-        replay.step(recording, ctx.console, time_range)
+        replay.step(recording, ctx.console, period)
         return
     if speed is None:
         speed = 1 if ctx.console.out.is_terminal else 0
-    replay.replay(recording, ctx.console, time_range, speed)
+    replay.replay(recording, ctx.console, period, speed)
 
 
 @timeline_command("labctl diff RUN RUN")

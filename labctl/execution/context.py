@@ -87,9 +87,7 @@ class Context:
             raise LabError.of("lang.unknown", USAGE, hint="lang.hint", lang=lang)
         output = self.invocation.values.get("format", "text")
         if output not in ("text", "json"):
-            raise LabError.of(
-                "output.unknown", USAGE, hint="output.hint", output=output
-            )
+            raise LabError.of("output.unknown", USAGE, "output.hint", output=output)
         console_class = MuteConsole if self.caller.mute else Console
         console = console_class(
             lang, level, plain=options.plain, bare=options.ascii, out=self.caller.out

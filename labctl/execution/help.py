@@ -120,10 +120,7 @@ def param_rows(
 ) -> list[tuple[str, str]]:
     """Return the syntax and the description of each of a command's parameters."""
     return [
-        (
-            _signature(param),
-            _description(param, text(Text(help_key(param, command)), lang)),
-        )
+        (_signature(param), _description(param, command, lang))
         for param in params
         if not param.spec.hidden
     ]
@@ -151,8 +148,9 @@ def _signature(param: Param) -> str:
     return f"{', '.join(flags)} {placeholder}"
 
 
-def _description(param: Param, description: str) -> str:
+def _description(param: Param, command: str, lang: str) -> str:
     """Return a parameter's help, with its default in square brackets."""
+    description = text(Text(help_key(param, command)), lang)
     default = param.default
     if param.required or param.count == 0 or default in (None, "", 0, math.inf):
         return description

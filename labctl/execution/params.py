@@ -160,5 +160,4 @@ def _param(parameter: inspect.Parameter) -> Param:
 
 def one_of(choices: str, flags: str = "") -> Option:
     """Return an option with choices such as `en|zh`, for help and completion."""
-    complete = tuple(choices.split("|"))
-    return Option(flags, metavar=choices, complete=complete)
+    return Option(flags, metavar=choices, complete=tuple(choices.split("|")))

@@ -230,8 +230,7 @@ def _tick(source: ExampleSource) -> Text | None:
 
 
 def _example_node(source: ExampleSource) -> NodeState:
-    leader = source.cluster.leader()
-    return leader or next(iter(source.cluster.peers.values()))
+    return source.cluster.leader() or next(iter(source.cluster.peers.values()))
 
 
 def _occurrences(source: ExampleSource, term: str) -> Text:

@@ -80,9 +80,8 @@ def _rarity(word: str, lang: str) -> float:
 
 @cache
 def _index(lang: str) -> list[tuple[Passage, Counter[str]]]:
-    pages = SHIPPED.glob("docs/*/*.md")
     passages = [*_entries(lang)]
-    for page in sorted(pages):
+    for page in sorted(SHIPPED.glob("docs/*/*.md")):
         if (".zh" in page.suffixes) == (lang == CHINESE):
             passages += _paragraphs(page)
     return [(entry, _word_counts(entry)) for entry in passages]

@@ -86,12 +86,10 @@ def _refuse_other_owner(name: str, inventory: Inventory) -> None:
 def _remove_superseded(folder: Path, console: Console) -> None:
     """Kill this lab's stale processes, which its folder no longer records."""
     inventory = find(folder.name, engine=False)
-    resources = [
-        resource for resource in inventory.left_over() if resource.folder == str(folder)
-    ]
-    if resources:
-        print_resources(resources, console)
-        remove_resources(resources, console)
+    stale = [item for item in inventory.left_over() if item.folder == str(folder)]
+    if stale:
+        print_resources(stale, console)
+        remove_resources(stale, console)
 
 
 def _take_down(

@@ -27,7 +27,7 @@ from labctl.system.home import home, lab_folder
 from labctl.system.lock import locked
 from labctl.system.ports import describe_listener, is_port_in_use
 
-_KILL_TIMEOUT_S = 30.0  # how long a killed process may take to disappear
+_KILL_TIMEOUT_S = 30  # how long a killed process may take to disappear
 
 
 def up(
@@ -190,13 +190,12 @@ def check_ports_free(
 def _print_plan(lab: OpenLab, *, together: bool) -> None:
     topology = lab.topology
     console = lab.console
-    clients = [node.client for node in topology.nodes]
     params: dict[str, object] = {
         "voters": len(topology.voters),
         "observers": len(topology.observers),
         "runtime": Text(f"runtime.{topology.runtime}"),
         "order": ", ".join(map(str, [*topology.voters, *topology.observers])),
-        "clients": _format_ports(clients),
+        "clients": _format_ports([node.client for node in topology.nodes]),
         "admins": _format_ports([node.admin for node in topology.nodes if node.admin]),
         "tick": topology.settings.get("tickTime", plans.TICK_MS),
         "init": topology.settings.get("initLimit", plans.INIT_LIMIT),
@@ -327,6 +326,4 @@ def kill_nodes(lab: OpenLab, sids: Sequence[int]) -> None:
         lambda: not lab.nodes(UP, PAUSED, among=sids), _KILL_TIMEOUT_S, 0.02
     ):
         alive = tuple(lab.nodes(UP, PAUSED, among=sids))
-        raise LabError.of(
-            "node.unended", TIMED_OUT, nodes=alive, limit=int(_KILL_TIMEOUT_S)
-        )
+        raise LabError.of("node.unended", TIMED_OUT, nodes=alive, limit=_KILL_TIMEOUT_S)

@@ -37,13 +37,8 @@ def wait(lab: OpenLab, condition: str, timeout_s: float) -> None:
     while not predicate(views := lab.look()):
         if clock.monotonic() > deadline:
             now = verdict_phrase(views, lab.changed_rule())
-            raise LabError.of(
-                "wait.no",
-                TIMED_OUT,
-                condition=condition,
-                limit=f"{timeout_s:g}",
-                now=now,
-            )
+            params = {"condition": condition, "limit": f"{timeout_s:g}", "now": now}
+            raise LabError(Text("wait.no", params), None, TIMED_OUT)
         clock.sleep(_POLL_S)
     lab.console.print(Text("wait.yes", {"condition": condition}))
 

@@ -80,9 +80,7 @@ def _services(
     ]
     for node in nodes:
         node_variables = variables(blueprint.settings[node.sid]).items()
-        own_variables = {
-            name: text for name, text in node_variables if shared.get(name) != text
-        }
+        own = {name: text for name, text in node_variables if shared.get(name) != text}
         lines += [
             f"  n{node.sid}:",
             "    <<: *server",
@@ -91,7 +89,7 @@ def _services(
             f'    volumes: ["n{node.sid}:/data"]',
             "    environment:",
             "      <<: *ensemble",
-            *_entries("      ", {"ZOO_MY_ID": str(node.sid), **own_variables}),
+            *_entries("      ", {"ZOO_MY_ID": str(node.sid), **own}),
         ]
     volumes = [f"  n{node.sid}:" for node in nodes]
     return [*lines, "", *volume_comment, "volumes:", *volumes]
@@ -99,11 +97,9 @@ def _services(
 
 def variables(settings: Mapping[str, str]) -> dict[str, str]:
     """Convert zoo.cfg settings into the image's environment variables."""
-    values = {
-        VARIABLES[key]: text for key, text in settings.items() if key in VARIABLES
-    }
+    known = {VARIABLES[key]: text for key, text in settings.items() if key in VARIABLES}
     rest = [f"{key}={text}" for key, text in settings.items() if key not in VARIABLES]
-    return {**values, "ZOO_CFG_EXTRA": " ".join(rest)} if rest else values
+    return {**known, "ZOO_CFG_EXTRA": " ".join(rest)} if rest else known
 
 
 def server_line(node: Node) -> str:
@@ -114,7 +110,7 @@ def server_line(node: Node) -> str:
 
 def _entries(indent: str, entries: Mapping[str, str]) -> list[str]:
     """Return variables as YAML, with JSON quoting and compose's $$ escape."""
-    escaped = {
-        name: json.dumps(text).replace("$", "$$") for name, text in entries.items()
-    }
-    return [f"{indent}{name}: {text}" for name, text in escaped.items()]
+    return [
+        f"{indent}{name}: {json.dumps(text).replace('$', '$$')}"
+        for name, text in entries.items()
+    ]

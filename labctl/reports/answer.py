@@ -26,9 +26,7 @@ if TYPE_CHECKING:
     from labctl.diagnosis.logs.lookup import Answer
 
 _SERVER = re.compile(r"\b(?:n|node ?|server ?)(\d{1,3})\b", re.ASCII | re.IGNORECASE)
-_HYPOTHETICAL = re.compile(
-    r"\b(?:if|when|would|will)\b|如果|会怎|怎么办", re.IGNORECASE
-)
+_HYPOTHETICAL = re.compile(r"(?i)\b(?:if|when|would|will)\b|如果|会怎|怎么办")
 _CHINESE_TEXT = re.compile(r"[\u3400-\u9fff]")
 _ENGLISH_QUESTION = re.compile(r"(?i)(?:wh[a-z]+|how|can|does|do|is|are|should) \w+")
 _DATA_TERMS = ("stale-read", "durability", "ephemeral", "session", "client")

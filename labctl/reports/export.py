@@ -31,15 +31,10 @@ class TimeOptions(NamedTuple):
 
 
 def draw(
-    run: Recording,
-    moments: TimeOptions,
-    file_format: str,
-    lang: str,
-    *,
-    real_time: bool,
+    run: Recording, times: TimeOptions, file_format: str, lang: str, *, real_time: bool
 ) -> str:
     """Render the selected part of a recording in the given format."""
-    first, last, at = moments
+    first, last, at = times
     start = _event_number(run, first) if first else 1
     end = _event_number(run, last, is_end=True) if last else len(run.records)
     if start > end:

@@ -23,7 +23,7 @@ class TimeRange(NamedTuple):
 
 
 def narrated_lines(
-    run: Recording, console: Console, time_range: TimeRange
+    run: Recording, console: Console, period: TimeRange
 ) -> list[tuple[int, Line]]:
     """Return the numbered lines of a time range that the console's level shows."""
     start_ms = run.records[0].at_ms
@@ -32,17 +32,15 @@ def narrated_lines(
         (number, line)
         for number, _, line in narrated(run, java)
         if (line.is_shown_at(console.level) or line.bare)
-        and time_range.from_s <= (line.at_ms - start_ms) / 1000 <= time_range.to_s
+        and period.from_s <= (line.at_ms - start_ms) / 1000 <= period.to_s
     ]
 
 
-def replay(
-    run: Recording, console: Console, time_range: TimeRange, speed: float
-) -> None:
+def replay(run: Recording, console: Console, period: TimeRange, speed: float) -> None:
     """Narrate a time range; `speed` 2 is twice as fast, 0 does not wait at all."""
     _print_header(run, console)
     previous_ms = 0.0
-    for number, line in narrated_lines(run, console, time_range):
+    for number, line in narrated_lines(run, console, period):
         is_paced = speed and previous_ms
         gap_s = (line.at_ms - previous_ms) / 1000 / speed if is_paced else 0.0
         if gap_s > _IDLE_S:
@@ -54,10 +52,10 @@ def replay(
             return
 
 
-def step(run: Recording, console: Console, time_range: TimeRange) -> None:
+def step(run: Recording, console: Console, period: TimeRange) -> None:
     """Show one line per Enter; `b` steps back, also in the node states shown."""
     timeline = Timeline(run)
-    lines = narrated_lines(run, console, time_range)
+    lines = narrated_lines(run, console, period)
     _print_header(run, console)
     console.print(Text("replay.step"))
     index = -1

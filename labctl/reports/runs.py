@@ -89,9 +89,7 @@ class RunDiff(Result):
         }
 
 
-def _document(
-    milestone: Milestone | None, console: Console
-) -> dict[str, object] | None:
+def _document(milestone: Milestone | None, console: Console) -> Json | None:
     if milestone is None:
         return None
     return {

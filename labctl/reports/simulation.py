@@ -140,10 +140,8 @@ def _conclude(
         if request.bug is None:
             console.print(Text("sim.broken", {"seed": last.seed, "why": last.broken}))
         else:
-            violation = (
-                guarantee_text(verdicts[0]) if verdicts else _broken_rule(last.broken)
-            )
-            console.print(Text("sim.broken", {"seed": last.seed, "why": violation}))
+            why = guarantee_text(verdicts[0]) if verdicts else _broken_rule(last.broken)
+            console.print(Text("sim.broken", {"seed": last.seed, "why": why}))
             console.print(Text("sim.check", {"check": last.broken}))
         console.print(Text("sim.replay", {"command": request.command(last.seed)}))
         return BROKEN

@@ -70,9 +70,7 @@ class StatusReport(Result):
         fields = self.value.document(console)
         fields["faults"] = [fault._asdict() for fault in self.active]
         if self.broken:
-            fields["verdicts"] = [
-                _verdict_document(self.lab, e) for _, e in self.broken
-            ]
+            fields["verdicts"] = [_verdict_document(e, console) for _, e in self.broken]
         return fields
 
 
@@ -83,12 +81,12 @@ def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> StatusReport:
     return StatusReport(lab, views, sids, faults(lab), timed_verdicts(lab.folder))
 
 
-def _verdict_document(lab: OpenLab, event: GuaranteeBroken) -> dict[str, object]:
+def _verdict_document(event: GuaranteeBroken, console: Console) -> Json:
     return {
         "kind": event.kind,
         "nodes": event.nodes,
         "path": event.path or None,
-        "text": lab.console.text(guarantee_text(event)),
+        "text": console.text(guarantee_text(event)),
     }
 
 

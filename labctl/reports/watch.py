@@ -55,15 +55,15 @@ class Watch:
             return
         console = self.lab.console
         if console.quiet:  # one document for each event
-            reason = line.why and console.text(line.why)
-            kind = type(record.event).__name__
             event = {
                 "v": 1,
                 "at_ms": line.at_ms,
                 "node": line.node or None,
-                "kind": kind,
+                "kind": type(record.event).__name__,
+                "what": console.text(line.what),
+                "why": line.why and console.text(line.why),
             }
-            console.document({**event, "what": console.text(line.what), "why": reason})
+            console.document(event)
         elif self.columns:
             self._in_column(line)
         else:

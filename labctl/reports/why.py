@@ -48,10 +48,8 @@ def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reas
         return [explain_event(timeline, event)]
     cluster = timeline.at(timeline.end)
     if targets:
-        answers = [
-            explain_node(timeline, sid)
-            for sid in select(targets, selectable_nodes(cluster))
-        ]
+        sids = select(targets, selectable_nodes(cluster))
+        answers = [explain_node(timeline, sid) for sid in sids]
     else:
         answers = [explain_lab(timeline)]
     records = timeline.recording.records
@@ -122,9 +120,7 @@ def _show_reason(reason: Reason, console: Console) -> None:
     if reason.tally is not None:
         console.print(Text("why.count", {"count": reason.tally}))
     for number, rule in enumerate(reason.rules):
-        console.print(
-            Text("why.rule" if number == 0 else "why.rule-more", {"it": rule})
-        )
+        console.print(Text("why.rule-more" if number else "why.rule", {"it": rule}))
     steps = _steps_to_show(reason.chain, console)
     if steps:
         console.print(Text("why.chain"))

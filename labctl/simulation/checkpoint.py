@@ -63,9 +63,8 @@ class CheckpointCache:
             name: [known_blocks.get(block, block) for block in _blocks(data)]
             for name, data in read_files(folder).items()
         }
-        self._entries = [*checkpoints, _CachedCheckpoint(script, pickled, blocks)][
-            -KEPT_IN_MEMORY:
-        ]
+        checkpoints.append(_CachedCheckpoint(script, pickled, blocks))
+        self._entries = checkpoints[-KEPT_IN_MEMORY:]
 
     def load(self, script: Script) -> Checkpoint | None:
         """Return the newest cached checkpoint taken at a prefix of this script."""
@@ -91,9 +90,8 @@ def save(folder: Path, script: Script, machine: VirtualMachine) -> None:
         body = pickle.dumps((pickled, read_files(folder)))
         count = len(script.commands)
         write_atomically(_path(folder, count), _signature(folder, script, body) + body)
-        for old in [n for n in range(count) if _path(folder, n).exists()][
-            : 1 - KEPT_ON_DISK
-        ]:
+        earlier = [n for n in range(count) if _path(folder, n).exists()]
+        for old in earlier[: 1 - KEPT_ON_DISK]:
             _path(folder, old).unlink()
 
 

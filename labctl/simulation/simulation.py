@@ -11,12 +11,7 @@ import re
 import shlex
 import shutil
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import (
-    AbstractContextManager,
-    contextmanager,
-    nullcontext,
-    suppress,
-)
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
 from functools import partial
 from hashlib import sha256
 from pathlib import Path
@@ -273,10 +268,8 @@ class Simulation:
     def _save(self) -> None:
         assert self.machine is not None
         write_script(self.folder, self.script)
-        status = cached_status_of(self.machine, self.folder)
-        write_atomically(
-            self.folder / CACHED_STATUS, json.dumps(status._asdict()).encode()
-        )
+        status = cached_status_of(self.machine, self.folder)._asdict()
+        write_atomically(self.folder / CACHED_STATUS, json.dumps(status).encode())
         if not self.resident:
             checkpoint.save(self.folder, self.script, self.machine)
 

@@ -164,12 +164,9 @@ class Feed:
         key = (self.newest, lang)
         if self.diagram_cache[0] != key:
             chunk = _merge_chunks([*self.chunks][-2:])
+            records = tuple(chunk.records)
             run = Recording(
-                self.name,
-                tuple(chunk.records),
-                self.voters,
-                self.observers,
-                before=chunk.state,
+                self.name, records, self.voters, self.observers, before=chunk.state
             )
             drawing = diagram(layout(run, whole(run)), lang, chunk.before)
             self.diagram_cache = (key, _compact_json(drawing))
