@@ -121,7 +121,6 @@ class Faults:
         return True
 
     def _inject_partition(self, host: Host, rng: Random) -> bool:
-        """Cut some servers off from the others: one way, or both."""
         sids = list(self.world.hosts)
         isolated = {host.sid}
         if rng.random() < 0.6 and len(sids) > 1:

@@ -120,8 +120,6 @@ def summary(history: History, seconds: float, nodes: dict[int, int]) -> LoadSumm
 
 @dataclass
 class _LoadRunner:
-    """Runs the clients of one load."""
-
     lab: OpenLab
     plan: LoadPlan
     root: str

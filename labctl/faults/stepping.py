@@ -260,7 +260,6 @@ def _message_params(message: Message) -> dict[str, object]:
 
 
 def _timer_params(held: HeldMessages) -> dict[str, object]:
-    """Return the text parameters that describe the next timeout and its node."""
     timer = held.timers[0]
     timer_key = (timer.name, timer.left_ms)
     return {

@@ -17,7 +17,6 @@ _cut = History.cut
 
 
 def _without(kind: type, effects: list[do.Effect]) -> list[do.Effect]:
-    """Leave out one kind of effect."""
     return [effect for effect in effects if not isinstance(effect, kind)]
 
 

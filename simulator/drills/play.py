@@ -32,7 +32,6 @@ DRILLS: tuple[Drill, ...] = (
     disks.log_torn_and_continued,
 )
 
-
 # The voters that these drills need; with enough, they are drawn more often.
 VOTERS_BY_DRILL: Mapping[str, int] = {
     histories.snapshot_beyond_the_cut.__name__: 3,
