@@ -42,9 +42,7 @@ class PlannedFault(NamedTuple):
     roll: int
 
 
-def draw_plan(
-    rng: Random, for_ms: int, kinds: Iterable[str] = ()
-) -> list[PlannedFault]:
+def draw_plan(rng: Random, for_ms: int, kinds: Iterable[str]) -> list[PlannedFault]:
     """Draw a random plan; the default mix always has crashes and partitions."""
     fault_kinds = list(kinds)
     if not fault_kinds:

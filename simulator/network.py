@@ -25,9 +25,7 @@ SOCKET_LATENCY_US = (200, 600)
 class Network:
     """The open ports, the cut links and the latency of one simulation."""
 
-    def __init__(
-        self, scheduler: Scheduler, rng: Random, batch_seed: float = 0
-    ) -> None:
+    def __init__(self, scheduler: Scheduler, rng: Random, batch_seed: float = 0):
         self.scheduler = scheduler
         self.rng = rng
         self.batch_rng = Random(batch_seed)  # decides which packets arrive together

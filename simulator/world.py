@@ -53,9 +53,7 @@ class Scenario(NamedTuple):
 class World:
     """The servers, clients, network, disks and clock of one seeded schedule."""
 
-    def __init__(
-        self, seed: int, scenario: Scenario, host: Callable[..., Host]
-    ) -> None:
+    def __init__(self, seed: int, scenario: Scenario, host: Callable[..., Host]):
         """Build the world; no server is up before `boot_all`."""
         self.scheduler = Scheduler()
         self.later: Callable[..., None] = self.scheduler.later

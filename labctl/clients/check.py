@@ -100,14 +100,12 @@ def _missing_logs(history: History, final_txns: Sequence[TxnHeader]) -> Text | N
     return None
 
 
-def _has_other_writers(
-    servers: Sequence[Entries], root: str, sessions: set[int]
-) -> bool:
+def _has_other_writers(logs: Sequence[Entries], root: str, sessions: set[int]) -> bool:
     """Return whether other clients wrote below the load's root znode."""
     root_bytes = root.encode()
     return bool(root) and any(
         root_bytes in entry and header_of(entry).session not in sessions
-        for entries in servers
+        for entries in logs
         for entry in entries.values()
     )
 

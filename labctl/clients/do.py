@@ -145,9 +145,7 @@ def _explain_write_path(lab: OpenLab, results: Sequence[CommandResult]) -> None:
         lab.console.print(Text(key, {"node": node, "leader": leader}))
 
 
-def do_async(
-    lab: OpenLab, options: DoOptions, hold_s: float, after_s: float = 0
-) -> None:
+def do_async(lab: OpenLab, options: DoOptions, hold_s: float, after_s: float) -> None:
     """Send one write without waiting for its outcome.
 
     It is sent at once, or after a delay; `inf` waits for `send`.
@@ -195,12 +193,8 @@ def send(lab: OpenLab) -> None:
     for writer in open_writers:
         while (stage := stage_of(writer.path)) == SEND_REQUESTED:
             if clock.monotonic() > deadline:
-                raise LabError.of(
-                    "data.send.late",
-                    TIMED_OUT,
-                    line=writer.detail,
-                    limit=f"{TIMEOUT_S:g}",
-                )
+                params = {"line": writer.detail, "limit": f"{TIMEOUT_S:g}"}
+                raise LabError.of("data.send.late", TIMED_OUT, **params)
             clock.sleep(_POLL_S)
         if stage != SENT:
             raise LabError.of("data.send.ended", ASKED_FALSE, line=writer.detail)

@@ -68,7 +68,7 @@ async def _reconfigure(
                     current = await _read_config(client)
                     if current.roles == roles:
                         return current if was_tried else None
-                    request = _request(target, roles, current)
+                    request = _request(target, current)
                     was_tried = True
                     err = (await client.request_raw(Op.RECONFIG, pack(request))).err
                 except ConnectionLost:
@@ -94,14 +94,12 @@ async def _read_config(client: Client) -> Members:
     return Members(int(dict(pairs).get("version", "0"), 16), roles)
 
 
-def _request(
-    target: Topology, roles: Mapping[int, str], current: Members
-) -> ReconfigRequest:
+def _request(target: Topology, current: Members) -> ReconfigRequest:
     """Return the request that turns the current members into the wanted ones."""
-    joining = [sid for sid, role in roles.items() if current.roles.get(sid) != role]
-    leaving_sids = [sid for sid in current.roles if sid not in roles]
+    joining = [n for n in target.nodes if current.roles.get(n.sid) != n.role]
+    leaving_sids = [sid for sid in current.roles if sid not in target.sids]
     return ReconfigRequest(
-        ",".join(server_line(target, target.node(sid)) for sid in joining) or None,
+        ",".join(server_line(target, node) for node in joining) or None,
         ",".join(map(str, leaving_sids)) or None,
         None,
         current.version,

@@ -26,10 +26,8 @@ class SessionInfo(NamedTuple):
 
 
 def _query_all(lab: OpenLab, name: str) -> dict[int, dict[str, Any]]:
-    documents = {sid: lab.admin.fetch_json(sid, name) for sid in lab.topology.sids}
-    return {
-        sid: document for sid, document in documents.items() if document is not None
-    }
+    replies = {sid: lab.admin.fetch_json(sid, name) for sid in lab.topology.sids}
+    return {sid: reply for sid, reply in replies.items() if reply is not None}
 
 
 def sessions(lab: OpenLab) -> list[SessionInfo]:

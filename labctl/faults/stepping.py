@@ -45,21 +45,19 @@ def is_step_mode(lab: OpenLab) -> bool:
 
 def held_messages(lab: OpenLab) -> "HeldMessages":
     """Return the messages and timers that the running nodes are holding."""
-    stepping_sids: list[int] = []
+    sids: list[int] = []
     waiting: list[Message] = []
     timers: list[Timer] = []
     for sid in _running(lab):
         listing = lab.admin.listed(sid, "step")
         if not listing["on"]:
             continue
-        stepping_sids.append(sid)
+        sids.append(sid)
         waiting += [_parse_message(sid, fields) for fields in listing["waiting"]]
         timers += [Timer(sid, *timer) for timer in listing["timers"].items()]
     waiting.sort(key=lambda message: (message.at_ms, message.sender, message.number))
     timers.sort(key=lambda timer: timer.left_ms)
-    return HeldMessages(
-        lab.topology.lab, tuple(stepping_sids), tuple(waiting), tuple(timers)
-    )
+    return HeldMessages(lab.topology.lab, tuple(sids), tuple(waiting), tuple(timers))
 
 
 def step(lab: OpenLab, count: int | None) -> "HeldMessages":

@@ -181,9 +181,8 @@ class Model:
         parent = self._existing_node(header, parent_path)
         if parent.owner > 0:
             raise Violation(f"{header.zxid:#x} creates {path} below an ephemeral")
-        self._check_version(
-            header, parent_path, txn.parent_cversion, parent.cversion + 1
-        )
+        cversion = parent.cversion + 1
+        self._check_version(header, parent_path, txn.parent_cversion, cversion)
         if _SEQUENCE_SUFFIX.search(path):
             number = int(path[-10:])
             last = self.numbers.get(parent_path, -1)
@@ -192,9 +191,7 @@ class Model:
             self.numbers[parent_path] = number
         zxid = header.zxid
         time = header.time_ms
-        self._put(
-            parent_path, parent._replace(cversion=parent.cversion + 1, pzxid=zxid)
-        )
+        self._put(parent_path, parent._replace(cversion=cversion, pzxid=zxid))
         self._put(path, Node(txn.data, owner, 0, 0, zxid, zxid, zxid, time, time))
 
     def _delete(self, header: TxnHeader, path: str) -> None:
@@ -231,10 +228,7 @@ class Model:
         node = self._existing_node(header, txn.path)
         self._check_version(header, txn.path, txn.version, node.version + 1)
         new_node = node._replace(
-            data=txn.data,
-            version=txn.version,
-            mzxid=header.zxid,
-            mtime=header.time_ms,
+            data=txn.data, version=txn.version, mzxid=header.zxid, mtime=header.time_ms
         )
         self._put(txn.path, new_node)
 

@@ -276,9 +276,8 @@ class Checker:
 
     def _check_epoch_files(self, host: CheckedServer) -> None:
         """Epochs never decrease, and currentEpoch never exceeds acceptedEpoch."""
-        disk = host.disk
         sid = host.sid
-        epochs = _epochs_on(disk)
+        epochs = _epochs_on(host.disk)
         for name, before in self.epochs.get(sid, {}).items():
             if epochs.get(name, 0) < before:
                 raise Violation(f"n{sid} lowered its {name} from {before} to {epochs}")

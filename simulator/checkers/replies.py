@@ -99,18 +99,16 @@ class ReplyChecker:
                     DATA, request.path, zxid, existed=err == Err.OK
                 )
         elif request.op == Op.GET_CHILDREN and err == Err.OK:
-            self._check_children(request, zxid, body)
+            self._check_children(request.path, zxid, body)
             if request.watch:
                 self.watch_checker.register(CHILD, request.path, zxid, existed=True)
         elif request.op == Op.SYNC and err == Err.OK:
-            self._check_sync(request, zxid)
+            self._check_sync(request.seen, zxid)
         return err
 
-    def _check_sync(self, request: PendingRequest, zxid: int) -> None:
+    def _check_sync(self, seen: Mapping[int, int], zxid: int) -> None:
         """Check that a sync caught up, ignoring writes under later leaders."""
-        required = max(
-            (z for e, z in request.seen.items() if e <= self.epoch), default=0
-        )
+        required = max((z for e, z in seen.items() if e <= self.epoch), default=0)
         if zxid < required:
             raise Violation(
                 f"Sync: it brought {zxid:#x}, {required:#x} was shown before it"
@@ -199,13 +197,11 @@ class ReplyChecker:
                 f" was shown {_describe(seen)}"
             )
 
-    def _check_children(self, request: PendingRequest, zxid: int, body: bytes) -> None:
+    def _check_children(self, path: str, zxid: int, body: bytes) -> None:
         names = set(reply_children(body))
-        expected = self.history.children(request.path, zxid)
+        expected = self.history.children(path, zxid)
         if names - {"zookeeper"} != expected:
-            raise Violation(
-                f"Reads: below {request.path} at {zxid:#x}: {names ^ expected}"
-            )
+            raise Violation(f"Reads: below {path} at {zxid:#x}: {names ^ expected}")
 
 
 def reply_zxid(body: bytes) -> int:

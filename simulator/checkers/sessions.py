@@ -94,7 +94,8 @@ class SessionChecker:
         """Check that a learner's PING reply lists every session it heard from."""
         missing = self.unreported.get(sid, set()) - touches.keys()
         if missing:
-            raise Violation(f"Session life: n{sid} heard of {_hex(missing)}, in vain")
+            names = ", ".join(f"{session:#x}" for session in sorted(missing))
+            raise Violation(f"Session life: n{sid} heard of {names}, in vain")
         self.unreported[sid] = set()
 
     def expired(self, sid: int, session: int, now_ms: int) -> None:
@@ -155,7 +156,3 @@ class SessionChecker:
                     f"Ownership: {header.zxid:#x} was asked on a connection that"
                     f" {header.session:#x} had left before {move.proposed:#x}"
                 )
-
-
-def _hex(sessions: set[int]) -> str:
-    return ", ".join(f"{session:#x}" for session in sorted(sessions))

@@ -154,9 +154,7 @@ class Spec:
         server.phase = event.phase
         server.epoch = event.epoch or server.epoch
 
-    def _check_accepted_epoch(
-        self, server: Server, event: events.EpochAccepted
-    ) -> None:
+    def _on_epoch_accepted(self, server: Server, event: events.EpochAccepted) -> None:
         is_repeated = event.epoch == server.accepted
         if event.epoch < server.accepted or is_repeated != event.already:
             raise Violation(f"{server} accepted {event.epoch} after {server.accepted}")
@@ -202,24 +200,17 @@ class Spec:
             server.durable = min(server.durable, server.tree_zxid)
             server.committed = server.tree_zxid
 
-    def _check_established(
-        self, server: Server, event: events.LeaderEstablished
-    ) -> None:
-        if self.leaders.setdefault(event.epoch, server.sid) != server.sid:
-            raise Violation(
-                f"Leadership: n{self.leaders[event.epoch]} and {server}: {event.epoch}"
-            )
+    def _on_established(self, server: Server, event: events.LeaderEstablished) -> None:
+        epoch = event.epoch
+        if self.leaders.setdefault(epoch, server.sid) != server.sid:
+            raise Violation(f"Leadership: n{self.leaders[epoch]} and {server}: {epoch}")
         if self.lacks_quorum(event.sids, self.voters):
             names = ", ".join(f"n{sid}" for sid in sorted(event.sids))
-            raise Violation(
-                f"epoch {event.epoch} was established by {names}: no majority"
-            )
-        self.voters_by_epoch[event.epoch] = self.voters
-        if server.current != event.epoch:
-            raise Violation(
-                f"{server} leads epoch {event.epoch}, its disk says otherwise"
-            )
-        self.initial_zxids[event.epoch] = server.durable
+            raise Violation(f"epoch {epoch} was established by {names}: no majority")
+        self.voters_by_epoch[epoch] = self.voters
+        if server.current != epoch:
+            raise Violation(f"{server} leads epoch {epoch}, its disk says otherwise")
+        self.initial_zxids[epoch] = server.durable
 
     def _on_serving(self, server: Server, event: events.ServingClients) -> None:
         if server.phase != "broadcast" or server.current != event.epoch:
@@ -271,13 +262,13 @@ _RULES: dict[type[Any], Any] = {
     events.StateChanged: Spec._on_state_changed,
     events.ElectionStarted: Spec._check_vote,
     events.PhaseChanged: Spec._on_phase_changed,
-    events.EpochAccepted: Spec._check_accepted_epoch,
+    events.EpochAccepted: Spec._on_epoch_accepted,
     events.EpochAcked: Spec._on_epoch_acked,
     events.EpochSaved: Spec._check_saved_epoch,
     events.SyncReceived: Spec._on_sync_received,
     events.LeaderLost: Spec._on_leader_lost,
     events.NewLeaderReceived: Spec._on_new_leader,
-    events.LeaderEstablished: Spec._check_established,
+    events.LeaderEstablished: Spec._on_established,
     events.ServingClients: Spec._on_serving,
     events.TxnsProposed: Spec._check_proposal,
     events.TxnsLogged: Spec._check_logged,

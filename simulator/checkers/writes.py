@@ -46,7 +46,7 @@ class WriteChecker:
             return
         writes = self.by_xid[session].get(xid, [])
         self.proposals[session, xid] += 1
-        self.causes[zxid] = _possible_causes(writes, header, entry)
+        self.causes[zxid] = _possible_causes(writes, header.type, entry)
         if not self.causes[zxid] or self.proposals[session, xid] > len(writes):
             raise Violation(f"Integrity: {session:#x} did not ask for {zxid:#x}")
 
@@ -87,19 +87,17 @@ class WriteChecker:
             _check_not_overtaken(session, written, write, connection, epoch)
 
 
-def _possible_causes(
-    writes: list[Write], header: TxnHeader, entry: bytes
-) -> list[Write]:
+def _possible_causes(writes: list[Write], txn_type: int, entry: bytes) -> list[Write]:
     """Return the writes with this xid that fit the transaction."""
-    if header.type == Op.ERROR:
+    if txn_type == Op.ERROR:
         return list(writes)
-    same_op = [write for write in writes if write.op == header.type]
+    same_op = [write for write in writes if write.op == txn_type]
     same_content = [
         write
         for write in same_op
         if write.path.encode() in entry and (write.data or b"") in entry
     ]
-    if header.type == Op.MULTI:  # a refused one keeps none of its content
+    if txn_type == Op.MULTI:  # a refused one keeps none of its content
         return same_content or same_op
     return same_content
 

@@ -114,13 +114,11 @@ def _create_divergent_logs(
     """
     yield lambda: all_serving(world)
     client = rng.choice(world.clients)
-    first_leader = yield from _log_proposals_alone(
-        world, rng, client, other_voters(world)
-    )
-    rest = other_voters(world, first_leader)
-    second_leader = yield from _log_proposals_alone(world, rng, client, rest)
+    first = yield from _log_proposals_alone(world, rng, client, other_voters(world))
+    rest = other_voters(world, first)
+    second = yield from _log_proposals_alone(world, rng, client, rest)
     world.kill(*rest)
-    return first_leader, second_leader
+    return first, second
 
 
 def _log_proposals_alone(

@@ -128,9 +128,7 @@ class Monitor:
 class _Tap:
     """Intercepts a connection's traffic, and splits it into messages."""
 
-    def __init__(
-        self, monitor: ConnectionMonitor, write: Callable[[bytes], None]
-    ) -> None:
+    def __init__(self, monitor: ConnectionMonitor, write: Callable[[bytes], None]):
         self.monitor = monitor
         self.requests = Frames()
         self.replies = Frames()

@@ -80,8 +80,8 @@ class SessionMonitor:
         if session is None:
             return
         session.closing = True
-        leads_since_ms = self.serving_since_ms[leader]
-        contacts_ms = [leads_since_ms]  # a new leader restarts every timeout
+        # A new leader restarts every timeout.
+        contacts_ms = [self.serving_since_ms[leader]]
         for at_ms, sid in session.heard:
             # A learner reports its clients in its answer to the next PING.
             healthy_ms = max(self.last_fault_ms.get(sid, 0), self.serving_since_ms[sid])
