@@ -184,7 +184,6 @@ def token(folder: Path) -> str:
 
 
 def _migrate_v1(old: dict[str, Any]) -> dict[str, Any]:
-    """Return a version 1 entry with the current names."""
     entry = {_V1_FIELDS.get(name, name): value for name, value in old.items()}
     commands = {
         sid: {_V1_KINDS.get(kind, kind): items for kind, items in kinds.items()}

@@ -322,7 +322,6 @@ def _end_of_log(container: Container) -> float | None:
 
 
 def _name_taken_error(kind: str, holder: Container | Network) -> LabError:
-    """Return the error for a container or network that already has our name."""
     labels = labels_on(holder)
     lab = labels.get(LAB, "")
     key = "docker.held" if lab else "docker.held.stranger"

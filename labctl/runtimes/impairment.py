@@ -106,7 +106,6 @@ def set_limits(client: DockerClient, node: Container, impairments: Impairments) 
 
 
 def _unsupported_error(error: docker.errors.ContainerError) -> LabError:
-    """Return the error that names the tool or feature the Docker host lacks."""
     stderr = error.stderr or ""
     line = (stderr.strip().splitlines() or [str(error)])[-1]
     kernel = "qdisc" in stderr and ("unknown" in stderr or "not found" in stderr)

@@ -103,7 +103,6 @@ def _compiled(schema: Path) -> Any:
 def _describe_violation(
     error: JsonSchemaValueException,
 ) -> Iterator[tuple[Field, Text]]:
-    """Yield each field that violates the schema, with an explanation."""
     field = tuple(error.path[1:])
     value = error.value
     if error.rule == "required":

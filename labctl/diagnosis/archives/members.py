@@ -87,8 +87,6 @@ def _check_link(archive: Path, path: PurePosixPath, target: str) -> None:
 
 
 class _LimitedStream:
-    """A stream with a limit on how much can be read."""
-
     def __init__(self, archive: Path, file: IO[bytes]) -> None:
         self.archive = archive
         self.file = file

@@ -189,7 +189,6 @@ def _sort_key(path: AnyPath, file: Located) -> tuple[bool, ...]:
 
 
 def _bytes_needed(path: PurePosixPath) -> int:
-    """Return how many bytes of a file in an archive to keep."""
     needs_whole_file = _CONFIG_FILE_NAME.search(path.name) or path.suffix == ".sh"
     return SIZE_MAX + 1 if needs_whole_file else data_folder.HEAD_BYTES
 

@@ -173,7 +173,7 @@ class Server:
     image: str = ""
     dialect: Dialect | None = None
     is_guessed: bool = False  # the dialect: its image or entrypoint is not a known one
-    is_3_5_or_later: bool = True  # ZooKeeper 3.5 or later
+    is_3_5_or_later: bool = True
     variables: dict[str, Located] = field(default_factory=dict)
     script: str = ""  # what it runs instead of the image's own command
     own_entrypoint: bool = False  # the script replaces the entrypoint, too

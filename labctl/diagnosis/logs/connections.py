@@ -111,7 +111,6 @@ class _Client:
         self.times: dict[str, float] = {}  # began, dialed, connected
 
     def read(self, index: int, line: LogLine, key: str) -> None:
-        """Process one line of this client's log."""
         text = line.text
         if (
             key == "cl."

@@ -128,7 +128,6 @@ def _track_lifecycle(node: _NodeState, key: str) -> None:
 
 
 def _loss_reason(node: _NodeState, line: LogLine, key: str) -> str:
-    """Return why the leader was lost."""
     cause = leader_loss(line, key)
     if cause in ("eof", "reset") and _soon_after(node.paused_at_ms, line.at_ms):
         return "own-pause"
@@ -139,7 +138,6 @@ def _loss_reason(node: _NodeState, line: LogLine, key: str) -> str:
 
 
 def _sync_reason(key: str, own_zxid: str, last: str) -> Text:
-    """Explain why DIFF, TRUNC or SNAP was chosen, from the node's last zxid."""
     if not own_zxid:
         return Text(f"logwhy.{key}.bare")
     if key == "diff" and own_zxid == last:
@@ -171,7 +169,6 @@ def _record_vote(node: _NodeState, own_sid: int, params: Mapping[str, str]) -> N
 
 
 def _election_reason(node: _NodeState, leader: int) -> Text:
-    """Return the rule by which this server won the election."""
     params: dict[str, object] = {"leader": leader}
     if leader in node.established_leaders:
         return Text("logwhy.joined", params)

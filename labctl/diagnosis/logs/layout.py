@@ -138,7 +138,7 @@ def _trim_trace(trace: str) -> tuple[str, ...]:
 
 
 def _trace_line(previous: LogLine, line: LogLine) -> str:
-    """Return a stack trace line without its shared prefix; None for other lines."""
+    """Return a stack trace line without its shared prefix; "" for other lines."""
     if previous.source not in ("", line.source):
         return ""
     if _TRACE.match(line.message):

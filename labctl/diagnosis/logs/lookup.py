@@ -118,7 +118,6 @@ def _explain_error(query: str) -> Answer | None:
 
 
 def _explain_keeper_error(query: str) -> Answer | None:
-    """Explain text that contains `KeeperErrorCode = …`."""
     match = _KEEPER_ERROR.search(query)
     if match and (name := _ERROR_NAMES.get(_normalize_error(match[1]))):
         return _error_answer(name, Text("ask.inside", {"word": match[1]}))
@@ -166,7 +165,6 @@ def _explain_property(query: str) -> Answer | None:
 
 
 def _explain_refusal(query: str) -> Answer | None:
-    """Explain a bare "connection refused" message."""
     match = re.search("connection refused|econnrefused", query, re.IGNORECASE)
     if match is None:
         return None
@@ -194,7 +192,6 @@ def _explain_port(query: str) -> Answer | None:
 
 
 def _explain_ports(query: str) -> Answer | None:
-    """Explain each port that a question mentions."""
     port_numbers = re.findall(r"(?<!\d)\d{4}(?!\d)", query)
     port_numbers = [port for port in port_numbers if f"ask.port.{port}" in CATALOG]
     if not port_numbers or len(query) > _QUESTION_MAX:

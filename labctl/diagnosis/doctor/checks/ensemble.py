@@ -170,7 +170,6 @@ def _check_shared_volumes(ensemble: Sequence[Server]) -> Iterator[Finding]:
 
 
 def _compare_configs(first: Config, second: Config) -> Iterator[Finding]:
-    """Report where two servers disagree about members and limits."""
     for holder, other in ((first, second), (second, first)):
         for sid in sorted(holder.members.keys() - other.members.keys()):
             yield fix("list-lacks", other.where, sid=sid, other=holder.where)

@@ -25,7 +25,7 @@ class Project:
     def __init__(self, path: AnyPath, document: Located, variables: Variables) -> None:
         """`variables` are from .env files that the user named; they take precedence."""
         self.folder = path.parent
-        self.included_files = {v.path for v in variables.values()}  # included files
+        self.included_files = {v.path for v in variables.values()}
         self.parsed: dict[str, Located] = {}
         self.variables = environment.dotenv(self._file(".env")) | variables
         override = f"{path.name.removesuffix(path.suffix)}.override{path.suffix}"

@@ -126,7 +126,6 @@ class _Workload:
             server.variables[name] = map_value or written.with_value(text[:_VALUE_MAX])
 
     def _describe_pod(self, server: Server, container: Located) -> None:
-        """Fill in the server's replica count, host names, volumes and probes."""
         copies = self.spec.get("replicas")
         server.copies = copies.number(1)
         server.network = f"namespace {self.namespace}"
