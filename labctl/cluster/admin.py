@@ -83,12 +83,10 @@ def fetch_json(
         status, body = exchange(
             node, QUERY_TIMEOUT_S, ("GET", f"/commands/{command}"), b"", ""
         )
-        document = json.loads(body) if status == HTTPStatus.OK else None
+        reply = json.loads(body) if status == HTTPStatus.OK else None
     except (OSError, h11.ProtocolError, ValueError):
         return None
-    return (
-        document if isinstance(document, dict) and not document.get("error") else None
-    )
+    return reply if isinstance(reply, dict) and not reply.get("error") else None
 
 
 @dataclass(repr=False)  # it holds a secret

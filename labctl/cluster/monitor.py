@@ -70,9 +70,8 @@ class Hooks(NamedTuple):
     on_record: Callable[[Record], None] = lambda _record: None
     on_exit: Callable[[int], None] = lambda _sid: None  # a node ended by itself
     is_gone: Callable[[], bool] = lambda: False  # the lab was taken down
-    poll_eventless: Callable[[], Mapping[int, NodeState]] = (
-        dict  # nodes that only answer `srvr`
-    )
+    # For nodes that only answer `srvr`.
+    poll_eventless: Callable[[], Mapping[int, NodeState]] = dict
     java: JavaLog | None = None
     tap: Wiretap | None = None
 
@@ -195,10 +194,8 @@ class EventMonitor:
         )
         down_sids = [s for s in self.expected if self.runtime.run(s).condition == DOWN]
         for sid in sorted(down_sids):
-            params = {"why": self.runtime.last_output(sid)}
-            self.note(
-                sid, Text("NodeEnded.unasked"), Text("NodeEnded.unasked.why", params)
-            )
+            why = Text("NodeEnded.unasked.why", {"why": self.runtime.last_output(sid)})
+            self.note(sid, Text("NodeEnded.unasked"), why)
             self.hooks.on_exit(sid)
             self.mark_down(sid)
 

@@ -52,8 +52,7 @@ def query_srvr(node: Node, limit_s: float = QUERY_TIMEOUT_S) -> NodeAnswer | Non
     follower does not say whom it follows; leader 0 stands for that.
     """
     try:
-        address = (node.host, node.client)
-        with socket.create_connection(address, limit_s) as connection:
+        with socket.create_connection((node.host, node.client), limit_s) as connection:
             connection.sendall(b"srvr")
             with connection.makefile("rb") as answer:
                 text = answer.read(_BODY_MAX).decode("utf-8", "replace")

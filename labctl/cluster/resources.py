@@ -37,25 +37,21 @@ class Inventory(NamedTuple):
 
     def left_over(self) -> tuple[Resource, ...]:
         """Return the resources that no lab needs any more."""
-        return tuple(
-            resource for resource in self.resources if ownership(resource) == LEFT_OVER
-        )
+        return tuple(item for item in self.resources if ownership(item) == LEFT_OVER)
 
 
 def find(lab: str = "", *, engine: bool = True) -> Inventory:
     """Search local processes, Docker and Kubernetes for one lab's resources or all."""
     if sys.platform == "emscripten":  # a browser tab has no processes and no engine
-        return Inventory((), ())
+        return Inventory(())
     found = []
     warnings = []
     try:
         found += [*_processes(), *_incomplete_folders()]  # a hidden one may use them
     except LabError as error:
         warnings.append(Text("unasked.processes", {"why": error.message}))
-    finders = (
-        {"engine": _docker_resources, "cluster": _kube_resources} if engine else {}
-    )
-    for place, search in finders.items():
+    places = {"engine": _docker_resources, "cluster": _kube_resources} if engine else {}
+    for place, search in places.items():
         try:
             found += search(lab)
         except LabError as error:

@@ -30,9 +30,7 @@ if TYPE_CHECKING:
 
 RECORDINGS_KEPT = 20
 _MAX_ID_SHIFT_S = 1000
-_MTIME_TOLERANCE_S = (
-    2  # between a gzip header's whole second and the end of writing the file
-)
+_MTIME_TOLERANCE_S = 2  # from a gzip header's whole second until the file is written
 LATEST = "latest"
 _HINT_KEY = "run.hint"
 _SUFFIXES = (".jsonl.gz", ".jsonl")
@@ -64,10 +62,7 @@ def archive_lab(lab: OpenLab) -> Path | None:
 def archive(recording: Recording) -> Path:
     """Save a recording; if its timestamp id is taken, use the next free second."""
     moments = (time.localtime(time.time() + ahead) for ahead in range(_MAX_ID_SHIFT_S))
-    ids = [
-        f"{time.strftime('%Y%m%d-%H%M%S', moment)}-{recording.name}"
-        for moment in moments
-    ]
+    ids = [f"{time.strftime('%Y%m%d-%H%M%S', at)}-{recording.name}" for at in moments]
     newest = max({*ids[:-1]} & {*map(run_id, saved_paths())}, default=None)
     path = folder() / f"{ids[ids.index(newest) + 1 if newest else 0]}{_SUFFIXES[0]}"
     path.parent.mkdir(parents=True, exist_ok=True)

@@ -27,12 +27,8 @@ def remove_used_up(ledger: Ledger, admin: AdminClient) -> None:
 
 def full_disk(entries: Iterable[Entry], sid: int) -> str:
     """Return the full-disk fault that keeps this node from starting, or ""."""
-    disk_faults = (
-        fault
-        for fault in entries
-        if fault.detail.startswith("full") and sid in fault.commands
-    )
-    return next((entry.id for entry in disk_faults), "")
+    full_disks = (entry for entry in entries if entry.detail.startswith("full"))
+    return next((entry.id for entry in full_disks if sid in entry.commands), "")
 
 
 def used_up_client_faults(listings: Iterable[Mapping[str, Any] | None]) -> set[str]:

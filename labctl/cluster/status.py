@@ -80,10 +80,8 @@ def _query_node(topology: Topology, node: Node, runtime: Runtime) -> NodeView:
     if not traits(topology.runtime).has_ports:
         return NodeView(node, run, answer)
     if run.condition == DOWN:
-        may_be_foreign = (
-            node.host == LOOPBACK and not traits(topology.runtime).forwarded
-        )
-        is_held = answer is not None or (may_be_foreign and is_port_in_use(node.client))
+        may_be_held = node.host == LOOPBACK and not traits(topology.runtime).forwarded
+        is_held = answer is not None or (may_be_held and is_port_in_use(node.client))
         return NodeView(node, run, None, stranger=is_held)
     if answer is None:
         return NodeView(node, run, probe.query_srvr(node))  # no AdminServer

@@ -122,10 +122,8 @@ def _read(path: Path) -> _ConfigFile:
     settings = {match[1]: match[2] for match in map(_SETTING.match, lines) if match}
     if dynamic := settings.pop("dynamicConfigFile", ""):
         members = _read(_dynamic_file(path, dynamic))
-        dynamic_line = re.compile(r"\s*dynamicConfigFile\b")
-        lines = tuple(
-            f"# {line}" if dynamic_line.match(line) else line for line in lines
-        )
+        pattern = re.compile(r"\s*dynamicConfigFile\b")
+        lines = tuple(f"# {line}" if pattern.match(line) else line for line in lines)
         lines += members.lines
         settings |= members.settings
     return _ConfigFile(path, lines, settings)

@@ -49,6 +49,7 @@ _TIMESTAMP_LENGTH = len("2024-02-11T08:20:10")
 _MERGE_PATCH = "application/merge-patch+json"
 _NO_LOG_YET = (HTTPStatus.NOT_FOUND, HTTPStatus.BAD_REQUEST)  # a pod is starting
 _CONNECTION_ERRORS = (OSError, HTTPError, ApiException)
+Query = Iterable[tuple[str, str]]
 
 
 class Cluster:
@@ -148,9 +149,7 @@ class Cluster:
             if not isinstance(error.__cause__, _CONNECTION_ERRORS):
                 raise
 
-    def _log(
-        self, pod: str, query: list[tuple[str, str]], timeout_s: float | None
-    ) -> Iterator[bytes]:
+    def _log(self, pod: str, query: Query, timeout_s: float | None) -> Iterator[bytes]:
         request = self._request("GET", self.path(PODS, pod, "log"), query)
         with (
             _connection_errors(),
@@ -191,11 +190,7 @@ class Cluster:
         return partial(call, self.client.configuration, method, url, headers=headers)
 
     def _call(
-        self,
-        method: str,
-        path: str,
-        query: Iterable[tuple[str, str]] = (),
-        body: Object | None = None,
+        self, method: str, path: str, query: Query = (), body: Object | None = None
     ) -> tuple[int, bytes]:
         request = self._request(method, path, query, body)
         with _connection_errors():
@@ -206,11 +201,7 @@ class Cluster:
         return self.client.call_api(*request, _request_timeout=(_CONNECT_S, timeout_s))
 
     def _request(
-        self,
-        method: str,
-        path: str,
-        query: Iterable[tuple[str, str]] = (),
-        body: Object | None = None,
+        self, method: str, path: str, query: Query = (), body: Object | None = None
     ) -> Any:
         """Return method, URL, headers and body, including credentials."""
         kind = _MERGE_PATCH if method == "PATCH" else "application/json"

@@ -33,17 +33,10 @@ from labctl.runtimes.java import container as java
 from labctl.runtimes.java.distribution import is_image
 from labctl.runtimes.labels import description, labels_on, remove, resources
 from labctl.runtimes.owner import BOOT, FOLDER, LAB, NODE, TOPOLOGY, store_owner
-from labctl.runtimes.remote import (
-    Output,
-    RemoteFiles,
-    lines_of,
-    logs_in,
-    wipe_command,
-)
+from labctl.runtimes.remote import Output, RemoteFiles, lines_of, logs_in, wipe_command
 from labctl.system.ports import LOOPBACK
 
 _UID = 1000  # the image's user
-_CLIENT_PORT = config_files.CONTAINER_CLIENT  # inside every container
 _ADMIN_PORT = 8080
 _MARGIN_S = 2e-6  # a timestamp has nanoseconds, of which Python keeps microseconds
 
@@ -229,7 +222,7 @@ class DockerRuntime(RemoteFiles):
         self.client.volumes.create(volume, labels=labels)
         host = LOOPBACK if member.host == LOOPBACK else "0.0.0.0"
         ports: Any = {
-            f"{_CLIENT_PORT}/tcp": (host, member.client),
+            f"{config_files.CONTAINER_CLIENT}/tcp": (host, member.client),
             f"{_ADMIN_PORT}/tcp": (host, member.admin),
         }
         api = self.client.api
@@ -248,7 +241,7 @@ class DockerRuntime(RemoteFiles):
             hostname=f"n{sid}",
             labels={**labels, BOOT: boot, TOPOLOGY: to_json(self.topology)},
             environment={**lab_environment(self.folder, sid), "QUORUMLAB_BOOT": boot},
-            ports=[_CLIENT_PORT, _ADMIN_PORT],
+            ports=[config_files.CONTAINER_CLIENT, _ADMIN_PORT],
             host_config=api.create_host_config(
                 port_bindings=ports, binds=binds, tmpfs=tmpfs
             ),

@@ -8,12 +8,12 @@ is gone: `python -m labctl.runtimes.forwarding FOLDER`.
 import os
 import select
 import socket
-import subprocess
 import sys
 import threading
 import time
 from contextlib import ExitStack, closing, suppress
 from pathlib import Path
+from subprocess import PIPE
 
 from labctl.config.config_files import CONTAINER_CLIENT
 from labctl.config.topology import load
@@ -37,9 +37,7 @@ def ensure_forwarded(folder: Path) -> None:
     """Make sure that the lab's ports are forwarded; LabError if they are taken."""
     if _pid(folder):
         return
-    process = spawn(
-        python("-m", __name__, str(folder)), stdout=subprocess.PIPE, cwd="/"
-    )
+    process = spawn(python("-m", __name__, str(folder)), stdout=PIPE, cwd="/")
     assert process.stdout is not None
     with process.stdout as pipe:
         ready = bool(pipe.read())

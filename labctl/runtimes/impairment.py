@@ -35,11 +35,8 @@ def script(impairments: Impairments, address: Callable[[int], str]) -> str:
 
     `address` returns a peer's address, or "" if it currently has none.
     """
-    peers = {
-        int(entry["to"]): address(int(entry["to"]))
-        for entry in impairments
-        if entry["to"]
-    }
+    sids = [int(entry["to"]) for entry in impairments if entry["to"]]
+    peers = {sid: address(sid) for sid in sids}
     delayed = [
         entry
         for entry in impairments
@@ -89,12 +86,10 @@ def set_rules(run_once: Callable[..., bytes], node: Container, commands: str) ->
 
 def set_limits(client: DockerClient, node: Container, impairments: Impairments) -> None:
     """Set or lift the container's memory and CPU limits."""
-    limits = [entry for entry in impairments if entry["action"] == LIMIT]
-    total_memory = int(client.info()["MemTotal"])
-    memory = min(
-        (entry["memory"] for entry in limits if entry["memory"]), default=total_memory
-    )
-    cpus = min((entry["cpus"] for entry in limits if entry["cpus"]), default=0.0)
+    limits = [item for item in impairments if item["action"] == LIMIT]
+    total = int(client.info()["MemTotal"])
+    memory = min((item["memory"] for item in limits if item["memory"]), default=total)
+    cpus = min((item["cpus"] for item in limits if item["cpus"]), default=0.0)
     quota = int(cpus * _PERIOD_US) or -1
     call(
         node.update,

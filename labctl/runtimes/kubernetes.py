@@ -32,13 +32,7 @@ from labctl.runtimes.base import (
 from labctl.runtimes.manifests import Object
 from labctl.runtimes.objects import annotations_of
 from labctl.runtimes.owner import BOOT, FOLDER, TOPOLOGY, store_owner
-from labctl.runtimes.remote import (
-    Output,
-    RemoteFiles,
-    lines_of,
-    logs_in,
-    wipe_command,
-)
+from labctl.runtimes.remote import Output, RemoteFiles, lines_of, logs_in, wipe_command
 
 _PAUSED_KEY = "quorumlab.paused"
 _START_S = 180.0  # a host may have to fetch the image first
@@ -102,10 +96,8 @@ class KubernetesRuntime(RemoteFiles):
             self._remove_pod(f"{self.prefix}-{sid}")
         boot = secrets.token_hex(4)
         pod = self._new_pod(sid, old)
-        variables = {**lab_environment(self.folder, sid), "QUORUMLAB_BOOT": boot}
-        _container(pod)["env"] += [
-            {"name": n, "value": v} for n, v in variables.items()
-        ]
+        env = {**lab_environment(self.folder, sid), "QUORUMLAB_BOOT": boot}
+        _container(pod)["env"] += [{"name": n, "value": v} for n, v in env.items()]
         self._apply(pod, {BOOT: boot})
         self._wait_for_pod(pod["metadata"]["name"])
 

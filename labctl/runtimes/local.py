@@ -93,9 +93,8 @@ class LocalFiles(Runtime):
         trash_path = self.folder.with_name(f".{self.folder.name}.gone")
         shutil.rmtree(trash_path, ignore_errors=True)  # of a `down` that was killed
         try:
-            retry_while_in_use(
-                lambda: self.folder.rename(trash_path)
-            )  # at once, for any late writer
+            # Rename it first: it must go at once, for any late writer.
+            retry_while_in_use(lambda: self.folder.rename(trash_path))
         except PermissionError as error:
             if not LOCKS_FILES:
                 raise

@@ -4,7 +4,6 @@ A cluster is queried only if one of our labs has objects there: LABCTL_HOME/clus
 names the contexts.
 """
 
-from collections.abc import Mapping
 from pathlib import Path
 
 from labctl.runtimes.base import Resource
@@ -34,9 +33,7 @@ def remove(cluster: Cluster, item: Resource) -> None:
         _write(contexts_with_labs() - {cluster.place})
 
 
-def description(
-    cluster: Cluster, lab: str, marks: Mapping[str, str]
-) -> tuple[str, str]:
+def description(cluster: Cluster, lab: str, marks: dict[str, str]) -> tuple[str, str]:
     """Read a lab's topology and token from Kubernetes; "" for any that is missing."""
 
     def marked(kind: str) -> list[Object]:

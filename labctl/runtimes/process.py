@@ -155,11 +155,9 @@ class ProcessRuntime(LocalFiles):
         If the nonce is not visible, or the record is corrupt, match by zoo.cfg.
         """
         config = str(self.node_folder(sid) / "zoo.cfg")
-        for process in nodes():
-            if process.config == config and (
-                "" in (boot, process.boot) or process.boot == boot
-            ):
-                return process.pid
+        for node in nodes():
+            if node.config == config and ("" in (boot, node.boot) or node.boot == boot):
+                return node.pid
         return 0
 
     def _is_node(self, pid: int, sid: int) -> bool:

@@ -88,14 +88,13 @@ class SimRuntime(LocalFiles):
         _token: str,
     ) -> tuple[int, bytes]:
         """Ask a node's AdminServer; OSError if it does not answer."""
-        sid = node.sid
         method, target = request_line
         if not virtual():
-            answers = read_cached_status(self.folder).answers.get(str(sid), {})
+            answers = read_cached_status(self.folder).answers.get(str(node.sid), {})
             if method != "GET" or target not in answers:
                 raise TimeoutError("virtual time stands still")
             return HTTPStatus.OK, answers[target].encode()
-        if server := self._running(sid):
+        if server := self._running(node.sid):
             return server.answer(method, target, body)
         raise ConnectionRefusedError("Connection refused")
 

@@ -141,11 +141,8 @@ class SwarmRuntime(DockerRuntime):
                 paused = container is not None and container.status == "paused"
                 pid = _container_status(task).get("PID") or 0
                 return NodeRun(PAUSED if paused else UP, str(task["ID"]), int(pid))
-        codes = [
-            _container_status(task)["ExitCode"]
-            for task in tasks
-            if "ExitCode" in _container_status(task)
-        ]
+        statuses = map(_container_status, tasks)
+        codes = [status["ExitCode"] for status in statuses if "ExitCode" in status]
         return NodeRun(DOWN, exit_code=codes[0] if codes else None)
 
     def last_output(self, sid: int) -> str:

@@ -82,11 +82,9 @@ class CheckedYaml:
 
     def _lookalike(self, text: str, suspects: Container[int]) -> LabError | None:
         for number, line in enumerate(text.split("\n"), 1):
-            if number in suspects and (lookalike := _LOOKALIKE.search(line)):
-                reason = Text(
-                    f"ex.sign.{ord(lookalike[0][-1]):04x}", {"column": lookalike.end()}
-                )
-                return self._error_at(number, "", reason)
+            if number in suspects and (match := _LOOKALIKE.search(line)):
+                why = Text(f"ex.sign.{ord(match[0][-1]):04x}", {"column": match.end()})
+                return self._error_at(number, "", why)
         return None
 
     def _error_at(self, line: int, field: str, why: Text) -> LabError:

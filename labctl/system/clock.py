@@ -68,9 +68,7 @@ class Clock:
         thread = threading.Thread(target=loop.run_forever, daemon=True)
         thread.start()
         try:
-            yield lambda coroutine: asyncio.run_coroutine_threadsafe(
-                coroutine, loop
-            ).result()
+            yield lambda coro: asyncio.run_coroutine_threadsafe(coro, loop).result()
         finally:
             loop.call_soon_threadsafe(loop.stop)
             thread.join(2)

@@ -22,9 +22,7 @@ def parse_duration_ms(text: str | None, *, signed: bool = False) -> int:
 
 def duration_error(text: str, example: str) -> LabError:
     """Return the error for an invalid duration."""
-    return LabError.of(
-        "span.unknown", USAGE, hint="span.hint", words=text, example=example
-    )
+    return LabError.of("span.unknown", USAGE, "span.hint", words=text, example=example)
 
 
 def seconds(duration: str) -> float:

@@ -34,12 +34,10 @@ class EphemeralRange(NamedTuple):
     def params(self, ports: list[int]) -> dict[str, object]:
         """Return the text parameters for a warning about these ports."""
         low = self.first > _SUGGESTED_PORTS_END
-        advice = Text(
-            "ephemeral.below" if low else "ephemeral.reserve", {"first": self.first}
-        )
+        key = "ephemeral.below" if low else "ephemeral.reserve"
         port_range = f"{ports[0]}-{ports[-1]}" if len(ports) > 1 else str(ports[0])
         params = {"ports": port_range, "first": self.first, "last": self.last}
-        return {**params, "instead": advice}
+        return {**params, "instead": Text(key, {"first": self.first})}
 
 
 def ephemeral_range(kernel: Path = _KERNEL_SETTINGS) -> EphemeralRange | None:

@@ -145,9 +145,7 @@ def _zip_members(archive: Path) -> Iterator[Member]:
                 continue
             with zip_file.open(info) as file:
                 if stat.S_ISLNK(info.external_attr >> 16):
-                    _check_link(
-                        archive, path, file.read(4096).decode("utf-8", "replace")
-                    )
+                    _check_link(archive, path, file.read(4096).decode(errors="replace"))
                 else:
                     yield path, file
 

@@ -65,7 +65,6 @@ _CONNECTION_LOSS = re.compile(
     r"|ZooKeeper \w+ failed after"
 )
 _TIMEOUT = re.compile(r"Timed out waiting for conn|(?:Zk|Kazoo)Timeout|within \d+ ?ms")
-_CLIENT_STARTED = "Initiating client connection"
 _HOST_PORT = r"[\w\[/][\w.:/<>%()\[\]-]{0,300}:\d{2,5}(?!\d)"
 _ADDRESSES = re.compile(
     r"(?:\b(?:ser?vers?|to|at|occurred|address(?:es)?|nodes|string|connectString|hosts?"
@@ -112,11 +111,8 @@ class _Client:
 
     def read(self, index: int, line: LogLine, key: str) -> None:
         text = line.text
-        if (
-            key == "cl."
-            and not self.continuations
-            and not any(map(text.lower().__contains__, _TOPICS))
-        ):
+        may_be_foreign = key == "cl." and not self.continuations
+        if may_be_foreign and not any(map(text.lower().__contains__, _TOPICS)):
             return  # most lines of another program's log
         self._collect_evidence(text, line.at_ms or 0.0)
         if "Client environment" in text:
@@ -153,7 +149,7 @@ class _Client:
 
     def _collect_evidence(self, text: str, at_ms: float) -> None:
         self.evidence |= evidence_in(text)
-        if _CLIENT_STARTED in text:
+        if "Initiating client connection" in text:
             self.times = {"began": at_ms}
         elif "Opening socket" in text:
             self.times.setdefault("dialed", at_ms)

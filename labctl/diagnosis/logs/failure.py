@@ -99,7 +99,7 @@ class Failure(NamedTuple):
         if self.how in ("refused", "no-route"):
             evidence = evidence - {"accepted"}  # that was before this failure
         loopback = host in ("localhost", "::1") or host.startswith("127.")
-        is_old_client = evidence >= {"old-client", "new-java"}
+        old_client = evidence >= {"old-client", "new-java"}
         two_ports = bool(re.fullmatch(r"[^:]+:\d+:\d+", self.address))
         conclusions = {
             "loopback": loopback,
@@ -107,8 +107,7 @@ class Failure(NamedTuple):
             "numeric": loopback or bool(re.fullmatch(r"[\d.]+|[\da-f]*:.*:.*", host)),
             "two-ports": two_ports,
             "pod": bool(re.match(r"[a-z][\w-]*-\d+\.(?:[\w-]+$|.*\bsvc\b)", host)),
-            "cannot-parse": two_ports
-            or (is_old_client and "looked-up" not in evidence),
+            "cannot-parse": two_ports or (old_client and "looked-up" not in evidence),
             "dropped": self.how == "silent" and "accepted" not in evidence,
         }
         return {*evidence, *(name for name, holds in conclusions.items() if holds)}

@@ -244,7 +244,7 @@ def _isolated(entries: Log) -> Iterator[LogFinding]:
     """Report servers that asked for votes until the log ends, and got none."""
     attempts: dict[int, LogEntry] = {}
     larger_sids: dict[int, set[int]] = {}
-    progressed_nodes = set()
+    progressed = set()
     for entry in entries:
         key = entry.key
         if key in _VOTE_REQUEST_KEYS:
@@ -254,15 +254,10 @@ def _isolated(entries: Log) -> Iterator[LogFinding]:
         elif key in SERVING_KEYS or (
             key == "vote" and int(entry.params["sid"]) != entry.node
         ):
-            progressed_nodes.add(entry.node)
+            progressed.add(entry.node)
     in_election = {entry.node for entry in entries if entry.key == "asks"}
     for node, entry in attempts.items():
-        if (
-            node in progressed_nodes
-            or node not in in_election
-            or entry.host
-            or not node
-        ):
+        if node in progressed or node not in in_election or entry.host or not node:
             continue
         if ids := larger_sids.get(node):
             params = {"who": node, "larger": ", ".join(f"n{n}" for n in sorted(ids))}
@@ -281,11 +276,8 @@ def _stalls(entries: Log) -> Iterator[LogFinding]:
         elif entry.key not in _STALL_EFFECT_KEYS:
             continue
         for kind, stall in latest.items():
-            is_recent = (entry.line.at_ms or 0) - (stall.line.at_ms or 0) < _IMPACT_MS
-            weight = (
-                is_recent and entry.key in _STALL_EFFECT_KEYS,
-                stall_ms(stall.line),
-            )
+            recent = (entry.line.at_ms or 0) - (stall.line.at_ms or 0) < _IMPACT_MS
+            weight = (recent and entry.key in _STALL_EFFECT_KEYS, stall_ms(stall.line))
             if kind not in worst or weight > worst[kind][:2]:
                 worst[kind] = (*weight, stall)
     for harmful, ms, entry in sorted(worst.values(), key=lambda item: -item[1]):

@@ -43,8 +43,6 @@ _TRACE_LINES_MAX = 60  # lines of a stack trace that are kept
 _CAUSES_MAX = 500  # lines among which its causes are kept
 _LEVELS = {"WARNING": "WARN", "SEVERE": "ERROR", "CRITICAL": "FATAL", "NOTICE": "INFO"}
 _CLASSLESS = "no-class"
-_SYSLOG_TIME_FORMAT = "%Y %b %d %H:%M:%S"
-_MONTH_NAME_FORMAT = "%d-%b-%Y %H:%M:%S"
 _GROUP_NAMES = ("at", "myid", "level", "thread", "cls", "message")
 _USUAL_STAMP_LENGTH = len("2024-02-11 08:20:10,101")
 _FRACTION = re.compile(r"[.,:](\d{1,9})")
@@ -112,11 +110,7 @@ def read_lines(
     previous: LogLine | None = None
     rest: list[str] = []
     for line in _parse_lines(enumerate(lines, first), chosen):
-        if (
-            previous is not None
-            and not line.has_layout
-            and (trace := _trace_line(previous, line))
-        ):
+        if previous and not line.has_layout and (trace := _trace_line(previous, line)):
             rest += [trace] if _should_keep(len(rest), trace) else []
             continue
         if previous is not None:
@@ -156,23 +150,19 @@ def _trace_line(previous: LogLine, line: LogLine) -> str:
 def _parse_lines(
     lines: Iterable[tuple[int, str]], chosen: Layout | None
 ) -> Iterator[LogLine]:
-    cleaned = (
-        (number, text) for number, line in lines if (text := clean(line)).strip()
-    )
-    sample = list(islice(cleaned, _SAMPLE))
+    texts = ((number, text) for number, line in lines if (text := clean(line)).strip())
+    sample = list(islice(texts, _SAMPLE))
     votes = Counter(
         detected
         for _, text in sample
         if chosen is None and not _TRACE.match(text) and (detected := find_layout(text))
     )
     # A layout that names a class beats one that only has a level.
-    layouts = sorted(
-        votes, key=lambda it: (it.inner.startswith(_CLASSLESS), -votes[it])
-    )
-    layouts = [chosen] if chosen else layouts[:8]
+    ranked = sorted(votes, key=lambda it: (it.inner.startswith(_CLASSLESS), -votes[it]))
+    layouts = [chosen] if chosen else ranked[:8]
     parsers = [_parser_for(layout) for layout in layouts]
     searches = 0 if chosen else _SEARCHES_MAX
-    for position, (number, text) in enumerate(chain(sample, cleaned)):
+    for position, (number, text) in enumerate(chain(sample, texts)):
         line = None
         for parser in parsers:
             if (line := parser(text, number)) is not None:
@@ -352,9 +342,9 @@ def _split_fraction(stamp: str) -> tuple[str, str]:
     """Split 2024-02-11 08:20:10,101+01:00 into its second and its fraction."""
     if stamp[0].isalpha():  # Feb 11 08:20:10: any leap year
         dated = f"1972 {stamp}"
-        return datetime.strptime(dated, _SYSLOG_TIME_FORMAT).isoformat(" "), ""  # noqa: DTZ007
+        return datetime.strptime(dated, "%Y %b %d %H:%M:%S").isoformat(" "), ""  # noqa: DTZ007
     if stamp[3:6].isalpha():  # 22-Jan-2026 11:59:37
-        parsed = datetime.strptime(stamp[:20], _MONTH_NAME_FORMAT)  # noqa: DTZ007
+        parsed = datetime.strptime(stamp[:20], "%d-%b-%Y %H:%M:%S")  # noqa: DTZ007
         stamp = f"{parsed:%Y-%m-%d %H:%M:%S}{stamp[20:]}"
     if stamp[2:3] == ":":
         stamp = f"1970-01-02 {stamp}"

@@ -249,10 +249,8 @@ def _narration_lines(console: Console, entries: list[LogEntry]) -> Iterator[str]
         lines = list(group)
         if fold and key in COLLAPSED_KEYS and len(lines) > 1:
             description = Text(f"log.{key}", lines[0].params)
-            summary_text = Text(
-                "read.folded", {"count": len(lines), "what": description}
-            )
-            yield _line_prefix(lines[0]) + text(summary_text, console.lang)
+            folded = Text("read.folded", {"count": len(lines), "what": description})
+            yield _line_prefix(lines[0]) + text(folded, console.lang)
         else:
             yield from (_format_entry(console, entry) for entry in lines)
 
@@ -261,10 +259,8 @@ def _images(entries: list[LogEntry]) -> list[Dialect]:
     """Return the container images that may have produced this log."""
     start = " ".join(entry.line.raw for entry in entries[:_BATCH_LINES]).lower()
     images = (BITNAMI, CONFLUENT)
-    markers = {image: (image.name, image.conf_dir, image.data_dir) for image in images}
-    named = [
-        image for image in markers if any(sign in start for sign in markers[image])
-    ]
+    signs = {image: (image.name, image.conf_dir, image.data_dir) for image in images}
+    named = [image for image in signs if any(sign in start for sign in signs[image])]
     return named or [OFFICIAL, BITNAMI]
 
 

@@ -94,10 +94,8 @@ def _read_stream(name: str, file: IO[bytes]) -> Source:
         buffered = io.BufferedReader(cast(io.RawIOBase, file))
     if not buffered.peek(2).startswith(_GZIP_MAGIC):
         return _lines(name, _entries(buffered))
-    with gzip.GzipFile(fileobj=buffered) as decompressed:
-        return _lines(
-            name, _entries(io.BufferedReader(decompressed), UNPACKED_BYTES_MAX)
-        )
+    with gzip.GzipFile(fileobj=buffered) as unpacked:
+        return _lines(name, _entries(io.BufferedReader(unpacked), UNPACKED_BYTES_MAX))
 
 
 def _entries(file: io.BufferedReader, max_bytes: int = 0) -> Iterator[str]:
@@ -126,14 +124,13 @@ def split(file: IO[bytes], max_bytes: int = 0, start: bytes = b"") -> Iterator[s
 
     `start` holds the bytes that were already read.
     """
-    start = start or file.read(_BLOCK_BYTES)
-    encoding = encoding_of(start)
+    block = start or file.read(_BLOCK_BYTES)
+    encoding = encoding_of(block)
     decoder = io.IncrementalNewlineDecoder(
         codecs.getincrementaldecoder(encoding)("replace"), translate=True
     )
     line = ""
     seen = 0
-    block = start
     while block:
         seen += len(block)
         if max_bytes and seen > max_bytes:

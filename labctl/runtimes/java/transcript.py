@@ -322,9 +322,7 @@ class _Boot:
             )
 
     def resigned(self, reason: str) -> None:
-        matches = (
-            cause for fragment, cause in _STEP_DOWNS.items() if fragment in reason
-        )
+        matches = (cause for words, cause in _STEP_DOWNS.items() if words in reason)
         why = next(matches, reason if self.epoch else "no-epoch-quorum")
         synced = _sids(reason.partition("sids:")[2]) or (self.sid,)
         self.cause = (self.note(events.LeadershipLost(why, synced, self.need)),)

@@ -198,17 +198,16 @@ def _check_pods(server: Server) -> Iterator[Finding]:
         if strict and pods.ready_only_service:
             yield fix("c-not-ready-hidden", pods.ready_only_service, name=name)
     service = pods.service.text
+    hosts = " ".join(server.config.hosts)
     pattern = rf"(?<!\S){re.escape(name)}-\d+\.([a-z0-9-]+)"
-    wrong_names = {*re.findall(pattern, " ".join(server.config.hosts))} - {service}
+    wrong_names = {*re.findall(pattern, hosts)} - {service}
     if service and (wrong_names or (pods.headless and service not in pods.headless)):
         called = min(wrong_names, default=service)
         usable = [c for c in (called, service) if c in pods.headless]
         correct = [*usable, *pods.headless, called][0]
         params = {"name": name, "service": service, "called": called, "right": correct}
         yield fix("c-pod-names", pods.service.where, **params)
-    elif (
-        service and not pods.headless and f".{service}" in " ".join(server.config.hosts)
-    ):
+    elif service and not pods.headless and f".{service}" in hosts:
         missing = consider("c-no-headless", pods.service.where, service=service)
         yield missing if pods.selected else unread(f"Service {service}")
 

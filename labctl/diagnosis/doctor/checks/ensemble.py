@@ -53,9 +53,8 @@ def _check_server(server: Server) -> list[Finding]:
     checks = (*settings.CHECKS, *members.CHECKS, *containers.CHECKS)
     findings = [finding for check in checks for finding in check(server)]
     findings += [*syntax.examine(server, findings)]
-    if server.is_guessed and (
-        uncertain := [f for f in findings if f.key in _IMAGE_KEYS]
-    ):
+    uncertain = [item for item in findings if item.key in _IMAGE_KEYS]
+    if server.is_guessed and uncertain:
         findings = [item for item in findings if item not in uncertain]
         params = {"image": server.dialect and server.dialect.name}
         for skipped in uncertain:

@@ -71,10 +71,8 @@ def _check_entries(server: Server) -> Iterator[Finding]:
             if not 0 < port <= 65535:
                 yield fix("port-range", location, key=key, port=port)
             elif other != key and not PLACEHOLDER.search(f"{line.host}:"):
-                host = line.host
-                yield fix(
-                    "port-twice", location, port=port, host=host, other=other, key=key
-                )
+                params = {"port": port, "host": line.host, "other": other, "key": key}
+                yield fix("port-twice", location, **params)
 
 
 def _check_addresses(server: Server) -> Iterator[Finding]:

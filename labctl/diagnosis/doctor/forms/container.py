@@ -74,11 +74,8 @@ def configure(server: Server, init_script: str = "") -> Server:
     _follow_scripts(server, init_script)
     skips_entrypoint = server.own_entrypoint and not _STOCK_SCRIPT.search(server.script)
     # A script that is handed the official member list is taken to pass it on.
-    if (
-        skips_entrypoint
-        and server.dialect is OFFICIAL
-        and not server.variable("ZOO_SERVERS")
-    ):
+    member_list = server.variable("ZOO_SERVERS")
+    if skips_entrypoint and server.dialect is OFFICIAL and not member_list:
         server.dialect = None  # only its entrypoint reads the variables
     is_known_image = (is_stock or "quorumlab" in server.image) and not skips_entrypoint
     server.is_guessed = server.dialect is not None and not is_known_image
