@@ -171,7 +171,6 @@ def start(
 def _drop_done_commands(
     step: Step, records: Sequence[Record], variables: Variables
 ) -> Step:
-    """Return the step with only the commands that are still to be run."""
     if not step.needs_lab or not any(map(is_action, records)):
         return step
     remaining = progress(split_commands(step.do, variables), records).remaining

@@ -208,7 +208,6 @@ def _track_commits(cluster: ClusterState, record: events.Record) -> ClusterState
 def _apply_reconfig(
     cluster: ClusterState, config: events.ConfigActivated
 ) -> ClusterState:
-    """Return the state with the voters of a newly active configuration."""
     peers = {
         sid: peer._replace(voter=sid in config.voters)
         for sid, peer in cluster.peers.items()

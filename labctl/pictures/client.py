@@ -82,7 +82,6 @@ class Client:
         return messages
 
     def _pending(self, event: ClientDid, zxid: int) -> Receipt | None:
-        """Return the pending request that this reply answers."""
         for receipt in self.receipts:
             if receipt["status"] != "waiting" or event.op not in WRITE_OPS:
                 continue

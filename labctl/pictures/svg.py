@@ -141,7 +141,6 @@ def _mark_label(mark: Mark, x: int, taken: Boxes) -> Label:
 
 
 def _first_free(places: Iterable[tuple[str, float, float]], taken: Boxes) -> Label:
-    """Place a label at the first candidate position that overlaps nothing."""
     for caption, x, y in places:
         half = width_of(caption) / 2
         box = Box(x - half, y - _LINE_HEIGHT / 2, x + half, y + _LINE_HEIGHT / 2)

@@ -232,7 +232,6 @@ def sign(attempt: Attempt, student: str) -> None:
 
 
 def _printable(student: str) -> str:
-    """Return the name with unprintable characters replaced by spaces."""
     return "".join(char if char.isprintable() else " " for char in student)[:200]
 
 

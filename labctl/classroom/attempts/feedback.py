@@ -293,7 +293,6 @@ def _append_reason(what: Text, why: Text | None) -> Text:
 
 
 def _describe_log_change(event: LogChange) -> Text:
-    """Describe a change in a third-party log, and its cause."""
     if event.key in _LOG_STATES:
         change = Text(f"log.{event.key}")
     else:

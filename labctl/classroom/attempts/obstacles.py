@@ -137,7 +137,6 @@ def _changed_between_steps(lab_records: Sequence[Record]) -> bool:
 def _unplanned_down_nodes(
     window: Window, commands: Sequence[Command]
 ) -> tuple[int, ...]:
-    """Return the servers that are down although no command asks for it."""
     planned = [command for command in commands if command[1] in _stop_commands()]
     sids = {sid for command in planned for sid in actions_of(command)[0].nodes}
     roles = {word for command in planned for word in command}

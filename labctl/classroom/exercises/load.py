@@ -61,7 +61,6 @@ def _apply_case(data: Any, values: Mapping[str, Any]) -> Any:
 
 
 def _apply_variant(data: Mapping[str, Any], variant: str, path: Path) -> dict[str, Any]:
-    """Return the exercise data with this variant's steps applied."""
     if not variant:
         return {**data, "variant": ""}
     variant_ids = tuple(ids_of(data.get("variants", ())))

@@ -284,7 +284,6 @@ def form_of(check: Any) -> Form:
 
 
 def _server_list_fields(kind: Any) -> list[str]:
-    """Return the fields of an event that list servers."""
     return [
         name
         for name, annotation in kind.__annotations__.items()

@@ -214,7 +214,6 @@ def _reveal(
 
 
 def _fit_column(label: str) -> str:
-    """Truncate or pad a label to the width of the answer column."""
     while cell_len(label) > _ANSWER_CELLS:
         label = label[:-2] + "…"
     return label + " " * (_ANSWER_CELLS - cell_len(label))

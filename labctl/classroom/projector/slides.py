@@ -107,7 +107,6 @@ def _question_slides(poll: Poll, notes: str, situation: str = "") -> list[Slide]
 
 
 def _reveal_slide(poll: Poll, right: Sequence[str], notes: str) -> Slide:
-    """Return the histogram with the right answers marked."""
     return Slide(
         "reveal", _bars(poll, right), catalog_html("slides.note.reveal") + notes, poll
     )

@@ -63,7 +63,6 @@ def _add_suite(root: ET.Element, result: Graded, lang: str) -> None:
 
 
 def _xml_safe(content: str) -> str:
-    """Return the text without the characters that XML forbids."""
     return _NOT_XML.sub("�", content)
 
 

@@ -53,7 +53,6 @@ def _round_joined(event: events.RoundJoined) -> Narration:
 
 
 def _quorum_grouped(event: events.QuorumGrouped) -> Narration:
-    """Narrate a change to or from counting votes by groups."""
     groups = parse_groups(event.lines)
     if groups is None:
         return story("QuorumGrouped.no-more")

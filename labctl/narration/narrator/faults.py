@@ -6,7 +6,6 @@ from node import fault_events
 
 
 def _link_set(event: fault_events.LinkFaultSet) -> Narration:
-    """Narrate a link that is now blocked or slowed."""
     key = "LinkFaultSet.{action}.from" if event.from_type else "LinkFaultSet.{action}"
     return detail(key, fault=event.fault.partition(">")[0])
 
@@ -31,7 +30,6 @@ def _node_cleared(event: fault_events.NodeFaultCleared) -> Narration:
 
 
 def _power_lost(event: fault_events.PowerLost) -> Narration:
-    """Narrate a power cut, and the unsynced writes that it lost."""
     loss = Text("PowerLost.txns" if event.txns else "PowerLost.none", event._asdict())
     return story("PowerLost", "PowerLost.torn" if event.torn else loss, why=loss)
 

@@ -29,7 +29,6 @@ def _state_changed(event: events.StateChanged) -> Narration:
 
 
 def _port_taken(event: events.PortUnavailable) -> Narration:
-    """Narrate that a port for learners, observers or clients is in use."""
     callers = {"observer master": "observers", "client": "clients", "election": "votes"}
     text_key = f"PortUnavailable.{callers.get(event.port_of, 'learners')}"
     return story(text_key, f"{text_key}.why")

@@ -35,7 +35,6 @@ def _oracle_heard(event: events.OracleHeard) -> Narration:
 
 
 def _packet(event: Packet) -> Narration:
-    """Narrate a discovery or synchronization packet that was sent or received."""
     peer = event.to if isinstance(event, events.PacketSent) else event.sender
     peer_name = Text("packet.peer" if peer > 0 else "packet.somebody", {"sid": peer})
     zxid = show(event.zxid) if event.zxid >= 0 else ""
@@ -66,7 +65,6 @@ def _epoch_accepted(event: events.EpochAccepted) -> Narration:
 
 
 def _sync_planned(event: events.SyncPlanned) -> Narration:
-    """Narrate the leader's choice of DIFF, TRUNC or SNAP, with its reason."""
     text_key = "SyncPlanned.with-txns" if event.sent_txns else "SyncPlanned"
     return story(text_key, "SyncPlanned.{because}")
 
@@ -127,7 +125,6 @@ def _refusal(cluster: ClusterState, sid: int, leader: int) -> Text:
 def _learner_lost(
     cluster: ClusterState, sid: int, event: events.LearnerLost
 ) -> Narration:
-    """Narrate a leader's loss of a learner, and whether a quorum remains."""
     joining = cluster.peers[sid].phase in _JOINING
     if event.sid in cluster.peers:
         joining = joining or cluster.peers[event.sid].phase in _JOINING
