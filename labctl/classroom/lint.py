@@ -196,10 +196,8 @@ def scores(exercise: Exercise, records: Sequence[Record], seed: int) -> Iterator
     variables = mark(exercise, records, seed).variables
     best = mark(exercise, predicted(exercise, records, variables), seed)
     if best.percent < 100:
-        failed = ", ".join(
-            line.id for line in best.marks if line.score < line.max_score
-        )
-        yield Text("lint.solution", _score_params(best, seed) | {"failed": failed})
+        lost = ", ".join(line.id for line in best.marks if line.score < line.max_score)
+        yield Text("lint.solution", _score_params(best, seed) | {"failed": lost})
     step_starts = [record for record in records if isinstance(record.event, StepBegan)]
     idle_marks = mark(exercise, step_starts, seed)
     if idle_marks.score > 0:

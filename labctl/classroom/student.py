@@ -333,8 +333,7 @@ def submit(destination: Path | None, console: Console, student: str = "") -> int
     try:
         submission.write(path, handed_in)
     except submission.Refused as refused:
-        hint = Text("ex.submit.hint")
-        raise LabError(refused.why, hint, CONFLICT) from None
+        raise LabError(refused.why, Text("ex.submit.hint"), CONFLICT) from None
     show_total(marks, console)
     console.print(Text("ex.submitted", {"path": path, "events": len(records)}))
     if active.student == DEFAULT_STUDENT:

@@ -58,25 +58,23 @@ def grade_all(paths: Sequence[Path], options: GradeOptions, console: Console) ->
             raise LabError.of(
                 "grade.one-only", USAGE, name=file_format, count=len(files)
             )
-        results = [
-            grade(file, console, rerun_seed, run_code=run_code) for file in files
-        ]
-    results = flag_duplicates(results)
-    complete = all(result.marks for result in results)
+        graded = [grade(file, console, rerun_seed, run_code=run_code) for file in files]
+    graded = flag_duplicates(graded)
+    complete = all(result.marks for result in graded)
     if roster:
-        book = Gradebook(roster, results, skipped)
-        _write_gradebook(book, results, options, console)
+        book = Gradebook(roster, graded, skipped)
+        _write_gradebook(book, graded, options, console)
         complete = complete and not book.unassigned
     elif file_format == TEXT and output:
         with output.open("w", encoding="utf-8") as file, redirect_stdout(file):
             plain_console = Console(console.page_lang, plain=True)
-            _print_all(results, files[0].path, skipped, plain_console)
+            _print_all(graded, files[0].path, skipped, plain_console)
     elif file_format == TEXT:
-        _print_all(results, files[0].path, skipped, console)
+        _print_all(graded, files[0].path, skipped, console)
     elif file_format == "json":
-        _write(documents.render(results, console.page_lang, skipped), output, console)
+        _write(documents.render(graded, console.page_lang, skipped), output, console)
     else:
-        _write(FORMATS[file_format](results, console.page_lang), output, console)
+        _write(FORMATS[file_format](graded, console.page_lang), output, console)
     return DONE if complete else INCONCLUSIVE
 
 

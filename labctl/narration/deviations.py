@@ -33,11 +33,8 @@ def deviation(cluster: ClusterState, sid: int, event: object) -> Text | None:
         case events.LearnerLost():
             return _wrong_quorum_size(cluster, event.need, event.voters)
         case events.LeadershipLost(why=why) if why.endswith(("-quorum", "-acks")):
-            if (
-                why == "no-quorum"
-                and _is_simple_majority(cluster)
-                and cluster.agree(event.synced)
-            ):
+            has_quorum = _is_simple_majority(cluster) and cluster.agree(event.synced)
+            if why == "no-quorum" and has_quorum:
                 return Text("deviation.gives-up")
             return _wrong_quorum_size(cluster, event.need, len(cluster.voters))
         case _:
@@ -61,11 +58,8 @@ def _miscount(cluster: ClusterState, have: int, need: int, voters: int) -> Text 
 
 
 def _wrong_quorum_size(cluster: ClusterState, need: int, voters: int) -> Text | None:
-    if (
-        not _is_simple_majority(cluster)
-        or voters != len(cluster.voters)
-        or need == cluster.need
-    ):
+    is_comparable = _is_simple_majority(cluster) and voters == len(cluster.voters)
+    if not is_comparable or need == cluster.need:
         return None
     return Text("deviation.need", {"voters": voters, "majority": cluster.need})
 

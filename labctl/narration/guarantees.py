@@ -18,12 +18,8 @@ _DELAY_MS = 0.003  # a verdict comes after the event that led to it
 
 def guarantee_text(event: GuaranteeBroken) -> Text:
     """Describe a broken guarantee as a client would notice it."""
-    params = {
-        **event._asdict(),
-        "session": show(event.session),
-        "zxid": show(event.zxid),
-    }
-    return text_or_literal(f"guarantee.{event.kind}", event.kind, params)
+    ids = {"session": show(event.session), "zxid": show(event.zxid)}
+    return text_or_literal(f"guarantee.{event.kind}", event.kind, event._asdict() | ids)
 
 
 def verdict_line(event: GuaranteeBroken) -> Text:

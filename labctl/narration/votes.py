@@ -52,9 +52,7 @@ class VoteMatrix(Result):
         if not rows:
             console.print(Text("votes.none"))
             return
-        voters = [
-            sid for sid in cluster.voters if any(sid in row.votes for row in rows)
-        ]
+        voters = [sid for sid in cluster.voters if sid in rows[-1].votes]
         table = console.table("time", "round", no_wrap=True)
         for sid in voters:
             table.add_column(f"n{sid}", no_wrap=True)

@@ -148,11 +148,8 @@ def state_of(cluster: ClusterState, sid: int) -> Text:
 
 def ballots(cluster: ClusterState, sid: int) -> tuple[CastVote, ...]:
     """Return each voter's vote, as this node received it."""
-    election = cluster.peers[sid].ballots
-    rows = {
-        peer: CastVote(peer, vote, heard=True)
-        for peer, vote in election.received.items()
-    }
+    received = cluster.peers[sid].ballots.received
+    rows = {peer: CastVote(peer, vote, heard=True) for peer, vote in received.items()}
     for peer in participants(cluster, sid).values():
         vote = peer.ballots.vote
         if peer.sid not in rows and vote is not None:

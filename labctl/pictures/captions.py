@@ -19,6 +19,7 @@ from labctl.pictures.frames import current_vote, shown_epoch
 from labctl.pictures.write_captions import Caption, caption, sync_caption, write_caption
 from labctl.pictures.writes import Writes, holders
 from node import events, service_events
+from node.events import Record
 from node.zxid import counter_of
 
 _RULES = {"higher id": "id", "newer zxid": "zxid", "newer epoch": "epoch"}
@@ -53,11 +54,7 @@ class Captions:
         self.marks: dict[int, int] = {}  # session records, by server
 
     def update(
-        self,
-        record: events.Record,
-        line: Line | None,
-        state: ClusterState,
-        writes: Writes,
+        self, record: Record, line: Line | None, state: ClusterState, writes: Writes
     ) -> Caption | None:
         """Return the caption of this record, which led to `state`, if it has one."""
         before = self.state
@@ -83,12 +80,8 @@ class Captions:
             or sync_caption(record, before, state, writes)
             or _epoch_caption(before, state, record.node)
         )
-        if (
-            not result
-            and isinstance(event, _NARRATED_EVENTS)
-            and line
-            and line.level == "story"
-        ):
+        needs_line = not result and isinstance(event, _NARRATED_EVENTS)
+        if needs_line and line and line.level == "story":
             return Caption(line.what, line.why)
         if result and record.node in before.peers:
             return _apply_deviation(before, record, result)
@@ -172,12 +165,9 @@ class Captions:
         voters = tuple(sorted(decision.votes))
         if {*voters} <= {*savers} or not (state.agree(savers) and state.agree(voters)):
             return None
-        write = newest.label
-        self.majorities = {"write": write, "saved": savers, "voted": voters}
+        self.majorities = {"write": newest.label, "saved": savers, "voted": voters}
         shared_sids = tuple(sid for sid in savers if sid in voters)
-        return caption(
-            "overlap", shared=shared_sids, write=write, saved=savers, voted=voters
-        )
+        return caption("overlap", shared=shared_sids, **self.majorities)
 
     def _looking(self, sid: int) -> Caption | None:
         """Caption an election once two servers vote, or a minority cannot elect."""
@@ -208,19 +198,17 @@ class Captions:
         return first
 
 
-def _apply_deviation(
-    state: ClusterState, record: events.Record, usual_caption: Caption
-) -> Caption:
+def _apply_deviation(state: ClusterState, record: Record, usual: Caption) -> Caption:
     """Replace the usual reason if a planted bug changed the server's rule."""
     broken_rule = deviation(state, record.node, record.event)
     if broken_rule is None:
-        return usual_caption
+        return usual
     if state.bug_hidden:
-        return usual_caption._replace(why=None)
+        return usual._replace(why=None)
     why = Text("caption.deviation", {"deviation": broken_rule})
     if broken_rule.key == "deviation.need":  # no count stands beside it here
         why = Text("caption.deviation.need", broken_rule.params)
-    return usual_caption._replace(why=why)
+    return usual._replace(why=why)
 
 
 def _lab_caption(
@@ -243,7 +231,8 @@ def _lab_caption(
             if len(sides) == 2:
                 return caption("partition", one=sides[0], other=sides[1])
         case lab_events.FaultSet(kind=kind, links=links) if kind in _LINK_FAULTS:
-            return caption(kind, links=_directions(links))
+            directions = tuple(f"n{link.replace('>', ' → n')}" for link in links)
+            return caption(kind, links=directions)
         case lab_events.FaultHealed() if not resumed:
             return _repair_caption(state, healed_fault)
         case lab_events.GuaranteeBroken():
@@ -251,10 +240,6 @@ def _lab_caption(
         case _:
             pass
     return None
-
-
-def _directions(links: tuple[str, ...]) -> tuple[str, ...]:
-    return tuple(f"n{link.replace('>', ' → n')}" for link in links)
 
 
 def _repair_caption(state: ClusterState, fault: lab_events.FaultSet | None) -> Caption:

@@ -10,13 +10,7 @@ from typing import Any
 from labctl.events.ballots import Ballot
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.lab_events import FaultSet
-from labctl.events.log_comparison import (
-    Spans,
-    count,
-    doomed,
-    stored,
-    subtract_spans,
-)
+from labctl.events.log_comparison import Spans, count, doomed, stored, subtract_spans
 from labctl.events.states import LOOKING
 from labctl.pictures.writes import Writes, blocks
 from node.zxid import show

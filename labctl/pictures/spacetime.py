@@ -105,17 +105,14 @@ def layout(run: Recording, scope: Scope, *, real: bool = False) -> Layout:
         sid: LEFT_PX + LANE_PX // 2 + column * LANE_PX
         for column, sid in enumerate(sids)
     }
+    placed = [_place_arrow(arrow, lanes, row_y) for arrow in messages]
     bottom = row_y[last] + 2 * ROW_PX
     return Layout(
         width=LEFT_PX + LANE_PX * len(sids) + 20,
         height=bottom + ROW_PX,
         lanes=lanes,
         row_y=row_y,
-        arrows=tuple(
-            filter(
-                _points_down, (_place_arrow(arrow, lanes, row_y) for arrow in messages)
-            )
-        ),
+        arrows=tuple(filter(_points_down, placed)),
         marks=tuple(_marks(states, row_y, span)),
         bands=tuple(_bands(states, row_y, span, bottom)),
         times=tuple(_times(run, row_y, span)),

@@ -110,8 +110,7 @@ def pieces(layout: Layout, lang: str, *, with_titles: bool = False) -> Iterator[
         x = layout.lanes[mark.sid]
         yield Piece(2, mark.y - ROW_PX, mark.y + ROW_PX, _mark(mark, x, label))
     if layout.left_out:
-        params = {"count": layout.left_out}
-        notice = text(Text("picture.left-out", params), lang)
+        notice = text(Text("picture.left-out", {"count": layout.left_out}), lang)
         y = layout.height
         markup = f'<text class="notice" x="14" y="{y - 6}">{notice}</text>'
         yield Piece(3, y - ROW_PX, y, markup)
@@ -165,9 +164,8 @@ def _arrow_label(placed: PlacedArrow, lane: int, taken: Boxes) -> Label:
     times = f" ×{arrow.repeats}" if arrow.repeats > 1 else ""
     span = abs(x2 - x1) / lane or 1
     near = (0.5 / span, 1 - 0.5 / span)  # in the first gap, in the last
-    is_narrow = (
-        lane < LANE_PX
-    )  # there a label would hide its arrow: short, and above it
+    # On a phone a label would hide its arrow, so it is short and above it.
+    is_narrow = lane < LANE_PX
     places = (
         (caption + times, x1 + (x2 - x1) * part, y1 + (y2 - y1) * part - 12 * is_narrow)
         for caption in (arrow.label, arrow.kind)[is_narrow:]

@@ -82,8 +82,6 @@ def sync_caption(
             why = "adopted" if adopted_writes else ""
             result = caption("ready", why, node=sid, epoch=epoch, write=adopted_writes)
             return result._replace(why=None) if state.groups else result
-        case _:
-            pass
     return None
 
 

@@ -10,12 +10,7 @@ from typing import Any, NamedTuple
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import ClientDid
-from labctl.events.log_comparison import (
-    count,
-    spans_contain,
-    stored,
-    up_to,
-)
+from labctl.events.log_comparison import count, spans_contain, stored, up_to
 from labctl.pictures.requests import request_of
 from node import events
 from node.zxid import epoch_of

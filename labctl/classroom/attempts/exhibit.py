@@ -43,8 +43,6 @@ from labctl.narration.narrator.narrate import narrate
 from node.events import Record
 from simulator.lab import EPOCH_MS
 
-_RECORDING_FILE = "run.jsonl.gz"
-
 
 def look(console: Console) -> None:
     """Print the step's raw logs, or its simulated run without the verdict."""
@@ -56,7 +54,7 @@ def look(console: Console) -> None:
             console.raw(f"{number:>4} {line}")
     if step.simulated:
         parts = simulated(step.simulated[variables["bug"]], active.seed)
-        path = active.folder / _RECORDING_FILE
+        path = active.folder / "run.jsonl.gz"
         runs.write(path, tuple(record for part in parts for record in part.records))
         _show_parts(parts, console)
         console.print(Text("ex.look.replay", {"path": path}))

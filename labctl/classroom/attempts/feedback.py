@@ -112,9 +112,7 @@ def show_obstacle(attempt: Attempt, obstacle: Obstacle, console: Console) -> Non
 
 def repair_of(attempt: Attempt, obstacle: Obstacle) -> list[str]:
     """Return the commands that unblock a step, with this student's variables."""
-    lines = [
-        for_lab(attempt.exercise, command, attempt.lab) for command in obstacle.repair
-    ]
+    lines = [for_lab(attempt.exercise, args, attempt.lab) for args in obstacle.repair]
     return lines or ["labctl ex retry --yes"]
 
 

@@ -53,11 +53,8 @@ def obstacle(
         return _not_started_obstacle(commands, window, lab_is_up=lab_is_up)
     if not lab_is_up:
         return Obstacle(Text("blocked.no-lab"))
-    if (
-        step.limit
-        and _timed_out(window.lab_records)
-        and any(map(is_action, window.records))
-    ):
+    has_acted = any(map(is_action, window.records))
+    if step.limit and has_acted and _timed_out(window.lab_records):
         return Obstacle(Text("blocked.time"))
     if step.started_sids and len(window.cluster.peers) < len(step.started_sids):
         sizes = {"has": len(window.cluster.peers), "needs": len(step.started_sids)}
@@ -146,9 +143,7 @@ def _unplanned_down_nodes(
         match record.event:
             case LeaderEstablished():
                 leader = record.node
-            case VerbGiven(verb=verb, words=words, nodes=nodes) if (
-                verb in _stop_commands()
-            ):
+            case VerbGiven(verb, words, nodes) if verb in _stop_commands():
                 by_role = set(words) <= roles or (
                     "leader" in roles and nodes == (leader,)
                 )

@@ -69,10 +69,7 @@ def resume_attempt(
 
 
 def _rebuild(
-    owner: Attempt,
-    script: Sequence[RecordedCommand],
-    perform: Perform,
-    console: Console,
+    owner: Attempt, script: list[RecordedCommand], perform: Perform, console: Console
 ) -> None:
     if script or owner.lab_is_up:
         console.print(Text("ex.restore", {"name": owner.lab, "id": owner.exercise.id}))

@@ -93,10 +93,8 @@ def _recorded_actions(records: Sequence[Record]) -> Iterator[Action]:
                 yield Action(verb, nodes=nodes if verb in node_commands else ())
             case ClientDid(client="async"):
                 pass  # its command has been counted
-            case ClientDid() as operation if not client_of(operation):
-                yield from _client_actions(
-                    f"{operation.op} {operation.path} {operation.value}"
-                )
+            case ClientDid() as event if not client_of(event):
+                yield from _client_actions(f"{event.op} {event.path} {event.value}")
             case RecipeDone(how=how, clients=clients):
                 yield Action("recipe", f"lock --{how} --clients {clients}")
             case _:

@@ -246,11 +246,10 @@ class Exercise(NamedTuple):
 
     def misconceptions_of(self, step: Step, question: Question) -> list[Misconception]:
         """Return the common wrong answers to one question."""
-        question_key = step.id, question.id
         return [
             entry
             for entry in self.misconceptions
-            if (entry.step, entry.question) == question_key
+            if (entry.step, entry.question) == (step.id, question.id)
         ]
 
     def step(self, name: str) -> Step:
@@ -295,10 +294,7 @@ def case_of(seed: int, cases: int) -> int:
 
 def fill(text: str, variables: Variables) -> str:
     """Replace placeholders with variables; unknown ones are left as they are."""
-    return _PLACEHOLDER.sub(
-        lambda match: str(variables[match[1]]) if match[1] in variables else match[0],
-        text,
-    )
+    return _PLACEHOLDER.sub(lambda match: str(variables.get(match[1], match[0])), text)
 
 
 def split_command(command: str, variables: Variables) -> list[str]:

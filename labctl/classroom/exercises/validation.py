@@ -16,6 +16,7 @@ KINDS = "eventually never sequence count before state history code all any not".
 SCHEMA = Path(__file__).with_name("schema.json")
 EVENT_KINDS: dict[str, Any] = {**KNOWN_EVENTS, **EVENTS}
 _RECORD_FIELDS = ("event", "node")
+_Validator = Callable[[Field, Any], None]
 
 
 def review(path: Path) -> tuple[list[Text], list[Text]]:
@@ -42,9 +43,7 @@ class ExerciseFile(CheckedYaml):
         self._run_check(self._check_variants, (), self.data)
         self._run_check(self._check_misconceptions, (), self.data)
 
-    def _run_check(
-        self, check: Callable[[Field, Any], None], where: Field, data: Any
-    ) -> None:
+    def _run_check(self, check: _Validator, where: Field, data: Any) -> None:
         """Run a validation, skipping malformed data that the schema has reported."""
         try:
             check(where, data)
@@ -52,9 +51,7 @@ class ExerciseFile(CheckedYaml):
             if not self.malformed:
                 raise
 
-    def _check_each(
-        self, check: Callable[[Field, Any], None], where: Field, data: Any, key: str
-    ) -> None:
+    def _check_each(self, check: _Validator, where: Field, data: Any, key: str) -> None:
         for location, entry in _entries(where, data, key):
             self._run_check(check, location, entry)
 
@@ -187,10 +184,8 @@ class ExerciseFile(CheckedYaml):
         if kind := EVENT_KINDS.get(capture["match"]["event"]):
             take = capture["take"]
             if take not in (*_RECORD_FIELDS, *kind._fields):
-                fields = kind._fields
-                self._add_error(
-                    (*where, "take"), "ex.no-field", name=take, known=fields
-                )
+                location = (*where, "take")
+                self._add_error(location, "ex.no-field", name=take, known=kind._fields)
 
     def _check_question(self, step: Any, where: Field, question: Any) -> None:
         self._check_texts(where, question, "ask")

@@ -90,10 +90,8 @@ def _command_args(event: Any, cluster: ClusterState) -> Args:
             return ()  # the events that follow say more
         case VerbGiven(verb=verb, words=words) if _takes_nodes(verb):
             return (verb, *_flags(words))
-        case VerbGiven(
-            verb="do" | "reconfig" | "step" | "deliver" as verb, words=words
-        ):
-            return (verb, *words)
+        case VerbGiven(verb="do" | "reconfig" | "step" | "deliver"):
+            return (event.verb, *event.words)
         case VerbGiven(verb=verb, words=words) if words and is_client_target(words[0]):
             return (verb, *words)
         case VerbGiven(verb=verb, words=words) if _takes_links(verb, words):

@@ -162,7 +162,6 @@ def _score(
     if rerun_seed is not None and submission.intact:
         marks, remark = verify(marks, records, submission.seed, rerun_seed)
     evidence = evidence_of(marks.marks, records, numbers(records), console)
-    failure_moments = moments(marks.marks, records, file.path)
     return Graded(
         file.name,
         submission.student,
@@ -170,7 +169,7 @@ def _score(
         marks,
         reason,
         evidence,
-        failure_moments,
+        moments(marks.marks, records, file.path),
         remark,
         conduct_of(submission),
         fingerprints(submission),

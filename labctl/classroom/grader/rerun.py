@@ -78,10 +78,8 @@ def can_rerun(exercise: Exercise) -> bool:
 
     A recipe's clients are not lab commands, and shown logs and runs are precomputed.
     """
-    commands = [command for step in exercise.steps for command in step.solution]
-    is_complete = all(
-        _rerun_mode(command.split()[1]) != "never" for command in commands
-    )
+    lines = [line for step in exercise.steps for line in step.solution]
+    is_complete = all(_rerun_mode(line.split()[1]) != "never" for line in lines)
     return is_complete and not exercise.files and exercise.can_be_simulated
 
 
@@ -237,10 +235,8 @@ def _for_current_roles(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
     to the new one.
     """
     invocation = parse_allowed(entry.words)
-    declaration = invocation.command
-    is_repeatable = (
-        declaration and declaration.changes_lab and declaration.rerun != "events"
-    )
+    command = invocation.command
+    is_repeatable = command and command.changes_lab and command.rerun != "events"
     if entry.stdin is not None and not is_repeatable:
         raise ValueError(entry.words[0])
     swap = {}

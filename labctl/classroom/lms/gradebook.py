@@ -113,10 +113,7 @@ class Gradebook:
     def scores(self, row: Row) -> list[float | None]:
         """Return the best score for each exercise; None where work is missing."""
         return [
-            max(
-                (self._scaled_score(result) for result in row.files.get(name, ())),
-                default=None,
-            )
+            max(map(self._scaled_score, row.files.get(name, ())), default=None)
             for name in self.exercises
         ]
 

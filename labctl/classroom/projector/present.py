@@ -196,13 +196,11 @@ def _reveal(
     talk: Talk, step: Step, question: Question, counts: Counter[str], console: Console
 ) -> None:
     try:
-        correct = question.shown(
-            answers.correct_answer(question, talk.variables), console.lang
-        )
+        correct = answers.correct_answer(question, talk.variables)
     except UnresolvedVariable:
         return
     if question.answer is not None:
-        console.print(Text("ex.was", {"true": correct}))
+        console.print(Text("ex.was", {"true": question.shown(correct, console.lang)}))
     for misconception in talk.exercise.misconceptions_of(step, question):
         mistaken = question._replace(answer=misconception.answer)
         if any(answers.right(mistaken, answer, talk.variables) for answer in counts):
@@ -292,7 +290,7 @@ def _save_position(exercise: Exercise, position: Position) -> None:
 
 def _load_position(exercise: Exercise, variant: str) -> Position:
     """Load the saved presentation position; the first page if it is unreadable."""
-    try:
+    with suppress(OSError, ValueError, LookupError, TypeError, AttributeError):
         document = json.loads(_position_file(exercise).read_text(encoding="utf-8"))
         tallies = {
             str(name): {str(answer): int(n) for answer, n in counts.items()}
@@ -300,6 +298,4 @@ def _load_position(exercise: Exercise, variant: str) -> Position:
         }
         if document["variant"] == variant:
             return Position(variant, max(0, int(document["page"])), tallies)
-    except (OSError, ValueError, LookupError, TypeError, AttributeError):
-        pass
     return Position(variant, 0, {})

@@ -143,11 +143,8 @@ def _step_slides(talk: Talk, step: Step) -> Iterator[Slide]:
     yield from reveal_slides
     check_rules = [check.rule for check in step.checks if check.rule]
     rules = "".join(f"<p>{_exercise_html(talk, rule)}</p>" for rule in check_rules)
-    yield Slide(
-        "text",
-        f"{picture}<p>{_exercise_html(talk, step.explain)}</p>",
-        catalog_html("slides.note.explain") + rules,
-    )
+    body = f"{picture}<p>{_exercise_html(talk, step.explain)}</p>"
+    yield Slide("text", body, catalog_html("slides.note.explain") + rules)
 
 
 def _choices(talk: Talk, step: Step, question: Question, wrong: list[str]) -> list[str]:
@@ -162,9 +159,7 @@ def _choices(talk: Talk, step: Step, question: Question, wrong: list[str]) -> li
     except (UnresolvedVariable, answers.InvalidAnswer):
         choices = set()
     if question.kind == "order":
-        choices |= {
-            ",".join(answer) for answer in islice(permutations(question.options), 4)
-        }
+        choices |= set(map(",".join, islice(permutations(question.options), 4)))
     elif all(len(answer) == 1 for answer in choices):
         choices |= set("0123" if question.kind == "number" else "123")
     return [*sorted(choices, key=lambda answer: (len(answer), answer)), OTHER]
@@ -205,11 +200,8 @@ def _narration_slides(narration: Sequence[NarratedLine]) -> Iterator[Slide]:
                 for line, _, _ in batch
             )
             body = f"<code>{escape(title)}</code>{_draw_servers(batch[-1].cluster)}"
-            yield Slide(
-                "story",
-                f"{body}<table>{rows}</table>",
-                catalog_html("slides.note.story"),
-            )
+            body += f"<table>{rows}</table>"
+            yield Slide("story", body, catalog_html("slides.note.story"))
 
 
 def _draw_servers(cluster: ClusterState) -> str:

@@ -75,12 +75,8 @@ def as_csv(graded: Sequence[Graded], lang: str) -> str:
         reason = "; ".join(result.notes(lang))
         failed_ids = [line.id for line in result.lines if line.id in result.moments]
         events = [result.moments[name].name for name in failed_ids]
-        names = [
-            safe_cell(word) for word in (result.file, result.student, result.exercise)
-        ]
-        numbers = [
-            f"{value:g}" for value in (result.score, result.max_score, result.percent)
-        ]
+        names = map(safe_cell, (result.file, result.student, result.exercise))
+        numbers = [f"{result.score:g}", f"{result.max_score:g}", f"{result.percent:g}"]
         list_cells = [" ".join(failed_ids), " ".join(events)]
         writer.writerow([*names, *numbers, safe_cell(reason), *list_cells])
     return out.getvalue()
@@ -142,9 +138,8 @@ def _gradescope_test(
     }
 
 
-def as_github(graded: Sequence[Graded], lang: str) -> str:
+def as_github(graded: Sequence[Graded], _lang: str) -> str:
     """Return .github/classroom/autograding.json for this submission's exercise."""
-    del lang  # names are ids: the file is for a program
     (result,) = graded
     tests: list[dict[str, Any]] = [
         {

@@ -17,11 +17,8 @@ def normalize(question: Question, prediction: str, sids: tuple[int, ...] = ()) -
         raise InvalidAnswer(prediction)
     match question.kind:
         case "node" | "nodes":
-            nodes = [
-                _parse_server_id(part)
-                for part in prediction.replace(" ", ",").split(",")
-                if part
-            ]
+            parts = prediction.replace(" ", ",").split(",")
+            nodes = [_parse_server_id(part) for part in parts if part]
             wrong_node_count = question.kind == "node" and len(nodes) != 1
             if not nodes or wrong_node_count or (sids and not set(nodes) <= set(sids)):
                 raise InvalidAnswer(prediction)

@@ -112,25 +112,21 @@ def mark(
             ]
             continue
         _capture(step, window.records, variables, sources)
-        step_state = StepState(
-            window.records, window.cluster, variables, window.lab_records
-        )
+        state = StepState(window.records, window.cluster, variables, window.lab_records)
         hints += _hint_cost(step, window.tries)
-        checks = list(_mark_checks(step, step_state))
+        checks = list(_mark_checks(step, state))
         if step.puzzle:
             checks = level_marks(step.puzzle, window.records, window.tries, checks)
         if exercise.waits_for_checks and not all(check.passed for check in checks):
             # What an unfinished step has captured is not final.
             capture_names = {capture.name for capture in step.captures}
             final = {name: variables[name] for name in variables.keys() - capture_names}
-            step_state = step_state._replace(variables=final)
+            state = state._replace(variables=final)
         for question in step.questions:
-            prediction = _mark_prediction(
-                exercise, step, question, step_state, window.tries
-            )
+            prediction = _mark_prediction(exercise, step, question, state, window.tries)
             if exercise.waits_for_checks and _is_unproven(step, question, checks):
                 prediction = prediction._replace(correct_answer="")
-            known = sources.keys() & step_state.variables.keys()
+            known = sources.keys() & state.variables.keys()
             names = placeholders_in(str(question.answer))
             shown = [sources[name] for name in names if name in known]
             marks.append(prediction._replace(evidence=(*prediction.evidence, *shown)))
@@ -148,7 +144,7 @@ def split(exercise: Exercise, records: Sequence[Record]) -> dict[str, Window]:
     lab_records: list[Record] = []
     began_ms = 0.0
     is_exhibit = False
-    foreign_ids = _foreign_event_ids(records)
+    foreign = _foreign_event_ids(records)
     for before, record, cluster in replay_states(records):
         event = record.event
         if isinstance(event, StepBegan) and event.step in step_ids - {name, *windows}:
@@ -162,9 +158,7 @@ def split(exercise: Exercise, records: Sequence[Record]) -> dict[str, Window]:
             lab_records = []
         lab_records.append(record)
         # An event that was reordered to follow its cause predates the step.
-        counts = is_journal_record(record) or not (
-            is_exhibit or record.id in foreign_ids
-        )
+        counts = is_journal_record(record) or not (is_exhibit or record.id in foreign)
         if record.at_ms >= began_ms and counts:
             step_records.append(record)
         if isinstance(event, StepDone) and event.step == name:
@@ -244,10 +238,8 @@ def _unreached_mark(step: Step, item: Question | Check) -> Mark:
 
 def _hint_cost(step: Step, records: Sequence[Record]) -> float:
     """Return the cost of hints; prices come from the exercise, not the events."""
-    hint_numbers = {hint.number for hint in events_of(HintTaken, records)}
-    return sum(
-        hint.cost for number, hint in enumerate(step.hints, 1) if number in hint_numbers
-    )
+    used = {hint.number for hint in events_of(HintTaken, records)}
+    return sum(hint.cost for number, hint in enumerate(step.hints, 1) if number in used)
 
 
 def _capture(
@@ -284,16 +276,16 @@ def _mark_prediction(
     exercise: Exercise,
     step: Step,
     question: Question,
-    step_state: StepState,
+    state: StepState,
     tries: Sequence[Record],
 ) -> Mark:
     prediction, timing, evidence = _first_prediction(question, tries)
     blank = _unreached_mark(step, question)._replace(
-        timing=timing, correct_answer=_correct_answer(question, step_state)
+        timing=timing, correct_answer=_correct_answer(question, state)
     )
     if timing == NOT_PREDICTED:
-        return blank._replace(passed=False if step_state.has_acted else None)
-    correct = answers.right(question, prediction, step_state.variables)
+        return blank._replace(passed=False if state.has_acted else None)
+    correct = answers.right(question, prediction, state.variables)
     passed = correct if question.answer is not None else True  # None: not known yet
     if timing != ON_TIME:
         passed = False
@@ -304,9 +296,7 @@ def _mark_prediction(
         misconception.text
         for misconception in exercise.misconceptions_of(step, question)
         if answers.right(
-            question._replace(answer=misconception.answer),
-            prediction,
-            step_state.variables,
+            question._replace(answer=misconception.answer), prediction, state.variables
         )
     )
     return blank._replace(
@@ -324,11 +314,11 @@ def _is_unproven(step: Step, question: Question, checks: Sequence[Mark]) -> bool
     return any(check.id == basis and not check.passed for check in checks)
 
 
-def _correct_answer(question: Question, step_state: StepState) -> str:
-    if question.answer is None or not step_state.has_acted:
+def _correct_answer(question: Question, state: StepState) -> str:
+    if question.answer is None or not state.has_acted:
         return ""
     try:
-        return answers.correct_answer(question, step_state.variables)
+        return answers.correct_answer(question, state.variables)
     except UnresolvedVariable:
         return ""
 
@@ -364,9 +354,9 @@ def _prerequisites(step: Step, check_id: str) -> set[str]:
     return check_ids
 
 
-def _mark_checks(step: Step, step_state: StepState) -> Iterator[Mark]:
+def _mark_checks(step: Step, state: StepState) -> Iterator[Mark]:
     """Yield each check's score; it is "not reached" until its prerequisites pass."""
-    verdicts = {check.id: judge(check.form, step_state) for check in step.checks}
+    verdicts = {check.id: judge(check.form, state) for check in step.checks}
     for check in step.checks:
         passed, evidence = verdicts[check.id]
         if not all(verdicts[need].passed for need in _prerequisites(step, check.id)):

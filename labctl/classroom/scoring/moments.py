@@ -60,9 +60,7 @@ class Moment(NamedTuple):
 
 def numbers(records: Sequence[Record]) -> dict[str, int]:
     """Return the number (the N of eN) of every lab event, by record id."""
-    return {
-        record.id: number for number, record in enumerate(lab_events(records), start=1)
-    }
+    return {record.id: number for number, record in enumerate(lab_events(records), 1)}
 
 
 def moments(

@@ -58,96 +58,94 @@ def is_action(record: Record) -> bool:
     )
 
 
-def judge(form: Form, step_state: StepState) -> Verdict:
+def judge(form: Form, state: StepState) -> Verdict:
     """Evaluate a condition; its result is None if nothing has been done yet."""
     if "code" in form:
-        return _code(form["code"], step_state)
-    if not step_state.has_acted:
+        return _code(form["code"], state)
+    if not state.has_acted:
         return Verdict(None)
     try:
-        return _evaluate(form, step_state)
+        return _evaluate(form, state)
     except UnresolvedVariable:
         return Verdict(None)
 
 
-def _evaluate(form: Form, step_state: StepState) -> Verdict:
+def _evaluate(form: Form, state: StepState) -> Verdict:
     ((kind, spec),) = form.items()
     match kind:
         case "eventually":
-            return _sequence([spec], step_state)
+            return _sequence([spec], state)
         case "never":
-            return _evaluate({"not": {"eventually": spec}}, step_state)
+            return _evaluate({"not": {"eventually": spec}}, state)
         case "sequence":
-            return _sequence(spec, step_state)
+            return _sequence(spec, state)
         case "count":
-            return _count(spec, step_state)
+            return _count(spec, state)
         case "before":
-            return _check_order(spec, step_state)
+            return _check_order(spec, state)
         case "state":
-            return _state(spec, step_state)
+            return _state(spec, state)
         case "history" if spec == "no-lost-writes":
-            evidence = lost_write(step_state.lab_records, step_state.cluster)
+            evidence = lost_write(state.lab_records, state.cluster)
             return Verdict(not evidence, evidence)
         case "history":
             search = lost_ack if spec == "no-lost-acks" else stale_read
-            evidence = search(step_state.records)
+            evidence = search(state.records)
             return Verdict(not evidence, evidence)
         case "not":
-            verdict = _evaluate(spec, step_state)
+            verdict = _evaluate(spec, state)
             passed = None if verdict.passed is None else not verdict.passed
             return Verdict(passed, verdict.evidence)
         case _:
-            return _combine(kind, spec, step_state)
+            return _combine(kind, spec, state)
 
 
-def _code(spec: Any, step_state: StepState) -> Verdict:
+def _code(spec: Any, state: StepState) -> Verdict:
     """Check that the student's code passed a stage, in this or an earlier step."""
-    for record in step_state.lab_records:
+    for record in state.lab_records:
         event = record.event
         is_of_track = isinstance(event, CodeChecked) and event.track == spec["track"]
         if is_of_track and spec["stage"] in event.stages:
             return Verdict(passed=True, evidence=(record.id,))
-    return Verdict(False if step_state.has_acted else None)
+    return Verdict(False if state.has_acted else None)
 
 
-def _first_match(pattern: Any, step_state: StepState) -> Record | None:
-    return next(matching(pattern, step_state.records, step_state.variables), None)
+def _first_match(pattern: Any, state: StepState) -> Record | None:
+    return next(matching(pattern, state.records, state.variables), None)
 
 
-def _sequence(patterns: Any, step_state: StepState) -> Verdict:
-    remaining = iter(step_state.records)  # each search resumes after the last match
+def _sequence(patterns: Any, state: StepState) -> Verdict:
+    remaining = iter(state.records)  # each search resumes after the last match
     evidence: list[str] = []
     for pattern in patterns:
-        record = next(matching(pattern, remaining, step_state.variables), None)
+        record = next(matching(pattern, remaining, state.variables), None)
         if record is None:
             return Verdict(passed=False, evidence=tuple(evidence))
         evidence.append(record.id)
     return Verdict(passed=True, evidence=tuple(evidence))
 
 
-def _count(spec: Any, step_state: StepState) -> Verdict:
-    hits = list(matching(spec["match"], step_state.records, step_state.variables))
+def _count(spec: Any, state: StepState) -> Verdict:
+    hits = list(matching(spec["match"], state.records, state.variables))
     passed = value_matches(spec["is"], len(hits))
     return Verdict(passed, tuple(record.id for record in hits[:_EVIDENCE_MAX]))
 
 
-def _check_order(spec: Any, step_state: StepState) -> Verdict:
-    second = _first_match(spec["then"], step_state)
+def _check_order(spec: Any, state: StepState) -> Verdict:
+    second = _first_match(spec["then"], state)
     if second is None:
         return Verdict(None)
-    first = _first_match(spec["first"], step_state)
+    first = _first_match(spec["first"], state)
     if first is None:
         return Verdict(passed=False, evidence=(second.id,))
-    first_record, second_record = sorted((first, second), key=step_state.records.index)
+    first_record, second_record = sorted((first, second), key=state.records.index)
     return Verdict(first_record is first, (first_record.id, second_record.id))
 
 
-def _state(spec: Any, step_state: StepState) -> Verdict:
+def _state(spec: Any, state: StepState) -> Verdict:
     """Check the state of one node, or of the lab, at the end of the step."""
-    expected = {
-        name: resolved(value, step_state.variables) for name, value in spec.items()
-    }
-    cluster = step_state.cluster
+    expected = {name: resolved(value, state.variables) for name, value in spec.items()}
+    cluster = state.cluster
     leader = cluster.leader()
     actual: dict[str, Any] = {
         "leader": leader.sid if leader else 0,
@@ -167,15 +165,15 @@ def _state(spec: Any, step_state: StepState) -> Verdict:
         for name, value in expected.items()
         if name != "node"
     )
-    seen = [record for record in step_state.records if not is_action(record)]
+    seen = [record for record in state.records if not is_action(record)]
     changes = [record for record in seen if isinstance(record.event, _STATE_CHANGES)]
     last = next((record.id for record in reversed(changes or seen)), "")
     return Verdict(passed, (last,) if last else ())
 
 
-def _combine(kind: str, forms: Any, step_state: StepState) -> Verdict:
+def _combine(kind: str, forms: Any, state: StepState) -> Verdict:
     """Combine verdicts with all or any, in three-valued logic."""
-    verdicts = [_evaluate(form, step_state) for form in forms]
+    verdicts = [_evaluate(form, state) for form in forms]
     deciding_value = kind == "any"  # a single verdict with this value decides
     event_ids = dict.fromkeys(
         event_id for verdict in verdicts for event_id in verdict.evidence
