@@ -98,9 +98,6 @@ def _request(target: Topology, current: Members) -> ReconfigRequest:
     """Return the request that turns the current members into the wanted ones."""
     joining = [n for n in target.nodes if current.roles.get(n.sid) != n.role]
     leaving_sids = [sid for sid in current.roles if sid not in target.sids]
-    return ReconfigRequest(
-        ",".join(server_line(target, node) for node in joining) or None,
-        ",".join(map(str, leaving_sids)) or None,
-        None,
-        current.version,
-    )
+    to_add = ",".join(server_line(target, node) for node in joining)
+    to_remove = ",".join(map(str, leaving_sids))
+    return ReconfigRequest(to_add or None, to_remove or None, None, current.version)

@@ -167,15 +167,11 @@ def connect_phrase(topology: Topology) -> Text:
 
 def candidates(views: Iterable[NodeView]) -> list[SelectableNode]:
     """Convert node statuses into the form that node selectors match against."""
-    return [
-        SelectableNode(
-            view.node.sid,
-            view.node.voter,
-            view.up,
-            view.answer.state if view.answer else "",
-        )
-        for view in views
-    ]
+    nodes = []
+    for view in views:
+        state = view.answer.state if view.answer else ""
+        nodes.append(SelectableNode(view.node.sid, view.node.voter, view.up, state))
+    return nodes
 
 
 def select_sids(selectors: Sequence[str], views: Iterable[NodeView]) -> tuple[int, ...]:

@@ -119,11 +119,8 @@ def param_rows(
     params: Iterable[Param], command: str, lang: str
 ) -> list[tuple[str, str]]:
     """Return the syntax and the description of each of a command's parameters."""
-    return [
-        (_signature(param), _description(param, command, lang))
-        for param in params
-        if not param.spec.hidden
-    ]
+    shown = [param for param in params if not param.spec.hidden]
+    return [(_signature(param), _description(param, command, lang)) for param in shown]
 
 
 def help_key(param: Param, command: str) -> str:

@@ -33,11 +33,8 @@ class Boxes:
 
     def is_free(self, box: Box) -> bool:
         """Return whether this box overlaps none of the placed ones."""
-        return not any(
-            box.overlaps(other)
-            for row in _rows(box)
-            for other in self.rows.get(row, ())
-        )
+        nearby = (other for row in _rows(box) for other in self.rows.get(row, ()))
+        return not any(box.overlaps(other) for other in nearby)
 
     def add(self, box: Box) -> None:
         """Record a box as occupied."""

@@ -9,14 +9,10 @@ from labctl.shipped import SHIPPED, python
 def files(blueprint: Blueprint) -> Files:
     """Return the Procfile, and each server's zoo.cfg and myid beside it."""
     server = shlex.join(python("-m", "node"))
-    lines = [
-        *blueprint.comment(
-            "procfile", lab=blueprint.topology.lab, folder=blueprint.folder
-        ),
-        *(
-            f"n{node.sid}: exec env {shlex.quote(f'PYTHONPATH={SHIPPED}')} {server}"
-            f" {shlex.quote(str(blueprint.folder / f'n{node.sid}' / 'zoo.cfg'))}"
-            for node in blueprint.topology.nodes
-        ),
-    ]
+    topology = blueprint.topology
+    lines = [*blueprint.comment("procfile", lab=topology.lab, folder=blueprint.folder)]
+    for node in topology.nodes:
+        python_path = shlex.quote(f"PYTHONPATH={SHIPPED}")
+        config = shlex.quote(str(blueprint.folder / f"n{node.sid}" / "zoo.cfg"))
+        lines.append(f"n{node.sid}: exec env {python_path} {server} {config}")
     return {"Procfile": "\n".join(lines) + "\n", **dict(blueprint.node_files())}

@@ -25,11 +25,8 @@ class EphemeralRange(NamedTuple):
 
     def of(self, ports: Iterable[int]) -> list[int]:
         """Return those of the given ports that are ephemeral, in ascending order."""
-        return sorted(
-            port
-            for port in ports
-            if self.first <= port <= self.last and port not in self.reserved
-        )
+        in_range = [port for port in ports if self.first <= port <= self.last]
+        return sorted(port for port in in_range if port not in self.reserved)
 
     def params(self, ports: list[int]) -> dict[str, object]:
         """Return the text parameters for a warning about these ports."""

@@ -186,11 +186,8 @@ class LabStream:
 
     def _detect_exited_nodes(self, state: ClusterState) -> None:
         """Record nodes that exited by themselves, which no command reports."""
-        missed = frozenset(
-            sid
-            for sid, peer in state.peers.items()
-            if peer.up and self.lab.condition(sid) == DOWN
-        )
+        up_sids = [sid for sid, peer in state.peers.items() if peer.up]
+        missed = frozenset(sid for sid in up_sids if self.lab.condition(sid) == DOWN)
         for sid in missed & self.missed:
             now_ms = clock.now_ms()
             event = NodeEnded(sid, "died")

@@ -92,11 +92,8 @@ def _possible_causes(writes: list[Write], txn_type: int, entry: bytes) -> list[W
     if txn_type == Op.ERROR:
         return list(writes)
     same_op = [write for write in writes if write.op == txn_type]
-    same_content = [
-        write
-        for write in same_op
-        if write.path.encode() in entry and (write.data or b"") in entry
-    ]
+    same_path = [write for write in same_op if write.path.encode() in entry]
+    same_content = [write for write in same_path if (write.data or b"") in entry]
     if txn_type == Op.MULTI:  # a refused one keeps none of its content
         return same_content or same_op
     return same_content

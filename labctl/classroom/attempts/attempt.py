@@ -214,12 +214,9 @@ def _new_origin(folder: Path) -> Origin:
         before = origin_from(
             json.loads((folder / "attempt.json").read_bytes())["origin"]
         )
-    return Origin(
-        token,
-        before.restarts + 1,
-        before.earlier_hints + len(events_of(HintTaken, journal)),
-        before.earlier_solutions + len(events_of(SolutionShown, journal)),
-    )
+    hints = before.earlier_hints + len(events_of(HintTaken, journal))
+    solutions = before.earlier_solutions + len(events_of(SolutionShown, journal))
+    return Origin(token, before.restarts + 1, hints, solutions)
 
 
 def sign(attempt: Attempt, student: str) -> None:

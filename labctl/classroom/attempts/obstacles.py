@@ -154,11 +154,8 @@ def _unplanned_down_nodes(
                 stopped.add(sid)
             case _:
                 pass
-    return tuple(
-        sid
-        for sid, peer in window.cluster.peers.items()
-        if sid in stopped and not peer.up
-    )
+    peers = window.cluster.peers
+    return tuple(sid for sid, peer in peers.items() if sid in stopped and not peer.up)
 
 
 def _deviation(remaining: Sequence[Command], unexpected: Sequence[Action]) -> Obstacle:

@@ -192,10 +192,6 @@ def parse_allowed(args: Sequence[str]) -> Invocation:
 
 def _refusal_error(args: Sequence[str], result: Captured) -> LabError:
     reason = result.error.message if result.error else result.err.partition("\n")[0]
-    return LabError.of(
-        "stage.refused",
-        result.code,
-        command=shlex.join(args),
-        code=result.code,
-        why=reason,
-    )
+    code = result.code
+    command = shlex.join(args)
+    return LabError.of("stage.refused", code, command=command, code=code, why=reason)

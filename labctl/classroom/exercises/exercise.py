@@ -263,12 +263,8 @@ class Exercise(NamedTuple):
         if step.starts_lab or not step.needs_lab:
             return []
         earlier_steps = self.steps[: self.steps.index(step)]
-        lines = [
-            line
-            for previous in earlier_steps
-            if not previous.is_exhibit
-            for line in previous.do
-        ]
+        lab_steps = [previous for previous in earlier_steps if not previous.is_exhibit]
+        lines = [line for previous in lab_steps for line in previous.do]
         for index in reversed(range(len(lines))):
             if lines[index].startswith("labctl up"):
                 return lines[index:]

@@ -279,11 +279,8 @@ def form_of(check: Any) -> Form:
 
 
 def _server_list_fields(kind: Any) -> list[str]:
-    return [
-        name
-        for name, annotation in kind.__annotations__.items()
-        if annotation == tuple[int, ...]
-    ]
+    fields = kind.__annotations__.items()
+    return [name for name, annotation in fields if annotation == tuple[int, ...]]
 
 
 def option_of(data: Any) -> Mapping[str, str]:

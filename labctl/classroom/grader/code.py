@@ -57,11 +57,8 @@ def confirm(
             remarks.append(Text("grade.code.unconfirmed", params))
     if files:
         remarks.append(Text("grade.code.ran" if run_code else "grade.code.replayed"))
-    checked_records = [
-        _keep_confirmed_stages(record, files)
-        for record in records
-        if not isinstance(record.event, CodeAttached)
-    ]
+    kept = [record for record in records if not isinstance(record.event, CodeAttached)]
+    checked_records = [_keep_confirmed_stages(record, files) for record in kept]
     return VerifiedRecords(checked_records, tuple(remarks), tuple(files))
 
 

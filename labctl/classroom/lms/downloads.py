@@ -139,11 +139,8 @@ class Downloads(AbstractContextManager["Downloads"]):
         except (*_READ_ERRORS, *_UNSUPPORTED):
             self.found.append(SubmissionFile(name, name, _refuse_archive))
             return
-        members = [
-            (_member_name(entry), entry)
-            for entry in archive.infolist()
-            if not entry.is_dir()
-        ]
+        file_entries = [entry for entry in archive.infolist() if not entry.is_dir()]
+        members = [(_member_name(entry), entry) for entry in file_entries]
         for inner, member in sorted(members, key=lambda pair: pair[0]):
             display_name = prefix + inner
             parts = PurePosixPath(inner).parts or ("",)

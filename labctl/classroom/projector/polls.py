@@ -37,12 +37,8 @@ class Polls:
         self.lang = lang
         self.file = file
         self.handed_in = handed_in
-        self.polls = {
-            slide.poll.id: slide.poll
-            for part in parts
-            for slide in part.slides
-            if slide.poll
-        }
+        all_slides = [slide for part in parts for slide in part.slides]
+        self.polls = {slide.poll.id: slide.poll for slide in all_slides if slide.poll}
         self.secret = secrets.token_urlsafe(12)
         self.link = ""  # for phones; empty if they cannot reach us
         self.open_poll = ""  # the poll that takes answers

@@ -93,17 +93,10 @@ def part_of(talk: Talk) -> Part:
 def _question_slides(poll: Poll, notes: str, situation: str = "") -> list[Slide]:
     """Return a question's slide, and a histogram without the answer."""
     choices = "".join(f"<li>{label}</li>" for label in poll.choices.values())
-    return [
-        Slide(
-            "ask",
-            f"<p>{situation}</p><h1>{poll.ask}</h1><ul>{choices}</ul>",
-            catalog_html("slides.note.ask"),
-            poll,
-        ),
-        Slide(
-            "count", _bars(poll, ()), catalog_html("slides.note.count") + notes, poll
-        ),
-    ]
+    body = f"<p>{situation}</p><h1>{poll.ask}</h1><ul>{choices}</ul>"
+    question = Slide("ask", body, catalog_html("slides.note.ask"), poll)
+    count_notes = catalog_html("slides.note.count") + notes
+    return [question, Slide("count", _bars(poll, ()), count_notes, poll)]
 
 
 def _reveal_slide(poll: Poll, right: Sequence[str], notes: str) -> Slide:

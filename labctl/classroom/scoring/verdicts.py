@@ -160,11 +160,8 @@ def _state(spec: Any, state: StepState) -> Verdict:
         peer = cluster.peers[sids[0]]
         actual = {"word": peer.status, "leader": peer.leader, "epoch": peer.epoch}
         actual["serving"] = peer.serving
-    passed = all(
-        value_matches(value, actual.get(name))
-        for name, value in expected.items()
-        if name != "node"
-    )
+    fields = [name for name in expected if name != "node"]
+    passed = all(value_matches(expected[name], actual.get(name)) for name in fields)
     seen = [record for record in state.records if not is_action(record)]
     changes = [record for record in seen if isinstance(record.event, _STATE_CHANGES)]
     last = next((record.id for record in reversed(changes or seen)), "")

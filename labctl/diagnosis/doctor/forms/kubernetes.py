@@ -18,12 +18,9 @@ _VALUE_MAX = 20_000  # characters of a variable once $(OTHER) is filled in
 
 def servers(objects: Sequence[Located]) -> list[Server]:
     """Return the servers in the manifests, plus one for each unmounted zoo.cfg."""
-    running = [
-        server
-        for obj in objects
-        if obj.get("kind").text != "Job"
-        for server in _Workload(obj, objects).servers()
-    ]
+    non_jobs = [obj for obj in objects if obj.get("kind").text != "Job"]
+    workloads = (_Workload(obj, objects) for obj in non_jobs)
+    running = [server for workload in workloads for server in workload.servers()]
     mounted_files = {server.config.file.where for server in running}
     return running + [
         _server_from_config_map(obj, name)
