@@ -85,9 +85,8 @@ def single_file(bundle_bytes: bytes, lang: str) -> bytes:
         f'<script type="text/plain" id="{name}">{part}</script>\n'
         for name, part in parts.items()
     )
-    return (
-        _page("", bundle_bytes, lang).removesuffix("</html>\n") + blocks + "</html>\n"
-    ).encode()
+    html = _page("", bundle_bytes, lang).removesuffix("</html>\n")
+    return f"{html}{blocks}</html>\n".encode()
 
 
 def check_target(folder: Path) -> None:

@@ -25,6 +25,7 @@ def card(lang: str, sids: tuple[int, ...]) -> dict[str, Any] | None:
     locked = events_of(PredictionLocked, attempt.journal_of_step(active))
     predictions = {event.question: event.answer for event in locked}
     hint_count = attempt.hints_taken(active)
+    folder = active.files
     return {
         "id": exercise.id,
         "attempt": active.began_ms,
@@ -47,11 +48,8 @@ def card(lang: str, sids: tuple[int, ...]) -> dict[str, Any] | None:
         ],
         "commands": commands(exercise, step, params, active.lab),
         "files": [
-            (
-                path.relative_to(active.files).as_posix(),
-                join_command(("edit", str(path))),
-            )
-            for path in sorted(filter(Path.is_file, active.files.rglob("*")))
+            (path.relative_to(folder).as_posix(), join_command(("edit", str(path))))
+            for path in sorted(filter(Path.is_file, folder.rglob("*")))
         ],
         "hints": [hint.text.render(lang, params) for hint in step.hints[:hint_count]],
         "cost": step.hints[hint_count].cost if hint_count < len(step.hints) else None,

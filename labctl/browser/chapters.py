@@ -33,6 +33,7 @@ _INLINE_COMMAND = re.compile(r"(?<!<pre>)<code>(labctl [^<]+)</code>")
 _PLACEHOLDER = re.compile(r"\b(N|ID|NAME|FILE|FOLDER|VERB|TERM|WORD)\b|…")
 _NAVIGATION = re.compile(r"^\*\[(简体中文|English)\].*", re.MULTILINE)
 _TERMINAL_ONLY = re.compile(r"<!-- terminal -->.*?<!-- /terminal -->", re.DOTALL)
+_IMAGE_SOURCE = re.compile(r'(?<=<img src=")[^"]+')
 _CHOICES = re.compile(r"<!-- choices: (.*?) -->")
 
 
@@ -60,9 +61,8 @@ def _sections(body: str) -> list[tuple[str, list[str]]]:
     for tokens in _blocks(markdown.parse(body)):
         html = markdown.renderer.render(tokens, markdown.options, {})
         blocks = sections[-1][1]
-        in_details = blocks and blocks[-1].count("<details") > blocks[-1].count(
-            "</details"
-        )
+        previous = blocks[-1] if blocks else ""
+        in_details = previous.count("<details") > previous.count("</details")
         if tokens[0].tag == "h2":
             sections.append((_plain(html).strip(), []))
         elif in_details or (blocks and _CHOICES.match(html)):
@@ -108,9 +108,7 @@ def _make_interactive(html: str, folder: Path) -> str:
     html = _CONSOLE_BLOCK.sub(_session, html)
     html = _CHOICES.sub(_choices, html)
     html = re.sub(r'<a href="([^"]*)"[^>]*>(.*?)</a>', _link, html)
-    return re.sub(
-        r'(?<=<img src=")[^"]+', lambda name: _data_url(folder / name[0]), html
-    )
+    return _IMAGE_SOURCE.sub(lambda name: _data_url(folder / name[0]), html)
 
 
 def _session(block: re.Match[str]) -> str:

@@ -31,9 +31,8 @@ def site(
     from labctl.web.serve import Address
 
     if folder and out:
-        raise LabError.of(
-            "usage.extra", USAGE, words=folder, example="labctl site public"
-        )
+        example = "labctl site public"
+        raise LabError.of("usage.extra", USAGE, words=folder, example=example)
     folder = folder or out
     console = ctx.console
     if console.quiet:

@@ -22,9 +22,8 @@ def record(
         start = len(box.records())
         _run(box, action)
         records = box.records()
-    open_event = next(
-        record.event for record in records if isinstance(record.event, LabOpened)
-    )
+    events = (record.event for record in records)
+    open_event = next(event for event in events if isinstance(event, LabOpened))
     entries = Entries(initial_state(open_event.voters, open_event.observers))
     setup_entries = [entries.add(record) for record in records[:start]]
     scene = _drawn_fields(entries.frames.scene)

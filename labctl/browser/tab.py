@@ -165,17 +165,14 @@ class Tab:
         try:
             if command == "ls":
                 folders = paths or [self.work_dir]
-                entries = sorted(
-                    file.name for path in folders for file in path.iterdir()
-                )
-                return _text_response("  ".join(entries))
+                entries = [file.name for path in folders for file in path.iterdir()]
+                return _text_response("  ".join(sorted(entries)))
             if command == "edit" and paths:
                 content = paths[0].read_text("utf-8") if paths[0].exists() else ""
                 return _text_response("") | {"edit": (str(paths[0]), content)}
             if command == "cat" and paths:
-                return _text_response(
-                    "".join(path.read_text("utf-8") for path in paths)
-                )
+                content = "".join(path.read_text("utf-8") for path in paths)
+                return _text_response(content)
         except (OSError, UnicodeError) as error:
             raise _file_error(error) from None
         if command == "clear":
@@ -233,9 +230,8 @@ class Tab:
             self.feed.append(record)
         is_bookmarked = bookmarks and bookmarks[-1].script == self.script
         if self.script.commands and not is_bookmarked:
-            bookmarks.append(
-                _Bookmark(self.script, self.feed.fork(), dict(self.offsets))
-            )
+            bookmark = _Bookmark(self.script, self.feed.fork(), dict(self.offsets))
+            bookmarks.append(bookmark)
         self.bookmarks = bookmarks[-KEPT_IN_MEMORY:]
 
     def _step_mode_status(self) -> Json:
@@ -251,10 +247,9 @@ class Tab:
     # --- links and saved labs ---------------------------------------------------
 
     def _link(self) -> Link:
-        commands = (
-            Command(command.args, command.stdin) for command in self.script.commands
-        )
-        return Link(self.script.seed, tuple(commands), self.script.origin_ms)
+        script = self.script
+        commands = (Command(command.args, command.stdin) for command in script.commands)
+        return Link(script.seed, tuple(commands), script.origin_ms)
 
     def _shareable_link(self, _request: Json) -> Json:
         """Return a link to this run; LabError if a link cannot reproduce it."""
@@ -274,10 +269,8 @@ class Tab:
             if index and command.files and command.args[0] != "add":
                 return True
             for word in () if index else command.args:
-                paths = terminal.paths(word.rpartition("=")[2])
-                if any(
-                    Path(path).absolute().is_relative_to(self.root) for path in paths
-                ):
+                paths = map(Path, terminal.paths(word.rpartition("=")[2]))
+                if any(path.absolute().is_relative_to(self.root) for path in paths):
                     return True
         return False
 
@@ -289,9 +282,8 @@ class Tab:
         self.box.script = Script(seed, origin_ms=origin_ms)
         lines = []
         for index, (args, stdin) in enumerate(commands):
-            if index >= max(
-                KEPT_ON_DISK, len(commands) - KEPT_ON_DISK
-            ):  # a few replay quickly
+            # A few commands replay quickly.
+            if index >= max(KEPT_ON_DISK, len(commands) - KEPT_ON_DISK):
                 self.box.checkpoint(self.box.folder)
             result = self.box.run(args, stdin=stdin, mute=True)
             lines.append(f"$ labctl {join_command(args)}\n{result.err}")
@@ -308,11 +300,8 @@ class Tab:
         return {"seed": str(self.seed), "files": encoded_files}
 
     def _restore(self, request: Json) -> Json:
-        encoded_files = request["files"].items()
-        files = {
-            name: zlib.decompress(base64.b64decode(data))
-            for name, data in encoded_files
-        }
+        stored = request["files"].items()
+        files = {name: zlib.decompress(base64.b64decode(data)) for name, data in stored}
         self._reset(int(request["seed"]), files)
         return _text_response("")
 

@@ -49,10 +49,8 @@ def _survival(label: str) -> Question:
 
 def _committing_leader(scene: Scene) -> int:
     """Return the leader of the epoch in which the last write was acknowledged."""
-    last_receipt = [
-        receipt for receipt in scene["receipts"] if receipt["status"] == "ok"
-    ][-1]
-    return int(scene["leader"]) if last_receipt["epoch"] == scene["epoch"] else NOBODY
+    receipts = [receipt for receipt in scene["receipts"] if receipt["status"] == "ok"]
+    return int(scene["leader"]) if receipts[-1]["epoch"] == scene["epoch"] else NOBODY
 
 
 def _prepare(value: int) -> str:

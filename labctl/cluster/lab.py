@@ -168,13 +168,11 @@ class OpenLab:
             on_exit=lambda sid: self.record_event(NodeEnded(sid, "died")),
             poll_eventless=poll_eventless,
         )
-        cluster = state_from_views(self.topology, views)._replace(
-            rule=self.changed_rule()
-        )
+        rule = self.changed_rule()
+        cluster = state_from_views(self.topology, views)._replace(rule=rule)
         start = StartPoint(tails, cluster, views)
-        return closing(
-            self.event_monitor(start, hooks, brief=self.console.level == STORY)
-        )
+        brief = self.console.level == STORY
+        return closing(self.event_monitor(start, hooks, brief=brief))
 
     def changed_rule(self) -> QuorumRuleChanged | None:
         """Return the servers' quorum rule, if a planted bug has changed it."""

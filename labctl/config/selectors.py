@@ -93,11 +93,9 @@ def _match_role(term: str, nodes: Sequence[SelectableNode]) -> set[int]:
     name, colon, position = term.partition(":")
     matches = _ROLES.get(name) or _ROLES.get(name.removesuffix("s"))
     if matches is None or (colon and not position.isdecimal()):
-        similar = difflib.get_close_matches(name, _ROLES, 1, 0.6)
+        similar = tuple(difflib.get_close_matches(name, _ROLES, n=1))
         key = "target.unknown.near" if similar else "target.unknown"
-        raise LabError.of(
-            key, USAGE, hint="target.hint", term=term, names=tuple(similar)
-        )
+        raise LabError.of(key, USAGE, hint="target.hint", term=term, names=similar)
     sids = sorted(node.sid for node in nodes if matches(node))
     if colon:
         sids = sids[int(position) - 1 : int(position)] if int(position) else []
@@ -115,9 +113,6 @@ def _no_match_error(
 ) -> LabError:
     params = {"words": " ".join(selectors), "up": tuple(n.sid for n in nodes if n.up)}
     has_leader = any(_ROLES["leader"](node) for node in nodes)
-    reason = (
-        "target.empty"
-        if has_leader or "leader" not in selectors
-        else "target.no-leader"
-    )
-    return LabError.of(reason, NO_MATCH, "target.hint", **params)
+    if "leader" in selectors and not has_leader:
+        return LabError.of("target.no-leader", NO_MATCH, "target.hint", **params)
+    return LabError.of("target.empty", NO_MATCH, "target.hint", **params)

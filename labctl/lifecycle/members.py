@@ -41,9 +41,8 @@ def add(lab: OpenLab, args: Sequence[str], *, observer: bool) -> None:
     if len({*current, *joining}) > MAX_NODES_UNCONFIRMED:
         raise LabError.of("add.many", USAGE, n=MAX_NODES_UNCONFIRMED)
     role = OBSERVER if observer else VOTER
-    target = with_roles(
-        lab.topology, {**current, **dict.fromkeys(joining, role)}, lab.folder
-    )
+    roles = current | dict.fromkeys(joining, role)
+    target = with_roles(lab.topology, roles, lab.folder)
     lab.record_command("add", [*args, *(["--observer"] if observer else [])], joining)
     _check_quorum(lab.look())
     new_sids = [sid for sid in joining if sid not in current]
@@ -120,9 +119,8 @@ def _reconfigure(lab: OpenLab, monitor: EventMonitor, target: Topology) -> None:
         lab.console.print(Text("members.already"))
         return
     if {*staying_sids} <= {*lab.topology.java}:  # their logs do not say who votes now
-        monitor.cluster = state_from_views(target, lab.look())._replace(
-            config=config.version
-        )
+        state = state_from_views(target, lab.look())
+        monitor.cluster = state._replace(config=config.version)
     monitor.until(lambda cluster: cluster.config >= config.version, reconfig.LIMIT_S)
     settle(lab, monitor, stable_s=0.3)
     print_outcome(lab, monitor)
@@ -137,12 +135,8 @@ def _check_quorum(views: Sequence[NodeView]) -> None:
     """Refuse right away if there is no quorum to agree on a change."""
     status = verdict(views)
     if not status.quorum:
-        raise LabError.of(
-            "members.no-quorum",
-            ASKED_FALSE,
-            need=status.need,
-            voters=len(status.voters),
-        )
+        need, voters = status.need, len(status.voters)
+        raise LabError.of("members.no-quorum", ASKED_FALSE, need=need, voters=voters)
 
 
 def _check_voters(roles: Mapping[int, str]) -> None:
