@@ -42,7 +42,7 @@ class LabError(Exception):
         return cls(Text(key, params), Text(hint, params) if hint else None, code)
 
     def __reduce__(self) -> tuple[object, ...]:
-        """Pickle as English text, since the parameters may be `node` objects."""
+        """Pickle as English text: the parameters may need the `node` package."""
         parts = (self.message, self.hint)
         texts = [
             part and Text("as-is", {"text": text(part, ENGLISH)}) for part in parts

@@ -1,8 +1,8 @@
 """Locate the bundled files: `node/`, `simulator/`, `conf/` and the Dockerfile.
 
-In a checkout they are next to it. Installed, they are inside it: under a name like
-`node` anybody's module may be imported, and another distribution may overwrite a file.
-Our own processes find ours first, wherever they are started.
+In a checkout they are next to the `labctl` package. Once installed they are inside it,
+because a top-level `node` could be shadowed or overwritten by another package. Our
+subprocesses import the bundled copies first, whatever their working directory.
 """
 
 import os

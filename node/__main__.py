@@ -155,8 +155,8 @@ def _corrupt_data_message(config: Config, error: str) -> str:
 def _client_port_in_use(config: Config) -> OSError | None:
     """Return the bind error if the client port is already in use.
 
-    The owner may be a Java server in our directories, which takes no lock. So this is
-    checked before recovery deletes files that look unfinished.
+    A Java server may be running on our data directories without locking them. So the
+    port is checked before recovery deletes files that look unfinished.
     """
     host = config.client_host or None
     port = config.client_port

@@ -274,7 +274,7 @@ class _Reader:
         return host or line.client_host, line.client_port
 
     def _wants_free_port(self, servers: Mapping[int, ServerSpec]) -> bool:
-        """Return whether `clientPort=0` means any free port (with TLS: no port)."""
+        """Return whether `clientPort=0` asks for a free port (true without TLS)."""
         secure = self.unread.get("secureClientPort")
         if secure is not None and secure.value != "0":
             return False

@@ -1,8 +1,8 @@
 """Every key that ZooKeeper 3.9 knows in zoo.cfg, and what this server does with it.
 
-A key that decides who is a member or who may do what is obeyed, or stops the start.
-Any other key that has no effect here triggers a warning, unless it is set to the
-default listed with it.
+A key that controls membership or access is either applied or rejected at startup. Any
+other key that has no effect here triggers a warning, unless it is set to the default
+listed with it.
 
 Sources: Apache ZooKeeper's QuorumPeerConfig, and the system properties
 `zookeeper.KEY` that its other classes read; `labctl config explain KEY` says what
@@ -424,7 +424,7 @@ def has_joined_secret(name: str, value: str) -> bool:
 
 
 def printable_key(name: str, value: str) -> str:
-    """Return a key without the password that a missing `=` has made part of it."""
+    """Return a key for display, hiding a password joined to it by a missing `=`."""
     if value or name.removeprefix(JVM_PREFIX) in KEYS:
         return name
     return re.sub(r"(?is)(password|superDigest).+", rf"\1{HIDDEN}", name)

@@ -1,7 +1,7 @@
 """The interfaces that a server depends on: disk, clocks, timers and network.
 
-`node.shell.server` implements it with sockets, files and threads, the simulator with
-a heap of future events.  The server decides, its environment acts.
+`node.shell.server` implements them with sockets, files and threads, the simulator with
+a heap of future events. The server itself does no I/O.
 """
 
 from collections.abc import Callable, Iterator, Sequence

@@ -1,4 +1,4 @@
-"""PUBLISHED: the events that a node reports, as one JSON object per line.
+"""The public event schema: a node reports each event as one line of JSON.
 
 This is the only thing that `labctl` builds on.  Each event says what happened
 (never prose), and the envelope says where, when and *because of which other
@@ -222,7 +222,7 @@ class ConfigUnwritten(NamedTuple):
 
 
 class LeaderDesignated(NamedTuple):
-    """A leader says who leads after a reconfig; nobody votes."""
+    """After a reconfig, the leader named the next leader without an election."""
 
     version: int
     leader: int  # -1: nobody was ready, so there is an election
@@ -461,7 +461,7 @@ class LeaderLost(NamedTuple):
 
 
 class LearnerLost(NamedTuple):
-    """A leader lost a learner; with `have` of `need` it may go on."""
+    """A leader lost a learner; it keeps leading if `have` voters reach `need`."""
 
     sid: int
     observer: bool
@@ -502,7 +502,7 @@ class TxnsLogged(NamedTuple):
 
 
 class TxnsCommitted(NamedTuple):
-    """A majority has them on disk (leader), or the leader said so (learner)."""
+    """These transactions are committed; a learner reports this when it is told so."""
 
     first: int
     last: int

@@ -25,7 +25,7 @@ class NodeFaultCleared(NamedTuple):
 
 
 class PowerLost(NamedTuple):
-    """A lab cut the power: what no completed fsync covered is gone, and we exit."""
+    """A lab cut the power: unsynced data is lost, and the node exits."""
 
     txns: int  # that were written to the log and not yet synced
     bytes: int
@@ -68,7 +68,7 @@ class LinkFaultCleared(NamedTuple):
 
 
 class MessageLost(NamedTuple):
-    """A link fault dropped a message and lets the next pass; TCP never does that."""
+    """A link fault dropped a message but delivers later ones, which TCP never does."""
 
     fault: str
     to: int
@@ -88,7 +88,7 @@ class ClientFaultSet(NamedTuple):
 
 
 class ClientFaultCleared(NamedTuple):
-    """That fault affects no further messages."""
+    """A client fault was cleared, and affects no further messages."""
 
     fault: str
     action: str

@@ -1,9 +1,9 @@
 """Hierarchical quorums: voters in groups, and votes of different weight.
 
-    group.1=1:2:3        a majority of the groups decides, and in each of them
-    group.2=4:5:6        more than half of its weight
+    group.1=1:2:3        a quorum needs a majority of the groups, and within each
+    group.2=4:5:6        of those groups more than half of the total weight
     group.3=7:8:9
-    weight.3=0           counts for nothing, and cannot lead; a weight not given is 1
+    weight.3=0           server 3 has no vote and cannot lead; the default weight is 1
 
 Any two such quorums share a group, and a server within it, so whatever one quorum
 promised is known to a server in the other.  After ZooKeeper's QuorumHierarchical.

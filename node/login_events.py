@@ -1,6 +1,6 @@
 """Events for successful and failed logins, of both clients and servers.
 
-Events like those of `node.events`, in the same envelope.
+These events have the same format and common fields as those in `node.events`.
 """
 
 from typing import NamedTuple

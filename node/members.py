@@ -69,7 +69,8 @@ class ServerSpec(NamedTuple):
     def client_address_problem(self, host: str, port: int) -> str:
         """Describe any conflict between clientPort and this line; "" if none.
 
-        This is our own line, and may name a client address, too.
+        Call it on this server's own `server.N` line, which may also give a client
+        address.
         """
         key = f"server.{self.sid}"
         line = self.client_port

@@ -1,7 +1,7 @@
 """The ensemble's membership: the committed configuration and any proposed one.
 
-    committed   in force: clients read it from /zookeeper/config
-    last_seen   the newest that was proposed to us; the same, unless a reconfig is
+    committed   the active configuration; clients read it from /zookeeper/config
+    last_seen   the newest one proposed to us; equals `committed` unless a reconfig is
                 in flight
 
 While they differ, an election and a commit need a majority of both.  Each change is

@@ -156,7 +156,8 @@ class Peer:
     ) -> list[Effect]:
         """Pass an event to the role; a protocol violation closes only that link.
 
-        A follower's own link is the one to its leader; others are observers'.
+        On a follower, events from the link to the leader go to the learner; events from
+        other links go to its observer master.
         """
         machine: Leader | Learner | ObserverMaster = role
         if isinstance(role, Learner) and getattr(event, "link", UPSTREAM) != UPSTREAM:
@@ -197,9 +198,9 @@ class Peer:
         return result
 
     def _start_election(self, now_ms: int) -> list[Effect]:
-        """Start an election, even as the only voter: others may ask who won.
+        """Start an election, even as the only voter: observers may ask who leads.
 
-        A standalone server is never asked, so it leads at once.
+        A standalone server has no peers, so it skips the election and leads at once.
         """
         member = self.member
         history = self.history
@@ -236,8 +237,8 @@ class Peer:
     def _begin_role(self, state: PeerState, vote: Vote) -> list[Effect]:
         """Start following, or open the quorum port that a leader needs.
 
-        A leader does nothing before that: ZooKeeper binds in its constructor,
-        and looks again if it cannot.
+        A leader does nothing until the port is open.  ZooKeeper also binds it first,
+        and returns to LOOKING if that fails.
         """
         changed = note(StateChanged(self.state.name, state.name, "elected"))
         effects = [*self._stop_read_only(), changed]
@@ -267,7 +268,7 @@ class Peer:
         """Return the next observer master to try, in round-robin order.
 
         Each observer starts with a different follower.  If that one cannot serve us, we
-        look again and the next one has its turn; the leader comes last.
+        return to LOOKING and then try the next follower; the leader comes last.
         """
         voters = self.member.membership.committed.quorum.voters
         followers = sorted(voters - {leader})
@@ -290,8 +291,8 @@ class Peer:
     ) -> list[Effect]:
         """Adopt a configuration that we missed, and restart the election.
 
-        It comes from a member of the old one or of the new one: even a removed server
-        knows its successors.  Nobody else is trusted.
+        The sender must be a member of the old or the new configuration (a removed
+        server still knows the new members).  Other senders are not trusted.
         """
         try:
             newer = read_ensemble(heard.notification.config)
@@ -316,9 +317,9 @@ class Peer:
     def _end_role(self, why: str, now_ms: int, designated: int = -1) -> list[Effect]:
         """Drop clients and links, apply the log's tail, and start a new election.
 
-        The tail is on disk but perhaps not committed.  It is applied anyway: our next
-        vote claims the whole log, and should we lead, the whole log is what we lead
-        with.  Should another lead, it will truncate us.
+        The tail is on disk but perhaps not committed.  It is applied anyway, because
+        our next vote advertises the whole log, and if we win, all of it becomes the
+        leader's history.  If another server wins, it truncates our log as needed.
         """
         role, self.role = self.role, None
         effects: list[Effect] = [do.CloseLinks()]

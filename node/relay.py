@@ -1,9 +1,9 @@
 """Relays requests between a follower's observers and its leader.
 
-The leader answers on one connection and in order, and does not say who an answer is
-for, so we remember who waits for what.  Nor can it tell our observers apart: a session
-that moves from one of them to another, or to us, changes its owner here.  After
-ZooKeeper's ObserverMaster and LearnerSyncRequest.
+The leader replies in order on one connection, without naming the requester, so the
+relay keeps queues of the pending requesters.  The leader cannot tell our observers
+apart either, so the relay tracks a session's owner when it moves between them, or to
+this server.  After ZooKeeper's ObserverMaster and LearnerSyncRequest.
 """
 
 from collections import deque

@@ -1,10 +1,9 @@
 """Routes client writes: a learner forwards them, a leader proposes them.
 
-A learner sends writes upstream and waits for their commit like everybody else.
-The leader gives each one its zxid, lets the `Preparer` decide what it means, and
-proposes the result.  It also tracks sessions: only the leader
-expires them.  After ZooKeeper's PrepRequestProcessor, LearnerHandler and
-SessionTrackerImpl.
+A learner forwards writes to the leader and waits for their commit.  The leader assigns
+each write a zxid, has the `Preparer` turn it into a transaction, and proposes that.  It
+also tracks sessions: only the leader expires them.  After ZooKeeper's
+PrepRequestProcessor, LearnerHandler and SessionTrackerImpl.
 """
 
 from collections import deque
@@ -433,8 +432,9 @@ class Requests:
     def _announce_moves(self) -> None:
         """Tell learners which sessions moved away, before the next proposal.
 
-        A transaction names only a session and an xid.  A learner that kept the old
-        connection could take a write of the new one for the result of its own.
+        A transaction names only a session and an xid.  A learner that still had the
+        session's old connection could mistake a write from the new connection for the
+        result of a request on the old one.
         """
         for link, sessions in self.moved.items():
             if sessions:
@@ -446,7 +446,7 @@ class Requests:
     def clean(self) -> None:
         """Propose deleting the containers and TTL nodes that are due.
 
-        One that is about to change is left alone; the next scan will find it.
+        A znode with a write in flight is skipped; the next scan will find it.
         """
         role = self.peer.role
         for path in self.cleaner.due(self.env.now_ms(), self.env.wall_ms()):

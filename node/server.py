@@ -1,6 +1,6 @@
 """One server without I/O: combines all the state machines, and runs their effects.
 
-    what happened -> machine.handle(event) -> effects -> disk, peers, tree, clients
+    input event -> machine.handle(event) -> effects -> disk, peers, tree, clients
 
 Effects are performed strictly in order.  Whatever follows a `Sync` is deferred until
 the disk has synced; everything else happens at once.  The environment is a parameter
@@ -162,9 +162,10 @@ class Server:
         self.settle()
 
     def restore(self, tree: Tree, done: Callable[[int], None]) -> None:
-        """Replace the leader's tree, and through it the whole ensemble's.
+        """Replace the leader's tree; the other servers then get it by synchronizing.
 
-        Once we serve again, `done` gets the zxid of the tree, or -1 if it is not ours.
+        When this server serves again, `done` is called with the restored tree's zxid,
+        or with -1 if the restore did not take effect.
         """
         zxid = make_zxid(self.peer.history.current_epoch, COUNTER_MAX)
         self.restoring = tree, zxid, done
@@ -273,7 +274,7 @@ class Server:
         self.env.publish(published)
 
     def _ack_self(self, effect: do.AckSelf) -> None:
-        """Note the leader's own ACK; the `settle` after a sync processes it."""
+        """Record the leader's own ACK, for `settle` to process after the disk sync."""
         self.own_ack = effect.zxid
 
     def _append(self, effect: do.Append) -> None:

@@ -1,6 +1,6 @@
 """Events about client service: quotas, read-only mode, local sessions, throttling.
 
-Events like those of `node.events`, in the same envelope.
+These events have the same format and common fields as those in `node.events`.
 """
 
 from typing import NamedTuple

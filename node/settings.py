@@ -184,8 +184,8 @@ def _throttle(config: Config) -> ThrottleLimits:
 def _extended_types(config: Config) -> bool:
     """Return whether nodes may have a time to live.
 
-    An owner whose highest byte is 0xff then marks a TTL node, so server 255 must not
-    create sessions.
+    If so, an ephemeralOwner whose highest byte is 0xff marks a TTL node.  Session ids
+    begin with the server id, so server 255 must not create sessions.
     """
     key = "extendedTypesEnabled"
     value = config.extra.get(key, "false").lower()

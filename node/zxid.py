@@ -25,7 +25,7 @@ def counter_of(zxid: int) -> int:
 
 
 def follows(last: int, zxid: int) -> bool:
-    """Return whether a zxid comes next, in the same epoch or a newer one."""
+    """Return whether `zxid` is `last` + 1, or the first write of a newer epoch."""
     new_epoch = epoch_of(zxid) > epoch_of(last) and counter_of(zxid) == 1
     return zxid == last + 1 or new_epoch
 

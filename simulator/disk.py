@@ -3,10 +3,10 @@
     written    in the cache: a killed process leaves it there, a power cut keeps
                any subset of its 512-byte sectors, the last one perhaps in part
     synced     durable
-    renamed    in the directory's journal: a power cut keeps a first part of it
+    renamed    in the directory's journal: a power cut keeps a prefix of the journal
 
-It is `node.storage.disk.Disk`, so the node's own log, snapshot and recovery code
-runs on it.  `crash_point` is called before each step, and may end the process there.
+It implements `node.storage.disk.Disk`, so the node's own storage code runs on it.
+`crash_point` is called before each step, and may end the process there.
 """
 
 from collections.abc import Callable

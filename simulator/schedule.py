@@ -1,10 +1,10 @@
 """Runs one random schedule: clients under faults, then a recovery period.
 
 The recovery period has no new faults. Within 30 simulated seconds a probe write must be
-acknowledged, by a bare quorum if faults were random. Then, with all servers up,
-there must be one leader, every server in sync with it, and the sessions of dead clients
-expired. A server that promised to ignore that leader's epoch can only join the next
-one, so the leader is killed to let it in, as an operator would do.
+acknowledged, by a bare quorum if faults were random. Then, with all servers up, there
+must be one leader, every server in sync with it, and the sessions of dead clients
+expired. If a server cannot join because it accepted a newer epoch, the leader is killed
+to force a new epoch, as an operator would do.
 """
 
 from collections.abc import Iterable

@@ -130,7 +130,7 @@ class World:
         self.later(down_ms, self.boot, host)
 
     def end(self, host: Host, how: str, steps: int = -1) -> None:
-        """Crash a server, `steps` steps into its current disk job."""
+        """Crash a server after `steps` steps of its current disk job (-1: random)."""
         if host.up:
             self.deaths += 1
             self.report(how, host.sid)

@@ -103,7 +103,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 def container_names(request):
     """Keep other pytest workers from leaving a Docker swarm during this test.
 
-    When Docker 20.10 leaves one, its DNS forgets every container that is running.
+    When Docker 20.10 leaves a swarm, its DNS forgets all running containers.
     """
     if (
         request.node.get_closest_marker("docker")

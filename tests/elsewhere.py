@@ -2,8 +2,8 @@
 
     python -m tests.elsewhere pytest tests/e2e
 
-mypy's stubs of the standard library say, name by name, what that is;
-`systems/macos/sitecustomize.py` takes it away.
+The Linux-only names are taken from mypy's stubs of the standard library;
+`systems/macos/sitecustomize.py` hides them.
 """
 
 import ast

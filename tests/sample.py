@@ -1,9 +1,9 @@
 """Samples the slow tests in `.ci/run`; their own make targets run all of them.
 
-`QUORUMLAB_SAMPLE` holds any text; CI gives the commit, so that the same commit draws
-the same sample.  The files take turns, a third of them in each sample, so that CI ends
-within 30 minutes on a slow machine.  One test of each is kept, and torture tests run a
-tenth of their repetitions.  The files in `ALWAYS_RUN` are not sampled.
+`QUORUMLAB_SAMPLE` is the sample's seed; CI sets it to the commit, so a commit always
+gets the same sample.  Each sample runs one test from each of a third of the files, so
+that CI ends within 30 minutes on a slow machine.  Torture tests run a tenth of their
+repetitions.  The files in `ALWAYS_RUN` are not sampled.
 """
 
 import os

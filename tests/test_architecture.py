@@ -138,7 +138,7 @@ def test_import_cycle_through_type_checking_is_found(tmp_path: Path):
         ),
     ],
 )
-def test_a_wrong_import_breaks_a_contract(
+def test_forbidden_import_fails_the_import_linter(
     file: str, line: str, contract: str, tmp_path: Path
 ):
     for package in SHIPPED:

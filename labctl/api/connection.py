@@ -2,7 +2,7 @@
 
     a program  ── a connection for each request ──▶  host  ──▶  its labs
 
-In the host `node` is quorumlab's package, even if the program has its own.
+In the host, `import node` finds quorumlab's package, not the calling program's.
 """
 
 import atexit
@@ -41,7 +41,7 @@ class Host:
             self._process.communicate(timeout=timeout_s)
 
     def request(self, lab: str, method: str, *args: object, **options: bool) -> Any:
-        """Call a method of a `HostedLab`, and return or raise what it does."""
+        """Call a `HostedLab` method remotely; return its result or raise its error."""
         try:
             with Client(self._address, authkey=self._key) as connection:
                 connection.send((lab, method, args, options))
@@ -64,6 +64,6 @@ _start_lock = threading.Lock()  # `cache` alone lets two threads start one each
 
 
 def shared_host() -> Host:
-    """Return the host that all labs of a test run share, to save its start."""
+    """Return the host process that a test run's labs share to save startup time."""
     with _start_lock:
         return _start_shared_host()

@@ -35,7 +35,7 @@ class Fault:
         heal: Callable[[str], object],
         has_fired: Callable[[str, float], bool] | None = None,
     ) -> None:
-        """Both callbacks take the fault's id, and `has_fired` a timeout as well.
+        """`heal` and `has_fired` take the fault's id; `has_fired` also a timeout.
 
         A fault without `has_fired` took effect as soon as it was set.
         """

@@ -1,6 +1,6 @@
-"""The process behind `labctl.Lab`: it serves each request in a thread of its own.
+"""The process behind `labctl.Lab`: it serves each request in a separate thread.
 
-Its input ends when its owner closes it or dies; then it removes its labs.
+It removes its labs when the parent program closes this process's stdin, or dies.
 """
 
 import os

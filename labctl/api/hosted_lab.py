@@ -59,7 +59,7 @@ class HostedLab:
     def prepare(
         self, up: list[str], settings: Mapping[str, str], language: str, encoding: str
     ) -> list[str]:
-        """Get ready for this `up` command; return it with free ports."""
+        """Validate the settings; return the `up` arguments with free ports added."""
         for key in settings:
             if find_key(key) is None:
                 match = nearest_key(key)
@@ -80,7 +80,7 @@ class HostedLab:
     def run(
         self, args: Sequence[str], *, wait: bool = True, exclusive: bool = True
     ) -> tuple[Output, str, LabError | None]:
-        """Run a command; return its output, the id of the fault it set, its error."""
+        """Run a command; return its output, the injected fault's id, and any error."""
         out = Capture()
         out.encoding = self.encoding
         caller = self.caller._replace(out=out, settles=wait)
@@ -190,6 +190,6 @@ def dispatch(name: str, method: str, args: Sequence[object], options: Json) -> A
 
 
 def remove_all() -> None:
-    """Remove the labs that their owner has left open."""
+    """Remove the labs that the calling program did not close."""
     for lab in list(_labs.values()):
         lab.remove()

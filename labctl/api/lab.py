@@ -177,13 +177,13 @@ class Lab:
     def lose_request(
         self, client: Client = "clients", **selection: Unpack[Selection]
     ) -> Fault:
-        """Drop the connection instead of delivering the next write, or other match."""
+        """Drop the connection before a matching request (default: a write) arrives."""
         return self._inject("cut", client_name(client), lose="request", **selection)
 
     def lose_reply(
         self, client: Client = "clients", **selection: Unpack[Selection]
     ) -> Fault:
-        """Carry out the next write, or other match, and drop the connection."""
+        """Run a matching request (default: a write); disconnect before the reply."""
         return self._inject("cut", client_name(client), lose="reply", **selection)
 
     def delay(
@@ -206,7 +206,7 @@ class Lab:
         messages: str | None = None,
         **selection: Unpack[Selection],
     ) -> Fault:
-        """Hold messages until healed; on a link, from the type `messages` on."""
+        """Hold messages until healed; on a link, `messages` is the type to start at."""
         if is_client(target):
             return self._inject(
                 "hold", client_name(target), messages=messages, **selection
@@ -244,7 +244,7 @@ class Lab:
         host.close(timeout_s=60)  # it removes its labs
 
     def _echo(self, text: str) -> None:
-        """Receive a command's narration; a plain lab drops it."""
+        """Hook that receives a command's output; subclasses may display it."""
 
     def _change(
         self, command: str, *args: object, wait: bool, **options: object

@@ -1,7 +1,7 @@
 """Precompiles bytecode in Pyodide at build time, so that browsers need not.
 
-A snapshot of the interpreter's memory would double the download, so the page makes its
-own on the first visit.
+No snapshot of the interpreter's memory is shipped: that would double the download. The
+page creates the snapshot on the first visit instead.
 """
 
 import compileall

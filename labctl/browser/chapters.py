@@ -3,7 +3,7 @@
 Two comments in a chapter are meant for the browser:
 
     <!-- choices: n1 | n3 | nobody -->    buttons for the prediction above it
-    <!-- terminal --> … <!-- /terminal -->    true only on a computer, so left out
+    <!-- terminal --> … <!-- /terminal -->    terminal-only text, which is omitted
 """
 
 import base64
@@ -83,7 +83,7 @@ def _blocks(tokens: list[Token]) -> Iterator[list[Token]]:
 
 
 def _fill_cards(blocks: list[str]) -> list[str]:
-    """Split a section's blocks into cards; a colon ties a block to the next."""
+    """Split blocks into cards; a block ending in a colon stays with the next block."""
     cards: list[str] = []
     for block in blocks:
         has_introduction = cards and _plain(cards[-1]).rstrip().endswith((":", "："))

@@ -16,7 +16,7 @@ _UNUSED_FIELDS = ("votes", "logs")  # only the protocol views show these
 def record(
     setup: Sequence[str], action: Sequence[str] = (), seed: int = SEED
 ) -> tuple[dict[str, Any], Scene]:
-    """Return a recording of `action` after `setup`, and its final scene."""
+    """Run the `setup` commands, then record `action`; also return the final scene."""
     with Sandbox(seed) as box:
         _run(box, setup)
         start = len(box.records())
@@ -61,7 +61,7 @@ def _writes_in_flight(entries: Sequence[Entry]) -> list[dict[str, Any]]:
 
 
 def _story_depth(entry: Entry) -> Entry:
-    """Filter feed entries down to the picture's lowest level of detail."""
+    """Reduce an event feed entry to the fields that the simplest animation draws."""
     messages = entry.get("messages", ())
     parts = {
         "changes": _drawn_fields(entry.get("changes", {})),

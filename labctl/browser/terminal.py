@@ -20,7 +20,7 @@ _QUOTED = re.compile(r""""(?:\\.|[^"\\])*"|'[^']*'|\\.""")
 class Keyboard(io.StringIO):
     """Non-blocking standard input for a web worker; records when input runs out.
 
-    The command is then run again with one more line, from the same files and seed.
+    The caller then gets another line and reruns the command from the same state.
     """
 
     def __init__(self, lines: Sequence[str | None], display: SpanStream) -> None:

@@ -32,7 +32,7 @@ class StepDone(NamedTuple):
 
 
 class StepRetried(NamedTuple):
-    """The student restarts the step; recorded before and after the rebuild."""
+    """The student retried a step; recorded before and after the lab is rebuilt."""
 
     step: str
     ready: bool
@@ -40,7 +40,7 @@ class StepRetried(NamedTuple):
 
 
 class StudentNamed(NamedTuple):
-    """A student who began without a name gave one; their variables stay the same."""
+    """An anonymous student gave a name; their exercise variables stay the same."""
 
     name: str
     seal: str
@@ -109,7 +109,7 @@ class CodeChecked(NamedTuple):
 
 
 class CodeAttached(NamedTuple):
-    """A part of a checked file and its answers, at the end of a submission."""
+    """One chunk of a student's source file and its results, stored in a submission."""
 
     digest: str
     text: str  # compressed JSON, in base64
@@ -163,7 +163,7 @@ def lab_events(records: Iterable[Record]) -> list[Record]:
 
 
 def came_last(kind: type, other_kind: type, records: Iterable[Record]) -> bool:
-    """Return whether an event of this kind follows all events of the other kind."""
+    """Return whether a `kind` event occurs with no `other_kind` event after it."""
     events = [r.event for r in records if isinstance(r.event, (kind, other_kind))]
     return bool(events) and isinstance(events[-1], kind)
 

@@ -92,7 +92,7 @@ def predicted(
     variables: Variables,
     wrong: tuple[str, str, str] = ("", "", ""),
 ) -> list[Record]:
-    """Return the records with correct predictions inserted, or with one wrong.
+    """Return the records with predictions inserted, all correct except `wrong`.
 
     `wrong` is the (step, question, answer) of the wrong prediction.
     """
@@ -173,7 +173,7 @@ def _stated_answers(exercise: Exercise) -> Iterator[str]:
 
 
 def _start_races(records: Sequence[Record]) -> Iterator[Text]:
-    """Yield each simultaneous start in which a quorum could form without the leader."""
+    """Yield a warning where nodes started together could elect a different leader."""
     step = ""
     starting_sids: tuple[int, ...] = ()
     for _, record, cluster in replay_states(records):

@@ -173,7 +173,7 @@ class HistoryReport(Result):
 
     @property
     def code(self) -> int:
-        """8 if a guarantee is broken, 9 if that cannot be decided."""
+        """The exit code: 8 if a guarantee is broken, 9 if that cannot be decided."""
         if self.doubts:
             return INCONCLUSIVE
         return BROKEN if self.by_order or self.by_zxid else DONE

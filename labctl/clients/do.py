@@ -76,7 +76,7 @@ class SessionReplies(Result):
 
     @property
     def code(self) -> int:
-        """1 if a server refused a request."""
+        """The exit code: 1 if a server refused a request."""
         return DONE if all(result.ok for result in self.results) else ASKED_FALSE
 
     @property
@@ -249,7 +249,7 @@ class NodeReplies(Result):
 
     @property
     def code(self) -> int:
-        """7 if a node did not reply."""
+        """The exit code: 7 if a node did not reply."""
         return DONE if all(self.replies.values()) else PARTLY
 
     def show(self, console: Console) -> None:

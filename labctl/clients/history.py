@@ -1,8 +1,8 @@
 """The history of client requests and watch events that the checkers verify.
 
-One `Call` per request, one `Event` per watch that fired.  `order` numbers what
-reached one client, replies and events alike, across all of its connections.  A
-write whose answer never came has `returned=None`: it may have happened, or not.
+One `Call` per request, one `Event` per watch that fired. `order` is the arrival order
+of one client's replies and events, across all of its connections. A write without a
+reply has `returned=None`: it may have happened, or not.
 """
 
 import json

@@ -142,7 +142,7 @@ def is_linearizable(operations: Sequence[Operation], state: Znode, step: Step) -
 
 
 def _with_overlapping_calls(operations: list[Operation], start: _Position) -> _Position:
-    """Add the operations that were called before the first waiting one returned."""
+    """Add to `waiting` each operation called before any waiting operation returned."""
     called, waiting, state = start
     first_return = min((operations[i].returned for i in waiting), default=math.inf)
     while called < len(operations) and operations[called].called <= first_return:

@@ -1,7 +1,7 @@
 """`labctl load`: clients that keep writing and reading while faults happen.
 
-Everything they do and see goes into a history, which `labctl check history`
-judges.  A load works below a znode of its own, so that two do not mix.
+Their requests and replies go into a history, which `labctl check history` verifies.
+Each load has its own root znode, so that concurrent loads do not interfere.
 """
 
 import asyncio
@@ -49,7 +49,7 @@ class LoadPlan(NamedTuple):
 
 @dataclass
 class LoadSummary(Result):
-    """The quality of service, as the clients saw it."""
+    """Request counts and the longest write outage, as the load's clients saw them."""
 
     seconds: float
     writes: int  # acknowledged

@@ -1,7 +1,7 @@
 """A simple model of ZooKeeper's tree, and the history of every znode.
 
-The model says what each write must answer; `ZnodeHistory` keeps what every znode
-ever was, so that a read can be looked up.
+The model computes the correct reply to each write. `ZnodeHistory` keeps every past
+state of each znode, so that reads can be verified.
 """
 
 from bisect import bisect_right
@@ -27,7 +27,7 @@ class ZnodeHistory:
         self.children: dict[str, list[tuple[int, str, bool]]] = defaultdict(list)
 
     def explains_read(self, call: Call, since: int) -> bool:
-        """Return whether a read matches some state between `since` and its zxid."""
+        """Return whether a read matches the znode at a zxid from `since` to its own."""
         zxids = self.zxids[call.path]
         views = self.views[call.path]
         first = bisect_right(zxids, since) - 1

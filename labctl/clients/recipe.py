@@ -1,8 +1,8 @@
 """`labctl recipe lock`: compares the cost of a naive lock and a queue lock.
 
-Naive: every client watches the one lock, and a release wakes all of them. Good: each
-takes a number and watches its predecessor, so a release wakes one. Each holder keeps
-the lock until all the others are waiting, to keep the count fair.
+Naive: every client watches the one lock, and a release wakes all of them. Queue: each
+creates a sequential znode and watches its predecessor, so a release wakes one client.
+Each holder keeps the lock until all the others are waiting, to keep the count fair.
 """
 
 import asyncio
@@ -135,7 +135,7 @@ class LockCost(Result):
 
     @property
     def code(self) -> int:
-        """8 if two clients held the lock at once."""
+        """The exit code: 8 if two clients held the lock at once."""
         return DONE if self.most_inside == 1 else BROKEN
 
     def show(self, console: Console) -> None:

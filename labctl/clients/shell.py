@@ -1,6 +1,6 @@
 """`labctl sh`: run commands in one session, from a terminal or a pipe.
 
-The client has its own loop, so the session stays alive while the user thinks.
+The client has its own event loop, so the session stays alive at the prompt.
 """
 
 import contextlib

@@ -22,9 +22,9 @@ class Contradiction(Exception):
 def final_history(servers: Sequence[Entries]) -> list[TxnHeader]:
     """Return every committed transaction, from all servers' logs.
 
-    Any two logs must agree on each zxid. A server that once got a SNAP lacks what came
-    before, and may keep what was never committed: the tail of an epoch that another
-    log, which has no gap there, does not contain.
+    Any two logs must agree on each zxid. After a SNAP, a server's log lacks earlier
+    entries and may keep uncommitted ones. The tail of an epoch counts as uncommitted if
+    another log lacks it, although that log has no gap there.
     """
     for first, second in combinations(servers, 2):
         shared_keys = first.keys() & second.keys()
@@ -44,8 +44,8 @@ def final_history(servers: Sequence[Entries]) -> list[TxnHeader]:
 def entries_in(files: Iterable[bytes]) -> dict[int, bytes]:
     """Return the transactions in a server's log files, oldest file first.
 
-    After a 16-byte header: adler32 as a long, length, entry, the byte "B"; zeros
-    or a torn record end the file.
+    A file has a 16-byte header, then records: an adler32 checksum (a long), a length,
+    the entry, and the byte "B". Zeros or a torn record end the file.
     """
     entries: dict[int, bytes] = {}
     for data in files:

@@ -1,11 +1,10 @@
 """A background client that sends one write and does not wait for the reply.
 
-`labctl do --async` starts `python -m labctl.clients.unawaited_write SPEC NAME`.  It
-opens a session, sends the request (with `--later`: when `labctl send`
-asks for it; with `--after`: when that time is over), and then keeps the
-session alive for a while (its time-out, unless `--hold` names another), so that
-neither its end nor its expiry becomes a transaction just when one looks at the fate
-of the write.  Then it falls silent, and the session expires.
+`labctl do --async` starts `python -m labctl.clients.unawaited_write SPEC NAME`. It
+opens a session, sends the request (with `--later`: when `labctl send` asks for it; with
+`--after`: when that time is over), and then keeps the session alive for a while (its
+time-out, unless `--hold` names another), so that no closeSession transaction appears
+while the user examines the write. Then it stops pinging, and the session expires.
 """
 
 import asyncio

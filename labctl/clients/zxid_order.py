@@ -167,7 +167,7 @@ def _check_watches(
 
 
 def _watched_change(call: Call, znodes: ZnodeHistory) -> int | None:
-    """Return the zxid of the first change that a watch set here must report."""
+    """Return the zxid of the first change that this call's watch must report."""
     if not call.watch or (call.err and call.kind != "exists"):
         return None
     children = call.kind == "children"

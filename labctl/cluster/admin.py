@@ -38,9 +38,9 @@ def exchange_of(runtime: Runtime) -> Exchange:
 def over_tcp(
     node: Node, limit_s: float, request_line: tuple[str, str], body: bytes, token: str
 ) -> tuple[int, bytes]:
-    """Send one request, as `("GET", "/commands/ruok")`; return status and body.
+    """Send an HTTP request to a node's AdminServer; return the status and body.
 
-    Raises OSError if nobody answers in time, h11.ProtocolError if it is not HTTP.
+    Raises OSError on a timeout, h11.ProtocolError if the response is not HTTP.
     """
     method, path = request_line
     headers = [("Host", f"{node.host}:{node.admin}"), ("Connection", "close")]

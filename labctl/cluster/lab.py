@@ -257,7 +257,7 @@ def open_lab(name: str, console: Console) -> OpenLab:
 def changing(name: str, command: str, console: Console) -> Iterator[OpenLab]:
     """Open and lock a lab for a command that changes it.
 
-    A command that has only narration left calls `lab.changed()` to release the lock.
+    Once its change is made, a command may call `lab.changed()` to unlock early.
     """
     folder = lab_folder(name)
     with locked(folder, command) as lock:

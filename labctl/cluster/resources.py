@@ -1,10 +1,10 @@
 """Finds the labs' resources on this machine, even without their state folders.
 
-Processes are found by their command line and the nonce of their boot, containers,
-networks, volumes and pods by their labels.  Each names the state folder it belongs to:
+Processes are found by command line and boot nonce; containers, networks, volumes and
+pods by label. Each resource names its state folder, and is classified as:
 
-    of a lab    its folder describes the lab; a process is the one that it records
-    left over   its folder does not, or records another process in its place
+    of a lab    the folder has a lab and, for a process, records that process
+    left over   the folder has no lab, or records a different process
     elsewhere   another user's, another machine's, or from an unknown folder
 """
 
@@ -139,7 +139,7 @@ def _incomplete_folders() -> Iterator[Resource]:
 
 
 def count_attempts() -> int:
-    """Count the exercises that were started here; they are never pruned."""
+    """Count the exercise attempts in LABCTL_HOME; `prune` never removes them."""
     return sum(1 for path in home().glob("classroom/*/") if _has_attempt(path))
 
 

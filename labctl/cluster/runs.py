@@ -81,7 +81,7 @@ def write(path: Path, records: tuple[Record, ...]) -> None:
 def saved_ms(path: Path) -> float:
     """Return when a recording was saved, even if its file was copied since.
 
-    The gzip header has the second.  The file's time is finer, but a copy resets it.
+    The gzip header's time is in whole seconds; mtime is finer, but a copy resets it.
     """
     modified_s = path.stat().st_mtime
     if path.suffix == ".gz":
@@ -102,8 +102,8 @@ def find(
 ) -> Recording:
     """Return the recording with this name; by default, the lab's own.
 
-    `latest` (the lab's own while it is up, the newest kept one after that), a path,
-    the name of a lab that is up, or the beginning of an id.
+    `name` is a path, a running lab's name, an id prefix, or `latest`: the lab's own
+    recording while the lab is up, and otherwise the newest saved recording.
     """
     newest = name == LATEST
     if (newest or not name) and lab_folder(lab).joinpath("lab.json").exists():

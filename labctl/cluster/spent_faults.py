@@ -1,7 +1,7 @@
-"""Detects faults that have reached their message count and are no longer active.
+"""Detects faults that were limited to N messages and have reached that limit.
 
-The node knows this, but the ledger does not. A stale entry would be injected again when
-a node starts, and offered for healing.
+The node knows this, but the lab's fault ledger (faults.json) does not. A stale entry
+would be injected again when a node starts, and offered for healing.
 """
 
 from collections.abc import Iterable, Mapping
@@ -32,7 +32,7 @@ def full_disk(entries: Iterable[Entry], sid: int) -> str:
 
 
 def used_up_client_faults(listings: Iterable[Mapping[str, Any] | None]) -> set[str]:
-    """Return the client faults that have reached their count and hold no message.
+    """Return the client faults that reached their `count` limit and hold nothing.
 
     One node's report suffices: a restarted node may not know the count yet.
     """
@@ -42,7 +42,7 @@ def used_up_client_faults(listings: Iterable[Mapping[str, Any] | None]) -> set[s
 
 
 def _is_used_up(entry: Entry, admin: AdminClient) -> bool:
-    """Whether every node has used up the fault; an unreachable one may not have."""
+    """Whether the fault has reached its `count` limit, as far as the nodes confirm."""
     if any(command.get("count") for command in entry.client_commands):
         listings = map(admin.active_faults, admin.topology.sids)
         return entry.id in used_up_client_faults(listings)

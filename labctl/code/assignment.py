@@ -66,7 +66,7 @@ def watch_file(ctx: Context, path: Path, on_report: OnReport) -> None:
 
 
 class _FileChanged(Exception):
-    """The file has changed during its check."""
+    """The student's file changed while it was being checked."""
 
 
 def _check_until_saved(ctx: Context, path: Path, source: Source) -> Report:
@@ -105,7 +105,7 @@ def _show_report(
 
 
 def _shows_code(script: Script) -> bool:
-    """Return whether a lab runs a student's rules, or repeats a recipe's run."""
+    """Return whether the lab was created by `labctl code check` or with `--rules`."""
     second_args = script.commands[1].args if len(script.commands) > 1 else ()
     return bool(script.rules) or second_args[: len(SETUP_COMMAND)] == SETUP_COMMAND
 

@@ -30,7 +30,7 @@ def track_of(source: Source) -> Track:
 
 
 def check_spelling(source: Source, track: Track) -> None:
-    """Raise CodeError if an unused function is named almost like an unwritten one."""
+    """Raise CodeError if an unused function looks like a misspelled required one."""
     functions = source.functions()
     used = {node.id for node in ast.walk(source.parse()) if isinstance(node, ast.Name)}
     unused = {

@@ -56,7 +56,7 @@ class Failure(NamedTuple):
 
     @property
     def note(self) -> Text | None:
-        """The remark that some of the student's functions took no part in the run."""
+        """A note naming the student's functions that reference versions replaced."""
         if not self.replaced:
             return None
         return Text("rules.replaced", {"names": self.replaced})

@@ -104,7 +104,7 @@ def _default_runtime() -> str | None:
 def _new_script(
     ctx: Context, seed: int | None, bug: str | None, rules: Path | None
 ) -> "Script":
-    """Return the empty script of a new simulated lab; a sandbox has defaults."""
+    """Return an empty command script for a new simulated lab, with its seed and bug."""
     from labctl.runtimes.sim_script import Script
     from labctl.simulation.student_rules import keep
     from labctl.usercode.source import read_source

@@ -1,8 +1,8 @@
 r"""Build a lab from existing `zoo.cfg` files, one for each server.
 
-Every line of the files stays.  Two things must differ on this machine: a data
-folder that cannot exist here (`D:\\zookeeper\\data1` without a D:) is mapped below
-the lab's folder, and the ports are bound to the loopback only.
+Every line of the files is kept, with two overrides for this machine: a data folder that
+cannot exist here (`D:\\zookeeper\\data1` without a D:) is mapped below the lab's
+folder, and the ports are bound to the loopback only.
 """
 
 import glob

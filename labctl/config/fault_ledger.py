@@ -1,9 +1,9 @@
-"""A record of the active faults, for nodes that cannot be asked right now.
+"""The fault ledger: a file of the active faults, for nodes that cannot be queried.
 
-Each node knows its own active faults.  A node that is down or paused cannot be
-asked, and one that starts again has forgotten: for them the lab keeps
-`faults.json`, written *before* a command is sent to any node.  A node that starts
-gets its fault commands in its environment, so they hold before it connects.
+Each node knows its own active faults. But a down or paused node cannot be queried, and
+a restarted node loses its faults. So the lab keeps `faults.json`, written *before* a
+command is sent to any node. A node that starts gets its fault commands in its
+environment, so they hold before it connects.
 """
 
 import json

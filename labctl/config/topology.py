@@ -48,7 +48,7 @@ CONTAINERS = tuple(name for name, runtime in _TRAITS.items() if not runtime.loca
 
 
 def traits(runtime: str | None) -> Traits:
-    """Return a runtime's properties; those of containers if none is chosen yet."""
+    """Return a runtime's properties; without a runtime, the container defaults."""
     return _TRAITS.get(runtime or "", Traits())
 
 

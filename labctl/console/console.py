@@ -112,8 +112,8 @@ class Console:
     ) -> None:
         """Create a console that prints in the language `lang`.
 
-        `plain` is for a screen reader or a log: no colour, no columns, one event to
-        a line.  `bare` keeps to glyphs that every terminal has.
+        `plain` is for a screen reader or a log: no colour, no columns, one event to a
+        line. `bare` uses only glyphs that every terminal has.
         """
         self.page_lang = lang  # of pages and files, which are UTF-8 everywhere
         self.lab = ""  # appended to suggested commands: ` --lab NAME`
@@ -177,7 +177,7 @@ class Console:
     def narrate(self, line: Line, *, tag: str = "", src: str = "") -> None:
         """Print one line of narration, if its level is shown or it is tagged.
 
-        The tag is the event's number; `src` the line of our source that saw it.
+        `tag` is the event's number; `src` is the source line that emitted the event.
         """
         if self.quiet:
             if tag or line.is_shown_at(self.level):

@@ -1,7 +1,7 @@
 r"""Handles streams that cannot encode all characters: Windows code pages, LC_ALL=C.
 
-Nothing that is written fails for that, and nothing gets lost: what a stream cannot
-show is escaped as JSON does it (`\u4e2d`), which a reader of the text can undo.
+Writes never fail with an encoding error, and no text is lost: unencodable characters
+are written as JSON escapes (`\u4e2d`), which can be decoded again.
 """
 
 import codecs
@@ -19,8 +19,8 @@ _PLAIN_LOCALES = ("C", "POSIX")
 def configure_stream(stream: TextIO) -> None:
     """Choose the stream's encoding, and escape characters that it lacks.
 
-    Python writes UTF-8 even under LC_ALL=C.  A terminal displays that anyway, but the
-    reader of a pipe, such as `less`, follows that variable.
+    Python writes UTF-8 even under LC_ALL=C. A terminal can display that, but a program
+    on a pipe, such as `less`, obeys LC_ALL, so pipes get ASCII.
     """
     if isinstance(stream, TextIOWrapper):
         is_plain = os.environ.get("LC_ALL") in _PLAIN_LOCALES and not stream.isatty()

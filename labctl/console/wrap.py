@@ -1,8 +1,7 @@
 """Line wrapping that follows English and Chinese line-breaking rules.
 
-Between two Chinese characters a line may end anywhere; only no line begins with a
-mark that closes.  Everywhere else it ends at a space, but not between a number and
-its unit.
+A line may break between any two Chinese characters, except before closing punctuation.
+Other text breaks at spaces, but not between a number and its unit.
 """
 
 import re

@@ -1,7 +1,7 @@
 """Infer the causes that a node cannot record: lab commands, disks and sockets.
 
 A node records which of its own and its peers' events led to an event. Only the whole
-recording shows that a command started it, or that its leader was killed.
+recording shows that a command caused the event, or that the leader was killed.
 """
 
 from collections.abc import Callable, Iterable, Sequence
@@ -33,7 +33,7 @@ def latest_cause(
 
 
 class Causes:
-    """The cause of each record of a stream, by number; old records are forgotten."""
+    """Finds the cause of each record in a stream, keeping only recent records."""
 
     def __init__(self, min_kept: int | None = None) -> None:
         """Keep at least the newest `min_kept` records; None keeps all of them."""
@@ -87,7 +87,7 @@ def inferred_cause(records: Sequence[Record], index: int) -> int | None:
 def unblocking_event(records: Sequence[Record], sent: int, received: int) -> int | None:
     """Return the index of the event that unblocked a delayed message, if any.
 
-    `sent` and `received` are the indices of the message's two ends.
+    `sent` and `received` are the indices of the message's send and receive events.
     """
     if not isinstance(records[received].event, _RECEIVE_EVENTS):
         return None

@@ -30,7 +30,7 @@ class NodeAdded(NamedTuple):
 
 
 class JavaStarted(NamedTuple):
-    """This run of a node is Apache ZooKeeper's; its events come from its log."""
+    """A node started as a Java ZooKeeper server; its events are parsed from its log."""
 
     sid: int
 
@@ -105,7 +105,7 @@ class RecipeDone(NamedTuple):
 
 
 class GuaranteeBroken(NamedTuple):
-    """In a simulated lab with a planted bug, a client can notice something wrong."""
+    """A planted bug in a simulated lab broke a guarantee that clients rely on."""
 
     kind: str  # lost | conflict | two-leaders | stalled | …: see i18n/guarantees.txt
     nodes: tuple[int, ...]

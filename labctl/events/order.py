@@ -1,8 +1,8 @@
 """Sort the records of several nodes so that causes precede effects.
 
-Time alone is not enough: a node publishes its writes in batches, up to 20 ms after
-the first, so a learner may say "on disk" before its leader has said "proposed".
-Only records that close together are moved; all others stay in order of time.
+Time alone is not enough: a node reports writes in batches, up to 20 ms late, so a
+learner's "logged" event may have an earlier time than its leader's "proposed" event.
+Records further apart than that stay in time order.
 """
 
 from bisect import bisect_right
@@ -20,11 +20,11 @@ _WRITES = (events.TxnsProposed, events.TxnsLogged, events.TxnsCommitted)
 
 
 def causal_order(records: Iterable[Record]) -> list[Record]:
-    """Return the records by time, moved where an effect came before its cause.
+    """Return the records sorted by time, but with each cause before its effects.
 
-    Batches of writes may name one another as causes.  Such a cycle is broken at its
-    oldest record before much newer ones overtake it; otherwise a node's end could come
-    after its next start.
+    Batches of writes may name one another as causes. Such a cycle is broken at its
+    oldest record before much newer ones overtake it; otherwise a node's exit could
+    follow its next start.
     """
     by_time = sorted(
         records, key=lambda record: (record.at_ms, record.node, record.seq)

@@ -26,8 +26,8 @@ def serving(cluster: ClusterState) -> tuple[int, ...]:
 def settled(cluster: ClusterState, blocked: LinkSet = NO_BLOCKED_LINKS) -> bool:
     """Return whether the ensemble has reached a stable state.
 
-    An island with a majority: one leader, and every living node serves under it.
-    Without one: no living voter serves any more, because none may.
+    On the majority side of a partition, every running node must serve under one leader.
+    On a minority side, every running voter must have stopped serving.
     """
     groups = islands(cluster, blocked)
     if groups is None:
@@ -68,7 +68,7 @@ def leader_of(cluster: ClusterState, island: Iterable[int]) -> NodeState | None:
 
 
 def fingerprint(cluster: ClusterState) -> object:
-    """Return the state summary that must stop changing in a partial partition."""
+    """Return the leader, epoch and serving nodes, to detect when they stop changing."""
     leader = cluster.leader()
     return (leader.sid, leader.epoch) if leader else None, serving(cluster)
 

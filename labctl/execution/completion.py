@@ -46,7 +46,7 @@ def _values(param: Param, invocation: Invocation) -> Iterable[str]:
 
 
 def matching(words: Iterable[str], prefix: str) -> list[str]:
-    """Return the completions for a prefix, which restarts after a comma or a `!`."""
+    """Return the completions of a prefix's last item, after any comma or `!`."""
     head = prefix[: max(prefix.rfind(","), prefix.rfind("!")) + 1]
     listed_items = prefix[:-1].split(",")
     return [

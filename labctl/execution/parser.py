@@ -157,7 +157,7 @@ def _assign(args: Sequence[str], invocation: Invocation) -> None:
 
 
 def _with_placeholders(args: Sequence[str], invocation: Invocation) -> Iterator[str]:
-    """Fill in `words`, and yield them with a placeholder for each value."""
+    """Set `invocation.words`; yield the words with values replaced by placeholders."""
     flags = invocation.flags
     free_text = any(param.spec.free_text for param in invocation.params)
     words = invocation.words = []

@@ -27,7 +27,7 @@ def repair(args: Sequence[str]) -> list[str]:
 
 
 def _split(arg: str) -> list[str]:
-    """Split an argument, unless it looks like data or a file name."""
+    """Split an argument at Unicode spaces, unless it looks like data or a file name."""
     if arg.isascii() or " " in arg or os.path.exists(arg):  # noqa: PTH110
         return [arg]
     is_text = not unicodedata.normalize("NFKC", re.sub("[“”‘’]", "", arg)).isascii()

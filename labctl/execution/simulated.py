@@ -25,7 +25,7 @@ Action = Callable[[], int]  # returns the exit code
 
 
 class _WouldBlock(Exception):
-    """Raised when a command would wait for another; a sandbox runs one at a time."""
+    """Raised when a command would wait for another command, which a sandbox forbids."""
 
 
 class _NonBlockingClock(CachedClock):

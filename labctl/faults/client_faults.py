@@ -172,7 +172,7 @@ def _send_sessions(
 
 
 def _await_expiry(lab: OpenLab, monitor: EventMonitor, sessions: list[int]) -> None:
-    """Wait until the sessions are gone on every node that no link fault delays."""
+    """Wait until the sessions are gone on all nodes not affected by a link fault."""
     delayed_nodes = {row.link[1] for row in fault_rows(lab) if row.to}
     delayed_nodes.discard(verdict(monitor.before).leader)
 

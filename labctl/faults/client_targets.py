@@ -89,7 +89,7 @@ def _session_of_named(lab: OpenLab, name: str) -> str:
 def _owner_of(lab: OpenLab, path: str) -> int:
     """Return the owner of an ephemeral znode, or of a znode's oldest ephemeral child.
 
-    In the lock and election recipes, the oldest child is the holder's.
+    In the lock and election recipes, the lock holder or leader owns the oldest child.
     """
     leader = verdict(lab.look()).leader
     if not leader:

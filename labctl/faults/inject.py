@@ -100,7 +100,7 @@ def set_links(lab: OpenLab, spec: LinkFaultSpec) -> str:
 
 
 def adapt_to_java(lab: OpenLab, spec: LinkFaultSpec) -> LinkFaultSpec:
-    """Adapt the fault to links on which Java servers send, or refuse it."""
+    """Adapt a link fault that has Java senders; LabError if that is not possible."""
     if spec.real:
         return spec
     if spec.action != "cut":

@@ -32,7 +32,7 @@ CLOSE_GRACE_S = 1.5  # lets connections that were abandoned during a fault close
 def print_detections(lab: OpenLab, monitor: EventMonitor) -> None:
     """Print which running nodes noticed a fault, how soon, and by which rule.
 
-    A connection that ends is noticed at once, and the event's own line says so.
+    Closed connections are skipped: they are noticed at once, and already narrated.
     """
     for sid, record in sorted(monitor.losses.items(), key=lambda item: item[1].at_ms):
         is_immediate = record.event.why in ("closed", "reset")

@@ -1,7 +1,7 @@
 """Step mode: the user delivers the messages between servers one by one.
 
-Each node holds its own messages and its own clock.  A file in the lab's folder
-makes nodes that start later hold theirs, too.
+Each node holds back its outgoing messages and freezes its clock. A file in the lab's
+folder puts nodes that start later into step mode too.
 """
 
 import re

@@ -34,7 +34,7 @@ def is_term(word: str) -> bool:
 def find_term(word: str, other_names: Iterable[str] = ()) -> str:
     """Resolve a name or alias, ignoring case, to the glossary term's name.
 
-    `other_names` are names that are explained elsewhere: one may be what was meant.
+    `other_names` are extra candidates for the "did you mean" suggestion.
     """
     names = _names()
     folded_name = word.strip().casefold()

@@ -1,8 +1,8 @@
 """Finds the glossary entry that answers a natural-language question.
 
-The index holds each term's names and the questions in `i18n/questions.txt`.  Both
-languages are reduced to the same few words by the synonyms there; rare words weigh
-more than common ones.  A weak or ambiguous match is a suggestion, not an answer.
+The index holds each term's names and the questions in `i18n/questions.txt`. That file's
+synonyms map English and Chinese to one small vocabulary; rare words weigh more than
+common ones. A weak or ambiguous match is a suggestion, not an answer.
 """
 
 import difflib

@@ -1,20 +1,20 @@
 """The text catalog, loaded lazily: `labctl --help` needs only two of its files.
 
-The files beside this one hold a subject each, as a teacher or a translator edits it:
+Each catalog file in this folder covers one subject, in a format for editing by hand:
 
-    # what stands in the last line of a story
+    # the last line of a narration
     verdict.yes
     en quorum: yes ({up}/{all} voters)
     zh 达到法定人数（{up}/{all} 台）
 
-What follows `en ` and `zh ` is shown as written, spaces and all; a phrase of two lines
-has two lines of each.  `{up}` is a param; both languages name the same ones.  Where
-the key is itself the English sentence, `zh` is enough.  `{count} line(s)` is shown as
-`1 line` or `2 lines`, except in `page.` and `tab.` phrases, which a browser fills in.
+What follows `en ` and `zh ` is shown as written, spaces and all; a two-line text has
+two of each. `{up}` is a parameter; both languages must use the same parameters. Where
+the key is itself the English sentence, `zh` is enough. `{count} line(s)` is shown as `1
+line` or `2 lines`, except in `page.` and `tab.` phrases, which a browser fills in.
 
-Those in `diagnosis/i18n/` hold records.  There, `.repair` continues the key above it,
-a line that starts with `~` is a pattern for the log reader, and `{@step.copy}` quotes
-another phrase.
+The files in `diagnosis/i18n/` have more syntax: `.repair` is a suffix to the key above
+it, a line that starts with `~` is a pattern for the log reader, and `{@step.copy}`
+inserts another text.
 """
 
 import re

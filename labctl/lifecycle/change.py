@@ -192,7 +192,7 @@ def _settle(
     stable_s: float = 0.0,
     pause: Entry | None = None,
 ) -> None:
-    """Narrate until the lab settles (again after a timed pause); print the status."""
+    """Narrate until any timed pause ends and the lab settles; print the status."""
 
     def resumed() -> bool:
         return bool(

@@ -66,7 +66,7 @@ def _remove_orphans(name: str, console: Console, *, sure: bool) -> None:
 def _refuse_other_owner(name: str, inventory: Inventory) -> None:
     """Raise LabError if this lab's containers are labelled with another host.
 
-    Without the folder, a renamed host cannot be told apart from another host.
+    Without the lab's folder, this host's earlier name looks like another host's.
     """
     folder = str(lab_folder(name))
     containers = [

@@ -1,8 +1,8 @@
 """Grow and shrink a lab while it runs: `labctl add`, `remove`, `reconfig`.
 
-A new server is started first and follows without a vote; once it has caught up,
-the ensemble agrees on the new members.  A leaving server is stopped after that. The
-ensemble has the last word on membership, so an interrupted command can be run again.
+A new server is started first and follows without a vote; once it has caught up, the
+ensemble agrees on the new members. A leaving server is stopped after that. The
+ensemble's own config is authoritative, so an interrupted command can be run again.
 """
 
 import re

@@ -16,7 +16,7 @@ from labctl.runtimes.java.distribution import prepare
 
 
 def swap(lab: OpenLab, targets: Sequence[str], impl: str) -> None:
-    """Swap these nodes one by one, the leader last, so that there is one election."""
+    """Restart nodes as Java or Python one by one, the leader last to save elections."""
     choice = parse(impl)
     if choice.nodes:
         raise LabError.of("swap.form", USAGE, word=impl)

@@ -73,8 +73,8 @@ def _planned_lab(
 def _may_use_processes(spec: LabSpec, failed: OpenLab) -> bool:
     """Return whether to fall back to processes after containers failed to start.
 
-    They cannot if the user asked for containers, or if the rollback left the lab's
-    folder, which `down` needs to find what remains.
+    There is no fallback if the user asked for containers, or if the rollback left the
+    lab's folder, which `down` needs to find what remains.
     """
     runtime = spec.runtime or runtime_for(spec.impl or ())
     rolled_back = not (failed.folder / "lab.json").exists()

@@ -1,7 +1,7 @@
 """Compare a server's decisions with ZooKeeper's rules and with the recording.
 
-A server with a planted bug reports its decisions like any other. Whatever explains a
-decision asks here first, so that a changed rule is named instead of justified.
+A server with a planted bug reports its decisions like any other. Code that explains a
+decision checks here first, so that it reports a broken rule instead of justifying it.
 """
 
 from labctl.events.cluster_state import ClusterState

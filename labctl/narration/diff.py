@@ -1,8 +1,8 @@
 """`labctl diff A B`: where two recordings first differ.
 
-Values that vary between runs are ignored: times, pids, ports, sessions, and
-which of two nodes was a millisecond earlier.  So each node's own steps are
-compared, and the commands, and the earliest difference counts.
+Values that vary between runs are ignored: times, pids, ports, sessions, and which of
+two nodes was a millisecond earlier. The commands and each node's events are compared
+separately, and the earliest difference is reported.
 """
 
 from collections.abc import Mapping

@@ -35,7 +35,7 @@ def fold(recording: Recording) -> Iterator[tuple[Record, ClusterState]]:
 
 
 def last_before_down(recording: Recording) -> int:
-    """Return the number of the last record before the lab's `down`, or of the last."""
+    """Return the number of the last record, excluding a final `down` and its events."""
     for number in range(len(recording.records), 0, -1):
         event = recording.records[number - 1].event
         if isinstance(event, VerbGiven):
@@ -110,8 +110,8 @@ class Timeline:
     def chain(self, number: int) -> list[int]:
         """Return the causal chain of record `number`, from its root to itself.
 
-        A message that was received goes back to the one that was sent; where an
-        event has several causes, the latest is what made it happen.
+        The cause of a receive event is its send event. If an event has several causes,
+        the chain follows the latest.
         """
         numbers = [number]
         while (cause := self._cause(numbers[-1])) is not None:

@@ -1,7 +1,7 @@
 """`labctl log`: each transaction, and its status on each node.
 
-The recording knows who logged and who committed; the files on disk know what
-the transactions were.
+The recording shows which nodes logged and committed each zxid; the transaction logs on
+disk supply the contents.
 """
 
 from collections.abc import Iterable, Mapping, Sequence

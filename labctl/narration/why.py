@@ -158,7 +158,7 @@ def ballots(cluster: ClusterState, sid: int) -> tuple[CastVote, ...]:
 
 
 def vote_comparisons(cluster: ClusterState, sid: int) -> tuple[Text, ...]:
-    """Explain why this node's vote beats each rival, and list unheard voters."""
+    """Explain why this node's vote beats each rival, and list the missing votes."""
     election = cluster.peers[sid].ballots
     decision = election.decided
     if decision is not None and decision.how == "join" and decision.leader != sid:
@@ -269,7 +269,7 @@ def _deciding_event(timeline: Timeline, sid: int) -> int:
 
 
 def _consequences(timeline: Timeline, sid: int, number: int) -> tuple[ChainStep, ...]:
-    """Return the events between a node's decision and its serving clients."""
+    """Return the events from a node's election decision until it serves clients."""
     consequences = []
     for later_number in range(number + 1, timeline.end + 1):
         record = timeline.recording.records[later_number - 1]

@@ -170,7 +170,7 @@ class Captions:
         return caption("overlap", shared=shared_sids, **self.majorities)
 
     def _looking(self, sid: int) -> Caption | None:
-        """Caption an election once two servers vote, or a minority cannot elect."""
+        """Caption an election's start, or a minority that cannot elect a leader."""
         state = self.state
         side = _reachable_voters(state, sid)
         looking_count = sum(state.peers[voter].state == LOOKING for voter in side)
@@ -254,7 +254,7 @@ def _repair_caption(state: ClusterState, fault: lab_events.FaultSet | None) -> C
 def _epoch_caption(
     before: ClusterState, state: ClusterState, sid: int
 ) -> Caption | None:
-    """Caption the moment at which a new leader's card shows its new epoch."""
+    """Return a caption if the epoch drawn for this leader has just increased."""
     if sid not in before.peers or len(state.voters) == 1 or not _leads(state, sid):
         return None
     epoch = shown_epoch(state.peers[sid])

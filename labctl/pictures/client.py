@@ -1,6 +1,6 @@
 """Tracks the client shown in the picture: its requests, replies and messages.
 
-All of a lab's clients share one card; a named client's receipts carry its name.
+All of a lab's clients are drawn as one; a named client's requests show its name.
 """
 
 from typing import Any

@@ -126,7 +126,7 @@ def shown_epoch(peer: NodeState) -> int:
 
 
 def current_vote(peer: NodeState) -> Ballot | None:
-    """Return a server's current vote; none between leader loss and the election."""
+    """Return a server's current vote; None if it is down or has yet to vote again."""
     outdated = peer.state == LOOKING and peer.ballots.decided is not None
     return peer.ballots.vote if peer.up and not outdated else None
 

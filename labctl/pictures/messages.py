@@ -134,7 +134,7 @@ class Messages:
     def _batches_up_to(self, first: int, last: int) -> list["_Batch"]:
         """Return the batches up to zxid `last`; acknowledgements are cumulative.
 
-        Those of older epochs were another leader's.
+        Batches of older epochs are excluded, since another leader proposed them.
         """
         lowest = min(first, make_zxid(epoch_of(last), 0))
         begin = bisect_left(self.batches, lowest, key=_last_zxid)

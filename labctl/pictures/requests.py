@@ -1,6 +1,6 @@
 """Splits a recorded client operation into its request and its reply.
 
-`ClientDid.value` holds either: the data of a write, or part of the reply.
+`ClientDid.value` holds either the data of a write or a part of the reply.
 """
 
 from labctl.events.lab_events import ClientDid

@@ -1,8 +1,8 @@
 """Lays out a space-time diagram: a lane per node, message arrows, shaded spans.
 
-Time runs downwards.  By default it is logical time: each event is drawn below its
-node's previous event and below the sending of what it received, so every arrow points
-down. All functions are pure.
+Time runs downwards. By default it is logical time: each event is drawn below its node's
+previous event and below the send event of any message it receives, so every arrow
+points down. All functions are pure.
 """
 
 from collections.abc import Mapping, Sequence
@@ -244,7 +244,7 @@ def _active_bands(state: ClusterState) -> list[Band]:
 
 
 def _points_down(placed: PlacedArrow) -> bool:
-    """Whether an arrow points down; those of a large batch may form a cycle."""
+    """Whether an arrow points down or never arrives; large batches can break this."""
     return not placed.arrow.received or placed.y2 > placed.y1
 
 

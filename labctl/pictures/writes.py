@@ -111,7 +111,7 @@ class Writes:
             self._mark_safe(state)
 
     def _mark_safe(self, state: ClusterState) -> None:
-        """Mark writes as safe; those of older epochs only once a leader adopts them."""
+        """Mark writes on a quorum as safe, unless a newer epoch's leader lacks them."""
         for write in list(self.by_zxid.values()):
             if write.safe or not state.agree(holders(write, state)):
                 continue

@@ -7,7 +7,7 @@ from labctl.shipped import SHIPPED
 
 
 def files(blueprint: Blueprint) -> Files:
-    """Return the template, the target, and each server's zoo.cfg and myid."""
+    """Return the systemd template and target units, and each zoo.cfg and myid."""
     name = blueprint.topology.prefix
     units = [f"{name}@{node.sid}.service" for node in blueprint.topology.nodes]
     template = [

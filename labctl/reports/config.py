@@ -32,7 +32,7 @@ def explain_key(name: str) -> Iterator[Text]:
 def explain(lab: OpenLab, sid: int, *, comments: bool) -> Iterator[str]:
     """Yield the lines of zoo.cfg and myid, as the node was started with them.
 
-    Passwords are hidden, except without comments: that form is a copy of the file.
+    With `comments`, passwords are hidden; without, the file is shown unchanged.
     """
     if sid not in lab.topology.sids:
         raise unknown_id_error(sid, lab.topology.sids)

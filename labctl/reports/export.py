@@ -54,7 +54,7 @@ def draw(
 
 
 def _event_number(run: Recording, moment: str, *, is_end: bool = False) -> int:
-    """Resolve a time or event label to the first (`is_end`: last) event number."""
+    """Convert a time or an event label like `e12` to the number of an event."""
     total = len(run.records)
     if event := re.fullmatch(r"e(\d+)", moment):
         if 1 <= int(event[1]) <= total:

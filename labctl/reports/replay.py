@@ -53,7 +53,7 @@ def replay(run: Recording, console: Console, period: TimeRange, speed: float) ->
 
 
 def step(run: Recording, console: Console, period: TimeRange) -> None:
-    """Show one line per Enter; `b` steps back, also in the node states shown."""
+    """Replay one line for each Enter; `b` goes back one line and its node states."""
     timeline = Timeline(run)
     lines = narrated_lines(run, console, period)
     _print_header(run, console)

@@ -134,7 +134,7 @@ def _show_reason(reason: Reason, console: Console) -> None:
 
 
 def _steps_to_show(chain: Sequence[ChainStep], console: Console) -> list[ChainStep]:
-    """Return a causal chain's first and last steps, and others the level shows."""
+    """Return the steps that the verbosity level shows, plus the first and last."""
     if console.level != STORY or len(chain) < 2:
         return list(chain)
     first, *middle_steps, last = chain

@@ -1,8 +1,8 @@
 """A client for a Kubernetes cluster's API server, configured by kubeconfig.
 
-Only this module imports the client library, which logs in and knows the protocols of
-exec and port-forward.  Its typed methods would cost each command two seconds of CPU, so
-paths are written here as the server's OpenAPI document has them.
+Only this module imports the client library, which handles authentication, exec and
+port-forward. Its typed API would cost each command two seconds of CPU, so this module
+builds the REST paths itself.
 """
 
 import json
@@ -116,7 +116,7 @@ class Cluster:
     ) -> Iterator[bytes]:
         """Follow a pod's log while `is_running()`, reconnecting without duplicates.
 
-        After a cut the log is asked for again, and time stamps tell what is new.
+        After a disconnect, the log is requested again; timestamps reveal new lines.
         """
         latest_second = b""
         seen: Counter[bytes] = Counter()  # the stamped lines of the latest second

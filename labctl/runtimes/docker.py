@@ -83,7 +83,7 @@ class DockerRuntime(RemoteFiles):
         call(container.start)
 
     def send_signal(self, sid: int, name: Signal) -> None:
-        """Signal the node's container; the engine itself pauses and resumes it."""
+        """Signal the node's container; STOP and CONT use Docker's pause and unpause."""
         container = self._container(sid)
         if container is None or container.status not in ("running", "paused"):
             return
@@ -253,14 +253,14 @@ class DockerRuntime(RemoteFiles):
     def _unused_volumes(self, image: str) -> list[str]:
         """Return the volumes that an image declares besides /data.
 
-        Each gets a tmpfs.  The engine would make an anonymous volume, which has no
-        label and so could not be found after `docker rm`.
+        Each is mounted as a tmpfs. Otherwise Docker would create an anonymous volume,
+        which has no label and so could not be found after `docker rm`.
         """
         declared = self.client.images.get(image).attrs["Config"].get("Volumes") or {}
         return sorted(declared.keys() - {"/data"})
 
     def _address(self, sid: int) -> str:
-        """Return the node's address on the lab's network; "": it has none now."""
+        """Return the node's address on the lab's network, or "" if it has none now."""
         node = self._container(sid)
         networks = node.attrs["NetworkSettings"]["Networks"] if node else {}
         return str(networks.get(self.prefix, {}).get("IPAddress") or "")

@@ -200,7 +200,7 @@ def _build(client: DockerClient, context: Mapping[str, bytes]) -> Iterator[str]:
 
 
 def _base_image(client: DockerClient) -> str:
-    """Return the base image: the requested one, else an offline one, else ""."""
+    """Return $BASE_IMAGE, else the local base image if it exists, else ""."""
     if override := os.environ.get("BASE_IMAGE", ""):
         return override
     return _LOCAL_BASE if find(client.images.get, _LOCAL_BASE) else ""

@@ -1,9 +1,9 @@
 """Converts the time stamps of nodes in containers to this machine's time.
 
-An engine in a virtual machine has its own clock, which often lags after the laptop has
-slept.  A recording merges the lab's events with the nodes', so it needs one time scale.
+Docker in a virtual machine has its own clock, which often lags after the laptop has
+slept. A recording merges the lab's events with the nodes', so it needs one time scale.
 The offset between the clocks is measured, and each change of it is kept in the lab's
-folder, so that a past event keeps its time.  Clocks that agree leave no file.
+folder, so that a past event keeps its time. If they agree, no file is written.
 """
 
 import json
@@ -108,8 +108,8 @@ class EngineClock:
 def local_ms(engine_ms: float, offsets: Sequence[Offset]) -> float:
     """Convert a Docker engine timestamp to the local clock.
 
-    An offset may have changed before it was measured.  So an event is never placed
-    after the first measurement that followed it.
+    The offset may have changed between measurements, so the result is capped at the
+    local time of the next measurement.
     """
     latest_ms = math.inf
     for offset in reversed(offsets):

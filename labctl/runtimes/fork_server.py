@@ -3,8 +3,8 @@
     an API host ── a request on each line ──▶  fork server  ── fork ──▶  nodes
                 ◀── its answer ─────────────
 
-The server leads the process group of its nodes.  Its input ends when the host
-does, killed or not, and then it ends the whole group: no node is left behind.
+The server leads the process group of its nodes. When the host exits or is killed, the
+server reads EOF and kills the whole group, so no node is left behind.
 """
 
 import contextlib

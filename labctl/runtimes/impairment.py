@@ -1,12 +1,12 @@
 """Faults applied to a container from outside, so they work on any server, even Java.
 
-    cut, delay    rules in the container's network namespace, by the engine machine's
-                  own iptables and tc (an engine needs iptables itself); a helper
-                  container that lives for a moment runs them
+    cut, delay    rules in the container's network namespace, using the Docker host's
+                  own iptables and tc (Docker itself requires iptables), run by a
+                  short-lived helper container
     unplug        the network is detached: no peer and no client reaches it
     limit         less memory, less CPU time
 
-Rules go away with the namespace, that is when the node ends.
+The rules disappear with the namespace when the node exits.
 """
 
 from collections.abc import Callable

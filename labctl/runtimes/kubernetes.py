@@ -2,8 +2,8 @@
 
 The pods match the StatefulSet that `labctl render kubernetes` writes, but we create
 them ourselves: the controller would restart a killed pod before the others had voted,
-and cannot keep a middle one down. A pod that has exited is kept, along with its output,
-until the node starts again.
+and can only stop the highest-numbered pods. A pod that has exited is kept, along with
+its output, until the node starts again.
 """
 
 import os
@@ -153,7 +153,7 @@ class KubernetesRuntime(RemoteFiles):
         return NodeRun(PAUSED if _PAUSED_KEY in annotations_of(pod) else UP, boot)
 
     def log(self, sid: int, *, last: int) -> tuple[list[str], LineTail]:
-        """Return the log's last lines and a tail, which is started first."""
+        """Start following the log; return its last lines and the tail object."""
         _, tail = super().log(sid, last=0)
         return self._lines(sid, events=False)[-last:] if last else [], tail
 

@@ -24,7 +24,7 @@ def with_labels(labels: Mapping[str, str]) -> Any:
 
 
 def labels_on(item: Model) -> dict[str, str]:
-    """Return the labels of a Docker object; each kind keeps them elsewhere."""
+    """Return a Docker object's labels, whose location depends on the object type."""
     section = item.attrs.get("Spec") or item.attrs.get("Config") or item.attrs
     return section.get("Labels") or {}
 
@@ -84,7 +84,7 @@ def remove(client: DockerClient, resource: Resource) -> None:
 
 
 def _remove_container(client: DockerClient, name: str) -> None:
-    """Remove a container; the swarm itself removes those of a service that is gone."""
+    """Remove a container; if a swarm service owns it, first wait for swarm to do so."""
     deadline = time.monotonic() + _REMOVAL_S
     while container := find(client.containers.get, name):
         if _SERVICE_LABEL not in container.labels or time.monotonic() > deadline:

@@ -27,7 +27,7 @@ def resources(cluster: Cluster, lab: str = "") -> list[Resource]:
 
 
 def remove(cluster: Cluster, item: Resource) -> None:
-    """Delete a Kubernetes object; unregister the cluster if it was our last."""
+    """Delete a Kubernetes object; forget the cluster if none of ours are left in it."""
     cluster.delete(*item.name.split("/"))
     if not any(other.ours for other in resources(cluster)):
         _write(contexts_with_labs() - {cluster.place})

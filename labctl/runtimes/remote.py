@@ -34,7 +34,7 @@ class OutputTail:
     """Follows a node's output across restarts, with one reading thread per run."""
 
     def __init__(self, find: Callable[[], Output | None]) -> None:
-        """Follow the present run from now, later ones from their start."""
+        """Follow the node's current run from now on, and later runs from the start."""
         self.find = find
         self.received_chunks: queue.SimpleQueue[bytes] = queue.SimpleQueue()
         self.partial_line = b""
@@ -152,7 +152,7 @@ class RemoteFiles(Runtime):
 
     @abstractmethod
     def _lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:
-        """Return the container's events or log; only the `last` ones may be needed."""
+        """Return the container's events or log: at least the `last` lines, if given."""
 
     @abstractmethod
     def _stream(self, sid: int, *, events: bool) -> Output | None:

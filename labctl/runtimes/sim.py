@@ -1,6 +1,6 @@
 """Runs the real node code in virtual time, without ports or processes.
 
-They use the same files as real processes. While a command runs, its clock drives
+Simulated nodes use the same files as real ones. While a command runs, its clock drives
 the simulation; between commands, the nodes are frozen.
 """
 

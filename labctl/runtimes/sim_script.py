@@ -55,7 +55,7 @@ class CachedStatus(NamedTuple):
 
 
 class CachedClock(Clock):
-    """The clock of read-only commands: only other commands advance it."""
+    """The clock for read-only commands; it stands at the last change's end time."""
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder

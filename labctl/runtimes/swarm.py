@@ -217,7 +217,7 @@ class SwarmRuntime(DockerRuntime):
         )
 
     def _image(self) -> str:
-        """Return the image's id; with a name, hosts would query a registry first."""
+        """Return the image's id, since using its name makes hosts query a registry."""
         return str(call(self.client.images.get, IMAGE).id)
 
     def _config(self, sid: int) -> ConfigReference:

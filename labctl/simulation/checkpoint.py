@@ -1,7 +1,7 @@
-"""Checkpoints of a simulated lab, so that a command need not replay the others.
+"""Checkpoints of a simulated lab, to avoid replaying all earlier commands each time.
 
-Unpickling runs code, so each is signed with a key that does not survive copying, and
-is bound to this code, this Python, this folder and the commands that led to it.
+Unpickling runs code, so each checkpoint is signed with a key that copying invalidates.
+It is valid only for the same code, Python version, folder and commands.
 """
 
 import hmac
@@ -142,7 +142,7 @@ def read_files(folder: Path) -> Files:
 
 
 def restore_files(folder: Path, files: Files) -> None:
-    """Restore these files; readers that follow a stream keep their position."""
+    """Restore these files in place, so that log readers keep their position."""
     current_files = read_files(folder)
     for name in current_files.keys() - files.keys():
         if name.endswith(("events.jsonl", "lab.jsonl", "node.log")):

@@ -39,9 +39,8 @@ class LabLock:
 def locked(folder: Path, command: str) -> Iterator[LabLock]:
     """Lock a lab for one modifying command; the lock ends if its holder dies.
 
-    The lock is the kernel's, so it ends with its process; the text in the file
-    only names the owner.  It lives beside the lab's folder, which `down` deletes
-    and may delete with the lock file.
+    It is an OS file lock; the text in the file only names the holder. The file is
+    outside the lab's folder, since `down` deletes that; `down` may delete the file too.
     """
     folder.parent.mkdir(parents=True, exist_ok=True)
     path = folder.parent / f".{folder.name}.lock"

@@ -33,8 +33,8 @@ class Program:
     ) -> None:
         """Run the file's top level; CodeError if that fails.
 
-        `modules` are stand-ins for imports, by dotted name; None refuses an import.
-        `random` is always a generator that starts anew with each call.
+        `modules` are stand-ins for imports, by dotted name; None refuses an import. The
+        `random` module is always replaced by a generator reseeded for each call.
         """
         self.source = source
         self.printed: deque[str] = deque(maxlen=_PRINTED_MAX)  # by the latest call

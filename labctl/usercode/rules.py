@@ -134,7 +134,7 @@ class StudentRules:
         return student
 
     def without(self, names: Collection[str]) -> "StudentRules":
-        """Return these rules with ours in place of some; the results stay shared."""
+        """Return a copy that uses reference rules for `names`, sharing the cache."""
         written = tuple(name for name in self.written if name not in names)
         student = StudentRules(written, self.program)
         student.answers = self.answers

@@ -60,7 +60,7 @@ class Source(NamedTuple):
         return {node.name: node for node in body if isinstance(node, ast.FunctionDef)}
 
     def without(self, names: Sequence[str]) -> "Source":
-        """Return the file with these functions undefined, and its lines in place."""
+        """Return the source with these functions deleted, keeping its line numbers."""
         if not names:
             return self
         return self._replace(text=f"{self.text}\n\ndel {', '.join(names)}\n")

@@ -1,9 +1,9 @@
 """A lab's events as timeline entries for the page, in bounded memory.
 
-Entries are numbered from 1 and kept in chunks.  The newest chunks are in memory,
-older ones in a temporary file.  A client keeps only the number of its last
-entry, so a slow one costs nothing: when that entry is no longer in
-memory, it is asked to load the page's window again.
+Entries are numbered from 1 and kept in chunks. The newest chunks are in memory, older
+ones in a temporary file. A client keeps only the number of its last entry, so a slow
+client costs no memory: if that entry has left memory, the client must reload the newest
+entries.
 """
 
 import asyncio
@@ -105,7 +105,7 @@ class Feed:
                 chunk.state = with_peer(chunk.state, NodeState(sid, voter=False))
 
     def fork(self) -> Self:
-        """Return an independent copy; both append to the same file."""
+        """Return an independent copy of the feed that shares its archive file."""
         fork = copy(self)
         fork.boot = secrets.token_hex(4)
         fork.entries = self.entries.fork()

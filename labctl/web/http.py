@@ -1,7 +1,7 @@
 """A small HTTP server (h11 on asyncio) with limits on size, time and connections.
 
-h11 parses for the AdminServer already; starlette and uvicorn would bring five packages
-and no limit on how long a client may take to send its headers.
+h11 is already a dependency of the AdminServer. starlette and uvicorn would add five
+packages, and they do not limit how long a client may take to send its headers.
 """
 
 import asyncio

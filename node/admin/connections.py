@@ -1,6 +1,6 @@
-"""One connection as `stat`, `cons` and the AdminServer show it.
+"""Formats a client connection for `stat`, `cons` and the AdminServer.
 
-After ZooKeeper's ServerCnxn (dumpConnectionInfo, getConnectionInfo).
+Based on ZooKeeper's ServerCnxn (dumpConnectionInfo, getConnectionInfo).
 """
 
 from typing import Any

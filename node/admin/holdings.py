@@ -1,8 +1,8 @@
 """Listings of a node's sessions, ephemeral nodes and watches.
 
-Every server knows all sessions and their ephemerals, because those are in the tree; of
-watches it knows only those of the clients connected to itself.  Sessions are plain
-signed numbers here; the caller formats them as decimal or `session_name`.
+Every server knows all sessions and their ephemerals, because those are in the tree; it
+knows only its own clients' watches. Sessions are plain signed numbers here; the caller
+formats them as decimal or `session_name`.
 """
 
 from typing import TypedDict

@@ -1,8 +1,8 @@
 """`/commands/restore`: replaces the tree on all servers with an uploaded one.
 
-Its limits are those of ZooKeeper 3.9 (class Commands.RestoreCommand).  There each
-server is given the file by itself; here the leader takes it and begins a new epoch with
-it, in which everybody gets it: so it is on a majority's disks before anybody serves it.
+Its limits are those of ZooKeeper 3.9 (class Commands.RestoreCommand). ZooKeeper needs
+an upload to each server. Here the leader installs the tree and sends it to all learners
+in a new epoch, so it is on a majority's disks before it is served.
 """
 
 import gc

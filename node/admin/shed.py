@@ -1,7 +1,7 @@
 """`/commands/shed_connections`: disconnects a percentage of clients to rebalance.
 
-Before a server is taken out, or when a returning one has no clients.  A client sees its
-connection close, takes the next server of its list and goes on with its session.  After
+Use it before removing a server, or when a restarted server has no clients. Each
+disconnected client resumes its session on the next server in its list. Based on
 ZooKeeper's Commands.ShedConnectionsCommand.
 """
 

@@ -1,6 +1,6 @@
 """The four-letter words: four-byte commands that are answered with text.
 
-After ZooKeeper's FourLetterCommands; the texts were compared with 3.8.0's.
+Based on ZooKeeper's FourLetterCommands; the texts were compared with 3.8.0's.
 """
 
 import time
@@ -167,8 +167,8 @@ class FourLetterWords:
     def _dump(self) -> str:
         """Return the `dump` output: sessions, their ephemerals, and connections.
 
-        ZooKeeper lists connections by when they would be closed for their silence.
-        This server closes a connection when its session ends, and not before.
+        ZooKeeper groups connections by when their idle timeout expires. This server has
+        no such timeout: it closes a connection only when the session ends.
         """
         service = self.view.node.service
         ephemerals = _with_session_names(holdings.ephemerals(service))

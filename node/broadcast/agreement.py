@@ -69,8 +69,8 @@ class Agreement:
     def propose(self, proposals: Sequence[Proposal]) -> list[do.Effect]:
         """Send transactions to every follower and append them to our own log.
 
-        Followers and our own disk work at the same time, which is why the PROPOSAL
-        comes before the `Sync` and only our own ack after it.
+        The PROPOSAL is sent before the `Sync`, so that followers write in parallel with
+        our own disk. Only our own ack waits for the `Sync`.
         """
         first, last = first_in(proposals), last_in(proposals)
         if (first, last) != (self.last_zxid + 1, self.last_zxid + len(proposals)):
@@ -163,8 +163,8 @@ class Agreement:
     def _activate(self, proposal: Proposal, config: Ensemble) -> list[do.Effect]:
         """Commit a reconfig; afterwards only the new configuration applies.
 
-        A leader that has no vote in it, or a new address, designates a successor and
-        commits nothing more.
+        If the leader loses its vote or changes its address, it designates a successor
+        and commits nothing more.
         """
         zxid, _ = proposal
         self.history.committed([proposal])

@@ -1,9 +1,9 @@
 """Effects returned by a leader or learner; inputs are in `node.broadcast.events`.
 
-The order of the effects of one event is the safety argument.  Whatever follows a `Sync`
-waits until everything appended so far is on disk, so a promise (`Send(ACK)`) after a
-`Sync` can never be broken by a power cut.  `Flush` is the same for recovery, when no
-client is served: everything waits for it.
+Safety depends on running an event's effects in order. Whatever follows a `Sync` waits
+until everything appended so far is on disk, so a promise (`Send(ACK)`) after a `Sync`
+can never be broken by a power cut. `Flush` is the same for recovery, when no client is
+served: everything waits for it.
 
 Work is batched: transactions and packets travel in ordered lists, even when there is
 only one.

@@ -1,7 +1,7 @@
 """Input events of a leader or learner; outputs are in `node.broadcast.effects`.
 
-An event is a fact that has already happened outside the machine.  Used as `on.LinkUp`,
-alongside effects such as `do.CloseLink`.
+An event reports something that happened outside the state machine. This module is
+imported as `on` (`on.LinkUp`), and the effects as `do` (`do.CloseLink`).
 """
 
 from collections.abc import Sequence

@@ -1,9 +1,10 @@
 """A server's history, kept across roles: last zxid, epochs and recent commits.
 
-`last_zxid` is the last transaction in the log, committed or not: what a vote claims.
+`last_zxid` is the last transaction in the log, committed or not; votes carry it.
 `recent` is the window of committed transactions from which a leader brings learners up
-to date without sending the whole tree (ZooKeeper's committedLog, 500 long).  A learner
-keeps the window too: it may lead later, and a hole in it would spread (ZOOKEEPER-4925).
+to date without sending the whole tree (ZooKeeper's committedLog, 500 long). A learner
+keeps the window too: it may lead later, and would pass any gap on to its learners
+(ZOOKEEPER-4925).
 """
 
 from bisect import bisect_right

@@ -6,9 +6,9 @@
                       wait for a quorum to acknowledge it
     BROADCAST         UPTODATE; from now on PROPOSAL, ACK, COMMIT
 
-Leading ends with `Abandon`, and the same object never leads again.
-After the Zab paper (Junqueira, Reed, Serafini: DSN 2011, section 4) and the
-phases of ZooKeeper's Zab 1.0; the packets are in docs/design/protocol/zab.md.
+Leading ends with `Abandon`, and the same object never leads again. Based on the Zab
+paper (Junqueira, Reed, Serafini: DSN 2011, section 4) and the phases of ZooKeeper's Zab
+1.0; the packets are in docs/design/protocol/zab.md.
 """
 
 from collections import deque
@@ -112,9 +112,9 @@ class Leader:
     def _serve_standalone(self) -> list[do.Effect]:
         """Serve standalone; start a new epoch only if this one has no zxids left.
 
-        A member may be started without its member list by mistake.  If that raised its
-        epoch, it would win the next election, and the others would lose what they wrote
-        since.
+        A member may be started without its member list by mistake. If that raised its
+        epoch, it would win the next election, and the others would lose their newer
+        writes.
         """
         history = self.history
         self.agreement.begin(

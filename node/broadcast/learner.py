@@ -194,8 +194,8 @@ class Learner:
     def _accept_epoch(self, packet: Batch) -> list[do.Effect]:
         """Durably promise never to follow an older leader, then report our state.
 
-        -1 tells a leader whose epoch we had promised before that this answer
-        must not be counted a second time.
+        If we had already accepted this epoch, ACKEPOCH carries the epoch -1, so that
+        the leader does not count us twice.
         """
         epoch = epoch_of(packet.zxid)
         accepted = self.history.accepted_epoch
@@ -291,10 +291,10 @@ class Learner:
     def _accept_history(self, packet: Batch) -> list[do.Effect]:
         """Adopt the leader's history: log it, save the epoch, then acknowledge.
 
-        The order is the safety argument.  Claiming the epoch before the log is
-        durable, or acking before either, lets a crash here erase transactions
-        that clients know to be committed (ZOOKEEPER-4643, -4646, -4785).
-        Memory is changed only after the disk (ZOOKEEPER-5094).
+        Safety depends on this order. Saving the epoch before the log is durable, or
+        acking before either, lets a crash here erase transactions that clients know to
+        be committed (ZOOKEEPER-4643, -4646, -4785). Memory is changed only after the
+        disk (ZOOKEEPER-5094).
         """
         if epoch_of(packet.zxid) != self.epoch or self.accepted:
             raise ProtocolViolation(f"NEWLEADER 0x{packet.zxid:x} in {self.epoch}")
@@ -436,8 +436,8 @@ class Learner:
     def _on_revalidated(self, batch: Batch) -> list[do.Effect]:
         """Pass on the leader's answers about sessions that want to resume.
 
-        The leader cannot see a move between us and our observers, so we announce it.
-        The session's new connection is not open yet, and is therefore not closed.
+        The leader cannot see a session move between this follower and its observers, so
+        we close the old connections. The new one is safe: it is not open yet.
         """
         effects: list[do.Effect] = []
         for _, data in batch.pairs:

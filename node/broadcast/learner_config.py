@@ -47,7 +47,7 @@ class LearnerConfig:
     def use(self, pending: Iterable[Proposal], serve: do.Effect) -> list[do.Effect]:
         """Activate NEWLEADER's config on UPTODATE, unless it changes our role.
 
-        A Java leader may also send one that is only proposed; its commit follows.
+        A Java leader may send an uncommitted config, which waits for its commit.
         """
         config = self.received
         if config is None or config.version <= self.version:

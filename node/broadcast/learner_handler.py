@@ -1,6 +1,6 @@
 """Per-learner state on the leader: sync progress, acks and liveness.
 
-A leader has one per connection, and so does a follower that serves observers.  After
+A leader has one per connection, and so does a follower that serves observers. Based on
 ZooKeeper's LearnerHandler.
 """
 
@@ -99,8 +99,8 @@ class LearnerHandler:
     def acks_newleader(self, acks: Batch, newleader: int) -> bool:
         """Process the learner's ACKs; return whether one acknowledges NEWLEADER.
 
-        Java acks what it logs of a DIFF as soon as it is on disk, and that may be
-        before it acks NEWLEADER.
+        A Java learner acks a DIFF's transactions as soon as they are on disk, which may
+        be before it acks NEWLEADER.
         """
         self.logged = max(self.logged, highest_acked(acks))
         epochs = [zxid for zxid, _ in acks.pairs if not counter_of(zxid)]
@@ -123,7 +123,7 @@ UNKNOWN = -1
 def highest_acked(acks: Batch) -> int:
     """Return the highest zxid that these ACKs report as durable.
 
-    That is the last ACK's, unless it acks UPTODATE and so has counter 0.
+    This is the last ACK's zxid, unless that ACK is for UPTODATE (zxid counter 0).
     """
     last = acks.last
     return last if counter_of(last) else max(zxid for zxid, _ in acks.pairs)

@@ -30,8 +30,8 @@ def handle_packets(link: int, batch: Batch, agreement: Agreement) -> list[do.Eff
 def _on_requests(link: int, batch: Batch, agreement: Agreement) -> list[do.Effect]:
     """Prepare writes as a batch; a `sync` waits for the outstanding proposals.
 
-    That is all it promises.  Writes from the same client that arrived with it are
-    behind it in the learner's queue, which keeps each client's order.
+    A `sync` does not wait for the writes in the same batch. The learner's queue keeps
+    each client's requests in order.
     """
     packets = zip_longest(batch.pairs, batch.authinfos)
     requests = [unpack_request(data, ids) for (_, data), ids in packets]

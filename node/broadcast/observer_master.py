@@ -4,9 +4,9 @@
     follower   LEADERINFO; DIFF, TRUNC or SNAP; NEWLEADER; UPTODATE; then INFORM for
                each commit, and PING
 
-So a leader with a hundred observers sends each commit only to its followers.  Requests
+So a leader with a hundred observers sends each commit only to its followers. Requests
 from the observers' clients are forwarded to the leader (`Relay`), which decides as
-usual.  After ZooKeeper's ObserverMaster (ZOOKEEPER-3140).
+usual. Based on ZooKeeper's ObserverMaster (ZOOKEEPER-3140).
 """
 
 from collections.abc import Callable, Mapping, Sequence
@@ -161,9 +161,9 @@ class ObserverMaster:
     def _synchronize(self, observer: LearnerHandler) -> list[do.Effect]:
         """Send an observer every committed transaction that it lacks.
 
-        What we have logged beyond that comes as INFORM when it is committed, whether it
-        was proposed before the observer came or after.  One that comes from a faster
-        follower may know of commits that we have not seen yet: it waits for us.
+        Uncommitted transactions are sent later, as INFORM, when they commit. An
+        observer that comes from a faster follower may be ahead of us; it then waits
+        until we have caught up.
         """
         last = observer.last_zxid
         known = epoch_of(last) == self.epoch and counter_of(last) > 0

@@ -42,7 +42,7 @@ def reconfigured(
 def proposed(membership: Membership, proposals: Iterable[Proposal]) -> list[do.Effect]:
     """Persist the configuration of a reconfig proposal before it is logged.
 
-    From here on it needs a majority of both configurations.
+    From here on, a commit needs majorities of both the old and the new configuration.
     """
     effects: list[do.Effect] = []
     for config in new_configs(proposals):
@@ -72,8 +72,9 @@ def complete(membership: Membership) -> list[do.Effect]:
 def config_to_sync(membership: Membership, *, serving: bool) -> bytes:
     """Return the configuration that a learner may use once it gets UPTODATE.
 
-    Until we serve that is the newest one: a majority of both will hold it by then.
-    After that, a reconfig in flight arrives as an ordinary PROPOSAL.
+    Before the leader serves, this is the newest configuration: by UPTODATE, majorities
+    of the old and the new one have it. Once the leader serves, it is the committed
+    configuration, and a reconfig in flight arrives as an ordinary PROPOSAL.
     """
     config = membership.committed if serving else membership.last_seen
     return config.config.encode()

@@ -5,8 +5,8 @@
               DIFF 4 5                  TRUNC 3, 4                SNAP
 
 Transactions that have left the in-memory window may still be in our log: a learner that
-is further behind gets a DIFF from there, if it is small compared with the tree.  The
-choice itself is `rules.sync_mode`.  After ZooKeeper's LearnerHandler.syncFollower.
+is further behind gets a DIFF from there, if it is small compared with the tree. The
+choice itself is `rules.sync_mode`. Based on ZooKeeper's LearnerHandler.syncFollower.
 """
 
 from collections.abc import Sequence
@@ -57,7 +57,8 @@ def sync_learner(
     """Send what the learner lacks, then `closing_packets`, which begins with NEWLEADER.
 
     The tree changes while it is sent, so a snapshot is complete only with the commits
-    of that time.  For a SNAP, `closing_packets` is therefore deferred: see `tree_sent`.
+    made during the transfer. For a SNAP, `closing_packets` is therefore deferred: see
+    `tree_sent`.
     """
     plan = plan_sync(learner.last_zxid, history, learner.from_log)
     learner.from_log = ()
@@ -97,7 +98,7 @@ def _announce(plan: Plan, learner: LearnerHandler, history: History) -> list[do.
 def request_log_read(
     learner: LearnerHandler, history: History, durable: int
 ) -> list[do.Effect]:
-    """Request a log read for transactions older than the window; [] if useless.
+    """Request a disk read of transactions no longer in memory; [] if it cannot help.
 
     The log must hold the learner's last transaction (a bare epoch does not count);
     otherwise we cannot know that its history matches ours.  `durable` is the last zxid

@@ -1,8 +1,8 @@
 """The leader's cleaner: finds containers and TTL nodes that are due for deletion.
 
 A container is due once its last child is deleted; a TTL node is due when it has no
-children and its data has not been set within its TTL.  Only the leader scans, and it
-proposes each deletion like any other write, so all servers delete together.  After
+children and its data has not been set within its TTL. Only the leader scans, and it
+proposes each deletion like any other write, so all servers delete together. Based on
 ZooKeeper's ContainerManager.
 """
 

@@ -220,7 +220,7 @@ def _results(results: list[Applied], request: bytes) -> bytes:
     """Return a multi's results; if it was refused, each operation's error.
 
     A create2 is logged as a plain create, because ZooKeeper 3.8.0 cannot read it in a
-    multi.  Only the request tells that its result needs a Stat (ZOOKEEPER-4026).
+    multi. So only the request shows whether a result needs a Stat (ZOOKEEPER-4026).
     """
     if any(result.type == Op.ERROR for result in results):
         return b"".join([*(multi_error(result.err) for result in results), MULTI_END])

@@ -78,10 +78,10 @@ class Handshaker:
     def _catch_up(self, conn: Connection) -> None:
         """Make a resumed session wait for the writes of its earlier connections.
 
-        Before it answered, the leader proposed every write that had reached it, and it
-        refuses those that still come from another server.  So after a `sync` they are
-        all in our tree.  Without it a read could overtake one of them, and one could
-        be taken for a new request with the same xid (kazoo restarts its xids).
+        Before revalidating the session, the leader proposed all its earlier writes, and
+        it refuses late ones from another server. So after a `sync`, they are all in our
+        tree. Otherwise a read could overtake such a write, or the write could be
+        mistaken for a new request with the same xid (kazoo restarts its xids).
         """
         conn.resuming = True
         sync = Pending(0, Op.SYNC, ustring_bytes("/"), self.state.now_ms)

@@ -1,7 +1,7 @@
 """The client login exchange, and what happens to clients that skip it.
 
 If some schemes are enforced, a client gets no other answers until it has authenticated
-with one of them.  After ZooKeeperServer.processPacket and AuthenticationHelper.
+with one of them. Based on ZooKeeperServer.processPacket and AuthenticationHelper.
 """
 
 from collections.abc import Callable

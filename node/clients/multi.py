@@ -64,7 +64,7 @@ def _parse(body: bytes) -> Iterator[tuple[int, int, bytes]]:
 def makes_ephemeral(op: int, body: bytes) -> bool:
     """Return whether a request would make an ephemeral node, alone or in a multi.
 
-    A malformed request does not: the preparer will refuse it.
+    Return False for a malformed request, which the leader will refuse anyway.
     """
     try:
         if op == Op.MULTI:

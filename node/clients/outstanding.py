@@ -1,7 +1,7 @@
 """Outstanding changes: the tree as it will be once everything prepared is applied.
 
-Each transaction that is prepared leaves its changes here until the tree holds
-them itself.  After outstandingChanges in ZooKeeper's ZooKeeperServer.
+Each transaction that is prepared leaves its changes here until the tree holds them
+itself. Based on outstandingChanges in ZooKeeper's ZooKeeperServer.
 """
 
 from collections.abc import KeysView
@@ -104,8 +104,8 @@ class OutstandingChanges:
     def number(self, acl: bytes) -> int | bytes:
         """Return the open ACL's id, or the encoded bytes of any other ACL.
 
-        Numbers are assigned when transactions are applied, and an ACL that no node has
-        yet may lose its number before this change is applied.
+        Other ids are not stable: they are assigned when transactions are applied, and
+        an unused ACL may lose its id before this change is applied.
         """
         number = self.tree.acls.find(acl) if acl == OPEN_ACL else None
         return acl if number is None else number

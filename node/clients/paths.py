@@ -1,7 +1,7 @@
 """Validation of znode paths.
 
-Reads are not checked: a malformed path just does not exist.  After
-ZooKeeper's PathUtils.
+Reads are not checked: a malformed path just does not exist. Based on ZooKeeper's
+PathUtils.
 """
 
 import re

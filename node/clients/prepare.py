@@ -2,10 +2,10 @@
 
 Requests are validated one after another, before the earlier ones are committed; so the
 leader checks them against the tree *as it will be*: the tree, overlaid with the changes
-that are in flight.  A transaction holds results, not intentions (the new version, the
-final name), which is what makes it safe to apply twice.  A refused write becomes an
-error transaction and takes its place in the order.  Where clients can notice it, the
-order of the checks is that of ZooKeeper's PrepRequestProcessor.
+that are in flight. A transaction holds the outcome (the new version, the final name),
+so it is safe to apply twice. A refused write becomes an error transaction and takes its
+place in the order. Where clients can notice it, the order of the checks is that of
+ZooKeeper's PrepRequestProcessor.
 """
 
 import struct
@@ -423,7 +423,8 @@ def _no_node_error(path: str) -> Refused:
 def _check_size(size: int) -> None:
     """Refuse a transaction that exceeds the maximum record size.
 
-    `auth` in an ACL may stand for many names, in each operation of a multi.
+    A transaction can outgrow its request: each `auth` ACL entry expands to all of the
+    client's identities.
     """
     if size > limits.record_max() - TXN_OVERHEAD_BYTES:
         raise MalformedRecord("a transaction larger than jute.maxbuffer allows")

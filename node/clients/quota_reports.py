@@ -1,6 +1,6 @@
 """Rate-limited reports of quota violations: the first at once, then twice a tick.
 
-A client that keeps writing would otherwise fill the log.  After the RateLogger of
+A client that keeps writing would otherwise fill the log. Based on the RateLogger of
 ZooKeeper's ZooKeeperServer.
 """
 

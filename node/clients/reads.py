@@ -1,9 +1,9 @@
 """Requests served without the leader: reads, watches and whoAmI.
 
 Every server answers these from its own tree, as of the last transaction it has applied:
-fast, and possibly a little behind.  The two hottest, getData and exists without a
-watch, are answered in `node.clients.service` in the loop that splits the frames, with
-the same behaviour as here.  After ZooKeeper's FinalRequestProcessor.
+fast, and possibly a little behind. The two hottest, getData and exists without a watch,
+are answered in `node.clients.service` in the loop that splits the frames, with the same
+behaviour as here. Based on ZooKeeper's FinalRequestProcessor.
 """
 
 import struct

@@ -1,9 +1,9 @@
 """Reply size estimates, for back pressure on reads queued behind a write.
 
-When the write commits they must all be answered at once, before any later write is
-applied.  So their replies are counted when they are queued, and a connection is not
-read any further while too much is reserved.  An estimate will do: a connection whose
-replies exceed `UNSENT_BYTES_MAX` is closed.
+When the write commits, those reads must all be answered at once, before any later write
+is applied. So their replies are counted when they are queued, and a connection is not
+read any further while too much is reserved. An estimate is enough, because a connection
+whose replies exceed `UNSENT_BYTES_MAX` is closed.
 """
 
 import struct

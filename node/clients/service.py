@@ -1,8 +1,8 @@
 """The client service: parses requests, answers reads and forwards writes.
 
 Bytes come in through `feed`, committed transactions through `deliver`; output collects
-in plain queues that the shell empties: each connection's `out`, and here `requests`
-(for the leader), `revalidations`, `notes`, `dirty`.  No I/O, no clock: `now_ms` is
+in plain queues that the I/O layer empties: each connection's `out`, and here `requests`
+(for the leader), `revalidations`, `notes`, `dirty`. No I/O, no clock: `now_ms` is
 handed in (from a monotonic clock).
 
 A session's requests are answered in order: a read that follows a write waits for that
@@ -69,8 +69,9 @@ def _client_lost(conn: Connection) -> ClientLost:
 class Service:
     """Serves all client connections of one server.
 
-    `requests`, `revalidations`, `notes` and `dirty` are emptied by the owner
-    (`clear`, never replaced); a session's requests have this object as owner.
+    The caller empties the output queues `requests`, `revalidations`, `notes` and
+    `dirty` with `clear`, never by replacing them. In the session tracker, this object
+    is the owner of the sessions connected here.
     """
 
     def __init__(
@@ -373,7 +374,7 @@ class Service:
         """Upgrade a local session to a global one first, or refuse the request.
 
         An ephemeral is deleted with its session, so all servers must know the session.
-        After ZooKeeper's UpgradeableSessionTracker.
+        Based on ZooKeeper's UpgradeableSessionTracker.
         """
         state = self.state
         if not state.settings.upgrade_sessions:
@@ -412,8 +413,9 @@ class Service:
     def revalidated(self, session: int, ok: bool) -> None:  # noqa: FBT001 (a verdict)
         """Handle the leader's answer to whether a resumed session is still alive.
 
-        If its client connected twice, only the second answer counts.  A question that
-        is still in flight could take the session back after it has moved on.
+        If its client connected twice, only the second answer counts. Otherwise a
+        revalidation still in flight could reclaim the session after it has moved to
+        another server.
         """
         if remaining := self.state.pending_revalidations.pop(session, 1) - 1:
             self.state.pending_revalidations[session] = remaining

@@ -1,8 +1,8 @@
 """Sessions: which are alive, which server owns each, and their passwords.
 
-Only the leader expires sessions.  It checks once per tick, so a session's end is
-rounded up to the next tick and sessions that end together share a bucket.  After
-ZooKeeper's SessionTrackerImpl and ExpiryQueue.
+Only the leader expires sessions. It checks once per tick, so a session's end is rounded
+up to the next tick and sessions that end together share a bucket. Based on ZooKeeper's
+SessionTrackerImpl and ExpiryQueue.
 """
 
 from collections.abc import Callable
@@ -45,7 +45,7 @@ class SessionTracker:
         may_be_local: Callable[[int, object], bool] = _never,
         clock: SessionClock | None = None,
     ) -> None:
-        """`may_be_local` tells whether an unknown session may be local elsewhere."""
+        """`may_be_local` tests whether an unknown id may be a local session."""
         self.tick_ms = tick_ms
         self.may_be_local = may_be_local
         self.clock = clock or SessionClock(tick_ms // 2)
@@ -146,7 +146,8 @@ class SessionTracker:
     ) -> list[int]:
         """Return the expired sessions and mark them as closing.
 
-        The batch is limited to `limit` units of work, unless it is a single session.
+        Their total cost, as given by `work`, stays within `limit`; but one session is
+        returned even if it alone costs more.
         """
         self.advance(now_ms)
         clock_ms = self.clock.read(now_ms)
@@ -173,10 +174,10 @@ class SessionTracker:
 def make_session_id(sid: int, now_ms: int) -> int:
     """Return a server's first session id; later ids count up from it.
 
-    The server's number in the highest byte, then the low 40 bits of the time: two
-    servers never issue the same id, nor does one after a restart.  A znode's owner
-    field holds either a session id or the mark of a container or TTL node; an id that
-    would read as such a mark (server 255, soon after boot) gets its top time bit set.
+    The highest byte is the server id, followed by the low 40 bits of the time, so ids
+    are unique across servers and restarts. A znode's owner field holds either a session
+    id or the mark of a container or TTL node; an id that would read as such a mark
+    (server 255, soon after boot) gets its top time bit set.
     """
     value = (now_ms & 0xFFFFFFFFFF) << 16 | (sid & 0xFF) << 56
     session = value - (1 << 64) if value >> 63 else value
@@ -191,8 +192,8 @@ def server_of(session: int) -> int:
 def password_of(session: int) -> bytes:
     """Return a session's 16-byte password.
 
-    They are the output of java.util.Random seeded with the id and a constant, so every
-    server of the ensemble can compute them.
+    The bytes are the output of java.util.Random seeded with the id and a constant, so
+    every server of the ensemble can compute the password.
     """
     state = ((session ^ _SECRET) ^ _JAVA_MULTIPLIER) & _JAVA_MASK
     password = b""

@@ -1,6 +1,6 @@
 """A token bucket for handshakes: an initial burst, then a steady rate.
 
-After ZooKeeper's BlueThrottle, without its random drops.
+Based on ZooKeeper's BlueThrottle, without its random drops.
 """
 
 from typing import NamedTuple

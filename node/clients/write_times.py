@@ -27,8 +27,8 @@ SUMMARIES = (
 class WriteTimes:
     """Measures the latency of transaction batches and of our clients' writes.
 
-    Most writes take the same few milliseconds, so equal values are only counted, and
-    are added to the summaries together.
+    Most writes take the same few milliseconds, so equal latencies are tallied first,
+    and added to the summary metrics in bulk.
     """
 
     def __init__(self, wall_ms: Callable[[], int], answered: Summary) -> None:

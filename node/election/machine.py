@@ -3,12 +3,12 @@
 It maps events (`Start`, `VoteReceived`) to effects (`SendVote`, `Elected`),
 and runs unchanged in production, in the simulator and in the scenario tests.
 
-Theory of operation.  Every LOOKING server sends its vote to all; a server that receives
-a better vote adopts it and sends it to all again.  When a quorum holds the same vote,
+Theory of operation. Every LOOKING server sends its vote to all; a server that receives
+a better vote adopts it and sends it to all again. When a quorum holds the same vote,
 wait a moment for a better one (`FINALIZE_WAIT_MS`), count again, and the election is
-over.  Rounds number the elections of one process, so that ballots from an old one are
-not counted in a new one.  A server that has already decided answers with its decision:
-that is how a late starter finds the leader (`_join`).  After ZooKeeper's
+over. Rounds number the elections of one process, so that ballots from an old one are
+not counted in a new one. A server that has already decided answers with its decision:
+that is how a late starter finds the leader (`_join`). Based on ZooKeeper's
 FastLeaderElection; the rules are in docs/design/protocol/election.md.
 """
 
@@ -112,8 +112,9 @@ class Election:
     def candidates(self) -> frozenset[int]:
         """The servers that may be elected: current voters with a nonzero weight.
 
-        Not everybody has heard of a reconfig that is in flight; a vote for one of its
-        new servers would count at some and be ignored at others, forever.
+        Servers added by an uncommitted reconfig are excluded: not all peers know of
+        them, so some peers would count a vote for them and others would always ignore
+        it.
         """
         return self.membership.committed.quorum.candidates
 
@@ -179,8 +180,8 @@ class Election:
     def _finalize(self) -> list[Effect]:
         """Recount and decide, once the final wait has passed with no better vote.
 
-        The re-count is no formality: ballots may have changed since the timer
-        was set, and a majority that no longer exists must not elect a leader.
+        The recount is necessary: ballots may have changed since the timer was set, and
+        a majority that no longer exists must not elect a leader.
         """
         votes = self._supporters()
         if not self.quorum.agrees(votes):
@@ -343,9 +344,9 @@ class Election:
     def _join(self, received: VoteReceived) -> list[Effect]:
         """Follow a peer's leader if a quorum and the leader itself confirm it.
 
-        A quorum alone is not enough.  Unless the leader itself says LEADING, its
-        followers may be naming a server that has just died.  A reconfig in flight has
-        no say: an established leader knows more about it than we do.
+        A quorum alone is not enough. Unless the leader itself says LEADING, its
+        followers may be naming a server that has just died. An uncommitted reconfig is
+        ignored here: an established leader knows more about it than we do.
         """
         notification = received.notification
         quorum = self.membership.committed.quorum

@@ -21,9 +21,9 @@ def reason_for_win(winner: Vote, loser: Vote) -> str:
 def equivalent(first: Notification, second: Notification) -> bool:
     """Return whether two votes are equivalent when counting a quorum.
 
-    While either is LOOKING everything must match.  Two servers that have
-    decided need only agree on leader and epoch; and if just one of them speaks
-    a version that carries epochs properly, on the leader (ZOOKEEPER-1732).
+    If either sender is LOOKING, all vote fields must match. Otherwise the leader and
+    the epoch must match; or just the leader, if exactly one of the votes has protocol
+    version 0, whose epochs are unreliable (ZOOKEEPER-1732).
     """
     if PeerState.LOOKING in (first.state, second.state):
         return first[1:5] == second[1:5]

@@ -35,7 +35,7 @@ class ClientFault(NamedTuple):
 
     @property
     def is_selective(self) -> bool:
-        """Whether the fault selects only some messages; if not, it hits pings too."""
+        """Whether the fault has a filter or a count; if not, it also affects pings."""
         return bool(self.op or self.path or self.count)
 
 

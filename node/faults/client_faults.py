@@ -5,8 +5,9 @@
     hold      they wait, in order, until the fault is cleared
     lose      the connection drops instead of a request, or instead of its reply
 
-While one is active, a `ClientProxy` sits between each client's socket and the client
-port.  Without one there is no proxy, so requests take the same path as outside a lab.
+While any client fault is active, a `ClientProxy` sits between each client's socket and
+the client port. Otherwise there is no proxy, so requests take the same path as outside
+a lab.
 
 Besides a list of faults and `{"clear": id}`, the command takes `{"expire": sessions}`
 and `{"disconnect": sessions}`, which act once, and `{"fault": id, "tickets": list}`

@@ -3,8 +3,9 @@
     socket ── data_received ──▶ inbound queue  ──▶ client port
            ◀── write ────────── outbound queue ◀──
 
-It is the socket's protocol and the port's transport.  A close travels through the
-queues like a message, so each side learns of it when the network would tell it.
+The proxy is an asyncio protocol to the socket, and a transport to the client port. A
+close travels through the queues like a message, so each side sees it only after the
+messages before it.
 """
 
 import asyncio

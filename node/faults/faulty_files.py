@@ -1,4 +1,4 @@
-"""A disk that a lab may make slow or full, and whose cache a power cut loses.
+"""A disk with injectable faults: slow syncs, no space, and loss of unsynced data.
 
 For each write since the last completed sync, it keeps the previous bytes and file
 length, and whether the file existed, so that a power cut can undo the write.

@@ -4,8 +4,8 @@ A link fault applies to one direction of one pair of servers, to both connection
 that the pair has, election and quorum:
 
     cut     nothing is sent and no connection opens; written data waits as in TCP,
-            so a connection that is still wanted when the fault ends goes on where
-            it was, and one that was given up is closed then
+            so a connection that is still open when the fault ends resumes where
+            it stopped, and a pending close is delivered then
     ignore  a cut of the opposite direction, for a peer that cannot carry it out
             (Apache's server): nothing is read from it, and no connection opens
     hold    written data waits, in order; new connections still open
@@ -147,8 +147,8 @@ class LinkFaults:
     def handle(self, body: bytes) -> list[dict[str, Any]]:
         """Apply a JSON command: a list of faults to set, or `{"clear": id | "*"}`.
 
-        A fault with the id of another replaces it.  Either the whole list is set
-        or, with CommandRefused, nothing of it.  Returns the active faults.
+        A fault replaces any active fault with the same id. If one is invalid, none is
+        set and CommandRefused is raised. Returns the active faults.
         """
         command = document(body)
         name = name_to_clear(command)

@@ -59,7 +59,7 @@ class NodeFaults:
         self.clock_ms = 0  # how far off the wall clock is
 
     def handle(self, body: bytes) -> list[dict[str, Any]]:
-        """Set a list of faults or clear one; CommandRefused changes nothing."""
+        """Set a list of faults or clear one; on CommandRefused, nothing has changed."""
         command = document(body)
         name = name_to_clear(command)
         if name is not None:

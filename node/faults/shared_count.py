@@ -1,11 +1,11 @@
 """Counts the messages that match a fault across the whole ensemble.
 
 "Lose the next reply" must happen once, although every server has the fault and the
-client retries at another server within milliseconds.  So a server that sees a matching
-message names it with a ticket, and passes its list of tickets to each server in order
-of their ids, itself included.  Each appends the tickets that are new to it and returns
-its list.  The first server that answers thereby decides the order, and a server that
-has restarted catches up from the others.  A server that does not answer is skipped.
+client retries at another server within milliseconds. So a server that sees a matching
+message gives it a unique id (a ticket), and passes its list of tickets to each server
+in order of their ids, itself included. Each appends the tickets that are new to it and
+returns its list. The first server that answers thereby decides the order, and a server
+that has restarted catches up from the others. A server that does not answer is skipped.
 """
 
 import itertools

@@ -5,8 +5,8 @@ connections alike, and the clock of the node stands still, so no time limit runs
 out.  Connections still open and close, and clients are served: a write waits
 for its PROPOSAL, ACK and COMMIT to be delivered one by one.
 
-Link faults still apply to the messages that are delivered here. Step mode is
-controlled like them (`node.faults.commands`); without a lab nothing is wrapped.
+Link faults still apply to the messages that are delivered here. Step mode is controlled
+by a fault command (`node.faults.commands`); outside a lab, connections are not wrapped.
 """
 
 import time

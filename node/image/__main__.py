@@ -1,12 +1,12 @@
 """The container's entry point, `python -m node.image`, which then execs the node.
 
-    node.image                    write zoo.cfg and myid, become the node
-    node.image health [alive]     0 if it serves in a quorum (or is merely alive)
-    node.image health auto        `alive` in a swarm, otherwise a quorum
-    node.image COMMAND …          become this command, as the official image would
+    node.image                    write zoo.cfg and myid, then exec the node
+    node.image health [alive]     exit 0 if the node is in a quorum (or merely alive)
+    node.image health auto        check `alive` in Docker Swarm, a quorum elsewhere
+    node.image COMMAND …          exec this command, as the official image would
 
 A mounted zoo.cfg overrides all variables.  A generated one is rewritten at each start,
-except for the members that a reconfig left.  It is stored beside the data if those
+but keeps any member list that a reconfig set.  It is stored beside the data if those
 members must outlive the container, or if the root file system is read-only.
 """
 

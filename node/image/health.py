@@ -1,8 +1,8 @@
 """The container's health check: in a quorum, only alive, or unresponsive.
 
-`srvr` tells the two apart, and is the one word that ZooKeeper answers unless told
-otherwise; where it is not allowed, the AdminServer knows.  The official image has
-no health check: docker-library/zookeeper #79.
+The check sends `srvr`, the only four-letter word that ZooKeeper allows by default.  If
+`srvr` is disabled, it queries the AdminServer instead.  The official image has no
+health check: docker-library/zookeeper #79.
 """
 
 import json
@@ -40,9 +40,10 @@ def health(path: str) -> tuple[str, str]:
 def in_swarm(interfaces: Path = Path("/sys/class/net")) -> bool:
     """Return whether this container is on an overlay network, as a swarm's tasks are.
 
-    A swarm publishes a task's name only once it is healthy, so there a quorum can
-    only come after health.  Docker does not tell a task that it is one, but gives it
-    a second interface for the way out, whose MTU lacks the tunnel's overhead.
+    Docker Swarm publishes a task's DNS name only once the task is healthy, so the
+    health check cannot wait for a quorum there.  Docker does not tell a container that
+    it is a swarm task, but gives it two interfaces with different MTUs: the overlay
+    network's is smaller by the tunnel's overhead.
     """
     return len({path.read_text() for path in interfaces.glob("eth*/mtu")}) > 1
 

@@ -1,8 +1,8 @@
 """Persists membership across container restarts: a reconfig overrides ZOO_SERVERS.
 
-All else in zoo.cfg is written anew at each start, so that a changed variable counts.
-But servers that restarted with the old members could form a quorum that lacks
-acknowledged writes.
+The rest of zoo.cfg is regenerated at each start, so that changed variables take effect.
+The member list is not: servers that restarted with the old members could form a quorum
+that lacks acknowledged writes.
 """
 
 from pathlib import Path
@@ -20,7 +20,7 @@ from node.zxid import counter_of
 
 
 def with_saved_members(text: str, config: Path, me: int) -> tuple[str, str]:
-    """Return zoo.cfg with the members that a reconfig left, if there was one.
+    """Return zoo.cfg with the member list of the last reconfig, if there was one.
 
     Also return a warning if ZOO_SERVERS differs.  A server that is not among those
     members (not yet, or no longer) connects as an observer, so that a reconfig can add

@@ -1,9 +1,9 @@
 """Turns Bitnami's user and password variables into zoo.cfg lines and a JAAS file.
 
     ZOO_ENABLE_AUTH=yes          ZOO_SERVER_USERS=ada,bob  ZOO_SERVER_PASSWORDS=x,y
-    ZOO_ENABLE_QUORUM_AUTH=yes   the same with QUORUM, and who a server logs in as
+    ZOO_ENABLE_QUORUM_AUTH=yes   the same with QUORUM, plus this server's own login
 
-The file stands beside zoo.cfg, and only the node's own user may read it.
+The JAAS file is written beside zoo.cfg, and only the node's own user may read it.
 """
 
 import re

@@ -1,9 +1,9 @@
 """Parses ZOO_SERVERS and determines which member this container is.
 
-The official image lets every container that is not told otherwise be server 1, and
-three servers that all believe to be 1 never meet (docker-library/zookeeper #115).
-Here an ensemble's server knows its id by ZOO_MY_ID, by its volume, or by its own
-host name in the list; without one, or with two, it does not start.
+In the official image a container's id defaults to 1, and three servers with id 1 never
+form a quorum (docker-library/zookeeper #115).  Here an ensemble member takes its id
+from ZOO_MY_ID, from its volume, or from the entry with its own host name.  It refuses
+to start if it finds no id, or conflicting ones.
 """
 
 import re

@@ -1,9 +1,9 @@
 """A fast path for `node.image health`, which runs every few seconds.
 
-A server that serves says so on its client port, and most servers do.  Any other result
-is passed on to the full `node.image health`.  Run by its path, as `python3 -S -E
-…/quick_health.py [alive]`: no site, no package, and not even `socket`, which would cost
-more than all the rest.
+It only checks whether the client port reports a serving server, which is the usual
+case; otherwise it runs the full `node.image health`.  To start quickly it is run by
+path, as `python3 -S -E …/quick_health.py [alive]`, and imports neither `site`, nor the
+package, nor `socket`, whose import would take longer than the whole check.
 """
 
 import os

@@ -1,8 +1,7 @@
 """Generates zoo.cfg from `ZOO_*` variables, as the official and Bitnami images do.
 
-Class material is full of `ZOO_*`, in two dialects with different names and
-defaults.  Every variable is obeyed, refused, or named as one without effect.
-
+Course material often uses `ZOO_*` variables, whose names and defaults differ between
+the two images.  Each variable is applied, rejected, or reported as having no effect.
 """
 
 import difflib
@@ -63,7 +62,7 @@ def read(
 ) -> GeneratedConfig:
     """Generate the config that the official or Bitnami image would produce.
 
-    `host` is this container's name, `stored_id` what its volume says already.
+    `host` is this container's host name; `stored_id` is the server id on its volume.
     """
     renamed = {
         _OLDER_NAMES.get(name, name): value for name, value in environment.items()

@@ -19,8 +19,8 @@ _FIRST_NONCE_COUNT = "00000001"  # the nonce count, including this response
 class LoginRefused(Exception):
     """A failed login; `why` is a key in labctl's text catalog.
 
-    unknown-user, wrong-password, malformed, or stranger (the other side could not
-    prove that it knows the password).
+    `why` is `unknown-user`, `wrong-password`, `malformed`, or `stranger` (the other
+    side could not prove that it knows the password).
     """
 
     def __init__(self, why: str, user: str = "") -> None:

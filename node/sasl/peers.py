@@ -2,8 +2,9 @@
 
     magic (long), status (int: 0 go on, 1 done, -1 refused), token (buffer)
 
-The caller speaks first, with an empty token.  A caller that begins with anything else
-does not log in.  After ZooKeeper's SaslQuorumAuthServer and SaslQuorumAuthLearner.
+The connecting server sends the first packet, with an empty token.  If it begins with
+anything else, it is treated as not logging in.  After ZooKeeper's SaslQuorumAuthServer
+and SaslQuorumAuthLearner.
 """
 
 import struct
@@ -34,7 +35,7 @@ class PeerLoginSettings(NamedTuple):
 class PeerLogin:
     """One side of a SASL login between servers, as a state machine without I/O.
 
-    Once it is `done`, `rest` holds what came after it.
+    Once `done` is true, `rest` holds the bytes received after the login.
     """
 
     def __init__(self, side: DigestServer | DigestClient) -> None:

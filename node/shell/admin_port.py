@@ -1,10 +1,10 @@
 """The AdminServer: the node's status as JSON over HTTP, at GET /commands/NAME.
 
-After ZooKeeper's JettyAdminServer and Commands.  In a lab it takes fault commands,
-too: GET, POST and DELETE of /commands/quorumlab/KIND (see `node.faults.commands`), and
-of all kinds as /commands/quorumlab/active.  They come from this very machine, or with
-the lab's token: through a container's published port everybody seems to come from
-elsewhere.
+After ZooKeeper's JettyAdminServer and Commands.  In a lab it also accepts fault
+commands: GET, POST and DELETE of /commands/quorumlab/KIND (see `node.faults.commands`);
+/commands/quorumlab/active covers all kinds.  A fault command must come from a loopback
+address or carry the lab's token.  The token is needed for containers, where requests
+through a published port never appear to be local.
 
 A web page can point its own host name at this machine and then send requests to it (DNS
 rebinding).  Status may be read under any host name, because services, proxies and

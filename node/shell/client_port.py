@@ -1,7 +1,7 @@
 """The client port: connects client sockets to `node.clients.service`.
 
-Whatever arrives in one turn of the loop is handled before anything is written,
-and each client gets one write for all its answers.
+All input from one event loop iteration is handled before any output is written, so each
+client gets all its replies in one write.
 """
 
 import asyncio

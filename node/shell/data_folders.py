@@ -46,11 +46,12 @@ def locked_data_folders(config: Config) -> Iterator[tuple[str, ...]]:
 
 
 def expects_data(config: Config) -> bool:
-    """Return whether an empty disk means lost data: `db.autocreate=false`.
+    """Return whether an empty disk means lost data, as with `db.autocreate=false`.
 
-    The file `initialize` lifts that for one start, and is removed here.  Apache's guide
-    puts it in dataDir, FileTxnSnapLog looks for it in dataLogDir: both count.  A
-    standalone server has nobody to get data from, so it starts empty, as in Java.
+    A file named `initialize` allows one start with an empty disk, and is removed here.
+    It may be in dataDir (as Apache's guide says) or in dataLogDir (where FileTxnSnapLog
+    looks).  A standalone server has nobody to get data from, so it starts empty, as in
+    Java.
     """
     if config.extra.get("db.autocreate", "").lower() != "false":
         return False

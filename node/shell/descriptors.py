@@ -1,8 +1,8 @@
 """Reserve file descriptors for the disk and for the other servers.
 
 A server that cannot open its log exits, and one that cannot accept a follower loses its
-quorum.  A new file gets the lowest free number, so a connection is closed at once if
-its number is too high:
+quorum.  The OS assigns the lowest free descriptor number, so a new connection is closed
+at once if its number falls in a reserved range:
 
     0 ... clients and HTTP ... | other servers only | disk only | limit
 """
@@ -63,9 +63,10 @@ async def listen(
 
     `where` is `host` and `port`, or `sock`, as for `loop.create_server`.
 
-    asyncio's own loop accepts up to `backlog` connections per turn, and needs several
-    turns to close one: a burst would use up a small reserve.  So it accepts them one by
-    one then, as uvloop always does, and only the kernel's queue gets the full length.
+    asyncio's default loop accepts up to `backlog` connections per iteration, and needs
+    several iterations to close one, so a burst could use up a small reserve of
+    descriptors.  If the reserve is small, connections are therefore accepted one at a
+    time, as uvloop always does; the kernel's accept queue keeps its full length.
     """
     loop = asyncio.get_running_loop()
     limit, _ = file_limits() or (0, 0)

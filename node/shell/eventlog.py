@@ -16,9 +16,9 @@ _FREQUENT_EVENTS = (TxnsProposed, TxnsLogged, TxnsCommitted)
 class EventLog:
     """Writes events to a file, each with a sequence number, a time and its causes.
 
-    Where a Note names no cause of its own, the cause is what the node was just
-    handling: `because` is set before each input and moves along with the events
-    that come of it, so that one input's events form a chain.
+    If a `Note` names no cause, its cause is `because`.  That attribute is set before
+    each input is handled and then advances to each event written, so the events caused
+    by one input form a chain.
     """
 
     def __init__(self, target: str, lab: str, node: int, boot: str) -> None:

@@ -27,7 +27,7 @@ class HandshakeError(OSError):
 def handshake_failure_reason(error: OSError) -> str:
     """Return why a TLS handshake failed.
 
-    One of the words that `node.wording.failures` knows, or else OpenSSL's own text.
+    The result is a reason code from `node.wording.failures`, or else OpenSSL's message.
     """
     if isinstance(error, WrongHostError):
         return "wrong-host"

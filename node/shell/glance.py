@@ -1,8 +1,8 @@
 """The `glance` command: reads this node's local tree without a session.
 
-Opening a session is a write, and in a lab that write may be the one that is held
-back: so a lab reads this way, and leaves no trace in the log.  Only a lab may,
-because no ACL is checked.
+Opening a session is itself a write, which a lab's fault may be holding back.  This
+command needs no write and adds nothing to the transaction log.  It checks no ACLs, so
+it is available only in a lab.
 """
 
 import json

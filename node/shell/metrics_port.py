@@ -1,8 +1,8 @@
 """The Prometheus port: GET /metrics, when zoo.cfg asks for it.
 
 `metricsProvider.className` names ZooKeeper's PrometheusMetricsProvider; the port is
-`metricsProvider.httpPort`, or `httpsPort` with TLS.  It answers while the server looks
-for a leader, too, and under any name: there is nothing here but numbers.
+`metricsProvider.httpPort`, or `httpsPort` with TLS.  It also responds during elections,
+and accepts any Host header, because it exposes only metrics.
 """
 
 import asyncio

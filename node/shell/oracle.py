@@ -1,7 +1,7 @@
 """The oracle of a two-server ensemble: an externally written file (`oraclePath`).
 
-It begins with 1 while the other server is dead for sure, and this one may go on alone.
-After ZooKeeper's QuorumOracleMaj.
+If the file starts with `1`, the other server is known to be down and this server may
+continue alone.  After ZooKeeper's QuorumOracleMaj.
 """
 
 from collections.abc import Callable

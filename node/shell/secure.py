@@ -1,7 +1,8 @@
 """Sockets with TLS: the handshake completes before the port gets the connection.
 
-A port that speaks both looks at the first byte of a caller: a TLS handshake begins
-with 0x16.  After ZooKeeper's X509Util, UnifiedServerSocket and DualModeSslHandler.
+A port that accepts both TLS and plaintext peeks at a connection's first byte: a TLS
+handshake begins with 0x16.  After ZooKeeper's X509Util, UnifiedServerSocket and
+DualModeSslHandler.
 """
 
 import asyncio

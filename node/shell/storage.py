@@ -71,8 +71,8 @@ class WorkerThread:
     """Runs blocking jobs in its own thread, so that the event loop never blocks.
 
     Even a fast disk can take seconds over one sync, and the loop must go on answering
-    pings meanwhile.  A bare queue rather than a pool of futures: one message to the
-    thread and one back is all that a sync may cost beside the disk.
+    pings meanwhile.  It uses a plain queue rather than a pool of futures, so that a
+    sync's only overhead is one message to the thread and one back.
     """
 
     def __init__(self, name: str) -> None:

@@ -1,8 +1,7 @@
 """A node's clock and its timers; a lab may pause and resume both.
 
-Whatever a server decides by time, it decides by this clock: ticks, time limits,
-the end of a session.  While the clock is paused no time passes for any of
-them, so nothing is late when it goes on.
+All of a server's timing uses this clock: ticks, time limits and session expiry.  No
+time passes while the clock is paused, so no timer is overdue when it resumes.
 """
 
 import asyncio

@@ -1,8 +1,8 @@
 """Point-in-time snapshots: exported while the tree changes, and read back.
 
-A snapshot on disk or after SNAP may hold parts of later transactions, which the log
-that follows repairs.  An exported file has no log to go with it, so each znode is
-copied just before it changes: copy on write.
+A snapshot on disk or after SNAP is fuzzy: it may hold parts of later transactions, and
+replaying the log repairs that.  An exported file has no log to go with it, so each
+znode is copied just before it changes: copy on write.
 """
 
 from collections.abc import Iterator

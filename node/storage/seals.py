@@ -2,8 +2,9 @@
 
     nodes | seal | zxid, version, value of the tree's digest | seal | last zxid | seal
 
-A seal is a checksum of everything before it, earlier seals included.  Not every release
-and setting writes the two parts, so what is there is recognised by its length.
+A seal is a checksum of everything before it, earlier seals included.  Some releases and
+settings omit the digest or the last zxid, so the reader infers from the trailer's
+length which parts are present.
 """
 
 import struct
@@ -30,9 +31,9 @@ _PART_SIZES: dict[int, tuple[int, ...]] = {  # by their length, seals included
 def pack_trailer(checksum: int, digest: TreeDigest, last_zxid: int) -> bytes:
     """Return a snapshot's trailer, given the checksum of the bytes before it.
 
-    The digest is that of the tree now: once the log has been replayed up to the last
-    zxid, the tree that was read must have it.  It is left empty if that zxid starts an
-    epoch or the tree itself is still fuzzy, and left out if there are no digests.
+    The trailer records the tree's current digest, which a loaded tree must match after
+    the log is replayed up to `last_zxid`.  The digest is empty if that zxid starts an
+    epoch or the tree is still fuzzy, and omitted if digests are disabled.
     """
     recorded = _NO_DIGEST
     if counter_of(last_zxid) and not digest.fuzzy_until:

@@ -57,8 +57,8 @@ _unpack_acl_and_stat, _unpack_int = _ACL_AND_STAT.unpack_from, INT.unpack_from
 def file_chunks(tree: Tree, _zxid: int) -> Iterator[bytes]:
     """Yield a snapshot file, piece by piece; the tree may change in between.
 
-    `_zxid`, which the file is named after, is the tree's when the first piece
-    is asked for; the bytes do not hold it.
+    `_zxid` is the tree's zxid when the first piece is requested.  It appears only in
+    the file's name, not in its contents.
     """
     checksum = adler32(HEADER)
     yield HEADER
@@ -201,10 +201,9 @@ def newer_than(names: list[str], zxid: int) -> list[str]:
 def _body(tree: Tree) -> Iterator[bytes]:
     """Yield sessions, ACLs and nodes.
 
-    Sessions and ACLs are taken first and at once: a session that closes later is closed
-    again by the replay, one that opened later is opened by it.  The replay also creates
-    any node whose ACL came too late for the table: Java would not give it another
-    number.
+    Sessions and ACLs are captured first, in one step; replaying the log opens or closes
+    any session that changes later.  Nodes whose ACL was added after that step are left
+    for the replay to create, because Java would not assign them a new ACL number.
     """
     head = sessions_and_acls(tree)
     last_acl_id = tree.acls.last_id
@@ -365,7 +364,7 @@ class BodyReader:
     def _nodes(self, data: bytes | memoryview, at: int) -> int:
         """Read all complete nodes; their number is not known in advance.
 
-        A large tree spends most of its restart here: one loop, few calls.
+        Loading a large tree spends most of its time here, so the loop avoids calls.
         """
         size, length_max = len(data), self._length_max
         add, restored = self._add, Znode.restored

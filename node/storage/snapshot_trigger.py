@@ -2,8 +2,8 @@
 
 The threshold is random, between half the limit and all of it, so that servers do not
 all write at once.  After SyncRequestProcessor.shouldSnapshot.  A snapshot's cost grows
-with the tree, so if snapCount is unset, a tree with more znodes than the default waits
-for as many transactions as it has znodes, which keeps the cost per write constant.
+with the tree, so if snapCount is unset and the tree has more znodes than snapCount's
+default, the znode count is the limit.  That keeps the cost per write constant.
 """
 
 from collections.abc import Callable

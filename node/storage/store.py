@@ -117,8 +117,8 @@ class Store:
     def recover(self) -> Recovery:
         """Recover the tree from disk; write `snapshot.0` on a new disk.
 
-        What a killed process wrote may be only in the cache, and our vote will claim
-        whatever we read, so we sync it first.
+        The newest files are synced first: a killed process may have left writes only in
+        the page cache, and our vote will advertise everything that we read.
         """
         for disk, names in (
             (self.snap_disk, snapshot_names(self.snap_disk.names())[:1]),
@@ -141,8 +141,8 @@ class Store:
     def _purge_at_start(self, snapshot_zxid: int) -> None:
         """Purge before anything is written, so that a full disk gets room again.
 
-        Recovery comes first: it has shown that the snapshots after `snapshot_zxid`
-        cannot be read, so they do not count among those that are kept.
+        Recovery has already found the snapshots newer than `snapshot_zxid` unreadable,
+        so they do not count toward the number of snapshots to keep.
         """
         now_ms = self.env.now_ms()
         if snapshot_zxid >= 0 and self._autopurge.due(now_ms):
@@ -164,7 +164,7 @@ class Store:
             self._epoch = epoch
 
     def _mark_new_epoch(self, zxid: int) -> None:
-        """Mark a new epoch whose transactions are logged before `currentEpoch`."""
+        """Persist a marker before logging transactions newer than `currentEpoch`."""
         if (epoch := epoch_of(zxid)) > self._epoch:
             self._run_or_fail(partial(save_epoch, self.snap_disk, PENDING_EPOCH, epoch))
             self._epoch = epoch
@@ -184,7 +184,7 @@ class Store:
     def run_before_next_write(self, job: Job, done: DoneCallback) -> None:
         """Run a job in the log's worker, before anything appended later is durable.
 
-        No snapshot is due meanwhile, because it could hold such a transaction too.
+        No snapshot starts until the job ends, as it could persist a later transaction.
         """
         self._queued_jobs += 1
         self.env.sync_worker.enqueue(job, partial(self._queued_job_done, done))
@@ -231,8 +231,8 @@ class Store:
     def flush(self) -> None:
         """Make everything appended durable now, and drop the waiting callbacks.
 
-        Used only when a role ends and in recovery: a peer that is gone needs no
-        acknowledgement, and no client is served.
+        Call it only when a role ends or during recovery, when no peer or client is
+        still waiting for an acknowledgement.
         """
         self._waiting = []
         running, self._syncing = self._syncing, None
@@ -250,8 +250,9 @@ class Store:
     def truncate(self, zxid: int) -> Recovery | None:
         """Truncate the log and reload the tree; None if that is impossible.
 
-        That happens if every snapshot is newer, or if something between the snapshot
-        and `zxid` arrived as a whole tree and was never in the log.
+        It is impossible if every snapshot is newer than `zxid`, or if the log lacks
+        some transactions between the snapshot and `zxid` because they arrived in a
+        SNAP.
         """
         self.flush()
         self._stop_purge()
@@ -276,7 +277,7 @@ class Store:
     def _forget_after(self, zxid: int) -> None:
         """Truncate the log, then delete newer snapshots, the newest first.
 
-        The other way round, a crash in between could leave an older snapshot and a log
+        In the reverse order, a crash in between could leave an older snapshot and a log
         whose beginning was purged: a state that never existed.
         """
         self.log.truncate(zxid)
@@ -411,8 +412,9 @@ class Store:
     def drop_snapshot(self) -> None:
         """Abandon a snapshot in progress: its tree is about to be replaced.
 
-        The same goes for applying uncommitted transactions: a TRUNC would cut those out
-        of the log and bring them back from a snapshot that has an older zxid.
+        Also call it before applying uncommitted transactions.  Otherwise they could
+        enter a snapshot named after an older zxid, and reappear after a TRUNC removed
+        them.
         """
         self._prewritten_zxid = -1
         self._on_tree_written = None

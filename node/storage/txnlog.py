@@ -204,9 +204,9 @@ def check_files(disk: Disk, after_zxid: int = 0) -> str | None:
     The file returned may be deleted.  Only files that may hold transactions after
     `after_zxid` are checked.
 
-    A crash between a file's creation and its header's sync leaves nothing, zeros
-    or a part of the header.  Anywhere but at the end that means that records
-    were lost.
+    A crash between a file's creation and its header's sync leaves the file empty,
+    zeroed or with a partial header.  In any file but the newest, that means lost
+    records.
     """
     logs = files_after(disk.names(), after_zxid)
     for name in logs:

@@ -1,10 +1,10 @@
 """Makes file contents and directory entries durable, on each operating system.
 
-    Linux     fsync and fdatasync empty the drive's cache, too; a folder is synced
-              like a file, and with it the names in it
-    macOS     fsync ends in the drive's cache: only F_FULLFSYNC goes further
-    Windows   fsync is FlushFileBuffers.  A folder cannot be synced: a name reaches
-              the journal with its file, a deletion with the next file
+    Linux     fsync and fdatasync also flush the drive's cache; syncing a directory
+              makes its entries durable
+    macOS     fsync does not flush the drive's cache; only F_FULLFSYNC does
+    Windows   fsync is FlushFileBuffers.  A directory cannot be synced: a new name
+              becomes durable with its file, a deletion with the next file synced
 
 After PostgreSQL's durable_rename.
 """

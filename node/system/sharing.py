@@ -1,6 +1,6 @@
 """Retries file operations on Windows, which cannot rename or delete open files.
 
-That process is usually done in a moment: a reader, an indexer, a virus scanner.
+The other process (a reader, indexer or virus scanner) usually closes the file soon.
 """
 
 import sys

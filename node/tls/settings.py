@@ -115,7 +115,8 @@ def metrics_tls(config: Config) -> TlsSettings | None:
 def _refuse_unknown(config: Config, prefix: str) -> None:
     """Refuse an unknown TLS setting, which may request a check that we lack.
 
-    A mistyped store setting leaves nothing open, and a provider names a Java library.
+    Unknown store and `sslProvider` settings are tolerated: a mistyped store setting
+    weakens no check, and a provider only names a Java library.
     """
     for key in config.extra:
         own = key.startswith(prefix) and key.startswith(QUORUM) == (prefix == QUORUM)

@@ -1,9 +1,9 @@
 """Access control lists, and the table that assigns an id to each.
 
-Many znodes share a few lists, so a znode holds a number and the table holds the list,
-as the bytes that snapshots and transactions carry.  A snapshot's table may be older
-than its nodes, whose numbers then mean nothing: transactions carry whole lists, so
-replay gives each such node a valid number.  After ReferenceCountedACLCache.
+Many znodes share a few lists, so each znode stores only an ACL number, and the table
+maps it to the encoded list.  A fuzzy snapshot's nodes may use numbers that its table
+lacks.  Transactions carry the whole list, so replay gives each such node a valid
+number.  After ReferenceCountedACLCache.
 """
 
 import re
@@ -191,8 +191,8 @@ def normalize_acl(
 ) -> tuple[ACL, ...] | None:
     """Return a requested ACL in the form that is stored, or None if it is invalid.
 
-    Duplicates are dropped; `auth` stands for the ids that the session has proved, not
-    counting its address; its own id may be anything, null included.
+    Duplicates are dropped.  An `auth` entry expands to the session's authenticated
+    identities, except its IP address; the entry's own id is ignored and may be null.
     """
     normalized: dict[ACL, None] = {}
     for entry in entries:
@@ -217,7 +217,7 @@ def normalize_acl(
 def _to_known_id(requested: RequestedId | Id, schemes: frozenset[str]) -> Id | None:
     """Return the requested ACL id if its scheme is a known one.
 
-    Java looks for the scheme first; a null id then breaks its reader.
+    As in Java, the scheme is checked first; a null id then raises MalformedRecord.
     """
     if requested.scheme is None or requested.scheme not in schemes:
         return None

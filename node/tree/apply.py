@@ -1,17 +1,17 @@
 """Applying a committed transaction: the only thing that changes the tree.
 
-The leader decided when it wrote the transaction; here nothing is checked again, so
-every server arrives at the same tree.
+The leader validated the transaction when it proposed it.  Nothing is checked again
+here, so every server arrives at the same tree.
 
-Replay must repair: a snapshot is taken while transactions flow, so each node in it is
-captured at a different moment, and recovery meets nodes that come from the future.
-Three rules bring every one of them to where it belongs:
+Snapshots are fuzzy: each node is captured at a different moment, so replay may find
+nodes that are newer than the transaction it applies.  Three rules make replay end in
+the correct state:
 
-- New values are absolute (a version, never "one more"), and a parent's counters only
+- New values are absolute (a version, never an increment), and a parent's counters only
   rise.
-- What a transaction creates is new.  If the path already exists, it holds a later
+- A create always makes a new node.  If the path already exists, it holds a later
   state of this node or a successor: it is removed, and the log rebuilds the rest.
-- What is created or deleted has no children.  Any that are there come from the future.
+- A created or deleted node has no children; any found are newer, and are removed.
 
 After ZooKeeper's DataTree.processTxn.
 """
@@ -320,8 +320,8 @@ def _close_session(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
 def _paths_to_delete(entry: bytes, at: int) -> tuple[str, ...]:
     """Parse a closeSession's ephemeral paths, which releases before 3.6 omit.
 
-    A digest alone begins with its version, 2; two paths take more than its 12
-    bytes, so the two cannot be confused.
+    A trailing digest begins with its version, 2, which looks like a path count.  But a
+    digest is 12 bytes long and two paths are longer, so the length tells them apart.
     """
     bytes_left = len(entry) - at
     only_digest_left = (

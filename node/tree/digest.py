@@ -1,13 +1,13 @@
 """The tree digest: a checksum that is equal on servers whose trees are equal.
 
-It is the sum of a CRC-32 for every znode (`Znode.checksum`).  So a change leaves the
-rest alone: the node's old checksum is taken out and its new one added.  Leaders add the
-digest to transactions, every server compares it with that of its own tree, and so any
-divergence is detected, whatever its cause.
+It is the sum of a CRC-32 for every znode (`Znode.checksum`).  A change only subtracts
+the node's old checksum and adds its new one.  Leaders add the digest to transactions,
+every server compares it with that of its own tree, and so any divergence is detected,
+whatever its cause.
 
-A checksum takes a third as long as the write itself.  So the new one is added only when
-somebody asks for the sum: a node that is written a hundred times before then needs just
-one.  It is cached for a while, to be subtracted later.  After ZooKeeper's
+Computing a checksum takes a third as long as the write, so it is deferred until the
+digest is read: a node that is written a hundred times in between is checksummed once.
+Recent checksums are cached for the later subtraction.  After ZooKeeper's
 DigestCalculator and DataTree.
 """
 
@@ -62,9 +62,9 @@ class TreeDigest:
         self._cached: dict[str, int] = {}  # checksums that are in it
 
     def touch(self, path: str, node: ChecksummedNode | None) -> None:
-        """Note that a node is about to change or be deleted, or (if None) created.
+        """Note that a znode is about to change, be deleted or (`node` None) be created.
 
-        Until the transaction is done nobody may ask for the value.
+        Do not call `value` until the transaction has been applied.
         """
         if path in self._stale or not self.enabled:
             return

@@ -32,8 +32,8 @@ _CHECKSUM_FIELDS = struct.Struct(">qqqqqiiiq")
 class Znode:
     """One znode: its data, its ACL, and the fields of `Stat`.
 
-    A million of them must fit, and reads must be cheap: slots, no children
-    until there is one, and the packed Stat kept until something changes it.
+    To keep a million znodes small and reads fast, it uses `__slots__`, allocates
+    `children` only for the first child, and caches the packed Stat until it changes.
     """
 
     __slots__ = (

@@ -29,9 +29,10 @@ def proposal_max() -> int:
 
 
 def record_max() -> int:
-    """Return the maximum size of a stored znode's field; an ACL may have grown.
+    """Return the maximum size of a field of a stored znode: twice `jute.maxbuffer`.
 
-    Java does not accept a longer transaction either, so no server may write one.
+    A stored ACL can be larger than the request that set it.  Java rejects longer
+    transactions, so no server may write one.
     """
     return 2 * buffer_max
 

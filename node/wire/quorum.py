@@ -66,9 +66,9 @@ BROADCAST_TYPES = frozenset(
 class Batch(NamedTuple):
     """Consecutive packets of one type, handled as a batch.
 
-    Most batches are a single packet, with a `zxid` and `data`.  Broadcast packets come
-    by the hundred: plain pairs are made in a fifth of the time, and the pairs of
-    PROPOSALs are the transactions themselves.
+    Most batches are a single packet, with a `zxid` and `data`.  Broadcast packets
+    arrive in hundreds, so they are stored as plain (zxid, data) tuples, which are five
+    times faster to build.  A PROPOSAL's tuple is used directly as the transaction.
     """
 
     type: int

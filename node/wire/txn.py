@@ -171,9 +171,9 @@ class CloseSessionTxn(NamedTuple):
 def pack_close_session(paths: Sequence[str]) -> bytes:
     """Encode a closeSession record, listing only some paths if there are too many.
 
-    Every server removes all of the session's nodes, listed or not.  The list is for
-    replay over a snapshot that already lacks the nodes, whose parents must still be
-    updated.  So one child of each parent comes first.
+    Every server removes all of the session's nodes, listed or not.  The list matters
+    only when replaying over a snapshot that already lacks the nodes, to update their
+    parents.  So a shortened list starts with one child of each parent.
     """
     names = [ustring_bytes(path) for path in paths]
     if sum(map(len, names)) > limits.buffer_max:

@@ -40,7 +40,7 @@ def recovered(context: LogContext, event: events.Recovered) -> Lines:
 
 
 def logged(context: LogContext, event: events.TxnsLogged) -> Lines:
-    """Log only the first transaction of a term and the first of a file."""
+    """Log the first transaction after joining a leader, and a log file's creation."""
     if context.is_first_proposal:
         context.is_first_proposal = False
         text = f"Got zxid {show(event.first)} expected 0x1"

@@ -1,6 +1,6 @@
 """A simple reference model of the tree, written independently of the node's.
 
-The node's tree applies what the leader decided without checking it again. This one
+The node's tree applies what the leader decided without checking it again. The model
 checks each transaction against the previous state: a version is one more than the last,
 a sequence number is new, and closing a session removes its ephemerals and nothing else.
 Server trees are compared with it by fingerprint.

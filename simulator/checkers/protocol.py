@@ -64,7 +64,7 @@ class CheckedServer(Protocol):
 
 @dataclass
 class ServingPeriod:
-    """The checker's progress through a server's current period of serving."""
+    """The checker's state for one uninterrupted period in which a server serves."""
 
     incarnation: int
     epoch: int
@@ -128,7 +128,7 @@ class Checker:
     def _note_running(self, host: CheckedServer) -> int:
         """Record that a server is running, and return its clock's time.
 
-        A running server takes a step every half tick, unless a lab moves its clock.
+        A gap of over half a tick between steps counts as a stall, except in step mode.
         """
         server = host.server
         gap_max_ms: float = server.config.tick_ms // 2 + LATE_MS
@@ -352,9 +352,9 @@ class Checker:
     def _mark_agreed_up_to(self, sid: int, end: int) -> None:
         """Treat the whole history that a server starts serving with as agreed.
 
-        It may hold a tail that no server ever delivered: it was proposed, and
-        survived.  Its bytes may be hidden in a snapshot, but its zxids name its
-        past: the one before, or the end of the log that its epoch began with.
+        Its tail may hold undelivered proposals, perhaps only in a snapshot, so they are
+        traced by zxid: each follows the previous zxid or, if it is the first of its
+        epoch, the last zxid of the history that the epoch began with.
         """
         chain = []
         zxid = end

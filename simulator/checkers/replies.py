@@ -1,9 +1,9 @@
 """Checks the replies that one session gets against ZooKeeper's client guarantees.
 
-zxids never go back, even across reconnects. A write is acknowledged with its own place
-in the order, after every write known to anyone when it was sent, and stores what was
-requested. A read returns exactly the agreed state at its zxid. A `sync` catches up with
-everything that any client had seen before it was sent.
+zxids never go back, even across reconnects. A write's reply has that write's zxid,
+which is above every write known when it was sent, and the requested data is stored. A
+read returns exactly the agreed state at its zxid. A `sync` catches up with everything
+that any client had seen before it was sent.
 """
 
 from collections.abc import Mapping
@@ -107,7 +107,7 @@ class ReplyChecker:
         return err
 
     def _check_sync(self, seen: Mapping[int, int], zxid: int) -> None:
-        """Check that a sync caught up, ignoring writes under later leaders."""
+        """Check that a sync reached every zxid seen before it, up to this epoch."""
         required = max((z for e, z in seen.items() if e <= self.epoch), default=0)
         if zxid < required:
             raise Violation(

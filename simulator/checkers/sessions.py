@@ -1,9 +1,9 @@
-"""Checks that sessions never expire early, never revive, and have one server.
+"""Checks that sessions never expire early or revive, and have one owning server.
 
-Nothing here relies on the node's own tracker. A leader has heard of a session when a
-packet or a client's bytes reach it; a learner must report the sessions that it has
-heard from; and once a session has moved, its old server may not act for it. Time in
-which a leader took no step does not count against a session.
+The node's own session tracker is not used. A session is active when a client's bytes or
+a learner's packet about it reach the leader. A learner must report its active sessions.
+Once a session has moved, its old server may not act for it. Time in which the leader
+was stalled does not count toward a timeout.
 """
 
 from collections.abc import Mapping

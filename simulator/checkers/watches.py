@@ -1,8 +1,7 @@
 """Checks that each watch fires once, for the first change, before any newer reply.
 
-An event comes before any reply that is newer than the change, and none is lost while
-the client is away: it sets its watches again, and has received all missed events by the
-time that request is answered.
+A watch event must precede any reply that is newer than the change.  A client that
+reconnects must get all the events it missed before the reply to its setWatches.
 """
 
 from node.wire.client import EventType, WatcherEvent

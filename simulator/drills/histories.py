@@ -82,9 +82,9 @@ def snapshot_beyond_the_cut(world: World, rng: Random) -> Iterator[Wait]:
 
 
 def cut_below_a_snapshot(world: World, rng: Random) -> Iterator[Wait]:
-    """Drill: a server gets a SNAP with uncommitted writes; others elect without it.
+    """Drill: a server gets a SNAP with uncommitted writes that the next leader lacks.
 
-    The tree comes from a leader of three that ends before the third has its history.
+    The SNAP's sender is killed before its other follower has received NEWLEADER.
     """
     receiver, first = yield from _create_divergent_logs(world, rng)
     rest = other_voters(world, receiver, first)

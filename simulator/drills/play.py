@@ -1,8 +1,8 @@
 """Runs drills (scripted fault scenarios) one after another in one schedule.
 
-A drill acts on the world and yields what it waits for: milliseconds, or a condition.
-Its targets and durations are drawn from the seed. If a condition is not met in time,
-the drill ends and another one begins.
+A drill is a generator: it injects faults, and yields a delay in ms or a condition. Its
+targets and durations are drawn from the seed. If a condition is not met in time, the
+drill ends and another one begins.
 """
 
 from collections.abc import Callable, Iterator, Mapping

@@ -1,6 +1,6 @@
 """Event loops in virtual time: one per process, all on one scheduler.
 
-A callback takes no time: how many of them asyncio needs differs between Pythons.
+Callbacks take no virtual time, because their number varies between Python versions.
 """
 
 import asyncio

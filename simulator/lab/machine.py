@@ -30,7 +30,7 @@ class VirtualMachine:
     """Runs a lab's processes; the seed and the commands determine every event."""
 
     def __init__(self, seed: int, origin_ms: float = 0) -> None:
-        """Timestamps start at `origin_ms`, which affects only event ids."""
+        """`origin_ms` is the start time; it affects only timestamps and event ids."""
         self.seed = seed
         self.origin_ms = int(origin_ms) or EPOCH_MS
         self.scheduler = Scheduler()
@@ -87,7 +87,7 @@ class VirtualMachine:
         return Majority(voters).need
 
     def start_monitor(self, *, strict: bool = False) -> None:
-        """Check the servers launched from now on; `strict` demands more progress."""
+        """Monitor servers launched from now on; `strict` adds liveness checks."""
         from simulator.lab.monitored import Monitor  # only a planted bug needs it
 
         self.monitor = Monitor(self.servers, self.timers)

@@ -24,7 +24,7 @@ class Monitor:
     """Records the first broken guarantee of each kind in one lab."""
 
     def __init__(self, servers: dict[int, ServerProcess], loop: Loop) -> None:
-        """Monitor `servers`, a live map by id; `loop` is never paused or killed."""
+        """Monitor `servers`, which may change later, using timers on `loop`."""
         self.servers = servers
         self.loop = loop
         self.verdicts: dict[str, tuple[float, Verdict]] = {}  # by kind, with its time

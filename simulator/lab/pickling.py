@@ -1,7 +1,7 @@
 """Pickles a simulated lab's virtual machine.
 
-A coroutine that is under way cannot be pickled: a client in the background, or a server
-that is calling across a cut.
+A running coroutine cannot be pickled; examples are a background client, or a server
+that is connecting over a cut link.
 """
 
 import asyncio

@@ -1,6 +1,6 @@
 """Simulated processes and loopback sockets, on which bytes arrive in order.
 
-It never fails.  A lab's cuts and delays are the nodes' own (`node.faults`).
+These sockets never fail: the nodes inject cuts and delays themselves (`node.faults`).
 """
 
 import asyncio

@@ -28,7 +28,7 @@ class DataMonitor:
         self.last_inspected_state: object = None
 
     def acknowledge(self, write: Write, earlier: Write | None) -> None:
-        """Record an acknowledged write; `earlier` was acked before it was sent."""
+        """Record an acked write; `earlier` is one acked before `write` was sent."""
         if earlier is not None and earlier.sid != write.sid:
             is_out_of_order = write.zxid <= earlier.zxid
             if is_out_of_order or (write.sid, earlier) in self.missing:

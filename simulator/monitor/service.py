@@ -25,7 +25,7 @@ class ServiceMonitor:
     def check_leaders(self, serving: Mapping[int, Server]) -> None:
         """Report two leaders that can both commit.
 
-        A deposed leader that has not noticed yet cannot: its followers have left.
+        A deposed leader that has not noticed yet does not count: it has no followers.
         """
         can_commit = []
         for sid, leader in serving.items():
@@ -74,10 +74,10 @@ def _followers(sid: int, servers: Mapping[int, Server]) -> list[int]:
 def _delays_under(
     sid: int, healthy: Mapping[int, Server], impaired: Links
 ) -> dict[Verdict, int]:
-    """Return the writes and servers that wait for a leader, each with its limit in ms.
+    """Return the pending commits and joins under leader `sid`, with limits in ms.
 
-    A write waits if a healthy majority has logged it. A server that has promised a
-    newer epoch need not join.
+    A commit is pending once a healthy majority has logged the write. A server that has
+    accepted a newer epoch is not expected to join.
     """
     leader = healthy[sid]
     committed = leader.peer.history.committed_zxid

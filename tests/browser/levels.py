@@ -1,4 +1,4 @@
-"""Plays a level by clicking the picture."""
+"""Plays a puzzle level in the browser by clicking on the cluster diagram."""
 
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import split_command

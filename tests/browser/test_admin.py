@@ -1,6 +1,6 @@
 """A web page may read a server's status from the AdminServer, but change nothing.
 
-The attacker's name points at this machine, as after DNS rebinding.
+The attacker's host name resolves to this machine, as after DNS rebinding.
 """
 
 import json

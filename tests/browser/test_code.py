@@ -25,7 +25,7 @@ def lesson(reader):
     return "".join(reader.texts("#lesson"))
 
 
-def test_starter_fails_and_its_run_can_be_explained_and_undone(reader, url):
+def test_starter_code_fails_and_the_page_can_explain_and_undo_the_run(reader, url):
     reader.visit(f"{url}#code=rules")
     assert "def" in reader.texts("#editor .keyword")
     reader.click("#code-check")
@@ -78,7 +78,7 @@ def test_stop_button_ends_an_endless_loop_inside_a_builtin(reader, url):
     assert "syntax error" in lesson(reader)
 
 
-def test_recipe_exercise_survives_other_screens_and_is_graded(reader, url):
+def test_recipe_exercise_is_kept_when_switching_screens_and_is_graded(reader, url):
     reader.visit(f"{url}#code=counter")
     reader.click("#code-exercise summary")
     reader.fill("#code-student", "Ann")
@@ -110,7 +110,7 @@ def test_recipe_exercise_survives_other_screens_and_is_graded(reader, url):
     )
 
 
-def test_last_step_says_what_to_hand_in_and_shows_our_rules(reader, url):
+def test_last_step_names_the_file_to_submit_and_shows_the_reference_rules(reader, url):
     reader.visit(f"{url}#code=rules")
     reader.click("#code-exercise summary")
     reader.fill("#code-student", "Ann")

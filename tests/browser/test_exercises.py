@@ -35,7 +35,9 @@ OUTCOMES = (
 
 
 @pytest.mark.parametrize(("browser", "name"), CASES)
-def test_exercise_earns_full_marks(browser, name, url, tmp_path):
+def test_browser_solution_of_each_exercise_earns_full_marks(
+    browser, name, url, tmp_path
+):
     with reading(browser, tmp_path) as reader:
         reader.visit(url)
         play(reader)
@@ -70,7 +72,7 @@ def test_exercise_earns_full_marks(browser, name, url, tmp_path):
 
 
 @pytest.mark.parametrize("name", [path.stem for path in library.code_files()])
-def test_code_exercise_earns_full_marks(name, url, tmp_path):
+def test_browser_solution_of_a_code_exercise_earns_full_marks(name, url, tmp_path):
     steps = library.find(name).steps
     tracks = [step.checks[0].form["code"]["track"] for step in steps]
     with reading("chromium", tmp_path) as reader:
@@ -113,7 +115,7 @@ def click(reader: Reader, selector: str, index: int = 0) -> None:
 
 
 def play(reader: Reader) -> None:
-    """Run an unrelated lab first; its events must not affect the exercise."""
+    """Use the free-play lab first; its events must not affect the later exercise."""
     click(reader, "#to-lab")
     click(reader, ".server[data-key=n3]")
     click(reader, "[data-move=kill]")

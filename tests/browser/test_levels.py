@@ -41,7 +41,9 @@ def test_level_screen_supports_undo_hints_claims_and_challenge_links(
     assert reader.texts(".tile[data-solved]") == ["2The next leader★ fewest moves"]
 
 
-def test_used_up_move_and_reply_to_a_claim_are_visible(browser, url, tmp_path):
+def test_level_page_shows_exhausted_moves_and_the_reply_to_a_claim(
+    browser, url, tmp_path
+):
     reader = Reader(browser, tmp_path)
     reader.visit(f"{url}#level=any-one-crash", (1440, 700))
     settle(reader)
@@ -54,7 +56,7 @@ def test_used_up_move_and_reply_to_a_claim_are_visible(browser, url, tmp_path):
     assert browser.evaluate(f"{reply}.bottom") <= 700
 
 
-def test_a_level_is_handed_in_and_graded(url, tmp_path):
+def test_puzzle_level_solved_in_the_browser_is_submitted_and_graded(url, tmp_path):
     with reading("chromium", tmp_path) as reader:
         reader.visit(f"{url}#level=two-of-three")
         reader.click("#level-hint")

@@ -111,7 +111,7 @@ def test_live_page_plays_new_events_up_to_the_latest(page: Page) -> None:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_live_page_screenshots_at_three_window_sizes(
+def test_live_page_fits_three_window_sizes_in_screenshots(
     page: Page, cli: Cli, tmp_path: Path, lang: str
 ) -> None:
     if lang == "zh":

@@ -1,7 +1,7 @@
 """Plays every lesson and level by real clicks, in each browser, size and language.
 
-A console error or a request to another host fails in `reading`. CI's sample is one
-combination, with two stories and two levels.
+`reading` fails the test on a console error or a request to another host. CI runs only
+one combination, with two lessons and two levels.
 """
 
 import pytest
@@ -55,7 +55,7 @@ FIND_UNREADABLE_TEXT = """(() => {
 @pytest.mark.parametrize("lang", ["en", "zh"])
 @pytest.mark.parametrize("size", ["wide", "phone"])
 @pytest.mark.parametrize("browser", ALL_BROWSERS)
-def test_every_story_and_level_is_playable_readable_and_accessible(
+def test_every_lesson_and_level_is_playable_readable_and_accessible(
     browser, size, lang, url, tmp_path
 ):
     with reading(browser, tmp_path) as reader:
@@ -87,7 +87,7 @@ def test_every_story_and_level_is_playable_readable_and_accessible(
 
 
 def play_story(reader: Reader, index: int) -> None:
-    """Play a lesson to its conclusion, answering correctly in every second one."""
+    """Play a lesson to its end; answer correctly only if its `index` is odd."""
     if reader.page.evaluate("quorumlab.app.screen.index") != index:
         reader.click("#progress button", index)
     correct_choice = reader.page.evaluate(RIGHT_CHOICE)

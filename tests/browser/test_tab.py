@@ -53,7 +53,7 @@ def answer(reader: Reader, choice: int) -> list[str]:
     return list(dict.fromkeys(captions))
 
 
-def test_clicked_step_of_a_story_stays_in_view(reader, url):
+def test_clicked_step_of_a_lesson_stays_in_view(reader, url):
     reader.visit(f"{url}#story=return", (1440, 700))
     reader.click(".choice")
     reader.click("#last")
@@ -62,7 +62,7 @@ def test_clicked_step_of_a_story_stays_in_view(reader, url):
     assert reader.page.evaluate("document.querySelector('#steps').scrollTop") == 0
 
 
-def test_story_continues_in_the_lab_and_the_back_button_returns_to_it(reader, url):
+def test_lesson_opens_in_the_lab_view_and_the_back_button_returns_to_it(reader, url):
     reader.visit(f"{url}#story=1")  # as a released site wrote it
     assert answer(reader, 1) == [
         "The leader, n2, is down.",
@@ -212,7 +212,7 @@ def test_reopened_tab_restores_its_lab_offline(browser, site, tmp_path):
         assert "mine" in reader.type('do "get /kept"')
 
 
-def test_storage_written_by_a_release_opens(url, tmp_path):
+def test_browser_storage_from_an_earlier_release_is_restored(url, tmp_path):
     with reading("chromium", tmp_path) as reader:
         reader.visit(url)
         storage = "import('quorumlab/site/storage.js')"
@@ -317,7 +317,7 @@ def test_failed_command_is_not_marked_as_done(url, tmp_path):
         assert signs == ['"✓"', '"✓"', '"✕"']
 
 
-def test_a_student_is_told_to_download_unless_storage_is_persistent(url, tmp_path):
+def test_page_warns_of_data_loss_unless_browser_storage_is_persistent(url, tmp_path):
     def notices() -> list[str]:
         shown = "[...document.querySelectorAll('p')].filter((p) => p.checkVisibility())"
         texts = page.evaluate(f"{shown}.map((p) => p.textContent)")
@@ -354,7 +354,7 @@ def test_browser_console_errors_fail_the_test(browser, tmp_path):
         reader.page.open(url)
 
 
-def test_stories_play_when_the_python_runtime_fails_to_load(site, tmp_path):
+def test_lessons_play_when_the_python_runtime_fails_to_load(site, tmp_path):
     shutil.copytree(site, tmp_path / "lab", ignore=shutil.ignore_patterns("*.bin"))
     with serve_site(tmp_path / "lab") as url, reading("chromium", tmp_path) as reader:
         reader.page.open(url)
@@ -373,7 +373,9 @@ DOCUMENTED_SCREENSHOTS = {
 @pytest.mark.chinese
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 @pytest.mark.parametrize("browser", BROWSERS)
-def test_layout_and_accessibility_in_screenshots(browser, scheme, url, tmp_path):
+def test_site_is_accessible_and_fits_every_window_size_in_screenshots(
+    browser, scheme, url, tmp_path
+):
     def check_layout(moment: str, command: str = "") -> None:
         for suffix in ("", ".zh"):
             page.size(*SIZES["wide"])
@@ -419,7 +421,7 @@ def test_layout_and_accessibility_in_screenshots(browser, scheme, url, tmp_path)
         check_layout("exercise")
 
 
-def test_a_reload_before_a_command_is_saved_returns_to_the_exercise(url, tmp_path):
+def test_page_reload_during_a_command_restores_the_last_saved_exercise(url, tmp_path):
     with reading("chromium", tmp_path) as reader:
         reader.visit(f"{url}#do=up")
         reader.type("kill 1")

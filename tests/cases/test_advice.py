@@ -84,11 +84,11 @@ def test_every_data_repair_step_copies_first_and_deletes_nothing():
         "清空数据目录",
     ],
 )
-def test_advice_that_loses_data_is_caught(advice):
+def test_destructive_repair_advice_is_detected(advice):
     assert destructive_words(advice)
 
 
-def test_every_cause_with_a_pattern_has_a_repair():
+def test_every_error_cause_with_a_log_pattern_has_repair_advice():
     from labctl.diagnosis.logs.causes import patterns
 
     for key, kind, _ in patterns():

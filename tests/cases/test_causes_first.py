@@ -348,5 +348,5 @@ def test_a_client_that_goes_on_without_sasl_keeps_its_session(failure, read):
         ),
     ],
 )
-def test_container_log_gets_the_expected_advice(log, words, read):
+def test_container_log_error_gets_container_specific_advice(log, words, read):
     assert words in read(log)[1]

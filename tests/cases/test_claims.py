@@ -63,7 +63,7 @@ def candidates(run, log):
         ("java.lang.OutOfMemoryError: Java heap space", ["watches", "requests"]),
     ],
 )
-def test_possible_causes_appear_in_the_repair_not_in_the_description(
+def test_finding_lists_possible_causes_in_its_advice_not_its_description(
     exception, causes, run
 ):
     log = log_line(

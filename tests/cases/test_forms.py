@@ -256,7 +256,7 @@ def test_format_specific_mistakes_are_found(form, old, new, key, tmp_path):
 
 
 @pytest.mark.parametrize("script", [[], ["/scripts/start"]])
-def test_only_the_official_entrypoint_reads_its_variables(script, tmp_path):
+def test_image_variables_apply_only_with_the_official_entrypoint(script, tmp_path):
     env = {"ZK_INIT_LIMIT": "20", "ZOO_AUTOPURGE_PURGEINTERVAL": "0"}
     image = {"image": "zookeeper:3.9"}
     env_entries = [{"name": name, "value": value} for name, value in env.items()]

@@ -142,7 +142,7 @@ def test_memory_does_not_grow_with_the_file(
 def test_few_log_templates_are_tried_per_log_line(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    """Counts template matches instead of measuring time."""
+    """Measures speed by counting template matches, since timing is unreliable."""
     attempts = 0
 
     def count_calls(probe: Callable[..., Sized]) -> Callable[..., Sized]:
@@ -259,7 +259,9 @@ def test_explain_accepts_input_that_starts_with_a_brace() -> None:
         " 0xb2 (n.peerEpoch) LOOKING (my state)",
     ],
 )
-def test_a_vote_with_a_masked_number_is_not_counted(vote: str, masked: str) -> None:
+def test_logged_vote_with_a_redacted_number_is_not_recognized_as_a_vote(
+    vote: str, masked: str
+) -> None:
     line = f"[myid:1] - INFO  [main:FastLeaderElection@1] - Notification: {vote}"
     reads = explain_log(
         attribute_lines(read_lines([line, line.replace(masked, "0xNNNN")]))

@@ -44,7 +44,7 @@ def test_every_prefix_and_layout_combination_is_parsed(outer: str) -> None:
 
 
 @pytest.mark.parametrize("outer", LINE_WRAPPERS)
-def test_an_exception_below_a_line_is_found_through_every_layout(outer: str) -> None:
+def test_stack_trace_is_diagnosed_in_every_log_layout(outer: str) -> None:
     trace = (
         "java.io.EOFException",
         "\tat org.apache.zookeeper.server.persistence.FileHeader.deserialize(F.java:6)",
@@ -136,7 +136,7 @@ def test_truncated_line_is_still_recognized() -> None:
 
 
 def test_layout_detection_attempts_are_limited_on_noise() -> None:
-    """Counts detection attempts instead of measuring time."""
+    """Measures speed by counting detection attempts, since timing is unreliable."""
     from labctl.diagnosis.logs import layout
 
     attempts = 0

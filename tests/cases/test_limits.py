@@ -33,7 +33,9 @@ def read(tmp_path, content):
 
 
 @pytest.mark.parametrize("content", [RESOURCE_YAML, HELM_VALUES])
-def test_an_unread_generated_configuration_is_inconclusive(content, tmp_path, capsys):
+def test_doctor_is_inconclusive_if_it_cannot_read_a_generated_config(
+    content, tmp_path, capsys
+):
     assert (
         Console("en").render(doctor([write_input(tmp_path / "zk.yaml", content)]))
         == INCONCLUSIVE
@@ -52,7 +54,7 @@ def test_docker_run_command_is_rejected_with_a_hint_to_use_compose(content, tmp_
 
 
 @pytest.mark.parametrize(("value", "accepted_later"), [("30m", True), ("1w", False)])
-def test_a_purge_interval_with_a_unit_names_the_releases_that_accept_it(
+def test_doctor_says_which_releases_accept_a_unit_in_the_purge_interval(
     value, accepted_later, tmp_path, capsys
 ):
     content = f"dataDir=/var/zk\nclientPort=2181\nautopurge.purgeInterval={value}\n"
@@ -70,7 +72,9 @@ def test_a_purge_interval_with_a_unit_names_the_releases_that_accept_it(
         ("nginx: 192.0.2.7 GET /health 200", True),
     ],
 )
-def test_a_layout_is_advised_only_if_none_was_detected(line, is_advised, tmp_path):
+def test_layout_option_is_suggested_only_if_no_log_layout_was_detected(
+    line, is_advised, tmp_path
+):
     with pytest.raises(LabError) as raised:
         read(tmp_path, line)
     assert ("--layout" in text(raised.value.hint, "en")) == is_advised
@@ -83,7 +87,7 @@ def test_a_layout_is_advised_only_if_none_was_detected(line, is_advised, tmp_pat
         ("/bitnami/zookeeper/data", "ZOO_SERVER_ID"),
     ],
 )
-def test_a_repair_names_only_the_variables_of_the_image_in_the_log(
+def test_repair_advice_uses_the_variables_of_the_image_that_wrote_the_log(
     folder, variable, tmp_path, capsys
 ):
     error = f"java.lang.IllegalArgumentException: {folder}/myid file is missing"
@@ -91,7 +95,7 @@ def test_a_repair_names_only_the_variables_of_the_image_in_the_log(
     assert set(re.findall(r"ZOO\w+", capsys.readouterr().out)) == {variable}
 
 
-def test_cause_names_an_env_variable_only_if_the_image_reported_it():
+def test_cause_text_names_an_env_variable_only_for_image_specific_errors():
     catalog = Path(labctl.diagnosis.__file__).parent / "i18n" / "causes.txt"
     for record in catalog.read_text(encoding="utf-8").split("\n\n"):
         if re.search(r"(?m)^(?:en|zh) .*ZOO_", record):

@@ -64,7 +64,9 @@ def outcomes(sandbox, name):
 @pytest.mark.parametrize(
     ("name", "right", "wrong"), [("sloppy.tsv", 49, 0), ("held-out.tsv", 42, 6)]
 )
-def test_sloppy_questions_are_seldom_answered_wrongly(sandbox, name, right, wrong):
+def test_explain_rarely_gives_wrong_answers_to_sloppy_questions(
+    sandbox, name, right, wrong
+):
     counts = outcomes(sandbox, name)
     assert counts["right"] >= right
     assert counts["wrong"] <= wrong

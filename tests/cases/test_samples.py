@@ -80,7 +80,9 @@ PEER_REACHED = (
         (log_line(5, 1, "QuorumCnxManager", PEER_REACHED), "no election connection"),
     ],
 )
-def test_contrary_evidence_removes_a_cause(evidence, removed_cause, sandbox, tmp_path):
+def test_contradicting_log_evidence_rules_out_a_candidate_cause(
+    evidence, removed_cause, sandbox, tmp_path
+):
     log = tmp_path / "zk.log"
     log.write_text(REFUSED)
     assert removed_cause in sandbox.run(["read", str(log)]).out
@@ -127,7 +129,7 @@ def test_similar_exception_is_not_given_a_known_cause(exception, sandbox, tmp_pa
     assert sandbox.run(["read", str(log)]).code == 9
 
 
-def test_text_from_a_log_does_not_become_part_of_a_command(sandbox, tmp_path):
+def test_host_name_from_a_log_cannot_inject_into_a_suggested_command(sandbox, tmp_path):
     log = tmp_path / "zk.log"
     timed_out = REFUSED.replace("Connection refused", "Connection timed out")
     log.write_text(timed_out.replace("/192.0.2.2", "a;id"))

@@ -1,6 +1,6 @@
 """Every exercise is solved on the sim runtime, from `ex start` to `ex submit`.
 
-tests/e2e/test_classroom.py demands the same full marks on processes.
+tests/e2e/test_classroom.py requires the same full marks on real server processes.
 """
 
 import gzip

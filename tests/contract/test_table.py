@@ -27,7 +27,9 @@ def assert_contract(scene: str, labctl: Labctl, scratch: Path) -> None:
 
 
 @pytest.mark.parametrize("scene", SCENES)
-def test_command_contract_holds_in_a_sandbox(scene: str, tmp_path: Path) -> None:
+def test_commands_give_their_specified_outcomes_in_a_sandbox(
+    scene: str, tmp_path: Path
+) -> None:
     def labctl(words: list[str], stdin: str) -> tuple[int, str]:
         result = sandbox.run([*words, "--lang", "en"], stdin=stdin)
         return result.code, result.out + result.err
@@ -40,7 +42,7 @@ def test_command_contract_holds_in_a_sandbox(scene: str, tmp_path: Path) -> None
 @pytest.mark.timeout(600)
 @pytest.mark.parametrize("scene", SCENES)
 @pytest.mark.parametrize("runtime", RUNTIMES)
-def test_command_contract_holds_through_the_cli(
+def test_commands_give_their_specified_outcomes_through_the_cli(
     runtime: str, scene: str, cli: Cli, tmp_path: Path
 ) -> None:
     def labctl(words: list[str], stdin: str) -> tuple[int, str]:
@@ -72,7 +74,7 @@ def test_watch_shows_changes_made_from_another_terminal(runtime: str, cli: Cli) 
             watch.kill()
 
 
-def test_contract_table_covers_every_scriptable_command() -> None:
+def test_table_of_expected_outcomes_covers_every_scriptable_command() -> None:
     verbs = {row.command.split()[0] for rows in SCENES.values() for row in rows}
     assert verbs >= {
         name
@@ -91,7 +93,7 @@ def test_contract_table_covers_every_scriptable_command() -> None:
         {"lines": ["a", "b"]},
     ],
 )
-def test_contract_comparison_detects_every_differing_field(
+def test_outcome_comparison_detects_every_differing_field(
     change: dict[str, object],
 ) -> None:
     expected = Row("kill 1", 0, "LEADING", "NodeEnded", ["a"])

@@ -1,8 +1,8 @@
 """The decoders of untrusted bytes, each with the property that it must satisfy.
 
-A check takes bytes and asserts. The decoder may reject them with its documented error;
-otherwise the result must survive encoding and decoding, and must not depend on how the
-input is split into chunks.
+Each check feeds bytes to a decoder and asserts on the result. The decoder may reject
+the bytes with its documented error; otherwise the result must survive encoding and
+decoding, and must not depend on how the input is split into chunks.
 """
 
 from collections.abc import Callable, Sequence

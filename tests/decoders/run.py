@@ -1,7 +1,7 @@
 """Fuzzes a decoder, and checks its errors, step count and memory use.
 
-python -m tests.decoders.run "zoo.cfg" 100000 7      as many inputs, this seed
-python -m tests.decoders.run "zoo.cfg" 1 7 --at 4711 that one input again
+python -m tests.decoders.run "zoo.cfg" 100000 7      100000 inputs from seed 7
+python -m tests.decoders.run "zoo.cfg" 1 7 --at 4711 repeat only input 4711 of seed 7
 """
 
 import sys

@@ -1,16 +1,16 @@
 """Records the disk code's system calls, and replays them with power cuts.
 
-`recorded` listens to `os` and `fcntl` while `node.shell.files` works in a real folder.
-`CallReplayer` replays the calls one by one, with a cache in front of its disk.
-After each it tells which folders the power may leave:
+`recorded` intercepts `os` and `fcntl` calls while `node.shell.files` works in a real
+directory.  `CallReplayer` replays them on a simulated cache and disk.  After each call
+it lists the states that a power cut could leave:
 
-    bytes   of a file that were not synced: none, all, the first half of them, or all
+    bytes   of a file's unsynced data, it keeps none, all, the first half, or all
             but the first sector
-    names   that were made, changed or removed since their folder was synced:
-            any of these changes, or none
+    names   of the directory entries created, changed or removed since the
+            directory's last sync, it keeps any subset
 
-What makes bytes and names durable is the system's own: see `node.system.durable`.
-Windows' journal keeps changes of names and lengths in their order.
+The calls that make data durable depend on the OS: see `node.system.durable`.  Windows'
+journal preserves the order of changes to names and lengths.
 """
 
 import os

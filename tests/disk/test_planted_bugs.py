@@ -24,7 +24,9 @@ def test_a_planted_bug_is_found(tmp_path: Path, key: str) -> None:
 
 
 @pytest.mark.parametrize("name", [bug.name for bug in disk.BUGS])
-def test_rare_simulator_bugs_are_found_by_power_cuts(tmp_path: Path, name: str) -> None:
+def test_power_cut_tests_find_planted_bugs_that_the_simulator_rarely_hits(
+    tmp_path: Path, name: str
+) -> None:
     with plant.planted(name), pytest.raises((AssertionError, StorageError)):
         check_all_power_cuts(tmp_path, "linux", 0)
 

@@ -101,7 +101,9 @@ def test_power_cut_during_truncate_keeps_the_retained_prefix(
     assert results[-1][2].zxids == tuple(E1[:keep])
 
 
-def test_truncate_below_an_adopted_snapshot_is_crash_safe(tmp_path: Path) -> None:
+def test_truncating_below_a_snapshot_from_the_leader_is_crash_safe(
+    tmp_path: Path,
+) -> None:
     disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT})
     write_log(disk, E1[:3])
     disk.replace(f"snapshot.{E1[7]:x}", snapshot_of(E1[:8]))  # it came with SNAP
@@ -147,7 +149,7 @@ def disk_with_uncommitted_tail(*, purged: bool) -> PowerDisk:
     [E1[:3], E1[:5], E1[:6] + E2[:1], E1[:6] + E2[:3], E1[:5] + E3[:2], E1[:6] + E3],
     ids=["far-back", "back", "inside", "near", "other-epoch", "ahead"],
 )
-def test_power_cut_during_adopt_leaves_the_old_or_new_history(
+def test_power_cut_during_snapshot_install_leaves_the_old_or_new_history(
     tmp_path: Path, leader_zxids: list[int], purged: bool
 ) -> None:
     """A mix of old and new history would be a state that no server ever had."""
@@ -167,7 +169,7 @@ def test_power_cut_during_adopt_leaves_the_old_or_new_history(
 
 
 @pytest.mark.parametrize("purged", [False, True])
-def test_logging_after_an_adopted_tree_is_crash_safe(
+def test_logging_after_installing_a_leader_snapshot_is_crash_safe(
     tmp_path: Path, purged: bool
 ) -> None:
     leader_log = E1[:6] + E2[:1]
@@ -260,7 +262,7 @@ def test_older_snapshot_followed_by_a_log_gap_is_rejected() -> None:
     assert f"log.{E1[5]:x}" in result.refused
 
 
-def test_corrupt_epoch_file_is_parsed_or_rejected_by_name() -> None:
+def test_corrupt_epoch_file_parses_or_raises_an_error_naming_the_file() -> None:
     for data in corruptions(b"4294967295"):
         disk = PowerDisk({"acceptedEpoch": data})
         try:

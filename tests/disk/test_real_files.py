@@ -36,7 +36,8 @@ class DiskState(NamedTuple):
     def transition_states(self, other: "DiskState") -> "list[DiskState]":
         """Return the disk states allowed during the transition to `other`.
 
-        A server with transactions of an epoch may also have it as its current epoch.
+        A server that has logged an epoch's transactions may already have that epoch as
+        its currentEpoch.
         """
         shared_count = sum(
             a == b for a, b in zip(self.zxids, other.zxids, strict=False)

@@ -141,7 +141,7 @@ def test_corruption_before_the_last_record_is_rejected() -> None:
     assert lost_count == 0, "a hole in the middle of history must be refused"
 
 
-def test_enough_disk_images_were_checked() -> None:
+def test_torn_log_tests_checked_at_least_20000_disk_images() -> None:
     if len(image_counts) < len(IMAGE_COUNTS):
         return  # asked for by hand: only a part of this file ran
     assert all(

@@ -123,7 +123,7 @@ class DisposableEngine:
         )
 
     def stop(self, number: signal.Signals = signal.SIGTERM) -> None:
-        """Stop the engine with a signal; containers stop now or at its restart."""
+        """Signal the Docker daemon; its containers stop now or when it restarts."""
         if self.process is not None:
             self.process.send_signal(number)
             self.process.wait()

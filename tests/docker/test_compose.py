@@ -110,7 +110,7 @@ def test_compose_brings_up_a_quorum_and_observers_if_asked(project: Project) -> 
 def test_empty_volumes_of_a_renamed_compose_project_are_reported(
     project: Project,
 ) -> None:
-    """The project name changes when its directory is renamed, for example."""
+    """Renaming the directory changes the project name, so compose makes new volumes."""
     default_name = project.variables["COMPOSE_PROJECT_NAME"]
     assert EMPTY_DATA_NOTICE in project.startup_log()
     project.run("down")
@@ -122,7 +122,7 @@ def test_empty_volumes_of_a_renamed_compose_project_are_reported(
 
 
 @pytest.mark.parametrize("line", documented_lines("compose"))
-def test_documented_project_name_selects_the_volumes(
+def test_compose_project_name_from_the_docs_prefixes_the_volume_names(
     line: str, project: Project
 ) -> None:
     assignment, _, _, *arguments = words(line)

@@ -1,4 +1,4 @@
-"""Finds the commands that the pages show outside transcripts, and how each is tested.
+"""Finds the docs' example commands outside transcripts, and how each is tested.
 
 A command is a line of an `sh` block, or inline code that begins with a program's name.
 A labctl command runs in a simulated lab unless `examples.yaml` says otherwise.

@@ -1,6 +1,6 @@
-"""Runs the labctl commands and Python examples outside transcripts, on simulated labs.
+"""Runs the docs' example commands and Python code (not transcripts) on simulated labs.
 
-CI runs this file whole.
+CI runs every test in this file, not just a sample.
 """
 
 import shutil
@@ -26,7 +26,7 @@ def _isolated(tmp_path, monkeypatch):
 
 
 @pytest.mark.parametrize("script", examples.scripts_of("simulated"), ids="; ".join)
-def test_documented_command_works(script):
+def test_documented_command_succeeds_in_a_simulated_lab(script):
     setup = examples.lookup("simulated", script[0]) or {}
     with Sandbox() as box:
         for line in setup.get("after", ["up"]):

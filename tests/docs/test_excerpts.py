@@ -32,7 +32,7 @@ def test_excerpt_must_mark_omitted_lines_and_keep_the_line_order(
     assert matches(shown, PRINTED_LINES) is expected
 
 
-def test_real_servers_may_differ_in_times_ports_sessions_and_order() -> None:
+def test_transcript_comparison_ignores_times_ports_sessions_and_order() -> None:
     shown_lines = ["t+0.10 n1 :2181 0x1000000041b0000", "t+0.20 n2 at zxid 0x100000002"]
     printed = ["t+10.31 n2  at zxid 0x100000002", "t+10.40 n1 :24000 0x100008df12e0000"]
     assert matches_real(shown_lines, printed)
@@ -42,7 +42,7 @@ def test_real_servers_may_differ_in_times_ports_sessions_and_order() -> None:
     assert not any(matches_real(lines, printed) for lines in variants)
 
 
-def test_with_wrong_numbers_yields_one_variant_per_number() -> None:
+def test_transcript_mutator_changes_each_number_in_turn() -> None:
     assert list(with_wrong_numbers(["n2 · 2/3 · epoch 1", "0x1f"])) == [
         ["n3 · 2/3 · epoch 1", "0x1f"],
         ["n2 · 3/3 · epoch 1", "0x1f"],

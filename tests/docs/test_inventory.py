@@ -10,7 +10,7 @@ LINES = {line: page for script, page in SCRIPTS.items() for line in script}
 DATA_LANGUAGES = {"text", "yaml", "properties", "jaas", "json", "dockerfile"}
 
 
-def test_every_command_is_assigned_to_a_test():
+def test_every_documented_command_is_assigned_to_a_test():
     unassigned = [
         f"{page}: {script[-1]}"
         for script, page in SCRIPTS.items()
@@ -19,7 +19,7 @@ def test_every_command_is_assigned_to_a_test():
     assert not unassigned, "add these to tests/docs/examples.yaml"
 
 
-def test_every_pattern_matches_a_documented_command():
+def test_every_pattern_in_the_test_plan_matches_a_documented_command():
     group_patterns = [pattern for group in PLAN["groups"].values() for pattern in group]
     unused = [
         pattern
@@ -60,6 +60,6 @@ def test_no_command_appears_in_an_unchecked_kind_of_code_block():
         assert not [line for line in lines if examples.looks_like_a_command(line)], page
 
 
-def test_ci_runs_the_documented_make_targets_assigned_to_it():
+def test_ci_runs_every_documented_make_target_that_is_left_to_ci():
     in_ci = re.findall(r"(?m)^left (make [\w-]+)", pages.read(".ci/run"))
     assert set(examples.documented_lines("ci")) - set(in_ci) == {".ci/run"}

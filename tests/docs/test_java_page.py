@@ -1,4 +1,4 @@
-"""The page on Apache ZooKeeper, run on real processes.
+"""Runs the commands of the docs page about Apache ZooKeeper on real processes.
 
 CI runs one language; `test_pages.py` checks that the other shows the same numbers.
 """

@@ -75,7 +75,7 @@ def test_transcripts_contain_the_output_that_the_docs_text_refers_to(page: str) 
 
 
 @pytest.mark.parametrize("page", pages.SIMULATED_PAGES)
-def test_simulated_output_is_labelled(page: str) -> None:
+def test_simulator_output_in_the_docs_is_labelled_as_simulated(page: str) -> None:
     commands = [command.words for command in pages.commands(page)]
     plain_up = any(words[:1] == ["up"] and "sim" not in words for words in commands)
     if plain_up and any(_LAB_OUTPUT.search(line) for line in shown(page)):
@@ -83,7 +83,7 @@ def test_simulated_output_is_labelled(page: str) -> None:
 
 
 @pytest.mark.parametrize("page", pages.ENGLISH_PAGES)
-def test_both_languages_run_the_same_commands(page: str) -> None:
+def test_english_and_chinese_pages_run_the_same_commands(page: str) -> None:
     english, chinese = (
         [(line.line, line.code, bool(line.shown)) for line in pages.commands(name)]
         for name in (page, pages.in_chinese(page))
@@ -92,7 +92,7 @@ def test_both_languages_run_the_same_commands(page: str) -> None:
 
 
 @pytest.mark.parametrize("page", sorted(set(pages.ENGLISH_PAGES) - set(TERMINAL_PAGES)))
-def test_both_languages_show_the_same_lines(page: str) -> None:
+def test_english_and_chinese_pages_show_the_same_output_lines(page: str) -> None:
     """The Chinese excerpts must include the same lines as the English ones."""
     english, chinese = (
         [
@@ -104,7 +104,7 @@ def test_both_languages_show_the_same_lines(page: str) -> None:
     assert english == chinese
 
 
-def test_java_pages_show_the_same_numbers() -> None:
+def test_english_and_chinese_java_pages_show_the_same_numbers() -> None:
     english, chinese = (
         [sorted(_NUMBER.findall(masked(line))) for line in shown(page)]
         for page in pages.JAVA_PAGES
@@ -113,7 +113,7 @@ def test_java_pages_show_the_same_numbers() -> None:
 
 
 @pytest.mark.parametrize("page", pages.PAGES)
-def test_narration_appears_only_in_checked_blocks(page: str) -> None:
+def test_narration_in_the_docs_appears_only_in_tested_code_blocks(page: str) -> None:
     prose = re.sub(r"(?ms)^```console\n.*?^```$", "", pages.read(page))
     assert re.findall(r"(?m)^ (?:t\+\d|quorum:).*", prose) == []
 

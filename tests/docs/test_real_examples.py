@@ -109,7 +109,7 @@ def test_container_fault_is_listed_and_healed(line, cli):
 
 @pytest.mark.docker
 def test_image_builds_and_its_tools_work(cli, tmp_path):
-    """The build is offline, in a copy of the files that includes the wheels."""
+    """Builds offline, from a copy of the build context that includes the wheels."""
     with tarfile.open(fileobj=io.BytesIO(pack(build_context()))) as tar:
         tar.extractall(tmp_path / "project", filter="data")
     name = f"quorumlab-test-{cli.environment['LABCTL_LAB']}"
@@ -131,7 +131,7 @@ def test_image_builds_and_its_tools_work(cli, tmp_path):
 
 @pytest.mark.docker
 def test_submission_is_graded_in_a_container(cli, tmp_path):
-    """Offline, so this checkout is mounted instead of installed into the image."""
+    """The test has no network, so it mounts this checkout instead of installing it."""
     name = f"quorumlab-test-{cli.environment['LABCTL_LAB']}"
     (dockerfile,) = examples.blocks("docs/course/grading.md", "dockerfile")
     dockerfile = dockerfile.replace('["labctl",', '["python3", "-m", "labctl",')
@@ -154,7 +154,7 @@ def test_submission_is_graded_in_a_container(cli, tmp_path):
 
 @pytest.mark.interop
 @pytest.mark.parametrize("line", documented_lines("java"))
-def test_command_that_starts_java_works(line, cli):
+def test_documented_command_starts_a_java_server(line, cli):
     cli.up()
     assert "Java" in labctl(cli, line)
 
@@ -239,13 +239,13 @@ def test_web_command_serves_a_page(line, cli, tmp_path):
 
 @pytest.mark.site
 @pytest.mark.parametrize("line", documented_lines("site_served"))
-def test_site_is_served(line, cli):
+def test_site_is_served_by_the_documented_command(line, cli):
     assert "<html" in served_page(line, cli, ROOT)
 
 
 @pytest.mark.site
 @pytest.mark.parametrize("line", documented_lines("site_written"))
-def test_site_is_written(line, cli, tmp_path):
+def test_site_is_written_by_the_documented_command(line, cli, tmp_path):
     (tmp_path / "folder").mkdir()
     run(["labctl", "ex", "new", "ours"], tmp_path / "folder", cli.environment)
     command = words(line)
@@ -268,7 +268,7 @@ def test_site_is_usable_from_a_plain_web_server(cli, tmp_path):
             assert "leader n2" in reader.output
 
 
-def test_tour_runs_to_its_end(cli):
+def test_documented_play_command_runs_to_completion(cli):
     """`play` starts real servers, so it must not run inside pytest's process."""
     (line,) = documented_lines("tour")
     output = cli.ok(

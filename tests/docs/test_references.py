@@ -16,7 +16,7 @@ GENERATORS = {
 
 @pytest.mark.parametrize("suffix", [".md", ".zh.md"])
 @pytest.mark.parametrize("name", GENERATORS)
-def test_reference_page_is_current(name, suffix):
+def test_generated_reference_page_is_up_to_date(name, suffix):
     page = f"docs/reference/{name}{suffix}"
     parts = {}
     for generator in GENERATORS[name]:

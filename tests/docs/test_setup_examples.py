@@ -33,7 +33,7 @@ def user(tmp_path):
 
 
 @pytest.mark.parametrize("line", documented_lines("shell"))
-def test_shell_command_works_and_leaves_labctl_usable(line, user):
+def test_documented_setup_command_succeeds_and_labctl_still_runs(line, user):
     before = "make up" if line == "make down" else "true"
     script = f"{before} && {line} && labctl version"
     assert "labctl 0." in run(["bash", "-c", script], ROOT, user, input_text="3\n\n\n")
@@ -73,7 +73,7 @@ def test_powershell_passes_a_variable_to_programs(line, user, tmp_path):
 
 
 @pytest.mark.parametrize("line", documented_lines("tool_install"))
-def test_tool_installer_provides_labctl(line, user, tmp_path):
+def test_documented_install_command_gives_a_working_labctl(line, user, tmp_path):
     run(words(line), ROOT, user)
     assert "leader n2" in run([tmp_path / ".local/bin/labctl", "up"], tmp_path, user)
 
@@ -106,14 +106,14 @@ def test_pip_builds_the_wheel_for_the_grading_workflow(tmp_path):
 
 
 @pytest.mark.parametrize("line", documented_lines("developer"))
-def test_developer_command_works(line):
-    """No files are rewritten, and two seeds are run instead of 500."""
+def test_documented_developer_command_exits_successfully(line):
+    """Runs each documented command without `--rewrite`, and on two seeds, not 500."""
     command = [word for word in words(line, **{"499": 1}) if word != "--rewrite"]
     environment = {**os.environ, "QUORUMLAB_SAMPLE": ""}
     assert run(command, ROOT, environment)
 
 
-def test_contributing_diffs_add_a_command_and_a_log_cause(user, tmp_path):
+def test_example_diffs_in_contributing_md_work_when_applied(user, tmp_path):
     copy = tmp_path / "copy"
     for package in ("labctl", "node", "simulator", "conf"):
         shutil.copytree(ROOT / package, copy / package)

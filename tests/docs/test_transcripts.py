@@ -1,7 +1,7 @@
 """Every transcript is exactly what labctl prints on a simulated lab with seed 1.
 
 `pytest tests/docs/test_transcripts.py --rewrite` regenerates the transcripts and the
-course's diagrams.  CI runs this file whole.
+course's diagrams.  CI runs every test in this file, not just a sample.
 """
 
 import re
@@ -20,7 +20,9 @@ _DIAGRAM = re.compile(r"\]\((pictures/.+?\.svg)\)")
 
 @pytest.mark.stories
 @pytest.mark.parametrize("page", pages.SIMULATED_PAGES)
-def test_page_shows_the_exact_output(page: str, tmp_path: Path) -> None:
+def test_docs_transcripts_match_the_exact_command_output(
+    page: str, tmp_path: Path
+) -> None:
     outputs = list(in_process(page, tmp_path))
     if rewriting():
         pages.write(

@@ -89,8 +89,8 @@ class Server:
     def events_named(self, *names: str) -> list[dict[str, Any]]:
         """Return the events with these names from our node's event file.
 
-        A line that is still being written, or that a kill cut short, has not
-        happened yet.
+        An incomplete last line (still being written, or cut short by a kill) is
+        ignored.
         """
         lines = self.events.read_text().split("\n")[:-1]
         return [event for event in map(json.loads, lines) if event["event"] in names]

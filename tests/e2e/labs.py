@@ -161,7 +161,7 @@ def _ports_are_free(first: int) -> bool:
 def sample_config_files(folder: Path, base_port: int, *, tick_ms: int = 2000) -> str:
     """Copy conf/zoo_sample*.cfg with other ports; return their glob pattern.
 
-    With a shorter tick a client may still ask for a session of a minute.
+    Whatever `tick_ms` is, clients may still request a one-minute session timeout.
     """
     port_offsets = {}
     for index in range(3):

@@ -80,7 +80,7 @@ def submit_and_grade(cli: Cli) -> None:
 
 
 @pytest.mark.parametrize("lang", ["en", pytest.param("zh", marks=pytest.mark.stories)])
-def test_play_removes_its_lab_afterwards(cli: Cli, lang: str) -> None:
+def test_play_command_removes_its_lab_afterwards(cli: Cli, lang: str) -> None:
     port = str(cli.base_port)
     cli.environment["LABCTL_LANG"] = lang
     result = cli.run("play", "--answer", "me")
@@ -156,7 +156,7 @@ def solutions() -> list[tuple[str, str]]:
 
 @pytest.mark.stories
 @pytest.mark.parametrize(("name", "variant"), solutions())
-def test_a_reference_solution_scores_everything_on_real_servers(
+def test_reference_solution_earns_full_marks_on_real_servers(
     cli: Cli, name: str, variant: str
 ) -> None:
     solve(cli, name, variant)

@@ -35,7 +35,7 @@ def run_pytest(folder, files, *args):
     return result.stdout
 
 
-def test_examples_are_short_and_the_same_in_both_languages():
+def test_guide_examples_are_short_and_the_same_in_english_and_chinese():
     assert examples() == examples("client-faults.zh.md")
     for source in examples().values():
         assert source.count("\n") < 20
@@ -90,12 +90,12 @@ def test_create(ensemble):
 
 
 @pytest.mark.stories
-def test_replies_are_lost_in_a_users_own_fixture(tmp_path):
+def test_lose_replies_option_works_with_a_user_defined_fixture(tmp_path):
     output = run_pytest(tmp_path, {"test_own.py": OWN_FIXTURE}, "--zk-lose-replies")
     assert "the reply to write 1 of 1 is lost" in output
 
 
-def test_fixture_reports_mistakes_and_faults_survive_a_restart():
+def test_fixture_reports_typos_and_unfired_faults_and_faults_outlast_restarts():
     with (
         pytest.raises(LabError, match="did you mean tickTime"),
         ZooKeeperLab(runtime="process", settings={"tickTme": 1}),

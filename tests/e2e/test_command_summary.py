@@ -53,8 +53,10 @@ def test_immediate_exit_on_a_full_disk_is_reported_as_such(lab_cli: Cli) -> None
     lab_cli.ok("start", "down")
 
 
-def test_exhausted_loss_fault_is_not_suggested_for_healing(lab_cli: Cli) -> None:
-    """The leader pings constantly, so the fault is used up by the next command."""
+def test_heal_is_not_suggested_once_a_message_loss_fault_is_used_up(
+    lab_cli: Cli,
+) -> None:
+    """The fault drops one PING, so it is used up before the next command runs."""
     lab_cli.ok("cut", "leader->1", "--lose", "PING", "--out-of-model")
     output = lab_cli.ok("cut", "1->3", "--for", "1s")
     assert "its time is up" in output

@@ -138,7 +138,7 @@ def test_a_partition_outlives_the_restart_of_its_nodes(lab_cli: Cli) -> None:
 
 
 @pytest.mark.stories
-def test_losing_a_commit_requires_out_of_model_and_the_fault_expires(
+def test_dropping_a_commit_needs_the_out_of_model_flag_and_is_temporary(
     lab_cli: Cli,
 ) -> None:
     result = lab_cli.run("cut", "2->3", "--lose", "COMMIT")

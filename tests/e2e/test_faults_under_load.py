@@ -1,7 +1,7 @@
 """ZooKeeper's guarantees hold under load with every fault command.
 
-A fault whose labctl is killed right after setting it is still shown by `status` and
-removed by `heal`.
+If labctl is killed right after it sets a fault, `status` still shows that fault and
+`heal` removes it.
 """
 
 import subprocess
@@ -93,7 +93,7 @@ def wait_for_writes(cli: Cli) -> None:
     wait_for(lambda: acknowledged(cli) >= before + MIN_WRITES, "the load goes on")
 
 
-def test_faults_within_the_model_violate_no_guarantee_under_load(cli: Cli) -> None:
+def test_tolerated_faults_violate_no_guarantee_under_load(cli: Cli) -> None:
     load_output = cli.ok("load", "--background", "--rate", "40", "--for", "5m")
     for case in CASES:
         wait_for_writes(cli)

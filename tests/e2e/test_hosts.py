@@ -22,7 +22,7 @@ pytestmark = [
 
 @pytest.fixture
 def hosts(tmp_path: Path) -> Iterator[list[DisposableEngine]]:
-    """A drained swarm manager and three worker hosts."""
+    """Four Docker engines: a swarm manager that runs no tasks, and three workers."""
     with ExitStack() as cleanup:
         cleanup.enter_context(switch())
         engines = []

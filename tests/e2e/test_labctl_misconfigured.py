@@ -61,7 +61,7 @@ def test_why_shows_the_error_of_a_failed_start(cli: Cli) -> None:
     assert "hunter2" in cli.ok("config", "1", "--no-comments")
 
 
-def test_rolling_switch_to_tls_then_a_certificate_for_another_host(
+def test_tls_is_enabled_by_rolling_restart_and_a_wrong_host_is_explained(
     cli: Cli, tmp_path: Path
 ) -> None:
     authority = Authority()
@@ -89,7 +89,7 @@ def test_rolling_switch_to_tls_then_a_certificate_for_another_host(
     assert "our certificate does not name 127.0.0.1" in log.read_text()
 
 
-def test_slow_disks_on_a_majority_are_said_to_slow_every_write(cli: Cli) -> None:
+def test_disk_command_warns_that_a_slow_majority_delays_every_write(cli: Cli) -> None:
     cli.ok("up", "--runtime", "sim")
     assert "costs nothing" in cli.ok("disk", "1", "--fsync-delay", "50ms")
     assert "every write waits" in cli.ok("disk", "2", "--fsync-delay", "50ms")

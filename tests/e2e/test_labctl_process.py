@@ -285,7 +285,7 @@ def test_lab_from_sample_configs_starts_and_detects_a_pause(
     )
 
 
-def test_lab_started_with_together_is_listed_and_down_is_idempotent(cli: Cli) -> None:
+def test_ls_lists_a_simultaneously_started_lab_and_down_is_idempotent(cli: Cli) -> None:
     story = cli.up("--lab", "second", "--together")
     in_order(story, "start together", "quorum: yes (3/3 voters)")
     listing = json.loads(cli.ok("ls", "-o", "json"))
@@ -338,7 +338,7 @@ def test_ctrl_c_during_up_rolls_back(cli: Cli) -> None:
     assert not list(cli.home.glob("labs/*/*/run.json"))
 
 
-def test_up_completes_what_a_killed_up_left_behind(cli: Cli) -> None:
+def test_second_up_finishes_starting_a_lab_after_the_first_was_killed(cli: Cli) -> None:
     up_process = cli.popen(
         "up", "--runtime", "process", "--base-port", str(cli.base_port)
     )

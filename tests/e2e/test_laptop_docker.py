@@ -54,7 +54,7 @@ def narration(cli, shift_s):
     return [sorted(output.splitlines()) for output in masked], times
 
 
-def test_narration_is_the_same_with_the_engine_ahead_or_behind(cli):
+def test_narration_is_unaffected_by_docker_engine_clock_skew(cli):
     cli.runtime = "docker"
     cli.up()  # builds the image, which is narrated only once
     cli.ok("down", "--yes")
@@ -75,7 +75,7 @@ def test_lab_survives_a_change_of_host_name(cli):
     assert lab_resources(cli) == NO_RESOURCES
 
 
-def test_released_lab_is_recognized_after_a_change_of_host_name(cli):
+def test_lab_from_an_older_release_is_recognized_after_a_host_rename(cli):
     options = ("--lab", lab_name(cli), "--base-port", str(cli.base_port))
     OldCli("7d925a5f", cli.home).ok("up", "--runtime", "docker", *options)
     assert "quorum: yes (3/3" in output_of(cli, RENAME_HOST_CODE, "status")

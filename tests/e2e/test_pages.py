@@ -1,8 +1,8 @@
 """The documented transcripts hold when each command runs as its own process.
 
-On simulated labs the output must be exactly the page's.  On real servers every
-command must end with the page's exit code and verdict, and the stories must match
-line for line.
+On simulated labs the output must be exactly the page's.  On real servers every command
+must end with the page's exit code and verdict, and the scenarios page must match line
+for line.
 """
 
 import re

@@ -145,7 +145,7 @@ def test_java_purge_tool_works_on_a_live_server(tmp_path):
         operator.kill_leader()  # it recovers from what is left
 
 
-def test_snapshot_and_restore_after_quorum_loss(tmp_path):
+def test_snapshot_restores_the_data_after_all_disks_are_lost(tmp_path):
     """The backup is taken under load; clients are stopped during the restore."""
     settings = {"admin.enableServer": "true"}
     with Ensemble(tmp_path, [ours] * 3, settings=settings) as servers:
@@ -196,8 +196,8 @@ def keytool(store, *args):
 
 
 @pytest.mark.interop
-def test_quorum_tls_with_self_signed_keytool_certificates(tmp_path):
-    """Each certificate names its host only in the CN, so DNS must confirm it."""
+def test_quorum_tls_works_with_self_signed_keytool_certificates(tmp_path):
+    """The certificates name their host only in the CN, so reverse DNS is needed."""
     trust_store = tmp_path / "truststore.jks"
     settings = {
         "sslQuorum": "true",
@@ -228,7 +228,7 @@ def test_quorum_tls_with_self_signed_keytool_certificates(tmp_path):
         assert "Creating TLS-only quorum server socket" in servers[1].log()
 
 
-def test_rolling_switch_to_tls(tmp_path):
+def test_quorum_tls_can_be_enabled_by_rolling_restarts_under_load(tmp_path):
     authority = Authority()
     stores = {
         "serverCnxnFactory": NETTY,
@@ -248,7 +248,7 @@ def test_rolling_switch_to_tls(tmp_path):
         assert all("Port unification disabled" in s.log() for s in servers.servers)
 
 
-def test_rolling_switch_to_sasl(tmp_path):
+def test_quorum_sasl_can_be_enabled_by_rolling_restarts_under_load(tmp_path):
     jaas = tmp_path / "jaas.conf"
     jaas.write_text(
         f'QuorumServer {{ {LOGIN_MODULE} required user_zk="pw"; }};\n'
@@ -266,7 +266,7 @@ def test_rolling_switch_to_sasl(tmp_path):
 
 
 @pytest.mark.parametrize("new_sid", [1, 4])
-def test_grow_and_shrink_by_rolling_restart(tmp_path, new_sid):
+def test_ensemble_grows_and_shrinks_by_rolling_restarts(tmp_path, new_sid):
     """Runs without reconfigEnabled; the new server starts first (ZOOKEEPER-3829)."""
     with Ensemble(tmp_path, [ours] * 4) as servers:
         new = servers[new_sid]
@@ -290,7 +290,7 @@ def test_grow_and_shrink_by_rolling_restart(tmp_path, new_sid):
 
 
 def reconfig(operator, joining=None, leaving=None, members=None):
-    """Reconfigure and return the new configuration; a hand-over may drop the reply."""
+    """Reconfigure and return the new config; a leader change may drop the reply."""
     with superuser(operator.servers.leader().address) as client:
         before = client.get("/zookeeper/config")[0]
         with suppress(ConnectionLoss):
@@ -351,7 +351,7 @@ def test_voters_can_become_observers_and_back_under_load(tmp_path):
             operator.wait_for_mode(server, "follower")
 
 
-def test_promote_observer_by_removing_and_adding_it(tmp_path):
+def test_observer_can_be_promoted_by_removing_and_adding_it(tmp_path):
     with (
         Ensemble(tmp_path, [ours] * 4, observers=[4], settings=SETTINGS) as servers,
         under_load(servers) as operator,
@@ -383,7 +383,7 @@ def test_ports_of_all_voters_can_be_changed_by_reconfig(tmp_path, ports):
         operator.kill_leader()
 
 
-def test_bulk_reconfig_to_hierarchical_quorums(tmp_path):
+def test_bulk_reconfig_can_switch_to_a_hierarchical_quorum(tmp_path):
     with (
         Ensemble(tmp_path, [ours] * 3, settings=SETTINGS) as servers,
         under_load(servers) as operator,
@@ -397,7 +397,7 @@ def test_bulk_reconfig_to_hierarchical_quorums(tmp_path):
             server.kill()
 
 
-def test_conditional_reconfig_and_config_watch(tmp_path):
+def test_reconfig_checks_the_version_and_fires_the_config_watch(tmp_path):
     """Clients rebalance by watching /zookeeper/config."""
     with (
         Ensemble(tmp_path, [ours] * 3, settings=SETTINGS) as servers,

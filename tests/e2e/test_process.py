@@ -132,7 +132,7 @@ def test_a_busy_admin_port_is_a_warning(setting: NodeSetup) -> None:
 
 
 def test_busy_client_port_exits_with_a_one_line_error(setting: NodeSetup) -> None:
-    """No file may change: the port's owner could be a Java server, without a lock."""
+    """No data file may change: a Java server, which takes no lock, may be running."""
     partial_snapshot = setting.folder / "data/version-2/snapshot.5.tmp"
     partial_snapshot.parent.mkdir()
     partial_snapshot.touch()
@@ -266,7 +266,7 @@ def test_election_port_bind_retry_zero_retries_forever(setting: NodeSetup) -> No
 
 @pytest.mark.skipif(sys.platform != "linux", reason="/proc says it")
 def test_tcp_keepalive_is_enabled_when_configured(setting: NodeSetup) -> None:
-    """The kernel shows each connection's active timer; type 2 is keepalive."""
+    """Reads /proc/net/tcp, in which timer type 2 means that keepalive is on."""
     setting.text += "clientTcpKeepAlive=true\ntcpKeepAlive=true\n"
     our_ports = [setting.ports.client, setting.ports.election]
     with setting.running():

@@ -178,7 +178,9 @@ def test_counter_sums_increments_from_all_clients(
     assert clients[0].Counter("/c").value == 15
 
 
-def test_leases_are_limited_to_their_holders(clients: list[KazooClient]) -> None:
+def test_lease_recipes_refuse_clients_beyond_the_holder_limit(
+    clients: list[KazooClient],
+) -> None:
     day = timedelta(days=1)
     leases = [client.NonBlockingLease("/l", day, "me") for client in clients[:1]]
     assert bool(leases[0])

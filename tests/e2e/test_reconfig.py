@@ -62,7 +62,7 @@ def test_a_reconfig_moves_a_client_port(tmp_path: Path) -> None:
 
 
 def test_reconfig_moves_quorum_and_election_ports(tmp_path: Path) -> None:
-    """Both voters are needed; a busy election port is bound once it is free."""
+    """Both voters move their ports; a busy election port is bound once it is free."""
     with Ensemble(tmp_path, [ours] * 2, settings=SETTINGS) as servers:
         leader = servers.start()
         (follower,) = servers.followers()

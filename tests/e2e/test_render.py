@@ -1,4 +1,4 @@
-"""The output of `render` starts under compose and honcho, and passes systemd."""
+"""`render` output starts under compose and honcho, and systemd accepts its units."""
 
 import os
 import signal

@@ -60,12 +60,12 @@ def test_testing_guide_container_example_passes(tmp_path: Path):
     assert "1 passed" in run(tmp_path, "test_in_containers.py")
 
 
-def test_both_languages_show_the_same_files():
+def test_english_and_chinese_testing_guides_show_the_same_files():
     assert files_on_page("testing.md") == files_on_page("testing.zh.md")
 
 
 def test_pytest_plugin_imports_little_until_used():
-    """Every pytest run imports the plugin once quorumlab is installed."""
+    """Once quorumlab is installed, every pytest run pays for the plugin's imports."""
     code = (
         "import sys, pytest; before = set(sys.modules); import labctl.testing.plugin;"
         "print(sorted(set(sys.modules) - before))"
@@ -118,7 +118,7 @@ def test_user_container_reaches_the_servers_by_name():
             assert container.exec(["python3", "-c", program]).exit_code == 0
 
 
-def test_invalid_settings_raise_and_the_lab_needs_a_with_block():
+def test_zookeeper_lab_rejects_invalid_settings_and_use_outside_with():
     with pytest.raises(LabError, match="clientPort: the lab sets this"):
         ZooKeeperLab(settings={"clientPort": 2181})
     lab = ZooKeeperLab(runtime="process", settings={"initLimit": "none"})

@@ -42,8 +42,8 @@ def java(config: Path) -> list[str]:
 def java_main(name: str, *arguments: str) -> list[str]:
     """Return the command that runs a main class of Java ZooKeeper.
 
-    A small heap and one compiler tier, so that three of them start quickly on a
-    small machine; `bench/compare.py` measures with Java's own defaults.
+    The JVM gets a small heap and one compiler tier, so that three servers start quickly
+    on a small machine; `bench/compare.py` uses Java's defaults instead.
     """
     return [
         "java",

@@ -1,9 +1,9 @@
 """Drives a Java ensemble through every state transition, to collect its logs.
 
-First start, kill -9 of the leader, a paused leader, a write that only the old
-leader logged (TRUNC), a follower far behind (SNAP), an observer, a lost quorum.
-The layout is the one that Apache ships: log4j up to 3.7 and, with abbreviated
-class names, logback since.
+The scenario covers a first start, kill -9 of the leader, a paused leader, a write that
+only the old leader logged (TRUNC), a follower far behind (SNAP), an observer and quorum
+loss.  The logs use Apache's default layout: log4j's up to 3.7, and logback's (with
+abbreviated class names) since then.
 """
 
 from pathlib import Path

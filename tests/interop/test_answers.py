@@ -212,7 +212,7 @@ def test_ping_reply_uses_xid_minus_two(states: dict[str, ResponsePair]) -> None:
 
 
 def test_every_property_that_java_reads_is_known() -> None:
-    """The names are string constants in the jar; a prefix stands for many keys."""
+    """Finds the property names in the jar's string constants; some are prefixes."""
     found: set[str] = set()
     with ZipFile(JARS / "zookeeper.jar") as jar:
         for entry in jar.namelist():

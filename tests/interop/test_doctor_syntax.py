@@ -116,7 +116,7 @@ def java_refusals(paths, hosts):
     return process.stdout.decode("latin-1").split("\n")[:-1]
 
 
-def test_doctor_flags_what_java_refuses_and_no_other_syntax(tmp_path):
+def test_doctor_flags_exactly_the_config_syntax_that_java_rejects(tmp_path):
     rng = Random(SEED)
     paths = [mutated_config(tmp_path / str(n), rng) for n in range(FILE_COUNT)]
     (tmp_path / "hosts").write_text("127.0.0.1 localhost\n")

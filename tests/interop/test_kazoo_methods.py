@@ -1,7 +1,7 @@
 """Calls every public kazoo client method on our server and on Java's.
 
-Both give the same outcome: the value, or the error's name.  A method that has no
-case here fails, so a new kazoo cannot bring one unnoticed.
+Both servers must give the same value or the same error name.  A method without a test
+case fails the test, so methods added by a new kazoo release are noticed.
 """
 
 from collections.abc import Callable, Iterator
@@ -314,7 +314,7 @@ def test_every_public_method_of_the_client_has_a_case():
 
 
 @pytest.mark.parametrize("name", CASES)
-def test_our_server_and_the_java_server_give_the_same_outcome(
+def test_kazoo_method_has_the_same_result_on_our_server_and_java(
     servers: tuple[Server, ...], name: str
 ):
     our_result, java_result = (outcome(server, name) for server in servers)

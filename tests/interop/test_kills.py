@@ -14,9 +14,9 @@ pytestmark = [pytest.mark.interop, pytest.mark.stories, pytest.mark.timeout(900)
 def logged_twice(log):
     """Whether Java 3.8.0 asked for transactions that its own log already held.
 
-    No leader can prevent that: see docs/guides/apache-zookeeper.md.
-    Getting any other one twice would be
-    the leader's fault.
+    No leader can prevent that: see docs/guides/apache-zookeeper.md.  The function fails
+    if Java was resent a transaction that it had reported having, which would be the
+    leader's fault.
     """
     claimed = 0
     is_repeated = False

@@ -28,7 +28,7 @@ def states(cli):
     return [node["state"] for node in cli.status()["nodes"]]
 
 
-def test_a_java_leader_is_narrated_explained_and_cut_off(cli, short_timeouts):
+def test_up_why_logs_and_partition_work_with_a_java_leader(cli, short_timeouts):
     assert "LEADING" in cli.up("--impl", "2=java", *short_timeouts)
     assert servers(cli) == ["python", "java", "python"]
     assert "n1, n2" in cli.ok("why", "2")

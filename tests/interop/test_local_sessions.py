@@ -1,7 +1,7 @@
 """Local sessions behave the same on every server of a mixed ensemble.
 
-The cases: both implementations following our leader, our leader itself, then Java's
-leader and our follower.
+The tests cover our leader with a follower of each implementation, then Java's leader
+with our follower.
 """
 
 from pathlib import Path

@@ -1,7 +1,7 @@
 """Sends the same random requests to our server and Java's, and compares replies.
 
-A few clients ask in turn, several requests at a time, lose their connections and come
-back.  For a long run: `RANDOM_SEQUENCES=2000 RANDOM_SEED=1000 pytest
+A few clients take turns sending batches of requests, and sometimes disconnect and
+reconnect.  For a long run: `RANDOM_SEQUENCES=2000 RANDOM_SEED=1000 pytest
 tests/interop/test_random_requests.py`.
 """
 

@@ -1,4 +1,4 @@
-"""Different faults on real Java servers get different, correct first findings."""
+"""`labctl read` reports the right cause first for each fault on real Java servers."""
 
 import shutil
 import subprocess

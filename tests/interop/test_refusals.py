@@ -57,7 +57,7 @@ def test_java_startup_errors_match_the_documentation(tmp_path: Path) -> None:
 @pytest.mark.stories
 @pytest.mark.parametrize("code", [1, 2, 3])
 def test_java_exit_codes_match_the_documentation(code: int, tmp_path: Path) -> None:
-    """The harness derives exit codes from exception types; check it against Java."""
+    """Runs real Java, because the test harness only infers exit codes from errors."""
     row = next(row for row in ROWS if row.java[0] == code)
     process = subprocess.run(
         java(row.write(tmp_path)), capture_output=True, text=True, check=False

@@ -70,7 +70,7 @@ def test_a_candidate_first_votes_for_itself():
     assert notification.config_version(ballot.config) == 0
 
 
-def test_a_leader_answers_a_late_starter_with_its_vote_and_state():
+def test_leader_replies_to_a_looking_server_with_its_vote_and_state():
     body = recorded_message("election", "LEADING")[4:]
     ballot = notification.unpack_notification(body)
     assert (ballot.state, ballot.leader, ballot.peer_epoch) == (PeerState.LEADING, 2, 1)
@@ -92,7 +92,7 @@ def test_every_quorum_packet_survives_decoding_and_encoding(name: str):
 
 
 @pytest.mark.parametrize("name", QUORUM)
-def test_one_chunk_and_single_bytes_give_the_same_packets(name: str):
+def test_packets_parse_the_same_in_one_chunk_or_byte_by_byte(name: str):
     stream = b"".join(
         m.data for m in conversation(name) if m.by == "java" and "SNAP" not in m.what
         and m.what != "snapshot stream"

@@ -90,7 +90,9 @@ def test_multi_operations_survive_decoding_and_encoding():
 
 
 @pytest.mark.parametrize("name", LOGS)
-def test_our_log_of_the_same_transactions_is_the_same_file(name: str, tmp_path: Path):
+def test_our_transaction_log_is_byte_identical_to_the_java_one(
+    name: str, tmp_path: Path
+):
     java_bytes = (DISK / name).read_bytes()
     epoch = txnlog.first_zxid(name) >> 32
     log = TxnLog(Files(tmp_path), preallocate_bytes=PREALLOCATED_BYTES)
@@ -148,7 +150,7 @@ def test_the_tree_of_a_snap_survives_decoding_and_encoding():
     assert parts_of(snapshot.HEADER + serialized) == parts_of(snapshot.HEADER + stream)
 
 
-def test_a_snap_may_arrive_byte_by_byte():
+def test_snapshot_stream_can_be_parsed_byte_by_byte():
     (stream,) = [
         m.data for m in conversation("follower-snap") if m.what == "snapshot stream"
     ]

@@ -1,12 +1,12 @@
 """`make mutants`: small bugs are planted in the node, and the tests must find them.
 
-    make mutants                          every package, and build/mutation.md
+    make mutants                          test all packages; write build/mutation.md
     make mutants ARGS="--package election --seed 7 --count 100"
-    make mutants ARGS="--equivalent"      those judged equivalent: all must survive
-    make mutants ARGS="--report"          the page alone, from what ran last
+    make mutants ARGS="--equivalent"      check that the equivalent mutants survive
+    make mutants ARGS="--report"          only write the report, from saved results
 
-A sample of all mutants is drawn from the seed; what ran last of each package is kept
-in tests/mutation/results.
+The seed selects a sample of the mutants.  Each package's latest results are saved in
+tests/mutation/results.
 """
 
 import argparse
@@ -28,7 +28,7 @@ SIMULATOR_TESTS = (
 SKIPPED_TESTS = (  # slow tests that kill few mutants; regression seeds stay in
     "test_guarantees_hold_under_random_schedules",
     "test_seed_is_deterministic",
-    "test_drill_finds_its_target_bug",
+    "test_targeted_fault_sequence_finds_its_planted_bug",
 )
 REAL_FILES = ("tests/disk/test_real_files.py", "tests/disk/test_real_config_files.py")
 RULE_TESTS = ("tests/unit/test_rules.py",)

@@ -1,7 +1,7 @@
 """Generates the mutations of a source file, one small syntax tree change each.
 
-Only what runs is changed: bodies of functions and constants of a module.  Messages,
-annotations and assertions stay as they are: nobody should test those.
+Only function bodies and module constants are mutated.  Messages, annotations and
+assertions are not, because tests are not expected to cover them.
 """
 
 import ast

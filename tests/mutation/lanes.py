@@ -1,12 +1,12 @@
-"""Runs mutants against tests: a pytest plugin that forks one process for each.
+"""A pytest plugin that runs the tests against each mutant, in a forked process.
 
-pytest has imported and collected everything before the first fork, so a mutant costs
-no more than its tests.  First come those of the file that mirrors the mutant's, then
-all others in order of what they cost, the simulator's last.  The first that fails
-ends the process: the mutant is killed.
+pytest has imported and collected everything before the first fork, so a mutant costs no
+more than its tests.  The mutated module's own tests run first, then the others from
+fastest to slowest, and the simulator's last.  The first failing test ends the process
+and counts the mutant as killed.
 
-Time is counted in seconds of the process, not of the machine: however busy that is,
-a mutant that never ends is found out and a slow one is not.
+Time limits count CPU time rather than wall-clock time, so even on a busy machine an
+endless loop is detected, and a merely slow mutant is not mistaken for one.
 """
 
 import os

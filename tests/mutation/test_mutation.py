@@ -142,7 +142,7 @@ def test_mutant_sample_is_reproducible_and_keys_are_unique(
         assert (ROOT / path).exists(), path
 
 
-def test_report_combines_results_with_recorded_verdicts(
+def test_mutation_report_combines_results_with_manual_reviews(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ):
     mutants: list[Mutant] = sample("election", 7, 3)
@@ -167,7 +167,7 @@ def test_report_combines_results_with_recorded_verdicts(
     assert "not judged yet" in page
 
 
-def test_every_recorded_verdict_refers_to_an_existing_mutant():
+def test_every_manual_review_refers_to_an_existing_mutant():
     keys = {mutant.key for package in MUTANT_COUNTS for mutant in of_package(package)}
     assert {verdict for verdict, _ in report.load_verdicts().values()} <= set(
         report.VERDICT_LABELS

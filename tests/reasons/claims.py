@@ -1,8 +1,8 @@
 """Verifies each factual claim in the English text of an explanation.
 
-A claim is a pattern and a function that verifies it against the recording.
-Whatever no pattern matches may only repeat the numbers of its event, and may not
-compare or count: so a new kind of reason fails here until it has a claim.
+A claim is a pattern and a function that verifies it against the recording.  Text that
+matches no pattern may only repeat its event's numbers, without comparing or counting.
+A new kind of explanation therefore fails until a claim is added for it.
 """
 
 import re

@@ -56,7 +56,7 @@ def test_checker_accepts_explanations_under_a_unanimous_quorum_rule():
     assert check(["up --bug all-must-agree", "kill 1,2", "start 1"]).findings == []
 
 
-def test_tally_without_the_leader_vote_is_explained():
+def test_narration_explains_a_vote_count_without_the_winners_own_vote():
     decision = ElectionDecided("FOLLOWING", 2, 2, 0, 1, (1, 3), 2, 3, "vote", 200)
     record = Record("3.a.1", "lab", 3, "a", 1, 0, (), "machine.py:1", decision)
     assert text(narrate(initial_state((1, 2, 3), ()), record).why, "en") == (

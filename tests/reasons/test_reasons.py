@@ -21,7 +21,7 @@ def captions(sandbox):
 
 
 @pytest.mark.parametrize("commands", [CUT_OFF_LEADER, TWO_LEADERS])
-def test_checker_covers_every_explanation_source_and_finds_no_errors(commands):
+def test_explanation_checker_covers_all_outputs_and_finds_no_errors(commands):
     checker = check(commands)
     assert checker.findings == []
     sources = {"narration", "caption", "frame", "why", "why --event", "votes"}
@@ -48,7 +48,9 @@ def test_checker_covers_every_explanation_source_and_finds_no_errors(commands):
         (TWO_LEADERS, "deviation", "{count}"),
     ],
 )
-def test_checker_finds_a_false_sentence(monkeypatch, commands, key, false_sentence):
+def test_explanation_checker_detects_a_false_statement(
+    monkeypatch, commands, key, false_sentence
+):
     true_sentence = phrase._template
     monkeypatch.setattr(
         phrase,
@@ -58,7 +60,7 @@ def test_checker_finds_a_false_sentence(monkeypatch, commands, key, false_senten
     assert check(commands).findings
 
 
-def test_why_compares_only_received_votes():
+def test_why_command_compares_only_votes_that_the_node_received():
     with Sandbox() as sandbox:
         sandbox.run("up")
         sandbox.run("partition leader / rest")
@@ -69,7 +71,7 @@ def test_why_compares_only_received_votes():
     assert "over n1: n3's vote is better: same epoch 1, same zxid 0x0" in elected
 
 
-def test_caption_of_a_read_shows_the_value_as_the_answer():
+def test_caption_of_a_read_shows_the_returned_value():
     with Sandbox() as sandbox:
         sandbox.run("up")
         sandbox.run("do 'create /hello world' 'get /hello' 'create /empty'")
@@ -79,7 +81,7 @@ def test_caption_of_a_read_shows_the_value_as_the_answer():
         assert headings[-1] == "The client hears: empty is saved."
 
 
-def test_two_leaders_are_reported_with_the_changed_rule():
+def test_split_brain_report_names_the_changed_quorum_rule():
     with Sandbox() as sandbox:
         for command in TWO_LEADERS:
             sandbox.run(command)

@@ -64,7 +64,7 @@ def pattern_of(kind):
     return re.sub(r"\\\{\w+\\\}", ".+", re.escape(english))
 
 
-def test_every_bug_has_a_verdict_or_is_documented_as_unobservable():
+def test_every_planted_bug_is_observable_or_documented_as_unobservable():
     assert sorted([*HARMS, *UNOBSERVED_BUGS]) == sorted(BUGS)
     for page in ("simulation.md", "simulation.zh.md"):
         guide_text = (ROOT / "docs" / "guides" / page).read_text(encoding="utf-8")
@@ -73,7 +73,7 @@ def test_every_bug_has_a_verdict_or_is_documented_as_unobservable():
 
 @pytest.mark.torture
 @pytest.mark.parametrize("bug", HARMS)
-def test_planted_bug_triggers_its_verdict_and_correct_servers_do_not(bug):
+def test_violation_is_reported_with_a_planted_bug_but_not_without(bug):
     kind, commands = HARMS[bug]
     if commands[0].startswith("sim"):
         assert any(re.fullmatch(pattern_of(kind), harm) for harm in sim_harms(bug))
@@ -86,7 +86,7 @@ def test_planted_bug_triggers_its_verdict_and_correct_servers_do_not(bug):
     assert check([f"{commands[0]} --bug {bug}", *commands[1:]]).findings == []
 
 
-def test_verdict_is_shown_by_command_status_replay_and_page():
+def test_violation_appears_in_command_output_status_replay_and_html():
     english = "/b was acknowledged and is now gone: n1 serves without it"
     chinese = "/b 已被确认，现在却不见了：正在服务的 n1 上没有它"
     with Sandbox() as sandbox:
@@ -133,7 +133,7 @@ def test_sim_reports_a_violation_that_no_client_observed():
     assert re.search(r"^ check +\S", result.out, re.MULTILINE)
 
 
-def test_every_kind_of_verdict_has_a_sentence():
+def test_every_kind_of_violation_has_a_message():
     sources = [path.read_text("utf-8") for path in ROOT.glob("simulator/monitor/*.py")]
     pattern = r'(?:Verdict\(|_report\(|kind = (?:"[\w-]+" if .* else )?)"([\w-]+)"'
     kinds = {*re.findall(pattern, "".join(sources)), "lost-update"}
@@ -142,7 +142,7 @@ def test_every_kind_of_verdict_has_a_sentence():
     assert {kind for kind, _ in HARMS.values()} <= kinds
 
 
-def test_bug_exercise_hides_the_verdict_and_the_changed_rule(tmp_path):
+def test_find_the_bug_exercise_hides_the_violation_and_the_changed_rule(tmp_path):
     counting_exercise, sessions = (
         library.find(f"bug-{name}") for name in ("counting", "sessions")
     )
@@ -162,7 +162,7 @@ def test_bug_exercise_hides_the_verdict_and_the_changed_rule(tmp_path):
 
 
 @pytest.mark.torture
-def test_why_keeps_votes_of_decided_servers_after_a_new_round():
+def test_why_command_still_shows_decided_votes_after_a_new_round():
     _, commands = HARMS["leader-behind-follower"]
     steps = commands[1:]
     for step in (

@@ -10,6 +10,7 @@ COMMIT/simulated.tar.gz   a LABCTL_HOME with a simulated lab
 COMMIT/simulated.json     that lab's status
 COMMIT/link.txt           a browser link to the same run
 
-All of it is written by that commit's own code: `python -m tests.released COMMIT`.
-An entry is added for the commit that a new format replaces, and its name to `RELEASED`.
+These files are written by that commit's own code: `python -m tests.released COMMIT`.
+Before changing a format, generate them for the last commit with the old format, and add
+that commit to `RELEASED`.
 """

@@ -1,4 +1,4 @@
-"""`python -m tests.released COMMIT` writes an entry with that commit's own code."""
+"""`python -m tests.released COMMIT` stores test data written by that commit's code."""
 
 import sys
 

@@ -1,4 +1,4 @@
-"""The fields of every JSON document that `labctl` prints, as `status nodes[].state`."""
+"""Lists the fields of labctl's JSON output, in the form `status nodes[].state`."""
 
 import json
 from collections.abc import Callable, Iterator

@@ -9,10 +9,9 @@ HERE = Path(__file__).parent
 
 
 def unpacked(entry: str, home: Path, first_port: int = 0) -> Path:
-    """Unpack the entry's home here; `first_port` for a lab whose servers will run.
+    """Unpack a release's LABCTL_HOME; pass `first_port` if its servers will run.
 
-    Its files name the folder that it was made in, and its ports; nothing else of
-    them is changed.
+    Only the directory paths and port numbers in its files are rewritten.
     """
     with tarfile.open(HERE / entry / "home.tar.gz") as archive:
         archive.extractall(home, filter="data")

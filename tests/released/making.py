@@ -1,4 +1,4 @@
-"""Creates a release's stored entry by running that commit's own code."""
+"""Generates a release's stored test data by running that commit's own code."""
 
 import shlex
 import shutil
@@ -36,7 +36,7 @@ SIMULATED_COMMANDS = (
 
 
 def make(commit: str) -> Path:
-    """Write the entry of this commit; return its folder."""
+    """Write this commit's compatibility test data; return its folder."""
     entry = HERE / commit
     entry.mkdir(exist_ok=True)
     home = Path(f"/tmp/quorumlab-home-{commit}")  # written into the files there

@@ -149,7 +149,7 @@ def testing() -> Iterator[str]:
 
 
 def events() -> Iterator[str]:
-    """Yield what a recording holds, by the version of its format."""
+    """Yield every event field's name, prefixed with the recording format version."""
     node = import_module("node.events")
     for name, kind in node.EVENTS.items():
         yield from (f"event {node.SCHEMA_VERSION} {name}.{at}" for at in kind._fields)

@@ -1,7 +1,7 @@
-"""A lab that a released site saved in the browser still opens, and so does its link.
+"""A lab saved in the browser by a released site still opens, as does its link.
 
-`browser.json.gz` is the record that Chromium held in IndexedDB after some unrelated
-play and the first step of "The leader dies", which had earned 6 of 12 points.
+`browser.json.gz` is Chromium's IndexedDB record, saved after some unrelated commands
+and the first step of the exercise "The leader dies", with 6 of 12 points earned.
 """
 
 import gzip
@@ -60,7 +60,7 @@ def test_link_reproduces_the_events_the_release_recorded(tab):
 
 
 @pytest.mark.parametrize("changed", [False, True])
-def test_response_reports_whether_a_saved_lab_replays_differently(tab, changed):
+def test_browser_lab_reports_whether_a_saved_lab_replays_differently(tab, changed):
     restore(tab, json.loads(RECORD)["state"])
     if changed:
         script = read_script(tab.box.folder)
@@ -87,7 +87,7 @@ RELEASED_DIGESTS = {
 }
 
 
-def test_link_with_all_common_commands_gives_the_released_events(tab):
+def test_shared_link_gives_the_same_events_as_in_the_last_release(tab):
     ask(tab, "follow", link="&".join(f"do={line}" for line in RELEASED_DIGESTS))
     digests = [command.digest for command in tab.box.commands]
     assert digests == list(RELEASED_DIGESTS.values())

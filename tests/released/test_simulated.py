@@ -1,4 +1,4 @@
-"""A simulated lab and a browser link of a released state still open and run."""
+"""A simulated lab and a browser link made by an earlier release still open and run."""
 
 import json
 from contextlib import closing
@@ -25,7 +25,7 @@ def stored_status(entry):
 
 
 @pytest.mark.parametrize("entry", ENTRIES)
-def test_simulated_lab_keeps_its_state_data_and_history(entry, tmp_path):
+def test_simulated_lab_from_a_release_keeps_its_state_data_and_history(entry, tmp_path):
     cli = Cli(unpacked_simulation(entry, tmp_path), 0)
     assert status_summary(cli.status()) == status_summary(stored_status(entry))
     assert "/fig = ripe" in cli.ok("do", "get /fig")
@@ -36,7 +36,7 @@ def test_simulated_lab_keeps_its_state_data_and_history(entry, tmp_path):
 
 
 @pytest.mark.parametrize("entry", ENTRIES)
-def test_browser_link_leads_to_the_same_lab(entry, tmp_path):
+def test_shared_link_from_a_release_reproduces_the_same_lab_state(entry, tmp_path):
     link = (HERE / entry / "link.txt").read_text(encoding="utf-8").strip()
     with closing(Tab(tmp_path)) as tab:
         ask(tab, "follow", link=link)

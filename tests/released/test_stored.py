@@ -87,14 +87,14 @@ def test_stored_submission_keeps_its_score(cli: Cli) -> None:
 
 
 def test_released_solutions_still_earn_full_marks(tmp_path: Path) -> None:
-    """That release solved them in its simulator, which cannot do broken-ensemble."""
+    """Release eb8646a solved every exercise but broken-ensemble in its simulator."""
     folder = HERE / "eb8646a" / "solutions"
     report = json.loads(Cli(tmp_path, 0).ok("grade", str(folder), "-f", "json"))
     assert [submission["percent"] for submission in report["submissions"]] == [100] * 20
 
 
 def test_changed_lab_json_fields_require_a_higher_format_number(tmp_path: Path) -> None:
-    """Changing `lab.json` needs a higher FORMAT and an entry of the prior commit."""
+    """To change `lab.json`, raise FORMAT_VERSION and store the old format's data."""
     folder = unpacked(RELEASED[-1], tmp_path / "home") / "labs" / "default"
     released_json = json.loads((folder / "lab.json").read_text(encoding="utf-8"))
     topology = load(folder)

@@ -78,7 +78,7 @@ def test_every_released_json_field_is_printed_for_a_stopped_lab(
 
 @pytest.fixture(scope="module")
 def printed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[set[str]]:
-    """The fields that today's `labctl` prints of a lab whose servers run."""
+    """The JSON fields that the current `labctl` prints for a running lab."""
     for cli in labs(tmp_path_factory.mktemp("live") / "home"):
         cli.up("--observers", "1")
         yield fields(cli.ok, LIVE_COMMANDS, "json")

@@ -8,17 +8,17 @@
     window 1 2             server 1 remembers only its last 2 transactions
     epochs 1 2 2           acceptedEpoch and currentEpoch of server 1
     boot 1 2               start servers
-    deliver 1->2           hand over the oldest message from 1 to 2
+    deliver 1->2           deliver the oldest message from 1 to 2
     lose 1->2              drop it
-    settle                 hand over everything, until nothing moves any more
-    join 1                 start server 1; the others tell it who leads; it calls
-    talk                   the same, but disks finish nothing
-    stop 1                 server 1 is paused: it hears nothing (`cont 1`)
+    settle                 deliver all messages and finish all syncs, until idle
+    talk                   like `settle`, but no disk sync finishes
+    join 1                 start server 1 and exchange only its votes
+    stop 1                 pause server 1 (`cont 1` resumes it)
     beat 3 4               four times: the tick timer of server 3, then talk
-    elect 3 1 2            settle, then 3, 1 and 2 end their last wait, settle
+    elect 3 1 2            settle, fire the finalize timers of 3, 1 and 2, settle
     fire 1 finalize        a timer of server 1 comes due
     tick 3 4               the tick timer of server 3 comes due four times
-    stale 1 finalize       a timer comes due that was stopped long ago
+    stale 1 finalize       fire a timer that was already cancelled
     synced 1               the disk of server 1 has finished its fdatasync
     write 2                a client of leader 2 writes
     sync 1                 a client of server 1 asks for `sync`
@@ -26,24 +26,24 @@
     revalidate 1 77        session 77 moves to server 1
     verdict 3->1 77 alive  the leader's answer to that, or `gone`
     oracle 2 alone         server 2 hears that the other one is dead, or `both`
-    restore 3 1:1          leader 3 is given a tree that holds this
-    counter 3 xfffffffe    so many transactions lie behind leader 3
+    restore 3 1:1          leader 3 is given a tree with these transactions
+    counter 3 xfffffffe    set the zxid counter of leader 3
     crash 1                power cut: what was not synced is lost
     break 1-3              their quorum connection breaks
-    cut 1-3                nothing passes between them any more
-    heal 1-3               it passes again
-    vote 2->1 LOOKING 2 1:5 1 1      a vote out of nowhere: leader zxid round epoch
-    send 1->3 ACK 1:7      a packet out of nowhere
-    call 9->3              a stranger opens a quorum connection to server 3
-    send 9->3 FOLLOWERINFO 5:0 as 1    and claims to be server 1, which accepted 5
+    cut 1-3                block all messages between them
+    heal 1-3               unblock them
+    vote 2->1 LOOKING 2 1:5 1 1      inject a vote: leader zxid round epoch
+    send 1->3 ACK 1:7      inject a packet
+    call 9->3              a non-member opens a quorum connection to server 3
+    send 9->3 FOLLOWERINFO 5:0 as 1    and claims to be server 1, acceptedEpoch 5
     wrote 1->3             1 has written a piece of its tree for 3
     read 1->3              3 has read a piece of the tree of 1
     tree 1                 show what server 1 has applied
-    wires                  show what is on its way
-    state 1                show what server 1 is, and what is on its disk
-    quietly COMMAND        play it without writing the answers down
+    wires                  show the messages in flight
+    state 1                show the role and the disk of server 1
+    quietly COMMAND        run a command without recording its output
 
-`pytest --rewrite` writes the answers again; read the diff before you keep it.
+`pytest --rewrite` regenerates the expected output; review the diff afterwards.
 """
 
 from collections import deque

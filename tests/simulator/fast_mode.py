@@ -57,10 +57,11 @@ def run_schedule(
 ) -> Result:
     """Run one schedule to its end, or to the first violated guarantee.
 
-    `nodes` is how many vote (0: drawn); `play` explains `kinds`, `biased` and `drill`.
-    `purging` servers remove old snapshots and logs; `expiring` clients make containers
-    and TTL nodes; `reconfiguring` ensembles grow and shrink; `grouped` ones decide by
-    groups of voters; in `relaying` ones followers serve three observers.
+    `nodes` is the number of voters (0: random).  See `simulator.schedule.play` for
+    `kinds`, `biased` and `drill`.  The flags add features: `purging` deletes old
+    snapshots and logs, `expiring` adds container and TTL nodes, `reconfiguring` adds
+    reconfigs, `grouped` uses hierarchical quorums, and `relaying` adds three observers
+    that connect to followers.
     """
     rng = Random(seed)
     voters = nodes or VOTERS_BY_DRILL.get(drill, 0)

@@ -1,8 +1,8 @@
 """The packet and state pairs, and the sync plans, that a full run must cover.
 
-At least one schedule in thirty reaches each of `ALWAYS_REACHED`, so a run of a thousand
-must not miss any. Those in `RARELY_REACHED` are rare, or impossible with our own
-servers; the reason says which.
+Each entry of `ALWAYS_REACHED` occurs in at least one schedule in thirty, so a run of a
+thousand schedules must reach them all. The entries of `RARELY_REACHED` are rare, or
+impossible with our own servers; each has a reason that says which.
 """
 
 ALWAYS_REACHED = frozenset(

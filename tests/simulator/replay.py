@@ -1,4 +1,4 @@
-"""Replay one seed of the test suite's search, and print every event of it."""
+"""Replays one seed of the simulator tests, and prints all its events."""
 
 import argparse
 import sys

@@ -86,7 +86,9 @@ def test_every_planted_bug_is_found_in_a_simulated_lab() -> None:
     assert codes == dict.fromkeys(names, 8)
 
 
-def test_a_failing_seed_is_replayed(capsys: pytest.CaptureFixture[str]) -> None:
+def test_seed_option_replays_a_failing_simulation(
+    capsys: pytest.CaptureFixture[str],
+) -> None:
     with planted("half-is-enough"):
         broken = run_schedule(3).broken
     assert main(["--seed", "3", "--bug", "half-is-enough"]) == broken
@@ -112,7 +114,7 @@ def parameters(function: Callable[..., object]) -> list[tuple[object, bool]]:
 
 @pytest.mark.parametrize("name", BUGS)
 def test_planted_bug_has_the_signature_of_the_function_it_replaces(name: str) -> None:
-    """A mismatch would raise a TypeError, which would count as finding the bug."""
+    """A wrong signature raises TypeError, which would count as finding the bug."""
     for owner, attribute, replacement in BUGS[name].patches:
         original = getattr(owner, attribute)
         if callable(original):

@@ -30,7 +30,7 @@ TARGET_BUGS = {
 
 
 @pytest.mark.parametrize("name", [drill.__name__ for drill in DRILLS])
-def test_correct_servers_pass_every_drill(name: str) -> None:
+def test_correct_servers_pass_every_targeted_fault_sequence(name: str) -> None:
     result = run_schedule(0, drill=name)
     assert not result.broken, (
         f"{result.broken}\nreplay: run_schedule(0, drill={name!r})"
@@ -39,7 +39,7 @@ def test_correct_servers_pass_every_drill(name: str) -> None:
 
 
 @pytest.mark.parametrize("bug", TARGET_BUGS)
-def test_drill_finds_its_target_bug(bug: str) -> None:
+def test_targeted_fault_sequence_finds_its_planted_bug(bug: str) -> None:
     with planted(bug):
         drill = TARGET_BUGS[bug]
         assert any(

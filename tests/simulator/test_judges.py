@@ -395,7 +395,7 @@ def test_early_session_expiry_is_a_violation() -> None:
         checker.expired(2, SESSION, 6000)
 
 
-def test_unreported_session_touch_is_a_violation() -> None:
+def test_learner_ping_that_omits_an_active_session_is_a_violation() -> None:
     checker = sessions()
     checker.learner_heard(1, SESSION)
     checker.pinged(1, {SESSION: 1200})

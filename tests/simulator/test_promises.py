@@ -42,7 +42,7 @@ def test_server_with_a_newer_accepted_epoch_stays_out_and_retries_slowly() -> No
     )
 
 
-def test_leader_that_needs_the_excluded_server_picks_a_newer_epoch() -> None:
+def test_leader_picks_a_newer_epoch_if_its_quorum_needs_a_server_ahead_of_it() -> None:
     world, bound = world_with_a_promise([])
     world.end(world.hosts[2], KILL)
     world.run(20_000)
@@ -52,7 +52,7 @@ def test_leader_that_needs_the_excluded_server_picks_a_newer_epoch() -> None:
     assert bound.server.peer.serving
 
 
-def test_excluded_server_rejoins_after_enough_leader_changes() -> None:
+def test_server_with_a_newer_accepted_epoch_rejoins_after_enough_elections() -> None:
     world, _ = world_with_a_promise([])
     for _ in range(PROMISED_EPOCH):
         world.run(10_000)

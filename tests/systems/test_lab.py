@@ -72,7 +72,7 @@ def test_down_removes_a_lab_while_load_and_watch_are_running(cli):
     wait_for(lambda: not any(map(is_alive, pids)), "every process has ended")
 
 
-def test_the_fixture_partitions_and_pauses(zookeeper_lab):
+def test_fixture_partition_and_pause_each_cause_a_failover(zookeeper_lab):
     lab = zookeeper_lab
     for fault, target in ((lab.partition, "leader / rest"), (lab.pause, "leader")):
         before = lab.leader
@@ -84,7 +84,7 @@ def test_the_fixture_partitions_and_pauses(zookeeper_lab):
         assert client.create("/after") == "/after"
 
 
-def test_a_server_takes_more_clients_than_one_select_can_watch():
+def test_server_accepts_more_clients_than_the_select_fd_limit():
     settings = {"maxClientCnxns": 0, "tickTime": 2000}
     with (
         ZooKeeperLab(runtime="process", settings=settings) as lab,

@@ -48,7 +48,7 @@ def linearizable(*operations: Operation) -> bool:
     return is_linearizable(operations, None, step)
 
 
-def test_calls_that_overlap_may_take_either_order() -> None:
+def test_overlapping_calls_are_linearizable_in_either_order() -> None:
     first, second = write(2, 9, "b", 2), write(3, 8, "c", 1)
     assert linearizable(create(0, 1), first, second, read(10, 11, "b", 2))
     assert not linearizable(create(0, 1), first, second, read(10, 11, "c", 1))
@@ -58,11 +58,11 @@ def test_a_write_that_returned_cannot_come_after_a_later_call() -> None:
     assert not linearizable(create(0, 1), write(2, 3, "b", 2), write(4, 5, "c", 1))
 
 
-def test_a_stale_read_is_found() -> None:
+def test_stale_read_is_not_linearizable() -> None:
     assert not linearizable(create(0, 1), write(2, 3, "b", 1), read(4, 5, "a", 0))
 
 
-def test_a_lost_write_is_found() -> None:
+def test_lost_write_is_not_linearizable() -> None:
     assert not linearizable(create(0, 1), create(2, 3, "c"))
 
 

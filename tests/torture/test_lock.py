@@ -1,7 +1,7 @@
 """kazoo's Lock under stalled commits, dropped connections and leader kills.
 
-The sessions outlast the test. So any two holders at once are a failure, and a node that
-its owner has lost track of would block everybody for good.
+No session expires during the test, so two simultaneous holders are always a failure,
+and an orphaned lock znode would block all clients forever.
 """
 
 import socket
@@ -108,7 +108,7 @@ def wait_for_everyones_turn(ensemble: Ensemble, contenders: list[Contender]) -> 
     ensemble.wait_for(done, "every contender has held the lock again")
 
 
-def test_lock_has_one_holder_no_orphan_and_everyone_gets_it(tmp_path, seed):
+def test_lock_stays_exclusive_and_every_client_acquires_it_under_faults(tmp_path, seed):
     rng = Random(seed)
     holders: set[str] = set()
     stop = Event()

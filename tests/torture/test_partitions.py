@@ -1,8 +1,8 @@
 """Under partitions the majority keeps serving, and a minority acknowledges nothing.
 
-Each fault is a list of directions that are cut by the nodes' own link faults, so that
-peers fall silent and no connection is reset.  One client is pinned to each
-server; the others roam.
+Each partition is a list of one-way links, cut by the nodes' own link faults, so peers
+go silent but no connection is reset.  One client is pinned to each server; the other
+clients may use any server.
 """
 
 import time

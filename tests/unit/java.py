@@ -1,9 +1,10 @@
-"""A conversation recorded with Apache ZooKeeper 3.8.0, standalone, from Debian.
+"""Client traffic recorded from Debian's standalone Apache ZooKeeper 3.8.0.
 
-Three clients, one request at a time; after each one every client's frames up to
-the answer of a ping.  Left out are the requests that newer releases answer in
-another way: checkWatches, exists without READ, whoAmI, create flags 5 and 6,
-`check` by itself, the configuration's node.
+Three clients send one request at a time.  After each request, every client sends a
+ping, and the frames that it receives up to the ping's reply are recorded.  Requests
+that newer releases answer differently are omitted: checkWatches, exists without READ,
+whoAmI, create flags 5 and 6, `check` outside a multi, and requests for the config
+znode.
 """
 
 import json

@@ -200,7 +200,7 @@ def test_reads_behind_a_write_are_answered_a_few_at_a_time(written, op, read) ->
     assert answered == [(xid, Err.OK) for xid in range(1, 202)]
 
 
-def test_a_client_is_not_read_while_too_many_bytes_await_their_commit() -> None:
+def test_reading_from_a_client_pauses_while_too_many_bytes_are_uncommitted() -> None:
     server = Standalone()
     port = ClientPort([], Mock(service=server.service, now_ms=int), keepalive=False)
     transport = Mock(get_write_buffer_size=int, is_closing=bool)

@@ -118,7 +118,7 @@ def test_conflicting_client_addresses_are_rejected(written: Write):
         load_config(written("clientPortAddress=10.0.0.2", servers=servers))
 
 
-def test_overridden_line_produces_a_warning(written: Write):
+def test_config_line_overridden_by_a_later_line_produces_a_warning(written: Write):
     path = written("server.3=127.0.0.1:2884:3884", "tickTime=2000")
     text = "server.3 is ignored here: line 10 sets it"
     assert load_config(path).warnings == (f"{path}:6: {text}",)

@@ -80,7 +80,7 @@ def test_revalidation_result_is_routed_to_the_requester(harness: RelayHarness) -
     assert harness.heard == [(S + 1, True), (S, False)]
 
 
-def test_own_pending_revalidation_is_not_routed_to_an_observer(harness):
+def test_reply_to_the_followers_own_revalidation_is_not_sent_to_an_observer(harness):
     harness.relay.claim(S, UP)
     harness.move(FIRST_LINK)
     harness.sent.clear()
@@ -105,7 +105,7 @@ def test_request_from_the_old_server_of_a_moved_session_is_dropped(
 
 
 def test_sync_of_a_moved_session_is_still_answered(harness: RelayHarness) -> None:
-    """Otherwise each later sync reply would be matched to the previous request."""
+    """Sync replies are matched by order, so dropping one would misroute the rest."""
     harness.move(SECOND_LINK)
     harness.sent.clear()
     harness.forward(FIRST_LINK, Op.SYNC)

@@ -95,7 +95,7 @@ def test_unsupported_security_setting_prevents_startup(line: str) -> None:
         "quorum.auth.kerberos.servicePrincipal=zk/_HOST",
     ],
 )
-def test_ignored_key_that_enables_no_protection_only_warns(line: str) -> None:
+def test_ignored_key_without_security_impact_only_produces_a_warning(line: str) -> None:
     assert len(config_of(line).warnings) == 1
 
 
@@ -105,13 +105,15 @@ def test_misspelled_tls_key_gets_a_suggestion() -> None:
 
 
 @pytest.mark.parametrize("line", JOINED_LINES)
-def test_secret_joined_to_another_line_stops_the_start_unquoted(line: str) -> None:
+def test_secret_merged_into_another_line_is_rejected_without_being_shown(
+    line: str,
+) -> None:
     with pytest.raises(ConfigError, match=r"cfg:2: .* on a line of its own") as error:
         config_of(line)
     assert SECRET not in str(error.value)
 
 
-def test_password_and_subject_may_look_like_settings() -> None:
+def test_password_or_subject_containing_an_equals_sign_is_accepted() -> None:
     subject = "X509AuthenticationProvider.superUser=CN=ssl.example.org,O=lab"
     assert config_of(subject, "ssl.keyStore.password=password=1").warnings == ()
 
@@ -138,7 +140,7 @@ def test_fips_mode_refuses_digest_md5(tmp_path: Path) -> None:
         auth_settings(config_of(line, "fips-mode=true"))
 
 
-def test_with_https_the_plain_metrics_port_opens_only_on_request() -> None:
+def test_https_metrics_disable_the_http_port_unless_it_is_configured() -> None:
     assert config_of(PROMETHEUS).metrics_port == 7000
     config = config_of(*HTTPS)
     assert (config.metrics_port, config.metrics_https_port) == (0, 7443)

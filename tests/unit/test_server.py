@@ -142,7 +142,7 @@ def request_sessions(server: Server, *sessions: int) -> None:
     server.settle()
 
 
-def test_requests_are_batched_while_two_batches_are_in_flight(
+def test_new_requests_wait_while_two_proposal_batches_are_in_flight(
     world: StubEnvironment, standalone: Server
 ) -> None:
     request_sessions(standalone, 1)
@@ -169,10 +169,10 @@ def test_proposal_batch_is_limited_in_bytes(
     assert len(world.store.appended) == 40
 
 
-def test_revalidation_first_proposes_the_queued_requests(
+def test_queued_requests_are_proposed_before_a_session_is_revalidated(
     world: StubEnvironment, standalone: Server
 ) -> None:
-    """Otherwise an old connection's write could commit after the new one opens."""
+    """A session's queued writes must be proposed before it resumes elsewhere."""
     request_sessions(standalone, 1)
     request_sessions(standalone, 2)
     request_sessions(standalone, 3)

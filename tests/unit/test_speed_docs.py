@@ -17,7 +17,7 @@ def test_performance_pages_match_the_benchmark_results() -> None:
         assert "| --- | ---: |" in text
 
 
-def test_model_fit_recovers_the_generating_parameters() -> None:
+def test_benchmark_model_fit_recovers_known_parameters() -> None:
     points = [
         Point(voters, observers, 1 + n / 2, 0.2 + n / 10, 2e6 / cpu_us, cpu_us)
         for voters, observers in ((3, 0), (5, 0), (9, 0), (3, 2), (3, 6))

@@ -8,7 +8,7 @@ from node.wire.client import Op
 from tests.unit.clients.asking import set_data
 
 
-def test_one_write_takes_one_system_call_per_message_and_four_for_the_log(monkeypatch):
+def test_write_costs_one_system_call_per_message_plus_four_for_logging(monkeypatch):
     monkeypatch.setattr(steps, "ROUNDS", 1)
     tallies = steps.count("set", 1, steps.FOLLOWER)
     calls = {sid: tally.counts["system calls"] for sid, tally in tallies.items()}

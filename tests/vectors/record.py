@@ -1,8 +1,8 @@
 """Records the vectors from Apache ZooKeeper 3.8.0: `python -m tests.vectors.record`.
 
-The recorder plays an election peer, a follower, an observer, a leader and a
-client against real Java servers, and keeps every message both sides say.  Run
-it again only to record more: the committed vectors are the reference.
+The recorder plays an election peer, a follower, an observer, a leader and a client
+against real Java servers, and saves the messages of both sides.  Run it again only to
+record more: the committed vectors are the reference.
 """
 
 import json

@@ -203,7 +203,7 @@ def _create(options: StartOptions, folder: Path, origin: Origin) -> Attempt:
 
 
 def _new_origin(folder: Path) -> Origin:
-    """Return a new attempt's metadata, with the history of the one it replaces."""
+    """Return a new attempt's metadata, keeping the counts of any replaced attempt."""
     token = secrets.token_hex(8)
     if not folder.exists():
         return Origin(token)
@@ -385,7 +385,7 @@ def records(attempt: Attempt, console: Console) -> list[Record]:
 
 
 def _all_records(attempt: Attempt, console: Console, *, newer: bool) -> list[Record]:
-    """Return the journal and the kept records; with `newer`, the lab's later ones."""
+    """Return the journal and saved lab records; `newer` adds the unsaved records."""
     path = attempt.folder / EVIDENCE_FILE
     kept = load(path).records if path.exists() else ()
     kept_ids = {record.id for record in kept}

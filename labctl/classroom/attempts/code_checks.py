@@ -61,7 +61,7 @@ def record_and_show(console: Console, source: Source, report: Report) -> None:
 
 
 def _counts_earlier_file(step: Step, marks: Marks, report: Report) -> bool:
-    """Return whether a step has points for a stage that this check did not pass."""
+    """Return whether an earlier check passed a stage of this step that now fails."""
     passed = {mark.id for mark in marks.of(step.id) if mark.passed}
     return any(
         f"{step.id}/{check.id}" in passed

@@ -1,7 +1,7 @@
-"""The student's checked files, as an attempt stores them and a submission carries them.
+"""Stores the student's checked source files in an attempt and in its submission.
 
-Each is kept with the results that its functions returned, so that a grader can repeat
-the check without running it.  Nothing here runs student code.
+Each file is kept with its functions' return values, so that a grader can repeat the
+check without running the file. Nothing here runs student code.
 """
 
 import base64

@@ -68,7 +68,7 @@ def next_action(active: Attempt, console: Console) -> str:
 
 
 def _was_just_run(active: Attempt, step: Step, command: Command) -> bool:
-    """Return whether a command that leaves no event was the student's last one."""
+    """Return whether the student has just run this read-only command."""
     events = events_of(CommandGiven, attempt.journal_of_step(active))
     is_last = bool(events) and events[-1].words[0] == command[1]
     return is_last and not step.is_exhibit and not actions_of(command)

@@ -1,8 +1,8 @@
 """Exercises share a lab, but a command counts only for the active attempt.
 
 Before a command changes the lab, every other attempt in that lab is paused: it keeps
-its events so far, and ignores all later ones. When a paused attempt gives its next
-command, its own commands first rebuild the lab as it left it.
+its events so far, and ignores all later ones. When the student returns to a paused
+attempt, its recorded commands are replayed first to restore the lab.
 """
 
 from collections.abc import Callable, Sequence

@@ -28,7 +28,7 @@ class Action(NamedTuple):
         return f"{self.verb} {self.values or ','.join(map(str, self.nodes))}".strip()
 
     def fulfils(self, expected: "Action") -> bool:
-        """Return whether this matches the expected action; a role fits any node."""
+        """Return whether this matches `expected`; a role selector matches any node."""
         same_command = self.verb == expected.verb and self.values == expected.values
         return same_command and expected.nodes in ((), self.nodes)
 

@@ -1,8 +1,8 @@
 """Keeps an attempt's journal in order with a simulated lab's virtual time.
 
-Scores depend on the order of journal events and the lab's events.  So a lab that
-comes up during an attempt begins after all that the attempt has recorded, and the
-attempt uses the lab's clock (`AttemptClock`).
+Scores depend on the order of journal events and the lab's events. So the clock of a lab
+created during an attempt starts after the attempt's last event, and the attempt uses
+the lab's clock (`AttemptClock`).
 """
 
 from labctl.classroom.attempts import attempt

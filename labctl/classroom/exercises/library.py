@@ -28,7 +28,7 @@ def code_files() -> list[Path]:
 def find(name: str, variant: str = "", *, personal: bool = False) -> Exercise:
     """Load the version of an exercise, by id or path, that a new attempt would use.
 
-    Unless the attempt is `personal`, that is the newest version without cases.
+    Unless `personal` is set, versions with per-student cases are skipped.
     """
     newest_first = [*reversed(versions(path_of(name)).values())]
     suitable = (

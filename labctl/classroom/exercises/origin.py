@@ -6,7 +6,7 @@ from labctl.classroom.exercises.exercise import seed_of
 
 
 class Origin(NamedTuple):
-    """An attempt's identity and history; the defaults fit older stored attempts."""
+    """An attempt's id and restart history; fields missing in old files get defaults."""
 
     token: str = ""  # random; two submissions with the same token are one attempt
     restarts: int = 0  # how often `--again` replaced an earlier attempt

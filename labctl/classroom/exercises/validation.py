@@ -31,7 +31,7 @@ def review(path: Path) -> tuple[list[Text], list[Text]]:
 
 
 class ExerciseFile(CheckedYaml):
-    """An exercise's data, also checked for what a schema cannot express."""
+    """A validated exercise file: checked against the schema, then by extra rules."""
 
     def __init__(self, path: Path) -> None:
         super().__init__(path, SCHEMA, Text("ex.file.hint"), collect=True)

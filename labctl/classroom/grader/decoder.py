@@ -121,7 +121,7 @@ def _fault_words(event: Any) -> Args:
 
 
 def _with_targets(args: Args, sids: Sequence[int]) -> Args:
-    """Aim a command at the nodes that its event names; 0 is no node."""
+    """Return the arguments with `sids` as the target nodes, ignoring id 0."""
     name, *rest = args
     nodes = [str(sid) for sid in sids if sid]
     if name == "do":

@@ -76,7 +76,7 @@ class Graded(NamedTuple):
 
     @property
     def is_common(self) -> bool:
-        """Whether the student got the default case by starting without a name."""
+        """Whether the student gave no name, and so got the unpersonalized exercise."""
         is_anonymous = bool(self.origin.token) and not self.origin.personal
         return is_anonymous and library.has_cases(self.exercise)
 
@@ -94,7 +94,7 @@ class Graded(NamedTuple):
         return remarks
 
     def notes(self, lang: str) -> list[str]:
-        """Return the remarks as strings, and the scoring rule if it is lenient."""
+        """Return the remarks, plus the scoring rule if wrong predictions can score."""
         notes = self.remarks()
         if self.marks and not self.marks.exercise.correct_only:
             notes.append(self.marks.exercise.scoring_rule)

@@ -76,7 +76,7 @@ def verify(
 def can_rerun(exercise: Exercise) -> bool:
     """Return whether a recording of this exercise holds every command that was run.
 
-    A recipe's clients are not lab commands, and shown logs and runs are precomputed.
+    It does not if the exercise uses recipe clients, or precomputed logs or runs.
     """
     lines = [line for step in exercise.steps for line in step.solution]
     is_complete = all(_rerun_mode(line.split()[1]) != "never" for line in lines)
@@ -96,9 +96,9 @@ def rerun(
 ) -> Rerun:
     """Replay the recording's commands; `seed` is the student's own seed.
 
-    First at their original pace, measured in server ticks, then each as soon as the
-    last has settled: on a busy machine a real lab takes seconds where a simulated one
-    takes none. A result from either run counts.
+    They run twice: at their original pace in server ticks, then without pauses, since a
+    real lab on a busy machine takes seconds where a simulated one takes none. A result
+    from either run counts.
     """
     runs = []
     for gap_ms_max in (GAP_MS_MAX, 0):

@@ -28,7 +28,7 @@ def level_marks(
 ) -> list[Mark]:
     """Return the scores for the level's goal, then for meeting the move target.
 
-    `records` are those of the last try, and `tries` those of all tries.
+    `records` cover only the player's last try; `tries` cover every try.
     """
     played = played_moves(records)
     if puzzle.impossible:

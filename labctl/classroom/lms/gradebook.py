@@ -118,7 +118,7 @@ class Gradebook:
         ]
 
     def _scaled_score(self, result: Graded) -> float:
-        """Scale a score to the exercise's maximum, which variants may not share."""
+        """Scale a score to the exercise's maximum; a variant's maximum may differ."""
         if not result.max_score:
             return 0.0
         return round(result.score * self.maxima[result.exercise] / result.max_score, 2)

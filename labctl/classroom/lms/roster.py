@@ -74,7 +74,7 @@ class Roster(NamedTuple):
 
 
 def plain(text: str) -> str:
-    """Normalize text for matching: only letters and digits, case and width folded."""
+    """Normalize text for matching: NFKC, casefolded, only letters and digits."""
     return re.sub(r"[\W_]+", "", unicodedata.normalize("NFKC", text).casefold())
 
 

@@ -223,7 +223,7 @@ def _fit_column(label: str) -> str:
 def predicted(talk: Talk, step_id: str, question_id: str) -> Counter[str]:
     """Count the predictions in the folder's submissions.
 
-    A student who handed in twice counts once; files without a name count each.
+    A student who submitted twice counts once; each anonymous file counts separately.
     """
     latest: dict[str, str] = {}
     version = (talk.exercise.id, talk.exercise.variant, str(talk.exercise.version))

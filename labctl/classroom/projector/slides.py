@@ -57,7 +57,7 @@ def catalog_html(key: str) -> str:
 
 
 def page(name: str, lang: str, **parts: str) -> str:
-    """Render a template in this folder; `{{key}}` is a part or a catalog text."""
+    """Render a template, replacing `{{key}}` with `parts[key]` or a translated text."""
     html = Path(__file__).with_name(name).read_text(encoding="utf-8")
     parts["lang"] = lang
     return re.sub(

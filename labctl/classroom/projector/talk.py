@@ -45,7 +45,7 @@ class Talk(NamedTuple):
 
 
 def prepare_talk(exercise: Exercise, folder: Path | None) -> Talk:
-    """Run the solution in the simulator; without it, the talk has no narration."""
+    """Narrate the exercise's solution in the simulator, if it can be simulated."""
     seed = seed_of(DEFAULT_STUDENT, exercise.id)
     if exercise.can_be_simulated:
         with suppress(LabError):

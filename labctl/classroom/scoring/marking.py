@@ -172,8 +172,8 @@ def split(exercise: Exercise, records: Sequence[Record]) -> dict[str, Window]:
 def _foreign_event_ids(records: Sequence[Record]) -> set[str]:
     """Return the ids of the lab's events that are not the attempt's work.
 
-    These are the events during a pause, and the shutdown of an earlier lab that the
-    attempt only removed.
+    These are the events while the attempt was paused, and the shutdown of an earlier
+    lab that the student removed without using it.
     """
     foreign_ids = set()
     has_begun = paused = was_used = is_clearing = False

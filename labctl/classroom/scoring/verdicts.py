@@ -47,9 +47,9 @@ class Verdict(NamedTuple):
 
 
 def is_action(record: Record) -> bool:
-    """Return whether a record is a user's action on the lab, or an answer reveal.
+    """Return whether a record is a user's action on the lab, or reveals an answer.
 
-    Ending a lab does not count: it only prepares for the next lab, and `ex start`
+    `labctl down` does not count: it only prepares for the next lab, and `ex start`
     requires it.
     """
     event = record.event

@@ -42,7 +42,7 @@ class Point:
     def polling_loop(self) -> History:
         """The cycle of actions that the client repeats while replies stay the same.
 
-        Empty if there are none.  Such a client is waiting, like one with a watch.
+        Empty if there is no cycle. A polling client counts as waiting, as on a watch.
         """
         loop = self._since_same_action()
         point = self

@@ -29,7 +29,7 @@ _HINT_OF_FAULT = {
 
 
 def blame(found: Counterexample) -> tuple[RunStep | None, str]:
-    """Return the step to cite, if any, and the name of a hint."""
+    """Return the step that caused the violation, if any, and the name of a hint."""
     harm, steps = found
     calls = [step for step in steps if step.reply is not None]
     own_steps = [step for step in calls if step.client.point.name == harm.client]
@@ -85,7 +85,7 @@ def _has_written(step: RunStep) -> bool:
 def _blame_fault(
     fault: RunStep, calls: Sequence[RunStep], last_request: RunStep | None
 ) -> RunStep | None:
-    """Return the request that a fault hit, or whose znode outlived a crash."""
+    """Return the request that the fault hit, or whose znode a crash left behind."""
     if fault.reply is not None:
         return fault
     if fault.move == CRASH:

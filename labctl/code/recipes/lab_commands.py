@@ -20,7 +20,7 @@ _LOST = {LOSE_REQUEST: "request", LOSE_REPLY: "reply"}
 
 
 def lab_commands(spec: Spec, steps: Sequence[RunStep]) -> tuple[str, ...]:
-    """Return the commands, `up` first.  Those whose request fails exit non-zero."""
+    """Return the commands that replay the steps, `up` first; some may exit non-zero."""
     setup = " ".join([*SETUP_COMMAND, _quoted(_line(spec.setup))])
     return ("up", setup, *_commands(steps))
 

@@ -73,7 +73,7 @@ def lesson(student: StudentRecipe, found: Counterexample) -> Failure:
 def _command_range(
     student: StudentRecipe, found: Counterexample, step: RunStep
 ) -> range:
-    """Return which of the lab's commands repeat this step."""
+    """Return the indices of the labctl commands that replay this step."""
     index = next(i for i, other in enumerate(found.steps) if other is step)
     start = len(lab_commands(student.spec, found.steps[:index]))
     return range(start, len(lab_commands(student.spec, found.steps[: index + 1])))

@@ -101,7 +101,7 @@ class Process:
             self.perform(kind)
 
     def wait_for(self, ready: Callable[[], object], timeout: float | None) -> bool:
-        """Block until a callback makes `ready` true; a timeout may fire any time."""
+        """Block until a callback makes `ready` true; with a timeout, poll only once."""
         if timeout is not None and not ready():
             self.seconds += timeout
             self.poll()

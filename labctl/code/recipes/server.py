@@ -34,8 +34,8 @@ class Outcome(NamedTuple):
 class TreeState:
     """One state of the server's tree, as reached by the search.
 
-    Replies hold only the Stat fields that the student's code reads.  States that differ
-    in nothing else, usually in their zxids, count as one.
+    Replies hold only the Stat fields that the student's code reads. States that differ
+    only in other fields, usually zxids, are treated as equal.
     """
 
     def __init__(

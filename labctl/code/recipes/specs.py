@@ -118,7 +118,7 @@ class Lock(Spec):
         recipe(name, work)
 
     def observe(self, state: State, client: ClientState, action: Action) -> _LockState:
-        """Count a client as working from `work()` until its next action."""
+        """Track the lock holder: a client holds from `work()` to its next action."""
         name = client.point.name
         holder = self.session_ended(state.observed, name).holder
         work_steps = _record_work(state.observed.workers, name, action)
@@ -141,7 +141,7 @@ class _FenceState(NamedTuple):
 
 
 class Fencing(Spec):
-    """Fencing spec: with stale tokens rejected, no update or valid holder is lost."""
+    """Fencing spec: no update is lost, and a valid lock holder is never rejected."""
 
     name = "fencing"
     function = "run_fenced"

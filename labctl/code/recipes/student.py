@@ -32,7 +32,7 @@ class StudentRecipe:
 
     @property
     def return_line(self) -> int:
-        """The line of the function's only `return`; else its first line."""
+        """The line of the function's sole `return`, or else the line of its `def`."""
         function = self.source.functions()[self.spec.function]
         returns = [node for node in ast.walk(function) if isinstance(node, ast.Return)]
         return returns[0].lineno if len(returns) == 1 else function.lineno

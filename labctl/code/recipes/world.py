@@ -190,9 +190,9 @@ def _can_act(state: State, client: ClientState) -> bool:
 def _schedulable_clients(state: State, ready: list[int]) -> list[int]:
     """Return the ready clients that may go next.
 
-    Three clients begin in the order of their names, since they run the same code; two
-    begin in either order.  Clients that have run for long take turns, so that one which
-    retries cannot keep the others from ever running.
+    With three clients, they start in name order, since they run the same code; with
+    two, both orders are tried. Long-running clients take turns, so that a retrying
+    client cannot starve the others.
     """
     lengths = [len(client.point.history) for client in state.clients]
     if len(lengths) == len(NAMES) and 0 in lengths:

@@ -41,8 +41,8 @@ def _is_free_choice(question: Question, answer: Any) -> bool:
 def blame(student: StudentRules, trial: Trial) -> Question | None:
     """Return the student's call that makes this run fail.
 
-    The student's suspect answers are enabled one by one, in the order in which
-    they were asked; the reference rules answer the rest.
+    The student's suspect results are enabled one by one, in call order; all other calls
+    use the reference rules.
     """
     questions = {q.text: q for step in trial.played for q in step.asked}.values()
     suspects = [question for question in questions if is_suspect(student, question)]

@@ -62,7 +62,7 @@ def lesson(student: StudentRules, trial: Trial) -> Failure:
 
 
 def _hint(question: Question) -> Text:
-    """Return the rule's hint; for a vote, the one for this kind of comparison."""
+    """Return the hint for a faulty call; for `vote_beats` it depends on the votes."""
     key = f"rules.hint.{question.name}"
     if question.name == "vote_beats":
         a, b = question.args

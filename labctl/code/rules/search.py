@@ -23,7 +23,7 @@ _NEVER_REPLACED = frozenset({"is_quorum", "session_expiry"})
 
 
 class _Run(NamedTuple):
-    """A scenario, and the student's functions that ours stand in for during it."""
+    """A scenario, and the student's functions to replace with reference versions."""
 
     scenario: Scenario
     replaced: tuple[str, ...] = ()
@@ -87,7 +87,7 @@ def _search(student: StudentRules, progress: Progress) -> _Outcome:
 
 
 def _unmasking_runs(student: StudentRules, samples: Collection[Question]) -> list[_Run]:
-    """Return runs that try each suspect function among our versions of the others.
+    """Return runs that test each suspect function alone among reference functions.
 
     One function can hide another's mistake: after a SNAP, a follower has nothing left
     to write, so any order of `newleader_steps` works.

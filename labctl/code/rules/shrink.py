@@ -32,7 +32,7 @@ def shrink(student: StudentRules, trial: Trial) -> Trial:
 
 
 def _try(student: StudentRules, commands: tuple[str, ...]) -> Trial:
-    """Play a candidate; if the lab cannot, the longer run is still worth reporting."""
+    """Play a shortened command list; a LabError counts as not reproducing the bug."""
     try:
         return play(student, commands)
     except LabError:

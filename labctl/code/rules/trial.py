@@ -104,7 +104,7 @@ class _Player:
         return True
 
     def _resolve_roles(self, commands: Sequence[str]) -> Iterator[str]:
-        """Yield the commands with roles filled in, then a wait if a server is idle."""
+        """Yield the commands with server ids, then a wait unless all nodes serve."""
         yield commands[0]
         roles = self._roles() if any("{" in command for command in commands) else {}
         for command in commands[1:]:

@@ -63,7 +63,7 @@ def archive_errors(archive: Path) -> Iterator[None]:
 
 
 def refused(archive: Path, key: str, **params: object) -> LabError:
-    """Return the error that names the archive; `key` is the text of the cause."""
+    """Return the error for a rejected archive; `key` is the reason's catalog key."""
     why = Text(key, params)
     return LabError.of("archive.refused", NO_MATCH, archive=str(archive), why=why)
 

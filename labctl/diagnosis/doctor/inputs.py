@@ -171,7 +171,7 @@ class Inputs:
 
 
 def _yaml_error(file: Located, error: YamlError) -> Finding:
-    """Report invalid YAML; a look-alike character may be up to two lines earlier."""
+    """Report invalid YAML, blaming a nearby Unicode look-alike character if any."""
     for number, line in enumerate(file.text.split("\n")[: error.line], 1):
         if number >= error.line - 2 and (sign := lookalike(line.partition("#")[0])):
             return fix("c-yaml", file.at(number), why=sign)

@@ -1,7 +1,7 @@
 """Reads text and YAML values with their file and line, within size limits.
 
-An alias may stand for a list of aliases, and so on, so a small file can expand to
-more than a machine holds.  Every visit is counted, and too many are refused.
+Nested YAML aliases can expand a small file beyond the available memory, so the visited
+values are counted, and a file with too many is rejected.
 """
 
 import sys

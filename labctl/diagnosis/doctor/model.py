@@ -1,8 +1,8 @@
 """The model of an ensemble, independent of the format that describes it.
 
 `forms/` fills it from zoo.cfg, compose, Kubernetes, Helm, .env and systemd files;
-`checks/` reads nothing else.  Unreadable inputs are listed in `Server.unread`,
-and no check draws a conclusion from it.
+`checks/` reads nothing else. Unreadable inputs are listed in `Server.unread`, and no
+check guesses their contents.
 """
 
 import re

@@ -49,7 +49,7 @@ class Diagnosis(Result):
 
     @property
     def code(self) -> int:
-        """1 if something must be fixed, 9 if no settings were found."""
+        """The exit code: 1 if something must be fixed, 9 if no settings were found."""
         if self.must_fix:
             return ASKED_FALSE
         return INCONCLUSIVE if self.lacks_settings else DONE

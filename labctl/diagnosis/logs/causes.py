@@ -67,7 +67,7 @@ def patterns() -> list[tuple[str, str, re.Pattern[str]]]:
 
 
 def caller_in(text: str) -> str:
-    """Return the remote address in a line, which follows any local one."""
+    """Return a log line's remote address: its last address that is not a wildcard."""
     wildcards = ("/0.", "/[0:0:0:0:0:0:0:0]")
     text = OWN_ADDRESS.sub("", text)
     addresses = [a for a in _ADDRESS.findall(text) if not a.startswith(wildcards)]

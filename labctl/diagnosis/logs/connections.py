@@ -83,7 +83,7 @@ _SHOWN_MAX = 9  # addresses
 
 
 def failures(entries: Sequence[LogEntry]) -> dict[int, Failure | None]:
-    """Map each client failure to its first line's index, and later lines to None."""
+    """Return client failures by line index; a failure's later lines map to None."""
     clients: dict[tuple[str, str], _Client] = defaultdict(_Client)
     for index, entry in enumerate(entries):
         line = entry.line

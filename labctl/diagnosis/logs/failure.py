@@ -1,8 +1,8 @@
 """Describe a failed connection, and find the causes that fit the evidence.
 
-`connections.py` and `peers.py` collect the facts from a log.  The table in
-`i18n/candidates.txt` turns them into causes: a row fits by how and in which phase it
-failed, and evidence from elsewhere in the log adds or removes it.
+`connections.py` and `peers.py` collect the facts from a log. The table in
+`i18n/candidates.txt` turns them into causes: a row is selected by the kind and the
+phase of the failure, and other evidence in the log can add or exclude a row.
 """
 
 import re

@@ -64,7 +64,7 @@ Log = Sequence[LogEntry]
 
 
 class LogFinding(NamedTuple):
-    """One finding; its texts are cause.KEY, cause.KEY.keep and cause.KEY.repair."""
+    """One finding about a log; `key` selects its description and repair advice."""
 
     key: str
     params: Mapping[str, object]
@@ -267,7 +267,7 @@ def _isolated(entries: Log) -> Iterator[LogFinding]:
 
 
 def _stalls(entries: Log) -> Iterator[LogFinding]:
-    """Report each server's worst fsync and pause, preferably a harmful one."""
+    """Report each server's worst fsync and pause, preferring those that did harm."""
     latest: dict[tuple[str, str], LogEntry] = {}
     worst: dict[tuple[str, str], tuple[bool, int, LogEntry]] = {}
     for entry in entries:
@@ -426,7 +426,7 @@ def _probes(entries: Log) -> Iterator[LogFinding]:
 
 
 def _period(times: Sequence[float]) -> float:
-    """Return the repeat interval of timestamps, or 0; up to 3 series may mix."""
+    """Return the period of the timestamps, or 0; up to 3 series may be interleaved."""
     for stride in (1, 2, 3):
         gaps = [b - a for a, b in zip(times, times[stride:], strict=False)]
         if len(gaps) > stride and (period := median(gaps)) >= _PERIOD_MIN_MS:

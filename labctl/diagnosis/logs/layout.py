@@ -122,7 +122,7 @@ def read_lines(
 
 
 def _should_keep(index: int, trace: str) -> bool:
-    """Return whether to keep a line of a stack trace; its root cause comes last."""
+    """Return whether to keep a stack trace line: early lines, and "Caused by" lines."""
     return index < _TRACE_LINES_MAX or (index < _CAUSES_MAX and "Caused by" in trace)
 
 

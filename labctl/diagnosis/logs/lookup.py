@@ -1,7 +1,7 @@
 """Backs `labctl explain` for pasted errors, log lines, config keys and ports.
 
-Terms of the glossary come first; this is for everything else.  Each answer says
-how it was found.
+The glossary is searched first; this module handles all other input. Each answer says
+how it was matched.
 """
 
 import re

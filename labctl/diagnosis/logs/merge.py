@@ -106,7 +106,7 @@ def _label_hosts(files: list[Log], names: Sequence[str]) -> None:
 def _overlap(
     first: tuple[float, float], second: tuple[float, float], *, named: bool
 ) -> bool:
-    """Return whether two time spans overlap; a node's consecutive files do not."""
+    """Return whether two time spans overlap, unlike one node's consecutive logs."""
     gap_ms = max(first[0], second[0]) - min(first[1], second[1])
     return gap_ms < (_REPLACEMENT_GAP_MS if named else -1000)
 

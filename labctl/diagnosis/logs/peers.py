@@ -29,7 +29,7 @@ PeerFailure = tuple[LogEntry, Failure, bool]
 
 
 def larger_id(entry: LogEntry) -> int:
-    """Return the higher peer id whose connection this server awaits; 0 if none."""
+    """Return the peer id in a "Have smaller server identifier" line; else 0."""
     match = _LARGER_SID.search(entry.line.message) if entry.key == "yields" else None
     return int(match[1]) if match else 0
 

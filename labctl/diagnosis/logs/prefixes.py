@@ -1,7 +1,7 @@
 """Strips the prefixes that log collectors and copy-paste add to a log line.
 
-Each kind is a function from the text to what is inside; None if it does not fit.
-They nest: a compose service's line may be one that `docker logs -t` dated.
+Each kind of prefix has a function that strips it, or returns None if it is absent.
+Prefixes nest: a compose service name may precede a `docker logs -t` timestamp.
 """
 
 import csv

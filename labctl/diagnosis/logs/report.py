@@ -211,7 +211,7 @@ class LogReport(Result):
 
 
 def _not_a_log(entries: list[LogEntry]) -> str | None:
-    """Return the error for input that is empty, or meant for the doctor."""
+    """Return an error's catalog key if the input is empty or is a config file."""
     if not entries:
         return "read.empty"
     if any(entry.line.level or entry.line.at_ms or entry.verdict for entry in entries):

@@ -1,7 +1,7 @@
 """Read one event of a JSON layout: ECS, GELF, GCP, Logstash, log4j2 or logback.
 
-They hold the same few things under different names.  Names are compared flattened and
-by their letters alone, so `log.level`, `{"log": {"level"}}` and `_logLevel` are one.
+These layouts name the same fields differently. Nested names are joined and only their
+letters compared, so `log.level`, `{"log": {"level"}}` and `_logLevel` all match.
 """
 
 import re

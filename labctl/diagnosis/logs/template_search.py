@@ -1,7 +1,7 @@
 """Finds templates anywhere in a line whose layout is unknown.
 
-They are looked up by their first word, so a line costs as many attempts as it has
-words that begin a template.
+Templates are indexed by their first word, so only those whose first word occurs in the
+line are tried.
 """
 
 import re

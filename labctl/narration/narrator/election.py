@@ -105,7 +105,7 @@ def _peer_lost(event: events.PeerLost) -> Narration:
 def _peer_unreachable(
     cluster: ClusterState, sid: int, event: events.PeerUnreachable
 ) -> Narration:
-    """Narrate an unreachable peer: prominently once, if it never connected."""
+    """Narrate an unreachable peer; only an initial failure is shown by default."""
     peer = cluster.peers[sid]
     other = cluster.peers.get(event.sid)
     expected = other is None or not other.up

@@ -11,7 +11,7 @@ def _link_set(event: fault_events.LinkFaultSet) -> Narration:
 
 
 def _link_cleared(event: fault_events.LinkFaultCleared) -> Narration:
-    """Narrate a restored link; only as a detail if the user just healed it."""
+    """Narrate a restored link, at the detail level if the user healed it."""
     level = detail if event.why == "asked" else story
     fault = event.fault.partition(">")[0]
     return level("LinkFaultCleared", "LinkFaultCleared.{why}", fault=fault)

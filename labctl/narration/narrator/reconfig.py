@@ -22,8 +22,8 @@ def _config(
 ) -> Narration:
     """Narrate a proposed or activated membership configuration.
 
-    It is news when the leader reports a requested change; the others only repeat it.
-    Counter 0 is the list from zoo.cfg, which a new leader only gives a version.
+    Only the leader's report of a reconfig is a key event; other nodes repeat it. A
+    version with zxid counter 0 is no reconfig: a new leader has versioned zoo.cfg.
     """
     is_new = counter_of(event.version) > 0 and cluster.peers[sid].state == LEADING
     level = turning if is_new else detail

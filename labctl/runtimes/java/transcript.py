@@ -115,7 +115,7 @@ class _Boot:
         return record.id
 
     def step(self, event: Any, *cause: str) -> None:
-        """Publish an event that follows from the previous step."""
+        """Publish an event whose cause is the previous event that `step` published."""
         self.cause = (self.note(event, *self.cause, *cause),)
 
     # --- start ----------------------------------------------------------------

@@ -1,7 +1,7 @@
 """Queries about local processes.
 
-`table` needs psutil, which a browser lacks: only the process runtime imports it
-up front.
+The `table` module needs psutil, which the browser build lacks, so it is imported lazily
+everywhere except in the process runtime.
 """
 
 import os

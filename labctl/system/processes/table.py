@@ -1,8 +1,8 @@
 """Inspects and controls processes on Linux, macOS and Windows, using psutil.
 
-A process that exists but cannot be inspected is a LabError, never "gone": the data it
-works on is not ours to delete.  Acting on a process that is gone does nothing; acting
-on another user's raises PermissionError.
+A process that exists but cannot be inspected raises LabError; treating it as gone could
+delete data that it still uses. Acting on a process that is gone does nothing; acting on
+another user's process raises PermissionError.
 """
 
 import os

@@ -1,12 +1,12 @@
 """Breadth-first search of every state that three servers can reach within bounds.
 
-The search starts from a serving ensemble. Each connection keeps its order; which one
-delivers next, when a disk syncs, and when a write, a power cut or a restart happens are
-all explored. Timeouts fire only when nothing else can happen, and the election's last
-wait only when no vote is in flight.
+The search starts from a serving ensemble. Messages on a connection stay in order. The
+search explores every choice of which connection delivers next, and of when a disk sync,
+write, power cut or restart happens. Timeouts fire only when nothing else can happen,
+and the election's finalize timer only when no vote is in flight.
 
-Server states and events are numbered, and each pair of them is computed once, so most
-steps are dictionary look-ups. A counterexample is as short as one can be.
+Each (server state, event) transition is computed once and cached, so most steps are
+dictionary look-ups. Any counterexample found is a shortest one.
 """
 
 import pickle

@@ -1,4 +1,4 @@
-"""One server of the search: the real `Peer`, with lists of zxids as its log and tree.
+"""A server for the state search: the real `Peer`, with zxid lists as log and tree.
 
 A learner's link has the learner's sid as its number. Events are plain tuples, so they
 can be hashed; what a step sends to the outside is collected in an `Output`.

@@ -43,7 +43,7 @@ def test_batch_is_logged_with_one_sync_and_every_proposal_is_acked() -> None:
 
 
 def test_batch_with_a_gap_leaves_the_history_unchanged() -> None:
-    """Otherwise the next vote would claim transactions that were never logged."""
+    """A rejected batch must not raise the last zxid, which the next vote reports."""
     harness = LearnerHarness().serving()
     with pytest.raises(ProtocolViolation, match="Got zxid"):
         harness.learner.handle(on.Received(UPSTREAM, proposals(1, 2, 4)))
@@ -59,7 +59,7 @@ def test_commit_batch_beyond_the_last_proposal_commits_nothing() -> None:
     assert (harness.history.committed_zxid, harness.tail()) == (0, [z(1, 1), z(1, 2)])
 
 
-def test_a_sync_is_answered_between_the_commits_around_it() -> None:
+def test_sync_is_answered_after_earlier_commits_and_before_later_ones() -> None:
     harness = LeaderHarness().serve(2)
     first, second = harness.propose(2)
     harness.leader.handle(on.SyncRequested())
@@ -118,7 +118,7 @@ def test_invalid_ack_in_a_batch_does_not_complete_the_sync() -> None:
 def test_outcome_does_not_depend_on_how_packets_are_batched(
     data: st.DataObject,
 ) -> None:
-    """Covers single packets too, as step mode delivers them."""
+    """The batches may be single packets, which is how step mode delivers them."""
     committed = data.draw(st.lists(st.integers(0, 8), max_size=4).map(sorted))
     stream: list[Batch] = []
     for logged, commit_limit in enumerate(committed, 1):

@@ -158,7 +158,7 @@ def test_leader_steps_down_when_epochs_are_exhausted(
     assert stepped_down(effects) == ([] if expected_epoch else [NO_EPOCH_LEFT])
 
 
-def test_repeated_ackepoch_does_not_count_for_quorum() -> None:
+def test_ackepoch_for_an_already_accepted_epoch_does_not_count_for_quorum() -> None:
     harness = LeaderHarness()
     harness.add_learner(2)
     effects = harness.ack_epoch(2, current=-1)
@@ -280,7 +280,7 @@ def test_proposal_ack_before_the_newleader_ack_is_counted_later() -> None:
 def test_epoch_ack_does_not_mask_a_proposal_ack_in_the_same_batch(
     *, synced: bool
 ) -> None:
-    """The acks of NEWLEADER and UPTODATE carry the epoch's first zxid."""
+    """NEWLEADER and UPTODATE are acked with a zxid below the epoch's proposals."""
     harness = LeaderHarness().serve(2)
     (zxid,) = harness.propose()
     harness.leader.handle(on.OwnAck(zxid))

@@ -266,7 +266,7 @@ def test_closed_connection_loses_the_leader_immediately() -> None:
 # --- what a leader keeps of a learner --------------------------------------
 
 
-def test_only_a_voting_follower_has_a_vote() -> None:
+def test_observers_and_non_members_do_not_count_toward_the_quorum() -> None:
     handler = LearnerHandler(7)
     quorum = Majority((1, 2, 3))
     assert not handler.votes(quorum)

@@ -87,7 +87,7 @@ def test_a_second_newleader_is_refused() -> None:
 
 
 @pytest.mark.parametrize("kind", ["PING", "SYNC", "REVALIDATE"])
-def test_packets_for_serving_learners_are_ignored_while_syncing(kind: str) -> None:
+def test_syncing_learner_ignores_packets_meant_for_a_serving_one(kind: str) -> None:
     assert LearnerHarness().syncing().receive(PacketType[kind], 0, b"") == []
 
 

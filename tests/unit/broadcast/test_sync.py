@@ -63,7 +63,7 @@ def test_divergent_tail_is_truncated_when_the_leader_has_newer_epochs() -> None:
 def test_applying_the_sync_plan_reproduces_the_leader_log(
     shared: int, ours: int, theirs: int
 ) -> None:
-    """The learner shares a prefix with the leader, then has `theirs` extra entries."""
+    """Both logs have `shared` entries; the leader adds `ours`, the learner `theirs`."""
     base = [z(1, n) for n in range(1, shared + 1)]
     leader = base + [z(2, n) for n in range(1, ours + 1)]
     learner = base + [z(1, shared + n) for n in range(1, theirs + 1)]

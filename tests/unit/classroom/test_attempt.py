@@ -94,7 +94,7 @@ def test_evidence_has_no_event_number_after_the_lab_is_gone(
     assert "--event" not in output
 
 
-def test_locked_prediction_shows_the_question_with_student_values(
+def test_recorded_prediction_echoes_the_question_with_per_student_values(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     attempt_state, _ = attempt.begin(START_OPTIONS._replace(name="stale-read"))
@@ -184,7 +184,9 @@ def test_step_knows_the_server_ids_of_its_lab(do: str, sids: tuple[int, ...]) ->
 
 
 @pytest.mark.parametrize("expected_text", ["", " ", "the tall one", "9", "0", "n4"])
-def test_missing_answer_shows_the_expected_form(expected_text: str) -> None:
+def test_missing_prediction_error_shows_the_expected_answer_format(
+    expected_text: str,
+) -> None:
     attempt.begin(START_OPTIONS._replace(student=""))
     with pytest.raises(LabError) as caught:
         student.predict(expected_text, "", Console("en"))

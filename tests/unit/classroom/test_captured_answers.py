@@ -1,4 +1,4 @@
-"""An answer captured from the recording is scored only once its step is done."""
+"""A question whose answer comes from the lab's events is scored only after its step."""
 
 import pytest
 
@@ -55,13 +55,13 @@ def test_prediction_is_not_scored_before_the_step_is_done(prediction, final_resu
         assert score(sandbox) == final_result
 
 
-def test_other_commands_do_not_make_a_wrong_prediction_true():
+def test_later_commands_cannot_make_a_wrong_prediction_correct():
     with Sandbox() as sandbox:
         attempt_at(sandbox, "v2", "ex predict 2", "up", "kill 1", "start 1")
         assert score(sandbox) == 0
 
 
-def test_a_version_1_file_keeps_its_score():
+def test_version_1_exercise_is_still_scored_by_the_old_rule():
     with Sandbox() as sandbox:
         attempt_at(sandbox, "v1", "ex predict 2", "up")
         assert score(sandbox) == 1

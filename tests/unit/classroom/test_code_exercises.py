@@ -74,7 +74,7 @@ def graded(path, **options):
     return result.score, " ".join(result.notes("en"))
 
 
-def test_the_bundled_exercises_score_every_stage_of_every_track():
+def test_bundled_exercises_score_every_stage_of_every_coding_assignment():
     scored_stages = [
         (check.form["code"]["track"], check.form["code"]["stage"])
         for path in library.code_files()
@@ -93,7 +93,9 @@ def test_the_bundled_exercises_score_every_stage_of_every_track():
         ("code: {track: rules, stage: is_quorum}", "history: no-lost-acks", "or none"),
     ],
 )
-def test_a_wrong_code_check_is_reported(tmp_path, old, new, message):
+def test_invalid_code_check_in_an_exercise_file_is_reported(
+    tmp_path, old, new, message
+):
     path = tmp_path / "write-rules.yaml"
     original = library.path_of("write-rules").read_text("utf-8")
     path.write_text(original.replace(old, new, 1), encoding="utf-8")
@@ -137,7 +139,7 @@ def test_grade_runs_no_submitted_code_and_says_so(genuine_work, tmp_path):
         ({"answers": []}, 0, "malformed"),
     ],
 )
-def test_stage_scores_only_if_its_recorded_answers_pass(
+def test_coding_stage_scores_only_if_its_recorded_results_pass_a_replay(
     genuine_work, tmp_path, changes, score, note
 ):
     actual_score, notes = graded(forged_submission(genuine_work, tmp_path, **changes))
@@ -215,7 +217,7 @@ def test_file_implementing_every_rule_completes_all_exercise_steps(sandbox):
     assert graded(Path("ann.sub.gz"))[0] == 16
 
 
-def test_a_failing_rules_file_is_told_why_no_function_has_points(sandbox):
+def test_failed_rules_check_explains_that_points_need_the_whole_file(sandbox):
     sandbox.run("ex start write-rules")
     result = check(sandbox, "rules", "def is_quorum(): 1 / 0")
     assert "only when the whole file passes" in result.out

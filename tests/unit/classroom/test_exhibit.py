@@ -46,7 +46,7 @@ def test_log_exercise_shows_the_raw_log_and_then_explains_it(
 
 @pytest.mark.parametrize("name", BUG_EXERCISES)
 @pytest.mark.parametrize("lang", ["en", "zh"])
-def test_exhibit_does_not_reveal_the_bug_name(
+def test_bug_demonstration_does_not_reveal_the_bug_name(
     name: str, lang: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
     drawn_bugs = set()
@@ -73,7 +73,7 @@ def test_rule_broken_by_each_bug_is_an_answer_option() -> None:
         assert all(exhibit.broken_guarantee(run, 5) for run in step.simulated.values())
 
 
-def test_showing_an_exhibit_fails_if_the_step_has_none() -> None:
+def test_look_fails_if_the_step_has_no_log_or_run_to_show() -> None:
     begin_attempt("first-quorum")
     for function in (exhibit.look, exhibit.reveal):
         with pytest.raises(LabError) as caught:

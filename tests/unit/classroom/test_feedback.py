@@ -40,7 +40,7 @@ def steps() -> list[tuple[Path, str, str]]:
     steps(),
     ids=lambda value: getattr(value, "stem", value),
 )
-def test_a_step_fits_a_plain_terminal(
+def test_exercise_step_fits_on_one_terminal_screen(
     path: Path, variant: str, name: str, lang: str
 ) -> None:
     exercise = library.find(path.stem, variant)

@@ -160,7 +160,7 @@ def test_each_submission_gets_the_expected_score(graded: list[Graded]) -> None:
 def test_failed_check_names_its_event_and_draws_the_cluster_at_that_time(
     graded: list[Graded],
 ) -> None:
-    """Checked in every report format that can include the event."""
+    """Covers every report format that can show a failed check's event."""
     submission = find_graded(graded, "kill-leader", "wrong0")
     (failed_line,) = [line for line in submission.lines if line.passed is False]
     moment = submission.moments[failed_line.id]
@@ -304,7 +304,9 @@ def test_class_page_is_self_contained_and_has_no_scripts(
     assert "in-order/" not in markup, "questions are named by their words"
 
 
-def test_gradescope_gets_its_fields(graded: list[Graded]) -> None:
+def test_gradescope_report_matches_its_schema_and_the_score(
+    graded: list[Graded],
+) -> None:
     submission = find_graded(graded, "kill-leader", "half")
     validate = fastjsonschema.compile(GRADESCOPE_SCHEMA)
     for other in graded:
@@ -318,7 +320,7 @@ def test_gradescope_gets_its_fields(graded: list[Graded]) -> None:
         assert test["score"] <= test["max_score"]
 
 
-def test_github_classroom_gets_a_command_for_each_mark(
+def test_github_classroom_report_has_a_test_command_per_scored_item(
     graded: list[Graded], folder: Path
 ) -> None:
     submission = find_graded(graded, "kill-leader", "half")

@@ -30,7 +30,7 @@ DEAD_END_LEVELS = [name for name in level_ids() if library.find(name).puzzle.dea
 
 
 @pytest.mark.parametrize("name", level_ids())
-def test_level_solution_meets_par_and_wrong_attempts_fail(name):
+def test_level_solution_meets_the_move_target_and_wrong_attempts_fail(name):
     level = library.find(name)
     assert list(level_problems(level)) == []
     if not level.puzzle.impossible:

@@ -34,12 +34,12 @@ def graded_score(sandbox, *options):
     return json.loads(report.out)["submissions"][0]["score"]
 
 
-def test_map_lists_every_level_file():
+def test_level_map_lists_every_level_file():
     files = SHIPPED.glob("conf/exercises/levels/*.yaml")
     assert sorted(level_ids()) == sorted(path.stem for path in files)
 
 
-def test_undone_move_does_not_count_against_par(sandbox):
+def test_undone_move_does_not_count_against_the_move_target(sandbox):
     assert "Make n3 the leader" in run_all(sandbox, "ex start next-leader")
     assert sandbox.run("ex check").code == 1
     assert "Goal reached" in run_all(sandbox, "kill 1", "undo", "kill 2")
@@ -48,14 +48,14 @@ def test_undone_move_does_not_count_against_par(sandbox):
     assert "Make n1 the leader" in run_all(sandbox, "ex start crown-the-smallest")
 
 
-def test_extra_moves_lose_the_par_point_until_a_retry(sandbox):
+def test_extra_moves_lose_the_move_target_point_until_a_retry(sandbox):
     run_all(sandbox, "ex start next-leader", "kill 1", "start 1", "kill 2")
     assert graded_score(sandbox) == graded_score(sandbox, "--rerun") == 4
     run_all(sandbox, "ex retry --yes", "kill 2")
     assert graded_score(sandbox, "--rerun") == 5
 
 
-def test_forbidden_moves_are_refused_and_wrong_claims_lose_the_par_point(sandbox):
+def test_forbidden_move_is_refused_and_a_wrong_claim_loses_a_point(sandbox):
     run_all(sandbox, "ex start any-one-crash")
     assert sandbox.run("kill 1,2").code == sandbox.run("cut 1-2").code == 2
     run_all(sandbox, "kill 2")

@@ -256,7 +256,7 @@ def test_a_roster_that_cannot_be_used_is_refused(
     assert (tmp_path / "roster.csv").read_bytes() == content
 
 
-def test_the_teacher_sees_restarts_hints_and_solutions(sandbox):
+def test_grade_report_counts_restarts_hints_and_viewed_solutions(sandbox):
     sandbox.run(f"ex start {NAME}")
     for line in ("hint", "solve -y", f"start {NAME} --again", f"start {NAME} --again"):
         sandbox.run(f"ex {line}")

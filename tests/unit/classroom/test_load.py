@@ -91,7 +91,7 @@ def broken(tmp_path: Path, old: str, new: str) -> LabError:
         ("level: 1", "level: [1", 6, "", "expected"),
     ],
 )
-def test_error_names_its_line_and_field(
+def test_exercise_file_error_names_its_line_and_field(
     tmp_path: Path, *, old: str, new: str, line: int, field: str, reason: str
 ) -> None:
     error = broken(tmp_path, old, new)
@@ -133,7 +133,9 @@ def test_all_errors_are_reported_at_once(tmp_path: Path) -> None:
 @pytest.mark.parametrize(
     ("version", "scoring"), [("v1", "participation"), ("v2", "correctness")]
 )
-def test_only_v2_files_default_to_correctness_scoring(tmp_path, version, scoring):
+def test_only_v2_exercises_default_to_scoring_just_correct_predictions(
+    tmp_path, version, scoring
+):
     path = tmp_path / "small.yaml"
     path.write_text(
         VALID_EXERCISE.replace("labctl/v1", f"labctl/{version}"), encoding="utf-8"

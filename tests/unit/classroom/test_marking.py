@@ -150,7 +150,7 @@ def test_invalid_answer_is_refused(
 
 
 def test_check_scores_zero_if_an_indirect_prerequisite_fails() -> None:
-    """The check `caught-up` needs `newer-wins`, which needs the second write."""
+    """Here `caught-up` requires `newer-wins`, which requires a missing write."""
     records = [
         record
         for record in solved(NAME, "ada")

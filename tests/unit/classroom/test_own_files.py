@@ -38,7 +38,9 @@ def test_file_extension_is_case_insensitive(tmp_path, monkeypatch):
         ("id: killed", "id: no", "put it in quotes"),
     ],
 )
-def test_hard_to_see_mistakes_get_a_specific_error(tmp_path, old, new, expected_text):
+def test_subtle_mistakes_in_an_exercise_file_get_a_specific_error(
+    tmp_path, old, new, expected_text
+):
     with pytest.raises(LabError) as caught:
         load(write_exercise(tmp_path, old, new))
     assert expected_text in text(caught.value.message, "en")
@@ -62,7 +64,7 @@ def test_exercise_check_can_match_on_the_vote_count(tmp_path, count, solved):
     ("basis", "warnings"),
     [("", ["lint.doubt.stated"]), ("basis: written", []), ("basis: reasoning", [])],
 )
-def test_lint_warns_about_a_fixed_answer_without_a_basis_field(
+def test_lint_warns_about_a_hard_coded_answer_that_names_no_check(
     tmp_path, basis, warnings
 ):
     path = write_exercise(tmp_path, 'answer: "{leader}"', f"answer: 2\n        {basis}")

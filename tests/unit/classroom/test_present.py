@@ -59,8 +59,10 @@ def all_variants() -> list[tuple[str, str]]:
 
 @pytest.mark.stories
 @pytest.mark.parametrize(("name", "variant"), all_variants())
-def test_every_page_fits_a_plain_terminal(name: str, variant: str) -> None:
-    """This includes the page that answers every misconception at once."""
+def test_every_presentation_page_fits_on_one_terminal_screen(
+    name: str, variant: str
+) -> None:
+    """Includes the longest slide, on which every misconception has received votes."""
     exercise = library.find(name, variant)
     talk = present.prepare_talk(exercise, Path("/srv/class"))
     tallies: dict[str, dict[str, int]] = {}

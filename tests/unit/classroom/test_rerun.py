@@ -204,7 +204,7 @@ def test_invalid_command_stops_the_rerun(name: str) -> None:
 
 
 @pytest.mark.stories
-def test_commands_and_virtual_time_are_bounded(
+def test_rerun_limits_the_number_of_commands_and_the_virtual_time(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     up_event = VerbGiven("up", (), (1, 2, 3))

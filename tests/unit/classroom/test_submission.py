@@ -186,7 +186,7 @@ def test_changed_prediction_is_detected_even_with_a_recomputed_digest(
     assert not read(tmp_path / "eve.sub.gz").intact
 
 
-def test_grading_ends_when_its_time_is_up(
+def test_grading_stops_at_the_cpu_time_limit(
     tmp_path: Path, lines: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(grading, "CPU_LIMIT_S", 1e-6)

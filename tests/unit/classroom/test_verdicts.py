@@ -150,7 +150,7 @@ def test_evidence_lists_the_matching_events() -> None:
         ),
     ],
 )
-def test_history_checks_judge_client_replies(
+def test_history_checks_detect_lost_writes_and_stale_reads(
     history: list[ClientDid], lost: bool, stale: bool
 ) -> None:
     records = tuple(record(index, 0, event) for index, event in enumerate(history))

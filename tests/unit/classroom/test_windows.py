@@ -57,7 +57,7 @@ def test_events_from_before_the_step_never_count() -> None:
     assert marks.score == 0
 
 
-def test_lab_commands_during_an_exhibit_do_not_forfeit_a_prediction() -> None:
+def test_lab_commands_during_a_log_reading_step_do_not_forfeit_a_prediction() -> None:
     name = "bug-counting"
     exercise, seed = library.find(name), seed_of("ada", name)
     lab = ScriptedLab(1)

@@ -210,7 +210,7 @@ def test_same_named_submissions_do_not_overwrite_each_other(student):
         assert all(file in student.type(f"grade . -f {form}") for file in files)
 
 
-def test_a_check_reads_the_journal_once(student, monkeypatch):
+def test_ex_check_reads_the_attempt_journal_only_once(student, monkeypatch):
     student.type("ex start first-quorum")
     reads, read = [], attempt._read_journal
     monkeypatch.setattr(

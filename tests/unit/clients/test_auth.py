@@ -103,7 +103,7 @@ def test_certificate_or_sasl_login_can_grant_super_user_rights() -> None:
         (True, True, "ada"),
     ],
 )
-def test_host_and_realm_of_a_login_can_be_left_out(
+def test_sasl_login_name_can_be_stripped_of_its_host_and_realm(
     without_host: bool, without_realm: bool, known: str
 ) -> None:
     settings = AuthSettings(without_host=without_host, without_realm=without_realm)

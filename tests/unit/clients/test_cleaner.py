@@ -72,7 +72,7 @@ def test_ttl_node_expires_when_unmodified_for_its_ttl(
     assert first_scan(tree, 100 + age_ms) == (["/0"] if has_expired else [])
 
 
-def test_a_ttl_node_with_children_or_without_extended_types_stays() -> None:
+def test_ttl_node_is_kept_if_it_has_children_or_ttl_support_is_off() -> None:
     tree = tree_with_owners(TTL_MARK + 1, TTL_MARK + 1)
     tree.insert("/0/child", Znode(b"", 1, 0, 2))
     assert first_scan(tree, 10**12) == ["/1"]

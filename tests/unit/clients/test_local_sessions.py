@@ -72,7 +72,7 @@ def test_local_session_cannot_create_ephemerals_without_upgrading() -> None:
     assert not conn.closing
 
 
-def test_ephemeral_rejection_is_ordered_after_earlier_writes() -> None:
+def test_refusal_of_an_ephemeral_create_is_sent_after_earlier_replies() -> None:
     harness, conn = open_local_session()
     frames = [(1, Op.CREATE, create("/a")), (2, Op.CREATE, create("/e", flags=1))]
     for frame in frames:

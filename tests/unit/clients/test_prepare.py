@@ -107,7 +107,7 @@ def test_preparer_forget_discards_uncommitted_changes() -> None:
     assert err_of(leader.create("/a/b")) == Err.NO_NODE
 
 
-def test_a_committed_change_does_not_hide_a_later_one() -> None:
+def test_committing_a_write_keeps_later_pending_changes_to_the_znode() -> None:
     leader = Leader()
     leader.create("/a")
     leader.commit()
@@ -270,7 +270,9 @@ def test_unsupported_request_fails_and_consumes_a_zxid(
     st.sampled_from([1, 2, 5, 7, 13, 14, 15, 16, 19, 21, -10, -11, 99]),
     st.binary(max_size=80),
 )
-def test_any_request_produces_an_applicable_transaction(op: int, body: bytes) -> None:
+def test_any_request_produces_a_transaction_that_the_tree_can_apply(
+    op: int, body: bytes
+) -> None:
     leader = Leader()
     leader.ask(op, body)
     leader.commit()
@@ -296,7 +298,7 @@ OPERATIONS = st.one_of(
 def test_pipelined_and_sequential_preparation_give_the_same_transactions(
     steps: list[object],
 ) -> None:
-    """Pending changes must be indistinguishable from an up-to-date tree."""
+    """Validating against pending changes must equal validating after their commit."""
     pipelined, sequential = Leader(), Leader()
     for step in steps:
         if isinstance(step, list):

@@ -84,7 +84,7 @@ def test_malformed_multi_is_rolled_back() -> None:
 
 
 def test_multi_whose_transaction_is_too_large_is_rejected() -> None:
-    """The `auth` scheme expands to all of the client's ids, in every operation."""
+    """Each `auth` ACL expands to 100 ids, so a small request becomes a huge txn."""
     leader = Leader()
     ids = tuple(Id("digest", f"user{n}:" + "x" * 28) for n in range(100))
     own_acl = (ACL(31, Id("auth", "")),)

@@ -40,7 +40,9 @@ BOB_ACL = (ACL(31, Id("digest", "bob:x")),)
 
 
 @pytest.mark.parametrize("name", READS)
-def test_read_queued_behind_a_write_gets_the_same_reply(name: str) -> None:
+def test_read_queued_behind_a_write_gets_the_same_reply_as_a_later_read(
+    name: str,
+) -> None:
     op, body = READS[name]
     write, read = request(1, Op.SET_DATA, set_data("/a", b"two")), request(2, op, body)
     harness, conn = server_with_client()

@@ -64,7 +64,7 @@ def voters(entry: bytes) -> set[int]:
     return set(parsed.quorum.voters)
 
 
-def test_servers_join_and_leave() -> None:
+def test_reconfig_request_adds_and_removes_servers() -> None:
     assert voters(ReconfigPreparer().ask(joining=FOURTH_SERVER)) == {1, 2, 3, 4}
     assert voters(ReconfigPreparer().ask(leaving="3")) == {1, 2}
     assert voters(ReconfigPreparer().ask(joining=FOURTH_SERVER, leaving="1, 2")) == {

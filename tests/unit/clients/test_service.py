@@ -125,7 +125,7 @@ def test_sync_of_a_disconnected_client_keeps_its_queue_position() -> None:
     assert len(take_frames(bob)) == 1
 
 
-def test_reply_requires_a_matching_session_and_cxid() -> None:
+def test_only_a_transaction_with_matching_session_and_cxid_sends_the_reply() -> None:
     harness = Standalone()
     conn = harness.connect()
     take_frames(conn)

@@ -209,7 +209,7 @@ def test_reads_without_read_permission_get_no_auth() -> None:
     assert take_headers(conn) == [(1, 2, 0)]
 
 
-def test_descendant_count_of_the_empty_path_includes_the_root_alias() -> None:
+def test_descendant_count_is_one_higher_for_the_empty_path_than_for_root() -> None:
     harness = Standalone()
     conn = harness.connect()
     counts = []
@@ -244,7 +244,9 @@ def test_each_read_of_a_multi_read_may_fail_alone() -> None:
 
 
 @pytest.mark.parametrize(("perms", "visible"), [(1, False), (1 | 16, True)])
-def test_get_acl_shows_hashes_only_with_admin(perms: int, visible: bool) -> None:
+def test_get_acl_shows_password_hashes_only_with_admin_permission(
+    perms: int, visible: bool
+) -> None:
     harness = Standalone()
     conn = harness.connect()
     bob = digest_id("bob:secret")

@@ -136,7 +136,7 @@ def test_recipe_that_takes_a_shortcut_fails_the_check(code, kind):
         assert text(report.failure.hint, lang)
 
 
-def test_same_file_gives_the_same_report_with_what_it_printed():
+def test_check_is_deterministic_and_reports_the_printed_output():
     code = "import uuid\n" + LOCK + "print(zk.create(f'/{uuid.uuid4()}')); work()"
     first = check_text(code)
     assert first == check_text(code)
@@ -169,7 +169,7 @@ def test_replaying_recorded_answers_reproduces_a_failure_and_its_stages():
     assert (report.failure.kind, report.stages) == ("high-count", ("interleavings",))
 
 
-def test_program_that_fails_late_keeps_its_earlier_stages():
+def test_recipe_that_raises_in_a_later_stage_keeps_its_passed_stages():
     code = source_of("counter-list").text.replace(
         "return names.index(name)", "return x"
     )
@@ -213,7 +213,7 @@ def test_a_kazoo_exception_that_is_not_imported_gets_its_import_line():
     assert "from kazoo.exceptions import ConnectionLoss" in text(failure.hint, "en")
 
 
-def test_a_name_that_is_only_in_the_data_is_advised_for_the_path():
+def test_hint_suggests_putting_the_client_name_in_the_lock_znode_path():
     create = "zk.create, '/lock/n-', name.encode(), ephemeral=True, sequence=True"
     code = LOCK + (
         f"own = zk.retry({create})\n"

@@ -60,7 +60,7 @@ def test_wrong_recipe_fails_in_a_few_steps(name):
 
 @pytest.mark.parametrize("name", WRONG_RECIPES)
 def test_simulated_lab_gives_the_replies_of_the_counterexample(name):
-    """Equal replies make the clients act alike, so the same violation occurs."""
+    """If the lab's replies match the checker's, it reproduces the same violation."""
     source = source_of(name)
     student = StudentRecipe(SPECS[track_of(source).name], source)
     world = World(student.spec, student.next_action, student.stat_fields)

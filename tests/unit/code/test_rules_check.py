@@ -36,7 +36,9 @@ def checked(code):
     return check(Source(code, "rules.py"))
 
 
-def test_the_starter_file_loses_a_write_and_leaves_the_run_open(tmp_path, monkeypatch):
+def test_starter_rules_lose_a_write_and_the_failing_lab_stays_available(
+    tmp_path, monkeypatch
+):
     monkeypatch.chdir(tmp_path)
     with Sandbox() as box:
         assert box.run("code new rules").code == 0
@@ -79,7 +81,7 @@ def test_incomplete_recorded_answers_are_refused():
 
 @pytest.mark.stories
 @pytest.mark.parametrize("name", WRONG_RULES | HARD_TO_BREAK)
-def test_a_typical_mistake_fails_and_its_recorded_answers_fail_too(name):
+def test_typical_rules_mistake_fails_both_the_check_and_its_replay(name):
     report = checked((WRONG_RULES | HARD_TO_BREAK)[name])
     assert report.status is Status.FAILED
     answers = json.loads(json.dumps(dict(report.answers)))
@@ -116,7 +118,7 @@ def test_printed_text_is_shown_with_an_error(body):
         ("vote-no-epoch", "peer_epoch"),
     ],
 )
-def test_each_wrong_vote_gets_its_own_hint(name, hint):
+def test_each_vote_comparison_mistake_gets_its_own_hint(name, hint):
     assert hint in text(checked(WRONG_RULES[name]).failure.hint, "en")
 
 
@@ -140,7 +142,7 @@ def test_the_starter_lists_its_functions_in_the_order_of_the_exercise(lang):
     assert list(Source(TRACKS["rules"].starter(lang), "").functions()) == stages
 
 
-def test_every_command_with_an_option_is_explained():
+def test_every_scenario_command_with_an_option_has_an_explanation():
     for scenario in FIXED_SCENARIOS:
         for command in scenario.commands:
             is_plain_write = command.startswith("do ") and "--async" not in command
@@ -157,7 +159,9 @@ def test_a_misspelled_file_name_suggests_the_file_beside_it(tmp_path, monkeypatc
 
 
 @pytest.mark.stories
-def test_always_choosing_snap_hides_no_wrong_newleader_steps(tmp_path, monkeypatch):
+def test_wrong_newleader_steps_are_found_even_if_sync_mode_is_always_snap(
+    tmp_path, monkeypatch
+):
     monkeypatch.chdir(tmp_path)
     wrong = file("newleader_steps()", "['fsync', 'write', 'save_epoch', 'ack']")
     code = CORRECT_RULES["always-snap"] + wrong
@@ -171,7 +175,7 @@ def test_always_choosing_snap_hides_no_wrong_newleader_steps(tmp_path, monkeypat
         assert "is now gone" in box.run(report.failure.commands[-1]).out
 
 
-def test_a_shorter_run_that_the_lab_cannot_play_is_skipped(monkeypatch):
+def test_shrinking_skips_a_candidate_run_that_raises_lab_error(monkeypatch):
     def play(_student, _commands):
         raise LabError.of("as-is", BUG, text="broken")
 

@@ -42,7 +42,7 @@ def watch(monkeypatch, check, *edits):
     return result.out
 
 
-def test_each_changed_text_is_checked_once(file, monkeypatch):
+def test_watch_mode_checks_each_saved_version_of_the_file_once(file, monkeypatch):
     checked = []
 
     def check(source, _progress):

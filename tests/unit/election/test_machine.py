@@ -224,7 +224,7 @@ def test_a_worse_vote_is_answered_and_an_equal_one_is_not() -> None:
 # --- who takes no part --------------------------------------------------------------
 
 
-def test_a_vote_without_history_is_not_compared() -> None:
+def test_vote_with_zxid_minus_one_is_ignored() -> None:
     machine = started(1)
     empty_vote = Notification(LOOKING, 2, -1, 1, 1)
     effects = machine.handle(received_from(2, empty_vote))
@@ -287,7 +287,7 @@ def test_observer_gets_a_reply_but_its_vote_is_not_counted() -> None:
 
 
 def test_observer_falls_back_to_an_older_round_only_once_per_resend() -> None:
-    """With peers in two different rounds, an observer could resend endlessly."""
+    """Without this limit, peers in two rounds make an observer resend endlessly."""
     machine = started(4, observers=(4,))
     for sid, calls in ((2, True), (1, True), (2, True), (1, False), (2, False)):
         effects = machine.handle(received_from(sid, vote_for(sid, round_=2 + sid)))
@@ -376,7 +376,7 @@ def test_decision_from_an_older_round_is_not_counted() -> None:
 
 
 def test_new_election_discards_earlier_decisions() -> None:
-    """The leader in those decisions may be the one that has just died."""
+    """The leader named in the previous election's votes may have just died."""
     machine = started(1, voters=(1, 2, 3, 4, 5))
     machine.handle(received_from(2, vote_for(5, FOLLOWING, round_=7)))
     machine.handle(received_from(5, vote_for(5, LEADING, round_=7)))

@@ -34,7 +34,7 @@ def lab() -> tuple[LinkFaults, FakeTransport, Any]:
     return faults, wire, line
 
 
-def test_tree_behind_a_snap_is_not_parsed_as_packets() -> None:
+def test_snapshot_bytes_after_a_snap_packet_are_not_parsed_as_packets() -> None:
     """Step mode delivers a SNAP and its tree in one write."""
     snap, tree = pack_bare(PacketType.SNAP, 7), b"\x07" * 60
     parts = [("COMMIT", COMMIT), ("SNAP", snap), ("", tree)]

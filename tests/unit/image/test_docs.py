@@ -12,7 +12,7 @@ UNDOCUMENTED_VARIABLES = {"ZK_SERVER_HEAP", "ZK_CLIENT_HEAP", "CLIENT_JVMFLAGS"}
 
 
 @pytest.mark.parametrize("page", ["image.md", "image.zh.md"])
-def test_every_variable_is_documented(page: str) -> None:
+def test_every_image_environment_variable_is_documented(page: str) -> None:
     text = (DOCS / page).read_text(encoding="utf-8")
     official, bitnami_section = text.split("Bitnami", 1)
     rows = {line.split("`")[1]: line for line in official.splitlines() if "| `" in line}

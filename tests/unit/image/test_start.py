@@ -249,7 +249,7 @@ def test_health_distinguishes_serving_from_merely_alive(
 
 @pytest.mark.parametrize("words", [[], ["alive"]])
 @pytest.mark.parametrize("answer", ["x\nMode: leader\ny\n", "not currently serving\n"])
-def test_quick_health_check_agrees_with_the_full_one(
+def test_quick_health_check_agrees_with_the_full_health_check(
     fake_server: Callable[[str], str], answer: str, words: list[str]
 ) -> None:
     folder = str(Path(fake_server(answer)).parent)
@@ -283,7 +283,7 @@ def test_health_fails_without_a_listener_or_a_zoo_cfg(tmp_path: Path) -> None:
 
 
 @pytest.mark.parametrize(("words", "code"), [([], 1), (["alive"], 0)])
-def test_liveness_check_passes_without_a_quorum_while_the_default_fails(
+def test_without_a_quorum_the_alive_check_passes_and_the_default_check_fails(
     fake_server: Callable[[str], str], words: list[str], code: int
 ) -> None:
     config = fake_server("This ZooKeeper instance is not currently serving requests\n")

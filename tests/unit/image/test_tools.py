@@ -27,7 +27,7 @@ def run_with_stdin(text, *words):
     )
 
 
-def test_status_prints_the_server_mode_or_fails(server, tmp_path, capsys):
+def test_zkserver_status_prints_the_server_mode_or_fails(server, tmp_path, capsys):
     assert run("zkServer.sh", "status", str(server.config)) == 0
     assert capsys.readouterr().out == "Mode: standalone\n"
     stopped = Ensemble(tmp_path, [ours])[1]
@@ -96,7 +96,7 @@ def test_an_overlay_network_is_recognized(tmp_path, mtus, swarm):
     assert in_swarm(tmp_path) == swarm
 
 
-def test_disabling_standalone_mode_gives_a_quorum_of_one():
+def test_disabling_standalone_mode_configures_a_one_server_ensemble():
     sheet = read({"ZOO_STANDALONE_ENABLED": "false"})
     assert sheet.my_id == "1"
     assert "server.1=localhost:2888:3888;2181" in sheet.lines

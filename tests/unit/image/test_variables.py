@@ -186,7 +186,7 @@ def test_bitnami_tls_disables_the_plain_client_port() -> None:
     assert not [line for line in lines if line.startswith("clientPort=")]
 
 
-def test_bitnami_free_form_and_metrics_variables_are_applied() -> None:
+def test_bitnami_zoo_cfg_prefix_and_metrics_variables_become_settings() -> None:
     lines = read_bitnami(
         ZOO_CFG_commitLogCount="9", ZOO_ENABLE_PROMETHEUS_METRICS="yes"
     ).lines
@@ -196,7 +196,7 @@ def test_bitnami_free_form_and_metrics_variables_are_applied() -> None:
 
 
 def test_zoo_my_id_selects_the_official_image_defaults() -> None:
-    """One Bitnami variable among official ones keeps the official defaults."""
+    """With ZOO_MY_ID set, a Bitnami variable does not select Bitnami's defaults."""
     generated = read_with_three_servers(ALLOW_ANONYMOUS_LOGIN="yes")
     assert "dataDir=/data" in generated.lines
 

@@ -54,7 +54,7 @@ def test_lab_returns_typed_results_and_prints_nothing(capfd):
 
 
 @pytest.mark.stories
-def test_lab_of_processes_works_beside_a_module_named_node(tmp_path):
+def test_process_lab_works_when_the_caller_has_its_own_node_module(tmp_path):
     (tmp_path / "node.py").write_text("MINE = True\n")
     program = (
         "import node\nfrom labctl import Lab\n"
@@ -126,7 +126,7 @@ def test_new_command_is_recorded_from_the_command_line_and_rerun(tmp_path):
     assert rerun(exercise, work.records, work.seed, 5).stopped is not None
 
 
-def test_grades_entry_point_loads_the_commands():
+def test_importing_the_grades_module_first_leaves_commands_usable():
     program = (
         "from contextlib import suppress\n"
         "from labctl.classroom.grades import points\n"

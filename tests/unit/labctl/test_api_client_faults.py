@@ -23,9 +23,7 @@ def exists(lab, path):
 @pytest.mark.parametrize(
     ("method", "applied"), [("lose_request", False), ("lose_reply", True)]
 )
-def test_lost_message_fault_fires_once_and_only_lost_reply_applies_the_write(
-    lab, method, applied
-):
+def test_lose_reply_applies_the_write_and_lose_request_does_not(lab, method, applied):
     path = f"/{method}"
     with getattr(lab, method)(path=path) as fault:
         assert lab.status().faults == [fault.id]
@@ -55,7 +53,7 @@ def test_disconnect_keeps_the_session(lab):
     lab.expire("owner:/member")
 
 
-def test_fault_wait_advances_virtual_time_until_a_ping_is_held(lab):
+def test_waiting_for_a_hold_fault_advances_virtual_time_until_it_fires(lab):
     hold_ephemeral(lab, "/slow")
     with lab.hold("owner:/slow") as fault:
         assert not fault.fired
@@ -64,7 +62,7 @@ def test_fault_wait_advances_virtual_time_until_a_ping_is_held(lab):
     lab.expire("owner:/slow")
 
 
-def test_isolate_and_delay_are_healed_at_the_end_of_their_blocks(lab):
+def test_isolate_and_delay_faults_are_healed_when_their_with_block_exits(lab):
     hold_ephemeral(lab, "/far")
     with lab.isolate("owner:/far") as fault:
         fault.wait()
@@ -75,7 +73,7 @@ def test_isolate_and_delay_are_healed_at_the_end_of_their_blocks(lab):
     lab.expire("owner:/far")
 
 
-def test_delay_and_hold_also_take_a_link(lab):
+def test_delay_and_hold_faults_accept_a_link_between_servers(lab):
     with lab.delay("1->3", "5ms") as slow, lab.hold("2->1", messages="COMMIT") as held:
         assert lab.status().faults == [slow.id, held.id]
     assert lab.status().faults == []
@@ -84,7 +82,7 @@ def test_delay_and_hold_also_take_a_link(lab):
     assert caught.value.code == USAGE
 
 
-def test_fault_that_never_fires_raises_in_a_block_and_warns_outside_one():
+def test_unfired_fault_raises_after_a_with_block_and_warns_at_lab_close():
     with Lab() as lab:
         with pytest.raises(FaultNotFiredError, match="f1"), lab.lose_reply():
             lab.do("ls /")
@@ -95,7 +93,7 @@ def test_fault_that_never_fires_raises_in_a_block_and_warns_outside_one():
     assert len(warnings) == 1
 
 
-def test_commands_list_narrate_explain_undo_and_heal_a_fault(lab):
+def test_client_fault_can_be_listed_explained_undone_and_healed_by_commands(lab):
     output = lab.run("cut", "clients", lose="reply", path="/cli").text
     [fault_id] = lab.status().faults
     assert f"{fault_id}: lose-reply clients write /cli" in output
@@ -122,11 +120,11 @@ def test_why_says_that_a_client_fault_has_been_healed(lab):
     assert f"{fault_id} has been healed" in lab.why("clients").text
 
 
-def test_why_asks_for_a_session_id_instead_of_an_owner(lab):
+def test_why_rejects_an_owner_selector_and_suggests_labctl_sessions(lab):
     with pytest.raises(LabError, match="labctl sessions"):
         lab.why("owner:/lock")
 
 
-def test_object_that_is_not_a_client_is_rejected(lab):
+def test_fault_target_that_is_not_a_client_is_rejected(lab):
     with pytest.raises(LabError, match="invalid client: object"):
         lab.expire(object())

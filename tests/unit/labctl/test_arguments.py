@@ -32,7 +32,7 @@ NO_LAB = "there is no lab default"
         ("wait sent", 4, NO_LAB),
     ],
 )
-def test_command_line_gives_the_expected_exit_code_and_message(
+def test_argument_validation_gives_the_expected_exit_code_and_message(
     tmp_path: Path, words: str, code: int, line: str
 ) -> None:
     home = {"LABCTL_HOME": str(tmp_path), "LABCTL_LANG": "en"}

@@ -184,7 +184,7 @@ def test_send_reports_success_only_after_the_write_is_sent(
     assert fake_lab.said == expected_keys
 
 
-def test_a_session_that_expired_is_not_replaced() -> None:
+def test_async_write_does_not_replace_its_expired_session() -> None:
     class ExpiredClient(Client):
         writer = None
         was_closed = False

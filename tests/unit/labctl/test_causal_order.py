@@ -53,7 +53,7 @@ def test_proposal_sorts_first_even_if_the_leader_reports_it_late() -> None:
 
 
 def test_much_later_events_are_not_reordered() -> None:
-    """A deposed leader may report its old commits later, as a learner."""
+    """An event stays in place if its apparent cause comes over LATE_MS later."""
     records = records_at(
         (1.0, 1, COMMITTED(E1 + 1, E1 + 1, 1)),
         (LATE_MS + 2, 2, PROPOSED(E1 + 1, E1 + 1, 1)),

@@ -21,7 +21,7 @@ from labctl.execution.execute import run_command_line
         ("hold clients --messages events", "hold-events"),
     ],
 )
-def test_client_fault_is_refused_in_one_line(
+def test_client_fault_on_a_lab_with_java_nodes_gives_a_one_line_error(
     tmp_path, monkeypatch, capsys, command, fault
 ):
     monkeypatch.setenv("LABCTL_HOME", str(tmp_path))

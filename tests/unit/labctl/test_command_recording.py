@@ -52,12 +52,12 @@ def test_wait_accepts_a_process_state(lab, command_name, state):
         ("crash 2 --torn-tail", "crash 3 --torn-tail"),
     ],
 )
-def test_recorded_command_is_translated_for_a_different_leader(lab, command, repeated):
+def test_rerun_remaps_node_ids_when_a_different_node_leads(lab, command, repeated):
     for line in ("delay 1-2 5ms", "delay 2-3 5ms", command):
         lab.perform(f"labctl {line}")
     *_, last = commands_in(lab.records)
     assert _for_current_roles(last, SimpleNamespace(leader=3)) == repeated.split()
 
 
-def test_reconfig_accepts_two_synonyms_for_the_same_role(lab):
+def test_reconfig_treats_voter_and_participant_as_the_same_role(lab):
     assert lab.act(["reconfig", "3=voter", "3=participant"]).code == 0

@@ -264,7 +264,9 @@ def test_no_finding_shows_a_secret(line: str, tmp_path: Path) -> None:
     assert SECRET not in report_for(tmp_path, line)
 
 
-def test_report_says_that_it_judges_for_apache_zookeeper(tmp_path: Path) -> None:
+def test_doctor_report_states_that_it_checks_for_apache_zookeeper(
+    tmp_path: Path,
+) -> None:
     output = report_for(tmp_path, "java.security.auth.login.config=/jaas.conf")
     assert "checked for Apache ZooKeeper" in output
     assert "this lab's own node obeys it" in output

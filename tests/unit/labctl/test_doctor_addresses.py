@@ -156,7 +156,7 @@ def test_local_files_are_ignored_when_checking_a_remote_config(tmp_path: Path) -
     assert lost.params["hosts"] == "zk2, zk3"
 
 
-def test_missing_dynamic_file_is_reported_only_inside_the_given_folder(
+def test_missing_dynamic_config_is_reported_only_if_in_the_checked_folder(
     tmp_path: Path,
 ) -> None:
     path = tmp_path / "zoo.cfg"

@@ -139,7 +139,7 @@ def test_missing_engine_capability_has_a_specific_error(
         ("ssh://ada@lab.example", "lab.example"),
     ],
 )
-def test_published_port_host_follows_docker_host(
+def test_published_ports_use_the_host_from_the_docker_host_variable(
     monkeypatch: pytest.MonkeyPatch, engine: str, host: str
 ) -> None:
     monkeypatch.setenv("DOCKER_HOST", engine)

@@ -34,7 +34,7 @@ def test_synchronized_clocks_need_no_offset(tmp_path, host):
 
 
 @pytest.mark.parametrize("ahead_ms", [-300_000, -500, 500, 300_000])
-def test_measured_offset_still_applies_when_the_engine_is_unreachable(
+def test_last_clock_offset_is_reused_when_docker_is_unreachable(
     tmp_path, host, ahead_ms
 ):
     EngineClock(tmp_path, lambda: host.at_ms + ahead_ms).synchronize()
@@ -46,7 +46,7 @@ def test_measured_offset_still_applies_when_the_engine_is_unreachable(
     assert to_local_ms(tmp_path, unreachable, 1_002_000 + ahead_ms) == 1_002_000
 
 
-def test_past_events_keep_their_time_when_the_engine_falls_behind():
+def test_docker_clock_jump_does_not_change_earlier_event_times():
     offsets = [Offset(1000, 0), Offset(2000, -60_000)]
     assert [local_ms(time_ms, offsets) for time_ms in (1500, 2500)] == [1500, 62_500]
 

@@ -20,11 +20,11 @@ def test_config_command_accepts_a_role_as_node_selector(box):
     assert box.run("config followers").out.count("myid\n") == 2
 
 
-def test_extra_argument_gets_the_command_example(box):
+def test_extra_argument_error_shows_a_usage_example(box):
     assert 'labctl cut "3->1"' in box.run("cut 2 1").err
 
 
-def test_ps_suggests_status(box):
+def test_unknown_command_ps_suggests_the_status_command(box):
     assert "status" in box.run("ps").err
 
 
@@ -37,7 +37,7 @@ def test_submitting_as_another_student_suggests_a_working_start_command(box):
     assert box.run("ex submit --student Bo").code == 0
 
 
-def test_grading_an_unknown_exercise_names_the_variable(box):
+def test_grading_an_unknown_exercise_mentions_the_exercise_path_variable(box):
     for line in ("ex new mine", "ex start mine.yaml", "ex submit -o work.sub.gz"):
         assert box.run(line).code == 0
     assert "LABCTL_EXERCISES" in box.run("grade work.sub.gz").out

@@ -53,7 +53,7 @@ def test_impl_with_an_image_selects_the_docker_runtime():
     assert [runtime_for([word]) for word in words] == [None, "process", "docker"]
 
 
-def test_random_java_node_is_chosen_only_once():
+def test_impl_random_picks_the_same_java_node_when_repeated():
     topology = choose(LAB, ["random=java"])
     assert len(topology.java) == 1
     assert all(choose(topology, ["random=java"]) == topology for _ in range(20))

@@ -24,7 +24,7 @@ def failures(*node_events):
     ]
 
 
-def test_repeated_failure_is_shown_once():
+def test_why_shows_a_repeated_connection_failure_once():
     loss_event = (1, events.LeaderLost(2, OLDER_EPOCH_ERROR, 5))
     assert failures(loss_event, loss_event) == [
         "n1 could not follow n2: it has accepted epoch 3 and may not follow a leader"
@@ -32,7 +32,7 @@ def test_repeated_failure_is_shown_once():
     ]
 
 
-def test_unreachable_running_peer_is_shown():
+def test_why_shows_a_failed_connection_to_a_running_peer():
     assert failures((1, REFUSED)) == [
         "n1 could not connect to n2 at h:3888: Connection refused"
     ]
@@ -54,7 +54,7 @@ def test_rejection_logged_only_by_the_leader_is_shown():
     ],
     ids=lambda pair: type(pair[1]).__name__,
 )
-def test_outdated_failure_is_not_shown(later_event):
+def test_why_omits_an_outdated_connection_failure(later_event):
     assert failures((1, REFUSED), later_event) == []
 
 
@@ -72,14 +72,14 @@ def leading(port):
 DIAL_FAILED = (1, events.LeaderUnreachable(2, "h", 2999, 5, "Connection refused"))
 
 
-def test_wrong_quorum_port_is_shown_with_the_right_one():
+def test_wrong_quorum_port_failure_names_the_port_the_leader_listens_on():
     assert failures(*leading(2888), DIAL_FAILED) == [
         "n1 could not connect to n2 at h:2999: Connection refused;"
         " n2 listens on port 2888: compare server.2 in their zoo.cfg files"
     ]
 
 
-def test_refusal_before_the_leader_listened_is_not_shown():
+def test_why_omits_a_connection_refused_before_the_leader_was_listening():
     assert failures(DIAL_FAILED, *leading(2999)) == []
 
 

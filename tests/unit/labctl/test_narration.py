@@ -240,7 +240,9 @@ def test_vote_change_narration_names_the_deciding_rule() -> None:
         (2, (2,), "it goes ahead without a majority"),
     ],
 )
-def test_election_result_is_compared_with_received_votes(vote_round, votes, deviation):
+def test_narration_flags_an_election_result_that_contradicts_the_votes(
+    vote_round, votes, deviation
+):
     stream = Stream()
     stream.at(0.0, 2, votes_for_itself(2, 2), vote_from(1, 2, vote_round))
     stream.at(0.2, 2, decided(2, 2, 2)._replace(votes=votes))

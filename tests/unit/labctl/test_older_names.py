@@ -34,7 +34,7 @@ def printed_json(capsys: pytest.CaptureFixture[str]) -> Any:
     return json.loads(capsys.readouterr().out)
 
 
-def test_doctor_json_keeps_the_old_mend_fields(
+def test_doctor_json_still_has_the_deprecated_repair_field_names(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     config = tmp_path / "zoo.cfg"
@@ -70,14 +70,14 @@ def test_doctor_repeats_renamed_findings_under_their_older_keys(
     ]
 
 
-def test_why_json_keeps_the_old_mend_field() -> None:
+def test_why_json_still_has_the_deprecated_name_of_the_repair_field() -> None:
     repair = Text("why.repair.start", {"short": 1, "pick": "1"})
     reason = Reason(0, 0, Text("nothing"), (), None, (), (), repair)
     message = why.document(reason, "en")
     assert message["mend"] == message["repair"] == text(repair, "en")
 
 
-def test_check_json_keeps_the_old_witness_field(
+def test_check_json_still_has_the_deprecated_field_named_witness(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     console = Console("en")
@@ -89,7 +89,9 @@ def test_check_json_keeps_the_old_witness_field(
     assert output["witness"] == output["zxid_order"] == ["rule 1: broken"]
 
 
-def test_history_with_the_old_door_field_is_read(tmp_path: Path) -> None:
+def test_history_file_with_the_old_name_of_the_endpoint_field_is_read(
+    tmp_path: Path,
+) -> None:
     older = (
         '{"call": {"client": 1, "session": 256, "cxid": 1, "kind": "get", "path": "/a",'
         ' "called": 1.0, "returned": 2.0, "names": [], "stat": null, "door": 2181}}'
@@ -111,7 +113,7 @@ def write_delay(monkeypatch: pytest.MonkeyPatch, *words: str) -> float:
     return after_s
 
 
-def test_async_write_delay_accepts_after_or_later_but_not_both(
+def test_async_write_rejects_the_after_and_later_options_together(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     assert write_delay(monkeypatch, "--after", "3s") == 3

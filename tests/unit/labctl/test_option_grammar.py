@@ -77,7 +77,9 @@ def test_help_shows_a_command_or_a_topic(sandbox):
     assert " status " not in sandbox.run("help break").out
 
 
-def test_conclusion_of_why_stays_on_a_small_screen(sandbox, monkeypatch):
+def test_why_repeats_its_conclusion_at_the_bottom_of_a_small_terminal(
+    sandbox, monkeypatch
+):
     monkeypatch.setenv("COLUMNS", "80")
     monkeypatch.setenv("LINES", "8")
     output = Capture()
@@ -96,11 +98,11 @@ def test_conclusion_of_why_stays_on_a_small_screen(sandbox, monkeypatch):
         ("do set /a 你好\u3000世界", ["do", "set", "/a", "你好\u3000世界"]),
     ],
 )
-def test_pasted_command_line_is_repaired(pasted, args):
+def test_pasted_command_line_is_normalized_before_parsing(pasted, args):
     assert repair(pasted.split(" ")) == args
 
 
-def test_every_command_takes_json():
+def test_every_command_accepts_the_json_option():
     for command in all_commands().values():
         assert "--json" in Invocation([], command).flags, command.name
 
@@ -114,7 +116,7 @@ def test_interactive_command_refuses_json_in_one_line(sandbox, line):
     assert result.error.message.key.startswith("json.")
 
 
-def test_sessions_marks_only_the_isolated_session(sandbox):
+def test_sessions_command_marks_only_the_cut_off_session_as_isolated(sandbox):
     for name in ("a", "b"):
         sandbox.run(f"do --async --hold 60s 'create -e /{name} 1'")
     sandbox.run("cut owner:/a")
@@ -142,7 +144,9 @@ def small_screen_lines(sandbox, monkeypatch, line):
 @pytest.mark.parametrize(
     ("lang", "quorum"), [("en", "quorum: no"), ("zh", "未达法定人数")]
 )
-def test_conclusion_of_kill_stays_on_the_screen(sandbox, monkeypatch, lang, quorum):
+def test_kill_output_ends_with_the_quorum_status_in_a_small_terminal(
+    sandbox, monkeypatch, lang, quorum
+):
     lines = small_screen_lines(sandbox, monkeypatch, f"kill leader -v --lang {lang}")
     sandbox.run("undo")
     assert quorum in "\n".join(lines[-4:])

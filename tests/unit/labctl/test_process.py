@@ -142,7 +142,7 @@ def test_file_tail_returns_only_complete_lines(tmp_path: Path) -> None:
     late_tail.close()
 
 
-def test_file_tail_continues_from_where_last_lines_ended(tmp_path: Path) -> None:
+def test_file_tail_resumes_at_the_offset_returned_by_last_lines(tmp_path: Path) -> None:
     path = tmp_path / "log"
     path.write_text("".join(f"line {number}\n" for number in range(1000)) + "half")
     lines, offset = last_lines(path, 2)

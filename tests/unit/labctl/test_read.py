@@ -278,7 +278,7 @@ def test_repeated_line_is_classified_by_its_own_stack_trace() -> None:
 
 
 def test_function_calls_per_log_line_are_bounded() -> None:
-    """Counts function calls instead of measuring time."""
+    """Measures speed by counting function calls, since timing is unreliable."""
     lines = len(read_files(JAVA[:1]))  # warms the regex cache
     call_count = 0
 

@@ -98,7 +98,7 @@ def test_every_warning_and_error_template_gets_a_verdict() -> None:
     assert {entry.verdict.kind for entry in reads if entry.verdict} == set(KINDS)
 
 
-def test_every_log_theme_has_a_text_and_no_text_is_unused() -> None:
+def test_log_template_themes_and_catalog_texts_match_each_other() -> None:
     used_themes = {template.theme for template in templates()}
     assert {theme for theme in used_themes if f"log.{theme}" not in CATALOG} == set()
     unused_themes = set(CATALOG.below("log.")) - used_themes - KEYS
@@ -127,7 +127,7 @@ def test_non_zookeeper_message_is_not_recognized(text: str) -> None:
 
 
 def test_templates_per_java_class_are_limited_in_number() -> None:
-    """Guards against matching every template against every line."""
+    """A log line is matched against its class's templates, so they must be few."""
     from labctl.diagnosis.logs import rare_templates
 
     maximum = max(len(patterns) for patterns in rare_templates._by_class().values())

@@ -186,7 +186,7 @@ def test_vote_matrix_is_empty_before_any_vote() -> None:
 # --- the log comparison ----------------------------------------------------------
 
 
-def test_uncommitted_write_goes_from_logged_to_doomed_to_truncated() -> None:
+def test_uncommitted_write_is_marked_for_truncation_and_then_truncated() -> None:
     history = timeline("ghost")
     zxid = E1 + 6
     outcomes: list[str] = []
@@ -239,7 +239,7 @@ def test_recovery_drops_entries_that_were_not_on_disk() -> None:
     assert truncated(node_log, 0).logged == ()
 
 
-def test_only_uncommitted_entries_of_an_older_epoch_are_doomed() -> None:
+def test_only_uncommitted_entries_of_older_epochs_are_due_for_truncation() -> None:
     node_log = NodeLog(logged=((E1 + 1, E1 + 3),))
     assert doomed(node_log, ((E1 + 1, E1 + 2),), 2) == ((E1 + 3, E1 + 3),)
     assert doomed(node_log, ((E1 + 1, E1 + 2),), 1) == ()
@@ -318,7 +318,7 @@ def test_misspelled_term_gets_a_suggestion() -> None:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_most_glossary_terms_have_a_live_example(lang: str) -> None:
+def test_most_glossary_terms_get_an_example_from_the_current_lab(lang: str) -> None:
     history = timeline("ghost")
     scene = ExampleSource(history.recording, history.at(history.end))
     examples = [found for name in TERMS if (found := live_example(name, scene))]

@@ -81,7 +81,7 @@ def test_cleanup_skips_a_resource_that_a_new_lab_has_claimed(
     assert (list(removals), removed) == ([], [])
 
 
-def test_cleanup_removes_incomplete_attempts_and_keeps_started_ones(
+def test_cleanup_removes_half_created_exercise_attempts_only(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("LABCTL_HOME", str(tmp_path))

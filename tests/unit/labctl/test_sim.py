@@ -46,14 +46,16 @@ def test_planted_bug_is_described_and_violates_a_guarantee(tmp_path: Path) -> No
     )
 
 
-def test_run_without_faults_reports_no_violation_in_chinese(tmp_path: Path) -> None:
+def test_fault_free_run_prints_its_no_violation_verdict_in_chinese(
+    tmp_path: Path,
+) -> None:
     output = sim(tmp_path, "--nodes", "3", "--faults", "none", "--lang", "zh")
     assert output.returncode == 0
     assert "没有违反任何保证" in output.stdout
     assert "0 次故障停机" in output.stdout
 
 
-def test_a_single_voter_raises_no_false_alarm(tmp_path: Path) -> None:
+def test_single_voter_simulation_reports_no_violation(tmp_path: Path) -> None:
     assert sim(tmp_path, "--nodes", "1", "--schedules", "3").returncode == 0
 
 
@@ -75,7 +77,7 @@ def test_unknown_bug_or_fault_name_lists_the_valid_ones(tmp_path: Path) -> None:
         assert valid_name in output.stderr
 
 
-def test_every_simulator_remark_has_a_catalog_text() -> None:
+def test_every_kind_of_simulator_message_has_a_catalog_text() -> None:
     for kind in REMARK_KINDS:
         assert f"sim.{kind}" in CATALOG
         assert f"sim.{kind}.why" in CATALOG
@@ -118,7 +120,7 @@ def test_same_seed_exports_the_same_page_and_leaves_no_lab(tmp_path: Path) -> No
 
 @pytest.mark.torture
 @pytest.mark.timeout(900)
-def test_correct_servers_raise_no_alarm() -> None:
+def test_simulation_without_a_planted_bug_reports_no_violation() -> None:
     with Sandbox() as sandbox:
         result = sandbox.run(f"sim --schedules {times(100)}")
     assert result.code == 0, result.out

@@ -36,7 +36,9 @@ def test_failed_up_removes_a_newly_created_lab(folder: Path) -> None:
     assert not folder.exists()
 
 
-def test_failed_up_keeps_existing_data_without_lab_json(folder: Path) -> None:
+def test_failed_up_keeps_existing_data_even_if_lab_json_is_missing(
+    folder: Path,
+) -> None:
     snapshot = folder / "n1/data/version-2/snapshot.0"
     snapshot.parent.mkdir(parents=True)
     snapshot.write_bytes(b"all that was written")

@@ -131,7 +131,7 @@ def test_admin_response_from_another_server_is_ignored(
     assert view.state == "STARTING"
 
 
-def test_response_while_our_process_is_down_is_marked_foreign(
+def test_response_on_a_stopped_nodes_port_is_attributed_to_another_server(
     tmp_path: Path, servers: Any
 ) -> None:
     port = servers(ThreadingHTTPServer, admin(json.dumps(ANSWER).encode()))

@@ -15,7 +15,7 @@ def test_noun_is_pluralized_by_count_and_params_are_untouched(count, noun):
     assert text(phrase, "en") == f"{count} {noun}: {{count}} file(s)"
 
 
-def test_every_plural_mark_is_resolved():
+def test_no_rendered_text_keeps_a_literal_plural_placeholder():
     plural_texts = {
         key: english for key, (english, _) in CATALOG.items() if "(s)" in english
     }

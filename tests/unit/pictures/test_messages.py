@@ -33,7 +33,7 @@ def test_an_observer_that_votes_for_nobody_is_shown_without_numbers() -> None:
         "1l 1c 2p 2l 2c 3l 3c",  # n1 reports both before the leader reports any
     ],
 )
-def test_arrows_are_delivered_regardless_of_event_publication_order(
+def test_arrows_are_drawn_as_delivered_whatever_the_order_of_events(
     published: str,
 ) -> None:
     kinds = {"p": TxnsProposed, "l": TxnsLogged, "c": TxnsCommitted}

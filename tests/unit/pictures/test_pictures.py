@@ -44,7 +44,7 @@ def test_layout_is_deterministic(run: Recording) -> None:
     assert layout(run, whole(run)) == layout(run, whole(run))
 
 
-def test_a_commit_comes_after_an_acknowledgement() -> None:
+def test_commit_arrow_is_drawn_after_an_ack_arrow() -> None:
     all_arrows = arrows(load(RUNS / "pictures-snap.jsonl.gz"))
     first = {
         kind: min(a.sent for a in all_arrows if a.kind == kind)
@@ -92,7 +92,7 @@ def entries(run: Recording) -> list[Entry]:
     return [builder.add(record) for record in run.records]
 
 
-def test_many_timeline_entries_omit_the_unchanged_scene(run: Recording) -> None:
+def test_timeline_entries_omit_the_scene_when_it_is_unchanged(run: Recording) -> None:
     all_entries = entries(run)
     assert len(all_entries) == len(run.records)
     assert sum("changes" not in entry for entry in all_entries) > len(all_entries) / 4

@@ -1,4 +1,4 @@
-"""The picture draws one block per write, hollow until a majority has logged it."""
+"""The diagram shows each write as a block, hollow until a majority has logged it."""
 
 from labctl.browser.recording import record
 from labctl.events.lab_events import ClientDid
@@ -22,7 +22,7 @@ def headings(recording):
     return [entry["caption"]["what"][0] for entry in entries if "caption" in entry]
 
 
-def test_write_is_drawn_as_safe_once_on_a_majority_and_reads_draw_nothing():
+def test_write_is_drawn_as_safe_once_a_majority_has_logged_it():
     recording, last = record(["up"], [CREATE, 'do "get /x"'])
     seen = set()
     for scene in scenes(recording):
@@ -41,24 +41,24 @@ def test_session_transactions_are_drawn_only_if_they_decide_an_election():
     assert (last["leader"], last["marks"]) == (1, {})
 
 
-def test_killing_all_servers_is_one_step():
+def test_killing_all_servers_produces_a_single_caption():
     recording, _ = record(["up"], ["kill all"])
     assert headings(recording) == ["n1, n2, n3 are down."]
 
 
-def test_each_change_of_a_vote_that_was_shown_is_shown_too():
+def test_every_change_of_a_displayed_vote_gets_a_caption():
     recording, _ = record(["up --nodes 5", CREATE], ["partition 3,4 / rest"])
     changes = [text for text in headings(recording) if text.startswith("n1 changes")]
     assert changes == ["n1 changes its vote to n2.", "n1 changes its vote to n5."]
 
 
-def test_replaced_leader_is_said_to_propose_in_vain():
+def test_caption_explains_why_a_deposed_leader_cannot_commit():
     prepare = 'do --async --later --node 2 --session-timeout 40s "set /x 2"'
     recording, _ = record(["up", CREATE, prepare, "pause 2"], ["send", "resume 2"])
     assert "a majority has joined a newer epoch" in str(recording["entries"])
 
 
-def test_new_epoch_is_announced_when_the_leader_shows_it():
+def test_new_epoch_caption_appears_when_the_leader_is_drawn_with_it():
     recording, _ = record(["up", "kill 3", CREATE, "kill 2"], ["start 3"])
     frames = zip(recording["entries"], scenes(recording), strict=True)
     first = next(entry for entry, scene in frames if scene["servers"][1]["epoch"] == 2)
@@ -69,19 +69,19 @@ def test_new_epoch_is_announced_when_the_leader_shows_it():
     ]
 
 
-def test_pause_has_one_caption():
+def test_pausing_a_node_produces_a_single_caption():
     recording, _ = record(["up"], ["pause 1"])
     assert headings(recording) == ["n1 freezes."]
 
 
-def test_caption_omits_majority_overlap_if_the_last_write_is_lost():
+def test_majority_overlap_is_not_drawn_if_the_last_write_was_lost():
     setup = ["up", CREATE, "kill 3", 'do "set /x 2"', "kill all"]
     recording, _ = record([*setup, "wipe 1 --out-of-model"], ["start 1 3"])
     assert "n3 is the new leader." in headings(recording)
     assert not any(scene["majorities"] for scene in scenes(recording))
 
 
-def test_added_server_follows_and_then_votes():
+def test_added_server_is_captioned_as_following_and_then_as_a_voter():
     recording, _ = record(["up --dynamic"], ["add 4"])
     assert headings(recording) == [
         "n4 is added.",

@@ -88,7 +88,7 @@ def test_reconfig_is_saved_in_a_thread_before_later_writes_are_durable(tmp_path)
     assert steps == ["loop runs", "saved", "durable"]
 
 
-def test_snapshots_and_the_end_of_a_role_wait_for_a_reconfig(tmp_path):
+def test_snapshots_and_role_changes_wait_until_a_reconfig_is_saved(tmp_path):
     steps: list[str] = []
 
     async def run() -> None:

@@ -19,7 +19,7 @@ server.main()
 """
 
 
-def test_free_client_port_is_held_during_recovery(tmp_path):
+def test_automatically_chosen_client_port_stays_bound_during_recovery(tmp_path):
     path = tmp_path / "zoo.cfg"
     path.write_text(
         f"dataDir={tmp_path}/data\nclientPort=0\nadmin.enableServer=false\n"

@@ -100,7 +100,7 @@ def test_status_commands_accept_any_host_header(admin: AdminPort, name: str) -> 
         assert request_status(admin, f"/commands/{command}", name) == 200
 
 
-def test_other_commands_require_localhost_or_an_ip_as_host_header(
+def test_non_status_commands_require_localhost_or_an_ip_as_host_header(
     admin: AdminPort,
 ) -> None:
     for command in {*admin.commands.names(), "srst", "snap", "icfg"} - {*READ}:

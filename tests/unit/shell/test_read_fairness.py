@@ -1,4 +1,4 @@
-"""A peer that sends a lot is read one large chunk per event loop iteration."""
+"""Reading from a busy peer is limited to one large chunk per event loop iteration."""
 
 import asyncio
 from typing import Any

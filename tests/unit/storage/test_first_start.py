@@ -18,7 +18,7 @@ def test_a_new_disk_gets_an_empty_snapshot(tmp_path: Path) -> None:
 def test_log_without_a_snapshot_is_accepted_if_trust_empty_is_set(
     tmp_path: Path,
 ) -> None:
-    """The log may still be truncated, so the snapshot written for it is empty."""
+    """Recovery writes an empty snapshot.0, so that the log can still be truncated."""
     harness = StoreHarness(tmp_path)
     harness.store.recover()
     harness.append(1, 2)

@@ -74,7 +74,7 @@ def test_close_session_deletes_listed_and_unlisted_ephemerals(
 def test_oversized_close_session_from_a_java_log_is_read_and_forwarded(
     large_session: TreeHistory,
 ) -> None:
-    """Java writes such an oversized record, but cannot read it back."""
+    """Java logs a closeSession above the size limit, though it cannot read it back."""
     before = large_session.zxid
     entry = large_session.ask(Op.CLOSE_SESSION, b"", SESSION)
     large_session.commit()

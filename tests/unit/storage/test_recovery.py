@@ -37,7 +37,7 @@ def disk_with(snapshots: list[int], zxids: range) -> MemoryDisk:
     return disk
 
 
-def test_an_empty_disk_is_an_empty_tree() -> None:
+def test_recovering_an_empty_disk_gives_an_empty_tree() -> None:
     result = recover(MemoryDisk(), MemoryDisk())
 
     assert (result.last_zxid, result.snapshot_zxid, result.replayed) == (0, -1, 0)

@@ -229,7 +229,7 @@ def test_fuzzy_snapshot_plus_log_replay_restores_the_tree() -> None:
 
 
 def test_concurrently_created_znode_with_a_new_acl_is_left_to_replay() -> None:
-    """Java's replay keeps the ACL id of a znode that already exists."""
+    """The snapshot omits such a znode, as Java's replay would not fix its ACL id."""
     tree = populated_tree(600)
     pieces = stream_chunks(tree)
     data = next(pieces)
@@ -265,14 +265,14 @@ def test_unused_acls_are_dropped_on_load() -> None:
     assert first_new == tree.acls.last_id + 1
 
 
-def test_names_are_ordered_by_zxid_newest_first() -> None:
+def test_snapshot_names_are_ordered_by_zxid_newest_first() -> None:
     names = ["snapshot.a", "snapshot.10", "snapshot.x", "log.1", "snapshot.9.tmp"]
 
     assert snapshot_names(names) == ["snapshot.10", "snapshot.a"]
     assert newer_than(names, 0xA) == ["snapshot.10"]
 
 
-def test_the_header_is_sixteen_bytes() -> None:
+def test_snapshot_header_is_sixteen_bytes() -> None:
     assert len(HEADER) == 16
 
 

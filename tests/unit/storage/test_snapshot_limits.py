@@ -182,7 +182,9 @@ def pieces(data: bytes, size: int) -> Iterator[bytes]:
 
 
 @pytest.mark.parametrize("size", [1, 2, 3, 7])
-def test_sessions_and_acls_can_be_split_at_any_byte(size: int) -> None:
+def test_snapshot_sessions_and_acls_are_parsed_from_chunks_of_any_size(
+    size: int,
+) -> None:
     sessions = struct.pack(">iqiqi", 2, 77, 4000, -78, 5000)
     stream = sessions + acl(5, 3) + node("", b"", 5) + END_OF_NODES + SIGNATURE
     reader = StreamReader()
@@ -193,7 +195,7 @@ def test_sessions_and_acls_can_be_split_at_any_byte(size: int) -> None:
     assert len(reader.tree.acls.entries(5)) == 3
 
 
-def test_bytes_after_the_signature_are_returned() -> None:
+def test_stream_reader_returns_the_bytes_that_follow_the_snapshot() -> None:
     assert StreamReader().feed(body(node("", b"")) + b"x") == b"x"
 
 

@@ -70,7 +70,9 @@ def test_durable_callback_runs_immediately_if_nothing_is_pending(
     assert len(harness.sync_worker.jobs) == 1, "the next sync is not held up"
 
 
-def test_nothing_is_synced_without_a_durable_callback(harness: StoreHarness) -> None:
+def test_store_does_not_sync_unless_a_callback_waits_for_durability(
+    harness: StoreHarness,
+) -> None:
     harness.append(1)
     harness.store.sync()
     assert harness.sync_worker.jobs == []
@@ -162,7 +164,7 @@ def test_missing_epochs_are_derived_from_the_log_and_saved(
 def test_pending_epoch_is_saved_before_transactions_of_a_newer_epoch(
     harness: StoreHarness,
 ) -> None:
-    """Otherwise a crash before saving `currentEpoch` would look like stale files."""
+    """Without the marker, a log newer than `currentEpoch` would look like damage."""
     harness.store.epochs(0x500000007)
     harness.append(0x500000008)
     assert "currentEpoch.tmp" not in harness.disk.durable

@@ -59,7 +59,7 @@ def test_new_log_is_preallocated_as_in_zookeeper() -> None:
     assert disk.size("log.700000001") == 67_108_880
 
 
-def test_nothing_is_on_the_disk_before_write() -> None:
+def test_appended_entries_do_not_reach_the_disk_until_write_is_called() -> None:
     disk = MemoryDisk()
     log = TxnLog(disk)
     log.append([(1, entry(1))])
@@ -117,7 +117,7 @@ def test_rolling_begins_a_new_file_named_after_its_first_record() -> None:
     assert log_names(disk.names()) == ["log.1", "log.2", "log.1f"]
 
 
-def test_a_restart_begins_a_new_file() -> None:
+def test_restart_begins_a_new_log_file() -> None:
     disk = write_log(1, 2)
     write_log(3, disk=disk)
 

@@ -50,7 +50,7 @@ def test_received_tree_stays_in_a_temp_file_until_adopted(
     assert snapshot.nodes["/n0"].data == b"x", "it was not written a second time"
 
 
-def test_tree_is_rewritten_on_adopt_if_its_early_write_was_cancelled(
+def test_adopt_writes_a_received_tree_whose_background_write_was_cancelled(
     tmp_path: Path,
 ) -> None:
     store, tree = open_store_with_log(tmp_path), large_tree()

@@ -77,7 +77,7 @@ def spy_on(owner, name):
 HISTORY = ("up", "kill leader", 'do "create /a 1"', "start down", "pause 1", "resume 1")
 
 
-def test_undo_and_shell_avoid_a_replay_but_give_the_same_records(tab):
+def test_undo_and_shell_input_give_the_same_records_without_replaying_the_lab(tab):
     lines = (*HISTORY, "undo", "undo 2", "start down", "kill leader", "undo")
     with spy_on(Simulation, "_replay") as replay, Sandbox(tab.seed) as sandbox:
         for line in lines:
@@ -216,7 +216,7 @@ OUTCOMES = {
 
 
 @pytest.mark.parametrize("story", STORIES, ids=lambda story: story.name)
-def test_each_story_recording_has_its_expected_outcome_and_reason(story):
+def test_each_lesson_recording_has_its_expected_outcome_and_explanation(story):
     outcome, reason = OUTCOMES[story.name]
     story_recording = recorded(story)
     assert story_recording["outcome"][0] == outcome
@@ -252,7 +252,9 @@ def test_chapter_commands_are_rendered_as_buttons(tmp_path):
         ("site new --pyodide .", ENVIRONMENT),
     ],
 )
-def test_rejected_site_command_writes_nothing(tmp_path, monkeypatch, line, code):
+def test_failed_site_command_leaves_existing_files_unchanged(
+    tmp_path, monkeypatch, line, code
+):
     monkeypatch.chdir(tmp_path)
     for name in ("index.html", "pyodide.mjs"):
         (tmp_path / name).write_text("theirs")
@@ -276,7 +278,7 @@ def test_opening_a_link_warns_if_the_replay_gives_different_events(tab, other):
     assert "events differ" in ask(other, "follow", link=other_events)["notice"]
 
 
-def test_wrong_claim_in_a_level_submission_loses_points(tab, tmp_path):
+def test_wrong_answer_in_a_puzzle_level_submission_loses_points(tab, tmp_path):
     ask(tab, "level", id="any-one-crash")
     ask(tab, "level", args=["kill", "2"])
     file = ask(tab, "submit-level", student="-Ada 李", hints=0, claims=[0, 1])
@@ -296,13 +298,13 @@ def test_a_read_that_no_server_answers_is_explained(tab):
     assert status["played"] == ["start 3"]
 
 
-def test_level_reports_a_dead_end_until_the_move_is_undone(tab):
+def test_puzzle_level_reports_a_dead_end_until_the_move_is_undone(tab):
     assert not ask(tab, "level", id="in-limbo")["deadEnd"]
     assert ask(tab, "level", args=["send"])["deadEnd"]
     assert not ask(tab, "level", args=["undo"])["deadEnd"]
 
 
-def test_write_that_reaches_no_server_is_not_a_move(tab):
+def test_write_that_reaches_no_server_does_not_count_as_a_puzzle_move(tab):
     ask(tab, "level", id="two-of-three")
     status = ask(tab, "level", args=["do", "--node", "2", "set /x B"])
     assert (status["played"], status["value"]) == ([], "B")

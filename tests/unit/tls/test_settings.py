@@ -93,7 +93,7 @@ CHANGED |= {"clientHostnameVerification": "true", "allowReverseDnsLookup": "fals
     ],
 )
 def test_every_tls_key_takes_effect_or_is_rejected(name: str) -> None:
-    """A key that has no effect and is not rejected would be silently ignored."""
+    """No `ssl.*` key may be silently ignored."""
     try:
         assert client(**{name: CHANGED.get(name, "/other")}) != client()
     except ConfigError as refused:

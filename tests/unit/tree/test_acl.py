@@ -115,7 +115,7 @@ def test_auth_scheme_expands_to_the_authenticated_ids() -> None:
 
 
 def test_auth_scheme_with_a_null_id_is_expanded_too() -> None:
-    """kazoo's CREATOR_ALL_ACL: it sends an empty id as null."""
+    """kazoo's CREATOR_ALL_ACL has an empty id, which kazoo sends as null."""
     request = RequestedACL(Perm.ALL, RequestedId("auth", None))
     bob = digest_id("bob:secret")
     assert normalize_acl((request,), (bob,)) == (ACL(Perm.ALL, bob),)

@@ -125,7 +125,7 @@ def test_set_data_takes_version_and_times_from_the_transaction() -> None:
     assert reply_body(result) == tree.nodes["/a"].packed_stat()
 
 
-def test_data_may_be_null() -> None:
+def test_znode_data_may_be_set_to_null() -> None:
     tree = Tree()
     apply(tree, create(1, "/a"))
     apply(tree, entry(2, Op.SET_DATA, SetDataTxn("/a", None, 1)))
@@ -188,7 +188,7 @@ def test_legacy_close_session_without_paths_deletes_ephemerals(tail: bytes) -> N
     assert "/e" not in tree.nodes
 
 
-def test_legacy_create_without_cversion_increments_it() -> None:
+def test_legacy_create_without_cversion_increments_the_parent_cversion() -> None:
     tree = Tree()
     apply(tree, create(1, "/a")[:-4])
 

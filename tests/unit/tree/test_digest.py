@@ -103,7 +103,7 @@ def test_every_digest_mismatch_is_recorded_and_only_one_is_marked_first() -> Non
     assert others[-1] == Mismatch(3, 7, computed_digest(leader.tree), first=False)
 
 
-def test_digest_after_a_fuzzy_load_is_enforced_only_once_it_has_matched() -> None:
+def test_digest_mismatches_after_a_fuzzy_load_are_ignored_until_a_match() -> None:
     digest = Tree().digest
     digest.latest = 50
     digest.mark_fuzzy()

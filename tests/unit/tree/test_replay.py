@@ -251,7 +251,7 @@ def test_legacy_create_replay_does_not_count_children_twice() -> None:
 
 
 def test_replayed_create_of_a_system_znode_returns_node_exists() -> None:
-    """A log from before the config znode existed may create that znode itself."""
+    """A log from an older release may itself create a znode under /zookeeper."""
     tree = Tree()
     record = pack(CreateTxn("/zookeeper/quota", b"", OPEN, False, 1))
     result = apply(tree, pack_entry(TxnHeader(1, 1, 1, 1, Op.CREATE), record))

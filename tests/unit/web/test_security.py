@@ -156,7 +156,7 @@ def test_read_only_page_rejects_commands() -> None:
         "/page.js",
     ],
 )
-def test_file_paths_return_404(path: str) -> None:
+def test_requests_for_file_system_paths_return_404(path: str) -> None:
     async def scene(web: LiveServer) -> None:
         assert status(await web.ask(f"GET {path}", web.cookie)) == 404
 

@@ -27,7 +27,7 @@ LONGS = st.integers(-(1 << 63), (1 << 63) - 1)
 INTS = st.integers(-(1 << 31), (1 << 31) - 1)
 
 
-def test_a_connect_request_is_44_bytes_or_45_with_the_flag() -> None:
+def test_connect_request_is_44_bytes_or_45_with_the_read_only_flag() -> None:
     old = ConnectRequest(0, 5, 30000, 7, bytes(16))
     new = old._replace(read_only=False)
 
@@ -37,7 +37,7 @@ def test_a_connect_request_is_44_bytes_or_45_with_the_flag() -> None:
     assert unpack_connect_request(pack_connect_request(new)) == new
 
 
-def test_a_connect_response_is_36_bytes_or_37_with_the_flag() -> None:
+def test_connect_response_is_36_bytes_or_37_with_the_read_only_flag() -> None:
     old = ConnectResponse(0, 30000, 7, bytes(16))
 
     assert len(pack_connect_response(old)) == 36

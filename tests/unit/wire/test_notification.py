@@ -37,7 +37,7 @@ def test_notification_round_trips(notification: Notification) -> None:
 
 
 def test_notification_bytes_match_zookeeper() -> None:
-    """The bytes are server 1's vote in a static three-node config, without length."""
+    """The expected bytes are a vote of server 1, without the length prefix."""
     config = "x" * 138
     data = pack_notification(Notification(0, 1, 0x500000001, 1, 6, config=config))
     assert data[:44].hex() == (
@@ -90,7 +90,7 @@ def test_greeting_round_trips_and_needs_all_its_bytes(sid: int, port: int) -> No
     )
 
 
-def test_multiple_addresses_use_the_newer_protocol_version() -> None:
+def test_greeting_with_multiple_addresses_uses_the_newer_protocol_version() -> None:
     greeting = Greeting(3, ("a:1", "b:2"))
     data = pack_greeting(greeting)
     assert data[:8] == struct.pack(">q", -65535)

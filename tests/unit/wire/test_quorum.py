@@ -100,7 +100,7 @@ def test_out_of_range_length_is_a_protocol_violation(data: bytes) -> None:
 
 
 def test_oversized_close_session_proposal_is_shortened_on_receipt() -> None:
-    """Java's leader lists every ephemeral, which disconnects its Java followers."""
+    """Java's leader lists every ephemeral, even if that exceeds the packet limit."""
     paths = tuple(f"/services/{n:090}" for n in range(25_000))
     header = TxnHeader(5, 0, 7, 1000, Op.CLOSE_SESSION)
     whole = with_digest(pack_entry(header, pack(CloseSessionTxn(paths))), 77)

@@ -268,7 +268,7 @@ def test_observer_vote_is_logged_as_unsigned_hex() -> None:
         assert recognise(format_and_parse(release, log_entry)) is not None
 
 
-def test_unknown_values_get_a_placeholder_and_some_events_log_nothing() -> None:
+def test_log_lines_show_a_placeholder_for_unknown_values_and_omit_sigterm() -> None:
     (log_entry,) = lines_for(log_context(V3_8), events.SlowSync(1500))
     assert f"File size is {UNKNOWN} bytes" in log_entry.message
     assert lines_for(log_context(V3_8), events.NodeStopped("SIGTERM", 0)) == []
@@ -298,7 +298,9 @@ def test_failure_is_logged_with_its_reason(event: object, reason: str) -> None:
 
 
 @pytest.mark.parametrize("enabled", [False, True])
-def test_learner_says_reconfig_is_disabled_only_if_it_is(*, enabled: bool) -> None:
+def test_learner_logs_reconfig_is_disabled_only_when_reconfig_is_off(
+    *, enabled: bool
+) -> None:
     me = log_context(V3_5)
     lines_for(
         me, events.NodeStarted("participant", (1, 2), (), 1, 0, 200, 5, 5, 7, enabled)

@@ -185,7 +185,7 @@ def _check_callers(server: Server) -> Iterator[Finding]:
 
 
 def _check_pods(server: Server) -> Iterator[Finding]:
-    """Report pods that wait for each other, or use names that never resolve."""
+    """Report pods that deadlock at startup, or use names that never resolve."""
     pods = server.pods
     if pods is None:
         return

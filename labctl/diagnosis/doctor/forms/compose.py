@@ -82,7 +82,7 @@ class Project:
         return self.parsed[name]
 
     def _extended(self, service: Located) -> Located:
-        """Resolve a service's `extends`; it is kept if the base is unavailable."""
+        """Resolve a service's `extends` key; keep the key if the base is missing."""
         document = self.raw
         for _ in range(_EXTENDS_MAX):
             own_entries = dict(service.entries)

@@ -1,7 +1,7 @@
 """Parses a systemd unit: its environment variables and the command that it runs.
 
-Only an image's own script turns ZOO_SERVERS and the like into a zoo.cfg. Nothing reads
-them in a unit that starts ZooKeeper's scripts or another program.
+Only a container image's start script turns variables like ZOO_SERVERS into a zoo.cfg.
+They have no effect in a unit that runs ZooKeeper's scripts or another program.
 """
 
 import re

@@ -26,7 +26,7 @@ def is_key(key: str) -> bool:
 
 
 def is_zoo_cfg(text: str) -> bool:
-    """Return whether a text is a zoo.cfg: no script, and with enough known keys."""
+    """Return whether a text is a zoo.cfg: it has no shebang, and enough known keys."""
     lines = [line for line in map(str.strip, text.splitlines()) if line[:1] not in "#!"]
     keys = [key[1] for key in map(_KEY.match, lines) if key]
     known_keys = [*islice(filter(is_key, keys[:_KEYS_MAX]), _KEYS_NEEDED)]
@@ -63,8 +63,8 @@ def host_server(
 ) -> Server:
     """Return the server described by a zoo.cfg that no container mounts.
 
-    A myid or dynamic file beside it wins: the files may come from another machine,
-    and whatever is at the same paths here may be another server's.
+    A myid or dynamic file next to the zoo.cfg is preferred: the files may come from
+    another machine, so the configured paths may hold another server's files here.
     """
 
     def locate_file(name: Path) -> AnyPath | None:
