@@ -16,7 +16,7 @@ from labctl.browser.command import load as load_commands
 from labctl.code.check import TRACKS
 from labctl.execution.sandbox import Sandbox, environment
 from node import rules
-from tests.browser.site import reading, serve_site
+from tests.browser.site import open_reader, serve_site
 
 _RIGHT = Path(__file__).parents[1] / "tests" / "data" / "recipes" / "right"
 SOLUTIONS = {
@@ -49,7 +49,7 @@ def measure_terminal(folder: Path) -> None:
 
 def measure_browser(site: Path, folder: Path) -> None:
     """Print the time for each track's mistake in Chromium."""
-    with serve_site(site) as url, reading("chromium", folder) as reader:
+    with serve_site(site) as url, open_reader("chromium", folder) as reader:
         reader.visit(f"{url}#code")
         reader.page.evaluate("quorumlab.prepared")
         for track in SOLUTIONS:

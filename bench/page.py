@@ -14,9 +14,9 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from labctl.pictures.html import html
-from labctl.pictures.spacetime import whole
+from labctl.pictures.spacetime import full_scope
 from tests.browser.chromium import Page
-from tests.browser.live import served
+from tests.browser.live import live_server
 from tests.e2e.labs import Cli, labs
 from tests.unit.pictures.generated import big_run
 
@@ -57,10 +57,10 @@ def big(folder: Path, servers: int, events: int) -> Iterator[str]:
     """Yield a row for the opening, and one for each speed."""
     run = big_run(servers, events)
     file = folder / "big.html"
-    file.write_text(html(run, whole(run), "en"), encoding="utf-8")
+    file.write_text(html(run, full_scope(run), "en"), encoding="utf-8")
     yield f"{servers} servers, {events} events: {file.stat().st_size / 2**20:.1f} MiB"
     with Page(folder / "profile") as page:
-        page.size(1440, 900)
+        page.set_size(1440, 900)
         page.open(file.as_uri())
         page.until(OPENED)
         yield f"opened and drawn: {page.evaluate(OPENED):,.0f} ms"
@@ -79,8 +79,8 @@ def big(folder: Path, servers: int, events: int) -> Iterator[str]:
 def killed(cli: Cli, folder: Path, rounds: int) -> list[float]:
     """Return the ms from the click to the next leader's picture, for each round."""
     times = []
-    with served(cli) as web, Page(folder / "live") as page:
-        page.size(1440, 900)
+    with live_server(cli) as web, Page(folder / "live") as page:
+        page.set_size(1440, 900)
         page.open(web.link)
         page.until("document.body.dataset.status === 'on'")
         page.evaluate("quorumlab.player.setPace('fast')")

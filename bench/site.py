@@ -19,7 +19,7 @@ import psutil
 
 from labctl.browser.command import load as load_commands
 from labctl.execution.sandbox import Sandbox
-from tests.browser.site import BROWSERS, Reader, reading, serve_site
+from tests.browser.site import BROWSERS, Reader, open_reader, serve_site
 
 VISITS = 3
 SHARED_LINK = "#seed=7&do=up&do=kill+leader"
@@ -91,7 +91,7 @@ def first_picture(reader: Reader, site: Path, fragment: str) -> list[float]:
     for _ in range(VISITS):
         with serve_site(site) as url:
             reader.page.reopen()
-            reader.page.size(1440, 900)
+            reader.page.set_size(1440, 900)
             reader.page.open(url + fragment)
             reader.page.until(f"{PICTURE_MS} < Infinity")
             times.append(reader.page.evaluate(PICTURE_MS))
@@ -191,7 +191,7 @@ def main() -> None:
             print(result.out, result.err, end="")
         size = sum(path.stat().st_size for path in site.iterdir()) / 1e6
         print(f"the site: {size:.1f} MB; limit 15: {'met' if size < 15 else 'MISSED'}")
-        with reading(options.browser, Path(scratch), animated=True) as reader:
+        with open_reader(options.browser, Path(scratch), animated=True) as reader:
             for line in measure(reader, site, options):
                 print(line, flush=True)
 

@@ -33,12 +33,12 @@ import node
 from node.broadcast.effects import UPSTREAM
 from node.config import load_config
 from node.shell.client_port import Client
-from node.shell.computer import Computer
+from node.shell.computer import SystemServices
 from node.shell.eventlog import EventLog
 from node.shell.quorum_port import Link
 from node.shell.server import Node
 from node.shell.zklog import ZkLog, log_context
-from node.wire.client import REPLY, Op
+from node.wire.client import REPLY_HEADER, Op
 from node.wire.notification import Notification
 from tests.unit.clients.asking import create, set_data
 from tests.unit.clients.standalone import connect_request, request
@@ -101,7 +101,7 @@ class Tally:
         return frame.f_trace
 
 
-class Host(Computer):
+class Host(SystemServices):
     """One node's machine and event loop.  Its clock stands still."""
 
     def __init__(self, hosts: dict[int, "Host"], turns: deque[Any], path: Path) -> None:
@@ -193,7 +193,7 @@ class Jobs:
         """Wake the worker."""
         self.host.tally.counts["system calls"] += 1
         self.queue.append(job)
-        self.host.turns.append((self.host, partial(self.worker._work, self.host)))
+        self.host.turns.append((self.host, partial(self.worker._run_jobs, self.host)))
 
     def get(self) -> Any:
         """Return the next job, or None, which makes the worker return."""
@@ -257,7 +257,7 @@ class Cluster:
         self.drain()
         at = 0
         for _ in bodies:
-            length, _, _, err = REPLY.unpack_from(self.replies, at)
+            length, _, _, err = REPLY_HEADER.unpack_from(self.replies, at)
             assert not err, f"a write failed with {err}"
             at += 4 + length
 

@@ -55,7 +55,7 @@ class LabError(Exception):
         return "; ".join(text(part, ENGLISH) for part in parts)
 
 
-def newer_format(what: object, actual: object, known: int) -> LabError:
+def newer_format_error(what: object, actual: object, known: int) -> LabError:
     """Return the error for a file written by a later version of labctl."""
     from node import VERSION
 
@@ -69,7 +69,7 @@ def newer_format(what: object, actual: object, known: int) -> LabError:
     )
 
 
-def innermost(error: BaseException) -> str:
+def root_cause_text(error: BaseException) -> str:
     """Return the message of the innermost exception, on one line."""
     inner: BaseException | None = error
     while inner is not None:

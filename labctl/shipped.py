@@ -29,7 +29,7 @@ def our_environment() -> dict[str, str]:
     }
 
 
-def local_or_bundled(path: Path) -> Path:
+def resolve_conf_path(path: Path) -> Path:
     """Return the path, or the bundled copy if it names a missing `conf/` file."""
     shipped = SHIPPED / path
     use_bundled = path.parts[:1] == ("conf",) and not path.exists() and shipped.exists()

@@ -54,8 +54,8 @@ def main() -> None:
             client_sockets = _listen_on_free_port(config)
             config = config._replace(client_port=client_sockets[0].getsockname()[1])
         with locked_data_folders(config) as warnings:
-            if not client_sockets and (port_error := _client_port_in_use(config)):
-                _exit_with_error(*_port_failure(config, port_error))
+            if not client_sockets and (port_error := _probe_client_port(config)):
+                _exit_with_error(*_describe_port_failure(config, port_error))
             raise_file_limit()
             config = config._replace(warnings=config.warnings + warnings)
             with asyncio.Runner(loop_factory=new_loop) as runner:
@@ -88,8 +88,8 @@ async def serve(config: Config, client_sockets: Sequence[socket.socket] = ()) ->
     except StorageError as error:
         return _print_error(1, _corrupt_data_message(config, str(error)))
     except OSError as error:
-        where = config.where("dataDir")
-        message = f"{where}: dataDir: {error}"
+        location = config.where("dataDir")
+        message = f"{location}: dataDir: {error}"
         if isinstance(error, PermissionError):
             message += "; the user that runs the server must own these files"
         return _print_error(EXIT_DATA_DIR, message)
@@ -102,7 +102,7 @@ async def serve(config: Config, client_sockets: Sequence[socket.socket] = ()) ->
     try:
         await node.start(client_sockets)
     except OSError as error:
-        return _print_error(*_port_failure(config, error))
+        return _print_error(*_describe_port_failure(config, error))
     except ConfigError as error:
         return _print_error(EXIT_CONFIG, str(error))
     log.write_in_background()
@@ -122,8 +122,10 @@ def _check_own_host(config: Config) -> None:
             own_server.host, own_server.election_port, type=socket.SOCK_STREAM
         )
     except OSError as error:
-        where = config.where(f"server.{own_server.sid}")
-        raise ConfigError(f"{where}: unknown host {own_server.host}: {error}") from None
+        location = config.where(f"server.{own_server.sid}")
+        raise ConfigError(
+            f"{location}: unknown host {own_server.host}: {error}"
+        ) from None
 
 
 def _listen_on_free_port(config: Config) -> list[socket.socket]:
@@ -131,8 +133,8 @@ def _listen_on_free_port(config: Config) -> list[socket.socket]:
     try:
         return listen_on_free_port(config.client_host or None)
     except OSError as error:
-        where = config.where("clientPortAddress")
-        raise ConfigError(f"{where}: client port: {error}") from None
+        location = config.where("clientPortAddress")
+        raise ConfigError(f"{location}: client port: {error}") from None
 
 
 def _check_key_stores(config: Config) -> tuple[str, ...]:
@@ -152,7 +154,7 @@ def _corrupt_data_message(config: Config, error: str) -> str:
     return f"{folder}/version-2: {error}. If it is damaged, {repair}"
 
 
-def _client_port_in_use(config: Config) -> OSError | None:
+def _probe_client_port(config: Config) -> OSError | None:
     """Return the bind error if the client port is already in use.
 
     A Java server may be running on our data directories without locking them. So the
@@ -173,13 +175,13 @@ def _client_port_in_use(config: Config) -> OSError | None:
     return None
 
 
-def _port_failure(config: Config, error: OSError) -> tuple[int, str]:
+def _describe_port_failure(config: Config, error: OSError) -> tuple[int, str]:
     """Return the exit code and message for a port that could not be bound."""
     why = error.strerror or str(error)
     own_server = config.servers.get(config.my_id)
     if own_server is not None and str(own_server.election_port) in why:
-        where = config.where(f"server.{own_server.sid}")
-        return EXIT_ELECTION_PORT, f"{where}: election port: {why}"
+        location = config.where(f"server.{own_server.sid}")
+        return EXIT_ELECTION_PORT, f"{location}: election port: {why}"
     for key, port in (
         ("metricsProvider.httpPort", config.metrics_port),
         ("metricsProvider.httpsPort", config.metrics_https_port),

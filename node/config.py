@@ -12,17 +12,17 @@ from typing import NamedTuple, NoReturn
 from node.config_keys import (
     MEMBERSHIP_PREFIXES,
     has_joined_secret,
-    ignored_warning,
-    ignores_protection,
+    ignored_key_warning,
+    is_ignored_security_setting,
 )
 from node.dynamic_files import next_ensemble, version_of
 from node.groups import KEYS as GROUP_KEYS
 from node.groups import Groups, read_groups
-from node.java_rules import as_java_reads, bad_lines
+from node.java_rules import bad_lines, parse_untrimmed
 from node.members import (
     OBSERVER,
     PARTICIPANT,
-    SERVER_FORM,
+    SERVER_LINE_FORMAT,
     ServerSpec,
     parse_server,
     server_problem,
@@ -37,12 +37,16 @@ from node.properties import (
 )
 from node.quorum import Ensemble, ensemble_of
 
-PROMETHEUS = "PrometheusMetricsProvider"
-METRICS_PROVIDERS = ("DefaultMetricsProvider", PROMETHEUS, "NullMetricsProvider")
+PROMETHEUS_PROVIDER = "PrometheusMetricsProvider"
+METRICS_PROVIDERS = (
+    "DefaultMetricsProvider",
+    PROMETHEUS_PROVIDER,
+    "NullMetricsProvider",
+)
 METRICS_PORT = 7000
 TICK_MAX_MS = 0x3FFFFFFF  # a session timeout of two ticks must fit in an `int`
 _SECURITY_NOTE = "(a security setting: correct or remove the line)"
-_JOINED = "runs into another setting: put each on a line of its own"
+_JOINED_LINES_MESSAGE = "runs into another setting: put each on a line of its own"
 
 
 class ConfigError(Exception):
@@ -161,7 +165,7 @@ class _Reader:
         self.keys = frozenset(self.unread)
         self.version = 0  # of the members
         self.members_file = ""  # where they are listed, if not in zoo.cfg
-        self.only_server: ServerSpec | None = (
+        self.standalone_server: ServerSpec | None = (
             None  # the only server line of a standalone server
         )
 
@@ -173,7 +177,7 @@ class _Reader:
         by_key = {prop.key: prop for prop in properties}
         for key, value, line in properties:
             if has_joined_secret(key, value):  # any later message might quote it
-                raise ConfigError(f"{path}:{line}: {key} {_JOINED}")
+                raise ConfigError(f"{path}:{line}: {key} {_JOINED_LINES_MESSAGE}")
             if value != by_key[key].value:
                 # Without the value: it may be a password.
                 warning = f"{key} is ignored here: line {by_key[key].line} sets it"
@@ -181,7 +185,7 @@ class _Reader:
         self.key_locations |= {
             key: f"{path}:{prop.line}" for key, prop in by_key.items()
         }
-        for key, why in bad_lines(as_java_reads(text)):
+        for key, why in bad_lines(parse_untrimmed(text)):
             warning = f"Java ZooKeeper would not start with this line: {why}"
             self.warnings.append(f"{self.key_locations[key]}: {warning}")
         return by_key
@@ -200,14 +204,14 @@ class _Reader:
         if peer_type not in (PARTICIPANT, OBSERVER):
             self._fail(f"Unrecognised peertype: {peer_type}", "peerType")
         self.dynamic = self._is_set_to("reconfigEnabled", "true")
-        servers = self._servers()
+        servers = self._read_servers()
         init_limit = self._limit("initLimit", servers)
         sync_limit = self._limit("syncLimit", servers)
-        my_id = self._my_id(data_dir, servers) if servers else 0
+        my_id = self._read_my_id(data_dir, servers) if servers else 0
         if servers:
             self._check_role(servers[my_id], peer_type)
         client_host, client_port = self._client_address(servers.get(my_id))
-        metrics_host, metrics_port, metrics_https_port = self._metrics()
+        metrics_host, metrics_port, metrics_https_port = self._metrics_endpoint()
         return Config(
             path=self.path,
             data_dir=data_dir,
@@ -225,8 +229,8 @@ class _Reader:
             max_client_cnxns=self._number("maxClientCnxns", 60),
             peer_type=peer_type,
             listen_on_all_ips=self._flag("quorumListenOnAllIPs"),
-            groups=self._groups(servers),
-            extra=self._extra(),  # read last: the remaining keys
+            groups=self._read_groups(servers),
+            extra=self._extra_settings(),  # read last: the remaining keys
             key_locations=self.key_locations,
             warnings=tuple(self.warnings),
             text=self.text,
@@ -244,8 +248,8 @@ class _Reader:
         host, port = self._text(key, ""), self._port("clientPort")
         if host and "clientPort" not in self.keys:
             self._fail(f"{key} is set but clientPort is not set", key)
-        if self.only_server is not None:
-            return self._standalone_address(self.only_server, host, port)
+        if self.standalone_server is not None:
+            return self._standalone_address(self.standalone_server, host, port)
         if own_server is None:
             return host, port
         if problem := own_server.client_address_problem(host, port):
@@ -331,7 +335,7 @@ class _Reader:
             self._fail(f"{key} is not set", key)
         return limit
 
-    def _metrics(self) -> tuple[str, int, int]:
+    def _metrics_endpoint(self) -> tuple[str, int, int]:
         """Return the Prometheus host, HTTP port and HTTPS port; 0 means disabled."""
         key = "metricsProvider.className"
         name = self._text(key, "DefaultMetricsProvider").rpartition(".")[2]
@@ -344,9 +348,9 @@ class _Reader:
             self._fail(
                 f"{key} {name} is not one of {', '.join(METRICS_PROVIDERS)}", key
             )
-        return (host, port, https_port) if name == PROMETHEUS else (host, 0, 0)
+        return (host, port, https_port) if name == PROMETHEUS_PROVIDER else (host, 0, 0)
 
-    def _servers(self) -> dict[int, ServerSpec]:
+    def _read_servers(self) -> dict[int, ServerSpec]:
         self._read_dynamic_file()
         servers: dict[int, ServerSpec] = {}
         for key in [key for key in self.unread if key.startswith("server.")]:
@@ -363,7 +367,7 @@ class _Reader:
                 )
             server = parse_server(value)
             if server is None:
-                self._fail(f"{value} {SERVER_FORM}", key)
+                self._fail(f"{value} {SERVER_LINE_FORMAT}", key)
             server = server._replace(sid=sid)
             if problem := server_problem(server, servers.values()):
                 self._fail(problem, key)
@@ -392,7 +396,7 @@ class _Reader:
                 self._fail(f"Unrecognised parameter: {key}", key)
         self.unread |= members
 
-    def _groups(self, servers: Mapping[int, ServerSpec]) -> Groups | None:
+    def _read_groups(self, servers: Mapping[int, ServerSpec]) -> Groups | None:
         """Parse the `group.N` and `weight.N` settings of a hierarchical quorum."""
         keys = [key for key in self.unread if key.startswith(GROUP_KEYS)]
         lines = {key: self._text(key, "") for key in keys}
@@ -407,10 +411,14 @@ class _Reader:
     def _next_ensemble(self) -> Ensemble | None:
         """Return the proposed but possibly uncommitted membership, if any."""
         try:
-            proposed = next_ensemble(self.path) if self.dynamic else None
+            proposed_ensemble = next_ensemble(self.path) if self.dynamic else None
         except (OSError, ValueError) as error:
             self._fail(f"the proposed configuration cannot be read: {error}")
-        return proposed if proposed and proposed.version > self.version else None
+        return (
+            proposed_ensemble
+            if proposed_ensemble and proposed_ensemble.version > self.version
+            else None
+        )
 
     def _is_set_to(self, key: str, value: str) -> bool:
         return key in self.unread and self.unread[key].value.lower() == value
@@ -431,7 +439,7 @@ class _Reader:
                 self._fail("Observers w/o quorum is an invalid configuration")
             text = "Invalid configuration, only one server specified (ignoring)"
             self.warnings.append(text)
-            self.only_server = voters[0]
+            self.standalone_server = voters[0]
             return {}
         if len(voters) == 2:
             text = "No server failure will be tolerated. You need at least 3 servers."
@@ -441,7 +449,7 @@ class _Reader:
             self.warnings.append(text)
         return servers
 
-    def _my_id(self, data_dir: str, servers: Mapping[int, ServerSpec]) -> int:
+    def _read_my_id(self, data_dir: str, servers: Mapping[int, ServerSpec]) -> int:
         path = Path(data_dir, "myid")
         try:
             lines = path.read_text(encoding="utf-8", errors="replace").splitlines()
@@ -469,11 +477,11 @@ class _Reader:
                 f" peerType ({peer_type.upper()}). Defaulting to servers list."
             )
 
-    def _extra(self) -> dict[str, str]:
+    def _extra_settings(self) -> dict[str, str]:
         """Return the settings that other modules read; warn about ignored ones."""
         for name, prop in self.unread.items():
-            if warning := ignored_warning(name, prop.value):
-                if ignores_protection(name, prop.value):
+            if warning := ignored_key_warning(name, prop.value):
+                if is_ignored_security_setting(name, prop.value):
                     self._fail(f"{warning} {_SECURITY_NOTE}", name)
                 self.warnings.append(f"{self.key_locations[name]}: {warning}")
         return {key: prop.value for key, prop in self.unread.items()}

@@ -20,11 +20,11 @@ from node.groups import KEYS as GROUP_KEYS
 from node.properties import parse_properties
 
 MEMBERSHIP_PREFIXES = ("server.", *GROUP_KEYS)
-HIDDEN = "***"  # shown in place of a secret
+MASK_TEXT = "***"  # shown in place of a secret
 SUPPORT_LEVELS = OBEYED, IGNORED, JVM_ONLY = "obeyed", "ignored", "jvm-only"
 
 
-class Key(NamedTuple):
+class ConfigKey(NamedTuple):
     """One key, or a family of keys whose name ends with `.*`."""
 
     name: str
@@ -284,12 +284,12 @@ leader.nodelay true
 """
 
 
-def _read(fate: str, table: str) -> dict[str, Key]:
+def _read(fate: str, table: str) -> dict[str, ConfigKey]:
     rows = [line.partition(" ") for line in table.strip().splitlines()]
-    return {name: Key(name, fate, default) for name, _, default in rows}
+    return {name: ConfigKey(name, fate, default) for name, _, default in rows}
 
 
-KEYS: Mapping[str, Key] = {
+KEYS: Mapping[str, ConfigKey] = {
     **_read(OBEYED, _OBEYED_KEYS),
     **_read(IGNORED, _IGNORED_KEYS),
     **_read(JVM_ONLY, _JVM_ONLY_KEYS),
@@ -313,12 +313,14 @@ quorum.auth.enableSasl quorum.auth.serverRequireSasl quorum.auth.learnerRequireS
 ssl.crl ssl.ocsp ssl.ciphersuites ssl.enabledProtocols ssl.clientHostnameVerification
 ssl.quorum.crl ssl.quorum.ocsp ssl.quorum.ciphersuites ssl.quorum.enabledProtocols
 """
-_PROTECTION_BY_LOWER = {name.lower(): KEYS[name] for name in _SECURITY_KEYS.split()}
+_SECURITY_KEY_BY_LOWERCASE = {
+    name.lower(): KEYS[name] for name in _SECURITY_KEYS.split()
+}
 _CANDIDATES_MAX = 6  # difflib is slow: it sees only the keys that share the most pairs
-_SIMILARITY = 0.75
-_SIMILARITY_IN_FAMILY = 0.85  # the shared prefix alone makes such keys look alike
+_MIN_SIMILARITY = 0.75
+_MIN_SIMILARITY_SAME_PREFIX = 0.85  # the shared prefix alone makes such keys look alike
 # A key that may hold a secret, with its separator.
-_SECRET_KEY = (
+_SECRET_KEY_PATTERN = (
     r"(?i)(?:metricsProvider\.)?ssl\.[\w.]{1,60}\s*="  # noqa: S105
     r"|(?:pas+w|secret)\w{0,20}\s*="
     r"|(?:Store\.password|superPassword|superDigest)[\s=:]"
@@ -326,7 +328,7 @@ _SECRET_KEY = (
 _WILDCARD_KEYS = [key for key in KEYS.values() if key.name.endswith(".*")]
 
 
-def find_key(name: str) -> Key | None:
+def find_key(name: str) -> ConfigKey | None:
     """Look up a key by either of its names; None if it is unknown."""
     plain = name.removeprefix(JVM_PREFIX)
     if plain in KEYS:
@@ -334,7 +336,7 @@ def find_key(name: str) -> Key | None:
     return next((k for k in _WILDCARD_KEYS if plain.startswith(k.name[:-1])), None)
 
 
-def nearest_key(name: str, similarity: float = _SIMILARITY) -> str:
+def nearest_key(name: str, similarity: float = _MIN_SIMILARITY) -> str:
     """Return the known key that was probably meant; "" if there is none."""
     import difflib
 
@@ -353,8 +355,8 @@ def intended_key(name: str) -> str:
     if key is None:
         return nearest_key(name)
     if key.fate == IGNORED and key in _WILDCARD_KEYS:  # ssl.* matches its typos, too
-        near = nearest_key(name, _SIMILARITY_IN_FAMILY)
-        return "" if near.endswith("*") else near
+        similar_key = nearest_key(name, _MIN_SIMILARITY_SAME_PREFIX)
+        return "" if similar_key.endswith("*") else similar_key
     return ""
 
 
@@ -364,17 +366,17 @@ def _bigrams(name: str) -> frozenset[str]:
     return frozenset(map("".join, pairwise(name.lower())))
 
 
-def ignored_warning(name: str, value: str) -> str:
+def ignored_key_warning(name: str, value: str) -> str:
     """Return the warning for a line of zoo.cfg that is ignored; "" if it is not.
 
     It never holds the value, which may be a password under a mistyped key.
     """
     key = find_key(name)
-    near = intended_key(name)
+    similar_key = intended_key(name)
     name = printable_key(name, value)
     plain = name.removeprefix(JVM_PREFIX)
-    if near:
-        return f"unknown key {name}; did you mean {near}?"
+    if similar_key:
+        return f"unknown key {name}; did you mean {similar_key}?"
     if key is None:
         if not value.strip("="):  # perhaps a password that slipped to its own line
             return "an unknown key without a value has no effect here"
@@ -387,15 +389,15 @@ def ignored_warning(name: str, value: str) -> str:
     return f"{name} has no effect here"
 
 
-def ignores_protection(name: str, value: str) -> bool:
+def is_ignored_security_setting(name: str, value: str) -> bool:
     """Return whether an ignored setting tries to enable a security feature.
 
     Its key may have a typo, the wrong case, Java's prefix or a byte order mark.
     """
     plain = name.removeprefix("\ufeff").lower().removeprefix(JVM_PREFIX)
-    key = _PROTECTION_BY_LOWER.get(plain)
+    key = _SECURITY_KEY_BY_LOWERCASE.get(plain)
     if key is None:
-        key = _PROTECTION_BY_LOWER.get(intended_key(name).lower())
+        key = _SECURITY_KEY_BY_LOWERCASE.get(intended_key(name).lower())
     return key is not None and value.lower() not in ("", key.default.lower())
 
 
@@ -412,9 +414,9 @@ def is_secret(name: str) -> bool:
 
 def hide_secret(text: str) -> str:
     """Return one line of text, cut off where the value of a secret key begins."""
-    for match in re.finditer(_SECRET_KEY, text):
+    for match in re.finditer(_SECRET_KEY_PATTERN, text):
         if is_secret(match[0].rstrip("=: \t")):  # ssl.protocol, say, is not
-            return text[: match.end()] + HIDDEN
+            return text[: match.end()] + MASK_TEXT
     return text
 
 
@@ -427,7 +429,7 @@ def printable_key(name: str, value: str) -> str:
     """Return a key for display, hiding a password joined to it by a missing `=`."""
     if value or name.removeprefix(JVM_PREFIX) in KEYS:
         return name
-    return re.sub(r"(?is)(password|superDigest).+", rf"\1{HIDDEN}", name)
+    return re.sub(r"(?is)(password|superDigest).+", rf"\1{MASK_TEXT}", name)
 
 
 def without_secrets(text: str) -> str:
@@ -439,7 +441,7 @@ def without_secrets(text: str) -> str:
     if not any(is_secret(setting.key) for setting in settings):
         return text
     return "".join(
-        f"{key}={HIDDEN if is_secret(key) else value}\n"
+        f"{key}={MASK_TEXT if is_secret(key) else value}\n"
         for key, value, _ in settings
         if value
     )

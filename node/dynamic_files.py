@@ -37,15 +37,17 @@ def next_ensemble(path: str) -> Ensemble | None:
     return read_ensemble(text)
 
 
-def with_dynamic_pointer(text: str, path: Path, members: Ensemble, me: int) -> str:
+def point_to_dynamic_file(text: str, path: Path, members: Ensemble, me: int) -> str:
     """Return zoo.cfg with its member lines replaced by a pointer to their file.
 
     Comments are kept; our client port is dropped if our server line has it.  A
     backslash would be read as an escape, so the path has none, even on Windows.
     """
     own_server = members.server(me)
-    moved = _CLIENT_KEYS if own_server is not None and own_server.client_port else ()
-    return f"{without_members(text, moved)}{DYNAMIC_FILE_KEY}={path.as_posix()}\n"
+    moved_keys = (
+        _CLIENT_KEYS if own_server is not None and own_server.client_port else ()
+    )
+    return f"{without_members(text, moved_keys)}{DYNAMIC_FILE_KEY}={path.as_posix()}\n"
 
 
 def without_members(text: str, extra_keys: tuple[str, ...] = ()) -> str:

@@ -51,7 +51,7 @@ class Storage(Protocol):
     def adopt(self, tree: Tree, zxid: int) -> None:
         """Replace the data on disk with a tree that a leader sent."""
 
-    def write_ahead(
+    def prewrite_tree(
         self,
         tree: Tree,
         zxid: int,
@@ -137,7 +137,7 @@ class Environment(Protocol):
     def dial(self, sid: int, *, follower: bool) -> None:
         """Connect to a leader or an observer master."""
 
-    def hang_up(self, link: int) -> None:
+    def disconnect(self, link: int) -> None:
         """Close one quorum connection."""
 
     def close_links(self) -> None:

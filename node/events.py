@@ -652,17 +652,19 @@ def encode(record: Record) -> str:
     return json.dumps(document, separators=(",", ":"))
 
 
-def decode(line: str, more: Mapping[str, Any] = MappingProxyType({})) -> Record | None:
+def decode(
+    line: str, extra_events: Mapping[str, Any] = MappingProxyType({})
+) -> Record | None:
     """Parse one line; None if it is not an event that this version knows.
 
-    `more` names event classes that others publish in the same envelope.
+    `extra_events` names event classes that others publish in the same envelope.
     """
     try:
         document = json.loads(line)
         if document["v"] == 1:
             document = _upgrade_version_1(document)
         name = document["event"]
-        kind = EVENTS.get(name) or more[name]
+        kind = EVENTS.get(name) or extra_events[name]
         values = {**kind._field_defaults, **document}
         fields = {
             name: tuple(value) if isinstance(value, list) else value
@@ -688,5 +690,5 @@ def decode(line: str, more: Mapping[str, Any] = MappingProxyType({})) -> Record 
 def _upgrade_version_1(document: dict[str, Any]) -> dict[str, Any]:
     """Return a version 1 document with the current names."""
     name, fields = OLD_NAMES.get(document["event"], (document["event"], {}))
-    renamed = {fields.get(key, key): value for key, value in document.items()}
-    return {**renamed, "event": name, "v": SCHEMA_VERSION}
+    renamed_fields = {fields.get(key, key): value for key, value in document.items()}
+    return {**renamed_fields, "event": name, "v": SCHEMA_VERSION}

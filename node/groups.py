@@ -12,7 +12,7 @@ promised is known to a server in the other.  After ZooKeeper's QuorumHierarchica
 from collections.abc import Collection, Iterable, Mapping
 from typing import NamedTuple
 
-KEYS = GROUP, WEIGHT = "group.", "weight."
+KEYS = GROUP_PREFIX, WEIGHT_PREFIX = "group.", "weight."
 
 
 class Groups(NamedTuple):
@@ -77,8 +77,12 @@ class Groups(NamedTuple):
 
     def lines(self) -> list[str]:
         """Return the lines as ZooKeeper prints them."""
-        groups = [f"{GROUP}{n}={':'.join(map(str, sids))}" for n, sids in self.members]
-        return groups + [f"{WEIGHT}{sid}={weight}" for sid, weight in self.weights]
+        groups = [
+            f"{GROUP_PREFIX}{n}={':'.join(map(str, sids))}" for n, sids in self.members
+        ]
+        return groups + [
+            f"{WEIGHT_PREFIX}{sid}={weight}" for sid, weight in self.weights
+        ]
 
 
 def parse_groups(text: str) -> Groups | None:
@@ -86,7 +90,7 @@ def parse_groups(text: str) -> Groups | None:
     pairs = (line.partition("=") for line in text.split() if line.startswith(KEYS))
     lines = {key: value for key, _, value in pairs}
     group_text = ":".join(
-        value for key, value in lines.items() if key.startswith(GROUP)
+        value for key, value in lines.items() if key.startswith(GROUP_PREFIX)
     )
     return read_groups(lines, map(int, group_text.split(":")) if group_text else ())
 
@@ -101,7 +105,7 @@ def read_groups(lines: Mapping[str, str], voters: Iterable[int]) -> Groups | Non
     for key, value in lines.items():
         kind, _, number = key.partition(".")
         try:
-            if f"{kind}." == GROUP:
+            if f"{kind}." == GROUP_PREFIX:
                 groups[int(number)] = tuple(sorted(map(int, value.split(":"))))
             else:
                 weights[int(number)] = int(value)
@@ -110,12 +114,12 @@ def read_groups(lines: Mapping[str, str], voters: Iterable[int]) -> Groups | Non
     if not lines:
         return None
     grouped_sids = [sid for sids in groups.values() for sid in sids]
-    known = set(voters)
-    if duplicated := {sid for sid in grouped_sids if grouped_sids.count(sid) > 1}:
-        raise ValueError(f"Server {min(duplicated)} is in multiple groups")
-    if ungrouped := known - set(grouped_sids):
-        raise ValueError(f"Server {min(ungrouped)} is not in a group")
-    if non_voters := (set(grouped_sids) | set(weights)) - known:
+    voter_sids = set(voters)
+    if duplicate_sids := {sid for sid in grouped_sids if grouped_sids.count(sid) > 1}:
+        raise ValueError(f"Server {min(duplicate_sids)} is in multiple groups")
+    if ungrouped_sids := voter_sids - set(grouped_sids):
+        raise ValueError(f"Server {min(ungrouped_sids)} is not in a group")
+    if non_voters := (set(grouped_sids) | set(weights)) - voter_sids:
         raise ValueError(
             f"Server {min(non_voters)} has no vote, so it cannot have a group or weight"
         )

@@ -14,15 +14,15 @@ from node.sasl.peers import PeerLoginSettings
 from node.tree.acl import AclRules
 
 JAAS_KEY = "java.security.auth.login.config"
-_PACKAGE = "org.apache.zookeeper.server.auth."
+_AUTH_PACKAGE = "org.apache.zookeeper.server.auth."
 _DIGEST_PREFIX = "DigestAuthenticationProvider."
 _USER_PREFIX = "user_"  # the prefix of a JAAS option that defines a user
 _PROVIDERS = {
-    f"{_PACKAGE}DigestAuthenticationProvider": "digest",
-    f"{_PACKAGE}EnsembleAuthenticationProvider": "ensemble",
-    f"{_PACKAGE}IPAuthenticationProvider": "ip",
-    f"{_PACKAGE}SASLAuthenticationProvider": "sasl",
-    f"{_PACKAGE}X509AuthenticationProvider": "x509",
+    f"{_AUTH_PACKAGE}DigestAuthenticationProvider": "digest",
+    f"{_AUTH_PACKAGE}EnsembleAuthenticationProvider": "ensemble",
+    f"{_AUTH_PACKAGE}IPAuthenticationProvider": "ip",
+    f"{_AUTH_PACKAGE}SASLAuthenticationProvider": "sasl",
+    f"{_AUTH_PACKAGE}X509AuthenticationProvider": "x509",
 }
 
 
@@ -39,13 +39,13 @@ def auth_settings(config: Config) -> AuthSettings:
             for key, name in extra.items()
             if name and (key == "superUser" or key.startswith("superUser."))
         ),
-        digest=_algorithm(config),
+        digest=_digest_algorithm(config),
         users=users,
         allow_failed_sasl=config.flag("allowSaslFailedClients"),
-        without_host=config.flag("kerberos.removeHostFromPrincipal"),
-        without_realm=config.flag("kerberos.removeRealmFromPrincipal"),
-        ensembles=frozenset(name.strip() for name in names.split(",") if name),
-        enforced=_enforced(config, users),
+        strip_host=config.flag("kerberos.removeHostFromPrincipal"),
+        strip_realm=config.flag("kerberos.removeRealmFromPrincipal"),
+        ensemble_names=frozenset(name.strip() for name in names.split(",") if name),
+        enforced_schemes=_enforced_schemes(config, users),
     )
 
 
@@ -129,7 +129,7 @@ def jaas_login(config: Config, section: str) -> Login | None:
     if login is not None and not login.module.endswith(".DigestLoginModule"):
         raise UnsupportedConfigError(
             f"{path}: {section}: {login.module} cannot run here: there is no Kerberos,"
-            f" only {_PACKAGE}DigestLoginModule"
+            f" only {_AUTH_PACKAGE}DigestLoginModule"
         )
     if login is not None and config.flag("fips-mode"):
         raise UnsupportedConfigError(
@@ -139,7 +139,9 @@ def jaas_login(config: Config, section: str) -> Login | None:
     return login
 
 
-def _enforced(config: Config, users: Mapping[str, str] | None) -> frozenset[str]:
+def _enforced_schemes(
+    config: Config, users: Mapping[str, str] | None
+) -> frozenset[str]:
     """Return the enforced schemes; every client must authenticate with one."""
     key = "sessionRequireClientSASLAuth"
     scheme_names = "sasl"
@@ -154,10 +156,10 @@ def _enforced(config: Config, users: Mapping[str, str] | None) -> frozenset[str]
     where = config.where(key)
     if not schemes:
         raise ConfigError(f"{where}: {key} is true: enforce.auth.schemes must be set")
-    if unavailable := schemes - acl_rules(config).schemes:
-        why = f"authentication scheme {min(unavailable)} is not available"
-        if "sasl" in unavailable:
-            why += f": add authProvider.sasl={_PACKAGE}SASLAuthenticationProvider"
+    if unavailable_schemes := schemes - acl_rules(config).schemes:
+        why = f"authentication scheme {min(unavailable_schemes)} is not available"
+        if "sasl" in unavailable_schemes:
+            why += f": add authProvider.sasl={_AUTH_PACKAGE}SASLAuthenticationProvider"
         raise ConfigError(f"{where}: {key}: {why}")
     if schemes == {"sasl"} and not users:
         raise ConfigError(
@@ -166,7 +168,7 @@ def _enforced(config: Config, users: Mapping[str, str] | None) -> frozenset[str]
     return schemes
 
 
-def _algorithm(config: Config) -> str:
+def _digest_algorithm(config: Config) -> str:
     """Translate a Java hash name, such as SHA-256, to Python's."""
     key = f"{_DIGEST_PREFIX}digestAlg"
     if key not in config.extra:
@@ -196,27 +198,29 @@ def peer_logins(config: Config) -> PeerLoginSettings | None:
     keys = [
         f"quorum.auth.{name}" for name in ("serverRequireSasl", "learnerRequireSasl")
     ]
-    required, must_log_in = (config.flag(key) for key in keys)
+    login_required, must_log_in = (config.flag(key) for key in keys)
     if not config.flag("quorum.auth.enableSasl"):
-        for key, enabled in zip(keys, (required, must_log_in), strict=True):
+        for key, enabled in zip(keys, (login_required, must_log_in), strict=True):
             if enabled:
                 where = config.where(key)
                 raise ConfigError(f"{where}: {key} needs quorum.auth.enableSasl=true")
         return None
-    if required and not must_log_in:
+    if login_required and not must_log_in:
         where = config.where(keys[0])
         raise ConfigError(f"{where}: {keys[0]} needs {keys[1]}=true as well")
-    server = _section(config, "server", "QuorumServer")
-    learner = _section(config, "learner", "QuorumLearner")
+    server = _quorum_jaas_section(config, "server", "QuorumServer")
+    learner = _quorum_jaas_section(config, "learner", "QuorumLearner")
     user, password = (
         learner.options.get(name, "") for name in ("username", "password")
     )
     if must_log_in and not user:
         raise ConfigError(f"{config.extra[JAAS_KEY]}: QuorumLearner has no username")
-    return PeerLoginSettings(users_of(server), user, password, required, must_log_in)
+    return PeerLoginSettings(
+        users_of(server), user, password, login_required, must_log_in
+    )
 
 
-def _section(config: Config, side: str, default: str) -> Login:
+def _quorum_jaas_section(config: Config, side: str, default: str) -> Login:
     """Return the section for server logins; ConfigError if it is missing."""
     key = f"quorum.auth.{side}.saslLoginContext"
     name = config.extra.get(key, default)

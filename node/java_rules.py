@@ -43,7 +43,7 @@ class Refusal(NamedTuple):
     why: str
 
 
-def as_java_reads(text: str) -> dict[str, str]:
+def parse_untrimmed(text: str) -> dict[str, str]:
     """Return a file's settings with their values untrimmed."""
     return {
         setting.key: setting.value for setting in parse_properties(text, trim=False)
@@ -73,7 +73,7 @@ def conflicts(settings: Mapping[str, str]) -> Iterator[Refusal]:
         for key in members:
             yield Refusal(key, f"{key} must be in the dynamicConfigFile")
     elif not any(bad_lines({key: settings[key] for key in members})):
-        yield from _membership({key: plain[key] for key in members}, plain)
+        yield from _check_membership({key: plain[key] for key in members}, plain)
 
 
 def is_integer(text: str, bits: int = 32) -> bool:
@@ -83,11 +83,11 @@ def is_integer(text: str, bits: int = 32) -> bool:
     return digits is not None and -limit <= int(text) < limit
 
 
-def _membership(
+def _check_membership(
     members: Mapping[str, str], plain: Mapping[str, str]
 ) -> Iterator[Refusal]:
     servers = [key for key in members if key.startswith("server.")]
-    observers = [key for key in servers if _role(members[key]) == OBSERVER]
+    observers = [key for key in servers if _role_of(members[key]) == OBSERVER]
     voters = {int(key.partition(".")[2]) for key in servers if key not in observers}
     if observers and len(voters) == 1 and plain.get("standaloneEnabled") != "false":
         yield Refusal(observers[0], "observers need more than one voter")
@@ -99,67 +99,67 @@ def _membership(
         )
 
 
-def _role(line: str) -> str:
-    quorum_side = line.partition(";")[0].rstrip(":")
-    return quorum_side.rpartition(":")[2].strip(_BLANKS)
+def _role_of(line: str) -> str:
+    quorum_part = line.partition(";")[0].rstrip(":")
+    return quorum_part.rpartition(":")[2].strip(_BLANKS)
 
 
-def _parse(key: str, untrimmed: str) -> None:
-    value = untrimmed.strip(_BLANKS)
+def _parse(key: str, raw_value: str) -> None:
+    value = raw_value.strip(_BLANKS)
     if key in ("clientPort", "secureClientPort"):
-        _port(value)
+        _parse_port(value)
     elif key in INTEGER_KEYS:
-        _integer(value)
+        _parse_integer(value)
     elif (
         key.startswith("jvm.pause.")
         and key.removeprefix("jvm.pause.") in _LONG_KEY_SUFFIXES
     ):
-        _integer(value, 64)
+        _parse_integer(value, 64)
     elif key in BOOLEAN_KEYS:
-        _one_of(value, "true", "false")
+        _check_one_of(value, "true", "false")
     elif key == "peerType":
-        _one_of(value, PARTICIPANT, OBSERVER)
+        _check_one_of(value, PARTICIPANT, OBSERVER)
     elif key == "metricsProvider.className":
-        _provider(value)
+        _check_provider(value)
     elif key.startswith(("server.", *_GROUP_PREFIXES)):
-        _integer(key[key.find(".") + 1 :], 64)
+        _parse_integer(key[key.find(".") + 1 :], 64)
         if key.startswith("server."):
-            _server(untrimmed)
+            _server(raw_value)
         else:
-            numbers = _split(untrimmed, ":") if key.startswith("group") else [untrimmed]
+            numbers = _split(raw_value, ":") if key.startswith("group") else [raw_value]
             for number in numbers:
-                _integer(number, 64)
+                _parse_integer(number, 64)
 
 
-def _provider(name: str) -> None:
+def _check_provider(name: str) -> None:
     """Check a provider class name; only ZooKeeper's own classes can be verified."""
     own = "org.apache.zookeeper.metrics."
     known = name in [f"{own}{kind}MetricsProvider" for kind in _PROVIDERS]
-    third_party = re.fullmatch(r"[\w$]+(?:\.[\w$]+)+", name, re.ASCII)
-    if not known and (name.startswith(own) or not third_party):
+    is_class_name = re.fullmatch(r"[\w$]+(?:\.[\w$]+)+", name, re.ASCII)
+    if not known and (name.startswith(own) or not is_class_name):
         raise ValueError(f"there is no class {name!r}")
 
 
 def _server(line: str) -> None:
-    quorum_side, *client_sides = _split(line, ";") or [""]
-    if len(client_sides) > 1:
+    quorum_part, *client_parts = _split(line, ";") or [""]
+    if len(client_parts) > 1:
         raise ValueError("only one ; is allowed, before the client port")
-    for side in client_sides:
-        fields = _fields(side)
+    for side in client_parts:
+        fields = _split_address(side)
         if len(fields) not in (1, 2):
             raise ValueError(f"{side!r} is neither port nor host:port")
-        _port(fields[-1])
-    for address in _split(quorum_side, "|"):
-        fields = _fields(address)
+        _parse_port(fields[-1])
+    for address in _split(quorum_part, "|"):
+        fields = _split_address(address)
         if len(fields) not in (3, 4):
             raise ValueError(f"{address!r} is not host:port:port")
-        if _port(fields[1]) == _port(fields[2]):
+        if _parse_port(fields[1]) == _parse_port(fields[2]):
             raise ValueError("the quorum port and the election port are the same")
         for role in fields[3:]:
-            _one_of(role.strip(_BLANKS), PARTICIPANT, OBSERVER)
+            _check_one_of(role.strip(_BLANKS), PARTICIPANT, OBSERVER)
 
 
-def _fields(address: str) -> list[str]:
+def _split_address(address: str) -> list[str]:
     if not address.startswith("["):
         return _split(address, ":")
     host, bracket, ports = address[1:].partition("]:")
@@ -174,19 +174,19 @@ def _split(text: str, separator: str) -> list[str]:
     return stripped.split(separator) if stripped or not text else []
 
 
-def _integer(text: str, bits: int = 32) -> int:
+def _parse_integer(text: str, bits: int = 32) -> int:
     if is_integer(text, bits):
         return int(text)
     blank = is_integer(text.strip(), bits)
     raise ValueError(f"{text!r} {'has a blank in it' if blank else 'is not a number'}")
 
 
-def _port(text: str) -> int:
-    if not 0 <= (port := _integer(text)) <= 65535:
+def _parse_port(text: str) -> int:
+    if not 0 <= (port := _parse_integer(text)) <= 65535:
         raise ValueError(f"there is no port {port}")
     return port
 
 
-def _one_of(value: str, *allowed: str) -> None:
+def _check_one_of(value: str, *allowed: str) -> None:
     if value.lower() not in allowed:
         raise ValueError(f"{value!r} is neither {' nor '.join(allowed)}")

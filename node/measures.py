@@ -42,10 +42,12 @@ class Summary:
         self.total += sum(values)
         self.latest.extend(values)
 
-    def quantile(self, share: float) -> float:
-        """Return the `share` quantile of the most recent values."""
+    def quantile(self, fraction: float) -> float:
+        """Return the `fraction` quantile of the most recent values."""
         values = sorted(self.latest)
-        return values[min(len(values) - 1, int(share * len(values)))] if values else 0.0
+        return (
+            values[min(len(values) - 1, int(fraction * len(values)))] if values else 0.0
+        )
 
 
 class Measures:

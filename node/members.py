@@ -13,7 +13,7 @@ from typing import NamedTuple
 
 PARTICIPANT, OBSERVER = "participant", "observer"
 
-SERVER_FORM = (
+SERVER_LINE_FORMAT = (
     "does not have the form server_config or server_config;client_config where"
     " server_config is the pipe separated list of host:port:port or"
     " host:port:port:type and client_config is host:clientPort;host:secureClientPort"
@@ -152,14 +152,14 @@ def server_problem(server: ServerSpec, others: Iterable[ServerSpec]) -> str:
 
 def parse_server(line: str) -> ServerSpec | None:
     """Parse the value of `server.N` (sid 0 in the result); None if malformed."""
-    quorum_side, _, client_side = line.partition(";")
-    addresses = [_address(text.strip()) for text in quorum_side.split("|")]
+    quorum_part, _, client_part = line.partition(";")
+    addresses = [_address(text.strip()) for text in quorum_part.split("|")]
     known = [address for address in addresses if address is not None]
     if len(known) < len(addresses):
         return None
     role = next((role for _, role in known if role), PARTICIPANT)
-    plain, _, secure = client_side.partition(";")
-    clients = [_client_address(side.strip()) for side in (plain, secure)]
+    plain, _, secure_part = client_part.partition(";")
+    clients = [_client_address(side.strip()) for side in (plain, secure_part)]
     if None in clients:
         return None
     try:

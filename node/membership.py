@@ -18,8 +18,8 @@ from node.wire.client import Op
 from node.wire.jute import MalformedRecord, read_buffer
 from node.wire.txn import HEADER_BYTES
 
-_RECONFIG = struct.pack(">i", Op.RECONFIG)
-_TYPE_AT = HEADER_BYTES - len(_RECONFIG)
+_RECONFIG_TYPE_BYTES = struct.pack(">i", Op.RECONFIG)
+_TYPE_OFFSET = HEADER_BYTES - len(_RECONFIG_TYPE_BYTES)
 
 
 class Membership:
@@ -45,16 +45,17 @@ class Membership:
         self.observer_masters = observer_masters
         self.quorum: Majority = committed.quorum
         self.members = committed.members
-        self.alone: bool | None = None  # what the oracle says; None: there is none
+        # What the oracle says; None: there is none.
+        self.may_lead_alone: bool | None = None
         self._update_quorum()
 
-    def set_oracle_answer(self, *, alone: bool) -> None:
+    def set_oracle_answer(self, *, may_lead_alone: bool) -> None:
         """Record whether the oracle lets us continue without the other voter."""
-        self.alone = alone
+        self.may_lead_alone = may_lead_alone
         self._update_quorum()
 
     @property
-    def observes(self) -> bool:
+    def is_observer(self) -> bool:
         """Whether this server should observe.
 
         A server that is not a member (yet, or any more) follows without a vote, as in
@@ -71,7 +72,7 @@ class Membership:
         return not self.committed.config and self.members == {self.me}
 
     @property
-    def in_flight(self) -> bool:
+    def reconfig_pending(self) -> bool:
         """Whether a reconfig is proposed and not yet committed."""
         return self.last_seen.version != self.committed.version
 
@@ -91,8 +92,12 @@ class Membership:
 
     def _update_quorum(self) -> None:
         quorum = self.committed.quorum
-        if self.alone is not None and len(quorum.voters) == 2 and not quorum.groups:
-            pair = OracleMajority(quorum.voters, alone=self.alone)
+        if (
+            self.may_lead_alone is not None
+            and len(quorum.voters) == 2
+            and not quorum.groups
+        ):
+            pair = OracleMajority(quorum.voters, alone=self.may_lead_alone)
             self.committed = self.committed._replace(quorum=pair)
         current, proposed = self.committed, self.last_seen
         self.quorum = current.quorum
@@ -101,23 +106,29 @@ class Membership:
             current.quorum.voters,
             current.quorum.groups,
         )
-        if self.in_flight and changed:
+        if self.reconfig_pending and changed:
             self.quorum = JointMajority(current.quorum, proposed.quorum)
 
 
 def new_config(entry: bytes) -> Ensemble | None:
     """Return the ensemble that a transaction sets; None if it is not a reconfig."""
-    return _config_in(entry) if entry.startswith(_RECONFIG, _TYPE_AT) else None
+    return (
+        _parse_reconfig(entry)
+        if entry.startswith(_RECONFIG_TYPE_BYTES, _TYPE_OFFSET)
+        else None
+    )
 
 
 def new_configs(txns: Iterable[tuple[int, bytes]]) -> list[Ensemble]:
     """Return the ensembles that a batch of transactions sets; usually none."""
     return [
-        _config_in(entry) for _, entry in txns if entry.startswith(_RECONFIG, _TYPE_AT)
+        _parse_reconfig(entry)
+        for _, entry in txns
+        if entry.startswith(_RECONFIG_TYPE_BYTES, _TYPE_OFFSET)
     ]
 
 
-def _config_in(entry: bytes) -> Ensemble:
+def _parse_reconfig(entry: bytes) -> Ensemble:
     _, at = read_buffer(entry, HEADER_BYTES)
     text, _ = read_buffer(entry, at)
     try:

@@ -17,7 +17,7 @@ from node.broadcast.leader import Leader
 from node.broadcast.learner import Learner
 from node.broadcast.limits import Limits
 from node.broadcast.observer_master import ObserverMaster
-from node.broadcast.reconfig import reconfigured
+from node.broadcast.reconfig import record_config
 from node.effects import SetTimer, StopTimer, TimerFired, note
 from node.election import machine as election
 from node.events import (
@@ -35,11 +35,11 @@ from node.service_events import ReadOnlyStarted, ReadOnlyStopped
 from node.wire.errors import ProtocolViolation
 from node.wire.notification import PeerState, config_version
 
-_TRANSITIONS = frozenset((election.Elected, do.Abandon, do.Serve))
+_TRANSITION_EFFECTS = frozenset((election.Elected, do.Abandon, do.Serve))
 ROLE_TIMERS = ("tick", "init", "redial", "call")
 GOLDEN_RATIO = 0.618  # the fractional parts of its multiples are spread evenly
 READ_ONLY = "read-only"  # a timer, and a phase
-NO_PORT = "no-quorum-port"  # step-down reason: the leader could not listen
+NO_QUORUM_PORT = "no-quorum-port"  # step-down reason: the leader could not listen
 
 
 class Boot(NamedTuple):
@@ -57,7 +57,8 @@ class Member(NamedTuple):
     limits: Limits
     election_timeouts: election.ElectionTimeouts = election.ElectionTimeouts()
     read_only_after_ms: int = 0  # of looking for a leader; 0: never
-    spread_ms: int = 0  # the period over which observers spread their reconnects
+    # The period over which observers spread their reconnects.
+    reconnect_spread_ms: int = 0
 
     @property
     def sid(self) -> int:
@@ -123,7 +124,7 @@ class Peer:
             case on.Listening() if isinstance(self.role, Leader):
                 return self._apply_transitions(self.role.start(), now_ms)
             case on.ListenFailed():
-                return self._listen_failed(event, now_ms)
+                return self._on_listen_failed(event, now_ms)
             case on.OracleAnswered():
                 return self._on_oracle_answer(event, now_ms)
             case _ if self.role:
@@ -140,15 +141,17 @@ class Peer:
 
         A leader finds out at its next tick whether it may continue.
         """
-        self.member.membership.set_oracle_answer(alone=verdict.alone)
-        heard: list[Effect] = [note(OracleHeard(verdict.alone))]
-        return heard if self.role else heard + self._start_election(now_ms)
+        self.member.membership.set_oracle_answer(may_lead_alone=verdict.alone)
+        oracle_notes: list[Effect] = [note(OracleHeard(verdict.alone))]
+        return (
+            oracle_notes if self.role else oracle_notes + self._start_election(now_ms)
+        )
 
-    def _listen_failed(self, event: on.ListenFailed, now_ms: int) -> list[Effect]:
+    def _on_listen_failed(self, event: on.ListenFailed, now_ms: int) -> list[Effect]:
         """Handle a bind failure: a leader gives up, a follower serves no observers."""
         if isinstance(self.role, Leader):
             failed = note(PortUnavailable("quorum", *event))
-            return [failed, *self._end_role(NO_PORT, now_ms)]
+            return [failed, *self._end_role(NO_QUORUM_PORT, now_ms)]
         return [note(PortUnavailable("observer master", *event))]
 
     def _pass_to_role(
@@ -169,7 +172,7 @@ class Peer:
                 raise
             down = on.LinkDown(event.link, f"protocol: {violation}")
             effects = [do.CloseLink(event.link), *machine.handle(down)]
-        if _TRANSITIONS.isdisjoint(map(type, effects)):
+        if _TRANSITION_EFFECTS.isdisjoint(map(type, effects)):
             return [*effects]  # the usual case
         return self._apply_transitions(effects, now_ms)
 
@@ -184,14 +187,14 @@ class Peer:
                     result += self._apply_transitions(
                         self._begin_role(state, vote), now_ms
                     )
-                case do.Abandon(why, designated):
+                case do.Abandon(why, designated_sid):
                     # The vote that follows claims the log: nobody waits any more.
                     kept = [do.Flush() if type(e) is do.Sync else e for e in result]
-                    ended = self._end_role(why, now_ms, designated)
+                    ended = self._end_role(why, now_ms, designated_sid)
                     return kept + self._apply_transitions(ended, now_ms)
                 case do.Serve(state, epoch):
                     self.serving = True
-                    self.election.established(epoch)
+                    self.election.set_established_epoch(epoch)
                     result += [effect, note(ServingClients(state, epoch))]
                 case _:
                     result.append(effect)
@@ -256,15 +259,15 @@ class Peer:
         )
         upstream_sid = vote.leader
         if self.role.observer and member.membership.observer_masters:
-            upstream_sid = self._next_master(vote.leader)
+            upstream_sid = self._next_observer_master(vote.leader)
         if upstream_sid != vote.leader:
             effects.append(note(ObserverMasterChosen(upstream_sid, vote.leader)))
-        elif self.role.observer and member.spread_ms:
+        elif self.role.observer and member.reconnect_spread_ms:
             part = member.sid * GOLDEN_RATIO % 1
-            return [*effects, SetTimer("call", int(member.spread_ms * part))]
+            return [*effects, SetTimer("call", int(member.reconnect_spread_ms * part))]
         return [*effects, *self.role.start(upstream_sid)]
 
-    def _next_master(self, leader: int) -> int:
+    def _next_observer_master(self, leader: int) -> int:
         """Return the next observer master to try, in round-robin order.
 
         Each observer starts with a different follower.  If that one cannot serve us, we
@@ -278,16 +281,16 @@ class Peer:
             return leader
         return followers[(self.member.sid + position) % len(followers)]
 
-    def _reports_newer_config(self, heard: election.VoteReceived) -> bool:
+    def _reports_newer_config(self, received: election.VoteReceived) -> bool:
         """Whether a member reports a newer configuration while we are LOOKING."""
         membership = self.member.membership
         if not membership.dynamic or self.state is not PeerState.LOOKING:
             return False
-        notification = heard.notification
+        notification = received.notification
         return config_version(notification.config) > membership.committed.version
 
     def _adopt_newer_config(
-        self, heard: election.VoteReceived, now_ms: int
+        self, received: election.VoteReceived, now_ms: int
     ) -> list[Effect]:
         """Adopt a configuration that we missed, and restart the election.
 
@@ -295,26 +298,28 @@ class Peer:
         server still knows the new members).  Other senders are not trusted.
         """
         try:
-            newer = read_ensemble(heard.notification.config)
+            newer_ensemble = read_ensemble(received.notification.config)
         except ValueError:
-            newer = None
+            newer_ensemble = None
         own_membership = self.member.membership
-        if newer is None or heard.sender not in {
+        if newer_ensemble is None or received.sender not in {
             *own_membership.members,
-            *newer.members,
+            *newer_ensemble.members,
         }:
-            return self._apply_transitions(self.election.handle(heard), now_ms)
-        changed = reconfigured(own_membership, newer, committed=True)
+            return self._apply_transitions(self.election.handle(received), now_ms)
+        changed = record_config(own_membership, newer_ensemble, committed=True)
         return [*changed, *self._start_election(now_ms)]
 
-    def _take_over(self, leader: int, now_ms: int) -> list[Effect]:
+    def _begin_designated_role(self, leader: int, now_ms: int) -> list[Effect]:
         """Follow or become the leader that a reconfig designated, without a vote."""
         history = self.history
         vote = Vote(leader, history.last_zxid, history.current_epoch)
-        state = self.election.designate(vote)
+        state = self.election.accept_designated_leader(vote)
         return self._apply_transitions(self._begin_role(state, vote), now_ms)
 
-    def _end_role(self, why: str, now_ms: int, designated: int = -1) -> list[Effect]:
+    def _end_role(
+        self, why: str, now_ms: int, designated_sid: int = -1
+    ) -> list[Effect]:
         """Drop clients and links, apply the log's tail, and start a new election.
 
         The tail is on disk but perhaps not committed.  It is applied anyway, because
@@ -333,6 +338,6 @@ class Peer:
             effects.append(do.ApplyTail(role.tail))
         effects.append(note(StateChanged(self.state.name, "LOOKING", why)))
         self.state = PeerState.LOOKING
-        if designated in self.member.membership.quorum.voters:
-            return effects + self._take_over(designated, now_ms)
+        if designated_sid in self.member.membership.quorum.voters:
+            return effects + self._begin_designated_role(designated_sid, now_ms)
         return effects + self._start_election(now_ms)

@@ -9,8 +9,8 @@ import re
 from typing import NamedTuple
 
 _LINE_END = re.compile("\r\n|[\r\n]")  # and nothing else that Unicode calls one
-_NUMBER = re.compile("[+-]?[0-9]+")
-_INTERVAL = re.compile("([+-]?[0-9]{1,10})(ms|s|m|h|d)?", re.IGNORECASE)
+_NUMBER_PATTERN = re.compile("[+-]?[0-9]+")
+_INTERVAL_PATTERN = re.compile("([+-]?[0-9]{1,10})(ms|s|m|h|d)?", re.IGNORECASE)
 _UNIT_MS = {"ms": 1, "s": 1000, "m": 60_000, "h": 3_600_000, "d": 86_400_000}
 INT_MIN, INT_MAX = -0x80000000, 0x7FFFFFFF
 
@@ -33,7 +33,7 @@ class PropertiesError(ValueError):
 
 def read_number(text: str, minimum: int = INT_MIN) -> int:
     """Parse a value as a Java `int`; a ValueError says why it is not one."""
-    if not _NUMBER.fullmatch(text):
+    if not _NUMBER_PATTERN.fullmatch(text):
         raise ValueError(f"must be a number, not {text!r}")
     if (number := int(text)) < minimum:
         raise ValueError(f"must be at least {minimum}, not {text}")
@@ -44,7 +44,7 @@ def read_number(text: str, minimum: int = INT_MIN) -> int:
 
 def read_interval_ms(text: str) -> int:
     """Parse an interval such as `30m`; a number without a unit means hours."""
-    match = _INTERVAL.fullmatch(text)
+    match = _INTERVAL_PATTERN.fullmatch(text)
     if match is None:
         raise ValueError(
             f"must be a number of hours, or end in ms, s, m, h or d, not {text!r}"
@@ -79,22 +79,22 @@ def parse_properties(text: str, *, trim: bool = True) -> list[Property]:
 def _logical_lines(text: str) -> list[tuple[int, str]]:
     """Join continued lines; drop blanks and comments."""
     lines: list[tuple[int, str]] = []
-    pending = ""
+    partial_line = ""
     started = 0
     for number, raw in enumerate(_LINE_END.split(text), 1):
         line = raw.lstrip(" \t\f")
-        if not pending:
+        if not partial_line:
             if not line or line[0] in "#!":
                 continue
             started = number
         backslashes = len(line) - len(line.rstrip("\\"))
         if backslashes % 2:
-            pending += line[:-1]
+            partial_line += line[:-1]
             continue
-        lines.append((started, pending + line))
-        pending = ""
-    if pending:
-        lines.append((started, pending))
+        lines.append((started, partial_line + line))
+        partial_line = ""
+    if partial_line:
+        lines.append((started, partial_line))
     return lines
 
 
@@ -132,8 +132,8 @@ def _unescape(text: str, line: int) -> str:
                 raise PropertiesError("Malformed \\uxxxx encoding.", line) from None
             at += 6
         else:
-            escaped = text[at + 1 : at + 2]
-            out.append(_ESCAPES.get(escaped, escaped))
+            escaped_char = text[at + 1 : at + 2]
+            out.append(_ESCAPES.get(escaped_char, escaped_char))
             at += 2
     return _combine_surrogates("".join(out))
 

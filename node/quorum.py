@@ -26,20 +26,22 @@ class Majority:
         """Return whether these servers include a majority of the voters."""
         return rules.is_quorum(self.voters.intersection(sids), self.voters)
 
-    def confirms(self, sids: Iterable[int]) -> bool:
+    def confirms_leader(self, sids: Iterable[int]) -> bool:
         """Return whether these servers suffice to confirm an established leader."""
         return self.agrees(sids)
 
-    def reached_by(self, marks: Mapping[int, int]) -> int:
+    def quorum_zxid(self, zxid_by_sid: Mapping[int, int]) -> int:
         """Return the highest value (zxid) that a majority has reached; -1 if none.
 
-        `marks` maps sid to a number, for example the last zxid each has on disk:
+        `zxid_by_sid` maps sid to a number, for example the last zxid each has on disk:
         what a majority has reached is committed.  Only the voters' marks count.
         """
         voters = self.voters
-        if not voters.issuperset(marks):
-            marks = {sid: mark for sid, mark in marks.items() if sid in voters}
-        reached = rules.commit_point(marks, voters)
+        if not voters.issuperset(zxid_by_sid):
+            zxid_by_sid = {
+                sid: zxid for sid, zxid in zxid_by_sid.items() if sid in voters
+            }
+        reached = rules.commit_point(zxid_by_sid, voters)
         return -1 if reached is None else reached
 
 
@@ -67,11 +69,13 @@ class HierarchicalMajority(Majority):
         """Return whether these servers have a majority in a majority of groups."""
         return self.groups.agree(frozenset(sids))
 
-    def reached_by(self, marks: Mapping[int, int]) -> int:
+    def quorum_zxid(self, zxid_by_sid: Mapping[int, int]) -> int:
         """Return the highest value (zxid) that a quorum has reached; -1 if none."""
-        for mark in sorted({*marks.values()}, reverse=True):
-            if self.agrees(sid for sid, reached in marks.items() if reached >= mark):
-                return mark
+        for zxid in sorted({*zxid_by_sid.values()}, reverse=True):
+            if self.agrees(
+                sid for sid, reached in zxid_by_sid.items() if reached >= zxid
+            ):
+                return zxid
         return -1
 
 
@@ -93,9 +97,9 @@ class JointMajority(Majority):
         supporters = frozenset(sids)
         return all(majority.agrees(supporters) for majority in self.majorities)
 
-    def reached_by(self, marks: Mapping[int, int]) -> int:
+    def quorum_zxid(self, zxid_by_sid: Mapping[int, int]) -> int:
         """Return the highest value (zxid) reached in both configs; -1 if none."""
-        return min(majority.reached_by(marks) for majority in self.majorities)
+        return min(majority.quorum_zxid(zxid_by_sid) for majority in self.majorities)
 
 
 class OracleMajority(Majority):
@@ -114,13 +118,13 @@ class OracleMajority(Majority):
         """Return whether both voters agree, or one that may continue alone."""
         return len(self.voters.intersection(sids)) >= self.need
 
-    def confirms(self, sids: Iterable[int]) -> bool:
+    def confirms_leader(self, sids: Iterable[int]) -> bool:
         """Return whether any voter confirms the leader, which may be leading alone."""
         return not self.voters.isdisjoint(sids)
 
-    def reached_by(self, marks: Mapping[int, int]) -> int:
+    def quorum_zxid(self, zxid_by_sid: Mapping[int, int]) -> int:
         """Return the highest zxid that every connected voter reached; -1 if none."""
-        known = [mark for sid, mark in marks.items() if sid in self.voters]
+        known = [zxid for sid, zxid in zxid_by_sid.items() if sid in self.voters]
         return min(known) if len(known) >= self.need else -1
 
 

@@ -31,7 +31,7 @@ class ObserverRelay:
         self.service = service
         self.touched: dict[int, int] = {}  # sessions that observers heard from
         # Who waits for a `sync`, by link; UPSTREAM: a client of our own.
-        self.syncs: deque[int] = deque()
+        self.pending_sync_links: deque[int] = deque()
         self.moved: dict[int, list[int]] = {}  # by session: who awaits revalidation
         self.owners: dict[int, int] = {}  # of sessions that moved here, by link
 
@@ -60,12 +60,16 @@ class ObserverRelay:
     def _allowed_requests(self, link: int, requests: Batch) -> Batch:
         """Return those of an observer's requests that may go to the leader now."""
         kind, pairs, authinfos = requests
-        allowed = []
+        allowed_requests = []
         for pair, authinfo in zip_longest(pairs, authinfos):
             session, _, op, *_ = unpack_request(pair[1])
             if self.may_forward(link, session, op):
-                allowed.append((pair, authinfo))
-        return Batch(kind, [pair for pair, _ in allowed], [ids for _, ids in allowed])
+                allowed_requests.append((pair, authinfo))
+        return Batch(
+            kind,
+            [pair for pair, _ in allowed_requests],
+            [ids for _, ids in allowed_requests],
+        )
 
     def may_forward(self, link: int, session: int, op: int) -> bool:
         """Return whether a request may be forwarded; remember who waits for a sync.
@@ -75,7 +79,7 @@ class ObserverRelay:
         close a session, as in ZooKeeper.
         """
         if op == Op.SYNC:
-            self.syncs.append(link)
+            self.pending_sync_links.append(link)
             return True
         owner = self.owners.get(session, link) if self.owners else link
         return owner == link or op == Op.CLOSE_SESSION
@@ -90,7 +94,9 @@ class ObserverRelay:
 
     def sync_done(self, _effect: do.SyncDone) -> None:
         """Complete the oldest `sync`, for an observer or for our own client."""
-        link = self.syncs.popleft() if self.syncs else UPSTREAM
+        link = (
+            self.pending_sync_links.popleft() if self.pending_sync_links else UPSTREAM
+        )
         if link == UPSTREAM:
             self.service.sync_done()
         else:
@@ -111,6 +117,6 @@ class ObserverRelay:
     def forget(self) -> None:
         """Drop all pending state: we stopped following, so no answers will come."""
         self.touched.clear()
-        self.syncs.clear()
+        self.pending_sync_links.clear()
         self.moved.clear()
         self.owners.clear()

@@ -12,7 +12,7 @@ from collections.abc import Callable, Iterable, Sequence
 from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.broadcast.effects import UPSTREAM
-from node.broadcast.history import Proposal, last_in
+from node.broadcast.history import Proposal, last_zxid_in
 from node.broadcast.leader import Leader
 from node.clients.cleaner import Cleaner
 from node.clients.prepare import Preparer
@@ -28,7 +28,7 @@ from node.measures import Summary
 from node.peer import Effect, Peer
 from node.quorum import Majority
 from node.relay import ObserverRelay
-from node.tree.apply import Applied
+from node.tree.apply import TxnResult
 from node.tree.forecast import digest_after
 from node.tree.znodes import Tree
 from node.txn_ranges import ProposedRange
@@ -37,10 +37,10 @@ from node.wire.jute import ustring_bytes
 from node.wire.quorum import (
     Batch,
     PacketType,
-    moved_notice,
     pack_request,
     pack_revalidation,
     pack_touches,
+    sessions_moved_packet,
 )
 from node.wire.txn import summary_of, with_digest
 
@@ -48,7 +48,7 @@ EXPIRY_BATCH_MAX = 128  # expired sessions closed per batch
 EPHEMERALS_PER_SESSION_COST = 100  # as much work as closing one session
 # How many batches of writes may be in flight; further requests wait.  With only one the
 # disks would sit idle; with more, batches would be small and inefficient.
-BATCHES_IN_FLIGHT = 2
+BATCHES_IN_FLIGHT_MAX = 2
 BATCH_BYTES = 16 << 20  # a batch ends with the write that exceeds this size
 # A digest examines everything in flight, so limit it to 1% of the time.
 DIGEST_EVERY_MS = 100
@@ -82,7 +82,8 @@ class Requests:
         self.excesses = QuotaReporter()
         self.owners: dict[int, object] = {}  # by link: who serves a session
         self.moved: dict[int, set[int]] = {}  # by link: sessions that have left it
-        self.expiring = False  # there may be expired sessions still to close
+        # There may be expired sessions still to close.
+        self.has_expired_sessions = False
         self.expiry_zxid = 0  # the last close proposed; 0: it has been applied
         self.waiting: list[Request] = []  # writes for the next batch
         self.batches: deque[list[Proposal]] = deque()  # in flight
@@ -92,7 +93,7 @@ class Requests:
 
     # --- start and end of leadership --------------------------------------------
 
-    def lead(self) -> None:
+    def start_leading(self) -> None:
         """Start leading: track every known session, each with its full timeout."""
         tree = self.service.tree
         now_ms = self.env.now_ms()
@@ -117,7 +118,7 @@ class Requests:
         """
         if server_of(session) == self.service.settings.sid & 0xFF:
             state = self.service.state
-            is_ours = session in state.local or session in state.upgrading
+            is_ours = session in state.local or session in state.upgrading_sessions
             return is_ours and owner is self.service
         return True
 
@@ -148,7 +149,7 @@ class Requests:
     def stop(self) -> None:
         """Drop the changes in flight: we are no longer the leader."""
         self.preparer.forget()
-        self.expiring = False
+        self.has_expired_sessions = False
         self.expiry_zxid = 0
         self.waiting.clear()
         self.batches.clear()
@@ -159,18 +160,18 @@ class Requests:
         """Switch to the tree that a SNAP or TRUNC has put in place."""
         self.preparer.use_tree(tree)
 
-    def learner_up(self, link: int) -> None:
+    def on_learner_up(self, link: int) -> None:
         """Create the owner token for the sessions connected through a learner."""
         self.owners[link] = object()
 
-    def learner_down(self, link: int) -> None:
+    def on_learner_down(self, link: int) -> None:
         """Forget a learner whose connection has ended."""
         self.owners.pop(link, None)
         self.moved.pop(link, None)
 
-    def delivered(self, zxid: int, applied: Iterable[Applied]) -> None:
+    def on_delivered(self, zxid: int, applied: Iterable[TxnResult]) -> None:
         """Drop the in-flight state of transactions up to `zxid`, which are applied."""
-        while self.batches and (last := last_in(self.batches[0])) <= zxid:
+        while self.batches and (last := last_zxid_in(self.batches[0])) <= zxid:
             self.batches.popleft()
             self.preparer.committed(last)
         for txn in applied:
@@ -178,7 +179,7 @@ class Requests:
                 self.tracker.remove(txn.session)
         if 0 < self.expiry_zxid <= zxid:
             self.expiry_zxid = 0
-            if self.expiring:
+            if self.has_expired_sessions:
                 self.env.settle_soon()
 
     # --- requests ---------------------------------------------------------------
@@ -193,7 +194,7 @@ class Requests:
                 self._queue(requests)
             else:
                 self._forward(requests)
-        if self.waiting and len(self.batches) < BATCHES_IN_FLIGHT:
+        if self.waiting and len(self.batches) < BATCHES_IN_FLIGHT_MAX:
             role = self.peer.role
             self._propose(self._next_batch())
             if self.peer.role is not role:
@@ -239,7 +240,7 @@ class Requests:
                 data = pack_touches({session: timeout_ms})
                 self._send_upstream(PacketType.REVALIDATE, -1, data)
 
-    def forwarded(self, effect: do.Prepare) -> None:
+    def on_forwarded(self, effect: do.Prepare) -> None:
         """Queue the writes that a learner forwarded for the next batch."""
         owner = self.owners.get(effect.link)
         self.waiting += [
@@ -268,7 +269,7 @@ class Requests:
         now_ms = self.env.now_ms()
         self.tracker.advance(now_ms)  # a new session's time begins now
         if self.moved:
-            self._announce_moves()
+            self._announce_moved_sessions()
         while requests and self.peer.role is role:
             first = role.next_zxid
             zxids_left = role.agreement.zxids_left
@@ -309,16 +310,18 @@ class Requests:
         pending_paths = self.preparer.pending_paths()
         if not tree.digest.enabled or len(pending_paths) > DIGEST_NODES_MAX:
             return
-        in_flight = [
+        pending_entries = [
             entry
-            for earlier in (*self.batches, batch)
-            for zxid, entry in earlier
+            for pending_batch in (*self.batches, batch)
+            for zxid, entry in pending_batch
             if zxid > tree.processed_zxid
         ]
-        digest = digest_after(tree, pending_paths, in_flight)
+        digest = digest_after(tree, pending_paths, pending_entries)
         zxid, entry = batch[-1]
         batch[-1] = zxid, with_digest(entry, digest)
-        self.digest_due_ms = self.tracker.now_ms + DIGEST_EVERY_MS + len(in_flight)
+        self.digest_due_ms = (
+            self.tracker.now_ms + DIGEST_EVERY_MS + len(pending_entries)
+        )
 
     def publish_quota_excesses(self) -> None:
         """Publish the collected reports of exceeded quotas."""
@@ -364,7 +367,7 @@ class Requests:
     def expire(self) -> None:
         """Expire the sessions whose timeout has passed without a request or ping."""
         self.touch(self.service.touched())
-        self.expiring = True
+        self.has_expired_sessions = True
 
     def close_expired(self) -> None:
         """Propose closing expired sessions, one batch at a time.
@@ -376,7 +379,7 @@ class Requests:
             return
         now_ms = self.env.now_ms()
         expired = self.tracker.expired(now_ms, EXPIRY_BATCH_MAX, self._close_cost)
-        self.expiring = bool(expired)  # there may be more
+        self.has_expired_sessions = bool(expired)  # there may be more
         if not expired:
             return
         for session in expired:
@@ -401,7 +404,7 @@ class Requests:
     def end_session(self, session: int) -> None:
         """Expire a session now, whatever its timeout; `may_end` must allow it."""
         if session in self.service.state.local:
-            self.service.state.forget_local(session)
+            self.service.state.forget_local_session(session)
             return
         close = Request(session, 0, Op.CLOSE_SESSION, b"", (), self.service)
         self.waiting.append(close)
@@ -429,7 +432,7 @@ class Requests:
             elif learner is previous:
                 self.moved.setdefault(link, set()).add(session)
 
-    def _announce_moves(self) -> None:
+    def _announce_moved_sessions(self) -> None:
         """Tell learners which sessions moved away, before the next proposal.
 
         A transaction names only a session and an xid.  A learner that still had the
@@ -438,18 +441,18 @@ class Requests:
         """
         for link, sessions in self.moved.items():
             if sessions:
-                self.env.send((link,), [moved_notice(sorted(sessions))])
+                self.env.send((link,), [sessions_moved_packet(sorted(sessions))])
         self.moved.clear()
 
     # --- containers and TTL nodes -----------------------------------------------------
 
-    def clean(self) -> None:
+    def delete_expired_znodes(self) -> None:
         """Propose deleting the containers and TTL nodes that are due.
 
         A znode with a write in flight is skipped; the next scan will find it.
         """
         role = self.peer.role
-        for path in self.cleaner.due(self.env.now_ms(), self.env.wall_ms()):
+        for path in self.cleaner.due_paths(self.env.now_ms(), self.env.wall_ms()):
             if self.peer.role is not role:
                 return  # leading ended with the last one (zxid rollover)
             if path not in self.preparer.pending_paths():

@@ -16,7 +16,7 @@ from typing import Any
 from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.broadcast.effects import UPSTREAM
-from node.broadcast.history import History, first_in, last_in
+from node.broadcast.history import History, first_zxid_in, last_zxid_in
 from node.clients.service import Service
 from node.clients.write_times import WriteTimes
 from node.config import Config
@@ -62,40 +62,40 @@ class Server:
         self.deferred_packets: deque[tuple[Batch, str]] = deque()  # received meanwhile
         self.deferred_bytes = 0
         self.restoring: tuple[Tree, int, Callable[[int], None]] | None = None
-        self.own_ack = -1
+        self.own_acked_zxid = -1
         self.log_grew = False  # since we last asked whether a snapshot is due
         self.txn_ranges = TxnRanges(in_lab=bool(config.extra.get("quorumlab.lab")))
         disks = env.store.snap_disk, env.store.log_disk
         self.log_reader = LogReader(*disks, snapshot_size_factor(config))
         self.log_reads: list[do.ReadLog] = []  # not started yet
         recovery = env.store.recover()
-        accepted, current = env.store.epochs(recovery.last_zxid)
+        accepted_epoch, current_epoch = env.store.epochs(recovery.last_zxid)
         recovered = Recovered(
             recovery.snapshot_zxid,
             -1 if recovery.lost else recovery.last_zxid,
             recovery.replayed,
-            current,
-            accepted,
+            current_epoch,
+            accepted_epoch,
             recovery.torn,
         )
         env.publish(note(recovered))
         if config.groups:
             env.publish(note(QuorumGrouped(config.groups.text)))
         self.log_reader.since = recovery.snapshot_zxid
-        known = member(config)
-        self.membership = known.membership
+        own_member = member(config)
+        self.membership = own_member.membership
         self._update_config_node(recovery.tree)
         history = History(
             recovery.last_zxid,
-            accepted,
-            current,
+            accepted_epoch,
+            current_epoch,
             recovery.recent,
             commit_log_count(config),
         )
         history.lost = history.needs_tree = recovery.lost
-        history.sends_tree = config.flag("forceSnapshotSync")
+        history.force_snap_sync = config.flag("forceSnapshotSync")
         self.service = Service(recovery.tree, client_settings(config), env.nonce)
-        self.peer = Peer(known, history)
+        self.peer = Peer(own_member, history)
         self.requests = Requests(
             env, self.peer, self.service, self.perform, self.txn_ranges.proposed
         )
@@ -143,21 +143,21 @@ class Server:
         self.incoming_tree = tree
         self.writing_tree = True
         self.deferred_bytes = 0
-        self.env.store.write_ahead(
+        self.env.store.prewrite_tree(
             tree,
             zxid,
             on_progress=lambda: self.tree_progressed(link),
-            done=lambda: self._tree_written(link, zxid),
+            done=lambda: self._on_tree_written(link, zxid),
         )
 
-    def _tree_written(self, link: int, zxid: int) -> None:
+    def _on_tree_written(self, link: int, zxid: int) -> None:
         self.writing_tree = False
         try:
             self.handle(on.TreeReceived(zxid))
             while self.deferred_packets:
                 self.received(link, *self.deferred_packets.popleft())
         except (ProtocolViolation, MalformedRecord) as violation:
-            self.env.hang_up(link)
+            self.env.disconnect(link)
             self.link_down(link, f"protocol: {violation}")
         self.settle()
 
@@ -183,20 +183,20 @@ class Server:
         """Handle a failure to open the quorum port."""
         self.handle(on.ListenFailed(address, port, why))
 
-    def oracle_answered(self, alone: bool) -> None:  # noqa: FBT001
+    def oracle_answered(self, may_lead_alone: bool) -> None:  # noqa: FBT001
         """Handle the oracle granting or revoking permission to continue alone."""
-        self.handle(on.OracleAnswered(alone))
+        self.handle(on.OracleAnswered(may_lead_alone))
         self.settle()
 
     def link_up(self, link: int) -> None:
         """Handle a newly opened quorum connection."""
-        self.requests.learner_up(link)
+        self.requests.on_learner_up(link)
         self.handle(on.LinkUp(link))
         self.settle()
 
     def link_down(self, link: int, why: str) -> None:
         """Handle the end of a quorum connection."""
-        self.requests.learner_down(link)
+        self.requests.on_learner_down(link)
         self.handle(on.LinkDown(link, why))
         self.settle()
 
@@ -234,7 +234,7 @@ class Server:
             do.Deliver: self._deliver,
             do.ApplyTail: self._apply_tail,
             do.AckSelf: self._ack_self,
-            do.Prepare: self.requests.forwarded,
+            do.Prepare: self.requests.on_forwarded,
             do.Pong: self.requests.pong,
             do.Touch: lambda e: self.requests.touch(e.sessions),
             do.Revalidate: self.requests.revalidate,
@@ -250,12 +250,12 @@ class Server:
             do.Configure: self._configure,
             do.SaveTree: lambda _: self._save_tree(),
             do.Truncate: self._truncate,
-            do.AdoptTree: self._adopt,
-            do.SendTree: lambda e: env.send_tree(e.link, self._tree_for(e.link)),
+            do.AdoptTree: self._adopt_tree,
+            do.SendTree: lambda e: env.send_tree(e.link, self._snap_chunks(e.link)),
             do.Dial: lambda e: env.dial(e.sid, follower=e.follower),
             do.Listen: lambda e: env.listen(observers=e.observers),
             do.CloseLinks: self._close_links,
-            do.CloseLink: lambda e: env.hang_up(e.link),
+            do.CloseLink: lambda e: env.disconnect(e.link),
             SendVote: lambda e: env.send_vote(e.to, e.notification),
             SetTimer: lambda e: env.set_timer(e.name, e.after_ms),
             StopTimer: lambda e: env.stop_timer(e.name),
@@ -268,14 +268,14 @@ class Server:
             for txn_range in self.txn_ranges.take():
                 self.env.publish(txn_range)
 
-    def _publish(self, published: Note) -> None:
+    def _publish(self, event_note: Note) -> None:
         """Publish an event after any pending events about earlier writes."""
         self.publish_txn_ranges()
-        self.env.publish(published)
+        self.env.publish(event_note)
 
     def _ack_self(self, effect: do.AckSelf) -> None:
         """Record the leader's own ACK, for `settle` to process after the disk sync."""
-        self.own_ack = effect.zxid
+        self.own_acked_zxid = effect.zxid
 
     def _append(self, effect: do.Append) -> None:
         """Append transactions to the log; a follower has just received them."""
@@ -293,12 +293,12 @@ class Server:
         if service.serving:  # not while we catch up
             took_ms = self.env.now_ms() - now_ms
             self.write_times.applied(entries, took_ms, is_leader=is_leader)
-        first, last = first_in(effect.proposals), last_in(effect.proposals)
+        first, last = first_zxid_in(effect.proposals), last_zxid_in(effect.proposals)
         self.txn_ranges.committed.add(first, last, len(applied))
         if service.state.tree.digest.mismatches:
             self._report_mismatches()
         if is_leader:
-            self.requests.delivered(last, applied)
+            self.requests.on_delivered(last, applied)
 
     def _report_mismatches(self) -> None:
         """Count each tree digest mismatch with the leader, and report the first."""
@@ -325,9 +325,9 @@ class Server:
         reads, self.log_reads = self.log_reads, []
         for link, first, last in reads:
             read = partial(self.log_reader.read, first, last)
-            self.env.run_in_background(read, partial(self._log_read, link))
+            self.env.run_in_background(read, partial(self._on_log_read, link))
 
-    def _log_read(self, link: int, txns: Txns) -> None:
+    def _on_log_read(self, link: int, txns: Txns) -> None:
         """Pass on a log read's result; a late one is safe, as link ids are unique."""
         self.handle(on.LogRead(link, txns))
         self.env.settle_soon()
@@ -350,7 +350,7 @@ class Server:
         zxid = self.peer.history.committed_zxid
         self.env.store.save_tree(self.service.tree, zxid)
 
-    def _tree_for(self, link: int) -> Iterator[bytes]:
+    def _snap_chunks(self, link: int) -> Iterator[bytes]:
         """Yield a SNAP's chunks, then queue the packets that must follow them."""
         yield from stream_chunks(self.service.tree)
         self.handle(on.TreeSent(link))
@@ -368,7 +368,7 @@ class Server:
         self.service.use_tree(tree)
         self.requests.use_tree(tree)
 
-    def _adopt(self, effect: do.AdoptTree) -> None:
+    def _adopt_tree(self, effect: do.AdoptTree) -> None:
         tree = self.incoming_tree or (None if effect.zxid else Tree())
         if tree is None:
             raise AssertionError("AdoptTree without a tree")
@@ -393,7 +393,7 @@ class Server:
         tree = self.service.tree
         if self.peer.state is LEADING:
             tree.processed_zxid = max(tree.processed_zxid, effect.epoch << 32)
-            self.requests.lead()
+            self.requests.start_leading()
         leading = self.peer.state is LEADING and bool(self.config.servers)
         self.service.start(leading=leading)
         if self.restoring is not None:
@@ -412,17 +412,17 @@ class Server:
         leading = self.peer.state is LEADING and service.serving
         if self.log_reads:
             self._start_log_reads()
-        if self.own_ack >= 0:
-            ack = on.OwnAck(self.own_ack)
-            self.own_ack = -1
+        if self.own_acked_zxid >= 0:
+            ack = on.OwnAck(self.own_acked_zxid)
+            self.own_acked_zxid = -1
             self.perform(self.peer.handle(ack, self.env.now_ms()))
-        if leading and self.requests.expiring:
+        if leading and self.requests.has_expired_sessions:
             self.requests.close_expired()
         self.requests.take(leading=leading)
         self.env.flush()  # our peers' disks work while ours does
         self.env.store.sync()
         if self.env.streams_events and self.txn_ranges.waiting:
-            if self.txn_ranges.due(self.env.now_ms()):
+            if self.txn_ranges.may_publish(self.env.now_ms()):
                 self.publish_txn_ranges()
             else:
                 self.env.publish_soon()
@@ -435,7 +435,7 @@ class Server:
             if self.env.store.snapshot_due():
                 self._save_tree()
 
-    def clock_stepped(self) -> None:
+    def on_clock_moved(self) -> None:
         """Count a manual advance of the paused clock as real time, not a stall."""
         self.service.state.clock.skip_to(self.env.now_ms())
         self.half_tick()
@@ -447,7 +447,7 @@ class Server:
         self.service.tick(now_ms)
         if self.peer.state is LEADING and self.service.serving:
             self.requests.expire()
-            self.requests.clean()
+            self.requests.delete_expired_znodes()
         self.requests.publish_quota_excesses()
         self.env.store.purge()
         self.settle()

@@ -22,7 +22,7 @@ READ_ONLY_MIN_MS = 2000  # how long to look for a leader before reads are answer
 SID_MAX = 254  # with extendedTypesEnabled
 
 
-def started(config: Config, pid: int) -> NodeStarted:
+def started_event(config: Config, pid: int) -> NodeStarted:
     """Return the event that reports the server process's start."""
     return NodeStarted(
         config.role,
@@ -38,7 +38,7 @@ def started(config: Config, pid: int) -> NodeStarted:
     )
 
 
-def reconfigured(config: Config, committed: Ensemble) -> Config:
+def apply_reconfig(config: Config, committed: Ensemble) -> Config:
     """Return the config after a reconfig: new members and client address."""
     config = config._replace(
         servers={server.sid: server for server in committed.servers},
@@ -57,10 +57,10 @@ def config_warnings(config: Config) -> tuple[str, ...]:
     """Return one warning for each setting that is ignored or cannot be honoured."""
     warnings = list(config.warnings)
     key = "autopurge.snapRetainCount"
-    retain = config.number(key, RETAIN_MIN)
-    if retain < RETAIN_MIN:
+    count = config.number(key, RETAIN_MIN)
+    if count < RETAIN_MIN:
         warnings.append(
-            f"{config.where(key)}: Invalid {key}: {retain}. Defaulting to {RETAIN_MIN}"
+            f"{config.where(key)}: Invalid {key}: {count}. Defaulting to {RETAIN_MIN}"
         )
     key = "db.autocreate"
     if config.extra.get(key, "true").lower() not in ("true", "false"):
@@ -83,9 +83,13 @@ def member(config: Config) -> Member:
     read_only_after_ms = 0
     if config.servers and config.flag("readonlymode.enabled"):
         read_only_after_ms = max(READ_ONLY_MIN_MS, config.tick_ms)
-    spread_ms = config.number("observer.reconnectDelayMs", 0, minimum=0)
+    reconnect_spread_ms = config.number("observer.reconnectDelayMs", 0, minimum=0)
     return Member(
-        membership(config), limits, election_timeouts, read_only_after_ms, spread_ms
+        membership(config),
+        limits,
+        election_timeouts,
+        read_only_after_ms,
+        reconnect_spread_ms,
     )
 
 
@@ -102,7 +106,7 @@ def membership(config: Config) -> Membership:
         observer_masters=observers_port(config) > 0,
     )
     if config.extra.get("oraclePath"):
-        members.set_oracle_answer(alone=False)
+        members.set_oracle_answer(may_lead_alone=False)
     return members
 
 
@@ -148,13 +152,13 @@ def client_settings(config: Config) -> ClientSettings:
             config.number("znode.container.checkIntervalMs", 60_000, minimum=1),
             config.number("znode.container.maxPerMinute", 10_000, minimum=1),
             config.number("znode.container.maxNeverUsedIntervalMs", 0, minimum=0),
-            ttl_nodes=_extended_types(config),
+            ttl_nodes=_extended_types_enabled(config),
         ),
         config.flag("standaloneEnabled", default=True),
         config.flag("enforceQuota"),
         config.flag("localSessionsEnabled") and bool(config.servers),  # as in Java
         config.flag("localSessionsUpgradingEnabled"),
-        _throttle(config),
+        _throttle_limits(config),
         config.number("request_throttle_max_requests", 0, minimum=0),
         config.extra.get("leaderServes", "yes") != "no",
         config.number("maxCnxns", 0, minimum=0),
@@ -166,7 +170,7 @@ def client_settings(config: Config) -> ClientSettings:
     )
 
 
-def _throttle(config: Config) -> ThrottleLimits:
+def _throttle_limits(config: Config) -> ThrottleLimits:
     """Return the rate limits for handshakes."""
     key = "connection_throttle_"
     local = config.number(f"{key}local_session_weight", 1, minimum=1)
@@ -181,7 +185,7 @@ def _throttle(config: Config) -> ThrottleLimits:
     )
 
 
-def _extended_types(config: Config) -> bool:
+def _extended_types_enabled(config: Config) -> bool:
     """Return whether nodes may have a time to live.
 
     If so, an ephemeralOwner whose highest byte is 0xff marks a TTL node.  Session ids
@@ -191,10 +195,10 @@ def _extended_types(config: Config) -> bool:
     value = config.extra.get(key, "false").lower()
     if value not in ("true", "false"):
         raise ConfigError(f"{config.where(key)}: {key} must be true or false")
-    on = value == "true"
-    if on and config.my_id > SID_MAX:
+    is_enabled = value == "true"
+    if is_enabled and config.my_id > SID_MAX:
         raise ConfigError(
             f"{config.where(key)}: {key} is true but server id {config.my_id} is too"
             f" large: it cannot be larger than {SID_MAX}"
         )
-    return on
+    return is_enabled

@@ -71,15 +71,15 @@ class TxnRanges:
         self.proposed = ProposedRange(in_lab=in_lab)
         self.logged = TxnRange(TxnsLogged)
         self.committed = TxnRange(TxnsCommitted)
-        self._window_ms = -WINDOW_MS  # when it began
-        self._published = 0  # in this window
+        self._window_start_ms = -WINDOW_MS  # when it began
+        self._published_count = 0  # in this window
 
-    def due(self, now_ms: int) -> bool:
+    def may_publish(self, now_ms: int) -> bool:
         """Return whether the pending ranges may be published at once."""
-        if now_ms - self._window_ms >= WINDOW_MS:
-            self._window_ms = now_ms
-            self._published = 0
-        return self._published < UNBATCHED_EVENTS_MAX
+        if now_ms - self._window_start_ms >= WINDOW_MS:
+            self._window_start_ms = now_ms
+            self._published_count = 0
+        return self._published_count < UNBATCHED_EVENTS_MAX
 
     @property
     def waiting(self) -> bool:
@@ -88,6 +88,6 @@ class TxnRanges:
 
     def take(self) -> list[Note]:
         """Return the events for the pending ranges, and reset them."""
-        self._published += 1
+        self._published_count += 1
         ranges = (self.proposed, self.logged, self.committed)
         return [note(span.take()) for span in ranges if span.txns]

@@ -24,10 +24,10 @@ def counter_of(zxid: int) -> int:
     return zxid & COUNTER_MAX
 
 
-def follows(last: int, zxid: int) -> bool:
+def is_next_zxid(last: int, zxid: int) -> bool:
     """Return whether `zxid` is `last` + 1, or the first write of a newer epoch."""
-    new_epoch = epoch_of(zxid) > epoch_of(last) and counter_of(zxid) == 1
-    return zxid == last + 1 or new_epoch
+    starts_new_epoch = epoch_of(zxid) > epoch_of(last) and counter_of(zxid) == 1
+    return zxid == last + 1 or starts_new_epoch
 
 
 def show(zxid: int) -> str:

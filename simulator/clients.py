@@ -37,7 +37,7 @@ from simulator.checkers.replies import WRITES, PendingRequest, ReplyChecker, rep
 from simulator.checkers.sessions import ResumeRequest
 from simulator.checkers.writes import Write
 from simulator.host import Host, HostWorld, server_spec
-from simulator.network import Channel, Closed, Frames
+from simulator.network import Channel, ConnectionClosed, FrameDecoder
 
 TIMEOUTS_MS = (1200, 2400, 6000)
 TURNS_PER_RECONFIG = 60  # of an operator's turns, on average
@@ -47,7 +47,7 @@ DATA_SIZES = (8, 8, 40, 40, 700)  # of data: some records must span sectors
 CONTAINER_PATHS = ("/box0", "/box1")
 TTL_PATHS = ("/ttl0", "/ttl1")
 TTLS_MS = (1, 200, 1500, 60_000)
-EPHEMERAL, CONTAINER, TTL = 1, 4, 5
+EPHEMERAL_MODE, CONTAINER_MODE, TTL_MODE = 1, 4, 5
 OPEN_ACL = (ACL(31, Id("world", "anyone")),)
 TXN_OPS = WRITES | {Op.RECONFIG}
 DOWN, CONNECTING, OPEN = "down", "connecting", "open"
@@ -79,13 +79,13 @@ class Client:
         self.session = 0
         self.password = b""
         self.timeout_ms = rng.choice(TIMEOUTS_MS)
-        self.restarts_xids = rng.random() < 0.6
+        self.resets_xid_on_connect = rng.random() < 0.6
         self.xid = 0
         self.pending: deque[PendingRequest] = deque()
         self.last_received_ms = 0
-        self.frames = Frames()
+        self.frames = FrameDecoder()
         self.busy = True  # whether it sends random requests
-        self.stays_away = False  # whether it stays disconnected
+        self.stays_disconnected = False  # whether it stays disconnected
         self.acked = 0  # writes that were acknowledged
         self.created_paths: list[str] = []  # znodes that it created and will delete
         self.expiring_rng: Random | None = None  # draws container and TTL requests
@@ -94,26 +94,26 @@ class Client:
 
     def connect(self) -> None:
         """Connect to any server."""
-        if self.state == DOWN and not self.stays_away:
+        if self.state == DOWN and not self.stays_disconnected:
             self._connect_to(self.rng.choice(list(self.world.hosts.values())))
 
     def move(self, host: Host) -> None:
         """Disconnect cleanly and connect to that server."""
         if self.state == OPEN and self.host is host:
             return
-        self.leave()
-        self.stays_away = False
+        self.go_offline()
+        self.stays_disconnected = False
         self._connect_to(host)
 
-    def leave(self) -> None:
+    def go_offline(self) -> None:
         """Disconnect cleanly, and stay disconnected until `reconnect` or `move`."""
         if self.state != DOWN:
             self._end_connection(drop_in_flight=False)
-        self.stays_away = True
+        self.stays_disconnected = True
 
     def reconnect(self) -> None:
-        """Connect again after `leave`."""
-        self.stays_away = False
+        """Connect again after `go_offline`."""
+        self.stays_disconnected = False
         self.connect()
 
     def _connect_to(self, host: Host) -> None:
@@ -128,10 +128,10 @@ class Client:
         if cut(self.number, host.sid) or cut(host.sid, self.number) or not host.up:
             self.lost()
             return
-        host.run(host.incarnation, self._accepted, self.connection_number)
+        host.run(host.incarnation, self._on_accepted, self.connection_number)
         self.later(self.timeout_ms // 3, self._keep_alive)
 
-    def _accepted(self, connection_number: int) -> None:
+    def _on_accepted(self, connection_number: int) -> None:
         """Handle an accepted connection: set up channels, send the ConnectRequest."""
         host = self.host
         incarnation = host.incarnation
@@ -151,7 +151,7 @@ class Client:
         if self.is_superuser:
             conn.ids = (Id("super", ""),)
 
-        def deliver(item: bytes | Closed) -> None:
+        def deliver(item: bytes | ConnectionClosed) -> None:
             peer = host.server.peer
             if connection_number == self.connection_number and peer.serving:
                 self.reply_checker.epoch = peer.history.current_epoch
@@ -161,7 +161,7 @@ class Client:
             host.run(incarnation, deliver, item)
 
         self.out = Channel(network, (self.number, host.sid), on_request)
-        self.frames = Frames()
+        self.frames = FrameDecoder()
         self.last_received_ms = self.world.now_ms
         self.resume_request = self.world.checker.sessions.resume_requested(self.session)
         resume_request = ConnectRequest(
@@ -179,17 +179,17 @@ class Client:
         self.state = DOWN
         self.connection_number += 1
         self.pending.clear()
-        self.reply_checker.disconnected()
+        self.reply_checker.on_disconnect()
         self.later(self.rng.choice((1, 5, 50, 200)), self.connect)
 
     def disconnect(self) -> None:
         """Close the connection, possibly losing data in flight."""
-        is_lossy = hasattr(self, "out") and self.rng.random() < 0.5
-        self._end_connection(drop_in_flight=is_lossy)
+        drop_in_flight = hasattr(self, "out") and self.rng.random() < 0.5
+        self._end_connection(drop_in_flight=drop_in_flight)
 
     def _end_connection(self, *, drop_in_flight: bool) -> None:
         if hasattr(self, "out"):
-            self.out.end(Closed("closed"), drop_in_flight=drop_in_flight)
+            self.out.end(ConnectionClosed("closed"), drop_in_flight=drop_in_flight)
         self.lost()
 
     def abandon_session(self) -> None:
@@ -208,8 +208,8 @@ class Client:
         """Send a ping, and disconnect if the server has been silent too long."""
         if self.state == DOWN:
             return
-        quiet_ms = self.world.now_ms - self.last_received_ms
-        if quiet_ms > self.timeout_ms * 2 // 3:
+        silence_ms = self.world.now_ms - self.last_received_ms
+        if silence_ms > self.timeout_ms * 2 // 3:
             self.disconnect()
             return
         if self.state == OPEN:
@@ -250,8 +250,8 @@ class Client:
             self.disconnect()
             return
         sessions.resumed(self.resume_request, response.session, epoch)
-        sessions.moved(response.session, epoch, self.connection_number)
-        if self.restarts_xids:
+        sessions.on_session_moved(response.session, epoch, self.connection_number)
+        if self.resets_xid_on_connect:
             self.xid = 0
         self.session = response.session
         self.password = response.password or b""
@@ -280,7 +280,7 @@ class Client:
             if xid == request.xid and request.op in TXN_OPS:
                 checker.writes.acked(self.session, self._as_write(request), zxid)
             err = self.reply_checker.answer(self.session, request, body)
-            checker.writes.replied(
+            checker.writes.on_replied(
                 self.session, self.connection_number, self.reply_checker.epoch, zxid
             )
             checker.operations += 1
@@ -312,7 +312,7 @@ class Client:
 
     def _send_request(self) -> None:
         if self.expiring_rng and self.expiring_rng.random() <= 0.25:
-            self._send_expiring_request(self.expiring_rng)
+            self._send_ttl_or_container_request(self.expiring_rng)
         elif self.rare_rng and self.rare_rng.random() < 0.2:
             self._send_rare_request(self.rare_rng)
         else:
@@ -367,7 +367,7 @@ class Client:
             check = Op.CHECK, CheckVersionRequest(path, rare_rng.randint(0, 4))
             self._send_multi(path, data, check)
 
-    def _send_expiring_request(self, rng: Random) -> None:
+    def _send_ttl_or_container_request(self, rng: Random) -> None:
         """Send a request that uses a container or TTL node."""
         container = rng.choice(CONTAINER_PATHS)
         ttl_path = rng.choice(TTL_PATHS)
@@ -375,14 +375,14 @@ class Client:
         data = b"passing %d" % rng.randint(0, 999)
         roll = rng.random()
         if roll < 0.15:
-            body = pack(CreateRequest(container, data, OPEN_ACL, CONTAINER))
+            body = pack(CreateRequest(container, data, OPEN_ACL, CONTAINER_MODE))
             self.request(Op.CREATE_CONTAINER, container, body, data=data)
         elif roll < 0.35:
             ttl_ms = rng.choice(TTLS_MS)
-            body = pack(CreateTTLRequest(ttl_path, data, OPEN_ACL, TTL, ttl_ms))
+            body = pack(CreateTTLRequest(ttl_path, data, OPEN_ACL, TTL_MODE, ttl_ms))
             self.request(Op.CREATE_TTL, ttl_path, body, data=data)
         elif roll < 0.55:
-            self.create(child, data, flags=rng.choice((0, EPHEMERAL)))
+            self.create(child, data, flags=rng.choice((0, EPHEMERAL_MODE)))
         elif roll < 0.75:
             self.delete(child)
         elif roll < 0.88:
@@ -450,7 +450,7 @@ class Client:
         self.out.send(data)
 
 
-class Operator(Client):
+class ReconfigClient(Client):
     """A privileged client that reconfigures the ensemble at random intervals.
 
     Servers join, leave, and turn into observers and back, amid crashes and partitions.
@@ -472,9 +472,9 @@ class Operator(Client):
         if rng.random() < 0.4:
             change = ReconfigRequest(None, None, ",".join(lines), -1)
         else:
-            joining = ",".join(rng.sample(lines, rng.randint(0, 2)))
+            joining_servers = ",".join(rng.sample(lines, rng.randint(0, 2)))
             leaving = ",".join(map(str, rng.sample(sids, rng.randint(0, 2))))
-            change = ReconfigRequest(joining, leaving, None, -1)
+            change = ReconfigRequest(joining_servers, leaving, None, -1)
         self.request(Op.RECONFIG, "/zookeeper/config", pack(change))
 
 

@@ -12,14 +12,14 @@ from simulator.checkers.history import DATA
 from simulator.checkers.replies import PendingRequest, reply_children
 from simulator.clients import Client
 
-PREFIX = "/lock-"
+LOCK_PATH_PREFIX = "/lock-"
 EPHEMERAL_SEQUENTIAL = 3
 SEQUENCE_DIGITS = 10
-DISCONNECT_SHARE = 0.05  # the share of steps after which the connection breaks
-RELEASE_SHARE = 0.3  # the chance that a turn is the holder's last
+DISCONNECT_PROBABILITY = 0.05  # the share of steps after which the connection breaks
+RELEASE_PROBABILITY = 0.3  # the chance that a turn is the holder's last
 
 
-class Step(Enum):
+class LockStep(Enum):
     """The request that a contender sends next, or repeats after a reconnect."""
 
     CREATE = auto()
@@ -29,37 +29,37 @@ class Step(Enum):
     DELETE = auto()
 
 
-class Contender(Client):
+class LockContender(Client):
     """A client that competes for the lock."""
 
     in_flight_max = 1
-    step = Step.CREATE
+    step = LockStep.CREATE
     node = ""  # its own znode, once it has seen that in the queue
     predecessor = ""
 
     @property
     def _own_prefix(self) -> str:
-        return f"{PREFIX}{self.session:x}-"
+        return f"{LOCK_PATH_PREFIX}{self.session:x}-"
 
     def _send_request(self) -> None:
         watches = self.reply_checker.watch_checker.registered
         match self.step:
-            case Step.CREATE:
+            case LockStep.CREATE:
                 self.create(self._own_prefix, b"", EPHEMERAL_SEQUENTIAL)
-                self.step = Step.LIST
-            case Step.LIST if (DATA, self.predecessor) not in watches:
+                self.step = LockStep.LIST
+            case LockStep.LIST if (DATA, self.predecessor) not in watches:
                 self.read(Op.GET_CHILDREN, "/")
-            case Step.WATCH:
+            case LockStep.WATCH:
                 self.read(Op.GET_DATA, self.predecessor, watch=True)
-                self.step = Step.LIST
-            case Step.HOLD if self.rng.random() < RELEASE_SHARE:
-                self.world.checker.lock.released(self.session)
-                self.step = Step.DELETE
-            case Step.DELETE:
+                self.step = LockStep.LIST
+            case LockStep.HOLD if self.rng.random() < RELEASE_PROBABILITY:
+                self.world.checker.lock.on_released(self.session)
+                self.step = LockStep.DELETE
+            case LockStep.DELETE:
                 self.delete(self.node)
             case _:
                 pass  # it waits for its predecessor, or keeps the lock
-        if self.pending and self.rng.random() < DISCONNECT_SHARE:
+        if self.pending and self.rng.random() < DISCONNECT_PROBABILITY:
             self.disconnect()
 
     def _handle_reply(self, request: PendingRequest, err: int, body: bytes) -> None:
@@ -67,27 +67,27 @@ class Contender(Client):
         if request.op == Op.GET_CHILDREN and err == Err.OK:
             self._find_queue_position([f"/{name}" for name in reply_children(body)])
         elif request.op == Op.DELETE and err in (Err.OK, Err.NO_NODE):
-            self.step = Step.CREATE
+            self.step = LockStep.CREATE
 
     def _find_queue_position(self, paths: list[str]) -> None:
-        queue = [path for path in paths if path.startswith(PREFIX)]
+        queue = [path for path in paths if path.startswith(LOCK_PATH_PREFIX)]
         queue.sort(key=lambda path: path[-SEQUENCE_DIGITS:])
         own_paths = [path for path in queue if path.startswith(self._own_prefix)]
         lock = self.world.checker.lock
-        lock.queued(self.session, own_paths)
+        lock.check_queue(self.session, own_paths)
         if not own_paths:
-            self.step = Step.CREATE
+            self.step = LockStep.CREATE
             return
         self.node = own_paths[0]
         position = queue.index(self.node)
         if position == 0:
-            lock.acquired(self.session)
-            self.step = Step.HOLD
+            lock.on_acquired(self.session)
+            self.step = LockStep.HOLD
         else:
             self.predecessor = queue[position - 1]
-            self.step = Step.WATCH
+            self.step = LockStep.WATCH
 
     def _reset_session(self) -> None:
-        self.world.checker.lock.released(self.session)
-        self.step = Step.CREATE
+        self.world.checker.lock.on_released(self.session)
+        self.step = LockStep.CREATE
         super()._reset_session()

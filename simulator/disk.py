@@ -14,7 +14,7 @@ from random import Random
 
 from node.storage.store import DoneCallback, Job, run_now
 
-SECTOR = 512
+SECTOR_BYTES = 512
 
 
 class File:
@@ -53,7 +53,7 @@ class File:
         for start, end in self.dirty:
             offset = start
             while offset < end:
-                stop = min(end, (offset // SECTOR + 1) * SECTOR)
+                stop = min(end, (offset // SECTOR_BYTES + 1) * SECTOR_BYTES)
                 if rng.random() < share:
                     self._persist(offset, stop)
                 elif stop == end and share and rng.random() < 0.6:
@@ -75,7 +75,7 @@ class SimDisk:
         """Create an empty disk; `crash_point` runs before each step, and may raise."""
         self.crash_point = crash_point
         self.files: dict[str, File] = {}
-        self.journaled: dict[str, File] = {}  # the names that a power cut leaves
+        self.journaled_files: dict[str, File] = {}  # the names that a power cut leaves
         self.journal: list[dict[str, File]] = []  # the names after each change since
         self.failing_syncs = 0  # how many of the next syncs fail
         self.durable_files: dict[str, bytes] = {}  # what a cut would at least leave
@@ -153,7 +153,7 @@ class SimDisk:
     def lose_power(self, rng: Random) -> None:
         """Simulate a power cut: keep synced data, and a random part of the rest."""
         count = rng.randint(0, len(self.journal))
-        self.files = dict(self.journal[count - 1] if count else self.journaled)
+        self.files = dict(self.journal[count - 1] if count else self.journaled_files)
         self._sync_names()
         self.durable_files = {
             name: bytes(file.durable) for name, file in self.files.items()
@@ -164,9 +164,9 @@ class SimDisk:
     def after_worst_power_cut(self) -> "SimDisk":
         """Return a new disk with only what is sure to survive a power cut."""
         disk = SimDisk(lambda: None)
-        for name, file in self.journaled.items():
+        for name, file in self.journaled_files.items():
             disk.files[name] = File(file.durable)
-        disk.journaled = dict(disk.files)
+        disk.journaled_files = dict(disk.files)
         return disk
 
     def repair(self) -> None:
@@ -181,7 +181,7 @@ class SimDisk:
         self.journal.append(dict(self.files))
 
     def _sync_names(self) -> None:
-        self.journaled = dict(self.files)
+        self.journaled_files = dict(self.files)
         self.journal = []
 
 

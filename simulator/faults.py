@@ -14,7 +14,7 @@ from simulator.host import FSYNC_FAILURE, KILL, POWER_CUT, Host
 from simulator.world import World
 
 # These are reported when the process dies, not when they are planned.
-CRASHES = (KILL, POWER_CUT, "ambush", FSYNC_FAILURE)
+CRASH_KINDS = (KILL, POWER_CUT, "ambush", FSYNC_FAILURE)
 
 TRIGGER_EVENTS = (  # events that can start a crash countdown
     "EpochAccepted",
@@ -47,13 +47,13 @@ def draw_plan(rng: Random, for_ms: int, kinds: Iterable[str]) -> list[PlannedFau
     fault_kinds = list(kinds)
     if not fault_kinds:
         crash = rng.choice(("kill", "power", "ambush"))
-        share = rng.choice((0.2, 0.5, 0.9))
-        others = [kind for kind in KINDS if rng.random() < share]
-        fault_kinds = list(dict.fromkeys((crash, "partition", *others)))
+        kind_probability = rng.choice((0.2, 0.5, 0.9))
+        other_kinds = [kind for kind in KINDS if rng.random() < kind_probability]
+        fault_kinds = list(dict.fromkeys((crash, "partition", *other_kinds)))
     plan = []
     for kind in fault_kinds:
-        minimum = {"kill": 3, "power": 3, "ambush": 4, "partition": 2}.get(kind, 1)
-        for _ in range(rng.randint(minimum, 2 * minimum + 2)):
+        min_count = {"kill": 3, "power": 3, "ambush": 4, "partition": 2}.get(kind, 1)
+        for _ in range(rng.randint(min_count, 2 * min_count + 2)):
             at_ms = rng.randint(300, for_ms)
             plan.append(PlannedFault(at_ms, kind, rng.getrandbits(32)))
     return sorted(plan)
@@ -91,7 +91,7 @@ class Faults:
         host = self._choose_target(rng)
         if _INJECTORS[fault.kind](self, host, rng):
             self.injected[fault.kind] = self.injected.get(fault.kind, 0) + 1
-            if fault.kind not in CRASHES:
+            if fault.kind not in CRASH_KINDS:
                 self.world.report(fault.kind, host.sid)
 
     def _choose_target(self, rng: Random) -> Host:
@@ -120,11 +120,11 @@ class Faults:
 
     def _inject_partition(self, host: Host, rng: Random) -> bool:
         sids = list(self.world.hosts)
-        isolated = {host.sid}
+        isolated_sids = {host.sid}
         if rng.random() < 0.6 and len(sids) > 1:
-            isolated |= set(rng.sample(sids, rng.randint(1, len(sids) // 2)))
-        rest = [sid for sid in sids if sid not in isolated]
-        pairs = [(sender, receiver) for sender in isolated for receiver in rest]
+            isolated_sids |= set(rng.sample(sids, rng.randint(1, len(sids) // 2)))
+        rest = [sid for sid in sids if sid not in isolated_sids]
+        pairs = [(sender, receiver) for sender in isolated_sids for receiver in rest]
         if not pairs:
             return False
         direction = rng.choice(("both", "out", "in"))
@@ -150,7 +150,7 @@ class Faults:
         return host.up
 
     def _inject_skew(self, host: Host, rng: Random) -> bool:
-        host.skew(rng.randint(-86_400_000, 86_400_000))
+        host.skew_clock(rng.randint(-86_400_000, 86_400_000))
         return True
 
     def _fail_fsync(self, host: Host, _rng: Random) -> bool:

@@ -19,7 +19,7 @@ from node.server import Server
 from node.storage.store import Store, StoreEnvironment
 from simulator.checkers.protocol import Checker
 from simulator.disk import SimDisk, SimWorker
-from simulator.network import NORMAL_DELAY_MS, Channel, Closed, Network
+from simulator.network import NORMAL_DELAY_MS, Channel, ConnectionClosed, Network
 
 KILL, POWER_CUT = "kill", "power"  # ways to crash; only a kill keeps the disk cache
 FSYNC_FAILURE = "fsync"
@@ -51,7 +51,7 @@ class HostWorld(Protocol):
     def now_ms(self) -> int:
         """The simulated time."""
 
-    def crash_and_restart(self, host: "Host", how: str) -> None:
+    def crash_and_restart(self, host: "Host", crash_mode: str) -> None:
         """Crash a server, and restart it after a random delay."""
 
 
@@ -66,7 +66,7 @@ class Host(ABC):
         self.up = False
         self.incarnation = 0  # callbacks for an older incarnation are dropped
         self.inbox: deque[Entry] | None = None  # callbacks queued while paused
-        self.slow_ms = NORMAL_DELAY_MS  # how much longer a disk job may take
+        self.disk_delay_max_ms = NORMAL_DELAY_MS  # how much longer a disk job may take
         self.stalled_until_ms = 0  # no disk job ends before then
         self.crash_countdown = -1  # calls until the crash; -1 for none
         self.crash_mode = KILL
@@ -101,27 +101,27 @@ class Host(ABC):
     def _disk_job(self, callback: Callable[..., None], *args: object) -> None:
         self.crash_point()
         stall_ms = max(0, self.stalled_until_ms - self.world.now_ms)
-        duration_ms = 1 + self.world.rng.randint(0, self.slow_ms)
+        duration_ms = 1 + self.world.rng.randint(0, self.disk_delay_max_ms)
         self.later(stall_ms + duration_ms, callback, *args)
 
-    def stall_disk(self, for_ms: int) -> None:
-        """Stall the disk, so that no new job finishes for `for_ms`."""
-        self.stalled_until_ms = self.world.now_ms + for_ms
+    def stall_disk(self, duration_ms: int) -> None:
+        """Stall the disk, so that no new job finishes for `duration_ms`."""
+        self.stalled_until_ms = self.world.now_ms + duration_ms
 
-    def die(self, how: str, steps: int = -1) -> None:
+    def die(self, crash_mode: str, steps: int = -1) -> None:
         """Crash the process `steps` steps into its disk job (-1: a random number)."""
         rng = self.world.rng
         self.crash_countdown = -1
         self.crash_trigger = None
         for worker in self.workers:
-            if worker.job is not None and how != FSYNC_FAILURE:
+            if worker.job is not None and crash_mode != FSYNC_FAILURE:
                 self._interrupt(worker, rng.randint(0, 6) if steps < 0 else steps)
         self.up = False
         self.inbox = None
-        if how != KILL:
+        if crash_mode != KILL:
             self.disk.lose_power(rng)
         self.disk.failing_syncs = 0
-        self._disconnect(how)
+        self._disconnect(crash_mode)
 
     def _interrupt(self, worker: SimWorker, steps: int) -> None:
         """Run only part of a worker's current job."""
@@ -142,7 +142,7 @@ class Host(ABC):
         try:
             callback(*args)
         except Crashed as crash:
-            self.world.checker.check_state(self, dying=True)
+            self.world.checker.check_state(self, is_exiting=True)
             self.world.crash_and_restart(self, crash.how)
         else:
             self.world.checker.check_state(self)
@@ -179,7 +179,7 @@ class Host(ABC):
         """Start a server from the disk's data; StorageError if that is corrupt."""
 
     @abstractmethod
-    def _disconnect(self, how: str) -> None:
+    def _disconnect(self, crash_mode: str) -> None:
         """Close the crashed process's connections."""
 
     @abstractmethod
@@ -193,11 +193,11 @@ class Host(ABC):
         """Schedule an action, to run only if this process is still alive."""
 
     @abstractmethod
-    def slow(self, by_ms: int = NORMAL_DELAY_MS) -> None:
+    def slow(self, offset_ms: int = NORMAL_DELAY_MS) -> None:
         """Set how much longer a disk job may take."""
 
     @abstractmethod
-    def skew(self, by_ms: int) -> None:
+    def skew_clock(self, offset_ms: int) -> None:
         """Set the offset of the server's wall clock."""
 
     @abstractmethod
@@ -205,9 +205,9 @@ class Host(ABC):
         """Break the quorum connections; return whether there were any."""
 
     @abstractmethod
-    def accept(self, address: str, replies: Channel) -> Any:
+    def accept(self, address: str, reply_channel: Channel) -> Any:
         """Accept a client's connection, and return it; None if it is refused."""
 
     @abstractmethod
-    def feed(self, conn: Any, chunk: bytes | Closed) -> None:
+    def feed(self, conn: Any, chunk: bytes | ConnectionClosed) -> None:
         """Deliver bytes from a client, or the end of its connection."""

@@ -32,9 +32,9 @@ class Network:
         self.listeners: dict[Address, Any] = {}
         self.connections = 0  # made so far; determines the next caller's port
         self.cuts: Counter[tuple[int, int]] = Counter()  # from, to: how many cuts hold
-        self.holds: dict[tuple[int, int], str] = {}  # cut from this packet type on
+        self.held_links: dict[tuple[int, int], str] = {}  # cut from this packet type on
         self.delay_max_ms = 2
-        self.loss = 0.0  # of notifications
+        self.loss_probability = 0.0  # of notifications
 
     def socket_latency_us(self) -> int:
         """Return a random latency for one socket write, in microseconds."""
@@ -44,10 +44,10 @@ class Network:
         """Return a random delay for one message on a channel, in milliseconds."""
         return self.rng.randint(0, self.delay_max_ms)
 
-    def slow(self, delay_max_ms: int, loss: float = 0.0) -> None:
+    def slow(self, delay_max_ms: int, loss_probability: float = 0.0) -> None:
         """Set the maximum message delay, and the share of votes that get lost."""
         self.delay_max_ms = delay_max_ms
-        self.loss = loss
+        self.loss_probability = loss_probability
 
     def heal(self) -> None:
         """End all cuts and delays."""
@@ -66,14 +66,14 @@ class Network:
         """Undo one `cut_links` of these links."""
         self.cuts -= Counter(pairs)
 
-    def hold(self, pairs: Links, from_type: str) -> None:
+    def hold(self, pairs: Links, from_packet_type: str) -> None:
         """Cut these links as soon as a packet of this type is sent on them."""
-        self.holds.update(dict.fromkeys(pairs, from_type))
+        self.held_links.update(dict.fromkeys(pairs, from_packet_type))
 
     def release(self, pairs: Links) -> None:
         """Remove the holds on these links, so that the held packets arrive."""
         for pair in pairs:
-            if self.holds.pop(pair, "begun") == "begun":
+            if self.held_links.pop(pair, "begun") == "begun":
                 self.restore_links([pair])
 
     def next_arrival(self, queue: deque[Any]) -> Any:
@@ -102,7 +102,7 @@ class Channel:
         if self.open:
             self.queue.append(item)
             delay_ms = after_ms + self.network.delay_ms()
-            self.network.scheduler.later(delay_ms, self._arrive)
+            self.network.scheduler.later(delay_ms, self._deliver_next)
 
     def end(self, item: Any, *, drop_in_flight: bool, after_ms: int = 0) -> None:
         """Send a last item; if the link breaks, some items in flight are lost."""
@@ -112,20 +112,20 @@ class Channel:
         self.send(item, after_ms)
         self.open = False
 
-    def _arrive(self) -> None:
+    def _deliver_next(self) -> None:
         if self.network.cut(*self.endpoints):
-            self.network.scheduler.later(RETRY_MS, self._arrive)
+            self.network.scheduler.later(RETRY_MS, self._deliver_next)
         elif self.queue:
             self.receive(self.network.next_arrival(self.queue))
 
 
-class Closed(NamedTuple):
+class ConnectionClosed(NamedTuple):
     """The last item on a channel: the connection was closed."""
 
     why: str
 
 
-class Frames:
+class FrameDecoder:
     """Reassembles length-prefixed messages, however their bytes are split."""
 
     def __init__(self) -> None:

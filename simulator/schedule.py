@@ -13,17 +13,17 @@ from random import Random
 from typing import NamedTuple
 
 from simulator.checkers.violation import Violation
-from simulator.clients import Client, Operator
-from simulator.contender import Contender
-from simulator.drills.play import Drills
+from simulator.clients import Client, ReconfigClient
+from simulator.contender import LockContender
+from simulator.drills.play import DrillRunner
 from simulator.faults import Faults, PlannedFault, draw_plan
 from simulator.host import KILL
 from simulator.world import World
 
-FAULTS_MS = 7_500
+FAULT_PHASE_MS = 7_500
 RECOVERY_MS = 30_000
 POLL_MS = 200
-CONTENDERS = 2
+CONTENDER_COUNT = 2
 FaultKinds = Iterable[str] | None
 
 
@@ -39,7 +39,7 @@ class Result(NamedTuple):
     operations: int
     steps: int
     reached: dict[str, int]  # pairs and plans, of simulator.checkers.coverage
-    cleaned: int  # containers and TTL nodes that a leader ended
+    cleaned_count: int  # containers and TTL nodes that a leader ended
     locks: int = 0  # how often the lock was acquired
 
 
@@ -54,7 +54,7 @@ def play(
     repeatedly, without any other fault.
     """
     bias_rng = Random(f"steer {world.seed}") if biased and kinds is None else None
-    faults = Faults(world, _plan(world, rng, kinds, bias_rng, drill))
+    faults = Faults(world, _plan_faults(world, rng, kinds, bias_rng, drill))
     broken = ""
     try:
         _run_with_faults(world, rng, rare_requests=bias_rng is not None)
@@ -79,23 +79,23 @@ def play(
         checker.operations,
         world.scheduler.steps,
         dict(checker.coverage),
-        checker.agreed_history.model.cleaned,
+        checker.agreed_history.model.cleaned_count,
         checker.lock.acquisitions,
     )
 
 
-def _plan(
+def _plan_faults(
     world: World, rng: Random, kinds: FaultKinds, bias_rng: Random | None, drill: str
 ) -> list[PlannedFault]:
     """Generate the random fault plan, and start any drills."""
     if drill:
-        Drills(world, Random(f"drills {world.seed}"), drill)
+        DrillRunner(world, Random(f"drills {world.seed}"), drill)
         return []
-    plan = [] if kinds == () else draw_plan(rng, FAULTS_MS, kinds or ())
+    plan = [] if kinds == () else draw_plan(rng, FAULT_PHASE_MS, kinds or ())
     if bias_rng is not None and bias_rng.random() < 0.5 and len(world.voters) > 1:
-        share = bias_rng.choice((0.0, 0.1, 0.3))
-        plan = [fault for fault in plan if bias_rng.random() < share]
-        Drills(world, Random(f"drills {world.seed}"))
+        keep_probability = bias_rng.choice((0.0, 0.1, 0.3))
+        plan = [fault for fault in plan if bias_rng.random() < keep_probability]
+        DrillRunner(world, Random(f"drills {world.seed}"))
     return plan
 
 
@@ -108,17 +108,17 @@ def _run_with_faults(world: World, rng: Random, *, rare_requests: bool) -> None:
             client.expiring_rng = Random(f"passing {world.seed} {number}")
         world.clients.append(client)
         world.later(rng.randint(0, 500), client.connect)
-    for number in range(1, CONTENDERS + 1):
-        contender = Contender(
+    for number in range(1, CONTENDER_COUNT + 1):
+        contender = LockContender(
             world, -50 - number, Random(f"lock {world.seed} {number}")
         )
         world.clients.append(contender)
         world.later(rng.randint(0, 500), contender.connect)
     if world.scenario.reconfiguring:
-        operator = Operator(world, -90, Random(f"operator {world.seed}"))
+        operator = ReconfigClient(world, -90, Random(f"operator {world.seed}"))
         world.clients.append(operator)
         world.later(1500, operator.connect)
-    world.run(FAULTS_MS)
+    world.run(FAULT_PHASE_MS)
 
 
 def _leave_bare_quorum(world: World) -> None:
@@ -126,8 +126,8 @@ def _leave_bare_quorum(world: World) -> None:
     voters = sorted(world.voters)
     Random(f"quorum {world.seed}").shuffle(voters)
     for sid in voters:
-        rest = world.voters - world.kept_down - {sid}
-        if not world.checker.spec.lacks_quorum(rest, world.voters):
+        remaining_voters = world.voters - world.kept_down - {sid}
+        if not world.checker.spec.lacks_quorum(remaining_voters, world.voters):
             world.kept_down.add(sid)
             world.kill(world.hosts[sid])
             world.report("kept-down", sid)
@@ -165,8 +165,8 @@ def _run_recovery(world: World) -> None:
 
 def _abandoned_sessions(world: World, probe: Client) -> set[int]:
     """Return the sessions that no live client holds, which should expire."""
-    in_use = {client.session for client in (*world.clients, probe)}
-    return world.checker.agreed_history.model.sessions.keys() - in_use
+    live_sessions = {client.session for client in (*world.clients, probe)}
+    return world.checker.agreed_history.model.sessions.keys() - live_sessions
 
 
 def _liveness_failure(world: World, probe: Client) -> str:

@@ -40,7 +40,7 @@ class Scenario(NamedTuple):
     relaying: bool = False  # whether followers serve observers
 
     @classmethod
-    def drawn(cls, rng: Random, nodes: int = 0) -> "Scenario":
+    def draw(cls, rng: Random, nodes: int = 0) -> "Scenario":
         """Choose a random ensemble size (unless given) and random settings."""
         voters = rng.choice(SIZES)
         observers = rng.choice((0, 0, 1))
@@ -63,7 +63,7 @@ class World:
         network_rng = Random(seed + 1)
         self.network = Network(self.scheduler, network_rng, network_rng.random())
         self.hosts = {
-            sid: host(self, _config(sid, scenario)) for sid in _sids(scenario)
+            sid: host(self, _make_config(sid, scenario)) for sid in _sids(scenario)
         }
         self.voters = frozenset(range(1, scenario.voters + 1))
         initial_voters = scenario.voters - (JOINERS if scenario.reconfiguring else 0)
@@ -78,9 +78,9 @@ class World:
         """The simulated time."""
         return self.scheduler.now_us // US_PER_MS
 
-    def run(self, for_ms: int) -> None:
-        """Advance the simulation by `for_ms` of virtual time."""
-        self.scheduler.run(self.scheduler.now_us + for_ms * US_PER_MS)
+    def run(self, duration_ms: int) -> None:
+        """Advance the simulation by `duration_ms` of virtual time."""
+        self.scheduler.run(self.scheduler.now_us + duration_ms * US_PER_MS)
 
     # --- servers ------------------------------------------------------------------
 
@@ -123,18 +123,18 @@ class World:
         else:
             self.checker.check_state(host)
 
-    def crash_and_restart(self, host: Host, how: str) -> None:
+    def crash_and_restart(self, host: Host, crash_mode: str) -> None:
         """Crash a server, and restart it after a random delay."""
-        self.end(host, how)
-        down_ms = self.rng.randint(10, self.rng.choice((200, 2500)))
-        self.later(down_ms, self.boot, host)
+        self.end(host, crash_mode)
+        downtime_ms = self.rng.randint(10, self.rng.choice((200, 2500)))
+        self.later(downtime_ms, self.boot, host)
 
-    def end(self, host: Host, how: str, steps: int = -1) -> None:
+    def end(self, host: Host, crash_mode: str, steps: int = -1) -> None:
         """Crash a server after `steps` steps of its current disk job (-1: random)."""
         if host.up:
             self.deaths += 1
-            self.report(how, host.sid)
-            host.die(how, steps)
+            self.report(crash_mode, host.sid)
+            host.die(crash_mode, steps)
 
     def kill(self, *hosts: Host) -> None:
         """Kill these servers; the data in their disk caches survives."""
@@ -185,29 +185,29 @@ def _sids(scenario: Scenario) -> range:
     return range(1, scenario.voters + scenario.observers + 1)
 
 
-def _config(sid: int, scenario: Scenario) -> Config:
+def _make_config(sid: int, scenario: Scenario) -> Config:
     servers = {}
     for number in _sids(scenario):
         role = "participant" if number <= scenario.voters else "observer"
         is_joiner = scenario.reconfiguring and number > scenario.voters - JOINERS
         if not is_joiner or number == sid:
             servers[number] = server_spec(number, role)
-    extra = {
+    extra_settings = {
         "preAllocSize": "8",
         "snapCount": str(scenario.snap_count),
         "fastleader.maxNotificationInterval": "1000",
     }
     if sid % 2:  # as a leader it sends its tree where others read their log
-        extra["snapshotSizeFactor"] = "-1"
+        extra_settings["snapshotSizeFactor"] = "-1"
     if scenario.expiring:
-        extra["extendedTypesEnabled"] = "true"
-        extra["znode.container.checkIntervalMs"] = "300"
+        extra_settings["extendedTypesEnabled"] = "true"
+        extra_settings["znode.container.checkIntervalMs"] = "300"
     if scenario.reconfiguring:
-        extra["reconfigEnabled"] = "true"
+        extra_settings["reconfigEnabled"] = "true"
     if scenario.relaying:
-        extra["observerMasterPort"] = "2191"
+        extra_settings["observerMasterPort"] = "2191"
     if scenario.purging:
-        extra["autopurge.purgeInterval"] = "1"
+        extra_settings["autopurge.purgeInterval"] = "1"
     return Config(
         path="simulated",
         data_dir="",
@@ -225,14 +225,14 @@ def _config(sid: int, scenario: Scenario) -> Config:
         max_client_cnxns=0,
         peer_type=servers[sid].role,
         listen_on_all_ips=False,
-        extra=extra,
+        extra=extra_settings,
         key_locations={},
         warnings=(),
-        groups=_groups(scenario),
+        groups=_quorum_groups(scenario),
     )
 
 
-def _groups(scenario: Scenario) -> Groups | None:
+def _quorum_groups(scenario: Scenario) -> Groups | None:
     lines = {
         f"group.{number}": ":".join(map(str, sorted(group)))
         for number, group in enumerate(scenario.groups, 1)

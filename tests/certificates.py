@@ -59,28 +59,30 @@ class Identity(NamedTuple):
         return path
 
 
-class Authority:
+class CertificateAuthority:
     """A certificate authority; its own certificate goes into trust stores."""
 
     def __init__(
-        self, name: str = "the tests", issuer: "Authority | None" = None
+        self, name: str = "the tests", issuer: "CertificateAuthority | None" = None
     ) -> None:
-        self.identity = _signed(name, issuer.identity if issuer else None, is_ca=True)
+        self.identity = _make_identity(
+            name, issuer.identity if issuer else None, is_ca=True
+        )
 
     def sign_name_only(self, name: str) -> Identity:
         """Issue a certificate for this host's name, without its IP address."""
-        return _signed(name, self.identity, address=False)
+        return _make_identity(name, self.identity, address=False)
 
     def sign(self, name: str, *, days: int = 2, hosts: bool = True) -> Identity:
         """Issue a certificate for this host; a negative `days` makes it expired."""
-        return _signed(name, self.identity, days=days, hosts=hosts)
+        return _make_identity(name, self.identity, days=days, hosts=hosts)
 
     def trust_store(self, path: Path) -> Path:
         """Write the authority's certificate as a trust store."""
         return self.identity.trust_store(path)
 
 
-def _signed(
+def _make_identity(
     name: str,
     issuer: Identity | None,
     *,
@@ -103,20 +105,22 @@ def _signed(
     ]
     if not address:
         alt_names.pop()
-    signer = issuer.key if issuer else key
+    signing_key = issuer.key if issuer else key
     # Python 3.13 and newer believe no certificate without these three.
     unused = (
         *("content_commitment", "key_encipherment", "data_encipherment"),
         *("key_agreement", "encipher_only", "decipher_only"),
     )
-    usage = x509.KeyUsage(
+    key_usage = x509.KeyUsage(
         digital_signature=True,
         key_cert_sign=is_ca,
         crl_sign=is_ca,
         **dict.fromkeys(unused, False),
     )
     key_identifier = x509.SubjectKeyIdentifier.from_public_key(key.public_key())
-    signed_by = x509.AuthorityKeyIdentifier.from_issuer_public_key(signer.public_key())
+    authority_key_id = x509.AuthorityKeyIdentifier.from_issuer_public_key(
+        signing_key.public_key()
+    )
     builder = (
         x509.CertificateBuilder()
         .subject_name(subject)
@@ -127,9 +131,9 @@ def _signed(
         .not_valid_after(now + days * DAY)
         .add_extension(x509.BasicConstraints(ca=is_ca, path_length=None), True)
         .add_extension(x509.SubjectAlternativeName(alt_names), False)
-        .add_extension(usage, True)
+        .add_extension(key_usage, True)
         .add_extension(key_identifier, False)
-        .add_extension(signed_by, False)
+        .add_extension(authority_key_id, False)
     )
-    certificate = builder.sign(signer, hashes.SHA256())
+    certificate = builder.sign(signing_key, hashes.SHA256())
     return Identity(key, certificate)

@@ -44,12 +44,12 @@ _REQUIREMENTS: dict[str, tuple[str, Callable[[], str]]] = {
     "cclient": ("cli_mt", java.c_client_missing),
     "terminal": ("tmux", terminal.missing),
     "browser": ("chromium", chromium.missing),
-    "site": ("firefox", site.missing),
+    "site": ("firefox", site.missing_programs),
     "engine": ("engine", own_engine.missing),
     "cluster": ("cluster", own_cluster.missing),
     "systemd": ("systemd", _systemd_missing),
     "promtool": ("promtool", lambda: "" if which("promtool") else "not in PATH"),
-    "chinese": ("font", cache(chromium.chinese_missing)),
+    "chinese": ("font", cache(chromium.missing_chinese_font)),
 }
 
 
@@ -79,7 +79,7 @@ def pytest_collection_modifyitems(
     config: pytest.Config, items: list[pytest.Item]
 ) -> None:
     """Deselect the slow tests that are not in the sample."""
-    if out := sample.left_out(items):
+    if out := sample.deselected_items(items):
         config.hook.pytest_deselected(items=list(out))
         items[:] = [item for item in items if item not in out]
 

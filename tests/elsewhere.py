@@ -19,18 +19,20 @@ import mypy
 MODULES = (
     "errno fcntl grp os pwd resource select signal socket sys termios time".split()
 )
-STUBS = Path(mypy.__file__).parent / "typeshed" / "stdlib"
+TYPESHED_DIR = Path(mypy.__file__).parent / "typeshed" / "stdlib"
 
 
 @cache
 def missing(module: str, system: str) -> frozenset[str]:
     """Return the module's names that exist on Linux but not on `system`."""
-    path = STUBS / f"{module}.pyi"
+    path = TYPESHED_DIR / f"{module}.pyi"
     if not path.exists():
-        path = STUBS / module / "__init__.pyi"
+        path = TYPESHED_DIR / module / "__init__.pyi"
     body = ast.parse(path.read_text(encoding="utf-8")).body
-    linux_names, there = (set(_names(body, platform)) for platform in ("linux", system))
-    return frozenset(linux_names - there)
+    linux_names, target_names = (
+        set(_names(body, platform)) for platform in ("linux", system)
+    )
+    return frozenset(linux_names - target_names)
 
 
 def _names(body: list[ast.stmt], system: str) -> Iterator[str]:
@@ -53,7 +55,7 @@ def _names(body: list[ast.stmt], system: str) -> Iterator[str]:
                 pass
 
 
-def macos() -> dict[str, str]:
+def macos_environment() -> dict[str, str]:
     """Return the environment variables that enable the macOS emulation."""
     names = (f"{item}.{name}" for item in MODULES for name in missing(item, "darwin"))
     return {
@@ -64,4 +66,4 @@ def macos() -> dict[str, str]:
 
 if __name__ == "__main__":
     command = [sys.executable, "-m", *sys.argv[1:]]
-    os.execve(sys.executable, command, os.environ | macos())
+    os.execve(sys.executable, command, os.environ | macos_environment())

@@ -16,13 +16,13 @@ ROOT = Path(__file__).resolve().parents[1]
 _STREAMS = ("stdin", "stdout", "stderr")
 if sys.platform == "linux":
     _context = multiprocessing.get_context("forkserver")
-    _preloaded = (
+    _preloaded_modules = (
         "lifecycle.up",
         "lifecycle.down",
         "lifecycle.change",
         "reports.status",
     )
-    _modules = [f"labctl.{name}" for name in ("cli.run", *_preloaded)]
+    _modules = [f"labctl.{name}" for name in ("cli.run", *_preloaded_modules)]
     _context.set_forkserver_preload([__name__, "psutil", *_modules])
 
 
@@ -46,10 +46,10 @@ def labctl(
             check=False,
         )
     with TemporaryDirectory() as folder:
-        streams = tuple(Path(folder, name) for name in _STREAMS)
-        for path, text in zip(streams, (lines, "", ""), strict=True):
+        stream_paths = tuple(Path(folder, name) for name in _STREAMS)
+        for path, text in zip(stream_paths, (lines, "", ""), strict=True):
             path.write_text(text, encoding="utf-8")
-        arguments = (words, dict(environment), streams, cwd)
+        arguments = (words, dict(environment), stream_paths, cwd)
         child = _context.Process(target=_main, args=arguments)
         child.start()
         child.join(within_s)
@@ -57,21 +57,21 @@ def labctl(
             child.kill()
             child.join()
             raise subprocess.TimeoutExpired(["labctl", *words], within_s)
-        out, err = (path.read_text(encoding="utf-8") for path in streams[1:])
+        out, err = (path.read_text(encoding="utf-8") for path in stream_paths[1:])
         return subprocess.CompletedProcess(["labctl", *words], child.exitcode, out, err)
 
 
 def _main(
     words: Sequence[str],
     environment: dict[str, str],
-    streams: Sequence[Path],
+    stream_paths: Sequence[Path],
     cwd: Path,
 ) -> None:
     """Set up the child's environment, directory and streams, then run labctl."""
     os.environ.clear()
     os.environ.update(environment)
     os.chdir(cwd)
-    for number, (name, path) in enumerate(zip(_STREAMS, streams, strict=True)):
+    for number, (name, path) in enumerate(zip(_STREAMS, stream_paths, strict=True)):
         file = os.open(path, os.O_WRONLY if number else os.O_RDONLY)
         os.dup2(file, number)
         os.close(file)

@@ -6,13 +6,13 @@ from pathlib import Path
 REWRITE_VARIABLE = "QUORUMLAB_REWRITE"
 
 
-def rewriting() -> bool:
+def is_rewriting() -> bool:
     """Whether pytest was started with `--rewrite`."""
     return bool(os.environ.get(REWRITE_VARIABLE))
 
 
-def approve(path: Path, text: str) -> None:
+def assert_matches_golden(path: Path, text: str) -> None:
     """Assert that the file holds this text; with `--rewrite`, write it first."""
-    if rewriting():
+    if is_rewriting():
         path.write_text(text, encoding="utf-8")
     assert text == path.read_text(encoding="utf-8"), f"{path} differs; see --rewrite"

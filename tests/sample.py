@@ -3,7 +3,7 @@
 `QUORUMLAB_SAMPLE` is the sample's seed; CI sets it to the commit, so a commit always
 gets the same sample.  Each sample runs one test from each of a third of the files, so
 that CI ends within 30 minutes on a slow machine.  Torture tests run a tenth of their
-repetitions.  The files in `ALWAYS_RUN` are not sampled.
+repetitions.  The files in `ALWAYS_RUN_FILES` are not sampled.
 """
 
 import os
@@ -16,10 +16,10 @@ from typing import TypeVar
 
 import pytest
 
-Thing = TypeVar("Thing")
+Item = TypeVar("Item")
 SEED = os.environ.get("QUORUMLAB_SAMPLE", "")
 SLOW_MARKERS = ("stories", "torture")
-ALWAYS_RUN = (
+ALWAYS_RUN_FILES = (
     "docs/test_examples.py",
     "docs/test_transcripts.py",
     "e2e/test_installed.py",
@@ -30,7 +30,7 @@ ALWAYS_RUN = (
     "unit/classroom/test_exhibit.py",
     "unit/labctl/test_sim.py",
 )
-NEVER_SAMPLED = (
+NEVER_SAMPLED_PREFIX = (
     # These build the browser lab, which tests/browser covers.
     "docs/test_real_examples.py::test_site_is_",
     "docs/test_make_targets.py::test_pictures_",
@@ -45,29 +45,29 @@ NEVER_SAMPLED = (
 )
 
 
-def times(full_count: int) -> int:
+def scaled_count(full_count: int) -> int:
     """Return a repetition count: `full_count`, or a tenth of it when sampling."""
     return max(2, full_count // 10) if SEED else full_count
 
 
-def some(resources: Sequence[Thing]) -> Sequence[Thing]:
+def sample_of(items: Sequence[Item]) -> Sequence[Item]:
     """Return all items, or a tenth when sampling; the first is always included."""
     if not SEED:
-        return resources
+        return items
     return [
-        resources[0],
-        *Random(SEED).sample(resources[1:], times(len(resources)) - 1),
+        items[0],
+        *Random(SEED).sample(items[1:], scaled_count(len(items)) - 1),
     ]
 
 
-def left_out(items: Iterable[pytest.Item]) -> set[pytest.Item]:
+def deselected_items(items: Iterable[pytest.Item]) -> set[pytest.Item]:
     """Return which of these tests are not in the sample."""
     if not SEED:
         return set()
     files: dict[tuple[Path, str], list[pytest.Item]] = defaultdict(list)
     out = set()
     for item in items:
-        if any(name in item.nodeid for name in NEVER_SAMPLED):
+        if any(name in item.nodeid for name in NEVER_SAMPLED_PREFIX):
             out.add(item)
             continue
         for marker in SLOW_MARKERS:
@@ -75,9 +75,11 @@ def left_out(items: Iterable[pytest.Item]) -> set[pytest.Item]:
                 files[item.path, marker].append(item)
     for marker in SLOW_MARKERS:
         paths = sorted(path for path, kind in files if kind == marker)
-        sampled = [path for path in paths if not path.as_posix().endswith(ALWAYS_RUN)]
-        chosen = Random(SEED).sample(sampled, ceil(len(sampled) / 3))
-        for path in sampled:
+        sampled_paths = [
+            path for path in paths if not path.as_posix().endswith(ALWAYS_RUN_FILES)
+        ]
+        chosen = Random(SEED).sample(sampled_paths, ceil(len(sampled_paths) / 3))
+        for path in sampled_paths:
             tests = files[path, marker]
             kept = {Random(f"{SEED} {path.name}").choice(tests)}
             out |= set(tests) - kept if path in chosen else set(tests)

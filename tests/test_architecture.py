@@ -16,18 +16,18 @@ from pathlib import Path
 import pytest
 
 ROOT = Path(__file__).resolve().parents[1]
-SHIPPED = ("node", "labctl", "simulator")
+SHIPPED_PACKAGES = ("node", "labctl", "simulator")
 
 
 def modules(root: Path) -> dict[str, Path]:
     """Return the files of the packages below `root`, by module name."""
-    graph = {}
-    for package in SHIPPED:
+    paths_by_module = {}
+    for package in SHIPPED_PACKAGES:
         for path in (root / package).rglob("*.py"):
             parts = path.relative_to(root).with_suffix("").parts
             name = ".".join(parts[:-1] if parts[-1] == "__init__" else parts)
-            graph[name] = path
-    return graph
+            paths_by_module[name] = path
+    return paths_by_module
 
 
 def imported_modules(path: Path, known: dict[str, Path]) -> Iterator[str]:
@@ -63,10 +63,10 @@ def import_cycles(root: Path) -> list[list[str]]:
             if other in stack:
                 low[name] = min(low[name], low[other])
         if low[name] == number[name]:
-            group = stack[stack.index(name) :]
+            cycle = stack[stack.index(name) :]
             del stack[stack.index(name) :]
-            if len(group) > 1 or name in graph[name]:
-                cycles.append(sorted(group))
+            if len(cycle) > 1 or name in graph[name]:
+                cycles.append(sorted(cycle))
 
     for name in graph:
         if name not in number:
@@ -93,16 +93,16 @@ def test_every_node_module_is_either_public_or_forbidden_to_labctl():
     (row,) = re.findall(r"^\| lab \|.*", readme, re.MULTILINE)
     public_modules = {f"node.{name}" for name in re.findall(r"`(\w+)(?:\.py|/)`", row)}
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())
-    (closed,) = (
+    (forbidden_modules,) = (
         set(contract["forbidden_modules"])
         for contract in project["tool"]["importlinter"]["contracts"]
         if contract["name"] == "The lab reads only what the node publishes"
     )
     parts = {".".join(name.split(".")[:2]) for name in modules(ROOT)}
-    assert public_modules | closed == {
+    assert public_modules | forbidden_modules == {
         name for name in parts if name.startswith("node.") and name != "node.__main__"
     }
-    assert not public_modules & closed
+    assert not public_modules & forbidden_modules
 
 
 def test_import_cycle_through_type_checking_is_found(tmp_path: Path):
@@ -141,15 +141,19 @@ def test_import_cycle_through_type_checking_is_found(tmp_path: Path):
 def test_forbidden_import_fails_the_import_linter(
     file: str, line: str, contract: str, tmp_path: Path
 ):
-    for package in SHIPPED:
-        ignored = shutil.ignore_patterns("__pycache__")
-        shutil.copytree(ROOT / package, tmp_path / package, ignore=ignored)
+    for package in SHIPPED_PACKAGES:
+        ignore_pycache = shutil.ignore_patterns("__pycache__")
+        shutil.copytree(ROOT / package, tmp_path / package, ignore=ignore_pycache)
     shutil.copy(ROOT / "pyproject.toml", tmp_path)
     path = tmp_path / file
     path.write_text(f"{path.read_text()}\n{line}\n")
-    lint = Path(sys.executable).with_name("lint-imports")
+    lint_imports = Path(sys.executable).with_name("lint-imports")
     checked = subprocess.run(
-        [lint, "--no-cache"], cwd=tmp_path, capture_output=True, text=True, check=False
+        [lint_imports, "--no-cache"],
+        cwd=tmp_path,
+        capture_output=True,
+        text=True,
+        check=False,
     )
     assert checked.returncode == 1, checked.stdout
     assert f"{contract} BROKEN" in " ".join(checked.stdout.split()), checked.stdout

@@ -9,7 +9,7 @@ from unicodedata import east_asian_width
 
 ROOT = Path(__file__).resolve().parents[1]
 FOLDERS = ("node", "labctl", "simulator", "bench", "tests")
-SHIPPED = ("node", "labctl", "simulator")
+SHIPPED_PACKAGES = ("node", "labctl", "simulator")
 FILES = sorted(path for top in FOLDERS for path in (ROOT / top).rglob("*.py"))
 
 FUNCTION_LINES_MAX = 60
@@ -18,7 +18,7 @@ REMINDER_MARKERS = tuple(
     first + rest for first, rest in (("TO", "DO"), ("FIX", "ME"), ("XX", "X"))
 )
 
-Function = ast.FunctionDef | ast.AsyncFunctionDef
+FunctionNode = ast.FunctionDef | ast.AsyncFunctionDef
 
 
 @cache
@@ -33,23 +33,27 @@ def all_nodes(path: Path) -> list[ast.AST]:
     return list(ast.walk(tree(path)))
 
 
-def functions(path: Path) -> Iterator[Function]:
+def functions(path: Path) -> Iterator[FunctionNode]:
     """Yield every function and method of a file."""
     for node in all_nodes(path):
         if isinstance(node, ast.FunctionDef | ast.AsyncFunctionDef):
             yield node
 
 
-def public_definitions(path: Path) -> Iterator[ast.Module | ast.ClassDef | Function]:
+def public_definitions(
+    path: Path,
+) -> Iterator[ast.Module | ast.ClassDef | FunctionNode]:
     """Yield the module and its public classes, functions and methods."""
     yield tree(path)
     for found in tree(path).body:
-        if not isinstance(found, ast.ClassDef | Function) or found.name.startswith("_"):
+        if not isinstance(found, ast.ClassDef | FunctionNode) or found.name.startswith(
+            "_"
+        ):
             continue
         yield found
         if isinstance(found, ast.ClassDef):
             for method in found.body:
-                if isinstance(method, Function) and not method.name.startswith("_"):
+                if isinstance(method, FunctionNode) and not method.name.startswith("_"):
                     yield method
 
 
@@ -58,7 +62,9 @@ def relative_path(path: Path) -> str:
     return str(path.relative_to(ROOT))
 
 
-SHIPPED_FILES = [path for path in FILES if relative_path(path).startswith(SHIPPED)]
+SHIPPED_FILES = [
+    path for path in FILES if relative_path(path).startswith(SHIPPED_PACKAGES)
+]
 
 
 def violations(
@@ -71,7 +77,7 @@ def violations(
 def test_no_line_exceeds_88_columns():
     def rule(path: Path) -> Iterator[str]:
         for index, line in enumerate(path.read_text().splitlines(), 1):
-            if _columns(line) > COLUMNS_MAX:
+            if _display_width(line) > COLUMNS_MAX:
                 yield f"line {index} is wide"
 
     assert violations(rule, FILES) == []
@@ -151,7 +157,7 @@ def test_style_violation_is_reported_with_its_file():
     ]
 
 
-def _columns(line: str) -> int:
+def _display_width(line: str) -> int:
     """Return a line's width; wide characters count twice, tool directives zero."""
     if line.isascii() and len(line) <= COLUMNS_MAX:
         return len(line)

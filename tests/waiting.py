@@ -8,7 +8,7 @@ T = TypeVar("T")
 WAIT_LIMIT_S = (
     120.0  # the end of hope on any machine, no measure of how long it may take
 )
-_PAUSE_S = 0.02
+_POLL_INTERVAL_S = 0.02
 
 
 def wait_for(
@@ -29,5 +29,5 @@ def wait_for(
             raise AssertionError(
                 f"not within {within_s:g} s: {description}; seen: {last}"
             )
-        time.sleep(_PAUSE_S)
+        time.sleep(_POLL_INTERVAL_S)
     return result

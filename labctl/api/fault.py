@@ -62,7 +62,7 @@ class Fault:
         """Wait until it has taken effect; raises FaultNotFiredError."""
         if not self.fires_within(timeout_s):
             self.reported = True
-            raise FaultNotFiredError(_never_fired(self))
+            raise FaultNotFiredError(_never_fired_message(self))
 
     def heal(self) -> None:
         """End it; nothing happens if it has ended already."""
@@ -87,7 +87,7 @@ def warn_of_unfired(faults: Iterable[Fault]) -> None:
     """Warn about each fault that never fired, unless that was reported already."""
     for fault in faults:
         if not fault.reported and not fault.fires_within(REPORT_TIMEOUT_S):
-            warnings.warn(_never_fired(fault), stacklevel=3)
+            warnings.warn(_never_fired_message(fault), stacklevel=3)
 
 
 def client_name(client: object) -> str:
@@ -107,5 +107,5 @@ def is_client(target: int | str) -> bool:
     return client_name(target).lower().startswith(("client", "0x", "owner", "/"))
 
 
-def _never_fired(fault: Fault) -> str:
+def _never_fired_message(fault: Fault) -> str:
     return f"{fault} never fired: no message matched it"

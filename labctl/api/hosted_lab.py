@@ -20,7 +20,7 @@ from labctl.errors import ENVIRONMENT, USAGE, LabError
 from labctl.execution.context import Caller
 from labctl.execution.execute import run_command_line
 from labctl.execution.parser import parse
-from labctl.execution.sandbox import Capture, Sandbox
+from labctl.execution.sandbox import CaptureStream, Sandbox
 from labctl.faults.client_faults import trace_clients
 from labctl.faults.firings import has_fired
 from labctl.i18n.text import Text
@@ -31,7 +31,7 @@ from labctl.system.ports import LOOPBACK, is_port_in_use
 from node.config_keys import find_key, nearest_key
 from node.fault_events import ClientWrote
 
-TIMELINE_MAX = 200  # lines
+TIMELINE_LINES_MAX = 200  # lines
 _PORT_BLOCKS = range(10_000, 20_000, 400)  # each has room for four families of ports
 _BUSY_TIMEOUT_S = 10  # how long a removal waits for a running command
 _HINT_KEYS = frozenset(  # not printed: they suggest command lines
@@ -81,7 +81,7 @@ class HostedLab:
         self, args: Sequence[str], *, wait: bool = True, exclusive: bool = True
     ) -> tuple[Output, str, LabError | None]:
         """Run a command; return its output, the injected fault's id, and any error."""
-        out = Capture()
+        out = CaptureStream()
         out.encoding = self.encoding
         caller = self.caller._replace(out=out, settles=wait)
         if caller.sandbox and not caller.settles:
@@ -151,9 +151,9 @@ class HostedLab:
         lines = list(client_timeline(current_recording(lab)))
         text = lab.console.text
         rows = []
-        if (omitted := len(lines) - TIMELINE_MAX) > 0:
-            rows.append(text(Text("testing.omitted", {"count": omitted})))
-        for line in lines[-TIMELINE_MAX:]:
+        if (omitted_count := len(lines) - TIMELINE_LINES_MAX) > 0:
+            rows.append(text(Text("testing.omitted", {"count": omitted_count})))
+        for line in lines[-TIMELINE_LINES_MAX:]:
             seconds = (line.at_ms - lines[0].at_ms) / 1000
             node = f"n{line.node}" if line.node else ""
             reason = f" ({text(line.why)})" if line.why else ""

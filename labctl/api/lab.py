@@ -257,7 +257,7 @@ class Lab:
         output, fault_id = self._execute(
             _command_line(command, args, options), wait=wait
         )
-        description = " ".join([command, *map(str, args), *_flags(options)])
+        description = " ".join([command, *map(str, args), *_option_args(options)])
         if not fault_id or not is_client(str(args[0])):  # it has taken effect
             return Fault(fault_id, description, output, self._heal_if_active)
         has_fired = partial(self._request, "has_fired")
@@ -299,10 +299,10 @@ class Lab:
 def _command_line(
     command: str, args: Sequence[object], options: dict[str, Any]
 ) -> list[str]:
-    return [*command.split(), *_flags(options), "--", *map(str, args)]
+    return [*command.split(), *_option_args(options), "--", *map(str, args)]
 
 
-def _flags(options: dict[str, Any]) -> list[str]:
+def _option_args(options: dict[str, Any]) -> list[str]:
     """Return keyword arguments as options; None and False leave an option out."""
     flags = []
     for name, value in options.items():

@@ -41,33 +41,33 @@ _BUNDLE_GLOB = "quorumlab-????????????.bin"
 
 def bundle(runtime: Path | None, exercises: Path | None, console: Console) -> bytes:
     """Return the gzipped bundle: a JSON line of names and sizes, then the files."""
-    contents = _contents(exercises)
+    contents = _course_contents(exercises)
     python = pyodide.files(runtime)
     console.print(Text("site.building"))
-    code_editor = editor.library()
+    code_editor = editor.load_library()
     if code_editor is None:
         console.remark(Text("site.no-editor", {"name": editor.NAME}))
-    with tempfile.TemporaryDirectory() as scratch:
-        app = Path(scratch)
-        for name, folder in _folders(exercises).items():
+    with tempfile.TemporaryDirectory() as temp_dir:
+        app = Path(temp_dir)
+        for name, folder in _bundled_folders(exercises).items():
             shutil.copytree(folder, app / name, ignore=_IGNORE_UNUSED)
         (app / "contents.json").write_text(json.dumps(contents), encoding="utf-8")
         (app / "editor.json").write_text(json.dumps(code_editor), encoding="utf-8")
         (app / "runtime").mkdir()
         for name, content in python.items():
             (app / "runtime" / name).write_bytes(content)
-        compiled = nodejs.precompile(app)
-        if not compiled:
+        is_compiled = nodejs.precompile(app)
+        if not is_compiled:
             console.remark(Text("site.uncompiled"))
         paths = sorted(path for path in app.rglob("*") if path.is_file())
         files = {path.relative_to(app).as_posix(): path.read_bytes() for path in paths}
-        if compiled:
+        if is_compiled:
             nodejs.try_command(app)
     index = json.dumps([(name, len(content)) for name, content in files.items()])
     return gzip.compress(b"".join((index.encode(), b"\n", *files.values())), 6, mtime=0)
 
 
-def site(bundle_bytes: bytes, lang: str) -> dict[str, bytes]:
+def site_files(bundle_bytes: bytes, lang: str) -> dict[str, bytes]:
     """Return the site's files by name, given its bundle; the HTML page is last."""
     name = f"quorumlab-{sha256(bundle_bytes).hexdigest()[:12]}.bin"
     return {
@@ -78,7 +78,7 @@ def site(bundle_bytes: bytes, lang: str) -> dict[str, bytes]:
     }
 
 
-def single_file(bundle_bytes: bytes, lang: str) -> bytes:
+def single_file_site(bundle_bytes: bytes, lang: str) -> bytes:
     """Return one HTML page with the bundle appended; it opens without a server."""
     parts = {"licenses": _licenses(), "bundle": base64.b64encode(bundle_bytes).decode()}
     blocks = "".join(
@@ -145,11 +145,11 @@ def _preview_tags(lang: str) -> str:
     )
 
 
-def _contents(own_folder: Path | None) -> dict[str, object]:
+def _course_contents(user_folder: Path | None) -> dict[str, object]:
     """Return the level map, and the course and exercises in each language."""
-    if own_folder and not any(own_folder.glob("*.yaml")):
-        raise LabError.of("site.exercises", NO_MATCH, path=own_folder)
-    with environment(LABCTL_EXERCISES=str(own_folder or "")):
+    if user_folder and not any(user_folder.glob("*.yaml")):
+        raise LabError.of("site.exercises", NO_MATCH, path=user_folder)
+    with environment(LABCTL_EXERCISES=str(user_folder or "")):
         exercises = [load(path) for path in library.files()]
         levels = level_map()
     course = {lang: chapters(lang) for lang in LANGUAGES}
@@ -172,7 +172,7 @@ def _contents(own_folder: Path | None) -> dict[str, object]:
     }
 
 
-def _folders(exercises: Path | None) -> dict[str, Path]:
+def _bundled_folders(exercises: Path | None) -> dict[str, Path]:
     folders = {name: SHIPPED / name for name in ("node", "simulator", "conf")}
     for module in ("labctl", *_LIBRARIES):
         spec = find_spec(module)

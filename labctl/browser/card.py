@@ -41,8 +41,8 @@ def card(lang: str, sids: tuple[int, ...]) -> dict[str, Any] | None:
                 "ask": question.ask.render(lang, params),
                 "words": ["ex", "predict", "--question", question.id],
                 "options": [name.render(lang, params) for name in question.names],
-                "choices": _choices(question, step.started_sids or sids),
-                "answer": _shown_answer(question, predictions.get(question.id), lang),
+                "choices": _answer_choices(question, step.started_sids or sids),
+                "answer": _format_answer(question, predictions.get(question.id), lang),
             }
             for question in step.questions
         ],
@@ -63,13 +63,13 @@ def card(lang: str, sids: tuple[int, ...]) -> dict[str, Any] | None:
     }
 
 
-def _shown_answer(question: Question, answer: str | None, lang: str) -> str:
+def _format_answer(question: Question, answer: str | None, lang: str) -> str:
     if answer and answer.isdigit() and question.kind == "node":
         return f"n{answer}"  # as on its button
     return question.shown(answer or "", lang)
 
 
-def _choices(question: Question, sids: tuple[int, ...]) -> list[str]:
+def _answer_choices(question: Question, sids: tuple[int, ...]) -> list[str]:
     """Return the answers to offer as buttons; none if the answer must be typed."""
     if question.kind == "node":
         return [f"n{sid}" for sid in sids]

@@ -22,57 +22,57 @@ from rich.cells import cell_len
 from labctl.i18n.text import ENGLISH
 from labctl.shipped import SHIPPED
 
-COURSE = SHIPPED / "docs" / "course"
+COURSE_DIR = SHIPPED / "docs" / "course"
 CARD_CELLS = 620  # of text on one card; a single paragraph or table may exceed it
 _BUTTON_CELLS = 70  # a button takes the room of this much text
-_CHAPTER = re.compile(r"(\d\d)-[\w-]+(?:\.zh)?\.md(?:#.*)?")
+_CHAPTER_PATTERN = re.compile(r"(\d\d)-[\w-]+(?:\.zh)?\.md(?:#.*)?")
 _CONSOLE_BLOCK = re.compile(
     r'<pre><code class="language-console">(.*?)</code></pre>', re.DOTALL
 )
 _INLINE_COMMAND = re.compile(r"(?<!<pre>)<code>(labctl [^<]+)</code>")
-_PLACEHOLDER = re.compile(r"\b(N|ID|NAME|FILE|FOLDER|VERB|TERM|WORD)\b|…")
-_NAVIGATION = re.compile(r"^\*\[(简体中文|English)\].*", re.MULTILINE)
+_PLACEHOLDER_PATTERN = re.compile(r"\b(N|ID|NAME|FILE|FOLDER|VERB|TERM|WORD)\b|…")
+_NAVIGATION_PATTERN = re.compile(r"^\*\[(简体中文|English)\].*", re.MULTILINE)
 _TERMINAL_ONLY = re.compile(r"<!-- terminal -->.*?<!-- /terminal -->", re.DOTALL)
 _IMAGE_SOURCE = re.compile(r'(?<=<img src=")[^"]+')
-_CHOICES = re.compile(r"<!-- choices: (.*?) -->")
+_CHOICES_PATTERN = re.compile(r"<!-- choices: (.*?) -->")
 
 
 def chapters(lang: str) -> list[dict[str, Any]]:
     """Return every chapter in one language, in order."""
-    paths = sorted(COURSE.glob("[0-9][0-9]-*.md"))
+    paths = sorted(COURSE_DIR.glob("[0-9][0-9]-*.md"))
     return [chapter(p) for p in paths if (".zh" in p.suffixes) != (lang == ENGLISH)]
 
 
 def chapter(path: Path) -> dict[str, Any]:
     """Parse a chapter into its title and cards, omitting its sample output."""
     title, _, body = path.read_text(encoding="utf-8").partition("\n")
-    body = _TERMINAL_ONLY.sub("", _NAVIGATION.sub("", body))
+    body = _TERMINAL_ONLY.sub("", _NAVIGATION_PATTERN.sub("", body))
     cards = []
-    for heading, blocks in _sections(body):
+    for heading, blocks in _split_sections(body):
         markup = [_make_interactive(block, path.parent) for block in blocks]
         cards += [{"heading": heading, "html": html} for html in _fill_cards(markup)]
     return {"title": title.lstrip("# "), "cards": cards}
 
 
-def _sections(body: str) -> list[tuple[str, list[str]]]:
+def _split_sections(body: str) -> list[tuple[str, list[str]]]:
     """Return each heading with the HTML of the blocks under it."""
     markdown = MarkdownIt().enable("table")
     sections: list[tuple[str, list[str]]] = [("", [])]
-    for tokens in _blocks(markdown.parse(body)):
+    for tokens in _group_blocks(markdown.parse(body)):
         html = markdown.renderer.render(tokens, markdown.options, {})
         blocks = sections[-1][1]
         previous = blocks[-1] if blocks else ""
         in_details = previous.count("<details") > previous.count("</details")
         if tokens[0].tag == "h2":
             sections.append((_plain(html).strip(), []))
-        elif in_details or (blocks and _CHOICES.match(html)):
+        elif in_details or (blocks and _CHOICES_PATTERN.match(html)):
             blocks[-1] += html
         else:
             blocks.append(html)
     return sections
 
 
-def _blocks(tokens: list[Token]) -> Iterator[list[Token]]:
+def _group_blocks(tokens: list[Token]) -> Iterator[list[Token]]:
     """Group tokens into top-level blocks: paragraphs, lists, code, tables."""
     block = []
     for token in tokens:
@@ -104,21 +104,21 @@ def _size(html: str) -> int:
 
 
 def _make_interactive(html: str, folder: Path) -> str:
-    html = _INLINE_COMMAND.sub(_inline, html)
-    html = _CONSOLE_BLOCK.sub(_session, html)
-    html = _CHOICES.sub(_choices, html)
-    html = re.sub(r'<a href="([^"]*)"[^>]*>(.*?)</a>', _link, html)
+    html = _INLINE_COMMAND.sub(_code_to_button, html)
+    html = _CONSOLE_BLOCK.sub(_block_to_buttons, html)
+    html = _CHOICES_PATTERN.sub(_render_choices, html)
+    html = re.sub(r'<a href="([^"]*)"[^>]*>(.*?)</a>', _rewrite_link, html)
     return _IMAGE_SOURCE.sub(lambda name: _data_url(folder / name[0]), html)
 
 
-def _session(block: re.Match[str]) -> str:
+def _block_to_buttons(block: re.Match[str]) -> str:
     lines = unescape(block[1]).splitlines()
     buttons = [_button(line[2:], "run") for line in lines if line.startswith("$ ")]
     return "".join(buttons) or block[0]
 
 
-def _inline(code: re.Match[str]) -> str:
-    if _PLACEHOLDER.search(code[1]):
+def _code_to_button(code: re.Match[str]) -> str:
+    if _PLACEHOLDER_PATTERN.search(code[1]):
         return code[0]
     return _button(unescape(code[1]), "run inline")
 
@@ -135,15 +135,15 @@ def _button(line: str, style: str) -> str:
     return f'<button type="button" class="{style}"{data}>{escape(line)}</button>'
 
 
-def _choices(comment: re.Match[str]) -> str:
+def _render_choices(comment: re.Match[str]) -> str:
     labels = (escape(label.strip()) for label in comment[1].split("|"))
     buttons = "".join(f'<button type="button">{label}</button>' for label in labels)
     return f'<div class="prediction">{buttons}</div>'
 
 
-def _link(link: re.Match[str]) -> str:
+def _rewrite_link(link: re.Match[str]) -> str:
     """Keep links to chapters and to the web; drop links to other manual pages."""
-    if other := _CHAPTER.fullmatch(link[1]):
+    if other := _CHAPTER_PATTERN.fullmatch(link[1]):
         return f'<a href="#" data-chapter="{int(other[1]) - 1}">{link[2]}</a>'
     return link[0] if link[1].startswith("https://") else link[2]
 

@@ -77,7 +77,7 @@ def _check(track: str, code: str, box: Sandbox) -> Json:
         box.run(args, mute=True)
         positions.append(len(box.records()))
     has_run = bool(commands) and box.folder.exists()
-    return _lesson(report, positions) | {"hasRun": has_run}
+    return _report_json(report, positions) | {"hasRun": has_run}
 
 
 def _post_progress(done: int, total: int) -> None:
@@ -88,7 +88,7 @@ def _post_progress(done: int, total: int) -> None:
         js.postMessage(done / total)
 
 
-def _lesson(report: Report, positions: list[int]) -> Json:
+def _report_json(report: Report, positions: list[int]) -> Json:
     lesson = {
         "status": report.status.value,
         "written": report.written,

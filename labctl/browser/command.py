@@ -44,10 +44,10 @@ def site(
         build.check_target(folder)
     bundle = build.bundle(pyodide, exercises, console)
     if folder and folder.suffix == ".html":
-        files = {"index.html": build.single_file(bundle, console.page_lang)}
+        files = {"index.html": build.single_file_site(bundle, console.page_lang)}
         build.write({folder.name: files["index.html"]}, folder.parent)
     else:
-        files = build.site(bundle, console.page_lang)
+        files = build.site_files(bundle, console.page_lang)
         if folder:
             build.write(files, folder)
     if folder:

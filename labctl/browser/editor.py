@@ -24,13 +24,13 @@ _ENTRY_POINTS = (  # what frontend/site/code-editor.js imports
     "languages/python.js",
     "prism/languages/python.js",
 )
-_IMPORT = re.compile(r'^(import [^;"]*")(\.[^"]+)"', re.MULTILINE)
+_IMPORT_PATTERN = re.compile(r'^(import [^;"]*")(\.[^"]+)"', re.MULTILINE)
 _COMMENT = re.compile(r"^\s*/\*\*.*?\*/\n|^//#[^\n]*\n?", re.MULTILINE | re.DOTALL)
 
 
-def library() -> dict[str, object] | None:
+def load_library() -> dict[str, object] | None:
     """Return the editor's modules, style and license; None if npm cannot supply it."""
-    archive = _archive()
+    archive = _fetch_archive()
     if archive is None:
         return None
     with tarfile.open(fileobj=BytesIO(archive)) as package:
@@ -44,7 +44,7 @@ def library() -> dict[str, object] | None:
         }
 
 
-def _archive() -> bytes | None:
+def _fetch_archive() -> bytes | None:
     """Return the pinned archive, which is downloaded only once."""
     path = home() / f"{NAME}-{VERSION}.tgz"
     with suppress(OSError):
@@ -68,14 +68,14 @@ def _is_pinned(archive: bytes) -> bool:
 def _add_module(package: tarfile.TarFile, name: str, modules: dict[str, str]) -> None:
     """Add a JS module after its imports, rewriting those to `editor:NAME`."""
 
-    def add_imported(statement: re.Match[str]) -> str:
+    def add_import(statement: re.Match[str]) -> str:
         path = posixpath.normpath(posixpath.join(posixpath.dirname(name), statement[2]))
         _add_module(package, path, modules)
         return f'{statement[1]}editor:{path}"'
 
     if name not in modules:
         source = _COMMENT.sub("", _read(package, f"dist/{name}"))
-        modules[name] = _IMPORT.sub(add_imported, source)
+        modules[name] = _IMPORT_PATTERN.sub(add_import, source)
 
 
 def _read(package: tarfile.TarFile, name: str) -> str:

@@ -10,7 +10,7 @@ from labctl.classroom.attempts.submission import file_name
 from labctl.classroom.exercises import folders, library
 from labctl.classroom.exercises.exercise import LEVEL_SEED, split_command
 from labctl.classroom.levels.level_map import Chapter, chapters, level_ids
-from labctl.classroom.levels.marks import bilingual
+from labctl.classroom.levels.marks import bilingual_text
 from labctl.classroom.levels.moves import available_moves, move_name
 from labctl.classroom.levels.terminal import claim_reply
 from labctl.classroom.scoring.marking import replay_states
@@ -48,9 +48,9 @@ class Game:
         if not is_undo and move_name(args) not in self._available_moves():
             return ""
         before = self.played
-        replies = self._replies()
+        replies = self._request_count()
         error = self.box.run(list(args), mute=True).err.partition("\n")[0]
-        if move_name(args) in ("read", "write") and self._replies() == replies:
+        if move_name(args) in ("read", "write") and self._request_count() == replies:
             if self.played != before:
                 self.box.run(["undo"], mute=True)
             return text(Text("level.refused"), lang)
@@ -102,7 +102,7 @@ class Game:
                     raise error
             return name, path.read_bytes()
 
-    def _replies(self) -> int:
+    def _request_count(self) -> int:
         """Count the requests that reached a server, answered or not."""
         return sum(isinstance(record.event, ClientDid) for record in self.box.records())
 
@@ -115,32 +115,32 @@ def level_map() -> list[Json]:
 
     Levels among the user's own exercises form a last chapter.
     """
-    own_levels = tuple(
+    user_levels = tuple(
         name
         for name in folders.ids()
         if library.find(name).puzzle and name not in level_ids()
     )
     extra_chapters = (
-        [Chapter(bilingual("tab.level.own"), own_levels)] if own_levels else []
+        [Chapter(bilingual_text("tab.level.own"), user_levels)] if user_levels else []
     )
     return [
         {
             "title": chapter.title,
-            "levels": [_level(level_id) for level_id in chapter.levels],
+            "levels": [_level_json(level_id) for level_id in chapter.levels],
         }
         for chapter in (*chapters(), *extra_chapters)
     ]
 
 
-def _level(level_id: str) -> Json:
+def _level_json(level_id: str) -> Json:
     level = library.find(level_id)
     (step,) = level.steps
     puzzle = level.puzzle
     assert puzzle is not None
     reasons = [
         {
-            "text": bilingual(f"level.reason.{reason}"),
-            "reply": bilingual(claim_reply(puzzle, reason).key),
+            "text": bilingual_text(f"level.reason.{reason}"),
+            "reply": bilingual_text(claim_reply(puzzle, reason).key),
             "correct": reason == puzzle.impossible,
         }
         for reason in puzzle.reasons

@@ -17,7 +17,7 @@ from labctl.i18n.quoting import join_command
 SEED = 7
 COMMANDS_MAX = 200
 LENGTH_MAX = 16_000  # characters
-_CONTROL = re.compile(r"[\0-\x1f]")
+_CONTROL_CHAR_PATTERN = re.compile(r"[\0-\x1f]")
 
 
 class Command(NamedTuple):
@@ -85,7 +85,7 @@ def _checked_args(line: str) -> tuple[str, ...]:
     if invocation.wants_help or not command or not command.scriptable:
         raise _invalid_part(line)
     leaves_sandbox = invocation.shared.lab or command.needs_machine(invocation.values)
-    if leaves_sandbox or _CONTROL.search(" ".join(invocation.args)):
+    if leaves_sandbox or _CONTROL_CHAR_PATTERN.search(" ".join(invocation.args)):
         raise _invalid_part(line)
     return tuple(invocation.args)
 

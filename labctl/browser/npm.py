@@ -17,10 +17,10 @@ def download(name: str, version: str, *options: str) -> bytes:
         raise FileNotFoundError("npm")
     command = [npm, "pack", f"{name}@{version}", "--prefer-offline", *options]
     command += ["--ignore-scripts", "--loglevel=error", "--no-update-notifier"]
-    with tempfile.TemporaryDirectory() as scratch:
+    with tempfile.TemporaryDirectory() as temp_dir:
         result = subprocess.run(  # noqa: S603
-            command, cwd=scratch, capture_output=True, encoding="utf-8", check=False
+            command, cwd=temp_dir, capture_output=True, encoding="utf-8", check=False
         )
         if result.returncode:
             raise DownloadFailed(result.stderr.strip().partition("\n")[0])
-        return Path(scratch, f"{name}-{version}.tgz").read_bytes()
+        return Path(temp_dir, f"{name}-{version}.tgz").read_bytes()

@@ -33,15 +33,15 @@ def files(folder: Path | None) -> dict[str, bytes]:
     """Return Pyodide's files from a folder, or else from a cached npm download."""
     if folder is None:
         folder = home() / f"pyodide-{VERSION}"
-        if _mismatch(folder):
-            _fetch(folder)
-    if path := _mismatch(folder):
+        if _first_invalid_file(folder):
+            _download(folder)
+    if path := _first_invalid_file(folder):
         params = {"path": path, "version": VERSION}
         raise LabError(Text("site.pyodide.other", params), _HINT, ENVIRONMENT)
     return {name: (folder / name).read_bytes() for name in SHA256}
 
 
-def _mismatch(folder: Path) -> Path | None:
+def _first_invalid_file(folder: Path) -> Path | None:
     """Return the first Pyodide file that is missing or has the wrong hash."""
     for name, digest in SHA256.items():
         path = folder / name
@@ -50,7 +50,7 @@ def _mismatch(folder: Path) -> Path | None:
     return None
 
 
-def _fetch(folder: Path) -> None:
+def _download(folder: Path) -> None:
     try:
         archive = npm.download("pyodide", VERSION)
     except FileNotFoundError:

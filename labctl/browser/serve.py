@@ -8,7 +8,7 @@ import segno
 
 from labctl.console.console import Console
 from labctl.i18n.text import Text
-from labctl.web.guard import target_parts
+from labctl.web.guard import split_target
 from labctl.web.http import HttpRequest, HttpServer, Response, text_response
 from labctl.web.serve import Address, listen
 
@@ -24,26 +24,26 @@ async def serve(files: Mapping[str, bytes], address: Address, console: Console) 
     """Serve the files until interrupted.  They are public, so no token is needed."""
 
     async def respond(request: HttpRequest) -> Response:
-        name = target_parts(request.target)[0].removeprefix("/") or "index.html"
+        name = split_target(request.target)[0].removeprefix("/") or "index.html"
         if request.method != "GET" or name not in files:
             return text_response(404, "not found")
         return Response(200, _CONTENT_TYPES[name.rpartition(".")[2]], files[name])
 
     server = HttpServer(respond)
     try:
-        announce(address._replace(port=await listen(server, address)), console)
+        print_url(address._replace(port=await listen(server, address)), console)
         await asyncio.Event().wait()
     finally:
         await server.close()
 
 
-def announce(address: Address, console: Console) -> None:
+def print_url(address: Address, console: Console) -> None:
     """Print the site's URL, with a QR code if other devices can reach it."""
     link = address.link(address.port)
     if address.exposed and not console.plain:
-        code = StringIO()
-        segno.make_qr(link).terminal(code, compact=not console.ascii)
-        console.file(code.getvalue())
+        qr_code = StringIO()
+        segno.make_qr(link).terminal(qr_code, compact=not console.ascii)
+        console.file(qr_code.getvalue())
     console.print(Text("web.link", {"link": link}))
     console.print(Text("site.serving"))
     console.pipe.flush()

@@ -30,10 +30,10 @@ from labctl.faults import stepping
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import ENGLISH, Text, text
 from labctl.runtimes.sim_script import Script, read_script, simulated
-from labctl.shipped import local_or_bundled
-from labctl.simulation.checkpoint import KEPT_IN_MEMORY, KEPT_ON_DISK
+from labctl.shipped import resolve_conf_path
+from labctl.simulation.checkpoint import DISK_CHECKPOINTS_MAX, MEMORY_CHECKPOINTS_MAX
 from labctl.web.feed import Feed
-from labctl.web.guard import target_parts
+from labctl.web.guard import split_target
 
 if TYPE_CHECKING:
     from labctl.browser.levels import Game
@@ -86,21 +86,21 @@ class Tab:
 
     def ask(self, target: str, body: str = "{}") -> str:
         """Handle one request and return the JSON response."""
-        name, query = target_parts(target)
+        name, query = split_target(target)
         request = query | json.loads(body)
         self.lang = request.get("lang", self.lang)
         handlers: dict[str, Callable[[Json], object]] = {
-            "events": self._events,
-            "do": self._do,
+            "events": self._events_after,
+            "do": self._run_line,
             "complete": lambda request: terminal.complete(self.box, request["line"]),
-            "follow": self._follow,
+            "follow": self._open_link,
             "link": self._shareable_link,
             "save": self._save,
             "restore": self._restore,
             "write": self._write,
             "prepare": lambda _: next(self.warm_up_steps, None),
-            "exercise": self._exercise,
-            "level": self._level,
+            "exercise": self._exercise_card,
+            "level": self._play_level,
             "code": self._code,
             "submit-level": self._submit_level,
         }
@@ -120,11 +120,11 @@ class Tab:
 
     # --- commands ---------------------------------------------------------------
 
-    def _do(self, request: Json) -> Json:
+    def _run_line(self, request: Json) -> Json:
         """Run a command line; with `input`, rerun the last one with that input."""
         args = terminal.split(request["line"])
         if args[:1] in (["help"], ["clear"], ["cat"], ["edit"], ["ls"]):
-            return self._builtin(*args)
+            return self._run_builtin(*args)
         if args[:1] == ["labctl"]:
             del args[0]
         invocation = _parse_or_none(args)
@@ -159,9 +159,9 @@ class Tab:
         paths = filter(Path.is_file, self.work_dir.rglob("*"))
         return {(path, path.stat().st_mtime_ns) for path in paths}
 
-    def _builtin(self, command: str, *names: str) -> Json:
+    def _run_builtin(self, command: str, *names: str) -> Json:
         """Run a shell built-in: ls, cat, edit, clear or help."""
-        paths = [local_or_bundled(Path(name).expanduser()) for name in names]
+        paths = [resolve_conf_path(Path(name).expanduser()) for name in names]
         try:
             if command == "ls":
                 folders = paths or [self.work_dir]
@@ -190,7 +190,7 @@ class Tab:
 
     # --- events -----------------------------------------------------------------
 
-    def _events(self, request: Json) -> Json:
+    def _events_after(self, request: Json) -> Json:
         """Return the feed entries after a given one; none if a reload is needed."""
         self._feed_new_events()
         boot, _, number = request.get("after", "").partition("-")
@@ -200,7 +200,7 @@ class Tab:
             "voters": self.feed.voters,
             "observers": self.feed.observers,
             "waiting": self._step_mode_status(),
-            "link": str(self._link()),
+            "link": str(self._current_link()),
         }
 
     def _feed_new_events(self) -> None:
@@ -232,7 +232,7 @@ class Tab:
         if self.script.commands and not is_bookmarked:
             bookmark = _Bookmark(self.script, self.feed.fork(), dict(self.offsets))
             bookmarks.append(bookmark)
-        self.bookmarks = bookmarks[-KEPT_IN_MEMORY:]
+        self.bookmarks = bookmarks[-MEMORY_CHECKPOINTS_MAX:]
 
     def _step_mode_status(self) -> Json:
         if self.script.commands:
@@ -246,14 +246,14 @@ class Tab:
 
     # --- links and saved labs ---------------------------------------------------
 
-    def _link(self) -> Link:
+    def _current_link(self) -> Link:
         script = self.script
         commands = (Command(command.args, command.stdin) for command in script.commands)
         return Link(script.seed, tuple(commands), script.origin_ms)
 
     def _shareable_link(self, _request: Json) -> Json:
         """Return a link to this run; LabError if a link cannot reproduce it."""
-        shared_link = self._link()._replace(events_digest=self._events_digest())
+        shared_link = self._current_link()._replace(events_digest=self._events_digest())
         fragment = str(link.parse(str(shared_link)))
         if self._needs_own_files():
             raise LabError.of("site.link.files", USAGE)
@@ -274,7 +274,7 @@ class Tab:
                     return True
         return False
 
-    def _follow(self, request: Json) -> Json:
+    def _open_link(self, request: Json) -> Json:
         """Open a shared link: run its commands in a new lab."""
         self._reset(link.SEED, {})
         seed, commands, origin_ms, events_digest = link.parse(request["link"])
@@ -283,7 +283,7 @@ class Tab:
         lines = []
         for index, (args, stdin) in enumerate(commands):
             # A few commands replay quickly.
-            if index >= max(KEPT_ON_DISK, len(commands) - KEPT_ON_DISK):
+            if index >= max(DISK_CHECKPOINTS_MAX, len(commands) - DISK_CHECKPOINTS_MAX):
                 self.box.checkpoint(self.box.folder)
             result = self.box.run(args, stdin=stdin, mute=True)
             lines.append(f"$ labctl {join_command(args)}\n{result.err}")
@@ -322,7 +322,7 @@ class Tab:
 
     # --- the course -------------------------------------------------------------
 
-    def _level(self, request: Json) -> Json:
+    def _play_level(self, request: Json) -> Json:
         """Start the level `id`, or make the move `args` in the current one."""
         from labctl.browser.levels import Game  # the classroom is not needed to start
 
@@ -351,7 +351,7 @@ class Tab:
             return {"error": text(error.message, self.lang)}
         return {"name": name, "content": _base64(content)}
 
-    def _exercise(self, _request: Json) -> Json | None:
+    def _exercise_card(self, _request: Json) -> Json | None:
         from labctl.browser.card import card  # the classroom is not needed to start
 
         with self.box.entered():

@@ -13,7 +13,7 @@ from labctl.execution import completion
 from labctl.execution.pasted import repair
 from labctl.execution.sandbox import Sandbox
 
-SHOWN_MAX = 200_000  # characters of one command's output
+OUTPUT_CHARS_MAX = 200_000  # characters of one command's output
 _QUOTED = re.compile(r""""(?:\\.|[^"\\])*"|'[^']*'|\\.""")
 
 
@@ -65,9 +65,9 @@ def split(line: str) -> list[str]:
 def visible_spans(display: SpanStream, end: int | None = None) -> list[Span]:
     """Return the output up to a position, dropping the start if it is very long."""
     end = display.tell() if end is None else end
-    if end <= SHOWN_MAX:
+    if end <= OUTPUT_CHARS_MAX:
         return display.spans(0, end)
-    return [Span("…"), *display.spans(end - SHOWN_MAX, end)]
+    return [Span("…"), *display.spans(end - OUTPUT_CHARS_MAX, end)]
 
 
 def complete(box: Sandbox, line: str) -> tuple[str, list[str]]:

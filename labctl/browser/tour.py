@@ -14,7 +14,7 @@ from labctl.i18n.text import Text
 from labctl.pictures.entries import translations
 from labctl.pictures.frames import Scene
 
-NOBODY = 0
+NO_NODE = 0
 
 
 class Question(NamedTuple):
@@ -50,7 +50,7 @@ def _survival(label: str) -> Question:
 def _committing_leader(scene: Scene) -> int:
     """Return the leader of the epoch in which the last write was acknowledged."""
     receipts = [receipt for receipt in scene["receipts"] if receipt["status"] == "ok"]
-    return int(scene["leader"]) if receipts[-1]["epoch"] == scene["epoch"] else NOBODY
+    return int(scene["leader"]) if receipts[-1]["epoch"] == scene["epoch"] else NO_NODE
 
 
 def _prepare(value: int) -> str:
@@ -60,26 +60,26 @@ def _prepare(value: int) -> str:
 
 _CREATE = 'do --node 2 "create /x 1"'
 _HOLD_ALL = 'hold "2->*" --from PROPOSAL'
-_SLOW_N3 = 'hold "2->3" --from PROPOSAL'
+_HOLD_TO_N3 = 'hold "2->3" --from PROPOSAL'
 _MID_WRITE = ("up", _CREATE, _prepare(2), _HOLD_ALL, "send")
-_WRITE_ON_N1 = 'do --node 1 "create /x 1"'
+_CREATE_ON_N1 = 'do --node 1 "create /x 1"'
 STORIES = (
     Story(
         "alone",
-        ("up --config conf/single1.cfg", _WRITE_ON_N1),
+        ("up --config conf/single1.cfg", _CREATE_ON_N1),
         ("kill 1", "wipe 1 --out-of-model", "start 1", 'do "get /x"'),
         _survival("x=1"),
     ),
     Story(
         "write",
-        ("up", 'do --async --later --node 2 "create /x 1"', _SLOW_N3),
+        ("up", 'do --async --later --node 2 "create /x 1"', _HOLD_TO_N3),
         ("send",),
         Question("disks", (1, 2, 3), lambda scene: _holder_count(scene, "x=1")),
     ),
     Story("crash", ("up", _CREATE), ("kill 2",), _leader_question(1, 3)),
     Story(
         "survive",
-        ("up", _CREATE, _prepare(2), _SLOW_N3, "send"),
+        ("up", _CREATE, _prepare(2), _HOLD_TO_N3, "send"),
         ("kill 2", 'do --node 3 "get /x"'),
         _survival("x=2"),
     ),
@@ -101,13 +101,13 @@ STORIES = (
     ),
     Story(
         "four",
-        ("up --nodes 4", _WRITE_ON_N1, "kill 1"),
+        ("up --nodes 4", _CREATE_ON_N1, "kill 1"),
         ("kill leader",),
-        _leader_question(4, NOBODY),
+        _leader_question(4, NO_NODE),
     ),
     Story(
         "split",
-        ("up --nodes 5", _WRITE_ON_N1),
+        ("up --nodes 5", _CREATE_ON_N1),
         ("partition 3,4 / rest",),
         _leader_question(3, 5),
     ),
@@ -115,12 +115,12 @@ STORIES = (
         "rivals",
         ("up", _CREATE, _prepare(2), "pause 2"),
         ('do --node 3 "set /x 3"', "send", "resume 2"),
-        Question("commits", (2, 3, NOBODY), _committing_leader),
+        Question("commits", (2, 3, NO_NODE), _committing_leader),
     ),
     Story("late", ("up", "kill 3"), ("start 3",), _leader_question(2, 3)),
     Story(
         "final",
-        ("up --nodes 5", _WRITE_ON_N1, "kill 4 5", 'do "set /x 2"', "kill 2 3"),
+        ("up --nodes 5", _CREATE_ON_N1, "kill 4 5", 'do "set /x 2"', "kill 2 3"),
         ("start 2 5",),
         _leader_question(1, 2, 5),
     ),
@@ -138,13 +138,13 @@ def recorded(story: Story) -> dict[str, Any]:
         **{part: translations(Text(f"tour.{story.name}.{part}")) for part in parts},
         "choices": [
             {
-                "label": _phrase(question, "choice", choice),
+                "label": _question_texts(question, "choice", choice),
                 "right": choice == answer,
-                "sid": choice if question.kind in ("leader", "commits") else NOBODY,
+                "sid": choice if question.kind in ("leader", "commits") else NO_NODE,
             }
             for choice in question.choices
         ],
-        "outcome": _phrase(question, "outcome", answer),
+        "outcome": _question_texts(question, "outcome", answer),
         "links": [link_of(story.setup), link_of((*story.setup, *story.action))],
         "recording": recording,
     }
@@ -167,6 +167,6 @@ def link_of(lines: Sequence[str]) -> str:
     return str(Link(SEED, tuple(Command(tuple(shlex.split(line))) for line in lines)))
 
 
-def _phrase(question: Question, part: str, value: int) -> list[str]:
+def _question_texts(question: Question, part: str, value: int) -> list[str]:
     suffix = "" if value else ".none"
     return translations(Text(f"tour.{question.kind}.{part}{suffix}", {"value": value}))

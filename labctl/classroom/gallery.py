@@ -14,7 +14,7 @@ from labctl.events.recording import Recording
 from labctl.i18n.text import LANGUAGES
 from labctl.pictures.html import Names, html
 from labctl.pictures.saving import reporting_write_errors, save
-from labctl.pictures.spacetime import whole
+from labctl.pictures.spacetime import full_scope
 from labctl.shipped import SHIPPED
 
 SEED = 1
@@ -49,7 +49,7 @@ def perform(scene: Scene) -> Recording:
 def page_of(scene: Scene, lang: str) -> str:
     """Return the HTML page of one scenario."""
     recording = perform(scene)
-    return html(recording, whole(recording), lang, name=scene.title)
+    return html(recording, full_scope(recording), lang, name=scene.title)
 
 
 def write_gallery(folder: Path, console: Console) -> None:

@@ -178,7 +178,7 @@ def events_of(kind: type[Event], records: Iterable[Record]) -> list[Event]:
     return [record.event for record in records if isinstance(record.event, kind)]
 
 
-def sealed(event: Any, previous_seal: str, seed: int) -> Any:
+def with_seal(event: Any, previous_seal: str, seed: int) -> Any:
     """Return the event with its seal: a hash chained to the previous event's."""
     if not is_sealed(event):
         return event
@@ -190,7 +190,7 @@ def seals_are_valid(records: Iterable[Record], seed: int) -> bool:
     """Return whether the journal's hash chain is intact."""
     previous_seal = ""
     for event in filter(is_sealed, (record.event for record in records)):
-        if sealed(event, previous_seal, seed) != event:
+        if with_seal(event, previous_seal, seed) != event:
             return False
         previous_seal = event.seal
     return True

@@ -21,7 +21,7 @@ from labctl.classroom.exercises.exercise import (
 )
 from labctl.classroom.exercises.folders import version_of, versions
 from labctl.classroom.exercises.load import load
-from labctl.classroom.exercises.validation import review
+from labctl.classroom.exercises.validation import validate_file
 from labctl.classroom.journal import PredictionLocked, StepBegan
 from labctl.classroom.levels.simulate import level_problems
 from labctl.classroom.scoring import answers
@@ -102,7 +102,7 @@ def predicted(
         if isinstance(record.event, StepBegan):
             step = exercise.step(record.event.step)
             for question in step.questions:
-                prediction = _answer(question, variables)
+                prediction = _reference_answer(question, variables)
                 if (step.id, question.id) == wrong[:2]:
                     prediction = answers.normalize(question, fill(wrong[2], variables))
                 event = PredictionLocked(step.id, question.id, prediction, "")
@@ -111,7 +111,7 @@ def predicted(
     return with_predictions
 
 
-def _answer(question: Question, variables: Variables) -> str:
+def _reference_answer(question: Question, variables: Variables) -> str:
     if question.answer is None:
         return "-"
     return answers.normalize(question, answers.correct_answer(question, variables))
@@ -199,9 +199,9 @@ def scores(exercise: Exercise, records: Sequence[Record], seed: int) -> Iterator
         lost = ", ".join(line.id for line in best.marks if line.score < line.max_score)
         yield Text("lint.solution", _score_params(best, seed) | {"failed": lost})
     step_starts = [record for record in records if isinstance(record.event, StepBegan)]
-    idle_marks = mark(exercise, step_starts, seed)
-    if idle_marks.score > 0:
-        yield Text("lint.idle", _score_params(idle_marks, seed))
+    no_action_marks = mark(exercise, step_starts, seed)
+    if no_action_marks.score > 0:
+        yield Text("lint.idle", _score_params(no_action_marks, seed))
     for misconception in exercise.misconceptions:
         wrong = misconception.step, misconception.question, misconception.answer
         marks = mark(exercise, predicted(exercise, records, variables, wrong), seed)
@@ -231,7 +231,7 @@ def lint_all(
 
 
 def _report(path: Path, seeds: int, console: Console, *, real: bool) -> bool:
-    errors, warnings = review(path)
+    errors, warnings = validate_file(path)
     for warning in warnings:
         console.print(warning)
     if errors:

@@ -5,7 +5,7 @@ import signal
 import sys
 import traceback
 
-from labctl.cluster.lab import changing, open_lab
+from labctl.cluster.lab import open_for_change, open_lab
 from labctl.cluster.status import verdict
 from labctl.config.topology import LabSpec, free_base_port
 from labctl.console.console import Console
@@ -34,19 +34,19 @@ def play(prediction: str, base_port: int | None, console: Console) -> None:
     console.hidden_keys = frozenset(_SUPPRESSED_MESSAGES)
     shutting_down = False
 
-    def interrupted(_signal: int, _frame: object) -> None:
+    def on_signal(_signal: int, _frame: object) -> None:
         if not shutting_down:
             raise KeyboardInterrupt
 
     for exit_signal in _EXIT_SIGNALS:
-        signal.signal(exit_signal, interrupted)
+        signal.signal(exit_signal, on_signal)
     console.print(Text("play.intro"))
     spec = LabSpec(3, 0, "process", base_port or free_base_port(), None)
     try:
         up(lab, spec, console, together=False, sure=True)
         leader = verdict(open_lab(lab, console).look()).leader
         guess = _ask_prediction(prediction, leader, console)
-        with changing(lab, "kill", console) as running_lab:
+        with open_for_change(lab, "kill", console) as running_lab:
             change.kill(running_lab, [str(leader)])
         new_leader = verdict(open_lab(lab, console).look()).leader
         _print_outcome(guess, new_leader, console)

@@ -8,13 +8,13 @@ from pathlib import Path
 from labctl.classroom.attempts import attempt, code_files, submission
 from labctl.classroom.attempts.attempt import Attempt, StartOptions
 from labctl.classroom.attempts.feedback import (
-    answer_form,
+    answer_command,
     evidence_of,
     for_lab,
     heading_params,
     hint_offer,
     print_text,
-    repair_of,
+    repair_commands,
     show_commands,
     show_head,
     show_marks,
@@ -23,7 +23,7 @@ from labctl.classroom.attempts.feedback import (
     show_step,
     show_total,
 )
-from labctl.classroom.attempts.obstacles import obstacle
+from labctl.classroom.attempts.obstacles import find_obstacle
 from labctl.classroom.attempts.progress import progress
 from labctl.classroom.attempts.submission import Submission
 from labctl.classroom.exercises import library
@@ -62,7 +62,7 @@ from node.events import Record
 def ls(console: Console) -> None:
     """List the exercises, easiest first, with the student's progress."""
     attempts = attempt.stored_attempts()
-    finished = _finished(attempts, console)
+    finished = _finished_ids(attempts, console)
     for path in [*library.files(), *library.code_files()]:
         exercise = library.find(str(path))
         params = heading_params(exercise, console.lang)
@@ -79,7 +79,7 @@ def ls(console: Console) -> None:
     _recommend(attempts, finished, console)
 
 
-def _finished(attempts: Mapping[str, Attempt], console: Console) -> set[str]:
+def _finished_ids(attempts: Mapping[str, Attempt], console: Console) -> set[str]:
     """Return the exercises whose last step is done, even if `ex check` was not run."""
     finished = set()
     for name, active in attempts.items():
@@ -115,7 +115,7 @@ def _print_ending(active: Attempt, console: Console) -> None:
     elif attempt.is_complete(active):
         console.print(Text("ex.after.last", params))
         attempts = attempt.stored_attempts()
-        finished = _finished(attempts, console)
+        finished = _finished_ids(attempts, console)
         if active.exercise.puzzle:
             levels.recommend_level(finished, console)
         else:
@@ -133,7 +133,7 @@ def show(name: str, variant: str, console: Console) -> None:
     exercise = library.find(name, variant)
     show_head(exercise, console)
     variables = exercise.variables_for(seed_of(DEFAULT_STUDENT, exercise.id))
-    variables["files"] = attempt.files_of(exercise)
+    variables["files"] = attempt.files_folder(exercise)
     for step in exercise.steps:
         params = {"id": step.id, "text": step.say.render(console.lang, variables)}
         console.print(Text("ex.show.step", params))
@@ -184,17 +184,17 @@ def predict(entry: str, name: str, console: Console) -> int:
     params: dict[str, object] = {
         "ask": question.ask.render(console.lang, marks.variables)
     }
-    for lock_event in events_of(PredictionLocked, attempt.journal_of_step(active)):
-        if lock_event.question == question.id:
-            params |= {"said": question.shown(lock_event.answer, console.lang)}
+    for prediction in events_of(PredictionLocked, attempt.journal_of_step(active)):
+        if prediction.question == question.id:
+            params |= {"said": question.shown(prediction.answer, console.lang)}
             console.print(Text("ex.locked.already", params))
-            return DONE if lock_event.answer == entry.strip() else ASKED_FALSE
+            return DONE if prediction.answer == entry.strip() else ASKED_FALSE
     sids = step.started_sids or _server_ids(records)
     try:
         answer = answers.normalize(question, entry, sids)
     except answers.InvalidAnswer as error:
         show_question(step, question, marks.variables, console)
-        params |= {"said": str(error), "form": answer_form(step, question)}
+        params |= {"said": str(error), "form": answer_command(step, question)}
         params["nodes"] = sids
         nodes = sids and question.kind in ("node", "nodes")
         hint = Text("ex.no-answer.nodes" if nodes else "ex.no-answer.hint", params)
@@ -218,18 +218,18 @@ def check(console: Console) -> int:
     active, step, marks, records = attempt.current_state(console)
     step_marks = marks.of(step.id)
     window = split(active.exercise, records)[step.id]
-    blocked = None
+    blocker = None
     if not step.puzzle and not marks.is_done(step):
-        blocked = obstacle(active, step, window, marks.variables, console)
+        blocker = find_obstacle(active, step, window, marks.variables, console)
     if console.quiet:
         from labctl.classroom.reports.documents import document
 
         report = document(marks, active.student)
-        if blocked:
+        if blocker:
             report["blocked"] = {
-                "key": blocked.cause.key.removeprefix("blocked."),
-                "cause": console.text(blocked.cause),
-                "repair": repair_of(active, blocked),
+                "key": blocker.cause.key.removeprefix("blocked."),
+                "cause": console.text(blocker.cause),
+                "repair": repair_commands(active, blocker),
             }
         console.document(report)
     show_head(active.exercise, console, step)
@@ -242,7 +242,7 @@ def check(console: Console) -> int:
     if step.puzzle and not marks.is_done(step):
         console.print(Text("level.how", {"par": step.puzzle.par}))
         return ASKED_FALSE
-    if not blocked:
+    if not blocker:
         attempt.finish(active, step, records)
         print_text(console, step.explain, marks.variables, "ex.explain")
     show_total(marks, console)
@@ -250,11 +250,11 @@ def check(console: Console) -> int:
         step_total = {"score": f"{sum(mark.score for mark in step_marks):g}"}
         step_total["most"] = f"{sum(mark.max_score for mark in step_marks):g}"
         console.print(Text("ex.sum.step", step_total))
-    if blocked:
+    if blocker:
         if not any(map(is_action, window.tries)):
             for question in attempt.unanswered(active, step):
                 show_question(step, question, marks.variables, console)
-        show_obstacle(active, blocked, console)
+        show_obstacle(active, blocker, console)
         console.print(Text("ex.after.more", {"hint": hint_offer(active, step)}))
         return ASKED_FALSE
     if step is active.exercise.steps[-1]:
@@ -319,7 +319,7 @@ def solve(console: Console, *, sure: bool) -> None:
 def submit(destination: Path | None, console: Console, student: str = "") -> int:
     """Write the attempt's recording to a submission file."""
     active = attempt.current()
-    attempt.sign(active, student)
+    attempt.set_student(active, student)
     marks, records = attempt.marks(active, console)
     exercise = active.exercise
     name = submission.file_name(exercise.id, active.student)
@@ -327,11 +327,11 @@ def submit(destination: Path | None, console: Console, student: str = "") -> int
     if path.is_dir():
         path = _unused_path(path / name, active)
     content = [*records, *code_files.attachments(active.folder, records)]
-    handed_in = Submission(
+    new_submission = Submission(
         exercise.id, exercise.variant, active.student, content, active.origin
     )
     try:
-        submission.write(path, handed_in)
+        submission.write(path, new_submission)
     except submission.Refused as refused:
         raise LabError(refused.why, Text("ex.submit.hint"), CONFLICT) from None
     show_total(marks, console)

@@ -29,7 +29,7 @@ FORMATS = {
     "nbgrader": formats.as_nbgrader,
 }
 SINGLE_SUBMISSION_FORMATS = ("gradescope", "github", "nbgrader")
-TEXT = "text"
+TEXT_FORMAT = "text"
 
 
 class GradeOptions(NamedTuple):
@@ -49,9 +49,9 @@ def grade_all(paths: Sequence[Path], options: GradeOptions, console: Console) ->
     with Downloads(paths) as downloads:
         files = downloads.found
         skipped = downloads.skipped
-        if file_format != TEXT or output or roster or not files:
+        if file_format != TEXT_FORMAT or output or roster or not files:
             for other in skipped:
-                console.remark(_not_graded(other))
+                console.remark(_skipped_message(other))
         if not files:
             raise LabError.of("grade.none", NO_MATCH, path=", ".join(map(str, paths)))
         if file_format in SINGLE_SUBMISSION_FORMATS and len(files) != 1:
@@ -60,34 +60,34 @@ def grade_all(paths: Sequence[Path], options: GradeOptions, console: Console) ->
             )
         graded = [grade(file, console, rerun_seed, run_code=run_code) for file in files]
     graded = flag_duplicates(graded)
-    complete = all(result.marks for result in graded)
+    all_graded = all(result.marks for result in graded)
     if roster:
         book = Gradebook(roster, graded, skipped)
         _write_gradebook(book, graded, options, console)
-        complete = complete and not book.unassigned
-    elif file_format == TEXT and output:
+        all_graded = all_graded and not book.unassigned
+    elif file_format == TEXT_FORMAT and output:
         with output.open("w", encoding="utf-8") as file, redirect_stdout(file):
             plain_console = Console(console.page_lang, plain=True)
             _print_all(graded, files[0].path, skipped, plain_console)
-    elif file_format == TEXT:
+    elif file_format == TEXT_FORMAT:
         _print_all(graded, files[0].path, skipped, console)
     elif file_format == "json":
         _write(documents.render(graded, console.page_lang, skipped), output, console)
     else:
         _write(FORMATS[file_format](graded, console.page_lang), output, console)
-    return DONE if complete else INCONCLUSIVE
+    return DONE if all_graded else INCONCLUSIVE
 
 
 def _checked_roster(options: GradeOptions) -> Roster | None:
     """Check the options before any grading, and return the roster if there is one."""
     file_format, output, _, roster, _ = options
-    if file_format not in (known_formats := (TEXT, *FORMATS, *LAYOUTS)):
+    if file_format not in (known_formats := (TEXT_FORMAT, *FORMATS, *LAYOUTS)):
         raise LabError.of("grade.format", USAGE, name=file_format, known=known_formats)
     if roster is None:
         if file_format in LAYOUTS:
             raise LabError.of("grade.needs-roster", USAGE, name=file_format)
         return None
-    if file_format not in (TEXT, "csv", *LAYOUTS):
+    if file_format not in (TEXT_FORMAT, "csv", *LAYOUTS):
         raise LabError.of("grade.roster-format", USAGE, name=file_format)
     students = read_roster(roster)
     if output and output.exists() and output.samefile(roster):
@@ -129,7 +129,7 @@ def _write_gradebook(
     report(Text("book.sum", params))
 
 
-def _not_graded(file: Skipped) -> Text:
+def _skipped_message(file: Skipped) -> Text:
     return Text("grade.skipped", {"file": file.name, "why": file.why})
 
 
@@ -150,7 +150,7 @@ def _print_all(
     for result in graded:
         print_result(result, Path(path), console, full=len(graded) == 1)
         files.setdefault((result.student, result.exercise), []).append(result.file)
-    for message in (*map(_not_graded, skipped), *_scoring_rules(graded)):
+    for message in (*map(_skipped_message, skipped), *_scoring_rules(graded)):
         console.print(message)
     for (student, _), names in files.items():
         if student and len(names) > 1:

@@ -24,7 +24,7 @@ def run() -> NoReturn:
     if _COMPLETION_ENV in os.environ or (args and args[0] in _COMPLETION_FLAGS):
         from labctl.cli.shell_completion import run_typer
 
-        run_typer(completing=_COMPLETION_ENV in os.environ)
+        run_typer(is_completing=_COMPLETION_ENV in os.environ)
     _exit(run_command_line(args, Caller()).code)
 
 

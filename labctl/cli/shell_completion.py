@@ -29,9 +29,9 @@ class _AnyCommandLine(TyperCommand):
         return [_Completion(*completion) for completion in completions.items()]
 
 
-def run_typer(*, completing: bool) -> NoReturn:
+def run_typer(*, is_completing: bool) -> NoReturn:
     """Handle a completion request, `--install-completion` or `--show-completion`."""
     app = typer.Typer()
-    app.command(cls=_AnyCommandLine if completing else None)(lambda: None)
+    app.command(cls=_AnyCommandLine if is_completing else None)(lambda: None)
     app(prog_name="labctl")
     sys.exit(0)

@@ -52,10 +52,10 @@ def start(
     work: Callable[[], Coroutine[Any, Any, None]], module: Sequence[str], log: Path
 ) -> ClientProcess:
     """Start a client: as a coroutine in a simulated lab, or else as a process."""
-    if simulated := clock.virtual():
+    if simulated := clock.current_virtual():
         return simulated.machine.spawn(work())
-    with log.open("wb") as out:
-        return spawn(python("-m", *module), stdout=out, stderr=out)
+    with log.open("wb") as log_file:
+        return spawn(python("-m", *module), stdout=log_file, stderr=log_file)
 
 
 def status_path(folder: Path, what: str, name: str) -> Path:
@@ -124,7 +124,7 @@ def stop_all(folder: Path, what: str = "") -> int:
         retry_while_in_use(partial(client.path.unlink, missing_ok=True))
 
     def still_running() -> bool:
-        if simulated := clock.virtual():
+        if simulated := clock.current_virtual():
             return len(simulated.machine.live_clients()) > len(running(folder))
         return any(client.pid and is_alive(client.pid) for client in clients)
 

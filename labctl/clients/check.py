@@ -34,7 +34,7 @@ from labctl.i18n.text import Text
 from node.wire.txn import TxnHeader, header_of
 from node.zxid import show
 
-_PROBLEMS_SHOWN = 5
+_PROBLEMS_SHOWN_MAX = 5
 
 
 class StaleRead(NamedTuple):
@@ -44,7 +44,7 @@ class StaleRead(NamedTuple):
     missed: Call
 
     @property
-    def late_ms(self) -> float:
+    def staleness_ms(self) -> float:
         """The time from the write's acknowledgement to the start of the read."""
         return (self.read.called - _reply_time(self.missed)) * 1000
 
@@ -123,10 +123,10 @@ def stale_reads(history: History) -> tuple[list[StaleRead], list[StaleRead]]:
     reads: list[StaleRead] = []
     synced: list[StaleRead] = []
     for read in history.calls:
-        preceding = read.session, read.behind
-        if read.kind != "get" or read.returned is None or preceding in write_ids:
+        preceding_id = read.session, read.behind
+        if read.kind != "get" or read.returned is None or preceding_id in write_ids:
             continue
-        started = syncs.get(preceding, read).called
+        started = syncs.get(preceding_id, read).called
         writes = newest[read.path]
         index = bisect_left(writes, started, key=_reply_time) - 1
         if index >= 0 and writes[index].zxid > read.zxid:
@@ -151,8 +151,8 @@ class HistoryReport(Result):
 
     path: Path
     history: History
-    by_zxid: list[str] | None  # None: the logs do not say enough
-    by_order: list[str]
+    zxid_problems: list[str] | None  # None: the logs do not say enough
+    order_problems: list[str]
     stale: list[StaleRead]
     stale_synced: list[StaleRead]
     doubts: list[Text]
@@ -176,28 +176,28 @@ class HistoryReport(Result):
         """The exit code: 8 if a guarantee is broken, 9 if that cannot be decided."""
         if self.doubts:
             return INCONCLUSIVE
-        return BROKEN if self.by_order or self.by_zxid else DONE
+        return BROKEN if self.order_problems or self.zxid_problems else DONE
 
     def show(self, console: Console) -> None:
         """Print what each checker found."""
         params = {"file": self.path, **self.counts}
         console.print(Text("data.check.head", params))
-        if self.by_zxid is not None:
-            _print_result(console, "zxid_order", self.by_zxid)
-        _print_result(console, "linear", self.by_order)
+        if self.zxid_problems is not None:
+            _print_result(console, "zxid_order", self.zxid_problems)
+        _print_result(console, "linear", self.order_problems)
         console.print(
             Text("data.check.stale" if self.stale else "data.check.fresh", params)
         )
         if self.stale:
-            worst = max(self.stale, key=lambda stale: stale.late_ms)
+            stalest = max(self.stale, key=lambda stale: stale.staleness_ms)
             example = {
-                "node": self.nodes.get(worst.read.endpoint, 0),
-                "path": worst.read.path,
-                "value": worst.read.value,
-                "zxid": show(worst.read.zxid),
-                "new": worst.missed.data,
-                "new_zxid": show(worst.missed.zxid),
-                "ms": f"{worst.late_ms:.0f}",
+                "node": self.nodes.get(stalest.read.endpoint, 0),
+                "path": stalest.read.path,
+                "value": stalest.read.value,
+                "zxid": show(stalest.read.zxid),
+                "new": stalest.missed.data,
+                "new_zxid": show(stalest.missed.zxid),
+                "ms": f"{stalest.staleness_ms:.0f}",
             }
             console.print(Text("data.check.example", example))
         if self.stale_synced:
@@ -212,9 +212,9 @@ class HistoryReport(Result):
         return {
             **self.counts,
             "file": str(self.path),
-            "zxid_order": self.by_zxid,
-            "witness": self.by_zxid,  # the older name of zxid_order
-            "linear": self.by_order,
+            "zxid_order": self.zxid_problems,
+            "witness": self.zxid_problems,  # the older name of zxid_order
+            "linear": self.order_problems,
             "code": self.code,
         }
 
@@ -223,5 +223,5 @@ def _print_result(console: Console, checker: str, problems: list[str]) -> None:
     params = {"count": len(problems)}
     key = f"data.check.{checker}"
     console.print(Text(f"{key}.bad" if problems else f"{key}.good", params))
-    for problem in problems[:_PROBLEMS_SHOWN]:
+    for problem in problems[:_PROBLEMS_SHOWN_MAX]:
         console.print(Text("data.check.problem", {"text": problem}))

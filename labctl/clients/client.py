@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from typing import Any, NamedTuple
 
 from labctl.clients.grammar import Command
-from labctl.clients.history import WRITES, Call, Event, History, ZnodeStat
+from labctl.clients.history import WRITE_OPS, Call, Event, History, ZnodeStat
 from labctl.system import clock
 from node.wire import client as wire
 from node.wire.client import Err, EventType, Op
@@ -19,7 +19,7 @@ from node.wire.jute import INT, Text, pack, read, read_ustring, unpack
 OPEN_ACL = (wire.ACL(wire.Perm.ALL, wire.Id("world", "anyone")),)
 DATA_WATCHES, EXISTS_WATCHES, CHILD_WATCHES = range(3)  # the lists of SetWatches
 _PROCESS_CHECK_S = 0.25  # between checks that our server's process is alive
-_REPLY_HEAD = struct.Struct(">iqi")
+_REPLY_HEADER = struct.Struct(">iqi")
 _OPS = {
     "create": Op.CREATE2,
     "set": Op.SET_DATA,
@@ -30,7 +30,7 @@ _OPS = {
     "sync": Op.SYNC,
     "ping": Op.PING,
 }
-_WATCHES_FIRED = {
+_WATCH_KINDS_BY_EVENT = {
     EventType.NODE_CREATED: (DATA_WATCHES, EXISTS_WATCHES),
     EventType.NODE_DATA_CHANGED: (DATA_WATCHES, EXISTS_WATCHES),
     EventType.NODE_DELETED: (DATA_WATCHES, EXISTS_WATCHES, CHILD_WATCHES),
@@ -83,7 +83,7 @@ class Client:
         self.last_zxid = 0
         self.cxid = 0
         self.order = 0
-        self.connecting = asyncio.Lock()
+        self.connect_lock = asyncio.Lock()
         self.writer: asyncio.StreamWriter | None = None
         self.calls: dict[int, Call] = {}  # unanswered, by xid
         self.watched_paths: tuple[set[str], set[str], set[str]] = (set(), set(), set())
@@ -117,7 +117,7 @@ class Client:
 
         AllServersDown if all servers are known to be dead.
         """
-        async with self.connecting:
+        async with self.connect_lock:
             while self.writer is None:
                 await self.try_next_server()
 
@@ -219,10 +219,10 @@ class Client:
         self.link += 1
         self.last_received = clock.monotonic()
         self.tasks = [task for task in self.tasks if not task.done()]
-        loops = [self._listen(reader, writer), self._ping(writer)]
+        coroutines = [self._listen(reader, writer), self._ping(writer)]
         if self.has_exited is not None:
-            loops.append(self._watch_process(writer, self.has_exited))
-        for coroutine in loops:
+            coroutines.append(self._watch_process(writer, self.has_exited))
+        for coroutine in coroutines:
             self.tasks.append(asyncio.get_running_loop().create_task(coroutine))
         if any(self.watched_paths):
             lists = [tuple(sorted(paths)) for paths in self.watched_paths]
@@ -265,7 +265,7 @@ class Client:
         if self.writer is not None:
             self.writer.close()
             self.writer = None
-        self.history.calls += [c for c in self.calls.values() if c.kind in WRITES]
+        self.history.calls += [c for c in self.calls.values() if c.kind in WRITE_OPS]
         for reply in self.replies.values():
             if not reply.done():
                 reply.set_exception(ConnectionLost())
@@ -278,9 +278,9 @@ class Client:
     def _receive(self, body: bytes) -> None:
         self.last_received = clock.monotonic()
         self.order += 1
-        xid, zxid, err = _REPLY_HEAD.unpack_from(body)
+        xid, zxid, err = _REPLY_HEADER.unpack_from(body)
         if xid == wire.Xid.EVENT:
-            self._on_watch_event(zxid, body[_REPLY_HEAD.size :])
+            self._on_watch_event(zxid, body[_REPLY_HEADER.size :])
             return
         self.last_zxid = max(self.last_zxid, zxid)
         outcome: dict[str, Any] = {"returned": self.last_received, "order": self.order}
@@ -300,11 +300,11 @@ class Client:
             self.history.calls.append(call)
         reply = self.replies.pop(xid)
         if not reply.done():
-            reply.set_result(call or Reply(zxid, err, body[_REPLY_HEAD.size :]))
+            reply.set_result(call or Reply(zxid, err, body[_REPLY_HEADER.size :]))
 
     def _on_watch_event(self, zxid: int, body: bytes) -> None:
         event = read(wire.WatcherEvent, body, 0)[0]
-        for kind in _WATCHES_FIRED[event.type]:
+        for kind in _WATCH_KINDS_BY_EVENT[event.type]:
             self.watched_paths[kind].discard(event.path)
         fired = Event(
             self.number,
@@ -358,7 +358,7 @@ def _with_reply(call: Call, body: bytes) -> Call:
     stat = unpack(wire.Stat, body[-wire.STAT.size :])  # it ends every other reply
     call = call._replace(stat=ZnodeStat.of(stat._asdict()))
     if call.kind in ("create", "get"):  # the path that was made, or the data
-        return call._replace(value=read_ustring(body, _REPLY_HEAD.size)[0] or "")
+        return call._replace(value=read_ustring(body, _REPLY_HEADER.size)[0] or "")
     if call.kind == "children":
-        return call._replace(names=read(Children, body, _REPLY_HEAD.size)[0].names)
+        return call._replace(names=read(Children, body, _REPLY_HEADER.size)[0].names)
     return call

@@ -82,7 +82,7 @@ class SessionReplies(Result):
     @property
     def value(self) -> list[Reply]:
         """The replies that `Lab.do` returns."""
-        return [_reply(result) for result in self.results]
+        return [_to_reply(result) for result in self.results]
 
     def document(self, console: Console) -> Json:
         """Return the replies as JSON."""
@@ -108,7 +108,7 @@ def do_as_named_client(lab: OpenLab, options: DoOptions, name: str) -> SessionRe
         parse_command(line)
     sids = nodes_to_try(lab, options.node)
     spec = ClientSpec(lab.topology.lab, name, sids, options.timeout_ms)
-    if clock.virtual():  # so that `why` knows each write and watch
+    if clock.current_virtual():  # so that `why` knows each write and watch
         trace_clients(lab)
     results = []
     for line in options.lines:
@@ -243,7 +243,7 @@ class NodeReplies(Result):
     views: dict[int, NodeView]
 
     @property
-    def same(self) -> bool:
+    def all_agree(self) -> bool:
         """Whether all nodes that replied agree."""
         return len({*map(_comparison_key, filter(None, self.replies.values()))}) <= 1
 
@@ -257,19 +257,19 @@ class NodeReplies(Result):
         replies = self.replies
         table = console.table("node", "state", "zxid", "answer")
         newest = max((r.call.zxid for r in replies.values() if r), default=0)
-        most_common = _most_common(replies)
+        most_common_key = _most_common_key(replies)
         for sid, result in replies.items():
             result_line = console.text(
                 result_text(result) if result else Text("data.call.none")
             )
-            differs = result is not None and _comparison_key(result) != most_common
+            differs = result is not None and _comparison_key(result) != most_common_key
             mark = console.fit(" ≠" if differs else "")
             zxid = show(result.call.zxid) if result else "-"
             table.add_row(
                 f"n{sid}", console.fit(self.views[sid].state), zxid, result_line + mark
             )
         console.show(table)
-        if self.same:
+        if self.all_agree:
             console.print(Text("data.call.same"))
             return
         leaders = tuple(
@@ -284,8 +284,8 @@ class NodeReplies(Result):
 
     def document(self, console: Console) -> Json:
         """Return the replies by node."""
-        nodes = {str(sid): r and vars(_reply(r)) for sid, r in self.replies.items()}
-        return {"nodes": nodes, "same": self.same}
+        nodes = {str(sid): r and vars(_to_reply(r)) for sid, r in self.replies.items()}
+        return {"nodes": nodes, "same": self.all_agree}
 
 
 def _comparison_key(result: CommandResult) -> tuple[object, ...]:
@@ -293,14 +293,14 @@ def _comparison_key(result: CommandResult) -> tuple[object, ...]:
     return call.err, call.value, call.names, call.stat
 
 
-def _most_common(replies: Replies) -> tuple[object, ...]:
+def _most_common_key(replies: Replies) -> tuple[object, ...]:
     """Return the most common answer; the newest zxid breaks a tie."""
     results = sorted(filter(None, replies.values()), key=lambda reply: -reply.call.zxid)
     keys = [_comparison_key(result) for result in results]
     return max(keys, key=keys.count, default=())
 
 
-def _reply(result: CommandResult) -> Reply:
+def _to_reply(result: CommandResult) -> Reply:
     call = result.call
     stat = call.stat
     return Reply(

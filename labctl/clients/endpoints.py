@@ -10,7 +10,7 @@ from labctl.clients.execute import CommandResult, execute_command
 from labctl.clients.grammar import Command
 from labctl.clients.history import History
 from labctl.cluster.lab import OpenLab
-from labctl.cluster.status import candidates, verdict_phrase
+from labctl.cluster.status import candidates, verdict_text
 from labctl.config.selectors import select
 from labctl.errors import NO_MATCH, TIMED_OUT, LabError
 from labctl.events.lab_events import ClientDid
@@ -41,7 +41,7 @@ def select_nodes(lab: OpenLab, target: str | None) -> tuple[int, ...]:
         return select([target], candidates(views))
     serving = tuple(view.node.sid for view in views if view.serving)
     if not serving:
-        now = verdict_phrase(views, lab.changed_rule())
+        now = verdict_text(views, lab.changed_rule())
         raise LabError.of("data.nobody", NO_MATCH, now=now, lab=lab.suffix)
     return serving
 
@@ -56,7 +56,7 @@ def nodes_to_try(lab: OpenLab, target: str | None) -> tuple[int, ...]:
     return (*sids, *others)
 
 
-def exit_check(lab: OpenLab) -> Callable[[int], bool]:
+def exit_predicate(lab: OpenLab) -> Callable[[int], bool]:
     """Return a predicate: has the server process on a given port exited?"""
     nodes = nodes_by_port(lab)
     return lambda port: lab.condition(nodes[port]) == DOWN
@@ -91,7 +91,7 @@ def run_in_session(
 
 async def connect(lab: OpenLab, sids: Sequence[int], timeout_ms: int) -> Client:
     """Open a session, or explain why no server granted one."""
-    client = Client(0, addresses(lab, sids), History(), timeout_ms, exit_check(lab))
+    client = Client(0, addresses(lab, sids), History(), timeout_ms, exit_predicate(lab))
     try:
         await with_timeout(client.connect(), sids)
     except LabError as error:
@@ -127,7 +127,7 @@ async def run_command(
                 return await execute_command(client, command, nodes)
             except ConnectionLost:
                 if command.writes:
-                    record_unknown(
+                    record_unanswered(
                         lab, command, nodes.get(client.endpoint, 0), client_name
                     )
                     raise
@@ -168,7 +168,7 @@ def record_result(lab: OpenLab, result: CommandResult, client: str) -> None:
     lab.recorder.record(event)
 
 
-def record_unknown(lab: OpenLab, command: Command, node: int, client: str) -> None:
+def record_unanswered(lab: OpenLab, command: Command, node: int, client: str) -> None:
     """Record a request that got no answer."""
     now_ms = clock.now_ms()
     event = ClientDid(

@@ -13,7 +13,7 @@ from node.wire.client import Err, Op
 from node.wire.jute import INT, read_ustring
 from node.zxid import counter_of, epoch_of, show
 
-_MODES = ("plain", "ephemeral", "sequential", "both")  # by the flags of a create
+_CREATE_MODES = ("plain", "ephemeral", "sequential", "both")  # by the flags of a create
 _BINARY_SHOWN = 100  # characters
 ERROR_NAMES = {code: name for name, code in vars(Err).items() if isinstance(code, int)}
 
@@ -47,7 +47,7 @@ async def execute_command(
     if command.kind == "multi":
         call = await _multi(client, command)
     elif command.kind == "watch":
-        call = await _watch(client, command)
+        call = await _set_watch(client, command)
     else:
         call = await client.call(
             command.kind,
@@ -61,7 +61,7 @@ async def execute_command(
     return CommandResult(command, call, nodes.get(client.endpoint, 0), took_ms)
 
 
-async def _watch(client: Client, command: Command) -> Call:
+async def _set_watch(client: Client, command: Command) -> Call:
     """Set a watch on a znode's data (or creation), and on its children."""
     exists = await client.call("exists", command.path, watch=True)
     if not exists.err:
@@ -92,7 +92,7 @@ def _encode_multi_part(part: Command) -> bytes:
 def _multi_outcome(command: Command, body: bytes) -> tuple[int, str]:
     """Return a multi's first real error and its operation, or the created paths."""
     offset = 0
-    created = []
+    created_paths = []
     for part in command.parts:
         kind, _done, _err = wire.MULTI_HEADER.unpack_from(body, offset)
         offset += wire.MULTI_HEADER.size
@@ -103,10 +103,10 @@ def _multi_outcome(command: Command, body: bytes) -> tuple[int, str]:
                 return err, f"{part.kind} {part.path}"
         elif kind in (Op.CREATE, Op.CREATE2):
             path, offset = read_ustring(body, offset)
-            created.append(path or "")
+            created_paths.append(path or "")
         elif kind == Op.SET_DATA:
             offset += wire.STAT.size
-    return Err.OK, " ".join(created)
+    return Err.OK, " ".join(created_paths)
 
 
 # --- output ----------------------------------------------------------------------
@@ -123,7 +123,7 @@ def result_text(result: CommandResult) -> Text:
         "names": "  ".join(sorted(call.names)),
         "count": len(call.names),
         "version": call.stat.version if call.stat else 0,
-        "kind": Text(f"data.mode.{_MODES[command.flags]}"),
+        "kind": Text(f"data.mode.{_CREATE_MODES[command.flags]}"),
         "parts": len(command.parts),
         "stat": _format_stat(call),
     }

@@ -29,7 +29,7 @@ KINDS = {
     "watch": "watch",
 }
 WRITES = frozenset({"create", "set", "delete", "multi"})
-IN_MULTI = frozenset({"create", "set", "delete", "check"})
+MULTI_OPS = frozenset({"create", "set", "delete", "check"})
 _CREATE_FLAGS = {"e": EPHEMERAL, "s": SEQUENTIAL}
 
 
@@ -105,7 +105,7 @@ def _parse_multi(args: list[str], line: str) -> Command:
     if not parts:
         raise _usage_error("data.empty-multi")
     for part in parts:
-        if part.kind not in IN_MULTI:
+        if part.kind not in MULTI_OPS:
             raise _usage_error("data.not-in-multi", kind=part.kind, line=line)
     return Command("multi", parts[0].path, parts=parts)
 

@@ -10,8 +10,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
-WRITES = frozenset({"create", "set", "delete"})
-READS = frozenset({"get", "exists", "children"})
+WRITE_OPS = frozenset({"create", "set", "delete"})
+READ_OPS = frozenset({"get", "exists", "children"})
 EVENT_NAMES = {1: "created", 2: "deleted", 3: "changed", 4: "children"}
 
 
@@ -60,7 +60,7 @@ class Call(NamedTuple):
     @property
     def acknowledged(self) -> bool:
         """Whether this call is a write that was answered with success."""
-        return self.kind in WRITES and self.returned is not None and not self.err
+        return self.kind in WRITE_OPS and self.returned is not None and not self.err
 
 
 class Event(NamedTuple):
@@ -87,7 +87,7 @@ class History:
     @property
     def writes(self) -> list[Call]:
         """All writes, whatever their outcome."""
-        return [call for call in self.calls if call.kind in WRITES]
+        return [call for call in self.calls if call.kind in WRITE_OPS]
 
     @property
     def acknowledged(self) -> list[Call]:

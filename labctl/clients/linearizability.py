@@ -15,7 +15,7 @@ from collections import defaultdict
 from collections.abc import Callable, Hashable, Iterator, Sequence
 from typing import NamedTuple
 
-from labctl.clients.history import WRITES, Call, History
+from labctl.clients.history import WRITE_OPS, Call, History
 from node.wire.client import Err
 
 Znode = tuple[str, int] | None  # data and version; None: not there
@@ -46,29 +46,29 @@ def check(history: History) -> list[str]:
     """Return a message for each znode whose history is not linearizable."""
     return [
         f"no order explains the {len(operations)} calls on {path}"
-        for path, operations in sorted(by_znode(history).items())
+        for path, operations in sorted(operations_by_znode(history).items())
         if not is_linearizable(operations, None, step)
     ]
 
 
-def by_znode(history: History) -> dict[str, list[Operation]]:
+def operations_by_znode(history: History) -> dict[str, list[Operation]]:
     """Group the writes and write-then-read pairs by znode, where checkable."""
     writes_by_key = {(w.session, w.cxid): w for w in history.writes}
     operations: dict[str, list[Operation]] = defaultdict(list)
-    excluded: set[str | None] = set()
+    excluded_paths: set[str | None] = set()
     for call in history.calls:
         if call.flags:
-            excluded |= {call.path, call.value}  # sequential or ephemeral
+            excluded_paths |= {call.path, call.value}  # sequential or ephemeral
         if call.err in (Err.SESSION_EXPIRED, Err.SESSION_MOVED, Err.NOT_EMPTY):
             continue
         end = math.inf if call.returned is None else call.returned
-        if call.kind in WRITES:
+        if call.kind in WRITE_OPS:
             operations[call.path].append(Operation(call.called, end, call))
         elif call.behind and call.kind == "get" and end < math.inf:
             write = writes_by_key.get((call.session, call.behind))
             if write is not None and write.returned is not None:
                 operations[call.path].append(Operation(write.called, end, call))
-    return {path: ops for path, ops in operations.items() if path not in excluded}
+    return {path: ops for path, ops in operations.items() if path not in excluded_paths}
 
 
 def step(state: Znode, operation: Operation) -> Znode:

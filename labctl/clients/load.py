@@ -19,7 +19,7 @@ from typing import NamedTuple, TextIO
 from labctl.clients.background import running, start, status_file, stop_all
 from labctl.clients.client import Client, ConnectionLost
 from labctl.clients.endpoints import addresses, nodes_by_port
-from labctl.clients.history import READS, Call, History
+from labctl.clients.history import READ_OPS, Call, History
 from labctl.cluster.lab import OpenLab, open_lab
 from labctl.console.console import Console
 from labctl.console.results import Json, Result
@@ -110,7 +110,7 @@ def summary(history: History, seconds: float, nodes: dict[int, int]) -> LoadSumm
     return LoadSummary(
         seconds,
         len(history.acknowledged),
-        sum(call.kind in READS for call in answered),
+        sum(call.kind in READ_OPS for call in answered),
         sum(call.err != Err.OK for call in answered),
         len(history.unknown),
         max(gaps, default=0.0),
@@ -150,7 +150,7 @@ class _LoadRunner:
             first = number % len(endpoints)
             rotated_endpoints = endpoints[first:] + endpoints[:first]
             clients.append(Client(number, rotated_endpoints, self.history, SESSION_MS))
-        work = asyncio.create_task(self._work(clients))
+        work = asyncio.create_task(self._run_clients(clients))
         deadline = clock.monotonic() + self.plan.seconds
         self.last_ack = clock.monotonic()
         while not interrupted.is_set() and not work.done():
@@ -165,11 +165,11 @@ class _LoadRunner:
             await work
         await asyncio.gather(*(client.close_session() for client in clients))
 
-    async def _work(self, clients: list[Client]) -> None:
-        await self._prepare(clients[0])
+    async def _run_clients(self, clients: list[Client]) -> None:
+        await self._create_keys(clients[0])
         await asyncio.gather(*map(self._run_client, clients))
 
-    async def _prepare(self, client: Client) -> None:
+    async def _create_keys(self, client: Client) -> None:
         """Create the znodes, retrying when a reply is lost."""
         for path in (self.root, *map(self._key, range(KEY_COUNT))):
             while True:
@@ -236,7 +236,7 @@ class _LoadRunner:
         self.lab.console.pipe.flush()
 
 
-def in_background(lab: OpenLab, plan: LoadPlan) -> None:
+def start_in_background(lab: OpenLab, plan: LoadPlan) -> None:
     """Start the load as a background process, and print how to stop it."""
     limit = _FOREVER_S if math.isinf(plan.seconds) else plan.seconds
     before = {client.path for client in running(lab.folder)}

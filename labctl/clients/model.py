@@ -12,7 +12,7 @@ from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL
 from labctl.clients.history import Call, ZnodeStat
 from node.wire.client import Err
 
-View = tuple[str, ZnodeStat] | None  # data and stat; None: there is no such znode
+ZnodeView = tuple[str, ZnodeStat] | None  # data and stat; None: there is no such znode
 Result = tuple[int, str | None, ZnodeStat | None]  # err, path made, stat
 
 
@@ -21,7 +21,7 @@ class ZnodeHistory:
 
     def __init__(self) -> None:
         self.zxids: dict[str, list[int]] = defaultdict(list)
-        self.views: dict[str, list[View]] = defaultdict(list)
+        self.views: dict[str, list[ZnodeView]] = defaultdict(list)
         self.changes: dict[str, list[int]] = defaultdict(list)
         self.child_changes: dict[str, list[int]] = defaultdict(list)
         self.children: dict[str, list[tuple[int, str, bool]]] = defaultdict(list)
@@ -41,7 +41,7 @@ class ZnodeHistory:
             for index in range(max(first, 0), last + 1)
         )
 
-    def _matches(self, call: Call, view: View, until: int) -> bool:
+    def _matches(self, call: Call, view: ZnodeView, until: int) -> bool:
         if view is None or call.err:
             return view is None and call.err == Err.NO_NODE
         data, stat = view
@@ -51,8 +51,8 @@ class ZnodeHistory:
 
     def _names(self, call: Call, until: int) -> set[str]:
         changes = takewhile(lambda change: change[0] <= until, self.children[call.path])
-        latest = {name: exists for _, name, exists in changes}
-        return {name for name, exists in latest.items() if exists}
+        exists_by_name = {name: exists for _, name, exists in changes}
+        return {name for name, exists in exists_by_name.items() if exists}
 
 
 class Model:

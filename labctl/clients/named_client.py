@@ -29,7 +29,7 @@ from labctl.clients.endpoints import (
     addresses,
     nodes_by_port,
     record_result,
-    record_unknown,
+    record_unanswered,
 )
 from labctl.clients.execute import CommandResult, execute_command
 from labctl.clients.grammar import parse_command
@@ -42,8 +42,8 @@ from labctl.runtimes.base import wait_until
 from labctl.system import clock
 
 _POLL_S = 0.05
-_IDLE = "idle"
-_REQUESTED = "requested"
+_STAGE_IDLE = "idle"
+_STAGE_REQUESTED = "requested"
 
 
 class ClientSpec(NamedTuple):
@@ -62,10 +62,10 @@ def request(lab: OpenLab, spec: ClientSpec, line: str) -> CommandResult:
     path = status_path(lab.folder, NAMED_CLIENT, spec.name)
     if all(client.path != path for client in running(lab.folder)):
         start(lambda: _serve(spec), (__name__, json.dumps(spec)), Path(os.devnull))
-    elif stage_of(path) == _REQUESTED:
+    elif stage_of(path) == _STAGE_REQUESTED:
         raise LabError.of("data.client.busy", CONFLICT, name=spec.name)
     _wait_until_idle(path, spec)
-    set_stage(path, _REQUESTED, line=line)
+    set_stage(path, _STAGE_REQUESTED, line=line)
     _wait_until_idle(path, spec)
     result = json.loads(read_status(path)["result"])
     if result is None:
@@ -80,7 +80,7 @@ def request(lab: OpenLab, spec: ClientSpec, line: str) -> CommandResult:
 
 
 def _wait_until_idle(path: Path, spec: ClientSpec) -> None:
-    if not wait_until(lambda: stage_of(path) == _IDLE, TIMEOUT_S, _POLL_S):
+    if not wait_until(lambda: stage_of(path) == _STAGE_IDLE, TIMEOUT_S, _POLL_S):
         nodes = tuple(spec.sids)
         raise LabError.of("data.silent", TIMED_OUT, nodes=nodes, limit=f"{TIMEOUT_S:g}")
 
@@ -90,18 +90,18 @@ async def _serve(spec: ClientSpec) -> None:
     lab = open_lab(spec.lab, Console("en"))
     client = Client(0, addresses(lab, spec.sids), History(), spec.timeout_ms)
     with status_file(lab.folder, NAMED_CLIENT, spec.name, spec.name) as path:
-        set_stage(path, _IDLE)
-        sending: asyncio.Task[None] | None = None
+        set_stage(path, _STAGE_IDLE)
+        send_task: asyncio.Task[None] | None = None
         while path.exists():
-            if sending is None or sending.done():
-                if stage_of(path) == _REQUESTED:
-                    sending = asyncio.create_task(_send(lab, client, spec.name, path))
+            if send_task is None or send_task.done():
+                if stage_of(path) == _STAGE_REQUESTED:
+                    send_task = asyncio.create_task(_send(lab, client, spec.name, path))
                 elif client.session and client.writer is None:
                     with contextlib.suppress(TimeoutError):
                         await client.try_next_server()
             await asyncio.sleep(_POLL_S)
-        if sending is not None:
-            sending.cancel()
+        if send_task is not None:
+            send_task.cancel()
         await client.close()
 
 
@@ -112,12 +112,12 @@ async def _send(lab: OpenLab, client: Client, name: str, path: Path) -> None:
     try:
         answer = await execute_command(client, command, nodes)
     except (ConnectionLost, TimeoutError):
-        record_unknown(lab, command, nodes.get(client.endpoint, 0), name)
+        record_unanswered(lab, command, nodes.get(client.endpoint, 0), name)
     else:
         record_result(lab, answer, name)
         result = (answer.call, answer.node, answer.took_ms)
     session = session_name(client.session)
-    set_stage(path, _IDLE, result=json.dumps(result), session=session)
+    set_stage(path, _STAGE_IDLE, result=json.dumps(result), session=session)
 
 
 if __name__ == "__main__":

@@ -10,7 +10,7 @@ from typing import Any
 from labctl.clients.endpoints import run_command, run_in_session
 from labctl.clients.execute import CommandResult
 from labctl.clients.grammar import Command
-from labctl.clients.history import READS, Call, ZnodeStat
+from labctl.clients.history import READ_OPS, Call, ZnodeStat
 from labctl.cluster.lab import OpenLab
 from labctl.errors import LabError
 from labctl.system import clock
@@ -18,11 +18,11 @@ from node.wire.client import Err
 
 
 def inspect_znodes(
-    lab: OpenLab, sid: int, path: str, *, deep: bool = False
+    lab: OpenLab, sid: int, path: str, *, recursive: bool = False
 ) -> dict[str, Any] | None:
     """Return the node's zxid and its znodes by path; None if it cannot be asked."""
     try:
-        return dict(lab.admin.send(sid, "glance", {"path": path, "deep": deep}))
+        return dict(lab.admin.send(sid, "glance", {"path": path, "deep": recursive}))
     except LabError:
         return None
 
@@ -30,7 +30,7 @@ def inspect_znodes(
 def read(lab: OpenLab, sid: int, command: Command) -> CommandResult | None:
     """Run a read on one node; None if the node does not reply."""
     start_s = clock.monotonic()
-    state = inspect_znodes(lab, sid, command.path) if command.kind in READS else None
+    state = inspect_znodes(lab, sid, command.path) if command.kind in READ_OPS else None
     if state is not None:
         call = _as_call(command, state, start_s)
         return CommandResult(command, call, sid, (clock.monotonic() - start_s) * 1000)

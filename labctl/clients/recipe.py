@@ -28,7 +28,7 @@ _BARS_MAX = 12
 _BAR_CELLS = 40
 
 
-class _Round:
+class _LockRound:
     """One round of the recipe, in which each client takes the lock once."""
 
     def __init__(self, lab: OpenLab, count: int) -> None:
@@ -42,23 +42,23 @@ class _Round:
         self.wakeups = [asyncio.Event() for _ in self.clients]  # set by a notification
         self.waiting: dict[int, str] = {}  # the path that each client watches
         self.remaining = count  # clients that have not held the lock yet
-        self.holders = self.most_inside = 0
+        self.holder_count = self.most_inside = 0
         self.woken: list[int] = []  # the notifications after each release
         for client in self.clients:
             client.on_event = self._on_event
 
-    async def run(self, *, good: bool) -> "LockCost":
+    async def run(self, *, use_queue: bool) -> "LockCost":
         """Let each client acquire and release the lock once."""
         try:
             await asyncio.gather(*(client.connect() for client in self.clients))
             await self.clients[0].call("create", self.root)
-            take_lock = self._queued_lock if good else self._naive_lock
+            take_lock = self._queued_lock if use_queue else self._naive_lock
             await asyncio.gather(*map(take_lock, self.clients))
             await self.clients[0].call("delete", self.root)
         finally:
             await asyncio.gather(*(client.close_session() for client in self.clients))
         requests = sum(call.kind != "ping" for call in self.history.calls)
-        how = "good" if good else "bad"
+        how = "good" if use_queue else "bad"
         return LockCost(how, tuple(self.woken), requests, self.most_inside)
 
     def _on_event(self, event: Event) -> None:
@@ -87,23 +87,23 @@ class _Round:
 
     async def _wait_for(self, client: Client, path: str) -> None:
         """Wait until the znode is deleted; return at once if it does not exist."""
-        deleted = self.wakeups[client.number]
-        deleted.clear()
+        deleted_event = self.wakeups[client.number]
+        deleted_event.clear()
         reply = await client.call("get", path, watch=True)
         if reply.err == Err.NO_NODE:
             return
-        if not deleted.is_set():
+        if not deleted_event.is_set():
             self.waiting[client.number] = path
-        await deleted.wait()
+        await deleted_event.wait()
 
     async def _hold_lock(self, client: Client, path: str) -> None:
-        self.holders += 1
-        self.most_inside = max(self.most_inside, self.holders)
+        self.holder_count += 1
+        self.most_inside = max(self.most_inside, self.holder_count)
         self.remaining -= 1
         while len(self.waiting) < self.remaining:  # noqa: ASYNC110 (two sides change it)
             await asyncio.sleep(_POLL_S)
         await asyncio.sleep(_SETTLE_S)
-        self.holders -= 1
+        self.holder_count -= 1
         self.woken.append(0)
         # The next holder must wait for these, however late their notifications arrive.
         self.waiting = {n: other for n, other in self.waiting.items() if other != path}
@@ -112,9 +112,9 @@ class _Round:
             await asyncio.sleep(_SETTLE_S)
 
 
-def lock(lab: OpenLab, count: int, *, good: bool) -> "LockCost":
+def lock(lab: OpenLab, count: int, *, use_queue: bool) -> "LockCost":
     """Run one round of a lock recipe, and measure its cost."""
-    work = _Round(lab, count).run(good=good)
+    work = _LockRound(lab, count).run(use_queue=use_queue)
     cost = clock.run(with_timeout(work, lab.topology.sids, 15 + count * 0.5))
     total = sum(cost.woken)
     event = RecipeDone(

@@ -20,7 +20,7 @@ from node.wire.jute import pack
 
 CONFIG_PATH = "/zookeeper/config"  # the znode that lists the members
 LIMIT_S = 30.0
-_RETRY_S = 0.1
+_RETRY_DELAY_S = 0.1
 _TRANSIENT_ERRORS = (  # a retry may succeed
     Err.NEW_CONFIG_NO_QUORUM,
     Err.RECONFIG_IN_PROGRESS,
@@ -36,7 +36,7 @@ class Members(NamedTuple):
     roles: Mapping[int, str]  # participant | observer, by sid
 
 
-def members(lab: OpenLab, sids: Sequence[int]) -> Members:
+def read_members(lab: OpenLab, sids: Sequence[int]) -> Members:
     """Read the ensemble's active configuration from one of these nodes."""
     return run_in_session(
         lab, sids, lambda client: with_timeout(_read_config(client), sids)
@@ -75,7 +75,7 @@ async def _reconfigure(
                     continue
                 if err and err not in _TRANSIENT_ERRORS:
                     break
-                await asyncio.sleep(_RETRY_S if err else 0)
+                await asyncio.sleep(_RETRY_DELAY_S if err else 0)
     name = ERROR_NAMES.get(err, str(err))
     reason = text_or_literal(f"reconfig.err.{name}", name)
     code = TIMED_OUT if err in _TRANSIENT_ERRORS else ASKED_FALSE

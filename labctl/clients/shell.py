@@ -25,7 +25,7 @@ from labctl.i18n.text import Text
 from labctl.system import clock
 from labctl.system.home import home
 
-_SESSION_MS = 30_000
+_SESSION_TIMEOUT_MS = 30_000
 
 
 def shell(
@@ -35,23 +35,23 @@ def shell(
     sids = nodes_to_try(lab, node)
     interactive = sys.stdin.isatty() and lab.console.out.is_terminal
     with clock.current().runner() as run:
-        client = run(connect(lab, sids, _SESSION_MS))
+        client = run(connect(lab, sids, _SESSION_TIMEOUT_MS))
         client.on_event = lambda event: _print_event(lab, event)
         sid = nodes_by_port(lab).get(client.endpoint, 0)
         if interactive:
             params = {"node": sid, "timeout": client.timeout_ms}
             lab.console.print(Text("data.sh.hello", params))
         try:
-            with _history() if interactive else contextlib.nullcontext():
+            with _readline_history() if interactive else contextlib.nullcontext():
                 lines = _prompt_lines(f"n{sid}> ") if interactive else sys.stdin
-                succeeded = []
+                outcomes = []
                 for line in _commands(lines):
                     if on_line:
                         on_line(line)
-                    succeeded.append(_run_line(lab, run, client, line))
+                    outcomes.append(_run_line(lab, run, client, line))
         finally:
             run(client.close_session())
-    return DONE if all(succeeded) else ASKED_FALSE
+    return DONE if all(outcomes) else ASKED_FALSE
 
 
 def _run_line(lab: OpenLab, run: clock.Runner, client: Client, line: str) -> bool:
@@ -100,7 +100,7 @@ def _prompt_lines(prompt: str) -> Iterator[str]:
 
 
 @contextlib.contextmanager
-def _history() -> Iterator[None]:
+def _readline_history() -> Iterator[None]:
     """Load and save the input history, if the platform has readline."""
     try:
         readline = import_module("readline")

@@ -52,7 +52,7 @@ class Tree(Result):
 def fetch(lab: OpenLab, node: str | None, root: str) -> Tree:
     """Read the subtree at `root` from the selected node."""
     sid = select_nodes(lab, node)[0]
-    reply = inspect_znodes(lab, sid, root, deep=True)
+    reply = inspect_znodes(lab, sid, root, recursive=True)
     if reply is None:
         return run_in_session(
             lab, [sid], lambda client: with_timeout(_walk(client, sid, root), [sid])

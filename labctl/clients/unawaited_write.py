@@ -32,7 +32,7 @@ from labctl.clients.endpoints import (
     addresses,
     nodes_by_port,
     record_result,
-    record_unknown,
+    record_unanswered,
 )
 from labctl.clients.execute import execute_command
 from labctl.clients.grammar import parse_command
@@ -43,7 +43,7 @@ from labctl.system import clock
 from node.zxid import show
 
 _POLL_S = 0.1
-_GIVE_UP_S = 3600.0  # without any server: the lab will not come back
+_GIVE_UP_AFTER_S = 3600.0  # without any server: the lab will not come back
 
 
 class WriteSpec(NamedTuple):
@@ -106,7 +106,7 @@ async def _keep_alive(
     """
     session = client.session
     deadline = clock.monotonic() + seconds
-    give_up_at = clock.monotonic() + _GIVE_UP_S
+    give_up_at = clock.monotonic() + _GIVE_UP_AFTER_S
     while clock.monotonic() < deadline and should_continue():
         if client.writer is None:
             if clock.monotonic() > give_up_at:
@@ -115,7 +115,7 @@ async def _keep_alive(
                 async with asyncio.timeout(max(1.0, client.timeout_ms / 3000)):
                     await client.connect()
         else:
-            give_up_at = clock.monotonic() + _GIVE_UP_S
+            give_up_at = clock.monotonic() + _GIVE_UP_AFTER_S
         if client.session not in (session, 0):  # it expired; nobody asked for another
             await client.close_session()
             return False
@@ -129,7 +129,7 @@ async def _send(lab: OpenLab, client: Client, spec: WriteSpec) -> None:
     try:
         result = await execute_command(client, command, nodes_by_port(lab))
     except (ConnectionLost, asyncio.CancelledError):
-        record_unknown(lab, command, spec.node, "async")
+        record_unanswered(lab, command, spec.node, "async")
         return
     record_result(lab, result, "async")
 

@@ -10,7 +10,7 @@ from bisect import bisect_left, bisect_right
 from collections import Counter, defaultdict, deque
 from collections.abc import Iterable, Iterator
 
-from labctl.clients.history import READS, Call, Event, History
+from labctl.clients.history import READ_OPS, Call, Event, History
 from labctl.clients.model import Model, ZnodeHistory
 from node.wire.client import Err, EventType, Op
 from node.wire.txn import TxnHeader
@@ -27,9 +27,9 @@ TxnsByRequest = dict[tuple[int, int], list[TxnHeader]]  # by session and cxid
 Writes = list[tuple[int, Call, int]]  # zxid, write, type in the log
 
 
-def check(history: History, final: Iterable[TxnHeader]) -> list[str]:
+def check(history: History, final_txns: Iterable[TxnHeader]) -> list[str]:
     """Return a message for each violation; none if the history is correct."""
-    txns = sorted(final, key=lambda txn: txn.zxid)
+    txns = sorted(final_txns, key=lambda txn: txn.zxid)
     logged: TxnsByRequest = defaultdict(list)
     for txn in txns:
         if txn.type > 0 or txn.type == Op.ERROR:
@@ -53,14 +53,14 @@ def _ordered_writes(history: History, logged: TxnsByRequest) -> Writes:
 
     A reply takes precedence over the log; rule 7 checks that the two agree.
     """
-    ordered = []
+    ordered_writes = []
     for write in history.writes:
         txns = logged.get((write.session, write.cxid))
         if write.returned is not None:
-            ordered.append((write.zxid, write, txns[-1].type if txns else 0))
+            ordered_writes.append((write.zxid, write, txns[-1].type if txns else 0))
         elif txns:
-            ordered.append((txns[-1].zxid, write, txns[-1].type))
-    return sorted(ordered, key=lambda item: item[0])
+            ordered_writes.append((txns[-1].zxid, write, txns[-1].type))
+    return sorted(ordered_writes, key=lambda item: item[0])
 
 
 def _check_distinct(writes: Writes) -> Iterator[str]:
@@ -119,7 +119,7 @@ def _check_reads(calls: list[Call], znodes: ZnodeHistory) -> Iterator[str]:
     """Rule 4: a read returns a state between the session's last zxid and its own."""
     highest = 0
     for call in calls:
-        if call.kind in READS and not znodes.explains_read(call, highest):
+        if call.kind in READ_OPS and not znodes.explains_read(call, highest):
             yield (
                 f"rule 4: {_name(call)} saw {call.value!r} {call.stat} err {call.err},"
                 f" true at no zxid in 0x{highest:x}..0x{call.zxid:x}"
@@ -188,8 +188,8 @@ def _check_durability(history: History, logged: TxnsByRequest) -> Iterator[str]:
             yield f"rule 7: {_name(write)}, answered at 0x{write.zxid:x}, is lost"
         elif write.zxid not in zxids:
             yield f"rule 7: {_name(write)} was answered at 0x{write.zxid:x}, is another"
-    requested = {(write.session, write.cxid) for write in history.writes}
-    for session, cxid in logged.keys() - requested:
+    request_ids = {(write.session, write.cxid) for write in history.writes}
+    for session, cxid in logged.keys() - request_ids:
         yield f"rule 7: nobody asked for 0x{session:x}/{cxid}"
 
 

@@ -20,7 +20,7 @@ QUERY_TIMEOUT_S = 1.0  # read-only commands give up quickly
 STARTUP_S = 30.0  # how long a new process may take to open its AdminServer
 _POLL_S = 0.05
 LAB = "quorumlab"  # our own command, which ZooKeeper does not have
-_BODY_MAX = 1 << 20
+_BODY_BYTES_MAX = 1 << 20
 # The first release's names for these kinds; its servers may still be running.
 _LEGACY_KINDS = {"active": "standing", "link-faults": "gates", "node-faults": "ills"}
 _UNKNOWN_COMMAND_REPLIES = (b"Unknown command", b"only GET is understood here")
@@ -30,7 +30,7 @@ _UNKNOWN_COMMAND_REPLIES = (b"Unknown command", b"only GET is understood here")
 Exchange = Callable[[Node, float, tuple[str, str], bytes, str], tuple[int, bytes]]
 
 
-def exchange_of(runtime: Runtime) -> Exchange:
+def transport_of(runtime: Runtime) -> Exchange:
     """Return the function that sends HTTP requests to this runtime's nodes."""
     return getattr(runtime, "exchange", over_tcp)
 
@@ -67,7 +67,7 @@ def over_tcp(
                 status = event.status_code
             elif isinstance(event, h11.Data):
                 reply += event.data
-                if len(reply) > _BODY_MAX:
+                if len(reply) > _BODY_BYTES_MAX:
                     raise h11.RemoteProtocolError("more than 1 MiB")
             elif isinstance(event, h11.EndOfMessage | h11.ConnectionClosed):
                 return status, reply

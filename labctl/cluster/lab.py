@@ -7,9 +7,9 @@ from pathlib import Path
 from shutil import disk_usage, rmtree
 from typing import TYPE_CHECKING, Any
 
-from labctl.cluster.admin import AdminClient, exchange_of
+from labctl.cluster.admin import AdminClient, transport_of
 from labctl.cluster.spent_faults import full_disk, remaining_faults, remove_used_up
-from labctl.cluster.status import NodeView, candidates, look, verdict, verdict_phrase
+from labctl.cluster.status import NodeView, candidates, look, verdict, verdict_text
 from labctl.config.fault_ledger import Ledger, token
 from labctl.config.selectors import select
 from labctl.config.topology import Topology, load, save, traits
@@ -116,7 +116,7 @@ class OpenLab:
             self.topology,
             token(self.folder),
             lambda sid: self.condition(sid) == UP,
-            exchange_of(self.runtime),
+            transport_of(self.runtime),
         )
 
     def tails(self) -> "Tails":
@@ -183,10 +183,10 @@ class OpenLab:
     def conclude(self) -> list[NodeView]:
         """Print the quorum status and a next step; return the nodes' status."""
         views = self.look()
-        self.console.print(verdict_phrase(views, self.changed_rule()))
+        self.console.print(verdict_text(views, self.changed_rule()))
         if disk_message := self.full_disk(views):
             self.console.print(disk_message)
-        self.console.print(self._next_step(views))
+        self.console.print(self._next_step_hint(views))
         return views
 
     def full_disk(self, views: Sequence[NodeView]) -> Text | None:
@@ -209,7 +209,7 @@ class OpenLab:
     record_verb = record_command
     screen = property(lambda self: self.console)
 
-    def _next_step(self, views: list[NodeView]) -> Text:
+    def _next_step_hint(self, views: list[NodeView]) -> Text:
         down_sids = [view.node.sid for view in views if not view.up]
         paused = [v.node.sid for v in views if v.run.condition == PAUSED]
         params = {
@@ -254,7 +254,7 @@ def open_lab(name: str, console: Console) -> OpenLab:
 
 
 @contextmanager
-def changing(name: str, command: str, console: Console) -> Iterator[OpenLab]:
+def open_for_change(name: str, command: str, console: Console) -> Iterator[OpenLab]:
     """Open and lock a lab for a command that changes it.
 
     Once its change is made, a command may call `lab.changed()` to unlock early.

@@ -37,7 +37,7 @@ from node.events import (
     decode,
 )
 
-_REORDER_MS = 60.0  # a slower stream may still deliver earlier events
+_REORDER_WINDOW_MS = 60.0  # a slower stream may still deliver earlier events
 _POLL_S = 0.02
 _LIVENESS_CHECK_S = 0.25
 
@@ -88,7 +88,7 @@ class EventMonitor:
         self.before = start.views  # the nodes' status at the start
         self.hooks = hooks
         self.cluster = start.cluster
-        self.buffer = ReorderBuffer(_REORDER_MS)
+        self.buffer = ReorderBuffer(_REORDER_WINDOW_MS)
         self.expected = {view.node.sid for view in start.views if view.up}  # to run
         self.elections = 0  # how many times a voter began to vote
         self.losses: dict[int, Record] = {}  # the first that each node reported
@@ -97,7 +97,7 @@ class EventMonitor:
     def note(self, sid: int, what: Text, why: Text | None = None) -> None:
         """Narrate an action of this command, after all earlier events."""
         self._read()
-        self._release(float("inf"))
+        self._release_records(float("inf"))
         now_ms = clock.now_ms()
         self.hooks.show(Line(now_ms, sid, STORY, what, why, turning=True), None)
 
@@ -114,20 +114,20 @@ class EventMonitor:
         LabError if the lab is removed meanwhile.
         """
         deadline = clock.monotonic() + limit_s
-        since_s: float | None = None
+        stable_since_s: float | None = None
         while True:
             self._read()
-            self._release(clock.now_ms())
+            self._release_records(clock.now_ms())
             if self.hooks.is_gone():
                 raise LabError.of("lab.gone", CONFLICT, lab=self.lab)
             self._check_liveness()
             now = clock.monotonic()
             if not done(self.cluster):
-                since_s = None
-            elif since_s is None:
-                since_s = now
-            if since_s is not None and now - since_s >= stable_s:
-                self._release(float("inf"))
+                stable_since_s = None
+            elif stable_since_s is None:
+                stable_since_s = now
+            if stable_since_s is not None and now - stable_since_s >= stable_s:
+                self._release_records(float("inf"))
                 if done(self.cluster):
                     return True
             if now > deadline:
@@ -166,11 +166,11 @@ class EventMonitor:
                 [record for record in ours if not self.start.includes(record)]
             )
 
-    def _release(self, now_ms: float) -> None:
+    def _release_records(self, now_ms: float) -> None:
         for record in self.buffer.release(now_ms):
             line = narrate(self.cluster, record)
             if line is not None and self.hooks.java is not None:
-                line = self.hooks.java.with_logs(line, self.cluster, record)
+                line = self.hooks.java.attach_log_lines(line, self.cluster, record)
             peer = self.cluster.peers.get(record.node)
             if isinstance(record.event, ElectionStarted) and peer and peer.voter:
                 self.elections += 1
@@ -206,8 +206,8 @@ def eventless_peers(
     """Return the state of nodes without event streams; no reply means LOOKING."""
     peers = state_from_views(topology, views).peers
     polled = (view for view in views if view.answer is None or not view.answer.lab)
-    silent = {view.node.sid: peers[view.node.sid] for view in polled}
-    return {s: p._replace(state=p.state or LOOKING) for s, p in silent.items()}
+    polled_peers = {view.node.sid: peers[view.node.sid] for view in polled}
+    return {s: p._replace(state=p.state or LOOKING) for s, p in polled_peers.items()}
 
 
 def state_from_views(topology: Topology, views: Sequence[NodeView]) -> ClusterState:

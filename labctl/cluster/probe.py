@@ -13,8 +13,8 @@ from labctl.cluster.admin import LAB, QUERY_TIMEOUT_S, Exchange, fetch_json, ove
 from labctl.config.topology import Node
 from node.zxid import counter_of, epoch_of
 
-_BODY_MAX = 1 << 20
-_STATES = {"leader": "LEADING", "follower": "FOLLOWING", "observer": "OBSERVING"}
+_BODY_BYTES_MAX = 1 << 20
+_STATE_BY_MODE = {"leader": "LEADING", "follower": "FOLLOWING", "observer": "OBSERVING"}
 
 
 class NodeAnswer(NamedTuple):
@@ -55,7 +55,7 @@ def query_srvr(node: Node, limit_s: float = QUERY_TIMEOUT_S) -> NodeAnswer | Non
         with socket.create_connection((node.host, node.client), limit_s) as connection:
             connection.sendall(b"srvr")
             with connection.makefile("rb") as answer:
-                text = answer.read(_BODY_MAX).decode("utf-8", "replace")
+                text = answer.read(_BODY_BYTES_MAX).decode("utf-8", "replace")
     except OSError:
         return None
     mode = re.search(r"^Mode: (\w+)", text, re.MULTILINE)
@@ -63,7 +63,7 @@ def query_srvr(node: Node, limit_s: float = QUERY_TIMEOUT_S) -> NodeAnswer | Non
     if mode is not None and zxid is not None:
         last = int(zxid[1], 16)
         return NodeAnswer(
-            state=_STATES.get(mode[1], "LOOKING"),
+            state=_STATE_BY_MODE.get(mode[1], "LOOKING"),
             phase="broadcast",
             epoch=epoch_of(last),
             zxid=last,

@@ -18,9 +18,9 @@ from labctl.system.home import home
 
 def recovered(name: str, folder: Path) -> Topology | None:
     """Recreate a lab's state folder; None if none of its resources remain."""
-    for search in (_read_from_engine, _read_from_kubernetes):
+    for read_topology in (_read_from_engine, _read_from_kubernetes):
         try:
-            topology, token = search(name, folder)
+            topology, token = read_topology(name, folder)
         except (LabError, ValueError, KeyError, TypeError):
             continue  # no engine, or nothing of this lab
         if token:

@@ -121,10 +121,10 @@ def remove(resource: Resource) -> None:
 
 def _processes() -> Iterator[Resource]:
     """Yield the processes that run …/labs/NAME/nN/zoo.cfg."""
-    for pid, config, boot, ours in nodes():
+    for pid, config, boot_id, ours in nodes():
         folder = Path(config).parent.parent
         if folder.parent.name == "labs":
-            yield Resource("process", str(pid), folder.name, str(folder), boot, ours)
+            yield Resource("process", str(pid), folder.name, str(folder), boot_id, ours)
 
 
 def _incomplete_folders() -> Iterator[Resource]:
@@ -164,7 +164,7 @@ def _in_use(resource: Resource) -> bool:
     if topology is None:
         return False
     if resource.kind == "process":
-        return resource.boot in ("", *_recorded_boots(resource))
+        return resource.boot in ("", *_recorded_boot_ids(resource))
     return topology.runtime in CONTAINERS
 
 
@@ -188,7 +188,7 @@ def _kube_resources(lab: str) -> list[Resource]:
     ]
 
 
-def _recorded_boots(resource: Resource) -> Iterator[str]:
+def _recorded_boot_ids(resource: Resource) -> Iterator[str]:
     """Yield the boot nonces (per-start process ids) saved in the lab's folder."""
     for path in Path(resource.folder).glob("n*/run.json"):
         with contextlib.suppress(OSError, ValueError, KeyError, TypeError):

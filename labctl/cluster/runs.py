@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from labctl.cluster.lab import OpenLab, open_lab
 from labctl.console.console import Console
-from labctl.errors import NO_MATCH, USAGE, LabError, newer_format
+from labctl.errors import NO_MATCH, USAGE, LabError, newer_format_error
 from labctl.events.lab_events import NodeEnded
 from labctl.events.recorder import FILE, LAB
 from labctl.events.recording import Parser, Recording, parse
@@ -78,7 +78,7 @@ def write(path: Path, records: tuple[Record, ...]) -> None:
         file.writelines(encode(record) + "\n" for record in records)
 
 
-def saved_ms(path: Path) -> float:
+def saved_at_ms(path: Path) -> float:
     """Return when a recording was saved, even if its file was copied since.
 
     The gzip header's time is in whole seconds; mtime is finer, but a copy resets it.
@@ -120,7 +120,7 @@ def find(
         return load(path)
     if name in lab_names():
         return current_recording(open_lab(name, console))
-    return _by_id(name)
+    return _load_by_id(name)
 
 
 def load(path: Path) -> Recording:
@@ -133,7 +133,7 @@ def load(path: Path) -> Recording:
         params = {"path": path, "why": str(error)}
         raise LabError.of("run.unreadable", NO_MATCH, _HINT_KEY, **params) from error
     if (version := _version(lines)) > SCHEMA_VERSION:
-        raise newer_format(path, version, SCHEMA_VERSION)
+        raise newer_format_error(path, version, SCHEMA_VERSION)
     recording = parse(run_id(path), lines)
     if not recording.records:
         raise LabError.of("run.empty", NO_MATCH, _HINT_KEY, path=path)
@@ -162,21 +162,21 @@ def summaries(console: Console) -> tuple[list[RecordingSummary], dict[str, Text]
     Unreadable recordings are returned separately, each with the reason.
     """
     rows: list[RecordingSummary] = []
-    unreadable: dict[str, Text] = {}
+    errors_by_name: dict[str, Text] = {}
     for path in saved_paths():
         try:
             rows.append(_summary(load(path), str(path)))
         except LabError as error:
-            unreadable[run_id(path)] = error.message
+            errors_by_name[run_id(path)] = error.message
     for name in lab_names():
         try:
             recording = current_recording(open_lab(name, console))
         except LabError as error:
-            unreadable[name] = error.message
+            errors_by_name[name] = error.message
             continue
         if recording.records:
             rows.append(_summary(recording, ""))
-    return rows, unreadable
+    return rows, errors_by_name
 
 
 def current_recording(lab: OpenLab, parser: Parser | None = None) -> Recording:
@@ -216,18 +216,18 @@ def follow(
 
 def _unrecorded_exits(lab: OpenLab, recording: Recording) -> Iterator[Record]:
     """Yield a synthetic exit record for each down node that recorded no exit."""
-    alive: set[int] = set()
+    running_sids: set[int] = set()
     for record in recording.records:
         match record.event:
             case NodeStarted():
-                alive.add(record.node)
+                running_sids.add(record.node)
             case NodeStopped():
-                alive.discard(record.node)
+                running_sids.discard(record.node)
             case NodeEnded(sid=sid):
-                alive.discard(sid)
+                running_sids.discard(sid)
             case _:
                 pass
-    for sid in lab.nodes(DOWN, among=sorted(alive)):
+    for sid in lab.nodes(DOWN, among=sorted(running_sids)):
         end = NodeEnded(sid, "died")
         yield recording.records[-1]._replace(
             id=f"{LAB}.seen.{sid}", node=LAB, cause=(), src="", event=end
@@ -244,7 +244,7 @@ def _summary(recording: Recording, file: str) -> RecordingSummary:
     )
 
 
-def _by_id(name: str) -> Recording:
+def _load_by_id(name: str) -> Recording:
     paths = [path for path in saved_paths() if run_id(path).startswith(name)]
     if len(paths) > 1:
         ids = tuple(map(run_id, paths))

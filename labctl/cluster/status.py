@@ -4,7 +4,7 @@ from collections.abc import Iterable, Sequence
 from typing import NamedTuple
 
 from labctl.cluster import probe
-from labctl.cluster.admin import TIMEOUT_S, exchange_of
+from labctl.cluster.admin import TIMEOUT_S, transport_of
 from labctl.config.selectors import SelectableNode, select
 from labctl.config.topology import Node, Topology, traits
 from labctl.console.results import NodeStatus, Status
@@ -76,7 +76,7 @@ def _query_node(topology: Topology, node: Node, runtime: Runtime) -> NodeView:
         return NodeView(node, run, None)
     if node.sid in topology.java and run.condition == UP:
         return NodeView(node, run, probe.query_srvr(node, TIMEOUT_S))  # a cold JVM
-    answer = probe.query_admin(node, exchange_of(runtime))
+    answer = probe.query_admin(node, transport_of(runtime))
     if not traits(topology.runtime).has_ports:
         return NodeView(node, run, answer)
     if run.condition == DOWN:
@@ -123,7 +123,7 @@ def verdict(views: Sequence[NodeView]) -> LabVerdict:
     return LabVerdict(largest_group, voters, majority.need)
 
 
-def verdict_phrase(
+def verdict_text(
     views: Sequence[NodeView], rule: QuorumRuleChanged | None = None
 ) -> Text:
     """Describe the quorum in one line, with how to restore it if it is lost."""
@@ -136,21 +136,21 @@ def verdict_phrase(
         "leader": status.leader,
         "epoch": status.epoch,
         "down": stopped,
-        "short": (short := status.need - len(status.voters) + len(stopped)),
+        "short": (shortfall := status.need - len(status.voters) + len(stopped)),
     }
-    key = "verdict.start" if short > 0 else "verdict.no"
+    key = "verdict.start" if shortfall > 0 else "verdict.no"
     quorum = Text("verdict.yes" if status.quorum else key, params)
     rule = Quorum(status.voters, groups_of(views)).active_rule(rule)
     if rule and not status.quorum:  # a planted bug changed the quorum rule
         serving = sum(view.serving for view in views if view.node.voter)
-        short = rule.need - len(status.voters) + len(stopped)
-        if short > 0:
+        shortfall = rule.need - len(status.voters) + len(stopped)
+        if shortfall > 0:
             key = "verdict.start.changed-rule"
         elif serving > len(status.serving):
             key = "verdict.split.changed-rule"
         else:
             key = "verdict.no.changed-rule"
-        counts = {"have": serving, "most": len(status.serving), "short": short}
+        counts = {"have": serving, "most": len(status.serving), "short": shortfall}
         quorum = Text(key, {**params, **counts, "rule": rule_text(rule)})
     leaders = tuple(v.node.sid for v in views if v.serving and v.state == LEADING)
     if len(leaders) > 1:
@@ -158,7 +158,7 @@ def verdict_phrase(
     return quorum
 
 
-def connect_phrase(topology: Topology) -> Text:
+def connect_text(topology: Topology) -> Text:
     """Return the text that shows how to connect a client to the lab."""
     if not traits(topology.runtime).has_ports:
         return Text("sim.connect")

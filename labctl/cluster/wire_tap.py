@@ -3,13 +3,13 @@
 from contextlib import suppress
 
 from labctl.cluster.admin import AdminClient
-from labctl.config.fault_ledger import TAP_MS, is_wire_watched
+from labctl.config.fault_ledger import TAP_DURATION_MS, is_wire_watched
 from labctl.errors import LabError
 from labctl.runtimes.base import UP, Runtime
 from labctl.system import clock
 
-_RENEW_S = 1.0
-_RETRY_S = 0.1
+_RENEW_INTERVAL_S = 1.0
+_RETRY_DELAY_S = 0.1
 
 
 class Wiretap:
@@ -19,20 +19,20 @@ class Wiretap:
         # Retry later rather than wait for a node: the other taps would expire.
         self.admin = AdminClient(admin.topology, admin.token, exchange=admin.exchange)
         self.runtime = runtime
-        self.due_s: dict[int, float] = {}
+        self.renew_at_s: dict[int, float] = {}
         self.next_mark_s = 0.0
 
     def renew(self) -> None:
         """Renew capture on nodes where it is about to expire, or was not confirmed."""
         now_s = clock.monotonic()
         if now_s >= self.next_mark_s:
-            self.next_mark_s = now_s + _RENEW_S
+            self.next_mark_s = now_s + _RENEW_INTERVAL_S
             is_wire_watched(self.runtime.folder, now=True)
         for sid in self.admin.topology.sids:
-            if now_s < self.due_s.get(sid, 0.0):
+            if now_s < self.renew_at_s.get(sid, 0.0):
                 continue
-            self.due_s[sid] = now_s + _RETRY_S
+            self.renew_at_s[sid] = now_s + _RETRY_DELAY_S
             if self.runtime.run(sid).condition == UP:
                 with suppress(LabError):
-                    self.admin.send(sid, "tap", {"for_ms": TAP_MS})
-                    self.due_s[sid] = now_s + _RENEW_S
+                    self.admin.send(sid, "tap", {"for_ms": TAP_DURATION_MS})
+                    self.renew_at_s[sid] = now_s + _RENEW_INTERVAL_S

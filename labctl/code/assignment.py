@@ -23,7 +23,7 @@ LAB = "code"  # holds the latest counterexample
 _POLL_S = 0.3
 
 # Called after a check has been shown, so that an exercise can record it.
-OnReport = Callable[[Source, Report], None]
+ReportCallback = Callable[[Source, Report], None]
 
 
 def write_starter(ctx: Context, name: str) -> None:
@@ -40,7 +40,7 @@ def write_starter(ctx: Context, name: str) -> None:
     ctx.console.print(Text("code.written.next", {"path": str(path)}))
 
 
-def check_file(ctx: Context, source: Source, on_report: OnReport) -> int:
+def check_file(ctx: Context, source: Source, on_report: ReportCallback) -> int:
     """Check a file, report, and replay any failure in a lab; return the exit code."""
     with show.progress_bar(ctx.console) as progress:
         report = check(source, progress)
@@ -48,7 +48,7 @@ def check_file(ctx: Context, source: Source, on_report: OnReport) -> int:
     return DONE if report.status is Status.PASSED else ASKED_FALSE
 
 
-def watch_file(ctx: Context, path: Path, on_report: OnReport) -> None:
+def watch_file(ctx: Context, path: Path, on_report: ReportCallback) -> None:
     """Check a file again whenever its text changes, until interrupted."""
     source = read_source(path)
     for number in count(1):
@@ -92,7 +92,7 @@ def _reread(path: Path, last: Source) -> Source:
 
 
 def _show_report(
-    ctx: Context, source: Source, report: Report, on_report: OnReport
+    ctx: Context, source: Source, report: Report, on_report: ReportCallback
 ) -> None:
     console = ctx.console
     for line in show.lines(report, source):
@@ -104,7 +104,7 @@ def _show_report(
         console.document(show.document(report, console))
 
 
-def _shows_code(script: Script) -> bool:
+def _runs_student_code(script: Script) -> bool:
     """Return whether the lab was created by `labctl code check` or with `--rules`."""
     second_args = script.commands[1].args if len(script.commands) > 1 else ()
     return bool(script.rules) or second_args[: len(SETUP_COMMAND)] == SETUP_COMMAND
@@ -116,7 +116,7 @@ def _open_lab(ctx: Context, source: Source, failure: Failure) -> None:
     folder = lab_folder(name)
     commands = []
     if (folder / "lab.json").exists():
-        if not simulated(folder) or not _shows_code(read_script(folder)):
+        if not simulated(folder) or not _runs_student_code(read_script(folder)):
             ctx.console.print(Text("code.lab-taken", {"name": name}))
             return
         commands.append(["down", "--yes"])

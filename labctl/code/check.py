@@ -33,17 +33,17 @@ def check_spelling(source: Source, track: Track) -> None:
     """Raise CodeError if an unused function looks like a misspelled required one."""
     functions = source.functions()
     used = {node.id for node in ast.walk(source.parse()) if isinstance(node, ast.Name)}
-    unused = {
+    unused_functions = {
         name: function
         for name, function in functions.items()
         if name not in used and name not in track.functions
     }
-    unwritten = [
+    missing_names = [
         name
         for name in track.functions
         if name not in functions or is_stub(functions[name])
     ]
-    _refuse_misspelled(unused, unwritten, cutoff=0.8)
+    _refuse_misspelled(unused_functions, missing_names, cutoff=0.8)
 
 
 def _refuse_misspelled(

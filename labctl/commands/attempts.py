@@ -23,7 +23,7 @@ def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
     if owner is None:
         ownership.pause_others(ctx.lab, None, console)
         return run()
-    require_move(owner, ctx.invocation.rewritten(without=["lab"]), console)
+    require_move(owner, ctx.invocation.rewrite_args(without=["lab"]), console)
     is_spoiler = command.reveals_outcome and not attempt.step_of(owner).is_exhibit
     if is_spoiler and (
         command.creates_lab or attempt.has_lab(owner, console) or ctx.has_lab
@@ -32,7 +32,7 @@ def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
     ownership.pause_others(ctx.lab, owner, console)
     restore = partial(run_silently, ctx, restoring=True)
     ownership.resume_attempt(owner, command, restore, console, sure=ctx.options.yes)
-    args = ctx.invocation.rewritten(without=("lab", "lang"))
+    args = ctx.invocation.rewrite_args(without=("lab", "lang"))
     if command.access is not Access.REWIND:
         ownership.record_command(owner, args)
     ctx.on_line = partial(_record_line, ctx.lab, args)

@@ -12,7 +12,7 @@ from labctl.execution.context import Context
 from labctl.execution.declaration import Command, command
 from labctl.execution.execute import CHANGE_HOOKS
 from labctl.execution.params import Argument, Option
-from labctl.system.home import has_attempts
+from labctl.system.home import has_started_exercise
 
 GRADE_FORMATS = tuple(
     "text json junit csv html markdown gradescope github nbgrader moodle canvas".split()
@@ -22,7 +22,7 @@ ExerciseId = Annotated[str, Argument(metavar="ID", complete=completers.exercises
 
 
 def _record_in_attempt(ctx: Context, run: Callable[[], int]) -> int:
-    if not has_attempts():
+    if not has_started_exercise():
         return run()
     from labctl.commands.attempts import run_for_attempt
 
@@ -92,7 +92,7 @@ def ex_look(ctx: Context) -> None:
     """Show the step's logs, or its simulated run."""
     from labctl.classroom.attempts import exhibit
 
-    exhibit.look(ctx.console)
+    exhibit.show_exhibit(ctx.console)
 
 
 @command("labctl ex predict 3", name="ex predict", page_args=(PAGE_TEXT,))
@@ -110,9 +110,9 @@ def ex_predict(
 @command("labctl ex claim 1", name="ex claim")
 def ex_claim(ctx: Context, reason: Annotated[str, Argument()] = "") -> int:
     """Claim that a level's goal is impossible, and choose the reason."""
-    from labctl.classroom.levels.terminal import claim
+    from labctl.classroom.levels.terminal import claim_impossible
 
-    return claim(reason, ctx.console)
+    return claim_impossible(reason, ctx.console)
 
 
 @command("labctl ex reveal", name="ex reveal")
@@ -120,7 +120,7 @@ def ex_reveal(ctx: Context) -> None:
     """Explain the logs or simulated run that `ex look` shows."""
     from labctl.classroom.attempts import exhibit
 
-    exhibit.reveal(ctx.console, sure=ctx.options.yes)
+    exhibit.reveal_exhibit(ctx.console, sure=ctx.options.yes)
 
 
 @command("labctl ex check", name="ex check", page_args=())
@@ -269,6 +269,6 @@ def grade(
     options = teacher.GradeOptions(file_format, file, seed, roster, run_code)
     if not only:
         return teacher.grade_all(paths, options, ctx.console)
-    if file or roster or file_format != teacher.TEXT or len(paths) > 1:
+    if file or roster or file_format != teacher.TEXT_FORMAT or len(paths) > 1:
         raise LabError.of("grade.only.alone", USAGE)
     return teacher.report_check(paths[0], only, options, ctx.console)

@@ -132,13 +132,13 @@ def load(
     stop: bool = False,
 ) -> Result | None:
     """Read and write with many clients, and record their history."""
-    from labctl.clients.load import LoadPlan, in_background, load, stop_loads
+    from labctl.clients.load import LoadPlan, load, start_in_background, stop_loads
     from labctl.system import clock
 
     lab = ctx.open_lab()
     if stop:
-        unused = ("clients", "rate", "mix", "seed", "duration", "background")
-        ctx.warn_unused("--stop", *unused)
+        unused_options = ("clients", "rate", "mix", "seed", "duration", "background")
+        ctx.warn_unused("--stop", *unused_options)
         stop_loads(lab)
         return None
     limit_s = math.inf if background else 10.0
@@ -146,7 +146,7 @@ def load(
         limit_s = parse_duration_ms(duration) / 1000
     plan = LoadPlan(clients, rate, read_percentage(mix), seed, limit_s)
     if background:
-        in_background(lab, plan)
+        start_in_background(lab, plan)
         return None
     return clock.run(load(lab, plan))
 
@@ -183,9 +183,9 @@ def compare(
 ) -> Result:
     """Run a script on Python, Java and mixed ensembles, and compare the responses."""
     from labctl.lifecycle.compare import compare
-    from labctl.shipped import local_or_bundled
+    from labctl.shipped import resolve_conf_path
 
-    return compare(local_or_bundled(file), impl, base_port, ctx.console, strict=strict)
+    return compare(resolve_conf_path(file), impl, base_port, ctx.console, strict=strict)
 
 
 @client("labctl recipe lock --bad", rerun="never")
@@ -200,4 +200,4 @@ def recipe(
 
     if name != "lock":
         raise LabError.of("data.recipe.what", USAGE, hint="data.recipe.hint", name=name)
-    return lock(ctx.open_lab(), clients, good=good)
+    return lock(ctx.open_lab(), clients, use_queue=good)

@@ -82,7 +82,7 @@ def heal(
         what = "all"
     with ctx.changing() as lab:
         if everything and stepping.is_step_mode(lab):
-            stepping.go(lab)
+            stepping.leave_step_mode(lab)
         link_faults.heal_faults(lab, what)
 
 
@@ -127,10 +127,10 @@ def wipe(
     out_of_model: bool = False,
 ) -> None:
     """Empty the disks of nodes; running nodes are killed first."""
-    from labctl.faults.node_faults import wipe_kind
+    from labctl.faults.node_faults import parse_wipe_kind
     from labctl.lifecycle.damage import wipe
 
-    kind = wipe_kind(what)
+    kind = parse_wipe_kind(what)
     with ctx.changing() as lab:
         wipe(lab, targets, kind, out_of_model=out_of_model)
 
@@ -175,9 +175,9 @@ def cut(
         if lose:
             link_faults.lose(lab, link, lose, count, for_ms=for_ms)
         elif real and not any(mark in link for mark in "-→"):
-            link_faults.unplug(lab, [link], for_ms)
+            link_faults.unplug_nodes(lab, [link], for_ms)
         else:
-            link_faults.cut(lab, link, for_ms, real=real)
+            link_faults.cut_link(lab, link, for_ms, real=real)
 
 
 @fault_command('labctl hold "leader->1" --from COMMIT', page_args=(PAGE_LINK,))
@@ -204,7 +204,7 @@ def hold(
         _set_client_fault(ctx, spec)
         return
     with ctx.changing() as lab:
-        link_faults.hold(lab, link, first_type, for_ms)
+        link_faults.hold_messages(lab, link, first_type, for_ms)
 
 
 @fault_command('labctl delay "leader->*" 300ms', page_args=(PAGE_LINK, r"\d{1,5}ms"))

@@ -25,7 +25,7 @@ read_command = partial(command, topic="see", access=Access.RECORDING)
 
 _CLIENT_PATTERN = "clients|0x[0-9a-f]{13,}|owner:/.*"
 _EXPORT_FORMATS = ("svg", "html", "mermaid", "text", "csv", "jsonl", "cast")
-_QUESTION_MAX = 100_000  # characters
+_QUESTION_CHARS_MAX = 100_000  # characters
 
 
 @read_command("labctl status", access=Access.STATUS, common=2, suggested_for=("ps",))
@@ -56,13 +56,13 @@ def why(
     run: RecordingOption = "",
 ) -> Result:
     """Explain the state of nodes or of the lab, or an event."""
-    return _why(ctx, targets, event, run)
+    return _explain_why(ctx, targets, event, run)
 
 
-def _why(
+def _explain_why(
     ctx: Context, targets: list[str] | None, event: int = 0, run: str = ""
 ) -> Result:
-    from labctl.narration.client_timeline import healed_fault
+    from labctl.narration.client_timeline import healed_fault_id
     from labctl.reports.why import Explanation, is_question, reasons, with_exit_messages
 
     is_about_client = False
@@ -81,7 +81,7 @@ def _why(
         raise LabError.of("why.no-event", NO_MATCH, number=event, last=len(timeline))
     explanations = reasons(timeline, targets or [], event)
     remarks = []
-    if is_about_client and (fault := healed_fault(timeline.recording, event)):
+    if is_about_client and (fault := healed_fault_id(timeline.recording, event)):
         remarks.append(Text("client.healed-since", {"fault": fault}))
     if not run and not event and ctx.has_lab:
         lab = ctx.open_lab()  # a full disk cannot record its own failure
@@ -141,7 +141,7 @@ def watch(
     read_only: bool = False,
 ) -> None:
     """Narrate events as they happen, until Ctrl-C."""
-    from labctl.events.topics import PHASE, TOPICS
+    from labctl.events.topics import PHASE_TOPIC, TOPICS
     from labctl.reports.watch import Watch
 
     if ctx.console.quiet:
@@ -156,7 +156,7 @@ def watch(
         serve(ctx.open_lab(), Address(host, port, read_only))
         return
     ctx.refuse_options("web.only", "port", "host", "read_only")
-    known_topics = (*TOPICS, PHASE)
+    known_topics = (*TOPICS, PHASE_TOPIC)
     topic_names = [topic.strip() for topic in topics.split(",") if topic.strip()]
     for topic in topic_names:
         if topic not in known_topics:
@@ -242,9 +242,9 @@ def explain(
     question = " ".join(term or ())
     asks_why = re.search(r"(?i)^why\b|为什么|为何", question)
     if asks_why and ctx.has_lab and (servers := answer.servers_in(question)):
-        return _why(ctx, servers)
+        return _explain_why(ctx, servers)
     if term == ["-"]:
-        question = sys.stdin.read(_QUESTION_MAX)
+        question = sys.stdin.read(_QUESTION_CHARS_MAX)
     return answer.explain(question, ctx) if term else TermList()
 
 

@@ -12,7 +12,7 @@ from labctl.errors import CONFLICT, DONE, USAGE, LabError
 from labctl.execution.context import Context, lab_name
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option
-from labctl.system.home import default_runtime, has_attempts
+from labctl.system.home import default_runtime, has_started_exercise
 
 if TYPE_CHECKING:
     from labctl.runtimes.sim_script import Script
@@ -80,10 +80,10 @@ def up(
         lab, views = up(ctx.lab, spec, console, together=bool(together), sure=confirmed)
         return ctx.render(status_of(lab.topology, views))
 
-    starts_script = is_new and traits(spec.runtime).virtual_time
-    if rules is not None and (bug or not starts_script):
+    is_new_simulation = is_new and traits(spec.runtime).virtual_time
+    if rules is not None and (bug or not is_new_simulation):
         raise LabError.of("rules.new-lab", USAGE)
-    if starts_script:
+    if is_new_simulation:
         return run_in_virtual_time(ctx, bring_up, _new_script(ctx, seed, bug, rules))
     if is_new:  # remove what a simulated lab left when it lost its lab.json
         shutil.rmtree(ctx.folder / "sim", ignore_errors=True)
@@ -106,14 +106,14 @@ def _new_script(
 ) -> "Script":
     """Return an empty command script for a new simulated lab, with its seed and bug."""
     from labctl.runtimes.sim_script import Script
-    from labctl.simulation.student_rules import keep
+    from labctl.simulation.student_rules import store_source
     from labctl.usercode.source import read_source
 
     if any(ctx.folder.glob("n*/data/version-2")):  # of a lab that lost its lab.json
         raise LabError.of("sim.data", CONFLICT, folder=ctx.folder)
     default = ctx.caller.sandbox.script if ctx.caller.sandbox else Script(seed=1)
     origin_ms = default.origin_ms
-    if has_attempts():
+    if has_started_exercise():
         from labctl.classroom.attempts.sim_time import origin_of_next_lab
 
         origin_ms = origin_of_next_lab(ctx.lab)
@@ -121,7 +121,7 @@ def _new_script(
         seed=default.seed if seed is None else seed,
         bug=bug or default.bug,
         origin_ms=origin_ms,
-        rules=keep(read_source(rules)) if rules else default.rules,
+        rules=store_source(read_source(rules)) if rules else default.rules,
     )
 
 
@@ -248,7 +248,7 @@ def ls(ctx: Context, everything: Annotated[bool, Option("--all -a")] = False) ->
     """List the labs on this machine."""
     from labctl.reports.labs import list_labs
 
-    return list_labs(ctx.console, everything=everything)
+    return list_labs(ctx.console, include_orphans=everything)
 
 
 @lifecycle_command("labctl prune --dry-run", access=Access.NONE)

@@ -13,7 +13,7 @@ from labctl.execution.context import Context
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option
 from labctl.i18n.text import Text
-from labctl.system.home import has_attempts
+from labctl.system.home import has_started_exercise
 
 timeline_command = partial(command, topic="time")
 
@@ -53,7 +53,7 @@ def go(ctx: Context) -> None:
     from labctl.faults import stepping
 
     with ctx.changing() as lab:
-        stepping.go(lab)
+        stepping.leave_step_mode(lab)
 
 
 @timeline_command("labctl undo 3", access=Access.REWIND, reveals_outcome=False)
@@ -72,14 +72,14 @@ def undo(ctx: Context, count: Annotated[int, Argument(min=1)] = 1) -> None:
         kept_commands = script.commands[:-count]
         if not kept_commands:
             raise LabError.of("undo.too-far", NO_MATCH, most=len(script.commands) - 1)
-        if has_attempts():
+        if has_started_exercise():
             from labctl.classroom.attempts.sim_time import rewind_journal
 
             rewind_journal(ctx.lab, kept_commands[-1].at_ms, count)
         simulation.rewind(script._replace(commands=kept_commands), ctx.console)
     for undone_entry in reversed(script.commands[-count:]):
         ctx.console.print(Text("undo.done", {"verb": shlex.join(undone_entry.args)}))
-    with clock.using(CachedClock(folder)):
+    with clock.use_clock(CachedClock(folder)):
         ctx.open_lab().conclude()
 
 

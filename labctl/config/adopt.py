@@ -36,7 +36,7 @@ class _ConfigFile(NamedTuple):
 def adopt(spec: LabSpec, lab: str, folder: Path) -> Topology:
     """Build a lab topology from existing zoo.cfg files."""
     files = [_read(path) for path in matches(spec.config or "")]
-    nodes = [_node(file, folder) for file in files]
+    nodes = [_node_from_file(file, folder) for file in files]
     sids = [node.sid for node in nodes]
     if len(set(sids)) != len(sids):
         raise _config_error(files[-1].path, Text("config.same-id"))
@@ -137,7 +137,7 @@ def _dynamic_file(path: Path, name: str) -> Path:
     raise _config_error(path, Text("doctor.dynamic-missing", {"path": name}))
 
 
-def _node(file: _ConfigFile, folder: Path) -> Node:
+def _node_from_file(file: _ConfigFile, folder: Path) -> Node:
     data_dir = file.settings.get("dataDir", "").replace("\\\\", "\\")
     if not data_dir:
         raise _config_error(file.path, Text("doctor.no-data-dir"))
@@ -148,7 +148,7 @@ def _node(file: _ConfigFile, folder: Path) -> Node:
         params = {"key": f"server.{sid}", "value": line}
         raise _config_error(file.path, Text("doctor.server-line", params))
     observer = "observer" in (server.role, file.settings.get("peerType", "").lower())
-    needs_mapping = _needs_mapping(data_dir)
+    must_relocate = _must_relocate(data_dir)
     return Node(
         sid=sid,
         role="observer" if observer else "participant",
@@ -156,8 +156,8 @@ def _node(file: _ConfigFile, folder: Path) -> Node:
         quorum=server.quorum_port,
         election=server.election_port,
         admin=_admin_port(file.settings),
-        data_dir=str(folder / f"n{sid}" / "data") if needs_mapping else data_dir,
-        owns_data=needs_mapping,
+        data_dir=str(folder / f"n{sid}" / "data") if must_relocate else data_dir,
+        owns_data=must_relocate,
     )
 
 
@@ -170,7 +170,7 @@ def _members(file: _ConfigFile) -> dict[int, str]:
     }
 
 
-def _needs_mapping(data_dir: str) -> bool:
+def _must_relocate(data_dir: str) -> bool:
     """Return whether dataDir must move: it is relative, or its drive is missing."""
     if os.name != "nt" and _WINDOWS_PATH.search(data_dir):
         return True
@@ -181,7 +181,7 @@ def _needs_mapping(data_dir: str) -> bool:
 def _sid(file: _ConfigFile, data_dir: str, members: Mapping[int, str]) -> int:
     """Return a config's server id: its myid, or else the number in its paths."""
     myid = Path(data_dir) / "myid"
-    if not _needs_mapping(data_dir) and myid.is_file():
+    if not _must_relocate(data_dir) and myid.is_file():
         return int(myid.read_text(encoding="ascii").strip())
     for name in (file.path.stem, data_dir):
         number = re.search(r"(\d+)$", name)

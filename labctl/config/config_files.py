@@ -93,15 +93,15 @@ def server_line(topology: Topology, node: Node) -> str:
         client = ("0.0.0.0", CONTAINER_CLIENT)
     else:
         # Followers all serve observers on the same port, so each needs an address.
-        shared_port = "observerMasterPort" in topology.settings
-        host = f"127.0.0.{node.sid}" if shared_port else LOOPBACK
+        shares_port = "observerMasterPort" in topology.settings
+        host = f"127.0.0.{node.sid}" if shares_port else LOOPBACK
         ports = (node.quorum, node.election)
         client = (LOOPBACK, node.client)
     if topology.dynamic:
         line = ServerSpec(node.sid, host, *ports, node.role, *client).describe()
         return f"server.{node.sid}={line}"
-    observer = "" if node.voter else ":observer"
-    return f"server.{node.sid}={host}:{ports[0]}:{ports[1]}{observer}"
+    observer_suffix = "" if node.voter else ":observer"
+    return f"server.{node.sid}={host}:{ports[0]}:{ports[1]}{observer_suffix}"
 
 
 def escape(text: str) -> str:

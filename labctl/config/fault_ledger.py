@@ -23,14 +23,14 @@ CLIENT_FAULTS = "client-faults"  # every node gets the same commands of this kin
 CONTAINER_FAULTS = "impairments"  # commands for a node's container rather than the node
 
 # One node's commands, by their kind ("link-faults", …), in the form that it accepts.
-Commands = dict[str, list[dict[str, Any]]]
+CommandsByKind = dict[str, list[dict[str, Any]]]
 
-VERSION = 2
+FORMAT_VERSION = 2
 # Entry fields and command kinds that had other names in version 1.
 _V1_FIELDS = {"orders": "commands", "frozen": "paused"}
 _V1_KINDS = {"gates": "link-faults", "ills": "node-faults"}
 
-TAP_MS = 3000  # how long a tap stays open after each request
+TAP_DURATION_MS = 3000  # how long a tap stays open after each request
 
 
 class Entry(NamedTuple):
@@ -40,7 +40,7 @@ class Entry(NamedTuple):
     kind: str  # partition | cut | hold | delay | lose | pause | …
     detail: str
     until_ms: float = 0.0  # wall clock; 0: until healed
-    commands: Mapping[int, Commands] = {}
+    commands: Mapping[int, CommandsByKind] = {}
     paused: tuple[int, ...] = ()  # the nodes that it paused
     applied: bool = False  # every node that could be reached has it
 
@@ -49,7 +49,7 @@ class Entry(NamedTuple):
         """The per-node commands of a client fault; all nodes get the same ones."""
         return next(iter(self.commands.values()), {}).get(CLIENT_FAULTS, [])
 
-    def commands_of(self, sid: int) -> Commands:
+    def commands_of(self, sid: int) -> CommandsByKind:
         """Return a node's fault commands; client faults also apply to new nodes."""
         if self.client_commands:
             return {CLIENT_FAULTS: self.client_commands}
@@ -118,15 +118,15 @@ class Ledger:
         """Return the faults that an interrupted command did not send to all nodes."""
         return [entry for entry in self.active() if not entry.applied]
 
-    def commands_for(self, sid: int) -> Commands:
+    def commands_for(self, sid: int) -> CommandsByKind:
         """Return this node's fault commands, each with its remaining time."""
-        parts = self.parts_of(sid)
+        parts = self.all_commands_for(sid)
         parts.pop(CONTAINER_FAULTS, None)
         return parts
 
-    def parts_of(self, sid: int) -> Commands:
+    def all_commands_for(self, sid: int) -> CommandsByKind:
         """Return a node's commands for all active faults, container faults too."""
-        parts: Commands = {}
+        parts: CommandsByKind = {}
         for entry in self.active():
             for kind, commands in entry.commands_of(sid).items():
                 left_ms = entry.left_ms or 0
@@ -145,7 +145,7 @@ class Ledger:
     def _write(self, entries: Iterable[Entry]) -> None:
         self.entries = tuple(entries)
         document = {
-            "v": VERSION,
+            "v": FORMAT_VERSION,
             "number": self.number,
             "faults": [entry._asdict() for entry in self.entries],
         }
@@ -159,7 +159,7 @@ def is_wire_watched(folder: Path, *, now: bool = False) -> bool:
     with suppress(OSError, ValueError):
         if now:
             write_atomically(marker, str(clock.now_ms()).encode())
-        return clock.now_ms() - float(marker.read_bytes()) < TAP_MS
+        return clock.now_ms() - float(marker.read_bytes()) < TAP_DURATION_MS
     return False
 
 
@@ -168,7 +168,7 @@ def environment(folder: Path, sid: int) -> dict[str, str]:
     variables = {"QUORUMLAB_TOKEN": token(folder)}
     commands: dict[str, Any] = {**Ledger(folder).commands_for(sid)}
     if is_wire_watched(folder):
-        commands["tap"] = {"for_ms": TAP_MS}
+        commands["tap"] = {"for_ms": TAP_DURATION_MS}
     if (folder / STEPPING_MARKER).exists():
         commands["step"] = {"on": True}
     if (folder / TRACING_MARKER).exists():
@@ -183,8 +183,8 @@ def token(folder: Path) -> str:
     return load_or_create_secret(folder / TOKEN_FILE)
 
 
-def _migrate_v1(old: dict[str, Any]) -> dict[str, Any]:
-    entry = {_V1_FIELDS.get(name, name): value for name, value in old.items()}
+def _migrate_v1(v1_entry: dict[str, Any]) -> dict[str, Any]:
+    entry = {_V1_FIELDS.get(name, name): value for name, value in v1_entry.items()}
     commands = {
         sid: {_V1_KINDS.get(kind, kind): items for kind, items in kinds.items()}
         for sid, kinds in entry["commands"].items()

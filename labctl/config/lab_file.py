@@ -13,17 +13,17 @@ from pathlib import Path
 from labctl.config.config_files import LOCAL_KEYS, LOCAL_PREFIXES
 from labctl.config.topology import LabSpec
 from labctl.i18n.text import Text
-from labctl.shipped import local_or_bundled
+from labctl.shipped import resolve_conf_path
 from labctl.system.checked_yaml import CheckedYaml
 from node.config_keys import find_key as known_key
 from node.config_keys import nearest_key
 
-SCHEMA = Path(__file__).with_name("lab_file.json")
+SCHEMA_PATH = Path(__file__).with_name("lab_file.json")
 
 
 def read_lab_file(path: Path, options: LabSpec) -> tuple[LabSpec, bool]:
     """Return a lab file's spec and its `together`; `options` override the spec."""
-    file = CheckedYaml(local_or_bundled(path), SCHEMA, Text("lab-file.hint"))
+    file = CheckedYaml(resolve_conf_path(path), SCHEMA_PATH, Text("lab-file.hint"))
     settings = {
         key: _setting_value(v) for key, v in file.data.get("settings", {}).items()
     }

@@ -24,7 +24,7 @@ class SelectableNode(NamedTuple):
     state: str  # LOOKING | FOLLOWING | LEADING | OBSERVING, or "" if unknown
 
 
-_ROLES: Mapping[str, Callable[[SelectableNode], bool]] = {
+_ROLE_PREDICATES: Mapping[str, Callable[[SelectableNode], bool]] = {
     "leader": lambda node: node.up and node.state == "LEADING",
     "follower": lambda node: node.up and node.state == "FOLLOWING",
     "observer": lambda node: not node.voter,
@@ -61,7 +61,7 @@ def select(
     groups += [selector for selector in selectors if selector not in specific]
     target_sids = {node.sid for node in nodes}
     for group in groups:
-        target_sids &= _union(group.split(","), nodes)
+        target_sids &= _match_terms(group.split(","), nodes)
     if not target_sids:
         raise _no_match_error(selectors, nodes)
     for role in ("follower", "observer"):
@@ -71,7 +71,7 @@ def select(
     return tuple(sorted(target_sids))
 
 
-def _union(terms: Iterable[str], nodes: Sequence[SelectableNode]) -> set[int]:
+def _match_terms(terms: Iterable[str], nodes: Sequence[SelectableNode]) -> set[int]:
     return {sid for term in terms for sid in _match_term(term.strip(), nodes)}
 
 
@@ -91,9 +91,9 @@ def _match_term(term: str, nodes: Sequence[SelectableNode]) -> set[int]:
 
 def _match_role(term: str, nodes: Sequence[SelectableNode]) -> set[int]:
     name, colon, position = term.partition(":")
-    matches = _ROLES.get(name) or _ROLES.get(name.removesuffix("s"))
+    matches = _ROLE_PREDICATES.get(name) or _ROLE_PREDICATES.get(name.removesuffix("s"))
     if matches is None or (colon and not position.isdecimal()):
-        similar = tuple(difflib.get_close_matches(name, _ROLES, n=1))
+        similar = tuple(difflib.get_close_matches(name, _ROLE_PREDICATES, n=1))
         key = "target.unknown.near" if similar else "target.unknown"
         raise LabError.of(key, USAGE, hint="target.hint", term=term, names=similar)
     sids = sorted(node.sid for node in nodes if matches(node))
@@ -112,7 +112,7 @@ def _no_match_error(
     selectors: Sequence[str], nodes: Sequence[SelectableNode]
 ) -> LabError:
     params = {"words": " ".join(selectors), "up": tuple(n.sid for n in nodes if n.up)}
-    has_leader = any(_ROLES["leader"](node) for node in nodes)
+    has_leader = any(_ROLE_PREDICATES["leader"](node) for node in nodes)
     if "leader" in selectors and not has_leader:
         return LabError.of("target.no-leader", NO_MATCH, "target.hint", **params)
     return LabError.of("target.empty", NO_MATCH, "target.hint", **params)

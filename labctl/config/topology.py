@@ -5,7 +5,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.errors import ENVIRONMENT, USAGE, LabError, newer_format
+from labctl.errors import ENVIRONMENT, USAGE, LabError, newer_format_error
 from labctl.i18n.text import Text
 from labctl.system.atomic import write_atomically
 from labctl.system.ports import LOOPBACK, is_port_in_use
@@ -23,7 +23,7 @@ TICK_MS = 2000  # these three as in ZooKeeper's own sample
 INIT_LIMIT = 10
 SYNC_LIMIT = 5
 PATIENT_SETTINGS = {"syncLimit": "1800"}  # an hour of ticks: `up --patient`
-_PORT_BLOCK = 100  # from one family of ports to the next with --base-port
+_PORT_BLOCK_SIZE = 100  # from one family of ports to the next with --base-port
 _DEFAULT_PORTS = (2181, 2888, 3888, 8081)  # client, quorum, election, admin
 
 
@@ -200,8 +200,8 @@ def with_roles(topology: Topology, roles: Mapping[int, str], folder: Path) -> To
     planned = _nodes(roles, topology.base_port, folder)
     host = topology.nodes[0].host
     nodes = [existing.get(n.sid, n)._replace(role=n.role, host=host) for n in planned]
-    removed = {*topology.left, *topology.sids} - {*roles}
-    return topology._replace(nodes=tuple(nodes), left=tuple(sorted(removed)))
+    removed_sids = {*topology.left, *topology.sids} - {*roles}
+    return topology._replace(nodes=tuple(nodes), left=tuple(sorted(removed_sids)))
 
 
 def _nodes(roles: Mapping[int, str], base_port: int, folder: Path) -> tuple[Node, ...]:
@@ -217,8 +217,8 @@ def _nodes(roles: Mapping[int, str], base_port: int, folder: Path) -> tuple[Node
 def _first_ports(base_port: int, count: int) -> tuple[int, ...]:
     first_ports: tuple[int, ...] = _DEFAULT_PORTS
     if base_port:
-        first_ports = tuple(base_port + _PORT_BLOCK * step for step in range(4))
-    if count > _PORT_BLOCK or first_ports[-1] + count > 65536:
+        first_ports = tuple(base_port + _PORT_BLOCK_SIZE * step for step in range(4))
+    if count > _PORT_BLOCK_SIZE or first_ports[-1] + count > 65536:
         raise LabError.of("port.range", USAGE, port=base_port, count=count)
     return first_ports
 
@@ -271,7 +271,7 @@ def from_json(text: str) -> Topology:
     """Parse a topology; ValueError, KeyError or TypeError if it is invalid."""
     document = json.loads(text)
     if (version := document.pop("v")) > FORMAT_VERSION:
-        raise newer_format("lab.json", version, FORMAT_VERSION)
+        raise newer_format_error("lab.json", version, FORMAT_VERSION)
     document["nodes"] = tuple(Node(**node) for node in document["nodes"])
     document["left"] = tuple(document.get("left", ()))
     document["files"] = {int(sid): name for sid, name in document["files"].items()}

@@ -22,7 +22,7 @@ from labctl.console.streams import can_encode
 from labctl.console.wrap import fold
 from labctl.errors import PIPE_ERRNOS, LabError
 from labctl.i18n.text import CHINESE, ENGLISH, Text, text
-from node.wording.line import RELEASES, Release, logger
+from node.wording.line import RELEASES, Release, logger_name
 
 if TYPE_CHECKING:
     from rich.table import Table
@@ -34,7 +34,7 @@ _MARGIN = " "
 _NO_WRAP_WIDTH = 400
 _GLYPHS = "●▲◇✕❚→"
 _HAN = "中"  # any Chinese character
-_LABEL = re.compile(r" *(?:\S{1,12} {2,})?")  # "plan     ", or just the margin
+_LABEL_PATTERN = re.compile(r" *(?:\S{1,12} {2,})?")  # "plan     ", or just the margin
 
 
 class Pipe(TextIOBase):
@@ -172,7 +172,7 @@ class Console:
         else:
             for content in (_MARGIN + self.text(message)).splitlines():
                 for line in self._wrap(content):
-                    self._print(coloured(line))
+                    self._print(colour_line(line))
 
     def narrate(self, line: Line, *, tag: str = "", src: str = "") -> None:
         """Print one line of narration, if its level is shown or it is tagged.
@@ -186,12 +186,12 @@ class Console:
         elif line.bare:
             self.java(line)
         elif tag or line.is_shown_at(self.level):
-            self._event(line, tag, src)
+            self._print_event(line, tag, src)
             for row in line.below:
                 self._print(RichText(self.fit(f"{'':16}{row}"), style="dim"))
             self.java(line)
 
-    def _event(self, line: Line, tag: str, src: str) -> None:
+    def _print_event(self, line: Line, tag: str, src: str) -> None:
         elapsed_s = max(0.0, line.at_ms - self.origin_ms) / 1000
         node_label = f"n{line.node}" if line.node else ""
         summary = self.text(line.what)
@@ -208,16 +208,16 @@ class Console:
         source = f"  [{src}]" if src else ""
         width = self.out.width if self.out.is_terminal else math.inf
         if cause or cell_len(head + summary + source) <= width:
-            self._columns(head + summary + gap, cause + source)
+            self._print_columns(head + summary + gap, cause + source)
         else:  # a long path is never broken
-            self._columns(head + summary, "")
+            self._print_columns(head + summary, "")
             self._print(RichText(" " * cell_len(head) + source.strip()))
 
     def java(self, line: Line) -> None:
         """Print the equivalent Java ZooKeeper log line below a narration line."""
         release = self.release or RELEASES[-1]
         for entry in line.java:
-            place = logger(release, entry.place)
+            place = logger_name(release, entry.place)
             if self.plain:
                 content = f"n{line.node} logs: {entry.level} [{entry.thread}:{place}]"
                 self._print(RichText(self.fit(f"{content} - {entry.message}")))
@@ -248,14 +248,14 @@ class Console:
         for key, value in document.items():
             self.pipe.write(f"{before}{json.dumps(key)}: ")
             if isinstance(value, Iterator):
-                self._list(value)
+                self._print_json_list(value)
             else:
                 self.pipe.write(json.dumps(value))
             before = ", "
         self.pipe.write("}\n" if document else "{}\n")
         self.pipe.flush()
 
-    def _list(self, items: Iterator[Any]) -> None:
+    def _print_json_list(self, items: Iterator[Any]) -> None:
         before = "["
         for item in items:
             self.pipe.write(before + json.dumps(item))
@@ -328,33 +328,33 @@ class Console:
         self.out.print(_MARGIN + self.text(question) + " [y/N] ", end="")
         return sys.stdin.readline().strip().lower() in ("y", "yes", "是")
 
-    def _columns(self, left: str, why: str) -> None:
+    def _print_columns(self, left: str, why: str) -> None:
         """Print an event and its reason side by side, with a hanging indent."""
         width = self.out.width - cell_len(left)
         if not self.out.is_terminal or cell_len(why) <= width or not why:
-            self._print(coloured(left + why))
+            self._print(colour_line(left + why))
             return
         if width < _COLUMN_CELLS_MIN:
             self._print_stacked(left, why)
             return
         for number, piece in enumerate(fold(why, width)):
             before = left if number == 0 else " " * cell_len(left)
-            self._print(coloured(before + piece))
+            self._print(colour_line(before + piece))
 
     def _print_stacked(self, left: str, why: str) -> None:
         """Print the reason below the event, for narrow terminals."""
         indent = " " * _STACKED_INDENT
         width = max(self.out.width - _STACKED_INDENT, _COLUMN_CELLS_MIN)
         first, *rest = fold(left[_STACKED_INDENT:].rstrip(), width)
-        self._print(coloured(left[:_STACKED_INDENT] + first))
+        self._print(colour_line(left[:_STACKED_INDENT] + first))
         for piece in (*rest, *fold(why, width)):
-            self._print(coloured(indent + piece))
+            self._print(colour_line(indent + piece))
 
     def _wrap(self, content: str) -> list[str]:
         """Wrap a sentence into lines with a hanging indent."""
         if not self.out.is_terminal or cell_len(content) <= self.out.width:
             return [content]
-        match = _LABEL.match(content)
+        match = _LABEL_PATTERN.match(content)
         label = match[0] if match else ""
         lines = fold(content[len(label) :], self.out.width - cell_len(label))
         indent = " " * cell_len(label)
@@ -402,7 +402,7 @@ def _style_names(style: Style) -> str:
     return " ".join(names)
 
 
-def coloured(content: str) -> RichText:
+def colour_line(content: str) -> RichText:
     """Return a line with node states in their colours, and the time dimmed."""
     line = RichText(content)
     for pattern, style in STYLES.items():

@@ -23,7 +23,7 @@ STYLES: Mapping[str, str] = {
     r"❚( PAUSED)?": "bold #CC79A7",
 }
 
-_ASCII = str.maketrans(
+_TO_ASCII = str.maketrans(
     {
         "●": "F",
         "▲": "L",
@@ -62,9 +62,9 @@ def one_line(text: str) -> str:
 
 def ascii_only(text: str) -> str:
     """Return the text with its glyphs in ASCII."""
-    return text.translate(_ASCII)
+    return text.translate(_TO_ASCII)
 
 
-def shape(state: str) -> str:
+def state_label(state: str) -> str:
     """Return the symbol and the label for a node state."""
     return f"{GLYPHS.get(state, '?')} {state}"

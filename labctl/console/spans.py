@@ -6,7 +6,7 @@ from collections.abc import Iterable
 from typing import NamedTuple, TextIO
 
 COLOURS = ("black", "red", "green", "yellow", "blue", "magenta", "cyan", "white")
-_ANSI = {"bold": 1, "dim": 2} | {name: 30 + n for n, name in enumerate(COLOURS)}
+_ANSI_CODES = {"bold": 1, "dim": 2} | {name: 30 + n for n, name in enumerate(COLOURS)}
 
 
 class Span(NamedTuple):
@@ -52,12 +52,12 @@ class SpanStream(io.StringIO):
 
 def write_spans(stream: TextIO, spans: Iterable[Span]) -> None:
     """Write spans to any stream, with their styles if it can show them."""
-    coloured = stream.isatty() and not os.environ.get("NO_COLOR") and os.name != "nt"
+    use_colour = stream.isatty() and not os.environ.get("NO_COLOR") and os.name != "nt"
     for text, style in spans:
         if isinstance(stream, SpanStream):
             stream.write(text, style)
-        elif coloured and style:
-            codes = ";".join(str(_ANSI[name]) for name in style.split())
+        elif use_colour and style:
+            codes = ";".join(str(_ANSI_CODES[name]) for name in style.split())
             stream.write(f"\x1b[{codes}m{text}\x1b[0m")
         else:
             stream.write(text)

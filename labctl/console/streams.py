@@ -24,7 +24,7 @@ def configure_stream(stream: TextIO) -> None:
     """
     if isinstance(stream, TextIOWrapper):
         is_plain = os.environ.get("LC_ALL") in _PLAIN_LOCALES and not stream.isatty()
-        codecs.register_error(_ERROR_HANDLER, _escaped)
+        codecs.register_error(_ERROR_HANDLER, _escape_handler)
         encoding = "ascii" if is_plain else stream.encoding
         stream.reconfigure(encoding=encoding, errors=_ERROR_HANDLER)
 
@@ -32,13 +32,13 @@ def configure_stream(stream: TextIO) -> None:
 @contextmanager
 def redirected(stdin: str | TextIO, out: TextIO, err: TextIO) -> Iterator[None]:
     """Replace the standard streams temporarily."""
-    original = sys.stdin
+    original_stdin = sys.stdin
     sys.stdin = StringIO(stdin) if isinstance(stdin, str) else stdin
     try:
         with redirect_stdout(out), redirect_stderr(err):
             yield
     finally:
-        sys.stdin = original
+        sys.stdin = original_stdin
 
 
 def can_encode(text: str, encoding: str) -> bool:
@@ -50,7 +50,7 @@ def can_encode(text: str, encoding: str) -> bool:
     return True
 
 
-def _escaped(error: UnicodeError) -> tuple[str, int]:
+def _escape_handler(error: UnicodeError) -> tuple[str, int]:
     """Codec error handler: return escapes for the unencodable characters."""
     if not isinstance(error, UnicodeEncodeError):
         raise error

@@ -21,7 +21,7 @@ def fold(content: str, width: int) -> list[str]:
     """Wrap text to a width; only a single long word may exceed it."""
     lines = []
     line = ""
-    for piece in _pieces(content):
+    for piece in _unbreakable_pieces(content):
         if line.strip() and cell_len(line + piece.rstrip()) > width:
             lines.append(line.rstrip())
             line = ""
@@ -30,7 +30,7 @@ def fold(content: str, width: int) -> list[str]:
     return [*lines, line.rstrip()]
 
 
-def _pieces(content: str) -> Iterator[str]:
+def _unbreakable_pieces(content: str) -> Iterator[str]:
     """Yield the unbreakable pieces; a run of spaces is a piece of its own."""
     offset = 0
     for match in re.finditer(_PIECE, content):

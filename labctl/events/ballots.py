@@ -41,14 +41,14 @@ class VoteChange(NamedTuple):
     event: str  # the record's id
 
 
-_EMPTY: Mapping[int, Ballot] = MappingProxyType({})
+_NO_BALLOTS: Mapping[int, Ballot] = MappingProxyType({})
 
 
 class Ballots(NamedTuple):
     """One node's state in its current or most recent election."""
 
     vote: Ballot | None = None
-    received: Mapping[int, Ballot] = _EMPTY  # the latest vote from each peer
+    received: Mapping[int, Ballot] = _NO_BALLOTS  # the latest vote from each peer
     changes: tuple[VoteChange, ...] = ()
     at_ms: float = 0  # when it last voted or decided
     decided: events.ElectionDecided | None = None

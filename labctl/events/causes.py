@@ -28,11 +28,11 @@ def latest_cause(
     causes = [cause for cause in listed_causes if cause < index]
     if not causes:
         return inferred_cause(records, index)
-    unblocked_at = unblocking_event(records, max(causes), index)
-    return max(causes) if unblocked_at is None else unblocked_at
+    unblock_index = unblocking_event(records, max(causes), index)
+    return max(causes) if unblock_index is None else unblock_index
 
 
-class Causes:
+class CauseTracker:
     """Finds the cause of each record in a stream, keeping only recent records."""
 
     def __init__(self, min_kept: int | None = None) -> None:
@@ -40,17 +40,17 @@ class Causes:
         self.min_kept = min_kept
         self.records: list[Record] = []
         self.numbers: dict[str, int] = {}
-        self.dropped = 0
+        self.dropped_count = 0
 
     def add(self, record: Record) -> int:
         """Add the next record; return the number of its cause, or 0 if it has none."""
         index = len(self.records)
         self.records.append(record)
-        self.numbers[record.id] = self.dropped + index + 1
+        self.numbers[record.id] = self.dropped_count + index + 1
         numbers = [self.numbers.get(cause) for cause in record.cause]
-        listed_causes = [n - 1 - self.dropped for n in numbers if n is not None]
+        listed_causes = [n - 1 - self.dropped_count for n in numbers if n is not None]
         latest = latest_cause(self.records, index, listed_causes)
-        number = 0 if latest is None else self.dropped + latest + 1
+        number = 0 if latest is None else self.dropped_count + latest + 1
         self._drop_oldest()
         return number
 
@@ -60,7 +60,7 @@ class Causes:
         for record in self.records[: self.min_kept]:
             self.numbers.pop(record.id, None)
         del self.records[: self.min_kept]
-        self.dropped += self.min_kept
+        self.dropped_count += self.min_kept
 
 
 def inferred_cause(records: Sequence[Record], index: int) -> int | None:

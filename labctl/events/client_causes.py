@@ -28,11 +28,11 @@ def client_fault_cause(records: Sequence[Record], index: int) -> int | None:
     """Return the index of this record's cause, if a client fault caused it."""
     event = records[index].event
     if isinstance(event, _FAULT_EFFECTS):
-        return _latest(
+        return _latest_index(
             records, index, lambda e: isinstance(e, FaultSet) and e.fault == event.fault
         )
     if isinstance(event, fault_events.SessionRevoked | fault_events.ClientDisconnected):
-        return _latest(records, index, lambda e: isinstance(e, VerbGiven))
+        return _latest_index(records, index, lambda e: isinstance(e, VerbGiven))
     if type(event) not in _CAUSES_BY_EVENT:
         return None
     for prior_index in range(index - 1, max(-1, index - _LOOKBACK_RECORDS), -1):
@@ -49,7 +49,7 @@ def client_fault_cause(records: Sequence[Record], index: int) -> int | None:
     return None
 
 
-def _latest(
+def _latest_index(
     records: Sequence[Record], index: int, matches: Callable[[object], bool]
 ) -> int | None:
     indexes = range(index - 1, -1, -1)

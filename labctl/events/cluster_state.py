@@ -16,7 +16,7 @@ from node import events, fault_events, service_events
 from node.groups import Groups, parse_groups
 
 _SERVING_EVENTS = (events.UpToDate, events.ServingClients)
-_EMPTY: frozenset[int] = frozenset()
+_NO_SIDS: frozenset[int] = frozenset()
 _FAULT_CLEARED_EVENTS = (fault_events.LinkFaultCleared, fault_events.ClientFaultCleared)
 
 
@@ -103,7 +103,7 @@ class ClusterState(NamedTuple):
         """Return all nodes that serve as leader, sorted by id."""
         return [p for p in self.alive() if p.state == LEADING and p.serving]
 
-    def backed_leader(self) -> NodeState | None:
+    def quorum_leader(self) -> NodeState | None:
         """Return the leader that a quorum of running nodes follows, if any."""
         for leader in sorted(self.leaders(), key=lambda peer: -peer.epoch):
             followers = [p.sid for p in self.alive() if p.leader == leader.sid]
@@ -156,7 +156,7 @@ def advance(cluster: ClusterState, record: events.Record) -> ClusterState:
     if isinstance(event, events.NodeStarted):
         return with_peer(cluster, _stopped(peer)._replace(up=True, ballots=Ballots()))
     if isinstance(event, _FAULT_CLEARED_EVENTS) and event.why != "asked":
-        cluster = _healed(cluster, event.fault.partition(">")[0])
+        cluster = _without_fault(cluster, event.fault.partition(">")[0])
     if isinstance(event, events.QuorumGrouped):
         cluster = cluster._replace(groups=parse_groups(event.lines))
     after = _advance_node(peer, with_epoch(cluster, record))
@@ -234,12 +234,12 @@ def _apply_lab_event(cluster: ClusterState, event: object) -> ClusterState:
         case lab_events.FaultSet(fault=fault):
             return cluster._replace(faults={**cluster.faults, fault: event})
         case lab_events.FaultHealed(fault=fault):
-            return _healed(cluster, fault)
+            return _without_fault(cluster, fault)
         case _:
             return cluster
 
 
-def _healed(cluster: ClusterState, fault: str) -> ClusterState:
+def _without_fault(cluster: ClusterState, fault: str) -> ClusterState:
     remaining = {name: f for name, f in cluster.faults.items() if name != fault}
     return cluster._replace(faults=remaining)
 
@@ -264,7 +264,7 @@ def _track_role(peer: NodeState, event: object) -> NodeState:
                 phase="election",
                 leader=0,
                 serving=False,
-                learners=_EMPTY,
+                learners=_NO_SIDS,
                 quorum_port=0,
                 failed_dial=None,
             )
@@ -295,7 +295,7 @@ def _track_role(peer: NodeState, event: object) -> NodeState:
 def _track_learners(peer: NodeState, event: object) -> NodeState:
     match event:
         case events.EpochProposed():
-            return peer._replace(newleader_acks=_EMPTY)
+            return peer._replace(newleader_acks=_NO_SIDS)
         case events.NewLeaderAcked(sid=sid) if peer.newleader_acks is not None:
             return peer._replace(newleader_acks=peer.newleader_acks | {sid})
         case events.LearnerSynced(sid=sid):
@@ -303,7 +303,7 @@ def _track_learners(peer: NodeState, event: object) -> NodeState:
         case events.LearnerLost(sid=sid):
             return peer._replace(learners=peer.learners - {sid})
         case events.LeadershipLost() | events.LeaderLost():
-            return peer._replace(learners=_EMPTY, serving=False, newleader_acks=None)
+            return peer._replace(learners=_NO_SIDS, serving=False, newleader_acks=None)
         case _:
             return peer
 
@@ -328,7 +328,7 @@ def _track_connections(peer: NodeState, event: object) -> NodeState:
         ):
             return peer._replace(sessions=peer.sessions - {session})
         case events.ServingStopped() | service_events.ReadOnlyStopped():
-            return peer._replace(sessions=_EMPTY)
+            return peer._replace(sessions=_NO_SIDS)
         case events.Recovered(accepted_epoch=accepted, current_epoch=current):
             return peer._replace(accepted_epoch=accepted, current_epoch=current)
         case events.EpochAccepted(epoch=epoch):

@@ -63,7 +63,7 @@ def subtract_spans(spans: Spans, removed: Spans) -> Spans:
     return spans
 
 
-def up_to(spans: Spans, zxid: int) -> Spans:
+def spans_up_to(spans: Spans, zxid: int) -> Spans:
     """Return the parts of the spans up to and including this zxid."""
     return tuple((first, min(last, zxid)) for first, last in spans if first <= zxid)
 
@@ -83,8 +83,8 @@ def batch_spans(first: int, last: int, txns: int) -> Spans:
     if epoch_of(first) == epoch_of(last):
         return ((first, last),)
     start = make_zxid(epoch_of(last), 1)
-    before = max(1, txns - (last - start + 1))
-    return ((first, first + before - 1), (start, last))
+    earlier_count = max(1, txns - (last - start + 1))
+    return ((first, first + earlier_count - 1), (start, last))
 
 
 def advance_log(log: NodeLog, event: object) -> NodeLog:
@@ -100,7 +100,7 @@ def advance_log(log: NodeLog, event: object) -> NodeLog:
         case events.LeaderEstablished() | events.UpToDate():
             return log._replace(committed=union_spans(log.committed, log.logged))
         case events.SyncReceived(mode="TRUNC", zxid=zxid):
-            return truncated(log, zxid)
+            return truncate_log(log, zxid)
         case events.SyncReceived(mode="SNAP", zxid=zxid):
             lost_spans = subtract_spans(log.logged, log.committed)
             return NodeLog(cut=union_spans(log.cut, lost_spans), base=zxid)
@@ -113,13 +113,13 @@ def advance_log(log: NodeLog, event: object) -> NodeLog:
             return log
 
 
-def truncated(log: NodeLog, zxid: int) -> NodeLog:
+def truncate_log(log: NodeLog, zxid: int) -> NodeLog:
     """Return the log truncated after this zxid."""
-    kept_spans = up_to(log.logged, zxid)
+    kept_spans = spans_up_to(log.logged, zxid)
     lost_spans = subtract_spans(log.logged, kept_spans)
     return NodeLog(
         logged=kept_spans,
-        committed=up_to(log.committed, zxid),
+        committed=spans_up_to(log.committed, zxid),
         cut=union_spans(log.cut, lost_spans),
         base=min(log.base, zxid),
     )
@@ -128,7 +128,7 @@ def truncated(log: NodeLog, zxid: int) -> NodeLog:
 def recovered(log: NodeLog, last: int) -> NodeLog:
     """Return the log state after a restart recovered up to zxid `last`."""
     if last <= log.last:
-        return truncated(log, last)
+        return truncate_log(log, last)
     if log == NodeLog():
         return NodeLog(base=last)  # an older history that no event mentioned
     if log.last and epoch_of(log.last) == epoch_of(last):
@@ -140,7 +140,7 @@ def recovered(log: NodeLog, last: int) -> NodeLog:
 
 def stored(log: NodeLog, agreed: Spans) -> Spans:
     """Return the zxids in a node's log or in its snapshot."""
-    return union_spans(log.logged, up_to(agreed, log.base))
+    return union_spans(log.logged, spans_up_to(agreed, log.base))
 
 
 def doomed(log: NodeLog, agreed: Spans, epoch: int) -> Spans:

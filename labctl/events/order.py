@@ -16,7 +16,7 @@ from node.zxid import epoch_of
 
 LATE_MS = 100.0  # no node publishes a write later than this after it happened
 CYCLE_WAIT_MS = 2 * LATE_MS  # a longer wait means a cycle
-_WRITES = (events.TxnsProposed, events.TxnsLogged, events.TxnsCommitted)
+_WRITE_EVENTS = (events.TxnsProposed, events.TxnsLogged, events.TxnsCommitted)
 
 
 def causal_order(records: Iterable[Record]) -> list[Record]:
@@ -29,30 +29,30 @@ def causal_order(records: Iterable[Record]) -> list[Record]:
     by_time = sorted(
         records, key=lambda record: (record.at_ms, record.node, record.seq)
     )
-    waiting_for = _causes(by_time)
+    pending_causes = _cause_indices(by_time)
     effects: dict[int, list[int]] = {}
-    for index, causes in enumerate(waiting_for):
+    for index, causes in enumerate(pending_causes):
         for cause in causes:
             effects.setdefault(cause, []).append(index)
-    ready = [index for index, causes in enumerate(waiting_for) if not causes]
+    ready = [index for index, causes in enumerate(pending_causes) if not causes]
     heapify(ready)
     remaining = set(range(len(by_time)))
-    ordered = []
+    ordered_records = []
     oldest = 0
     while remaining:
         while oldest not in remaining:
             oldest += 1
-        late_ms = by_time[ready[0]].at_ms - by_time[oldest].at_ms if ready else inf
-        index = oldest if late_ms > CYCLE_WAIT_MS else heappop(ready)
+        wait_ms = by_time[ready[0]].at_ms - by_time[oldest].at_ms if ready else inf
+        index = oldest if wait_ms > CYCLE_WAIT_MS else heappop(ready)
         if index not in remaining:
             continue
         remaining.discard(index)
-        ordered.append(by_time[index])
+        ordered_records.append(by_time[index])
         for effect in effects.get(index, ()):
-            waiting_for[effect].discard(index)
-            if not waiting_for[effect]:
+            pending_causes[effect].discard(index)
+            if not pending_causes[effect]:
                 heappush(ready, effect)
-    return ordered
+    return ordered_records
 
 
 class ReorderBuffer:
@@ -82,7 +82,7 @@ class ReorderBuffer:
         return ready
 
 
-def _causes(by_time: Sequence[Record]) -> list[set[int]]:
+def _cause_indices(by_time: Sequence[Record]) -> list[set[int]]:
     """Return, for each record, the indices of the records that must precede it."""
     index_by_id = {record.id: index for index, record in enumerate(by_time)}
     published, leaders = _index_batches(by_time)
@@ -94,15 +94,15 @@ def _causes(by_time: Sequence[Record]) -> list[set[int]]:
         if incarnation in last_index:
             causes.add(last_index[incarnation])
         last_index[incarnation] = index
-        if isinstance(record.event, _WRITES):
+        if isinstance(record.event, _WRITE_EVENTS):
             causes |= _write_causes(record, published, leaders)
         near_causes = {c for c in causes if by_time[c].at_ms - record.at_ms <= LATE_MS}
         all_causes.append(near_causes - {index})
     return all_causes
 
 
-Key = tuple[type, int | None]  # which kind of batch, and whose
-BatchIndex = dict[Key, list[tuple[int, int, int]]]  # first zxid, last zxid, index
+BatchKey = tuple[type, int | None]  # which kind of batch, and whose
+BatchIndex = dict[BatchKey, list[tuple[int, int, int]]]  # first zxid, last zxid, index
 
 
 def _index_batches(by_time: Sequence[Record]) -> tuple[BatchIndex, dict[int, int]]:
@@ -111,7 +111,7 @@ def _index_batches(by_time: Sequence[Record]) -> tuple[BatchIndex, dict[int, int
     leaders: dict[int, int] = {}
     for index, record in enumerate(by_time):
         event = record.event
-        if not isinstance(event, _WRITES):
+        if not isinstance(event, _WRITE_EVENTS):
             continue
         batches = published.setdefault((type(event), record.node), [])
         if not batches or event.first >= batches[-1][0]:  # a restart counts again
@@ -132,7 +132,7 @@ def _write_causes(
     node = record.node
     leader = leaders.get(epoch_of(event.first))
     committed = isinstance(event, events.TxnsCommitted)
-    keys: list[Key] = []
+    keys: list[BatchKey] = []
     if leader not in (None, node) and not isinstance(event, events.TxnsProposed):
         keys = [(events.TxnsCommitted if committed else events.TxnsProposed, leader)]
     elif committed:

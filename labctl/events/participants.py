@@ -17,7 +17,7 @@ def participants(cluster: ClusterState, sid: int) -> dict[int, NodeState]:
     return {
         peer.sid: peer
         for peer in _voting_peers(cluster)
-        if _round(peer) == _round(node)
+        if _election_round(peer) == _election_round(node)
         and peer.ballots.changes[0].at_ms <= ended_ms
         and (peer.up or peer.ballots.at_ms >= began_ms)
     }
@@ -36,7 +36,7 @@ def _voting_peers(cluster: ClusterState) -> list[NodeState]:
     return [peer for peer in voters if peer.ballots.changes]
 
 
-def _round(peer: NodeState) -> int:
+def _election_round(peer: NodeState) -> int:
     return peer.ballots.vote.round if peer.ballots.vote is not None else 0
 
 

@@ -25,8 +25,8 @@ class Quorum(NamedTuple):
 
     def active_rule(self, rule: QuorumRuleChanged | None) -> QuorumRuleChanged | None:
         """Return the changed rule if it applies to this ensemble, or else None."""
-        applies = rule and self.groups is None and rule.voters == len(self.voters)
-        return rule if applies else None
+        rule_applies = rule and self.groups is None and rule.voters == len(self.voters)
+        return rule if rule_applies else None
 
     def agree(self, sids: Iterable[int]) -> bool:
         """Return whether these nodes form a quorum."""

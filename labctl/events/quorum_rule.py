@@ -15,13 +15,13 @@ def record_rule(folder: Path, voters: tuple[int, ...]) -> None:
 
     `Recorder.record` would advance the virtual clock, and so change the run.
     """
-    simulated = clock.virtual()
-    if simulated is None:
+    virtual_clock = clock.current_virtual()
+    if virtual_clock is None:
         return
-    quorum_size = simulated.machine.votes_needed(voters)
+    quorum_size = virtual_clock.machine.votes_needed(voters)
     if quorum_size == Quorum(voters).need:
         return
-    at_ms = simulated.machine.now_ms + _DELAY_MS
+    at_ms = virtual_clock.machine.now_ms + _DELAY_MS
     event = QuorumRuleChanged(quorum_size, len(voters))
     Recorder(folder.name, folder, "rule").append(event, 1, at_ms, "node/quorum.py:1")
 

@@ -27,7 +27,7 @@ class Recorder:
     def record(self, event: Any, *cause: str) -> str:
         """Record an event now; return its id, for use as the cause of others."""
         at_ms = clock.current().stamp_ms()
-        return self.append(event, next(self.numbers), at_ms, _caller(), *cause)
+        return self.append(event, next(self.numbers), at_ms, _caller_location(), *cause)
 
     def append(self, event: Any, seq: int, at_ms: float, src: str, *cause: str) -> str:
         """Append an event with a given time, unless the lab is gone; return its id."""
@@ -47,11 +47,11 @@ def read_events(folder: Path, *markers: str) -> list[Record]:
         lines = (folder / FILE).read_text("utf-8", "replace").splitlines()
     except OSError:
         return []
-    relevant = (line for line in lines if any(text in line for text in markers))
-    return [record for line in relevant if (record := decode(line, LAB_EVENTS))]
+    relevant_lines = (line for line in lines if any(text in line for text in markers))
+    return [record for line in relevant_lines if (record := decode(line, LAB_EVENTS))]
 
 
-def _caller() -> str:
+def _caller_location() -> str:
     frame = sys._getframe(2)  # noqa: SLF001  (as logging does)
     while frame.f_back and frame.f_globals["__name__"] == _WRAPPER_MODULE:
         frame = frame.f_back

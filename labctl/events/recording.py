@@ -44,8 +44,8 @@ class Parser:
         return self._recording._replace(name=name)
 
 
-def _build_recording(name: str, decoded: Iterable[Record | None]) -> Recording:
-    records = causal_order(record for record in decoded if record is not None)
+def _build_recording(name: str, decoded_records: Iterable[Record | None]) -> Recording:
+    records = causal_order(record for record in decoded_records if record is not None)
     starts = [r.event for r in records if isinstance(r.event, LabOpened)]
     voters = starts[0].voters if starts else tuple({r.node for r in records if r.node})
     added_sids = {r.event.sid for r in records if isinstance(r.event, NodeAdded)}

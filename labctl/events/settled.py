@@ -29,20 +29,20 @@ def settled(cluster: ClusterState, blocked: LinkSet = NO_BLOCKED_LINKS) -> bool:
     On the majority side of a partition, every running node must serve under one leader.
     On a minority side, every running voter must have stopped serving.
     """
-    groups = islands(cluster, blocked)
+    groups = connected_groups(cluster, blocked)
     if groups is None:
         return _is_steady(cluster)
-    return all(_island_settled(cluster, island) for island in groups)
+    return all(_is_group_settled(cluster, group) for group in groups)
 
 
-def blocked_by(cluster: ClusterState) -> LinkSet:
+def blocked_links(cluster: ClusterState) -> LinkSet:
     """Return the one-way links that the active faults block."""
     cuts = [f for f in cluster.faults.values() if f.kind in ("cut", "partition")]
     links = [link.split(">") for fault in cuts for link in fault.links]
     return frozenset((int(source), int(target)) for source, target in links)
 
 
-def islands(
+def connected_groups(
     cluster: ClusterState, blocked: LinkSet
 ) -> tuple[tuple[int, ...], ...] | None:
     """Group the running nodes by connectivity; None unless the partition is clean.
@@ -50,8 +50,8 @@ def islands(
     In a clean partition each node reaches all nodes of its island, and no others.
     """
     alive = [peer.sid for peer in cluster.alive()]
-    relevant = [(a, b) for a, b in blocked if a in alive and b in alive]
-    if any((b, a) not in blocked for a, b in relevant):
+    live_links = [(a, b) for a, b in blocked if a in alive and b in alive]
+    if any((b, a) not in blocked for a, b in live_links):
         return None
     groups = dict.fromkeys(
         tuple(other for other in alive if (sid, other) not in blocked) for sid in alive
@@ -59,11 +59,9 @@ def islands(
     return tuple(groups) if sum(map(len, groups)) == len(alive) else None
 
 
-def leader_of(cluster: ClusterState, island: Iterable[int]) -> NodeState | None:
+def leader_of(cluster: ClusterState, group: Iterable[int]) -> NodeState | None:
     """Return the node that serves as leader among these, if one does."""
-    leader = cluster._replace(
-        peers={sid: cluster.peers[sid] for sid in island}
-    ).leader()
+    leader = cluster._replace(peers={sid: cluster.peers[sid] for sid in group}).leader()
     return leader if leader and _has_quorum(cluster, leader) else None
 
 
@@ -73,9 +71,9 @@ def fingerprint(cluster: ClusterState) -> object:
     return (leader.sid, leader.epoch) if leader else None, serving(cluster)
 
 
-def _island_settled(cluster: ClusterState, island: tuple[int, ...]) -> bool:
-    peers = [cluster.peers[sid] for sid in island]
-    if cluster.agree(island):
+def _is_group_settled(cluster: ClusterState, group: tuple[int, ...]) -> bool:
+    peers = [cluster.peers[sid] for sid in group]
+    if cluster.agree(group):
         return _has_single_leader(peers)
     return all(peer.state == LOOKING and not peer.serving for peer in peers)
 

@@ -77,10 +77,10 @@ TOPICS: Mapping[str, set[type]] = {
     },
     "life": {events.NodeStarted, events.NodeStopped, events.Recovered},
 }
-PHASE = "phase"  # everything else: phases, epochs, leaders gained and lost
+PHASE_TOPIC = "phase"  # everything else: phases, epochs, leaders gained and lost
 
 
 def topic_of(event: object) -> str:
     """Return the topic that this event belongs to."""
     kind = type(event)
-    return next((name for name, kinds in TOPICS.items() if kind in kinds), PHASE)
+    return next((name for name, kinds in TOPICS.items() if kind in kinds), PHASE_TOPIC)

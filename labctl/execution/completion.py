@@ -23,18 +23,18 @@ def complete(args: Sequence[str], prefix: str) -> dict[str, str]:
     option = flags.get(args[-1]) if args else None
     candidates: Iterable[str] = ()
     if option and option.count:
-        candidates = _values(option, invocation)
+        candidates = _complete_value(option, invocation)
     elif prefix.startswith("-"):
         candidates = [flag for flag, param in flags.items() if not param.spec.hidden]
     elif argument := invocation.next_argument():
-        candidates = _values(argument, invocation)
+        candidates = _complete_value(argument, invocation)
     elif invocation.wants_help:
         candidates = list(subcommands(invocation.name))
     descriptions = candidates if isinstance(candidates, Mapping) else {}
     return {word: descriptions.get(word, "") for word in matching(candidates, prefix)}
 
 
-def _values(param: Param, invocation: Invocation) -> Iterable[str]:
+def _complete_value(param: Param, invocation: Invocation) -> Iterable[str]:
     completer = param.spec.complete
     if not callable(completer):
         return completer or param.choices

@@ -81,7 +81,7 @@ class Context:
         from labctl.i18n.quoting import lab_option
 
         options = self.options
-        level = self._level()
+        level = self._narration_level()
         lang = requested_language(options.lang)
         if lang not in LANGUAGES:
             raise LabError.of("lang.unknown", USAGE, hint="lang.hint", lang=lang)
@@ -93,7 +93,7 @@ class Context:
             lang, level, plain=options.plain, bare=options.ascii, out=self.caller.out
         )
         console.hidden_keys = self.caller.hidden_keys
-        console.release = self._release()
+        console.release = self._zookeeper_release()
         console.lab = lab_option(self.lab)
         console.quiet = output == "json" or "json" in self.invocation.given
         if console.lacks_chinese and not console.quiet:
@@ -109,9 +109,9 @@ class Context:
     @contextmanager
     def changing(self) -> Iterator["OpenLab"]:
         """Open the lab and lock it, for a command that changes it."""
-        from labctl.cluster.lab import changing
+        from labctl.cluster.lab import open_for_change
 
-        with changing(self.lab, self.command.name, self.console) as lab:
+        with open_for_change(self.lab, self.command.name, self.console) as lab:
             lab.settles = self.caller.settles
             yield lab
 
@@ -136,8 +136,8 @@ class Context:
         flags = []
         for param in self.command.params:
             if param.name in names and param.name in self.invocation.given:
-                negated = self.invocation.values[param.name] is False  # --no-drills
-                flags.append(param.negated_flags[0] if negated else param.label)
+                is_negated = self.invocation.values[param.name] is False  # --no-drills
+                flags.append(param.negated_flags[0] if is_negated else param.label)
         return ", ".join(flags)
 
     def warn_unused(self, mode: str, *names: str) -> None:
@@ -150,7 +150,7 @@ class Context:
         if flags := self.given_flags(*names):
             raise LabError.of(key, USAGE, flags=flags)
 
-    def _level(self) -> str:
+    def _narration_level(self) -> str:
         from labctl.console.line import BRIEF, LEVELS, PROTOCOL, STORY
 
         level = self.options.level
@@ -164,7 +164,7 @@ class Context:
             return PROTOCOL
         return BRIEF if self.options.brief else STORY
 
-    def _release(self) -> "Release | None":
+    def _zookeeper_release(self) -> "Release | None":
         """Return the ZooKeeper release whose log lines `--as` asks for."""
         wording = self.options.wording
         if not wording:

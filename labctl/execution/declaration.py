@@ -18,7 +18,7 @@ Handler = Callable[..., Result | int | None]
 
 # The sections of the help, in order.
 TOPICS = ("life", "break", "see", "time", "data", "learn", "admin")
-_REGISTERED: dict[str, "Command"] = {}  # by name, such as "kill" and "ex start"
+_COMMANDS: dict[str, "Command"] = {}  # by name, such as "kill" and "ex start"
 
 
 class Access(Enum):
@@ -83,8 +83,8 @@ class Command:
     @cached_property
     def takes_nodes(self) -> bool:
         """Whether the command acts on nodes selected by its arguments."""
-        selects = any(p.positional and p.label == "NODES" for p in self.params)
-        return selects and self.changes_lab
+        has_nodes_param = any(p.positional and p.label == "NODES" for p in self.params)
+        return has_nodes_param and self.changes_lab
 
     @cached_property
     def takes_links(self) -> bool:
@@ -118,27 +118,27 @@ def command(example: str, **traits: Any) -> Callable[[Handler], Command]:
 
 def register(objects: Iterable[object]) -> None:
     """Make the commands among these objects available; repeating it is harmless."""
-    for declared in objects:
-        if isinstance(declared, Command):
-            first = _REGISTERED.setdefault(declared.name, declared)
-            assert first is declared, f"{declared.name} is declared twice"
+    for candidate in objects:
+        if isinstance(candidate, Command):
+            first = _COMMANDS.setdefault(candidate.name, candidate)
+            assert first is candidate, f"{candidate.name} is declared twice"
 
 
 def all_commands() -> dict[str, Command]:
     """Return every registered command by its name."""
-    assert _REGISTERED, "an entry point must call labctl.commands.load() first"
-    return _REGISTERED
+    assert _COMMANDS, "an entry point must call labctl.commands.load() first"
+    return _COMMANDS
 
 
 def names_of(has_trait: Callable[[Command], bool]) -> set[str]:
     """Return the names of the commands for which the predicate is true."""
-    return {name for name, declared in all_commands().items() if has_trait(declared)}
+    return {name for name, candidate in all_commands().items() if has_trait(candidate)}
 
 
 def subcommands(group: str = "") -> dict[str, Command]:
     """Return the commands of a group, or the top-level ones, by their last word."""
     return {
-        name.rpartition(" ")[2]: declared
-        for name, declared in all_commands().items()
+        name.rpartition(" ")[2]: candidate
+        for name, candidate in all_commands().items()
         if name.rpartition(" ")[0] == group
     }

@@ -117,8 +117,8 @@ def as_lab_error(error: Exception) -> LabError:
     path = home() / "crash.txt"
     with suppress(OSError):
         path.parent.mkdir(parents=True, exist_ok=True)
-        python = sys.version.split()[0]
-        header = f"labctl {VERSION}, Python {python}, {sys.platform}\n"
+        python_version = sys.version.split()[0]
+        header = f"labctl {VERSION}, Python {python_version}, {sys.platform}\n"
         lines = [header, *traceback.format_exception(error)]
         path.write_text("".join(lines), encoding="utf-8")
     return LabError.of("bug", BUG, why=f"{type(error).__name__}: {error}", path=path)

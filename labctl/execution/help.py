@@ -34,27 +34,27 @@ def show_page(rows: Iterable[Row], out: TextIO) -> None:
 
 def overview(lang: str, width: int) -> Iterator[Row]:
     """Yield the lines of `labctl --help`: the common commands, on one screen."""
-    common = [command for command in subcommands().values() if command.common]
-    common.sort(key=lambda command: command.common)
-    yield from (_sentence("title", lang), [], _sentence("usage", lang))
-    yield from ([], _sentence("panel.everyday", lang, "bold"))
-    yield from (_summary_row(command, lang, width) for command in common)
+    common_commands = [command for command in subcommands().values() if command.common]
+    common_commands.sort(key=lambda command: command.common)
+    yield from (_text_row("title", lang), [], _text_row("usage", lang))
+    yield from ([], _text_row("panel.everyday", lang, "bold"))
+    yield from (_summary_row(command, lang, width) for command in common_commands)
     yield []
-    yield from (_sentence(key, lang) for key in ("nodes", "options", "more"))
-    yield _sentence("topics", lang, topics=" · ".join(TOPICS))
-    yield _sentence("completion", lang)
+    yield from (_text_row(key, lang) for key in ("nodes", "options", "more"))
+    yield _text_row("topics", lang, topics=" · ".join(TOPICS))
+    yield _text_row("completion", lang)
 
 
 def topic_page(topics: Iterable[str], lang: str, width: int) -> Iterator[Row]:
     """Yield the commands of these topics."""
     for topic in topics:
-        yield from ([], _sentence(f"panel.{topic}", lang, "bold"))
+        yield from ([], _text_row(f"panel.{topic}", lang, "bold"))
         for command in subcommands().values():
             if command.topic == topic:
                 yield _summary_row(command, lang, width)
 
 
-def _sentence(key: str, lang: str, style: str = "", **params: object) -> Row:
+def _text_row(key: str, lang: str, style: str = "", **params: object) -> Row:
     return [Span(f" {text(Text(f'help.{key}', params), lang)}", style)]
 
 
@@ -73,9 +73,9 @@ def command_page(command: Command, lang: str, width: int) -> Iterator[Row]:
     """Yield the lines of `labctl COMMAND --help`."""
     from labctl.console.wrap import fold
 
-    yield _sentence("usage.verb", lang, words=synopsis(command))
+    yield _text_row("usage.verb", lang, words=synopsis(command))
     if command.topic:
-        yield _sentence("example", lang, words=command.example)
+        yield _text_row("example", lang, words=command.example)
     yield []
     for line in fold(text(Text(command.help_key), lang), width - 1):
         yield [Span(f" {line}")]
@@ -90,11 +90,11 @@ def command_page(command: Command, lang: str, width: int) -> Iterator[Row]:
     }
     for title, rows in tables.items():
         if rows:
-            yield from ([], _sentence(f"table.{title}", lang, "bold"))
-            yield from _table(rows, width)
+            yield from ([], _text_row(f"table.{title}", lang, "bold"))
+            yield from _table_rows(rows, width)
 
 
-def _table(rows: Iterable[tuple[str, str]], width: int) -> Iterator[Row]:
+def _table_rows(rows: Iterable[tuple[str, str]], width: int) -> Iterator[Row]:
     from labctl.console.wrap import fold
 
     indent = " " * (3 + _PARAM_WIDTH)
@@ -140,8 +140,8 @@ def _signature(param: Param) -> str:
         flags += param.negated_flags
     if param.count == 0:
         return ", ".join(flags)
-    by_type = {int: "N", float: "N", Path: "PATH"}.get(param.type, "TEXT")
-    placeholder = param.spec.metavar or "|".join(param.choices) or by_type
+    type_placeholder = {int: "N", float: "N", Path: "PATH"}.get(param.type, "TEXT")
+    placeholder = param.spec.metavar or "|".join(param.choices) or type_placeholder
     return f"{', '.join(flags)} {placeholder}"
 
 

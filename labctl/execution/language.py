@@ -20,5 +20,5 @@ def requested_language(option: str) -> str:
 def usable_language(option: str) -> str:
     """Return the requested language if it is supported and stdout can encode it."""
     lang = requested_language(option)
-    readable = lang != CHINESE or can_encode("中", sys.stdout.encoding or "ascii")
-    return lang if lang in LANGUAGES and readable else ENGLISH
+    is_printable = lang != CHINESE or can_encode("中", sys.stdout.encoding or "ascii")
+    return lang if lang in LANGUAGES and is_printable else ENGLISH

@@ -13,12 +13,12 @@ from types import UnionType
 from typing import Annotated, Any, Literal, get_args, get_origin
 
 from labctl.errors import USAGE, LabError
-from labctl.system.durations import seconds
+from labctl.system.durations import parse_seconds
 
 # Returns what TAB offers, given the lab's folder. A mapping adds descriptions.
 Completer = Callable[[Path], Iterable[str]]
-_HALF_WIDTH = str.maketrans("０１２３４５６７８９，／", "0123456789,/")
-ANY_NUMBER = -1  # of values
+_TO_ASCII = str.maketrans("０１２３４５６７８９，／", "0123456789,/")
+ANY_COUNT = -1  # of values
 
 
 @dataclass(frozen=True)
@@ -58,7 +58,7 @@ class Param:
     spec: Option
     type: Any  # of one value
     default: Any
-    count: int  # of values: 0 for a switch, or ANY_NUMBER
+    count: int  # of values: 0 for a switch, or ANY_COUNT
 
     @property
     def positional(self) -> bool:
@@ -100,35 +100,35 @@ class Param:
     def convert(self, text: str) -> Any:
         """Convert a string to the parameter's type; LabError if it is invalid."""
         if self.spec.names_nodes and not text.isascii():  # full-width digits
-            text = text.translate(_HALF_WIDTH)
+            text = text.translate(_TO_ASCII)
         if self.spec.in_seconds and text.endswith(("s", "m", "h")):
-            return seconds(text)
+            return parse_seconds(text)
         if self.type in (int, float):
-            return self._number(text)
+            return self._parse_number(text)
         if self.choices and text not in self.choices:
-            raise self._invalid("usage.one-of", text, known=self.choices)
+            raise self._usage_error("usage.one-of", text, known=self.choices)
         if self.type is not Path:
             return text
         if os.access(text, os.F_OK) and not os.access(text, os.R_OK):
             reason = f"Path {text!r} is not readable."
-            raise self._invalid("usage.bad-value", text, why=reason)
+            raise self._usage_error("usage.bad-value", text, why=reason)
         return Path(text)
 
-    def _number(self, text: str) -> Any:
+    def _parse_number(self, text: str) -> Any:
         try:
             number = self.type(text)
         except ValueError:
             number = math.nan
         if isinstance(number, float) and math.isnan(number):
-            raise self._invalid("usage.bad-number", text)
+            raise self._usage_error("usage.bad-number", text)
         low, high = self.spec.min, self.spec.max
         if high is not None and not low <= number <= high:
-            raise self._invalid("usage.out-of-range", text, low=low, high=high)
+            raise self._usage_error("usage.out-of-range", text, low=low, high=high)
         if low is not None and number < low:
-            raise self._invalid("usage.too-low", text, low=low)
+            raise self._usage_error("usage.too-low", text, low=low)
         return number
 
-    def _invalid(self, key: str, text: str, **params: Any) -> LabError:
+    def _usage_error(self, key: str, text: str, **params: Any) -> LabError:
         return LabError.of(key, USAGE, what=self.label, value=text, **params)
 
 
@@ -146,7 +146,7 @@ def _param(parameter: inspect.Parameter) -> Param:
         value_type = get_args(value_type)[0]
     count = 0 if value_type is bool else 1
     if get_origin(value_type) is list:
-        count = ANY_NUMBER
+        count = ANY_COUNT
     elif get_origin(value_type) is tuple:
         count = len(get_args(value_type))
     if count not in (0, 1):

@@ -16,7 +16,7 @@ from typing import Any
 
 from labctl.errors import USAGE, LabError
 from labctl.execution.declaration import Command, all_commands, subcommands
-from labctl.execution.params import ANY_NUMBER, Param
+from labctl.execution.params import ANY_COUNT, Param
 from labctl.execution.shared_options import SHARED_PARAMS, SharedOptions
 from labctl.i18n.text import Text
 
@@ -61,12 +61,12 @@ class Invocation:
     def next_argument(self) -> Param | None:
         """Return the parameter that one more positional argument would belong to."""
         for param in self.params:
-            is_open = param.count == ANY_NUMBER or param.name not in self.given
-            if param.positional and is_open:
+            accepts_value = param.count == ANY_COUNT or param.name not in self.given
+            if param.positional and accepts_value:
                 return param
         return None
 
-    def rewritten(
+    def rewrite_args(
         self,
         edit: Callable[[Param, str], str] = lambda _param, value: value,
         without: Sequence[str] = (),
@@ -87,9 +87,9 @@ def parse(args: Sequence[str]) -> Invocation:
     invocation = Invocation(list(args))
     try:
         tokenize(invocation)
-        invocation.shared = SharedOptions(**_values(invocation, SHARED_PARAMS))
+        invocation.shared = SharedOptions(**_convert_values(invocation, SHARED_PARAMS))
         if invocation.command and not invocation.wants_help:
-            invocation.values = _values(invocation, invocation.command.params)
+            invocation.values = _convert_values(invocation, invocation.command.params)
     except LabError as error:
         name = f"{invocation.name} ".lstrip()
         error.hint = error.hint or Text("usage.hint", {"verb": name})
@@ -105,10 +105,10 @@ def tokenize(invocation: Invocation) -> None:
         names = (n for n, (before, arg) in pairs if _is_name(before, arg, invocation))
         if (position := next(names, None)) is None:
             break
-        _assign(args[:position], invocation)  # only shared options may come first
+        _assign_args(args[:position], invocation)  # only shared options may come first
         name = f"{invocation.name} {args.pop(position)}"
         invocation.command = find_command(name.lstrip())
-    _assign(args, invocation)
+    _assign_args(args, invocation)
 
 
 def find_command(name: str) -> Command:
@@ -132,7 +132,7 @@ def _is_name(before: str, arg: str, invocation: Invocation) -> bool:
     return not _OPTION.match(arg) and not (option and option.count)
 
 
-def _assign(args: Sequence[str], invocation: Invocation) -> None:
+def _assign_args(args: Sequence[str], invocation: Invocation) -> None:
     """Assign the arguments to parameters with argparse, translating its errors."""
     namespace = Namespace()
     invocation.given = vars(namespace)
@@ -195,7 +195,7 @@ def _parser(invocation: Invocation) -> ArgumentParser:
     )
     add = partial(parser.add_argument, default=SUPPRESS)
     for param in invocation.params:
-        is_repeatable = param.count == ANY_NUMBER
+        is_repeatable = param.count == ANY_COUNT
         text = partial(original_arg, param)
         if param.positional:
             add(param.name, type=text, nargs="*" if is_repeatable else "?")
@@ -209,7 +209,7 @@ def _parser(invocation: Invocation) -> ArgumentParser:
     return parser
 
 
-def _values(invocation: Invocation, params: Iterable[Param]) -> dict[str, Any]:
+def _convert_values(invocation: Invocation, params: Iterable[Param]) -> dict[str, Any]:
     return {
         param.name: _value(param, invocation.given.get(param.name)) for param in params
     }
@@ -217,19 +217,19 @@ def _values(invocation: Invocation, params: Iterable[Param]) -> dict[str, Any]:
 
 def _value(param: Param, given: bool | str | list[str] | None) -> Any:  # noqa: FBT001
     if given is None:
-        return _default(param)
+        return _default_value(param)
     if isinstance(given, bool):
         return given
     texts = [given] if isinstance(given, str) else given
     if param.spec.globs and sys.platform == "win32":
         texts = [path for text in texts for path in _expand_glob(text)]
     values = [param.convert(text) for text in texts]
-    if param.count == ANY_NUMBER:
+    if param.count == ANY_COUNT:
         return values
     return values[0] if param.count == 1 else tuple(values)
 
 
-def _default(param: Param) -> Any:
+def _default_value(param: Param) -> Any:
     if param.spec.envvar and (text := os.environ.get(param.spec.envvar)):
         return param.convert(text)
     if not param.required:

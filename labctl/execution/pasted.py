@@ -10,7 +10,7 @@ _CLOSING_QUOTES = {"“": "”", "‘": "’"}
 
 def repair(args: Sequence[str]) -> list[str]:
     """Strip a pasted shell prompt, and fix curly quotes and full-width spaces."""
-    pending = [piece for arg in args for piece in _split(arg)]
+    pending = [piece for arg in args for piece in _split_arg(arg)]
     for prefix in ("$", "labctl"):
         if pending[:1] == [prefix]:
             del pending[0]
@@ -26,7 +26,7 @@ def repair(args: Sequence[str]) -> list[str]:
     return repaired_args
 
 
-def _split(arg: str) -> list[str]:
+def _split_arg(arg: str) -> list[str]:
     """Split an argument at Unicode spaces, unless it looks like data or a file name."""
     if arg.isascii() or " " in arg or os.path.exists(arg):  # noqa: PTH110
         return [arg]

@@ -44,7 +44,7 @@ class Captured(NamedTuple):
     error: LabError | None = None  # the error that `err` describes
 
 
-class Capture(io.StringIO):
+class CaptureStream(io.StringIO):
     """An output capture stream that accepts any Unicode character."""
 
     encoding = "utf-8"
@@ -81,7 +81,7 @@ class Sandbox(ResidentLabs):
             return Captured(USAGE, "", f"✕ {error}\n")
         if args[:1] == ["labctl"]:
             del args[0]
-        stdout, stderr = Capture(), Capture()
+        stdout, stderr = CaptureStream(), CaptureStream()
         with self._environment(), redirected(stdin, out or stdout, out or stderr):
             result = run_command_line(args, Caller(sandbox=self, mute=mute))
         return Captured(result.code, stdout.getvalue(), stderr.getvalue(), result.error)
@@ -113,7 +113,7 @@ class Sandbox(ResidentLabs):
     @contextmanager
     def entered(self) -> Iterator[None]:
         """Make this sandbox the current one temporarily, for read-only access."""
-        with self._environment(), clock.using(CachedClock(self.folder)):
+        with self._environment(), clock.use_clock(CachedClock(self.folder)):
             yield
 
     def _environment(self) -> AbstractContextManager[None]:

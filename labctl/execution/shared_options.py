@@ -6,7 +6,7 @@ from typing import Annotated
 from labctl.execution.params import Option, one_of, params_of
 from labctl.system.home import lab_names
 
-_LAB = Option(metavar="NAME", complete=lambda _folder: lab_names())
+_LAB_OPTION = Option(metavar="NAME", complete=lambda _folder: lab_names())
 _WORDING_OPTION = Option(
     "--as",
     metavar="zookeeper[-3.N]",
@@ -18,7 +18,7 @@ _WORDING_OPTION = Option(
 class SharedOptions:
     """The values of the shared options; if one is repeated, the last value wins."""
 
-    lab: Annotated[str, _LAB] = ""
+    lab: Annotated[str, _LAB_OPTION] = ""
     lang: Annotated[str, one_of("en|zh")] = ""
     level: Annotated[str, one_of("brief|story|protocol|wire")] = ""
     brief: bool = False

@@ -60,7 +60,7 @@ def run_simulated(ctx: Context, action: Action) -> int:
         return action()
     if ctx.caller.sandbox is None:
         return _run_read_only(ctx, action)
-    with clock.using(_NonBlockingClock(ctx.folder)), suppress(_WouldBlock):
+    with clock.use_clock(_NonBlockingClock(ctx.folder)), suppress(_WouldBlock):
         return action()
     ctx.console.print(Text("sim.watch"))
     return DONE
@@ -71,7 +71,7 @@ def _run_read_only(ctx: Context, action: Action) -> int:
     while True:
         cached_clock = _RewindAwareClock(ctx.folder)
         try:
-            with clock.using(cached_clock):
+            with clock.use_clock(cached_clock):
                 code = action()
             if not cached_clock.rewound:
                 return code
@@ -96,12 +96,12 @@ def run_in_virtual_time(ctx: Context, action: Action, new: Script | None = None)
             # The script or the student's code may be gone.
             script = Script(0, origin_ms=read_cached_status(simulation.folder).now_ms)
         needs_monitor = script.bug or script.rules
-        with _printing_verdicts(ctx) if needs_monitor else nullcontext():
+        with _report_violations(ctx) if needs_monitor else nullcontext():
             return simulation.perform(script, ctx.invocation.args, action, console)
 
 
 @contextmanager
-def _printing_verdicts(ctx: Context) -> Iterator[None]:
+def _report_violations(ctx: Context) -> Iterator[None]:
     """Print the guarantee violations that a command caused; `down` prints all."""
     from labctl.narration.guarantees import recorded_verdicts, verdict_line
 

@@ -51,13 +51,13 @@ def fault_rows(lab: OpenLab) -> list[FaultRow]:
         condition = lab.condition(sid)
         if condition == PAUSED:
             rows.append(_pause_row(ledger, sid))
-        by_command = ledger.parts_of(sid)
+        commands_by_kind = ledger.all_commands_for(sid)
         # A node that has just started cannot answer yet, so trust the ledger.
         if condition == UP and (reported := lab.admin.active_faults(sid)) is not None:
-            on_container = by_command.get(CONTAINER_FAULTS, [])
-            by_command = reported | {CONTAINER_FAULTS: on_container}
+            container_commands = commands_by_kind.get(CONTAINER_FAULTS, [])
+            commands_by_kind = reported | {CONTAINER_FAULTS: container_commands}
             listings.append(reported)
-        for command, commands in by_command.items():
+        for command, commands in commands_by_kind.items():
             rows += [_parse_row(sid, command, fields) for fields in commands]
         if condition == UP:
             applied_ids = {row.part_id for row in rows if row.sid == sid}
@@ -82,8 +82,8 @@ def merge_rows(rows: Iterable[FaultRow]) -> tuple[Fault, ...]:
 
 def blocked_links(lab: OpenLab) -> frozenset[tuple[int, int]]:
     """Return the directions in which no message gets through."""
-    cuts = (row for row in fault_rows(lab) if row.action == "cut" and row.in_force)
-    return frozenset(row.link for row in cuts)
+    cut_rows = (row for row in fault_rows(lab) if row.action == "cut" and row.in_force)
+    return frozenset(row.link for row in cut_rows)
 
 
 def _merge_fault(name: str, rows: Sequence[FaultRow]) -> Fault:

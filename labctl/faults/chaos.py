@@ -19,7 +19,7 @@ from labctl.faults.active import faults
 from labctl.faults.grammar import Delay, Link, format_groups, links_between
 from labctl.faults.inject import LinkFaultSpec, heal, set_links
 from labctl.faults.node_faults import NodeFaultSpec, cut_power, set_node_fault
-from labctl.faults.outcome import CLOSE_GRACE_S, SETTLE_LIMIT_S, settle
+from labctl.faults.outcome import CLOSE_GRACE_S, SETTLE_TIMEOUT_S, settle
 from labctl.faults.pausing import pause_nodes
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, PAUSED, UP
@@ -78,8 +78,8 @@ def plan(spec: ChaosSpec, sids: Sequence[int]) -> tuple[ChaosStep, ...]:
         raise LabError.of("chaos.nobody", USAGE, hint="chaos.hint-spare")
     steps = []
     for at_ms in range(spec.every_ms // 2, spec.for_ms, spec.every_ms):
-        longest_ms = min(spec.every_ms, spec.for_ms - at_ms)
-        for_ms = max(100, round(longest_ms * rng.uniform(0.4, 0.9)))
+        max_duration_ms = min(spec.every_ms, spec.for_ms - at_ms)
+        for_ms = max(100, round(max_duration_ms * rng.uniform(0.4, 0.9)))
         kind = rng.choice(spec.kinds)
         nodes: tuple[int, ...] = (rng.choice(targets),)
         links: tuple[Link, ...] = ()
@@ -135,8 +135,8 @@ def print_plan(lab: OpenLab, spec: ChaosSpec, steps: Sequence[ChaosStep]) -> Non
 
 def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
     """Run and narrate the plan, then heal all faults and report the outcome."""
-    if java := lab.topology.java:
-        can_cut = len(java) == 1 or lab.topology.runtime == "docker"
+    if java_sids := lab.topology.java:
+        can_cut = len(java_sids) == 1 or lab.topology.runtime == "docker"
         possible_kinds = ["kill", "pause", *(["partition", "cut"] if can_cut else [])]
         if any(step.kind not in possible_kinds for step in steps):
             raise LabError.of("java.chaos", USAGE, kinds=",".join(possible_kinds))
@@ -155,7 +155,7 @@ def run(lab: OpenLab, steps: Sequence[ChaosStep], for_ms: int) -> None:
             timer.wait_until(for_ms)
         finally:
             _heal_all(lab, monitor)
-        monitor.until(lambda cluster: _all_voting(monitor, cluster), SETTLE_LIMIT_S)
+        monitor.until(lambda cluster: _all_voting(monitor, cluster), SETTLE_TIMEOUT_S)
         settle(lab, monitor, stable_s=CLOSE_GRACE_S)
         params = {"n": len(steps), "leaderless": f"{timer.leaderless_max_s:.1f}"}
         lab.console.print(Text("chaos.over", {**params, "votes": monitor.elections}))
@@ -217,18 +217,18 @@ def _begin_step(lab: OpenLab, monitor: EventMonitor, step: ChaosStep) -> None:
             monitor.note(sid, Text("NodePaused"), Text("NodePaused.why"))
             monitor.set_paused(sid, paused=True)
     elif running_sids or step.kind not in ("disk", "clock"):
-        fault = _inject(lab, step, running_sids)
+        fault = _inject_fault(lab, step, running_sids)
         params = {"fault": fault, "kind": step.kind, "where": _describe_targets(step)}
         monitor.note(0, Text("chaos.does", params))
 
 
 def _await_exit(lab: OpenLab, monitor: EventMonitor, sid: int) -> None:
     """Wait for a node to exit; otherwise its restart would be skipped."""
-    monitor.until(lambda _cluster: lab.condition(sid) == DOWN, SETTLE_LIMIT_S)
+    monitor.until(lambda _cluster: lab.condition(sid) == DOWN, SETTLE_TIMEOUT_S)
     monitor.mark_down(sid)
 
 
-def _inject(lab: OpenLab, step: ChaosStep, sids: Sequence[int]) -> str:
+def _inject_fault(lab: OpenLab, step: ChaosStep, sids: Sequence[int]) -> str:
     """Set a fault on a disk, a clock or some links; return its id."""
     amount = step.detail.partition(" ")[0]
     if step.kind == "disk":
@@ -237,8 +237,8 @@ def _inject(lab: OpenLab, step: ChaosStep, sids: Sequence[int]) -> str:
     if step.kind == "clock":
         skew = NodeFaultSpec("clock", "clock", int(amount) * 1000, step.for_ms)
         return set_node_fault(lab, sids, skew)
-    wait = Delay(int(amount) if step.kind == "delay" else 0, 0)
-    spec = LinkFaultSpec(step.kind, step.links, step.detail, step.for_ms, wait=wait)
+    delay = Delay(int(amount) if step.kind == "delay" else 0, 0)
+    spec = LinkFaultSpec(step.kind, step.links, step.detail, step.for_ms, wait=delay)
     return set_links(lab, spec)
 
 

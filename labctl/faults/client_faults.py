@@ -15,18 +15,18 @@ from labctl.events.lab_events import FaultHealed, FaultSet
 from labctl.faults.active import fault_rows
 from labctl.faults.client_targets import (
     ALL_CLIENTS,
-    EVERY_CLIENT,
+    ALL_CLIENTS_ID,
     connected_sessions,
     live_sessions,
     resolve_client,
     session_name,
 )
 from labctl.faults.grammar import Delay
-from labctl.faults.inject import inject, next_id
+from labctl.faults.inject import inject, next_fault_id
 from labctl.faults.outcome import print_fault_end, skips_settling
 from labctl.i18n.text import Text
 from labctl.runtimes.base import UP
-from node.wire.operations import SELECTORS
+from node.wire.operations import OP_SELECTORS
 
 MESSAGES = ("requests", "replies", "events")
 COUNT_MAX = 1000
@@ -81,9 +81,9 @@ def set_client_fault(lab: OpenLab, spec: ClientFaultSpec) -> str:
     target = session_name(session) if session else ALL_CLIENTS
     delay_text = f"{spec.delay.ms} ms" if spec.delay.ms else ""
     detail = " ".join(filter(None, (target, spec.filter.detail, delay_text)))
-    fault = next_id(lab)
+    fault = next_fault_id(lab)
     event = FaultSet(fault, spec.kind, (), (), detail, spec.for_ms)
-    command = _command(lab, spec, session) | {"id": fault, "detail": detail}
+    command = _admin_command(lab, spec, session) | {"id": fault, "detail": detail}
     with lab.monitor() as monitor:
         lab.record_command(*_command_line(spec), ())
         description = Text("as-is", {"text": f"{spec.kind} {detail}"})
@@ -111,7 +111,7 @@ def expire_sessions(lab: OpenLab, client: str) -> list[str]:
     session = resolve_client(lab, client)
     ephemerals = live_sessions(lab)
     sessions = [session]
-    if session == EVERY_CLIENT:
+    if session == ALL_CLIENTS_ID:
         sessions = sorted({*ephemerals, *connected_sessions(lab)})
     if not sessions:
         raise LabError.of("client.none", NO_MATCH)
@@ -137,17 +137,17 @@ def disconnect_clients(lab: OpenLab, client: str) -> list[str]:
     """Drop the clients' connections once; return their session ids."""
     lab.topology.require_python(lab.topology.sids, "disconnect")
     session = resolve_client(lab, client)
-    by_node: dict[int, list[int]] = {}
+    sessions_by_node: dict[int, list[int]] = {}
     for connected, sid in connected_sessions(lab).items():
-        if session in (EVERY_CLIENT, connected):
-            by_node.setdefault(sid, []).append(connected)
-    if not by_node:
+        if session in (ALL_CLIENTS_ID, connected):
+            sessions_by_node.setdefault(sid, []).append(connected)
+    if not sessions_by_node:
         raise LabError.of("client.not-connected", NO_MATCH, target=client)
     dropped_ids: list[int] = []
     with lab.monitor() as monitor:
         lab.record_command("disconnect", [client if session else ALL_CLIENTS], ())
         # Each node gets only its own sessions: a client that moves is not hit twice.
-        for sid, sessions in by_node.items():
+        for sid, sessions in sessions_by_node.items():
             dropped_ids += _send_sessions(lab, sid, "disconnect", sessions)
         _narrate_so_far(monitor)
     return [*map(session_name, dropped_ids)]
@@ -164,11 +164,11 @@ def _send_sessions(
     lab: OpenLab, sid: int, action: str, sessions: list[int]
 ) -> list[int]:
     """Send session ids to a node in batches; return the sessions affected."""
-    affected: list[int] = []
+    affected_ids: list[int] = []
     for start in range(0, len(sessions), COUNT_MAX):
         chunk = sessions[start : start + COUNT_MAX]
-        affected += lab.admin.send(sid, CLIENT_FAULTS, {action: chunk})
-    return affected
+        affected_ids += lab.admin.send(sid, CLIENT_FAULTS, {action: chunk})
+    return affected_ids
 
 
 def _await_expiry(lab: OpenLab, monitor: EventMonitor, sessions: list[int]) -> None:
@@ -191,8 +191,8 @@ def _validate(spec: ClientFaultSpec) -> None:
     op, path, limit, skip = spec.filter
     if spec.messages not in MESSAGES:
         raise LabError.of("client.messages", USAGE, word=spec.messages, known=MESSAGES)
-    if op and op not in SELECTORS:
-        raise LabError.of("client.op", USAGE, word=op, known=SELECTORS)
+    if op and op not in OP_SELECTORS:
+        raise LabError.of("client.op", USAGE, word=op, known=OP_SELECTORS)
     if op and spec.messages == "events":
         raise LabError.of("client.op-events", USAGE)
     if path and not path.startswith(("/", "*")):
@@ -202,7 +202,7 @@ def _validate(spec: ClientFaultSpec) -> None:
         raise LabError.of("client.count", USAGE, most=COUNT_MAX)
 
 
-def _command(lab: OpenLab, spec: ClientFaultSpec, session: int) -> dict[str, Any]:
+def _admin_command(lab: OpenLab, spec: ClientFaultSpec, session: int) -> dict[str, Any]:
     in_containers = lab.topology.runtime in CONTAINERS
     admin_ports = {
         str(node.sid): _CONTAINER_ADMIN_PORT if in_containers else node.admin

@@ -10,13 +10,13 @@ from labctl.cluster.lab import OpenLab
 from labctl.cluster.status import verdict
 from labctl.errors import NO_MATCH, USAGE, LabError
 
-EVERY_CLIENT = 0
+ALL_CLIENTS_ID = 0
 ALL_CLIENTS = "clients"
 NAMED_CLIENT = "named"  # the kind of background client that `do --client` starts
 CLIENT_NAME = "[A-Za-z0-9]{1,20}"
 _OWNER_PREFIX = "owner:"
-_SESSION_ID = re.compile(r"0[xX][0-9a-fA-F]{1,16}")
-_ID_RANGE = 1 << 64
+_SESSION_ID_PATTERN = re.compile(r"0[xX][0-9a-fA-F]{1,16}")
+_SESSION_ID_MODULUS = 1 << 64
 
 
 def is_client_target(target: str) -> bool:
@@ -26,22 +26,22 @@ def is_client_target(target: str) -> bool:
 
 def session_name(session: int) -> str:
     """Return a session id as logs write it."""
-    return f"{session % _ID_RANGE:#x}"
+    return f"{session % _SESSION_ID_MODULUS:#x}"
 
 
 def resolve_client(lab: OpenLab, target: str) -> int:
-    """Resolve a client selector to a session id, or to EVERY_CLIENT."""
+    """Resolve a client selector to a session id, or to ALL_CLIENTS_ID."""
     if target in (ALL_CLIENTS, "all"):
-        return EVERY_CLIENT
+        return ALL_CLIENTS_ID
     if target.startswith(f"{_OWNER_PREFIX}/"):
         return _owner_of(lab, target.removeprefix(_OWNER_PREFIX))
     if match := re.fullmatch(f"client:({CLIENT_NAME})", target):
-        target = _session_of_named(lab, match[1])
-    if not _SESSION_ID.fullmatch(target):
+        target = _named_client_session(lab, match[1])
+    if not _SESSION_ID_PATTERN.fullmatch(target):
         raise LabError.of("client.unknown", USAGE, target=target)
     session = int(target, 16)
-    if session >= _ID_RANGE // 2:
-        session -= _ID_RANGE  # ids are signed
+    if session >= _SESSION_ID_MODULUS // 2:
+        session -= _SESSION_ID_MODULUS  # ids are signed
     if session not in {*live_sessions(lab), *connected_sessions(lab)}:
         raise LabError.of("client.no-session", NO_MATCH, target=target)
     return session
@@ -50,7 +50,7 @@ def resolve_client(lab: OpenLab, target: str) -> int:
 def live_sessions(lab: OpenLab, excluded: Container[int] = ()) -> dict[int, list[str]]:
     """Return the sessions that any serving node knows, with their ephemeral znodes."""
     sessions: dict[int, list[str]] = {}
-    for sid, dump in _serving_responses(lab, "dump").items():
+    for sid, dump in _query_serving_nodes(lab, "dump").items():
         if sid in excluded:
             continue
         ephemerals = dump["session_id_to_ephemeral_paths"]
@@ -63,7 +63,7 @@ def connected_sessions(lab: OpenLab) -> dict[int, int]:
     """Return the id of the node that each session is connected to."""
     return {
         int(connection["session_id"]): sid
-        for sid, listing in _serving_responses(lab, "cons").items()
+        for sid, listing in _query_serving_nodes(lab, "cons").items()
         for connection in (
             *listing["connections"],
             *listing.get("secure_connections", ()),
@@ -72,13 +72,13 @@ def connected_sessions(lab: OpenLab) -> dict[int, int]:
     }
 
 
-def _serving_responses(lab: OpenLab, command: str) -> dict[int, dict[str, Any]]:
+def _query_serving_nodes(lab: OpenLab, command: str) -> dict[int, dict[str, Any]]:
     serving = [view.node.sid for view in lab.look() if view.serving]
     responses = {sid: lab.admin.fetch_json(sid, command) for sid in serving}
     return {sid: response for sid, response in responses.items() if response}
 
 
-def _session_of_named(lab: OpenLab, name: str) -> str:
+def _named_client_session(lab: OpenLab, name: str) -> str:
     """Return a named client's session id, read from its status file."""
     with suppress(OSError, ValueError, KeyError):
         status = (lab.folder / "clients" / f"{NAMED_CLIENT}-{name}.json").read_bytes()

@@ -35,13 +35,13 @@ def parse_links(argument: str, nodes: Sequence[SelectableNode]) -> tuple[Link, .
     if len(parts) > 1 and all(separator in part for part in parts):  # as in 1-2,3-4
         links = {link for part in parts for link in parse_links(part, nodes)}
         return tuple(sorted(links))
-    two_way = re.fullmatch(r"([^<>]+?)(?:<->|-)([^<>-]+)", text)
-    match = re.fullmatch(r"([^<>]+?)->([^<>]+)", text) or two_way
+    two_way_match = re.fullmatch(r"([^<>]+?)(?:<->|-)([^<>-]+)", text)
+    match = re.fullmatch(r"([^<>]+?)->([^<>]+)", text) or two_way_match
     if match is None:
         raise LabError.of("link.unknown", USAGE, hint="link.hint", words=argument)
     senders, receivers = (_endpoints(match[group], nodes) for group in (1, 2))
     pairs = {(a, b) for a in senders for b in receivers if a != b}
-    if two_way and "->" not in text.replace("<->", ""):
+    if two_way_match and "->" not in text.replace("<->", ""):
         pairs |= {(b, a) for a, b in pairs}
     if not pairs:
         raise LabError.of("link.itself", NO_MATCH, hint="link.hint", words=argument)

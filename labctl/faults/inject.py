@@ -43,7 +43,7 @@ class LinkFaultSpec(NamedTuple):
         return tuple(sorted({sid for link in self.links for sid in link}))
 
 
-def next_id(lab: OpenLab) -> str:
+def next_fault_id(lab: OpenLab) -> str:
     """Return the id for a new fault."""
     return Ledger(lab.folder).next_id(row.fault for row in fault_rows(lab))
 
@@ -66,7 +66,7 @@ def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: BodiesByNode) ->
         for sid in lab.nodes(UP, among=bodies):
             reached_sids.append(sid)
             if command == CONTAINER_FAULTS:
-                enforce(lab, [sid])
+                apply_container_faults(lab, [sid])
             else:
                 lab.admin.send(sid, command, bodies[sid])
     except LabError:
@@ -80,7 +80,7 @@ def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: BodiesByNode) ->
 def _clear_on_node(lab: OpenLab, sid: int, command: str, name: str) -> None:
     """Clear a fault on one node, after it was removed from the ledger."""
     if command == CONTAINER_FAULTS:
-        enforce(lab, [sid])
+        apply_container_faults(lab, [sid])
     elif lab.condition(sid) == UP:
         lab.admin.clear(sid, command, name)
 
@@ -88,7 +88,7 @@ def _clear_on_node(lab: OpenLab, sid: int, command: str, name: str) -> None:
 def set_links(lab: OpenLab, spec: LinkFaultSpec) -> str:
     """Set the fault in every node that sends on these links; return its id."""
     spec = adapt_to_java(lab, spec)
-    fault_id = next_id(lab)
+    fault_id = next_fault_id(lab)
     links = tuple(f"{a}>{b}" for a, b in spec.links)
     fault = FaultSet(
         fault_id, spec.kind, spec.endpoints, links, spec.detail, spec.for_ms
@@ -113,18 +113,18 @@ def adapt_to_java(lab: OpenLab, spec: LinkFaultSpec) -> LinkFaultSpec:
     return spec
 
 
-def enforce(lab: OpenLab, sids: Iterable[int]) -> None:
+def apply_container_faults(lab: OpenLab, sids: Iterable[int]) -> None:
     """Apply the ledger's network and resource faults to these nodes' containers."""
     ledger = Ledger(lab.folder)
     for sid in lab.nodes(UP, among=sids):
-        lab.runtime.impair(sid, ledger.parts_of(sid).get(CONTAINER_FAULTS, []))
+        lab.runtime.impair(sid, ledger.all_commands_for(sid).get(CONTAINER_FAULTS, []))
 
 
 def reapply_container_faults(lab: OpenLab) -> None:
     """Reapply all container faults after a start, since addresses may change."""
     parts = (part for entry in Ledger(lab.folder) for part in entry.commands.values())
     if any(CONTAINER_FAULTS in part for part in parts):
-        enforce(lab, lab.topology.sids)
+        apply_container_faults(lab, lab.topology.sids)
 
 
 def heal(lab: OpenLab, names: Sequence[str]) -> None:
@@ -133,20 +133,20 @@ def heal(lab: OpenLab, names: Sequence[str]) -> None:
     rows = [row for row in fault_rows(lab) if row.fault in names]
     for name in names:
         ledger.drop(name)
-    unreached = []  # a silent node must not keep the others from being healed
+    errors = []  # a silent node must not keep the others from being healed
     for sid, command, name in sorted({(r.sid, r.command, r.fault) for r in rows}):
         try:
             if command:
                 _clear_on_node(lab, sid, command, name)
             elif lab.condition(sid) == PAUSED:
                 resume_process(lab, sid)
-                reconcile(lab, sid)
+                reconcile_faults(lab, sid)
         except LabError as error:
-            unreached.append(error)
+            errors.append(error)
     for name in names:
         lab.record_event(FaultHealed(name, "asked"))
-    if unreached:
-        raise LabError(unreached[0].message, unreached[0].hint, PARTLY)
+    if errors:
+        raise LabError(errors[0].message, errors[0].hint, PARTLY)
 
 
 def heal_links(lab: OpenLab, links: Iterable[Link]) -> None:
@@ -168,7 +168,7 @@ def resume_process(lab: OpenLab, sid: int) -> None:
     lab.runtime.resume(sid)
 
 
-def reconcile(lab: OpenLab, sid: int) -> None:
+def reconcile_faults(lab: OpenLab, sid: int) -> None:
     """Send a node the fault changes that it missed while it was unreachable."""
     expected = Ledger(lab.folder).commands_for(sid)
     ledger_ids = {entry.id for entry in Ledger(lab.folder)}
@@ -214,11 +214,11 @@ def deadline(for_ms: int) -> float:
 
 def schedule_expiry(lab: OpenLab, fault: str) -> None:
     """Schedule the fault's end, in a background process or in virtual time."""
-    if simulated := clock.virtual():
+    if simulated := clock.current_virtual():
         entry = next(entry for entry in Ledger(lab.folder) if entry.id == fault)
-        left_s = (entry.until_ms - clock.now_ms()) / 1000
+        remaining_s = (entry.until_ms - clock.now_ms()) / 1000
         simulated.machine.timers.call_later(
-            left_s, _heal_expired, lab.topology.lab, fault
+            remaining_s, _heal_expired, lab.topology.lab, fault
         )
         return
     spawn(python("-m", "labctl.faults.timekeeper", str(lab.folder), fault), cwd="/")
@@ -228,14 +228,14 @@ def _heal_expired(name: str, fault: str) -> None:
     lab = open_lab(name, Console("en"))
     if entry := Ledger(lab.folder).get(fault):
         with suppress(LabError):  # do not fail the unrelated, waiting command
-            expire(lab, entry)
+            expire_fault(lab, entry)
 
 
-def expire(lab: OpenLab, entry: Entry) -> None:
+def expire_fault(lab: OpenLab, entry: Entry) -> None:
     """Record that a timed fault has expired, and resume the nodes it paused."""
     paused = lab.nodes(PAUSED, among=entry.paused)
     for sid in paused:
         resume_process(lab, sid)
     lab.recorder.record(FaultHealed(entry.id, "time-up"))
     for sid in paused:
-        reconcile(lab, sid)
+        reconcile_faults(lab, sid)

@@ -36,7 +36,7 @@ from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, UP
 from labctl.system import clock
 
-MESSAGES = (
+MESSAGE_TYPES = (
     "NOTIFICATION FOLLOWERINFO OBSERVERINFO LEADERINFO ACKEPOCH DIFF TRUNC SNAP"
     " NEWLEADER UPTODATE PROPOSAL ACK COMMIT INFORM PING REVALIDATE SYNC REQUEST"
 ).split()
@@ -46,7 +46,7 @@ def partition(
     lab: OpenLab, args: Sequence[str], for_ms: int, *, real: bool = False
 ) -> None:
     """Cut the network into groups, and narrate until each side has settled."""
-    groups = grammar.parse_groups(args, _candidates(lab))
+    groups = grammar.parse_groups(args, _selectable_nodes(lab))
     detail = grammar.format_groups(groups)
     spec = LinkFaultSpec(
         "partition", grammar.links_between(groups), detail, for_ms, real=real
@@ -56,9 +56,9 @@ def partition(
     _disrupt(lab, spec, Text("partition.set", {"groups": _group_names(groups)}), reason)
 
 
-def cut(lab: OpenLab, link: str, for_ms: int, *, real: bool = False) -> None:
+def cut_link(lab: OpenLab, link: str, for_ms: int, *, real: bool = False) -> None:
     """Cut links, and report which nodes detect the failure."""
-    links = grammar.parse_links(link, _candidates(lab))
+    links = grammar.parse_links(link, _selectable_nodes(lab))
     spec = LinkFaultSpec("cut", links, for_ms=for_ms, real=real)
     params = {"links": _format_arrows(links)}
     one_way = any((b, a) not in links for a, b in links)
@@ -66,9 +66,9 @@ def cut(lab: OpenLab, link: str, for_ms: int, *, real: bool = False) -> None:
     _disrupt(lab, spec, Text("cut.set", params), reason)
 
 
-def unplug(lab: OpenLab, targets: Sequence[str], for_ms: int) -> None:
+def unplug_nodes(lab: OpenLab, targets: Sequence[str], for_ms: int) -> None:
     """Disconnect nodes from the network, so no peer or client reaches them."""
-    nodes = _candidates(lab)
+    nodes = _selectable_nodes(lab)
     target_sids = select(targets, nodes, lab.console.print)
     rest = [node.sid for node in nodes if node.sid not in target_sids]
     links = grammar.links_between([rest, *([sid] for sid in target_sids)])
@@ -78,7 +78,7 @@ def unplug(lab: OpenLab, targets: Sequence[str], for_ms: int) -> None:
 
 def lose(lab: OpenLab, link: str, kind: str, times: int, *, for_ms: int) -> None:
     """Drop individual messages, which real TCP would never do."""
-    links = grammar.parse_links(link, _candidates(lab))
+    links = grammar.parse_links(link, _selectable_nodes(lab))
     kind = parse_message_type(kind)
     detail = f"{times} × {kind}"
     spec = LinkFaultSpec("lose", links, detail, for_ms, from_type=kind, times=times)
@@ -87,9 +87,9 @@ def lose(lab: OpenLab, link: str, kind: str, times: int, *, for_ms: int) -> None
     _announce(lab, spec, Text("lose.set", params), Text("lose.why"))
 
 
-def hold(lab: OpenLab, link: str, kind: str, for_ms: int) -> None:
+def hold_messages(lab: OpenLab, link: str, kind: str, for_ms: int) -> None:
     """Hold messages back in order, and explain what to expect."""
-    links = grammar.parse_links(link, _candidates(lab))
+    links = grammar.parse_links(link, _selectable_nodes(lab))
     kind = parse_message_type(kind) if kind else ""
     detail = f"from {kind}" if kind else ""
     spec = LinkFaultSpec("hold", links, detail, for_ms, from_type=kind)
@@ -108,7 +108,7 @@ def delay(
 ) -> None:
     """Delay messages without reordering them."""
     latency = grammar.parse_delay(duration)
-    links = grammar.parse_links(link, _candidates(lab))
+    links = grammar.parse_links(link, _selectable_nodes(lab))
     jitter = f" ± {latency.jitter_ms} ms" if latency.jitter_ms else ""
     detail = f"{latency.ms} ms{jitter}"
     spec = LinkFaultSpec("delay", links, detail, for_ms, wait=latency, real=real)
@@ -150,8 +150,8 @@ def _client_faults(lab: OpenLab, target: str, active: Sequence[Fault]) -> list[s
     """Return the ids of all client faults, or of a session's; it may have expired."""
     session = target.lower()
     if not session.startswith("0x"):
-        resolved = resolve_client(lab, target)
-        session = session_name(resolved) if resolved else ""
+        session_id = resolve_client(lab, target)
+        session = session_name(session_id) if session_id else ""
     client_faults = [fault for fault in active if not fault.nodes]
     return [f.id for f in client_faults if session in ("", f.detail.partition(" ")[0])]
 
@@ -159,13 +159,13 @@ def _client_faults(lab: OpenLab, target: str, active: Sequence[Fault]) -> list[s
 def parse_message_type(argument: str) -> str:
     """Validate a message type and return its name; `fle` means NOTIFICATION."""
     name = "NOTIFICATION" if argument.lower() in ("fle", "vote") else argument.upper()
-    if name not in MESSAGES:
-        params = {"word": argument, "known": " ".join(MESSAGES)}
+    if name not in MESSAGE_TYPES:
+        params = {"word": argument, "known": " ".join(MESSAGE_TYPES)}
         raise LabError.of("message.unknown", USAGE, "message.hint", **params)
     return name
 
 
-def _candidates(lab: OpenLab) -> list[SelectableNode]:
+def _selectable_nodes(lab: OpenLab) -> list[SelectableNode]:
     """Return the nodes with their current roles, and print the leader."""
     views = lab.look()
     if leader := verdict(views).leader:
@@ -264,8 +264,8 @@ def _heal(
             refresh_resumed_nodes(lab, monitor, paused)
         lab.changed()
         still_blocked = blocked_links(lab)
-        only_clients = {row.command for row in rows} == {CLIENT_FAULTS}
-        if not only_clients and not skips_settling(lab, monitor):
+        only_client_faults = {row.command for row in rows} == {CLIENT_FAULTS}
+        if not only_client_faults and not skips_settling(lab, monitor):
             settle(lab, monitor, still_blocked, stable_s=CLOSE_GRACE_S)
         print_outcome(lab, monitor, even_if_unchanged=False)
         print_sides(lab, monitor.cluster, still_blocked)
@@ -289,8 +289,8 @@ def _format_arrows(links: Sequence[grammar.Link]) -> str:
 
 
 def _format_links(
-    links: Sequence[grammar.Link], two_way: str, one_way: str
+    links: Sequence[grammar.Link], two_way_format: str, one_way: str
 ) -> list[str]:
     """Format links, joining each pair of opposite directions into one."""
-    pairs = [two_way.format(a, b) for a, b in links if a < b and (b, a) in links]
+    pairs = [two_way_format.format(a, b) for a, b in links if a < b and (b, a) in links]
     return pairs + [one_way.format(a, b) for a, b in links if (b, a) not in links]

@@ -15,8 +15,8 @@ from labctl.faults.active import Fault, FaultRow, merge_rows
 from labctl.i18n.text import Text
 
 # By action, the most severe first.
-MARKS: Mapping[str, str] = {"cut": "⊘", "hold": "❚", "delay": "~", "lose": "?"}
-OPEN = "─"
+FAULT_SYMBOLS: Mapping[str, str] = {"cut": "⊘", "hold": "❚", "delay": "~", "lose": "?"}
+OPEN_LINK_SYMBOL = "─"
 
 
 @dataclass
@@ -50,7 +50,7 @@ class LinkMatrix(Result):
         """Return the most severe action on a link, and the ids of its faults."""
         rows = [r for r in self.rows if r.in_force and r.link == (sender, receiver)]
         actions = {row.action for row in rows}
-        action = next((name for name in MARKS if name in actions), "open")
+        action = next((name for name in FAULT_SYMBOLS if name in actions), "open")
         return action, [row.fault for row in rows]
 
     def _table(self, console: Console) -> Table:
@@ -70,9 +70,9 @@ class LinkMatrix(Result):
             return ""
         action, names = self._link(sender, receiver)
         if not names:
-            return OPEN
+            return OPEN_LINK_SYMBOL
         more = "+" if len(names) > 1 else ""
-        return f"{MARKS.get(action, '?')} {names[0]}{more}"
+        return f"{FAULT_SYMBOLS.get(action, '?')} {names[0]}{more}"
 
 
 @dataclass
@@ -103,8 +103,8 @@ def _fault_line(fault: Fault) -> Text:
     targets = " ".join(link.replace(">", "→") for link in fault.links)
     if fault.kind == "partition" or not targets:  # its groups already imply the links
         targets = " ".join(f"n{sid}" for sid in fault.nodes)
-    is_used_up_by_messages = fault.kind.startswith("lose")
-    left = Text("fault.until-spent" if is_used_up_by_messages else "fault.until-healed")
+    is_message_loss = fault.kind.startswith("lose")
+    left = Text("fault.until-spent" if is_message_loss else "fault.until-healed")
     if fault.left_ms is not None:
         left = Text("fault.left", {"left": f"{fault.left_ms / 1000:.1f}"})
     params: dict[str, object] = {

@@ -10,7 +10,7 @@ from labctl.cluster.status import NodeView
 from labctl.config.fault_ledger import CONTAINER_FAULTS
 from labctl.errors import CONFLICT, USAGE, LabError
 from labctl.events.lab_events import FaultSet, NodeEnded, NodeWiped
-from labctl.faults.inject import inject, next_id
+from labctl.faults.inject import inject, next_fault_id
 from labctl.faults.pausing import resume_node
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, PAUSED
@@ -21,8 +21,8 @@ WIPE_GLOBS = {
     "epochs": ("acceptedEpoch", "currentEpoch"),
     "all": ("log.*", "snapshot.*", "acceptedEpoch", "currentEpoch"),
 }
-_MEMORY_MIN = 6 << 20  # Docker refuses less
-_UNITS = {"k": 10, "m": 20, "g": 30}
+_MEMORY_MIN_BYTES = 6 << 20  # Docker refuses less
+_SHIFT_BY_UNIT = {"k": 10, "m": 20, "g": 30}
 
 
 class NodeFaultSpec(NamedTuple):
@@ -50,7 +50,7 @@ def set_node_fault(lab: OpenLab, sids: Sequence[int], fault: NodeFaultSpec) -> s
     A node that is down or paused gets its part when it starts or resumes.
     """
     lab.topology.require_python(sids, fault.kind)
-    name = next_id(lab)
+    name = next_fault_id(lab)
     event = FaultSet(name, fault.kind, tuple(sids), (), fault.detail, fault.for_ms)
     body = {"id": name, **fault._asdict(), "detail": fault.detail}
     if not fault.after_syncs:
@@ -90,7 +90,7 @@ def wipe(lab: OpenLab, sids: Sequence[int], what: str) -> None:
         lab.console.print(Text("wiped", params))
 
 
-def wipe_kind(what: str) -> str:
+def parse_wipe_kind(what: str) -> str:
     """Validate the argument of `--what`."""
     if what not in WIPE_GLOBS:
         raise LabError.of(
@@ -144,15 +144,15 @@ def parse_limits(memory: str, cpus: float | None) -> Limits:
     match = re.fullmatch(r"(\d+)([kmg])b?", memory.lower())
     if (memory and not match) or not (memory or cpus):
         raise LabError.of("limit.none", USAGE, hint="limit.hint")
-    size = int(match[1]) << _UNITS[match[2]] if match else 0
-    if memory and size < _MEMORY_MIN:
+    size = int(match[1]) << _SHIFT_BY_UNIT[match[2]] if match else 0
+    if memory and size < _MEMORY_MIN_BYTES:
         raise LabError.of("limit.low", USAGE, memory=memory)
     return Limits(size, cpus or 0.0)
 
 
 def limit(lab: OpenLab, sids: Sequence[int], limits: Limits, for_ms: int) -> str:
     """Limit these nodes' containers; return the fault's id."""
-    name = next_id(lab)
+    name = next_fault_id(lab)
     fault = FaultSet(name, "limit", tuple(sids), (), limits.detail, for_ms)
     body = {"id": name, "to": 0, "action": "limit", **limits._asdict()}
     body |= {"kind": "limit", "detail": limits.detail}

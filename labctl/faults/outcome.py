@@ -13,8 +13,8 @@ from labctl.events.quorum import rule_text
 from labctl.events.settled import (
     NO_BLOCKED_LINKS,
     LinkSet,
+    connected_groups,
     fingerprint,
-    islands,
     leader_of,
     settled,
 )
@@ -25,7 +25,7 @@ from labctl.runtimes.base import DOWN
 from labctl.system import clock
 from node import events
 
-SETTLE_LIMIT_S = 40.0
+SETTLE_TIMEOUT_S = 40.0
 CLOSE_GRACE_S = 1.5  # lets connections that were abandoned during a fault close
 
 
@@ -39,12 +39,12 @@ def print_detections(lab: OpenLab, monitor: EventMonitor) -> None:
         if is_immediate or lab.condition(sid) == DOWN:
             continue
         after = max(0.0, record.at_ms - lab.console.origin_ms) / 1000
-        rule = _detection_rule(record.event, lab.topology.sync_limit_s)
+        rule = _describe_detection(record.event, lab.topology.sync_limit_s)
         params = {"sid": sid, "after": f"{after:.1f}", "rule": rule}
         lab.console.print(Text("noticed", params))
 
 
-def _detection_rule(event: Any, sync_limit_s: float) -> Text:
+def _describe_detection(event: Any, sync_limit_s: float) -> Text:
     params: dict[str, object] = {"limit": f"{sync_limit_s:g}"}
     if isinstance(event, events.LeadershipLost):
         params |= {"have": len(event.synced), "need": event.need}
@@ -93,28 +93,28 @@ def settle(
     Return whether it settled. LabError if neither happens in time, except in a partial
     partition, where that is only reported.
     """
-    is_partial = islands(monitor.cluster, blocked_links) is None
+    is_partial = connected_groups(monitor.cluster, blocked_links) is None
     sync_limit_s = lab.topology.sync_limit_s
     # Every node has noticed by syncLimit; allow one more tick to settle.
     unchanged_s = sync_limit_s * 1.2 + 1.0 if is_partial else 0.0
-    limit_s = SETTLE_LIMIT_S + sync_limit_s + unchanged_s
+    limit_s = SETTLE_TIMEOUT_S + sync_limit_s + unchanged_s
     has_ended = False
-    since_s = math.inf  # when it came to rest
+    settled_since_s = math.inf  # when it came to rest
     last_fingerprint: object = None
     last_unsettled: ClusterState | None = None  # no need to check it again
 
     def done(cluster: ClusterState) -> bool:
-        nonlocal has_ended, since_s, last_fingerprint, last_unsettled
+        nonlocal has_ended, settled_since_s, last_fingerprint, last_unsettled
         has_ended = has_ended or fault_ended()
         now = clock.monotonic()
-        since_s = min(since_s, now)
+        settled_since_s = min(settled_since_s, now)
         if cluster is last_unsettled or not settled(cluster, blocked_links):
             last_unsettled = cluster
-            since_s = math.inf
+            settled_since_s = math.inf
         elif is_partial and fingerprint(cluster) != last_fingerprint:
             last_fingerprint = fingerprint(cluster)
-            since_s = math.inf
-        return has_ended or now - since_s >= max(stable_s, unchanged_s)
+            settled_since_s = math.inf
+        return has_ended or now - settled_since_s >= max(stable_s, unchanged_s)
 
     if monitor.until(done, limit_s):
         return not has_ended
@@ -150,9 +150,9 @@ def print_fault_end(lab: OpenLab, fault: str, left_s: float | None) -> None:
 
 def print_sides(lab: OpenLab, cluster: ClusterState, blocked_links: LinkSet) -> None:
     """Report the outcome on each side of a partition, if there is one."""
-    parts = islands(cluster, blocked_links)
+    parts = connected_groups(cluster, blocked_links)
     if parts is None:
-        _print_partial(lab, cluster)
+        _print_partial_partition(lab, cluster)
         return
     if len(parts) < 2:
         return
@@ -208,7 +208,7 @@ def print_outcome(
     lab.console.print(Text(f"outcome.{outcome}", params))
 
 
-def _print_partial(lab: OpenLab, cluster: ClusterState) -> None:
+def _print_partial_partition(lab: OpenLab, cluster: ClusterState) -> None:
     leader = cluster.leader()
     alive = [peer.sid for peer in cluster.alive()]
     if leader is None:

@@ -14,8 +14,8 @@ from labctl.errors import LabError
 from labctl.events.lab_events import FaultHealed, FaultSet, NodePaused
 from labctl.faults.inject import (
     deadline,
-    next_id,
-    reconcile,
+    next_fault_id,
+    reconcile_faults,
     resume_process,
     schedule_expiry,
 )
@@ -27,7 +27,7 @@ def pause_nodes(lab: OpenLab, sids: Sequence[int], for_ms: int) -> Entry | None:
     if not sids:
         return None
     ledger = Ledger(lab.folder)
-    entry = Entry(next_id(lab), "pause", "", deadline(for_ms), paused=tuple(sids))
+    entry = Entry(next_fault_id(lab), "pause", "", deadline(for_ms), paused=tuple(sids))
     ledger.add(entry)
     if for_ms:  # before the pause: this command may be killed at any moment
         schedule_expiry(lab, entry.id)
@@ -44,7 +44,7 @@ def resume_node(lab: OpenLab, sid: int) -> None:
     resume_process(lab, sid)
     forget_pause(lab, sid)
     with suppress(LabError):  # it may be busy: `status` shows what is active
-        reconcile(lab, sid)
+        reconcile_faults(lab, sid)
 
 
 def forget_pause(lab: OpenLab, sid: int) -> None:

@@ -25,7 +25,7 @@ from labctl.system import clock
 from node.events import Record
 
 QUIET_PERIOD_S = 0.35  # a node publishes its writes within a fifth of a second
-QUIET_LIMIT_S = 3.0
+QUIET_TIMEOUT_S = 3.0
 RESUME_TIMEOUT_S = 40.0
 SHOWN_MAX = 12  # messages
 
@@ -48,7 +48,7 @@ def held_messages(lab: OpenLab) -> "HeldMessages":
     sids: list[int] = []
     waiting: list[Message] = []
     timers: list[Timer] = []
-    for sid in _running(lab):
+    for sid in _running_python_nodes(lab):
         listing = lab.admin.listed(sid, "step")
         if not listing["on"]:
             continue
@@ -95,7 +95,7 @@ def deliver(lab: OpenLab, name: str, *, out_of_model: bool) -> "HeldMessages":
     if message is None:
         raise LabError.of("deliver.gone", NO_MATCH, id=name)
     if not message.first and not out_of_model:
-        before = _first_on_link(waiting, message)
+        before = _oldest_message_id(waiting, message)
         raise LabError.of("deliver.order", CONFLICT, id=message.id, before=before)
     lab.record_command("deliver", [message.id], (message.sender, message.to))
     with _message_monitor(lab) as monitor:
@@ -105,14 +105,14 @@ def deliver(lab: OpenLab, name: str, *, out_of_model: bool) -> "HeldMessages":
     return held_messages(lab)
 
 
-def go(lab: OpenLab) -> None:
+def leave_step_mode(lab: OpenLab) -> None:
     """Leave step mode; the timers continue from where they were frozen."""
     messages = held_messages(lab)
     was_stepping = is_step_mode(lab) or bool(messages.on)
     lab.record_command("go", [], messages.on)
     with lab.monitor() as monitor:
         (lab.folder / STEPPING_MARKER).unlink(missing_ok=True)
-        for sid in _running(lab):
+        for sid in _running_python_nodes(lab):
             lab.admin.send(sid, "step", {"on": False})
         if not was_stepping:
             lab.console.print(Text("step.not"))
@@ -172,7 +172,7 @@ class HeldMessages(Result):
 
 def wait_until_quiet(monitor: EventMonitor) -> None:
     """Narrate until the nodes have been quiet for a moment."""
-    monitor.until(lambda _cluster: True, QUIET_LIMIT_S, stable_s=QUIET_PERIOD_S)
+    monitor.until(lambda _cluster: True, QUIET_TIMEOUT_S, stable_s=QUIET_PERIOD_S)
 
 
 @contextmanager
@@ -220,14 +220,14 @@ def _enter_step_mode(lab: OpenLab) -> list[int]:
     lab.topology.require_python(lab.topology.sids, "step")
     (lab.folder / STEPPING_MARKER).touch()
     entered_sids = []
-    for sid in _running(lab):
+    for sid in _running_python_nodes(lab):
         if not lab.admin.listed(sid, "step")["on"]:
             lab.admin.send(sid, "step", {"on": True})
             entered_sids.append(sid)
     return entered_sids
 
 
-def _running(lab: OpenLab) -> list[int]:
+def _running_python_nodes(lab: OpenLab) -> list[int]:
     python_nodes = (sid for sid in lab.topology.sids if sid not in lab.topology.java)
     return lab.nodes(UP, among=python_nodes)
 
@@ -244,13 +244,13 @@ def _parse_message(sender: int, fields: Mapping[str, Any]) -> Message:
     )
 
 
-def _first_on_link(waiting: tuple[Message, ...], message: Message) -> str:
+def _oldest_message_id(waiting: tuple[Message, ...], message: Message) -> str:
     """Return the earliest pending message on this message's connection."""
     link = (message.sender, message.to)
     older_messages = [m for m in waiting if m.first and (m.sender, m.to) == link]
     vote = message.kind == "NOTIFICATION"
-    same_link = [m for m in older_messages if (m.kind == "NOTIFICATION") == vote]
-    return (same_link or older_messages)[0].id
+    same_connection = [m for m in older_messages if (m.kind == "NOTIFICATION") == vote]
+    return (same_connection or older_messages)[0].id
 
 
 def _message_params(message: Message) -> dict[str, object]:

@@ -14,11 +14,11 @@ from labctl.config.fault_ledger import Entry, Ledger
 from labctl.config.topology import load
 from labctl.console.console import Console
 from labctl.errors import LabError
-from labctl.faults.inject import enforce, expire
+from labctl.faults.inject import apply_container_faults, expire_fault
 from labctl.system.lock import TIMEKEEPER_COMMAND, locked
 
 _POLL_S = 1.0  # how often to check whether the fault was healed early
-_RETRY_S = 0.2
+_RETRY_DELAY_S = 0.2
 
 
 def main(folder: Path, fault: str) -> None:
@@ -31,9 +31,9 @@ def main(folder: Path, fault: str) -> None:
     while entry := Ledger(folder).get(fault):
         left_s = entry.until_ms / 1000 - time.time()
         if left_s <= 0:
-            expire(lab, entry)
+            expire_fault(lab, entry)
             while not _lift_faults(lab, entry):
-                time.sleep(_RETRY_S)
+                time.sleep(_RETRY_DELAY_S)
             return
         time.sleep(min(left_s, _POLL_S))
 
@@ -44,7 +44,7 @@ def _lift_faults(lab: OpenLab, entry: Entry) -> bool:
         return True
     try:
         with locked(lab.folder, TIMEKEEPER_COMMAND) as lock:
-            enforce(lab, entry.commands)
+            apply_container_faults(lab, entry.commands)
             if not lab.folder.exists():  # the lab has been removed
                 lock.remove()
     except LabError as error:

@@ -56,7 +56,7 @@ def suggestion(name: str) -> dict[str, Any]:
     return {"term": name, "title": text_or_literal(f"heading.{name}", name)}
 
 
-def term_in(question: str) -> str | None:
+def term_for_question(question: str) -> str | None:
     """Return the term that answers a question; None if none is likely to."""
     return None if is_name(question) else best_term(question)
 
@@ -141,12 +141,12 @@ def _experiment(name: str, lab: str, *, lab_is_up: bool) -> list[str]:
 def live_example(name: str, source: ExampleSource) -> Text | None:
     """Return an example of the term from the lab; None if it has none."""
     if name in _EVENT_OF_TERM:
-        return _occurrences(source, name)
+        return _describe_occurrences(source, name)
     build_example = _EXAMPLES.get(name)
     return build_example(source) if build_example else None
 
 
-def _zxid(source: ExampleSource) -> Text | None:
+def _zxid_example(source: ExampleSource) -> Text | None:
     peer = max(source.cluster.peers.values(), key=lambda p: p.log.last)
     if not (zxid := peer.log.last):
         return None
@@ -168,7 +168,7 @@ def _leader(source: ExampleSource) -> Text:
     return Text("live.leader", {**params, "learners": leader.learners})
 
 
-def _observers(source: ExampleSource) -> Text:
+def _observers_example(source: ExampleSource) -> Text:
     return Text("live.observers", {"sids": source.recording.observers})
 
 
@@ -178,13 +178,13 @@ def _epochs(source: ExampleSource) -> Text:
     return Text("live.epochs", {"sid": peer.sid, **params})
 
 
-def _round(source: ExampleSource) -> Text | None:
+def _round_example(source: ExampleSource) -> Text | None:
     votes = [peer.ballots.vote for peer in source.cluster.peers.values()]
     rounds = [vote.round for vote in votes if vote is not None]
     return Text("live.round", {"round": max(rounds)}) if rounds else None
 
 
-def _election_time(source: ExampleSource) -> Text | None:
+def _election_time_example(source: ExampleSource) -> Text | None:
     for peer in source.cluster.peers.values():
         if (decision := peer.ballots.decided) is not None and decision.how == "vote":
             params = {"sid": peer.sid, "took": decision.took_ms}
@@ -203,23 +203,23 @@ def _uncommitted_example(source: ExampleSource) -> Text:
         peer.sid: count(doomed(peer.log, cluster.agreed, cluster.epoch))
         for peer in cluster.peers.values()
     }
-    worst = max(lost_counts, key=lambda sid: lost_counts[sid])
-    return Text("live.doomed", {"sid": worst, "count": lost_counts[worst]})
+    worst_sid = max(lost_counts, key=lambda sid: lost_counts[sid])
+    return Text("live.doomed", {"sid": worst_sid, "count": lost_counts[worst_sid]})
 
 
-def _sessions(source: ExampleSource) -> Text:
+def _sessions_example(source: ExampleSource) -> Text:
     sessions = {s for peer in source.cluster.peers.values() for s in peer.sessions}
     return Text("live.sessions", {"count": len(sessions)})
 
 
-def _faults(source: ExampleSource) -> Text:
+def _faults_example(source: ExampleSource) -> Text:
     active = source.cluster.faults
     if not active:
         return Text("live.no-faults")
     return Text("live.faults", {"faults": tuple(active)})
 
 
-def _tick(source: ExampleSource) -> Text | None:
+def _tick_example(source: ExampleSource) -> Text | None:
     for record in source.recording.records:
         if isinstance(record.event, events.NodeStarted):
             tick = record.event.tick_ms
@@ -233,7 +233,7 @@ def _example_node(source: ExampleSource) -> NodeState:
     return source.cluster.leader() or next(iter(source.cluster.peers.values()))
 
 
-def _occurrences(source: ExampleSource, term: str) -> Text:
+def _describe_occurrences(source: ExampleSource, term: str) -> Text:
     """Describe how often, and when last, a glossary term's event was recorded."""
     occurrences = [
         (number, record.node)
@@ -249,16 +249,16 @@ def _occurrences(source: ExampleSource, term: str) -> Text:
 
 def _matches_term(event: Any, term: str) -> bool:
     """Return whether a packet or sync event is of the kind that the term names."""
-    if term in _PACKETS:
+    if term in _PACKET_TYPES:
         return bool(event.type == term)
-    return term not in _MODES or event.mode == term
+    return term not in _SYNC_MODES or event.mode == term
 
 
-_MODES = ("DIFF", "TRUNC", "SNAP")
-_PACKETS = ("FOLLOWERINFO", "LEADERINFO", "ACKEPOCH", "NEWLEADER", "UPTODATE")
+_SYNC_MODES = ("DIFF", "TRUNC", "SNAP")
+_PACKET_TYPES = ("FOLLOWERINFO", "LEADERINFO", "ACKEPOCH", "NEWLEADER", "UPTODATE")
 _EVENT_OF_TERM: Mapping[str, type] = {
-    **dict.fromkeys(_PACKETS, events.PacketSent),
-    **dict.fromkeys(_MODES, events.SyncPlanned),
+    **dict.fromkeys(_PACKET_TYPES, events.PacketSent),
+    **dict.fromkeys(_SYNC_MODES, events.SyncPlanned),
     "PROPOSAL": events.TxnsProposed,
     "ACK": events.TxnsLogged,
     "COMMIT": events.TxnsCommitted,
@@ -277,18 +277,18 @@ _EVENT_OF_TERM: Mapping[str, type] = {
     "broadcast": events.TxnsCommitted,
 }
 _EXAMPLES: Mapping[str, Callable[[ExampleSource], Text | None]] = {
-    **dict.fromkeys(("zxid", "transaction"), _zxid),
+    **dict.fromkeys(("zxid", "transaction"), _zxid_example),
     **dict.fromkeys(
         ("quorum", "majority", "even", "ensemble", "voter", "split-brain"), _quorum
     ),
     **dict.fromkeys(("leader", "follower", "learner", "join", "Zab"), _leader),
-    **dict.fromkeys(("observer", "INFORM"), _observers),
+    **dict.fromkeys(("observer", "INFORM"), _observers_example),
     **dict.fromkeys(("epoch", "acceptedEpoch", "currentEpoch", "fencing"), _epochs),
-    "round": _round,
-    "finalize": _election_time,
+    "round": _round_example,
+    "finalize": _election_time_example,
     **dict.fromkeys(("log", "committed"), _log),
     "ghost": _uncommitted_example,
-    **dict.fromkeys(("session", "ephemeral", "watch", "lock"), _sessions),
-    **dict.fromkeys(("partition", "crash", "FIFO"), _faults),
-    **dict.fromkeys(("tick", "initLimit", "syncLimit", "PING", "pause"), _tick),
+    **dict.fromkeys(("session", "ephemeral", "watch", "lock"), _sessions_example),
+    **dict.fromkeys(("partition", "crash", "FIFO"), _faults_example),
+    **dict.fromkeys(("tick", "initLimit", "syncLimit", "PING", "pause"), _tick_example),
 }

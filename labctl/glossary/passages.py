@@ -21,9 +21,9 @@ _SATURATION = 1.2  # BM25's k1
 _LENGTH_WEIGHT = 0.6  # BM25's b
 _MIN_COVERAGE = 0.35  # of a question's weight, or the passage is about something else
 _ENTRY_BONUS = 1.5  # an entry was written to be read by itself
-_MIN_CHARS = 40
-_FENCE = re.compile(r"^```.*?^```", re.MULTILINE | re.DOTALL)
-_LINK = re.compile(r"!?\[([^\]]*)\]\([^)]*\)")
+_PASSAGE_MIN_CHARS = 40
+_CODE_BLOCK_PATTERN = re.compile(r"^```.*?^```", re.MULTILINE | re.DOTALL)
+_LINK_PATTERN = re.compile(r"!?\[([^\]]*)\]\([^)]*\)")
 _QUESTION_SECTIONS = ("Predict", "先预测")  # these sections of the course only ask
 _NOT_PROSE = ("|", "![", "*[", "<")
 
@@ -47,7 +47,7 @@ def nearest(question: str, lang: str) -> list[Passage]:
     if not words:
         return []
     index = _index(lang)
-    weights = {word: _rarity(word, lang) for word in words}
+    weights = {word: _word_rarity(word, lang) for word in words}
     total_weight = math.fsum(weights.values())
     average = sum(counts.total() for _, counts in index) / len(index)
     on_topic = not is_off_topic(words)
@@ -66,13 +66,13 @@ def nearest(question: str, lang: str) -> list[Passage]:
                 for word in shared_words
             )
             scores[passage] = bonus * share * relevance
-    ranked = sorted(scores, key=lambda p: (p.term not in topics, -scores[p]))
-    best = ranked[:2]
+    ranked_passages = sorted(scores, key=lambda p: (p.term not in topics, -scores[p]))
+    best = ranked_passages[:2]
     entries = all(entry.source.startswith("labctl") for entry in best)
     return sorted(best, key=lambda entry: coverage[entry] < 1) if entries else best
 
 
-def _rarity(word: str, lang: str) -> float:
+def _word_rarity(word: str, lang: str) -> float:
     index = _index(lang)
     holders = sum(word in counts for _, counts in index)
     return math.log(1 + (len(index) - holders + 0.5) / (holders + 0.5))
@@ -80,10 +80,10 @@ def _rarity(word: str, lang: str) -> float:
 
 @cache
 def _index(lang: str) -> list[tuple[Passage, Counter[str]]]:
-    passages = [*_entries(lang)]
+    passages = [*_glossary_passages(lang)]
     for page in sorted(SHIPPED.glob("docs/*/*.md")):
         if (".zh" in page.suffixes) == (lang == CHINESE):
-            passages += _paragraphs(page)
+            passages += _page_passages(page)
     return [(entry, _word_counts(entry)) for entry in passages]
 
 
@@ -94,7 +94,7 @@ def _word_counts(passage: Passage) -> Counter[str]:
     return counts | Counter(set(words_in(" | ".join(questions))))
 
 
-def _entries(lang: str) -> Iterator[Passage]:
+def _glossary_passages(lang: str) -> Iterator[Passage]:
     for name in TERMS:
         title, body = (text(Text(f"{p}.{name}"), lang) for p in ("heading", "term"))
         yield Passage(title, body, f"labctl explain {name}", name)
@@ -103,16 +103,16 @@ def _entries(lang: str) -> Iterator[Passage]:
         yield Passage(name, body, f"labctl explain {name}")
 
 
-def _paragraphs(page: Path) -> Iterator[Passage]:
+def _page_passages(page: Path) -> Iterator[Passage]:
     """Yield a page's paragraphs and list items, each under its heading."""
     source = page.relative_to(SHIPPED).as_posix()
     title = ""
-    prose = _FENCE.sub("", page.read_text(encoding="utf-8"))
+    prose = _CODE_BLOCK_PATTERN.sub("", page.read_text(encoding="utf-8"))
     for block in re.split(r"\n\s*\n|\n(?=- |\d+\. )", prose):
-        plain_text = " ".join(_LINK.sub(r"\1", block).replace("*", "").split())
+        plain_text = " ".join(_LINK_PATTERN.sub(r"\1", block).replace("*", "").split())
         if plain_text.startswith("#"):
             title = plain_text.lstrip("# ")
         elif title in _QUESTION_SECTIONS or block.lstrip().startswith(_NOT_PROSE):
             continue
-        elif len(plain_text) >= _MIN_CHARS:
+        elif len(plain_text) >= _PASSAGE_MIN_CHARS:
             yield Passage(title, plain_text.removeprefix("- "), source)

@@ -24,9 +24,9 @@ _OFF_TOPIC_SHARE = 1 / 3  # this share of unknown words suggests another subject
 _QUESTION_MAX = 400  # characters that are looked at
 _UNKNOWN_WORD_WEIGHT = 2.5  # the weight of a word that no entry has
 _COMMON_WORDS = ("zookeeper", "server")  # in any question
-_FILLER = "filler"
+_FILLER_WORD = "filler"
 _SUFFIX = re.compile(r"(?<=\w{3})(?:(?<=([gmnpt]))\1(?:ing|ed)|ing|ed|es|(?<!s)s|e)$")
-_WORD = re.compile(r"[a-z0-9]+|[\u3400-\u9fff]")
+_WORD_PATTERN = re.compile(r"[a-z0-9]+|[\u3400-\u9fff]")
 
 Words = frozenset[str]
 
@@ -43,17 +43,17 @@ def matches(question: str) -> list[Match]:
     words = question_words(question)
     if not words:
         return []
-    ranked = [Match(_score(words, term), term) for term in TERMS]
-    ranked.sort(key=lambda match: -match.score)
-    return [match for match in ranked if match.score >= _POSSIBLE_SCORE]
+    term_matches = [Match(_score(words, term), term) for term in TERMS]
+    term_matches.sort(key=lambda match: -match.score)
+    return [match for match in term_matches if match.score >= _POSSIBLE_SCORE]
 
 
 def best_term(question: str) -> str | None:
     """Return the term that answers the question; None if that would be a guess."""
-    best, second, *_ = *matches(question), Match(0, ""), Match(0, "")
+    best, runner_up, *_ = *matches(question), Match(0, ""), Match(0, "")
     if best.score >= CERTAIN_SCORE:
         return best.term
-    if best.score < max(_LIKELY_SCORE, second.score + _MIN_MARGIN):
+    if best.score < max(_LIKELY_SCORE, runner_up.score + _MIN_MARGIN):
         return None
     if is_off_topic(question_words(question)):
         return None
@@ -62,14 +62,14 @@ def best_term(question: str) -> str | None:
 
 def is_off_topic(words: Words) -> bool:
     """Return whether many of the words are unknown, and none is ZooKeeper jargon."""
-    unknown = words.difference(_rarity(), *map(_explanation, TERMS))
-    jargon = words & _words(" ".join(CATALOG["jargon"]))
+    unknown = words.difference(_rarity(), *map(_explanation_words, TERMS))
+    jargon = words & _word_set(" ".join(CATALOG["jargon"]))
     return not jargon and len(unknown) / len(words) >= _OFF_TOPIC_SHARE
 
 
 def covers_question(term: str, question: str) -> bool:
     """Return whether a term's entry covers every word of the question."""
-    return question_words(question) <= _explanation(term).union(
+    return question_words(question) <= _explanation_words(term).union(
         *_index()[term], _COMMON_WORDS
     )
 
@@ -88,19 +88,19 @@ def question_words(question: str) -> Words:
 def _score(words: Words, term: str) -> float:
     """Score a term against a query, mostly by its best-matching phrasing."""
     forms = _index()[term]
-    closest = max(
+    best_similarity = max(
         _weight(words & form) / math.sqrt(_weight(words) * _weight(form))
         for form in forms
     )
     matched_words = words & frozenset().union(*forms)
-    mentioned_words = (words - matched_words) & _explanation(term)
+    mentioned_words = (words - matched_words) & _explanation_words(term)
     coverage = (_weight(matched_words) + _weight(mentioned_words) / 2) / _weight(words)
-    return 0.6 * closest + 0.4 * coverage
+    return 0.6 * best_similarity + 0.4 * coverage
 
 
 @cache
-def _explanation(term: str) -> Words:
-    return _words(" ".join(CATALOG[f"term.{term}"]))
+def _explanation_words(term: str) -> Words:
+    return _word_set(" ".join(CATALOG[f"term.{term}"]))
 
 
 def _weight(words: Words) -> float:
@@ -121,7 +121,7 @@ def _index() -> dict[str, list[Words]]:
         wordings = [name, *term.aliases.split(",")]
         if f"asked.{name}" in CATALOG:
             wordings += " | ".join(CATALOG[f"asked.{name}"]).split(" | ")
-        forms = map(_words, wordings)
+        forms = map(_word_set, wordings)
         index[name] = [form for form in forms if form and form != {"server"}]
     return index
 
@@ -147,7 +147,7 @@ def _stems(sentence: str) -> list[str]:
     """Tokenize a sentence into English word stems and single Chinese characters."""
     text = unicodedata.normalize("NFKC", sentence).casefold()
     text = re.sub(r"\bn\d+\b", "server", re.sub("['’]", "", text), flags=re.ASCII)
-    return [_SUFFIX.sub("", word) for word in _WORD.findall(text)]
+    return [_SUFFIX.sub("", word) for word in _WORD_PATTERN.findall(text)]
 
 
 def _correct_spelling(stem: str) -> str:
@@ -158,7 +158,7 @@ def _correct_spelling(stem: str) -> str:
     return next(iter(difflib.get_close_matches(stem, similar, 1, 0.83)), stem)
 
 
-def _words(sentence: str) -> Words:
+def _word_set(sentence: str) -> Words:
     return frozenset(words_in(sentence))
 
 
@@ -175,4 +175,4 @@ def _normalize(stems: list[str]) -> list[str]:
     for part in "".join(parts).split():
         pairs = [part[index : index + 2] for index in range(len(part) - 1)]
         words += [part] if part.isascii() else pairs
-    return [word for word in words if word != _FILLER]
+    return [word for word in words if word != _FILLER_WORD]

@@ -31,7 +31,7 @@ _KEY_REFERENCE = r"\{@([\w.-]+)\}"
 FOLDER = Path(__file__).parent
 _DIAGNOSIS_FOLDER = FOLDER.parent / "diagnosis" / "i18n"
 _ALL_FILES = (*sorted(FOLDER.glob("*.txt")), *sorted(_DIAGNOSIS_FOLDER.glob("*.txt")))
-FILES = tuple(
+CATALOG_FILES = tuple(
     dict.fromkeys([*(FOLDER / f"{name}.txt" for name in _COMMON_FILES), *_ALL_FILES])
 )
 
@@ -43,20 +43,20 @@ class Catalog(Mapping[str, Translations]):
 
     def __init__(self) -> None:
         self._translations: dict[str, Translations] = {}
-        self._unread_files = iter(FILES)
+        self._unread_files = iter(CATALOG_FILES)
 
     def __getitem__(self, key: str) -> Translations:
         """Return a text in both languages; KeyError if no file has it."""
-        while key not in self._translations and self._read_one():
+        while key not in self._translations and self._read_next_file():
             pass
         english, chinese = self._translations[key]
         if "{@" in english:
-            english = re.sub(_KEY_REFERENCE, lambda quote: self[quote[1]][0], english)
-            chinese = re.sub(_KEY_REFERENCE, lambda quote: self[quote[1]][1], chinese)
+            english = re.sub(_KEY_REFERENCE, lambda match: self[match[1]][0], english)
+            chinese = re.sub(_KEY_REFERENCE, lambda match: self[match[1]][1], chinese)
         return english, chinese
 
     def __iter__(self) -> Iterator[str]:
-        while self._read_one():
+        while self._read_next_file():
             pass
         return iter(self._translations)
 
@@ -67,7 +67,7 @@ class Catalog(Mapping[str, Translations]):
         """Return the suffixes of all catalog keys that begin with the prefix."""
         return [key.removeprefix(prefix) for key in self if key.startswith(prefix)]
 
-    def _read_one(self) -> bool:
+    def _read_next_file(self) -> bool:
         path = next(self._unread_files, None)
         if path is not None:
             self._translations.update(
@@ -112,7 +112,7 @@ def parse_catalog(source: str, file: str) -> dict[str, Translations]:
 
 def key_location(key: str) -> str:
     """Return the file and line where a key is defined."""
-    for path in FILES:
+    for path in CATALOG_FILES:
         if number := _line_number(key, path.read_text(encoding="utf-8")):
             return f"{path.relative_to(FOLDER.parents[1]).as_posix()}:{number}"
     return "nowhere"

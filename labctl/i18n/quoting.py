@@ -4,9 +4,9 @@ import re
 import shlex
 from collections.abc import Iterable
 
-_NEEDS_NO_QUOTES = re.compile(r"[\w.,:/=+±…-]+")
+_BARE_ARG_PATTERN = re.compile(r"[\w.,:/=+±…-]+")
 # What double quotes keep as it is in all three; a \ unless one of these follows it.
-_QUOTED = re.compile(r'(?:[^"$`!\\]|\\(?!["$`\\]|$))*')
+_DOUBLE_QUOTABLE_PATTERN = re.compile(r'(?:[^"$`!\\]|\\(?!["$`\\]|$))*')
 
 
 def join_command(args: Iterable[object]) -> str:
@@ -28,6 +28,6 @@ def lab_option(name: str) -> str:
 
 
 def _quote(arg: str) -> str:
-    if _NEEDS_NO_QUOTES.fullmatch(arg):
+    if _BARE_ARG_PATTERN.fullmatch(arg):
         return arg
-    return f'"{arg}"' if _QUOTED.fullmatch(arg) else shlex.quote(arg)
+    return f'"{arg}"' if _DOUBLE_QUOTABLE_PATTERN.fullmatch(arg) else shlex.quote(arg)

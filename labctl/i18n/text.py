@@ -16,10 +16,10 @@ LANGUAGES = (ENGLISH, CHINESE)
 
 CATALOG = Catalog()
 
-_COMMA = (", ", "、")
-_EMPTY_LIST = ("none", "无")
+_LIST_SEPARATORS = (", ", "、")
+_EMPTY_LIST_TEXTS = ("none", "无")
 _PLAIN = (str, int)  # most params: they are shown as they are
-_PLURAL = r"(\{(\w+)\}[a-z ]+)\(s\)"  # {count} more line(s)
+_PLURAL_PATTERN = r"(\{(\w+)\}[a-z ]+)\(s\)"  # {count} more line(s)
 
 
 _NO_PARAMS: Mapping[str, object] = {}
@@ -38,17 +38,17 @@ class Text(NamedTuple):
 
 
 def text_or_literal(
-    key: str, plain: str, params: Mapping[str, object] = _NO_PARAMS
+    key: str, literal: str, params: Mapping[str, object] = _NO_PARAMS
 ) -> Text:
-    """Return the text for `key`, or `plain` if the catalog has no such key."""
-    return Text(key, params) if key in CATALOG else Text("as-is", {"text": plain})
+    """Return the text for `key`, or `literal` if the catalog has no such key."""
+    return Text(key, params) if key in CATALOG else Text("as-is", {"text": literal})
 
 
 def text(message: Text, lang: str, lab: str = "") -> str:
     """Render a text in a language; `lab` is ` --lab NAME` where that is needed."""
     key, values = message
     if not values:
-        return _without_params(key, lang, lab)
+        return _render_without_params(key, lang, lab)
     params: dict[str, object] = {"lab": lab}
     params |= {
         name: value if isinstance(value, _PLAIN) else _format_param(value, lang, lab)
@@ -60,8 +60,8 @@ def text(message: Text, lang: str, lab: str = "") -> str:
     if "(s)" in template:
         singular_params = {name for name, value in params.items() if value in (1, "1")}
         template = re.sub(
-            _PLURAL,
-            lambda noun: noun[1] + ("" if noun[2] in singular_params else "s"),
+            _PLURAL_PATTERN,
+            lambda match: match[1] + ("" if match[2] in singular_params else "s"),
             template,
         )
     try:
@@ -71,7 +71,7 @@ def text(message: Text, lang: str, lab: str = "") -> str:
 
 
 @cache
-def _without_params(key: str, lang: str, lab: str) -> str:
+def _render_without_params(key: str, lang: str, lab: str) -> str:
     return _template(key, lang).format_map({"lab": lab})
 
 
@@ -99,5 +99,5 @@ def _format_param(value: object, lang: str, lab: str) -> object:
         column = LANGUAGES.index(lang)
         all_strings = all(isinstance(item, str) for item in value)
         names = value if all_strings else [f"n{sid}" for sid in sorted(value)]
-        return _COMMA[column].join(names) or _EMPTY_LIST[column]
+        return _LIST_SEPARATORS[column].join(names) or _EMPTY_LIST_TEXTS[column]
     return value

@@ -7,7 +7,7 @@ from labctl.cluster.monitor import EventMonitor
 from labctl.cluster.status import NodeView, verdict
 from labctl.config.fault_ledger import Entry
 from labctl.events.lab_events import NodeEnded
-from labctl.events.settled import islands
+from labctl.events.settled import connected_groups
 from labctl.faults.active import blocked_links
 from labctl.faults.node_faults import cut_power
 from labctl.faults.outcome import (
@@ -44,7 +44,7 @@ def crash(lab: OpenLab, targets: Sequence[str], *, torn: bool) -> None:
         _await_exit(lab, monitor, running)
         for sid in running:
             monitor.mark_down(sid)
-        _settle(lab, monitor)
+        _settle_and_report(lab, monitor)
 
 
 def stop(lab: OpenLab, targets: Sequence[str]) -> None:
@@ -65,7 +65,7 @@ def pause(lab: OpenLab, targets: Sequence[str], for_ms: int = 0) -> None:
         fault = pause_nodes(lab, running, for_ms)
         for sid in running:
             monitor.set_paused(sid, paused=True)
-        _settle(lab, monitor, pause=fault)
+        _settle_and_report(lab, monitor, pause=fault)
 
 
 def resume(lab: OpenLab, targets: Sequence[str]) -> None:
@@ -80,7 +80,7 @@ def resume(lab: OpenLab, targets: Sequence[str]) -> None:
             resume_node(lab, sid)
             monitor.set_paused(sid, paused=False)
         refresh_resumed_nodes(lab, monitor, target_sids)
-        _settle(lab, monitor, stable_s=CLOSE_GRACE_S)
+        _settle_and_report(lab, monitor, stable_s=CLOSE_GRACE_S)
 
 
 def start(lab: OpenLab, targets: Sequence[str], *, together: bool) -> None:
@@ -120,7 +120,7 @@ def _stop_or_kill(lab: OpenLab, targets: Sequence[str], *, graceful: bool) -> No
             lab, "stop" if graceful else "kill", targets, monitor.before
         )
         stop_nodes(lab, monitor, target_sids, graceful=graceful)
-        _settle(lab, monitor)
+        _settle_and_report(lab, monitor)
 
 
 def _resolve_targets(
@@ -150,7 +150,7 @@ def _start_stopped_nodes(
     if not down_sids or not lab.settles or is_step_mode(lab):
         return
     links = blocked_links(lab)
-    if islands(monitor.cluster, links) is None:
+    if connected_groups(monitor.cluster, links) is None:
         settle(lab, monitor, links)
 
 
@@ -185,7 +185,7 @@ def _await_exit(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> boo
     return monitor.until(lambda _: not lab.nodes(UP, PAUSED, among=sids), STOP_LIMIT_S)
 
 
-def _settle(
+def _settle_and_report(
     lab: OpenLab,
     monitor: EventMonitor,
     *,

@@ -16,7 +16,7 @@ from labctl.cluster.lab import OpenLab
 from labctl.config.topology import JAVA, LabSpec, free_base_port
 from labctl.console.console import Console
 from labctl.console.results import Json, Result
-from labctl.errors import ASKED_FALSE, DONE, USAGE, LabError, innermost
+from labctl.errors import ASKED_FALSE, DONE, USAGE, LabError, root_cause_text
 from labctl.i18n.text import Text
 from labctl.lifecycle.up import kill_nodes, up
 from labctl.runtimes.java.choice import parse
@@ -26,7 +26,7 @@ from labctl.system.lock import locked
 from node.zxid import counter_of
 
 _PORT = 21_010  # clear of the ports of `play`
-_SESSION_MS = 40_000
+_SESSION_TIMEOUT_MS = 40_000
 KINDS = ANSWER, EVENTS, TREE = "answer", "events", "tree"
 
 Script = Mapping[str, Command]  # by "LINE NUMBER: TEXT"
@@ -55,9 +55,9 @@ def compare(
     # n2 leads and the client talks to n1: in the mixed one each write passes both.
     layouts = {"python": "python", "java": f"java:{name}", "mixed": f"2=java:{name}"}
     outcomes = {}
-    for ensemble, word in layouts.items():
+    for ensemble, impl_option in layouts.items():
         console.print(Text(f"compare.{ensemble}"))
-        with _temporary_lab(spec._replace(impl=(word,))) as lab:
+        with _temporary_lab(spec._replace(impl=(impl_option,))) as lab:
             outcomes[ensemble] = clock.run(_run_script(lab, script, strict=strict))
     return Comparison(outcomes)
 
@@ -68,7 +68,7 @@ def read_script(path: Path) -> Script:
         lines = path.read_text(encoding="utf-8-sig").splitlines()
     except (OSError, ValueError) as error:
         raise LabError.of(
-            "compare.unreadable", USAGE, path=path, why=innermost(error)
+            "compare.unreadable", USAGE, path=path, why=root_cause_text(error)
         ) from None
     script = {}
     for number, line in enumerate(map(str.strip, lines), 1):
@@ -144,7 +144,7 @@ def _temporary_lab(spec: LabSpec) -> Iterator[OpenLab]:
 async def _run_script(lab: OpenLab, script: Script, *, strict: bool) -> Outcome:
     outcome: Outcome = {}
     events: list[Event] = []
-    async with client_session(lab, [1], _SESSION_MS) as client:
+    async with client_session(lab, [1], _SESSION_TIMEOUT_MS) as client:
         client.on_event = events.append
         for place, command in script.items():
             try:
@@ -157,15 +157,15 @@ async def _run_script(lab: OpenLab, script: Script, *, strict: bool) -> Outcome:
             # The command's events arrive before this reply.
             await with_timeout(client.call("sync", "/"), [1])
             if events:
-                outcome[EVENTS, place] = _events(events, strict=strict)
+                outcome[EVENTS, place] = _describe_events(events, strict=strict)
                 events.clear()
         for sid in lab.topology.sids:  # while the script's ephemerals are alive
-            async with client_session(lab, [sid], _SESSION_MS) as reader:
-                outcome |= await _tree(reader, sid)
+            async with client_session(lab, [sid], _SESSION_TIMEOUT_MS) as reader:
+                outcome |= await _read_tree(reader, sid)
     return outcome
 
 
-async def _tree(client: Client, sid: int) -> Outcome:
+async def _read_tree(client: Client, sid: int) -> Outcome:
     await with_timeout(client.call("sync", "/"), [sid])
     outcome: Outcome = {}
     paths = ["/"]
@@ -193,10 +193,10 @@ def _describe_reply(call: Call, *, strict: bool) -> str:
     return " ".join(parts)
 
 
-def _events(fired: Sequence[Event], *, strict: bool) -> str:
+def _describe_events(watch_events: Sequence[Event], *, strict: bool) -> str:
     def describe(event: Event) -> str:
         zxid = counter_of(event.zxid) if event.zxid > 0 else event.zxid
         description = f"{EVENT_NAMES.get(event.kind, event.kind)} {event.path}"
         return f"{description} zxid={zxid}" if strict else description
 
-    return ", ".join(map(describe, fired))
+    return ", ".join(map(describe, watch_events))

@@ -57,10 +57,10 @@ def inject(
         lab.console.print(Text("fault.struck", {**params, "nodes": exited_sids}))
         return
     params["nodes"] = ",".join(map(str, sids))
-    expectation = f"fault.expect.{fault.action}"
+    expectation_key = f"fault.expect.{fault.action}"
     if fault.action == _SLOW and not monitor.cluster.agree(_fast_nodes(lab)):
-        expectation = "fault.expect.fsync-delay.majority"
-    lab.console.print(Text(expectation, params))
+        expectation_key = "fault.expect.fsync-delay.majority"
+    lab.console.print(Text(expectation_key, params))
     lab.console.print(Text("fault.name.for" if fault.for_ms else "fault.name", params))
 
 

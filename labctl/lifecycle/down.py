@@ -38,7 +38,7 @@ def down(name: str, console: Console, *, sure: bool) -> None:
     if topology is None:
         _remove_orphans(name, console, sure=sure)
     elif is_gone and traits(topology.runtime).leaves_resources:
-        _remove_superseded(folder, console)
+        _kill_stale_processes(folder, console)
     remove_empty_folders()
 
 
@@ -83,7 +83,7 @@ def _refuse_other_owner(name: str, inventory: Inventory) -> None:
         )
 
 
-def _remove_superseded(folder: Path, console: Console) -> None:
+def _kill_stale_processes(folder: Path, console: Console) -> None:
     """Kill this lab's stale processes, which its folder no longer records."""
     inventory = find(folder.name, engine=False)
     stale = [item for item in inventory.left_over() if item.folder == str(folder)]
@@ -110,11 +110,11 @@ def _take_down(
             lab.record_event(NodeEnded(sid, "killed"))
         kill_nodes(lab, running)
         record = archive_lab(lab)
-        removed = lab.remove()
+        removed_names = lab.remove()
     except BaseException:
         lab.down_marker.unlink(missing_ok=True)  # the lab is still there
         raise
-    params = {"lab": name, "nodes": tuple(running), "what": ", ".join(removed)}
+    params = {"lab": name, "nodes": tuple(running), "what": ", ".join(removed_names)}
     console.print(Text("down.done", params))
     if record is not None:
         console.print(Text("down.run", {"id": run_id(record), "path": record}))

@@ -35,9 +35,9 @@ ROLES: Mapping[str, str] = {"voter": VOTER, VOTER: VOTER, OBSERVER: OBSERVER}
 
 def add(lab: OpenLab, args: Sequence[str], *, observer: bool) -> None:
     """Start new servers and make them members."""
-    _check_dynamic(lab)
-    current = _roles(lab.topology)
-    joining = _new_sids(args) or (max(current) + 1,)
+    _check_reconfig_enabled(lab)
+    current = _roles_by_sid(lab.topology)
+    joining = _parse_new_sids(args) or (max(current) + 1,)
     if len({*current, *joining}) > MAX_NODES_UNCONFIRMED:
         raise LabError.of("add.many", USAGE, n=MAX_NODES_UNCONFIRMED)
     role = OBSERVER if observer else VOTER
@@ -47,12 +47,12 @@ def add(lab: OpenLab, args: Sequence[str], *, observer: bool) -> None:
     _check_quorum(lab.look())
     new_sids = [sid for sid in joining if sid not in current]
     check_ports_free(target, new_sids)
-    as_observers = {**current, **dict.fromkeys(new_sids, OBSERVER)}
+    interim_roles = {**current, **dict.fromkeys(new_sids, OBSERVER)}
     lab.set_topology(target)
     for sid in new_sids:
         lab.runtime.configure(sid)
         lab.record_event(NodeAdded(sid))
-    lab.set_topology(with_roles(target, as_observers, lab.folder))
+    lab.set_topology(with_roles(target, interim_roles, lab.folder))
     with lab.monitor() as monitor:
         for sid in new_sids:
             monitor.note(sid, Text("NodeAdded"), Text("NodeAdded.why"))
@@ -64,10 +64,10 @@ def add(lab: OpenLab, args: Sequence[str], *, observer: bool) -> None:
 
 def remove(lab: OpenLab, targets: Sequence[str]) -> None:
     """Take servers out of the ensemble, then stop them; their disks stay."""
-    _check_dynamic(lab)
+    _check_reconfig_enabled(lab)
     with lab.monitor() as monitor:
         leaving = lab.select(targets, monitor.before)
-        roles = _roles(lab.topology)
+        roles = _roles_by_sid(lab.topology)
         remaining = {sid: role for sid, role in roles.items() if sid not in leaving}
         _check_voters(remaining)
         lab.record_command("remove", targets, leaving)
@@ -81,8 +81,8 @@ def remove(lab: OpenLab, targets: Sequence[str]) -> None:
 
 def change(lab: OpenLab, args: Sequence[str]) -> None:
     """Turn voters into observers and back: `4=observer 5=voter`."""
-    _check_dynamic(lab)
-    roles = _roles(lab.topology)
+    _check_reconfig_enabled(lab)
+    roles = _roles_by_sid(lab.topology)
     changes = _changes(args, roles)
     _check_voters({**roles, **changes})
     lab.record_command("reconfig", args, tuple(changes))
@@ -96,7 +96,7 @@ def change(lab: OpenLab, args: Sequence[str]) -> None:
 
 def show_members(lab: OpenLab) -> None:
     """Print the active configuration and its quorum size."""
-    config = reconfig.members(lab, nodes_to_try(lab, None))
+    config = reconfig.read_members(lab, nodes_to_try(lab, None))
     voters = sorted(sid for sid, role in config.roles.items() if role == VOTER)
     observers = sorted(config.roles.keys() - voters)
     params = {
@@ -126,7 +126,7 @@ def _reconfigure(lab: OpenLab, monitor: EventMonitor, target: Topology) -> None:
     print_outcome(lab, monitor)
 
 
-def _check_dynamic(lab: OpenLab) -> None:
+def _check_reconfig_enabled(lab: OpenLab) -> None:
     if not lab.topology.dynamic:
         raise LabError.of("static", CONFLICT, lab=lab.suffix)
 
@@ -144,11 +144,11 @@ def _check_voters(roles: Mapping[int, str]) -> None:
         raise LabError.of("members.few", USAGE)
 
 
-def _roles(topology: Topology) -> dict[int, str]:
+def _roles_by_sid(topology: Topology) -> dict[int, str]:
     return {node.sid: node.role for node in topology.nodes}
 
 
-def _new_sids(args: Sequence[str]) -> tuple[int, ...]:
+def _parse_new_sids(args: Sequence[str]) -> tuple[int, ...]:
     sids: set[int] = set()
     for word in filter(None, ",".join(args).split(",")):
         span = re.fullmatch(r"n?(\d{1,3})(?:-n?(\d{1,3}))?", word.strip())

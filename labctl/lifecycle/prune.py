@@ -68,9 +68,9 @@ def remove_resources(resources: Sequence[Resource], console: Console) -> None:
 
 def remove_empty_folders() -> None:
     """Remove the state directories that are empty."""
-    classroom = home() / "classroom"
-    if [path.name for path in classroom.glob("*")] == ["current"]:
-        (classroom / "current").unlink()  # what it names is gone
-    for folder in (classroom, home() / "labs", home()):
+    classroom_dir = home() / "classroom"
+    if [path.name for path in classroom_dir.glob("*")] == ["current"]:
+        (classroom_dir / "current").unlink()  # what it names is gone
+    for folder in (classroom_dir, home() / "labs", home()):
         if folder.exists() and not any(folder.iterdir()):
             folder.rmdir()

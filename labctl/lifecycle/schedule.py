@@ -31,7 +31,7 @@ from labctl.system import clock
 from simulator.host import FSYNC_FAILURE, KILL, POWER_CUT, Host
 from simulator.lab.hosted import ClientSocket, HostedProcess
 from simulator.lab.machine import VirtualMachine
-from simulator.network import NORMAL_DELAY_MS, Channel, Closed, Links, Network
+from simulator.network import NORMAL_DELAY_MS, Channel, ConnectionClosed, Links, Network
 from simulator.world import TICK_MS, Scenario, World
 
 # A lab has no events for these.
@@ -49,7 +49,7 @@ def scheduled_lab(
     virtual = VirtualMachine(seed)
     with (
         TemporaryDirectory(prefix="labctl-") as folder,
-        clock.using(clock.VirtualClock(virtual)),
+        clock.use_clock(clock.VirtualClock(virtual)),
         closing(virtual),
     ):
         lab = OpenLab.at(
@@ -212,7 +212,7 @@ class _LabHost(Host):
             resume_node(self.world.lab, self.sid)
 
     def slow(self, by_ms: int = NORMAL_DELAY_MS) -> None:
-        self._impair(
+        self._set_node_fault(
             "disk", "fsync-delay", by_ms // 2 if by_ms > NORMAL_DELAY_MS else 0
         )
 
@@ -221,10 +221,10 @@ class _LabHost(Host):
         delay_ms = node.node_faults.fsync_delay_ms if node else 0
         super()._disk_job(self.later, delay_ms, callback, *args)
 
-    def skew(self, by_ms: int) -> None:
-        self._impair("clock", "clock", by_ms)
+    def skew_clock(self, by_ms: int) -> None:
+        self._set_node_fault("clock", "clock", by_ms)
 
-    def _impair(self, kind: str, action: str, ms: int) -> None:
+    def _set_node_fault(self, kind: str, action: str, ms: int) -> None:
         self.world.heal_oldest((kind, self.sid))
         if ms:
             fault = NodeFaultSpec(kind, action, ms, 0)
@@ -241,6 +241,6 @@ class _LabHost(Host):
         port = self.world.lab.topology.node(self.sid).client
         return ClientSocket(self.process, port, address, replies)
 
-    def feed(self, conn: Any, chunk: bytes | Closed) -> None:
+    def feed(self, conn: Any, chunk: bytes | ConnectionClosed) -> None:
         if chunk:
-            conn.arrive(b"" if isinstance(chunk, Closed) else chunk)
+            conn.arrive(b"" if isinstance(chunk, ConnectionClosed) else chunk)

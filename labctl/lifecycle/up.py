@@ -8,7 +8,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 
 from labctl.cluster.lab import OpenLab, find_topology, open_lab
-from labctl.cluster.status import NodeView, connect_phrase, verdict
+from labctl.cluster.status import NodeView, connect_text, verdict
 from labctl.config import topology as plans
 from labctl.config.adopt import adopt, matches
 from labctl.config.topology import MAX_NODES_UNCONFIRMED, LabSpec, Topology, traits
@@ -19,7 +19,7 @@ from labctl.events.lab_events import LabOpened
 from labctl.i18n.text import Text
 from labctl.lifecycle.start import start_nodes
 from labctl.runtimes.base import DOWN, PAUSED, UP, wait_until
-from labctl.runtimes.java.choice import choose, runtime_for
+from labctl.runtimes.java.choice import apply_choices, runtime_for
 from labctl.runtimes.registry import place
 from labctl.system import clock
 from labctl.system.ephemeral_ports import ephemeral_range
@@ -45,8 +45,8 @@ def up(
             lab = OpenLab.at(existing, folder, console)
             lab.down_marker.unlink(missing_ok=True)  # of a `down` that was killed
             return lab, _start_existing(lab, spec, together=together)
-        _check_size(spec, console, sure=sure)
-        lab = _planned_lab(name, spec, console, together=together)
+        _check_node_count(spec, console, sure=sure)
+        lab = _plan_lab(name, spec, console, together=together)
         try:
             return lab, _bring_up(lab, fresh=True, together=together)
         except LabError as error:
@@ -54,13 +54,11 @@ def up(
                 raise
             console.print(Text("up.processes", {"why": error.message}))
         spec = spec._replace(runtime="process")
-        lab = _planned_lab(name, spec, console, together=together)
+        lab = _plan_lab(name, spec, console, together=together)
         return lab, _bring_up(lab, fresh=True, together=together)
 
 
-def _planned_lab(
-    name: str, spec: LabSpec, console: Console, *, together: bool
-) -> OpenLab:
+def _plan_lab(name: str, spec: LabSpec, console: Console, *, together: bool) -> OpenLab:
     """Plan a new lab, print the plan, and check that its ports are free."""
     lab = _new_lab(name, spec, lab_folder(name), console)
     _print_plan(lab, together=together)
@@ -81,7 +79,7 @@ def _may_use_processes(spec: LabSpec, failed: OpenLab) -> bool:
     return failed.topology.runtime == "docker" and not runtime and rolled_back
 
 
-def _check_size(spec: LabSpec, console: Console, *, sure: bool) -> None:
+def _check_node_count(spec: LabSpec, console: Console, *, sure: bool) -> None:
     """Refuse a standalone node; ask before starting enough to overload the machine."""
     standalone = (spec.settings or {}).get("standaloneEnabled") != "false"
     if spec.nodes == 1 and standalone:
@@ -100,7 +98,7 @@ def _start_existing(lab: OpenLab, spec: LabSpec, *, together: bool) -> list[Node
     if changes := plans.differences(spec, existing):
         _print_differences(changes, console)
         raise LabError.of("up.conflict", CONFLICT, lab=existing.lab)
-    if choose(existing, spec.impl or ()).nodes != existing.nodes:
+    if apply_choices(existing, spec.impl or ()).nodes != existing.nodes:
         message = Text("up.conflict", {"lab": existing.lab})
         raise LabError(message, Text("impl.conflict.hint"), CONFLICT)
     down_sids = lab.nodes(DOWN)
@@ -132,7 +130,7 @@ def _new_lab(name: str, spec: LabSpec, folder: Path, console: Console) -> OpenLa
         spec = spec._replace(runtime=spec.runtime or runtime_for(spec.impl or ()))
         runtime = _choose_runtime(spec, console)
         topology = plans.plan(spec, name, runtime, folder)
-    topology = choose(place(topology, folder), spec.impl or ())
+    topology = apply_choices(place(topology, folder), spec.impl or ())
     if topology.runtime == "process":
         from labctl.system.processes.table import find  # a browser lacks psutil
 
@@ -210,19 +208,19 @@ def _print_plan(lab: OpenLab, *, together: bool) -> None:
         _print_files(topology, console)
     elif is_detailed:
         console.print(Text("plan.timing", params))
-    _print_java(topology, console)
+    _print_java_nodes(topology, console)
     if len(topology.voters) % 2 == 0:
         console.print(Text("plan.even", {"n": len(topology.voters)}))
 
 
 def _print_files(topology: Topology, console: Console) -> None:
     for node in topology.nodes:
-        file = _relative(topology.files[node.sid])
+        file = _relative_path(topology.files[node.sid])
         params = {"sid": node.sid, "file": file, "data": node.data_dir}
         console.print(Text("plan.mapped" if node.owns_data else "plan.kept", params))
 
 
-def _relative(path: str) -> str:
+def _relative_path(path: str) -> str:
     """Return a path as seen from the working directory, if it is on the same drive."""
     try:
         return os.path.relpath(path)
@@ -230,7 +228,7 @@ def _relative(path: str) -> str:
         return path
 
 
-def _print_java(topology: Topology, console: Console) -> None:
+def _print_java_nodes(topology: Topology, console: Console) -> None:
     names = {sid: topology.node(sid).distribution for sid in topology.java}
     for name in sorted({*names.values()}):
         params = {"name": name, "nodes": tuple(s for s in names if names[s] == name)}
@@ -288,7 +286,7 @@ def _bring_up(lab: OpenLab, *, fresh: bool, together: bool) -> list[NodeView]:
         with _ignoring_ctrl_c():
             _roll_back(lab, missing, fresh=is_new)
         raise
-    lab.console.print(connect_phrase(lab.topology))
+    lab.console.print(connect_text(lab.topology))
     lab.conclude()
     return views
 

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from labctl.clients.background import SENT, running
 from labctl.clients.sessions import sessions
 from labctl.cluster.lab import OpenLab
-from labctl.cluster.status import STATES, NodeView, verdict, verdict_phrase
+from labctl.cluster.status import STATES, NodeView, verdict, verdict_text
 from labctl.config.selectors import unknown_id_error
 from labctl.errors import TIMED_OUT, USAGE, LabError
 from labctl.i18n.text import Text
@@ -36,7 +36,7 @@ def wait(lab: OpenLab, condition: str, timeout_s: float) -> None:
     deadline = clock.monotonic() + timeout_s
     while not predicate(views := lab.look()):
         if clock.monotonic() > deadline:
-            now = verdict_phrase(views, lab.changed_rule())
+            now = verdict_text(views, lab.changed_rule())
             params = {"condition": condition, "limit": f"{timeout_s:g}", "now": now}
             raise LabError(Text("wait.no", params), None, TIMED_OUT)
         clock.sleep(_POLL_S)

@@ -54,7 +54,7 @@ def latest_session_event(recording: Recording, session: str) -> int:
 
     An event that a client fault has caused is preferred.
     """
-    latest = 0
+    latest_number = 0
     for number in range(len(recording.records), 0, -1):
         event = recording.records[number - 1].event
         if not isinstance(event, _SESSION_EVENTS):
@@ -62,11 +62,11 @@ def latest_session_event(recording: Recording, session: str) -> int:
         if session in ("", f"{event.session % (1 << 64):#x}"):
             if client_fault_cause(recording.records, number - 1) is not None:
                 return number
-            latest = latest or number
-    return latest
+            latest_number = latest_number or number
+    return latest_number
 
 
-def healed_fault(recording: Recording, number: int) -> str:
+def healed_fault_id(recording: Recording, number: int) -> str:
     """Return the fault that caused this event, if it was healed later; else ""."""
     fault = getattr(recording.records[number - 1].event, "fault", "")
     for record in recording.records[number:]:

@@ -10,13 +10,11 @@ from node import events
 T = TypeVar("T")  # a phrase, or its key
 
 
-def count_text(
-    cluster: ClusterState, simple_count: T, sids: Collection[int]
-) -> T | Text:
-    """Return `simple_count`, or the count by groups if the ensemble has groups."""
+def count_text(cluster: ClusterState, count_text: T, sids: Collection[int]) -> T | Text:
+    """Return `count_text`, or the count by groups if the ensemble has groups."""
     groups = cluster.groups
     if groups is None:
-        return simple_count
+        return count_text
     won_groups = groups.groups_won(sids)
     params = {
         "votes": tuple(sids),

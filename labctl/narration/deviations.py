@@ -27,8 +27,8 @@ def deviation(cluster: ClusterState, sid: int, event: object) -> Text | None:
             return _miscount(cluster, len(event.heard), event.need, len(cluster.voters))
         case events.LeaderEstablished():
             acks = peer.newleader_acks
-            if acks is not None and (unacked := set(event.sids) - acks - {sid}):
-                return Text("deviation.acks", {"missing": tuple(unacked)})
+            if acks is not None and (unacked_sids := set(event.sids) - acks - {sid}):
+                return Text("deviation.acks", {"missing": tuple(unacked_sids)})
             return _miscount(cluster, len(event.sids), event.need, event.voters)
         case events.LearnerLost():
             return _wrong_quorum_size(cluster, event.need, event.voters)

@@ -76,14 +76,14 @@ def compare(a: Recording, b: Recording) -> tuple[Divergence | None, int]:
     steps_a = milestones(a)
     steps_b = milestones(b)
     divergences: list[Divergence] = []
-    matching = 0
+    match_count = 0
     for node in sorted({*steps_a, *steps_b}):
         for left, right in zip_longest(steps_a.get(node, []), steps_b.get(node, [])):
             if not (left and right and left.key == right.key):
                 divergences.append(Divergence(node, left, right))
                 break
-            matching += 1
-    return min(divergences, key=_earliest_ms, default=None), matching
+            match_count += 1
+    return min(divergences, key=_earliest_ms, default=None), match_count
 
 
 def _earliest_ms(divergence: Divergence) -> float:

@@ -30,12 +30,12 @@ def failure_reason(why: str) -> Text:
             return text_or_literal(f"lost.{kind}", why, {"rule": detail})
 
 
-def with_listening_port(
-    cluster: ClusterState, dial: events.LeaderUnreachable, failure: Text
+def append_leader_port(
+    cluster: ClusterState, attempt: events.LeaderUnreachable, failure: Text
 ) -> Text:
     """Add the leader's real port to a failure, if the learner dialed another."""
-    leader = cluster.peers.get(dial.leader)
-    if leader is None or leader.quorum_port in (0, dial.port):
+    leader = cluster.peers.get(attempt.leader)
+    if leader is None or leader.quorum_port in (0, attempt.port):
         return failure
     params = {"failure": failure, "leader": leader.sid, "port": leader.quorum_port}
     return Text("LeaderLost.refused.elsewhere", params)
@@ -70,13 +70,13 @@ def _failures_of(
                 settled.add(event.sid)
             if isinstance(event, events.LeaderDialed):
                 listening.add(event.leader)
-            peer, failure = _own_failure(cluster, sid, event)
+            peer, failure = _parse_failure(cluster, sid, event)
         else:
             if isinstance(event, events.ListenerOpened) and event.port_of == "election":
                 settled.add(record.node)
             if isinstance(event, events.ListenerOpened) and event.port_of == "quorum":
                 listening.add(record.node)
-            peer, failure = record.node, _refusal(record.node, sid, event)
+            peer, failure = record.node, _describe_refusal(record.node, sid, event)
         is_outdated = peer in settled and isinstance(event, events.PeerUnreachable)
         is_outdated |= peer in listening and isinstance(event, events.LeaderUnreachable)
         if failure is not None and not is_outdated and failure not in failures:
@@ -85,56 +85,56 @@ def _failures_of(
     return failures[::-1]
 
 
-def _own_failure(
+def _parse_failure(
     cluster: ClusterState, own_sid: int, event: Any
 ) -> tuple[int, Text | None]:
     """Return the peer (0 if unknown) and the connection failure in this event."""
     match event:
         case events.LeaderLost(leader=peer, why=why) if why not in _ROUTINE_REASONS:
-            return peer, _failure("why.failed.leader", own_sid, why, peer=peer)
+            return peer, _failure_text("why.failed.leader", own_sid, why, peer=peer)
         case events.PeerLost(sid=peer, why=why) if why not in _ROUTINE_REASONS:
-            return peer, _failure("why.failed.lost", own_sid, why, peer=peer)
+            return peer, _failure_text("why.failed.lost", own_sid, why, peer=peer)
         case events.PeerUnreachable(sid=peer, host=host, port=port, why=why):
             is_running = any(other.sid == peer for other in cluster.alive())
             if is_running and not cluster.faults:
                 params = {"peer": peer, "host": host, "port": port}
-                return peer, _failure("why.failed.dial", own_sid, why, **params)
+                return peer, _failure_text("why.failed.dial", own_sid, why, **params)
         case events.LeaderUnreachable(why="refused" | "Connection refused"):
-            return event.leader, _refused_dial(cluster, own_sid, event)
+            return event.leader, _describe_refused_connect(cluster, own_sid, event)
         case events.TlsRefused(port_of=port, why=why) if port in _PEER_PORTS:
-            return 0, _failure("why.failed.caller", own_sid, f"TLS: {why}")
+            return 0, _failure_text("why.failed.caller", own_sid, f"TLS: {why}")
         case login_events.PeerLoginRefused(why=why):
-            return 0, _failure("why.failed.caller", own_sid, f"SASL: {why}")
+            return 0, _failure_text("why.failed.caller", own_sid, f"SASL: {why}")
         case events.PeerRefused(why=why) if why not in _ROUTINE_REASONS:
-            return 0, _failure("why.failed.caller", own_sid, why)
+            return 0, _failure_text("why.failed.caller", own_sid, why)
     return 0, None
 
 
-def _refused_dial(
-    cluster: ClusterState, own_sid: int, dial: events.LeaderUnreachable
+def _describe_refused_connect(
+    cluster: ClusterState, own_sid: int, attempt: events.LeaderUnreachable
 ) -> Text | None:
     """Describe a refused connection to a leader that is listening; else None."""
     listeners = [peer.sid for peer in cluster.alive() if peer.quorum_port]
-    if dial.leader not in listeners or cluster.faults:
+    if attempt.leader not in listeners or cluster.faults:
         return None
-    params = {"peer": dial.leader, "host": dial.host, "port": dial.port}
-    failure = _failure("why.failed.dial", own_sid, dial.why, **params)
-    return with_listening_port(cluster, dial, failure)
+    params = {"peer": attempt.leader, "host": attempt.host, "port": attempt.port}
+    failure = _failure_text("why.failed.dial", own_sid, attempt.why, **params)
+    return append_leader_port(cluster, attempt, failure)
 
 
-def _refusal(peer: int, own_sid: int, event: Any) -> Text | None:
+def _describe_refusal(peer: int, own_sid: int, event: Any) -> Text | None:
     """Return why a peer rejected this server's connection, if the event says so."""
     if isinstance(event, events.TlsRefused):
         # The host is checked after the handshake, so the caller gets no alert.
         if event.why == "wrong-host" and event.port_of in _PEER_PORTS:
-            return _failure("why.failed.caller", peer, f"TLS: {event.why}")
+            return _failure_text("why.failed.caller", peer, f"TLS: {event.why}")
         return None
     if not isinstance(event, events.PeerRefused | events.LearnerLost):
         return None
     if event.sid != own_sid or event.why in _ROUTINE_REASONS:
         return None
-    return _failure("why.failed.refused", own_sid, event.why, peer=peer)
+    return _failure_text("why.failed.refused", own_sid, event.why, peer=peer)
 
 
-def _failure(key: str, own_sid: int, why: str, **params: object) -> Text:
+def _failure_text(key: str, own_sid: int, why: str, **params: object) -> Text:
     return Text(key, {"sid": own_sid, "reason": failure_reason(why), **params})

@@ -13,7 +13,7 @@ if TYPE_CHECKING:
 
 _VERDICT_BOOT_ID = "verdict"
 _VERDICT_SOURCE = "simulator/lab/monitored.py:1"
-_DELAY_MS = 0.003  # a verdict comes after the event that led to it
+_VERDICT_DELAY_MS = 0.003  # a verdict comes after the event that led to it
 
 
 def guarantee_text(event: GuaranteeBroken) -> Text:
@@ -55,5 +55,5 @@ def record_verdicts(machine: "VirtualMachine", folder: Path) -> None:
     new = list(machine.monitor.verdicts.values())[verdict_count:]
     recorder = Recorder(folder.name, folder, _VERDICT_BOOT_ID)
     for number, (after_ms, verdict) in enumerate(new, start=verdict_count + 1):
-        at_ms = machine.origin_ms + after_ms + _DELAY_MS
+        at_ms = machine.origin_ms + after_ms + _VERDICT_DELAY_MS
         recorder.append(GuaranteeBroken(*verdict), number, at_ms, _VERDICT_SOURCE)

@@ -37,16 +37,16 @@ def content(message: Message) -> Text:
     """Decode a message and describe its content."""
     try:
         if message.kind == "NOTIFICATION":
-            return _vote(message.data)
+            return _describe_vote(message.data)
         packet, _ = unpack_packet(message.data, 0)
         if packet is not None:
-            return _packet(message.kind, packet)
+            return _describe_packet(message.kind, packet)
     except (ProtocolViolation, MalformedRecord, ValueError, IndexError):
         pass
     return Text("step.bytes", {"bytes": len(message.data)})
 
 
-def _vote(data: bytes) -> Text:
+def _describe_vote(data: bytes) -> Text:
     vote = unpack_notification(data[_LENGTH_BYTES:])
     params = {
         "leader": vote.leader,
@@ -59,12 +59,12 @@ def _vote(data: bytes) -> Text:
     return Text(key, params)
 
 
-def _packet(kind: str, packet: Batch) -> Text:
+def _describe_packet(kind: str, packet: Batch) -> Text:
     params: dict[str, object] = {"zxid": show(packet.zxid)}
     params["epoch"] = epoch_of(packet.zxid)
     data = packet.data or b""
     if kind in ("PROPOSAL", "INFORM"):
-        params["what"] = _txn(data)
+        params["what"] = _describe_txn(data)
     elif kind == "REQUEST":
         params["what"] = op_name(unpack_request(packet.data).op)
     elif kind == "ACKEPOCH":
@@ -73,7 +73,7 @@ def _packet(kind: str, packet: Batch) -> Text:
     return Text(key if key in CATALOG else "step.packet", params)
 
 
-def _txn(entry: bytes) -> str:
+def _describe_txn(entry: bytes) -> str:
     """Describe a transaction by its type and path, such as `create /a`."""
     header = header_of(entry)
     name = op_name(header.type)

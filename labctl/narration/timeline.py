@@ -34,7 +34,7 @@ def fold(recording: Recording) -> Iterator[tuple[Record, ClusterState]]:
         yield record, cluster
 
 
-def last_before_down(recording: Recording) -> int:
+def last_record_before_down(recording: Recording) -> int:
     """Return the number of the last record, excluding a final `down` and its events."""
     for number in range(len(recording.records), 0, -1):
         event = recording.records[number - 1].event
@@ -54,7 +54,7 @@ def narrated(
     for number, (record, cluster) in enumerate(fold(recording), start=1):
         line = narrate(before, record)
         if line is not None and java is not None:
-            line = java.with_logs(line, before, record)
+            line = java.attach_log_lines(line, before, record)
         if line is not None:
             yield number, record, line
         before = cluster
@@ -87,7 +87,7 @@ class Timeline:
     @property
     def end(self) -> int:
         """The number of the last record before the lab's `down`."""
-        return last_before_down(self.recording)
+        return last_record_before_down(self.recording)
 
     def at(self, cursor: int) -> ClusterState:
         """Return the state after the first `cursor` records; 0 is the beginning."""
@@ -114,11 +114,11 @@ class Timeline:
         the chain follows the latest.
         """
         numbers = [number]
-        while (cause := self._cause(numbers[-1])) is not None:
+        while (cause := self._cause_number(numbers[-1])) is not None:
             numbers.append(cause)
         return numbers[::-1]
 
-    def _cause(self, number: int) -> int | None:
+    def _cause_number(self, number: int) -> int | None:
         cause_ids = self.recording.records[number - 1].cause
         indexes = [self.number_of[c] - 1 for c in cause_ids if c in self.number_of]
         index = latest_cause(self.recording.records, number - 1, indexes)

@@ -18,12 +18,12 @@ from node.wire.jute import read_ustring
 from node.wire.txn import HEADER_BYTES, header_of
 from node.zxid import show
 
-_NAMES: Mapping[int, str] = {
+_OP_NAMES: Mapping[int, str] = {
     value: name.lower().replace("_", "-")
     for name, value in vars(Op).items()
     if isinstance(value, int)
 }
-_WITH_PATH = (
+_OPS_WITH_PATH = (
     Op.CREATE,
     Op.CREATE2,
     Op.CREATE_CONTAINER,
@@ -56,7 +56,7 @@ def log_rows(
     for peer in cluster.peers.values():
         spans = union_spans(spans, union_spans(peer.log.logged, peer.log.cut))
     on_disk = {zxid: entry for log in entries.values() for zxid, entry in log.items()}
-    zxids = sorted({*_newest(spans, last), *on_disk})[-last:]
+    zxids = sorted({*_newest_zxids(spans, last), *on_disk})[-last:]
     return [
         LogRow(
             zxid,
@@ -67,7 +67,7 @@ def log_rows(
     ]
 
 
-def _newest(spans: Spans, count: int) -> Iterable[int]:
+def _newest_zxids(spans: Spans, count: int) -> Iterable[int]:
     for first, end in reversed(spans):
         low = max(first, end - count + 1)
         yield from range(low, end + 1)
@@ -79,13 +79,13 @@ def _newest(spans: Spans, count: int) -> Iterable[int]:
 def _status_by_node(
     cluster: ClusterState, entries: Mapping[int, Mapping[int, bytes]], zxid: int
 ) -> dict[int, str]:
-    fates = {}
+    statuses = {}
     for sid, peer in sorted(cluster.peers.items()):
         outcome = zxid_status(peer.log, zxid, cluster.agreed, cluster.epoch)
         if not outcome and zxid in entries.get(sid, {}):
             outcome = "committed" if spans_contain(cluster.agreed, zxid) else "logged"
-        fates[sid] = outcome
-    return fates
+        statuses[sid] = outcome
+    return statuses
 
 
 def describe_txn(entry: bytes | None) -> tuple[str, str]:
@@ -93,8 +93,8 @@ def describe_txn(entry: bytes | None) -> tuple[str, str]:
     if entry is None:
         return "", ""
     head = header_of(entry)
-    name = _NAMES.get(head.type, str(head.type))
-    if head.type in _WITH_PATH:
+    name = _OP_NAMES.get(head.type, str(head.type))
+    if head.type in _OPS_WITH_PATH:
         path, _ = read_ustring(entry, HEADER_BYTES)
         return name, path or ""
     if head.type in (Op.CREATE_SESSION, Op.CLOSE_SESSION):
@@ -134,10 +134,10 @@ class LogComparison(Result):
 
     def document(self, console: Console) -> Json:
         """Return the transactions and their status as JSON."""
-        return {"log": [_document(row, self.sids) for row in self.rows]}
+        return {"log": [_row_to_json(row, self.sids) for row in self.rows]}
 
 
-def _document(row: LogRow, sids: Sequence[int]) -> dict[str, Any]:
+def _row_to_json(row: LogRow, sids: Sequence[int]) -> dict[str, Any]:
     return {
         "zxid": show(row.zxid),
         "type": row.what or None,

@@ -24,7 +24,7 @@ class VoteRow(NamedTuple):
     change: VoteChange
 
 
-def matrix(cluster: ClusterState) -> list[VoteRow]:
+def vote_rows(cluster: ClusterState) -> list[VoteRow]:
     """Return the last election's changes in order of time; empty if there was none."""
     steps = [
         (change.at_ms, sid, change)
@@ -48,7 +48,7 @@ class VoteMatrix(Result):
     def show(self, console: Console) -> None:
         """Print the matrix and what each voter decided."""
         cluster = self.cluster
-        rows = matrix(cluster)
+        rows = vote_rows(cluster)
         if not rows:
             console.print(Text("votes.none"))
             return
@@ -58,10 +58,10 @@ class VoteMatrix(Result):
             table.add_column(f"n{sid}", no_wrap=True)
         table.add_column(console.text(Text("column.why")))
         for row in rows:
-            time = f"t+{(row.at_ms - rows[0].at_ms) / 1000:.2f}"
-            cells = [_cell(row, sid) for sid in voters]
+            time_text = f"t+{(row.at_ms - rows[0].at_ms) / 1000:.2f}"
+            cells = [_format_cell(row, sid) for sid in voters]
             table.add_row(
-                time, str(row.round), *cells, console.text(_change_reason(row))
+                time_text, str(row.round), *cells, console.text(_change_reason(row))
             )
         console.show(table)
         for sid in voters:
@@ -82,10 +82,10 @@ class VoteMatrix(Result):
 
     def document(self, console: Console) -> Json:
         """Return each changed vote."""
-        return {"votes": [_document(row) for row in matrix(self.cluster)]}
+        return {"votes": [_document(row) for row in vote_rows(self.cluster)]}
 
 
-def _cell(row: VoteRow, sid: int) -> str:
+def _format_cell(row: VoteRow, sid: int) -> str:
     if sid not in row.votes:
         return ""
     mark = "*" if sid == row.voter else " "

@@ -2,7 +2,7 @@
 
 from typing import NamedTuple
 
-from labctl.console.glyphs import shape
+from labctl.console.glyphs import state_label
 from labctl.console.line import STORY, Line
 from labctl.events.ballots import Ballot
 from labctl.events.cluster_state import ClusterState
@@ -80,7 +80,7 @@ class Reason(NamedTuple):
 def explain_node(timeline: Timeline, sid: int) -> Reason:
     """Explain a node's state at the end of the timeline."""
     cluster = timeline.at(timeline.end)
-    state = state_of(cluster, sid)
+    state = describe_state(cluster, sid)
     number = _deciding_event(timeline, sid)
     if not number:
         return Reason(sid, 0, state, repair=repair_advice(cluster))
@@ -88,7 +88,7 @@ def explain_node(timeline: Timeline, sid: int) -> Reason:
     chain = (*reason.chain, *_consequences(timeline, sid, number))
     if cluster.peers[sid].status == LOOKING and reason.votes:  # its election goes on
         reason = reason._replace(
-            votes=ballots(cluster, sid), rules=vote_comparisons(cluster, sid)
+            votes=received_votes(cluster, sid), rules=vote_comparisons(cluster, sid)
         )
     return reason._replace(state=state, chain=chain, repair=repair_advice(cluster))
 
@@ -107,8 +107,8 @@ def explain_event(timeline: Timeline, number: int, sid: int = 0) -> Reason:
         sid=subject_sid,
         number=number,
         state=description,
-        votes=ballots(cluster, subject_sid) if is_election else (),
-        tally=_tally(cluster, record),
+        votes=received_votes(cluster, subject_sid) if is_election else (),
+        tally=_describe_tally(cluster, record),
         rules=vote_comparisons(cluster, subject_sid) if is_election else (),
         chain=tuple(steps),
     )
@@ -118,7 +118,7 @@ def explain_lab(timeline: Timeline) -> Reason:
     """Explain why the leader leads, or why there is none."""
     cluster = timeline.at(timeline.end)
     state = _quorum_text(cluster)
-    if leader := cluster.backed_leader():
+    if leader := cluster.quorum_leader():
         return explain_node(timeline, leader.sid)._replace(sid=0, state=state)
     for number in range(timeline.end, 0, -1):
         event = timeline.recording.records[number - 1].event
@@ -128,12 +128,12 @@ def explain_lab(timeline: Timeline) -> Reason:
     return Reason(0, 0, state, repair=repair_advice(cluster))
 
 
-def state_of(cluster: ClusterState, sid: int) -> Text:
+def describe_state(cluster: ClusterState, sid: int) -> Text:
     """Describe a node's current state in one line."""
     peer = cluster.peers[sid]
     params: dict[str, object] = {
         "sid": sid,
-        "shape": shape(peer.status),
+        "shape": state_label(peer.status),
         "epoch": peer.epoch,
         "leader": peer.leader,
         "phase": peer.phase,
@@ -146,7 +146,7 @@ def state_of(cluster: ClusterState, sid: int) -> Text:
     return Text(key, params)
 
 
-def ballots(cluster: ClusterState, sid: int) -> tuple[CastVote, ...]:
+def received_votes(cluster: ClusterState, sid: int) -> tuple[CastVote, ...]:
     """Return each voter's vote, as this node received it."""
     received = cluster.peers[sid].ballots.received
     rows = {peer: CastVote(peer, vote, heard=True) for peer, vote in received.items()}
@@ -199,7 +199,7 @@ def _why_vote_wins(best: Ballot, other: Ballot) -> Text:
     return Text("why.against", {"loser": other.leader, "reason": reason})
 
 
-def _tally(cluster: ClusterState, record: Record) -> Text | None:
+def _describe_tally(cluster: ClusterState, record: Record) -> Text | None:
     event = record.event
     match event:
         case events.ElectionDecided() | events.QuorumAgreed():
@@ -218,7 +218,7 @@ def _tally(cluster: ClusterState, record: Record) -> Text | None:
 
 def repair_advice(cluster: ClusterState) -> Text | None:
     """Return advice on restoring the quorum; None if there is a quorum."""
-    if cluster.backed_leader():
+    if cluster.quorum_leader():
         return None
     voters = [peer for peer in cluster.peers.values() if peer.voter]
     stopped = tuple(peer.sid for peer in voters if not peer.up)
@@ -241,7 +241,7 @@ def _quorum_text(cluster: ClusterState) -> Text:
     params: dict[str, object] = {"have": len(alive), "voters": len(cluster.voters)}
     params["need"] = cluster.need
     key = "why.no-leader" if cluster.agree(alive) else "why.no-quorum"
-    if leader := cluster.backed_leader():
+    if leader := cluster.quorum_leader():
         params |= {"leader": leader.sid, "epoch": leader.epoch}
         key = "why.quorum"
     if rule := cluster.changed_rule:

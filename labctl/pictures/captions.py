@@ -10,7 +10,7 @@ from labctl.console.line import Line
 from labctl.events import lab_events
 from labctl.events.ballots import reason_for
 from labctl.events.cluster_state import ClusterState, NodeState
-from labctl.events.settled import blocked_by, islands, leader_of
+from labctl.events.settled import blocked_links, connected_groups, leader_of
 from labctl.events.states import LEADING, LOOKING, OBSERVING
 from labctl.i18n.text import Text
 from labctl.narration.deviations import deviation
@@ -22,7 +22,7 @@ from node import events, service_events
 from node.events import Record
 from node.zxid import counter_of
 
-_RULES = {"higher id": "id", "newer zxid": "zxid", "newer epoch": "epoch"}
+_RULE_BY_REASON = {"higher id": "id", "newer zxid": "zxid", "newer epoch": "epoch"}
 _LINK_FAULTS = ("cut", "hold", "delay")
 _NARRATED_EVENTS = (  # the narrator's own line will do
     lab_events.FaultSet,
@@ -109,16 +109,16 @@ class Captions:
             return None
         match event:
             case events.ElectionStarted() if self.state.peers[sid].voter:
-                return self._looking(sid)
+                return self._looking_caption(sid)
             case events.VoteChanged():
-                return self._vote_changed(sid, event, writes)
+                return self._vote_change_caption(sid, event, writes)
             case events.ElectionDecided(state=state) if state == LEADING:
                 self.reported.clear()
                 key = "elected.groups" if self.state.groups else "elected"
                 vote_count = len(event.votes)
                 return caption(key, node=sid, have=vote_count, voters=event.voters)
             case events.StateChanged(new=state) if state == LEADING:
-                return self._overlap(sid, writes)
+                return self._quorum_overlap_caption(sid, writes)
             case events.ElectionDecided(how="join", leader=leader):
                 if event.state == OBSERVING:
                     return caption("observes", node=sid, leader=leader)
@@ -126,12 +126,12 @@ class Captions:
             case _:
                 return None
 
-    def _vote_changed(
+    def _vote_change_caption(
         self, sid: int, event: events.VoteChanged, writes: Writes
     ) -> Caption | None:
         state = self.state
         old, new = event.old_leader, event.new_leader
-        rule = _RULES.get(reason_for(event))
+        rule = _RULE_BY_REASON.get(reason_for(event))
         side = _reachable_voters(state, sid)
         # A minority's votes matter only while servers are starting to join it.
         is_relevant = {sid, new} <= {*side} and (state.agree(side) or self.starting)
@@ -146,12 +146,12 @@ class Captions:
             if writes.by_zxid and held_writes == writes.held_by(old, state):
                 rule = "sessions"
                 self.marks = {
-                    voter: writes.session_records(voter, state) for voter in side
+                    voter: writes.count_session_records(voter, state) for voter in side
                 }
         epochs = {"new_epoch": event.new_epoch, "old_epoch": event.old_epoch}
         return caption(f"vote.{rule}", node=sid, new=new, old=old, **epochs)
 
-    def _overlap(self, leader: int, writes: Writes) -> Caption | None:
+    def _quorum_overlap_caption(self, leader: int, writes: Writes) -> Caption | None:
         """Explain why the new leader has the last committed write that others lack."""
         state = self.state
         decision = state.peers[leader].ballots.decided
@@ -169,7 +169,7 @@ class Captions:
         shared_sids = tuple(sid for sid in savers if sid in voters)
         return caption("overlap", shared=shared_sids, **self.majorities)
 
-    def _looking(self, sid: int) -> Caption | None:
+    def _looking_caption(self, sid: int) -> Caption | None:
         """Caption an election's start, or a minority that cannot elect a leader."""
         state = self.state
         side = _reachable_voters(state, sid)
@@ -227,7 +227,7 @@ def _lab_caption(
         case lab_events.NodeAdded(sid=sid):
             return caption("added", node=sid)
         case lab_events.FaultSet(kind="partition"):
-            sides = islands(state, blocked_by(state)) or ()
+            sides = connected_groups(state, blocked_links(state)) or ()
             if len(sides) == 2:
                 return caption("partition", one=sides[0], other=sides[1])
         case lab_events.FaultSet(kind=kind, links=links) if kind in _LINK_FAULTS:
@@ -255,7 +255,7 @@ def _epoch_caption(
     before: ClusterState, state: ClusterState, sid: int
 ) -> Caption | None:
     """Return a caption if the epoch drawn for this leader has just increased."""
-    if sid not in before.peers or len(state.voters) == 1 or not _leads(state, sid):
+    if sid not in before.peers or len(state.voters) == 1 or not _is_leading(state, sid):
         return None
     epoch = shown_epoch(state.peers[sid])
     if epoch <= shown_epoch(before.peers[sid]):
@@ -272,7 +272,7 @@ def _crash_caption(before: ClusterState, state: ClusterState, sid: int) -> Capti
     has_leader = any(peer.up and peer.state == LEADING for peer in state.peers.values())
     if before.peers[sid].state == LEADING and not has_leader and len(state.peers) > 1:
         return caption("leader-down", node=sid)
-    leader = state.backed_leader()
+    leader = state.quorum_leader()
     if leader and leader_of(state, _reachable_voters(state, leader.sid)) == leader:
         return caption("follower-down", node=sid, leader=leader.sid)
     voter_count = sum(peer.voter for peer in state.alive())
@@ -287,22 +287,22 @@ def _server_caption(state: ClusterState, sid: int, event: object) -> Caption | N
             )
         case events.LeadershipLost(why="no-quorum"):
             return caption("resigned", node=sid)
-        case events.ConfigActivated() if _leads(state, sid):
+        case events.ConfigActivated() if _is_leading(state, sid):
             if counter_of(event.version) and event.voters != event.old_voters:
                 return caption("voters", nodes=event.voters)
             return None
-        case events.SessionClosed() if event.ephemerals and _leads(state, sid):
+        case events.SessionClosed() if event.ephemerals and _is_leading(state, sid):
             return caption("ephemerals")
         case _:
             return None
 
 
-def _leads(state: ClusterState, sid: int) -> bool:
+def _is_leading(state: ClusterState, sid: int) -> bool:
     return state.peers[sid].state == LEADING
 
 
 def _reachable_voters(state: ClusterState, sid: int) -> tuple[int, ...]:
     """Return the running voters that can reach this server, itself included."""
-    blocked = blocked_by(state)
+    blocked = blocked_links(state)
     voters = (peer.sid for peer in state.alive() if peer.voter)
     return tuple(voter for voter in voters if (voter, sid) not in blocked)

@@ -35,30 +35,30 @@ class Client:
             receipt["zxid"] for receipt in self.receipts if receipt["status"] == "ok"
         ]
         for write in proposed:
-            if write.via and hex(write.zxid) not in ok_zxids:
+            if write.via_sid and hex(write.zxid) not in ok_zxids:
                 messages += self._request(number, write, record.node)
         if isinstance(record.event, ClientDid):
-            messages += self._reply(number, record.event)
+            messages += self._reply_messages(number, record.event)
         self.receipts = self.receipts[-_RECEIPTS_MAX:]
         return messages
 
     def _request(self, number: int, write: Write, leader: int) -> list[Message]:
-        receipt = _receipt(write.label, "waiting", write.zxid, write.path)
+        receipt = _new_receipt(write.label, "waiting", write.zxid, write.path)
         self.receipts = [*self.receipts, receipt]
-        hops = [(CLIENT, write.via)]
-        if write.via != leader:
-            hops.append((write.via, leader))
+        hops = [(CLIENT, write.via_sid)]
+        if write.via_sid != leader:
+            hops.append((write.via_sid, leader))
         block = {"blocks": [write.block()]}
         return [self._message("REQUEST", hop, number, "") | block for hop in hops]
 
-    def _reply(self, number: int, event: ClientDid) -> list[Message]:
+    def _reply_messages(self, number: int, event: ClientDid) -> list[Message]:
         label = label_of(request_of(event))
         zxid = acknowledged_zxid(event)
-        status = _status(event)
+        status = _reply_status(event)
         if event.op == "get" and status == "read":
             label = label_of(f"get {event.path} {event.value}")
-        receipt = _receipt(label, status, zxid, event.path)
-        pending = self._pending(event, zxid)
+        receipt = _new_receipt(label, status, zxid, event.path)
+        pending = self._pending_receipt(event, zxid)
         if pending:
             receipt = pending | {"status": status}
             self.receipts = [
@@ -81,7 +81,7 @@ class Client:
         messages.append(self._message("REPLY", (event.node, CLIENT), number, answer))
         return messages
 
-    def _pending(self, event: ClientDid, zxid: int) -> Receipt | None:
+    def _pending_receipt(self, event: ClientDid, zxid: int) -> Receipt | None:
         for receipt in self.receipts:
             if receipt["status"] != "waiting" or event.op not in WRITE_OPS:
                 continue
@@ -107,16 +107,16 @@ class Client:
         }
 
 
-def _status(event: ClientDid) -> str:
+def _reply_status(event: ClientDid) -> str:
     if event.result.startswith("ok"):
         return "ok" if event.op in WRITE_OPS else "read"
     if event.result == "unknown":
         return "unknown"
-    missing = event.op not in WRITE_OPS and event.result == "NO_NODE"
-    return "missing" if missing else "error"
+    is_missing = event.op not in WRITE_OPS and event.result == "NO_NODE"
+    return "missing" if is_missing else "error"
 
 
-def _receipt(label: str, status: str, zxid: int, path: str) -> Receipt:
+def _new_receipt(label: str, status: str, zxid: int, path: str) -> Receipt:
     return {
         "label": label,
         "status": status,

@@ -9,7 +9,7 @@ from copy import copy, deepcopy
 from typing import Any, Self
 
 from labctl.console.line import Line
-from labctl.events.causes import Causes
+from labctl.events.causes import CauseTracker
 from labctl.events.cluster_state import ClusterState, advance
 from labctl.events.topics import topic_of
 from labctl.i18n.text import LANGUAGES, Text, text
@@ -45,7 +45,7 @@ class Entries:
         self.state = state
         self.number = 0
         self.began_ms = 0.0
-        self.causes = Causes(causes_max)
+        self.causes = CauseTracker(causes_max)
         self.frames = Frames()
         self.captions = Captions(state)
         self.messages = Messages()
@@ -75,23 +75,23 @@ class Entries:
         caption = self.captions.update(record, line, self.state, self.writes)
         messages = self.client.update(self.number, record, self.writes.proposed)
         for number, arrow in self.messages.update(self.number, record, self.state):
-            messages.append(self._message(number, arrow))
-        extras = {
+            messages.append(self._message_to_json(number, arrow))
+        extra_fields = {
             "receipts": self.client.receipts,
             "majorities": self.captions.majorities,
             "marks": self.captions.marks,
         }
         optional_fields = {
-            "changes": self.frames.update(self.state, self.writes, extras),
+            "changes": self.frames.update(self.state, self.writes, extra_fields),
             "cause": self.causes.add(record),
             "line": line and _line(record, line),
-            "caption": caption and _caption(record, caption),
+            "caption": caption and _caption_to_json(record, caption),
             "messages": messages,
         }
         entry: Entry = {"ms": round(record.at_ms - self.began_ms)}
         return entry | {name: part for name, part in optional_fields.items() if part}
 
-    def _message(self, number: int, arrow: Arrow) -> dict[str, Any]:
+    def _message_to_json(self, number: int, arrow: Arrow) -> dict[str, Any]:
         """Serialize a message in full when sent; afterwards, only its outcome."""
         if arrow.sent != self.number or arrow.received or arrow.lost:
             outcome = (
@@ -129,7 +129,7 @@ class Entries:
         return blocks(writes)
 
 
-def purpose(event: object) -> str:
+def event_purpose(event: object) -> str:
     """Return the topic by which the page colours an event."""
     return _PURPOSE_BY_MESSAGE.get(topic_of(event), "sync")
 
@@ -140,18 +140,18 @@ def translations(phrase: Text) -> list[str]:
     return texts[:1] if texts[0] == texts[1] else texts
 
 
-def _caption(record: Record, caption: Caption) -> Entry:
+def _caption_to_json(record: Record, caption: Caption) -> Entry:
     return {
         "what": translations(caption.what),
         "why": caption.why and translations(caption.why),
-        "purpose": purpose(record.event),
+        "purpose": event_purpose(record.event),
     }
 
 
 def _line(record: Record, line: Line) -> Entry:
     entry: Entry = {
         "node": line.node,
-        "purpose": purpose(record.event),
+        "purpose": event_purpose(record.event),
         "what": translations(line.what),
         "src": record.src,
         "event": type(record.event).__name__,

@@ -27,15 +27,15 @@ class Frames:
         self.writes_version = 0
         self.scene: Scene = {name: {} for name in PER_SERVER}
 
-    def update(self, state: ClusterState, writes: Writes, extras: Scene) -> Scene:
-        """Advance to a new cluster state; return the scene diff, with `extras`."""
-        fields = _ensemble(state) | extras
+    def update(self, state: ClusterState, writes: Writes, extra_fields: Scene) -> Scene:
+        """Advance to a new state; return the scene diff, with `extra_fields`."""
+        fields = _ensemble_fields(state) | extra_fields
         changes = {
             name: value
             for name, value in fields.items()
             if name not in self.scene or self.scene[name] != value
         }
-        for name, by_server in self._per_server(state, writes).items():
+        for name, by_server in self._per_server_fields(state, writes).items():
             shown_value = self.scene[name]
             changed = {k: v for k, v in by_server.items() if shown_value.get(k) != v}
             if changed:
@@ -45,7 +45,7 @@ class Frames:
         self.scene = apply_changes(self.scene, changes)
         return changes
 
-    def _per_server(self, state: ClusterState, writes: Writes) -> Scene:
+    def _per_server_fields(self, state: ClusterState, writes: Writes) -> Scene:
         """Recompute the per-server scene fields that may have changed."""
         previous = self.previous
         parts: Scene = {name: {} for name in PER_SERVER}
@@ -53,8 +53,8 @@ class Frames:
         for sid, peer in state.peers.items():
             before = previous.peers.get(sid)
             if peer is not before:
-                parts["servers"][sid] = _server(peer, state.agreed)
-                parts["votes"][sid] = _ballots(peer)
+                parts["servers"][sid] = _server_to_json(peer, state.agreed)
+                parts["votes"][sid] = _votes_to_json(peer)
             log_changed = before is None or peer.log is not before.log or committed
             if log_changed:
                 parts["logs"][sid] = _log(peer, state)
@@ -72,8 +72,8 @@ def apply_changes(scene: Scene, changes: Scene) -> Scene:
     return merged
 
 
-def _ensemble(state: ClusterState) -> Scene:
-    leader = state.backed_leader()
+def _ensemble_fields(state: ClusterState) -> Scene:
+    leader = state.quorum_leader()
     if state.changed_rule:  # with a planted bug, fewer servers may be serving clients
         leader = leader or state.leader()
     serving = [
@@ -91,11 +91,11 @@ def _ensemble(state: ClusterState) -> Scene:
         "have": len(serving) if quorum else 0,
         "leader": leader.sid if leader and quorum else 0,
         "epoch": leader.epoch if leader and quorum else 0,
-        "faults": [_fault(fault) for fault in state.faults.values()],
+        "faults": [_fault_to_json(fault) for fault in state.faults.values()],
     }
 
 
-def _fault(fault: FaultSet) -> dict[str, Any]:
+def _fault_to_json(fault: FaultSet) -> dict[str, Any]:
     links = [[int(end) for end in link.split(">")] for link in fault.links]
     return {
         "id": fault.fault,
@@ -106,7 +106,7 @@ def _fault(fault: FaultSet) -> dict[str, Any]:
     }
 
 
-def _server(peer: NodeState, agreed: Spans) -> dict[str, Any]:
+def _server_to_json(peer: NodeState, agreed: Spans) -> dict[str, Any]:
     vote = current_vote(peer)
     return {
         "state": peer.status,
@@ -127,11 +127,11 @@ def shown_epoch(peer: NodeState) -> int:
 
 def current_vote(peer: NodeState) -> Ballot | None:
     """Return a server's current vote; None if it is down or has yet to vote again."""
-    outdated = peer.state == LOOKING and peer.ballots.decided is not None
-    return peer.ballots.vote if peer.up and not outdated else None
+    is_outdated = peer.state == LOOKING and peer.ballots.decided is not None
+    return peer.ballots.vote if peer.up and not is_outdated else None
 
 
-def _ballots(peer: NodeState) -> dict[str, str]:
+def _votes_to_json(peer: NodeState) -> dict[str, str]:
     """Return the votes that this server has received, and its own."""
     own_vote = current_vote(peer)
     if own_vote is None:

@@ -6,9 +6,9 @@ import zlib
 from typing import Any
 
 from labctl.events.recording import Recording
-from labctl.events.settled import blocked_by, settled
+from labctl.events.settled import blocked_links, settled
 from labctl.i18n.text import LANGUAGES, Text, text
-from labctl.narration.timeline import fold, last_before_down, start_state
+from labctl.narration.timeline import fold, last_record_before_down, start_state
 from labctl.pictures.entries import Entries
 from labctl.pictures.page import page
 from labctl.pictures.spacetime import EVENTS_MAX, Layout, Scope, for_phone, layout
@@ -37,7 +37,7 @@ def html(
         "voters": run.voters,
         "observers": run.observers,
         "lang": lang,
-        "at": at or opening_moment(run),
+        "at": at or opening_record_number(run),
         "entries": _packed(timeline),
         "rows": entries.rows.rows(),
         "diagram": _packed(diagram(layout(run, Scope(scope.first, last)), lang)),
@@ -49,37 +49,37 @@ def html(
     return page("export", document, title)
 
 
-def opening_moment(run: Recording) -> int:
+def opening_record_number(run: Recording) -> int:
     """Return the last record before `down` at which the cluster was stable."""
-    end = last_before_down(run)
+    end = last_record_before_down(run)
     settled_numbers = [
         number
         for number, (_, state) in enumerate(fold(run), start=1)
-        if number <= end and state.alive() and settled(state, blocked_by(state))
+        if number <= end and state.alive() and settled(state, blocked_links(state))
     ]
     return settled_numbers[-1] if settled_numbers else end
 
 
-def diagram(placed: Layout, lang: str, before: int = 0) -> dict[str, Any]:
+def diagram(wide_layout: Layout, lang: str, before: int = 0) -> dict[str, Any]:
     """Return the space-time diagram in tiles; a browser draws only visible ones.
 
     `before` is the number of the record before the diagram's first.
     """
-    narrow_layout = for_phone(placed)
+    narrow_layout = for_phone(wide_layout)
     return {
         "before": before,
-        "height": placed.height,
-        "y": placed.row_y,
-        **_width_dependent_parts(placed, lang),
+        "height": wide_layout.height,
+        "y": wide_layout.row_y,
+        **_width_dependent_parts(wide_layout, lang),
         "narrow": narrow_layout and _width_dependent_parts(narrow_layout, lang),
     }
 
 
-def _width_dependent_parts(placed: Layout, lang: str) -> dict[str, Any]:
+def _width_dependent_parts(wide_layout: Layout, lang: str) -> dict[str, Any]:
     return {
-        "width": placed.width,
-        "lanes": placed.lanes,
-        "pieces": [tuple(piece) for piece in pieces(placed, lang)],
+        "width": wide_layout.width,
+        "lanes": wide_layout.lanes,
+        "pieces": [tuple(piece) for piece in pieces(wide_layout, lang)],
     }
 
 

@@ -71,10 +71,10 @@ class Messages:
                 yield from self._propose(record, state)
             case events.TxnsLogged(first=first, last=last):
                 for batch in self._batches_up_to(first, last):
-                    yield from self._logged(batch, record.node)
+                    yield from self._on_logged(batch, record.node)
             case events.TxnsCommitted(first=first, last=last):
                 for batch in self._batches_up_to(first, last):
-                    yield from self._committed(batch, record.node)
+                    yield from self._on_committed(batch, record.node)
             case lab_events.NodeEnded(sid=sid):
                 yield from self._disconnect(sid, has_exited=True)
             case events.NodeStopped():
@@ -91,13 +91,13 @@ class Messages:
         sent = self.record_number
         return self.count, Arrow(kind, purpose, *ends, sent, 0, label, (sent,))
 
-    def _received(self, numbered: NumberedArrow, sid: int) -> NumberedArrow:
-        number, arrow = numbered
+    def _received(self, numbered_arrow: NumberedArrow, sid: int) -> NumberedArrow:
+        number, arrow = numbered_arrow
         ids = (arrow.sent, self.record_number)
         return number, arrow._replace(received=self.record_number, target=sid, ids=ids)
 
-    def _lost(self, numbered: NumberedArrow) -> NumberedArrow:
-        number, arrow = numbered
+    def _lost(self, numbered_arrow: NumberedArrow) -> NumberedArrow:
+        number, arrow = numbered_arrow
         return number, arrow._replace(lost=self.record_number)
 
     def _enqueue(self, record: Record) -> NumberedArrow:
@@ -106,26 +106,26 @@ class Messages:
         ends = (record.node, max(event.to, 0))
         if isinstance(event, events.NotificationSent):
             label = f"{NOTIFICATION} {_vote(event)}"
-            numbered = self._sent(NOTIFICATION, ELECTION, ends, label)
+            numbered_arrow = self._sent(NOTIFICATION, ELECTION, ends, label)
         else:
             label = f"{event.type} {show(event.zxid)}" if event.zxid > 0 else event.type
-            numbered = self._sent(event.type, SYNC, ends, label)
-        self.in_flight[record.id] = numbered
-        self.queues.setdefault(_link(numbered), {})[record.id] = None
+            numbered_arrow = self._sent(event.type, SYNC, ends, label)
+        self.in_flight[record.id] = numbered_arrow
+        self.queues.setdefault(_link_of(numbered_arrow), {})[record.id] = None
         if len(self.in_flight) > _IN_FLIGHT_MAX:
             self._pop(next(iter(self.in_flight)))
-        return numbered
+        return numbered_arrow
 
     def _pop(self, record_id: str) -> NumberedArrow:
-        numbered = self.in_flight.pop(record_id)
-        self.queues[_link(numbered)].pop(record_id)
-        return numbered
+        numbered_arrow = self.in_flight.pop(record_id)
+        self.queues[_link_of(numbered_arrow)].pop(record_id)
+        return numbered_arrow
 
     def _dequeue(self, record: Record) -> Iterator[NumberedArrow]:
         """Deliver a message; those before it on its connection were lost."""
         for cause in record.cause:
             if cause in self.in_flight:
-                link = _link(self.in_flight[cause])
+                link = _link_of(self.in_flight[cause])
                 if link[1]:  # else its receiver and connection are unknown
                     while (oldest := next(iter(self.queues[link]))) != cause:
                         yield self._lost(self._pop(oldest))
@@ -136,8 +136,8 @@ class Messages:
 
         Batches of older epochs are excluded, since another leader proposed them.
         """
-        lowest = min(first, make_zxid(epoch_of(last), 0))
-        begin = bisect_left(self.batches, lowest, key=_last_zxid)
+        lowest_zxid = min(first, make_zxid(epoch_of(last), 0))
+        begin = bisect_left(self.batches, lowest_zxid, key=_last_zxid)
         end = bisect_right(self.batches, last, begin, key=_last_zxid)
         return self.batches[begin:end]
 
@@ -151,9 +151,9 @@ class Messages:
 
     def _send(self, kind: str, batch: "_Batch", ends: tuple[int, int]) -> NumberedArrow:
         number, arrow = self._sent(kind, BROADCAST, ends, f"{kind} {batch.label}")
-        numbered = number, arrow._replace(zxids=(batch.first, batch.last))
-        batch.open[kind, *ends] = numbered
-        return numbered
+        numbered_arrow = number, arrow._replace(zxids=(batch.first, batch.last))
+        batch.open[kind, *ends] = numbered_arrow
+        return numbered_arrow
 
     def _arrive(
         self, kind: str, batch: "_Batch", ends: tuple[int, int]
@@ -161,7 +161,7 @@ class Messages:
         if pending := batch.open.pop((kind, *ends), None):
             yield self._received(pending, ends[1])
 
-    def _logged(self, batch: "_Batch", sid: int) -> Iterator[NumberedArrow]:
+    def _on_logged(self, batch: "_Batch", sid: int) -> Iterator[NumberedArrow]:
         if sid in batch.observers:
             return
         yield from self._arrive("PROPOSAL", batch, (batch.leader, sid))
@@ -169,7 +169,7 @@ class Messages:
             batch.waiting.discard(sid)
             yield self._send("ACK", batch, (sid, batch.leader))
 
-    def _committed(self, batch: "_Batch", sid: int) -> Iterator[NumberedArrow]:
+    def _on_committed(self, batch: "_Batch", sid: int) -> Iterator[NumberedArrow]:
         if sid == batch.leader and not batch.committed:
             batch.committed = True
             for learner in sorted(batch.voters):
@@ -228,8 +228,8 @@ class _Batch:
         return [self.open.pop(key) for key in keys]
 
 
-def _link(numbered: NumberedArrow) -> _Link:
-    _, arrow = numbered
+def _link_of(numbered_arrow: NumberedArrow) -> _Link:
+    _, arrow = numbered_arrow
     return arrow.source, arrow.target, arrow.purpose
 
 
@@ -239,7 +239,7 @@ def _vote(event: events.NotificationSent) -> str:
     return f"n{event.leader} ({event.peer_epoch}, {show(event.zxid)})"
 
 
-def arrows(run: Recording) -> tuple[Arrow, ...]:
+def message_arrows(run: Recording) -> tuple[Arrow, ...]:
     """Return all messages of a run in the order in which they were sent.
 
     An ACK or a COMMIT that nobody received is left out: it may never have been sent.

@@ -14,7 +14,7 @@ from typing import Any
 
 from labctl.i18n.text import CATALOG, CHINESE
 
-FRONTEND = Path(__file__).parents[1] / "frontend"
+FRONTEND_DIR = Path(__file__).parents[1] / "frontend"
 _PREFIX = "quorumlab/"  # a module in a data: URL cannot import by a relative path
 _IMPORT = re.compile(r'^((?:import [^;]*? from |import )")(\.[^"]+)"', re.MULTILINE)
 _URL_ESCAPES = str.maketrans({"%": "%25", "#": "%23", "\n": "%0A", "?": "%3F"})
@@ -26,10 +26,10 @@ def page(name: str, data: Mapping[str, Any], title: str, head: str = "") -> str:
     is_site = name == "site"
     entry = f"pages/{name}.js"
     folders = (*_STYLE_FOLDERS, "site") if is_site else _STYLE_FOLDERS
-    sheets = [
+    stylesheets = [
         path
         for folder in folders
-        for path in sorted((FRONTEND / folder).rglob("*.css"))
+        for path in sorted((FRONTEND_DIR / folder).rglob("*.css"))
     ]
     phrases = _phrases("page.") | (_phrases("tab.") if is_site else {})
     parts = {
@@ -37,20 +37,20 @@ def page(name: str, data: Mapping[str, Any], title: str, head: str = "") -> str:
         "TITLE": escape(title),
         "HEAD": head,
         "SOURCES": " 'self' 'wasm-unsafe-eval' blob:" if is_site else "",
-        "STYLE": "\n".join(path.read_text(encoding="utf-8") for path in sheets),
-        "DATA": _embedded({**data, "phrases": phrases}),
-        "MODULES": _embedded({"imports": _modules(entry)}),
+        "STYLE": "\n".join(path.read_text(encoding="utf-8") for path in stylesheets),
+        "DATA": _embeddable_json({**data, "phrases": phrases}),
+        "MODULES": _embeddable_json({"imports": _module_urls(entry)}),
         "ENTRY": _PREFIX + entry,
     }
-    return re.sub(r"<!--([A-Z]+)-->", lambda mark: parts[mark[1]], read("index.html"))
+    return re.sub(r"<!--([A-Z]+)-->", lambda match: parts[match[1]], read("index.html"))
 
 
 def read(name: str) -> str:
     """Return one of the front end's files."""
-    return (FRONTEND / name).read_text(encoding="utf-8")
+    return (FRONTEND_DIR / name).read_text(encoding="utf-8")
 
 
-def _modules(entry: str) -> dict[str, str]:
+def _module_urls(entry: str) -> dict[str, str]:
     """Return a data: URL for this module and for each that it imports, by name."""
     urls: dict[str, str] = {}
     pending = [entry]
@@ -81,7 +81,7 @@ def _phrases(prefix: str) -> dict[str, list[str]]:
     return {name: list(CATALOG[prefix + name]) for name in CATALOG.below(prefix)}
 
 
-def _embedded(data: Mapping[str, Any]) -> str:
+def _embeddable_json(data: Mapping[str, Any]) -> str:
     """Serialize data as JSON, escaped for embedding in a script element."""
-    compact = json.dumps(data, ensure_ascii=False, separators=(",", ":"))
-    return compact.replace("<", "\\u003c")
+    compact_json = json.dumps(data, ensure_ascii=False, separators=(",", ":"))
+    return compact_json.replace("<", "\\u003c")

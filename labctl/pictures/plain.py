@@ -67,12 +67,12 @@ def _arrow_text(ends: tuple[int, int], label: str, *, lost: bool) -> tuple[int, 
     left, right = sorted(ends)
     width = right - left - 1
     body = f" {label} "[: width - 2].center(width - 1, "─")
-    forward = ends[1] > ends[0]
-    head = "✕" if lost else "▶" if forward else "◀"
-    return left + 1, body + head if forward else head + body
+    points_right = ends[1] > ends[0]
+    arrowhead = "✕" if lost else "▶" if points_right else "◀"
+    return left + 1, body + arrowhead if points_right else arrowhead + body
 
 
-def mermaid(run: Recording, scope: Scope, lang: str) -> str:
+def to_mermaid(run: Recording, scope: Scope, lang: str) -> str:
     """Return the run as a Mermaid sequence diagram."""
     diagram = layout(run, scope)
     arrivals = sorted(diagram.arrows, key=lambda placed: (placed.y2, placed.y1))
@@ -98,7 +98,7 @@ def mermaid(run: Recording, scope: Scope, lang: str) -> str:
     return "\n".join(out) + "\n"
 
 
-def jsonl(run: Recording, scope: Scope, _lang: str) -> str:
+def to_jsonl(run: Recording, scope: Scope, _lang: str) -> str:
     """Return the records, one JSON object per line."""
     part = run.records[scope.first - 1 : scope.last]
     return "".join(encode(record) + "\n" for record in part)
@@ -122,7 +122,7 @@ def table(run: Recording, scope: Scope, lang: str) -> str:
     return out.getvalue()
 
 
-def asciicast(run: Recording, scope: Scope, lang: str) -> str:
+def to_asciicast(run: Recording, scope: Scope, lang: str) -> str:
     """Return the narration as an asciinema v2 recording, without long pauses."""
     header = {"version": 2, "width": 100, "height": 30, "title": run.name}
     out = [json.dumps(header)]

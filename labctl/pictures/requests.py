@@ -17,13 +17,13 @@ def client_of(event: ClientDid) -> str:
 def request_of(event: ClientDid) -> str:
     """Return the request: its operation, its path, and the data of a write."""
     words = [_COMMAND_BY_OP.get(event.op, event.op), event.path]
-    created_path = event.op == "create" and event.value.startswith(event.path)
-    if event.op in ("create", "set") and not created_path:
+    value_is_path = event.op == "create" and event.value.startswith(event.path)
+    if event.op in ("create", "set") and not value_is_path:
         words.append(event.value)
     return " ".join(filter(None, words))
 
 
-def reply_of(event: ClientDid) -> str:
+def format_reply(event: ClientDid) -> str:
     """Return the reply: the data that was read, "ok", or the name of the error."""
     if not event.result.startswith("ok"):
         return event.result

@@ -11,19 +11,19 @@ from typing import NamedTuple
 from labctl.events.cluster_state import ClusterState
 from labctl.events.recording import Recording
 from labctl.narration.timeline import fold, start_state
-from labctl.pictures.messages import Arrow, arrows, merge_votes
+from labctl.pictures.messages import Arrow, merge_votes, message_arrows
 
 ROW_PX = 24  # pixels
 TOP_PX = 64  # pixels
 LEFT_PX = 108  # pixels
 LANE_PX = 236  # pixels
-_PHONE_PX = 350  # pixels
-_PHONE_LEFT = 26  # pixels
-_PHONE_LANE_MIN = 44  # pixels
+_PHONE_WIDTH_PX = 350  # pixels
+_PHONE_LEFT_PX = 26  # pixels
+_PHONE_LANE_MIN_PX = 44  # pixels
 EVENTS_MAX = 10_000
 _CONTEXT_RECORDS = 30  # records before a moment that are drawn with it
 _FAULT_TARGETS_MAX = 4  # links or nodes of a fault that are named
-_GAP_MAX = 10 * ROW_PX  # of real time: a longer silence is cut to this
+_GAP_MAX_PX = 10 * ROW_PX  # of real time: a longer silence is cut to this
 _MS_PER_ROW = 20.0
 
 
@@ -69,7 +69,7 @@ class Layout(NamedTuple):
     times: tuple[tuple[int, float], ...]  # y, seconds since the beginning
     left_out: int  # records beyond the cap
     left: int = LEFT_PX  # where the lanes begin
-    lane: int = LANE_PX  # how wide each is
+    lane_width: int = LANE_PX  # how wide each is
 
 
 class Scope(NamedTuple):
@@ -79,7 +79,7 @@ class Scope(NamedTuple):
     last: int
 
 
-def whole(run: Recording) -> Scope:
+def full_scope(run: Recording) -> Scope:
     """Return the scope that covers all records."""
     return Scope(1, len(run.records))
 
@@ -94,7 +94,7 @@ def layout(run: Recording, scope: Scope, *, real: bool = False) -> Layout:
     last = min(scope.last, scope.first + EVENTS_MAX - 1)
     messages = [
         arrow if arrow.received <= last else arrow._replace(received=0)
-        for arrow in merge_votes(arrows(run))
+        for arrow in merge_votes(message_arrows(run))
         if scope.first <= arrow.sent <= last
     ]
     states = [start_state(run), *(state for _, state in fold(run))]
@@ -113,32 +113,32 @@ def layout(run: Recording, scope: Scope, *, real: bool = False) -> Layout:
         lanes=lanes,
         row_y=row_y,
         arrows=tuple(filter(_points_down, placed)),
-        marks=tuple(_marks(states, row_y, span)),
-        bands=tuple(_bands(states, row_y, span, bottom)),
-        times=tuple(_times(run, row_y, span)),
+        marks=tuple(_state_marks(states, row_y, span)),
+        bands=tuple(_shaded_bands(states, row_y, span, bottom)),
+        times=tuple(_time_labels(run, row_y, span)),
         left_out=scope.last - last,
     )
 
 
 def for_phone(wide_layout: Layout) -> Layout | None:
     """Return a narrow layout for phones, without times; None if it cannot fit."""
-    lane = (_PHONE_PX - _PHONE_LEFT) // max(1, len(wide_layout.lanes))
-    if lane < _PHONE_LANE_MIN:
+    lane_width = (_PHONE_WIDTH_PX - _PHONE_LEFT_PX) // max(1, len(wide_layout.lanes))
+    if lane_width < _PHONE_LANE_MIN_PX:
         return None
 
     def narrow_x(x: int) -> int:
-        return _PHONE_LEFT + (x - LEFT_PX) * lane // LANE_PX
+        return _PHONE_LEFT_PX + (x - LEFT_PX) * lane_width // LANE_PX
 
     return wide_layout._replace(
-        width=_PHONE_PX,
+        width=_PHONE_WIDTH_PX,
         lanes={sid: narrow_x(x) for sid, x in wide_layout.lanes.items()},
         arrows=tuple(
             arrow._replace(x1=narrow_x(arrow.x1), x2=narrow_x(arrow.x2))
             for arrow in wide_layout.arrows
         ),
         times=(),
-        left=_PHONE_LEFT,
-        lane=lane,
+        left=_PHONE_LEFT_PX,
+        lane_width=lane_width,
     )
 
 
@@ -168,7 +168,7 @@ def _rows(
             lower_bounds += [row_y[sent] + ROW_PX for sent in sender.get(number, ())]
             if real:
                 elapsed = (record.at_ms - before) / _MS_PER_ROW * ROW_PX
-                lower_bounds.append(y + min(max(0, int(elapsed)), _GAP_MAX))
+                lower_bounds.append(y + min(max(0, int(elapsed)), _GAP_MAX_PX))
             y = max(lower_bounds)
             before = record.at_ms
             last_y[sid] = y
@@ -196,7 +196,7 @@ def _place_arrow(
     return PlacedArrow(arrow, x1, y1, stub_x, y1 + ROW_PX // 2)
 
 
-def _marks(
+def _state_marks(
     states: Sequence[ClusterState], row_y: Sequence[int], scope: Scope
 ) -> list[Mark]:
     return [
@@ -206,7 +206,7 @@ def _marks(
     ]
 
 
-def _bands(
+def _shaded_bands(
     states: Sequence[ClusterState], row_y: Sequence[int], scope: Scope, bottom: int
 ) -> list[Band]:
     """Return the shaded spans for downtime, pauses, phases, faults and epochs."""
@@ -248,7 +248,7 @@ def _points_down(placed: PlacedArrow) -> bool:
     return not placed.arrow.received or placed.y2 > placed.y1
 
 
-def _times(
+def _time_labels(
     run: Recording, row_y: Sequence[int], scope: Scope
 ) -> list[tuple[int, float]]:
     out: list[tuple[int, float]] = []

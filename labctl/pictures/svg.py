@@ -10,12 +10,12 @@ from html import escape
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.console.glyphs import GLYPHS, shape
+from labctl.console.glyphs import GLYPHS, state_label
 from labctl.i18n.text import Text, text, text_or_literal
 from labctl.pictures.boxes import Box, Boxes, width_of
 from labctl.pictures.spacetime import LANE_PX, ROW_PX, Band, Layout, Mark, PlacedArrow
 
-_STYLE = Path(__file__).parents[1] / "frontend" / "stage" / "diagram.css"
+_STYLESHEET_PATH = Path(__file__).parents[1] / "frontend" / "stage" / "diagram.css"
 _PHASE_WIDTH = 150  # how wide a phase's shade is
 _LINE_HEIGHT = 16  # how high a line of text is
 _LABEL_POSITIONS = (0.5, 0.35, 0.65, 0.25, 0.75)  # fractions of an arrow
@@ -56,8 +56,8 @@ def svg(layout: Layout, title: str, lang: str) -> str:
     parts = [
         f'{head} width="{layout.width}" height="{layout.height}" role="img"',
         f' aria-label="{name}"><title>{name}</title><desc>{description}</desc>',
-        MARKERS,
-        f"<style>{_STYLE.read_text(encoding='utf-8')}</style>",
+        SVG_MARKERS,
+        f"<style>{_STYLESHEET_PATH.read_text(encoding='utf-8')}</style>",
         '<rect class="paper" width="100%" height="100%"/>',
         *_lanes(layout),
         *(piece.markup for piece in sorted(pieces(layout, lang, with_titles=True))),
@@ -65,7 +65,7 @@ def svg(layout: Layout, title: str, lang: str) -> str:
     return "\n".join([*parts, "</svg>\n"])
 
 
-MARKERS = (
+SVG_MARKERS = (
     "<defs>"
     + "".join(
         f'<marker id="to-{name}" viewBox="0 0 8 8" refX="7" refY="4" markerWidth="7"'
@@ -98,7 +98,7 @@ def pieces(layout: Layout, lang: str, *, with_titles: bool = False) -> Iterator[
     for item, label in zip(layout.arrows, labels.arrows, strict=True):
         top, bottom = sorted((item.y1, item.y2))
         numbers = " ".join(map(str, item.arrow.ids))
-        description = _description(item, lang) if with_titles else ""
+        description = _arrow_description(item, lang) if with_titles else ""
         yield Piece(
             1, top - ROW_PX, bottom + ROW_PX, _arrow(item, numbers, description)
         )
@@ -119,7 +119,7 @@ def pieces(layout: Layout, lang: str, *, with_titles: bool = False) -> Iterator[
 def place_labels(layout: Layout, lang: str) -> Labels:
     """Place every label: states first, then faults, then messages."""
     boxes = Boxes()
-    if layout.lane < LANE_PX:  # on a phone, words could run over the edges
+    if layout.lane_width < LANE_PX:  # on a phone, words could run over the edges
         boxes.add(Box(-LANE_PX, 0, 0, layout.height))
         boxes.add(Box(layout.width, 0, layout.width + LANE_PX, layout.height))
     for x in layout.lanes.values():
@@ -129,7 +129,7 @@ def place_labels(layout: Layout, lang: str) -> Labels:
         boxes.add(Box(x - 10, mark.y - 10, x + 10, mark.y + 10))
     marks = [_mark_label(mark, layout.lanes[mark.sid], boxes) for mark in layout.marks]
     bands = [_band_label(band, layout.left, boxes, lang) for band in layout.bands]
-    arrows = [_arrow_label(item, layout.lane, boxes) for item in layout.arrows]
+    arrows = [_arrow_label(item, layout.lane_width, boxes) for item in layout.arrows]
     return Labels(tuple(arrows), tuple(marks), tuple(bands))
 
 
@@ -159,13 +159,13 @@ def _band_label(band: Band, left: int, taken: Boxes, lang: str) -> Label:
     return _first_free(places, taken)
 
 
-def _arrow_label(placed: PlacedArrow, lane: int, taken: Boxes) -> Label:
+def _arrow_label(placed: PlacedArrow, lane_width: int, taken: Boxes) -> Label:
     arrow, x1, y1, x2, y2 = placed
     times = f" ×{arrow.repeats}" if arrow.repeats > 1 else ""
-    span = abs(x2 - x1) / lane or 1
+    span = abs(x2 - x1) / lane_width or 1
     near = (0.5 / span, 1 - 0.5 / span)  # in the first gap, in the last
     # On a phone a label would hide its arrow, so it is short and above it.
-    is_narrow = lane < LANE_PX
+    is_narrow = lane_width < LANE_PX
     places = (
         (caption + times, x1 + (x2 - x1) * part, y1 + (y2 - y1) * part - 12 * is_narrow)
         for caption in (arrow.label, arrow.kind)[is_narrow:]
@@ -198,11 +198,11 @@ def _band(band: Band, label: Label, layout: Layout, lang: str) -> str:
         if height > width_of(name):
             markup = f'<text class="ribbon" {rotation}>{escape(name)}</text>'
     elif band.sid:
-        width = _PHASE_WIDTH * layout.lane // LANE_PX
+        width = _PHASE_WIDTH * layout.lane_width // LANE_PX
         x = layout.lanes[band.sid] - width // 2
     else:
         x = layout.left
-        width = layout.lane * len(layout.lanes)
+        width = layout.lane_width * len(layout.lanes)
     rect = f'x="{x}" y="{band.top}" width="{width}" height="{height}" rx="3"'
     return (
         f'<g class="band {band.kind}"><title>{escape(name)}</title>'
@@ -213,7 +213,7 @@ def _band(band: Band, label: Label, layout: Layout, lang: str) -> str:
 def _mark(mark: Mark, x: int, label: Label) -> str:
     return (
         f'<g class="mark {mark.state}" data-n="{mark.number}">'
-        f"<title>n{mark.sid} {escape(shape(mark.state))} · e{mark.number}</title>"
+        f"<title>n{mark.sid} {escape(state_label(mark.state))} · e{mark.number}</title>"
         f'<circle cx="{x}" cy="{mark.y}" r="10"/>'
         f'<text class="glyph" x="{x}" y="{mark.y + 4}">{GLYPHS[mark.state]}</text>'
         f"{_label_markup(label, 'word') if label.text else ''}</g>"
@@ -234,7 +234,7 @@ def _label_markup(label: Label, kind: str, attributes: str = "") -> str:
     )
 
 
-def _description(placed: PlacedArrow, lang: str) -> str:
+def _arrow_description(placed: PlacedArrow, lang: str) -> str:
     arrow = placed.arrow
     params = {"from": arrow.source, "to": arrow.target, "what": arrow.label}
     key = "picture.arrow" if arrow.received else "picture.lost"

@@ -6,7 +6,7 @@ from labctl.events import lab_events
 from labctl.events.cluster_state import ClusterState
 from labctl.events.states import LEADING
 from labctl.i18n.text import Text
-from labctl.pictures.requests import client_of, reply_of, request_of
+from labctl.pictures.requests import client_of, format_reply, request_of
 from labctl.pictures.writes import WRITE_OPS, Write, Writes, holders, label_of
 from node import events
 from node.zxid import epoch_of
@@ -35,22 +35,22 @@ def write_caption(
     match record.event:
         case events.TxnsProposed() if writes.proposed:
             write = writes.proposed[0]
-            reason = "forwarded" if write.via not in (0, sid) else ""
+            reason = "forwarded" if write.via_sid not in (0, sid) else ""
             if len(state.voters) == 1:
                 reason = "alone"
-            successor = state.backed_leader()
+            successor = state.quorum_leader()
             if successor and successor.epoch > state.peers[sid].epoch:
                 reason = "replaced"
             labels_text = _named(writes.proposed)
             proposed = caption(
-                "proposed", reason, write=labels_text, node=write.via, leader=sid
+                "proposed", reason, write=labels_text, node=write.via_sid, leader=sid
             )
-            if write.via:
+            if write.via_sid:
                 return proposed
             what = Text("caption.proposed.server-unknown", {"write": labels_text})
             return proposed._replace(what=what)
         case events.TxnsLogged(first=first, last=last):
-            return _logged(sid, writes.between(first, last), state, writes)
+            return _logged_caption(sid, writes.between(first, last), state, writes)
         case events.TxnsCommitted(first=first, last=last):
             return _committed(sid, writes.between(first, last), state)
         case lab_events.ClientDid():
@@ -67,7 +67,7 @@ def sync_caption(
     match record.event:
         case events.PacketSent(type="DIFF" | "TRUNC" | "SNAP" as mode, to=learner):
             if learner in state.peers:
-                return _sync_sent(mode, sid, learner, state, writes)
+                return _sync_sent_caption(mode, sid, learner, state, writes)
         case events.SyncReceived():
             kept = writes.held_by(sid, state)
             dropped_writes = [
@@ -78,14 +78,14 @@ def sync_caption(
                 result = caption("dropped", why, node=sid, write=_named(dropped_writes))
                 return result._replace(why=None) if state.changed_rule else result
         case events.LeaderEstablished(epoch=epoch) if len(state.voters) > 1:
-            adopted_writes = _named(writes.newly_safe)
+            adopted_writes = _named(writes.newly_safe_writes)
             why = "adopted" if adopted_writes else ""
             result = caption("ready", why, node=sid, epoch=epoch, write=adopted_writes)
             return result._replace(why=None) if state.groups else result
     return None
 
 
-def _sync_sent(
+def _sync_sent_caption(
     mode: str, leader: int, learner: int, state: ClusterState, writes: Writes
 ) -> Caption | None:
     missing = writes.missing_on(learner, leader, state)
@@ -100,14 +100,14 @@ def _sync_sent(
     return None
 
 
-def _logged(
+def _logged_caption(
     sid: int, logged: list[Write], state: ClusterState, writes: Writes
 ) -> Caption | None:
     """Caption each server's logging of a write, until a majority has logged it."""
     if not logged or not state.peers[sid].voter or not state.peers[sid].serving:
         return None
     write = logged[-1]
-    if write.safe and write not in writes.newly_safe:
+    if write.safe and write not in writes.newly_safe_writes:
         return None
     reason = "majority" if write.safe else ""
     if state.groups or state.reconfiguring:
@@ -132,10 +132,10 @@ def _committed(sid: int, committed: list[Write], state: ClusterState) -> Caption
 def _reply_caption(event: lab_events.ClientDid) -> Caption:
     request = request_of(event)
     params = {"node": event.node, "request": request[:80]}
-    generic = caption("client", reply=reply_of(event)[:80], **params)
+    generic_caption = caption("client", reply=format_reply(event)[:80], **params)
     if client := client_of(event):
         named = Text("caption.client.named", {"client": client, **params})
-        return generic._replace(what=named)
+        return generic_caption._replace(what=named)
     succeeded = event.result.startswith("ok")
     if event.op in WRITE_OPS and succeeded:
         return caption("acknowledged", node=event.node, write=label_of(request))
@@ -146,7 +146,7 @@ def _reply_caption(event: lab_events.ClientDid) -> Caption:
         return caption("read", node=event.node, write=value)
     if event.op == "get" and event.result == "NO_NODE":
         return caption("missing", node=event.node, write=label_of(request))
-    return generic
+    return generic_caption
 
 
 def _named(writes: list[Write]) -> str:

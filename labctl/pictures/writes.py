@@ -10,7 +10,7 @@ from typing import Any, NamedTuple
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import ClientDid
-from labctl.events.log_comparison import count, spans_contain, stored, up_to
+from labctl.events.log_comparison import count, spans_contain, spans_up_to, stored
 from labctl.pictures.requests import request_of
 from node import events
 from node.zxid import epoch_of
@@ -19,7 +19,7 @@ WRITE_OPS = ("create", "set", "delete", "multi")
 BLOCKS_MAX = 5  # per server and per message; the newest
 _WRITES_MAX = 64
 _LABEL_MAX = 16  # characters
-_LARGE_BATCH = 8  # up to this size, a batch without contents may be sessions only
+_SMALL_BATCH_MAX = 8  # up to this size, a batch without contents may be sessions only
 
 Block = dict[str, Any]
 
@@ -30,7 +30,7 @@ class Write(NamedTuple):
     zxid: int
     path: str
     label: str  # "x=1"
-    via: int  # the server that its client talks to; 0 if unknown
+    via_sid: int  # the server that its client talks to; 0 if unknown
     safe: bool = False  # a majority has had it on disk
 
     def block(self) -> Block:
@@ -50,21 +50,21 @@ class Writes:
     def __init__(self) -> None:
         self.by_zxid: dict[int, Write] = {}
         self.proposed: list[Write] = []  # by the last record
-        self.newly_safe: list[Write] = []  # with the last record
+        self.newly_safe_writes: list[Write] = []  # with the last record
         self.version = 0  # changes whenever a block does
 
     def update(self, record: events.Record, state: ClusterState) -> None:
         """Apply one record; `state` is the cluster after it."""
         event = record.event
         self.proposed = []
-        self.newly_safe = []
+        self.newly_safe_writes = []
         if isinstance(event, events.TxnsProposed):
             self._forget_from(event.first)
             self.proposed = list(_proposed(event, state))
             self._add(self.proposed)
         elif isinstance(event, ClientDid):
-            self._add_acknowledged(event, state)
-        elif isinstance(event, _DISK_CHANGES):
+            self._add_acknowledged_write(event, state)
+        elif isinstance(event, _DISK_CHANGE_EVENTS):
             self._mark_safe(state)
         if isinstance(event, events.TxnsCommitted) and state.changed_rule:
             self._mark_committed(event)
@@ -83,12 +83,12 @@ class Writes:
         writes = self.held_by(source, state)
         return [write for write in writes if not _holds(sid, write, state)]
 
-    def session_records(self, sid: int, state: ClusterState) -> int:
+    def count_session_records(self, sid: int, state: ClusterState) -> int:
         """Count the transactions in a server's log after its last write."""
         writes = self.held_by(sid, state)
         last_write = writes[-1].zxid if writes else 0
         spans = stored(state.peers[sid].log, state.agreed)
-        return count(spans) - count(up_to(spans, last_write))
+        return count(spans) - count(spans_up_to(spans, last_write))
 
     def _add(self, writes: Iterable[Write]) -> None:
         for write in writes:
@@ -104,7 +104,7 @@ class Writes:
                 del self.by_zxid[old]
                 self.version += 1
 
-    def _add_acknowledged(self, event: ClientDid, state: ClusterState) -> None:
+    def _add_acknowledged_write(self, event: ClientDid, state: ClusterState) -> None:
         zxid = acknowledged_zxid(event)
         if zxid and zxid not in self.by_zxid:
             self._add([_write(zxid, request_of(event), event.node)])
@@ -118,8 +118,8 @@ class Writes:
             if epoch_of(write.zxid) >= state.epoch or spans_contain(
                 state.agreed, write.zxid
             ):
-                self.newly_safe.append(write._replace(safe=True))
-        self._add(self.newly_safe)
+                self.newly_safe_writes.append(write._replace(safe=True))
+        self._add(self.newly_safe_writes)
 
     def _mark_committed(self, event: events.TxnsCommitted) -> None:
         """Mark committed writes as safe, even if a planted bug lowered the quorum."""
@@ -127,7 +127,7 @@ class Writes:
         self._add([write._replace(safe=True) for write in committed if not write.safe])
 
 
-_DISK_CHANGES = (
+_DISK_CHANGE_EVENTS = (
     events.TxnsLogged,
     events.TxnsCommitted,
     events.LeaderEstablished,
@@ -171,7 +171,7 @@ def _holds(sid: int, write: Write, state: ClusterState) -> bool:
 
 
 def _proposed(event: events.TxnsProposed, state: ClusterState) -> Iterator[Write]:
-    if event.txns > _LARGE_BATCH:
+    if event.txns > _SMALL_BATCH_MAX:
         yield Write(event.last, "", f"×{event.txns}", 0)
     for index, (request, session) in enumerate(
         zip(event.requests, event.sessions, strict=False)

@@ -31,7 +31,7 @@ def files(blueprint: Blueprint) -> Files:
         "x-server: &server",
         f"  image: {IMAGE}",
         '  restart: "no"',
-        *_services(blueprint, ports, blueprint.comment("compose.volumes")),
+        *_service_lines(blueprint, ports, blueprint.comment("compose.volumes")),
     ]
     return {"docker-compose.yml": "\n".join(lines) + "\n"}
 
@@ -57,12 +57,12 @@ def stack(blueprint: Blueprint) -> Files:
         "  deploy:",
         "    endpoint_mode: dnsrr",
         "    restart_policy: { condition: any, delay: 5s }",
-        *_services(blueprint, ports, blueprint.comment("swarm.volumes")),
+        *_service_lines(blueprint, ports, blueprint.comment("swarm.volumes")),
     ]
     return {"stack.yml": "\n".join(lines) + "\n"}
 
 
-def _services(
+def _service_lines(
     blueprint: Blueprint, ports: Callable[[Node], list[str]], volume_comment: list[str]
 ) -> list[str]:
     """Return the shared variables, the services and their volumes."""

@@ -21,12 +21,12 @@ def files(blueprint: Blueprint) -> Files:
         "Type=exec",
         f"Environment={_quote(f'PYTHONPATH={SHIPPED}'.replace('%', '%%'))}",
         f"ExecStart={_quote(sys.executable)} -P -m node"
-        f" {_quote(f'{_literal(str(blueprint.folder))}/n%i/zoo.cfg')}",
+        f" {_quote(f'{_escape_expansions(str(blueprint.folder))}/n%i/zoo.cfg')}",
         *blueprint.comment("systemd.restart"),
         "Restart=no",
         "NoNewPrivileges=yes",
     ]
-    target = [
+    target_lines = [
         *blueprint.comment("systemd.target"),
         "[Unit]",
         f"Description=The quorumlab lab {blueprint.topology.lab}",
@@ -34,12 +34,12 @@ def files(blueprint: Blueprint) -> Files:
     ]
     return {
         f"{name}@.service": "\n".join(template) + "\n",
-        f"{name}.target": "\n".join(target) + "\n",
+        f"{name}.target": "\n".join(target_lines) + "\n",
         **dict(blueprint.node_files()),
     }
 
 
-def _literal(text: str) -> str:
+def _escape_expansions(text: str) -> str:
     """Escape text so that systemd expands nothing in it."""
     return text.replace("%", "%%").replace("$", "$$")
 

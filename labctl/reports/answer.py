@@ -16,7 +16,7 @@ from labctl.glossary.explain import (
     is_term,
     live_example,
     suggestion,
-    term_in,
+    term_for_question,
 )
 from labctl.glossary.passages import Passage, nearest
 from labctl.glossary.questions import CERTAIN_SCORE, covers_question, matches
@@ -26,8 +26,8 @@ if TYPE_CHECKING:
     from labctl.diagnosis.logs.lookup import Answer
 
 _SERVER = re.compile(r"\b(?:n|node ?|server ?)(\d{1,3})\b", re.ASCII | re.IGNORECASE)
-_HYPOTHETICAL = re.compile(r"(?i)\b(?:if|when|would|will)\b|如果|会怎|怎么办")
-_CHINESE_TEXT = re.compile(r"[\u3400-\u9fff]")
+_HYPOTHETICAL_PATTERN = re.compile(r"(?i)\b(?:if|when|would|will)\b|如果|会怎|怎么办")
+_CHINESE_PATTERN = re.compile(r"[\u3400-\u9fff]")
 _ENGLISH_QUESTION = re.compile(r"(?i)(?:wh[a-z]+|how|can|does|do|is|are|should) \w+")
 _DATA_TERMS = ("stale-read", "durability", "ephemeral", "session", "client")
 
@@ -78,30 +78,30 @@ class LogAnswer(Result):
 
 def explain(question: str, ctx: Context) -> Result:
     """Answer from the glossary; load the log message catalog only if needed."""
-    _adopt_language(question, ctx)
+    _use_question_language(question, ctx)
     if is_term(question):
-        return _entry(find_term(question), ctx)
+        return _term_entry(find_term(question), ctx)
     from labctl.diagnosis.logs import lookup
 
     if answer := lookup.answer(question):
         return LogAnswer(answer)
-    term = term_in(question)
+    term = term_for_question(question)
     if term is None or not covers_question(term, question):
         passages = [] if is_name(question) else nearest(question, ctx.console.lang)
         if passages:
             return NearestPassages(passages, term)
-    entry = _entry(term or find_term(question, lookup.names()), ctx)
+    entry = _term_entry(term or find_term(question, lookup.known_names()), ctx)
     best, *others = matches(question)[:3]
     if best.score < CERTAIN_SCORE:
         entry.also = [Text("explain.also", suggestion(other.term)) for other in others]
     return entry
 
 
-def _adopt_language(question: str, ctx: Context) -> None:
+def _use_question_language(question: str, ctx: Context) -> None:
     """Answer in the language of the question, unless a language was chosen."""
     if ctx.options.lang or os.environ.get("LABCTL_LANG"):
         return
-    if _CHINESE_TEXT.search(question):
+    if _CHINESE_PATTERN.search(question):
         ctx.console.page_lang = CHINESE
     elif _ENGLISH_QUESTION.match(question):
         ctx.console.page_lang = ENGLISH
@@ -110,12 +110,12 @@ def _adopt_language(question: str, ctx: Context) -> None:
 def servers_in(question: str) -> list[str]:
     """Return the servers whose state is asked about, as in "why did n3 win"."""
     is_about_data = any(match.term in _DATA_TERMS for match in matches(question)[:1])
-    if is_about_data or _HYPOTHETICAL.search(question):
+    if is_about_data or _HYPOTHETICAL_PATTERN.search(question):
         return []
     return _SERVER.findall(question)
 
 
-def _entry(term: str, ctx: Context) -> TermEntry:
+def _term_entry(term: str, ctx: Context) -> TermEntry:
     """Return a term's entry, with an example if there is a lab."""
     if not ctx.has_lab:
         return TermEntry(term)

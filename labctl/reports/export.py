@@ -11,14 +11,14 @@ from labctl.pictures import plain
 from labctl.pictures.html import html
 from labctl.pictures.spacetime import Scope, layout, scope_around
 from labctl.pictures.svg import svg
-from labctl.system.durations import seconds
+from labctl.system.durations import parse_seconds
 
 _TEXT_WRITERS = {
-    "mermaid": plain.mermaid,
+    "mermaid": plain.to_mermaid,
     "text": plain.columns,
     "csv": plain.table,
-    "jsonl": plain.jsonl,
-    "cast": plain.asciicast,
+    "jsonl": plain.to_jsonl,
+    "cast": plain.to_asciicast,
 }
 
 
@@ -60,7 +60,7 @@ def _event_number(run: Recording, moment: str, *, is_end: bool = False) -> int:
         if 1 <= int(event[1]) <= total:
             return int(event[1])
     elif re.fullmatch(r"\d+(\.\d+)?(ms|s|m|h)?", moment):
-        offset_s = float(moment) if moment[-1].isdigit() else seconds(moment)
+        offset_s = float(moment) if moment[-1].isdigit() else parse_seconds(moment)
         moment_ms = run.records[0].at_ms + offset_s * 1000
         prior_count = sum(record.at_ms < moment_ms for record in run.records)
         return max(1, min(total, prior_count if is_end else prior_count + 1))

@@ -63,8 +63,8 @@ class LabList(Result):
         return {"labs": labs, "unread": unreadable, **others}
 
 
-def list_labs(console: Console, *, everything: bool) -> LabList:
-    """Query every lab; with `everything`, look for stray resources too."""
+def list_labs(console: Console, *, include_orphans: bool) -> LabList:
+    """Query every lab; with `include_orphans`, look for stray resources too."""
     labs = []
     unread = {}
     for name in lab_names():
@@ -75,7 +75,7 @@ def list_labs(console: Console, *, everything: bool) -> LabList:
                 labs.append(status_of(topology, views))
         except LabError as error:  # its file is damaged, or its engine does not answer
             unread[name] = error.message
-    return LabList(labs, unread, find() if everything else None)
+    return LabList(labs, unread, find() if include_orphans else None)
 
 
 def _table(labs: Sequence[Status], console: Console) -> Table:

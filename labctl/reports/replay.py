@@ -12,7 +12,7 @@ from labctl.i18n.text import Text
 from labctl.narration.narrator.java import java_log
 from labctl.narration.timeline import Timeline, narrated
 
-_IDLE_S = 3.0  # a longer time without events is shortened
+_IDLE_MAX_S = 3.0  # a longer time without events is shortened
 
 
 class TimeRange(NamedTuple):
@@ -43,9 +43,9 @@ def replay(run: Recording, console: Console, period: TimeRange, speed: float) ->
     for number, line in narrated_lines(run, console, period):
         is_paced = speed and previous_ms
         gap_s = (line.at_ms - previous_ms) / 1000 / speed if is_paced else 0.0
-        if gap_s > _IDLE_S:
+        if gap_s > _IDLE_MAX_S:
             console.print(Text("replay.idle", {"idle": f"{gap_s * speed:.0f}"}))
-        time.sleep(min(max(gap_s, 0.0), _IDLE_S))
+        time.sleep(min(max(gap_s, 0.0), _IDLE_MAX_S))
         previous_ms = line.at_ms
         console.narrate(line, tag=f"e{number}")
         if console.gone:

@@ -40,10 +40,10 @@ class RunList(Result):
 
     def document(self, console: Console) -> Json:
         """Return the summaries of the recordings as JSON."""
-        unreadable = [
+        unreadable_runs = [
             {"run": n, "why": console.text(reason)} for n, reason in self.unread.items()
         ]
-        return {"runs": [row._asdict() for row in self.rows], "unread": unreadable}
+        return {"runs": [row._asdict() for row in self.rows], "unread": unreadable_runs}
 
 
 @dataclass
@@ -84,12 +84,12 @@ class RunDiff(Result):
             "same": divergence is None,
             "alike": self.shared_milestones,
             "node": divergence.node if divergence else None,
-            "a": _document(divergence.a, console) if divergence else None,
-            "b": _document(divergence.b, console) if divergence else None,
+            "a": _milestone_to_json(divergence.a, console) if divergence else None,
+            "b": _milestone_to_json(divergence.b, console) if divergence else None,
         }
 
 
-def _document(milestone: Milestone | None, console: Console) -> Json | None:
+def _milestone_to_json(milestone: Milestone | None, console: Console) -> Json | None:
     if milestone is None:
         return None
     return {

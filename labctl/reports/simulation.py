@@ -50,49 +50,47 @@ class SimRequest(NamedTuple):
 
 def simulate(request: SimRequest, console: Console) -> int:
     """Run schedules until one breaks a guarantee; narrate a single schedule."""
-    kinds = _kinds(request.faults)
+    kinds = _parse_fault_kinds(request.faults)
     planted_bug = with_planted_bug(request.bug)
     console.print(Text("sim.plan", {"seed": request.seed}))
     if request.bug is not None:
-        console.print(Text("sim.bug", _describe(BUGS[request.bug])))
+        console.print(Text("sim.bug", _describe_bug(BUGS[request.bug])))
     results = []
     verdicts: list[GuaranteeBroken] = []
     with planted_bug:
         for seed in range(request.seed, request.seed + request.schedules):
             rng = Random(seed)
-            with scheduled_lab(
-                seed, Scenario.drawn(rng, request.nodes), console
-            ) as lab:
+            with scheduled_lab(seed, Scenario.draw(rng, request.nodes), console) as lab:
                 if request.bug is not None:
                     lab.virtual.start_monitor()
                 results.append(play(lab, rng, kinds, biased=request.drills))
                 verdicts = lab.record_verdicts() if results[-1].broken else []
                 if request.file is not None:
-                    _draw(lab.recording(), request.file, console)
+                    _save_html(lab.recording(), request.file, console)
                 elif request.schedules == 1:
                     _narrate(lab, console)
             if results[-1].broken:
                 break
-    return _conclude(request, results, verdicts, console)
+    return _print_conclusion(request, results, verdicts, console)
 
 
-def _draw(run: Recording, file: Path, console: Console) -> None:
+def _save_html(run: Recording, file: Path, console: Console) -> None:
     """Write one simulated schedule as an HTML page."""
     from labctl.pictures.html import html
     from labctl.pictures.saving import save
-    from labctl.pictures.spacetime import whole
+    from labctl.pictures.spacetime import full_scope
 
-    save(file, html(run, whole(run), console.page_lang), console)
+    save(file, html(run, full_scope(run), console.page_lang), console)
 
 
 def list_bugs(console: Console) -> None:
     """Show every bug that can be planted: its name, what is wrong, where it is from."""
     for bug in BUGS.values():
         console.raw(bug.name)
-        console.raw(console.text(Text("bug.listed", _describe(bug))))
+        console.raw(console.text(Text("bug.listed", _describe_bug(bug))))
 
 
-def _describe(bug: Bug) -> dict[str, object]:
+def _describe_bug(bug: Bug) -> dict[str, object]:
     """Return a bug's name, with its description and source as translatable text."""
     source_name = bug.source.replace(",", "").replace(" ", "-")
     return {
@@ -110,7 +108,7 @@ def _narrate(lab: ScheduledLab, console: Console) -> None:
         console.narrate(line)
 
 
-def _kinds(faults: str | None) -> Sequence[str] | None:
+def _parse_fault_kinds(faults: str | None) -> Sequence[str] | None:
     """Parse the requested fault kinds; None lets the seed choose them."""
     if faults is None:
         return None
@@ -129,7 +127,7 @@ def _broken_rule(check: str) -> Text:
     return Text(key if key in CATALOG else "sim.rule")
 
 
-def _conclude(
+def _print_conclusion(
     request: SimRequest,
     results: Sequence[Result],
     verdicts: Sequence[GuaranteeBroken],

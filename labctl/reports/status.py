@@ -10,13 +10,13 @@ from labctl.clients.background import running
 from labctl.cluster.lab import OpenLab
 from labctl.cluster.status import (
     NodeView,
-    connect_phrase,
+    connect_text,
     select_sids,
     status_of,
-    verdict_phrase,
+    verdict_text,
 )
-from labctl.console.console import Console, coloured
-from labctl.console.glyphs import shape
+from labctl.console.console import Console, colour_line
+from labctl.console.glyphs import state_label
 from labctl.console.results import Json, Result, Status
 from labctl.events.lab_events import GuaranteeBroken
 from labctl.faults.active import Fault, faults
@@ -47,7 +47,7 @@ class StatusReport(Result):
 
     def show(self, console: Console) -> None:
         """Print the quorum status and a row for each node."""
-        console.print(verdict_phrase(self.views, self.lab.changed_rule()))
+        console.print(verdict_text(self.views, self.lab.changed_rule()))
         for after_s, event in self.broken:
             time_params = {"after": f"{after_s:.0f}", "verdict": guarantee_text(event)}
             console.print(Text("guarantee.earlier", time_params))
@@ -58,7 +58,7 @@ class StatusReport(Result):
         stepping = [v.node.sid for v in self.views if v.answer and v.answer.stepping]
         if stepping:
             console.print(Text("step.status", {"nodes": tuple(stepping)}))
-        console.print(connect_phrase(self.lab.topology))
+        console.print(connect_text(self.lab.topology))
         for helper in running(self.lab.folder):
             params = {"what": helper.what, "pid": helper.pid, "detail": helper.detail}
             console.print(Text("data.clients" if helper.pid else "sim.clients", params))
@@ -70,7 +70,7 @@ class StatusReport(Result):
         fields = self.value.document(console)
         fields["faults"] = [fault._asdict() for fault in self.active]
         if self.broken:
-            fields["verdicts"] = [_verdict_document(e, console) for _, e in self.broken]
+            fields["verdicts"] = [_verdict_to_json(e, console) for _, e in self.broken]
         return fields
 
 
@@ -81,7 +81,7 @@ def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> StatusReport:
     return StatusReport(lab, views, sids, faults(lab), timed_verdicts(lab.folder))
 
 
-def _verdict_document(event: GuaranteeBroken, console: Console) -> Json:
+def _verdict_to_json(event: GuaranteeBroken, console: Console) -> Json:
     return {
         "kind": event.kind,
         "nodes": event.nodes,
@@ -122,12 +122,12 @@ def _table(lab: OpenLab, views: Sequence[NodeView], active: Sequence[Fault]) -> 
     table = console.table(*columns, no_wrap=True)
     for view in views:
         node = view.node
-        state = shape(view.state)
+        state = state_label(view.state)
         if view.stranger:
             state += " · " + console.text(Text("stranger"))
         cells: dict[str, str | RichText] = {
             "node": f"n{node.sid}",
-            "state": coloured(console.fit(state)),
+            "state": colour_line(console.fit(state)),
             "client": f":{node.client}",
             "admin": f":{node.admin}" if node.admin else "",
             "impl": node.impl,

@@ -18,7 +18,7 @@ from labctl.i18n.text import Text
 from labctl.system import clock
 from node.events import Record
 
-_TIME_CELLS = 9
+_TIME_COLUMN_WIDTH = 9
 
 
 class Watch:
@@ -65,7 +65,7 @@ class Watch:
             }
             console.document(event)
         elif self.columns:
-            self._in_column(line)
+            self._print_in_column(line)
         else:
             console.narrate(line, tag=" " if self.topics else "")
 
@@ -80,29 +80,29 @@ class Watch:
     def _print_header(self) -> None:
         """Print the nodes' states, if they have changed."""
         cluster = self.monitor.cluster
-        width = _width(self.lab.console, len(cluster.peers))
+        width = _column_width(self.lab.console, len(cluster.peers))
         cells = [_column_header(cluster, sid, width) for sid in sorted(cluster.peers)]
-        line = " " * _TIME_CELLS + "".join(cells)
+        line = " " * _TIME_COLUMN_WIDTH + "".join(cells)
         if line != self.header:
             self.header = line
             self.lab.console.raw(line.rstrip())
 
-    def _in_column(self, line: Line) -> None:
+    def _print_in_column(self, line: Line) -> None:
         console = self.lab.console
         elapsed_s = max(0.0, line.at_ms - console.origin_ms) / 1000
         sids = sorted(self.monitor.cluster.peers)
-        width = _width(console, len(sids))
-        lead = f"t+{elapsed_s:.2f}".ljust(_TIME_CELLS)
+        width = _column_width(console, len(sids))
+        prefix = f"t+{elapsed_s:.2f}".ljust(_TIME_COLUMN_WIDTH)
         if line.node not in self.monitor.cluster.peers:
-            console.raw(lead + console.text(line.what))
+            console.raw(prefix + console.text(line.what))
             return
         before = " " * (width * sids.index(line.node))
         pieces = [] if line.bare else [console.text(line.what)]
         pieces += [console.fit(f"┊ {log_line.message}") for log_line in line.java]
         for content in pieces:
             for piece in RichText(content).wrap(console.out, width - 1):
-                console.raw(lead + before + str(piece))
-                lead = " " * _TIME_CELLS
+                console.raw(prefix + before + str(piece))
+                prefix = " " * _TIME_COLUMN_WIDTH
         self._print_header()
 
 
@@ -112,6 +112,6 @@ def _column_header(cluster: ClusterState, sid: int, width: int) -> str:
     return content + " " * max(1, width - cell_len(content))
 
 
-def _width(console: Console, nodes: int) -> int:
+def _column_width(console: Console, nodes: int) -> int:
     width_cells = console.out.width if console.out.is_terminal else 80
-    return max(12, (width_cells - _TIME_CELLS) // max(1, nodes))
+    return max(12, (width_cells - _TIME_COLUMN_WIDTH) // max(1, nodes))

@@ -71,8 +71,8 @@ def with_exit_messages(
     endings = {event.sid: event.how for event in events if isinstance(event, NodeEnded)}
     failures = list(reason.failures)
     for sid, peer in sorted(cluster.peers.items()):
-        died = endings.get(sid) == "died" and not peer.up
-        if died and reason.sid in (0, sid) and (words := last_output(sid)):
+        has_died = endings.get(sid) == "died" and not peer.up
+        if has_died and reason.sid in (0, sid) and (words := last_output(sid)):
             failures.append(Text("why.failed.exit", {"sid": sid, "words": words}))
     return reason._replace(failures=tuple(failures))
 
@@ -116,7 +116,7 @@ def _show_reason(reason: Reason, console: Console) -> None:
     if reason.votes:
         all_heard = all(row.heard for row in reason.votes)
         console.print(Text("why.votes" if all_heard else "why.votes.some-unheard"))
-        console.show(_table(reason.votes, console))
+        console.show(_vote_table(reason.votes, console))
     if reason.tally is not None:
         console.print(Text("why.count", {"count": reason.tally}))
     for number, rule in enumerate(reason.rules):
@@ -141,7 +141,7 @@ def _steps_to_show(chain: Sequence[ChainStep], console: Console) -> list[ChainSt
     return [first, *(step for step in middle_steps if step.line.level == STORY), last]
 
 
-def _table(votes: Sequence[CastVote], console: Console) -> Table:
+def _vote_table(votes: Sequence[CastVote], console: Console) -> Table:
     table = console.table(
         "voter", "votes-for", "epoch", "zxid", "round", "heard", no_wrap=True
     )
@@ -161,13 +161,13 @@ def _table(votes: Sequence[CastVote], console: Console) -> Table:
 def document(reason: Reason, lang: str, lab: str = "") -> dict[str, Any]:
     """Return one explanation as JSON; keys may be added but never changed."""
 
-    def translated(message: Text | None) -> str | None:
+    def translate(message: Text | None) -> str | None:
         return text(message, lang, lab) if message else None
 
     return {
         "node": reason.sid or None,
         "event": reason.number or None,
-        "state": translated(reason.state),
+        "state": translate(reason.state),
         "votes": [
             {
                 "voter": row.voter,
@@ -179,16 +179,16 @@ def document(reason: Reason, lang: str, lab: str = "") -> dict[str, Any]:
             }
             for row in reason.votes
         ],
-        "count": translated(reason.tally),
-        "rules": [translated(rule) for rule in reason.rules],
-        "chain": [_step(step, lang) for step in reason.chain],
-        "failures": [translated(failure) for failure in reason.failures],
-        "repair": translated(reason.repair),
-        "mend": translated(reason.repair),  # its older name
+        "count": translate(reason.tally),
+        "rules": [translate(rule) for rule in reason.rules],
+        "chain": [_step_to_json(step, lang) for step in reason.chain],
+        "failures": [translate(failure) for failure in reason.failures],
+        "repair": translate(reason.repair),
+        "mend": translate(reason.repair),  # its older name
     }
 
 
-def _step(step: ChainStep, lang: str) -> dict[str, Any]:
+def _step_to_json(step: ChainStep, lang: str) -> dict[str, Any]:
     return {
         "event": step.number,
         "id": step.record.id,

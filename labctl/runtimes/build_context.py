@@ -25,7 +25,7 @@ def build_context() -> dict[str, bytes]:
     paths["Dockerfile"] = SHIPPED / "Dockerfile"
     paths |= {f"wheels/{w.name}": w for w in SHIPPED.glob("wheels/*.whl")}
     files = {name: path.read_bytes() for name, path in paths.items()}
-    file_name, content = wheel_of("h11")  # for the AdminServer, which injects faults
+    file_name, content = build_wheel("h11")  # for the AdminServer, which injects faults
     files[f"wheels/{file_name}"] = content
     return dict(sorted(files.items()))
 
@@ -55,7 +55,7 @@ def pack(files: Mapping[str, bytes], owner: int = 0) -> bytes:
     return buffer.getvalue()
 
 
-def wheel_of(name: str) -> tuple[str, bytes]:
+def build_wheel(name: str) -> tuple[str, bytes]:
     """Pack an installed pure Python distribution as a wheel: file name, content."""
     package = distribution(name)
     target = io.BytesIO()

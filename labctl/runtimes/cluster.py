@@ -17,7 +17,7 @@ from functools import partial
 from http import HTTPStatus
 from typing import Any, cast
 
-from labctl.errors import CONFLICT, ENVIRONMENT, LabError, innermost
+from labctl.errors import CONFLICT, ENVIRONMENT, LabError, root_cause_text
 from labctl.runtimes.manifests import Object
 
 try:
@@ -47,7 +47,7 @@ _EXEC_TIMEOUT_S = 60.0
 _STATUS_CHANNEL = 3  # the channel on which exec says how the command ended
 _TIMESTAMP_LENGTH = len("2024-02-11T08:20:10")
 _MERGE_PATCH = "application/merge-patch+json"
-_NO_LOG_YET = (HTTPStatus.NOT_FOUND, HTTPStatus.BAD_REQUEST)  # a pod is starting
+_NO_LOG_STATUSES = (HTTPStatus.NOT_FOUND, HTTPStatus.BAD_REQUEST)  # a pod is starting
 _CONNECTION_ERRORS = (OSError, HTTPError, ApiException)
 Query = Iterable[tuple[str, str]]
 
@@ -71,7 +71,7 @@ class Cluster:
         status, reply = self._call("GET", self.path(kind, name))
         return None if status == HTTPStatus.NOT_FOUND else _parse_reply(status, reply)
 
-    def with_labels(self, kind: str, labels: dict[str, str]) -> list[Object]:
+    def list_by_labels(self, kind: str, labels: dict[str, str]) -> list[Object]:
         """Return the objects that have all of these labels."""
         selector = ",".join(f"{name}={value}" for name, value in labels.items())
         query = [("labelSelector", selector)]
@@ -99,10 +99,10 @@ class Cluster:
         if status != HTTPStatus.NOT_FOUND:
             _parse_reply(status, reply)
 
-    def time_s(self) -> float:
+    def server_time_s(self) -> float:
         """Return the API server's time, in whole seconds."""
         request = self._request("GET", self.path(CONFIGS, "any"))  # a 404 has a date
-        with _connection_errors():
+        with _translating_errors():
             response = self._send(request, _READ_TIMEOUT_S)
             response.read()
         return parsedate_to_datetime(response.response.headers["Date"]).timestamp()
@@ -122,10 +122,10 @@ class Cluster:
         seen: Counter[bytes] = Counter()  # the stamped lines of the latest second
         while True:
             resume_from = latest_second
-            repeats = seen.copy()
+            lines_to_skip = seen.copy()
             for line in self._timestamped_lines(pod, since):
-                if repeats[line]:
-                    repeats[line] -= 1
+                if lines_to_skip[line]:
+                    lines_to_skip[line] -= 1
                 elif line >= resume_from:
                     if line[:_TIMESTAMP_LENGTH] > latest_second:
                         latest_second = line[:_TIMESTAMP_LENGTH]
@@ -152,20 +152,20 @@ class Cluster:
     def _log(self, pod: str, query: Query, timeout_s: float | None) -> Iterator[bytes]:
         request = self._request("GET", self.path(PODS, pod, "log"), query)
         with (
-            _connection_errors(),
+            _translating_errors(),
             closing(self._send(request, timeout_s).response) as response,
         ):
             if response.status == HTTPStatus.OK:
                 yield from response.stream(1 << 16)
-            elif response.status not in _NO_LOG_YET:
+            elif response.status not in _NO_LOG_STATUSES:
                 _parse_reply(response.status, response.read())
 
     def run(self, pod: str, command: Sequence[str]) -> bytes:
         """Run a command in the pod; return what it printed, LabError if it failed."""
         query = [("command", word) for word in command]
         query += [("stdout", "true"), ("stderr", "true")]
-        with _connection_errors():
-            call = self._websocket(ws_client.websocket_call, pod, "exec")
+        with _translating_errors():
+            call = self._bind_websocket(ws_client.websocket_call, pod, "exec")
             channel = call(query_params=query, _preload_content=False, binary=True)
             channel.run_forever(timeout=_EXEC_TIMEOUT_S)
             output: bytes = channel.read_channel(ws_client.STDOUT_CHANNEL)
@@ -179,12 +179,12 @@ class Cluster:
 
     def connect(self, pod: str, port: int) -> socket.socket:
         """Return a connection to a port of the pod, which need not be exposed."""
-        with _connection_errors():
-            call = self._websocket(ws_client.portforward_call, pod, "portforward")
+        with _translating_errors():
+            call = self._bind_websocket(ws_client.portforward_call, pod, "portforward")
             channel = call(query_params=[("ports", str(port))])
             return cast(socket.socket, channel.socket(port))
 
-    def _websocket(self, call: Any, pod: str, action: str) -> Callable[..., Any]:
+    def _bind_websocket(self, call: Any, pod: str, action: str) -> Callable[..., Any]:
         """Bind one of the library's websocket calls to a pod and our credentials."""
         method, url, headers, *_ = self._request("GET", self.path(PODS, pod, action))
         return partial(call, self.client.configuration, method, url, headers=headers)
@@ -193,7 +193,7 @@ class Cluster:
         self, method: str, path: str, query: Query = (), body: Object | None = None
     ) -> tuple[int, bytes]:
         request = self._request(method, path, query, body)
-        with _connection_errors():
+        with _translating_errors():
             response = self._send(request, _READ_TIMEOUT_S)
             return response.status, response.read()
 
@@ -244,12 +244,12 @@ def connect(place: str = "") -> Cluster:
 
 
 @contextmanager
-def _connection_errors() -> Iterator[None]:
+def _translating_errors() -> Iterator[None]:
     """Turn the library's errors about an unreachable server into a LabError."""
     try:
         yield
     except _CONNECTION_ERRORS as error:
-        reason = innermost(error)
+        reason = root_cause_text(error)
         raise LabError.of("cluster.unheard", ENVIRONMENT, why=reason) from error
 
 

@@ -31,7 +31,7 @@ from labctl.runtimes.build_context import pack
 from labctl.runtimes.engine import SOURCE_LABEL, call, connect, find, ready, run_once
 from labctl.runtimes.java import container as java
 from labctl.runtimes.java.distribution import is_image
-from labctl.runtimes.labels import description, labels_on, remove, resources
+from labctl.runtimes.labels import description, labels_of, remove, resources
 from labctl.runtimes.owner import BOOT, FOLDER, LAB, NODE, TOPOLOGY, store_owner
 from labctl.runtimes.remote import Output, RemoteFiles, lines_of, logs_in, wipe_command
 from labctl.system.ports import LOOPBACK
@@ -171,7 +171,7 @@ class DockerRuntime(RemoteFiles):
         # Podman counts the lines of both streams towards the tail.
         return lines_of(call(logs)) if len(lines) < last else lines
 
-    def _stream(self, sid: int, *, events: bool) -> Output | None:
+    def _open_stream(self, sid: int, *, events: bool) -> Output | None:
         container = self._container(sid)
         if container is None or container.status == "created":
             return None
@@ -185,7 +185,7 @@ class DockerRuntime(RemoteFiles):
 
     def _existing_labels(self) -> tuple[Mapping[str, str], str]:
         network = find(self.client.networks.get, self.prefix)
-        marks = labels_on(network) if network else {}
+        marks = labels_of(network) if network else {}
         if FOLDER not in marks:
             return {}, ""
         _, token = description(self.client, {FOLDER: marks[FOLDER]})
@@ -202,7 +202,7 @@ class DockerRuntime(RemoteFiles):
         similar = call(self.client.networks.list, names=[self.prefix])
         networks = [network for network in similar if network.name == self.prefix]
         for network in networks:
-            if not self.labels.items() <= labels_on(network).items():
+            if not self.labels.items() <= labels_of(network).items():
                 raise _name_taken_error("network", network)
         store_owner(self.folder, self.labels)
         if not networks:
@@ -280,7 +280,7 @@ class DockerRuntime(RemoteFiles):
         files = b""
         if self.topology.dynamic:
             files = call(lambda: b"".join(old.get_archive("/conf")[0]))
-        self._archive(sid, self.folder)
+        self._archive_output(sid, self.folder)
         call(old.remove, force=True, v=True)
         return files
 
@@ -310,12 +310,12 @@ def _end_of_log(container: Container) -> float | None:
     last = find(lambda: container.logs(tail=1, timestamps=True))
     if not last:
         return None
-    stamp = datetime.fromisoformat(last.partition(b" ")[0].decode())
-    return stamp.timestamp() + _MARGIN_S
+    logged_at = datetime.fromisoformat(last.partition(b" ")[0].decode())
+    return logged_at.timestamp() + _MARGIN_S
 
 
 def _name_taken_error(kind: str, holder: Container | Network) -> LabError:
-    labels = labels_on(holder)
+    labels = labels_of(holder)
     lab = labels.get(LAB, "")
     key = "docker.held" if lab else "docker.held.stranger"
     folder = labels.get(FOLDER, "?")

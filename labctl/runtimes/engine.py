@@ -20,7 +20,7 @@ from docker.context.config import get_current_context_name
 from docker.utils import kwargs_from_env
 
 from labctl.config.config_files import IMAGE
-from labctl.errors import CONFLICT, ENVIRONMENT, LabError, innermost
+from labctl.errors import CONFLICT, ENVIRONMENT, LabError, root_cause_text
 from labctl.i18n.text import Text
 from labctl.runtimes.build_context import build_context, digest, pack
 from labctl.runtimes.credentials import tolerate_broken_helpers
@@ -42,7 +42,7 @@ _KNOWN_ERRORS: Mapping[str, str] = {
     "address already in use": "docker.port-taken",
     "no such image": "docker.image-gone",
 }
-_FULL_ID = re.compile(r"\b([0-9a-f]{12})[0-9a-f]{52}\b")
+_FULL_ID_PATTERN = re.compile(r"\b([0-9a-f]{12})[0-9a-f]{52}\b")
 
 
 def connect(url: str = "") -> DockerClient:
@@ -51,7 +51,7 @@ def connect(url: str = "") -> DockerClient:
     A LabError if it does not answer.
     """
     url = url or endpoint()
-    parameters = _parameters(url)
+    parameters = _connection_parameters(url)
     try:
         client = DockerClient(timeout=_TIMEOUT_S, use_ssh_client=True, **parameters)
         if url.startswith("unix:"):  # a socket needs no proxy
@@ -83,7 +83,7 @@ def endpoint() -> str:
     raise LabError.of("docker.no-context", ENVIRONMENT, name=name)
 
 
-def _parameters(url: str) -> dict[str, Any]:
+def _connection_parameters(url: str) -> dict[str, Any]:
     """Return what the SDK needs to reach this engine: its URL, perhaps certificates."""
     if os.environ.get("DOCKER_HOST") != url:
         names = (context.Name for context in ContextAPI.contexts())
@@ -137,7 +137,7 @@ def _as_lab_error(error: Exception) -> LabError:
     if not isinstance(error, docker.errors.APIError):
         return _no_engine_error(error)
     explanation = " ".join(str(error.explanation or error).split())
-    reason = _FULL_ID.sub(r"\1", explanation)  # as `docker ps` shows an id
+    reason = _FULL_ID_PATTERN.sub(r"\1", explanation)  # as `docker ps` shows an id
     for fragment, key in _KNOWN_ERRORS.items():
         if fragment in explanation.lower():
             return LabError.of(key, ENVIRONMENT, why=reason)
@@ -147,7 +147,7 @@ def _as_lab_error(error: Exception) -> LabError:
 
 
 def _no_engine_error(error: Exception) -> LabError:
-    reason = innermost(error)
+    reason = root_cause_text(error)
     return LabError.of("docker.no-engine", ENVIRONMENT, hint="docker.hint", why=reason)
 
 
@@ -196,7 +196,7 @@ def _build(client: DockerClient, context: Mapping[str, bytes]) -> Iterator[str]:
             elif line:
                 output = line
     except (docker.errors.DockerException, OSError) as error:
-        raise _build_error(innermost(error)) from error
+        raise _build_error(root_cause_text(error)) from error
 
 
 def _base_image(client: DockerClient) -> str:

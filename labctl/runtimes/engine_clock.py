@@ -23,10 +23,10 @@ _OFFSET_VALID_S = 5.0  # a long-running command measures again after this time
 _PRECISION_MS = 25.0
 _REFINE_S = 1.2  # long enough to see a clock with a resolution of one second tick
 _REFINE_PAUSE_S = 0.01
-_STAMP = re.compile(r'(?<="at_ms":)[0-9.]+')
+_TIMESTAMP_PATTERN = re.compile(r'(?<="at_ms":)[0-9.]+')
 
 
-class Offset(NamedTuple):
+class ClockOffset(NamedTuple):
     """The Docker engine's clock offset from ours, valid from a given engine time."""
 
     since_ms: float
@@ -42,10 +42,10 @@ class EngineClock:
         self.path = folder / OFFSETS_FILE
         self.read_ms = read_ms
         self.resolution_ms = resolution_ms  # the true time may be this much later
-        self.offsets: list[Offset] = []
+        self.offsets: list[ClockOffset] = []
         self.valid_until = -math.inf
 
-    def to_local(self, lines: Iterable[str]) -> list[str]:
+    def to_local_time(self, lines: Iterable[str]) -> list[str]:
         """Convert the timestamps in these event lines to the local clock."""
         self.synchronize()
         if not self.offsets:
@@ -55,7 +55,7 @@ class EngineClock:
         def convert(stamp: re.Match[str]) -> str:
             return f"{min(local_ms(float(stamp[0]), self.offsets), now_ms):.3f}"
 
-        return [_STAMP.sub(convert, line, count=1) for line in lines]
+        return [_TIMESTAMP_PATTERN.sub(convert, line, count=1) for line in lines]
 
     def synchronize(self) -> None:
         """Measure the clock offset unless just measured, and store it if it changed."""
@@ -63,13 +63,13 @@ class EngineClock:
             return
         self.valid_until = time.monotonic() + _OFFSET_VALID_S
         self.offsets = self._load()
-        known_ms = self.offsets[-1].ahead_ms if self.offsets else 0.0
+        last_offset_ms = self.offsets[-1].ahead_ms if self.offsets else 0.0
         with suppress(LabError):  # the stored offsets still apply without an engine
-            since_ms, low_ms, high_ms = self._measure()
-            if not low_ms - _PRECISION_MS <= known_ms <= high_ms:
-                self._store(Offset(since_ms, self._refine(low_ms, high_ms)))
+            since_ms, low_ms, high_ms = self._measure_offset()
+            if not low_ms - _PRECISION_MS <= last_offset_ms <= high_ms:
+                self._store(ClockOffset(since_ms, self._refine_offset(low_ms, high_ms)))
 
-    def _measure(self) -> tuple[float, float, float]:
+    def _measure_offset(self) -> tuple[float, float, float]:
         """Return the Docker engine's time, and bounds on its offset from ours."""
         sent_ms = clock.now_ms()
         engine_ms = self.read_ms()
@@ -77,7 +77,7 @@ class EngineClock:
         latest_ms = engine_ms + self.resolution_ms
         return engine_ms, engine_ms - received_ms, latest_ms - sent_ms
 
-    def _refine(self, low_ms: float, high_ms: float) -> float:
+    def _refine_offset(self, low_ms: float, high_ms: float) -> float:
         """Narrow the bounds of the clock offset, and return the lower bound.
 
         With that bound, events appear slightly late, never before their cause.
@@ -85,27 +85,27 @@ class EngineClock:
         deadline = time.monotonic() + _REFINE_S
         while high_ms - low_ms > _PRECISION_MS and time.monotonic() < deadline:
             time.sleep(_REFINE_PAUSE_S)
-            _, new_low_ms, new_high_ms = self._measure()
+            _, new_low_ms, new_high_ms = self._measure_offset()
             low_ms = max(low_ms, new_low_ms)
             high_ms = min(high_ms, new_high_ms)
         return low_ms
 
-    def _load(self) -> list[Offset]:
+    def _load(self) -> list[ClockOffset]:
         offsets = []
         with suppress(FileNotFoundError):
             for line in self.path.read_bytes().splitlines():
                 with suppress(ValueError, TypeError):  # a write that was cut short
-                    offsets.append(Offset(**json.loads(line)))
+                    offsets.append(ClockOffset(**json.loads(line)))
         return offsets
 
-    def _store(self, offset: Offset) -> None:
+    def _store(self, offset: ClockOffset) -> None:
         self.offsets.append(offset)
         line = json.dumps(offset._asdict()) + "\n"
         with suppress(FileNotFoundError), self.path.open("ab", buffering=0) as file:
             file.write(line.encode())
 
 
-def local_ms(engine_ms: float, offsets: Sequence[Offset]) -> float:
+def local_ms(engine_ms: float, offsets: Sequence[ClockOffset]) -> float:
     """Convert a Docker engine timestamp to the local clock.
 
     The offset may have changed between measurements, so the result is capped at the

@@ -19,7 +19,7 @@ from pathlib import Path
 from subprocess import PIPE
 from typing import Any, cast
 
-from labctl.runtimes.process import FORK_SERVER, ProcessRuntime
+from labctl.runtimes.process import FORK_SERVER_MODULE, ProcessRuntime
 from labctl.shipped import python
 from labctl.system.processes.spawn import spawn
 
@@ -31,7 +31,7 @@ class ForkServer:
 
     def __init__(self) -> None:
         """Start the fork server, which imports the node in the background."""
-        command = python("-m", FORK_SERVER)
+        command = python("-m", FORK_SERVER_MODULE)
         self.process = spawn(command, stdin=PIPE, stdout=PIPE, stderr=None, cwd="/")
         self.lock = threading.Lock()  # one request at a time is on the pipe
 
@@ -83,8 +83,8 @@ def serve() -> dict[str, Any] | None:
     for line in sys.stdin:
         request: dict[str, Any] = json.loads(line)
         with contextlib.suppress(ChildProcessError):
-            while (exited := os.waitpid(-1, os.WNOHANG))[0]:
-                exit_codes[exited[0]] = os.waitstatus_to_exitcode(exited[1])
+            while (wait_result := os.waitpid(-1, os.WNOHANG))[0]:
+                exit_codes[wait_result[0]] = os.waitstatus_to_exitcode(wait_result[1])
         if "poll" in request:
             response = exit_codes[request["poll"]]
         elif response := os.fork():

@@ -20,16 +20,16 @@ from labctl.config.topology import load
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.runtimes.base import wait_until
 from labctl.runtimes.cluster import Cluster, connect
-from labctl.runtimes.manifests import ADMIN
+from labctl.runtimes.manifests import ADMIN_PORT
 from labctl.shipped import python
 from labctl.system.ports import LOOPBACK
 from labctl.system.processes import table
 from labctl.system.processes.spawn import spawn
 
 _PID_FILE = "forwarding.pid"
-_CHECK_S = 1.0  # how often to check that the lab still exists
+_CHECK_INTERVAL_S = 1.0  # how often to check that the lab still exists
 _LINGER_S = 1.0  # for the reply to a client that has finished sending
-_EXIT_S = 5.0
+_EXIT_TIMEOUT_S = 5.0
 _POLL_S = 0.02
 
 
@@ -49,7 +49,7 @@ def end(folder: Path) -> None:
     """Stop the port forwarder, releasing the lab's local ports."""
     if pid := _pid(folder):
         table.terminate(pid)
-        wait_until(lambda: not _pid(folder), _EXIT_S, _POLL_S)
+        wait_until(lambda: not _pid(folder), _EXIT_TIMEOUT_S, _POLL_S)
 
 
 def _pid(folder: Path) -> int:
@@ -76,7 +76,7 @@ def main(folder: Path) -> None:
         listeners: dict[socket.socket, tuple[str, int]] = {}
         for node in topology.nodes:
             pod = f"{topology.prefix}-{node.sid}"
-            ports = ((node.client, CONTAINER_CLIENT), (node.admin, ADMIN))
+            ports = ((node.client, CONTAINER_CLIENT), (node.admin, ADMIN_PORT))
             for port, pod_port in ports:
                 listener = stack.enter_context(_listen(port))
                 listeners[listener] = (pod, pod_port)
@@ -85,7 +85,7 @@ def main(folder: Path) -> None:
         sys.stdout.flush()
         os.dup2(os.open(os.devnull, os.O_WRONLY), sys.stdout.fileno())
         while _recorded_pid(folder) == os.getpid():
-            for listener in select.select([*listeners], [], [], _CHECK_S)[0]:
+            for listener in select.select([*listeners], [], [], _CHECK_INTERVAL_S)[0]:
                 client, _ = listener.accept()
                 args = (cluster, client, *listeners[listener])
                 threading.Thread(target=_relay, args=args, daemon=True).start()
@@ -93,7 +93,7 @@ def main(folder: Path) -> None:
 
 def _listen(port: int) -> socket.socket:
     """Bind a port, retrying while a removed lab's forwarder still holds it."""
-    deadline = time.monotonic() + 2 * _CHECK_S
+    deadline = time.monotonic() + 2 * _CHECK_INTERVAL_S
     while True:
         try:
             return socket.create_server((LOOPBACK, port))
@@ -110,14 +110,14 @@ def _relay(cluster: Cluster, client: socket.socket, pod: str, port: int) -> None
         suppress(LabError, OSError),
         closing(cluster.connect(pod, port)) as server,
     ):
-        opposite = {client: server, server: client}
+        peer_by_socket = {client: server, server: client}
         limit_s = None
-        while ready := select.select([*opposite], [], [], limit_s)[0]:
+        while ready := select.select([*peer_by_socket], [], [], limit_s)[0]:
             for side in ready:
                 if data := side.recv(1 << 16):
-                    opposite[side].sendall(data)
+                    peer_by_socket[side].sendall(data)
                 elif side is client:
-                    del opposite[client]
+                    del peer_by_socket[client]
                     limit_s = _LINGER_S
                 else:
                     return

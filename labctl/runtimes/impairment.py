@@ -20,7 +20,7 @@ from labctl.runtimes.base import Impairments
 from labctl.runtimes.engine import call
 
 CUT, DELAY, UNPLUG, LIMIT = "cut", "delay", "unplug", "limit"
-_CHAIN = "QUORUMLAB"
+_CHAIN_NAME = "QUORUMLAB"
 _PERIOD_US = 100_000  # of the kernel's CPU scheduler
 _DEFAULT_BANDS = 3  # those that tc's prio has for everybody
 _ENGINE_MOUNT = "/engine"
@@ -37,27 +37,27 @@ def script(impairments: Impairments, address: Callable[[int], str]) -> str:
     """
     sids = [int(entry["to"]) for entry in impairments if entry["to"]]
     peers = {sid: address(sid) for sid in sids}
-    delayed = [
+    delay_entries = [
         entry
         for entry in impairments
         if entry["action"] == DELAY and peers[entry["to"]]
     ]
     lines = [
         "set -e",
-        f"iptables -w -N {_CHAIN} 2>/dev/null || iptables -w -F {_CHAIN}",
-        f"iptables -w -C OUTPUT -j {_CHAIN} 2>/dev/null"
-        f" || iptables -w -I OUTPUT -j {_CHAIN}",
+        f"iptables -w -N {_CHAIN_NAME} 2>/dev/null || iptables -w -F {_CHAIN_NAME}",
+        f"iptables -w -C OUTPUT -j {_CHAIN_NAME} 2>/dev/null"
+        f" || iptables -w -I OUTPUT -j {_CHAIN_NAME}",
     ]
     lines += [
-        f"iptables -w -A {_CHAIN} -d {peers[entry['to']]} -j DROP"
+        f"iptables -w -A {_CHAIN_NAME} -d {peers[entry['to']]} -j DROP"
         for entry in impairments
         if entry["action"] == CUT and peers[entry["to"]]
     ]
     lines.append("tc qdisc del dev eth0 root 2>/dev/null || true")
-    if delayed:
-        bands = _DEFAULT_BANDS + len(delayed)
-        lines.append(f"tc qdisc add dev eth0 root handle 1: prio bands {bands}")
-    for band, entry in enumerate(delayed, _DEFAULT_BANDS + 1):
+    if delay_entries:
+        band_count = _DEFAULT_BANDS + len(delay_entries)
+        lines.append(f"tc qdisc add dev eth0 root handle 1: prio bands {band_count}")
+    for band, entry in enumerate(delay_entries, _DEFAULT_BANDS + 1):
         wait = f"{entry['delay_ms']}ms {entry['jitter_ms']}ms"
         lines += [
             f"tc qdisc add dev eth0 parent 1:{band} netem delay {wait}",

@@ -35,9 +35,9 @@ from labctl.runtimes.owner import BOOT, FOLDER, TOPOLOGY, store_owner
 from labctl.runtimes.remote import Output, RemoteFiles, lines_of, logs_in, wipe_command
 
 _PAUSED_KEY = "quorumlab.paused"
-_START_S = 180.0  # a host may have to fetch the image first
+_START_TIMEOUT_S = 180.0  # a host may have to fetch the image first
 _POLL_S = 0.1
-_DISK_POD_S = 600  # the lifetime of a pod that only mounts a disk
+_DISK_POD_LIFETIME_S = 600  # the lifetime of a pod that only mounts a disk
 _IMAGE_ERRORS = (
     "ErrImagePull",
     "ImagePullBackOff",
@@ -83,7 +83,7 @@ class KubernetesRuntime(RemoteFiles):
         for make in (manifests.peers, manifests.clients, manifests.network_policy):
             self._apply(make(self.topology))
         for sid in self.topology.sids:
-            claim = manifests.claim_of(self.topology, sid)
+            claim = manifests.volume_claim(self.topology, sid)
             if self.cluster.get(cluster.CLAIMS, claim["metadata"]["name"]) is None:
                 self._apply(claim)
         forwarding.ensure_forwarded(self.folder)
@@ -92,7 +92,7 @@ class KubernetesRuntime(RemoteFiles):
         """Replace the node's pod with a new one on the same disk; wait for it."""
         old = self._pod(sid)
         if old is not None:
-            self._archive(sid, self.folder)
+            self._archive_output(sid, self.folder)
             self._remove_pod(f"{self.prefix}-{sid}")
         boot = secrets.token_hex(4)
         pod = self._new_pod(sid, old)
@@ -138,7 +138,7 @@ class KubernetesRuntime(RemoteFiles):
 
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
         """Delete files from the node's disk, using a temporary pod."""
-        with self._disk(sid) as pod:
+        with self._pod_with_disk(sid) as pod:
             return len(self.cluster.run(pod, wipe_command(patterns)).splitlines())
 
     def run(self, sid: int) -> NodeRun:
@@ -160,7 +160,7 @@ class KubernetesRuntime(RemoteFiles):
     def txn_logs(self, sid: int) -> list[bytes]:
         """Fetch the node's transaction logs, skipping their sparse regions."""
         pack = "cd /data/version-2 && ls | grep ^log | tar -cSf - -T -"
-        with self._disk(sid) as pod:
+        with self._pod_with_disk(sid) as pod:
             return logs_in(self.cluster.run(pod, ["sh", "-c", pack]))
 
     def last_output(self, sid: int) -> str:
@@ -180,9 +180,9 @@ class KubernetesRuntime(RemoteFiles):
         forwarding.end(self.folder)
         return [resource.name for resource in own_resources]
 
-    def _apply(self, desired: Object, marks: Mapping[str, str] = {}) -> None:
-        desired["metadata"]["annotations"] = {**self.labels, **marks}
-        self.cluster.apply(desired)
+    def _apply(self, manifest: Object, marks: Mapping[str, str] = {}) -> None:
+        manifest["metadata"]["annotations"] = {**self.labels, **marks}
+        self.cluster.apply(manifest)
 
     def _zoo_cfg(self, sid: int) -> str:
         settings = config_files.ensemble_settings(self.folder, sid)
@@ -207,7 +207,7 @@ class KubernetesRuntime(RemoteFiles):
 
     def _wait_for_pod(self, name: str) -> None:
         """Wait until the pod's container runs; LabError gives the reason if not."""
-        deadline = time.monotonic() + _START_S
+        deadline = time.monotonic() + _START_TIMEOUT_S
         while (pod := self.cluster.get(cluster.PODS, name)) is not None:
             state = _state(pod)
             why = _waiting_reason(pod)
@@ -217,7 +217,7 @@ class KubernetesRuntime(RemoteFiles):
                 image = _container(pod)["image"]
                 raise LabError.of("cluster.no-image", ENVIRONMENT, image=image, why=why)
             if time.monotonic() > deadline:
-                params = {"pod": name, "why": why, "limit": int(_START_S)}
+                params = {"pod": name, "why": why, "limit": int(_START_TIMEOUT_S)}
                 hint = Text("cluster.refused.hint")
                 raise LabError(Text("cluster.waits", params), hint, TIMED_OUT)
             time.sleep(_POLL_S)
@@ -225,14 +225,14 @@ class KubernetesRuntime(RemoteFiles):
     def _remove_pod(self, name: str) -> None:
         """Delete a pod, and wait until its name can be reused."""
         self.cluster.delete(cluster.PODS, name)
-        wait_until(lambda: not self.cluster.get(cluster.PODS, name), _START_S)
+        wait_until(lambda: not self.cluster.get(cluster.PODS, name), _START_TIMEOUT_S)
 
     def _mark_paused(self, sid: int, mark: str | None) -> None:
         marks = {"annotations": {_PAUSED_KEY: mark}}
         self.cluster.patch(cluster.PODS, f"{self.prefix}-{sid}", {"metadata": marks})
 
     @contextmanager
-    def _disk(self, sid: int) -> Iterator[str]:
+    def _pod_with_disk(self, sid: int) -> Iterator[str]:
         """Yield a pod that mounts the node's disk: its own, or an idle one."""
         if self.run(sid).condition != DOWN:
             yield f"{self.prefix}-{sid}"
@@ -240,8 +240,8 @@ class KubernetesRuntime(RemoteFiles):
         pod = self._new_pod(sid, self._pod(sid))
         name = pod["metadata"]["name"] = f"{self.prefix}-{sid}-disk"
         del pod["spec"]["hostname"], pod["spec"]["subdomain"]  # not a server
-        pod["spec"]["activeDeadlineSeconds"] = _DISK_POD_S
-        _container(pod)["command"] = ["sleep", str(_DISK_POD_S)]
+        pod["spec"]["activeDeadlineSeconds"] = _DISK_POD_LIFETIME_S
+        _container(pod)["command"] = ["sleep", str(_DISK_POD_LIFETIME_S)]
         self._apply(pod)
         try:
             self._wait_for_pod(name)
@@ -254,7 +254,7 @@ class KubernetesRuntime(RemoteFiles):
         lines = lines_of(b"".join(self.cluster.log(f"{self.prefix}-{sid}")))
         return [line for line in lines if line.startswith("{") == events]
 
-    def _stream(self, sid: int, *, events: bool) -> Output | None:
+    def _open_stream(self, sid: int, *, events: bool) -> Output | None:
         pod = self._pod(sid)
         if pod is None or not _state(pod) or "waiting" in _state(pod):
             return None
@@ -275,7 +275,7 @@ class KubernetesRuntime(RemoteFiles):
         return Output(_uid(pod), chunks, time.time)
 
     def _clock_ms(self) -> float:
-        return self.cluster.time_s() * 1000
+        return self.cluster.server_time_s() * 1000
 
     def _existing_labels(self) -> tuple[Mapping[str, str], str]:
         config = self.cluster.get(cluster.CONFIGS, self.prefix)

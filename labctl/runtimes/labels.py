@@ -13,17 +13,17 @@ from labctl.runtimes.engine import SOURCE_LABEL, call, find
 from labctl.runtimes.owner import TOPOLOGY, resource_from_labels
 
 _SERVICE_LABEL = "com.docker.swarm.service.name"
-_REMOVAL_S = 30.0  # the engine itself kills after 10
+_REMOVAL_TIMEOUT_S = 30.0  # the engine itself kills after 10
 _TOKEN = "QUORUMLAB_TOKEN="  # noqa: S105  (a variable's name)
 
 
-def with_labels(labels: Mapping[str, str]) -> Any:
+def label_filter(labels: Mapping[str, str]) -> Any:
     """Return a filter that matches all of these labels; "" matches any value."""
     terms = [f"{name}={value}" if value else name for name, value in labels.items()]
     return {"label": terms}
 
 
-def labels_on(item: Model) -> dict[str, str]:
+def labels_of(item: Model) -> dict[str, str]:
     """Return a Docker object's labels, whose location depends on the object type."""
     section = item.attrs.get("Spec") or item.attrs.get("Config") or item.attrs
     return section.get("Labels") or {}
@@ -38,9 +38,9 @@ def resources(client: DockerClient, labels: Mapping[str, str]) -> list[Resource]
     for kind in kinds:
         options = {"all": True, "ignore_removed": True} if kind == "container" else {}
         collection = getattr(client, f"{kind}s")
-        items = call(collection.list, filters=with_labels(labels), **options)
+        items = call(collection.list, filters=label_filter(labels), **options)
         found += sorted(
-            resource_from_labels(kind, item.name, labels_on(item)) for item in items
+            resource_from_labels(kind, item.name, labels_of(item)) for item in items
         )
     return found
 
@@ -50,11 +50,11 @@ def description(client: DockerClient, labels: dict[str, str]) -> tuple[str, str]
 
     The membership may have changed, so the newest resource wins.
     """
-    filters = with_labels(labels)
+    filters = label_filter(labels)
     networks = call(client.networks.list, filters=filters)
     nodes = call(client.containers.list, all=True, filters=filters)
     nodes.sort(key=lambda node: str(node.attrs["Created"]), reverse=True)
-    label_sets = map(labels_on, [*nodes, *networks])
+    label_sets = map(labels_of, [*nodes, *networks])
     topologies = [marks[TOPOLOGY] for marks in label_sets if TOPOLOGY in marks]
     variables = [word for node in nodes for word in node.attrs["Config"]["Env"]]
     tokens = [word.partition("=")[2] for word in variables if word.startswith(_TOKEN)]
@@ -85,7 +85,7 @@ def remove(client: DockerClient, resource: Resource) -> None:
 
 def _remove_container(client: DockerClient, name: str) -> None:
     """Remove a container; if a swarm service owns it, first wait for swarm to do so."""
-    deadline = time.monotonic() + _REMOVAL_S
+    deadline = time.monotonic() + _REMOVAL_TIMEOUT_S
     while container := find(client.containers.get, name):
         if _SERVICE_LABEL not in container.labels or time.monotonic() > deadline:
             find(container.remove, force=True, v=True)

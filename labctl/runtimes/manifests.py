@@ -13,7 +13,7 @@ from labctl.config.topology import Topology
 
 Object = dict[str, Any]
 
-ADMIN = 8080
+ADMIN_PORT = 8080
 _QUORUM = 2888
 _ELECTION = 3888
 _UID = 1000  # the image's user
@@ -57,8 +57,8 @@ def network_policy(topology: Topology) -> Object:
     """Return the policy that admits only peers and the namespace's clients."""
     selector = {"matchLabels": labels(topology.lab)}
 
-    def ports(*numbers: int) -> list[Object]:
-        return [{"protocol": "TCP", "port": number} for number in numbers]
+    def ports(*port_numbers: int) -> list[Object]:
+        return [{"protocol": "TCP", "port": number} for number in port_numbers]
 
     ingress = [
         {"from": [{"podSelector": {}}], "ports": ports(CONTAINER_CLIENT)},
@@ -90,7 +90,7 @@ def stateful_set(topology: Topology) -> Object:
     return {**_header(topology, "apps/v1", "StatefulSet"), "spec": spec}
 
 
-def claim_of(topology: Topology, sid: int) -> Object:
+def volume_claim(topology: Topology, sid: int) -> Object:
     """Return a server's PersistentVolumeClaim, as the StatefulSet would create it."""
     (claim,) = stateful_set(topology)["spec"]["volumeClaimTemplates"]
     claim["metadata"]["name"] += f"-{topology.prefix}-{sid}"
@@ -105,7 +105,7 @@ def pod_of(topology: Topology, sid: int) -> Object:
     metadata["name"] = name = f"{topology.prefix}-{sid}"
     metadata["labels"][_POD_INDEX_LABEL] = str(sid)
     spec |= {"hostname": name, "subdomain": servers["serviceName"]}
-    claim_reference = {"claimName": claim_of(topology, sid)["metadata"]["name"]}
+    claim_reference = {"claimName": volume_claim(topology, sid)["metadata"]["name"]}
     spec["volumes"].append({"name": "data", "persistentVolumeClaim": claim_reference})
     return {"apiVersion": "v1", "kind": "Pod", "metadata": metadata, "spec": spec}
 
@@ -117,7 +117,7 @@ def zoo_cfg(topology: Topology, sid: int, settings: Mapping[str, str]) -> str:
     """
     name = topology.prefix
     local_settings = {"dataDir": "/data", "clientPort": CONTAINER_CLIENT}
-    local_settings |= {"admin.serverPort": ADMIN}
+    local_settings |= {"admin.serverPort": ADMIN_PORT}
     local_settings |= {} if sid in topology.voters else {"peerType": "observer"}
     lines = [f"{key}={escape(value)}" for key, value in settings.items()]
     lines += [f"{key}={value}" for key, value in local_settings.items()]
@@ -145,12 +145,12 @@ def _pod(topology: Topology) -> Object:
             **dict.fromkeys(("runAsUser", "runAsGroup", "fsGroup"), _UID),
             "seccompProfile": {"type": "RuntimeDefault"},
         },
-        "containers": [_container()],
+        "containers": [_container_spec()],
         "volumes": [{"name": "config", "configMap": {"name": topology.prefix}}],
     }
 
 
-def _container() -> Object:
+def _container_spec() -> Object:
     ports = {"client": CONTAINER_CLIENT, "quorum": _QUORUM, "election": _ELECTION}
     index = f"metadata.labels['{_POD_INDEX_LABEL}']"
     config = {"name": "config", "mountPath": "/conf/zoo.cfg", "readOnly": True}
@@ -160,9 +160,9 @@ def _container() -> Object:
         "env": [{"name": "ZOO_MY_ID", "valueFrom": {"fieldRef": {"fieldPath": index}}}],
         "ports": [{"name": n, "containerPort": port} for n, port in ports.items()],
         # Allow time to read the disk; waiting for a quorum is live but not ready.
-        "startupProbe": _probe("alive", every_s=2, failures=300),
-        "livenessProbe": _probe("alive", every_s=10, failures=6),
-        "readinessProbe": _probe(every_s=5, failures=2),
+        "startupProbe": _probe("alive", period_s=2, failures=300),
+        "livenessProbe": _probe("alive", period_s=10, failures=6),
+        "readinessProbe": _probe(period_s=5, failures=2),
         "resources": {
             "requests": {"cpu": "50m", "memory": "64Mi"},
             "limits": {"memory": "512Mi"},
@@ -179,10 +179,10 @@ def _container() -> Object:
     }
 
 
-def _probe(*arguments: str, every_s: int, failures: int) -> Object:
+def _probe(*arguments: str, period_s: int, failures: int) -> Object:
     return {
         "exec": {"command": [*_HEALTH_COMMAND, *arguments]},
-        "periodSeconds": every_s,
+        "periodSeconds": period_s,
         "timeoutSeconds": 5,
         "failureThreshold": failures,
     }

@@ -22,7 +22,7 @@ def resources(cluster: Cluster, lab: str = "") -> list[Resource]:
             "object", f"{kind}/{item['metadata']['name']}", annotations_of(item)
         )
         for kind in KINDS.values()
-        for item in cluster.with_labels(kind, labels(lab))
+        for item in cluster.list_by_labels(kind, labels(lab))
     ]
 
 
@@ -30,14 +30,14 @@ def remove(cluster: Cluster, item: Resource) -> None:
     """Delete a Kubernetes object; forget the cluster if none of ours are left in it."""
     cluster.delete(*item.name.split("/"))
     if not any(other.ours for other in resources(cluster)):
-        _write(contexts_with_labs() - {cluster.place})
+        _write_contexts(contexts_with_labs() - {cluster.place})
 
 
 def description(cluster: Cluster, lab: str, marks: dict[str, str]) -> tuple[str, str]:
     """Read a lab's topology and token from Kubernetes; "" for any that is missing."""
 
     def marked(kind: str) -> list[Object]:
-        items = cluster.with_labels(kind, labels(lab))
+        items = cluster.list_by_labels(kind, labels(lab))
         return [item for item in items if marks.items() <= annotations_of(item).items()]
 
     descriptions = [annotations_of(item)[TOPOLOGY] for item in marked(CONFIGS)]
@@ -54,7 +54,7 @@ def annotations_of(item: Object) -> dict[str, str]:
 
 def remember_context(cluster: Cluster) -> None:
     """Record in LABCTL_HOME that this Kubernetes cluster holds lab objects."""
-    _write(contexts_with_labs() | {cluster.place})
+    _write_contexts(contexts_with_labs() | {cluster.place})
 
 
 def contexts_with_labs() -> set[str]:
@@ -62,7 +62,7 @@ def contexts_with_labs() -> set[str]:
     return set(_file().read_text("utf-8").splitlines()) if _file().exists() else set()
 
 
-def _write(known: set[str]) -> None:
+def _write_contexts(known: set[str]) -> None:
     if known:
         _file().write_text("".join(f"{entry}\n" for entry in sorted(known)), "utf-8")
     else:

@@ -25,7 +25,7 @@ from labctl.system.processes import table
 from labctl.system.processes.local import BOOT, nodes
 from labctl.system.processes.spawn import spawn
 
-FORK_SERVER = "labctl.runtimes.fork_server"
+FORK_SERVER_MODULE = "labctl.runtimes.fork_server"
 _SIGNALS = {
     "TERM": table.terminate,
     "KILL": table.kill,
@@ -34,7 +34,7 @@ _SIGNALS = {
 }
 
 
-class Child(Protocol):
+class ChildProcess(Protocol):
     """The part of the `subprocess.Popen` interface that the runtime uses."""
 
     pid: int
@@ -44,7 +44,7 @@ class Child(Protocol):
 
 
 # Runs a node on the zoo.cfg in a folder, with an environment; OSError if it cannot.
-Launcher = Callable[[Path, Mapping[str, str]], Child]
+Launcher = Callable[[Path, Mapping[str, str]], ChildProcess]
 
 
 def launch(
@@ -68,7 +68,7 @@ class ProcessRuntime(LocalFiles):
 
     def __init__(self, topology: Topology, folder: Path) -> None:
         super().__init__(topology, folder)
-        self.children: dict[int, Child] = {}
+        self.children: dict[int, ChildProcess] = {}
 
     def create(self) -> Iterator[Text]:
         """Write each node's config files, preserving dynamic membership files."""
@@ -169,7 +169,7 @@ class ProcessRuntime(LocalFiles):
         if child is not None and child.pid == pid:
             return child.poll() is None
         command = table.find(pid)
-        if command and command.endswith(FORK_SERVER):  # its nodes look like it
+        if command and command.endswith(FORK_SERVER_MODULE):  # its nodes look like it
             return table.runs_in(pid, self.node_folder(sid))
         config = str(self.node_folder(sid) / "zoo.cfg")
         return command is not None and (not command or config in command)

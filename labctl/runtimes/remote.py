@@ -18,7 +18,7 @@ from labctl.runtimes.base import LineTail, Runtime
 from labctl.runtimes.engine_clock import EngineClock
 from labctl.runtimes.owner import lab_labels, parse_owner, store_owner, stored_owner
 
-_CHECK_S = 0.2  # asking for the present run costs milliseconds
+_CHECK_INTERVAL_S = 0.2  # asking for the present run costs milliseconds
 
 
 class Output(NamedTuple):
@@ -47,7 +47,7 @@ class OutputTail:
 
     def read(self) -> list[str]:
         """Return the complete lines that arrived."""
-        self._follow()
+        self._follow_current_run()
         while not self.received_chunks.empty():
             self.partial_line += self.received_chunks.get_nowait()
         *full_lines, self.partial_line = self.partial_line.split(b"\n")
@@ -57,13 +57,13 @@ class OutputTail:
         """Stop following; the reader threads exit when their streams end."""
         self.closed = True
 
-    def _follow(self) -> None:
+    def _follow_current_run(self) -> None:
         """Switch to the node's current run if it has changed."""
         now = time.monotonic()
         running = self.reader is not None and self.reader.is_alive()
         if running or now < self.next_check_s:  # while it runs its stream is open
             return
-        self.next_check_s = now + _CHECK_S
+        self.next_check_s = now + _CHECK_INTERVAL_S
         output = self.find()
         if output is not None and output.run != self.current_run:
             self._start(output, None)
@@ -100,9 +100,9 @@ class RemoteFiles(Runtime):
 
         Another host may use the same path, but its nodes have another token.
         """
-        marks, nodes_token = self._existing_labels()
+        marks, existing_token = self._existing_labels()
         _, folder = parse_owner(marks)
-        if folder == str(self.folder) and nodes_token in ("", token(self.folder)):
+        if folder == str(self.folder) and existing_token in ("", token(self.folder)):
             store_owner(self.folder, marks)
 
     def configure(self, sid: int) -> None:
@@ -112,11 +112,11 @@ class RemoteFiles(Runtime):
     def events(self, sid: int) -> LineTail:
         """Follow the node's events from now on, across restarts."""
         self.clock.synchronize()
-        return OutputTail(lambda: self._stream(sid, events=True))
+        return OutputTail(lambda: self._open_stream(sid, events=True))
 
     def to_local_time(self, events: list[str]) -> list[str]:
         """Convert the timestamps in these event lines to the local clock."""
-        return self.clock.to_local(events)
+        return self.clock.to_local_time(events)
 
     def history(self, sid: int) -> list[str]:
         """Return the events of the node's earlier containers and its current one."""
@@ -127,14 +127,14 @@ class RemoteFiles(Runtime):
     def log(self, sid: int, *, last: int) -> tuple[list[str], LineTail]:
         """Return the end of the node's log, and follow it."""
         lines = self._lines(sid, events=False, last=last)[-last:] if last else []
-        return lines, OutputTail(lambda: self._stream(sid, events=False))
+        return lines, OutputTail(lambda: self._open_stream(sid, events=False))
 
     def save_logs(self, to: Path) -> None:
         """Copy every node's output."""
         for sid in self.topology.sids:
-            self._archive(sid, to)
+            self._archive_output(sid, to)
 
-    def _archive(self, sid: int, to: Path) -> None:
+    def _archive_output(self, sid: int, to: Path) -> None:
         """Append a container's output to the node's saved log and event files."""
         folder = to / f"n{sid}"
         folder.mkdir(parents=True, exist_ok=True)
@@ -155,7 +155,7 @@ class RemoteFiles(Runtime):
         """Return the container's events or log: at least the `last` lines, if given."""
 
     @abstractmethod
-    def _stream(self, sid: int, *, events: bool) -> Output | None:
+    def _open_stream(self, sid: int, *, events: bool) -> Output | None:
         """Return the container's events or log as a stream; None before it starts."""
 
 

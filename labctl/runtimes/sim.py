@@ -17,7 +17,7 @@ from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, PAUSED, UP, Impairments, NodeRun, Signal
 from labctl.runtimes.local import LocalFiles
 from labctl.runtimes.sim_script import CachedStatus, read_cached_status
-from labctl.system.clock import VirtualClock, virtual
+from labctl.system.clock import VirtualClock, current_virtual
 
 if TYPE_CHECKING:  # a command that only looks imports no server
     from simulator.lab.machine import VirtualMachine
@@ -32,7 +32,7 @@ class SimRuntime(LocalFiles):
 
     @property
     def _clock(self) -> VirtualClock:
-        if (virtual_clock := virtual()) is None:
+        if (virtual_clock := current_virtual()) is None:
             raise LabError.of("sim.no-script", USAGE, hint="sim.anew")
         return virtual_clock
 
@@ -45,8 +45,8 @@ class SimRuntime(LocalFiles):
             path = self.node_folder(sid) / "zoo.cfg"
             if not path.exists():
                 self.configure(sid)
-                if unsupported := unsupported_settings(load_config(str(path))):
-                    raise LabError.of("sim.lacks", USAGE, what=unsupported)
+                if unsupported_keys := unsupported_settings(load_config(str(path))):
+                    raise LabError.of("sim.lacks", USAGE, what=unsupported_keys)
                 patterns = ("lab.json", f"n{sid}/zoo.cfg", f"n{sid}/data/myid")
                 self._clock.files |= texts(self.folder, *patterns)
         yield from ()
@@ -59,7 +59,7 @@ class SimRuntime(LocalFiles):
 
     def send_signal(self, sid: int, name: Signal) -> None:
         """Signal the node's simulated process, if it is running."""
-        if server := self._running(sid):
+        if server := self._running_server(sid):
             handlers = {
                 "TERM": server.terminate,
                 "KILL": server.kill,
@@ -75,7 +75,7 @@ class SimRuntime(LocalFiles):
 
     def run(self, sid: int) -> NodeRun:
         """Return the state of the node's process."""
-        if virtual_clock := virtual():
+        if virtual_clock := current_virtual():
             return _node_run(virtual_clock.machine.servers.get(sid))
         return NodeRun(*read_cached_status(self.folder).runs.get(str(sid), [DOWN]))
 
@@ -89,16 +89,16 @@ class SimRuntime(LocalFiles):
     ) -> tuple[int, bytes]:
         """Ask a node's AdminServer; OSError if it does not answer."""
         method, target = request_line
-        if not virtual():
+        if not current_virtual():
             answers = read_cached_status(self.folder).answers.get(str(node.sid), {})
             if method != "GET" or target not in answers:
                 raise TimeoutError("virtual time stands still")
             return HTTPStatus.OK, answers[target].encode()
-        if server := self._running(node.sid):
+        if server := self._running_server(node.sid):
             return server.answer(method, target, body)
         raise ConnectionRefusedError("Connection refused")
 
-    def _running(self, sid: int) -> "ServerProcess | None":
+    def _running_server(self, sid: int) -> "ServerProcess | None":
         server = self._clock.machine.servers.get(sid)
         return server if server and server.exit_code is None else None
 

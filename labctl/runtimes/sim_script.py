@@ -11,12 +11,12 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from labctl.errors import ENVIRONMENT, LabError, newer_format
+from labctl.errors import ENVIRONMENT, LabError, newer_format_error
 from labctl.system.atomic import write_atomically
 from labctl.system.clock import Clock
 
 SCRIPT_FILE = "sim/script.json"
-CACHED_STATUS = "sim/still.json"
+CACHED_STATUS_FILE = "sim/still.json"
 FORMAT_VERSION = 1
 
 
@@ -76,7 +76,7 @@ def read_script(folder: Path) -> Script:
     try:
         document = json.loads(path.read_bytes())
         if (version := document.pop("v")) > FORMAT_VERSION:
-            raise newer_format(path, version, FORMAT_VERSION)
+            raise newer_format_error(path, version, FORMAT_VERSION)
         commands = [
             ScriptEntry(tuple(entry.pop("words")), **entry)
             for entry in document.pop("verbs")
@@ -102,6 +102,6 @@ def write_script(folder: Path, script: Script) -> None:
 def read_cached_status(folder: Path) -> CachedStatus:
     """Read the lab's cached status; if there is none, no node is running."""
     try:
-        return CachedStatus(**json.loads((folder / CACHED_STATUS).read_bytes()))
+        return CachedStatus(**json.loads((folder / CACHED_STATUS_FILE).read_bytes()))
     except (OSError, ValueError, TypeError):
         return CachedStatus()

@@ -45,13 +45,13 @@ from labctl.runtimes.remote import Output, lines_of
 _RESTART_DELAY_NS = 5 * 10**9  # before the swarm restarts a node that exited
 _STARTING_STATES = "new pending assigned accepted preparing ready starting".split()
 _FINAL_STATES = {"complete", "failed", "rejected", "orphaned"}
-_TASK_START_S = 20.0
+_TASK_START_TIMEOUT_S = 20.0
 _REMOVAL_S = 30.0
 _SOCKET = "/var/run/docker.sock"
-_NO_VOLUMES = [Mount(path, None, type="tmpfs") for path in ("/data", "/datalog")]
+_TMPFS_MOUNTS = [Mount(path, None, type="tmpfs") for path in ("/data", "/datalog")]
 
 
-def hosts_of(client: DockerClient) -> dict[str, str]:
+def available_hosts(client: DockerClient) -> dict[str, str]:
     """Return the swarm's available hosts, as a mapping from address to host id.
 
     A LabError if the engine manages no swarm.
@@ -71,7 +71,7 @@ def hosts_of(client: DockerClient) -> dict[str, str]:
 def assign_hosts(topology: Topology) -> Topology:
     """Assign hosts to nodes round-robin; a node stays where its disk is."""
     with closing(connect(topology.engine)) as client:
-        hosts = list(hosts_of(client))
+        hosts = list(available_hosts(client))
     nodes = zip(topology.nodes, cycle(hosts), strict=False)
     return topology._replace(nodes=tuple(n._replace(host=host) for n, host in nodes))
 
@@ -83,7 +83,7 @@ class SwarmRuntime(DockerRuntime):
 
     def create(self) -> Iterator[Text]:
         """Build the image on first use, create the network, and write the configs."""
-        hosts_of(self.client)  # or say that there is no swarm
+        available_hosts(self.client)  # or say that there is no swarm
         self.image = yield from ready(self.client)
         self._ensure_network()
         for sid in self.topology.sids:
@@ -91,7 +91,7 @@ class SwarmRuntime(DockerRuntime):
 
     def start(self, sid: int) -> None:
         """Start a task for the node, creating its service if necessary."""
-        config = self._config(sid)
+        config = self._config_reference(sid)
         variables = {**lab_environment(self.folder, sid), "ZOO_MY_ID": str(sid)}
         # The task id is the boot nonce, since the swarm restarts nodes without us.
         environment = [f"{key}={value}" for key, value in variables.items()]
@@ -102,14 +102,14 @@ class SwarmRuntime(DockerRuntime):
         else:
             call(
                 service.update,
-                image=self._image(),
+                image=self._image_id(),
                 env=environment,
                 configs=[config],
                 mode=ServiceMode("replicated", 1),
                 force_update=int(time.time()),
                 fetch_current_spec=True,
             )
-        wait_until(lambda: self.run(sid).condition == UP, _TASK_START_S)
+        wait_until(lambda: self.run(sid).condition == UP, _TASK_START_TIMEOUT_S)
 
     def terminate(self, sid: int) -> None:
         """Remove the node's swarm task, which sends SIGTERM without a restart."""
@@ -142,8 +142,8 @@ class SwarmRuntime(DockerRuntime):
                 pid = _container_status(task).get("PID") or 0
                 return NodeRun(PAUSED if paused else UP, str(task["ID"]), int(pid))
         statuses = map(_container_status, tasks)
-        codes = [status["ExitCode"] for status in statuses if "ExitCode" in status]
-        return NodeRun(DOWN, exit_code=codes[0] if codes else None)
+        exit_codes = [status["ExitCode"] for status in statuses if "ExitCode" in status]
+        return NodeRun(DOWN, exit_code=exit_codes[0] if exit_codes else None)
 
     def last_output(self, sid: int) -> str:
         """Return the swarm task's error, or else the node's last log line."""
@@ -152,9 +152,9 @@ class SwarmRuntime(DockerRuntime):
 
     def remove(self) -> list[str]:
         """Remove the lab's services and their resources from every swarm host."""
-        return super().remove() + self._remove_elsewhere()
+        return super().remove() + self._remove_on_other_hosts()
 
-    def _remove_elsewhere(self) -> list[str]:
+    def _remove_on_other_hosts(self) -> list[str]:
         """Remove our containers and volumes on other hosts; return the volume names.
 
         A manager cannot reach them, so each host runs `removal.py` on its own engine.
@@ -166,12 +166,12 @@ class SwarmRuntime(DockerRuntime):
         script = Path(__file__).with_name("removal.py").read_text(encoding="utf-8")
         service = call(
             self.client.services.create,
-            self._image(),
+            self._image_id(),
             ["python3", "-c", script, _SOCKET, json.dumps(self.labels)],
             name=f"{self.prefix}-removal",
             labels=self.labels,
             user="0",
-            mounts=[Mount(_SOCKET, _SOCKET, type="bind"), *_NO_VOLUMES],
+            mounts=[Mount(_SOCKET, _SOCKET, type="bind"), *_TMPFS_MOUNTS],
             constraints=[f"node.id != {own_node_id}"],
             restart_policy=RestartPolicy("none"),
             mode=ServiceMode("global"),  # a job would leave its container behind
@@ -191,14 +191,14 @@ class SwarmRuntime(DockerRuntime):
         member = self.topology.node(sid)
         name = f"{self.prefix}-{sid}"
         labels = {**self.labels, NODE: str(sid)}
-        host = hosts_of(self.client).get(member.host, "gone")
+        host = available_hosts(self.client).get(member.host, "gone")
         ports: Any = {
             member.client: (2181, "tcp", "host"),
             member.admin: (8080, "tcp", "host"),
         }
         unused = [Mount(path, None, "tmpfs") for path in self._unused_volumes(IMAGE)]
         self.client.services.create(  # type: ignore[no-untyped-call]  # in types-docker
-            self._image(),
+            self._image_id(),
             name=name,
             hostname=f"n{sid}",
             labels=labels,
@@ -216,17 +216,17 @@ class SwarmRuntime(DockerRuntime):
             mode=ServiceMode("replicated", 1),
         )
 
-    def _image(self) -> str:
+    def _image_id(self) -> str:
         """Return the image's id, since using its name makes hosts query a registry."""
         return str(call(self.client.images.get, IMAGE).id)
 
-    def _config(self, sid: int) -> ConfigReference:
+    def _config_reference(self, sid: int) -> ConfigReference:
         """Return the immutable swarm config object that holds the node's zoo.cfg."""
         text = (self.node_folder(sid) / "zoo.cfg").read_bytes()
         name = f"{self.prefix}-{sid}-{hashlib.sha256(text).hexdigest()[:8]}"
         configs = self.client.configs
-        if existing := call(configs.list, filters={"name": name}):
-            config = existing[0]
+        if existing_configs := call(configs.list, filters={"name": name}):
+            config = existing_configs[0]
         else:
             config = call(configs.create, name=name, data=text, labels=self.labels)
         config_id = str(config.id)
@@ -270,7 +270,7 @@ class SwarmRuntime(DockerRuntime):
         chunks = call(lambda: list(service.logs(stdout=not events, stderr=events)))
         return lines_of(b"".join(chunks))
 
-    def _stream(self, sid: int, *, events: bool) -> Output | None:
+    def _open_stream(self, sid: int, *, events: bool) -> Output | None:
         """Return the service's output stream, which spans all of its tasks."""
         service = self._service(sid)
         if service is None:

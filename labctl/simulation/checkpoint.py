@@ -17,8 +17,8 @@ from labctl.system.atomic import load_or_create_secret, write_atomically
 from node import VERSION
 from simulator.lab.machine import VirtualMachine
 
-KEPT_ON_DISK = 4  # the newest ones, so that `undo` is quick too
-KEPT_IN_MEMORY = 12  # the same in memory, where they cost less
+DISK_CHECKPOINTS_MAX = 4  # the newest ones, so that `undo` is quick too
+MEMORY_CHECKPOINTS_MAX = 12  # the same in memory, where they cost less
 Files = dict[str, bytes]  # by their paths in the lab
 # What commands and servers write into a lab's folder.
 _FILE_GLOBS = (
@@ -60,11 +60,11 @@ class CheckpointCache:
         files = checkpoints[-1].blocks.values() if checkpoints else ()
         known_blocks = {block: block for file in files for block in file}
         blocks = {
-            name: [known_blocks.get(block, block) for block in _blocks(data)]
+            name: [known_blocks.get(block, block) for block in _split_blocks(data)]
             for name, data in read_files(folder).items()
         }
         checkpoints.append(_CachedCheckpoint(script, pickled, blocks))
-        self._entries = checkpoints[-KEPT_IN_MEMORY:]
+        self._entries = checkpoints[-MEMORY_CHECKPOINTS_MAX:]
 
     def load(self, script: Script) -> Checkpoint | None:
         """Return the newest cached checkpoint taken at a prefix of this script."""
@@ -78,7 +78,7 @@ class CheckpointCache:
         return [entry for entry in self._entries if script.begins_with(entry.script)]
 
 
-def _blocks(data: bytes) -> list[bytes]:
+def _split_blocks(data: bytes) -> list[bytes]:
     return [data[pos : pos + _BLOCK_BYTES] for pos in range(0, len(data), _BLOCK_BYTES)]
 
 
@@ -91,7 +91,7 @@ def save(folder: Path, script: Script, machine: VirtualMachine) -> None:
         count = len(script.commands)
         write_atomically(_path(folder, count), _signature(folder, script, body) + body)
         earlier = [n for n in range(count) if _path(folder, n).exists()]
-        for old in earlier[: 1 - KEPT_ON_DISK]:
+        for old in earlier[: 1 - DISK_CHECKPOINTS_MAX]:
             _path(folder, old).unlink()
 
 

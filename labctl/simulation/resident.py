@@ -21,7 +21,7 @@ class ResidentLabs:
     def __init__(self, script: Script, limit_s: float) -> None:
         self.script = script  # the seed, bug and start time of a new lab
         self.limit_s = limit_s
-        self.judged = False  # whether the simulator's checkers run
+        self.runs_checkers = False  # whether the simulator's checkers run
         self.rules: StudentRules | None = None  # stand in for a script's stored rules
         self.parser = Parser()
         self.cleanup = ExitStack()
@@ -45,9 +45,9 @@ class ResidentLabs:
             self.simulations[folder] = Simulation(folder, replay)
             self.cleanup.callback(self.simulations[folder].close)
         simulation = self.simulations[folder]
-        simulation.resident = True
-        simulation.judged = self.judged
-        simulation.given_rules = self.rules
+        simulation.stays_in_memory = True
+        simulation.runs_checkers = self.runs_checkers
+        simulation.rules_override = self.rules
         simulation.limit_s = self.limit_s
         return simulation
 

@@ -25,7 +25,7 @@ from labctl.i18n.text import Text
 from labctl.narration.guarantees import record_verdicts
 from labctl.runtimes.sim import CONFIG_GLOB, cached_status_of, texts
 from labctl.runtimes.sim_script import (
-    CACHED_STATUS,
+    CACHED_STATUS_FILE,
     Script,
     ScriptEntry,
     read_cached_status,
@@ -44,12 +44,12 @@ Replay = Callable[[Sequence[str]], int]  # runs a command of the script again
 TYPING_S = 0.25  # passes after each command: nobody types the next one sooner
 _BUSY_MARKER = "sim/busy"  # the folder is ahead of the script
 _EVENT_LOGS = ("lab.jsonl", "n*/events.jsonl")
-_ADDED_FIELDS = re.compile(  # a release's digests were made without them
+_ADDED_FIELDS_PATTERN = re.compile(  # a release's digests were made without them
     rb',"requests":\[.*\],"sessions":\[[-\d,]*\]|,"reconfig_enabled":\w+'
 )
 _SOURCE = re.compile(rb'"src":"[^"]*",')  # line numbers are not part of the digest
 _RULE_EVENT = re.compile(rb'(?m)^.*"QuorumRuleChanged".*\n')  # describes the run only
-_CONFIG_FILE = re.compile(r"lab\.json|n\d+/(zoo\.cfg|data/myid)")
+_CONFIG_FILE_PATTERN = re.compile(r"lab\.json|n\d+/(zoo\.cfg|data/myid)")
 
 
 class Simulation:
@@ -60,29 +60,29 @@ class Simulation:
         self.replay = replay
         self.script = Script(0)
         self.machine: VirtualMachine | None = None
-        self.resident = False  # it stays in memory between commands
+        self.stays_in_memory = False  # it stays in memory between commands
         self.cache = checkpoint.CheckpointCache()  # and so do its checkpoints then
-        self.judged = False
-        self.given_rules: StudentRules | None = None  # instead of the stored ones
+        self.runs_checkers = False
+        self.rules_override: StudentRules | None = None  # instead of the stored ones
         self.limit_s = math.inf  # of virtual time for one command
 
     @contextmanager
     def locked(self, command: str) -> Iterator[None]:
         """Lock the lab for one command, since all commands share one virtual clock."""
-        locks = self.folder.parents[1] / "simulations"
-        with locked(locks / self.folder.name, command) as lock:
+        lock_dir = self.folder.parents[1] / "simulations"
+        with locked(lock_dir / self.folder.name, command) as lock:
             try:
                 yield
             finally:
                 is_removed = not (self.folder / "lab.json").exists()
-                if is_removed or not self.resident:
+                if is_removed or not self.stays_in_memory:
                     self.close()
                 if is_removed:
                     shutil.rmtree(self.folder / "sim", ignore_errors=True)
                     lock.remove()
-                    for empty in (self.folder, locks, locks.parent):
+                    for directory in (self.folder, lock_dir, lock_dir.parent):
                         with suppress(OSError):
-                            empty.rmdir()
+                            directory.rmdir()
 
     def perform(
         self,
@@ -101,7 +101,7 @@ class Simulation:
                 raise
             except BaseException as error:
                 self.close()
-                if self.given_rules is not None:  # a trial: nobody needs its lab
+                if self.rules_override is not None:  # a trial: nobody needs its lab
                     raise
                 if self.script.commands and self.folder.exists():
                     self._restore(self.script, console)
@@ -130,7 +130,7 @@ class Simulation:
         """Discard the simulation without running its clients' cleanup."""
         if self.machine is not None:
             files = self.machine.live_clients() and checkpoint.read_files(self.folder)
-            with clock.using(clock.VirtualClock(self.machine)):
+            with clock.use_clock(clock.VirtualClock(self.machine)):
                 self.machine.close()
             if files:
                 checkpoint.restore_files(self.folder, files)
@@ -142,8 +142,8 @@ class Simulation:
         if not script.rules:
             with with_planted_bug(script.bug or None):
                 yield
-        elif self.given_rules is not None:  # its owner handles a CodeError
-            with self.given_rules.installed():
+        elif self.rules_override is not None:  # its owner handles a CodeError
+            with self.rules_override.installed():
                 yield
         else:
             try:
@@ -154,10 +154,10 @@ class Simulation:
 
     def _run_and_save(self, entry: ScriptEntry, action: Callable[[], int]) -> int:
         (self.folder / _BUSY_MARKER).touch()
-        finished, outcome = self._run(entry, action)
-        if (self.folder / "lab.json").exists() and finished is not None:
+        finished_entry, outcome = self._run(entry, action)
+        if (self.folder / "lab.json").exists() and finished_entry is not None:
             self.script = self.script._replace(
-                commands=(*self.script.commands, finished)
+                commands=(*self.script.commands, finished_entry)
             )
             self._save()
         (self.folder / _BUSY_MARKER).unlink(missing_ok=True)
@@ -172,12 +172,12 @@ class Simulation:
         machine = self.machine
         assert machine is not None
         self._write(entry.files)
-        sizes = {path: path.stat().st_size for path in self._streams()}
+        sizes = {path: path.stat().st_size for path in self._event_log_paths()}
         began_s = machine.now_s
         machine.deadline_s = began_s + self.limit_s
-        virtual = clock.VirtualClock(machine)
+        virtual_clock = clock.VirtualClock(machine)
         outcome: int | LabError
-        with clock.using(virtual):
+        with clock.use_clock(virtual_clock):
             try:
                 outcome = action()
             except LabError as error:
@@ -188,16 +188,16 @@ class Simulation:
         # A millisecond without events: an exercise notes its own here.
         machine.scheduler.now_us += 1000
         events_hash = sha256()
-        for path in self._streams():
+        for path in self._event_log_paths():
             with path.open("rb") as stream:
                 stream.seek(sizes.get(path, 0))
-                published = _ADDED_FIELDS.sub(b"", stream.read())
+                published = _ADDED_FIELDS_PATTERN.sub(b"", stream.read())
                 events_hash.update(_SOURCE.sub(b"", _RULE_EVENT.sub(b"", published)))
         if (self.folder / "lab.json").exists():
             # They only observe, so they are not in the digest.
             record_verdicts(machine, self.folder)
-        stdin = "".join(f"{line}\n" for line in virtual.input_lines)
-        files = {**entry.files, **virtual.files}
+        stdin = "".join(f"{line}\n" for line in virtual_clock.input_lines)
+        files = {**entry.files, **virtual_clock.files}
         digest = events_hash.hexdigest()[:16]
         return ScriptEntry(entry.args, stdin, files, digest, machine.now_ms), outcome
 
@@ -207,7 +207,7 @@ class Simulation:
             return
         self.close()
         (self.folder / "sim").mkdir(parents=True, exist_ok=True)
-        if self.resident:
+        if self.stays_in_memory:
             start = self.cache.load(script)
         else:
             start = checkpoint.load(self.folder, script)
@@ -216,11 +216,11 @@ class Simulation:
         self.script = script._replace(version=VERSION)
         if not script.commands:
             return
-        recorded = b"".join(path.read_bytes() for path in self._streams())
+        recorded = b"".join(path.read_bytes() for path in self._event_log_paths())
         (self.folder / _BUSY_MARKER).touch()
         checkpoint.restore_files(self.folder, start.files)
-        replayed = map(self._replay, script.commands[start.commands :])
-        commands = (*script.commands[: start.commands], *replayed)
+        replayed_entries = map(self._replay, script.commands[start.commands :])
+        commands = (*script.commands[: start.commands], *replayed_entries)
         self.script = self.script._replace(commands=commands)
         if self.script.commands != script.commands:
             self._report_difference(script, recorded, console)
@@ -232,7 +232,7 @@ class Simulation:
         machine = VirtualMachine(script.seed, script.origin_ms)
         if script.bug or script.rules:
             machine.start_monitor(strict=bool(script.rules))
-        if self.judged:
+        if self.runs_checkers:
             from simulator.lab.checked import CheckedProcess, LabChecker
 
             machine.lab_checker = LabChecker()
@@ -246,8 +246,8 @@ class Simulation:
             return code
 
         with redirected(entry.stdin, io.StringIO(), io.StringIO()):
-            finished, _ = self._run(entry, action)
-        return finished or entry._replace(digest="")
+            finished_entry, _ = self._run(entry, action)
+        return finished_entry or entry._replace(digest="")
 
     def _report_difference(
         self, script: Script, recorded: bytes, console: Console
@@ -269,8 +269,8 @@ class Simulation:
         assert self.machine is not None
         write_script(self.folder, self.script)
         status = cached_status_of(self.machine, self.folder)._asdict()
-        write_atomically(self.folder / CACHED_STATUS, json.dumps(status).encode())
-        if not self.resident:
+        write_atomically(self.folder / CACHED_STATUS_FILE, json.dumps(status).encode())
+        if not self.stays_in_memory:
             checkpoint.save(self.folder, self.script, self.machine)
 
     def _edits(self) -> dict[str, str]:
@@ -282,11 +282,11 @@ class Simulation:
         return {name: text for name, text in configs if known.get(name, text) != text}
 
     def _write(self, files: Mapping[str, str]) -> None:
-        for name in filter(_CONFIG_FILE.fullmatch, files):
+        for name in filter(_CONFIG_FILE_PATTERN.fullmatch, files):
             (self.folder / name).parent.mkdir(parents=True, exist_ok=True)
             write_atomically(self.folder / name, files[name].encode())
 
-    def _streams(self) -> list[Path]:
+    def _event_log_paths(self) -> list[Path]:
         return [path for name in _EVENT_LOGS for path in sorted(self.folder.glob(name))]
 
 

@@ -17,11 +17,11 @@ from labctl.system.yaml_lines import Lines, YamlError, read
 
 Field = tuple[str, ...]
 # Look-alikes of a space or a colon, before a key or right after it.
-_LOOKALIKE = re.compile(
+_LOOKALIKE_PATTERN = re.compile(
     r"^[ -]*([\t\xa0\u3000])(?=\s*(?:-|[a-zA-Z]+:))"
     r"|(?:^[ -]*|[{,] *)[a-zA-Z]+:? *([\t\xa0\u3000\uff1a])"
 )
-_PATTERNS = {  # those that have an explanation in words
+_PATTERN_NAMES = {  # those that have an explanation in words
     "^[a-z][a-z0-9-]{0,39}$": "id",
     r"^labctl +\S": "command",
     "^(labctl|sed) ": "command",
@@ -33,12 +33,12 @@ class CheckedYaml:
     """A validated YAML file, with the line number of every value."""
 
     def __init__(
-        self, path: Path, schema: Path, hint: Text, *, collect: bool = False
+        self, path: Path, schema: Path, hint: Text, *, collect_errors: bool = False
     ) -> None:
         """Load and validate a YAML file; LabError names the invalid line and field.
 
-        `hint` says how to check the file again. With `collect`, violations of the
-        schema are all kept in `errors` instead.
+        `hint` says how to check the file again. With `collect_errors`, violations of
+        the schema are all kept in `errors` instead.
         """
         self.path = path
         self.hint = hint
@@ -56,11 +56,11 @@ class CheckedYaml:
             reason = Text("ex.yaml", {"why": getattr(error, "strerror", "") or error})
             raise self._error_at(1, "", reason) from None
         try:
-            _compiled(schema)(self.data)
+            _compile_schema(schema)(self.data)
         except JsonSchemaValuesException as found:
             for violation in found.errors:
                 self._add_violation(violation, text)
-        if self.errors and not collect:
+        if self.errors and not collect_errors:
             raise self.errors[0]
 
     def _add_violation(self, violation: JsonSchemaValueException, text: str) -> None:
@@ -82,7 +82,7 @@ class CheckedYaml:
 
     def _lookalike(self, text: str, suspects: Container[int]) -> LabError | None:
         for number, line in enumerate(text.split("\n"), 1):
-            if number in suspects and (match := _LOOKALIKE.search(line)):
+            if number in suspects and (match := _LOOKALIKE_PATTERN.search(line)):
                 why = Text(f"ex.sign.{ord(match[0][-1]):04x}", {"column": match.end()})
                 return self._error_at(number, "", why)
         return None
@@ -94,7 +94,7 @@ class CheckedYaml:
 
 
 @cache
-def _compiled(schema: Path) -> Any:
+def _compile_schema(schema: Path) -> Any:
     return fastjsonschema.compile(json.loads(schema.read_bytes()), fast_fail=False)
 
 
@@ -126,8 +126,8 @@ def _broken_rule(rule: str, expected: Any, value: Any) -> Text:
     if rule == "type":
         types = [expected] if isinstance(expected, str) else expected
         return _wrong_type(types, value, params)
-    if rule == "pattern" and expected in _PATTERNS:
-        return Text(f"ex.schema.{_PATTERNS[expected]}", params)
+    if rule == "pattern" and expected in _PATTERN_NAMES:
+        return Text(f"ex.schema.{_PATTERN_NAMES[expected]}", params)
     key = f"ex.schema.{rule}"
     return Text(key if key in CATALOG else "ex.schema.other", params)
 

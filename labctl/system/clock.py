@@ -144,7 +144,7 @@ _clocks = [Clock()]
 
 
 @contextmanager
-def using(clock: Clock) -> Iterator[None]:
+def use_clock(clock: Clock) -> Iterator[None]:
     """Use another clock temporarily."""
     _clocks.append(clock)
     try:
@@ -158,7 +158,7 @@ def current() -> Clock:
     return _clocks[-1]
 
 
-def virtual() -> VirtualClock | None:
+def current_virtual() -> VirtualClock | None:
     """Return the current virtual clock; None unless the lab is simulated."""
     clock = current()
     return clock if isinstance(clock, VirtualClock) else None

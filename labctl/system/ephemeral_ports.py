@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 from labctl.i18n.text import Text
 
-_KERNEL_SETTINGS = Path("/proc/sys/net/ipv4")
+_SYSCTL_DIR = Path("/proc/sys/net/ipv4")
 _SUGGESTED_PORTS_END = 22_400  # a lab at the base port that we suggest ends below this
 
 
@@ -37,17 +37,17 @@ class EphemeralRange(NamedTuple):
         return {**params, "instead": Text(key, {"first": self.first})}
 
 
-def ephemeral_range(kernel: Path = _KERNEL_SETTINGS) -> EphemeralRange | None:
+def ephemeral_range(sysctl_dir: Path = _SYSCTL_DIR) -> EphemeralRange | None:
     """Return this system's ephemeral port range; None if it is unknown."""
-    if sys.platform in ("darwin", "win32") and kernel == _KERNEL_SETTINGS:
+    if sys.platform in ("darwin", "win32") and sysctl_dir == _SYSCTL_DIR:
         return EphemeralRange(49_152, 65_535)  # the default of both
     try:
-        first, last = map(int, (kernel / "ip_local_port_range").read_text().split())
+        first, last = map(int, (sysctl_dir / "ip_local_port_range").read_text().split())
     except (OSError, ValueError):
         return None
     reserved: set[int] = set()
     with contextlib.suppress(OSError, ValueError):
-        for part in (kernel / "ip_local_reserved_ports").read_text().split(","):
+        for part in (sysctl_dir / "ip_local_reserved_ports").read_text().split(","):
             low, _, high = part.strip().partition("-")
             if low:
                 reserved.update(range(int(low), int(high or low) + 1))

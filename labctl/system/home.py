@@ -23,7 +23,7 @@ from pathlib import Path
 
 from labctl.errors import USAGE, LabError
 
-_NAME = re.compile(r"[a-z0-9][a-z0-9-]{0,39}")
+_LAB_NAME_PATTERN = re.compile(r"[a-z0-9][a-z0-9-]{0,39}")
 
 
 def home() -> Path:
@@ -44,14 +44,14 @@ def default_runtime() -> str:
     return os.environ.get("LABCTL_RUNTIME", "")
 
 
-def has_attempts() -> bool:
+def has_started_exercise() -> bool:
     """Return whether an exercise has been started."""
     return (home() / "classroom" / "current").exists()
 
 
 def lab_folder(name: str) -> Path:
     """Return the lab's folder; the name must be valid for containers and paths."""
-    if not _NAME.fullmatch(name):
+    if not _LAB_NAME_PATTERN.fullmatch(name):
         raise LabError.of("lab.bad-name", USAGE, name=name)
     return home() / "labs" / name
 

@@ -79,12 +79,12 @@ def _acquire(path: Path, lab: str) -> TextIO:
                 return file
         except (LockHeldError, OSError) as error:
             file.close()
-            conflict = _locked_error(path, lab)
-            command = conflict.message.params["verb"]  # "?": not written yet
+            conflict_error = _locked_error(path, lab)
+            command = conflict_error.message.params["verb"]  # "?": not written yet
             if command in (TIMEKEEPER_COMMAND, "?") and time.monotonic() < deadline:
                 time.sleep(0.05)
                 continue
-            raise conflict from error
+            raise conflict_error from error
         except KeyboardInterrupt:
             file.close()
             raise

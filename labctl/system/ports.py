@@ -24,7 +24,7 @@ def is_port_in_use(port: int) -> bool:
 
 def describe_listener(port: int) -> str:
     """Return `pid 812 (java)` for the listener; "" if the OS hides it."""
-    from labctl.system.processes.table import listener
+    from labctl.system.processes.table import find_listener
 
-    process = listener(port)
+    process = find_listener(port)
     return "pid {} ({})".format(*process) if process else ""

@@ -59,7 +59,7 @@ class ZooKeeperLab(Lab):
     @property
     def lab(self) -> "OpenLab":
         """The internal lab object; using it imports quorumlab's `node` package."""
-        _check_node()
+        _check_node_package()
         from labctl.cluster.lab import OpenLab
         from labctl.config.topology import load
         from labctl.console.console import Console
@@ -72,7 +72,7 @@ class ZooKeeperLab(Lab):
     @property
     def spec(self) -> "LabSpec":
         """The lab's size, runtime and settings; using it imports `node`."""
-        _check_node()
+        _check_node_package()
         from labctl.config.topology import LabSpec
 
         fields = {k: v for k, v in self._options.items() if k in LabSpec._fields}
@@ -116,7 +116,7 @@ class ZooKeeperLab(Lab):
         sys.stdout.write(text)
 
 
-def _check_node() -> None:
+def _check_node_package() -> None:
     """Raise LabError if `node` is not quorumlab's package, without importing it."""
     try:
         spec = find_spec("node")

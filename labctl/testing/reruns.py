@@ -11,7 +11,7 @@ from labctl.i18n.text import Text, text
 from labctl.testing.lab import ZooKeeperLab, language
 
 WRITE_COUNT_KEY = pytest.StashKey[int]()  # how many writes the test's latest run made
-LOSE_REPLY = pytest.StashKey[int]()  # the write whose reply this run loses, from 1
+LOST_REPLY_KEY = pytest.StashKey[int]()  # the write whose reply this run loses, from 1
 LAB = pytest.StashKey[ZooKeeperLab]()  # the lab that is prepared for this run
 
 
@@ -28,7 +28,7 @@ def prepare_lab(value: object, request: pytest.FixtureRequest) -> None:
     if stash.get(LAB, None) is value:  # one fixture passes on the lab of another
         return
     stash[LAB] = value
-    if number := stash.get(LOSE_REPLY, request.config.getoption("zk_lose_reply")):
+    if number := stash.get(LOST_REPLY_KEY, request.config.getoption("zk_lose_reply")):
         value.lose_reply(skip=number - 1)
 
     def count_writes() -> None:
@@ -40,12 +40,12 @@ def prepare_lab(value: object, request: pytest.FixtureRequest) -> None:
 def run_losing_each_reply(item: pytest.Item, nextitem: pytest.Item | None) -> None:
     """Rerun a test losing each reply in turn; report the first failure, if any."""
     item.ihook.pytest_runtest_logstart(nodeid=item.nodeid, location=item.location)
-    item.stash[LOSE_REPLY] = 0
+    item.stash[LOST_REPLY_KEY] = 0
     reports = runtestprotocol(item, log=False, nextitem=nextitem)
     passed = all(report.passed for report in reports)
     writes = item.stash.get(WRITE_COUNT_KEY, 0) if passed else 0
     for number in range(1, writes + 1):
-        item.stash[LOSE_REPLY] = number
+        item.stash[LOST_REPLY_KEY] = number
         item._report_sections.clear()  # noqa: SLF001  (the earlier runs' output)
         rerun = runtestprotocol(item, log=False, nextitem=nextitem)
         if failed := [report for report in rerun if report.failed]:

@@ -1,7 +1,7 @@
 """Stops endless loops by counting steps, so results never depend on CPU speed.
 
-The student's syntax tree gets a call to `TICK` at the top of every loop body, function
-and comprehension.  Unlike a trace function, this counts the same on every Python
+The student's syntax tree gets a call to `TICK_NAME` at the top of every loop body,
+function and comprehension.  Unlike tracing, this counts the same on every Python
 version, also in a browser, and does not disturb debuggers.  It cannot interrupt a
 single long call into C, such as `10**10**10`.
 """
@@ -9,7 +9,7 @@ single long call into C, such as `10**10**10`.
 import ast
 from typing import TypeVar
 
-TICK = "__tick__"  # dunder names are not mangled inside a class
+TICK_NAME = "__tick__"  # dunder names are not mangled inside a class
 
 _Block = TypeVar("_Block", ast.For, ast.While, ast.FunctionDef)
 _Node = TypeVar("_Node", bound=ast.stmt | ast.expr)
@@ -59,26 +59,26 @@ class _Instrumenter(ast.NodeTransformer):
 
     def visit_Lambda(self, node: ast.Lambda) -> ast.Lambda:
         self.generic_visit(node)
-        node.body = ast.BoolOp(ast.And(), [_tick(node), node.body])
+        node.body = ast.BoolOp(ast.And(), [_tick_call(node), node.body])
         return node
 
     def visit_comprehension(self, node: ast.comprehension) -> ast.comprehension:
         self.generic_visit(node)
-        node.ifs.insert(0, _tick(node.iter))
+        node.ifs.insert(0, _tick_call(node.iter))
         return node
 
     def _block(self, node: _Block, index: int = 0) -> _Block:
         self.generic_visit(node)
-        node.body.insert(index, _on_line_of(node, ast.Expr(_tick(node))))
+        node.body.insert(index, _copy_location(node, ast.Expr(_tick_call(node))))
         return node
 
 
-def _tick(place: ast.stmt | ast.expr) -> ast.Call:
-    name = _on_line_of(place, ast.Name(TICK, ast.Load()))
-    return _on_line_of(place, ast.Call(name, [], []))
+def _tick_call(origin: ast.stmt | ast.expr) -> ast.Call:
+    name = _copy_location(origin, ast.Name(TICK_NAME, ast.Load()))
+    return _copy_location(origin, ast.Call(name, [], []))
 
 
-def _on_line_of(place: ast.stmt | ast.expr, node: _Node) -> _Node:
-    node.lineno = node.end_lineno = place.lineno
-    node.col_offset = node.end_col_offset = place.col_offset
+def _copy_location(origin: ast.stmt | ast.expr, node: _Node) -> _Node:
+    node.lineno = node.end_lineno = origin.lineno
+    node.col_offset = node.end_col_offset = origin.col_offset
     return node

@@ -13,7 +13,7 @@ from traceback import walk_tb
 from typing import Any, NoReturn
 
 from labctl.i18n.text import Text
-from labctl.usercode.budget import TICK, Budget, OutOfSteps, instrument
+from labctl.usercode.budget import TICK_NAME, Budget, OutOfSteps, instrument
 from labctl.usercode.source import CodeError, Source
 
 STEPS_MAX = 100_000  # loop iterations and function calls, in one call of ours
@@ -64,9 +64,9 @@ class Program:
         except KeyboardInterrupt:
             raise
         except BaseException as error:  # noqa: BLE001  (also SystemExit)
-            self._raise(what, self._budget.interruption or error)
+            self._raise_code_error(what, self._budget.interruption or error)
         if self._budget.interruption is not None:  # a bare `except:` swallowed it
-            self._raise(what, self._budget.interruption)
+            self._raise_code_error(what, self._budget.interruption)
         return result
 
     def interrupt(self, signal: SuspendProgram | CodeError) -> NoReturn:
@@ -82,7 +82,7 @@ class Program:
             frame = frame.f_back
         return frame.f_lineno if frame is not None else 0
 
-    def _raise(self, what: str, error: BaseException) -> NoReturn:
+    def _raise_code_error(self, what: str, error: BaseException) -> NoReturn:
         if isinstance(error, SuspendProgram):
             raise error
         if isinstance(error, CodeError):
@@ -105,7 +105,7 @@ class Program:
 
     def _replaced_builtins(self) -> dict[str, object]:
         return {
-            TICK: self._budget.tick,
+            TICK_NAME: self._budget.tick,
             "__import__": self._import,
             "print": self._print,
             "input": self._input,

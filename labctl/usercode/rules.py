@@ -18,7 +18,7 @@ from node import rules
 from node.zxid import EPOCH_MAX, show
 
 _REFUSED_MODULES = dict.fromkeys(("time", "datetime", "secrets", "uuid"))
-_SAME_VOTE_MAX = 300  # comparisons of the same two votes during one command
+_VOTE_COMPARISONS_MAX = 300  # comparisons of the same two votes during one command
 
 
 class Zxid(int):
@@ -82,7 +82,7 @@ RULES = {
 BUILT_IN: dict[str, Callable[..., Any]] = {name: getattr(rules, name) for name in RULES}
 
 
-class Question(NamedTuple):
+class RuleCall(NamedTuple):
     """One call of a rule function, identified by its name and arguments."""
 
     name: str
@@ -104,10 +104,10 @@ class StudentRules:
     def __init__(self, written: tuple[str, ...], program: Program | None) -> None:
         self.written = written
         self.program = program
-        self.answers: dict[str, Any] = {}  # by Question.text
-        self.printed: dict[str, tuple[str, ...]] = {}  # by Question.text
-        self.asked: list[Question] = []  # during the current command, without repeats
-        self.overruled: Callable[[Question], bool] | None = None  # ours answer these
+        self.answers: dict[str, Any] = {}  # by RuleCall.text
+        self.printed: dict[str, tuple[str, ...]] = {}  # by RuleCall.text
+        self.asked: list[RuleCall] = []  # during the current command, without repeats
+        self.overruled: Callable[[RuleCall], bool] | None = None  # ours answer these
         self._counts: Counter[str] = Counter()
 
     @classmethod
@@ -152,11 +152,11 @@ class StudentRules:
     def ask(self, name: str, *args: Any) -> Any:
         """Call a rule and return its result; CodeError if the student's code fails."""
         args = RULES[name].arguments(*args)
-        question = Question(name, args, f"{name}({', '.join(map(repr, args))})")
+        question = RuleCall(name, args, f"{name}({', '.join(map(repr, args))})")
         self._counts[question.text] += 1
         if self._counts[question.text] == 1:
             self.asked.append(question)
-        if name == "vote_beats" and self._counts[question.text] > _SAME_VOTE_MAX:
+        if name == "vote_beats" and self._counts[question.text] > _VOTE_COMPARISONS_MAX:
             raise EndlessElection(Text("rules.endless-election"), self.line_of(name))
         if question.text not in self.answers:
             self.answers[question.text] = self._run(question)
@@ -169,7 +169,7 @@ class StudentRules:
         function = self.program.source.functions().get(name) if self.program else None
         return function.lineno if function else 0
 
-    def _run(self, question: Question) -> Any:
+    def _run(self, question: RuleCall) -> Any:
         if self.program is None:
             raise MissingAnswer(Text("as-is", {"text": question.text}))
         answer = self._call(self.program, question)
@@ -179,7 +179,7 @@ class StudentRules:
             raise CodeError(message, self.line_of(question.name))
         return answer
 
-    def _call(self, program: Program, question: Question) -> Any:
+    def _call(self, program: Program, question: RuleCall) -> Any:
         name = question.name
         rule = RULES[name]
         args = rule.arguments(*question.args)
@@ -200,10 +200,10 @@ class StudentRules:
             failure = CodeError(message, self.line_of(name), hint)
             failure.printed = printed
             raise failure
-        return _plain(answer)
+        return _to_json_value(answer)
 
 
-def _plain(answer: Any) -> Any:
+def _to_json_value(answer: Any) -> Any:
     """Convert a validated rule result to its JSON form."""
     if isinstance(answer, list | tuple):
         return [str(step) for step in answer]

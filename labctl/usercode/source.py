@@ -9,7 +9,7 @@ from difflib import get_close_matches
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.errors import USAGE, LabError, innermost
+from labctl.errors import USAGE, LabError, root_cause_text
 from labctl.i18n.text import Text
 
 SIZE_MAX = 64 * 1024  # bytes
@@ -84,17 +84,17 @@ def read_source(path: Path) -> Source:
         with path.open("rb") as file:
             data = file.read(SIZE_MAX + 1)
     except OSError as error:
-        raise _unreadable(path, error) from None
+        raise _unreadable_file_error(path, error) from None
     if len(data) > SIZE_MAX:
         raise LabError.of("code.too-large", USAGE, path=str(path), kb=SIZE_MAX // 1024)
     text = _decode(data).replace("\r\n", "\n").replace("\r", "\n")
     return Source(text, path.name)
 
 
-def _unreadable(path: Path, error: OSError) -> LabError:
+def _unreadable_file_error(path: Path, error: OSError) -> LabError:
     """Return the error for an unreadable file, with a similar name if there is one."""
     failure = LabError.of(
-        "code.unreadable", USAGE, path=str(path), why=innermost(error)
+        "code.unreadable", USAGE, path=str(path), why=root_cause_text(error)
     )
     with suppress(OSError):
         files = {file.stem: file for file in path.parent.glob("*.py") if file != path}

@@ -13,8 +13,8 @@ from labctl.execution.declaration import all_commands
 from labctl.i18n.text import LANGUAGES
 from labctl.shipped import our_environment, python
 
-LIMIT_S = 90.0
-_CONCURRENT_MAX = 4
+COMMAND_TIMEOUT_S = 90.0
+_CONCURRENT_COMMANDS_MAX = 4
 _OUTPUT_MAX = 20_000  # characters
 
 
@@ -56,10 +56,10 @@ class CommandRunner:
 
     def __init__(self, lab: str) -> None:
         self.lab = lab
-        self.slots = asyncio.Semaphore(_CONCURRENT_MAX)
+        self.slots = asyncio.Semaphore(_CONCURRENT_COMMANDS_MAX)
 
     async def run(self, request: CommandRequest) -> dict[str, object]:
-        """Return a command's exit code and output; it is killed after LIMIT_S."""
+        """Return a command's exit code and output; it is killed on timeout."""
         options = ("--lab", self.lab, "--lang", request.lang, "--yes")
         argv = python("-m", "labctl", *request.args, *options)
         async with self.slots:
@@ -71,7 +71,7 @@ class CommandRunner:
                 env={**our_environment(), "NO_COLOR": "1"},
             )
             try:
-                async with asyncio.timeout(LIMIT_S):
+                async with asyncio.timeout(COMMAND_TIMEOUT_S):
                     output, _ = await process.communicate()
             except BaseException:
                 if process.returncode is None:

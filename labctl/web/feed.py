@@ -25,7 +25,7 @@ from labctl.events.recording import Recording
 from labctl.i18n.text import LANGUAGES
 from labctl.pictures.entries import Entries
 from labctl.pictures.html import diagram
-from labctl.pictures.spacetime import layout, whole
+from labctl.pictures.spacetime import full_scope, layout
 from node.events import Record
 
 CHUNK_ENTRIES = 500
@@ -117,7 +117,7 @@ class Feed:
         """Delete the file of archived chunks."""
         self.file.close()
 
-    def set_waiting(self, waiting: Any) -> None:
+    def set_held_messages(self, waiting: Any) -> None:
         """Record which messages step mode holds back."""
         text = _compact_json(waiting)
         if text != self.waiting:
@@ -168,8 +168,8 @@ class Feed:
             run = Recording(
                 self.name, records, self.voters, self.observers, before=chunk.state
             )
-            drawing = diagram(layout(run, whole(run)), lang, chunk.before)
-            self.diagram_cache = (key, _compact_json(drawing))
+            diagram_data = diagram(layout(run, full_scope(run)), lang, chunk.before)
+            self.diagram_cache = (key, _compact_json(diagram_data))
         return self.diagram_cache[1]
 
     def _archive_old_chunks(self) -> None:

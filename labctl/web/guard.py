@@ -52,7 +52,7 @@ class Guard:
 
     def has_token_in_url(self, request: HttpRequest) -> bool:
         """Return whether the query carries the token, as the printed link does."""
-        return self._matches_token(target_parts(request.target)[1].get("token", ""))
+        return self._matches_token(split_target(request.target)[1].get("token", ""))
 
     def _is_own_host(self, host: str) -> bool:
         name, port = _split_host(host.lower())
@@ -78,7 +78,7 @@ def lab_token(folder: Path) -> str:
     return load_or_create_secret(folder / FILE)
 
 
-def target_parts(target: str) -> tuple[str, dict[str, str]]:
+def split_target(target: str) -> tuple[str, dict[str, str]]:
     """Return a request's path and query."""
     path, _, query = target.partition("?")
     return path, {name: values[-1] for name, values in parse_qs(query).items()}
@@ -93,8 +93,8 @@ def _split_host(host: str) -> tuple[str, int]:
         name, _, port = host.partition(":")
     if not port:
         return name, 80
-    valid = port.isascii() and port.isdecimal() and len(port) <= _PORT_DIGITS
-    return name, int(port) if valid else 0
+    is_valid_port = port.isascii() and port.isdecimal() and len(port) <= _PORT_DIGITS
+    return name, int(port) if is_valid_port else 0
 
 
 def is_address(name: str, *, loopback: bool) -> bool:

@@ -122,10 +122,10 @@ async def _serve_until_lab_ends(lab: OpenLab, feed: Feed, site: Site) -> None:
     """Run until the lab ends; poll step mode while a page is connected."""
     while not feed.has_ended:
         await asyncio.sleep(_STEP_POLL_S)
-        if site.watchers and stepping.is_step_mode(lab):
-            feed.set_waiting(await asyncio.to_thread(step_mode_status, lab))
+        if site.viewer_count and stepping.is_step_mode(lab):
+            feed.set_held_messages(await asyncio.to_thread(step_mode_status, lab))
         elif feed.waiting:
-            feed.set_waiting({"stepping": False, "messages": []})
+            feed.set_held_messages({"stepping": False, "messages": []})
     lab.console.print(Text("watch.over", {"lab": lab.topology.lab}))
     with suppress(TimeoutError):
         async with asyncio.timeout(_SHUTDOWN_GRACE_S):
@@ -135,12 +135,12 @@ async def _serve_until_lab_ends(lab: OpenLab, feed: Feed, site: Site) -> None:
 def step_mode_status(lab: OpenLab) -> dict[str, object]:
     """Return the messages that step mode holds back."""
     try:
-        queues = stepping.held_messages(lab)
+        held_messages = stepping.held_messages(lab)
     except LabError:  # a node has just ended
         return {"stepping": True, "messages": []}
     messages = [
         {"id": m.id, "from": m.sender, "to": m.to, "type": m.kind, "first": m.first}
-        for m in queues.waiting
+        for m in held_messages.waiting
     ]
     return {"stepping": True, "messages": messages}
 
@@ -158,7 +158,7 @@ class LabStream:
             feed.append(record)
         self.stopped = Event()
         self.thread = Thread(target=self._run, daemon=True)
-        self.next_check = 0.0
+        self.next_check_s = 0.0
         self.missed: frozenset[int] = frozenset()
 
     def stop(self) -> None:
@@ -173,13 +173,13 @@ class LabStream:
     def _run(self) -> None:
         try:
             with suppress(LabError):  # the lab was taken down
-                self.monitor.until(self._done, float("inf"))
+                self.monitor.until(self._should_stop, float("inf"))
         finally:
             self.loop.call_soon_threadsafe(self.feed.end)
 
-    def _done(self, state: ClusterState) -> bool:
-        if time.monotonic() >= self.next_check:
-            self.next_check = time.monotonic() + _PROCESS_POLL_S
+    def _should_stop(self, state: ClusterState) -> bool:
+        if time.monotonic() >= self.next_check_s:
+            self.next_check_s = time.monotonic() + _PROCESS_POLL_S
             self._detect_exited_nodes(state)
         is_removed = not (self.lab.folder / "lab.json").exists()
         return is_removed or self.stopped.is_set()

@@ -8,7 +8,7 @@ from labctl.i18n.text import Text, text
 from labctl.pictures.page import page
 from labctl.web.commands import CommandRunner, parse_request
 from labctl.web.feed import Feed, entry_number
-from labctl.web.guard import Guard, target_parts
+from labctl.web.guard import Guard, split_target
 from labctl.web.http import HttpRequest, Response, Stream, text_response
 
 BATCH_WINDOW_S = 0.05  # entries within this time are sent together
@@ -27,7 +27,7 @@ class Site:
         self.guard = guard
         self.lang = lang
         self.commands = commands
-        self.watchers = 0
+        self.viewer_count = 0
         self.no_viewers = asyncio.Event()
         self.no_viewers.set()
 
@@ -35,7 +35,7 @@ class Site:
         """Return the response to one request."""
         if rejection := self.guard.rejection(request):
             return rejection
-        path, query = target_parts(request.target)
+        path, query = split_target(request.target)
         if request.method == "POST" and path == "/do":
             return await self._run_command(request.body)
         if request.method != "GET":
@@ -48,9 +48,9 @@ class Site:
         if path == "/events":
             after = request.headers.get("last-event-id") or query.get("after", "")
             return self._events(after)
-        return self._get(path, query)
+        return self._handle_get(path, query)
 
-    def _get(self, path: str, query: dict[str, str]) -> Response:
+    def _handle_get(self, path: str, query: dict[str, str]) -> Response:
         if path == "/":
             return Response(200, "text/html; charset=utf-8", self._page().encode())
         view = self.feed.view(path[1:], query, query.get("lang", self.lang))
@@ -91,7 +91,7 @@ class Site:
         position = entry_number(number)
         version = -1
         waiting = ""
-        self.watchers += 1
+        self.viewer_count += 1
         self.no_viewers.clear()
         try:
             while True:
@@ -118,8 +118,8 @@ class Site:
                     yield b":\n\n"
                 await asyncio.sleep(BATCH_WINDOW_S)
         finally:
-            self.watchers -= 1
-            if not self.watchers:
+            self.viewer_count -= 1
+            if not self.viewer_count:
                 self.no_viewers.set()
 
 

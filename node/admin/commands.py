@@ -14,7 +14,7 @@ from node.admin.view import NOT_SERVING, View
 from node.broadcast.leader import Leader
 from node.broadcast.learner import Learner
 from node.clients.connection import Connection
-from node.config_keys import HIDDEN, is_secret, without_secrets
+from node.config_keys import MASK_TEXT, is_secret, without_secrets
 from node.storage.snapshot import snapshot_names, zxid_in
 from node.wire.txn import DIGEST_VERSION
 from node.zxid import counter_of, epoch_of, show
@@ -23,12 +23,12 @@ Document = dict[str, Any]
 Query = Mapping[str, str]
 NOT_INITIALIZED = "server is not initialized"
 
-_ANSWERED_WHILE_LOOKING = frozenset(
+_ALWAYS_AVAILABLE_COMMANDS = frozenset(
     "configuration environment get_trace_mask initial_configuration last_snapshot"
     " quorumlab set_trace_mask system_properties voting_view zabstate".split()
 )
 # These change state or reveal zoo.cfg, so they need a trusted Host header.
-_NEED_TRUSTED_HOST = frozenset(
+_TRUSTED_HOST_COMMANDS = frozenset(
     "connection_stat_reset initial_configuration observer_connection_stat_reset"
     " set_trace_mask stat_reset system_properties".split()
 )
@@ -57,7 +57,7 @@ class Commands:
             ("dump", self._dump),
             ("environment env envi", lambda _: view.environment()),
             ("get_trace_mask gtmk", lambda _: {"tracemask": view.trace_mask}),
-            ("hash", self._hash),
+            ("hash", self._digest_history),
             ("initial_configuration icfg", self._initial_configuration),
             (
                 "is_read_only isro",
@@ -89,12 +89,12 @@ class Commands:
         others = [module.NAMES[0] for module in (snapshot, restore, shed)]
         return sorted({*self.primary_names.values(), *others})
 
-    def only_reads(self, name: str) -> bool:
+    def is_read_only(self, name: str) -> bool:
         """Return whether a command is read-only and reveals no data or secrets."""
         others = (*snapshot.NAMES, *restore.NAMES, *shed.NAMES)
         return (
             name not in others
-            and self.primary_names.get(name) not in _NEED_TRUSTED_HOST
+            and self.primary_names.get(name) not in _TRUSTED_HOST_COMMANDS
         )
 
     def run(self, name: str, query: Query) -> Document:
@@ -102,17 +102,17 @@ class Commands:
 
         `command` is the primary name, or the name as given if the command was not run.
         """
-        primary = self.primary_names.get(name)
-        if primary is None:
+        primary_name = self.primary_names.get(name)
+        if primary_name is None:
             return {"command": name, "error": f"Unknown command: {name}"}
-        is_serving = self.view.node.service.answering
-        if not is_serving and primary not in _ANSWERED_WHILE_LOOKING:
+        is_serving = self.view.node.service.is_answering
+        if not is_serving and primary_name not in _ALWAYS_AVAILABLE_COMMANDS:
             return {"command": name, "error": NOT_SERVING}
         try:
             document, error = self.by_name[name](query), None
         except CommandError as refused:
             document, error = {}, str(refused)
-        return document | {"command": primary, "error": error}
+        return document | {"command": primary_name, "error": error}
 
     # --- configuration ----------------------------------------------------------
 
@@ -140,7 +140,7 @@ class Commands:
         """Return the keys of zoo.cfg that Java would have as system properties."""
         extra = self.view.node.config.extra
         return {
-            f"zookeeper.{key}": HIDDEN if is_secret(key) else value
+            f"zookeeper.{key}": MASK_TEXT if is_secret(key) else value
             for key, value in sorted(extra.items())
             if value or not is_secret(key)
         }
@@ -160,7 +160,7 @@ class Commands:
             }
         }
 
-    def _hash(self, _: Query) -> Document:
+    def _digest_history(self, _: Query) -> Document:
         """Return the history of tree digests, taken every 128 transactions."""
         digest_history = self.view.node.service.tree.digest.history
         return {
@@ -273,8 +273,8 @@ class Commands:
         return {
             "myid": node.config.my_id,
             "is_leader": node.peer.leader == node.config.my_id,
-            "quorum_address": _addresses(own_server.quorum_addresses),
-            "election_address": _addresses(own_server.election_addresses),
+            "quorum_address": _addresses_to_json(own_server.quorum_addresses),
+            "election_address": _addresses_to_json(own_server.election_addresses),
             "client_address": f"{node.config.client_host or '0.0.0.0'}:"
             f"{node.config.client_port}",
             "voting": node.config.my_id in node.config.voters,
@@ -309,7 +309,7 @@ class Commands:
             {
                 "remote_socket_address": config.servers[learner.sid].host,
                 "sid": learner.sid,
-                "last_zxid": show(max(learner.acked, learner.synced_to, 0)),
+                "last_zxid": show(max(learner.acked, learner.synced_zxid, 0)),
             }
             for learner in learners.values()
             if learner.link in links and learner.sid in config.servers
@@ -326,7 +326,9 @@ class Commands:
             "session_id_to_ephemeral_paths": _with_decimal_keys(
                 holdings.ephemerals(service)
             ),
-            "session_id_to_timeout_ms": _with_decimal_keys(holdings.timeouts(service)),
+            "session_id_to_timeout_ms": _with_decimal_keys(
+                holdings.session_timeouts(service)
+            ),
         }
 
     def _watches(self, _: Query) -> Document:
@@ -346,7 +348,7 @@ def _with_decimal_keys(table: Mapping[int, Any]) -> Document:
     return {str(session): value for session, value in table.items()}
 
 
-def _addresses(host_ports: Sequence[tuple[str, int]]) -> Document:
+def _addresses_to_json(host_ports: Sequence[tuple[str, int]]) -> Document:
     """Format addresses with the JSON fields of ZooKeeper's MultipleAddresses."""
     addresses = [f"{host}:{port}" for host, port in host_ports]
     ports = list(dict.fromkeys(port for _, port in host_ports))

@@ -7,8 +7,8 @@ from typing import Any
 
 from node.clients.connection import Connection
 
-_UNSIGNED_64 = 0xFFFFFFFFFFFFFFFF
-_UNSIGNED_32 = 0xFFFFFFFF
+_UINT64_MASK = 0xFFFFFFFFFFFFFFFF
+_UINT32_MASK = 0xFFFFFFFF
 
 
 def stat_line(conn: Connection) -> str:
@@ -22,12 +22,12 @@ def cons_line(conn: Connection, now_ms: int, wall_ms: int) -> str:
     if not conn.session:
         return stat_line(conn)
     latency = conn.latency
-    last = f"lcxid=0x{conn.last_cxid & _UNSIGNED_32:x}," if conn.last_cxid >= 0 else ""
+    last = f"lcxid=0x{conn.last_cxid & _UINT32_MASK:x}," if conn.last_cxid >= 0 else ""
     return (
         f"{stat_line(conn)[:-1]},"
-        f"sid=0x{conn.session & _UNSIGNED_64:x},lop={conn.last_op_name()},"
-        f"est={_established(conn, now_ms, wall_ms)},to={conn.timeout_ms},{last}"
-        f"lzxid=0x{conn.last_zxid & _UNSIGNED_64:x},lresp={conn.last_response_ms},"
+        f"sid=0x{conn.session & _UINT64_MASK:x},lop={conn.last_op_name()},"
+        f"est={_established_wall_ms(conn, now_ms, wall_ms)},to={conn.timeout_ms},{last}"
+        f"lzxid=0x{conn.last_zxid & _UINT64_MASK:x},lresp={conn.last_response_ms},"
         f"llat={latency.last_ms},minlat={latency.min_ms},"
         f"avglat={latency.average_ms():.0f},maxlat={latency.max_ms})"
     )
@@ -53,7 +53,7 @@ def full_info(conn: Connection, now_ms: int, wall_ms: int) -> dict[str, Any]:
     return description | {
         "session_id": conn.session,
         "last_operation": conn.last_op_name(),
-        "established": _established(conn, now_ms, wall_ms),
+        "established": _established_wall_ms(conn, now_ms, wall_ms),
         "session_timeout": conn.timeout_ms,
         "last_cxid": conn.last_cxid,
         "last_zxid": conn.last_zxid,
@@ -65,6 +65,6 @@ def full_info(conn: Connection, now_ms: int, wall_ms: int) -> dict[str, Any]:
     }
 
 
-def _established(conn: Connection, now_ms: int, wall_ms: int) -> int:
+def _established_wall_ms(conn: Connection, now_ms: int, wall_ms: int) -> int:
     """Return when the connection was opened, in milliseconds since 1970."""
     return wall_ms - (now_ms - conn.established_ms)

@@ -9,7 +9,7 @@ from typing import TypedDict
 
 from node.clients.service import Service
 
-_UNSIGNED_64 = 0xFFFFFFFFFFFFFFFF
+_UINT64_MASK = 0xFFFFFFFFFFFFFFFF
 
 
 class WatchSummary(TypedDict):
@@ -22,7 +22,7 @@ class WatchSummary(TypedDict):
 
 def session_name(session: int) -> str:
     """Return a session id as logs and four-letter words write it."""
-    return f"0x{session & _UNSIGNED_64:x}"
+    return f"0x{session & _UINT64_MASK:x}"
 
 
 def ephemerals(service: Service) -> dict[int, list[str]]:
@@ -33,7 +33,7 @@ def ephemerals(service: Service) -> dict[int, list[str]]:
     }
 
 
-def timeouts(service: Service) -> dict[int, int]:
+def session_timeouts(service: Service) -> dict[int, int]:
     """Return the timeout of each session, in milliseconds."""
     return dict(service.tree.sessions)
 

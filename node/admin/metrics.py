@@ -17,7 +17,7 @@ from node.tree.quotas import top_namespace
 
 QUANTILES = (0.5, 0.9, 0.95, 0.99)
 # Java's mntr gives percentiles of these; dashboards draw them.
-WITH_PERCENTILES = ("readlatency", "updatelatency", *WRITE_TIMES)
+PERCENTILE_METRICS = ("readlatency", "updatelatency", *WRITE_TIMES)
 PERCENTILES = {"p50": 0.5, "p95": 0.95, "p99": 0.99, "p999": 0.999}
 
 COUNTERS = (
@@ -61,22 +61,22 @@ class Metrics(Measures):
         self._unavailable_since_ms: int | None = None
         self._syncing_since_ms = 0
         self._handlers: dict[type[Any], Callable[[Any, int], None]] = {
-            on.Recovered: self._recovered,
-            on.TlsRefused: self._tls_refused,
-            on.PhaseChanged: self._phase_changed,
-            on.StateChanged: self._state_changed,
-            on.ElectionDecided: self._election_decided,
-            on.SyncPlanned: self._sync_planned,
-            on.ServingClients: self._serving_clients,
-            on.TxnsProposed: self._txns_proposed,
-            on.TxnsLogged: self._txns_logged,
-            on.TxnsCommitted: self._txns_committed,
-            on.SlowSync: self._slow_sync,
-            on.SnapshotTaken: self._snapshot_taken,
-            on.SessionExpired: self._session_expired,
-            on.SessionRefused: self._session_refused,
-            service_events.RequestsThrottled: self._requests_throttled,
-            service_events.QuotaExceeded: self._quota_exceeded,
+            on.Recovered: self._on_recovered,
+            on.TlsRefused: self._on_tls_refused,
+            on.PhaseChanged: self._on_phase_changed,
+            on.StateChanged: self._on_state_changed,
+            on.ElectionDecided: self._on_election_decided,
+            on.SyncPlanned: self._on_sync_planned,
+            on.ServingClients: self._on_serving_clients,
+            on.TxnsProposed: self._on_txns_proposed,
+            on.TxnsLogged: self._on_txns_logged,
+            on.TxnsCommitted: self._on_txns_committed,
+            on.SlowSync: self._on_slow_sync,
+            on.SnapshotTaken: self._on_snapshot_taken,
+            on.SessionExpired: self._on_session_expired,
+            on.SessionRefused: self._on_session_refused,
+            service_events.RequestsThrottled: self._on_requests_throttled,
+            service_events.QuotaExceeded: self._on_quota_exceeded,
         }
         self._state = ""
 
@@ -86,24 +86,24 @@ class Metrics(Measures):
         if count is not None:
             count(event, now_ms)
 
-    def _recovered(self, event: on.Recovered, _: int) -> None:
+    def _on_recovered(self, event: on.Recovered, _: int) -> None:
         self.summaries["startup_txns_loaded"].add(event.replayed)
 
-    def _tls_refused(self, _event: on.TlsRefused, _: int) -> None:
+    def _on_tls_refused(self, _event: on.TlsRefused, _: int) -> None:
         self.counters["unsuccessful_handshake"] += 1
 
-    def _phase_changed(self, event: on.PhaseChanged, now_ms: int) -> None:
+    def _on_phase_changed(self, event: on.PhaseChanged, now_ms: int) -> None:
         if event.phase == "synchronization":
             self._syncing_since_ms = now_ms
 
-    def _state_changed(self, event: on.StateChanged, now_ms: int) -> None:
+    def _on_state_changed(self, event: on.StateChanged, now_ms: int) -> None:
         self._state = event.new
         if event.new == "LOOKING":
             self.counters["looking_count"] += 1
             if self._unavailable_since_ms is None:
                 self._unavailable_since_ms = now_ms
 
-    def _serving_clients(self, event: on.ServingClients, now_ms: int) -> None:
+    def _on_serving_clients(self, event: on.ServingClients, now_ms: int) -> None:
         is_leader = event.state == "LEADING"
         if is_leader:
             self.leading_since_ms = now_ms
@@ -118,43 +118,43 @@ class Metrics(Measures):
                 self.summaries["leader_unavailable_time"].add(took_ms)
             self._unavailable_since_ms = None
 
-    def _election_decided(self, event: on.ElectionDecided, _: int) -> None:
+    def _on_election_decided(self, event: on.ElectionDecided, _: int) -> None:
         self.summaries["election_time"].add(event.took_ms)
 
-    def _sync_planned(self, event: on.SyncPlanned, _: int) -> None:
+    def _on_sync_planned(self, event: on.SyncPlanned, _: int) -> None:
         if event.mode in ("SNAP", "DIFF"):
             self.counters[f"{event.mode.lower()}_count"] += 1
 
-    def _txns_proposed(self, event: on.TxnsProposed, _: int) -> None:
+    def _on_txns_proposed(self, event: on.TxnsProposed, _: int) -> None:
         self.counters["proposal_count"] += event.txns
 
-    def _txns_logged(self, event: on.TxnsLogged, _: int) -> None:
+    def _on_txns_logged(self, event: on.TxnsLogged, _: int) -> None:
         if self._state == "FOLLOWING":
             self.counters["learner_proposal_received_count"] += event.txns
 
-    def _txns_committed(self, event: on.TxnsCommitted, _: int) -> None:
+    def _on_txns_committed(self, event: on.TxnsCommitted, _: int) -> None:
         is_leader = self._state == "LEADING"
         name = "commit_count" if is_leader else "learner_commit_received_count"
         self.counters[name] += event.txns
 
-    def _slow_sync(self, _event: on.SlowSync, _: int) -> None:
+    def _on_slow_sync(self, _event: on.SlowSync, _: int) -> None:
         self.slow_syncs += 1
 
-    def _snapshot_taken(self, event: on.SnapshotTaken, _: int) -> None:
+    def _on_snapshot_taken(self, event: on.SnapshotTaken, _: int) -> None:
         self.summaries["snapshottime"].add(event.took_ms)
 
-    def _session_expired(self, _event: on.SessionExpired, _: int) -> None:
+    def _on_session_expired(self, _event: on.SessionExpired, _: int) -> None:
         self.counters["stale_sessions_expired"] += 1
 
-    def _session_refused(self, event: on.SessionRefused, _: int) -> None:
+    def _on_session_refused(self, event: on.SessionRefused, _: int) -> None:
         self.counters["connection_rejected"] += event.why in _LIMIT_REASONS
 
-    def _requests_throttled(
+    def _on_requests_throttled(
         self, event: service_events.RequestsThrottled, _: int
     ) -> None:
         self.counters["request_throttle_wait_count"] += event.waited
 
-    def _quota_exceeded(self, event: service_events.QuotaExceeded, _: int) -> None:
+    def _on_quota_exceeded(self, event: service_events.QuotaExceeded, _: int) -> None:
         if event.hard:
             self.keyed_counters[QUOTA_EXCEEDED][top_namespace(event.path)] += (
                 event.writes
@@ -173,7 +173,7 @@ def mntr_values(measures: Measures) -> dict[str, float]:
             f"cnt_{name}": summary.count,
             f"sum_{name}": int(summary.total),
         }
-        if name in WITH_PERCENTILES:
+        if name in PERCENTILE_METRICS:
             values |= {
                 f"{suffix}_{name}": int(summary.quantile(share))
                 for suffix, share in PERCENTILES.items()
@@ -181,9 +181,9 @@ def mntr_values(measures: Measures) -> dict[str, float]:
     return values
 
 
-def exposition(
+def prometheus_text(
     numbers: Mapping[str, Any],
-    keyed: Mapping[str, Mapping[str, int]],
+    keyed_metrics: Mapping[str, Mapping[str, int]],
     all_measures: Iterable[Measures],
 ) -> str:
     """Return all metrics in Prometheus's text format, version 0.0.4.
@@ -195,7 +195,7 @@ def exposition(
     for name, value in numbers.items():
         if isinstance(value, int | float):
             lines += [f"# TYPE {name} gauge", f"{name} {float(value)}"]
-    for name, values in keyed.items():
+    for name, values in keyed_metrics.items():
         kind = "counter" if name == QUOTA_EXCEEDED else "gauge"
         lines.append(f"# TYPE {name} {kind}")
         for key, value in values.items():

@@ -11,7 +11,7 @@ from typing import Any
 from node.admin.view import NOT_SERVING, View
 from node.clients.auth import digest_identities
 
-PAUSE_MS = 300_000  # admin.rateLimiterIntervalInMS
+RATE_LIMIT_INTERVAL_MS = 300_000  # admin.rateLimiterIntervalInMS
 Response = tuple[int, str, Any, Mapping[str, str]]  # as `node.shell.http` sends it
 
 
@@ -26,7 +26,7 @@ def json_response(
 def auth_error(view: View, command: str, authorization: str | None) -> Response | None:
     """Return an error response unless the caller may run the command."""
     service = view.node.service
-    if not service.answering:
+    if not service.is_answering:
         return json_response(200, command, NOT_SERVING)
     if authorization is None:
         return json_response(401, command, "Auth info is missing for the command")
@@ -50,8 +50,10 @@ class RateLimiter:
         self.command = command
         config = view.node.config
         self.enabled = config.flag(f"admin.{command}.enabled", default=True)
-        self.pause_ms = config.number("admin.rateLimiterIntervalInMS", PAUSE_MS)
-        self._next_ms = 0  # when it may be used again
+        self.interval_ms = config.number(
+            "admin.rateLimiterIntervalInMS", RATE_LIMIT_INTERVAL_MS
+        )
+        self._next_allowed_ms = 0  # when it may be used again
 
     def refused(self) -> Response | None:
         """Return an error if disabled or rate-limited; otherwise record the call."""
@@ -59,7 +61,9 @@ class RateLimiter:
             reason = f"{self.command.capitalize()} command is disabled"
             return json_response(503, self.command, reason)
         now_ms = self.view.node.now_ms()
-        if now_ms < self._next_ms:
-            return json_response(429, self.command, f"wait {self._next_ms - now_ms} ms")
-        self._next_ms = now_ms + self.pause_ms
+        if now_ms < self._next_allowed_ms:
+            return json_response(
+                429, self.command, f"wait {self._next_allowed_ms - now_ms} ms"
+            )
+        self._next_allowed_ms = now_ms + self.interval_ms
         return None

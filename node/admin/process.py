@@ -7,7 +7,7 @@ from node.system import resources
 _STARTED_S = time.time()
 
 
-def descriptors() -> dict[str, int]:
+def descriptor_counts() -> dict[str, int]:
     """Return the open and maximum file descriptor counts, where available."""
     counts = {}
     if limits := resources.file_limits():
@@ -17,15 +17,15 @@ def descriptors() -> dict[str, int]:
     return counts
 
 
-def process_numbers() -> dict[str, float]:
+def process_metrics() -> dict[str, float]:
     """Return the standard Prometheus process metrics, by name."""
-    files = descriptors()
+    files = descriptor_counts()
     numbers = {
         "process_cpu_seconds_total": time.process_time(),
         "process_start_time_seconds": _STARTED_S,
         "process_open_fds": files.get("open_file_descriptor_count", -1),
         "process_max_fds": files.get("max_file_descriptor_count", -1),
     }
-    if resident := resources.resident_bytes():
-        numbers["process_resident_memory_bytes"] = resident
+    if resident_bytes := resources.resident_bytes():
+        numbers["process_resident_memory_bytes"] = resident_bytes
     return numbers

@@ -28,23 +28,23 @@ class ShedCommand:
     def execute(self, body: bytes) -> Response:
         """Handle `{"percentage": 0 to 100}`; report how many were closed."""
         try:
-            percentage = _percentage(body)
+            percentage = _parse_percentage(body)
         except ValueError as error:
             return json_response(400, NAMES[0], str(error))
         node = self.view.node
         connections = list(node.service.connections)
         count = round(len(connections) * percentage / 100)
-        for nth in range(count):
-            conn = connections[nth * len(connections) // count]
+        for index in range(count):
+            conn = connections[index * len(connections) // count]
             node.service.state.close(conn, "shed")
-        shed = ConnectionsShed(count, len(connections), percentage)
-        node.service.notes.append(shed)
+        shed_event = ConnectionsShed(count, len(connections), percentage)
+        node.service.notes.append(shed_event)
         node.settle_soon()
         fields = {"connections_shed": count, "percentage_requested": percentage}
         return json_response(200, NAMES[0], None, **fields)
 
 
-def _percentage(body: bytes) -> int:
+def _parse_percentage(body: bytes) -> int:
     if not body:
         raise ValueError("Request body is required")
     try:

@@ -8,7 +8,7 @@ from collections.abc import Mapping
 
 from node.admin.permission import RateLimiter, Response, auth_error, json_response
 from node.admin.view import View
-from node.storage.image import Image
+from node.storage.image import TreeImage
 
 NAMES = ("snapshot", "snap")
 
@@ -36,7 +36,7 @@ class SnapshotCommand:
         return 200, "application/octet-stream", SnapshotFile(node.service.tree), {}
 
 
-class SnapshotFile(Image):
+class SnapshotFile(TreeImage):
     """A snapshot as a streamed HTTP response body."""
 
     def headers(self, size: int) -> Mapping[str, str]:

@@ -10,8 +10,8 @@ from pathlib import Path
 from typing import Any, Protocol
 
 from node import VERSION
-from node.admin.metrics import Metrics, exposition, mntr_values
-from node.admin.process import descriptors, process_numbers
+from node.admin.metrics import Metrics, mntr_values, prometheus_text
+from node.admin.process import descriptor_counts, process_metrics
 from node.broadcast.leader import Leader
 from node.broadcast.learner import Learner
 from node.clients.service import Service
@@ -21,8 +21,8 @@ from node.measures import Measures, Summary
 from node.peer import Peer
 from node.server import Server
 from node.storage.disk import Disk
-from node.system.resources import memory
-from node.tree.quotas import per_namespace
+from node.system.resources import free_and_total_memory
+from node.tree.quotas import namespace_metrics
 from node.wire.notification import PeerState
 
 NOT_SERVING = "This ZooKeeper instance is not currently serving requests"
@@ -32,7 +32,7 @@ MODES = {
     PeerState.OBSERVING: "observer",
 }
 TRACE_MASK = 306  # ZooTrace's default; `stmk` sets it, and nothing here reads it
-NO_JVM = "<NA>"
+NOT_AVAILABLE = "<NA>"
 
 
 class EventStreamInfo(Protocol):
@@ -121,12 +121,12 @@ class View:
 
     def monitor(self) -> dict[str, Any]:
         """Return the metrics, as `mntr` and /commands/monitor list them."""
-        keyed = {
+        keyed_values = {
             f"{key}_{name}": value
             for name, values in self.keyed_metrics().items()
             for key, value in values.items()
         }
-        metrics = self.gauges() | keyed
+        metrics = self.gauges() | keyed_values
         for measures in self.all_measures():
             metrics |= mntr_values(measures)
         return metrics
@@ -138,15 +138,15 @@ class View:
         write_times = node.server.write_times.summarize()
         return node.metrics, node.service.state.measures, write_times
 
-    def exposition(self) -> str:
+    def render_metrics(self) -> str:
         """Return all metrics in the Prometheus text format."""
-        numbers = self.gauges() | process_numbers()
-        return exposition(numbers, self.keyed_metrics(), self.all_measures())
+        numbers = self.gauges() | process_metrics()
+        return prometheus_text(numbers, self.keyed_metrics(), self.all_measures())
 
     def keyed_metrics(self) -> dict[str, Mapping[str, int]]:
         """Return the labelled metrics, which have one value per key."""
         metrics: dict[str, Mapping[str, int]] = dict(
-            per_namespace(self.node.service.tree)
+            namespace_metrics(self.node.service.tree)
         )
         return metrics | self.node.metrics.keyed_counters
 
@@ -171,7 +171,7 @@ class View:
             "global_sessions": len(tree.sessions),
             "local_sessions": len(service.state.local),
             "uptime": node.now_ms() - node.started_ms,
-            **descriptors(),
+            **descriptor_counts(),
         }
         if not node.config.servers or service.read_only:
             return metrics  # it is no part of an ensemble
@@ -253,10 +253,10 @@ class View:
         node = self.node
         if node.config.servers and not isinstance(node.peer.role, Leader):
             return None
-        ahead_ms = node.wall_ms() - node.now_ms()
+        wall_offset_ms = node.wall_ms() - node.now_ms()
         return {
-            ends_ms + ahead_ms: sessions
-            for ends_ms, sessions in node.tracker.by_expiry_time().items()
+            expiry_ms + wall_offset_ms: sessions
+            for expiry_ms, sessions in node.tracker.by_expiry_time().items()
         }
 
     def environment(self) -> dict[str, object]:
@@ -264,38 +264,38 @@ class View:
         import platform  # seldom asked
         import tempfile
 
-        free, total = memory()
+        free, total = free_and_total_memory()
         return {
             "zookeeper.version": self.version(),
             "host.name": socket.gethostname(),
-            "java.version": NO_JVM,
-            "java.vendor": NO_JVM,
-            "java.home": NO_JVM,
-            "java.class.path": NO_JVM,
-            "java.library.path": NO_JVM,
+            "java.version": NOT_AVAILABLE,
+            "java.vendor": NOT_AVAILABLE,
+            "java.home": NOT_AVAILABLE,
+            "java.class.path": NOT_AVAILABLE,
+            "java.library.path": NOT_AVAILABLE,
             "java.io.tmpdir": tempfile.gettempdir(),
-            "java.compiler": NO_JVM,
+            "java.compiler": NOT_AVAILABLE,
             "os.name": platform.system(),
             "os.arch": platform.machine(),
             "os.version": platform.release(),
-            "user.name": _user(),
+            "user.name": _user_name(),
             "user.home": str(Path("~").expanduser()),
             "user.dir": str(Path.cwd()),
-            "os.memory.free": _megabytes(free),
-            "os.memory.max": _megabytes(total),
-            "os.memory.total": _megabytes(total),
+            "os.memory.free": _format_megabytes(free),
+            "os.memory.max": _format_megabytes(total),
+            "os.memory.total": _format_megabytes(total),
         }
 
 
-def _user() -> str:
+def _user_name() -> str:
     """Return the current user's name; a container's user may have none."""
     import getpass
 
     try:
         return getpass.getuser()
     except (ImportError, KeyError, OSError):  # Windows has no list of users
-        return str(os.getuid()) if hasattr(os, "getuid") else NO_JVM
+        return str(os.getuid()) if hasattr(os, "getuid") else NOT_AVAILABLE
 
 
-def _megabytes(size: int | None) -> str:
-    return NO_JVM if size is None else f"{size >> 20}MB"
+def _format_megabytes(size: int | None) -> str:
+    return NOT_AVAILABLE if size is None else f"{size >> 20}MB"

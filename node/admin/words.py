@@ -12,7 +12,7 @@ from node.admin.view import NOT_SERVING, View
 from node.zxid import show
 
 # Answered even while the server is not serving clients.
-ALWAYS_ANSWERED = frozenset(("envi", "gtmk", "ruok", "stmk"))
+ALWAYS_ANSWERED_WORDS = frozenset(("envi", "gtmk", "ruok", "stmk"))
 
 
 class FourLetterWords:
@@ -27,7 +27,7 @@ class FourLetterWords:
         self.allowed.add("srvr")  # zkServer.sh asks it for the status
         if config.flag("readonlymode.enabled"):
             self.allowed.add("isro")  # clients look for a majority with it
-        self._answers: dict[str, Callable[[], str]] = {
+        self._handlers: dict[str, Callable[[], str]] = {
             "conf": self._conf,
             "cons": self._cons,
             "crst": self._crst,
@@ -54,12 +54,15 @@ class FourLetterWords:
             return (
                 f"{word} is not executed because it is not in the whitelist.\n".encode()
             )
-        if not self.view.node.service.answering and word not in ALWAYS_ANSWERED:
-            bare_replies = {"isro": b"null", "hash": NOT_SERVING.encode()}
-            return bare_replies.get(word, f"{NOT_SERVING}\n".encode())
+        if (
+            not self.view.node.service.is_answering
+            and word not in ALWAYS_ANSWERED_WORDS
+        ):
+            not_serving_replies = {"isro": b"null", "hash": NOT_SERVING.encode()}
+            return not_serving_replies.get(word, f"{NOT_SERVING}\n".encode())
         if word == "stmk" and argument is not None:
             self.view.trace_mask = argument
-        return self._answers[word]().encode()
+        return self._handlers[word]().encode()
 
     # --- status -----------------------------------------------------------------
 
@@ -73,14 +76,14 @@ class FourLetterWords:
     def _server_lines(self, clients: list[str]) -> str:
         view, service = self.view, self.view.node.service
         latency = service.latency
-        average = f"{latency.average_ms():.4f}".rstrip("0")
-        average += "0" if average.endswith(".") else ""
+        average_text = f"{latency.average_ms():.4f}".rstrip("0")
+        average_text += "0" if average_text.endswith(".") else ""
         read_only_notice = ["READ-ONLY mode; serving only read-only clients"]
         lines = [
             f"Zookeeper version: {view.version()}",
             *(read_only_notice if service.read_only else ()),
             *clients,
-            f"Latency min/avg/max: {latency.min_ms}/{average}/{latency.max_ms}",
+            f"Latency min/avg/max: {latency.min_ms}/{average_text}/{latency.max_ms}",
             f"Received: {service.recved}",
             f"Sent: {service.sent}",
             f"Connections: {len(service.connections)}",
@@ -103,14 +106,14 @@ class FourLetterWords:
         return "Server stats reset.\n"
 
     def _envi(self) -> str:
-        return f"Environment:\n{_lines(self.view.environment())}"
+        return f"Environment:\n{_format_settings(self.view.environment())}"
 
     # --- configuration ----------------------------------------------------------
 
     def _conf(self) -> str:
         view, config = self.view, self.view.node.config
         data_bytes, log_bytes = view.disk_bytes()
-        text = _lines(
+        text = _format_settings(
             {
                 "clientPort": config.client_port,
                 "secureClientPort": config.number("secureClientPort", -1),
@@ -129,7 +132,7 @@ class FourLetterWords:
         own_server = config.servers.get(config.my_id)
         if own_server is None:
             return text
-        text += _lines(
+        text += _format_settings(
             {
                 "initLimit": config.init_limit,
                 "syncLimit": config.sync_limit,
@@ -179,7 +182,7 @@ class FourLetterWords:
         return (
             f"SessionTracker dump:\n{self._session_sets()}"
             f"ephemeral nodes dump:\nSessions with Ephemerals ({len(ephemerals)}):\n"
-            f"{_indented(ephemerals, colon=':', end='')}"
+            f"{_format_table(ephemerals, key_suffix=':', end='')}"
             f"Connections dump:\nConnections Sets (0)/({len(connections)}):\n"
             f"{''.join(connections)}"
         )
@@ -191,7 +194,7 @@ class FourLetterWords:
         if expiries is None:
             lines = [
                 f"{holdings.session_name(session)}\t{timeout_ms}ms\n"
-                for session, timeout_ms in holdings.timeouts(service).items()
+                for session, timeout_ms in holdings.session_timeouts(service).items()
             ]
             return f"Global Sessions({len(lines)}):\n{''.join(lines)}"
         text = f"Session Sets ({len(expiries)})/({sum(map(len, expiries.values()))}):\n"
@@ -202,7 +205,7 @@ class FourLetterWords:
         return text
 
     def _wchc(self) -> str:
-        return _indented(
+        return _format_table(
             _with_session_names(holdings.paths_by_session(self.view.node.service))
         )
 
@@ -211,7 +214,7 @@ class FourLetterWords:
         names = {
             p: [*map(holdings.session_name, w)] for p, w in sessions_by_path.items()
         }
-        return _indented(names)
+        return _format_table(names)
 
     def _wchs(self) -> str:
         summary = holdings.watch_summary(self.view.node.service)
@@ -226,13 +229,15 @@ def _with_session_names(table: dict[int, list[str]]) -> dict[str, list[str]]:
     return {holdings.session_name(session): paths for session, paths in table.items()}
 
 
-def _lines(pairs: dict[str, object]) -> str:
+def _format_settings(pairs: dict[str, object]) -> str:
     return "".join(f"{key}={value}\n" for key, value in pairs.items())
 
 
-def _indented(table: dict[str, list[str]], *, colon: str = "", end: str = "\n") -> str:
+def _format_table(
+    table: dict[str, list[str]], *, key_suffix: str = "", end: str = "\n"
+) -> str:
     """Format a table with each key on a line, and its values indented below."""
     text = ""
     for key, values in table.items():
-        text += f"{key}{colon}\n" + "".join(f"\t{value}\n" for value in values)
+        text += f"{key}{key_suffix}\n" + "".join(f"\t{value}\n" for value in values)
     return text + end

@@ -10,9 +10,9 @@ from collections.abc import Sequence
 
 from node.broadcast import effects as do
 from node.broadcast.batches import inform_and_activate, packet_per_zxid, take
-from node.broadcast.history import History, Proposal, first_in, last_in
-from node.broadcast.learner_handler import LearnerHandler, Stage, successor
-from node.broadcast.reconfig import keeps_vote_and_address, proposed, reconfigured
+from node.broadcast.history import History, Proposal, first_zxid_in, last_zxid_in
+from node.broadcast.learner_handler import LearnerHandler, Stage, choose_successor
+from node.broadcast.reconfig import keeps_vote_and_address, proposed, record_config
 from node.effects import note
 from node.events import LeaderDesignated
 from node.membership import Membership, new_config
@@ -37,7 +37,7 @@ class Agreement:
         self.history = history
         self.learners = learners
         self.last_zxid = 0  # the last zxid assigned in this epoch
-        self.own_ack = -1  # the last zxid that is durable on our disk
+        self.own_acked_zxid = -1  # the last zxid that is durable on our disk
         self.outstanding: deque[Proposal] = deque()  # proposed, not yet committed
         self.pending_syncs: deque[tuple[int, int]] = deque()  # (zxid, link)
         self.followers: tuple[int, ...] = ()  # links that get proposals and commits
@@ -59,7 +59,7 @@ class Agreement:
 
     def begin(self, zxid: int) -> None:
         """Start numbering transactions from the beginning of a new epoch."""
-        self.last_zxid = self.own_ack = zxid
+        self.last_zxid = self.own_acked_zxid = zxid
 
     @property
     def zxids_left(self) -> int:
@@ -72,7 +72,7 @@ class Agreement:
         The PROPOSAL is sent before the `Sync`, so that followers write in parallel with
         our own disk. Only our own ack waits for the `Sync`.
         """
-        first, last = first_in(proposals), last_in(proposals)
+        first, last = first_zxid_in(proposals), last_zxid_in(proposals)
         if (first, last) != (self.last_zxid + 1, self.last_zxid + len(proposals)):
             raise AssertionError(f"{first:#x} to {last:#x} after {self.last_zxid:#x}")
         self.last_zxid = self.history.last_zxid = last
@@ -85,9 +85,9 @@ class Agreement:
             do.AckSelf(last),
         ]
 
-    def own_acked(self, zxid: int) -> list[do.Effect]:
+    def on_own_ack(self, zxid: int) -> list[do.Effect]:
         """Record that our own log is durable up to this zxid."""
-        self.own_ack = max(self.own_ack, zxid)
+        self.own_acked_zxid = max(self.own_acked_zxid, zxid)
         return self.advance()
 
     def acked(self, learner: LearnerHandler, zxid: int) -> list[do.Effect]:
@@ -106,23 +106,25 @@ class Agreement:
     def sync(self, link: int) -> list[do.Effect]:
         """Answer a client's `sync` once everything proposed before it is committed."""
         if not self.outstanding:
-            return [_sync_answer(link)]
-        self.pending_syncs.append((last_in(self.outstanding), link))
+            return [_sync_reply(link)]
+        self.pending_syncs.append((last_zxid_in(self.outstanding), link))
         return []
 
     def advance(self) -> list[do.Effect]:
         """Commit, in order, everything that a majority of disks now holds."""
         if not self.outstanding:
             return []
-        reached = self.membership.quorum.reached_by(self._acked_zxids())
+        quorum_zxid = self.membership.quorum.quorum_zxid(self._acked_zxids())
         effects: list[do.Effect] = []
         while self.outstanding:
             first, entry = self.outstanding[0]
-            if first > reached:
+            if first > quorum_zxid:
                 break
             if (config := new_config(entry)) is not None:
-                return effects + self._activate(self.outstanding.popleft(), config)
-            last = self._batch_end(reached)
+                return effects + self._activate_config(
+                    self.outstanding.popleft(), config
+                )
+            last = self._batch_end_zxid(quorum_zxid)
             batch = take(self.outstanding, last - first + 1)
             self.history.committed(batch)
             commits = packet_per_zxid(PacketType.COMMIT, batch)
@@ -134,7 +136,7 @@ class Agreement:
                 effects.append(self._send_after_snap(batch))
             effects.append(do.Deliver(batch))
             if self.pending_syncs:
-                effects += self._synced_to(last)
+                effects += self._answer_syncs(last)
         return effects
 
     def _send_after_snap(self, batch: list[Proposal]) -> do.Effect:
@@ -144,23 +146,23 @@ class Agreement:
             self.receiving_snap, [Batch(PacketType.PROPOSAL, batch), commits]
         )
 
-    def _batch_end(self, reached: int) -> int:
+    def _batch_end_zxid(self, quorum_zxid: int) -> int:
         """Return the last zxid to commit at once; a reconfig or a sync ends a batch."""
         if self.pending_syncs:
-            reached = min(reached, self.pending_syncs[0][0])
-        if self.membership.in_flight:
+            quorum_zxid = min(quorum_zxid, self.pending_syncs[0][0])
+        if self.membership.reconfig_pending:
             configs = (zxid for zxid, entry in self.outstanding if new_config(entry))
-            reached = min(reached, next(configs, reached + 1) - 1)
-        return reached
+            quorum_zxid = min(quorum_zxid, next(configs, quorum_zxid + 1) - 1)
+        return quorum_zxid
 
-    def _synced_to(self, zxid: int) -> list[do.Effect]:
+    def _answer_syncs(self, zxid: int) -> list[do.Effect]:
         """Answer the syncs that were waiting for this commit."""
         effects = []
         while self.pending_syncs and self.pending_syncs[0][0] <= zxid:
-            effects.append(_sync_answer(self.pending_syncs.popleft()[1]))
+            effects.append(_sync_reply(self.pending_syncs.popleft()[1]))
         return effects
 
-    def _activate(self, proposal: Proposal, config: Ensemble) -> list[do.Effect]:
+    def _activate_config(self, proposal: Proposal, config: Ensemble) -> list[do.Effect]:
         """Commit a reconfig; afterwards only the new configuration applies.
 
         If the leader loses its vote or changes its address, it designates a successor
@@ -170,10 +172,10 @@ class Agreement:
         self.history.committed([proposal])
         leader = self.sid
         if not keeps_vote_and_address(self.sid, self.membership.committed, config):
-            leader = successor(self.learners, config.quorum)
+            leader = choose_successor(self.learners, config.quorum)
         leader_bytes = leader.to_bytes(8, "big", signed=True)
         effects = [
-            *reconfigured(self.membership, config, committed=True),
+            *record_config(self.membership, config, committed=True),
             note(LeaderDesignated(config.version, leader)),
             do.Send(
                 self.followers,
@@ -186,14 +188,14 @@ class Agreement:
         if self.receiving_snap:
             effects.append(self._send_after_snap([proposal]))
         effects.append(do.Deliver([proposal]))
-        effects += self._synced_to(zxid)
+        effects += self._answer_syncs(zxid)
         if leader != self.sid:
             return [*effects, do.Abandon("handed over", leader)]
         return effects + self.advance()
 
     def _acked_zxids(self) -> dict[int, int]:
         """Return the last zxid known to be on our disk and each follower's, by sid."""
-        acked_zxids = {self.sid: self.own_ack}
+        acked_zxids = {self.sid: self.own_acked_zxid}
         for learner in self.learners.values():
             if learner.acked >= 0 and not learner.observer:
                 acked_zxids[learner.sid] = learner.acked
@@ -203,7 +205,7 @@ class Agreement:
 FORWARDING_STAGES = (Stage.SYNCHRONIZING, Stage.ACKED_NEWLEADER, Stage.BROADCASTING)
 
 
-def _sync_answer(link: int) -> do.Effect:
+def _sync_reply(link: int) -> do.Effect:
     if link == do.UPSTREAM:
         return do.SyncDone()
     return do.Send((link,), [Batch.of(PacketType.SYNC, 0)])

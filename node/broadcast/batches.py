@@ -6,9 +6,9 @@ from collections.abc import Iterable, Sequence
 from node.broadcast.history import Proposal
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch, PacketType
-from node.zxid import follows
+from node.zxid import is_next_zxid
 
-ENTRY_MIN = 32  # bytes of a TxnHeader
+ENTRY_MIN_BYTES = 32  # bytes of a TxnHeader
 
 
 def packet_per_zxid(kind: PacketType, proposals: Iterable[Proposal]) -> Batch:
@@ -34,9 +34,9 @@ def check_order(proposals: Iterable[tuple[int, bytes | None]], last: int) -> int
     Raises ProtocolViolation for a gap or an entry that cannot be a transaction.
     """
     for zxid, entry in proposals:
-        if zxid != last + 1 and not follows(last, zxid):
+        if zxid != last + 1 and not is_next_zxid(last, zxid):
             raise ProtocolViolation(f"Got zxid 0x{zxid:x} after 0x{last:x}")
-        if entry is None or len(entry) < ENTRY_MIN:
+        if entry is None or len(entry) < ENTRY_MIN_BYTES:
             raise ProtocolViolation(f"PROPOSAL of {len(entry or b'')} bytes")
         last = zxid
     return last
@@ -51,13 +51,13 @@ def take_committed(
     """
     for (zxid, _), (oldest, _) in zip(commits, pending, strict=False):
         if zxid != oldest:
-            raise _unexpected_commit(zxid, f"0x{oldest:x}")
+            raise _unexpected_commit_error(zxid, f"0x{oldest:x}")
     if len(commits) > len(pending):
-        raise _unexpected_commit(commits[len(pending)][0], "none")
+        raise _unexpected_commit_error(commits[len(pending)][0], "none")
     return [pending.popleft() for _ in commits]
 
 
-def _unexpected_commit(zxid: int, expected: str) -> ProtocolViolation:
+def _unexpected_commit_error(zxid: int, expected: str) -> ProtocolViolation:
     return ProtocolViolation(
         f"Committing zxid 0x{zxid:x} but next pending txn {expected}"
     )

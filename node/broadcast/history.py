@@ -25,17 +25,17 @@ COMMIT_LOG_COUNT = 500  # zookeeper.commitLogCount
 Proposal: TypeAlias = tuple[int, bytes]
 
 
-def first_in(txns: Sequence[Proposal]) -> int:
+def first_zxid_in(txns: Sequence[Proposal]) -> int:
     """Return the zxid of the first of these transactions."""
     return txns[0][0]
 
 
-def last_in(txns: Sequence[Proposal]) -> int:
+def last_zxid_in(txns: Sequence[Proposal]) -> int:
     """Return the zxid of the last of these transactions."""
     return txns[-1][0]
 
 
-class Tail(NamedTuple):
+class TruncatedTail(NamedTuple):
     """The transactions that `History.cut` removed from the end of the log."""
 
     last_zxid: int
@@ -59,19 +59,19 @@ class History:
         self.committed_zxid = last_zxid  # recovery takes the whole log as committed
         self.accepted_epoch = accepted_epoch
         self.current_epoch = current_epoch
-        self.sends_tree = False  # learners get a SNAP, always: forceSnapshotSync
+        self.force_snap_sync = False  # learners get a SNAP, always: forceSnapshotSync
         self.needs_tree = False  # our log could not be truncated: ask for a SNAP
         self.lost = False  # data was lost: do not vote until synced with a leader
         self.recent: deque[Proposal] = deque(recent, maxlen=window)
-        self._bytes_bound = 0  # the window holds at most this many bytes
+        self._size_upper_bound = 0  # the window holds at most this many bytes
         self._trim()
 
     def committed(self, proposals: Sequence[Proposal]) -> None:
         """Add a non-empty batch of commits to the in-memory committed log."""
-        self.committed_zxid = last_in(proposals)
+        self.committed_zxid = last_zxid_in(proposals)
         self.recent.extend(proposals)
-        self._bytes_bound += sum([len(entry) for _, entry in proposals])
-        if self._bytes_bound > limits.WINDOW_BYTES:
+        self._size_upper_bound += sum([len(entry) for _, entry in proposals])
+        if self._size_upper_bound > limits.WINDOW_BYTES:
             self._trim()
 
     def _trim(self) -> None:
@@ -79,19 +79,19 @@ class History:
         size = sum(len(entry) for _, entry in self.recent)
         while size > limits.WINDOW_BYTES and len(self.recent) > 1:
             size -= len(self.recent.popleft()[1])
-        self._bytes_bound = size
+        self._size_upper_bound = size
 
-    def cut(self, zxid: int) -> Tail:
+    def cut(self, zxid: int) -> TruncatedTail:
         """Remove and return everything after `zxid`, which is being truncated."""
         last_zxid = self.last_zxid
         committed_zxid = self.committed_zxid
         removed_proposals: deque[Proposal] = deque()
-        while self.recent and last_in(self.recent) > zxid:
+        while self.recent and last_zxid_in(self.recent) > zxid:
             removed_proposals.appendleft(self.recent.pop())
         self.last_zxid = self.committed_zxid = zxid
-        return Tail(last_zxid, committed_zxid, tuple(removed_proposals))
+        return TruncatedTail(last_zxid, committed_zxid, tuple(removed_proposals))
 
-    def undo_cut(self, tail: Tail) -> None:
+    def undo_cut(self, tail: TruncatedTail) -> None:
         """Undo `cut`: truncation failed, so the disk still holds everything."""
         self.recent.extend(tail.recent)
         self.last_zxid = tail.last_zxid
@@ -111,7 +111,7 @@ class History:
     @property
     def window(self) -> tuple[int, int]:
         """The oldest and newest zxid in the in-memory committed log."""
-        oldest = first_in(self.recent) if self.recent else self.committed_zxid
+        oldest = first_zxid_in(self.recent) if self.recent else self.committed_zxid
         return oldest, self.committed_zxid
 
     def after(self, zxid: int) -> tuple[Proposal, ...]:

@@ -21,21 +21,26 @@ from node.broadcast.history import History, Proposal
 from node.broadcast.learner_handler import (
     LearnerHandler,
     Stage,
+    choose_successor,
+    find_same_sid_link,
     highest_acked,
     leader_info_packet,
     lost,
     read_learner_info,
-    refused,
-    same_sid_link,
-    successor,
+    refusal_effects,
     synced_followers,
-    timed_out,
+    timed_out_learners,
 )
 from node.broadcast.learner_packets import handle_packets
 from node.broadcast.limits import Limits
 from node.broadcast.phase import Phase
-from node.broadcast.reconfig import complete, config_to_sync, version_config
-from node.broadcast.sync import log_read, request_log_read, sync_learner, tree_sent
+from node.broadcast.reconfig import assign_config_version, complete, config_to_sync
+from node.broadcast.sync import (
+    finish_snap,
+    request_log_read,
+    store_log_txns,
+    sync_learner,
+)
 from node.effects import SetTimer, StopTimer, TimerFired, note
 from node.events import (
     EpochAccepted,
@@ -56,7 +61,7 @@ from node.wire.quorum import Batch, PacketType
 from node.zxid import EPOCH_MAX, epoch_of, make_zxid
 
 NO_EPOCH_LEFT = "no-epoch-left"  # step-down reason: there is no newer epoch to propose
-CLAIM_HALF_TICKS = 2  # a live link answers at least one PING in this time
+SID_CLAIM_HALF_TICKS = 2  # a live link answers at least one PING in this time
 
 
 class Leader:
@@ -75,8 +80,8 @@ class Leader:
         self.learners: dict[int, LearnerHandler] = {}  # by link
         self.agreement = Agreement(membership, history, self.learners)
         self.half_ticks = 0
-        # The last proposed zxid at each of the recent ticks; see `timed_out`.
-        self.zxids_at_ticks: deque[int] = deque(maxlen=limits.sync_limit + 1)
+        # The last proposed zxid at each of the recent ticks; see `timed_out_learners`.
+        self.last_zxid_per_tick: deque[int] = deque(maxlen=limits.sync_limit + 1)
 
     @property
     def quorum(self) -> Majority:
@@ -150,11 +155,11 @@ class Leader:
                     return self._step_down("rollover")
                 return self.agreement.propose(event.proposals)
             case on.OwnAck():
-                return self.agreement.own_acked(event.zxid)
+                return self.agreement.on_own_ack(event.zxid)
             case _:
-                return self._handle_rare(event)
+                return self._handle_control_event(event)
 
-    def _handle_rare(self, event: on.Event) -> list[do.Effect]:
+    def _handle_control_event(self, event: on.Event) -> list[do.Effect]:
         """Handle the events off the write path: links, snapshots and timers."""
         match event:
             case on.SyncRequested():
@@ -163,19 +168,19 @@ class Leader:
                 self.learners[link] = LearnerHandler(link)
                 self.learners[link].record_activity(self.half_ticks, self.limits)
             case on.LogRead(link, txns) if link in self.learners:
-                return self._synchronize(log_read(self.learners[link], txns))
+                return self._synchronize(store_log_txns(self.learners[link], txns))
             case on.TreeProgressed(link) if link in self.learners:
                 self.learners[link].record_activity(self.half_ticks, self.limits)
             case on.TreeSent(link) if link in self.learners:
-                return self._tree_sent(self.learners[link])
+                return self._on_tree_sent(self.learners[link])
             case on.LinkDown(link, why) if link in self.learners:
                 return self._remove_learner(link, why)
             case on.TreeReceived(zxid) if self.phase is Phase.BROADCAST:
-                return self._restore(zxid)
+                return self._restore_tree(zxid)
             case TimerFired("tick"):
                 return self._on_half_tick()
             case TimerFired("init") if self.phase is not Phase.BROADCAST:
-                return self._init_timed_out()
+                return self._on_init_timeout()
         return []  # also for a link already gone, or a timer of an earlier phase
 
     def _receive(self, learner: LearnerHandler, batch: Batch) -> list[do.Effect]:
@@ -187,9 +192,9 @@ class Leader:
             case Stage.CONNECTED, PacketType.FOLLOWERINFO | PacketType.OBSERVERINFO:
                 return self._on_learner_info(learner, batch)
             case Stage.KNOWN, PacketType.ACKEPOCH:
-                return self._epoch_acked(learner, batch)
+                return self._on_epoch_ack(learner, batch)
             case Stage.SYNCHRONIZING, PacketType.ACK if not learner.receiving_snap:
-                return self._new_leader_acked(learner, batch)
+                return self._on_newleader_ack(learner, batch)
             case _:
                 raise ProtocolViolation(
                     f"packet type {batch.type} while {learner.stage.name}"
@@ -207,9 +212,9 @@ class Leader:
         """
         read_learner_info(learner, packet, self.membership, self.history.accepted_epoch)
         serving = self.phase is Phase.BROADCAST
-        if serving and same_sid_link(self.learners, learner, Stage.SYNCHRONIZING):
+        if serving and find_same_sid_link(self.learners, learner, Stage.SYNCHRONIZING):
             learner.stage = Stage.CLAIMING
-            learner.claimed_at = self.half_ticks
+            learner.claim_half_tick = self.half_ticks
             return []
         return self._send_epoch(learner)
 
@@ -240,11 +245,13 @@ class Leader:
             if learner.stage is Stage.CLAIMING
         ]
         for claim in claims:
-            older_link = same_sid_link(self.learners, claim, Stage.SYNCHRONIZING)
-            claim_expired = self.half_ticks > claim.claimed_at + CLAIM_HALF_TICKS
+            older_link = find_same_sid_link(self.learners, claim, Stage.SYNCHRONIZING)
+            claim_expired = (
+                self.half_ticks > claim.claim_half_tick + SID_CLAIM_HALF_TICKS
+            )
             if older_link is None:
                 effects += self._send_epoch(claim)
-            elif older_link.last_packet_at > claim.claimed_at:
+            elif older_link.last_packet_half_tick > claim.claim_half_tick:
                 effects += self._disconnect(claim, "sid-taken")
             elif claim_expired and older_link.stage is Stage.SYNCHRONIZING:
                 effects += self._send_epoch(claim)
@@ -284,7 +291,7 @@ class Leader:
             *self._start_synchronization(),
         ]
 
-    def _epoch_acked(self, learner: LearnerHandler, packet: Batch) -> list[do.Effect]:
+    def _on_epoch_ack(self, learner: LearnerHandler, packet: Batch) -> list[do.Effect]:
         """Handle ACKEPOCH: the learner accepts our epoch and reports its last zxid."""
         current_epoch = learner.epoch_acked(packet)
         # Both votes carry our id, so that only the histories are compared.
@@ -319,32 +326,32 @@ class Leader:
             note(EpochSaved(self.epoch, "LEADING")),
             note(PhaseChanged("LEADING", "synchronization", self.epoch)),
             SetTimer("init", self.limits.init_limit * self.limits.tick_ms),
-            *version_config(self.membership, self.epoch),
+            *assign_config_version(self.membership, self.epoch),
         ]
         for learner in list(self.learners.values()):
             if learner.stage is Stage.EPOCH_ACKED:
                 effects += self._synchronize(learner)
-        return effects + self._establish()
+        return effects + self._start_broadcast()
 
     # --- synchronization --------------------------------------------------
 
     def _synchronize(self, learner: LearnerHandler) -> list[do.Effect]:
         """Send a learner our history; after NEWLEADER it gets new proposals too."""
         if log_request := request_log_read(
-            learner, self.history, self.agreement.own_ack
+            learner, self.history, self.agreement.own_acked_zxid
         ):
             return log_request
         learner.stage = Stage.SYNCHRONIZING
-        effects = sync_learner(learner, self.history, self._closing_packets(learner))
+        effects = sync_learner(learner, self.history, self._final_sync_packets(learner))
         self.agreement.update_recipients()
         return effects
 
-    def _tree_sent(self, learner: LearnerHandler) -> list[do.Effect]:
-        effects = tree_sent(learner, self.history, self._closing_packets(learner))
+    def _on_tree_sent(self, learner: LearnerHandler) -> list[do.Effect]:
+        effects = finish_snap(learner, self.history, self._final_sync_packets(learner))
         self.agreement.update_recipients()
         return effects
 
-    def _closing_packets(self, learner: LearnerHandler) -> list[Batch]:
+    def _final_sync_packets(self, learner: LearnerHandler) -> list[Batch]:
         """Return NEWLEADER, followed by the outstanding proposals.
 
         Java 3.8.0 aborts its synchronization if NEWLEADER comes between a PROPOSAL and
@@ -357,7 +364,7 @@ class Leader:
             batches.append(Batch(PacketType.PROPOSAL, list(self.agreement.outstanding)))
         return batches
 
-    def _new_leader_acked(
+    def _on_newleader_ack(
         self, learner: LearnerHandler, acks: Batch
     ) -> list[do.Effect]:
         """Handle the ACK of NEWLEADER: the learner has our history on disk."""
@@ -365,17 +372,17 @@ class Leader:
             return []
         commits = self.agreement.acked(learner, learner.logged)
         learner.stage = Stage.ACKED_NEWLEADER
-        learner.acked = max(learner.acked, learner.synced_to)
+        learner.acked = max(learner.acked, learner.synced_zxid)
         effects = [note(NewLeaderAcked(learner.sid, self.epoch)), *commits]
         while (
-            older_link := same_sid_link(self.learners, learner, Stage.KNOWN)
+            older_link := find_same_sid_link(self.learners, learner, Stage.KNOWN)
         ) is not None:
             effects += self._disconnect(older_link, "replaced")  # one server, one vote
         if self.phase is Phase.BROADCAST:
-            return effects + self._up_to_date(learner)
-        return effects + self._establish()
+            return effects + self._send_up_to_date(learner)
+        return effects + self._start_broadcast()
 
-    def _establish(self) -> list[do.Effect]:
+    def _start_broadcast(self) -> list[do.Effect]:
         """Start broadcast once a quorum has our history on disk."""
         sids = self._synced_sids()
         if not self.quorum.agrees(sids):
@@ -397,9 +404,9 @@ class Leader:
         ]
         for learner in list(self.learners.values()):
             if learner.stage is Stage.ACKED_NEWLEADER:
-                effects += self._up_to_date(learner)
+                effects += self._send_up_to_date(learner)
         if self.sid not in self.quorum.voters:
-            leader = successor(self.learners, self.quorum)
+            leader = choose_successor(self.learners, self.quorum)
             effects.append(do.Abandon("handed over", leader))
         return effects
 
@@ -410,16 +417,16 @@ class Leader:
     def _synced_sids(self) -> set[int]:
         return {self.sid, *synced_followers(self.learners)}
 
-    def _up_to_date(self, learner: LearnerHandler) -> list[do.Effect]:
+    def _send_up_to_date(self, learner: LearnerHandler) -> list[do.Effect]:
         learner.stage = Stage.BROADCASTING
-        learner.up_to_date_at = self.tick
+        learner.up_to_date_tick = self.tick
         learner.record_activity(self.half_ticks, self.limits)
         return [
             do.Send((learner.link,), [Batch.of(PacketType.UPTODATE, -1)]),
             note(LearnerSynced(learner.sid, learner.observer)),
         ]
 
-    def _init_timed_out(self) -> list[do.Effect]:
+    def _on_init_timeout(self) -> list[do.Effect]:
         """Step down because too few learners joined within initLimit."""
         if self.phase is Phase.SYNCHRONIZATION:
             return self._step_down("no-newleader-quorum")
@@ -442,14 +449,16 @@ class Leader:
             effects += self._resolve_sid_claims()
         if self.half_ticks % 2:
             return effects
-        self.zxids_at_ticks.append(self.agreement.last_zxid)
+        self.last_zxid_per_tick.append(self.agreement.last_zxid)
         overdue_zxid = (
-            self.zxids_at_ticks[0]
-            if len(self.zxids_at_ticks) == self.zxids_at_ticks.maxlen
+            self.last_zxid_per_tick[0]
+            if len(self.last_zxid_per_tick) == self.last_zxid_per_tick.maxlen
             else -1
         )
         since = self.tick - self.limits.sync_limit
-        for learner in timed_out(self.learners, self.tick, overdue_zxid, since):
+        for learner in timed_out_learners(
+            self.learners, self.tick, overdue_zxid, since
+        ):
             effects += self._disconnect(learner, "silent")
         if self.phase is Phase.BROADCAST and not self.quorum.agrees(
             self._synced_sids()
@@ -457,7 +466,7 @@ class Leader:
             return effects + self._step_down("no-quorum")
         return effects + self.agreement.advance()  # one ack may be enough now
 
-    def _restore(self, zxid: int) -> list[do.Effect]:
+    def _restore_tree(self, zxid: int) -> list[do.Effect]:
         """Replace our history with a tree supplied by an operator.
 
         Proposals in flight are dropped: they were never acknowledged.  The tree's zxid
@@ -474,10 +483,10 @@ class Leader:
     def _remove_learner(self, link: int, why: str) -> list[do.Effect]:
         learner = self.learners.pop(link)
         self.agreement.update_recipients()
-        if learner.stage < Stage.KNOWN or same_sid_link(
+        if learner.stage < Stage.KNOWN or find_same_sid_link(
             self.learners, learner, Stage.KNOWN
         ):
-            return refused(learner, "quorum", why)
+            return refusal_effects(learner, "quorum", why)
         remaining_sids = {
             self.sid,
             *(

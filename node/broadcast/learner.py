@@ -18,8 +18,8 @@ from node.broadcast import effects as do
 from node.broadcast import events as on
 from node.broadcast.batches import check_order, packet_per_zxid, take_committed
 from node.broadcast.effects import UPSTREAM
-from node.broadcast.history import History, Proposal, Tail, last_in
-from node.broadcast.learner_config import LearnerConfig, read_designation
+from node.broadcast.history import History, Proposal, TruncatedTail, last_zxid_in
+from node.broadcast.learner_config import LearnerConfig, read_designated_leader
 from node.broadcast.limits import Limits
 from node.broadcast.observer_master import ObserverMaster
 from node.broadcast.phase import Phase
@@ -41,17 +41,18 @@ from node.wire.quorum import (
     Batch,
     LearnerInfo,
     PacketType,
-    moved_notice,
     pack_learner_info,
+    sessions_moved_packet,
     unpack_revalidation,
     unpack_touches,
 )
 from node.zxid import epoch_of, make_zxid
 
-DIAL_TRIES = 5
-REDIAL_MS = 5  # the leader listens just after we decide; retries at 20, 80, 320 follow
+CONNECT_ATTEMPTS = 5
+# The leader listens just after we decide; retries at 20, 80, 320 follow.
+RECONNECT_DELAY_MS = 5
 SYNC_BYTES_MAX = 512 << 20  # of the proposals buffered before NEWLEADER
-_WRITES = (
+_WRITE_PACKETS = (
     PacketType.PROPOSAL,
     PacketType.COMMIT,
     PacketType.COMMITANDACTIVATE,
@@ -85,12 +86,12 @@ class Learner:
         self.rejection_reason = ""  # why the leader or we closed the link
         self.epoch = 0
         # What TRUNC removed, until it completes.
-        self.truncated_tail: Tail | None = None
+        self.truncated_tail: TruncatedTail | None = None
         self.tree_zxid = -1  # zxid of the snapshot waiting to be installed
         self.config = LearnerConfig(membership, leader, observer=observer)
         self.accepted = False  # NEWLEADER is acknowledged: log at once from here on
         self.pending: deque[Proposal] = deque()  # proposed, not yet committed
-        self.unlogged: list[Proposal] = []  # received before NEWLEADER
+        self.unlogged_proposals: list[Proposal] = []  # received before NEWLEADER
         self.committed: list[Proposal] = []  # likewise, but already committed
         self.unlogged_bytes = 0
         self.last_received_zxid = 0  # the zxid of the last proposal received
@@ -123,9 +124,9 @@ class Learner:
             case on.LinkUp():
                 return self._send_learner_info()
             case on.DialFailed(host, port, why):
-                return self._dial_failed(host, port, why)
+                return self._on_dial_failed(host, port, why)
             case on.TreeReceived(zxid):
-                return self._tree_received(zxid)
+                return self._on_tree_received(zxid)
             case on.TreeProgressed():
                 self.silent_half_ticks = 0
                 return []
@@ -134,13 +135,13 @@ class Learner:
                 self.rejection_reason = self.rejection_reason or why
                 return []
             case on.LinkDown(_, why):
-                return self._leader_lost(why)
+                return self._on_leader_lost(why)
             case on.CannotTruncate():
                 if self.truncated_tail is not None:
                     # Our next vote claims the whole log.
                     self.history.undo_cut(self.truncated_tail)
                 self.history.needs_tree = True
-                return self._leader_lost("cannot-truncate")
+                return self._on_leader_lost("cannot-truncate")
             case TimerFired("redial") if self.tries:
                 return [self._dial()]
             case _:
@@ -149,16 +150,18 @@ class Learner:
     def _dial(self) -> do.Effect:
         return do.Dial(self.upstream_sid, follower=self.upstream_sid != self.leader)
 
-    def _dial_failed(self, host: str, port: int, why: str) -> list[do.Effect]:
+    def _on_dial_failed(self, host: str, port: int, why: str) -> list[do.Effect]:
         """Handle a failed connection; the leader may not be listening yet."""
         self.tries += 1
-        unreachable = LeaderUnreachable(self.upstream_sid, host, port, self.tries, why)
-        if self.tries >= DIAL_TRIES:
-            closed_port = why in ("refused", "Connection refused")
-            lost = "refused" if closed_port else f"unreachable: {why}"
-            return [note(unreachable), *self._leader_lost(lost)]
-        delay_ms = REDIAL_MS * 4 ** (self.tries - 1)
-        return [note(unreachable), SetTimer("redial", delay_ms)]
+        unreachable_event = LeaderUnreachable(
+            self.upstream_sid, host, port, self.tries, why
+        )
+        if self.tries >= CONNECT_ATTEMPTS:
+            is_refused = why in ("refused", "Connection refused")
+            lost = "refused" if is_refused else f"unreachable: {why}"
+            return [note(unreachable_event), *self._on_leader_lost(lost)]
+        delay_ms = RECONNECT_DELAY_MS * 4 ** (self.tries - 1)
+        return [note(unreachable_event), SetTimer("redial", delay_ms)]
 
     def _receive(self, batch: Batch) -> list[do.Effect]:
         """Handle a batch of packets; a protocol violation logs and applies nothing."""
@@ -168,11 +171,11 @@ class Learner:
             case Phase.BROADCAST, PacketType.COMMIT if not self.observer:
                 return self._commit(batch)
             case Phase.BROADCAST, PacketType.COMMITANDACTIVATE if not self.observer:
-                return self._activate(batch)
+                return self._activate_config(batch)
             case Phase.BROADCAST, _:
-                return self._receive_other(batch)
-            case Phase.SYNCHRONIZATION, kind if kind in _WRITES:
-                batch = self._skip_snapshotted(batch)
+                return self._receive_control_packet(batch)
+            case Phase.SYNCHRONIZATION, kind if kind in _WRITE_PACKETS:
+                batch = self._skip_txns_in_snapshot(batch)
                 return self._synchronize(batch) if batch.pairs else []
             case Phase.SYNCHRONIZATION, _:
                 return self._synchronize(batch)
@@ -225,7 +228,7 @@ class Learner:
             case PacketType.PROPOSAL:
                 return self._collect(batch.pairs)
             case PacketType.COMMIT | PacketType.COMMITANDACTIVATE:
-                return self._commit_in_sync(batch)
+                return self._commit_during_sync(batch)
             case PacketType.INFORMANDACTIVATE:
                 return self._inform_and_activate(batch)
             case PacketType.INFORM:
@@ -233,23 +236,23 @@ class Learner:
             case PacketType.DIFF:
                 if self.history.needs_tree:
                     self.tree_zxid = 0  # we reported 0, and the leader is at 0 too
-                return [self._sync_received("DIFF", batch.zxid)]
+                return [self._on_sync_received("DIFF", batch.zxid)]
             case PacketType.TRUNC:
-                received = self._sync_received("TRUNC", batch.zxid)
+                received = self._on_sync_received("TRUNC", batch.zxid)
                 self.truncated_tail = self.history.cut(batch.zxid)
                 return [received, do.Truncate(batch.zxid)]
             case PacketType.SNAP:
-                return [self._sync_received("SNAP", batch.zxid)]
+                return [self._on_sync_received("SNAP", batch.zxid)]
             case PacketType.NEWLEADER:
                 return self._accept_history(batch)
             case PacketType.UPTODATE if self.accepted:
-                return self._up_to_date()
+                return self._on_up_to_date()
             case PacketType.PING | PacketType.SYNC | PacketType.REVALIDATE:
                 return []  # meant for a learner that is already serving
             case _:
                 raise ProtocolViolation(f"packet type {batch.type} while syncing")
 
-    def _skip_snapshotted(self, batch: Batch) -> Batch:
+    def _skip_txns_in_snapshot(self, batch: Batch) -> Batch:
         """Skip transactions already in the snapshot, which a Java leader resends."""
         if batch.zxid > self.tree_zxid:
             return batch
@@ -257,11 +260,11 @@ class Learner:
             pairs=[pair for pair in batch.pairs if pair[0] > self.tree_zxid]
         )
 
-    def _sync_received(self, mode: str, zxid: int) -> do.Effect:
+    def _on_sync_received(self, mode: str, zxid: int) -> do.Effect:
         self.last_received_zxid = 0
         return note(SyncReceived(mode, zxid, self.history.last_zxid))
 
-    def _tree_received(self, zxid: int) -> list[do.Effect]:
+    def _on_tree_received(self, zxid: int) -> list[do.Effect]:
         """Hold a received snapshot until NEWLEADER: see `_accept_history`."""
         self.silent_half_ticks = 0
         self.tree_zxid = zxid
@@ -277,15 +280,15 @@ class Learner:
             self.history.needs_tree = True  # the same DIFF would fail again
             raise ProtocolViolation("too many writes before NEWLEADER")
         self.pending += proposals
-        self.unlogged += proposals
+        self.unlogged_proposals += proposals
         return []
 
-    def _commit_in_sync(self, batch: Batch) -> list[do.Effect]:
+    def _commit_during_sync(self, batch: Batch) -> list[do.Effect]:
         if not self.accepted:
             self.committed += take_committed(self.pending, batch.pairs)
             return []
         if batch.type == PacketType.COMMITANDACTIVATE:
-            return self._activate(batch)
+            return self._activate_config(batch)
         return self._commit(batch)
 
     def _accept_history(self, packet: Batch) -> list[do.Effect]:
@@ -301,7 +304,7 @@ class Learner:
         self.accepted = True
         effects: list[do.Effect] = [
             note(NewLeaderReceived(self.epoch)),
-            *self.config.accept(packet.data, self.unlogged),
+            *self.config.accept(packet.data, self.unlogged_proposals),
         ]
         acks = [Batch.of(PacketType.ACK, packet.zxid)]
         if self.pending and not self.observer:
@@ -323,7 +326,7 @@ class Learner:
             steps[last_disk_step].append(do.Deliver(self.committed))
         for step in order:
             effects += steps[step]
-        self.unlogged = []
+        self.unlogged_proposals = []
         self.committed = []
         return effects
 
@@ -333,18 +336,18 @@ class Learner:
         if self.tree_zxid != -1:
             self.history.replace(self.tree_zxid)
             effects.append(do.AdoptTree(self.tree_zxid))
-        if self.unlogged:
-            effects.append(do.Append(self.unlogged))
-            self.history.last_zxid = last_in(self.unlogged)
+        if self.unlogged_proposals:
+            effects.append(do.Append(self.unlogged_proposals))
+            self.history.last_zxid = last_zxid_in(self.unlogged_proposals)
         return effects
 
-    def _up_to_date(self) -> list[do.Effect]:
+    def _on_up_to_date(self) -> list[do.Effect]:
         self.phase = Phase.BROADCAST
         effects = [
             note(UpToDate(self.epoch, self.leader)),
             self._send(Batch.of(PacketType.ACK, make_zxid(self.epoch, 0))),
             note(PhaseChanged(self.state, "broadcast", self.epoch)),
-            *self.config.use(self.pending, do.Serve(self.state, self.epoch)),
+            *self.config.on_up_to_date(self.pending, do.Serve(self.state, self.epoch)),
         ]
         return effects if self.observer else effects + self.observers.serve(self.epoch)
 
@@ -368,7 +371,7 @@ class Learner:
         """Handle INFORM: log and apply at once, since an observer sends no ACK."""
         if not self.accepted:
             commits = packet_per_zxid(PacketType.COMMIT, proposals)
-            return self._collect(proposals) + self._commit_in_sync(commits)
+            return self._collect(proposals) + self._commit_during_sync(commits)
         self.history.last_zxid = self._check_order(proposals)
         self.history.committed(proposals)
         return [do.Append(proposals), do.Deliver(proposals), do.SYNC]
@@ -378,9 +381,9 @@ class Learner:
         self.history.committed(proposals)
         return [do.Deliver(proposals), *self.observers.inform(proposals)]
 
-    def _activate(self, packet: Batch) -> list[do.Effect]:
+    def _activate_config(self, packet: Batch) -> list[do.Effect]:
         """Handle a committed reconfig, which may designate another leader."""
-        leader, _ = read_designation(packet)
+        leader, _ = read_designated_leader(packet)
         proposals = take_committed(self.pending, packet.pairs)
         self.history.committed(proposals)
         inform_effects = self.observers.activate(proposals[0], leader)
@@ -390,7 +393,7 @@ class Learner:
 
     def _inform_and_activate(self, packet: Batch) -> list[do.Effect]:
         """Handle INFORMANDACTIVATE: a reconfig's proposal and commit in one packet."""
-        leader, entry = read_designation(packet)
+        leader, entry = read_designated_leader(packet)
         inform_effects = self._inform([(packet.zxid, entry)])
         if not self.accepted:
             return inform_effects  # NEWLEADER will bring the configuration
@@ -404,7 +407,7 @@ class Learner:
         )
         return self.last_received_zxid
 
-    def _receive_other(self, batch: Batch) -> list[do.Effect]:
+    def _receive_control_packet(self, batch: Batch) -> list[do.Effect]:
         """Handle broadcast-phase packets other than proposals and commits."""
         match batch.type:
             case PacketType.PING:
@@ -427,7 +430,7 @@ class Learner:
         effects: list[do.Effect] = []
         for _, data in batch.pairs:
             if data:
-                effects += self._sessions_moved(list(unpack_touches(data)))
+                effects += self._on_sessions_moved(list(unpack_touches(data)))
         pings = [zxid for zxid, data in batch.pairs if not data]
         if pings:
             effects.append(do.Pong(pings[-1]))
@@ -443,15 +446,17 @@ class Learner:
         for _, data in batch.pairs:
             session, alive = unpack_revalidation(data)
             if alive and self.observers.recipients:
-                effects += self._sessions_moved([session])
+                effects += self._on_sessions_moved([session])
             effects.append(do.Revalidated(session, alive))
         return effects
 
-    def _sessions_moved(self, sessions: list[int]) -> list[do.Effect]:
+    def _on_sessions_moved(self, sessions: list[int]) -> list[do.Effect]:
         """Close the old connections of sessions, here and at our observers."""
         effects: list[do.Effect] = [do.SessionsMoved(sessions)]
         if self.observers.recipients:
-            effects.append(do.Send(self.observers.recipients, [moved_notice(sessions)]))
+            effects.append(
+                do.Send(self.observers.recipients, [sessions_moved_packet(sessions)])
+            )
         return effects
 
     # --- liveness -----------------------------------------------------------------
@@ -461,15 +466,15 @@ class Learner:
         self.half_ticks += 1
         self.silent_half_ticks += 1
         if self.rejection_reason:
-            return self._leader_lost(self.rejection_reason)
-        limit = self.limits.init_limit
+            return self._on_leader_lost(self.rejection_reason)
+        limit_ticks = self.limits.init_limit
         if self.accepted:
-            limit = self.limits.sync_limit
-        if self.silent_half_ticks > 2 * limit:
-            return self._leader_lost("silent")
+            limit_ticks = self.limits.sync_limit
+        if self.silent_half_ticks > 2 * limit_ticks:
+            return self._on_leader_lost("silent")
         return [SetTimer("tick", self.limits.tick_ms // 2), *self.observers.half_tick()]
 
-    def _leader_lost(self, why: str) -> list[do.Effect]:
+    def _on_leader_lost(self, why: str) -> list[do.Effect]:
         after_ms = self.half_ticks * self.limits.tick_ms // 2
         return [
             note(LeaderLost(self.upstream_sid, why, after_ms)),

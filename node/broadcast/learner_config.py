@@ -4,13 +4,13 @@ from collections.abc import Iterable
 
 from node.broadcast import effects as do
 from node.broadcast.history import Proposal
-from node.broadcast.reconfig import proposed, reconfigured
+from node.broadcast.reconfig import proposed, record_config
 from node.membership import Membership, new_config
 from node.quorum import Ensemble, read_ensemble
 from node.wire.errors import ProtocolViolation
 from node.wire.quorum import Batch
 
-DESIGNATION_BYTES = 8
+LEADER_SID_BYTES = 8
 
 
 class LearnerConfig:
@@ -30,7 +30,7 @@ class LearnerConfig:
         return self.membership.committed.version
 
     def accept(
-        self, text: bytes | None, unlogged: Iterable[Proposal]
+        self, text: bytes | None, unlogged_proposals: Iterable[Proposal]
     ) -> list[do.Effect]:
         """Parse and keep the configuration that NEWLEADER carries."""
         if not self.membership.dynamic or not text:
@@ -41,36 +41,38 @@ class LearnerConfig:
             raise ProtocolViolation(f"NEWLEADER's configuration: {error}") from None
         effects = []
         if config.version != self.membership.last_seen.version:
-            effects = reconfigured(self.membership, config, committed=False)
-        return effects + proposed(self.membership, unlogged)
+            effects = record_config(self.membership, config, committed=False)
+        return effects + proposed(self.membership, unlogged_proposals)
 
-    def use(self, pending: Iterable[Proposal], serve: do.Effect) -> list[do.Effect]:
+    def on_up_to_date(
+        self, pending: Iterable[Proposal], serve_effect: do.Effect
+    ) -> list[do.Effect]:
         """Activate NEWLEADER's config on UPTODATE, unless it changes our role.
 
         A Java leader may send an uncommitted config, which waits for its commit.
         """
         config = self.received
         if config is None or config.version <= self.version:
-            return [serve]
+            return [serve_effect]
         if any(zxid == config.version for zxid, _ in pending):
-            return [serve]
-        effects = reconfigured(self.membership, config, committed=True)
+            return [serve_effect]
+        effects = record_config(self.membership, config, committed=True)
         if self._changes_role(config):
             return [*effects, do.Abandon("role changed")]
-        return [*effects, serve]
+        return [*effects, serve_effect]
 
     def activate(
-        self, entry: bytes, designated: int, effects: list[do.Effect]
+        self, entry: bytes, designated_sid: int, effects: list[do.Effect]
     ) -> list[do.Effect]:
         """Activate a committed reconfig and follow the leader it designates."""
         config = new_config(entry)
         if config is None:
             raise ProtocolViolation("a malformed reconfig")
-        effects = [*reconfigured(self.membership, config, committed=True), *effects]
+        effects = [*record_config(self.membership, config, committed=True), *effects]
         if self._changes_role(config):
             return [*effects, do.Abandon("role changed")]
-        if designated != self.leader:
-            return [*effects, do.Abandon("handed over", designated)]
+        if designated_sid != self.leader:
+            return [*effects, do.Abandon("handed over", designated_sid)]
         return effects
 
     def _changes_role(self, config: Ensemble) -> bool:
@@ -81,10 +83,10 @@ class LearnerConfig:
         return self.observer != (self.membership.me in config.observers)
 
 
-def read_designation(packet: Batch) -> tuple[int, bytes]:
+def read_designated_leader(packet: Batch) -> tuple[int, bytes]:
     """Return the leader that a reconfig designates, and the remaining bytes."""
     data = packet.data or b""
-    if len(data) < DESIGNATION_BYTES:
+    if len(data) < LEADER_SID_BYTES:
         raise ProtocolViolation("a reconfig's commit that designates nobody")
-    designated = int.from_bytes(data[:DESIGNATION_BYTES], "big", signed=True)
-    return designated, data[DESIGNATION_BYTES:]
+    designated_sid = int.from_bytes(data[:LEADER_SID_BYTES], "big", signed=True)
+    return designated_sid, data[LEADER_SID_BYTES:]

@@ -46,44 +46,44 @@ class LearnerHandler:
     __slots__ = (
         "accepted_epoch",
         "acked",
-        "claimed_at",
+        "claim_half_tick",
         "deadline",
-        "from_log",
-        "last_packet_at",
+        "last_packet_half_tick",
         "last_zxid",
         "link",
-        "log_reads",
+        "log_read_count",
         "logged",
         "observer",
         "receiving_snap",
         "sid",
         "stage",
-        "synced_to",
-        "up_to_date_at",
+        "synced_zxid",
+        "txns_from_log",
+        "up_to_date_tick",
     )
 
     def __init__(self, link: int) -> None:
         self.link = link
         self.deadline = 0  # the tick at which it times out
-        self.last_packet_at = 0  # the half tick of its last packet
-        self.claimed_at = 0  # the half tick in which it claimed another link's sid
+        self.last_packet_half_tick = 0  # the half tick of its last packet
+        self.claim_half_tick = 0  # the half tick in which it claimed another link's sid
         self.stage = Stage.CONNECTED
-        self.sid: int = UNKNOWN
+        self.sid: int = UNKNOWN_SID
         self.observer = False
         self.accepted_epoch = 0
         self.last_zxid = 0
         # Transactions read from our log, starting at the learner's last zxid.
-        self.from_log: tuple[Proposal, ...] = ()
-        self.log_reads = 0
+        self.txns_from_log: tuple[Proposal, ...] = ()
+        self.log_read_count = 0
         self.receiving_snap = False  # our tree is being sent to it
-        self.synced_to = -1  # the last committed zxid that it got before NEWLEADER
+        self.synced_zxid = -1  # the last committed zxid that it got before NEWLEADER
         self.logged = -1  # the last zxid it acked while synchronizing
         self.acked = -1  # likewise, after it acked NEWLEADER; used for commits
-        self.up_to_date_at = 0  # the tick of its UPTODATE
+        self.up_to_date_tick = 0  # the tick of its UPTODATE
 
     def record_activity(self, half_tick: int, limits: Limits) -> None:
         """Record activity from the learner, restarting its current timeout."""
-        self.last_packet_at = half_tick
+        self.last_packet_half_tick = half_tick
         self.deadline = half_tick // 2 + limits.sync_limit
         if self.stage is not Stage.BROADCASTING:
             self.deadline += limits.init_limit
@@ -96,7 +96,7 @@ class LearnerHandler:
         self.stage = Stage.EPOCH_ACKED
         return int.from_bytes(packet.data, "big", signed=True)
 
-    def acks_newleader(self, acks: Batch, newleader: int) -> bool:
+    def acks_newleader(self, acks: Batch, newleader_zxid: int) -> bool:
         """Process the learner's ACKs; return whether one acknowledges NEWLEADER.
 
         A Java learner acks a DIFF's transactions as soon as they are on disk, which may
@@ -105,10 +105,10 @@ class LearnerHandler:
         self.logged = max(self.logged, highest_acked(acks))
         epochs = [zxid for zxid, _ in acks.pairs if not counter_of(zxid)]
         for zxid in epochs:
-            if zxid != newleader:
+            if zxid != newleader_zxid:
                 raise ProtocolViolation(
                     f"NEWLEADER ACK from sid: {self.sid} is from a different epoch -"
-                    f" current 0x{newleader:x} received 0x{zxid:x}"
+                    f" current 0x{newleader_zxid:x} received 0x{zxid:x}"
                 )
         return epochs != []
 
@@ -117,7 +117,7 @@ class LearnerHandler:
         return not self.observer and self.sid in quorum.voters
 
 
-UNKNOWN = -1
+UNKNOWN_SID = -1
 
 
 def highest_acked(acks: Batch) -> int:
@@ -133,13 +133,13 @@ def read_learner_info(
     learner: LearnerHandler,
     packet: Batch,
     membership: Membership,
-    accepted: int,
+    our_accepted_epoch: int,
 ) -> None:
     """Process a FOLLOWERINFO or OBSERVERINFO from another server.
 
     A non-member joins as a learner without a vote: it must be in sync before a reconfig
     or a rolling restart makes it a member.  Raises ProtocolViolation for an
-    acceptedEpoch implausibly far ahead of `accepted`: proposing a newer one would use
+    acceptedEpoch implausibly far ahead of ours: proposing a newer one would use
     up the epochs.
     """
     info = unpack_learner_info(packet.data)
@@ -151,8 +151,10 @@ def read_learner_info(
         raise ProtocolViolation(f"sid {sid} is not in the configuration")
     if membership.dynamic and info.config_version > membership.committed.version:
         raise ProtocolViolation(f"sid {sid} has a later configuration than we have")
-    if not 0 <= epoch <= accepted + EPOCHS_AHEAD_MAX:
-        raise ProtocolViolation(f"sid {sid} accepted epoch {epoch}, we {accepted}")
+    if not 0 <= epoch <= our_accepted_epoch + EPOCHS_AHEAD_MAX:
+        raise ProtocolViolation(
+            f"sid {sid} accepted epoch {epoch}, we {our_accepted_epoch}"
+        )
     learner.sid = sid
     learner.observer = packet.type == PacketType.OBSERVERINFO
     learner.accepted_epoch = epoch
@@ -165,25 +167,25 @@ def leader_info_packet(link: int, epoch: int) -> do.Effect:
     return do.Send((link,), [info])
 
 
-def same_sid_link(
-    learners: dict[int, LearnerHandler], learner: LearnerHandler, reached: Stage
+def find_same_sid_link(
+    learners: dict[int, LearnerHandler], learner: LearnerHandler, min_stage: Stage
 ) -> LearnerHandler | None:
     """Return another link with the same sid that has reached at least this stage."""
     for other in learners.values():
         has_same_sid = other.sid == learner.sid and other is not learner
-        if has_same_sid and other.stage >= reached:
+        if has_same_sid and other.stage >= min_stage:
             return other
     return None
 
 
-def successor(learners: dict[int, LearnerHandler], quorum: Majority) -> int:
-    """Return the voter with the longest log, to lead after us; UNKNOWN if none."""
+def choose_successor(learners: dict[int, LearnerHandler], quorum: Majority) -> int:
+    """Return the voter with the longest log, to lead next; UNKNOWN_SID if none."""
     ready = [
         (learner.acked, learner.sid)
         for learner in learners.values()
         if learner.stage is Stage.BROADCASTING and learner.votes(quorum)
     ]
-    return max(ready)[1] if ready else UNKNOWN
+    return max(ready)[1] if ready else UNKNOWN_SID
 
 
 def lost(
@@ -200,14 +202,14 @@ def lost(
     )
 
 
-def refused(learner: LearnerHandler, port_of: str, why: str) -> list[do.Effect]:
+def refusal_effects(learner: LearnerHandler, port_of: str, why: str) -> list[do.Effect]:
     """Return the event for a link closed before it was accepted as a learner."""
     if why in ("closed", "reset", "replaced"):
         return []
     return [note(PeerRefused(port_of, learner.sid, "", why))]
 
 
-def timed_out(
+def timed_out_learners(
     learners: dict[int, LearnerHandler], tick: int, overdue_zxid: int, since: int
 ) -> list[LearnerHandler]:
     """Return learners that have timed out or not acked the `overdue_zxid` zxid.
@@ -223,7 +225,7 @@ def timed_out(
             learner.stage is Stage.BROADCASTING
             and not learner.observer
             and learner.acked < overdue_zxid
-            and learner.up_to_date_at < since
+            and learner.up_to_date_tick < since
         )
     ]
 

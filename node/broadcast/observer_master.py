@@ -19,16 +19,16 @@ from node.broadcast.history import History, Proposal
 from node.broadcast.learner_handler import (
     LearnerHandler,
     Stage,
+    find_same_sid_link,
     leader_info_packet,
     lost,
     read_learner_info,
-    refused,
-    same_sid_link,
-    timed_out,
+    refusal_effects,
+    timed_out_learners,
 )
 from node.broadcast.limits import Limits
 from node.broadcast.reconfig import config_to_sync
-from node.broadcast.sync import sync_learner, tree_sent
+from node.broadcast.sync import finish_snap, sync_learner
 from node.effects import note
 from node.events import EpochAcked, LearnerJoined, LearnerSynced, NewLeaderAcked
 from node.membership import Membership
@@ -81,8 +81,8 @@ class ObserverMaster:
             case on.TreeProgressed(link) if link in self.handlers:
                 self.handlers[link].record_activity(self.half_ticks, self.limits)
             case on.TreeSent(link) if link in self.handlers:
-                return tree_sent(
-                    self.handlers[link], self.history, self._closing_packets()
+                return finish_snap(
+                    self.handlers[link], self.history, self._final_sync_packets()
                 )
             case on.LinkDown(link, why) if link in self.handlers:
                 return self._remove_learner(link, why)
@@ -119,7 +119,7 @@ class ObserverMaster:
         effects: list[do.Effect] = (
             [do.Send(serving_links, [ping])] if serving_links else []
         )
-        for observer in timed_out(self.handlers, self.half_ticks // 2, -1, 0):
+        for observer in timed_out_learners(self.handlers, self.half_ticks // 2, -1, 0):
             effects += [
                 do.CloseLink(observer.link),
                 *self._remove_learner(observer.link, "silent"),
@@ -138,10 +138,10 @@ class ObserverMaster:
                 return self._on_learner_info(observer, batch)
             case Stage.KNOWN, PacketType.ACKEPOCH:
                 epoch = observer.epoch_acked(batch)
-                acked = note(EpochAcked(observer.sid, epoch, batch.zxid))
-                return [acked, *self._synchronize(observer)]
+                acked_note = note(EpochAcked(observer.sid, epoch, batch.zxid))
+                return [acked_note, *self._synchronize(observer)]
             case Stage.SYNCHRONIZING, PacketType.ACK if not observer.receiving_snap:
-                return self._up_to_date(observer, batch)
+                return self._send_up_to_date(observer, batch)
             case _:
                 raise ProtocolViolation(
                     f"packet type {batch.type} from an observer that is"
@@ -171,13 +171,13 @@ class ObserverMaster:
             return []
         observer.stage = Stage.SYNCHRONIZING
         self._update_recipients()
-        return sync_learner(observer, self.history, self._closing_packets())
+        return sync_learner(observer, self.history, self._final_sync_packets())
 
-    def _closing_packets(self) -> list[Batch]:
+    def _final_sync_packets(self) -> list[Batch]:
         config = config_to_sync(self.membership, serving=True)
         return [Batch.of(PacketType.NEWLEADER, make_zxid(self.epoch, 0), config)]
 
-    def _up_to_date(self, observer: LearnerHandler, ack: Batch) -> list[do.Effect]:
+    def _send_up_to_date(self, observer: LearnerHandler, ack: Batch) -> list[do.Effect]:
         if ack.zxid != make_zxid(self.epoch, 0):
             raise ProtocolViolation(f"ACK of 0x{ack.zxid:x} instead of NEWLEADER")
         observer.stage = Stage.BROADCASTING
@@ -197,8 +197,8 @@ class ObserverMaster:
     def _remove_learner(self, link: int, why: str) -> list[do.Effect]:
         observer = self.handlers.pop(link)
         self._update_recipients()
-        if observer.stage < Stage.KNOWN or same_sid_link(
+        if observer.stage < Stage.KNOWN or find_same_sid_link(
             self.handlers, observer, Stage.KNOWN
         ):
-            return refused(observer, "observer master", why)
+            return refusal_effects(observer, "observer master", why)
         return [note(lost(observer, why, set(), self.membership.quorum))]

@@ -11,7 +11,7 @@ from node.quorum import Ensemble
 from node.zxid import make_zxid
 
 
-def reconfigured(
+def record_config(
     membership: Membership, config: Ensemble, *, committed: bool
 ) -> list[do.Effect]:
     """Record a proposed or committed configuration: persist it, then publish it."""
@@ -46,11 +46,11 @@ def proposed(membership: Membership, proposals: Iterable[Proposal]) -> list[do.E
     """
     effects: list[do.Effect] = []
     for config in new_configs(proposals):
-        effects += reconfigured(membership, config, committed=False)
+        effects += record_config(membership, config, committed=False)
     return effects
 
 
-def version_config(membership: Membership, epoch: int) -> list[do.Effect]:
+def assign_config_version(membership: Membership, epoch: int) -> list[do.Effect]:
     """Give a file-based configuration a version, so that it takes precedence.
 
     It must outrank a joining server's own member list, which was never active
@@ -59,14 +59,14 @@ def version_config(membership: Membership, epoch: int) -> list[do.Effect]:
     if not membership.dynamic or membership.last_seen.version:
         return []
     versioned_config = membership.committed.with_version(make_zxid(epoch, 0))
-    return reconfigured(membership, versioned_config, committed=False)
+    return record_config(membership, versioned_config, committed=False)
 
 
 def complete(membership: Membership) -> list[do.Effect]:
     """Activate the configuration sent with NEWLEADER, once both quorums have it."""
-    if not membership.in_flight:
+    if not membership.reconfig_pending:
         return []
-    return reconfigured(membership, membership.last_seen, committed=True)
+    return record_config(membership, membership.last_seen, committed=True)
 
 
 def config_to_sync(membership: Membership, *, serving: bool) -> bytes:

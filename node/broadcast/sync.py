@@ -14,7 +14,7 @@ from typing import NamedTuple
 
 from node import rules
 from node.broadcast import effects as do
-from node.broadcast.history import History, Proposal, last_in
+from node.broadcast.history import History, Proposal, last_zxid_in
 from node.broadcast.learner_handler import LearnerHandler
 from node.effects import note
 from node.events import SyncPlanned
@@ -25,7 +25,7 @@ from node.zxid import counter_of
 LOG_READS_MAX = 3
 
 
-class Plan(NamedTuple):
+class SyncPlan(NamedTuple):
     """A plan for synchronizing one learner: the mode and the missing transactions."""
 
     mode: str  # DIFF | TRUNC | SNAP
@@ -33,14 +33,14 @@ class Plan(NamedTuple):
     truncate_to: int = -1  # zxid, if TRUNC
     missing: tuple[Proposal, ...] = ()  # to send afterwards, committed
 
-    def opening(self, learner_last: int, newest: int) -> Batch:
+    def first_packet(self, learner_last: int, newest: int) -> Batch:
         """Return the packet that tells the learner the sync mode."""
         if self.mode == "TRUNC":
             return Batch.of(PacketType.TRUNC, self.truncate_to)
         if self.mode == "SNAP":
             return Batch.of(PacketType.SNAP, newest)
-        reached = last_in(self.missing) if self.missing else learner_last
-        return Batch.of(PacketType.DIFF, reached)
+        reached_zxid = last_zxid_in(self.missing) if self.missing else learner_last
+        return Batch.of(PacketType.DIFF, reached_zxid)
 
     def replay(self) -> list[Batch]:
         """Return the transactions that the learner lacks, each with its commit."""
@@ -52,38 +52,40 @@ class Plan(NamedTuple):
 
 
 def sync_learner(
-    learner: LearnerHandler, history: History, closing_packets: list[Batch]
+    learner: LearnerHandler, history: History, final_packets: list[Batch]
 ) -> list[do.Effect]:
-    """Send what the learner lacks, then `closing_packets`, which begins with NEWLEADER.
+    """Send what the learner lacks, then `final_packets`, which begins with NEWLEADER.
 
     The tree changes while it is sent, so a snapshot is complete only with the commits
-    made during the transfer. For a SNAP, `closing_packets` is therefore deferred: see
-    `tree_sent`.
+    made during the transfer. For a SNAP, `final_packets` is therefore deferred: see
+    `finish_snap`.
     """
-    plan = plan_sync(learner.last_zxid, history, learner.from_log)
-    learner.from_log = ()
-    learner.synced_to = history.committed_zxid
-    announcement = _announce(plan, learner, history)
+    plan = plan_sync(learner.last_zxid, history, learner.txns_from_log)
+    learner.txns_from_log = ()
+    learner.synced_zxid = history.committed_zxid
+    announcement = _announce_sync_mode(plan, learner, history)
     if plan.mode == "SNAP":
         learner.receiving_snap = True
         return [*announcement, do.SendTree(learner.link)]
-    return [*announcement, do.Send((learner.link,), [*plan.replay(), *closing_packets])]
+    return [*announcement, do.Send((learner.link,), [*plan.replay(), *final_packets])]
 
 
-def tree_sent(
-    learner: LearnerHandler, history: History, closing_packets: list[Batch]
+def finish_snap(
+    learner: LearnerHandler, history: History, final_packets: list[Batch]
 ) -> list[do.Effect]:
     """Finish a SNAP after the snapshot and all commits since its start are sent."""
     learner.receiving_snap = False
-    learner.synced_to = history.committed_zxid
-    return [do.Send((learner.link,), closing_packets)]
+    learner.synced_zxid = history.committed_zxid
+    return [do.Send((learner.link,), final_packets)]
 
 
-def _announce(plan: Plan, learner: LearnerHandler, history: History) -> list[do.Effect]:
+def _announce_sync_mode(
+    plan: SyncPlan, learner: LearnerHandler, history: History
+) -> list[do.Effect]:
     """Send the sync mode to the learner, and publish it as an event."""
     last = learner.last_zxid
     newest = history.committed_zxid
-    planned = SyncPlanned(
+    planned_event = SyncPlanned(
         learner.sid,
         plan.mode,
         plan.because,
@@ -92,7 +94,10 @@ def _announce(plan: Plan, learner: LearnerHandler, history: History) -> list[do.
         plan.truncate_to,
         len(plan.missing),
     )
-    return [note(planned), do.Send((learner.link,), [plan.opening(last, newest)])]
+    return [
+        note(planned_event),
+        do.Send((learner.link,), [plan.first_packet(last, newest)]),
+    ]
 
 
 def request_log_read(
@@ -104,36 +109,44 @@ def request_log_read(
     otherwise we cannot know that its history matches ours.  `durable` is the last zxid
     on our own disk.
     """
-    reached = last_in(learner.from_log) if learner.from_log else learner.last_zxid
-    is_before_window = counter_of(reached) and reached < history.window[0]
-    if history.sends_tree or not is_before_window or learner.log_reads == LOG_READS_MAX:
+    reached_zxid = (
+        last_zxid_in(learner.txns_from_log)
+        if learner.txns_from_log
+        else learner.last_zxid
+    )
+    is_before_window = counter_of(reached_zxid) and reached_zxid < history.window[0]
+    if (
+        history.force_snap_sync
+        or not is_before_window
+        or learner.log_read_count == LOG_READS_MAX
+    ):
         return []
-    learner.log_reads += 1
+    learner.log_read_count += 1
     newest = min(history.committed_zxid, durable)
-    return [do.ReadLog(learner.link, reached, newest)]
+    return [do.ReadLog(learner.link, reached_zxid, newest)]
 
 
-def log_read(learner: LearnerHandler, txns: Sequence[Proposal]) -> LearnerHandler:
+def store_log_txns(learner: LearnerHandler, txns: Sequence[Proposal]) -> LearnerHandler:
     """Store transactions read from the log for a learner; never retry the read."""
-    learner.from_log += tuple(txns[1:] if learner.from_log else txns)
+    learner.txns_from_log += tuple(txns[1:] if learner.txns_from_log else txns)
     if not txns:
-        learner.log_reads = LOG_READS_MAX
+        learner.log_read_count = LOG_READS_MAX
     return learner
 
 
 def plan_sync(
     learner_last: int, history: History, older_proposals: Sequence[Proposal] = ()
-) -> Plan:
+) -> SyncPlan:
     """Plan how a learner whose log ends with `learner_last` gets our history.
 
     `older_proposals` are transactions from our log, the learner's last one first.
     """
     oldest, newest = history.window
-    if history.sends_tree:
-        return Plan("SNAP", "forced")
-    from_log = bool(older_proposals) and last_in(older_proposals) >= oldest
+    if history.force_snap_sync:
+        return SyncPlan("SNAP", "forced")
+    from_log = bool(older_proposals) and last_zxid_in(older_proposals) >= oldest
     known = (
-        [*older_proposals, *history.after(last_in(older_proposals))]
+        [*older_proposals, *history.after(last_zxid_in(older_proposals))]
         if from_log
         else history.recent
     )
@@ -147,12 +160,14 @@ def plan_sync(
         mode = rules.sync_mode(learner_last, zxids)
     if mode == "SNAP":
         too_far_behind = learner_last < oldest
-        return Plan("SNAP", "too-far-behind" if too_far_behind else "other-epoch")
+        return SyncPlan("SNAP", "too-far-behind" if too_far_behind else "other-epoch")
     missing = tuple(txn for txn in known if txn[0] > learner_last)
     if mode == "TRUNC":
-        shared = max((zxid for zxid in zxids if zxid < learner_last), default=0)
-        missing = tuple(txn for txn in known if txn[0] > shared)
-        return Plan("TRUNC", "unknown-tail" if missing else "ahead", shared, missing)
+        common_zxid = max((zxid for zxid in zxids if zxid < learner_last), default=0)
+        missing = tuple(txn for txn in known if txn[0] > common_zxid)
+        return SyncPlan(
+            "TRUNC", "unknown-tail" if missing else "ahead", common_zxid, missing
+        )
     if from_log:
-        return Plan("DIFF", "in-log", missing=missing)
-    return Plan("DIFF", "behind" if missing else "same", missing=missing)
+        return SyncPlan("DIFF", "in-log", missing=missing)
+    return SyncPlan("DIFF", "behind" if missing else "same", missing=missing)

@@ -10,7 +10,7 @@ from typing import Any
 from node.clients.connection import Connection, Pending
 from node.clients.multi import operations
 from node.login_events import Audited
-from node.tree.apply import Applied
+from node.tree.apply import TxnResult
 from node.wire.client import (
     ACL,
     CreateRequest,
@@ -32,7 +32,7 @@ _OPERATIONS = {
     Op.SET_DATA: ("setData", SetDataRequest),
     Op.SET_ACL: ("setAcl", SetACLRequest),
 }
-_MODES = (
+_CREATE_MODES = (
     "persistent",
     "ephemeral",
     "persistent_sequential",
@@ -52,12 +52,12 @@ SUCCESS, FAILURE, INVOKED = "success", "failure", "invoked"
 
 
 def audit_events(
-    conn: Connection, request: Pending, applied: Applied
+    conn: Connection, request: Pending, applied: TxnResult
 ) -> Iterator[Audited]:
     """Return the audit events for a finished write."""
-    template = Audited(conn.session, ",".join(_users(conn.ids)), conn.ip)
+    template = Audited(conn.session, ",".join(_user_names(conn.ids)), conn.ip)
     if request.op == Op.RECONFIG:
-        yield template._replace(operation="reconfig", result=_result(applied))
+        yield template._replace(operation="reconfig", result=_audit_result(applied))
     elif request.op != Op.MULTI:
         yield from _operation_event(template, request.op, request.body, applied)
     elif applied.err or any(
@@ -70,7 +70,7 @@ def audit_events(
             yield from _operation_event(template, op, body, result)
 
 
-def session_end_events(user: str, applied: Applied) -> Iterator[Audited]:
+def session_end_events(user: str, applied: TxnResult) -> Iterator[Audited]:
     """Return audit events for the ephemeral nodes deleted with a session."""
     operation = "ephemeralZNodeDeletionOnSessionCloseOrExpire"
     for event_type, path, _ in applied.triggers:
@@ -79,40 +79,40 @@ def session_end_events(user: str, applied: Applied) -> Iterator[Audited]:
 
 
 def _operation_event(
-    template: Audited, op: int, body: bytes, applied: Applied
+    template: Audited, op: int, body: bytes, applied: TxnResult
 ) -> Iterator[Audited]:
     if op not in _OPERATIONS:
         return
-    operation, record = _OPERATIONS[op]
+    operation, record_type = _OPERATIONS[op]
     try:
-        parsed: Any = read(record, body, 0)[0]
+        parsed: Any = read(record_type, body, 0)[0]
     except MalformedRecord:
         return  # too malformed to audit
     mode = acl = ""
-    if isinstance(parsed, CreateRequest) and 0 <= parsed.flags < len(_MODES):
-        mode = _MODES[parsed.flags]
+    if isinstance(parsed, CreateRequest) and 0 <= parsed.flags < len(_CREATE_MODES):
+        mode = _CREATE_MODES[parsed.flags]
     if isinstance(parsed, SetACLRequest):
-        acl = "".join(map(_entry, parsed.acl))
+        acl = "".join(map(_format_acl_entry, parsed.acl))
     yield template._replace(
         operation=operation,
         znode=parsed.path if applied.err else applied.path,
         znode_type=mode,
         acl=acl,
-        result=_result(applied),
+        result=_audit_result(applied),
     )
 
 
-def _result(applied: Applied) -> str:
+def _audit_result(applied: TxnResult) -> str:
     return FAILURE if applied.err else SUCCESS
 
 
-def _users(ids: Iterable[Id]) -> Iterator[str]:
+def _user_names(ids: Iterable[Id]) -> Iterator[str]:
     for scheme, name in ids:
         if scheme != "super":
             yield name.partition(":")[0] if scheme == "digest" else name
 
 
-def _entry(entry: RequestedACL | ACL) -> str:
+def _format_acl_entry(entry: RequestedACL | ACL) -> str:
     perms = "".join(
         letter for perm, letter in _PERMISSION_LETTERS if entry.perms & perm
     )

@@ -10,7 +10,7 @@ from node.clients.connection import Connection
 from node.tree.acl import digest_id
 from node.wire.client import Id
 
-SUPER = Id("super", "")
+SUPER_ID = Id("super", "")
 IDS_MAX = 1000  # identities per client
 NAME_MAX = 500  # characters of a user's name and hash
 
@@ -24,17 +24,19 @@ class AuthSettings(NamedTuple):
     digest: str = "sha1"  # the hash algorithm of the digest scheme
     users: Mapping[str, str] | None = None  # passwords for SASL; None: no SASL here
     allow_failed_sasl: bool = False  # keep the connection after a failed SASL login
-    without_host: bool = False  # ada/here@HOME is known as ada@HOME
-    without_realm: bool = False  # … as ada/here
-    ensembles: frozenset[str] = frozenset()  # our ensemble's names; empty: any name
-    enforced: frozenset[str] = frozenset()  # clients must authenticate by one of these
+    strip_host: bool = False  # ada/here@HOME is known as ada@HOME
+    strip_realm: bool = False  # … as ada/here
+    # Our ensemble's names; empty: any name.
+    ensemble_names: frozenset[str] = frozenset()
+    # Clients must authenticate by one of these.
+    enforced_schemes: frozenset[str] = frozenset()
 
 
 def digest_identities(user_and_password: str, settings: AuthSettings) -> tuple[Id, ...]:
     """Return the identities a password proves: a user, and possibly the superuser."""
     identity = digest_id(user_and_password, settings.digest)
     is_super = bool(settings.super_digest) and identity.id == settings.super_digest
-    return (SUPER, identity) if is_super else (identity,)
+    return (SUPER_ID, identity) if is_super else (identity,)
 
 
 def authenticate(
@@ -66,11 +68,11 @@ def add_certificate_id(conn: Connection, name: str, settings: AuthSettings) -> N
 def log_in(conn: Connection, login: str, settings: AuthSettings) -> str:
     """Add a SASL user as an identity; return the name that ACLs use for it."""
     user = short_name(
-        login, host=not settings.without_host, realm=not settings.without_realm
+        login, host=not settings.strip_host, realm=not settings.strip_realm
     )
     add(conn, Id("sasl", user))
     if user in settings.super_users:
-        add(conn, SUPER)
+        add(conn, SUPER_ID)
     return user
 
 

@@ -4,7 +4,7 @@ A server that is paused, swapped out or blocked on a file receives no heartbeats
 requests none from its learners.  That silence says nothing about the clients.
 """
 
-LATE_MS = 50  # a timer may be this late on a server that is running
+TIMER_SLACK_MS = 50  # a timer may be this late on a server that is running
 
 
 class SessionClock:
@@ -14,12 +14,12 @@ class SessionClock:
         """The server calls `tick` every `period_ms`."""
         self.period_ms = period_ms
         self.stalled_ms = 0  # in total
-        self._due_ms: int | None = None  # the clock stops here until the next tick
+        self._stop_at_ms: int | None = None  # the clock stops here until the next tick
 
     def read(self, now_ms: int) -> int:
         """Convert a monotonic time to this clock's."""
-        if self._due_ms is not None:
-            now_ms = min(now_ms, self._due_ms)
+        if self._stop_at_ms is not None:
+            now_ms = min(now_ms, self._stop_at_ms)
         return now_ms - self.stalled_ms
 
     def tick(self, now_ms: int) -> None:
@@ -29,4 +29,4 @@ class SessionClock:
 
     def skip_to(self, now_ms: int) -> None:
         """Advance to `now_ms`, counting the whole gap even if it looks like a stall."""
-        self._due_ms = now_ms + self.period_ms + LATE_MS
+        self._stop_at_ms = now_ms + self.period_ms + TIMER_SLACK_MS

@@ -105,6 +105,7 @@ class Connection:
         "has_backlog",
         "ids",
         "ip",
+        "is_resuming",
         "largest_write",
         "last_cxid",
         "last_op",
@@ -117,7 +118,6 @@ class Connection:
         "pending",
         "recved",
         "reserved_bytes",
-        "resuming",
         "secure",
         "sends_read_only_flag",
         "sent",
@@ -153,7 +153,8 @@ class Connection:
         self.sends_read_only_flag = False  # the client knows the readOnly byte
         self.ids: tuple[Id, ...] = (Id("ip", self.ip),)
         self.pending: deque[Pending] = deque()
-        self.resuming = False  # the first sync in `pending` is ours, not the client's
+        # The first sync in `pending` is ours, not the client's.
+        self.is_resuming = False
         self.syncs_done = 0  # syncs the leader has answered but we have not
         # Bytes of a frame that is not complete: kept in pieces until it is.
         self.waiting: list[bytes] = []
@@ -177,8 +178,8 @@ class Connection:
     def update_back_pressure(self) -> None:
         """Stop taking requests while too many requests or reply bytes are queued."""
         self.paused |= len(self.pending) > PENDING_MAX
-        queued = self.unsent_bytes + self.reserved_bytes
-        self.has_backlog = queued > UNSENT_BYTES_HIGH and not self.closing
+        queued_bytes = self.unsent_bytes + self.reserved_bytes
+        self.has_backlog = queued_bytes > UNSENT_BYTES_HIGH and not self.closing
 
     def last_op_name(self) -> str:
         """Return the last operation as `cons` shows it."""

@@ -16,11 +16,11 @@ from node.clients.reads import event_frame
 from node.clients.state import TXN_OPS, ClientState
 from node.events import SessionClosed
 from node.service_events import SessionUpgraded
-from node.tree.apply import Applied, apply, reply_body
+from node.tree.apply import TxnResult, apply, reply_body
 from node.wire.client import (
     MULTI_END,
-    REPLY,
     REPLY_HEAD_BYTES,
+    REPLY_HEADER,
     Err,
     EventType,
     Op,
@@ -33,11 +33,11 @@ from node.wire.client import (
 from node.wire.jute import MalformedRecord, pack, read
 
 # In a multi, any create that returns a Stat is reported as create2.
-_SHOWN_TYPES = {Op.CREATE_CONTAINER: Op.CREATE2, Op.CREATE_TTL: Op.CREATE2}
+_REPLY_TYPES = {Op.CREATE_CONTAINER: Op.CREATE2, Op.CREATE_TTL: Op.CREATE2}
 
 _SESSION_TYPES = frozenset((Op.CREATE_SESSION, Op.CLOSE_SESSION))
 # The writes whose body begins with a path.
-_WITH_PATH = TXN_OPS - _SESSION_TYPES - {Op.MULTI, Op.RECONFIG}
+_OPS_WITH_PATH = TXN_OPS - _SESSION_TYPES - {Op.MULTI, Op.RECONFIG}
 
 _WATCH_METRICS = {
     EventType.NODE_CREATED: "node_created_watch_count",
@@ -51,15 +51,18 @@ class FinalProcessor:
     """Applies transactions and completes the requests they came from."""
 
     def __init__(
-        self, state: ClientState, handshaker: Handshaker, opened: Callable[[int], None]
+        self,
+        state: ClientState,
+        handshaker: Handshaker,
+        on_session_opened: Callable[[int], None],
     ) -> None:
-        """`opened` is called for each new session, on this server or another."""
+        """`on_session_opened` is called for each new session, on any server."""
         self.state = state
         self.handshaker = handshaker
-        self.opened = opened
+        self.opened = on_session_opened
         self.took_ms: list[int] = []  # latencies of the writes in this batch
 
-    def deliver(self, entries: Iterable[bytes], now_ms: int) -> list[Applied]:
+    def deliver(self, entries: Iterable[bytes], now_ms: int) -> list[TxnResult]:
         """Apply a batch of committed transactions; notify watchers, then reply."""
         state = self.state
         results = []
@@ -69,12 +72,12 @@ class FinalProcessor:
             applied = apply(tree, entry)
             results.append(applied)
             if watchers and applied.triggers:
-                self._notify(applied)
+                self._fire_watches(applied)
             conn = state.by_session.get(applied.session)
             if conn and conn.pending and _is_result_of(conn.pending[0], applied):
-                self._complete(conn, applied, now_ms)
+                self._complete_write(conn, applied, now_ms)
             if applied.type in _SESSION_TYPES:
-                self._session_changed(applied)
+                self._on_session_changed(applied)
             if state.throttled:
                 state.send_throttled()
         if self.took_ms:
@@ -85,13 +88,15 @@ class FinalProcessor:
 
     def sync_done(self) -> None:
         """Complete the oldest sync: the leader answers them in order."""
-        if self.state.syncs:
-            conn = self.state.syncs.popleft()
+        if self.state.awaiting_sync:
+            conn = self.state.awaiting_sync.popleft()
             conn.syncs_done += 1
-            self._drain(conn, self.state.now_ms)
+            self._answer_queued_reads(conn, self.state.now_ms)
             self.state.send_throttled()
 
-    def _complete(self, conn: Connection, applied: Applied, now_ms: int) -> None:
+    def _complete_write(
+        self, conn: Connection, applied: TxnResult, now_ms: int
+    ) -> None:
         """Answer a write, and the reads that were queued after it."""
         request = conn.pending.popleft()
         self.state.outstanding -= 1
@@ -103,20 +108,22 @@ class FinalProcessor:
                 self.took_ms.append(now_ms - request.at_ms)
                 conn.latency.add(now_ms - request.at_ms)
             return
-        if (applied.err or applied.results) and _refused_as_moved(applied):
+        if (applied.err or applied.results) and _is_session_moved(applied):
             # The session has moved to another server, so this connection must
             # send nothing more to its client (ZOOKEEPER-710).
             self.state.close(conn, "moved")
             return
         took_ms = now_ms - request.at_ms
         self.took_ms.append(took_ms)
-        self.state.replied(conn, write_reply(request, applied), applied.zxid, took_ms)
+        self.state.queue_reply(
+            conn, write_reply(request, applied), applied.zxid, took_ms
+        )
         if self.state.settings.audit_user:
             self.state.notes.extend(audit_events(conn, request, applied))
         if conn.pending and (conn.paused or conn.pending[0].op not in TXN_OPS):
-            self._drain(conn, now_ms)
+            self._answer_queued_reads(conn, now_ms)
 
-    def _drain(self, conn: Connection, now_ms: int) -> None:
+    def _answer_queued_reads(self, conn: Connection, now_ms: int) -> None:
         """Answer the reads queued ahead of the connection's next write."""
         pending = conn.pending
         while pending and not conn.closing and pending[0].op not in TXN_OPS:
@@ -124,7 +131,7 @@ class FinalProcessor:
                 if not conn.syncs_done:
                     break
                 self._answer_sync(conn, pending.popleft(), now_ms)
-            elif took_ms := self.state.reads.answer_plain(conn, now_ms):
+            elif took_ms := self.state.reads.answer_simple_reads(conn, now_ms):
                 self.state.count_reads(conn, took_ms)
             else:
                 self.state.answer(conn, pending.popleft(), now_ms)
@@ -135,8 +142,8 @@ class FinalProcessor:
     def _answer_sync(self, conn: Connection, request: Pending, now_ms: int) -> None:
         conn.syncs_done -= 1
         self.state.outstanding -= 1
-        if conn.resuming:
-            conn.resuming = False
+        if conn.is_resuming:
+            conn.is_resuming = False
             return
         zxid = self.state.tree.processed_zxid
         try:
@@ -145,9 +152,9 @@ class FinalProcessor:
         except MalformedRecord:
             frame = reply(request.xid, zxid, Err.MARSHALLING)
         self.state.latency.add(now_ms - request.at_ms)
-        self.state.replied(conn, frame, zxid, now_ms - request.at_ms)
+        self.state.queue_reply(conn, frame, zxid, now_ms - request.at_ms)
 
-    def _notify(self, applied: Applied) -> None:
+    def _fire_watches(self, applied: TxnResult) -> None:
         """Queue a transaction's watch events for clients allowed to read the node."""
         state = self.state
         for event_type, path, acl in applied.triggers:
@@ -160,15 +167,15 @@ class FinalProcessor:
                 if allowed and not conn.closing:
                     state.put(conn, frame)
 
-    def _session_changed(self, applied: Applied) -> None:
+    def _on_session_changed(self, applied: TxnResult) -> None:
         """Handle a session that was opened or closed, here or at another server."""
         if applied.type == Op.CLOSE_SESSION:
-            self._session_closed(applied)
+            self._on_session_closed(applied)
         else:
-            self.state.upgrading.discard(applied.session)
+            self.state.upgrading_sessions.discard(applied.session)
             self.opened(applied.session)
 
-    def _session_closed(self, applied: Applied) -> None:
+    def _on_session_closed(self, applied: TxnResult) -> None:
         """Close an ended session's connection, if it is on this server."""
         state = self.state
         if user := state.settings.audit_user:
@@ -181,7 +188,7 @@ class FinalProcessor:
             state.close(conn)
 
 
-def _is_result_of(request: Pending, applied: Applied) -> bool:
+def _is_result_of(request: Pending, applied: TxnResult) -> bool:
     """Return whether a transaction of a session can be the result of this request.
 
     A Java leader does not tell us when a session moves, so the transaction may come
@@ -193,30 +200,30 @@ def _is_result_of(request: Pending, applied: Applied) -> bool:
         return False
     if applied.type != op:
         return applied.type == Op.ERROR
-    if op not in _WITH_PATH or not applied.path:
+    if op not in _OPS_WITH_PATH or not applied.path:
         return True
     path = body[4 : 4 + int.from_bytes(body[:4])].decode("utf-8", "replace")
     return applied.path.startswith(path)  # a sequential node's name is longer
 
 
-def _refused_as_moved(applied: Applied) -> bool:
+def _is_session_moved(applied: TxnResult) -> bool:
     """Return whether the leader refused a write because its session has moved."""
     results = [applied, *(applied.results or ())]  # Java refuses a multi's operations
     return any(result.err == Err.SESSION_MOVED for result in results)
 
 
-def write_reply(request: Pending, applied: Applied) -> bytes:
+def write_reply(request: Pending, applied: TxnResult) -> bytes:
     """Return the framed reply to a write; its zxid is the write's own."""
     body = b""
     if applied.results is not None:
-        body = _results(applied.results, request.body)
+        body = _pack_multi_results(applied.results, request.body)
     elif not applied.err:
         body = reply_body(applied)
     size = REPLY_HEAD_BYTES + len(body)
-    return REPLY.pack(size, request.xid, applied.zxid, applied.err) + body
+    return REPLY_HEADER.pack(size, request.xid, applied.zxid, applied.err) + body
 
 
-def _results(results: list[Applied], request: bytes) -> bytes:
+def _pack_multi_results(results: list[TxnResult], request: bytes) -> bytes:
     """Return a multi's results; if it was refused, each operation's error.
 
     A create2 is logged as a plain create, because ZooKeeper 3.8.0 cannot read it in a
@@ -231,6 +238,6 @@ def _results(results: list[Applied], request: bytes) -> bytes:
         if result.type == Op.CREATE and requested_type == Op.CREATE2:
             parts.append(multi_result(Op.CREATE2, result.body + result.stat))
         else:
-            shown = _SHOWN_TYPES.get(result.type, result.type)
+            shown = _REPLY_TYPES.get(result.type, result.type)
             parts.append(multi_result(shown, result.body))
     return b"".join([*parts, MULTI_END])

@@ -70,12 +70,12 @@ class Handshaker:
         if alive or state.local.touch(conn.session, conn.timeout_ms, state.now_ms):
             self.opened(conn, reattached=True)
             if not state.read_only:
-                self._catch_up(conn)
+                self._await_earlier_writes(conn)
             return
         del state.by_session[conn.session]
         self._refuse(conn, conn.session, "expired", expired_response(conn))
 
-    def _catch_up(self, conn: Connection) -> None:
+    def _await_earlier_writes(self, conn: Connection) -> None:
         """Make a resumed session wait for the writes of its earlier connections.
 
         Before revalidating the session, the leader proposed all its earlier writes, and
@@ -83,7 +83,7 @@ class Handshaker:
         tree. Otherwise a read could overtake such a write, or the write could be
         mistaken for a new request with the same xid (kazoo restarts its xids).
         """
-        conn.resuming = True
+        conn.is_resuming = True
         sync = Pending(0, Op.SYNC, ustring_bytes("/"), self.state.now_ms)
         self.state.submit(conn, sync)
 
@@ -110,8 +110,8 @@ class Handshaker:
         state.measures.counters["connection_request_count"] += 1
         conn.sends_read_only_flag = request.read_only is not None
         is_renewal = request.session != 0
-        local = settings.local_sessions
-        if not self._bucket.take(now_ms, is_renewal=is_renewal, local=local):
+        is_local = settings.local_sessions
+        if not self._bucket.take(now_ms, is_renewal=is_renewal, local=is_local):
             self._refuse(conn, request.session, "throttled")
             return
         if state.read_only and not request.read_only:
@@ -166,8 +166,8 @@ class Handshaker:
             self.opened(conn, reattached=False)
             state.notes.append(SessionKept(conn.session))
             return
-        timeout = INT.pack(conn.timeout_ms)
-        state.submit(conn, Pending(0, Op.CREATE_SESSION, timeout, now_ms))
+        timeout_bytes = INT.pack(conn.timeout_ms)
+        state.submit(conn, Pending(0, Op.CREATE_SESSION, timeout_bytes, now_ms))
 
     def _refuse(
         self, conn: Connection, session: int, why: str, response: bytes = b""
@@ -181,12 +181,14 @@ class Handshaker:
 def connect_response(conn: Connection, *, read_only: bool = False) -> bytes:
     """Return the framed ConnectResponse for an open session."""
     password = password_of(conn.session)
-    flag = read_only if conn.sends_read_only_flag else None
-    answer = ConnectResponse(0, conn.timeout_ms, conn.session, password, flag)
+    read_only_flag = read_only if conn.sends_read_only_flag else None
+    answer = ConnectResponse(0, conn.timeout_ms, conn.session, password, read_only_flag)
     return frame(pack_connect_response(answer))
 
 
 def expired_response(conn: Connection) -> bytes:
     """Return the framed ConnectResponse for an expired session."""
-    flag = False if conn.sends_read_only_flag else None
-    return frame(pack_connect_response(ConnectResponse(0, 0, 0, NO_PASSWORD, flag)))
+    read_only_flag = False if conn.sends_read_only_flag else None
+    return frame(
+        pack_connect_response(ConnectResponse(0, 0, 0, NO_PASSWORD, read_only_flag))
+    )

@@ -15,7 +15,7 @@ from node.wire.client import AuthPacket, Err, Op, reply
 from node.wire.jute import MalformedRecord, buffer_bytes, read, read_buffer
 
 SASL_URI = ("zookeeper", "zk-sasl-md5")  # every ZooKeeper client expects these
-NO_LOGIN_NEEDED = frozenset((Op.AUTH, Op.SASL))
+OPS_WITHOUT_LOGIN = frozenset((Op.AUTH, Op.SASL))
 
 
 class Logins:
@@ -31,13 +31,13 @@ class Logins:
 
     def may_forward(self, conn: Connection) -> bool:
         """Return whether this client is authenticated enough to be served."""
-        enforced = self.settings.enforced
-        return not enforced or any(identity.scheme in enforced for identity in conn.ids)
+        schemes = self.settings.enforced_schemes
+        return not schemes or any(identity.scheme in schemes for identity in conn.ids)
 
     def reject_unauthenticated(self, conn: Connection, request: Pending) -> None:
         """Reply that a login is required, and close the connection."""
-        required_schemes = ",".join(sorted(self.settings.enforced))
-        self._note_refused(conn, required_schemes, "", "not-logged-in")
+        required_schemes = ",".join(sorted(self.settings.enforced_schemes))
+        self._report_refusal(conn, required_schemes, "", "not-logged-in")
         self.state.put(conn, reply(request.xid, 0, Err.LOGIN_REQUIRED))
         self.state.close(conn, "login-refused")
 
@@ -60,7 +60,7 @@ class Logins:
         scheme = packet.scheme or ""
         if scheme == "ensemble" and not self._is_our_ensemble(packet.auth):
             # No reply: the client should try another server.
-            self._note_refused(conn, scheme, "", "other-ensemble")
+            self._report_refusal(conn, scheme, "", "other-ensemble")
             self.state.close(conn, "login-refused")
         elif scheme in self.state.tree.acls.rules.schemes and (
             scheme == "ensemble"
@@ -69,12 +69,12 @@ class Logins:
             self.state.put(conn, reply(request.xid, 0, Err.OK))
         else:
             shown = scheme.partition(":")[0]  # `user:password` in the wrong argument
-            self._note_refused(conn, shown, "", "unknown-scheme")
+            self._report_refusal(conn, shown, "", "unknown-scheme")
             self.state.put(conn, reply(request.xid, 0, Err.AUTH_FAILED))
             self.state.close(conn, "login-refused")
 
     def _is_our_ensemble(self, name: bytes | None) -> bool:
-        known = self.settings.ensembles
+        known = self.settings.ensemble_names
         return not name or not known or name.decode("utf-8", "replace") in known
 
     # --- SASL ---------------------------------------------------------------------
@@ -108,8 +108,8 @@ class Logins:
     def _refuse(
         self, conn: Connection, request: Pending, refused: LoginRefused
     ) -> None:
-        self._note_refused(conn, "sasl", refused.user, refused.why)
-        required = "sasl" in self.settings.enforced
+        self._report_refusal(conn, "sasl", refused.user, refused.why)
+        required = "sasl" in self.settings.enforced_schemes
         empty_token = buffer_bytes(None)
         if self.settings.allow_failed_sasl and not required:
             self.state.put(conn, reply(request.xid, 0, Err.OK, empty_token))
@@ -118,7 +118,9 @@ class Logins:
         self.state.put(conn, reply(request.xid, 0, err, empty_token))
         self.state.close(conn, "login-refused")
 
-    def _note_refused(self, conn: Connection, scheme: str, user: str, why: str) -> None:
+    def _report_refusal(
+        self, conn: Connection, scheme: str, user: str, why: str
+    ) -> None:
         self.state.measures.counters["auth_failed_count"] += 1
         event = ClientLoginRefused(conn.session, conn.address, scheme, user, why)
         self.state.notes.append(event)

@@ -34,7 +34,7 @@ class Change:
         self.size = 0  # bytes of data
 
 
-def _change_from(zxid: int, node: Change | Znode) -> Change:
+def _new_change(zxid: int, node: Change | Znode) -> Change:
     """Return a new Change that starts from an existing node."""
     change = Change(zxid, node.owner, node.acl)
     change.version = node.version
@@ -50,24 +50,24 @@ class OutstandingChanges:
 
     def __init__(self, tree: Tree) -> None:
         self.tree = tree
-        self._latest: dict[str, Change] = {}
-        self._undo: list[tuple[str, Change | None]] | None = None  # in a multi
+        self._latest_by_path: dict[str, Change] = {}
+        self._undo_log: list[tuple[str, Change | None]] | None = None  # in a multi
 
     def at(self, path: str) -> Change | Znode | None:
         """Return a node with outstanding changes applied; None if it will not exist."""
-        change = self._latest.get(path)
+        change = self._latest_by_path.get(path)
         if change is not None:
             return change if change.exists else None
         return self.tree.nodes.get(path)
 
     def paths(self) -> KeysView[str]:
         """Return the paths of all nodes with an outstanding change."""
-        return self._latest.keys()
+        return self._latest_by_path.keys()
 
     def ephemerals_of(self, session: int) -> list[str]:
         """Return the paths of the nodes that will be deleted with a session."""
         paths = dict(self.tree.ephemerals.get(session, {}))
-        for path, change in self._latest.items():
+        for path, change in self._latest_by_path.items():
             if not change.exists:
                 paths.pop(path, None)
             elif change.owner == session:
@@ -76,12 +76,12 @@ class OutstandingChanges:
 
     def edit(self, path: str, zxid: int) -> Change:
         """Return the pending state of an existing node, to be modified by `zxid`."""
-        change = self._latest.get(path)
+        change = self._latest_by_path.get(path)
         if change is None:
-            change = _change_from(zxid, self.tree.nodes[path])
+            change = _new_change(zxid, self.tree.nodes[path])
             self._replace(path, change)
-        elif self._undo is not None:
-            change = _change_from(zxid, change)
+        elif self._undo_log is not None:
+            change = _new_change(zxid, change)
             self._replace(path, change)
         change.zxid = zxid
         return change
@@ -112,46 +112,48 @@ class OutstandingChanges:
 
     def committed(self, zxid: int) -> None:
         """Drop the changes up to `zxid`, which have been applied to the tree."""
-        latest = self._latest.items()
-        self._latest = {path: change for path, change in latest if change.zxid > zxid}
+        latest = self._latest_by_path.items()
+        self._latest_by_path = {
+            path: change for path, change in latest if change.zxid > zxid
+        }
 
     def forget(self) -> None:
         """Drop all changes: transactions in flight may never commit."""
-        self._latest.clear()
+        self._latest_by_path.clear()
 
     def begin(self) -> None:
         """Start an undo log, so that a failed multi can be rolled back."""
-        self._undo = []
+        self._undo_log = []
 
     def keep(self) -> None:
         """Commit the changes since `begin`, discarding the undo log."""
-        self._undo = None
+        self._undo_log = None
 
     def undo(self) -> None:
         """Undo the changes since `begin`."""
-        while self._undo:
-            path, change = self._undo.pop()
+        while self._undo_log:
+            path, change = self._undo_log.pop()
             if change is None:
-                del self._latest[path]
+                del self._latest_by_path[path]
             else:
-                self._latest[path] = change
+                self._latest_by_path[path] = change
 
     def _replace(self, path: str, change: Change) -> None:
-        if self._undo is not None:
-            self._undo.append((path, self._latest.get(path)))
-        self._latest[path] = change
+        if self._undo_log is not None:
+            self._undo_log.append((path, self._latest_by_path.get(path)))
+        self._latest_by_path[path] = change
 
 
-def child_count(known: Change | Znode) -> int:
+def child_count(node: Change | Znode) -> int:
     """Return a node's child count, including outstanding changes."""
-    if isinstance(known, Change):
-        return known.child_count
-    return len(known.children or ())
+    if isinstance(node, Change):
+        return node.child_count
+    return len(node.children or ())
 
 
-def data_bytes(known: Change | Znode) -> int:
+def data_bytes(node: Change | Znode) -> int:
     """Return a node's data size, including outstanding changes."""
-    return known.size if isinstance(known, Change) else len(known.data or b"")
+    return node.size if isinstance(node, Change) else len(node.data or b"")
 
 
 def wrap_int32(number: int) -> int:

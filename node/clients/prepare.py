@@ -30,11 +30,11 @@ from node.tree.znodes import (
     CONFIG_PATH,
     CONTAINER_OWNER,
     RESERVED_PATHS,
-    TTL_MARK,
     TTL_MAX_MS,
+    TTL_OWNER_BASE,
     Tree,
     Znode,
-    is_session,
+    is_session_owner,
     parent_of,
 )
 from node.wire import limits
@@ -84,7 +84,7 @@ class Preparer:
         self.ttl_nodes = ttl_nodes  # extendedTypesEnabled
         self.reconfig = reconfig  # None: standalone, or in a test
         self.enforce_quota = enforce_quota
-        self.excesses: list[quotas.Excess] = []  # for the owner to empty
+        self.excesses: list[quotas.QuotaViolation] = []  # for the owner to empty
         self._outstanding = OutstandingChanges(tree)
         self._session_err = Err.OK  # of the request that is being prepared
         self._handlers: dict[int, Callable[[Request, int], Outcome]] = {
@@ -184,8 +184,8 @@ class Preparer:
 
     def _create(self, request: Request, zxid: int) -> Outcome:
         body = request.body
-        raw_path, data_at = read_buffer(body, 0)
-        data, at = read_buffer(body, data_at)
+        raw_path, data_offset = read_buffer(body, 0)
+        data, at = read_buffer(body, data_offset)
         size = len(data or b"")
         acl_end = skip_acl(body, at)
         (flags,) = _unpack_int(body, acl_end)
@@ -203,21 +203,21 @@ class Preparer:
         if "/" not in path or "\0" in path:
             raise Refused(Err.BAD_ARGUMENTS)
         acl = self._normalized_acl(body[at:acl_end], request)
-        parent = self._parent(path, Perm.CREATE, request)
-        path_field = body[:data_at]
+        parent = self._accessible_parent(path, Perm.CREATE, request)
+        path_field = body[:data_offset]
         if flags in SEQUENTIAL_FLAGS:
             path += f"{parent.cversion:010d}"
             path_field = ustring_bytes(path)
-        self._check_new(path, parent)
+        self._check_can_create(path, parent)
         if self.enforce_quota:
             self._check_quota(path, 1, size)
         owner = request.session if ephemeral else 0
         if request.op == Op.CREATE_CONTAINER:
             owner = CONTAINER_OWNER
         elif with_ttl:
-            owner = TTL_MARK + ttl_ms
+            owner = TTL_OWNER_BASE + ttl_ms
         cversion = INT.pack(self._outstanding.create(path, zxid, owner, acl, size))
-        record = path_field + body[data_at:at] + acl
+        record = path_field + body[data_offset:at] + acl
         if with_ttl:
             return request.op, record + cversion + LONG.pack(ttl_ms)
         if request.op != Op.CREATE_CONTAINER:
@@ -233,18 +233,18 @@ class Preparer:
             raise Refused(Err.BAD_ARGUMENTS)
 
     def _delete(self, request: Request, zxid: int) -> Outcome:
-        parsed = read(DeleteRequest, request.body, 0)[0]
+        parsed_request = read(DeleteRequest, request.body, 0)[0]
         self._check_session()
-        path = parsed.path
+        path = parsed_request.path
         if path is None:
             raise MalformedRecord("delete without a path")
         if "/" not in path or "\0" in path or path in RESERVED_PATHS:
             raise Refused(Err.BAD_ARGUMENTS)
-        self._parent(path, Perm.DELETE, request)
+        self._accessible_parent(path, Perm.DELETE, request)
         known = self._outstanding.at(path)
         if known is None:
             raise Refused(Err.NO_NODE)
-        _next_version(known.version, parsed.version)
+        _next_version(known.version, parsed_request.version)
         if child_count(known):
             raise Refused(Err.NOT_EMPTY)
         self._outstanding.remove(path, zxid)
@@ -260,31 +260,31 @@ class Preparer:
             raise _no_node_error(path)
         if child_count(known):
             raise Refused(Err.NOT_EMPTY)
-        if not known.owner or is_session(known.owner):
+        if not known.owner or is_session_owner(known.owner):
             raise Refused(Err.BAD_VERSION)
         self._outstanding.remove(path, zxid)
         return Op.DELETE_CONTAINER, ustring_bytes(path)
 
     def _set_acl(self, request: Request, zxid: int) -> Outcome:
-        parsed = read(SetACLRequest, request.body, 0)[0]
+        parsed_request = read(SetACLRequest, request.body, 0)[0]
         self._check_session()
-        path = parsed.path or ""
+        path = parsed_request.path or ""
         if not is_valid(path):
             raise Refused(Err.BAD_ARGUMENTS)
-        acl = self._normalized_acl(pack(RequestedAclList(parsed.acl)), request)
+        acl = self._normalized_acl(pack(RequestedAclList(parsed_request.acl)), request)
         known = self._accessible_node(path, Perm.ADMIN, request)
-        version = _next_version(known.aversion, parsed.version)
+        version = _next_version(known.aversion, parsed_request.version)
         change = self._outstanding.edit(path, zxid)
         change.aversion = version
         change.acl = self._outstanding.number(acl)
         return Op.SET_ACL, ustring_bytes(path) + acl + INT.pack(version)
 
     def _check(self, request: Request, _zxid: int) -> Outcome:
-        parsed = read(CheckVersionRequest, request.body, 0)[0]
+        parsed_request = read(CheckVersionRequest, request.body, 0)[0]
         self._check_session()
-        path = parsed.path or ""
+        path = parsed_request.path or ""
         known = self._accessible_node(path, Perm.READ, request)
-        version = _next_version(known.version, parsed.version)
+        version = _next_version(known.version, parsed_request.version)
         return Op.CHECK, ustring_bytes(path) + INT.pack(version)
 
     def _multi(self, request: Request, zxid: int) -> Outcome:
@@ -374,7 +374,9 @@ class Preparer:
             raise Refused(Err.NO_AUTH)
         return known
 
-    def _parent(self, path: str, perm: int, request: Request) -> Change | Znode:
+    def _accessible_parent(
+        self, path: str, perm: int, request: Request
+    ) -> Change | Znode:
         """Return a node's parent, if that exists and the request has `perm` on it."""
         parent = self._outstanding.at(parent_of(path))
         if parent is None:
@@ -392,12 +394,12 @@ class Preparer:
             if excess.hard:
                 raise Refused(Err.QUOTA_EXCEEDED)
 
-    def _check_new(self, path: str, parent: Change | Znode) -> None:
+    def _check_can_create(self, path: str, parent: Change | Znode) -> None:
         if not is_valid(path):
             raise Refused(Err.BAD_ARGUMENTS)
         if self._outstanding.at(path) is not None:
             raise Refused(Err.NODE_EXISTS)
-        if parent.owner and is_session(parent.owner):
+        if parent.owner and is_session_owner(parent.owner):
             raise Refused(Err.NO_CHILDREN_FOR_EPHEMERALS)
 
     def _normalized_acl(self, raw: bytes, request: Request) -> bytes:

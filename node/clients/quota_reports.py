@@ -5,7 +5,7 @@ ZooKeeper's ZooKeeperServer.
 """
 
 from node.service_events import QuotaExceeded
-from node.tree.quotas import Excess
+from node.tree.quotas import QuotaViolation
 
 
 class QuotaReporter:
@@ -14,7 +14,7 @@ class QuotaReporter:
     def __init__(self) -> None:
         self._waiting: dict[tuple[str, str], QuotaExceeded | None] = {}
 
-    def add(self, excess: Excess) -> QuotaExceeded | None:
+    def add(self, excess: QuotaViolation) -> QuotaExceeded | None:
         """Record a violation; return its report if that is due immediately."""
         key = excess.path, excess.what
         if key not in self._waiting:

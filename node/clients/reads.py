@@ -17,8 +17,8 @@ from node.tree.znodes import Tree, Znode
 from node.wire.client import (
     MULTI_END,
     MULTI_HEADER,
-    REPLY,
     REPLY_HEAD_BYTES,
+    REPLY_HEADER,
     AddWatchRequest,
     CheckWatchesRequest,
     ClientInfo,
@@ -48,14 +48,14 @@ from node.wire.jute import (
 SYNC_CONNECTED = 3
 _Paths = tuple[str, ...] | None
 MULTI_READ_MAX = 16 << 20  # bytes of one answer: no client accepts a larger one
-_PLAIN_READS = frozenset((Op.GET_DATA, Op.EXISTS))
-_unpack_int, _pack_size, _pack_reply = INT.unpack_from, INT.pack, REPLY.pack
+_SIMPLE_READ_OPS = frozenset((Op.GET_DATA, Op.EXISTS))
+_unpack_int, _pack_size, _pack_reply = INT.unpack_from, INT.pack, REPLY_HEADER.pack
 
 
 def event_frame(event_type: int, path: str, zxid: int) -> bytes:
     """Return the framed watch event for a client."""
     body = pack(WatcherEvent(event_type, SYNC_CONNECTED, path))
-    return REPLY.pack(REPLY_HEAD_BYTES + len(body), Xid.EVENT, zxid, 0) + body
+    return REPLY_HEADER.pack(REPLY_HEAD_BYTES + len(body), Xid.EVENT, zxid, 0) + body
 
 
 class Reads:
@@ -64,7 +64,7 @@ class Reads:
     def __init__(self, tree: Tree, watches: Watches[Connection]) -> None:
         self.tree = tree
         self.watches = watches
-        self._answers: dict[int, Callable[[Connection, bytes], bytes]] = {
+        self._handlers: dict[int, Callable[[Connection, bytes], bytes]] = {
             Op.GET_DATA: self._get_data,
             Op.EXISTS: self._exists,
             Op.GET_CHILDREN: self._get_children,
@@ -84,16 +84,16 @@ class Reads:
 
     def supports(self, op: int) -> bool:
         """Return whether this class handles the given request type."""
-        return op in self._answers
+        return op in self._handlers
 
     def answer(self, conn: Connection, op: int, body: bytes) -> bytes:
         """Return the body of the reply; raises Refused with the error instead."""
         try:
-            return self._answers[op](conn, body)
+            return self._handlers[op](conn, body)
         except (MalformedRecord, struct.error):
             raise Refused(Err.MARSHALLING) from None
 
-    def answer_plain(self, conn: Connection, now_ms: int) -> list[int]:
+    def answer_simple_reads(self, conn: Connection, now_ms: int) -> list[int]:
         """Answer plain reads at the head of the queue; return how long each waited.
 
         When a client pipelines requests, most of its reads wait behind a write.  So
@@ -110,7 +110,7 @@ class Reads:
             xid, op, body, at_ms = pending[0]
             size = len(body) - INT.size - 1  # of the path; the watch flag follows it
             if (
-                op not in _PLAIN_READS
+                op not in _SIMPLE_READ_OPS
                 or size < 0
                 or body[-1]
                 or _unpack_int(body)[0] != size
@@ -150,21 +150,21 @@ class Reads:
             self._readable_node(conn, path)
         if watch:  # even on a missing node: that is the point of exists
             self.watches.add(DATA, path, conn)
-        return self._node(path).packed_stat()
+        return self._existing_node(path).packed_stat()
 
     def _get_children(self, conn: Connection, body: bytes) -> bytes:
         path, watch = _path_and_watch(body)
         node = self._readable_node(conn, path)
         if watch:
             self.watches.add(CHILD, path, conn)
-        return _names(node.names())
+        return _pack_names(node.names())
 
     def _get_children2(self, conn: Connection, body: bytes) -> bytes:
         names = self._get_children(conn, body)
         return names + self.tree.nodes[_path_and_watch(body)[0]].packed_stat()
 
     def _get_acl(self, conn: Connection, body: bytes) -> bytes:
-        node = self._node(_path(body))
+        node = self._existing_node(_path(body))
         acls = self.tree.acls
         if not acls.allows(node.acl, Perm.READ | Perm.ADMIN, conn.ids):
             raise Refused(Err.NO_AUTH)
@@ -186,7 +186,7 @@ class Reads:
                 raise Refused(Err.MARSHALLING)
             end = read_ustring(body, at)[1]
             try:  # whatever the request says, it sets no watches
-                result = self._answers[op](conn, body[at:end] + b"\0")
+                result = self._handlers[op](conn, body[at:end] + b"\0")
                 parts.append(multi_result(op, result))
             except Refused as refused:
                 parts.append(multi_error(refused.err))
@@ -244,7 +244,7 @@ class Reads:
     def _get_ephemerals(self, conn: Connection, body: bytes) -> bytes:
         prefix = read(PathRequest, body, 0)[0].path or ""  # null: all of them
         own_paths = self.tree.ephemerals.get(conn.session, {})
-        return _names([path for path in own_paths if path.startswith(prefix)])
+        return _pack_names([path for path in own_paths if path.startswith(prefix)])
 
     def _get_all_children_number(self, conn: Connection, body: bytes) -> bytes:
         path = _path(body)
@@ -255,9 +255,11 @@ class Reads:
         return INT.pack(sum(other.startswith(below) for other in self.tree.nodes))
 
     def _who_am_i(self, conn: Connection, _body: bytes) -> bytes:
-        return pack(WhoAmIResponse(tuple(_user(*identity) for identity in conn.ids)))
+        return pack(
+            WhoAmIResponse(tuple(_client_info(*identity) for identity in conn.ids))
+        )
 
-    def _node(self, path: str) -> Znode:
+    def _existing_node(self, path: str) -> Znode:
         node = self.tree.nodes.get(path)
         if node is None:
             raise Refused(Err.NO_NODE)
@@ -273,21 +275,21 @@ class Reads:
 
 
 # The lists of SetWatches2, in order, and the watches that they ask for.
-_DATA, _EXIST, _CHILD, _PERSISTENT, _RECURSIVE = range(5)
+_DATA_LIST, _EXIST_LIST, _CHILD_LIST, _PERSISTENT_LIST, _RECURSIVE_LIST = range(5)
 _WATCH_KIND_OF_LIST = (DATA, DATA, CHILD, PERSISTENT, RECURSIVE)
 
 
 def _missed_event(list_index: int, node: Znode | None, since_zxid: int) -> int:
     """Return the event that a watch missed while disconnected; 0 if none."""
-    if list_index in (_PERSISTENT, _RECURSIVE):
+    if list_index in (_PERSISTENT_LIST, _RECURSIVE_LIST):
         return 0
-    if list_index == _EXIST:
+    if list_index == _EXIST_LIST:
         return EventType.NODE_CREATED if node is not None else 0
     if node is None:
         return EventType.NODE_DELETED
-    if list_index == _DATA and node.mzxid > since_zxid:
+    if list_index == _DATA_LIST and node.mzxid > since_zxid:
         return EventType.NODE_DATA_CHANGED
-    if list_index == _CHILD and node.pzxid > since_zxid:
+    if list_index == _CHILD_LIST and node.pzxid > since_zxid:
         return EventType.NODE_CHILDREN_CHANGED
     return 0
 
@@ -314,10 +316,10 @@ def _path_and_kinds(body: bytes) -> tuple[str | None, tuple[int, ...]]:
     return path, KINDS_OF_TYPE[kind]
 
 
-def _names(names: list[str]) -> bytes:
+def _pack_names(names: list[str]) -> bytes:
     return INT.pack(len(names)) + b"".join([ustring_bytes(name) for name in names])
 
 
-def _user(scheme: str, identity: str) -> ClientInfo:
+def _client_info(scheme: str, identity: str) -> ClientInfo:
     user = identity.partition(":")[0] if scheme == "digest" else identity
     return ClientInfo(scheme, user)

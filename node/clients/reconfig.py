@@ -33,7 +33,7 @@ class Reconfig(NamedTuple):
 def requested_config(reconfig: Reconfig, body: bytes, version: int) -> Ensemble | int:
     """Return the configuration that a request asks for, or an error."""
     membership = reconfig.membership
-    if membership.in_flight:
+    if membership.reconfig_pending:
         return Err.RECONFIG_IN_PROGRESS
     request = read(ReconfigRequest, body, 0)[0]
     if request.version not in (-1, membership.committed.version):
@@ -73,16 +73,18 @@ def _new_ensemble(
             return None  # as in ZooKeeper: it is unclear which groups they would join
         else:
             leaving = set(map(int, _split_list(request.leaving)))
-            remaining = {
+            remaining_servers = {
                 server.sid: server
                 for server in old.servers
                 if server.sid not in leaving
             }
             joining = _split_list((request.joining or "").replace("\n", ","))
-            joining_servers = _parse_servers([_with_prefix(line) for line in joining])
+            joining_servers = _parse_servers(
+                [_add_server_prefix(line) for line in joining]
+            )
             if not all(server.client_port for server in joining_servers.values()):
                 return None  # as in ZooKeeper: three ports each
-            servers = {**remaining, **joining_servers}
+            servers = {**remaining_servers, **joining_servers}
     except ValueError:
         return None
     if any(server_problem(server, servers.values()) for server in servers.values()):
@@ -94,7 +96,7 @@ def _split_list(text: str | None) -> list[str]:
     return [word.strip() for word in (text or "").split(",") if word.strip()]
 
 
-def _with_prefix(line: str) -> str:
+def _add_server_prefix(line: str) -> str:
     """Add the `server.` prefix to a joining server written as `5=…`."""
     return f"server.{line.removeprefix('server.')}"
 

@@ -7,7 +7,7 @@ handed in (from a monotonic clock).
 
 A session's requests are answered in order: a read that follows a write waits for that
 write's commit, even if the write came on an earlier connection: see
-`Handshaker._catch_up`.  Otherwise sessions do not wait for each other.
+`Handshaker._await_earlier_writes`.  Otherwise sessions do not wait for each other.
 """
 
 import struct
@@ -23,22 +23,22 @@ from node.clients.connection import (
 )
 from node.clients.finish import FinalProcessor
 from node.clients.handshake import Handshaker
-from node.clients.logins import NO_LOGIN_NEEDED, Logins
+from node.clients.logins import OPS_WITHOUT_LOGIN, Logins
 from node.clients.multi import makes_ephemeral
 from node.clients.reply_sizes import reserve_reply_bytes
 from node.clients.state import (
     END_LOCAL_SESSION,
     REFUSED_IF_READ_ONLY,
-    WRITES,
+    WRITE_OPS,
     ClientSettings,
     ClientState,
-    refusal,
+    refused_request,
 )
 from node.events import ClientLost, SessionRefused
-from node.tree.apply import Applied
+from node.tree.apply import TxnResult
 from node.tree.znodes import Tree, Znode
 from node.wire import limits
-from node.wire.client import REPLY, Err, Op, Perm
+from node.wire.client import REPLY_HEADER, Err, Op, Perm
 from node.wire.jute import INT
 
 HANDSHAKE_TIMEOUT_MS = 10_000  # how long a connection may take to open a session
@@ -46,16 +46,16 @@ HEAD_BYTES = 8  # xid and type: the smallest possible request
 LARGE_REPLY_BYTES = 4096  # replies this large count toward back pressure
 
 # What the hot loop needs, as globals: each saves an attribute lookup.
-_HEAD = struct.Struct(">iiii")  # frame length, xid, type, and the path's length
+_REQUEST_HEAD = struct.Struct(">iiii")  # frame length, xid, type, and the path's length
 _SHORT_HEAD = struct.Struct(">iii")  # of a frame without a path, at a chunk's end
-_DATA_HEAD = struct.Struct(">iiqii")  # a reply's head and the data's length
-_unpack_head, _unpack_short_head = _HEAD.unpack_from, _SHORT_HEAD.unpack_from
-_pack_reply, _pack_data = REPLY.pack, _DATA_HEAD.pack
+_DATA_REPLY_HEAD = struct.Struct(">iiqii")  # a reply's head and the data's length
+_unpack_head, _unpack_short_head = _REQUEST_HEAD.unpack_from, _SHORT_HEAD.unpack_from
+_pack_reply, _pack_data = REPLY_HEADER.pack, _DATA_REPLY_HEAD.pack
 _new_tuple = tuple.__new__  # makes a NamedTuple in half the time
 _GET_DATA, _EXISTS, _READ = Op.GET_DATA, Op.EXISTS, Perm.READ
 
 
-def _no_nonce() -> str:
+def _missing_nonce_source() -> str:
     raise AssertionError("a SASL login needs a source of nonces")
 
 
@@ -75,7 +75,10 @@ class Service:
     """
 
     def __init__(
-        self, tree: Tree, settings: ClientSettings, nonce: Callable[[], str] = _no_nonce
+        self,
+        tree: Tree,
+        settings: ClientSettings,
+        nonce: Callable[[], str] = _missing_nonce_source,
     ) -> None:
         """`nonce` is a function that returns an unguessable string for SASL."""
         self.settings = settings
@@ -104,7 +107,7 @@ class Service:
         return self.state.read_only
 
     @property
-    def answering(self) -> bool:
+    def is_answering(self) -> bool:
         """Whether the server is serving clients, in normal or read-only mode."""
         return self.serving or self.state.read_only
 
@@ -126,14 +129,14 @@ class Service:
         self.serving = self.state.read_only = False
         self.state.throttled.clear()  # first, or each connection would search it
         self.state.local.clear()
-        self.state.upgrading.clear()
+        self.state.upgrading_sessions.clear()
         for conn in self.connections:
             if not conn.command:  # a four-letter word is still answered
                 self.state.close(conn, "not-serving")
         self.requests.clear()
         self.revalidations.clear()
         self.state.pending_revalidations.clear()
-        self.state.syncs.clear()
+        self.state.awaiting_sync.clear()
         self.state.touched.clear()
 
     def use_tree(self, tree: Tree) -> None:
@@ -146,7 +149,7 @@ class Service:
         """Handle timeouts, and publish the events accumulated since the last tick."""
         self.state.now_ms = now_ms
         self.state.report_throttled()
-        self.state.expire_local()
+        self.state.expire_local_sessions()
         for conn in self.connections:
             if (
                 conn.state != OPEN
@@ -157,7 +160,7 @@ class Service:
 
     def touched(self) -> dict[int, int]:
         """Return the sessions active since the last call, with their timeouts."""
-        self.state.touch_local()
+        self.state.touch_local_sessions()
         touched = dict(self.state.touched)
         self.state.touched.clear()
         return touched
@@ -196,14 +199,14 @@ class Service:
         limit = self.settings.max_client_cnxns
         total_limit = self.settings.max_cnxns
         if (total_limit and len(self.connections) >= total_limit) or (
-            limit and self.state.hosts[conn.ip] >= limit
+            limit and self.state.connections_per_host[conn.ip] >= limit
         ):
             self.notes.append(SessionRefused(0, client_address, "too-many-connections"))
             return None
         self.state.register(conn)
         return conn
 
-    def certified(self, conn: Connection, name: str) -> None:
+    def add_certificate(self, conn: Connection, name: str) -> None:
         """Add the identity from a client's trusted certificate."""
         add_certificate_id(conn, name, self.settings.auth)
 
@@ -244,7 +247,7 @@ class Service:
         if conn.state == OPEN:
             at = self._serve(conn, chunk, now_ms)
         else:
-            serving = self.answering and self._accepts_sessions
+            serving = self.is_answering and self._accepts_sessions
             at = self._handshaker.handshake(conn, chunk, now_ms, serving=serving)
         if at < len(chunk) and not conn.closing:
             self._buffer_partial_frame(conn, chunk[at:] if at else chunk)
@@ -260,7 +263,7 @@ class Service:
         Everything else takes the readable path through `_request`.
         """
         tree, out, pending = self.state.tree, conn.out, conn.pending
-        nodes, direct = self._fast_path(conn)
+        nodes, fast_ops = self._fast_path(conn)
         get_node, granted, submit = nodes.get, tree.acls.world.get, self.state.submit
         zxid, end = tree.processed_zxid, len(chunk)
         at = answered = others = 0
@@ -293,7 +296,7 @@ class Service:
                     answered += 1
                     at = stop
                     continue
-            (submit if op in direct else self._request)(
+            (submit if op in fast_ops else self._request)(
                 conn, _new_tuple(Pending, (xid, op, chunk[at + 12 : stop], now_ms))
             )
             others += 1
@@ -309,10 +312,10 @@ class Service:
 
     def _fast_path(self, conn: Connection) -> tuple[dict[str, Znode], frozenset[int]]:
         """Return the nodes and the request types that may take the fast path."""
-        if self.settings.auth.enforced and not self._logins.may_forward(conn):
+        if self.settings.auth.enforced_schemes and not self._logins.may_forward(conn):
             return {}, frozenset()  # `_request` checks who must log in first
         rules = self.state.read_only or conn.session in self.state.local
-        return self.state.tree.nodes, frozenset() if rules else WRITES
+        return self.state.tree.nodes, frozenset() if rules else WRITE_OPS
 
     def _count(self, conn: Connection, answered: int, others: int, now_ms: int) -> None:
         """Update the counters, once per chunk."""
@@ -351,26 +354,26 @@ class Service:
         """Forward a write to the leader; answer or queue any other request."""
         state = self.state
         op = request.op
-        if op in NO_LOGIN_NEEDED:
+        if op in OPS_WITHOUT_LOGIN:
             self._logins.answer(conn, request)
         elif not self._logins.may_forward(conn):
             self._logins.reject_unauthenticated(conn, request)
         elif state.read_only and op in REFUSED_IF_READ_ONLY:
-            self._answer_in_order(conn, refusal(request, Err.NOT_READ_ONLY))
+            self._answer_in_order(conn, refused_request(request, Err.NOT_READ_ONLY))
         elif op == Op.CLOSE_SESSION and conn.session in state.local:
             self._answer_in_order(conn, request._replace(op=END_LOCAL_SESSION))
         elif (
-            op in WRITES
+            op in WRITE_OPS
             and conn.session in state.local
             and makes_ephemeral(op, request.body)
         ):
-            self._make_ephemeral(conn, request)
-        elif op in WRITES or op == Op.SYNC:
+            self._submit_ephemeral(conn, request)
+        elif op in WRITE_OPS or op == Op.SYNC:
             state.submit(conn, request)
         else:
             self._answer_in_order(conn, request)
 
-    def _make_ephemeral(self, conn: Connection, request: Pending) -> None:
+    def _submit_ephemeral(self, conn: Connection, request: Pending) -> None:
         """Upgrade a local session to a global one first, or refuse the request.
 
         An ephemeral is deleted with its session, so all servers must know the session.
@@ -379,12 +382,12 @@ class Service:
         state = self.state
         if not state.settings.upgrade_sessions:
             self._answer_in_order(
-                conn, refusal(request, Err.EPHEMERAL_ON_LOCAL_SESSION)
+                conn, refused_request(request, Err.EPHEMERAL_ON_LOCAL_SESSION)
             )
             return
         timeout = INT.pack(state.local.timeout_of(conn.session))
         state.local.remove(conn.session)
-        state.upgrading.add(conn.session)
+        state.upgrading_sessions.add(conn.session)
         state.submit(conn, Pending(0, Op.CREATE_SESSION, timeout, request.at_ms))
         state.submit(conn, request)
 
@@ -398,7 +401,7 @@ class Service:
 
     # --- input from the quorum -------------------------------------------------
 
-    def deliver(self, entries: Iterable[bytes], now_ms: int) -> list[Applied]:
+    def deliver(self, entries: Iterable[bytes], now_ms: int) -> list[TxnResult]:
         """Apply a batch of committed transactions; notify watchers, then reply.
 
         Raises MalformedRecord if an entry is not a transaction.

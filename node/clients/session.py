@@ -9,28 +9,28 @@ from collections.abc import Callable
 
 from node import rules
 from node.clients.clock import SessionClock
-from node.tree.znodes import is_session
+from node.tree.znodes import is_session_owner
 from node.wire.client import Err
 
-_SECRET = 0xB3415C00
+_PASSWORD_SECRET = 0xB3415C00
 _JAVA_MULTIPLIER = 0x5DEECE66D
 _JAVA_MASK = (1 << 48) - 1
 
 
-def _unit_cost(_session: int) -> int:
+def _default_close_cost(_session: int) -> int:
     return 1
 
 
-def _never(_session: int, _owner: object) -> bool:
+def _never_local(_session: int, _owner: object) -> bool:
     return False
 
 
 class _Session:
-    __slots__ = ("closing", "ends_ms", "owner", "timeout_ms")
+    __slots__ = ("closing", "expiry_ms", "owner", "timeout_ms")
 
-    def __init__(self, timeout_ms: int, ends_ms: int) -> None:
+    def __init__(self, timeout_ms: int, expiry_ms: int) -> None:
         self.timeout_ms = timeout_ms
-        self.ends_ms = ends_ms  # the bucket it is in, by the session clock
+        self.expiry_ms = expiry_ms  # the bucket it is in, by the session clock
         self.owner: object = None  # the learner or local service that serves it
         self.closing = False
 
@@ -42,7 +42,7 @@ class SessionTracker:
         self,
         tick_ms: int,
         *,
-        may_be_local: Callable[[int, object], bool] = _never,
+        may_be_local: Callable[[int, object], bool] = _never_local,
         clock: SessionClock | None = None,
     ) -> None:
         """`may_be_local` tests whether an unknown id may be a local session."""
@@ -83,12 +83,12 @@ class SessionTracker:
         if known is None or known.closing:
             return False
         known.timeout_ms = timeout_ms
-        heard_ms = self.clock.read(now_ms)
-        ends_ms = rules.session_expiry(heard_ms, timeout_ms, self.tick_ms)
-        if ends_ms != known.ends_ms:
+        touched_ms = self.clock.read(now_ms)
+        expiry_ms = rules.session_expiry(touched_ms, timeout_ms, self.tick_ms)
+        if expiry_ms != known.expiry_ms:
             self._leave_bucket(session, known)
-            known.ends_ms = ends_ms
-            self._buckets.setdefault(ends_ms, {})[session] = None
+            known.expiry_ms = expiry_ms
+            self._buckets.setdefault(expiry_ms, {})[session] = None
         return True
 
     def set_owner(self, session: int, owner: object) -> None:
@@ -137,12 +137,12 @@ class SessionTracker:
     def by_expiry_time(self) -> dict[int, list[int]]:
         """Return the sessions grouped by expiry time, in monotonic milliseconds."""
         return {
-            ends_ms + self.clock.stalled_ms: [*self._buckets[ends_ms]]
-            for ends_ms in sorted(self._buckets)
+            expiry_ms + self.clock.stalled_ms: [*self._buckets[expiry_ms]]
+            for expiry_ms in sorted(self._buckets)
         }
 
     def expired(
-        self, now_ms: int, limit: int, work: Callable[[int], int] = _unit_cost
+        self, now_ms: int, limit: int, work: Callable[[int], int] = _default_close_cost
     ) -> list[int]:
         """Return the expired sessions and mark them as closing.
 
@@ -151,8 +151,8 @@ class SessionTracker:
         """
         self.advance(now_ms)
         clock_ms = self.clock.read(now_ms)
-        due = sorted(ends_ms for ends_ms in self._buckets if ends_ms <= clock_ms)
-        waiting = (session for ends_ms in due for session in self._buckets[ends_ms])
+        due = sorted(expiry_ms for expiry_ms in self._buckets if expiry_ms <= clock_ms)
+        waiting = (session for expiry_ms in due for session in self._buckets[expiry_ms])
         expired_sessions: list[int] = []
         for session in waiting:
             limit -= work(session)
@@ -164,11 +164,11 @@ class SessionTracker:
         return expired_sessions
 
     def _leave_bucket(self, session: int, known: _Session) -> None:
-        bucket = self._buckets.get(known.ends_ms)
+        bucket = self._buckets.get(known.expiry_ms)
         if bucket is not None:
             bucket.pop(session, None)
             if not bucket:
-                del self._buckets[known.ends_ms]
+                del self._buckets[known.expiry_ms]
 
 
 def make_session_id(sid: int, now_ms: int) -> int:
@@ -181,7 +181,7 @@ def make_session_id(sid: int, now_ms: int) -> int:
     """
     value = (now_ms & 0xFFFFFFFFFF) << 16 | (sid & 0xFF) << 56
     session = value - (1 << 64) if value >> 63 else value
-    return session if is_session(session) else session | 1 << 55
+    return session if is_session_owner(session) else session | 1 << 55
 
 
 def server_of(session: int) -> int:
@@ -195,7 +195,7 @@ def password_of(session: int) -> bytes:
     The bytes are the output of java.util.Random seeded with the id and a constant, so
     every server of the ensemble can compute the password.
     """
-    state = ((session ^ _SECRET) ^ _JAVA_MULTIPLIER) & _JAVA_MASK
+    state = ((session ^ _PASSWORD_SECRET) ^ _JAVA_MULTIPLIER) & _JAVA_MASK
     password = b""
     for _ in range(4):
         state = (state * _JAVA_MULTIPLIER + 0xB) & _JAVA_MASK

@@ -24,7 +24,7 @@ from node.wire.client import Err, Op, Xid, reply
 from node.wire.jute import INT
 
 # Request types that need the quorum; createSession comes only from the handshake.
-WRITES = frozenset(
+WRITE_OPS = frozenset(
     (
         Op.CREATE,
         Op.CREATE2,
@@ -39,13 +39,13 @@ WRITES = frozenset(
         Op.CLOSE_SESSION,
     )
 )
-TXN_OPS = WRITES | {Op.CREATE_SESSION}
+TXN_OPS = WRITE_OPS | {Op.CREATE_SESSION}
 FORWARDED_OPS = TXN_OPS | {Op.SYNC}
 # What a server without a leader refuses; after ReadOnlyRequestProcessor.
-REFUSED_IF_READ_ONLY = WRITES - {Op.CLOSE_SESSION} | {Op.SYNC}
+REFUSED_IF_READ_ONLY = WRITE_OPS - {Op.CLOSE_SESSION} | {Op.SYNC}
 # Internal types for writes that this server answers itself, in the client's order.
 # No client can send these numbers: on the wire an op has 32 bits.
-END_LOCAL_SESSION, REFUSE = 1 << 32, 2 << 32
+END_LOCAL_SESSION, REFUSED_OP = 1 << 32, 2 << 32
 
 
 COUNTERS = (
@@ -104,14 +104,15 @@ class ClientState:
         self.watches: Watches[Connection] = Watches()
         self.reads = Reads(tree, self.watches)
         self.connections: dict[Connection, None] = {}
-        self.hosts: Counter[str] = Counter()  # connections per host
+        self.connections_per_host: Counter[str] = Counter()  # connections per host
         self.by_session: dict[int, Connection] = {}
-        self.syncs: deque[Connection] = deque()  # awaiting the leader's SYNC
+        self.awaiting_sync: deque[Connection] = deque()  # awaiting the leader's SYNC
         self.touched: dict[int, int] = {}  # session to timeout in ms
         self.read_only = False  # there is no leader: answer reads, and nothing else
         self.clock = SessionClock(settings.tick_ms // 2)
         self.local = SessionTracker(settings.tick_ms, clock=self.clock)
-        self.upgrading: set[int] = set()  # local until their createSession is applied
+        # Local until their createSession is applied.
+        self.upgrading_sessions: set[int] = set()
         self.now_ms = 0  # the latest time passed in
         # Output queues, drained by the I/O layer.
         self.requests: list[Request] = []
@@ -121,7 +122,7 @@ class ClientState:
         self.notes: list[Any] = []  # of node.events
         self.outstanding = 0  # writes and syncs in flight
         self.throttled: deque[tuple[Connection, Pending]] = deque()  # not sent yet
-        self.newly_throttled = 0  # how many had to wait since the last tick
+        self.throttled_since_tick = 0  # how many had to wait since the last tick
         self.latency = Latency()
         self.measures = Measures(COUNTERS, SUMMARIES)
         self.read_latency = self.measures.summaries["readlatency"]
@@ -137,14 +138,14 @@ class ClientState:
     def register(self, conn: Connection) -> None:
         """Register a new connection."""
         self.connections[conn] = None
-        self.hosts[conn.ip] += 1
+        self.connections_per_host[conn.ip] += 1
 
     def forget(self, conn: Connection) -> None:
         """Unregister a closed connection."""
         del self.connections[conn]
-        self.hosts[conn.ip] -= 1
-        if not self.hosts[conn.ip]:
-            del self.hosts[conn.ip]
+        self.connections_per_host[conn.ip] -= 1
+        if not self.connections_per_host[conn.ip]:
+            del self.connections_per_host[conn.ip]
 
     def submit(self, conn: Connection, request: Pending) -> None:
         """Send a request to the leader, queuing it to preserve the reply order."""
@@ -153,7 +154,7 @@ class ClientState:
         limit = self.settings.requests_max
         if limit and self.outstanding > limit:
             self.throttled.append((conn, request))
-            self.newly_throttled += 1
+            self.throttled_since_tick += 1
             return
         self._send(conn, request)
 
@@ -165,16 +166,18 @@ class ClientState:
 
     def report_throttled(self) -> None:
         """Report how many requests were throttled since the last report."""
-        if self.newly_throttled:
+        if self.throttled_since_tick:
             limit = self.settings.requests_max
             waiting = len(self.throttled)
-            self.notes.append(RequestsThrottled(limit, self.newly_throttled, waiting))
-            self.newly_throttled = 0
+            self.notes.append(
+                RequestsThrottled(limit, self.throttled_since_tick, waiting)
+            )
+            self.throttled_since_tick = 0
 
     def _send(self, conn: Connection, request: Pending) -> None:
         xid, op, body, _ = request
         if op == Op.SYNC:
-            self.syncs.append(conn)
+            self.awaiting_sync.append(conn)
         self.requests.append(Request(conn.session, xid, op, body, conn.ids, self.owner))
 
     def answer(self, conn: Connection, request: Pending, now_ms: int) -> None:
@@ -183,29 +186,29 @@ class ClientState:
         if op == Op.PING:
             xid = Xid.PING  # whatever xid the client sent, as in ZooKeeper
         if op == END_LOCAL_SESSION:
-            self._end_local(conn, xid)
+            self._end_local_session(conn, xid)
             return
-        if op != REFUSE and not self.reads.supports(op):
+        if op != REFUSED_OP and not self.reads.supports(op):
             self.put(conn, reply(xid, -1, Err.UNIMPLEMENTED))
             self.close(conn, "unimplemented")
             return
         zxid = self.tree.processed_zxid
         try:
-            if op == REFUSE:
+            if op == REFUSED_OP:
                 raise Refused(*INT.unpack(body))
             frame = reply(xid, zxid, Err.OK, self.reads.answer(conn, op, body))
         except Refused as refused:
             frame = reply(xid, zxid, refused.err)
         self.read_latency.add(now_ms - at_ms)
         self.latency.add(now_ms - at_ms)
-        self.replied(conn, frame, zxid, now_ms - at_ms)
+        self.queue_reply(conn, frame, zxid, now_ms - at_ms)
 
-    def _end_local(self, conn: Connection, xid: int) -> None:
+    def _end_local_session(self, conn: Connection, xid: int) -> None:
         """End a local session; no other server needs to know."""
         self.put(conn, reply(xid, self.tree.processed_zxid, Err.OK))
-        self.forget_local(conn.session)
+        self.forget_local_session(conn.session)
 
-    def forget_local(self, session: int) -> None:
+    def forget_local_session(self, session: int) -> None:
         """Forget a local session and close its connection."""
         self.local.remove(session)
         self.notes.append(SessionClosed(session, 0))
@@ -213,15 +216,15 @@ class ClientState:
         if conn is not None:
             self.close(conn)
 
-    def expire_local(self) -> None:
+    def expire_local_sessions(self) -> None:
         """Expire the local sessions that have timed out."""
-        self.touch_local()
+        self.touch_local_sessions()
         for session in self.local.expired(self.now_ms, len(self.local)):
             timeout_ms = self.local.timeout_of(session)
             self.notes.append(SessionExpired(session, timeout_ms))
-            self.forget_local(session)
+            self.forget_local_session(session)
 
-    def touch_local(self) -> None:
+    def touch_local_sessions(self) -> None:
         """Refresh the local sessions; the leader refreshes the others."""
         for session in [session for session in self.touched if session in self.local]:
             self.local.touch(session, self.touched.pop(session), self.now_ms)
@@ -236,7 +239,9 @@ class ClientState:
         conn.last_response_ms = self.now_ms
         self.dirty[conn] = None
 
-    def replied(self, conn: Connection, frame: bytes, zxid: int, took_ms: int) -> None:
+    def queue_reply(
+        self, conn: Connection, frame: bytes, zxid: int, took_ms: int
+    ) -> None:
         """Queue a reply, and update the client's statistics."""
         conn.latency.add(took_ms)
         conn.last_zxid = zxid
@@ -273,6 +278,6 @@ class ClientState:
             self.send_throttled()
 
 
-def refusal(request: Pending, err: int) -> Pending:
+def refused_request(request: Pending, err: int) -> Pending:
     """Return a queue placeholder for a request that will be answered with an error."""
-    return request._replace(op=REFUSE, body=INT.pack(err))
+    return request._replace(op=REFUSED_OP, body=INT.pack(err))

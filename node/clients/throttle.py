@@ -24,21 +24,21 @@ class TokenBucket:
     def __init__(self, limits: ThrottleLimits) -> None:
         """Start with a full bucket."""
         self.limits = limits
-        scale = limits.global_weight if limits.weighted else 1
-        self.capacity = limits.tokens * scale
-        self.fill_count = limits.fill_count * scale
+        weight = limits.global_weight if limits.weighted else 1
+        self.capacity = limits.tokens * weight
+        self.fill_count = limits.fill_count * weight
         self.tokens = self.capacity
-        self.filled_ms = 0
+        self.last_refill_ms = 0
 
     def take(self, now_ms: int, *, is_renewal: bool, local: bool) -> bool:
         """Take a session's cost in tokens; False if there are not enough."""
         if not self.capacity:
             return True
-        passed_ms = now_ms - self.filled_ms
-        if passed_ms > self.limits.fill_ms:
-            refill = passed_ms * self.fill_count // self.limits.fill_ms
+        elapsed_ms = now_ms - self.last_refill_ms
+        if elapsed_ms > self.limits.fill_ms:
+            refill = elapsed_ms * self.fill_count // self.limits.fill_ms
             self.tokens = min(self.tokens + refill, self.capacity)
-            self.filled_ms = now_ms
+            self.last_refill_ms = now_ms
         need = self._cost(is_renewal=is_renewal, local=local)
         if self.tokens < need:
             return False

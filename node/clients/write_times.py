@@ -31,10 +31,10 @@ class WriteTimes:
     and added to the summary metrics in bulk.
     """
 
-    def __init__(self, wall_ms: Callable[[], int], answered: Summary) -> None:
+    def __init__(self, wall_ms: Callable[[], int], update_latency: Summary) -> None:
         self.wall_ms = wall_ms
-        self.answered = answered
-        self._answered_count = answered.count  # its value before the next batch
+        self.update_latency = update_latency
+        self._answered_count = update_latency.count  # its value before the next batch
         self._measures = Measures((), SUMMARIES)
         self._counts: dict[tuple[str, int], int] = defaultdict(int)  # by name and ms
         self._pending_writes = 0  # writes in `_counts`
@@ -49,7 +49,7 @@ class WriteTimes:
         self, entries: Sequence[bytes], took_ms: int, *, is_leader: bool
     ) -> None:
         """Record the latency of a batch that was committed `took_ms` ago."""
-        own_writes = self.answered.count - self._answered_count
+        own_writes = self.update_latency.count - self._answered_count
         writes = len(entries)
         self._answered_count += own_writes
         age_ms = self.wall_ms() - time_of(entries[0])

@@ -8,7 +8,7 @@ a better vote adopts it and sends it to all again. When a quorum holds the same 
 wait a moment for a better one (`FINALIZE_WAIT_MS`), count again, and the election is
 over. Rounds number the elections of one process, so that ballots from an old one are
 not counted in a new one. A server that has already decided answers with its decision:
-that is how a late starter finds the leader (`_join`). Based on ZooKeeper's
+that is how a late starter finds the leader (`_join_leader`). Based on ZooKeeper's
 FastLeaderElection; the rules are in docs/design/protocol/election.md.
 """
 
@@ -16,7 +16,7 @@ from typing import NamedTuple
 
 from node import rules
 from node.effects import Note, SetTimer, StopTimer, TimerFired, note
-from node.election.vote import NO_VOTE, equivalent, reason_for_win
+from node.election.vote import NO_VOTE, are_equivalent, reason_for_win
 from node.events import (
     ElectionDecided,
     ElectionStarted,
@@ -132,11 +132,11 @@ class Election:
             case TimerFired():
                 return []  # left over from an election that has ended
 
-    def established(self, epoch: int) -> None:
+    def set_established_epoch(self, epoch: int) -> None:
         """Update our vote with the established epoch, for servers that ask later."""
         self.vote = self.vote._replace(peer_epoch=epoch)
 
-    def designate(self, vote: Vote) -> PeerState:
+    def accept_designated_leader(self, vote: Vote) -> PeerState:
         """Accept the leader that a reconfig designates; return our own role."""
         self.vote = vote
         self.decided_round = self.round
@@ -144,7 +144,7 @@ class Election:
         return self.state
 
     def _state_for_leader(self, leader: int) -> PeerState:
-        if self.membership.observes:
+        if self.membership.is_observer:
             return OBSERVING
         return LEADING if leader == self.sid else FOLLOWING
 
@@ -244,14 +244,14 @@ class Election:
         if notification.leader not in self.candidates:
             return effects  # a vote for a non-voter does not count
         if notification.state == LOOKING:
-            effects += self._compare(received)
+            effects += self._compare_vote(received)
         elif notification.state in (FOLLOWING, LEADING):
-            effects += self._join(received)
+            effects += self._join_leader(received)
         if self.state is LOOKING:
             effects.append(SetTimer("resend", self.resend_ms))
         return effects
 
-    def _compare(self, received: VoteReceived) -> list[Effect]:
+    def _compare_vote(self, received: VoteReceived) -> list[Effect]:
         """Handle another candidate's vote: adopt it if it is better, then count."""
         notification = received.notification
         if notification.zxid == -1 or self.ballot.zxid == -1:
@@ -277,10 +277,10 @@ class Election:
             winner = (
                 their_vote if rules.vote_beats(their_vote, self.ballot) else self.ballot
             )
-            effects += self._adopt(winner, received)
+            effects += self._adopt_vote(winner, received)
             effects += self._broadcast_vote()
         elif rules.vote_beats(their_vote, self.vote):
-            effects += self._adopt(their_vote, received)
+            effects += self._adopt_vote(their_vote, received)
             effects += self._broadcast_vote()
         elif rules.vote_beats(self.vote, their_vote):
             # It may have been following when we broadcast our vote.  ZooKeeper
@@ -289,7 +289,7 @@ class Election:
         self.ballots[received.sender] = received
         return effects + self._count()
 
-    def _adopt(self, vote: Vote, received: VoteReceived) -> list[Effect]:
+    def _adopt_vote(self, vote: Vote, received: VoteReceived) -> list[Effect]:
         old, self.vote = self.vote, vote
         if old == vote:
             return []
@@ -335,13 +335,13 @@ class Election:
         sids = {
             sid
             for sid, ballot in self.ballots.items()
-            if equivalent(ballot.notification, our_notification)
+            if are_equivalent(ballot.notification, our_notification)
         }
         if self.sid in self.quorum.voters and self.ballot.zxid != -1:
             sids.add(self.sid)
         return tuple(sorted(sids))
 
-    def _join(self, received: VoteReceived) -> list[Effect]:
+    def _join_leader(self, received: VoteReceived) -> list[Effect]:
         """Follow a peer's leader if a quorum and the leader itself confirm it.
 
         A quorum alone is not enough. Unless the leader itself says LEADING, its
@@ -353,13 +353,13 @@ class Election:
         if notification.round == self.round:
             self.ballots[received.sender] = received
             votes = self._agreeing_voters(self.ballots, notification)
-            if quorum.confirms(votes) and self._leader_confirms(
+            if quorum.confirms_leader(votes) and self._leader_confirms(
                 self.ballots, notification
             ):
                 return self._follow(received, votes)
         self.decisions[received.sender] = received
         votes = self._agreeing_voters(self.decisions, notification)
-        if quorum.confirms(votes) and self._leader_confirms(
+        if quorum.confirms_leader(votes) and self._leader_confirms(
             self.decisions, notification
         ):
             return self._follow(received, votes)
@@ -372,22 +372,22 @@ class Election:
         return self._decide(vote, notification.round, votes, "join", took_ms)
 
     def _agreeing_voters(
-        self, received: dict[int, VoteReceived], claim: Notification
+        self, received: dict[int, VoteReceived], leader_claim: Notification
     ) -> tuple[int, ...]:
         sids = (
             sid
             for sid, ballot in received.items()
-            if equivalent(ballot.notification, claim)
+            if are_equivalent(ballot.notification, leader_claim)
         )
         return tuple(sorted(sids))
 
     def _leader_confirms(
-        self, received: dict[int, VoteReceived], claim: Notification
+        self, received: dict[int, VoteReceived], leader_claim: Notification
     ) -> bool:
         """Return whether the named leader confirms that it is leading."""
-        if claim.leader == self.sid:
-            return claim.round == self.round and self.ballot.zxid != -1
-        leader = received.get(claim.leader)
+        if leader_claim.leader == self.sid:
+            return leader_claim.round == self.round and self.ballot.zxid != -1
+        leader = received.get(leader_claim.leader)
         return leader is not None and leader.notification.state == LEADING
 
     # --- sending ----------------------------------------------------------

@@ -18,7 +18,7 @@ def reason_for_win(winner: Vote, loser: Vote) -> str:
     return "newer zxid" if winner.zxid != loser.zxid else "higher id"
 
 
-def equivalent(first: Notification, second: Notification) -> bool:
+def are_equivalent(first: Notification, second: Notification) -> bool:
     """Return whether two votes are equivalent when counting a quorum.
 
     If either sender is LOOKING, all vote fields must match. Otherwise the leader and

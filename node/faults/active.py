@@ -10,7 +10,7 @@ from typing import Generic, Protocol, TypeVar
 
 from node.faults.commands import CommandRefused
 
-LONGEST_MS = 24 * 3600 * 1000
+DURATION_MAX_MS = 24 * 3600 * 1000
 
 
 class TimedFault(Protocol):

@@ -3,9 +3,9 @@
 from collections.abc import Mapping
 from typing import Any, NamedTuple
 
-from node.faults.active import LONGEST_MS
+from node.faults.active import DURATION_MAX_MS
 from node.faults.commands import CommandRefused, checked, number, text
-from node.wire.operations import SELECTORS
+from node.wire.operations import OP_SELECTORS
 
 ISOLATE, DELAY, HOLD, LOSE = "isolate", "delay", "hold", "lose"
 ACTIONS = (ISOLATE, DELAY, HOLD, LOSE)
@@ -44,17 +44,19 @@ def parse_client_fault(command: Any) -> ClientFault:
     fields = checked(command, "a client fault", ClientFault._fields)
     fault = ClientFault(
         id=text(fields, "id"),
-        action=_one_of(fields, "action", ACTIONS),
+        action=_parse_choice(fields, "action", ACTIONS),
         session=parse_session(fields.get("session", 0)),
-        messages=_one_of({"messages": REQUESTS, **fields}, "messages", _MESSAGES),
-        op=_one_of({"op": "", **fields}, "op", ("", *SELECTORS)),
+        messages=_parse_choice(
+            {"messages": REQUESTS, **fields}, "messages", _MESSAGE_KINDS
+        ),
+        op=_parse_choice({"op": "", **fields}, "op", ("", *OP_SELECTORS)),
         path=str(fields.get("path") or ""),
         skip=number(fields, "skip", COUNT_MAX),
         count=number(fields, "count", COUNT_MAX),
-        delay_ms=number(fields, "delay_ms", LONGEST_MS),
-        jitter_ms=number(fields, "jitter_ms", LONGEST_MS),
-        for_ms=number(fields, "for_ms", LONGEST_MS),
-        admin_ports=_admin_ports(fields.get("admin_ports", {})),
+        delay_ms=number(fields, "delay_ms", DURATION_MAX_MS),
+        jitter_ms=number(fields, "jitter_ms", DURATION_MAX_MS),
+        for_ms=number(fields, "for_ms", DURATION_MAX_MS),
+        admin_ports=_parse_admin_ports(fields.get("admin_ports", {})),
         kind=text(fields, "kind"),
         detail=str(fields.get("detail") or "")[: 2 * PATTERN_MAX],
     )
@@ -62,7 +64,7 @@ def parse_client_fault(command: Any) -> ClientFault:
     return fault
 
 
-_MESSAGES = (REQUESTS, REPLIES, EVENTS)
+_MESSAGE_KINDS = (REQUESTS, REPLIES, EVENTS)
 
 
 def parse_session(value: object) -> int:
@@ -91,7 +93,7 @@ def _check_consistent(fault: ClientFault) -> None:
         raise CommandRefused("watch events are selected by path, not by op")
 
 
-def _one_of(fields: dict[str, Any], key: str, choices: tuple[str, ...]) -> str:
+def _parse_choice(fields: dict[str, Any], key: str, choices: tuple[str, ...]) -> str:
     value = fields.get(key)
     if value not in choices:
         names = ", ".join(filter(None, choices))
@@ -99,7 +101,7 @@ def _one_of(fields: dict[str, Any], key: str, choices: tuple[str, ...]) -> str:
     return str(value)
 
 
-def _admin_ports(ports: object) -> dict[int, int]:
+def _parse_admin_ports(ports: object) -> dict[int, int]:
     if not isinstance(ports, dict) or not all(map(str.isdecimal, ports)):
         raise CommandRefused("admin_ports must map server ids to ports")
     return {int(sid): number(ports, sid, PORT_MAX, minimum=1) for sid in ports}

@@ -42,7 +42,7 @@ FAULTS_MAX = 64
 TICKETS_MAX = 4 * COUNT_MAX
 
 
-class Owner(Protocol):
+class ClientFaultsOwner(Protocol):
     """The node interface that client faults need."""
 
     @property
@@ -59,7 +59,9 @@ class Owner(Protocol):
 class ClientFaults:
     """All client faults of one node, and the proxies that carry them out."""
 
-    def __init__(self, owner: Owner, counts: SharedCount, rng: Random) -> None:
+    def __init__(
+        self, owner: ClientFaultsOwner, counts: SharedCount, rng: Random
+    ) -> None:
         self.owner = owner
         self.publish: Callable[[Note], object] = owner.publish
         self.counts = counts
@@ -70,14 +72,14 @@ class ClientFaults:
             "client faults", FAULTS_MAX, self.clear
         )
         # Faults that have reached their count; a message may still be waiting in one.
-        self._used_up: set[str] = set()
+        self._used_up_ids: set[str] = set()
 
     # --- for the client port and the proxies ------------------------------------
 
     @property
     def needs_proxies(self) -> bool:
         """Whether any new message could be affected or traced."""
-        return self.tracing or len(self._active.by_id) > len(self._used_up)
+        return self.tracing or len(self._active.by_id) > len(self._used_up_ids)
 
     def connected(self, client: ClientProtocol) -> None:
         """Put a proxy in front of a connection, if one is needed."""
@@ -89,7 +91,7 @@ class ClientFaults:
         return [
             fault
             for fault in self._active.by_id.values()
-            if fault.session in (0, session) and fault.id not in self._used_up
+            if fault.session in (0, session) and fault.id not in self._used_up_ids
         ]
 
     def is_active(self, fault: ClientFault) -> bool:
@@ -99,7 +101,7 @@ class ClientFaults:
     async def count(self, fault: ClientFault) -> bool:
         """Count a matching message; return whether the fault affects it."""
         before = await self.counts.count(fault.id, fault.admin_ports)
-        self._retire_used_up()
+        self._clear_used_up_faults()
         return fault.skip <= before < fault.skip + fault.count
 
     # --- commands ---------------------------------------------------------------
@@ -114,30 +116,30 @@ class ClientFaults:
             case {"disconnect": list(sessions)}:
                 return self._disconnect([*map(parse_session, sessions)])
             case {"fault": str(name), "tickets": list(tickets)}:
-                return self._merge(name, tickets)
+                return self._merge_tickets(name, tickets)
             case list(commands):
                 self._add([parse_client_fault(command) for command in commands])
             case command:
                 self._add([parse_client_fault(command)])
-        return self.listed()
+        return self.list_active()
 
     def clear(self, name: str = "*", why: str = "asked") -> None:
         """End one fault, or all of them, and release the messages that they hold."""
         for fault in self._active.take(name):
-            if fault.id not in self._used_up:
-                cleared = ClientFaultCleared(fault.id, fault.action, why)
-                self.publish(note(cleared, EXTERNAL_CAUSE))
-            self._used_up.discard(fault.id)
+            if fault.id not in self._used_up_ids:
+                cleared_event = ClientFaultCleared(fault.id, fault.action, why)
+                self.publish(note(cleared_event, EXTERNAL_CAUSE))
+            self._used_up_ids.discard(fault.id)
         self.update_proxies()
 
-    def listed(self) -> list[dict[str, Any]]:
+    def list_active(self) -> list[dict[str, Any]]:
         """Return the faults as JSON, with the time that each has left."""
         return [
             {
                 **fault._asdict(),
                 "left_ms": self._active.left_ms(fault.id),
-                "used_up": fault.id in self._used_up,
-                "holding": self._holds(fault),
+                "used_up": fault.id in self._used_up_ids,
+                "holding": self._is_holding_messages(fault),
             }
             for fault in self._active.by_id.values()
         ]
@@ -150,46 +152,50 @@ class ClientFaults:
             asyncio.get_running_loop().call_soon(proxy.update)
 
     def _add(self, faults: list[ClientFault]) -> None:
-        for name in sorted(self._used_up):  # they must not fill the table
+        for name in sorted(self._used_up_ids):  # they must not fill the table
             fault = self._active.by_id[name]
-            if len(self._active.by_id) >= FAULTS_MAX and not self._holds(fault):
+            if len(self._active.by_id) >= FAULTS_MAX and not self._is_holding_messages(
+                fault
+            ):
                 self.clear(name)
         self._active.add(faults)
         for fault in faults:
             event = ClientFaultSet(fault.id, fault.action, fault.session, fault.for_ms)
             self.publish(note(event, EXTERNAL_CAUSE))
-        self._retire_used_up()
+        self._clear_used_up_faults()
         self.update_proxies()
 
-    def _holds(self, fault: ClientFault) -> bool:
+    def _is_holding_messages(self, fault: ClientFault) -> bool:
         return any(proxy.holds_message_for(fault) for proxy in self.proxies)
 
-    def _merge(self, name: str, tickets: list[Any]) -> list[str]:
+    def _merge_tickets(self, name: str, tickets: list[Any]) -> list[str]:
         if self.counts.seen(name) + len(tickets) > 2 * TICKETS_MAX:
             raise CommandRefused(f"more than {TICKETS_MAX} tickets")
         merged = self.counts.merge(name, map(str, tickets))
-        self._retire_used_up()
+        self._clear_used_up_faults()
         return merged
 
-    def _retire_used_up(self) -> None:
+    def _clear_used_up_faults(self) -> None:
         for fault in self._active.by_id.values():
-            if not fault.count or fault.id in self._used_up:
+            if not fault.count or fault.id in self._used_up_ids:
                 continue
             if self.counts.seen(fault.id) >= fault.skip + fault.count:
-                self._used_up.add(fault.id)
-                cleared = ClientFaultCleared(fault.id, fault.action, "used-up")
-                self.publish(note(cleared, EXTERNAL_CAUSE))
+                self._used_up_ids.add(fault.id)
+                cleared_event = ClientFaultCleared(fault.id, fault.action, "used-up")
+                self.publish(note(cleared_event, EXTERNAL_CAUSE))
                 self.update_proxies()
 
     def _expire(self, sessions: list[int]) -> list[int]:
         """Expire those sessions that this server has authority over; return them."""
         server = self.owner.server
-        ended = [session for session in sessions if server.requests.may_end(session)]
-        for session in ended:
+        ended_sessions = [
+            session for session in sessions if server.requests.may_end(session)
+        ]
+        for session in ended_sessions:
             self.publish(note(SessionRevoked(session), EXTERNAL_CAUSE))
             server.requests.end_session(session)
         server.settle()
-        return ended
+        return ended_sessions
 
     def _disconnect(self, sessions: list[int]) -> list[int]:
         """Drop these sessions' connections; return those that were connected here."""
@@ -218,12 +224,12 @@ class ClientTracing:
             case _:
                 raise CommandRefused('expected {"on": true} or {"on": false}')
         self.faults.update_proxies()
-        return self.listed()
+        return self.list_active()
 
     def clear(self) -> None:
         """Turn tracing off."""
         self.handle(b'{"on": false}')
 
-    def listed(self) -> dict[str, bool]:
+    def list_active(self) -> dict[str, bool]:
         """Return whether tracing is on."""
         return {"on": self.faults.tracing}

@@ -8,7 +8,7 @@ from typing import NamedTuple
 from node.clients.multi import operations
 from node.wire.client import (
     MULTI_HEADER,
-    REPLY,
+    REPLY_HEADER,
     Err,
     EventType,
     Op,
@@ -20,7 +20,7 @@ from node.wire.operations import READ_NAMES, WRITE_NAMES
 _REQUEST_HEADER = struct.Struct(">iii")  # frame length, xid, type
 _ERROR_NAMES = {code: name for name, code in vars(Err).items() if name.isupper()}
 _EVENT_NAMES = {code: name for name, code in vars(EventType).items() if name.isupper()}
-_MAY_WATCH = ("get", "exists", "children")
+_WATCH_CAPABLE_OPS = ("get", "exists", "children")
 VALUE_MAX = 40  # bytes of a write's data that are reported
 
 
@@ -77,17 +77,17 @@ def summarize_request(frame: bytes) -> RequestSummary | None:
         if name is None:
             return None
         body = frame[_REQUEST_HEADER.size :]
-        parts = tuple(_operations(op, body))
+        parts = tuple(_parse_operations(op, body))
     except (MalformedRecord, struct.error):
         return None
-    sets_watch = name == "addwatch" or (name in _MAY_WATCH and frame[-1] != 0)
+    sets_watch = name == "addwatch" or (name in _WATCH_CAPABLE_OPS and frame[-1] != 0)
     return RequestSummary(xid, name, op in WRITE_NAMES, sets_watch, parts)
 
 
-def _operations(op: int, body: bytes) -> Iterator[Operation]:
+def _parse_operations(op: int, body: bytes) -> Iterator[Operation]:
     if op == Op.MULTI:
         for part_op, part_body in operations(body):
-            yield from _operations(part_op, part_body)
+            yield from _parse_operations(part_op, part_body)
         return
     name = WRITE_NAMES.get(op) or READ_NAMES.get(op, "check")
     path, end = read_ustring(body, 0)
@@ -104,18 +104,18 @@ def reply_xid(frame: bytes) -> int:
 
 def summarize_reply(request: RequestSummary, frame: bytes) -> ReplySummary:
     """Summarize the server's reply to this request."""
-    _, _, zxid, err = REPLY.unpack_from(frame)
+    _, _, zxid, err = REPLY_HEADER.unpack_from(frame)
     path = request.path
     if request.name == "multi" and not err:
         err = _multi_error(frame)
     if request.name == "create" and not err:
-        path = read_ustring(frame, REPLY.size)[0] or path
+        path = read_ustring(frame, REPLY_HEADER.size)[0] or path
     return ReplySummary(zxid, _ERROR_NAMES.get(err, str(err)), path)
 
 
 def _multi_error(frame: bytes) -> int:
     """Return the error of the operation that made a multi fail, or OK."""
-    for offset in range(REPLY.size, len(frame), MULTI_HEADER.size + INT.size):
+    for offset in range(REPLY_HEADER.size, len(frame), MULTI_HEADER.size + INT.size):
         op, done, err = MULTI_HEADER.unpack_from(frame, offset)
         if done or op != Op.ERROR:
             break
@@ -126,5 +126,5 @@ def _multi_error(frame: bytes) -> int:
 
 def summarize_event(frame: bytes) -> Operation:
     """Return the type and the path of a watch event."""
-    event = read(WatcherEvent, frame, REPLY.size)[0]
+    event = read(WatcherEvent, frame, REPLY_HEADER.size)[0]
     return Operation(_EVENT_NAMES.get(event.type, str(event.type)), event.path)

@@ -34,13 +34,19 @@ from node.faults.client_messages import (
     summarize_reply,
     summarize_request,
 )
-from node.faults.client_queue import CLOSE, FaultTable, Match, MessageQueue, Route
+from node.faults.client_queue import (
+    CLOSE_MARKER,
+    FaultMatch,
+    FaultTable,
+    MessageQueue,
+    QueueCallbacks,
+)
 from node.faults.client_trace import ConnectionTrace
 from node.wire import limits
 from node.wire.client import Xid, unpack_connect_request
 from node.wire.jute import INT, MalformedRecord
 
-QUEUED_MAX = 64 << 20  # bytes in one direction; a connection with more is dropped
+QUEUED_BYTES_MAX = 64 << 20  # bytes in one direction; a connection with more is dropped
 LINGER_S = 5.0  # how long a closed socket may take to send what it still has
 
 
@@ -81,7 +87,7 @@ class ClientProxy(asyncio.Protocol):
         self.socket = client.transport
         self.inbound = MessageQueue(
             table,
-            Route(
+            QueueCallbacks(
                 (REQUESTS,),
                 self._is_isolated,
                 self._match_request,
@@ -91,7 +97,7 @@ class ClientProxy(asyncio.Protocol):
         )
         self.outbound = MessageQueue(
             table,
-            Route(
+            QueueCallbacks(
                 (REPLIES, EVENTS),
                 self._is_isolated,
                 self._match_response,
@@ -100,7 +106,7 @@ class ClientProxy(asyncio.Protocol):
             ),
         )
         self._trace = ConnectionTrace(table.publish)
-        self._unparsed = bytearray().join(self.conn.waiting)
+        self._unparsed_bytes = bytearray().join(self.conn.waiting)
         self.conn.waiting.clear()
         self._awaits_handshake = self.conn.state == GREETING
         self._is_passthrough = bool(
@@ -126,10 +132,10 @@ class ClientProxy(asyncio.Protocol):
 
     def holds_message_for(self, fault: ClientFault) -> bool:
         """Return whether a message matched by this fault is still in transit."""
-        selected = [*(self.inbound.faults or ()), *(self.outbound.faults or ())]
+        matched_faults = [*(self.inbound.faults or ()), *(self.outbound.faults or ())]
         for _, faults in self._faults_by_xid.values():
-            selected += faults
-        return fault in selected
+            matched_faults += faults
+        return fault in matched_faults
 
     def update(self) -> None:
         """Deliver what the faults allow; remove the proxy once no fault applies."""
@@ -149,8 +155,8 @@ class ClientProxy(asyncio.Protocol):
         del self.table.proxies[self]
         self.socket.set_protocol(self.client)
         self.client.transport = self.socket
-        if self._unparsed:
-            self.client.data_received(bytes(self._unparsed))
+        if self._unparsed_bytes:
+            self.client.data_received(bytes(self._unparsed_bytes))
 
     def _detach_soon(self) -> None:
         if not self.table.needs_proxies:
@@ -162,10 +168,10 @@ class ClientProxy(asyncio.Protocol):
         """Queue the client's complete messages."""
         if self._will_lose_reply or self._server_closed:
             return
-        self._unparsed += data
+        self._unparsed_bytes += data
         self._parse()
         self.inbound.flush()
-        if self.inbound.size > QUEUED_MAX:
+        if self.inbound.size > QUEUED_BYTES_MAX:
             self._drop_connection()
 
     def connection_lost(self, _exc: Exception | None) -> None:
@@ -176,7 +182,7 @@ class ClientProxy(asyncio.Protocol):
         elif self._is_isolated() or not self.inbound:
             self._close_server_side()
         else:
-            self.inbound.put(CLOSE)
+            self.inbound.put(CLOSE_MARKER)
 
     def pause_writing(self) -> None:
         """Forward back pressure from a slow client to the server."""
@@ -188,23 +194,23 @@ class ClientProxy(asyncio.Protocol):
 
     def _parse(self) -> None:
         """Queue complete messages; pass unframed input on to the server as it is."""
-        while not self._is_passthrough and len(self._unparsed) >= INT.size:
-            (length,) = INT.unpack_from(self._unparsed)
-            is_command = bytes(self._unparsed[:4]) in FOUR_LETTER_WORDS
+        while not self._is_passthrough and len(self._unparsed_bytes) >= INT.size:
+            (length,) = INT.unpack_from(self._unparsed_bytes)
+            is_command = bytes(self._unparsed_bytes[:4]) in FOUR_LETTER_WORDS
             if is_command or not 0 <= length <= limits.buffer_max:
                 self._is_passthrough = True
                 break
             end = INT.size + length
-            if len(self._unparsed) < end:
+            if len(self._unparsed_bytes) < end:
                 break
-            frame = bytes(self._unparsed[:end])
-            del self._unparsed[:end]
+            frame = bytes(self._unparsed_bytes[:end])
+            del self._unparsed_bytes[:end]
             if self._awaits_handshake and not self.inbound:
                 self._claimed_session = _session_in_handshake(frame)
             self.inbound.put(frame)
-        if self._is_passthrough and self._unparsed:
-            rest = bytes(self._unparsed)
-            self._unparsed.clear()
+        if self._is_passthrough and self._unparsed_bytes:
+            rest = bytes(self._unparsed_bytes)
+            self._unparsed_bytes.clear()
             self.inbound.flush()
             self.client.data_received(rest)
 
@@ -215,13 +221,13 @@ class ClientProxy(asyncio.Protocol):
         if self._is_passthrough:
             self._write_to_socket(data)
             return
-        for frame in _frames(data):
+        for frame in _split_frames(data):
             if self.table.tracing and self.conn.state == OPEN:
                 self._trace.response(self.session, frame)
             if not self.socket.is_closing():
                 self.outbound.put(frame)
         self.outbound.flush()
-        if self.outbound.size > QUEUED_MAX:
+        if self.outbound.size > QUEUED_BYTES_MAX:
             self._drop_connection()
 
     def close(self) -> None:
@@ -229,14 +235,14 @@ class ClientProxy(asyncio.Protocol):
         if self._server_closed:
             return
         self._close_server_side()
-        self.outbound.put(CLOSE)
+        self.outbound.put(CLOSE_MARKER)
         self.outbound.flush()
 
     def abort(self) -> None:
         """Close, and drop what is queued; an isolated client does not notice."""
         self.outbound.clear()
         self._close_server_side()
-        self.outbound.put(CLOSE)
+        self.outbound.put(CLOSE_MARKER)
         self.outbound.flush()
 
     def is_closing(self) -> bool:
@@ -261,9 +267,9 @@ class ClientProxy(asyncio.Protocol):
 
     # --- requests ---------------------------------------------------------------
 
-    def _match_request(self, frame: bytes) -> Match:
+    def _match_request(self, frame: bytes) -> FaultMatch:
         request = None if self._awaits_handshake else summarize_request(frame)
-        match = Match([], [])
+        match = FaultMatch([], [])
         for fault in self.table.for_session(self.session):
             if fault.action == ISOLATE or fault.messages == EVENTS:
                 continue
@@ -275,7 +281,7 @@ class ClientProxy(asyncio.Protocol):
         return match
 
     def _deliver_request(self, frame: bytes, faults: list[ClientFault]) -> None:
-        if frame == CLOSE:
+        if frame == CLOSE_MARKER:
             self._close_server_side()
             return
         request = None if self._awaits_handshake else summarize_request(frame)
@@ -289,12 +295,12 @@ class ClientProxy(asyncio.Protocol):
                 self.table.publish(note(event, EXTERNAL_CAUSE))
                 self._drop_connection()
                 return
-            if on_reply := [fault for fault in faults if fault.messages == REPLIES]:
-                self._faults_by_xid[request.xid] = request, on_reply
+            if reply_faults := [fault for fault in faults if fault.messages == REPLIES]:
+                self._faults_by_xid[request.xid] = request, reply_faults
             if loss_fault is not None:
                 self._will_lose_reply = True
                 self.inbound.clear()
-                self._unparsed.clear()
+                self._unparsed_bytes.clear()
             if self.table.tracing:
                 self._trace.request(self.session, request)
         self.client.data_received(frame)
@@ -302,9 +308,9 @@ class ClientProxy(asyncio.Protocol):
 
     # --- replies and watch events -----------------------------------------------
 
-    def _match_response(self, frame: bytes) -> Match:
-        xid = None if frame == CLOSE else reply_xid(frame)
-        match = Match([], [])
+    def _match_response(self, frame: bytes) -> FaultMatch:
+        xid = None if frame == CLOSE_MARKER else reply_xid(frame)
+        match = FaultMatch([], [])
         if xid in self._faults_by_xid:
             match.definite_faults.extend(self._faults_by_xid[xid][1])
         for fault in self.table.for_session(self.session):
@@ -318,7 +324,7 @@ class ClientProxy(asyncio.Protocol):
         return match
 
     def _deliver_response(self, frame: bytes, _faults: list[ClientFault]) -> None:
-        if frame == CLOSE:
+        if frame == CLOSE_MARKER:
             self._close_socket()
             return
         request, faults = self._faults_by_xid.pop(reply_xid(frame), (None, []))
@@ -346,20 +352,20 @@ class ClientProxy(asyncio.Protocol):
             return False  # it may be a four-letter word, which the lab itself needs
         for fault in self.table.for_session(self.session):
             if fault.action == ISOLATE:
-                if self._is_first_time(fault):
+                if self._is_first_report(fault):
                     event = ClientIsolated(fault.id, self.session)
                     self.table.publish(note(event, EXTERNAL_CAUSE))
                 return True
         return False
 
     def _report_delay(self, frame: bytes, fault: ClientFault) -> None:
-        if frame != CLOSE and (self._is_first_time(fault) or fault.count):
+        if frame != CLOSE_MARKER and (self._is_first_report(fault) or fault.count):
             event = MessageDelayed(
                 fault.id, self.session, fault.messages, fault.delay_ms
             )
             self.table.publish(note(event, EXTERNAL_CAUSE))
 
-    def _is_first_time(self, fault: ClientFault) -> bool:
+    def _is_first_report(self, fault: ClientFault) -> bool:
         first = fault.id not in self._reported_faults
         self._reported_faults.add(fault.id)
         return first
@@ -373,9 +379,9 @@ class ClientProxy(asyncio.Protocol):
     def _close_socket(self) -> None:
         if self.socket.is_closing():
             return
-        unsent = self.socket.get_write_buffer_size()
+        unsent_bytes = self.socket.get_write_buffer_size()
         self.socket.close()
-        if unsent:
+        if unsent_bytes:
             asyncio.get_running_loop().call_later(LINGER_S, self.socket.abort)
 
     def _close_server_side(self) -> None:
@@ -408,7 +414,7 @@ def _loss_fault(faults: list[ClientFault]) -> ClientFault | None:
     return next((fault for fault in faults if fault.action == LOSE), None)
 
 
-def _frames(data: bytes) -> Iterator[bytes]:
+def _split_frames(data: bytes) -> Iterator[bytes]:
     """Split the server's output, which is always whole frames, into frames."""
     start = 0
     while start < len(data):

@@ -10,7 +10,7 @@ from typing import NamedTuple, Protocol
 from node.effects import Note
 from node.faults.client_fault import DELAY, HOLD, LOSE, ClientFault
 
-CLOSE = b""  # in a queue: the sender has closed the connection
+CLOSE_MARKER = b""  # in a queue: the sender has closed the connection
 
 
 class FaultTable(Protocol):
@@ -34,7 +34,7 @@ class FaultTable(Protocol):
         """Count a matching message; return whether the fault affects it."""
 
 
-class Match(NamedTuple):
+class FaultMatch(NamedTuple):
     """The faults that match one message."""
 
     definite_faults: list[ClientFault]
@@ -48,27 +48,27 @@ class Match(NamedTuple):
             self.definite_faults.append(fault)
 
 
-class Route(NamedTuple):
+class QueueCallbacks(NamedTuple):
     """The callbacks with which a queue handles its messages."""
 
     messages: tuple[str, ...]  # the kinds that travel this way: requests, replies, …
     is_blocked: Callable[[], bool]
-    match: Callable[[bytes], Match]
-    delayed: Callable[[bytes, ClientFault], None]  # a message begins to wait
+    match: Callable[[bytes], FaultMatch]
+    on_delayed: Callable[[bytes, ClientFault], None]  # a message begins to wait
     deliver: Callable[[bytes, list[ClientFault]], None]
 
 
 class MessageQueue:
     """Delivers each message once the faults that affect it allow."""
 
-    def __init__(self, table: FaultTable, route: Route) -> None:
+    def __init__(self, table: FaultTable, route: QueueCallbacks) -> None:
         self.table = table
         self.route = route
         self.size = 0  # bytes
         # The faults that affect the first message; None until it has been matched.
         self.faults: list[ClientFault] | None = None
         self._messages: deque[tuple[float, bytes]] = deque()  # with arrival times
-        self._due_s: dict[str, float] = {}  # for the first message
+        self._due_s_by_fault: dict[str, float] = {}  # for the first message
         self._count_task: asyncio.Task[None] | None = None
         self._timer: asyncio.TimerHandle | None = None
 
@@ -97,10 +97,12 @@ class MessageQueue:
         while self._messages and not self._count_task and not self.route.is_blocked():
             message = self._messages[0][1]
             if self.faults is None:
-                self._match(message)
+                self._match_faults(message)
                 continue
             faults = [fault for fault in self.faults if self.table.is_active(fault)]
-            due_s = max((self._due_s.get(fault.id, 0) for fault in faults), default=0)
+            due_s = max(
+                (self._due_s_by_fault.get(fault.id, 0) for fault in faults), default=0
+            )
             if due_s > loop.time():
                 self._flush_at(due_s)
                 return
@@ -109,7 +111,7 @@ class MessageQueue:
             self.faults = None
             self.route.deliver(message, faults)
 
-    def _match(self, message: bytes) -> None:
+    def _match_faults(self, message: bytes) -> None:
         match = self.route.match(message)
         if match.counted_faults:
             self._count_task = asyncio.get_running_loop().create_task(
@@ -118,7 +120,7 @@ class MessageQueue:
         else:
             self._schedule(match.definite_faults)
 
-    async def _count(self, match: Match) -> None:
+    async def _count(self, match: FaultMatch) -> None:
         faults = [*match.definite_faults]
         for fault in match.counted_faults:
             already_lost = any(other.action == LOSE for other in faults)
@@ -132,18 +134,20 @@ class MessageQueue:
         """Compute how long each of these faults delays the first queued message."""
         arrived_s, message = self._messages[0]
         self.faults = faults
-        self._due_s = {}
+        self._due_s_by_fault = {}
         for fault in faults:
             if fault.messages not in self.route.messages:
                 continue  # it selects a request in order to affect the reply
             if fault.action == HOLD:
-                self._due_s[fault.id] = math.inf
+                self._due_s_by_fault[fault.id] = math.inf
             elif fault.action == DELAY:
                 jitter_ms = self.table.rng.uniform(-fault.jitter_ms, fault.jitter_ms)
-                self._due_s[fault.id] = arrived_s + (fault.delay_ms + jitter_ms) / 1000
+                self._due_s_by_fault[fault.id] = (
+                    arrived_s + (fault.delay_ms + jitter_ms) / 1000
+                )
             else:
                 continue
-            self.route.delayed(message, fault)
+            self.route.on_delayed(message, fault)
 
     def _flush_at(self, due_s: float) -> None:
         if self._timer is not None:

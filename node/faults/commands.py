@@ -15,7 +15,7 @@ import sys
 from collections.abc import Collection, Mapping
 from typing import Any, Protocol
 
-TEXT_MAX = 100  # characters
+TEXT_MAX_CHARS = 100  # characters
 
 
 class CommandRefused(Exception):
@@ -41,9 +41,9 @@ def checked(command: Any, what: str, fields: Collection[str]) -> dict[str, Any]:
     """Check that the command is a JSON object with only these fields; return it."""
     if not isinstance(command, dict):
         raise CommandRefused(f"{what} is a JSON object")
-    unknown = set(command) - set(fields)
-    if unknown:
-        raise CommandRefused(f"{what} has no {', '.join(sorted(unknown))}")
+    unknown_keys = set(command) - set(fields)
+    if unknown_keys:
+        raise CommandRefused(f"{what} has no {', '.join(sorted(unknown_keys))}")
     return command
 
 
@@ -60,8 +60,8 @@ def number(command: dict[str, Any], key: str, maximum: int, minimum: int = 0) ->
 def text(command: dict[str, Any], key: str, default: str = "") -> str:
     """Return a string field of the command, checking its length."""
     value = str(command.get(key) or default)
-    if len(value) > TEXT_MAX:
-        raise CommandRefused(f"{key} has at most {TEXT_MAX} characters")
+    if len(value) > TEXT_MAX_CHARS:
+        raise CommandRefused(f"{key} has at most {TEXT_MAX_CHARS} characters")
     return value
 
 
@@ -74,7 +74,7 @@ class CommandHandler(Protocol):
     def clear(self) -> None:
         """Clear all faults of this kind."""
 
-    def listed(self) -> Any:
+    def list_active(self) -> Any:
         """Return the active faults as JSON values."""
 
 
@@ -90,23 +90,23 @@ class AllCommands:
             request = dict(document(body))
         except (ValueError, TypeError) as error:
             raise CommandRefused(f"this is no JSON object: {error}") from None
-        unknown = set(request) - set(self.handlers)
-        if unknown:
+        unknown_keys = set(request) - set(self.handlers)
+        if unknown_keys:
             raise CommandRefused(
-                f"no such fault commands: {', '.join(sorted(unknown))}"
+                f"no such fault commands: {', '.join(sorted(unknown_keys))}"
             )
         for kind, command in request.items():
             self.handlers[kind].handle(json.dumps(command).encode())
-        return self.listed()
+        return self.list_active()
 
     def clear(self) -> None:
         """Clear all faults."""
         for handler in self.handlers.values():
             handler.clear()
 
-    def listed(self) -> dict[str, Any]:
+    def list_active(self) -> dict[str, Any]:
         """Return the active faults by kind."""
-        return {kind: handler.listed() for kind, handler in self.handlers.items()}
+        return {kind: handler.list_active() for kind, handler in self.handlers.items()}
 
 
 def restore(handlers: Mapping[str, CommandHandler], commands: str) -> None:

@@ -18,11 +18,11 @@ from typing import NamedTuple, Protocol
 from node.faults.node_faults import NodeFaults
 from node.storage.disk import Disk
 from node.storage.txnlog import (
+    count_whole_records,
     end_of_log,
-    half_a_record,
+    half_of_first_record,
     is_log,
     torn_record,
-    whole_records,
 )
 
 
@@ -32,7 +32,7 @@ class Folder(Disk, Protocol):
     directory: Path
 
 
-class Undo(NamedTuple):
+class UndoRecord(NamedTuple):
     """The state of a file before one write."""
 
     name: str
@@ -58,7 +58,7 @@ class FaultyFiles:
         self.folder = folder
         self.faults = faults
         self._step_lock = threading.RLock()  # a power cut falls between two steps
-        self._undo: list[Undo] = []
+        self._undo_log: list[UndoRecord] = []
 
     # --- the disk ---------------------------------------------------------------
 
@@ -77,10 +77,10 @@ class FaultyFiles:
     def write(self, name: str, offset: int, data: bytes) -> None:
         """Write to the page cache, unless a full-disk fault is active."""
         with self._step_lock:
-            self._need_space()
+            self._raise_if_disk_full()
             size = self.size(name) if self._path(name).exists() else -1
             before = self.read(name, offset, len(data)) if size > offset else b""
-            self._undo.append(Undo(name, offset, before, size, data))
+            self._undo_log.append(UndoRecord(name, offset, before, size, data))
             self.folder.write(name, offset, data)
 
     def sync(self, name: str) -> None:
@@ -95,7 +95,7 @@ class FaultyFiles:
     def replace(self, name: str, data: bytes) -> None:
         """Replace a file durably, unless a full-disk fault is active."""
         with self._step_lock:
-            self._need_space()
+            self._raise_if_disk_full()
             self.folder.replace(name, data)
             self._mark_durable({name})
 
@@ -125,19 +125,19 @@ class FaultyFiles:
         The lock is never released: the disk's thread ends with the process.
         """
         self._step_lock.acquire()
-        appended = [
+        log_appends = [
             undo
-            for undo in self._undo
+            for undo in self._undo_log
             if is_log(undo.name) and undo.offset and any(undo.written)
         ]
-        for undo in reversed(self._undo):
+        for undo in reversed(self._undo_log):
             self._undo_write(undo)
-        txns = sum(whole_records(undo.written) for undo in appended)
-        lost = sum(len(undo.written) for undo in appended)
-        is_torn = torn and self._tear_last_write(appended)
+        txns = sum(count_whole_records(undo.written) for undo in log_appends)
+        lost = sum(len(undo.written) for undo in log_appends)
+        is_torn = torn and self._tear_last_write(log_appends)
         return LostData(txns, lost, is_torn)
 
-    def _undo_write(self, undo: Undo) -> None:
+    def _undo_write(self, undo: UndoRecord) -> None:
         if undo.size < 0:
             self.folder.remove(undo.name)
             return
@@ -146,12 +146,12 @@ class FaultyFiles:
             file.write(undo.before)
             file.truncate(undo.size)
 
-    def _tear_last_write(self, appended: list[Undo]) -> bool:
+    def _tear_last_write(self, log_appends: list[UndoRecord]) -> bool:
         """Simulate a torn write: leave half a record at the end of the log."""
-        if appended and self._path(appended[0].name).exists():
-            name = appended[0].name
-            at = appended[0].offset
-            half = half_a_record(appended[0].written)
+        if log_appends and self._path(log_appends[0].name).exists():
+            name = log_appends[0].name
+            at = log_appends[0].offset
+            half = half_of_first_record(log_appends[0].written)
         else:
             end = end_of_log(self)
             if end is None:
@@ -165,9 +165,9 @@ class FaultyFiles:
 
     def _mark_durable(self, names: Collection[str]) -> None:
         self.faults.syncs_until_full -= 1
-        self._undo = [undo for undo in self._undo if undo.name not in names]
+        self._undo_log = [undo for undo in self._undo_log if undo.name not in names]
 
-    def _need_space(self) -> None:
+    def _raise_if_disk_full(self) -> None:
         if self.faults.full and self.faults.syncs_until_full <= 0:
             raise OSError(errno.ENOSPC, os.strerror(errno.ENOSPC))
 

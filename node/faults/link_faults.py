@@ -32,7 +32,7 @@ from typing import Any, NamedTuple, cast
 
 from node.effects import EXTERNAL_CAUSE, Note, note
 from node.fault_events import LinkFaultCleared, LinkFaultSet, MessageLost
-from node.faults.active import LONGEST_MS, ActiveFaults
+from node.faults.active import DURATION_MAX_MS, ActiveFaults
 from node.faults.commands import (
     CommandRefused,
     checked,
@@ -48,7 +48,7 @@ ACTIONS = ("cut", "hold", "delay", "lose", "ignore")
 BLOCKING_ACTIONS = ("cut", "hold")
 NOTIFICATION = "NOTIFICATION"
 MESSAGE_TYPES = frozenset({NOTIFICATION, *PacketType.__members__})
-HELD_MAX = 256 << 20  # bytes kept back on one connection before it is given up
+HELD_BYTES_MAX = 256 << 20  # bytes kept back on one connection before it is given up
 FAULTS_MAX = 256
 
 
@@ -90,8 +90,8 @@ class LinkFaults:
             "link faults", FAULTS_MAX, self.clear
         )
         self.transports: dict[FaultyTransport, None] = {}  # oldest first
-        self._changed = asyncio.Event()
-        self._numbers = itertools.count(1)
+        self._faults_changed = asyncio.Event()
+        self._id_counter = itertools.count(1)
 
     def allow_peers(self, sids: Iterable[int]) -> None:
         """Allow faults towards these servers, after a reconfig changed the members."""
@@ -126,7 +126,7 @@ class LinkFaults:
     async def wait_reachable(self, sid: int) -> None:
         """Wait until the link to this peer is not cut; the caller sets the timeout."""
         while self.cut(sid):
-            await self._changed.wait()
+            await self._faults_changed.wait()
 
     def drops_message(self, faults: Iterable[LinkFault], kind: str) -> bool:
         """Return whether a `lose` fault drops this message, and count the drop."""
@@ -138,7 +138,7 @@ class LinkFaults:
                 self.clear(fault.id, "used-up")
             else:
                 self.active.by_id[fault.id] = fault._replace(times=fault.times - 1)
-                self._apply()
+                self._apply_faults()
             return True
         return False
 
@@ -154,7 +154,7 @@ class LinkFaults:
         name = name_to_clear(command)
         if name is not None:
             self.clear(name)
-            return self.listed()
+            return self.list_active()
         entries = command if isinstance(command, list) else [command]
         faults = [self._parse(entry) for entry in entries]
         self.active.add(faults)
@@ -162,8 +162,8 @@ class LinkFaults:
             where = (fault.id, fault.to, fault.action)
             how = (fault.from_type, fault.delay_ms, fault.for_ms)
             self.publish(note(LinkFaultSet(*where, *how), EXTERNAL_CAUSE))
-        self._apply()
-        return self.listed()
+        self._apply_faults()
+        return self.list_active()
 
     def clear(self, name: str = "*", why: str = "asked") -> None:
         """Clear a fault, one part of it, or all faults; unknown ids are ignored."""
@@ -174,9 +174,9 @@ class LinkFaults:
                     EXTERNAL_CAUSE,
                 )
             )
-        self._apply()
+        self._apply_faults()
 
-    def listed(self) -> list[dict[str, Any]]:
+    def list_active(self) -> list[dict[str, Any]]:
         """Return all faults as JSON values, each with its remaining time."""
         rows = []
         for fault in self.active.by_id.values():
@@ -197,25 +197,25 @@ class LinkFaults:
         if from_type and from_type not in MESSAGE_TYPES:
             raise CommandRefused(f"from_type {from_type!r} is no type of message")
         delay_ms, for_ms, jitter_ms = (
-            number(fields, key, LONGEST_MS)
+            number(fields, key, DURATION_MAX_MS)
             for key in ("delay_ms", "for_ms", "jitter_ms")
         )
         if (action == "delay") != bool(delay_ms) or jitter_ms > delay_ms:
             raise CommandRefused("delay_ms goes with delay, jitter_ms is less than it")
         times = number(fields, "times", FAULTS_MAX) or 1
-        name = str(fields.get("id") or f"fault{next(self._numbers)}")
+        name = str(fields.get("id") or f"fault{next(self._id_counter)}")
         if name == "*" or len(name) > 64:
             raise CommandRefused(f"{name[:64]!r} cannot be a fault's id")
         numbers = (delay_ms, for_ms, jitter_ms, times)
         labels = (text(fields, "kind", action), text(fields, "detail"))
         return LinkFault(name, to, action, from_type, *numbers, *labels)
 
-    def _apply(self) -> None:
+    def _apply_faults(self) -> None:
         """Apply changed faults to every connection and pending connection attempt."""
         for transport in list(self.transports):
             transport.reload_faults()
-        self._changed.set()
-        self._changed = asyncio.Event()
+        self._faults_changed.set()
+        self._faults_changed = asyncio.Event()
 
 
 class FaultyTransport:
@@ -266,7 +266,7 @@ class FaultyTransport:
         self._triggered_faults &= {fault.id for fault in self._link_faults}
         if self.opened_across_cut and not self.faults.cut(self.sid):
             self._closing = True  # the peer may connect again
-        self._drain()
+        self._send_due_data()
         if self._reading_paused != any(
             fault.action == "ignore" for fault in self._link_faults
         ):
@@ -296,13 +296,13 @@ class FaultyTransport:
             for fault in self._link_faults:
                 if fault.from_type in ("", kind):
                     self._triggered_faults.add(fault.id)
-                    delay_ms = max(delay_ms, _delay_of(fault, self.faults.rng))
+                    delay_ms = max(delay_ms, _random_delay_ms(fault, self.faults.rng))
             # A message behind one that a fault holds waits, too.
             due = math.inf if self._shut_down() else now + delay_ms / 1000
             self._queue.append((due, message))
             self.held += len(message)
-        self._drain()
-        if self.held > HELD_MAX:
+        self._send_due_data()
+        if self.held > HELD_BYTES_MAX:
             self.transport.abort()
 
     def close(self) -> None:
@@ -310,7 +310,7 @@ class FaultyTransport:
         if self._closing:
             return
         self._closing = True
-        self._drain()
+        self._send_due_data()
         if not self.transport.is_closing() and not self.opened_across_cut:
             self.transport.pause_reading()  # a side that has closed does not listen
 
@@ -340,7 +340,7 @@ class FaultyTransport:
             for fault in self._link_faults
         )
 
-    def _drain(self) -> None:
+    def _send_due_data(self) -> None:
         """Send the data that is due, then finish a pending close."""
         now = _loop().time()
         is_blocked = any(
@@ -351,7 +351,7 @@ class FaultyTransport:
             if due == math.inf and self._shut_down():
                 return
             if now < due < math.inf:
-                self._wake(due)
+                self._set_timer(due)
                 return
             self._queue.popleft()
             self.held -= len(message)
@@ -359,21 +359,21 @@ class FaultyTransport:
         if self._closing and not is_blocked and not self._shut_down():
             self.transport.close()
 
-    def _wake(self, due: float) -> None:
+    def _set_timer(self, due_s: float) -> None:
         if self._timer is None or self._timer.cancelled():
-            self._timer = _loop().call_at(due, self._on_timer)
+            self._timer = _loop().call_at(due_s, self._on_timer)
 
     def _on_timer(self) -> None:
         self._timer = None
-        self._drain()
+        self._send_due_data()
 
 
-def one_notification(data: bytes) -> Iterable[tuple[str, bytes]]:
+def split_notifications(data: bytes) -> Iterable[tuple[str, bytes]]:
     """Treat a write on an election connection as one message: a vote."""
     return ((NOTIFICATION, data),)
 
 
-def packets_in(data: bytes) -> Iterable[tuple[str, bytes]]:
+def split_packets(data: bytes) -> Iterable[tuple[str, bytes]]:
     """Split a write on a quorum connection into packets; a SNAP's tree has no type."""
     at = 0
     while at < len(data):
@@ -387,7 +387,7 @@ def packets_in(data: bytes) -> Iterable[tuple[str, bytes]]:
         at = end
 
 
-def _delay_of(fault: LinkFault, rng: random.Random) -> float:
+def _random_delay_ms(fault: LinkFault, rng: random.Random) -> float:
     """Return how long this fault delays a message, in milliseconds."""
     jitter_ms = fault.jitter_ms
     return fault.delay_ms + rng.uniform(-jitter_ms, jitter_ms)

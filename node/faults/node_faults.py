@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 
 from node.effects import EXTERNAL_CAUSE, Note, note
 from node.fault_events import NodeFaultCleared, NodeFaultSet
-from node.faults.active import LONGEST_MS, ActiveFaults
+from node.faults.active import DURATION_MAX_MS, ActiveFaults
 from node.faults.commands import (
     CommandRefused,
     checked,
@@ -24,10 +24,20 @@ from node.faults.commands import (
     text,
 )
 
-FSYNC_DELAY, FULL, TORN_TAIL, CLOCK = "fsync-delay", "full", "torn-tail", "clock"
-NEEDS_MS_ARGUMENT = {FSYNC_DELAY: True, FULL: False, TORN_TAIL: False, CLOCK: True}
+FSYNC_DELAY, DISK_FULL, TORN_TAIL, CLOCK_SKEW = (
+    "fsync-delay",
+    "full",
+    "torn-tail",
+    "clock",
+)
+NEEDS_MS_ARGUMENT = {
+    FSYNC_DELAY: True,
+    DISK_FULL: False,
+    TORN_TAIL: False,
+    CLOCK_SKEW: True,
+}
 DELAY_MAX_MS = 10 * 60 * 1000
-OFFSET_MAX_MS = 100 * 365 * LONGEST_MS
+OFFSET_MAX_MS = 100 * 365 * DURATION_MAX_MS
 FAULTS_MAX = 64
 SYNCS_MAX = 1000
 
@@ -56,7 +66,7 @@ class NodeFaults:
         self.full = False
         self.syncs_until_full = 0
         self.torn_tail = False
-        self.clock_ms = 0  # how far off the wall clock is
+        self.clock_offset_ms = 0  # how far off the wall clock is
 
     def handle(self, body: bytes) -> list[dict[str, Any]]:
         """Set a list of faults or clear one; on CommandRefused, nothing has changed."""
@@ -64,19 +74,19 @@ class NodeFaults:
         name = name_to_clear(command)
         if name is not None:
             self.clear(name)
-            return self.listed()
+            return self.list_active()
         faults = [
             _parse(entry)
             for entry in (command if isinstance(command, list) else [command])
         ]
         self.active.add(faults)
         for fault in faults:
-            if fault.action == FULL:
+            if fault.action == DISK_FULL:
                 self.syncs_until_full = fault.after_syncs
             published = NodeFaultSet(fault.id, fault.action, fault.ms, fault.for_ms)
             self.publish(note(published, EXTERNAL_CAUSE))
-        self._apply()
-        return self.listed()
+        self._apply_faults()
+        return self.list_active()
 
     def clear(self, name: str = "*", why: str = "asked") -> None:
         """Clear one fault, or all; clearing an unknown fault is not an error."""
@@ -84,16 +94,16 @@ class NodeFaults:
             self.publish(
                 note(NodeFaultCleared(fault.id, fault.action, why), EXTERNAL_CAUSE)
             )
-        self._apply()
+        self._apply_faults()
 
-    def listed(self) -> list[dict[str, Any]]:
+    def list_active(self) -> list[dict[str, Any]]:
         """Return all faults as JSON values, each with its remaining time."""
         return [
             {**fault._asdict(), "left_ms": self.active.left_ms(fault.id)}
             for fault in self.active.by_id.values()
         ]
 
-    def _apply(self) -> None:
+    def _apply_faults(self) -> None:
         """Combine the active faults; delays and offsets add up."""
         faults = self.active.by_id.values()
         ms_by_action = {
@@ -101,9 +111,9 @@ class NodeFaults:
             for action in NEEDS_MS_ARGUMENT
         }
         self.fsync_delay_ms = sum(ms_by_action[FSYNC_DELAY])
-        self.full = bool(ms_by_action[FULL])
+        self.full = bool(ms_by_action[DISK_FULL])
         self.torn_tail = bool(ms_by_action[TORN_TAIL])
-        self.clock_ms = sum(ms_by_action[CLOCK])
+        self.clock_offset_ms = sum(ms_by_action[CLOCK_SKEW])
 
 
 def _parse(entry: Any) -> NodeFault:
@@ -113,10 +123,10 @@ def _parse(entry: Any) -> NodeFault:
         raise CommandRefused(
             f"action {action!r} is none of {', '.join(NEEDS_MS_ARGUMENT)}"
         )
-    is_clock_offset = action == CLOCK
-    highest = OFFSET_MAX_MS if is_clock_offset else DELAY_MAX_MS
-    ms = number(fields, "ms", highest, -highest if is_clock_offset else 0)
-    for_ms = number(fields, "for_ms", LONGEST_MS)
+    is_clock_offset = action == CLOCK_SKEW
+    max_ms = OFFSET_MAX_MS if is_clock_offset else DELAY_MAX_MS
+    ms = number(fields, "ms", max_ms, -max_ms if is_clock_offset else 0)
+    for_ms = number(fields, "for_ms", DURATION_MAX_MS)
     if NEEDS_MS_ARGUMENT[action] != bool(ms):
         raise CommandRefused("ms goes with fsync-delay and clock, and only with them")
     name = fields.get("id")

@@ -32,7 +32,7 @@ class PowerCut:
     def clear(self) -> None:
         """Do nothing: a power cut cannot be undone."""
 
-    def listed(self) -> list[Any]:
+    def list_active(self) -> list[Any]:
         """Return no faults: a power cut has no duration."""
         return []
 

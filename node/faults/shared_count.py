@@ -11,7 +11,7 @@ that has restarted catches up from the others. A server that does not answer is 
 import itertools
 from collections.abc import Awaitable, Callable, Iterable, Mapping
 
-FAULTS_KEPT = 256
+TRACKED_FAULTS_MAX = 256
 
 # Posts a client-faults command to a peer's AdminServer, given its sid and port.
 # Returns the JSON response, or None if there is none.
@@ -37,7 +37,7 @@ class SharedCount:
         """Append the new message tickets to a fault's list; return the list."""
         merged = list(dict.fromkeys([*self._tickets.get(fault, ()), *tickets]))
         self._tickets[fault] = merged
-        if len(self._tickets) > FAULTS_KEPT:
+        if len(self._tickets) > TRACKED_FAULTS_MAX:
             del self._tickets[next(iter(self._tickets))]
         return merged
 

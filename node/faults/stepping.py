@@ -18,7 +18,7 @@ from node.effects import EXTERNAL_CAUSE, Note, note
 from node.fault_events import MessageDelivered, SteppingChanged
 from node.faults.commands import CommandRefused, document
 from node.faults.link_faults import LinkFaults
-from node.faults.tap import Tap
+from node.faults.tap import MessageTap
 from node.faults.transport import SplitMessages, Transport
 
 SHOWN_BYTES = 8192  # of a message's content
@@ -51,7 +51,7 @@ class PendingMessage(NamedTuple):
     at_ms: float  # wall clock: when it was written
 
 
-class Stepping:
+class StepController:
     """Step mode of one node: the connections to its peers, and its clock."""
 
     def __init__(
@@ -66,7 +66,7 @@ class Stepping:
         self.clock = clock
         self.wall_s = wall_s
         self.publish = publish
-        self.tap = Tap(publish)
+        self.tap = MessageTap(publish)
         self.on_clock_moved: Callable[[], None] = lambda: (
             None
         )  # a command moved our clock
@@ -88,7 +88,7 @@ class Stepping:
         """Identify a connection's peer; return False if a fault blocks that peer."""
         assert isinstance(transport, SteppedTransport), "wrapped elsewhere"
         transport.sid = sid
-        return self.link_faults.identify_peer(transport.below, sid)
+        return self.link_faults.identify_peer(transport.inner_transport, sid)
 
     def lost(self, transport: Transport | None) -> None:
         """Forget a closed connection and its pending messages."""
@@ -96,7 +96,7 @@ class Stepping:
             if transport in self.transports:
                 self.transports.remove(transport)
             transport.queue.clear()
-            self.link_faults.lost(transport.below)
+            self.link_faults.lost(transport.inner_transport)
 
     async def wait_reachable(self, sid: int) -> None:
         """Wait until the link to this peer is not cut."""
@@ -123,13 +123,13 @@ class Stepping:
                 self.on_clock_moved()
             case _:
                 raise CommandRefused("on, deliver and to, or advance_ms")
-        return self.listed()
+        return self.list_active()
 
     def clear(self) -> None:
         """Leave step mode."""
         self.set_step_mode(on=False)
 
-    def listed(self) -> dict[str, Any]:
+    def list_active(self) -> dict[str, Any]:
         """Return whether step mode is on, and the pending messages and timers."""
         waiting = [
             {
@@ -139,10 +139,10 @@ class Stepping:
                 "data": message.data[:SHOWN_BYTES].hex(),
                 "tree_bytes": message.tree_bytes,
                 "at_ms": message.at_ms,
-                "first": place == 0,
+                "first": index == 0,
             }
             for transport in self.transports
-            for place, message in enumerate(transport.queue)
+            for index, message in enumerate(transport.queue)
         ]
         return {
             "on": self.on,
@@ -154,11 +154,11 @@ class Stepping:
         """Enter step mode, or leave it, releasing all messages and the clock."""
         if on == self.on:
             return
-        held = sum(len(transport.queue) for transport in self.transports)
+        held_count = sum(len(transport.queue) for transport in self.transports)
         self.on = on
         if on:
             self.clock.pause()
-        self.publish(note(SteppingChanged(on, held), EXTERNAL_CAUSE))
+        self.publish(note(SteppingChanged(on, held_count), EXTERNAL_CAUSE))
         if not on:
             for transport in [*self.transports]:
                 transport.release()
@@ -169,14 +169,14 @@ class Stepping:
             numbers = [message.number for message in transport.queue]
             if transport.sid != to or number not in numbers:
                 continue
-            place = numbers.index(number)
-            if place and not out_of_order:
+            index = numbers.index(number)
+            if index and not out_of_order:
                 raise CommandRefused(
                     f"not the first on its connection: #{numbers[0]} is"
                 )
-            kind = transport.queue[place].kind
+            kind = transport.queue[index].kind
             self.publish(note(MessageDelivered(to, number, kind), EXTERNAL_CAUSE))
-            transport.deliver(place)
+            transport.deliver(index)
             return
         raise CommandRefused(f"no message #{number} waits for server {to}")
 
@@ -185,11 +185,11 @@ class SteppedTransport:
     """One connection's sending side, whose messages wait to be delivered."""
 
     def __init__(
-        self, stepping: Stepping, below: Transport, split: SplitMessages
+        self, stepping: StepController, inner_transport: Transport, split: SplitMessages
     ) -> None:
         self.sid = -1
         self.stepping = stepping
-        self.below = below
+        self.inner_transport = inner_transport
         self.split = split
         self.queue: list[PendingMessage] = []
         self._closing = False
@@ -199,7 +199,7 @@ class SteppedTransport:
         if self.stepping.tap.open and data[:1] != b"\xff":
             self.stepping.tap.sent(self.sid, self.split(data))
         if (not self.stepping.on and not self.queue) or data[:1] == b"\xff":
-            self.below.write(data)
+            self.inner_transport.write(data)
             return
         for kind, message in self.split(data):
             if kind:
@@ -214,12 +214,12 @@ class SteppedTransport:
                     tree_bytes=last.tree_bytes + len(message),
                 )
             else:
-                self.below.write(message)
+                self.inner_transport.write(message)
 
-    def deliver(self, place: int = 0) -> None:
+    def deliver(self, index: int = 0) -> None:
         """Send one pending message."""
-        self.below.write(self.queue.pop(place).data)
-        self._end()
+        self.inner_transport.write(self.queue.pop(index).data)
+        self._close_if_drained()
 
     def release(self) -> None:
         """Send all pending messages, in order."""
@@ -231,30 +231,30 @@ class SteppedTransport:
         if self._closing:
             return
         self._closing = True
-        if self.queue and not self.below.is_closing():
-            self.below.pause_reading()
-        self._end()
+        if self.queue and not self.inner_transport.is_closing():
+            self.inner_transport.pause_reading()
+        self._close_if_drained()
 
     def abort(self) -> None:
         """Close at once, discarding pending messages."""
-        self.below.abort()
+        self.inner_transport.abort()
 
     def pause_reading(self) -> None:
         """Pause reading from the connection."""
-        self.below.pause_reading()
+        self.inner_transport.pause_reading()
 
     def is_closing(self) -> bool:
         """Return whether this side is closing or closed."""
-        return self._closing or self.below.is_closing()
+        return self._closing or self.inner_transport.is_closing()
 
     def get_write_buffer_size(self) -> int:
         """Return the transport's unsent bytes, not counting pending messages."""
-        return self.below.get_write_buffer_size()
+        return self.inner_transport.get_write_buffer_size()
 
     def get_extra_info(self, name: str) -> Any:
         """Return information about the underlying transport, as asyncio does."""
-        return self.below.get_extra_info(name)
+        return self.inner_transport.get_extra_info(name)
 
-    def _end(self) -> None:
+    def _close_if_drained(self) -> None:
         if self._closing and not self.queue:
-            self.below.close()
+            self.inner_transport.close()

@@ -29,7 +29,9 @@ UID = GID = 1000  # as in the official image
 GENERATED_MARKER = (
     "# made of this container's variables; a zoo.cfg that is mounted wins\n"
 )
-HINT = "# Each start writes it anew: to keep what you change, delete these two lines.\n"
+REGENERATION_NOTICE = (
+    "# Each start writes it anew: to keep what you change, delete these two lines.\n"
+)
 
 
 def main() -> None:
@@ -40,7 +42,7 @@ def main() -> None:
     try:
         if args and args != ["zkServer.sh", "start-foreground"]:
             _exec(args)
-        environment = with_file_variables(os.environ)
+        environment = resolve_file_variables(os.environ)
         _drop_root(*folders(environment))
         config = prepare(environment, gethostname())
     except (ImageError, OSError) as error:
@@ -77,13 +79,13 @@ def prepare(environment: Mapping[str, str], host: str) -> Path:
         sid = environment.get(dialect_of(environment).my_id, "").strip()
     else:
         generated = read(environment, host=host, stored_id=stored_id)
-        if generated.reconfigures and not config.exists():
-            config = _writable(Path(generated.data_dir) / config.name)
+        if generated.reconfig_enabled and not config.exists():
+            config = _ensure_writable(Path(generated.data_dir) / config.name)
         config = _write(config, generated)
         sid = generated.my_id
     _warn_if_empty(config)
     if sid and not stored_id:
-        _writable(my_id).write_text(f"{sid}\n")
+        _ensure_writable(my_id).write_text(f"{sid}\n")
     return config
 
 
@@ -105,17 +107,17 @@ def config_path(environment: Mapping[str, str]) -> Path:
     )
 
 
-def with_file_variables(environment: Mapping[str, str]) -> dict[str, str]:
+def resolve_file_variables(environment: Mapping[str, str]) -> dict[str, str]:
     """Return the variables with Bitnami's NAME_FILE secrets read into NAME."""
-    resolved = dict(environment)
+    variables = dict(environment)
     if dialect_of(environment) is BITNAMI:
         for name, path in environment.items():
             plain = name.removesuffix("_FILE")
             secret = plain.endswith(("_PASSWORD", "_PASSWORDS"))
             if plain != name and (secret or plain in BITNAMI.variables):
-                resolved[plain] = Path(path).read_text().strip()
-                del resolved[name]
-    return resolved
+                variables[plain] = Path(path).read_text().strip()
+                del variables[name]
+    return variables
 
 
 def _write(config: Path, generated: GeneratedConfig) -> Path:
@@ -125,7 +127,7 @@ def _write(config: Path, generated: GeneratedConfig) -> Path:
     try:
         _write_config_and_jaas(config, generated)
     except OSError:
-        config = _writable(Path(generated.data_dir) / "zoo.cfg")
+        config = _ensure_writable(Path(generated.data_dir) / "zoo.cfg")
         _write_config_and_jaas(config, generated)
     return config
 
@@ -145,7 +147,9 @@ def _write_config_and_jaas(config: Path, generated: GeneratedConfig) -> None:
     if why:
         sys.stderr.write(f"quorumlab: {why}\n")
     config.parent.stat()  # fail rather than create a missing directory
-    Files(config.parent).replace(config.name, (GENERATED_MARKER + HINT + text).encode())
+    Files(config.parent).replace(
+        config.name, (GENERATED_MARKER + REGENERATION_NOTICE + text).encode()
+    )
 
 
 def _warn_if_empty(config: Path) -> None:
@@ -164,14 +168,14 @@ def _warn_if_empty(config: Path) -> None:
 
 def _warn_ignored_variables(config: Path, environment: Mapping[str, str]) -> None:
     own = {"ZOO_MY_ID", "ZOO_SERVER_ID", "ZOO_CONF_DIR", "ZOO_DATA_DIR"}
-    if ignored := [name for name in environment if name.startswith("ZOO_")]:
-        ignored = [name for name in ignored if name not in own]
-    if ignored:
-        names = ", ".join(sorted(ignored))
+    if ignored_names := [name for name in environment if name.startswith("ZOO_")]:
+        ignored_names = [name for name in ignored_names if name not in own]
+    if ignored_names:
+        names = ", ".join(sorted(ignored_names))
         sys.stderr.write(f"quorumlab: {config} is there: it counts, not {names}\n")
 
 
-def _writable(path: Path) -> Path:
+def _ensure_writable(path: Path) -> Path:
     """Return the path if it is writable; else raise ImageError with the remedy."""
     path.parent.mkdir(parents=True, exist_ok=True)
     if sys.platform != "win32" and not os.access(path.parent, os.W_OK):

@@ -9,7 +9,10 @@ from typing import NamedTuple
 
 TRUTHY = ("yes", "true", "1")
 EXTRA, ANY_KEY = "ZOO_CFG_EXTRA", "ZOO_CFG_"
-TLS_CLIENT, TLS_QUORUM = "ZOO_TLS_CLIENT_ENABLE", "ZOO_TLS_QUORUM_ENABLE"
+CLIENT_TLS_VARIABLE, QUORUM_TLS_VARIABLE = (
+    "ZOO_TLS_CLIENT_ENABLE",
+    "ZOO_TLS_QUORUM_ENABLE",
+)
 METRICS_VARIABLE = "ZOO_ENABLE_PROMETHEUS_METRICS"
 LOGIN_VARIABLES = frozenset(
     """
@@ -33,8 +36,8 @@ class Setting(NamedTuple):
     variable: str  # "": the image always writes the default
     default: str | None  # None: no line unless the variable is set
     key: str
-    yes_no: bool = False
-    switch: str = ""  # the variable that must be yes for this one to count
+    is_boolean: bool = False
+    enabled_by: str = ""  # the variable that must be yes for this one to count
 
 
 class Dialect(NamedTuple):
@@ -67,16 +70,20 @@ class Dialect(NamedTuple):
         """Whether a variable has any effect; Bitnami's also reads NAME_FILE."""
         if self is BITNAMI and name.startswith(ANY_KEY):
             return True
-        from_file = self is BITNAMI and name.removesuffix("_FILE") in self.variables
-        return from_file or name in self.variables
+        is_file_variable = (
+            self is BITNAMI and name.removesuffix("_FILE") in self.variables
+        )
+        return is_file_variable or name in self.variables
 
     def lines(self, environment: Mapping[str, str]) -> Iterator[tuple[str, str, str]]:
         """Yield variable, key and value for each setting of zoo.cfg, in order."""
-        for variable, default, key, yes_no, switch in self.settings:
+        for variable, default, key, is_boolean, enabled_by in self.settings:
             value = environment.get(variable) or default
-            if value and (not switch or environment.get(switch, "").lower() in TRUTHY):
+            if value and (
+                not enabled_by or environment.get(enabled_by, "").lower() in TRUTHY
+            ):
                 flag = "true" if value.lower() in TRUTHY else "false"
-                yield variable, key, flag if yes_no else value
+                yield variable, key, flag if is_boolean else value
         for name, value in environment.items():
             if self is BITNAMI and name.startswith(ANY_KEY) and name != EXTRA:
                 yield name, name.removeprefix(ANY_KEY).replace("_", "."), value
@@ -100,8 +107,10 @@ _QUORUM_STORES = {
 }
 
 
-def _settings_enabled_by(switch: str, keys: Mapping[str, str]) -> list[Setting]:
-    return [Setting(name, None, key, switch=switch) for name, key in keys.items()]
+def _settings_enabled_by(enabled_by: str, keys: Mapping[str, str]) -> list[Setting]:
+    return [
+        Setting(name, None, key, enabled_by=enabled_by) for name, key in keys.items()
+    ]
 
 
 OFFICIAL = Dialect(
@@ -143,8 +152,10 @@ BITNAMI = Dialect(
         Setting("ZOO_SNAPCOUNT", "100000", "snapCount"),
         Setting("ZOO_MAX_CNXNS", "0", "maxCnxns"),
         Setting("ZOO_MAX_CLIENT_CNXNS", "60", "maxClientCnxns"),
-        Setting("ZOO_RECONFIG_ENABLED", "no", "reconfigEnabled", yes_no=True),
-        Setting("ZOO_LISTEN_ALLIPS_ENABLED", "no", "quorumListenOnAllIPs", yes_no=True),
+        Setting("ZOO_RECONFIG_ENABLED", "no", "reconfigEnabled", is_boolean=True),
+        Setting(
+            "ZOO_LISTEN_ALLIPS_ENABLED", "no", "quorumListenOnAllIPs", is_boolean=True
+        ),
         Setting("ZOO_AUTOPURGE_INTERVAL", "0", "autopurge.purgeInterval"),
         Setting("ZOO_AUTOPURGE_RETAIN_COUNT", "3", "autopurge.snapRetainCount"),
         Setting("ZOO_4LW_COMMANDS_WHITELIST", "srvr, mntr", "4lw.commands.whitelist"),
@@ -152,29 +163,45 @@ BITNAMI = Dialect(
         Setting("ZOO_MAX_SESSION_TIMEOUT", "40000", "maxSessionTimeout"),
         Setting("ZOO_ADMIN_SERVER_ADDRESS", "127.0.0.1", "admin.serverAddress"),
         Setting("ZOO_ADMIN_SERVER_PORT_NUMBER", "8080", "admin.serverPort"),
-        Setting("ZOO_ENABLE_ADMIN_SERVER", "no", "admin.enableServer", yes_no=True),
+        Setting("ZOO_ENABLE_ADMIN_SERVER", "no", "admin.enableServer", is_boolean=True),
         Setting("ZOO_PEER_TYPE", None, "peerType"),
-        Setting("ZOO_TLS_PORT_NUMBER", "3181", "secureClientPort", switch=TLS_CLIENT),
-        Setting("ZOO_TLS_CLIENT_AUTH", "need", "ssl.clientAuth", switch=TLS_CLIENT),
-        *_settings_enabled_by(TLS_CLIENT, _CLIENT_STORES),
-        Setting(TLS_QUORUM, None, "sslQuorum", yes_no=True, switch=TLS_QUORUM),
+        Setting(
+            "ZOO_TLS_PORT_NUMBER",
+            "3181",
+            "secureClientPort",
+            enabled_by=CLIENT_TLS_VARIABLE,
+        ),
+        Setting(
+            "ZOO_TLS_CLIENT_AUTH",
+            "need",
+            "ssl.clientAuth",
+            enabled_by=CLIENT_TLS_VARIABLE,
+        ),
+        *_settings_enabled_by(CLIENT_TLS_VARIABLE, _CLIENT_STORES),
+        Setting(
+            QUORUM_TLS_VARIABLE,
+            None,
+            "sslQuorum",
+            is_boolean=True,
+            enabled_by=QUORUM_TLS_VARIABLE,
+        ),
         Setting(
             "ZOO_TLS_QUORUM_CLIENT_AUTH",
             "need",
             "ssl.quorum.clientAuth",
-            switch=TLS_QUORUM,
+            enabled_by=QUORUM_TLS_VARIABLE,
         ),
-        *_settings_enabled_by(TLS_QUORUM, _QUORUM_STORES),
+        *_settings_enabled_by(QUORUM_TLS_VARIABLE, _QUORUM_STORES),
         Setting(
             "ZOO_PROMETHEUS_METRICS_PORT_NUMBER",
             "7000",
             "metricsProvider.httpPort",
-            switch=METRICS_VARIABLE,
+            enabled_by=METRICS_VARIABLE,
         ),
     ),
     others=_SCRIPT_VARIABLES.union(
         LOGIN_VARIABLES,
-        (TLS_CLIENT, METRICS_VARIABLE, "ZOO_CONF_DIR", "ZOO_CONF_FILE"),
+        (CLIENT_TLS_VARIABLE, METRICS_VARIABLE, "ZOO_CONF_DIR", "ZOO_CONF_FILE"),
         ("ZOO_HEAP_SIZE", "ZOO_LOG_LEVEL", "ZOO_HC_TIMEOUT", "ZOO_FIPS_MODE"),
     ),
 )

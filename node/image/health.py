@@ -17,7 +17,7 @@ from node.properties import decode_settings
 
 SERVING, ALIVE, SILENT = "serving", "alive", "silent"
 _TIMEOUT_S = 2
-_NOT_ALLOWED = "is not executed because it is not in the whitelist"
+_NOT_ALLOWED_REPLY = "is not executed because it is not in the whitelist"
 
 
 def health(path: str) -> tuple[str, str]:
@@ -27,17 +27,17 @@ def health(path: str) -> tuple[str, str]:
     except (ConfigError, OSError) as error:
         return SILENT, str(error)
     try:
-        reply = _srvr(config) if config.client_port else _NOT_ALLOWED
+        reply = _query_srvr(config) if config.client_port else _NOT_ALLOWED_REPLY
         if "Mode: " in reply:
             return SERVING, f"serves as {reply.partition('Mode: ')[2].split()[0]}"
-        if _NOT_ALLOWED not in reply:
+        if _NOT_ALLOWED_REPLY not in reply:
             return ALIVE, "alive, serves nobody: no quorum"
         return _health_by_http(config)
     except (OSError, HTTPException, ValueError) as error:
         return SILENT, f"does not answer: {error}"
 
 
-def in_swarm(interfaces: Path = Path("/sys/class/net")) -> bool:
+def in_swarm(interfaces_dir: Path = Path("/sys/class/net")) -> bool:
     """Return whether this container is on an overlay network, as a swarm's tasks are.
 
     Docker Swarm publishes a task's DNS name only once the task is healthy, so the
@@ -45,7 +45,7 @@ def in_swarm(interfaces: Path = Path("/sys/class/net")) -> bool:
     it is a swarm task, but gives it two interfaces with different MTUs: the overlay
     network's is smaller by the tunnel's overhead.
     """
-    return len({path.read_text() for path in interfaces.glob("eth*/mtu")}) > 1
+    return len({path.read_text() for path in interfaces_dir.glob("eth*/mtu")}) > 1
 
 
 def _config(path: str) -> Config:
@@ -59,7 +59,7 @@ def _config(path: str) -> Config:
         return read_config(path, f"{text}\n{client_port}{standalone}")
 
 
-def _srvr(config: Config) -> str:
+def _query_srvr(config: Config) -> str:
     address = (config.client_host or "127.0.0.1", config.client_port)
     with socket.create_connection(address, _TIMEOUT_S) as connection:
         connection.sendall(b"srvr")

@@ -9,8 +9,8 @@ from pathlib import Path
 
 from node.dynamic_files import (
     DYNAMIC_SUFFIX,
+    point_to_dynamic_file,
     version_of,
-    with_dynamic_pointer,
     without_members,
 )
 from node.image.members import ImageError
@@ -35,16 +35,17 @@ def with_saved_members(text: str, config: Path, me: int) -> tuple[str, str]:
         broken = f"{path}, the members that a reconfig left, cannot be read: {error}"
         raise ImageError(broken) from None
     lines = [line for line in text.splitlines() if line.startswith("server.")]
-    configured = read_ensemble("\n".join(lines))
-    if configured.config == saved.config:
-        return with_dynamic_pointer(text, path, saved, me), ""
+    configured_members = read_ensemble("\n".join(lines))
+    if configured_members.config == saved.config:
+        return point_to_dynamic_file(text, path, saved, me), ""
     warning = (
         f"a reconfig has changed the members to {_format_sids(saved)}:"
-        f" they count ({path}), not those of ZOO_SERVERS, {_format_sids(configured)}"
+        f" they count ({path}), not those of ZOO_SERVERS,"
+        f" {_format_sids(configured_members)}"
     )
-    own_server = configured.server(me)
+    own_server = configured_members.server(me)
     if saved.server(me) is not None or own_server is None:
-        return with_dynamic_pointer(text, path, saved, me), warning
+        return point_to_dynamic_file(text, path, saved, me), warning
     observer = own_server._replace(role=OBSERVER)
     known = ensemble_of([*saved.servers, observer], 0, saved.quorum.groups)
     member_lines = known.config.rpartition("\n")[0]

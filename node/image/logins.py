@@ -13,10 +13,10 @@ from typing import NamedTuple
 from node.image.dialects import TRUTHY
 from node.image.members import ImageError
 
-CLIENT_AUTH, QUORUM_AUTH = "ZOO_ENABLE_AUTH", "ZOO_ENABLE_QUORUM_AUTH"
-SWITCHES = (CLIENT_AUTH, QUORUM_AUTH)
+CLIENT_AUTH_VARIABLE, QUORUM_AUTH_VARIABLE = "ZOO_ENABLE_AUTH", "ZOO_ENABLE_QUORUM_AUTH"
+AUTH_VARIABLES = (CLIENT_AUTH_VARIABLE, QUORUM_AUTH_VARIABLE)
 ALLOW_ANONYMOUS = "ALLOW_ANONYMOUS_LOGIN"
-_PACKAGE = "org.apache.zookeeper.server.auth"
+_AUTH_PACKAGE = "org.apache.zookeeper.server.auth"
 
 
 class LoginConfig(NamedTuple):
@@ -26,27 +26,31 @@ class LoginConfig(NamedTuple):
     jaas: str = ""  # the file; "": nobody logs in
 
 
-def logins(environment: Mapping[str, str]) -> LoginConfig:
+def login_config(environment: Mapping[str, str]) -> LoginConfig:
     """Return the login configuration; ImageError if a name or password is missing.
 
     Clients must log in, unless ALLOW_ANONYMOUS_LOGIN=yes.
     """
     lines, sections = [], []
-    if _is_enabled(environment, CLIENT_AUTH):
-        lines.append(f"authProvider.sasl={_PACKAGE}.SASLAuthenticationProvider")
+    if _is_enabled(environment, CLIENT_AUTH_VARIABLE):
+        lines.append(f"authProvider.sasl={_AUTH_PACKAGE}.SASLAuthenticationProvider")
         if not _is_enabled(environment, ALLOW_ANONYMOUS):
             lines.append("sessionRequireClientSASLAuth=true")
-        sections.append(_section("Server", _users(environment, "ZOO_SERVER")))
+        sections.append(
+            _format_jaas_section("Server", _user_options(environment, "ZOO_SERVER"))
+        )
         credentials = _credentials(environment, "ZOO_CLIENT", required=False)
-        sections.append(_section("Client", credentials) if credentials else "")
-    if _is_enabled(environment, QUORUM_AUTH):
+        sections.append(
+            _format_jaas_section("Client", credentials) if credentials else ""
+        )
+    if _is_enabled(environment, QUORUM_AUTH_VARIABLE):
         lines.append("quorum.auth.enableSasl=true")
         lines.append("quorum.auth.learnerRequireSasl=true")
         lines.append("quorum.auth.serverRequireSasl=true")
-        users = _users(environment, "ZOO_QUORUM_SERVER")
-        sections.append(_section("QuorumServer", users))
+        users = _user_options(environment, "ZOO_QUORUM_SERVER")
+        sections.append(_format_jaas_section("QuorumServer", users))
         credentials = _credentials(environment, "ZOO_QUORUM_LEARNER", required=True)
-        sections.append(_section("QuorumLearner", credentials))
+        sections.append(_format_jaas_section("QuorumLearner", credentials))
     return LoginConfig(tuple(lines), "".join(sections))
 
 
@@ -54,7 +58,7 @@ def _is_enabled(environment: Mapping[str, str], name: str) -> bool:
     return environment.get(name, "").lower() in TRUTHY
 
 
-def _users(environment: Mapping[str, str], name: str) -> dict[str, str]:
+def _user_options(environment: Mapping[str, str], name: str) -> dict[str, str]:
     """Return the JAAS options that define the users and their passwords."""
     users, passwords = (
         re.findall(r"[^;,\s]+", environment.get(f"{name}_{suffix}", ""))
@@ -83,9 +87,9 @@ def _credentials(
     return {"username": user, "password": password} if user else {}
 
 
-def _section(name: str, options: Mapping[str, str]) -> str:
-    lines = [f"{name} {{", f"    {_PACKAGE}.DigestLoginModule required"]
+def _format_jaas_section(name: str, options: Mapping[str, str]) -> str:
+    lines = [f"{name} {{", f"    {_AUTH_PACKAGE}.DigestLoginModule required"]
     for key, value in options.items():
-        quoted = value.replace("\\", "\\\\").replace('"', '\\"')
-        lines.append(f'    {key}="{quoted}"')
+        escaped_value = value.replace("\\", "\\\\").replace('"', '\\"')
+        lines.append(f'    {key}="{escaped_value}"')
     return "\n".join(lines) + ";\n};\n"

@@ -13,7 +13,7 @@ from typing import NamedTuple
 from node.members import ServerSpec, parse_server
 
 _SERVER_LINE = re.compile(r"server\.(\d+)=(.*)")
-_WITH_ID = re.compile(r"(.+)::(\d+)")  # Bitnami's: host:port:port::id
+_SERVER_ID_PATTERN = re.compile(r"(.+)::(\d+)")  # Bitnami's: host:port:port::id
 _WILDCARD_HOSTS = ("0.0.0.0", "::")
 
 
@@ -29,11 +29,13 @@ class OwnIdentity(NamedTuple):
     warnings: tuple[str, ...]
 
 
-def members(variable: str, *, bitnami: bool = False) -> dict[int, str]:
+def members(variable: str, *, is_bitnami: bool = False) -> dict[int, str]:
     """Parse ZOO_SERVERS; return each server's address text by its id."""
     servers: dict[int, str] = {}
     hosts: dict[tuple[str, int], int] = {}
-    for sid, text in _split_bitnami(variable) if bitnami else _split_official(variable):
+    for sid, text in (
+        _split_bitnami(variable) if is_bitnami else _split_official(variable)
+    ):
         server = parse_server(text)
         if server is None:
             raise ImageError(f"ZOO_SERVERS: {text!r} is no host:port:port")
@@ -54,7 +56,7 @@ def server_lines(servers: Mapping[int, str]) -> list[str]:
     return [f"server.{sid}={text}" for sid, text in servers.items()]
 
 
-def identify(
+def resolve_identity(
     servers: Mapping[int, str], variable: str, host: str = "", stored_id: str = ""
 ) -> OwnIdentity:
     """Determine this member's id; ImageError if it is unknown or contradictory."""
@@ -68,7 +70,7 @@ def identify(
     warnings = [
         f"server.{sid} is 0.0.0.0, an address that others cannot call: write its host"
         for sid, text in servers.items()
-        if _parsed(text).host in _WILDCARD_HOSTS
+        if _parse_valid_server(text).host in _WILDCARD_HOSTS
     ]
     sid = variable or stored_id
     if len(servers) > 1 and not sid:
@@ -85,7 +87,7 @@ def identify(
 
 def _sid_by_host(servers: Mapping[int, str], host: str) -> str:
     """Return the id of the only `server.N` line whose host name is ours."""
-    hosts = {sid: _parsed(text).host for sid, text in servers.items()}
+    hosts = {sid: _parse_valid_server(text).host for sid, text in servers.items()}
     matches = [s for s, h in hosts.items() if host and h.partition(".")[0] == host]
     if len(matches) == 1:
         return str(matches[0])
@@ -110,11 +112,11 @@ def _split_official(variable: str) -> Iterator[tuple[int, str]]:
 def _split_bitnami(variable: str) -> Iterator[tuple[int, str]]:
     """Split Bitnami's list: entries end in `::id`, or are numbered from 1."""
     for position, entry in enumerate(filter(None, re.split(r"[;,\s]+", variable)), 1):
-        with_id = _WITH_ID.fullmatch(entry)
-        yield (int(with_id[2]), with_id[1]) if with_id else (position, entry)
+        id_match = _SERVER_ID_PATTERN.fullmatch(entry)
+        yield (int(id_match[2]), id_match[1]) if id_match else (position, entry)
 
 
-def _parsed(text: str) -> ServerSpec:
+def _parse_valid_server(text: str) -> ServerSpec:
     server = parse_server(text)
     assert server is not None, "members() has looked"
     return server

@@ -21,13 +21,15 @@ def serving() -> str:
     ):
         try:
             with open(f"{folder}/zoo.cfg", encoding="latin-1") as file:  # noqa: PTH123
-                return _mode(dict(line.split("=", 1) for line in file if "=" in line))
+                return _query_server_mode(
+                    dict(line.split("=", 1) for line in file if "=" in line)
+                )
         except (OSError, ValueError):
             continue
     return ""
 
 
-def _mode(config: dict[str, str]) -> str:
+def _query_server_mode(config: dict[str, str]) -> str:
     host = config.get("clientPortAddress", "127.0.0.1").strip()
     sock = socket()
     sock.settimeout(_TIMEOUT_S)

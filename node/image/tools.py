@@ -16,7 +16,7 @@ from pathlib import Path
 from threading import Thread
 from urllib.parse import urlsplit
 
-USAGE = 2
+EXIT_USAGE = 2
 _TIMEOUT_S = 10
 
 
@@ -81,7 +81,7 @@ def curl(args: list[str]) -> int:
     names = ["fail", "silent", "show-error", "max-time="]
     pairs, urls = gnu_getopt(args, "fsSLm:o:", names)
     options = dict(pairs)
-    failed, body = _get(urls, options.get("-m") or options.get("--max-time"))
+    failed, body = _http_get(urls, options.get("-m") or options.get("--max-time"))
     if failed and {"-f", "--fail"} & options.keys():
         return 22
     _save(body, options.get("-o", "-"))
@@ -93,13 +93,13 @@ def wget(args: list[str]) -> int:
     names = ["quiet", "no-verbose", "spider", "tries=", "timeout="]
     pairs, urls = gnu_getopt(args, "qnvO:T:t:", names)
     options = dict(pairs)
-    failed, body = _get(urls, options.get("-T") or options.get("--timeout"))
+    failed, body = _http_get(urls, options.get("-T") or options.get("--timeout"))
     if not failed and "--spider" not in options:
         _save(body, options.get("-O", "-"))
     return 8 if failed else 0
 
 
-def _get(urls: list[str], seconds: str | None) -> tuple[bool, bytes]:
+def _http_get(urls: list[str], seconds: str | None) -> tuple[bool, bytes]:
     """Fetch a URL; return whether the response is an HTTP error, and its body."""
     if len(urls) != 1 or "://" in (target := urls[0].removeprefix("http://")):
         raise GetoptError("name one http:// address")
@@ -130,7 +130,7 @@ def run(name: str, *args: str) -> int:
         return TOOLS[name](list(args))
     except (GetoptError, ValueError, OverflowError) as error:
         sys.stderr.write(f"{name} (quorumlab's stand-in): {error}\n")
-        return USAGE
+        return EXIT_USAGE
     except (OSError, HTTPException) as error:
         sys.stderr.write(f"{name}: {error}\n")
         return 1

@@ -13,28 +13,30 @@ from node.config_keys import JVM_ONLY, JVM_PROPERTIES, find_key
 from node.image import logins
 from node.image.dialects import (
     BITNAMI,
+    CLIENT_TLS_VARIABLE,
     EXTRA,
     METRICS_VARIABLE,
     OFFICIAL,
-    TLS_CLIENT,
     TRUTHY,
     Dialect,
 )
-from node.image.members import ImageError, identify, members, server_lines
+from node.image.members import ImageError, members, resolve_identity, server_lines
 from node.properties import parse_properties
 
 CLIENT_PORT = 2181
-_PROMETHEUS = "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider"
+_PROMETHEUS_PROVIDER = (
+    "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider"
+)
 _OLDER_NAMES = {"ZOO_TLS_QUORUM_AUTH": "ZOO_TLS_QUORUM_CLIENT_AUTH"}
-ALLOW_VARIABLES = (logins.ALLOW_ANONYMOUS, "ALLOW_EMPTY_PASSWORD")
+ANONYMOUS_VARIABLES = (logins.ALLOW_ANONYMOUS, "ALLOW_EMPTY_PASSWORD")
 _JVM_VARIABLES = ("JVMFLAGS", "SERVER_JVMFLAGS")
 _UNSUPPORTED_VARIABLES = ("ZOO_PORT", "ZOO_CONF_FILE", "ZOO_DATADIR_AUTOCREATE_DISABLE")
-NO_EFFECT = frozenset(
+NO_EFFECT_VARIABLES = frozenset(
     "ZOO_HEAP_SIZE ZOO_LOG4J_PROP ZOO_LOG_LEVEL ZOO_HC_TIMEOUT ZOO_FIPS_MODE"
     " ZK_SERVER_HEAP ZK_CLIENT_HEAP CLIENT_JVMFLAGS".split()
 )
-_BITNAMI_ONLY = frozenset(
-    ("ZOO_SERVER_ID", "ZOO_PORT_NUMBER", *ALLOW_VARIABLES, *logins.SWITCHES)
+_BITNAMI_ONLY_VARIABLES = frozenset(
+    ("ZOO_SERVER_ID", "ZOO_PORT_NUMBER", *ANONYMOUS_VARIABLES, *logins.AUTH_VARIABLES)
 )
 
 
@@ -48,7 +50,7 @@ class GeneratedConfig(NamedTuple):
     jaas: str = ""  # the JAAS file; "": no logins
 
     @property
-    def reconfigures(self) -> bool:
+    def reconfig_enabled(self) -> bool:
         """Whether the members can change while the server runs."""
         values = {
             setting.key: setting.value
@@ -64,15 +66,15 @@ def read(
 
     `host` is this container's host name; `stored_id` is the server id on its volume.
     """
-    renamed = {
+    renamed_variables = {
         _OLDER_NAMES.get(name, name): value for name, value in environment.items()
     }
     environment = {
-        name: environment.get(name, value) for name, value in renamed.items()
+        name: environment.get(name, value) for name, value in renamed_variables.items()
     }
     dialect = dialect_of(environment)
     _check_auth_variables(environment, dialect)
-    accounts = logins.logins(environment)
+    login_config = logins.login_config(environment)
     server_list = environment.get("ZOO_SERVERS", "")
     my_id = environment.get(dialect.my_id, "")
     standalone = environment.get("ZOO_STANDALONE_ENABLED", "").lower() != "false"
@@ -82,12 +84,12 @@ def read(
             server_list = (
                 server_list or f"server.{my_id}=localhost:2888:3888;{CLIENT_PORT}"
             )
-    servers = members(server_list, bitnami=dialect is BITNAMI)
-    own = identify(servers, my_id, host, stored_id)
+    servers = members(server_list, is_bitnami=dialect is BITNAMI)
+    own = resolve_identity(servers, my_id, host, stored_id)
     extra = tuple(environment.get(EXTRA, "").split())
     flags, jvm_warnings = _parse_jvm_flags(environment)
     data_dir = environment.get("ZOO_DATA_DIR") or dialect.data_dir
-    lines = [*flags, *accounts.lines]
+    lines = [*flags, *login_config.lines]
     lines += _bitnami_derived_lines(environment) if dialect is BITNAMI else ()
     lines += [f"{key}={value}" for _, key, value in dialect.lines(environment)]
     ports = [line for line in [*lines, *extra] if line.startswith("clientPort=")]
@@ -100,22 +102,24 @@ def read(
     ]
     lines += [*extra, *server_lines(servers)]
     return GeneratedConfig(
-        tuple(lines), own.sid, data_dir, tuple(warnings), accounts.jaas
+        tuple(lines), own.sid, data_dir, tuple(warnings), login_config.jaas
     )
 
 
 def _check_auth_variables(environment: Mapping[str, str], dialect: Dialect) -> None:
     """Raise ImageError if the authentication variables contradict each other."""
-    values = {name: environment.get(name, "").lower() for name in _BITNAMI_ONLY}
-    for name in logins.SWITCHES:
+    values = {
+        name: environment.get(name, "").lower() for name in _BITNAMI_ONLY_VARIABLES
+    }
+    for name in logins.AUTH_VARIABLES:
         if values[name] in TRUTHY and dialect is OFFICIAL:
             advice = "name a JAAS file in zoo.cfg, or use ZOO_SERVER_ID"
             raise ImageError(f"{name} is Bitnami's, ZOO_MY_ID is not: {advice}")
-    for name in ALLOW_VARIABLES:
+    for name in ANONYMOUS_VARIABLES:
         if (
             values[name]
             and values[name] not in TRUTHY
-            and values[logins.CLIENT_AUTH] not in TRUTHY
+            and values[logins.CLIENT_AUTH_VARIABLE] not in TRUTHY
         ):
             users = "ZOO_ENABLE_AUTH=yes, ZOO_SERVER_USERS and ZOO_SERVER_PASSWORDS"
             raise ImageError(
@@ -125,17 +129,17 @@ def _check_auth_variables(environment: Mapping[str, str], dialect: Dialect) -> N
 
 def dialect_of(environment: Mapping[str, str]) -> Dialect:
     """Return which image the variables are for; ZOO_MY_ID means the official one."""
-    if "ZOO_MY_ID" in environment or not _BITNAMI_ONLY & environment.keys():
+    if "ZOO_MY_ID" in environment or not _BITNAMI_ONLY_VARIABLES & environment.keys():
         return OFFICIAL
     return BITNAMI
 
 
 def _bitnami_derived_lines(environment: Mapping[str, str]) -> Iterator[str]:
     """Return the zoo.cfg lines implied by Bitnami's on/off variables."""
-    if environment.get(TLS_CLIENT, "").lower() not in TRUTHY:
+    if environment.get(CLIENT_TLS_VARIABLE, "").lower() not in TRUTHY:
         yield f"clientPort={environment.get(BITNAMI.client_port) or CLIENT_PORT}"
     if environment.get(METRICS_VARIABLE, "").lower() in TRUTHY:
-        yield f"metricsProvider.className={_PROMETHEUS}"
+        yield f"metricsProvider.className={_PROMETHEUS_PROVIDER}"
 
 
 def _parse_jvm_flags(environment: Mapping[str, str]) -> tuple[list[str], list[str]]:
@@ -166,7 +170,7 @@ def _ignored_variable_warnings(
             continue
         if name in ("ZOO_LOG_DIR", "ZOO_LOG_FILE"):
             yield f"{name} has no effect here: the log goes to standard output"
-        elif name in NO_EFFECT:
+        elif name in NO_EFFECT_VARIABLES:
             yield f"{name} has no effect here: there is no JVM"
         elif not dialect.reads(name):
             similar_names = difflib.get_close_matches(name, dialect.variables, 1, 0.8)

@@ -14,7 +14,7 @@ from node.wire import client as wire
 from node.wire.client import Err, Op
 from node.wire.jute import INT, pack, read_buffer, read_ustring, ustring_bytes
 
-_REPLY = struct.Struct(">iqi")  # xid, zxid, error
+_REPLY_HEADER = struct.Struct(">iqi")  # xid, zxid, error
 _OPEN_ACL = (wire.ACL(wire.Perm.ALL, wire.Id("world", "anyone")),)
 _COMMANDS = {  # options, and how it is typed
     "ls": ("sR", "ls [-s] [-R] path"),
@@ -60,11 +60,11 @@ class Session:
         body = ustring_bytes(path) + b"\0" if body is None else body
         xid = wire.Xid.PING if op == Op.PING else 1
         reply = self._exchange(INT.pack(xid) + INT.pack(op) + body)
-        if error := _REPLY.unpack_from(reply)[2]:
+        if error := _REPLY_HEADER.unpack_from(reply)[2]:
             raise RequestError(
                 f"{_ERRORS.get(error, f'KeeperErrorCode = {error}')}: {path}"
             )
-        return reply[_REPLY.size :]
+        return reply[_REPLY_HEADER.size :]
 
     def children(self, path: str) -> list[str]:
         """Return the names below a znode, sorted."""
@@ -121,7 +121,7 @@ def main(args: list[str]) -> int:
             if line == "quit":
                 break
             try:
-                reply = list(_perform(session, *shlex.split(line)))
+                reply = list(_run_command(session, *shlex.split(line)))
                 sys.stdout.writelines(f"{text}\n" for text in reply)
                 code = 0
             except (RequestError, GetoptError, ValueError, struct.error) as error:
@@ -149,11 +149,11 @@ def _lines(servers: str) -> Iterator[str]:
                 yield line
 
 
-def _perform(session: Session, command: str, *args: str) -> Iterator[str]:
+def _run_command(session: Session, command: str, *args: str) -> Iterator[str]:
     if command not in _COMMANDS:
         raise GetoptError(f"quorumlab's stand-in knows {', '.join(_COMMANDS)}, quit")
-    letters, usage = _COMMANDS[command]
-    pairs, rest = getopt(list(args), letters)
+    short_options, usage = _COMMANDS[command]
+    pairs, rest = getopt(list(args), short_options)
     options = dict(pairs)
     if len(rest) not in {"create": (1, 2), "set": (2,)}.get(command, (1,)):
         raise GetoptError(usage)
@@ -202,14 +202,14 @@ def _request(
 
 
 def _stat(stat: wire.Stat) -> str:
-    def date(ms: int) -> str:
+    def format_date(ms: int) -> str:
         return time.strftime("%a %b %d %H:%M:%S %Z %Y", time.localtime(ms / 1000))
 
     return f"""\
 cZxid = {stat.czxid:#x}
-ctime = {date(stat.ctime)}
+ctime = {format_date(stat.ctime)}
 mZxid = {stat.mzxid:#x}
-mtime = {date(stat.mtime)}
+mtime = {format_date(stat.mtime)}
 pZxid = {stat.pzxid:#x}
 cversion = {stat.cversion}
 dataVersion = {stat.version}

@@ -11,8 +11,10 @@ still guess weak passwords.  Bytes as Java's com.sun.security.sasl.digest sends 
 
 from collections.abc import Mapping
 
-_QUOTED = frozenset(("username", "realm", "nonce", "cnonce", "digest-uri", "authzid"))
-_REQUIRED = ("username", "nonce", "cnonce", "nc", "digest-uri", "response")
+_QUOTED_DIRECTIVES = frozenset(
+    ("username", "realm", "nonce", "cnonce", "digest-uri", "authzid")
+)
+_REQUIRED_DIRECTIVES = ("username", "nonce", "cnonce", "nc", "digest-uri", "response")
 _FIRST_NONCE_COUNT = "00000001"  # the nonce count, including this response
 
 
@@ -56,7 +58,7 @@ class DigestServer:
             return f"{challenge},algorithm=md5-sess".encode()
         directives = read_directives(token)
         user = directives.get("username", "")
-        if any(name not in directives for name in _REQUIRED) or (
+        if any(name not in directives for name in _REQUIRED_DIRECTIVES) or (
             (directives["nonce"], directives["nc"]) != (self.nonce, _FIRST_NONCE_COUNT)
             or directives["digest-uri"].lower() != "/".join(self.uri)
             or directives.get("realm", self.uri[1]) != self.uri[1]
@@ -114,7 +116,7 @@ class DigestClient:
         }
         self.expected = _response_hash(response, self.password, "")
         response["response"] = _response_hash(response, self.password, "AUTHENTICATE")
-        return ",".join(_directive(*pair) for pair in response.items()).encode()
+        return ",".join(_format_directive(*pair) for pair in response.items()).encode()
 
 
 def read_directives(token: bytes) -> dict[str, str]:
@@ -143,8 +145,8 @@ def read_directives(token: bytes) -> dict[str, str]:
     return directives
 
 
-def _directive(name: str, value: str) -> str:
-    if name not in _QUOTED:
+def _format_directive(name: str, value: str) -> str:
+    if name not in _QUOTED_DIRECTIVES:
         return f"{name}={value}"
     escaped = value.replace("\\", "\\\\").replace('"', '\\"')
     return f'{name}="{escaped}"'
@@ -153,17 +155,21 @@ def _directive(name: str, value: str) -> str:
 def _response_hash(directives: Mapping[str, str], password: str, method: str) -> str:
     """Compute the DIGEST-MD5 response hash from the password (RFC 2831, 2.1.2.1)."""
     secret = _md5(
-        _bytes(f"{directives['username']}:{directives.get('realm', '')}:{password}")
+        _encode_name(
+            f"{directives['username']}:{directives.get('realm', '')}:{password}"
+        )
     )
     a1 = secret + f":{directives['nonce']}:{directives['cnonce']}".encode()
     if directives.get("authzid"):
         a1 += f":{directives['authzid']}".encode()
     a2 = f"{method}:{directives['digest-uri']}".encode()
-    middle = f"{directives['nonce']}:{directives['nc']}:{directives['cnonce']}:auth"
-    return _md5(f"{_md5(a1).hex()}:{middle}:{_md5(a2).hex()}".encode()).hex()
+    nonce_fields = (
+        f"{directives['nonce']}:{directives['nc']}:{directives['cnonce']}:auth"
+    )
+    return _md5(f"{_md5(a1).hex()}:{nonce_fields}:{_md5(a2).hex()}".encode()).hex()
 
 
-def _bytes(text: str) -> bytes:
+def _encode_name(text: str) -> bytes:
     """Encode names as the RFC requires: Latin-1 if possible, otherwise UTF-8."""
     try:
         return text.encode("latin-1")

@@ -12,14 +12,14 @@ import re
 from collections.abc import Mapping
 from typing import NamedTuple
 
-_TOKEN = re.compile(
+_TOKEN_PATTERN = re.compile(
     r"""(?P<blank>\s+|//[^\n]*|/\*.*?\*/)
     |"(?P<quoted>(?:\\.|[^"\\\n])*)"
     |(?P<word>[\w.$*-]+)
     |(?P<sign>[{};=])""",
     re.DOTALL | re.VERBOSE,
 )
-_FLAGS = ("required", "requisite", "sufficient", "optional")
+_CONTROL_FLAGS = ("required", "requisite", "sufficient", "optional")
 
 
 class JaasError(ValueError):
@@ -45,7 +45,7 @@ class _Token(NamedTuple):
 
 def read_jaas(text: str) -> dict[str, Login]:
     """Return the sections by name, merging the options of a section's modules."""
-    tokens = _tokens(text)
+    tokens = _tokenize(text)
     sections = {}
     while tokens[0].text:
         name = _expect_word(tokens, "a section's name")
@@ -56,9 +56,10 @@ def read_jaas(text: str) -> dict[str, Login]:
             next_module = _expect_word(tokens, "a module")
             module = module or next_module
             flag = _expect_word(tokens, "required")
-            if flag.lower() not in _FLAGS:
+            if flag.lower() not in _CONTROL_FLAGS:
                 raise JaasError(
-                    f"the flag is not one of {', '.join(_FLAGS)}", tokens[0].line
+                    f"the flag is not one of {', '.join(_CONTROL_FLAGS)}",
+                    tokens[0].line,
                 )
             while not tokens[0].is_punctuation:
                 key = _expect_word(tokens, "an option")
@@ -71,12 +72,12 @@ def read_jaas(text: str) -> dict[str, Login]:
     return sections
 
 
-def _tokens(text: str) -> list[_Token]:
+def _tokenize(text: str) -> list[_Token]:
     tokens = []
     at = 0
     while at < len(text):
         line = text.count("\n", 0, at) + 1
-        match = _TOKEN.match(text, at)
+        match = _TOKEN_PATTERN.match(text, at)
         if match is None:
             raise JaasError("unexpected character: put values in double quotes", line)
         at = match.end()
@@ -104,5 +105,7 @@ def _expect_word(tokens: list[_Token], expected: str) -> str:
 def _expect_punctuation(tokens: list[_Token], symbol: str) -> None:
     token = tokens.pop(0) if len(tokens) > 1 else tokens[0]
     if not token.is_punctuation or token.text != symbol:
-        shown = token.text if token.is_punctuation else "what follows"
-        raise JaasError(f"{symbol} is missing before {shown or 'the end'}", token.line)
+        description = token.text if token.is_punctuation else "what follows"
+        raise JaasError(
+            f"{symbol} is missing before {description or 'the end'}", token.line
+        )

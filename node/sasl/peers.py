@@ -13,11 +13,11 @@ from typing import NamedTuple
 
 from node.sasl.digest_md5 import DigestClient, DigestServer, LoginRefused
 
-URI = ("zookeeper-quorum", "zk-quorum-sasl-md5")
+DIGEST_URI = ("zookeeper-quorum", "zk-quorum-sasl-md5")
 MAGIC = 0x5F2435013501EDCC
 IN_PROGRESS, DONE, REFUSED = 0, 1, -1
 TOKEN_MAX = 4096  # bytes
-_HEAD = struct.Struct(">qii")  # magic, status, length of the token
+_PACKET_HEADER = struct.Struct(">qii")  # magic, status, length of the token
 
 
 class PeerLoginSettings(NamedTuple):
@@ -38,8 +38,8 @@ class PeerLogin:
     Once `done` is true, `rest` holds the bytes received after the login.
     """
 
-    def __init__(self, side: DigestServer | DigestClient) -> None:
-        self.side = side
+    def __init__(self, mechanism: DigestServer | DigestClient) -> None:
+        self.mechanism = mechanism
         self.rest = b""
         self.done = False
 
@@ -51,32 +51,32 @@ class PeerLogin:
         self.rest += data
         answers = b""
         while not self.done:
-            head = self.rest[: _HEAD.size]
+            head = self.rest[: _PACKET_HEADER.size]
             if head[:8] != MAGIC.to_bytes(8)[: len(head)]:
                 raise LoginRefused("no-login")
-            if len(head) < _HEAD.size:
+            if len(head) < _PACKET_HEADER.size:
                 return answers
-            _, status, length = _HEAD.unpack(head)
+            _, status, length = _PACKET_HEADER.unpack(head)
             if length > TOKEN_MAX or status not in (IN_PROGRESS, DONE):
                 raise LoginRefused("refused" if status == REFUSED else "malformed")
-            end = _HEAD.size + max(length, 0)  # -1: no token
+            end = _PACKET_HEADER.size + max(length, 0)  # -1: no token
             if len(self.rest) < end:
                 return answers
-            token, self.rest = self.rest[_HEAD.size : end], self.rest[end:]
+            token, self.rest = self.rest[_PACKET_HEADER.size : end], self.rest[end:]
             answers += self._answer(token, done=status == DONE)
         return answers
 
     def _answer(self, token: bytes, *, done: bool) -> bytes:
-        answer = self.side.answer(token)
-        if isinstance(self.side, DigestServer):
-            self.done = self.side.user != ""
+        answer = self.mechanism.answer(token)
+        if isinstance(self.mechanism, DigestServer):
+            self.done = self.mechanism.user != ""
             return packet(DONE if self.done else IN_PROGRESS, answer)
         self.done = done
         if done and answer:
-            raise LoginRefused("stranger", self.side.user)
+            raise LoginRefused("stranger", self.mechanism.user)
         return b"" if done else packet(IN_PROGRESS, answer)
 
 
 def packet(status: int, token: bytes) -> bytes:
     """Encode one SASL packet."""
-    return _HEAD.pack(MAGIC, status, len(token)) + token
+    return _PACKET_HEADER.pack(MAGIC, status, len(token)) + token

@@ -13,7 +13,7 @@ from typing import Any
 
 from node.members import ServerSpec
 from node.quorum import Ensemble
-from node.shell.secure import Factory, Sockets, TlsListener
+from node.shell.secure import ProtocolFactory, Sockets, TlsListener
 
 HEAD_START_S = 0.25  # of each address before the next, as in RFC 8305
 
@@ -68,7 +68,9 @@ class Listeners:
 
 
 async def listen(
-    sockets: Sockets, factory: Factory, host_ports: Iterable[tuple[str | None, int]]
+    sockets: Sockets,
+    factory: ProtocolFactory,
+    host_ports: Iterable[tuple[str | None, int]],
 ) -> Listeners:
     """Listen on every address; if one fails, close them all and raise OSError."""
     listeners = Listeners()
@@ -111,7 +113,7 @@ async def _local_addresses(host: str | None, port: int) -> list[str]:
 
 
 async def connect(
-    sockets: Sockets, factory: Factory, host_ports: HostPorts
+    sockets: Sockets, factory: ProtocolFactory, host_ports: HostPorts
 ) -> tuple[Any, HostPort]:
     """Connect to a server; return the protocol and the address used, or OSError."""
     if len(host_ports) == 1:

@@ -26,7 +26,7 @@ from node.config import Config
 from node.effects import Note, note
 from node.events import AdminUnavailable, ListenerOpened, TlsRefused
 from node.faults.commands import AllCommands, CommandHandler, CommandRefused
-from node.shell.descriptors import Admission
+from node.shell.descriptors import AdmissionControl
 from node.shell.http import (
     BodyConsumer,
     BufferedBody,
@@ -37,7 +37,7 @@ from node.shell.http import (
 from node.shell.secure import Sockets, TlsListener, credentials_of
 from node.tls.settings import admin_tls
 
-FAULT_COMMANDS = "quorumlab"  # /commands/quorumlab/link-faults, …
+FAULT_PATH_SEGMENT = "quorumlab"  # /commands/quorumlab/link-faults, …
 
 
 class AdminPortOwner(Protocol):
@@ -90,7 +90,7 @@ class AdminPort:
             credentials_of(admin_tls(self.config)),
             self._on_tls_refused,
             accepts_plaintext=not self.config.flag("admin.forceHttps"),
-            admission=Admission("admin", self.owner.publish),
+            admission=AdmissionControl("admin", self.owner.publish),
         )
         try:
             self.server = await sockets.listen(
@@ -107,10 +107,10 @@ class AdminPort:
         if self.server is not None:
             self.server.close()
 
-    def admits(self, method: str, target: str, host: bytes) -> bool:
+    def allows_request(self, method: str, target: str, host: bytes) -> bool:
         """Return whether this request is allowed with this Host header."""
         reads = method in ("GET", "HEAD") and self.handler(target) is None
-        if reads and self.commands.only_reads(
+        if reads and self.commands.is_read_only(
             self._command_name(target.partition("?")[0])
         ):
             return True
@@ -152,8 +152,10 @@ class AdminPort:
         if method != "POST":
             return 405, "text/plain", f"{name} wants a POST\n".encode()
         if name in SHED:
-            shed = self.commands.shed
-            return shed.refused(authorization) or BufferedBody(shed.execute)
+            shed_command = self.commands.shed
+            return shed_command.refused(authorization) or BufferedBody(
+                shed_command.execute
+            )
         restore = self.commands.restore
         return restore.refused(authorization) or IncomingTree(restore.view)
 
@@ -161,7 +163,7 @@ class AdminPort:
         """Return the fault command handler at this URL, if there is one."""
         base, _, kind = target.partition("?")[0].rpartition("/")
         handlers = self.owner.fault_commands
-        if not handlers or base != f"{self.prefix}/{FAULT_COMMANDS}":
+        if not handlers or base != f"{self.prefix}/{FAULT_PATH_SEGMENT}":
             return None
         return AllCommands(handlers) if kind == "active" else handlers.get(kind)
 
@@ -179,4 +181,4 @@ class AdminPort:
                 return 405, "text/plain", b"GET, POST or DELETE\n"
         except CommandRefused as refused:
             return 400, "text/plain", f"{refused}\n".encode()
-        return 200, "application/json", json.dumps(handler.listed()).encode()
+        return 200, "application/json", json.dumps(handler.list_active()).encode()

@@ -19,8 +19,8 @@ from node.shell.election_port import set_socket_options
 from node.shell.secure import Sockets
 from node.tls.names import subject
 
-UNSENT_HIGH = 1 << 20  # bytes waiting for a slow reader before we stop reading it
-UNSENT_MAX = 64 << 20  # bytes: it will never read them
+UNSENT_BYTES_HIGH = 1 << 20  # bytes waiting for a slow reader before we stop reading it
+UNSENT_BYTES_MAX = 64 << 20  # bytes: it will never read them
 PENDING_BYTES_MAX = 32 << 20  # of all clients' unanswered requests
 LINGER_S = 5.0  # time to send the remaining output before closing
 
@@ -73,46 +73,46 @@ class ClientPort:
         self.owner = owner
         self.clients: dict[Connection, Client] = {}
         # not read while too many requests are pending
-        self.throttled: dict[Client, None] = {}
+        self.throttled_clients: dict[Client, None] = {}
         self.pending_bytes = 0  # an upper bound, recounted when it passes the limit
         self.servers: list[Listeners] = []
         self.on_connect: Callable[[Client], None] | None = None  # for a lab's faults
         self.move_task: asyncio.Task[None] | None = None
 
-    async def open(self, bound: Sequence[socket.socket] = ()) -> None:
+    async def open(self, bound_sockets: Sequence[socket.socket] = ()) -> None:
         """Listen on all endpoints; OSError if a port cannot be bound.
 
-        `bound` are the sockets of the plain endpoint, if the system chose its port.
+        `bound_sockets` belong to the plain endpoint, if the system chose its port.
         """
         for endpoint in self.endpoints:
-            own = bound if endpoint.name == "client" else ()
+            own = bound_sockets if endpoint.name == "client" else ()
             self.servers.append(await self._listen(endpoint, own))
 
     async def _listen(
-        self, endpoint: Endpoint, bound: Sequence[socket.socket] = ()
+        self, endpoint: Endpoint, bound_sockets: Sequence[socket.socket] = ()
     ) -> Listeners:
         name, host, port, sockets = endpoint
         listeners = Listeners()
         factory = partial(Client, self)
-        for sock in bound:
-            listeners.listeners.append(await sockets.adopt(factory, sock))
-        if not bound:
+        for sock in bound_sockets:
+            listeners.listeners.append(await sockets.serve_on_socket(factory, sock))
+        if not bound_sockets:
             listeners.listeners.append(
                 await sockets.listen(factory, host or None, port)
             )
         self.owner.publish(note(ListenerOpened(name, host or "0.0.0.0", port)))
         return listeners
 
-    def move(self, host: str, port: int) -> None:
+    def move_listener(self, host: str, port: int) -> None:
         """Move the listener to another port after a reconfig; connections stay open."""
         for number, endpoint in enumerate(self.endpoints):
             if endpoint.name == "client" and port not in (0, endpoint.port):
                 self.endpoints[number] = endpoint._replace(host=host, port=port)
                 self.move_task = asyncio.get_running_loop().create_task(
-                    self._move(number)
+                    self._move_listener(number)
                 )
 
-    async def _move(self, number: int) -> None:
+    async def _move_listener(self, number: int) -> None:
         """Open the new port, then close the old one; keep the old one on failure."""
         endpoint = self.endpoints[number]
         try:
@@ -143,15 +143,15 @@ class ClientPort:
             client = self.clients.get(conn)
             if client is not None:
                 client.flush()
-        if not self.throttled:
+        if not self.throttled_clients:
             return
         below_half_limit = self.owner.service.outstanding <= self.limit // 2
-        if below_half_limit and not self.too_many_bytes():
-            throttled, self.throttled = self.throttled, {}
-            for client in throttled:
+        if below_half_limit and not self.is_over_byte_limit():
+            throttled_clients, self.throttled_clients = self.throttled_clients, {}
+            for client in throttled_clients:
                 client.update_reading()
 
-    def too_many_bytes(self) -> bool:
+    def is_over_byte_limit(self) -> bool:
         """Return whether the unanswered requests exceed their limit in bytes."""
         if self.pending_bytes > PENDING_BYTES_MAX:
             self.pending_bytes = sum(
@@ -174,7 +174,7 @@ class Client(asyncio.Protocol):
         """Register the connection with the service, which may refuse it."""
         self.transport = transport
         set_socket_options(transport, keepalive=self.port.keepalive)
-        transport.set_write_buffer_limits(high=UNSENT_HIGH)
+        transport.set_write_buffer_limits(high=UNSENT_BYTES_HIGH)
         host, number = (transport.get_extra_info("peername") or ("?", 0))[:2]
         address = f"[{host}]:{number}" if ":" in host else f"{host}:{number}"
         owner = self.port.owner
@@ -186,7 +186,7 @@ class Client(asyncio.Protocol):
         self.conn.secure = transport.get_extra_info("sslcontext") is not None
         certificate = transport.get_extra_info("peercert")
         if certificate:
-            owner.service.certified(self.conn, subject(certificate))
+            owner.service.add_certificate(self.conn, subject(certificate))
         self.port.clients[self.conn] = self
         if self.port.on_connect is not None:
             self.port.on_connect(self)
@@ -201,9 +201,9 @@ class Client(asyncio.Protocol):
         service.feed(conn, data, owner.now_ms())
         self.port.pending_bytes += len(data)
         if conn.pending and (
-            service.outstanding > self.port.limit or self.port.too_many_bytes()
+            service.outstanding > self.port.limit or self.port.is_over_byte_limit()
         ):
-            self.port.throttled[self] = None
+            self.port.throttled_clients[self] = None
             self.update_reading()
         if conn in service.dirty:
             del service.dirty[conn]
@@ -217,7 +217,7 @@ class Client(asyncio.Protocol):
             state = self.port.owner.service.state
             state.measures.counters["connection_drop_count"] += not self.conn.closing
             self.port.clients.pop(self.conn, None)
-            self.port.throttled.pop(self, None)
+            self.port.throttled_clients.pop(self, None)
             self.port.owner.service.disconnect(self.conn)
             self.port.owner.settle()
 
@@ -245,13 +245,13 @@ class Client(asyncio.Protocol):
             conn.closing = True
             state.sent += 1
         if conn.out:
-            answers = b"".join(conn.out)
-            self.transport.write(answers)
+            reply_bytes = b"".join(conn.out)
+            self.transport.write(reply_bytes)
             counters = self.port.owner.service.state.measures.counters
-            counters["response_bytes"] += 0 if conn.command else len(answers)
+            counters["response_bytes"] += 0 if conn.command else len(reply_bytes)
             conn.out.clear()
             conn.unsent_bytes = 0
-            if self.transport.get_write_buffer_size() > UNSENT_MAX:
+            if self.transport.get_write_buffer_size() > UNSENT_BYTES_MAX:
                 conn.why_closed = "unread-replies"
                 self.transport.abort()
                 return
@@ -280,7 +280,7 @@ class Client(asyncio.Protocol):
         should_read = conn is not None and not (
             conn.paused or conn.has_backlog or self.slow
         )
-        should_read = should_read and self not in self.port.throttled
+        should_read = should_read and self not in self.port.throttled_clients
         if should_read is not self.reading and not self.transport.is_closing():
             self.reading = should_read
             if should_read:

@@ -20,7 +20,7 @@ from node.storage.store import Store
 T = TypeVar("T")
 
 
-class Computer:
+class SystemServices:
     """The real host: system clocks, randomness and files."""
 
     def __init__(self) -> None:

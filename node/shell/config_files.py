@@ -17,7 +17,7 @@ from node.dynamic_files import (
     DYNAMIC_FILE_KEY,
     DYNAMIC_SUFFIX,
     NEXT_SUFFIX,
-    with_dynamic_pointer,
+    point_to_dynamic_file,
 )
 from node.properties import decode_settings
 from node.quorum import Ensemble
@@ -69,5 +69,5 @@ class ConfigFiles:
         if backup not in self.disk.names():
             self.disk.replace(backup, data)
         self.disk.replace(name, committed.config.rpartition("\n")[0].encode())
-        changed = with_dynamic_pointer(text, members, committed, self.me)
-        self.disk.replace(self.path.name, changed.encode())
+        new_text = point_to_dynamic_file(text, members, committed, self.me)
+        self.disk.replace(self.path.name, new_text.encode())

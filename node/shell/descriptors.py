@@ -18,7 +18,7 @@ from node.system.ports import BACKLOG
 from node.system.resources import file_limits
 
 DISK_DESCRIPTORS_MIN, DISK_DESCRIPTORS_MAX = 32, 2048
-PEER_DESCRIPTORS = 32
+RESERVED_PEER_DESCRIPTORS = 32
 REPORT_EVERY_S = 10.0
 PEER_PORTS = ("quorum", "election")
 
@@ -28,7 +28,7 @@ def descriptors_for_disk(limit: int) -> int:
     return min(max(limit // 16, DISK_DESCRIPTORS_MIN), DISK_DESCRIPTORS_MAX, limit // 4)
 
 
-class Admission:
+class AdmissionControl:
     """Decides whether one port has a descriptor for another connection."""
 
     def __init__(
@@ -42,10 +42,10 @@ class Admission:
     def admits(self, descriptor: int) -> bool:
         """Return whether this descriptor is below the range that is reserved."""
         limit, _ = file_limits() or (0, 0)
-        reserved = descriptors_for_disk(limit)
+        reserved_count = descriptors_for_disk(limit)
         if self.port_of not in PEER_PORTS:
-            reserved += min(PEER_DESCRIPTORS, limit // 8)
-        if limit <= 0 or descriptor < limit - reserved:
+            reserved_count += min(RESERVED_PEER_DESCRIPTORS, limit // 8)
+        if limit <= 0 or descriptor < limit - reserved_count:
             return True
         now_s = asyncio.get_running_loop().time()
         if self.publish is not None and now_s >= self._report_at_s:
@@ -57,11 +57,11 @@ class Admission:
 
 
 async def listen(
-    factory: Callable[[], Any], admission: Admission, **where: Any
+    factory: Callable[[], Any], admission: AdmissionControl, **listen_args: Any
 ) -> asyncio.Server:
     """Listen without TLS; `factory` makes the protocol of an admitted connection.
 
-    `where` is `host` and `port`, or `sock`, as for `loop.create_server`.
+    `listen_args` is `host` and `port`, or `sock`, as for `loop.create_server`.
 
     asyncio's default loop accepts up to `backlog` connections per iteration, and needs
     several iterations to close one, so a burst could use up a small reserve of
@@ -78,8 +78,8 @@ async def listen(
         return _AdmissionProtocol(factory, admission)
 
     if not (has_few_descriptors and isinstance(loop, asyncio.SelectorEventLoop)):
-        return await loop.create_server(new_protocol, **where)
-    server = await loop.create_server(new_protocol, backlog=1, **where)
+        return await loop.create_server(new_protocol, **listen_args)
+    server = await loop.create_server(new_protocol, backlog=1, **listen_args)
     for listening in server.sockets:
         with suppress(OSError), listening.dup() as duplicate:
             duplicate.listen(BACKLOG)
@@ -89,7 +89,7 @@ async def listen(
 class _AdmissionProtocol(asyncio.Protocol):
     """Hands a new connection to its port, or closes it if descriptors are short."""
 
-    def __init__(self, factory: Callable[[], Any], admission: Admission) -> None:
+    def __init__(self, factory: Callable[[], Any], admission: AdmissionControl) -> None:
         self.factory = factory
         self.admission = admission
 

@@ -24,7 +24,7 @@ from node.events import (
     PeerUnreachable,
     PortUnavailable,
 )
-from node.faults.link_faults import one_notification
+from node.faults.link_faults import split_notifications
 from node.faults.transport import InjectionPoint
 from node.members import ServerSpec
 from node.peer import Peer
@@ -56,9 +56,9 @@ from node.wire.notification import (
 
 BIND_RETRY_S = 1.0  # a previous process may still hold the port
 GREETING_TIMEOUT_S = 10.0  # tickTime x syncLimit of the sample configuration
-UNSENT_MAX = 1 << 20  # bytes: disconnect a peer that reads nothing
+UNSENT_BYTES_MAX = 1 << 20  # bytes: disconnect a peer that reads nothing
 NON_MEMBERS_MAX = 100  # non-members that we call back, or stay connected to, at once
-_LENGTH = struct.Struct(">i")
+_LENGTH_PREFIX = struct.Struct(">i")
 _TLS_HELLO = b"\x16\x03"
 _SASL_LOGIN = MAGIC.to_bytes(8)
 
@@ -97,14 +97,14 @@ class ElectionPort:
         self.directory = AddressBook(config.ensemble(), config.next_ensemble)
         self.me = config.servers.get(self.sid)  # None: standalone
         self.sockets.greeting = greeting_of(self.me)
-        self.connect_s = config.number("cnxTimeout", 5000, minimum=1) / 1000
+        self.connect_timeout_s = config.number("cnxTimeout", 5000, minimum=1) / 1000
         # With 0 there is no limit.
         self.bind_tries = config.number("electionPortBindRetry", 3, minimum=0)
         self.keepalive = config.flag("tcpKeepAlive")
         self.links: dict[int, _Link] = {}  # the one connection per peer
         self.last: dict[int, tuple[Notification, tuple[str, ...]]] = {}
-        self.dialing: dict[int, asyncio.Task[None]] = {}
-        self.half_open: dict[_Link, None] = {}  # oldest first
+        self.dial_tasks: dict[int, asyncio.Task[None]] = {}
+        self.ungreeted_links: dict[_Link, None] = {}  # oldest first
         self.server: Listeners | None = None
         self.move_task: asyncio.Task[None] | None = None
 
@@ -137,16 +137,16 @@ class ElectionPort:
 
     async def _move(self, me: ServerSpec) -> None:
         """Listen at a new address as soon as it is free; open connections stay."""
-        reported = False
+        has_reported = False
         while self.server is None:
             try:
                 await self._listen()
             except OSError as error:
-                if not reported:
+                if not has_reported:
                     why = system_reason(error)
                     event = PortUnavailable("election", me.host, me.election_port, why)
                     self.publish(note(event, EXTERNAL_CAUSE))
-                reported = True
+                has_reported = True
                 await asyncio.sleep(BIND_RETRY_S)
 
     async def _listen(self) -> None:
@@ -168,33 +168,31 @@ class ElectionPort:
             self.server.close()
             self.server = None
 
-    def send(
-        self, to: int, notification: Notification, because: tuple[str, ...]
-    ) -> None:
+    def send(self, to: int, notification: Notification, cause: tuple[str, ...]) -> None:
         """Send a vote; if not connected, keep the newest one and connect."""
-        self.last[to] = (notification, because)
+        self.last[to] = (notification, cause)
         link = self.links.get(to)
         if link is not None:
-            link.send(notification, because)
+            link.send(notification, cause)
         elif to in self.directory:
             self._start_dialing(to, self.directory.election_addresses(to))
 
     def close(self) -> None:
         """Close the listener and all connections."""
         self._stop_listening()
-        for task in self.dialing.values():
+        for task in self.dial_tasks.values():
             task.cancel()
-        for link in [*self.links.values(), *self.half_open]:
-            link.hang_up()
+        for link in [*self.links.values(), *self.ungreeted_links]:
+            link.disconnect()
 
     def _start_dialing(self, to: int, host_ports: HostPorts) -> None:
-        if to not in self.dialing:
+        if to not in self.dial_tasks:
             loop = asyncio.get_running_loop()
-            self.dialing[to] = loop.create_task(self._dial(to, host_ports))
+            self.dial_tasks[to] = loop.create_task(self._dial(to, host_ports))
 
     async def _dial(self, to: int, host_ports: HostPorts) -> None:
         try:
-            async with asyncio.timeout(self.connect_s):
+            async with asyncio.timeout(self.connect_timeout_s):
                 await self.faults.wait_reachable(to)
                 await connect(
                     self.sockets, lambda: _Link(self, to, host_ports[0]), host_ports
@@ -206,7 +204,7 @@ class ElectionPort:
             event = PeerUnreachable(to, *host_ports[0], "invalid host name")
             self.publish(note(event, EXTERNAL_CAUSE))
         finally:
-            self.dialing.pop(to, None)
+            self.dial_tasks.pop(to, None)
 
     def on_greeting(self, link: "_Link", greeting: Greeting) -> None:
         """Handle an incoming greeting: keep the connection or connect back.
@@ -226,34 +224,34 @@ class ElectionPort:
         if sid > self.sid:
             self.established(link, sid)
             return
-        link.hang_up()
+        link.disconnect()
         old = self.links.pop(sid, None)
         if old is not None:
-            old.hang_up()
+            old.disconnect()
         self._start_dialing(sid, host_ports)
 
     def _has_room_for(self, sid: int) -> bool:
         if sid in self.directory:
             return True
-        others = {*self.links, *self.dialing} - {sid}
+        others = {*self.links, *self.dial_tasks} - {sid}
         return sum(other not in self.directory for other in others) < NON_MEMBERS_MAX
 
     def established(self, link: "_Link", sid: int) -> None:
         """Use this connection for the peer, and resend the last vote."""
         old = self.links.pop(sid, None)
         if old is not None:
-            old.hang_up()
+            old.disconnect()
         link.sid = sid
         self.links[sid] = link
-        self.half_open.pop(link, None)
-        connected = self.publish(note(PeerConnected(sid), EXTERNAL_CAUSE))
+        self.ungreeted_links.pop(link, None)
+        connected_event_id = self.publish(note(PeerConnected(sid), EXTERNAL_CAUSE))
         if sid in self.last and self.last[sid][0].state == self.owner.peer.state:
-            notification, because = self.last[sid]
-            link.send(notification, (*because, connected))
+            notification, cause = self.last[sid]
+            link.send(notification, (*cause, connected_event_id))
 
     def lost(self, link: "_Link", why: str) -> None:
         """Unregister a closed connection."""
-        self.half_open.pop(link, None)
+        self.ungreeted_links.pop(link, None)
         if link.sid is not None and self.links.get(link.sid) is link:
             del self.links[link.sid]
             self.publish(note(PeerLost(link.sid, why), EXTERNAL_CAUSE))
@@ -282,8 +280,8 @@ class _Link(asyncio.Protocol):
     def connection_made(self, transport: Any) -> None:
         """If we dialed, send our greeting; close if the peer's id is higher."""
         faults = self.port.faults
-        self.transport = faults.wrap(transport, one_notification)
-        self.port.half_open[self] = None
+        self.transport = faults.wrap(transport, split_notifications)
+        self.port.ungreeted_links[self] = None
         loop = asyncio.get_running_loop()
         self.timer = loop.call_later(GREETING_TIMEOUT_S, self._expect_greeting)
         self.local_address = transport.get_extra_info("sockname")
@@ -296,13 +294,13 @@ class _Link(asyncio.Protocol):
             self.transport.write(self.port.sockets.greeting)
         if self.dialed_sid > self.port.sid:
             self.port.publish(note(ConnectionYielded(self.dialed_sid), EXTERNAL_CAUSE))
-            self.hang_up()
+            self.disconnect()
             return
         self.port.established(self, self.dialed_sid)
 
     def _expect_greeting(self) -> None:
         """Close an incoming connection that has sent no greeting in time."""
-        if self in self.port.half_open:
+        if self in self.port.ungreeted_links:
             self._refuse("silent")
 
     def data_received(self, data: bytes) -> None:
@@ -315,11 +313,11 @@ class _Link(asyncio.Protocol):
 
     def _refuse(self, why: str) -> None:
         """Close the connection; publish PeerRefused if it was never admitted."""
-        if self in self.port.half_open:
+        if self in self.port.ungreeted_links:
             address = format_address(self.remote_address)
             event = PeerRefused("election", self.claimed_sid, address, why)
             self.port.publish(note(event, EXTERNAL_CAUSE))
-        self.hang_up(why)
+        self.disconnect(why)
 
     def connection_lost(self, exc: Exception | None) -> None:
         """Notify the port; cancel the timer, which would keep the buffer alive."""
@@ -327,17 +325,17 @@ class _Link(asyncio.Protocol):
             self.timer.cancel()
         self.port.faults.lost(self.transport)
         why = close_reason(exc)
-        if self.dialed_sid is not None and self.sid is None and _is_alert(exc):
+        if self.dialed_sid is not None and self.sid is None and _is_tls_alert(exc):
             # TLS 1.3 rejects a caller's certificate only after the caller has finished
             # its handshake, so we had already yielded this connection.
             event = PeerUnreachable(self.dialed_sid, *self.host_port, why)
             self.port.publish(note(event, EXTERNAL_CAUSE))
         self.port.lost(self, why)
 
-    def send(self, notification: Notification, because: tuple[str, ...]) -> None:
+    def send(self, notification: Notification, cause: tuple[str, ...]) -> None:
         """Write one vote, unless the peer has stopped reading."""
-        if self.transport.get_write_buffer_size() > UNSENT_MAX:
-            self.hang_up("unread")
+        if self.transport.get_write_buffer_size() > UNSENT_BYTES_MAX:
+            self.disconnect("unread")
             return
         self.sent += 1
         n = notification
@@ -350,11 +348,11 @@ class _Link(asyncio.Protocol):
             n.peer_epoch,
         )
         name = message_id(self.local_address, self.remote_address, self.sent)
-        self.port.publish(note(event, *because), name)
+        self.port.publish(note(event, *cause), name)
         payload = pack_notification(notification)
-        self.transport.write(_LENGTH.pack(len(payload)) + payload)
+        self.transport.write(_LENGTH_PREFIX.pack(len(payload)) + payload)
 
-    def hang_up(self, why: str = "replaced") -> None:
+    def disconnect(self, why: str = "replaced") -> None:
         """Close the connection."""
         self.port.lost(self, why)
         self.sid = None
@@ -368,24 +366,24 @@ class _Link(asyncio.Protocol):
                 return  # already closed by us
             if self.buffer.startswith(_TLS_HELLO):
                 raise ProtocolViolation("the peer uses TLS, but sslQuorum is off here")
-            unpacked = unpack_greeting(self.buffer)
-            if unpacked is None:
+            greeting_and_end = unpack_greeting(self.buffer)
+            if greeting_and_end is None:
                 return
-            greeting, end = unpacked
+            greeting, end = greeting_and_end
             self.buffer = self.buffer[end:]
             self.port.on_greeting(self, greeting)
-        while self.sid is not None and len(self.buffer) >= _LENGTH.size:
-            (length,) = _LENGTH.unpack_from(self.buffer)
+        while self.sid is not None and len(self.buffer) >= _LENGTH_PREFIX.size:
+            (length,) = _LENGTH_PREFIX.unpack_from(self.buffer)
             if self.buffer.startswith(_SASL_LOGIN):
                 raise ProtocolViolation("the peer uses SASL, but it is off here")
             if not 0 < length <= NOTIFICATION_MAX:
                 raise ProtocolViolation(
                     f"Received packet with invalid packet: {length}"
                 )
-            if len(self.buffer) < _LENGTH.size + length:
+            if len(self.buffer) < _LENGTH_PREFIX.size + length:
                 return
-            payload = self.buffer[_LENGTH.size : _LENGTH.size + length]
-            self.buffer = self.buffer[_LENGTH.size + length :]
+            payload = self.buffer[_LENGTH_PREFIX.size : _LENGTH_PREFIX.size + length]
+            self.buffer = self.buffer[_LENGTH_PREFIX.size + length :]
             self.received += 1
             name = message_id(self.remote_address, self.local_address, self.received)
             self.port.owner.server.vote_received(
@@ -393,7 +391,7 @@ class _Link(asyncio.Protocol):
             )
 
 
-def _is_alert(error: Exception | None) -> bool:
+def _is_tls_alert(error: Exception | None) -> bool:
     return isinstance(error, ssl.SSLError) and "ALERT" in (error.reason or "")
 
 

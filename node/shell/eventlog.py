@@ -88,10 +88,10 @@ def message_id(sender: Any, receiver: Any, ordinal: int) -> str:
     `sender` and `receiver` are socket addresses, `ordinal` counts the messages
     in this direction from 1.
     """
-    return f"m:{_address(sender)}>{_address(receiver)}#{ordinal}"
+    return f"m:{_format_address(sender)}>{_format_address(receiver)}#{ordinal}"
 
 
-def _address(address: Any) -> str:
+def _format_address(address: Any) -> str:
     return f"{address[0]}:{address[1]}" if address else "?"
 
 

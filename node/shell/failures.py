@@ -4,8 +4,13 @@ import os
 import socket
 import ssl
 
-_NOT_TLS = ("HTTP_REQUEST", "WRONG_VERSION_NUMBER", "UNKNOWN_PROTOCOL", "RECORD_LAYER")
-_NOT_YET_VALID, _EXPIRED = 9, 10  # OpenSSL's X509_V_ERR_CERT_* codes
+_NOT_TLS_REASONS = (
+    "HTTP_REQUEST",
+    "WRONG_VERSION_NUMBER",
+    "UNKNOWN_PROTOCOL",
+    "RECORD_LAYER",
+)
+_CERT_NOT_YET_VALID, _CERT_EXPIRED = 9, 10  # OpenSSL's X509_V_ERR_CERT_* codes
 _UNTRUSTED_CODES = (
     2,
     7,
@@ -40,7 +45,7 @@ def handshake_failure_reason(error: OSError) -> str:
         return "closed"
     if reason == "PEER_DID_NOT_RETURN_A_CERTIFICATE":
         return "no-certificate"
-    if reason.startswith(_NOT_TLS):
+    if reason.startswith(_NOT_TLS_REASONS):
         return "not-tls"
     if reason.endswith(("ALERT_PROTOCOL_VERSION", "UNSUPPORTED_PROTOCOL")):
         return "version"
@@ -52,9 +57,9 @@ def handshake_failure_reason(error: OSError) -> str:
 
 
 def _certificate_reason(error: ssl.SSLCertVerificationError) -> str:
-    if error.verify_code == _EXPIRED:
+    if error.verify_code == _CERT_EXPIRED:
         return "expired"
-    if error.verify_code == _NOT_YET_VALID:
+    if error.verify_code == _CERT_NOT_YET_VALID:
         return "not-yet-valid"
     if error.verify_code in _UNTRUSTED_CODES:
         return "foreign"

@@ -33,13 +33,13 @@ class Files:
         writes.
         """
         self.directory = Path(directory).absolute()
-        self._synced = synced
+        self._on_synced = synced
         self._force_sync = force_sync
         durable.make_folder(self.directory)
         self._open_name = ""
         self._open_fd = -1
         self._unsynced_names: set[str] = set()
-        self._names_synced = False  # a process before us may have been killed
+        self._directory_synced = False  # a process before us may have been killed
 
     def names(self) -> list[str]:
         """Return the names of all files, sorted."""
@@ -69,30 +69,30 @@ class Files:
             return
         start_s = time.perf_counter()
         durable.sync_data(self._fd(name))
-        if self._synced is not None:
-            self._synced((time.perf_counter() - start_s) * 1000)
-        if name in self._unsynced_names or not self._names_synced:
-            self._sync_name(name)
+        if self._on_synced is not None:
+            self._on_synced((time.perf_counter() - start_s) * 1000)
+        if name in self._unsynced_names or not self._directory_synced:
+            self._sync_directory_entry(name)
 
     def replace(self, name: str, data: bytes) -> None:
         """Replace a file's contents with `data`, durably and atomically.
 
         The open file stays: another thread may be writing to it.
         """
-        temporary = name + ".tmp"
-        fd = os.open(self.directory / temporary, _WRITE_FLAGS | os.O_TRUNC, 0o666)
+        temp_name = name + ".tmp"
+        fd = os.open(self.directory / temp_name, _WRITE_FLAGS | os.O_TRUNC, 0o666)
         try:
             durable.write_at(fd, data, 0)
             durable.sync(fd)
         finally:
             os.close(fd)
-        self.rename(temporary, name)
+        self.rename(temp_name, name)
 
     def rename(self, old: str, new: str) -> None:
         """Give a synced file its final name, durably; `new` is replaced."""
         self._close({old, new})
         retry_while_in_use(lambda: (self.directory / old).replace(self.directory / new))
-        self._sync_name(new)
+        self._sync_directory_entry(new)
         self._unsynced_names.discard(old)
 
     def truncate(self, name: str, size: int) -> None:
@@ -105,7 +105,7 @@ class Files:
         """Delete a file, durably; nothing happens if there is none."""
         self._close({name})
         retry_while_in_use(lambda: (self.directory / name).unlink(missing_ok=True))
-        self._sync_name(name)
+        self._sync_directory_entry(name)
 
     def close(self) -> None:
         """Close the open file."""
@@ -127,8 +127,8 @@ class Files:
             os.close(self._open_fd)
             self._open_fd = -1
 
-    def _sync_name(self, name: str) -> None:
+    def _sync_directory_entry(self, name: str) -> None:
         """Sync the directory entry: on ext4 a new file can vanish without this."""
-        durable.sync_name(self.directory / name)
+        durable.sync_directory_entry(self.directory / name)
         self._unsynced_names.discard(name)
-        self._names_synced = True
+        self._directory_synced = True

@@ -38,19 +38,19 @@ class TreeQuery:
         znodes: dict[str, Any] = {}
         stack = [path]
         while stack and len(znodes) < ZNODES_MAX:
-            current = stack.pop()
-            if current in tree.nodes:
-                znodes[current] = _describe_znode(tree, current)
-                prefix = current.rstrip("/")
+            current_path = stack.pop()
+            if current_path in tree.nodes:
+                znodes[current_path] = _describe_znode(tree, current_path)
+                prefix = current_path.rstrip("/")
                 stack += [
-                    f"{prefix}/{n}" for n in znodes[current]["names"] if recursive
+                    f"{prefix}/{n}" for n in znodes[current_path]["names"] if recursive
                 ]
         return {"zxid": tree.processed_zxid, "znodes": znodes}
 
     def clear(self) -> None:
         """Do nothing: this command has no state to clear."""
 
-    def listed(self) -> dict[str, Any]:
+    def list_active(self) -> dict[str, Any]:
         """Return an empty listing: this command has no state."""
         return {}
 

@@ -59,7 +59,7 @@ class Site(Protocol):
     def token(self) -> str:
         """The lab's access token; empty if there is none."""
 
-    def admits(self, method: str, target: str, host: bytes) -> bool:
+    def allows_request(self, method: str, target: str, host: bytes) -> bool:
         """Return whether this request is allowed with this Host header."""
 
     def respond(
@@ -197,7 +197,9 @@ class HttpConnection(asyncio.Protocol):
         """Return the response, or the consumer of the request's body."""
         target = request.target.decode("latin-1")
         hosts = [value for name, value in request.headers if name == b"host"]
-        if not all(self.site.admits(self.method, target, host) for host in hosts):
+        if not all(
+            self.site.allows_request(self.method, target, host) for host in hosts
+        ):
             return 421, "text/plain", UNKNOWN_HOST_MESSAGE
         handler = self.site.handler(target)
         if handler is None:
@@ -225,12 +227,14 @@ class HttpConnection(asyncio.Protocol):
         """Send a response and close; a streamed body is sent in the background."""
         if self.transport.is_closing():
             return
-        status, content_type, body, *more = response
+        status, content_type, body, *extra_headers = response
         headers = [("Content-Type", content_type), ("Connection", "close")]
-        headers += [header for mapping in more for header in mapping.items()]
+        headers += [
+            header for header_map in extra_headers for header in header_map.items()
+        ]
         if not isinstance(body, bytes):
-            sending = self._send_download(status, headers, body)
-            self.send_task = asyncio.get_running_loop().create_task(sending)
+            download = self._send_download(status, headers, body)
+            self.send_task = asyncio.get_running_loop().create_task(download)
             return
         self._send_head(status, headers, len(body))
         self._send_end(body)

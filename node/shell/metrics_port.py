@@ -12,7 +12,7 @@ from node.config import Config
 from node.effects import EXTERNAL_CAUSE, Note, note
 from node.events import ListenerOpened, TlsRefused
 from node.faults.commands import CommandHandler
-from node.shell.descriptors import Admission
+from node.shell.descriptors import AdmissionControl
 from node.shell.http import HttpConnection, Response
 from node.shell.secure import Sockets, TlsListener, credentials_of
 from node.tls.settings import metrics_tls
@@ -28,12 +28,12 @@ class MetricsPort:
     def __init__(
         self,
         config: Config,
-        exposition: Callable[[], str],
+        render_metrics: Callable[[], str],
         publish: Callable[[Note], object],
     ) -> None:
-        """`exposition` returns the metrics text; it is called at each scrape."""
+        """`render_metrics` returns the metrics text; it is called at each scrape."""
         self.config = config
-        self.exposition = exposition
+        self.render_metrics = render_metrics
         self.publish = publish
         self.servers: list[asyncio.Server | TlsListener] = []
 
@@ -41,18 +41,20 @@ class MetricsPort:
         """Listen; OSError if a port cannot be bound, as in ZooKeeper."""
         config = self.config
         host = config.metrics_host
-        admission = Admission("metrics", self.publish)
+        admission = AdmissionControl("metrics", self.publish)
         for port, credentials in (
             (config.metrics_port, None),
             (config.metrics_https_port, credentials_of(metrics_tls(config))),
         ):
             if port:
-                sockets = Sockets(credentials, self._refused, admission=admission)
+                sockets = Sockets(
+                    credentials, self._on_tls_refused, admission=admission
+                )
                 server = await sockets.listen(lambda: HttpConnection(self), host, port)
                 self.servers.append(server)
                 self.publish(note(ListenerOpened("metrics", host, port)))
 
-    def _refused(self, address: str, why: str) -> None:
+    def _on_tls_refused(self, address: str, why: str) -> None:
         self.publish(note(TlsRefused("metrics", address, why), EXTERNAL_CAUSE))
 
     def close(self) -> None:
@@ -60,7 +62,7 @@ class MetricsPort:
         for server in self.servers:
             server.close()
 
-    def admits(self, _method: str, _target: str, _host: bytes) -> bool:
+    def allows_request(self, _method: str, _target: str, _host: bytes) -> bool:
         """Return True: anyone who can connect may scrape."""
         return True
 
@@ -70,7 +72,7 @@ class MetricsPort:
             return 405, "text/plain", b"only GET is understood here\n"
         if target.partition("?")[0] != "/metrics":
             return 404, "text/plain", b"try /metrics\n"
-        return 200, CONTENT_TYPE, self.exposition().encode()
+        return 200, CONTENT_TYPE, self.render_metrics().encode()
 
     def handler(self, _target: str) -> CommandHandler | None:
         """Return None: only the AdminServer takes fault commands."""

@@ -13,7 +13,8 @@ from node.shell.secure import Credentials
 from node.tls.names import Certificate, matches_host
 
 _ANY_ADDRESS = ("0.0.0.0", "::")
-_FLIGHTS = 3  # a handshake's messages go back and forth at most so many times
+# A handshake's messages go back and forth at most so many times.
+_HANDSHAKE_ROUNDS_MAX = 3
 
 
 def host_warnings(config: Config, credentials: Credentials | None) -> tuple[str, ...]:
@@ -25,7 +26,9 @@ def host_warnings(config: Config, credentials: Credentials | None) -> tuple[str,
     certificate = _own_certificate(credentials) if settings.checks_servers else None
     if not certificate or matches_host(certificate, [own.host]):
         return ()
-    if matches_host(certificate, _aliases(own.host, reverse=settings.reverse_lookup)):
+    if matches_host(
+        certificate, _host_aliases(own.host, reverse_lookup=settings.reverse_lookup)
+    ):
         return ()
     where = settings.key_locations[0]
     return (
@@ -39,13 +42,13 @@ def _own_certificate(credentials: Credentials) -> Certificate | None:
 
     Python parses a certificate only in a handshake, so one is done in memory.
     """
-    upstream, downstream = ssl.MemoryBIO(), ssl.MemoryBIO()
+    to_server, to_client = ssl.MemoryBIO(), ssl.MemoryBIO()
     server_context, client_context = credentials.new_contexts()
     server_context.sslobject_class = client_context.sslobject_class = ssl.SSLObject
-    server = server_context.wrap_bio(upstream, downstream, server_side=True)
-    client = client_context.wrap_bio(downstream, upstream)
+    server = server_context.wrap_bio(to_server, to_client, server_side=True)
+    client = client_context.wrap_bio(to_client, to_server)
     try:
-        for side in (client, server) * _FLIGHTS:
+        for side in (client, server) * _HANDSHAKE_ROUNDS_MAX:
             with suppress(ssl.SSLWantReadError):
                 side.do_handshake()
         return client.getpeercert()
@@ -53,12 +56,12 @@ def _own_certificate(credentials: Credentials) -> Certificate | None:
         return None
 
 
-def _aliases(host: str, *, reverse: bool) -> list[str]:
-    """Return a host's addresses and, with `reverse`, the names that DNS gives them."""
+def _host_aliases(host: str, *, reverse_lookup: bool) -> list[str]:
+    """Return a host's addresses and, with `reverse_lookup`, their DNS names."""
     aliases = []
     with suppress(OSError):
         for *_, address in socket.getaddrinfo(host, 0, type=socket.SOCK_STREAM):
             aliases.append(str(address[0]))
-            if reverse:
+            if reverse_lookup:
                 aliases.append(socket.getnameinfo((str(address[0]), 0), 0)[0])
     return aliases

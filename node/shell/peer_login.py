@@ -13,8 +13,8 @@ from node.effects import EXTERNAL_CAUSE, Note, note
 from node.events import PeerRefused
 from node.login_events import PeerLoggedIn, PeerLoginRefused
 from node.sasl.digest_md5 import DigestClient, DigestServer, LoginRefused
-from node.sasl.peers import REFUSED, URI, PeerLogin, PeerLoginSettings, packet
-from node.shell.secure import Factory, Sockets, TlsListener, format_address
+from node.sasl.peers import DIGEST_URI, REFUSED, PeerLogin, PeerLoginSettings, packet
+from node.shell.secure import ProtocolFactory, Sockets, TlsListener, format_address
 from node.wire.errors import ProtocolViolation
 from node.wire.notification import unpack_greeting
 
@@ -29,18 +29,18 @@ class SaslSockets(Sockets):
 
     def __init__(
         self,
-        plain: Sockets,
+        base_sockets: Sockets,
         logins: PeerLoginSettings,
         port_of: str,
         publish: Callable[[Note], object],
     ) -> None:
-        """`plain` are the underlying sockets; `port_of` is election or quorum."""
+        """Wrap `base_sockets`; `port_of` is election or quorum."""
         super().__init__(
-            plain.credentials,
-            plain.refused,
-            accepts_plaintext=plain.accepts_plaintext,
-            connects_with_tls=plain.connects_with_tls,
-            admission=plain.admission,
+            base_sockets.credentials,
+            base_sockets.refused,
+            accepts_plaintext=base_sockets.accepts_plaintext,
+            connects_with_tls=base_sockets.connects_with_tls,
+            admission=base_sockets.admission,
         )
         self.logins = logins
         self.sends_greeting = logins.sends_login and port_of == "election"
@@ -48,7 +48,7 @@ class SaslSockets(Sockets):
         self.publish = publish
 
     async def listen(
-        self, factory: Factory, host: str | None, port: int
+        self, factory: ProtocolFactory, host: str | None, port: int
     ) -> asyncio.Server | TlsListener:
         """Listen for peers, which may log in, or must if the settings require it."""
         pending: set[_IncomingLogin] = set()
@@ -58,22 +58,28 @@ class SaslSockets(Sockets):
         return _SaslListener(server, pending)
 
     async def connect(
-        self, factory: Factory, host: str, port: int, sock: socket.socket | None = None
+        self,
+        factory: ProtocolFactory,
+        host: str,
+        port: int,
+        sock: socket.socket | None = None,
     ) -> Any:
         """Connect, log in and return the protocol; OSError if the login fails."""
         if not self.logins.sends_login:
             return await super().connect(factory, host, port, sock)
-        outgoing = await super().connect(lambda: _OutgoingLogin(self), host, port, sock)
+        outgoing_login = await super().connect(
+            lambda: _OutgoingLogin(self), host, port, sock
+        )
         try:
             async with asyncio.timeout(LOGIN_TIMEOUT_S):
-                await outgoing.finished
+                await outgoing_login.finished
         except TimeoutError:
-            outgoing.transport.abort()
+            outgoing_login.transport.abort()
             raise LoginFailedError(0, "SASL: silent") from None
         except BaseException:
-            outgoing.transport.abort()
+            outgoing_login.transport.abort()
             raise
-        return outgoing.hand_over(factory)
+        return outgoing_login.hand_over(factory)
 
 
 class _SaslListener(TlsListener):
@@ -108,12 +114,12 @@ class _LoginProtocol(asyncio.Protocol):
         """Store the transport."""
         self.transport = transport
 
-    def hand_over(self, factory: Factory, before: bytes = b"") -> Any:
+    def hand_over(self, factory: ProtocolFactory, buffered_bytes: bytes = b"") -> Any:
         """Hand the connection and any early data to the port's protocol."""
         protocol = factory()
         self.transport.set_protocol(protocol)
         protocol.connection_made(self.transport)
-        if early_bytes := before + self.login.rest:
+        if early_bytes := buffered_bytes + self.login.rest:
             protocol.data_received(early_bytes)
         return protocol
 
@@ -126,16 +132,19 @@ class _IncomingLogin(_LoginProtocol):
     """The accepting side of a peer's login."""
 
     def __init__(
-        self, sockets: SaslSockets, factory: Factory, pending: "set[_IncomingLogin]"
+        self,
+        sockets: SaslSockets,
+        factory: ProtocolFactory,
+        pending: "set[_IncomingLogin]",
     ) -> None:
         import secrets
 
-        self.acceptor = DigestServer(
-            sockets.logins.users, secrets.token_urlsafe(30), URI
+        self.digest_server = DigestServer(
+            sockets.logins.users, secrets.token_urlsafe(30), DIGEST_URI
         )
-        super().__init__(sockets, PeerLogin(self.acceptor))
+        super().__init__(sockets, PeerLogin(self.digest_server))
         self.factory = factory
-        self.greeted = not sockets.greeting
+        self.has_greeted = not sockets.greeting
         self.greeting = b""
         self.login_started = False  # whether anything has followed the greeting
         self.pending = pending  # the logins in progress, including this one
@@ -159,7 +168,7 @@ class _IncomingLogin(_LoginProtocol):
 
     def eof_received(self) -> None:
         """Hand over a peer that greets and disconnects, so the port can call back."""
-        if self.greeting and self.greeted:
+        if self.greeting and self.has_greeted:
             self._admit_without_login()
 
     def _admit_without_login(self) -> None:
@@ -176,7 +185,7 @@ class _IncomingLogin(_LoginProtocol):
 
     def data_received(self, data: bytes) -> None:
         """Advance the login; if it is optional, hand over a peer that skips it."""
-        if not self.greeted:
+        if not self.has_greeted:
             data = self._read_greeting(data)
             if not data:
                 return
@@ -190,7 +199,7 @@ class _IncomingLogin(_LoginProtocol):
         if self.login.done:
             self.pending.discard(self)
             port_of = self.sockets.port_of
-            user = self.acceptor.user
+            user = self.digest_server.user
             event = PeerLoggedIn(port_of, self.address(), user)
             self.sockets.publish(note(event, EXTERNAL_CAUSE))
             self.hand_over(self.factory, self.greeting)
@@ -199,23 +208,23 @@ class _IncomingLogin(_LoginProtocol):
         """Buffer the election greeting; return the bytes that follow it."""
         self.greeting += data
         try:
-            unpacked = unpack_greeting(self.greeting)
+            greeting_and_end = unpack_greeting(self.greeting)
         except ProtocolViolation as violation:
             why = f"protocol: {violation}"
             event = PeerRefused(self.sockets.port_of, -1, self.address(), why)
             self.sockets.publish(note(event, EXTERNAL_CAUSE))
             self.abort()
             return b""
-        if unpacked is None:
+        if greeting_and_end is None:
             return b""
-        self.greeted = True
+        self.has_greeted = True
         # A server without SASL that calls us back may have nothing more to say until it
         # gets our vote.
         asyncio.get_running_loop().call_later(
             DETECTION_TIMEOUT_S, self._admit_without_login
         )
-        rest = self.greeting[unpacked[1] :]
-        self.greeting = self.greeting[: unpacked[1]]
+        rest = self.greeting[greeting_and_end[1] :]
+        self.greeting = self.greeting[: greeting_and_end[1]]
         return rest
 
     def _refuse(self, refused: LoginRefused) -> None:
@@ -244,7 +253,7 @@ class _OutgoingLogin(_LoginProtocol):
 
         logins = sockets.logins
         nonce = secrets.token_urlsafe(30)
-        side = DigestClient(logins.user, logins.password, nonce, URI)
+        side = DigestClient(logins.user, logins.password, nonce, DIGEST_URI)
         super().__init__(sockets, PeerLogin(side))
         self.finished = asyncio.get_running_loop().create_future()
 

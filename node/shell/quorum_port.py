@@ -13,7 +13,7 @@ from node.broadcast.effects import UPSTREAM
 from node.config import Config
 from node.effects import Note, note
 from node.events import LeaderDialed, ListenerOpened, PacketReceived, PacketSent
-from node.faults.link_faults import packets_in
+from node.faults.link_faults import split_packets
 from node.faults.transport import InjectionPoint
 from node.quorum import Ensemble
 from node.server import Server
@@ -35,7 +35,7 @@ from node.wire.quorum import (
     unpack_packets,
 )
 
-UNSENT_MAX = 256 << 20  # bytes: a learner this far behind is disconnected
+UNSENT_BYTES_MAX = 256 << 20  # bytes: a learner this far behind is disconnected
 BYTES_PER_TURN = 32 << 10  # read from one peer before yielding to others
 LEARNER_INFO_TYPES = (PacketType.FOLLOWERINFO, PacketType.OBSERVERINFO)
 LEARNER_INFO_MAX = 64  # bytes accepted from an unidentified peer
@@ -69,21 +69,21 @@ class QuorumPort:
         sockets: Sockets,
     ) -> None:
         self.config = config
-        self.directory = AddressBook(config.ensemble(), config.next_ensemble)
+        self.address_book = AddressBook(config.ensemble(), config.next_ensemble)
         self.me = config.servers.get(config.my_id)  # None: standalone
         self.sockets = sockets
         self.owner = owner
         self.faults = faults
         self.links: dict[int, Link] = {}
-        self.unflushed = False  # whether packets were queued since the last `flush`
+        self.has_unflushed = False  # whether packets were queued since the last `flush`
         self.last_link_number = UPSTREAM
         self.server: Listeners | None = None
-        self.dialing: asyncio.Task[None] | None = None
+        self.setup_task: asyncio.Task[None] | None = None
         self.observers = False  # whether we listen as a follower, for observers
 
     def configure(self, committed: Ensemble, last_seen: Ensemble) -> None:
         """Use a new configuration; move the listener if our address has changed."""
-        self.directory = AddressBook(committed, last_seen)
+        self.address_book = AddressBook(committed, last_seen)
         old, new = self.me, committed.server(self.config.my_id)
         if old is None or new is None or old.quorum_addresses == new.quorum_addresses:
             return
@@ -92,7 +92,7 @@ class QuorumPort:
             self.server.close()
             self.server = None
             loop = asyncio.get_running_loop()
-            self.dialing = loop.create_task(self._listen(moved=True))
+            self.setup_task = loop.create_task(self._listen(is_rebind=True))
 
     def listen(self, *, observers: bool) -> None:
         """Start accepting learners or, as a follower, observers."""
@@ -101,19 +101,19 @@ class QuorumPort:
             return
         self.observers = observers
         loop = asyncio.get_running_loop()
-        self.dialing = loop.create_task(self._listen(moved=False))
+        self.setup_task = loop.create_task(self._listen(is_rebind=False))
 
-    def _for_observers(self, host_ports: HostPorts) -> HostPorts:
+    def _observer_master_addresses(self, host_ports: HostPorts) -> HostPorts:
         """Return the observer master port on each of these hosts."""
         return [(host, observers_port(self.config)) for host, _ in host_ports]
 
-    async def _listen(self, *, moved: bool) -> None:
+    async def _listen(self, *, is_rebind: bool) -> None:
         assert self.me is not None
         port_of = "quorum"
         host_ports: HostPorts = self.me.quorum_addresses
         if self.observers:
             port_of = "observer master"
-            host_ports = self._for_observers(host_ports)
+            host_ports = self._observer_master_addresses(host_ports)
         address, port = host_ports[0]
         on_all_ips = self.config.listen_on_all_ips
         address = "0.0.0.0" if on_all_ips else address
@@ -126,7 +126,7 @@ class QuorumPort:
             self.owner.server.listen_failed(address, port, system_reason(error))
         else:
             self.owner.publish(note(ListenerOpened(port_of, address, port)))
-            if not moved:
+            if not is_rebind:
                 self.owner.server.listening()
         self.owner.settle()
 
@@ -136,15 +136,15 @@ class QuorumPort:
 
     def dial(self, sid: int, *, follower: bool) -> None:
         """Connect to a leader or an observer master."""
-        host_ports = self.directory.quorum_addresses(sid)
+        host_ports = self.address_book.quorum_addresses(sid)
         if follower:
-            host_ports = self._for_observers(host_ports)
+            host_ports = self._observer_master_addresses(host_ports)
         loop = asyncio.get_running_loop()
-        self.dialing = loop.create_task(self._dial(sid, host_ports))
+        self.setup_task = loop.create_task(self._dial(sid, host_ports))
 
     async def _dial(self, sid: int, host_ports: HostPorts) -> None:
-        ticks = max(self.config.connect_limit, 0) or self.config.init_limit
-        limit_s = self.config.tick_ms * ticks / 1000
+        limit_ticks = max(self.config.connect_limit, 0) or self.config.init_limit
+        limit_s = self.config.tick_ms * limit_ticks / 1000
         try:
             async with asyncio.timeout(limit_s):
                 await self.faults.wait_reachable(sid)
@@ -159,19 +159,19 @@ class QuorumPort:
 
     def close(self) -> None:
         """Close all links and stop listening."""
-        if self.dialing is not None:
-            self.dialing.cancel()
-            self.dialing = None
+        if self.setup_task is not None:
+            self.setup_task.cancel()
+            self.setup_task = None
         if self.server is not None:
             self.server.close()
             self.server = None
         for link in list(self.links.values()):
-            link.hang_up()
+            link.disconnect()
 
     def send(self, links: tuple[int, ...], batches: Sequence[Batch]) -> None:
         """Queue packets on some links, encoding them only once."""
         data = pack_packets(*batches)
-        self.unflushed = True
+        self.has_unflushed = True
         for number in links:
             link = self.links.get(number)
             if link is not None:
@@ -184,7 +184,7 @@ class QuorumPort:
 
     def flush(self) -> None:
         """Write the queued packets of every link."""
-        self.unflushed = False
+        self.has_unflushed = False
         for link in list(self.links.values()):
             if link.out:
                 link.write()
@@ -262,7 +262,7 @@ class Link(asyncio.Protocol):
         try:
             self._read(data)
         except (ProtocolViolation, MalformedRecord) as violation:
-            self.hang_up()
+            self.disconnect()
             self.port.owner.server.link_down(self.number, f"protocol: {violation}")
         self.port.owner.settle_soon()
 
@@ -325,7 +325,7 @@ class Link(asyncio.Protocol):
 
     def _split(self, data: bytes) -> Iterable[tuple[str, bytes]]:
         """Split outgoing bytes into packets, for faults that match a packet type."""
-        return packets_in(data) if self.stream_task is None else (("", data),)
+        return split_packets(data) if self.stream_task is None else (("", data),)
 
     def send_tree(self, chunks: Iterator[bytes]) -> None:
         """Stream a tree; packets queued meanwhile are sent after it."""
@@ -349,11 +349,11 @@ class Link(asyncio.Protocol):
             self.out.clear()
             self.waiting = 0
             self.transport.write(data)
-        if self.transport.get_write_buffer_size() + self.waiting > UNSENT_MAX:
-            self.hang_up()
+        if self.transport.get_write_buffer_size() + self.waiting > UNSENT_BYTES_MAX:
+            self.disconnect()
             self.port.owner.server.link_down(self.number, "unread")
 
-    def hang_up(self) -> None:
+    def disconnect(self) -> None:
         """Close the connection without telling the server, which asked for it."""
         if self.out and self.stream_task is None:
             self.transport.write(b"".join(self.out))

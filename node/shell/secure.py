@@ -15,9 +15,9 @@ from pathlib import Path
 from typing import Any
 
 from node.config import ConfigError
-from node.shell.descriptors import Admission, listen
+from node.shell.descriptors import AdmissionControl, listen
 from node.shell.failures import HandshakeError, WrongHostError, handshake_failure_reason
-from node.shell.tls_alerts import AlertingSSLObject, sending_alerts
+from node.shell.tls_alerts import AlertingSSLObject, send_alert_on_failure
 from node.system.ports import listening_socket
 from node.tls.jks import KeyStoreError, PasswordError
 from node.tls.names import Certificate, matches_host
@@ -27,16 +27,16 @@ from node.tls.stores import KeyStoreFile, Pem, read_store
 HANDSHAKE_TIMEOUT_S = 10.0  # from the first byte to the last of a handshake
 HANDSHAKES_MAX = 1000  # at once; further connections are closed
 ACCEPT_RETRY_S = 1.0
-_RECORD_HANDSHAKE = b"\x16"
+_TLS_HANDSHAKE_BYTE = b"\x16"
 
-Factory = Callable[[], Any]  # makes the protocol that gets the connection
+ProtocolFactory = Callable[[], Any]  # makes the protocol that gets the connection
 RefusedCallback = Callable[[str, str], None]  # gets the peer's address and the reason
 
 
 class Credentials:
     """The TLS contexts of one kind of port, built from its key and trust stores.
 
-    If `reloads` is set, files that have changed are read again before the next
+    If `auto_reload` is set, files that have changed are read again before the next
     connection; while they cannot be read (half-written) the old ones stay.
     """
 
@@ -58,7 +58,7 @@ class Credentials:
 
     def _reload_if_changed(self) -> None:
         if (
-            self.settings.reloads
+            self.settings.auto_reload
             and (stamps := self._file_stamps()) != self._loaded_stamps
         ):
             with suppress(ConfigError):  # the next caller tries again
@@ -93,14 +93,14 @@ class Credentials:
         )
         return server, self._context(ssl.PROTOCOL_TLS_CLIENT, key_store, trust_store)
 
-    def _read(self, store: KeyStoreFile, where: str) -> Pem:
+    def _read(self, store: KeyStoreFile, location: str) -> Pem:
         try:
             return read_store(store)
         except PasswordError:
             raise ConfigError(store.password_error) from None
         except (OSError, KeyStoreError) as error:
             why = error.strerror if isinstance(error, OSError) else str(error)
-            raise ConfigError(f"{where}: {store.path}: {why}") from None
+            raise ConfigError(f"{location}: {store.path}: {why}") from None
 
     def _context(self, side: int, key_store: Pem, trust_store: Pem) -> ssl.SSLContext:
         context = ssl.SSLContext(side)
@@ -117,20 +117,22 @@ class Credentials:
         ]
         context.minimum_version = allowed[0]
         context.maximum_version = allowed[-1]
-        where = self.settings.key_locations
+        location = self.settings.key_locations
         try:
-            with _as_file(key_store.identity) as path:
+            with _temp_file_with(key_store.identity) as path:
                 context.load_cert_chain(path, password=key_store.password)
         except (ssl.SSLError, OSError) as error:
             why = getattr(error, "reason", None)
             if not why and b"ENCRYPTED" in key_store.identity:
                 raise ConfigError(self.settings.key_store.password_error) from None
             why = why or "the file must hold a private key and its certificate"
-            raise ConfigError(f"{where[0]}: the key cannot be used: {why}") from None
+            raise ConfigError(f"{location[0]}: the key cannot be used: {why}") from None
         try:
             context.load_verify_locations(cadata=trust_store.trusted)
         except ssl.SSLError as error:
-            raise ConfigError(f"{where[1]}: no certificate: {error.reason}") from None
+            raise ConfigError(
+                f"{location[1]}: no certificate: {error.reason}"
+            ) from None
         return context
 
 
@@ -148,7 +150,7 @@ def _mtime_and_size(path: str) -> tuple[int, int]:
 
 
 @contextmanager
-def _as_file(content: bytes) -> Iterator[str]:
+def _temp_file_with(content: bytes) -> Iterator[str]:
     """Yield the path of a temporary file with this content; in memory on Linux.
 
     Python's ssl takes a private key from a file only.
@@ -185,17 +187,17 @@ class Sockets:
         *,
         accepts_plaintext: bool = False,
         connects_with_tls: bool = True,
-        admission: Admission | None = None,
+        admission: AdmissionControl | None = None,
     ) -> None:
         """Configure the sockets; without `credentials`, TLS is off."""
         self.credentials = credentials
         self.refused = refused
         self.accepts_plaintext = accepts_plaintext
         self.connects_with_tls = connects_with_tls
-        self.admission = admission or Admission()
+        self.admission = admission or AdmissionControl()
 
     async def listen(
-        self, factory: Factory, host: str | None, port: int
+        self, factory: ProtocolFactory, host: str | None, port: int
     ) -> "asyncio.Server | TlsListener":
         """Listen; OSError if the port cannot be bound."""
         loop = asyncio.get_running_loop()
@@ -204,16 +206,16 @@ class Sockets:
         addresses = await loop.getaddrinfo(
             host, port, type=socket.SOCK_STREAM, flags=socket.AI_PASSIVE
         )
-        with ExitStack() as on_failure:
+        with ExitStack() as cleanup_on_failure:
             listening = [
-                on_failure.enter_context(listening_socket(family, address))
+                cleanup_on_failure.enter_context(listening_socket(family, address))
                 for family, *_, address in dict.fromkeys(addresses)
             ]
-            on_failure.pop_all()
+            cleanup_on_failure.pop_all()
         return TlsListener(self, factory, listening)
 
-    async def adopt(
-        self, factory: Factory, sock: socket.socket
+    async def serve_on_socket(
+        self, factory: ProtocolFactory, sock: socket.socket
     ) -> "asyncio.Server | TlsListener":
         """Accept connections on a socket that is already listening."""
         if self.credentials is None:
@@ -221,25 +223,31 @@ class Sockets:
         return TlsListener(self, factory, [sock])
 
     async def connect(
-        self, factory: Factory, host: str, port: int, sock: socket.socket | None = None
+        self,
+        factory: ProtocolFactory,
+        host: str,
+        port: int,
+        sock: socket.socket | None = None,
     ) -> Any:
         """Connect and return the protocol; OSError if that is not possible.
 
         If `sock` is given, it is already connected and only the handshake is done.
         """
         loop = asyncio.get_running_loop()
-        where: dict[str, Any] = {"sock": sock} if sock else {"host": host, "port": port}
+        location: dict[str, Any] = (
+            {"sock": sock} if sock else {"host": host, "port": port}
+        )
         if self.credentials is None or not self.connects_with_tls:
-            return (await loop.create_connection(factory, **where))[1]
+            return (await loop.create_connection(factory, **location))[1]
         paused = PausedProtocol()
         try:
-            async with sending_alerts():
+            async with send_alert_on_failure():
                 transport, _ = await loop.create_connection(
                     lambda: paused,
                     ssl=self.credentials.client(),
                     server_hostname=host,
                     ssl_handshake_timeout=HANDSHAKE_TIMEOUT_S,
-                    **where,
+                    **location,
                 )
             if self.credentials.settings.checks_servers:
                 await self._check_host(transport, paused.address, host)
@@ -247,11 +255,13 @@ class Sockets:
         except (ConnectionResetError, ConnectionAbortedError, WrongHostError) as error:
             raise HandshakeError(handshake_failure_reason(error)) from error
 
-    async def _check_host(self, transport: Any, address: str, *known: str) -> None:
+    async def _check_host(
+        self, transport: Any, address: str, *known_names: str
+    ) -> None:
         """Raise WrongHostError unless the peer's certificate names its host."""
         assert self.credentials is not None
         certificate: Certificate = transport.get_extra_info("peercert") or {}
-        if matches_host(certificate, [*known, address]):
+        if matches_host(certificate, [*known_names, address]):
             return
         names = []
         try:
@@ -264,7 +274,7 @@ class Sockets:
             transport.abort()
             raise WrongHostError(address)
 
-    async def admit(self, sock: socket.socket, factory: Factory) -> None:
+    async def admit(self, sock: socket.socket, factory: ProtocolFactory) -> None:
         """Accept a connection; OSError or TimeoutError if the handshake fails."""
         assert self.credentials is not None
         settings = self.credentials.settings
@@ -272,11 +282,11 @@ class Sockets:
         if self.accepts_plaintext:
             async with asyncio.timeout(settings.detection_ms / 1000):
                 first = await _first_byte(sock)
-            if first != _RECORD_HANDSHAKE:
+            if first != _TLS_HANDSHAKE_BYTE:
                 await loop.connect_accepted_socket(factory, sock)
                 return
         paused = PausedProtocol()
-        async with sending_alerts():
+        async with send_alert_on_failure():
             transport, _ = await loop.connect_accepted_socket(
                 lambda: paused,
                 sock,
@@ -301,7 +311,7 @@ class TlsListener:
     """A listener that completes the TLS handshake before handing connections over."""
 
     def __init__(
-        self, sockets: Sockets, factory: Factory, listening: list[socket.socket]
+        self, sockets: Sockets, factory: ProtocolFactory, listening: list[socket.socket]
     ) -> None:
         """Accept connections on these listening sockets."""
         self.sockets = sockets
@@ -331,8 +341,8 @@ class TlsListener:
             except OSError:  # too many open files: as asyncio, try again soon
                 await asyncio.sleep(ACCEPT_RETRY_S)
                 continue
-            admitted = self.sockets.admission.admits(sock.fileno())
-            if not admitted:
+            is_admitted = self.sockets.admission.admits(sock.fileno())
+            if not is_admitted:
                 sock.close()
                 continue
             if len(self.tasks) > HANDSHAKES_MAX:
@@ -372,7 +382,7 @@ class PausedProtocol(asyncio.Protocol):
         """Record the error for `hand_over` to raise."""
         self.error = exc if isinstance(exc, OSError) else ConnectionResetError()
 
-    def hand_over(self, transport: Any, factory: Factory) -> Any:
+    def hand_over(self, transport: Any, factory: ProtocolFactory) -> Any:
         """Give the connection to a new protocol and return that."""
         if self.error is not None:
             raise self.error

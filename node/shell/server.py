@@ -21,17 +21,17 @@ from node.faults.faulty_files import FaultyFiles
 from node.faults.link_faults import LinkFaults
 from node.faults.node_faults import NodeFaults
 from node.faults.power import PowerCut
-from node.faults.stepping import Stepping
+from node.faults.stepping import StepController
 from node.identity import peer_logins
 from node.measures import Summary
 from node.peer import Peer
 from node.quorum import Ensemble
 from node.server import Server
-from node.settings import reconfigured, started
+from node.settings import apply_reconfig, started_event
 from node.shell.client_port import Client, ClientPort, Endpoint
-from node.shell.computer import Computer
+from node.shell.computer import SystemServices
 from node.shell.config_files import ConfigFiles
-from node.shell.descriptors import Admission
+from node.shell.descriptors import AdmissionControl
 from node.shell.election_port import ElectionPort
 from node.shell.eventlog import EventLog
 from node.shell.glance import TreeQuery
@@ -48,7 +48,7 @@ from node.wire.notification import Notification
 from node.wire.quorum import Batch
 
 EVENTS_FLUSH_S = 0.2  # how long an event about writes may be gathered
-LOG_CLOSE_S = 1.0  # how long an immediate exit waits for the last log lines
+LOG_CLOSE_TIMEOUT_S = 1.0  # how long an immediate exit waits for the last log lines
 EXIT_DISK = 10
 EXIT_KILLED = 137
 
@@ -73,7 +73,7 @@ class Node:
         config: Config,
         events: EventLog,
         log: ZkLog,
-        computer: Computer | None = None,
+        system: SystemServices | None = None,
     ) -> None:
         """Build the node and recover its data; no traffic flows before `start`.
 
@@ -84,12 +84,12 @@ class Node:
         self.events = events
         self.streams_events = events.out is not None
         self.log = log
-        self.computer = computer = computer or Computer()
-        self.pid = computer.pid
+        self.system = system = system or SystemServices()
+        self.pid = system.pid
         self.metrics = Metrics()
-        self.timers = Timers(self._fire, computer.monotonic_ms)
+        self.timers = Timers(self._on_timer, system.monotonic_ms)
         lab = config.extra.get("quorumlab.lab", "")
-        self.now_ms = self.timers.now_ms if lab else computer.monotonic_ms
+        self.now_ms = self.timers.now_ms if lab else system.monotonic_ms
         self.started_ms = self.now_ms()
         # A store that cannot be read is refused before anything is written.
         self.client_credentials = credentials_of(client_tls(config))
@@ -97,21 +97,21 @@ class Node:
         self.loop = asyncio.get_running_loop()
         self.stopped: asyncio.Future[int] = self.loop.create_future()
         self.settle_scheduled = self.publish_scheduled = False
-        self.publish(note(started(config, self.pid)))
+        self.publish(note(started_event(config, self.pid)))
         self.node_faults = NodeFaults(self.publish)
         faults = self.node_faults if lab else None
-        self.store = computer.open_store(config, self, faults)
+        self.store = system.open_store(config, self, faults)
         self.server = Server(config, self)
         self.service = self.server.service
         peers = set(config.servers) - {config.my_id}
-        self.link_faults = LinkFaults(lab, peers, self.publish, computer.rng)
-        self.stepping = Stepping(
-            self.link_faults, self.timers, self.publish, computer.wall_s
+        self.link_faults = LinkFaults(lab, peers, self.publish, system.rng)
+        self.stepping = StepController(
+            self.link_faults, self.timers, self.publish, system.wall_s
         )
         self.stepping.tap.now_s = self.loop.time
-        self.stepping.on_clock_moved = self.server.clock_stepped
+        self.stepping.on_clock_moved = self.server.on_clock_moved
         injection_point = self.stepping if lab else self.link_faults
-        self.token = computer.variables.get("QUORUMLAB_TOKEN", "")  # allows commands
+        self.token = system.variables.get("QUORUMLAB_TOKEN", "")  # allows commands
         self.election_port = ElectionPort(
             config, self, injection_point, self._peer_sockets("election")
         )
@@ -123,7 +123,7 @@ class Node:
             self._endpoints(), self, keepalive=config.flag("clientTcpKeepAlive")
         )
         self.fault_commands = self._fault_commands() if lab else {}
-        restore(self.fault_commands, computer.variables.get("QUORUMLAB_FAULTS", ""))
+        restore(self.fault_commands, system.variables.get("QUORUMLAB_FAULTS", ""))
         self._init_admin()
 
     def _init_admin(self) -> None:
@@ -131,7 +131,7 @@ class Node:
         view = View(self)
         self.words = FourLetterWords(view)
         self.commands = Commands(view)
-        self.exposition = view.exposition
+        self.render_metrics = view.render_metrics
         self.admin_port: HttpPort | None = None
         self.metrics_port: HttpPort | None = None
 
@@ -141,8 +141,10 @@ class Node:
         from node.faults.client_faults import ClientFaults, ClientTracing
         from node.faults.shared_count import SharedCount
 
-        counts = SharedCount(self.config.my_id, self.events.boot, self._post_to_peer)
-        client_faults = ClientFaults(self, counts, self.computer.rng)
+        shared_count = SharedCount(
+            self.config.my_id, self.events.boot, self._post_to_peer
+        )
+        client_faults = ClientFaults(self, shared_count, self.system.rng)
         self.client_port.on_connect = client_faults.connected
         return {
             "client-faults": client_faults,
@@ -174,7 +176,7 @@ class Node:
                 self.client_credentials if port_unification else None,
                 self._tls_refusal_reporter("client"),
                 accepts_plaintext=True,
-                admission=Admission("client", self.publish),
+                admission=AdmissionControl("client", self.publish),
             )
             plain = Endpoint("client", config.client_host, config.client_port, sockets)
             endpoints.append(plain)
@@ -183,7 +185,7 @@ class Node:
             sockets = Sockets(
                 self.client_credentials,
                 self._tls_refusal_reporter("secure client"),
-                admission=Admission("secure client", self.publish),
+                admission=AdmissionControl("secure client", self.publish),
             )
             endpoints.append(Endpoint("secure client", host, port, sockets))
         return endpoints
@@ -195,7 +197,7 @@ class Node:
             self._tls_refusal_reporter(port_of),
             accepts_plaintext=config.flag("portUnification"),
             connects_with_tls=config.flag("sslQuorum"),
-            admission=Admission(port_of, self.publish),
+            admission=AdmissionControl(port_of, self.publish),
         )
         logins = peer_logins(config)
         if logins is None:
@@ -252,7 +254,7 @@ class Node:
             raise ConfigError(
                 f"{where}: the Prometheus port needs h11: {error}"
             ) from error
-        self.metrics_port = MetricsPort(self.config, self.exposition, self.publish)
+        self.metrics_port = MetricsPort(self.config, self.render_metrics, self.publish)
         await self.metrics_port.open()
 
     def stop(self, why: str, exit_code: int = 0) -> None:
@@ -277,10 +279,10 @@ class Node:
         try:
             self.publish(note(NodeStopped(f"disk: {error}", EXIT_DISK)))
             self.events.flush()
-            self.log.close(LOG_CLOSE_S)
-            self.computer.print_error(f"{self.config.where('dataDir')}: disk: {error}")
+            self.log.close(LOG_CLOSE_TIMEOUT_S)
+            self.system.print_error(f"{self.config.where('dataDir')}: disk: {error}")
         finally:  # whatever cannot be written on a full disk, the process ends
-            self.computer.exit(EXIT_DISK)
+            self.system.exit(EXIT_DISK)
 
     def _lose_power(self, torn: bool) -> None:  # noqa: FBT001
         """Drop all unsynced writes and exit with the code of a SIGKILL, 137."""
@@ -293,8 +295,8 @@ class Node:
         ]
         self.publish(note(PowerLost(*lost[0])))
         self.events.flush()
-        self.log.close(LOG_CLOSE_S)
-        self.computer.exit(EXIT_KILLED)
+        self.log.close(LOG_CLOSE_TIMEOUT_S)
+        self.system.exit(EXIT_KILLED)
 
     # --- what the ports and the views look at -----------------------------------
 
@@ -340,7 +342,7 @@ class Node:
 
     def wall_ms(self) -> int:
         """Return milliseconds since 1970, plus the offset that a lab has injected."""
-        return int(self.computer.wall_s() * 1000) + self.node_faults.clock_ms
+        return int(self.system.wall_s() * 1000) + self.node_faults.clock_offset_ms
 
     def nonce(self) -> str:
         """Return a fresh, unguessable string."""
@@ -348,11 +350,11 @@ class Node:
 
         return secrets.token_urlsafe(30)
 
-    def publish(self, published: Note, message_id: str = "") -> str:
+    def publish(self, event_note: Note, message_id: str = "") -> str:
         """Publish an event, update the metrics and write ZooKeeper's log lines."""
-        self.metrics.record(published.event, self.now_ms())
-        self.log.note(published)
-        return self.events.write(published, message_id)
+        self.metrics.record(event_note.event, self.now_ms())
+        self.log.note(event_note)
+        return self.events.write(event_note, message_id)
 
     def because(self, cause: tuple[str, ...]) -> None:
         """Set the cause to record for subsequently published events."""
@@ -366,14 +368,14 @@ class Node:
         """Cancel a timer."""
         self.timers.stop(name)
 
-    def _fire(self, name: str) -> None:
+    def _on_timer(self, name: str) -> None:
         self.server.fire(name)
 
     def settle_soon(self) -> None:
         """Call `settle` once all currently ready input has been handled."""
         if not self.settle_scheduled:
             self.settle_scheduled = True
-            self.loop.call_soon(self._settle_later)
+            self.loop.call_soon(self._run_scheduled_settle)
 
     def publish_soon(self) -> None:
         """Publish the batched write events after a short real-time delay."""
@@ -385,9 +387,9 @@ class Node:
         self, job: Callable[[], T], done: Callable[[T], None]
     ) -> None:
         """Run a job that may block; the event loop passes its result to `done`."""
-        self.computer.run_in_thread(job, done)
+        self.system.run_in_thread(job, done)
 
-    def _settle_later(self) -> None:
+    def _run_scheduled_settle(self) -> None:
         self.settle_scheduled = False
         self.server.settle()
 
@@ -399,19 +401,19 @@ class Node:
         """
         save = partial(self.config_files.save, committed, last_seen)
         newest = max(committed, last_seen, key=lambda ensemble: ensemble.version)
-        saved = partial(self._config_saved, newest)
+        on_saved = partial(self._on_config_saved, newest)
         if self.service.serving:
-            self.store.run_before_next_write(save, saved)
+            self.store.run_before_next_write(save, on_saved)
         else:
-            run_now(save, saved)
+            run_now(save, on_saved)
         members = committed.members | last_seen.members
         self.link_faults.allow_peers(members - {self.config.my_id})
         self.election_port.configure(committed, last_seen)
         self.quorum_port.configure(committed, last_seen)
-        self.config = reconfigured(self.config, committed)
-        self.client_port.move(self.config.client_host, self.config.client_port)
+        self.config = apply_reconfig(self.config, committed)
+        self.client_port.move_listener(self.config.client_host, self.config.client_port)
 
-    def _config_saved(self, newest: Ensemble, error: OSError | None) -> None:
+    def _on_config_saved(self, newest: Ensemble, error: OSError | None) -> None:
         """Report a configuration that could not be written."""
         if error is None:
             return
@@ -448,11 +450,11 @@ class Node:
         """Connect to a leader or an observer master."""
         self.quorum_port.dial(sid, follower=follower)
 
-    def hang_up(self, link: int) -> None:
+    def disconnect(self, link: int) -> None:
         """Close one quorum connection."""
         peer = self.quorum_port.links.get(link)
         if peer is not None:
-            peer.hang_up()
+            peer.disconnect()
 
     def close_links(self) -> None:
         """Close all links and the quorum port."""
@@ -460,9 +462,9 @@ class Node:
 
     def flush(self) -> None:
         """Write the queued output for peers and clients."""
-        if self.quorum_port.unflushed:
+        if self.quorum_port.has_unflushed:
             self.quorum_port.flush()
-        if self.service.dirty or self.client_port.throttled:
+        if self.service.dirty or self.client_port.throttled_clients:
             self.client_port.flush()
 
     def _flush_events(self) -> None:

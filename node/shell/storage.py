@@ -27,7 +27,7 @@ class StoreOwner(Protocol):
     def metrics(self) -> Metrics:
         """The metrics that record sync times."""
 
-    def publish(self, published: Note, message_id: str = "") -> object:
+    def publish(self, event_note: Note, message_id: str = "") -> object:
         """Publish an event."""
 
     def disk_failed(self, error: OSError) -> None:
@@ -82,12 +82,12 @@ class WorkerThread:
             SimpleQueue()
         )
         self._worker: threading.Thread | None = None
-        self._running: _Task | None = None
+        self._running_task: _Task | None = None
         self._last_enqueued: _Task | None = None
 
     def start(self, job: Job, done: DoneCallback) -> None:
         """Start a job; the event loop calls `done` when it finishes."""
-        self._running = self._submit(job, done, self._report_unless_finished)
+        self._running_task = self._submit(job, done, self._report_unless_finished)
 
     def enqueue(self, job: Job, done: DoneCallback) -> None:
         """Queue an extra job in order; the event loop always calls its `done`."""
@@ -95,10 +95,10 @@ class WorkerThread:
 
     def finish(self) -> None:
         """Wait for all jobs; re-raise the `start` job's error, skipping its `done`."""
-        enqueued, self._last_enqueued = self._last_enqueued, None
-        if enqueued is not None:
-            enqueued.ended.acquire()
-        task, self._running = self._running, None
+        last_task, self._last_enqueued = self._last_enqueued, None
+        if last_task is not None:
+            last_task.ended.acquire()
+        task, self._running_task = self._running_task, None
         if task is None:
             return
         task.ended.acquire()
@@ -117,14 +117,14 @@ class WorkerThread:
         if self._worker is None:
             loop = asyncio.get_running_loop()
             self._worker = threading.Thread(
-                target=self._work, args=(loop,), name=self._name, daemon=True
+                target=self._run_jobs, args=(loop,), name=self._name, daemon=True
             )
             self._worker.start()
         task = _Task(job, done)
         self._jobs.put((task, report))
         return task
 
-    def _work(self, loop: asyncio.AbstractEventLoop) -> None:
+    def _run_jobs(self, loop: asyncio.AbstractEventLoop) -> None:
         for task, report in iter(self._jobs.get, None):
             try:
                 task.job()
@@ -136,8 +136,8 @@ class WorkerThread:
             loop.call_soon_threadsafe(report, task)
 
     def _report_unless_finished(self, task: "_Task") -> None:
-        if self._running is task:
-            self._running = None
+        if self._running_task is task:
+            self._running_task = None
             task.done(task.error)
 
 

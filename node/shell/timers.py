@@ -23,22 +23,22 @@ class Timers:
         """`fire(name)` is called when a timer expires."""
         self.fire = fire
         self.clock_ms = clock_ms or monotonic_ms
-        self.paused_ms: int | None = None  # what a paused clock shows
+        self.paused_at_ms: int | None = None  # what a paused clock shows
         self._offset_ms = 0  # total time spent paused
         self._due_ms: dict[str, int] = {}
         self._handles: dict[str, asyncio.TimerHandle] = {}
 
     def now_ms(self) -> int:
         """Return the node's monotonic time, which excludes pauses."""
-        if self.paused_ms is not None:
-            return self.paused_ms
+        if self.paused_at_ms is not None:
+            return self.paused_at_ms
         return self.clock_ms() - self._offset_ms
 
     def set(self, name: str, after_ms: int) -> None:
         """Set a timer; setting it again replaces it."""
         self.stop(name)
         self._due_ms[name] = self.now_ms() + after_ms
-        if self.paused_ms is None:
+        if self.paused_at_ms is None:
             self._schedule(name, after_ms)
 
     def stop(self, name: str) -> None:
@@ -63,31 +63,31 @@ class Timers:
 
     def pause(self) -> None:
         """Stop the clock; nothing happens if it is stopped already."""
-        if self.paused_ms is None:
-            self.paused_ms = self.now_ms()
+        if self.paused_at_ms is None:
+            self.paused_at_ms = self.now_ms()
             for handle in self._handles.values():
                 handle.cancel()
             self._handles.clear()
 
     def resume(self) -> None:
         """Resume the clock from where it was paused."""
-        if self.paused_ms is None:
+        if self.paused_at_ms is None:
             return
-        self._offset_ms = self.clock_ms() - self.paused_ms
-        self.paused_ms = None
+        self._offset_ms = self.clock_ms() - self.paused_at_ms
+        self.paused_at_ms = None
         for name, left_ms in self.left_ms().items():
             self._schedule(name, left_ms)
 
     def advance(self, by_ms: int) -> list[str]:
         """Advance a paused clock; fire the timers that are due and return them."""
-        if self.paused_ms is None:
+        if self.paused_at_ms is None:
             raise AssertionError("the clock goes by itself")
-        self.paused_ms += by_ms
-        due = [name for name, left_ms in self.left_ms().items() if not left_ms]
-        for name in due:
+        self.paused_at_ms += by_ms
+        due_names = [name for name, left_ms in self.left_ms().items() if not left_ms]
+        for name in due_names:
             if name in self._due_ms:  # else one that fired before it stopped it
                 self._fire(name)
-        return due
+        return due_names
 
     def _schedule(self, name: str, after_ms: int) -> None:
         loop = asyncio.get_running_loop()

@@ -17,7 +17,7 @@ _report: ContextVar[Callable[[ssl.SSLError], None]] = ContextVar("report")
 
 
 class AlertingSSLObject(ssl.SSLObject):
-    """Reports a failed handshake to `sending_alerts` rather than to the event loop."""
+    """Reports a failed handshake to `send_alert_on_failure`, not the event loop."""
 
     failed = False
 
@@ -37,7 +37,7 @@ class AlertingSSLObject(ssl.SSLObject):
 
 
 @asynccontextmanager
-async def sending_alerts() -> AsyncIterator[None]:
+async def send_alert_on_failure() -> AsyncIterator[None]:
     """Wrap one handshake; if it fails, raise its SSLError once the alert is sent."""
     failures: list[ssl.SSLError] = []
     deadline = asyncio.timeout(None)

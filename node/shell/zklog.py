@@ -25,7 +25,7 @@ from node.wording.line import V3_5, Line, LogContext
 from node.wording.say import lines_for
 
 BACKLOG_MAX = 4 << 20  # characters; further lines are dropped until there is room
-_LEADER, _LEARNER = "node/broadcast/leader.py", "node/broadcast/learner.py"
+_LEADER_PY, _LEARNER_PY = "node/broadcast/leader.py", "node/broadcast/learner.py"
 
 # The source files behind each Java class name; an event's `src` says which one.
 SOURCE_FILES: dict[str, tuple[str, ...]] = {
@@ -33,7 +33,7 @@ SOURCE_FILES: dict[str, tuple[str, ...]] = {
     "QuorumPeerMain": ("node/shell/server.py",),
     "QuorumPeer": (
         "node/peer.py",
-        _LEARNER,
+        _LEARNER_PY,
         "node/server.py",
         "node/shell/server.py",
         "node/shell/zklog.py",
@@ -42,16 +42,21 @@ SOURCE_FILES: dict[str, tuple[str, ...]] = {
     "QuorumCnxManager": ("node/shell/election_port.py", "node/shell/peer_login.py"),
     "QuorumCnxManager$RecvWorker": ("node/shell/election_port.py",),
     "QuorumCnxManager$Listener": ("node/shell/election_port.py", "node/shell/zklog.py"),
-    "Leader": (_LEADER, "node/peer.py"),
+    "Leader": (_LEADER_PY, "node/peer.py"),
     "LearnerHandler": (
-        _LEADER,
+        _LEADER_PY,
         "node/broadcast/learner_handler.py",
         "node/broadcast/observer_master.py",
     ),
-    "Learner": (_LEARNER,),
-    "Follower": (_LEARNER,),
-    "Observer": (_LEARNER,),
-    "ZooKeeperServer": (_LEADER, _LEARNER, "node/requests.py", "node/storage/store.py"),
+    "Learner": (_LEARNER_PY,),
+    "Follower": (_LEARNER_PY,),
+    "Observer": (_LEARNER_PY,),
+    "ZooKeeperServer": (
+        _LEADER_PY,
+        _LEARNER_PY,
+        "node/requests.py",
+        "node/storage/store.py",
+    ),
     "ReadOnlyZooKeeperServer": ("node/peer.py",),
     "DatadirCleanupManager$PurgeTask": ("node/storage/purge.py",),
     "FileSnap": ("node/server.py",),
@@ -82,7 +87,7 @@ class ZkLog:
         self.out = out or sys.stdout
         self.now: Callable[[], datetime] = datetime.now  # ZooKeeper logs local time
         self._writer: LogWriter | None = None
-        self._dropped = 0  # lines, since the last one that was queued
+        self._dropped_count = 0  # lines, since the last one that was queued
 
     def note(self, note: Note) -> None:
         """Write the lines that ZooKeeper would log for this event, if any."""
@@ -109,11 +114,15 @@ class ZkLog:
         if self._writer is None:
             write_now(self.out, text)
             return
-        if self._dropped:
-            message = f"{self._dropped} log lines were dropped: the output was blocked"
+        if self._dropped_count:
+            message = (
+                f"{self._dropped_count} log lines were dropped: the output was blocked"
+            )
             warning = Line("main", "QuorumPeer", message, "WARN")
             text = self._format(warning, str(sys._getframe().f_lineno)) + text
-        self._dropped = 0 if self._writer.try_enqueue(text) else self._dropped + 1
+        self._dropped_count = (
+            0 if self._writer.try_enqueue(text) else self._dropped_count + 1
+        )
 
     def _format(self, line: Line, number: str) -> str:
         now = self.now()
@@ -134,15 +143,15 @@ class LogWriter:
         self._out = out
         self._lines: SimpleQueue[str | None] = SimpleQueue()
         # Each counter is changed by one thread only, so they need no lock.
-        self._queued = self._written = 0
+        self._queued_chars = self._written_chars = 0
         self._thread = threading.Thread(target=self._run, name="LogThread", daemon=True)
         self._thread.start()
 
     def try_enqueue(self, text: str) -> bool:
         """Queue text; return False if the backlog is full."""
-        if self._queued - self._written > BACKLOG_MAX:
+        if self._queued_chars - self._written_chars > BACKLOG_MAX:
             return False
-        self._queued += len(text)
+        self._queued_chars += len(text)
         self._lines.put(text)
         return True
 
@@ -154,7 +163,7 @@ class LogWriter:
     def _run(self) -> None:
         for text in iter(self._lines.get, None):
             write_now(self._out, text)
-            self._written += len(text)
+            self._written_chars += len(text)
 
 
 def write_now(out: TextIO, text: str) -> None:
@@ -169,7 +178,7 @@ def log_context(config: Config) -> LogContext:
     address = config.client_host or "0.0.0.0"
     shown = "[0:0:0:0:0:0:0:0]" if address == "0.0.0.0" else address
     me = LogContext(
-        V3_5, config.my_id, f"{shown}:{config.client_port}", _servers(config)
+        V3_5, config.my_id, f"{shown}:{config.client_port}", _server_lines(config)
     )
     me.folder = f"{config.data_dir}/version-2"
     me.startup_message = (
@@ -201,19 +210,22 @@ def log_configuration(config: Config, log: ZkLog) -> None:
 def _quorum_tls_lines(config: Config) -> list[tuple[str, str]]:
     """Return the quorum TLS log lines that ZooKeeper's admin guide describes."""
     tls = config.flag("sslQuorum")
-    unified = config.flag("portUnification")
-    if not (tls or unified):
+    port_unification = config.flag("portUnification")
+    if not (tls or port_unification):
         return []
     transport_name = "TLS encrypted" if tls else "insecure (non-TLS)"
-    kind = "TLS-enabled" if unified else "TLS-only"
+    kind = "TLS-enabled" if port_unification else "TLS-only"
     return [
         ("QuorumPeer", f"Using {transport_name} quorum communication"),
-        ("QuorumPeer", f"Port unification {'enabled' if unified else 'disabled'}"),
+        (
+            "QuorumPeer",
+            f"Port unification {'enabled' if port_unification else 'disabled'}",
+        ),
         ("QuorumCnxManager$Listener", f"Creating {kind} quorum server socket"),
     ]
 
 
-def _servers(config: Config) -> dict[int, str]:
+def _server_lines(config: Config) -> dict[int, str]:
     """Return the ensemble's `server.N` lines, formatted as Java prints them."""
     return {
         sid: server.describe().partition(";")[0]

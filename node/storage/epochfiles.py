@@ -15,7 +15,7 @@ ACCEPTED = "acceptedEpoch"
 CURRENT = "currentEpoch"
 # Written before a newer epoch's history and removed once `currentEpoch` matches, so a
 # crash in between does not look like an inconsistency.  Java looks for it too.
-PENDING_EPOCH = "currentEpoch.tmp"
+PENDING_EPOCH_FILE = "currentEpoch.tmp"
 
 
 def read_epoch(disk: Disk, name: str) -> int | None:
@@ -34,34 +34,39 @@ def save_epoch(disk: Disk, name: str, epoch: int) -> None:
     disk.replace(name, b"%d" % epoch)
 
 
-def recover_epochs(disk: Disk, last_zxid: int, *, alone: bool) -> tuple[int, int]:
+def recover_epochs(
+    disk: Disk, last_zxid: int, *, is_standalone: bool
+) -> tuple[int, int]:
     """Return (acceptedEpoch, currentEpoch) and write any missing file.
 
     A missing one defaults to the epoch of the last zxid.  Raises StorageError if they
-    contradict each other or the log, unless the server is `alone`: it has made no
+    contradict each other or the log, unless the server is standalone: it has made no
     promises.  After QuorumPeer.loadDataBase.
     """
     logged = epoch_of(last_zxid)
-    on_disk = {name: read_epoch(disk, name) for name in (ACCEPTED, CURRENT)}
+    stored_epochs = {name: read_epoch(disk, name) for name in (ACCEPTED, CURRENT)}
     accepted, current = (
-        logged if stored is None else stored for stored in on_disk.values()
+        logged if stored_epoch is None else stored_epoch
+        for stored_epoch in stored_epochs.values()
     )
-    if alone:
+    if is_standalone:
         current = max(current, logged)
         accepted = max(accepted, current)
     if current < logged:
-        if PENDING_EPOCH not in disk.names():
+        if PENDING_EPOCH_FILE not in disk.names():
             raise StorageError(
-                f"{CURRENT}: The current epoch, {current:x}, is older than the last"
+                f"{CURRENT}: The current epoch, {current:x}, is older than"
+                " the last"
                 f" zxid, 0x{last_zxid:x}: they date from different times"
             )
         current = logged
     if accepted < current:
         raise StorageError(
-            f"{ACCEPTED}: The accepted epoch, {accepted:x} is less than the current"
+            f"{ACCEPTED}: The accepted epoch, {accepted:x} is less than"
+            " the current"
             f" epoch, {current:x}: they date from different times"
         )
     for name, epoch in ((ACCEPTED, accepted), (CURRENT, current)):
-        if on_disk[name] != epoch:
+        if stored_epochs[name] != epoch:
             save_epoch(disk, name, epoch)
     return accepted, current

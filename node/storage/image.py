@@ -18,7 +18,7 @@ from node.storage.snapshot import (
     finish_loading,
     node_bytes,
     node_size,
-    sessions_and_acls,
+    pack_sessions_and_acls,
 )
 from node.tree.znodes import Tree, Znode
 from node.wire.jute import LONG
@@ -27,21 +27,22 @@ NODES_PER_PIECE = 1024
 TRAILER_MAX = 256  # bytes that can follow the last node
 
 
-class Image:
+class TreeImage:
     """A copy-on-write view of a tree; call `close` to stop the copying."""
 
     def __init__(self, tree: Tree) -> None:
         """Freeze the view now; a tree supports one image at a time."""
         self.tree = tree
         self.zxid = tree.processed_zxid
-        self.head = sessions_and_acls(tree)
+        self.head = pack_sessions_and_acls(tree)
         self.paths = [path for path in tree.nodes if path != "/"]  # the root is ""
-        self.originals: dict[str, bytes] = {}  # the originals of nodes changed since
+        # The originals of nodes changed since.
+        self.original_nodes: dict[str, bytes] = {}
         tree.before_change = self._save_original
 
     def _save_original(self, path: str, node: Znode) -> None:
-        if path not in self.originals:
-            self.originals[path] = node_bytes(path, node)
+        if path not in self.original_nodes:
+            self.original_nodes[path] = node_bytes(path, node)
 
     def close(self) -> None:
         """Stop copying the nodes that change."""
@@ -50,36 +51,39 @@ class Image:
     def sizes(self) -> Iterator[int]:
         """Yield the size of each piece of the file; the sum is its length."""
         yield len(HEADER) + len(self.head) + len(END_OF_NODES) + SEAL_BYTES
-        for _, size in self._pieces():
+        for _, size in self._path_batches():
             yield size
 
     def chunks(self) -> Iterator[bytes]:
         """Yield the file, piece by piece."""
         checksum = 1
         nodes = self.tree.nodes
-        originals = self.originals
+        original_nodes = self.original_nodes
         for chunk in (HEADER, self.head):
             checksum = adler32(chunk, checksum)
             yield chunk
-        for paths, _ in self._pieces():
+        for paths, _ in self._path_batches():
             chunk = b"".join(
-                [originals.get(path) or node_bytes(path, nodes[path]) for path in paths]
+                [
+                    original_nodes.get(path) or node_bytes(path, nodes[path])
+                    for path in paths
+                ]
             )
             checksum = adler32(chunk, checksum)
             yield chunk
         yield END_OF_NODES + LONG.pack(adler32(END_OF_NODES, checksum)) + END_OF_NODES
 
-    def _pieces(self) -> Iterator[tuple[list[str], int]]:
+    def _path_batches(self) -> Iterator[tuple[list[str], int]]:
         """Yield the paths of each piece and its size in bytes."""
         nodes = self.tree.nodes
-        originals = self.originals
+        original_nodes = self.original_nodes
         piece: list[str] = []
         size = 0
         for path in self.paths:
             piece.append(path)
             size += (
-                len(originals[path])
-                if path in originals
+                len(original_nodes[path])
+                if path in original_nodes
                 else node_size(path, nodes[path])
             )
             if len(piece) == NODES_PER_PIECE or size >= CHUNK_BYTES:

@@ -7,10 +7,10 @@ whole tree is faster.  After ZKDatabase.getProposalsFromTxnLog.
 from node.storage.disk import Disk, StorageError
 from node.storage.snapshot import snapshot_names
 from node.storage.txnlog import TxnLog
-from node.wire.txn import within_size_limit
+from node.wire.txn import shorten_close_session
 
 SNAPSHOT_SIZE_FACTOR = 0.33  # snapshotSizeFactor
-BYTES_MAX = 8 << 20  # regardless of the tree's size: a DIFF is sent in one go
+DIFF_BYTES_MAX = 8 << 20  # regardless of the tree's size: a DIFF is sent in one go
 
 Txns = list[tuple[int, bytes]]
 
@@ -19,12 +19,12 @@ class LogReader:
     """Reads ranges of the log; it changes nothing, so any thread may use it."""
 
     def __init__(
-        self, snap_disk: Disk, log_disk: Disk, share: float = SNAPSHOT_SIZE_FACTOR
+        self, snap_disk: Disk, log_disk: Disk, size_factor: float = SNAPSHOT_SIZE_FACTOR
     ) -> None:
-        """`share` caps a DIFF relative to the snapshot; negative disables reads."""
+        """`size_factor` caps a DIFF relative to the snapshot; negative: no reads."""
         self.snap_disk = snap_disk
         self.log_disk = log_disk
-        self.share = share
+        self.size_factor = size_factor
         # Our tree was built from the log starting here.  Earlier records may belong to
         # another tree's history: Java leaves such files behind.
         self.since = 0
@@ -43,7 +43,7 @@ class LogReader:
                 bytes_left -= len(entry)
                 if bytes_left < 0 or (not txns and zxid != first):
                     return []
-                txns.append((zxid, within_size_limit(entry)))
+                txns.append((zxid, shorten_close_session(entry)))
         except (StorageError, OSError):  # a gap, or purged meanwhile
             return []
         return txns
@@ -52,4 +52,4 @@ class LogReader:
         """Return the size of the largest DIFF that is cheaper than a SNAP."""
         newest = snapshot_names(self.snap_disk.names())[:1]
         size = self.snap_disk.size(newest[0]) if newest else 0
-        return min(self.share * size, BYTES_MAX)
+        return min(self.size_factor * size, DIFF_BYTES_MAX)

@@ -25,27 +25,28 @@ class PurgePlan(NamedTuple):
 
     snapshots: list[str]
     logs: list[str]
-    oldest_kept: int  # a snapshot's zxid; -1: there is none, and nothing is removed
+    # A snapshot's zxid; -1: there is none, and nothing is removed.
+    oldest_kept_zxid: int
 
 
 def plan_purge(
-    names: list[str], retain_count: int, broken: Collection[str] = ()
+    names: list[str], retain_count: int, broken_names: Collection[str] = ()
 ) -> PurgePlan:
     """Return the snapshots and logs that recovery no longer needs.
 
-    A `broken` snapshot does not count among those that are kept.
+    A snapshot in `broken_names` does not count among those that are kept.
     """
     snapshots = snapshot_names(names)
-    complete = [name for name in snapshots if name not in broken]
-    kept = complete[: max(retain_count, RETAIN_MIN)]
-    if not kept:
+    complete = [name for name in snapshots if name not in broken_names]
+    kept_snapshots = complete[: max(retain_count, RETAIN_MIN)]
+    if not kept_snapshots:
         return PurgePlan([], [], -1)
-    oldest = zxid_in(kept[-1]) or 0
+    oldest_zxid = zxid_in(kept_snapshots[-1]) or 0
     older_snapshots = [
-        name for name in reversed(snapshots) if (zxid_in(name) or 0) < oldest
+        name for name in reversed(snapshots) if (zxid_in(name) or 0) < oldest_zxid
     ]
-    before = [name for name in log_names(names) if first_zxid(name) <= oldest]
-    return PurgePlan(older_snapshots, before[:-1], oldest)
+    before = [name for name in log_names(names) if first_zxid(name) <= oldest_zxid]
+    return PurgePlan(older_snapshots, before[:-1], oldest_zxid)
 
 
 class Autopurge:
@@ -63,13 +64,13 @@ class Autopurge:
         self.log_disk = log_disk
         self.publish = publish
         self.retain_count = config.number("autopurge.snapRetainCount", RETAIN_MIN)
-        self.every_ms = config.interval_ms("autopurge.purgeInterval")
+        self.interval_ms = config.interval_ms("autopurge.purgeInterval")
         self.running = False
         self._due_ms = 0
 
     def due(self, now_ms: int) -> bool:
         """Return whether a purge is due."""
-        return self.every_ms > 0 and now_ms >= self._due_ms
+        return self.interval_ms > 0 and now_ms >= self._due_ms
 
     def jobs(
         self, now_ms: int, unreadable: Collection[str] = ()
@@ -89,13 +90,13 @@ class Autopurge:
             for name in names:
                 yield partial(disk.remove, name)
         self.running = False
-        self._due_ms = now_ms + self.every_ms
+        self._due_ms = now_ms + self.interval_ms
         removed = len(plan.snapshots), len(plan.logs)
-        self.publish(note(OldFilesRemoved(*removed, plan.oldest_kept)))
+        self.publish(note(OldFilesRemoved(*removed, plan.oldest_kept_zxid)))
 
     def _plan(self, unreadable: Collection[str]) -> PurgePlan:
         disk = self.snap_disk
         snapshots = snapshot_names(disk.names())
-        broken = [name for name in snapshots if not looks_complete(disk, name)]
+        broken_names = [name for name in snapshots if not looks_complete(disk, name)]
         names = [*snapshots, *log_names(self.log_disk.names())]
-        return plan_purge(names, self.retain_count, {*broken, *unreadable})
+        return plan_purge(names, self.retain_count, {*broken_names, *unreadable})

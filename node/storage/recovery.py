@@ -15,9 +15,9 @@ from node.tree.apply import apply
 from node.tree.znodes import Tree
 from node.wire import limits
 from node.wire.jute import MalformedRecord
-from node.wire.txn import within_size_limit
+from node.wire.txn import shorten_close_session
 
-RECENT_MAX = 500  # commitLogCount: transactions kept to bring followers up to date
+RECENT_TXNS_MAX = 500  # commitLogCount: transactions kept to bring followers up to date
 SNAPSHOTS_TRIED_MAX = 100
 
 
@@ -33,16 +33,16 @@ class Recovery(NamedTuple):
     lost: bool = False  # nothing was found, although a database was expected
 
 
-def recover(snap_disk: Disk, log_disk: Disk, *, whole: bool = False) -> Recovery:
+def recover(snap_disk: Disk, log_disk: Disk, *, trust_log: bool = False) -> Recovery:
     """Read back snapshot and log; both disks may be the same.
 
     Raises StorageError when the files cannot be trusted, for example a log without a
-    snapshot that is not declared `whole`.  An empty log file that a crash left at the
+    snapshot, unless `trust_log` is set.  An empty log file that a crash left at the
     end is deleted.
     """
     tree, snapshot_zxid = _newest_snapshot(snap_disk)
     logs = log_names(log_disk.names())
-    if snapshot_zxid < 0 and logs and not whole:
+    if snapshot_zxid < 0 and logs and not trust_log:
         raise StorageError(
             f"{logs[0]}: no snapshot found, but there are log entries. Something is"
             " broken! (snapshot.trust.empty=true accepts a log that begins with the"
@@ -54,19 +54,19 @@ def recover(snap_disk: Disk, log_disk: Disk, *, whole: bool = False) -> Recovery
     log = TxnLog(log_disk)
     recent: deque[tuple[int, bytes]] = deque()
     replayed = recent_bytes = 0
-    recorded_zxid, recorded = tree.digest.recorded
+    recorded_zxid, recorded_digest = tree.digest.recorded
     if 0 < recorded_zxid == snapshot_zxid:  # nothing changed while it was written
-        tree.digest.compare(recorded_zxid, recorded)
+        tree.digest.compare(recorded_zxid, recorded_digest)
     for zxid, entry in log.read(max(snapshot_zxid, 0)):
         try:
             apply(tree, entry)
         except MalformedRecord as error:
             raise StorageError(f"log, zxid 0x{zxid:x}: {error}") from error
         if zxid == recorded_zxid:
-            tree.digest.compare(zxid, recorded)
-        recent.append((zxid, within_size_limit(entry)))
+            tree.digest.compare(zxid, recorded_digest)
+        recent.append((zxid, shorten_close_session(entry)))
         recent_bytes += len(recent[-1][1])
-        while len(recent) > RECENT_MAX or recent_bytes > limits.WINDOW_BYTES:
+        while len(recent) > RECENT_TXNS_MAX or recent_bytes > limits.WINDOW_BYTES:
             recent_bytes -= len(recent.popleft()[1])
         replayed += 1
     last_zxid = tree.processed_zxid

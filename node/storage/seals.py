@@ -20,11 +20,16 @@ END_OF_NODES = ustring_bytes(
     "/"
 )  # also where the next path would be: there are no more nodes
 SEAL_BYTES = 8 + len(END_OF_NODES)
-_DIGEST = struct.Struct(">qiq")
-_NO_DIGEST = _DIGEST.pack(0, DIGEST_VERSION, 0)
+_DIGEST_STRUCT = struct.Struct(">qiq")
+_NO_DIGEST = _DIGEST_STRUCT.pack(0, DIGEST_VERSION, 0)
 _PART_SIZES: dict[int, tuple[int, ...]] = {  # by their length, seals included
     sum(sizes) + len(sizes) * SEAL_BYTES: sizes
-    for sizes in ((), (_DIGEST.size,), (LONG.size,), (_DIGEST.size, LONG.size))
+    for sizes in (
+        (),
+        (_DIGEST_STRUCT.size,),
+        (LONG.size,),
+        (_DIGEST_STRUCT.size, LONG.size),
+    )
 }
 
 
@@ -36,8 +41,8 @@ def pack_trailer(checksum: int, digest: TreeDigest, last_zxid: int) -> bytes:
     epoch or the tree is still fuzzy, and omitted if digests are disabled.
     """
     recorded = _NO_DIGEST
-    if counter_of(last_zxid) and not digest.fuzzy_until:
-        recorded = _DIGEST.pack(last_zxid, DIGEST_VERSION, digest.value())
+    if counter_of(last_zxid) and not digest.fuzzy_until_zxid:
+        recorded = _DIGEST_STRUCT.pack(last_zxid, DIGEST_VERSION, digest.value())
     parts = [b"", recorded, LONG.pack(last_zxid)]
     written = b""
     for part in parts if digest.enabled else parts[:1]:
@@ -60,7 +65,7 @@ def verify_trailer(trailer: bytes, checksum: int, name: str) -> tuple[int, int]:
     at = 0
     for size in (0, *_PART_SIZES[rest]):
         part = trailer[at : at + size]
-        if size == _DIGEST.size:
+        if size == _DIGEST_STRUCT.size:
             recorded = part
         checksum = adler32(part, checksum)
         at += size
@@ -69,5 +74,5 @@ def verify_trailer(trailer: bytes, checksum: int, name: str) -> tuple[int, int]:
             raise StorageError(f"{name}: CRC corruption")
         checksum = adler32(seal, checksum)
         at += SEAL_BYTES
-    zxid, version, digest = _DIGEST.unpack(recorded)
+    zxid, version, digest = _DIGEST_STRUCT.unpack(recorded)
     return (zxid, digest) if version == DIGEST_VERSION else (0, 0)

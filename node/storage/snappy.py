@@ -46,7 +46,7 @@ def decompress(data: bytes) -> bytes:
 def decompress_block(block: bytes) -> bytes:
     """Decode one raw block."""
     try:
-        length, at = _varint(block)
+        length, at = _read_varint(block)
         out = bytearray()
         while at < len(block):
             at = _decode_element(block, at, out)
@@ -65,9 +65,9 @@ def _decode_element(block: bytes, at: int, out: bytearray) -> int:
     at += 1
     if kind == _LITERAL:
         if high >= _SHORT_LITERAL_MAX:
-            more = high - _SHORT_LITERAL_MAX + 1
-            high = _read_little_endian(block, at, more)
-            at += more
+            length_bytes = high - _SHORT_LITERAL_MAX + 1
+            high = _read_little_endian(block, at, length_bytes)
+            at += length_bytes
         end = at + high + 1
         if end > len(block):
             raise IndexError
@@ -98,7 +98,7 @@ def _read_little_endian(block: bytes, at: int, count: int) -> int:
     return int.from_bytes(block[at : at + count], "little")
 
 
-def _varint(block: bytes) -> tuple[int, int]:
+def _read_varint(block: bytes) -> tuple[int, int]:
     """Return the block's decoded length, and the offset of its first tag."""
     length = 0
     for at in range(5):

@@ -36,7 +36,7 @@ HEADER = struct.pack(">4siq", b"ZKSN", 2, -1)
 SIGNATURE = ustring_bytes("BenWasHere")
 NODES_PER_CHUNK = 256
 CHUNK_BYTES = 1 << 20  # a chunk ends with the node that takes it past this size
-ANY_LENGTH = (1 << 31) - 1
+UNLIMITED_LENGTH = (1 << 31) - 1
 ACL_ENTRY_BYTES = 3 * INT.size  # the minimum: permissions and two lengths
 
 _GZIP_WBITS = 16 + zlib.MAX_WBITS  # with gzip's header and trailer
@@ -46,8 +46,8 @@ _DECOMPRESSORS: Mapping[str, Callable[[bytes], bytes]] = {
     ".snappy": snappy.decompress,
 }
 
-_SESSION = struct.Struct(">qi")
-_NUMBER_AND_COUNT = struct.Struct(">qi")  # number of an ACL, entries in it
+_SESSION_ENTRY = struct.Struct(">qi")
+_ACL_HEADER = struct.Struct(">qi")  # number of an ACL, entries in it
 # number of the ACL, czxid mzxid ctime mtime, version cversion aversion, owner pzxid
 _ACL_AND_STAT = struct.Struct(">qqqqqiiiqq")
 _STAT_BYTES = _ACL_AND_STAT.size
@@ -99,7 +99,7 @@ def _load(read: Callable[[int, int], bytes], name: str) -> Tree:
     """Return the tree in a plain snapshot; `read(offset, length)` returns its bytes."""
     if (header := read(0, len(HEADER))) != HEADER:
         raise StorageError(f"{name}: not a snapshot: it begins with {header!r}")
-    body = BodyReader(ANY_LENGTH)  # jute.maxbuffer may have been higher
+    body = BodyReader(UNLIMITED_LENGTH)  # jute.maxbuffer may have been higher
     checksum = adler32(HEADER)
     offset = len(HEADER)
     length = CHUNK_BYTES
@@ -117,10 +117,10 @@ def _load(read: Callable[[int, int], bytes], name: str) -> Tree:
             raise StorageError(f"{name}: it ends early")
         if end == 0:  # the next item is longer than a piece
             length *= 2
-    recorded = seals.verify_trailer(read(offset, CHUNK_BYTES), checksum, name)
+    recorded_digest = seals.verify_trailer(read(offset, CHUNK_BYTES), checksum, name)
     tree = finish_loading(body.tree)
-    tree.digest.recorded = recorded
-    tree.digest.mark_fuzzy(recorded[0])
+    tree.digest.recorded = recorded_digest
+    tree.digest.mark_fuzzy(recorded_digest[0])
     return tree
 
 
@@ -189,7 +189,7 @@ def zxid_in(name: str) -> int | None:
     return zxid_after_prefix(PREFIX, name)
 
 
-def newer_than(names: list[str], zxid: int) -> list[str]:
+def snapshots_newer_than(names: list[str], zxid: int) -> list[str]:
     """Return the snapshots to delete when the log is truncated to `zxid`.
 
     A leader writes a snapshot before its history is agreed on; if the tail is
@@ -205,7 +205,7 @@ def _body(tree: Tree) -> Iterator[bytes]:
     any session that changes later.  Nodes whose ACL was added after that step are left
     for the replay to create, because Java would not assign them a new ACL number.
     """
-    head = sessions_and_acls(tree)
+    head = pack_sessions_and_acls(tree)
     last_acl_id = tree.acls.last_id
     start = 0
     while len(head) - start > CHUNK_BYTES:
@@ -238,10 +238,10 @@ def _body(tree: Tree) -> Iterator[bytes]:
     yield b"".join(parts)
 
 
-def sessions_and_acls(tree: Tree) -> bytes:
+def pack_sessions_and_acls(tree: Tree) -> bytes:
     """Serialize the sessions and ACLs that begin a snapshot."""
     parts = [INT.pack(len(tree.sessions))]
-    parts += [_SESSION.pack(*item) for item in tree.sessions.items()]
+    parts += [_SESSION_ENTRY.pack(*item) for item in tree.sessions.items()]
     parts.append(INT.pack(len(tree.acls.raw)))
     parts += [LONG.pack(number) + raw for number, raw in tree.acls.raw.items()]
     return b"".join(parts)
@@ -280,7 +280,7 @@ def finish_loading(tree: Tree) -> Tree:
     tree.digest.mark_fuzzy()
     tree.acls.keep({node.acl for node in tree.nodes.values()}, len(tree.nodes))
     tree.add_missing_system_nodes()
-    quotas.find_all(tree)
+    quotas.load_quotas(tree)
     return tree
 
 
@@ -302,25 +302,31 @@ class BodyReader:
         self._items_left = -1  # items still to come in this section; -1: not known yet
         self._entries_left = -1  # entries still to come in this ACL; -1: not known yet
         self._entries_end = 0  # where those read so far end, from the ACL's start
-        self._step = self._session
+        self._read_item = self._read_session
 
     def read(self, data: bytes | memoryview, at: int) -> int:
         """Read from offset `at`; return the offset reached."""
         while not self.done:
             if self._items_left == 0:
                 self._items_left = -1
-                self._step = self._acl if self._step == self._session else self._nodes
-            if self._step == self._nodes:
-                return self._nodes(data, at)
+                self._read_item = (
+                    self._read_acl
+                    if self._read_item == self._read_session
+                    else self._read_nodes
+                )
+            if self._read_item == self._read_nodes:
+                return self._read_nodes(data, at)
             end = (
-                self._count(data, at) if self._items_left < 0 else self._step(data, at)
+                self._read_count(data, at)
+                if self._items_left < 0
+                else self._read_item(data, at)
             )
             if end < 0:
                 break
             at = end
         return at
 
-    def _count(self, data: bytes | memoryview, at: int) -> int:
+    def _read_count(self, data: bytes | memoryview, at: int) -> int:
         """Read the item count of the snapshot's next section."""
         if len(data) - at < INT.size:
             return -1
@@ -329,27 +335,27 @@ class BodyReader:
             raise MalformedRecord(f"snapshot: a count of {self._items_left}")
         return at + INT.size
 
-    def _session(self, data: bytes | memoryview, at: int) -> int:
-        if len(data) - at < _SESSION.size:
+    def _read_session(self, data: bytes | memoryview, at: int) -> int:
+        if len(data) - at < _SESSION_ENTRY.size:
             return -1
-        session, timeout_ms = _SESSION.unpack_from(data, at)
+        session, timeout_ms = _SESSION_ENTRY.unpack_from(data, at)
         self.tree.sessions[session] = timeout_ms
         self._items_left -= 1
-        return at + _SESSION.size
+        return at + _SESSION_ENTRY.size
 
-    def _acl(self, data: bytes | memoryview, at: int) -> int:
+    def _read_acl(self, data: bytes | memoryview, at: int) -> int:
         """Read one ACL, without reparsing entries that were already complete."""
         if self._entries_left < 0:
-            if len(data) - at < _NUMBER_AND_COUNT.size:
+            if len(data) - at < _ACL_HEADER.size:
                 return -1
-            _, count = _NUMBER_AND_COUNT.unpack_from(data, at)
+            _, count = _ACL_HEADER.unpack_from(data, at)
             if not -1 <= count <= self._length_max // ACL_ENTRY_BYTES:
                 raise MalformedRecord(f"snapshot: an ACL of {count} entries")
             self._entries_left = max(count, 0)
-            self._entries_end = _NUMBER_AND_COUNT.size
+            self._entries_end = _ACL_HEADER.size
         while self._entries_left:
-            end = self._bytes_end(data, at + self._entries_end + INT.size)  # scheme
-            end = self._bytes_end(data, end) if end >= 0 else -1  # id
+            end = self._buffer_end(data, at + self._entries_end + INT.size)  # scheme
+            end = self._buffer_end(data, end) if end >= 0 else -1  # id
             if end < 0:
                 return -1
             self._entries_left -= 1
@@ -361,13 +367,13 @@ class BodyReader:
         self._entries_left = -1
         return end
 
-    def _nodes(self, data: bytes | memoryview, at: int) -> int:
+    def _read_nodes(self, data: bytes | memoryview, at: int) -> int:
         """Read all complete nodes; their number is not known in advance.
 
         Loading a large tree spends most of its time here, so the loop avoids calls.
         """
         size, length_max = len(data), self._length_max
-        add, restored = self._add, Znode.restored
+        add, restore_znode = self._add, Znode.restored
         while size - at >= 4:
             (length,) = _unpack_int(data, at)
             if not 0 <= length <= length_max:
@@ -391,7 +397,7 @@ class BodyReader:
             if size - end < _STAT_BYTES:
                 break
             value = bytes(data[start:end]) if length >= 0 else None
-            add(path, restored(value, _unpack_acl_and_stat(data, end)))
+            add(path, restore_znode(value, _unpack_acl_and_stat(data, end)))
             at = end + _STAT_BYTES
         return at
 
@@ -410,7 +416,7 @@ class BodyReader:
             raise MalformedRecord(f"snapshot: no parent for {path!r}")
         tree.digest.add(path, node)
 
-    def _bytes_end(self, data: bytes | memoryview, at: int) -> int:
+    def _buffer_end(self, data: bytes | memoryview, at: int) -> int:
         """Return the end of a buffer or string; -1 if it is not all there yet."""
         if len(data) - at < INT.size:
             return -1

@@ -29,12 +29,14 @@ class SnapshotTrigger:
     def restart(self, written: int, znodes: int) -> None:
         """Restart the count, given the log's size and the snapshot's znode count."""
         self.txns = 0
-        self._written = written
-        half = (self._count if self._count_is_set else max(self._count, znodes)) // 2
-        self._txns_due = half + self._random_int(half)
-        self._bytes_due = self._bytes_max * self._txns_due // (2 * half)
+        self._written_at_start = written
+        half_count = (
+            self._count if self._count_is_set else max(self._count, znodes)
+        ) // 2
+        self._txn_threshold = half_count + self._random_int(half_count)
+        self._byte_threshold = self._bytes_max * self._txn_threshold // (2 * half_count)
 
     def due(self, written: int) -> bool:
         """Return whether a snapshot is due; a size limit of 0 or less is ignored."""
-        log_is_large = 0 < self._bytes_due < written - self._written
-        return self.txns >= self._txns_due or log_is_large
+        log_is_large = 0 < self._byte_threshold < written - self._written_at_start
+        return self.txns >= self._txn_threshold or log_is_large

@@ -18,15 +18,20 @@ from node.config import Config
 from node.effects import Note, note
 from node.events import SlowSync, SnapshotTaken
 from node.storage.disk import Disk, StorageError
-from node.storage.epochfiles import CURRENT, PENDING_EPOCH, recover_epochs, save_epoch
+from node.storage.epochfiles import (
+    CURRENT,
+    PENDING_EPOCH_FILE,
+    recover_epochs,
+    save_epoch,
+)
 from node.storage.purge import Autopurge
 from node.storage.recovery import Recovery, recover
 from node.storage.snapshot import (
     PREFIX,
     TEMP_SUFFIX,
     file_chunks,
-    newer_than,
     snapshot_names,
+    snapshots_newer_than,
     temporary_names,
     zxid_in,
 )
@@ -36,7 +41,7 @@ from node.tree.znodes import Tree
 from node.zxid import EPOCH_MAX, epoch_of
 
 SLOW_SYNC_MS = 1000  # fsync.warningthresholdms
-PIECE_BYTES = 1 << 20  # of a snapshot that is written at once
+WRITE_CHUNK_BYTES = 1 << 20  # of a snapshot that is written at once
 
 Job = Callable[[], None]
 DoneCallback = Callable[[OSError | None], None]
@@ -104,13 +109,13 @@ class Store:
         self._trigger = SnapshotTrigger(config, env.draw)
         disks = self.snap_disk, self.log_disk
         self._autopurge = Autopurge(config, *disks, env.publish)
-        self._syncing: LogBatch | None = None
-        self._waiting: list[Job] = []
+        self._syncing_batch: LogBatch | None = None
+        self._waiting_callbacks: list[Job] = []
         self._queued_jobs = 0  # of `run_before_next_write`
-        self._snapshot: Iterator[Job] | None = None
+        self._pending_snapshot_jobs: Iterator[Job] | None = None
         self._temp_name = ""  # the file that it is written to
         self._on_tree_written: Job | None = None
-        self._prewritten_zxid = -1  # of the tree that `write_ahead` has written
+        self._prewritten_zxid = -1  # of the tree that `prewrite_tree` has written
         self._standalone = not config.servers
         self._epoch = EPOCH_MAX  # the newest epoch that the epoch files cover
 
@@ -128,7 +133,7 @@ class Store:
                 self._run_or_fail(partial(disk.sync, name))
         for name in temporary_names(self.snap_disk.names()):
             self._run_or_fail(partial(self.snap_disk.remove, name))
-        recovery = recover(self.snap_disk, self.log_disk, whole=self.trusts_log)
+        recovery = recover(self.snap_disk, self.log_disk, trust_log=self.trusts_log)
         self._purge_at_start(recovery.snapshot_zxid)
         if recovery.snapshot_zxid < 0:
             if self.expects_data and not recovery.replayed:
@@ -146,7 +151,7 @@ class Store:
         """
         now_ms = self.env.now_ms()
         if snapshot_zxid >= 0 and self._autopurge.due(now_ms):
-            unreadable = newer_than(self.snap_disk.names(), snapshot_zxid)
+            unreadable = snapshots_newer_than(self.snap_disk.names(), snapshot_zxid)
             for job in self._autopurge.jobs(now_ms, unreadable):
                 self._run_or_fail(job)
 
@@ -154,7 +159,7 @@ class Store:
         """Return (acceptedEpoch, currentEpoch), consistent with what was recovered."""
         disk = self.snap_disk
         alone = self._standalone
-        accepted, self._epoch = recover_epochs(disk, last_zxid, alone=alone)
+        accepted, self._epoch = recover_epochs(disk, last_zxid, is_standalone=alone)
         return accepted, self._epoch
 
     def save_epoch(self, name: str, epoch: int) -> None:
@@ -166,7 +171,9 @@ class Store:
     def _mark_new_epoch(self, zxid: int) -> None:
         """Persist a marker before logging transactions newer than `currentEpoch`."""
         if (epoch := epoch_of(zxid)) > self._epoch:
-            self._run_or_fail(partial(save_epoch, self.snap_disk, PENDING_EPOCH, epoch))
+            self._run_or_fail(
+                partial(save_epoch, self.snap_disk, PENDING_EPOCH_FILE, epoch)
+            )
             self._epoch = epoch
 
     # --- group commit -----------------------------------------------------------
@@ -179,7 +186,7 @@ class Store:
 
     def when_durable(self, callback: Job) -> None:
         """Call `callback` once everything appended so far is on disk."""
-        self._waiting.append(callback)
+        self._waiting_callbacks.append(callback)
 
     def run_before_next_write(self, job: Job, done: DoneCallback) -> None:
         """Run a job in the log's worker, before anything appended later is durable.
@@ -195,14 +202,14 @@ class Store:
 
     def sync(self) -> None:
         """Start a sync for the waiting callbacks, unless one is already running."""
-        if self._syncing is not None or not self._waiting:
+        if self._syncing_batch is not None or not self._waiting_callbacks:
             return
-        callbacks, self._waiting = self._waiting, []
+        callbacks, self._waiting_callbacks = self._waiting_callbacks, []
         batch = self.log.take()
         if batch is None:
             self._run_callbacks(callbacks)
             return
-        self._syncing = batch
+        self._syncing_batch = batch
         done = partial(self._synced, batch, callbacks, self.env.now_ms())
         self.env.sync_worker.start(partial(self.log.write, batch), done)
 
@@ -213,7 +220,7 @@ class Store:
         started_ms: int,
         error: OSError | None,
     ) -> None:
-        self._syncing = None
+        self._syncing_batch = None
         if error is not None:
             self.env.fail(error)
             return
@@ -234,8 +241,8 @@ class Store:
         Call it only when a role ends or during recovery, when no peer or client is
         still waiting for an acknowledgement.
         """
-        self._waiting = []
-        running, self._syncing = self._syncing, None
+        self._waiting_callbacks = []
+        running, self._syncing_batch = self._syncing_batch, None
         if running is not None or self._queued_jobs:
             self._run_or_fail(self.env.sync_worker.finish)
         if running is not None:
@@ -259,29 +266,31 @@ class Store:
         if not self._can_restore(zxid):
             return None
         self.drop_snapshot()
-        self._run_or_fail(partial(self._forget_after, zxid))
+        self._run_or_fail(partial(self._discard_after, zxid))
         return recover(self.snap_disk, self.log_disk)
 
     def _can_restore(self, zxid: int) -> bool:
         """Return whether a snapshot plus the log can restore exactly this zxid."""
         names = snapshot_names(self.snap_disk.names())
-        usable = [at for at in (zxid_in(name) or 0 for name in names) if at <= zxid]
-        if not usable:
+        snapshot_zxids = [
+            at for at in (zxid_in(name) or 0 for name in names) if at <= zxid
+        ]
+        if not snapshot_zxids:
             return False
         try:
-            logged = [at for at, _ in self.log.read(usable[0], zxid)]
+            logged = [at for at, _ in self.log.read(snapshot_zxids[0], zxid)]
         except StorageError:
             return False
-        return [usable[0], *logged][-1] == zxid
+        return [snapshot_zxids[0], *logged][-1] == zxid
 
-    def _forget_after(self, zxid: int) -> None:
+    def _discard_after(self, zxid: int) -> None:
         """Truncate the log, then delete newer snapshots, the newest first.
 
         In the reverse order, a crash in between could leave an older snapshot and a log
         whose beginning was purged: a state that never existed.
         """
         self.log.truncate(zxid)
-        for name in newer_than(self.snap_disk.names(), zxid):
+        for name in snapshots_newer_than(self.snap_disk.names(), zxid):
             self.snap_disk.remove(name)
 
     def adopt(self, tree: Tree, zxid: int) -> None:
@@ -304,14 +313,14 @@ class Store:
             self._run_or_fail(partial(self._write_tree, tree, zxid))
         self._run_or_fail(partial(self._remove_all_except, zxid))
 
-    def write_ahead(self, tree: Tree, zxid: int, on_progress: Job, done: Job) -> None:
+    def prewrite_tree(self, tree: Tree, zxid: int, on_progress: Job, done: Job) -> None:
         """Write a tree that a leader sent in the background; then call `done`.
 
         It takes seconds if the tree is large, and votes and timers must keep running.
         `on_progress` is called for every piece.  The old files stay until `adopt`.
         """
         self.drop_snapshot()
-        self._snapshot = self._prewrite_jobs(tree, zxid, on_progress, done)
+        self._pending_snapshot_jobs = self._prewrite_jobs(tree, zxid, on_progress, done)
         self._run_next_job(None)
 
     def _prewrite_jobs(
@@ -336,7 +345,7 @@ class Store:
         piece = bytearray()
         for chunk in file_chunks(tree, zxid):
             piece += chunk
-            if len(piece) >= PIECE_BYTES:
+            if len(piece) >= WRITE_CHUNK_BYTES:
                 disk.write(temporary, offset, bytes(piece))
                 offset += len(piece)
                 piece.clear()
@@ -346,7 +355,7 @@ class Store:
 
     def _remove_all_except(self, zxid: int) -> None:
         """Delete all but one snapshot, in order: newer ones, the log, older ones."""
-        self._forget_after(zxid)
+        self._discard_after(zxid)
         self.log.truncate(-1)
         for name in snapshot_names(self.snap_disk.names())[1:]:
             self.snap_disk.remove(name)
@@ -362,13 +371,15 @@ class Store:
         """
         self._trigger.restart(self.log.written, len(tree.nodes))
         self._stop_purge()
-        if self._snapshot is not None:
+        if self._pending_snapshot_jobs is not None:
             return  # "Too busy to snap, skipping"
         name = f"{PREFIX}{zxid:x}"
         if self.snap_disk.size(name):
             return
         self.log.roll()
-        self._snapshot = self._snapshot_jobs(name, zxid, file_chunks(tree, zxid))
+        self._pending_snapshot_jobs = self._snapshot_jobs(
+            name, zxid, file_chunks(tree, zxid)
+        )
         self._run_next_job(None)
 
     def _snapshot_jobs(
@@ -400,11 +411,15 @@ class Store:
         if error is not None:
             self.env.fail(error)
             return
-        job = next(self._snapshot, None) if self._snapshot is not None else None
+        job = (
+            next(self._pending_snapshot_jobs, None)
+            if self._pending_snapshot_jobs is not None
+            else None
+        )
         if job is not None:
             self.env.snapshot_worker.start(job, self._run_next_job)
             return
-        self._snapshot = None
+        self._pending_snapshot_jobs = None
         done, self._on_tree_written = self._on_tree_written, None
         if done is not None:
             done()
@@ -419,8 +434,8 @@ class Store:
         self._prewritten_zxid = -1
         self._on_tree_written = None
         self._autopurge.running = False
-        if self._snapshot is not None:
-            self._snapshot = None
+        if self._pending_snapshot_jobs is not None:
+            self._pending_snapshot_jobs = None
             self._run_or_fail(self.env.snapshot_worker.finish)
         if self._temp_name:
             self._run_or_fail(partial(self.snap_disk.remove, self._temp_name))
@@ -428,9 +443,9 @@ class Store:
 
     def purge(self) -> None:
         """Start removing old files, if a purge is due and nothing is being written."""
-        free = self._snapshot is None and not self._temp_name
+        free = self._pending_snapshot_jobs is None and not self._temp_name
         if free and self._autopurge.due(now_ms := self.env.now_ms()):
-            self._snapshot = self._autopurge.jobs(now_ms)
+            self._pending_snapshot_jobs = self._autopurge.jobs(now_ms)
             self._run_next_job(None)
 
     def _stop_purge(self) -> None:

@@ -19,18 +19,18 @@ from node.storage.disk import Disk, StorageError
 from node.storage.names import zxid_after_prefix
 from node.wire import limits
 from node.wire.txn import HEADER_BYTES, zxid_of
-from node.zxid import follows
+from node.zxid import is_next_zxid
 
 PREFIX = "log."
 HEADER = struct.pack(">4siq", b"ZKLG", 2, 0)
 END_MARK = b"B"
 PREALLOCATE_BYTES = 64 << 20
 MARGIN_BYTES = 4096  # extend the file when this little room is left
-ZEROS_BYTES = 16 << 10  # zero-filled in a new file; this doubles, up to:
-ZEROS_MAX_BYTES = 4 << 20
-READ_BYTES = 1 << 20
+ZERO_FILL_MIN_BYTES = 16 << 10  # zero-filled in a new file; this doubles, up to:
+ZERO_FILL_MAX_BYTES = 4 << 20
+READ_CHUNK_BYTES = 1 << 20
 
-_RECORD = struct.Struct(">qi")  # checksum of the entry, its length
+_RECORD_HEADER = struct.Struct(">qi")  # checksum of the entry, its length
 
 
 class LogBatch(NamedTuple):
@@ -49,30 +49,30 @@ class TxnLog:
         self.disk = disk
         self.torn = False  # the last `read` found a partial record
         self._preallocate_bytes = preallocate_bytes
-        self._waiting: list[tuple[int, bytes] | None] = []
+        self._pending_txns: list[tuple[int, bytes] | None] = []
         # Owned by the disk thread: the file in use ("" until the next record), how far
         # it is filled with records, and with zeros after them, and its length.
         self._name = ""
-        self._end = 0
+        self._write_offset = 0
         self._zeroed_end = 0
         self._size = 0
         self.written = 0  # bytes, since the start
 
     def append(self, txns: Sequence[tuple[int, bytes]]) -> None:
         """Queue transactions for the disk; nothing is durable yet."""
-        self._waiting += txns
+        self._pending_txns += txns
 
     def roll(self) -> None:
         """Begin a new file with the next transaction."""
-        self._waiting.append(None)
+        self._pending_txns.append(None)
 
     def take(self) -> LogBatch | None:
         """Return the entries appended since the last call; None if there are none."""
-        items = self._waiting
+        items = self._pending_txns
         entries = list(filter(None, items))
         if not entries:
             return None
-        self._waiting = []
+        self._pending_txns = []
         return LogBatch(items, entries[0][0], entries[-1][0], len(entries))
 
     def write(self, batch: LogBatch) -> None:
@@ -86,7 +86,7 @@ class TxnLog:
             zxid, entry = item
             if not self._name:
                 self._begin(zxid)
-            parts += (_RECORD.pack(adler32(entry), len(entry)), entry, END_MARK)
+            parts += (_RECORD_HEADER.pack(adler32(entry), len(entry)), entry, END_MARK)
         self._flush(parts)
 
     def truncate(self, zxid: int) -> None:
@@ -95,14 +95,14 @@ class TxnLog:
         No batch may be in flight.  Later files are removed first, newest to oldest, so
         a crash in between leaves a log without a gap.
         """
-        self._waiting = []
+        self._pending_txns = []
         self._name = ""
         for name in reversed(log_names(self.disk.names())):
             if first_zxid(name) > zxid:
                 self.disk.remove(name)
                 continue
             end = len(HEADER)
-            for kept, _, record_end in _records(self.disk, name, self):
+            for kept, _, record_end in _read_records(self.disk, name, self):
                 if kept > zxid:
                     break
                 end = record_end
@@ -122,11 +122,11 @@ class TxnLog:
         self.torn = False
         last = after_zxid
         for name in files_after(self.disk.names(), after_zxid):
-            for zxid, entry, _ in _records(self.disk, name, self):
+            for zxid, entry, _ in _read_records(self.disk, name, self):
                 if up_to_zxid is not None and zxid > up_to_zxid:
                     return
                 if zxid > after_zxid:
-                    if not follows(last, zxid):
+                    if not is_next_zxid(last, zxid):
                         raise StorageError(f"{name}: zxid 0x{zxid:x} after 0x{last:x}")
                     last = zxid
                     yield zxid, entry
@@ -145,34 +145,38 @@ class TxnLog:
         self.disk.write(name, 0, HEADER)
         self.disk.sync(name)
         self._name = name
-        self._end = self._zeroed_end = self._size = len(HEADER)
+        self._write_offset = self._zeroed_end = self._size = len(HEADER)
 
     def _flush(self, parts: list[bytes]) -> None:
         if not parts:
             return
         data = b"".join(parts)
         parts.clear()
-        needed = self._end + len(data) + MARGIN_BYTES
-        if needed >= self._zeroed_end and self._preallocate_bytes:
-            self._reserve(needed)
-        self.disk.write(self._name, self._end, data)
+        needed_bytes = self._write_offset + len(data) + MARGIN_BYTES
+        if needed_bytes >= self._zeroed_end and self._preallocate_bytes:
+            self._reserve(needed_bytes)
+        self.disk.write(self._name, self._write_offset, data)
         self.disk.sync(self._name)
-        self._end += len(data)
+        self._write_offset += len(data)
         self.written += len(data)
 
-    def _reserve(self, needed: int) -> None:
-        """Extend the file past `needed` bytes and write zeros ahead of the records.
+    def _reserve(self, needed_bytes: int) -> None:
+        """Extend the file past `needed_bytes` and write zeros ahead of the records.
 
         A sparse file would have the right length, but its blocks would be allocated by
         the sync that needs them.  After PostgreSQL's wal_init_zero.
         """
-        if needed >= self._size:
-            while needed >= self._size:
+        if needed_bytes >= self._size:
+            while needed_bytes >= self._size:
                 self._size += self._preallocate_bytes
             self.disk.write(self._name, self._size - 1, b"\0")
-        if needed >= self._zeroed_end < self._size:
-            reserve_bytes = min(max(self._zeroed_end, ZEROS_BYTES), ZEROS_MAX_BYTES)
-            zero_count = min(needed + reserve_bytes, self._size) - self._zeroed_end
+        if needed_bytes >= self._zeroed_end < self._size:
+            reserve_bytes = min(
+                max(self._zeroed_end, ZERO_FILL_MIN_BYTES), ZERO_FILL_MAX_BYTES
+            )
+            zero_count = (
+                min(needed_bytes + reserve_bytes, self._size) - self._zeroed_end
+            )
             self.disk.write(self._name, self._zeroed_end, bytes(zero_count))
             self._zeroed_end += zero_count
 
@@ -229,29 +233,29 @@ def end_of_log(disk: Disk) -> tuple[str, int] | None:
     names = log_names(disk.names())
     if not names:
         return None
-    record_ends = [end for _, _, end in _records(disk, names[-1], TxnLog(disk))]
+    record_ends = [end for _, _, end in _read_records(disk, names[-1], TxnLog(disk))]
     return names[-1], record_ends[-1] if record_ends else len(HEADER)
 
 
-def whole_records(data: bytes) -> int:
+def count_whole_records(data: bytes) -> int:
     """Return how many complete records these appended bytes hold."""
     at = count = 0
-    while at + _RECORD.size <= len(data):
-        _, length = _RECORD.unpack_from(data, at)
-        at += _RECORD.size + length + len(END_MARK)
+    while at + _RECORD_HEADER.size <= len(data):
+        _, length = _RECORD_HEADER.unpack_from(data, at)
+        at += _RECORD_HEADER.size + length + len(END_MARK)
         count += 1
     return count
 
 
-def half_a_record(data: bytes) -> bytes:
+def half_of_first_record(data: bytes) -> bytes:
     """Return half of the first record in `data`, to simulate a torn write."""
-    _, length = _RECORD.unpack_from(data)
-    return data[: _RECORD.size + length // 2]
+    _, length = _RECORD_HEADER.unpack_from(data)
+    return data[: _RECORD_HEADER.size + length // 2]
 
 
 def torn_record() -> bytes:
     """Return half of a fake record, to simulate a torn write."""
-    return _RECORD.pack(1, 2 * HEADER_BYTES) + b"\x01" * HEADER_BYTES
+    return _RECORD_HEADER.pack(1, 2 * HEADER_BYTES) + b"\x01" * HEADER_BYTES
 
 
 def _zxid_in(name: str) -> int | None:
@@ -260,12 +264,14 @@ def _zxid_in(name: str) -> int | None:
 
 def _has_partial_header(disk: Disk, name: str) -> bool:
     """Return whether the file is a partial header followed only by zeros."""
-    pieces = range(0, disk.size(name), READ_BYTES)
-    buffer = (disk.read(name, at, READ_BYTES).rstrip(b"\0") for at in pieces)
+    offsets = range(0, disk.size(name), READ_CHUNK_BYTES)
+    buffer = (disk.read(name, at, READ_CHUNK_BYTES).rstrip(b"\0") for at in offsets)
     return HEADER.startswith(next(buffer, b"")) and not any(buffer)
 
 
-def _records(disk: Disk, name: str, log: TxnLog) -> Iterator[tuple[int, bytes, int]]:
+def _read_records(
+    disk: Disk, name: str, log: TxnLog
+) -> Iterator[tuple[int, bytes, int]]:
     """Yield zxid, entry and end offset of every whole record of one file.
 
     The file is read piecewise: most of it is preallocated zeros, where a record of
@@ -274,25 +280,25 @@ def _records(disk: Disk, name: str, log: TxnLog) -> Iterator[tuple[int, bytes, i
     at = len(HEADER)
     size = disk.size(name)
     entry_max = limits.entry_max()
-    buffer, start = disk.read(name, 0, READ_BYTES), 0
+    buffer, start = disk.read(name, 0, READ_CHUNK_BYTES), 0
     if not buffer.startswith(HEADER):
         return
     while True:
         head = at - start
         if len(buffer) - head < entry_max and start + len(buffer) < size:
-            buffer, start = disk.read(name, at, READ_BYTES + entry_max), at
+            buffer, start = disk.read(name, at, READ_CHUNK_BYTES + entry_max), at
             head = 0
-        if len(buffer) - head < _RECORD.size:
+        if len(buffer) - head < _RECORD_HEADER.size:
             log.torn |= any(buffer[head:])
             return
-        checksum, length = _RECORD.unpack_from(buffer, head)
+        checksum, length = _RECORD_HEADER.unpack_from(buffer, head)
         if length == 0:
             return
         if length > entry_max:  # the end of a session with very many ephemerals?
-            buffer = disk.read(name, at, _RECORD.size + length + 1)
+            buffer = disk.read(name, at, _RECORD_HEADER.size + length + 1)
             start = at
             head = 0
-        end = head + _RECORD.size + length
+        end = head + _RECORD_HEADER.size + length
         has_end_mark = buffer[end : end + 1] == END_MARK
         if length < HEADER_BYTES or (length > entry_max and not has_end_mark):
             raise StorageError(f"{name}: unreasonable length {length} at offset {at}")

@@ -38,7 +38,7 @@ def sync_data(fd: int) -> None:
         getattr(os, "fdatasync", os.fsync)(fd)
 
 
-def sync_name(path: Path) -> None:
+def sync_directory_entry(path: Path) -> None:
     """Make a file's creation, renaming or deletion durable."""
     try:
         fd = os.open(path.parent, os.O_RDONLY)
@@ -58,7 +58,7 @@ def make_folder(folder: Path) -> None:
         return
     make_folder(folder.parent)
     folder.mkdir(exist_ok=True)
-    sync_name(folder)
+    sync_directory_entry(folder)
 
 
 def write_at(fd: int, data: bytes, offset: int) -> None:

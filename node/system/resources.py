@@ -47,7 +47,7 @@ def resident_bytes() -> int | None:
     return None
 
 
-def memory() -> tuple[int | None, int]:
+def free_and_total_memory() -> tuple[int | None, int]:
     """Return the machine's free and total memory, in bytes."""
     free = None
     if sys.platform == "win32":

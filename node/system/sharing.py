@@ -13,7 +13,7 @@ T = TypeVar("T")
 
 LOCKS_FILES = sys.platform == "win32"  # whether an open file is in other people's way
 _RETRIES = 250 if LOCKS_FILES else 0
-_PAUSE_S = 0.02
+_RETRY_DELAY_S = 0.02
 
 
 def retry_while_in_use(operation: Callable[[], T]) -> T:
@@ -21,5 +21,5 @@ def retry_while_in_use(operation: Callable[[], T]) -> T:
     for _ in range(_RETRIES):
         with suppress(PermissionError):
             return operation()
-        time.sleep(_PAUSE_S)
+        time.sleep(_RETRY_DELAY_S)
     return operation()

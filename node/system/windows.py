@@ -21,7 +21,7 @@ _INFINITE = wintypes.DWORD(0xFFFFFFFF)
 def on_stop_event(stop: Callable[[], object]) -> None:
     """Call `stop`, in another thread, when somebody sets this process's stop event."""
     event = wintypes.HANDLE(
-        _KERNEL32.CreateEventW(None, 1, 0, _stop_event(os.getpid()))
+        _KERNEL32.CreateEventW(None, 1, 0, _stop_event_name(os.getpid()))
     )
 
     def wait() -> None:
@@ -33,7 +33,7 @@ def on_stop_event(stop: Callable[[], object]) -> None:
 
 def set_stop_event(pid: int) -> bool:
     """Ask a process to shut down; return False if it does not listen for that."""
-    event = _KERNEL32.OpenEventW(_EVENT_MODIFY_STATE, 0, _stop_event(pid))
+    event = _KERNEL32.OpenEventW(_EVENT_MODIFY_STATE, 0, _stop_event_name(pid))
     if event:
         _KERNEL32.SetEvent(wintypes.HANDLE(event))
         _KERNEL32.CloseHandle(wintypes.HANDLE(event))
@@ -66,5 +66,5 @@ def memory() -> tuple[int, int]:
     return status[2], status[1]
 
 
-def _stop_event(pid: int) -> str:
+def _stop_event_name(pid: int) -> str:
     return f"Global\\quorumlab-stop-{pid}"

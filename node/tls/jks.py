@@ -15,12 +15,12 @@ from collections.abc import Iterator
 from typing import NamedTuple
 
 MAGIC = b"\xfe\xed\xfe\xed"
-_HEAD = struct.Struct(">4sii")
+_FILE_HEADER = struct.Struct(">4sii")
 _INT = struct.Struct(">i")
 _DATE_BYTES = 8
 _DIGEST_BYTES = 20
 _DIGEST_SALT = b"Mighty Aphrodite"
-_KEY, _CERTIFICATE = 1, 2
+_KEY_TAG, _CERTIFICATE_TAG = 1, 2
 
 
 class KeyStoreError(Exception):
@@ -57,8 +57,8 @@ def read_jks(data: bytes, password: str) -> Entries:
 
 
 def _read_entries(body: bytes, secret: bytes) -> Entries:
-    _, version, count = _HEAD.unpack_from(body)
-    at = _HEAD.size
+    _, version, count = _FILE_HEADER.unpack_from(body)
+    at = _FILE_HEADER.size
     key = b""
     chain: tuple[bytes, ...] = ()
     trusted: list[bytes] = []
@@ -66,10 +66,10 @@ def _read_entries(body: bytes, secret: bytes) -> Entries:
         (kind,) = _INT.unpack_from(body, at)
         _alias, at = _read_utf(body, at + _INT.size)
         at += _DATE_BYTES
-        if kind == _CERTIFICATE:
+        if kind == _CERTIFICATE_TAG:
             certificate, at = _read_certificate(body, at, version)
             trusted.append(certificate)
-        elif kind == _KEY:
+        elif kind == _KEY_TAG:
             encrypted, at = _read_block(body, at)
             (chain_length,) = _INT.unpack_from(body, at)
             at += _INT.size

@@ -37,20 +37,22 @@ Certificate = Mapping[str, Any]  # as ssl.SSLSocket.getpeercert returns it
 def subject(certificate: Certificate) -> str:
     """Return the certificate's subject, as an x509 ACL spells it."""
     parts = reversed(certificate.get("subject", ()))
-    return ",".join("+".join(_pair(*pair) for pair in part) for part in parts)
+    return ",".join(
+        "+".join(_format_attribute(*pair) for pair in part) for part in parts
+    )
 
 
-def _pair(kind: str, value: str) -> str:
+def _format_attribute(kind: str, value: str) -> str:
     if kind in _OID_ATTRIBUTES:
         number, tag = _OID_ATTRIBUTES[kind]
         raw = value.encode()
         size = len(raw)
         length = bytes([size]) if size < 128 else bytes([0x81, size & 0xFF])
         return f"{number}=#{(bytes([tag]) + length + raw).hex()}"
-    return f"{_SHORT_NAMES.get(kind, kind)}={_escaped(value)}"
+    return f"{_SHORT_NAMES.get(kind, kind)}={_escape_value(value)}"
 
 
-def _escaped(value: str) -> str:
+def _escape_value(value: str) -> str:
     text = "".join(f"\\{char}" if char in _SPECIAL_CHARS else char for char in value)
     if text.startswith((" ", "#")):
         text = f"\\{text}"
@@ -63,7 +65,9 @@ def matches_host(certificate: Certificate, hosts: Iterable[str]) -> bool:
     One without alternative names matches the host in its CN (ZKHostnameVerifier).
     """
     names = certificate.get("subjectAltName", ()) or _common_names(certificate)
-    return any(_matches(kind, name, host) for kind, name in names for host in hosts)
+    return any(
+        _matches_alt_name(kind, name, host) for kind, name in names for host in hosts
+    )
 
 
 def _common_names(certificate: Certificate) -> list[tuple[str, str]]:
@@ -71,10 +75,12 @@ def _common_names(certificate: Certificate) -> list[tuple[str, str]]:
     return [("DNS", name) for kind, name in pairs if kind == "commonName"]
 
 
-def _matches(kind: str, name: str, host: str) -> bool:
+def _matches_alt_name(kind: str, name: str, host: str) -> bool:
     address = _address(host)
     if address is None:
-        return kind == "DNS" and _same_name(name.lower(), host.lower().rstrip("."))
+        return kind == "DNS" and _matches_dns_name(
+            name.lower(), host.lower().rstrip(".")
+        )
     return kind == "IP Address" and _address(name.strip()) == address
 
 
@@ -86,7 +92,7 @@ def _address(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
         return None
 
 
-def _same_name(pattern: str, host: str) -> bool:
+def _matches_dns_name(pattern: str, host: str) -> bool:
     """Match a host name; a wildcard matches only the first label (RFC 6125)."""
     if not pattern.startswith("*."):
         return pattern == host

@@ -11,12 +11,16 @@ from node.config import Config, ConfigError
 from node.config_keys import KEYS, intended_key, printable_key
 from node.tls.stores import KeyStoreFile
 
-CLIENT, QUORUM, METRICS = "ssl.", "ssl.quorum.", "metricsProvider.ssl."
-CLIENT_AUTH = NONE, WANT, NEED = "none", "want", "need"
+CLIENT_PREFIX, QUORUM_PREFIX, METRICS_PREFIX = (
+    "ssl.",
+    "ssl.quorum.",
+    "metricsProvider.ssl.",
+)
+CLIENT_AUTH_MODES = NONE, WANT, NEED = "none", "want", "need"
 PORT_MAX = 65535
 PROTOCOLS = ("TLSv1.2", "TLSv1.3")
 STORE_TYPES = ("", "pem", "jks", "pkcs12")  # the type is detected from the contents
-_ONLY_DEFAULT = {
+_ONLY_SUPPORTED_VALUES = {
     "crl": "false",
     "ocsp": "false",
     "context.supplier.class": "",
@@ -35,7 +39,7 @@ class TlsSettings(NamedTuple):
     reverse_lookup: bool  # a host may be matched by the name that DNS has for it
     protocols: tuple[str, ...]
     detection_ms: int  # how long a unified port waits to detect TLS
-    reloads: bool  # changed files are read again
+    auto_reload: bool  # changed files are read again
     key_locations: tuple[str, str]  # file:line of the two stores
 
 
@@ -53,8 +57,8 @@ def secure_endpoint(config: Config) -> tuple[str, int]:
     )
     where = config.where(key)
     if own_server is not None and own_server.secure_port not in (0, port):
-        conflict = f"server.{own_server.sid} says {own_server.secure_port}"
-        raise ConfigError(f"{where}: {key} is {port}, but {conflict}")
+        conflict_text = f"server.{own_server.sid} says {own_server.secure_port}"
+        raise ConfigError(f"{where}: {key} is {port}, but {conflict_text}")
     if host and not port:
         where = config.where(host_key)
         raise ConfigError(f"{where}: {host_key} is set but {key} is not set")
@@ -74,14 +78,16 @@ def client_tls(config: Config) -> TlsSettings | None:
     _, port = secure_endpoint(config)
     if not (port or config.flag("client.portUnification")):
         return None
-    return _read(config, CLIENT, reloads=config.flag("client.certReload"))
+    return _read(config, CLIENT_PREFIX, auto_reload=config.flag("client.certReload"))
 
 
 def quorum_tls(config: Config) -> TlsSettings | None:
     """Return the TLS settings between servers, or None if TLS is off."""
     if not (config.flag("sslQuorum") or config.flag("portUnification")):
         return None
-    return _read(config, QUORUM, reloads=config.flag("sslQuorumReloadCertFiles"))
+    return _read(
+        config, QUORUM_PREFIX, auto_reload=config.flag("sslQuorumReloadCertFiles")
+    )
 
 
 def admin_tls(config: Config) -> TlsSettings | None:
@@ -95,7 +101,7 @@ def admin_tls(config: Config) -> TlsSettings | None:
         if needs_client_auth:
             raise ConfigError(f"{config.where(key)}: {key} needs admin.forceHttps=true")
         return None
-    return _read(config, QUORUM, reloads=False)._replace(
+    return _read(config, QUORUM_PREFIX, auto_reload=False)._replace(
         client_auth=NEED if needs_client_auth else NONE, checks_clients=False
     )
 
@@ -105,11 +111,13 @@ def metrics_tls(config: Config) -> TlsSettings | None:
     if not config.metrics_https_port:
         return None
     client_auth = NONE
-    if config.flag(f"{METRICS}need.client.auth", default=True):
+    if config.flag(f"{METRICS_PREFIX}need.client.auth", default=True):
         client_auth = NEED
-    elif config.flag(f"{METRICS}want.client.auth", default=True):
+    elif config.flag(f"{METRICS_PREFIX}want.client.auth", default=True):
         client_auth = WANT
-    return _read(config, METRICS, reloads=False)._replace(client_auth=client_auth)
+    return _read(config, METRICS_PREFIX, auto_reload=False)._replace(
+        client_auth=client_auth
+    )
 
 
 def _refuse_unknown(config: Config, prefix: str) -> None:
@@ -119,40 +127,44 @@ def _refuse_unknown(config: Config, prefix: str) -> None:
     weakens no check, and a provider only names a Java library.
     """
     for key in config.extra:
-        own = key.startswith(prefix) and key.startswith(QUORUM) == (prefix == QUORUM)
+        own = key.startswith(prefix) and key.startswith(QUORUM_PREFIX) == (
+            prefix == QUORUM_PREFIX
+        )
         is_harmless = "store" in key.lower() or key.endswith(".sslProvider")
         if own and not is_harmless and key not in KEYS:
-            near = intended_key(key)
-            advice = f"did you mean {near}?" if near else "remove the line"
+            similar_key = intended_key(key)
+            advice = (
+                f"did you mean {similar_key}?" if similar_key else "remove the line"
+            )
             where = config.where(key)
             raise ConfigError(f"{where}: {key} is not supported here: {advice}")
 
 
-def _read(config: Config, prefix: str, *, reloads: bool) -> TlsSettings:
+def _read(config: Config, prefix: str, *, auto_reload: bool) -> TlsSettings:
     _refuse_unknown(config, prefix)
-    for name, supported_value in _ONLY_DEFAULT.items():
+    for name, supported_value in _ONLY_SUPPORTED_VALUES.items():
         key = prefix + name
         if config.extra.get(key, supported_value).lower() != supported_value:
             where = config.where(key)
             raise ConfigError(f"{where}: {key} is not supported here: remove the line")
     auth = config.extra.get(f"{prefix}clientAuth", NEED).lower() or NEED
-    if auth not in CLIENT_AUTH:
+    if auth not in CLIENT_AUTH_MODES:
         key = f"{prefix}clientAuth"
         raise ConfigError(f"{config.where(key)}: {key} must be none, want or need")
-    checks = config.flag(f"{prefix}hostnameVerification", default=True)
+    verify_hostname = config.flag(f"{prefix}hostnameVerification", default=True)
     checks_clients = config.flag(
-        f"{prefix}clientHostnameVerification", default=prefix == QUORUM
+        f"{prefix}clientHostnameVerification", default=prefix == QUORUM_PREFIX
     )
     return TlsSettings(
         _store(config, f"{prefix}keyStore."),
         _store(config, f"{prefix}trustStore."),
         auth,
-        checks,
-        checks and checks_clients,
+        verify_hostname,
+        verify_hostname and checks_clients,
         config.flag(f"{prefix}allowReverseDnsLookup", default=True),
         _protocols(config, prefix),
         config.number(f"{prefix}handshakeDetectionTimeoutMillis", 5000, minimum=1),
-        reloads,
+        auto_reload,
         (
             config.where(f"{prefix}keyStore.location"),
             config.where(f"{prefix}trustStore.location"),
@@ -164,7 +176,7 @@ def _store(config: Config, prefix: str) -> KeyStoreFile:
     key = f"{prefix}location"
     path = config.extra.get(key, "")
     if not path:
-        hint = _misspelling(config, key)
+        hint = _misspelling_hint(config, key)
         raise ConfigError(f"{config.path}: {key} is missing: TLS needs it{hint}")
     kind = config.extra.get(f"{prefix}type", "")
     if kind.lower() not in STORE_TYPES:
@@ -184,11 +196,11 @@ def _password_error(config: Config, prefix: str) -> str:
             why = f"the password from {key} is wrong, or the file is damaged"
             return f"{config.where(key)}: {path}: {why}"
     key = f"{prefix}password"
-    why = f"it needs a password, but {key} is not set{_misspelling(config, key)}"
+    why = f"it needs a password, but {key} is not set{_misspelling_hint(config, key)}"
     return f"{config.where(location)}: {path}: {why}"
 
 
-def _misspelling(config: Config, key: str) -> str:
+def _misspelling_hint(config: Config, key: str) -> str:
     """Return a hint at the line that misspells a missing key; "" if there is none."""
     for name, value in config.extra.items():
         if intended_key(name) == key:

@@ -12,7 +12,8 @@ from typing import NamedTuple
 from node.tls.jks import MAGIC, Entries, KeyStoreError, PasswordError, read_jks
 
 _PEM_PREFIX = b"-----BEGIN "
-_PKCS12 = b"\x02\x01\x03\x30"  # version 3 and a SEQUENCE, after the outer header
+# Version 3 and a SEQUENCE, after the outer header.
+_PKCS12_SIGNATURE = b"\x02\x01\x03\x30"
 _PKCS12_HEAD_BYTES = 10
 
 
@@ -39,14 +40,16 @@ def read_store(store: KeyStoreFile) -> Pem:
         return Pem(data, data.decode("ascii", "ignore"), store.password)
     if data.startswith(MAGIC):
         entries = read_jks(data, store.password)
-    elif _PKCS12 in data[:_PKCS12_HEAD_BYTES]:
+    elif _PKCS12_SIGNATURE in data[:_PKCS12_HEAD_BYTES]:
         entries = _read_pkcs12(data, store.password)
     else:
         raise KeyStoreError("neither PEM, JKS nor PKCS #12")
-    key = _pem("PRIVATE KEY", entries.key) if entries.key else ""
-    chain = "".join(_pem("CERTIFICATE", certificate) for certificate in entries.chain)
+    key = _to_pem("PRIVATE KEY", entries.key) if entries.key else ""
+    chain = "".join(
+        _to_pem("CERTIFICATE", certificate) for certificate in entries.chain
+    )
     trusted = "".join(
-        _pem("CERTIFICATE", certificate) for certificate in entries.trusted
+        _to_pem("CERTIFICATE", certificate) for certificate in entries.trusted
     )
     return Pem((key + chain).encode() if key else b"", trusted, "")
 
@@ -79,6 +82,6 @@ def _read_pkcs12(data: bytes, password: str) -> Entries:
     return Entries(key, (own_certificate, *others), others)
 
 
-def _pem(label: str, der: bytes) -> str:
+def _to_pem(label: str, der: bytes) -> str:
     text = "\n".join(textwrap.wrap(base64.b64encode(der).decode(), 64))
     return f"-----BEGIN {label}-----\n{text}\n-----END {label}-----\n"

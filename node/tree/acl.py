@@ -14,13 +14,14 @@ from node.properties import read_number
 from node.wire.client import ACL, AnyACL, Id, Perm, RequestedACL, RequestedId
 from node.wire.jute import MalformedRecord, pack, read
 
-GROWTH_MIN = 32 << 10  # bytes of new lists between two searches for unused ones
-GROWTH_PER_NODE = 8  # a search visits every node, so a large tree waits longer
-OPEN_ID = -1  # "no list": everybody may do everything
+# Bytes of new lists between two searches for unused ones.
+GC_THRESHOLD_MIN_BYTES = 32 << 10
+GC_BYTES_PER_NODE = 8  # a search visits every node, so a large tree waits longer
+OPEN_ACL_ID = -1  # "no list": everybody may do everything
 WORLD = Id("world", "anyone")
 AUTHENTICATED_SCHEMES = ("digest", "sasl", "x509")  # what `auth` expands to
 SASL_SUPER = "super"  # this user matches every sasl entry
-_PRINCIPAL = re.compile(r"[^/@]*(/[^/@]*)?@[^/@]*|[^@]*")  # ada, ada/here@HOME
+_PRINCIPAL_PATTERN = re.compile(r"[^/@]*(/[^/@]*)?@[^/@]*|[^@]*")  # ada, ada/here@HOME
 
 
 SCHEMES = frozenset(("world", "digest", "ip"))  # without any setting
@@ -61,10 +62,11 @@ class AclTable:
     def __init__(self) -> None:
         self.raw: dict[int, bytes] = {}
         # What everybody may do, by number: the one lookup that most checks need.
-        self.world: dict[int | bytes, int] = {OPEN_ID: Perm.ALL}
+        self.world: dict[int | bytes, int] = {OPEN_ACL_ID: Perm.ALL}
         self.rules = AclRules()
         self.last_id = 0
-        self.growth_left = GROWTH_MIN  # bytes to add before unused lists are dropped
+        # Bytes to add before unused lists are dropped.
+        self.bytes_until_gc = GC_THRESHOLD_MIN_BYTES
         self._ids: dict[bytes, int] = {}
 
     def number(self, raw: bytes) -> int:
@@ -73,7 +75,7 @@ class AclTable:
         if known is not None:
             return known
         if raw == b"\xff\xff\xff\xff":
-            return OPEN_ID
+            return OPEN_ACL_ID
         self.restore(self.last_id + 1, raw)
         return self.last_id
 
@@ -86,15 +88,15 @@ class AclTable:
 
     def restore(self, number: int, raw: bytes) -> None:
         """Add an ACL under the number that a snapshot gives it."""
-        granted = 0
+        granted_perms = 0
         entries = _decode(raw)
         for entry in entries:
             if entry.id == WORLD:
-                granted |= entry.perms
+                granted_perms |= entry.perms
         self.raw[number] = raw
-        self.world[number] = granted if entries else Perm.ALL
+        self.world[number] = granted_perms if entries else Perm.ALL
         self._ids[raw] = number
-        self.growth_left -= len(raw)
+        self.bytes_until_gc -= len(raw)
         self.last_id = max(self.last_id, number)
 
     def keep(self, used: Set[int], nodes: int = 0) -> None:
@@ -110,7 +112,9 @@ class AclTable:
             if self._ids.get(raw) == number:
                 del self._ids[raw]
         kept_bytes = sum(map(len, self.raw.values()))
-        self.growth_left = GROWTH_MIN + kept_bytes + GROWTH_PER_NODE * nodes
+        self.bytes_until_gc = (
+            GC_THRESHOLD_MIN_BYTES + kept_bytes + GC_BYTES_PER_NODE * nodes
+        )
 
     def find(self, raw: bytes) -> int | None:
         """Return the number of an encoded ACL; None if it has none yet."""
@@ -120,7 +124,7 @@ class AclTable:
         """Return the ACL with this number; an unknown number grants nothing."""
         if isinstance(number, bytes):
             return _decode(number)
-        if number == OPEN_ID:
+        if number == OPEN_ACL_ID:
             return (ACL(Perm.ALL, WORLD),)
         raw = self.raw.get(number)
         return () if raw is None else _decode(raw)
@@ -194,36 +198,40 @@ def normalize_acl(
     Duplicates are dropped.  An `auth` entry expands to the session's authenticated
     identities, except its IP address; the entry's own id is ignored and may be null.
     """
-    normalized: dict[ACL, None] = {}
+    unique_entries: dict[ACL, None] = {}
     for entry in entries:
         if entry.id.scheme == "auth":
-            authenticated = [
+            authenticated_ids = [
                 identity
                 for identity in ids
                 if identity.scheme in schemes.intersection(AUTHENTICATED_SCHEMES)
             ]
-            if not authenticated:
+            if not authenticated_ids:
                 return None
-            normalized.update(
-                dict.fromkeys(ACL(entry.perms, identity) for identity in authenticated)
+            unique_entries.update(
+                dict.fromkeys(
+                    ACL(entry.perms, identity) for identity in authenticated_ids
+                )
             )
-        elif (requested := _to_known_id(entry.id, schemes)) and _is_valid(requested):
-            normalized[ACL(entry.perms, requested)] = None
+        elif (requested_id := _to_known_id(entry.id, schemes)) and _is_valid(
+            requested_id
+        ):
+            unique_entries[ACL(entry.perms, requested_id)] = None
         else:
             return None
-    return tuple(normalized) or None
+    return tuple(unique_entries) or None
 
 
-def _to_known_id(requested: RequestedId | Id, schemes: frozenset[str]) -> Id | None:
+def _to_known_id(requested_id: RequestedId | Id, schemes: frozenset[str]) -> Id | None:
     """Return the requested ACL id if its scheme is a known one.
 
     As in Java, the scheme is checked first; a null id then raises MalformedRecord.
     """
-    if requested.scheme is None or requested.scheme not in schemes:
+    if requested_id.scheme is None or requested_id.scheme not in schemes:
         return None
-    if requested.id is None:
-        raise MalformedRecord(f"null id for scheme {requested.scheme}")
-    return Id(requested.scheme, requested.id)
+    if requested_id.id is None:
+        raise MalformedRecord(f"null id for scheme {requested_id.scheme}")
+    return Id(requested_id.scheme, requested_id.id)
 
 
 def mask_digests(entries: tuple[ACL, ...]) -> tuple[ACL, ...]:
@@ -247,13 +255,13 @@ def _is_valid(identity: Id) -> bool:
         # Two parts, as Java counts them: trailing empty ones are dropped.
         return identity.id.rstrip(":").count(":") == 1
     if identity.scheme == "sasl":
-        return _PRINCIPAL.fullmatch(identity.id) is not None
+        return _PRINCIPAL_PATTERN.fullmatch(identity.id) is not None
     if identity.scheme == "x509":
-        return _is_subject(identity.id)
+        return _is_x500_name(identity.id)
     return identity.scheme == "ip" and _parse_network(identity.id) is not None
 
 
-def _is_subject(name: str) -> bool:
+def _is_x500_name(name: str) -> bool:
     """Return whether a name is a valid X.500 subject of `KEY=value` parts."""
     parts = name.replace("\\\\", "").replace("\\,", "").split(",")
     pairs = [part.partition("=") for part in parts]

@@ -24,7 +24,7 @@ from node.tree.digest import HISTORY_INTERVAL
 from node.tree.znodes import (
     CONTAINER_OWNER,
     RESERVED_PATHS,
-    TTL_MARK,
+    TTL_OWNER_BASE,
     Tree,
     Znode,
     is_path,
@@ -42,7 +42,7 @@ from node.wire.jute import (
 )
 from node.wire.txn import (
     DIGEST,
-    DIGEST_HEAD,
+    DIGEST_PREFIX,
     DIGEST_VERSION,
     HEADER,
     HEADER_BYTES,
@@ -56,14 +56,14 @@ Trigger = tuple[int, str, int]  # event type, path, number of the node's ACL
 _CREATE_TAIL = struct.Struct(
     ">?i"
 )  # after the ACL of a plain node: ephemeral, cversion
-_PLAIN_CREATES = frozenset((Op.CREATE, Op.CREATE2))
+_PLAIN_CREATE_OPS = frozenset((Op.CREATE, Op.CREATE2))
 
 _unpack_header = HEADER.unpack_from
 _unpack_create_tail = _CREATE_TAIL.unpack_from
 _unpack_int = INT.unpack_from
 
 
-class Applied:
+class TxnResult:
     """The result of applying a transaction, for the reply and the watches."""
 
     __slots__ = (
@@ -93,23 +93,23 @@ class Applied:
         self.path = ""
         self.node: Znode | None = None  # the znode that it changed; None if deleted
         self.triggers: tuple[Trigger, ...] = ()  # the events that may fire watches
-        self.results: list[Applied] | None = None  # of a multi: one per operation
+        self.results: list[TxnResult] | None = None  # of a multi: one per operation
         self.body = b""  # in a multi: the reply's body, packed after this operation
         self.stat = b""  # in a multi: a created node's Stat, for a create2
 
 
-def apply(tree: Tree, entry: bytes) -> Applied:
+def apply(tree: Tree, entry: bytes) -> TxnResult:
     """Apply one transaction to the tree and return the result.
 
     Raises MalformedRecord if the entry is not a transaction; the tree can then no
     longer be trusted, so the caller must give up the entry's source.
     """
     # Not afterwards, because triggers name the ACLs of deleted nodes.
-    if tree.acls.growth_left < 0:
+    if tree.acls.bytes_until_gc < 0:
         tree.drop_unused_acls()
     try:
         session, cxid, zxid, time_ms, kind = _unpack_header(entry)
-        applied = Applied(session, cxid, zxid, time_ms, kind)
+        applied = TxnResult(session, cxid, zxid, time_ms, kind)
         handler = _HANDLERS.get(kind)
         if handler is None:
             raise MalformedRecord(f"transaction of type {kind}")
@@ -119,7 +119,7 @@ def apply(tree: Tree, entry: bytes) -> Applied:
     # Last, so that a snapshot begun inside a multi cannot claim the whole of it.
     if zxid > tree.processed_zxid:  # noqa: PLR1730 (faster than max)
         tree.processed_zxid = zxid
-    if entry[-12:-8] == DIGEST_HEAD or not zxid % HISTORY_INTERVAL:
+    if entry[-12:-8] == DIGEST_PREFIX or not zxid % HISTORY_INTERVAL:
         _check_digest(tree, zxid, entry)
     return applied
 
@@ -130,10 +130,10 @@ def _check_digest(tree: Tree, zxid: int, entry: bytes) -> None:
     if expected is not None:
         tree.digest.compare(zxid, expected)
     if not zxid % HISTORY_INTERVAL:
-        tree.digest.remember(zxid)
+        tree.digest.record_history(zxid)
 
 
-def reply_body(applied: Applied) -> bytes:
+def reply_body(applied: TxnResult) -> bytes:
     """Return the reply body for a successful write."""
     kind = applied.type
     node = applied.node
@@ -143,13 +143,13 @@ def reply_body(applied: Applied) -> bytes:
         return buffer_bytes(node.data) + node.packed_stat()
     if kind == Op.CREATE:
         return ustring_bytes(applied.path)
-    if kind in _CREATES:
+    if kind in _CREATE_OPS:
         stat = node.packed_stat() if node is not None else b""
         return ustring_bytes(applied.path) + stat
     return b""
 
 
-def _set_data(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
+def _set_data(tree: Tree, applied: TxnResult, entry: bytes, at: int) -> None:
     # The most common transaction: fields are sliced out here, not by the codec.
     (length,) = _unpack_int(entry, at)
     end = at + 4 + length
@@ -179,7 +179,7 @@ def _set_data(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
     applied.triggers = ((EventType.NODE_DATA_CHANGED, path, node.acl),)
 
 
-def _create(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
+def _create(tree: Tree, applied: TxnResult, entry: bytes, at: int) -> None:
     # Fields are sliced out here, as in `_set_data`.
     (length,) = _unpack_int(entry, at)
     end = at + 4 + length
@@ -190,7 +190,7 @@ def _create(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
     if length < 0 or size < -1 or at > len(entry) or not is_path(path):
         raise MalformedRecord(f"create of {length} and {size} bytes: {path!r}")
     acl, end = tree.acls.read(entry, at)
-    if applied.type in _PLAIN_CREATES and len(entry) - end >= _CREATE_TAIL.size:
+    if applied.type in _PLAIN_CREATE_OPS and len(entry) - end >= _CREATE_TAIL.size:
         ephemeral, cversion = _unpack_create_tail(entry, end)
         owner = applied.session if ephemeral else 0
     else:
@@ -227,12 +227,14 @@ def _create(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
     )
 
 
-def _owner_and_cversion(applied: Applied, entry: bytes, at: int) -> tuple[int, int]:
+def _owner_and_cversion(applied: TxnResult, entry: bytes, at: int) -> tuple[int, int]:
     """Parse a create's ephemeral owner and parent cversion, after its ACL."""
     if applied.type == Op.CREATE_CONTAINER:
         return CONTAINER_OWNER, _unpack_int(entry, at)[0]
     if applied.type == Op.CREATE_TTL:
-        return TTL_MARK + LONG.unpack_from(entry, at + 4)[0], _unpack_int(entry, at)[0]
+        return TTL_OWNER_BASE + LONG.unpack_from(entry, at + 4)[0], _unpack_int(
+            entry, at
+        )[0]
     if at >= len(entry):
         raise MalformedRecord("a creation that ends early")
     owner = applied.session if entry[at] else 0
@@ -241,8 +243,8 @@ def _owner_and_cversion(applied: Applied, entry: bytes, at: int) -> tuple[int, i
     return owner, _unpack_int(entry, at)[0] if at < len(entry) else -1
 
 
-def _delete(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
-    applied.path = _path(entry, at)[0]
+def _delete(tree: Tree, applied: TxnResult, entry: bytes, at: int) -> None:
+    applied.path = _read_path(entry, at)[0]
     if applied.path in RESERVED_PATHS:
         raise MalformedRecord(f"a transaction that deletes {applied.path}")
     applied.triggers = _delete_node(tree, applied.path, applied.zxid)
@@ -277,12 +279,12 @@ def _remove(tree: Tree, path: str) -> Znode | None:
         removed = tree.nodes[removed_path]
         tree.digest.touch(removed_path, removed)
         tree.remove(removed_path)
-        quotas.deleted(tree, removed_path, removed)
+        quotas.on_node_deleted(tree, removed_path, removed)
     return node
 
 
-def _set_acl(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
-    applied.path, at = _path(entry, at)
+def _set_acl(tree: Tree, applied: TxnResult, entry: bytes, at: int) -> None:
+    applied.path, at = _read_path(entry, at)
     acl, end = tree.acls.read(entry, at)
     node = tree.nodes.get(applied.path)
     if node is None:
@@ -295,15 +297,15 @@ def _set_acl(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
     applied.node = node
 
 
-def _check(_tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
-    applied.path = _path(entry, at)[0]
+def _apply_check(_tree: Tree, applied: TxnResult, entry: bytes, at: int) -> None:
+    applied.path = _read_path(entry, at)[0]
 
 
-def _create_session(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
+def _create_session(tree: Tree, applied: TxnResult, entry: bytes, at: int) -> None:
     tree.sessions[applied.session] = _unpack_int(entry, at)[0]
 
 
-def _close_session(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
+def _close_session(tree: Tree, applied: TxnResult, entry: bytes, at: int) -> None:
     """Close a session and delete all its ephemerals, listed in the txn or not."""
     session = applied.session
     tree.sessions.pop(session, None)
@@ -332,23 +334,23 @@ def _paths_to_delete(entry: bytes, at: int) -> tuple[str, ...]:
     return read(CloseSessionTxn, entry, at)[0].paths
 
 
-def _error(_tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
+def _apply_error(_tree: Tree, applied: TxnResult, entry: bytes, at: int) -> None:
     (applied.err,) = _unpack_int(entry, at)
 
 
-def _multi(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
+def _apply_multi(tree: Tree, applied: TxnResult, entry: bytes, at: int) -> None:
     """Apply all operations of a multi, or none if the leader refused one."""
     operations = read(MultiTxn, entry, at)[0].operations
     refused = any(operation.type == Op.ERROR for operation in operations)
     seen_refusal = False
-    results: list[Applied] = []
+    results: list[TxnResult] = []
     triggers: list[Trigger] = []
     for type_, record in operations:
-        result = Applied(
+        result = TxnResult(
             applied.session, applied.cxid, applied.zxid, applied.time_ms, type_
         )
         if type_ == Op.ERROR:
-            _error(tree, result, record or b"", 0)
+            _apply_error(tree, result, record or b"", 0)
             seen_refusal = True
         elif refused:
             result.type = Op.ERROR
@@ -368,7 +370,7 @@ def _multi(tree: Tree, applied: Applied, entry: bytes, at: int) -> None:
     applied.triggers = tuple(triggers)
 
 
-def _path(entry: bytes, at: int) -> tuple[str, int]:
+def _read_path(entry: bytes, at: int) -> tuple[str, int]:
     """Read a path; in a transaction it always starts with a slash."""
     raw, end = read_buffer(entry, at)
     path = str(raw or b"", "utf-8", "replace")
@@ -377,9 +379,9 @@ def _path(entry: bytes, at: int) -> tuple[str, int]:
     return path, end
 
 
-_Handler = Callable[[Tree, Applied, bytes, int], None]
+_Handler = Callable[[Tree, TxnResult, bytes, int], None]
 
-_CREATES = frozenset((Op.CREATE2, Op.CREATE_CONTAINER, Op.CREATE_TTL))
+_CREATE_OPS = frozenset((Op.CREATE2, Op.CREATE_CONTAINER, Op.CREATE_TTL))
 
 _MULTI_HANDLERS: dict[int, _Handler] = {
     Op.CREATE: _create,
@@ -390,7 +392,7 @@ _MULTI_HANDLERS: dict[int, _Handler] = {
     Op.DELETE_CONTAINER: _delete,
     Op.SET_DATA: _set_data,
     Op.SET_ACL: _set_acl,
-    Op.CHECK: _check,
+    Op.CHECK: _apply_check,
 }
 
 _HANDLERS: dict[int, _Handler] = {
@@ -398,6 +400,6 @@ _HANDLERS: dict[int, _Handler] = {
     Op.RECONFIG: _set_data,  # of the node /zookeeper/config
     Op.CREATE_SESSION: _create_session,
     Op.CLOSE_SESSION: _close_session,
-    Op.ERROR: _error,
-    Op.MULTI: _multi,
+    Op.ERROR: _apply_error,
+    Op.MULTI: _apply_multi,
 }

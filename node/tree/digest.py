@@ -50,7 +50,7 @@ class TreeDigest:
         # A tree may have been loaded from a fuzzy snapshot.  Until its digest has
         # matched once, or this transaction is reached, a mismatch means nothing.  0:
         # the tree is not fuzzy, or has already matched.
-        self.fuzzy_until = 0
+        self.fuzzy_until_zxid = 0
         self.recorded = 0, 0  # from its snapshot: a zxid and the digest after it
         self.latest = 0  # the last transaction that left its zxid in the snapshot
         self.history: deque[tuple[int, int]] = deque(maxlen=HISTORY_MAX)
@@ -58,27 +58,28 @@ class TreeDigest:
         self._last_matched = True
         self._nodes = nodes
         self._sum = start
-        self._stale: dict[str, None] = {}  # paths whose checksums are not in the sum
-        self._cached: dict[str, int] = {}  # checksums that are in it
+        # Paths whose checksums are not in the sum.
+        self._stale_paths: dict[str, None] = {}
+        self._checksums: dict[str, int] = {}  # checksums that are in it
 
     def touch(self, path: str, node: ChecksummedNode | None) -> None:
         """Note that a znode is about to change, be deleted or (`node` None) be created.
 
         Do not call `value` until the transaction has been applied.
         """
-        if path in self._stale or not self.enabled:
+        if path in self._stale_paths or not self.enabled:
             return
         if path == "/":  # the root goes by two names
             self.touch("", node)
             return
         if node is not None:
-            known = self._cached.pop(path, None)
+            known = self._checksums.pop(path, None)
             self._sum -= node.checksum(path) if known is None else known
-        self._stale[path] = None
+        self._stale_paths[path] = None
 
     def node_created(self, path: str, node: ChecksummedNode) -> None:
         """Add a newly created node's checksum to the digest right away."""
-        if path not in self._stale and self.enabled:
+        if path not in self._stale_paths and self.enabled:
             self._sum += node.checksum(path)
 
     def add(self, path: str, node: ChecksummedNode) -> None:
@@ -87,22 +88,22 @@ class TreeDigest:
         if node.mzxid > self.latest or node.pzxid > self.latest:
             self.latest = max(node.mzxid, node.pzxid)
 
-    def mark_fuzzy(self, until: int = 0) -> None:
-        """Mark the loaded tree as fuzzy, up to zxid `until` if that is known."""
-        self.fuzzy_until = until or self.latest + FUZZY_MARGIN
+    def mark_fuzzy(self, until_zxid: int = 0) -> None:
+        """Mark the loaded tree as fuzzy, up to zxid `until_zxid` if that is known."""
+        self.fuzzy_until_zxid = until_zxid or self.latest + FUZZY_MARGIN
 
     def value(self) -> int:
         """Return the digest of the tree as it is now."""
         nodes = self._nodes
-        cached = self._cached
-        if len(cached) > CACHE_MAX:
-            cached.clear()
-        for path in self._stale:
+        checksums = self._checksums
+        if len(checksums) > CACHE_MAX:
+            checksums.clear()
+        for path in self._stale_paths:
             node = nodes.get(path)
             if node is not None:
-                cached[path] = checksum = node.checksum(path)
+                checksums[path] = checksum = node.checksum(path)
                 self._sum += checksum
-        self._stale.clear()
+        self._stale_paths.clear()
         return self._sum
 
     def compare(self, zxid: int, expected: int) -> None:
@@ -111,14 +112,14 @@ class TreeDigest:
             return
         actual = self.value()
         if actual == expected:
-            self.fuzzy_until = 0
+            self.fuzzy_until_zxid = 0
             self._last_matched = True
-        elif zxid >= self.fuzzy_until:
+        elif zxid >= self.fuzzy_until_zxid:
             self.mismatches.append(Mismatch(zxid, expected, actual, self._last_matched))
             self._last_matched = False
 
-    def remember(self, zxid: int) -> None:
+    def record_history(self, zxid: int) -> None:
         """Record the digest after a transaction, so that servers can be compared."""
         value = self.value()  # even while fuzzy: stale paths must not pile up
-        if self.enabled and zxid >= self.fuzzy_until:
+        if self.enabled and zxid >= self.fuzzy_until_zxid:
             self.history.append((zxid, value))

@@ -17,10 +17,10 @@ _QUOTA_PREFIX = f"{QUOTA_PATH}/"
 STATS_NODE = "zookeeper_stats"
 COUNT, BYTES = "count", "bytes"
 _HARD_LIMIT_KEYS = {COUNT: "countHardLimit", BYTES: "byteHardLimit"}
-_PAIR = re.compile(r"([^=,;]+)=(-?\d{1,18})(?![^=,;])")
+_KEY_VALUE_PATTERN = re.compile(r"([^=,;]+)=(-?\d{1,18})(?![^=,;])")
 
 
-class Excess(NamedTuple):
+class QuotaViolation(NamedTuple):
     """A write that exceeds, or would exceed, a quota."""
 
     path: str  # the path that has the quota
@@ -33,7 +33,7 @@ class Excess(NamedTuple):
 def parse_quota(data: bytes | None) -> dict[str, int]:
     """Return the numbers in a limits or stats node, skipping invalid ones."""
     text = str(data or b"", "utf-8", "replace")
-    return {name: int(value) for name, value in _PAIR.findall(text)}
+    return {name: int(value) for name, value in _KEY_VALUE_PATTERN.findall(text)}
 
 
 def format_quota(numbers: Mapping[str, int]) -> bytes:
@@ -44,7 +44,7 @@ def format_quota(numbers: Mapping[str, int]) -> bytes:
     return f"{text}={more}".encode() if more else text.encode()
 
 
-def excesses(tree: Tree, path: str, nodes: int, size: int) -> Iterator[Excess]:
+def excesses(tree: Tree, path: str, nodes: int, size: int) -> Iterator[QuotaViolation]:
     """Yield the limits that adding this many nodes and bytes would exceed.
 
     As in ZooKeeper, only applied writes count, not those in flight.
@@ -57,10 +57,10 @@ def excesses(tree: Tree, path: str, nodes: int, size: int) -> Iterator[Excess]:
     limits = parse_quota(limits_node.data)
     stats = parse_quota(stats_node.data)
     for what, more in ((COUNT, nodes), (BYTES, size)):
-        limit, hard = _limit(limits, what)
+        limit, hard = _effective_limit(limits, what)
         usage = stats.get(what, -1) + more
         if more and -1 < limit < usage:
-            yield Excess(quota, what, usage, limit, hard)
+            yield QuotaViolation(quota, what, usage, limit, hard)
 
 
 def created(tree: Tree, path: str, node: Znode) -> None:
@@ -75,7 +75,7 @@ def created(tree: Tree, path: str, node: Znode) -> None:
         changed(tree, path, 1, len(node.data or b""))
 
 
-def deleted(tree: Tree, path: str, node: Znode) -> None:
+def on_node_deleted(tree: Tree, path: str, node: Znode) -> None:
     """Count a deleted node; deleting a limits node removes the quota."""
     if path.startswith(_QUOTA_PREFIX) and path.endswith(f"/{LIMITS_NODE}"):
         tree.quotas.pop(path.removeprefix(QUOTA_PATH).rpartition("/")[0], None)
@@ -96,7 +96,7 @@ def changed(tree: Tree, path: str, nodes: int, size: int) -> None:
     _write_stats(stats_node, stats)
 
 
-def find_all(tree: Tree) -> None:
+def load_quotas(tree: Tree) -> None:
     """Find the quotas of a loaded tree and recount their usage.
 
     A snapshot is written while the tree changes, so its usage figures may be
@@ -113,7 +113,7 @@ def find_all(tree: Tree) -> None:
             _recount(tree, quota, stats_node)
 
 
-def per_namespace(tree: Tree) -> dict[str, dict[str, int]]:
+def namespace_metrics(tree: Tree) -> dict[str, dict[str, int]]:
     """Return ZooKeeper's four quota metrics, by top-level namespace."""
     metrics: dict[str, dict[str, int]] = {
         f"quota_{what}_{side}_per_namespace": {}
@@ -121,7 +121,7 @@ def per_namespace(tree: Tree) -> dict[str, dict[str, int]]:
         for side in ("limit", "usage")
     }
     for quota in tree.quotas:
-        top = top_namespace(quota)
+        namespace = top_namespace(quota)
         for side, name in (("limit", LIMITS_NODE), ("usage", STATS_NODE)):
             node = tree.nodes.get(f"{QUOTA_PATH}{quota}/{name}")
             if node is None:
@@ -130,9 +130,9 @@ def per_namespace(tree: Tree) -> dict[str, dict[str, int]]:
             for what in (COUNT, BYTES):
                 value = numbers.get(what, -1)
                 if side == "limit":
-                    value = _limit(numbers, what)[0]
+                    value = _effective_limit(numbers, what)[0]
                 sums = metrics[f"quota_{what}_{side}_per_namespace"]
-                sums[top] = sums.get(top, 0) + value
+                sums[namespace] = sums.get(namespace, 0) + value
     return metrics
 
 
@@ -141,7 +141,7 @@ def top_namespace(path: str) -> str:
     return path.split("/")[1]
 
 
-def _limit(limits: Mapping[str, int], what: str) -> tuple[int, bool]:
+def _effective_limit(limits: Mapping[str, int], what: str) -> tuple[int, bool]:
     """Return the effective limit, -1 if there is none, and whether it is hard."""
     hard = limits.get(_HARD_LIMIT_KEYS[what], -1)
     return (hard, True) if hard > -1 else (limits.get(what, -1), False)

@@ -48,18 +48,18 @@ class Watches(Generic[W]):
 
     def fire(self, event_type: int, path: str) -> list[W]:
         """Return the watchers to notify of an event; drop their one-time watches."""
-        notified: dict[W, None] = {}
+        notified_watchers: dict[W, None] = {}
         for kind in _TRIGGERED_KINDS[event_type]:
             watchers = self.tables[kind].get(path)
             if watchers is not None:
-                notified.update(watchers)
+                notified_watchers.update(watchers)
                 if kind in (DATA, CHILD):
                     for watcher in tuple(watchers):
                         self._drop(kind, path, watcher)
         if self.tables[RECURSIVE] and event_type != EventType.NODE_CHILDREN_CHANGED:
             for ancestor in _path_and_ancestors(path):
-                notified.update(self.tables[RECURSIVE].get(ancestor, {}))
-        return list(notified)
+                notified_watchers.update(self.tables[RECURSIVE].get(ancestor, {}))
+        return list(notified_watchers)
 
     def has(self, path: str, watcher: W, kinds: Iterable[int]) -> bool:
         """Return whether this watcher has a watch of one of these kinds here."""

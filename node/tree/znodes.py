@@ -11,12 +11,12 @@ from collections.abc import Callable
 from typing import TypeAlias
 from zlib import crc32
 
-from node.tree.acl import OPEN_ACL, OPEN_ID, READ_ACL, AclTable
+from node.tree.acl import OPEN_ACL, OPEN_ACL_ID, READ_ACL, AclTable
 from node.tree.digest import TreeDigest
 from node.wire.client import STAT
 
 CONTAINER_OWNER = -(1 << 63)
-TTL_MARK = -(1 << 56)  # 0xff in the highest byte, then the milliseconds
+TTL_OWNER_BASE = -(1 << 56)  # 0xff in the highest byte, then the milliseconds
 TTL_MAX_MS = 0xFFFFFFFFFF
 
 CONFIG_PATH = "/zookeeper/config"
@@ -119,7 +119,7 @@ class Znode:
                 self.version,
                 (2 * self.cversion - children + 0x80000000 & 0xFFFFFFFF) - 0x80000000,
                 self.aversion,
-                self.owner and (self.owner if is_session(self.owner) else 0),
+                self.owner and (self.owner if is_session_owner(self.owner) else 0),
                 len(data) if data else 0,
                 children,
                 self.pzxid,
@@ -162,12 +162,12 @@ class Tree:
         self.acls = AclTable()
         self.sessions: dict[int, int] = {}  # id to timeout in milliseconds
         self.ephemerals: dict[int, PathSet] = {}  # session to its paths
-        self.cleanable: PathSet = {}  # paths of containers and TTL nodes
+        self.cleanable_paths: PathSet = {}  # paths of containers and TTL nodes
         self.quotas: PathSet = {}  # paths that have one (node.tree.quotas)
         self.processed_zxid = 0  # the last transaction that is in here
         # Called with each node before it changes: see node.storage.image.
         self.before_change: Callable[[str, Znode], None] | None = None
-        root = Znode(b"", OPEN_ID, 0, 0)
+        root = Znode(b"", OPEN_ACL_ID, 0, 0)
         self.nodes: dict[str, Znode] = {"": root, "/": root}
         self.digest = TreeDigest(self.nodes, root.checksum(""))
         self._add_system_nodes()
@@ -207,10 +207,10 @@ class Tree:
         self.nodes[path] = node
         if not node.owner:
             return
-        if is_session(node.owner):
+        if is_session_owner(node.owner):
             self.ephemerals.setdefault(node.owner, {})[path] = None
         else:
-            self.cleanable[path] = None
+            self.cleanable_paths[path] = None
 
     def remove(self, path: str) -> Znode | None:
         """Remove a node and return it; None if it does not exist."""
@@ -222,7 +222,7 @@ class Tree:
             parent_node.children.pop(path, None)
             parent_node.stat = None
         if node is not None and node.owner:
-            self.cleanable.pop(path, None)
+            self.cleanable_paths.pop(path, None)
             owner_paths = self.ephemerals.get(node.owner)
             if owner_paths is not None:
                 owner_paths.pop(path, None)
@@ -235,9 +235,9 @@ class Tree:
 
         The open ACL stays: a leader's changes in flight refer to it by number.
         """
-        used = {node.acl for node in self.nodes.values()}
-        used.add(self.acls.find(OPEN_ACL) or OPEN_ID)
-        self.acls.keep(used, len(self.nodes))
+        used_acl_ids = {node.acl for node in self.nodes.values()}
+        used_acl_ids.add(self.acls.find(OPEN_ACL) or OPEN_ACL_ID)
+        self.acls.keep(used_acl_ids, len(self.nodes))
 
     def add_missing_system_nodes(self) -> None:
         """Create the system nodes that an old release's snapshot may lack."""
@@ -253,18 +253,21 @@ class Tree:
         for path in ("/zookeeper", QUOTA_PATH, CONFIG_PATH):
             if path not in self.nodes:
                 config = path == CONFIG_PATH
-                acl = self.acls.number(READ_ACL) if config else OPEN_ID
+                acl = self.acls.number(READ_ACL) if config else OPEN_ACL_ID
                 node = Znode(b"", acl, 0, 0)
                 node.aversion = -1 if config else 0
                 self.digest.touch(path, None)
                 self.insert(path, node)
 
 
-def is_session(owner: int) -> bool:
+def is_session_owner(owner: int) -> bool:
     """Return whether an ephemeralOwner is a session, not a container or TTL mark."""
     if owner >= 0:
         return True
-    return owner != CONTAINER_OWNER and not TTL_MARK <= owner <= TTL_MARK + TTL_MAX_MS
+    return (
+        owner != CONTAINER_OWNER
+        and not TTL_OWNER_BASE <= owner <= TTL_OWNER_BASE + TTL_MAX_MS
+    )
 
 
 def is_path(path: str) -> bool:

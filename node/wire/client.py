@@ -385,7 +385,7 @@ def multi_error(err: int) -> bytes:
 
 
 # length of what follows, xid, zxid, err: the head of every reply
-REPLY = struct.Struct(">iiqi")
+REPLY_HEADER = struct.Struct(">iiqi")
 REPLY_HEAD_BYTES = 16  # xid, zxid and err, without the length
 
 
@@ -396,4 +396,4 @@ def frame(body: bytes) -> bytes:
 
 def reply(xid: int, zxid: int, err: int, body: bytes = b"") -> bytes:
     """Encode a whole reply with its length."""
-    return REPLY.pack(REPLY_HEAD_BYTES + len(body), xid, zxid, err) + body
+    return REPLY_HEADER.pack(REPLY_HEAD_BYTES + len(body), xid, zxid, err) + body

@@ -129,13 +129,13 @@ def _read_text(data: bytes, at: int) -> tuple[str, int]:
 
 def _fixed_size_codec(layout: str) -> Codec:
     """Return the codec of a type that always has the same size."""
-    shape = struct.Struct(">" + layout)
+    field_struct = struct.Struct(">" + layout)
 
     def write(parts: list[bytes], value: Any) -> None:
-        parts.append(shape.pack(value))
+        parts.append(field_struct.pack(value))
 
     def read(data: bytes, at: int) -> tuple[Any, int]:
-        return shape.unpack_from(data, at)[0], at + shape.size
+        return field_struct.unpack_from(data, at)[0], at + field_struct.size
 
     return Codec(write, read)
 
@@ -183,8 +183,8 @@ def record_codec(kind: Any) -> Codec:
     return Codec(write, read)
 
 
-def _vector_of(item: Codec, null: tuple[()] | None) -> Codec:
-    """Build the codec of a vector; `null` is what length -1 is read as."""
+def _vector_of(item: Codec, null_value: tuple[()] | None) -> Codec:
+    """Build the codec of a vector; `null_value` is what length -1 is read as."""
 
     def write(parts: list[bytes], values: tuple[Any, ...] | None) -> None:
         if values is None:
@@ -198,7 +198,7 @@ def _vector_of(item: Codec, null: tuple[()] | None) -> Codec:
         (count,) = INT.unpack_from(data, at)
         at += 4
         if count == -1:
-            return null, at
+            return null_value, at
         if not 0 <= count <= len(data) - at:  # an item takes at least one byte
             raise MalformedRecord(f"vector of {count} at offset {at - 4}")
         values = []

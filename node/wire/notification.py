@@ -19,7 +19,7 @@ NOTIFICATION_VERSION = 2
 
 _GREETING = struct.Struct(">qqi")
 _BALLOT = struct.Struct(">iqqqq")  # 36 bytes: "version 1", before configs
-_TAIL = struct.Struct(">ii")
+_VERSION_AND_LENGTH = struct.Struct(">ii")
 _OLD_NOTIFICATION = struct.Struct(">iqqq")  # 28 bytes: before 3.4.6, without peerEpoch
 
 
@@ -108,8 +108,8 @@ def pack_notification(notification: Notification) -> bytes:
     if notification.version == 0:
         return ballot + struct.pack(">i", 0)
     if notification.version < NOTIFICATION_VERSION:
-        return ballot + _TAIL.pack(notification.version, 0)
-    return ballot + _TAIL.pack(notification.version, len(config)) + config
+        return ballot + _VERSION_AND_LENGTH.pack(notification.version, 0)
+    return ballot + _VERSION_AND_LENGTH.pack(notification.version, len(config)) + config
 
 
 def unpack_notification(data: bytes) -> Notification:
@@ -124,14 +124,14 @@ def unpack_notification(data: bytes) -> Notification:
         state, leader, zxid, round_ = _OLD_NOTIFICATION.unpack_from(data)
         return _validate_state(Notification(state, leader, zxid, round_, zxid >> 32, 0))
     state, leader, zxid, round_, peer_epoch = _BALLOT.unpack_from(data)
-    if len(data) < _BALLOT.size + _TAIL.size:
+    if len(data) < _BALLOT.size + _VERSION_AND_LENGTH.size:
         return _validate_state(Notification(state, leader, zxid, round_, peer_epoch, 0))
-    version, length = _TAIL.unpack_from(data, _BALLOT.size)
+    version, length = _VERSION_AND_LENGTH.unpack_from(data, _BALLOT.size)
     if version < NOTIFICATION_VERSION:
         return _validate_state(
             Notification(state, leader, zxid, round_, peer_epoch, version)
         )
-    start = _BALLOT.size + _TAIL.size
+    start = _BALLOT.size + _VERSION_AND_LENGTH.size
     if not 0 <= length <= len(data) - start:
         raise ProtocolViolation(f"config of {length} bytes in {len(data)}")
     try:

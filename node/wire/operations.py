@@ -22,7 +22,7 @@ READ_NAMES = {
     Op.SYNC: "sync",
 }
 # What a fault may select: a group of operations, or one by its name.
-SELECTORS = (
+OP_SELECTORS = (
     "write",
     "read",
     "any",

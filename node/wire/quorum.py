@@ -17,7 +17,7 @@ from typing import Any, NamedTuple
 from node.wire import limits
 from node.wire.client import Id
 from node.wire.errors import ProtocolViolation
-from node.wire.txn import within_size_limit
+from node.wire.txn import shorten_close_session
 
 PROTOCOL_VERSION = 0x10000
 AUTHINFO_MAX = 1024  # ids
@@ -122,16 +122,20 @@ _NO_AUTHINFO = b"\xff\xff\xff\xff"  # null, as jute has it
 _NO_DATA_OR_AUTHINFO = 2 * _NO_AUTHINFO  # neither data nor authinfo
 _EMPTY_PACKET = struct.Struct(">iqii")  # a packet with neither data nor authinfo
 _LEARNER_INFO = struct.Struct(">qiq")
-_REQUEST = struct.Struct(">qii")
-_TOUCH = struct.Struct(">qi")
-_REVALIDATED = struct.Struct(">q?")
-_unpack_head, _pack_bare, _pack_head = _HEAD.unpack_from, _EMPTY_PACKET.pack, _HEAD.pack
+_REQUEST_HEADER = struct.Struct(">qii")
+_SESSION_TOUCH = struct.Struct(">qi")
+_REVALIDATE_REPLY = struct.Struct(">q?")
+_unpack_head, _pack_empty, _pack_head = (
+    _HEAD.unpack_from,
+    _EMPTY_PACKET.pack,
+    _HEAD.pack,
+)
 _new_tuple = tuple.__new__  # makes a NamedTuple in half the time
 _SNAP = int(PacketType.SNAP)
 _TXN_TYPES = (PacketType.PROPOSAL, PacketType.INFORM)
 
 
-def pack_bare(packet_type: int, zxid: int) -> bytes:
+def pack_empty_packet(packet_type: int, zxid: int) -> bytes:
     """Return a packet that is only a type and a zxid, as ACK and COMMIT are."""
     return _EMPTY_PACKET.pack(packet_type, zxid, -1, -1)
 
@@ -166,7 +170,7 @@ def pack_packets(*batches: Batch) -> bytes:
             continue
         for zxid, data in pairs:
             if data is None:
-                parts.append(_pack_bare(kind, zxid, -1, -1))
+                parts.append(_pack_empty(kind, zxid, -1, -1))
             else:
                 parts += (_pack_head(kind, zxid, len(data)), data, _NO_AUTHINFO)
     return b"".join(parts)
@@ -183,7 +187,7 @@ def unpack_packets(buffer: bytes, at: int = 0) -> tuple[list[Batch], int]:
     while len(buffer) - at >= _EMPTY_PACKET.size:
         bare = buffer.startswith(_NO_DATA_OR_AUTHINFO, at + 12)
         if bare:
-            batch, at = _unpack_bare_batch(buffer, at)
+            batch, at = _unpack_empty_packets(buffer, at)
         else:
             batch, at = _unpack_batch(buffer, at)
         if not batch.pairs:
@@ -194,7 +198,7 @@ def unpack_packets(buffer: bytes, at: int = 0) -> tuple[list[Batch], int]:
     return batches, at
 
 
-def _unpack_bare_batch(buffer: bytes, at: int) -> tuple[Batch, int]:
+def _unpack_empty_packets(buffer: bytes, at: int) -> tuple[Batch, int]:
     """Read packets with neither data nor authinfo, as ACK and COMMIT are."""
     kind = _unpack_head(buffer, at)[0]
     pairs = []
@@ -225,14 +229,14 @@ def _unpack_batch(buffer: bytes, at: int) -> tuple[Batch, int]:
             pairs.append((zxid, buffer[at + 16 : stop]))
             at = stop + len(raw_authinfo)
         else:
-            packet, after = unpack_packet(buffer, at)
+            packet, next_offset = unpack_packet(buffer, at)
             if packet is None:
                 break
             pairs += packet.pairs
             authinfo = packet.authinfos[0] if packet.authinfos else None
             stop = max(stop, at + 16)
-            raw_authinfo = buffer[stop:after]
-            at = after
+            raw_authinfo = buffer[stop:next_offset]
+            at = next_offset
             if authinfo is not None:  # fill in for earlier packets without one
                 authinfos += [None] * (len(pairs) - 1 - len(authinfos))
         if authinfo is not None:
@@ -248,9 +252,9 @@ def unpack_packet(buffer: bytes, at: int) -> tuple[Batch | None, int]:
         return None, at
     kind, zxid, length = _HEAD.unpack_from(buffer, at)
     start = at + 16
-    oversized = length > limits.packet_max()
-    if oversized and (kind not in _TXN_TYPES or length > limits.proposal_max()):
-        raise _too_long(kind, length)
+    is_oversized = length > limits.packet_max()
+    if is_oversized and (kind not in _TXN_TYPES or length > limits.proposal_max()):
+        raise _too_long_error(kind, length)
     if length < -1:
         raise ProtocolViolation(f"packet type {kind} with {length} bytes")
     stop = start + length if length > 0 else start
@@ -258,19 +262,19 @@ def unpack_packet(buffer: bytes, at: int) -> tuple[Batch | None, int]:
         return None, at
     (count,) = _INT.unpack_from(buffer, stop)
     data = None if length < 0 else buffer[start:stop]
-    if data is not None and oversized:
-        data = within_size_limit(data)  # shortened for our log and our learners
+    if data is not None and is_oversized:
+        data = shorten_close_session(data)  # shortened for our log and our learners
         if len(data) > limits.packet_max():
-            raise _too_long(kind, length)
+            raise _too_long_error(kind, length)
     if count == -1:
         return Batch.of(kind, zxid, data), stop + 4
-    authinfo, after = _unpack_authinfo(buffer, stop + 4, count)
+    authinfo, next_offset = _unpack_authinfo(buffer, stop + 4, count)
     if authinfo is None:
         return None, at
-    return Batch(kind, [(zxid, data)], (authinfo,)), after
+    return Batch(kind, [(zxid, data)], (authinfo,)), next_offset
 
 
-def _too_long(kind: int, length: int) -> ProtocolViolation:
+def _too_long_error(kind: int, length: int) -> ProtocolViolation:
     why = "more than jute.maxbuffer allows"
     return ProtocolViolation(f"packet type {kind} with {length} bytes, {why}")
 
@@ -314,33 +318,35 @@ def unpack_learner_info(data: bytes | None) -> LearnerInfo:
 
 def pack_request(session: int, cxid: int, op: int, body: bytes) -> bytes:
     """Return the data of a REQUEST packet."""
-    return _REQUEST.pack(session, cxid, op) + body
+    return _REQUEST_HEADER.pack(session, cxid, op) + body
 
 
 def unpack_request(
     data: bytes | None, authinfo: tuple[Id, ...] | None = None
 ) -> ForwardedRequest:
     """Decode a REQUEST packet."""
-    if data is None or len(data) < _REQUEST.size:
+    if data is None or len(data) < _REQUEST_HEADER.size:
         raise ProtocolViolation("REQUEST without a session")
-    session, cxid, op = _REQUEST.unpack_from(data)
-    request = (session, cxid, op, data[_REQUEST.size :], authinfo or ())
+    session, cxid, op = _REQUEST_HEADER.unpack_from(data)
+    request = (session, cxid, op, data[_REQUEST_HEADER.size :], authinfo or ())
     return _new_tuple(ForwardedRequest, request)
 
 
-def pack_touches(touched: dict[int, int]) -> bytes:
+def pack_touches(timeout_by_session: dict[int, int]) -> bytes:
     """Return the data of a learner's PING: its active sessions and their timeouts."""
-    return b"".join([_TOUCH.pack(*touch) for touch in touched.items()])
+    return b"".join(
+        [_SESSION_TOUCH.pack(*touch) for touch in timeout_by_session.items()]
+    )
 
 
 def unpack_touches(data: bytes | None) -> dict[int, int]:
     """Decode the data of a learner's PING (or REVALIDATE: one entry)."""
-    if data is None or len(data) % _TOUCH.size:
+    if data is None or len(data) % _SESSION_TOUCH.size:
         raise ProtocolViolation(f"session table of {len(data or b'')} bytes")
-    return dict(_TOUCH.iter_unpack(data))
+    return dict(_SESSION_TOUCH.iter_unpack(data))
 
 
-def moved_notice(sessions: Iterable[int]) -> Batch:
+def sessions_moved_packet(sessions: Iterable[int]) -> Batch:
     """Return the packet that tells a learner that sessions have resumed elsewhere.
 
     It is a PING with a session table, which ZooKeeper takes for an ordinary PING.
@@ -350,12 +356,12 @@ def moved_notice(sessions: Iterable[int]) -> Batch:
 
 def pack_revalidation(session: int, *, alive: bool) -> bytes:
     """Return the data of a leader's answer to REVALIDATE."""
-    return _REVALIDATED.pack(session, alive)
+    return _REVALIDATE_REPLY.pack(session, alive)
 
 
 def unpack_revalidation(data: bytes | None) -> tuple[int, bool]:
     """Decode a leader's answer: the session, and whether it is alive."""
-    if data is None or len(data) != _REVALIDATED.size:
+    if data is None or len(data) != _REVALIDATE_REPLY.size:
         raise ProtocolViolation("REVALIDATE without a session")
-    session, alive = _REVALIDATED.unpack(data)
+    session, alive = _REVALIDATE_REPLY.unpack(data)
     return session, alive

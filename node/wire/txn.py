@@ -28,12 +28,12 @@ from node.wire.jute import (
 # clientId, cxid, zxid, time, type
 HEADER = struct.Struct(">qiqqi")
 HEADER_BYTES = HEADER.size  # 32
-_ZXID_AT = 12
-_TIME_AT = 20
+_ZXID_OFFSET = 12
+_TIME_OFFSET = 20
 
 DIGEST = struct.Struct(">iq")  # version, digest of the tree
 DIGEST_VERSION = 2
-DIGEST_HEAD = INT.pack(DIGEST_VERSION)  # 12 bytes before the end, if it is there
+DIGEST_PREFIX = INT.pack(DIGEST_VERSION)  # 12 bytes before the end, if it is there
 
 
 class TxnHeader(NamedTuple):
@@ -50,13 +50,13 @@ def zxid_of(entry: bytes) -> int:
     """Return the zxid of an entry without decoding the rest of it."""
     if len(entry) < HEADER_BYTES:
         raise MalformedRecord(f"a transaction of {len(entry)} bytes")
-    zxid: int = LONG.unpack_from(entry, _ZXID_AT)[0]
+    zxid: int = LONG.unpack_from(entry, _ZXID_OFFSET)[0]
     return zxid
 
 
 def time_of(entry: bytes) -> int:
     """Return the leader's timestamp in an entry, in milliseconds since 1970."""
-    time_ms: int = LONG.unpack_from(entry, _TIME_AT)[0]
+    time_ms: int = LONG.unpack_from(entry, _TIME_OFFSET)[0]
     return time_ms
 
 
@@ -81,7 +81,7 @@ def with_digest(entry: bytes, digest: int) -> bytes:
 def digest_in(entry: bytes) -> int | None:
     """Return an entry's tree digest; None if it has none in a known version."""
     end = len(entry) - DIGEST.size
-    if end < HEADER_BYTES or not entry.startswith(DIGEST_HEAD, end):
+    if end < HEADER_BYTES or not entry.startswith(DIGEST_PREFIX, end):
         return None
     # Java can be told to write the end of a session without its record.
     if end > HEADER_BYTES and _record_end(entry) != end:
@@ -93,7 +93,7 @@ def digest_in(entry: bytes) -> int | None:
 def _record_end(entry: bytes) -> int:
     """Return the offset after an entry's record; -1 if its format is not current."""
     try:
-        return read(_RECORDS[header_of(entry).type], entry, HEADER_BYTES)[1]
+        return read(_RECORD_TYPES[header_of(entry).type], entry, HEADER_BYTES)[1]
     except (KeyError, MalformedRecord):
         return -1
 
@@ -185,7 +185,7 @@ def pack_close_session(paths: Sequence[str]) -> bytes:
     return INT.pack(len(names)) + b"".join(names)
 
 
-def within_size_limit(entry: bytes) -> bytes:
+def shorten_close_session(entry: bytes) -> bytes:
     """Return a logged transaction, shortened so that every server accepts it.
 
     Other releases list every path in a closeSession, however many there are.
@@ -215,7 +215,7 @@ class MultiTxn(NamedTuple):
     operations: tuple[SubTxn, ...]
 
 
-_RECORDS: Mapping[int, type[Any]] = {
+_RECORD_TYPES: Mapping[int, type[Any]] = {
     Op.CREATE: CreateTxn,
     Op.CREATE2: CreateTxn,
     Op.CREATE_CONTAINER: CreateContainerTxn,
@@ -232,7 +232,7 @@ _RECORDS: Mapping[int, type[Any]] = {
     Op.MULTI: MultiTxn,
 }
 
-_COMMANDS = {
+_COMMAND_NAMES = {
     Op.CREATE: "create",
     Op.CREATE2: "create",
     Op.CREATE_CONTAINER: "create",
@@ -255,10 +255,10 @@ def summary_of(entry: bytes, is_public: Callable[[str], bool]) -> str:
     Path and data are left out unless the node, or a deleted node's parent, `is_public`.
     """
     kind = header_of(entry).type
-    command = _COMMANDS.get(kind, "")
+    command = _COMMAND_NAMES.get(kind, "")
     if command in ("", "multi", "reconfig"):
         return command
-    record, _ = read(_RECORDS[kind], entry, HEADER_BYTES)
+    record, _ = read(_RECORD_TYPES[kind], entry, HEADER_BYTES)
     parent = record.path.rpartition("/")[0] or "/"
     if not is_public(parent if command == "delete" else record.path):
         return command

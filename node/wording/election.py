@@ -9,10 +9,10 @@ from node.wording.line import UNKNOWN, V3_5, V3_8, Line, LogContext, address
 from node.zxid import show
 
 Lines = Iterator[Line]
-_FLE = "FastLeaderElection"
+_ELECTION_LOGGER = "FastLeaderElection"
 
 
-def started(context: LogContext, event: events.NodeStarted) -> Lines:
+def log_node_started(context: LogContext, event: events.NodeStarted) -> Lines:
     """Log which server is starting."""
     context.limit_ms = event.tick_ms * event.init_limit
     context.reconfig_enabled = event.reconfig_enabled
@@ -21,16 +21,16 @@ def started(context: LogContext, event: events.NodeStarted) -> Lines:
         text = f"or no quorum defined in config, running{gap}in standalone mode"
         yield Line("main", "QuorumPeerMain", f"Either no config {text}", "WARN")
     else:
-        who = "" if context.before(V3_5) else f", myid={context.my_id}"
-        yield Line("main", "QuorumPeerMain", f"Starting quorum peer{who}")
+        id_suffix = "" if context.before(V3_5) else f", myid={context.my_id}"
+        yield Line("main", "QuorumPeerMain", f"Starting quorum peer{id_suffix}")
 
 
-def listening(context: LogContext, event: events.ListenerOpened) -> Lines:
+def log_listener_opened(context: LogContext, event: events.ListenerOpened) -> Lines:
     """Log which port is open."""
     where = address(event.address, event.port)
     match event.port_of:
         case "election":
-            yield from _election_port(context, where)
+            yield from _election_port_lines(context, where)
         case "client":
             yield Line("main", "NIOServerCnxnFactory", f"binding to port {where}")
         case "secure client":
@@ -43,7 +43,7 @@ def listening(context: LogContext, event: events.ListenerOpened) -> Lines:
             yield Line(context.peer, "JettyAdminServer", text)
 
 
-def _election_port(context: LogContext, where: str) -> Lines:
+def _election_port_lines(context: LogContext, where: str) -> Lines:
     listener = "QuorumCnxManager$Listener"
     accepting_message = (
         f"{context.my_id} is accepting connections now, my election bind port: {where}"
@@ -59,7 +59,7 @@ def _election_port(context: LogContext, where: str) -> Lines:
         yield Line(thread, f"{listener}$ListenerHandler", accepting_message)
 
 
-def state_changed(context: LogContext, event: events.StateChanged) -> Lines:
+def log_state_changed(context: LogContext, event: events.StateChanged) -> Lines:
     """Log the server's new state."""
     context.state = event.new
     peer = "QuorumPeer"
@@ -70,13 +70,13 @@ def state_changed(context: LogContext, event: events.StateChanged) -> Lines:
     yield Line(context.peer, peer, event.new)
 
 
-def election_started(context: LogContext, event: events.ElectionStarted) -> Lines:
+def log_election_started(context: LogContext, event: events.ElectionStarted) -> Lines:
     """Log the initial vote; in Java a server also receives its own vote."""
     gap = "  " if context.before(V3_8) else " "
     text = (
         f"New election. My id ={gap}{context.my_id}, proposed zxid={show(event.zxid)}"
     )
-    yield Line(context.peer, _FLE, text)
+    yield Line(context.peer, _ELECTION_LOGGER, text)
     if event.leader >= 0:
         own = events.NotificationReceived(
             context.my_id,
@@ -89,16 +89,16 @@ def election_started(context: LogContext, event: events.ElectionStarted) -> Line
             0,
             "LOOKING",
         )
-        yield from notification_received(context, own)
+        yield from log_notification_received(context, own)
 
 
-def notification_received(
+def log_notification_received(
     context: LogContext, event: events.NotificationReceived
 ) -> Lines:
     """Log a received vote."""
     thread = f"WorkerReceiver[myid={context.my_id}]"
     old = context.before(V3_8)
-    place = _FLE if old else f"{_FLE}$Messenger$WorkerReceiver"
+    place = _ELECTION_LOGGER if old else f"{_ELECTION_LOGGER}$Messenger$WorkerReceiver"
     yield Line(
         thread, place, _old_vote_text(context, event) if old else _vote_text(event)
     )
@@ -129,15 +129,17 @@ def _old_vote_text(context: LogContext, event: events.NotificationReceived) -> s
     return f"{text}(n.peerEPoch), {event.my_state} (my state){config}"
 
 
-def notification_timed_out(
+def log_notification_timed_out(
     context: LogContext, event: events.NotificationTimedOut
 ) -> Lines:
     """Log the new notification timeout."""
     unit = "" if context.before(V3_8) else " ms"
-    yield Line(context.peer, _FLE, f"Notification time out: {event.next_ms}{unit}")
+    yield Line(
+        context.peer, _ELECTION_LOGGER, f"Notification time out: {event.next_ms}{unit}"
+    )
 
 
-def unreachable(context: LogContext, event: events.PeerUnreachable) -> Lines:
+def log_peer_unreachable(context: LogContext, event: events.PeerUnreachable) -> Lines:
     """Log that a peer's election port did not answer."""
     where = address(event.host, event.port)
     text = f"Cannot open channel to {event.sid} at election address {where}"
@@ -149,7 +151,9 @@ def unreachable(context: LogContext, event: events.PeerUnreachable) -> Lines:
     yield Line(thread, "QuorumCnxManager", text, "WARN", exception_for(event.why))
 
 
-def connection_yielded(context: LogContext, event: events.ConnectionYielded) -> Lines:
+def log_connection_yielded(
+    context: LogContext, event: events.ConnectionYielded
+) -> Lines:
     """Log that we drop a connection because the peer has the higher id."""
     pair = f"(myId:{context.my_id} --> sid:{event.sid})"
     if context.before(V3_5):
@@ -161,7 +165,7 @@ def connection_yielded(context: LogContext, event: events.ConnectionYielded) -> 
     )
 
 
-def peer_lost(context: LogContext, event: events.PeerLost) -> Lines:
+def log_peer_lost(context: LogContext, event: events.PeerLost) -> Lines:
     """Log that an election connection broke."""
     end = ", error = " if context.before(V3_8) else ""
     text = f"Connection broken for id {event.sid}, my id = {context.my_id}{end}"
@@ -170,7 +174,7 @@ def peer_lost(context: LogContext, event: events.PeerLost) -> Lines:
     yield Line(thread, place, text, "WARN", exception_for(event.why))
 
 
-def decided(context: LogContext, event: events.ElectionDecided) -> Lines:
+def log_election_decided(context: LogContext, event: events.ElectionDecided) -> Lines:
     """Remember the election's duration, which the new role logs later."""
     context.took_ms = event.took_ms
     context.leader = context.servers.get(event.leader, UNKNOWN)
@@ -178,14 +182,14 @@ def decided(context: LogContext, event: events.ElectionDecided) -> Lines:
 
 
 FORMATTERS: Mapping[type[Any], Callable[[LogContext, Any], Lines]] = {
-    events.NodeStarted: started,
-    events.ListenerOpened: listening,
-    events.StateChanged: state_changed,
-    events.ElectionStarted: election_started,
-    events.NotificationReceived: notification_received,
-    events.NotificationTimedOut: notification_timed_out,
-    events.PeerUnreachable: unreachable,
-    events.ConnectionYielded: connection_yielded,
-    events.PeerLost: peer_lost,
-    events.ElectionDecided: decided,
+    events.NodeStarted: log_node_started,
+    events.ListenerOpened: log_listener_opened,
+    events.StateChanged: log_state_changed,
+    events.ElectionStarted: log_election_started,
+    events.NotificationReceived: log_notification_received,
+    events.NotificationTimedOut: log_notification_timed_out,
+    events.PeerUnreachable: log_peer_unreachable,
+    events.ConnectionYielded: log_connection_yielded,
+    events.PeerLost: log_peer_lost,
+    events.ElectionDecided: log_election_decided,
 }

@@ -1,12 +1,12 @@
 """The exception line below a log message: why a connection failed or ended."""
 
-_REFUSED = "java.net.ConnectException: Connection refused"
+_REFUSED_EXCEPTION = "java.net.ConnectException: Connection refused"
 _EXCEPTIONS = {
     "closed": "java.io.EOFException",
     "silent": "java.net.SocketTimeoutException: Read timed out",
     "reset": "java.net.SocketException: Connection reset",
-    "refused": _REFUSED,
-    "Connection refused": _REFUSED,
+    "refused": _REFUSED_EXCEPTION,
+    "Connection refused": _REFUSED_EXCEPTION,
     "Connection timed out": "java.net.SocketTimeoutException: connect timed out",
     "replaced": "java.net.SocketException: Socket closed: a new connection replaces it",
     "unread": "java.io.IOException: the peer has stopped reading",

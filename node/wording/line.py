@@ -73,11 +73,14 @@ class LogContext:
         return "Observer" if self.state == "OBSERVING" else "Follower"
 
 
-def logger(release: Release, place: str) -> str:
+def logger_name(release: Release, java_class: str) -> str:
     """Return the logger name as this release's log layout prints it."""
     if release < V3_8:
-        return place
-    return _PACKAGE_BY_CLASS.get(place.partition("$")[0], _QUORUM_PACKAGE) + place
+        return java_class
+    return (
+        _PACKAGE_BY_CLASS.get(java_class.partition("$")[0], _QUORUM_PACKAGE)
+        + java_class
+    )
 
 
 def address(host: str, port: int) -> str:

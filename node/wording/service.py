@@ -10,11 +10,11 @@ from node.wording.line import UNKNOWN, V3_5, V3_8, V3_9, Line, LogContext
 from node.zxid import show
 
 _UNSAFE_CHARS = dict.fromkeys(map(ord, "\t\n\r"))  # they would forge a line
-_UNSIGNED_64 = 0xFFFFFFFFFFFFFFFF
-_UPGRADE = "This should only happen when you are upgrading your installation"
+_UINT64_MASK = 0xFFFFFFFFFFFFFFFF
+_UPGRADE_NOTE = "This should only happen when you are upgrading your installation"
 
 
-def recovered(context: LogContext, event: events.Recovered) -> Lines:
+def log_recovered(context: LogContext, event: events.Recovered) -> Lines:
     """Log the snapshot read by recovery, or warn about an empty data tree."""
     context.has_log_file = False
     if event.snapshot_zxid >= 0:
@@ -35,11 +35,14 @@ def recovered(context: LogContext, event: events.Recovered) -> Lines:
         "main", "FileTxnSnapLog", f"Snapshotting: 0x0 to {context.folder}/snapshot.0"
     )
     for name in ("currentEpoch", "acceptedEpoch"):
-        text = f"{name} not found! Creating with a reasonable default of 0. {_UPGRADE}"
+        text = (
+            f"{name} not found! Creating with a reasonable default of 0."
+            f" {_UPGRADE_NOTE}"
+        )
         yield Line("main", "QuorumPeer", text)
 
 
-def logged(context: LogContext, event: events.TxnsLogged) -> Lines:
+def log_txns_logged(context: LogContext, event: events.TxnsLogged) -> Lines:
     """Log the first transaction after joining a leader, and a log file's creation."""
     if context.is_first_proposal:
         context.is_first_proposal = False
@@ -51,7 +54,7 @@ def logged(context: LogContext, event: events.TxnsLogged) -> Lines:
         yield Line(f"SyncThread:{context.my_id}", "FileTxnLog", text)
 
 
-def snapshot_taken(context: LogContext, event: events.SnapshotTaken) -> Lines:
+def log_snapshot_taken(context: LogContext, event: events.SnapshotTaken) -> Lines:
     """Log the path of a newly written snapshot."""
     context.has_log_file = False  # the next transaction begins a file
     file = f"{context.folder}/snapshot.{event.zxid:x}"
@@ -62,28 +65,28 @@ def snapshot_taken(context: LogContext, event: events.SnapshotTaken) -> Lines:
         yield Line(context.peer, "ZooKeeperServer", text)
 
 
-def old_files_removed(context: LogContext, _event: events.OldFilesRemoved) -> Lines:
+def log_old_files_removed(context: LogContext, _event: events.OldFilesRemoved) -> Lines:
     """Log that autopurge has run."""
     del context
     for text in ("Purge task started.", "Purge task completed."):
         yield Line("PurgeTask", "DatadirCleanupManager$PurgeTask", text)
 
 
-def tree_differs(context: LogContext, event: events.TreeDiffers) -> Lines:
+def log_tree_differs(context: LogContext, event: events.TreeDiffers) -> Lines:
     """Log that a tree's digest is not the one that the leader predicted."""
     if context.before(V3_8):
         return  # older releases write no digests
-    thread, place = f"CommitProcessor:{context.my_id}", "DataTree"
+    thread, java_class = f"CommitProcessor:{context.my_id}", "DataTree"
     text = f"Message:Digests are not matching. Value is Zxid. Value:{event.zxid}"
-    yield Line(thread, place, text, "WARN")
+    yield Line(thread, java_class, text, "WARN")
     text = (
         f"First digest mismatch on txn: {UNKNOWN},{event.zxid},{UNKNOWN}, {UNKNOWN},"
         f" expected digest is 2,{event.expected}, actual digest is {event.actual}, "
     )
-    yield Line(thread, place, text, "ERROR")
+    yield Line(thread, java_class, text, "ERROR")
 
 
-def slow_sync(context: LogContext, event: events.SlowSync) -> Lines:
+def log_slow_sync(context: LogContext, event: events.SlowSync) -> Lines:
     """Log a warning about a slow fsync."""
     thread = f"SyncThread:{context.my_id}"
     size = "" if context.before(V3_5) else f"File size is {UNKNOWN} bytes. "
@@ -96,7 +99,9 @@ def slow_sync(context: LogContext, event: events.SlowSync) -> Lines:
     yield Line(thread, "FileTxnLog", text, "WARN")
 
 
-def quota_exceeded(context: LogContext, event: service_events.QuotaExceeded) -> Lines:
+def log_quota_exceeded(
+    context: LogContext, event: service_events.QuotaExceeded
+) -> Lines:
     """Log that a write exceeds a quota."""
     limit_kind = "hard" if event.hard else "soft"
     limit = "CountLimit" if event.what == "count" else "ByteLimit"
@@ -108,14 +113,16 @@ def quota_exceeded(context: LogContext, event: service_events.QuotaExceeded) -> 
     yield Line(thread, "ZooKeeperServer", text, "WARN")
 
 
-def read_only_started(context: LogContext, _: service_events.ReadOnlyStarted) -> Lines:
+def log_read_only_started(
+    context: LogContext, _: service_events.ReadOnlyStarted
+) -> Lines:
     """Log that reads are answered without a leader."""
     yield Line(context.peer, "ReadOnlyZooKeeperServer", "Read-only server started")
 
 
-def session_opened(context: LogContext, event: events.SessionOpened) -> Lines:
+def log_session_opened(context: LogContext, event: events.SessionOpened) -> Lines:
     """Log that a client has connected."""
-    session = _session(event.session)
+    session = _session_hex(event.session)
     if context.before(V3_5):
         thread = "NIOServerCxn.Factory"
         action = (
@@ -128,14 +135,14 @@ def session_opened(context: LogContext, event: events.SessionOpened) -> Lines:
         yield Line(f"CommitProcessor:{context.my_id}", "ZooKeeperServer", text)
     elif not event.reattached and context.state != "LOOKING":
         verb = "Adding" if context.before(V3_8) else "Committing"
-        place = "LeaderSessionTracker"
+        java_class = "LeaderSessionTracker"
         if context.state != "LEADING":
-            place = "LearnerSessionTracker"
+            java_class = "LearnerSessionTracker"
         text = f"{verb} global session {session}"
-        yield Line(f"CommitProcessor:{context.my_id}", place, text)
+        yield Line(f"CommitProcessor:{context.my_id}", java_class, text)
 
 
-def session_refused(_context: LogContext, event: events.SessionRefused) -> Lines:
+def log_session_refused(_context: LogContext, event: events.SessionRefused) -> Lines:
     """Log why a client's session request was rejected."""
     where = f"/{event.client}"
     thread = f"NIOWorkerThread-{UNKNOWN}"
@@ -154,22 +161,24 @@ def session_refused(_context: LogContext, event: events.SessionRefused) -> Lines
             )
             yield Line(thread, "ZooKeeperServer", text)
         case "expired":
-            session = _session(event.session)
+            session = _session_hex(event.session)
             text = f"Invalid session {session} for client {where}, probably expired"
             yield Line(thread, "ZooKeeperServer", text)
         case _:
             pass
 
 
-def client_logged_in(context: LogContext, event: login_events.ClientLoggedIn) -> Lines:
+def log_client_logged_in(
+    context: LogContext, event: login_events.ClientLoggedIn
+) -> Lines:
     """Log a client's successful SASL login."""
     text = f"adding SASL authorization for authorizationID: {event.user}"
     if not context.before(V3_8):
-        text = f"Session {_session(event.session)}: {text}"
+        text = f"Session {_session_hex(event.session)}: {text}"
     yield Line(f"NIOWorkerThread-{UNKNOWN}", "ZooKeeperServer", text)
 
 
-def client_login_refused(
+def log_client_login_refused(
     _context: LogContext, event: login_events.ClientLoginRefused
 ) -> Lines:
     """Log a client's failed or missing login."""
@@ -188,10 +197,10 @@ def client_login_refused(
         yield Line(thread, "ZooKeeperServer", text, "WARN")
 
 
-def audited(context: LogContext, event: login_events.Audited) -> Lines:
+def log_audit(context: LogContext, event: login_events.Audited) -> Lines:
     """Write a line of the audit log."""
     pairs = event._asdict()
-    pairs["session"] = _session(event.session) if event.session else ""
+    pairs["session"] = _session_hex(event.session) if event.session else ""
     pairs["user"] = pairs.pop("users")
     order = "session user ip operation znode znode_type acl result".split()
     text = "\t".join(
@@ -201,9 +210,9 @@ def audited(context: LogContext, event: login_events.Audited) -> Lines:
     yield Line(f"CommitProcessor:{context.my_id}", "Slf4jAuditLogger", text, level)
 
 
-def session_expired(context: LogContext, event: events.SessionExpired) -> Lines:
+def log_session_expired(context: LogContext, event: events.SessionExpired) -> Lines:
     """Log that a session has expired."""
-    session = _session(event.session)
+    session = _session_hex(event.session)
     text = f"Expiring session {session}, timeout of {event.timeout_ms}ms exceeded"
     yield Line("SessionTracker", "ZooKeeperServer", text)
     if not context.before(V3_5):
@@ -211,17 +220,20 @@ def session_expired(context: LogContext, event: events.SessionExpired) -> Lines:
         yield Line("SessionTracker", "QuorumZooKeeperServer", text)
 
 
-def session_closed(context: LogContext, event: events.SessionClosed) -> Lines:
+def log_session_closed(context: LogContext, event: events.SessionClosed) -> Lines:
     """Log that a session ended; only 3.4 logs this."""
     if context.before(V3_5):
-        text = f"Processed session termination for sessionid: {_session(event.session)}"
+        text = (
+            "Processed session termination for sessionid:"
+            f" {_session_hex(event.session)}"
+        )
         thread = f"ProcessThread(sid:{context.my_id} cport:-1):"
         yield Line(thread, "PrepRequestProcessor", text)
 
 
-def client_lost(context: LogContext, event: events.ClientLost) -> Lines:
+def log_client_lost(context: LogContext, event: events.ClientLost) -> Lines:
     """Log that a client's connection broke, or why the server closed it."""
-    session = _session(event.session)
+    session = _session_hex(event.session)
     thread = f"NIOWorkerThread-{UNKNOWN}"
     if event.why == "too-large":
         trace = (
@@ -249,7 +261,7 @@ def client_lost(context: LogContext, event: events.ClientLost) -> Lines:
     )
 
 
-def tls_refused(context: LogContext, event: events.TlsRefused) -> Lines:
+def log_tls_refused(context: LogContext, event: events.TlsRefused) -> Lines:
     """Log a failed TLS handshake; for clients, with Netty's wording."""
     if event.port_of.endswith("client"):
         text = "Unsuccessful handshake with session 0x0"
@@ -267,14 +279,14 @@ def tls_refused(context: LogContext, event: events.TlsRefused) -> Lines:
     yield Line(thread, "UnifiedServerSocket", text, "WARN")
 
 
-def peer_logged_in(context: LogContext, event: login_events.PeerLoggedIn) -> Lines:
+def log_peer_logged_in(context: LogContext, event: login_events.PeerLoggedIn) -> Lines:
     """Log a peer server's successful SASL login."""
     text = "Successfully completed the authentication using SASL."
     text += f" learner addr: /{event.address}"
     yield Line(context.peer, "SaslQuorumAuthServer", text)
 
 
-def peer_login_refused(
+def log_peer_login_refused(
     context: LogContext, event: login_events.PeerLoginRefused
 ) -> Lines:
     """Log that a server failed to log in."""
@@ -283,7 +295,7 @@ def peer_login_refused(
     yield Line(context.peer, "SaslQuorumAuthServer", text, "ERROR", trace)
 
 
-def connections_shed(
+def log_connections_shed(
     context: LogContext, event: service_events.ConnectionsShed
 ) -> Lines:
     """Log how many clients were disconnected."""
@@ -292,7 +304,7 @@ def connections_shed(
     yield Line(context.peer, "ServerCnxnFactory", text)
 
 
-def admin_unavailable(context: LogContext, event: events.AdminUnavailable) -> Lines:
+def log_admin_unavailable(context: LogContext, event: events.AdminUnavailable) -> Lines:
     """Log that there is no AdminServer, and why."""
     if not context.before(V3_5):
         trace = (
@@ -304,7 +316,7 @@ def admin_unavailable(context: LogContext, event: events.AdminUnavailable) -> Li
         yield Line("main", "QuorumPeer", text, "WARN", trace)
 
 
-def descriptors_exhausted(
+def log_descriptors_exhausted(
     _context: LogContext, event: service_events.DescriptorsExhausted
 ) -> Lines:
     """Log that connections are refused for lack of file descriptors."""
@@ -315,7 +327,7 @@ def descriptors_exhausted(
     yield Line("NIOServerCxnFactory.AcceptThread", "NIOServerCnxnFactory", text, "WARN")
 
 
-def stopped(context: LogContext, event: events.NodeStopped) -> Lines:
+def log_node_stopped(context: LogContext, event: events.NodeStopped) -> Lines:
     """Log a stop caused by a disk failure; ZooKeeper logs nothing on SIGTERM."""
     if event.why.startswith("disk"):
         thread = f"SyncThread:{context.my_id}"
@@ -324,32 +336,32 @@ def stopped(context: LogContext, event: events.NodeStopped) -> Lines:
         yield Line(thread, "ZooKeeperCriticalThread", text, "ERROR", trace)
 
 
-def _session(session: int) -> str:
-    return f"0x{session & _UNSIGNED_64:x}"
+def _session_hex(session: int) -> str:
+    return f"0x{session & _UINT64_MASK:x}"
 
 
 FORMATTERS: Mapping[type[Any], Callable[[LogContext, Any], Lines]] = {
-    events.Recovered: recovered,
-    events.TxnsLogged: logged,
-    events.SnapshotTaken: snapshot_taken,
-    events.OldFilesRemoved: old_files_removed,
-    events.SlowSync: slow_sync,
-    events.TreeDiffers: tree_differs,
-    service_events.ReadOnlyStarted: read_only_started,
-    service_events.QuotaExceeded: quota_exceeded,
-    events.SessionOpened: session_opened,
-    events.SessionRefused: session_refused,
-    events.SessionExpired: session_expired,
-    login_events.Audited: audited,
-    login_events.ClientLoggedIn: client_logged_in,
-    login_events.ClientLoginRefused: client_login_refused,
-    service_events.ConnectionsShed: connections_shed,
-    service_events.DescriptorsExhausted: descriptors_exhausted,
-    events.SessionClosed: session_closed,
-    events.ClientLost: client_lost,
-    events.AdminUnavailable: admin_unavailable,
-    events.TlsRefused: tls_refused,
-    login_events.PeerLoggedIn: peer_logged_in,
-    login_events.PeerLoginRefused: peer_login_refused,
-    events.NodeStopped: stopped,
+    events.Recovered: log_recovered,
+    events.TxnsLogged: log_txns_logged,
+    events.SnapshotTaken: log_snapshot_taken,
+    events.OldFilesRemoved: log_old_files_removed,
+    events.SlowSync: log_slow_sync,
+    events.TreeDiffers: log_tree_differs,
+    service_events.ReadOnlyStarted: log_read_only_started,
+    service_events.QuotaExceeded: log_quota_exceeded,
+    events.SessionOpened: log_session_opened,
+    events.SessionRefused: log_session_refused,
+    events.SessionExpired: log_session_expired,
+    login_events.Audited: log_audit,
+    login_events.ClientLoggedIn: log_client_logged_in,
+    login_events.ClientLoginRefused: log_client_login_refused,
+    service_events.ConnectionsShed: log_connections_shed,
+    service_events.DescriptorsExhausted: log_descriptors_exhausted,
+    events.SessionClosed: log_session_closed,
+    events.ClientLost: log_client_lost,
+    events.AdminUnavailable: log_admin_unavailable,
+    events.TlsRefused: log_tls_refused,
+    login_events.PeerLoggedIn: log_peer_logged_in,
+    login_events.PeerLoginRefused: log_peer_login_refused,
+    events.NodeStopped: log_node_stopped,
 }

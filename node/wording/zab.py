@@ -10,7 +10,7 @@ from node.wording.line import UNKNOWN, V3_5, V3_8, V3_9, Line, LogContext, addre
 from node.zxid import make_zxid, show
 
 
-def phase(context: LogContext, event: events.PhaseChanged) -> Lines:
+def log_phase_changed(context: LogContext, event: events.PhaseChanged) -> Lines:
     """Log that the server takes up its role, or which phase it has reached."""
     if event.phase == "discovery":
         yield from _role_start_lines(context, event.state)
@@ -35,7 +35,7 @@ def _role_start_lines(context: LogContext, state: str) -> Lines:
         yield Line(context.peer, role, text)
 
 
-def dialed(context: LogContext, event: events.LeaderDialed) -> Lines:
+def log_leader_dialed(context: LogContext, event: events.LeaderDialed) -> Lines:
     """Log a successful connection to the leader's quorum port."""
     context.leader = address(event.host, event.port)
     if context.state == "OBSERVING":
@@ -48,7 +48,9 @@ def dialed(context: LogContext, event: events.LeaderDialed) -> Lines:
         yield Line(thread, "Learner$LeaderConnector", text)
 
 
-def leader_unreachable(context: LogContext, event: events.LeaderUnreachable) -> Lines:
+def log_leader_unreachable(
+    context: LogContext, event: events.LeaderUnreachable
+) -> Lines:
     """Log a failed attempt to connect to the leader."""
     where = address(event.host, event.port)
     first = event.tries <= 1 and context.limit_ms
@@ -61,19 +63,19 @@ def leader_unreachable(context: LogContext, event: events.LeaderUnreachable) -> 
     yield Line(thread, place, text, "WARN", exception_for(event.why or "refused"))
 
 
-def learner_joined(context: LogContext, event: events.LearnerJoined) -> Lines:
+def log_learner_joined(context: LogContext, event: events.LearnerJoined) -> Lines:
     """Log which learner has connected."""
     role = "observer" if event.observer else "participant"
     known = context.servers.get(event.sid, f"{UNKNOWN}:{role}")
     if context.before(V3_5):
         known = f"org.apache.zookeeper.server.quorum.QuorumPeer$QuorumServer@{UNKNOWN}"
     text = f"Follower sid: {event.sid} : info : {known}"
-    yield Line(_handler(event.sid), "LearnerHandler", text)
+    yield Line(_handler_thread_name(event.sid), "LearnerHandler", text)
 
 
-def sync_planned(context: LogContext, event: events.SyncPlanned) -> Lines:
+def log_sync_planned(context: LogContext, event: events.SyncPlanned) -> Lines:
     """Log where the learner's log ends, and how it will be synchronized."""
-    thread = _handler(event.sid)
+    thread = _handler_thread_name(event.sid)
     place = "LearnerHandler"
     sid = event.sid
     last = show(event.max_committed)
@@ -109,7 +111,7 @@ def _sync_message(context: LogContext, event: events.SyncPlanned) -> str:
     return f"Sending {event.mode} zxid={zxid} {target}"
 
 
-def sync_received(context: LogContext, event: events.SyncReceived) -> Lines:
+def log_sync_received(context: LogContext, event: events.SyncReceived) -> Lines:
     """Log the sync mode (DIFF, TRUNC or SNAP) that the learner received."""
     if not context.before(V3_8):
         text = f"{context.state.lower()} - synchronization - {event.mode.lower()}"
@@ -129,7 +131,7 @@ def sync_received(context: LogContext, event: events.SyncReceived) -> Lines:
     yield Line(context.peer, "Learner", text, level)
 
 
-def new_leader(context: LogContext, _event: events.NewLeaderReceived) -> Lines:
+def log_new_leader(context: LogContext, _event: events.NewLeaderReceived) -> Lines:
     """Log that the learner has received NEWLEADER."""
     if context.before(V3_5):
         return
@@ -139,20 +141,22 @@ def new_leader(context: LogContext, _event: events.NewLeaderReceived) -> Lines:
         yield Line(context.peer, "QuorumPeer", text)
 
 
-def epoch_saved(context: LogContext, event: events.EpochSaved) -> Lines:
+def log_epoch_saved(context: LogContext, event: events.EpochSaved) -> Lines:
     """Log that the new epoch has been saved to disk."""
     if context.state != "LEADING" and not context.before(V3_9):
         yield Line(context.peer, "Learner", f"Set the current epoch to {event.epoch}")
 
 
-def up_to_date(context: LogContext, _event: events.UpToDate) -> Lines:
+def log_up_to_date(context: LogContext, _event: events.UpToDate) -> Lines:
     """Log that the learner has received UPTODATE and may serve clients."""
     context.synced = True
     if not context.before(V3_5):
         yield Line(context.peer, "Learner", "Learner received UPTODATE message")
 
 
-def established(context: LogContext, event: events.LeaderEstablished) -> Lines:
+def log_leader_established(
+    context: LogContext, event: events.LeaderEstablished
+) -> Lines:
     """Log the leader's quorum of followers, and the epoch's first zxid."""
     members = ", ".join(map(str, event.sids))
     sids = f"[[{members}]]"
@@ -165,7 +169,7 @@ def established(context: LogContext, event: events.LeaderEstablished) -> Lines:
     yield Line(context.peer, "Leader", text)
 
 
-def leader_lost(context: LogContext, event: events.LeaderLost) -> Lines:
+def log_leader_lost(context: LogContext, event: events.LeaderLost) -> Lines:
     """Log that the learner lost its connection to the leader."""
     verb = "observing" if context.state == "OBSERVING" else "following"
     text = f"Exception when {verb} the leader"
@@ -182,9 +186,9 @@ def leader_lost(context: LogContext, event: events.LeaderLost) -> Lines:
     yield Line(context.peer, context.role, f"shutdown {context.role}")
 
 
-def learner_lost(context: LogContext, event: events.LearnerLost) -> Lines:
+def log_learner_lost(context: LogContext, event: events.LearnerLost) -> Lines:
     """Log that the leader lost its connection to a learner."""
-    thread, place = _handler(event.sid), "LearnerHandler"
+    thread, place = _handler_thread_name(event.sid), "LearnerHandler"
     text = "Unexpected exception in LearnerHandler: "
     if context.before(V3_8):
         text = "Unexpected exception causing shutdown while sock still open"
@@ -193,7 +197,7 @@ def learner_lost(context: LogContext, event: events.LearnerLost) -> Lines:
     yield Line(thread, place, f"******* GOODBYE {who}/{UNKNOWN} ********", "WARN")
 
 
-def peer_refused(context: LogContext, event: events.PeerRefused) -> Lines:
+def log_peer_refused(context: LogContext, event: events.PeerRefused) -> Lines:
     """Log why a connection was closed before it had joined as a server."""
     trace = exception_for(event.why)
     if event.port_of == "election":
@@ -201,12 +205,12 @@ def peer_refused(context: LogContext, event: events.PeerRefused) -> Lines:
         text += " closing server connection"
         yield Line(context.peer, "QuorumCnxManager", text, "ERROR", trace)
         return
-    thread = _handler(event.sid) if event.sid >= 0 else "LearnerHandler"
+    thread = _handler_thread_name(event.sid) if event.sid >= 0 else "LearnerHandler"
     text = "Unexpected exception in LearnerHandler: "
     yield Line(thread, "LearnerHandler", text, "ERROR", trace)
 
 
-_REASONS: Mapping[str, str] = {
+_STEP_DOWN_MESSAGES: Mapping[str, str] = {
     "no-quorum": "Not sufficient followers synced, only synced with sids: {}",
     "no-epoch-quorum": "Timeout while waiting for epoch from quorum",
     "no-epoch-acks": "Timeout while waiting for epoch to be acked by quorum",
@@ -222,10 +226,10 @@ _REASONS: Mapping[str, str] = {
 }
 
 
-def leadership_lost(context: LogContext, event: events.LeadershipLost) -> Lines:
+def log_leadership_lost(context: LogContext, event: events.LeadershipLost) -> Lines:
     """Log why the leader steps down."""
     members = ", ".join(map(str, event.synced))
-    reason = _REASONS.get(event.why, event.why).format(f"[ [{members}] ]")
+    reason = _STEP_DOWN_MESSAGES.get(event.why, event.why).format(f"[ [{members}] ]")
     yield Line(context.peer, "Leader", "Shutting down")
     if context.before(V3_8):
         trace = f"java.lang.Exception: shutdown Leader! reason: {reason}"
@@ -234,12 +238,12 @@ def leadership_lost(context: LogContext, event: events.LeadershipLost) -> Lines:
     yield Line(context.peer, "Leader", f"Shutdown called. For the reason {reason}")
 
 
-def _handler(sid: int) -> str:
+def _handler_thread_name(sid: int) -> str:
     """Return a learner handler's thread name, using the sid where Java has a port."""
     return f"LearnerHandler-{sid}"
 
 
-def port_unavailable(context: LogContext, event: events.PortUnavailable) -> Lines:
+def log_port_unavailable(context: LogContext, event: events.PortUnavailable) -> Lines:
     """Log a failure to bind the quorum, election or client port."""
     trace = f"java.net.BindException: {event.why}"
     if event.port_of == "client":
@@ -261,7 +265,7 @@ def port_unavailable(context: LogContext, event: events.PortUnavailable) -> Line
     yield Line(context.peer, "QuorumPeer", "Unexpected exception", "WARN", trace)
 
 
-def config_unwritten(context: LogContext, event: events.ConfigUnwritten) -> Lines:
+def log_config_unwritten(context: LogContext, event: events.ConfigUnwritten) -> Lines:
     """Log that the membership could not be written to a file."""
     trace = f"java.io.IOException: {event.path}: {event.why}"
     text = "Error writing next dynamic config file to disk"
@@ -269,20 +273,20 @@ def config_unwritten(context: LogContext, event: events.ConfigUnwritten) -> Line
 
 
 FORMATTERS: Mapping[type[Any], Callable[[LogContext, Any], Lines]] = {
-    events.PhaseChanged: phase,
-    events.LeaderDialed: dialed,
-    events.LeaderUnreachable: leader_unreachable,
-    events.LearnerJoined: learner_joined,
-    events.SyncPlanned: sync_planned,
-    events.SyncReceived: sync_received,
-    events.NewLeaderReceived: new_leader,
-    events.EpochSaved: epoch_saved,
-    events.UpToDate: up_to_date,
-    events.LeaderEstablished: established,
-    events.LeaderLost: leader_lost,
-    events.LearnerLost: learner_lost,
-    events.PeerRefused: peer_refused,
-    events.LeadershipLost: leadership_lost,
-    events.PortUnavailable: port_unavailable,
-    events.ConfigUnwritten: config_unwritten,
+    events.PhaseChanged: log_phase_changed,
+    events.LeaderDialed: log_leader_dialed,
+    events.LeaderUnreachable: log_leader_unreachable,
+    events.LearnerJoined: log_learner_joined,
+    events.SyncPlanned: log_sync_planned,
+    events.SyncReceived: log_sync_received,
+    events.NewLeaderReceived: log_new_leader,
+    events.EpochSaved: log_epoch_saved,
+    events.UpToDate: log_up_to_date,
+    events.LeaderEstablished: log_leader_established,
+    events.LeaderLost: log_leader_lost,
+    events.LearnerLost: log_learner_lost,
+    events.PeerRefused: log_peer_refused,
+    events.LeadershipLost: log_leadership_lost,
+    events.PortUnavailable: log_port_unavailable,
+    events.ConfigUnwritten: log_config_unwritten,
 }

@@ -10,7 +10,7 @@ from node.clients.handshake import Handshaker
 from node.clients.outstanding import OutstandingChanges
 from node.clients.service import Service
 from node.tree import apply as application
-from node.tree.apply import Applied, Trigger
+from node.tree.apply import Trigger, TxnResult
 from node.tree.watches import CHILD, DATA, Watches
 from node.tree.znodes import Tree, parent_of
 from node.wire.client import ConnectRequest, EventType, Op
@@ -18,19 +18,19 @@ from simulator.bugs.bug import Bugs
 
 BUGS = Bugs()
 # The correct code, which the bugs call.
-_disconnect = Service.disconnect
-_request = Service._request
-_open_session = Handshaker._open_session
-_notify = FinalProcessor._notify
-_deliver = FinalProcessor.deliver
-_remove = OutstandingChanges.remove
-_delete_node = application._delete_node
+_original_disconnect = Service.disconnect
+_original_request = Service._request
+_original_open_session = Handshaker._open_session
+_original_fire_watches = FinalProcessor._fire_watches
+_original_deliver = FinalProcessor.deliver
+_original_remove = OutstandingChanges.remove
+_original_delete_node = application._delete_node
 
 
 @BUGS.add("follower-expires", "ZOOKEEPER-5010", Service, "disconnect")
 def _follower_expires(self: Service, conn: Connection) -> None:
     """Bug: a server removes ephemerals by itself when a connection ends."""
-    _disconnect(self, conn)
+    _original_disconnect(self, conn)
     for path in tuple(self.tree.ephemerals.get(conn.session, ())):
         self.tree.remove(path)
 
@@ -40,7 +40,7 @@ def _accepts_client_ahead(
     self: Handshaker, conn: Connection, request: ConnectRequest, now_ms: int
 ) -> None:
     """Bug: a server accepts a client that has seen a newer zxid than its own."""
-    _open_session(self, conn, request._replace(last_zxid_seen=0), now_ms)
+    _original_open_session(self, conn, request._replace(last_zxid_seen=0), now_ms)
 
 
 @BUGS.add("read-overtakes-write", "classic", Service, "_request")
@@ -49,34 +49,34 @@ def _read_overtakes_write(self: Service, conn: Connection, request: Pending) -> 
     if self.state.reads.supports(request.op):
         self.state.answer(conn, request, request.at_ms)
     else:
-        _request(self, conn, request)
+        _original_request(self, conn, request)
 
 
 @BUGS.add("sync-at-once", "ZOOKEEPER-2136", Service, "_request")
 def _sync_skips_leader(self: Service, conn: Connection, request: Pending) -> None:
     """Bug: a server answers a sync without the leader, however far it lags."""
     if request.op != Op.SYNC:
-        _request(self, conn, request)
+        _original_request(self, conn, request)
         return
     conn.pending.append(request)
     self.state.outstanding += 1
     conn.syncs_done += 1
-    self._final_processor._drain(conn, request.at_ms)
+    self._final_processor._answer_queued_reads(conn, request.at_ms)
 
 
 @BUGS.add("event-after-answer", "classic", FinalProcessor, "deliver")
 def _event_after_answer(
     self: FinalProcessor, entries: Iterable[bytes], now_ms: int
-) -> list[Applied]:
+) -> list[TxnResult]:
     """Bug: the reply to a write is sent before the watch event that it triggers."""
-    results = _deliver(self, entries, now_ms)
+    results = _original_deliver(self, entries, now_ms)
     for applied in results:
-        _notify(self, applied)
+        _original_fire_watches(self, applied)
     return results
 
 
-@BUGS.also(FinalProcessor, "_notify")
-def _skip_notify(_self: FinalProcessor, _applied: Applied) -> None:
+@BUGS.also(FinalProcessor, "_fire_watches")
+def _skip_notify(_self: FinalProcessor, _applied: TxnResult) -> None:
     """Send no watch event yet."""
 
 
@@ -96,13 +96,13 @@ def _watch_lost_in_move(_list_index: int, _node: object, _since_zxid: int) -> in
 @BUGS.add("refused-multi-stays", "ZOOKEEPER-1624", OutstandingChanges, "undo")
 def _multi_not_rolled_back(self: OutstandingChanges) -> None:
     """Bug: a failed multi is not rolled back, so later requests see part of it."""
-    self._undo = []
+    self._undo_log = []
 
 
 @BUGS.add("sequence-number-again", "classic", OutstandingChanges, "remove")
 def _sequence_number_repeats(self: OutstandingChanges, path: str, zxid: int) -> None:
     """Bug: a delete decrements the parent's counter, so a sequence number repeats."""
-    _remove(self, path, zxid)
+    _original_remove(self, path, zxid)
     self.edit(parent_of(path), zxid).cversion -= 1
 
 
@@ -118,4 +118,4 @@ def _ephemerals_never_deleted(tree: Tree, path: str, zxid: int) -> tuple[Trigger
     node = tree.nodes.get(path)
     if node is not None and node.owner and node.owner not in tree.sessions:
         return ()
-    return _delete_node(tree, path, zxid)
+    return _original_delete_node(tree, path, zxid)

@@ -44,7 +44,7 @@ class Coverage(Counter[str]):
             phase = "NEWLEADER acked" if acked else role.phase.value
             self[f"{who} in {phase} <- {kind}"] += 1
 
-    def planned(self, peer: Peer, event: SyncPlanned) -> None:
+    def count_sync_plan(self, peer: Peer, event: SyncPlanned) -> None:
         """Count the way in which a leader chose to synchronize a learner."""
         pending = isinstance(peer.role, Leader) and peer.role.agreement.outstanding
         plan = f"sync {event.mode} {event.because}"

@@ -58,11 +58,11 @@ class AgreedHistory:
         self.agreed.append(txn)
         header = self.model.apply(entry)
         for path in self.model.changed:
-            self._remember(path, zxid)
+            self._record_change(path, zxid)
         self.fingerprints.append(self.model.fingerprint)
         return header
 
-    def _remember(self, path: str, zxid: int) -> None:
+    def _record_change(self, path: str, zxid: int) -> None:
         node = self.model.nodes.get(path)
         current = None
         if node is not None:

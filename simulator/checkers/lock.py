@@ -13,7 +13,7 @@ class Lock:
         self.holders: set[int] = set()  # the sessions that believe they hold it
         self.acquisitions = 0
 
-    def acquired(self, session: int) -> None:
+    def on_acquired(self, session: int) -> None:
         """Record that a session holds the lock; check that no other one does."""
         self.acquisitions += 1
         self.holders = {*self.holders, session} & self.model.sessions.keys()
@@ -21,11 +21,11 @@ class Lock:
             names = " and ".join(f"{holder:#x}" for holder in sorted(self.holders))
             raise Violation(f"Lock: the live sessions {names} both hold it")
 
-    def released(self, session: int) -> None:
+    def on_released(self, session: int) -> None:
         """Record that a client has released the lock."""
         self.holders.discard(session)
 
-    def queued(self, session: int, nodes: list[str]) -> None:
+    def check_queue(self, session: int, nodes: list[str]) -> None:
         """Check that a contender has at most one znode in the lock's queue."""
         if len(nodes) > 1:
             raise Violation(f"Lock: {session:#x} waits behind its own node {nodes[0]}")

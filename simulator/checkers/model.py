@@ -10,7 +10,7 @@ import re
 from operator import attrgetter
 from typing import NamedTuple
 
-from node.tree.znodes import CONFIG_PATH, CONTAINER_OWNER, TTL_MARK, Tree
+from node.tree.znodes import CONFIG_PATH, CONTAINER_OWNER, TTL_OWNER_BASE, Tree
 from node.wire.client import Err, Op
 from node.wire.jute import read
 from node.wire.txn import (
@@ -47,7 +47,7 @@ class Node(NamedTuple):
     mtime: int
 
 
-_FIELDS = attrgetter(*Node._fields)
+_get_node_fields = attrgetter(*Node._fields)
 _SYSTEM_NODE = Node(b"", 0, 0, 0, 0, 0, 0, 0, 0)
 
 
@@ -63,7 +63,7 @@ class Model:
         self.local_sessions = False  # whether a session may write before it begins
         self.fingerprint = 0
         self.changed: list[str] = []  # the paths that the last transaction changed
-        self.cleaned = 0  # containers and TTL nodes that a leader deleted
+        self.cleaned_count = 0  # containers and TTL nodes that a leader deleted
         for path in ("/", "/zookeeper", "/zookeeper/quota"):
             self._put(path, _SYSTEM_NODE)
 
@@ -155,8 +155,8 @@ class Model:
                 container = read(CreateContainerTxn, record, 0)[0]
                 self._create(header, container, CONTAINER_OWNER)
             case Op.CREATE_TTL:
-                expiring = read(CreateTTLTxn, record, 0)[0]
-                self._create(header, expiring, TTL_MARK + expiring.ttl_ms)
+                ttl_txn = read(CreateTTLTxn, record, 0)[0]
+                self._create(header, ttl_txn, TTL_OWNER_BASE + ttl_txn.ttl_ms)
             case Op.DELETE:
                 self._delete(header, read(DeleteTxn, record, 0)[0].path)
             case Op.SET_DATA:
@@ -209,14 +209,14 @@ class Model:
         if node.owner == CONTAINER_OWNER:
             expired = node.cversion > 0
         else:
-            expired = node.owner < 0 and age_ms > node.owner - TTL_MARK
+            expired = node.owner < 0 and age_ms > node.owner - TTL_OWNER_BASE
         if not expired or self.children_of(path):
             raise Violation(
                 f"Cleaner: {header.zxid:#x} deletes {path}, {age_ms} ms old, with"
                 f" {len(self.children_of(path))} children: {_describe(node)}"
             )
         self._remove(header, path)
-        self.cleaned += 1
+        self.cleaned_count += 1
 
     def _remove(self, header: TxnHeader, path: str) -> None:
         parent_path = parent_of(path)
@@ -239,11 +239,11 @@ class Model:
         return node
 
     def _check_version(
-        self, header: TxnHeader, path: str, claimed: int, expected: int
+        self, header: TxnHeader, path: str, actual: int, expected: int
     ) -> None:
-        if claimed != expected:
+        if actual != expected:
             raise Violation(
-                f"{header.zxid:#x} brings {path} to {claimed}, {expected} is due"
+                f"{header.zxid:#x} brings {path} to {actual}, {expected} is due"
             )
 
     def _put(self, path: str, node: Node | None) -> None:
@@ -261,15 +261,15 @@ def fingerprint(tree: Tree) -> int:
     digest = 0
     for path, node in tree.nodes.items():
         if path not in ("", CONFIG_PATH):
-            digest ^= hash((path, _FIELDS(node)))
+            digest ^= hash((path, _get_node_fields(node)))
         if node.owner > 0:
             digest ^= hash((node.owner, path))  # it must also be in `ephemerals`
         elif node.owner:
-            digest ^= hash((True, path))  # it must also be in `cleanable`
+            digest ^= hash((True, path))  # it must also be in `cleanable_paths`
     for owner, paths in tree.ephemerals.items():
         for path in paths:
             digest ^= hash((owner, path))
-    for path in tree.cleanable:
+    for path in tree.cleanable_paths:
         digest ^= hash((True, path))
     for session in tree.sessions.items():
         digest ^= hash(session)
@@ -281,7 +281,7 @@ def difference(tree: Tree, model: Model) -> str:
     differences = []
     for path in sorted((tree.nodes.keys() - {"", CONFIG_PATH}) | model.nodes.keys()):
         node = tree.nodes.get(path)
-        actual = Node(*_FIELDS(node)) if node is not None else None
+        actual = Node(*_get_node_fields(node)) if node is not None else None
         if actual != model.nodes.get(path):
             differences.append(
                 f"{path}: {_describe(actual)} or {_describe(model.nodes.get(path))}"

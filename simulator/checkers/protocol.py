@@ -13,7 +13,7 @@ from typing import Protocol
 
 from node.broadcast.leader import Leader
 from node.broadcast.learner_handler import Stage
-from node.clients.clock import LATE_MS
+from node.clients.clock import TIMER_SLACK_MS
 from node.events import (
     ConfigActivated,
     ElectionDecided,
@@ -36,12 +36,12 @@ from simulator.checkers.history import AgreedHistory
 from simulator.checkers.lock import Lock
 from simulator.checkers.model import difference, fingerprint
 from simulator.checkers.sessions import SessionChecker
-from simulator.checkers.spec import Spec, VoterGroups
+from simulator.checkers.spec import SpecChecker, VoterGroups
 from simulator.checkers.violation import Violation
 from simulator.checkers.writes import WriteChecker
 from simulator.disk import SimDisk
 
-COMPARE_EVERY = 16  # deliveries between two comparisons of whole trees
+TREE_COMPARE_INTERVAL = 16  # deliveries between two comparisons of whole trees
 # Refusals that are legitimate even when the peer obeys the protocol.
 REFUSALS = ("is less than accepted epoch", "Follower is ahead of the leader")
 
@@ -83,7 +83,7 @@ class Checker:
         self.writes = WriteChecker()
         self.lock = Lock(self.agreed_history.model)
         self.coverage = Coverage()
-        self.spec = Spec(voters, groups)
+        self.spec = SpecChecker(voters, groups)
         self.proposed: dict[int, bytes] = {}
         self.leaders: dict[int, int] = {}  # epoch -> the sid of its leader
         self.epoch_starts: dict[int, int] = {}  # epoch -> its leader's last zxid
@@ -110,7 +110,7 @@ class Checker:
             case ServingClients(state, epoch):
                 leading = state == "LEADING"
                 now_ms = self._note_running(host)
-                self.sessions.serves(host.sid, leading=leading, now_ms=now_ms)
+                self.sessions.on_start_serving(host.sid, leading=leading, now_ms=now_ms)
                 if leading:
                     self._check_new_leader(host, epoch)
             case SessionExpired(session):
@@ -118,7 +118,7 @@ class Checker:
             case NewLeaderReceived(epoch):
                 self._check_epoch_unsaved(host, epoch)
             case SyncPlanned() as event:
-                self.coverage.planned(host.server.peer, event)
+                self.coverage.count_sync_plan(host.server.peer, event)
             case LeaderLost(_, why) | LearnerLost(_, _, why):
                 if why.startswith("protocol") and not any(r in why for r in REFUSALS):
                     raise Violation(f"Conduct: n{host.sid} refuses a packet: {why}")
@@ -131,7 +131,7 @@ class Checker:
         A gap of over half a tick between steps counts as a stall, except in step mode.
         """
         server = host.server
-        gap_max_ms: float = server.config.tick_ms // 2 + LATE_MS
+        gap_max_ms: float = server.config.tick_ms // 2 + TIMER_SLACK_MS
         if getattr(server.env, "in_step_mode", False):
             gap_max_ms = inf
         now_ms = host.now_ms()
@@ -142,11 +142,11 @@ class Checker:
         """A learner must not save the new epoch before it has that history."""
         state = self.spec.servers[host.sid]
         target_zxid = state.sync_target[1]
-        lacks_history = state.current < epoch and state.durable < target_zxid
+        lacks_history = state.current < epoch and state.durable_zxid < target_zxid
         if lacks_history and _epochs_on(host.disk).get(CURRENT) == epoch:
             raise Violation(
                 f"n{host.sid} saved currentEpoch {epoch} while its log ends at"
-                f" {state.durable:#x}, before {target_zxid:#x}"
+                f" {state.durable_zxid:#x}, before {target_zxid:#x}"
             )
 
     def _check_new_leader(self, host: CheckedServer, epoch: int) -> None:
@@ -202,12 +202,12 @@ class Checker:
         if batch.type == PacketType.TRUNC:
             self.truncating[host.sid] = peer.role, batch.zxid
 
-    def client_heard(self, host: CheckedServer, session: int) -> None:
+    def on_client_request(self, host: CheckedServer, session: int) -> None:
         """Record that a server received a request of an open session."""
         if host.server.peer.state is PeerState.LEADING:
             self.sessions.leader_heard(host.sid, session, self._note_running(host))
         else:
-            self.sessions.learner_heard(host.sid, session)
+            self.sessions.on_touch_at_learner(host.sid, session)
 
     def sent(self, host: CheckedServer, batch: Batch) -> None:
         """Check packets that a server sends."""
@@ -221,7 +221,7 @@ class Checker:
             batch.type == PacketType.PING and batch.zxid >= 0 and batch.data is not None
         ):
             # A learner's answer; a notice of moved sessions has the zxid -1.
-            self.sessions.pinged(host.sid, unpack_touches(batch.data))
+            self.sessions.check_ping(host.sid, unpack_touches(batch.data))
 
     def _check_proposal(self, host: CheckedServer, zxid: int, entry: bytes) -> None:
         """Check integrity: no two proposals share a zxid."""
@@ -250,7 +250,7 @@ class Checker:
 
     # --- server state, after each step --------------------------------------------
 
-    def check_state(self, host: CheckedServer, *, dying: bool = False) -> None:
+    def check_state(self, host: CheckedServer, *, is_exiting: bool = False) -> None:
         """Check a server's epochs, history and tree after a step.
 
         A server that dies in mid-step may not have applied its decisions yet, so its
@@ -259,7 +259,7 @@ class Checker:
         self._note_running(host)
         files = host.disk.files
         epoch_files = files.get(ACCEPTED), files.get(CURRENT)
-        if self.epoch_files.get(host.sid) != epoch_files and not dying:
+        if self.epoch_files.get(host.sid) != epoch_files and not is_exiting:
             self.epoch_files[host.sid] = epoch_files
             self._check_epoch_files(host)
         peer = host.server.peer
@@ -267,12 +267,12 @@ class Checker:
             self.serving_periods.pop(host.sid, None)
             return
         served = self.serving_periods.get(host.sid)
-        period = host.incarnation, peer.history.current_epoch
-        if served is None or (served.incarnation, served.epoch) != period:
-            served = self.serving_periods[host.sid] = ServingPeriod(*period)
-            self._check_history(host, served, dying=dying)
+        period_key = host.incarnation, peer.history.current_epoch
+        if served is None or (served.incarnation, served.epoch) != period_key:
+            served = self.serving_periods[host.sid] = ServingPeriod(*period_key)
+            self._check_history(host, served, is_exiting=is_exiting)
         elif served.zxid != peer.history.committed_zxid:
-            self._check_deliveries(host, served, dying=dying)
+            self._check_deliveries(host, served, is_exiting=is_exiting)
 
     def _check_epoch_files(self, host: CheckedServer) -> None:
         """Epochs never decrease, and currentEpoch never exceeds acceptedEpoch."""
@@ -287,7 +287,7 @@ class Checker:
             raise Violation(f"n{sid} claims an epoch it never accepted: {epochs}")
 
     def _check_history(
-        self, host: CheckedServer, served: ServingPeriod, *, dying: bool
+        self, host: CheckedServer, served: ServingPeriod, *, is_exiting: bool
     ) -> None:
         """Check the whole history of a server that has begun to serve."""
         reference = self.agreed_history
@@ -312,11 +312,11 @@ class Checker:
                 f"PrimaryIntegrity: n{host.sid} leads epoch {served.epoch} without"
                 f" {missing_zxid:#x}"
             )
-        if not dying:
+        if not is_exiting:
             self.compare(host)
 
     def _check_deliveries(
-        self, host: CheckedServer, served: ServingPeriod, *, dying: bool
+        self, host: CheckedServer, served: ServingPeriod, *, is_exiting: bool
     ) -> None:
         """Check that deliveries match or extend the agreed history."""
         reference = self.agreed_history
@@ -330,11 +330,12 @@ class Checker:
             elif reference.agreed[served.index] != proposal:
                 raise Violation(
                     f"TotalOrder: n{host.sid} delivered {proposal[0]:#x} where"
-                    f" {reference.agreed[served.index][0]:#x} was delivered before"
+                    f" {reference.agreed[served.index][0]:#x}"
+                    " was delivered before"
                 )
         served.zxid = history.committed_zxid
         served.deliveries += len(delivered)
-        if not dying:
+        if not is_exiting:
             self._check_tree_position(host, served)
 
     def _check_tree_position(self, host: CheckedServer, served: ServingPeriod) -> None:
@@ -345,7 +346,7 @@ class Checker:
                 f"n{host.sid}'s tree is at {tree.processed_zxid:#x}, its history at"
                 f" {served.zxid:#x}"
             )
-        if served.deliveries >= COMPARE_EVERY:
+        if served.deliveries >= TREE_COMPARE_INTERVAL:
             served.deliveries = 0
             self.compare(host)
 
@@ -356,17 +357,17 @@ class Checker:
         traced by zxid: each follows the previous zxid or, if it is the first of its
         epoch, the last zxid of the history that the epoch began with.
         """
-        chain = []
+        new_zxids = []
         zxid = end
         while zxid and zxid not in self.agreed_history.index:
-            chain.append(zxid)
+            new_zxids.append(zxid)
             first = counter_of(zxid) == 1
             zxid = self.epoch_starts.get(epoch_of(zxid), 0) if first else zxid - 1
-        if chain and zxid != self.agreed_history.last_zxid:
+        if new_zxids and zxid != self.agreed_history.last_zxid:
             raise Violation(
                 f"TotalOrder: n{sid} serves {end:#x}, which branches off at {zxid:#x}"
             )
-        for zxid in reversed(chain):
+        for zxid in reversed(new_zxids):
             self._mark_agreed(sid, (zxid, self.proposed.get(zxid, b"")))
 
     def _mark_agreed(self, sid: int, txn: tuple[int, bytes]) -> None:

@@ -17,13 +17,13 @@ from simulator.checkers.history import CHILD, DATA, AgreedHistory, Znode
 from simulator.checkers.violation import Violation
 from simulator.checkers.watches import WatchChecker
 
-CREATES = frozenset((Op.CREATE, Op.CREATE_CONTAINER, Op.CREATE_TTL))
-WRITES = CREATES | {Op.DELETE, Op.SET_DATA, Op.MULTI, Op.CLOSE_SESSION}
+CREATE_OPS = frozenset((Op.CREATE, Op.CREATE_CONTAINER, Op.CREATE_TTL))
+WRITES = CREATE_OPS | {Op.DELETE, Op.SET_DATA, Op.MULTI, Op.CLOSE_SESSION}
 # What a refusal implies: (operation, error) -> whether the path exists.
-IMPLIES_EXISTS = {
+EXISTENCE_BY_ERROR = {
     (Op.SET_DATA, Err.NO_NODE): False,
     (Op.DELETE, Err.NO_NODE): False,
-    **{(op, Err.NODE_EXISTS): True for op in CREATES},
+    **{(op, Err.NODE_EXISTS): True for op in CREATE_OPS},
     (Op.SET_DATA, Err.BAD_VERSION): True,
 }
 
@@ -53,7 +53,7 @@ class ReplyChecker:
         self.epoch = 0  # of the leader when this connection was accepted
         self.watch_checker = WatchChecker(history)
 
-    def disconnected(self) -> None:
+    def on_disconnect(self) -> None:
         """Note a disconnect, after which the watches must be set again."""
         self.watch_checker.reregistering = True
 
@@ -79,7 +79,7 @@ class ReplyChecker:
 
     def event(self, body: bytes) -> None:
         """Check a watch event."""
-        self.watch_checker.fired(body, self.last_zxid)
+        self.watch_checker.on_watch_event(body, self.last_zxid)
 
     def answer(self, session: int, request: PendingRequest, body: bytes) -> int:
         """Check the reply to a request, and return its error code."""
@@ -132,9 +132,9 @@ class ReplyChecker:
             self._check_multi(index, body)
         elif err == Err.OK:
             self._check_stored(request, zxid, body)
-        elif (request.op, err) in IMPLIES_EXISTS:
+        elif (request.op, err) in EXISTENCE_BY_ERROR:
             exists = self.history.at(request.path, zxid) is not None
-            if exists != IMPLIES_EXISTS[request.op, err]:
+            if exists != EXISTENCE_BY_ERROR[request.op, err]:
                 raise Violation(f"Refusal: {request.path} at {zxid:#x}: error {err}")
         self.history.acked_zxid = max(self.history.acked_zxid, zxid)
 
@@ -142,7 +142,7 @@ class ReplyChecker:
         """Check that the znode has the requested data and the reply's version."""
         path = request.path
         version = 0
-        if request.op in CREATES:
+        if request.op in CREATE_OPS:
             path = read_ustring(body, REPLY_HEAD_BYTES)[0] or ""
         elif request.op == Op.SET_DATA:
             version = STAT.unpack_from(body, REPLY_HEAD_BYTES)[4]
@@ -172,8 +172,8 @@ class ReplyChecker:
             elif kind == Op.CREATE:
                 offset = read_ustring(body, offset)[1]
         fingerprints = self.history.fingerprints
-        unchanged = fingerprints[index] == fingerprints[index + 1]
-        if refused != {unchanged}:
+        is_unchanged = fingerprints[index] == fingerprints[index + 1]
+        if refused != {is_unchanged}:
             zxid = self.history.agreed[index][0]
             raise Violation(f"Multi: {zxid:#x} was refused in part: {refused}")
 

@@ -24,7 +24,7 @@ class ResumeRequest(NamedTuple):
     ended: int  # zxid that closed it; 0 if it was alive
 
 
-class Move(NamedTuple):
+class SessionMove(NamedTuple):
     """A session's move to a new connection."""
 
     epoch: int
@@ -41,18 +41,18 @@ class SessionChecker:
         self.timeouts_ms: dict[int, int] = {}  # of all that were ever proposed
         self.closing: set[int] = set()  # sessions with a proposed close
         self.heard: dict[int, dict[int, int]] = {}  # leader -> session -> running ms
-        self.stepped_ms: dict[int, int] = {}  # server -> when it last took a step
+        self.last_step_ms: dict[int, int] = {}  # server -> when it last took a step
         self.stalled_ms: dict[int, int] = {}  # server -> total time it was stalled
         self.unreported: dict[int, set[int]] = {}  # learner -> sessions since its PING
         self.newest: dict[int, int] = {}  # epoch -> the last zxid proposed
-        self.moves: dict[int, list[Move]] = {}
+        self.moves: dict[int, list[SessionMove]] = {}
 
     # --- no early expiry ------------------------------------------------------------
 
     def record_step(self, sid: int, now_ms: int, gap_max_ms: float) -> None:
         """Record a server's step; a gap above `gap_max_ms` counts as a stall."""
-        gap_ms = now_ms - self.stepped_ms.get(sid, now_ms)
-        self.stepped_ms[sid] = now_ms
+        gap_ms = now_ms - self.last_step_ms.get(sid, now_ms)
+        self.last_step_ms[sid] = now_ms
         if gap_ms > gap_max_ms:
             stall_ms = int(gap_ms - gap_max_ms)
             self.stalled_ms[sid] = self.stalled_ms.get(sid, 0) + stall_ms
@@ -60,7 +60,7 @@ class SessionChecker:
     def _running_ms(self, sid: int, now_ms: int) -> int:
         return now_ms - self.stalled_ms.get(sid, 0)
 
-    def serves(self, sid: int, *, leading: bool, now_ms: int) -> None:
+    def on_start_serving(self, sid: int, *, leading: bool, now_ms: int) -> None:
         """Record that a server starts serving; a leader resets all timeouts."""
         self.unreported[sid] = set()
         if leading:
@@ -85,12 +85,12 @@ class SessionChecker:
         """Record that the leader has heard from a session."""
         self.heard.setdefault(sid, {})[session] = self._running_ms(sid, now_ms)
 
-    def learner_heard(self, sid: int, session: int) -> None:
+    def on_touch_at_learner(self, sid: int, session: int) -> None:
         """Record that a learner has heard from a session."""
         if session in self.timeouts_ms:  # else it is a local session
             self.unreported.setdefault(sid, set()).add(session)
 
-    def pinged(self, sid: int, touches: Mapping[int, int]) -> None:
+    def check_ping(self, sid: int, touches: Mapping[int, int]) -> None:
         """Check that a learner's PING reply lists every session it heard from."""
         missing = self.unreported.get(sid, set()) - touches.keys()
         if missing:
@@ -100,11 +100,11 @@ class SessionChecker:
 
     def expired(self, sid: int, session: int, now_ms: int) -> None:
         """Check that an expired session was silent for its whole timeout."""
-        heard_ms = self.heard.get(sid, {}).get(session)
+        last_touch_ms = self.heard.get(sid, {}).get(session)
         timeout_ms = self.timeouts_ms.get(session, 0)
-        if heard_ms is None:
+        if last_touch_ms is None:
             return
-        silent_ms = self._running_ms(sid, now_ms) - heard_ms
+        silent_ms = self._running_ms(sid, now_ms) - last_touch_ms
         if silent_ms < timeout_ms:
             raise Violation(
                 f"Session life: n{sid} expired {session:#x} after"
@@ -138,9 +138,9 @@ class SessionChecker:
 
     # --- one server at a time -------------------------------------------------------
 
-    def moved(self, session: int, epoch: int, connection: int) -> None:
+    def on_session_moved(self, session: int, epoch: int, connection: int) -> None:
         """Record that a session moved to a new connection in that epoch."""
-        move = Move(epoch, self.newest.get(epoch, epoch << 32), connection)
+        move = SessionMove(epoch, self.newest.get(epoch, epoch << 32), connection)
         self.moves.setdefault(session, []).append(move)
 
     def agreed(self, header: TxnHeader, connection: int) -> None:

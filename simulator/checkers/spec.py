@@ -24,13 +24,13 @@ class Server:
     sid: int
     accepted: int = 0
     current: int = 0
-    durable: int = 0  # the end of its log, as far as it is on disk
+    durable_zxid: int = 0  # the end of its log, as far as it is on disk
     committed: int = 0
     state: str = "LOOKING"
     phase: str = "election"
     epoch: int = 0  # of its role; 0 while unknown
     proposed: int = 0  # the last that this server proposed in its epoch
-    end_before_trunc: int = 0  # the end of its log before a TRUNC
+    zxid_before_trunc: int = 0  # the end of its log before a TRUNC
     tree_zxid: int = -1  # of a SNAP that is not yet on disk
     sync_target: tuple[int, int] = 0, 0  # epoch, and where its leader's history ends
 
@@ -41,7 +41,7 @@ class Server:
 VoterGroups = tuple[frozenset[int], ...]  # groups of voters; empty: a simple majority
 
 
-class Spec:
+class SpecChecker:
     """Checks the events of one ensemble against the specification."""
 
     def __init__(self, voters: Iterable[int], groups: VoterGroups = ()) -> None:
@@ -53,7 +53,7 @@ class Spec:
         self.initial_zxids: dict[int, int] = {}  # epoch -> the last zxid before it
         self.proposed: dict[int, tuple[int, int]] = {}  # epoch -> (leader, last)
         self.committed: dict[int, tuple[int, int]] = {}  # epoch -> (sid, last)
-        self.saved: set[tuple[int, int]] = set()  # (sid, epoch)
+        self.saved_epochs: set[tuple[int, int]] = set()  # (sid, epoch)
         self.ended: set[int] = set()  # epochs whose leader ended in an orderly way
         self.event_count = 0
 
@@ -89,14 +89,14 @@ class Spec:
                 raise Violation(f"n{sid} committed {last:#x}, never proposed")
             if leader and self.leaders.get(epoch) != leader:
                 raise Violation(f"n{leader} proposed in epoch {epoch}, not its own")
-            for successor, initial_zxid in self.initial_zxids.items():
-                if successor > epoch and initial_zxid < last:
+            for next_epoch, initial_zxid in self.initial_zxids.items():
+                if next_epoch > epoch and initial_zxid < last:
                     raise Violation(
-                        f"PrimaryIntegrity: n{self.leaders[successor]} led epoch"
-                        f" {successor} without {last:#x}"
+                        f"PrimaryIntegrity: n{self.leaders[next_epoch]} led epoch"
+                        f" {next_epoch} without {last:#x}"
                     )
         for epoch, voters in self.voters_by_epoch.items():
-            savers = {sid for sid, saved in self.saved if saved == epoch}
+            savers = {sid for sid, saved in self.saved_epochs if saved == epoch}
             if self.lacks_quorum(savers, voters):
                 raise Violation(f"epoch {epoch} is on the disks of {sorted(savers)}")
 
@@ -107,10 +107,10 @@ class Spec:
             raise Violation(f"{server} forgot acceptedEpoch {server.accepted}: {event}")
         if event.current_epoch < server.current:
             raise Violation(f"{server} forgot currentEpoch {server.current}: {event}")
-        if event.last_zxid < server.durable:
+        if event.last_zxid < server.durable_zxid:
             raise Violation(
                 f"{server} lost its log from {event.last_zxid:#x}"
-                f" to {server.durable:#x}"
+                f" to {server.durable_zxid:#x}"
             )
         epoch, zxid = server.sync_target
         # An epoch vouches for the history before it.  A log that has reached the epoch
@@ -122,7 +122,7 @@ class Spec:
             )
         server.accepted = event.accepted_epoch
         server.current = event.current_epoch
-        server.durable = server.committed = event.last_zxid
+        server.durable_zxid = server.committed = event.last_zxid
         server.state = "LOOKING"
         server.phase = "election"
         server.epoch = 0
@@ -138,13 +138,13 @@ class Spec:
         server.proposed = 0
         server.phase = "election"
         server.tree_zxid = -1
-        server.committed = server.durable  # the log's tail is taken for committed
+        server.committed = server.durable_zxid  # the log's tail is taken for committed
 
     def _check_vote(self, server: Server, event: events.ElectionStarted) -> None:
-        if event.leader == server.sid and event.zxid > server.durable:
+        if event.leader == server.sid and event.zxid > server.durable_zxid:
             raise Violation(
                 f"{server} votes by {event.zxid:#x},"
-                f" its disk ends at {server.durable:#x}"
+                f" its disk ends at {server.durable_zxid:#x}"
             )
 
     def _on_phase_changed(self, server: Server, event: events.PhaseChanged) -> None:
@@ -162,7 +162,7 @@ class Spec:
 
     def _on_epoch_acked(self, server: Server, event: events.EpochAcked) -> None:
         """Check that no learner that acks a new epoch is ahead of the leader."""
-        own = server.current, server.durable
+        own = server.current, server.durable_zxid
         if server.phase == "discovery" and (event.current_epoch, event.last_zxid) > own:
             raise Violation(
                 f"PrimaryIntegrity: {server} ends at {own[1]:#x} of epoch {own[0]} and"
@@ -174,30 +174,30 @@ class Spec:
         if event.epoch != server.accepted or event.epoch < server.current:
             raise Violation(f"{server} dated its history {event.epoch}", vars(server))
         server.current = event.epoch
-        server.durable = max(server.durable, server.tree_zxid)
+        server.durable_zxid = max(server.durable_zxid, server.tree_zxid)
         server.tree_zxid = -1
         target_epoch, target_zxid = server.sync_target
-        if event.epoch == target_epoch and server.durable < target_zxid:
+        if event.epoch == target_epoch and server.durable_zxid < target_zxid:
             raise Violation(f"{server} dated its history too early", vars(server))
-        self.saved.add((server.sid, event.epoch))
+        self.saved_epochs.add((server.sid, event.epoch))
 
     def _on_sync_received(self, server: Server, event: events.SyncReceived) -> None:
-        if event.mode == "TRUNC" and event.zxid > server.durable:
+        if event.mode == "TRUNC" and event.zxid > server.durable_zxid:
             raise Violation(f"{server} got a TRUNC behind its end: {event}")
         server.sync_target = server.epoch, event.zxid
         if event.mode == "TRUNC":
-            server.end_before_trunc = server.durable
-            server.durable = server.committed = event.zxid
+            server.zxid_before_trunc = server.durable_zxid
+            server.durable_zxid = server.committed = event.zxid
         elif event.mode == "SNAP" or event.zxid == 0:  # 0: the leader has no history
             server.tree_zxid = event.zxid
 
     def _on_leader_lost(self, server: Server, event: events.LeaderLost) -> None:
         if event.why == "cannot-truncate":  # so its log is unchanged
-            server.durable = server.end_before_trunc
+            server.durable_zxid = server.zxid_before_trunc
 
     def _on_new_leader(self, server: Server, _event: events.NewLeaderReceived) -> None:
         if server.tree_zxid != -1:  # from here on the tree replaces what was there
-            server.durable = min(server.durable, server.tree_zxid)
+            server.durable_zxid = min(server.durable_zxid, server.tree_zxid)
             server.committed = server.tree_zxid
 
     def _on_established(self, server: Server, event: events.LeaderEstablished) -> None:
@@ -210,7 +210,7 @@ class Spec:
         self.voters_by_epoch[epoch] = self.voters
         if server.current != epoch:
             raise Violation(f"{server} leads epoch {epoch}, its disk says otherwise")
-        self.initial_zxids[epoch] = server.durable
+        self.initial_zxids[epoch] = server.durable_zxid
 
     def _on_serving(self, server: Server, event: events.ServingClients) -> None:
         if server.phase != "broadcast" or server.current != event.epoch:
@@ -230,11 +230,11 @@ class Spec:
         self.proposed[server.epoch] = server.sid, event.last
 
     def _check_logged(self, server: Server, event: events.TxnsLogged) -> None:
-        if event.first <= server.durable:
+        if event.first <= server.durable_zxid:
             raise Violation(
-                f"{server} logged {event.first:#x} after {server.durable:#x}"
+                f"{server} logged {event.first:#x} after {server.durable_zxid:#x}"
             )
-        server.durable = event.last
+        server.durable_zxid = event.last
 
     def _check_committed(self, server: Server, event: events.TxnsCommitted) -> None:
         if event.first <= server.committed:
@@ -258,19 +258,19 @@ class Spec:
 
 
 _RULES: dict[type[Any], Any] = {
-    events.Recovered: Spec._on_recovered,
-    events.StateChanged: Spec._on_state_changed,
-    events.ElectionStarted: Spec._check_vote,
-    events.PhaseChanged: Spec._on_phase_changed,
-    events.EpochAccepted: Spec._on_epoch_accepted,
-    events.EpochAcked: Spec._on_epoch_acked,
-    events.EpochSaved: Spec._check_saved_epoch,
-    events.SyncReceived: Spec._on_sync_received,
-    events.LeaderLost: Spec._on_leader_lost,
-    events.NewLeaderReceived: Spec._on_new_leader,
-    events.LeaderEstablished: Spec._on_established,
-    events.ServingClients: Spec._on_serving,
-    events.TxnsProposed: Spec._check_proposal,
-    events.TxnsLogged: Spec._check_logged,
-    events.TxnsCommitted: Spec._check_committed,
+    events.Recovered: SpecChecker._on_recovered,
+    events.StateChanged: SpecChecker._on_state_changed,
+    events.ElectionStarted: SpecChecker._check_vote,
+    events.PhaseChanged: SpecChecker._on_phase_changed,
+    events.EpochAccepted: SpecChecker._on_epoch_accepted,
+    events.EpochAcked: SpecChecker._on_epoch_acked,
+    events.EpochSaved: SpecChecker._check_saved_epoch,
+    events.SyncReceived: SpecChecker._on_sync_received,
+    events.LeaderLost: SpecChecker._on_leader_lost,
+    events.NewLeaderReceived: SpecChecker._on_new_leader,
+    events.LeaderEstablished: SpecChecker._on_established,
+    events.ServingClients: SpecChecker._on_serving,
+    events.TxnsProposed: SpecChecker._check_proposal,
+    events.TxnsLogged: SpecChecker._check_logged,
+    events.TxnsCommitted: SpecChecker._check_committed,
 }

@@ -48,17 +48,17 @@ class WatchChecker:
         for (kind, path), (since, existed) in self.registered.items():
             znode = self.history.at(path, zxid)
             if kind == CHILD:
-                missed = self.history.changed((CHILD, path), since, zxid)
+                has_missed_event = self.history.changed((CHILD, path), since, zxid)
             elif existed:
-                missed = znode is None or znode.mzxid > since
+                has_missed_event = znode is None or znode.mzxid > since
             else:
-                missed = znode is not None
-            if missed:
+                has_missed_event = znode is not None
+            if has_missed_event:
                 raise Violation(f"Watches: {path} changed unheard before {zxid:#x}")
             self.registered[kind, path] = zxid, existed
         self.reregistering = False
 
-    def fired(self, body: bytes, last_zxid: int) -> None:
+    def on_watch_event(self, body: bytes, last_zxid: int) -> None:
         """Check that a watch event was expected, and is for the first change."""
         zxid = int.from_bytes(body[4:12], "big", signed=True)
         event = read(WatcherEvent, body, 16)[0]

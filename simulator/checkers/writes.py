@@ -78,25 +78,25 @@ class WriteChecker:
                 f" got the reply of {zxid:#x}, another request"
             )
 
-    def replied(self, session: int, connection: int, epoch: int, zxid: int) -> None:
+    def on_replied(self, session: int, connection: int, epoch: int, zxid: int) -> None:
         """Check that a reply did not overtake a write of an earlier connection."""
         self.replies.setdefault(session, {})[connection] = epoch
-        for written, write in reversed(self.applied.get(session, [])):
-            if written <= zxid:
+        for write_zxid, write in reversed(self.applied.get(session, [])):
+            if write_zxid <= zxid:
                 break
-            _check_not_overtaken(session, written, write, connection, epoch)
+            _check_not_overtaken(session, write_zxid, write, connection, epoch)
 
 
 def _possible_causes(writes: list[Write], txn_type: int, entry: bytes) -> list[Write]:
     """Return the writes with this xid that fit the transaction."""
     if txn_type == Op.ERROR:
         return list(writes)
-    same_op = [write for write in writes if write.op == txn_type]
-    same_path = [write for write in same_op if write.path.encode() in entry]
-    same_content = [write for write in same_path if (write.data or b"") in entry]
+    same_op_writes = [write for write in writes if write.op == txn_type]
+    same_path = [write for write in same_op_writes if write.path.encode() in entry]
+    matching_writes = [write for write in same_path if (write.data or b"") in entry]
     if txn_type == Op.MULTI:  # a refused one keeps none of its content
-        return same_content or same_op
-    return same_content
+        return matching_writes or same_op_writes
+    return matching_writes
 
 
 def _check_not_overtaken(

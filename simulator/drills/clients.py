@@ -46,7 +46,7 @@ def reconnects_while_commits_stall(world: World, rng: Random) -> Iterator[Wait]:
     world.report("stall", *world.hosts)
     yield rng.randint(30, 80)
     for client in world.clients:
-        client.leave()
+        client.go_offline()
         client.reconnect()
     yield stall_ms
 
@@ -68,12 +68,12 @@ def sync_behind(world: World, rng: Random, leader: Host) -> Iterator[Wait]:
     """Drill: a client asks for a sync from a follower that lags behind."""
     if len(world.clients) < 2:
         return
-    lagging = rng.choice(other_voters(world, leader))
+    lagging_host = rng.choice(other_voters(world, leader))
     reader, writer = rng.sample(world.clients, 2)
-    reader_moved = move(reader, lagging)
-    writer.move(rng.choice(other_voters(world, lagging)))
+    reader_moved = move(reader, lagging_host)
+    writer.move(rng.choice(other_voters(world, lagging_host)))
     yield lambda: reader_moved() and writer.state == OPEN
-    with held_links(world, (leader.sid, lagging.sid)):
+    with held_links(world, (leader.sid, lagging_host.sid)):
         before = writer.acked
         send_writes(writer, rng, 2)
         yield lambda: writer.acked > before
@@ -87,7 +87,7 @@ def session_sleeps(world: World, rng: Random) -> Iterator[Wait]:
     client = min(world.clients, key=lambda c: (c.timeout_ms, rng.random()))
     yield lambda: client.state == OPEN
     timeout_ms = client.timeout_ms
-    client.leave()
+    client.go_offline()
     share = rng.choice((0.5, 0.8, 0.95, 1.1, 1.4, 1.9))
     yield int(timeout_ms * share)
     client.move(rng.choice(list(world.hosts.values())))
@@ -101,7 +101,7 @@ def reads_under_a_new_leader(world: World, rng: Random, old: Host) -> Iterator[W
     try:
         client.busy = False
         for other_client in world.clients:
-            other_client.leave()
+            other_client.go_offline()
         world.kill(old)
         rest = other_voters(world, old)
         yield lambda: any(is_leading(host, phase="broadcast") for host in rest)

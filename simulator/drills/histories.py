@@ -10,10 +10,10 @@ from simulator.drills.steps import (
     Wait,
     all_serving,
     has_logged_proposal,
-    held_from_packet,
     held_links,
     is_leading,
     is_serving,
+    links_held_from_packet,
     move,
     other_voters,
     send_writes,
@@ -54,7 +54,7 @@ def ahead_of_the_leader(world: World, rng: Random, old_leader: Host) -> Iterator
         yield has_logged_proposal(old_leader)
         world.kill(*rest, old_leader)  # the proposals in flight are lost
     world.boot(*rest)
-    with held_from_packet(world, "FOLLOWERINFO", *permutations(rest, 2)):
+    with links_held_from_packet(world, "FOLLOWERINFO", *permutations(rest, 2)):
         yield lambda: any(is_leading(host, phase="discovery") for host in rest)
         world.boot(old_leader)
         yield rng.randint(60, 350)
@@ -89,7 +89,7 @@ def cut_below_a_snapshot(world: World, rng: Random) -> Iterator[Wait]:
     receiver, first = yield from _create_divergent_logs(world, rng)
     rest = other_voters(world, receiver, first)
     third = rng.choice(rest)
-    with held_from_packet(world, "NEWLEADER", (first, third)):
+    with links_held_from_packet(world, "NEWLEADER", (first, third)):
         world.boot(first, receiver, third)
         receiver.crash_trigger = "NewLeaderReceived", rng.randint(5, 7), KILL
         yield lambda: not receiver.up
@@ -134,7 +134,7 @@ def _log_proposals_alone(
         send_writes(client, rng, 1)
         yield has_logged_proposal(leader)
         for any_client in world.clients:
-            any_client.leave()
+            any_client.go_offline()
         world.kill(leader)
     return leader
 
@@ -169,7 +169,7 @@ def _accept_epoch_alone(
     """Let a new leader accept an epoch that reaches nobody; then stop all voters."""
     world.kill(*voters)
     before = {host: _accepted_epoch(host) for host in voters}
-    with held_from_packet(world, "LEADERINFO", *permutations(voters, 2)):
+    with links_held_from_packet(world, "LEADERINFO", *permutations(voters, 2)):
         world.boot(*voters)
         yield lambda: any(_accepted_epoch(host) > before[host] for host in voters)
         world.kill(*voters)

@@ -37,10 +37,10 @@ VOTERS_BY_DRILL: Mapping[str, int] = {
     histories.snapshot_beyond_the_cut.__name__: 3,
     histories.cut_below_a_snapshot.__name__: 5,
 }
-_EXTRA_WEIGHT = 3
+_SIZE_SPECIFIC_DRILL_WEIGHT = 3
 
 
-class Drills:
+class DrillRunner:
     """Runs scripted fault scenarios in sequence until the fault period ends."""
 
     def __init__(self, world: World, rng: Random, only: str = "") -> None:
@@ -51,7 +51,7 @@ class Drills:
         for drill in DRILLS:
             voters = VOTERS_BY_DRILL.get(drill.__name__)
             if only in ("", drill.__name__) and voters in (None, len(world.voters)):
-                self.drills += [drill] * (_EXTRA_WEIGHT if voters else 1)
+                self.drills += [drill] * (_SIZE_SPECIFIC_DRILL_WEIGHT if voters else 1)
         self.steps: Iterator[Wait] = iter(())
         world.later(rng.randint(300, 900), self._advance)
 

@@ -42,7 +42,7 @@ def held_links(world: World, *pairs: tuple[int, int]) -> Iterator[None]:
 
 
 @contextmanager
-def held_from_packet(
+def links_held_from_packet(
     world: World, packet: str, *links: tuple[Host, Host]
 ) -> Iterator[None]:
     """Hold back the messages on these links, starting with this packet type."""
@@ -58,12 +58,12 @@ def held_from_packet(
 def slow_links(world: World, delay_max_ms: int) -> Iterator[None]:
     """Increase the delay of all messages while the block runs."""
     before = world.network.delay_max_ms
-    world.network.slow(delay_max_ms, world.network.loss)
+    world.network.slow(delay_max_ms, world.network.loss_probability)
     try:
         yield
     finally:
         if not world.faults_over:
-            world.network.slow(before, world.network.loss)
+            world.network.slow(before, world.network.loss_probability)
 
 
 def other_voters(world: World, *hosts: Host) -> list[Host]:
@@ -110,6 +110,6 @@ def has_logged_proposal(host: Host) -> Callable[[], bool]:
         role = host.server.peer.role if host.up else None
         if not isinstance(role, Leader) or not role.tail:
             return False
-        return role.agreement.own_ack >= role.tail[-1][0] > before
+        return role.agreement.own_acked_zxid >= role.tail[-1][0] > before
 
     return is_logged

@@ -16,12 +16,12 @@ from node.wire.notification import Notification
 from node.wire.quorum import Batch
 from simulator.checkers.protocol import Checker
 from simulator.checkers.violation import Violation
-from simulator.lab.files import Folder
+from simulator.lab.files import SimFolder
 from simulator.lab.server import ServerProcess
-from simulator.network import Frames
+from simulator.network import FrameDecoder
 
 
-class EpochFiles(Folder):
+class EpochFiles(SimFolder):
     """A data directory, of which the checkers read only the epoch files."""
 
     @property
@@ -97,17 +97,17 @@ class CheckedNode(Node):
     def __init__(self, check: Callable[..., None], *args: Any) -> None:
         self._check = check
         super().__init__(*args)
-        receive = self.server.received
+        original_received = self.server.received
         feed = self.service.feed
-        frames: defaultdict[Connection, Frames] = defaultdict(Frames)
+        frames: defaultdict[Connection, FrameDecoder] = defaultdict(FrameDecoder)
 
         def received(link: int, batch: Batch, event_id: str = "") -> None:
             self._check(Checker.received, link, batch)
-            receive(link, batch, event_id)
+            original_received(link, batch, event_id)
 
         def checked_feed(conn: Connection, data: bytes, now_ms: int) -> None:
             if frames[conn].feed(data) and conn.state == OPEN and not conn.closing:
-                self._check(Checker.client_heard, conn.session)
+                self._check(Checker.on_client_request, conn.session)
             feed(conn, data, now_ms)
 
         vars(self.server)["received"] = received

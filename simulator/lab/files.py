@@ -12,10 +12,10 @@ from node.storage.store import DoneCallback, Job, run_now
 from simulator.lab.loop import Loop
 from simulator.scheduler import US_PER_S
 
-SYNC_US = (500, 1500)
+FSYNC_RANGE_US = (500, 1500)
 
 
-class Output:
+class OutputFile:
     """Text to append to a file, buffered until the simulation pauses."""
 
     def __init__(self, path: Path) -> None:
@@ -37,7 +37,7 @@ class Output:
             self.unsaved_names.clear()
 
 
-class Folder:
+class SimFolder:
     """A folder as a `node.storage.disk.Disk` that never waits for the real disk."""
 
     def __init__(self, directory: Path) -> None:
@@ -90,15 +90,15 @@ class Disk(FaultyFiles):
 
     def __init__(self, directory: Path, faults: NodeFaults) -> None:
         directory.mkdir(parents=True, exist_ok=True)
-        super().__init__(Folder(directory), faults)
-        self.syncing: list[str] | None = None  # while a worker does a job
+        super().__init__(SimFolder(directory), faults)
+        self.names_to_sync: list[str] | None = None  # while a worker does a job
 
     def sync(self, name: str) -> None:
         """Sync a file now, or at the end of the current worker job."""
-        if self.syncing is None:
+        if self.names_to_sync is None:
             self._mark_durable({name})
         else:
-            self.syncing.append(name)
+            self.names_to_sync.append(name)
 
 
 class Worker:
@@ -109,20 +109,20 @@ class Worker:
         self.disk = disk
         self.rng = rng
         self.job_number = 0  # only the current job may call `done`
-        self.unsynced: list[str] = []
+        self.unsynced_names: list[str] = []
         self.error: OSError | None = None
 
     def start(self, job: Job, done: DoneCallback) -> None:
         """Begin a job; `done` is called when its time has passed."""
-        self.disk.syncing = self.unsynced
+        self.disk.names_to_sync = self.unsynced_names
         try:
             job()
         except OSError as error:
             self.error = error
         finally:
-            self.disk.syncing = None
-        delay_s = len(self.unsynced) * self.disk.faults.fsync_delay_ms / 1000
-        duration_s = delay_s + self.rng.randint(*SYNC_US) / US_PER_S
+            self.disk.names_to_sync = None
+        delay_s = len(self.unsynced_names) * self.disk.faults.fsync_delay_ms / 1000
+        duration_s = delay_s + self.rng.randint(*FSYNC_RANGE_US) / US_PER_S
         self.loop.call_later(duration_s, self._on_job_due, self.job_number, done)
 
     def enqueue(self, job: Job, done: DoneCallback) -> None:
@@ -143,8 +143,8 @@ class Worker:
 
     def _complete(self) -> OSError | None:
         self.job_number += 1
-        while self.unsynced:
-            self.disk.sync(self.unsynced.pop())
+        while self.unsynced_names:
+            self.disk.sync(self.unsynced_names.pop())
         error = self.error
         self.error = None
         return error

@@ -13,7 +13,7 @@ from simulator.host import FSYNC_FAILURE, Crashed, Host
 from simulator.lab.checked import CheckedNode
 from simulator.lab.server import ServerProcess
 from simulator.lab.sockets import LOOPBACK, Socket
-from simulator.network import Channel, Closed
+from simulator.network import Channel, ConnectionClosed
 
 
 class HostedProcess(ServerProcess):
@@ -81,4 +81,4 @@ class ClientSocket(Socket):
         return self.client_address if name == "peername" else default
 
     def _send(self, data: bytes) -> None:
-        self.replies.send(data or Closed("closed"))
+        self.replies.send(data or ConnectionClosed("closed"))

@@ -13,7 +13,7 @@ from typing import Any, cast
 from simulator.scheduler import US_PER_S, Scheduler
 
 
-class Exited(BaseException):
+class ProcessExited(BaseException):
     """Raised when a simulated process exits in the middle of a callback."""
 
 

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
     from simulator.lab.checked import LabChecker
     from simulator.lab.monitored import Monitor
 
-_STAMP_US = 2  # no two events have the same time
+_TIMESTAMP_STEP_US = 2  # no two events have the same time
 
 
 class TimeLimitExceeded(Exception):
@@ -57,7 +57,7 @@ class VirtualMachine:
 
     def stamp_s(self) -> float:
         """Return the timestamp for a new event, in seconds."""
-        self.scheduler.now_us += _STAMP_US
+        self.scheduler.now_us += _TIMESTAMP_STEP_US
         return self.now_ms / 1000
 
     def token(self, size: int) -> str:
@@ -93,7 +93,7 @@ class VirtualMachine:
         self.monitor = Monitor(self.servers, self.timers)
         self.monitor.service.strict = strict
 
-    def spawn(self, work: Coroutine[Any, Any, None]) -> Process:
+    def spawn(self, coroutine: Coroutine[Any, Any, None]) -> Process:
         """Start a background client, which runs whenever virtual time passes."""
         process = Process(self.network)
 
@@ -101,7 +101,7 @@ class VirtualMachine:
             process.kill(0)
             task.result()
 
-        process.create_task(work).add_done_callback(end)
+        process.create_task(coroutine).add_done_callback(end)
         self.clients = [*self.live_clients(), process]
         return process
 

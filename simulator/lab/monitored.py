@@ -7,16 +7,16 @@ from node.clients.connection import Connection
 from node.effects import Note
 from node.events import ServingClients, SessionExpired
 from node.shell.server import Node
-from node.tree.apply import Applied
+from node.tree.apply import TxnResult
 from node.wire.client import Op
 from simulator.lab.loop import Loop
 from simulator.lab.server import ServerProcess
-from simulator.monitor.replies import Clients, ConnectionMonitor
+from simulator.monitor.replies import ConnectionMonitor, SharedClientState
 from simulator.monitor.service import ServiceMonitor
 from simulator.monitor.verdict import Verdict
-from simulator.network import Frames
+from simulator.network import FrameDecoder
 
-_INSPECT_S = 0.1
+_INSPECT_INTERVAL_S = 0.1
 _EXIT_BAD_DATA = 1
 
 
@@ -28,7 +28,7 @@ class Monitor:
         self.servers = servers
         self.loop = loop
         self.verdicts: dict[str, tuple[float, Verdict]] = {}  # by kind, with its time
-        self.clients = Clients(self._report)
+        self.clients = SharedClientState(self._report)
         self.service = ServiceMonitor(self._report, self.clients.sessions)
         self.committed_zxid = 0
         self.voters: frozenset[int] = frozenset()  # as the last node to start saw them
@@ -44,7 +44,7 @@ class Monitor:
 
     def _inspect_regularly(self) -> None:
         self.inspect()
-        self.loop.call_later(_INSPECT_S, self._inspect_regularly)
+        self.loop.call_later(_INSPECT_INTERVAL_S, self._inspect_regularly)
 
     def inspect(self) -> None:
         """Check the running servers' client-visible state for violations."""
@@ -92,10 +92,10 @@ class Monitor:
     def _deliver(
         self,
         node: Node,
-        deliver: Callable[..., list[Applied]],
+        deliver: Callable[..., list[TxnResult]],
         entries: Iterable[bytes],
         now_ms: int,
-    ) -> list[Applied]:
+    ) -> list[TxnResult]:
         txns = deliver(entries, now_ms)
         for txn in txns:
             if txn.zxid <= self.committed_zxid or not node.service.serving:
@@ -118,20 +118,20 @@ class Monitor:
         client = node.client_port.clients.get(conn)
         if client is not None and not conn.closing:
             transport = client.transport
-            if not isinstance(transport.write, _Tap):
+            if not isinstance(transport.write, _ConnectionTap):
                 monitor = ConnectionMonitor(self.clients, node.server)
-                transport.write = _Tap(monitor, transport.write)
+                transport.write = _ConnectionTap(monitor, transport.write)
             transport.write.received(data, self.now_ms)
         feed(conn, data, now_ms)
 
 
-class _Tap:
+class _ConnectionTap:
     """Intercepts a connection's traffic, and splits it into messages."""
 
     def __init__(self, monitor: ConnectionMonitor, write: Callable[[bytes], None]):
         self.monitor = monitor
-        self.requests = Frames()
-        self.replies = Frames()
+        self.requests = FrameDecoder()
+        self.replies = FrameDecoder()
         self.write = write
 
     def received(self, data: bytes, now_ms: float) -> None:

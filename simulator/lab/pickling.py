@@ -34,7 +34,7 @@ def dump_machine(machine: VirtualMachine) -> bytes | None:
 class _Pickler(cloudpickle.Pickler):  # type: ignore[misc]
     def reducer_override(self, obj: Any) -> Any:
         if isinstance(obj, asyncio.Future):  # nobody awaits it: there is no task
-            return _future, (obj.get_loop(), obj.done())
+            return _restore_future, (obj.get_loop(), obj.done())
         if isinstance(obj, asyncio.StreamReaderProtocol):  # of a client that has left
             return asyncio.Protocol, ()
         if isinstance(obj, _LOCK_TYPE):
@@ -46,7 +46,7 @@ class _Pickler(cloudpickle.Pickler):  # type: ignore[misc]
         return super().reducer_override(obj)
 
 
-def _future(loop: Loop, done: bool) -> "asyncio.Future[Any]":  # noqa: FBT001
+def _restore_future(loop: Loop, done: bool) -> "asyncio.Future[Any]":  # noqa: FBT001
     future = loop.create_future()
     if done:
         future.set_result(None)

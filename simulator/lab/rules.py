@@ -15,10 +15,10 @@ def replaced_rules(
     functions: Mapping[str, Callable[..., Any]],
 ) -> AbstractContextManager[None]:
     """Replace these functions of `node.rules` temporarily."""
-    swaps: list[Patch] = [(rules, name, rule) for name, rule in functions.items()]
+    patches: list[Patch] = [(rules, name, rule) for name, rule in functions.items()]
     if "newleader_steps" in functions:
-        swaps.append((Node, "send", _send_at_once))
-    return patched(swaps)
+        patches.append((Node, "send", _send_at_once))
+    return patched(patches)
 
 
 def _send_at_once(node: Node, links: tuple[int, ...], batches: Sequence[Any]) -> None:

@@ -12,7 +12,7 @@ from node.config import Config, ConfigError, load_config
 from node.faults.node_faults import NodeFaults
 from node.identity import peer_logins
 from node.shell.admin_port import AdminPort
-from node.shell.computer import Computer
+from node.shell.computer import SystemServices
 from node.shell.eventlog import EventLog
 from node.shell.server import Node
 from node.shell.storage import StoreOwner
@@ -21,8 +21,8 @@ from node.storage.disk import StorageError
 from node.storage.store import Store, StoreEnvironment
 from node.tls.settings import admin_tls, client_tls, quorum_tls
 from simulator.lab import EPOCH_MS
-from simulator.lab.files import Disk, Output, Worker
-from simulator.lab.loop import Exited
+from simulator.lab.files import Disk, OutputFile, Worker
+from simulator.lab.loop import ProcessExited
 from simulator.lab.sockets import Process
 from simulator.network import Network
 from simulator.scheduler import US_PER_S
@@ -30,7 +30,7 @@ from simulator.scheduler import US_PER_S
 _PREALLOCATED_KB = "16"
 
 
-class ServerProcess(Process, Computer):
+class ServerProcess(Process, SystemServices):
     """One simulated server process, from its start to its exit."""
 
     start_us = (100_000, 160_000)  # until it has read its configuration
@@ -51,9 +51,9 @@ class ServerProcess(Process, Computer):
         self.rng = Random(network.rng.getrandbits(64))
         self.wall_s = lambda: EPOCH_MS / 1000 + self.time()
         self.monotonic_ms = lambda: self.scheduler.now_us // 1000
-        self.events = Output(folder / "events.jsonl")
-        self.log = Output(folder / "node.log")
-        self.errors = Output(folder / "stderr.log")
+        self.events = OutputFile(folder / "events.jsonl")
+        self.log = OutputFile(folder / "node.log")
+        self.errors = OutputFile(folder / "stderr.log")
         self.errors.path.write_bytes(b"")
         self.node: Node | None = None
         self.on_node: Callable[[Node], None] | None = None  # before the node starts
@@ -102,7 +102,7 @@ class ServerProcess(Process, Computer):
         """Run one callback; like asyncio, log any exception and continue."""
         try:
             callback(*args)
-        except Exited:
+        except ProcessExited:
             return
         except Exception:  # noqa: BLE001  (a planted bug may raise anything)
             self.print_error(traceback.format_exc().rstrip())
@@ -137,7 +137,7 @@ class ServerProcess(Process, Computer):
                 if handler
                 else port.respond(method, target)
             )
-        except Exited:
+        except ProcessExited:
             raise ConnectionResetError("closed without an answer") from None
         finally:
             asyncio._set_running_loop(outer_loop)
@@ -185,7 +185,7 @@ class ServerProcess(Process, Computer):
     def exit(self, code: int) -> NoReturn:
         """Exit the process in the middle of a callback."""
         self.kill(code)
-        raise Exited
+        raise ProcessExited
 
 
 def unsupported_settings(config: Config) -> str:

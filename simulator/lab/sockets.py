@@ -99,7 +99,7 @@ class Socket:
         self.address = address
         self.peer: Socket
         self.protocol: Any = None
-        self.unread: deque[bytes] = deque()
+        self.unread_chunks: deque[bytes] = deque()
         self.reading = True
         self.arrival_us = 0  # of our last write; the next cannot be earlier
         process.sockets[self] = None
@@ -119,7 +119,7 @@ class Socket:
         if not self.is_closing():
             del self.process.sockets[self]
             self._send(_EOF)
-            self.process.call_soon(self._lost)
+            self.process.call_soon(self._on_connection_lost)
 
     abort = close
 
@@ -160,17 +160,17 @@ class Socket:
 
     def arrive(self, data: bytes) -> None:
         """Receive bytes from the other end."""
-        self.unread.append(data)
+        self.unread_chunks.append(data)
         self._read()
 
     def _read(self) -> None:
-        while self.unread and self.reading and not self.is_closing():
-            if data := self.unread.popleft():
+        while self.unread_chunks and self.reading and not self.is_closing():
+            if data := self.unread_chunks.popleft():
                 self.protocol.data_received(data)
             elif not self.protocol.eof_received():
                 self.close()
 
-    def _lost(self) -> None:
+    def _on_connection_lost(self) -> None:
         protocol = self.protocol
         self.protocol = None
         protocol.connection_lost(None)

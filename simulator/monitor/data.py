@@ -5,7 +5,7 @@ from typing import NamedTuple
 
 from node.server import Server
 from node.tree.znodes import Tree, parent_of
-from simulator.monitor.verdict import Report, Verdict, required_position
+from simulator.monitor.verdict import ReportCallback, Verdict, required_zxid_of
 
 
 class Write(NamedTuple):
@@ -14,16 +14,16 @@ class Write(NamedTuple):
     path: str
     zxid: int
     sid: int  # the server that acknowledged or served it
-    deletes: bool = False
+    is_delete: bool = False
 
 
 class DataMonitor:
     """Checks serving servers' trees against past writes and against each other."""
 
-    def __init__(self, report: Report) -> None:
+    def __init__(self, report: ReportCallback) -> None:
         self.report = report
         self.acknowledged: dict[str, Write] = {}  # the last of each path
-        self.readable: dict[str, Write] = {}
+        self.visible_writes: dict[str, Write] = {}
         self.missing: set[tuple[int, Write]] = set()  # (sid, a write that it lacks)
         self.last_inspected_state: object = None
 
@@ -37,37 +37,37 @@ class DataMonitor:
         if last is None or last.zxid < write.zxid:
             self.acknowledged[write.path] = write
 
-    def inspect(self, serving: Mapping[int, Server]) -> None:
+    def inspect(self, serving_servers: Mapping[int, Server]) -> None:
         """Check the serving servers' trees, unless none of them has changed."""
         state = [
-            (sid, required_position(server), len(server.service.tree.nodes))
-            for sid, server in serving.items()
+            (sid, required_zxid_of(server), len(server.service.tree.nodes))
+            for sid, server in serving_servers.items()
         ]
         if state == self.last_inspected_state:
             return
         self.last_inspected_state = state
         sid_by_position: dict[int, int] = {}
-        for sid, server in serving.items():
+        for sid, server in serving_servers.items():
             self._check_writes(sid, server)
             self._check_ephemerals(sid, server.service.tree)
-            other = sid_by_position.setdefault(required_position(server), sid)
+            other = sid_by_position.setdefault(required_zxid_of(server), sid)
             if other != sid:
-                trees = (serving[other].service.tree, server.service.tree)
+                trees = (serving_servers[other].service.tree, server.service.tree)
                 if path := _first_difference(*trees):
                     self.report(Verdict("diverged", (other, sid), path))
-        for sid, server in serving.items():
-            self._remember(sid, server.service.tree)
+        for sid, server in serving_servers.items():
+            self._record_visible_writes(sid, server.service.tree)
 
     def _check_writes(self, sid: int, server: Server) -> None:
         tree = server.service.tree
-        required = required_position(server)
+        required = required_zxid_of(server)
         for write in self.acknowledged.values():
             if write.zxid <= required and not _has_write(tree, write):
                 self.missing.add((sid, write))
                 kind = "lost-update" if write.path in tree.nodes else "lost"
-                kind = "lost-delete" if write.deletes else kind
+                kind = "lost-delete" if write.is_delete else kind
                 self.report(Verdict(kind, (sid,), write.path))
-        for write in self.readable.values():
+        for write in self.visible_writes.values():
             acknowledged = self.acknowledged.get(write.path)
             reported = (sid, acknowledged) in self.missing
             if write.zxid <= required and not reported and not _has_write(tree, write):
@@ -78,25 +78,25 @@ class DataMonitor:
             if znode.owner > 0 and znode.owner not in tree.sessions:
                 self.report(Verdict("ephemeral-stays", (sid,), path, znode.owner))
 
-    def _remember(self, sid: int, tree: Tree) -> None:
-        for path, (zxid, _) in _contents(tree).items():
-            if path not in self.readable or self.readable[path].zxid < zxid:
-                self.readable[path] = Write(path, zxid, sid)
+    def _record_visible_writes(self, sid: int, tree: Tree) -> None:
+        for path, (zxid, _) in _tree_contents(tree).items():
+            if path not in self.visible_writes or self.visible_writes[path].zxid < zxid:
+                self.visible_writes[path] = Write(path, zxid, sid)
 
 
 def _has_write(tree: Tree, write: Write) -> bool:
     """Return whether the tree holds this write, or a later change of its znode."""
     znode = tree.nodes.get(write.path)
     if znode is not None:
-        return (znode.czxid if write.deletes else znode.mzxid) >= write.zxid
+        return (znode.czxid if write.is_delete else znode.mzxid) >= write.zxid
     ancestor = parent_of(write.path)
     while ancestor not in tree.nodes:
         ancestor = parent_of(ancestor)
     # A deletion leaves its zxid in the parent.
-    return write.deletes or tree.nodes[ancestor].pzxid > write.zxid
+    return write.is_delete or tree.nodes[ancestor].pzxid > write.zxid
 
 
-def _contents(tree: Tree) -> dict[str, tuple[int, bytes | None]]:
+def _tree_contents(tree: Tree) -> dict[str, tuple[int, bytes | None]]:
     """Return the last zxid and the data of each znode that clients made."""
     return {
         path: (znode.mzxid, znode.data)
@@ -106,5 +106,5 @@ def _contents(tree: Tree) -> dict[str, tuple[int, bytes | None]]:
 
 
 def _first_difference(first: Tree, second: Tree) -> str:
-    differences = _contents(first).items() ^ _contents(second).items()
+    differences = _tree_contents(first).items() ^ _tree_contents(second).items()
     return min((path for path, _ in differences), default="")

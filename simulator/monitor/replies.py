@@ -5,7 +5,7 @@ from collections import deque
 from typing import NamedTuple
 
 from node.server import Server
-from node.tree.apply import Applied
+from node.tree.apply import TxnResult
 from node.tree.znodes import parent_of
 from node.wire import client as wire
 from node.wire.client import Err, Op, Xid
@@ -14,14 +14,14 @@ from node.zxid import counter_of, epoch_of
 from simulator.monitor import watches
 from simulator.monitor.data import DataMonitor, Write
 from simulator.monitor.sessions import SessionMonitor
-from simulator.monitor.verdict import Report, Verdict, epoch
+from simulator.monitor.verdict import ReportCallback, Verdict, epoch
 
 _REQUEST = struct.Struct(">ii")  # xid, operation
 _REPLY = struct.Struct(">iqi")  # xid, zxid, error
-_CREATES = (Op.CREATE, Op.CREATE2)
-_WRITES = (*_CREATES, Op.SET_DATA, Op.DELETE)
-_READS = (Op.GET_DATA, Op.EXISTS, Op.GET_CHILDREN, Op.GET_CHILDREN2)
-_SEQUENTIAL = 2  # a flag of create
+_CREATE_OPS = (Op.CREATE, Op.CREATE2)
+_WRITE_OPS = (*_CREATE_OPS, Op.SET_DATA, Op.DELETE)
+_READ_OPS = (Op.GET_DATA, Op.EXISTS, Op.GET_CHILDREN, Op.GET_CHILDREN2)
+_SEQUENTIAL_FLAG = 2  # a flag of create
 _NUMBER_DIGITS = 10
 
 
@@ -37,10 +37,10 @@ class Request(NamedTuple):
     required_zxid: int = 0  # the newest zxid that a client had seen before it arrived
 
 
-class Clients:
+class SharedClientState:
     """The state shared by the monitors of all client connections in one lab."""
 
-    def __init__(self, report: Report) -> None:
+    def __init__(self, report: ReportCallback) -> None:
         self.report = report
         self.data = DataMonitor(report)
         self.sessions = SessionMonitor(report)
@@ -52,7 +52,7 @@ class Clients:
 class ConnectionMonitor:
     """Checks the messages of one client connection, at the server's end."""
 
-    def __init__(self, clients: Clients, server: Server) -> None:
+    def __init__(self, clients: SharedClientState, server: Server) -> None:
         self.clients = clients
         self.server = server
         self.sid = server.membership.me
@@ -80,7 +80,7 @@ class ConnectionMonitor:
             self.pending.append(self._parse(xid, op, message))
 
     def _parse(self, xid: int, op: int, message: bytes) -> Request:
-        if op not in (*_WRITES, *_READS, Op.SYNC):
+        if op not in (*_WRITE_OPS, *_READ_OPS, Op.SYNC):
             return Request(xid, op)
         path = read_ustring(message, _REQUEST.size)[0] or ""
         seen = self.clients.seen  # a deposed leader cannot know of later epochs
@@ -88,8 +88,8 @@ class ConnectionMonitor:
             xid,
             op,
             path,
-            watch=op in _READS and message[-1] == 1,
-            sequential=op in _CREATES and bool(message[-1] & _SEQUENTIAL),
+            watch=op in _READ_OPS and message[-1] == 1,
+            sequential=op in _CREATE_OPS and bool(message[-1] & _SEQUENTIAL_FLAG),
             earlier_write=self.clients.data.acknowledged.get(path),
             required_zxid=max((seen[e] for e in seen if e <= self.epoch), default=0),
         )
@@ -113,7 +113,7 @@ class ConnectionMonitor:
         if xid >= 0 and (request := self._pop_request(xid)):
             self._check_result(request, zxid, error, message)
 
-    def committed(self, txn: Applied) -> None:
+    def committed(self, txn: TxnResult) -> None:
         """Check a session's committed write, if this is its newest connection."""
         is_pending = any(request.xid == txn.cxid for request in self.pending)
         if self.answered and not is_pending and epoch_of(txn.zxid) == self.epoch:
@@ -135,7 +135,7 @@ class ConnectionMonitor:
     def _check_state(self, zxid: int, last_seen_zxid: int) -> None:
         if zxid < last_seen_zxid:
             self._report("back-in-time", zxid=last_seen_zxid)
-        if path := self.watches.overdue(self.server.service.tree, zxid):
+        if path := self.watches.overdue_path(self.server.service.tree, zxid):
             self._report("watch-late", path)
         seen = self.clients.seen
         if counter_of(zxid):
@@ -156,9 +156,9 @@ class ConnectionMonitor:
     ) -> None:
         if request.op == Op.SYNC and error == Err.OK and zxid < request.required_zxid:
             self._report("stale-sync", zxid=request.required_zxid)
-        elif request.op in _WRITES and error == Err.OK:
+        elif request.op in _WRITE_OPS and error == Err.OK:
             self._check_success(request, zxid, message)
-        elif request.op in _WRITES:
+        elif request.op in _WRITE_OPS:
             self._check_refusal(request, zxid, error)
         elif request.watch and error == Err.OK:
             is_listing = request.op in (Op.GET_CHILDREN, Op.GET_CHILDREN2)
@@ -173,11 +173,11 @@ class ConnectionMonitor:
         if request.sequential:
             number = (read_ustring(message, _REPLY.size)[0] or "")[-_NUMBER_DIGITS:]
             path += number
-            self._check_number(path, number)
-        write = Write(path, zxid, self.sid, deletes=request.op == Op.DELETE)
+            self._check_sequence_number(path, number)
+        write = Write(path, zxid, self.sid, is_delete=request.op == Op.DELETE)
         znode = tree.nodes.get(path)
         if znode is None:
-            done = write.deletes or tree.processed_zxid > zxid
+            done = write.is_delete or tree.processed_zxid > zxid
         else:
             done = (znode.mzxid if request.op == Op.SET_DATA else znode.czxid) >= zxid
         if done:
@@ -185,7 +185,7 @@ class ConnectionMonitor:
         else:
             self._report("false-success", path)
 
-    def _check_number(self, path: str, number: str) -> None:
+    def _check_sequence_number(self, path: str, number: str) -> None:
         if parent := self.server.service.tree.nodes.get(parent_of(path)):
             if (parent_of(path), parent.czxid, number) in self.clients.numbers:
                 self._report("number-reused", path)
@@ -198,5 +198,5 @@ class ConnectionMonitor:
         exists = request.path in tree.nodes
         if error == Err.NODE_EXISTS and not exists:
             self._report("false-exists", request.path)
-        elif error == Err.NO_NODE and exists and request.op not in _CREATES:
+        elif error == Err.NO_NODE and exists and request.op not in _CREATE_OPS:
             self._report("false-absent", request.path)

@@ -6,9 +6,9 @@ from itertools import permutations
 from node.server import Server
 from node.wire.notification import PeerState
 from simulator.monitor.sessions import SessionMonitor
-from simulator.monitor.verdict import Report, Verdict, epoch
+from simulator.monitor.verdict import ReportCallback, Verdict, epoch
 
-STALLED_MS = 30_000
+STALL_LIMIT_MS = 30_000
 _WRITE_LIMIT_MS = 3000
 Links = frozenset[tuple[int, int]]  # source, target
 
@@ -16,25 +16,25 @@ Links = frozenset[tuple[int, int]]  # source, target
 class ServiceMonitor:
     """Checks that there is at most one leader, and that a healthy majority has one."""
 
-    def __init__(self, report: Report, sessions: SessionMonitor) -> None:
+    def __init__(self, report: ReportCallback, sessions: SessionMonitor) -> None:
         self.report = report
         self.sessions = sessions
         self.strict = False  # for servers that run a student's rules
         self.since_ms: dict[Verdict, float] = {}  # conditions that hold, and since when
 
-    def check_leaders(self, serving: Mapping[int, Server]) -> None:
+    def check_leaders(self, serving_servers: Mapping[int, Server]) -> None:
         """Report two leaders that can both commit.
 
         A deposed leader that has not noticed yet does not count: it has no followers.
         """
-        can_commit = []
-        for sid, leader in serving.items():
-            followers = _followers(sid, serving)
+        leaders_with_quorum = []
+        for sid, leader in serving_servers.items():
+            followers = _followers(sid, serving_servers)
             is_leading = leader.peer.state is PeerState.LEADING
             if is_leading and leader.membership.quorum.agrees([sid, *followers]):
-                can_commit.append(sid)
-        if len(can_commit) > 1:
-            self.report(Verdict("two-leaders", tuple(can_commit[:2])))
+                leaders_with_quorum.append(sid)
+        if len(leaders_with_quorum) > 1:
+            self.report(Verdict("two-leaders", tuple(leaders_with_quorum[:2])))
 
     def check_progress(
         self, healthy: Mapping[int, Server], impaired: Links, now_ms: float
@@ -44,13 +44,13 @@ class ServiceMonitor:
         If `strict`, servers must also join, writes commit and silent sessions expire.
         """
         limits_ms: dict[Verdict, int] = {}
-        if idle := _idle_majority(healthy, impaired):
-            limits_ms[Verdict("stalled", idle)] = STALLED_MS
+        if idle_sids := _idle_majority(healthy, impaired):
+            limits_ms[Verdict("stalled", idle_sids)] = STALL_LIMIT_MS
         for sid, server in healthy.items():
             is_leading = server.peer.state is PeerState.LEADING and server.peer.serving
             if self.strict and is_leading:
                 self.sessions.check_expiry(server, now_ms)
-                limits_ms |= _delays_under(sid, healthy, impaired)
+                limits_ms |= _progress_limits_ms(sid, healthy, impaired)
         self.since_ms = {key: self.since_ms.get(key, now_ms) for key in limits_ms}
         for verdict, limit_ms in limits_ms.items():
             if now_ms - self.since_ms[verdict] >= limit_ms:
@@ -71,7 +71,7 @@ def _followers(sid: int, servers: Mapping[int, Server]) -> list[int]:
     ]
 
 
-def _delays_under(
+def _progress_limits_ms(
     sid: int, healthy: Mapping[int, Server], impaired: Links
 ) -> dict[Verdict, int]:
     """Return the pending commits and joins under leader `sid`, with limits in ms.
@@ -94,7 +94,7 @@ def _delays_under(
     for other, server in healthy.items():
         may_join = not impaired and server.peer.history.accepted_epoch <= epoch(leader)
         if may_join and not server.peer.serving:
-            limits_ms[Verdict("cannot-join", (other,))] = STALLED_MS
+            limits_ms[Verdict("cannot-join", (other,))] = STALL_LIMIT_MS
     return limits_ms
 
 

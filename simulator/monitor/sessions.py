@@ -3,10 +3,10 @@
 from dataclasses import dataclass, field
 
 from node.server import Server
-from node.tree.apply import Applied
+from node.tree.apply import TxnResult
 from node.wire.client import ConnectRequest, ConnectResponse, Op
 from node.zxid import epoch_of
-from simulator.monitor.verdict import Report, Verdict, epoch
+from simulator.monitor.verdict import ReportCallback, Verdict, epoch
 
 _COALESCE_MS = 10  # of requests this close together, only the first is remembered
 # A learner reports its clients, the deadline is rounded up, and the leader checks it.
@@ -28,7 +28,7 @@ class Session:
 class SessionMonitor:
     """Checks the lifetime of every session that a client was granted."""
 
-    def __init__(self, report: Report) -> None:
+    def __init__(self, report: ReportCallback) -> None:
         self.report = report
         self.sessions: dict[int, Session] = {}
         self.serving_since_ms: dict[int, float] = {}  # by sid
@@ -85,8 +85,8 @@ class SessionMonitor:
         for at_ms, sid in session.heard:
             # A learner reports its clients in its answer to the next PING.
             healthy_ms = max(self.last_fault_ms.get(sid, 0), self.serving_since_ms[sid])
-            is_reported = at_ms > healthy_ms and now_ms - at_ms > tick_ms
-            if sid == leader or is_reported:
+            is_known_to_leader = at_ms > healthy_ms and now_ms - at_ms > tick_ms
+            if sid == leader or is_known_to_leader:
                 contacts_ms.append(at_ms)
         if now_ms - max(contacts_ms) < session.timeout_ms - 1:  # clocks count whole ms
             self.report(Verdict("session-cut-short", (leader,), "", session_id))
@@ -106,7 +106,7 @@ class SessionMonitor:
             if now_ms - heard_ms > session.timeout_ms + slack_ms:
                 self.report(Verdict("session-outlives", (sid,), session=session_id))
 
-    def committed(self, sid: int, txn: Applied, now_ms: float) -> None:
+    def committed(self, sid: int, txn: TxnResult, now_ms: float) -> None:
         """Check a transaction when the first server applies it."""
         session = self.sessions.get(txn.session)
         if session is None:

@@ -17,7 +17,7 @@ class Verdict(NamedTuple):
     zxid: int = 0
 
 
-Report = Callable[[Verdict], None]
+ReportCallback = Callable[[Verdict], None]
 
 
 def epoch(server: Server) -> int:
@@ -25,6 +25,6 @@ def epoch(server: Server) -> int:
     return server.peer.history.current_epoch
 
 
-def required_position(server: Server) -> int:
+def required_zxid_of(server: Server) -> int:
     """Return the zxid up to which a serving server must have every committed write."""
     return max(server.service.tree.processed_zxid, make_zxid(epoch(server), 0))

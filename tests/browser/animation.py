@@ -10,15 +10,15 @@ from PIL import Image
 from labctl.browser.command import load as load_commands
 from labctl.browser.recording import record
 from labctl.pictures.html import html
-from labctl.pictures.spacetime import whole
+from labctl.pictures.spacetime import full_scope
 from tests.browser.chromium import Page
 from tests.unit.pictures.generated import big_run
 
-PICTURES = Path(__file__).parents[2] / "docs" / "pictures"
+PICTURES_DIR = Path(__file__).parents[2] / "docs" / "pictures"
 SETUP_COMMANDS = ("up", 'do --async --later --node 2 "create /x 1"', 'hold "2->3"')
 ACTION_COMMANDS = ("send", "kill 2", 'do --node 3 "get /x"')
 FRAME_MS = 95
-READING_MS = 1700
+READING_PAUSE_MS = 1700
 # Only the stage, and time passes only when a frame is taken.
 PREPARE_JS = """(recording) => {
   document.querySelector("header").hidden = true;
@@ -56,7 +56,10 @@ def frames(page: Page, screenshot_path: Path) -> Iterator[tuple[Image.Image, int
             page.evaluate(SETTLE_JS)
             page.picture(screenshot_path)
             with Image.open(screenshot_path) as image:
-                yield image.convert("RGB"), READING_MS if ms == end_ms else FRAME_MS
+                yield (
+                    image.convert("RGB"),
+                    READING_PAUSE_MS if ms == end_ms else FRAME_MS,
+                )
 
 
 def main() -> None:
@@ -64,17 +67,17 @@ def main() -> None:
     recording, _ = record(SETUP_COMMANDS, ACTION_COMMANDS)
     run = big_run(3, 10)  # any page will do
     with tempfile.TemporaryDirectory() as name, Page(Path(name, "profile")) as page:
-        page.size(880, 600)
+        page.set_size(880, 600)
         for lang, suffix in (("en", ""), ("zh", ".zh")):
             file = Path(name, f"{lang}.html")
-            file.write_text(html(run, whole(run), lang), encoding="utf-8")
+            file.write_text(html(run, full_scope(run), lang), encoding="utf-8")
             page.open(file.as_uri())
             page.until("Boolean(window.quorumlab)")
             page.evaluate(f"({PREPARE_JS})({json.dumps(recording)})")
             page.picture(Path(name, "laid-out.png"))
             images, durations = zip(*frames(page, Path(name, "frame.png")), strict=True)
             images[0].save(
-                PICTURES / f"write-survives{suffix}.gif",
+                PICTURES_DIR / f"write-survives{suffix}.gif",
                 save_all=True,
                 append_images=images[1:],
                 duration=durations,

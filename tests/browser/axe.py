@@ -4,7 +4,7 @@ from importlib.resources import files
 
 from tests.browser.driver import Browser
 
-_RUN_AXE = """axe.run().then(({violations}) => violations
+_RUN_AXE_JS = """axe.run().then(({violations}) => violations
   .filter(({impact}) => ['serious', 'critical'].includes(impact))
   .map(({id, nodes}) => `${id}: ${nodes.map((it) => it.html.slice(0, 120))}`))"""
 
@@ -18,5 +18,5 @@ def load_axe(page: Browser) -> None:
 
 def serious_violations(page: Browser) -> list[str]:
     """Return the serious and critical violations, one line per rule."""
-    found: list[str] = page.evaluate(_RUN_AXE)
+    found: list[str] = page.evaluate(_RUN_AXE_JS)
     return found

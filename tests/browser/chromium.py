@@ -31,7 +31,7 @@ def missing() -> str:
     return "" if shutil.which("chromedriver") else "chromium-driver is not installed"
 
 
-def chinese_missing() -> str:
+def missing_chinese_font() -> str:
     """Return why Chinese text cannot be rendered, or an empty string."""
     if shutil.which("fc-list") is None:
         return "fontconfig is not installed"
@@ -56,14 +56,17 @@ class Page(Browser):
         logs = {"browser": "WARNING", "performance": "INFO"}
         options.set_capability("goog:loggingPrefs", logs)
         options.add_experimental_option("perfLoggingPrefs", {"enablePage": False})
-        startup = {"restore_on_startup": 4, "startup_urls": ["data:,"]}  # no new tab
-        download = {"default_directory": str(self.profile / "downloads")}
-        preferences = {"session": startup, "download": download}
+        startup_prefs = {
+            "restore_on_startup": 4,
+            "startup_urls": ["data:,"],
+        }  # no new tab
+        download_prefs = {"default_directory": str(self.profile / "downloads")}
+        preferences = {"session": startup_prefs, "download": download_prefs}
         options.add_experimental_option("prefs", preferences)
         service = webdriver.ChromeService(shutil.which("chromedriver"))
         return webdriver.Chrome(options, service)
 
-    def _collect(self) -> None:
+    def _collect_logs(self) -> None:
         self._console_errors += [
             line["message"] for line in self.driver.get_log("browser")
         ]
@@ -76,7 +79,7 @@ class Page(Browser):
         """Send a DevTools command and return its result."""
         return self.driver.execute_cdp_cmd(method, params)
 
-    def renew(self) -> None:
+    def open_fresh_tab(self) -> None:
         """Open a fresh tab, without the previous tab's cookies, storage and errors."""
         origin = self.evaluate("location.origin")
         self.reopen()
@@ -96,14 +99,14 @@ class Page(Browser):
         assert "exceptionDetails" not in answer, answer["exceptionDetails"]
         return answer["result"].get("value")
 
-    def size(self, width: int, height: int, *, phone: bool = False) -> None:
+    def set_size(self, width: int, height: int, *, is_phone: bool = False) -> None:
         """Set the size of the viewport."""
         self.ask(
             "Emulation.setDeviceMetricsOverride",
             width=width,
             height=height,
             deviceScaleFactor=1,
-            mobile=phone,
+            mobile=is_phone,
         )
 
     def emulate_media(self, **features: str) -> None:

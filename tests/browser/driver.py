@@ -33,7 +33,7 @@ class Browser:
 
     def __init__(self, profile: Path) -> None:
         self.profile = profile
-        self.pointer = "mouse"  # or "touch"
+        self.pointer_type = "mouse"  # or "touch"
         self._console_errors: list[str] = []
         self._requests: list[str] = []
 
@@ -41,7 +41,7 @@ class Browser:
         """Start a Selenium driver, and register any further cleanup in `stack`."""
         raise NotImplementedError
 
-    def _collect(self) -> None:
+    def _collect_logs(self) -> None:
         """Fetch the console errors and requests reported since the last call."""
         raise NotImplementedError
 
@@ -66,17 +66,17 @@ class Browser:
     @property
     def console_errors(self) -> list[str]:
         """Console errors and warnings, and uncaught exceptions."""
-        self._collect()
+        self._collect_logs()
         return self._console_errors
 
     @property
     def requests(self) -> list[str]:
-        self._collect()
+        self._collect_logs()
         return self._requests
 
     def reopen(self) -> None:
         """Close the tab and open another."""
-        self._collect()
+        self._collect_logs()
         old = self.driver.current_window_handle
         self.driver.switch_to.new_window("tab")
         new = self.driver.current_window_handle
@@ -91,7 +91,7 @@ class Browser:
     def reload(self) -> None:
         self.driver.refresh()
 
-    def size(self, width: int, height: int) -> None:
+    def set_size(self, width: int, height: int) -> None:
         """Set the size of the viewport."""
         raise NotImplementedError
 
@@ -102,8 +102,8 @@ class Browser:
             {"type": "pointerDown", "button": 0},
             {"type": "pointerUp", "button": 0},
         ]
-        source = {"type": "pointer", "id": self.pointer, "actions": steps}
-        self._perform(source | {"parameters": {"pointerType": self.pointer}})
+        source = {"type": "pointer", "id": self.pointer_type, "actions": steps}
+        self._perform(source | {"parameters": {"pointerType": self.pointer_type}})
 
     def press(self, key: str, modifiers: int = 0) -> None:
         """Press and release a key: " ", "ArrowLeft", "Tab", "Enter", "2"."""
@@ -122,8 +122,8 @@ class Browser:
 
     def until(self, expression: str) -> None:
         """Wait until the page has loaded and an expression is true in it."""
-        loaded = f"document.readyState === 'complete' && ({expression})"
-        wait_for(lambda: self.evaluate(loaded), expression)
+        loaded_js = f"document.readyState === 'complete' && ({expression})"
+        wait_for(lambda: self.evaluate(loaded_js), expression)
 
     def picture(self, path: Path) -> None:
         """Save a screenshot of the viewport as a PNG."""

@@ -7,7 +7,9 @@ from typing import Any
 
 from tests.browser.driver import Browser
 
-_OWN_DRIVER = Path(__file__).parents[2] / ".venv/geckodriver/bin"  # see the Makefile
+_VENV_DRIVER_DIR = (
+    Path(__file__).parents[2] / ".venv/geckodriver/bin"
+)  # see the Makefile
 # Remote control switches updates and telemetry off; these would still call home.
 _PREFERENCES = {
     "network.captive-portal-service.enabled": False,
@@ -27,9 +29,11 @@ def program() -> str:
     return shutil.which("firefox-esr") or shutil.which("firefox") or ""
 
 
-def geckodriver() -> str:
+def find_geckodriver() -> str:
     return (
-        shutil.which("geckodriver") or shutil.which(_OWN_DRIVER / "geckodriver") or ""
+        shutil.which("geckodriver")
+        or shutil.which(_VENV_DRIVER_DIR / "geckodriver")
+        or ""
     )
 
 
@@ -37,11 +41,13 @@ class Firefox(Browser):
     """A tab in Firefox."""
 
     def __init__(
-        self, profile: Path, scheme: str = "light", *, animated: bool = False
+        self, profile: Path, colour_scheme: str = "light", *, animated: bool = False
     ) -> None:
         super().__init__(profile)
         self.preferences = _PREFERENCES | {
-            "layout.css.prefers-color-scheme.content-override": int(scheme == "light"),
+            "layout.css.prefers-color-scheme.content-override": int(
+                colour_scheme == "light"
+            ),
             "ui.prefersReducedMotion": int(not animated),
             "browser.download.dir": str(profile / "downloads"),
         }
@@ -54,7 +60,7 @@ class Firefox(Browser):
         options.enable_bidi = True
         options.add_argument("--headless")
         options.preferences.update(self.preferences)
-        service = webdriver.FirefoxService(str(geckodriver()))
+        service = webdriver.FirefoxService(str(find_geckodriver()))
         return webdriver.Firefox(options, service)
 
     def __enter__(self) -> "Firefox":
@@ -71,10 +77,10 @@ class Firefox(Browser):
     def _on_request(self, event: dict[str, Any]) -> None:
         self._requests.append(event["request"]["url"])
 
-    def _collect(self) -> None:
+    def _collect_logs(self) -> None:
         self.driver.browsing_context.get_tree()  # earlier events precede its reply
 
-    def size(self, width: int, height: int) -> None:
+    def set_size(self, width: int, height: int) -> None:
         self.driver.browsing_context.set_viewport(
             self.driver.current_window_handle, {"width": width, "height": height}
         )

@@ -6,7 +6,7 @@ from labctl.classroom.levels.moves import move_name
 from tests.browser.site import Reader
 
 
-def settle(reader: Reader) -> None:
+def wait_until_settled(reader: Reader) -> None:
     """Wait until the page's Python is idle, and skip the animation."""
     reader.page.evaluate("quorumlab.session.idle.then(() => quorumlab.player.end())")
 
@@ -19,14 +19,14 @@ def click_move(reader: Reader, line: str) -> None:
     elif name not in ("write", "read", "send", "add"):
         reader.click(f'[data-key="n{args[1]}"]')
     reader.click(f'#moves [data-move="{name}"]')
-    settle(reader)
+    wait_until_settled(reader)
 
 
-def solve(reader: Reader, level_id: str) -> None:
+def solve_level(reader: Reader, level_id: str) -> None:
     """Play the level's reference solution, and assert it meets the move target."""
     level = library.find(level_id)
     puzzle = level.puzzle
-    settle(reader)
+    wait_until_settled(reader)
     assert not reader.texts(".success"), level_id
     for line in level.steps[0].solve:
         click_move(reader, line)

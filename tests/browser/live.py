@@ -18,10 +18,10 @@ class LiveServer:
 
 
 @contextmanager
-def served(cli: Cli, *words: str) -> Iterator[LiveServer]:
+def live_server(cli: Cli, *args: str) -> Iterator[LiveServer]:
     """Serve the lab's live page on a port from the lab's port range."""
     port = str(cli.base_port + 390)
-    process = cli.popen("watch", "--web", "--port", port, *words)
+    process = cli.popen("watch", "--web", "--port", port, *args)
     try:
         assert process.stdout is not None
         line = wait_for(process.stdout.readline, "the page's link")

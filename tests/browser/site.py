@@ -11,16 +11,16 @@ from threading import Thread
 
 from tests.browser.chromium import Page
 from tests.browser.driver import Browser
-from tests.browser.firefox import Firefox, geckodriver, program
+from tests.browser.firefox import Firefox, find_geckodriver, program
 from tests.browser.webkit import CONSOLE_RECORDER, WebKit
 
 BROWSERS = ("chromium", "firefox")
 ALL_BROWSERS = (*BROWSERS, "webkit")
-IS_IDLE = "document.body.dataset.busy === '0' && !document.querySelector('#loading')"
-TIMELINE = "quorumlab.player.timeline"
-_SCREEN = "quorumlab.lab.terminal.screen"
+IS_IDLE_JS = "document.body.dataset.busy === '0' && !document.querySelector('#loading')"
+TIMELINE_JS = "quorumlab.player.timeline"
+_TERMINAL_SCREEN_JS = "quorumlab.lab.terminal.screen"
 # Scrolls to an element and returns its middle, unless something covers it.
-_CLICK_POINT = """(selector, index) => {
+_CLICK_POINT_JS = """(selector, index) => {
   const part = document.querySelectorAll(selector)[index];
   part.scrollIntoView({block: "center", behavior: "instant"});
   const box = part.getBoundingClientRect();
@@ -31,18 +31,22 @@ _CLICK_POINT = """(selector, index) => {
 }"""
 
 
-def missing() -> str:
+def missing_programs() -> str:
     programs = (program() or "firefox", "WebKitWebDriver", "Xvfb", "npm")
     absent = [name for name in programs if not shutil.which(name)]
-    if not geckodriver():
+    if not find_geckodriver():
         absent.append("geckodriver (make .venv/geckodriver/ready)")
     return f"not installed: {', '.join(absent)}" if absent else ""
 
 
 class _Handler(SimpleHTTPRequestHandler):
     def do_GET(self) -> None:
-        agent = self.headers.get("User-Agent", "")
-        if not self.path.endswith("/") or "WebKit" not in agent or "Chrome" in agent:
+        user_agent = self.headers.get("User-Agent", "")
+        if (
+            not self.path.endswith("/")
+            or "WebKit" not in user_agent
+            or "Chrome" in user_agent
+        ):
             super().do_GET()
             return
         page = Path(self.translate_path(self.path), "index.html").read_bytes()
@@ -70,13 +74,13 @@ def serve_site(folder: Path) -> Iterator[str]:
 class Reader:
     """A simulated user who clicks, types and waits for the lab to respond."""
 
-    def __init__(self, page: Browser, downloads: Path) -> None:
+    def __init__(self, page: Browser, download_dir: Path) -> None:
         self.page = page
-        self.downloads = downloads
+        self.downloads = download_dir
 
     def visit(self, url: str, size: tuple[int, int] = (1440, 900)) -> None:
         self.page.reopen()
-        self.page.size(*size)
+        self.page.set_size(*size)
         self.page.open(url)
         self._await_start()
 
@@ -86,7 +90,7 @@ class Reader:
 
     def _await_idle(self) -> None:
         self.page.evaluate("quorumlab.session.idle.then(() => null)")  # no polling
-        self.page.until(IS_IDLE)
+        self.page.until(IS_IDLE_JS)
 
     def _await_start(self) -> None:
         self.page.until("Boolean(window.quorumlab)")
@@ -96,7 +100,9 @@ class Reader:
 
     def click(self, selector: str, index: int = 0) -> None:
         """Click with the mouse: unlike a scripted event, that also moves the focus."""
-        point = self.page.evaluate(f"({_CLICK_POINT})({json.dumps(selector)}, {index})")
+        point = self.page.evaluate(
+            f"({_CLICK_POINT_JS})({json.dumps(selector)}, {index})"
+        )
         self.page.click_at(*point)
         self._await_idle()
 
@@ -132,19 +138,19 @@ class Reader:
 
     @property
     def code(self) -> int:
-        return int(self.page.evaluate(f"{_SCREEN}.lastChild.dataset.code"))
+        return int(self.page.evaluate(f"{_TERMINAL_SCREEN_JS}.lastChild.dataset.code"))
 
     @property
     def leader(self) -> int:
-        return self.page.evaluate(f"{TIMELINE}.latest.leader")
+        return self.page.evaluate(f"{TIMELINE_JS}.latest.leader")
 
     @property
     def events(self) -> list[object]:
-        return json.loads(self.page.evaluate(f"JSON.stringify({TIMELINE}.entries)"))
+        return json.loads(self.page.evaluate(f"JSON.stringify({TIMELINE_JS}.entries)"))
 
 
 @contextmanager
-def reading(
+def open_reader(
     browser: str, folder: Path, scheme: str = "light", *, animated: bool = False
 ) -> Iterator[Reader]:
     """Open a browser; on exit, assert no console errors and no external requests."""

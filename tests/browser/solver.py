@@ -38,7 +38,7 @@ def solve(state: dict, root: Path) -> list[Solution]:
 def _solve_step(tab: Tab, step: Step) -> Solution:
     edits = []
     for line in step.solution:
-        variables = _facts(tab)
+        variables = _read_variables(tab)
         words = split_command(line, variables)
         if words[0] == "sed":
             subprocess.run(words, check=True)
@@ -47,20 +47,22 @@ def _solve_step(tab: Tab, step: Step) -> Solution:
                 edits.append(Edit(name, words[2]))
         else:
             tab.box.run(words, mute=True)
-    variables = _facts(tab)
+    variables = _read_variables(tab)
     result = tab.box.run("ex next")
     assert result.code == 0, result
-    predictions = [_prediction(question, variables) for question in step.questions]
+    predictions = [
+        _correct_prediction(question, variables) for question in step.questions
+    ]
     return Solution(predictions, edits, len(step.do))
 
 
-def _facts(tab: Tab) -> Variables:
+def _read_variables(tab: Tab) -> Variables:
     with tab.box.entered():
         marks, _ = attempt.marks(attempt.current(), Console("en"))
     return marks.variables
 
 
-def _prediction(question: Question, variables: Variables) -> str:
+def _correct_prediction(question: Question, variables: Variables) -> str:
     answer = answers.normalize(question, answers.correct_answer(question, variables))
     if question.kind == "choice":
         return str(question.options.index(answer) + 1)

@@ -8,8 +8,10 @@ from labctl.browser.tab import Tab
 
 
 def saved_files(state: dict) -> dict[str, bytes]:
-    packed = state["files"].items()
-    return {name: zlib.decompress(base64.b64decode(data)) for name, data in packed}
+    packed_files = state["files"].items()
+    return {
+        name: zlib.decompress(base64.b64decode(data)) for name, data in packed_files
+    }
 
 
 def restore(tab: Tab, state: dict) -> None:

@@ -16,7 +16,7 @@ from tests.e2e.test_process import NodeSetup
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]
 
 DNS_REBINDING_FLAG = "--host-resolver-rules=MAP evil.example 127.0.0.1"
-BODY_TEXT = "document.body.innerText"
+BODY_TEXT_JS = "document.body.innerText"
 FAULTS_URL = "/commands/quorumlab/link-faults"
 CUT = '[{"to": 2, "action": "cut", "id": "x", "for_ms": 60000}]'
 
@@ -46,9 +46,11 @@ def test_foreign_host_name_cannot_read_system_properties(
     page: Page, server: str
 ) -> None:
     page.open(f"http://localhost{server}/commands/system_properties")
-    assert "zookeeper.quorumlab.lab" in page.evaluate(BODY_TEXT)
+    assert "zookeeper.quorumlab.lab" in page.evaluate(BODY_TEXT_JS)
     page.open(f"http://evil.example{server}/commands/system_properties")
-    assert page.evaluate(BODY_TEXT).startswith("under this name the server only tells")
+    assert page.evaluate(BODY_TEXT_JS).startswith(
+        "under this name the server only tells"
+    )
 
 
 def test_web_page_cannot_inject_a_fault_from_any_origin(
@@ -56,7 +58,7 @@ def test_web_page_cannot_inject_a_fault_from_any_origin(
 ) -> None:
     for host in ("evil.example", "localhost", "127.0.0.1"):
         page.open(f"http://{host}{server}/commands/ruok")
-        post = f"fetch('{FAULTS_URL}', {{method: 'POST', body: {json.dumps(CUT)}}})"
-        status = page.evaluate(f"{post}.then(answer => answer.status)")
+        post_js = f"fetch('{FAULTS_URL}', {{method: 'POST', body: {json.dumps(CUT)}}})"
+        status = page.evaluate(f"{post_js}.then(answer => answer.status)")
         assert status == (421 if host == "evil.example" else 403), host
     assert active(server) == []

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from labctl.pictures.html import html
-from labctl.pictures.spacetime import whole
+from labctl.pictures.spacetime import full_scope
 from tests.browser.chromium import Page
 from tests.unit.pictures.generated import big_run
 
@@ -15,9 +15,9 @@ pytestmark = [pytest.mark.browser, pytest.mark.stories, pytest.mark.timeout(300)
 def test_large_recording_opens_and_plays_without_errors(tmp_path: Path) -> None:
     run = big_run(25, 10_000)
     file = tmp_path / "big.html"
-    file.write_text(html(run, whole(run), "en"), encoding="utf-8")
+    file.write_text(html(run, full_scope(run), "en"), encoding="utf-8")
     with Page(tmp_path / "profile") as page:
-        page.size(1440, 900)
+        page.set_size(1440, 900)
         page.open(file.as_uri())
         page.until("Boolean(window.quorumlab)")
         assert page.evaluate("quorumlab.player.timeline.last") == 10_000

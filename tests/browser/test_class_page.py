@@ -9,7 +9,7 @@ from labctl.classroom.reports.page import render
 from labctl.console.console import Console
 from tests.browser.axe import load_axe, serious_violations
 from tests.browser.chromium import Page
-from tests.browser.test_page import SIZES, shown_in
+from tests.browser.test_page import VIEWPORT_SIZES, screenshot_dir
 from tests.unit.classroom.handing_in import hand_in, solved, submissions
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(300)]
@@ -45,19 +45,19 @@ def test_class_page_fits_the_window_in_screenshots(
     graded = [grade(path, Console(lang)) for path in submissions(Path())]
     file = tmp_path / "class.html"
     file.write_text(render(graded, lang), encoding="utf-8")
-    browser.renew()
-    for name, (width, height) in SIZES.items():
-        browser.size(width, height, phone=name == "phone")
+    browser.open_fresh_tab()
+    for name, (width, height) in VIEWPORT_SIZES.items():
+        browser.set_size(width, height, is_phone=name == "phone")
         browser.open(file.as_uri())
         assert browser.evaluate("document.documentElement.scrollWidth") <= width
-    browser.size(1024, 900)
+    browser.set_size(1024, 900)
     browser.open(file.as_uri())
     browser.evaluate("document.querySelectorAll('details')[1].open = true")
     browser.until("document.querySelector('details[open] img').naturalWidth > 300")
     load_axe(browser)
     assert serious_violations(browser) == []
     end = "" if lang == "en" else ".zh"
-    browser.picture(shown_in(tmp_path) / f"class{end}.png")
+    browser.picture(screenshot_dir(tmp_path) / f"class{end}.png")
     browser.evaluate("scrollTo(0, document.documentElement.scrollHeight)")
     names = "document.querySelector('table').getBoundingClientRect().bottom"
     assert browser.evaluate(names) <= 0, "the predictions are shown without any marks"

@@ -7,17 +7,17 @@ from labctl.console.console import Console
 from tests.browser.axe import load_axe, serious_violations
 from tests.browser.driver import CONTROL
 from tests.browser.site import Reader
-from tests.unit.classroom.test_code_exercises import COUNTER
+from tests.unit.classroom.test_code_exercises import COUNTER_SOURCE
 from tests.unit.code.solutions import CORRECT_RULES
 from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.browser, pytest.mark.stories, pytest.mark.timeout(600)]
-SOURCE = "document.querySelector('#source')"
+SOURCE_ELEMENT_JS = "document.querySelector('#source')"
 
 
 @pytest.fixture
 def reader(browser):
-    browser.renew()
+    browser.open_fresh_tab()
     return Reader(browser, browser.profile / "downloads")
 
 
@@ -59,7 +59,9 @@ def test_endless_loop_typed_on_a_phone_is_reported_and_saved(reader, url):
     assert reader.page.evaluate("document.activeElement.id") == "code-check"
     assert reader.page.evaluate("document.documentElement.scrollWidth") == 390
     reader.reload()
-    assert reader.page.evaluate(f"{SOURCE}.value").endswith("\n    while True: pass")
+    assert reader.page.evaluate(f"{SOURCE_ELEMENT_JS}.value").endswith(
+        "\n    while True: pass"
+    )
 
 
 def test_stop_button_ends_an_endless_loop_inside_a_builtin(reader, url):
@@ -91,13 +93,13 @@ def test_recipe_exercise_is_kept_when_switching_screens_and_is_graded(reader, ur
     reader.page.press("Escape")
     reader.click("#to-lab")
     reader.click("#to-code")
-    reader.paste("#source", COUNTER)
+    reader.paste("#source", COUNTER_SOURCE)
     reader.click("#code-check")
     assert "not a proof" in lesson(reader)
     reader.click("#code-next")
     reader.reload()
     assert "Counter ✓" in reader.texts(".code nav a")
-    assert "def watch_config" in reader.page.evaluate(f"{SOURCE}.value")
+    assert "def watch_config" in reader.page.evaluate(f"{SOURCE_ELEMENT_JS}.value")
     assert reader.texts("#code-exercise summary") == ["Step 2 of 5 · 2.5 of 15 points"]
     reader.click("#code-submit")
     path = reader.downloads / "write-recipes-Ann.sub.gz"

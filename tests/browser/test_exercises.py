@@ -10,7 +10,7 @@ from labctl.classroom.exercises import folders, library
 from labctl.classroom.grader.grading import grade
 from labctl.console.console import Console
 from labctl.execution.sandbox import Sandbox
-from tests.browser.site import Reader, reading
+from tests.browser.site import Reader, open_reader
 from tests.browser.solver import Edit, solve
 from tests.browser.storage import saved_files
 from tests.unit.code.solutions import CORRECT_RULES
@@ -19,17 +19,17 @@ from tests.waiting import wait_for
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.stories]
 
 # Between them: quoted commands, a second lab, text fields, and logs without a lab.
-IN_EVERY_BROWSER = ("kill-leader", "first-quorum", "read-the-log")
+CROSS_BROWSER_EXERCISES = ("kill-leader", "first-quorum", "read-the-log")
 CASES = [
     *(("chromium", name) for name in folders.ids()),
     *(
         (browser_name, name)
         for browser_name in ("firefox", "webkit")
-        for name in IN_EVERY_BROWSER
+        for name in CROSS_BROWSER_EXERCISES
     ),
 ]
-RECIPES = Path(__file__).parents[1] / "data" / "recipes" / "right"
-OUTCOMES = (
+RECIPES_DIR = Path(__file__).parents[1] / "data" / "recipes" / "right"
+OUTCOMES_JS = (
     "[...document.querySelectorAll('#card .run')].map((one) => one.dataset.outcome)"
 )
 
@@ -38,9 +38,9 @@ OUTCOMES = (
 def test_browser_solution_of_each_exercise_earns_full_marks(
     browser, name, url, tmp_path
 ):
-    with reading(browser, tmp_path) as reader:
+    with open_reader(browser, tmp_path) as reader:
         reader.visit(url)
-        play(reader)
+        run_unrelated_lab(reader)
         reader.click("#tab-exercises")
         reader.fill("#student", "Ada")
         click(reader, f".exercise[data-id={name}]")
@@ -75,9 +75,9 @@ def test_browser_solution_of_each_exercise_earns_full_marks(
 def test_browser_solution_of_a_code_exercise_earns_full_marks(name, url, tmp_path):
     steps = library.find(name).steps
     tracks = [step.checks[0].form["code"]["track"] for step in steps]
-    with reading("chromium", tmp_path) as reader:
+    with open_reader("chromium", tmp_path) as reader:
         reader.visit(url)
-        play(reader)
+        run_unrelated_lab(reader)
         reader.click("#to-code")
         reader.click(f".code nav a[href='#code={tracks[0]}']")
         reader.click("#code-exercise summary")
@@ -85,7 +85,7 @@ def test_browser_solution_of_a_code_exercise_earns_full_marks(name, url, tmp_pat
         reader.click("#code-start")
         for index, track in enumerate(tracks):
             if track not in tracks[:index]:
-                reader.paste("#source", solution(track))
+                reader.paste("#source", solution_source(track))
                 reader.click("#code-check")
                 assert reader.texts("#lesson[data-status=passed]")
             if index == len(tracks) // 2:
@@ -101,10 +101,10 @@ def test_browser_solution_of_a_code_exercise_earns_full_marks(name, url, tmp_pat
     assert grade(submission, Console("en")).score == points
 
 
-def solution(track: str) -> str:
+def solution_source(track: str) -> str:
     if track == "rules":
         return CORRECT_RULES["reference"]
-    return min(RECIPES.glob(f"{track}-*.txt")).read_text("utf-8")
+    return min(RECIPES_DIR.glob(f"{track}-*.txt")).read_text("utf-8")
 
 
 def click(reader: Reader, selector: str, index: int = 0) -> None:
@@ -114,7 +114,7 @@ def click(reader: Reader, selector: str, index: int = 0) -> None:
     assert [message for message in messages if message.startswith("✕")] == []
 
 
-def play(reader: Reader) -> None:
+def run_unrelated_lab(reader: Reader) -> None:
     """Use the free-play lab first; its events must not affect the later exercise."""
     click(reader, "#to-lab")
     click(reader, ".server[data-key=n3]")
@@ -130,12 +130,12 @@ def saved_state(reader: Reader) -> dict:
 
 
 def predict(reader: Reader, index: int, prediction: str) -> None:
-    form = f"#card form:nth-of-type({index + 1})"
-    if reader.texts(f"{form} input"):
-        reader.fill(f"{form} input", prediction)
-        click(reader, f"{form} button")
+    form_selector = f"#card form:nth-of-type({index + 1})"
+    if reader.texts(f"{form_selector} input"):
+        reader.fill(f"{form_selector} input", prediction)
+        click(reader, f"{form_selector} button")
     else:
-        click(reader, f"{form} button[value='{prediction}']")
+        click(reader, f"{form_selector} button[value='{prediction}']")
     assert reader.code == 0, reader.output
 
 
@@ -146,25 +146,25 @@ def repair(reader: Reader, edit: Edit) -> None:
     click(reader, files, reader.texts(files).index(edit.file))
     (before,) = reader.texts("#dialog textarea")
     after = subprocess.check_output(["sed", edit.script], input=before, text=True)
-    editor = "document.querySelector('#dialog textarea')"
-    reader.page.evaluate(f"{editor}.value = {json.dumps(after)}")
+    editor_js = "document.querySelector('#dialog textarea')"
+    reader.page.evaluate(f"{editor_js}.value = {json.dumps(after)}")
     click(reader, "#dialog .primary")
 
 
 def run_command(reader: Reader, index: int) -> None:
     """Run an exercise command, and check its success or failure mark."""
     line = reader.texts("#card .run")[index]
-    assert reader.page.evaluate(OUTCOMES)[index] == ""
+    assert reader.page.evaluate(OUTCOMES_JS)[index] == ""
     click(reader, "#card .run", index)
     assert reader.output.startswith(f"$ {line}\n")
     expected = "done" if reader.code == 0 else "failed"
-    assert reader.page.evaluate(OUTCOMES)[index] == expected, reader.output
+    assert reader.page.evaluate(OUTCOMES_JS)[index] == expected, reader.output
 
 
 def reload(reader: Reader) -> None:
-    before = reader.texts("#card > *"), reader.page.evaluate(OUTCOMES)
+    before = reader.texts("#card > *"), reader.page.evaluate(OUTCOMES_JS)
     reader.reload()
-    assert (reader.texts("#card > *"), reader.page.evaluate(OUTCOMES)) == before
+    assert (reader.texts("#card > *"), reader.page.evaluate(OUTCOMES_JS)) == before
 
 
 def submit(reader: Reader, browser: str, folder: Path) -> Path:

@@ -14,15 +14,15 @@ import pytest
 from tests.browser.axe import load_axe, serious_violations
 from tests.browser.chromium import Page
 from tests.e2e.labs import ROOT
-from tests.goldens import rewriting
+from tests.goldens import is_rewriting
 from tests.unit.classroom.handing_in import hand_in, solved
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(300)]
 
-COURSE = ROOT / "docs" / "course"
-VISIBLE_SLIDE = "document.querySelector('section:not([hidden])')"
-VOTE_COUNTS = (
-    f"[...{VISIBLE_SLIDE}.querySelectorAll('em')].map(e => e.textContent).join()"
+COURSE_DIR = ROOT / "docs" / "course"
+VISIBLE_SLIDE_JS = "document.querySelector('section:not([hidden])')"
+VOTE_COUNTS_JS = (
+    f"[...{VISIBLE_SLIDE_JS}.querySelectorAll('em')].map(e => e.textContent).join()"
 )
 # Loopback counts as unreachable for phones; spelt like this, it gets its QR code.
 HOST = "127.1"
@@ -38,7 +38,7 @@ def links(cli):
             server.terminate()
 
 
-def tap(link, **form):
+def post_form(link, **form):
     with build_opener(ProxyHandler({})).open(link, urlencode(form).encode()) as reply:
         return json.load(reply)
 
@@ -47,12 +47,12 @@ def test_slides_count_phone_votes_and_raised_hands_before_the_answer(
     browser, links, tmp_path
 ):
     projector_link, link = links
-    browser.renew()
-    browser.size(1280, 720)
+    browser.open_fresh_tab()
+    browser.set_size(1280, 720)
     browser.open(projector_link)
     browser.press("ArrowRight")
     with Page(tmp_path / "phone") as phone:
-        phone.size(390, 700, phone=True)
+        phone.set_size(390, 700, is_phone=True)
         phone.open(link)
         phone.until("$('choices').children.length === 3")
         phone.evaluate("$('choices').children[1].click()")
@@ -60,19 +60,19 @@ def test_slides_count_phone_votes_and_raised_hands_before_the_answer(
         phone.picture(tmp_path / "phone.png")
         assert phone.console_errors == []
     for number in [*range(29), 0]:  # one taps twice
-        tap(link, phone=number, poll="copies", answer=1 + number % 3)
-    assert tap(link, phone=0, poll="copies", answer="<7>")["refusal"].startswith(
+        post_form(link, phone=number, poll="copies", answer=1 + number % 3)
+    assert post_form(link, phone=0, poll="copies", answer="<7>")["refusal"].startswith(
         "&lt;7"
     )
     browser.until("$('total').textContent === '30'")
     browser.picture(tmp_path / "ask.png")
     browser.press("ArrowRight")
     browser.evaluate("refresh()")
-    assert "closed" in tap(link, phone="late", poll="copies", answer=2)["refusal"]
+    assert "closed" in post_form(link, phone="late", poll="copies", answer=2)["refusal"]
     for row, key in enumerate("4x"):
-        browser.evaluate(f"{VISIBLE_SLIDE}.querySelectorAll('input')[{row}].focus()")
+        browser.evaluate(f"{VISIBLE_SLIDE_JS}.querySelectorAll('input')[{row}].focus()")
         browser.press(key)
-    assert browser.evaluate(VOTE_COUNTS) == "14,11,9"
+    assert browser.evaluate(VOTE_COUNTS_JS) == "14,11,9"
     assert browser.evaluate("$('wrong').innerText").startswith("x is not a number")
     assert "✓" not in browser.evaluate("document.body.innerText")
     browser.picture(tmp_path / "count.png")
@@ -103,27 +103,27 @@ def test_thirty_submissions_are_graded_into_an_html_class_report(cli, tmp_path):
 def test_slides_fit_the_screen_in_a_large_font(browser, cli, tmp_path):
     file = tmp_path / "slides.html"
     cli.ok("ex", "present", "lesson", "-o", str(file))
-    browser.renew()
+    browser.open_fresh_tab()
     for size in ((1280, 720), (1024, 768)):
-        browser.size(*size)
+        browser.set_size(*size)
         browser.open(file.as_uri())
         for _ in ("en", "zh"):
             browser.press("l")
-            scales = (
+            font_sizes_js = (
                 "slides.map((s, n) => (go(n), parseInt(s.children[1].style.fontSize)))"
             )
-            assert min(browser.evaluate(scales)) >= 80
+            assert min(browser.evaluate(font_sizes_js)) >= 80
     assert [r for r in browser.requests if not r.startswith(("file:", "data:"))] == []
 
 
 @pytest.mark.parametrize("name", ["handout", "handout.zh"])
 def test_the_handout_is_one_page(browser, name):
-    browser.renew()
-    browser.open((COURSE / f"{name}.html").as_uri())
+    browser.open_fresh_tab()
+    browser.open((COURSE_DIR / f"{name}.html").as_uri())
     pdf = base64.b64decode(
         browser.ask("Page.printToPDF", preferCSSPageSize=True)["data"]
     )
-    if rewriting():
-        (COURSE / f"{name}.pdf").write_bytes(pdf)
-    for printed in (pdf, (COURSE / f"{name}.pdf").read_bytes()):
+    if is_rewriting():
+        (COURSE_DIR / f"{name}.pdf").write_bytes(pdf)
+    for printed in (pdf, (COURSE_DIR / f"{name}.pdf").read_bytes()):
         assert len(re.findall(rb"/Type /Page\b", printed)) == 1

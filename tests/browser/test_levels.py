@@ -6,8 +6,8 @@ import pytest
 
 from labctl.execution.sandbox import Sandbox
 from tests.browser.axe import load_axe, serious_violations
-from tests.browser.levels import click_move, settle, solve
-from tests.browser.site import Reader, reading
+from tests.browser.levels import click_move, solve_level, wait_until_settled
+from tests.browser.site import Reader, open_reader
 from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.stories]
@@ -18,7 +18,7 @@ def test_level_screen_supports_undo_hints_claims_and_challenge_links(
 ):
     reader = Reader(browser, tmp_path)
     reader.visit(f"{url}#level=next-leader&beat=3")
-    settle(reader)
+    wait_until_settled(reader)
     assert browser.evaluate("document.title") == "The next leader · quorumlab"
     assert reader.texts(".levels .goal") == ["GoalMake n3 the leader."]
     assert reader.texts(".levels .count") == [
@@ -30,7 +30,7 @@ def test_level_screen_supports_undo_hints_claims_and_challenge_links(
     click_move(reader, "labctl kill 1")
     assert reader.texts(".reasons") == []
     reader.click("#level-undo")
-    solve(reader, "next-leader")
+    solve_level(reader, "next-leader")
     reader.click("#level-share")
     link = browser.evaluate("document.querySelector('#level-link').value")
     assert link.endswith("#level=next-leader&beat=1")
@@ -46,7 +46,7 @@ def test_level_page_shows_exhausted_moves_and_the_reply_to_a_claim(
 ):
     reader = Reader(browser, tmp_path)
     reader.visit(f"{url}#level=any-one-crash", (1440, 700))
-    settle(reader)
+    wait_until_settled(reader)
     click_move(reader, "labctl kill 2")
     assert "Crash (used up)" in reader.texts(".allowed")[0]
     assert reader.texts("#moves .subject") == ["Click n2 or n3."]
@@ -57,10 +57,10 @@ def test_level_page_shows_exhausted_moves_and_the_reply_to_a_claim(
 
 
 def test_puzzle_level_solved_in_the_browser_is_submitted_and_graded(url, tmp_path):
-    with reading("chromium", tmp_path) as reader:
+    with open_reader("chromium", tmp_path) as reader:
         reader.visit(f"{url}#level=two-of-three")
         reader.click("#level-hint")
-        solve(reader, "two-of-three")
+        solve_level(reader, "two-of-three")
         reader.click("#level-hand-in")
         reader.fill("#level-student", "Ada")
         reader.click("#level-submit")
@@ -75,10 +75,10 @@ def test_puzzle_level_solved_in_the_browser_is_submitted_and_graded(url, tmp_pat
 
 
 def test_level_added_by_a_teacher_appears_on_the_level_map(url, tmp_path):
-    with reading("chromium", tmp_path) as reader:
+    with open_reader("chromium", tmp_path) as reader:
         reader.visit(f"{url}#levels")
         assert reader.texts(".map h3")[-1] == "From your teacher"
         reader.click('.tile[href="#level=our-level"]')
-        settle(reader)
+        wait_until_settled(reader)
         click_move(reader, "labctl kill 2")
         assert reader.texts(".success h3") == ["★ Solved!"]

@@ -9,10 +9,10 @@ import pytest
 
 from labctl.i18n.text import LANGUAGES
 from tests.browser.axe import load_axe, serious_violations
-from tests.browser.chromium import Page, chinese_missing
-from tests.browser.live import LiveServer, served
-from tests.browser.test_page import CURRENT_IS_VISIBLE, caption, text_of
-from tests.browser.test_page import shown_in as shown
+from tests.browser.chromium import Page, missing_chinese_font
+from tests.browser.live import LiveServer, live_server
+from tests.browser.test_page import CURRENT_IS_VISIBLE_JS, caption, text_of
+from tests.browser.test_page import screenshot_dir as shown
 from tests.e2e.labs import Cli
 from tests.e2e.test_labctl_node_faults import silent_client
 from tests.vectors.client import CREATE, create
@@ -23,11 +23,11 @@ pytestmark = [
     pytest.mark.stories,
     pytest.mark.timeout(300),
 ]
-TIMELINE = "quorumlab.player.timeline"
-HELD_MESSAGES = "quorumlab.stage.stepping.messages"
-CONNECTED = f"document.body.dataset.status === 'on' && {TIMELINE}.last > 20"
+TIMELINE_JS = "quorumlab.player.timeline"
+HELD_MESSAGES_JS = "quorumlab.stage.stepping.messages"
+IS_CONNECTED_JS = f"document.body.dataset.status === 'on' && {TIMELINE_JS}.last > 20"
 # The ring is drawn again by a ResizeObserver, which runs at the end of a frame.
-AFTER_REDRAW = (
+AFTER_REDRAW_JS = (
     "new Promise(requestAnimationFrame).then(() => new Promise(requestAnimationFrame))"
 )
 
@@ -39,7 +39,7 @@ def cli(lab_cli: Cli) -> Cli:
 
 @pytest.fixture
 def web(cli: Cli) -> Iterator[LiveServer]:
-    with served(cli) as found:
+    with live_server(cli) as found:
         yield found
 
 
@@ -52,10 +52,10 @@ def page(browser: Page, web: LiveServer) -> Iterator[Page]:
 
 
 def watch(browser: Page, web: LiveServer) -> None:
-    browser.renew()
-    browser.size(1440, 900)
+    browser.open_fresh_tab()
+    browser.set_size(1440, 900)
     browser.open(web.link)
-    browser.until(CONNECTED)
+    browser.until(IS_CONNECTED_JS)
     for key in "+d":  # fast, with messages
         browser.press(key)
 
@@ -68,20 +68,20 @@ def point(page: Page, key: str) -> None:
 def click(page: Page, key: str, command: str) -> None:
     """Select a server or a link, then click the button for this command."""
     point(page, key)
-    shows_command = (
+    shows_command_js = (
         f"(it) => it.querySelector('code').textContent === {json.dumps(command)}"
     )
     page.evaluate(
-        f"[...document.querySelectorAll('.move')].find({shows_command}).click()"
+        f"[...document.querySelectorAll('.move')].find({shows_command_js}).click()"
     )
 
 
-def narrated(words: str) -> str:
+def is_narrated_js(words: str) -> str:
     """Return a JavaScript expression that is true once this text is narrated."""
-    return f"{TIMELINE}.entries.some((it) => it.line?.what[0].includes('{words}'))"
+    return f"{TIMELINE_JS}.entries.some((it) => it.line?.what[0].includes('{words}'))"
 
 
-def command_ended(page: Page) -> str:
+def wait_for_command_output(page: Page) -> str:
     page.until("!document.getElementById('output').textContent.endsWith('…')")
     output: str = page.evaluate("document.getElementById('output').textContent")
     return output
@@ -89,13 +89,13 @@ def command_ended(page: Page) -> str:
 
 def test_clicking_kill_on_the_leader_shows_the_new_leader(page: Page, cli: Cli) -> None:
     click(page, "n2", "kill 2")
-    page.until(f"{TIMELINE}.latest.leader === 3")
+    page.until(f"{TIMELINE_JS}.latest.leader === 3")
     page.until("document.querySelector('.server[data-key=n2]').dataset.state==='DOWN'")
     page.until(f"{text_of('#verdict')} === 'Majority: 2 of 3 · leader n3'")
-    assert "new leader: n2 → n3" in command_ended(page)
+    assert "new leader: n2 → n3" in wait_for_command_output(page)
     click(page, "n2", "start 2")
     page.until("quorumlab.player.timeline.latest.servers[2].serving")
-    assert "3/3 voters" in command_ended(page)
+    assert "3/3 voters" in wait_for_command_output(page)
     replay = cli.ok("replay", "latest", "--speed", "0")
     assert "$ labctl kill 2" in replay
     assert "$ labctl start 2" in replay
@@ -107,7 +107,7 @@ def test_live_page_plays_new_events_up_to_the_latest(page: Page) -> None:
     click(page, "n2", "kill 2")
     page.until("quorumlab.player.scene.leader === 3 && !quorumlab.player.playing")
     assert caption(page) == "n3 has established epoch 2."
-    command_ended(page)
+    wait_for_command_output(page)
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -115,30 +115,30 @@ def test_live_page_fits_three_window_sizes_in_screenshots(
     page: Page, cli: Cli, tmp_path: Path, lang: str
 ) -> None:
     if lang == "zh":
-        if reason := chinese_missing():
+        if reason := missing_chinese_font():
             pytest.skip(reason)
         page.press("l")
     for key in "-dd":  # as it opens
         page.press(key)
     suffix = "" if lang == "en" else f".{lang}"
     cli.ok("do", f"create /{lang} 1")
-    page.until(narrated(f"/{lang}"))
+    page.until(is_narrated_js(f"/{lang}"))
     page.press("End")
     page.emulate_media(prefers_reduced_motion="reduce")  # else a disk is seen half full
     for width, height in ((1440, 900), (1024, 768), (390, 844)):
-        page.size(width, height, phone=width == 390)
+        page.set_size(width, height, is_phone=width == 390)
         page.until(f"innerWidth === {width}")
-        page.evaluate(AFTER_REDRAW)
+        page.evaluate(AFTER_REDRAW_JS)
         assert page.evaluate("document.documentElement.scrollWidth") <= width
-        small = page.evaluate(SMALL_CONTROLS)
+        small = page.evaluate(SMALL_CONTROLS_JS)
         assert small == [], "a finger needs 44 pixels"
         # The ring and its legend need no scrolling, once they have the new size.
-        ring_view = "document.getElementById('view-ring')"
-        page.until(f"{ring_view}.scrollHeight - {ring_view}.clientHeight <= 1")
+        ring_view_js = "document.getElementById('view-ring')"
+        page.until(f"{ring_view_js}.scrollHeight - {ring_view_js}.clientHeight <= 1")
         if width > 390:
-            page.until(CURRENT_IS_VISIBLE)
+            page.until(CURRENT_IS_VISIBLE_JS)
         seen(page, tmp_path, f"live-{width}{suffix}")
-    page.size(1440, 900)
+    page.set_size(1440, 900)
     page.until("innerWidth === 1440")
     point(page, "n2")
     seen(page, tmp_path, f"live-choices{suffix}")
@@ -165,7 +165,7 @@ def test_axe_finds_no_serious_violations_on_the_live_page(
 
 
 # What can be pressed and is smaller than a finger.
-SMALL_CONTROLS = """[...document.querySelectorAll('button, select')]
+SMALL_CONTROLS_JS = """[...document.querySelectorAll('button, select')]
   .filter((it) => it.offsetParent || it.ownerSVGElement)
   .filter((it) => { const { width, height } = it.getBoundingClientRect();
     return width && (width < 43.5 || height < 43.5); })
@@ -178,31 +178,33 @@ def test_exercise_can_be_completed_on_the_live_page(browser: Page, cli: Cli) -> 
     cli.up()
     cli.ok("kill", "leader")
     cli.ok("ex", "next", "--skip")
-    with served(cli) as web:
+    with live_server(cli) as web:
         watch(browser, web)
         browser.evaluate("document.querySelector('#exercise summary').click()")
         browser.until(
             "document.getElementById('output').textContent.includes('step 2 of 2')"
         )
-        (path,) = re.findall(r"create (/\w+-2)", command_ended(browser))
+        (path,) = re.findall(r"create (/\w+-2)", wait_for_command_output(browser))
         browser.evaluate(
             "{ const form = document.querySelector('#exercise form');"
             "form.querySelector('input').value = 'n1'; form.requestSubmit(); }"
         )
-        assert "Who leads, n1 or n3? 1" in command_ended(browser)
+        assert "Who leads, n1 or n3? 1" in wait_for_command_output(browser)
         for line in ("start 2", "kill 3", f"do --node 1 create {path} 1"):
             run(browser, *line.split(maxsplit=3))
         for line in ("kill 2", "kill 1", "start 1", "start 3"):
             run(browser, *line.split())
         assert "you predicted 1" in run(browser, "ex", "check")
-        assert "✓ 2/2  n1, with the newer data, leads n3" in command_ended(browser)
+        assert "✓ 2/2  n1, with the newer data, leads n3" in wait_for_command_output(
+            browser
+        )
         assert browser.console_errors == []
 
 
 def run(page: Page, *words: str) -> str:
     """Run a command as the page's buttons do, and return its output."""
     page.evaluate(f"quorumlab.run({json.dumps(words)})")
-    return command_ended(page)
+    return wait_for_command_output(page)
 
 
 def test_user_can_rewind_while_the_lab_runs_and_return_to_live(
@@ -210,9 +212,9 @@ def test_user_can_rewind_while_the_lab_runs_and_return_to_live(
 ) -> None:
     page.press("Home")
     assert page.evaluate("document.getElementById('past').checkVisibility()")
-    position = page.evaluate(f"{TIMELINE}.last")
+    position = page.evaluate(f"{TIMELINE_JS}.last")
     cli.ok("do", "create /back 1")
-    page.until(f"{TIMELINE}.last > {position}")
+    page.until(f"{TIMELINE_JS}.last > {position}")
     assert page.evaluate("quorumlab.player.position") == 0
     page.press("End")
     assert page.evaluate("document.getElementById('past').hidden")
@@ -227,7 +229,7 @@ def test_switching_views_during_loading_does_not_break_either_view(
     page: Page, cli: Cli
 ) -> None:
     cli.ok("do", "create /logged 1")
-    page.until(narrated("/logged"))
+    page.until(is_narrated_js("/logged"))
     page.evaluate("['logs', 'diagram'].forEach((it) => quorumlab.stage.openView(it))")
     page.until("document.querySelectorAll('#view-diagram .arrow').length")
     page.until("quorumlab.stage.logRows.length")
@@ -236,57 +238,61 @@ def test_switching_views_during_loading_does_not_break_either_view(
 def test_old_events_are_dropped_and_reloaded_on_demand(page: Page, cli: Cli) -> None:
     page.evaluate("void (quorumlab.limits.entries = 40)")
     cli.ok("do", "create /much 1")
-    page.until(f"{TIMELINE}.first > 0 && {TIMELINE}.entries.length <= 40")
+    page.until(f"{TIMELINE_JS}.first > 0 && {TIMELINE_JS}.entries.length <= 40")
     page.until("!document.getElementById('earlier').hidden")
     page.evaluate("void (quorumlab.limits.entries = Infinity)")  # events may still come
-    kept = page.evaluate(f"{TIMELINE}.entries.length")
+    kept = page.evaluate(f"{TIMELINE_JS}.entries.length")
     page.press("Home")
     page.evaluate("document.getElementById('earlier').click()")
-    page.until(f"{TIMELINE}.first === 0")
-    assert page.evaluate(f"{TIMELINE}.entries.length") > kept
+    page.until(f"{TIMELINE_JS}.first === 0")
+    assert page.evaluate(f"{TIMELINE_JS}.entries.length") > kept
     assert page.evaluate("quorumlab.player.timeline.latest.quorum")
 
 
 def test_page_reconnects_after_the_web_server_restarts(browser: Page, cli: Cli) -> None:
-    with served(cli) as web:
+    with live_server(cli) as web:
         watch(browser, web)
     browser.until("document.body.dataset.status === 'lost'")
     cli.ok("do", "create /away 1")
-    with served(cli):
-        browser.until(CONNECTED)
-        browser.until(narrated("/away"))
+    with live_server(cli):
+        browser.until(IS_CONNECTED_JS)
+        browser.until(is_narrated_js("/away"))
         cli.ok("do", "create /again 1")
-        browser.until(narrated("/again"))
-    refused = [c for c in browser.console_errors if "ERR_CONNECTION" not in c]
-    refused = [c for c in refused if "ERR_INCOMPLETE_CHUNKED" not in c]
-    assert refused == []
+        browser.until(is_narrated_js("/again"))
+    unexpected_errors = [c for c in browser.console_errors if "ERR_CONNECTION" not in c]
+    unexpected_errors = [
+        c for c in unexpected_errors if "ERR_INCOMPLETE_CHUNKED" not in c
+    ]
+    assert unexpected_errors == []
 
 
 def test_link_can_be_cut_and_healed_by_clicking(page: Page) -> None:
     click(page, "l1-3", "cut 1-3")
     page.until("quorumlab.player.timeline.latest.faults.length === 1")
     page.until("document.querySelectorAll('.link.fault.cut').length === 1")
-    command_ended(page)
-    fault = page.evaluate("quorumlab.player.timeline.latest.faults[0].id")
-    click(page, "l1-3", f"heal {fault}")
+    wait_for_command_output(page)
+    fault_id = page.evaluate("quorumlab.player.timeline.latest.faults[0].id")
+    click(page, "l1-3", f"heal {fault_id}")
     page.until("quorumlab.player.timeline.latest.faults.length === 0")
-    command_ended(page)
+    wait_for_command_output(page)
 
 
 def test_held_messages_can_be_delivered_by_clicking(page: Page, cli: Cli) -> None:
     with silent_client(cli, 2) as client:
         page.evaluate("void quorumlab.run(['step', '0'])")
-        command_ended(page)
+        wait_for_command_output(page)
         client.ask("create", CREATE, create("/stepped", b""), wait=False)
-        page.until(f"{HELD_MESSAGES}.filter((m) => m.type === 'PROPOSAL').length === 2")
+        page.until(
+            f"{HELD_MESSAGES_JS}.filter((m) => m.type === 'PROPOSAL').length === 2"
+        )
         page.until("document.querySelectorAll('[data-move=deliver]').length")
         page.press("n")
-        assert "PROPOSAL" in command_ended(page)
-        page.until(f"{HELD_MESSAGES}.some((m) => m.type === 'ACK')")
+        assert "PROPOSAL" in wait_for_command_output(page)
+        page.until(f"{HELD_MESSAGES_JS}.some((m) => m.type === 'ACK')")
         page.evaluate("document.querySelector('[data-move=deliver]').click()")
-        command_ended(page)
+        wait_for_command_output(page)
         page.evaluate("void quorumlab.run(['go'])")
-        command_ended(page)
+        wait_for_command_output(page)
         page.until("!document.querySelector('[data-move=go]')")
         assert b"/stepped" in client.read_reply("create")
 
@@ -295,27 +301,27 @@ def test_client_command_is_sent_to_the_selected_server(page: Page) -> None:
     page.evaluate("document.querySelector('#controls select').value = '3'")
     page.evaluate("document.querySelector('#controls input').value = 'create /typed 7'")
     page.evaluate("document.querySelector('#controls form').requestSubmit()")
-    assert "/typed" in command_ended(page)
-    page.until(narrated("/typed"))
+    assert "/typed" in wait_for_command_output(page)
+    page.until(is_narrated_js("/typed"))
 
 
 def test_read_only_page_has_no_controls_and_rejects_commands(
     browser: Page, cli: Cli
 ) -> None:
-    with served(cli, "--read-only") as web:
+    with live_server(cli, "--read-only") as web:
         watch(browser, web)
         assert browser.evaluate("!document.querySelector('#controls, .move')")
         assert browser.evaluate("!document.querySelector('#picture :enabled')")
-        post = "fetch('do', {method: 'POST', body: '{}'}).then((it) => it.status)"
-        assert browser.evaluate(post) == 403
+        post_js = "fetch('do', {method: 'POST', body: '{}'}).then((it) => it.status)"
+        assert browser.evaluate(post_js) == 403
 
 
 def test_page_keeps_its_timeline_after_the_lab_is_removed(
     browser: Page, cli: Cli
 ) -> None:
-    with served(cli) as web:
+    with live_server(cli) as web:
         watch(browser, web)
         cli.ok("down", "--yes")
         browser.until("document.body.dataset.status === 'over'")
         assert web.process.wait(30) == 0
-    assert browser.evaluate(f"{TIMELINE}.last") > 20
+    assert browser.evaluate(f"{TIMELINE_JS}.last") > 20

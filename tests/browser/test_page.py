@@ -9,36 +9,36 @@ import pytest
 from labctl.cluster.runs import load
 from labctl.execution.sandbox import Sandbox
 from labctl.pictures.html import html
-from labctl.pictures.spacetime import whole
+from labctl.pictures.spacetime import full_scope
 from tests.browser.chromium import Page
-from tests.goldens import rewriting
+from tests.goldens import is_rewriting
 
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]
 
 ROOT = Path(__file__).parents[2]
 RECORDING = ROOT / "tests" / "vectors" / "runs" / "ghost.jsonl.gz"  # a TRUNC in it
-STYLES = ROOT / "labctl" / "frontend"
+STYLES_DIR = ROOT / "labctl" / "frontend"
 SHIFT = 8
-IS_READY = "Boolean(window.quorumlab)"
-PLAYER = "quorumlab.player"
-POSITION = "quorumlab.player.position"
-SIZES = {"wide": (1440, 900), "middle": (1024, 768), "phone": (390, 844)}
+IS_READY_JS = "Boolean(window.quorumlab)"
+PLAYER_JS = "quorumlab.player"
+POSITION_JS = "quorumlab.player.position"
+VIEWPORT_SIZES = {"wide": (1440, 900), "middle": (1024, 768), "phone": (390, 844)}
 
 
 @pytest.fixture(scope="module")
 def file(tmp_path_factory: pytest.TempPathFactory) -> Path:
     run = load(RECORDING)
     file = tmp_path_factory.mktemp("page") / "page.html"
-    file.write_text(html(run, whole(run), "en"), encoding="utf-8")
+    file.write_text(html(run, full_scope(run), "en"), encoding="utf-8")
     return file
 
 
 @pytest.fixture
 def page(browser: Page, file: Path) -> Iterator[Page]:
-    browser.renew()
-    browser.size(*SIZES["wide"])
+    browser.open_fresh_tab()
+    browser.set_size(*VIEWPORT_SIZES["wide"])
     browser.open(file.as_uri())
-    browser.until(IS_READY)
+    browser.until(IS_READY_JS)
     yield browser
     assert browser.console_errors == []
     external_requests = [
@@ -56,7 +56,7 @@ def is_visible_script(part: str, box: str) -> str:
     }})()"""
 
 
-CURRENT_IS_VISIBLE = is_visible_script(".events [aria-current]", ".events")
+CURRENT_IS_VISIBLE_JS = is_visible_script(".events [aria-current]", ".events")
 
 
 def count(selector: str) -> str:
@@ -72,23 +72,23 @@ def caption(page: Page) -> str:
 
 
 def test_page_can_be_played_and_rewound_with_the_keyboard(page: Page) -> None:
-    assert page.evaluate(POSITION) > 250, "it opens at the end"
+    assert page.evaluate(POSITION_JS) > 250, "it opens at the end"
     page.press("Home")
-    assert page.evaluate(POSITION) == 0
+    assert page.evaluate(POSITION_JS) == 0
     page.press("ArrowRight")
     assert caption(page) == "n1 starts."
     page.press("ArrowRight")
     assert caption(page) == "No leader for n1."
-    position = page.evaluate(POSITION)
+    position = page.evaluate(POSITION_JS)
     page.press("ArrowLeft")
-    assert page.evaluate(POSITION) < position
+    assert page.evaluate(POSITION_JS) < position
     page.press("ArrowRight")
-    assert page.evaluate(POSITION) == position
+    assert page.evaluate(POSITION_JS) == position
     page.press("ArrowRight", modifiers=SHIFT)
-    assert position < page.evaluate(POSITION) < position + 4
+    assert position < page.evaluate(POSITION_JS) < position + 4
     page.press("+")
     page.press(" ")
-    page.until(f"{PLAYER}.atEnd && !{PLAYER}.playing")
+    page.until(f"{PLAYER_JS}.atEnd && !{PLAYER_JS}.playing")
     page.press("2")
     page.until("document.getElementById('view-diagram').scrollTop > 300")
 
@@ -113,13 +113,16 @@ def test_log_view_shows_an_uncommitted_write_being_truncated(
     page.press("3")
     page.until(count("#view-logs td"))
     page.press("Home")
-    doomed = cut = False
-    while not page.evaluate(f"{PLAYER}.atEnd"):
+    saw_doomed = cut = False
+    while not page.evaluate(f"{PLAYER_JS}.atEnd"):
         page.press("ArrowRight", modifiers=SHIFT)
-        now = page.evaluate(count("td:nth-child(3)[data-status=doomed]"))
-        doomed |= bool(now)
-        cut |= not now and page.evaluate(count("td:nth-child(3)[data-status=cut]")) > 0
-    assert doomed
+        doomed_count = page.evaluate(count("td:nth-child(3)[data-status=doomed]"))
+        saw_doomed |= bool(doomed_count)
+        cut |= (
+            not doomed_count
+            and page.evaluate(count("td:nth-child(3)[data-status=cut]")) > 0
+        )
+    assert saw_doomed
     assert cut
     page.press("4")
     assert page.evaluate(count("#view-votes tbody tr")) == 3
@@ -140,7 +143,7 @@ def test_captions_are_announced_and_controls_have_accessible_names(page: Page) -
 
 
 def test_each_detail_level_shows_more_information(page: Page) -> None:
-    page.evaluate(f"{PLAYER}.seek(200)")
+    page.evaluate(f"{PLAYER_JS}.seek(200)")
     for shown in ([], ["0x1"], ["0x1", ".py:"]):
         words = page.evaluate("document.body.innerText")
         assert [sign for sign in ("0x1", ".py:") if sign in words] == shown
@@ -166,9 +169,9 @@ def test_every_view_shows_five_servers(page: Page, tmp_path: Path, size: str) ->
         for line in ("up --nodes 5", 'do "create /x 1"', "kill leader"):
             box.run(line, mute=True)
         box.run(["export", "--format", "html", "-o", str(tmp_path / "five.html")])
-    page.size(*SIZES[size], phone=size == "phone")
+    page.set_size(*VIEWPORT_SIZES[size], is_phone=size == "phone")
     page.open((tmp_path / "five.html").as_uri())
-    page.until(f"{count('.server')} === 5 && {IS_READY}")
+    page.until(f"{count('.server')} === 5 && {IS_READY_JS}")
     views = (
         ("diagram", "#lanes b", 5),
         ("logs", "thead th", 6),
@@ -183,9 +186,9 @@ def test_every_view_shows_five_servers(page: Page, tmp_path: Path, size: str) ->
 
 def test_url_fragment_opens_the_page_at_an_event(page: Page) -> None:
     page.evaluate("location.hash = '#seq=118'")
-    page.until(f"{POSITION} === 118")
+    page.until(f"{POSITION_JS} === 118")
     page.press("d")
-    page.until(CURRENT_IS_VISIBLE)
+    page.until(CURRENT_IS_VISIBLE_JS)
     page.press("2")
     page.until(is_visible_script("#cursor-line", "#view-diagram"))
 
@@ -201,21 +204,21 @@ def test_clicking_a_message_arrow_highlights_it(page: Page) -> None:
 
 
 @pytest.mark.parametrize("scheme", ["light", "dark"])
-@pytest.mark.parametrize("name", SIZES)
+@pytest.mark.parametrize("name", VIEWPORT_SIZES)
 def test_page_fits_the_window_in_screenshots(
     page: Page, name: str, scheme: str, tmp_path: Path
 ) -> None:
-    width, _ = SIZES[name]
-    page.size(*SIZES[name], phone=name == "phone")
+    width, _ = VIEWPORT_SIZES[name]
+    page.set_size(*VIEWPORT_SIZES[name], is_phone=name == "phone")
     page.emulate_media(prefers_color_scheme=scheme, prefers_reduced_motion="reduce")
     page.until(f"innerWidth === {width}")
     page.evaluate("location.hash = '#seq=262'")
-    page.until(f"{POSITION} === 262")
+    page.until(f"{POSITION_JS} === 262")
     assert page.evaluate("document.documentElement.scrollWidth") <= width
     background = page.evaluate("getComputedStyle(document.body).backgroundColor")
     is_light = sum(map(int, re.findall(r"\d+", background)[:3])) > 3 * 128
     assert is_light == (scheme == "light")
-    picture = shown_in(tmp_path) / f"page-{name}-{scheme}.png"
+    picture = screenshot_dir(tmp_path) / f"page-{name}-{scheme}.png"
     page.picture(picture)
     assert picture.stat().st_size > 20_000
 
@@ -226,10 +229,12 @@ def test_chinese_text_renders_and_fits_in_the_screenshot(
 ) -> None:
     page.press("l")
     page.evaluate("location.hash = '#seq=262'")
-    page.until(f"{POSITION} === 262")
-    shapes, letters = page.evaluate(_SHAPES_JS)
-    assert letters > 60
-    assert shapes == letters, "a letter no font has looks like every other such letter"
+    page.until(f"{POSITION_JS} === 262")
+    glyph_count, character_count = page.evaluate(_SHAPES_JS)
+    assert character_count > 60
+    assert glyph_count == character_count, (
+        "a letter no font has looks like every other such letter"
+    )
     assert (
         page.evaluate(
             "[...document.querySelectorAll('button, #caption *')].filter("
@@ -237,7 +242,7 @@ def test_chinese_text_renders_and_fits_in_the_screenshot(
         )
         == 0
     )
-    picture = shown_in(tmp_path) / "page-wide-light.zh.png"
+    picture = screenshot_dir(tmp_path) / "page-wide-light.zh.png"
     page.picture(picture)
     assert picture.stat().st_size > 20_000
 
@@ -257,18 +262,18 @@ _SHAPES_JS = """(() => {
 })()"""
 
 
-def shown_in(tmp_path: Path) -> Path:
+def screenshot_dir(tmp_path: Path) -> Path:
     """Return the screenshot directory, which is in docs/ with `--rewrite`."""
-    folder = ROOT / "docs" / "pictures" if rewriting() else tmp_path
+    folder = ROOT / "docs" / "pictures" if is_rewriting() else tmp_path
     folder.mkdir(exist_ok=True)
     return folder
 
 
 @pytest.mark.parametrize("sheet", ["pages/base.css", "stage/diagram.css"])
 def test_text_has_enough_contrast_in_light_and_dark_themes(sheet: str) -> None:
-    css = (STYLES / sheet).read_text(encoding="utf-8")
+    css = (STYLES_DIR / sheet).read_text(encoding="utf-8")
     root = r"(?::root|\.spacetime) \{([^}]*--paper[^}]*)\}"
-    themes = [dict(_colours(found)) for found in re.findall(root, css)]
+    themes = [dict(_parse_colours(found)) for found in re.findall(root, css)]
     assert len(themes) == 2 + (sheet == "stage/diagram.css")
     text_colours = {
         "pages/base.css": ("ink", "soft"),
@@ -277,28 +282,28 @@ def test_text_has_enough_contrast_in_light_and_dark_themes(sheet: str) -> None:
     for theme in themes[:2]:
         for text_colour in text_colours[sheet]:
             for background in {"paper", "card", "mark"} & theme.keys():
-                assert _contrast(theme[text_colour], theme[background]) >= 4.5, (
+                assert _contrast_ratio(theme[text_colour], theme[background]) >= 4.5, (
                     sheet,
                     text_colour,
                     background,
                 )
 
 
-def _colours(block: str) -> list[tuple[str, str]]:
+def _parse_colours(block: str) -> list[tuple[str, str]]:
     return re.findall(r"--([a-z]+): (#[0-9a-f]{6})", block)
 
 
-def _contrast(first: str, other: str) -> float:
+def _contrast_ratio(first: str, other: str) -> float:
     low, high = sorted((_luminance(first), _luminance(other)))
     return (high + 0.05) / (low + 0.05)
 
 
 def _luminance(colour: str) -> float:
     parts = [int(colour[at : at + 2], 16) / 255 for at in (1, 3, 5)]
-    linear = [
+    linear_rgb = [
         p / 12.92 if p <= 0.04045 else ((p + 0.055) / 1.055) ** 2.4 for p in parts
     ]
-    return 0.2126 * linear[0] + 0.7152 * linear[1] + 0.0722 * linear[2]
+    return 0.2126 * linear_rgb[0] + 0.7152 * linear_rgb[1] + 0.0722 * linear_rgb[2]
 
 
 def test_server_elements_are_reused_when_seeking(page: Page) -> None:

@@ -1,7 +1,7 @@
 """Plays every lesson and level by real clicks, in each browser, size and language.
 
-`reading` fails the test on a console error or a request to another host. CI runs only
-one combination, with two lessons and two levels.
+`open_reader` fails the test on a console error or a request to another host. CI runs
+only one combination, with two lessons and two levels.
 """
 
 import pytest
@@ -10,9 +10,9 @@ from labctl.browser.tour import STORIES
 from labctl.classroom.levels.level_map import level_ids
 from tests import sample
 from tests.browser.axe import load_axe, serious_violations
-from tests.browser.levels import solve
-from tests.browser.site import ALL_BROWSERS, Reader, reading
-from tests.browser.test_page import SIZES
+from tests.browser.levels import solve_level
+from tests.browser.site import ALL_BROWSERS, Reader, open_reader
+from tests.browser.test_page import VIEWPORT_SIZES
 
 pytestmark = [
     pytest.mark.browser,
@@ -21,9 +21,9 @@ pytestmark = [
     pytest.mark.timeout(1800),
 ]
 
-RIGHT_CHOICE = "quorumlab.app.screen.story.choices.findIndex(({right}) => right)"
+CORRECT_CHOICE_JS = "quorumlab.app.screen.story.choices.findIndex(({right}) => right)"
 # Steps through the frames on the stage, and lists what cannot be read in any of them.
-FIND_UNREADABLE_TEXT = """(() => {
+FIND_UNREADABLE_TEXT_JS = """(() => {
   const { player } = quorumlab;
   const problems = new Set();
   const hasText = (part) => [...part.childNodes].some((node) => node.data?.trim());
@@ -58,29 +58,29 @@ FIND_UNREADABLE_TEXT = """(() => {
 def test_every_lesson_and_level_is_playable_readable_and_accessible(
     browser, size, lang, url, tmp_path
 ):
-    with reading(browser, tmp_path) as reader:
+    with open_reader(browser, tmp_path) as reader:
         page = reader.page
-        page.pointer = "touch" if size == "phone" else "mouse"
-        reader.visit(url, SIZES[size])
+        page.pointer_type = "touch" if size == "phone" else "mouse"
+        reader.visit(url, VIEWPORT_SIZES[size])
         if lang == "zh":
             reader.click("#language")
-        assert page.evaluate("innerWidth") == SIZES[size][0]
+        assert page.evaluate("innerWidth") == VIEWPORT_SIZES[size][0]
         assert page.evaluate("document.documentElement.lang").startswith(lang)
         load_axe(page)
         problems = {"first screen": serious_violations(page)}
-        for index in sorted(sample.some(range(len(STORIES)))):
+        for index in sorted(sample.sample_of(range(len(STORIES)))):
             play_story(reader, index)
             problems[STORIES[index].name] = page.evaluate(
-                FIND_UNREADABLE_TEXT
+                FIND_UNREADABLE_TEXT_JS
             ) + serious_violations(page)
             reader.click("#answers .primary")
         reader.click("#to-levels")
         problems["map"] = serious_violations(page)
-        for level_id in sample.some(level_ids()):
+        for level_id in sample.sample_of(level_ids()):
             reader.click(f'.tile[href="#level={level_id}"]')
-            solve(reader, level_id)
+            solve_level(reader, level_id)
             problems[level_id] = page.evaluate(
-                FIND_UNREADABLE_TEXT
+                FIND_UNREADABLE_TEXT_JS
             ) + serious_violations(page)
             reader.click("#to-levels")
         assert {place: found for place, found in problems.items() if found} == {}
@@ -90,7 +90,7 @@ def play_story(reader: Reader, index: int) -> None:
     """Play a lesson to its end; answer correctly only if its `index` is odd."""
     if reader.page.evaluate("quorumlab.app.screen.index") != index:
         reader.click("#progress button", index)
-    correct_choice = reader.page.evaluate(RIGHT_CHOICE)
+    correct_choice = reader.page.evaluate(CORRECT_CHOICE_JS)
     choice = correct_choice if index % 2 else int(correct_choice == 0)
     # A choice may lie where "Next story" was; two quick taps there are a double tap.
     reader.click("#name")

@@ -15,28 +15,30 @@ from tests.browser.axe import load_axe, serious_violations
 from tests.browser.site import (
     ALL_BROWSERS,
     BROWSERS,
-    IS_IDLE,
+    IS_IDLE_JS,
     Reader,
-    reading,
+    open_reader,
     serve_site,
 )
 from tests.browser.storage import saved_files
-from tests.browser.test_page import ROOT, SIZES, shown_in
+from tests.browser.test_page import ROOT, VIEWPORT_SIZES, screenshot_dir
 from tests.e2e.labs import labs
-from tests.released.test_browser import RECORD
+from tests.released.test_browser import STORED_RECORD_JSON
 from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.stories]
 
-CLOSED_SECTIONS = "#chapter details:not([open]):has(.run:not(.inline)) > summary"
+CLOSED_SECTIONS_SELECTOR = (
+    "#chapter details:not([open]):has(.run:not(.inline)) > summary"
+)
 COMMAND_SELECTOR = "#chapter .run:not(.inline)"
-FIND_OVERFLOW = """[document.documentElement].flatMap((all) =>
+FIND_OVERFLOW_JS = """[document.documentElement].flatMap((all) =>
   [all.scrollWidth > innerWidth, all.scrollHeight > innerHeight])"""
 
 
 @pytest.fixture(params=BROWSERS)
 def reader(request, url, tmp_path):
-    with reading(request.param, tmp_path) as reader:
+    with open_reader(request.param, tmp_path) as reader:
         reader.visit(url)
         yield reader
 
@@ -82,10 +84,10 @@ def test_lesson_opens_in_the_lab_view_and_the_back_button_returns_to_it(reader, 
 
 
 def test_a_double_click_does_not_answer_the_next_question(url, tmp_path):
-    with reading("chromium", tmp_path) as reader:
+    with open_reader("chromium", tmp_path) as reader:
         reader.visit(url)
-        second_click = "dispatchEvent(new MouseEvent('click', {detail: 2}))"
-        reader.page.evaluate(f"document.querySelector('.choice').{second_click}")
+        second_click_js = "dispatchEvent(new MouseEvent('click', {detail: 2}))"
+        reader.page.evaluate(f"document.querySelector('.choice').{second_click_js}")
         assert reader.texts(".choice") == ["It survives", "It is gone"]
 
 
@@ -93,12 +95,12 @@ def test_course_chapters_can_be_completed_by_clicking_their_commands(reader):
     reader.click("#to-lab")
     for path in sorted((ROOT / "docs/course").glob("0[1-4]*[!h].md")):
         clicked_commands = []
-        last_card = False
+        is_last_card = False
         with Sandbox(7) as box, pytest.MonkeyPatch.context() as patch:
             patch.chdir(box.home)
-            while not last_card:
-                while reader.texts(CLOSED_SECTIONS):
-                    reader.click(CLOSED_SECTIONS)
+            while not is_last_card:
+                while reader.texts(CLOSED_SECTIONS_SELECTOR):
+                    reader.click(CLOSED_SECTIONS_SELECTOR)
                 for index, command in enumerate(reader.texts(COMMAND_SELECTOR)):
                     clicked_commands.append(command)
                     reader.click(COMMAND_SELECTOR, index)
@@ -109,7 +111,7 @@ def test_course_chapters_can_be_completed_by_clicking_their_commands(reader):
                         continue
                     assert reader.code == box.run(command).code, reader.output
                     assert "\n✕" not in reader.output
-                last_card = bool(reader.texts("#card-next[data-last=true]"))
+                is_last_card = bool(reader.texts("#card-next[data-last=true]"))
                 reader.click("#card-next")
         lines = path.read_text("utf-8").splitlines()
         assert clicked_commands == [line[2:] for line in lines if line.startswith("$ ")]
@@ -154,7 +156,7 @@ def test_terminal_runs_every_command_with_completion_colour_and_prompts(reader):
     reader.click("#to-lab")
     reader.type("labctl kill l", "Tab")
     reader.page.press("Enter")
-    reader.page.until(f"{IS_IDLE} && !quorumlab.player.playing")
+    reader.page.until(f"{IS_IDLE_JS} && !quorumlab.player.playing")
     assert reader.texts("#caption h2") == ["n3 has established epoch 2."], (
         "it plays to the end"
     )
@@ -180,7 +182,7 @@ def test_terminal_runs_every_command_with_completion_colour_and_prompts(reader):
 
 @pytest.mark.parametrize("browsers", [BROWSERS, BROWSERS[::-1]], ids="-".join)
 def test_shared_link_reproduces_the_run_in_another_browser(browsers, url, tmp_path):
-    with reading(browsers[0], tmp_path) as reader:
+    with open_reader(browsers[0], tmp_path) as reader:
         reader.visit(f"{url}#seed=11&do=up+--nodes+5")
         for line in ('do "create /a <img/src=x>&é"', "chaos --seed 3 --for 10s"):
             reader.type(line)
@@ -188,7 +190,7 @@ def test_shared_link_reproduces_the_run_in_another_browser(browsers, url, tmp_pa
         reader.click("#copy")
         link = reader.page.evaluate("document.querySelector('#dialog input').value")
         events = reader.events
-    with reading(browsers[1], tmp_path) as reader:
+    with open_reader(browsers[1], tmp_path) as reader:
         reader.visit(link)
         assert len(events) > 300
         assert reader.events == events
@@ -198,7 +200,7 @@ def test_shared_link_reproduces_the_run_in_another_browser(browsers, url, tmp_pa
 
 @pytest.mark.parametrize("browser", BROWSERS)
 def test_reopened_tab_restores_its_lab_offline(browser, site, tmp_path):
-    with reading(browser, tmp_path) as reader:
+    with open_reader(browser, tmp_path) as reader:
         with serve_site(site) as url:
             reader.visit(url)
             reader.click("#to-lab")
@@ -213,10 +215,12 @@ def test_reopened_tab_restores_its_lab_offline(browser, site, tmp_path):
 
 
 def test_browser_storage_from_an_earlier_release_is_restored(url, tmp_path):
-    with reading("chromium", tmp_path) as reader:
+    with open_reader("chromium", tmp_path) as reader:
         reader.visit(url)
-        storage = "import('quorumlab/site/storage.js')"
-        reader.page.evaluate(f"{storage}.then((it) => it.saveLab({RECORD}, null))")
+        import_storage_js = "import('quorumlab/site/storage.js')"
+        reader.page.evaluate(
+            f"{import_storage_js}.then((it) => it.saveLab({STORED_RECORD_JSON}, null))"
+        )
         reader.visit(url)
         assert reader.leader == 3
         reader.click("#tab-exercises")
@@ -246,9 +250,11 @@ def test_a_command_or_a_link_that_takes_too_long_is_stopped(reader):
 @pytest.mark.parametrize("browser", BROWSERS)
 def test_single_file_build_runs_without_a_web_server(browser, site, tmp_path):
     file = tmp_path / "lab.html"
-    file.write_bytes(build.single_file(next(site.glob("*.bin")).read_bytes(), "en"))
+    file.write_bytes(
+        build.single_file_site(next(site.glob("*.bin")).read_bytes(), "en")
+    )
     assert file.stat().st_size < 20e6
-    with reading(browser, tmp_path) as reader:
+    with open_reader(browser, tmp_path) as reader:
         reader.visit(file.as_uri())
         reader.click("#to-lab")
         assert "leader n3" in reader.type("kill leader")
@@ -259,7 +265,7 @@ def test_site_serve_option_hosts_a_working_lab(tmp_path):
         process = cli.popen("site", "--serve", "--port", str(cli.base_port + 390))
         try:
             link = next(line for line in process.stdout if "http" in line).split()[-1]
-            with reading("chromium", tmp_path) as reader:
+            with open_reader("chromium", tmp_path) as reader:
                 reader.visit(link)
                 reader.click("#to-lab")
                 assert "leader n3" in reader.type("kill leader")
@@ -272,8 +278,8 @@ def test_site_is_not_written_if_its_commands_fail_to_run(tmp_path, monkeypatch):
     broken = tmp_path / "cloudpickle"
     broken.mkdir()
     (broken / "__init__.py").write_text("raise ImportError('too old for this Python')")
-    folders = build._folders(None) | {"cloudpickle": broken}
-    monkeypatch.setattr(build, "_folders", lambda _: folders)
+    folders = build._bundled_folders(None) | {"cloudpickle": broken}
+    monkeypatch.setattr(build, "_bundled_folders", lambda _: folders)
     with Sandbox() as box:
         result = box.run(["site", str(tmp_path / "lab")])
     assert result.code == ENVIRONMENT
@@ -282,7 +288,7 @@ def test_site_is_not_written_if_its_commands_fail_to_run(tmp_path, monkeypatch):
 
 
 def test_page_prompts_for_a_name_and_confirms_before_forfeiting_points(url, tmp_path):
-    with reading("chromium", tmp_path) as reader:
+    with open_reader("chromium", tmp_path) as reader:
         reader.visit(f"{url}#do=up")
         reader.click("#tab-exercises")
         reader.click(".exercise[data-id=kill-leader]")
@@ -302,7 +308,7 @@ def test_page_prompts_for_a_name_and_confirms_before_forfeiting_points(url, tmp_
 
 
 def test_failed_command_is_not_marked_as_done(url, tmp_path):
-    with reading("chromium", tmp_path) as reader:
+    with open_reader("chromium", tmp_path) as reader:
         reader.visit(f"{url}#do=up&do=down+--yes")
         reader.click("#tab-exercises")
         reader.fill("#student", "Ada")
@@ -310,20 +316,22 @@ def test_failed_command_is_not_marked_as_done(url, tmp_path):
         reader.click("#card form button")
         for index in (2, 0, 1):  # there is no leader to kill before `up`
             reader.click("#card .run", index)
-        signs = reader.page.evaluate(
+        outcome_marks = reader.page.evaluate(
             """[...document.querySelectorAll("#card .run")].map(
               (one) => getComputedStyle(one, "::before").content)"""
         )
-        assert signs == ['"✓"', '"✓"', '"✕"']
+        assert outcome_marks == ['"✓"', '"✓"', '"✕"']
 
 
 def test_page_warns_of_data_loss_unless_browser_storage_is_persistent(url, tmp_path):
     def notices() -> list[str]:
-        shown = "[...document.querySelectorAll('p')].filter((p) => p.checkVisibility())"
-        texts = page.evaluate(f"{shown}.map((p) => p.textContent)")
+        visible_paragraphs_js = (
+            "[...document.querySelectorAll('p')].filter((p) => p.checkVisibility())"
+        )
+        texts = page.evaluate(f"{visible_paragraphs_js}.map((p) => p.textContent)")
         return [text for text in texts if "may delete your work" in text]
 
-    with reading("chromium", tmp_path) as reader:
+    with open_reader("chromium", tmp_path) as reader:
         page = reader.page
         reader.visit(f"{url}#do=up")
         reader.click("#tab-exercises")
@@ -349,14 +357,17 @@ def test_browser_console_errors_fail_the_test(browser, tmp_path):
     with (
         pytest.raises(AssertionError, match="(?s)(?=.*logged)(?=.*thrown)"),
         serve_site(tmp_path / "noisy") as url,
-        reading(browser, tmp_path) as reader,
+        open_reader(browser, tmp_path) as reader,
     ):
         reader.page.open(url)
 
 
 def test_lessons_play_when_the_python_runtime_fails_to_load(site, tmp_path):
     shutil.copytree(site, tmp_path / "lab", ignore=shutil.ignore_patterns("*.bin"))
-    with serve_site(tmp_path / "lab") as url, reading("chromium", tmp_path) as reader:
+    with (
+        serve_site(tmp_path / "lab") as url,
+        open_reader("chromium", tmp_path) as reader,
+    ):
         reader.page.open(url)
         reader.page.until("document.body.dataset.status === 'failed'")
         assert answer(reader, 1)[-1] == "The client asks n1 for x: not found."
@@ -376,26 +387,28 @@ DOCUMENTED_SCREENSHOTS = {
 def test_site_is_accessible_and_fits_every_window_size_in_screenshots(
     browser, scheme, url, tmp_path
 ):
-    def check_layout(moment: str, command: str = "") -> None:
+    def check_layout(stage_name: str, command: str = "") -> None:
         for suffix in ("", ".zh"):
-            page.size(*SIZES["wide"])
+            page.set_size(*VIEWPORT_SIZES["wide"])
             if command:
                 reader.type(command)
                 reader.click("#terminal summary")
                 reader.click("#last")
-            for size, (width, height) in SIZES.items():
-                page.size(width, height)
+            for size, (width, height) in VIEWPORT_SIZES.items():
+                page.set_size(width, height)
                 page.until(f"innerWidth === {width}")
-                name = f"site-{moment}-{size}-{scheme}"
+                name = f"site-{stage_name}-{size}-{scheme}"
                 assert serious_violations(page) == [], name
                 kept = browser == "chromium" and name in DOCUMENTED_SCREENSHOTS
-                folder = shown_in(tmp_path) if kept else tmp_path
+                folder = screenshot_dir(tmp_path) if kept else tmp_path
                 page.picture(folder / f"{name}{suffix}.png")
                 may_scroll = size == "phone"
-                assert page.evaluate(FIND_OVERFLOW) in ([0, 0], [0, may_scroll]), name
+                assert page.evaluate(FIND_OVERFLOW_JS) in ([0, 0], [0, may_scroll]), (
+                    name
+                )
             reader.click("#language")
 
-    with reading(browser, tmp_path, scheme) as reader:
+    with open_reader(browser, tmp_path, scheme) as reader:
         page = reader.page
         reader.visit(url)
         assert page.evaluate(f"matchMedia('(prefers-color-scheme: {scheme})').matches")
@@ -405,12 +418,12 @@ def test_site_is_accessible_and_fits_every_window_size_in_screenshots(
         reader.click("#progress button", 3)
         answer(reader, 1)
         check_layout("rule")
-        page.size(*SIZES["wide"])
+        page.set_size(*VIEWPORT_SIZES["wide"])
         reader.click("#to-lab")
         reader.click("[data-move=write]")
         reader.click("[data-move=kill-leader]")
         check_layout("lab", "labctl do 'set /x 2'")
-        page.size(*SIZES["wide"])
+        page.set_size(*VIEWPORT_SIZES["wide"])
         reader.click("#tab-exercises")
         reader.fill("#student", "Ada")
         reader.click(".exercise[data-id=kill-leader]")
@@ -422,7 +435,7 @@ def test_site_is_accessible_and_fits_every_window_size_in_screenshots(
 
 
 def test_page_reload_during_a_command_restores_the_last_saved_exercise(url, tmp_path):
-    with reading("chromium", tmp_path) as reader:
+    with open_reader("chromium", tmp_path) as reader:
         reader.visit(f"{url}#do=up")
         reader.type("kill 1")
         reader.click("#tab-exercises")
@@ -430,13 +443,13 @@ def test_page_reload_during_a_command_restores_the_last_saved_exercise(url, tmp_
         reader.click(".exercise[data-id=kill-leader]")
         reader.click("#card form button")
         reader.click("#card .run")
-        card = reader.texts("#card > *")
+        card_texts = reader.texts("#card > *")
         saved_address = reader.page.evaluate("location.hash")
         reader.page.evaluate("void (quorumlab.lab.save = () => {})")
         reader.click("#card .run", 1)
         assert reader.page.evaluate("location.hash") != saved_address
         reader.reload()
-        assert reader.texts("#card > *") == card
+        assert reader.texts("#card > *") == card_texts
         assert reader.page.evaluate("location.hash") == saved_address
         interrupted = reader.texts("#card .run")[1]
         assert reader.texts("#notice")[0].startswith(f'"{interrupted}" was interrupted')
@@ -448,18 +461,18 @@ def test_page_reload_during_a_command_restores_the_last_saved_exercise(url, tmp_
 
 
 def test_the_page_says_when_a_link_or_a_saved_lab_replays_differently(url, tmp_path):
-    with reading("chromium", tmp_path) as reader:
+    with open_reader("chromium", tmp_path) as reader:
         reader.visit(f"{url}#do=up&events=00000000")
         assert "the events differ" in reader.texts("#notice")[0]
-        record = json.loads(RECORD)
+        record = json.loads(STORED_RECORD_JSON)
         name = "home/labs/default/sim/script.json"
         script = json.loads(saved_files(record["state"])[name])
         script["verbs"][0]["digest"] = "0" * 16
-        packed = zlib.compress(json.dumps(script).encode())
-        record["state"]["files"][name] = base64.b64encode(packed).decode()
-        storage = "import('quorumlab/site/storage.js')"
+        compressed_script = zlib.compress(json.dumps(script).encode())
+        record["state"]["files"][name] = base64.b64encode(compressed_script).decode()
+        import_storage_js = "import('quorumlab/site/storage.js')"
         save = f"(it) => it.saveLab({json.dumps(record)}, null)"
-        reader.page.evaluate(f"{storage}.then({save})")
+        reader.page.evaluate(f"{import_storage_js}.then({save})")
         reader.visit(f"{url}#lab")
         reader.click("[data-move=kill-leader]")
         assert "its events differ" in reader.texts("#notice")[0]
@@ -468,7 +481,7 @@ def test_the_page_says_when_a_link_or_a_saved_lab_replays_differently(url, tmp_p
 @pytest.mark.parametrize("browser", ALL_BROWSERS)
 def test_second_visit_loads_python_from_a_memory_snapshot(browser, url, tmp_path):
     link = f"{url}#do=up&do=kill+leader"
-    with reading(browser, tmp_path) as reader:
+    with open_reader(browser, tmp_path) as reader:
         reader.visit(link)
         events = reader.events
         reader.page.until("caches.match('memory').then(Boolean)")

@@ -25,15 +25,15 @@ CONSOLE_RECORDER = b"""<script>{
     for (const entry of list.getEntries()) record("requests", entry.name);
   }).observe({type: "resource", buffered: true});
 }</script>"""
-_TAKE_RECORDS = """["complaints", "requests"].map((list) => {
+_TAKE_RECORDS_JS = """["complaints", "requests"].map((list) => {
   if (location.protocol !== "http:") return "[]";
   const records = sessionStorage[list] ?? "[]";
   delete sessionStorage[list];
   return records;
 })"""
-_REDUCED_MOTION = "[Settings]\ngtk-enable-animations=false\n"
+_REDUCED_MOTION_INI = "[Settings]\ngtk-enable-animations=false\n"
 # With its usual toolbar, the window cannot be as narrow as a phone.
-_NARROW_TOOLBAR = "* { min-width: 0; padding: 0; margin: 0; }"
+_NARROW_TOOLBAR_CSS = "* { min-width: 0; padding: 0; margin: 0; }"
 
 
 class WebKit(Browser):
@@ -44,8 +44,8 @@ class WebKit(Browser):
 
         for toolkit in ("gtk-3.0", "gtk-4.0"):
             (self.profile / toolkit).mkdir(exist_ok=True)
-            (self.profile / toolkit / "settings.ini").write_text(_REDUCED_MOTION)
-            (self.profile / toolkit / "gtk.css").write_text(_NARROW_TOOLBAR)
+            (self.profile / toolkit / "settings.ini").write_text(_REDUCED_MOTION_INI)
+            (self.profile / toolkit / "gtk.css").write_text(_NARROW_TOOLBAR_CSS)
         variables = {
             "DISPLAY": _start_display(stack),
             "HOME": str(self.profile),
@@ -59,21 +59,21 @@ class WebKit(Browser):
         service = webdriver.WebKitGTKService(path, env=os.environ | variables)
         return webdriver.WebKitGTK(options, service)
 
-    def _collect(self) -> None:
-        console_errors, requests = map(json.loads, self.evaluate(_TAKE_RECORDS))
+    def _collect_logs(self) -> None:
+        console_errors, requests = map(json.loads, self.evaluate(_TAKE_RECORDS_JS))
         self._console_errors += console_errors
         self._requests += requests
 
     def reopen(self) -> None:
         """Leave the page, so that the next one is loaded afresh."""
-        self._collect()
+        self._collect_logs()
         self.open("about:blank")
 
-    def size(self, width: int, height: int) -> None:
+    def set_size(self, width: int, height: int) -> None:
         self.driver.set_window_size(width, height)
         self.until(f"innerWidth === {width}")
-        toolbar = height - self.evaluate("innerHeight")
-        self.driver.set_window_size(width, height + toolbar)
+        toolbar_height = height - self.evaluate("innerHeight")
+        self.driver.set_window_size(width, height + toolbar_height)
 
 
 def _start_display(stack: ExitStack) -> str:

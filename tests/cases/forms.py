@@ -15,7 +15,7 @@ SETTINGS = {  # key of zoo.cfg: healthy value, official variable, Bitnami's, Con
     " AUTOPURGE_SNAP_RETAIN_COUNT",
     "4lw.commands.whitelist": "ruok,srvr" + " 4LW_COMMANDS_WHITELIST" * 3,
 }
-ID_FROM_HOSTNAME = (
+ID_FROM_HOSTNAME_SCRIPT = (
     "echo $((${HOSTNAME##*-} + 1)) > /data/myid && exec /docker-entrypoint.sh"
 )
 
@@ -178,14 +178,14 @@ def swarm_replicas(e):
     return {"stack.yml": {"services": {e.name: service}, "volumes": volumes}}
 
 
-def _stateful_set(e, data, *mounted, **container):
+def _stateful_set(e, data, *extra_mounts, **container):
     disks = ("data", "datalog")
     container["image"] = "zookeeper:3.9"
     container["volumeMounts"] = [
-        {"name": item, "mountPath": f"/{item}"} for item in (*disks, *mounted)
+        {"name": item, "mountPath": f"/{item}"} for item in (*disks, *extra_mounts)
     ]
     if not e.same_id:
-        container["command"] = ["sh", "-c", ID_FROM_HOSTNAME]
+        container["command"] = ["sh", "-c", ID_FROM_HOSTNAME_SCRIPT]
     pod = {
         "containers": [container],
         "volumes": [{"name": "conf", "configMap": {"name": "c"}}],

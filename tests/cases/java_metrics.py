@@ -7,13 +7,15 @@ from pathlib import Path
 
 import yaml
 
-TABLE = yaml.safe_load(Path(__file__).with_name("metrics.yaml").read_text("utf-8"))
-OUR_METRICS: dict[str, list[str]] = TABLE["ours"]
-MISSING: list[tuple[list[str], list[str]]] = [
-    (row["why"], row["names"].split()) for row in TABLE["missing"]
+METRICS_TABLE = yaml.safe_load(
+    Path(__file__).with_name("metrics.yaml").read_text("utf-8")
+)
+OUR_METRICS: dict[str, list[str]] = METRICS_TABLE["ours"]
+MISSING_METRICS: list[tuple[list[str], list[str]]] = [
+    (row["why"], row["names"].split()) for row in METRICS_TABLE["missing"]
 ]
 STATISTIC_PREFIX = re.compile(r"(avg|min|max|cnt|sum|p\d+)_(?=.)")
-KEYED_SUFFIX = "_per_namespace"
+PER_NAMESPACE_SUFFIX = "_per_namespace"
 
 
 def metric_of(name: str, names: Iterable[str]) -> str:
@@ -23,16 +25,16 @@ def metric_of(name: str, names: Iterable[str]) -> str:
         and f"cnt_{STATISTIC_PREFIX.sub('', name, count=1)}" in names
     ):
         name = STATISTIC_PREFIX.sub("", name, count=1)
-    if name.endswith(KEYED_SUFFIX) and "_quota_" in name:
+    if name.endswith(PER_NAMESPACE_SUFFIX) and "_quota_" in name:
         return name[name.index("quota_") :]  # without the namespace prefix
     return name
 
 
-def unexplained(names: Iterable[str]) -> set[str]:
+def unexplained_metrics(names: Iterable[str]) -> set[str]:
     """Return the metric names that metrics.yaml does not list."""
     known_names = {name.removeprefix("zk_") for name in names}
     metrics = {metric_of(name, known_names) for name in known_names}
-    patterns = [pattern for _, row in MISSING for pattern in row]
+    patterns = [pattern for _, row in MISSING_METRICS for pattern in row]
     return {
         name
         for name in metrics - OUR_METRICS.keys()
@@ -42,12 +44,12 @@ def unexplained(names: Iterable[str]) -> set[str]:
 
 def page(language: int) -> Iterator[str]:
     """Yield the lines of docs/reference/metrics.md; 0 is English, 1 is Chinese."""
-    yield from (("# Metrics", "# 指标")[language], "", TABLE["intro"][language])
+    yield from (("# Metrics", "# 指标")[language], "", METRICS_TABLE["intro"][language])
     yield from (TABLE_HEADERS[language], "| --- | --- |")
     for name, meaning in OUR_METRICS.items():
         yield f"| `{name}` | {meaning[language]} |"
     yield from ("", ("## Not here, and why", "## 未提供的指标及原因")[language])
-    for reason, names in MISSING:
+    for reason, names in MISSING_METRICS:
         yield from ("", reason[language], "")
         yield " ".join(f"`{name}`" for name in names)
 

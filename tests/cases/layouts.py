@@ -34,40 +34,42 @@ SAMPLE_LINES = (
     LogFields("INFO", "QuorumPeer", "QuorumPeer[myid=2]/0.0.0.0:2181", "FOLLOWING", 3),
     LogFields("ERROR", "QuorumPeer", "main", "Unable to load database on disk", 4),
 )
-KEYS = ("looking", "election", "open", "asks", "following", "data.load")
+SAMPLE_LINE_KEYS = ("looking", "election", "open", "asks", "following", "data.load")
 _PACKAGE = "org.apache.zookeeper.server.quorum."
 
 
-def _stamp(text: LogFields) -> str:
+def _timestamp(text: LogFields) -> str:
     return f"2024-02-11 08:20:{text.second:02},101"
 
 
 LINE_LAYOUTS: dict[str, Callable[[LogFields], str]] = {
     "log4j": lambda s: (
-        f"{_stamp(s)} [myid:2] - {s.level:<5} [{s.thread}:{s.cls}@12] - {s.message}"
+        f"{_timestamp(s)} [myid:2] - {s.level:<5} [{s.thread}:{s.cls}@12] - {s.message}"
     ),
     "logback": lambda s: (
-        f"{_stamp(s)} [myid:] - {s.level:<5} [{s.thread}:o.a.z.s.q.{s.cls}@12]"
+        f"{_timestamp(s)} [myid:] - {s.level:<5} [{s.thread}:o.a.z.s.q.{s.cls}@12]"
         f" - {s.message}"
     ),
     "debian": lambda s: (
-        f"{_stamp(s)} - {s.level:<5} [{s.thread}:{s.cls}@12] - {s.message}"
+        f"{_timestamp(s)} - {s.level:<5} [{s.thread}:{s.cls}@12] - {s.message}"
     ),
-    "kafka": lambda s: f"[{_stamp(s)}] {s.level} {s.message} ({_PACKAGE}{s.cls})",
+    "kafka": lambda s: f"[{_timestamp(s)}] {s.level} {s.message} ({_PACKAGE}{s.cls})",
     "strimzi": lambda s: (
-        f"{_stamp(s)} {s.level} {s.message} ({_PACKAGE}{s.cls}) [{s.thread}]"
+        f"{_timestamp(s)} {s.level} {s.message} ({_PACKAGE}{s.cls}) [{s.thread}]"
     ),
-    "homebrew": lambda s: f"{_stamp(s)[:19]} {s.cls} [{s.level}] {s.message}",
+    "homebrew": lambda s: f"{_timestamp(s)[:19]} {s.cls} [{s.level}] {s.message}",
     "short": lambda s: f"[{s.level}] o.a.z.{s.cls} - {s.message}",
     "simple": lambda s: f"12 [{s.thread}] {s.level} {_PACKAGE}{s.cls} - {s.message}",
     "spring": lambda s: (
-        f"{_stamp(s).replace(',', '.')}  {s.level} 7 --- [main] {_PACKAGE}{s.cls} :"
+        f"{_timestamp(s).replace(',', '.')}  {s.level} 7 --- [main] {_PACKAGE}{s.cls} :"
         f" {s.message}"
     ),
-    "brackets": lambda s: f"[{_stamp(s)}][{s.level:<5}][{_PACKAGE}{s.cls}] {s.message}",
+    "brackets": lambda s: (
+        f"[{_timestamp(s)}][{s.level:<5}][{_PACKAGE}{s.cls}] {s.message}"
+    ),
     "logback-json": lambda s: json.dumps(
         {
-            "@timestamp": _stamp(s).replace(" ", "T").replace(",", ".") + "Z",
+            "@timestamp": _timestamp(s).replace(" ", "T").replace(",", ".") + "Z",
             "level": s.level,
             "logger_name": _PACKAGE + s.cls,
             "thread_name": s.thread,
@@ -116,10 +118,10 @@ _ESCAPERS: dict[str, Callable[[str], str]] = {
 }
 
 
-def wrapped(outer: str, line: str, n: int) -> str:
+def wrap_line(wrapper_name: str, line: str, n: int) -> str:
     """Return the line with this prefix around it."""
-    inner_line = _ESCAPERS[outer](line) if outer in _ESCAPERS else line
-    return LINE_WRAPPERS[outer].format(line=inner_line, n=n)
+    inner_line = _ESCAPERS[wrapper_name](line) if wrapper_name in _ESCAPERS else line
+    return LINE_WRAPPERS[wrapper_name].format(line=inner_line, n=n)
 
 
 ENCODERS: dict[str, Callable[[list[str]], bytes]] = {
@@ -133,10 +135,10 @@ ENCODERS: dict[str, Callable[[list[str]], bytes]] = {
 
 def layout_combinations() -> Iterator[tuple[str, list[str]]]:
     """Yield the name and lines of each combination of prefix and layout."""
-    for outer in LINE_WRAPPERS:
+    for wrapper_name in LINE_WRAPPERS:
         for inner, write in LINE_LAYOUTS.items():
             lines = [
-                wrapped(outer, write(text), index)
+                wrap_line(wrapper_name, write(text), index)
                 for index, text in enumerate(SAMPLE_LINES)
             ]
-            yield f"{outer}/{inner}", lines
+            yield f"{wrapper_name}/{inner}", lines

@@ -21,12 +21,12 @@ DESTRUCTIVE_WORDS = (
     r"|\b(?:rm|del|drop|clear|clean|prune|empty it|may go)\b|down -v|formatZK"
     r"|forceSync=no|删|清空|清除|清理|丢弃|覆盖"
 )
-MOVES_DATA = (
+MOVES_DATA_PATTERN = (
     r"\b(?:move|mv|aside|restore|backup|come back)\b"
     r"|(?:empty|new|fresh) (?:volume|folder)"
     r"|trust\.empty|移[开走出到]|还原|空卷"
 )
-CHANGES_DATA_DIR = (
+DATA_DIR_CHANGE_PATTERN = (
     r"data(?:Log)?Dir(?:=| on)|(?:one|a|named|persistent) volume for|replace the disk"
 )
 HARMLESS_PHRASES = (  # a warning, or about something other than data
@@ -38,12 +38,17 @@ HARMLESS_PHRASES = (  # a warning, or about something other than data
 
 
 def destructive_words(advice):
-    own_text = re.sub(rf"{HARMLESS_PHRASES}|\{{@[^}}]*\}}", "", advice)
+    filtered_advice = re.sub(rf"{HARMLESS_PHRASES}|\{{@[^}}]*\}}", "", advice)
     has_safe_procedure = re.search(r"@step\.(?:relocate|evacuate|rejoin)", advice)
     data_dir_changes = (
-        [] if has_safe_procedure else re.findall(CHANGES_DATA_DIR, own_text)
+        []
+        if has_safe_procedure
+        else re.findall(DATA_DIR_CHANGE_PATTERN, filtered_advice)
     )
-    return re.findall(f"{DESTRUCTIVE_WORDS}|{MOVES_DATA}", own_text) + data_dir_changes
+    return (
+        re.findall(f"{DESTRUCTIVE_WORDS}|{MOVES_DATA_PATTERN}", filtered_advice)
+        + data_dir_changes
+    )
 
 
 def test_repair_advice_has_destructive_steps_only_in_safe_procedures():
@@ -68,7 +73,7 @@ def test_every_data_repair_step_copies_first_and_deletes_nothing():
         for sentence, word in zip(CATALOG[key], ("copy", "复制"), strict=True):
             before, copies, _ = sentence.partition(word)
             assert copies, key
-            assert not re.search(MOVES_DATA, before), key
+            assert not re.search(MOVES_DATA_PATTERN, before), key
             assert not re.search(DESTRUCTIVE_WORDS, sentence), key
 
 

@@ -19,13 +19,13 @@ from labctl.diagnosis.logs.findings import find
 from labctl.diagnosis.logs.report import read_files
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import LANGUAGES, text
-from tests.cases.test_folders import HEALTHY_FILES, LINE
+from tests.cases.test_folders import HEALTHY_FILES, LINE_TEMPLATE
 
 CFG = (
     b"tickTime=2000\ninitLimit=10\nsynclimit=5\ndataDir=/var/lib/zk\nclientPort=2181\n"
     b"server.1=zk-a:2888:3888\nserver.2=zk-b:2888:3888\nserver.3=zk-c:2888:3888\n"
 )
-LOG = LINE.format(m=1).encode() + LINE.format(m=2).encode()
+LOG = LINE_TEMPLATE.format(m=1).encode() + LINE_TEMPLATE.format(m=2).encode()
 ALL_FILES: Mapping[str, bytes] = {
     "a/conf/zoo.cfg": CFG,
     **{f"a/var/lib/zk/{name}": data for name, data in HEALTHY_FILES.items()},
@@ -106,7 +106,7 @@ def link(target: str, kind: bytes = tarfile.SYMTYPE) -> Packer:
     return pack
 
 
-def zip_link(folder: Path, _: Mapping[str, bytes]) -> Path:
+def zip_with_symlink(folder: Path, _: Mapping[str, bytes]) -> Path:
     with zipfile.ZipFile(folder / "x.zip", "w") as archive:
         info = zipfile.ZipInfo("conf/zoo.cfg")
         info.external_attr = (stat.S_IFLNK | 0o777) << 16
@@ -161,7 +161,7 @@ HOSTILE_ARCHIVES: Mapping[str, tuple[str, Packer]] = {
     "a link leads out": ("outside", link("../../etc/passwd")),
     "a link is absolute": ("outside", link("/etc/passwd")),
     "a hard link leads out": ("outside", link("../x", tarfile.LNKTYPE)),
-    "a zip's link leads out": ("outside", zip_link),
+    "a zip's link leads out": ("outside", zip_with_symlink),
     "a header without end": ("headers", pax_bomb),
     "no tar": ("as-is", raw("x.tar", b"nothing of the kind" * 99)),
     "no zip": ("as-is", raw("x.zip", b"PK\x03\x04" + b"x" * 99)),
@@ -176,12 +176,12 @@ def test_a_hostile_archive_is_refused_with_one_line(tmp_path: Path, name: str) -
 
 
 def assert_rejected(path: Path, why: str) -> None:
-    def doctor() -> None:
+    def run_doctor() -> None:
         report.check_files([path], lambda _: [])
 
-    for probe in (doctor, lambda: read_files([str(path)])):
+    for read_archive in (run_doctor, lambda: read_files([str(path)])):
         with pytest.raises(LabError) as raised:
-            probe()
+            read_archive()
         assert raised.value.code == NO_MATCH
         assert raised.value.message.key == "archive.refused"
         cause = raised.value.message.params["why"]
@@ -203,7 +203,7 @@ def test_oversized_zip_directory_is_rejected_before_parsing(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     path = zip_archive(tmp_path, {f"{n}.log": b"" for n in range(300)})
-    monkeypatch.setattr(archives, "_HEADER_MAX", 1000)
+    monkeypatch.setattr(archives, "_HEADER_BYTES_MAX", 1000)
 
     def fail_if_called(*_: object) -> None:
         pytest.fail("the list was read")
@@ -223,7 +223,7 @@ def test_decompression_bomb_is_rejected(
 def test_memory_held_for_archive_members_is_limited(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(in_memory, "CACHE_MAX", 5000)
+    monkeypatch.setattr(in_memory, "CACHE_BYTES_MAX", 5000)
     path = zip_archive(tmp_path, {f"{n}.cfg": b"#" * 1000 for n in range(9)})
     with pytest.raises(LabError) as raised:
         report.check_files([path], lambda _: [])

@@ -17,10 +17,10 @@ from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.findings import find
 from labctl.diagnosis.logs.layout import read_lines
 from labctl.diagnosis.logs.lookup import answer
-from labctl.diagnosis.logs.merge import attribute_lines, merged
+from labctl.diagnosis.logs.merge import attribute_lines, merge_logs
 from labctl.diagnosis.logs.report import LineFilter, LogReport
 from labctl.errors import LabError
-from labctl.glossary.explain import TermEntry, find_term, is_term, term_in
+from labctl.glossary.explain import TermEntry, find_term, is_term, term_for_question
 from labctl.i18n.text import LANGUAGES, text
 from labctl.reports.answer import LogAnswer
 
@@ -33,10 +33,10 @@ CASES: dict[str, Case] = {
 }
 
 
-def read(case: Case, lang: str) -> set[str]:
-    """Run `read` on a log; return the keys of its findings and verdicts."""
+def run_read(case: Case, lang: str) -> set[str]:
+    """Run `run_read` on a log; return the keys of its findings and verdicts."""
     lines = case["text"].strip("\n").split("\n")
-    reads = explain_log(merged([attribute_lines(read_lines(lines))], ["log"]))
+    reads = explain_log(merge_logs([attribute_lines(read_lines(lines))], ["log"]))
     expect_unsure = pytest.raises(LabError, match="not sure")
     with expect_unsure if case.get("unsure") else nullcontext():
         Console(lang).render(LogReport(reads, LineFilter()))
@@ -44,7 +44,7 @@ def read(case: Case, lang: str) -> set[str]:
     return verdicts | {finding.key for finding in find(reads)}
 
 
-def examine(case: Case, lang: str, folder: Path) -> set[str]:
+def run_doctor(case: Case, lang: str, folder: Path) -> set[str]:
     """Run `doctor` on a file; return the keys of its findings."""
     files = dict(case.get("files", {}))
     if "file" in case:
@@ -71,7 +71,7 @@ def ask(case: Case, lang: str) -> set[str]:
         return {find_term(question)}
     reply = answer(question)
     if reply is None:
-        term = term_in(question)
+        term = term_for_question(question)
         assert term is not None
         Console(lang).render(TermEntry(term))
         return {term}
@@ -82,9 +82,9 @@ def ask(case: Case, lang: str) -> set[str]:
 def diagnose(case: Case, lang: str, folder: Path) -> set[str]:
     match case.get("ask", "read"):
         case "read":
-            return read(case, lang)
+            return run_read(case, lang)
         case "doctor":
-            return examine(case, lang, folder)
+            return run_doctor(case, lang, folder)
         case _:
             return ask(case, lang)
 

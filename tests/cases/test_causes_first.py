@@ -13,7 +13,7 @@ from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
 from labctl.errors import LabError
 from labctl.i18n.text import text
 
-CLIENTS = dict(
+CLIENT_LOGS = dict(
     case.split("\n", 1)
     for case in (Path(__file__).parent / "unconnected.txt")
     .read_text("utf-8")
@@ -24,7 +24,7 @@ SESSION_LINE = (
     "2024-02-11 16:40:00 o.a.z.ClientCnxn [INFO] Session establishment complete on"
     " server zk/192.0.2.1:2181, sessionid = 0x1001, negotiated timeout = 20000"
 )
-CLIENT_NOISE = next(iter(CLIENTS.values()))
+CLIENT_NOISE = next(iter(CLIENT_LOGS.values()))
 
 
 @pytest.fixture
@@ -42,10 +42,10 @@ def read(tmp_path, capsys):
     return run
 
 
-@pytest.mark.parametrize("case", CLIENTS)
+@pytest.mark.parametrize("case", CLIENT_LOGS)
 def test_a_client_that_never_connected_is_one_finding(case, read):
     _, reason, address = case.split(", ")
-    findings, output = read(CLIENTS[case], unsure=reason == "timeout")
+    findings, output = read(CLIENT_LOGS[case], unsure=reason == "timeout")
     assert [finding.key for finding in findings if finding.key != "sasl-skipped"] == [
         f"client-{reason}"
     ]
@@ -74,12 +74,12 @@ def test_connection_error_of_another_program_is_not_attributed_to_zookeeper(read
 
 
 def as_json(time_s, level, logger, message, trace):
-    iso = datetime.fromtimestamp(time_s, UTC).strftime("%Y-%m-%dT%H:%M:%S.250Z")
+    iso_time = datetime.fromtimestamp(time_s, UTC).strftime("%Y-%m-%dT%H:%M:%S.250Z")
     kind, _, reason = trace.partition(": ")
     *words, last = message.split(" ")
     return {
         "ecs": {
-            "@timestamp": iso,
+            "@timestamp": iso_time,
             "log.level": level,
             "log.logger": logger,
             "message": message,
@@ -88,7 +88,7 @@ def as_json(time_s, level, logger, message, trace):
         },
         "ecs-nested": {
             "log": {"level": level, "logger": logger},
-            "@timestamp": iso,
+            "@timestamp": iso_time,
             "message": message,
             "error": {"stack_trace": trace},
         },
@@ -125,30 +125,32 @@ def as_json(time_s, level, logger, message, trace):
     }
 
 
-def layouts(second, level, cls, message, trace=""):
+def lines_by_layout(second, level, cls, message, trace=""):
     """Return one event formatted in each log layout."""
     time_s = START_S + second
-    stamp = datetime.fromtimestamp(time_s, UTC).strftime("%Y-%m-%d %H:%M:%S.250")
+    timestamp = datetime.fromtimestamp(time_s, UTC).strftime("%Y-%m-%d %H:%M:%S.250")
     logger = f"org.apache.zookeeper.server.{cls}"
     records = as_json(time_s, level, logger, message, trace)
-    plain = f"{stamp} [myid:1] - {level} [main:{cls}@1] - {message}\n{trace}".strip()
+    plain = (
+        f"{timestamp} [myid:1] - {level} [main:{cls}@1] - {message}\n{trace}".strip()
+    )
     texts = {name: json.dumps(record) for name, record in records.items()}
     texts |= {f"pod-{name}": f"[pod/zk-0/zk] {item}" for name, item in texts.items()}
     for prefix in ("", "zk-1  | ", "<<web#7>> ", "app[zk.1]: ", f"{time_s} eu/prod ~ "):
         texts[f"plain {prefix[:5]}"] = prefix + plain.replace("\n", f"\n{prefix}")
     return texts | {
         "log4j2-indented": json.dumps(records["log4j2"], indent=2),
-        "kafka": f"[{stamp}] {level} {message} ({logger})\n{trace}",
-        "unknown": f"~{level}~ {stamp} ~~ {message}\n{trace}",
-        "no level": f"@ {stamp} @ {message}\n{trace}",
+        "kafka": f"[{timestamp}] {level} {message} ({logger})\n{trace}",
+        "unknown": f"~{level}~ {timestamp} ~~ {message}\n{trace}",
+        "no level": f"@ {timestamp} @ {message}\n{trace}",
     }
 
 
 def log(layout, *events):
-    return "\n".join(layouts(*event)[layout] for event in events)
+    return "\n".join(lines_by_layout(*event)[layout] for event in events)
 
 
-LAYOUTS = pytest.mark.parametrize("layout", layouts(0, "INFO", "", ""))
+EACH_LAYOUT = pytest.mark.parametrize("layout", lines_by_layout(0, "INFO", "", ""))
 REFUSAL_LINE = (
     9,
     "WARN",
@@ -187,7 +189,7 @@ ROOT_CAUSES = {
 }
 
 
-@LAYOUTS
+@EACH_LAYOUT
 def test_root_cause_finding_is_listed_before_its_consequence(layout, read):
     for key, event in ROOT_CAUSES.items():
         findings, output = read(log(layout, (1, *event), REFUSAL_LINE))
@@ -211,16 +213,16 @@ def test_old_disk_stall_is_not_linked_to_a_later_failure(read):
     assert [finding.after for finding in findings] == [None, None]
 
 
-@LAYOUTS
+@EACH_LAYOUT
 def test_single_log_line_yields_a_finding_with_the_client_address(layout, read):
     refusal = (
         "Refusing session request for client /192.0.2.7:42470 as it has seen zxid 0x134"
         " our last zxid is 0x3b client must try another server"
     )
-    rejection = "Too many connections from /192.0.2.7 - max is 60"
+    rejection_message = "Too many connections from /192.0.2.7 - max is 60"
     for key, *event in (
         ("client-ahead", "INFO", "ZooKeeperServer", refusal),
-        ("too-many", "WARN", "NIOServerCnxnFactory", rejection),
+        ("too-many", "WARN", "NIOServerCnxnFactory", rejection_message),
     ):
         (finding,), output = read(log(layout, (0, *event)))
         assert (finding.key, finding.act) == (key, True)
@@ -228,12 +230,12 @@ def test_single_log_line_yields_a_finding_with_the_client_address(layout, read):
     assert "in the bitnami image: ZOO_MAX_CLIENT_CNXNS=" in output
 
 
-def old_close(second):
+def old_close_event(second):
     client = f"client /192.0.2.7:{4000 + second} (no session established for client)"
     return second, "INFO", "NIOServerCnxn", f"Closed socket connection for {client}"
 
 
-def new_close(second):
+def new_close_event(second):
     exception = (
         "EndOfStreamException: Unable to read additional data from client, it probably"
         f" closed the socket: address = /192.0.2.7:{4000 + second}, session = 0x0"
@@ -241,11 +243,11 @@ def new_close(second):
     return second, "WARN", "NIOServerCnxn", "Unexpected exception", exception
 
 
-@LAYOUTS
+@EACH_LAYOUT
 def test_periodic_connections_without_a_session_are_a_health_probe(layout, read):
     for close, seconds in (
-        (old_close, (0, 10, 20)),
-        (new_close, (0, 3, 10, 13, 20, 23)),
+        (old_close_event, (0, 10, 20)),
+        (new_close_event, (0, 3, 10, 13, 20, 23)),
     ):
         (finding,), _ = read(log(layout, *map(close, seconds)))
         assert "192.0.2.7 connects every 10 s" in text(finding.what, "en")
@@ -254,7 +256,9 @@ def test_periodic_connections_without_a_session_are_a_health_probe(layout, read)
 
 def test_rejected_client_is_not_mistaken_for_a_health_probe(read):
     events = [
-        item for n in (0, 10, 20) for item in ((n, *REFUSAL_LINE[1:]), old_close(n))
+        item
+        for n in (0, 10, 20)
+        for item in ((n, *REFUSAL_LINE[1:]), old_close_event(n))
     ]
     assert [entry.key for entry in read(log("kafka", *events))[0]] == ["not-serving"]
 
@@ -287,9 +291,9 @@ def test_a_healthy_start_needs_no_action(read):
 
 def test_duplicate_myid_is_reported_only_for_ensemble_members(read):
     member = log_line("QuorumPeer", "LOOKING", "INFO")
-    broker = "kafka_1 | " + log_line("KafkaServer", "started", "INFO", myid="")
-    assert read(f"zk | {member}{broker}")[0] == []
-    assert read(f"zk | {member}", broker)[0] == []
+    broker_line = "kafka_1 | " + log_line("KafkaServer", "started", "INFO", myid="")
+    assert read(f"zk | {member}{broker_line}")[0] == []
+    assert read(f"zk | {member}", broker_line)[0] == []
     assert read(f"a | {STANDALONE_LINE}b | {STANDALONE_LINE}")[0] == []
     assert read(f"a | {member}b | {member}")[0][0].key == "one-myid"
 
@@ -313,10 +317,10 @@ def test_unresolved_peer_that_joins_later_is_not_reported(read):
     ],
 )
 def test_a_client_that_goes_on_without_sasl_keeps_its_session(failure, read):
-    skipped = "SASL configuration failed. Will continue connection to Zookeeper"
-    skipped += " server without SASL"
+    sasl_message = "SASL configuration failed. Will continue connection to Zookeeper"
+    sasl_message += " server without SASL"
     assert "1 to act on" in read(failure)[1]
-    findings, output = read(log_line("ClientCnxn", skipped) + failure)
+    findings, output = read(log_line("ClientCnxn", sasl_message) + failure)
     assert [finding.key for finding in findings] == ["sasl-skipped"]
     assert "0 to act on" in output
 

@@ -7,7 +7,7 @@ import pytest
 from labctl.diagnosis.doctor import addresses
 from labctl.execution.sandbox import Sandbox
 
-ENSEMBLE = """clientPort=2181
+ENSEMBLE_CONFIG = """clientPort=2181
 tickTime=2000
 initLimit=10
 syncLimit=5
@@ -22,7 +22,7 @@ def log_line(cls, message, *trace):
     return "\n".join((head, *trace, ""))
 
 
-def client_fails(exception_text):
+def client_failure_log(exception_text):
     message = "Session 0x0 for server zk/203.0.113.1:2181, unexpected error"
     return log_line("ClientCnxn", message, exception_text)
 
@@ -84,19 +84,19 @@ def test_finding_lists_possible_causes_in_its_advice_not_its_description(
     ],
 )
 def test_no_cause_is_suggested_for_an_unknown_or_local_failure(exception, run):
-    reply = run("read", client_fails(exception))
+    reply = run("read", client_failure_log(exception))
     assert reply.code == 9
     assert exception in reply.out.partition("not understood")[2]
     assert "maybe" not in reply.out
 
 
 def test_connection_refused_suggests_a_wrong_address_or_port(run):
-    log = client_fails("java.net.ConnectException: Connection refused")
+    log = client_failure_log("java.net.ConnectException: Connection refused")
     assert "the address or port is wrong" in run("read", log).out
 
 
 def test_unreachable_network_is_not_blamed_on_a_firewall(run):
-    log = client_fails("java.net.SocketException: Network is unreachable")
+    log = client_failure_log("java.net.SocketException: Network is unreachable")
     assert candidates(run, log) == ["no-network", "machine-off"]
 
 
@@ -107,7 +107,7 @@ def test_unresolved_pod_name_suggests_a_missing_service(run):
 
 
 def test_reason_logged_by_the_server_rules_out_other_candidate_causes(run):
-    reset = client_fails("java.io.IOException: Connection reset by peer")
+    reset = client_failure_log("java.io.IOException: Connection reset by peer")
     refusal = "Too many connections from /203.0.113.7 - max is 10"
     assert candidates(run, reset) == ["no-quorum", "turned-away", "proxy"]
     assert candidates(run, log_line("NIOServerCnxnFactory", refusal) + reset) == [
@@ -136,14 +136,14 @@ def test_missing_myid_is_reported_only_for_a_local_server(
     own, folder, missing, run, tmp_path
 ):
     (tmp_path / "data").mkdir()
-    config = f"dataDir={tmp_path / folder}\n" + ENSEMBLE.format(own=own)
+    config = f"dataDir={tmp_path / folder}\n" + ENSEMBLE_CONFIG.format(own=own)
     out = run("doctor", config).out
     assert ("there is no" in out, "not read: myid" in out) == (missing, not missing)
 
 
 def test_summary_mentions_warnings_instead_of_saying_all_is_fine(run):
     for address, last in (("0.0.0.0", "the warnings (!)"), ("203.0.113.1", "no fault")):
-        reply = run("doctor", "dataDir=/srv/zk\n" + ENSEMBLE.format(own=address))
+        reply = run("doctor", "dataDir=/srv/zk\n" + ENSEMBLE_CONFIG.format(own=address))
         assert reply.code == 0
         assert last in reply.out.splitlines()[-1]
 
@@ -153,7 +153,7 @@ def test_summary_mentions_warnings_instead_of_saying_all_is_fine(run):
     [
         ("doctor", "zk_1   | " + log_line("QuorumPeer", "LOOKING"), "labctl read"),
         ("doctor", "\n", "is empty"),
-        ("read", ENSEMBLE.format(own="a"), "labctl doctor"),
+        ("read", ENSEMBLE_CONFIG.format(own="a"), "labctl doctor"),
         ("read", "services:\n  zk:\n    image: zookeeper\n", "labctl doctor"),
         ("read", "", "is empty"),
     ],

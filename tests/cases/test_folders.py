@@ -1,4 +1,4 @@
-"""Inputs of `doctor` and `read`: data directories, stdin and rotated logs."""
+"""Inputs of `doctor` and `read_logs`: data directories, stdin and rotated logs."""
 
 import io
 import struct
@@ -18,14 +18,14 @@ from labctl.diagnosis.logs.report import read_files
 from node.__main__ import main
 
 LOG = struct.pack(">4siq", b"ZKLG", 2, 0)
-SNAPSHOT = struct.pack(">4siq", b"ZKSN", 2, -1)
+SNAPSHOT_HEADER = struct.pack(">4siq", b"ZKSN", 2, -1)
 HEALTHY_FILES: Mapping[str, bytes] = {
     "myid": b"1\n",
     "version-2/acceptedEpoch": b"2",
     "version-2/currentEpoch": b"2",
     "version-2/log.100000001": LOG,
     "version-2/log.200000001": LOG,
-    "version-2/snapshot.100000000": SNAPSHOT,
+    "version-2/snapshot.100000000": SNAPSHOT_HEADER,
 }
 CORRUPTIONS: tuple[tuple[str, Mapping[str, bytes | None]], ...] = (
     ("data-good", {}),
@@ -40,7 +40,10 @@ CORRUPTIONS: tuple[tuple[str, Mapping[str, bytes | None]], ...] = (
     ("data-epoch-text", {"version-2/currentEpoch": b"two"}),
     ("data-no-my-id", {"myid": None}),
     ("my-id-text", {"myid": b"zk-1"}),
-    ("data-many", {f"version-2/snapshot.1000000{n:02x}": SNAPSHOT for n in range(40)}),
+    (
+        "data-many",
+        {f"version-2/snapshot.1000000{n:02x}": SNAPSHOT_HEADER for n in range(40)},
+    ),
 )
 
 
@@ -58,7 +61,7 @@ def test_data_dir_is_examined_without_modification(
 ) -> None:
     folder = write_files(tmp_path, {**HEALTHY_FILES, **change})
     before = file_metadata(folder)
-    finding_keys = {finding.key for finding in data_folder.examine(folder)}
+    finding_keys = {finding.key for finding in data_folder.check_data_folder(folder)}
     assert key in finding_keys
     assert ("data-good" in finding_keys) == (key in ("data-good", *_MILD_FINDINGS))
     assert file_metadata(folder) == before
@@ -129,30 +132,34 @@ def test_dynamic_file_and_myid_are_checked_with_their_zoo_cfg(tmp_path: Path) ->
 
 # --- logs of several files --------------------------------------------------------
 
-LINE = "2024-02-11 08:{m:02}:00,000 [myid:1] - INFO  [main:QuorumPeer@1] - LOOKING\n"
+LINE_TEMPLATE = (
+    "2024-02-11 08:{m:02}:00,000 [myid:1] - INFO  [main:QuorumPeer@1] - LOOKING\n"
+)
 
 
-def read(folder: Path, minutes: Mapping[str, tuple[int, int]]) -> list[LogEntry]:
-    for name, (first, last) in minutes.items():
-        text = "".join(LINE.format(m=minute) for minute in range(first, last))
+def read_logs(
+    folder: Path, minute_ranges: Mapping[str, tuple[int, int]]
+) -> list[LogEntry]:
+    for name, (first, last) in minute_ranges.items():
+        text = "".join(LINE_TEMPLATE.format(m=minute) for minute in range(first, last))
         (folder / name).write_text(text)
-    return read_files([str(folder / name) for name in minutes])
+    return read_files([str(folder / name) for name in minute_ranges])
 
 
 def test_consecutive_rotated_logs_count_as_one_server(tmp_path: Path) -> None:
-    reads = read(tmp_path, {"zookeeper.log.1": (0, 10), "zookeeper.log": (10, 20)})
+    reads = read_logs(tmp_path, {"zookeeper.log.1": (0, 10), "zookeeper.log": (10, 20)})
     assert "one-myid" not in {finding.key for finding in find(reads)}
 
 
 def test_overlapping_logs_with_one_myid_count_as_two_servers(tmp_path: Path) -> None:
-    reads = read(tmp_path, {"a.log": (0, 10), "b.log": (3, 12)})
+    reads = read_logs(tmp_path, {"a.log": (0, 10), "b.log": (3, 12)})
     (result,) = [finding for finding in find(reads) if finding.key == "one-myid"]
     assert dict(result.params)["hosts"] == "a.log, b.log"
     assert {entry.host for entry in reads} == {"a.log", "b.log"}
 
 
 def test_only_log_files_are_read_from_a_directory(tmp_path: Path) -> None:
-    read(tmp_path, {"zookeeper.log.1": (0, 10), "zookeeper.log": (10, 20)})
+    read_logs(tmp_path, {"zookeeper.log.1": (0, 10), "zookeeper.log": (10, 20)})
     (tmp_path / "zoo.cfg").write_text("tickTime=2000\n")
     assert len(read_files([str(tmp_path)])) == 20
 
@@ -162,7 +169,7 @@ def test_dropped_lines_are_reported_and_line_numbers_are_kept(
 ) -> None:
     monkeypatch.setattr(sources, "LINES_MAX", 5)
     path = tmp_path / "zookeeper.log"
-    path.write_text("".join(LINE.format(m=minute) for minute in range(20)))
+    path.write_text("".join(LINE_TEMPLATE.format(m=minute) for minute in range(20)))
     reads = read_files([str(path)], None, Console("en"))
     assert [entry.line.number for entry in reads] == [16, 17, 18, 19, 20]
     assert "15 older ones left out" in capsys.readouterr().out

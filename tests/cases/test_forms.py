@@ -5,14 +5,14 @@ import pytest
 from labctl.console.console import Console
 from labctl.diagnosis.doctor import report
 from labctl.diagnosis.doctor.finding import FINE, FIX
-from labctl.diagnosis.doctor.forms.environment import dotenv
+from labctl.diagnosis.doctor.forms.environment import parse_dotenv
 from labctl.diagnosis.doctor.located import Located
 from labctl.i18n.text import LANGUAGES, text
 from node.image.dialects import BITNAMI
 from tests.cases import forms
 from tests.cases.forms import CONTAINER_FORMS, FORMS, HOST_FORMS, Ensemble, write
 
-HEALTHY = [
+HEALTHY_ENSEMBLES = [
     Ensemble(),
     Ensemble(5, 5),
     Ensemble(7, 7),
@@ -58,7 +58,7 @@ def finding_severities(form, ensemble, folder):
     return {(finding.key, finding.severity) for finding in findings}
 
 
-@pytest.mark.parametrize("ensemble", HEALTHY)
+@pytest.mark.parametrize("ensemble", HEALTHY_ENSEMBLES)
 def test_healthy_ensemble_has_no_findings_in_any_deployment_format(ensemble, tmp_path):
     for form in FORMS:
         assert finding_severities(form, ensemble, tmp_path) == set(), form.__name__
@@ -98,7 +98,7 @@ def test_repair_advice_uses_the_syntax_of_the_deployment_format(form, repair, tm
     assert repair in examine(files, tmp_path)[0].repair("en")
 
 
-NO_SETTINGS_LEFT = {
+FILES_WITH_ALL_SETTINGS = {
     ("dot_env", ".env"),
     ("helm", "templates/"),
     ("mounted_by_override", "conf/"),
@@ -133,7 +133,7 @@ def test_verdict_lists_the_files_that_were_not_read(
     code = Console("en").render(report.doctor([write(files, tmp_path)]))
     *_, unread_line, verdict = capsys.readouterr().out.splitlines()
     assert name in unread_line.partition("not read: ")[2]
-    if (form.__name__, absent) in NO_SETTINGS_LEFT:
+    if (form.__name__, absent) in FILES_WITH_ALL_SETTINGS:
         assert (code, verdict.split()[0]) == (9, "inconclusive:")
     else:
         assert (code, verdict) == (0, " no fault found in what was checked")
@@ -196,7 +196,7 @@ def test_known_bitnami_variables_are_not_reported_as_ignored(tmp_path):
     ],
 )
 def test_dotenv_is_read_as_compose_reads_it(line, value):
-    assert dotenv(Located(f"\ufeffB=b\n{line}\n", ".env"))["A"].text == value
+    assert parse_dotenv(Located(f"\ufeffB=b\n{line}\n", ".env"))["A"].text == value
 
 
 def test_wildcard_address_shared_by_every_config_is_an_error(tmp_path):
@@ -251,8 +251,10 @@ def test_empty_dynamic_file_is_reported(form, name, content, tmp_path):
 def test_format_specific_mistakes_are_found(form, old, new, key, tmp_path):
     files = form(Ensemble())
     write(files, tmp_path)
-    changed = {name: (tmp_path / name).read_text().replace(old, new) for name in files}
-    assert key in {finding.key for finding in examine(changed, tmp_path)}
+    changed_files = {
+        name: (tmp_path / name).read_text().replace(old, new) for name in files
+    }
+    assert key in {finding.key for finding in examine(changed_files, tmp_path)}
 
 
 @pytest.mark.parametrize("script", [[], ["/scripts/start"]])

@@ -26,7 +26,7 @@ LOG = Path(__file__).parents[1] / "vectors/logs/java-3.8.0-1.log.gz"
 ESCAPES = ("\x1b]0;owned\x07", "\x1b[2J", "\x9b1A", "\x1bP1;2|x\x1b\\", "\u202e", "\r")
 
 
-class Stream(io.RawIOBase):
+class RepeatingStream(io.RawIOBase):
     """A stream that repeats one block and counts the blocks that remain."""
 
     def __init__(self, block: bytes, blocks: int) -> None:
@@ -81,8 +81,8 @@ def test_escape_sequences_never_reach_the_terminal(
     for lang in ("en", "zh"):
         try:
             Console(lang).render(LogReport(reads, LineFilter()))
-        except LabError as refused:
-            for phrase in (refused.message, refused.hint):
+        except LabError as error:
+            for phrase in (error.message, error.hint):
                 assert phrase is None or not control_characters(text(phrase, lang))
     captured = capsys.readouterr()
     assert not control_characters(captured.out + captured.err)
@@ -97,17 +97,17 @@ def test_escape_sequences_in_a_question_are_not_printed() -> None:
 
 
 def test_endless_line_is_truncated() -> None:
-    stream = Stream(b"x" * (1 << 16), 2_000)  # 131 MB without a line's end
+    stream = RepeatingStream(b"x" * (1 << 16), 2_000)  # 131 MB without a line's end
     (line,) = sources.split(io.BufferedReader(stream))
     assert stream.blocks_left == 0
-    assert len(line) == sources.LINE_MAX
+    assert len(line) == sources.LINE_CHARS_MAX
 
 
 def test_huge_log_keeps_only_the_newest_lines(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(sources, "LINES_MAX", 100)
-    stream = Stream(b"2024 old line..\n" * 512, 100)
+    stream = RepeatingStream(b"2024 old line..\n" * 512, 100)
     source = sources._read_stream("-", io.BufferedReader(stream))
     assert len(source.lines) == 100
     assert source.dropped == 51_100
@@ -117,7 +117,7 @@ def test_retained_long_lines_are_limited_by_total_characters(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     monkeypatch.setattr(sources, "CHARACTERS_MAX", 10_000)
-    stream = Stream(b"y" * 5000 + b"\n", 50)
+    stream = RepeatingStream(b"y" * 5000 + b"\n", 50)
     source = sources._read_stream("-", io.BufferedReader(stream))
     assert sum(map(len, source.lines)) <= 10_000
 
@@ -128,15 +128,15 @@ def test_memory_does_not_grow_with_the_file(
     """A file ten times as long has about the same peak memory."""
     monkeypatch.setattr(sources, "LINES_MAX", 500)
     line = "2024-02-11 08:20:00,101 [myid:1] - INFO  [main:QuorumPeer@1] - LOOKING\n"
-    peaks = []
+    peak_sizes = []
     for lines in (2_000, 2_000, 20_000):  # the first fills the caches
         path = tmp_path / f"{lines}.log"
         path.write_text(line * lines)
         tracemalloc.start()
         assert len(read_files([str(path)])) == 500
-        peaks.append(tracemalloc.get_traced_memory()[1])
+        peak_sizes.append(tracemalloc.get_traced_memory()[1])
         tracemalloc.stop()
-    assert peaks[2] < peaks[1] * 1.2
+    assert peak_sizes[2] < peak_sizes[1] * 1.2
 
 
 def test_few_log_templates_are_tried_per_log_line(
@@ -154,8 +154,8 @@ def test_few_log_templates_are_tried_per_log_line(
 
         return counting_probe
 
-    counter = count_calls(rare_templates._candidates)
-    monkeypatch.setattr(rare_templates, "_candidates", counter)
+    counting_candidates = count_calls(rare_templates._candidates)
+    monkeypatch.setattr(rare_templates, "_candidates", counting_candidates)
     templates._recognise_by_class.cache_clear()  # other tests have filled it
     reads = read_files([str(LOG)])
     assert len(reads) > 400
@@ -202,8 +202,8 @@ def test_malformed_yaml_is_reported_without_crashing(
     path.write_text(content)
     try:
         findings = report.check_files([path], lambda _: ["192.0.2.1"])
-    except LabError as refused:
-        assert refused.message.key == "doctor.nothing"
+    except LabError as error:
+        assert error.message.key == "doctor.nothing"
     else:
         assert {finding.key for finding in findings} == {"c-yaml"}
 
@@ -227,7 +227,7 @@ def test_standard_input_is_handled_like_a_log_file(
     assert entry.key == "looking"
 
 
-def nested(depth: int) -> Iterator[str]:
+def nested_documents(depth: int) -> Iterator[str]:
     yield '{"log":' * depth
     yield '{"log":"' + "\\" * depth
     yield "<p>" * depth + "x"
@@ -239,7 +239,7 @@ def nested(depth: int) -> Iterator[str]:
 
 
 def test_deeply_nested_log_lines_are_handled() -> None:
-    lines = list(nested(4000))
+    lines = list(nested_documents(4000))
     assert len(list(read_lines(lines))) == len(lines)
 
 

@@ -8,26 +8,26 @@ import pytest
 from labctl.console.console import Console
 from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.layout import layout_of, read_lines
-from labctl.diagnosis.logs.merge import attribute_lines, merged
+from labctl.diagnosis.logs.merge import attribute_lines, merge_logs
 from labctl.diagnosis.logs.patterns import guess_pattern
 from labctl.diagnosis.logs.report import LineFilter, LogReport, named_layout, read_files
 from labctl.errors import USAGE, LabError
 from tests.cases.layouts import (
     ENCODERS,
-    KEYS,
     LINE_LAYOUTS,
     LINE_WRAPPERS,
+    SAMPLE_LINE_KEYS,
     SAMPLE_LINES,
     layout_combinations,
-    wrapped,
+    wrap_line,
 )
 
 LAYOUT_COMBINATIONS = dict(layout_combinations())
-STAMP = "2024-02-11 08:20:00,101"
+TIMESTAMP = "2024-02-11 08:20:00,101"
 
 
 def keys(lines: list[str]) -> list[str | None]:
-    reads = explain_log(merged([attribute_lines(read_lines(lines))], ["log"]))
+    reads = explain_log(merge_logs([attribute_lines(read_lines(lines))], ["log"]))
     return [entry.key or None for entry in reads]
 
 
@@ -40,7 +40,7 @@ def test_every_prefix_and_layout_combination_is_parsed(outer: str) -> None:
     keys_by_layout = {
         inner: keys(LAYOUT_COMBINATIONS[f"{outer}/{inner}"]) for inner in LINE_LAYOUTS
     }
-    assert keys_by_layout == {key: list(KEYS) for key in LINE_LAYOUTS}
+    assert keys_by_layout == {key: list(SAMPLE_LINE_KEYS) for key in LINE_LAYOUTS}
 
 
 @pytest.mark.parametrize("outer", LINE_WRAPPERS)
@@ -51,7 +51,9 @@ def test_stack_trace_is_diagnosed_in_every_log_layout(outer: str) -> None:
     )
     found = {}
     for inner, write in LINE_LAYOUTS.items():
-        lines = [wrapped(outer, line, 4) for line in (write(SAMPLE_LINES[-1]), *trace)]
+        lines = [
+            wrap_line(outer, line, 4) for line in (write(SAMPLE_LINES[-1]), *trace)
+        ]
         reads = explain_log(attribute_lines(read_lines(lines)))
         found[inner] = [entry.verdict.how.key for entry in reads if entry.verdict]
     assert found == {key: ["cause.log-empty"] for key in LINE_LAYOUTS}
@@ -69,7 +71,7 @@ def test_logs_are_read_in_any_encoding_and_with_gzip(
         path.write_bytes(gzip.compress(data) if is_gzipped else data)
         reads = read_files([str(path)])
         found[inner] = [entry.key for entry in reads if entry.key]
-    assert found == {key: list(KEYS) for key in LINE_LAYOUTS}
+    assert found == {key: list(SAMPLE_LINE_KEYS) for key in LINE_LAYOUTS}
 
 
 @pytest.mark.parametrize("write", ["%% {m}", "{l} :: {m}", "@{c} >> {m} <<", "({m})"])
@@ -83,17 +85,23 @@ def test_messages_are_recognized_in_an_unknown_layout(write: str) -> None:
 
 
 def test_log_layout_can_be_specified_explicitly() -> None:
-    lines = [f"{s.cls}~{s.level}~{_at(s.second)}~{s.message}" for s in SAMPLE_LINES]
+    lines = [
+        f"{s.cls}~{s.level}~{_timestamp_at(s.second)}~{s.message}" for s in SAMPLE_LINES
+    ]
     layout = named_layout("%c~%p~%d~%m")
     findings = explain_log(attribute_lines(read_lines(lines, layout)))
-    assert [finding.key for finding in findings if finding.key] == list(KEYS)
+    assert [finding.key for finding in findings if finding.key] == list(
+        SAMPLE_LINE_KEYS
+    )
     assert findings[0].line.at_ms is not None
-    by_name = layout_of("compose,kafka")
-    (line,) = read_lines([f"zoo1 | [{STAMP}] INFO LOOKING (a.QuorumPeer)"], by_name)
+    compose_kafka_layout = layout_of("compose,kafka")
+    (line,) = read_lines(
+        [f"zoo1 | [{TIMESTAMP}] INFO LOOKING (a.QuorumPeer)"], compose_kafka_layout
+    )
     assert (line.cls, line.source) == ("QuorumPeer", "zoo1")
 
 
-def _at(second: int) -> str:
+def _timestamp_at(second: int) -> str:
     return f"2024-02-11 08:20:{second:02},101"
 
 
@@ -129,7 +137,9 @@ def test_detected_layout_is_reported_in_one_line(
 
 def test_truncated_line_is_still_recognized() -> None:
     full_line = LAYOUT_COMBINATIONS["none/kafka"]
-    assert keys([full_line[0], f"[{STAMP}] ERROR Unable to load database on disk"]) == [
+    assert keys(
+        [full_line[0], f"[{TIMESTAMP}] ERROR Unable to load database on disk"]
+    ) == [
         "looking",
         "data.load",
     ]

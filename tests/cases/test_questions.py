@@ -135,6 +135,8 @@ def test_commands_of_every_suggested_experiment_succeed(sandbox, commands):
 
 def test_explaining_a_term_does_not_import_the_diagnosis_package():
     words = [sys.executable, "-X", "importtime", "-m", "labctl", "explain", "zxid"]
-    modules = subprocess.run(words, capture_output=True, text=True, check=True).stderr
-    assert "labctl.glossary.explain" in modules
-    assert "labctl.diagnosis" not in modules
+    import_log = subprocess.run(
+        words, capture_output=True, text=True, check=True
+    ).stderr
+    assert "labctl.glossary.explain" in import_log
+    assert "labctl.diagnosis" not in import_log

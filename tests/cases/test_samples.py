@@ -9,7 +9,7 @@ from labctl.execution.sandbox import Sandbox
 
 SAMPLES = Path(__file__).with_name("samples")
 # By file: the exit code, the expected texts (in this order), and forbidden texts.
-EXPECTED = {
+EXPECTED_BY_SAMPLE = {
     "pasted-blanks.cfg": (1, ["no-break space", "' 2888' has a blank"], "trims"),
     "pasted-blank.yml": (1, ["yml:3", "no-break space"], "mapping values"),
     "saved-as-unicode.cfg": (1, ["UTF-16", "UTF-8", "1 to fix"], "no dataDir"),
@@ -39,14 +39,14 @@ def sandbox(monkeypatch):
         yield sandbox
 
 
-@pytest.mark.parametrize("name", EXPECTED)
+@pytest.mark.parametrize("name", EXPECTED_BY_SAMPLE)
 def test_sample_file_gets_the_expected_diagnosis(name, sandbox):
-    code, expected, forbidden = EXPECTED[name]
+    code, expected, forbidden_text = EXPECTED_BY_SAMPLE[name]
     reply = sandbox.run(
         ["read" if name.endswith(".log") else "doctor", str(SAMPLES / name)]
     )
     assert reply.code == code
-    assert forbidden not in reply.out.replace(str(SAMPLES), "")
+    assert forbidden_text not in reply.out.replace(str(SAMPLES), "")
     rest = reply.out
     for words in expected:
         assert words in rest
@@ -58,14 +58,14 @@ def log_line(second, myid, cls, message, exception_text=""):
     return f"{head} - {message}\n{exception_text}\n"
 
 
-REFUSED = log_line(
+REFUSED_LINE = log_line(
     1,
     1,
     "QuorumCnxManager",
     "Cannot open channel to 2 at election address /192.0.2.2:3888",
     "java.net.ConnectException: Connection refused",
 )
-PEER_REACHED = (
+PEER_REACHED_LINE = (
     "Have smaller server identifier, so dropping the connection: (myId:1 --> sid:2)"
 )
 
@@ -77,16 +77,19 @@ PEER_REACHED = (
             log_line(5, 2, "FastLeaderElection", "Notification time out: 400"),
             "not running",
         ),
-        (log_line(5, 1, "QuorumCnxManager", PEER_REACHED), "no election connection"),
+        (
+            log_line(5, 1, "QuorumCnxManager", PEER_REACHED_LINE),
+            "no election connection",
+        ),
     ],
 )
 def test_contradicting_log_evidence_rules_out_a_candidate_cause(
     evidence, removed_cause, sandbox, tmp_path
 ):
     log = tmp_path / "zk.log"
-    log.write_text(REFUSED)
+    log.write_text(REFUSED_LINE)
     assert removed_cause in sandbox.run(["read", str(log)]).out
-    log.write_text(REFUSED + evidence)
+    log.write_text(REFUSED_LINE + evidence)
     assert removed_cause not in sandbox.run(["read", str(log)]).out
 
 
@@ -131,6 +134,6 @@ def test_similar_exception_is_not_given_a_known_cause(exception, sandbox, tmp_pa
 
 def test_host_name_from_a_log_cannot_inject_into_a_suggested_command(sandbox, tmp_path):
     log = tmp_path / "zk.log"
-    timed_out = REFUSED.replace("Connection refused", "Connection timed out")
-    log.write_text(timed_out.replace("/192.0.2.2", "a;id"))
+    timed_out_line = REFUSED_LINE.replace("Connection refused", "Connection timed out")
+    log.write_text(timed_out_line.replace("/192.0.2.2", "a;id"))
     assert "(check: ping HOST)" in sandbox.run(["read", str(log)]).out

@@ -12,7 +12,7 @@ from labctl.errors import USAGE, LabError
 from labctl.i18n.text import LANGUAGES, text
 from labctl.lifecycle.up import up
 
-CONF = Path(__file__).parents[2] / "conf"
+CONF_DIR = Path(__file__).parents[2] / "conf"
 FAULTS = {
     "not-a-number": ("tickTime=2000", "tickTime=soon"),
     "typo": ("initLimit", "initlimit"),
@@ -29,7 +29,7 @@ def file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     monkeypatch.setenv("LABCTL_HOME", str(tmp_path / "home"))
     monkeypatch.setattr(addresses, "addresses_of", lambda _: ["192.0.2.1"])
     for number in (1, 2, 3):
-        source = (CONF / f"zoo_sample{number}.cfg").read_text()
+        source = (CONF_DIR / f"zoo_sample{number}.cfg").read_text()
         (tmp_path / f"zoo{number}.cfg").write_text(source)
     (tmp_path / "myid").write_text("2\n")
     return tmp_path / "zoo2.cfg"

@@ -17,10 +17,10 @@ from tests.docker import engine
 from tests.e2e.labs import ROOT
 from tests.waiting import wait_for
 
-PROGRAMS = ROOT / ".venv" / "kubernetes"
-_NAME, _NETWORK = "quorumlab-kube", "10.203.18"
+PROGRAMS_DIR = ROOT / ".venv" / "kubernetes"
+_NETNS_NAME, _SUBNET = "quorumlab-kube", "10.203.18"
 _PAUSE_IMAGE = "quorumlab-pause:local"  # holds a pod's namespaces, and only sleeps
-_NSENTER = f"nsenter --net=/run/netns/{_NAME}".split()
+_NSENTER = f"nsenter --net=/run/netns/{_NETNS_NAME}".split()
 _UNSHARE = "unshare --mount --pid --mount-proc --fork --kill-child bash".split()
 
 
@@ -28,7 +28,7 @@ def missing() -> str:
     """Return why a test cluster cannot run here, or an empty string."""
     if os.getuid():
         return "a cluster of a test's own needs root"
-    if not (PROGRAMS / "ready").exists():
+    if not (PROGRAMS_DIR / "ready").exists():
         return "its programs are not here; with micromamba: make .venv/kubernetes/ready"
     absent = [name for name in ("containerd", "ip", "openssl") if not which(name)]
     return f"no {', '.join(absent)} in PATH" if absent else ""
@@ -43,9 +43,9 @@ def own_cluster(folder: Path, role: dict[str, Any]) -> Iterator[None]:
     """
     image = engine.build()
     sleep_dockerfile = f'FROM {engine.base_image()}\nCMD ["sleep", "infinity"]\n'
-    build = ["docker", "build", "-t", _PAUSE_IMAGE, "-"]
+    build_command = ["docker", "build", "-t", _PAUSE_IMAGE, "-"]
     subprocess.run(
-        build, input=sleep_dockerfile.encode(), check=True, capture_output=True
+        build_command, input=sleep_dockerfile.encode(), check=True, capture_output=True
     )
     images = folder / "images.tar"
     subprocess.run(
@@ -54,7 +54,11 @@ def own_cluster(folder: Path, role: dict[str, Any]) -> Iterator[None]:
     (folder / "role.json").write_text(json.dumps(role))
     _delete_namespace()  # leftovers of a killed run
     _create_namespace()
-    script = [str(Path(__file__).with_name("host.sh")), f"{_NETWORK}.2", str(PROGRAMS)]
+    script = [
+        str(Path(__file__).with_name("host.sh")),
+        f"{_SUBNET}.2",
+        str(PROGRAMS_DIR),
+    ]
     with (folder / "host.log").open("wb") as log:
         host = subprocess.Popen(
             [*_NSENTER, *_UNSHARE, *script], stdout=log, stderr=log, cwd=folder
@@ -76,7 +80,7 @@ def own_cluster(folder: Path, role: dict[str, Any]) -> Iterator[None]:
 
 def kubectl(folder: Path, *words: str) -> str:
     """Run kubectl as the cluster administrator."""
-    command = [str(PROGRAMS / "bin" / "kubectl"), *words]
+    command = [str(PROGRAMS_DIR / "bin" / "kubectl"), *words]
     environment = {"KUBECONFIG": str(folder / "admin.conf"), "HOME": str(folder)}
     process = subprocess.run(
         command, env=environment, capture_output=True, text=True, check=False
@@ -86,19 +90,19 @@ def kubectl(folder: Path, *words: str) -> str:
 
 
 def _create_namespace() -> None:
-    """Create the host's network namespace, linked to ours by the `_NETWORK` subnet."""
+    """Create the host's network namespace, linked to ours by `_SUBNET`."""
     for command in (
-        f"ip netns add {_NAME}",
-        f"ip link add qlkube type veth peer name cable netns {_NAME}",
-        f"ip addr add {_NETWORK}.1/30 dev qlkube",
+        f"ip netns add {_NETNS_NAME}",
+        f"ip link add qlkube type veth peer name cable netns {_NETNS_NAME}",
+        f"ip addr add {_SUBNET}.1/30 dev qlkube",
         "ip link set qlkube up",
-        f"ip -n {_NAME} addr add {_NETWORK}.2/30 dev cable",
-        f"ip -n {_NAME} link set cable up",
-        f"ip -n {_NAME} link set lo up",
+        f"ip -n {_NETNS_NAME} addr add {_SUBNET}.2/30 dev cable",
+        f"ip -n {_NETNS_NAME} link set cable up",
+        f"ip -n {_NETNS_NAME} link set lo up",
     ):
         subprocess.run(command.split(), check=True, capture_output=True)
 
 
 def _delete_namespace() -> None:
-    command = ["ip", "netns", "del", _NAME]
+    command = ["ip", "netns", "del", _NETNS_NAME]
     subprocess.run(command, check=False, capture_output=True)

@@ -16,15 +16,17 @@ from typing import Any
 
 from tests.e2e.labs import ROOT
 
-Object = dict[str, Any]
-FindObject = Callable[[str, str], Object | None]  # kind, name -> what the cluster has
+KubeObject = dict[str, Any]
+FindObject = Callable[
+    [str, str], KubeObject | None
+]  # kind, name -> what the cluster has
 
 
 class Pod:
     """A pod, run as a local process."""
 
     def __init__(
-        self, manifest: Object, find: FindObject, folder: Path, network: str
+        self, manifest: KubeObject, find: FindObject, folder: Path, network: str
     ) -> None:
         """Mark the pod as pending; nothing runs yet."""
         self.object = manifest
@@ -41,7 +43,7 @@ class Pod:
             {"phase": "Pending"}, {"waiting": {"reason": "ContainerCreating"}}
         )
 
-    def announce_status(self, status: Object, state: Object) -> None:
+    def announce_status(self, status: KubeObject, state: KubeObject) -> None:
         """Update the pod's status in the API server."""
         container = {"name": self.container["name"], "state": state}
         self.object["status"] = {**status, "containerStatuses": [container]}
@@ -49,7 +51,7 @@ class Pod:
     @property
     def address(self) -> str:
         """The pod's loopback address."""
-        return self._address(self.object["metadata"]["name"])
+        return self._pod_address(self.object["metadata"]["name"])
 
     async def run(self) -> None:
         """Mount the volumes, run the pod and report its exit; it is never restarted."""
@@ -61,7 +63,7 @@ class Pod:
         self.environment = self._environment()
         self._mount()
         self.process = await asyncio.create_subprocess_exec(
-            *self._command(),
+            *self._build_command(),
             stdin=asyncio.subprocess.DEVNULL,
             stdout=asyncio.subprocess.PIPE,
             stderr=asyncio.subprocess.STDOUT,  # as the API server has a pod's output
@@ -97,7 +99,7 @@ class Pod:
             with contextlib.suppress(ProcessLookupError):
                 os.killpg(self.process.pid, signal.SIGKILL)
 
-    def _command(self) -> list[str]:
+    def _build_command(self) -> list[str]:
         """Return the pod's command, or the image's default command."""
         if command := self.container.get("command"):
             return [self._container_path(word) for word in command]
@@ -158,15 +160,15 @@ class Pod:
             assert self.spec["subdomain"] == domain
         else:
             assert name == self.spec["hostname"], f"{host} is not this pod"
-        return self._address(name)
+        return self._pod_address(name)
 
-    def _address(self, pod: str) -> str:
+    def _pod_address(self, pod: str) -> str:
         number = pod.rpartition("-")[2]
         return f"{self.network}.{number if number.isdecimal() else 250}"
 
     def _container_path(self, text: str) -> str:
-        for path, place in self.mounts.items():
-            text = text.replace(path, str(place))
+        for path, host_path in self.mounts.items():
+            text = text.replace(path, str(host_path))
         return text
 
 

@@ -22,30 +22,30 @@ import yaml
 from aiohttp import WSMsgType, web
 
 from tests.cluster import openapi
-from tests.cluster.pods import Object, Pod
+from tests.cluster.pods import KubeObject, Pod
 
 NAMESPACE = "class"
 _TOKEN = secrets.token_hex(8)
-_PATH = re.compile(
+_ROUTE_PATTERN = re.compile(
     rf"/apis?/(?:(?P<group>[\w.]+)/)?v1/namespaces/{NAMESPACE}/"
     r"(?P<kind>\w+)(?:/(?P<name>[\w.-]+)(?:/(?P<below>\w+))?)?"
 )
 _VERBS = {"POST": "create", "PATCH": "patch", "DELETE": "delete", "PUT": "update"}
-_CHANNELS = ("v5.channel.k8s.io", "v4.channel.k8s.io")
+_WEBSOCKET_PROTOCOLS = ("v5.channel.k8s.io", "v4.channel.k8s.io")
 _POLL_S = 0.02
 
 
 class ApiServer:
     """The fake API server that the generated kubeconfig points to."""
 
-    def __init__(self, folder: Path, role: Sequence[Object]) -> None:
+    def __init__(self, folder: Path, role: Sequence[KubeObject]) -> None:
         """Authorize only the requests that this role allows."""
         self.folder = folder
         self.role = role
-        self.objects: dict[tuple[str, str], Object] = {}
+        self.objects: dict[tuple[str, str], KubeObject] = {}
         self.pods: dict[str, Pod] = {}
         self.violations: list[str] = []
-        self.used: set[tuple[str, str]] = set()  # resource, verb
+        self.used_permissions: set[tuple[str, str]] = set()  # resource, verb
         self.tasks: set[asyncio.Task[None]] = set()
         self.network = "127.0.0"
 
@@ -55,28 +55,28 @@ class ApiServer:
 
     async def answer(self, request: web.Request) -> web.StreamResponse:
         """Handle one request, or reject it with the reason."""
-        match = _PATH.fullmatch(request.path)
+        match = _ROUTE_PATTERN.fullmatch(request.path)
         kind = request.content_type
         error = openapi.request_error(request.method, request.path, request.query, kind)
         if error or match is None:
             self.violations.append(error or f"no such path: {request.path}")
-            return _status(HTTPStatus.BAD_REQUEST, self.violations[-1])
+            return _status_response(HTTPStatus.BAD_REQUEST, self.violations[-1])
         if request.headers.get("authorization") != f"Bearer {_TOKEN}":
-            return _status(HTTPStatus.UNAUTHORIZED, "Unauthorized")
+            return _status_response(HTTPStatus.UNAUTHORIZED, "Unauthorized")
         if permission := self._missing_permission(request.method, match):
-            return _status(HTTPStatus.FORBIDDEN, permission)
+            return _status_response(HTTPStatus.FORBIDDEN, permission)
         kind, name = match["kind"], match["name"] or ""
         if request.method == "POST":
             return self._create(kind, await request.json())
         if not name:
-            return self._listed(kind, request.query["labelSelector"])
+            return self._list_objects(kind, request.query["labelSelector"])
         if (kind, name) not in self.objects:
-            return _status(HTTPStatus.NOT_FOUND, f'{kind} "{name}" not found')
+            return _status_response(HTTPStatus.NOT_FOUND, f'{kind} "{name}" not found')
         if match["below"]:
             return await _SUBRESOURCES[match["below"]](request, self.pods[name])
         if request.method == "PATCH":
             change = await request.json()
-            self.objects[kind, name] = _merged(self.objects[kind, name], change)
+            self.objects[kind, name] = _merge_patch(self.objects[kind, name], change)
             if kind == "pods":
                 self.pods[name].object = self.objects[kind, name]
         answer = web.json_response(self.objects[kind, name])
@@ -95,18 +95,20 @@ class ApiServer:
         group = route["group"] or ""
         rules = [rule for rule in self.role if group in rule["apiGroups"]]
         rules = [rule for rule in rules if resource in rule["resources"]]
-        allowed = {verb for rule in rules for verb in rule["verbs"]}
-        self.used |= {(resource, verb) for verb in verbs}
-        missing = set(verbs) - allowed
+        allowed_verbs = {verb for rule in rules for verb in rule["verbs"]}
+        self.used_permissions |= {(resource, verb) for verb in verbs}
+        missing = set(verbs) - allowed_verbs
         return f"cannot {' or '.join(missing)} {resource}" if missing else ""
 
-    def _create(self, kind: str, manifest: Object) -> web.Response:
+    def _create(self, kind: str, manifest: KubeObject) -> web.Response:
         name = manifest["metadata"]["name"]
-        if error := openapi.check(manifest):
+        if error := openapi.manifest_error(manifest):
             self.violations.append(error)
-            return _status(HTTPStatus.UNPROCESSABLE_ENTITY, error)
+            return _status_response(HTTPStatus.UNPROCESSABLE_ENTITY, error)
         if (kind, name) in self.objects:
-            return _status(HTTPStatus.CONFLICT, f'{kind} "{name}" already exists')
+            return _status_response(
+                HTTPStatus.CONFLICT, f'{kind} "{name}" already exists'
+            )
         manifest["metadata"]["uid"] = secrets.token_hex(8)
         self.objects[kind, name] = manifest
         if kind == "pods":
@@ -116,18 +118,19 @@ class ApiServer:
             self.tasks.add(task)
         return web.json_response(manifest, status=HTTPStatus.CREATED)
 
-    def _listed(self, kind: str, selector: str) -> web.Response:
+    def _list_objects(self, kind: str, selector: str) -> web.Response:
         labels = dict(item.split("=") for item in selector.split(","))
         items = [
             item
-            for (of, _), item in self.objects.items()
-            if of == kind and labels.items() <= item["metadata"]["labels"].items()
+            for (object_kind, _), item in self.objects.items()
+            if object_kind == kind
+            and labels.items() <= item["metadata"]["labels"].items()
         ]
         return web.json_response({"kind": "List", "items": items})
 
 
 @contextmanager
-def api_server(folder: Path, role: Sequence[Object]) -> Iterator[ApiServer]:
+def api_server(folder: Path, role: Sequence[KubeObject]) -> Iterator[ApiServer]:
     """Run an API server, and write its kubeconfig to `folder/config`."""
     server, ready = ApiServer(folder, role), threading.Event()
     loop = asyncio.new_event_loop()
@@ -162,15 +165,19 @@ def api_server(folder: Path, role: Sequence[Object]) -> Iterator[ApiServer]:
         loop.close()
 
 
-async def _log(request: web.Request, pod: Pod) -> web.StreamResponse:
+async def _stream_log(request: web.Request, pod: Pod) -> web.StreamResponse:
     """Stream the pod's log until the pod exits."""
     if pod.process is None:
-        return _status(HTTPStatus.BAD_REQUEST, "the container is waiting to start")
+        return _status_response(
+            HTTPStatus.BAD_REQUEST, "the container is waiting to start"
+        )
     answer = web.StreamResponse()
     answer.enable_chunked_encoding()
     await answer.prepare(request)
     since_s = time.time() - int(request.query.get("sinceSeconds", 1 << 30))
-    stamp = "%Y-%m-%dT%H:%M:%S.%f000Z " if "timestamps" in request.query else ""
+    timestamp_format = (
+        "%Y-%m-%dT%H:%M:%S.%f000Z " if "timestamps" in request.query else ""
+    )
     sent = 0
     with suppress(ConnectionError):  # the client disconnected
         while True:
@@ -178,7 +185,8 @@ async def _log(request: web.Request, pod: Pod) -> web.StreamResponse:
             new_lines = pod.lines[sent:]
             sent += len(new_lines)
             if text := b"".join(
-                datetime.fromtimestamp(offset, UTC).strftime(stamp).encode() + line
+                datetime.fromtimestamp(offset, UTC).strftime(timestamp_format).encode()
+                + line
                 for offset, line in new_lines
                 if offset >= since_s
             ):
@@ -191,26 +199,30 @@ async def _log(request: web.Request, pod: Pod) -> web.StreamResponse:
 
 async def _exec(request: web.Request, pod: Pod) -> web.StreamResponse:
     if pod.process is None:
-        return _status(HTTPStatus.INTERNAL_SERVER_ERROR, "container not found")
-    link = web.WebSocketResponse(protocols=_CHANNELS)
+        return _status_response(HTTPStatus.INTERNAL_SERVER_ERROR, "container not found")
+    link = web.WebSocketResponse(protocols=_WEBSOCKET_PROTOCOLS)
     await link.prepare(request)
     code, output, errors = await pod.exec(request.query.getall("command"))
     for offset in range(0, len(output), 1 << 15):
         await link.send_bytes(b"\1" + output[offset : offset + (1 << 15)])
     await link.send_bytes(b"\2" + errors)
     causes = [{"reason": "ExitCode", "message": str(code)}]
-    finished: Object = {"status": "Success"}
+    exit_status: KubeObject = {"status": "Success"}
     if code:
         text = f"command terminated with exit code {code}"
-        finished = {"status": "Failure", "message": text, "details": {"causes": causes}}
-    await link.send_bytes(b"\3" + json.dumps(finished).encode())
+        exit_status = {
+            "status": "Failure",
+            "message": text,
+            "details": {"causes": causes},
+        }
+    await link.send_bytes(b"\3" + json.dumps(exit_status).encode())
     await link.close()
     return link
 
 
 async def _portforward(request: web.Request, pod: Pod) -> web.StreamResponse:
     """Forward a port: channel 0 carries the data, and channel 1 the errors."""
-    link = web.WebSocketResponse(protocols=_CHANNELS)
+    link = web.WebSocketResponse(protocols=_WEBSOCKET_PROTOCOLS)
     await link.prepare(request)
     port = int(request.query["ports"])
     for channel in (b"\0", b"\1"):
@@ -238,27 +250,27 @@ async def _portforward(request: web.Request, pod: Pod) -> web.StreamResponse:
 
 
 # A pod's subresources and their handlers.
-_SUBRESOURCES = {"log": _log, "exec": _exec, "portforward": _portforward}
+_SUBRESOURCES = {"log": _stream_log, "exec": _exec, "portforward": _portforward}
 
 
-def _merged(old: Any, change: Any) -> Any:
+def _merge_patch(old: Any, change: Any) -> Any:
     """Apply a JSON merge patch (RFC 7386)."""
     if not isinstance(change, dict):
         return change
     merged = {**old} if isinstance(old, dict) else {}
     for key, value in change.items():
-        merged[key] = _merged(merged.get(key), value)
+        merged[key] = _merge_patch(merged.get(key), value)
         if value is None:
             del merged[key]
     return merged
 
 
-def _status(code: HTTPStatus, message: str) -> web.Response:
+def _status_response(code: HTTPStatus, message: str) -> web.Response:
     document = {"kind": "Status", "apiVersion": "v1", "code": code, "message": message}
     return web.json_response(document, status=code)
 
 
-def _kubeconfig(port: int) -> Object:
+def _kubeconfig(port: int) -> KubeObject:
     context = {"cluster": "fake", "user": "teacher", "namespace": NAMESPACE}
     return {
         "apiVersion": "v1",

@@ -11,7 +11,9 @@ from labctl.events.lab_events import LAB_EVENTS
 
 TABLE = Path(__file__).with_name("table.txt")
 ELLIPSIS = "…"
-Labctl = Callable[[list[str], str], tuple[int, str]]  # words, stdin -> code, output
+LabctlRunner = Callable[
+    [list[str], str], tuple[int, str]
+]  # words, stdin -> code, output
 
 # The servers' events that no race decides, and which of their fields count.
 _COMPARED_FIELDS = {
@@ -27,7 +29,7 @@ _COMPARED_FIELDS = {
     "SteppingChanged": ("on",),
 }
 _LAB_FIELDS = ("verb", "fault", "sid", "how", "why", "op", "path", "value")
-_VARYING_TEXT = {
+_PLACEHOLDER_BY_PATTERN = {
     r"^t\+\S+": "t+",
     r"\b\d+(\.\d+)? (m?s)\b": r"# \2",
     r"0x[0-9a-f]{12,}": "SESSION",
@@ -51,12 +53,12 @@ def scenes() -> dict[str, list[Row]]:
     """Return the table's rows, grouped by scenario."""
     parts = re.split(r"^== (.+)\n", TABLE.read_text("utf-8"), flags=re.MULTILINE)
     return {
-        name: [_row(text) for text in f"\n{scene}".split("\n$ ")[1:]]
+        name: [_parse_row(text) for text in f"\n{scene}".split("\n$ ")[1:]]
         for name, scene in zip(parts[1::2], parts[2::2], strict=True)
     }
 
 
-def _row(text: str) -> Row:
+def _parse_row(text: str) -> Row:
     command, *rest = text.strip().splitlines()
     fields = dict(line.split(": ", 1) for line in rest if not line.startswith(" "))
     lines = [line.strip() for line in rest if line.startswith(" ")]
@@ -64,14 +66,14 @@ def _row(text: str) -> Row:
     return Row(command, code, fields.get("states", ""), fields.get("events", ""), lines)
 
 
-def perform(rows: list[Row], labctl: Labctl, scratch: Path) -> Iterator[Row]:
+def run_rows(rows: list[Row], labctl: LabctlRunner, scratch_dir: Path) -> Iterator[Row]:
     """Run the commands and yield their actual outcomes."""
     known_names: set[str] = set()
     for row in rows:
         line, _, stdin = row.command.partition(" <<< ")
         code, output = labctl(shlex.split(line), stdin.replace("; ", "\n"))
-        states = _states(labctl) if row.states else ""
-        recording = scratch / "run.jsonl"
+        states = _node_states(labctl) if row.states else ""
+        recording = scratch_dir / "run.jsonl"
         recording.write_text("")
         labctl(["export", "--format", "jsonl", "-o", str(recording)], "")
         records = [json.loads(line) for line in recording.read_text().splitlines()]
@@ -104,12 +106,12 @@ def _matches_pattern(pattern: str, line: str) -> bool:
 
 def _normalize(line: str) -> str:
     line = " ".join(line.split())
-    for pattern, name in _VARYING_TEXT.items():
+    for pattern, name in _PLACEHOLDER_BY_PATTERN.items():
         line = re.sub(pattern, name, line)
     return line
 
 
-def _states(labctl: Labctl) -> str:
+def _node_states(labctl: LabctlRunner) -> str:
     status = json.loads(labctl(["status", "-o", "json"], "")[1])
     states = [node["state"] for node in status["nodes"]]
     return " ".join(states + [fault["id"] for fault in status["faults"]])

@@ -26,7 +26,7 @@ def in_english(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("LABCTL_LANG", "en")
 
 
-def ok(sandbox: Sandbox, line: str | list[str]) -> str:
+def run_ok(sandbox: Sandbox, line: str | list[str]) -> str:
     result = sandbox.run(line)
     assert result.code == 0, result
     return result.out
@@ -35,14 +35,14 @@ def ok(sandbox: Sandbox, line: str | list[str]) -> str:
 def hand_in(sandbox: Sandbox, name: str, variant: str = "") -> Path:
     """Predict correctly, run the commands that `ex solve` prints, and submit."""
     correct_answers = simulated(name, variant)
-    ok(sandbox, f"ex start {name} --variant '{variant}'")
+    run_ok(sandbox, f"ex start {name} --variant '{variant}'")
     for step in library.find(name, variant).steps:
         for question in step.questions:
-            ok(
+            run_ok(
                 sandbox,
                 ["ex", "predict", answers.correct_answer(question, correct_answers)],
             )
-        printed = ok(sandbox, "ex solve").splitlines()[: len(step.solution)]
+        printed = run_ok(sandbox, "ex solve").splitlines()[: len(step.solution)]
         for index, line in enumerate(printed):
             words = shlex.split(re.findall(r"(?:labctl|sed) .*", line)[0])
             if words[0] == "sed":
@@ -50,8 +50,8 @@ def hand_in(sandbox: Sandbox, name: str, variant: str = "") -> Path:
             else:
                 result = sandbox.run(words)
                 assert result.code in expected_exit_codes(step.solution, index), result
-        ok(sandbox, "ex next")
-    ok(sandbox, ["ex", "submit", "-o", str(sandbox.home / "mine.sub.gz")])
+        run_ok(sandbox, "ex next")
+    run_ok(sandbox, ["ex", "submit", "-o", str(sandbox.home / "mine.sub.gz")])
     return sandbox.home / "mine.sub.gz"
 
 
@@ -61,7 +61,7 @@ def test_printed_solution_earns_full_marks(name: str, variant: str) -> None:
     with Sandbox(seed=3) as sandbox:
         file = hand_in(sandbox, name, variant)
         report = json.loads(
-            ok(sandbox, ["grade", str(file), "-f", "json", "--seed", "9"])
+            run_ok(sandbox, ["grade", str(file), "-f", "json", "--seed", "9"])
         )
     assert report["submissions"][0]["percent"] == 100
 
@@ -107,10 +107,12 @@ def test_lint_runs_the_exercise_solution_on_the_process_runtime(
 def test_undo_reverts_commands_but_not_predictions() -> None:
     with Sandbox() as sandbox:
         for line in ("ex start kill-leader", "ex predict 3", "up", "ex retry --yes"):
-            ok(sandbox, line)
-        *before, kill = re.findall(r"labctl .*", ok(sandbox, "ex solve"))[:3]
-        for line in (*before, "pause 1", "ex hint", "undo", kill, "ex next"):
-            ok(sandbox, line)
+            run_ok(sandbox, line)
+        *earlier_commands, kill = re.findall(r"labctl .*", run_ok(sandbox, "ex solve"))[
+            :3
+        ]
+        for line in (*earlier_commands, "pause 1", "ex hint", "undo", kill, "ex next"):
+            run_ok(sandbox, line)
         assert sandbox.run("undo").code == CONFLICT
-        ok(sandbox, "start 2")
-        ok(sandbox, "undo")
+        run_ok(sandbox, "start 2")
+        run_ok(sandbox, "undo")

@@ -72,12 +72,12 @@ def recording(folder: Path) -> list[bytes]:
 @pytest.mark.stories
 def test_sandbox_checkpoints_and_replay_give_identical_recordings(folder: Path) -> None:
     run_commands(*COMMANDS)
-    story = recording(folder)
+    recorded_events = recording(folder)
     with Sandbox() as sandbox:
         for line in COMMANDS:
             sandbox.run(line)
             sandbox.run("tree")  # looking changes nothing
-        assert recording(sandbox.folder) == story
+        assert recording(sandbox.folder) == recorded_events
     for path in folder.glob("sim/*.snapshot"):
         path.unlink()
     other_env = {**os.environ, "PYTHONHASHSEED": "99", "TZ": "Asia/Shanghai"}
@@ -86,7 +86,7 @@ def test_sandbox_checkpoints_and_replay_give_identical_recordings(folder: Path) 
         command, env=other_env, cwd=ROOT, capture_output=True, check=True
     )
     assert not process.stderr
-    assert recording(folder) == story
+    assert recording(folder) == recorded_events
 
 
 def test_simulated_lab_opens_no_socket_and_starts_no_process(
@@ -130,9 +130,9 @@ def test_version_change_triggers_a_replay_and_reports_differences(monkeypatch, c
     remark = capsys.readouterr().err
     assert "command 2 (do 'create /a 1') plays out differently" in remark
     run_commands(f"export {remark.split()[-1]} --format jsonl", "tree")
-    old_story, new_story = capsys.readouterr()
-    assert "ClientDid" in old_story
-    assert not new_story
+    stdout, stderr = capsys.readouterr()
+    assert "ClientDid" in stdout
+    assert not stderr
 
 
 def test_interrupted_command_is_not_recorded(folder: Path, monkeypatch) -> None:

@@ -7,23 +7,27 @@ import pytest
 
 from labctl.execution.declaration import Access, all_commands
 from labctl.execution.sandbox import Sandbox
-from tests.contract.table import Labctl, Row, differences, perform, scenes
+from tests.contract.table import LabctlRunner, Row, differences, run_rows, scenes
 from tests.e2e.labs import Cli
 from tests.forked import labctl as forked
 
 SCENES = scenes()
-BUILD_OUTPUT = re.compile(r"^ image +building.*? is ready\n", re.DOTALL | re.MULTILINE)
+BUILD_OUTPUT_PATTERN = re.compile(
+    r"^ image +building.*? is ready\n", re.DOTALL | re.MULTILINE
+)
 RUNTIMES = ["sim", "process", pytest.param("docker", marks=pytest.mark.docker)]
 
 
-def assert_contract(scene: str, labctl: Labctl, scratch: Path) -> None:
+def assert_contract(scene: str, labctl: LabctlRunner, scratch_dir: Path) -> None:
     rows = SCENES[scene]
-    broken = [
+    violations = [
         f"{expected.command}: {difference}"
-        for expected, actual in zip(rows, perform(rows, labctl, scratch), strict=True)
+        for expected, actual in zip(
+            rows, run_rows(rows, labctl, scratch_dir), strict=True
+        )
         for difference in differences(expected, actual)
     ]
-    assert not broken, "\n".join(broken)
+    assert not violations, "\n".join(violations)
 
 
 @pytest.mark.parametrize("scene", SCENES)
@@ -49,7 +53,9 @@ def test_commands_give_their_specified_outcomes_through_the_cli(
         if words[0] == "up":
             words = [*words, "--runtime", runtime, "--base-port", str(cli.base_port)]
         process = forked(words, cli.environment, stdin)
-        return process.returncode, BUILD_OUTPUT.sub("", process.stdout) + process.stderr
+        return process.returncode, BUILD_OUTPUT_PATTERN.sub(
+            "", process.stdout
+        ) + process.stderr
 
     assert_contract(scene, labctl, tmp_path)
 
@@ -75,8 +81,8 @@ def test_watch_shows_changes_made_from_another_terminal(runtime: str, cli: Cli) 
 
 
 def test_table_of_expected_outcomes_covers_every_scriptable_command() -> None:
-    verbs = {row.command.split()[0] for rows in SCENES.values() for row in rows}
-    assert verbs >= {
+    command_names = {row.command.split()[0] for rows in SCENES.values() for row in rows}
+    assert command_names >= {
         name
         for name, command in all_commands().items()
         if command.scriptable or command.access is Access.STATUS

@@ -48,7 +48,7 @@ DECODERS = (
     Decoder(
         "four-letter words",
         lambda: sorted(FOUR_LETTER_WORDS),
-        of_clients.check_four_letters,
+        of_clients.check_four_letter_word,
     ),
     Decoder(
         "http",

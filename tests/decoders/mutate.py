@@ -9,12 +9,12 @@ from collections.abc import Callable, Sequence
 from random import Random
 
 # Where decoders break: around zero, around the limits, and far beyond them.
-NUMBERS = (
+BOUNDARY_NUMBERS = (
     *(-(2**31), -(2**16), -2, -1, 0, 1, 2, 3, 4, 8, 16, 20, 36, 40, 44, 255, 2048),
     *(2049, 65535, 65536, 0x7FFFF, 0x80001, 0xFFFFF, 0x100000, 0x1FFFFE, 0x1FFFFF),
     *(0x200000, 2**24, 2**30, 2**31 - 1),
 )
-WORDS = (
+KEYWORDS = (
     *(b"server.1=h:1:2", b"=", b":", b"\\", b"\\u", b"\\u0000", b"\\uD800", b"#"),
     *(b"\n", b"\r\n", b"..", b"[", b"]", b"|", b";", b"version=", b"9" * 30, b"-1"),
     *(b"1_0", b"\xef\xbc\x91", b"\xff\xfe", b"\xed\xa0\x80", b"\0", b"NaN", b"null"),
@@ -28,8 +28,8 @@ WORDS = (
 def mutate(seeds: Sequence[bytes], rng: Random) -> bytes:
     """Return a mutated seed; one in sixteen is unchanged, to cover valid input."""
     data = bytearray(rng.choice(seeds))
-    mutations = rng.randrange(16)
-    for _ in range(mutations and 1 + mutations // 5):
+    count_roll = rng.randrange(16)
+    for _ in range(count_roll and 1 + count_roll // 5):
         offset = rng.randrange(len(data) + 1)
         rng.choice(MUTATIONS)(data, offset, rng, seeds)
     return bytes(data)
@@ -51,7 +51,7 @@ def _replace_byte(
 
 
 def _replace_int(data: bytearray, offset: int, rng: Random, _: Sequence[bytes]) -> None:
-    number = rng.choice(NUMBERS)
+    number = rng.choice(BOUNDARY_NUMBERS)
     data[offset : offset + 4] = struct.pack(">i", number)
 
 
@@ -75,18 +75,22 @@ def _truncate(data: bytearray, offset: int, _rng: Random, _: Sequence[bytes]) ->
     del data[offset:]
 
 
-def _drop(data: bytearray, offset: int, rng: Random, _: Sequence[bytes]) -> None:
+def _delete_range(
+    data: bytearray, offset: int, rng: Random, _: Sequence[bytes]
+) -> None:
     del data[offset : offset + rng.randrange(1, 9)]
 
 
-def _repeat(data: bytearray, offset: int, rng: Random, _: Sequence[bytes]) -> None:
+def _repeat_range(
+    data: bytearray, offset: int, rng: Random, _: Sequence[bytes]
+) -> None:
     data[offset:offset] = data[offset : offset + rng.randrange(1, 33)]
 
 
 def _insert_keyword(
     data: bytearray, offset: int, rng: Random, _: Sequence[bytes]
 ) -> None:
-    data[offset:offset] = rng.choice(WORDS)
+    data[offset:offset] = rng.choice(KEYWORDS)
 
 
 def _insert_noise(
@@ -111,5 +115,5 @@ MUTATIONS: tuple[Mutation, ...] = (
         _nudge_int,
         _replace_long,
     ),
-    *(_truncate, _drop, _repeat, _insert_keyword, _insert_noise, _splice),
+    *(_truncate, _delete_range, _repeat_range, _insert_keyword, _insert_noise, _splice),
 )

@@ -9,7 +9,7 @@ from node.wire.jute import INT, MalformedRecord
 from tests.unit.clients.standalone import Standalone
 
 
-class _Clients:
+class _SharedServer:
     """An in-memory server shared by the fuzz checks, and rebuilt periodically."""
 
     def __init__(self) -> None:
@@ -23,12 +23,12 @@ class _Clients:
         return self.world
 
 
-_clients = _Clients()
+_shared_server = _SharedServer()
 
 
 def check_client(data: bytes) -> None:
     """Any client input leads to complete reply frames or a disconnect."""
-    harness = _clients.current_server()
+    harness = _shared_server.current_server()
     conn, received = _send_in_turns(harness, [data])
     if conn.command:
         assert conn.command.encode() in FOUR_LETTER_WORDS
@@ -43,11 +43,16 @@ def check_client(data: bytes) -> None:
 
 def check_client_bytewise(data: bytes) -> None:
     """A client that sends one byte at a time gets the same answers."""
-    hello, rest = data[:49], data[49:400]  # the prefix of most seeds
-    output_whole, received = _send_in_turns(Standalone(), [hello, rest])
-    drop, output_bytewise = _send_in_turns(Standalone(), [_bytes(hello), _bytes(rest)])
-    assert received == output_bytewise
-    assert (output_whole.closing, output_whole.command) == (drop.closing, drop.command)
+    connect_frame, rest = data[:49], data[49:400]  # the prefix of most seeds
+    whole_input_conn, received = _send_in_turns(Standalone(), [connect_frame, rest])
+    bytewise_conn, received_bytewise = _send_in_turns(
+        Standalone(), [_bytes(connect_frame), _bytes(rest)]
+    )
+    assert received == received_bytewise
+    assert (whole_input_conn.closing, whole_input_conn.command) == (
+        bytewise_conn.closing,
+        bytewise_conn.command,
+    )
 
 
 def _bytes(data: bytes) -> list[bytes]:
@@ -81,7 +86,7 @@ def _commit(world: Standalone) -> None:
         world.commit()
 
 
-_REQUESTS = (
+_REQUEST_TYPES = (
     *(client.CreateRequest, client.CreateTTLRequest, client.DeleteRequest),
     *(client.SetDataRequest, client.SetACLRequest, client.CheckVersionRequest),
     *(client.PathRequest, client.CheckWatchesRequest, client.AddWatchRequest),
@@ -91,7 +96,7 @@ _REQUESTS = (
 
 def check_records(data: bytes) -> None:
     """A decoded record survives encoding and decoding."""
-    for kind in _REQUESTS:
+    for kind in _REQUEST_TYPES:
         try:
             record, end = jute.read(kind, data, 0)
         except MalformedRecord:
@@ -106,11 +111,11 @@ def check_records(data: bytes) -> None:
     assert decoded == greeting
 
 
-def check_four_letters(data: bytes) -> None:
+def check_four_letter_word(data: bytes) -> None:
     """A four-letter word is recognized however the input is split."""
     records = []
     for turn in (data, _bytes(data)):
-        conn, _ = _send_in_turns(_clients.current_server(), [turn])
+        conn, _ = _send_in_turns(_shared_server.current_server(), [turn])
         records.append(conn.command)
     word = data[:4].decode("latin-1") if data[:4] in FOUR_LETTER_WORDS else ""
     assert records == [word, word]

@@ -20,7 +20,7 @@ from node.wire.jute import LONG, MalformedRecord
 from tests.unit.memory_disk import MemoryDisk
 
 _EMPTY_SNAPSHOT = b"".join(file_chunks(Tree(), 0))
-_LOG_RECORD = struct.Struct(">qi")
+_RECORD_HEADER = struct.Struct(">qi")
 
 
 def check_log(data: bytes) -> None:
@@ -33,21 +33,21 @@ def check_log(data: bytes) -> None:
     except StorageError as error:
         assert "log" in str(error), "the file is not named"
         return
-    recent = recovery.recent
-    assert [zxid for zxid, _ in recent] == [
-        jute.LONG.unpack_from(e, 12)[0] for _, e in recent
+    recent_txns = recovery.recent
+    assert [zxid for zxid, _ in recent_txns] == [
+        jute.LONG.unpack_from(e, 12)[0] for _, e in recent_txns
     ]
-    if not recent or adler32(data) % 4:
+    if not recent_txns or adler32(data) % 4:
         return
     copy = MemoryDisk()
     log = TxnLog(copy, preallocate_bytes=0)
-    for zxid, entry in recent:
+    for zxid, entry in recent_txns:
         log.append([(zxid, entry)])
     batch = log.take()
     assert batch is not None
     log.write(batch)
-    entries = [item for name in copy.names() for item in _entries(copy.read(name))]
-    assert entries == [entry for _, entry in recent]
+    entries = [item for name in copy.names() for item in _log_entries(copy.read(name))]
+    assert entries == [entry for _, entry in recent_txns]
 
 
 def _fix_checksums(data: bytes) -> bytes:
@@ -56,20 +56,20 @@ def _fix_checksums(data: bytes) -> bytes:
     log[: len(HEADER)] = HEADER
     offset = len(HEADER)
     while offset + 12 <= len(log):
-        _, length = _LOG_RECORD.unpack_from(log, offset)
+        _, length = _RECORD_HEADER.unpack_from(log, offset)
         if not 0 < length <= len(log) - offset - 13:
             break
         end = offset + 12 + length
-        _LOG_RECORD.pack_into(log, offset, adler32(log[offset + 12 : end]), length)
+        _RECORD_HEADER.pack_into(log, offset, adler32(log[offset + 12 : end]), length)
         log[end] = ord("B")
         offset = end + 1
     return bytes(log)
 
 
-def _entries(log: bytes) -> list[bytes]:
+def _log_entries(log: bytes) -> list[bytes]:
     entries, offset = [], len(HEADER)
     while offset + 12 <= len(log):
-        _, length = _LOG_RECORD.unpack_from(log, offset)
+        _, length = _RECORD_HEADER.unpack_from(log, offset)
         entries.append(log[offset + 12 : offset + 12 + length])
         offset += 13 + length
     return entries

@@ -4,20 +4,20 @@ from typing import Any
 
 from node.wire import notification, quorum
 from node.wire.errors import ProtocolViolation
-from tests.packets import one_by_one
+from tests.packets import single_packets
 
 
 def check_quorum(data: bytes) -> None:
     """Packets are rejected, or they encode back to the same bytes."""
     try:
-        runs, offset = quorum.unpack_packets(data)
+        batches, offset = quorum.unpack_packets(data)
     except ProtocolViolation:
         return
     assert offset <= len(data)
-    for packet in one_by_one(runs):
+    for packet in single_packets(batches):
         decoded, _ = quorum.unpack_packet(quorum.pack_packets(packet), 0)
         assert decoded == packet
-    encoded = quorum.pack_packets(*runs)
+    encoded = quorum.pack_packets(*batches)
     assert encoded == data[:offset], "what was taken is not what was said"
 
 
@@ -32,15 +32,15 @@ def check_quorum_bytewise(data: bytes) -> None:
                 buffer += data[offset : offset + step]
                 runs, end = quorum.unpack_packets(buffer)
                 while runs:
-                    batches += one_by_one(runs)
+                    batches += single_packets(runs)
                     buffer = buffer[end:]
                     runs, end = quorum.unpack_packets(buffer)
         except ProtocolViolation:
             batches.append(quorum.Batch.of(-1, -1))
         results.append(batches)
     # A violation in the same chunk hides the packets before it; their link ends.
-    whole_result, bytewise = results
-    assert whole_result == bytewise or whole_result[-1:] == bytewise[-1:]
+    whole_result, bytewise_result = results
+    assert whole_result == bytewise_result or whole_result[-1:] == bytewise_result[-1:]
 
 
 def check_payloads(data: bytes) -> None:

@@ -49,25 +49,25 @@ def check_properties(data: bytes) -> None:
     assert all(1 <= item.line <= count for item in parsed)
     if adler32(data) % 4:
         return  # to write it is dearer than to read it
-    source = "\n".join(f"{_escaped(p.key)}={_escaped(p.value)}" for p in parsed)
+    source = "\n".join(f"{_escape(p.key)}={_escape(p.value)}" for p in parsed)
     decoded = properties.parse_properties(source)
     assert [p[:2] for p in decoded] == [p[:2] for p in parsed]
 
 
-def _escaped(text: str) -> str:
+def _escape(text: str) -> str:
     return "".join(
-        char if char.isascii() and char.isalnum() else "".join(_units(char))
+        char if char.isascii() and char.isalnum() else "".join(_utf16_escapes(char))
         for char in text
     )
 
 
-def _units(char: str) -> list[str]:
+def _utf16_escapes(char: str) -> list[str]:
     raw = char.encode("utf-16-be", "surrogatepass")
     return [f"\\u{raw[offset : offset + 2].hex()}" for offset in range(0, len(raw), 2)]
 
 
-def _admin() -> AdminPort:
-    published = SimpleNamespace(
+def _make_admin_port() -> AdminPort:
+    config = SimpleNamespace(
         servers={1: SimpleNamespace(addresses=[SimpleNamespace(host="h")])},
         extra={"admin.serverPort": "0"},
         number=lambda _key, default: default,
@@ -75,14 +75,14 @@ def _admin() -> AdminPort:
     )
     commands = SimpleNamespace(
         names=lambda: ["monitor", "ruok"],
-        only_reads=lambda _name: False,
+        is_read_only=lambda _name: False,
         run=lambda name, query: {"zxid": 1, "command": name, **query},
     )
-    fake: Any = published
+    fake_config: Any = config
     refusal: Any = 401, "application/json", b"{}", {}
     commands.snapshot = SimpleNamespace(answer=lambda *_: refusal)
     owner = SimpleNamespace(fault_commands={})
-    return AdminPort(fake, commands, owner)  # type: ignore[arg-type]  # of no node
+    return AdminPort(fake_config, commands, owner)  # type: ignore[arg-type]  # of no node
 
 
 class _FakeTransport:
@@ -103,7 +103,7 @@ class _FakeTransport:
         return self.closed
 
 
-_ADMIN = _admin()
+_ADMIN_PORT = _make_admin_port()
 
 
 def check_http(data: bytes) -> None:
@@ -111,17 +111,17 @@ def check_http(data: bytes) -> None:
     outcomes = []
     step = 1 + adler32(data) % 50
     for size in (len(data) or 1, *[step] * (step % 4 == 0)):
-        exchange, wire = HttpConnection(_ADMIN), _FakeTransport()
+        exchange, wire = HttpConnection(_ADMIN_PORT), _FakeTransport()
         exchange.transport = wire
         for offset in range(0, len(data), size):
             if wire.closed:
                 break
             exchange.data_received(data[offset : offset + size])
-        outcomes.append((_status(wire.output), wire.closed))
+        outcomes.append((_response_status(wire.output), wire.closed))
     assert len(set(outcomes)) == 1
 
 
-def _status(text: bytes) -> bytes:
+def _response_status(text: bytes) -> bytes:
     if not text:
         return b""
     assert text.startswith(b"HTTP/1.1 ")

@@ -20,7 +20,7 @@ from tests.decoders.mutate import mutate
 SLOW_INPUT_S = 0.005
 STEPS_MAX = 50_000
 TIME_LIMIT_S = 2.0
-MEMORY_EVERY = 250  # tracemalloc costs a hundredfold
+MEMORY_CHECK_INTERVAL = 250  # tracemalloc costs a hundredfold
 # Python objects are larger than the bytes they stand for; what matters is that
 # no length in the input is believed before it is checked.
 MEMORY_PER_BYTE = 100
@@ -46,11 +46,11 @@ class PropertyViolation(AssertionError):
 def run(decoder: Decoder, inputs: int, seed: int, first: int = 0) -> Result:
     """Fuzz a decoder with this many inputs, skipping the `first` ones."""
     seeds = decoder.seeds()
-    for tree_seed in seeds:
-        decoder.check(tree_seed)  # warms codecs up, and shows that the seeds are valid
+    for seed_input in seeds:
+        decoder.check(seed_input)  # warms codecs up, and shows that the seeds are valid
     rng = Random()
     clock = time.thread_time
-    slowest, peak = 0.0, 0
+    slowest_s, peak_bytes = 0.0, 0
     started = time.perf_counter()
     for index in range(first, first + inputs):
         rng.seed(seed << 32 | index)
@@ -68,17 +68,17 @@ def run(decoder: Decoder, inputs: int, seed: int, first: int = 0) -> Result:
                 raise PropertyViolation(
                     _replay(decoder, seed, index, data) + f"\n{reason}"
                 )
-        slowest = max(slowest, elapsed_s)
-        if index % MEMORY_EVERY == 0:
-            used_bytes = _memory(decoder, data)
+        slowest_s = max(slowest_s, elapsed_s)
+        if index % MEMORY_CHECK_INTERVAL == 0:
+            used_bytes = _measure_peak_bytes(decoder, data)
             if used_bytes > MEMORY_PER_BYTE * len(data) + MEMORY_SLACK_BYTES:
                 reason = f"takes {used_bytes} bytes for {len(data)}"
                 raise PropertyViolation(
                     _replay(decoder, seed, index, data) + f"\n{reason}"
                 )
-            peak = max(peak, used_bytes)
+            peak_bytes = max(peak_bytes, used_bytes)
     elapsed_s = time.perf_counter() - started
-    return Result(inputs, elapsed_s, 1000 * slowest, peak)
+    return Result(inputs, elapsed_s, 1000 * slowest_s, peak_bytes)
 
 
 def steps(check: Callable[[bytes], None], data: bytes) -> int:
@@ -99,7 +99,7 @@ def steps(check: Callable[[bytes], None], data: bytes) -> int:
     return lines
 
 
-def _memory(decoder: Decoder, data: bytes) -> int:
+def _measure_peak_bytes(decoder: Decoder, data: bytes) -> int:
     tracemalloc.start()
     try:
         decoder.check(data)

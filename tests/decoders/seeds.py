@@ -37,7 +37,7 @@ from node.wire.quorum import (
 from tests.unit import java
 from tests.unit.clients.standalone import Standalone, connect_request, request
 from tests.unit.memory_disk import MemoryDisk
-from tests.vectors.load import DISK, conversation
+from tests.vectors.load import DISK_DIR, conversation
 
 ACLS = (ACL(31, Id("world", "anyone")), ACL(1, Id("digest", "bob:hash")))
 CONFIG = (
@@ -70,27 +70,35 @@ def client_frames() -> tuple[bytes, ...]:
         request(13, Op.WHO_AM_I),
         request(14, Op.CLOSE_SESSION),
     ]
-    talks = [
+    conversations = [
         b"".join([connect_request(), *requests[offset : offset + 3]])
         for offset in range(len(requests))
     ]
     samples = [step.request for step in java.STEPS]
-    talks += [
+    conversations += [
         connect_request() + item + request(99, Op.PING)
         for item in samples
         if len(item) < 600
     ]
-    return (*talks, *java.HELLOS, b"ruok", b"mntr\n", connect_request(session=7))
+    return (
+        *conversations,
+        *java.CONNECT_FRAMES,
+        b"ruok",
+        b"mntr\n",
+        connect_request(session=7),
+    )
 
 
 @cache
 def quorum_packets() -> tuple[bytes, ...]:
     """Return quorum packets of every type, a few per seed."""
-    bare = [pack_packets(Batch.of(kind, 0x100000001 + kind)) for kind in PacketType]
-    forwarded = pack_request(7, 1, Op.SET_DATA, b"body")
+    empty_packets = [
+        pack_packets(Batch.of(kind, 0x100000001 + kind)) for kind in PacketType
+    ]
+    forwarded_request = pack_request(7, 1, Op.SET_DATA, b"body")
     ids = (Id("ip", "127.0.0.1"), Id("digest", "bob:hash"))
     packets = [
-        pack_packets(Batch(PacketType.REQUEST, [(-1, forwarded)], [ids])),
+        pack_packets(Batch(PacketType.REQUEST, [(-1, forwarded_request)], [ids])),
         pack_packets(Batch.of(PacketType.PROPOSAL, 0x100000001, bytes(40))),
         pack_packets(Batch.of(PacketType.PING, 1, pack_touches({1: 4000, 2: 9000}))),
         pack_packets(
@@ -100,7 +108,12 @@ def quorum_packets() -> tuple[bytes, ...]:
     ]
     names = ("leader", "follower-diff", "follower-trunc", "observer")
     samples = [messages.data for name in names for messages in conversation(name)]
-    return (b"".join(bare), b"".join(packets), *packets, *(r for r in samples if r))
+    return (
+        b"".join(empty_packets),
+        b"".join(packets),
+        *packets,
+        *(r for r in samples if r),
+    )
 
 
 @cache
@@ -161,7 +174,7 @@ def logs() -> tuple[bytes, ...]:
         raise AssertionError("nothing to write")
     log.write(batch)
     our_log = disk.read("log.1")
-    samples = [path.read_bytes().rstrip(b"\0") for path in DISK.glob("log.*")]
+    samples = [path.read_bytes().rstrip(b"\0") for path in DISK_DIR.glob("log.*")]
     return (our_log, our_log + bytes(64), java.LOG[:2000], *(r[:1500] for r in samples))
 
 
@@ -179,9 +192,13 @@ def tree() -> Tree:
 @cache
 def snapshots() -> tuple[bytes, ...]:
     """Return sample snapshot files, written by our server and by Java's."""
-    samples = [path.read_bytes() for path in DISK.glob("snapshot.*")]
-    small = [data for data in (java.SNAPSHOT, *samples) if len(data) < 2000]
-    return (b"".join(file_chunks(tree(), 1)), b"".join(file_chunks(Tree(), 0)), *small)
+    samples = [path.read_bytes() for path in DISK_DIR.glob("snapshot.*")]
+    small_snapshots = [data for data in (java.SNAPSHOT, *samples) if len(data) < 2000]
+    return (
+        b"".join(file_chunks(tree(), 1)),
+        b"".join(file_chunks(Tree(), 0)),
+        *small_snapshots,
+    )
 
 
 @cache
@@ -194,14 +211,16 @@ def streams() -> tuple[bytes, ...]:
 @cache
 def records() -> tuple[bytes, ...]:
     """Return request bodies and quorum packet payloads."""
-    bodies = [frame[12:] for frames in client_frames() for frame in _frames(frames)]
-    inner = [
+    bodies = [
+        frame[12:] for frames in client_frames() for frame in _split_frames(frames)
+    ]
+    quorum_payloads = [
         pack_learner_info(LearnerInfo(3)),
         pack_request(7, 1, Op.SET_DATA, b"body"),
         pack_touches({1: 4000, 2: 9000}),
         INT.pack(UPSTREAM),
     ]
-    return (*sorted(set(bodies)), *inner)
+    return (*sorted(set(bodies)), *quorum_payloads)
 
 
 @cache
@@ -221,10 +240,10 @@ def lines() -> tuple[bytes, ...]:
     )
 
 
-def _frames(talk: bytes) -> list[bytes]:
+def _split_frames(conversation: bytes) -> list[bytes]:
     frames = []
-    while len(talk) >= 4:
-        end = 4 + INT.unpack_from(talk)[0]
-        frames.append(talk[:end])
-        talk = talk[end:]
+    while len(conversation) >= 4:
+        end = 4 + INT.unpack_from(conversation)[0]
+        frames.append(conversation[:end])
+        conversation = conversation[end:]
     return frames

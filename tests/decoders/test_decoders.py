@@ -14,12 +14,12 @@ import pytest
 from tests.decoders.decoders import DECODERS, Decoder
 from tests.decoders.mutate import mutate
 from tests.decoders.run import PropertyViolation, Result, run
-from tests.sample import times
+from tests.sample import scaled_count
 from tests.simulator.lanes import parallel_map
 from tests.torture import figures
 
 QUICK_MUTATIONS = 2_000
-FULL_MUTATIONS = int(os.environ.get("QUORUMLAB_MUTANTS", times(80_000)))
+FULL_MUTATIONS = int(os.environ.get("QUORUMLAB_MUTANTS", scaled_count(80_000)))
 RANDOM_SEED = int(  # set for all lanes
     os.environ.setdefault("QUORUMLAB_SEED", str(SystemRandom().randrange(1 << 31)))
 )
@@ -60,7 +60,7 @@ def test_decoder_accepts_or_cleanly_rejects_many_mutated_inputs(
     result = outcomes[decoder.name]
 
     assert isinstance(result, Result), result
-    assert result.inputs >= times(20_000)
+    assert result.inputs >= scaled_count(20_000)
     figures.count("decoders", "mutated inputs read or refused", result.inputs)
     figures.count("decoders", f"decoders that got them, seed {RANDOM_SEED}")
 
@@ -110,7 +110,7 @@ def test_faulty_decoder_is_caught_with_a_replay_command(
             check=lambda data: crashing_check(data) if data else None
         )
 
-    with pytest.raises(PropertyViolation, match=blame) as caught:
+    with pytest.raises(PropertyViolation, match=blame) as excinfo:
         run(decoder._replace(seeds=lambda: (b"", b"")), 2_000, seed=3)
 
-    assert "python -m tests.decoders.run 'planted'" in str(caught.value)
+    assert "python -m tests.decoders.run 'planted'" in str(excinfo.value)

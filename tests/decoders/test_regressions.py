@@ -15,7 +15,7 @@ from node.wire.txn import CloseSessionTxn, CreateTxn, TxnHeader, pack_entry
 from tests.decoders import run, seeds
 from tests.decoders.decoders import DECODERS
 from tests.disk.histories import OPEN
-from tests.disk.power import PowerDisk
+from tests.disk.power import PowerCutDisk
 
 CHECKS = {decoder.name: decoder.check for decoder in DECODERS}
 
@@ -23,7 +23,7 @@ CHECKS = {decoder.name: decoder.check for decoder in DECODERS}
 def log_of(*entries: bytes) -> bytes:
     from node.storage.txnlog import TxnLog
 
-    disk = PowerDisk()
+    disk = PowerCutDisk()
     log = TxnLog(disk, preallocate_bytes=0)
     for zxid, entry in enumerate(entries, 1):
         log.append([(zxid, entry)])
@@ -49,14 +49,14 @@ def snapshot_with_two_roots() -> bytes:
     return data[: root + 80] + data[root:]
 
 
-LINE = seeds.lines()[0]
+EVENT_LINE = seeds.lines()[0]
 
 
 @pytest.mark.parametrize(
     ("name", "data"),
     [
-        ("events", LINE.replace(b'"seq":2', b'"seq":1e999')),
-        ("events", LINE.replace(b'"at_ms":1.5', b'"at_ms":' + b"9" * 400)),
+        ("events", EVENT_LINE.replace(b'"seq":2', b'"seq":1e999')),
+        ("events", EVENT_LINE.replace(b'"at_ms":1.5', b'"at_ms":' + b"9" * 400)),
         ("transaction log", log_of(bytes(20))),
         ("transaction log", log_of(close_session_txn("no-slash"))),
         ("transaction log", log_of(close_session_txn("/"))),

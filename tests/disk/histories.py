@@ -17,7 +17,7 @@ from node.wire.client import ACL, Id, Op
 from node.wire.jute import pack
 from node.wire.txn import CreateTxn, TxnHeader, pack_entry
 from node.zxid import counter_of, epoch_of
-from tests.disk.power import Image, PowerDisk
+from tests.disk.power import DiskImage, PowerCutDisk
 
 OPEN = (ACL(31, Id("world", "anyone")),)
 EMPTY_SNAPSHOT = b"".join(file_chunks(Tree(), 0))
@@ -44,7 +44,7 @@ def snapshot_of(zxids: list[int]) -> bytes:
     return b"".join(file_chunks(tree_of(zxids), 0))
 
 
-def write_log(disk: PowerDisk, zxids: list[int], size: int = 20) -> None:
+def write_log(disk: PowerCutDisk, zxids: list[int], size: int = 20) -> None:
     """Log transactions in one batch."""
     log = TxnLog(disk, preallocate_bytes=0)
     for zxid in zxids:
@@ -61,9 +61,9 @@ class RecoveryOutcome(NamedTuple):
     refused: str = ""
 
 
-def recover_image(image: Image) -> RecoveryOutcome:
+def recover_image(image: DiskImage) -> RecoveryOutcome:
     """Recover a disk image, and assert that the tree matches its last zxid."""
-    disk = PowerDisk(image)
+    disk = PowerCutDisk(image)
     try:
         recovery = recover(disk, disk)
     except StorageError as error:

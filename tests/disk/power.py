@@ -10,19 +10,19 @@ from random import Random
 
 from node.storage.disk import Disk
 
-SECTOR = 512  # bytes: the unit of an atomic disk write
+SECTOR_BYTES = 512  # bytes: the unit of an atomic disk write
 
-Image = dict[str, bytes]
+DiskImage = dict[str, bytes]
 
 
-class PowerDisk:
+class PowerCutDisk:
     """Implements `Disk`; every operation adds the states it passes through."""
 
-    def __init__(self, image: Image | None = None) -> None:
+    def __init__(self, image: DiskImage | None = None) -> None:
         """Begin with these files, all of them durable."""
-        self.files: Image = dict(image or {})
-        self.durable: Image = dict(image or {})
-        self.images: list[tuple[str, Image]] = []
+        self.files: DiskImage = dict(image or {})
+        self.durable: DiskImage = dict(image or {})
+        self.images: list[tuple[str, DiskImage]] = []
         self._rng = Random(1)
 
     # --- reading --------------------------------------------------------------
@@ -91,23 +91,23 @@ class PowerDisk:
         self._record_intact_images(cut_point)
         old, new = self.durable.get(name, b""), self.files[name]
         for _ in range(8):
-            kept_sectors = [self._rng.random() < 0.5 for _ in sectors(new)]
+            kept_sectors = [self._rng.random() < 0.5 for _ in sector_offsets(new)]
             torn = dict(self.durable)
             torn[name] = with_sectors_kept(old, new, kept_sectors)
             self.images.append((f"{cut_point}, torn", torn))
 
 
-def sectors(data: bytes) -> range:
+def sector_offsets(data: bytes) -> range:
     """Return the offsets at which a file's disk sectors begin."""
-    return range(0, len(data), SECTOR)
+    return range(0, len(data), SECTOR_BYTES)
 
 
 def with_sectors_kept(old: bytes, new: bytes, kept: list[bool]) -> bytes:
     """Return a file's contents if only the `kept` sectors of `new` hit the disk."""
     old = old.ljust(len(new), b"\0")
     return b"".join(
-        (new if is_kept else old)[offset : offset + SECTOR]
-        for offset, is_kept in zip(sectors(new), kept, strict=True)
+        (new if is_kept else old)[offset : offset + SECTOR_BYTES]
+        for offset, is_kept in zip(sector_offsets(new), kept, strict=True)
     )
 
 
@@ -117,4 +117,4 @@ def subsets(count: int) -> Iterator[list[bool]]:
         yield [bool(bits >> bit & 1) for bit in range(count)]
 
 
-_: Disk = PowerDisk()  # the type checker holds the two together
+_: Disk = PowerCutDisk()  # the type checker holds the two together

@@ -1,8 +1,8 @@
 """Records the disk code's system calls, and replays them with power cuts.
 
-`recorded` intercepts `os` and `fcntl` calls while `node.shell.files` works in a real
-directory.  `CallReplayer` replays them on a simulated cache and disk.  After each call
-it lists the states that a power cut could leave:
+`record_calls` intercepts `os` and `fcntl` calls while `node.shell.files` works in a
+real directory.  `CallReplayer` replays them on a simulated cache and disk.  After each
+call it lists the states that a power cut could leave:
 
     bytes   of a file's unsynced data, it keeps none, all, the first half, or all
             but the first sector
@@ -24,16 +24,16 @@ from typing import Any, NamedTuple
 import pytest
 
 from node.system import durable
-from tests.disk.power import SECTOR
+from tests.disk.power import SECTOR_BYTES
 
 RECORDED_CALLS = "open close pwrite write ftruncate fsync replace unlink mkdir"
-FULLFSYNC = 51  # what macOS calls F_FULLFSYNC; Linux knows no such number
+F_FULLFSYNC = 51  # what macOS calls F_FULLFSYNC; Linux knows no such number
 SUBSETS_MAX = 4  # up to this many changed names, try losing every subset
 
 Image = dict[str, bytes]  # path below the root -> content; folders end with "/"
 
 
-class Call(NamedTuple):
+class SystemCall(NamedTuple):
     """A recorded system call, or a marker of what must be durable at that point."""
 
     kind: str  # write | resize | sync | made | renamed | removed | names | promise
@@ -51,37 +51,39 @@ class Recorder:
     def __init__(self, root: Path, system: str) -> None:
         self.root = root
         self.system = system
-        self.before: list[Call] = []  # created the existing content
-        self.calls: list[Call] = []
-        self._files: dict[str, int] = {}  # name -> number
-        self._open: dict[int, int | str] = {}  # descriptor -> file, or a folder's name
+        self.before: list[SystemCall] = []  # created the existing content
+        self.calls: list[SystemCall] = []
+        self._file_numbers: dict[str, int] = {}  # name -> number
+        self._open_descriptors: dict[
+            int, int | str
+        ] = {}  # descriptor -> file, or a folder's name
         self._count = 0
         for name, data in sorted(on_disk(root).items()):
             self._record_existing(name, data)
 
     def promise(self, promise: Any) -> None:
         """Record what must be durable from this point on."""
-        self.calls.append(Call("promise", promise=promise))
+        self.calls.append(SystemCall("promise", promise=promise))
 
     def _record_existing(self, name: str, data: bytes) -> None:
         """Record the files that already exist as durable."""
         folder, name = name.endswith("/"), name.rstrip("/")
         if not folder:
             self._count += 1
-            self._files[name] = self._count
-        number = self._files.get(name, 0)
-        self.before.append(Call("made", number, name))
+            self._file_numbers[name] = self._count
+        number = self._file_numbers.get(name, 0)
+        self.before.append(SystemCall("made", number, name))
         if number:
-            self.before.append(Call("write", number, data=data))
-            self.before.append(Call("sync", number))
-        self.before.append(Call("names", name=str(Path(name).parent)))
+            self.before.append(SystemCall("write", number, data=data))
+            self.before.append(SystemCall("sync", number))
+        self.before.append(SystemCall("names", name=str(Path(name).parent)))
 
     def name_of(self, path: Any) -> str | None:
         """Return a path relative to the root, or None if it is outside."""
-        absolute = Path(path).absolute()
+        absolute_path = Path(path).absolute()
         return (
-            str(absolute.relative_to(self.root))
-            if self.root in absolute.parents
+            str(absolute_path.relative_to(self.root))
+            if self.root in absolute_path.parents
             else None
         )
 
@@ -91,51 +93,51 @@ class Recorder:
             if self.system == "win32":
                 raise PermissionError(13, "Permission denied", str(path))
             fd = REAL_OS.open(path, flags, mode, **kwargs)
-            self._open[fd] = "." if name is None else name
+            self._open_descriptors[fd] = "." if name is None else name
             return int(fd)
         existed = Path(path).exists()
         fd = REAL_OS.open(path, flags, mode, **kwargs)
         if name is not None:
             if not existed:
                 self._count += 1
-                self._files[name] = self._count
-                self.calls.append(Call("made", self._count, name))
-            number = self._open[fd] = self._files[name]
+                self._file_numbers[name] = self._count
+                self.calls.append(SystemCall("made", self._count, name))
+            number = self._open_descriptors[fd] = self._file_numbers[name]
             if existed and flags & os.O_TRUNC:
-                self.calls.append(Call("resize", number))
+                self.calls.append(SystemCall("resize", number))
         return int(fd)
 
     def close(self, fd: int) -> None:
-        self._open.pop(fd, None)
+        self._open_descriptors.pop(fd, None)
         REAL_OS.close(fd)
 
     def pwrite(self, fd: int, data: Any, offset: int) -> int:
         byte_count = REAL_OS.pwrite(fd, data, offset)
-        self._wrote(fd, bytes(data)[:byte_count], offset)
+        self._record_write(fd, bytes(data)[:byte_count], offset)
         return int(byte_count)
 
     def write(self, fd: int, data: Any) -> int:
-        if fd not in self._open:
+        if fd not in self._open_descriptors:
             return int(REAL_OS.write(fd, data))
         offset = os.lseek(fd, 0, os.SEEK_CUR)
         byte_count = REAL_OS.write(fd, data)
-        self._wrote(fd, bytes(data)[:byte_count], offset)
+        self._record_write(fd, bytes(data)[:byte_count], offset)
         return int(byte_count)
 
     def ftruncate(self, fd: int, size: int) -> None:
         REAL_OS.ftruncate(fd, size)
-        file = self._open[fd]
+        file = self._open_descriptors[fd]
         assert isinstance(file, int)
-        self.calls.append(Call("resize", file, offset=size))
+        self.calls.append(SystemCall("resize", file, offset=size))
 
     def fsync(self, fd: int) -> None:
         """Record a sync, except on macOS, where fsync is not durable."""
         if self.system != "darwin":
-            self._synced(fd)
+            self._record_sync(fd)
 
     def fcntl(self, fd: int, order: int) -> int:
-        assert order == FULLFSYNC
-        self._synced(fd)
+        assert order == F_FULLFSYNC
+        self._record_sync(fd)
         return 0
 
     def replace(self, old: Any, new: Any) -> None:
@@ -146,21 +148,21 @@ class Recorder:
         if before is None or after is None:
             return
         assert number, f"{before} was not made by os.open, so nobody knows its bytes"
-        self._files[after] = self._files.pop(before)
-        self.calls.append(Call("renamed", number, before, after))
+        self._file_numbers[after] = self._file_numbers.pop(before)
+        self.calls.append(SystemCall("renamed", number, before, after))
 
     def unlink(self, path: Any, **kwargs: Any) -> None:
         number = self._closed_file_number(path)
         REAL_OS.unlink(path, **kwargs)
         name = self.name_of(path)
         if name is not None:
-            del self._files[name]
-            self.calls.append(Call("removed", number, name))
+            del self._file_numbers[name]
+            self.calls.append(SystemCall("removed", number, name))
 
     def _closed_file_number(self, path: Any) -> int:
         """Return a file's id, or 0; on Windows, assert that the file is closed."""
-        number = self._files.get(self.name_of(path) or "", 0)
-        if self.system == "win32" and number in self._open.values():
+        number = self._file_numbers.get(self.name_of(path) or "", 0)
+        if self.system == "win32" and number in self._open_descriptors.values():
             raise PermissionError(13, "The file is being used", str(path))
         return number
 
@@ -168,26 +170,26 @@ class Recorder:
         REAL_OS.mkdir(path, mode, **kwargs)
         name = self.name_of(path)
         if name is not None:
-            self.calls.append(Call("made", 0, name))
+            self.calls.append(SystemCall("made", 0, name))
 
-    def _wrote(self, fd: int, data: bytes, offset: int) -> None:
-        file = self._open.get(fd)
+    def _record_write(self, fd: int, data: bytes, offset: int) -> None:
+        file = self._open_descriptors.get(fd)
         if isinstance(file, int):
-            self.calls.append(Call("write", file, offset=offset, data=data))
+            self.calls.append(SystemCall("write", file, offset=offset, data=data))
 
-    def _synced(self, fd: int) -> None:
-        match self._open.get(fd):
+    def _record_sync(self, fd: int) -> None:
+        match self._open_descriptors.get(fd):
             case int() as file:
-                self.calls.append(Call("sync", file))
+                self.calls.append(SystemCall("sync", file))
             case str() as folder:
-                self.calls.append(Call("names", name=folder))
+                self.calls.append(SystemCall("names", name=folder))
 
 
 REAL_OS: Any = SimpleNamespace(**vars(os))
 
 
 @contextmanager
-def recorded(root: Path, system: str = "linux") -> Iterator[Recorder]:
+def record_calls(root: Path, system: str = "linux") -> Iterator[Recorder]:
     """Record the system calls under a directory, emulating the given system."""
     recorder = Recorder(root, system)
     with pytest.MonkeyPatch.context() as patch:
@@ -200,7 +202,7 @@ def recorded(root: Path, system: str = "linux") -> Iterator[Recorder]:
         else:
             patch.delattr(os, "fdatasync")
         if system == "darwin":
-            fake_fcntl = SimpleNamespace(F_FULLFSYNC=FULLFSYNC, fcntl=recorder.fcntl)
+            fake_fcntl = SimpleNamespace(F_FULLFSYNC=F_FULLFSYNC, fcntl=recorder.fcntl)
             patch.setattr(durable, "fcntl", fake_fcntl)
         if system == "win32":
             patch.delattr(os, "pwrite")
@@ -230,13 +232,13 @@ class _File:
         )
         last = max(first, len(self.data.rstrip(b"\0")))
         torn = (first + last) // 2
-        sector = (first // SECTOR + 1) * SECTOR
-        old = self.durable.ljust(sector, b"\0")
+        next_sector_offset = (first // SECTOR_BYTES + 1) * SECTOR_BYTES
+        old = self.durable.ljust(next_sector_offset, b"\0")
         return [
             self.durable,
             self.data,
             self.data[:torn] + self.durable[torn:],
-            old[:sector] + self.data[sector:],
+            old[:next_sector_offset] + self.data[next_sector_offset:],
         ]
 
 
@@ -260,7 +262,7 @@ class CallReplayer:
         for call in recorder.before:
             self.do(call)
 
-    def do(self, call: Call) -> None:
+    def do(self, call: SystemCall) -> None:
         """Apply one recorded call."""
         match call.kind:
             case "write":
@@ -274,24 +276,24 @@ class CallReplayer:
             case "sync":
                 self.files[call.file].durable = self.files[call.file].data
                 if self.system == "win32":
-                    self._settle(lambda _: True)
+                    self._make_durable(lambda _: True)
             case "names":
-                self._settle(lambda change: change.folder == call.name)
+                self._make_durable(lambda change: change.folder == call.name)
             case "made":
                 if call.file:
                     self.files[call.file] = _File()
-                self._change("", call.name, call.file)
+                self._record_change("", call.name, call.file)
             case "renamed":
-                self._change(call.name, call.new, call.file)
+                self._record_change(call.name, call.new, call.file)
             case "removed":
-                self._change(call.name, "", call.file)
+                self._record_change(call.name, "", call.file)
             case _:
                 pass
 
     def seen(self) -> Image:
         """Return the files as a running process sees them."""
         names = _apply_changes(self.names, self.changes)
-        return self._image(names, {n: f.data for n, f in self.files.items()})
+        return self._build_image(names, {n: f.data for n, f in self.files.items()})
 
     def possible_images(self) -> Iterator[Image]:
         """Yield every disk image that a power cut may leave at this point."""
@@ -299,27 +301,27 @@ class CallReplayer:
         for changes in _prefixes(self.changes) if ordered else _subsets(self.changes):
             names = _apply_changes(self.names, changes)
             linked_files = {number for number in names.values() if number}
-            unsure_files = [
+            unsynced_files = [
                 n for n in linked_files if len(self.files[n].possible_images()) > 1
             ]
-            is_certain = not unsure_files or (ordered and changes != self.changes)
+            is_certain = not unsynced_files or (ordered and changes != self.changes)
             for variant in range(1 if is_certain else 4):
                 content = {n: self.files[n].possible_images()[0] for n in linked_files}
-                for number in unsure_files:
+                for number in unsynced_files:
                     content[number] = self.files[number].possible_images()[variant]
-                yield self._image(names, content)
+                yield self._build_image(names, content)
 
-    def _change(self, old_name: str, new_name: str, file: int) -> None:
+    def _record_change(self, old_name: str, new_name: str, file: int) -> None:
         folder = str(Path(new_name or old_name).parent)
         self.changes.append(_Change(folder, old_name, new_name, file))
 
-    def _settle(self, is_selected: Callable[[_Change], bool]) -> None:
+    def _make_durable(self, is_selected: Callable[[_Change], bool]) -> None:
         self.names = _apply_changes(
             self.names, [c for c in self.changes if is_selected(c)]
         )
         self.changes = [c for c in self.changes if not is_selected(c)]
 
-    def _image(self, names: dict[str, int], content: dict[int, bytes]) -> Image:
+    def _build_image(self, names: dict[str, int], content: dict[int, bytes]) -> Image:
         image = {}
         for name, number in names.items():
             parents = [str(folder) for folder in Path(name).parents][:-1]
@@ -345,9 +347,9 @@ def _prefixes(changes: list[_Change]) -> Iterator[list[_Change]]:
 
 def _subsets(changes: list[_Change]) -> Iterator[list[_Change]]:
     """Yield every subset of the changes that may survive, in order."""
-    settled_changes, unsure_changes = changes[:-SUBSETS_MAX], changes[-SUBSETS_MAX:]
-    for count in range(len(unsure_changes) + 1):
-        for subset in combinations(unsure_changes, count):
+    settled_changes, unsynced_changes = changes[:-SUBSETS_MAX], changes[-SUBSETS_MAX:]
+    for count in range(len(unsynced_changes) + 1):
+        for subset in combinations(unsynced_changes, count):
             yield settled_changes + list(subset)
 
 

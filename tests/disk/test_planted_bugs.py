@@ -7,7 +7,7 @@ import pytest
 from node.storage.disk import StorageError
 from simulator.bugs import disk, plant
 from tests.disk.test_real_files import check_all_power_cuts
-from tests.mutation.mutants import planted
+from tests.mutation.mutants import applied_mutant
 from tests.mutation.report import load_verdicts
 
 SURVIVING_MUTANTS = [
@@ -19,7 +19,7 @@ SURVIVING_MUTANTS = [
 
 @pytest.mark.parametrize("key", SURVIVING_MUTANTS)
 def test_a_planted_bug_is_found(tmp_path: Path, key: str) -> None:
-    with planted(key), pytest.raises((AssertionError, StorageError)):
+    with applied_mutant(key), pytest.raises((AssertionError, StorageError)):
         check_all_power_cuts(tmp_path, "linux", 0)
 
 

@@ -24,21 +24,21 @@ from tests.disk.histories import (
     tree_of,
     write_log,
 )
-from tests.disk.power import Image, PowerDisk
+from tests.disk.power import DiskImage, PowerCutDisk
 from tests.disk.stores import storage_on
 
-E1 = [make_zxid(1, n) for n in range(1, 10)]
-E2 = [make_zxid(2, n) for n in range(1, 10)]
-E3 = [make_zxid(3, n) for n in range(1, 10)]
+EPOCH_1 = [make_zxid(1, n) for n in range(1, 10)]
+EPOCH_2 = [make_zxid(2, n) for n in range(1, 10)]
+EPOCH_3 = [make_zxid(3, n) for n in range(1, 10)]
 
 
 def power_cut_outcomes(
-    disk: PowerDisk,
+    disk: PowerCutDisk,
     folder: Path,
     operation: Callable[[Store], None],
     *,
     minimum: int = 4,
-) -> list[tuple[str, Image, RecoveryOutcome]]:
+) -> list[tuple[str, DiskImage, RecoveryOutcome]]:
     """Run an action; return the recovery outcome of every possible power cut."""
     storage = storage_on(disk, folder)
     operation(storage)
@@ -55,28 +55,28 @@ def prefixes(zxids: list[int], minimum: int) -> list[tuple[int, ...]]:
 def test_power_cut_during_a_batch_leaves_a_prefix_of_it(
     tmp_path: Path,
 ) -> None:
-    disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT})
-    write_log(disk, E1[:3])
+    disk = PowerCutDisk({"snapshot.0": EMPTY_SNAPSHOT})
+    write_log(disk, EPOCH_1[:3])
     disk.images.clear()
 
     def log_three_more(storage: Store) -> None:
-        for zxid in E1[3:6]:
+        for zxid in EPOCH_1[3:6]:
             storage.append([(zxid, entry(zxid, 700))])
         storage.log.roll()
-        storage.append([(E1[6], entry(E1[6]))])
+        storage.append([(EPOCH_1[6], entry(EPOCH_1[6]))])
         storage.flush()
 
     for cut_point, _, result in power_cut_outcomes(disk, tmp_path, log_three_more):
-        assert result.zxids in prefixes(E1[:7], 3), cut_point
+        assert result.zxids in prefixes(EPOCH_1[:7], 3), cut_point
 
 
 def test_flushed_transactions_are_durable(tmp_path: Path) -> None:
-    disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT})
+    disk = PowerCutDisk({"snapshot.0": EMPTY_SNAPSHOT})
     storage = storage_on(disk, tmp_path)
-    for count, zxid in enumerate(E1, 1):
+    for count, zxid in enumerate(EPOCH_1, 1):
         storage.append([(zxid, entry(zxid))])
         storage.flush()
-        assert recover_image(disk.durable).zxids == tuple(E1[:count])
+        assert recover_image(disk.durable).zxids == tuple(EPOCH_1[:count])
     storage.close()
 
 
@@ -84,61 +84,65 @@ def test_flushed_transactions_are_durable(tmp_path: Path) -> None:
 def test_power_cut_during_truncate_keeps_the_retained_prefix(
     tmp_path: Path, keep: int
 ) -> None:
-    disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT})
+    disk = PowerCutDisk({"snapshot.0": EMPTY_SNAPSHOT})
     for index in (0, 3, 6):
-        write_log(disk, E1[index : index + 3])
-    disk.replace(f"snapshot.{E1[7]:x}", snapshot_of(E1[:8]))
+        write_log(disk, EPOCH_1[index : index + 3])
+    disk.replace(f"snapshot.{EPOCH_1[7]:x}", snapshot_of(EPOCH_1[:8]))
     if keep >= 4:
-        disk.replace(f"snapshot.{E1[3]:x}", snapshot_of(E1[:4]))
+        disk.replace(f"snapshot.{EPOCH_1[3]:x}", snapshot_of(EPOCH_1[:4]))
     disk.images.clear()
 
     results = power_cut_outcomes(
-        disk, tmp_path, lambda storage: storage.truncate(E1[keep - 1]) and None
+        disk, tmp_path, lambda storage: storage.truncate(EPOCH_1[keep - 1]) and None
     )
 
     for cut_point, _, result in results:
-        assert result.zxids in prefixes(E1, keep), cut_point
-    assert results[-1][2].zxids == tuple(E1[:keep])
+        assert result.zxids in prefixes(EPOCH_1, keep), cut_point
+    assert results[-1][2].zxids == tuple(EPOCH_1[:keep])
 
 
 def test_truncating_below_a_snapshot_from_the_leader_is_crash_safe(
     tmp_path: Path,
 ) -> None:
-    disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT})
-    write_log(disk, E1[:3])
-    disk.replace(f"snapshot.{E1[7]:x}", snapshot_of(E1[:8]))  # it came with SNAP
-    write_log(disk, E1[8:])
+    disk = PowerCutDisk({"snapshot.0": EMPTY_SNAPSHOT})
+    write_log(disk, EPOCH_1[:3])
+    disk.replace(
+        f"snapshot.{EPOCH_1[7]:x}", snapshot_of(EPOCH_1[:8])
+    )  # it came with SNAP
+    write_log(disk, EPOCH_1[8:])
     disk.images.clear()
     image = dict(disk.files)
 
     results = power_cut_outcomes(
-        disk, tmp_path, lambda storage: storage.truncate(E1[1]) and None
+        disk, tmp_path, lambda storage: storage.truncate(EPOCH_1[1]) and None
     )
 
     for cut_point, _, result in results:
-        assert result.zxids in [*prefixes(E1, 8), *prefixes(E1[:3], 2)], cut_point
-    assert results[-1][2].zxids == tuple(E1[:2])
+        assert result.zxids in [*prefixes(EPOCH_1, 8), *prefixes(EPOCH_1[:3], 2)], (
+            cut_point
+        )
+    assert results[-1][2].zxids == tuple(EPOCH_1[:2])
 
-    disk = PowerDisk(image)
+    disk = PowerCutDisk(image)
     storage = storage_on(disk, tmp_path)
-    assert storage.truncate(E1[4]) is None, "its log has no such transaction"
+    assert storage.truncate(EPOCH_1[4]) is None, "its log has no such transaction"
     storage.close()
     assert disk.files == image
 
 
-def disk_with_uncommitted_tail(*, purged: bool) -> PowerDisk:
+def disk_with_uncommitted_tail(*, purged: bool) -> PowerCutDisk:
     """Return a disk with epoch 1 and an uncommitted tail of epoch 2."""
-    disk = PowerDisk({f"snapshot.{E1[2]:x}": snapshot_of(E1[:3])})
+    disk = PowerCutDisk({f"snapshot.{EPOCH_1[2]:x}": snapshot_of(EPOCH_1[:3])})
     if not purged:
-        disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT})
-        write_log(disk, E1[:3])
-    write_log(disk, E1[3:6])
-    write_log(disk, E2[:2])
-    disk.replace(f"snapshot.{E2[1]:x}", snapshot_of(E1[:6] + E2[:2]))
+        disk = PowerCutDisk({"snapshot.0": EMPTY_SNAPSHOT})
+        write_log(disk, EPOCH_1[:3])
+    write_log(disk, EPOCH_1[3:6])
+    write_log(disk, EPOCH_2[:2])
+    disk.replace(f"snapshot.{EPOCH_2[1]:x}", snapshot_of(EPOCH_1[:6] + EPOCH_2[:2]))
     if purged:  # autopurge kept only what the newest snapshot needs
-        disk.remove(f"log.{E1[3]:x}")
-        disk.remove(f"snapshot.{E1[2]:x}")
-    write_log(disk, E2[2:4])
+        disk.remove(f"log.{EPOCH_1[3]:x}")
+        disk.remove(f"snapshot.{EPOCH_1[2]:x}")
+    write_log(disk, EPOCH_2[2:4])
     disk.images.clear()
     return disk
 
@@ -146,14 +150,21 @@ def disk_with_uncommitted_tail(*, purged: bool) -> PowerDisk:
 @pytest.mark.parametrize("purged", [False, True])
 @pytest.mark.parametrize(
     "leader_zxids",
-    [E1[:3], E1[:5], E1[:6] + E2[:1], E1[:6] + E2[:3], E1[:5] + E3[:2], E1[:6] + E3],
+    [
+        EPOCH_1[:3],
+        EPOCH_1[:5],
+        EPOCH_1[:6] + EPOCH_2[:1],
+        EPOCH_1[:6] + EPOCH_2[:3],
+        EPOCH_1[:5] + EPOCH_3[:2],
+        EPOCH_1[:6] + EPOCH_3,
+    ],
     ids=["far-back", "back", "inside", "near", "other-epoch", "ahead"],
 )
 def test_power_cut_during_snapshot_install_leaves_the_old_or_new_history(
     tmp_path: Path, leader_zxids: list[int], purged: bool
 ) -> None:
     """A mix of old and new history would be a state that no server ever had."""
-    old = E1[:6] + E2[:4]
+    old = EPOCH_1[:6] + EPOCH_2[:4]
     disk = disk_with_uncommitted_tail(purged=purged)
 
     results = power_cut_outcomes(
@@ -172,51 +183,53 @@ def test_power_cut_during_snapshot_install_leaves_the_old_or_new_history(
 def test_logging_after_installing_a_leader_snapshot_is_crash_safe(
     tmp_path: Path, purged: bool
 ) -> None:
-    leader_log = E1[:6] + E2[:1]
+    leader_log = EPOCH_1[:6] + EPOCH_2[:1]
     disk = disk_with_uncommitted_tail(purged=purged)
 
     def adopt_and_log(storage: Store) -> None:
         storage.adopt(tree_of(leader_log), leader_log[-1])
         disk.images.clear()
-        for zxid in E3[:3]:
+        for zxid in EPOCH_3[:3]:
             storage.append([(zxid, entry(zxid))])
         storage.flush()
 
     for cut_point, _, result in power_cut_outcomes(disk, tmp_path, adopt_and_log):
-        assert result.zxids in prefixes(leader_log + E3[:3], len(leader_log)), cut_point
+        assert result.zxids in prefixes(leader_log + EPOCH_3[:3], len(leader_log)), (
+            cut_point
+        )
 
 
 def test_power_cut_during_a_snapshot_loses_nothing(tmp_path: Path) -> None:
-    disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT})
-    write_log(disk, E1)
+    disk = PowerCutDisk({"snapshot.0": EMPTY_SNAPSHOT})
+    write_log(disk, EPOCH_1)
     disk.images.clear()
 
     def save(storage: Store) -> None:
-        storage.save_tree(tree_of(E1), E1[-1])
+        storage.save_tree(tree_of(EPOCH_1), EPOCH_1[-1])
 
     results = power_cut_outcomes(disk, tmp_path, save)
 
-    assert {result.zxids for _, _, result in results} == {tuple(E1)}
-    assert f"snapshot.{E1[-1]:x}" in disk.files
+    assert {result.zxids for _, _, result in results} == {tuple(EPOCH_1)}
+    assert f"snapshot.{EPOCH_1[-1]:x}" in disk.files
 
 
 def test_power_cut_during_the_first_start_leaves_an_empty_tree(tmp_path: Path) -> None:
     results = power_cut_outcomes(
-        PowerDisk(), tmp_path, lambda storage: storage.recover() and None
+        PowerCutDisk(), tmp_path, lambda storage: storage.recover() and None
     )
 
     assert {result for _, _, result in results} == {RecoveryOutcome(())}
 
 
 def test_power_cut_leaves_the_old_or_the_new_epoch(tmp_path: Path) -> None:
-    disk = PowerDisk()
+    disk = PowerCutDisk()
     save_epoch(disk, "currentEpoch", 7)
     disk.images.clear()
     storage = storage_on(disk, tmp_path)
     storage.save_epoch("currentEpoch", 2_147_483_647)
     storage.close()
 
-    seen = {read_epoch(PowerDisk(image), "currentEpoch") for _, image in disk.images}
+    seen = {read_epoch(PowerCutDisk(image), "currentEpoch") for _, image in disk.images}
 
     assert len(disk.images) >= 6
     assert seen == {7, 2_147_483_647}
@@ -236,15 +249,15 @@ def corruptions(data: bytes) -> list[bytes]:
 
 
 def test_corrupt_snapshot_falls_back_to_an_older_one_or_is_rejected() -> None:
-    newest, older = snapshot_of(E1[:6]), snapshot_of(E1[:2])
-    disk = PowerDisk({f"snapshot.{E1[1]:x}": older})
-    write_log(disk, E1[2:6])
-    write_log(disk, E1[6:])
-    name = f"snapshot.{E1[5]:x}"
-    files = {name: newest, f"log.{E1[6]:x}": disk.files[f"log.{E1[6]:x}"]}
+    newest, older = snapshot_of(EPOCH_1[:6]), snapshot_of(EPOCH_1[:2])
+    disk = PowerCutDisk({f"snapshot.{EPOCH_1[1]:x}": older})
+    write_log(disk, EPOCH_1[2:6])
+    write_log(disk, EPOCH_1[6:])
+    name = f"snapshot.{EPOCH_1[5]:x}"
+    files = {name: newest, f"log.{EPOCH_1[6]:x}": disk.files[f"log.{EPOCH_1[6]:x}"]}
     older_layouts = newest[:-21], newest[:-54]  # without last zxid, without digest
     for data in corruptions(newest)[::3]:
-        assert recover_image({**disk.files, name: data}).zxids == tuple(E1)
+        assert recover_image({**disk.files, name: data}).zxids == tuple(EPOCH_1)
         if data in older_layouts:
             continue
         result = recover_image({**files, name: data})
@@ -252,19 +265,21 @@ def test_corrupt_snapshot_falls_back_to_an_older_one_or_is_rejected() -> None:
 
 
 def test_older_snapshot_followed_by_a_log_gap_is_rejected() -> None:
-    disk = PowerDisk({f"snapshot.{E1[1]:x}": snapshot_of(E1[:2])})
-    write_log(disk, E1[5:])  # earlier transactions arrived in a SNAP
-    name = f"snapshot.{E1[4]:x}"
+    disk = PowerCutDisk({f"snapshot.{EPOCH_1[1]:x}": snapshot_of(EPOCH_1[:2])})
+    write_log(disk, EPOCH_1[5:])  # earlier transactions arrived in a SNAP
+    name = f"snapshot.{EPOCH_1[4]:x}"
 
-    assert recover_image({**disk.files, name: snapshot_of(E1[:5])}).zxids == tuple(E1)
+    assert recover_image({**disk.files, name: snapshot_of(EPOCH_1[:5])}).zxids == tuple(
+        EPOCH_1
+    )
     result = recover_image({**disk.files, name: b"decayed"})
 
-    assert f"log.{E1[5]:x}" in result.refused
+    assert f"log.{EPOCH_1[5]:x}" in result.refused
 
 
 def test_corrupt_epoch_file_parses_or_raises_an_error_naming_the_file() -> None:
     for data in corruptions(b"4294967295"):
-        disk = PowerDisk({"acceptedEpoch": data})
+        disk = PowerCutDisk({"acceptedEpoch": data})
         try:
             epoch = read_epoch(disk, "acceptedEpoch")
         except StorageError as error:
@@ -276,55 +291,60 @@ def test_corrupt_epoch_file_parses_or_raises_an_error_naming_the_file() -> None:
 
 def test_power_cut_during_recovery_loses_nothing() -> None:
     """Recovery writes too: it deletes an empty log left by an earlier crash."""
-    disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT, f"log.{E1[3]:x}": bytes(10)})
-    write_log(disk, E1[:3])
+    disk = PowerCutDisk(
+        {"snapshot.0": EMPTY_SNAPSHOT, f"log.{EPOCH_1[3]:x}": bytes(10)}
+    )
+    write_log(disk, EPOCH_1[:3])
     disk.images.clear()
 
     recover(disk, disk)
 
-    assert f"log.{E1[3]:x}" not in disk.files
+    assert f"log.{EPOCH_1[3]:x}" not in disk.files
     assert disk.images
     for cut_point, image in disk.images:
-        assert recover_image(image).zxids == tuple(E1[:3]), cut_point
+        assert recover_image(image).zxids == tuple(EPOCH_1[:3]), cut_point
 
 
 def test_power_cut_during_purge_keeps_every_snapshot_recoverable(
     tmp_path: Path,
 ) -> None:
     """Older snapshots stay recoverable even if the newer ones are corrupt."""
-    disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT})
+    disk = PowerCutDisk({"snapshot.0": EMPTY_SNAPSHOT})
     for end in range(1, 7):
-        write_log(disk, E1[end - 1 : end])
-        disk.replace(f"snapshot.{E1[end - 1]:x}", snapshot_of(E1[:end]))
-    write_log(disk, E1[6:8])
+        write_log(disk, EPOCH_1[end - 1 : end])
+        disk.replace(f"snapshot.{EPOCH_1[end - 1]:x}", snapshot_of(EPOCH_1[:end]))
+    write_log(disk, EPOCH_1[6:8])
     disk.images.clear()
 
     results = power_cut_outcomes(disk, tmp_path, Store.purge, minimum=14)
     for cut_point, image, result in results:
-        assert result.zxids == tuple(E1[:8]), cut_point
+        assert result.zxids == tuple(EPOCH_1[:8]), cut_point
         remaining = dict(image)
         for name in snapshot_names(list(image))[:-1]:
             del remaining[name]
-            assert recover_image(remaining).zxids == tuple(E1[:8]), (cut_point, name)
+            assert recover_image(remaining).zxids == tuple(EPOCH_1[:8]), (
+                cut_point,
+                name,
+            )
     names = sorted(results[-1][1])
     assert names == sorted(
-        [f"snapshot.{zxid:x}" for zxid in E1[3:6]]
-        + [f"log.{zxid:x}" for zxid in (*E1[3:6], E1[6])]
+        [f"snapshot.{zxid:x}" for zxid in EPOCH_1[3:6]]
+        + [f"log.{zxid:x}" for zxid in (*EPOCH_1[3:6], EPOCH_1[6])]
     )
 
 
 def test_interrupted_purge_completes_on_the_next_run(tmp_path: Path) -> None:
-    disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT})
+    disk = PowerCutDisk({"snapshot.0": EMPTY_SNAPSHOT})
     for end in range(1, 7):
-        write_log(disk, E1[end - 1 : end])
-        disk.replace(f"snapshot.{E1[end - 1]:x}", snapshot_of(E1[:end]))
+        write_log(disk, EPOCH_1[end - 1 : end])
+        disk.replace(f"snapshot.{EPOCH_1[end - 1]:x}", snapshot_of(EPOCH_1[:end]))
     disk.images.clear()
     results = power_cut_outcomes(disk, tmp_path, Store.purge, minimum=14)
     final_states = set()
     for cut_point, image, _ in results:
-        restarted = PowerDisk(image)
+        restarted = PowerCutDisk(image)
         storage = storage_on(restarted, tmp_path)
-        assert storage.recover().last_zxid == E1[5], cut_point
+        assert storage.recover().last_zxid == EPOCH_1[5], cut_point
         storage.purge()
         final_states.add(tuple(restarted.names()))
     assert final_states == {tuple(sorted(results[-1][1]))}

@@ -8,7 +8,7 @@ from node.config import load_config
 from node.quorum import read_ensemble
 from node.settings import membership
 from node.shell.config_files import ConfigFiles
-from tests.disk.system_calls import CallReplayer, Image, recorded
+from tests.disk.system_calls import CallReplayer, Image, record_calls
 
 CFG = """dataDir={data}
 clientPort=2181
@@ -39,27 +39,27 @@ def test_power_cut_during_reconfig_leaves_the_old_or_new_members(
     path.write_text(CFG.format(data=tmp_path))
     (tmp_path / "myid").write_text("1\n")
     config = load_config(str(path))
-    two_servers = membership(config).committed.with_version(0x100000000)
-    three_servers = read_ensemble(
-        f"{two_servers.config.rpartition(chr(10))[0]}\n{THIRD_SERVER}"
+    two_server_config = membership(config).committed.with_version(0x100000000)
+    three_server_config = read_ensemble(
+        f"{two_server_config.config.rpartition(chr(10))[0]}\n{THIRD_SERVER}"
     )
     state = (0, 0)
-    with recorded(tmp_path, system) as recorder:
+    with record_calls(tmp_path, system) as recorder:
         files = ConfigFiles(config)
         for now, next_config in (
-            (two_servers, two_servers),
-            (two_servers, three_servers),
-            (three_servers, three_servers),
+            (two_server_config, two_server_config),
+            (two_server_config, three_server_config),
+            (three_server_config, three_server_config),
         ):
             next_state = now.version, next_config.version
             recorder.promise({state, next_state})
             files.save(now, next_config)
             recorder.promise({state := next_state})
-    machine, allowed, checked_count = CallReplayer(recorder), {(0, 0)}, 0
+    replayer, allowed, checked_count = CallReplayer(recorder), {(0, 0)}, 0
     for call in recorder.calls:
-        machine.do(call)
+        replayer.do(call)
         allowed = call.promise or allowed
-        for image in machine.possible_images():
+        for image in replayer.possible_images():
             assert versions(tmp_path, image) in allowed, sorted(image)
             checked_count += 1
     assert checked_count > 40

@@ -17,11 +17,11 @@ from node.storage.store import Store
 from node.zxid import epoch_of, make_zxid
 from tests.disk.histories import entry, tree_of, zxids_in
 from tests.disk.stores import storage_on
-from tests.disk.system_calls import CallReplayer, Image, Recorder, recorded
+from tests.disk.system_calls import CallReplayer, Image, Recorder, record_calls
 from tests.unit.memory_disk import MemoryDisk
 
-E1 = [make_zxid(1, n) for n in range(1, 20)]
-E2 = [make_zxid(2, n) for n in range(1, 20)]
+EPOCH_1 = [make_zxid(1, n) for n in range(1, 20)]
+EPOCH_2 = [make_zxid(2, n) for n in range(1, 20)]
 DATA_DIR = "data/version-2/"
 LONG_RECORD_BYTES = 700  # bytes: a record that spans sectors
 
@@ -109,42 +109,46 @@ def run_every_operation(server: Server) -> None:
     """Run a server through every kind of disk operation."""
     server.do(lambda: server.store.save_epoch(ACCEPTED, 1), accepted=1)
     server.do(lambda: server.store.save_epoch(CURRENT, 1), current=1)
-    server.write(*E1[:2])
-    server.write(E1[2])
+    server.write(*EPOCH_1[:2])
+    server.write(EPOCH_1[2])
     server.save_tree()
-    server.write(*E1[3:6])
+    server.write(*EPOCH_1[3:6])
     server.save_tree()  # the next write begins a file
 
-    unsynced = server.held._replace(zxids=tuple(E1[:7]))
-    server.recorder.promise((server.held, unsynced))
-    server.store.append([(E1[6], entry(E1[6]))])
+    unsynced_state = server.held._replace(zxids=tuple(EPOCH_1[:7]))
+    server.recorder.promise((server.held, unsynced_state))
+    server.store.append([(EPOCH_1[6], entry(EPOCH_1[6]))])
     with pytest.MonkeyPatch.context() as patch:  # killed between a write and its sync
         patch.setattr(server.store.log.disk, "sync", lambda _name: None)
         server.store.flush()
-    server.start(unsynced)
+    server.start(unsynced_state)
 
-    server.write(E1[7])
+    server.write(EPOCH_1[7])
     if server.recorder.system == "win32":
         return  # there a file that was deleted may come back until the next sync
-    server.do(lambda: server.store.truncate(E1[4]), zxids=tuple(E1[:5]))
-    server.write(E1[5])
+    server.do(lambda: server.store.truncate(EPOCH_1[4]), zxids=tuple(EPOCH_1[:5]))
+    server.write(EPOCH_1[5])
     server.do(lambda: server.store.save_epoch(ACCEPTED, 2), accepted=2)
-    leader_zxids = E1[:5] + E2[:2]
+    leader_zxids = EPOCH_1[:5] + EPOCH_2[:2]
     server.do(
-        lambda: server.store.adopt(tree_of(leader_zxids), E2[1]),
+        lambda: server.store.adopt(tree_of(leader_zxids), EPOCH_2[1]),
         zxids=tuple(leader_zxids),
     )
     server.do(lambda: server.store.save_epoch(CURRENT, 2), current=2)
-    for zxid in E2[2:6]:
+    for zxid in EPOCH_2[2:6]:
         server.write(zxid)
         server.save_tree()
-    server.write(E2[6])
+    server.write(EPOCH_2[6])
     server.do(server.store.purge)
-    leader_zxids = E1[:5] + E2[:9]
-    prewritten = tree_of(leader_zxids), E2[8]
-    server.do(lambda: server.store.write_ahead(*prewritten, lambda: None, lambda: None))
-    server.do(lambda: server.store.adopt(*prewritten), zxids=tuple(leader_zxids))
-    server.write(E2[9])
+    leader_zxids = EPOCH_1[:5] + EPOCH_2[:9]
+    write_ahead_args = tree_of(leader_zxids), EPOCH_2[8]
+    server.do(
+        lambda: server.store.prewrite_tree(
+            *write_ahead_args, lambda: None, lambda: None
+        )
+    )
+    server.do(lambda: server.store.adopt(*write_ahead_args), zxids=tuple(leader_zxids))
+    server.write(EPOCH_2[9])
 
 
 class RecoveryChecker:
@@ -168,20 +172,22 @@ class RecoveryChecker:
             for name, data in image.items()
             if name.startswith(DATA_DIR) and name != DATA_DIR
         }
-        store = self._store(files)
+        store = self._open_store(files)
         recovery = store.recover()
         state = DiskState(zxids_in(recovery), *store.epochs(recovery.last_zxid))
         for epoch in (1, 2, 3):
             next_zxid = max(recovery.last_zxid, make_zxid(epoch, 0)) + 1
-            store = self._store(files)
+            store = self._open_store(files)
             store.recover()
             store.append([(next_zxid, entry(next_zxid, 1))])  # less than what is torn
             store.flush()
-            restarted = storage_on(store.log_disk, self.folder, self.preallocate_bytes)
-            assert zxids_in(restarted.recover()) == (*state.zxids, next_zxid)
+            restarted_store = storage_on(
+                store.log_disk, self.folder, self.preallocate_bytes
+            )
+            assert zxids_in(restarted_store.recover()) == (*state.zxids, next_zxid)
         return state
 
-    def _store(self, files: dict[str, bytes]) -> Store:
+    def _open_store(self, files: dict[str, bytes]) -> Store:
         disk = MemoryDisk()
         disk.files = {name: bytearray(data) for name, data in files.items()}
         return storage_on(disk, self.folder, self.preallocate_bytes)
@@ -189,18 +195,21 @@ class RecoveryChecker:
 
 def check_all_power_cuts(folder: Path, system: str, preallocate_bytes: int) -> int:
     """Check every possible power cut; return the number of distinct disk images."""
-    with recorded(folder, system) as recorder:
+    with record_calls(folder, system) as recorder:
         run_every_operation(Server(folder, recorder, preallocate_bytes))
-    machine, judge = CallReplayer(recorder), RecoveryChecker(folder, preallocate_bytes)
+    replayer, checker = (
+        CallReplayer(recorder),
+        RecoveryChecker(folder, preallocate_bytes),
+    )
     state = next_state = DiskState()
     for number, call in enumerate(recorder.calls):
-        machine.do(call)
+        replayer.do(call)
         if call.kind == "promise":
             state, next_state = call.promise
         allowed = state.transition_states(next_state)
-        for image in machine.possible_images():
-            assert judge.start(image) in allowed, (number, call, sorted(image))
-    return len(judge.found)
+        for image in replayer.possible_images():
+            assert checker.start(image) in allowed, (number, call, sorted(image))
+    return len(checker.found)
 
 
 @pytest.mark.parametrize("preallocate_bytes", [0, 1024])

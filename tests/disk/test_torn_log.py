@@ -10,7 +10,13 @@ import pytest
 
 from node.storage.txnlog import HEADER
 from tests.disk.histories import EMPTY_SNAPSHOT, entry, recover_image, write_log
-from tests.disk.power import Image, PowerDisk, sectors, subsets, with_sectors_kept
+from tests.disk.power import (
+    DiskImage,
+    PowerCutDisk,
+    sector_offsets,
+    subsets,
+    with_sectors_kept,
+)
 from tests.torture import figures
 
 pytestmark = pytest.mark.counted
@@ -20,24 +26,25 @@ IMAGE_COUNTS = {"lengths": 4_000, "bits": 6_000, "sectors": 11_000, "behind": 40
 image_counts: dict[str, int] = {}
 
 
-def log_of(first: int, more: list[int], size: int) -> tuple[bytes, bytes]:
+def log_of(first: int, appended_zxids: list[int], size: int) -> tuple[bytes, bytes]:
     """Return a log before and after the last write; `first` shifts its sectors."""
-    disk = PowerDisk()
+    disk = PowerCutDisk()
     write_log(disk, SYNCED_ZXIDS[:1], first)
     synced = disk.files["log.1"] + records(SYNCED_ZXIDS[1:], 20)
-    return synced, synced + records(more, size)
+    return synced, synced + records(appended_zxids, size)
 
 
 def records(zxids: list[int], size: int) -> bytes:
-    disk = PowerDisk()
+    disk = PowerCutDisk()
     write_log(disk, zxids, size)
     return disk.files[f"log.{zxids[0]:x}"][len(HEADER) :]
 
 
-def check_images(kind: str, images: Iterator[bytes], appended: list[int]) -> None:
+def check_images(kind: str, images: Iterator[bytes], appended_zxids: list[int]) -> None:
     """Check the recovery of every image, and count the images."""
     allowed = [
-        tuple(appended[:end]) for end in range(len(SYNCED_ZXIDS), len(appended) + 1)
+        tuple(appended_zxids[:end])
+        for end in range(len(SYNCED_ZXIDS), len(appended_zxids) + 1)
     ]
     count = refused_count = 0
     for data in images:
@@ -58,9 +65,9 @@ def check_images(kind: str, images: Iterator[bytes], appended: list[int]) -> Non
     figures.count("disk", "of them refused, with the file named", refused_count)
 
 
-def assert_accepts_writes(image: Image, zxids: tuple[int, ...]) -> None:
+def assert_accepts_writes(image: DiskImage, zxids: tuple[int, ...]) -> None:
     """Assert that a write made after recovery survives another recovery."""
-    disk = PowerDisk(image)
+    disk = PowerCutDisk(image)
     recover_image(image)
     write_log(disk, [zxids[-1] + 1])
     assert recover_image(disk.files).zxids == (*zxids, zxids[-1] + 1)
@@ -78,9 +85,11 @@ def test_recovery_handles_a_log_truncated_at_any_length() -> None:
 
 def test_recovery_handles_any_truncation_followed_by_zero_padding() -> None:
     synced, full_log = log_of(20, [4, 5], 300)
-    cuts = range(len(synced), len(full_log))
+    cut_lengths = range(len(synced), len(full_log))
     check_images(
-        "lengths", (full_log[:n].ljust(8192, b"\0") for n in cuts), [1, 2, 3, 4, 5]
+        "lengths",
+        (full_log[:n].ljust(8192, b"\0") for n in cut_lengths),
+        [1, 2, 3, 4, 5],
     )
 
 
@@ -104,14 +113,14 @@ def test_recovery_handles_any_subset_of_the_last_eight_sectors(
 ) -> None:
     synced, full_log = log_of(first, extra, size)
     old = synced.ljust(len(full_log), b"\0")
-    flags = [True] * (len(sectors(full_log)) - 8)
+    flags = [True] * (len(sector_offsets(full_log)) - 8)
     assert len(flags) * 512 <= len(synced) + 512, "the last write has eight sectors"
     images = (with_sectors_kept(old, full_log, flags + subset) for subset in subsets(8))
     check_images("sectors", images, [*SYNCED_ZXIDS, *extra])
 
 
 def test_recovery_handles_trailing_zeros_or_garbage() -> None:
-    _synced, full_log = log_of(20, [4], 40)
+    _synced_log, full_log = log_of(20, [4], 40)
     stale = records([2], 20)
 
     def images() -> Iterator[bytes]:
@@ -129,8 +138,8 @@ def test_recovery_handles_trailing_zeros_or_garbage() -> None:
 
 
 def test_corruption_before_the_last_record_is_rejected() -> None:
-    _synced, full_log = log_of(20, [4], 40)
-    later_disk = PowerDisk({"snapshot.0": EMPTY_SNAPSHOT, "log.1": full_log})
+    _synced_log, full_log = log_of(20, [4], 40)
+    later_disk = PowerCutDisk({"snapshot.0": EMPTY_SNAPSHOT, "log.1": full_log})
     write_log(later_disk, [5, 6])
     lost_count = 0
     for bit in range(8 * len(HEADER), 8 * len(full_log)):

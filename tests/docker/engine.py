@@ -7,8 +7,8 @@ import subprocess
 from labctl.runtimes.build_context import build_context, pack
 
 IMAGE = "quorumlab-test:local"
-LOCAL_BASE = "quorumlab-base:local"  # made by .ci/docker-base, no registry needed
-DEFAULT_BASE = "python:3.14-slim"
+LOCAL_BASE_IMAGE = "quorumlab-base:local"  # made by .ci/docker-base, no registry needed
+DEFAULT_BASE_IMAGE = "python:3.14-slim"
 
 
 def missing() -> str:
@@ -21,7 +21,8 @@ def missing() -> str:
         return f"no Docker engine answers: {answer.stderr.strip()}"
     if not base_image():
         return (
-            f"no base image: neither {LOCAL_BASE} (.ci/docker-base) nor {DEFAULT_BASE}"
+            f"no base image: neither {LOCAL_BASE_IMAGE} (.ci/docker-base)"
+            f" nor {DEFAULT_BASE_IMAGE}"
         )
     return ""
 
@@ -30,10 +31,10 @@ def compose() -> list[str]:
     """Return the command that runs compose, v2 or 1.29; empty if there is none."""
     for command in (["docker", "compose"], ["docker-compose"]):
         if shutil.which(command[0]):
-            inspect_args = [*command, "version"]
+            version_command = [*command, "version"]
             if (
                 subprocess.run(
-                    inspect_args, capture_output=True, check=False
+                    version_command, capture_output=True, check=False
                 ).returncode
                 == 0
             ):
@@ -48,8 +49,8 @@ def compose_missing() -> str:
 
 def base_image() -> str:
     """Return the base image: the configured one, or one that is available locally."""
-    inspect_args = os.environ.get("QUORUMLAB_BASE_IMAGE", "")
-    for name in [inspect_args, LOCAL_BASE, DEFAULT_BASE]:
+    configured_image = os.environ.get("QUORUMLAB_BASE_IMAGE", "")
+    for name in [configured_image, LOCAL_BASE_IMAGE, DEFAULT_BASE_IMAGE]:
         if name and _docker("image", "inspect", name).returncode == 0:
             return name
     return ""
@@ -57,12 +58,12 @@ def base_image() -> str:
 
 def build() -> str:
     """Build the project's image and return its name."""
-    built = build_from(build_context(), IMAGE)
-    assert built.returncode == 0, built.stderr.decode()
+    build_result = build_image(build_context(), IMAGE)
+    assert build_result.returncode == 0, build_result.stderr.decode()
     return IMAGE
 
 
-def build_from(
+def build_image(
     context: dict[str, bytes], name: str
 ) -> subprocess.CompletedProcess[bytes]:
     """Build an image from these files, without network access."""

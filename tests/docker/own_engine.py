@@ -21,7 +21,9 @@ _HOST_IP = "10.203.17.254"
 _BRIDGE_NAME = "quorumlab-switch"
 _DISK_SIZE = "600m"
 # A host has its own /run, and in it the engine's socket, where engines have it.
-_OWN_SOCKET = 'mount -t tmpfs none /run && exec dockerd -H unix:///run/docker.sock "$@"'
+_DOCKERD_SCRIPT = (
+    'mount -t tmpfs none /run && exec dockerd -H unix:///run/docker.sock "$@"'
+)
 
 
 def missing() -> str:
@@ -47,7 +49,7 @@ def machine_lock(name: str, *, shared: bool = False) -> Iterator[None]:
 
 
 @contextmanager
-def switch() -> Iterator[None]:
+def host_bridge() -> Iterator[None]:
     """Create a bridge that connects this machine to the test hosts.
 
     The bridge has its own namespace, so that no engine's firewall rules affect it.
@@ -109,23 +111,30 @@ class DisposableEngine:
             *("--containerd-plugins-namespace", f"{self.name}-plugins"),
             *("--default-address-pool", "base=10.204.16.0/23,size=24"),
         ]
-        enter_host = ("nsenter", f"--net=/run/netns/{self.name}", "unshare", "--mount")
+        enter_host_args = (
+            "nsenter",
+            f"--net=/run/netns/{self.name}",
+            "unshare",
+            "--mount",
+        )
         with (self.folder / "log").open("ab") as log:
             self.process = subprocess.Popen(
-                [*enter_host, "sh", "-c", _OWN_SOCKET, "dockerd", *options],
+                [*enter_host_args, "sh", "-c", _DOCKERD_SCRIPT, "dockerd", *options],
                 stdout=log,
                 stderr=log,
                 start_new_session=True,
             )
         log_path = self.folder / "log"
         wait_for(
-            self._answers, "the engine answers", lambda: log_path.read_text()[-3000:]
+            self._is_responding,
+            "the engine answers",
+            lambda: log_path.read_text()[-3000:],
         )
 
-    def stop(self, number: signal.Signals = signal.SIGTERM) -> None:
+    def stop(self, signal_number: signal.Signals = signal.SIGTERM) -> None:
         """Signal the Docker daemon; its containers stop now or when it restarts."""
         if self.process is not None:
-            self.process.send_signal(number)
+            self.process.send_signal(signal_number)
             self.process.wait()
             # Its containerd ends with it; where no init reaps the zombie, the next
             # engine would take that for a running one.
@@ -165,6 +174,6 @@ class DisposableEngine:
         assert process.returncode == 0, process.stderr
         return process.stdout.strip()
 
-    def _answers(self) -> bool:
+    def _is_responding(self) -> bool:
         command = ["docker", "-H", self.url, "version"]
         return subprocess.run(command, capture_output=True, check=False).returncode == 0

@@ -27,7 +27,7 @@ pytestmark = [
 ]
 
 
-class Project:
+class ComposeProject:
     """A copy of the compose project with its own directory, name and ports."""
 
     def __init__(self, folder: Path, name: str) -> None:
@@ -83,8 +83,8 @@ def _state(port: int) -> str:
 
 
 @pytest.fixture
-def project(tmp_path: Path) -> Iterator[Project]:
-    project = Project(tmp_path, f"quorumlab-test-{os.getpid()}")
+def project(tmp_path: Path) -> Iterator[ComposeProject]:
+    project = ComposeProject(tmp_path, f"quorumlab-test-{os.getpid()}")
     try:
         yield project
     finally:
@@ -94,21 +94,27 @@ def project(tmp_path: Path) -> Iterator[Project]:
 EMPTY_DATA_NOTICE = "quorumlab: /data has no data: this server starts empty"
 
 
-def test_compose_brings_up_a_quorum_and_observers_if_asked(project: Project) -> None:
+def test_compose_brings_up_a_quorum_and_observers_if_asked(
+    project: ComposeProject,
+) -> None:
     project.run("up", "-d", "--build")
-    three_modes = ["", "", "follower", "follower", "leader"]
+    three_server_modes = ["", "", "follower", "follower", "leader"]
     wait_for(
-        lambda: sorted(project.states()) == three_modes, "a quorum", project.states
+        lambda: sorted(project.states()) == three_server_modes,
+        "a quorum",
+        project.states,
     )
     project.run("--profile", "observers", "up", "-d")
-    five_modes = ["follower", "follower", "leader", "observer", "observer"]
+    five_server_modes = ["follower", "follower", "leader", "observer", "observer"]
     wait_for(
-        lambda: sorted(project.states()) == five_modes, "observers", project.states
+        lambda: sorted(project.states()) == five_server_modes,
+        "observers",
+        project.states,
     )
 
 
 def test_empty_volumes_of_a_renamed_compose_project_are_reported(
-    project: Project,
+    project: ComposeProject,
 ) -> None:
     """Renaming the directory changes the project name, so compose makes new volumes."""
     default_name = project.variables["COMPOSE_PROJECT_NAME"]
@@ -123,11 +129,11 @@ def test_empty_volumes_of_a_renamed_compose_project_are_reported(
 
 @pytest.mark.parametrize("line", documented_lines("compose"))
 def test_compose_project_name_from_the_docs_prefixes_the_volume_names(
-    line: str, project: Project
+    line: str, project: ComposeProject
 ) -> None:
-    assignment, _, _, *arguments = words(line)
-    variable, name = assignment.split("=")
-    project.variables[variable] = unique = f"{name}-test-{os.getpid()}"
+    env_assignment, _, _, *arguments = words(line)
+    variable, name = env_assignment.split("=")
+    project.variables[variable] = unique_name = f"{name}-test-{os.getpid()}"
     project.run(*arguments, "-d", "zoo1")
     volumes = subprocess.check_output(documented_command("docker_volumes"), text=True)
-    assert f"{unique}_zoo1" in volumes.split()
+    assert f"{unique_name}_zoo1" in volumes.split()

@@ -66,7 +66,7 @@ class DockerEnsemble:
         """Return a server's mode: leader, follower, or "" if it is not serving."""
         if self.docker(sid).status != "running":
             return ""
-        answer = exec_output(self.docker(sid), ["python3", "-c", _SRVR])
+        answer = exec_output(self.docker(sid), ["python3", "-c", _SRVR_SCRIPT])
         return answer.partition("Mode: ")[2].split("\n")[0]
 
     def leader(self) -> int:
@@ -88,7 +88,7 @@ class DockerEnsemble:
         return [self.mode(sid) for sid in (1, 2, 3)]
 
 
-_SRVR = (
+_SRVR_SCRIPT = (
     "import socket; s = socket.create_connection(('127.0.0.1', 2181), 2);"
     "s.sendall(b'srvr'); print(b''.join(iter(lambda: s.recv(999), b'')).decode())"
 )
@@ -138,7 +138,7 @@ def test_container_runs_as_non_root_is_healthy_and_stops_cleanly(
     ensemble.leader()
     handle = ensemble.docker(1)
     assert exec_output(handle, ["id", "-u"]).strip() == "1000"
-    health = lambda: ensemble.docker(1).attrs["State"]["Health"]["Status"]  # noqa: E731
-    wait_for(lambda: health() == "healthy", "a healthy container", health)
+    health_status = lambda: ensemble.docker(1).attrs["State"]["Health"]["Status"]  # noqa: E731
+    wait_for(lambda: health_status() == "healthy", "a healthy container", health_status)
     handle.stop()  # the engine's own patience, 10 s
     assert ensemble.docker(1).attrs["State"]["ExitCode"] == 0, "SIGTERM ends it cleanly"

@@ -18,7 +18,7 @@ from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.docker, pytest.mark.stories, pytest.mark.timeout(900)]
 
-EXAMPLE = Path(__file__).with_name("official.yml")
+EXAMPLE_COMPOSE_FILE = Path(__file__).with_name("official.yml")
 
 
 def docker(*words: str) -> str:
@@ -60,7 +60,7 @@ def containers(image: str) -> Iterator[Containers]:
 def test_the_official_compose_example_runs_with_our_image(
     image: str, tmp_path: Path
 ) -> None:
-    file: Any = yaml.safe_load(EXAMPLE.read_text())
+    file: Any = yaml.safe_load(EXAMPLE_COMPOSE_FILE.read_text())
     ports = [free_ports().client for _ in file["services"]]
     for port, service in zip(ports, file["services"].values(), strict=True):
         service["image"] = image
@@ -134,13 +134,13 @@ def test_image_runs_read_only_and_has_no_build_tools(
 
 
 def test_container_without_a_quorum_is_not_healthy(containers: Containers) -> None:
-    two_servers = "server.1=me:2888:3888;2181 server.2=gone.invalid:2888:3888;2181"
+    two_server_lines = "server.1=me:2888:3888;2181 server.2=gone.invalid:2888:3888;2181"
     name = containers.run(
         *(
             "--hostname",
             "me",
             "-e",
-            f"ZOO_SERVERS={two_servers}",
+            f"ZOO_SERVERS={two_server_lines}",
             "--health-interval",
             "1s",
         ),
@@ -196,8 +196,8 @@ def test_invalid_setup_exits_with_one_line_and_code_2(
 
 
 def test_image_has_a_license_label_and_adds_at_most_25_mb(image: str) -> None:
-    inspect_args = "{{json .Config.Labels}}"
-    labels = json.loads(docker("image", "inspect", "-f", inspect_args, image))
+    labels_format = "{{json .Config.Labels}}"
+    labels = json.loads(docker("image", "inspect", "-f", labels_format, image))
     assert labels["org.opencontainers.image.licenses"] == "Apache-2.0"
     sizes = [
         int(docker("image", "inspect", "-f", "{{.Size}}", name))

@@ -8,17 +8,17 @@ import pytest
 import yaml
 
 from tests.docker import engine
-from tests.docker.test_drop_in import EXAMPLE, docker
+from tests.docker.test_drop_in import EXAMPLE_COMPOSE_FILE, docker
 from tests.e2e.test_labctl_swarm import swarm  # noqa: F401  (a fixture)
 from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.docker, pytest.mark.stories, pytest.mark.timeout(900)]
 
-FILES = sorted(Path(__file__).with_name("healthy").glob("*.yml"))
+COMPOSE_FILES = sorted(Path(__file__).with_name("healthy").glob("*.yml"))
 
 
 @pytest.mark.compose
-@pytest.mark.parametrize("file", FILES, ids=lambda file: file.stem)
+@pytest.mark.parametrize("file", COMPOSE_FILES, ids=lambda file: file.stem)
 def test_a_service_starts_once_zookeeper_is_healthy(file, image, tmp_path):
     compose_path = tmp_path / "docker-compose.yml"
     compose_path.write_text(file.read_text().replace("zookeeper:3.9", image))
@@ -29,9 +29,9 @@ def test_a_service_starts_once_zookeeper_is_healthy(file, image, tmp_path):
 
     try:
         compose("up", "-d")
-        application = compose("ps", "-a", "-q", "application").strip()
-        assert docker("wait", application) == "0"
-        assert "Created /started" in docker("logs", application)
+        application_id = compose("ps", "-a", "-q", "application").strip()
+        assert docker("wait", application_id) == "0"
+        assert "Created /started" in docker("logs", application_id)
     finally:
         compose("down", "-v")
 
@@ -49,7 +49,7 @@ def test_single_server_leads_when_standalone_is_disabled(image):
 
 @pytest.mark.usefixtures("swarm")
 def test_official_stack_forms_a_quorum_in_a_swarm(image, tmp_path):
-    stack = yaml.safe_load(EXAMPLE.read_text())
+    stack = yaml.safe_load(EXAMPLE_COMPOSE_FILE.read_text())
     for service in stack["services"].values():
         service["image"] = image
         del service["ports"]  # 2181 may be taken here

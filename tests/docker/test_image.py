@@ -8,7 +8,7 @@ from typing import Any
 import pytest
 import yaml
 
-from labctl.runtimes.build_context import build_context, digest, wheel_of
+from labctl.runtimes.build_context import build_context, build_wheel, digest
 from node import VERSION
 from node.config import load_config
 from node.image.__main__ import prepare
@@ -53,17 +53,28 @@ def test_build_context_is_sufficient_for_an_offline_build():
 def test_image_declares_its_version_and_pins_dependency_hashes():
     files = build_context()
     assert f"ARG VERSION={VERSION}\n".encode() in files["Dockerfile"]
-    pinned = files["node/image/pinned.txt"].decode().splitlines()[1:]
-    assert [line.partition("==")[0] for line in pinned] == ["h11", "uvloop"]
-    assert all(" --hash=sha256:" in line for line in pinned)
+    pinned_requirements = files["node/image/pinned.txt"].decode().splitlines()[1:]
+    assert [line.partition("==")[0] for line in pinned_requirements] == [
+        "h11",
+        "uvloop",
+    ]
+    assert all(" --hash=sha256:" in line for line in pinned_requirements)
 
 
 def test_wheel_rebuilt_from_an_installed_package_can_be_installed(tmp_path: Path):
-    name, content = wheel_of("h11")
+    name, content = build_wheel("h11")
     (tmp_path / name).write_bytes(content)
-    pip = [sys.executable, "-m", "pip", "install", "-q", "--no-index", "--no-deps"]
+    pip_install = [
+        sys.executable,
+        "-m",
+        "pip",
+        "install",
+        "-q",
+        "--no-index",
+        "--no-deps",
+    ]
     target = tmp_path / "lib"
-    subprocess.run([*pip, "--target", target, tmp_path / name], check=True)
+    subprocess.run([*pip_install, "--target", target, tmp_path / name], check=True)
     code = "import h11; print(h11.__file__)"
     result = subprocess.run(
         [sys.executable, "-c", code],
@@ -79,9 +90,9 @@ def test_wheel_rebuilt_from_an_installed_package_can_be_installed(tmp_path: Path
 def test_an_image_without_h11_is_refused_with_the_cause():
     files = build_context()
     source_files = {name: text for name, text in files.items() if "wheels/" not in name}
-    built = engine.build_from(source_files, "quorumlab-test:bare")
-    assert built.returncode != 0
-    assert b"quorumlab: h11 is missing: put it into wheels/" in built.stdout
+    build_result = engine.build_image(source_files, "quorumlab-test:bare")
+    assert build_result.returncode != 0
+    assert b"quorumlab: h11 is missing: put it into wheels/" in build_result.stdout
 
 
 def test_compose_file_uses_only_keys_that_compose_1_29_supports():

@@ -9,19 +9,19 @@ import pytest
 
 from tests.e2e.ensemble import free_ports
 from tests.e2e.kazoos import connected
-from tests.e2e.reconfiguring import SETTINGS, superuser
+from tests.e2e.reconfiguring import SETTINGS, superuser_client
 from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.docker, pytest.mark.stories, pytest.mark.timeout(900)]
 
-EXTRA = " ".join(f"{key}={value}" for key, value in SETTINGS.items())
+EXTRA_SETTINGS = " ".join(f"{key}={value}" for key, value in SETTINGS.items())
 HEALTH_COMMAND = ("python3", "-m", "node.image", "health")
 
 
-def docker(*words: str) -> str:
+def docker(*args: str) -> str:
     """Run docker and return its stdout and stderr, interleaved."""
     return subprocess.run(
-        ["docker", *words],
+        ["docker", *args],
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
@@ -29,7 +29,7 @@ def docker(*words: str) -> str:
     ).stdout
 
 
-class Members:
+class MemberContainers:
     """Server containers on their own network, each with a data volume."""
 
     def __init__(self, image: str) -> None:
@@ -46,14 +46,14 @@ class Members:
         """Return where clients reach a server from outside."""
         return f"127.0.0.1:{self.ports[sid]}"
 
-    def make(self, sid: int, count: int, *options: str) -> None:
+    def create_container(self, sid: int, count: int, *options: str) -> None:
         """Create a server's container, with `count` members in its environment."""
         servers = " ".join(self.line(sid) for sid in range(1, count + 1))
         created = docker(
             *("run", "-d", "--name", self.of(sid), "--network", self.name),
             *("--network-alias", f"zoo{sid}", "-p", f"{self.address(sid)}:2181"),
             *("-v", f"{self.of(sid)}:/data", "-e", f"ZOO_MY_ID={sid}"),
-            *("-e", f"ZOO_SERVERS={servers}", "-e", f"ZOO_CFG_EXTRA={EXTRA}"),
+            *("-e", f"ZOO_SERVERS={servers}", "-e", f"ZOO_CFG_EXTRA={EXTRA_SETTINGS}"),
             *(
                 "-e",
                 "ZOO_STANDALONE_ENABLED=false",
@@ -73,17 +73,17 @@ class Members:
         """Return the output of a server's health check."""
         return docker("exec", self.of(sid), *HEALTH_COMMAND).strip()
 
-    def wait_logged(self, sid: int, words: str, after: str = "") -> None:
-        """Wait until a server logs `words`, after the text `after`."""
+    def wait_logged(self, sid: int, text: str, after: str = "") -> None:
+        """Wait until a server logs `text`, after the text `after`."""
 
         def log() -> str:
             return docker("logs", self.of(sid))
 
         def has_logged() -> bool:
             _, first, rest = log().rpartition(after) if after else ("", "-", log())
-            return bool(first) and words in rest
+            return bool(first) and text in rest
 
-        wait_for(has_logged, words, log)
+        wait_for(has_logged, text, log)
 
     def wait_serving(self, *sids: int) -> None:
         """Wait until these servers are serving."""
@@ -100,8 +100,8 @@ class Members:
 
 
 @pytest.fixture
-def members(image: str) -> Iterator[Members]:
-    containers = Members(image)
+def members(image: str) -> Iterator[MemberContainers]:
+    containers = MemberContainers(image)
     try:
         yield containers
     finally:
@@ -109,13 +109,13 @@ def members(image: str) -> Iterator[Members]:
 
 
 def test_recreated_container_keeps_the_reconfigured_quorum(
-    members: Members,
+    members: MemberContainers,
 ) -> None:
-    members.make(1, 1)
+    members.create_container(1, 1)
     members.wait_serving(1)
-    members.make(2, 2)
+    members.create_container(2, 2)
     members.wait_serving(2)
-    with superuser(members.address(1)) as client:
+    with superuser_client(members.address(1)) as client:
         client.reconfig(members.line(2), None, None)
         client.create("/acknowledged")
     docker("stop", members.of(1), members.of(2))
@@ -127,7 +127,9 @@ def test_recreated_container_keeps_the_reconfigured_quorum(
         members.wait_logged(1, "Notification time out: 800", after=message)
         assert members.role(1) == "alive, serves nobody: no quorum"
         docker("rm", "-f", members.of(1))
-        members.make(1, 1)  # a new container with the old volume, as of a new image
+        members.create_container(
+            1, 1
+        )  # a new container with the old volume, as of a new image
 
     docker("start", members.of(2))
     members.wait_serving(1, 2)
@@ -136,13 +138,13 @@ def test_recreated_container_keeps_the_reconfigured_quorum(
 
 
 def test_server_serves_with_zoo_cfg_mounted_as_a_single_file(
-    members: Members, tmp_path: Path
+    members: MemberContainers, tmp_path: Path
 ) -> None:
     config = tmp_path / "zoo.cfg"
     settings = {"initLimit": 20, "syncLimit": 10, "standaloneEnabled": "false"}
     lines = [f"{key}={value}" for key, value in {**SETTINGS, **settings}.items()]
     config.write_text("\n".join([*lines, "dataDir=/data", members.line(1), ""]))
-    members.make(1, 1, "-v", f"{config}:/conf/zoo.cfg")
+    members.create_container(1, 1, "-v", f"{config}:/conf/zoo.cfg")
     members.wait_logged(1, "Error writing next dynamic config file to disk")
     assert "/conf/zoo.cfg: Device or resource busy" in docker("logs", members.of(1))
     members.wait_serving(1)

@@ -14,28 +14,30 @@ import yaml
 
 from tests.docs import pages
 
-PLAN = yaml.safe_load(Path(__file__).with_suffix(".yaml").read_text("utf-8"))
+EXAMPLE_PLAN = yaml.safe_load(Path(__file__).with_suffix(".yaml").read_text("utf-8"))
 _DEVELOPER_PAGES = ["labctl/README.md", "labctl/frontend/README.md", "node/README.md"]
 PAGES = [*pages.PAGES, "CONTRIBUTING.md", *_DEVELOPER_PAGES]
 
-_BLOCK = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)
-_PROGRAMS = "|".join(map(re.escape, PLAN["programs"]))
+_CODE_BLOCK_PATTERN = re.compile(r"^ *```(\w*)\n(.*?)^ *```$", re.MULTILINE | re.DOTALL)
+_PROGRAM_ALTERNATIVES = "|".join(map(re.escape, EXAMPLE_PLAN["programs"]))
 _WINDOWS_VARIABLE = r"set \w+=|\$env:\w+ \+?= "
-_COMMAND = re.compile(rf"(\w+=\S+ )*({_PROGRAMS}) \S|\.ci/run$|{_WINDOWS_VARIABLE}")
+_COMMAND_PATTERN = re.compile(
+    rf"(\w+=\S+ )*({_PROGRAM_ALTERNATIVES}) \S|\.ci/run$|{_WINDOWS_VARIABLE}"
+)
 
 
 def blocks(page: str, language: str) -> list[str]:
     """Return the text of a page's fenced blocks in one language, such as `python`."""
-    code_blocks = _BLOCK.findall(pages.read(page))
+    code_blocks = _CODE_BLOCK_PATTERN.findall(pages.read(page))
     return [text for name, text in code_blocks if name == language]
 
 
 def block_languages(page: str) -> set[str]:
-    return {name for name, _ in _BLOCK.findall(pages.read(page))}
+    return {name for name, _ in _CODE_BLOCK_PATTERN.findall(pages.read(page))}
 
 
 def looks_like_a_command(text: str) -> bool:
-    return _COMMAND.match(text.removeprefix("$ ")) is not None
+    return _COMMAND_PATTERN.match(text.removeprefix("$ ")) is not None
 
 
 def scripts(page: str) -> list[tuple[str, ...]]:
@@ -44,18 +46,18 @@ def scripts(page: str) -> list[tuple[str, ...]]:
         tuple(re.sub(r"\s+# .*", "", line).strip() for line in block.splitlines())
         for block in blocks(page, "sh")
     ]
-    prose = _BLOCK.sub("", pages.read(page))
+    prose = _CODE_BLOCK_PATTERN.sub("", pages.read(page))
     spans = [" ".join(span.split()) for span in re.findall(r"`([^`]+)`", prose)]
     return found + [(span,) for span in spans if looks_like_a_command(span)]
 
 
 # Each script once, with the first page that shows it.
-SCRIPTS = {script: page for page in reversed(PAGES) for script in scripts(page)}
+PAGE_BY_SCRIPT = {script: page for page in reversed(PAGES) for script in scripts(page)}
 
 
 def lookup(section: str, line: str) -> Any:
     """Return the value of the first pattern in a section that matches, or None."""
-    for pattern, value in PLAN[section].items():
+    for pattern, value in EXAMPLE_PLAN[section].items():
         if matches(line, pattern):
             return value
     return None
@@ -68,7 +70,7 @@ def matches(line: str, pattern: str) -> bool:
 
 def group_of(line: str) -> str:
     """Return the test group of a command: a `groups` key, `simulated`, or ""."""
-    for group, patterns in PLAN["groups"].items():
+    for group, patterns in EXAMPLE_PLAN["groups"].items():
         if any(matches(line, pattern) for pattern in patterns):
             return group
     return "simulated" if line.startswith("labctl ") else ""
@@ -76,7 +78,7 @@ def group_of(line: str) -> str:
 
 def scripts_of(group: str) -> list[tuple[str, ...]]:
     """Return a test group's scripts; a block's last line determines its group."""
-    found = sorted(script for script in SCRIPTS if group_of(script[-1]) == group)
+    found = sorted(script for script in PAGE_BY_SCRIPT if group_of(script[-1]) == group)
     assert found, f"no page shows a command of the group {group}"
     return found
 
@@ -94,10 +96,10 @@ def documented_command(group: str) -> list[str]:
 
 def words(line: str, **values: object) -> list[str]:
     """Split a command line, and fill in its upper-case placeholders."""
-    placeholders = PLAN["placeholders"] | values
+    placeholders = EXAMPLE_PLAN["placeholders"] | values
     names = "|".join(map(re.escape, sorted(placeholders, key=len, reverse=True)))
-    placeholder = re.compile(rf"(?<![\w-])({names})(?![\w-])")
+    placeholder_pattern = re.compile(rf"(?<![\w-])({names})(?![\w-])")
     return [
-        placeholder.sub(lambda name: str(placeholders[name[0]]), word)
+        placeholder_pattern.sub(lambda name: str(placeholders[name[0]]), word)
         for word in shlex.split(line)
     ]

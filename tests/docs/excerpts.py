@@ -11,15 +11,15 @@ from difflib import SequenceMatcher
 from functools import cache
 from itertools import pairwise
 
-GAP = "…"
+GAP_MARKER = "…"
 _SIMILARITY_MIN = 0.5  # below this, two lines are not versions of each other
 _CONTINUATION_INDENT = " " * 9  # the indent of a line that continues the one above it
-_NUMBER = re.compile(r"0x[0-9a-f]+|\d+")
-_TIME = r"t\+\d+\.\d\d"
+_NUMBER_PATTERN = re.compile(r"0x[0-9a-f]+|\d+")
+_TIME_PATTERN = r"t\+\d+\.\d\d"
 # All that may differ between two runs of a transcript on real servers.
-_VARYING_TEXT = re.compile(
+_VARYING_TEXT_PATTERN = re.compile(
     rf"""
-    {_TIME}
+    {_TIME_PATTERN}
     | (?<=answered\ in\ )\d+(?=\ ms)
     | (?<=:)\d{{4,5}}\b            # a port
     | \b0x[0-9a-f]{{15,16}}\b      # a session id; a zxid is shorter
@@ -34,7 +34,7 @@ def matches(shown: list[str], printed: list[str]) -> bool:
         return True
     positions = {0}  # how many printed lines the shown ones so far can stand for
     for line in shown:
-        if line == GAP:
+        if line == GAP_MARKER:
             positions = set(range(min(positions) + 1, len(printed) + 1))
         else:
             positions = {at + 1 for at in positions if printed[at : at + 1] == [line]}
@@ -43,31 +43,35 @@ def matches(shown: list[str], printed: list[str]) -> bool:
     return len(printed) in positions
 
 
-def matches_real(shown: list[str], printed: list[str]) -> bool:
+def matches_real_run(shown: list[str], printed: list[str]) -> bool:
     """Like `matches`, but times, ports, session ids and the order may differ."""
     if not shown:
         return True
-    expected = Counter(masked(line) for line in shown if line != GAP)
+    expected = Counter(masked(line) for line in shown if line != GAP_MARKER)
     actual = Counter(masked(line) for line in printed)
-    return expected <= actual if GAP in shown else expected == actual
+    return expected <= actual if GAP_MARKER in shown else expected == actual
 
 
 def masked(line: str) -> str:
     """Mask the values in a line that vary on real servers, and their padding."""
-    return " ".join(_VARYING_TEXT.sub("#", line).split())
+    return " ".join(_VARYING_TEXT_PATTERN.sub("#", line).split())
 
 
-def with_wrong_numbers(shown: list[str], *, real: bool = False) -> Iterator[list[str]]:
+def with_wrong_numbers(
+    shown: list[str], *, real_run: bool = False
+) -> Iterator[list[str]]:
     """Yield copies of the lines, each with one of their numbers increased.
 
-    Node names, counts, epochs and zxids are all numbers.  With `real`, the numbers
+    Node names, counts, epochs and zxids are all numbers.  With `real_run`, the numbers
     that vary on real servers are left alone.
     """
     for index, line in enumerate(shown):
         varying_spans = (
-            [match.span() for match in _VARYING_TEXT.finditer(line)] if real else []
+            [match.span() for match in _VARYING_TEXT_PATTERN.finditer(line)]
+            if real_run
+            else []
         )
-        for number in _NUMBER.finditer(line):
+        for number in _NUMBER_PATTERN.finditer(line):
             if any(start <= number.start() < end for start, end in varying_spans):
                 continue
             if number[0].startswith("0x"):
@@ -82,23 +86,23 @@ def updated_excerpt(shown: list[str], printed: list[str]) -> list[str]:
     """Return the excerpt of the new output that best matches the page's old one."""
     if matches(shown, printed):
         return shown
-    if GAP not in shown:
+    if GAP_MARKER not in shown:
         return printed
     keep: set[int] = set()
     # The start and the end of the output count as lines that match each other.
     pairs = [(-1, -1), *_align_lines(shown, printed), (len(shown), len(printed))]
-    for (old, new), (next_old, next_new) in pairwise(pairs):
+    for (old, new), (next_old_index, next_new_index) in pairwise(pairs):
         keep.add(new)
-        if GAP not in shown[old + 1 : next_old]:
-            keep.update(range(new, next_new))
+        if GAP_MARKER not in shown[old + 1 : next_old_index]:
+            keep.update(range(new, next_new_index))
     lines: list[str] = []
     for index, line in enumerate(printed):
-        if line.startswith(_CONTINUATION_INDENT) and lines and lines[-1] != GAP:
+        if line.startswith(_CONTINUATION_INDENT) and lines and lines[-1] != GAP_MARKER:
             keep.add(index)
         if index in keep:
             lines.append(line)
-        elif lines[-1:] != [GAP]:
-            lines.append(GAP)
+        elif lines[-1:] != [GAP_MARKER]:
+            lines.append(GAP_MARKER)
     return lines
 
 
@@ -111,7 +115,7 @@ def _align_lines(shown: list[str], printed: list[str]) -> tuple[tuple[int, int],
             return 0, ()
         options = [best(old, new + 1), best(old + 1, new)]
         similarity = _similarity(shown[old], printed[new])
-        if shown[old] != GAP and similarity > _SIMILARITY_MIN:
+        if shown[old] != GAP_MARKER and similarity > _SIMILARITY_MIN:
             score, pairs = best(old + 1, new + 1)
             options.insert(0, (score + similarity**4, ((old, new), *pairs)))
         return max(options, key=lambda option: option[0])

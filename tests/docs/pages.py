@@ -11,17 +11,23 @@ from pathlib import Path
 from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parents[2]
-_FILES = ("README*.md", "docs/**/*.md")
+_PAGE_GLOBS = ("README*.md", "docs/**/*.md")
 PAGES = sorted(
-    {path.relative_to(ROOT).as_posix() for name in _FILES for path in ROOT.glob(name)}
+    {
+        path.relative_to(ROOT).as_posix()
+        for name in _PAGE_GLOBS
+        for path in ROOT.glob(name)
+    }
 )
 ENGLISH_PAGES = [page for page in PAGES if ".zh" not in page]
 # Apache ZooKeeper cannot be simulated.
 JAVA_PAGES = ["docs/guides/apache-zookeeper.md", "docs/guides/apache-zookeeper.zh.md"]
-PROMPT = "[y/N] "
+CONFIRM_PROMPT = "[y/N] "
 
-_BLOCK = re.compile(r"^```console\n(.*?)^```$", re.MULTILINE | re.DOTALL)
-_EXIT = re.compile(r"\(exit (\d+)\)")
+_CONSOLE_BLOCK_PATTERN = re.compile(
+    r"^```console\n(.*?)^```$", re.MULTILINE | re.DOTALL
+)
+_EXIT_CODE_PATTERN = re.compile(r"\(exit (\d+)\)")
 
 
 class Command(NamedTuple):
@@ -45,8 +51,8 @@ class Command(NamedTuple):
     @property
     def answer(self) -> str:
         """The input that the user types when the command prompts."""
-        prompt_lines = [line for line in self.shown if PROMPT in line]
-        return prompt_lines[0].partition(PROMPT)[2] if prompt_lines else ""
+        prompt_lines = [line for line in self.shown if CONFIRM_PROMPT in line]
+        return prompt_lines[0].partition(CONFIRM_PROMPT)[2] if prompt_lines else ""
 
 
 def read(page: str) -> str:
@@ -57,13 +63,13 @@ def language(page: str) -> str:
     return "zh" if ".zh" in page else "en"
 
 
-def in_chinese(page: str) -> str:
+def chinese_page_of(page: str) -> str:
     return "README.zh-CN.md" if page == "README.md" else page.replace(".md", ".zh.md")
 
 
 def commands(page: str) -> list[Command]:
     """Return all commands of a page, in order."""
-    blocks = _BLOCK.findall(read(page))
+    blocks = _CONSOLE_BLOCK_PATTERN.findall(read(page))
     return [command for block in blocks for command in parse(block)]
 
 
@@ -75,7 +81,7 @@ def parse(block: str) -> list[Command]:
     for part in parts:
         line, *shown_lines = part.splitlines()
         code = 0
-        if shown_lines and (match := _EXIT.fullmatch(shown_lines[-1])):
+        if shown_lines and (match := _EXIT_CODE_PATTERN.fullmatch(shown_lines[-1])):
             code = int(match[1])
             shown_lines.pop()
         found.append(Command(line, shown_lines, code))
@@ -86,7 +92,7 @@ def write(page: str, outputs: Sequence[list[str]]) -> None:
     """Replace the output below each command; commands and exit codes stay."""
     remaining = iter(outputs)
 
-    def renew(block: re.Match[str]) -> str:
+    def updated_block(block: re.Match[str]) -> str:
         lines = ["```console"]
         for command in parse(block[1]):
             lines += [f"$ {command.line}", *next(remaining)]
@@ -94,7 +100,9 @@ def write(page: str, outputs: Sequence[list[str]]) -> None:
                 lines.append(f"(exit {command.code})")
         return "\n".join([*lines, "```"])
 
-    (ROOT / page).write_text(_BLOCK.sub(renew, read(page)), encoding="utf-8")
+    (ROOT / page).write_text(
+        _CONSOLE_BLOCK_PATTERN.sub(updated_block, read(page)), encoding="utf-8"
+    )
 
 
 SIMULATED_PAGES = [page for page in PAGES if page not in JAVA_PAGES and commands(page)]

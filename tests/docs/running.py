@@ -8,7 +8,7 @@ from contextlib import chdir
 from pathlib import Path
 from unittest.mock import patch
 
-from labctl.execution.sandbox import Capture, Sandbox
+from labctl.execution.sandbox import CaptureStream, Sandbox
 from tests.docs.pages import ROOT, Command, commands, language
 from tests.e2e.labs import Cli, sample_config_files
 from tests.e2e.terminal import COLUMNS
@@ -18,23 +18,25 @@ SEED = 1  # the default of `labctl up`
 # These pages show what a terminal shows; the others show what a pipe receives.
 TERMINAL_PAGES = ["docs/start/quick-start.md", "docs/start/quick-start.zh.md"]
 
-_HOME = "~/.local/state/quorumlab"
-_RECORDING = re.compile(r"\b\d{8}-\d{6}(?=-)")  # named after the wall clock
-_STYLE = re.compile(r"\x1b\[[0-9;]*m")
-_SAMPLE_CONFIGS = "conf/zoo_sample*.cfg"
+_DOCUMENTED_HOME = "~/.local/state/quorumlab"
+_RECORDING_NAME_PATTERN = re.compile(
+    r"\b\d{8}-\d{6}(?=-)"
+)  # named after the wall clock
+_ANSI_STYLE_PATTERN = re.compile(r"\x1b\[[0-9;]*m")
+_SAMPLE_CONFIG_GLOB = "conf/zoo_sample*.cfg"
 
 Outputs = Iterator[tuple[Command, list[str]]]
 
 
-class _Display(Capture):
+class _FakeTtyOutput(CaptureStream):
     def isatty(self) -> bool:
         return True
 
 
-class _Keyboard(io.StringIO):
+class _FakeTtyInput(io.StringIO):
     """A fake terminal standard input that echoes what is typed."""
 
-    def __init__(self, input_text: str, display: Capture) -> None:
+    def __init__(self, input_text: str, display: CaptureStream) -> None:
         super().__init__(input_text + "\n")
         self.display = display
 
@@ -47,7 +49,7 @@ class _Keyboard(io.StringIO):
         return line
 
 
-def in_process(page: str, folder: Path) -> Outputs:
+def run_in_process(page: str, folder: Path) -> Outputs:
     """Run a documentation page's commands in this process, on simulated labs."""
     _link_inputs(folder)
     environment = {
@@ -65,17 +67,17 @@ def in_process(page: str, folder: Path) -> Outputs:
                 continue
             if "--runtime" in words:  # the sandbox would ignore it
                 assert words[words.index("--runtime") + 1] == "sim", command.line
-            output, stdin = Capture(), io.StringIO()
+            output, stdin = CaptureStream(), io.StringIO()
             if page in TERMINAL_PAGES:
-                output = _Display()
-                stdin = _Keyboard(command.answer, output)
+                output = _FakeTtyOutput()
+                stdin = _FakeTtyInput(command.answer, output)
             with patch.dict(os.environ, environment, clear=True), chdir(folder):
                 code = box.run(words, stdin=stdin, out=output).code
             yield command, _checked_output(command, code, output.getvalue(), box.home)
         _assert_no_lab(box.home)
 
 
-def with_cli(page: str, cli: Cli, folder: Path, runtime: str) -> Outputs:
+def run_with_cli(page: str, cli: Cli, folder: Path, runtime: str) -> Outputs:
     """Run each command of a page in a process of its own, on labs of this runtime."""
     _link_inputs(folder)
     environment = {
@@ -99,8 +101,8 @@ def with_cli(page: str, cli: Cli, folder: Path, runtime: str) -> Outputs:
 
 def lines_of(output: str, home: Path) -> list[str]:
     """Normalize output for the docs: the default home folder and a fixed date."""
-    output = _STYLE.sub("", output).replace(str(home), _HOME)
-    output = _RECORDING.sub("20260101-120000", output)
+    output = _ANSI_STYLE_PATTERN.sub("", output).replace(str(home), _DOCUMENTED_HOME)
+    output = _RECORDING_NAME_PATTERN.sub("20260101-120000", output)
     return [line.rstrip() for line in output.splitlines()]
 
 
@@ -111,9 +113,9 @@ def _link_inputs(folder: Path) -> None:
 
 
 def _use_free_ports(words: list[str], base_port: int, folder: Path) -> list[str]:
-    if _SAMPLE_CONFIGS in words:
+    if _SAMPLE_CONFIG_GLOB in words:
         files = sample_config_files(folder, base_port)
-        return [files if word == _SAMPLE_CONFIGS else word for word in words]
+        return [files if word == _SAMPLE_CONFIG_GLOB else word for word in words]
     return [*words, "--base-port", str(base_port)]
 
 

@@ -38,7 +38,9 @@ def test_documented_command_succeeds_in_a_simulated_lab(script):
             requirements = examples.lookup("simulated", line) or {}
             words = examples.words(line, **requirements.get("with", {}))
             result = box.run([*words, *requirements.get("add", [])])
-            output = f"{examples.SCRIPTS[script]}: {line}\n{result.out}{result.err}"
+            output = (
+                f"{examples.PAGE_BY_SCRIPT[script]}: {line}\n{result.out}{result.err}"
+            )
             assert result.code == requirements.get("exit", 0), output
             assert result.error is None, output
 

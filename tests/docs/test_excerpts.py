@@ -4,7 +4,7 @@ import pytest
 
 from tests.docs.excerpts import (
     matches,
-    matches_real,
+    matches_real_run,
     updated_excerpt,
     with_wrong_numbers,
 )
@@ -34,12 +34,15 @@ def test_excerpt_must_mark_omitted_lines_and_keep_the_line_order(
 
 def test_transcript_comparison_ignores_times_ports_sessions_and_order() -> None:
     shown_lines = ["t+0.10 n1 :2181 0x1000000041b0000", "t+0.20 n2 at zxid 0x100000002"]
-    printed = ["t+10.31 n2  at zxid 0x100000002", "t+10.40 n1 :24000 0x100008df12e0000"]
-    assert matches_real(shown_lines, printed)
-    assert not matches_real(shown_lines[:1], printed)
-    variants = list(with_wrong_numbers(shown_lines, real=True))
+    printed_lines = [
+        "t+10.31 n2  at zxid 0x100000002",
+        "t+10.40 n1 :24000 0x100008df12e0000",
+    ]
+    assert matches_real_run(shown_lines, printed_lines)
+    assert not matches_real_run(shown_lines[:1], printed_lines)
+    variants = list(with_wrong_numbers(shown_lines, real_run=True))
     assert len(variants) == 3  # n1, n2 and the zxid
-    assert not any(matches_real(lines, printed) for lines in variants)
+    assert not any(matches_real_run(lines, printed_lines) for lines in variants)
 
 
 def test_transcript_mutator_changes_each_number_in_turn() -> None:

@@ -3,28 +3,32 @@
 import re
 
 from tests.docs import examples, pages
-from tests.docs.examples import PLAN, SCRIPTS
+from tests.docs.examples import EXAMPLE_PLAN, PAGE_BY_SCRIPT
 
-LINES = {line: page for script, page in SCRIPTS.items() for line in script}
+PAGE_BY_LINE = {
+    line: page for script, page in PAGE_BY_SCRIPT.items() for line in script
+}
 # Blocks in these languages are file contents or output.
 DATA_LANGUAGES = {"text", "yaml", "properties", "jaas", "json", "dockerfile"}
 
 
 def test_every_documented_command_is_assigned_to_a_test():
-    unassigned = [
+    unassigned_lines = [
         f"{page}: {script[-1]}"
-        for script, page in SCRIPTS.items()
+        for script, page in PAGE_BY_SCRIPT.items()
         if not examples.group_of(script[-1])
     ]
-    assert not unassigned, "add these to tests/docs/examples.yaml"
+    assert not unassigned_lines, "add these to tests/docs/examples.yaml"
 
 
 def test_every_pattern_in_the_test_plan_matches_a_documented_command():
-    group_patterns = [pattern for group in PLAN["groups"].values() for pattern in group]
+    group_patterns = [
+        pattern for group in EXAMPLE_PLAN["groups"].values() for pattern in group
+    ]
     unused = [
         pattern
-        for pattern in (*PLAN["simulated"], *group_patterns)
-        if not any(examples.matches(line, pattern) for line in LINES)
+        for pattern in (*EXAMPLE_PLAN["simulated"], *group_patterns)
+        if not any(examples.matches(line, pattern) for line in PAGE_BY_LINE)
     ]
     assert not unused
 
@@ -33,7 +37,7 @@ def test_every_group_of_documented_commands_is_used_by_a_test():
     tests = [*pages.ROOT.glob("tests/*/test_*.py"), pages.ROOT / "tests/systems/wine"]
     sources = "".join(path.read_text("utf-8") for path in tests)
     call = r'\b(?:documented_command|documented_lines|scripts_of)\("(\w+)"\)'
-    assert set(re.findall(call, sources)) == {"simulated", *PLAN["groups"]}
+    assert set(re.findall(call, sources)) == {"simulated", *EXAMPLE_PLAN["groups"]}
 
 
 def test_every_python_example_is_on_a_page_that_a_test_reads():
@@ -42,8 +46,8 @@ def test_every_python_example_is_on_a_page_that_a_test_reads():
         for page in examples.PAGES
         if examples.blocks(page, "python")
     }
-    assert shown_pages == set(PLAN["python"])
-    for page, test in PLAN["python"].items():
+    assert shown_pages == set(EXAMPLE_PLAN["python"])
+    for page, test in EXAMPLE_PLAN["python"].items():
         name = page.rpartition("/")[2].removesuffix(".md")
         assert name in pages.read(test), f"{test} does not read {page}"
 
@@ -61,5 +65,5 @@ def test_no_command_appears_in_an_unchecked_kind_of_code_block():
 
 
 def test_ci_runs_every_documented_make_target_that_is_left_to_ci():
-    in_ci = re.findall(r"(?m)^left (make [\w-]+)", pages.read(".ci/run"))
-    assert set(examples.documented_lines("ci")) - set(in_ci) == {".ci/run"}
+    ci_commands = re.findall(r"(?m)^left (make [\w-]+)", pages.read(".ci/run"))
+    assert set(examples.documented_lines("ci")) - set(ci_commands) == {".ci/run"}

@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
-from tests.docs.excerpts import matches_real, with_wrong_numbers
+from tests.docs.excerpts import matches_real_run, with_wrong_numbers
 from tests.docs.pages import JAVA_PAGES
-from tests.docs.running import with_cli
+from tests.docs.running import run_with_cli
 from tests.e2e.labs import Cli
 
 
@@ -19,7 +19,9 @@ from tests.e2e.labs import Cli
 def test_java_page_transcripts_match_real_output(
     page: str, cli: Cli, tmp_path: Path
 ) -> None:
-    for command, printed in with_cli(page, cli, tmp_path, "process"):
-        assert matches_real(command.shown, printed), "\n".join([command.line, *printed])
-        for lines in with_wrong_numbers(command.shown, real=True):
-            assert not matches_real(lines, printed), lines
+    for command, printed in run_with_cli(page, cli, tmp_path, "process"):
+        assert matches_real_run(command.shown, printed), "\n".join(
+            [command.line, *printed]
+        )
+        for lines in with_wrong_numbers(command.shown, real_run=True):
+            assert not matches_real_run(lines, printed), lines

@@ -7,7 +7,7 @@ import pytest
 from labctl.cluster.runs import RECORDINGS_KEPT
 from labctl.i18n.text import CATALOG
 from tests.docs import pages
-from tests.docs.excerpts import GAP, masked
+from tests.docs.excerpts import GAP_MARKER, masked
 from tests.docs.running import TERMINAL_PAGES
 
 # The prose of each page relies on these lines.  Regenerating a transcript must not
@@ -60,8 +60,8 @@ REQUIRED_LINES = {
         "was acknowledged and is now gone",
     ],
 }
-_NUMBER = re.compile(r"0x[0-9a-f]+|\d+")
-_LAB_OUTPUT = re.compile(r"t\+\d|\b0x[0-9a-f]|\be\d+\b")
+_NUMBER_PATTERN = re.compile(r"0x[0-9a-f]+|\d+")
+_LAB_OUTPUT_PATTERN = re.compile(r"t\+\d|\b0x[0-9a-f]|\be\d+\b")
 
 
 def shown(page: str) -> list[str]:
@@ -77,8 +77,8 @@ def test_transcripts_contain_the_output_that_the_docs_text_refers_to(page: str) 
 @pytest.mark.parametrize("page", pages.SIMULATED_PAGES)
 def test_simulator_output_in_the_docs_is_labelled_as_simulated(page: str) -> None:
     commands = [command.words for command in pages.commands(page)]
-    plain_up = any(words[:1] == ["up"] and "sim" not in words for words in commands)
-    if plain_up and any(_LAB_OUTPUT.search(line) for line in shown(page)):
+    has_plain_up = any(words[:1] == ["up"] and "sim" not in words for words in commands)
+    if has_plain_up and any(_LAB_OUTPUT_PATTERN.search(line) for line in shown(page)):
         assert "`LABCTL_RUNTIME=sim`" in pages.read(page)
 
 
@@ -86,7 +86,7 @@ def test_simulator_output_in_the_docs_is_labelled_as_simulated(page: str) -> Non
 def test_english_and_chinese_pages_run_the_same_commands(page: str) -> None:
     english, chinese = (
         [(line.line, line.code, bool(line.shown)) for line in pages.commands(name)]
-        for name in (page, pages.in_chinese(page))
+        for name in (page, pages.chinese_page_of(page))
     )
     assert english == chinese
 
@@ -96,17 +96,17 @@ def test_english_and_chinese_pages_show_the_same_output_lines(page: str) -> None
     """The Chinese excerpts must include the same lines as the English ones."""
     english, chinese = (
         [
-            line if line == GAP else re.findall(r"t\+[\d.]+", line)
+            line if line == GAP_MARKER else re.findall(r"t\+[\d.]+", line)
             for line in shown(name)
         ]
-        for name in (page, pages.in_chinese(page))
+        for name in (page, pages.chinese_page_of(page))
     )
     assert english == chinese
 
 
 def test_english_and_chinese_java_pages_show_the_same_numbers() -> None:
     english, chinese = (
-        [sorted(_NUMBER.findall(masked(line))) for line in shown(page)]
+        [sorted(_NUMBER_PATTERN.findall(masked(line))) for line in shown(page)]
         for page in pages.JAVA_PAGES
     )
     assert english == chinese

@@ -19,7 +19,7 @@ from urllib.request import HTTPCookieProcessor, build_opener
 import pytest
 
 from labctl.runtimes.build_context import build_context, pack
-from tests.browser.site import reading
+from tests.browser.site import open_reader
 from tests.docker import engine
 from tests.docs import examples
 from tests.docs.examples import documented_command, documented_lines, scripts_of, words
@@ -82,12 +82,12 @@ def test_copied_volume_restores_the_old_tree(cli, tmp_path):
 
 def test_downloaded_snapshot_restores_the_old_tree(cli, tmp_path):
     cli.up()
-    download, upload = documented_lines("snapshot")
+    download_command, upload_command = documented_lines("snapshot")
     ports = {"8081": cli.base_port + 300, "8082": cli.base_port + 301}
     cli.ok("do", "--node", "1", "create /a old")
-    run(words(download, **ports), tmp_path)
+    run(words(download_command, **ports), tmp_path)
     cli.ok("do", "set /a new")
-    run(words(upload, **ports), tmp_path)
+    run(words(upload_command, **ports), tmp_path)
     restored = lambda: "/a = old" in cli.run("do", "get /a").stdout  # noqa: E731
     wait_for(restored, "the restored tree")
 
@@ -113,17 +113,25 @@ def test_image_builds_and_its_tools_work(cli, tmp_path):
     with tarfile.open(fileobj=io.BytesIO(pack(build_context()))) as tar:
         tar.extractall(tmp_path / "project", filter="data")
     name = f"quorumlab-test-{cli.environment['LABCTL_LAB']}"
-    (build,) = documented_lines("image_build")
-    offline = ["--network", "none", "--build-arg", f"BASE_IMAGE={engine.base_image()}"]
-    run([*words(build, **{"quorumlab:local": name}), *offline], tmp_path / "project")
+    (build_command,) = documented_lines("image_build")
+    offline_args = [
+        "--network",
+        "none",
+        "--build-arg",
+        f"BASE_IMAGE={engine.base_image()}",
+    ]
+    run(
+        [*words(build_command, **{"quorumlab:local": name}), *offline_args],
+        tmp_path / "project",
+    )
     try:
         run(["docker", "run", "-d", "--name", name, name], ROOT)
-        health = ["docker", "exec", name, "zkServer.sh", "status"]
-        serving = lambda: not subprocess.run(health, check=False).returncode  # noqa: E731
+        health_command = ["docker", "exec", name, "zkServer.sh", "status"]
+        serving = lambda: not subprocess.run(health_command, check=False).returncode  # noqa: E731
         wait_for(serving, "the server in the container")
         for line in documented_lines("image_tools"):
-            tool = words(line, HOST="localhost", PORT=2181)
-            run(["docker", "exec", name, *tool], ROOT)
+            tool_args = words(line, HOST="localhost", PORT=2181)
+            run(["docker", "exec", name, *tool_args], ROOT)
     finally:
         run(["docker", "rm", "-fv", name], ROOT)
         run(["docker", "rmi", name], ROOT)
@@ -179,7 +187,7 @@ def test_recipe_runs_on_real_servers_with_kazoo(suffix, cli, tmp_path):
 
 
 @contextmanager
-def in_background(command, cli, folder):
+def run_in_background(command, cli, folder):
     """Run a command that does not exit; yield a function that reads its output."""
     log = cli.home.parent / "output.txt"
     with log.open("w") as output:
@@ -208,14 +216,14 @@ def in_background(command, cli, folder):
 @pytest.mark.parametrize("line", documented_lines("following"))
 def test_documented_follow_mode_command_prints_new_events(line, cli, tmp_path):
     cli.up()
-    with in_background(words(line), cli, tmp_path) as output:
+    with run_in_background(words(line), cli, tmp_path) as output:
         wait_for(output, "the first lines")
         before = len(output())
         cli.ok("kill", "1")
         wait_for(lambda: len(output()) > before, "lines about the kill")
 
 
-def served_page(line, cli, folder):
+def fetch_served_page(line, cli, folder):
     """Start a documented server on a loopback port of this test; return its page."""
     port = cli.base_port + 390
     command = words(line, **{"0.0.0.0": "127.0.0.1"})
@@ -224,7 +232,7 @@ def served_page(line, cli, folder):
     else:
         command += ["--port", str(port)]
     address = f"http://127.0.0.1:{port}"
-    with in_background(command, cli, folder) as output:
+    with run_in_background(command, cli, folder) as output:
         wait_for(lambda: address in output(), "the link", output, within_s=600)
         link = next(word for word in output().split() if word.startswith(address))
         with build_opener(HTTPCookieProcessor()).open(link, timeout=60) as response:
@@ -234,13 +242,13 @@ def served_page(line, cli, folder):
 @pytest.mark.parametrize("line", documented_lines("web"))
 def test_web_command_serves_a_page(line, cli, tmp_path):
     cli.up()
-    assert "<html" in served_page(line, cli, tmp_path)
+    assert "<html" in fetch_served_page(line, cli, tmp_path)
 
 
 @pytest.mark.site
 @pytest.mark.parametrize("line", documented_lines("site_served"))
 def test_site_is_served_by_the_documented_command(line, cli):
-    assert "<html" in served_page(line, cli, ROOT)
+    assert "<html" in fetch_served_page(line, cli, ROOT)
 
 
 @pytest.mark.site
@@ -260,9 +268,9 @@ def test_site_is_usable_from_a_plain_web_server(cli, tmp_path):
     site, port = tmp_path / "site", cli.base_port + 390
     cli.ok("site", str(site))
     command = [*documented_command("site_folder"), "--bind", "127.0.0.1", str(port)]
-    with in_background(command, cli, site) as output:
+    with run_in_background(command, cli, site) as output:
         wait_for(lambda: "Serving HTTP" in output(), "the web server")
-        with reading("chromium", tmp_path) as reader:
+        with open_reader("chromium", tmp_path) as reader:
             reader.visit(f"http://127.0.0.1:{port}/#seed=1&do=up")
             reader.type("status")
             assert "leader n2" in reader.output

@@ -5,7 +5,7 @@ import pytest
 from tests.docs import pages
 from tests.docs.references import environment, events, exercise_format, json_output
 from tests.docs.references.markdown import fill
-from tests.goldens import approve
+from tests.goldens import assert_matches_golden
 
 GENERATORS = {
     "environment": [environment],
@@ -21,4 +21,4 @@ def test_generated_reference_page_is_up_to_date(name, suffix):
     parts = {}
     for generator in GENERATORS[name]:
         parts |= generator.parts(pages.language(page))
-    approve(pages.ROOT / page, fill(pages.read(page), parts))
+    assert_matches_golden(pages.ROOT / page, fill(pages.read(page), parts))

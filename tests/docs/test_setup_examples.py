@@ -88,12 +88,12 @@ def test_uv_puts_its_tools_on_the_path(user, tmp_path):
 def test_pip_installs_into_a_new_environment(line, tmp_path):
     """The new environment sees our dependencies, so that pip need not fetch them."""
     venv.create(tmp_path)
-    packages = next(tmp_path.glob("lib/*/site-packages"))
-    (packages / "ours.pth").write_text(sysconfig.get_path("purelib"))
+    site_packages = next(tmp_path.glob("lib/*/site-packages"))
+    (site_packages / "ours.pth").write_text(sysconfig.get_path("purelib"))
     output = run([tmp_path / "bin/python", "-m", *words(line)], ROOT)
     if "." in line:
         assert (tmp_path / "bin/labctl").exists()
-        (entry_points,) = packages.glob("quorumlab-*/entry_points.txt")
+        (entry_points,) = site_packages.glob("quorumlab-*/entry_points.txt")
         assert "[pytest11]" in entry_points.read_text()
     else:
         assert f"already satisfied: {line.split()[-1]}" in output

@@ -12,7 +12,7 @@ from shutil import which
 import pytest
 
 from tests.docker import engine
-from tests.docker.own_engine import DisposableEngine, switch
+from tests.docker.own_engine import DisposableEngine, host_bridge
 from tests.docs.examples import documented_command, documented_lines, words
 from tests.docs.pages import ROOT
 from tests.docs.shell import installed, run, with_venv_on_path
@@ -94,7 +94,7 @@ def test_doctor_predicts_the_failure_of_a_docker_run_in_a_unit(image, cli):
 def test_saved_image_is_loaded_on_another_host(image, tmp_path):
     load, save = map(words, documented_lines("image_transfer"))
     with ExitStack() as cleanup:
-        cleanup.enter_context(switch())
+        cleanup.enter_context(host_bridge())
         host = DisposableEngine(tmp_path)
         cleanup.callback(host.end)
         host.start()

@@ -12,10 +12,10 @@ import pytest
 
 from tests.docs import pages
 from tests.docs.excerpts import matches, updated_excerpt, with_wrong_numbers
-from tests.docs.running import in_process
-from tests.goldens import approve, rewriting
+from tests.docs.running import run_in_process
+from tests.goldens import assert_matches_golden, is_rewriting
 
-_DIAGRAM = re.compile(r"\]\((pictures/.+?\.svg)\)")
+_DIAGRAM_LINK_PATTERN = re.compile(r"\]\((pictures/.+?\.svg)\)")
 
 
 @pytest.mark.stories
@@ -23,27 +23,33 @@ _DIAGRAM = re.compile(r"\]\((pictures/.+?\.svg)\)")
 def test_docs_transcripts_match_the_exact_command_output(
     page: str, tmp_path: Path
 ) -> None:
-    outputs = list(in_process(page, tmp_path))
-    if rewriting():
+    outputs = list(run_in_process(page, tmp_path))
+    if is_rewriting():
         pages.write(
-            page, [updated_excerpt(old.shown, printed) for old, printed in outputs]
+            page,
+            [
+                updated_excerpt(old.shown, printed_lines)
+                for old, printed_lines in outputs
+            ],
         )
 
-    for command, (_, printed) in zip(pages.commands(page), outputs, strict=True):
-        assert matches(command.shown, printed), difference(command, printed)
+    for command, (_, printed_lines) in zip(pages.commands(page), outputs, strict=True):
+        assert matches(command.shown, printed_lines), difference(command, printed_lines)
         # The comparison must be able to fail: change each number of the page in turn.
         for lines in with_wrong_numbers(command.shown):
-            assert not matches(lines, printed), (
+            assert not matches(lines, printed_lines), (
                 f"$ {command.line}: {set(lines) - set(command.shown)} passes too,"
                 " because the page leaves out a similar line; show that line"
             )
 
-    for name in _DIAGRAM.findall(pages.read(page)):
+    for name in _DIAGRAM_LINK_PATTERN.findall(pages.read(page)):
         picture = tmp_path / Path(name).name.replace(".zh.", ".")
-        approve((pages.ROOT / page).parent / name, picture.read_text(encoding="utf-8"))
+        assert_matches_golden(
+            (pages.ROOT / page).parent / name, picture.read_text(encoding="utf-8")
+        )
 
 
-def difference(command: pages.Command, printed: list[str]) -> str:
-    actual = updated_excerpt(command.shown, printed)
+def difference(command: pages.Command, printed_lines: list[str]) -> str:
+    actual = updated_excerpt(command.shown, printed_lines)
     lines = unified_diff(command.shown, actual, "page", "labctl", lineterm="")
     return "\n".join([f"$ {command.line}", *lines, "regenerate with --rewrite"])

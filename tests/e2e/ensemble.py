@@ -37,14 +37,14 @@ def ours(config: Path) -> list[str]:
 
 # For a session that must not end by itself, however slow the machine is: its end
 # would be a transaction of the next epoch, and another synchronization follow.
-ENDLESS_MS = 3_600_000
+LONG_TIMEOUT_MS = 3_600_000
 
 # Small ticks, generous limits: quick to notice, patient on a busy machine.
 FAST_SETTINGS: Mapping[str, object] = {
     "tickTime": 200,
     "initLimit": 50,
     "syncLimit": 20,
-    "maxSessionTimeout": ENDLESS_MS,
+    "maxSessionTimeout": LONG_TIMEOUT_MS,
     "maxClientCnxns": 0,
     "4lw.commands.whitelist": "*",
     "admin.enableServer": "false",
@@ -141,7 +141,7 @@ class Server:
         table.pause(self._process().pid)
         tasks = Path(f"/proc/{self._process().pid}/task")
         stopped = f"server {self.sid} is frozen"
-        wait_for(lambda: all(map(_stopped, tasks.glob("*/stat"))), stopped)
+        wait_for(lambda: all(map(_is_stopped, tasks.glob("*/stat"))), stopped)
 
     def resume(self) -> None:
         """Resume a paused process."""
@@ -183,10 +183,10 @@ class Server:
         assert self.process is not None, f"server {self.sid} was never started"
         return self.process
 
-    def _end(self, how: Callable[[int], None]) -> int:
+    def _end(self, send_signal: Callable[[int], None]) -> int:
         process = self._process()
         if self.running:
-            how(process.pid)
+            send_signal(process.pid)
         try:
             return process.wait(60)
         except subprocess.TimeoutExpired:
@@ -310,7 +310,7 @@ class Ensemble:
 
 def free_ports() -> Ports:
     """Return unused ports that no other test will choose."""
-    return Ports(*itertools.islice(_PORTS, len(Ports._fields)))
+    return Ports(*itertools.islice(_FREE_PORTS, len(Ports._fields)))
 
 
 def _reserved_ports() -> Iterator[int]:
@@ -348,7 +348,7 @@ def _bind(port: int) -> socket.socket | None:
     return bound
 
 
-_PORTS = _reserved_ports()
+_FREE_PORTS = _reserved_ports()
 
 
 def _server_line(server: Server) -> str:
@@ -357,7 +357,7 @@ def _server_line(server: Server) -> str:
     return f"server.{server.sid}={LOOPBACK}:{ports}{role}"
 
 
-def _stopped(stat: Path) -> bool:
+def _is_stopped(stat: Path) -> bool:
     """Return whether /proc shows a thread as stopped or gone."""
     try:
         return stat.read_text().rpartition(")")[2].split()[0] == "T"

@@ -12,18 +12,20 @@ from tests.e2e.ensemble import Ensemble
 
 # kazoo gives a connection up that answers no ping for a third of this: a disk or a
 # processor that stalls for seconds must not fail a test.
-SESSION_S = 60.0
+SESSION_TIMEOUT_S = 60.0
 
 
 @contextmanager
-def connected(hosts: str, timeout_s: float = SESSION_S) -> Iterator[KazooClient]:
+def connected(
+    hosts: str, timeout_s: float = SESSION_TIMEOUT_S
+) -> Iterator[KazooClient]:
     """Yield a connected client, and close its session on exit."""
-    patient = {"max_tries": -1, "delay": 0.05, "backoff": 1, "max_delay": 0.05}
+    retry_forever = {"max_tries": -1, "delay": 0.05, "backoff": 1, "max_delay": 0.05}
     client = KazooClient(
         hosts=hosts,
         timeout=timeout_s,
-        connection_retry=patient,
-        command_retry=patient,
+        connection_retry=retry_forever,
+        command_retry=retry_forever,
     )
     client.start(timeout=60)
     try:
@@ -33,7 +35,7 @@ def connected(hosts: str, timeout_s: float = SESSION_S) -> Iterator[KazooClient]
         client.close()
 
 
-class Writer:
+class BackgroundWriter:
     """Creates `/log/n` for n = 0, 1, 2… and records the acknowledged writes."""
 
     def __init__(self, hosts: str):
@@ -44,7 +46,7 @@ class Writer:
         # A write waits for a server forever: that must not keep pytest from exiting.
         self._thread = Thread(target=self._run, daemon=True)
 
-    def __enter__(self) -> "Writer":
+    def __enter__(self) -> "BackgroundWriter":
         """Start writing in a background thread."""
         self._thread.start()
         return self
@@ -61,9 +63,9 @@ class Writer:
 
     def wait_for_more(self, ensemble: Ensemble, count: int) -> None:
         """Wait until this many more writes were acknowledged."""
-        goal = len(self.acknowledged) + count
+        target_count = len(self.acknowledged) + count
         ensemble.wait_for(
-            lambda: len(self.acknowledged) >= goal or self.failures,
+            lambda: len(self.acknowledged) >= target_count or self.failures,
             f"{count} more writes",
         )
 
@@ -93,6 +95,6 @@ class Writer:
 
 
 def written_numbers(client: KazooClient) -> set[int]:
-    """Return the sequence numbers of the `Writer`'s znodes that exist."""
+    """Return the sequence numbers of the `BackgroundWriter`'s znodes that exist."""
     client.sync("/log")
     return {int(name) for name in client.get_children("/log")}

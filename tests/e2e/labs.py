@@ -18,7 +18,7 @@ from labctl.system.processes import table
 from tests.forked import ROOT, labctl
 
 __all__ = ["ROOT", "Cli", "labs", "sample_config_files"]
-_FIRST_PORT, _LAST_PORT, _PORT_BLOCK = (
+_FIRST_PORT, _LAST_PORT, _PORT_BLOCK_SIZE = (
     24_000,
     32_000,
     400,
@@ -59,13 +59,13 @@ class Cli:
         """Give the lab a unique name."""
         self.environment["LABCTL_LAB"] = f"t{self.base_port}-{secrets.token_hex(4)}"
 
-    def run(self, *words: str, **kwargs: str) -> subprocess.CompletedProcess[str]:
-        return labctl(words, {**self.environment, **kwargs})
+    def run(self, *args: str, **kwargs: str) -> subprocess.CompletedProcess[str]:
+        return labctl(args, {**self.environment, **kwargs})
 
-    def kill_after_fault(self, *words: str) -> None:
+    def kill_after_fault(self, *args: str) -> None:
         """Run a fault command, and kill labctl as soon as the fault is set."""
         process = subprocess.run(
-            [sys.executable, "-c", _KILL_AFTER_FAULT_CODE, *words],
+            [sys.executable, "-c", _KILL_AFTER_FAULT_CODE, *args],
             env=self.environment,
             cwd=ROOT,
             capture_output=True,
@@ -75,22 +75,22 @@ class Cli:
         )
         assert process.returncode == -signal.SIGKILL, process.stdout + process.stderr
 
-    def ok(self, *words: str) -> str:
-        process = self.run(*words)
-        assert process.returncode == 0, f"{words}: {process.stdout}{process.stderr}"
+    def ok(self, *args: str) -> str:
+        process = self.run(*args)
+        assert process.returncode == 0, f"{args}: {process.stdout}{process.stderr}"
         return process.stdout
 
-    def up(self, *words: str) -> str:
+    def up(self, *args: str) -> str:
         if self.files:
-            return self.ok("up", "--config", self.files, *words)
+            return self.ok("up", "--config", self.files, *args)
         options = ("--runtime", self.runtime, "--base-port", str(self.base_port))
-        return self.ok("up", *options, *words)
+        return self.ok("up", *options, *args)
 
     def status(self) -> dict[str, Any]:
         document: dict[str, Any] = json.loads(self.ok("status", "-o", "json"))
         return document
 
-    def ensure_healthy(self, *words: str) -> str:
+    def ensure_healthy(self, *args: str) -> str:
         """Ensure a healthy three-node lab in which n2 leads epoch 1.
 
         A shared lab in that state is reused, with its data. Return the output of `up`,
@@ -101,11 +101,11 @@ class Cli:
             if _is_healthy(json.loads(now.stdout)):
                 return ""
             self.run("down", "--yes")
-        return self.up(*words)
+        return self.up(*args)
 
-    def popen(self, *words: str) -> subprocess.Popen[str]:
+    def popen(self, *args: str) -> subprocess.Popen[str]:
         return subprocess.Popen(
-            [sys.executable, "-m", "labctl", *words],
+            [sys.executable, "-m", "labctl", *args],
             env=self.environment,
             cwd=ROOT,
             stdin=subprocess.DEVNULL,
@@ -125,7 +125,7 @@ class Cli:
 
 def labs(home: Path) -> Iterator[Cli]:
     """Yield a `Cli` with an exclusively reserved port range."""
-    for base_port in range(_FIRST_PORT, _LAST_PORT, _PORT_BLOCK):
+    for base_port in range(_FIRST_PORT, _LAST_PORT, _PORT_BLOCK_SIZE):
         with closing(socket.socket()) as claim:
             try:
                 claim.bind(("127.0.0.1", base_port + _RESERVED_OFFSET))
@@ -146,10 +146,10 @@ def labs(home: Path) -> Iterator[Cli]:
 
 def _is_healthy(status: dict[str, Any]) -> bool:
     serving = all(node["serving"] for node in status["nodes"])
-    leadership = (status["leader"], status["epoch"])
+    leader_and_epoch = (status["leader"], status["epoch"])
     return (
         serving
-        and leadership == (2, 1)
+        and leader_and_epoch == (2, 1)
         and not (status["faults"] or status["stepping"])
     )
 
@@ -174,7 +174,7 @@ def sample_config_files(folder: Path, base_port: int, *, tick_ms: int = 2000) ->
         for old, new in port_offsets.items():
             text = text.replace(str(old), str(new))
         if tick_ms != 2000:
-            ticks = f"tickTime={tick_ms}\nmaxSessionTimeout=60000"
-            text = text.replace("tickTime=2000", ticks)
+            tick_settings = f"tickTime={tick_ms}\nmaxSessionTimeout=60000"
+            text = text.replace("tickTime=2000", tick_settings)
         (folder / source.name).write_text(text)
     return str(folder / "zoo_sample*.cfg")

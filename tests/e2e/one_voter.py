@@ -5,16 +5,16 @@ from pathlib import Path
 
 from tests.e2e.ensemble import Ensemble, Launcher, Server
 from tests.e2e.kazoos import connected
-from tests.e2e.reconfiguring import SETTINGS, server_line, superuser
+from tests.e2e.reconfiguring import SETTINGS, server_line, superuser_client
 
-NOT_STANDALONE = {"standaloneEnabled": "false"}
+NO_STANDALONE_SETTINGS = {"standaloneEnabled": "false"}
 
 
-def observers_are_served(folder: Path, kinds: Sequence[Launcher]) -> None:
+def check_observers_are_served(folder: Path, launchers: Sequence[Launcher]) -> None:
     """Check that a single voter serves its observers in any start order."""
-    observer_sids = range(2, len(kinds) + 1)
+    observer_sids = range(2, len(launchers) + 1)
     with Ensemble(
-        folder, kinds, observers=observer_sids, settings=NOT_STANDALONE
+        folder, launchers, observers=observer_sids, settings=NO_STANDALONE_SETTINGS
     ) as servers:
         for server in reversed(servers.servers):
             server.start()
@@ -22,13 +22,15 @@ def observers_are_served(folder: Path, kinds: Sequence[Launcher]) -> None:
         _assert_write_replicates(servers, "/seen")
 
 
-def grow_from_one(folder: Path, kinds: Sequence[Launcher]) -> None:
+def grow_from_one(folder: Path, launchers: Sequence[Launcher]) -> None:
     """Grow an ensemble from one server by adding the others one at a time."""
-    with Ensemble(folder, kinds, settings={**SETTINGS, **NOT_STANDALONE}) as servers:
+    with Ensemble(
+        folder, launchers, settings={**SETTINGS, **NO_STANDALONE_SETTINGS}
+    ) as servers:
         first, *others = servers.servers
         _remove_other_members(first, others)
         servers.start(first.sid)
-        with superuser(first.address) as client:
+        with superuser_client(first.address) as client:
             client.create("/before")
             for server in others:
                 server.start()
@@ -41,13 +43,15 @@ def grow_from_one(folder: Path, kinds: Sequence[Launcher]) -> None:
             assert client.exists("/before")
 
 
-def shrink_to_one(folder: Path, kinds: Sequence[Launcher]) -> None:
+def shrink_to_one(folder: Path, launchers: Sequence[Launcher]) -> None:
     """Turn all but one server into observers, then restart the only voter."""
-    with Ensemble(folder, kinds, settings={**SETTINGS, **NOT_STANDALONE}) as servers:
+    with Ensemble(
+        folder, launchers, settings={**SETTINGS, **NO_STANDALONE_SETTINGS}
+    ) as servers:
         servers.start()
         voter = servers.leader()
         others = [server for server in servers.servers if server is not voter]
-        with superuser(voter.address) as client:
+        with superuser_client(voter.address) as client:
             joining_lines = [server_line(server, "observer") for server in others]
             client.reconfig(",".join(joining_lines), None, None)
         _assert_write_replicates(servers, "/shrunk")

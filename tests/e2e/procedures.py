@@ -4,13 +4,13 @@ from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 
 from tests.e2e.ensemble import Ensemble, Server
-from tests.e2e.kazoos import Writer, connected, written_numbers
+from tests.e2e.kazoos import BackgroundWriter, connected, written_numbers
 
 
 class Operator:
     """Changes an ensemble, and checks after each step that writes continue."""
 
-    def __init__(self, servers: Ensemble, writer: Writer) -> None:
+    def __init__(self, servers: Ensemble, writer: BackgroundWriter) -> None:
         self.servers = servers
         self.writer = writer
 
@@ -58,7 +58,7 @@ class Operator:
 def under_load(servers: Ensemble, *sids: int) -> Iterator[Operator]:
     """Start servers and a writer; on exit, assert that no server lacks a write."""
     servers.start(*sids)
-    with Writer(servers.hosts) as writer:
+    with BackgroundWriter(servers.hosts) as writer:
         operator = Operator(servers, writer)
         operator.check_health()
         yield operator
@@ -76,7 +76,7 @@ def configure(server: Server, settings: Mapping[str, object]) -> None:
     server.config.write_text("\n".join(lines) + "\n")
 
 
-def list_members(server: Server, *lines: str) -> None:
+def write_member_lines(server: Server, *lines: str) -> None:
     """Replace the `server.N` lines of a server's zoo.cfg."""
     old = server.config.read_text().splitlines()
     kept_lines = [line for line in old if not line.startswith("server.")]

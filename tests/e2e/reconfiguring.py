@@ -10,26 +10,28 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import ConnectionLoss
 
 from tests.e2e.ensemble import LOOPBACK, Ensemble, Launcher, Server
-from tests.e2e.kazoos import Writer, connected, written_numbers
+from tests.e2e.kazoos import BackgroundWriter, connected, written_numbers
 
-_HASH = base64.b64encode(hashlib.sha1(b"super:secret").digest()).decode()
+_SUPERUSER_DIGEST = base64.b64encode(hashlib.sha1(b"super:secret").digest()).decode()
 SETTINGS = {
     "reconfigEnabled": "true",
-    "DigestAuthenticationProvider.superDigest": f"super:{_HASH}",
+    "DigestAuthenticationProvider.superDigest": f"super:{_SUPERUSER_DIGEST}",
 }
 
 
 def server_line(server: Server, role: str = "participant") -> str:
     """Return a member's `server.N` line, including its client port."""
-    _, quorum, election, _ = server.ports
-    peers = f"{LOOPBACK}:{quorum}:{election}:{role}"
+    _, quorum, election_port, _ = server.ports
+    peers = f"{LOOPBACK}:{quorum}:{election_port}:{role}"
     return f"server.{server.sid}={peers};{server.address}"
 
 
 @contextmanager
-def three_of_five(folder: Path, kinds: Sequence[Launcher]) -> Iterator[Ensemble]:
+def three_of_five_ensemble(
+    folder: Path, launchers: Sequence[Launcher]
+) -> Iterator[Ensemble]:
     """Yield five servers; the first three start as an ensemble of their own."""
-    with Ensemble(folder, kinds, settings=SETTINGS) as servers:
+    with Ensemble(folder, launchers, settings=SETTINGS) as servers:
         for server in servers.servers[:3]:
             lines = server.config.read_text().splitlines()
             kept_lines = [
@@ -40,7 +42,7 @@ def three_of_five(folder: Path, kinds: Sequence[Launcher]) -> Iterator[Ensemble]
 
 
 @contextmanager
-def superuser(hosts: str) -> Iterator[KazooClient]:
+def superuser_client(hosts: str) -> Iterator[KazooClient]:
     """Yield a client that is authorized to reconfigure."""
     with connected(hosts) as client:
         client.add_auth("digest", "super:secret")
@@ -53,7 +55,7 @@ def grow_and_shrink(servers: Ensemble) -> None:
     Then kill the next leader, and assert that no acknowledged write is lost.
     """
     servers.start(1, 2, 3)
-    with Writer(servers.hosts) as writer:
+    with BackgroundWriter(servers.hosts) as writer:
         writer.wait_for_more(servers, 10)
         servers.start(4, 5)
         first, second, third = _change_members(servers, writer)
@@ -72,12 +74,14 @@ def grow_and_shrink(servers: Ensemble) -> None:
     assert "server." not in second.config.read_text().replace(str(second.folder), "")
 
 
-def _change_members(servers: Ensemble, writer: Writer) -> tuple[Server, Server, Server]:
+def _change_members(
+    servers: Ensemble, writer: BackgroundWriter
+) -> tuple[Server, Server, Server]:
     """Add servers 4 and 5, then remove the leader and one more server.
 
     Return the removed leader, the new leader and the other removed server.
     """
-    with superuser(servers[1].address) as client:
+    with superuser_client(servers[1].address) as client:
         joining_lines = [server_line(servers[4]), server_line(servers[5])]
         data, stat = client.reconfig(",".join(joining_lines), None, None)
         assert stat.version == -1
@@ -89,7 +93,7 @@ def _change_members(servers: Ensemble, writer: Writer) -> tuple[Server, Server, 
     writer.wait_for_more(servers, 10)
     first = servers.leader()
     others = [server for server in servers.servers if server is not first]
-    with superuser(others[0].address) as client:
+    with superuser_client(others[0].address) as client:
         with suppress(ConnectionLoss):  # Java's servers drop their clients over it
             client.reconfig(None, str(first.sid), None)
 

@@ -40,8 +40,8 @@ def solve(cli: Cli, name: str, variant: str = "") -> None:
             answer = answers.correct_answer(question, correct_answers)
             cli.ok("ex", "predict", answer, "--question", question.id)
         for index, command in enumerate(step.solution):
-            codes = expected_exit_codes(step.solution, index)
-            run_solution_line(cli, fill(command, correct_answers), codes)
+            expected_codes = expected_exit_codes(step.solution, index)
+            run_solution_line(cli, fill(command, correct_answers), expected_codes)
         output = cli.run("ex", "check")
         assert output.returncode == 0, output.stdout
         assert "✗" not in output.stdout, output.stdout
@@ -63,7 +63,7 @@ def simulated(name: str, variant: str) -> Variables:
     return mark(exercise, records, seed).variables
 
 
-def run_solution_line(cli: Cli, command: str, codes) -> None:
+def run_solution_line(cli: Cli, command: str, expected_codes) -> None:
     """Run one command line of a solution."""
     program, *words = shlex.split(command)
     if program != "labctl":
@@ -72,6 +72,6 @@ def run_solution_line(cli: Cli, command: str, codes) -> None:
         cli.up(*words[1:])
     else:
         process = cli.run(*words)
-        assert process.returncode in codes, (
+        assert process.returncode in expected_codes, (
             f"{command}: {process.stdout}{process.stderr}"
         )

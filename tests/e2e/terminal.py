@@ -44,8 +44,8 @@ class Terminal:
         start = self.folder / "bashrc"
         start.write_text(f"PS1='{PROMPT}'; PROMPT_COMMAND='echo $? >>{self.done}'\n")
         size = ("-x", str(COLUMNS), "-y", str(ROWS))
-        shell = f"bash --noprofile --rcfile {start}"
-        self._tmux("-f", os.devnull, "new-session", "-d", *size, shell)
+        shell_command = f"bash --noprofile --rcfile {start}"
+        self._tmux("-f", os.devnull, "new-session", "-d", *size, shell_command)
         self._tmux("set-option", "-g", "history-limit", str(_HISTORY_LINES))
         self.wait_exited(1)
         return self
@@ -54,7 +54,7 @@ class Terminal:
         self,
         kind: type[BaseException] | None,
         error: BaseException | None,
-        trace: TracebackType | None,
+        traceback: TracebackType | None,
     ) -> None:
         self._tmux("kill-server")
 
@@ -63,9 +63,9 @@ class Terminal:
         self.keys(command)
         self._tmux("send-keys", "Enter")
 
-    def keys(self, typed: str) -> None:
+    def keys(self, text: str) -> None:
         """Type text without pressing Enter."""
-        self._tmux("send-keys", "-l", "--", typed)
+        self._tmux("send-keys", "-l", "--", text)
 
     def press(self, *keys: str) -> None:
         """Press keys by their tmux names: C-c, Enter, q."""
@@ -98,14 +98,14 @@ class Terminal:
         joined_lines = self._tmux("capture-pane", "-p", "-J", "-S", "-").splitlines()
         return [line for line in joined_lines if cell_len(line.rstrip()) > COLUMNS]
 
-    def wait_exited(self, commands: int) -> None:
+    def wait_exited(self, command_count: int) -> None:
         """Wait until this many commands have finished."""
-        finished_count = f"the end of command {commands}"
-        wait_for(lambda: len(self.codes()) >= commands, finished_count, self.shown)
+        finished_count = f"the end of command {command_count}"
+        wait_for(lambda: len(self.codes()) >= command_count, finished_count, self.shown)
 
-    def _tmux(self, *words: str) -> str:
+    def _tmux(self, *args: str) -> str:
         process = subprocess.run(
-            ["tmux", "-S", str(self.socket), *words],
+            ["tmux", "-S", str(self.socket), *args],
             env=self.environment,
             capture_output=True,
             text=True,

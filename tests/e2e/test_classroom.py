@@ -41,18 +41,20 @@ def test_student_completes_an_exercise_and_it_is_graded(cli: Cli) -> None:
 
     cli.ok("start", "1")  # a variation: the killed node restarts first
     cli.ok("kill", "leader")
-    checked = cli.ok("ex", "check")
-    assert "you predicted 1" in checked
-    assert "it was 3" in checked
-    assert "with equal data the higher id wins" in checked  # the misconception's answer
-    number = re.findall(r"  e(\d+) +n3 ▲ leads epoch 2", checked)[0]
+    check_output = cli.ok("ex", "check")
+    assert "you predicted 1" in check_output
+    assert "it was 3" in check_output
+    assert (
+        "with equal data the higher id wins" in check_output
+    )  # the misconception's answer
+    number = re.findall(r"  e(\d+) +n3 ▲ leads epoch 2", check_output)[0]
     assert "leads epoch 2" in cli.ok("why", "--event", number)
 
-    second_step(cli)
+    do_second_step(cli)
     submit_and_grade(cli)
 
 
-def second_step(cli: Cli) -> None:
+def do_second_step(cli: Cli) -> None:
     """Continue in a new terminal, and run the commands from `ex solve`."""
     assert "step 2 of 2" in cli.ok("ex", "next")
     assert "step 2 of 2" in cli.ok("ex", "start", "kill-leader")  # a new terminal
@@ -97,16 +99,18 @@ def test_play_command_removes_its_lab_afterwards(cli: Cli, lang: str) -> None:
 @pytest.mark.stories
 @pytest.mark.parametrize("end", [signal.SIGHUP, signal.SIGTERM])
 def test_interrupted_play_removes_its_lab(cli: Cli, end: signal.Signals) -> None:
-    game = cli.popen("play", "--answer", "n3", "--base-port", str(cli.base_port))
-    assert game.stdout is not None
-    assert any("It will be killed now" in line for line in game.stdout)
-    game.send_signal(end)
-    game.communicate()
-    assert game.returncode == INTERRUPTED
+    play_process = cli.popen(
+        "play", "--answer", "n3", "--base-port", str(cli.base_port)
+    )
+    assert play_process.stdout is not None
+    assert any("It will be killed now" in line for line in play_process.stdout)
+    play_process.send_signal(end)
+    play_process.communicate()
+    assert play_process.returncode == INTERRUPTED
     assert not list(cli.home.glob("labs/*"))
 
 
-_TERMINAL_WRAPPER = """
+_TERMINAL_WRAPPER_CODE = """
 import fcntl, os, sys, termios
 os.setsid()
 fcntl.ioctl(0, termios.TIOCSCTTY, 0)
@@ -118,9 +122,9 @@ os.execv(sys.executable, [sys.executable, *sys.argv[1:]])
 def test_play_removes_its_lab_when_the_terminal_closes(cli: Cli) -> None:
     """Closing the terminal, as with `xterm -e labctl play`, sends several signals."""
     console, terminal = os.openpty()
-    game = subprocess.Popen(
+    play_process = subprocess.Popen(
         [
-            *(sys.executable, "-c", _TERMINAL_WRAPPER),
+            *(sys.executable, "-c", _TERMINAL_WRAPPER_CODE),
             *("-m", "labctl", "play", "--base-port", str(cli.base_port)),
         ],
         stdin=terminal,
@@ -134,7 +138,7 @@ def test_play_removes_its_lab_when_the_terminal_closes(cli: Cli) -> None:
     while b"then Enter" not in output:
         output += os.read(console, 4096)
     os.close(console)
-    game.wait()
+    play_process.wait()
     assert not list(cli.home.glob("labs/*"))
 
 

@@ -16,12 +16,12 @@ from tests.docs.examples import documented_lines, words
 
 pytestmark = pytest.mark.e2e
 
-GUIDES = Path(__file__).resolve().parents[2] / "docs" / "guides"
+GUIDES_DIR = Path(__file__).resolve().parents[2] / "docs" / "guides"
 FILE = re.compile(r"^```python\n(# (\S+\.py)\n.*?)^```$", re.MULTILINE | re.DOTALL)
 
 
 def examples(page="client-faults.md"):
-    text = (GUIDES / page).read_text("utf-8")
+    text = (GUIDES_DIR / page).read_text("utf-8")
     return {name: source for source, name in FILE.findall(text)}
 
 
@@ -57,8 +57,13 @@ def test_buggy_examples_fail_with_a_timeline_and_fixed_ones_pass(tmp_path):
 @pytest.mark.stories
 def test_dropping_each_reply_in_turn_exposes_an_unsafe_retry(tmp_path):
     source = examples()["test_counter.py"]
-    without_fault = source.replace('zookeeper_lab.lose_reply(path="/hits/*"), ', "")
-    files = {"conftest.py": examples()["conftest.py"], "test_hits.py": without_fault}
+    source_without_fault = source.replace(
+        'zookeeper_lab.lose_reply(path="/hits/*"), ', ""
+    )
+    files = {
+        "conftest.py": examples()["conftest.py"],
+        "test_hits.py": source_without_fault,
+    }
     each_reply_args, one_reply_args = (
         words(line)[1:] for line in documented_lines("lose_replies")
     )
@@ -68,7 +73,7 @@ def test_dropping_each_reply_in_turn_exposes_an_unsafe_retry(tmp_path):
     assert "1 failed, 1 passed" in run_pytest(tmp_path, files, *one_reply_args)
 
 
-OWN_FIXTURE = """
+CUSTOM_FIXTURE_SOURCE = """
 import pytest
 from kazoo.client import KazooClient
 from labctl.testing.lab import ZooKeeperLab
@@ -91,7 +96,9 @@ def test_create(ensemble):
 
 @pytest.mark.stories
 def test_lose_replies_option_works_with_a_user_defined_fixture(tmp_path):
-    output = run_pytest(tmp_path, {"test_own.py": OWN_FIXTURE}, "--zk-lose-replies")
+    output = run_pytest(
+        tmp_path, {"test_own.py": CUSTOM_FIXTURE_SOURCE}, "--zk-lose-replies"
+    )
     assert "the reply to write 1 of 1 is lost" in output
 
 

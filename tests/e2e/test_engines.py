@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from labctl.config.config_files import IMAGE
-from tests.docker.own_engine import DisposableEngine, switch
+from tests.docker.own_engine import DisposableEngine, host_bridge
 from tests.e2e.kazoos import connected
 from tests.e2e.labs import Cli, labs
 from tests.waiting import wait_for
@@ -23,7 +23,7 @@ pytestmark = [
 
 @pytest.fixture(scope="module")
 def engine(tmp_path_factory: pytest.TempPathFactory) -> Iterator[DisposableEngine]:
-    with switch():
+    with host_bridge():
         test_engine = DisposableEngine(tmp_path_factory.mktemp("engine"))
         try:
             test_engine.start()
@@ -75,10 +75,10 @@ def test_lab_handles_a_remote_engine_that_restarts_fills_up_and_disappears(
         assert client.get("/kept")[0] == b"through a restart"
     remote_cli.ok("down", "--yes")
 
-    full = engine.fill()
+    filler_file = engine.fill()
     remote_cli.environment["DOCKER_HOST"] = engine.url
     result = remote_cli.run("up", "--runtime", "docker", "--brief")
-    full.unlink()
+    filler_file.unlink()
     assert (result.returncode, len(result.stderr.splitlines())) == (3, 2)
     assert "disk is full" in result.stderr
     assert "rolled back" in result.stdout

@@ -32,10 +32,10 @@ def test_broken_ensemble_exercise_is_recoverable_after_mistakes(student, turn, c
     if turn == "leftover":
         student.type("labctl up")
     console = student.type("labctl ex start broken-ensemble")
-    up_command, kill = commands(console)
+    up_command, kill_command = commands(console)
     if turn == "as-is":
         assert "myid" in student.type(up_command)
-        assert "edit the line it names" in student.type(kill, "labctl ex check")
+        assert "edit the line it names" in student.type(kill_command, "labctl ex check")
     folder = Path(re.search(r"^ (/.*same-id)$", console, re.MULTILINE)[1])
     (folder / "data3" / "myid").write_text("3\n")
     if turn != "as-is":

@@ -10,7 +10,7 @@ import pytest
 from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
 
-from tests.e2e.kazoos import SESSION_S
+from tests.e2e.kazoos import SESSION_TIMEOUT_S
 from tests.e2e.labs import Cli, labs, sample_config_files
 from tests.waiting import wait_for
 
@@ -29,7 +29,7 @@ def shared(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cli]:
 
 def client_of(cli: Cli, sid: int) -> KazooClient:
     client = KazooClient(
-        hosts=f"127.0.0.1:{cli.base_port + sid - 1}", timeout=SESSION_S
+        hosts=f"127.0.0.1:{cli.base_port + sid - 1}", timeout=SESSION_TIMEOUT_S
     )
     client.start(timeout=60)
     return client
@@ -46,7 +46,7 @@ def list_faults(cli: Cli) -> list[dict[str, Any]]:
     return faults
 
 
-def until_healed(cli: Cli) -> None:
+def wait_until_healed(cli: Cli) -> None:
     wait_for(lambda: not fault_ids(cli), "no fault is active", lambda: list_faults(cli))
 
 
@@ -77,8 +77,8 @@ class Writer(threading.Thread):
 
     def wait_for_more(self) -> None:
         """Wait for twenty more writes."""
-        goal = len(self.acknowledged) + 20
-        wait_for(lambda: len(self.acknowledged) >= goal, "twenty more writes")
+        target_count = len(self.acknowledged) + 20
+        wait_for(lambda: len(self.acknowledged) >= target_count, "twenty more writes")
 
 
 @pytest.mark.stories
@@ -109,8 +109,8 @@ def test_one_way_cut_is_detected_by_the_receiving_side(lab_cli: Cli) -> None:
     assert "noticed  n2 after" in story
     assert "n2 leads epoch 1 with n1" in story
     assert "outside: n3" in story
-    matrix = json.loads(lab_cli.ok("net", "-o", "json"))["links"]
-    states = {(item["from"], item["to"]): item["state"] for item in matrix}
+    links = json.loads(lab_cli.ok("net", "-o", "json"))["links"]
+    states = {(item["from"], item["to"]): item["state"] for item in links}
     assert states[3, 2] == "cut"
     assert states[2, 3] == "open"
     assert "quorum: yes (3/3 voters)" in lab_cli.ok("heal", *fault_ids(lab_cli))
@@ -118,7 +118,7 @@ def test_one_way_cut_is_detected_by_the_receiving_side(lab_cli: Cli) -> None:
 
 def test_timed_pause_expires_even_if_labctl_is_killed(lab_cli: Cli) -> None:
     lab_cli.kill_after_fault("pause", "3", "--for", "2s")
-    until_healed(lab_cli)
+    wait_until_healed(lab_cli)
     wait_for(
         lambda: lab_cli.status()["nodes"][2]["serving"], "n3 serves", lab_cli.status
     )
@@ -152,7 +152,7 @@ def test_dropping_a_commit_needs_the_out_of_model_flag_and_is_temporary(
     client.close()
     events = (lab_cli.home / "labs" / "default" / "n2" / "events.jsonl").read_text
     wait_for(lambda: '"event":"MessageLost"' in events(), "a message is lost")
-    until_healed(lab_cli)
+    wait_until_healed(lab_cli)
 
 
 def test_partition_set_by_a_killed_labctl_can_be_healed(lab_cli: Cli) -> None:
@@ -183,8 +183,8 @@ def test_a_leader_in_the_minority_loses_no_acknowledged_write(lab_cli: Cli) -> N
     for sid in (1, 2, 3):
         reader = client_of(lab_cli, sid)
         reader.sync("/load")
-        existing = {f"/load/{name}" for name in reader.get_children("/load")}
-        assert set(writer.acknowledged) <= existing
+        existing_paths = {f"/load/{name}" for name in reader.get_children("/load")}
+        assert set(writer.acknowledged) <= existing_paths
         reader.stop()
         reader.close()
     assert fault_ids(lab_cli) == []

@@ -59,7 +59,7 @@ def cli(cli: Cli, tmp_path: Path) -> Cli:
     return cli
 
 
-def acknowledged(cli: Cli) -> int:
+def acknowledged_count(cli: Cli) -> int:
     """Return the number of acknowledged writes in the load's history."""
     (history,) = cli.home.glob("labs/default/histories/*.jsonl")
     return sum(
@@ -83,14 +83,14 @@ def is_in_effect(cli: Cli, case: Case) -> bool:
 
 def is_healthy(cli: Cli) -> bool:
     status = cli.status()
-    serving = all(node["serving"] for node in status["nodes"])
-    return serving and not status["faults"]
+    all_serving = all(node["serving"] for node in status["nodes"])
+    return all_serving and not status["faults"]
 
 
 def wait_for_writes(cli: Cli) -> None:
     """Wait until more of the load's writes are acknowledged."""
-    before = acknowledged(cli)
-    wait_for(lambda: acknowledged(cli) >= before + MIN_WRITES, "the load goes on")
+    before = acknowledged_count(cli)
+    wait_for(lambda: acknowledged_count(cli) >= before + MIN_WRITES, "the load goes on")
 
 
 def test_tolerated_faults_violate_no_guarantee_under_load(cli: Cli) -> None:
@@ -106,8 +106,8 @@ def test_tolerated_faults_violate_no_guarantee_under_load(cli: Cli) -> None:
         assert is_healthy(cli), f"{case.verb} is not over"
     wait_for_writes(cli)
     for plan in (("--seed", "7"), ("--seed", "3", "--faults", "crash,disk,clock")):
-        chaos = cli.ok("chaos", *plan, "--every", "2s", "--for", "6s")
-        assert "chaos ends: all faults healed" in chaos
+        chaos_output = cli.ok("chaos", *plan, "--every", "2s", "--for", "6s")
+        assert "chaos ends: all faults healed" in chaos_output
         assert is_healthy(cli)
         wait_for_writes(cli)
     pid = load_output.split("process ")[1].split(";")[0]

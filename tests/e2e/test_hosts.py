@@ -7,7 +7,7 @@ from pathlib import Path
 import pytest
 
 from labctl.config.config_files import IMAGE
-from tests.docker.own_engine import DisposableEngine, switch
+from tests.docker.own_engine import DisposableEngine, host_bridge
 from tests.e2e.kazoos import connected
 from tests.e2e.labs import Cli
 from tests.waiting import wait_for
@@ -24,7 +24,7 @@ pytestmark = [
 def hosts(tmp_path: Path) -> Iterator[list[DisposableEngine]]:
     """Four Docker engines: a swarm manager that runs no tasks, and three workers."""
     with ExitStack() as cleanup:
-        cleanup.enter_context(switch())
+        cleanup.enter_context(host_bridge())
         engines = []
         for number in range(1, 5):
             folder = tmp_path / f"host{number}"

@@ -34,9 +34,9 @@ def test_it(zookeeper_lab):
 @pytest.fixture(scope="module")
 def wheel(tmp_path_factory) -> Path:
     folder = tmp_path_factory.mktemp("wheel")
-    build = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d"]
+    build_command = [sys.executable, "-m", "hatchling", "build", "-t", "wheel", "-d"]
     environment = {**os.environ, "QUORUMLAB_REPOSITORY": REPOSITORY}
-    subprocess.run([*build, str(folder)], cwd=ROOT, env=environment, check=True)
+    subprocess.run([*build_command, str(folder)], cwd=ROOT, env=environment, check=True)
     return next(folder.glob("*.whl"))
 
 
@@ -113,11 +113,11 @@ def test_installed_lab_works_beside_another_module_named_node(
 
 def exercise_lab(installed: InstalledProject, cli: Cli) -> None:
     """Start a lab with background load, and send commands from its live page."""
-    own_env = {key: cli.environment[key] for key in ("LABCTL_HOME", "LABCTL_LANG")}
+    lab_env = {key: cli.environment[key] for key in ("LABCTL_HOME", "LABCTL_LANG")}
     ports = ("--runtime", "process", "--base-port", str(cli.base_port))
 
     def labctl(*words: str) -> str:
-        return installed.run("-m", "labctl", *words, **own_env)
+        return installed.run("-m", "labctl", *words, **lab_env)
 
     labctl("up", *ports)
     labctl("load", "--background", "--rate", "20", "--for", "60s")
@@ -126,7 +126,7 @@ def exercise_lab(installed: InstalledProject, cli: Cli) -> None:
     with subprocess.Popen(
         [installed.python, "-m", "labctl", "watch", "--web", "--port", port],
         cwd=installed.project,
-        env={**os.environ, **own_env, "PYTHONPATH": ""},
+        env={**os.environ, **lab_env, "PYTHONPATH": ""},
         stdout=subprocess.PIPE,
         text=True,
     ) as page:

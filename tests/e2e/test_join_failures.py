@@ -5,7 +5,7 @@ import pytest
 from labctl.events.recording import parse
 from labctl.narration.timeline import Timeline
 from labctl.reports.why import document, reasons
-from tests.certificates import Authority
+from tests.certificates import CertificateAuthority
 from tests.e2e.ensemble import Ensemble, ours
 from tests.e2e.procedures import configure
 
@@ -47,15 +47,15 @@ def test_join_failure_explains_a_newer_accepted_epoch(tmp_path):
 
 @pytest.mark.parametrize("sid", [1, 3])
 def test_join_failure_explains_an_expired_certificate(tmp_path, sid):
-    authority = Authority()
+    authority = CertificateAuthority()
     settings = {
         "sslQuorum": "true",
         "ssl.quorum.keyStore.location": authority.sign("zk").pem(tmp_path / "key"),
         "ssl.quorum.trustStore.location": authority.trust_store(tmp_path / "ca"),
     }
     with Ensemble(tmp_path, [ours] * 3, settings=settings) as servers:
-        expired = authority.sign("zk", days=-1).pem(tmp_path / "expired")
-        configure(servers[sid], {"ssl.quorum.keyStore.location": expired})
+        expired_pem = authority.sign("zk", days=-1).pem(tmp_path / "expired")
+        configure(servers[sid], {"ssl.quorum.keyStore.location": expired_pem})
         reason = "says that our certificate has expired"
         assert_cannot_join(servers, sid, reason, reason)
         peer = servers[2]
@@ -64,7 +64,7 @@ def test_join_failure_explains_an_expired_certificate(tmp_path, sid):
 
 
 def test_join_failure_explains_a_wrong_sasl_password(tmp_path):
-    def jaas(password):
+    def jaas_config(password):
         path = tmp_path / f"{password}.conf"
         path.write_text(
             f'QuorumServer {{ {LOGIN_MODULE} required user_zk="right"; }};\n'
@@ -74,16 +74,16 @@ def test_join_failure_explains_a_wrong_sasl_password(tmp_path):
         return {"java.security.auth.login.config": path}
 
     keys = ("enableSasl", "learnerRequireSasl", "serverRequireSasl")
-    settings = {f"quorum.auth.{key}": "true" for key in keys} | jaas("right")
+    settings = {f"quorum.auth.{key}": "true" for key in keys} | jaas_config("right")
     with Ensemble(tmp_path, [ours] * 3, settings=settings) as servers:
-        configure(servers[1], jaas("wrong"))
+        configure(servers[1], jaas_config("wrong"))
         assert_cannot_join(
             servers, 1, "rejected our user name or password", "rejected our SASL user"
         )
 
 
 def test_join_failure_explains_a_tls_mismatch(tmp_path):
-    authority = Authority()
+    authority = CertificateAuthority()
     settings = {
         "sslQuorum": "true",
         "ssl.quorum.keyStore.location": authority.sign("zk").pem(tmp_path / "key"),

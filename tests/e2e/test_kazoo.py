@@ -20,8 +20,8 @@ from kazoo.exceptions import (
 from kazoo.protocol.states import EventType
 
 from node.clients.session import password_of
-from tests.e2e.ensemble import ENDLESS_MS, LOOPBACK, Ensemble, Server, ours
-from tests.e2e.kazoos import Writer, connected, written_numbers
+from tests.e2e.ensemble import LONG_TIMEOUT_MS, LOOPBACK, Ensemble, Server, ours
+from tests.e2e.kazoos import BackgroundWriter, connected, written_numbers
 from tests.unit.clients.standalone import connect_request
 from tests.vectors.client import CREATE, Client, create
 
@@ -70,7 +70,7 @@ def test_a_session_and_its_ephemeral_survive_the_leaders_death(ensemble: Ensembl
 
 
 def test_no_acknowledged_write_is_lost_when_one_or_all_servers_die(ensemble: Ensemble):
-    with Writer(ensemble.hosts) as writer:
+    with BackgroundWriter(ensemble.hosts) as writer:
         writer.wait_for_more(ensemble, 50)
         old = ensemble.leader()
         old.kill()
@@ -94,8 +94,8 @@ def test_client_of_a_killed_follower_only_has_to_reconnect(ensemble: Ensemble):
     with connected(f"{follower.address},{other.address}") as client:
         session = client.client_id
         client.create("/f", b"", ephemeral=True)
-        client_server = follower if "0x" in follower.ask("cons") else other
-        client_server.kill()
+        connected_server = follower if "0x" in follower.ask("cons") else other
+        connected_server.kill()
         assert client.retry(client.exists, "/f") is not None
         assert client.client_id == session
         assert ensemble.leader() is leader, "no election for a dead follower"
@@ -217,19 +217,23 @@ def test_multi_transaction_is_atomic(client: KazooClient):
 
 
 def test_a_lock_has_one_holder_at_a_time(ensemble: Ensemble):
-    holders, maximum = [0], [0]
+    holder_count, maximum = [0], [0]
 
-    def work(host: str) -> None:
+    def increment_under_lock(host: str) -> None:
         with connected(host) as worker:
             for _ in range(5):
                 with worker.Lock("/lock", host):
-                    holders[0] += 1
-                    maximum[0] = max(maximum[0], holders[0])
+                    holder_count[0] += 1
+                    maximum[0] = max(maximum[0], holder_count[0])
                     worker.exists("/lock")
-                    holders[0] -= 1
+                    holder_count[0] -= 1
 
     with ThreadPoolExecutor(3) as pool:
-        list(pool.map(work, [server.address for server in ensemble.servers]))
+        list(
+            pool.map(
+                increment_under_lock, [server.address for server in ensemble.servers]
+            )
+        )
     assert maximum == [1]
 
 
@@ -279,7 +283,7 @@ def test_session_timeout_is_clamped_to_the_server_limits(ensemble: Ensemble):
     for requested_ms, granted_ms in (
         (1500, 1500),
         (10, 400),
-        (ENDLESS_MS + 1, ENDLESS_MS),
+        (LONG_TIMEOUT_MS + 1, LONG_TIMEOUT_MS),
     ):
         session = Client(ensemble[2], timeout_ms=requested_ms)
         session.link.close()  # no closeSession: a short session may have expired

@@ -88,13 +88,15 @@ def test_watches_and_sessions_are_listed_on_the_connected_node(lab_cli: Cli) -> 
     watcher.stdin.write("create -e /me 1\nwatch /me\n")
     watcher.stdin.flush()
 
-    def held() -> dict[str, dict[str, list[str]]]:
+    def watches_by_node() -> dict[str, dict[str, list[str]]]:
         document = json.loads(lab_cli.ok("watches", "-o", "json"))
         nodes: dict[str, dict[str, list[str]]] = document["nodes"]
         return nodes
 
-    wait_for(lambda: "/me" in held()["3"], "n3 holds a watch", held)
-    nodes = held()
+    wait_for(
+        lambda: "/me" in watches_by_node()["3"], "n3 holds a watch", watches_by_node
+    )
+    nodes = watches_by_node()
     assert (nodes["1"], nodes["2"]) == ({}, {})
     (session,) = json.loads(lab_cli.ok("sessions", "-o", "json"))["sessions"]
     assert (session["node"], session["ephemerals"]) == (3, ["/me"])
@@ -177,7 +179,7 @@ def test_async_write_keeps_a_background_session_until_down(shared: Cli) -> None:
     expected = "/later = 1"
     wait_for(lambda: expected in shared.ok("call", "get /later"), "it is written")
     shared.ok("do", "--async", "create /never 1", "--later")
-    helpers = [client.pid for client in clients_of(shared)]
-    assert len(helpers) == 2
+    client_pids = [client.pid for client in clients_of(shared)]
+    assert len(client_pids) == 2
     shared.ok("down", "--yes")
-    assert not any(map(is_alive, helpers))
+    assert not any(map(is_alive, client_pids))

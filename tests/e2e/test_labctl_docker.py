@@ -27,7 +27,7 @@ def lab_resources(cli: Cli) -> dict[str, set[Any]]:
         client.close()
 
 
-def no_root_and_loopback_only(cli: Cli) -> None:
+def assert_non_root_and_loopback_only(cli: Cli) -> None:
     """Assert that no node runs as root, and that ports bind only to loopback."""
     import docker  # only where an engine is
 
@@ -47,13 +47,13 @@ def no_root_and_loopback_only(cli: Cli) -> None:
 
 def test_docker_lab_lifecycle_leaves_no_resources(cli: Cli) -> None:
     ports = ("--runtime", "docker", "--base-port", str(cli.base_port))
-    story = cli.ok("up", "--nodes", "3", *ports)
-    assert "quorum: yes (3/3 voters) · leader n2 · epoch 1" in story
+    narration = cli.ok("up", "--nodes", "3", *ports)
+    assert "quorum: yes (3/3 voters) · leader n2 · epoch 1" in narration
     lab = cli.environment["LABCTL_LAB"]
     resources = lab_resources(cli)
     assert resources["containers"] == {f"quorumlab-{lab}-{sid}" for sid in (1, 2, 3)}
     assert resources["networks"] == {f"quorumlab-{lab}"}
-    no_root_and_loopback_only(cli)
+    assert_non_root_and_loopback_only(cli)
     status = cli.status()
     assert (status["runtime"], status["leader"]) == ("docker", 2)
 
@@ -61,19 +61,19 @@ def test_docker_lab_lifecycle_leaves_no_resources(cli: Cli) -> None:
     client.start(timeout=60)
     try:
         client.create("/kept", b"in a volume")
-        story = cli.ok("kill", "leader")
-        assert "new leader: n2 → n3, epoch 1 → 2" in story
-        story = cli.ok("start", "2")
-        assert "syncs n2 by" in story
-        assert "quorum: yes (3/3 voters) · leader n3" in story
+        narration = cli.ok("kill", "leader")
+        assert "new leader: n2 → n3, epoch 1 → 2" in narration
+        narration = cli.ok("start", "2")
+        assert "syncs n2 by" in narration
+        assert "quorum: yes (3/3 voters) · leader n3" in narration
         assert client.retry(client.get, "/kept")[0] == b"in a volume"
     finally:
         client.stop()
         client.close()
 
     assert "New election" in cli.ok("logs", "1", "--lines", "100")
-    story = cli.ok("down", "--yes")
-    assert f"network quorumlab-{lab}" in story
+    narration = cli.ok("down", "--yes")
+    assert f"network quorumlab-{lab}" in narration
     assert lab_resources(cli) == {
         "containers": set(),
         "networks": set(),
@@ -86,9 +86,9 @@ def test_docker_lab_lifecycle_leaves_no_resources(cli: Cli) -> None:
 def test_links_between_containers_are_cut_and_healed(cli: Cli) -> None:
     ports = ("--runtime", "docker", "--base-port", str(cli.base_port))
     cli.ok("up", "--nodes", "3", *ports)
-    story = cli.ok("partition", "leader", "/", "rest")
-    assert "new leader: n2 → n3, epoch 1 → 2" in story
-    assert "n2: 1 of 3 voters, need 2: looks for a leader, serves nobody" in story
+    narration = cli.ok("partition", "leader", "/", "rest")
+    assert "new leader: n2 → n3, epoch 1 → 2" in narration
+    assert "n2: 1 of 3 voters, need 2: looks for a leader, serves nobody" in narration
     assert [fault["links"] for fault in cli.status()["faults"]] == [
         ["1>2", "2>1", "2>3", "3>2"]
     ]

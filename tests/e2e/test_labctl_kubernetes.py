@@ -31,8 +31,8 @@ def server(cli: Cli, tmp_path: Path) -> Iterator[ApiServer]:
 def test_kubernetes_lab_supports_faults_and_leaves_no_resources(
     cli: Cli, server: ApiServer
 ) -> None:
-    export, up_args = (words(line)[1:] for line in documented_lines("kubernetes"))
-    variable, image = export[0].split("=")
+    export_args, up_args = (words(line)[1:] for line in documented_lines("kubernetes"))
+    variable, image = export_args[0].split("=")
     cli.environment[variable] = image
     story = " ".join(cli.ok(*up_args, "--base-port", str(cli.base_port)).split())
     assert "school · namespace class" in story
@@ -57,7 +57,7 @@ def test_kubernetes_lab_supports_faults_and_leaves_no_resources(
     assert cli.run("cut", "1-2", "--real").returncode == 2
     cli.ok("down", "--yes")
     assert server.names() == []
-    assert server.used == {
+    assert server.used_permissions == {
         (resource, verb)
         for rule in documented_role()["rules"]
         for resource in rule["resources"]
@@ -82,8 +82,8 @@ def test_cluster_errors_are_one_line_and_rolled_back(
     refused(2, "--dynamic needs a zoo.cfg", "--dynamic")
     refused(3, "no Kubernetes cluster is configured", KUBECONFIG=str(tmp_path / "none"))
     refused(3, "nowhere/node: pull access denied", LABCTL_IMAGE="nowhere/node")
-    (services,) = (rule for rule in server.role if "services" in rule["resources"])
-    services["verbs"].remove("create")
+    (services_rule,) = (rule for rule in server.role if "services" in rule["resources"])
+    services_rule["verbs"].remove("create")
     refused(3, "cannot create services")
 
 

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.certificates import Authority
+from tests.certificates import CertificateAuthority
 from tests.e2e.labs import Cli
 from tests.waiting import wait_for
 
@@ -22,7 +22,7 @@ def append(cli: Cli, sid: int, *lines: str) -> None:
         file.writelines(f"{line}\n" for line in lines)
 
 
-def start_until_why_says(cli: Cli, words: str) -> None:
+def start_and_wait_for_diagnosis(cli: Cli, words: str) -> None:
     """Start n1, which cannot join, and interrupt the command that waits for it."""
     with cli.popen("start", "1") as start:
         try:
@@ -42,7 +42,7 @@ def test_wrong_quorum_port_is_explained_and_the_server_can_be_stopped(
     unused = port + 3
     path.write_text(text.replace(f":{port}:", f":{unused}:"))
 
-    start_until_why_says(cli, f":{unused} refused the connection")
+    start_and_wait_for_diagnosis(cli, f":{unused} refused the connection")
     assert "is not the leader" not in cli.ok("why", "1")
     assert f"n2 listens on port {port}" in cli.ok("why")
     wait_for(lambda: cli.status()["nodes"][0]["state"] == "FOLLOWING", "it dials")
@@ -64,14 +64,14 @@ def test_why_shows_the_error_of_a_failed_start(cli: Cli) -> None:
 def test_tls_is_enabled_by_rolling_restart_and_a_wrong_host_is_explained(
     cli: Cli, tmp_path: Path
 ) -> None:
-    authority = Authority()
-    stores = (
+    authority = CertificateAuthority()
+    store_settings = (
         f"ssl.quorum.keyStore.location={authority.sign('n').pem(tmp_path / 'n.pem')}",
         f"ssl.quorum.trustStore.location={authority.trust_store(tmp_path / 'ca.pem')}",
     )
     cli.up()
     for lines in (
-        (*stores, "portUnification=true"),
+        (*store_settings, "portUnification=true"),
         ("sslQuorum=true",),
         ("portUnification=false",),
     ):
@@ -85,7 +85,7 @@ def test_tls_is_enabled_by_rolling_restart_and_a_wrong_host_is_explained(
     cli.ok("stop", "1")
     wrong = authority.sign("elsewhere", hosts=False).pem(tmp_path / "elsewhere.pem")
     append(cli, 1, f"ssl.quorum.keyStore.location={wrong}")
-    start_until_why_says(cli, "its certificate does not match the host")
+    start_and_wait_for_diagnosis(cli, "its certificate does not match the host")
     assert "our certificate does not name 127.0.0.1" in log.read_text()
 
 

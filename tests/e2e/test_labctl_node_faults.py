@@ -39,7 +39,7 @@ def held_messages(cli: Cli, count: int = 0) -> list[dict[str, Any]]:
     return messages
 
 
-def in_background(action: Any) -> Future[Any]:
+def run_in_background(action: Any) -> Future[Any]:
     """Run a call in a thread, because it blocks until messages are delivered."""
     future: Future[Any] = Future()
 
@@ -68,18 +68,18 @@ def test_power_cut_loses_only_unacknowledged_writes(
     client = client_of(lab_cli, 3)
     try:
         client.create("/first")
-        slow = lab_cli.ok("disk", "follower:1", "--fsync-delay", "800ms")
-        assert re.search(r"fault f\d+ is active", slow)
+        slow_disk_output = lab_cli.ok("disk", "follower:1", "--fsync-delay", "800ms")
+        assert re.search(r"fault f\d+ is active", slow_disk_output)
         acknowledged: set[str] = set()
         stop_event = threading.Event()
 
-        def write_on() -> None:
+        def keep_writing() -> None:
             number = 0
             while not stop_event.wait(0.02):
                 acknowledged.add(client.create(f"/w{number}")[1:])
                 number += 1
 
-        writer = in_background(write_on)
+        writer = run_in_background(keep_writing)
         wait_for(lambda: acknowledged, "a write is acknowledged")
         story = lab_cli.ok("crash", "1", "--lose-unsynced")
         stop_event.set()

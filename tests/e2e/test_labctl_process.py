@@ -19,7 +19,7 @@ from tests.waiting import wait_for
 pytestmark = pytest.mark.e2e
 
 
-def is_free(lock: Path) -> bool:
+def is_unlocked(lock: Path) -> bool:
     """Return whether the lock is free."""
     with lock.open() as file:
         try:
@@ -34,21 +34,21 @@ def states(cli: Cli) -> dict[int, str]:
     return {node["id"]: node["state"] for node in cli.status()["nodes"]}
 
 
-def in_order(story: str, *sentences: str) -> None:
+def assert_in_order(narration: str, *sentences: str) -> None:
     """Assert that the narration contains these sentences, in this order."""
     index = 0
     for sentence in sentences:
-        position = story.find(sentence, index)
+        position = narration.find(sentence, index)
         assert position >= 0, (
-            f"not told after {story[:index][-80:]!r}: {sentence}\n{story}"
+            f"not told after {narration[:index][-80:]!r}: {sentence}\n{narration}"
         )
         index = position + len(sentence)
 
 
 def test_three_nodes_start_in_order_and_the_second_becomes_leader(shared: Cli) -> None:
-    story = shared.ensure_healthy("--nodes", "3")
-    in_order(
-        story,
+    narration = shared.ensure_healthy("--nodes", "3")
+    assert_in_order(
+        narration,
         "start in order 1, 2, 3",
         "n1  ? LOOKING",
         "n2  ? LOOKING",
@@ -124,7 +124,7 @@ def test_json_output_contains_no_prose(lab_cli: Cli) -> None:
 
 def test_logs_use_zookeeper_wording(lab_cli: Cli) -> None:
     text = lab_cli.ok("logs", "2", "--lines", "200")
-    in_order(text, "LOOKING", "New election. My id =  2", "LEADING")
+    assert_in_order(text, "LOOKING", "New election. My id =  2", "LEADING")
     assert all(line.startswith("n2 | ") for line in text.splitlines())
 
 
@@ -154,16 +154,16 @@ def test_timed_fault_expires(lab_cli: Cli) -> None:
     assert (
         ended in (lab_cli.home / "labs" / "default" / "n1" / "events.jsonl").read_text()
     )
-    story = lab_cli.ok("partition", "1", "--for", "1s")
-    assert re.search(r"f\d+ is over: its time is up", story)
-    assert "noticed  by nobody" in story
+    narration = lab_cli.ok("partition", "1", "--for", "1s")
+    assert re.search(r"f\d+ is over: its time is up", narration)
+    assert "noticed  by nobody" in narration
 
 
 def test_a_killed_follower_starts_no_election_and_up_starts_only_it(
     lab_cli: Cli,
 ) -> None:
     pids = {node["id"]: node["pid"] for node in lab_cli.status()["nodes"]}
-    in_order(
+    assert_in_order(
         lab_cli.ok("kill", "follower:1"),
         "lost follower n1",
         "2 of 3 remain, need 2: still a majority, it stays leader",
@@ -183,9 +183,9 @@ def test_a_killed_leader_is_replaced_and_clients_lose_nothing(lab_cli: Cli) -> N
         session = client.client_id
         client.create("/kept", b"before")
         client.create("/mine", b"", ephemeral=True)
-        story = lab_cli.ok("kill", "2")
-        in_order(
-            story,
+        narration = lab_cli.ok("kill", "2")
+        assert_in_order(
+            narration,
             "n2 is the leader",
             "n2  ✕ SIGKILL",
             "lost its leader n2",
@@ -196,9 +196,13 @@ def test_a_killed_leader_is_replaced_and_clients_lose_nothing(lab_cli: Cli) -> N
             "labctl start 2",
         )
         client.retry(client.create, "/after", b"the reign of n3")
-        story = lab_cli.ok("start", "2")
-        assert any(f"syncs n2 by {mode}" in story for mode in ("DIFF", "TRUNC", "SNAP"))
-        in_order(story, "n2  ? → ● FOLLOWING", "quorum: yes (3/3 voters) · leader n3")
+        narration = lab_cli.ok("start", "2")
+        assert any(
+            f"syncs n2 by {mode}" in narration for mode in ("DIFF", "TRUNC", "SNAP")
+        )
+        assert_in_order(
+            narration, "n2  ? → ● FOLLOWING", "quorum: yes (3/3 voters) · leader n3"
+        )
         assert client.client_id == session
         assert client.retry(client.get, "/kept")[0] == b"before"
         stat = client.retry(client.exists, "/mine")
@@ -218,13 +222,15 @@ def test_commands_during_a_partition_report_the_outcome_and_a_hint(
     assert "2 of 3 voters up, need 2, but no majority agrees on one" in killed
     assert "must start" not in killed
     assert "but no majority agrees on a leader" in lab_cli.ok("why")
-    in_order(lab_cli.ok("start", "down"), "leads epoch 2", "quorum: yes (2/3 voters)")
+    assert_in_order(
+        lab_cli.ok("start", "down"), "leads epoch 2", "quorum: yes (2/3 voters)"
+    )
 
 
 def test_failed_request_names_the_missing_znode(lab_cli: Cli) -> None:
-    no_parent = lab_cli.run("do", "create /x/y/z 1", "get /x")
-    assert "its parent /x/y does not exist" in no_parent.stdout
-    assert "there is no /x\n" in no_parent.stdout
+    no_parent_result = lab_cli.run("do", "create /x/y/z 1", "get /x")
+    assert "its parent /x/y does not exist" in no_parent_result.stdout
+    assert "there is no /x\n" in no_parent_result.stdout
     assert 'labctl do "get …"' in lab_cli.run("get", "/x").stderr
 
 
@@ -237,13 +243,15 @@ def test_no_acknowledged_write_is_lost_when_all_nodes_are_killed(shared: Cli) ->
         client.create(f"/n{number}", str(number).encode())
     client.stop()
     client.close()
-    in_order(
+    assert_in_order(
         shared.ok("kill", "all"),
         "no leader",
         "quorum: no (0/3",
         "2 of n1, n2, n3 must start",
     )
-    in_order(shared.ok("start", "all"), "recovers 0x", "quorum: yes (3/3 voters)")
+    assert_in_order(
+        shared.ok("start", "all"), "recovers 0x", "quorum: yes (3/3 voters)"
+    )
     client = KazooClient(hosts=hosts)
     client.start(timeout=60)
     try:
@@ -262,32 +270,34 @@ def test_lab_from_sample_configs_starts_and_detects_a_pause(
     cli: Cli, tmp_path: Path
 ) -> None:
     files = sample_config_files(tmp_path, cli.base_port, tick_ms=200)
-    story = cli.ok("up", "--config", files)
-    in_order(story, "every line kept", "becomes", "leader n2 · epoch 1")
+    narration = cli.ok("up", "--config", files)
+    assert_in_order(narration, "every line kept", "becomes", "leader n2 · epoch 1")
     lines = cli.ok("config", "1", "--no-comments").splitlines()
-    original = (tmp_path / "zoo_sample1.cfg").read_text().splitlines()
-    assert all(line in lines or f"# {line}" in lines for line in original)
-    assert [line for line in original if line not in lines] == [
+    original_lines = (tmp_path / "zoo_sample1.cfg").read_text().splitlines()
+    assert all(line in lines or f"# {line}" in lines for line in original_lines)
+    assert [line for line in original_lines if line not in lines] == [
         r"dataDir=D:\\zookeeper\\data1"
     ]
 
-    story = cli.ok("pause", "3")
-    in_order(
-        story, "n3  ❚ paused", "lost follower n3", "within syncLimit", "no election"
+    narration = cli.ok("pause", "3")
+    assert_in_order(
+        narration, "n3  ❚ paused", "lost follower n3", "within syncLimit", "no election"
     )
     assert states(cli)[3] == "PAUSED"
-    story = cli.ok("resume", "3")
-    in_order(story, "n3  resumed", "lost its leader n2", "n3  ? → ● FOLLOWING", "3/3")
+    narration = cli.ok("resume", "3")
+    assert_in_order(
+        narration, "n3  resumed", "lost its leader n2", "n3  ? → ● FOLLOWING", "3/3"
+    )
 
-    in_order(cli.ok("pause", "leader"), "n2  ❚ paused", "new leader: n2 → n3")
-    in_order(
+    assert_in_order(cli.ok("pause", "leader"), "n2  ❚ paused", "new leader: n2 → n3")
+    assert_in_order(
         cli.ok("resume", "2"), "resumed", "n3 stays leader in epoch 2", "3/3 voters"
     )
 
 
 def test_ls_lists_a_simultaneously_started_lab_and_down_is_idempotent(cli: Cli) -> None:
-    story = cli.up("--lab", "second", "--together")
-    in_order(story, "start together", "quorum: yes (3/3 voters)")
+    narration = cli.up("--lab", "second", "--together")
+    assert_in_order(narration, "start together", "quorum: yes (3/3 voters)")
     listing = json.loads(cli.ok("ls", "-o", "json"))
     assert [lab["lab"] for lab in listing["labs"]] == ["second"]
     nodes = listing["labs"][0]["nodes"]
@@ -313,12 +323,14 @@ def test_a_taken_port_is_found_before_anything_starts(cli: Cli) -> None:
 
 
 def test_observers_serve_clients_but_do_not_count_for_quorum(cli: Cli) -> None:
-    story = cli.up("--nodes", "3", "--observers", "1")
-    in_order(
-        story, "an observer: no vote", "n4  ◇ OBSERVING", "quorum: yes (3/3 voters)"
+    narration = cli.up("--nodes", "3", "--observers", "1")
+    assert_in_order(
+        narration, "an observer: no vote", "n4  ◇ OBSERVING", "quorum: yes (3/3 voters)"
     )
-    story = cli.ok("stop", "observers")
-    in_order(story, "lost observer n4", "the majority is untouched", "no election")
+    narration = cli.ok("stop", "observers")
+    assert_in_order(
+        narration, "lost observer n4", "the majority is untouched", "no election"
+    )
 
 
 def test_ctrl_c_during_up_rolls_back(cli: Cli) -> None:
@@ -348,10 +360,10 @@ def test_second_up_finishes_starting_a_lab_after_the_first_was_killed(cli: Cli) 
             break
     up_process.kill()
     up_process.communicate()
-    story = cli.ok("up")
-    assert "starting the nodes that are down" in story
+    narration = cli.ok("up")
+    assert "starting the nodes that are down" in narration
     # n2 leads, or n3 if it came before that was decided.
-    assert "quorum: yes (3/3 voters) · leader n" in story
+    assert "quorum: yes (3/3 voters) · leader n" in narration
 
 
 def test_closed_stdout_does_not_interrupt_up(cli: Cli) -> None:
@@ -393,14 +405,16 @@ def test_lab_can_be_changed_while_another_command_narrates(
     # With ticks this long, nobody notices a pause before the lab is down again.
     cli.files = sample_config_files(tmp_path, cli.base_port, tick_ms=30_000)
     cli.up()
-    story = cli.popen("pause", "1", "--for", "600s")
+    narration = cli.popen("pause", "1", "--for", "600s")
     wait_for(lambda: states(cli)[1] == "PAUSED", "n1 is paused")
-    wait_for(lambda: is_free(cli.home / "labs" / ".default.lock"), "the lock is free")
+    wait_for(
+        lambda: is_unlocked(cli.home / "labs" / ".default.lock"), "the lock is free"
+    )
     cli.ok("delay", "2->3", "5ms", "--for", "1s")
     cli.ok("down", "--yes")
-    _, err = story.communicate(timeout=60)
+    _, err = narration.communicate(timeout=60)
     assert "somebody has taken lab default down" in err
-    assert story.returncode == 5
+    assert narration.returncode == 5
 
 
 def test_leftovers_of_a_killed_down_do_not_block_the_lab(cli: Cli) -> None:

@@ -18,9 +18,9 @@ from tests.waiting import wait_for
 pytestmark = [pytest.mark.docker, pytest.mark.stories, pytest.mark.timeout(900)]
 
 
-def docker(*words: str) -> str:
+def docker(*args: str) -> str:
     process = subprocess.run(
-        ["docker", *words], capture_output=True, text=True, check=False
+        ["docker", *args], capture_output=True, text=True, check=False
     )
     assert process.returncode == 0, process.stderr
     return process.stdout.strip()
@@ -52,7 +52,7 @@ def swarm() -> Iterator[None]:
 def test_swarm_lab_lifecycle_leaves_no_resources(cli: Cli, tmp_path: Path) -> None:
     lab = cli.environment["LABCTL_LAB"]
     cli.runtime = "swarm"
-    up_args, restart = (words(line)[1:] for line in documented_lines("swarm"))
+    up_args, restart_args = (words(line)[1:] for line in documented_lines("swarm"))
     story = cli.ok(*up_args, "--base-port", str(cli.base_port))
     assert "n2 ▲ leads epoch 1" in " ".join(story.split())
     connection = str(cli.status()["connection"])
@@ -61,7 +61,7 @@ def test_swarm_lab_lifecycle_leaves_no_resources(cli: Cli, tmp_path: Path) -> No
         assert "new leader: n2 → n" in cli.ok("kill", "leader")
         wait_for(lambda: cli.status()["nodes"][1]["serving"], "Docker starts n2 again")
         leader = cli.status()["leader"]
-        story = cli.ok(*restart)
+        story = cli.ok(*restart_args)
         assert story.rindex("starts") > story.index(f"n{leader} is the leader")
         assert story.count("new leader") == 1
         assert client.retry(client.get, "/kept")[0] == b"through three tasks"

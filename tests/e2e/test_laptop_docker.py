@@ -16,7 +16,7 @@ from tests.released.trees import OldCli
 
 pytestmark = [pytest.mark.docker, pytest.mark.stories, pytest.mark.timeout(900)]
 NO_RESOURCES = {"containers": set(), "networks": set(), "volumes": set()}
-VARYING_TEXT = r"t\+[\d.]+ *|\be\d+ +|\d{8}-\d{6}|\d+ events in [\d.]+ s"
+VARYING_TEXT_PATTERN = r"t\+[\d.]+ *|\be\d+ +|\d{8}-\d{6}|\d+ events in [\d.]+ s"
 RENAME_HOST_CODE = "import platform; platform.node = lambda: 'renamed.local'"
 
 
@@ -24,9 +24,9 @@ def clock_shift_code(seconds):
     return f"import time; real = time.time; time.time = lambda: real() + {seconds}"
 
 
-def run_patched(cli, patch, *args):
+def run_patched(cli, patch_code, *args):
     """Run labctl after this line of Python."""
-    code = f"{patch}\nfrom labctl.__main__ import main; main()"
+    code = f"{patch_code}\nfrom labctl.__main__ import main; main()"
     return subprocess.run(
         [sys.executable, "-c", code, *args],
         env=cli.environment,
@@ -37,8 +37,8 @@ def run_patched(cli, patch, *args):
     )
 
 
-def output_of(cli, patch, *args):
-    process = run_patched(cli, patch, *args)
+def output_of(cli, patch_code, *args):
+    process = run_patched(cli, patch_code, *args)
     assert process.returncode == 0, process.stdout + process.stderr
     return process.stdout
 
@@ -50,8 +50,8 @@ def narration(cli, shift_s):
     commands = (up, ("kill", "2", "--brief"), replay, ("down", "--yes"))
     outputs = [output_of(cli, clock_shift_code(shift_s), *args) for args in commands]
     times = [float(t) for t in re.findall(r"t\+([\d.]+)", "".join(outputs))]
-    masked = [re.sub(VARYING_TEXT, "", output) for output in outputs]
-    return [sorted(output.splitlines()) for output in masked], times
+    masked_outputs = [re.sub(VARYING_TEXT_PATTERN, "", output) for output in outputs]
+    return [sorted(output.splitlines()) for output in masked_outputs], times
 
 
 def test_narration_is_unaffected_by_docker_engine_clock_skew(cli):
@@ -103,8 +103,10 @@ def test_no_volume_remains_after_a_container_was_removed_by_hand(cli):
     cli.runtime = "docker"
     cli.up()
     container = f"quorumlab-{lab_name(cli)}-1"
-    (details,) = json.loads(subprocess.check_output(["docker", "inspect", container]))
-    volumes = {mount["Name"] for mount in details["Mounts"] if "Name" in mount}
+    (container_info,) = json.loads(
+        subprocess.check_output(["docker", "inspect", container])
+    )
+    volumes = {mount["Name"] for mount in container_info["Mounts"] if "Name" in mount}
     assert volumes
     subprocess.run(["docker", "rm", "-f", container], check=True)
     cli.ok("down", "--yes")

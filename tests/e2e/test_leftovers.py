@@ -46,11 +46,11 @@ def delete_lab_folder(cli: Cli) -> None:
 
 def test_down_stops_processes_whose_lab_folder_is_gone(cli: Cli) -> None:
     cli.up()
-    running = pids(cli)
+    running_pids = pids(cli)
     assert leftovers(cli) == []
     delete_lab_folder(cli)
     remaining = leftovers(cli, LABCTL_HOME=str(cli.home / "elsewhere"))
-    assert [int(resource["name"]) for resource in remaining] == sorted(running)
+    assert [int(resource["name"]) for resource in remaining] == sorted(running_pids)
     assert {(resource["kind"], resource["whose"]) for resource in remaining} == {
         ("process", "left-over")
     }
@@ -59,50 +59,52 @@ def test_down_stops_processes_whose_lab_folder_is_gone(cli: Cli) -> None:
     assert result.returncode == 2
     assert result.stderr.count("\n") == 1
     assert "--yes" in result.stderr
-    assert alive(running) == running
+    assert alive(running_pids) == running_pids
     assert "removed 3" in cli.ok("down", "--yes")
-    assert alive(running) == []
+    assert alive(running_pids) == []
     assert "nothing to remove" in cli.ok("down", "--yes")
 
 
 @pytest.mark.stories
 def test_prune_needs_confirmation_and_spares_existing_labs(cli: Cli) -> None:
     cli.up()
-    running = pids(cli)
+    running_pids = pids(cli)
     assert "nothing is left over" in cli.ok("prune", "--yes")
     other_env = {"LABCTL_HOME": str(cli.home / "elsewhere")}
     assert {resource["whose"] for resource in leftovers(cli, **other_env)} == {"lab"}
     assert cli.run("prune", "--yes", **other_env).returncode == 0
-    assert alive(running) == running
+    assert alive(running_pids) == running_pids
     delete_lab_folder(cli)
     listing = cli.ok("prune", "--dry-run")
-    assert all(f"process {pid} of lab {lab_name(cli)}" in listing for pid in running)
+    assert all(
+        f"process {pid} of lab {lab_name(cli)}" in listing for pid in running_pids
+    )
     result = cli.run(*documented_command("prune")[1:])
     assert (result.returncode, "--yes" in result.stderr) == (2, True)
-    assert alive(running) == running
+    assert alive(running_pids) == running_pids
     assert "removed 3" in cli.ok("prune", "--yes")
-    assert alive(running) == []
+    assert alive(running_pids) == []
 
 
 @pytest.mark.stories
 def test_unrecorded_node_process_is_pruned(cli: Cli) -> None:
     cli.up()
-    running = pids(cli)
+    running_pids = pids(cli)
     (cli.home / "labs" / lab_name(cli) / "n3" / "run.json").unlink()
-    assert [int(resource["name"]) for resource in leftovers(cli)] == running[2:]
+    assert [int(resource["name"]) for resource in leftovers(cli)] == running_pids[2:]
     assert "removed 1" in cli.ok("prune", "--yes")
-    assert alive(running) == running[:2]
+    assert alive(running_pids) == running_pids[:2]
     assert [node["up"] for node in cli.status()["nodes"]] == [True, True, False]
 
 
 def test_half_removed_folders_are_cleared(cli: Cli) -> None:
     trash_dir = cli.home / "labs" / f".{lab_name(cli)}.gone"
-    half = cli.home / "labs" / lab_name(cli)
-    for folder in (trash_dir, half):
+    incomplete_lab_dir = cli.home / "labs" / lab_name(cli)
+    for folder in (trash_dir, incomplete_lab_dir):
         (folder / "n1").mkdir(parents=True)
     (trash_dir / "lab.json").write_text("{}")
     listing = cli.ok("prune", "--dry-run")
     assert str(trash_dir) in listing
-    assert str(half) in listing
+    assert str(incomplete_lab_dir) in listing
     assert "removed 2" in cli.ok("prune", "--yes")
     assert not cli.home.exists()

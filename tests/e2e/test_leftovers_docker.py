@@ -67,10 +67,12 @@ def test_prune_clears_networks_volumes_and_old_images(cli: Cli) -> None:
     from labctl.runtimes.engine import SOURCE_LABEL
     from labctl.runtimes.owner import lab_labels
 
-    labelled: Any = lab_labels(lab_name(cli), cli.home / "labs" / lab_name(cli))
+    network_labels: Any = lab_labels(lab_name(cli), cli.home / "labs" / lab_name(cli))
     with closing(docker.from_env()) as client:
-        client.networks.create(f"quorumlab-{lab_name(cli)}", labels=labelled)
-        client.volumes.create(f"quorumlab-{lab_name(cli)}-1-data", labels=labelled)
+        client.networks.create(f"quorumlab-{lab_name(cli)}", labels=network_labels)
+        client.volumes.create(
+            f"quorumlab-{lab_name(cli)}-1-data", labels=network_labels
+        )
         file = io.BytesIO(f"FROM {base_image()}\n".encode())
         tag = f"quorumlab/node:{lab_name(cli)}"
         client.images.build(

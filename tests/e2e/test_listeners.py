@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.certificates import Authority
+from tests.certificates import CertificateAuthority
 from tests.e2e.ensemble import LOOPBACK, Ensemble, Server, free_ports, ours
 from tests.e2e.procedures import configure
 
@@ -43,16 +43,16 @@ def test_client_port_zero_opens_a_free_port(tmp_path: Path) -> None:
 
 
 def test_https_port_serves_metrics_over_tls_only(tmp_path: Path) -> None:
-    authority = Authority()
+    authority = CertificateAuthority()
     keys = authority.sign("node").pem(tmp_path / "node.pem")
-    trusted = authority.trust_store(tmp_path / "ca.pem")
+    trust_store = authority.trust_store(tmp_path / "ca.pem")
     https_port = free_ports().client
     settings = {
         "metricsProvider.className": "PrometheusMetricsProvider",
         "metricsProvider.httpHost": LOOPBACK,
         "metricsProvider.httpsPort": https_port,
         "metricsProvider.ssl.keyStore.location": keys,
-        "metricsProvider.ssl.trustStore.location": trusted,
+        "metricsProvider.ssl.trustStore.location": trust_store,
     }
     with Ensemble(tmp_path, [ours], settings=settings) as standalone:
         server = standalone.start_alone()
@@ -60,7 +60,7 @@ def test_https_port_serves_metrics_over_tls_only(tmp_path: Path) -> None:
             lambda: opened_ports(server, "metrics"), "metrics are served"
         )
         assert opened_ports(server, "metrics") == [https_port]
-        context = ssl.create_default_context(cafile=trusted)
+        context = ssl.create_default_context(cafile=trust_store)
         context.verify_flags &= ~ssl.VERIFY_X509_STRICT
         with pytest.raises(OSError, match=r"(?i)certificate|closed|reset|eof|pipe"):
             scrape(https_port, context)

@@ -6,13 +6,13 @@ from pathlib import Path
 
 import pytest
 
-from tests.browser.live import LiveServer, served
+from tests.browser.live import LiveServer, live_server
 from tests.e2e.labs import Cli
 from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(300)]
-WATCHERS = 50
-LINE_MAX = 1 << 22
+VIEWER_COUNT = 50
+LINE_MAX_BYTES = 1 << 22
 Streams = tuple[asyncio.StreamReader, asyncio.StreamWriter]
 
 
@@ -30,18 +30,20 @@ def connections(web: LiveServer) -> list[str]:
 
 async def ask(web: LiveServer, path: str) -> Streams:
     port = port_of(web)
-    connection = await asyncio.open_connection("127.0.0.1", port, limit=LINE_MAX)
+    connection = await asyncio.open_connection("127.0.0.1", port, limit=LINE_MAX_BYTES)
     cookie = f"Cookie: quorumlab-{port}={web.token}"
-    head = (f"GET {path} HTTP/1.1", f"Host: 127.0.0.1:{port}", cookie, "", "")
-    connection[1].write("\r\n".join(head).encode())
+    header_lines = (f"GET {path} HTTP/1.1", f"Host: 127.0.0.1:{port}", cookie, "", "")
+    connection[1].write("\r\n".join(header_lines).encode())
     return connection
 
 
 async def newest_entry(web: LiveServer) -> tuple[str, int]:
     """Return the feed's boot id and the number of its newest entry."""
     reader, writer = await ask(web, "/window")
-    head = await reader.readuntil(b"\r\n\r\n")
-    (size,) = (line for line in head.split(b"\r\n") if line.startswith(b"Content-Len"))
+    header_lines = await reader.readuntil(b"\r\n\r\n")
+    (size,) = (
+        line for line in header_lines.split(b"\r\n") if line.startswith(b"Content-Len")
+    )
     window = json.loads(await reader.readexactly(int(size.split()[1])))
     writer.close()
     return window["boot"], window["before"] + len(window["entries"])
@@ -68,9 +70,9 @@ async def count_entries(
 def test_live_page_serves_fifty_viewers_despite_a_stalled_one(cli: Cli) -> None:
     async def scene(web: LiveServer) -> None:
         boot, start = await newest_entry(web)
-        slow = await ask(web, f"/events?after={boot}-0")
+        slow_connection = await ask(web, f"/events?after={boot}-0")
         streams = [
-            await ask(web, f"/events?after={boot}-{start}") for _ in range(WATCHERS)
+            await ask(web, f"/events?after={boot}-{start}") for _ in range(VIEWER_COUNT)
         ]
         end: asyncio.Future[int] = asyncio.get_running_loop().create_future()
         viewers = [
@@ -87,10 +89,10 @@ def test_live_page_serves_fifty_viewers_despite_a_stalled_one(cli: Cli) -> None:
         await asyncio.to_thread(cli.ok, "do", "create /last 1")  # wakes who has all
         for count in await asyncio.gather(*viewers):
             assert count >= now - start
-        slow[1].close()
+        slow_connection[1].close()
 
     cli.ensure_healthy()
-    with served(cli, "--read-only") as web:
+    with live_server(cli, "--read-only") as web:
         asyncio.run(scene(web))
         wait_for(lambda: not connections(web), "every connection to be closed")
         assert web.process.poll() is None

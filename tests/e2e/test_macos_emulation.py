@@ -7,14 +7,14 @@ import pytest
 
 from tests.e2e.ensemble import Ensemble, ours
 from tests.e2e.kazoos import connected
-from tests.elsewhere import macos
+from tests.elsewhere import macos_environment
 
 pytestmark = pytest.mark.e2e
 
 
 @pytest.fixture(autouse=True)
 def on_macos(monkeypatch):
-    for name, value in macos().items():
+    for name, value in macos_environment().items():
         monkeypatch.setenv(name, value)
 
 

@@ -11,7 +11,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.stories]
 
 
 def test_single_voter_serves_its_observers(tmp_path: Path) -> None:
-    one_voter.observers_are_served(tmp_path, [ours] * 2)
+    one_voter.check_observers_are_served(tmp_path, [ours] * 2)
 
 
 def test_an_ensemble_grows_from_one_server(tmp_path: Path) -> None:

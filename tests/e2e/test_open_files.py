@@ -14,7 +14,7 @@ from tests.unit.clients.standalone import connect_request
 pytestmark = pytest.mark.e2e
 
 FILE_LIMIT = 512
-CONNECTIONS = 300  # at each of two ports
+CONNECTIONS_PER_PORT = 300  # at each of two ports
 
 
 def low_file_limit_command(config: Path) -> list[str]:
@@ -31,7 +31,7 @@ def test_idle_connections_do_not_exhaust_the_leader_file_descriptors(
         followers = ",".join(follower.address for follower in ensemble.followers())
         with ExitStack() as stack:
             for port in (leader.ports.quorum, leader.ports.election):
-                for _ in range(CONNECTIONS):
+                for _ in range(CONNECTIONS_PER_PORT):
                     with suppress(OSError):
                         link = socket.create_connection((LOOPBACK, port), 1)
                         stack.enter_context(link)
@@ -52,15 +52,15 @@ def test_follower_rejoins_a_leader_at_its_open_file_limit(
         leader = ensemble.start()
         follower = ensemble.followers()[0]
         follower.kill()
-        admitted = 0
+        admitted_count = 0
         with ExitStack() as stack:
             for _ in range(FILE_LIMIT):
                 link = socket.create_connection((LOOPBACK, leader.ports.client), 30)
                 stack.enter_context(link)
                 with suppress(ConnectionError):
                     link.sendall(connect_request(timeout_ms=60_000))
-                    admitted += bool(link.recv(100))
-            assert FILE_LIMIT - 100 < admitted < FILE_LIMIT
+                    admitted_count += bool(link.recv(100))
+            assert FILE_LIMIT - 100 < admitted_count < FILE_LIMIT
             follower.start()
             ensemble.wait_for(lambda: follower.mode() == "follower", "it rejoins")
         assert "Too many open files: the client port" in leader.log()

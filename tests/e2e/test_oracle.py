@@ -20,14 +20,14 @@ def test_one_of_two_servers_keeps_serving_while_the_oracle_allows_it(
         victim = servers.start()
         (survivor,) = servers.followers()
         victim.kill()
-        oracle = survivor.folder / "oracle"
-        oracle.write_text("1\n")
+        oracle_file = survivor.folder / "oracle"
+        oracle_file.write_text("1\n")
         assert servers.leader() is survivor
         with connected(survivor.address) as client:
             client.create("/alone", b"x")
             victim.start()
             servers.wait_for(lambda: victim.mode() == "follower", "the other follows")
-            oracle.write_text("0\n")
+            oracle_file.write_text("0\n")
             client.create("/together", b"y")
         with connected(victim.address) as client:
             client.sync("/")

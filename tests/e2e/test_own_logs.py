@@ -7,15 +7,15 @@ from labctl.diagnosis.logs.report import read_files
 from tests.e2e.labs import Cli
 
 pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(900)]
-ASYNC_WRITE = ("do", "--async", "--later", "--node", "leader")
-LONG_SESSION_CREATE = ("--session-timeout", "40s", "create /ghost 1")
+ASYNC_WRITE_ARGS = ("do", "--async", "--later", "--node", "leader")
+LONG_SESSION_CREATE_ARGS = ("--session-timeout", "40s", "create /ghost 1")
 
 
 def run_all_transitions(cli: Cli) -> None:
     """Run a first start, TRUNC, SNAP, a paused leader, an observer and quorum loss."""
     cli.up("--observers", "1")
     cli.ok("do", "create /base 1")
-    cli.run(*ASYNC_WRITE, *LONG_SESSION_CREATE)
+    cli.run(*ASYNC_WRITE_ARGS, *LONG_SESSION_CREATE_ARGS)
     cli.ok("hold", "leader->*", "--from", "PROPOSAL")
     cli.ok("send")
     cli.ok("kill", "leader")
@@ -51,16 +51,16 @@ def test_log_reader_recognizes_every_line_our_node_logs(cli: Cli) -> None:
         "logwhy.restart",
         "logwhy.joined",
     } <= explanations
-    unexplained = [
+    unexplained_lines = [
         (entry.line.raw, entry.line.more)
         for entry in reads
         if entry.line.level in ("WARN", "ERROR")
         and (entry.verdict is None or entry.verdict.how.key == "read.look")
     ]
-    assert unexplained == []
+    assert unexplained_lines == []
 
 
 def causes(reads: list[LogEntry]) -> set[str]:
     for entry in reads:
-        assert entry.why is not None or not entry.transition, entry.line.raw
+        assert entry.why is not None or not entry.is_transition, entry.line.raw
     return {entry.why.key for entry in reads if entry.why}

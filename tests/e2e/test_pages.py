@@ -10,14 +10,14 @@ from pathlib import Path
 
 import pytest
 
-from tests.docs.excerpts import GAP, matches, matches_real
+from tests.docs.excerpts import GAP_MARKER, matches, matches_real_run
 from tests.docs.pages import ENGLISH_PAGES, SIMULATED_PAGES, commands
-from tests.docs.running import TERMINAL_PAGES, with_cli
+from tests.docs.running import TERMINAL_PAGES, run_with_cli
 from tests.e2e.labs import Cli
 
 pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(900)]
 
-STORIES = "docs/course/scenarios.md"
+SCENARIOS_PAGE = "docs/course/scenarios.md"
 PAGES_WITH_LABS = [
     page
     for page in SIMULATED_PAGES
@@ -26,17 +26,17 @@ PAGES_WITH_LABS = [
 ]
 # The README has its own test, and the page on simulation starts no real server.
 PROCESS_PAGES = sorted(
-    set(PAGES_WITH_LABS) - {STORIES, "README.md", "docs/guides/simulation.md"}
+    set(PAGES_WITH_LABS) - {SCENARIOS_PAGE, "README.md", "docs/guides/simulation.md"}
 )
-_VERDICT = re.compile(r" (quorum:|new leader:|no election:|no leader:|points) ")
-_DATA_LOST = "written but not yet synced"
+_VERDICT_PATTERN = re.compile(r" (quorum:|new leader:|no election:|no leader:|points) ")
+_DATA_LOST_TEXT = "written but not yet synced"
 
 
 @pytest.mark.parametrize("page", sorted(set(PAGES_WITH_LABS) - set(TERMINAL_PAGES)))
 def test_cli_output_matches_the_docs_exactly(
     page: str, cli: Cli, tmp_path: Path
 ) -> None:
-    for command, printed in with_cli(page, cli, tmp_path, "sim"):
+    for command, printed in run_with_cli(page, cli, tmp_path, "sim"):
         assert matches(command.shown, printed), "\n".join([command.line, *printed])
 
 
@@ -44,12 +44,12 @@ def test_cli_output_matches_the_docs_exactly(
 def test_documented_verdicts_hold_on_real_processes(
     page: str, cli: Cli, tmp_path: Path
 ) -> None:
-    for command, printed in with_cli(page, cli, tmp_path, "process"):
-        verdicts = [line for line in command.shown if _VERDICT.match(line)]
+    for command, printed in run_with_cli(page, cli, tmp_path, "process"):
+        verdicts = [line for line in command.shown if _VERDICT_PATTERN.match(line)]
         output = "\n".join([command.line, *printed])
-        assert matches_real([GAP, *verdicts], printed), output
-        if any(_DATA_LOST in line for line in command.shown):
-            assert _DATA_LOST in output  # how much depends on the timing
+        assert matches_real_run([GAP_MARKER, *verdicts], printed), output
+        if any(_DATA_LOST_TEXT in line for line in command.shown):
+            assert _DATA_LOST_TEXT in output  # how much depends on the timing
 
 
 @pytest.mark.parametrize(
@@ -58,5 +58,7 @@ def test_documented_verdicts_hold_on_real_processes(
 def test_documented_scenarios_hold_on_real_servers(
     runtime: str, cli: Cli, tmp_path: Path
 ) -> None:
-    for command, printed in with_cli(STORIES, cli, tmp_path, runtime):
-        assert matches_real(command.shown, printed), "\n".join([command.line, *printed])
+    for command, printed in run_with_cli(SCENARIOS_PAGE, cli, tmp_path, runtime):
+        assert matches_real_run(command.shown, printed), "\n".join(
+            [command.line, *printed]
+        )

@@ -8,11 +8,11 @@ from threading import Event
 import pytest
 from kazoo.exceptions import BadVersionError, ConnectionLoss, NewConfigNoQuorumError
 
-from tests.certificates import PASSWORD, Authority
+from tests.certificates import PASSWORD, CertificateAuthority
 from tests.e2e.ensemble import Ensemble, free_ports, ours
 from tests.e2e.kazoos import connected, written_numbers
-from tests.e2e.procedures import configure, list_members, under_load
-from tests.e2e.reconfiguring import SETTINGS, server_line, superuser
+from tests.e2e.procedures import configure, under_load, write_member_lines
+from tests.e2e.reconfiguring import SETTINGS, server_line, superuser_client
 from tests.e2e.test_snapshot_command import UNPRIVILEGED_AUTH, fetch
 from tests.interop.java import java_main
 
@@ -20,7 +20,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.stories]
 
 LOGIN_MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule"
 PURGE_TOOL = "org.apache.zookeeper.server.PurgeTxnLog"
-NETTY = "org.apache.zookeeper.server.NettyServerCnxnFactory"
+NETTY_FACTORY = "org.apache.zookeeper.server.NettyServerCnxnFactory"
 
 
 # --- the administrator's guide ---------------------------------------------------
@@ -64,34 +64,36 @@ def test_data_dir_autocreation_can_be_disabled(tmp_path):
 def test_db_existence_validation_keeps_a_wiped_server_from_voting(tmp_path):
     """A wiped server must not help elect a leader that lacks acknowledged writes."""
     with Ensemble(tmp_path, [ours] * 3, settings={"db.autocreate": "false"}) as servers:
-        markers = [server.data.parent / "initialize" for server in servers.servers]
-        for marker in markers:
+        initialize_files = [
+            server.data.parent / "initialize" for server in servers.servers
+        ]
+        for marker in initialize_files:
             marker.touch()
         with under_load(servers) as operator:
-            assert not any(marker.exists() for marker in markers)
+            assert not any(marker.exists() for marker in initialize_files)
             complete = servers.leader()
-            stale, wiped = servers.followers()
-            stale.kill()
+            stale_server, wiped_server = servers.followers()
+            stale_server.kill()
             operator.check_health()
             complete.kill()
-            wiped.kill()
-            shutil.rmtree(wiped.data)
-            stale.start()
+            wiped_server.kill()
+            shutil.rmtree(wiped_server.data)
+            stale_server.start()
             for _ in range(2):  # a restart does not make it forget the loss
-                wiped.events.write_text("")
-                wiped.start()
+                wiped_server.events.write_text("")
+                wiped_server.start()
                 servers.wait_for(
-                    lambda: len(wiped.events_named("NotificationTimedOut")) >= 3,
+                    lambda: len(wiped_server.events_named("NotificationTimedOut")) >= 3,
                     "the election makes no progress",
                 )
-                assert wiped.events_named("NotificationReceived")
-                assert not wiped.events_named("QuorumAgreed", "ElectionDecided")
-                wiped.kill()
-            wiped.start()
+                assert wiped_server.events_named("NotificationReceived")
+                assert not wiped_server.events_named("QuorumAgreed", "ElectionDecided")
+                wiped_server.kill()
+            wiped_server.start()
             operator.start(complete)
             operator.kill_leader()  # two of three: it votes again
-            operator.restart(wiped)
-            assert wiped.log().count("Unexpected empty data tree") == 3
+            operator.restart(wiped_server)
+            assert wiped_server.log().count("Unexpected empty data tree") == 3
 
 
 def snapshots(server):
@@ -160,8 +162,10 @@ def test_snapshot_restores_the_data_after_all_disks_are_lost(tmp_path):
         for server in servers.servers:
             server.kill()
             server.data.rename(server.folder / "moved-away")
-        restored = fetch(servers.start(), UNPRIVILEGED_AUTH, "restore", backup.body)
-        assert restored.status == 200, restored.body
+        restore_response = fetch(
+            servers.start(), UNPRIVILEGED_AUTH, "restore", backup.body
+        )
+        assert restore_response.status == 200, restore_response.body
         servers.wait_serving()
         for server in servers.servers:
             with connected(server.address) as client:
@@ -201,7 +205,7 @@ def test_quorum_tls_works_with_self_signed_keytool_certificates(tmp_path):
     trust_store = tmp_path / "truststore.jks"
     settings = {
         "sslQuorum": "true",
-        "serverCnxnFactory": NETTY,
+        "serverCnxnFactory": NETTY_FACTORY,
         "ssl.quorum.keyStore.password": PASSWORD,
         "ssl.quorum.trustStore.location": trust_store,
         "ssl.quorum.trustStore.password": PASSWORD,
@@ -212,13 +216,24 @@ def test_quorum_tls_works_with_self_signed_keytool_certificates(tmp_path):
                 server.folder / "keystore.jks",
                 server.folder / "host.cer",
             )
-            alias = ("-alias", f"host{server.sid}")
+            alias_args = ("-alias", f"host{server.sid}")
             keytool(
-                keys, "-genkeypair", *alias, "-keyalg", "RSA", "-dname", "cn=localhost"
+                keys,
+                "-genkeypair",
+                *alias_args,
+                "-keyalg",
+                "RSA",
+                "-dname",
+                "cn=localhost",
             )
-            keytool(keys, "-exportcert", *alias, "-file", certificate, "-rfc")
+            keytool(keys, "-exportcert", *alias_args, "-file", certificate, "-rfc")
             keytool(
-                trust_store, "-importcert", *alias, "-file", certificate, "-noprompt"
+                trust_store,
+                "-importcert",
+                *alias_args,
+                "-file",
+                certificate,
+                "-noprompt",
             )
             configure(server, {"ssl.quorum.keyStore.location": keys})
         with under_load(servers) as operator:
@@ -229,16 +244,16 @@ def test_quorum_tls_works_with_self_signed_keytool_certificates(tmp_path):
 
 
 def test_quorum_tls_can_be_enabled_by_rolling_restarts_under_load(tmp_path):
-    authority = Authority()
-    stores = {
-        "serverCnxnFactory": NETTY,
+    authority = CertificateAuthority()
+    store_settings = {
+        "serverCnxnFactory": NETTY_FACTORY,
         "ssl.quorum.keyStore.location": authority.sign("zk").pkcs12(tmp_path / "key"),
         "ssl.quorum.keyStore.password": PASSWORD,
         "ssl.quorum.trustStore.location": authority.trust_store(tmp_path / "trust"),
     }
     with Ensemble(tmp_path, [ours] * 3) as servers, under_load(servers) as operator:
-        unified = {"sslQuorum": "false", "portUnification": "true"}
-        operator.rolling_restart({**stores, **unified})
+        unification_settings = {"sslQuorum": "false", "portUnification": "true"}
+        operator.rolling_restart({**store_settings, **unification_settings})
         for server in servers.servers:
             assert "Using insecure (non-TLS) quorum communication" in server.log()
             assert "Port unification enabled" in server.log()
@@ -272,15 +287,15 @@ def test_ensemble_grows_and_shrinks_by_rolling_restarts(tmp_path, new_sid):
         new = servers[new_sid]
         old = [server for server in servers.servers if server is not new]
         for server in old:
-            list_members(server, *map(server_line, old))
+            write_member_lines(server, *map(server_line, old))
         with under_load(servers, *(server.sid for server in old)) as operator:
             operator.start(new)
             for server in old:
-                list_members(server, *map(server_line, servers.servers))
+                write_member_lines(server, *map(server_line, servers.servers))
                 operator.restart(server)
             operator.kill_leader()  # three of four: the new server's vote is needed
             for server in old:
-                list_members(server, *map(server_line, old))
+                write_member_lines(server, *map(server_line, old))
                 operator.restart(server)
             assert new.stop() == 0
             operator.kill_leader()  # two of three
@@ -291,7 +306,7 @@ def test_ensemble_grows_and_shrinks_by_rolling_restarts(tmp_path, new_sid):
 
 def reconfig(operator, joining=None, leaving=None, members=None):
     """Reconfigure and return the new config; a leader change may drop the reply."""
-    with superuser(operator.servers.leader().address) as client:
+    with superuser_client(operator.servers.leader().address) as client:
         before = client.get("/zookeeper/config")[0]
         with suppress(ConnectionLoss):
             client.reconfig(joining, leaving, members)
@@ -308,14 +323,14 @@ def test_servers_can_be_added_by_reconfig_under_load(tmp_path, listing):
     with Ensemble(tmp_path, [ours] * 5, settings=SETTINGS) as servers:
         old, new = servers.servers[:3], servers.servers[3:]
         for server in old:
-            list_members(server, *map(server_line, old))
+            write_member_lines(server, *map(server_line, old))
         with under_load(servers, 1, 2, 3) as operator:
             for server in new:
                 known_servers = [servers.leader()] if listing == "leader only" else old
                 joiners = [server_line(server)]
                 if listing == "observers":
                     joiners = [server_line(joiner, "observer") for joiner in new]
-                list_members(server, *map(server_line, known_servers), *joiners)
+                write_member_lines(server, *map(server_line, known_servers), *joiners)
                 operator.start(server)
                 operator.wait_for_mode(server, "follower")
             # The guide also writes `5=…` for `server.5=…`.
@@ -332,11 +347,13 @@ def test_follower_and_leader_can_be_removed_by_reconfig(tmp_path):
         Ensemble(tmp_path, [ours] * 4, settings=SETTINGS) as servers,
         under_load(servers) as operator,
     ):
-        for removed in (servers.followers()[0], servers.leader()):
-            members = reconfig(operator, leaving=str(removed.sid))
-            assert not any(m.startswith(f"server.{removed.sid}=") for m in members)
-            operator.wait_for_mode(removed, "follower")  # without a vote
-            assert removed.stop() == 0
+        for removed_server in (servers.followers()[0], servers.leader()):
+            members = reconfig(operator, leaving=str(removed_server.sid))
+            assert not any(
+                m.startswith(f"server.{removed_server.sid}=") for m in members
+            )
+            operator.wait_for_mode(removed_server, "follower")  # without a vote
+            assert removed_server.stop() == 0
 
 
 def test_voters_can_become_observers_and_back_under_load(tmp_path):
@@ -359,7 +376,7 @@ def test_observer_can_be_promoted_by_removing_and_adding_it(tmp_path):
         observer = servers[4]
         servers.followers()[0].kill()
         with (
-            superuser(servers.leader().address) as client,
+            superuser_client(servers.leader().address) as client,
             pytest.raises(NewConfigNoQuorumError),
         ):
             client.reconfig(server_line(observer), None, None)
@@ -402,7 +419,7 @@ def test_reconfig_checks_the_version_and_fires_the_config_watch(tmp_path):
     with (
         Ensemble(tmp_path, [ours] * 3, settings=SETTINGS) as servers,
         under_load(servers),
-        superuser(servers.leader().address) as admin,
+        superuser_client(servers.leader().address) as admin,
         connected(servers.followers()[0].address) as client,
     ):
         change_event = Event()
@@ -421,7 +438,7 @@ def test_ensemble_grows_from_one_server_and_shrinks_back(tmp_path):
     settings = {**SETTINGS, "standaloneEnabled": "false"}
     with Ensemble(tmp_path, [ours] * 2, settings=settings) as servers:
         first, second = servers.servers
-        list_members(first, server_line(first))
+        write_member_lines(first, server_line(first))
         with under_load(servers, 1) as operator:
             operator.start(second)
             assert len(reconfig(operator, server_line(second))) == 2

@@ -105,8 +105,8 @@ def test_log_line_numbers_point_to_the_right_source_lines(setting: NodeSetup) ->
             Path(file).read_text().splitlines()[int(number) - 1 : int(number)]
             for file in SOURCE_FILES[location]
         ]
-        logs_here = re.search(r"note\(|write_line\(", str(lines))
-        assert logs_here, f"{location}@{number}: {message}: {lines}"
+        has_log_call = re.search(r"note\(|write_line\(", str(lines))
+        assert has_log_call, f"{location}@{number}: {message}: {lines}"
 
 
 def test_node_imports_few_modules_at_startup(setting: NodeSetup) -> None:
@@ -115,13 +115,13 @@ def test_node_imports_few_modules_at_startup(setting: NodeSetup) -> None:
         setting.wait_looking()
         process.terminate()
         assert process.stderr is not None
-        imported = [
+        imported_modules = [
             line.rpartition("|")[2].strip()
             for line in process.stderr
             if line.startswith("import time:")
         ]
-    assert "node.shell.server" in imported
-    assert len(imported) <= MODULES_MAX
+    assert "node.shell.server" in imported_modules
+    assert len(imported_modules) <= MODULES_MAX
 
 
 def test_a_busy_admin_port_is_a_warning(setting: NodeSetup) -> None:
@@ -155,7 +155,7 @@ def test_second_instance_exits_without_disturbing_the_first(
         setting.wait_looking()
         partial_snapshot = setting.folder / "data/version-2/snapshot.5.tmp"
         partial_snapshot.touch()
-        second = subprocess.run(
+        second_process = subprocess.run(
             [sys.executable, "-m", "node", str(setting.folder / "zoo.cfg")],
             capture_output=True,
             text=True,
@@ -163,11 +163,11 @@ def test_second_instance_exits_without_disturbing_the_first(
         )
         assert setting.ask(b"ruok") == "imok"
         assert partial_snapshot.exists()
-    assert (second.returncode, second.stdout) == (3, "")
+    assert (second_process.returncode, second_process.stdout) == (3, "")
     location = f"{setting.folder}/zoo.cfg:4: {partial_snapshot.parent}"
     text = f"{location}: a server runs there already: process {first.pid} on "
-    assert second.stderr.startswith(text)
-    assert second.stderr.count("\n") == 1
+    assert second_process.stderr.startswith(text)
+    assert second_process.stderr.count("\n") == 1
 
 
 def test_busy_election_port_is_retried_then_exits_with_code_14(
@@ -186,13 +186,13 @@ def test_busy_election_port_is_retried_then_exits_with_code_14(
     assert f"{setting.folder}/zoo.cfg:10: election port" in output
 
 
-PROMETHEUS = "metricsProvider.className=PrometheusMetricsProvider\n"
+PROMETHEUS_SETTING = "metricsProvider.className=PrometheusMetricsProvider\n"
 
 
 def test_busy_metrics_port_exits_with_a_one_line_error(setting: NodeSetup) -> None:
     with socket.create_server(("127.0.0.1", 0)) as port_holder:
         port = port_holder.getsockname()[1]
-        setting.text += f"{PROMETHEUS}metricsProvider.httpHost=127.0.0.1\n"
+        setting.text += f"{PROMETHEUS_SETTING}metricsProvider.httpHost=127.0.0.1\n"
         setting.text += f"metricsProvider.httpPort={port}\n"
         with setting.running() as process:
             assert process.wait(60) == 1
@@ -204,7 +204,7 @@ def test_busy_metrics_port_exits_with_a_one_line_error(setting: NodeSetup) -> No
 
 def test_prometheus_port_without_h11_is_a_config_error(setting: NodeSetup) -> None:
     (setting.folder / "h11.py").write_text("raise ImportError('no h11')\n")
-    setting.text += PROMETHEUS
+    setting.text += PROMETHEUS_SETTING
     with setting.running(PYTHONPATH=str(setting.folder)) as process:
         assert process.wait(60) == 2
         assert process.stderr is not None
@@ -244,9 +244,9 @@ def test_error_names_the_missing_myid_file(setting: NodeSetup) -> None:
 
 
 def test_corrupt_log_exits_with_a_one_line_error(setting: NodeSetup) -> None:
-    version = setting.folder / "data" / "version-2"
-    version.mkdir()
-    (version / "log.100000001").write_bytes(b"this is no log")
+    version_dir = setting.folder / "data" / "version-2"
+    version_dir.mkdir()
+    (version_dir / "log.100000001").write_bytes(b"this is no log")
     with setting.running() as process:
         assert process.wait(60) == 1
         assert process.stderr is not None

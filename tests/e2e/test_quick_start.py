@@ -8,7 +8,7 @@ import pytest
 from rich.cells import cell_len
 
 from tests.docs.excerpts import matches
-from tests.docs.pages import PROMPT, Command, commands, language
+from tests.docs.pages import CONFIRM_PROMPT, Command, commands, language
 from tests.docs.running import TERMINAL_PAGES, lines_of
 from tests.e2e.labs import Cli
 from tests.e2e.terminal import COLUMNS, Terminal
@@ -25,7 +25,7 @@ def type_command(terminal: Terminal, command: Command) -> str:
     terminal.run("clear")
     finished_count = len(terminal.codes())
     terminal.type(command.line)
-    terminal.wait_until(PROMPT.strip())
+    terminal.wait_until(CONFIRM_PROMPT.strip())
     terminal.type(command.answer)
     terminal.wait_exited(finished_count + 1)
     assert terminal.codes()[-1] == 0
@@ -43,14 +43,14 @@ def output_of(command: Command, window: list[str]) -> list[str]:
 def test_quick_start_output_matches_the_docs_in_a_real_terminal(
     page: str, cli: Cli, tmp_path: Path
 ) -> None:
-    tools = tmp_path / "bin"
-    tools.mkdir()
-    script = tools / "labctl"
+    bin_dir = tmp_path / "bin"
+    bin_dir.mkdir()
+    script = bin_dir / "labctl"
     script.write_text(f'#!/bin/sh\nexec {sys.executable} -m labctl "$@"\n')
     script.chmod(0o755)
     environment = {
         **cli.environment,
-        "PATH": f"{tools}:{os.environ['PATH']}",
+        "PATH": f"{bin_dir}:{os.environ['PATH']}",
         "LABCTL_LANG": language(page),
         "LABCTL_RUNTIME": "sim",
     }

@@ -16,11 +16,11 @@ pytestmark = [pytest.mark.e2e, pytest.mark.timeout(900)]
 READMES = {"README.md": "en", "README.zh-CN.md": "zh"}
 CLIENT_GUIDES = {"docs/guides/clients.md": "en", "docs/guides/clients.zh.md": "zh"}
 _KILL_COMMENT = {"en": "# now, in a terminal: ", "zh": "# 现在，在终端里："}
-_VERDICTS = "quorum:|new leader|no election|法定人数|换了|没有选举"
-_VERDICT = re.compile(rf"^ ({_VERDICTS}).*", re.MULTILINE)
+_VERDICT_PREFIXES = "quorum:|new leader|no election|法定人数|换了|没有选举"
+_VERDICT_PATTERN = re.compile(rf"^ ({_VERDICT_PREFIXES}).*", re.MULTILINE)
 
 
-class Block:
+class CodeBlock:
     """A fenced block: its language and its text."""
 
     def __init__(self, language: str, text: str) -> None:
@@ -42,10 +42,10 @@ class Block:
         ]
 
 
-def blocks(readme: str) -> list[Block]:
+def blocks(readme: str) -> list[CodeBlock]:
     text = (ROOT / readme).read_text(encoding="utf-8")
     matches = re.findall(r"^```(\w+)\n(.*?)^```$", text, re.MULTILINE | re.DOTALL)
-    return [Block(language, body) for language, body in matches]
+    return [CodeBlock(language, body) for language, body in matches]
 
 
 @pytest.mark.stories  # as the other pages
@@ -60,7 +60,7 @@ def test_every_command_of_the_readme_works(
         for words, shown in block.commands() if block.language == "console" else ():
             output = cli.ok(*use_test_ports(words, cli, tmp_path))
             run_count += 1
-            for line in _VERDICT.finditer(shown):
+            for line in _VERDICT_PATTERN.finditer(shown):
                 assert line[0] in output, f"{words} does not say {line[0]!r}: {output}"
     assert run_count >= 7
     assert not list(cli.home.glob("labs/*"))
@@ -73,7 +73,7 @@ def test_kazoo_snippet_survives_a_failover(
 ) -> None:
     (code,) = (block.text for block in blocks(guide) if block.language == "python")
     cli.ok(*use_test_ports(["up"], cli, tmp_path))
-    snippet(code, cli, CLIENT_GUIDES[guide])
+    run_snippet(code, cli, CLIENT_GUIDES[guide])
     cli.ok("down", "--yes")
 
 
@@ -91,7 +91,7 @@ def use_test_ports(words: list[str], cli: Cli, tmp_path: Path) -> list[str]:
     return [*words, "--runtime", "process", "--base-port", str(cli.base_port)]
 
 
-def snippet(code: str, cli: Cli, lang: str) -> None:
+def run_snippet(code: str, cli: Cli, lang: str) -> None:
     """Run the kazoo snippet, and kill the leader where it says to."""
     for index in range(3):
         code = code.replace(f":{2181 + index}", f":{cli.base_port + index}")

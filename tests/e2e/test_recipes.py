@@ -80,12 +80,14 @@ def test_read_lock_is_shared_and_write_lock_is_exclusive(
 
 
 def test_semaphore_limits_concurrent_leases(clients: list[KazooClient]) -> None:
-    first, second, third = (client.Semaphore("/s", max_leases=2) for client in clients)
+    first, second, third_semaphore = (
+        client.Semaphore("/s", max_leases=2) for client in clients
+    )
     assert first.acquire(timeout=TIMEOUT_S)
     assert second.acquire(timeout=TIMEOUT_S)
-    assert not third.acquire(blocking=False)
+    assert not third_semaphore.acquire(blocking=False)
     first.release()
-    assert third.acquire(timeout=TIMEOUT_S)
+    assert third_semaphore.acquire(timeout=TIMEOUT_S)
 
 
 def test_election_recipe_has_one_leader_at_a_time(
@@ -126,9 +128,11 @@ def test_each_item_of_a_queue_is_taken_once(
             assert queue.consume()
         return taken_items
 
-    all_taken = [item for batch in thread_pool.map(take, clients) for item in batch]
-    assert len(all_taken) == 12
-    assert set(all_taken) == items
+    all_taken_items = [
+        item for batch in thread_pool.map(take, clients) for item in batch
+    ]
+    assert len(all_taken_items) == 12
+    assert set(all_taken_items) == items
 
 
 def test_double_barrier_waits_for_all_clients(
@@ -219,15 +223,15 @@ def test_set_partitioner_assigns_each_item_once(
             "/set", all_items, identifier=name, time_boundary=0.2
         )
 
-        def settled() -> bool:
+        def is_settled() -> bool:
             if part.release:
                 part.release_set()
             elif part.allocating:
                 part.wait_for_acquire(1)
             return part.acquired and len(list(part)) == 2
 
-        wait_for(settled, "each has its third")
+        wait_for(is_settled, "each has its third")
         return list(part)
 
-    parts = [item for part in thread_pool.map(share, clients) for item in part]
-    assert sorted(parts) == list(all_items)
+    assigned_items = [item for part in thread_pool.map(share, clients) for item in part]
+    assert sorted(assigned_items) == list(all_items)

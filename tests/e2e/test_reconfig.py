@@ -12,8 +12,8 @@ from tests.e2e.reconfiguring import (
     SETTINGS,
     grow_and_shrink,
     server_line,
-    superuser,
-    three_of_five,
+    superuser_client,
+    three_of_five_ensemble,
 )
 from tests.waiting import wait_for
 
@@ -22,7 +22,7 @@ pytestmark = pytest.mark.e2e
 
 @pytest.mark.stories
 def test_an_ensemble_grows_and_shrinks_while_it_runs(tmp_path: Path) -> None:
-    with three_of_five(tmp_path, [ours] * 5) as servers:
+    with three_of_five_ensemble(tmp_path, [ours] * 5) as servers:
         grow_and_shrink(servers)
         events = [
             (event["event"], tuple(event["voters"]))
@@ -42,7 +42,10 @@ def test_a_reconfig_moves_a_client_port(tmp_path: Path) -> None:
         servers.start()
         moved_server = servers[1]
         old, new = moved_server.ports, free_ports()
-        with superuser(moved_server.address) as client, socket.socket() as port_holder:
+        with (
+            superuser_client(moved_server.address) as client,
+            socket.socket() as port_holder,
+        ):
             moved_server.ports = old._replace(client=new.client)
             client.reconfig(server_line(moved_server), None, None)
             wait_for(moved_server.mode, "it answers at the new port", moved_server.log)
@@ -71,7 +74,10 @@ def test_reconfig_moves_quorum_and_election_ports(tmp_path: Path) -> None:
             server.ports = server.ports._replace(
                 quorum=free.quorum, election=free.election
             )
-        with socket.socket() as port_holder, superuser(follower.address) as client:
+        with (
+            socket.socket() as port_holder,
+            superuser_client(follower.address) as client,
+        ):
             port_holder.bind((LOOPBACK, leader.ports.election))
             port_holder.listen()
             with suppress(ConnectionLoss):  # the leader hands over

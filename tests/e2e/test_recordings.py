@@ -9,7 +9,7 @@ import pytest
 from labctl.cluster.runs import load
 from labctl.events.recording import Recording
 from labctl.pictures.messages import BROADCAST
-from labctl.pictures.spacetime import layout, whole
+from labctl.pictures.spacetime import full_scope, layout
 from node.txn_ranges import WINDOW_MS
 from tests.e2e.labs import Cli
 from tests.unit.labctl.test_causal_order import check_pictures
@@ -21,8 +21,8 @@ def test_each_write_is_drawn_as_proposal_ack_commit(lab_cli: Cli) -> None:
     for number in range(3):
         time.sleep(WINDOW_MS / 1000)  # quiet: else a node sums up what it did
         lab_cli.ok("do", f"create /q{number} 1")
-    run = load_run(lab_cli)
-    arrows = layout(run, whole(run)).arrows
+    run = load_recording(lab_cli)
+    arrows = layout(run, full_scope(run)).arrows
     kinds: dict[str, list[str]] = {}
     for item in sorted(arrows, key=lambda item: (item.y2, item.y1)):
         if item.arrow.purpose == BROADCAST:
@@ -35,7 +35,7 @@ def test_each_write_is_drawn_as_proposal_ack_commit(lab_cli: Cli) -> None:
         assert sequence.index("ACK") < sequence.index("COMMIT")
 
 
-def load_run(cli: Cli) -> Recording:
+def load_recording(cli: Cli) -> Recording:
     file = cli.home / "run.jsonl"
     cli.ok("export", "--format", "jsonl", "-o", str(file))
     return load(file)
@@ -115,7 +115,7 @@ def test_diagrams_of_a_busy_lab_keep_causal_order(shared: Cli) -> None:
     shared.ok(
         "load", "--clients", "4", "--rate", "400", "--mix", "r10w90", "--for", "2s"
     )
-    check_pictures(load_run(shared))
+    check_pictures(load_recording(shared))
 
 
 @pytest.mark.stories
@@ -134,9 +134,9 @@ def test_run_is_recorded_explained_replayed_and_diffed(cli: Cli) -> None:
     assert "in your lab" in cli.ok("explain", "quorum")
     log = json.loads(cli.ok("log", "-o", "json"))
     assert log["v"] == 1
-    first = _take_down(cli)
+    first = _down_and_get_run_id(cli)
     cli.up()
-    second = _take_down(cli)
+    second = _down_and_get_run_id(cli)
     runs = json.loads(cli.ok("runs", "-o", "json"))["runs"]
     assert [run["id"] for run in runs] == [first, second]
     story = cli.ok("replay", first)
@@ -148,7 +148,7 @@ def test_run_is_recorded_explained_replayed_and_diffed(cli: Cli) -> None:
     assert cli.run("diff", first, first).returncode == 0
 
 
-def _take_down(cli: Cli) -> str:
+def _down_and_get_run_id(cli: Cli) -> str:
     output = cli.ok("down", "--yes")
     line = next(line for line in output.splitlines() if "labctl replay" in line)
     return line.partition("labctl replay ")[2].split()[0]

@@ -18,11 +18,11 @@ from tests.waiting import wait_for
 pytestmark = [pytest.mark.e2e, pytest.mark.stories, pytest.mark.timeout(900)]
 
 
-def rendered(cli: Cli, form: str, folder: Path, *words: str) -> str:
+def render_lab(cli: Cli, output_format: str, folder: Path, *args: str) -> str:
     """Start a lab, render it and remove it; return its connection string."""
-    cli.up(*words)
+    cli.up(*args)
     connection = str(cli.status()["connection"])
-    cli.ok("render", form, "-o", str(folder))
+    cli.ok("render", output_format, "-o", str(folder))
     cli.ok("down", "--yes")
     return connection
 
@@ -42,11 +42,11 @@ def assert_serves(connection: str) -> None:
 def test_the_compose_file_starts_the_lab(cli: Cli, tmp_path: Path) -> None:
     cli.runtime = "docker"
     folder = tmp_path / cli.environment["LABCTL_LAB"]  # compose names its own after it
-    connection = rendered(cli, "compose", folder, "--observers", "1")
+    connection = render_lab(cli, "compose", folder, "--observers", "1")
 
-    def compose(*words: str) -> None:
+    def compose(*args: str) -> None:
         process = subprocess.run(
-            [*engine.compose(), *words],
+            [*engine.compose(), *args],
             cwd=folder,
             capture_output=True,
             text=True,
@@ -62,7 +62,7 @@ def test_the_compose_file_starts_the_lab(cli: Cli, tmp_path: Path) -> None:
 
 
 def test_honcho_starts_the_procfile(cli: Cli, tmp_path: Path) -> None:
-    connection = rendered(cli, "procfile", tmp_path / "a folder")
+    connection = render_lab(cli, "procfile", tmp_path / "a folder")
     with honcho(tmp_path / "a folder" / "Procfile") as process:
         assert_serves(connection)
         process.send_signal(signal.SIGTERM)
@@ -85,13 +85,13 @@ def honcho(procfile: Path) -> Iterator[subprocess.Popen[bytes]]:
 
 @pytest.mark.systemd
 def test_systemd_accepts_the_units(cli: Cli, tmp_path: Path) -> None:
-    rendered(cli, "systemd", tmp_path, "--observers", "1")
-    units = [tmp_path / "quorumlab-default.target"]
-    units += [tmp_path / f"quorumlab-default@{sid}.service" for sid in (1, 4)]
+    render_lab(cli, "systemd", tmp_path, "--observers", "1")
+    unit_files = [tmp_path / "quorumlab-default.target"]
+    unit_files += [tmp_path / f"quorumlab-default@{sid}.service" for sid in (1, 4)]
 
     def verify() -> tuple[int, str]:
         process = subprocess.run(
-            ["systemd-analyze", "verify", *map(str, units)],
+            ["systemd-analyze", "verify", *map(str, unit_files)],
             capture_output=True,
             text=True,
             check=False,

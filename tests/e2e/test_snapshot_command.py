@@ -17,7 +17,7 @@ pytestmark = pytest.mark.e2e
 
 
 UNPRIVILEGED_AUTH = "digest anybody:x"
-INVALID = {
+INVALID_REQUESTS = {
     b"": "Request body is required",
     b"{}": "Missing required field: percentage",
     b'{"percentage": 101}': "Percentage must be between 0 and 100",
@@ -106,8 +106,8 @@ def test_restore_replaces_the_tree_on_every_server(tmp_path: Path) -> None:
         assert (response.status, b"leads" in response.body) == (409, True)
         assert fetch(leader, "", "restore", file).status == 401
         assert fetch(leader, UNPRIVILEGED_AUTH, "restore", file[:-1]).status == 500
-        restored = fetch(leader, UNPRIVILEGED_AUTH, "restore", file)
-        assert restored.status == 200, restored.body
+        restore_response = fetch(leader, UNPRIVILEGED_AUTH, "restore", file)
+        assert restore_response.status == 200, restore_response.body
         ensemble.wait_serving()
         for server in ensemble.servers:
             with connected(server.address) as client:
@@ -128,10 +128,10 @@ def test_shed_clients_reconnect_elsewhere_and_keep_their_sessions(
             session = client.client_id
             client.create("/mine", ephemeral=True)
             client.set_hosts(second.address)
-            answered = fetch(
+            shed_response = fetch(
                 first, UNPRIVILEGED_AUTH, "shed_connections", b'{"percentage": 100}'
             )
-            document = json.loads(answered.body)
+            document = json.loads(shed_response.body)
             assert (document["connections_shed"], document["error"]) == (2, None)
             assert client.retry(client.exists, "/mine").ephemeralOwner == session[0]
             assert client.client_id == session
@@ -140,7 +140,7 @@ def test_shed_clients_reconnect_elsewhere_and_keep_their_sessions(
             fetch(first, UNPRIVILEGED_AUTH, "shed", b'{"percentage": 0}', page).status
             == 403
         )
-        for body, reason in INVALID.items():
+        for body, reason in INVALID_REQUESTS.items():
             response = fetch(first, UNPRIVILEGED_AUTH, "shed", body)
             assert (response.status, json.loads(response.body)["error"]) == (
                 400,

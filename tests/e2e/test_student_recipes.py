@@ -9,8 +9,8 @@ import pytest
 from kazoo.client import KazooClient
 
 from labctl.testing.lab import ZooKeeperLab
-from tests.e2e.kazoos import SESSION_S, connected
-from tests.unit.code.recipes import CORRECT_RECIPES, FOLDER
+from tests.e2e.kazoos import SESSION_TIMEOUT_S, connected
+from tests.unit.code.recipes import CORRECT_RECIPES, RECIPES_DIR
 from tests.waiting import WAIT_LIMIT_S, wait_for
 
 pytestmark = [pytest.mark.e2e, pytest.mark.stories]
@@ -27,7 +27,7 @@ def solutions(recipe):
 
 
 def load(solution, function):
-    return runpy.run_path(str(FOLDER / "right" / f"{solution}.txt"))[function]
+    return runpy.run_path(str(RECIPES_DIR / "right" / f"{solution}.txt"))[function]
 
 
 def run_in_thread(function, *args):
@@ -62,7 +62,7 @@ def clients(lab):
             admin.create(path, b"v1" if path == "/config" else b"")
     with ExitStack() as stack:
         clients_by_name = {
-            name: KazooClient(lab.connection, SESSION_S) for name in "ABC"
+            name: KazooClient(lab.connection, SESSION_TIMEOUT_S) for name in "ABC"
         }
         for client in clients_by_name.values():
             client.start(WAIT_LIMIT_S)
@@ -135,27 +135,27 @@ def test_paused_lock_holder_has_the_lowest_fencing_token(lab, clients, solution)
 @solutions("election")
 def test_clients_agree_on_a_new_leader(lab, clients, solution):
     elect = load(solution, "elect")
-    announced = {}
+    announced_leaders = {}
     stop_events = {name: Event() for name in clients}
 
     def start(name):
         def announce(leader):
             if stop_events[name].is_set():
                 raise StopRecipe
-            announced[name] = leader
+            announced_leaders[name] = leader
 
         run_in_thread(elect, clients[name], name, announce)
 
     def all_follow(leader):
-        return all(announced.get(name) == leader for name in clients)
+        return all(announced_leaders.get(name) == leader for name in clients)
 
     try:
         with lab.lose_reply():
             start("A")
-            wait_for(lambda: announced.get("A") == "A", "A leads")
+            wait_for(lambda: announced_leaders.get("A") == "A", "A leads")
         start("B")
         start("C")
-        wait_for(lambda: all_follow("A"), "all follow A", announced.copy)
+        wait_for(lambda: all_follow("A"), "all follow A", announced_leaders.copy)
         stop_events["A"].set()  # A stops at its next announcement
         lab.disconnect(clients["B"].client_id[0])
         clients.pop("A").stop()

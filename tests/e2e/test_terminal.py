@@ -16,12 +16,12 @@ pytestmark = [pytest.mark.e2e, pytest.mark.terminal, pytest.mark.timeout(600)]
 @pytest.fixture
 def terminal(shared: Cli, tmp_path: Path) -> Iterator[Terminal]:
     """A terminal in which `labctl` is the one under test."""
-    tools = tmp_path / "bin"
-    tools.mkdir()
-    command = tools / "labctl"
+    bin_dir = tmp_path / "bin"
+    bin_dir.mkdir()
+    command = bin_dir / "labctl"
     command.write_text(f'#!/bin/sh\nexec {sys.executable} -m labctl "$@"\n')
     command.chmod(0o755)
-    path = f"{tools}:{os.environ['PATH']}"
+    path = f"{bin_dir}:{os.environ['PATH']}"
     with Terminal(tmp_path, {**shared.environment, "PATH": path}) as session:
         session.run(f"cd {ROOT}")
         yield session

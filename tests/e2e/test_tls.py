@@ -13,7 +13,7 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import NoAuthError
 from kazoo.security import make_acl
 
-from tests.certificates import PASSWORD, Authority, Identity
+from tests.certificates import PASSWORD, CertificateAuthority, Identity
 from tests.e2e.ensemble import LOOPBACK, Ensemble, Server, free_ports, ours
 
 pytestmark = pytest.mark.e2e
@@ -24,11 +24,11 @@ class TlsEnsemble:
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
-        self.authority = Authority()
+        self.authority = CertificateAuthority()
         self.trust_store = self.authority.trust_store(folder / "ca.pem")
         keystore = self.authority.sign("server").pkcs12(folder / "server.p12")
         self.port = free_ports().client
-        stores = {
+        store_settings = {
             f"{prefix}.{key}": value
             for prefix in ("ssl", "ssl.quorum")
             for key, value in {
@@ -41,7 +41,7 @@ class TlsEnsemble:
             folder,
             [ours] * 3,
             settings={
-                **stores,
+                **store_settings,
                 "sslQuorum": "true",
                 "client.portUnification": "true",
             },
@@ -115,7 +115,7 @@ def test_four_letter_word_works_through_openssl(tls_servers: TlsEnsemble) -> Non
 
 UNTRUSTED_CLIENTS = {
     "expired": lambda tls_servers: tls_servers.authority.sign("old", days=-1),
-    "foreign": lambda _: Authority("strangers").sign("eve"),
+    "foreign": lambda _: CertificateAuthority("strangers").sign("eve"),
     "no-certificate": lambda _: None,
 }
 
@@ -129,7 +129,7 @@ def test_client_without_a_valid_certificate_is_rejected(
     path = identity.pem(tls_servers.folder / "x.pem") if identity else None
     with pytest.raises(OSError):  # noqa: PT011
         _srvr(tls_servers, tls_servers.port, path)
-    _refused(tls_servers, server, "secure client", reason)
+    _assert_refused(tls_servers, server, "secure client", reason)
 
 
 def test_peer_certificate_for_the_wrong_host_is_rejected(
@@ -140,7 +140,7 @@ def test_peer_certificate_for_the_wrong_host_is_rejected(
     identity = path.pem(tls_servers.folder / "elsewhere.pem")
     with pytest.raises(OSError):  # noqa: PT011
         _srvr(tls_servers, leader.ports.election, identity)
-    _refused(tls_servers, leader, "election", "wrong-host")
+    _assert_refused(tls_servers, leader, "election", "wrong-host")
     assert tls_servers.ensemble.leader() is leader
 
 
@@ -171,11 +171,13 @@ def test_plaintext_connection_to_a_tls_port_is_closed(
     with socket.create_connection((LOOPBACK, ports[port_of]), 10) as link:
         link.sendall(b"srvr" * 4)
         assert link.recv(100) in (b"", b"\x15\x03\x01\x00\x02\x02\x46")
-    _refused(tls_servers, server, port_of, "not-tls")
+    _assert_refused(tls_servers, server, port_of, "not-tls")
     assert tls_servers.ensemble.leader() is leader
 
 
-def _refused(tls_servers: TlsEnsemble, server: Server, port_of: str, why: str) -> None:
+def _assert_refused(
+    tls_servers: TlsEnsemble, server: Server, port_of: str, why: str
+) -> None:
     def probe() -> bool:
         events = server.events_named("TlsRefused")
         return (port_of, why) in [(e["port_of"], e["why"]) for e in events]
@@ -202,7 +204,7 @@ def _srvr(tls_servers: TlsEnsemble, port: int, identity: Path | None) -> bytes:
 def test_admin_server_accepts_plain_http_unless_https_is_forced(
     tmp_path: Path, forced: bool
 ) -> None:
-    authority = Authority()
+    authority = CertificateAuthority()
     settings = {
         "admin.enableServer": "true",
         "admin.forceHttps" if forced else "admin.portUnification": "true",
@@ -217,15 +219,15 @@ def test_admin_server_accepts_plain_http_unless_https_is_forced(
         server.start()
         servers.wait_for(lambda: server.mode() == "standalone", "it serves alone")
         ada = ssl.create_default_context(cafile=str(tmp_path / "ca.pem"))
-        anonymous = ssl.create_default_context(cafile=str(tmp_path / "ca.pem"))
+        anonymous_context = ssl.create_default_context(cafile=str(tmp_path / "ca.pem"))
         ada.load_cert_chain(authority.sign("ada").pem(tmp_path / "ada.pem"))
         address = f"{LOOPBACK}:{server.ports.admin}/commands/ruok"
-        assert answers(f"https://{address}", ada)
-        assert not answers(f"https://{address}", anonymous)
-        assert answers(f"http://{address}") is not forced
+        assert is_reachable(f"https://{address}", ada)
+        assert not is_reachable(f"https://{address}", anonymous_context)
+        assert is_reachable(f"http://{address}") is not forced
 
 
-def answers(url: str, context: ssl.SSLContext | None = None) -> bool:
+def is_reachable(url: str, context: ssl.SSLContext | None = None) -> bool:
     try:
         with urlopen(url, context=context) as answer:
             return b"ruok" in answer.read()

@@ -42,7 +42,7 @@ def ensemble(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Ensemble]:
         ensemble.start(2, 3)  # each needs the other's vote: 3 is elected
         ensemble.start(1)
         yield ensemble
-        assert _losses(ensemble) == []
+        assert _loss_events(ensemble) == []
 
 
 @pytest.fixture
@@ -54,7 +54,7 @@ def leader(ensemble: Ensemble) -> Iterator[Server]:
     assert ensemble.wait_serving() is leader
     assert _epoch(leader) == epoch
     assert len(ensemble.followers()) == 2
-    assert _losses(ensemble) == []
+    assert _loss_events(ensemble) == []
 
 
 def learner_info_packet(kind: PacketType, sid: int, epoch: int) -> bytes:
@@ -75,7 +75,7 @@ def test_learner_with_an_invalid_sid_is_disconnected(
     assert leader.sid == 3
     with _connect(leader.ports.quorum) as link:
         link.sendall(learner_info_packet(kind, sid, epoch))
-        assert _until_closed(link) == b""
+        assert _read_until_closed(link) == b""
 
 
 @pytest.mark.parametrize("epoch", [1, 9, 60_000])
@@ -89,14 +89,14 @@ def test_spoofed_follower_sids_do_not_displace_real_followers(
                 link = stack.enter_context(_connect(leader.ports.quorum))
                 link.sendall(learner_info_packet(kind, follower.sid, epoch))
                 links.append(link)
-        assert [_until_closed(link) for link in links] == [b""] * 4
+        assert [_read_until_closed(link) for link in links] == [b""] * 4
 
 
 def test_duplicate_sid_that_sends_more_packets_is_disconnected(leader: Server) -> None:
     ack = pack_packets(Batch.of(PacketType.ACKEPOCH, make_zxid(9, 9), b"\0\0\0\7"))
     with _connect(leader.ports.quorum) as link:
         link.sendall(learner_info_packet(FOLLOWERINFO, 1, 1) + ack)
-        assert _until_closed(link) == b""
+        assert _read_until_closed(link) == b""
 
 
 @pytest.mark.parametrize("kind", sorted(set(PacketType) - {FOLLOWERINFO, OBSERVERINFO}))
@@ -105,7 +105,7 @@ def test_first_packet_other_than_learner_info_is_disconnected(
 ) -> None:
     with _connect(leader.ports.quorum) as link:
         link.sendall(pack_packets(Batch.of(kind, make_zxid(9, 9), b"\0" * 32)))
-        assert _until_closed(link) == b""
+        assert _read_until_closed(link) == b""
 
 
 @pytest.mark.parametrize(
@@ -124,7 +124,7 @@ def test_garbage_on_the_quorum_port_is_disconnected(
 ) -> None:
     with _connect(leader.ports.quorum) as link:
         link.sendall(received + bytes(32))
-        assert _until_closed(link) == b""
+        assert _read_until_closed(link) == b""
 
 
 def test_oversized_first_packet_is_disconnected_without_buffering(
@@ -136,7 +136,7 @@ def test_oversized_first_packet_is_disconnected_without_buffering(
             link.sendall(struct.pack(">iqi", FOLLOWERINFO, 0, BUFFER_MAX))
             with suppress(ConnectionError):  # it need not read all of it
                 link.sendall(bytes(BUFFER_MAX - 1))
-            assert _until_closed(link) == b""
+            assert _read_until_closed(link) == b""
     assert memory_mb(leader) - before < 20
 
 
@@ -151,7 +151,7 @@ def test_partial_packet_is_freed_when_its_connection_closes(
             with suppress(OSError):  # the leader closes it once the real one answers
                 link.sendall(learner_info_packet(FOLLOWERINFO, sid, 1) + half)
                 link.shutdown(socket.SHUT_WR)
-            _until_closed(link)
+            _read_until_closed(link)
     assert memory_mb(leader) - before < 20
 
 
@@ -181,7 +181,7 @@ def test_election_greeting_with_an_invalid_sid_is_disconnected(
 ) -> None:
     with _connect(leader.ports.election) as link:
         link.sendall(received)
-        assert _until_closed(link) == b""
+        assert _read_until_closed(link) == b""
 
 
 @pytest.mark.usefixtures("leader")
@@ -192,7 +192,7 @@ def test_invalid_notification_length_closes_the_connection(
     with _connect(ensemble[1].ports.election) as link:
         link.sendall(pack_greeting(Greeting(2, ("127.0.0.1:9",))))
         link.sendall(struct.pack(">i", length))
-        _until_closed(link)
+        _read_until_closed(link)
 
 
 @pytest.mark.usefixtures("leader")
@@ -207,7 +207,7 @@ def test_spoofed_votes_do_not_disturb_a_serving_ensemble(
         link.sendall(pack_greeting(Greeting(2, ("127.0.0.1:9",))))
         link.sendall(struct.pack(">i", len(payload)) + payload)
         link.shutdown(socket.SHUT_WR)
-        _until_closed(link)
+        _read_until_closed(link)
 
 
 def _connect(port: int) -> socket.socket:
@@ -216,7 +216,7 @@ def _connect(port: int) -> socket.socket:
     return link
 
 
-def _until_closed(link: socket.socket) -> bytes:
+def _read_until_closed(link: socket.socket) -> bytes:
     """Read until the peer closes the connection; raise TimeoutError if it does not."""
     received = b""
     try:
@@ -231,7 +231,7 @@ def _epoch(server: Server) -> str:
     return (server.data / "currentEpoch").read_text()
 
 
-def _losses(ensemble: Ensemble) -> list[str]:
+def _loss_events(ensemble: Ensemble) -> list[str]:
     """Return every event in which a server lost a follower, its leader or service."""
     return [
         str(event)

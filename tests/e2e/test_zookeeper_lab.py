@@ -20,15 +20,20 @@ from tests.waiting import wait_for
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(300)]
 
-DOCS = Path(__file__).resolve().parents[2] / "docs" / "guides"
-_FILE = re.compile(r"^```python\n(# (\S+\.py)\n.*?)^```$", re.MULTILINE | re.DOTALL)
+GUIDES_DIR = Path(__file__).resolve().parents[2] / "docs" / "guides"
+_PYTHON_FILE_PATTERN = re.compile(
+    r"^```python\n(# (\S+\.py)\n.*?)^```$", re.MULTILINE | re.DOTALL
+)
 # The reaper is an image of its own, which no registry may be there for.
 os.environ["TESTCONTAINERS_RYUK_DISABLED"] = "true"
 
 
 def files_on_page(page: str) -> dict[str, str]:
     """Return the files that a page shows, by the name in their first line."""
-    return {name: text for text, name in _FILE.findall((DOCS / page).read_text())}
+    return {
+        name: text
+        for text, name in _PYTHON_FILE_PATTERN.findall((GUIDES_DIR / page).read_text())
+    }
 
 
 def run(folder: Path, name: str) -> str:
@@ -173,12 +178,12 @@ def test_leader_can_be_read_while_other_threads_kill_and_start(zookeeper_lab):
             leaders.add(lab.leader)
         return leaders
 
-    with ThreadPoolExecutor() as threads:
+    with ThreadPoolExecutor() as pool:
         first = lab.leader
-        restart_future = threads.submit(restart, first)
-        readers = [threads.submit(read_leaders, restart_future) for _ in range(4)]
+        restart_future = pool.submit(restart, first)
+        reader_futures = [pool.submit(read_leaders, restart_future) for _ in range(4)]
         restart_future.result()
-        seen = set().union(*(reader.result() for reader in readers))
+        seen = set().union(*(reader.result() for reader in reader_futures))
     assert lab.leader not in (0, first)
     assert lab.leader in seen
 

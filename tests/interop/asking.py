@@ -11,14 +11,14 @@ from collections import deque
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
-from tests.e2e.ensemble import ENDLESS_MS, LOOPBACK
+from tests.e2e.ensemble import LONG_TIMEOUT_MS, LOOPBACK
 from tests.interop import drawn
 from tests.interop.drawn import RandomRequest
 from tests.vectors.raw import PASSWORD, RecordingConnection, buffer
 
-EVENT, EVENT_HEAD = -1, 16
-REPLY = struct.Struct(">iqi")
-STAT = struct.Struct(">qqqqiiiqiiq")
+WATCH_EVENT_XID, EVENT_HEADER_BYTES = -1, 16
+REPLY_HEADER = struct.Struct(">iqi")
+STAT_STRUCT = struct.Struct(">qqqqiiiqiiq")
 CLOSED = "closed"
 # Reply fields: b a string or buffer, n names in any order, s a Stat, a an ACL,
 # i a number, w a whoAmI result.
@@ -79,7 +79,7 @@ class Client:
         self.server = server
         self.session, self.password = 0, PASSWORD
         self.xid = 0
-        self.unanswered: deque[tuple[int, int]] = (
+        self.pending_requests: deque[tuple[int, int]] = (
             deque()
         )  # xid and operation, not answered
         self.link: socket.socket
@@ -91,21 +91,21 @@ class Client:
         self.link = socket.create_connection((LOOPBACK, self.server.port), 10)
         self.line = RecordingConnection(self.link, "client")
         self.link.settimeout(10)
-        hello = struct.pack(">iqiq", 0, 0, ENDLESS_MS, self.session)
+        hello = struct.pack(">iqiq", 0, 0, LONG_TIMEOUT_MS, self.session)
         self._frame(hello + buffer(self.password) + b"\0")
         reply = self.line.frame()
         _, timeout_ms, self.session = struct.unpack_from(">iiq", reply)
-        assert timeout_ms == ENDLESS_MS, "the session is alive"
+        assert timeout_ms == LONG_TIMEOUT_MS, "the session is alive"
         self.password = reply[20:36]
 
     def close(self) -> None:
         """Close the connection, but not the session."""
         self.link.close()
-        self.unanswered.clear()
+        self.pending_requests.clear()
 
     def close_session(self) -> None:
         """Close the session after all pending replies."""
-        while self.unanswered:
+        while self.pending_requests:
             self.receive()
         self.send(RandomRequest(drawn.CLOSE_SESSION, b""))
         while self.receive().err == CLOSED:  # by an earlier request, and opened again
@@ -115,8 +115,8 @@ class Client:
     def send(self, request: RandomRequest) -> None:
         """Send a request."""
         self.xid += 1
-        xid = drawn.SPECIAL_XID.get(request.op, self.xid)
-        self.unanswered.append((xid, request.op))
+        xid = drawn.SPECIAL_XID_BY_OP.get(request.op, self.xid)
+        self.pending_requests.append((xid, request.op))
         body = request.body
         if request.since is not None:
             body = struct.pack(">q", self.server.first_zxid + request.since) + body
@@ -133,29 +133,32 @@ class Client:
                 self.close()
                 self.connect()
                 return Answer(events, 0, CLOSED, ())
-            xid, zxid, err = REPLY.unpack_from(reply)
-            if xid != EVENT:
+            xid, zxid, err = REPLY_HEADER.unpack_from(reply)
+            if xid != WATCH_EVENT_XID:
                 break
-            events.append(reply[EVENT_HEAD:])
-        request, op = self.unanswered.popleft()
+            events.append(reply[EVENT_HEADER_BYTES:])
+        request, op = self.pending_requests.popleft()
         assert xid == request
         return Answer(
-            events, self.server.zxid(zxid), err, self._body(op, reply[REPLY.size :])
+            events,
+            self.server.zxid(zxid),
+            err,
+            self._parse_body(op, reply[REPLY_HEADER.size :]),
         )
 
     def _frame(self, body: bytes) -> None:
         self.link.sendall(buffer(body))
 
-    def _body(self, op: int, body: bytes) -> tuple[object, ...]:
+    def _parse_body(self, op: int, body: bytes) -> tuple[object, ...]:
         if op in (drawn.MULTI, drawn.MULTI_READ) and body:
-            return tuple(self._results(Reader(body)))
+            return tuple(self._parse_multi_results(Reader(body)))
         fields = Reader(body).fields(RECORDS.get(op, ""), self.server)
         return fields if op in RECORDS else (body,)
 
-    def _results(self, reader: "Reader") -> Iterator[object]:
+    def _parse_multi_results(self, reader: "Reader") -> Iterator[object]:
         """Yield the result of each operation in a multi."""
         while True:
-            kind, is_last, err = reader.take(">i?i")
+            kind, is_last, err = reader.unpack(">i?i")
             if is_last:
                 yield reader.rest()
                 return
@@ -168,7 +171,7 @@ class Reader:
     def __init__(self, data: bytes) -> None:
         self.data, self.at = data, 0
 
-    def take(self, layout: str) -> tuple[int, ...]:
+    def unpack(self, layout: str) -> tuple[int, ...]:
         """Unpack the next values with a struct format."""
         values = struct.unpack_from(layout, self.data, self.at)
         self.at += struct.calcsize(layout)
@@ -182,33 +185,36 @@ class Reader:
         """Decode a reply's fields by their format letters; an error has none."""
         if not self.rest():
             return ()
-        return tuple(self._field(letter, server) for letter in record)
+        return tuple(self._read_field(type_code, server) for type_code in record)
 
-    def _field(self, letter: str, server: Server) -> object:
-        if letter == "b":
-            return self._bytes()
-        if letter == "i":
-            return self.take(">i")[0]
-        if letter == "s":
-            return _stat(self.take(STAT.format), server)
-        count = self.take(">i")[0]
-        if letter == "n":
-            return sorted(self._bytes() or b"" for _ in range(count))
-        if letter == "w":
-            return sorted((self._bytes(), self._bytes()) for _ in range(count))
+    def _read_field(self, type_code: str, server: Server) -> object:
+        if type_code == "b":
+            return self._read_bytes()
+        if type_code == "i":
+            return self.unpack(">i")[0]
+        if type_code == "s":
+            return _normalize_stat(self.unpack(STAT_STRUCT.format), server)
+        count = self.unpack(">i")[0]
+        if type_code == "n":
+            return sorted(self._read_bytes() or b"" for _ in range(count))
+        if type_code == "w":
+            return sorted(
+                (self._read_bytes(), self._read_bytes()) for _ in range(count)
+            )
         entries = [
-            (*self.take(">i"), self._bytes(), self._bytes()) for _ in range(count)
+            (*self.unpack(">i"), self._read_bytes(), self._read_bytes())
+            for _ in range(count)
         ]
         return sorted(entries)  # "auth" stands for ids in any order
 
-    def _bytes(self) -> bytes | None:
-        (size,) = self.take(">i")
+    def _read_bytes(self) -> bytes | None:
+        (size,) = self.unpack(">i")
         self.at += max(size, 0)
         return None if size < 0 else self.data[self.at - size : self.at]
 
 
-def _stat(stat: tuple[int, ...], server: Server) -> tuple[object, ...]:
+def _normalize_stat(stat: tuple[int, ...], server: Server) -> tuple[object, ...]:
     """Return a Stat without its times."""
-    czxid, mzxid, _, _, *numbers, owner, size, children, pzxid = stat
+    czxid, mzxid, _, _, *version_numbers, owner, size, children, pzxid = stat
     zxids = [server.zxid(zxid) for zxid in (czxid, mzxid, pzxid)]
-    return *zxids, *numbers, server.owner(owner), size, children
+    return *zxids, *version_numbers, server.owner(owner), size, children

@@ -17,7 +17,7 @@ from tests.unit.memory_disk import MemoryDisk
 Files = Mapping[str, bytes | None]  # by path; None: there is none
 
 ZXIDS = [make_zxid(epoch, count) for epoch in (1, 2, 3) for count in range(1, 6)]
-SNAPSHOTS = (0, 3, 7, 12)  # how many transactions each holds
+SNAPSHOT_TXN_COUNTS = (0, 3, 7, 12)  # how many transactions each holds
 TXNS_PER_LOG = 4  # in a log file
 CONFIG: Mapping[str, str | None] = {
     "dataDir": "{folder}/data",
@@ -39,7 +39,7 @@ def intact_files(txns: int = len(ZXIDS), log: str = "data") -> Mapping[str, byte
     files = {"data/myid": b"1\n", f"data/version-2/{LOCK_FILE}": b"process 1 on zk1"}
     files |= {f"data/version-2/{name}Epoch": epoch for name in ("accepted", "current")}
     for count in (
-        snapshot_zxid for snapshot_zxid in SNAPSHOTS if snapshot_zxid <= txns
+        snapshot_zxid for snapshot_zxid in SNAPSHOT_TXN_COUNTS if snapshot_zxid <= txns
     ):
         name = f"snapshot.{zxids[count - 1] if count else 0:x}"
         files[f"data/version-2/{name}"] = snapshot_of(zxids[:count])
@@ -79,10 +79,10 @@ def damaged_data_dir(folder: Path, seed: int) -> tuple[Path, str]:
     leader_files = intact_files(rng.randrange(len(ZXIDS)), log)
     done = []
     for _ in range(rng.choice((1, 1, 2, 3, 5))):
-        name, corrupt = rng.choice(sorted(files)), rng.choice(CORRUPTIONS)
-        data = corrupt(files.pop(name), leader_files.get(name), rng)
+        name, corruption = rng.choice(sorted(files)), rng.choice(CORRUPTIONS)
+        data = corruption(files.pop(name), leader_files.get(name), rng)
         files |= {} if data is None else {name: data}
-        done.append(f"{corrupt.__name__[1:]} {name}")
+        done.append(f"{corruption.__name__[1:]} {name}")
     if rng.random() < 0.1:  # from here on the log is to be elsewhere, or no more
         config["dataLogDir"] = rng.choice(("{folder}/elsewhere", "{folder}/data"))
         done.append("another dataLogDir")
@@ -93,14 +93,18 @@ def _omit_file(_data: bytes, _leader_data: bytes | None, _rng: random.Random) ->
     """Damage the directory by omitting this file."""
 
 
-def _cut(data: bytes, _leader_data: bytes | None, rng: random.Random) -> bytes:
+def _truncate_file(
+    data: bytes, _leader_data: bytes | None, rng: random.Random
+) -> bytes:
     return data[: rng.randrange(len(data) + 1)]
 
 
-def _swap(data: bytes, leader_data: bytes | None, _rng: random.Random) -> bytes:
+def _swap_in_leader_file(
+    data: bytes, leader_data: bytes | None, _rng: random.Random
+) -> bytes:
     """Replace a file with another server's copy, or with an older version."""
     return data if leader_data is None else leader_data
 
 
 CORRUPTIONS: tuple[Callable[[bytes, bytes | None, random.Random], bytes | None], ...]
-CORRUPTIONS = _omit_file, _cut, _swap
+CORRUPTIONS = _omit_file, _truncate_file, _swap_in_leader_file

@@ -23,17 +23,18 @@ ODD_NAMES = [
     b"/r/a\x01", b"/r/\xc2\x9f", b"/r/\xee\x80\x80", b"/r/\xff",
     b"/r/\xe5\xad\x97", b"/r/a b", b"/", b"/zookeeper",
 ]  # fmt: skip
-QUOTA = b"/zookeeper/quota"
+QUOTA_PATH = b"/zookeeper/quota"
 LIMITS_PATH, STATS_PATH = (
-    QUOTA + ROOT_PATH + name for name in (b"/zookeeper_limits", b"/zookeeper_stats")
+    QUOTA_PATH + ROOT_PATH + name
+    for name in (b"/zookeeper_limits", b"/zookeeper_stats")
 )
-LIMIT_TEXTS = [
+QUOTA_LIMIT_STRINGS = [
     b"count=-1,bytes=-1",
     b"count=4,bytes=20",
     b"count=-1,bytes=-1=;byteHardLimit=12;countHardLimit=-1",
     b"count=2,bytes=-1=;byteHardLimit=-1;countHardLimit=6",
 ]
-DATA = [NULL, buffer(b""), buffer(b"data"), buffer(bytes(range(256)))]
+DATA_SAMPLES = [NULL, buffer(b""), buffer(b"data"), buffer(bytes(range(256)))]
 USERS = [b"ann:a", b"bob:b"]
 DIGESTS = [b"ann:i9V/d2HTT0sehGWzvQcFNipywIQ=", b"bob:x", b"ann", b"a:b:c"]
 
@@ -43,8 +44,8 @@ CHECK_WATCHES, REMOVE_WATCHES, CREATE_CONTAINER = 17, 18, 19
 DELETE_CONTAINER, CREATE_TTL, MULTI_READ, AUTH, SET_WATCHES = 20, 21, 22, 100, 101
 GET_EPHEMERALS, GET_ALL_CHILDREN_NUMBER, SET_WATCHES2 = 103, 104, 105
 ADD_WATCH, WHO_AM_I, CLOSE_SESSION = 106, 107, -11
-CREATES = (CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL)
-SPECIAL_XID = {PING: -2, AUTH: -4, SET_WATCHES: -8, SET_WATCHES2: -8}
+CREATE_OPS = (CREATE, CREATE2, CREATE_CONTAINER, CREATE_TTL)
+SPECIAL_XID_BY_OP = {PING: -2, AUTH: -4, SET_WATCHES: -8, SET_WATCHES2: -8}
 
 OPEN = struct.pack(">ii", 1, 31) + buffer(b"world") + buffer(b"anyone")
 DAY_MS = 86_400_000
@@ -57,8 +58,8 @@ def create_request(path: bytes, data: bytes = NULL) -> "RandomRequest":
 
 # The znodes that set a quota on the test's root.
 QUOTA_NODES = (
-    (QUOTA + ROOT_PATH, NULL),
-    (LIMITS_PATH, buffer(LIMIT_TEXTS[1])),
+    (QUOTA_PATH + ROOT_PATH, NULL),
+    (LIMITS_PATH, buffer(QUOTA_LIMIT_STRINGS[1])),
     (STATS_PATH, buffer(b"count=0,bytes=0")),
 )
 
@@ -83,36 +84,38 @@ class RequestGenerator:
         ] = []  # sequential nodes, by the names they were given
         self.null_rate = 0.01  # how often a path is null
         self.ttl_modes = [5, 6]  # create modes that ask for a time to live
-        self._bodies = {
-            CREATE: self._create,
-            CREATE2: self._create,
-            CREATE_CONTAINER: self._create_container,
-            CREATE_TTL: self._create_ttl,
-            DELETE: lambda: self._path() + self._version(),
-            EXISTS: self._path_and_watch,
-            GET_DATA: self._path_and_watch,
-            SET_DATA: self._set_data,
-            GET_ACL: self._path,
-            SET_ACL: lambda: self._path() + self._acl() + self._version(),
-            GET_CHILDREN: self._path_and_watch,
-            GET_CHILDREN2: self._path_and_watch,
-            SYNC: self._path,
+        self._body_builders = {
+            CREATE: self._create_body,
+            CREATE2: self._create_body,
+            CREATE_CONTAINER: self._create_container_body,
+            CREATE_TTL: self._create_ttl_body,
+            DELETE: lambda: self._random_path() + self._random_version(),
+            EXISTS: self._path_and_watch_body,
+            GET_DATA: self._path_and_watch_body,
+            SET_DATA: self._set_data_body,
+            GET_ACL: self._random_path,
+            SET_ACL: lambda: (
+                self._random_path() + self._random_acl() + self._random_version()
+            ),
+            GET_CHILDREN: self._path_and_watch_body,
+            GET_CHILDREN2: self._path_and_watch_body,
+            SYNC: self._random_path,
             PING: lambda: b"",
-            CHECK: lambda: self._path() + self._version(),
-            MULTI: self._multi,
-            MULTI_READ: self._multi_read,
+            CHECK: lambda: self._random_path() + self._random_version(),
+            MULTI: self._multi_body,
+            MULTI_READ: self._multi_read_body,
             CHECK_WATCHES: self._watch_type_body,
             REMOVE_WATCHES: self._watch_type_body,
-            DELETE_CONTAINER: self._path,
-            AUTH: self._auth,
-            GET_EPHEMERALS: self._path,
-            GET_ALL_CHILDREN_NUMBER: self._path,
-            ADD_WATCH: self._add_watch,
+            DELETE_CONTAINER: self._random_path,
+            AUTH: self._auth_body,
+            GET_EPHEMERALS: self._random_path,
+            GET_ALL_CHILDREN_NUMBER: self._random_path,
+            ADD_WATCH: self._add_watch_body,
             WHO_AM_I: lambda: b"",
         }
 
         if self.clients > 1:  # 3.8.0 finds the watches of others, too
-            del self._bodies[CHECK_WATCHES]
+            del self._body_builders[CHECK_WATCHES]
 
     def draw_batch(self, maximum: int) -> list[RandomRequest]:
         """Return requests for one client to send at once."""
@@ -127,23 +130,29 @@ class RequestGenerator:
                 break  # 3.8.0 checks later requests against the old ACL
         return requests
 
-    def learn(self, request: RandomRequest, reply: tuple[Any, ...]) -> None:
+    def remember_sequential_path(
+        self, request: RandomRequest, reply: tuple[Any, ...]
+    ) -> None:
         """Remember the name of a sequential znode that a request created."""
-        if request.op in CREATES and reply and reply[0][-10:].isdigit():
+        if request.op in CREATE_OPS and reply and reply[0][-10:].isdigit():
             self.sequential_paths.append(reply[0])
 
     def _draw(self) -> RandomRequest:
-        pick = self.rng.choice
+        choose = self.rng.choice
         if len(self.sequential_paths) > 20:
             return RandomRequest(
-                DELETE, buffer(self.sequential_paths.pop(0)) + self._version()
+                DELETE, buffer(self.sequential_paths.pop(0)) + self._random_version()
             )
         common_ops = [CREATE, CREATE, DELETE, SET_DATA, SET_DATA, MULTI]
-        alone = [op for op in self._bodies if op != CHECK]  # 3.8.0 has ZOOKEEPER-2623
-        op = pick([*common_ops, *common_ops, *alone, SET_WATCHES, SET_WATCHES2])
+        alone = [
+            op for op in self._body_builders if op != CHECK
+        ]  # 3.8.0 has ZOOKEEPER-2623
+        op = choose([*common_ops, *common_ops, *alone, SET_WATCHES, SET_WATCHES2])
         if op in (SET_WATCHES, SET_WATCHES2):
-            return RandomRequest(op, self._watches(op), self.rng.randrange(-5, 200))
-        body = self._bodies[op]()
+            return RandomRequest(
+                op, self._set_watches_body(op), self.rng.randrange(-5, 200)
+            )
+        body = self._body_builders[op]()
         if self.rng.random() < 0.01:
             body = body[: self.rng.randrange(len(body) + 1)]
         return RandomRequest(op, body)
@@ -159,13 +168,13 @@ class RequestGenerator:
             return self.rng.choice(self.sequential_paths)
         return self.rng.choice([*NAMES, *NAMES, *WATCHED_PATHS])
 
-    def _path(self) -> bytes:
+    def _random_path(self) -> bytes:
         return NULL if self.rng.random() < self.null_rate else buffer(self._name())
 
-    def _version(self) -> bytes:
+    def _random_version(self) -> bytes:
         return struct.pack(">i", self.rng.choice([-1, -1, -1, 0, 1, 2, -2]))
 
-    def _path_and_watch(self) -> bytes:
+    def _path_and_watch_body(self) -> bytes:
         """Return a path and whether to watch it."""
         if self.quota and self.rng.random() < 0.2:
             return buffer(STATS_PATH) + b"\0"
@@ -173,18 +182,18 @@ class RequestGenerator:
         watch = name not in WATCHED_PATHS and self.rng.random() < 0.5
         return buffer(name) + struct.pack(">?", watch)
 
-    def _acl(self) -> bytes:
+    def _random_acl(self) -> bytes:
         """Return an access control list."""
         if self.rng.random() < 0.6:
             return OPEN
         if self.rng.random() < 0.1:
             return NULL
-        entries = [self._entry() for _ in range(self.rng.randrange(4))]
+        entries = [self._random_acl_entry() for _ in range(self.rng.randrange(4))]
         if any(entry.endswith(NULL) for entry in entries):
             entries = entries[:1]  # 3.8.0 cannot compare an id that is null
         return struct.pack(">i", len(entries)) + b"".join(entries)
 
-    def _entry(self) -> bytes:
+    def _random_acl_entry(self) -> bytes:
         scheme, name = self.rng.choice(
             [
                 (b"world", buffer(b"anyone")),
@@ -206,31 +215,37 @@ class RequestGenerator:
 
     # --- the bodies ---------------------------------------------------------------
 
-    def _create(self) -> bytes:
+    def _create_body(self) -> bytes:
         flags = self.rng.choice([0, 0, 0, 1, 1, 2, 2, 3, 4, 7, -1, *self.ttl_modes])
-        data = self.rng.choice(DATA)
-        return self._path() + data + self._acl() + struct.pack(">i", flags)
+        data = self.rng.choice(DATA_SAMPLES)
+        return (
+            self._random_path() + data + self._random_acl() + struct.pack(">i", flags)
+        )
 
-    def _create_container(self) -> bytes:
+    def _create_container_body(self) -> bytes:
         # With an ephemeral's mode it is one to Java's leader until it is committed.
         flags = self.rng.choice([4, 4, 4, 0, 2, 7])
-        data = self.rng.choice(DATA)
-        return self._path() + data + self._acl() + struct.pack(">i", flags)
+        data = self.rng.choice(DATA_SAMPLES)
+        return (
+            self._random_path() + data + self._random_acl() + struct.pack(">i", flags)
+        )
 
-    def _create_ttl(self) -> bytes:
+    def _create_ttl_body(self) -> bytes:
         # A mode without a time to live ends 3.8.0's server when it applies it.
         flags = self.rng.choice([5, 6])
         ttl_ms = self.rng.choice([DAY_MS, DAY_MS, 0, -1, (1 << 40) - 1, 1 << 40])
-        body = self._path() + self.rng.choice(DATA) + self._acl()
+        body = self._random_path() + self.rng.choice(DATA_SAMPLES) + self._random_acl()
         return body + struct.pack(">iq", flags, ttl_ms)
 
-    def _set_data(self) -> bytes:
+    def _set_data_body(self) -> bytes:
         if self.quota and self.rng.random() < 0.1:
-            limits = self.rng.choice(LIMIT_TEXTS)
+            limits = self.rng.choice(QUOTA_LIMIT_STRINGS)
             return buffer(LIMITS_PATH) + buffer(limits) + struct.pack(">i", -1)
-        return self._path() + self.rng.choice(DATA) + self._version()
+        return (
+            self._random_path() + self.rng.choice(DATA_SAMPLES) + self._random_version()
+        )
 
-    def _multi(self) -> bytes:
+    def _multi_body(self) -> bytes:
         """Return a multi, occasionally with an operation that is not allowed in it."""
         # What 3.8.0 cannot read in a multi stays half done there: later requests
         # meet it, or are never answered.
@@ -241,16 +256,16 @@ class RequestGenerator:
             op = self.rng.choice([1, 1, 1, 1, 2, 2, 5, 5, 13, 13, 19, 21])
             if self.rng.random() < 0.02:
                 op = self.rng.choice([EXISTS, GET_DATA, SET_ACL, CLOSE_SESSION])
-            part = self._bodies.get(op, self._path)()
+            part = self._body_builders.get(op, self._random_path)()
             body += struct.pack(">i?i", op, False, -1) + part
         self.null_rate, self.ttl_modes = null_rate, ttl_modes
         return body + struct.pack(">i?i", -1, True, -1)
 
-    def _multi_read(self) -> bytes:
+    def _multi_read_body(self) -> bytes:
         body = b""
         for _ in range(self.rng.randrange(5)):
             op = self.rng.choice([GET_DATA, GET_CHILDREN])
-            body += struct.pack(">i?i", op, False, -1) + self._path_and_watch()
+            body += struct.pack(">i?i", op, False, -1) + self._path_and_watch_body()
         return body + struct.pack(">i?i", -1, True, -1)
 
     def _watch_type_body(self) -> bytes:
@@ -261,19 +276,19 @@ class RequestGenerator:
         kind = 3 if name in WATCHED_PATHS else self.rng.choice([1, 2, 3])
         return buffer(name) + struct.pack(">i", kind)
 
-    def _add_watch(self) -> bytes:
+    def _add_watch_body(self) -> bytes:
         name = self.rng.choice(list(WATCHED_PATHS))
         return buffer(name) + struct.pack(">i", WATCHED_PATHS[name])
 
-    def _watches(self, op: int) -> bytes:
+    def _set_watches_body(self, op: int) -> bytes:
         """Return the path lists of a setWatches request."""
         lists = [self._random_list(NAMES) for _ in range(3)]
         if op == SET_WATCHES2:
             lists += [
                 self._random_list(
-                    [name for name, mode in WATCHED_PATHS.items() if mode == wanted]
+                    [name for name, mode in WATCHED_PATHS.items() if mode == watch_mode]
                 )
-                for wanted in (0, 1)
+                for watch_mode in (0, 1)
             ]
         return b"".join(lists)
 
@@ -283,7 +298,7 @@ class RequestGenerator:
         subset = self.rng.sample(names, self.rng.randrange(len(names)))
         return struct.pack(">i", len(subset)) + b"".join(map(buffer, subset))
 
-    def _auth(self) -> bytes:
+    def _auth_body(self) -> bytes:
         scheme, auth = self.rng.choice(
             [
                 *((b"digest", buffer(user)) for user in USERS * 3),

@@ -6,8 +6,8 @@
 import shutil
 from pathlib import Path
 
-JARS = Path("/usr/share/java")
-CLI_MT = "/usr/lib/zookeeper/bin/cli_mt"  # the C client, in `zookeeper-bin`
+JAR_DIR = Path("/usr/share/java")
+C_CLIENT_PATH = "/usr/lib/zookeeper/bin/cli_mt"  # the C client, in `zookeeper-bin`
 
 _CLASSPATH = (
     "zookeeper zookeeper-jute slf4j-api slf4j-simple commons-cli commons-io "
@@ -23,15 +23,15 @@ def missing() -> str:
     """Return why Java ZooKeeper cannot run here, or an empty string."""
     if shutil.which("java") is None:
         return "no `java` in PATH"
-    absent = [name for name in _CLASSPATH if not (JARS / f"{name}.jar").exists()]
+    absent = [name for name in _CLASSPATH if not (JAR_DIR / f"{name}.jar").exists()]
     if absent:
-        return f"no {', '.join(absent)} in {JARS} (Debian: apt install zookeeper)"
+        return f"no {', '.join(absent)} in {JAR_DIR} (Debian: apt install zookeeper)"
     return ""
 
 
 def c_client_missing() -> str:
     """Return why ZooKeeper's C client cannot run here, or an empty string."""
-    return "" if Path(CLI_MT).exists() else "no cli_mt (Debian: zookeeper-bin)"
+    return "" if Path(C_CLIENT_PATH).exists() else "no cli_mt (Debian: zookeeper-bin)"
 
 
 def java(config: Path) -> list[str]:
@@ -62,4 +62,4 @@ def java_main(name: str, *arguments: str) -> list[str]:
 
 def classpath() -> str:
     """Return the jars that a server needs, joined by colons."""
-    return ":".join(str(JARS / f"{name}.jar") for name in _CLASSPATH)
+    return ":".join(str(JAR_DIR / f"{name}.jar") for name in _CLASSPATH)

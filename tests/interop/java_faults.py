@@ -18,9 +18,9 @@ from pathlib import Path
 
 from tests.interop.java import java, java_main
 
-CLIENT, QUORUM, ELECTION = 18581, 18588, 18589
+CLIENT_PORT, QUORUM_PORT, ELECTION_PORT = 18581, 18588, 18589
 DATE_FORMAT_FLAG = "-Dorg.slf4j.simpleLogger.dateTimeFormat=yyyy-MM-dd HH:mm:ss,SSS"
-DIGEST = "org.apache.zookeeper.server.auth.DigestLoginModule required"
+DIGEST_LOGIN_MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule required"
 TIMEOUT_S = 120
 
 
@@ -37,9 +37,9 @@ class JavaProcesses:
         (data / "myid").write_text(f"{sid}\n")
         lines = [
             f"tickTime=500\ninitLimit=10\nsyncLimit=4\ncnxTimeout=1000\ndataDir={data}",
-            f"clientPort={CLIENT}\nclientPortAddress=127.0.0.{sid}",
+            f"clientPort={CLIENT_PORT}\nclientPortAddress=127.0.0.{sid}",
             "admin.enableServer=false",
-            *(f"server.{n}=127.0.0.{n}:{QUORUM}:{ELECTION}" for n in (1, 2)),
+            *(f"server.{n}=127.0.0.{n}:{QUORUM_PORT}:{ELECTION_PORT}" for n in (1, 2)),
             *settings,
         ]
         config = self.folder / f"zoo{sid}.cfg"
@@ -47,7 +47,7 @@ class JavaProcesses:
         return self._start(f"server{sid}", java(config), flags)
 
     def client(self):
-        address = f"127.0.0.1:{CLIENT}"
+        address = f"127.0.0.1:{CLIENT_PORT}"
         main = "org.apache.zookeeper.ZooKeeperMain"
         return self._start("client", java_main(main, "-server", address), ())
 
@@ -81,12 +81,12 @@ def firewall(port, *action):
     subprocess.run(["iptables", *rule], check=True)
 
 
-def wait_for_log(log, words, times=1):
+def wait_for_log(log, expected_text, times=1):
     """Wait until the log contains the text this many times, and return the log."""
     deadline = time.monotonic() + TIMEOUT_S
-    while (text := log.read_text()).count(words) < times:
+    while (text := log.read_text()).count(expected_text) < times:
         if time.monotonic() > deadline:
-            raise TimeoutError(f"no {words!r} in:\n{text}")
+            raise TimeoutError(f"no {expected_text!r} in:\n{text}")
         time.sleep(0.1)
     return text
 
@@ -96,29 +96,29 @@ def peer_stopped(setup):
 
 
 def election_port_dropped(setup):
-    firewall(ELECTION, "DROP")
+    firewall(ELECTION_PORT, "DROP")
     setup.server(1)
     return wait_for_log(setup.server(2), "Notification time out", 4)
 
 
 def election_port_rejected(setup):
-    firewall(ELECTION, "REJECT", "--reject-with", "icmp-host-prohibited")
+    firewall(ELECTION_PORT, "REJECT", "--reject-with", "icmp-host-prohibited")
     setup.server(1)
     return wait_for_log(setup.server(2), "Notification time out", 4)
 
 
 def proxy_closes(setup):
-    setup.listen_and_close("127.0.0.1", ELECTION)
+    setup.listen_and_close("127.0.0.1", ELECTION_PORT)
     return wait_for_log(setup.server(2), "Notification time out", 3)
 
 
 def peer_name_misspelt(setup):
-    log = setup.server(2, f"server.1=zoo1.invalid:{QUORUM}:{ELECTION}")
+    log = setup.server(2, f"server.1=zoo1.invalid:{QUORUM_PORT}:{ELECTION_PORT}")
     return wait_for_log(log, "Notification time out", 3)
 
 
 def quorum_port_dropped(setup):
-    firewall(QUORUM, "DROP")
+    firewall(QUORUM_PORT, "DROP")
     setup.server(2)
     return wait_for_log(setup.server(1), "PeerState set to LOOKING")
 
@@ -149,8 +149,8 @@ def quorum_password_differs(setup):
     settings = [f"quorum.auth.{key}=true" for key in keys]
     jaas = setup.folder / "jaas.conf"
     jaas.write_text(
-        f'QuorumServer {{ {DIGEST} user_a="right"; }};\n'
-        f'QuorumLearner {{ {DIGEST} username="a" password="wrong"; }};\n'
+        f'QuorumServer {{ {DIGEST_LOGIN_MODULE} user_a="right"; }};\n'
+        f'QuorumLearner {{ {DIGEST_LOGIN_MODULE} username="a" password="wrong"; }};\n'
     )
     flags = [f"-Djava.security.auth.login.config={jaas}"]
     log = setup.server(1, *settings, flags=flags)
@@ -159,7 +159,7 @@ def quorum_password_differs(setup):
 
 
 def client_port_taken(setup):
-    setup.listen_and_close("127.0.0.1", CLIENT)
+    setup.listen_and_close("127.0.0.1", CLIENT_PORT)
     return wait_for_log(setup.server(1), "Exiting JVM")
 
 

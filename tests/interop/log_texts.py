@@ -19,16 +19,19 @@ from tests.interop.classfile import ClassFile, Member, instructions
 
 PLACEHOLDER = "<>"
 LEVELS = ("info", "warn", "error")
-_SERVER = "org/apache/zookeeper/server/"
-_LOGGER = "org/slf4j/Logger"
-_BUILDERS = ("java/lang/StringBuilder", "java/lang/StringBuffer")
-_FORMAT_FIELD = re.compile(r"\{\}|%[-\d.]*[a-z]")
-_CONSTANT, _GOTO, _NEW = (0x12, 0x13), 0xA7, 0xBB
-_FIELD, _CALL = (0xB2, 0xB4), range(0xB6, 0xBA)
-_LOAD, _STORE = (0x19, 0x2A), (0x3A, 0x4B)  # of a reference: any place, place 0
+_SERVER_PACKAGE = "org/apache/zookeeper/server/"
+_LOGGER_CLASS = "org/slf4j/Logger"
+_BUILDER_CLASSES = ("java/lang/StringBuilder", "java/lang/StringBuffer")
+_FORMAT_FIELD_PATTERN = re.compile(r"\{\}|%[-\d.]*[a-z]")
+_LDC_OPCODES, _GOTO_OPCODE, _NEW_OPCODE = (0x12, 0x13), 0xA7, 0xBB
+_GET_FIELD_OPCODES, _INVOKE_OPCODES = (0xB2, 0xB4), range(0xB6, 0xBA)
+_ALOAD_OPCODES, _ASTORE_OPCODES = (
+    (0x19, 0x2A),
+    (0x3A, 0x4B),
+)  # of a reference: any place, place 0
 
 
-class Text(NamedTuple):
+class LogText(NamedTuple):
     """One log message template of a Java class."""
 
     cls: str  # without its package
@@ -36,23 +39,23 @@ class Text(NamedTuple):
     text: str
 
 
-def texts(jar: Path) -> list[Text]:
+def texts(jar: Path) -> list[LogText]:
     """Return the message templates that server classes log at INFO and above."""
-    log_texts: set[Text] = set()
+    log_texts: set[LogText] = set()
     with zipfile.ZipFile(jar) as archive:
         for name in archive.namelist():
-            if _SERVER in name and name.endswith(".class"):
+            if _SERVER_PACKAGE in name and name.endswith(".class"):
                 cls = Path(name).stem.partition("$")[0]
                 read = ClassFile(archive.read(name))
                 for code in read.methods:
                     log_texts |= {
-                        Text(cls, *logger_call)
-                        for logger_call in _Method(read).logger_calls(code)
+                        LogText(cls, *logger_call)
+                        for logger_call in _MethodScanner(read).logger_calls(code)
                     }
     return sorted(log_texts)
 
 
-def unknown(jar: Path) -> list[Text]:
+def unknown(jar: Path) -> list[LogText]:
     """Return the templates that `labctl read` does not recognize."""
     return [
         text
@@ -61,13 +64,13 @@ def unknown(jar: Path) -> list[Text]:
     ]
 
 
-def _is_recognized(text: Text) -> bool:
+def _is_recognized(text: LogText) -> bool:
     head = f"2021-05-04 08:00:00,100 [myid:1] - {text.level:<5} [main:{text.cls}@1] - "
     lines = [head + text.text.replace(PLACEHOLDER, value) for value in ("3", "")]
     return any(recognise(parse(line)) is not None for line in lines)
 
 
-class _Method:
+class _MethodScanner:
     """Traces one Java method's bytecode, including branches, to find log messages.
 
     A message is a tuple of alternatives, since `cond ? "a" : "b"` gives two.
@@ -79,25 +82,25 @@ class _Method:
         self.other: tuple[str, ...] = ()  # texts from the other branch
         self.kept: dict[int, tuple[str, ...]] = {}  # by local variable
         self.open_builders: list[str] = []  # being joined, the innermost last
-        self.outer_builders = 0  # how many were, when the logger was named
+        self.outer_builder_count = 0  # how many were, when the logger was named
         self.message_texts: tuple[str, ...] = ()  # the first text since then
 
     def logger_calls(self, code: bytes) -> Iterator[tuple[str, str]]:
         """Yield the level and message template of each logger call."""
         for opcode, rest in instructions(code):
             before, self.last = self.last, ()
-            if opcode in _CONSTANT:
+            if opcode in _LDC_OPCODES:
                 self._push_text(self.cls.string(rest))
-            elif opcode == _GOTO:
+            elif opcode == _GOTO_OPCODE:
                 self.other = before
                 continue
-            elif opcode == _NEW and self.cls.text(rest) in _BUILDERS:
+            elif opcode == _NEW_OPCODE and self.cls.text(rest) in _BUILDER_CLASSES:
                 self.open_builders.append("")
-            elif opcode in _FIELD or opcode in _CALL:
-                yield from self._member(self.cls.member(rest), before)
-            elif (slot := _local(opcode, rest, _STORE)) is not None:
+            elif opcode in _GET_FIELD_OPCODES or opcode in _INVOKE_OPCODES:
+                yield from self._on_member_access(self.cls.member(rest), before)
+            elif (slot := _local_slot(opcode, rest, _ASTORE_OPCODES)) is not None:
                 self.kept[slot] = before
-            elif (slot := _local(opcode, rest, _LOAD)) is not None:
+            elif (slot := _local_slot(opcode, rest, _ALOAD_OPCODES)) is not None:
                 for text in self.kept.get(slot, ()):
                     self._push_text(text)
             self.other = ()
@@ -106,30 +109,36 @@ class _Method:
         if text is None:
             return
         self.last = (*self.other, text)
-        if len(self.open_builders) <= self.outer_builders and self.message_texts in (
+        if len(
+            self.open_builders
+        ) <= self.outer_builder_count and self.message_texts in (
             (),
             self.other,
         ):
             self.message_texts = self.last
 
-    def _member(
+    def _on_member_access(
         self, member: Member, before: tuple[str, ...]
     ) -> Iterator[tuple[str, str]]:
-        if member.types.endswith(f"L{_LOGGER};"):  # a field, or an outer class's
-            self.message_texts, self.outer_builders = (), len(self.open_builders)
-        elif member.owner == _LOGGER and member.name in LEVELS:
+        if member.descriptor.endswith(
+            f"L{_LOGGER_CLASS};"
+        ):  # a field, or an outer class's
+            self.message_texts, self.outer_builder_count = (), len(self.open_builders)
+        elif member.owner == _LOGGER_CLASS and member.name in LEVELS:
             for text in self.message_texts or (PLACEHOLDER,):
-                yield member.name.upper(), _FORMAT_FIELD.sub(PLACEHOLDER, text)
-        elif member.owner in _BUILDERS and self.open_builders:
+                yield member.name.upper(), _FORMAT_FIELD_PATTERN.sub(PLACEHOLDER, text)
+        elif member.owner in _BUILDER_CLASSES and self.open_builders:
             if member.name == "toString":
                 self._push_text(self.open_builders.pop())
-            elif member.name == "append" or member.types.startswith("(Ljava/lang/S"):
+            elif member.name == "append" or member.descriptor.startswith(
+                "(Ljava/lang/S"
+            ):
                 self.open_builders[-1] += before[0] if len(before) == 1 else PLACEHOLDER
 
 
-def _local(opcode: int, rest: int, family: tuple[int, int]) -> int | None:
+def _local_slot(opcode: int, rest: int, opcodes: tuple[int, int]) -> int | None:
     """Return which local variable an instruction loads or stores, if it does."""
-    generic_opcode, first = family
+    generic_opcode, first = opcodes
     if opcode == generic_opcode:
         return rest
     return opcode - first if first <= opcode < first + 4 else None

@@ -8,14 +8,14 @@ abbreviated class names) since then.
 
 from pathlib import Path
 
-from tests.e2e.ensemble import ENDLESS_MS, FAST_SETTINGS, Ensemble, Launcher
+from tests.e2e.ensemble import FAST_SETTINGS, LONG_TIMEOUT_MS, Ensemble, Launcher
 from tests.e2e.kazoos import connected
 from tests.interop.java import classpath, java
 from tests.vectors.client import CREATE, Client, create
 
-BEYOND_COMMIT_LOG = 600  # commitLogCount is 500
-OBSERVER = 4
-_LAYOUT = "%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %m%n"
+TXNS_BEYOND_COMMIT_LOG = 600  # commitLogCount is 500
+OBSERVER_SID = 4
+_LOG4J_LAYOUT = "%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %m%n"
 _SETTINGS = {**FAST_SETTINGS, "syncLimit": 6, "preAllocSize": 64}
 
 
@@ -23,11 +23,11 @@ def run_all_transitions(folder: Path) -> dict[int, str]:
     """Run the whole scenario; return each server's log by its id."""
     folder.mkdir(exist_ok=True)
     launch = _launcher(folder)
-    with Ensemble(folder, [launch] * 4, [OBSERVER], _SETTINGS) as servers:
+    with Ensemble(folder, [launch] * 4, [OBSERVER_SID], _SETTINGS) as servers:
         servers[1].start()
         servers.wait_for(lambda: "Cannot open channel" in servers[1].log(), "1 calls")
         servers.start(2)
-        servers.start(3, OBSERVER)
+        servers.start(3, OBSERVER_SID)
         _kill_the_leader(servers)
         _pause_the_leader(servers)
         _make_follower_lag(servers)
@@ -58,7 +58,8 @@ def _make_follower_lag(servers: Ensemble) -> None:
     follower.kill()
     with connected(servers.leader().address) as client:
         pending = [
-            client.create_async(f"/n{number}") for number in range(BEYOND_COMMIT_LOG)
+            client.create_async(f"/n{number}")
+            for number in range(TXNS_BEYOND_COMMIT_LOG)
         ]
         for answer in pending:
             answer.get(timeout=60)
@@ -67,7 +68,7 @@ def _make_follower_lag(servers: Ensemble) -> None:
 
 def _write_on_isolated_leader(servers: Ensemble) -> None:
     leader = servers.leader()
-    session = Client(leader, ENDLESS_MS)
+    session = Client(leader, LONG_TIMEOUT_MS)
     servers.wait_in_sync()
     others = [server for server in servers.servers if server is not leader]
     for server in others:
@@ -95,7 +96,7 @@ def _launcher(folder: Path) -> Launcher:
         "log4j.rootLogger=INFO, out\n"
         "log4j.appender.out=org.apache.log4j.ConsoleAppender\n"
         "log4j.appender.out.layout=org.apache.log4j.PatternLayout\n"
-        f"log4j.appender.out.layout.ConversionPattern={_LAYOUT}\n"
+        f"log4j.appender.out.layout.ConversionPattern={_LOG4J_LAYOUT}\n"
     )
     jars = classpath().replace("slf4j-simple.jar", "slf4j-log4j12.jar")
     jars += ":/usr/share/java/log4j-1.2.jar"

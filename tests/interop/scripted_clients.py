@@ -68,20 +68,20 @@ class ScriptedClient:
         self.process.stdin.write(f"{line}\n")
         self.process.stdin.flush()
 
-    def next(self, kind):
+    def next_output(self, kind):
         return self.output[kind].get(timeout=TIMEOUT_S)
 
-    def has(self, kind):
+    def has_output(self, kind):
         return not self.output[kind].empty()
 
     def request(self, line):
         """Send a request, and return the error code of its reply."""
         self.send(line)
-        return int(self.next("reply"))
+        return int(self.next_output("reply"))
 
     def connect(self, timeout_ms):
         self.send(f"connect {timeout_ms}")
-        assert self.next("state") == "connected"
+        assert self.next_output("state") == "connected"
 
 
 def run_kazoo(hosts):

@@ -28,7 +28,7 @@ class StartupOutcome(NamedTuple):
     message: str  # of a server that would run: its last zxid
 
 
-def our_start(config: Path) -> StartupOutcome:
+def our_startup_outcome(config: Path) -> StartupOutcome:
     """Start our server as the command line does."""
     zxids = []
 
@@ -37,11 +37,11 @@ def our_start(config: Path) -> StartupOutcome:
         node.stop("judged")
 
     output = StringIO()
-    arguments = patch.object(sys, "argv", ["node", str(config)])
+    patched_argv = patch.object(sys, "argv", ["node", str(config)])
     patched_start = patch.object(Node, "start", start)
-    streams = redirect_stdout(StringIO()), redirect_stderr(output)
+    redirects = redirect_stdout(StringIO()), redirect_stderr(output)
     try:
-        with arguments, patched_start, streams[0], streams[1]:
+        with patched_argv, patched_start, redirects[0], redirects[1]:
             main()
     except SystemExit as end:
         code = end.code
@@ -52,7 +52,7 @@ def our_start(config: Path) -> StartupOutcome:
     return StartupOutcome(code, output.getvalue().strip() if code else f"{zxids[0]:x}")
 
 
-def java_starts(configs: Iterable[Path]) -> list[StartupOutcome]:
+def java_startup_outcomes(configs: Iterable[Path]) -> list[StartupOutcome]:
     """Run Java's startup on each zoo.cfg."""
     process = subprocess.run(
         [

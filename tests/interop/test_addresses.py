@@ -12,7 +12,7 @@ from tests.interop.java import java
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
 
-def java_multi_address(config: Path) -> list[str]:
+def multi_address_java_command(config: Path) -> list[str]:
     """Return the Java command with multiAddress enabled, which zoo.cfg cannot do."""
     command, *arguments = java(config)
     return [command, "-Dzookeeper.multiAddress.enabled=true", *arguments]
@@ -21,7 +21,7 @@ def java_multi_address(config: Path) -> list[str]:
 def test_servers_with_two_addresses_elect_and_write(tmp_path: Path):
     settings = {"multiAddress.enabled": "true"}
     with Ensemble(
-        tmp_path, [ours, java_multi_address, ours], settings=settings
+        tmp_path, [ours, multi_address_java_command, ours], settings=settings
     ) as servers:
         for server in servers.servers:
             lines = server.config.read_text()

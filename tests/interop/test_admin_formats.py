@@ -13,14 +13,14 @@ from typing import Any, NamedTuple
 import pytest
 from kazoo.client import KazooClient
 
-from tests.cases.java_metrics import unexplained
+from tests.cases.java_metrics import unexplained_metrics
 from tests.e2e.ensemble import LOOPBACK, Ensemble, Server, ours
 from tests.e2e.kazoos import connected
 from tests.interop.java import java
 
 pytestmark = pytest.mark.interop
 
-WORDS = (
+FOUR_LETTER_WORDS = (
     "conf cons crst dirs dump envi gtmk hash isro ruok srst srvr stat wchc wchp wchs"
 ).split()
 COMMANDS = (
@@ -31,13 +31,13 @@ COMMANDS = (
     "nosuch"
 ).split()
 # Fields that only we report: a Java follower's `dump` lists no sessions.
-ONLY_OURS = {"dump": {"session_id_to_timeout_ms"}}
+OUR_EXTRA_FIELDS = {"dump": {"session_id_to_timeout_ms"}}
 COMMON_FIELDS = {"command", "error"}  # the last fields of every response
 SETTINGS = {"admin.enableServer": "true"}
 
 
 # Not compared by shape: Java's are those of its machine; metrics have a test below.
-COMPARED_BY_KEYS = {"system_properties", "monitor"}
+COMMANDS_COMPARED_BY_KEYS = {"system_properties", "monitor"}
 
 
 class Responses(NamedTuple):
@@ -66,13 +66,13 @@ def roles(
         assert leader.sid == 3
         servers.start(2)
         follower, java_server = servers[1], servers[2]
-        our_leader = query_server(leader)
+        our_leader_responses = query_server(leader)
         followers = ResponsePair(query_server(follower), query_server(java_server))
         leader.kill()
         assert servers.wait_serving(1, 2) is java_server
         yield {
             "follower": followers,
-            "leader": ResponsePair(our_leader, query_server(java_server)),
+            "leader": ResponsePair(our_leader_responses, query_server(java_server)),
         }
 
 
@@ -80,7 +80,7 @@ def query_server(server: Server) -> Responses:
     """Run every command while a client has a session, an ephemeral and two watches."""
     with connected(server.address) as client:
         create_state(client)
-        words = {word: server.ask(word) for word in WORDS}
+        words = {word: server.ask(word) for word in FOUR_LETTER_WORDS}
         client.get("/zookeeper")  # the counters begin again
         commands = {name: command(server, name) for name in (*COMMANDS, "monitor")}
         return Responses(words, commands, listed_commands(server))
@@ -122,9 +122,9 @@ def shape(value: Any) -> Any:
     return "number" if type(value) in (int, float) else type(value).__name__
 
 
-def is_empty_expiry_bucket(name: str, inner: Any) -> bool:
+def is_empty_expiry_bucket(name: str, value: Any) -> bool:
     """Return whether this is an empty session expiry bucket, which Java may keep."""
-    return name.isdecimal() and inner == []
+    return name.isdecimal() and value == []
 
 
 def text_shape(text: str) -> str:
@@ -136,7 +136,7 @@ def text_shape(text: str) -> str:
 
 
 @pytest.mark.parametrize("role", ["follower", "leader"])
-@pytest.mark.parametrize("word", WORDS)
+@pytest.mark.parametrize("word", FOUR_LETTER_WORDS)
 def test_four_letter_word_output_has_the_same_format_as_java(
     roles: dict[str, ResponsePair], role: str, word: str
 ) -> None:
@@ -175,14 +175,16 @@ def test_our_metrics_match_java_in_name_and_type(
 def test_every_java_metric_is_implemented_or_has_a_documented_reason(
     roles: dict[str, ResponsePair], role: str
 ) -> None:
-    assert not unexplained(roles[role].java.commands["monitor"].keys() - COMMON_FIELDS)
+    assert not unexplained_metrics(
+        roles[role].java.commands["monitor"].keys() - COMMON_FIELDS
+    )
 
 
 def test_every_java_admin_command_is_implemented_and_compared(
     roles: dict[str, ResponsePair],
 ) -> None:
     our_result, java_result = roles["leader"].ours.listed, roles["leader"].java.listed
-    assert java_result - {*COMMANDS} == COMPARED_BY_KEYS
+    assert java_result - {*COMMANDS} == COMMANDS_COMPARED_BY_KEYS
     newer = {"snapshot", "restore", "shed_connections"}  # of 3.9
     assert our_result - java_result == {"quorumlab", *newer}
     assert not java_result - our_result
@@ -194,7 +196,7 @@ def test_admin_command_response_has_the_same_format_as_java(
     roles: dict[str, ResponsePair], role: str, name: str
 ) -> None:
     our_result, java_result = (seen.commands[name] for seen in roles[role])
-    alone = ONLY_OURS.get(name, set())
+    alone = OUR_EXTRA_FIELDS.get(name, set())
     assert alone <= our_result.keys()
     our_result = {key: value for key, value in our_result.items() if key not in alone}
     assert shape(our_result) == shape(java_result)

@@ -21,9 +21,9 @@ from tests.e2e.ensemble import LOOPBACK, Ensemble, Launcher, Server, ours
 from tests.e2e.kazoos import connected
 from tests.interop.asking import Client
 from tests.interop.asking import Server as Asked
-from tests.interop.java import JARS, java
+from tests.interop.java import JAR_DIR, java
 from tests.interop.test_admin_formats import text_shape
-from tests.interop.test_read_only import java_read_only_mode
+from tests.interop.test_read_only import read_only_java_command
 
 pytestmark = pytest.mark.interop
 
@@ -41,21 +41,21 @@ observers obsr ruok server_stats srvr set_trace_mask stmk stat_reset srst stats 
 system_properties sysp voting_view watch_summary wchs watches wchc watches_by_path wchp
 zabstate nosuch
 """.split()
-WORDS = ("isro", "mntr", "ruok", "srvr", "stat")
+FOUR_LETTER_WORDS = ("isro", "mntr", "ruok", "srvr", "stat")
 # We tell how a server is set up, and what is on its disk, while it serves nobody, too;
 # Java's `monitor` breaks then.
-EXTRA_WHILE_LOOKING = {
+EXTRA_COMMANDS_WHILE_LOOKING = {
     *("configuration", "conf", "config", "initial_configuration", "icfg"),
     *("last_snapshot", "lsnp", "monitor", "mntr", "voting_view"),
 }
-IDS = [
+ACL_IDS = [
     *(("digest", name) for name in ("bob:", "a:b:", "a:b", ":x", "a::b", ":", "a:b:c")),
     *(("ip", name) for name in ("1.2.3.4/8", "01.2.3.4", "1.2.3.4/33", "1.2.3", "/8")),
     *(("world", "anyone"), ("world", "else"), ("nobody", "x")),
 ]
 PING = 11
 # Keys for clients, the start script or tests; servers do not read them from zoo.cfg.
-NON_SERVER_KEYS = re.compile(
+NON_SERVER_KEY_PATTERN = re.compile(
     r"client\.secure|clientCnxnSocket|configuration|controllerPort|jmx\..*|kinit"
     r"|disableAutoWatchReset|request\.timeout|requireKerberosConfig|version"
     r"|sasl\.client.*|server\.(principal|realm)"
@@ -91,7 +91,7 @@ def states(tmp_path_factory: pytest.TempPathFactory) -> dict[str, ResponsePair]:
         ),
         "reading": ResponsePair(
             query_lone_member(folder / "c", ours, reads),
-            query_lone_member(folder / "d", java_read_only_mode, reads),
+            query_lone_member(folder / "d", read_only_java_command, reads),
         ),
     }
 
@@ -133,7 +133,7 @@ def is_listening(server: Server) -> bool:
 
 def collect_responses(server: Server) -> Responses:
     return Responses(
-        {word: server.ask(word) for word in WORDS},
+        {word: server.ask(word) for word in FOUR_LETTER_WORDS},
         {name: command(server, name) for name in COMMANDS},
     )
 
@@ -154,7 +154,7 @@ def acl_outcomes(server: Server) -> dict[tuple[str, str], str]:
     """Return the outcome of using each of these ids in an ACL."""
     found = {}
     with connected(server.address) as client:
-        for number, (scheme, name) in enumerate(IDS):
+        for number, (scheme, name) in enumerate(ACL_IDS):
             try:
                 client.create(f"/{number}", acl=[ACL(1, Id(scheme, name))])
                 client.set(f"/{number}", b"")
@@ -169,7 +169,7 @@ def acl_outcomes(server: Server) -> dict[tuple[str, str], str]:
 def test_four_letter_word_whitelist_behaves_like_java(
     states: dict[str, ResponsePair], state: str
 ) -> None:
-    for word in WORDS:
+    for word in FOUR_LETTER_WORDS:
         our_result, java_result = (
             text_shape(seen.words[word]) for seen in states[state]
         )
@@ -181,7 +181,7 @@ def _strip_version(text: str) -> str:
 
 
 # A name that zoo.cfg does not give to this server may not have these from ours.
-REFUSED = {
+REFUSED_COMMANDS = {
     *("connection_stat_reset", "crst", "initial_configuration", "icfg", "srst", "stmk"),
     *("observer_connection_stat_reset", "orst", "set_trace_mask", "stat_reset"),
     *("system_properties", "sysp"),
@@ -193,11 +193,11 @@ def test_admin_command_names_and_errors_match_java(
     states: dict[str, ResponsePair], state: str
 ) -> None:
     our_result, java_result = states[state]
-    extra_names = EXTRA_WHILE_LOOKING if state == "looking" else set()
-    for name in {*COMMANDS} - extra_names - REFUSED:
+    extra_names = EXTRA_COMMANDS_WHILE_LOOKING if state == "looking" else set()
+    for name in {*COMMANDS} - extra_names - REFUSED_COMMANDS:
         assert our_result.commands[name] == java_result.commands[name]
-    assert {our_result.commands[name] for name in REFUSED} == {
-        (n, "421") for n in REFUSED
+    assert {our_result.commands[name] for name in REFUSED_COMMANDS} == {
+        (n, "421") for n in REFUSED_COMMANDS
     }
 
 
@@ -214,11 +214,13 @@ def test_ping_reply_uses_xid_minus_two(states: dict[str, ResponsePair]) -> None:
 def test_every_property_that_java_reads_is_known() -> None:
     """Finds the property names in the jar's string constants; some are prefixes."""
     found: set[str] = set()
-    with ZipFile(JARS / "zookeeper.jar") as jar:
+    with ZipFile(JAR_DIR / "zookeeper.jar") as jar:
         for entry in jar.namelist():
             if entry.endswith(".class"):
                 texts = re.findall(rb"\x01..(zookeeper\.[\w.-]+)", jar.read(entry))
                 found |= {text.decode().removeprefix("zookeeper.") for text in texts}
     assert len(found) > 100
     unknown = {name for name in found if not find_key(name)}
-    assert {name for name in unknown if not NON_SERVER_KEYS.fullmatch(name)} == set()
+    assert {
+        name for name in unknown if not NON_SERVER_KEY_PATTERN.fullmatch(name)
+    } == set()

@@ -18,7 +18,7 @@ pytestmark = [
 ]
 
 
-LINE = re.compile(r"\buser=(\S+)\t(.*)$", re.MULTILINE)
+AUDIT_LINE_PATTERN = re.compile(r"\buser=(\S+)\t(.*)$", re.MULTILINE)
 
 
 def audit_lines(folder: Path, launcher: Launcher) -> list[tuple[list[str], str]]:
@@ -49,7 +49,9 @@ def audit_lines(folder: Path, launcher: Launcher) -> list[tuple[list[str], str]]
                 change.commit()
             client.get("/a")
         server.stop()
-        return [normalize_line(*found) for found in LINE.findall(server.log())]
+        return [
+            normalize_line(*found) for found in AUDIT_LINE_PATTERN.findall(server.log())
+        ]
 
 
 def normalize_line(users: str, rest: str) -> tuple[list[str], str]:

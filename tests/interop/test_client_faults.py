@@ -10,13 +10,16 @@ from tests.interop.scripted_clients import ScriptedClient, command_for
 from tests.waiting import wait_for
 
 OK, CONNECTION_LOSS, NODE_EXISTS = 0, -4, -110
-OWNER = "owner:/lock"
+LOCK_OWNER_SELECTOR = "owner:/lock"
 LONG_SESSION_MS = 30_000
 SHORT_SESSION_MS = 2000
 
 
 def does_reconnect(client):
-    return [client.next("state"), client.next("state")] == ["disconnected", "connected"]
+    return [client.next_output("state"), client.next_output("state")] == [
+        "disconnected",
+        "connected",
+    ]
 
 
 def exists(observer, path):
@@ -25,7 +28,7 @@ def exists(observer, path):
 
 
 def check_disconnect(lab, client, observer):
-    lab.disconnect(OWNER)
+    lab.disconnect(LOCK_OWNER_SELECTOR)
     assert does_reconnect(client)
     assert exists(observer, "/lock")
 
@@ -40,7 +43,7 @@ def check_lose_request(lab, client, observer):
 
 
 def check_lose_reply(lab, client, observer):
-    with lab.lose_reply(OWNER):
+    with lab.lose_reply(LOCK_OWNER_SELECTOR):
         assert client.request("create /lost-reply") == CONNECTION_LOSS
         assert exists(observer, "/lost-reply")
         assert does_reconnect(client)
@@ -49,60 +52,63 @@ def check_lose_reply(lab, client, observer):
 
 def check_delay(lab, client, observer):
     for messages in ("requests", "replies"):
-        with lab.delay(OWNER, "300ms", messages=messages):
+        with lab.delay(LOCK_OWNER_SELECTOR, "300ms", messages=messages):
             start = time.monotonic()
             assert client.request(f"create /late-{messages}") == OK
             assert time.monotonic() - start >= 0.3
     assert client.request("watch /watched") == OK
-    with lab.delay(OWNER, "300ms", messages="events"):
+    with lab.delay(LOCK_OWNER_SELECTOR, "300ms", messages="events"):
         start = time.monotonic()
         observer.create("/watched")
-        assert client.next("event") == "/watched"
+        assert client.next_output("event") == "/watched"
         assert time.monotonic() - start >= 0.3
-    assert not client.has("state")
+    assert not client.has_output("state")
 
 
 def check_hold(lab, client, observer):
     for messages, is_applied in (("requests", False), ("replies", True)):
         path = f"/held-{messages}"
-        with lab.hold(OWNER, messages=messages, op="create") as fault:
+        with lab.hold(LOCK_OWNER_SELECTOR, messages=messages, op="create") as fault:
             client.send(f"create {path}")
             fault.wait()
             assert exists(observer, path) == is_applied
-            assert not client.has("reply")
-        assert int(client.next("reply")) == OK
+            assert not client.has_output("reply")
+        assert int(client.next_output("reply")) == OK
 
 
 def check_short_isolation(lab, client, observer):
     assert client.request("watch /while-away") == OK
-    with lab.isolate(OWNER):
+    with lab.isolate(LOCK_OWNER_SELECTOR):
         observer.create("/while-away")
         client.send("create /queued")
         assert not exists(observer, "/queued")
-        assert not client.has("event")
-    assert client.next("event") == "/while-away"
-    assert int(client.next("reply")) == OK
-    assert not client.has("state")
+        assert not client.has_output("event")
+    assert client.next_output("event") == "/while-away"
+    assert int(client.next_output("reply")) == OK
+    assert not client.has_output("state")
 
 
 def check_expire(lab, client, observer):
     events = []
     observer.exists("/lock", watch=events.append)
-    lab.expire(OWNER)
+    lab.expire(LOCK_OWNER_SELECTOR)
     assert observer.exists("/lock") is None
     wait_for(lambda: events, "the watch has fired")
     assert events[0].type == "DELETED"
-    assert [client.next("state"), client.next("state")] == ["disconnected", "expired"]
+    assert [client.next_output("state"), client.next_output("state")] == [
+        "disconnected",
+        "expired",
+    ]
 
 
 def check_long_isolation(lab, client, observer):
     client.connect(SHORT_SESSION_MS)
     assert client.request("own /lock") == OK
-    with lab.isolate(OWNER):
-        assert client.next("state") == "disconnected"  # by its own read timeout
+    with lab.isolate(LOCK_OWNER_SELECTOR):
+        assert client.next_output("state") == "disconnected"  # by its own read timeout
         wait_for(lambda: not exists(observer, "/lock"), "the session has timed out")
-        assert not client.has("state")
-    assert client.next("state") == "expired"
+        assert not client.has_output("state")
+    assert client.next_output("state") == "expired"
 
 
 @pytest.mark.parametrize(

@@ -10,19 +10,24 @@ from node.shell.files import Files
 from node.storage.disk import StorageError
 from node.storage.purge import plan_purge
 from node.storage.recovery import recover
-from node.storage.snapshot import load_file, newer_than, snapshot_names, zxid_in
+from node.storage.snapshot import (
+    load_file,
+    snapshot_names,
+    snapshots_newer_than,
+    zxid_in,
+)
 from tests.e2e.ensemble import Ensemble, ours
 from tests.e2e.kazoos import connected
 from tests.interop.java import java
 from tests.interop.test_mixed import dump_tree
-from tests.vectors.load import COMPRESSED
+from tests.vectors.load import COMPRESSED_DIR
 
-RECORDED_FILES = sorted(path.name for path in COMPRESSED.iterdir())
+RECORDED_FILES = sorted(path.name for path in COMPRESSED_DIR.iterdir())
 
 
 @pytest.mark.parametrize("name", RECORDED_FILES)
 def test_recorded_snapshot_of_each_compression_format_is_read(name: str) -> None:
-    tree = load_file((COMPRESSED / name).read_bytes(), name)
+    tree = load_file((COMPRESSED_DIR / name).read_bytes(), name)
     count = sum(path.startswith("/compressed-") for path in tree.nodes)
     assert count > 10
     for number in range(count):
@@ -32,11 +37,11 @@ def test_recorded_snapshot_of_each_compression_format_is_read(name: str) -> None
 
 @pytest.mark.parametrize("name", RECORDED_FILES)
 def test_truncated_compressed_snapshot_is_skipped(name: str, tmp_path: Path) -> None:
-    data = (COMPRESSED / name).read_bytes()
+    data = (COMPRESSED_DIR / name).read_bytes()
     for cut in (8, len(data) // 2, len(data) - 1):
         with pytest.raises(StorageError, match=name):
             load_file(data[:cut], name)
-    shutil.copy(COMPRESSED / name, tmp_path)
+    shutil.copy(COMPRESSED_DIR / name, tmp_path)
     newer = f"snapshot.200000000{Path(name).suffix}"
     (tmp_path / newer).write_bytes(data[:-1])
     files = Files(tmp_path)
@@ -46,7 +51,7 @@ def test_truncated_compressed_snapshot_is_skipped(name: str, tmp_path: Path) -> 
 def test_compressed_snapshot_names_are_recognized() -> None:
     names = ["snapshot.5", "snapshot.9.gz", "snapshot.a.snappy", "snapshot.b.gz.tmp"]
     assert snapshot_names(names) == ["snapshot.a.snappy", "snapshot.9.gz", "snapshot.5"]
-    assert newer_than(names, 5) == ["snapshot.a.snappy", "snapshot.9.gz"]
+    assert snapshots_newer_than(names, 5) == ["snapshot.a.snappy", "snapshot.9.gz"]
     assert plan_purge([*names, "snapshot.3.gz"], 3).snapshots == ["snapshot.3.gz"]
 
 

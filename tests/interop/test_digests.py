@@ -15,24 +15,27 @@ from tests.interop.java import java
 
 pytestmark = [pytest.mark.e2e, pytest.mark.interop]
 
-REQUESTS = 700
+REQUEST_COUNT = 700
 SETTINGS = {"extendedTypesEnabled": "true"}
 
 
 def send_random_requests(server: Server, seed: int) -> None:
     """Send random requests, several at a time."""
-    generator, our_count = RequestGenerator(seed), asking.Server(server.ports.client)
+    generator, target_server = (
+        RequestGenerator(seed),
+        asking.Server(server.ports.client),
+    )
     generator.quota = False
-    client, sent = Client(our_count), 0
+    client, sent = Client(target_server), 0
     client.send(create_request(ROOT_PATH))
-    our_count.first_zxid = client.receive().zxid
-    while sent < REQUESTS:
+    target_server.first_zxid = client.receive().zxid
+    while sent < REQUEST_COUNT:
         requests = generator.draw_batch(12)
         for request in requests:
             client.send(request)
         for request in requests:
-            generator.learn(request, client.receive().body)
-            if not client.unanswered:
+            generator.remember_sequential_path(request, client.receive().body)
+            if not client.pending_requests:
                 break
         sent += len(requests)
     client.close_session()
@@ -55,9 +58,9 @@ def mismatches(servers: Ensemble, sids: tuple[int, ...]) -> list[int]:
 def digests(servers: Ensemble, *sids: int) -> int:
     """Assert that the digest histories agree, and return their common length."""
     answers = [set(servers[sid].ask("hash").splitlines()) for sid in sids]
-    shared = set.intersection(*answers)
-    assert shared == min(answers, key=len)
-    return len(shared)
+    shared_digests = set.intersection(*answers)
+    assert shared_digests == min(answers, key=len)
+    return len(shared_digests)
 
 
 def test_digests_agree_with_java_under_either_leader(tmp_path: Path) -> None:
@@ -66,12 +69,12 @@ def test_digests_agree_with_java_under_either_leader(tmp_path: Path) -> None:
         servers.start(2)
         send_random_requests(servers[1], 1)
         assert mismatches(servers, (1, 2, 3)) == [0, 0, 0]
-        with_our_leader = digests(servers, 1, 2, 3)
-        assert with_our_leader > 1
+        count_with_our_leader = digests(servers, 1, 2, 3)
+        assert count_with_our_leader > 1
         servers[3].kill()
         assert servers.wait_serving(1, 2).sid == 2
         send_random_requests(servers[1], 2)
-        assert digests(servers, 1, 2) > with_our_leader + 1
+        assert digests(servers, 1, 2) > count_with_our_leader + 1
         # A container that is asked for as a plain node, or the other way round, is
         # foreseen wrongly by Java's leader: it says so itself, and so do we.
         our_count, java_result = mismatches(servers, (1, 2))

@@ -65,7 +65,18 @@ dynamicConfigFile=DATA/none
 """.splitlines()
 LINE_SUFFIXES = [*' \t\xa0\u3000;:,.\\"', " # note", "s", ":observer", ";2181", ":2181"]
 INSERTED_TEXTS = [*" \t\xa0:;-+_,=", "\u200b", "\\ "]
-VALUES = ["", "0", "-1", "+7", "70000", "99999999999", "1.5", "0x10", "yes", "TRUE"]
+REPLACEMENT_VALUES = [
+    "",
+    "0",
+    "-1",
+    "+7",
+    "70000",
+    "99999999999",
+    "1.5",
+    "0x10",
+    "yes",
+    "TRUE",
+]
 
 
 def mutate(line, rng):
@@ -82,12 +93,12 @@ def mutate(line, rng):
             [line + rng.choice(LINE_SUFFIXES)],
             [line[:index] + rng.choice(INSERTED_TEXTS) + line[index:]],
             [line[: index - 1] + rng.choice(INSERTED_TEXTS) + line[index:]],
-            [line[: number[0]] + rng.choice(VALUES) + line[number[1] :]],
+            [line[: number[0]] + rng.choice(REPLACEMENT_VALUES) + line[number[1] :]],
             [key + rng.choice((" = ", ": ", " ", "==")) + value],
             [rng.choice(" \t#\xa0") + line],
             [f'{key}="{value}"'],
             [line.rpartition(":")[0] or line.swapcase()],
-            [f"{key}={rng.choice(VALUES)}", line],
+            [f"{key}={rng.choice(REPLACEMENT_VALUES)}", line],
         ]
     )
 

@@ -17,7 +17,7 @@ from node.wire.jute import unpack
 from tests.e2e.ensemble import Ensemble, Launcher, ours
 from tests.e2e.kazoos import connected
 from tests.interop.java import java
-from tests.interop.workload import mismatches
+from tests.interop.workload import digest_mismatch_count
 
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
@@ -29,7 +29,7 @@ FREQUENT_SNAPSHOTS = {
     "snapCount": 500,
     "forceSync": "no",
 }  # a kill takes nothing that was written
-FILLER_NODES = 2000  # nodes that make a snapshot take a while
+FILLER_NODE_COUNT = 2000  # nodes that make a snapshot take a while
 PATHS = [f"/busy/{n}" for n in range(300)]
 
 
@@ -38,7 +38,7 @@ def fill(client: KazooClient) -> None:
     client.create("/busy")
     client.create("/still")
     pending = [
-        client.create_async(f"/still/{n}", b"x" * 500) for n in range(FILLER_NODES)
+        client.create_async(f"/still/{n}", b"x" * 500) for n in range(FILLER_NODE_COUNT)
     ]
     for answer in pending:
         answer.get(timeout=60)
@@ -161,7 +161,7 @@ def test_snap_sync_from_a_busy_leader_gives_the_same_tree(
             expected_tree = client_view(client)
             with connected(servers[1].address) as other:
                 assert client_view(other) == expected_tree
-            assert mismatches(servers[1].address) == 0
+            assert digest_mismatch_count(servers[1].address) == 0
     if launchers[0] is ours:
         (synced,) = servers[1].events_named("SyncReceived")
         assert synced["mode"] == "SNAP"

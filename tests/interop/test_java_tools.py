@@ -9,12 +9,12 @@ import pytest
 
 from tests.e2e.ensemble import Ensemble, Server, ours
 from tests.e2e.kazoos import connected
-from tests.interop.java import CLI_MT, java_main
+from tests.interop.java import C_CLIENT_PATH, java_main
 
 pytestmark = pytest.mark.interop
 
-TOOLS = "org.apache.zookeeper.server"
-SCRIPTS = Path("/usr/share/zookeeper/bin")
+TOOLS_PACKAGE = "org.apache.zookeeper.server"
+SCRIPTS_DIR = Path("/usr/share/zookeeper/bin")
 
 
 @pytest.fixture(scope="module")
@@ -53,12 +53,13 @@ def test_java_log_reader_accepts_our_transaction_log(ensemble: Ensemble):
     logs = sorted(ensemble[1].data.glob("log.*"))
     assert logs
     for path in logs:
-        output = run(f"{TOOLS}.persistence.TxnLogToolkit", "-d", str(path))
+        output = run(f"{TOOLS_PACKAGE}.persistence.TxnLogToolkit", "-d", str(path))
         assert "txnlog format version 2" in output
         assert "CRC ERROR" not in output
         assert "CRC FAILED" not in output
     dump = "".join(
-        run(f"{TOOLS}.persistence.TxnLogToolkit", "-d", str(path)) for path in logs
+        run(f"{TOOLS_PACKAGE}.persistence.TxnLogToolkit", "-d", str(path))
+        for path in logs
     )
     assert dump.count("create") > 120
     assert "createSession" in dump
@@ -66,17 +67,23 @@ def test_java_log_reader_accepts_our_transaction_log(ensemble: Ensemble):
 
 
 def test_java_snapshot_reader_reads_our_snapshot(ensemble: Ensemble):
-    newest = snapshots_of(ensemble[1])[-1]
-    output = run(f"{TOOLS}.SnapshotFormatter", "-d", str(newest))
+    newest_snapshot = snapshots_of(ensemble[1])[-1]
+    output = run(f"{TOOLS_PACKAGE}.SnapshotFormatter", "-d", str(newest_snapshot))
     assert re.search(r"^/n3$", output, re.MULTILINE)
     assert "ZNode Details (count=" in output
 
 
 def test_java_snapshot_comparer_reads_our_snapshot(ensemble: Ensemble):
-    oldest, *_, newest = snapshots_of(ensemble[1])
-    files = ("--left", str(oldest), "--right", str(newest))
+    oldest_snapshot, *_, newest_snapshot = snapshots_of(ensemble[1])
+    files = ("--left", str(oldest_snapshot), "--right", str(newest_snapshot))
     output = run(
-        f"{TOOLS}.SnapshotComparer", *files, "--bytes", "0", "--nodes", "0", "-d"
+        f"{TOOLS_PACKAGE}.SnapshotComparer",
+        *files,
+        "--bytes",
+        "0",
+        "--nodes",
+        "0",
+        "-d",
     )
     assert "Node /n3 found only in right tree" in output
 
@@ -84,13 +91,13 @@ def test_java_snapshot_comparer_reads_our_snapshot(ensemble: Ensemble):
 def test_zkcli_sh_script_works_against_our_server(ensemble: Ensemble):
     # Without the wait, another thread may print "WATCHER::" in the middle of the list.
     options = ["-server", ensemble[1].address, "-waitforconnection"]
-    output = command_output([str(SCRIPTS / "zkCli.sh"), *options, "ls", "/"])
+    output = command_output([str(SCRIPTS_DIR / "zkCli.sh"), *options, "ls", "/"])
     assert re.search(r"^\[.*\bn3\b.*\]$", output, re.MULTILINE)
 
 
 def test_zkserver_status_reports_our_mode(ensemble: Ensemble):
     server = ensemble.leader()
-    script = ["bash", str(SCRIPTS / "zkServer.sh"), "status", str(server.config)]
+    script = ["bash", str(SCRIPTS_DIR / "zkServer.sh"), "status", str(server.config)]
     assert "Mode: leader" in command_output(script)
 
 
@@ -109,7 +116,7 @@ def test_server_recovers_every_write_after_java_purges_its_files(tmp_path: Path)
         first_log = min(server.data.glob("log.*"), key=zxid_of)
 
         folder = str(server.data.parent)
-        run(f"{TOOLS}.PurgeTxnLog", folder, folder, "-n", "3")
+        run(f"{TOOLS_PACKAGE}.PurgeTxnLog", folder, folder, "-n", "3")
 
         assert snapshots_of(server) == before[-3:]
         assert not first_log.exists()
@@ -122,7 +129,7 @@ def test_server_recovers_every_write_after_java_purges_its_files(tmp_path: Path)
 @pytest.mark.cclient
 def test_c_client_works_against_our_server(ensemble: Ensemble):
     def ask(command: str) -> str:
-        return command_output([CLI_MT, ensemble[1].address, f"cmd:{command}"])
+        return command_output([C_CLIENT_PATH, ensemble[1].address, f"cmd:{command}"])
 
     assert "name = /from-c" in ask("create /from-c")
     assert "rc = 0" in ask("set /from-c hello")
@@ -142,9 +149,9 @@ def zxid_of(path: Path) -> int:
     return int(path.suffix[1:], 16)
 
 
-def zkcli(server: Server, *words: str) -> str:
+def zkcli(server: Server, *args: str) -> str:
     """Run one command of zkCli.sh and return what it printed."""
-    return run("org.apache.zookeeper.ZooKeeperMain", "-server", server.address, *words)
+    return run("org.apache.zookeeper.ZooKeeperMain", "-server", server.address, *args)
 
 
 def run(main: str, *arguments: str) -> str:

@@ -89,17 +89,17 @@ def watch_events(client: KazooClient) -> object:
     """Return the events that a data watch and a child watch received, in order."""
     client.create("/w", b"0")
     seen: list[object] = []
-    moments = [Event(), Event(), Event()]
+    change_events = [Event(), Event(), Event()]
 
     @client.DataWatch("/w")  # type: ignore[untyped-decorator]
     def data(value: bytes | None, _stat: object) -> None:
         seen.append(value)
-        moments[0 if value == b"1" else 2 if value is None else 1].set()
+        change_events[0 if value == b"1" else 2 if value is None else 1].set()
 
     client.set("/w", b"1")
-    assert moments[0].wait(ACQUIRE_TIMEOUT_S)
+    assert change_events[0].wait(ACQUIRE_TIMEOUT_S)
     client.delete("/w")
-    assert moments[2].wait(ACQUIRE_TIMEOUT_S)
+    assert change_events[2].wait(ACQUIRE_TIMEOUT_S)
     return seen
 
 
@@ -126,14 +126,14 @@ def acquire_and_release(recipe: Any) -> object:
     return acquired
 
 
-def barrier(client: KazooClient) -> object:
+def use_barrier(client: KazooClient) -> object:
     zk_barrier = client.Barrier("/w")
     zk_barrier.create()
-    closed = zk_barrier.wait(0)
-    return closed, zk_barrier.remove(), zk_barrier.wait(ACQUIRE_TIMEOUT_S)
+    wait_result = zk_barrier.wait(0)
+    return wait_result, zk_barrier.remove(), zk_barrier.wait(ACQUIRE_TIMEOUT_S)
 
 
-def double_barrier(client: KazooClient) -> object:
+def use_double_barrier(client: KazooClient) -> object:
     zk_barrier = client.DoubleBarrier("/w", 1, "me")
     zk_barrier.enter()
     child_names = client.get_children("/w")
@@ -141,7 +141,7 @@ def double_barrier(client: KazooClient) -> object:
     return len(child_names), client.get_children("/w")
 
 
-def elected(client: KazooClient) -> object:
+def run_election(client: KazooClient) -> object:
     leaders: list[str] = []
     client.Election("/w", "me").run(leaders.append, "led")
     return leaders
@@ -154,20 +154,20 @@ def counter_values(client: KazooClient) -> object:
     return counter.value, counter.pre_value, counter.post_value
 
 
-def queued(client: KazooClient) -> object:
+def use_queue(client: KazooClient) -> object:
     queue = client.Queue("/w")
     for value in (b"1", b"2"):
         queue.put(value)
     return len(queue), queue.get(), queue.get(), queue.get()
 
 
-def locking_queue(client: KazooClient) -> object:
+def use_locking_queue(client: KazooClient) -> object:
     queue = client.LockingQueue("/w")
     queue.put(b"1")
     return queue.get(ACQUIRE_TIMEOUT_S), queue.holds_lock(), queue.consume(), len(queue)
 
 
-def party(client: KazooClient, name: str) -> object:
+def use_party(client: KazooClient, name: str) -> object:
     members = getattr(client, name)("/w", "me")
     members.join()
     member_list = list(members)
@@ -175,7 +175,7 @@ def party(client: KazooClient, name: str) -> object:
     return len(member_list), list(members)
 
 
-def set_partitioner(client: KazooClient) -> object:
+def use_set_partitioner(client: KazooClient) -> object:
     partitioner = client.SetPartitioner("/w", ("a", "b"), time_boundary=0.2)
     while not partitioner.acquired:
         partitioner.wait_for_acquire(ACQUIRE_TIMEOUT_S)
@@ -199,26 +199,26 @@ def reconfig(client: KazooClient) -> object:
 
 
 CASES: dict[str, Case] = {
-    "Barrier": barrier,
+    "Barrier": use_barrier,
     "ChildrenWatch": children,
     "Counter": counter_values,
     "DataWatch": watch_events,
-    "DoubleBarrier": double_barrier,
-    "Election": elected,
+    "DoubleBarrier": use_double_barrier,
+    "Election": run_election,
     "Lock": lambda client: acquire_and_release(client.Lock("/w")),
-    "LockingQueue": locking_queue,
+    "LockingQueue": use_locking_queue,
     "MultiNonBlockingLease": lambda client: bool(
         client.MultiNonBlockingLease(2, "/w", ONE_DAY, "me")
     ),
     "NonBlockingLease": lambda client: bool(
         client.NonBlockingLease("/w", ONE_DAY, "me")
     ),
-    "Party": lambda client: party(client, "Party"),
-    "Queue": queued,
+    "Party": lambda client: use_party(client, "Party"),
+    "Queue": use_queue,
     "ReadLock": lambda client: acquire_and_release(client.ReadLock("/w")),
     "Semaphore": lambda client: acquire_and_release(client.Semaphore("/w")),
-    "SetPartitioner": set_partitioner,
-    "ShallowParty": lambda client: party(client, "ShallowParty"),
+    "SetPartitioner": use_set_partitioner,
+    "ShallowParty": lambda client: use_party(client, "ShallowParty"),
     "WriteLock": lambda client: acquire_and_release(client.WriteLock("/w")),
     "add_auth": lambda client: client.add_auth("digest", "bob:secret"),
     "add_auth_async": lambda client: client.add_auth_async("nobody", "x").get(),
@@ -307,8 +307,8 @@ def servers(tmp_path_factory: pytest.TempPathFactory) -> Iterator[tuple[Server, 
 
 def test_every_public_method_of_the_client_has_a_case():
     assert public_methods() == set(CASES)
-    transactions = {name for name in dir(TransactionRequest) if name[0] != "_"}
-    assert transactions == set(
+    transaction_methods = {name for name in dir(TransactionRequest) if name[0] != "_"}
+    assert transaction_methods == set(
         "check commit commit_async create delete set_data".split()
     )
 

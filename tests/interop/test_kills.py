@@ -6,25 +6,27 @@ import pytest
 
 from tests.e2e.kazoos import connected, written_numbers
 from tests.interop.workload import servers, under_load
-from tests.sample import times
+from tests.sample import scaled_count
 
 pytestmark = [pytest.mark.interop, pytest.mark.stories, pytest.mark.timeout(900)]
 
 
-def logged_twice(log):
+def has_logged_twice(log):
     """Whether Java 3.8.0 asked for transactions that its own log already held.
 
     No leader can prevent that: see docs/guides/apache-zookeeper.md.  The function fails
     if Java was resent a transaction that it had reported having, which would be the
     leader's fault.
     """
-    claimed = 0
+    claimed_zxid = 0
     is_repeated = False
-    for vote, again in re.findall(r"proposed zxid=(\w+)|Current zxid (\d+) is <=", log):
+    for vote, repeated_zxid in re.findall(
+        r"proposed zxid=(\w+)|Current zxid (\d+) is <=", log
+    ):
         if vote:
-            claimed = int(vote, 16)
+            claimed_zxid = int(vote, 16)
         else:
-            assert int(again) > claimed, "it was sent what it said it had"
+            assert int(repeated_zxid) > claimed_zxid, "it was sent what it said it had"
             is_repeated = True
     return is_repeated
 
@@ -42,11 +44,11 @@ def wipe_and_resync(cli, load, sid):
 def test_two_minutes_of_random_kills_lose_no_writes(cli):
     cli.up("--nodes", "5", "--observers", "2", "--impl", "2,4,6=java", "--together")
     assert servers(cli) == ["python", "java"] * 3 + ["python"]
-    plan = ("--faults", "kill", "--every", "3s", "--for", f"{times(120)}s")
+    plan = ("--faults", "kill", "--every", "3s", "--for", f"{scaled_count(120)}s")
     with under_load(cli) as load:
         story = cli.ok("chaos", "--seed", "7", *plan)
         for sid in (2, 4):
             (log,) = cli.home.glob(f"labs/*/n{sid}/node.log")
-            if logged_twice(log.read_text()):
+            if has_logged_twice(log.read_text()):
                 wipe_and_resync(cli, load, sid)
-    assert story.count("SIGKILL") == times(120) // 3
+    assert story.count("SIGKILL") == scaled_count(120) // 3

@@ -105,9 +105,11 @@ def test_exercise_of_finding_the_java_node_is_solvable(cli):
 def java_image(tmp_path):
     """An image with Debian's ZooKeeper and JVM, laid out like the official one."""
     root = tmp_path / "image"
-    home = distribution.jvm().parents[1]
+    java_home = distribution.find_jvm().parents[1]
     unused = shutil.ignore_patterns("jmods", "legal", "man", "src.zip", "docs")
-    shutil.copytree(home, root / "jvm", ignore=unused, ignore_dangling_symlinks=True)
+    shutil.copytree(
+        java_home, root / "jvm", ignore=unused, ignore_dangling_symlinks=True
+    )
     shutil.copy(container.cpp_library(), root / "jvm/lib")
     (root / "lib").mkdir()
     for jar in classpath().split(":"):

@@ -12,7 +12,7 @@ from tests.interop.java import java
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
 EPHEMERAL_COUNT = 30_000
-NAME = "an-ephemeral-whose-name-is-as-long-as-that-of-a-service-often-is"
+LONG_ZNODE_NAME = "an-ephemeral-whose-name-is-as-long-as-that-of-a-service-often-is"
 
 
 def create_many_ephemerals(client: KazooClient) -> None:
@@ -20,7 +20,7 @@ def create_many_ephemerals(client: KazooClient) -> None:
     for begin in range(0, EPHEMERAL_COUNT, 1000):
         multi = client.transaction()
         for number in range(begin, begin + 1000):
-            multi.create(f"/services/{NAME}-{number}", ephemeral=True)
+            multi.create(f"/services/{LONG_ZNODE_NAME}-{number}", ephemeral=True)
         assert len(multi.commit()) == 1000
 
 

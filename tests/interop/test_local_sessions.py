@@ -12,7 +12,7 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
 
 from tests.e2e.ensemble import Ensemble, Server, ours
-from tests.e2e.kazoos import SESSION_S, connected
+from tests.e2e.kazoos import SESSION_TIMEOUT_S, connected
 from tests.interop.java import java
 
 pytestmark = [pytest.mark.e2e, pytest.mark.interop]
@@ -34,8 +34,8 @@ class SessionResults(NamedTuple):
     remaining_nodes: list[str]  # of its nodes, once it has closed
 
 
-def upgrade_settings(on: str) -> dict[str, object]:
-    return {"localSessionsEnabled": "true", "localSessionsUpgradingEnabled": on}
+def upgrade_settings(enabled: str) -> dict[str, object]:
+    return {"localSessionsEnabled": "true", "localSessionsUpgradingEnabled": enabled}
 
 
 @pytest.fixture(scope="module", params=["true", "false"])
@@ -64,33 +64,33 @@ def run_session(servers: Ensemble, server: Server, other: Server) -> SessionResu
     """Open a session at a server, write, make ephemerals, move, and close it."""
     before = sessions(server)
 
-    def more() -> tuple[int, int]:
+    def added_session_counts() -> tuple[int, int]:
         now = sessions(server)
         return now[0] - before[0], now[1] - before[1]
 
     with connected(server.address) as client:
-        opened = more()
+        opened = added_session_counts()
         answers = {
             "create": outcome(lambda: client.create("/s")),
             "set": outcome(lambda: client.set("/s", b"x")),
             "get": outcome(lambda: client.get("/s")),
             "sync": outcome(lambda: client.sync("/s")),
-            "multi": outcome(lambda: together(client, ephemeral=False)),
+            "multi": outcome(lambda: run_multi(client, ephemeral=False)),
         }
-        written = more()
+        written = added_session_counts()
         answers |= {
             "ephemeral": outcome(lambda: client.create("/s/e", ephemeral=True)),
             "another": outcome(
                 lambda: client.create("/s/n", ephemeral=True, sequence=True)
             ),
-            "in a multi": outcome(lambda: together(client, ephemeral=True)),
+            "in a multi": outcome(lambda: run_multi(client, ephemeral=True)),
             "still": outcome(lambda: client.set("/s", b"y")),
         }
-        ephemeral = more()
+        ephemeral = added_session_counts()
         session = client.client_id
         resumes_elsewhere = can_resume(other, session)
     with connected(other.address) as client:
-        servers.wait_for(lambda: quiet(client), "the ephemerals are gone")
+        servers.wait_for(lambda: are_ephemerals_gone(client), "the ephemerals are gone")
         remaining_nodes = sorted(client.get_children("/s"))
         client.delete("/s", recursive=True)
         servers.wait_for(lambda: not sessions(server)[0], "no local session is left")
@@ -99,14 +99,16 @@ def run_session(servers: Ensemble, server: Server, other: Server) -> SessionResu
     )
 
 
-def quiet(client: KazooClient) -> bool:
+def are_ephemerals_gone(client: KazooClient) -> bool:
     client.sync("/s")
     return {"e", "n0000000001"}.isdisjoint(client.get_children("/s"))
 
 
 def can_resume(server: Server, session: tuple[int, bytes]) -> bool:
     """Return whether a session can resume on this server; then close it."""
-    client = KazooClient(hosts=server.address, timeout=SESSION_S, client_id=session)
+    client = KazooClient(
+        hosts=server.address, timeout=SESSION_TIMEOUT_S, client_id=session
+    )
     try:
         client.start(timeout=60)
         client.sync("/")
@@ -116,7 +118,7 @@ def can_resume(server: Server, session: tuple[int, bytes]) -> bool:
         client.close()
 
 
-def together(client: KazooClient, *, ephemeral: bool) -> object:
+def run_multi(client: KazooClient, *, ephemeral: bool) -> object:
     transaction = client.transaction()
     name = "f" if ephemeral else "p"
     transaction.create(f"/s/{name}", ephemeral=ephemeral)
@@ -148,7 +150,7 @@ def sessions(server: Server) -> tuple[int, int]:
 def test_local_session_behaves_the_same_on_every_server(
     stories: tuple[str, dict[str, SessionResults]], role: str
 ) -> None:
-    upgrades, results = stories
+    upgrade_setting, results = stories
     our_result = results[role]
     assert our_result.opened == our_result.written == (1, 0)
     plain_steps = ("create", "set", "get", "sync", "multi", "still")
@@ -156,7 +158,7 @@ def test_local_session_behaves_the_same_on_every_server(
     created = {
         our_result.answers[name] for name in ("ephemeral", "another", "in a multi")
     }
-    if upgrades == "true":
+    if upgrade_setting == "true":
         assert created == {"done"}
         assert our_result.ephemeral == (0, 1)
         assert our_result.resumed_elsewhere

@@ -24,11 +24,13 @@ def test_learner_beyond_the_commit_window_syncs_from_the_log(tmp_path: Path) -> 
             for number in range(150):
                 client.create(f"/large{number}", bytes(1000))
 
-            def saved() -> bool:
+            def is_snapshot_saved() -> bool:
                 snapshot_events = leader.events_named("SnapshotTaken")
                 return bool(snapshot_events) and snapshot_events[-1]["bytes"] > 40_000
 
-            servers.wait_for(saved, "the leader has a snapshot that is worth sparing")
+            servers.wait_for(
+                is_snapshot_saved, "the leader has a snapshot that is worth sparing"
+            )
             last = b"/large149"
             for lagging_server in (servers[1], servers[2]):
                 servers.wait_for(

@@ -2,12 +2,12 @@
 
 import pytest
 
-from tests.interop.java import JARS
-from tests.interop.log_texts import Text, texts, unknown
+from tests.interop.java import JAR_DIR
+from tests.interop.log_texts import LogText, texts, unknown
 
 pytestmark = pytest.mark.interop
 
-JAR = JARS / "zookeeper.jar"
+JAR = JAR_DIR / "zookeeper.jar"
 
 
 def test_every_log_message_in_the_zookeeper_jar_is_recognized() -> None:
@@ -25,4 +25,4 @@ def test_log_messages_are_extracted_from_java_class_files() -> None:
         assert any(
             template[:2] == (cls, level) and template.text.startswith(text)
             for template in log_texts
-        ), Text(cls, level, text)
+        ), LogText(cls, level, text)

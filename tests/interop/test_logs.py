@@ -26,7 +26,7 @@ def test_log_of_a_live_java_ensemble_is_explained(
     assert len(warnings) > 1000
     assert len(known_entries) / len(warnings) >= 0.95
     for entry in reads:
-        if entry.transition:
+        if entry.is_transition:
             assert entry.why is not None, entry.line.raw
             assert entry.why.key != "logwhy.unsaid", entry.line.raw
         if entry.key and entry.line.level in ("WARN", "ERROR"):

@@ -7,8 +7,8 @@ from pathlib import Path
 import pytest
 from kazoo.client import KazooClient
 
-from tests.e2e.ensemble import ENDLESS_MS, Ensemble, Launcher, Server, ours
-from tests.e2e.kazoos import Writer, connected, written_numbers
+from tests.e2e.ensemble import LONG_TIMEOUT_MS, Ensemble, Launcher, Server, ours
+from tests.e2e.kazoos import BackgroundWriter, connected, written_numbers
 from tests.interop.java import java
 from tests.vectors.client import CREATE, PING, Client, create
 
@@ -22,11 +22,11 @@ LAYOUTS: dict[str, list[Launcher]] = {
     "ours leads ours and Java": [java, ours, ours],
 }
 # The layouts in which server 1 syncs from a server 3 of the other implementation.
-FROM_JAVA, FROM_OURS = "Java leads Java and ours", "ours leads ours and Java"
-BEYOND_COMMIT_LOG = 600  # commitLogCount is 500
+JAVA_LEADS, OURS_LEADS = "Java leads Java and ours", "ours leads ours and Java"
+TXNS_BEYOND_COMMIT_LOG = 600  # commitLogCount is 500
 
 
-def layouts(*always_run: str) -> pytest.MarkDecorator:
+def parametrize_layouts(*always_run: str) -> pytest.MarkDecorator:
     """Parametrize a test by ensemble layout; tests of one layout share an ensemble.
 
     The layouts in `always_run` run with `make test`, the rest with `make stories`.
@@ -72,7 +72,7 @@ def make_third_leader(servers: Ensemble) -> Ensemble:
     return servers
 
 
-@layouts(FROM_JAVA, FROM_OURS)
+@parametrize_layouts(JAVA_LEADS, OURS_LEADS)
 def test_writes_through_any_server_are_visible_on_all(mixed: Ensemble):
     names: list[str] = []
     for server in mixed.servers:
@@ -91,18 +91,18 @@ def test_writes_through_any_server_are_visible_on_all(mixed: Ensemble):
     assert {"/by1", "/by2", "/by3", *names} <= set(stats[0])
 
 
-@layouts(FROM_OURS)
+@parametrize_layouts(OURS_LEADS)
 def test_a_learner_far_behind_gets_a_snapshot(mixed: Ensemble):
     mixed[1].kill()
     with connected(mixed[3].address) as client:
-        _create_many(client, BEYOND_COMMIT_LOG)
+        _create_many(client, TXNS_BEYOND_COMMIT_LOG)
     mixed[1].start()
     mixed.wait_serving(1)
     assert last_sync_mode(mixed[1]) == "SNAP"
     assert dump_tree(mixed[1]) == dump_tree(mixed[3])
 
 
-@layouts(FROM_JAVA)
+@parametrize_layouts(JAVA_LEADS)
 def test_slightly_lagging_learner_gets_a_diff(mixed: Ensemble):
     with connected(mixed[1].address) as client:
         client.create("/known-to-all")
@@ -133,7 +133,7 @@ def test_write_logged_only_by_the_dead_leader_is_truncated(
 
 
 def _write_and_cut_off(mixed: Ensemble) -> None:
-    session = Client(mixed[3], ENDLESS_MS)
+    session = Client(mixed[3], LONG_TIMEOUT_MS)
     mixed.wait_in_sync()
     mixed[1].pause()
     mixed[2].pause()
@@ -153,7 +153,7 @@ def _write_and_cut_off(mixed: Ensemble) -> None:
     assert not mixed[3].logged(b"/never-agreed-on")
 
 
-@layouts(FROM_JAVA, FROM_OURS)
+@parametrize_layouts(JAVA_LEADS, OURS_LEADS)
 def test_session_moves_between_java_and_python_servers(mixed: Ensemble):
     first, second = mixed[1], mixed[2]
     with connected(first.address) as client:
@@ -168,7 +168,7 @@ def test_session_moves_between_java_and_python_servers(mixed: Ensemble):
         assert client.exists("/mine") is None, "closed with its session"
 
 
-@layouts()
+@parametrize_layouts()
 def test_pings_keep_a_session_alive_on_every_server(mixed: Ensemble):
     """The leader expires sessions; learners report the live ones in PING replies.
 
@@ -194,9 +194,9 @@ def test_pings_keep_a_session_alive_on_every_server(mixed: Ensemble):
         assert {"alive1", "alive2", "alive3"} <= ping_and_list()
 
 
-@layouts(FROM_JAVA, FROM_OURS)
+@parametrize_layouts(JAVA_LEADS, OURS_LEADS)
 def test_a_dead_leader_is_replaced_and_returns_as_a_follower(mixed: Ensemble):
-    with Writer(mixed.hosts) as writer:
+    with BackgroundWriter(mixed.hosts) as writer:
         writer.wait_for_more(mixed, 20)
         mixed[3].kill()
         assert mixed.leader().sid != 3
@@ -211,7 +211,7 @@ def test_a_dead_leader_is_replaced_and_returns_as_a_follower(mixed: Ensemble):
 
 
 @pytest.mark.stories
-@layouts(FROM_JAVA, FROM_OURS)
+@parametrize_layouts(JAVA_LEADS, OURS_LEADS)
 def test_leader_killed_without_pending_writes_rejoins_by_diff(mixed: Ensemble):
     with connected(mixed.hosts) as client:
         _create_many(client, 20)
@@ -268,8 +268,8 @@ def test_java_and_python_servers_start_from_each_others_data(
                 server.launcher = second
             servers.start()
             client.retry(client.exists, "/")  # its session is known to both kinds
-        after = dump_tree(servers.leader())
-        assert before == after
+        tree_after = dump_tree(servers.leader())
+        assert before == tree_after
         assert len(list(servers[1].data.glob("snapshot.*"))) > 1
 
 
@@ -285,14 +285,14 @@ def dump_tree(server: Server) -> dict[str, object]:
     results: dict[str, object] = {}
     with connected(server.address) as client:
         client.sync("/")
-        below = ["/"]
-        while below:
-            path = below.pop()
+        pending_paths = ["/"]
+        while pending_paths:
+            path = pending_paths.pop()
             data, stat = client.get(path)
             names = sorted(client.get_children(path))
             if not path.startswith("/zookeeper"):
                 results[path] = (data, stat, names)
-            below += [f"{path.rstrip('/')}/{name}" for name in names]
+            pending_paths += [f"{path.rstrip('/')}/{name}" for name in names]
     return results
 
 

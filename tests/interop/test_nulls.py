@@ -19,7 +19,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.interop, pytest.mark.timeout(600)]
 ANY = struct.pack(">i", -1)  # any version
 ZERO = struct.pack(">i", 0)
 ROOT = buffer(b"/")
-HELLO = struct.pack(">iqiq", 0, 0, 10000, 0)
+CONNECT_REQUEST_PREFIX = struct.pack(">iqiq", 0, 0, 10000, 0)
 CLOSED = "closed"
 
 
@@ -50,11 +50,11 @@ def _multi(op: int, body: bytes) -> bytes:
     return struct.pack(">i?i", op, False, -1) + body + end
 
 
-def cases(below: bytes) -> dict[str, Request]:
+def cases(parent_path: bytes) -> dict[str, Request]:
     """Return the requests by name; each creates a distinct path."""
 
     def new(name: bytes) -> bytes:
-        return buffer(b"/" + below + b"-" + name)
+        return buffer(b"/" + parent_path + b"-" + name)
 
     return {
         "create: path": Request(1, _create(NULL, NULL, OPEN)),
@@ -101,7 +101,7 @@ def cases(below: bytes) -> dict[str, Request]:
 
 
 MULTI = 14
-SPECIAL_XID = {100: -4, 101: -8, 105: -8}
+SPECIAL_XID_BY_OP = {100: -4, 101: -8, 105: -8}
 AUTH_REQUEST = Request(100, ZERO + buffer(b"digest") + buffer(b"bob:pw"))
 
 
@@ -111,12 +111,12 @@ def error_code(
     """Send one request in a new session; return its error code, or the disconnect."""
     with socket.create_connection((LOOPBACK, port), 10) as link:
         line = RecordingConnection(link, "client")
-        hello = HELLO + password + b"\0"
+        hello = CONNECT_REQUEST_PREFIX + password + b"\0"
         link.sendall(struct.pack(">i", len(hello)) + hello)
         try:
             line.frame()
             for request in [AUTH_REQUEST] * authenticated + [step_request]:
-                xid = SPECIAL_XID.get(request.op, 1)
+                xid = SPECIAL_XID_BY_OP.get(request.op, 1)
                 body = struct.pack(">ii", xid, request.op) + request.body
                 link.sendall(struct.pack(">i", len(body)) + body)
                 reply = line.frame()
@@ -126,9 +126,9 @@ def error_code(
         return f"{err} {reply[16:].hex()}" if step_request.op == MULTI else str(err)
 
 
-def answers(port: int, below: bytes) -> dict[str, str]:
+def answers(port: int, parent_path: bytes) -> dict[str, str]:
     """Send every case to one server, and return the results."""
-    requests = cases(below)
+    requests = cases(parent_path)
     messages = {
         name: error_code(
             port, request, buffer(PASSWORD), authenticated="proved" in name

@@ -7,7 +7,7 @@ import pytest
 from kazoo.client import KazooClient
 
 from tests.e2e.ensemble import Ensemble, Launcher, free_ports, ours
-from tests.e2e.kazoos import SESSION_S, connected
+from tests.e2e.kazoos import SESSION_TIMEOUT_S, connected
 from tests.interop.java import java
 from tests.interop.test_mixed import dump_tree
 
@@ -40,7 +40,9 @@ def test_observer_master_works_across_implementations(
         # Our leader drops this connection when its session moves.  If the client
         # reconnected, it would take the session back.
         no_retry = {"max_tries": 0}
-        client = KazooClient(servers[2].address, SESSION_S, connection_retry=no_retry)
+        client = KazooClient(
+            servers[2].address, SESSION_TIMEOUT_S, connection_retry=no_retry
+        )
         with ExitStack() as stack:
             start(client, stack)
             session = client.client_id
@@ -48,7 +50,9 @@ def test_observer_master_works_across_implementations(
             for number in range(20):
                 client.create(f"/seen-{number}", b"%d" % number)
             assert dump_tree(servers[3]) == dump_tree(servers[2])
-            moved_client = KazooClient(servers[3].address, SESSION_S, client_id=session)
+            moved_client = KazooClient(
+                servers[3].address, SESSION_TIMEOUT_S, client_id=session
+            )
             start(moved_client, stack)
             assert moved_client.client_id == session, "the leader knows its session"
             assert moved_client.exists("/mine").ephemeralOwner == session[0]

@@ -12,7 +12,7 @@ from tests.interop.java import java
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
 SCENARIOS = (
-    one_voter.observers_are_served,
+    one_voter.check_observers_are_served,
     one_voter.grow_from_one,
     one_voter.shrink_to_one,
 )

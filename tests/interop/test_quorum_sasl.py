@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.certificates import Authority
+from tests.certificates import CertificateAuthority
 from tests.e2e.ensemble import Ensemble, ours
 from tests.e2e.kazoos import connected
 from tests.interop.java import java, missing
@@ -43,8 +43,10 @@ def test_mixed_ensemble_works_with_required_quorum_sasl(tmp_path: Path) -> None:
         with connected(leader.address) as client:
             client.create("/logged-in", b"1")
         servers.wait_in_sync()
-        logged_in = {event["user"] for event in leader.events_named("PeerLoggedIn")}
-        assert logged_in == {"zk"}
+        logged_in_users = {
+            event["user"] for event in leader.events_named("PeerLoggedIn")
+        }
+        assert logged_in_users == {"zk"}
         leader.kill()
         assert servers.wait_serving(1, 3) is servers[3], "the higher id leads"
         with connected(servers[1].address) as client:
@@ -54,16 +56,16 @@ def test_mixed_ensemble_works_with_required_quorum_sasl(tmp_path: Path) -> None:
 
 
 def test_server_with_a_wrong_password_cannot_join(tmp_path: Path) -> None:
-    users, authority = jaas(tmp_path / "users", "right"), Authority()
-    tls = {
+    users, authority = jaas(tmp_path / "users", "right"), CertificateAuthority()
+    tls_settings = {
         "sslQuorum": "true",
         "ssl.quorum.keyStore.location": authority.sign("all").pem(tmp_path / "key"),
         "ssl.quorum.trustStore.location": authority.trust_store(tmp_path / "ca"),
     }
-    launchers, all_settings = [ours] * 3, {**settings(users), **tls}
+    launchers, all_settings = [ours] * 3, {**settings(users), **tls_settings}
     with Ensemble(tmp_path, launchers, settings=all_settings) as servers:
-        outsider, guess = servers[3], jaas(tmp_path / "guess", "a guess")
-        config = outsider.config.read_text().replace(str(users), str(guess))
+        outsider, wrong_jaas = servers[3], jaas(tmp_path / "guess", "a guess")
+        config = outsider.config.read_text().replace(str(users), str(wrong_jaas))
         outsider.config.write_text(config)
         leader = servers.start(1, 2)
         outsider.start()

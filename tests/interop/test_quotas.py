@@ -17,7 +17,7 @@ from tests.interop.java import java, java_main
 
 pytestmark = [pytest.mark.e2e, pytest.mark.interop]
 
-QUOTA = "/zookeeper/quota"
+QUOTA_PATH = "/zookeeper/quota"
 SETTINGS = {"enforceQuota": "true"}
 REFUSAL_METRIC = "_quota_exceeded_error_per_namespace"
 
@@ -32,7 +32,7 @@ class Step(NamedTuple):
 
 def limits(path: str, text: str) -> list[Step]:
     """Return the writes that create a quota on a top-level path."""
-    node = f"{QUOTA}{path}"
+    node = f"{QUOTA_PATH}{path}"
     return [
         Step("create", node),
         Step("create", f"{node}/zookeeper_limits", text.encode()),
@@ -61,19 +61,21 @@ STEPS = [
     Step("set", "/b/1", b"y" * 50),
     Step("delete", "/b/1"),
     Step("create", "/b/2"),
-    Step("set", f"{QUOTA}/b/zookeeper_limits", b"count=9,bytes=9"),
+    Step("set", f"{QUOTA_PATH}/b/zookeeper_limits", b"count=9,bytes=9"),
     Step("create", "/b/3", b"0123456789"),
-    Step("set", f"{QUOTA}/b/zookeeper_limits", b"count=9,bytes=9=;byteHardLimit=5"),
+    Step(
+        "set", f"{QUOTA_PATH}/b/zookeeper_limits", b"count=9,bytes=9=;byteHardLimit=5"
+    ),
     Step("set", "/b/3", b"01234567"),
     Step("set", "/b/3", b"01234"),
     *limits("/none", "count=1,bytes=1"),
     Step("create", "/none", b"made after its quota"),
     Step("create", "/none/child"),
-    Step("delete", f"{QUOTA}/a/zookeeper_limits"),
+    Step("delete", f"{QUOTA_PATH}/a/zookeeper_limits"),
     Step("create", "/a/free", b"z" * 100),
-    Step("create", f"{QUOTA}/a/zookeeper_limits", b"count=-1,bytes=-1"),
+    Step("create", f"{QUOTA_PATH}/a/zookeeper_limits", b"count=-1,bytes=-1"),
     Step("set", "/a/free", b"z"),
-    Step("delete", f"{QUOTA}/none/zookeeper_stats"),
+    Step("delete", f"{QUOTA_PATH}/none/zookeeper_stats"),
     Step("create", "/none/uncounted"),
 ]
 SHELL_COMMANDS = (
@@ -96,7 +98,7 @@ class QuotaResults(NamedTuple):
     """One implementation's replies, quota usage and metrics."""
 
     answers: list[tuple[Step, str, object]]
-    restarted: object
+    usage_after_restart: object
     metrics: dict[str, int]
     shell: list[str]
 
@@ -116,18 +118,23 @@ def run_steps(folder: Path, launcher: Launcher) -> QuotaResults:
         server = servers.start_alone()
         with connected(server.address) as client:
             answers = [(step, *run_step(client, step)) for step in STEPS]
-            refused = sum(err.startswith("QuotaExceeded") for _, err, _ in answers)
+            refused_count = sum(
+                err.startswith("QuotaExceeded") for _, err, _ in answers
+            )
 
             def all_counted() -> bool:
-                return sum(metrics_matching(server, REFUSAL_METRIC).values()) == refused
+                return (
+                    sum(metrics_matching(server, REFUSAL_METRIC).values())
+                    == refused_count
+                )
 
-            servers.wait_for(all_counted, f"{refused} refusals are counted")
+            servers.wait_for(all_counted, f"{refused_count} refusals are counted")
             metrics = metrics_matching(server, "_quota_")
         server.stop()
         servers.start_alone()
         with connected(server.address) as client:
-            restarted = usage(client)
-        return QuotaResults(answers, restarted, metrics, shell(server))
+            usage_after_restart = usage(client)
+        return QuotaResults(answers, usage_after_restart, metrics, shell(server))
 
 
 def run_step(client: KazooClient, step: Step) -> tuple[str, object]:
@@ -144,13 +151,13 @@ def run_step(client: KazooClient, step: Step) -> tuple[str, object]:
 
 def usage(client: KazooClient) -> list[tuple[object, ...]]:
     """Return each quota stats znode, with the deterministic fields of its Stat."""
-    found: list[tuple[object, ...]] = []
-    for name in sorted(client.get_children(QUOTA)):
-        path = f"{QUOTA}/{name}/zookeeper_stats"
+    usage_rows: list[tuple[object, ...]] = []
+    for name in sorted(client.get_children(QUOTA_PATH)):
+        path = f"{QUOTA_PATH}/{name}/zookeeper_stats"
         if client.exists(path):
             data, stat = client.get(path)
-            found.append((name, data, stat.version, stat.data_length))
-    return found
+            usage_rows.append((name, data, stat.version, stat.data_length))
+    return usage_rows
 
 
 def metrics_matching(server: Server, part: str) -> dict[str, int]:
@@ -170,10 +177,10 @@ def shell(server: Server) -> list[str]:
         timeout=300,
         check=False,
     )
-    return [line for line in process.stdout.splitlines() if is_answer(line)]
+    return [line for line in process.stdout.splitlines() if is_command_output(line)]
 
 
-def is_answer(line: str) -> bool:
+def is_command_output(line: str) -> bool:
     words = ("quota", "Quota", "Created", "Output")
     return any(word in line for word in words) and " INFO " not in line
 
@@ -190,8 +197,10 @@ def test_quota_results_and_usage_match_java(by_server: dict[str, QuotaResults]) 
 def test_quota_usage_after_a_restart_matches_java(
     by_server: dict[str, QuotaResults],
 ) -> None:
-    assert by_server["ours"].restarted == by_server["java"].restarted
-    assert by_server["ours"].restarted == by_server["ours"].answers[-1][2]
+    assert (
+        by_server["ours"].usage_after_restart == by_server["java"].usage_after_restart
+    )
+    assert by_server["ours"].usage_after_restart == by_server["ours"].answers[-1][2]
 
 
 def test_quota_metrics_match_java(by_server: dict[str, QuotaResults]) -> None:

@@ -16,26 +16,32 @@ import pytest
 from tests.e2e.ensemble import Ensemble, ours
 from tests.interop import drawn
 from tests.interop.asking import Answer, Client, Server
-from tests.interop.drawn import OPEN, QUOTA, ROOT_PATH, RandomRequest, RequestGenerator
+from tests.interop.drawn import (
+    OPEN,
+    QUOTA_PATH,
+    ROOT_PATH,
+    RandomRequest,
+    RequestGenerator,
+)
 from tests.interop.java import java
 from tests.vectors.raw import NULL, buffer
 
 pytestmark = [pytest.mark.e2e, pytest.mark.interop, pytest.mark.stories]
 
-SEQUENCES = int(os.environ.get("RANDOM_SEQUENCES", "15"))
+SEQUENCE_COUNT = int(os.environ.get("RANDOM_SEQUENCES", "15"))
 SEED = int(os.environ.get("RANDOM_SEED", "1"))
-REQUESTS = 100  # per sequence
+REQUESTS_PER_SEQUENCE = 100  # per sequence
 PIPELINE_DEPTH = 12  # requests that a client may send before it reads a reply
 SETTINGS = {
     "extendedTypesEnabled": "true",
     "enforceQuota": "true",
     "DigestAuthenticationProvider.superDigest": "super:BDYfsKZtexvW+zRgsJ2N0pMNlLY=",
 }
-SUPER = RandomRequest(
+SUPERUSER_AUTH_REQUEST = RandomRequest(
     drawn.AUTH, struct.pack(">i", 0) + buffer(b"digest") + buffer(b"super:s")
 )
 NO_AUTH = -102
-SYSTEM_PATHS = (b"/zookeeper", QUOTA, b"/zookeeper/config")
+SYSTEM_PATHS = (b"/zookeeper", QUOTA_PATH, b"/zookeeper/config")
 ANY_VERSION = struct.pack(">i", -1)  # version
 
 
@@ -72,7 +78,7 @@ def delete_subtree(client: Client, path: bytes) -> None:
 def reset_server(server: Server, *, quota: bool) -> None:
     """Reset a server to an empty home znode, optionally with a quota."""
     admin_client = Client(server)
-    assert send_request(admin_client, SUPER).err == 0
+    assert send_request(admin_client, SUPERUSER_AUTH_REQUEST).err == 0
     delete_subtree(admin_client, b"")
     for kept in (b"/", *SYSTEM_PATHS):
         send_request(
@@ -124,7 +130,7 @@ class ClientPair:
                 java_result = java_result._replace(events=sorted(java_result.events))
                 self.any_event_order = False
             yield request, our_result, java_result
-            if not self.clients[0].unanswered:
+            if not self.clients[0].pending_requests:
                 return  # it was closed on the way
 
 
@@ -146,8 +152,8 @@ def first_difference(
     generator: RequestGenerator, all_pairs: list[ClientPair]
 ) -> tuple[RandomRequest, Answer, Answer] | None:
     """Let the clients send requests in turn; return the first difference, if any."""
-    sent = 0
-    while sent < REQUESTS:
+    sent_count = 0
+    while sent_count < REQUESTS_PER_SEQUENCE:
         client_pair = generator.rng.choice(all_pairs)
         if generator.rng.random() < 0.03:
             client_pair.reconnect()
@@ -159,13 +165,13 @@ def first_difference(
                     True  # ephemerals go with a session in any order
                 )
         requests = generator.draw_batch(PIPELINE_DEPTH)
-        sent += len(requests)
+        sent_count += len(requests)
         for request, our_result, java_result in client_pair.ask(requests):
             if request.op == drawn.EXISTS and our_result.err == NO_AUTH:
                 return None  # 3.8.0 asks for no permission here, 3.9 and ours do
             if our_result != java_result:
                 return request, our_result, java_result
-            generator.learn(request, our_result.body)
+            generator.remember_sequential_path(request, our_result.body)
     return None
 
 
@@ -195,5 +201,5 @@ def ports(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[list[int]]
 
 
 def test_random_requests_are_answered_as_java_answers_them(ports: list[int]) -> None:
-    for seed in range(SEED, SEED + SEQUENCES):
+    for seed in range(SEED, SEED + SEQUENCE_COUNT):
         assert difference(ports, seed) is None

@@ -34,7 +34,7 @@ from tests.interop.java import java
 pytestmark = [pytest.mark.e2e, pytest.mark.interop]
 
 OPEN = (ACL(31, Id("world", "anyone")),)
-PLAIN, EPHEMERAL, SEQUENTIAL, CONTAINER, TTL, TTL_SEQUENTIAL = 0, 1, 2, 4, 5, 6
+PERSISTENT, EPHEMERAL, SEQUENTIAL, CONTAINER, TTL, TTL_SEQUENTIAL = 0, 1, 2, 4, 5, 6
 CHECK_INTERVAL_MS = 500
 DAY_MS = 86_400_000
 SETTINGS = {
@@ -95,7 +95,7 @@ REQUESTS = {
     "createTTL, too long": create_request(Op.CREATE_TTL, "/r/a", TTL, TTL_MAX_MS + 1),
     "createTTL, no time": create_request(Op.CREATE_TTL, "/r/a", TTL, 0),
     "createTTL, less than no time": create_request(Op.CREATE_TTL, "/r/a", TTL, -1),
-    "createTTL, plain": create_request(Op.CREATE_TTL, "/r/a", PLAIN, DAY_MS),
+    "createTTL, plain": create_request(Op.CREATE_TTL, "/r/a", PERSISTENT, DAY_MS),
     "createTTL, ephemeral": create_request(Op.CREATE_TTL, "/r/a", EPHEMERAL, DAY_MS),
     "createTTL, container": create_request(Op.CREATE_TTL, "/r/a", CONTAINER, DAY_MS),
     "createTTL, no such mode": create_request(Op.CREATE_TTL, "/r/a", 9, DAY_MS),
@@ -113,22 +113,22 @@ REQUESTS = {
     "delete, TTL": RawRequest(Op.DELETE, pack(DeleteRequest("/r/long", 0))),
     "getEphemerals": RawRequest(Op.GET_EPHEMERALS, pack(PathRequest("/"))),
     "createContainer": create_request(Op.CREATE_CONTAINER, "/r/box", CONTAINER),
-    "createContainer, plain": create_request(Op.CREATE_CONTAINER, "/r/odd", PLAIN),
+    "createContainer, plain": create_request(Op.CREATE_CONTAINER, "/r/odd", PERSISTENT),
     "exists, container": path_request(Op.EXISTS, "/r/box"),
     "deleteContainer": RawRequest(Op.DELETE_CONTAINER, ustring_bytes("/r/box")),
     "exists after deleteContainer": path_request(Op.EXISTS, "/r/box"),
     "multi, TTL": multi(
         create_request(Op.CREATE_TTL, "/r/m", TTL, DAY_MS),
-        create_request(Op.CREATE_TTL, "/r/m/plain", PLAIN, DAY_MS),
+        create_request(Op.CREATE_TTL, "/r/m/plain", PERSISTENT, DAY_MS),
         create_request(Op.CREATE_TTL, "/r/m/box", CONTAINER, DAY_MS),
         create_request(Op.CREATE2, "/r/m/box2", CONTAINER),
     ),
     "multi, TTL without a time": multi(
-        create_request(Op.CREATE, "/r/q", PLAIN),
+        create_request(Op.CREATE, "/r/q", PERSISTENT),
         create_request(Op.CREATE, "/r/q/a", TTL),
     ),
     "multi, TTL out of range": multi(
-        create_request(Op.CREATE, "/r/q", PLAIN),
+        create_request(Op.CREATE, "/r/q", PERSISTENT),
         create_request(Op.CREATE_TTL, "/r/q/a", TTL, 0),
     ),
     "multi, deleteContainer": multi(
@@ -152,7 +152,7 @@ def ensemble_results(
     """Send the same requests under our leader, then under Java's."""
     folder = tmp_path_factory.mktemp("rare")
     with Ensemble(
-        folder, [ours, java_with_cleanup, ours], settings=SETTINGS
+        folder, [ours, java_command_with_cleanup, ours], settings=SETTINGS
     ) as servers:
         leader = servers.start(1, 3)
         assert leader.sid == 3
@@ -171,7 +171,7 @@ def ensemble_results(
         yield {"ours": our_results, "java": java_results}
 
 
-def java_with_cleanup(config: Path) -> list[str]:
+def java_command_with_cleanup(config: Path) -> list[str]:
     """Return Java's command with the cleanup interval, which zoo.cfg cannot set."""
     command = java(config)
     return [
@@ -228,11 +228,11 @@ def remaining_after_cleanup(
             create_request(Op.CREATE_TTL, "/c/short", TTL, 1),
             multi(  # at once: in between its time could be over
                 create_request(Op.CREATE_TTL, "/c/short-with-child", TTL, 1),
-                create_request(Op.CREATE, "/c/short-with-child/x", PLAIN),
+                create_request(Op.CREATE, "/c/short-with-child/x", PERSISTENT),
             ),
             create_request(Op.CREATE_TTL, "/c/long", TTL, DAY_MS),
-            create_request(Op.CREATE, "/c/emptied/x", PLAIN),
-            create_request(Op.CREATE, "/c/full/x", PLAIN),
+            create_request(Op.CREATE, "/c/emptied/x", PERSISTENT),
+            create_request(Op.CREATE, "/c/full/x", PERSISTENT),
         ):
             assert isinstance(answer(client, requests), (bytes, tuple)), requests
         client.delete("/c/emptied/x")

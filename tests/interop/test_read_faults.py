@@ -12,7 +12,7 @@ from labctl.diagnosis.logs.report import read_files
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
 
 # By fault: the first finding, and its likeliest cause.
-FIRST_FINDING = {
+FIRST_FINDING_BY_FAULT = {
     "peer_stopped": ("peer-down", "stopped"),
     "election_port_dropped": ("peer-silent", "dropped"),
     "election_port_rejected": ("peer-no-route", "rejected"),
@@ -25,7 +25,9 @@ FIRST_FINDING = {
     "client_port_taken": ("port-taken", None),
     "myid_not_listed": ("my-id-strange", None),
 }
-assert len({key for key, _ in FIRST_FINDING.values()}) == len(FIRST_FINDING)
+assert len({key for key, _ in FIRST_FINDING_BY_FAULT.values()}) == len(
+    FIRST_FINDING_BY_FAULT
+)
 
 
 @pytest.fixture(scope="module")
@@ -42,7 +44,7 @@ def isolated():
     return command
 
 
-@pytest.mark.parametrize("fault", FIRST_FINDING)
+@pytest.mark.parametrize("fault", FIRST_FINDING_BY_FAULT)
 def test_first_log_finding_names_the_injected_fault(
     fault, isolated, tmp_path, pytestconfig
 ):
@@ -50,5 +52,5 @@ def test_first_log_finding_names_the_injected_fault(
     subprocess.run([*command, fault, tmp_path], check=True, cwd=pytestconfig.rootpath)
     first = find(read_files([str(tmp_path / f"{fault}.log")]))[0]
     cause = first.failure.candidates()[0].key if first.failure else None
-    assert (first.key, cause) == FIRST_FINDING[fault]
+    assert (first.key, cause) == FIRST_FINDING_BY_FAULT[fault]
     assert first.act

@@ -10,7 +10,7 @@ from kazoo.exceptions import KazooException
 from kazoo.protocol.states import KeeperState
 
 from tests.e2e.ensemble import Ensemble, Launcher, Server, ours
-from tests.e2e.kazoos import SESSION_S, connected
+from tests.e2e.kazoos import SESSION_TIMEOUT_S, connected
 from tests.interop.java import java
 from tests.waiting import wait_for
 
@@ -21,7 +21,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.interop]
 SETTINGS = {"readonlymode.enabled": "true", "localSessionsEnabled": "true"}
 
 
-def java_read_only_mode(config: Path) -> list[str]:
+def read_only_java_command(config: Path) -> list[str]:
     command = java(config)
     return [command[0], "-Dreadonlymode.enabled=true", *command[1:]]
 
@@ -31,7 +31,7 @@ class Responses(NamedTuple):
 
     words: dict[str, str]
     answers: dict[str, object]
-    rejected: bool  # a client that wants to write
+    writer_rejected: bool  # a client that wants to write
     later_reads: list[object]
 
 
@@ -40,7 +40,7 @@ def by_server(tmp_path_factory: pytest.TempPathFactory) -> dict[str, Responses]:
     folder = tmp_path_factory.mktemp("read-only")
     return {
         "ours": query_without_quorum(folder / "ours", ours),
-        "java": query_without_quorum(folder / "java", java_read_only_mode),
+        "java": query_without_quorum(folder / "java", read_only_java_command),
     }
 
 
@@ -70,7 +70,7 @@ def query_without_quorum(folder: Path, launcher: Launcher) -> Responses:
 @contextlib.contextmanager
 def read_only_client(hosts: str):
     """Yield a client that accepts a read-only server."""
-    client = KazooClient(hosts=hosts, timeout=SESSION_S, read_only=True)
+    client = KazooClient(hosts=hosts, timeout=SESSION_TIMEOUT_S, read_only=True)
     client.start(timeout=60)
     try:
         yield client
@@ -87,7 +87,7 @@ def may_write(client: KazooClient) -> bool:
 def accepts_writer(server: Server) -> bool:
     """Return whether a client without the read-only flag can connect."""
     client = KazooClient(
-        hosts=server.address, timeout=SESSION_S, connection_retry=QUICK_RETRY
+        hosts=server.address, timeout=SESSION_TIMEOUT_S, connection_retry=QUICK_RETRY
     )
     try:
         client.start(timeout=5)
@@ -147,7 +147,7 @@ def test_read_only_four_letter_words_match_java(
 def test_client_without_the_read_only_flag_is_rejected(
     by_server: dict[str, Responses], name: str
 ) -> None:
-    assert by_server[name].rejected
+    assert by_server[name].writer_rejected
 
 
 @pytest.mark.parametrize("name", ["ours", "java"])

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from tests.e2e.ensemble import Launcher, ours
-from tests.e2e.reconfiguring import grow_and_shrink, three_of_five
+from tests.e2e.reconfiguring import grow_and_shrink, three_of_five_ensemble
 from tests.interop.java import java
 
 pytestmark = [pytest.mark.interop, pytest.mark.stories]
@@ -21,5 +21,5 @@ LAYOUTS: dict[str, list[Launcher]] = {
 def test_a_mixed_ensemble_grows_and_shrinks(
     kinds: list[Launcher], tmp_path: Path
 ) -> None:
-    with three_of_five(tmp_path, kinds) as servers:
+    with three_of_five_ensemble(tmp_path, kinds) as servers:
         grow_and_shrink(servers)

@@ -12,27 +12,33 @@ import pytest
 
 from tests.interop.bent import damaged_data_dir
 from tests.interop.java import java
-from tests.interop.refusals import IN_CONFIG, IN_DATA, Row
-from tests.interop.starts import StartupOutcome, java_starts, our_start
+from tests.interop.refusals import CONFIG_CASES, DATA_CASES, RefusalCase
+from tests.interop.starts import (
+    StartupOutcome,
+    java_startup_outcomes,
+    our_startup_outcome,
+)
 
-ROWS = [*IN_CONFIG, *IN_DATA]
+ROWS = [*CONFIG_CASES, *DATA_CASES]
 SEEDS = range(40)
-MORE_SEEDS = range(40, 1500)
+EXTENDED_SEEDS = range(40, 1500)
 
 # Where the verdicts may differ: ours, Java's, and a part of what the refusal says.
-ONLY_WE_REFUSE = re.compile(
+ONLY_WE_REFUSE_PATTERN = re.compile(
     r"log\.\w+: zxid \w+ after|not able to find valid snapshots"
 )
-ONLY_JAVA_FAILS = re.compile(r"null|Incorrent format of InputArchive")
+ONLY_JAVA_FAILS_PATTERN = re.compile(r"null|Incorrent format of InputArchive")
 
 
-def case_id(row: Row) -> str:
+def case_id(row: RefusalCase) -> str:
     return re.sub(r"\W+", "-", row.cause)
 
 
 @pytest.mark.parametrize("row", ROWS, ids=case_id)
-def test_our_startup_errors_match_the_documentation(row: Row, tmp_path: Path) -> None:
-    start = our_start(row.write(tmp_path))
+def test_our_startup_errors_match_the_documentation(
+    row: RefusalCase, tmp_path: Path
+) -> None:
+    start = our_startup_outcome(row.write(tmp_path))
     assert start.code == row.ours[0], start.message
     assert row.ours[1] in start.message
     assert start.message.count("\n") == 0
@@ -42,7 +48,7 @@ def test_our_startup_errors_match_the_documentation(row: Row, tmp_path: Path) ->
 @pytest.mark.stories
 def test_java_startup_errors_match_the_documentation(tmp_path: Path) -> None:
     folders = [tmp_path / str(number) for number in range(len(ROWS))]
-    starts = java_starts(
+    starts = java_startup_outcomes(
         row.write(folder) for row, folder in zip(ROWS, folders, strict=True)
     )
     mismatches = [
@@ -75,24 +81,26 @@ def test_damaged_data_dirs_give_the_same_outcome_as_java(tmp_path: Path) -> None
 @pytest.mark.interop
 @pytest.mark.torture
 def test_many_damaged_data_dirs_give_the_same_outcome_as_java(tmp_path: Path) -> None:
-    assert not differences(tmp_path, MORE_SEEDS)
+    assert not differences(tmp_path, EXTENDED_SEEDS)
 
 
 def differences(
     folder: Path, seeds: range
 ) -> list[tuple[int, str, StartupOutcome, StartupOutcome]]:
     """Return the unexplained cases in which only one implementation starts."""
-    our_results, done, configs = [], [], []
+    our_results, applied_corruptions, configs = [], [], []
     for seed in seeds:
         config, corruptions = damaged_data_dir(folder / f"ours-{seed}", seed)
-        our_results.append(our_start(config))
-        done.append(corruptions)
+        our_results.append(our_startup_outcome(config))
+        applied_corruptions.append(corruptions)
         configs.append(damaged_data_dir(folder / f"java-{seed}", seed)[0])
-    java_result = java_starts(configs)
+    java_result = java_startup_outcomes(configs)
     assert {0, 1, 3} <= {start.code for start in java_result}, "folders of every kind"
     return [
         comparison
-        for comparison in zip(seeds, done, our_results, java_result, strict=True)
+        for comparison in zip(
+            seeds, applied_corruptions, our_results, java_result, strict=True
+        )
         if not _outcomes_match(*comparison[2:])
     ]
 
@@ -102,5 +110,5 @@ def _outcomes_match(ours: StartupOutcome, java: StartupOutcome) -> bool:
     if ours.code == java.code:
         return ours.code > 0 or ours.message == java.message
     if ours.code == 0:
-        return ONLY_JAVA_FAILS.match(java.message) is not None
-    return java.code == 0 and ONLY_WE_REFUSE.search(ours.message) is not None
+        return ONLY_JAVA_FAILS_PATTERN.match(java.message) is not None
+    return java.code == 0 and ONLY_WE_REFUSE_PATTERN.search(ours.message) is not None

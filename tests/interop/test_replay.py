@@ -18,9 +18,9 @@ from tests.vectors.raw import RecordedMessage
 pytestmark = pytest.mark.e2e
 
 # Milliseconds since 1970 as a long, from 2022 to 2039.
-_TIMESTAMP = re.compile(rb"\x00\x00[\x01][\x7e-\xff]....", re.DOTALL)
+_TIMESTAMP_PATTERN = re.compile(rb"\x00\x00[\x01][\x7e-\xff]....", re.DOTALL)
 _EVENT_XID = b"\xff" * 4  # the xid of a watch event
-_SESSION_AT = 12  # in a ConnectResponse, length included
+_SESSION_ID_OFFSET = 12  # in a ConnectResponse, length included
 
 
 @pytest.fixture(scope="module")
@@ -49,12 +49,12 @@ def test_replies_match_the_recorded_java_conversation(server: Server):
     for request, answers in steps():
         if request.what.startswith("ConnectRequest"):
             link = socket.create_connection((LOOPBACK, server.ports.client), 5)
-            java_session = answers[0][_SESSION_AT : _SESSION_AT + 8]
+            java_session = answers[0][_SESSION_ID_OFFSET : _SESSION_ID_OFFSET + 8]
         assert link is not None
         link.sendall(downgrade_create2(request.data))
-        our_result = [_frame(link) for _ in answers]
+        our_result = [_read_frame(link) for _ in answers]
         if request.what == "ConnectRequest":
-            session = our_result[0][_SESSION_AT : _SESSION_AT + 8]
+            session = our_result[0][_SESSION_ID_OFFSET : _SESSION_ID_OFFSET + 8]
             assert len(our_result[0]) == len(answers[0])
             continue
         our_frames = sorted(_mask_frame(frame, session) for frame in our_result)
@@ -64,20 +64,20 @@ def test_replies_match_the_recorded_java_conversation(server: Server):
 
 
 def test_connection_is_closed_at_the_same_point_as_in_java(server: Server):
-    for last in ("closeSession", "unknown operation"):
-        (request,) = [request for request, _ in steps() if request.what == last]
-        hello = next(
+    for last_step in ("closeSession", "unknown operation"):
+        (request,) = [request for request, _ in steps() if request.what == last_step]
+        connect_message = next(
             request for request, _ in steps() if request.what == "ConnectRequest"
         )
         with socket.create_connection((LOOPBACK, server.ports.client), 5) as link:
-            link.sendall(hello.data)
-            _frame(link)
+            link.sendall(connect_message.data)
+            _read_frame(link)
             link.sendall(request.data)
-            _frame(link)
-            assert link.recv(1) == b"", last
+            _read_frame(link)
+            assert link.recv(1) == b"", last_step
 
 
-def _frame(link: socket.socket) -> bytes:
+def _read_frame(link: socket.socket) -> bytes:
     """Read one frame, including its length prefix."""
     head = _read_exactly(link, 4)
     return head + _read_exactly(link, struct.unpack(">i", head)[0])
@@ -97,13 +97,13 @@ def _mask_frame(frame: bytes, session: bytes) -> bytes:
     """Mask times and the session id in a frame, and sort any list of children."""
     if frame[4:8] == _EVENT_XID:  # 3.8.0 writes -1 here, newer Javas and we the zxid
         frame = frame[:8] + bytes(8) + frame[16:]
-    blank = _TIMESTAMP.sub(bytes(8), frame.replace(session, bytes(8)))
-    names = re.findall(rb"\x00\x00\x00.[a-z/][\w\-./]*", blank[20:], re.DOTALL)
+    masked_frame = _TIMESTAMP_PATTERN.sub(bytes(8), frame.replace(session, bytes(8)))
+    names = re.findall(rb"\x00\x00\x00.[a-z/][\w\-./]*", masked_frame[20:], re.DOTALL)
     if len(names) > 1:
         for name in names:
-            blank = blank.replace(name, b"", 1)
-        blank += b"".join(sorted(names))
-    return blank
+            masked_frame = masked_frame.replace(name, b"", 1)
+        masked_frame += b"".join(sorted(names))
+    return masked_frame
 
 
 def _describe_difference(

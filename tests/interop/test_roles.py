@@ -4,7 +4,7 @@ from queue import Queue
 
 import pytest
 
-from tests.e2e.ensemble import ENDLESS_MS, Ensemble, ours
+from tests.e2e.ensemble import LONG_TIMEOUT_MS, Ensemble, ours
 from tests.e2e.kazoos import connected
 from tests.interop.java import java
 from tests.interop.test_mixed import dump_tree, last_sync_mode
@@ -58,7 +58,7 @@ def move_a_session(follower, leader):
 
 
 def kill_with_uncommitted_write(servers, leader):
-    session = Client(leader, ENDLESS_MS)
+    session = Client(leader, LONG_TIMEOUT_MS)
     session.ask("create", CREATE, create("/shared", b""))
     servers.wait_for(lambda: all(s.logged(b"/shared") for s in servers.servers), "logs")
     for follower in servers.followers():

@@ -12,7 +12,7 @@ from kazoo.interfaces import IAsyncResult
 from kazoo.security import make_acl
 
 from tests.e2e.ensemble import Ensemble, Launcher, ours
-from tests.e2e.kazoos import SESSION_S
+from tests.e2e.kazoos import SESSION_TIMEOUT_S
 from tests.interop.java import java, java_main, missing
 
 pytestmark = [
@@ -21,10 +21,10 @@ pytestmark = [
 ]
 
 MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule"
-SERVER = f"""Server {{ {MODULE} required
+SERVER_JAAS = f"""Server {{ {MODULE} required
     user_ada="of ada" user_super="of root"; }};
 """
-CLIENT = f'Client {{ {MODULE} required username="ada" password="%s"; }};\n'
+CLIENT_JAAS = f'Client {{ {MODULE} required username="ada" password="%s"; }};\n'
 SETTINGS = {
     "authProvider.1": "org.apache.zookeeper.server.auth.SASLAuthenticationProvider",
     "superUser": "super",
@@ -51,7 +51,7 @@ class LoginResults(NamedTuple):
 @pytest.fixture(scope="module")
 def by_server(tmp_path_factory: pytest.TempPathFactory) -> dict[str, LoginResults]:
     folder = tmp_path_factory.mktemp("sasl")
-    (folder / "users").write_text(SERVER)
+    (folder / "users").write_text(SERVER_JAAS)
     return {
         "ours": try_logins(folder / "ours", ours),
         "java": try_logins(folder / "java", java),
@@ -66,10 +66,10 @@ def try_logins(folder: Path, launcher: Launcher) -> LoginResults:
         server.start()
         servers.wait_for(lambda: server.mode() == "standalone", "it serves alone")
         kazoo = {
-            "ada": as_user(server.address, "ada", "of ada"),
-            "wrong": as_user(server.address, "ada", "a guess"),
-            "nobody": as_user(server.address, "", ""),
-            "super": as_user(server.address, "super", "of root"),
+            "ada": run_as_user(server.address, "ada", "of ada"),
+            "wrong": run_as_user(server.address, "ada", "a guess"),
+            "nobody": run_as_user(server.address, "", ""),
+            "super": run_as_user(server.address, "super", "of root"),
         }
         shell = {
             "right": zkcli(folder, server.address, "of ada"),
@@ -78,12 +78,12 @@ def try_logins(folder: Path, launcher: Launcher) -> LoginResults:
         return LoginResults(kazoo, shell)
 
 
-def as_user(address: str, user: str, password: str) -> list[object]:
+def run_as_user(address: str, user: str, password: str) -> list[object]:
     """Log in, and return the outcomes of a few requests."""
     options = {"mechanism": "DIGEST-MD5", "username": user, "password": password}
     retry_options = {"max_tries": 1, "delay": 0.05}
     client = KazooClient(
-        address, timeout=SESSION_S, sasl_options=options if user else None,
+        address, timeout=SESSION_TIMEOUT_S, sasl_options=options if user else None,
         connection_retry=retry_options, command_retry=retry_options,
     )  # fmt: skip
     ada_acl = [make_acl("sasl", "ada", all=True)]
@@ -125,11 +125,11 @@ def zkcli(folder: Path, address: str, password: str) -> str:
 
     It prints data and events from two threads: their order means nothing.
     """
-    jaas = folder / "client"
-    jaas.write_text(CLIENT % password)
+    jaas_path = folder / "client"
+    jaas_path.write_text(CLIENT_JAAS % password)
     main = "org.apache.zookeeper.ZooKeeperMain"
     command = java_main(main, "-server", address, "get", "/hers")
-    command.insert(1, f"-Djava.security.auth.login.config={jaas}")
+    command.insert(1, f"-Djava.security.auth.login.config={jaas_path}")
     process = subprocess.run(
         command, check=False, capture_output=True, text=True, timeout=120
     )

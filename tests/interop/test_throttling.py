@@ -6,7 +6,7 @@ import pytest
 from kazoo.client import KazooClient
 
 from tests.e2e.ensemble import Ensemble, Launcher, Server, ours
-from tests.e2e.kazoos import SESSION_S, connected
+from tests.e2e.kazoos import SESSION_TIMEOUT_S, connected
 from tests.interop.java import java
 
 pytestmark = [pytest.mark.e2e, pytest.mark.interop]
@@ -54,7 +54,7 @@ def test_connections_beyond_the_token_limit_are_rejected(
     with standalone(tmp_path, launcher, settings) as servers:
         server = servers.start_alone()
         with connected(server.address) as client, connected(server.address):
-            late_client = KazooClient(hosts=server.address, timeout=SESSION_S)
+            late_client = KazooClient(hosts=server.address, timeout=SESSION_TIMEOUT_S)
             late_client.start_async()
             servers.wait_for(
                 lambda: metric(server, "connection_rejected") > 0, "one is turned away"

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.certificates import PASSWORD, Authority
+from tests.certificates import PASSWORD, CertificateAuthority
 from tests.e2e.ensemble import Ensemble, ours
 from tests.e2e.kazoos import connected
 from tests.interop.java import java, missing
@@ -16,7 +16,7 @@ pytestmark = [
 
 
 def test_java_follows_and_leads_over_tls(tmp_path: Path) -> None:
-    authority = Authority()
+    authority = CertificateAuthority()
     keystore = authority.sign("server").pkcs12(tmp_path / "server.p12")
     trust_store = authority.trust_store(tmp_path / "ca.pem")
     settings = {

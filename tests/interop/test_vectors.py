@@ -11,7 +11,7 @@ import pytest
 from node.wire import notification, quorum
 from node.wire.notification import Greeting, Notification, PeerState
 from node.wire.quorum import LearnerInfo, PacketType
-from tests.packets import one_by_one
+from tests.packets import single_packets
 from tests.vectors.load import conversation
 from tests.vectors.raw import RecordedMessage
 
@@ -105,7 +105,7 @@ def test_packets_parse_the_same_in_one_chunk_or_byte_by_byte(name: str):
         packets, consumed = quorum.unpack_packets(rest)
         bytewise_packets += packets
         rest = rest[consumed:]
-    assert [*one_by_one(bytewise_packets)] == [*one_by_one(complete)]
+    assert [*single_packets(bytewise_packets)] == [*single_packets(complete)]
     assert rest == b""
 
 
@@ -118,7 +118,7 @@ def test_learner_packets_built_from_values_match_the_recording():
     assert quorum.pack_data(PacketType.ACKEPOCH, 0, epoch) == recorded_message(
         "leader", "ACKEPOCH"
     )
-    assert quorum.pack_bare(PacketType.ACK, 6 << 32) == recorded_message(
+    assert quorum.pack_empty_packet(PacketType.ACK, 6 << 32) == recorded_message(
         "leader", "ACK"
     )
 
@@ -128,10 +128,10 @@ def test_leader_packets_built_from_values_match_the_recording():
     assert quorum.pack_data(
         PacketType.LEADERINFO, 1 << 32, version
     ) == recorded_message("observer", "LEADERINFO")
-    assert quorum.pack_bare(PacketType.UPTODATE, -1) == recorded_message(
+    assert quorum.pack_empty_packet(PacketType.UPTODATE, -1) == recorded_message(
         "observer", "UPTODATE"
     )
-    assert quorum.pack_bare(PacketType.SYNC, 0) == recorded_message(
+    assert quorum.pack_empty_packet(PacketType.SYNC, 0) == recorded_message(
         "follower-diff", "SYNC"
     )
 
@@ -139,9 +139,9 @@ def test_leader_packets_built_from_values_match_the_recording():
 def test_ping_carries_the_touched_sessions():
     packet, _ = quorum.unpack_packet(recorded_message("leader", "PING"), 0)
     assert packet is not None
-    touches = quorum.unpack_touches(packet.data)
-    assert list(touches.values()) == [10_000]
-    assert quorum.pack_touches(touches) == packet.data
+    session_touches = quorum.unpack_touches(packet.data)
+    assert list(session_touches.values()) == [10_000]
+    assert quorum.pack_touches(session_touches) == packet.data
 
 
 def test_a_forwarded_request_names_session_and_operation():

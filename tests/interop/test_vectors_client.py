@@ -70,7 +70,7 @@ REQUESTS: dict[int, Any] = {
     Op.GET_EPHEMERALS: client.PathRequest,
     Op.GET_ALL_CHILDREN_NUMBER: client.PathRequest,
 }
-REPLIES: dict[str, Any] = {
+REPLY_TYPES: dict[str, Any] = {
     "create": Path,
     "create2": PathAndStat,
     "createContainer": PathAndStat,
@@ -107,13 +107,13 @@ def requests() -> list[RecordedMessage]:
 
 def replies() -> list[RecordedMessage]:
     """Return every successful recorded reply whose type our codec defines."""
-    found = []
+    named_messages = []
     for message in CONVERSATION:
         kind, _, rest = message.what.partition(": ")
         name = rest.replace(",", ":").partition(":")[0].partition(" that")[0]
-        if kind == "reply" and name in REPLIES and message.data[16:20] == OK:
-            found.append(message._replace(what=name))
-    return found
+        if kind == "reply" and name in REPLY_TYPES and message.data[16:20] == OK:
+            named_messages.append(message._replace(what=name))
+    return named_messages
 
 
 @pytest.mark.parametrize("message", requests(), ids=name_of)
@@ -130,8 +130,8 @@ def test_recorded_conversation_has_enough_requests_and_replies():
 
 @pytest.mark.parametrize("message", replies(), ids=name_of)
 def test_a_reply_survives_decoding_and_encoding(message: RecordedMessage):
-    _, xid, zxid, err = client.REPLY.unpack_from(message.data)
-    record = unpack(REPLIES[message.what], message.data[client.REPLY.size :])
+    _, xid, zxid, err = client.REPLY_HEADER.unpack_from(message.data)
+    record = unpack(REPLY_TYPES[message.what], message.data[client.REPLY_HEADER.size :])
     assert client.reply(xid, zxid, err, pack(record)) == message.data
 
 
@@ -139,9 +139,9 @@ def test_a_reply_survives_decoding_and_encoding(message: RecordedMessage):
     "message", [m for m in CONVERSATION if m.what == "watch event"], ids=name_of
 )
 def test_a_watch_event_survives_decoding_and_encoding(message: RecordedMessage):
-    _, xid, zxid, err = client.REPLY.unpack_from(message.data)
+    _, xid, zxid, err = client.REPLY_HEADER.unpack_from(message.data)
     assert (xid, zxid, err) == (client.Xid.EVENT, -1, 0)
-    event = unpack(client.WatcherEvent, message.data[client.REPLY.size :])
+    event = unpack(client.WatcherEvent, message.data[client.REPLY_HEADER.size :])
     assert event.state == 3
     assert client.reply(xid, zxid, err, pack(event)) == message.data
 
@@ -180,14 +180,14 @@ def test_error_codes_match_zookeeper():
     }
     for description, err in errors.items():
         (reply,) = [m for m in CONVERSATION if m.what == f"reply: {description}"]
-        _, xid, zxid, _ = client.REPLY.unpack_from(reply.data)
+        _, xid, zxid, _ = client.REPLY_HEADER.unpack_from(reply.data)
         assert client.reply(xid, zxid, err) == reply.data, description
 
 
 def test_multi_is_encoded_as_a_sequence_of_headers_and_records():
     request = next(m for m in CONVERSATION if m.what == "multi")
     body, offset = request.data[12:], 0
-    rebuilt, kinds = b"", []
+    rebuilt_bytes, kinds = b"", []
     while True:
         kind, is_last, err = client.MULTI_HEADER.unpack_from(body, offset)
         offset += client.MULTI_HEADER.size
@@ -199,6 +199,6 @@ def test_multi_is_encoded_as_a_sequence_of_headers_and_records():
         else:
             record, offset = read(REQUESTS[kind], body, offset)
         kinds.append(kind)
-        rebuilt += client.MULTI_HEADER.pack(kind, is_last, err) + pack(record)
+        rebuilt_bytes += client.MULTI_HEADER.pack(kind, is_last, err) + pack(record)
     assert kinds == [Op.CREATE, Op.SET_DATA, Op.CHECK, Op.CREATE2, Op.DELETE]
-    assert rebuilt + client.MULTI_END == body
+    assert rebuilt_bytes + client.MULTI_END == body

@@ -17,9 +17,9 @@ from node.tree.znodes import Tree
 from node.wire import txn
 from node.wire.client import Op
 from node.wire.jute import pack, read
-from tests.vectors.load import DISK, conversation
+from tests.vectors.load import DISK_DIR, conversation
 
-RECORDS: dict[int, Any] = {
+RECORD_TYPES: dict[int, Any] = {
     Op.CREATE: txn.CreateTxn,
     Op.CREATE2: txn.CreateTxn,
     Op.CREATE_CONTAINER: txn.CreateContainerTxn,
@@ -33,20 +33,20 @@ RECORDS: dict[int, Any] = {
     Op.CHECK: txn.CheckVersionTxn,
 }
 PREALLOCATED_BYTES = 64 << 10  # the recorder's setting
-LOGS = sorted(path.name for path in DISK.glob("log.*"))
-SNAPSHOTS = sorted(path.name for path in DISK.glob("snapshot.*"))
+LOGS = sorted(path.name for path in DISK_DIR.glob("log.*"))
+SNAPSHOTS = sorted(path.name for path in DISK_DIR.glob("snapshot.*"))
 
 
 @pytest.fixture
 def disk(tmp_path: Path) -> Files:
     """A copy of the data directory that Java wrote."""
-    shutil.copytree(DISK, tmp_path / "version-2")
+    shutil.copytree(DISK_DIR, tmp_path / "version-2")
     return Files(tmp_path / "version-2")
 
 
 def entries() -> list[tuple[int, bytes]]:
     """Every transaction in Java's logs."""
-    return list(TxnLog(Files(DISK)).read(0))
+    return list(TxnLog(Files(DISK_DIR)).read(0))
 
 
 # --- the transaction log --------------------------------------------------------
@@ -65,7 +65,7 @@ def test_every_transaction_survives_decoding_and_encoding():
     for zxid, entry in entries():
         header = txn.header_of(entry)
         assert header.zxid == zxid
-        record, end = read(RECORDS[header.type], entry, txn.HEADER_BYTES)
+        record, end = read(RECORD_TYPES[header.type], entry, txn.HEADER_BYTES)
         digest = entry[end:]
         if header.type == Op.ERROR:
             assert digest == b""  # a refused write changes nothing
@@ -84,7 +84,7 @@ def test_multi_operations_survive_decoding_and_encoding():
     for entry in multi_entries:
         for kind, record in read(txn.MultiTxn, entry, txn.HEADER_BYTES)[0].operations:
             assert record is not None
-            member, end = read(RECORDS[kind], record, 0)
+            member, end = read(RECORD_TYPES[kind], record, 0)
             assert end == len(record)
             assert pack(member) == record
 
@@ -93,7 +93,7 @@ def test_multi_operations_survive_decoding_and_encoding():
 def test_our_transaction_log_is_byte_identical_to_the_java_one(
     name: str, tmp_path: Path
 ):
-    java_bytes = (DISK / name).read_bytes()
+    java_bytes = (DISK_DIR / name).read_bytes()
     epoch = txnlog.first_zxid(name) >> 32
     log = TxnLog(Files(tmp_path), preallocate_bytes=PREALLOCATED_BYTES)
     for zxid, entry in entries():
@@ -114,7 +114,7 @@ def test_log_file_does_not_depend_on_batching(tmp_path: Path):
     batch = log.take()
     assert batch is not None
     log.write(batch)
-    assert (tmp_path / LOGS[0]).read_bytes() == (DISK / LOGS[0]).read_bytes()
+    assert (tmp_path / LOGS[0]).read_bytes() == (DISK_DIR / LOGS[0]).read_bytes()
 
 
 # --- snapshots ------------------------------------------------------------------
@@ -122,11 +122,11 @@ def test_log_file_does_not_depend_on_batching(tmp_path: Path):
 
 @pytest.mark.parametrize("name", SNAPSHOTS)
 def test_our_snapshot_has_the_same_sections_as_java(name: str):
-    java_bytes = (DISK / name).read_bytes()
+    java_bytes = (DISK_DIR / name).read_bytes()
     tree = snapshot.load_file(java_bytes, name)
     serialized = b"".join(snapshot.file_chunks(tree, 0))
-    parts = parts_of(java_bytes)
-    assert parts_of(serialized) == parts
+    parts = snapshot_parts(java_bytes)
+    assert snapshot_parts(serialized) == parts
     assert len(parts["nodes"]) >= 4
     # Siblings may come in any order (Java's is that of a hash table), so only
     # the part before the nodes is the same byte for byte.
@@ -134,7 +134,7 @@ def test_our_snapshot_has_the_same_sections_as_java(name: str):
 
 
 def test_corrupted_java_snapshot_is_rejected():
-    java_bytes = bytearray((DISK / SNAPSHOTS[0]).read_bytes())
+    java_bytes = bytearray((DISK_DIR / SNAPSHOTS[0]).read_bytes())
     java_bytes[40] ^= 1
     with pytest.raises(StorageError):
         snapshot.load_file(bytes(java_bytes))
@@ -147,7 +147,9 @@ def test_the_tree_of_a_snap_survives_decoding_and_encoding():
     reader = snapshot.StreamReader()
     assert reader.feed(stream + b"next packet") == b"next packet"
     serialized = b"".join(snapshot.stream_chunks(reader.tree))
-    assert parts_of(snapshot.HEADER + serialized) == parts_of(snapshot.HEADER + stream)
+    assert snapshot_parts(snapshot.HEADER + serialized) == snapshot_parts(
+        snapshot.HEADER + stream
+    )
 
 
 def test_snapshot_stream_can_be_parsed_byte_by_byte():
@@ -178,8 +180,8 @@ def test_our_server_recovers_from_a_java_data_directory(disk: Files):
 def test_java_snapshot_equals_the_replay_of_the_java_log():
     """Replaying the whole log into an empty tree gives Java's snapshot."""
     offset = int(SNAPSHOTS[-1].partition(".")[2], 16)
-    java_snapshot = snapshot.load_file((DISK / SNAPSHOTS[-1]).read_bytes())
-    replayed = snapshot.load_file((DISK / SNAPSHOTS[0]).read_bytes())
+    java_snapshot = snapshot.load_file((DISK_DIR / SNAPSHOTS[-1]).read_bytes())
+    replayed = snapshot.load_file((DISK_DIR / SNAPSHOTS[0]).read_bytes())
     for zxid, entry in entries():
         if zxid <= offset:
             apply(replayed, entry)
@@ -192,13 +194,13 @@ def test_epoch_files_contain_plain_numbers(disk: Files, tmp_path: Path):
         epoch = epochfiles.read_epoch(disk, name)
         assert epoch == 2
         epochfiles.save_epoch(copy, name, epoch)
-        assert copy.read(name) == (DISK / name).read_bytes()
+        assert copy.read(name) == (DISK_DIR / name).read_bytes()
 
 
 # --- a second opinion ---------------------------------------------------------------
 
 
-def parts_of(data: bytes) -> dict[str, Any]:
+def snapshot_parts(data: bytes) -> dict[str, Any]:
     """Split a snapshot into sessions, ACLs and znodes, without using our codecs."""
     offset = len(snapshot.HEADER)
     (count,) = struct.unpack_from(">i", data, offset)
@@ -212,16 +214,16 @@ def parts_of(data: bytes) -> dict[str, Any]:
         (entry_count,) = struct.unpack_from(">i", data, offset + 8)
         offset += 12
         for _ in range(entry_count):
-            offset = _skip(data, _skip(data, offset + 4))
+            offset = _skip_buffer(data, _skip_buffer(data, offset + 4))
         acls.add(data[start:offset])
     head, nodes = offset, {}
-    while (path := data[offset + 4 : _skip(data, offset)]) != b"/":
-        start, offset = offset, _skip(data, _skip(data, offset)) + 68
+    while (path := data[offset + 4 : _skip_buffer(data, offset)]) != b"/":
+        start, offset = offset, _skip_buffer(data, _skip_buffer(data, offset)) + 68
         nodes[path] = data[start:offset]
     return {"sessions": sessions, "acls": acls, "nodes": nodes, "head": head}
 
 
-def _skip(data: bytes, offset: int) -> int:
+def _skip_buffer(data: bytes, offset: int) -> int:
     (length,) = struct.unpack_from(">i", data, offset)
     return offset + 4 + max(int(length), 0)
 

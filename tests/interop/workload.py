@@ -33,8 +33,8 @@ class Workload:
         self.sessions = [client.client_id[0] for client in clients]
         self.acknowledged = []
         self.watch_events = []
-        self.turns = 0
-        self.holder = None
+        self.lock_turn_count = 0
+        self.lock_holder = None
         self.stop_event = Event()
         self.tasks = []
         self.writer.create("/log", b"-1")
@@ -56,11 +56,11 @@ class Workload:
         lock = FailoverLock(client, "/lock")
         while not self.stop_event.is_set():
             with suppress(ConnectionLoss), lock:
-                assert self.holder is None
-                self.holder = client
+                assert self.lock_holder is None
+                self.lock_holder = client
                 self.stop_event.wait(0.02)
-                self.turns += 1
-                self.holder = None
+                self.lock_turn_count += 1
+                self.lock_holder = None
 
     def progress(self):
         """Wait until each kind of client has made progress."""
@@ -68,7 +68,7 @@ class Workload:
         def counts():
             for task in self.tasks:
                 assert not task.done(), task.result()
-            return len(self.acknowledged), len(self.watch_events), self.turns
+            return len(self.acknowledged), len(self.watch_events), self.lock_turn_count
 
         before = counts()
         wait_for(lambda: all(map(int.__gt__, counts(), before)), "progress", counts)
@@ -79,7 +79,7 @@ class Workload:
             lambda: self.watch_events[-1] == self.acknowledged[-1], "the last event"
         )
         assert self.watch_events == sorted(self.watch_events)
-        trees = [self._tree(address) for address in addresses]
+        trees = [self._read_tree(address) for address in addresses]
         for address, tree in zip(addresses, trees, strict=True):
             differences = sorted(tree.items() ^ trees[0].items())
             assert not differences, (address, differences[:6])
@@ -94,15 +94,15 @@ class Workload:
         wait_for(lambda: len(digests()) == 1, "one digest", digests)
         assert digests().pop().split()[-1].isdecimal()
         for address in addresses:
-            assert mismatches(address) == 0, address
+            assert digest_mismatch_count(address) == 0, address
 
-    def _tree(self, address):
+    def _read_tree(self, address):
         with connected(address) as client:
             assert written_numbers(client) == set(self.acknowledged)
             paths = [
-                f"{top}/{name}"
-                for top in ("", "/log", "/lock")
-                for name in client.get_children(top or "/")
+                f"{parent_path}/{name}"
+                for parent_path in ("", "/log", "/lock")
+                for name in client.get_children(parent_path or "/")
             ]
             answers = {path: client.get_async(path) for path in paths}
             return {path: answer.get() for path, answer in answers.items()}
@@ -134,7 +134,7 @@ def ask(address, word):
         return b"".join(iter(lambda: link.recv(1 << 16), b"")).decode()
 
 
-def mismatches(address):
+def digest_mismatch_count(address):
     return int(ask(address, "mntr").partition("digest_mismatches_count")[2].split()[0])
 
 

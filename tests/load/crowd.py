@@ -8,9 +8,9 @@ from typing import NamedTuple
 import psutil
 
 from tests.e2e.ensemble import LOOPBACK, Server
-from tests.unit.clients.standalone import REPLY, connect_request
+from tests.unit.clients.standalone import REPLY_HEADER, connect_request
 
-SMALL_BUFFER = 16 * 1024  # socket buffer size, so that the kernel buffers little
+SMALL_BUFFER_BYTES = 16 * 1024  # socket buffer size, so that the kernel buffers little
 
 
 class Reply(NamedTuple):
@@ -35,9 +35,9 @@ class LoadClient:
 
     async def receive(self) -> Reply:
         """Wait for one reply."""
-        head = await self.reader.readexactly(REPLY.size)
-        length, xid, zxid, err = REPLY.unpack(head)
-        body = await self.reader.readexactly(length + 4 - REPLY.size)
+        head = await self.reader.readexactly(REPLY_HEADER.size)
+        length, xid, zxid, err = REPLY_HEADER.unpack(head)
+        body = await self.reader.readexactly(length + 4 - REPLY_HEADER.size)
         return Reply(xid, zxid, err, body)
 
     async def receive_all(self, count: int) -> list[Reply]:
@@ -52,11 +52,11 @@ class LoadClient:
 async def open_session(server: Server, *, timeout_ms: int = 30_000) -> LoadClient:
     """Open a session."""
     link = socket.socket()
-    link.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, SMALL_BUFFER)
+    link.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, SMALL_BUFFER_BYTES)
     link.setblocking(False)
     loop = asyncio.get_running_loop()
     await loop.sock_connect(link, (LOOPBACK, server.ports.client))
-    reader, writer = await asyncio.open_connection(sock=link, limit=SMALL_BUFFER)
+    reader, writer = await asyncio.open_connection(sock=link, limit=SMALL_BUFFER_BYTES)
     writer.write(connect_request(timeout_ms=timeout_ms))
     try:
         connect_reply = await reader.readexactly(4 + 37)

@@ -26,12 +26,12 @@ BIG_VALUE = b"x" * 500_000
 @pytest.fixture(autouse=True)
 def many_files() -> Iterator[None]:
     """Raise the open-file limit to the maximum; the node inherits it."""
-    soft, hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)
+    soft_limit, hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)
     if hard_limit < 4096:
         pytest.skip(f"only {hard_limit} open files are allowed here")
     resource.setrlimit(resource.RLIMIT_NOFILE, (min(hard_limit, 8192), hard_limit))
     yield
-    resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard_limit))
+    resource.setrlimit(resource.RLIMIT_NOFILE, (soft_limit, hard_limit))
 
 
 def node(folder: Path, **settings: object) -> Ensemble:
@@ -42,11 +42,11 @@ def node(folder: Path, **settings: object) -> Ensemble:
     return standalone
 
 
-async def create_znode(caller: LoadClient, path: str, data: bytes = b"") -> None:
-    caller.send_bytes(
+async def create_znode(client: LoadClient, path: str, data: bytes = b"") -> None:
+    client.send_bytes(
         request(1, Op.CREATE, pack(CreateRequest(path, data, OPEN_ACL, 0)))
     )
-    assert (await caller.receive()).err == 0
+    assert (await client.receive()).err == 0
 
 
 def read(xid: int, path: str) -> bytes:
@@ -59,14 +59,14 @@ def write(xid: int, path: str, data: bytes) -> bytes:
 
 @pytest.mark.stories
 def test_node_serves_1000_idle_and_200_busy_sessions(tmp_path: Path) -> None:
-    async def busy_client(caller: LoadClient, number: int) -> int:
+    async def busy_client(client: LoadClient, number: int) -> int:
         path = f"/busy{number}"
-        await create_znode(caller, path)
+        await create_znode(client, path)
         reply_count = 0
         for turn in range(20):
             requests = [write(turn, path, b"%d" % turn), *[read(turn, path)] * 4]
-            caller.send_bytes(b"".join(requests))
-            replies = await caller.receive_all(len(requests))
+            client.send_bytes(b"".join(requests))
+            replies = await client.receive_all(len(requests))
             assert [(r.xid, r.err) for r in replies] == [(turn, 0)] * len(requests)
             assert all(b"%d" % turn in r.body for r in replies[1:]), "its own write"
             reply_count += len(requests)
@@ -81,14 +81,16 @@ def test_node_serves_1000_idle_and_200_busy_sessions(tmp_path: Path) -> None:
             *[busy_client(c, n) for n, c in enumerate(callers)]
         )
         assert sum(counts) == BUSY_CLIENTS * 100
-        for caller in idle_sessions:
-            caller.send_bytes(request(-2, Op.PING))
-        pongs = await asyncio.gather(*[caller.receive() for caller in idle_sessions])
-        assert {pong.xid for pong in pongs} == {-2}
+        for client in idle_sessions:
+            client.send_bytes(request(-2, Op.PING))
+        ping_replies = await asyncio.gather(
+            *[client.receive() for client in idle_sessions]
+        )
+        assert {ping_reply.xid for ping_reply in ping_replies} == {-2}
         # A session costs a connection, a transport and some table rows: < 40 KiB.
         assert memory_mb(server) - before < 80
-        for caller in [*idle_sessions, *callers, first]:
-            caller.abort()
+        for client in [*idle_sessions, *callers, first]:
+            client.abort()
 
     with node(tmp_path) as alone:
         asyncio.run(run_clients(alone[1]))
@@ -104,16 +106,16 @@ def test_clients_that_never_read_cannot_exhaust_memory(tmp_path: Path) -> None:
         await create_znode(first, "/big", BIG_VALUE)
         before = memory_mb(server)
         idle_clients = await open_sessions(server, 30)
-        for caller in idle_clients:
-            caller.send_bytes(b"".join(read(n, "/big") for n in range(500)))
+        for client in idle_clients:
+            client.send_bytes(b"".join(read(n, "/big") for n in range(500)))
         for turn in range(50):  # meanwhile others are served
             first.send_bytes(write(turn, "/big", BIG_VALUE) + read(turn, "/big"))
             assert [r.err for r in await first.receive_all(2)] == [0, 0]
         # Each may owe 1 MB in `out`, as much in the transport, and one answer more.
         # The log's window of the last 500 transactions holds 50 x 500 KB.
         assert peak_mb(server) - before < 30 * 4 + 50 + 60
-        for caller in [*idle_clients, first]:
-            caller.abort()
+        for client in [*idle_clients, first]:
+            client.abort()
 
     with node(tmp_path) as standalone:
         asyncio.run(run_clients(standalone[1]))
@@ -121,12 +123,12 @@ def test_clients_that_never_read_cannot_exhaust_memory(tmp_path: Path) -> None:
 
 @pytest.mark.stories
 def test_slow_readers_eventually_get_every_reply(tmp_path: Path) -> None:
-    async def slow(caller: LoadClient) -> list[int]:
-        caller.send_bytes(b"".join(read(n, "/big") for n in range(40)))
+    async def slow(client: LoadClient) -> list[int]:
+        client.send_bytes(b"".join(read(n, "/big") for n in range(40)))
         records = []
         for _ in range(40):
             await asyncio.sleep(0.01)
-            reply = await caller.receive()
+            reply = await client.receive()
             assert len(reply.body) == 4 + len(BIG_VALUE) + 68
             records.append(reply.xid)
         return records
@@ -136,11 +138,11 @@ def test_slow_readers_eventually_get_every_reply(tmp_path: Path) -> None:
         await create_znode(first, "/big", BIG_VALUE)
         before = memory_mb(server)
         callers = await open_sessions(server, 10)
-        replies = await asyncio.gather(*[slow(caller) for caller in callers])
+        replies = await asyncio.gather(*[slow(client) for client in callers])
         assert replies == [list(range(40))] * 10
         assert peak_mb(server) - before < 10 * 4 + 60  # of 200 MB of answers
-        for caller in [*callers, first]:
-            caller.abort()
+        for client in [*callers, first]:
+            client.abort()
 
     with node(tmp_path) as standalone:
         asyncio.run(run_clients(standalone[1]))
@@ -153,12 +155,12 @@ def test_write_flood_is_held_back_by_the_outstanding_limit(
     """40 clients each write 200 x 20 KB at once: 160 MB, mostly left in the sockets."""
     clients, writes, data = 40, 200, b"x" * 20_000
 
-    async def flood(caller: LoadClient, number: int) -> None:
-        await create_znode(caller, f"/n{number}")
-        caller.send_bytes(
+    async def flood(client: LoadClient, number: int) -> None:
+        await create_znode(client, f"/n{number}")
+        client.send_bytes(
             b"".join(write(n, f"/n{number}", data) for n in range(writes))
         )
-        replies = await caller.receive_all(writes)
+        replies = await client.receive_all(writes)
         assert [(r.xid, r.err) for r in replies] == [(n, 0) for n in range(writes)]
 
     async def watch(server: Server, seen: list[int]) -> None:
@@ -183,8 +185,8 @@ def test_write_flood_is_held_back_by_the_outstanding_limit(
         assert max(seen) > 0, "nobody was looking while the writes were on their way"
         # Twice what is on its way, and the log's window of 500 transactions.
         assert peak_mb(server) - before < 2 * 12 + 10 + 60
-        for caller in callers:
-            caller.abort()
+        for client in callers:
+            client.abort()
 
     with node(tmp_path, globalOutstandingLimit=100) as standalone:
         asyncio.run(run_clients(standalone[1]))
@@ -204,8 +206,8 @@ def test_one_host_cannot_use_up_all_connections(tmp_path: Path) -> None:
                 break
             except (asyncio.IncompleteReadError, ConnectionError):
                 await asyncio.sleep(0.02)  # the server has not yet seen it go
-        for caller in callers:
-            caller.abort()
+        for client in callers:
+            client.abort()
 
     with node(tmp_path, maxClientCnxns=60) as standalone:
         asyncio.run(run_clients(standalone[1]))

@@ -15,7 +15,7 @@ from node.wire.client import (
 from node.wire.jute import pack
 from tests.unit.clients.standalone import (
     OPEN_ACL,
-    REPLY,
+    REPLY_HEADER,
     Standalone,
     request,
     take_frames,
@@ -67,7 +67,9 @@ def test_large_replies_are_flushed_before_more_are_generated(
         assert unsent_bytes(conn) <= UNSENT_BYTES_HIGH + len(BIG_VALUE) + 200
         received += drain_and_resume(harness, conn)
 
-    assert [REPLY.unpack_from(frame)[1] for frame in received] == list(range(200))
+    assert [REPLY_HEADER.unpack_from(frame)[1] for frame in received] == list(
+        range(200)
+    )
 
 
 def test_partial_frame_after_large_replies_is_completed_later(
@@ -85,7 +87,7 @@ def test_partial_frame_after_large_replies_is_completed_later(
 
     assert not conn.has_backlog
     harness.service.feed(conn, last[9:], 0)
-    assert [REPLY.unpack_from(frame)[1] for frame in take_frames(conn)] == [9]
+    assert [REPLY_HEADER.unpack_from(frame)[1] for frame in take_frames(conn)] == [9]
 
 
 def test_connection_is_closed_when_queued_replies_exceed_the_limit(
@@ -95,9 +97,10 @@ def test_connection_is_closed_when_queued_replies_exceed_the_limit(
     take_frames(conn)
     large_write = request(1, Op.SET_DATA, pack(SetDataRequest("/many", BIG_VALUE, -1)))
     harness.service.feed(harness.connect(), large_write, 0)
-    create = pack(CreateRequest("/n", b"", OPEN_ACL, 0))
+    create_body = pack(CreateRequest("/n", b"", OPEN_ACL, 0))
     requests = (
-        request(1, Op.CREATE, create) + request(2, Op.GET_DATA, CHILDREN_REQUEST) * 900
+        request(1, Op.CREATE, create_body)
+        + request(2, Op.GET_DATA, CHILDREN_REQUEST) * 900
     )
     harness.service.feed(conn, requests, 0)
     assert unsent_bytes(conn) == 0
@@ -118,4 +121,4 @@ def test_oversized_multi_read_is_rejected(harness: Standalone) -> None:
     drain_and_resume(harness, conn)
     harness.ask(conn, Op.MULTI_READ, read_op * (count + 2) + MULTI_END)
 
-    assert REPLY.unpack_from(take_frames(conn)[0])[3] == Err.MARSHALLING
+    assert REPLY_HEADER.unpack_from(take_frames(conn)[0])[3] == Err.MARSHALLING

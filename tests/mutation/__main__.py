@@ -17,7 +17,13 @@ import pytest
 
 from tests.mutation import report
 from tests.mutation.lanes import MutantRunner, Outcome
-from tests.mutation.mutants import ROOT, Mutant, of_package, plant, sample
+from tests.mutation.mutants import (
+    ROOT,
+    Mutant,
+    apply_mutant,
+    mutants_of_package,
+    sample,
+)
 
 SIMULATOR_TESTS = (
     "tests/simulator/test_drills.py",
@@ -30,9 +36,12 @@ SKIPPED_TESTS = (  # slow tests that kill few mutants; regression seeds stay in
     "test_seed_is_deterministic",
     "test_targeted_fault_sequence_finds_its_planted_bug",
 )
-REAL_FILES = ("tests/disk/test_real_files.py", "tests/disk/test_real_config_files.py")
+REAL_FILE_TESTS = (
+    "tests/disk/test_real_files.py",
+    "tests/disk/test_real_config_files.py",
+)
 RULE_TESTS = ("tests/unit/test_rules.py",)
-TESTS = {
+TESTS_BY_PACKAGE = {
     "election": ("tests/scenarios", "tests/unit/election", *SIMULATOR_TESTS),
     "broadcast": (
         "tests/scenarios",
@@ -40,8 +49,8 @@ TESTS = {
         *RULE_TESTS,
         *SIMULATOR_TESTS,
     ),
-    "storage": ("tests/unit/storage", *REAL_FILES, *SIMULATOR_TESTS),
-    "shell": ("tests/unit/shell", "tests/unit/storage/test_files.py", *REAL_FILES),
+    "storage": ("tests/unit/storage", *REAL_FILE_TESTS, *SIMULATOR_TESTS),
+    "shell": ("tests/unit/shell", "tests/unit/storage/test_files.py", *REAL_FILE_TESTS),
     "clients": ("tests/unit/clients", "tests/unit/test_server.py", *SIMULATOR_TESTS),
     "tree": (
         "tests/unit/tree",
@@ -56,13 +65,13 @@ MUTANT_COUNTS |= {"clients": 60, "tree": 60}
 
 def main() -> int:
     """Run a sample of mutants, save the results and write the report."""
-    args = _arguments()
+    args = _parse_args()
     packages = [args.package] if args.package else list(MUTANT_COUNTS)
     if args.report:
         return 0 if report.write() else 1
     if args.equivalent:
-        all_mutants = [m for package in packages for m in of_package(package)]
-        outcomes = _run(
+        all_mutants = [m for package in packages for m in mutants_of_package(package)]
+        outcomes = _run_mutants(
             packages, [m for m in all_mutants if _is_equivalent(m)], args.lanes
         )
         return 0 if all(outcome.fate == "survived" for outcome in outcomes) else 1
@@ -73,24 +82,26 @@ def main() -> int:
     ]
     outcomes = [Outcome(m, "survived") for m in mutants if _is_equivalent(m)]
     waiting = [mutant for mutant in mutants if not _is_equivalent(mutant)]
-    outcomes += _run(packages, waiting, args.lanes)
+    outcomes += _run_mutants(packages, waiting, args.lanes)
     for package in packages:
         package_outcomes = [
-            outcome for outcome in outcomes if _package(outcome.mutant) == package
+            outcome for outcome in outcomes if _package_of(outcome.mutant) == package
         ]
         report.save_run(package, args.seed, package_outcomes)
     return 0 if report.write() else 1
 
 
-def _run(packages: list[str], mutants: list[Mutant], lanes: int) -> list[Outcome]:
+def _run_mutants(
+    packages: list[str], mutants: list[Mutant], lanes: int
+) -> list[Outcome]:
     """Run mutants against their packages' tests; a partial run is discarded."""
     os.nice(10)
-    runner = MutantRunner(mutants, _tests, _plant, lanes, _print)
-    paths = sorted({path for package in packages for path in TESTS[package]})
+    runner = MutantRunner(mutants, _tests_for, _apply_mutant, lanes, _print_outcome)
+    paths = sorted({path for package in packages for path in TESTS_BY_PACKAGE[package]})
     exit_code = pytest.main(
         ["-q", "-s", "-p", "no:cacheprovider", "--timeout=0", "--hypothesis-seed=0",
          "-m", "not torture and not stories and not e2e", *paths],
-        plugins=[runner, _Setup()],
+        plugins=[runner, _SetupPlugin()],
     )  # fmt: skip
     if len(runner.outcomes) < len(mutants):
         sys.exit(int(exit_code) or 1)
@@ -101,7 +112,7 @@ def _is_equivalent(mutant: Mutant) -> bool:
     return report.load_verdicts().get(mutant.key, ("",))[0] == "equivalent"
 
 
-class _Setup:
+class _SetupPlugin:
     """A pytest plugin with the settings that differ from `make test`."""
 
     def pytest_configure(self) -> None:
@@ -121,21 +132,21 @@ class _Setup:
         ]
 
 
-def _package(mutant: Mutant) -> str:
+def _package_of(mutant: Mutant) -> str:
     package = mutant.file.split("/")[1]
     return "shell" if package == "system" else package
 
 
-def _tests(mutant: Mutant) -> tuple[str, ...]:
-    return TESTS[_package(mutant)]
+def _tests_for(mutant: Mutant) -> tuple[str, ...]:
+    return TESTS_BY_PACKAGE[_package_of(mutant)]
 
 
-def _plant(mutant: Mutant) -> None:
+def _apply_mutant(mutant: Mutant) -> None:
     source = (ROOT / mutant.file).read_text(encoding="utf-8")
-    plant(mutant.file, source, mutant.edit)
+    apply_mutant(mutant.file, source, mutant.edit)
 
 
-def _print(outcome: Outcome) -> None:
+def _print_outcome(outcome: Outcome) -> None:
     mutant, killing_test = outcome.mutant, outcome.killed_by.rpartition("::")[2]
     sys.stdout.write(
         f"{outcome.fate:9} {mutant.line:4} {mutant.key}  {killing_test[:60]}\n"
@@ -143,7 +154,7 @@ def _print(outcome: Outcome) -> None:
     sys.stdout.flush()
 
 
-def _arguments() -> argparse.Namespace:
+def _parse_args() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="make mutants")
     parser.add_argument(
         "--package", choices=MUTANT_COUNTS, help="one package; else all"

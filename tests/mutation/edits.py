@@ -9,9 +9,9 @@ from collections.abc import Callable, Iterator
 from functools import partial
 from typing import Any, NamedTuple
 
-SHOWN_MAX = 60  # columns of context around a change
+CONTEXT_COLUMNS_MAX = 60  # columns of context around a change
 
-_COMPARISONS: dict[type[ast.cmpop], type[ast.cmpop]] = {
+_COMPARISON_SWAPS: dict[type[ast.cmpop], type[ast.cmpop]] = {
     ast.Lt: ast.LtE,
     ast.LtE: ast.Lt,
     ast.Gt: ast.GtE,
@@ -23,7 +23,7 @@ _COMPARISONS: dict[type[ast.cmpop], type[ast.cmpop]] = {
     ast.In: ast.NotIn,
     ast.NotIn: ast.In,
 }
-_OPERATORS: dict[type[ast.operator], type[ast.operator]] = {
+_OPERATOR_SWAPS: dict[type[ast.operator], type[ast.operator]] = {
     ast.Add: ast.Sub,
     ast.Sub: ast.Add,
     ast.Mult: ast.FloorDiv,
@@ -39,7 +39,7 @@ _EMPTY_VALUES = {"list": "[]", "tuple": "()", "dict": "{}", "set": "set()", "int
 
 
 Undo = Callable[[], object]
-Path = tuple[ast.AST, ...]  # from a statement down to a node
+NodePath = tuple[ast.AST, ...]  # from a statement down to a node
 
 
 class Edit(NamedTuple):
@@ -49,20 +49,20 @@ class Edit(NamedTuple):
     kind: str
     node: ast.AST  # the changed node
     apply: Callable[[], Undo]
-    path: Path = ()  # its ancestors
+    path: NodePath = ()  # its ancestors
     after: str = ""  # if the tree cannot say it
 
     def describe(self) -> tuple[int, str, str]:
         """Return the line number, and the abbreviated code before and after."""
         shown = self.node
-        for outer in reversed(self.path):
+        for ancestor in reversed(self.path):
             if not isinstance(
-                outer, ast.expr | ast.Assign | ast.AugAssign | ast.Return
+                ancestor, ast.expr | ast.Assign | ast.AugAssign | ast.Return
             ):
                 break
-            if len(ast.unparse(outer)) > SHOWN_MAX:
+            if len(ast.unparse(ancestor)) > CONTEXT_COLUMNS_MAX:
                 break
-            shown = outer
+            shown = ancestor
         before = ast.unparse(shown)
         undo = self.apply()
         after = self.after or ast.unparse(ast.fix_missing_locations(shown))
@@ -74,7 +74,7 @@ def edits(tree: ast.Module) -> Iterator[Edit]:
     """Yield every possible mutation of a syntax tree, in a fixed order."""
     for statement in tree.body:
         if isinstance(statement, ast.Assign):
-            yield from _numbers(statement, "")
+            yield from _constant_number_edits(statement, "")
     yield from _scope_edits(tree, "")
 
 
@@ -89,11 +89,11 @@ def _scope_edits(scope: ast.AST, name: str) -> Iterator[Edit]:
 def _function_edits(function: ast.FunctionDef, where: str) -> Iterator[Edit]:
     if not isinstance(function.body[0], ast.Expr) or len(function.body) > 1:
         yield from _block_edits(function, "body", where)
-    lists = _list_variables(function)
+    list_names = _list_variables(function)
     for node, path in _walk(function):
         if isinstance(node, ast.Return):
             yield from _return_edits(node, function, where)
-        elif not _is_concatenation(node, lists):
+        elif not _is_concatenation(node, list_names):
             yield from _node_edits(node, path, where)
 
 
@@ -111,39 +111,39 @@ def _list_variables(function: ast.FunctionDef) -> set[str]:
     return found
 
 
-def _is_concatenation(node: ast.AST, lists: set[str]) -> bool:
+def _is_concatenation(node: ast.AST, list_names: set[str]) -> bool:
     """Return whether this `+` concatenates; changing it to `-` would only raise."""
     match node:
         case ast.BinOp(left=one, op=ast.Add(), right=other):
-            sides = (one, other)
+            operands = (one, other)
         case ast.AugAssign(target=one, op=ast.Add(), value=other):
-            sides = (one, other)
+            operands = (one, other)
         case _:
             return False
     return any(
         isinstance(side, ast.List | ast.ListComp | ast.JoinedStr)
         or (isinstance(side, ast.Constant) and isinstance(side.value, str | bytes))
-        or (isinstance(side, ast.Name) and side.id in lists)
-        for side in sides
+        or (isinstance(side, ast.Name) and side.id in list_names)
+        for side in operands
     )
 
 
-def _walk(function: ast.FunctionDef) -> Iterator[tuple[ast.AST, Path]]:
+def _walk(function: ast.FunctionDef) -> Iterator[tuple[ast.AST, NodePath]]:
     """Yield each executed node of a function, with its path in the syntax tree."""
-    waiting: list[tuple[ast.AST, Path]] = [
+    pending_nodes: list[tuple[ast.AST, NodePath]] = [
         (statement, ()) for statement in reversed(function.body)
     ]
-    while waiting:
-        node, path = waiting.pop()
+    while pending_nodes:
+        node, path = pending_nodes.pop()
         yield node, path
         if isinstance(node, ast.Raise | ast.Assert | ast.JoinedStr):
             continue
-        below = [
+        children = [
             child
             for field, child in _children(node)
             if field not in ("annotation", "returns", "decorator_list")
         ]
-        waiting += [(child, (*path, node)) for child in reversed(below)]
+        pending_nodes += [(child, (*path, node)) for child in reversed(children)]
 
 
 def _children(node: ast.AST) -> Iterator[tuple[str, ast.AST]]:
@@ -153,32 +153,50 @@ def _children(node: ast.AST) -> Iterator[tuple[str, ast.AST]]:
                 yield field, child
 
 
-def _node_edits(node: ast.AST, path: Path, where: str) -> Iterator[Edit]:
+def _node_edits(node: ast.AST, path: NodePath, where: str) -> Iterator[Edit]:
     match node:
         case ast.Compare(ops=[op]):
-            other = _COMPARISONS[type(op)]()
+            other = _COMPARISON_SWAPS[type(op)]()
             yield Edit(
-                where, "comparison", node, partial(_set, node, "ops", [other]), path
+                where,
+                "comparison",
+                node,
+                partial(_set_field, node, "ops", [other]),
+                path,
             )
         case ast.BoolOp(op=op):
-            swapped = ast.Or() if isinstance(op, ast.And) else ast.And()
-            yield Edit(where, "and/or", node, partial(_set, node, "op", swapped), path)
-        case ast.BinOp(op=op) | ast.AugAssign(op=op) if type(op) in _OPERATORS:
-            replacement = _OPERATORS[type(op)]()
+            swapped_op = ast.Or() if isinstance(op, ast.And) else ast.And()
             yield Edit(
-                where, "operator", node, partial(_set, node, "op", replacement), path
+                where, "and/or", node, partial(_set_field, node, "op", swapped_op), path
+            )
+        case ast.BinOp(op=op) | ast.AugAssign(op=op) if type(op) in _OPERATOR_SWAPS:
+            replacement = _OPERATOR_SWAPS[type(op)]()
+            yield Edit(
+                where,
+                "operator",
+                node,
+                partial(_set_field, node, "op", replacement),
+                path,
             )
         case ast.Constant(value=bool()):
-            opposite = not node.value
+            negated_value = not node.value
             yield Edit(
-                where, "boolean", node, partial(_set, node, "value", opposite), path
+                where,
+                "boolean",
+                node,
+                partial(_set_field, node, "value", negated_value),
+                path,
             )
         case ast.Constant(value=int()):
             yield from _off_by_one_edits(node, path, where)
         case ast.Call(func=ast.Name(id=name) as called) if name in _OPPOSITE_CALLS:
             other_name = _OPPOSITE_CALLS[name]
             yield Edit(
-                where, "extreme", node, partial(_set, called, "id", other_name), path
+                where,
+                "extreme",
+                node,
+                partial(_set_field, called, "id", other_name),
+                path,
             )
         case ast.List(elts=elements) if isinstance(node.ctx, ast.Load):
             yield from _drop_element_edits(elements, where)
@@ -206,8 +224,8 @@ def _block_edits(owner: ast.AST, field: str, where: str) -> Iterator[Edit]:
             kind, new_code = "dropped statement", ast.Pass()
         else:
             continue
-        put = partial(_put, block, index, [new_code])
-        yield Edit(where, kind, statement, put, after=ast.unparse(new_code))
+        apply_edit = partial(_replace_item, block, index, [new_code])
+        yield Edit(where, kind, statement, apply_edit, after=ast.unparse(new_code))
 
 
 def _can_be_left_out(statement: ast.stmt) -> bool:
@@ -242,16 +260,18 @@ def _return_edits(
         other = ast.Constant(None)
     else:
         return
-    yield Edit(where, "returned value", node, partial(_set, node, "value", other))
+    yield Edit(where, "returned value", node, partial(_set_field, node, "value", other))
 
 
-def _off_by_one_edits(node: ast.Constant, path: Path, where: str) -> Iterator[Edit]:
+def _off_by_one_edits(node: ast.Constant, path: NodePath, where: str) -> Iterator[Edit]:
     for step in (1, -1):
         moved = int(str(node.value)) + step
-        yield Edit(where, "number", node, partial(_set, node, "value", moved), path)
+        yield Edit(
+            where, "number", node, partial(_set_field, node, "value", moved), path
+        )
 
 
-def _numbers(statement: ast.Assign, where: str) -> Iterator[Edit]:
+def _constant_number_edits(statement: ast.Assign, where: str) -> Iterator[Edit]:
     """Yield mutations that change each integer in a module constant by one."""
     for node in ast.walk(statement.value):
         if isinstance(node, ast.Constant) and type(node.value) is int:
@@ -260,8 +280,10 @@ def _numbers(statement: ast.Assign, where: str) -> Iterator[Edit]:
 
 def _drop_element_edits(elements: list[ast.expr], where: str) -> Iterator[Edit]:
     for index, element in enumerate(elements):
-        put = partial(_put, elements, index, [])
-        yield Edit(where, "dropped element", element, put, after="not in the list")
+        apply_edit = partial(_replace_item, elements, index, [])
+        yield Edit(
+            where, "dropped element", element, apply_edit, after="not in the list"
+        )
 
 
 def _is_a_comparison(test: ast.expr) -> bool:
@@ -275,17 +297,17 @@ def _negation_edit(node: ast.AST, field: str, where: str) -> Edit:
     is_negated = isinstance(test, ast.UnaryOp) and isinstance(test.op, ast.Not)
     replacement = test.operand if is_negated else ast.UnaryOp(ast.Not(), test)  # type: ignore[attr-defined]
     after = ast.unparse(replacement)
-    put = partial(_set, node, field, replacement)
-    return Edit(where, "negated condition", test, put, after=after)
+    apply_edit = partial(_set_field, node, field, replacement)
+    return Edit(where, "negated condition", test, apply_edit, after=after)
 
 
-def _set(node: ast.AST, field: str, value: object) -> Undo:
+def _set_field(node: ast.AST, field: str, value: object) -> Undo:
     old = getattr(node, field)
     setattr(node, field, value)
     return partial(setattr, node, field, old)
 
 
-def _put(block: list[Any], index: int, new_code: list[Any]) -> Undo:
+def _replace_item(block: list[Any], index: int, new_code: list[Any]) -> Undo:
     """Replace one statement of a block with the given statements."""
     old = block[index]
     block[index : index + 1] = new_code

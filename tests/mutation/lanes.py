@@ -21,9 +21,9 @@ import pytest
 
 from tests.mutation.mutants import InvalidMutant, Mutant
 
-ENDLESS_CPU_S = 3.0  # no test may take ten times what it takes by itself, and this
+CPU_LIMIT_SLACK_S = 3.0  # no test may take ten times what it takes by itself, and this
 WALL_LIMIT_S = 100  # wall-clock limit, for a test that blocks
-MEMORY_BYTES = 3 << 30
+MEMORY_LIMIT_BYTES = 3 << 30
 SURVIVED, KILLED, INVALID = 0, 1, 2
 
 
@@ -61,14 +61,18 @@ class MutantRunner:
         """Run the tests once unmutated, then each mutant in its own process."""
         if session.testsfailed:
             raise session.Interrupted("the tests cannot be collected")
-        self._measure(session.items)
-        order = sorted(session.items, key=lambda item: self._cost_s[item.nodeid])
+        self._measure_test_costs(session.items)
+        ordered_items = sorted(
+            session.items, key=lambda item: self._cost_s[item.nodeid]
+        )
         waiting, running = list(reversed(self.mutants)), dict[int, tuple[Any, int]]()
         while waiting or running:
             while waiting and len(running) < self.lanes:
                 mutant = waiting.pop()
                 paths = tuple(self.tests(mutant))
-                items = [item for item in order if item.nodeid.startswith(paths)]
+                items = [
+                    item for item in ordered_items if item.nodeid.startswith(paths)
+                ]
                 items.sort(key=partial(_tests_other_module, mutant))
                 if not items:
                     raise session.Interrupted(f"no tests for {mutant.file}")
@@ -83,7 +87,7 @@ class MutantRunner:
         """Remember that a test failed."""
         self._failed |= report.failed
 
-    def _measure(self, items: list[pytest.Item]) -> None:
+    def _measure_test_costs(self, items: list[pytest.Item]) -> None:
         """Time each test, and abort if one fails without a mutant."""
         pid, output_path = self._fork(lambda: self._time_tests(items))
         text = _read_all(output_path)
@@ -111,7 +115,7 @@ class MutantRunner:
         except InvalidMutant as error:
             return INVALID, str(error)
         for item, next_item in zip(items, [*items[1:], None], strict=True):
-            limit_s = ENDLESS_CPU_S + 10 * self._cost_s[item.nodeid]
+            limit_s = CPU_LIMIT_SLACK_S + 10 * self._cost_s[item.nodeid]
             signal.setitimer(signal.ITIMER_VIRTUAL, limit_s)
             signal.setitimer(signal.ITIMER_REAL, WALL_LIMIT_S)
             _run(item, next_item)
@@ -121,14 +125,16 @@ class MutantRunner:
 
     def _fork(self, work: Callable[[], tuple[int, str]]) -> tuple[int, int]:
         """Run a function in a child process; return its pid and its result pipe."""
-        answer, write_fd = os.pipe()
+        read_fd, write_fd = os.pipe()
         pid = os.fork()
         if pid:
             os.close(write_fd)
-            return pid, answer
+            return pid, read_fd
         code, text = INVALID, ""
         try:
-            resource.setrlimit(resource.RLIMIT_AS, (MEMORY_BYTES, MEMORY_BYTES))
+            resource.setrlimit(
+                resource.RLIMIT_AS, (MEMORY_LIMIT_BYTES, MEMORY_LIMIT_BYTES)
+            )
             signal.signal(signal.SIGALRM, signal.SIG_DFL)
             devnull = os.open(os.devnull, os.O_RDWR)
             os.dup2(devnull, 1)

@@ -47,15 +47,15 @@ class Mutant(NamedTuple):
 
 
 @cache
-def of_package(package: str) -> tuple[Mutant, ...]:
+def mutants_of_package(package: str) -> tuple[Mutant, ...]:
     """Return every mutant of a package of the node, in a fixed order."""
     node = ROOT / "node"
     patterns = FILES_BY_PACKAGE.get(package, (f"{package}/*.py",))
     paths = [path for pattern in patterns for path in sorted(node.glob(pattern))]
-    return tuple(mutant for path in paths for mutant in of_file(path))
+    return tuple(mutant for path in paths for mutant in mutants_of_file(path))
 
 
-def of_file(path: Path) -> list[Mutant]:
+def mutants_of_file(path: Path) -> list[Mutant]:
     """Return every mutant of one file."""
     tree = ast.parse(path.read_text(encoding="utf-8"))
     shown = str(path.relative_to(ROOT)) if path.is_relative_to(ROOT) else path.name
@@ -72,13 +72,13 @@ def of_file(path: Path) -> list[Mutant]:
 
 def sample(package: str, seed: int, count: int) -> list[Mutant]:
     """Draw a seeded sample of a package's mutants; all of them if there are fewer."""
-    all_mutants = of_package(package)
+    all_mutants = mutants_of_package(package)
     rng = random.Random(f"{seed} {package}")
-    chosen = rng.sample(all_mutants, min(count, len(all_mutants)))
-    return sorted(chosen, key=lambda mutant: (mutant.file, mutant.edit))
+    chosen_mutants = rng.sample(all_mutants, min(count, len(all_mutants)))
+    return sorted(chosen_mutants, key=lambda mutant: (mutant.file, mutant.edit))
 
 
-def plant(file: str, source: str, number: int) -> None:
+def apply_mutant(file: str, source: str, number: int) -> None:
     """Apply a mutant to its loaded module: a function's code, or the constants.
 
     Modules that already imported the function or constant see the change too.
@@ -92,31 +92,31 @@ def plant(file: str, source: str, number: int) -> None:
     try:
         exec(compile(ast.fix_missing_locations(tree), file, "exec"), changed)
         if edit.where:
-            _function(vars(module), edit.where).__code__ = _function(
+            _find_function(vars(module), edit.where).__code__ = _find_function(
                 changed, edit.where
             ).__code__
         else:
-            _put_constants(module, changed)
+            _replace_constants(module, changed)
     except (SyntaxError, TypeError, ValueError, ArithmeticError) as error:
         raise InvalidMutant(str(error)) from error
 
 
 @contextmanager
-def planted(key: str) -> Iterator[None]:
+def applied_mutant(key: str) -> Iterator[None]:
     """Temporarily apply the function mutant with this key."""
     path = ROOT / key.partition(" ")[0]
-    mutant = next(mutant for mutant in of_file(path) if mutant.key == key)
+    mutant = next(mutant for mutant in mutants_of_file(path) if mutant.key == key)
     name = mutant.file.removesuffix(".py").replace("/", ".")
-    function = _function(vars(import_module(name)), mutant.where)
+    function = _find_function(vars(import_module(name)), mutant.where)
     original_code = function.__code__
-    plant(mutant.file, path.read_text(encoding="utf-8"), mutant.edit)
+    apply_mutant(mutant.file, path.read_text(encoding="utf-8"), mutant.edit)
     try:
         yield
     finally:
         function.__code__ = original_code
 
 
-def _function(names: Any, where: str) -> FunctionType:
+def _find_function(names: Any, where: str) -> FunctionType:
     """Find a function or method, unwrapping properties and decorators."""
     first, *more = where.split(".")
     found = names[first]
@@ -129,7 +129,7 @@ def _function(names: Any, where: str) -> FunctionType:
     return found
 
 
-def _put_constants(module: ModuleType, changed: dict[str, Any]) -> None:
+def _replace_constants(module: ModuleType, changed: dict[str, Any]) -> None:
     """Replace the mutated constants in every module that imported them."""
     for name, value in vars(module).copy().items():
         if not name.isupper() or name not in changed or changed[name] == value:
@@ -138,10 +138,10 @@ def _put_constants(module: ModuleType, changed: dict[str, Any]) -> None:
             if vars(holder).get(name) is value:
                 setattr(holder, name, changed[name])
 
-    _put_defaults(vars(module), changed)
+    _replace_defaults(vars(module), changed)
 
 
-def _put_defaults(old: Any, changed: Any) -> None:
+def _replace_defaults(old: Any, changed: Any) -> None:
     """Replace the mutated constants in NamedTuple and function defaults."""
     for name in list(old):
         value, other = (_unwrap(names.get(name)) for names in (old, changed))
@@ -149,7 +149,7 @@ def _put_defaults(old: Any, changed: Any) -> None:
             value.__defaults__ = other.__defaults__
             value.__kwdefaults__ = other.__kwdefaults__
         elif isinstance(value, type) and isinstance(other, type):
-            _put_defaults(vars(value), vars(other))
+            _replace_defaults(vars(value), vars(other))
 
 
 def _unwrap(value: Any) -> Any:

@@ -14,9 +14,9 @@ from typing import NamedTuple
 import yaml
 
 from tests.mutation.lanes import Outcome
-from tests.mutation.mutants import ROOT, of_package
+from tests.mutation.mutants import ROOT, mutants_of_package
 
-PAGE = ROOT / "build" / "mutation.md"
+REPORT_PATH = ROOT / "build" / "mutation.md"
 HERE = Path(__file__).parent
 TARGET_PERCENT = 90
 PACKAGES_WITH_TARGET = (
@@ -76,8 +76,8 @@ class Run(NamedTuple):
     def share(self, verdicts: dict[str, tuple[str, str]]) -> float:
         """Return the percentage of non-equivalent mutants that were killed."""
         killed = self.fates.get("killed", 0) + self.fates.get("endless", 0)
-        real_survivors = len(self.survivors) - self.equivalent(verdicts)
-        return 100 * killed / max(1, killed + real_survivors)
+        real_survivor_count = len(self.survivors) - self.equivalent(verdicts)
+        return 100 * killed / max(1, killed + real_survivor_count)
 
     def equivalent(self, verdicts: dict[str, tuple[str, str]]) -> int:
         """Return how many survivors are equivalent mutants."""
@@ -92,7 +92,9 @@ def save_run(package: str, seed: int, outcomes: Iterable[Outcome]) -> None:
     survivors = sorted(
         outcome.mutant.key for outcome in outcomes if outcome.fate == "survived"
     )
-    run = Run(package, seed, len(of_package(package)), dict(fate_counts), survivors)
+    run = Run(
+        package, seed, len(mutants_of_package(package)), dict(fate_counts), survivors
+    )
     path = HERE / "results" / f"{package}-{seed}.json"
     path.parent.mkdir(exist_ok=True)
     text = json.dumps(run._asdict(), indent=1, ensure_ascii=False, sort_keys=True)
@@ -126,12 +128,12 @@ def write() -> bool:
     runs, verdicts = saved_runs(), load_verdicts()
     lines = [INTRODUCTION.format(bar=TARGET_PERCENT), *_table(runs, verdicts)]
     for run in runs:
-        lines += _survivors(run, verdicts)
+        lines += _survivor_lines(run, verdicts)
     lines += _killed_by_new_tests(runs, verdicts)
-    PAGE.parent.mkdir(exist_ok=True)
-    PAGE.write_text("\n".join(lines) + "\n", encoding="utf-8")
-    bound = [run for run in runs if run.package in PACKAGES_WITH_TARGET]
-    return all(run.share(verdicts) >= TARGET_PERCENT for run in bound)
+    REPORT_PATH.parent.mkdir(exist_ok=True)
+    REPORT_PATH.write_text("\n".join(lines) + "\n", encoding="utf-8")
+    runs_with_target = [run for run in runs if run.package in PACKAGES_WITH_TARGET]
+    return all(run.share(verdicts) >= TARGET_PERCENT for run in runs_with_target)
 
 
 def _table(runs: list[Run], verdicts: dict[str, tuple[str, str]]) -> Iterator[str]:
@@ -154,12 +156,12 @@ def _table(runs: list[Run], verdicts: dict[str, tuple[str, str]]) -> Iterator[st
     )
 
 
-def _survivors(run: Run, verdicts: dict[str, tuple[str, str]]) -> Iterator[str]:
+def _survivor_lines(run: Run, verdicts: dict[str, tuple[str, str]]) -> Iterator[str]:
     yield f"\n## Survivors in {run.package}, seed {run.seed}\n"
     if not run.survivors:
         yield "None."
         return
-    lines = {mutant.key: mutant.line for mutant in of_package(run.package)}
+    lines = {mutant.key: mutant.line for mutant in mutants_of_package(run.package)}
     yield "| where | mutation | verdict |"
     yield "| --- | --- | --- |"
     for key in sorted(run.survivors, key=lambda k: (k.split()[0], lines.get(k, 0))):
@@ -172,28 +174,28 @@ def _survivors(run: Run, verdicts: dict[str, tuple[str, str]]) -> Iterator[str]:
             else VERDICT_LABELS[verdict]
         )
         at = f"{file}:{lines[key]}" if key in lines else f"{file}, changed since"
-        yield f"| `{at}` `{where}` | {_code(change)} | {explanation} |"
+        yield f"| `{at}` `{where}` | {_code_span(change)} | {explanation} |"
 
 
 def _killed_by_new_tests(
     runs: list[Run], verdicts: dict[str, tuple[str, str]]
 ) -> Iterator[str]:
     survivors = {key for run in runs for key in run.survivors}
-    tested = [
+    newly_killed_mutants = [
         (key, reason)
         for key, (verdict, reason) in verdicts.items()
         if verdict == "test" and key not in survivors
     ]
-    if not tested:
+    if not newly_killed_mutants:
         return
     yield "\n## Survivors of an earlier run, killed by a test that was added\n"
     yield "| mutation | test |"
     yield "| --- | --- |"
-    for key, reason in sorted(tested):
+    for key, reason in sorted(newly_killed_mutants):
         location, _, change = key.partition(": ")
-        yield f"| `{location}` {_code(change)} | {reason} |"
+        yield f"| `{location}` {_code_span(change)} | {reason} |"
 
 
-def _code(change: str) -> str:
+def _code_span(change: str) -> str:
     before, _, after = change.replace("|", "\\|").partition(" → ")
     return f"`{before}` → `{after}`"

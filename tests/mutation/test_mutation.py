@@ -8,9 +8,15 @@ from pathlib import Path
 import pytest
 
 from tests.mutation import report
-from tests.mutation.__main__ import MUTANT_COUNTS, TESTS
+from tests.mutation.__main__ import MUTANT_COUNTS, TESTS_BY_PACKAGE
 from tests.mutation.lanes import Outcome
-from tests.mutation.mutants import ROOT, Mutant, of_file, of_package, sample
+from tests.mutation.mutants import (
+    ROOT,
+    Mutant,
+    mutants_of_file,
+    mutants_of_package,
+    sample,
+)
 
 SAMPLE_SOURCE = '''"""A thing."""
 
@@ -58,12 +64,12 @@ from pathlib import Path
 import pytest
 from tests.mutation import lanes
 from tests.mutation.lanes import Outcome
-from tests.mutation.mutants import of_file, plant
-lanes.ENDLESS_CPU_S = 0.3
-mutants = of_file(Path("thing.py"))
+from tests.mutation.mutants import apply_mutant, mutants_of_file
+lanes.CPU_LIMIT_SLACK_S = 0.3
+mutants = mutants_of_file(Path("thing.py"))
 source = Path("thing.py").read_text()
 it = lanes.MutantRunner(
-    mutants, lambda m: ["test_thing.py"], lambda m: plant(m.file, source, m.edit)
+    mutants, lambda m: ["test_thing.py"], lambda m: apply_mutant(m.file, source, m.edit)
 )
 code = pytest.main(
     ["-q", "-s", "-p", "no:cacheprovider", "--rootdir=.", "test_thing.py"], plugins=[it]
@@ -118,12 +124,12 @@ def test_mutation_run_aborts_if_the_tests_already_fail(tmp_path: Path):
 def test_every_mutation_kind_is_generated(tmp_path: Path):
     path = tmp_path / "thing.py"
     path.write_text(SAMPLE_SOURCE)
-    kinds = {mutant.kind for mutant in of_file(path)}
+    kinds = {mutant.kind for mutant in mutants_of_file(path)}
     assert kinds >= {
         "comparison", "and/or", "number", "dropped statement", "dropped element",
         "jump", "extreme", "negated condition", "operator",
     }  # fmt: skip
-    assert not [m for m in of_file(path) if m.before == m.after]
+    assert not [m for m in mutants_of_file(path) if m.before == m.after]
 
 
 @pytest.mark.parametrize("package", MUTANT_COUNTS)
@@ -132,13 +138,13 @@ def test_mutant_sample_is_reproducible_and_keys_are_unique(
 ):
     assert sample(package, 7, 50) == sample(package, 7, 50)
     assert sample(package, 7, 50) != sample(package, 8, 50)
-    all_mutants = of_package(package)
+    all_mutants = mutants_of_package(package)
     assert (
         len({mutant.key for mutant in all_mutants})
         == len(all_mutants)
         >= MUTANT_COUNTS[package]
     )
-    for path in TESTS[package]:
+    for path in TESTS_BY_PACKAGE[package]:
         assert (ROOT / path).exists(), path
 
 
@@ -153,7 +159,7 @@ def test_mutation_report_combines_results_with_manual_reviews(
         )
     ]
     monkeypatch.setattr(report, "HERE", tmp_path)
-    monkeypatch.setattr(report, "PAGE", tmp_path / "mutation.md")
+    monkeypatch.setattr(report, "REPORT_PATH", tmp_path / "mutation.md")
     messages = {"equivalent": {mutants[1].key: "it makes no difference"}}
     (tmp_path / "verdicts.yml").write_text(json.dumps(messages))
     monkeypatch.setattr(report, "load_verdicts", report.load_verdicts.__wrapped__)
@@ -168,7 +174,11 @@ def test_mutation_report_combines_results_with_manual_reviews(
 
 
 def test_every_manual_review_refers_to_an_existing_mutant():
-    keys = {mutant.key for package in MUTANT_COUNTS for mutant in of_package(package)}
+    keys = {
+        mutant.key
+        for package in MUTANT_COUNTS
+        for mutant in mutants_of_package(package)
+    }
     assert {verdict for verdict, _ in report.load_verdicts().values()} <= set(
         report.VERDICT_LABELS
     )

@@ -15,8 +15,8 @@ from labctl.pictures.entries import Entries
 from labctl.reports.why import document
 from tests.reasons.claims import (
     Context,
-    faults_in,
-    faults_in_decision,
+    errors_in,
+    errors_in_decision,
     old_and_new_vote,
     was_sent,
 )
@@ -33,7 +33,7 @@ class Checker:
         self.facts = Facts(run.voters, run.observers)
         self.timeline = Timeline(run)
         self.findings = []
-        self.checked = Counter()  # reasons, by source
+        self.checked_counts = Counter()  # reasons, by source
         self.scene = {}
         self.number = 0
 
@@ -46,43 +46,45 @@ class Checker:
             sid = record.node or getattr(record.event, "sid", 0)
             context = Context(self.facts, sid, record.event)
             entry = entries.add(record)
-            self._narration(entry, record, context)
-            self._page(entry, context)
+            self._check_narration(entry, record, context)
+            self._check_page(entry, context)
             if context.kind == "ElectionDecided":
-                self._answer("why --event", explain_event(self.timeline, self.number))
+                self._check_answer(
+                    "why --event", explain_event(self.timeline, self.number)
+                )
             if self.number in pauses:
-                self._questions()
+                self._check_questions()
         return self.findings
 
-    def _report(self, source, words, faults):
-        self.checked[source] += 1
-        self.findings += [f"e{self.number} {source}: {words!r}: {f}" for f in faults]
+    def _report(self, source, sentence, faults):
+        self.checked_counts[source] += 1
+        self.findings += [f"e{self.number} {source}: {sentence!r}: {f}" for f in faults]
 
-    def _expect(self, source, words, *, is_true):
-        self._report(source, words, () if is_true else ["false"])
+    def _expect(self, source, sentence, *, is_true):
+        self._report(source, sentence, () if is_true else ["false"])
 
-    def _narration(self, entry, record, context):
+    def _check_narration(self, entry, record, context):
         reasons = {}
         line = self.live_lines.get(record.id)
         if line is not None and line.why is not None:
             reasons[text(line.why, "en")] = "narration"
         if "why" in entry.get("line", ()):
             reasons[entry["line"]["why"][0]] = "narration"
-        for words, source in reasons.items():
-            self._report(source, words, faults_in_decision(words, context))
+        for sentence, source in reasons.items():
+            self._report(source, sentence, errors_in_decision(sentence, context))
 
-    def _page(self, entry, context):
+    def _check_page(self, entry, context):
         self.scene.update(entry.get("changes", {}).get("servers", {}))
         if caption := entry.get("caption"):
-            words = " ".join(
+            sentence = " ".join(
                 part[0] for part in (caption["what"], caption["why"]) if part
             )
             if context.kind == "ClientDid":
                 self._expect(
-                    "caption", words, is_true=_is_request(words, context.event)
+                    "caption", sentence, is_true=_is_request(sentence, context.event)
                 )
             else:
-                self._report("caption", words, faults_in_decision(words, context))
+                self._report("caption", sentence, errors_in_decision(sentence, context))
         scene_node = self.scene.get(context.sid)
         if context.kind == "LeadershipLost":
             self._expect(
@@ -91,59 +93,61 @@ class Checker:
         if scene_node and scene_node["state"] == "LOOKING" and scene_node["vote"]:
             election = context.election
             is_true = (
-                not election.decided and election.vote.leader == scene_node["vote"]
+                not election.decision and election.vote.leader == scene_node["vote"]
             )
             self._expect("frame", f"votes for n{scene_node['vote']}", is_true=is_true)
 
-    def _questions(self):
+    def _check_questions(self):
         run_so_far = self.run._replace(records=self.run.records[: self.number])
         timeline = Timeline(run_so_far, self.timeline)
         for reason in (
             explain_lab(timeline),
             *(explain_node(timeline, s) for s in self.facts.nodes),
         ):
-            answer = self._answer("why", reason)
-            for words in filter(None, (answer["state"], answer["repair"])):
-                present = Context(self.facts, reason.sid, None)
-                self._report("why", words, faults_in(words, present))
-        console = _VotesScreen()
+            answer = self._check_answer("why", reason)
+            for sentence in filter(None, (answer["state"], answer["repair"])):
+                current_context = Context(self.facts, reason.sid, None)
+                self._report("why", sentence, errors_in(sentence, current_context))
+        console = _FakeVotesConsole()
         VoteMatrix(timeline.at(self.number)).show(console)
-        for *_, words in console.rows:
-            self._expect("votes", words, is_true=_is_vote_change(words, self.facts))
-        for words in console.sentences:
-            if match := re.match(r"n(\d+) decides", words):
+        for *_, sentence in console.rows:
+            self._expect(
+                "votes", sentence, is_true=_is_vote_change(sentence, self.facts)
+            )
+        for sentence in console.sentences:
+            if match := re.match(r"n(\d+) decides", sentence):
                 node = self.facts.nodes[int(match[1])]
-                context = Context(self.facts, node.sid, node.election.decided)
-                self._report("votes", words, faults_in_decision(words, context))
+                context = Context(self.facts, node.sid, node.election.decision)
+                self._report("votes", sentence, errors_in_decision(sentence, context))
 
-    def _answer(self, source, reason):
+    def _check_answer(self, source, reason):
         """Verify the vote count, rules and ballots in a `why` explanation."""
         answer = document(reason, "en")
         if not reason.number:
             return answer
         record = self.run.records[reason.number - 1]
         context = Context(self.facts, record.node, record.event)
-        if words := answer["count"]:
-            self._report(source, words, faults_in_decision(words, context))
-        for words in answer["rules"]:
-            self._report(source, words, faults_in(words, context))
+        if sentence := answer["count"]:
+            self._report(source, sentence, errors_in_decision(sentence, context))
+        for sentence in answer["rules"]:
+            self._report(source, sentence, errors_in(sentence, context))
         for row in answer["votes"]:
             self._expect(source, row, is_true=_is_ballot(row, context))
         return answer
 
 
-def _is_request(words, event):
+def _is_request(sentence, event):
     """Return whether a caption shows a value as part of the right request or reply."""
     name = event.path.rpartition("/")[2]
-    if words.startswith(("The client hears", "The client reads")):
-        is_write = words.startswith("The client hears")
+    if sentence.startswith(("The client hears", "The client reads")):
+        is_write = sentence.startswith("The client hears")
         is_correct = event.result.startswith("ok") and is_write == (event.op != "get")
-        return is_correct and f"{name}={event.value}".rstrip("=")[:15] in words
-    if words.startswith("The client gets no answer"):
-        return event.result == "unknown" and name[:15] in words
-    if "not found" in words:
-        return event.result == "NO_NODE" and name[:15] in words
-    request, _, answer = words.partition(" The answer: ")
+        return is_correct and f"{name}={event.value}".rstrip("=")[:15] in sentence
+    if sentence.startswith("The client gets no answer"):
+        return event.result == "unknown" and name[:15] in sentence
+    if "not found" in sentence:
+        return event.result == "NO_NODE" and name[:15] in sentence
+    request, _, answer = sentence.partition(" The answer: ")
     if event.op == "get" and event.result.startswith("ok"):
         return request.endswith(f"get {event.path}") and event.value in answer
     sent = event.op != "set" or request.endswith(f"{event.path} {event.value}")
@@ -162,7 +166,7 @@ def _is_ballot(row, context):
     return not election.heard_from(voter)
 
 
-_CHANGES = {
+_VOTE_CHANGE_CHECKS = {
     r"has a newer epoch, (\d+)": lambda old, new, n: n == new.epoch > old.epoch,
     r"has a newer zxid, (\w+)": lambda old, new, n: (
         old.epoch == new.epoch and n == new.zxid > old.zxid
@@ -173,28 +177,28 @@ _CHANGES = {
 }
 
 
-def _is_vote_change(words, facts):
+def _is_vote_change(sentence, facts):
     """Return whether a row of `votes` describes a change that was recorded."""
-    node = facts.nodes[int(re.match(r"n(\d+)", words)[1])]
+    node = facts.nodes[int(re.match(r"n(\d+)", sentence)[1])]
     election = node.election
-    if own := re.search(r"votes for itself: epoch (\d+), zxid (\w+)", words):
+    if own := re.search(r"votes for itself: epoch (\d+), zxid (\w+)", sentence):
         return Vote(int(own[1]), int(own[2], 0), node.sid) in node.own_votes
-    if join_match := re.search(r"hears that n(\d+) leads already", words):
-        decision = election.decided
+    if join_match := re.search(r"hears that n(\d+) leads already", sentence):
+        decision = election.decision
         return (decision.how, decision.leader) == ("join", int(join_match[1]))
-    sender = re.search(r"heard n(\d+):", words)
+    sender = re.search(r"heard n(\d+):", sentence)
     changes = [c for c in election.changes if sender and c.heard_from == int(sender[1])]
-    if newer := re.search(r"the round is (\d+), old votes are void", words):
+    if newer := re.search(r"the round is (\d+), old votes are void", sentence):
         return any(change.round == int(newer[1]) for change in changes)
-    for pattern, predicate in _CHANGES.items():
-        if match := re.search(pattern, words):
+    for pattern, predicate in _VOTE_CHANGE_CHECKS.items():
+        if match := re.search(pattern, sentence):
             return any(
                 predicate(*old_and_new_vote(c), int(match[1], 0)) for c in changes
             )
     return False
 
 
-class _VotesScreen:
+class _FakeVotesConsole:
     """A fake console that captures the table that `votes` prints."""
 
     quiet = False

@@ -12,16 +12,16 @@ from labctl.pictures.writes import label_of
 from tests.reasons.facts import Facts, Vote
 
 CLAIMS = []
-_NUMBER = re.compile(r"0x[0-9a-f]+|\d+")
-_JUDGEMENT = re.compile(
+_NUMBER_PATTERN = re.compile(r"0x[0-9a-f]+|\d+")
+_JUDGEMENT_PATTERN = re.compile(
     r"majority|quorum(?! port)|better|best|newer|higher|highest|same|too few|enough"
     r"|\d of \d|more than|changed rule|leads|nobody may"
 )
-_JUSTIFICATION = re.compile(
+_JUSTIFICATION_PATTERN = re.compile(
     r": a majority(?! of \d)|still a majority|more than half|may serve|no better vote"
     r"|majority says|majority already|no majority|may not lead|must stop leading"
 )
-_PARTS = {
+_PLACEHOLDER_PATTERNS = {
     "<N>": r"n(\d+)",
     "<#>": r"(\d+)",
     "<Z>": r"(0x[0-9a-f]+)",
@@ -56,46 +56,48 @@ def claim(*patterns):
     def register(check):
         for pattern in patterns:
             parts = re.findall("<[N#ZL]>", pattern)
-            regex = re.sub("<[N#ZL]>", lambda part: _PARTS[part[0]], pattern)
+            regex = re.sub(
+                "<[N#ZL]>", lambda part: _PLACEHOLDER_PATTERNS[part[0]], pattern
+            )
             CLAIMS.append((re.compile(regex), parts, check))
         return check
 
     return register
 
 
-def faults_in(text, context):
+def errors_in(text, context):
     """Yield the false or unsupported claims in an explanation's text."""
     rest = text
     context = context._replace(text=text)
     for regex, parts, check in CLAIMS:
         if match := regex.search(rest):
-            values = map(_value, parts, match.groups())
+            values = map(_parse_value, parts, match.groups())
             if not check(context, *values):
                 yield f"false ({check.__name__}): {match[0]!r}"
             rest = rest.replace(match[0], " ", 1)
-    if word := _JUDGEMENT.search(rest):
+    if word := _JUDGEMENT_PATTERN.search(rest):
         yield f"no claim covers {word[0]!r}"
     # The digits in a write's label are true if a leader has proposed that write.
     labels = {label_of(request) for request in context.facts.requests.values()}
-    for label in sorted(filter(_NUMBER.search, labels), key=len, reverse=True):
+    for label in sorted(filter(_NUMBER_PATTERN.search, labels), key=len, reverse=True):
         if label in rest:
             rest = re.sub(rf"(?<!\S){re.escape(label)}(?!\w)", " ", rest)
-    if numbers := set(_NUMBER.findall(rest)):
+    if numbers := set(_NUMBER_PATTERN.findall(rest)):
         for number in numbers - _numbers_of(context):
             yield f"{number} is not in the event"
 
 
-def faults_in_decision(text, context):
+def errors_in_decision(text, context):
     """Yield the errors in the explanation of a server's decision, legal or not."""
-    yield from faults_in(text, context)
+    yield from errors_in(text, context)
     if broken := broken_rules(context):
         if "changed rule" not in text:
             yield f"does not say that a rule was changed ({', '.join(sorted(broken))})"
-        if word := _JUSTIFICATION.search(text):
+        if word := _JUSTIFICATION_PATTERN.search(text):
             yield f"justifies a changed rule: {word[0]!r}"
 
 
-def _value(part, text):
+def _parse_value(part, text):
     if part == "<L>":
         return {int(name[1:]) for name in text.split(", ")}
     return int(text, 0)
@@ -104,7 +106,10 @@ def _value(part, text):
 def _numbers_of(context):
     fields = (context.sid, *(context.event or ()))
     ints = [value for value in fields if isinstance(value, int)]
-    return {*_NUMBER.findall(str(fields)), *(f"{value % 2**64:#x}" for value in ints)}
+    return {
+        *_NUMBER_PATTERN.findall(str(fields)),
+        *(f"{value % 2**64:#x}" for value in ints),
+    }
 
 
 def counted_and_eligible(context):
@@ -202,9 +207,13 @@ def _rival_votes(c, loser):
 
 @claim("over <N>: <N>'s vote is better: newer epoch <#>, not <#>")
 def rival_by_epoch(c, loser, winner, new, old):
-    own_vote = c.election.vote
+    is_own_vote = c.election.vote
     is_known = any(vote.epoch == old for vote in _rival_votes(c, loser))
-    return is_known and new > old and (own_vote.leader, own_vote.epoch) == (winner, new)
+    return (
+        is_known
+        and new > old
+        and (is_own_vote.leader, is_own_vote.epoch) == (winner, new)
+    )
 
 
 @claim("over <N>: <N>'s vote is better: same epoch <#>, newer zxid <Z>, not <Z>")
@@ -235,7 +244,7 @@ def was_sent(election, sender, vote):
     return any((r.sender, r.vote) == (sender, vote) for r in election.received)
 
 
-def _adopted(c, old, new):
+def _was_adopted(c, old, new):
     was_heard = was_sent(c.election, c.event.heard_from, new) or new.leader == c.sid
     return was_heard and new > old and (old, new) == old_and_new_vote(c.event)
 
@@ -243,19 +252,19 @@ def _adopted(c, old, new):
 @claim("<N>'s vote is better: newer epoch <#>, not <#>")
 def adopted_by_epoch(c, winner, new, old):
     before = Vote(old, c.event.old_zxid, c.event.old_leader)
-    return new > old and _adopted(c, before, Vote(new, c.event.new_zxid, winner))
+    return new > old and _was_adopted(c, before, Vote(new, c.event.new_zxid, winner))
 
 
 @claim("<N>'s vote is better: same epoch <#>, newer zxid <Z>, not <Z>")
 def adopted_by_zxid(c, winner, epoch, new, old):
     before = Vote(epoch, old, c.event.old_leader)
-    return new > old and _adopted(c, before, Vote(epoch, new, winner))
+    return new > old and _was_adopted(c, before, Vote(epoch, new, winner))
 
 
 @claim("<N>'s vote is better: same epoch <#>, same zxid <Z>, higher id")
 def adopted_by_id(c, winner, epoch, zxid):
     before = Vote(epoch, zxid, c.event.old_leader)
-    return _adopted(c, before, Vote(epoch, zxid, winner))
+    return _was_adopted(c, before, Vote(epoch, zxid, winner))
 
 
 @claim(
@@ -281,7 +290,7 @@ def holds_best_vote(c, _sender):
 
 
 @claim(r"votes for itself \(epoch <#>, zxid <Z>\): 1 of <#>, needs <#>")
-def own_vote(c, epoch, zxid, voters, need):
+def is_own_vote(c, epoch, zxid, voters, need):
     sizes = (len(c.facts.voters), c.facts.need)
     return c.election.vote == Vote(epoch, zxid, c.sid) and (voters, need) == sizes
 
@@ -297,7 +306,7 @@ def count_includes_leader(c, leader):
 @claim(
     "<#> of <#>(?: votes| reported| disks hold its history| with it)?: <L>; need <#>"
 )
-def count(c, available, voters, sids, need):
+def count_matches(c, available, voters, sids, need):
     counted_sids, _ = counted_and_eligible(c)
     numbers_agree = (available, voters, need) == (
         len(sids),
@@ -364,8 +373,8 @@ def waited_for_better_vote(c, ms):
     election = c.election
     candidates = [r for r in election.received if r.state == "LOOKING"]
     votes = [r.vote for r in candidates if r.round == election.round]
-    unbeaten = all(vote <= election.vote for vote in votes)
-    return unbeaten and c.facts.record.at_ms - election.changed_ms >= ms - 1
+    is_unbeaten = all(vote <= election.vote for vote in votes)
+    return is_unbeaten and c.facts.record.at_ms - election.changed_ms >= ms - 1
 
 
 @claim("opened by the higher id: <N> calls back")
@@ -386,8 +395,8 @@ def dial_refused(c, port):
 
 @claim(r"<N> listens on port <#>: compare server\.<#> in their zoo\.cfg files")
 def listens_elsewhere(c, leader, port, line):
-    is_other = c.facts.nodes[leader].quorum_port == port != c.node.failed_dial.port
-    return is_other and leader == line == c.event.leader
+    is_other_port = c.facts.nodes[leader].quorum_port == port != c.node.failed_dial.port
+    return is_other_port and leader == line == c.event.leader
 
 
 @claim("waits 200 ms for a better one")
@@ -418,8 +427,8 @@ def joined_with_higher_id(c, leader):
 
 
 @claim(r"<N> was already the leader, as <#> confirmed \(need <#>\)")
-def confirmed(c, leader, available, need):
-    decision = c.election.decided
+def is_confirmed(c, leader, available, need):
+    decision = c.election.decision
     numbers_agree = (leader, available, need) == (
         decision.leader,
         len(decision.votes),
@@ -433,7 +442,7 @@ def confirmed(c, leader, available, need):
 
 
 @claim("one above the highest they know")
-def next_epoch(c):
+def is_next_epoch(c):
     known_epochs = {c.node.epoch_at_election, *c.node.reported.values()}
     connected = (c.node.reported[sid] for sid in c.node.connected)
     highest = max([c.node.epoch_at_election, *connected])
@@ -447,7 +456,7 @@ def lost_observer(c):
 
 @claim("it no longer has a majority", "its majority is gone", "too few [a-z ]+$")
 def after_stepping_down(c):
-    return c.node.state == "LOOKING" and c.election.decided.state == "LEADING"
+    return c.node.state == "LOOKING" and c.election.decision.state == "LEADING"
 
 
 @claim("it was silent for longer than syncLimit allows", "answer within syncLimit")
@@ -501,12 +510,12 @@ def has_duration(c):
 
 
 @claim(r"<N> is . LEADING in epoch <#>, and serves")
-def leads(c, sid, epoch):
+def is_leading(c, sid, epoch):
     return sid in c.facts.leaders() and c.facts.nodes[sid].epoch == epoch
 
 
 @claim(r"<N> is . \w+ under <N> in epoch <#>, and serves")
-def follows(c, sid, leader, epoch):
+def is_following(c, sid, leader, epoch):
     node = c.facts.nodes[sid]
     return node.serving and (node.leader, node.epoch) == (leader, epoch)
 
@@ -517,7 +526,7 @@ def _has_quorum(c, leader):
 
 @claim("quorum: yes · <N> leads epoch <#>")
 def quorum(c, leader, epoch):
-    return leads(c, leader, epoch) and _has_quorum(c, leader)
+    return is_leading(c, leader, epoch) and _has_quorum(c, leader)
 
 
 @claim("quorum: no")
@@ -533,7 +542,7 @@ def running_voters_match(c, available, voters, need):
 
 
 @claim("<#> of <#> voters live")
-def living_count(c, available, voters):
+def living_count_matches(c, available, voters):
     return running_voters_match(c, available, voters, c.facts.need)
 
 
@@ -551,8 +560,8 @@ def rival_leaders(c, leaders):
 
 
 @claim(r"<#> more must run, for example: labctl \w+ [\d,]+")
-def is_short_by(c, short):
-    return short == c.facts.need - len(c.facts.running() & c.facts.voters)
+def is_short_by(c, shortfall):
+    return shortfall == c.facts.need - len(c.facts.running() & c.facts.voters)
 
 
 @claim(r"active faults: f\d+(?:, f\d+)*")
@@ -589,7 +598,7 @@ def caption_by_epoch(c, new, new_epoch, old, old_epoch):
     )
 
 
-def _batch(c):
+def _batch_zxids(c):
     return [zxid for zxid in c.facts.requests if c.event.first <= zxid <= c.event.last]
 
 
@@ -600,7 +609,9 @@ def _named_writes(c, pattern):
 
 @claim(r"It is on <#> of <#> disks: a majority\.")
 def on_a_majority(c, available, voters):
-    copies_match = any(c.facts.copies(zxid) == available for zxid in _batch(c))
+    copies_match = any(
+        c.facts.copy_count(zxid) == available for zxid in _batch_zxids(c)
+    )
     return (
         copies_match and voters == len(c.facts.voters) and available >= c.facts.majority
     )
@@ -608,7 +619,9 @@ def on_a_majority(c, available, voters):
 
 @claim(r"It is on <#> of <#> disks\. The block stays hollow until a majority has it")
 def on_a_minority(c, available, voters):
-    copies_match = any(c.facts.copies(zxid) == available for zxid in _batch(c))
+    copies_match = any(
+        c.facts.copy_count(zxid) == available for zxid in _batch_zxids(c)
+    )
     return (
         copies_match and voters == len(c.facts.voters) and available < c.facts.majority
     )
@@ -621,21 +634,21 @@ def was_requested_at(c, sid):
 
 @claim("A majority has confirmed that it is on disk")
 def committed(c):
-    return any(c.facts.copies(zxid) >= c.facts.majority for zxid in _batch(c))
+    return any(c.facts.copy_count(zxid) >= c.facts.majority for zxid in _batch_zxids(c))
 
 
 @claim(r"drops .+\. It never reached a majority of disks")
 def dropped_unsaved(c):
     writes = _named_writes(c, r"drops (.+?)\. It")
     majority = c.facts.majority
-    return all(any(c.facts.copies(z) < majority for z in zxids) for zxids in writes)
+    return all(any(c.facts.copy_count(z) < majority for z in zxids) for zxids in writes)
 
 
 @claim(r"drops .+\. It was on a majority of disks")
 def dropped_saved(c):
     writes = _named_writes(c, r"drops (.+?)\. It")
     majority = c.facts.majority
-    return any(c.facts.copies(z) >= majority for zxids in writes for z in zxids)
+    return any(c.facts.copy_count(z) >= majority for zxids in writes for z in zxids)
 
 
 @claim(
@@ -647,25 +660,25 @@ def majority_adopted(c):
 
 
 @claim(r"majorities overlap in <L>\. <L> saved \S+; <L> elected the leader")
-def overlap(c, shared, saved, voted):
-    both_are_majorities = min(len(saved), len(voted)) >= c.facts.majority
+def majorities_overlap(c, shared, saved, voted_sids):
+    both_are_majorities = min(len(saved), len(voted_sids)) >= c.facts.majority
     return (
         both_are_majorities
-        and shared == saved & voted
-        and voted == set(c.election.decided.votes)
+        and shared == saved & voted_sids
+        and voted_sids == set(c.election.decision.votes)
     )
 
 
 @claim(r"No leader for <L>\. <#> of <#> is not a majority\. It takes <#> votes to win")
-def minority(c, sids, available, voters, need):
+def is_minority(c, sids, available, voters, need):
     facts = c.facts
     numbers_agree = (available, voters, need) == (
         len(sids),
         len(facts.voters),
         facts.majority,
     )
-    looking = all(facts.nodes[sid].state == "LOOKING" for sid in sids)
-    return numbers_agree and looking and available < need
+    all_looking = all(facts.nodes[sid].state == "LOOKING" for sid in sids)
+    return numbers_agree and all_looking and available < need
 
 
 @claim("<N> still has a majority, so there is no election")
@@ -688,7 +701,7 @@ def all_down(c, sids):
 
 @claim("That leaves <#> of <#> running")
 def running_count_matches(c, available, voters):
-    return living_count(c, available, voters)
+    return living_count_matches(c, available, voters)
 
 
 @claim(r"On one side: <L>\. On the other: <L>\. No message gets across")
@@ -710,7 +723,7 @@ def proposed_after_replacement(c, sid):
 
 
 @claim(r"The voters are now <L>\.")
-def new_voters(c, sids):
+def new_voters_match(c, sids):
     return sids == set(c.event.voters) != set(c.event.old_voters)
 
 
@@ -723,7 +736,7 @@ def two_leaders(c, leaders):
 
 
 @claim(r"a majority \(<L>\) is up and connected but has not served for 30 s")
-def stalled(c, sids):
+def is_stalled(c, sids):
     has_quorum = len(sids & c.facts.voters & c.facts.running()) >= c.facts.majority
     connected = not any(c.facts.is_cut(a, b) for a in sids for b in sids)
     return has_quorum and connected and no_quorum(c)

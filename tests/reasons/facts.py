@@ -12,7 +12,7 @@ class Vote(NamedTuple):
     leader: int
 
 
-class Received(NamedTuple):
+class ReceivedVote(NamedTuple):
     sender: int
     state: str
     round: int
@@ -26,16 +26,16 @@ class Election:
     round: int
     vote: Vote
     changed_ms: float
-    received: list[Received] = field(default_factory=list)
+    received: list[ReceivedVote] = field(default_factory=list)
     changes: list = field(default_factory=list)  # its VoteChanged events
-    decided: object = None
+    decision: object = None
 
     def heard_from(self, sender):
         return any(r.sender == sender and r.round == self.round for r in self.received)
 
     def supporters(self):
         """Return the servers that sent this node the same vote that it holds."""
-        if self.decided is not None and self.decided.how == "join":
+        if self.decision is not None and self.decision.how == "join":
             return {
                 r.sender for r in self.received if r.vote.leader == self.vote.leader
             }
@@ -76,7 +76,7 @@ class Facts:
         self.faults = {}
         self.record = None
         self.was_leading = False  # the node that the last record ended
-        self.logged = []  # (server, first zxid, last zxid)
+        self.logged_ranges = []  # (server, first zxid, last zxid)
         self.session_servers = {}  # session: the server that it last connected to
         self.requests = {}  # zxid: the write that its leader proposed
 
@@ -99,8 +99,10 @@ class Facts:
         cuts = [f for f in self.faults.values() if f.kind in ("cut", "partition")]
         return any(f"{source}>{target}" in fault.links for fault in cuts)
 
-    def copies(self, zxid):
-        holders = {sid for sid, first, last in self.logged if first <= zxid <= last}
+    def copy_count(self, zxid):
+        holders = {
+            sid for sid, first, last in self.logged_ranges if first <= zxid <= last
+        }
         return len(holders & self.voters)
 
     def zxids_of(self, label):
@@ -116,7 +118,7 @@ class Facts:
             self.session_servers[event.session] = sid
         elif name == "TxnsLogged":
             # Under load, a follower may report this before the leader's proposal.
-            self.logged.append((sid, event.first, event.last))
+            self.logged_ranges.append((sid, event.first, event.last))
 
     def take(self, record):
         self.record = record
@@ -125,14 +127,14 @@ class Facts:
         if record.node in self.nodes:
             node = self.nodes[record.node]
             _vote(node, name, event, record.at_ms)
-            _role(node, name, event)
-            _learners(node, name, event)
+            _track_role(node, name, event)
+            _track_learners(node, name, event)
             self._track_writes(node.sid, name, event)
             if name == "LinkFaultCleared" and event.why != "asked":
                 self.faults.pop(event.fault.partition(">")[0], None)
         elif name == "NodeEnded":
             self.was_leading = self.nodes[event.sid].state == "LEADING"
-            _end(self.nodes[event.sid])
+            _mark_node_down(self.nodes[event.sid])
         elif name in ("NodePaused", "NodeResumed"):
             self.nodes[event.sid].paused = name == "NodePaused"
         elif name == "QuorumRuleChanged":
@@ -143,7 +145,7 @@ class Facts:
             self.faults.pop(event.fault, None)
 
 
-def _end(node):
+def _mark_node_down(node):
     node.up = node.paused = node.serving = False
     node.state = ""
     node.leader = 0
@@ -155,11 +157,13 @@ def _vote(node, name, event, at_ms):
         vote = Vote(event.peer_epoch, event.zxid, event.leader)
         node.election = Election(event.round, vote, at_ms)
         node.own_votes.add(vote)
-    elif election is None or election.decided is not None:
+    elif election is None or election.decision is not None:
         return
     elif name == "NotificationReceived":
         vote = Vote(event.peer_epoch, event.zxid, event.leader)
-        election.received.append(Received(event.sender, event.state, event.round, vote))
+        election.received.append(
+            ReceivedVote(event.sender, event.state, event.round, vote)
+        )
     elif name == "RoundJoined":
         election.round = event.new_round
     elif name == "VoteChanged":
@@ -167,17 +171,17 @@ def _vote(node, name, event, at_ms):
         election.changed_ms = at_ms
         election.changes.append(event)
     elif name == "ElectionDecided":
-        election.decided = event
+        election.decision = event
         election.round = event.round
         election.vote = Vote(event.peer_epoch, event.zxid, event.leader)
 
 
-def _role(node, name, event):
+def _track_role(node, name, event):
     if name == "NodeStarted":
         node.up = True
         node.election = None
     elif name == "NodeStopped":
-        _end(node)
+        _mark_node_down(node)
     elif name == "Recovered":
         node.accepted_epoch = event.accepted_epoch
     elif name == "EpochAccepted":
@@ -204,7 +208,7 @@ def _role(node, name, event):
 _STARTS_LOOKING = ("StateChanged", "LOOKING")
 
 
-def _learners(node, name, event):
+def _track_learners(node, name, event):
     if name == "ElectionDecided":
         node.reported = {}
         node.connected = set()

@@ -20,10 +20,10 @@ from simulator.bugs.bug import Bug
 from simulator.bugs.plant import BUGS
 from tests.reasons.checker import Checker
 
-SEQUENCES = 500
+SEQUENCE_COUNT = 500
 COMMANDS_PER_SEQUENCE = 5  # after `up`
 NO_BUG = "none"  # changes nothing, but the monitor runs as it does for a bug
-ONE_VOTER = "ONE-VOTER.cfg"  # `up --nodes` starts at two, so this takes a zoo.cfg
+ONE_VOTER_FILE = "ONE-VOTER.cfg"  # `up --nodes` starts at two, so this takes a zoo.cfg
 _ONE_VOTER_CONFIG = """\
 tickTime=2000
 initLimit=10
@@ -35,14 +35,14 @@ server.1=127.0.0.1:2888:3888
 """
 
 
-def sequence(seed):
+def random_commands(seed):
     """Return a seed's command sequence; odd seeds cycle through the planted bugs."""
     rng = Random(seed)
     voters = 1 + seed // 2 % 7 if seed % 3 else rng.choice((3, 4, 5))
     observers = rng.choice((0, 0, 0, 1, 2)) if voters > 1 else 0
     up = f"up --nodes {voters} --observers {observers}"
     if voters == 1:
-        up = f"up --config {ONE_VOTER}"
+        up = f"up --config {ONE_VOTER_FILE}"
     if rng.random() < 0.3:
         up += " --together"
     up += f" --bug {sorted(BUGS)[seed // 2 % len(BUGS)] if seed % 2 else NO_BUG}"
@@ -93,7 +93,7 @@ def check(commands, seed=1):
         live_lines[record.id] = narrate(world, record)
         return live_lines[record.id]
 
-    ends_ms = []
+    command_end_times_ms = []
     with (
         harmless_bug(),
         Sandbox(seed) as sandbox,
@@ -103,16 +103,20 @@ def check(commands, seed=1):
         config.write_text(_ONE_VOTER_CONFIG.format(folder=sandbox.home))
         (sandbox.home / "myid").write_text("1")
         for command in commands:
-            result = sandbox.run(command.replace(ONE_VOTER, str(config)), mute=True)
+            result = sandbox.run(
+                command.replace(ONE_VOTER_FILE, str(config)), mute=True
+            )
             assert result.code != BUG, f"{command}: {result.err}"
             assert sandbox.folder.exists(), f"{command}: {result.err}"
-            ends_ms.append(sandbox.now_ms)
+            command_end_times_ms.append(sandbox.now_ms)
         records = sandbox.records()
     open_event = records[0].event
     checker = Checker(
         Recording("", records, open_event.voters, open_event.observers), live_lines
     )
-    checker.check({sum(r.at_ms <= end for r in records) for end in ends_ms})
+    checker.check(
+        {sum(r.at_ms <= end for r in records) for end in command_end_times_ms}
+    )
     if commands[0].endswith(f"--bug {NO_BUG}"):
         events = (record.event for record in records)
         verdicts = (e for e in events if isinstance(e, lab_events.GuaranteeBroken))
@@ -123,11 +127,11 @@ def check(commands, seed=1):
 def main(first, last):
     failed = False
     for seed in range(first, last + 1):
-        checker = check(sequence(seed), seed)
-        lines = [f"seed {seed}: {checker.checked.total()} reasons"]
+        checker = check(random_commands(seed), seed)
+        lines = [f"seed {seed}: {checker.checked_counts.total()} reasons"]
         if checker.findings:
             failed = True
-            lines += [f"  {'; '.join(sequence(seed))}"]
+            lines += [f"  {'; '.join(random_commands(seed))}"]
             lines += [f"  FALSE {finding}" for finding in checker.findings]
         sys.stdout.write("\n".join(lines) + "\n")
         sys.stdout.flush()

@@ -7,11 +7,11 @@ from labctl.execution.sandbox import Sandbox
 from labctl.i18n import text as phrase
 from labctl.pictures.entries import Entries
 from simulator.bugs.plant import BUGS
-from tests.reasons.sequences import SEQUENCES, check, sequence
-from tests.sample import some
+from tests.reasons.sequences import SEQUENCE_COUNT, check, random_commands
+from tests.sample import sample_of
 
-CUT_OFF_LEADER = ["up", "do 'create /a 1' 'get /a'", "partition leader / rest"]
-TWO_LEADERS = ["up --bug half-is-enough", "partition 1 / rest"]
+CUT_OFF_LEADER_COMMANDS = ["up", "do 'create /a 1' 'get /a'", "partition leader / rest"]
+TWO_LEADERS_COMMANDS = ["up --bug half-is-enough", "partition 1 / rest"]
 
 
 def captions(sandbox):
@@ -20,32 +20,40 @@ def captions(sandbox):
     return [(turn["what"][0], turn["why"] and turn["why"][0]) for turn in turns if turn]
 
 
-@pytest.mark.parametrize("commands", [CUT_OFF_LEADER, TWO_LEADERS])
+@pytest.mark.parametrize("commands", [CUT_OFF_LEADER_COMMANDS, TWO_LEADERS_COMMANDS])
 def test_explanation_checker_covers_all_outputs_and_finds_no_errors(commands):
     checker = check(commands)
     assert checker.findings == []
     sources = {"narration", "caption", "frame", "why", "why --event", "votes"}
-    assert set(checker.checked) == sources
+    assert set(checker.checked_counts) == sources
 
 
 @pytest.mark.parametrize(
     ("commands", "key", "false_sentence"),
     [
         (
-            CUT_OFF_LEADER,
+            CUT_OFF_LEADER_COMMANDS,
             "why.not-compared",
             "over n3: n2's vote is better: same epoch 1, same zxid 0x100000003,"
             " higher id",
         ),
-        (CUT_OFF_LEADER, "LeadershipLost.no-quorum", "need {need}: nobody may lead"),
-        (CUT_OFF_LEADER, "rule.higher-id", "n{voter} heard n2: n3 has a newer zxid, 9"),
-        (CUT_OFF_LEADER, "ElectionDecided.for", "the newer server is better"),
         (
-            TWO_LEADERS,
+            CUT_OFF_LEADER_COMMANDS,
+            "LeadershipLost.no-quorum",
+            "need {need}: nobody may lead",
+        ),
+        (
+            CUT_OFF_LEADER_COMMANDS,
+            "rule.higher-id",
+            "n{voter} heard n2: n3 has a newer zxid, 9",
+        ),
+        (CUT_OFF_LEADER_COMMANDS, "ElectionDecided.for", "the newer server is better"),
+        (
+            TWO_LEADERS_COMMANDS,
             "caption.deviation.need",
             "It has 1 of 3 votes. That is more than half: a majority.",
         ),
-        (TWO_LEADERS, "deviation", "{count}"),
+        (TWO_LEADERS_COMMANDS, "deviation", "{count}"),
     ],
 )
 def test_explanation_checker_detects_a_false_statement(
@@ -64,10 +72,10 @@ def test_why_command_compares_only_votes_that_the_node_received():
     with Sandbox() as sandbox:
         sandbox.run("up")
         sandbox.run("partition leader / rest")
-        cut_off = sandbox.run("why 2").out
+        why_output = sandbox.run("why 2").out
         elected = sandbox.run("why 3").out
-    assert "n2 has no vote from n1, n3 in round 2" in cut_off
-    assert "is better" not in cut_off
+    assert "n2 has no vote from n1, n3 in round 2" in why_output
+    assert "is better" not in why_output
     assert "over n1: n3's vote is better: same epoch 1, same zxid 0x0" in elected
 
 
@@ -83,7 +91,7 @@ def test_caption_of_a_read_shows_the_returned_value():
 
 def test_split_brain_report_names_the_changed_quorum_rule():
     with Sandbox() as sandbox:
-        for command in TWO_LEADERS:
+        for command in TWO_LEADERS_COMMANDS:
             sandbox.run(command)
         assert "n1, n2 each claim to lead" in sandbox.run("status").out
         assert "n1, n2 each claim to lead" in sandbox.run("why").out
@@ -94,15 +102,17 @@ def test_split_brain_report_names_the_changed_quorum_rule():
 
 
 def test_random_command_sequences_cover_all_ensemble_sizes_and_bugs():
-    first_commands = " ".join(f"{sequence(seed)[0]} " for seed in range(SEQUENCES))
+    first_commands = " ".join(
+        f"{random_commands(seed)[0]} " for seed in range(SEQUENCE_COUNT)
+    )
     expected = [f"--nodes {voters} " for voters in range(2, 8)]
     expected += ["--config ", "--observers 2 ", *(f"--bug {name} " for name in BUGS)]
     assert [option for option in expected if option not in first_commands] == []
 
 
 @pytest.mark.torture
-@pytest.mark.parametrize("first", range(0, SEQUENCES, 250))
+@pytest.mark.parametrize("first", range(0, SEQUENCE_COUNT, 250))
 @pytest.mark.timeout(1800)
 def test_random_command_sequences_produce_no_false_explanation(first):
-    for seed in some(range(first, first + 250)):
-        assert check(sequence(seed), seed).findings == [], sequence(seed)
+    for seed in sample_of(range(first, first + 250)):
+        assert check(random_commands(seed), seed).findings == [], random_commands(seed)

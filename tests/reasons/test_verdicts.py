@@ -15,33 +15,33 @@ from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import CATALOG, text
 from labctl.narration.guarantees import guarantee_text, recorded_verdicts
 from labctl.pictures.html import html
-from labctl.pictures.spacetime import whole
+from labctl.pictures.spacetime import full_scope
 from simulator.bugs.plant import BUGS
 from tests.reasons.sequences import NO_BUG, check, harmless_bug
 from tests.unit.pictures.exported import entries_of
 
 ROOT = Path(__file__).parents[2]
 # docs/guides/simulation.md explains why these get no verdict from the monitor.
-CAUGHT_BY_THE_SERVERS = (
+BUGS_CAUGHT_BY_SERVERS = (
     "stale-timer-elects",
     "old-ballots-count",
     "outstanding-left-out",
 )
-STOPPED_BY_A_CHECKER = ("epoch-before-history",)
-UNOBSERVED_BUGS = (*CAUGHT_BY_THE_SERVERS, *STOPPED_BY_A_CHECKER)
+BUGS_STOPPED_BY_CHECKER = ("epoch-before-history",)
+UNOBSERVED_BUGS = (*BUGS_CAUGHT_BY_SERVERS, *BUGS_STOPPED_BY_CHECKER)
 
 
-def read_harms():
-    harms = {}
+def read_violations():
+    violations = {}
     content = Path(__file__).with_name("harms.txt").read_text(encoding="utf-8")
     for block in content.strip().split("\n\n")[1:]:
         heading, *commands = block.splitlines()
         bug, kind = heading.split(": ")
-        harms[bug] = (kind, commands)
-    return harms
+        violations[bug] = (kind, commands)
+    return violations
 
 
-HARMS = read_harms()
+VIOLATIONS_BY_BUG = read_violations()
 
 
 def play(sandbox, bug, commands):
@@ -51,7 +51,7 @@ def play(sandbox, bug, commands):
     return "".join(result.out for result in results)
 
 
-def sim_harms(bug):
+def simulated_violations(bug):
     """Yield the final verdict of each schedule in which `labctl sim` finds the bug."""
     with Sandbox() as sandbox:
         for seed in range(1, 200):
@@ -65,18 +65,21 @@ def pattern_of(kind):
 
 
 def test_every_planted_bug_is_observable_or_documented_as_unobservable():
-    assert sorted([*HARMS, *UNOBSERVED_BUGS]) == sorted(BUGS)
+    assert sorted([*VIOLATIONS_BY_BUG, *UNOBSERVED_BUGS]) == sorted(BUGS)
     for page in ("simulation.md", "simulation.zh.md"):
         guide_text = (ROOT / "docs" / "guides" / page).read_text(encoding="utf-8")
         assert [bug for bug in UNOBSERVED_BUGS if f"`{bug}`" not in guide_text] == []
 
 
 @pytest.mark.torture
-@pytest.mark.parametrize("bug", HARMS)
+@pytest.mark.parametrize("bug", VIOLATIONS_BY_BUG)
 def test_violation_is_reported_with_a_planted_bug_but_not_without(bug):
-    kind, commands = HARMS[bug]
+    kind, commands = VIOLATIONS_BY_BUG[bug]
     if commands[0].startswith("sim"):
-        assert any(re.fullmatch(pattern_of(kind), harm) for harm in sim_harms(bug))
+        assert any(
+            re.fullmatch(pattern_of(kind), violation)
+            for violation in simulated_violations(bug)
+        )
         return
     with Sandbox() as sandbox:
         assert re.search(f"✕ verdict  {pattern_of(kind)}", play(sandbox, bug, commands))
@@ -88,7 +91,7 @@ def test_violation_is_reported_with_a_planted_bug_but_not_without(bug):
 
 def test_violation_appears_in_command_output_status_replay_and_html():
     english = "/b was acknowledged and is now gone: n1 serves without it"
-    chinese = "/b 已被确认，现在却不见了：正在服务的 n1 上没有它"
+    chinese_verdict = "/b 已被确认，现在却不见了：正在服务的 n1 上没有它"
     with Sandbox() as sandbox:
         split = play(sandbox, "half-is-enough", ["up", "partition 1 / rest"])
         assert "✕ verdict  n1, n2 both lead and accept writes" in split
@@ -100,7 +103,7 @@ def test_violation_appears_in_command_output_status_replay_and_html():
         assert "quorum had it on disk" not in output
         for command in ("status", "replay --brief"):
             assert english in sandbox.run(command).out
-            assert chinese in sandbox.run(f"{command} --lang zh").out
+            assert chinese_verdict in sandbox.run(f"{command} --lang zh").out
         verdicts = json.loads(sandbox.run("status -o json").out)["verdicts"]
         assert [(v["kind"], v["path"]) for v in verdicts] == [
             ("two-leaders", None),
@@ -109,9 +112,9 @@ def test_violation_appears_in_command_output_status_replay_and_html():
         assert english in sandbox.run("down --yes").out
         (path,) = sandbox.home.glob("runs/*")
         run = runs.load(path)
-    page = str(entries_of(html(run, whole(run), "en")))
+    page = str(entries_of(html(run, full_scope(run), "en")))
     assert english in page
-    assert chinese in page
+    assert chinese_verdict in page
 
 
 def test_conflicting_writes_are_reported_as_a_violation_until_undone():
@@ -139,7 +142,7 @@ def test_every_kind_of_violation_has_a_message():
     kinds = {*re.findall(pattern, "".join(sources)), "lost-update"}
     for kind in kinds:
         assert text(guarantee_text(GuaranteeBroken(kind, (1,))), "zh") != kind
-    assert {kind for kind, _ in HARMS.values()} <= kinds
+    assert {kind for kind, _ in VIOLATIONS_BY_BUG.values()} <= kinds
 
 
 def test_find_the_bug_exercise_hides_the_violation_and_the_changed_rule(tmp_path):
@@ -163,7 +166,7 @@ def test_find_the_bug_exercise_hides_the_violation_and_the_changed_rule(tmp_path
 
 @pytest.mark.torture
 def test_why_command_still_shows_decided_votes_after_a_new_round():
-    _, commands = HARMS["leader-behind-follower"]
+    _, commands = VIOLATIONS_BY_BUG["leader-behind-follower"]
     steps = commands[1:]
     for step in (
         'hold "1->2"',

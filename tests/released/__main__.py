@@ -2,9 +2,9 @@
 
 import sys
 
-from tests.released.making import make
+from tests.released.making import make_entry
 
 for commit in sys.argv[1:]:
-    entry = make(commit)
+    entry = make_entry(commit)
     sizes = {path.name: path.stat().st_size for path in sorted(entry.iterdir())}
     sys.stdout.write(f"{entry}: {sizes}\n")

@@ -44,10 +44,12 @@ COMMANDS_AFTER_DOWN = (
     ("doctor", str(ROOT / "conf" / "zoo_sample1.cfg")),
 )
 
-Run = Callable[..., str]  # the words of a command -> what it prints
+RunCommand = Callable[..., str]  # the words of a command -> what it prints
 
 
-def fields(run: Run, commands: tuple[tuple[str, ...], ...], lab_state: str) -> set[str]:
+def fields(
+    run: RunCommand, commands: tuple[tuple[str, ...], ...], lab_state: str
+) -> set[str]:
     """Run these commands; return the fields of their JSON output, by command."""
     found = set()
     for words in commands:
@@ -55,24 +57,24 @@ def fields(run: Run, commands: tuple[tuple[str, ...], ...], lab_state: str) -> s
             command_name = " ".join(words[:2] if words[0] == "check" else words[:1])
             found |= {
                 f"{lab_state} {command_name} {path}"
-                for path in _paths(json.loads(line))
+                for path in _field_paths(json.loads(line))
             }
     return found
 
 
-def read_fields(run: Run, log: Path) -> set[str]:
+def read_fields(run: RunCommand, log: Path) -> set[str]:
     """Return the output of `read` for a server's log."""
     return fields(run, (("read", str(log)),), "json")
 
 
-def _paths(document: Any, path: str = "") -> Iterator[str]:
+def _field_paths(document: Any, path: str = "") -> Iterator[str]:
     """Yield the path of each value; data-dependent keys become `*`."""
     if isinstance(document, dict):
         for name, value in document.items():
             safe_name = name if name.isidentifier() else "*"
             field_path = f"{path}.{safe_name}" if path else safe_name
             yield field_path
-            yield from _paths(value, field_path)
+            yield from _field_paths(value, field_path)
     elif isinstance(document, list):
         for value in document:
-            yield from _paths(value, path + "[]")
+            yield from _field_paths(value, path + "[]")

@@ -8,7 +8,7 @@ from pathlib import Path
 HERE = Path(__file__).parent
 
 
-def unpacked(entry: str, home: Path, first_port: int = 0) -> Path:
+def unpack_lab(entry: str, home: Path, first_port: int = 0) -> Path:
     """Unpack a release's LABCTL_HOME; pass `first_port` if its servers will run.
 
     Only the directory paths and port numbers in its files are rewritten.
@@ -18,18 +18,18 @@ def unpacked(entry: str, home: Path, first_port: int = 0) -> Path:
     lab_json = json.loads((home / "labs" / "default" / "lab.json").read_text())
     original_home = lab_json["nodes"][0]["data_dir"].partition("/labs/")[0]
     base = lab_json["base_port"]
-    families = [base + 100 * family for family in range(4)]
-    own_ports = "|".join(str(port // 100) for port in families)
-    port = re.compile(rf"\b(?:{own_ports})\d\d\b")
+    port_bases = [base + 100 * family for family in range(4)]
+    port_prefixes = "|".join(str(port // 100) for port in port_bases)
+    port = re.compile(rf"\b(?:{port_prefixes})\d\d\b")
     for path in (*home.glob("labs/*/lab.json"), *home.glob("labs/*/n*/zoo.cfg")):
         text = path.read_text(encoding="utf-8").replace(original_home, str(home))
         if first_port:
-            text = port.sub(lambda at: str(int(at[0]) - base + first_port), text)
+            text = port.sub(lambda match: str(int(match[0]) - base + first_port), text)
         path.write_text(text, encoding="utf-8")
     return home
 
 
-def unpacked_simulation(entry: str, home: Path) -> Path:
+def unpack_simulation(entry: str, home: Path) -> Path:
     """Unpack the entry's simulated lab here, with its files naming this folder."""
     with tarfile.open(HERE / entry / "simulated.tar.gz") as archive:
         archive.extractall(home, filter="data")

@@ -35,7 +35,7 @@ SIMULATED_COMMANDS = (
 )
 
 
-def make(commit: str) -> Path:
+def make_entry(commit: str) -> Path:
     """Write this commit's compatibility test data; return its folder."""
     entry = HERE / commit
     entry.mkdir(exist_ok=True)
@@ -45,15 +45,15 @@ def make(commit: str) -> Path:
     try:
         names = _record_live_labs(cli, entry)
         if (cli.tree / "tests/unit/classroom/handing_in.py").exists():
-            _python(cli, "-c", _SUBMIT_CODE, str(home / "submissions"))
+            _run_python(cli, "-c", _SUBMIT_CODE, str(home / "submissions"))
         if (cli.tree / "labctl/browser/link.py").exists():
-            _simulate(cli, entry)
+            _record_simulation(cli, entry)
         shutil.rmtree(home / "failed", ignore_errors=True)
         _pack(home, entry / "home.tar.gz")
     finally:
         cli.run("kill", "all")
         shutil.rmtree(home)
-    names |= set(_python(cli, str(HERE / "surface.py")).splitlines())
+    names |= set(_run_python(cli, str(HERE / "surface.py")).splitlines())
     content = "".join(f"{name}\n" for name in sorted(names))
     (entry / "surface.txt").write_text(content, encoding="utf-8")
     return entry
@@ -87,28 +87,28 @@ def _record_live_labs(cli: OldCli, entry: Path) -> set[str]:
     return names | fields(cli.ok, COMMANDS_AFTER_DOWN, "json-down")
 
 
-def _simulate(cli: OldCli, entry: Path) -> None:
+def _record_simulation(cli: OldCli, entry: Path) -> None:
     """Leave a simulated lab in a home of its own, and a browser link to such a run."""
     home = cli.home.with_name(f"{cli.home.name}-simulated")
-    simulated = OldCli(entry.name, home)
+    simulation_cli = OldCli(entry.name, home)
     home.mkdir()
     try:
-        simulated.ok("up", "--runtime", "sim", "--seed", "7")
+        simulation_cli.ok("up", "--runtime", "sim", "--seed", "7")
         for command in SIMULATED_COMMANDS:
-            simulated.ok(*shlex.split(command))
-        status = simulated.ok("status", "-o", "json")
+            simulation_cli.ok(*shlex.split(command))
+        status = simulation_cli.ok("status", "-o", "json")
         (entry / "simulated.json").write_text(status, encoding="utf-8")
         _pack(home, entry / "simulated.tar.gz")
     finally:
         shutil.rmtree(home)
-    link = _python(cli, "-c", _LINK_CODE, "up", *SIMULATED_COMMANDS)
+    link = _run_python(cli, "-c", _LINK_CODE, "up", *SIMULATED_COMMANDS)
     (entry / "link.txt").write_text(link, encoding="utf-8")
 
 
-def _python(cli: OldCli, *words: str) -> str:
+def _run_python(cli: OldCli, *args: str) -> str:
     """Run a script with that commit's modules."""
     return subprocess.run(
-        [sys.executable, *words],
+        [sys.executable, *args],
         cwd=cli.tree, env=dict(cli.environment), check=True,
         stdout=subprocess.PIPE, text=True,
     ).stdout  # fmt: skip

@@ -14,14 +14,16 @@ from pathlib import Path
 from typing import Any
 
 # Set by labctl for the node that it starts: both are always of one version.
-_INTERNAL = {
+_INTERNAL_NAMES = {
     "QUORUMLAB_BOOT",
     "QUORUMLAB_TOKEN",
     "QUORUMLAB_ORDERS",
     "QUORUMLAB_FAULTS",
 }
-_VARIABLE = re.compile(r"\b(?:LABCTL|QUORUMLAB|ZOO|BASE)_[A-Z0-9_]*[A-Z0-9]\b")
-_READS = ("number", "_number", "_text", "_port", "_limit", "_flag", "get")
+_ENV_VARIABLE_PATTERN = re.compile(
+    r"\b(?:LABCTL|QUORUMLAB|ZOO|BASE)_[A-Z0-9_]*[A-Z0-9]\b"
+)
+_CONFIG_READ_METHODS = ("number", "_number", "_text", "_port", "_limit", "_flag", "get")
 
 
 def first(*names: str) -> Any:
@@ -95,7 +97,9 @@ def exit_codes() -> Iterator[str]:
 def settings(root: Path) -> Iterable[str]:
     """Return the keys of zoo.cfg that the node obeys."""
     if (known := first("node.config_keys")) is not None:
-        keys = [key for key, what in known.KEYS.items() if what.fate == known.OBEYED]
+        keys = [
+            key for key, key_info in known.KEYS.items() if key_info.fate == known.OBEYED
+        ]
     else:
         keys = [key for path in (root / "node").rglob("*.py") for key in _read(path)]
     return (f"zoo.cfg {key}" for key in keys)
@@ -107,7 +111,7 @@ def _read(path: Path) -> Iterator[str]:
         if not isinstance(call, ast.Call) or not isinstance(call.func, ast.Attribute):
             continue
         owner = ast.unparse(call.func.value)
-        is_read = call.func.attr in _READS and (
+        is_read = call.func.attr in _CONFIG_READ_METHODS and (
             call.func.attr != "get" or "extra" in owner
         )
         if is_read and call.args and isinstance(call.args[0], ast.Constant):
@@ -116,12 +120,18 @@ def _read(path: Path) -> Iterator[str]:
 
 def variables(root: Path) -> Iterable[str]:
     """Return the environment variables that sources and container files name."""
-    files = [path for top in ("node", "labctl") for path in (root / top).rglob("*.py")]
+    files = [
+        path
+        for package in ("node", "labctl")
+        for path in (root / package).rglob("*.py")
+    ]
     files += [root / "Dockerfile", root / "docker-compose.yml"]
     env_names = {
-        name for path in files for name in _VARIABLE.findall(path.read_text("utf-8"))
+        name
+        for path in files
+        for name in _ENV_VARIABLE_PATTERN.findall(path.read_text("utf-8"))
     }
-    return (f"environment {name}" for name in env_names - _INTERNAL)
+    return (f"environment {name}" for name in env_names - _INTERNAL_NAMES)
 
 
 def targets(root: Path) -> Iterable[str]:
@@ -132,12 +142,14 @@ def targets(root: Path) -> Iterable[str]:
     )
 
 
-def testing() -> Iterator[str]:
+def testing_api_names() -> Iterator[str]:
     """Yield the public pytest fixtures and the members of `ZooKeeperLab`."""
     if (lab := first("labctl.testing.lab")) is None:
         return
-    plugin = (Path(lab.__file__).parent / "plugin.py").read_text(encoding="utf-8")
-    for name in re.findall(r"@pytest\.fixture.*\ndef (\w+)", plugin):
+    plugin_source = (Path(lab.__file__).parent / "plugin.py").read_text(
+        encoding="utf-8"
+    )
+    for name in re.findall(r"@pytest\.fixture.*\ndef (\w+)", plugin_source):
         yield f"fixture {name}"
     for name, member in inspect.getmembers(lab.ZooKeeperLab):
         if name.startswith("_") and name != "__init__":
@@ -160,7 +172,7 @@ def surface() -> set[str]:
     root = Path(import_module("node").__file__ or "").parents[1]
     return {
         *commands(), *words(), *exit_codes(), *settings(root), *variables(root),
-        *targets(root), *testing(), *events(),
+        *targets(root), *testing_api_names(), *events(),
     }  # fmt: skip
 
 

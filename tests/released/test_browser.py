@@ -16,7 +16,9 @@ from node.events import LeaderEstablished
 from tests.browser.storage import restore
 from tests.released.entries import HERE
 
-RECORD = gzip.decompress((HERE / "7d925a5f/browser.json.gz").read_bytes()).decode()
+STORED_RECORD_JSON = gzip.decompress(
+    (HERE / "7d925a5f/browser.json.gz").read_bytes()
+).decode()
 
 
 @pytest.fixture
@@ -30,8 +32,8 @@ def ask(tab, target, **request):
 
 
 def test_a_saved_attempt_keeps_its_score_and_can_be_finished(tab):
-    restore(tab, json.loads(RECORD)["state"])
-    assert ask(tab, "events")["link"] == json.loads(RECORD)["link"]
+    restore(tab, json.loads(STORED_RECORD_JSON)["state"])
+    assert ask(tab, "events")["link"] == json.loads(STORED_RECORD_JSON)["link"]
     assert ask(tab, "exercise")["score"] == 6
     for line in ("ex next", "ex predict 1"):
         assert ask(tab, "do", line=line)["code"] == 0
@@ -42,7 +44,7 @@ def test_a_saved_attempt_keeps_its_score_and_can_be_finished(tab):
 
 
 def test_link_from_a_release_reproduces_the_same_leaders_and_data(tab):
-    ask(tab, "follow", link=json.loads(RECORD)["link"])
+    ask(tab, "follow", link=json.loads(STORED_RECORD_JSON)["link"])
     leaders = [
         (record.node, record.event.epoch)
         for record in tab.box.records()
@@ -53,19 +55,19 @@ def test_link_from_a_release_reproduces_the_same_leaders_and_data(tab):
 
 
 def test_link_reproduces_the_events_the_release_recorded(tab):
-    restore(tab, json.loads(RECORD)["state"])
+    restore(tab, json.loads(STORED_RECORD_JSON)["state"])
     digests = [command_name.digest for command_name in tab.box.commands]
-    ask(tab, "follow", link=json.loads(RECORD)["link"])
+    ask(tab, "follow", link=json.loads(STORED_RECORD_JSON)["link"])
     assert [command_name.digest for command_name in tab.box.commands] == digests
 
 
 @pytest.mark.parametrize("changed", [False, True])
 def test_browser_lab_reports_whether_a_saved_lab_replays_differently(tab, changed):
-    restore(tab, json.loads(RECORD)["state"])
+    restore(tab, json.loads(STORED_RECORD_JSON)["state"])
     if changed:
         script = read_script(tab.box.folder)
-        verbs = (script.commands[0]._replace(digest="0" * 16), *script.commands[1:])
-        write_script(tab.box.folder, script._replace(commands=verbs))
+        commands = (script.commands[0]._replace(digest="0" * 16), *script.commands[1:])
+        write_script(tab.box.folder, script._replace(commands=commands))
     assert ask(tab, "do", line="kill 1")["differs"] is changed
 
 

@@ -7,11 +7,11 @@ import pytest
 
 from labctl.browser.tab import Tab
 from tests.e2e.labs import Cli
-from tests.released.entries import HERE, unpacked_simulation
-from tests.released.trees import RELEASED
-from tests.unit.tab.test_tab import ask, do
+from tests.released.entries import HERE, unpack_simulation
+from tests.released.trees import RELEASED_COMMITS
+from tests.unit.tab.test_tab import ask, run_command
 
-ENTRIES = [entry for entry in RELEASED if (HERE / entry / "link.txt").exists()]
+ENTRIES = [entry for entry in RELEASED_COMMITS if (HERE / entry / "link.txt").exists()]
 
 
 def status_summary(status):
@@ -26,7 +26,7 @@ def stored_status(entry):
 
 @pytest.mark.parametrize("entry", ENTRIES)
 def test_simulated_lab_from_a_release_keeps_its_state_data_and_history(entry, tmp_path):
-    cli = Cli(unpacked_simulation(entry, tmp_path), 0)
+    cli = Cli(unpack_simulation(entry, tmp_path), 0)
     assert status_summary(cli.status()) == status_summary(stored_status(entry))
     assert "/fig = ripe" in cli.ok("do", "get /fig")
     assert status_summary(cli.status()) == status_summary(stored_status(entry))
@@ -40,6 +40,6 @@ def test_shared_link_from_a_release_reproduces_the_same_lab_state(entry, tmp_pat
     link = (HERE / entry / "link.txt").read_text(encoding="utf-8").strip()
     with closing(Tab(tmp_path)) as tab:
         ask(tab, "follow", link=link)
-        status = json.loads(do(tab, "status -o json"))
+        status = json.loads(run_command(tab, "status -o json"))
         assert status_summary(status) == status_summary(stored_status(entry))
-        assert "/fig = ripe" in do(tab, 'do "get /fig"')
+        assert "/fig = ripe" in run_command(tab, 'do "get /fig"')

@@ -14,11 +14,11 @@ from node.storage.recovery import recover
 from node.tree.znodes import Tree
 from node.wire.client import STAT
 from tests.e2e.labs import Cli
-from tests.released.entries import HERE, unpacked
-from tests.released.trees import RELEASED
+from tests.released.entries import HERE, unpack_lab
+from tests.released.trees import RELEASED_COMMITS
 
 
-@pytest.fixture(scope="module", params=RELEASED)
+@pytest.fixture(scope="module", params=RELEASED_COMMITS)
 def entry(request: pytest.FixtureRequest) -> str:
     return str(request.param)
 
@@ -26,7 +26,7 @@ def entry(request: pytest.FixtureRequest) -> str:
 @pytest.fixture(scope="module")
 def cli(entry: str, tmp_path_factory: pytest.TempPathFactory) -> Cli:
     """A `Cli` for the home directory that the release left."""
-    return Cli(unpacked(entry, tmp_path_factory.mktemp(entry) / "home"), 0)
+    return Cli(unpack_lab(entry, tmp_path_factory.mktemp(entry) / "home"), 0)
 
 
 def test_stored_znodes_match_what_the_release_reported(cli: Cli, entry: str) -> None:
@@ -34,12 +34,14 @@ def test_stored_znodes_match_what_the_release_reported(cli: Cli, entry: str) -> 
     folders = sorted(cli.home.glob("labs/default/n*/data/version-2"))
     assert len(folders) == 4
     recoveries = [recover(disk := Files(folder), disk) for folder in folders]
-    newest = max(recoveries, key=lambda item: item.last_zxid)
-    assert newest.snapshot_zxid > 0
-    assert newest.replayed > 0, "its snapshot is not all that is read"
-    assert not newest.tree.digest.mismatches
+    newest_recovery = max(recoveries, key=lambda item: item.last_zxid)
+    assert newest_recovery.snapshot_zxid > 0
+    assert newest_recovery.replayed > 0, "its snapshot is not all that is read"
+    assert not newest_recovery.tree.digest.mismatches
     stored_znodes = {
-        path: _znode_row(newest.tree, path) for path in newest.tree.nodes if path
+        path: _znode_row(newest_recovery.tree, path)
+        for path in newest_recovery.tree.nodes
+        if path
     }
     for usage in (stored_znodes, expected):  # the first release did not count it
         del usage["/zookeeper/quota/limited/zookeeper_stats"]
@@ -65,12 +67,14 @@ def test_stored_lab_is_listed_with_its_fault(cli: Cli) -> None:
 def test_stored_recordings_keep_every_event(cli: Cli) -> None:
     listing = json.loads(cli.ok("runs", "-o", "json"))
     assert listing["unread"] == []
-    ended_run, present = listing["runs"]
+    ended_run, current_run = listing["runs"]
     lines = gzip.decompress(Path(ended_run["file"]).read_bytes()).splitlines()
     assert ended_run["events"] == len(lines) > 50
     own = [*cli.home.glob("labs/default/n*/events.jsonl")]
     own.append(cli.home / "labs" / "default" / "lab.jsonl")
-    assert present["events"] >= sum(len(line.read_bytes().splitlines()) for line in own)
+    assert current_run["events"] >= sum(
+        len(line.read_bytes().splitlines()) for line in own
+    )
     story = cli.ok("replay", ended_run["id"], "--speed", "0")
     assert "✕ SIGKILL" in story
     assert "leads epoch 2" in story
@@ -95,7 +99,7 @@ def test_released_solutions_still_earn_full_marks(tmp_path: Path) -> None:
 
 def test_changed_lab_json_fields_require_a_higher_format_number(tmp_path: Path) -> None:
     """To change `lab.json`, raise FORMAT_VERSION and store the old format's data."""
-    folder = unpacked(RELEASED[-1], tmp_path / "home") / "labs" / "default"
+    folder = unpack_lab(RELEASED_COMMITS[-1], tmp_path / "home") / "labs" / "default"
     released_json = json.loads((folder / "lab.json").read_text(encoding="utf-8"))
     topology = load(folder)
     assert topology is not None

@@ -14,9 +14,9 @@ from labctl.system.durations import parse_duration_ms
 from node.events import SCHEMA_VERSION
 from tests.e2e.labs import Cli, labs
 from tests.released.documents import COMMANDS_AFTER_DOWN, LIVE_COMMANDS, fields
-from tests.released.entries import HERE, unpacked
+from tests.released.entries import HERE, unpack_lab
 from tests.released.surface import surface
-from tests.released.trees import RELEASED
+from tests.released.trees import RELEASED_COMMITS
 
 
 @cache
@@ -37,14 +37,14 @@ def expected(names: frozenset[str]) -> set[str]:
     return {name for name in names - old if not name.startswith(("json", "word"))}
 
 
-@pytest.mark.parametrize("entry", RELEASED)
+@pytest.mark.parametrize("entry", RELEASED_COMMITS)
 def test_every_released_name_is_still_available(entry: str) -> None:
     names = expected(released_names(entry))
     assert len(names) > 200
     assert sorted(names - surface()) == []
 
 
-@pytest.mark.parametrize("entry", RELEASED)
+@pytest.mark.parametrize("entry", RELEASED_COMMITS)
 def test_every_released_selector_and_condition_is_still_accepted(entry: str) -> None:
     word_entries = [
         name.split(" ", 2) for name in released_names(entry) if name.startswith("word")
@@ -66,11 +66,11 @@ def test_every_released_selector_and_condition_is_still_accepted(entry: str) -> 
             assert callable(_parse_condition(word, lab))
 
 
-@pytest.mark.parametrize("entry", RELEASED)
+@pytest.mark.parametrize("entry", RELEASED_COMMITS)
 def test_every_released_json_field_is_printed_for_a_stopped_lab(
     entry: str, tmp_path: Path
 ) -> None:
-    cli = Cli(unpacked(entry, tmp_path / "home"), 0)
+    cli = Cli(unpack_lab(entry, tmp_path / "home"), 0)
     names = {name for name in released_names(entry) if name.startswith("json-down ")}
     assert len(names) > 100
     assert sorted(names - fields(cli.ok, COMMANDS_AFTER_DOWN, "json-down")) == []
@@ -85,7 +85,7 @@ def printed(tmp_path_factory: pytest.TempPathFactory) -> Iterator[set[str]]:
 
 
 @pytest.mark.stories
-@pytest.mark.parametrize("entry", RELEASED)
+@pytest.mark.parametrize("entry", RELEASED_COMMITS)
 def test_every_released_json_field_is_printed_for_a_running_lab(
     entry: str, printed: set[str]
 ) -> None:

@@ -4,13 +4,13 @@ import pytest
 
 from tests.e2e.kazoos import connected
 from tests.e2e.labs import Cli
-from tests.released.entries import unpacked
-from tests.released.trees import RELEASED, OldCli
+from tests.released.entries import unpack_lab
+from tests.released.trees import RELEASED_COMMITS, OldCli
 
 pytestmark = [pytest.mark.stories, pytest.mark.timeout(600)]
 
 
-@pytest.mark.parametrize("commit", RELEASED)
+@pytest.mark.parametrize("commit", RELEASED_COMMITS)
 def test_running_lab_of_a_release_can_be_managed_by_current_labctl(
     commit: str, cli: Cli
 ) -> None:
@@ -46,9 +46,9 @@ def test_running_lab_of_a_release_can_be_managed_by_current_labctl(
     assert "▲ leads epoch 2" in cli.ok("replay", run.name[:20], "--speed", "0")
 
 
-@pytest.mark.parametrize("entry", RELEASED)
+@pytest.mark.parametrize("entry", RELEASED_COMMITS)
 def test_lab_stored_by_a_release_can_be_restarted(entry: str, cli: Cli) -> None:
-    unpacked(entry, cli.home, cli.base_port)
+    unpack_lab(entry, cli.home, cli.base_port)
     assert "quorum: yes (3/3 voters)" in cli.ok("start", "all")
     (fault,) = cli.status()["faults"]
     assert (fault["kind"], fault["links"]) == ("delay", ["3>1"])

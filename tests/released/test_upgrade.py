@@ -7,13 +7,13 @@ from pathlib import Path
 import pytest
 
 from tests.e2e.ensemble import Ensemble, ours
-from tests.released.trees import RELEASED, program, tree
+from tests.released.trees import RELEASED_COMMITS, program, tree
 from tests.torture import figures
-from tests.torture.verdict import Archive, check_history, delete_server_files
+from tests.torture.verdict import LogArchive, check_history, delete_server_files
 from tests.torture.workload import Workload, endpoints
 
 pytestmark = pytest.mark.timeout(900)
-SIZES = (
+ENSEMBLE_SIZES = (
     pytest.param(3, marks=pytest.mark.stories),
     pytest.param(5, marks=pytest.mark.torture),
 )
@@ -25,15 +25,15 @@ def launcher_of(commit: str) -> Callable[[Path], list[str]]:
     return lambda config: program(commit, "node", str(config))
 
 
-@pytest.mark.parametrize("commit", RELEASED)
-@pytest.mark.parametrize("size", SIZES)
+@pytest.mark.parametrize("commit", RELEASED_COMMITS)
+@pytest.mark.parametrize("size", ENSEMBLE_SIZES)
 def test_rolling_upgrade_loses_no_acknowledged_write(
     commit: str, size: int, tmp_path: Path
 ) -> None:
     settings = {"preAllocSize": 1024}
     with (
         Ensemble(tmp_path, [launcher_of(commit)] * size, settings=settings) as ensemble,
-        Archive(ensemble, tmp_path) as archive,
+        LogArchive(ensemble, tmp_path) as archive,
     ):
         leader = ensemble.start()
         start_s = time.monotonic()
@@ -52,5 +52,5 @@ def test_rolling_upgrade_loses_no_acknowledged_write(
             assert str(tree(commit)) not in server.process.args
     writes = len(work.history.acknowledged)
     seen = f"{writes} writes, {elapsed_s:.0f} s, 0 lost"
-    figures.note("upgrades", f"{size} servers from {commit}", seen)
+    figures.record_figure("upgrades", f"{size} servers from {commit}", seen)
     delete_server_files(tmp_path)

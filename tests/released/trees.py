@@ -15,15 +15,15 @@ import pytest
 
 ROOT = Path(__file__).resolve().parents[2]
 # The oldest first.  Each has a folder here, which `python -m tests.released` writes.
-RELEASED = ("3c1348b", "eb8646a", "7d925a5f")
+RELEASED_COMMITS = ("3c1348b", "eb8646a", "7d925a5f")
 # They do not run on typer 0.29, so `make` installs an older one here for them.
-_LIBRARIES = Path(sys.prefix, "released")
+_LIBRARIES_DIR = Path(sys.prefix, "released")
 
 # `python -m node` or `labctl` of another tree than the one that runs this test.
 _RUN_MODULE_CODE = (
     "import runpy, sys; sys.path[0] = sys.argv.pop(1); runpy.run_module({!r}, {{}},"
 )
-_AS_MAIN = " '__main__', True)"
+_RUN_AS_MAIN_ARGS = " '__main__', True)"
 
 
 @cache
@@ -42,10 +42,10 @@ def tree(commit: str) -> Path:
     return Path(folder.name)
 
 
-def program(commit: str, module: str, *words: str) -> list[str]:
+def program(commit: str, module: str, *args: str) -> list[str]:
     """Return the command line of a module of that commit, run by our interpreter."""
-    code = _RUN_MODULE_CODE.format(module) + _AS_MAIN
-    return [sys.executable, "-c", code, str(tree(commit)), *words]
+    code = _RUN_MODULE_CODE.format(module) + _RUN_AS_MAIN_ARGS
+    return [sys.executable, "-c", code, str(tree(commit)), *args]
 
 
 class OldCli:
@@ -58,16 +58,16 @@ class OldCli:
             **os.environ,
             "LABCTL_HOME": str(home),
             "LABCTL_LANG": "en",
-            "PYTHONPATH": f"{self.tree}{os.pathsep}{_LIBRARIES}",
+            "PYTHONPATH": f"{self.tree}{os.pathsep}{_LIBRARIES_DIR}",
             "NO_COLOR": "1",
         }
 
     def run(
-        self, *words: str, module: str = "labctl"
+        self, *args: str, module: str = "labctl"
     ) -> "subprocess.CompletedProcess[str]":
         """Run one command to its end."""
         return subprocess.run(
-            [sys.executable, "-m", module, *words],
+            [sys.executable, "-m", module, *args],
             cwd=self.tree,
             env=self.environment,
             capture_output=True,
@@ -76,8 +76,8 @@ class OldCli:
             check=False,
         )
 
-    def ok(self, *words: str, module: str = "labctl") -> str:
+    def ok(self, *args: str, module: str = "labctl") -> str:
         """Run one command that must succeed; return what it printed."""
-        process = self.run(*words, module=module)
-        assert process.returncode == 0, f"{words}: {process.stdout}{process.stderr}"
+        process = self.run(*args, module=module)
+        assert process.returncode == 0, f"{args}: {process.stdout}{process.stderr}"
         return process.stdout

@@ -12,8 +12,8 @@ from kazoo.security import OPEN_ACL_UNSAFE, make_acl, make_digest_acl
 
 LOGIN = ("digest", "ana:secret")
 _DAY_MS = 86_400_000
-_TTL, _CONTAINER = 5, 4  # flags of a create
-_QUOTA = "/zookeeper/quota/limited"
+_TTL_MODE, _CONTAINER_MODE = 5, 4  # flags of a create
+_QUOTA_PATH = "/zookeeper/quota/limited"
 
 
 class _CreateContainer(Create2):  # type: ignore[misc]  # kazoo has no types
@@ -39,19 +39,23 @@ def create_persistent_znodes(client: KazooClient) -> None:
     for _ in range(3):
         client.create("/queue/item-", b"x", sequence=True)
     client.delete("/queue/item-0000000001")
-    _ask(client, _CreateContainer("/container", b"", OPEN_ACL_UNSAFE, _CONTAINER))
+    _send_request(
+        client, _CreateContainer("/container", b"", OPEN_ACL_UNSAFE, _CONTAINER_MODE)
+    )
     client.create("/container/child")
     with suppress(UnimplementedError):  # 3c1348b has no TTL nodes
-        _ask(client, _CreateTtl("/short-lived", b"a day", OPEN_ACL_UNSAFE, _TTL))
+        _send_request(
+            client, _CreateTtl("/short-lived", b"a day", OPEN_ACL_UNSAFE, _TTL_MODE)
+        )
     own_acl = make_digest_acl("ana", "secret", all=True)
-    readers = make_acl("world", "anyone", read=True)
-    client.create("/mine", b"secret", acl=[own_acl, readers])
+    world_read_acl = make_acl("world", "anyone", read=True)
+    client.create("/mine", b"secret", acl=[own_acl, world_read_acl])
     client.create("/here", b"", acl=[make_acl("ip", "127.0.0.1", all=True)])
     client.set_acls("/here", [own_acl])
     client.create("/limited", b"")
-    client.create(_QUOTA, makepath=True)
-    client.create(f"{_QUOTA}/zookeeper_limits", b"count=5,bytes=100")
-    client.create(f"{_QUOTA}/zookeeper_stats", b"count=1,bytes=0")
+    client.create(_QUOTA_PATH, makepath=True)
+    client.create(f"{_QUOTA_PATH}/zookeeper_limits", b"count=5,bytes=100")
+    client.create(f"{_QUOTA_PATH}/zookeeper_stats", b"count=1,bytes=0")
     client.create("/limited/one", b"12345")
 
 
@@ -84,7 +88,7 @@ def _walk_znodes(client: KazooClient, path: str) -> Any:
         yield from _walk_znodes(client, f"{path.rstrip('/')}/{name}")
 
 
-def _ask(client: KazooClient, request: Create2) -> None:
+def _send_request(client: KazooClient, request: Create2) -> None:
     answer = client.handler.async_result()
     client._call(request, answer)
     answer.get()

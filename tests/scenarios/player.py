@@ -75,7 +75,7 @@ SYNC_OP = 9
 TIMEOUT_MS = 4000  # of every session
 
 
-class Player:
+class ScenarioPlayer:
     """Runs a scenario file's commands on the in-memory servers of a `Stage`."""
 
     def __init__(self) -> None:
@@ -147,7 +147,7 @@ class Player:
                 server.sid, ensemble, observer_masters=self.observer_masters
             )
             if len(voters.voters) == 2:
-                members.set_oracle_answer(alone=False)
+                members.set_oracle_answer(may_lead_alone=False)
             member = Member(members, limits)
             server.peer = Peer(member, history)
             self.stage.send_event(server, Boot())
@@ -156,44 +156,44 @@ class Player:
         stage = self.stage
         for server in map(self._server, sids):
             server.up, server.listening = False, ""
-            del server.disk.log[server.disk.synced :]
+            del server.disk.log[server.disk.synced_count :]
             server.awaiting_sync = []
             for peer in stage.servers:
-                stage.wires.pop((server.sid, peer), None)
-                stage.wires.pop((peer, server.sid), None)
+                stage.message_queues.pop((server.sid, peer), None)
+                stage.message_queues.pop((peer, server.sid), None)
                 stage.hang_up(server.sid, peer)
 
     # --- messages ---
 
     def do_deliver(self, line: str) -> None:
         sender, receiver = wire(line)
-        kind, message = self.stage.wires[sender, receiver].popleft()
-        self.stage.arrive(sender, receiver, kind, message)
+        kind, message = self.stage.message_queues[sender, receiver].popleft()
+        self.stage.deliver(sender, receiver, kind, message)
 
     def do_lose(self, line: str) -> None:
-        self.stage.wires[wire(line)].popleft()
+        self.stage.message_queues[wire(line)].popleft()
 
     def do_talk(self) -> None:
         while self._deliver_next():
             pass
 
     def do_settle(self) -> None:
-        is_moving = True
-        while is_moving:
-            is_moving = self._deliver_next()
+        has_progress = True
+        while has_progress:
+            has_progress = self._deliver_next()
             for server in self.stage.servers.values():
                 while server.up and server.awaiting_sync:
-                    is_moving = True
+                    has_progress = True
                     self.do_synced(str(server.sid))
 
     def _deliver_next(self) -> bool:
         """Deliver all pending messages; return whether there were any."""
-        has_moved = False
-        for (sender, receiver), waiting in list(self.stage.wires.items()):
+        has_delivered = False
+        for (sender, receiver), waiting in list(self.stage.message_queues.items()):
             while waiting and receiver not in self.stopped:
-                has_moved = True
-                self.stage.arrive(sender, receiver, *waiting.popleft())
-        return has_moved
+                has_delivered = True
+                self.stage.deliver(sender, receiver, *waiting.popleft())
+        return has_delivered
 
     def do_beat(self, sid: str, times: str) -> None:
         for _ in range(int(times)):
@@ -216,8 +216,8 @@ class Player:
         self.do_boot(sid)
         server = self._server(sid)
         for peer_sid in self.stage.servers:
-            self._only_votes(server.sid, peer_sid)
-            self._only_votes(peer_sid, server.sid)
+            self._deliver_votes(server.sid, peer_sid)
+            self._deliver_votes(peer_sid, server.sid)
 
     def do_break(self, line: str) -> None:
         self.stage.hang_up(*wire(line))
@@ -226,7 +226,7 @@ class Player:
         for line, other in map(wire, lines):
             self.stage.cut_pairs |= {(line, other), (other, line)}
             for pair in ((line, other), (other, line)):
-                self.stage.wires.pop(pair, None)
+                self.stage.message_queues.pop(pair, None)
             self.stage.hang_up(line, other)
 
     def do_heal(self, *lines: str) -> None:
@@ -237,7 +237,7 @@ class Player:
         sender, receiver = wire(line)
         state, leader, last, round_, epoch = words
         response = vote(state, leader, last, round_, epoch)
-        self.stage.arrive(sender, receiver, "vote", response)
+        self.stage.deliver(sender, receiver, "vote", response)
 
     def do_call(self, line: str) -> None:
         self.stage.call(*wire(line))
@@ -309,7 +309,7 @@ class Player:
     def do_counter(self, sid: str, counter: str) -> None:
         role: Any = self._server(sid).peer.role
         last = zxid(f"{role.epoch}:{counter}")
-        role.agreement.last_zxid = role.agreement.own_ack = last
+        role.agreement.last_zxid = role.agreement.own_acked_zxid = last
         for follower in self.stage.servers.values():
             if follower.up and follower.peer.history.last_zxid < last:
                 follower.peer.history.last_zxid = last
@@ -323,15 +323,17 @@ class Player:
             self.stage.send_event(server, on.SyncRequested())
             return
         request = pack_request(7, 1, SYNC_OP, b"")
-        self._upstream(server, Batch.of(PacketType.REQUEST, -1, request))
+        self._send_upstream(server, Batch.of(PacketType.REQUEST, -1, request))
 
     def do_session(self, sid: str, session: str) -> None:
-        heard = self.stage.sessions.setdefault(int(sid), {})
-        heard[int(session)] = TIMEOUT_MS
+        touched_sessions = self.stage.sessions.setdefault(int(sid), {})
+        touched_sessions[int(session)] = TIMEOUT_MS
 
     def do_revalidate(self, sid: str, session: str) -> None:
         request = pack_touches({int(session): TIMEOUT_MS})
-        self._upstream(self._server(sid), Batch.of(PacketType.REVALIDATE, -1, request))
+        self._send_upstream(
+            self._server(sid), Batch.of(PacketType.REVALIDATE, -1, request)
+        )
 
     def do_verdict(self, line: str, session: str, verdict: str) -> None:
         sender, receiver = wire(line)
@@ -366,7 +368,7 @@ class Player:
             )
 
     def do_wires(self) -> None:
-        for (sender, receiver), waiting in sorted(self.stage.wires.items()):
+        for (sender, receiver), waiting in sorted(self.stage.message_queues.items()):
             messages = [
                 PacketType(message.type).name if kind == "packet" else kind
                 for kind, message in waiting
@@ -381,12 +383,12 @@ class Player:
     def _server(self, sid: str) -> Server:
         return self.stage.servers[int(sid)]
 
-    def _only_votes(self, sender: int, receiver: int) -> None:
-        waiting = self.stage.wires.get((sender, receiver))
+    def _deliver_votes(self, sender: int, receiver: int) -> None:
+        waiting = self.stage.message_queues.get((sender, receiver))
         while waiting and waiting[0][0] == "vote":
-            self.stage.arrive(sender, receiver, *waiting.popleft())
+            self.stage.deliver(sender, receiver, *waiting.popleft())
 
-    def _upstream(self, server: Server, packet: Batch) -> None:
+    def _send_upstream(self, server: Server, packet: Batch) -> None:
         peer_sid = self.stage.peer_on(server.sid, do.UPSTREAM)
         assert peer_sid is not None, f"server {server.sid} follows nobody"
         name = PacketType(packet.type).name
@@ -398,7 +400,7 @@ class Player:
 
 def rewrite(text: str) -> str:
     """Return the scenario with the output that the state machines currently give."""
-    player = Player()
+    player = ScenarioPlayer()
     lines: list[str] = []
     for line in text.splitlines():
         if line.startswith((" ", "\t")):

@@ -10,8 +10,8 @@ from node.effects import Note, SetTimer, StopTimer
 from node.election.machine import SendVote, VoteReceived
 from node.quorum import Majority
 from node.wire.quorum import Batch, PacketType, pack_touches
-from tests.packets import one_by_one
-from tests.scenarios.words import Line, describe, format_vote, show
+from tests.packets import single_packets
+from tests.scenarios.words import SidPair, describe, format_vote, show
 from tests.simulator.parts import Server
 
 _HIDDEN_EVENTS = ("NotificationReceived", "ServingClients")
@@ -23,17 +23,17 @@ class Stage:
     def __init__(self) -> None:
         self.servers: dict[int, Server] = {}
         self.quorum = Majority(())
-        self.wires: dict[Line, deque[tuple[str, Any]]] = {}
+        self.message_queues: dict[SidPair, deque[tuple[str, Any]]] = {}
         self.answers: list[str] = []
-        self.links: dict[Line, int] = {}  # (server, peer) -> link number there
+        self.links: dict[SidPair, int] = {}  # (server, peer) -> link number there
         self.last_link_number = do.UPSTREAM
-        self.cut_pairs: set[Line] = set()
+        self.cut_pairs: set[SidPair] = set()
         self.sessions: dict[int, dict[int, int]] = {}  # touched since the last PING
         self.now_ms = 0
 
-    def print_line(self, answer: str) -> None:
+    def print_line(self, text: str) -> None:
         """Append a line to the scenario's output."""
-        self.answers.append(answer)
+        self.answers.append(text)
 
     # --- messages ---
 
@@ -44,9 +44,11 @@ class Stage:
     def send(self, sender: int, receiver: int, kind: str, message: Any) -> None:
         """Queue a message, unless its link is cut."""
         if (sender, receiver) not in self.cut_pairs and receiver in self.servers:
-            self.wires.setdefault((sender, receiver), deque()).append((kind, message))
+            self.message_queues.setdefault((sender, receiver), deque()).append(
+                (kind, message)
+            )
 
-    def arrive(self, sender: int, receiver: int, kind: str, message: Any) -> None:
+    def deliver(self, sender: int, receiver: int, kind: str, message: Any) -> None:
         """Deliver one message."""
         server = self.servers[receiver]
         if not server.up:
@@ -91,9 +93,13 @@ class Stage:
         for local_end, remote_end in ((first, other), (other, first)):
             link = self.links.pop((local_end, remote_end), None)
             if link is not None and self.servers[local_end].up:
-                waiting = self.wires.setdefault((remote_end, local_end), deque())
+                waiting = self.message_queues.setdefault(
+                    (remote_end, local_end), deque()
+                )
                 votes = [m for m in waiting if m[0] == "vote"]
-                self.wires[remote_end, local_end] = deque([*votes, ("down", link)])
+                self.message_queues[remote_end, local_end] = deque(
+                    [*votes, ("down", link)]
+                )
 
     def peer_on(self, sid: int, link: int) -> int | None:
         """Return the server at the other end of a link."""
@@ -123,7 +129,7 @@ class Stage:
                 self.send(sid, to, "vote", notification)
             case do.Send(links, runs):
                 peers = [*filter(None, (self.peer_on(sid, link) for link in links))]
-                for packet, peer in product(one_by_one(runs), peers):
+                for packet, peer in product(single_packets(runs), peers):
                     kind = PacketType(packet.type).name
                     self.print_line(f"n{sid} -> n{peer}: {kind} {show(packet.zxid)}")
                     self.send(sid, peer, "packet", packet)
@@ -147,7 +153,7 @@ class Stage:
                 for zxid, _ in proposals:
                     print_line(f"n{sid} disk: append {show(zxid)}")
             case do.Flush():
-                if disk.synced < len(disk.log):
+                if disk.synced_count < len(disk.log):
                     print_line(f"n{sid} disk: flush to {show(disk.log[-1][0])}")
                 disk.sync()
                 server.awaiting_sync = []
@@ -181,8 +187,8 @@ class Stage:
         sid = server.sid
         match effect:
             case do.Pong(zxid):
-                touched = pack_touches(self.sessions.pop(sid, {}))
-                packet = Batch.of(PacketType.PING, zxid, touched)
+                packed_touches = pack_touches(self.sessions.pop(sid, {}))
+                packet = Batch.of(PacketType.PING, zxid, packed_touches)
                 self._perform_one(server, do.Send((do.UPSTREAM,), [packet]))
             case do.ReadLog(link, first, last):
                 log = server.disk.log

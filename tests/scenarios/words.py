@@ -6,7 +6,7 @@ from node.election.machine import SendVote
 from node.wire.notification import Notification, PeerState
 from node.zxid import counter_of, epoch_of, make_zxid
 
-Line = tuple[int, int]  # sender, receiver
+SidPair = tuple[int, int]  # sender, receiver
 
 _ZXID_FIELDS = frozenset(
     "learner_last min_committed max_committed truncate_to was first last".split()
@@ -14,7 +14,7 @@ _ZXID_FIELDS = frozenset(
 _TIME_FIELDS = ("took_ms", "after_ms")
 
 
-def wire(text: str) -> Line:
+def wire(text: str) -> SidPair:
     """Parse a link: `1->2`, or `1-2` where the direction does not matter."""
     sender, receiver = text.replace(">", "").split("-")
     return int(sender), int(receiver)

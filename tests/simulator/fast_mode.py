@@ -19,13 +19,19 @@ from node.effects import Note, note
 from node.events import Record
 from node.quorum import Ensemble
 from node.server import Server
-from node.settings import started
+from node.settings import started_event
 from node.storage.snapshot import StreamReader
 from node.wire.notification import Notification
 from node.wire.quorum import BROADCAST_TYPES, Batch, PacketType
 from simulator.drills.play import VOTERS_BY_DRILL
 from simulator.host import FSYNC_FAILURE, POWER_CUT, Crashed, Host
-from simulator.network import NORMAL_DELAY_MS, Channel, Closed, Frames, Network
+from simulator.network import (
+    NORMAL_DELAY_MS,
+    Channel,
+    ConnectionClosed,
+    FrameDecoder,
+    Network,
+)
 from simulator.schedule import FaultKinds, Result, play
 from simulator.world import Scenario, World
 
@@ -65,7 +71,7 @@ def run_schedule(
     """
     rng = Random(seed)
     voters = nodes or VOTERS_BY_DRILL.get(drill, 0)
-    scenario = Scenario.drawn(rng, voters)._replace(purging=purging, expiring=expiring)
+    scenario = Scenario.draw(rng, voters)._replace(purging=purging, expiring=expiring)
     if reconfiguring:
         scenario = Scenario(5, 0, scenario.snap_count, reconfiguring=True)
     elif grouped:
@@ -90,7 +96,10 @@ class FastWorld(World):
     ) -> None:
         """Deliver a vote after the sender's earlier ones, unless it gets lost."""
         network = self.network
-        if network.cut(sender, receiver) or network.rng.random() < network.loss:
+        if (
+            network.cut(sender, receiver)
+            or network.rng.random() < network.loss_probability
+        ):
             return
         previous_ms = self.vote_arrivals_ms.get((sender, receiver), 0)
         at_ms = max(self.now_ms + network.delay_ms(), previous_ms)
@@ -143,29 +152,31 @@ class FastHost(Host):
         self.timers: dict[str, int] = {}
         self.settle_scheduled = False
         self.clients: dict[Connection, Channel] = {}  # the way back to each
-        self.frames: defaultdict[Connection, Frames] = defaultdict(Frames)
-        self.publish(note(started(self.config, self.incarnation)))
+        self.frames: defaultdict[Connection, FrameDecoder] = defaultdict(FrameDecoder)
+        self.publish(note(started_event(self.config, self.incarnation)))
         self.store = self.open_store(self.config, self)
         self.server = Server(self.config, self)
         self.server.boot()
-        self.later(self.config.tick_ms // 2, self._half_tick)
+        self.later(self.config.tick_ms // 2, self._on_half_tick)
 
     def _disconnect(self, mode: str) -> None:
-        late_ms = self.world.rng.randint(0, 1500) if mode == POWER_CUT else 0
+        delay_ms = self.world.rng.randint(0, 1500) if mode == POWER_CUT else 0
         for link in list(self.links.values()):
             link.abort_stream(
-                "closed", drop_in_flight=mode == POWER_CUT, after_ms=late_ms
+                "closed", drop_in_flight=mode == POWER_CUT, after_ms=delay_ms
             )
         for channel in self.clients.values():
             channel.end(
-                Closed("closed"), drop_in_flight=mode == POWER_CUT, after_ms=late_ms
+                ConnectionClosed("closed"),
+                drop_in_flight=mode == POWER_CUT,
+                after_ms=delay_ms,
             )
 
     def slow(self, by_ms: int = NORMAL_DELAY_MS) -> None:
         """Set the extra delay of disk jobs."""
-        self.slow_ms = by_ms
+        self.disk_delay_max_ms = by_ms
 
-    def skew(self, by_ms: int) -> None:
+    def skew_clock(self, by_ms: int) -> None:
         """Set the wall clock's offset."""
         self.skew_ms = by_ms
 
@@ -183,8 +194,8 @@ class FastHost(Host):
         """Schedule an action, to run only if this process is still alive."""
         self.world.later(after_ms, self.run, self.incarnation, callback, *args)
 
-    def _half_tick(self) -> None:
-        self.later(self.config.tick_ms // 2, self._half_tick)
+    def _on_half_tick(self) -> None:
+        self.later(self.config.tick_ms // 2, self._on_half_tick)
         self.server.half_tick()
 
     def logged(self, first: int, last: int, txns: int) -> None:
@@ -225,13 +236,13 @@ class FastHost(Host):
         self.crash_point()
         self.token += 1
         self.timers[name] = self.token
-        self.later(after_ms, self._fire, name, self.token)
+        self.later(after_ms, self._fire_timer, name, self.token)
 
     def stop_timer(self, name: str) -> None:
         """Cancel a timer."""
         self.timers.pop(name, None)
 
-    def _fire(self, name: str, token: int) -> None:
+    def _fire_timer(self, name: str, token: int) -> None:
         if self.timers.get(name) == token:
             del self.timers[name]
             self.server.fire(name)
@@ -282,13 +293,13 @@ class FastHost(Host):
         self.world.checker.coverage.heard(self.server.peer, notification)
         self.server.vote_received(sid, notification, "")
 
-    def send(self, links: tuple[int, ...], runs: Sequence[Batch]) -> None:
+    def send(self, links: tuple[int, ...], batches: Sequence[Batch]) -> None:
         """Queue packets on these links."""
         self.crash_point()
-        for run in runs:
+        for run in batches:
             self.world.checker.sent(self, run)
         for link in filter(None, map(self.links.get, links)):
-            link.out += runs
+            link.out += batches
 
     def send_tree(self, link: int, chunks: Iterator[bytes]) -> None:
         """Stream a tree to a learner."""
@@ -308,9 +319,11 @@ class FastHost(Host):
         """Connect to a leader or a follower, after a delay; it may fail."""
         peer = self.world.hosts[sid]
         listening = "observers" if follower else "learners"
-        self.later(1 + 2 * self.world.network.delay_ms(), self._dialed, peer, listening)
+        self.later(
+            1 + 2 * self.world.network.delay_ms(), self._on_dialed, peer, listening
+        )
 
-    def _dialed(self, peer: "FastHost", listening: str) -> None:
+    def _on_dialed(self, peer: "FastHost", listening: str) -> None:
         if self.server.peer.upstream_sid != peer.sid or effects.UPSTREAM in self.links:
             return  # an older call
         cut = self.world.network.cut
@@ -321,18 +334,18 @@ class FastHost(Host):
         self.publish(note(events.LeaderDialed(peer.sid, f"n{peer.sid}", 2888)))
         connect(self, peer)
 
-    def hang_up(self, link: int) -> None:
+    def disconnect(self, link: int) -> None:
         """Close one quorum connection."""
         self.crash_point()
         if link in self.links:
-            self.links[link].hang_up()
+            self.links[link].disconnect()
 
     def close_links(self) -> None:
         """Close all links and the quorum port."""
         self.crash_point()
         self.listening = ""
         for link in list(self.links.values()):
-            link.hang_up()
+            link.disconnect()
 
     def flush(self) -> None:
         """Send what is queued for peers and clients."""
@@ -352,17 +365,17 @@ class FastHost(Host):
             self.clients[conn] = replies
         return conn
 
-    def feed(self, conn: Connection, chunk: bytes | Closed) -> None:
+    def feed(self, conn: Connection, chunk: bytes | ConnectionClosed) -> None:
         """Handle bytes from a client, or the end of its connection."""
         if conn not in self.clients:
             return
-        if isinstance(chunk, Closed):
+        if isinstance(chunk, ConnectionClosed):
             del self.clients[conn]
             self.server.service.disconnect(conn)
         else:
             frames = self.frames[conn].feed(chunk)
             if frames and conn.state == connection.OPEN and not conn.closing:
-                self.world.checker.client_heard(self, conn.session)
+                self.world.checker.on_client_request(self, conn.session)
             self.server.service.feed(conn, chunk, self.world.now_ms)
         self.settle_soon()
 
@@ -375,7 +388,7 @@ class FastHost(Host):
             conn.out.clear()
         if conn.closing:
             del self.clients[conn]
-            channel.end(Closed("closed"), drop_in_flight=False)
+            channel.end(ConnectionClosed("closed"), drop_in_flight=False)
             self.later(0, self.server.service.disconnect, conn)
 
 
@@ -423,7 +436,7 @@ class Link:
             self.host.server.tree_progressed(self.number)
             self.host.later(1, self.stream)
 
-    def hang_up(self) -> None:
+    def disconnect(self) -> None:
         """Close the connection without notifying our own server."""
         if self.chunks is None:
             self.flush()
@@ -436,17 +449,17 @@ class Link:
         self.host.links.pop(self.number, None)
         self.chunks = None
         self.channel.end(
-            Closed(reason), drop_in_flight=drop_in_flight, after_ms=after_ms
+            ConnectionClosed(reason), drop_in_flight=drop_in_flight, after_ms=after_ms
         )
 
-    def arrived(self, item: Any) -> None:
+    def on_arrival(self, item: Any) -> None:
         """Deliver an item, unless the receiver has restarted since it was sent."""
-        self.host.run(self.host.incarnation, self._take, item)
+        self.host.run(self.host.incarnation, self._handle_item, item)
 
-    def _take(self, item: Any) -> None:
+    def _handle_item(self, item: Any) -> None:
         if self.host.links.get(self.number) is not self:
             return
-        if isinstance(item, Closed):
+        if isinstance(item, ConnectionClosed):
             self.abort_stream("closed", drop_in_flight=False)
             self.host.server.link_down(self.number, item.why)
         elif isinstance(item, bytes):
@@ -456,7 +469,7 @@ class Link:
         self.host.settle_soon()
 
     def _read_packets(self, sent: list[Batch]) -> None:
-        for run in _split(sent, self.host.world.network.batch_rng):
+        for run in _split_randomly(sent, self.host.world.network.batch_rng):
             if self.host.links.get(self.number) is not self:
                 return  # an earlier packet closed the connection
             if run.type == PacketType.SNAP:
@@ -481,8 +494,12 @@ def connect(learner: FastHost, leader: FastHost) -> None:
     leader.link_count += 1
     local_end = Link(learner, effects.UPSTREAM, leader.sid)
     remote_end = Link(leader, leader.link_count, learner.sid)
-    local_end.channel = Channel(network, (learner.sid, leader.sid), remote_end.arrived)
-    remote_end.channel = Channel(network, (leader.sid, learner.sid), local_end.arrived)
+    local_end.channel = Channel(
+        network, (learner.sid, leader.sid), remote_end.on_arrival
+    )
+    remote_end.channel = Channel(
+        network, (leader.sid, learner.sid), local_end.on_arrival
+    )
     learner.links[effects.UPSTREAM] = local_end
     leader.links[remote_end.number] = remote_end
     leader.run(leader.incarnation, leader.server.link_up, remote_end.number)
@@ -490,18 +507,18 @@ def connect(learner: FastHost, leader: FastHost) -> None:
 
 
 def _count_before_hold(
-    network: Network, link: tuple[int, int], runs: list[Batch]
+    network: Network, link: tuple[int, int], batches: list[Batch]
 ) -> int:
     """Return how many batches pass before a hold fault blocks the link."""
-    for index, run in enumerate(runs):
-        if PacketType(run.type).name == network.holds.get(link):
-            del network.holds[link]
+    for index, run in enumerate(batches):
+        if PacketType(run.type).name == network.held_links.get(link):
+            del network.held_links[link]
             network.cut_links([link])
             return index
-    return len(runs)
+    return len(batches)
 
 
-def _split(sent: list[Batch], rng: Random) -> Iterator[Batch]:
+def _split_randomly(sent: list[Batch], rng: Random) -> Iterator[Batch]:
     """Split packets into batches of random size, as a byte stream would."""
     for kind, pairs, authinfos in merge_batches(sent):
         start = 0
@@ -511,9 +528,9 @@ def _split(sent: list[Batch], rng: Random) -> Iterator[Batch]:
             start = end
 
 
-def merge_batches(runs: list[Batch]) -> Iterator[Batch]:
+def merge_batches(batches: list[Batch]) -> Iterator[Batch]:
     """Merge adjacent packets of a batchable type, as the stream reader does."""
-    for kind, group in groupby(runs, itemgetter(0)):
+    for kind, group in groupby(batches, itemgetter(0)):
         if kind not in BROADCAST_TYPES:
             yield from group
             continue

@@ -20,5 +20,5 @@ def parallel_map(
     """Yield `work(item)` for each item in order, computed in parallel."""
     with ProcessPoolExecutor(
         WORKER_COUNT, get_context("spawn"), initializer=load
-    ) as lanes:
-        yield from lanes.map(work, items)
+    ) as pool:
+        yield from pool.map(work, items)

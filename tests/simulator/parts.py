@@ -13,12 +13,12 @@ class Disk:
     def __init__(self) -> None:
         self.snapshot: tuple[Txn, ...] = ()
         self.log: list[Txn] = []  # behind the snapshot
-        self.synced = 0  # number of log entries that survive a crash
+        self.synced_count = 0  # number of log entries that survive a crash
         self.epochs: dict[str, int] = {}
 
     def sync(self) -> None:
         """Make everything appended durable."""
-        self.synced = len(self.log)
+        self.synced_count = len(self.log)
 
     def history(self) -> list[Txn]:
         """Return all transactions that recovery would find."""
@@ -30,7 +30,7 @@ class Disk:
         if self.snapshot and self.snapshot[-1][0] > zxid:
             return False
         self.log = [txn for txn in self.log if txn[0] <= zxid]
-        self.synced = len(self.log)
+        self.synced_count = len(self.log)
         return True
 
 

@@ -95,39 +95,41 @@ ALWAYS_REACHED = frozenset(
     if line.strip()
 )
 
-VOTES_CROSSED = "two votes crossed on the way"
-LATE_DECISION = "a decision of an earlier election was on its way for long"
-OBSERVER_ANSWERS = "an observer answers whoever looks for a leader, sometimes late"
-LEARNER_BEHIND = (
+VOTES_CROSSED_REASON = "two votes crossed on the way"
+LATE_DECISION_REASON = "a decision of an earlier election was on its way for long"
+OBSERVER_ANSWERS_REASON = (
+    "an observer answers whoever looks for a leader, sometimes late"
+)
+LEARNER_BEHIND_REASON = (
     "the learner is behind the window, and what it lacks is small beside the tree"
 )
 
 RARELY_REACHED = {
     **{
-        f"{state} <- OBSERVING, {age} round": OBSERVER_ANSWERS
+        f"{state} <- OBSERVING, {age} round": OBSERVER_ANSWERS_REASON
         for state in ("FOLLOWING", "LEADING", "LOOKING", "OBSERVING")
         for age in ("newer", "older", "same")
     },
-    "FOLLOWING <- FOLLOWING, newer round": LATE_DECISION,
-    "FOLLOWING <- FOLLOWING, older round": LATE_DECISION,
-    "FOLLOWING <- LEADING, newer round": LATE_DECISION,
-    "FOLLOWING <- LEADING, older round": LATE_DECISION,
-    "LEADING <- FOLLOWING, newer round": LATE_DECISION,
-    "LEADING <- FOLLOWING, older round": LATE_DECISION,
-    "LEADING <- FOLLOWING, same round": VOTES_CROSSED,
-    "LEADING <- LEADING, newer round": LATE_DECISION,
-    "LEADING <- LEADING, older round": LATE_DECISION,
-    "LEADING <- LEADING, same round": VOTES_CROSSED,
-    "OBSERVING <- FOLLOWING, newer round": LATE_DECISION,
-    "OBSERVING <- FOLLOWING, older round": LATE_DECISION,
-    "OBSERVING <- LEADING, newer round": LATE_DECISION,
-    "OBSERVING <- LEADING, older round": LATE_DECISION,
-    "OBSERVING <- LEADING, same round": VOTES_CROSSED,
-    "OBSERVING <- LOOKING, newer round": LATE_DECISION,
-    "OBSERVING <- LOOKING, older round": LATE_DECISION,
-    "OBSERVING <- LOOKING, same round": VOTES_CROSSED,
+    "FOLLOWING <- FOLLOWING, newer round": LATE_DECISION_REASON,
+    "FOLLOWING <- FOLLOWING, older round": LATE_DECISION_REASON,
+    "FOLLOWING <- LEADING, newer round": LATE_DECISION_REASON,
+    "FOLLOWING <- LEADING, older round": LATE_DECISION_REASON,
+    "LEADING <- FOLLOWING, newer round": LATE_DECISION_REASON,
+    "LEADING <- FOLLOWING, older round": LATE_DECISION_REASON,
+    "LEADING <- FOLLOWING, same round": VOTES_CROSSED_REASON,
+    "LEADING <- LEADING, newer round": LATE_DECISION_REASON,
+    "LEADING <- LEADING, older round": LATE_DECISION_REASON,
+    "LEADING <- LEADING, same round": VOTES_CROSSED_REASON,
+    "OBSERVING <- FOLLOWING, newer round": LATE_DECISION_REASON,
+    "OBSERVING <- FOLLOWING, older round": LATE_DECISION_REASON,
+    "OBSERVING <- LEADING, newer round": LATE_DECISION_REASON,
+    "OBSERVING <- LEADING, older round": LATE_DECISION_REASON,
+    "OBSERVING <- LEADING, same round": VOTES_CROSSED_REASON,
+    "OBSERVING <- LOOKING, newer round": LATE_DECISION_REASON,
+    "OBSERVING <- LOOKING, older round": LATE_DECISION_REASON,
+    "OBSERVING <- LOOKING, same round": VOTES_CROSSED_REASON,
     "observer in synchronization <- INFORM": "a commit while a SNAP is written",
-    "sync DIFF in-log": LEARNER_BEHIND,
-    "sync DIFF in-log + outstanding": LEARNER_BEHIND,
+    "sync DIFF in-log": LEARNER_BEHIND_REASON,
+    "sync DIFF in-log + outstanding": LEARNER_BEHIND_REASON,
     "sync TRUNC unknown-tail": "zxids of one epoch have no holes: a foreign log only",
 }

@@ -9,7 +9,7 @@ from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import CATALOG
 from simulator.bugs.plant import BUGS, planted
 from simulator.schedule import Result
-from tests.sample import some
+from tests.sample import sample_of
 from tests.simulator.fast_mode import run_schedule
 from tests.simulator.lanes import parallel_map
 from tests.simulator.replay import REPLAY_COMMAND, main
@@ -19,8 +19,13 @@ STAGE = "simulator"
 FOUND_LABEL = f"planted bugs found (of {len(BUGS)})"
 
 SCHEDULES_MAX = 200
-QUICK_SEEDS = 5
-OWN_ERRORS = ("n?: TypeError", "n?: AttributeError", "n?: NameError", "n?: LabError")
+QUICK_SEED_COUNT = 5
+INTERNAL_ERROR_PREFIXES = (
+    "n?: TypeError",
+    "n?: AttributeError",
+    "n?: NameError",
+    "n?: LabError",
+)
 # Each is found within the first few schedules; the others by the long run only.
 QUICKLY_FOUND_BUGS = (
     "ack-before-history",
@@ -40,11 +45,11 @@ QUICKLY_FOUND_BUGS = (
 
 def found_violation(result: Result) -> bool:
     """Return whether a guarantee was violated, excluding crashes in planted code."""
-    assert not result.broken.startswith(OWN_ERRORS), result.broken
+    assert not result.broken.startswith(INTERNAL_ERROR_PREFIXES), result.broken
     return bool(result.broken)
 
 
-def find(name: str, schedules: int = SCHEDULES_MAX) -> int | None:
+def first_failing_seed(name: str, schedules: int = SCHEDULES_MAX) -> int | None:
     """Return the first seed that finds a bug; None if none of them does."""
     with planted(name):
         for seed in range(schedules):
@@ -56,32 +61,34 @@ def find(name: str, schedules: int = SCHEDULES_MAX) -> int | None:
 @pytest.mark.sim
 @pytest.mark.parametrize("name", QUICKLY_FOUND_BUGS)
 def test_planted_bug_is_found_within_a_few_seeds(name: str) -> None:
-    assert find(name, QUICK_SEEDS) is not None, f"see: {REPLAY_COMMAND} --bug {name}"
+    assert first_failing_seed(name, QUICK_SEED_COUNT) is not None, (
+        f"see: {REPLAY_COMMAND} --bug {name}"
+    )
 
 
 @pytest.mark.torture
 @pytest.mark.timeout(900)
 def test_every_planted_bug_is_found() -> None:
-    names = some(sorted(BUGS))
-    results = dict(zip(names, parallel_map(find, names), strict=True))
+    names = sample_of(sorted(BUGS))
+    results = dict(zip(names, parallel_map(first_failing_seed, names), strict=True))
     seeds = [seed for seed in results.values() if seed is not None]
     figures.count(STAGE, FOUND_LABEL, len(seeds))
-    figures.note(STAGE, "schedules until the last of them", max(seeds) + 1)
-    missed = [name for name, seed in results.items() if seed is None]
-    assert not missed, f"see: {REPLAY_COMMAND} --bug {missed[0]}"
+    figures.record_figure(STAGE, "schedules until the last of them", max(seeds) + 1)
+    missed_bugs = [name for name, seed in results.items() if seed is None]
+    assert not missed_bugs, f"see: {REPLAY_COMMAND} --bug {missed_bugs[0]}"
 
 
 def sim_exit_code(name: str) -> int:
     with Sandbox() as sandbox:
         result = sandbox.run(f"sim --bug {name} --schedules {SCHEDULES_MAX}")
-    assert not any(error in result.out for error in OWN_ERRORS), result.out
+    assert not any(error in result.out for error in INTERNAL_ERROR_PREFIXES), result.out
     return result.code
 
 
 @pytest.mark.torture
 @pytest.mark.timeout(1800)
 def test_every_planted_bug_is_found_in_a_simulated_lab() -> None:
-    names = some(sorted(BUGS))
+    names = sample_of(sorted(BUGS))
     codes = dict(zip(names, parallel_map(sim_exit_code, names), strict=True))
     assert codes == dict.fromkeys(names, 8)
 

@@ -5,7 +5,7 @@ from random import Random
 import pytest
 
 from node.storage.disk import Disk
-from simulator.disk import SECTOR, SimDisk
+from simulator.disk import SECTOR_BYTES, SimDisk
 
 
 def disk() -> SimDisk:
@@ -31,9 +31,11 @@ def test_unsynced_data_may_be_lost_sector_by_sector() -> None:
         storage = disk()
         storage.write("log", 0, b"")
         storage.sync("log")
-        storage.write("log", 0, b"1" * SECTOR + b"2" * SECTOR + b"3" * SECTOR)
+        storage.write(
+            "log", 0, b"1" * SECTOR_BYTES + b"2" * SECTOR_BYTES + b"3" * SECTOR_BYTES
+        )
         storage.lose_power(Random(seed))
-        left.add(bytes(storage.files["log"].data[::SECTOR]))
+        left.add(bytes(storage.files["log"].data[::SECTOR_BYTES]))
     assert {b"", b"1", b"123", b"\0" + b"2", b"1\0" + b"3"} <= left
 
 

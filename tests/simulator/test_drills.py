@@ -9,8 +9,8 @@ from tests.simulator.test_bugs import found_violation
 
 pytestmark = [pytest.mark.sim, pytest.mark.stories]
 
-SEEDS = 10  # it ends with the first that finds it
-TARGET_BUGS = {
+SEEDS_MAX = 10  # it ends with the first that finds it
+DRILL_BY_BUG = {
     "accepted-epoch-ignored": "promised_a_newer_epoch",
     "ack-before-sync": "acked_on_slow_disks",
     "bare-epoch-hides-tail": "snapshot_beyond_the_cut",
@@ -38,10 +38,11 @@ def test_correct_servers_pass_every_targeted_fault_sequence(name: str) -> None:
     assert result.operations > 0
 
 
-@pytest.mark.parametrize("bug", TARGET_BUGS)
+@pytest.mark.parametrize("bug", DRILL_BY_BUG)
 def test_targeted_fault_sequence_finds_its_planted_bug(bug: str) -> None:
     with planted(bug):
-        drill = TARGET_BUGS[bug]
+        drill = DRILL_BY_BUG[bug]
         assert any(
-            found_violation(run_schedule(seed, drill=drill)) for seed in range(SEEDS)
+            found_violation(run_schedule(seed, drill=drill))
+            for seed in range(SEEDS_MAX)
         )

@@ -27,13 +27,13 @@ from simulator.checkers.history import AgreedHistory
 from simulator.checkers.model import Model, difference, fingerprint
 from simulator.checkers.replies import PendingRequest, ReplyChecker
 from simulator.checkers.sessions import SessionChecker
-from simulator.checkers.spec import Spec
+from simulator.checkers.spec import SpecChecker
 from simulator.checkers.violation import Violation
 from tests.simulator.test_spec import EMPTY_RECOVERY, record
 
 OPEN_ACL = (ACL(31, Id("world", "anyone")),)
 SESSION, OTHER_SESSION = 0x100000000000001, 0x200000000000001
-BASE = 1 << 32
+BASE_ZXID = 1 << 32
 
 
 def entry(
@@ -44,7 +44,7 @@ def entry(
     cxid: int = 0,
 ) -> bytes:
     body = pack(expected_events)  # type: ignore[arg-type]
-    return pack_entry(TxnHeader(session, cxid, BASE + counter, 7, kind), body)
+    return pack_entry(TxnHeader(session, cxid, BASE_ZXID + counter, 7, kind), body)
 
 
 def create_session_txn(counter: int = 1, session: int = SESSION) -> bytes:
@@ -79,7 +79,7 @@ def delete_txn(counter: int, path: str) -> bytes:
 def delete_container_txn(
     counter: int, path: str, time_ms: int = 7, session: int = 0
 ) -> bytes:
-    header = TxnHeader(session, 0, BASE + counter, time_ms, Op.DELETE_CONTAINER)
+    header = TxnHeader(session, 0, BASE_ZXID + counter, time_ms, Op.DELETE_CONTAINER)
     return pack_entry(header, pack(DeleteTxn(path)))
 
 
@@ -97,7 +97,7 @@ def apply_to_model(*entries: bytes) -> Model:
 def history_of(*entries: bytes) -> AgreedHistory:
     agreed_history = AgreedHistory()
     for number, entry in enumerate(entries, 1):
-        agreed_history.extend((BASE + number, entry))
+        agreed_history.extend((BASE_ZXID + number, entry))
     return agreed_history
 
 
@@ -146,8 +146,8 @@ def test_model_and_node_agree_on_container_and_ttl_cleanup() -> None:
         apply(tree, entry)
         model.apply(entry)
         assert fingerprint(tree) == model.fingerprint, difference(tree, model)
-    assert (model.cleaned, tree.cleanable) == (2, {})
-    tree.cleanable["/box"] = None
+    assert (model.cleaned_count, tree.cleanable_paths) == (2, {})
+    tree.cleanable_paths["/box"] = None
     assert fingerprint(tree) != model.fingerprint, "it would be looked at for ever"
 
 
@@ -252,18 +252,18 @@ def pending_request(
 
 
 def reply_frame(counter: int, body: bytes = b"", err: int = 0, xid: int = 5) -> bytes:
-    return reply(xid, BASE + counter, err, body)[4:]
+    return reply(xid, BASE_ZXID + counter, err, body)[4:]
 
 
 def test_sync_older_than_an_observed_write_is_a_violation() -> None:
     reply_checker = ReplyChecker(history_of(create_session_txn()))
     reply_checker.epoch = 1
-    sent = pending_request(Op.SYNC, seen={1: BASE + 3})
-    reply_checker.answer(SESSION, sent, reply_frame(3, ustring_bytes("/a")))
+    sync_request = pending_request(Op.SYNC, seen={1: BASE_ZXID + 3})
+    reply_checker.answer(SESSION, sync_request, reply_frame(3, ustring_bytes("/a")))
     late_checker = ReplyChecker(history_of(create_session_txn()))
     late_checker.epoch = 1
     with pytest.raises(Violation, match="Sync"):
-        late_checker.answer(SESSION, sent, reply_frame(2, ustring_bytes("/a")))
+        late_checker.answer(SESSION, sync_request, reply_frame(2, ustring_bytes("/a")))
     deposed_checker = ReplyChecker(
         history_of(create_session_txn())
     )  # its leader cannot know what came after it
@@ -330,12 +330,12 @@ def watch_checker() -> ReplyChecker:
         set_data_txn(4, "/a", 2),
     )
     reply_checker = ReplyChecker(agreed_history)
-    reply_checker.watch_checker.register("data", "/a", BASE + 2, existed=True)
+    reply_checker.watch_checker.register("data", "/a", BASE_ZXID + 2, existed=True)
     return reply_checker
 
 
 def event(counter: int, kind: int = EventType.NODE_DATA_CHANGED) -> bytes:
-    return event_frame(kind, "/a", BASE + counter)[4:]
+    return event_frame(kind, "/a", BASE_ZXID + counter)[4:]
 
 
 def test_a_watch_fires_once_in_order_and_for_the_first_change() -> None:
@@ -355,11 +355,11 @@ def test_a_watch_fires_once_in_order_and_for_the_first_change() -> None:
 
 def test_watch_lost_on_reconnect_is_a_violation() -> None:
     reply_checker = watch_checker()
-    reply_checker.disconnected()
+    reply_checker.on_disconnect()
     with pytest.raises(Violation, match="changed unheard"):
         reply_checker.on_watches_set(reply_frame(4))
     checker = watch_checker()
-    checker.disconnected()
+    checker.on_disconnect()
     checker.event(event_frame(EventType.NODE_DATA_CHANGED, "/a", -1)[4:])
     checker.on_watches_set(reply_frame(4))
 
@@ -368,7 +368,7 @@ def test_missed_child_watch_event_is_a_violation() -> None:
     reply_checker = ReplyChecker(
         history_of(create_session_txn(), create_txn(2, "/a", 1))
     )
-    reply_checker.watch_checker.register("child", "/", BASE + 1, existed=True)
+    reply_checker.watch_checker.register("child", "/", BASE_ZXID + 1, existed=True)
     with pytest.raises(Violation, match="was shown before the event of /,"):
         reply_checker.observe_zxid(reply_frame(2))
 
@@ -390,19 +390,19 @@ def test_early_session_expiry_is_a_violation() -> None:
     checker.leader_heard(3, SESSION, 2000)
     with pytest.raises(Violation, match="Session life"):
         checker.expired(3, SESSION, 3000)
-    checker.serves(2, leading=True, now_ms=5000)
+    checker.on_start_serving(2, leading=True, now_ms=5000)
     with pytest.raises(Violation, match="n2 expired"):
         checker.expired(2, SESSION, 6000)
 
 
 def test_learner_ping_that_omits_an_active_session_is_a_violation() -> None:
     checker = sessions()
-    checker.learner_heard(1, SESSION)
-    checker.pinged(1, {SESSION: 1200})
-    checker.pinged(1, {})
-    checker.learner_heard(1, SESSION)
+    checker.on_touch_at_learner(1, SESSION)
+    checker.check_ping(1, {SESSION: 1200})
+    checker.check_ping(1, {})
+    checker.on_touch_at_learner(1, SESSION)
     with pytest.raises(Violation, match="in vain"):
-        checker.pinged(1, {OTHER_SESSION: 1200})
+        checker.check_ping(1, {OTHER_SESSION: 1200})
 
 
 def test_resuming_a_dead_session_or_refusing_a_live_one_is_a_violation() -> None:
@@ -423,38 +423,38 @@ def test_resuming_a_dead_session_or_refusing_a_live_one_is_a_violation() -> None
 
 def test_write_from_the_old_connection_of_a_moved_session_is_a_violation() -> None:
     checker = sessions()
-    checker.moved(SESSION, 1, connection=9)
-    checker.agreed(TxnHeader(SESSION, 1, BASE + 2, 0, Op.SET_DATA), 9)
+    checker.on_session_moved(SESSION, 1, connection=9)
+    checker.agreed(TxnHeader(SESSION, 1, BASE_ZXID + 2, 0, Op.SET_DATA), 9)
     checker.agreed(
-        TxnHeader(SESSION, 1, BASE + 1, 0, Op.SET_DATA), 8
+        TxnHeader(SESSION, 1, BASE_ZXID + 1, 0, Op.SET_DATA), 8
     )  # proposed before
     checker.agreed(
         TxnHeader(SESSION, 1, 2 << 32 | 1, 0, Op.SET_DATA), 8
     )  # another leader
     with pytest.raises(Violation, match="Ownership"):
-        checker.agreed(TxnHeader(SESSION, 1, BASE + 2, 0, Op.SET_DATA), 8)
+        checker.agreed(TxnHeader(SESSION, 1, BASE_ZXID + 2, 0, Op.SET_DATA), 8)
 
 
 # --- Zab ----------------------------------------------------------------------------
 
 
 def test_a_leader_behind_its_follower_is_illegal() -> None:
-    spec = Spec((1, 2, 3))
+    spec = SpecChecker((1, 2, 3))
     for item in (
         EMPTY_RECOVERY,
         events.StateChanged("LOOKING", "LEADING", "elected"),
         events.PhaseChanged("LEADING", "discovery", 0),
     ):
         spec.feed(record(1, item))
-    spec.feed(record(1, EpochAcked(2, -1, BASE)))  # promised before: not counted
+    spec.feed(record(1, EpochAcked(2, -1, BASE_ZXID)))  # promised before: not counted
     with pytest.raises(Violation, match="PrimaryIntegrity: n1 ends at 0x0"):
-        spec.feed(record(1, EpochAcked(3, 0, BASE)))
+        spec.feed(record(1, EpochAcked(3, 0, BASE_ZXID)))
 
 
 def test_a_commit_that_a_killed_leader_never_proposed_is_illegal() -> None:
-    spec = Spec((1, 2, 3))
-    spec.committed[1] = 2, BASE + 4
+    spec = SpecChecker((1, 2, 3))
+    spec.committed[1] = 2, BASE_ZXID + 4
     spec.finish()  # its last proposals may not have been published
-    spec.finish({1: BASE + 4})
+    spec.finish({1: BASE_ZXID + 4})
     with pytest.raises(Violation, match="never proposed"):
-        spec.finish({1: BASE + 3})
+        spec.finish({1: BASE_ZXID + 3})

@@ -17,7 +17,7 @@ def test_observers_rejoin_a_single_voter(
     def one_voter_scenario(rng: Random, _nodes: int) -> Scenario:
         return Scenario(1, 2, rng.choice((20, 60)))
 
-    monkeypatch.setattr(Scenario, "drawn", one_voter_scenario)
+    monkeypatch.setattr(Scenario, "draw", one_voter_scenario)
     result = run_schedule(seed, biased=False)  # drills need several voters
     assert result.broken == ""
     assert result.commits

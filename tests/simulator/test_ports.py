@@ -21,22 +21,22 @@ def test_elected_server_retries_its_busy_quorum_port_and_then_leads() -> None:
     world.hosts[3].port_taken = True
     world.boot_all()
     run_seconds(world, 20)
-    connection_number = [
+    unavailable_records = [
         r for r in records if type(r.event).__name__ == "PortUnavailable"
     ]
-    assert {(r.node, r.event.port_of, r.event.port) for r in connection_number} == {
+    assert {(r.node, r.event.port_of, r.event.port) for r in unavailable_records} == {
         (3, "quorum", 2888)
     }
-    pauses = [b.at_ms - a.at_ms for a, b in pairwise(connection_number)]
-    assert len(pauses) > 1
-    assert min(pauses) >= 200
+    retry_gaps_ms = [b.at_ms - a.at_ms for a, b in pairwise(unavailable_records)]
+    assert len(retry_gaps_ms) > 1
+    assert min(retry_gaps_ms) >= 200
     assert world.leader() is None
     reasons = [
         r.event.why
         for r in records
         if type(r.event).__name__ == "StateChanged" and r.event.old == "LEADING"
     ]
-    assert reasons == ["no-quorum-port"] * len(connection_number)
+    assert reasons == ["no-quorum-port"] * len(unavailable_records)
     assert {r.node for r in records if type(r.event).__name__ == "NodeStopped"} == set()
     world.hosts[3].port_taken = False
     run_seconds(world, 20)
@@ -64,10 +64,10 @@ def test_single_voter_retries_its_busy_port_at_a_limited_rate() -> None:
     world.hosts[1].port_taken = True
     world.boot_all()
     world.run(5 * TICK_MS)
-    connection_number = [
+    unavailable_records = [
         r for r in records if type(r.event).__name__ == "PortUnavailable"
     ]
-    assert 2 < len(connection_number) <= 1 + 5 * TICK_MS // 200
+    assert 2 < len(unavailable_records) <= 1 + 5 * TICK_MS // 200
     assert world.hosts[1].server.peer.history.accepted_epoch == 0
     world.hosts[1].port_taken = False
     run_seconds(world, 20)

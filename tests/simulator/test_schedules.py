@@ -14,7 +14,7 @@ import pytest
 
 from node.events import OldFilesRemoved, Record
 from simulator.schedule import Result
-from tests.sample import times
+from tests.sample import scaled_count
 from tests.simulator.fast_mode import Listener, run_schedule
 from tests.simulator.lanes import parallel_map
 from tests.simulator.replay import REPLAY_COMMAND
@@ -22,13 +22,13 @@ from tests.torture import figures
 
 STAGE = "simulator"
 # Fresh schedules in one test. Many schedules have no partition, so a smaller batch
-# would fall short of the minimums in `run_clean` by chance.
-BATCH_SIZE = max(40, times(100))
+# would fall short of the minimums in `assert_no_violations` by chance.
+BATCH_SIZE = max(40, scaled_count(100))
 # `make test` runs the first twenty, `make sim` two hundred, `make torture` a thousand.
-SHORT_RUNS = [range(10), range(10, 20)]
-LONG_RUNS = [
+SHORT_SEED_RANGES = [range(10), range(10, 20)]
+LONG_SEED_RANGES = [
     *(pytest.param(range(n, n + 90), marks=pytest.mark.sim) for n in (20, 110)),
-    *(range(start, start + times(90)) for start in range(1000, 1360, 90)),
+    *(range(start, start + scaled_count(90)) for start in range(1000, 1360, 90)),
 ]
 # pytest-xdist's lanes must agree on the tests' names: one environment for all.
 FIRST_FRESH_SEED = int(
@@ -46,7 +46,9 @@ REGRESSION_SEEDS = [
 ]
 
 
-def run_clean(results: Iterable[Result], *, fresh: bool = False) -> None:
+def assert_no_violations(
+    results: Iterable[Result], *, has_fresh_seeds: bool = False
+) -> None:
     """Assert that no guarantee was violated, and that the schedules did enough work."""
     results = list(results)
     for result in results:
@@ -56,30 +58,32 @@ def run_clean(results: Iterable[Result], *, fresh: bool = False) -> None:
             )
 
     count = len(results)
-    partitions = sum(r.faults.get("partition", 0) for r in results)
+    partition_count = sum(r.faults.get("partition", 0) for r in results)
     assert sum(r.deaths for r in results) >= 3 * count, "void: hardly anybody died"
-    assert partitions >= count, "void: hardly a partition"
+    assert partition_count >= count, "void: hardly a partition"
     assert sum(r.operations for r in results) >= 100 * count, "void: hardly an answer"
     assert sum(r.elections for r in results) >= 5 * count, "void: hardly an election"
     figures.count(STAGE, "schedules without a broken promise", count)
-    figures.count(STAGE, "of them with seeds nobody had seen", count if fresh else 0)
+    figures.count(
+        STAGE, "of them with seeds nobody had seen", count if has_fresh_seeds else 0
+    )
     figures.count(STAGE, "deaths in them", sum(r.deaths for r in results))
-    figures.count(STAGE, "partitions in them", partitions)
+    figures.count(STAGE, "partitions in them", partition_count)
     figures.count(STAGE, "operations answered", sum(r.operations for r in results))
     figures.record_coverage(r.reached for r in results)
 
 
 @pytest.mark.sim
-@pytest.mark.parametrize("seeds", SHORT_RUNS, ids=str)
+@pytest.mark.parametrize("seeds", SHORT_SEED_RANGES, ids=str)
 def test_guarantees_hold_under_random_schedules(seeds: range) -> None:
-    run_clean(run_schedule(seed) for seed in seeds)
+    assert_no_violations(run_schedule(seed) for seed in seeds)
 
 
 @pytest.mark.torture
 @pytest.mark.timeout(900)
-@pytest.mark.parametrize("seeds", LONG_RUNS, ids=str)
+@pytest.mark.parametrize("seeds", LONG_SEED_RANGES, ids=str)
 def test_guarantees_hold_under_many_more_schedules(seeds: range) -> None:
-    run_clean(parallel_map(run_schedule, seeds))
+    assert_no_violations(parallel_map(run_schedule, seeds))
 
 
 @pytest.mark.torture
@@ -89,7 +93,7 @@ def test_guarantees_hold_under_fresh_seeds(batch: int) -> None:
     first = FIRST_FRESH_SEED + BATCH_SIZE * batch
     seeds = range(first, first + BATCH_SIZE)
     sys.stderr.write(f"fresh seeds {seeds}\n")
-    run_clean(parallel_map(run_schedule, seeds), fresh=True)
+    assert_no_violations(parallel_map(run_schedule, seeds), has_fresh_seeds=True)
 
 
 @pytest.mark.sim
@@ -126,7 +130,7 @@ def test_cleaner_deletes_only_expired_nodes() -> None:
     for seed in (102, 107, 112, 115):
         result = run_schedule(seed, expiring=True)
         assert not result.broken, f"seed {seed}: {result.broken}"
-        cleaned += result.cleaned
+        cleaned += result.cleaned_count
     assert cleaned > 0, "void: no container and no TTL node has ended"
 
 

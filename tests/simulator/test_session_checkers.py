@@ -11,13 +11,13 @@ from simulator.checkers.replies import ReplyChecker
 from simulator.checkers.violation import Violation
 from simulator.checkers.writes import Write, WriteChecker
 from tests.simulator.fast_mode import run_schedule
-from tests.simulator.test_judges import BASE, SESSION, entry
+from tests.simulator.test_judges import BASE_ZXID, SESSION, entry
 
 SEEDS = 30
 STALL_DRILL = "reconnects_while_commits_stall"
 # The checks that would notice the same bug first.
 REPLY_CHECKS = [(WriteChecker, "acked"), (ReplyChecker, "_check_write")]
-ORDER_CHECKS = [(WriteChecker, "agreed"), (WriteChecker, "replied")]
+ORDER_CHECKS = [(WriteChecker, "agreed"), (WriteChecker, "on_replied")]
 TREE_CHECKS = [
     (Checker, "compare"),
     (ReplyChecker, "_check_children"),
@@ -36,7 +36,7 @@ TREE_CHECKS = [
             REPLY_CHECKS + ORDER_CHECKS,
             "waits behind its own node",
         ),
-        ("follower-expires", [*TREE_CHECKS, (Lock, "queued")], "both hold it"),
+        ("follower-expires", [*TREE_CHECKS, (Lock, "check_queue")], "both hold it"),
     ],
 )
 def test_checker_finds_a_planted_bug(bug, muted_checks, message, monkeypatch):
@@ -88,7 +88,7 @@ def test_checker_allows_a_deposed_leader_to_miss_an_earlier_write():
     writes, _, _ = two_writes_with_one_xid()
     writes.proposed(set_data(1, 1, b"old"))
     writes.agreed(header_of(set_data(1, 1, b"old")))
-    writes.replied(SESSION, connection=2, epoch=0, zxid=5)
-    writes.replied(SESSION, connection=2, epoch=1, zxid=BASE + 1)
+    writes.on_replied(SESSION, connection=2, epoch=0, zxid=5)
+    writes.on_replied(SESSION, connection=2, epoch=1, zxid=BASE_ZXID + 1)
     with pytest.raises(Violation, match="overtook"):
-        writes.replied(SESSION, connection=2, epoch=1, zxid=BASE)
+        writes.on_replied(SESSION, connection=2, epoch=1, zxid=BASE_ZXID)

@@ -13,7 +13,7 @@ from node.wire.client import (
     unpack_connect_response,
 )
 from node.wire.jute import INT
-from simulator.network import Channel, Closed, Frames
+from simulator.network import Channel, ConnectionClosed, FrameDecoder
 from simulator.world import Scenario
 from tests.simulator.fast_mode import FastHost, FastWorld
 from tests.unit.clients.asking import create, read_request, set_data
@@ -28,7 +28,7 @@ UPGRADE_SETTINGS = {
 }
 ROLES = ("leader", "follower", "observer")
 RELAYED_ROLES = ("leader", "master", "other master", "observer", "sibling", "cousin")
-MOVES = [
+ROLE_MOVES = [
     *((False, old, new) for old, new in product(ROLES, ROLES)),
     (False, "follower", "other follower"),
     (False, "observer", "other observer"),
@@ -42,11 +42,11 @@ class RawClient:
 
     def __init__(self, host: FastHost, session: int = 0) -> None:
         self.host = host
-        self.frames = Frames()
+        self.frames = FrameDecoder()
         self.replies: list[bytes] = []
         self.closed = False
         self.xid = 0
-        reply_channel = Channel(host.world.network, (host.sid, -1), self._received)
+        reply_channel = Channel(host.world.network, (host.sid, -1), self._on_received)
         self.conn = host.accept("10.0.0.1:1", reply_channel)
         self._send(connect_request(session=session, password=password_of(session)))
         host.world.run(SHORT_WAIT_MS)
@@ -54,13 +54,13 @@ class RawClient:
     def _send(self, data: bytes) -> None:
         self.host.run(self.host.incarnation, self.host.feed, self.conn, data)
 
-    def _received(self, item: bytes | Closed) -> None:
-        if isinstance(item, Closed):
+    def _on_received(self, item: bytes | ConnectionClosed) -> None:
+        if isinstance(item, ConnectionClosed):
             self.closed = True
         else:
             self.replies += self.frames.feed(item)
 
-    def ask(self, op: int, body: bytes) -> None:
+    def send_request(self, op: int, body: bytes) -> None:
         self.xid += 1
         self._send(request(self.xid, op, body))
 
@@ -103,25 +103,25 @@ def stall_commits(world: FastWorld) -> None:
         host.stall_disk(STALL_MS)
 
 
-@pytest.mark.parametrize(("relaying", "old_role", "new_role"), MOVES)
+@pytest.mark.parametrize(("relaying", "old_role", "new_role"), ROLE_MOVES)
 def test_resumed_session_waits_for_its_uncommitted_write(relaying, old_role, new_role):
     world, hosts = ensemble(relaying=relaying)
     old = RawClient(hosts[old_role])
     stall_commits(world)
-    old.ask(Op.CREATE, create("/lock", flags=1))
+    old.send_request(Op.CREATE, create("/lock", flags=1))
     world.run(SHORT_WAIT_MS)
 
     new = RawClient(hosts[new_role], old.session)
     assert new.session == old.session, "the handshake does not wait for the commit"
-    new.ask(Op.CREATE, create("/lock", flags=1))
+    new.send_request(Op.CREATE, create("/lock", flags=1))
     world.run(3 * STALL_MS)
     assert new.errors == [Err.NODE_EXISTS]
 
     stall_commits(world)
-    new.ask(Op.CREATE, create("/note"))
+    new.send_request(Op.CREATE, create("/note"))
     world.run(SHORT_WAIT_MS)
     new_client = RawClient(hosts[old_role], old.session)
-    new_client.ask(Op.EXISTS, read_request("/note"))
+    new_client.send_request(Op.EXISTS, read_request("/note"))
     world.run(3 * STALL_MS)
     assert new_client.errors == [Err.OK]
 
@@ -131,7 +131,7 @@ def test_resumed_session_waits_for_its_uncommitted_write(relaying, old_role, new
     ("relaying", "old_role", "new_role"),
     [
         (relaying, old, new)
-        for relaying, old, new in MOVES
+        for relaying, old, new in ROLE_MOVES
         if old not in ("leader", new) and (old, new) != ("master", "observer")
     ],
 )
@@ -143,9 +143,9 @@ def test_write_that_arrives_after_the_move_is_refused(
     old = RawClient(host)
     uplink = [(host.sid, host.server.peer.upstream_sid)]
     world.network.cut_links(uplink)
-    old.ask(Op.CREATE, create(old_path))
+    old.send_request(Op.CREATE, create(old_path))
     new = RawClient(hosts[new_role], old.session)
-    new.ask(Op.CREATE, create("/new"))
+    new.send_request(Op.CREATE, create("/new"))
     world.run(SHORT_WAIT_MS)
     world.network.restore_links(uplink)
     world.run(STALL_MS)
@@ -162,7 +162,7 @@ def test_session_that_returns_to_its_server_stays_connected(role):
     first = RawClient(hosts[role])
     RawClient(hosts["other follower"], first.session)
     new_client = RawClient(hosts[role], first.session)
-    new_client.ask(Op.CREATE, create("/back"))
+    new_client.send_request(Op.CREATE, create("/back"))
     world.run(STALL_MS)
     assert (new_client.closed, new_client.errors) == (False, [Err.OK])
 
@@ -174,10 +174,10 @@ def test_resumed_local_session_waits_for_all_its_writes(role):
     old = RawClient(hosts[role])
     stall_commits(world)
     for number in range(4):  # more batches than the leader proposes at once
-        old.ask(Op.CREATE, create(f"/n{number}"))
+        old.send_request(Op.CREATE, create(f"/n{number}"))
         world.run(10)
     new = RawClient(hosts[role], old.session)
-    new.ask(Op.EXISTS, read_request("/n3"))
+    new.send_request(Op.EXISTS, read_request("/n3"))
     world.run(3 * STALL_MS)
     assert new.errors == [Err.OK]
 
@@ -187,8 +187,8 @@ def test_write_just_before_a_session_upgrade_succeeds(role):
     world, hosts = ensemble(settings=UPGRADE_SETTINGS)
     world.checker.agreed_history.model.local_sessions = True
     client = RawClient(hosts[role])
-    client.ask(Op.CREATE, create("/plain"))
-    client.ask(Op.CREATE, create("/ephemeral", flags=1))
+    client.send_request(Op.CREATE, create("/plain"))
+    client.send_request(Op.CREATE, create("/ephemeral", flags=1))
     world.run(STALL_MS)
     assert client.errors == [Err.OK, Err.OK]
 
@@ -201,6 +201,6 @@ def test_moved_session_that_sends_a_multi_is_disconnected(role, operations):
     old = RawClient(hosts[role])
     RawClient(hosts["other follower"], old.session)
     operation = MULTI_HEADER.pack(Op.SET_DATA, 0, -1) + set_data("/")
-    old.ask(Op.MULTI, operation * operations + MULTI_END)
+    old.send_request(Op.MULTI, operation * operations + MULTI_END)
     world.run(STALL_MS)
     assert (old.closed, old.errors) == (True, [])

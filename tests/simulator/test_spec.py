@@ -6,7 +6,7 @@ import pytest
 
 from node import events
 from node.events import Record, decode
-from simulator.checkers.spec import Spec
+from simulator.checkers.spec import SpecChecker
 from simulator.checkers.violation import Violation
 from tests.e2e.ensemble import Ensemble, ours
 from tests.e2e.kazoos import connected
@@ -17,7 +17,7 @@ def record(node: int, event: object) -> Record:
 
 
 def check_events(*expected_events: tuple[int, object]) -> None:
-    spec = Spec((1, 2, 3))
+    spec = SpecChecker((1, 2, 3))
     for node, event in expected_events:
         spec.feed(record(node, event))
     spec.finish()
@@ -73,7 +73,7 @@ def test_events_of_a_real_failover_satisfy_the_spec(tmp_path: Path) -> None:
             ensemble.start(leader.sid)
         for server in ensemble.servers:
             server.stop()
-        spec = Spec((1, 2, 3))
+        spec = SpecChecker((1, 2, 3))
         for server in ensemble.servers:
             for line in server.events.read_text().splitlines():
                 expected_events = decode(line)

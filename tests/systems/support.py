@@ -7,10 +7,10 @@ from pathlib import Path, WindowsPath
 import pytest
 
 SYSTEM = "darwin" if "QUORUMLAB_MISSING" in os.environ else sys.platform
-TESTS = Path(__file__).resolve().parents[1]
+TESTS_DIR = Path(__file__).resolve().parents[1]
 
 # Folders, files, or FILE::START-OF-A-NAME below tests/.
-NEED_LINUX = {
+LINUX_ONLY_TESTS = {
     "containers, Debian's packages, root": "browser cluster docker interop torture",
     "/proc, rlimits": "load mutation e2e/test_live_page.py e2e/test_open_files.py",
     "stand-ins for Linux's system calls": """
@@ -18,7 +18,7 @@ NEED_LINUX = {
         unit/shell/test_durable.py unit/shell/test_files.py
     """,
 }
-NEED_POSIX = {
+POSIX_ONLY_TESTS = {
     "signals, sh, flock, FIFOs, file modes": """
         e2e released unit/image unit/labctl/test_process.py
         unit/shell/test_data_folders.py
@@ -45,11 +45,12 @@ NEED_POSIX = {
         unit/shell/test_addresses.py::test_listen_binds_all_addresses
     """,
 }
-_MISSING_FEATURES = {"linux": {}, "win32": NEED_LINUX | NEED_POSIX}.get(
-    sys.platform, NEED_LINUX
-)
+_TESTS_BY_MISSING_FEATURE = {
+    "linux": {},
+    "win32": LINUX_ONLY_TESTS | POSIX_ONLY_TESTS,
+}.get(sys.platform, LINUX_ONLY_TESTS)
 SKIPPED_TESTS = tuple(
-    f"tests/{name}" for name in " ".join(_MISSING_FEATURES.values()).split()
+    f"tests/{name}" for name in " ".join(_TESTS_BY_MISSING_FEATURE.values()).split()
 )
 _LINUX_MARKERS = {"browser", "cluster", "compose", "docker", "engine"}
 
@@ -57,12 +58,15 @@ _LINUX_MARKERS = {"browser", "cluster", "compose", "docker", "engine"}
 def pytest_report_header():
     return [
         f"left out on {sys.platform}: tests that need {need}"
-        for need in _MISSING_FEATURES
+        for need in _TESTS_BY_MISSING_FEATURE
     ]
 
 
 def pytest_ignore_collect(collection_path):
-    return any(collection_path == TESTS.parent / name for name in SKIPPED_TESTS) or None
+    return (
+        any(collection_path == TESTS_DIR.parent / name for name in SKIPPED_TESTS)
+        or None
+    )
 
 
 def pytest_itemcollected(item):

@@ -7,8 +7,11 @@ from typing import Any
 
 from tests.e2e.ensemble import LOOPBACK, Ensemble, Server
 
-PATH = "/commands/quorumlab/link-faults"
-LAB: dict[str, object] = {"admin.enableServer": "true", "quorumlab.lab": "torture"}
+LINK_FAULTS_PATH = "/commands/quorumlab/link-faults"
+LAB_SETTINGS: dict[str, object] = {
+    "admin.enableServer": "true",
+    "quorumlab.lab": "torture",
+}
 
 
 def command(
@@ -18,7 +21,7 @@ def command(
     link = HTTPConnection(LOOPBACK, server.ports.admin, timeout=5)
     try:
         body = None if document is None else json.dumps(document)
-        link.request(method, PATH, body)
+        link.request(method, LINK_FAULTS_PATH, body)
         answer = link.getresponse()
         text = answer.read().decode()
         assert answer.status == 200, f"{answer.status}: {text}"

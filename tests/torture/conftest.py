@@ -16,7 +16,9 @@ _RANDOM_SEED = random.SystemRandom().randrange(10**6)
 
 def pytest_addoption(parser: pytest.Parser) -> None:
     """Add `--whole`, which requires the run to reach every minimum count."""
-    parser.addoption("--whole", action="store_true", help="fail below figures.MINIMUMS")
+    parser.addoption(
+        "--whole", action="store_true", help="fail below figures.MINIMUM_BY_METRIC"
+    )
 
 
 def pytest_configure() -> None:

@@ -13,7 +13,7 @@ from tests.simulator.reachable import ALWAYS_REACHED, RARELY_REACHED
 
 PAIRS_LABEL = "packet and state pairs that must be reached"
 # The minimum coverage that a full run must reach in order to pass.
-MINIMUMS = {
+MINIMUM_BY_METRIC = {
     ("simulator", "schedules without a broken promise"): 1_000,
     ("simulator", f"planted bugs found (of {len(BUGS)})"): len(BUGS),
     ("simulator", PAIRS_LABEL): len(ALWAYS_REACHED),
@@ -49,7 +49,9 @@ def sheet() -> Path:
     return Path(name)
 
 
-def note(stage: str, metric: str, seen: object, requirement: object = "") -> None:
+def record_figure(
+    stage: str, metric: str, seen: object, requirement: object = ""
+) -> None:
     """Record a statistic for the torture run's summary."""
     with sheet().open("a") as file:
         file.write(
@@ -58,8 +60,8 @@ def note(stage: str, metric: str, seen: object, requirement: object = "") -> Non
 
 
 def count(stage: str, metric: str, seen: int = 1) -> None:
-    """Add to a statistic that is summed across tests; see MINIMUMS."""
-    minimum = MINIMUMS.get((stage, metric), 0)
+    """Add to a statistic that is summed across tests; see MINIMUM_BY_METRIC."""
+    minimum = MINIMUM_BY_METRIC.get((stage, metric), 0)
     with sheet().open("a") as file:
         file.write(json.dumps(Figure(stage, metric, "", "", seen, minimum)) + "\n")
 
@@ -93,7 +95,7 @@ def take() -> RunStatistics:
         if isinstance(line, dict):
             counts.update(line["schedules"])
     if counts:
-        minimum = MINIMUMS["simulator", PAIRS_LABEL]
+        minimum = MINIMUM_BY_METRIC["simulator", PAIRS_LABEL]
         reached_count = len(ALWAYS_REACHED & counts.keys())
         figures.append(Figure("simulator", PAIRS_LABEL, "", "", reached_count, minimum))
     return RunStatistics(sum_by_name(figures), counts)
@@ -113,15 +115,15 @@ def unreached_pairs(reached: Counter[str]) -> list[str]:
 
 def sum_by_name(figures: Iterable[Figure]) -> list[Figure]:
     """Sum the counters that have the same name."""
-    by_key: dict[object, Figure] = {}
+    figures_by_key: dict[object, Figure] = {}
     for number, figure in enumerate(figures):
         key = number if figure.minimum < 0 else figure[:2]
-        before = by_key.get(key)
-        by_key[key] = _written(figure, before.total if before else 0)
-    return sorted(by_key.values(), key=lambda figure: figure.minimum < 0)
+        before = figures_by_key.get(key)
+        figures_by_key[key] = _with_running_total(figure, before.total if before else 0)
+    return sorted(figures_by_key.values(), key=lambda figure: figure.minimum < 0)
 
 
-def _written(figure: Figure, before: int) -> Figure:
+def _with_running_total(figure: Figure, before: int) -> Figure:
     if figure.minimum < 0:
         return figure
     total = figure.total + before
@@ -135,7 +137,7 @@ def below_minimum(figures: Iterable[Figure]) -> list[str]:
     return [
         f"{stage}: {what}: {done[stage, what].seen if (stage, what) in done else 0}"
         f" of {minimum:,}"
-        for (stage, what), minimum in MINIMUMS.items()
+        for (stage, what), minimum in MINIMUM_BY_METRIC.items()
         if (stage, what) not in done or done[stage, what].total < minimum
     ]
 

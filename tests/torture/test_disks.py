@@ -13,7 +13,7 @@ import pytest
 
 from labctl.clients.history import History
 from tests.e2e.ensemble import Ensemble, Launcher, Server, ours
-from tests.sample import times
+from tests.sample import scaled_count
 from tests.torture import figures
 from tests.torture.verdict import (
     WRITES_MIN,
@@ -26,9 +26,9 @@ from tests.torture.workload import Workload, endpoints, read_all_znodes
 
 pytestmark = [pytest.mark.torture, pytest.mark.timeout(900)]
 
-FAILURES = times(20)
-EXIT_DISK = 10
-VICTIM = 3
+FAILURE_COUNT = scaled_count(20)
+DISK_FAILURE_EXIT_CODE = 10
+VICTIM_SID = 3
 SMALL_DISK_KB = 768
 SETTINGS: dict[str, object] = {"preAllocSize": 64, "snapCount": 100_000}
 
@@ -41,8 +41,8 @@ def failing_fsync_launcher(failing_call: int) -> Launcher:
         "-e",
         f"inject=fdatasync:error=EIO:when={failing_call}",
     ]
-    quiet_flags = ["strace", "-D", "-f", "-qq", "-o", "/dev/null", "--seccomp-bpf"]
-    return lambda config: [*quiet_flags, *rules, *ours(config)]
+    strace_command = ["strace", "-D", "-f", "-qq", "-o", "/dev/null", "--seccomp-bpf"]
+    return lambda config: [*strace_command, *rules, *ours(config)]
 
 
 def size_limit_launcher(config: Path) -> list[str]:
@@ -52,30 +52,32 @@ def size_limit_launcher(config: Path) -> list[str]:
 
 @pytest.mark.skipif(shutil.which("strace") is None, reason="strace is not installed")
 def test_twenty_failing_fsyncs_end_the_node_and_lose_nothing(tmp_path: Path, seed: int):
-    exits = []
+    exit_codes = []
     with Ensemble(tmp_path, [ours] * 3, settings=SETTINGS) as ensemble:
-        victim = ensemble[VICTIM]
+        victim = ensemble[VICTIM_SID]
         ensemble.start(1, 2)
         with Workload(endpoints(ensemble), seed) as work:
             work.wait_acknowledged(time.monotonic())
-            for failure_number in range(1, FAILURES + 1):
+            for failure_number in range(1, FAILURE_COUNT + 1):
                 victim.launcher = failing_fsync_launcher(failure_number)
                 victim.start()
-                exits.append(_wait_for_exit(victim, ensemble))
+                exit_codes.append(_wait_for_exit(victim, ensemble))
                 work.wait_acknowledged(time.monotonic())
                 victim.launcher = ours
                 victim.start()
                 ensemble.wait_serving()
-                work.wait_for_more(WRITES_MIN // FAILURES + 1)
-                if failure_number < FAILURES:
+                work.wait_for_more(WRITES_MIN // FAILURE_COUNT + 1)
+                if failure_number < FAILURE_COUNT:
                     victim.kill()
         check_current_logs("failing fsync", work.history, ensemble, tmp_path)
         text = victim.log().count("disk: ")
-    disk_exits = exits.count(EXIT_DISK)
-    figures.note("failing fsync", "nodes that ended with code 10", disk_exits, FAILURES)
-    assert exits == [EXIT_DISK] * FAILURES
-    assert text == FAILURES, "each end must be explained in one line"
-    figures.count("failing fsync", "ends by EIO survived", len(exits))
+    disk_exit_count = exit_codes.count(DISK_FAILURE_EXIT_CODE)
+    figures.record_figure(
+        "failing fsync", "nodes that ended with code 10", disk_exit_count, FAILURE_COUNT
+    )
+    assert exit_codes == [DISK_FAILURE_EXIT_CODE] * FAILURE_COUNT
+    assert text == FAILURE_COUNT, "each end must be explained in one line"
+    figures.count("failing fsync", "ends by EIO survived", len(exit_codes))
     delete_server_files(tmp_path)
 
 
@@ -101,7 +103,7 @@ def test_a_leader_whose_disk_fails_under_load_loses_nothing(tmp_path: Path, seed
         check_current_logs(
             "failing fsync of a leader", work.history, ensemble, tmp_path
         )
-    assert code == EXIT_DISK
+    assert code == DISK_FAILURE_EXIT_CODE
     delete_server_files(tmp_path)
 
 
@@ -111,15 +113,15 @@ def small_file_system(server: Server) -> Iterator[Callable[[], None]]:
     data = server.folder / "data"
     options = f"size={SMALL_DISK_KB}k"
     myid_text = (data / "myid").read_text()
-    mount = ["mount", "-t", "tmpfs", "-o", options, "tmpfs", str(data)]
-    subprocess.run(mount, check=True)
+    mount_command = ["mount", "-t", "tmpfs", "-o", options, "tmpfs", str(data)]
+    subprocess.run(mount_command, check=True)
     try:
         server.data.mkdir()
         (data / "myid").write_text(myid_text)
 
         def grow() -> None:
-            remount = ["mount", "-o", "remount,size=64m", str(data)]
-            subprocess.run(remount, check=True)
+            remount_command = ["mount", "-o", "remount,size=64m", str(data)]
+            subprocess.run(remount_command, check=True)
 
         yield grow
     finally:
@@ -127,7 +129,7 @@ def small_file_system(server: Server) -> Iterator[Callable[[], None]]:
 
 
 @contextmanager
-def small_files(server: Server) -> Iterator[Callable[[], None]]:
+def file_size_limit(server: Server) -> Iterator[Callable[[], None]]:
     """Limit the size of a server's files; yield a function that lifts the limit."""
     server.launcher = size_limit_launcher
 
@@ -137,11 +139,11 @@ def small_files(server: Server) -> Iterator[Callable[[], None]]:
     yield remove_limit
 
 
-DISKS = {"tmpfs": small_file_system, "file size limit": small_files}
+DISK_LIMITS = {"tmpfs": small_file_system, "file size limit": file_size_limit}
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="a full disk is made Linux's way")
-@pytest.mark.parametrize("how", DISKS)
+@pytest.mark.parametrize("how", DISK_LIMITS)
 def test_full_disk_exits_with_one_error_line_and_loses_nothing(
     tmp_path: Path, seed: int, how: str
 ):
@@ -149,9 +151,9 @@ def test_full_disk_exits_with_one_error_line_and_loses_nothing(
         pytest.skip("only root may mount a small file system")
     with (
         Ensemble(tmp_path, [ours] * 3, settings=SETTINGS, events=False) as ensemble,
-        DISKS[how](ensemble[VICTIM]) as make_room,
+        DISK_LIMITS[how](ensemble[VICTIM_SID]) as make_room,
     ):
-        victim = ensemble[VICTIM]
+        victim = ensemble[VICTIM_SID]
         ensemble.start()
         with Workload(endpoints(ensemble), seed) as work:
             code = _wait_for_exit(victim, ensemble)
@@ -164,8 +166,8 @@ def test_full_disk_exits_with_one_error_line_and_loses_nothing(
         check_current_logs(stage, work.history, ensemble, tmp_path)
         lines = [line for line in victim.log().splitlines() if "disk: " in line]
         _stop(ensemble)
-    figures.note(stage, "exit code", code, EXIT_DISK)
-    assert code == EXIT_DISK
+    figures.record_figure(stage, "exit code", code, DISK_FAILURE_EXIT_CODE)
+    assert code == DISK_FAILURE_EXIT_CODE
     assert len(lines) == 1, "one line must say why"
     delete_server_files(tmp_path)
 
@@ -184,10 +186,10 @@ def _stop(ensemble: Ensemble) -> None:
 
 
 def check_current_logs(
-    stage: str, history: History, ensemble: Ensemble, keep: Path
+    stage: str, history: History, ensemble: Ensemble, keep_dir: Path
 ) -> None:
     """Check the history against the current logs, which no SNAP has replaced."""
     settle(ensemble)
     read_all_znodes(history, endpoints(ensemble))
-    final = merged_history([server.data for server in ensemble.servers])
-    check_against_logs(stage, history, final, keep)
+    final_log = merged_history([server.data for server in ensemble.servers])
+    check_against_logs(stage, history, final_log, keep_dir)

@@ -14,7 +14,7 @@ from docker.models.containers import Container
 
 from tests.docker import conftest
 from tests.docker import test_containers as containers
-from tests.sample import times
+from tests.sample import scaled_count
 from tests.torture import figures
 from tests.torture.verdict import WRITES_MIN, check_against_logs, merged_history
 from tests.torture.workload import Workload, read_all_znodes
@@ -28,7 +28,7 @@ pytestmark = [
 
 image, ensemble = conftest.image, containers.ensemble  # fixtures
 SIDS = (1, 2, 3)
-KILLS = times(6)  # half of them the leader
+KILL_COUNT = scaled_count(6)  # half of them the leader
 PAUSE_S = 7.0  # beyond syncLimit (5 s) and the sessions' 4 s
 
 
@@ -131,14 +131,14 @@ def test_a_real_partition_of_the_leader_loses_nothing(
     check_against_logs(stage, work.history, merged_history(logs), tmp_path)
     assert write.returned is not None
     elapsed_s = write.returned - cut_at
-    figures.note(stage, "majority serves after", f"{elapsed_s:.2f} s")
+    figures.record_figure(stage, "majority serves after", f"{elapsed_s:.2f} s")
 
 
 @pytest.mark.parametrize("how", ["kill", "pause"])
 def test_containers_that_are_killed_or_paused_lose_nothing(
     ensemble: containers.DockerEnsemble, tmp_path: Path, seed: int, how: str
 ):
-    faults = KILLS if how == "kill" else 1
+    faults = KILL_COUNT if how == "kill" else 1
     ensemble.leader()
     ensemble.wait_serving()
     endpoints = [(network_address(ensemble.docker(sid))[1], 2181) for sid in SIDS]
@@ -169,7 +169,7 @@ def test_containers_that_are_killed_or_paused_lose_nothing(
     logs += _logs_of(ensemble, tmp_path / "end")
     stage = f"containers: {how}"
     check_against_logs(stage, work.history, merged_history(logs), tmp_path)
-    figures.note(
+    figures.record_figure(
         stage,
         "times; served again after, worst",
         f"{faults}; {max(rejoin_times):.2f} s",

@@ -50,6 +50,6 @@ def test_lab_on_a_full_disk_reports_it_and_recovers(cli: Cli) -> None:
     assert "quorum: yes (3/3 voters)" in cli.ok("start", "down")
     assert "created /a" in cli.ok("do", "create /a 1")
     serving_count = sum(node["serving"] for node in cli.status()["nodes"])
-    figures.note(
+    figures.record_figure(
         "full disk, a whole lab", "servers back after room was made", serving_count, 3
     )

@@ -9,9 +9,9 @@ from labctl.clients.history import Call, History, ZnodeStat
 from labctl.clients.linearizability import (
     Operation,
     Znode,
-    by_znode,
     check,
     is_linearizable,
+    operations_by_znode,
     step,
 )
 from node.wire.client import Err
@@ -44,67 +44,71 @@ def read(called: float, returned: float, value: str, version: int) -> Operation:
     return make_operation("get", called, returned, value=value, stat=stat(version))
 
 
-def linearizable(*operations: Operation) -> bool:
+def check_linearizable(*operations: Operation) -> bool:
     return is_linearizable(operations, None, step)
 
 
 def test_overlapping_calls_are_linearizable_in_either_order() -> None:
     first, second = write(2, 9, "b", 2), write(3, 8, "c", 1)
-    assert linearizable(create(0, 1), first, second, read(10, 11, "b", 2))
-    assert not linearizable(create(0, 1), first, second, read(10, 11, "c", 1))
+    assert check_linearizable(create(0, 1), first, second, read(10, 11, "b", 2))
+    assert not check_linearizable(create(0, 1), first, second, read(10, 11, "c", 1))
 
 
 def test_a_write_that_returned_cannot_come_after_a_later_call() -> None:
-    assert not linearizable(create(0, 1), write(2, 3, "b", 2), write(4, 5, "c", 1))
+    assert not check_linearizable(
+        create(0, 1), write(2, 3, "b", 2), write(4, 5, "c", 1)
+    )
 
 
 def test_stale_read_is_not_linearizable() -> None:
-    assert not linearizable(create(0, 1), write(2, 3, "b", 1), read(4, 5, "a", 0))
+    assert not check_linearizable(create(0, 1), write(2, 3, "b", 1), read(4, 5, "a", 0))
 
 
 def test_lost_write_is_not_linearizable() -> None:
-    assert not linearizable(create(0, 1), create(2, 3, "c"))
+    assert not check_linearizable(create(0, 1), create(2, 3, "c"))
 
 
 def test_an_unanswered_write_may_have_happened_late_or_never() -> None:
     lost_write = make_operation("set", 2, math.inf, data="b")
-    assert linearizable(create(0, 1), lost_write, read(3, 4, "a", 0))
-    assert linearizable(
+    assert check_linearizable(create(0, 1), lost_write, read(3, 4, "a", 0))
+    assert check_linearizable(
         create(0, 1), lost_write, read(3, 4, "a", 0), read(5, 6, "b", 1)
     )
-    assert not linearizable(
+    assert not check_linearizable(
         create(0, 1), lost_write, read(3, 4, "b", 1), read(5, 6, "a", 0)
     )
 
 
 def test_an_unanswered_write_cannot_happen_twice() -> None:
     lost_write = make_operation("set", 2, math.inf, data="b")
-    assert linearizable(
+    assert check_linearizable(
         create(0, 1), lost_write, write(3, 4, "c", 2), read(5, 6, "c", 2)
     )
-    assert not linearizable(create(0, 1), lost_write, write(3, 4, "c", 3))
+    assert not check_linearizable(create(0, 1), lost_write, write(3, 4, "c", 3))
 
 
 def test_only_reads_that_directly_follow_a_write_are_checked() -> None:
-    created = Call(1, 7, 1, "create", "/k", 0.0, 1.0, data="a", stat=stat(0))
-    later_write = created._replace(
+    first_create = Call(1, 7, 1, "create", "/k", 0.0, 1.0, data="a", stat=stat(0))
+    later_write = first_create._replace(
         cxid=2, kind="set", called=2.0, returned=3.0, stat=stat(1)
     )
-    stale = Call(2, 8, 9, "get", "/k", 4.0, 5.0, value="a", stat=stat(0))
-    assert check(History([created, later_write, stale])) == []
-    other = created._replace(session=8, cxid=8, path="/o", called=3.5, returned=3.8)
-    own_read = stale._replace(behind=8)
-    assert check(History([created, later_write, other, own_read])) == [
+    stale_read = Call(2, 8, 9, "get", "/k", 4.0, 5.0, value="a", stat=stat(0))
+    assert check(History([first_create, later_write, stale_read])) == []
+    other = first_create._replace(
+        session=8, cxid=8, path="/o", called=3.5, returned=3.8
+    )
+    own_read = stale_read._replace(behind=8)
+    assert check(History([first_create, later_write, other, own_read])) == [
         "no order explains the 3 calls on /k"
     ]
 
 
 def test_ephemeral_znodes_are_not_checked() -> None:
     create_call = Call(1, 7, 1, "create", "/k", 0.0, 1.0, flags=1)
-    assert by_znode(History([create_call])) == {}
+    assert operations_by_znode(History([create_call])) == {}
 
 
-def concurrent(seed: int, size: int) -> Iterator[Operation]:
+def concurrent_operations(seed: int, size: int) -> Iterator[Operation]:
     """Generate a linearizable history of many concurrent clients."""
     rng, state, now = random.Random(seed), None, 0.0
     for number in range(size):
@@ -143,7 +147,7 @@ class CountingStep:
 
 def test_large_concurrent_history_is_checked_in_bounded_steps() -> None:
     for seed in range(5):
-        operations = list(concurrent(seed, 1000))
+        operations = list(concurrent_operations(seed, 1000))
         counting_step = CountingStep()
         assert is_linearizable(operations, None, counting_step), f"seed {seed}"
         assert counting_step.steps <= STEPS_MAX, f"seed {seed}"
@@ -151,11 +155,13 @@ def test_large_concurrent_history_is_checked_in_bounded_steps() -> None:
 
 def test_checker_finds_one_wrong_reply_among_a_thousand() -> None:
     for seed in range(5):
-        operations = list(concurrent(seed, 1000))
+        operations = list(concurrent_operations(seed, 1000))
         reads = [
             a for a in operations if a.call.kind == "get" and a.call.stat is not None
         ]
-        victim = random.Random(seed).choice([r for r in reads if r.returned < 1e9])
-        bad_call = victim._replace(call=victim.call._replace(value="never written"))
-        operations[operations.index(victim)] = bad_call
+        victim_read = random.Random(seed).choice([r for r in reads if r.returned < 1e9])
+        bad_call = victim_read._replace(
+            call=victim_read.call._replace(value="never written")
+        )
+        operations[operations.index(victim_read)] = bad_call
         assert not is_linearizable(operations, None, step), f"seed {seed}"

@@ -16,14 +16,14 @@ from kazoo.client import KazooClient
 
 from tests.e2e.ensemble import Ensemble, ours
 from tests.e2e.kazoos import connected
-from tests.sample import times
+from tests.sample import scaled_count
 from tests.torture import figures
 
 pytestmark = [pytest.mark.torture, pytest.mark.timeout(600)]
 
-PATH = "/lock"
-CONTENDERS = 5
-DURATION_S = times(120)
+LOCK_PATH = "/lock"
+CONTENDER_COUNT = 5
+DURATION_S = scaled_count(120)
 STALL_S = 0.3  # before the connections are dropped, and again after
 HOLD_S = 0.002
 
@@ -35,26 +35,26 @@ class Contender(Thread):
         super().__init__(daemon=True)
         self.client = client
         self.session = client.client_id[0]
-        self.lock = client.Lock(PATH)
+        self.lock = client.Lock(LOCK_PATH)
         self.holders = holders
         self.stop = stop
-        self.turns = 0
+        self.turn_count = 0
         self.failures: list[object] = []
 
     def run(self) -> None:
         try:
             while not self.stop.is_set():
                 with self.lock:
-                    self._hold()
-                self.turns += 1
+                    self._hold_lock()
+                self.turn_count += 1
         except Exception as error:  # noqa: BLE001 (reported by the test's thread)
             self.failures.append(error)
 
-    def _hold(self) -> None:
+    def _hold_lock(self) -> None:
         self.holders.add(self.name)
         if len(self.holders) > 1:
             self.failures.append(f"two holders: {self.holders}")
-        queue = self.client.retry(self.client.get_children, PATH)
+        queue = self.client.retry(self.client.get_children, LOCK_PATH)
         owners = [node.partition("__lock__")[0] for node in queue]
         if len(set(owners)) < len(owners) or self.lock.node not in queue:
             self.failures.append(f"{self.lock.node} holds the lock of {queue}")
@@ -70,7 +70,7 @@ class Contender(Thread):
 
 
 def drop_connections(_: Ensemble, contenders: list[Contender], rng: Random) -> None:
-    for contender in rng.sample(contenders, rng.randint(2, CONTENDERS)):
+    for contender in rng.sample(contenders, rng.randint(2, CONTENDER_COUNT)):
         contender.drop_connection()
 
 
@@ -97,13 +97,13 @@ FAULTS = (stall_commits, drop_connections, stall_commits, stall_commits, kill_le
 
 
 def wait_for_everyones_turn(ensemble: Ensemble, contenders: list[Contender]) -> None:
-    before = {contender: contender.turns for contender in contenders}
+    before = {contender: contender.turn_count for contender in contenders}
 
     def done() -> bool:
         assert not [
             failure for contender in contenders for failure in contender.failures
         ]
-        return all(contender.turns > turns for contender, turns in before.items())
+        return all(contender.turn_count > turns for contender, turns in before.items())
 
     ensemble.wait_for(done, "every contender has held the lock again")
 
@@ -112,12 +112,12 @@ def test_lock_stays_exclusive_and_every_client_acquires_it_under_faults(tmp_path
     rng = Random(seed)
     holders: set[str] = set()
     stop = Event()
-    injected: Counter[str] = Counter()
+    injected_counts: Counter[str] = Counter()
     with Ensemble(tmp_path, [ours] * 3) as ensemble, ExitStack() as clients:
         ensemble.start()
         contenders = [
             Contender(clients.enter_context(connected(ensemble.hosts)), holders, stop)
-            for _ in range(CONTENDERS)
+            for _ in range(CONTENDER_COUNT)
         ]
         clients.callback(stop.set)
         for contender in contenders:
@@ -127,7 +127,7 @@ def test_lock_stays_exclusive_and_every_client_acquires_it_under_faults(tmp_path
             for fault in FAULTS:
                 wait_for_everyones_turn(ensemble, contenders)
                 fault(ensemble, contenders, rng)
-                injected[fault.__name__] += 1
+                injected_counts[fault.__name__] += 1
         wait_for_everyones_turn(ensemble, contenders)
         stop.set()
         ensemble.wait_for(lambda: not any(map(Thread.is_alive, contenders)), "all stop")
@@ -136,10 +136,10 @@ def test_lock_stays_exclusive_and_every_client_acquires_it_under_faults(tmp_path
             assert contender.failures == []
             assert contender.client.client_id[0] == contender.session
         client = contenders[0].client
-        client.sync(PATH)
-        assert client.get_children(PATH) == [], "an orphan"
+        client.sync(LOCK_PATH)
+        assert client.get_children(LOCK_PATH) == [], "an orphan"
     figures.count(
-        "lock", "acquisitions", sum(contender.turns for contender in contenders)
+        "lock", "acquisitions", sum(contender.turn_count for contender in contenders)
     )
-    for name, count in injected.items():
+    for name, count in injected_counts.items():
         figures.count("lock", name.replace("_", " "), count)

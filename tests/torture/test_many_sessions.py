@@ -12,33 +12,33 @@ from node.wire.jute import pack
 from tests.e2e.ensemble import Ensemble, ours
 from tests.e2e.kazoos import connected
 from tests.load.crowd import LoadClient, open_sessions
-from tests.sample import times
+from tests.sample import scaled_count
 from tests.torture import figures
 from tests.unit.clients.standalone import OPEN_ACL, request
 
 pytestmark = [pytest.mark.torture, pytest.mark.timeout(600)]
 
 STAGE = "many sessions"
-CONNECT_BATCH = times(1_000)
-SESSIONS = 10 * CONNECT_BATCH
+CONNECT_BATCH_SIZE = scaled_count(1_000)
+SESSION_COUNT = 10 * CONNECT_BATCH_SIZE
 TIMEOUT_MS = 40_000  # between two rounds of pings, on any machine
-FILE_LIMIT = SESSIONS + 1_000
+FILE_LIMIT = SESSION_COUNT + 1_000
 TIMEOUT_SETTINGS = {"tickTime": 2000, "maxSessionTimeout": TIMEOUT_MS}
-PING = request(-2, Op.PING)
+PING_REQUEST = request(-2, Op.PING)
 TIMEOUT_S = 300.0
 
 
 @pytest.fixture(autouse=True)
 def many_files() -> Iterator[None]:
     """Raise the open-file limit to allow one socket per session."""
-    soft, hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)
+    soft_limit, hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)
     if hard_limit < FILE_LIMIT:
         pytest.skip(
             f"{FILE_LIMIT} open files are needed, {hard_limit} are allowed here"
         )
     resource.setrlimit(resource.RLIMIT_NOFILE, (hard_limit, hard_limit))
     yield
-    resource.setrlimit(resource.RLIMIT_NOFILE, (soft, hard_limit))
+    resource.setrlimit(resource.RLIMIT_NOFILE, (soft_limit, hard_limit))
 
 
 def test_only_idle_sessions_expire_among_ten_thousand(tmp_path: Path) -> None:
@@ -46,32 +46,38 @@ def test_only_idle_sessions_expire_among_ten_thousand(tmp_path: Path) -> None:
         servers.start()
         live_sessions = asyncio.run(open_many_sessions(servers))
         expired_ids = _expired_sessions(servers)
-        assert len(expired_ids) == len(set(expired_ids)) == SESSIONS - live_sessions
-        figures.note(STAGE, "sessions that fell silent, and ended", len(expired_ids))
-        figures.note(STAGE, "sessions that lived, and stayed", live_sessions)
+        assert (
+            len(expired_ids) == len(set(expired_ids)) == SESSION_COUNT - live_sessions
+        )
+        figures.record_figure(
+            STAGE, "sessions that fell silent, and ended", len(expired_ids)
+        )
+        figures.record_figure(STAGE, "sessions that lived, and stayed", live_sessions)
 
 
 async def open_many_sessions(servers: Ensemble) -> int:
     """Open all sessions and keep every second one alive; return how many are alive."""
-    callers: list[LoadClient] = []
-    while len(callers) < SESSIONS:
-        server = servers[len(callers) // CONNECT_BATCH % 3 + 1]
-        await ping(callers)  # opening them all may take longer than a time-out
-        callers += await open_sessions(server, CONNECT_BATCH, timeout_ms=TIMEOUT_MS)
-    for number, caller in enumerate(callers):
+    clients: list[LoadClient] = []
+    while len(clients) < SESSION_COUNT:
+        server = servers[len(clients) // CONNECT_BATCH_SIZE % 3 + 1]
+        await ping(clients)  # opening them all may take longer than a time-out
+        clients += await open_sessions(
+            server, CONNECT_BATCH_SIZE, timeout_ms=TIMEOUT_MS
+        )
+    for number, client in enumerate(clients):
         create = CreateRequest(f"/s{number}", b"", OPEN_ACL, 1)
-        caller.send_bytes(request(1, Op.CREATE, pack(create)))
-    replies = await asyncio.gather(*[caller.receive() for caller in callers])
+        client.send_bytes(request(1, Op.CREATE, pack(create)))
+    replies = await asyncio.gather(*[client.receive() for client in clients])
     assert {reply.err for reply in replies} == {0}
-    live_sessions = range(0, SESSIONS, 2)
-    silent = [caller for number, caller in enumerate(callers) if number % 2]
-    closed = asyncio.gather(*[caller.reader.read() for caller in silent])
+    live_sessions = range(0, SESSION_COUNT, 2)
+    silent_clients = [client for number, client in enumerate(clients) if number % 2]
+    closed = asyncio.gather(*[client.reader.read() for client in silent_clients])
     async with asyncio.timeout(TIMEOUT_S):
         while not closed.done():
-            await ping([callers[number] for number in live_sessions])
+            await ping([clients[number] for number in live_sessions])
             await asyncio.sleep(0.5)
     assert set(closed.result()) == {b""}, "they were hung up on, without a word"
-    await ping([callers[number] for number in live_sessions])
+    await ping([clients[number] for number in live_sessions])
     await asyncio.to_thread(servers.wait_in_sync)
     expected = f"zk_ephemerals_count\t{len(live_sessions)}\n"
     for server in servers.servers:
@@ -79,16 +85,16 @@ async def open_many_sessions(servers: Ensemble) -> int:
         assert expected in words, f"server {server.sid}"
     existing = await asyncio.to_thread(_names, servers)
     assert existing == {f"s{number}" for number in live_sessions}
-    for caller in callers:
-        caller.abort()
+    for client in clients:
+        client.abort()
     return len(live_sessions)
 
 
-async def ping(callers: Sequence[LoadClient]) -> None:
+async def ping(clients: Sequence[LoadClient]) -> None:
     """Ping on every session, and wait for the replies."""
-    for caller in callers:
-        caller.send_bytes(PING)
-    replies = await asyncio.gather(*[caller.receive() for caller in callers])
+    for client in clients:
+        client.send_bytes(PING_REQUEST)
+    replies = await asyncio.gather(*[client.receive() for client in clients])
     assert {(reply.xid, reply.err) for reply in replies} <= {(-2, 0)}
 
 

@@ -14,12 +14,12 @@ from typing import NamedTuple
 import pytest
 
 from tests.e2e.ensemble import Ensemble, Server, ours
-from tests.sample import some
+from tests.sample import sample_of
 from tests.torture import blocked, figures
 from tests.torture.blocked import both_ways
 from tests.torture.verdict import (
     WRITES_MIN,
-    Archive,
+    LogArchive,
     check_history,
     delete_server_files,
 )
@@ -27,35 +27,35 @@ from tests.torture.workload import Workload, endpoints
 
 pytestmark = [pytest.mark.torture, pytest.mark.timeout(900)]
 
-NODES = 5
+NODE_COUNT = 5
 # Silence is noticed soon, so that ten partitions take a minute.  The slowest
 # is a leader that hears nobody: its votes still draw the others, who elect it
 # again and call in vain for initLimit before they agree without it.
 SETTINGS: dict[str, object] = {
-    **blocked.LAB,
+    **blocked.LAB_SETTINGS,
     "syncLimit": 3,
     "initLimit": 4,
     "preAllocSize": 1024,
 }
-SESSION_MS = 2000
-Pairs = list[tuple[int, int]]
+SESSION_TIMEOUT_MS = 2000
+SidPairs = list[tuple[int, int]]
 
 
 class Fault(NamedTuple):
     """A partition: the links to cut, given the leader and the other servers."""
 
     name: str
-    pairs: Callable[[int, list[int]], Pairs]
+    pairs: Callable[[int, list[int]], SidPairs]
     minority: Callable[[int, list[int]], list[int]]  # servers cut off from a majority
-    flaps: int = 0
+    flap_count: int = 0
 
 
-def isolate(sid: int, others: Iterable[int]) -> Pairs:
+def isolate(sid: int, others: Iterable[int]) -> SidPairs:
     """Cut one server off from all the others."""
     return both_ways([sid], others)
 
 
-def ring_cuts(members: list[int]) -> Pairs:
+def ring_cuts(members: list[int]) -> SidPairs:
     """Return the cuts that leave each server linked only to its two neighbours."""
     size = len(members)
     return [
@@ -88,7 +88,7 @@ FAULTS = [
         lambda leader_sid, rest: [(other, leader_sid) for other in rest],
         lambda leader_sid, _: [leader_sid],
     ),
-    Fault("flapping leader", isolate, lambda _leader, _others: [], flaps=5),
+    Fault("flapping leader", isolate, lambda _leader, _others: [], flap_count=5),
     Fault(
         "follower alone",
         lambda leader_sid, rest: isolate(rest[0], [leader_sid, *rest[1:]]),
@@ -135,18 +135,18 @@ def test_ten_partitions_lose_nothing_and_no_minority_acknowledges(
 ):
     results: dict[str, PartitionResult] = {}
     with (
-        Ensemble(tmp_path, [ours] * NODES, settings=SETTINGS) as ensemble,
-        Archive(ensemble, tmp_path) as archive,
+        Ensemble(tmp_path, [ours] * NODE_COUNT, settings=SETTINGS) as ensemble,
+        LogArchive(ensemble, tmp_path) as archive,
     ):
         ensemble.start()
-        work = Workload(endpoints(ensemble), seed, timeout_ms=SESSION_MS)
+        work = Workload(endpoints(ensemble), seed, timeout_ms=SESSION_TIMEOUT_MS)
         pinned_clients = {
             sid: work.pin(endpoint)
             for sid, endpoint in enumerate(endpoints(ensemble), 1)
         }
         with work:
             work.wait_acknowledged(time.monotonic())
-            faults = some(FAULTS)
+            faults = sample_of(FAULTS)
             for fault in faults:
                 results[fault.name] = _run_partition(
                     fault, LoadedEnsemble(ensemble, work, pinned_clients)
@@ -154,34 +154,38 @@ def test_ten_partitions_lose_nothing_and_no_minority_acknowledges(
                 ensemble.wait_serving()
                 work.wait_for_more(WRITES_MIN // len(faults) + 1)
         check_history("partitions", work.history, ensemble, archive)
-    slowest = max(results, key=lambda name: results[name].recovery_s)
-    summary = f"{results[slowest].recovery_s:.2f} s ({slowest})"
+    slowest_fault = max(results, key=lambda name: results[name].recovery_s)
+    summary = f"{results[slowest_fault].recovery_s:.2f} s ({slowest_fault})"
     request_count = sum(item.minority_writes for item in results.values())
     acknowledged = sum(item.acknowledged for item in results.values())
-    figures.note("partitions", "majority serves again, worst", summary)
-    figures.note("partitions", "writes asked in a minority", request_count, "> 0")
-    figures.note("partitions", "of them acknowledged there", acknowledged, "0")
+    figures.record_figure("partitions", "majority serves again, worst", summary)
+    figures.record_figure(
+        "partitions", "writes asked in a minority", request_count, "> 0"
+    )
+    figures.record_figure("partitions", "of them acknowledged there", acknowledged, "0")
     assert request_count > 0, "void: nobody asked a minority for anything"
     assert acknowledged == 0
     figures.count("partitions", "partitions survived", len(results))
     delete_server_files(tmp_path)
 
 
-def _run_partition(fault: Fault, scene: LoadedEnsemble) -> PartitionResult:
+def _run_partition(fault: Fault, loaded_ensemble: LoadedEnsemble) -> PartitionResult:
     """Apply a partition, check both sides, and heal it."""
-    ensemble, work, pinned_clients = scene
+    ensemble, work, pinned_clients = loaded_ensemble
     for client in pinned_clients.values():  # without a session it would send nothing
         work.wait_acknowledged(time.monotonic(), client)
     leader_sid = ensemble.leader().sid
-    rest = [(leader_sid + n - 1) % NODES + 1 for n in range(1, NODES)]
+    rest = [(leader_sid + n - 1) % NODE_COUNT + 1 for n in range(1, NODE_COUNT)]
     pairs, minority = fault.pairs(leader_sid, rest), fault.minority(leader_sid, rest)
-    for _ in range(fault.flaps):
+    for _ in range(fault.flap_count):
         blocked.cut(ensemble, pairs, for_ms=300)
         time.sleep(0.5)  # three tenths cut, two tenths whole
     blocked.cut(ensemble, pairs)
     cut_at = time.monotonic()
-    majority = [client for sid, client in pinned_clients.items() if sid not in minority]
-    write = work.wait_acknowledged(cut_at, *majority)
+    majority_clients = [
+        client for sid, client in pinned_clients.items() if sid not in minority
+    ]
+    write = work.wait_acknowledged(cut_at, *majority_clients)
     for sid in minority:
         ensemble.wait_for(partial(_is_silent, ensemble[sid]), f"{sid} serves nobody")
     time.sleep(max(0.0, cut_at + 1.5 - time.monotonic()))  # beyond every syncLimit

@@ -7,11 +7,11 @@ from random import Random
 import pytest
 
 from tests.e2e.ensemble import Ensemble, Server, ours
-from tests.sample import times
+from tests.sample import scaled_count
 from tests.torture import figures
 from tests.torture.verdict import (
     WRITES_MIN,
-    Archive,
+    LogArchive,
     check_history,
     delete_server_files,
 )
@@ -19,9 +19,9 @@ from tests.torture.workload import Workload, endpoints
 
 pytestmark = [pytest.mark.torture, pytest.mark.timeout(600)]
 
-PAUSES = times(6)
-SESSION_MS = 1200
-PAUSE_S = 1.5 * SESSION_MS / 1000
+PAUSE_COUNT = scaled_count(6)
+SESSION_TIMEOUT_MS = 1200
+PAUSE_S = 1.5 * SESSION_TIMEOUT_MS / 1000
 SYNC_LIMIT_S = 1.0
 SETTINGS: dict[str, object] = {"syncLimit": 5, "initLimit": 10, "preAllocSize": 1024}
 
@@ -31,42 +31,42 @@ def test_ensemble_survives_pauses_longer_than_the_sync_limit(tmp_path: Path, see
     rng, rejoin_times = Random(seed), []
     with (
         Ensemble(tmp_path, [ours] * 3, settings=SETTINGS) as ensemble,
-        Archive(ensemble, tmp_path) as archive,
+        LogArchive(ensemble, tmp_path) as archive,
     ):
         ensemble.start()
-        work = Workload(endpoints(ensemble), seed, timeout_ms=SESSION_MS)
+        workload = Workload(endpoints(ensemble), seed, timeout_ms=SESSION_TIMEOUT_MS)
         pinned_clients = {
-            sid: work.pin(endpoint)
+            sid: workload.pin(endpoint)
             for sid, endpoint in enumerate(endpoints(ensemble), 1)
         }
-        with work:
-            work.wait_acknowledged(time.monotonic())
-            for number in range(PAUSES):
+        with workload:
+            workload.wait_acknowledged(time.monotonic())
+            for number in range(PAUSE_COUNT):
                 leader = ensemble.leader()
                 followers = [s for s in ensemble.servers if s is not leader]
                 server = rng.choice(followers) if number % 2 else leader
                 running_clients = [
                     pinned_clients[s.sid] for s in ensemble.servers if s is not server
                 ]
-                rejoin_times.append(_pause(server, work, running_clients))
+                rejoin_times.append(_pause(server, workload, running_clients))
                 ensemble.wait_serving()
-                work.wait_for_more(WRITES_MIN // PAUSES + 1)
-        check_history("pauses", work.history, ensemble, archive)
+                workload.wait_for_more(WRITES_MIN // PAUSE_COUNT + 1)
+        check_history("pauses", workload.history, ensemble, archive)
         expired = sum("Expiring session" in server.log() for server in ensemble.servers)
     worst = f"{max(rejoin_times):.2f} s"
-    figures.note("pauses", "majority serves again, worst", worst)
-    assert len(rejoin_times) == PAUSES, "void"
+    figures.record_figure("pauses", "majority serves again, worst", worst)
+    assert len(rejoin_times) == PAUSE_COUNT, "void"
     assert expired, "void: no session has expired"
     figures.count("pauses", "SIGSTOPs survived", len(rejoin_times))
     delete_server_files(tmp_path)
 
 
-def _pause(server: Server, work: Workload, running_clients: list[int]) -> float:
+def _pause(server: Server, workload: Workload, running_clients: list[int]) -> float:
     """Pause a server; return how long the others took to acknowledge a write."""
     server.pause()
     since_s = time.monotonic()
     try:
-        write = work.wait_acknowledged(since_s, *running_clients)
+        write = workload.wait_acknowledged(since_s, *running_clients)
         time.sleep(max(0.0, since_s + PAUSE_S - time.monotonic()))
     finally:
         server.resume()

@@ -8,11 +8,11 @@ import pytest
 
 from tests.docker.engine import resource_ids
 from tests.e2e.labs import Cli
-from tests.sample import times
+from tests.sample import scaled_count
 from tests.torture import figures
 
 pytestmark = [pytest.mark.torture, pytest.mark.docker, pytest.mark.timeout(1800)]
-ROUNDS = times(20)
+ROUND_COUNT = scaled_count(20)
 
 
 @pytest.fixture
@@ -34,7 +34,7 @@ def processes(cli: Cli) -> str:
 
 def test_twenty_docker_lab_cycles_leave_no_resources(cli: Cli) -> None:
     durations = []
-    for number in range(ROUNDS):
+    for number in range(ROUND_COUNT):
         start_s = time.monotonic()
         cli.up("--brief")
         durations.append(time.monotonic() - start_s)
@@ -48,8 +48,10 @@ def test_twenty_docker_lab_cycles_leave_no_resources(cli: Cli) -> None:
         assert not resources & resource_ids()
         assert lab_resource_ids(cli) == set()
         assert processes(cli) == ""
-    figures.note(
-        "containers: rounds", "times; up, quickest", f"{ROUNDS}; {min(durations):.2f} s"
+    figures.record_figure(
+        "containers: rounds",
+        "times; up, quickest",
+        f"{ROUND_COUNT}; {min(durations):.2f} s",
     )
 
 

@@ -7,9 +7,9 @@ from labctl.clients.zxid_order import check
 from node.wire.client import Err, EventType, Op
 from node.wire.txn import TxnHeader
 
-ALICE, BOB = 0xA, 0xB
+ALICE_SESSION, BOB_SESSION = 0xA, 0xB
 CREATE_CALL = Call(
-    *(1, ALICE, 1, "create", "/k", 0.0, 1.0),
+    *(1, ALICE_SESSION, 1, "create", "/k", 0.0, 1.0),
     order=1,
     zxid=11,
     data="a",
@@ -17,14 +17,14 @@ CREATE_CALL = Call(
     stat=ZnodeStat(11, 11, 0, 0, 0, 0, 11),
 )
 CHANGE_CALL = Call(
-    *(2, BOB, 1, "set", "/k", 2.0, 3.0),
+    *(2, BOB_SESSION, 1, "set", "/k", 2.0, 3.0),
     order=1,
     zxid=12,
     data="b",
     stat=ZnodeStat(11, 12, 1, 0, 0, 0, 11),
 )
 READ_CALL = Call(
-    *(1, ALICE, 2, "get", "/k", 4.0, 5.0),
+    *(1, ALICE_SESSION, 2, "get", "/k", 4.0, 5.0),
     order=2,
     zxid=12,
     value="b",
@@ -36,7 +36,7 @@ def txn(zxid: int, session: int, cxid: int, op: int) -> TxnHeader:
     return TxnHeader(session, cxid, zxid, 0, op)
 
 
-LOG = [txn(11, ALICE, 1, Op.CREATE2), txn(12, BOB, 1, Op.SET_DATA)]
+LOG = [txn(11, ALICE_SESSION, 1, Op.CREATE2), txn(12, BOB_SESSION, 1, Op.SET_DATA)]
 
 
 def broken_rules(calls: list[Call], log: list[TxnHeader], *events: Event) -> set[str]:
@@ -49,8 +49,8 @@ def test_valid_history_breaks_no_rule() -> None:
 
 
 def test_checker_detects_two_writes_with_one_zxid() -> None:
-    duplicate = CHANGE_CALL._replace(zxid=11, stat=None)
-    assert "rule 1" in broken_rules([CREATE_CALL, duplicate], LOG)
+    duplicate_call = CHANGE_CALL._replace(zxid=11, stat=None)
+    assert "rule 1" in broken_rules([CREATE_CALL, duplicate_call], LOG)
 
 
 def test_checker_detects_a_later_write_with_a_smaller_zxid() -> None:
@@ -75,7 +75,7 @@ def test_checker_detects_a_duplicate_sequence_number() -> None:
     second = sequential_create._replace(
         cxid=2, zxid=12, order=2, called=2.0, returned=3.0, stat=None
     )
-    log = [LOG[0], txn(12, ALICE, 2, Op.CREATE2)]
+    log = [LOG[0], txn(12, ALICE_SESSION, 2, Op.CREATE2)]
     assert "rule 3" in broken_rules([sequential_create, second], log)
 
 
@@ -87,17 +87,17 @@ def test_checker_detects_a_value_that_was_never_written() -> None:
 
 def test_checker_detects_a_read_your_writes_violation() -> None:
     """Alice reads a value that is older than her own write."""
-    own_write = CHANGE_CALL._replace(client=1, session=ALICE, cxid=3, order=2)
+    own_write = CHANGE_CALL._replace(client=1, session=ALICE_SESSION, cxid=3, order=2)
     old = READ_CALL._replace(cxid=4, order=3, value="a", stat=CREATE_CALL.stat)
-    log = [LOG[0], txn(12, ALICE, 3, Op.SET_DATA)]
+    log = [LOG[0], txn(12, ALICE_SESSION, 3, Op.SET_DATA)]
     assert broken_rules([CREATE_CALL, own_write, old], log) == {"rule 4"}
 
 
 def test_checker_allows_a_stale_read_by_another_session() -> None:
-    stale = READ_CALL._replace(
+    stale_read = READ_CALL._replace(
         client=3, session=0xC, value="a", zxid=11, stat=CREATE_CALL.stat
     )
-    assert broken_rules([CREATE_CALL, CHANGE_CALL, stale], LOG) == set()
+    assert broken_rules([CREATE_CALL, CHANGE_CALL, stale_read], LOG) == set()
 
 
 def test_checker_detects_a_decreasing_zxid() -> None:
@@ -109,7 +109,7 @@ WATCHING_READ = READ_CALL._replace(
     called=1.1, returned=1.2, zxid=11, value="a", stat=CREATE_CALL.stat, watch=True
 )
 LATER_READ = READ_CALL._replace(cxid=3, order=4)
-WATCH_EVENT = Event(1, ALICE, EventType.NODE_DATA_CHANGED, "/k", 3.5, 3)
+WATCH_EVENT = Event(1, ALICE_SESSION, EventType.NODE_DATA_CHANGED, "/k", 3.5, 3)
 
 
 def test_checker_requires_the_watch_event_before_the_new_data() -> None:
@@ -126,7 +126,7 @@ def test_checker_detects_a_lost_acknowledged_write() -> None:
 
 def test_checker_detects_a_duplicated_write() -> None:
     assert "rule 7" in broken_rules(
-        [CREATE_CALL, CHANGE_CALL], [*LOG, txn(13, BOB, 1, Op.SET_DATA)]
+        [CREATE_CALL, CHANGE_CALL], [*LOG, txn(13, BOB_SESSION, 1, Op.SET_DATA)]
     )
 
 
@@ -143,14 +143,16 @@ def test_an_unanswered_write_may_have_happened_or_not() -> None:
 
 
 def test_ephemeral_may_disappear_only_when_its_session_closes() -> None:
-    own_call = CREATE_CALL._replace(flags=1, stat=ZnodeStat(11, 11, 0, 0, ALICE, 0, 11))
+    own_call = CREATE_CALL._replace(
+        flags=1, stat=ZnodeStat(11, 11, 0, 0, ALICE_SESSION, 0, 11)
+    )
     no_node_read = Call(
         3, 0xC, 2, "get", "/k", 4.0, 5.0, order=2, err=Err.NO_NODE, zxid=12
     )
     seen = READ_CALL._replace(
         session=0xC, order=1, zxid=11, value="a", stat=own_call.stat
     )
-    log = [LOG[0], txn(12, ALICE, 0, Op.CLOSE_SESSION)]
+    log = [LOG[0], txn(12, ALICE_SESSION, 0, Op.CLOSE_SESSION)]
     assert broken_rules([own_call, seen, no_node_read], log) == set()
     assert broken_rules([own_call, seen, no_node_read], log[:1]) == {"rule 4"}
 

@@ -7,7 +7,7 @@ from collections import Counter
 from pathlib import Path
 
 from labctl.clients import linearizability, zxid_order
-from labctl.clients.history import READS, History
+from labctl.clients.history import READ_OPS, History
 from labctl.clients.txn_logs import entries_in, final_history
 from labctl.runtimes.files import log_files
 from node.wire.txn import TxnHeader
@@ -26,7 +26,7 @@ def settle(ensemble: Ensemble) -> None:
         assert "Traceback" not in server.log(), f"{server.folder}\n{server.log()}"
 
 
-class Archive:
+class LogArchive:
     """Preserves every log file that the servers create, even if they delete it.
 
     A SNAP replaces a server's log, so after a few faults no server has the beginning.
@@ -43,7 +43,7 @@ class Archive:
         """The log folder of each server."""
         return list(self.servers.values())
 
-    def __enter__(self) -> "Archive":
+    def __enter__(self) -> "LogArchive":
         """Start watching for new log files."""
         for kept in self.folders:
             kept.mkdir()
@@ -69,7 +69,7 @@ class Archive:
 
 
 def check_history(
-    stage: str, history: History, ensemble: Ensemble, archive: Archive
+    stage: str, history: History, ensemble: Ensemble, archive: LogArchive
 ) -> None:
     """Run both checkers, once all servers are healed and in sync."""
     settle(ensemble)
@@ -80,36 +80,42 @@ def check_history(
 
 
 def check_against_logs(
-    stage: str, history: History, final: list[TxnHeader], keep: Path
+    stage: str, history: History, final_log: list[TxnHeader], keep_dir: Path
 ) -> None:
     """Fail unless the history is long enough and passes both checkers.
 
     The results go into the run's figures; a failing history is saved.
     """
-    assert final, "void: no final history to judge by"
-    report = zxid_order.check(history, final)
+    assert final_log, "void: no final history to judge by"
+    report = zxid_order.check(history, final_log)
     order_violations = linearizability.check(history)
-    write_counts = Counter((txn.session, txn.cxid) for txn in final)
+    write_counts = Counter((txn.session, txn.cxid) for txn in final_log)
     counts = [write_counts[write.session, write.cxid] for write in history.acknowledged]
     answers = f"{len(history.acknowledged)}, {len(history.unknown)}"
-    figures.note(stage, "writes acknowledged, never answered", answers)
-    figures.note(stage, "reads and events judged", _observation_count(history))
-    regressions = sum(problem.startswith("rule 5") for problem in report)
-    summary = f"{counts.count(0)}, {sum(count > 1 for count in counts)}, {regressions}"
-    figures.note(stage, "acknowledged but lost, twice, zxids back", summary, "0, 0, 0")
-    call_count = sum(map(len, linearizability.by_znode(history).values()))
+    figures.record_figure(stage, "writes acknowledged, never answered", answers)
+    figures.record_figure(stage, "reads and events judged", _observation_count(history))
+    regression_count = sum(problem.startswith("rule 5") for problem in report)
+    summary = (
+        f"{counts.count(0)}, {sum(count > 1 for count in counts)}, {regression_count}"
+    )
+    figures.record_figure(
+        stage, "acknowledged but lost, twice, zxids back", summary, "0, 0, 0"
+    )
+    call_count = sum(map(len, linearizability.operations_by_znode(history).values()))
     description = f"violations: zxid order, linearizability of {call_count} calls"
-    figures.note(stage, description, f"{len(report)}, {len(order_violations)}", "0, 0")
+    figures.record_figure(
+        stage, description, f"{len(report)}, {len(order_violations)}", "0, 0"
+    )
     assert len(counts) >= WRITES_MIN, f"void: only {len(counts)} acknowledged writes"
     if report or order_violations:
-        history_path = keep / "history.jsonl"
+        history_path = keep_dir / "history.jsonl"
         history.save(history_path)
         summary = "\n".join((report + order_violations)[:10])
         raise AssertionError(f"see {history_path}\n{summary}")
 
 
 def _observation_count(history: History) -> int:
-    reads = sum(call.kind in READS for call in history.calls)
+    reads = sum(call.kind in READ_OPS for call in history.calls)
     return reads + len(history.events)
 
 

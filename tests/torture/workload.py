@@ -20,7 +20,7 @@ from tests.waiting import wait_for
 
 T = TypeVar("T")
 KEYS = 40
-QUEUES = 3
+QUEUE_COUNT = 3
 QUEUE_MAX = 12  # children of one client in one queue
 WRITE_INTERVAL_S = 0.1  # between two writes that are not waited for
 PAUSE_S = 0.002  # between two requests of a client: the checkers must keep up
@@ -86,33 +86,35 @@ class Workload:
         end = self.ended or time.monotonic()
         return len(self.history.acknowledged) / (end - self.started)
 
-    def acknowledged_after(self, moment: float, *clients: int) -> Call | None:
+    def acknowledged_after(self, since_s: float, *clients: int) -> Call | None:
         """Return the first acknowledged write sent after the given time, if any."""
         calls = self.history.calls
         for index in range(len(calls) - 1, -1, -1):
-            if (calls[index].returned or moment) < moment:
+            if (calls[index].returned or since_s) < since_s:
                 calls = calls[index:]
                 break
         for call in calls:
-            if _is_write_since(call, moment) and (
+            if _is_write_since(call, since_s) and (
                 not clients or call.client in clients
             ):
                 return call
         return None
 
-    def wait_acknowledged(self, moment: float, *clients: int) -> Call:
+    def wait_acknowledged(self, since_s: float, *clients: int) -> Call:
         """Wait until a write sent after the given time is acknowledged."""
         found = self._wait_for(
-            lambda: self.acknowledged_after(moment, *clients), "an acknowledged write"
+            lambda: self.acknowledged_after(since_s, *clients), "an acknowledged write"
         )
         assert found is not None
         return found
 
     def wait_for_more(self, count: int) -> None:
         """Wait until this many more writes of any kind are acknowledged."""
-        goal = len(self.history.acknowledged) + count
+        target_count = len(self.history.acknowledged) + count
         description = f"{count} more writes"
-        self._wait_for(lambda: len(self.history.acknowledged) >= goal, description)
+        self._wait_for(
+            lambda: len(self.history.acknowledged) >= target_count, description
+        )
 
     def _wait_for(self, probe: Callable[[], T], description: str) -> T:
         """Wait for a condition, or until a client fails."""
@@ -125,11 +127,11 @@ class Workload:
 
     def _run(self) -> None:
         try:
-            asyncio.run(self._work())
+            asyncio.run(self._run_workers())
         except BaseException as error:  # noqa: BLE001 (told to the test's thread)
             self.failures.append(error)
 
-    async def _work(self) -> None:
+    async def _run_workers(self) -> None:
         clients = [
             Client(number, plan, self.history, self.timeout_ms)
             for number, plan in enumerate(self.plans)
@@ -211,25 +213,25 @@ class _Worker:
             case 3:
                 await client.call("create", key, data=data)
             case 4:
-                await self._queue(data)
+                await self._use_queue(data)
             case 5:
                 await client.call("create", "/e-", data=data, flags=3)
             case 6:
                 await self._write_then_read(key, data)
             case 7:
-                seen = await client.call("get", key, watch=True)
-                if seen.stat:
-                    self.versions[key] = seen.stat.version
+                get_call = await client.call("get", key, watch=True)
+                if get_call.stat:
+                    self.versions[key] = get_call.stat.version
             case 8:
                 await client.call("exists", key, watch=True)
             case _:
-                queue = f"/q{rng.randrange(QUEUES)}"
+                queue = f"/q{rng.randrange(QUEUE_COUNT)}"
                 await client.call("sync", queue)
                 await client.call("children", queue, watch=True)
 
-    async def _queue(self, data: str) -> None:
+    async def _use_queue(self, data: str) -> None:
         """Create a sequential child, or delete one of this client's."""
-        client, queue = self.client, f"/q{self.rng.randrange(QUEUES)}"
+        client, queue = self.client, f"/q{self.rng.randrange(QUEUE_COUNT)}"
         if len(self.own_children) > QUEUE_MAX:
             await client.call("delete", self.own_children.pop(0))
             return
@@ -258,10 +260,10 @@ async def _write_without_waiting(client: Client) -> None:
         await asyncio.sleep(WRITE_INTERVAL_S)
 
 
-def _is_write_since(call: Call, moment: float) -> bool:
+def _is_write_since(call: Call, since_s: float) -> bool:
     return (
         call.kind in ("create", "set", "delete")
-        and call.called >= moment
+        and call.called >= since_s
         and call.returned is not None
         and not call.err
     )

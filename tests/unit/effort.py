@@ -14,19 +14,19 @@ class Effort(NamedTuple):
     """
 
     calls: int
-    copied: int
+    copied_bytes: int
 
 
-def effort(work: Callable[[], object]) -> Effort:
+def measure_effort(work: Callable[[], object]) -> Effort:
     """Run `work`, and return its cost in calls and allocated bytes."""
-    calls = copied = 0
+    calls = copied_bytes = 0
 
     def count(_frame: FrameType, event: str, _argument: Any) -> None:
-        nonlocal calls, copied
+        nonlocal calls, copied_bytes
         if event == "call":
-            now, maximum = tracemalloc.get_traced_memory()
+            current_bytes, peak_bytes = tracemalloc.get_traced_memory()
             tracemalloc.reset_peak()
-            calls, copied = calls + 1, copied + maximum - now
+            calls, copied_bytes = calls + 1, copied_bytes + peak_bytes - current_bytes
 
     tracemalloc.start()
     old_profiler = sys.getprofile()
@@ -36,4 +36,4 @@ def effort(work: Callable[[], object]) -> Effort:
     finally:
         sys.setprofile(old_profiler)
         tracemalloc.stop()
-    return Effort(calls, copied)
+    return Effort(calls, copied_bytes)

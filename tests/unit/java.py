@@ -22,7 +22,7 @@ class Step(NamedTuple):
 
 _RECORDING = json.loads(Path(__file__).with_name("java_3_8_0.json").read_text())
 
-HELLOS = [bytes.fromhex(hello) for hello in _RECORDING["hello"]]
+CONNECT_FRAMES = [bytes.fromhex(hello) for hello in _RECORDING["hello"]]
 LOG = bytes.fromhex(_RECORDING["log"])
 SNAPSHOT = bytes.fromhex(_RECORDING["snapshot"])  # after a restart, at zxid 0x5d
 STEPS = [

@@ -28,11 +28,11 @@ class VirtualTimeLoop(asyncio.SelectorEventLoop):
     """An event loop that runs on the virtual clock."""
 
     def __init__(self) -> None:
-        self._advance = _VirtualSelector()
-        super().__init__(self._advance)
+        self._virtual_selector = _VirtualSelector()
+        super().__init__(self._virtual_selector)
 
     def time(self) -> float:
-        return self._advance.now_s
+        return self._virtual_selector.now_s
 
 
 def now_ms() -> int:

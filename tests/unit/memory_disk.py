@@ -9,7 +9,7 @@ class MemoryDisk:
     def __init__(self) -> None:
         self.files: dict[str, bytearray] = {}
         self.durable: dict[str, bytes] = {}
-        self.syncs = 0
+        self.sync_count = 0
         self.fail_sync = False
 
     def names(self) -> list[str]:
@@ -32,7 +32,7 @@ class MemoryDisk:
     def sync(self, name: str) -> None:
         if self.fail_sync:
             raise OSError("planned")
-        self.syncs += 1
+        self.sync_count += 1
         self.durable[name] = bytes(self.files[name])
 
     def replace(self, name: str, data: bytes) -> None:

@@ -10,7 +10,7 @@ from labctl.cluster.admin import AdminClient
 from labctl.config.topology import LabSpec, plan
 from labctl.errors import LabError
 
-ANSWER = b"HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\ntrue"
+HTTP_RESPONSE = b"HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\ntrue"
 
 
 class StartingNode:
@@ -41,7 +41,7 @@ class StartingNode:
             with line:
                 line.recv(1 << 16)
                 if number == self.ignored_requests:
-                    line.sendall(ANSWER)
+                    line.sendall(HTTP_RESPONSE)
 
 
 def test_fault_request_waits_until_the_node_is_listening(tmp_path: Path) -> None:

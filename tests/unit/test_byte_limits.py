@@ -11,7 +11,7 @@ from node.broadcast import learner
 from node.broadcast.history import History
 from node.broadcast.sync import plan_sync
 from node.shell.client_port import Client, ClientPort
-from node.storage.image import Image
+from node.storage.image import TreeImage
 from node.storage.recovery import recover
 from node.storage.snapshot import StreamReader, file_chunks, load_file, stream_chunks
 from node.tree.acl import acl_bytes
@@ -33,7 +33,7 @@ from node.wire.quorum import PacketType
 from tests.unit.broadcast.following import LearnerHarness, z
 from tests.unit.clients.asking import create as create_request
 from tests.unit.clients.asking import read_request, set_data
-from tests.unit.clients.preparing import READ_ONLY, Leader, err_of
+from tests.unit.clients.preparing import READ_ONLY_ACL, Leader, err_of
 from tests.unit.clients.standalone import (
     Standalone,
     connect_request,
@@ -50,7 +50,7 @@ def private_acl(number: int, length: int = 27) -> tuple[ACL, ...]:
 
 
 def image_chunks(tree: Tree):
-    return Image(tree).chunks()
+    return TreeImage(tree).chunks()
 
 
 @pytest.mark.parametrize("chunks_of", [stream_chunks, image_chunks])
@@ -115,11 +115,11 @@ def test_watches_and_sessions_release_their_memory() -> None:
         use(sessions=300, watches=0)
         use(sessions=1, watches=3000)
         gc.collect()
-        retained, peak = tracemalloc.get_traced_memory()
+        retained_bytes, peak_bytes = tracemalloc.get_traced_memory()
     finally:
         tracemalloc.stop()
-    assert peak > MIB
-    assert retained < 64 << 10
+    assert peak_bytes > MIB
+    assert retained_bytes < 64 << 10
 
 
 def test_recovery_keeps_only_the_commit_window_in_memory(
@@ -133,7 +133,7 @@ def test_recovery_keeps_only_the_commit_window_in_memory(
     assert [zxid for zxid, _ in recover(harness.disk, harness.logs).recent] == [7, 8, 9]
 
 
-def churn(leader: Leader, count: int) -> None:
+def create_and_delete(leader: Leader, count: int) -> None:
     for number in range(count):
         leader.create("/job", acl=private_acl(number))
         leader.ask(Op.DELETE, DeleteRequest("/job", -1))
@@ -141,26 +141,26 @@ def churn(leader: Leader, count: int) -> None:
 
 def test_unused_acls_are_dropped_and_used_ones_stay() -> None:
     leader = Leader()
-    leader.create("/kept", acl=READ_ONLY)
-    churn(leader, 3000)
+    leader.create("/kept", acl=READ_ONLY_ACL)
+    create_and_delete(leader, 3000)
     leader.commit()
     snapshot = b"".join(file_chunks(leader.tree, 0))
     assert len(snapshot) < 50_000
     for tree in (leader.tree, load_file(snapshot)):
-        assert tree.acls.entries(tree.nodes["/kept"].acl) == READ_ONLY
+        assert tree.acls.entries(tree.nodes["/kept"].acl) == READ_ONLY_ACL
 
 
 def test_pending_change_keeps_an_acl_evicted_from_the_cache() -> None:
     leader = Leader()
-    writable = (ACL(3, Id("world", "anyone")),)
-    leader.create("/old", acl=writable)
+    writable_acl = (ACL(3, Id("world", "anyone")),)
+    leader.create("/old", acl=writable_acl)
     leader.ask(Op.DELETE, DeleteRequest("/old", -1))
     leader.commit()
-    churn(leader, 1000)
-    leader.create("/new", acl=writable)
+    create_and_delete(leader, 1000)
+    leader.create("/new", acl=writable_acl)
     for entry in leader.waiting[:-1]:
         apply(leader.tree, entry)
-    assert leader.tree.acls.find(acl_bytes(writable)) is None
+    assert leader.tree.acls.find(acl_bytes(writable_acl)) is None
     assert err_of(leader.ask(Op.SET_DATA, SetDataRequest("/new", b"", -1))) == Err.OK
 
 
@@ -188,16 +188,16 @@ def test_reads_behind_a_write_are_answered_a_few_at_a_time(written, op, read) ->
     write = set_data(written, large_data if written == "/small" else b"")
     reads = [request(xid, op, read) for xid in range(2, 202)]
     chunk = b"".join([request(1, Op.SET_DATA, write), *reads])
-    answered = []
+    reply_codes = []
     for _ in range(200):
         server.service.feed(conn, chunk, 0)
         server.commit()
         assert sum(map(len, conn.out)) < 2 * MIB
-        answered += [(xid, err) for xid, _, err in take_headers(conn)]
+        reply_codes += [(xid, err) for xid, _, err in take_headers(conn)]
         conn.unsent_bytes, chunk = 0, b""  # as the port does once it has written
         if not conn.has_backlog:
             break
-    assert answered == [(xid, Err.OK) for xid in range(1, 202)]
+    assert reply_codes == [(xid, Err.OK) for xid in range(1, 202)]
 
 
 def test_reading_from_a_client_pauses_while_too_many_bytes_are_uncommitted() -> None:

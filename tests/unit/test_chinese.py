@@ -8,7 +8,7 @@ import pytest
 from labctl.i18n.text import CATALOG
 
 ROOT = Path(__file__).resolve().parents[2]
-READ = ("labctl", "conf", "docs", "README.zh-CN.md")
+CHECKED_PATHS = ("labctl", "conf", "docs", "README.zh-CN.md")
 SUFFIXES = {".md", ".txt", ".yaml", ".yml", ".js", ".html", ".svg"}
 
 # 多数派 is a majority, and a quorum need not be one; 实验室 is a room.
@@ -30,7 +30,7 @@ def discouraged_terms(name: str, text: str) -> list[str]:
 
 
 def test_no_discouraged_chinese_term_is_used() -> None:
-    roots = [ROOT / name for name in READ]
+    roots = [ROOT / name for name in CHECKED_PATHS]
     files = [path for top in roots for path in (top, *top.rglob("*")) if path.is_file()]
     texts = {path: path.read_text("utf-8") for path in files if path.suffix in SUFFIXES}
     assert len(texts) > 100, "void: hardly a file is read"
@@ -59,10 +59,10 @@ def test_recording_and_quorum_each_have_one_chinese_translation(english: str) ->
 
 
 def test_a_state_glyph_is_the_same_in_chinese() -> None:
-    glyph = re.compile(r"(?:^|→ )[?●▲◇]")
+    glyph_pattern = re.compile(r"(?:^|→ )[?●▲◇]")
     mismatches = [
         f"{key}: {messages[0]} | {messages[1]}"
         for key, messages in CATALOG.items()
-        if glyph.findall(messages[0]) != glyph.findall(messages[1])
+        if glyph_pattern.findall(messages[0]) != glyph_pattern.findall(messages[1])
     ]
     assert not mismatches, "\n".join(mismatches)

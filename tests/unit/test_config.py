@@ -7,7 +7,7 @@ import pytest
 from node.config import ConfigError, load_config
 
 SERVERS = "".join(f"server.{n}=127.0.0.1:288{n}:388{n}\n" for n in (1, 2, 3))
-BASE = "tickTime=2000\ninitLimit=10\nsyncLimit=5\nclientPort=2181\n"
+BASE_CONFIG = "tickTime=2000\ninitLimit=10\nsyncLimit=5\nclientPort=2181\n"
 
 
 def write(folder: Path, text: str, myid: str | None = "1\n") -> str:
@@ -40,23 +40,31 @@ def test_sample_config_with_java_escapes_is_read(
     ("text", "myid", "error_text"),
     [
         ("dataDir=DATA\n" + SERVERS, "1", "initLimit is not set"),
-        (BASE + SERVERS, "1", "dataDir is not set"),
-        (BASE + "dataDir=DATA\n" + SERVERS, None, ":5: myid file is missing"),
-        (BASE + "dataDir=DATA\n" + SERVERS, "7", "My id 7 not in the peer list"),
-        (BASE + "dataDir=DATA\n" + SERVERS, " 1 ", "serverid  1  is not a number"),
-        (BASE + "dataDir=DATA\nserver.-1=h:1:2\n", "-1", ':6: For input string: "-1"'),
+        (BASE_CONFIG + SERVERS, "1", "dataDir is not set"),
+        (BASE_CONFIG + "dataDir=DATA\n" + SERVERS, None, ":5: myid file is missing"),
+        (BASE_CONFIG + "dataDir=DATA\n" + SERVERS, "7", "My id 7 not in the peer list"),
         (
-            BASE + "dataDir=DATA\nserver.1_0=h:1:2\n",
+            BASE_CONFIG + "dataDir=DATA\n" + SERVERS,
+            " 1 ",
+            "serverid  1  is not a number",
+        ),
+        (
+            BASE_CONFIG + "dataDir=DATA\nserver.-1=h:1:2\n",
+            "-1",
+            ':6: For input string: "-1"',
+        ),
+        (
+            BASE_CONFIG + "dataDir=DATA\nserver.1_0=h:1:2\n",
             "10",
             ':6: For input string: "1_0"',
         ),
         (
-            BASE + "dataDir=DATA\nserver.1=nonsense\n",
+            BASE_CONFIG + "dataDir=DATA\nserver.1=nonsense\n",
             "1",
             ":6: nonsense does not have the form",
         ),
         (
-            BASE + "dataDir=DATA\nserver.1=[[h]:1:2\n",
+            BASE_CONFIG + "dataDir=DATA\nserver.1=[[h]:1:2\n",
             "1",
             ":6: [[h]:1:2 does not have the form",
         ),
@@ -77,24 +85,36 @@ def test_sample_config_with_java_escapes_is_read(
             ":2: maxSessionTimeout must be at least 1",
         ),
         (
-            BASE + "dataDir=DATA\nserver.1=h:1:1\nserver.2=h:2:3\n",
+            BASE_CONFIG + "dataDir=DATA\nserver.1=h:1:1\nserver.2=h:2:3\n",
             "1",
             ":6: Client and election port must be different",
         ),
         (
-            BASE + "dataDir=DATA\n" + SERVERS.replace("2881", "2181"),
+            BASE_CONFIG + "dataDir=DATA\n" + SERVERS.replace("2881", "2181"),
             "1",
             "clientPort 2181 is also the quorum port",
         ),
-        (BASE + "dataDir=DATA\nquorumListenOnAllIPs=yes\n", "1", ":6: Invalid option"),
         (
-            BASE + "dataDir=DATA\n" + SERVERS.replace("2883", "3882"),
+            BASE_CONFIG + "dataDir=DATA\nquorumListenOnAllIPs=yes\n",
+            "1",
+            ":6: Invalid option",
+        ),
+        (
+            BASE_CONFIG + "dataDir=DATA\n" + SERVERS.replace("2883", "3882"),
             "1",
             ":8: 127.0.0.1:3882 is in server.2, too",
         ),
-        (BASE + "dataDir=\\u12\n", "1", ":5: Malformed"),
-        (BASE + "dataDir=DATA\nserver.1=h:1:2:boss\n", "1", "Unrecognised peertype"),
-        (BASE + "dataDir=DATA\nclientPort=99999\n", "1", ":6: clientPort 99999 is out"),
+        (BASE_CONFIG + "dataDir=\\u12\n", "1", ":5: Malformed"),
+        (
+            BASE_CONFIG + "dataDir=DATA\nserver.1=h:1:2:boss\n",
+            "1",
+            "Unrecognised peertype",
+        ),
+        (
+            BASE_CONFIG + "dataDir=DATA\nclientPort=99999\n",
+            "1",
+            ":6: clientPort 99999 is out",
+        ),
     ],
 )
 def test_invalid_config_gives_a_one_line_error_with_its_path(
@@ -113,7 +133,7 @@ def test_error_names_the_missing_config_file() -> None:
 
 
 def test_the_member_list_is_the_text_that_zookeeper_sends(tmp_path: Path) -> None:
-    config = load_config(write(tmp_path, BASE + "dataDir=DATA\n" + SERVERS))
+    config = load_config(write(tmp_path, BASE_CONFIG + "dataDir=DATA\n" + SERVERS))
     assert config.membership() == (
         "server.1=127.0.0.1:2881:3881:participant\n"
         "server.2=127.0.0.1:2882:3882:participant\n"
@@ -126,13 +146,13 @@ def test_ipv6_observer_line_with_a_client_address_is_parsed(
     tmp_path: Path,
 ) -> None:
     text = SERVERS + "server.4=[::1]:2884:3884:observer;[::1]:2184\n"
-    config = load_config(write(tmp_path, BASE + "dataDir=DATA\n" + text))
+    config = load_config(write(tmp_path, BASE_CONFIG + "dataDir=DATA\n" + text))
     assert config.observers == {4}
     assert config.servers[4].describe().endswith(":2884:3884:observer;::1:2184")
 
 
 def test_unknown_keys_are_kept_as_system_properties(tmp_path: Path) -> None:
-    text = BASE + "dataDir=DATA\nsnapCount=7\nsome.thing: else\n"
+    text = BASE_CONFIG + "dataDir=DATA\nsnapCount=7\nsome.thing: else\n"
     config = load_config(write(tmp_path, text))
     assert config.extra == {"snapCount": "7", "some.thing": "else"}
     assert config.role == "standalone"
@@ -140,7 +160,7 @@ def test_unknown_keys_are_kept_as_system_properties(tmp_path: Path) -> None:
 
 def test_two_servers_trigger_a_no_fault_tolerance_warning(tmp_path: Path) -> None:
     two_servers = "".join(SERVERS.splitlines(keepends=True)[:2])
-    config = load_config(write(tmp_path, BASE + "dataDir=DATA\n" + two_servers))
+    config = load_config(write(tmp_path, BASE_CONFIG + "dataDir=DATA\n" + two_servers))
     assert config.warnings == (
         "No server failure will be tolerated. You need at least 3 servers.",
     )
@@ -148,20 +168,20 @@ def test_two_servers_trigger_a_no_fault_tolerance_warning(tmp_path: Path) -> Non
 
 @pytest.mark.parametrize("encoding", ["gbk", "utf-8"])
 def test_a_comment_may_be_in_any_encoding(tmp_path: Path, encoding: str) -> None:
-    path = Path(write(tmp_path, BASE + "dataDir=DATA\n"))
+    path = Path(write(tmp_path, BASE_CONFIG + "dataDir=DATA\n"))
     path.write_bytes("# 数据目录\n".encode(encoding) + path.read_bytes())
     assert load_config(str(path)).client_port == 2181
 
 
 def test_a_file_in_utf_16_is_refused(tmp_path: Path) -> None:
     path = tmp_path / "zoo.cfg"
-    path.write_bytes(BASE.encode("utf-16"))
+    path.write_bytes(BASE_CONFIG.encode("utf-16"))
     with pytest.raises(ConfigError, match="cannot be read"):
         load_config(str(path))
 
 
 def test_utf_16_myid_is_reported_as_not_a_number(tmp_path: Path) -> None:
-    path = write(tmp_path, BASE + "dataDir=DATA\n" + SERVERS)
+    path = write(tmp_path, BASE_CONFIG + "dataDir=DATA\n" + SERVERS)
     (tmp_path / "myid").write_bytes("1\r\n".encode("utf-16"))
     with pytest.raises(ConfigError, match="myid:1: serverid .* is not a number"):
         load_config(path)
@@ -172,14 +192,18 @@ def test_an_even_number_of_voters_triggers_a_warning(
     tmp_path: Path, voters: int, is_warned: bool
 ) -> None:
     lines = [f"server.{n}=127.0.0.1:288{n}:388{n}\n" for n in range(1, voters + 1)]
-    config = load_config(write(tmp_path, BASE + "dataDir=DATA\n" + "".join(lines)))
+    config = load_config(
+        write(tmp_path, BASE_CONFIG + "dataDir=DATA\n" + "".join(lines))
+    )
     warning = "Non-optimal configuration, consider an odd number of servers."
     assert config.warnings == ((warning,) if is_warned else ())
 
 
 @pytest.mark.parametrize("myid", [1, 3])
 def test_myid_selects_the_server(tmp_path: Path, myid: int) -> None:
-    config = load_config(write(tmp_path, BASE + "dataDir=DATA\n" + SERVERS, str(myid)))
+    config = load_config(
+        write(tmp_path, BASE_CONFIG + "dataDir=DATA\n" + SERVERS, str(myid))
+    )
     assert config.my_id == myid
 
 

@@ -12,15 +12,17 @@ from node.config_keys import (
     JVM_ONLY,
     KEYS,
     SUPPORT_LEVELS,
-    Key,
+    ConfigKey,
     find_key,
     nearest_key,
 )
 from node.identity import acl_rules
 from node.tls.settings import secure_endpoint
 
-Write = Callable[..., str]
-RULES = "security.auth_to_local"  # stops the start: see test_security_settings.py
+WriteConfig = Callable[..., str]
+AUTH_TO_LOCAL_KEY = (
+    "security.auth_to_local"  # stops the start: see test_security_settings.py
+)
 SERVERS = "".join(f"server.{n}=127.0.0.1:288{n}:388{n}\n" for n in (1, 2, 3))
 
 
@@ -41,9 +43,13 @@ def written(tmp_path: Path):
 
 @pytest.mark.parametrize(
     "key",
-    [k for k in KEYS.values() if k.fate in (IGNORED, JVM_ONLY) and k.name != RULES],
+    [
+        k
+        for k in KEYS.values()
+        if k.fate in (IGNORED, JVM_ONLY) and k.name != AUTH_TO_LOCAL_KEY
+    ],
 )
-def test_key_without_effect_produces_a_warning(written: Write, key: Key):
+def test_key_without_effect_produces_a_warning(written: WriteConfig, key: ConfigKey):
     name = key.name.replace(".*", ".some")
     other_value = {"true": "false", "false": "true"}.get(key.default, "13")
     path = written(f"{name}={other_value}")
@@ -54,7 +60,7 @@ def test_key_without_effect_produces_a_warning(written: Write, key: Key):
         assert load_config(written(f"{name}={key.default}")).warnings == ()
 
 
-def test_unknown_key_warning_suggests_the_nearest_known_key(written: Write):
+def test_unknown_key_warning_suggests_the_nearest_known_key(written: WriteConfig):
     path = written("snapcount=5", "zzz=1")
     assert load_config(path).warnings == (
         f"{path}:6: unknown key snapcount; did you mean snapCount?",
@@ -62,7 +68,7 @@ def test_unknown_key_warning_suggests_the_nearest_known_key(written: Write):
     )
 
 
-def test_secure_client_port_in_a_server_line_is_used(written: Write):
+def test_secure_client_port_in_a_server_line_is_used(written: WriteConfig):
     line = "server.2=127.0.0.1:2882:3882;2181;127.0.0.1:2184\n"
     servers = SERVERS.replace("server.2=127.0.0.1:2882:3882\n", line)
     config = load_config(written(servers=servers))
@@ -80,14 +86,14 @@ def test_secure_client_port_in_a_server_line_is_used(written: Write):
     ],
 )
 def test_conflicting_client_ports_are_rejected(
-    written: Write, line: str, expected_text: str
+    written: WriteConfig, line: str, expected_text: str
 ):
     servers = SERVERS.replace("3882", f"3882;{line}")
     with pytest.raises(ConfigError, match=expected_text):
         secure_endpoint(load_config(written("secureClientPort=2190", servers=servers)))
 
 
-def test_client_address_is_read_from_the_own_server_line(written: Write):
+def test_client_address_is_read_from_the_own_server_line(written: WriteConfig):
     servers = SERVERS.replace("3882", "3882;127.0.0.1:2181")
     config = load_config(written(servers=servers))
     assert (config.client_host, config.client_port) == ("127.0.0.1", 2181)
@@ -103,7 +109,7 @@ def test_client_address_is_read_from_the_own_server_line(written: Write):
     ],
 )
 def test_equivalent_client_addresses_are_accepted(
-    written: Write, host: str, line: str, is_warned: bool
+    written: WriteConfig, host: str, line: str, is_warned: bool
 ):
     servers = SERVERS.replace("3882", f"3882;{line}:2181")
     config = load_config(written(f"clientPortAddress={host}", servers=servers))
@@ -112,19 +118,21 @@ def test_equivalent_client_addresses_are_accepted(
     assert len(warnings) == is_warned
 
 
-def test_conflicting_client_addresses_are_rejected(written: Write):
+def test_conflicting_client_addresses_are_rejected(written: WriteConfig):
     servers = SERVERS.replace("3882", "3882;10.0.0.1:2181")
     with pytest.raises(ConfigError, match=r"10\.0\.0\.2:2181 in clientPort"):
         load_config(written("clientPortAddress=10.0.0.2", servers=servers))
 
 
-def test_config_line_overridden_by_a_later_line_produces_a_warning(written: Write):
+def test_config_line_overridden_by_a_later_line_produces_a_warning(
+    written: WriteConfig,
+):
     path = written("server.3=127.0.0.1:2884:3884", "tickTime=2000")
     text = "server.3 is ignored here: line 10 sets it"
     assert load_config(path).warnings == (f"{path}:6: {text}",)
 
 
-def test_key_with_the_zookeeper_prefix_is_ignored_with_a_warning(written: Write):
+def test_key_with_the_zookeeper_prefix_is_ignored_with_a_warning(written: WriteConfig):
     names = ("server.4", "peerType", "skipACL", "snapCount", "superUser.2")
     path = written(*(f"zookeeper.{name}=yes" for name in names), "zookeeper.nio.x=1")
     config = load_config(path)
@@ -141,13 +149,15 @@ def test_key_with_the_zookeeper_prefix_is_ignored_with_a_warning(written: Write)
 @pytest.mark.parametrize(
     "name", ["enforce.auth.enabled", "sslQuorum", "quorum.auth.enableSasl"]
 )
-def test_security_key_with_the_zookeeper_prefix_is_rejected(written: Write, name: str):
+def test_security_key_with_the_zookeeper_prefix_is_rejected(
+    written: WriteConfig, name: str
+):
     with pytest.raises(ConfigError, match=f"cfg:6: .*did you mean {name}\\?"):
         load_config(written(f"zookeeper.{name}=true"))
     assert load_config(written(f"zookeeper.{name}=false")).warnings
 
 
-def test_members_are_read_from_a_dynamic_file(written: Write, tmp_path: Path):
+def test_members_are_read_from_a_dynamic_file(written: WriteConfig, tmp_path: Path):
     dynamic = tmp_path / "zoo.cfg.dynamic"
     dynamic.write_text(SERVERS.replace("3883", "3883:observer;2183"))
     config = load_config(written(f"dynamicConfigFile={dynamic}", servers=""))
@@ -170,7 +180,11 @@ def test_members_are_read_from_a_dynamic_file(written: Write, tmp_path: Path):
     ],
 )
 def test_invalid_dynamic_file_is_reported(
-    written: Write, tmp_path: Path, dynamic: str | None, static: str, error_text: str
+    written: WriteConfig,
+    tmp_path: Path,
+    dynamic: str | None,
+    static: str,
+    error_text: str,
 ):
     path = tmp_path / "dynamic"
     if dynamic is not None:

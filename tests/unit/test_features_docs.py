@@ -10,12 +10,12 @@ from typing import NamedTuple
 
 import pytest
 
-from tests.goldens import approve
+from tests.goldens import assert_matches_golden
 
-TESTS = Path(__file__).parents[1]
-DOCS = TESTS.parent / "docs" / "reference"
-ROWS = 198
-STATUS = {
+TESTS_DIR = Path(__file__).parents[1]
+DOCS = TESTS_DIR.parent / "docs" / "reference"
+ROW_COUNT = 198
+STATUS_LABELS = {
     "yes": ("supported", "支持"),
     "differs": ("differs", "有差别"),
     "no": ("not here", "没有"),
@@ -32,9 +32,9 @@ INTRO = (
     "[DIVERGENCES.md](../../node/DIVERGENCES.md)，`zoo.cfg` 的每个键见"
     "[设置](settings.zh.md)。",
 )
-UNTESTED = ("*untested*", "*未测试*")
+UNTESTED_LABELS = ("*untested*", "*未测试*")
 COLON = (": ", "：")
-HEAD = ("| | feature | here | test |", "| | 功能 | 本节点 | 测试 |")
+TABLE_HEADERS = ("| | feature | here | test |", "| | 功能 | 本节点 | 测试 |")
 
 
 class Feature(NamedTuple):
@@ -45,11 +45,11 @@ class Feature(NamedTuple):
     what: tuple[str, str]
     tests: tuple[str, ...]
     why: tuple[str, str]
-    untested: tuple[str, str] = ("", "")
+    untested_reason: tuple[str, str] = ("", "")
 
     def support_text(self, language: int) -> str:
         """Return the feature's support status, with the reason."""
-        text = STATUS[self.status][language]
+        text = STATUS_LABELS[self.status][language]
         return text + COLON[language] + self.why[language] if self.why[0] else text
 
     def evidence(self, language: int) -> str:
@@ -57,19 +57,25 @@ class Feature(NamedTuple):
         parts = []
         for test in self.tests:
             name = test.split("::")[-1].split("/")[-1]
-            parts.append(f"[{name}](../../{file_of(test).relative_to(TESTS.parent)})")
-        if self.untested[language]:
-            parts.append(UNTESTED[language] + COLON[language] + self.untested[language])
-        return " · ".join(parts) or UNTESTED[language]
+            parts.append(
+                f"[{name}](../../{file_of(test).relative_to(TESTS_DIR.parent)})"
+            )
+        if self.untested_reason[language]:
+            parts.append(
+                UNTESTED_LABELS[language]
+                + COLON[language]
+                + self.untested_reason[language]
+            )
+        return " · ".join(parts) or UNTESTED_LABELS[language]
 
 
 def file_of(test: str) -> Path:
     """Return the file of a test or a scenario."""
     name = test.partition("::")[0]
     if name.endswith(".txt"):
-        return TESTS / name
+        return TESTS_DIR / name
     folder, _, stem = name.rpartition("/")
-    return TESTS / folder / f"test_{stem}.py"
+    return TESTS_DIR / folder / f"test_{stem}.py"
 
 
 def read_row(line: str) -> Feature:
@@ -82,31 +88,33 @@ def read_row(line: str) -> Feature:
 
 
 @cache
-def areas() -> dict[str, list[Feature]]:
+def features_by_area() -> dict[str, list[Feature]]:
     """Return all feature rows, grouped by their bilingual area name."""
-    by_section: dict[str, list[Feature]] = {}
-    for line in (TESTS / "cases/features.txt").read_text("utf-8").splitlines():
+    features_by_section: dict[str, list[Feature]] = {}
+    for line in (TESTS_DIR / "cases/features.txt").read_text("utf-8").splitlines():
         if line.startswith("= "):
-            by_section[line[2:]] = []
+            features_by_section[line[2:]] = []
         elif line.startswith("untested | "):
             _, english, chinese = line.split(" | ")
-            rows = by_section[next(reversed(by_section))]
-            rows[-1] = rows[-1]._replace(untested=(english, chinese))
+            rows = features_by_section[next(reversed(features_by_section))]
+            rows[-1] = rows[-1]._replace(untested_reason=(english, chinese))
         elif line and not line.startswith("#"):
-            by_section[next(reversed(by_section))].append(read_row(line))
-    return by_section
+            features_by_section[next(reversed(features_by_section))].append(
+                read_row(line)
+            )
+    return features_by_section
 
 
 def features() -> list[Feature]:
-    return [feature for area in areas().values() for feature in area]
+    return [feature for area in features_by_area().values() for feature in area]
 
 
 def page(language: int) -> Iterator[str]:
     """Yield the lines of the page; 0 is English, 1 is Chinese."""
     yield from (TITLE[language], "", INTRO[language])
-    for area, rows in areas().items():
+    for area, rows in features_by_area().items():
         yield from ("", f"## {area.split(' | ')[language]}", "")
-        yield from (HEAD[language], "| --- | --- | --- | --- |")
+        yield from (TABLE_HEADERS[language], "| --- | --- | --- | --- |")
         for row in rows:
             tests = row.evidence(language)
             cells = (row.number, row.what[language], row.support_text(language), tests)
@@ -117,12 +125,12 @@ def page(language: int) -> Iterator[str]:
     ("name", "language"), [("compatibility.md", 0), ("compatibility.zh.md", 1)]
 )
 def test_compatibility_page_matches_the_feature_table(name: str, language: int) -> None:
-    approve(DOCS / name, "\n".join(page(language)) + "\n")
+    assert_matches_golden(DOCS / name, "\n".join(page(language)) + "\n")
 
 
 def test_feature_table_rows_are_numbered_consecutively() -> None:
     assert [row.number for row in features()] == [
-        f"F{n:03}" for n in range(1, ROWS + 1)
+        f"F{n:03}" for n in range(1, ROW_COUNT + 1)
     ]
 
 

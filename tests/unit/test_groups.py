@@ -18,18 +18,18 @@ def groups_from(text: str) -> Groups:
     return groups
 
 
-def agree(groups: Groups, sids: set[int]) -> bool:
+def is_quorum(groups: Groups, sids: set[int]) -> bool:
     """Decide a quorum directly from the definition in ZooKeeper's guide."""
-    weight = dict(groups.weights)
+    weight_by_sid = dict(groups.weights)
     group_weights = {
-        n: sum(weight[s] for s in members) for n, members in groups.members
+        n: sum(weight_by_sid[s] for s in members) for n, members in groups.members
     }
-    won_groups = [
+    groups_with_majority = [
         n
         for n, members in groups.members
-        if sum(weight[s] for s in sids & set(members)) > group_weights[n] / 2
+        if sum(weight_by_sid[s] for s in sids & set(members)) > group_weights[n] / 2
     ]
-    return len(won_groups) > sum(map(bool, group_weights.values())) / 2
+    return len(groups_with_majority) > sum(map(bool, group_weights.values())) / 2
 
 
 @pytest.mark.parametrize("text", [THREE_GROUPS, UNEVEN_GROUPS, "group.7=1:2:3:4"])
@@ -37,7 +37,7 @@ def test_hierarchical_quorum_matches_a_brute_force_check(text: str) -> None:
     groups = groups_from(text)
     sids = [sid for sid, _ in groups.weights]
     subsets = chain.from_iterable(combinations(sids, n) for n in range(len(sids) + 1))
-    quorums = [set(subset) for subset in subsets if agree(groups, set(subset))]
+    quorums = [set(subset) for subset in subsets if is_quorum(groups, set(subset))]
     assert quorums
     hierarchy = HierarchicalMajority(groups)
     for size in range(len(sids) + 1):
@@ -53,8 +53,8 @@ def test_with_groups_four_of_nine_can_be_a_quorum_while_five_may_not() -> None:
     assert quorum.agrees({1, 2, 4, 5})
     assert not quorum.agrees({1, 2, 3, 4, 7})
     marks = {1: 9, 2: 8, 3: 1, 4: 7, 5: 6, 9: 9}
-    assert quorum.reached_by(marks) == 6
-    assert quorum.reached_by({1: 9, 2: 9, 3: 9}) == -1
+    assert quorum.quorum_zxid(marks) == 6
+    assert quorum.quorum_zxid({1: 9, 2: 9, 3: 9}) == -1
 
 
 def test_server_with_zero_weight_cannot_lead() -> None:

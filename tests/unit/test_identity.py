@@ -8,8 +8,10 @@ import pytest
 from node.config import Config, ConfigError, load_config
 from node.identity import acl_rules, auth_settings
 
-SASL = "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider"
-MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule"
+SASL_PROVIDER_LINE = (
+    "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider"
+)
+LOGIN_MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule"
 ReadConfig = Callable[..., Config]
 
 
@@ -29,7 +31,7 @@ def read(tmp_path: Path) -> ReadConfig:
 
 
 def test_sasl_users_are_read_from_the_jaas_file(read: ReadConfig) -> None:
-    users = f"Server {{ {MODULE} required user_ada=a user_super=b debug=c; }};"
+    users = f"Server {{ {LOGIN_MODULE} required user_ada=a user_super=b debug=c; }};"
     settings = auth_settings(read(users=users))
     assert settings.users == {"ada": "a", "super": "b"}
     settings = auth_settings(
@@ -42,8 +44,15 @@ def test_sasl_users_are_read_from_the_jaas_file(read: ReadConfig) -> None:
 
 def test_enabled_acl_schemes_follow_the_config(read: ReadConfig) -> None:
     assert acl_rules(read()).schemes == {"world", "ip", "digest"}
-    digest_off = "DigestAuthenticationProvider.enabled=false"
-    rules = acl_rules(read(digest_off, SASL, "secureClientPort=2281", "skipACL=yes"))
+    digest_disabled_line = "DigestAuthenticationProvider.enabled=false"
+    rules = acl_rules(
+        read(
+            digest_disabled_line,
+            SASL_PROVIDER_LINE,
+            "secureClientPort=2281",
+            "skipACL=yes",
+        )
+    )
     assert rules.schemes == {"world", "ip", "sasl", "x509"}
     assert rules.skip
 
@@ -57,13 +66,13 @@ def test_multiple_super_users_can_be_configured(read: ReadConfig) -> None:
 
 
 def test_enforced_auth_schemes_follow_the_config(read: ReadConfig) -> None:
-    users = f"Server {{ {MODULE} required user_ada=a; }};"
-    config = read(SASL, "sessionRequireClientSASLAuth=true", users=users)
-    assert auth_settings(config).enforced == {"sasl"}
+    users = f"Server {{ {LOGIN_MODULE} required user_ada=a; }};"
+    config = read(SASL_PROVIDER_LINE, "sessionRequireClientSASLAuth=true", users=users)
+    assert auth_settings(config).enforced_schemes == {"sasl"}
     setting = "enforce.auth.schemes=digest, sasl"
-    config = read(SASL, "enforce.auth.enabled=true", setting)
-    assert auth_settings(config).enforced == {"digest", "sasl"}
-    assert auth_settings(read(setting)).enforced == frozenset()
+    config = read(SASL_PROVIDER_LINE, "enforce.auth.enabled=true", setting)
+    assert auth_settings(config).enforced_schemes == {"digest", "sasl"}
+    assert auth_settings(read(setting)).enforced_schemes == frozenset()
 
 
 @pytest.mark.parametrize(
@@ -76,7 +85,10 @@ def test_enforced_auth_schemes_follow_the_config(read: ReadConfig) -> None:
         (["java.security.auth.login.config=/none"], "No such file"),
         (["enforce.auth.enabled=true"], "enforce.auth.schemes must be set"),
         (["sessionRequireClientSASLAuth=true"], "sasl is not available: add authPro"),
-        (["sessionRequireClientSASLAuth=true", SASL], "nobody could log in"),
+        (
+            ["sessionRequireClientSASLAuth=true", SASL_PROVIDER_LINE],
+            "nobody could log in",
+        ),
     ],
 )
 def test_invalid_auth_setting_is_reported_with_its_line(

@@ -34,7 +34,7 @@ def test_config_examples_in_the_guides_load_as_described(
     settings, peers = auth_settings(config), peer_logins(config)
     assert config.warnings == ()
     assert settings.users == {"app": "app-secret", "super": "super-secret"}
-    assert settings.enforced == {"sasl"}
+    assert settings.enforced_schemes == {"sasl"}
     assert "sasl" in acl_rules(config).schemes
     assert peers is not None
     assert peers.users[peers.user] == peers.password

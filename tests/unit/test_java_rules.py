@@ -6,7 +6,7 @@ from labctl.console.console import Console
 from labctl.diagnosis.doctor import report
 from node.config import load_config
 
-FILE = """\
+CONFIG_TEMPLATE = """\
 tickTime=2000
 initLimit=10
 syncLimit=5
@@ -30,7 +30,9 @@ def test_node_accepts_a_config_that_java_rejects_and_doctor_flags_it(
     old, new, line, tmp_path
 ):
     path = tmp_path / "zoo.cfg"
-    path.write_text(FILE.replace(old, new).format(folder=tmp_path.as_posix()), "utf-8")
+    path.write_text(
+        CONFIG_TEMPLATE.replace(old, new).format(folder=tmp_path.as_posix()), "utf-8"
+    )
     (tmp_path / "myid").write_text("1\n")
     (warning,) = load_config(str(path)).warnings
     assert warning.startswith(f"{path}:{line}: Java ZooKeeper would not start")

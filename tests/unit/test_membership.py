@@ -32,12 +32,12 @@ def reconfig(config: Ensemble, zxid: int = 9) -> bytes:
 def test_a_joint_majority_is_a_majority_of_each(
     old: tuple[int, ...], new: tuple[int, ...]
 ) -> None:
-    joint = JointMajority(Majority(old), Majority(new))
+    joint_quorum = JointMajority(Majority(old), Majority(new))
     for sids in chain.from_iterable(combinations(range(1, 6), n) for n in range(6)):
         majorities = [2 * len(set(sids) & set(v)) > len(v) for v in (old, new)]
-        assert joint.agrees(sids) is all(majorities)
+        assert joint_quorum.agrees(sids) is all(majorities)
         marks = {sid: 7 if sid in sids else 4 for sid in range(1, 6)}
-        assert joint.reached_by(marks) == (7 if all(majorities) else 4)
+        assert joint_quorum.quorum_zxid(marks) == (7 if all(majorities) else 4)
 
 
 def test_member_list_round_trips() -> None:
@@ -64,30 +64,32 @@ def test_invalid_member_list_is_rejected(text: str) -> None:
 def test_both_majorities_are_required_between_proposal_and_commit() -> None:
     old, new = ensemble(1, 2, 3, version=5), ensemble(3, 4, 5, version=9)
     members = Membership(1, old, dynamic=True)
-    assert not members.in_flight
+    assert not members.reconfig_pending
     members.propose(new)
-    assert members.in_flight
+    assert members.reconfig_pending
     assert members.members == {1, 2, 3, 4, 5}
     assert not members.quorum.agrees((1, 2, 3))
     assert not members.quorum.agrees((3, 4, 5))
     assert members.quorum.agrees((2, 3, 4))
     members.commit(new)
-    assert (members.in_flight, members.quorum.voters) == (False, {3, 4, 5})
+    assert (members.reconfig_pending, members.quorum.voters) == (False, {3, 4, 5})
     members.commit(old)
     assert members.committed is new
 
 
 def test_only_configured_observers_have_the_observer_role() -> None:
     config = ensemble(1, 2, observers=(3,))
-    roles = {sid: Membership(sid, config, dynamic=True).observes for sid in (1, 3, 4)}
+    roles = {
+        sid: Membership(sid, config, dynamic=True).is_observer for sid in (1, 3, 4)
+    }
     assert roles == {1: False, 3: True, 4: False}
 
 
 def test_new_config_is_extracted_from_a_reconfig_transaction() -> None:
     config = ensemble(1, 2, version=9)
-    extracted = new_config(reconfig(config))
-    assert extracted is not None
-    assert (extracted.config, extracted.version) == (config.config, 9)
+    extracted_config = new_config(reconfig(config))
+    assert extracted_config is not None
+    assert (extracted_config.config, extracted_config.version) == (config.config, 9)
     assert new_config(HEADER.pack(1, 1, 9, 0, Op.SET_DATA) + b"rest") is None
     broken = config._replace(config="server.1=nonsense")
     with pytest.raises(MalformedRecord, match="is not a valid member"):

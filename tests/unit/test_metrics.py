@@ -4,7 +4,7 @@ from prometheus_client.parser import text_string_to_metric_families
 
 from node import events as on
 from node import service_events
-from node.admin.metrics import Metrics, exposition, mntr_values
+from node.admin.metrics import Metrics, mntr_values, prometheus_text
 
 
 def metrics_after_failover() -> Metrics:
@@ -46,7 +46,7 @@ def test_exposition_is_parsed_by_the_prometheus_client() -> None:
     monitor = {"version": "3.8.0", "znode_count": 5, "avg_latency": 0.25}
     metrics = metrics_after_failover()
     metrics.fsync_times.add(2.5)
-    text = exposition(monitor, {}, [metrics])
+    text = prometheus_text(monitor, {}, [metrics])
     families = {family.name: family for family in text_string_to_metric_families(text)}
     assert families["znode_count"].samples[0].value == 5
     assert "version" not in families
@@ -69,7 +69,7 @@ def test_writes_beyond_quotas_are_counted_by_their_top_namespace() -> None:
             service_events.QuotaExceeded(path, "count", 3, 2, is_hard, writes), 0
         )
 
-    text = exposition({}, metrics.keyed_counters, [metrics])
+    text = prometheus_text({}, metrics.keyed_counters, [metrics])
 
     families = {family.name: family for family in text_string_to_metric_families(text)}
     (sample,) = families["quota_exceeded_error_per_namespace"].samples
@@ -78,7 +78,7 @@ def test_writes_beyond_quotas_are_counted_by_their_top_namespace() -> None:
 
 def test_special_characters_in_a_namespace_label_are_escaped() -> None:
     namespace = 'a"b\\c'
-    text = exposition({}, {"quota_count_usage_per_namespace": {namespace: 4}}, [])
+    text = prometheus_text({}, {"quota_count_usage_per_namespace": {namespace: 4}}, [])
 
     families = {family.name: family for family in text_string_to_metric_families(text)}
     (sample,) = families["quota_count_usage_per_namespace"].samples

@@ -9,8 +9,8 @@ import pytest
 
 from node.admin.metrics import Metrics, mntr_values
 from node.clients.state import COUNTERS, SUMMARIES
-from tests.cases.java_metrics import OUR_METRICS, page, unexplained
-from tests.goldens import approve
+from tests.cases.java_metrics import OUR_METRICS, page, unexplained_metrics
+from tests.goldens import assert_matches_golden
 
 DOCS = Path(__file__).parents[2] / "docs" / "reference"
 
@@ -19,7 +19,7 @@ DOCS = Path(__file__).parents[2] / "docs" / "reference"
     ("name", "language"), [("metrics.md", 0), ("metrics.zh.md", 1)]
 )
 def test_metrics_page_matches_the_metrics_table(name: str, language: int) -> None:
-    approve(DOCS / name, "\n".join(page(language)) + "\n")
+    assert_matches_golden(DOCS / name, "\n".join(page(language)) + "\n")
 
 
 def test_every_metric_is_in_the_table() -> None:
@@ -29,4 +29,4 @@ def test_every_metric_is_in_the_table() -> None:
 
 def test_undocumented_metric_name_is_detected() -> None:
     names = {"zk_avg_new_time", "zk_cnt_new_time", *mntr_values(Metrics()), "a_quota_x"}
-    assert unexplained(names) == {"new_time", "a_quota_x"}
+    assert unexplained_metrics(names) == {"new_time", "a_quota_x"}

@@ -13,13 +13,15 @@ from node.quorum import Ensemble, Majority
 from node.service_events import ReadOnlyStarted, ReadOnlyStopped
 from node.wire.notification import Notification, PeerState
 
-THREE = Ensemble(Majority(frozenset((1, 2, 3))), "", frozenset())
+THREE_VOTER_ENSEMBLE = Ensemble(Majority(frozenset((1, 2, 3))), "", frozenset())
 
 
 def peer(after_ms: int) -> tuple[Peer, list[Effect]]:
     """Return server 1 of three, LOOKING, and its first effects."""
     member = Member(
-        Membership(1, THREE), Limits(200, 10, 5), read_only_after_ms=after_ms
+        Membership(1, THREE_VOTER_ENSEMBLE),
+        Limits(200, 10, 5),
+        read_only_after_ms=after_ms,
     )
     member_peer = Peer(member, History(7, 0, 0, []))
     return member_peer, member_peer.handle(Boot(), 0)

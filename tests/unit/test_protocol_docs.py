@@ -67,7 +67,9 @@ def test_untrusted_input_page_cites_existing_tests() -> None:
     rows = [line for line in page.splitlines() if line.startswith("| ")]
     test_cells = [row.split("|")[-2].strip().strip("`") for row in rows]
     cited_tests = [cell for cell in test_cells if cell not in {"test", "---"}]
-    scenes = {path.stem for path in (ROOT / "tests" / "scenarios").glob("*.txt")}
+    scenario_names = {
+        path.stem for path in (ROOT / "tests" / "scenarios").glob("*.txt")
+    }
     test_names = {
         test_name
         for path in (ROOT / "tests").rglob("test_*.py")
@@ -76,7 +78,9 @@ def test_untrusted_input_page_cites_existing_tests() -> None:
         )
     }
     assert len(cited_tests) > 45
-    assert [name for name in cited_tests if name not in scenes | test_names] == []
+    assert [
+        name for name in cited_tests if name not in scenario_names | test_names
+    ] == []
 
 
 def test_untrusted_input_page_limits_match_the_code() -> None:
@@ -90,9 +94,9 @@ def test_untrusted_input_page_limits_match_the_code() -> None:
 
 @pytest.mark.parametrize("page", [page for page in PAGES if ".zh" not in page.name])
 def test_chinese_page_has_the_same_rows_names_and_limits(page: Path) -> None:
-    def facts(path: Path) -> tuple[int, set[str]]:
+    def untranslated_parts(path: Path) -> tuple[int, set[str]]:
         text = path.read_text(encoding="utf-8")
         matches = re.findall(r"`[^`]+`|\d+(?:,\d{3})+|(?<=\| )\d+(?= \|)", text)
         return text.count("\n|"), set(matches)
 
-    assert facts(page.with_suffix(".zh.md")) == facts(page)
+    assert untranslated_parts(page.with_suffix(".zh.md")) == untranslated_parts(page)

@@ -37,7 +37,7 @@ def test_any_two_majorities_share_a_server(voters: int) -> None:
 def test_reached_by_returns_the_highest_zxid_on_a_majority(
     voters: int, marks: list[int], reached: int
 ) -> None:
-    assert Majority(range(voters)).reached_by(dict(enumerate(marks))) == reached
+    assert Majority(range(voters)).quorum_zxid(dict(enumerate(marks))) == reached
 
 
 @pytest.mark.parametrize(
@@ -53,7 +53,7 @@ def test_reached_by_returns_the_highest_zxid_on_a_majority(
 def test_oracle_lets_one_of_two_proceed_only_if_the_other_is_down(
     alone: bool, marks: dict[int, int], reached: int
 ) -> None:
-    pair = OracleMajority([1, 2], alone=alone)
-    assert pair.reached_by(marks) == reached
-    assert pair.agrees(marks) is (reached >= 0)
-    assert pair.confirms(marks) is (marks.keys() != {7})
+    oracle_quorum = OracleMajority([1, 2], alone=alone)
+    assert oracle_quorum.quorum_zxid(marks) == reached
+    assert oracle_quorum.agrees(marks) is (reached >= 0)
+    assert oracle_quorum.confirms_leader(marks) is (marks.keys() != {7})

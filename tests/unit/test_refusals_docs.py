@@ -8,19 +8,24 @@ from pathlib import Path
 
 import pytest
 
-from tests.goldens import approve
-from tests.interop.refusals import IN_CONFIG, IN_DATA, STARTS_INTACT, Row
+from tests.goldens import assert_matches_golden
+from tests.interop.refusals import (
+    CONFIG_CASES,
+    DATA_CASES,
+    INTACT_START_OUTCOME,
+    RefusalCase,
+)
 
-DOCS = Path(__file__).parents[2] / "docs" / "reference"
-TABLE = re.compile(r"^\| \S.* \| Java \| .*\n(?:\|.*\n)+", re.MULTILINE)
+REFERENCE_DIR = Path(__file__).parents[2] / "docs" / "reference"
+TABLE_PATTERN = re.compile(r"^\| \S.* \| Java \| .*\n(?:\|.*\n)+", re.MULTILINE)
 HERE = ("here", "本节点")
 START_OUTCOMES = {
-    STARTS_INTACT[1]: ("starts", "启动"),
+    INTACT_START_OUTCOME[1]: ("starts", "启动"),
     "0": ("starts, empty", "启动，数据为空"),
     "": ("starts without it", "丢弃该部分后启动"),
 }
 SAME_TEXT = ("the same", "相同")
-SILENT = ("no message", "没有说明")
+NO_MESSAGE_TEXT = ("no message", "没有说明")
 
 
 def outcome_cell(start: tuple[int, str], language: int) -> str:
@@ -28,11 +33,11 @@ def outcome_cell(start: tuple[int, str], language: int) -> str:
     code, output = start
     if code == 0:
         return START_OUTCOMES.get(output, START_OUTCOMES[""])[language]
-    cell = SILENT[language] if output == "null" else f"`{output}`"
+    cell = NO_MESSAGE_TEXT[language] if output == "null" else f"`{output}`"
     return f"{code}: {cell}"
 
 
-def table(title: str, rows: tuple[Row, ...], language: int) -> str:
+def table(title: str, rows: tuple[RefusalCase, ...], language: int) -> str:
     """Return the lines of one table."""
     lines = [f"| {title} | Java | {HERE[language]} |", "| --- | --- | --- |"]
     for row in rows:
@@ -54,11 +59,11 @@ def table(title: str, rows: tuple[Row, ...], language: int) -> str:
 def test_startup_errors_page_matches_the_test_cases(
     name: str, language: int, titles: tuple[str, str]
 ) -> None:
-    path = DOCS / name
+    path = REFERENCE_DIR / name
     tables = [
         table(title, rows, language)
-        for title, rows in zip(titles, (IN_CONFIG, IN_DATA), strict=True)
+        for title, rows in zip(titles, (CONFIG_CASES, DATA_CASES), strict=True)
     ]
     text = path.read_text(encoding="utf-8")
-    assert len(TABLE.findall(text)) == len(tables)
-    approve(path, TABLE.sub(lambda _: tables.pop(0), text))
+    assert len(TABLE_PATTERN.findall(text)) == len(tables)
+    assert_matches_golden(path, TABLE_PATTERN.sub(lambda _: tables.pop(0), text))

@@ -8,9 +8,9 @@ from node.zxid import make_zxid as z
 
 
 def test_votes_compare_epoch_then_zxid_then_id():
-    ascending = [Vote(3, 9, 1), Vote(2, 5, 2), Vote(3, 5, 2), Vote(1, 6, 2)]
-    for i, a in enumerate(ascending):
-        for j, b in enumerate(ascending):
+    ascending_votes = [Vote(3, 9, 1), Vote(2, 5, 2), Vote(3, 5, 2), Vote(1, 6, 2)]
+    for i, a in enumerate(ascending_votes):
+        for j, b in enumerate(ascending_votes):
             assert rules.vote_beats(a, b) is (i > j)
 
 

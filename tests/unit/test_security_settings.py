@@ -11,7 +11,7 @@ from node.admin.commands import Commands
 from node.admin.view import View
 from node.config import Config, ConfigError, read_config
 from node.config_keys import KEYS
-from node.faults.tap import Tap
+from node.faults.tap import MessageTap
 from node.identity import auth_settings
 from node.image.variables import read
 from node.sasl.jaas import JaasError, read_jaas
@@ -21,13 +21,17 @@ from node.wire.jute import INT, buffer_bytes, pack, ustring_bytes
 from tests.unit.clients.standalone import OPEN_ACL, SETTINGS, Standalone
 
 SECRET = "hunter2"
-PROMETHEUS = (
+PROMETHEUS_LINES = (
     "metricsProvider.className="
     "org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider"
 )
-TLS = ("secureClientPort=2281", "ssl.keyStore.location=k", "ssl.trustStore.location=t")
-HTTPS = (
-    PROMETHEUS,
+TLS_LINES = (
+    "secureClientPort=2281",
+    "ssl.keyStore.location=k",
+    "ssl.trustStore.location=t",
+)
+HTTPS_LINES = (
+    PROMETHEUS_LINES,
     "metricsProvider.httpsPort=7443",
     "metricsProvider.ssl.keyStore.location=k",
     "metricsProvider.ssl.trustStore.location=t",
@@ -121,9 +125,11 @@ def test_password_or_subject_containing_an_equals_sign_is_accepted() -> None:
 def test_an_unknown_tls_setting_stops_the_start_only_with_tls() -> None:
     line = "ssl.revocationEnabled=true"
     assert client_tls(config_of(line)) is None
-    assert client_tls(config_of(*TLS, "ssl.sslProvider=JDK", "ssl.quorum.other=1"))
+    assert client_tls(
+        config_of(*TLS_LINES, "ssl.sslProvider=JDK", "ssl.quorum.other=1")
+    )
     with pytest.raises(ConfigError, match=r"cfg:2: ssl\.revocationEnabled is not supp"):
-        client_tls(config_of(line, *TLS))
+        client_tls(config_of(line, *TLS_LINES))
 
 
 def test_admin_client_certificates_need_https() -> None:
@@ -141,13 +147,13 @@ def test_fips_mode_refuses_digest_md5(tmp_path: Path) -> None:
 
 
 def test_https_metrics_disable_the_http_port_unless_it_is_configured() -> None:
-    assert config_of(PROMETHEUS).metrics_port == 7000
-    config = config_of(*HTTPS)
+    assert config_of(PROMETHEUS_LINES).metrics_port == 7000
+    config = config_of(*HTTPS_LINES)
     assert (config.metrics_port, config.metrics_https_port) == (0, 7443)
     assert config.warnings == ()
-    assert config_of(*HTTPS, "metricsProvider.httpPort=7001").metrics_port == 7001
+    assert config_of(*HTTPS_LINES, "metricsProvider.httpPort=7001").metrics_port == 7001
     with pytest.raises(ConfigError, match=r"keyStore\.location is missing"):
-        metrics_tls(config_of(*HTTPS[:2]))
+        metrics_tls(config_of(*HTTPS_LINES[:2]))
 
 
 @pytest.mark.parametrize(
@@ -158,7 +164,7 @@ def test_https_metrics_require_a_client_certificate_by_default(
     extra_lines, client_auth: str
 ) -> None:
     lines = [f"metricsProvider.ssl.{name}.client.auth=false" for name in extra_lines]
-    settings = metrics_tls(config_of(*HTTPS, *lines))
+    settings = metrics_tls(config_of(*HTTPS_LINES, *lines))
     assert settings is not None
     assert settings.client_auth == client_auth
 
@@ -177,7 +183,7 @@ def test_no_warning_or_admin_command_shows_a_secret(line: str) -> None:
 
 def test_password_mistakenly_given_as_a_file_path_is_not_shown() -> None:
     with pytest.raises(ConfigError, match="passwordPath: No such file") as error:
-        client_tls(config_of(*TLS, f"ssl.keyStore.passwordPath={SECRET}"))
+        client_tls(config_of(*TLS_LINES, f"ssl.keyStore.passwordPath={SECRET}"))
     assert SECRET not in str(error.value)
 
 
@@ -204,8 +210,10 @@ def test_no_event_shows_a_clients_password_or_its_hash() -> None:
     server.ask(conn, Op.CREATE, pack(CreateRequest("/a", b"", OPEN_ACL, 0)))
     acl = (ACL(31, Id("digest", f"ada:{SECRET}")),)
     server.ask(conn, Op.SET_ACL, pack(SetACLRequest("/a", acl, -1)))
-    swapped = INT.pack(0) + ustring_bytes(f"bob:{SECRET}") + buffer_bytes(b"digest")
-    server.ask(conn, Op.AUTH, swapped)
+    swapped_auth_packet = (
+        INT.pack(0) + ustring_bytes(f"bob:{SECRET}") + buffer_bytes(b"digest")
+    )
+    server.ask(conn, Op.AUTH, swapped_auth_packet)
     events = repr(server.service.notes)
     assert "digest:ada:x:cdrwa" in events
     assert "unknown-scheme" in events
@@ -219,5 +227,5 @@ def test_a_tapped_message_shows_no_password_or_hash(scheme: str) -> None:
         return pack(SetACLRequest("/a", acl, 5))
 
     events: list[Any] = []
-    Tap(events.append).sent(2, [("REQUEST", message(SECRET))])
+    MessageTap(events.append).sent(2, [("REQUEST", message(SECRET))])
     assert message("x" * len(SECRET)).hex() in events[0].event

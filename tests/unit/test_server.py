@@ -16,7 +16,7 @@ from node.events import SessionExpired, TxnsProposed
 from node.requests import EPHEMERALS_PER_SESSION_COST, EXPIRY_BATCH_MAX
 from node.server import Server
 from node.storage.recovery import Recovery
-from node.tree.acl import OPEN_ID
+from node.tree.acl import OPEN_ACL_ID
 from node.tree.znodes import CONTAINER_OWNER, Tree, Znode
 from node.wire.client import ACL, CreateRequest, DeleteRequest, Id, Op, SetDataRequest
 from node.wire.errors import ProtocolViolation
@@ -27,7 +27,7 @@ from node.zxid import COUNTER_MAX, make_zxid
 OPEN = ACL(31, Id("world", "anyone"))
 
 
-class Disk:
+class StubDisk:
     """A stub disk that syncs only when the test says so."""
 
     def __init__(self) -> None:
@@ -64,13 +64,13 @@ class StubEnvironment:
     """A stub environment that records the server's calls."""
 
     def __init__(self) -> None:
-        self.store: Any = Disk()
+        self.store: Any = StubDisk()
         self.sent: list[tuple[tuple[int, ...], Sequence[Batch]]] = []
         self.events: list[Any] = []
-        self.ms = 0
+        self.clock_ms = 0
 
     def now_ms(self) -> int:
-        return self.ms
+        return self.clock_ms
 
     def wall_ms(self) -> int:
         return 0
@@ -161,9 +161,9 @@ def test_proposal_batch_is_limited_in_bytes(
 ) -> None:
     write = Request(1, 1, Op.SET_DATA, bytes(1 << 20), (), None)
     standalone.service.requests.extend([write] * 40)
-    for appended in (16, 32, 32):
+    for appended_count in (16, 32, 32):
         standalone.settle()
-        assert len(world.store.appended) == appended
+        assert len(world.store.appended) == appended_count
     world.store.synced()
     standalone.settle()
     assert len(world.store.appended) == 40
@@ -191,11 +191,11 @@ def test_applying_an_uncommitted_tail_cancels_a_running_snapshot(
     entry = b"\0" * 28 + b"\xff\xff\xff\xf6" + b"\0\0\x10\0"
     deliver = standalone.service.deliver
 
-    def delivered(*what: Any) -> Any:
+    def recording_deliver(*what: Any) -> Any:
         callbacks.append("delivered")
         return deliver(*what)
 
-    monkeypatch.setattr(standalone.service, "deliver", delivered)
+    monkeypatch.setattr(standalone.service, "deliver", recording_deliver)
     standalone.perform([do.Deliver([(1, entry)])])
     assert callbacks == ["delivered"]
     standalone.perform([do.ApplyTail([(2, entry)])])
@@ -203,12 +203,12 @@ def test_applying_an_uncommitted_tail_cancels_a_running_snapshot(
 
 
 def tick_until(world: StubEnvironment, server: Server, until_ms: int) -> None:
-    while world.ms < until_ms:
-        world.ms += 1000
+    while world.clock_ms < until_ms:
+        world.clock_ms += 1000
         server.half_tick()
 
 
-def expired(world: StubEnvironment) -> list[int]:
+def expired_sessions(world: StubEnvironment) -> list[int]:
     return [
         event.session for event in world.events if isinstance(event, SessionExpired)
     ]
@@ -220,13 +220,15 @@ def test_server_stall_is_not_counted_against_sessions(
     standalone.half_tick()
     standalone.requests.tracker.add(1, 4000, 0)
     standalone.service.state.local.add(2, 4000, 0)
-    world.ms = 60_000
-    standalone.requests.tracker.add(3, 4000, world.ms)  # handled before the late timer
+    world.clock_ms = 60_000
+    standalone.requests.tracker.add(
+        3, 4000, world.clock_ms
+    )  # handled before the late timer
     standalone.half_tick()
     tick_until(world, standalone, 62_000)
-    assert expired(world) == []
+    assert expired_sessions(world) == []
     tick_until(world, standalone, 66_000)
-    assert sorted(expired(world)) == [1, 2, 3]
+    assert sorted(expired_sessions(world)) == [1, 2, 3]
 
 
 def test_advancing_the_lab_clock_expires_sessions(
@@ -234,9 +236,9 @@ def test_advancing_the_lab_clock_expires_sessions(
 ):
     standalone.half_tick()
     standalone.requests.tracker.add(1, 4000, 0)
-    world.ms = 60_000
-    standalone.clock_stepped()
-    assert expired(world) == [1]
+    world.clock_ms = 60_000
+    standalone.on_clock_moved()
+    assert expired_sessions(world) == [1]
 
 
 def test_standalone_server_ignores_local_sessions(
@@ -252,7 +254,7 @@ def test_simultaneous_expirations_are_processed_in_batches(
     count = 2 * EXPIRY_BATCH_MAX + 44
     for session in range(1, count + 1):
         standalone.requests.tracker.add(session, 4000, 0)
-    world.ms = 6000
+    world.clock_ms = 6000
     standalone.half_tick()
     proposed = [0, len(world.store.appended)]
     while world.store.on_durable:
@@ -273,9 +275,9 @@ def test_expiry_batch_shrinks_for_sessions_with_many_ephemerals(
     for session in range(1, 5):
         standalone.requests.tracker.add(session, 4000, 0)
         for number in range(50 * EPHEMERALS_PER_SESSION_COST):
-            node = Znode(b"", OPEN_ID, session, 1)
+            node = Znode(b"", OPEN_ACL_ID, session, 1)
             standalone.service.tree.insert(f"/{session}-{number}", node)
-    world.ms = 6000
+    world.clock_ms = 6000
     standalone.half_tick()
     assert len(world.store.appended) == EXPIRY_BATCH_MAX // 51
 
@@ -285,7 +287,7 @@ def test_next_expiry_batch_waits_for_the_previous_one(
 ) -> None:
     for session in range(1, 3 * EXPIRY_BATCH_MAX):
         standalone.requests.tracker.add(session, 4000, 0)
-    world.ms = 6000
+    world.clock_ms = 6000
     for _ in range(4):
         standalone.half_tick()
         assert len(world.store.appended) == EXPIRY_BATCH_MAX
@@ -304,25 +306,25 @@ def test_empty_containers_are_deleted_only_while_leading(
 ) -> None:
     tree = standalone.service.tree
     for path in ("/box", "/full", "/busy"):
-        container = Znode(b"", OPEN_ID, CONTAINER_OWNER, 1)
+        container = Znode(b"", OPEN_ACL_ID, CONTAINER_OWNER, 1)
         container.cversion = 1
         tree.insert(path, container)
-    tree.insert("/full/child", Znode(b"", OPEN_ID, 0, 1))
+    tree.insert("/full/child", Znode(b"", OPEN_ACL_ID, 0, 1))
     standalone.settle()
     world.store.synced()
     standalone.settle()
     tracker = standalone.requests.tracker
-    tracker.add(7, 100_000, world.ms)
+    tracker.add(7, 100_000, world.clock_ms)
     body = pack(CreateRequest("/busy/child", b"", (OPEN,), 0))
     del world.store.appended[:]
-    world.ms = 60_000
+    world.clock_ms = 60_000
     create = Request(7, 1, Op.CREATE, body, (), standalone.service)
     standalone.service.requests.append(create)
     standalone.settle()
     assert len(world.store.appended) == 1
     for _ in range(3):
         standalone.half_tick()
-        world.ms += 1000
+        world.clock_ms += 1000
     assert len(world.store.appended) == 2, "/busy has a child on its way"
     world.store.synced()
     standalone.settle()
@@ -331,7 +333,7 @@ def test_empty_containers_are_deleted_only_while_leading(
 
     tree.remove("/full/child")
     standalone.perform([do.StopServing("")])
-    world.ms = 200_000
+    world.clock_ms = 200_000
     standalone.half_tick()
     assert len(world.store.appended) == 2
 
@@ -340,24 +342,24 @@ def test_purge_runs_even_when_the_server_is_not_leading(
     world: StubEnvironment, tmp_path: Path
 ) -> None:
     calls: list[int] = []
-    world.store.purge = lambda: calls.append(world.ms)
+    world.store.purge = lambda: calls.append(world.clock_ms)
     lines = "".join(f"server.{n}=h:{n}1:{n}2\n" for n in (1, 2))
     server = server_of(world, tmp_path, lines, 1)
     server.half_tick()
-    world.ms = 1000
+    world.clock_ms = 1000
     server.half_tick()
     assert calls == [0, 1000]
 
 
-class WriteAheadDisk(Disk):
+class WriteAheadDisk(StubDisk):
     """A stub disk on which the test decides when a received tree is written."""
 
     def __init__(self) -> None:
         super().__init__()
         self.written: list[Callable[[], None]] = []
-        self.dropped = 0
+        self.drop_count = 0
 
-    def write_ahead(
+    def prewrite_tree(
         self,
         _tree: Tree,
         _zxid: int,
@@ -368,7 +370,7 @@ class WriteAheadDisk(Disk):
         self.written.append(done)
 
     def drop_snapshot(self) -> None:
-        self.dropped += 1
+        self.drop_count += 1
 
 
 def test_packets_after_a_snapshot_are_deferred_until_it_is_written(
@@ -421,9 +423,9 @@ def test_closing_links_cancels_the_incoming_snapshot(
     server.received(do.UPSTREAM, Batch.of(PacketType.PROPOSAL, 1))
     server.perform([do.CloseLinks()])
     assert (server.incoming_tree, len(server.deferred_packets)) == (None, 0)
-    assert env.store.dropped == 1
+    assert env.store.drop_count == 1
     server.perform([do.CloseLinks()])
-    assert env.store.dropped == 1
+    assert env.store.drop_count == 1
 
 
 PRIVATE_ACL = (ACL(31, Id("ip", "10.0.0.1")),)

@@ -10,7 +10,7 @@ import pytest
 
 from labctl.i18n.text import CATALOG
 from node.config_keys import KEYS, SUPPORT_LEVELS
-from tests.goldens import approve
+from tests.goldens import assert_matches_golden
 
 DOCS = Path(__file__).parents[2] / "docs" / "reference"
 TITLE = ("# zoo.cfg settings", "# zoo.cfg 的设置")
@@ -48,4 +48,4 @@ def page(language: int) -> Iterator[str]:
     ("name", "language"), [("settings.md", 0), ("settings.zh.md", 1)]
 )
 def test_settings_page_matches_the_settings_table(name: str, language: int) -> None:
-    approve(DOCS / name, "\n".join(page(language)) + "\n")
+    assert_matches_golden(DOCS / name, "\n".join(page(language)) + "\n")

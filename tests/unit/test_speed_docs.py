@@ -6,14 +6,14 @@ import pytest
 
 from bench import speed, warm_up
 from bench.model import Point, error, fit
-from tests.goldens import approve
+from tests.goldens import assert_matches_golden
 
 
 def test_performance_pages_match_the_benchmark_results() -> None:
     pages = speed.pages(json.loads(speed.RESULTS.read_text()))
     assert len(pages) == 4
     for path, text in pages.items():
-        approve(path, text)
+        assert_matches_golden(path, text)
         assert "| --- | ---: |" in text
 
 
@@ -27,8 +27,8 @@ def test_benchmark_model_fit_recovers_known_parameters() -> None:
     model = fit(points, cores=2)
     assert model.of(25, 4)[2:] == pytest.approx((15.5, 3.1, 2e6 / 570, 570))
     assert error(points, model, "cpu_us") == pytest.approx(0)
-    doubled = [point._replace(cpu_us=2 * point.cpu_us) for point in points]
-    assert error(doubled, model, "cpu_us") == pytest.approx(0.5)
+    doubled_points = [point._replace(cpu_us=2 * point.cpu_us) for point in points]
+    assert error(doubled_points, model, "cpu_us") == pytest.approx(0.5)
 
 
 @pytest.mark.parametrize(

@@ -9,9 +9,9 @@ from tests.vectors.raw import PASSWORD, RecordedMessage, RecordingConnection, bu
 
 CREATE, DELETE, EXISTS, GET, SET, GET_ACL, SET_ACL = 1, 2, 3, 4, 5, 6, 7
 CHILDREN, SYNC, PING, CHILDREN2, CHECK, MULTI, CREATE2 = 8, 9, 11, 12, 13, 14, 15
-CREATE_CONTAINER, MULTI_READ, AUTH, SET_WATCHES, CLOSE = 19, 22, 100, 101, -11
+CREATE_CONTAINER, MULTI_READ, AUTH, SET_WATCHES, CLOSE_SESSION = 19, 22, 100, 101, -11
 CHECK_WATCHES, REMOVE_WATCHES = 17, 18
-GET_EPHEMERALS, ALL_CHILDREN, SET_WATCHES2 = 103, 104, 105
+GET_EPHEMERALS, GET_ALL_CHILDREN_NUMBER, SET_WATCHES2 = 103, 104, 105
 ADD_WATCH, WHO_AM_I = 106, 107
 
 OPEN_ACL = struct.pack(">ii", 1, 31) + buffer(b"world") + buffer(b"anyone")
@@ -27,14 +27,14 @@ def flag(value: bool) -> bytes:
     return struct.pack(">?", value)
 
 
-def number(value: int) -> bytes:
+def pack_int(value: int) -> bytes:
     """Encode a jute int."""
     return struct.pack(">i", value)
 
 
 def create(path: str, data: bytes, mode: int = 0) -> bytes:
     """Return a CreateRequest with the usual open ACL."""
-    return text(path) + buffer(data) + OPEN_ACL + number(mode)
+    return text(path) + buffer(data) + OPEN_ACL + pack_int(mode)
 
 
 def header(kind: int, done: bool = False) -> bytes:
@@ -42,7 +42,7 @@ def header(kind: int, done: bool = False) -> bytes:
     return struct.pack(">i?i", kind, done, -1)
 
 
-END = header(-1, done=True)
+MULTI_END = header(-1, done=True)
 
 
 class Client(RecordingConnection):
@@ -54,7 +54,7 @@ class Client(RecordingConnection):
         self.finish()
 
     @classmethod
-    def begin(cls, server: Server) -> Self:
+    def start_handshake(cls, server: Server) -> Self:
         """Send the handshake and do not wait for the answer."""
         client = cls.__new__(cls)
         client._dial(server)
@@ -79,7 +79,7 @@ class Client(RecordingConnection):
 
     def __exit__(self, *_: object) -> None:
         """Close the session."""
-        self.ask("closeSession", CLOSE, b"")
+        self.ask("closeSession", CLOSE_SESSION, b"")
         self.link.close()
 
     def ask(self, what: str, kind: int, body: bytes, wait: bool = True) -> bytes:
@@ -109,12 +109,12 @@ def play_client(servers: Ensemble) -> list[RecordedMessage]:
     servers[1].ask("ruok")
     client = Client(servers[1])
     _nodes(client)
-    _watches(client)
-    _transactions(client)
-    _rare_requests(client)
-    client.ask("closeSession", CLOSE, b"")
+    _record_watches(client)
+    _record_multis(client)
+    _record_rare_requests(client)
+    client.ask("closeSession", CLOSE_SESSION, b"")
     client.link.close()
-    return client.messages + _refused(servers[1])
+    return client.messages + _record_refusal(servers[1])
 
 
 def _nodes(client: Client) -> None:
@@ -128,84 +128,98 @@ def _nodes(client: Client) -> None:
     ask("create2: ephemeral sequential", CREATE2, create("/a/t-", b"x", 3))
     ask("createContainer", CREATE_CONTAINER, create("/box", b"", 4))
     ask("create: bad mode", CREATE, create("/bad", b"", 99))
-    ask("create: null data", CREATE, text("/null") + number(-1) + OPEN_ACL + number(0))
+    ask(
+        "create: null data",
+        CREATE,
+        text("/null") + pack_int(-1) + OPEN_ACL + pack_int(0),
+    )
     ask("create: café", CREATE, create("/café", "π".encode()))
     ask("exists", EXISTS, text("/a") + flag(False))
     ask("exists: not", EXISTS, text("/nowhere") + flag(False))
     ask("getData", GET, text("/a") + flag(False))
-    ask("setData", SET, text("/a") + buffer(b"two") + number(0))
-    ask("setData: bad version", SET, text("/a") + buffer(b"x") + number(7))
+    ask("setData", SET, text("/a") + buffer(b"two") + pack_int(0))
+    ask("setData: bad version", SET, text("/a") + buffer(b"x") + pack_int(7))
     ask("getACL", GET_ACL, text("/a"))
-    read_only = struct.pack(">ii", 1, 1) + text("world") + text("anyone")
-    ask("setACL", SET_ACL, text("/null") + read_only + number(-1))
-    ask("setData: no permission", SET, text("/null") + buffer(b"") + number(-1))
+    read_only_acl = struct.pack(">ii", 1, 1) + text("world") + text("anyone")
+    ask("setACL", SET_ACL, text("/null") + read_only_acl + pack_int(-1))
+    ask("setData: no permission", SET, text("/null") + buffer(b"") + pack_int(-1))
     ask("getChildren", CHILDREN, text("/a") + flag(False))
     ask("getChildren2", CHILDREN2, text("/a") + flag(False))
-    ask("delete: has children", DELETE, text("/a") + number(-1))
+    ask("delete: has children", DELETE, text("/a") + pack_int(-1))
     ask("sync", SYNC, text("/a"))
     ask("ping", PING, b"")
 
 
-def _watches(client: Client) -> None:
+def _record_watches(client: Client) -> None:
     ask = client.ask
     ask("getData, watched", GET, text("/a") + flag(True))
-    ask("setData that fires it", SET, text("/a") + buffer(b"three") + number(-1))
+    ask("setData that fires it", SET, text("/a") + buffer(b"three") + pack_int(-1))
     ask("exists, watched", EXISTS, text("/w") + flag(True))
     ask("getChildren, watched", CHILDREN, text("/") + flag(True))
     ask("create that fires two", CREATE, create("/w", b""))
     ask("getData, watched", GET, text("/w") + flag(True))
-    ask("delete that fires it", DELETE, text("/w") + number(0))
-    ask("addWatch, recursive", ADD_WATCH, text("/a") + number(1))
+    ask("delete that fires it", DELETE, text("/w") + pack_int(0))
+    ask("addWatch, recursive", ADD_WATCH, text("/a") + pack_int(1))
     ask("create that fires it", CREATE, create("/a/deep", b""))
-    paths = [number(1) + text("/a"), number(1) + text("/w"), number(1) + text("/")]
+    paths = [
+        pack_int(1) + text("/a"),
+        pack_int(1) + text("/w"),
+        pack_int(1) + text("/"),
+    ]
     since_zxid = struct.pack(">q", 0)
     ask("setWatches", SET_WATCHES, since_zxid + b"".join(paths))
-    fields = [number(0), number(0), number(0), number(1) + text("/box"), number(0)]
+    fields = [
+        pack_int(0),
+        pack_int(0),
+        pack_int(0),
+        pack_int(1) + text("/box"),
+        pack_int(0),
+    ]
     ask("setWatches2", SET_WATCHES2, since_zxid + b"".join(fields))
-    ask("checkWatches: any", CHECK_WATCHES, text("/a") + number(3))
-    ask("checkWatches: none", CHECK_WATCHES, text("/nowhere") + number(3))
-    ask("removeWatches: any", REMOVE_WATCHES, text("/box") + number(3))
+    ask("checkWatches: any", CHECK_WATCHES, text("/a") + pack_int(3))
+    ask("checkWatches: none", CHECK_WATCHES, text("/nowhere") + pack_int(3))
+    ask("removeWatches: any", REMOVE_WATCHES, text("/box") + pack_int(3))
 
 
-def _transactions(client: Client) -> None:
+def _record_multis(client: Client) -> None:
     good_multi = (
         header(CREATE) + create("/m", b"") + header(SET) + text("/m") + buffer(b"1")
-        + number(0) + header(CHECK) + text("/a") + number(-1) + header(CREATE2)
-        + create("/m/c", b"") + header(DELETE) + text("/m/c") + number(0) + END
+        + pack_int(0) + header(CHECK) + text("/a") + pack_int(-1) + header(CREATE2)
+        + create("/m/c", b"") + header(DELETE) + text("/m/c") + pack_int(0) + MULTI_END
     )  # fmt: skip
     bad_multi = (
-        header(CREATE) + create("/n", b"") + header(CHECK) + text("/a") + number(99)
-        + header(DELETE) + text("/m") + number(-1) + END
+        header(CREATE) + create("/n", b"") + header(CHECK) + text("/a") + pack_int(99)
+        + header(DELETE) + text("/m") + pack_int(-1) + MULTI_END
     )  # fmt: skip
     read = (
         header(GET) + text("/m") + flag(False) + header(CHILDREN) + text("/nowhere")
-        + flag(False) + END
+        + flag(False) + MULTI_END
     )  # fmt: skip
     client.ask("multi", MULTI, good_multi)
-    boxes = header(CREATE_CONTAINER) + create("/m/box", b"", 4)
-    boxes += header(CREATE) + create("/m/s-", b"", 2) + END
-    client.ask("multi: a container and a sequential node", MULTI, boxes)
+    container_op = header(CREATE_CONTAINER) + create("/m/box", b"", 4)
+    container_op += header(CREATE) + create("/m/s-", b"", 2) + MULTI_END
+    client.ask("multi: a container and a sequential node", MULTI, container_op)
     client.ask("multi that fails", MULTI, bad_multi)
     client.ask("multiRead", MULTI_READ, read)
 
 
-def _rare_requests(client: Client) -> None:
+def _record_rare_requests(client: Client) -> None:
     ask = client.ask
-    ask("auth", AUTH, number(0) + text("digest") + buffer(b"ada:lovelace"))
+    ask("auth", AUTH, pack_int(0) + text("digest") + buffer(b"ada:lovelace"))
     ask("whoAmI", WHO_AM_I, b"")
     ask("getEphemerals", GET_EPHEMERALS, text("/a"))
-    ask("getAllChildrenNumber", ALL_CHILDREN, text("/a"))
-    ask("body that does not parse", SET, number(1 << 30))
+    ask("getAllChildrenNumber", GET_ALL_CHILDREN_NUMBER, text("/a"))
+    ask("body that does not parse", SET, pack_int(1 << 30))
 
 
-def _refused(server: Server) -> list[RecordedMessage]:
+def _record_refusal(server: Server) -> list[RecordedMessage]:
     """Record the replies to an unknown session and to an unknown opcode."""
     link = socket.create_connection((LOOPBACK, server.ports.client))
-    line = RecordingConnection(link, "client")
+    connection = RecordingConnection(link, "client")
     body = struct.pack(">iqiq", 0, 0, 10_000, 0x123456789) + buffer(PASSWORD)
-    line.send("ConnectRequest of an unknown session, old form", buffer(body))
-    line.frame()
-    line.note("ConnectResponse: refused")
+    connection.send("ConnectRequest of an unknown session, old form", buffer(body))
+    connection.frame()
+    connection.note("ConnectResponse: refused")
     client = Client(server)
     client.ask("unknown operation", 4242, b"")
-    return line.messages + client.messages
+    return connection.messages + client.messages

@@ -9,8 +9,8 @@ from node.wire.jute import INT
 from tests.vectors.raw import RecordedMessage
 
 HERE = Path(__file__).parent
-DISK = HERE / "disk"
-COMPRESSED = HERE / "compressed"
+DISK_DIR = HERE / "disk"
+COMPRESSED_DIR = HERE / "compressed"
 
 
 @cache

@@ -18,7 +18,7 @@ def play_election_peer(servers: Ensemble) -> list[RecordedMessage]:
         servers[1].start()
         link, _ = listener.accept()
         connection = RecordingConnection(link, "peer 3")
-        connection.int64(), connection.int64(), connection.blob()
+        connection.read_int64(), connection.read_int64(), connection.read_buffer()
         connection.note("initial message of server 1, which then hangs up")
         line = _connect_for_election(servers, 1)
         first = raw.read_notification(line, "LOOKING: server 1 votes for itself")
@@ -58,12 +58,12 @@ def play_follower(servers: Ensemble, last: int, epoch: int) -> list[RecordedMess
             raw.packet("REVALIDATE", -1, struct.pack(">qi", session, timeout)),
         )
         raw.read_packets_until(line, "REVALIDATE")
-        sync = struct.pack(">qii", session, 77, 9) + raw.buffer(b"/")
-        line.send("REQUEST", raw.packet("REQUEST", -1, sync))
+        sync_request = struct.pack(">qii", session, 77, 9) + raw.buffer(b"/")
+        line.send("REQUEST", raw.packet("REQUEST", -1, sync_request))
         raw.read_packets_until(line, "SYNC")
         ping = raw.read_packets_until(line, "PING")
-        touched = struct.pack(">qi", session, timeout)
-        line.send("PING", raw.packet("PING", ping.zxid, touched))
+        session_touch = struct.pack(">qi", session, timeout)
+        line.send("PING", raw.packet("PING", ping.zxid, session_touch))
     raw.read_packets_until(line, "COMMIT")  # the client's closeSession
     line.link.close()
     return line.messages
@@ -94,12 +94,14 @@ def play_leader(servers: Ensemble) -> list[RecordedMessage]:
         quorum.settimeout(10)
         servers[1].start()
         servers.wait_for(lambda: "LOOKING" in servers[1].log(), "1 looks for a leader")
-        vote = _connect_for_election(servers, 1)
-        raw.read_notification(vote, "LOOKING")
+        election_connection = _connect_for_election(servers, 1)
+        raw.read_notification(election_connection, "LOOKING")
         own_vote = raw.notification(Ballot(LOOKING, 3, 0, 1, 0), config)
-        vote.send("LOOKING", own_vote)
+        election_connection.send("LOOKING", own_vote)
         link, _ = quorum.accept()
-        vote.send("LEADING", raw.notification(Ballot(LEADING, 3, 0, 1, 0), config))
+        election_connection.send(
+            "LEADING", raw.notification(Ballot(LEADING, 3, 0, 1, 0), config)
+        )
         line = RecordingConnection(link, "leader 3")
         _act_as_leader(line, servers[1], config)
         return line.messages
@@ -116,7 +118,7 @@ def _act_as_leader(line: RecordingConnection, follower: Server, config: bytes) -
     raw.read_packets_until(line, "ACK")
     line.send("UPTODATE", raw.packet("UPTODATE", -1))
     raw.read_packets_until(line, "ACK")
-    client = Client.begin(follower)
+    client = Client.start_handshake(follower)
     request = raw.read_packets_until(line, "REQUEST")
     session, cxid, kind = struct.unpack_from(">qii", request.data)
     header = struct.pack(">qiqqi", session, cxid, new + 1, 1_700_000_000_000, kind)
@@ -159,7 +161,7 @@ def _connect_for_election(servers: Ensemble, sid: int) -> RecordingConnection:
     link = socket.create_connection((LOOPBACK, servers[sid].ports.election))
     line = RecordingConnection(link, "peer 3")
     port = servers[3].ports.election
-    line.send("initial message", raw.hello(3, LOOPBACK, port))
+    line.send("initial message", raw.initial_message(3, LOOPBACK, port))
     return line
 
 

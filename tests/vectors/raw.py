@@ -33,10 +33,10 @@ class RecordedMessage(NamedTuple):
 class RecordingConnection:
     """A connection that records the messages of both sides."""
 
-    def __init__(self, link: socket.socket, me: str):
-        """Record the traffic on `link`, labelling our messages with `me`."""
+    def __init__(self, link: socket.socket, role: str):
+        """Record the traffic on `link`, labelling our messages with `role`."""
         self.link = link
-        self.me = me
+        self.me = role
         self.messages: list[RecordedMessage] = []
         self._received = b""
         link.settimeout(60)
@@ -68,24 +68,24 @@ class RecordingConnection:
         self._received += data
         return data
 
-    def int32(self) -> int:
+    def read_int32(self) -> int:
         """Read an int."""
         return int(struct.unpack(">i", self.take(4))[0])
 
-    def int64(self) -> int:
+    def read_int64(self) -> int:
         """Read a long."""
         return int(struct.unpack(">q", self.take(8))[0])
 
-    def blob(self) -> bytes:
+    def read_buffer(self) -> bytes:
         """Read a buffer or string; null is returned as empty."""
-        return self.take(max(self.int32(), 0))
+        return self.take(max(self.read_int32(), 0))
 
     def frame(self) -> bytes:
         """Read a length-prefixed frame."""
-        return self.take(self.int32())
+        return self.take(self.read_int32())
 
 
-_PACKETS = (
+_PACKET_NAMES = (
     "? REQUEST PROPOSAL ACK COMMIT PING REVALIDATE SYNC INFORM COMMITANDACTIVATE "
     "NEWLEADER FOLLOWERINFO UPTODATE DIFF TRUNC SNAP OBSERVERINFO LEADERINFO "
     "ACKEPOCH INFORMANDACTIVATE"
@@ -103,37 +103,41 @@ class Packet(NamedTuple):
 def packet(name: str, zxid: int, data: bytes | None = None) -> bytes:
     """Return the bytes of a quorum packet without authinfo."""
     body = NULL if data is None else buffer(data)
-    return struct.pack(">iq", _PACKETS.index(name), zxid) + body + NULL
+    return struct.pack(">iq", _PACKET_NAMES.index(name), zxid) + body + NULL
 
 
-def read_packet(line: RecordingConnection) -> Packet:
+def read_packet(connection: RecordingConnection) -> Packet:
     """Read one quorum packet, and record it under its type name."""
-    kind, zxid, data = line.int32(), line.int64(), line.blob()
-    for _ in range(max(line.int32(), 0)):
-        line.blob(), line.blob()
-    line.note(_PACKETS[kind])
-    return Packet(_PACKETS[kind], zxid, data)
+    kind, zxid, data = (
+        connection.read_int32(),
+        connection.read_int64(),
+        connection.read_buffer(),
+    )
+    for _ in range(max(connection.read_int32(), 0)):
+        connection.read_buffer(), connection.read_buffer()
+    connection.note(_PACKET_NAMES[kind])
+    return Packet(_PACKET_NAMES[kind], zxid, data)
 
 
-def read_packets_until(line: RecordingConnection, *names: str) -> Packet:
+def read_packets_until(connection: RecordingConnection, *names: str) -> Packet:
     """Read and record packets until one has one of these types."""
-    while (packet := read_packet(line)).name not in names:
+    while (packet := read_packet(connection)).name not in names:
         pass
     return packet
 
 
-def read_snapshot(line: RecordingConnection) -> None:
+def read_snapshot(connection: RecordingConnection) -> None:
     """Read the tree that follows a SNAP packet, up to its signature."""
-    for _ in range(line.int32()):
-        line.int64(), line.int32()
-    for _ in range(line.int32()):
-        line.int64()
-        for _ in range(line.int32()):
-            line.int32(), line.blob(), line.blob()
-    while line.blob() != b"/":
-        line.blob(), line.int64(), line.take(60)
-    line.blob()
-    line.note("snapshot stream")
+    for _ in range(connection.read_int32()):
+        connection.read_int64(), connection.read_int32()
+    for _ in range(connection.read_int32()):
+        connection.read_int64()
+        for _ in range(connection.read_int32()):
+            connection.read_int32(), connection.read_buffer(), connection.read_buffer()
+    while connection.read_buffer() != b"/":
+        connection.read_buffer(), connection.read_int64(), connection.take(60)
+    connection.read_buffer()
+    connection.note("snapshot stream")
 
 
 def learner_info(sid: int) -> bytes:
@@ -141,7 +145,7 @@ def learner_info(sid: int) -> bytes:
     return struct.pack(">qiq", sid, 0x10000, 0)
 
 
-def hello(sid: int, host: str, port: int) -> bytes:
+def initial_message(sid: int, host: str, port: int) -> bytes:
     """Return the initial message of an election connection."""
     return struct.pack(">qq", -65536, sid) + buffer(f"{host}:{port}".encode())
 
@@ -162,9 +166,9 @@ def notification(ballot: Ballot, config: bytes) -> bytes:
     return buffer(body)
 
 
-def read_notification(line: RecordingConnection, what: str) -> Ballot:
+def read_notification(connection: RecordingConnection, what: str) -> Ballot:
     """Read one notification and record it."""
-    body = line.frame()
-    line.note(what)
+    body = connection.frame()
+    connection.note(what)
     numbers: Any = struct.unpack_from(">iqqqq", body)
     return Ballot(*numbers)

@@ -46,7 +46,7 @@ from labctl.classroom.journal import (
     lab_events,
     name_given_later,
     read_records,
-    sealed,
+    with_seal,
 )
 from labctl.classroom.scoring.marking import Marks, mark
 from labctl.cluster.lab import open_lab
@@ -54,7 +54,7 @@ from labctl.cluster.runs import (
     current_recording,
     load,
     run_id,
-    saved_ms,
+    saved_at_ms,
     saved_paths,
     write,
 )
@@ -74,7 +74,7 @@ from node.events import Record
 from simulator.lab import EPOCH_MS
 
 EVIDENCE_FILE = "done.jsonl.gz"
-QUIET_MS = 0.9  # a simulated command has no events in its final QUIET_MS
+QUIET_MS = 0.9  # a simulated command ends with this long without events
 NOTE_MS = 0.002  # the gap between journal events when no virtual time passes
 _TIMESTAMP_LENGTH = len("20260101-120000")  # the prefix of a saved recording's id
 
@@ -126,7 +126,7 @@ class Attempt(NamedTuple):
     @property
     def files(self) -> Path:
         """The folder with the student's copy of the exercise's files."""
-        return files_of(self.exercise)
+        return files_folder(self.exercise)
 
 
 def classroom() -> Path:
@@ -134,7 +134,7 @@ def classroom() -> Path:
     return home() / "classroom"
 
 
-def files_of(exercise: Exercise) -> Path:
+def files_folder(exercise: Exercise) -> Path:
     """Return the folder for the student's copy of the exercise's files."""
     return classroom() / exercise.id / "files"
 
@@ -152,7 +152,7 @@ def begin(options: StartOptions) -> tuple[Attempt, bool]:
         return _create(options, folder, attempt.origin), True
     if options.seed not in (None, attempt.origin.seed):
         raise _conflict_error(attempt)
-    sign(attempt, options.student)
+    set_student(attempt, options.student)
     _set_current(folder.name)
     return attempt, False
 
@@ -166,7 +166,7 @@ def can_reseed(attempt: Attempt) -> bool:
 
 def _create(options: StartOptions, folder: Path, origin: Origin) -> Attempt:
     name, variant, student, lab, _, seed = options
-    student = _printable(student)
+    student = _printable_name(student)
     is_personal = bool(student) or seed is not None
     if not student:
         with suppress(LabError):  # the name carries over from the last exercise
@@ -219,16 +219,16 @@ def _new_origin(folder: Path) -> Origin:
     return Origin(token, before.restarts + 1, hints, solutions)
 
 
-def sign(attempt: Attempt, student: str) -> None:
+def set_student(attempt: Attempt, student: str) -> None:
     """Set the attempt's student name; LabError if it already has another."""
-    if _printable(student) in ("", attempt.student):
+    if _printable_name(student) in ("", attempt.student):
         return
     if attempt.student != DEFAULT_STUDENT:
         raise _conflict_error(attempt)
-    note(attempt, StudentNamed(_printable(student), ""))
+    note(attempt, StudentNamed(_printable_name(student), ""))
 
 
-def _printable(student: str) -> str:
+def _printable_name(student: str) -> str:
     return "".join(char if char.isprintable() else " " for char in student)[:200]
 
 
@@ -280,7 +280,7 @@ def stored_attempts() -> dict[str, Attempt]:
     return attempts
 
 
-def unfinished(lab: str, *, paused: bool = True) -> Iterator[Attempt]:
+def unfinished_attempts(lab: str, *, paused: bool = True) -> Iterator[Attempt]:
     """Yield the readable attempts in this lab that have work left.
 
     With `paused` off, paused attempts are skipped without loading their exercises.
@@ -328,8 +328,8 @@ def _damaged_error(folder: Path) -> LabError:
 def note(attempt: Attempt, event: Any) -> None:
     """Append a student's action to the attempt's hash-chained journal."""
     seals = [record.event.seal for record in attempt.journal if is_sealed(record.event)]
-    event = sealed(event, seals[-1] if seals else "", attempt.seed)
-    with clock.using(AttemptClock(attempt)):
+    event = with_seal(event, seals[-1] if seals else "", attempt.seed)
+    with clock.use_clock(AttemptClock(attempt)):
         Recorder(attempt.lab, attempt.folder).record(event)
     attempt.journal[:] = _read_journal(attempt.folder)
 
@@ -380,8 +380,8 @@ def records(attempt: Attempt, console: Console) -> list[Record]:
     """
     if attempt.exercise.tracks:  # the student's code is checked without a lab
         return list(attempt.journal)
-    is_working = not (is_finished(attempt.journal) or is_paused(attempt.journal))
-    return _all_records(attempt, console, newer=is_working)
+    is_in_progress = not (is_finished(attempt.journal) or is_paused(attempt.journal))
+    return _all_records(attempt, console, newer=is_in_progress)
 
 
 def _all_records(attempt: Attempt, console: Console, *, newer: bool) -> list[Record]:
@@ -511,5 +511,5 @@ def _ended_during(attempt: Attempt, run: Recording, path: Path) -> bool:
         return run_id(path) not in attempt.earlier_runs
     first = run.records[0].event
     if isinstance(first, LabOpened) and traits(first.runtime).virtual_time:
-        return saved_ms(path) >= attempt.began_ms  # its events have their own clock
+        return saved_at_ms(path) >= attempt.began_ms  # its events have their own clock
     return run.records[-1].at_ms >= attempt.began_ms

@@ -46,7 +46,7 @@ def record_and_show(console: Console, source: Source, report: Report) -> None:
     step = attempt.step_of(active)
     track = track_of(source).name
     if track != step.track:
-        console.print(_other_step(active, track))
+        console.print(_other_step_notice(active, track))
         return
     marks, _ = attempt.marks(active, console)
     show_marks(marks.of(step.id), marks, {}, console)
@@ -70,7 +70,7 @@ def _counts_earlier_file(step: Step, marks: Marks, report: Report) -> bool:
     )
 
 
-def _other_step(active: Attempt, track: str) -> Text:
+def _other_step_notice(active: Attempt, track: str) -> Text:
     """Say which step a file belongs to, and whether its check counts."""
     steps = active.exercise.steps
     current = steps.index(attempt.step_of(active)) + 1

@@ -67,8 +67,8 @@ def commands_of_last_lab(records: Sequence[Record]) -> list[RecordedCommand] | N
     """
     commands = given_commands(records)
     script: list[RecordedCommand] | None = []
-    own_events = {record.id for entry in commands.values() for record in entry.effects}
-    before_pause = script
+    effect_ids = {record.id for entry in commands.values() for record in entry.effects}
+    script_before_pause = script
     for record in records:
         event = record.event
         if command := commands.get(record.id):
@@ -78,11 +78,11 @@ def commands_of_last_lab(records: Sequence[Record]) -> list[RecordedCommand] | N
             elif script and (command.effects or command.words[0] == "wait"):
                 script.append(command)
         elif isinstance(event, AttemptPaused):
-            before_pause = script
+            script_before_pause = script
         elif isinstance(event, AttemptResumed) and event.restored:
-            script = before_pause
+            script = script_before_pause
         elif isinstance(event, VerbGiven) and event.verb == "down":
             script = []
-        elif isinstance(event, VerbGiven) and record.id not in own_events:
+        elif isinstance(event, VerbGiven) and record.id not in effect_ids:
             script = None
     return script

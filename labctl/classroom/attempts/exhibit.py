@@ -44,7 +44,7 @@ from node.events import Record
 from simulator.lab import EPOCH_MS
 
 
-def look(console: Console) -> None:
+def show_exhibit(console: Console) -> None:
     """Print the step's raw logs, or its simulated run without the verdict."""
     active, step, variables = _current_exhibit(console)
     for path in log_files(active.exercise, step, variables):
@@ -61,7 +61,7 @@ def look(console: Console) -> None:
     console.print(Text("ex.look.next"))
 
 
-def reveal(console: Console, *, sure: bool = False) -> None:
+def reveal_exhibit(console: Console, *, sure: bool = False) -> None:
     """Explain the step's logs or simulated run, and record that in the journal."""
     active, step, variables = _current_exhibit(console)
     confirm_forfeit(active, console, sure=sure)
@@ -90,7 +90,7 @@ def reveal_events(
         names = tuple(path.name for path in files)
         events.append(LogRead(step.id, names, len(entries), ""))
         for entry in entries:
-            if entry.transition:
+            if entry.is_transition:
                 reason = entry.why.key.partition(".")[2] if entry.why else ""
                 number = entry.line.number
                 events.append(LogChange(entry.node, number, entry.key, reason, ""))
@@ -120,7 +120,7 @@ def simulated(run: BugRun, seed: int) -> list[RunPart]:
     parts: list[RunPart] = []
     with ScriptedLab(seed, run.bug) as lab:
         for line in run.do:
-            lab.act(split_command(line, {})[1:])
+            lab.try_run(split_command(line, {})[1:])
             record_count = sum(len(part.records) for part in parts)
             parts.append(RunPart(line, tuple(_hide_bug(lab.records))[record_count:]))
     return parts
@@ -139,7 +139,7 @@ def broken_guarantee(run: BugRun, seed: int) -> str:
     """Return the guarantee that the checkers find broken, or ""."""
     with ScriptedLab(seed, run.bug, judged=True) as lab:
         for line in run.do:
-            lab.act(split_command(line, {})[1:])
+            lab.try_run(split_command(line, {})[1:])
         cluster = lab.box.machine(lab.box.folder)
         return cluster.verdict() if cluster else ""
 

@@ -105,12 +105,12 @@ def show_commands(
 def show_obstacle(attempt: Attempt, obstacle: Obstacle, console: Console) -> None:
     """Print what blocks the step, and how to proceed."""
     console.print(Text("ex.blocked", {"cause": obstacle.cause}))
-    print_commands(console, "ex.repair", repair_of(attempt, obstacle))
+    print_commands(console, "ex.repair", repair_commands(attempt, obstacle))
     if not attempt.exercise.tracks:
         console.print(Text("ex.or-retry" if obstacle.repair else "ex.retry.means"))
 
 
-def repair_of(attempt: Attempt, obstacle: Obstacle) -> list[str]:
+def repair_commands(attempt: Attempt, obstacle: Obstacle) -> list[str]:
     """Return the commands that unblock a step, with this student's variables."""
     lines = [for_lab(attempt.exercise, args, attempt.lab) for args in obstacle.repair]
     return lines or ["labctl ex retry --yes"]
@@ -148,7 +148,7 @@ def show_question(
 ) -> None:
     """Print a question, and how to answer it."""
     print_question(question, variables, console)
-    console.print(Text("ex.answer", {"form": answer_form(step, question)}))
+    console.print(Text("ex.answer", {"form": answer_command(step, question)}))
 
 
 def print_question(question: Question, variables: Variables, console: Console) -> None:
@@ -160,7 +160,7 @@ def print_question(question: Question, variables: Variables, console: Console) -
         console.print(Text("ex.option", {"number": number, "option": option_text}))
 
 
-def answer_form(step: Step, question: Question) -> str:
+def answer_command(step: Step, question: Question) -> str:
     """Return the command that answers a question, with N in place of the answer."""
     example = {"nodes": "N,N", "order": "N,N,N", "text": '"…"'}.get(question.kind, "N")
     name = f" --question {question.id}" if len(step.questions) > 1 else ""

@@ -2,8 +2,8 @@
 
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
-from labctl.classroom.attempts.feedback import answer_form, for_lab
-from labctl.classroom.attempts.obstacles import obstacle
+from labctl.classroom.attempts.feedback import answer_command, for_lab
+from labctl.classroom.attempts.obstacles import find_obstacle
 from labctl.classroom.attempts.progress import Command, actions_of
 from labctl.classroom.exercises.exercise import Step
 from labctl.classroom.journal import CommandGiven, SolutionShown, events_of
@@ -31,7 +31,7 @@ def confirm_forfeit(active: Attempt, console: Console, *, sure: bool) -> None:
     params = {
         "id": active.exercise.id,
         "points": f"{sum(question.points for question in questions):g}",
-        "form": answer_form(step, questions[0]),
+        "form": answer_command(step, questions[0]),
     }
     if sure or not console.is_interactive:
         console.remark(Text("ex.forfeit.warning", params))
@@ -57,11 +57,11 @@ def next_action(active: Attempt, console: Console) -> str:
     window = split(active.exercise, records)[step.id]
     questions = attempt.unanswered(active, step)
     if questions and _can_predict(active, window):
-        return answer_form(step, questions[0])
-    blocked = obstacle(active, step, window, marks.variables, console)
-    if blocked.cause.key != "blocked.remaining":
+        return answer_command(step, questions[0])
+    blocker = find_obstacle(active, step, window, marks.variables, console)
+    if blocker.cause.key != "blocked.remaining":
         return _CHECK
-    remaining = blocked.repair
+    remaining = blocker.repair
     if remaining and _was_just_run(active, step, remaining[0]):
         remaining = remaining[1:]
     return for_lab(active.exercise, remaining[0], active.lab) if remaining else _CHECK

@@ -35,7 +35,7 @@ class Obstacle(NamedTuple):
     repair: Sequence[Command] = ()
 
 
-def obstacle(
+def find_obstacle(
     active: Attempt, step: Step, window: Window, variables: Variables, console: Console
 ) -> Obstacle:
     """Return the first problem that blocks an unfinished step."""
@@ -63,8 +63,8 @@ def obstacle(
     setup_commands = split_commands(active.exercise.setup_commands(step), variables)
     if down_sids := _unplanned_down_nodes(window, [*setup_commands, *commands]):
         start = ("labctl", "start", *map(str, down_sids))
-        untouched = all(action.verb in _stop_commands() for action in unexpected)
-        repair = [start, *remaining] if remaining and untouched else []
+        only_stops = all(action.verb in _stop_commands() for action in unexpected)
+        repair = [start, *remaining] if remaining and only_stops else []
         return Obstacle(Text("blocked.down", {"nodes": down_sids}), repair)
     if not step.starts_lab and _changed_between_steps(window.lab_records):
         return Obstacle(Text("blocked.early"))
@@ -90,19 +90,19 @@ def _not_started_obstacle(
 
 def _timed_out(records: Sequence[Record]) -> bool:
     """Whether a server timed out on held messages, or a background client quit."""
-    held = expired = False
+    was_held = expired = False
     client_exit_ms = float("inf")
     for record in records:
         match record.event:
             case FaultSet(kind="hold"):
-                held = True
+                was_held = True
             case VerbGiven(verb="do", words=words) if "--async" in words:
                 duration_option = "--hold" if "--hold" in words else "--session-timeout"
                 client_exit_ms = record.at_ms + parse_duration_ms(
                     words[words.index(duration_option) + 1]
                 )
                 expired = False  # only the latest client matters
-            case LeaderLost(why="silent") | LearnerLost(why="silent") if held:
+            case LeaderLost(why="silent") | LearnerLost(why="silent") if was_held:
                 return True
             case SessionExpired() if record.at_ms > client_exit_ms:
                 expired = True
@@ -136,7 +136,7 @@ def _unplanned_down_nodes(
 ) -> tuple[int, ...]:
     planned = [command for command in commands if command[1] in _stop_commands()]
     sids = {sid for command in planned for sid in actions_of(command)[0].nodes}
-    roles = {word for command in planned for word in command}
+    planned_args = {word for command in planned for word in command}
     stopped: set[int] = set()
     leader = 0
     for record in window.lab_records:
@@ -144,8 +144,8 @@ def _unplanned_down_nodes(
             case LeaderEstablished():
                 leader = record.node
             case VerbGiven(verb, words, nodes) if verb in _stop_commands():
-                by_role = set(words) <= roles or (
-                    "leader" in roles and nodes == (leader,)
+                by_role = set(words) <= planned_args or (
+                    "leader" in planned_args and nodes == (leader,)
                 )
                 stopped = (
                     stopped - set(nodes) if by_role else stopped | (set(nodes) - sids)

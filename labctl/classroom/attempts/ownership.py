@@ -37,7 +37,7 @@ def owner_of(lab: str) -> Attempt | None:
 
 def pause_others(lab: str, owner: Attempt | None, console: Console) -> None:
     """Pause every unfinished attempt in this lab except `owner`."""
-    for other in attempt.unfinished(lab, paused=False):
+    for other in attempt.unfinished_attempts(lab, paused=False):
         if owner is None or other.folder != owner.folder:
             with suppress(LabError):
                 attempt.pause(other, console)
@@ -50,11 +50,11 @@ def resume_attempt(
     if not is_paused(owner.journal):
         return
     script = commands_of_last_lab(attempt.records(owner, console))
-    in_use = owner.lab_is_up
-    has_real_servers = in_use and not simulated(lab_folder(owner.lab))
+    lab_is_up = owner.lab_is_up
+    has_real_servers = lab_is_up and not simulated(lab_folder(owner.lab))
     if command.removes_lab and (has_real_servers or not script):
         return  # the lab being removed is not this attempt's
-    if command.creates_lab and not in_use:
+    if command.creates_lab and not lab_is_up:
         script = []  # the student wants a new lab
     elif not command.creates_lab and not script:
         script = None  # the student continues in the existing lab

@@ -49,7 +49,7 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
         """With `judged`, the simulator's invariant checkers are enabled."""
         self.box = Sandbox()
         self.box.script = Script(seed, bug, EPOCH_MS)
-        self.box.judged = judged
+        self.box.runs_checkers = judged
         self.past_records: list[Record] = []  # of labs that are down
         self.notes: list[Record] = []
 
@@ -99,23 +99,23 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
             faults = {event.fault for event in events_of(FaultSet, self.records)}
             for name in set(re.findall(r"\bf\d+\b", line)) - faults:
                 raise LabError.of("stage.no-fault", NO_MATCH, fault=name)
-        result = self.act(args)
+        result = self.try_run(args)
         key = result.error.message.key if result.error else ""
         got_no_reply = args[0] == "do" and not key.startswith("target.")
         if result.code not in _EXPECTED_EXIT_CODES and not got_no_reply:
             raise _refusal_error(args, result)
 
-    def act(self, args: Sequence[str], stdin: str = "") -> Captured:
+    def try_run(self, args: Sequence[str], stdin: str = "") -> Captured:
         """Run a command that may fail; LabError only if it is invalid."""
-        command = parse_allowed(args).command
+        command = parse_untrusted(args).command
         if command and not command.unattended:
             return Captured(0, "", "")
         result = self._run([*args, "--yes"] if args[0] == "down" else [*args], stdin)
         for path in self.box.home.glob("runs/*"):
             self.past_records += runs.load(path).records
             path.unlink()
-            later_ms = int(self.past_records[-1].at_ms) + 1000
-            self.box.script = self.box.script._replace(origin_ms=later_ms)
+            next_origin_ms = int(self.past_records[-1].at_ms) + 1000
+            self.box.script = self.box.script._replace(origin_ms=next_origin_ms)
         if result.code == INTERRUPTED:
             raise KeyboardInterrupt
         if result.code in (USAGE, BUG):
@@ -172,7 +172,7 @@ class ScriptedProcessLab(ScriptedLab):
         return runs.current_recording(lab).records
 
 
-def parse_allowed(args: Sequence[str]) -> Invocation:
+def parse_untrusted(args: Sequence[str]) -> Invocation:
     """Parse an untrusted command; LabError unless it stays within its own lab."""
     not_allowed_error = LabError.of("stage.no-verb", USAGE, command=shlex.join(args))
     try:

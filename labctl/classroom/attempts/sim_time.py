@@ -26,7 +26,7 @@ _IRREVERSIBLE_EVENTS = PredictionLocked | StepBegan | StepDone | AttemptResumed
 
 def origin_of_next_lab(lab: str) -> float:
     """Return the start time of a new simulated lab; 0 selects the default."""
-    ends_ms = [other.journal[-1].at_ms for other in attempt.unfinished(lab)]
+    ends_ms = [other.journal[-1].at_ms for other in attempt.unfinished_attempts(lab)]
     if owner := owner_of(lab):
         ends_ms.append(AttemptClock(owner).now_ms())
     return max(ends_ms) + 1000 if ends_ms else 0

@@ -31,7 +31,7 @@ BYTES_MAX = 48 << 20  # unpacked
 RECORDS_MAX = 60_000
 LINE_BYTES_MAX = 64 << 10
 ITEMS_MAX = 256  # of a list in an event
-TEXT_MAX = 4096
+TEXT_LENGTH_MAX = 4096
 _UNSAFE_IN_FILE_NAME = re.compile(r"[^\w.@+-]+")
 _INT_MAX = 1 << 63
 _SIDS_MAX = 255
@@ -78,9 +78,9 @@ def write(path: Path, submission: Submission) -> None:
     if len(content) > FILE_BYTES_MAX or len(body) > BYTES_MAX:
         raise Refused("large", limit=FILE_BYTES_MAX >> 20)
     path.parent.mkdir(parents=True, exist_ok=True)
-    temporary = path.with_name(path.name + ".new")
-    temporary.write_bytes(content)
-    temporary.replace(path)
+    temp_path = path.with_name(path.name + ".new")
+    temp_path.write_bytes(content)
+    temp_path.replace(path)
 
 
 def file_name(exercise: str, student: str) -> str:
@@ -146,14 +146,14 @@ def read_gzip(path: Path) -> bytes:
 def _decompress(content: bytes) -> bytes:
     if not content:
         raise Refused("empty")
-    unpacker = zlib.decompressobj(wbits=31)
+    decompressor = zlib.decompressobj(wbits=31)
     try:
-        text = unpacker.decompress(content, BYTES_MAX)
+        text = decompressor.decompress(content, BYTES_MAX)
     except zlib.error:
         raise Refused("not-packed") from None
-    if unpacker.unconsumed_tail:
+    if decompressor.unconsumed_tail:
         raise Refused("bomb", limit=BYTES_MAX >> 20)
-    if not unpacker.eof or unpacker.unused_data:
+    if not decompressor.eof or decompressor.unused_data:
         raise Refused("not-packed")
     return text
 
@@ -179,7 +179,7 @@ def _parse_header(line: str) -> dict[str, Any]:
     if isinstance(version, int) and version > FORMAT:
         raise Refused("newer", has=version, known=FORMAT)
     if version not in (1, FORMAT) or not all(
-        isinstance(header.get(name), str) and len(header[name]) <= TEXT_MAX
+        isinstance(header.get(name), str) and len(header[name]) <= TEXT_LENGTH_MAX
         for name in names
     ):
         raise Refused("head")
@@ -204,13 +204,13 @@ _type_hints = cache(get_type_hints)
 def is_well_typed(record: Record) -> bool:
     """Return whether every field of the record has its declared type."""
     kind: type = type(record.event)
-    envelope = (
+    has_valid_envelope = (
         0 <= record.at_ms < 1e14  # false for NaN, too
         and 0 <= record.node <= _SIDS_MAX
         and 0 <= record.seq < _INT_MAX
         and len(record.cause) <= ITEMS_MAX
     )
-    return envelope and all(
+    return has_valid_envelope and all(
         _has_type(getattr(record.event, name), hint)
         for name, hint in _type_hints(kind).items()
     )
@@ -230,5 +230,5 @@ def _has_type(value: Any, hint: Any) -> bool:
     if hint is float:
         return type(value) in (int, float) and abs(value) < 1e15
     if hint is str:
-        return isinstance(value, str) and len(value) <= TEXT_MAX
+        return isinstance(value, str) and len(value) <= TEXT_LENGTH_MAX
     return value is None

@@ -15,7 +15,7 @@ Form = Mapping[str, Any]  # one entry, such as {"eventually": pattern}
 LEVEL_SEED = 1  # of every level's simulated lab
 _PLACEHOLDER = re.compile(r"\{([a-z][a-z0-9_]*)\}")
 _COUNT_OPTION = re.compile(r"--(nodes|observers)[ =](\S+)")
-_CHINESE = re.compile("[\u4e00-\u9fff]")
+_CHINESE_PATTERN = re.compile("[\u4e00-\u9fff]")
 _SMALL_NUMBER = re.compile(r"\d{1,2}", re.ASCII)
 
 
@@ -31,7 +31,7 @@ class Bilingual(NamedTuple):
         Consecutive lines are joined into a paragraph, which the console wraps again.
         """
         template = self[LANGUAGES.index(lang)]
-        separator = "" if _CHINESE.search(template) else " "
+        separator = "" if _CHINESE_PATTERN.search(template) else " "
         parts = template.strip().split("\n\n")
         return fill(
             "\n".join(separator.join(part.split("\n")) for part in parts), variables

@@ -31,10 +31,10 @@ def find(name: str, variant: str = "", *, personal: bool = False) -> Exercise:
     Unless `personal` is set, versions with per-student cases are skipped.
     """
     newest_first = [*reversed(versions(path_of(name)).values())]
-    suitable = (
+    suitable_paths = (
         path for path in newest_first if personal or not _load_cached(path).cases
     )
-    return _load_cached(next(suitable, newest_first[0]), variant)
+    return _load_cached(next(suitable_paths, newest_first[0]), variant)
 
 
 def load_for_attempt(name: str, variant: str, origin: Origin, seed: int) -> Exercise:

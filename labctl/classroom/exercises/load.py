@@ -23,9 +23,9 @@ from labctl.classroom.exercises.exercise import (
 from labctl.classroom.exercises.folders import version_of
 from labctl.classroom.exercises.validation import (
     ExerciseFile,
-    form_of,
+    condition_of,
     ids_of,
-    option_of,
+    normalize_option,
 )
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import Text
@@ -68,8 +68,8 @@ def _apply_variant(data: Mapping[str, Any], variant: str, path: Path) -> dict[st
         params = {"name": variant, "file": path, "known": variant_ids or "-"}
         raise LabError(Text("ex.no-variant", params), Text("ex.none.hint"), NO_MATCH)
     entry = data["variants"][variant_ids.index(variant)]
-    branch = ids_of(data["steps"]).index(entry["from"]) if "from" in entry else 0
-    shared_steps = data["steps"][:branch]
+    branch_index = ids_of(data["steps"]).index(entry["from"]) if "from" in entry else 0
+    shared_steps = data["steps"][:branch_index]
     shared_ids = ids_of(shared_steps)
     inherited = [m for m in data.get("misconceptions", ()) if m["step"] in shared_ids]
     return {
@@ -138,7 +138,7 @@ def _parse_step(data: Mapping[str, Any]) -> Step:
                 rule=_parse_text(entry["rule"]) if "rule" in entry else None,
                 points=entry.get("points", 1),
                 needs=tuple(entry.get("needs", ())),
-                form=form_of(entry),
+                form=condition_of(entry),
             )
             for entry in data["expect"]
         ),
@@ -156,7 +156,7 @@ def _parse_step(data: Mapping[str, Any]) -> Step:
 
 
 def _parse_question(data: Mapping[str, Any]) -> Question:
-    options = [option_of(option) for option in data.get("options", ())]
+    options = [normalize_option(option) for option in data.get("options", ())]
     return Question(
         id=data["id"],
         kind=data["type"],

@@ -4,12 +4,12 @@ import re
 from pathlib import Path
 
 from labctl.classroom.exercises.folders import is_file_name
-from labctl.classroom.exercises.validation import SCHEMA
+from labctl.classroom.exercises.validation import SCHEMA_PATH
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, USAGE, LabError
 from labctl.i18n.text import Text
 
-_ID = re.compile(r"[a-z][a-z0-9-]{0,39}")
+_ID_PATTERN = re.compile(r"[a-z][a-z0-9-]{0,39}")
 _ID_PLACEHOLDER = "NAME-OF-IT"  # stands for the exercise's id in the template
 _SCHEMA_NAME = "exercise.schema.json"  # the template names it for editors
 _TEMPLATE = Path(__file__).with_name("template.yaml")
@@ -20,7 +20,7 @@ def new(name: str, console: Console) -> None:
     path = Path(name)
     if not is_file_name(name):
         path = path.with_name(path.name + ".yaml")
-    if not _ID.fullmatch(path.stem):
+    if not _ID_PATTERN.fullmatch(path.stem):
         raise LabError.of("ex.new.name", USAGE, name=path.stem)
     text = _TEMPLATE.read_text(encoding="utf-8").replace(_ID_PLACEHOLDER, path.stem)
     try:
@@ -29,5 +29,5 @@ def new(name: str, console: Console) -> None:
     except FileExistsError:
         raise LabError.of("ex.new.exists", CONFLICT, path=path) from None
     if not (schema := path.with_name(_SCHEMA_NAME)).exists():
-        schema.write_bytes(SCHEMA.read_bytes())
+        schema.write_bytes(SCHEMA_PATH.read_bytes())
     console.print(Text("ex.new", {"path": path}))

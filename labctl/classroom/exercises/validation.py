@@ -13,13 +13,13 @@ from labctl.system.checked_yaml import CheckedYaml, Field
 from node.events import EVENTS
 
 KINDS = "eventually never sequence count before state history code all any not".split()
-SCHEMA = Path(__file__).with_name("schema.json")
+SCHEMA_PATH = Path(__file__).with_name("schema.json")
 EVENT_KINDS: dict[str, Any] = {**KNOWN_EVENTS, **EVENTS}
 _RECORD_FIELDS = ("event", "node")
 _Validator = Callable[[Field, Any], None]
 
 
-def review(path: Path) -> tuple[list[Text], list[Text]]:
+def validate_file(path: Path) -> tuple[list[Text], list[Text]]:
     """Return the file's errors and warnings."""
     file = ExerciseFile(path)
     errors: list[Text] = []
@@ -34,10 +34,10 @@ class ExerciseFile(CheckedYaml):
     """A validated exercise file: checked against the schema, then by extra rules."""
 
     def __init__(self, path: Path) -> None:
-        super().__init__(path, SCHEMA, Text("ex.file.hint"), collect=True)
+        super().__init__(path, SCHEMA_PATH, Text("ex.file.hint"), collect_errors=True)
         self.warnings: list[Text] = []
         self.variables: set[str] = set()
-        self.malformed = bool(self.errors)
+        self.is_malformed = bool(self.errors)
         self._run_check(self._check_header, (), self.data)
         self._run_check(self._check_steps, (), self.data)
         self._run_check(self._check_variants, (), self.data)
@@ -48,7 +48,7 @@ class ExerciseFile(CheckedYaml):
         try:
             check(where, data)
         except (LookupError, TypeError, AttributeError, ValueError):
-            if not self.malformed:
+            if not self.is_malformed:
                 raise
 
     def _check_each(self, check: _Validator, where: Field, data: Any, key: str) -> None:
@@ -129,9 +129,9 @@ class ExerciseFile(CheckedYaml):
             return
         puzzle = step["puzzle"]
         location = (*where, "puzzle")
-        extras = {"do", "predict", "logs", "simulated"} & set(step)
-        extras |= {"vars", "cases", "variants", "files"} & set(self.data)
-        if extras or len(self.data["steps"]) > 1:
+        forbidden_keys = {"do", "predict", "logs", "simulated"} & set(step)
+        forbidden_keys |= {"vars", "cases", "variants", "files"} & set(self.data)
+        if forbidden_keys or len(self.data["steps"]) > 1:
             self._add_error(location, "level.file.one-step")
         if puzzle["setup"][0].split()[1] != "up":
             self._add_error((*location, "setup"), "level.file.up")
@@ -197,7 +197,7 @@ class ExerciseFile(CheckedYaml):
         if question["type"] != "text" and answer is None:
             self._add_error((*where, "answer"), "ex.schema.required")
         elif question["type"] == "choice" and not placeholders_in(str(answer)):
-            ids = tuple(ids_of(map(option_of, question.get("options", ()))))
+            ids = tuple(ids_of(map(normalize_option, question.get("options", ()))))
             numbers = [str(number + 1) for number in range(len(ids))]
             if ids and str(answer).lower() not in (*map(str.lower, ids), *numbers):
                 reason = Text("ex.no-option", {"name": answer, "known": ids})
@@ -207,8 +207,8 @@ class ExerciseFile(CheckedYaml):
 
     def _check_expectation(self, step: Any, where: Field, check: Any) -> None:
         self._check_texts(where, check, "say", "rule")
-        if len(form_of(check)) == 1:
-            self._check_condition(where, form_of(check))
+        if len(condition_of(check)) == 1:
+            self._check_condition(where, condition_of(check))
         else:
             self._add_error(where, "ex.one-form", known=tuple(KINDS))
         for needed_id in check.get("needs", ()):
@@ -273,7 +273,7 @@ def ids_of(entries: Any) -> list[str]:
     return [entry["id"] for entry in entries]
 
 
-def form_of(check: Any) -> Form:
+def condition_of(check: Any) -> Form:
     """Return the condition of a check, without its texts and points."""
     return {kind: check[kind] for kind in KINDS if kind in check}
 
@@ -283,7 +283,7 @@ def _server_list_fields(kind: Any) -> list[str]:
     return [name for name, annotation in fields if annotation == tuple[int, ...]]
 
 
-def option_of(data: Any) -> Mapping[str, str]:
+def normalize_option(data: Any) -> Mapping[str, str]:
     """Normalize an answer option; a plain string is both its id and its label."""
     if isinstance(data, Mapping):
         return data

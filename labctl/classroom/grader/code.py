@@ -41,7 +41,7 @@ class VerifiedRecords(NamedTuple):
     files: tuple[SubmittedFile, ...]
 
 
-def confirm(
+def verify_code_checks(
     exercise: Exercise, records: Sequence[Record], *, run_code: bool
 ) -> VerifiedRecords:
     """Replay the code checks that earned points; `run_code` runs the source."""
@@ -72,7 +72,7 @@ def _replay_check(
         file = file._replace(source=source)
         if run_code:
             answers = answers_of(check.track, source)
-        stages = _replay(check.track, json.dumps(answers))
+        stages = _replay_answers(check.track, json.dumps(answers))
     except (LabError, CodeError) as error:
         return file, error.message
     except ValueError as error:
@@ -84,7 +84,7 @@ def _replay_check(
 
 
 @lru_cache(maxsize=256)  # correct solutions mostly give the same answers
-def _replay(track: str, answers: str) -> tuple[str, ...]:
+def _replay_answers(track: str, answers: str) -> tuple[str, ...]:
     with cpu_limit(_REPLAY_CPU_S):
         return TRACKS[track].replay(json.loads(answers), no_progress).stages
 

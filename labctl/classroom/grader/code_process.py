@@ -24,7 +24,7 @@ from labctl.usercode.source import Source
 TIME_LIMIT_S = 300
 MEMORY_LIMIT_MB = 1024
 _FILE_BYTES_MAX = 64 << 20
-_INHERITED = ("PYTHONPATH", "PYTHONIOENCODING", "SYSTEMROOT")  # so no CI token is
+_KEPT_ENV_VARS = ("PYTHONPATH", "PYTHONIOENCODING", "SYSTEMROOT")  # so no CI token is
 _SOURCE_FILE = "submitted.py"
 _ANSWERS_FILE = "answers.json"
 
@@ -46,7 +46,7 @@ def answers_of(track: str, source: str) -> dict[str, Any]:
 
 def _run(track: str, folder: Path) -> None:
     variables = our_environment()
-    variables = {name: variables[name] for name in _INHERITED if name in variables}
+    variables = {name: variables[name] for name in _KEPT_ENV_VARS if name in variables}
     variables |= dict.fromkeys(("HOME", "USERPROFILE", "TMPDIR"), str(folder))
     with subprocess.Popen(  # noqa: S603  (our own interpreter and module)
         python("-m", "labctl.cli.check_worker", track),

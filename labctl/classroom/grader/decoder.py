@@ -44,7 +44,7 @@ class Decoder:
         """Yield the commands that can be inferred from this event."""
         event = record.event
         if isinstance(event, ClientDid):
-            yield from self._client(event)
+            yield from self._decode_request(event)
             return
         if isinstance(event, VerbGiven):
             self.end_command()
@@ -55,7 +55,7 @@ class Decoder:
                 sids = getattr(event, "nodes", ()) or (getattr(event, "sid", 0),)
                 yield _with_targets(args, sids)
 
-    def _client(self, operation: ClientDid) -> Iterator[Args]:
+    def _decode_request(self, operation: ClientDid) -> Iterator[Args]:
         if operation.client == "call":
             call = ("call", _client_command(operation))
             if call != self.call or operation.node in self.queried_sids:
@@ -64,9 +64,9 @@ class Decoder:
             self.queried_sids.add(operation.node)
             self.call = call
         elif operation.client in ("do", "sh"):
-            yield _with_targets(self._announced_args(operation), [operation.node])
+            yield _with_targets(self._request_args(operation), [operation.node])
 
-    def _announced_args(self, operation: ClientDid) -> Args:
+    def _request_args(self, operation: ClientDid) -> Args:
         """Return a request's arguments, preferring the recorded command line."""
         for index, (command, words) in enumerate(self.pending_commands):
             same_op = command.kind == operation.op and command.path == operation.path
@@ -85,11 +85,11 @@ def _command_args(event: Any, cluster: ClusterState) -> Args:
             if not 0 < len(cluster.peers) <= NODES_MAX:
                 raise ValueError(len(cluster.peers))
             shape = ("--nodes", str(voters), "--observers", str(observers))
-            return ("up", *shape, *_flags(words))
+            return ("up", *shape, *_known_flags(words))
         case VerbGiven(verb="chaos" | "wipe" | "disk" | "clock"):
             return ()  # the events that follow say more
         case VerbGiven(verb=verb, words=words) if _takes_nodes(verb):
-            return (verb, *_flags(words))
+            return (verb, *_known_flags(words))
         case VerbGiven(verb="do" | "reconfig" | "step" | "deliver"):
             return (event.verb, *event.words)
         case VerbGiven(verb=verb, words=words) if words and is_client_target(words[0]):
@@ -102,10 +102,10 @@ def _command_args(event: Any, cluster: ClusterState) -> Args:
         case VerbGiven(verb=verb):
             return (verb,)
         case _:
-            return _fault_words(event)
+            return _fault_args(event)
 
 
-def _fault_words(event: Any) -> Args:
+def _fault_args(event: Any) -> Args:
     """Return the command that caused a fault event; () if there is none."""
     match event:
         case FaultHealed(fault, "time-up"):  # of a pause; the others have their --for
@@ -144,7 +144,7 @@ def _takes_links(verb: str, words: Sequence[str]) -> bool:
     return verb in names_of(lambda command: command.takes_links)
 
 
-def _flags(words: Sequence[str]) -> Args:
+def _known_flags(words: Sequence[str]) -> Args:
     return tuple(flag for flag in _FLAGS if flag in words)
 
 

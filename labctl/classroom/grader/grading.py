@@ -10,10 +10,10 @@ from labctl.classroom.attempts.submission import Refused, Submission, parse
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import Exercise, Variables
 from labctl.classroom.exercises.origin import Origin
-from labctl.classroom.grader.code import SubmittedFile, confirm
+from labctl.classroom.grader.code import SubmittedFile, verify_code_checks
 from labctl.classroom.grader.conduct import Conduct, conduct_of, fingerprints
 from labctl.classroom.grader.limits import CpuLimitExceeded, cpu_limit
-from labctl.classroom.grader.rerun import verify
+from labctl.classroom.grader.rerun import verify_marks
 from labctl.classroom.journal import is_journal_record, lab_events
 from labctl.classroom.lms.downloads import SubmissionFile, file_on_disk, uploader_of
 from labctl.classroom.scoring import bounds
@@ -24,7 +24,7 @@ from labctl.console.console import Console
 from labctl.errors import LabError
 from labctl.i18n.text import Text, text
 
-_COPIES_SHOWN = 10
+_COPIES_SHOWN_MAX = 10
 CPU_LIMIT_S = 20.0  # per submission; a normal one takes far less than a second
 
 
@@ -75,7 +75,7 @@ class Graded(NamedTuple):
         return self.marks.variables if self.marks else {}
 
     @property
-    def is_common(self) -> bool:
+    def has_default_case(self) -> bool:
         """Whether the student gave no name, and so got the unpersonalized exercise."""
         is_anonymous = bool(self.origin.token) and not self.origin.personal
         return is_anonymous and library.has_cases(self.exercise)
@@ -87,7 +87,7 @@ class Graded(NamedTuple):
         remarks += self.conduct.remarks()
         if self.origin.seed is not None:
             remarks.append(Text("conduct.seed", {"seed": self.origin.seed}))
-        elif self.is_common:
+        elif self.has_default_case:
             remarks.append(Text("conduct.common"))
         if self.copies:
             remarks.append(Text("conduct.copies", {"files": self.copies}))
@@ -126,7 +126,7 @@ def grade(
             if not (exercise.tracks and submission.intact):
                 return _score(file, submission, exercise, console, rerun_seed)
         # Each code file has a time limit of its own.
-        code = confirm(exercise, submission.records, run_code=run_code)
+        code = verify_code_checks(exercise, submission.records, run_code=run_code)
         with cpu_limit(CPU_LIMIT_S):
             submission = submission._replace(records=code.records)
             result = _score(file, submission, exercise, console, rerun_seed=None)
@@ -160,7 +160,7 @@ def _score(
     reason = None if submission.intact else Text("sub.changed")
     remark = None
     if rerun_seed is not None and submission.intact:
-        marks, remark = verify(marks, records, submission.seed, rerun_seed)
+        marks, remark = verify_marks(marks, records, submission.seed, rerun_seed)
     evidence = evidence_of(marks.marks, records, numbers(records), console)
     return Graded(
         file.name,
@@ -188,7 +188,7 @@ def flag_duplicates(graded: Sequence[Graded]) -> list[Graded]:
     for result in graded:
         same = {other.file for key in result.fingerprints for other in sharing[key]}
         copies = sorted(file for file in same if authors[file] != authors[result.file])
-        results.append(result._replace(copies=tuple(copies[:_COPIES_SHOWN])))
+        results.append(result._replace(copies=tuple(copies[:_COPIES_SHOWN_MAX])))
     return results
 
 

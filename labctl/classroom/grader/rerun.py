@@ -10,7 +10,7 @@ from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
 from labctl.classroom.attempts.commands import given_commands
-from labctl.classroom.attempts.scripted_lab import ScriptedLab, parse_allowed
+from labctl.classroom.attempts.scripted_lab import ScriptedLab, parse_untrusted
 from labctl.classroom.exercises.exercise import LEVEL_SEED, Exercise
 from labctl.classroom.grader.decoder import Decoder
 from labctl.classroom.journal import (
@@ -36,7 +36,7 @@ COMMANDS_MAX = 200
 GAP_MS_MAX = 60_000  # of virtual time between two commands
 TOTAL_MS_MAX = 600_000  # of virtual time in all of these together
 _TYPING_MS = int(TYPING_S * 1000)  # that `wait` takes beyond what it is asked for
-_NODE = re.compile(r"(?<![\w:.#])(n?)(\d+)(?![\w.])")
+_NODE_PATTERN = re.compile(r"(?<![\w:.#])(n?)(\d+)(?![\w.])")
 
 
 class ReplayEntry(NamedTuple):
@@ -56,7 +56,7 @@ class Rerun(NamedTuple):
     stopped: Text | None
 
 
-def verify(
+def verify_marks(
     marks: Marks, records: Sequence[Record], seed: int, rerun_seed: int
 ) -> tuple[Marks, Text]:
     """Return the scores that a rerun confirms, and a remark on how it went."""
@@ -143,24 +143,24 @@ def commands_in(records: Sequence[Record]) -> Iterator[ReplayEntry]:
         for name, command in commands.items()
         if command.effects and _rerun_mode(command.words[0]) != "events"
     }
-    explained_ids = {
+    effect_ids = {
         record.id for command in as_given.values() for record in command.effects
     }
     rebuild_ids = _rebuild_event_ids(records)
     decoder = Decoder()
     for cluster, record, _ in replay_states(records):
-        blank = ReplayEntry(record.at_ms, (), cluster)
+        empty_entry = ReplayEntry(record.at_ms, (), cluster)
         if command := as_given.get(record.id):
-            yield blank._replace(words=command.confirmed, stdin=command.stdin)
+            yield empty_entry._replace(words=command.confirmed, stdin=command.stdin)
         elif is_journal_record(record):
             decoder.end_command()
             if not isinstance(record.event, CommandGiven):
-                yield blank._replace(event=record.event)
-        elif record.id not in explained_ids and record.id not in rebuild_ids:
+                yield empty_entry._replace(event=record.event)
+        elif record.id not in effect_ids and record.id not in rebuild_ids:
             if isinstance(record.event, LabOpened):
-                yield blank._replace(words=("down",))
+                yield empty_entry._replace(words=("down",))
             for args in decoder.decode(record, cluster):
-                yield blank._replace(words=args)
+                yield empty_entry._replace(words=args)
 
 
 def _rebuild_event_ids(records: Sequence[Record]) -> set[str]:
@@ -199,12 +199,12 @@ def _perform(
             gap_ms = (entry.at_ms - recorded_ms) * scale
             due_ms = began_ms + min(gap_ms, gap_ms_max)
             if (wait_ms := min(int(due_ms - lab.now_ms), left_ms)) > _TYPING_MS:
-                lab.act(["wait", f"{wait_ms - _TYPING_MS}ms"])
+                lab.try_run(["wait", f"{wait_ms - _TYPING_MS}ms"])
                 left_ms -= wait_ms
         recorded_ms = entry.at_ms
         began_ms = lab.now_ms
         words = _scale_durations(_for_current_roles(entry, lab), scale)
-        error = lab.act(words, entry.stdin or "").error
+        error = lab.try_run(words, entry.stdin or "").error
         if error and error.message.key == "target.unknown-id":
             raise error
 
@@ -225,7 +225,7 @@ def _scale_durations(words: Sequence[str], scale: float) -> list[str]:
             return f"{parse_duration_ms(value) * scale:.0f}ms"
         return value
 
-    return parse_allowed(words).rewritten(scale_duration)
+    return parse_untrusted(words).rewrite_args(scale_duration)
 
 
 def _for_current_roles(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
@@ -234,7 +234,7 @@ def _for_current_roles(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
     Another seed may elect another node, and a command aimed at the old leader must go
     to the new one.
     """
-    invocation = parse_allowed(entry.words)
+    invocation = parse_untrusted(entry.words)
     command = invocation.command
     is_repeatable = command and command.changes_lab and command.rerun != "events"
     if entry.stdin is not None and not is_repeatable:
@@ -247,6 +247,6 @@ def _for_current_roles(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
         return f"{node[1]}{swap.get(int(node[2]), node[2])}"
 
     def retarget(param: Param, value: str) -> str:
-        return _NODE.sub(swap_node, value) if param.spec.names_nodes else value
+        return _NODE_PATTERN.sub(swap_node, value) if param.spec.names_nodes else value
 
-    return invocation.rewritten(retarget)
+    return invocation.rewrite_args(retarget)

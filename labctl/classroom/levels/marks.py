@@ -13,7 +13,7 @@ from node.events import Record
 CLAIM_ID = "impossible"  # claims are recorded as answers to a question with this id
 
 
-def bilingual(key: str, **params: object) -> Bilingual:
+def bilingual_text(key: str, **params: object) -> Bilingual:
     """Return a catalog text in both languages."""
     return Bilingual(*(text(Text(key, params), lang) for lang in LANGUAGES))
 
@@ -33,27 +33,27 @@ def level_marks(
     played = played_moves(records)
     if puzzle.impossible:
         claims = [claim.answer for claim in events_of(PredictionLocked, tries)]
-        solved = puzzle.impossible in claims
-        moves = claims.index(puzzle.impossible) + 1 if solved else 0
-        goal = [_set_result(mark, passed=solved or None) for mark in goal]
+        is_solved = puzzle.impossible in claims
+        moves = claims.index(puzzle.impossible) + 1 if is_solved else 0
+        goal = [_set_result(mark, passed=is_solved or None) for mark in goal]
     else:
         if not are_legal(puzzle, played):
-            rule = bilingual("level.illegal")
+            rule = bilingual_text("level.illegal")
             goal = [
                 _set_result(mark, passed=False)._replace(rule=rule) for mark in goal
             ]
-        solved = all(mark.passed for mark in goal)
+        is_solved = all(mark.passed for mark in goal)
         moves = len(played)
-    at_par = moves <= puzzle.par and not events_of(SolutionShown, tries)
-    par = goal[0]._replace(
+    is_within_par = moves <= puzzle.par and not events_of(SolutionShown, tries)
+    par_mark = goal[0]._replace(
         id=goal[0].id.partition("/")[0] + "/par",
         kind="par",
-        title=bilingual("level.par", par=puzzle.par),
+        title=bilingual_text("level.par", par=puzzle.par),
         max_score=1,
         evidence=(),
         rule=None,
     )
-    return [*goal, _set_result(par, passed=at_par if solved else None)]
+    return [*goal, _set_result(par_mark, passed=is_within_par if is_solved else None)]
 
 
 def _set_result(mark: Mark, *, passed: bool | None) -> Mark:

@@ -6,23 +6,23 @@ from collections.abc import Sequence
 
 from labctl.classroom.exercises.exercise import Puzzle
 
-_SERVER = r"(n?\d+|leader)"
-_LINK = r"n?\d+(-|<->)n?\d+"
-_NODE_OPTION = rf"(--node[ =]{_SERVER})"
+_SERVER_PATTERN = r"(n?\d+|leader)"
+_LINK_PATTERN = r"n?\d+(-|<->)n?\d+"
+_NODE_OPTION = rf"(--node[ =]{_SERVER_PATTERN})"
 _PATTERNS = {
     "write": rf"do ({_NODE_OPTION} )?set /x \S+( {_NODE_OPTION})?",
     "read": r"call get /x",
     "send": r"send",
-    "kill": rf"kill {_SERVER}",
-    "start": rf"start {_SERVER}",
-    "pause": rf"pause {_SERVER}",
-    "resume": rf"resume {_SERVER}",
-    "wipe": rf"wipe {_SERVER}",
-    "add": rf"add {_SERVER}",
-    "remove": rf"remove {_SERVER}",
-    "cut": rf"cut {_LINK}",
-    "hold": rf"hold {_LINK}",
-    "heal": rf"heal ({_LINK}|f\d+)",
+    "kill": rf"kill {_SERVER_PATTERN}",
+    "start": rf"start {_SERVER_PATTERN}",
+    "pause": rf"pause {_SERVER_PATTERN}",
+    "resume": rf"resume {_SERVER_PATTERN}",
+    "wipe": rf"wipe {_SERVER_PATTERN}",
+    "add": rf"add {_SERVER_PATTERN}",
+    "remove": rf"remove {_SERVER_PATTERN}",
+    "cut": rf"cut {_LINK_PATTERN}",
+    "hold": rf"hold {_LINK_PATTERN}",
+    "heal": rf"heal ({_LINK_PATTERN}|f\d+)",
 }
 # Options that do not change what a command does.
 _NEUTRAL_OPTIONS = "--yes -y --brief -v --plain --ascii --out-of-model".split()

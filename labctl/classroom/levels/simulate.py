@@ -38,7 +38,7 @@ def play(
         for args in moves[:MOVES_MAX]:
             if move_name(args):
                 lab.note(CommandGiven(tuple(args)))
-                lab.act(args)
+                lab.try_run(args)
         return mark(level, lab.records, LEVEL_SEED)
 
 
@@ -57,12 +57,12 @@ def rerun_level(level: Exercise, records: Sequence[Record]) -> Marks:
 def level_problems(level: Exercise) -> Iterator[Text]:
     """Yield errors in a level's solution, move target and listed wrong attempts."""
     try:
-        yield from _problems(level)
+        yield from _find_problems(level)
     except LabError as error:
         yield Text("lint.cannot", {"seed": LEVEL_SEED, "why": error.message})
 
 
-def _problems(level: Exercise) -> Iterator[Text]:
+def _find_problems(level: Exercise) -> Iterator[Text]:
     (step,) = level.steps
     puzzle = level.puzzle
     assert puzzle is not None

@@ -38,15 +38,15 @@ def confirm_lab_replacement(
         raise LabError(warning, Text("level.replace.hint"), CONFLICT)
 
 
-def set_up(active: Attempt, perform: Callable[[Sequence[str]], None]) -> None:
+def set_up(active: Attempt, run_command: Callable[[Sequence[str]], None]) -> None:
     """Bring the lab to the level's starting state, unless that was done before."""
     if events_of(StepRetried, active.journal):
         return
     (step,) = active.exercise.steps
     if active.lab_is_up:
-        perform(["down", "--yes"])
+        run_command(["down", "--yes"])
     for line in active.exercise.setup_commands(step):
-        perform(split_command(line, {})[1:])
+        run_command(split_command(line, {})[1:])
     attempt.note(active, StepRetried(step.id, ready=True, seal=""))
 
 
@@ -74,7 +74,7 @@ def next_action(active: Attempt, console: Console) -> str:
     return console.text(Text("level.reached"))
 
 
-def claim(entry: str, console: Console) -> int:
+def claim_impossible(entry: str, console: Console) -> int:
     """Claim that a level's goal is impossible; without `entry`, list the reasons."""
     active = attempt.current()
     puzzle = active.exercise.puzzle
@@ -104,17 +104,17 @@ def claim_reply(puzzle: Puzzle, reason: str) -> Text:
     return Text("level.claim.right" if correct else "level.claim.other-reason")
 
 
-def show_map(solved: set[str], console: Console) -> None:
+def show_map(solved_ids: set[str], console: Console) -> None:
     """Print the levels by chapter, and the first one that is not solved."""
     console.print(Text("level.map"))
     for chapter in chapters():
-        names = [f"✓{name}" if name in solved else name for name in chapter.levels]
+        names = [f"✓{name}" if name in solved_ids else name for name in chapter.levels]
         title = chapter.title.render(console.lang, {})
         console.print(Text("ex.text", {"text": f"{title}: {' '.join(names)}"}))
-    recommend_level(solved, console)
+    recommend_level(solved_ids, console)
 
 
-def recommend_level(solved: set[str], console: Console) -> None:
+def recommend_level(solved_ids: set[str], console: Console) -> None:
     """Print the command that starts the first unsolved level."""
-    if remaining := [name for name in level_ids() if name not in solved]:
+    if remaining := [name for name in level_ids() if name not in solved_ids]:
         console.print(Text("level.next", {"id": remaining[0]}))

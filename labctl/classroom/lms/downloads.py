@@ -24,8 +24,8 @@ FILES_MAX = 2000  # submissions
 ENTRIES_MAX = 50_000  # files of any kind
 _DEPTH_MAX = 2  # a student's archive inside the download
 _INNER_BYTES_MAX = 64 << 20  # of all inner archives together
-SUBMISSION_NAME = "*.sub*.gz"  # a browser saves the second one as "ada.sub (1).gz"
-_UTF8_NAME = 0x800  # a flag of a zip entry
+SUBMISSION_GLOB = "*.sub*.gz"  # a browser saves the second one as "ada.sub (1).gz"
+_UTF8_NAME_FLAG = 0x800  # a flag of a zip entry
 _READ_ERRORS = (zipfile.BadZipFile, zlib.error, OSError, EOFError, ValueError)
 _UNSUPPORTED = (RuntimeError, NotImplementedError)  # encrypted, or an unknown method
 _MOODLE_NAME = re.compile(r"(?P<name>.+?)_(?P<id>\d+)_assignsubmission_")
@@ -117,7 +117,7 @@ class Downloads(AbstractContextManager["Downloads"]):
             self._skip(prefix or str(folder), reason)
             return
         for path in paths:
-            name = prefix + _printable(path.name)
+            name = prefix + _printable_name(path.name)
             if _is_hidden(path.name):
                 self._skip(name, Text("skip.hidden"))
             elif _is_submission(path.name):
@@ -177,7 +177,7 @@ class Downloads(AbstractContextManager["Downloads"]):
 
 
 def _is_submission(name: str) -> bool:
-    return fnmatch(name.lower(), SUBMISSION_NAME)
+    return fnmatch(name.lower(), SUBMISSION_GLOB)
 
 
 def _is_hidden(name: str) -> bool:
@@ -186,19 +186,19 @@ def _is_hidden(name: str) -> bool:
     return name.startswith(".") and name != ".." and not _is_submission(name)
 
 
-def _printable(name: str) -> str:
+def _printable_name(name: str) -> str:
     return "".join(char if char.isprintable() else "?" for char in name)
 
 
 def _member_name(member: zipfile.ZipInfo) -> str:
     """Return a member's path; many tools write UTF-8 or GBK without saying so."""
     name = member.filename
-    if not member.flag_bits & _UTF8_NAME:
+    if not member.flag_bits & _UTF8_NAME_FLAG:
         for encoding in ("utf-8", "gb18030"):
             with suppress(UnicodeError):
                 name = member.filename.encode("cp437").decode(encoding)
                 break
-    return _printable(name.replace("\\", "/"))
+    return _printable_name(name.replace("\\", "/"))
 
 
 def _read_member(archive: zipfile.ZipFile, member: zipfile.ZipInfo) -> bytes:

@@ -8,7 +8,7 @@ from typing import NamedTuple
 
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.lms.downloads import Skipped, uploader_of
-from labctl.classroom.lms.identify import Directory
+from labctl.classroom.lms.identify import RosterIndex
 from labctl.classroom.lms.roster import Roster, Student
 from labctl.classroom.reports.formats import safe_cell
 from labctl.i18n.text import Text, text
@@ -38,13 +38,13 @@ class Gradebook:
         self.unassigned: list[Text] = []  # files that are in nobody's row
         self.misnamed_count = 0  # files signed by another student than their uploader
         self.maxima: dict[str, float] = {}  # by exercise
-        self._directory = Directory(roster)
+        self._roster_index = RosterIndex(roster)
         self.rows = [Row(student, {}, [], []) for student in roster.students]
         self._rows = {row.student.line: row for row in self.rows}
         for result in graded:
-            self._assign(result)
+            self._assign_to_row(result)
         for file in skipped:
-            owners = self._directory.candidates(uploader_of(file.name), "")
+            owners = self._roster_index.candidates(uploader_of(file.name), "")
             if len(owners) == 1 and file.why.key != "skip.hidden":
                 params = {"file": file.name, "why": file.why}
                 self._rows[owners[0].line].remarks.append(Text("book.ungraded", params))
@@ -52,12 +52,12 @@ class Gradebook:
         for row in self.rows:
             self._add_row_remarks(row)
 
-    def _assign(self, result: Graded) -> None:
+    def _assign_to_row(self, result: Graded) -> None:
         if result.marks:
-            known_maximum = self.maxima.get(result.exercise, 0)
-            self.maxima[result.exercise] = max(known_maximum, result.max_score)
+            known_max_score = self.maxima.get(result.exercise, 0)
+            self.maxima[result.exercise] = max(known_max_score, result.max_score)
         uploader = uploader_of(result.file)
-        owners = self._directory.candidates(uploader, result.student)
+        owners = self._roster_index.candidates(uploader, result.student)
         params: dict[str, object] = {"file": result.file, "exercise": result.exercise}
         params |= {
             "signed": result.student,
@@ -83,7 +83,7 @@ class Gradebook:
             remarks.insert(0, Text("book.unfinished", counts))
         if (uploader and uploader.late) or _LATE.search(row.student.get("status")):
             remarks.insert(0, Text("book.late"))
-        signers = self._directory.signers(result.student)
+        signers = self._roster_index.signers(result.student)
         if signers and row.student not in signers:
             self.misnamed_count += 1
             name_remark = Text("book.other-name", params)
@@ -130,11 +130,11 @@ def render(book: Gradebook, layout: str, lang: str) -> str:
     headings = [text(Text(f"book.{name}"), lang) for name in ("total", "remarks")]
     columns = [kind for kind in book.roster.headings if kind != "status"]
     if is_canvas:
-        maxima = [f"{book.maxima[name]:g}" for name in book.exercises]
+        max_scores = [f"{book.maxima[name]:g}" for name in book.exercises]
         identity = ["Student", "ID", "SIS User ID", "SIS Login ID", "Section"]
         table = [
             [*identity, *book.exercises, *headings],
-            ["Points Possible", "", "", "", "", *maxima, _READ_ONLY, _READ_ONLY],
+            ["Points Possible", "", "", "", "", *max_scores, _READ_ONLY, _READ_ONLY],
         ]
     else:
         identity = [safe_cell(book.roster.headings[kind]) for kind in columns]

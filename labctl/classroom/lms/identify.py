@@ -8,7 +8,7 @@ from labctl.classroom.lms.downloads import Uploader
 from labctl.classroom.lms.roster import IDS, Roster, Student, plain
 
 
-class Directory:
+class RosterIndex:
     """A roster, indexed by ids and by names."""
 
     def __init__(self, roster: Roster) -> None:

@@ -15,7 +15,7 @@ from labctl.errors import NO_MATCH, USAGE, LabError
 BYTES_MAX = 8 << 20
 _TITLE_ROWS_MAX = 20
 _GBK_WORD = re.compile(rb"[\x81-\xfe]{4}")  # two Chinese characters
-_CHINESE = re.compile("[\u3400-\u9fff\U00020000-\U000323af]+")
+_CHINESE_PATTERN = re.compile("[\u3400-\u9fff\U00020000-\U000323af]+")
 # What a column holds -> its headings, without case, spaces and punctuation.
 _HEADINGS = {
     "name": "name fullname student studentname 姓名 学生 学生姓名 全名",
@@ -48,7 +48,7 @@ class Student(NamedTuple):
     def name(self) -> str:
         """The student's name, or an id if the roster has no name."""
         first, last = self.get("first"), self.get("last")
-        is_chinese = _CHINESE.fullmatch(last + first)
+        is_chinese = _CHINESE_PATTERN.fullmatch(last + first)
         parts = last + first if is_chinese else f"{first} {last}".strip()
         return self.get("name") or parts or next(filter(None, map(self.get, IDS)), "")
 

@@ -30,13 +30,13 @@ class Polls:
         parts: Sequence[Part],
         lang: str,
         file: Path,
-        handed_in: Callable[[str], Counter[str]],
+        count_predictions: Callable[[str], Counter[str]],
     ) -> None:
-        """`handed_in` maps a poll id to the prediction counts in submissions."""
+        """`count_predictions` counts the submitted predictions for a poll id."""
         self.parts = parts
         self.lang = lang
         self.file = file
-        self.handed_in = handed_in
+        self.count_predictions = count_predictions
         all_slides = [slide for part in parts for slide in part.slides]
         self.polls = {slide.poll.id: slide.poll for slide in all_slides if slide.poll}
         self.secret = secrets.token_urlsafe(12)
@@ -60,13 +60,13 @@ class Polls:
             )
             return Response(200, "application/json", json.dumps(state).encode())
         html = (
-            deck(self.parts, self.lang, self._invitation())
+            deck(self.parts, self.lang, self._invitation_html())
             if is_presenter
             else page("phone.html", self.lang)
         )
         return Response(200, "text/html; charset=utf-8", html.encode())
 
-    def _invitation(self) -> str:
+    def _invitation_html(self) -> str:
         if not self.link:
             return catalog_html("slides.by-hand")
         code = segno.make_qr(self.link).svg_data_uri(light="#fff", omitsize=True)
@@ -78,32 +78,32 @@ class Polls:
         if poll is None:
             return {}
         counts = Counter(self.votes.get(poll.id, {}).values())
-        for answer, number in self.handed_in(poll.id).items():
+        for answer, number in self.count_predictions(poll.id).items():
             counts[answer if answer in poll.choices else OTHER] += number
         return dict(counts)
 
     def _phone_state(self, form: dict[str, str]) -> dict[str, object]:
-        phone = form.get("phone", "")[:40]
-        refusal = self._vote(phone, form) if "answer" in form else ""
+        phone_id = form.get("phone", "")[:40]
+        refusal = self._vote(phone_id, form) if "answer" in form else ""
         poll = self.polls.get(self.open_poll)
         return {
             "poll": self.open_poll,
             "ask": poll.ask if poll else catalog_html("slides.phone.wait"),
             "choices": list(poll.choices.items()) if poll else [],
-            "answer": self.votes.get(self.open_poll, {}).get(phone),
+            "answer": self.votes.get(self.open_poll, {}).get(phone_id),
             "refusal": refusal,
         }
 
-    def _vote(self, phone: str, form: dict[str, str]) -> str:
+    def _vote(self, phone_id: str, form: dict[str, str]) -> str:
         """Record a vote; return the reason if it is rejected."""
         if not self.open_poll or form.get("poll") != self.open_poll:
             return catalog_html("slides.phone.closed")
         if form["answer"] not in self.polls[self.open_poll].choices:
             return f"{escape(form['answer'])}: {catalog_html('slides.phone.no-choice')}"
         votes = self.votes.setdefault(self.open_poll, {})
-        if phone not in votes and len(votes) >= PHONES_MAX:
+        if phone_id not in votes and len(votes) >= PHONES_MAX:
             return catalog_html("slides.phone.full")
-        votes[phone] = form["answer"]
+        votes[phone_id] = form["answer"]
         self.file.parent.mkdir(parents=True, exist_ok=True)
         write_atomically(self.file, json.dumps(self.votes).encode())
         return ""

@@ -23,7 +23,7 @@ from rich.cells import cell_len
 from labctl.classroom.attempts import submission
 from labctl.classroom.attempts.attempt import classroom
 from labctl.classroom.attempts.feedback import (
-    answer_form,
+    answer_command,
     print_commands,
     print_question,
     print_text,
@@ -40,7 +40,7 @@ from labctl.classroom.exercises.exercise import (
 from labctl.classroom.grader.grading import CPU_LIMIT_S
 from labctl.classroom.grader.limits import CpuLimitExceeded, cpu_limit
 from labctl.classroom.journal import PredictionLocked, events_of
-from labctl.classroom.lms.downloads import FILES_MAX, SUBMISSION_NAME
+from labctl.classroom.lms.downloads import FILES_MAX, SUBMISSION_GLOB
 from labctl.classroom.projector.talk import Talk, prepare_talk
 from labctl.classroom.scoring import answers
 from labctl.classroom.scoring.matching import UnresolvedVariable
@@ -155,7 +155,7 @@ def _show_question(
 ) -> None:
     print_question(question, talk.variables, console)
     if talk.folder:
-        form = answer_form(step, question)
+        form = answer_command(step, question)
         console.print(Text("present.class", {"form": form, "folder": talk.folder}))
     console.print(Text("present.count"))
 
@@ -173,7 +173,7 @@ def _histogram(talk: Talk, page: Page, position: Position, console: Console) -> 
     question = step.questions[page.part]
     reveal = page.kind == "reveal"
     counts = Counter(position.counted.get(f"{step.id}/{question.id}", {}))
-    counts.update(predicted(talk, step.id, question.id))
+    counts.update(count_predictions(talk, step.id, question.id))
     prompt = question.ask.render(console.lang, talk.variables)
     console.print(Text("ex.ask", {"ask": prompt}))
     if not counts:
@@ -189,10 +189,10 @@ def _histogram(talk: Talk, page: Page, position: Position, console: Console) -> 
     if (others := counts.total() - sum(n for _, n in counts.most_common(BARS_MAX))) > 0:
         console.print(Text("present.others", {"number": others}))
     if reveal:
-        _reveal(talk, step, question, counts, console)
+        _show_answer(talk, step, question, counts, console)
 
 
-def _reveal(
+def _show_answer(
     talk: Talk, step: Step, question: Question, counts: Counter[str], console: Console
 ) -> None:
     try:
@@ -220,7 +220,7 @@ def _fit_column(label: str) -> str:
 # --- predictions ----------------------------------------------------------------------
 
 
-def predicted(talk: Talk, step_id: str, question_id: str) -> Counter[str]:
+def count_predictions(talk: Talk, step_id: str, question_id: str) -> Counter[str]:
     """Count the predictions in the folder's submissions.
 
     A student who submitted twice counts once; each anonymous file counts separately.
@@ -230,7 +230,7 @@ def predicted(talk: Talk, step_id: str, question_id: str) -> Counter[str]:
     poll_key = (*version, step_id, question_id)
     if talk.folder is None:
         return Counter()
-    paths = sorted(talk.folder.glob(SUBMISSION_NAME))
+    paths = sorted(talk.folder.glob(SUBMISSION_GLOB))
     for path in [talk.folder] if talk.folder.is_file() else paths[:FILES_MAX]:
         with suppress(OSError):
             latest |= _predictions(path, path.lstat().st_mtime_ns).get(poll_key, {})

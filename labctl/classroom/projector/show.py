@@ -9,7 +9,7 @@ from labctl.classroom.attempts.attempt import classroom
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.folders import is_lesson
 from labctl.classroom.projector.polls import Polls
-from labctl.classroom.projector.present import predicted
+from labctl.classroom.projector.present import count_predictions
 from labctl.classroom.projector.slides import EXERCISES, Part, deck, lesson, part_of
 from labctl.classroom.projector.talk import Talk, prepare_talk
 from labctl.console.console import Console
@@ -25,12 +25,12 @@ class Show(NamedTuple):
     talks: list[Talk]
     parts: list[Part]
 
-    def handed_in(self, poll: str) -> Counter[str]:
+    def count_predictions(self, poll: str) -> Counter[str]:
         """Count the predictions in the folder of submissions, if there is one."""
         exercise_id, *step_and_question = poll.split("/")
         for talk in self.talks:
             if talk.exercise.id == exercise_id:
-                return predicted(talk, *step_and_question)
+                return count_predictions(talk, *step_and_question)
         return Counter()
 
 
@@ -57,7 +57,7 @@ def serve(show: Show, host: str, port: int, console: Console, *, again: bool) ->
     file = classroom() / f"{show.name}.votes.json"
     if again:
         file.unlink(missing_ok=True)
-    polls = Polls(show.parts, console.page_lang, file, show.handed_in)
+    polls = Polls(show.parts, console.page_lang, file, show.count_predictions)
     asyncio.run(_serve(polls, Address(host, port, read_only=True), console))
 
 

@@ -119,10 +119,10 @@ def _step_slides(talk: Talk, step: Step) -> Iterator[Slide]:
             for entry in talk.exercise.misconceptions_of(step, question)
         }
         choices = _choices(talk, step, question, list(misconceptions))
-        labels = {choice: _label(talk, question, choice) for choice in choices}
+        labels = {choice: _answer_label(talk, question, choice) for choice in choices}
         poll = Poll(f"{talk.exercise.id}/{step.id}/{question.id}", prompt, labels)
         notes = "".join(
-            f"<p>✗ <b>{_label(talk, question, entry)}</b> — {reply}</p>"
+            f"<p>✗ <b>{_answer_label(talk, question, entry)}</b> — {reply}</p>"
             for entry, reply in misconceptions.items()
         )
         yield from _question_slides(poll, notes, _exercise_html(talk, step.say))
@@ -158,7 +158,7 @@ def _choices(talk: Talk, step: Step, question: Question, wrong: list[str]) -> li
     return [*sorted(choices, key=lambda answer: (len(answer), answer)), OTHER]
 
 
-def _label(talk: Talk, question: Question, answer: str) -> str:
+def _answer_label(talk: Talk, question: Question, answer: str) -> str:
     if answer == OTHER:
         return catalog_html("slides.other")
     if question.kind == "node":
@@ -226,14 +226,14 @@ EXERCISES = ("first-quorum", "even-numbers", "split-brain-impossible")
 
 def lesson(talks: Sequence[Talk]) -> list[Part]:
     """Return the slides of the built-in lesson, including its three exercises."""
-    first, even_part, split = map(part_of, talks)
+    first_quorum, even_numbers, split_brain = map(part_of, talks)
     opening = [_slide("title"), *_poll("copies", "123", "2"), _slide("majority")]
     return [
         Part(catalog_html("lesson.title"), opening),
-        first,
+        first_quorum,
         Part(catalog_html("lesson.turn"), [_slide("turn"), _slide("rule")]),
-        even_part,
-        split,
+        even_numbers,
+        split_brain,
         Part(catalog_html("lesson.end"), [*_poll("six", "12345", "2"), _slide("end")]),
     ]
 

@@ -17,14 +17,14 @@ from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import Marks
 from labctl.i18n.text import text
 
-VERSION = 1
+FORMAT_VERSION = 1
 
 
 def render(graded: Sequence[Graded], lang: str, skipped: Sequence[Skipped] = ()) -> str:
     """Return the JSON report of these submissions."""
     rows = [_submission_entry(result, lang) for result in graded]
     others = [{"file": file.name, "why": text(file.why, lang)} for file in skipped]
-    report = {"v": VERSION, "submissions": rows, "skipped": others}
+    report = {"v": FORMAT_VERSION, "submissions": rows, "skipped": others}
     return json.dumps(report, ensure_ascii=False, indent=1)
 
 
@@ -56,7 +56,7 @@ def _submission_entry(result: Graded, lang: str) -> dict[str, Any]:
 def document(marks: Marks, student: str, lang: str = "en") -> dict[str, Any]:
     """Return one attempt's scores as a JSON object."""
     return {
-        "v": VERSION,
+        "v": FORMAT_VERSION,
         "exercise": marks.exercise.id,
         "student": student,
         "score": marks.score,

@@ -17,7 +17,7 @@ from labctl.i18n.text import Text, text
 _NOT_XML = re.compile("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 _COLUMNS = "file student exercise score max_score percent remark lost events".split()
 _FORMULA_PREFIXES = ("=", "+", "-", "@", "\t", "\r")
-TIMEOUT_MIN = 2
+TIMEOUT_MINUTES = 2
 
 
 def as_junit(graded: Sequence[Graded], lang: str) -> str:
@@ -149,7 +149,7 @@ def as_github(graded: Sequence[Graded], _lang: str) -> str:
             "input": "",
             "output": "",
             "comparison": "included",
-            "timeout": TIMEOUT_MIN,
+            "timeout": TIMEOUT_MINUTES,
             "points": line.max_score,
         }
         for line in result.lines

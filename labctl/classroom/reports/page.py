@@ -34,7 +34,7 @@ pre{white-space:pre-wrap;margin:.2rem 0 .8rem 1.5rem}
 th,td{border-color:#444}}
 """
 _PASSED_KEYS = {True: "true", False: "false", None: "none"}
-_BAR_PERCENT = 85  # of its cell, which leaves room for the number
+_BAR_PERCENT_MAX = 85  # of its cell, which leaves room for the number
 
 
 def render(graded: Sequence[Graded], lang: str) -> str:
@@ -56,7 +56,7 @@ def render(graded: Sequence[Graded], lang: str) -> str:
         f"<title>{heading('title')}</title><style>{_STYLE}</style></head><body>"
         f"<h1>{heading('title')}</h1><table><thead><tr>{header_cells}</tr></thead>"
         f"<tbody>{rows}</tbody></table>"
-        f"<section><h2>{heading('predictions')}</h2>{_histograms(graded, lang)}"
+        f"<section><h2>{heading('predictions')}</h2>{_render_histograms(graded, lang)}"
         "</section></body></html>\n"
     )
 
@@ -94,13 +94,13 @@ def _mark_details(result: Graded, line: Mark, lang: str) -> str:
     title = escape(line.title.render(lang, result.variables))
     word = escape(text(Text(f"grade.word.{_PASSED_KEYS[line.passed]}"), lang))
     reason = escape(reasons(line, result, lang))
-    picture = _picture(result.moments.get(line.id), lang)
+    picture = _picture_html(result.moments.get(line.id), lang)
     points = f"{line.score:g}/{line.max_score:g}"
     head = f"{SYMBOLS[line.passed]} {word} · {points} · {title}"
     return f"<div>{head}<pre>{reason}</pre>{picture}</div>"
 
 
-def _picture(moment: Moment | None, lang: str) -> str:
+def _picture_html(moment: Moment | None, lang: str) -> str:
     """Draw the key event as an image, in which untrusted text cannot execute."""
     if moment is None or not (svg_text := moment.svg(lang)):
         return ""
@@ -109,38 +109,38 @@ def _picture(moment: Moment | None, lang: str) -> str:
     return f'<img alt="{title}" title="{title}" src="data:image/svg+xml;base64,{data}">'
 
 
-def _histograms(graded: Sequence[Graded], lang: str) -> str:
+def _render_histograms(graded: Sequence[Graded], lang: str) -> str:
     tallies: dict[tuple[str, str], Counter[tuple[str, bool]]] = {}
     titles: dict[tuple[str, str], str] = {}
     for result in graded:
         for line in result.lines:
             if result.marks is None or line.timing != ON_TIME:  # a check has no timing
                 continue
-            key = (_scenario(result.marks.exercise), line.id)
+            key = (_histogram_title(result.marks.exercise), line.id)
             titles[key] = line.title.render(lang, result.variables)
             counts = tallies.setdefault(key, Counter())
             counts[line.shown(line.predicted, lang), line.passed is True] += 1
     return "".join(
         f"<h3>{escape(name)} · {escape(titles[name, mark_id])}</h3>"
-        + _bars(counts, lang)
+        + _render_bars(counts, lang)
         for (name, mark_id), counts in sorted(tallies.items())
     )
 
 
-def _scenario(exercise: Exercise) -> str:
+def _histogram_title(exercise: Exercise) -> str:
     """Return a histogram's title; each per-student case has its own histogram."""
     return f"{exercise.name} ({exercise.case + 1})" if exercise.cases else exercise.name
 
 
-def _bars(counts: Counter[tuple[str, bool]], lang: str) -> str:
+def _render_bars(counts: Counter[tuple[str, bool]], lang: str) -> str:
     highest = max(counts.values())
     correct_label = escape(text(Text("grade.page.right"), lang))
     rows = []
-    for (answer, correct), number in counts.most_common():
-        width = _BAR_PERCENT * number / highest
+    for (answer, is_correct), number in counts.most_common():
+        width = _BAR_PERCENT_MAX * number / highest
         bar = f'<span class=bar style="width:{width:.0f}%"></span>'
-        mark = f" ✓ {correct_label}" if correct else ""
-        kind = ' class="right"' if correct else ""
+        mark = f" ✓ {correct_label}" if is_correct else ""
+        kind = ' class="right"' if is_correct else ""
         rows.append(
             f"<tr{kind}><td>{escape(answer)}{mark}</td>"
             f"<td class=b>{bar} {number}</td></tr>"

@@ -26,12 +26,12 @@ def check(records: Iterable[Record]) -> None:
 
 
 def _exceeds_limits(cluster: ClusterState, sid: int) -> bool:
-    gaps = len(cluster.agreed)
-    open_items = len(cluster.faults)
+    gap_count = len(cluster.agreed)
+    open_item_count = len(cluster.faults)
     if (peer := cluster.peers.get(sid)) is not None:
         log = peer.log
         ballots = peer.ballots
-        gaps = max(gaps, len(log.logged), len(log.committed), len(log.cut))
+        gap_count = max(gap_count, len(log.logged), len(log.committed), len(log.cut))
         sizes = (peer.sessions, peer.learners, peer.connected_peers, ballots.received)
-        open_items = max(open_items, len(ballots.changes), *map(len, sizes))
-    return gaps > GAPS_MAX or open_items > OPEN_ITEMS_MAX
+        open_item_count = max(open_item_count, len(ballots.changes), *map(len, sizes))
+    return gap_count > GAPS_MAX or open_item_count > OPEN_ITEMS_MAX

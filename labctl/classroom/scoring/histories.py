@@ -11,18 +11,18 @@ from node.events import Record
 
 def lost_ack(records: Iterable[Record]) -> tuple[str, ...]:
     """Return the ids of an acknowledged create and the first read that missed it."""
-    created: dict[str, Record] = {}
+    creates_by_path: dict[str, Record] = {}
     for record, operation in _client_operations(records):
         if operation.op == "create" and _succeeded(operation):
-            created[operation.path] = record
+            creates_by_path[operation.path] = record
         elif operation.op == "delete" and operation.result != "NO_NODE":
-            created.pop(operation.path, None)
+            creates_by_path.pop(operation.path, None)
         elif (
             operation.op in ("get", "exists")
             and operation.result == "NO_NODE"
-            and operation.path in created
+            and operation.path in creates_by_path
         ):
-            return created[operation.path].id, record.id
+            return creates_by_path[operation.path].id, record.id
     return ()
 
 
@@ -40,30 +40,30 @@ def lost_write(records: Iterable[Record], cluster: ClusterState) -> tuple[str, .
     return ()
 
 
-class _Writes:
+class _AckedWrites:
     """The acknowledged writes to one path since it was last deleted."""
 
     def __init__(self) -> None:
         self.records: list[Record] = []
-        self.done_ms: list[float] = []  # when each was acknowledged, ascending
+        self.ack_times_ms: list[float] = []  # when each was acknowledged, ascending
         self.newest: dict[str, int] = {}  # value -> the last write of it, from 1
 
     def add(self, record: Record, operation: ClientDid) -> None:
         self.records.append(record)
-        insort(self.done_ms, operation.began_ms + operation.took_ms)
+        insort(self.ack_times_ms, operation.began_ms + operation.took_ms)
         self.newest[operation.value] = len(self.records)
 
     def required_count(self, at_ms: float) -> int:
         """Return how many writes a read that begins at this time must reflect."""
-        return bisect_right(self.done_ms, at_ms)
+        return bisect_right(self.ack_times_ms, at_ms)
 
 
 def stale_read(records: Iterable[Record]) -> tuple[str, ...]:
     """Return the ids of an acknowledged write and the first later read without it."""
-    written: dict[str, _Writes] = {}
+    written: dict[str, _AckedWrites] = {}
     for record, operation in _client_operations(records):
         if operation.op in ("create", "set") and _succeeded(operation):
-            written.setdefault(operation.path, _Writes()).add(record, operation)
+            written.setdefault(operation.path, _AckedWrites()).add(record, operation)
         elif operation.op == "delete" and operation.result != "NO_NODE":
             written.pop(operation.path, None)  # earlier writes are no longer required
         elif operation.op == "get" and operation.path in written:

@@ -111,7 +111,7 @@ def mark(
                 _unreached_mark(step, item) for item in step.questions + step.checks
             ]
             continue
-        _capture(step, window.records, variables, sources)
+        _capture_variables(step, window.records, variables, sources)
         state = StepState(window.records, window.cluster, variables, window.lab_records)
         hints += _hint_cost(step, window.tries)
         checks = list(_mark_checks(step, state))
@@ -149,7 +149,7 @@ def split(exercise: Exercise, records: Sequence[Record]) -> dict[str, Window]:
         event = record.event
         if isinstance(event, StepBegan) and event.step in step_ids - {name, *windows}:
             if name:
-                windows[name] = _window(step_records, before, lab_records)
+                windows[name] = _build_window(step_records, before, lab_records)
             name = event.step
             step_records = []
             began_ms = record.at_ms
@@ -162,10 +162,10 @@ def split(exercise: Exercise, records: Sequence[Record]) -> dict[str, Window]:
         if record.at_ms >= began_ms and counts:
             step_records.append(record)
         if isinstance(event, StepDone) and event.step == name:
-            windows[name] = _window(step_records, cluster, lab_records)
+            windows[name] = _build_window(step_records, cluster, lab_records)
             name = ""
     if name:
-        windows[name] = _window(step_records, cluster, lab_records)
+        windows[name] = _build_window(step_records, cluster, lab_records)
     return windows
 
 
@@ -197,7 +197,7 @@ def _foreign_event_ids(records: Sequence[Record]) -> set[str]:
     return foreign_ids
 
 
-def _window(
+def _build_window(
     records: Sequence[Record], cluster: ClusterState, lab_records: Sequence[Record]
 ) -> Window:
     """Collect a step's records, omitting those that rebuilt the lab for a retry."""
@@ -242,7 +242,7 @@ def _hint_cost(step: Step, records: Sequence[Record]) -> float:
     return sum(hint.cost for number, hint in enumerate(step.hints, 1) if number in used)
 
 
-def _capture(
+def _capture_variables(
     step: Step,
     records: Sequence[Record],
     variables: dict[str, Any],
@@ -250,8 +250,8 @@ def _capture(
 ) -> None:
     for capture in step.captures:
         try:
-            searched = _after_last_match(capture.after, records, variables)
-            candidates = list(matching(capture.pattern, searched, variables))
+            later_records = _after_last_match(capture.after, records, variables)
+            candidates = list(matching(capture.pattern, later_records, variables))
         except UnresolvedVariable:
             continue
         if candidates:
@@ -280,11 +280,11 @@ def _mark_prediction(
     tries: Sequence[Record],
 ) -> Mark:
     prediction, timing, evidence = _first_prediction(question, tries)
-    blank = _unreached_mark(step, question)._replace(
+    empty_mark = _unreached_mark(step, question)._replace(
         timing=timing, correct_answer=_correct_answer(question, state)
     )
     if timing == NOT_PREDICTED:
-        return blank._replace(passed=False if state.has_acted else None)
+        return empty_mark._replace(passed=False if state.has_acted else None)
     correct = answers.right(question, prediction, state.variables)
     passed = correct if question.answer is not None else True  # None: not known yet
     if timing != ON_TIME:
@@ -299,7 +299,7 @@ def _mark_prediction(
             question._replace(answer=misconception.answer), prediction, state.variables
         )
     )
-    return blank._replace(
+    return empty_mark._replace(
         passed=passed,
         score=question.points if earns_points else 0.0,
         evidence=evidence,
@@ -310,8 +310,8 @@ def _mark_prediction(
 
 def _is_unproven(step: Step, question: Question, checks: Sequence[Mark]) -> bool:
     """Return whether the check that verifies a hard-coded answer has not passed."""
-    basis = f"{step.id}/{question.basis}"
-    return any(check.id == basis and not check.passed for check in checks)
+    basis_id = f"{step.id}/{question.basis}"
+    return any(check.id == basis_id and not check.passed for check in checks)
 
 
 def _correct_answer(question: Question, state: StepState) -> str:
@@ -327,16 +327,16 @@ def _first_prediction(
     question: Question, records: Sequence[Record]
 ) -> tuple[str, str, tuple[str, ...]]:
     """Return the first prediction, whether it was in time, and its event."""
-    has_acted = was_shown = False
+    has_acted = saw_solution = False
     for record in records:
         event = record.event
         has_acted = has_acted or is_action(record)
-        was_shown = was_shown or isinstance(event, SolutionShown)
+        saw_solution = saw_solution or isinstance(event, SolutionShown)
         if isinstance(event, PredictionLocked) and event.question == question.id:
             timing = ON_TIME
             if has_acted:
                 timing = LATE
-            elif was_shown:
+            elif saw_solution:
                 timing = SOLUTION_SHOWN
             return event.answer, timing, (record.id,)
     return "", NOT_PREDICTED, ()

@@ -74,13 +74,13 @@ def _evaluate(form: Form, state: StepState) -> Verdict:
     ((kind, spec),) = form.items()
     match kind:
         case "eventually":
-            return _sequence([spec], state)
+            return _check_sequence([spec], state)
         case "never":
             return _evaluate({"not": {"eventually": spec}}, state)
         case "sequence":
-            return _sequence(spec, state)
+            return _check_sequence(spec, state)
         case "count":
-            return _count(spec, state)
+            return _check_count(spec, state)
         case "before":
             return _check_order(spec, state)
         case "state":
@@ -97,15 +97,15 @@ def _evaluate(form: Form, state: StepState) -> Verdict:
             passed = None if verdict.passed is None else not verdict.passed
             return Verdict(passed, verdict.evidence)
         case _:
-            return _combine(kind, spec, state)
+            return _combine_verdicts(kind, spec, state)
 
 
 def _code(spec: Any, state: StepState) -> Verdict:
     """Check that the student's code passed a stage, in this or an earlier step."""
     for record in state.lab_records:
         event = record.event
-        is_of_track = isinstance(event, CodeChecked) and event.track == spec["track"]
-        if is_of_track and spec["stage"] in event.stages:
+        is_same_track = isinstance(event, CodeChecked) and event.track == spec["track"]
+        if is_same_track and spec["stage"] in event.stages:
             return Verdict(passed=True, evidence=(record.id,))
     return Verdict(False if state.has_acted else None)
 
@@ -114,7 +114,7 @@ def _first_match(pattern: Any, state: StepState) -> Record | None:
     return next(matching(pattern, state.records, state.variables), None)
 
 
-def _sequence(patterns: Any, state: StepState) -> Verdict:
+def _check_sequence(patterns: Any, state: StepState) -> Verdict:
     remaining = iter(state.records)  # each search resumes after the last match
     evidence: list[str] = []
     for pattern in patterns:
@@ -125,7 +125,7 @@ def _sequence(patterns: Any, state: StepState) -> Verdict:
     return Verdict(passed=True, evidence=tuple(evidence))
 
 
-def _count(spec: Any, state: StepState) -> Verdict:
+def _check_count(spec: Any, state: StepState) -> Verdict:
     hits = list(matching(spec["match"], state.records, state.variables))
     passed = value_matches(spec["is"], len(hits))
     return Verdict(passed, tuple(record.id for record in hits[:_EVIDENCE_MAX]))
@@ -168,7 +168,7 @@ def _state(spec: Any, state: StepState) -> Verdict:
     return Verdict(passed, (last,) if last else ())
 
 
-def _combine(kind: str, forms: Any, state: StepState) -> Verdict:
+def _combine_verdicts(kind: str, forms: Any, state: StepState) -> Verdict:
     """Combine verdicts with all or any, in three-valued logic."""
     verdicts = [_evaluate(form, state) for form in forms]
     deciding_value = kind == "any"  # a single verdict with this value decides

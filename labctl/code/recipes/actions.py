@@ -19,7 +19,7 @@ ERROR = "error"  # any other failure of the program
 
 # Events of the connection; watch events have ZooKeeper's positive numbers.
 SUSPENDED = (-1, "")
-LOST = (-2, "")
+LOST_EVENT = (-2, "")
 
 CONNECTION_LOSS = -4  # a client library's error code; no server sends it
 
@@ -49,9 +49,9 @@ NO_REPLY = Reply()
 History = tuple[tuple[Action, Reply], ...]
 
 
-def session_id(name: str, expiries: int) -> int:
-    """Return a client's session id after `expiries` session expirations."""
-    return (ord(name[0]) << 48) + expiries
+def session_id(name: str, expiry_count: int) -> int:
+    """Return a client's session id after `expiry_count` session expirations."""
+    return (ord(name[0]) << 48) + expiry_count
 
 
 def client_of(session: int) -> str:

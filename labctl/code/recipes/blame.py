@@ -28,7 +28,7 @@ _HINT_OF_FAULT = {
 }
 
 
-def blame(found: Counterexample) -> tuple[RunStep | None, str]:
+def find_culprit(found: Counterexample) -> tuple[RunStep | None, str]:
     """Return the step that caused the violation, if any, and the name of a hint."""
     harm, steps = found
     calls = [step for step in steps if step.reply is not None]
@@ -91,9 +91,9 @@ def _blame_fault(
     if fault.move == CRASH:
         for step in calls:
             command = step.client.point.action.command
-            is_own = step.client.point.name == fault.client.point.name
+            is_same_client = step.client.point.name == fault.client.point.name
             if (
-                is_own
+                is_same_client
                 and command
                 and command.kind == "create"
                 and not command.flags & EPHEMERAL

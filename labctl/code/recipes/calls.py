@@ -11,7 +11,7 @@ from labctl.code.recipes.actions import (
     as_bytes,
 )
 from labctl.code.recipes.client import ZnodeStat, multi_results
-from labctl.code.recipes.exceptions import BY_CODE
+from labctl.code.recipes.exceptions import ERROR_BY_CODE
 from labctl.usercode.program import printable
 from node.wire.client import Err
 
@@ -42,7 +42,7 @@ def result_text(command: Command, reply: Reply) -> str:
     if command.kind == "exists" and reply.err == Err.NO_NODE:
         return "None"
     if reply.err:
-        return BY_CODE[reply.err].__name__
+        return ERROR_BY_CODE[reply.err].__name__
     stat = ZnodeStat(reply.stat)
     result: object
     match command.kind:

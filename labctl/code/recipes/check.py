@@ -1,7 +1,7 @@
 """Checks a student's recipe, or replays a recorded check."""
 
 from labctl.code.recipes.actions import ERROR, Action, History
-from labctl.code.recipes.lesson import lesson, summary
+from labctl.code.recipes.lesson import explain_failure, summary
 from labctl.code.recipes.record import RecordedRecipe, encode
 from labctl.code.recipes.search import Result, search
 from labctl.code.recipes.specs import SPECS
@@ -28,7 +28,7 @@ def check(name: str, source: Source, progress: Progress) -> Report:
 
     result = search(World(spec, decide, student.stat_fields), progress)
     counterexample = result.counterexample
-    failure = lesson(student, counterexample) if counterexample else None
+    failure = explain_failure(student, counterexample) if counterexample else None
     answers = encode(spec, student.stat_fields, actions)
     return _report(spec.function, result, failure, answers)
 

@@ -15,7 +15,7 @@ from labctl.code.recipes.actions import (
     as_text,
     session_id,
 )
-from labctl.code.recipes.exceptions import BY_CODE
+from labctl.code.recipes.exceptions import ERROR_BY_CODE
 from labctl.code.recipes.modules import Event, Lock
 from labctl.code.recipes.process import Callback, Process
 from labctl.i18n.text import Text
@@ -30,8 +30,8 @@ STAT_ALIASES = {
     "data_length": "dataLength",
     "children_count": "numChildren",
 }
-_INTERRUPTIONS = (CONNECTION_LOSS, Err.SESSION_EXPIRED)
-_RETRIED_ERRORS = tuple(BY_CODE[code] for code in _INTERRUPTIONS)
+_DISCONNECT_CODES = (CONNECTION_LOSS, Err.SESSION_EXPIRED)
+_RETRIED_ERRORS = tuple(ERROR_BY_CODE[code] for code in _DISCONNECT_CODES)
 
 
 class ZnodeStat:
@@ -78,7 +78,7 @@ class KazooClient:
     @property
     def client_id(self) -> tuple[int, bytes] | None:
         """The session's id and password; None until a request succeeds again."""
-        session = session_id(self._process.name, self._process.expiries)
+        session = session_id(self._process.name, self._process.expiry_count)
         return (session, bytes(16)) if self.connected else None
 
     def add_listener(self, listener: Callback) -> None:
@@ -111,7 +111,7 @@ class KazooClient:
         command = _create(path, value, ephemeral=ephemeral, sequence=sequence)
         try:
             reply = self._request(command)
-        except BY_CODE[Err.NO_NODE]:
+        except ERROR_BY_CODE[Err.NO_NODE]:
             if not makepath:
                 raise
             self.ensure_path(command.path.rpartition("/")[0])
@@ -121,7 +121,7 @@ class KazooClient:
     def ensure_path(self, path: str, acl: object = None) -> bool:
         """Create a znode and its ancestors unless they exist."""
         if not self.exists(path):
-            with suppress(BY_CODE[Err.NODE_EXISTS]):
+            with suppress(ERROR_BY_CODE[Err.NODE_EXISTS]):
                 self.create(path, makepath=True)
         return True
 
@@ -129,7 +129,7 @@ class KazooClient:
         """Return a znode's Stat, or None; the watch is set in both cases."""
         try:
             return ZnodeStat(self._read("exists", path, watch).stat)
-        except BY_CODE[Err.NO_NODE]:
+        except ERROR_BY_CODE[Err.NO_NODE]:
             return None
 
     def get(self, path: str, watch: Callback | None = None) -> tuple[bytes, ZnodeStat]:
@@ -156,7 +156,7 @@ class KazooClient:
         if not recursive:
             self._request(command)
             return True
-        with suppress(BY_CODE[Err.NO_NODE]):
+        with suppress(ERROR_BY_CODE[Err.NO_NODE]):
             for child in self.get_children(path):
                 self.delete(f"{path}/{child}", recursive=True)
             self.delete(path)
@@ -178,9 +178,9 @@ class KazooClient:
 
     def _request(self, command: Command, watch: Callback | None = None) -> Reply:
         reply = self._process.perform(REQUEST, None, command, watch)
-        self.connected = reply.err not in _INTERRUPTIONS
+        self.connected = reply.err not in _DISCONNECT_CODES
         if reply.err:
-            raise BY_CODE[reply.err]
+            raise ERROR_BY_CODE[reply.err]
         return reply
 
 
@@ -234,7 +234,7 @@ class Transaction:
 def multi_results(command: Command, reply: Reply) -> list[object]:
     """Return a multi's reply as kazoo does."""
     if any(part.err for part in reply.value):
-        return [BY_CODE[part.err]() for part in reply.value]
+        return [ERROR_BY_CODE[part.err]() for part in reply.value]
     return [
         {"create": result.value, "set": ZnodeStat(result.stat)}.get(part.kind, True)
         for part, result in zip(command.parts, reply.value, strict=True)

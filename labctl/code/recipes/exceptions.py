@@ -28,13 +28,13 @@ _NAMES = {
     Err.SESSION_EXPIRED: "SessionExpiredError",
     Err.SESSION_MOVED: "SessionMovedError",
 }
-BY_CODE: dict[int, type[ZookeeperError]] = {
+ERROR_BY_CODE: dict[int, type[ZookeeperError]] = {
     code: type(name, (ZookeeperError,), {"code": code}) for code, name in _NAMES.items()
 }
 _ALL_EXCEPTIONS: tuple[type, ...] = (
     KazooException,
     ZookeeperError,
-    *BY_CODE.values(),
-    type("ConnectionClosedError", (BY_CODE[Err.SESSION_EXPIRED],), {}),
+    *ERROR_BY_CODE.values(),
+    type("ConnectionClosedError", (ERROR_BY_CODE[Err.SESSION_EXPIRED],), {}),
 )
-BY_NAME = {error.__name__: error for error in _ALL_EXCEPTIONS}
+ERROR_BY_NAME = {error.__name__: error for error in _ALL_EXCEPTIONS}

@@ -16,37 +16,37 @@ from labctl.code.recipes.world import (
 )
 
 _COMMAND_BY_OP = {"children": "ls"}
-_LOST = {LOSE_REQUEST: "request", LOSE_REPLY: "reply"}
+_LOSS_KINDS = {LOSE_REQUEST: "request", LOSE_REPLY: "reply"}
 
 
 def lab_commands(spec: Spec, steps: Sequence[RunStep]) -> tuple[str, ...]:
     """Return the commands that replay the steps, `up` first; some may exit non-zero."""
-    setup = " ".join([*SETUP_COMMAND, _quoted(_line(spec.setup))])
-    return ("up", setup, *_commands(steps))
+    setup = " ".join([*SETUP_COMMAND, _quoted(_format_request(spec.setup))])
+    return ("up", setup, *_step_commands(steps))
 
 
-def _commands(steps: Sequence[RunStep]) -> Iterator[str]:
-    connected = set()  # a client's session begins with its first request
+def _step_commands(steps: Sequence[RunStep]) -> Iterator[str]:
+    connected_clients = set()  # a client's session begins with its first request
     for step in steps:
         name = step.client.point.name
         command = step.client.point.action.command
         if step.reply is None or step.move == EXPIRE_REQUEST:
-            if name in connected:
+            if name in connected_clients:
                 command_name = "disconnect" if step.move == DISCONNECT else "expire"
                 yield f"{command_name} client:{name}"
             if step.move != DISCONNECT:
-                connected.discard(name)
+                connected_clients.discard(name)
         elif command is not None:
             if step.move != ACT:
-                yield f"cut clients --lose {_LOST[step.move]} --op {command.kind}"
-            connected.add(name)
-            yield f"do --client {name} {_quoted(_line(command))}"
+                yield f"cut clients --lose {_LOSS_KINDS[step.move]} --op {command.kind}"
+            connected_clients.add(name)
+            yield f"do --client {name} {_quoted(_format_request(command))}"
 
 
-def _line(command: Command) -> str:
+def _format_request(command: Command) -> str:
     """Return a request in the syntax of `labctl do`."""
     if command.kind == "multi":
-        return shlex.join(["multi", *map(_line, command.parts)])
+        return shlex.join(["multi", *map(_format_request, command.parts)])
     words = [_COMMAND_BY_OP.get(command.kind, command.kind)]
     flags = {
         "-e": command.flags & EPHEMERAL,

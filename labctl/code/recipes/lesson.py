@@ -2,7 +2,7 @@
 
 from labctl.code.recipes.actions import (
     ERROR,
-    LOST,
+    LOST_EVENT,
     POLL,
     RAISE,
     RETURN,
@@ -13,7 +13,7 @@ from labctl.code.recipes.actions import (
     Action,
     Event,
 )
-from labctl.code.recipes.blame import blame
+from labctl.code.recipes.blame import find_culprit
 from labctl.code.recipes.calls import call_text, method_of, result_text
 from labctl.code.recipes.lab_commands import lab_commands
 from labctl.code.recipes.process import EVENT_TYPES
@@ -33,7 +33,7 @@ def summary(harm: Harm) -> Text:
     return Text(f"recipes.harm.{harm.kind}", harm.params)
 
 
-def lesson(student: StudentRecipe, found: Counterexample) -> Failure:
+def explain_failure(student: StudentRecipe, found: Counterexample) -> Failure:
     """Return the explanation of a run that violates the recipe's guarantee."""
     harm = found.harm
     last = found.steps[-1].client.point if found.steps else None
@@ -42,7 +42,7 @@ def lesson(student: StudentRecipe, found: Counterexample) -> Failure:
         shown_steps = shown_steps[:_ENDLESS_STEPS_SHOWN]
         found = found._replace(steps=tuple(shown_steps))
     steps = tuple(
-        _step(step)._replace(commands=_command_range(student, found, step))
+        _describe_step(step)._replace(commands=_command_range(student, found, step))
         for step in shown_steps
     )
     commands = lab_commands(student.spec, found.steps)
@@ -59,12 +59,12 @@ def lesson(student: StudentRecipe, found: Counterexample) -> Failure:
             printed=error.printed,
             commands=commands if steps else (),
         )
-    culprit, hint = blame(found)
+    culprit, hint = find_culprit(found)
     return Failure(
         "uncaught" if harm.kind == RAISE else harm.kind,
         summary(harm),
         steps,
-        call=_call(student, found, culprit, shown_steps) if culprit else None,
+        call=_describe_call(student, found, culprit, shown_steps) if culprit else None,
         hint=Text(f"recipes.hint.{hint}"),
         commands=commands,
     )
@@ -91,7 +91,7 @@ def _is_shown(step: RunStep) -> bool:
     return action.kind not in (RAISE, ERROR)
 
 
-def _step(step: RunStep) -> Step:
+def _describe_step(step: RunStep) -> Step:
     point = step.client.point
     action = point.action
     params = {"client": point.name, "value": action.value}
@@ -103,12 +103,12 @@ def _step(step: RunStep) -> Step:
         kind = WAIT if action.kind == POLL else action.kind
         kind = "fenced-work" if kind == WORK and action.value is not None else kind
         text = Text(f"recipes.step.{kind}", {**params, "call": call_text(action)})
-        is_noticed = events and action.kind != WRITE
-        return Step(text, _event(events[-1]) if is_noticed else None)
+        shows_event = events and action.kind != WRITE
+        return Step(text, _event(events[-1]) if shows_event else None)
     text = Text("recipes.step.request", {**params, "call": _call_and_result(step)})
     if step.move != ACT:
         return Step(text, Text(f"recipes.fault.{step.move}"))
-    return Step(text, _event(LOST) if LOST in events else None)
+    return Step(text, _event(LOST_EVENT) if LOST_EVENT in events else None)
 
 
 def _ephemerals_lost(step: RunStep) -> Text | None:
@@ -125,7 +125,7 @@ def _ephemerals_lost(step: RunStep) -> Text | None:
 def _event(event: Event) -> Text:
     if event == SUSPENDED:
         return Text("recipes.event.suspended")
-    if event == LOST:
+    if event == LOST_EVENT:
         return Text("recipes.event.lost")
     event_type, path = event
     return Text("recipes.event.watch", {"type": EVENT_TYPES[event_type], "path": path})
@@ -138,7 +138,7 @@ def _call_and_result(step: RunStep) -> str:
     return f"{call_text(action)} → {result_text(action.command, step.reply)}"
 
 
-def _call(
+def _describe_call(
     student: StudentRecipe,
     found: Counterexample,
     culprit: RunStep,
@@ -159,12 +159,12 @@ def _call(
         history += ((last.client.point.action, last.reply),)
     return Call(
         Text("recipes.call", params),
-        _line(student.source, point.action) or student.return_line,
+        _source_line(student.source, point.action) or student.return_line,
         student.printed(point.name, history),
     )
 
 
-def _line(source: Source, action: Action) -> int:
+def _source_line(source: Source, action: Action) -> int:
     """Return the source line that made the call, skipping retry helpers."""
     callers = (line for line in action.stack if method_of(action) in source.line(line))
     return next(callers, action.stack[0] if action.stack else 0)

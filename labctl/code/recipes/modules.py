@@ -8,7 +8,7 @@ from types import SimpleNamespace
 from typing import Any, NoReturn
 
 from labctl.code.recipes.actions import CLEAR
-from labctl.code.recipes.exceptions import BY_NAME
+from labctl.code.recipes.exceptions import ERROR_BY_NAME
 from labctl.code.recipes.process import EVENT_TYPES, Process, WatchedEvent
 from labctl.i18n.text import Text
 
@@ -96,7 +96,7 @@ class _Module:
         )
 
 
-def stand_ins(process: Process, client_type: type) -> dict[str, object | None]:
+def stub_modules(process: Process, client_type: type) -> dict[str, object | None]:
     """Return the stand-in modules by dotted name; None marks a forbidden one."""
 
     def sleep(seconds: float) -> None:
@@ -115,7 +115,7 @@ def stand_ins(process: Process, client_type: type) -> dict[str, object | None]:
     event = partial(Event, process)
     return {
         **dict.fromkeys(_REFUSED_MODULES),
-        **_kazoo(process, client_type),
+        **_kazoo_modules(process, client_type),
         "queue": module("queue", Queue=partial(Queue, process), Empty=queue.Empty),
         "random": process.random,
         "threading": module("threading", Event=event, Lock=lock, RLock=lock),
@@ -124,7 +124,7 @@ def stand_ins(process: Process, client_type: type) -> dict[str, object | None]:
     }
 
 
-def _kazoo(process: Process, client_type: type) -> dict[str, object]:
+def _kazoo_modules(process: Process, client_type: type) -> dict[str, object]:
     def constants(*names: str) -> SimpleNamespace:
         return SimpleNamespace(**{name: name for name in names})
 
@@ -136,7 +136,7 @@ def _kazoo(process: Process, client_type: type) -> dict[str, object]:
     states = module("kazoo.protocol.states", WatchedEvent=WatchedEvent, **enums)
     packages = {
         "client": module("kazoo.client", KazooClient=client_type, **enums),
-        "exceptions": module("kazoo.exceptions", **BY_NAME),
+        "exceptions": module("kazoo.exceptions", **ERROR_BY_NAME),
         "protocol": module("kazoo.protocol", states=states),
     }
     return {

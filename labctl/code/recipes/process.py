@@ -12,7 +12,7 @@ from typing import Any, NamedTuple, NoReturn
 
 from labctl.clients.grammar import Command
 from labctl.code.recipes.actions import (
-    LOST,
+    LOST_EVENT,
     POLL,
     SUSPENDED,
     WAIT,
@@ -22,7 +22,7 @@ from labctl.code.recipes.actions import (
     Reply,
 )
 from labctl.i18n.text import Text
-from labctl.usercode.budget import TICK
+from labctl.usercode.budget import TICK_NAME
 from labctl.usercode.program import Program, SuspendProgram
 from labctl.usercode.source import CodeError
 from node.wire.client import Err, EventType
@@ -65,7 +65,7 @@ class Process:
         self.name = name
         self.random.seed(ord(name))
         self.seconds = 0.0
-        self.expiries = 0
+        self.expiry_count = 0
         self.listeners: list[Callback] = []
         self.locks_held = 0  # callbacks wait while this is not 0
         self._history = iter(history)
@@ -91,7 +91,7 @@ class Process:
         for event in reply.events:
             self._receive(event)
         if watch is not None and command is not None:
-            self._register(watch, command, reply.err)
+            self._register_watch(watch, command, reply.err)
         self.run_callbacks()
         return reply
 
@@ -126,7 +126,7 @@ class Process:
             raise error
         self.program.interrupt(error)
 
-    def _register(self, watch: Callback, command: Command, err: int) -> None:
+    def _register_watch(self, watch: Callback, command: Command, err: int) -> None:
         if not err or (err == Err.NO_NODE and command.kind == "exists"):
             key = (command.kind == "children", command.path)
             callbacks = self._watchers.setdefault(key, [])
@@ -135,8 +135,8 @@ class Process:
 
     def _receive(self, event: Event) -> None:
         event_type, path = event
-        if event in (SUSPENDED, LOST):
-            self._reconnect(expired=event == LOST)
+        if event in (SUSPENDED, LOST_EVENT):
+            self._reconnect(expired=event == LOST_EVENT)
             return
         keys = [(event_type == EventType.NODE_CHILDREN_CHANGED, path)]
         if event_type == EventType.NODE_DELETED:
@@ -145,7 +145,7 @@ class Process:
 
     def _reconnect(self, *, expired: bool) -> None:
         self._fire(list(self._watchers), WatchedEvent("NONE", "CONNECTING", None))
-        self.expiries += expired
+        self.expiry_count += expired
         for state in ("SUSPENDED", "LOST", "CONNECTED"):
             if expired or state != "LOST":
                 self.listeners = [
@@ -165,7 +165,7 @@ def _student_lines() -> tuple[int, ...]:
     lines = []
     frame = currentframe()
     while frame is not None:
-        if TICK in frame.f_builtins:
+        if TICK_NAME in frame.f_builtins:
             lines.append(frame.f_lineno)
         frame = frame.f_back
     return tuple(lines)

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from typing import Any
 
 from labctl.clients.client import request_body
-from labctl.clients.grammar import IN_MULTI, Command
+from labctl.clients.grammar import MULTI_OPS, Command
 from labctl.code.recipes.actions import (
     CLEAR,
     ERROR,
@@ -27,9 +27,9 @@ from labctl.code.recipes.server import STAT_FIELDS
 from labctl.code.recipes.specs import Spec
 from labctl.code.report import Answers
 
-_VERSION = 1
+_FORMAT_VERSION = 1
 _BYTES_MAX = 16 << 20  # unpacked
-_REQUESTS = frozenset(
+_REQUEST_KINDS = frozenset(
     ("create", "set", "delete", "get", "exists", "children", "sync", "multi")
 )
 
@@ -40,7 +40,7 @@ def encode(spec: Spec, fields: frozenset[str], actions: Sequence[Action]) -> Ans
     order = [numbers.setdefault(action, len(numbers)) for action in actions]
     encoded = zlib.compress(json.dumps([list(numbers), order]).encode())
     return {
-        "v": _VERSION,
+        "v": _FORMAT_VERSION,
         "recipe": spec.name,
         "stat": sorted(fields),
         "actions": base64.b64encode(encoded).decode(),
@@ -52,7 +52,7 @@ class RecordedRecipe:
 
     def __init__(self, spec: Spec, answers: Answers) -> None:
         try:
-            if (answers["v"], answers["recipe"]) != (_VERSION, spec.name):
+            if (answers["v"], answers["recipe"]) != (_FORMAT_VERSION, spec.name):
                 raise ValueError(f"not a record of the recipe {spec.name}")
             self.stat_fields = frozenset(answers["stat"]).intersection(STAT_FIELDS)
             encoded = base64.b64decode(answers["actions"], validate=True)
@@ -86,7 +86,7 @@ def _action(spec: Spec, kind: Any, command: Any, value: Any, stack: Any) -> Acti
     }
     if not isinstance(value, value_types[kind]):
         raise TypeError(kind)
-    request = _command(command, _REQUESTS) if kind == REQUEST else None
+    request = _command(command, _REQUEST_KINDS) if kind == REQUEST else None
     return Action(kind, request, value, tuple(map(int, stack)))
 
 
@@ -97,4 +97,4 @@ def _command(row: Any, kinds: frozenset[str]) -> Command:
     if command.kind not in kinds or (command.kind == "multi") != bool(command.parts):
         raise TypeError(row)
     request_body(command)  # its numbers and strings fit the wire
-    return command._replace(parts=tuple(_command(p, IN_MULTI) for p in command.parts))
+    return command._replace(parts=tuple(_command(p, MULTI_OPS) for p in command.parts))

@@ -24,18 +24,18 @@ from labctl.code.recipes.world import (
 from labctl.code.track import Progress
 
 STATES_MAX = 30_000  # of one round; a count, so that no verdict depends on the machine
-_PROGRESS_EVERY = 1000  # states
+_PROGRESS_INTERVAL = 1000  # states
 _ALL_FAULTS = CONNECTION_FAULTS | SESSION_FAULTS
 
 
-class Round(NamedTuple):
+class RoundBounds(NamedTuple):
     """The bounds of one round of the state search."""
 
     stage: str
     clients: int
     faults: int = 0
     kinds: frozenset[str] = frozenset()
-    switches: int | None = None  # away from a client that could go on; None: any
+    switches_max: int | None = None  # away from a client that could go on; None: any
 
 
 class _Visit(NamedTuple):
@@ -47,17 +47,17 @@ class _Visit(NamedTuple):
 
 
 ROUNDS = (
-    Round("interleavings", 1),
-    Round("interleavings", 2),
-    Round("interleavings", 3),
-    Round("connections", 1, 1, CONNECTION_FAULTS),
-    Round("connections", 2, 1, CONNECTION_FAULTS),
-    Round("connections", 3, 1, CONNECTION_FAULTS, switches=1),
-    Round("connections", 1, 2, CONNECTION_FAULTS),
-    Round("sessions", 1, 1, SESSION_FAULTS),
-    Round("sessions", 2, 1, SESSION_FAULTS),
-    Round("sessions", 3, 1, SESSION_FAULTS, switches=0),
-    Round("sessions", 2, 2, _ALL_FAULTS, switches=0),
+    RoundBounds("interleavings", 1),
+    RoundBounds("interleavings", 2),
+    RoundBounds("interleavings", 3),
+    RoundBounds("connections", 1, 1, CONNECTION_FAULTS),
+    RoundBounds("connections", 2, 1, CONNECTION_FAULTS),
+    RoundBounds("connections", 3, 1, CONNECTION_FAULTS, switches_max=1),
+    RoundBounds("connections", 1, 2, CONNECTION_FAULTS),
+    RoundBounds("sessions", 1, 1, SESSION_FAULTS),
+    RoundBounds("sessions", 2, 1, SESSION_FAULTS),
+    RoundBounds("sessions", 3, 1, SESSION_FAULTS, switches_max=0),
+    RoundBounds("sessions", 2, 2, _ALL_FAULTS, switches_max=0),
 )
 
 
@@ -98,15 +98,15 @@ def search(world: World, progress: Progress) -> Result:
 
 
 def _explore(
-    world: World, bounds: Round, report: Callable[[int], None]
+    world: World, bounds: RoundBounds, report: Callable[[int], None]
 ) -> tuple[Counterexample | None, int]:
     """Return the shortest violating run, if any, and the number of states visited."""
-    start = _Visit(world.start(bounds.clients, bounds.faults), bounds.switches)
+    start = _Visit(world.start(bounds.clients, bounds.faults), bounds.switches_max)
     predecessors: dict[_Visit, tuple[_Visit, Move] | None] = {start: None}
     frontier = deque([start])
     visited = 0
     while frontier and visited < STATES_MAX:
-        if visited % _PROGRESS_EVERY == 0:
+        if visited % _PROGRESS_INTERVAL == 0:
             report(visited)
         visit = frontier.popleft()
         visited += 1

@@ -18,8 +18,8 @@ STAT_FIELDS = (
     *("czxid", "mzxid", "ctime", "mtime", "version", "cversion", "aversion"),
     *("ephemeralOwner", "dataLength", "numChildren", "pzxid"),
 )
-_READS = {"get": Op.GET_DATA, "exists": Op.EXISTS, "children": Op.GET_CHILDREN2}
-_WRITES = {"create": Op.CREATE2, "set": Op.SET_DATA, "delete": Op.DELETE}
+_READ_OPS = {"get": Op.GET_DATA, "exists": Op.EXISTS, "children": Op.GET_CHILDREN2}
+_WRITE_OPS = {"create": Op.CREATE2, "set": Op.SET_DATA, "delete": Op.DELETE}
 
 
 class Outcome(NamedTuple):
@@ -74,7 +74,7 @@ class TreeState:
         if command.kind == "multi":
             op, body = Op.MULTI, multi_body(command)
         else:
-            op, body = _WRITES[command.kind], request_body(command)
+            op, body = _WRITE_OPS[command.kind], request_body(command)
         result = self._server.write(session, op, body)
         tree = self._after_write(result) if result.triggers else self
         replies = tuple(
@@ -87,7 +87,7 @@ class TreeState:
     def _read(self, command: Command) -> Outcome:
         if command.kind == "sync":  # a single server is never behind
             return Outcome(Reply(value=command.path), self)
-        op = _READS[command.kind]
+        op = _READ_OPS[command.kind]
         err, body, watches = self._server.read(op, request_body(command))
         if err:
             return Outcome(Reply(err), self, watches=watches)

@@ -33,7 +33,7 @@ class Spec:
     signature: str
     setup: Command  # runs before any client
     admin: tuple[Command, ...] = ()  # the requests of ADMIN, if it takes part
-    no_observations: Any
+    initial_observation: Any
     value_types: Mapping[str, Any]  # of its own kinds of action
 
     def run(self, recipe: Recipe, name: str, process: Process) -> int | None:
@@ -67,7 +67,7 @@ class Counter(Spec):
     function = "increment"
     signature = "increment(zk, name)"
     setup = Command("create", "/counter")
-    no_observations = _Increments()
+    initial_observation = _Increments()
     value_types = MappingProxyType({RETURN: int})
 
     def run(self, recipe: Recipe, name: str, process: Process) -> int:
@@ -83,8 +83,8 @@ class Counter(Spec):
         if action.kind == RETURN:
             count = action.value
             assert isinstance(count, int)
-            for earlier, other in results:
-                if earlier == count:
+            for earlier_count, other in results:
+                if earlier_count == count:
                     raise Harm("same-count", name, other=other, count=count)
             if count > len(floors):
                 raise Harm("high-count", name, count=count, calls=len(floors))
@@ -106,7 +106,7 @@ class Lock(Spec):
     function = "run_locked"
     signature = "run_locked(zk, name, work)"
     setup = Command("create", "/lock")
-    no_observations = _LockState()
+    initial_observation = _LockState()
     value_types = MappingProxyType({WORK: type(None)})
 
     def run(self, recipe: Recipe, name: str, process: Process) -> None:
@@ -147,7 +147,7 @@ class Fencing(Spec):
     function = "run_fenced"
     signature = "run_fenced(zk, name, work)"
     setup = Command("create", "/lock")
-    no_observations = _FenceState()
+    initial_observation = _FenceState()
     value_types = MappingProxyType({WORK: int, WRITE: int})
 
     def run(self, recipe: Recipe, name: str, process: Process) -> None:
@@ -194,7 +194,7 @@ class Election(Spec):
     function = "elect"
     signature = "elect(zk, name, announce)"
     setup = Command("create", "/election")
-    no_observations = _Leadership()
+    initial_observation = _Leadership()
     value_types = MappingProxyType({ANNOUNCE: str | None})
 
     def run(self, recipe: Recipe, name: str, process: Process) -> None:
@@ -253,7 +253,7 @@ class Watcher(Spec):
         Command("delete", "/config"),
         Command("create", "/config", "v3"),
     )
-    no_observations = (None,) * len(NAMES)  # what each client has applied last
+    initial_observation = (None,) * len(NAMES)  # what each client has applied last
     value_types = MappingProxyType({APPLY: str})
 
     def run(self, recipe: Recipe, _name: str, process: Process) -> None:
@@ -275,7 +275,7 @@ class Watcher(Spec):
         sent = self.admin[: len(state.clients[-1].point.history)]
         published = [command.data for command in (self.setup, *sent) if command.data]
         if action.value not in published:
-            raise Harm("invented-config", name, value=_shown_data(action.value))
+            raise Harm("invented-config", name, value=_format_data(action.value))
         previous = state.observed[NAMES.index(name)] or published[0]
         if published.index(action.value) < published.index(previous):
             raise Harm("older-config", name, value=action.value, previous=previous)
@@ -322,5 +322,5 @@ def _safe_repr(value: object) -> str:
     return printable(repr(value))
 
 
-def _shown_data(text: object) -> str:
+def _format_data(text: object) -> str:
     return _safe_repr(as_bytes(str(text)))

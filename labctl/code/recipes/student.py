@@ -6,8 +6,8 @@ from typing import Any
 
 from labctl.code.recipes.actions import ERROR, RAISE, RETURN, Action, History
 from labctl.code.recipes.client import STAT_ALIASES, KazooClient
-from labctl.code.recipes.exceptions import BY_NAME, KazooException
-from labctl.code.recipes.modules import stand_ins
+from labctl.code.recipes.exceptions import ERROR_BY_NAME, KazooException
+from labctl.code.recipes.modules import stub_modules
 from labctl.code.recipes.process import NextAction, Process
 from labctl.code.recipes.server import STAT_FIELDS
 from labctl.code.recipes.specs import Spec
@@ -27,7 +27,7 @@ class StudentRecipe:
         self.error: CodeError | None = None  # behind the latest action of kind ERROR
         self._line = source.functions()[spec.function].lineno
         self._process = Process()
-        self._program = Program(source, stand_ins(self._process, KazooClient))
+        self._program = Program(source, stub_modules(self._process, KazooClient))
         self._process.program = self._program
 
     @property
@@ -48,7 +48,7 @@ class StudentRecipe:
         except CodeError as error:
             self.error = error
             cause = error.__cause__
-            if isinstance(cause, NameError) and cause.name in BY_NAME:
+            if isinstance(cause, NameError) and cause.name in ERROR_BY_NAME:
                 error.hint = Text("recipes.not-imported", {"name": cause.name})
             if not error.line:  # the call itself failed, or its result is wrong
                 error.line = self._line

@@ -17,7 +17,7 @@ _FUNCTIONS = {
 }
 
 
-def _starter(name: str, lang: str) -> str:
+def _starter_source(name: str, lang: str) -> str:
     """Return a recipe's starter file, followed by the shared notes on `zk`."""
     folder = Path(__file__).with_name("starters")
     parts = (folder / f"{part}.{lang}.txt" for part in (name, "kazoo"))
@@ -40,7 +40,7 @@ TRACKS = tuple(
     Track(
         name,
         (function,),
-        partial(_starter, name),
+        partial(_starter_source, name),
         partial(_check, name),
         partial(_replay, name),
         STAGES,

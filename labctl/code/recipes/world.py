@@ -9,7 +9,7 @@ from labctl.code.recipes.actions import (
     APPLY,
     CONNECTION_LOSS,
     ERROR,
-    LOST,
+    LOST_EVENT,
     NO_REPLY,
     RAISE,
     RETURN,
@@ -66,9 +66,9 @@ class World:
 
     def start(self, clients: int, faults: int) -> State:
         """Return the initial state for this many clients and allowed faults."""
-        students = self._clients[: clients - len(self._admins)]
-        all_clients = (*students, *self._admins)
-        return State(self._tree, all_clients, self.spec.no_observations, faults)
+        student_clients = self._clients[: clients - len(self._admins)]
+        all_clients = (*student_clients, *self._admins)
+        return State(self._tree, all_clients, self.spec.initial_observation, faults)
 
     def moves(self, state: State, faults: frozenset[str]) -> Iterator[Move]:
         """Yield the possible next moves; raise Harm if the clients are stuck."""
@@ -99,12 +99,12 @@ class World:
                     state, index, _disconnect_client(state.clients[index])
                 )
             return self._end_session(state, index, crashed=kind == CRASH)
-        state = self._act(state, index, kind)
+        state = self._perform_action(state, index, kind)
         while _continues_at_once(state.clients[index]):
-            state = self._act(state, index, ACT)
+            state = self._perform_action(state, index, ACT)
         return state
 
-    def _act(self, state: State, index: int, kind: str) -> State:
+    def _perform_action(self, state: State, index: int, kind: str) -> State:
         before = state
         point = state.clients[index].point
         action = point.action
@@ -153,7 +153,7 @@ class World:
         if crashed:
             client = self._stopped_state(client)
         else:
-            events = (*client.events, LOST)
+            events = (*client.events, LOST_EVENT)
             client = ClientState(
                 client.point, client.session + 1, events=events, missed_expiry=True
             )
@@ -196,15 +196,15 @@ def _schedulable_clients(state: State, ready: list[int]) -> list[int]:
     """
     lengths = [len(client.point.history) for client in state.clients]
     if len(lengths) == len(NAMES) and 0 in lengths:
-        unstarted = [
+        unstarted_indexes = [
             index
             for index in ready
             if not lengths[index] and state.clients[index].point.name != ADMIN
         ]
-        ready = [index for index in ready if index not in unstarted[1:]]
-    short_runners = [index for index in ready if lengths[index] < _LONG_RUN]
-    if short_runners or not ready:
-        return short_runners
+        ready = [index for index in ready if index not in unstarted_indexes[1:]]
+    preferred_indexes = [index for index in ready if lengths[index] < _LONG_RUN]
+    if preferred_indexes or not ready:
+        return preferred_indexes
     return [min(ready, key=lambda index: lengths[index] // _LONG_RUN)]
 
 

@@ -7,10 +7,10 @@ from bisect import bisect_left
 from typing import Any
 
 from labctl.code.rules.trial import Trial, play
-from labctl.usercode.rules import BUILT_IN, Question, StudentRules
+from labctl.usercode.rules import BUILT_IN, RuleCall, StudentRules
 
 
-def differs(student: StudentRules, question: Question) -> bool:
+def differs(student: StudentRules, question: RuleCall) -> bool:
     """Return whether the student's result differs from the reference rule's."""
     our_answer = BUILT_IN[question.name](*question.args)
     if isinstance(our_answer, tuple):
@@ -18,13 +18,13 @@ def differs(student: StudentRules, question: Question) -> bool:
     return bool(student.answers[question.text] != our_answer)
 
 
-def is_suspect(student: StudentRules, question: Question) -> bool:
+def is_suspect(student: StudentRules, question: RuleCall) -> bool:
     """Return whether a result differs from the reference in a way that matters."""
     answer = student.answers[question.text]
     return differs(student, question) and not _is_free_choice(question, answer)
 
 
-def _is_free_choice(question: Question, answer: Any) -> bool:
+def _is_free_choice(question: RuleCall, answer: Any) -> bool:
     match question.name, question.args:
         case "vote_beats", (a, b):
             return bool(a != b and (a.peer_epoch, a.zxid) == (b.peer_epoch, b.zxid))
@@ -38,7 +38,7 @@ def _is_free_choice(question: Question, answer: Any) -> bool:
             return False
 
 
-def blame(student: StudentRules, trial: Trial) -> Question | None:
+def find_culprit(student: StudentRules, trial: Trial) -> RuleCall | None:
     """Return the student's call that makes this run fail.
 
     The student's suspect results are enabled one by one, in call order; all other calls

@@ -3,17 +3,17 @@
 import re
 
 from labctl.code.report import Call, Failure, Step
-from labctl.code.rules.blame import blame
+from labctl.code.rules.blame import find_culprit
 from labctl.code.rules.trial import HARMS_WITHOUT_LAB, SEED, Trial, TrialStep
 from labctl.events.lab_events import GuaranteeBroken
 from labctl.i18n.text import Text
 from labctl.narration.guarantees import guarantee_text
-from labctl.usercode.rules import Question, StudentRules
+from labctl.usercode.rules import RuleCall, StudentRules
 from node.zxid import show
 
-_LOSSES = ("lost", "lost-readable")
+_LOSS_KINDS = ("lost", "lost-readable")
 # The first pattern that matches a command names its remark.
-_MEANINGS = {
+_MEANING_KEYS = {
     r"do .*--later": "prepared",
     r"do .*--hold": "stays",
     r"send$": "sent",
@@ -47,7 +47,7 @@ def summary(trial: Trial) -> Text:
 def lesson(student: StudentRules, trial: Trial) -> Failure:
     """Return the explanation of a failing trial."""
     assert trial.harm is not None
-    question = blame(student, trial)
+    question = find_culprit(student, trial)
     leaves_no_lab = trial.harm.kind in HARMS_WITHOUT_LAB
     return Failure(
         kind=trial.harm.kind,
@@ -61,7 +61,7 @@ def lesson(student: StudentRules, trial: Trial) -> Failure:
     )
 
 
-def _hint(question: Question) -> Text:
+def _hint(question: RuleCall) -> Text:
     """Return the hint for a faulty call; for `vote_beats` it depends on the votes."""
     key = f"rules.hint.{question.name}"
     if question.name == "vote_beats":
@@ -90,7 +90,7 @@ def _steps(trial: Trial) -> tuple[Step, ...]:
 
 def _loss(trial: Trial) -> Text | None:
     """Return the remark for the step in which a write turns out to be lost."""
-    if trial.harm is None or trial.harm.kind not in _LOSSES:
+    if trial.harm is None or trial.harm.kind not in _LOSS_KINDS:
         return None
     return Text("rules.step.gone", {"path": trial.harm.path})
 
@@ -112,7 +112,7 @@ def _effect(played: TrialStep, previous: TrialStep | None) -> Text | None:
 
 def command_meaning(command: str) -> Text | None:
     """Explain a command that a student is unlikely to know."""
-    for pattern, key in _MEANINGS.items():
+    for pattern, key in _MEANING_KEYS.items():
         if match := re.match(pattern, command):
             return Text(f"rules.step.{key}", match.groupdict())
     return None
@@ -124,7 +124,7 @@ def _joined(first: Text | None, second: Text | None) -> Text | None:
     return Text("rules.step.both", {"first": first, "second": second})
 
 
-def _call(student: StudentRules, trial: Trial, question: Question) -> Call:
+def _call(student: StudentRules, trial: Trial, question: RuleCall) -> Call:
     answer = student.answers[question.text]
     is_zxid = question.name == "commit_point" and answer is not None
     params = {

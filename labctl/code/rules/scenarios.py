@@ -29,18 +29,18 @@ def _scenario(name: str, tests: str, *lines: str) -> Scenario:
     return Scenario(name, frozenset(tests.split()), tuple(commands))
 
 
-def _prepare(node: str, path: str) -> str:
+def _deferred_write(node: str, path: str) -> str:
     """Open a session whose write waits for `send`, so that faults can come between."""
     options = "--async --later --session-timeout 40s"
     return f'do {options} --node {node} "create {path} 1"'
 
 
-def _leader_only(leader: str, path: str) -> str:
+def _unshared_write(leader: str, path: str) -> str:
     """Return commands for a write that only the leader logs."""
-    return f'{_prepare(leader, path)}; hold "{leader}->*" --from PROPOSAL; send'
+    return f'{_deferred_write(leader, path)}; hold "{leader}->*" --from PROPOSAL; send'
 
 
-def _disk_fills(syncs: int) -> Iterator[Scenario]:
+def _full_disk_scenarios(syncs: int) -> Iterator[Scenario]:
     """Yield scenarios that fill a follower's disk at each stage of its sync."""
     fill = f"disk {{B}} --full-after {syncs}"
     yield _scenario(
@@ -72,18 +72,18 @@ FIXED_SCENARIOS = (
     _scenario(
         "the leader is cut off",
         "is_quorum commit_point",
-        f'up; {_prepare("{A}", "/a")}; cut "{{A}}-*" --for 60s; send',
+        f'up; {_deferred_write("{A}", "/a")}; cut "{{A}}-*" --for 60s; send',
         "heal --all",
     ),
     _scenario(
         "a write reaches only the leader, which dies",
         "commit_point is_quorum",
-        f"up; {_leader_only('{A}', '/a')}; kill {{A}}",
+        f"up; {_unshared_write('{A}', '/a')}; kill {{A}}",
     ),
     _scenario(
         "two of five are down, and a write reaches two of the rest",
         "commit_point",
-        f"up --nodes 5; kill {{D}},{{E}}; {_prepare('{A}', '/a')}",
+        f"up --nodes 5; kill {{D}},{{E}}; {_deferred_write('{A}', '/a')}",
         'hold "{A}->{C}" --from PROPOSAL; send; kill {A},{B}; start {D},{E}',
     ),
     _scenario(
@@ -106,7 +106,7 @@ FIXED_SCENARIOS = (
     _scenario(
         "a write reaches two of five servers, which die",
         "commit_point is_quorum",
-        f"up --nodes 5; {_prepare('{A}', '/a')}",
+        f"up --nodes 5; {_deferred_write('{A}', '/a')}",
         'hold "{A}->{C},{D},{E}" --from PROPOSAL; send; kill {A},{B}',
     ),
     _scenario(
@@ -118,12 +118,12 @@ FIXED_SCENARIOS = (
     _scenario(
         "the old leader returns with a write that nobody else has",
         "sync_mode",
-        f"up; {_leader_only('{A}', '/lost')}; kill {{A}}; heal --all; start {{A}}",
+        f"up; {_unshared_write('{A}', '/lost')}; kill {{A}}; heal --all; start {{A}}",
     ),
     _scenario(
         "the old leader returns after newer writes",
         "sync_mode",
-        f"up; {_leader_only('{A}', '/lost')}; kill {{A}}; heal --all",
+        f"up; {_unshared_write('{A}', '/lost')}; kill {{A}}; heal --all",
         'do "create /a 1"; start {A}',
     ),
     _scenario(
@@ -140,7 +140,7 @@ FIXED_SCENARIOS = (
     _scenario(
         "uncommitted writes of two epochs compete",
         "vote_beats sync_mode",
-        f"up; {_leader_only('{A}', '/old')}; kill {{A}}",
+        f"up; {_unshared_write('{A}', '/old')}; kill {{A}}",
         'hold "{C}->*" --from PROPOSAL; do --node {C} "create /new 1"; kill {C}',
         "heal --all; start {A}; kill {A}; start {C}",
     ),
@@ -153,7 +153,7 @@ FIXED_SCENARIOS = (
     _scenario(
         "a leader's only follower has missed an epoch",
         "new_epoch",
-        f"up; kill {{B}}; {_prepare('{C}', '/a')}; restart {{A}}; wait 3s",
+        f"up; kill {{B}}; {_deferred_write('{C}', '/a')}; restart {{A}}; wait 3s",
         'hold "{C}->*" --from PROPOSAL; send; kill {C}; heal --all; start {B}',
         'do "create /b 1"; start {C}',
     ),
@@ -163,19 +163,19 @@ FIXED_SCENARIOS = (
         'up; do --async --session-timeout 5900ms --hold 60m "create -e /lock 1"',
         "cut clients; wait 20s",
     ),
-    *_disk_fills(1),
-    *_disk_fills(2),
-    *_disk_fills(3),
+    *_full_disk_scenarios(1),
+    *_full_disk_scenarios(2),
+    *_full_disk_scenarios(3),
     _scenario(
         "a follower fails while it adopts a write that only the leader has",
         "newleader_steps",
-        f"up; kill {{C}}; {_leader_only('{A}', '/a')}; kill {{B}}; heal --all",
+        f"up; kill {{C}}; {_unshared_write('{A}', '/a')}; kill {{B}}; heal --all",
         "disk {B} --full-after 1; start {B}; kill {A}; heal --all; start {B},{C}",
     ),
     _scenario(
         "a follower fails to save its epoch, and a rival has a newer one",
         "newleader_steps",
-        f"up; {_leader_only('{A}', '/a')}",
+        f"up; {_unshared_write('{A}', '/a')}",
         'hold "{C}->{B}" --from NEWLEADER; kill {A}; kill {B},{C}; heal --all',
         "disk {B} --full-after 3; start {A},{B}; kill {A}; heal --all; start {B},{C}",
     ),
@@ -208,7 +208,7 @@ def random_scenario(seed: int) -> Scenario:
             f"partition {target} / rest": 1,
             f"disk {node} --fsync-delay 3s": 1,
             f'hold "{target}->*" --from {rng.choice(_HELD_MESSAGES)}': 1,
-            f"{_leader_only('leader', f'/k{number}')}; kill leader": 1,
+            f"{_unshared_write('leader', f'/k{number}')}; kill leader": 1,
         }
         lines += rng.choices(list(weights), list(weights.values()))
     return _scenario(f"random run {seed}", "", *lines, "heal --all", "start down")

@@ -12,14 +12,14 @@ from labctl.code.rules.shrink import shrink
 from labctl.code.rules.trial import Trial, play
 from labctl.code.track import Progress
 from labctl.i18n.text import Text
-from labctl.usercode.rules import MissingAnswer, Question, StudentRules
+from labctl.usercode.rules import MissingAnswer, RuleCall, StudentRules
 from labctl.usercode.source import CodeError, Source
 from node.rules import Epochs, Vote
 from node.zxid import make_zxid
 
 # These stay the student's in every run: commit_point must agree with is_quorum, and
 # the time at which a session ends hides no mistake.
-_NEVER_REPLACED = frozenset({"is_quorum", "session_expiry"})
+_NEVER_REPLACED_RULES = frozenset({"is_quorum", "session_expiry"})
 
 
 class _Run(NamedTuple):
@@ -72,9 +72,9 @@ def replay(answers: Answers, progress: Progress) -> Report:
 
 def _search(student: StudentRules, progress: Progress) -> _Outcome:
     """Play every run until one fails."""
-    samples = _ask_samples(student)
+    samples = _call_with_samples(student)
     scenarios = [*_most_promising_first(student, samples), *RANDOM_SCENARIOS]
-    runs = [*map(_Run, scenarios), *_unmasking_runs(student, samples)]
+    runs = [*map(_Run, scenarios), *_isolating_runs(student, samples)]
     commands = 0
     for done_count, (scenario, replaced) in enumerate(runs):
         progress(done_count, len(runs))
@@ -86,17 +86,17 @@ def _search(student: StudentRules, progress: Progress) -> _Outcome:
     return _Outcome(commands)
 
 
-def _unmasking_runs(student: StudentRules, samples: Collection[Question]) -> list[_Run]:
+def _isolating_runs(student: StudentRules, samples: Collection[RuleCall]) -> list[_Run]:
     """Return runs that test each suspect function alone among reference functions.
 
     One function can hide another's mistake: after a SNAP, a follower has nothing left
     to write, so any order of `newleader_steps` works.
     """
-    suspects = _suspects(student, samples)
+    suspects = _suspect_rules(student, samples)
     different = {question.name for question in samples if differs(student, question)}
     runs = []
     for name in student.written:
-        replaced = tuple(sorted(different - {name} - _NEVER_REPLACED))
+        replaced = tuple(sorted(different - {name} - _NEVER_REPLACED_RULES))
         if name in suspects and replaced:
             runs += [_Run(s, replaced) for s in FIXED_SCENARIOS if name in s.tests]
     return runs
@@ -116,7 +116,7 @@ def _passing_report(student: StudentRules, commands: int) -> Report:
     )
 
 
-def _ask_samples(student: StudentRules) -> list[Question]:
+def _call_with_samples(student: StudentRules) -> list[RuleCall]:
     """Call each of the student's functions with typical arguments."""
     for name, args in _sample_calls():
         if name in student.written:
@@ -124,15 +124,15 @@ def _ask_samples(student: StudentRules) -> list[Question]:
     return list(student.asked)
 
 
-def _suspects(student: StudentRules, samples: Collection[Question]) -> set[str]:
+def _suspect_rules(student: StudentRules, samples: Collection[RuleCall]) -> set[str]:
     return {question.name for question in samples if is_suspect(student, question)}
 
 
 def _most_promising_first(
-    student: StudentRules, samples: Collection[Question]
+    student: StudentRules, samples: Collection[RuleCall]
 ) -> list[Scenario]:
     """Order scenarios so that rules that differ from the reference come first."""
-    suspects = _suspects(student, samples)
+    suspects = _suspect_rules(student, samples)
     return sorted(
         FIXED_SCENARIOS,
         key=lambda scenario: (

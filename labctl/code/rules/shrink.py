@@ -21,7 +21,7 @@ def shrink(student: StudentRules, trial: Trial) -> Trial:
             fewer_commands = trial.commands[:start] + trial.commands[start + size :]
             if fewer_commands not in tried_commands:
                 tried_commands.add(fewer_commands)
-                shorter = _try(student, fewer_commands)
+                shorter = _try_commands(student, fewer_commands)
                 same_harm = shorter.harm is not None and shorter.harm.kind == kind
                 if same_harm and len(shorter.played) < len(trial.played):
                     trial = shorter
@@ -31,7 +31,7 @@ def shrink(student: StudentRules, trial: Trial) -> Trial:
         size = 1
 
 
-def _try(student: StudentRules, commands: tuple[str, ...]) -> Trial:
+def _try_commands(student: StudentRules, commands: tuple[str, ...]) -> Trial:
     """Play a shortened command list; a LabError counts as not reproducing the bug."""
     try:
         return play(student, commands)

@@ -7,9 +7,9 @@ from labctl.code.track import Track
 from labctl.usercode.rules import RULES
 
 
-def starter(lang: str) -> str:
+def starter_source(lang: str) -> str:
     """Return the starter file with its comments in this language."""
     return Path(__file__).with_name(f"starter.{lang}.txt").read_text("utf-8")
 
 
-TRACK = Track("rules", tuple(RULES), starter, check, replay, stages=tuple(RULES))
+TRACK = Track("rules", tuple(RULES), starter_source, check, replay, stages=tuple(RULES))

@@ -7,7 +7,7 @@ from typing import Any, NamedTuple
 from labctl.errors import BUG, DONE, INTERRUPTED, TIMED_OUT
 from labctl.execution.sandbox import Sandbox
 from labctl.runtimes.sim_script import Script
-from labctl.usercode.rules import BUILT_IN, EndlessElection, Question, StudentRules
+from labctl.usercode.rules import BUILT_IN, EndlessElection, RuleCall, StudentRules
 from node.rules import Vote
 from simulator.lab import EPOCH_MS
 from simulator.monitor.verdict import Verdict
@@ -31,7 +31,7 @@ class TrialStep(NamedTuple):
     command: str
     succeeded: bool
     leaders: tuple[tuple[int, int], ...]  # sid and epoch of those who serve as leader
-    asked: tuple[Question, ...]
+    asked: tuple[RuleCall, ...]
 
 
 class Trial(NamedTuple):
@@ -51,10 +51,10 @@ def play(student: StudentRules, commands: Sequence[str]) -> Trial:
     with Sandbox() as sandbox:
         sandbox.script = Script(SEED, origin_ms=EPOCH_MS, rules="trial")
         sandbox.rules = student
-        return _Player(student, sandbox).play(commands)
+        return _TrialRunner(student, sandbox).play(commands)
 
 
-class _Player:
+class _TrialRunner:
     def __init__(self, student: StudentRules, sandbox: Sandbox) -> None:
         self.student = student
         self.sandbox = sandbox
@@ -74,11 +74,11 @@ class _Player:
             played.append(TrialStep(command, succeeded, self._leaders(), asked))
             if self.sandbox.machine(self.sandbox.folder) is None:  # `up` timed out
                 return Trial(tuple(played), Verdict(NEVER_STARTS, ()))
-            harm = self._harm()
+            harm = self._find_violation()
             if harm is not None and harm.kind == "stalled" and self._await_recovery():
                 leaders = self._leaders()
                 played.append(TrialStep(_RETRY_WAIT, True, leaders, ()))  # noqa: FBT003
-                harm = self._harm()
+                harm = self._find_violation()
             if harm is not None:
                 return Trial(tuple(played), harm)
         return Trial(tuple(played), None)
@@ -138,7 +138,7 @@ class _Player:
             if node.peer.serving and node.peer.leader == sid
         )
 
-    def _harm(self) -> Verdict | None:
+    def _find_violation(self) -> Verdict | None:
         machine = self.sandbox.machine(self.sandbox.folder)
         verdicts = machine.monitor.verdicts if machine and machine.monitor else {}
         harms = (v for _, v in verdicts.values() if v.kind not in _TOLERATED_VERDICTS)

@@ -8,7 +8,7 @@ from pathlib import Path, PurePosixPath
 
 from labctl.diagnosis.archives.members import archive_errors, members, refused
 
-CACHE_MAX = 64 << 20  # bytes of one archive that are kept in memory
+CACHE_BYTES_MAX = 64 << 20  # bytes of one archive that are kept in memory
 
 
 @dataclass(frozen=True)
@@ -96,8 +96,8 @@ class LoadedArchive:
             for path, file in members(archive):
                 self.files[path] = data = file.read(keep(path))
                 kept_bytes += len(data)
-                if kept_bytes > CACHE_MAX:
-                    raise refused(archive, "archive.unfolds", mb=CACHE_MAX >> 20)
+                if kept_bytes > CACHE_BYTES_MAX:
+                    raise refused(archive, "archive.unfolds", mb=CACHE_BYTES_MAX >> 20)
         for path in self.files:
             for child, parent in pairwise((path, *path.parents)):
                 self.folders.setdefault(parent, set()).add(child)

@@ -23,7 +23,7 @@ from labctl.i18n.text import Text
 
 MEMBERS_MAX = 20_000
 UNPACKED_BYTES_MAX = 4 << 30  # decompressed bytes of one archive
-_HEADER_MAX = 8 << 20  # bytes between two files of a tar, and of a zip's list
+_HEADER_BYTES_MAX = 8 << 20  # bytes between two files of a tar, and of a zip's list
 _SUFFIXES = (".tar", ".tgz", ".tar.gz", ".tar.bz2", ".tar.xz", ".zip")
 _READ_ERRORS = (
     tarfile.TarError,
@@ -70,10 +70,10 @@ def refused(archive: Path, key: str, **params: object) -> LabError:
 
 def _safe_path(archive: Path, name: str) -> PurePosixPath:
     """Return a member's path, refusing one that escapes the archive."""
-    printable = "".join(c if c.isprintable() else "\ufffd" for c in name[:4096])
-    path = PurePosixPath(printable.replace("\\", "/"))
+    printable_name = "".join(c if c.isprintable() else "\ufffd" for c in name[:4096])
+    path = PurePosixPath(printable_name.replace("\\", "/"))
     if path.is_absolute() or ".." in path.parts or ":" in (path.parts or ("",))[0]:
-        raise refused(archive, "archive.outside", name=printable[:200])
+        raise refused(archive, "archive.outside", name=printable_name[:200])
     return path
 
 
@@ -91,29 +91,29 @@ class _LimitedStream:
         self.archive = archive
         self.file = file
         self.total = 0
-        self.bytes_allowed = _HEADER_MAX  # until the next file is reached
+        self.bytes_allowed = _HEADER_BYTES_MAX  # until the next file is reached
 
     def read(self, size: int = -1) -> bytes:
-        data = self.file.read(size if size >= 0 else _HEADER_MAX)
+        data = self.file.read(size if size >= 0 else _HEADER_BYTES_MAX)
         self.total += len(data)
         self.bytes_allowed -= len(data)
         if self.total > UNPACKED_BYTES_MAX:
             raise refused(self.archive, "archive.unfolds", mb=UNPACKED_BYTES_MAX >> 20)
         if self.bytes_allowed < 0:
-            raise refused(self.archive, "archive.headers", mb=_HEADER_MAX >> 20)
+            raise refused(self.archive, "archive.headers", mb=_HEADER_BYTES_MAX >> 20)
         return data
 
 
 def _tar_members(archive: Path) -> Iterator[Member]:
     with archive.open("rb") as raw:
-        limited_stream = _LimitedStream(archive, _decompressed(raw))
+        limited_stream = _LimitedStream(archive, _open_decompressed(raw))
         stream = cast(IO[bytes], limited_stream)
         with tarfile.open(fileobj=stream, mode="r|") as tar:
             for number, info in enumerate(tar):
                 if number >= MEMBERS_MAX:
                     raise refused(archive, "archive.members", n=MEMBERS_MAX)
                 path = _safe_path(archive, info.name)
-                limited_stream.bytes_allowed = info.size + _HEADER_MAX
+                limited_stream.bytes_allowed = info.size + _HEADER_BYTES_MAX
                 if info.issym() or info.islnk():
                     link_path = PurePosixPath("x") if info.islnk() else path
                     _check_link(archive, link_path, info.linkname)
@@ -121,7 +121,7 @@ def _tar_members(archive: Path) -> Iterator[Member]:
                     yield path, file
 
 
-def _decompressed(raw: io.BufferedReader) -> IO[bytes]:
+def _open_decompressed(raw: io.BufferedReader) -> IO[bytes]:
     start = raw.peek(6)
     codecs = {b"\x1f\x8b": gzip, b"BZh": bz2, b"\xfd7zXZ\x00": lzma}
     for magic, codec in codecs.items():
@@ -158,5 +158,5 @@ def _check_zip_directory(archive: Path) -> None:
         end = file.read()
     if (offset := end.rfind(b"PK\x05\x06")) >= 0 and len(end) >= offset + 20:
         _, length = struct.unpack_from("<HI", end, offset + 10)
-        if length > _HEADER_MAX:
+        if length > _HEADER_BYTES_MAX:
             raise refused(archive, "archive.members", n=MEMBERS_MAX)

@@ -9,7 +9,7 @@ from labctl.diagnosis.doctor.model import Config, is_loopback
 Resolver = Callable[[str], Sequence[str]]
 
 
-def on_this_host(config: Config, resolve: Resolver) -> bool:
+def is_on_this_host(config: Config, resolve: Resolver) -> bool:
     """Return whether a config names this host, or puts all servers on localhost."""
     hosts = [member.line.host for member in config.members.values()]
     local = [host for host in hosts if any(map(_is_local, resolve(host)))]
@@ -17,7 +17,7 @@ def on_this_host(config: Config, resolve: Resolver) -> bool:
     return bool(named) or len(local) == len(hosts) > 1
 
 
-def unresolved(configs: Sequence[Config], resolve: Resolver) -> Iterator[Finding]:
+def check_resolution(configs: Sequence[Config], resolve: Resolver) -> Iterator[Finding]:
     """Report hosts that do not resolve, or resolve only to a loopback address."""
     hosts: dict[str, str] = {}
     for config in configs:
@@ -25,9 +25,9 @@ def unresolved(configs: Sequence[Config], resolve: Resolver) -> Iterator[Finding
             hosts.setdefault(line.host, location)
     if unknown := [host for host in hosts if not resolve(host)]:
         yield consider("unresolved", hosts[unknown[0]], hosts=", ".join(unknown))
-    loopback = [host for host in hosts if any(map(is_loopback, resolve(host)))]
-    for host in loopback:
-        if len(loopback) < len(hosts) and not is_loopback(host):
+    loopback_hosts = [host for host in hosts if any(map(is_loopback, resolve(host)))]
+    for host in loopback_hosts:
+        if len(loopback_hosts) < len(hosts) and not is_loopback(host):
             address = resolve(host)[0]
             yield consider("resolves-loopback", hosts[host], host=host, address=address)
 

@@ -9,9 +9,9 @@ from node.zxid import epoch_of
 
 _LOG_MAGIC, _SNAPSHOT_MAGIC = b"ZKLG", b"ZKSN"
 _HEADER_BYTES = 16  # bytes: magic, version, database id
-HEAD_BYTES = 100  # bytes of any of its files that are looked at
+PEEK_BYTES = 100  # bytes of any of its files that are looked at
 _FILES_MAX = 100_000
-_MANY_SNAPSHOTS = 30  # snapshots: nobody purges
+_SNAPSHOTS_MAX = 30  # snapshots: nobody purges
 
 
 def is_data_folder(folder: AnyPath) -> bool:
@@ -20,7 +20,7 @@ def is_data_folder(folder: AnyPath) -> bool:
     return version_dir.is_dir() or (folder / "myid").is_file()
 
 
-def examine(folder: AnyPath) -> list[Finding]:
+def check_data_folder(folder: AnyPath) -> list[Finding]:
     """Return the findings about a data folder."""
     data_dir = folder.parent if folder.name == "version-2" else folder
     version_dir = data_dir / "version-2"
@@ -86,7 +86,7 @@ def _check_snapshots(snapshots: list[AnyPath]) -> Iterator[Finding]:
             yield fix("data-unreadable", str(path))
         elif not is_compressed and not head.startswith(_SNAPSHOT_MAGIC):
             yield consider("data-snapshot-bad", str(path))
-    if len(snapshots) > _MANY_SNAPSHOTS:
+    if len(snapshots) > _SNAPSHOTS_MAX:
         yield consider("data-many", str(snapshots[0].parent), n=len(snapshots))
 
 
@@ -116,6 +116,6 @@ def _read_epoch(path: AnyPath) -> int | None:
 def _read_head(path: AnyPath) -> bytes | None:
     try:
         with path.open("rb") as file:
-            return file.read(HEAD_BYTES)
+            return file.read(PEEK_BYTES)
     except OSError:
         return None

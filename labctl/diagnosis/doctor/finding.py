@@ -11,7 +11,7 @@ from node.config_keys import hide_secret
 FIX = "fix"
 CONSIDER = "consider"
 FINE = "fine"
-UNREAD = "unread"
+UNREAD_KEY = "unread"
 JAVA_ONLY = "java-refuses"  # this lab's own node may start all the same
 NO_SETTINGS = Text("doctor.unread.settings")
 GLYPHS = {FIX: "✕", CONSIDER: "!", FINE: "✓"}
@@ -68,7 +68,7 @@ def consider(key: str, where: str, /, **params: object) -> Finding:
 
 def unread(name: str | Text) -> Finding:
     """Return a finding for a relevant input that could not be read."""
-    return consider(UNREAD, "", name=name)
+    return consider(UNREAD_KEY, "", name=name)
 
 
 def _printable(value: object) -> object:

@@ -15,7 +15,7 @@ from labctl.diagnosis.doctor.finding import NO_SETTINGS, Finding, fix, unread
 from labctl.diagnosis.doctor.forms import helm, kubernetes, systemd, zoo_cfg
 from labctl.diagnosis.doctor.forms.compose import Project
 from labctl.diagnosis.doctor.forms.container import configure, is_zookeeper, set_config
-from labctl.diagnosis.doctor.forms.environment import Variables, dotenv
+from labctl.diagnosis.doctor.forms.environment import Variables, parse_dotenv
 from labctl.diagnosis.doctor.located import SIZE_MAX, Located, documents, first_file
 from labctl.diagnosis.doctor.model import PLACEHOLDER, Config, Server
 from labctl.errors import NO_MATCH, LabError
@@ -45,13 +45,13 @@ class Inputs:
     """The servers parsed from the input paths, and the problems found in parsing."""
 
     def __init__(
-        self, paths: Sequence[Path], on_this_host: Callable[[Config], bool]
+        self, paths: Sequence[Path], is_on_this_host: Callable[[Config], bool]
     ) -> None:
         """Read all paths; LabError if none holds a ZooKeeper configuration."""
         self.servers: list[Server] = []
         self.findings: list[Finding] = []
         self.given_paths: set[AnyPath] = {*paths}
-        self.on_this_host = on_this_host
+        self.is_on_this_host = is_on_this_host
         self.objects: list[Located] = []  # of Kubernetes, from all files
         self.included_files: set[str] = set()  # files that are part of another one
         self.any_recognized = False
@@ -59,7 +59,7 @@ class Inputs:
         files = {place: file for path in paths for place, file in self._files(path)}
         for path in paths:
             if ".env" in path.name and path in files:
-                self.variables |= dotenv(files[path])
+                self.variables |= parse_dotenv(files[path])
         for place in sorted(files, key=lambda p: _sort_key(p, files[p])):
             if realpath(str(place)) not in self.included_files:
                 self._read(place, files[place])
@@ -87,7 +87,7 @@ class Inputs:
             paths_found = _walk(root, 4)
             for place in islice(paths_found, _FILES_MAX):
                 if place.is_dir():
-                    self._add_findings(data_folder.examine(place))
+                    self._add_findings(data_folder.check_data_folder(place))
                 elif file := first_file(place):
                     yield place, file
                 else:
@@ -103,9 +103,9 @@ class Inputs:
         if named and path.suffix not in _YAML and _LOG_LINE.search(file.text[:20_000]):
             raise LabError.of("doctor.is-log", NO_MATCH, path=file.path)
         if _is_yaml(path, file):
-            self._yaml(path, file)
+            self._read_yaml(path, file)
         elif monitor.is_mntr_output(file.text):
-            self._add_findings([*monitor.examine(file.path, file.text)])
+            self._add_findings([*monitor.check_metrics(file.path, file.text)])
         elif "[Service]" in file.text:
             servers, findings = systemd.read(file)
             self.servers += servers
@@ -114,7 +114,7 @@ class Inputs:
         elif _RUN_LINE.search(file.text):
             self.findings += [unread(file.path), unread(NO_SETTINGS)]
         elif ".env" in path.name or _ENV_LINE.search(file.text):
-            server = Server(file.path, file.at(1), variables=dotenv(file))
+            server = Server(file.path, file.at(1), variables=parse_dotenv(file))
             if is_zookeeper(server):
                 server.unread.append(Text("doctor.unread.container"))
                 self.servers.append(configure(server))
@@ -122,13 +122,13 @@ class Inputs:
             self.servers.append(Server(file.path, file.path, zoo_cfg.parse(file)))
             self.servers[-1].mark_unread("zoo.cfg")
         elif named or ".dynamic" in path.name or _CFG_LINE.search(file.text):
-            self._zoo_cfg(path, file)
+            self._read_zoo_cfg(path, file)
 
-    def _zoo_cfg(self, path: AnyPath, file: Located) -> None:
+    def _read_zoo_cfg(self, path: AnyPath, file: Located) -> None:
         if ".dynamic" in path.name or not zoo_cfg.is_zoo_cfg(file.text):
             self.findings.append(unread(file.path))
             return
-        server = zoo_cfg.host_server(path, file, self.on_this_host)
+        server = zoo_cfg.host_server(path, file, self.is_on_this_host)
         config = server.config
         values = [s for s in config.settings if "password" not in s.key]
         if any(PLACEHOLDER.search(f"{i.key} {i.value}") for i in values):
@@ -141,17 +141,17 @@ class Inputs:
         self.servers.append(server)
         self.included_files.add(realpath(config.dynamic.path))
 
-    def _yaml(self, path: AnyPath, file: Located) -> None:
+    def _read_yaml(self, path: AnyPath, file: Located) -> None:
         named = path in self.given_paths
         try:
-            parsed = documents(file.text, file.path)
+            yaml_documents = documents(file.text, file.path)
         except YamlError as error:
             if not named or re.search(r"\{\{-? *(?:\.Values|if |include )", file.text):
                 self.findings.append(unread(file.path))
             else:
                 self._add_findings([_yaml_error(file, error)])
             return
-        for document in parsed:
+        for document in yaml_documents:
             servers = []
             kind = document.get("kind").text
             is_chart = "replicaCount" in document.entries and not document.get("image")
@@ -190,7 +190,7 @@ def _sort_key(path: AnyPath, file: Located) -> tuple[bool, ...]:
 
 def _bytes_needed(path: PurePosixPath) -> int:
     needs_whole_file = _CONFIG_FILE_NAME.search(path.name) or path.suffix == ".sh"
-    return SIZE_MAX + 1 if needs_whole_file else data_folder.HEAD_BYTES
+    return SIZE_MAX + 1 if needs_whole_file else data_folder.PEEK_BYTES
 
 
 def _walk(folder: AnyPath, depth: int) -> Iterator[AnyPath]:

@@ -42,8 +42,8 @@ class Located:
 
     def number(self, default: int) -> int:
         """Return the value as a number below 1000, or else the default."""
-        is_small = self.text.isdecimal() and len(self.text) < 4
-        return int(self.text) if is_small else default
+        is_small_number = self.text.isdecimal() and len(self.text) < 4
+        return int(self.text) if is_small_number else default
 
     def at(self, line: int) -> str:
         """Return file:line for a line of a file, or of a block of text in YAML."""

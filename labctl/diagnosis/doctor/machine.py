@@ -29,8 +29,8 @@ _PORTS = {"client": 2181, "quorum": 2888, "election": 3888, "admin": 8081}
 _FREE_MB = 1024  # three nodes reserve 64 MB each for their logs
 _SLOW_SYNC_MS = 50.0
 _FILES_MIN = 1024
-_CLOCK_SPAN_S = 0.2
-_CLOCK_OFF_MS = 20.0
+_CLOCK_SAMPLE_S = 0.2
+_DRIFT_MS_MAX = 20.0
 
 
 def examine() -> list[Finding]:
@@ -111,9 +111,9 @@ def _check_port_range() -> Iterator[Finding]:
 
 def _check_clock() -> Iterator[Finding]:
     wall_s, monotonic_s = time.time(), time.monotonic()
-    time.sleep(_CLOCK_SPAN_S)
+    time.sleep(_CLOCK_SAMPLE_S)
     drift_ms = ((time.time() - wall_s) - (time.monotonic() - monotonic_s)) * 1000
-    key = "clock-jumps" if abs(drift_ms) > _CLOCK_OFF_MS else "clock"
+    key = "clock-jumps" if abs(drift_ms) > _DRIFT_MS_MAX else "clock"
     severity = CONSIDER if key == "clock-jumps" else FINE
     yield Finding(severity, key, "", {"off": f"{drift_ms:+.1f}"})
 
@@ -127,7 +127,7 @@ def _check_disk() -> Iterator[Finding]:
     severity, key = (FINE, "disk-free") if free_mb >= _FREE_MB else (FIX, "disk-full")
     yield Finding(severity, key, "", params)
     try:
-        params["ms"] = f"{(took := _sync_ms(folder)):.2f}"
+        params["ms"] = f"{(took := _measure_fsync_ms(folder)):.2f}"
     except OSError as error:
         yield Finding(FIX, "disk-refuses", "", params | {"why": error})
         return
@@ -137,7 +137,7 @@ def _check_disk() -> Iterator[Finding]:
         yield Finding(CONSIDER, "tmpfs", "", params)
 
 
-def _sync_ms(folder: Path) -> float:
+def _measure_fsync_ms(folder: Path) -> float:
     """Measure the median time to write and sync a small block."""
     times = []
     with tempfile.TemporaryFile(dir=folder, buffering=0) as file:
@@ -156,8 +156,8 @@ def _file_system(folder: Path) -> str:
     except OSError:
         return ""
     kinds = dict(mount.split()[1:3] for mount in mounts)  # by mount point
-    innermost = max(filter(folder.is_relative_to, kinds), key=len, default="")
-    return kinds.get(innermost, "")
+    mount_point = max(filter(folder.is_relative_to, kinds), key=len, default="")
+    return kinds.get(mount_point, "")
 
 
 def _check_file_limit() -> Iterator[Finding]:

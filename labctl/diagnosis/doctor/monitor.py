@@ -7,7 +7,7 @@ from contextlib import suppress
 
 from labctl.diagnosis.doctor.finding import Finding, consider, fix
 
-_ROW = re.compile(r"^zk_(\w+)[ \t]+(\S{1,30})", re.MULTILINE)
+_ROW_PATTERN = re.compile(r"^zk_(\w+)[ \t]+(\S{1,30})", re.MULTILINE)
 _OPEN_FILES_RATIO_MAX = 0.9  # of the limit: from there on it is a matter of hours
 _METRIC_THRESHOLDS = (
     ("m-waiting", "outstanding_requests", 100),
@@ -18,15 +18,15 @@ _METRIC_THRESHOLDS = (
 
 def is_mntr_output(text: str) -> bool:
     """Return whether a text is `mntr` output."""
-    return text.lstrip().startswith("zk_") and _ROW.search(text) is not None
+    return text.lstrip().startswith("zk_") and _ROW_PATTERN.search(text) is not None
 
 
-def examine(path: str, text: str) -> Iterator[Finding]:
+def check_metrics(path: str, text: str) -> Iterator[Finding]:
     """Report the metrics that show a problem, each with its line."""
     value: dict[str, float] = defaultdict(float)
     where = {}
     for number, line in enumerate(text.splitlines(), 1):
-        if row := _ROW.match(line):
+        if row := _ROW_PATTERN.match(line):
             where[row[1]] = f"{path}:{number}"
             with suppress(ValueError):
                 value[row[1]] = int(row[2]) if row[2].isdecimal() else float(row[2])

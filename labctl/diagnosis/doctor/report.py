@@ -9,14 +9,14 @@ from labctl.console.console import Console
 from labctl.console.line import BRIEF
 from labctl.console.results import Json, Result
 from labctl.diagnosis.doctor import addresses, machine
-from labctl.diagnosis.doctor.checks.ensemble import examine
+from labctl.diagnosis.doctor.checks.ensemble import check_ensemble
 from labctl.diagnosis.doctor.finding import (
     FINE,
     FIX,
     GLYPHS,
     JAVA_ONLY,
     NO_SETTINGS,
-    UNREAD,
+    UNREAD_KEY,
     Finding,
     escape_controls,
 )
@@ -26,7 +26,7 @@ from labctl.errors import ASKED_FALSE, DONE, INCONCLUSIVE, USAGE, LabError
 from labctl.i18n.text import Text, text
 
 _COMMON_KEYS = ("no-purge", "words-few", "log-dir")  # they fit almost any file
-_OLDER_KEYS = {  # by today's key and, for what is left over, its kind
+_LEGACY_KEYS = {  # by today's key and, for what is left over, its kind
     ("ports-ephemeral", ""): "ports-lent",
     ("left-over", "kind.process"): "orphan-process",
     ("left-over", "kind.container"): "orphan-containers",
@@ -81,7 +81,7 @@ class Diagnosis(Result):
         return {
             "must_fix": self.must_fix,
             "must_mend": self.must_fix,  # its older name
-            "findings": [*rows, *_aliases(self.findings, console.lang)],
+            "findings": [*rows, *_legacy_rows(self.findings, console.lang)],
             "not_read": [*map(console.text, self.unread)],
             "scope": console.text(Text("doctor.sum.scope")) if self.has_files else None,
         }
@@ -92,9 +92,9 @@ def doctor(files: Sequence[Path]) -> Diagnosis:
     findings = (
         check_files(files, addresses.addresses_of) if files else machine.examine()
     )
-    unreadable = [item.what for item in findings if item.key == UNREAD]
+    unreadable = [item.what for item in findings if item.key == UNREAD_KEY]
     lacks_settings = any(name.params["name"] == NO_SETTINGS for name in unreadable)
-    findings = [item for item in findings if item.key != UNREAD]
+    findings = [item for item in findings if item.key != UNREAD_KEY]
     if files and not findings and not lacks_settings:
         findings = [Finding(FINE, "files-good")]
     findings.sort(
@@ -117,16 +117,16 @@ def refuse_faults(console: Console, files: Sequence[Path]) -> None:
     by_key: dict[str, Finding] = {}
     for finding in findings:
         by_key.setdefault(finding.key, finding)
-    by_key.pop(UNREAD, None)
+    by_key.pop(UNREAD_KEY, None)
     for finding in by_key.values():
-        _show(finding, console)
+        _show_finding(finding, console)
 
 
 def _show_all(console: Console, findings: Sequence[Finding]) -> None:
     """Print findings; explain the cause and fix only once for each kind."""
     shown: set[str] = set()
     for finding in findings:
-        _show(finding, console)
+        _show_finding(finding, console)
         for part, words in (("why", finding.why), ("repair", finding.repair)):
             if finding.key not in shown and (sentence := words(console.lang)):
                 console.print(Text(f"doctor.part.{part}", {"text": sentence}))
@@ -138,20 +138,20 @@ def check_files(files: Sequence[Path], resolver: addresses.Resolver) -> list[Fin
     resolve = cache(resolver)
     local: list[Config] = []
 
-    def on_this_host(config: Config) -> bool:
-        if is_local := addresses.on_this_host(config, resolve):
+    def is_on_this_host(config: Config) -> bool:
+        if is_local := addresses.is_on_this_host(config, resolve):
             local.append(config)
         return is_local
 
-    inputs = Inputs(files, on_this_host)
+    inputs = Inputs(files, is_on_this_host)
     findings = inputs.findings
     for ensemble in ensembles(inputs.servers):
-        findings += examine(ensemble)
-    findings += addresses.unresolved(local, resolve)
+        findings += check_ensemble(ensemble)
+    findings += addresses.check_resolution(local, resolve)
     return [*{(i.key, i.where, repr(i.params)): i for i in findings}.values()]
 
 
-def _show(finding: Finding, console: Console) -> None:
+def _show_finding(finding: Finding, console: Console) -> None:
     """Print a finding without its cause and its repair."""
     word = console.text(Text(f"doctor.word.{finding.severity}"))
     glyph = GLYPHS[finding.severity]
@@ -160,11 +160,11 @@ def _show(finding: Finding, console: Console) -> None:
     console.print(Text("as-is", {"text": f"{glyph} {word}  {location}{summary}"}))
 
 
-def _aliases(findings: Sequence[Finding], lang: str) -> Iterator[dict[str, object]]:
+def _legacy_rows(findings: Sequence[Finding], lang: str) -> Iterator[dict[str, object]]:
     """Duplicate findings under their legacy keys, for backward compatibility."""
     for finding in findings:
         kind = getattr(finding.params.get("kind"), "key", "")
-        if older_key := _OLDER_KEYS.get((finding.key, kind)):
+        if older_key := _LEGACY_KEYS.get((finding.key, kind)):
             yield _row(finding, lang) | {"key": older_key, "alias_of": finding.key}
 
 

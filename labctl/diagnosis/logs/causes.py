@@ -27,7 +27,7 @@ class LogVerdict(NamedTuple):
 _CATALOG_FOLDER = Path(__file__).parents[1] / "i18n"
 _LAG_MAX = 100  # transactions that a healthy follower may be behind
 _DEFAULTS = dict.fromkeys(("path", "sid", "key", "host", "value"), "?")
-_TEXT_MAX = 20_000  # characters of a line and what is below it
+_TEXT_CHARS_MAX = 20_000  # characters of a line and what is below it
 _LENGTH_ERROR = re.compile(
     r"(?:advertised length of|(?:Len error|Packet len|Unreasonable length"
     r"|Unreasonable buffer length|Invalid message length|Missing signature\. Got)"
@@ -76,7 +76,7 @@ def caller_in(text: str) -> str:
 
 def cause_of(line: LogLine) -> LogVerdict | None:
     """Return the cause that the line or its stack trace names, if any."""
-    return _cause_in(line.text[:_TEXT_MAX])
+    return _cause_in(line.text[:_TEXT_CHARS_MAX])
 
 
 @lru_cache(maxsize=128)  # a log says the same again and again
@@ -111,7 +111,7 @@ def length_cause(number: int, trace: str = "") -> LogVerdict:
     size = f"{number / _MB:.1f} MB" if number >= _MB else f"{number} bytes"
     caller = caller_in(trace) or NOT_LOGGED
     params = {"number": number, "text": _as_text(number), "size": size, "who": caller}
-    if protocol := _protocol(number):
+    if protocol := _guess_protocol(number):
         return LogVerdict(NEEDS_ACTION, Text(f"cause.length.{protocol}", params))
     if _SNAPSHOT_ERROR.search(trace):
         return LogVerdict(NEEDS_ACTION, Text("cause.length.disk", params))
@@ -121,7 +121,7 @@ def length_cause(number: int, trace: str = "") -> LogVerdict:
     return LogVerdict(MAY_NEED_ACTION, Text(f"cause.length.{kind}", params))
 
 
-def _protocol(length: int) -> str:
+def _guess_protocol(length: int) -> str:
     """Return the protocol that begins with these four bytes, if any.
 
     ZooKeeper reads four bytes as the length of a packet.  Another protocol therefore

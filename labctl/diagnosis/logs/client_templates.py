@@ -2,10 +2,10 @@
 
 import re
 
-from labctl.diagnosis.logs.template_search import rules
+from labctl.diagnosis.logs.template_search import index_rules
 
-_ID = r"(?P<id>0x\w+)"
-_JAVA: tuple[tuple[str, str], ...] = (
+_HEX_ID = r"(?P<id>0x\w+)"
+_JAVA_LOGS: tuple[tuple[str, str], ...] = (
     (
         "cl.begins",
         r"Initiating client connection, connectString=(?P<servers>\S*)"
@@ -16,16 +16,16 @@ _JAVA: tuple[tuple[str, str], ...] = (
     (
         "cl.session",
         r"Session establishment complete on server (?P<server>\S+?), session ?id ="
-        rf" {_ID}, negotiated timeout = (?P<ms>\d+).*",
+        rf" {_HEX_ID}, negotiated timeout = (?P<ms>\d+).*",
     ),
     (
         "cl.silent",
         r"Client session timed out, have not heard from server in (?P<ms>\d+)ms for"
-        rf" session ?id {_ID}.*",
+        rf" session ?id {_HEX_ID}.*",
     ),
     (
         "cl.expired",
-        rf"Unable to reconnect to ZooKeeper service, session {_ID} has expired.*",
+        rf"Unable to reconnect to ZooKeeper service, session {_HEX_ID} has expired.*",
     ),
     (
         "cl.turned-away",
@@ -33,11 +33,11 @@ _JAVA: tuple[tuple[str, str], ...] = (
     ),
     (
         "cl.server-closed",
-        rf"Unable to read additional data from server session ?id {_ID}.*",
+        rf"Unable to read additional data from server session ?id {_HEX_ID}.*",
     ),
     (
         "cl.fails",
-        rf"Session {_ID} for (?:sever|server) (?P<server>.+?),"
+        rf"Session {_HEX_ID} for (?:sever|server) (?P<server>.+?),"
         r" (?:unexpected error, closing|[Cc]losing) socket connection.*",
     ),
     (
@@ -60,11 +60,11 @@ _JAVA: tuple[tuple[str, str], ...] = (
     ("cl.xid", r"Xid out of order\. .*"),
     (
         "cl.ended",
-        rf"Session: {_ID} closed|EventThread shut down.*|SendThread exited loop.*",
+        rf"Session: {_HEX_ID} closed|EventThread shut down.*|SendThread exited loop.*",
     ),
     ("cl.ended", r"An exception was thrown while closing send thread.*"),
     ("cl.left", r"channel is (?:told )?closing.*|channel .*disconnected.*"),
-    ("cl.ping", rf"Got ping response for session ?id:? {_ID}.*|Sending ping.*"),
+    ("cl.ping", rf"Got ping response for session ?id:? {_HEX_ID}.*|Sending ping.*"),
     (
         "setting",
         r"(?:jute\.maxbuffer|zookeeper\.[\w.]+) (?:value )?(?:is|=).*"
@@ -74,7 +74,7 @@ _JAVA: tuple[tuple[str, str], ...] = (
     ("cl.app-expired", r"(?:Got )?WatchedEvent state:Expired type:.*"),
     ("cl.event", r"Got WatchedEvent .*|Received (?:event|dead connection).*"),
 )
-_KAFKA: tuple[tuple[str, str], ...] = (
+_KAFKA_LOGS: tuple[tuple[str, str], ...] = (
     ("cl.waits", r"Waiting until connected\.?.*|Initializing a new session.*"),
     ("cl.app-up", r"Connected\.?"),
     ("cl.app-expired", r"Session expired\.?.*"),
@@ -85,7 +85,7 @@ _KAFKA: tuple[tuple[str, str], ...] = (
     ("cl.app-auth", r"Auth failed.*"),
     ("cl.ended", r"Clos(?:ing|ed)\.?"),
 )
-_CURATOR: tuple[tuple[str, str], ...] = (
+_CURATOR_LOGS: tuple[tuple[str, str], ...] = (
     ("cl.lost", r"State change: LOST|Session timeout has elapsed while SUSPENDED\..*"),
     ("cl.suspended", r"State change: SUSPENDED"),
     ("cl.app-up", r"State change: (?:CONNECTED|RECONNECTED|READ_ONLY)"),
@@ -98,17 +98,17 @@ _CURATOR: tuple[tuple[str, str], ...] = (
     ),
     ("cl.gave-up", r"Background (?:operation retry|retry) gave up.*"),
 )
-_HBASE: tuple[tuple[str, str], ...] = (
+_HBASE_LOGS: tuple[tuple[str, str], ...] = (
     ("cl.gave-up", r"ZooKeeper \w+ failed after \d+ attempts.*"),
     ("cl.suspended", r"Possibly transient ZooKeeper.*"),
 )
-_SOLR: tuple[tuple[str, str], ...] = (
+_SOLR_LOGS: tuple[tuple[str, str], ...] = (
     ("cl.waits", r"Waiting for client to connect to ZooKeeper.*"),
     ("cl.app-up", r"zkClient has connected|Client is connected to ZooKeeper"),
     ("cl.suspended", r"zkClient has disconnected"),
     ("cl.app-expired", r"Our previous ZooKeeper session was expired\..*"),
 )
-_KAZOO: tuple[tuple[str, str], ...] = (
+_KAZOO_LOGS: tuple[tuple[str, str], ...] = (
     ("cl.dials", r"Connecting to (?P<server>\S+), use_ssl: .*|Connecting to .*"),
     ("cl.app-up", r"Zookeeper connection established, state: .*"),
     (
@@ -122,7 +122,7 @@ _KAZOO: tuple[tuple[str, str], ...] = (
     ("cl.app-timeout", r"Failed connecting to Zookeeper within .*"),
     ("cl.auth", r"AUTH closing.*|Authentication failed.*"),
 )
-_C_CLIENT: tuple[tuple[str, str], ...] = (
+_C_CLIENT_LOGS: tuple[tuple[str, str], ...] = (
     ("cl.refused", r"Socket \[(?P<server>[^\]]*)\] zk retcode=-4, errno=111.*"),
     (
         "cl.silent",
@@ -130,7 +130,7 @@ _C_CLIENT: tuple[tuple[str, str], ...] = (
         r"ms\).*",
     ),
     ("cl.late", r"Exceeded deadline by (?P<ms>\d+)ms"),
-    ("cl.expired", rf".*session ?[iI]d={_ID}.* has expired.*"),
+    ("cl.expired", rf".*session ?[iI]d={_HEX_ID}.* has expired.*"),
     (
         "cl.turned-away",
         r"Socket \[(?P<server>[^\]]*)\] zk retcode=-4, errno=(?:104|112)\(.*",
@@ -145,12 +145,12 @@ _C_CLIENT: tuple[tuple[str, str], ...] = (
     (
         "cl.session",
         r"session establishment complete on server \[?(?P<server>[^\]]+?)\]?,"
-        rf" session ?[iI]d={_ID}, negotiated timeout=(?P<ms>\d+).*",
+        rf" session ?[iI]d={_HEX_ID}, negotiated timeout=(?P<ms>\d+).*",
     ),
     ("setting", r"Client environment:.*"),
     ("cl.dials", r"initiated connection to server \[(?P<server>[^\]]*)\]"),
 )
-_GO_CLIENT: tuple[tuple[str, str], ...] = (
+_GO_CLIENT_LOGS: tuple[tuple[str, str], ...] = (
     ("cl.reaches", r"[Cc]onnected to (?P<server>\S+)"),
     ("cl.app-up", r"[Aa]uthenticated: id=.*"),
     ("cl.app-expired", r"[Aa]uthentication expired: .*"),
@@ -162,26 +162,26 @@ _GO_CLIENT: tuple[tuple[str, str], ...] = (
 
 
 _TEMPLATES_BY_CLASS = {
-    "ClientCnxn ClientCnxnSocket ClientCnxnSocketNIO ClientCnxnSocketNetty": _JAVA,
-    "ZooKeeper ZooKeeperSaslClient ZKClientConfig StaticHostProvider": _JAVA,
-    "ZooKeeperClient ZkClient": _KAFKA,
-    "ConnectionStateManager ConnectionState CuratorFrameworkImpl": _CURATOR,
-    "RecoverableZooKeeper": _HBASE,
-    "ConnectionManager": _SOLR,
-    "kazoo": _KAZOO,
-    "ZOO": _C_CLIENT,
-    "go": _GO_CLIENT,
+    "ClientCnxn ClientCnxnSocket ClientCnxnSocketNIO ClientCnxnSocketNetty": _JAVA_LOGS,
+    "ZooKeeper ZooKeeperSaslClient ZKClientConfig StaticHostProvider": _JAVA_LOGS,
+    "ZooKeeperClient ZkClient": _KAFKA_LOGS,
+    "ConnectionStateManager ConnectionState CuratorFrameworkImpl": _CURATOR_LOGS,
+    "RecoverableZooKeeper": _HBASE_LOGS,
+    "ConnectionManager": _SOLR_LOGS,
+    "kazoo": _KAZOO_LOGS,
+    "ZOO": _C_CLIENT_LOGS,
+    "go": _GO_CLIENT_LOGS,
 }
-CLASSES = {
+CLIENT_CLASSES = {
     name: [(key, re.compile(text)) for key, text in table]
     for names, table in _TEMPLATES_BY_CLASS.items()
     for name in names.split()
 }
 
 
-CLIENT_RULES = rules(
+CLIENT_RULES = index_rules(
     (key, text)
-    for key, text in (*_JAVA, *_KAFKA, *_CURATOR, *_HBASE)
+    for key, text in (*_JAVA_LOGS, *_KAFKA_LOGS, *_CURATOR_LOGS, *_HBASE_LOGS)
     if key not in ("setting", "cl.auth-ok", "cl.ended", "cl.left")
     or text.startswith("SASL configuration")
 )

@@ -22,10 +22,10 @@ from labctl.diagnosis.logs.failure import (
 from labctl.diagnosis.logs.layout import LogLine
 from labctl.i18n.text import Text
 
-_TOPICS = (
+_KEYWORDS = (
     "connect session zoo zk socket server addr state id= retry host version".split()
 )
-_CONNECTED_TEXT = re.compile(
+_CONNECTED_PATTERN = re.compile(
     r"[Ss]ession establishment complete|SyncConnected|State change: (?:RE)?CONNECTED"
     r"|Zookeeper connection established|[Aa]uthenticated: id=|zkClient has connected"
     r"|(?:is|\)) (?:re)?connected to ZooKeeper|Connected to ZooKeeper|\] Connected\."
@@ -35,12 +35,12 @@ _HAD_SESSION_PATTERN = re.compile(
     r"|session (?:has been|was) expired|Session (?:has )?expired"
     r"|Zookeeper connection lost|Transition to CONNECTING"
 )
-_CONNECTING_TEXT = re.compile(
+_CONNECTING_PATTERN = re.compile(
     r"Initiating client connection|Opening socket connection|initiated connection to"
     r"|Connecting to \S+(?:, use_ssl|:2181)|Initializing a new session"
     r"|connecting to ZooKeeper ensemble"
 )
-_FAILURE_TEXT = re.compile(
+_FAILURE_PATTERN = re.compile(
     r"""
     Session\ 0x\w+\ for\ ser?ver | Socket\ error\ occurred | zk\ retcode=-[47]
     | additional\ data\ from\ server | have\ not\ heard\ from\ server
@@ -88,8 +88,8 @@ def failures(entries: Sequence[LogEntry]) -> dict[int, Failure | None]:
     for index, entry in enumerate(entries):
         line = entry.line
         key = entry.key or "cl."
-        release = key == "setting" and "Client environment" in line.message
-        if release or key.startswith(("cl.", "exception")) or not line.cls:
+        is_environment_line = key == "setting" and "Client environment" in line.message
+        if is_environment_line or key.startswith(("cl.", "exception")) or not line.cls:
             clients[entry.file, line.source].read(index, line, key)
     return {index: how for c in clients.values() for index, how in c.verdicts()}
 
@@ -104,7 +104,7 @@ class _Client:
         self.latest: list[str] = []
         self.failed: dict[int, tuple[str, list[str]]] = {}  # reason, addresses
         self.confirmed = False  # a lost connection alone may have been a working one
-        self.last_failure = 0
+        self.last_failure_index = 0
         self.continuations = 0
         self.evidence: set[str] = set()
         self.times: dict[str, float] = {}  # began, dialed, connected
@@ -112,12 +112,12 @@ class _Client:
     def read(self, index: int, line: LogLine, key: str) -> None:
         text = line.text
         may_be_foreign = key == "cl." and not self.continuations
-        if may_be_foreign and not any(map(text.lower().__contains__, _TOPICS)):
+        if may_be_foreign and not any(map(text.lower().__contains__, _KEYWORDS)):
             return  # most lines of another program's log
         self._collect_evidence(text, line.at_ms or 0.0)
         if "Client environment" in text:
             return
-        if key in ("cl.session", "cl.app-up") or _CONNECTED_TEXT.search(text):
+        if key in ("cl.session", "cl.app-up") or _CONNECTED_PATTERN.search(text):
             self.had_session = True
             self.evidence.discard("accepted")
             self.times.setdefault("connected", line.at_ms or 0.0)
@@ -126,7 +126,7 @@ class _Client:
             self.continuations = 0
             return
         self.had_session = self.had_session or bool(_HAD_SESSION_PATTERN.search(text))
-        is_failure = key in _FAILURE_KEYS or bool(_FAILURE_TEXT.search(text))
+        is_failure = key in _FAILURE_KEYS or bool(_FAILURE_PATTERN.search(text))
         new_entry = line.has_layout or _NEW_ENTRY.search(text)
         is_continued = self.continuations and (not new_entry or _ATTEMPT.search(text))
         self.continuations = self.continuations - 1 if is_continued else 0
@@ -137,14 +137,14 @@ class _Client:
             if not _TIMEOUT.search(text):
                 self.times.pop("connected", None)
             self.named |= dict.fromkeys(addresses)
-            self.last_failure = index
+            self.last_failure_index = index
             self.continuations = _CONTINUATION_LINES_MAX
-        elif key in ("cl.dials", "cl.reaches") or _CONNECTING_TEXT.search(text):
+        elif key in ("cl.dials", "cl.reaches") or _CONNECTING_PATTERN.search(text):
             self.has_tried = True
             self.latest = _addresses(text) or self.latest
             self.named |= dict.fromkeys(self.latest)
         elif is_continued and (kind := failure_kind(text)):
-            _, addresses = self.failed[self.last_failure]
+            _, addresses = self.failed[self.last_failure_index]
             self.failed[index] = (kind, _addresses(text) or addresses)
 
     def _collect_evidence(self, text: str, at_ms: float) -> None:
@@ -160,8 +160,8 @@ class _Client:
         del counts["sasl"]  # a login fails after the connection is made
         if not self.failed or not self.confirmed:
             return
-        if not counts and (late_verdict := self._late_connection()):
-            yield next(iter(self.failed)), late_verdict
+        if not counts and (late_failure := self._late_connection()):
+            yield next(iter(self.failed)), late_failure
         if self.had_session:  # then a silent or closing server is an ordinary move
             del counts["silent"], counts["turned-away"], counts["protocol"]
             if not counts:
@@ -177,7 +177,7 @@ class _Client:
             for index, (kind, _) in self.failed.items()
             if kind in counts or state == "never"
         ]
-        yield first, self._failure(kinds[0], text)
+        yield first, self._build_failure(kinds[0], text)
         if state == "never":
             yield from dict.fromkeys(others).items()
 
@@ -192,9 +192,9 @@ class _Client:
             return None  # it was not late, so the program waited for something else
         params = {"server": _shorten(self.latest), "took": int(took), "idle": int(idle)}
         self.evidence |= {"accepted", "delayed"} if idle > took / 2 else {"accepted"}
-        return self._failure("late", Text("failure.late", params))
+        return self._build_failure("late", Text("failure.late", params))
 
-    def _failure(self, how: str, what: Text) -> Failure:
+    def _build_failure(self, how: str, what: Text) -> Failure:
         evidence = self.evidence | ({"worked-before"} if self.had_session else set())
         if 0 < self.times.get("dialed", 0) < self.times.get("began", 0) + _FIRST_TRY_MS:
             evidence.add("prompt")

@@ -14,7 +14,7 @@ from itertools import islice
 from labctl.diagnosis.logs.prefixes import NAME_KEYS, TEXT_KEYS
 from labctl.diagnosis.logs.structured import Fields, time_of
 
-DOCUMENT_MAX = 16 << 20  # bytes: a longer document is read as lines
+DOCUMENT_BYTES_MAX = 16 << 20  # bytes: a longer document is read as lines
 _DOCUMENT_START = re.compile(
     rb"\s*(?:\[\s*[\[{]|\{\s*\n|\{\s*\"(?:\w+\":\s*[\[{]|(?:took|status|_scroll_id)\"))"
 )
@@ -66,8 +66,8 @@ def _find_records(value: object, context: Fields, depth: int) -> Iterator[Fields
         if any(isinstance(value.get(key), str) for key in TEXT_KEYS):
             yield value | fields
         elif depth:
-            for inner in value.values():
-                yield from _find_records(inner, fields, depth - 1)
+            for child in value.values():
+                yield from _find_records(child, fields, depth - 1)
 
 
 def _source_name(value: object, depth: int) -> str:

@@ -11,7 +11,7 @@ from labctl.i18n.text import Text
 STATES = ("looking", "following", "leading", "observing")
 SYNC_MODES = ("diff", "snap", "trunc")
 
-Writer = tuple[int, str]  # a server's id, and its host if the id is not unique
+WriterId = tuple[int, str]  # a server's id, and its host if the id is not unique
 
 
 @dataclass(slots=True)
@@ -29,7 +29,7 @@ class LogEntry:
     failure: Failure | None = None  # on the first line of a client's failure
 
     @property
-    def writer(self) -> Writer:
+    def writer(self) -> WriterId:
         """The server that wrote the line."""
         return self.node, self.host
 
@@ -41,6 +41,6 @@ class LogEntry:
         return self.host or (f"n{self.node}" if self.node else "")
 
     @property
-    def transition(self) -> bool:
+    def is_transition(self) -> bool:
         """Whether the line shows a state change, or the choice of a sync method."""
         return self.key in (*STATES, *SYNC_MODES)

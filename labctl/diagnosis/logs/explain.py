@@ -6,17 +6,17 @@ from typing import NamedTuple
 
 from labctl.diagnosis.logs.causes import LogVerdict
 from labctl.diagnosis.logs.connections import failures
-from labctl.diagnosis.logs.entry import STATES, SYNC_MODES, LogEntry, Writer
+from labctl.diagnosis.logs.entry import STATES, SYNC_MODES, LogEntry, WriterId
 from labctl.diagnosis.logs.layout import LogLine
 from labctl.diagnosis.logs.templates import recognise
-from labctl.diagnosis.logs.verdicts import LogJudge, leader_loss
+from labctl.diagnosis.logs.verdicts import LogJudge, leader_loss_kind
 from labctl.i18n.text import Text
 
 _START_KEYS = ("begins", "reads-config")
 _RUNNING_KEYS = (
     "ending goodbye goodbye.sid lost-after fsync session expires closes".split()
 )
-_QUOTED_MAX = 300
+_QUOTED_CHARS_MAX = 300
 _SPECIFIC_CAUSES = tuple(  # causes that say more than "cannot connect"
     f"cause.{key}" for key in "chroot tls sasl java open-files no-memory".split()
 )
@@ -30,7 +30,7 @@ _STATE_CHANGING_KEYS = _LIFECYCLE_KEYS.union(
 _NO_ZXID = "0x8000000000000000"  # what an observer proposes
 
 
-class HeardVote(NamedTuple):
+class LoggedVote(NamedTuple):
     """A vote parsed from a log; its fields are in vote comparison order."""
 
     epoch: int
@@ -45,7 +45,7 @@ class _NodeState:
         self.state = ""
         self.start_logged = False
         self.cause = Text("logwhy.start")
-        self.votes: set[HeardVote] = set()
+        self.votes: set[LoggedVote] = set()
         self.leader = 0
         self.established_leaders: set[int] = set()  # they vote as LEADING
         self.paused_at_ms: float | None = None
@@ -60,10 +60,10 @@ def explain_log(entries: list[LogEntry]) -> list[LogEntry]:
         if recognized := recognise(entry.line):
             entry.key, entry.params = recognized
     judge = LogJudge(entries)
-    nodes: dict[Writer, _NodeState] = defaultdict(_NodeState)
+    nodes: dict[WriterId, _NodeState] = defaultdict(_NodeState)
     for index, entry in enumerate(entries):
         if entry.key in _STATE_CHANGING_KEYS:
-            entry.why = _advance(nodes[entry.writer], entry)
+            entry.why = _advance_node(nodes[entry.writer], entry)
         elif entry.key == "plan":
             nodes[int(entry.params["sid"]), ""].zxid = entry.params["peer"]
         entry.verdict = judge.judge(index)
@@ -71,7 +71,7 @@ def explain_log(entries: list[LogEntry]) -> list[LogEntry]:
         entry = entries[index]
         if not entry.key.startswith("cl.") or entry.key == "cl.suspended":
             entry.key = "cl.unconnected"
-            entry.params = {"text": entry.line.message[:_QUOTED_MAX]}
+            entry.params = {"text": entry.line.message[:_QUOTED_CHARS_MAX]}
         if not (entry.verdict and entry.verdict.how.key.startswith(_SPECIFIC_CAUSES)):
             detail = failure.what if failure else Text("read.unconnected")
             entry.verdict = LogVerdict("act", detail)
@@ -79,7 +79,7 @@ def explain_log(entries: list[LogEntry]) -> list[LogEntry]:
     return entries
 
 
-def _advance(node: _NodeState, entry: LogEntry) -> Text | None:
+def _advance_node(node: _NodeState, entry: LogEntry) -> Text | None:
     """Update the node's state from a line; return the cause of any transition."""
     key, params = entry.key, entry.params
     if key in _LIFECYCLE_KEYS:
@@ -128,7 +128,7 @@ def _track_lifecycle(node: _NodeState, key: str) -> None:
 
 
 def _loss_reason(node: _NodeState, line: LogLine, key: str) -> str:
-    cause = leader_loss(line, key)
+    cause = leader_loss_kind(line, key)
     if cause in ("eof", "reset") and _soon_after(node.paused_at_ms, line.at_ms):
         return "own-pause"
     was_refused = not node.reached_leader and node.cause.key == "logwhy.refused"
@@ -164,7 +164,7 @@ def _record_vote(node: _NodeState, own_sid: int, params: Mapping[str, str]) -> N
             node.votes = set()
             node.round = round_
         if round_ == node.round:
-            node.votes.add(HeardVote(int(params["epoch"], 16), zxid, leader))
+            node.votes.add(LoggedVote(int(params["epoch"], 16), zxid, leader))
             node.leader = max(node.votes).leader
 
 

@@ -75,12 +75,12 @@ class Failure(NamedTuple):
     def candidates(self) -> list[PossibleCause]:
         """Return the causes that fit, the likeliest first."""
         host, port = host_and_port(self.address)
-        evidence = self._with_conclusions(host)
+        evidence = self._derive_evidence(host)
         matching_causes = []
         for key, row in catalog_rows("candidate"):
             kinds, phases, conditions, command = row.split("|", 3)
-            matches = self.how in kinds.split() and self.phase in phases.split()
-            if matches and all(
+            is_match = self.how in kinds.split() and self.phase in phases.split()
+            if is_match and all(
                 (s[1:] in evidence) == (s[0] == "+") for s in conditions.split()
             ):
                 check = command.strip().format(host=host or "HOST", port=port or "PORT")
@@ -94,7 +94,7 @@ class Failure(NamedTuple):
         params = {"host": host or "HOST", "port": port or "PORT"}
         return join_texts(parts) if parts else Text("failure.unsure", params)
 
-    def _with_conclusions(self, host: str) -> set[str]:
+    def _derive_evidence(self, host: str) -> set[str]:
         evidence = self.evidence
         if self.how in ("refused", "no-route"):
             evidence = evidence - {"accepted"}  # that was before this failure
@@ -110,7 +110,7 @@ class Failure(NamedTuple):
             "cannot-parse": two_ports or (old_client and "looked-up" not in evidence),
             "dropped": self.how == "silent" and "accepted" not in evidence,
         }
-        return {*evidence, *(name for name, holds in conclusions.items() if holds)}
+        return {*evidence, *(name for name, is_true in conclusions.items() if is_true)}
 
 
 @lru_cache(maxsize=128)  # a log says the same again and again

@@ -11,7 +11,7 @@ from labctl.diagnosis.logs.failure import Failure, evidence_in, host_and_port
 from labctl.diagnosis.logs.peers import (
     SERVING_KEYS,
     VAGUE_KEYS,
-    larger_id,
+    awaited_peer_id,
     peer_failures,
 )
 from labctl.diagnosis.logs.verdicts import STALLS, stall_ms
@@ -113,7 +113,7 @@ def find(entries: Log) -> list[LogFinding]:
     # Most lines cannot contribute to a finding.
     relevant = [e for e in entries if e.verdict or e.host or e.key in _RELEVANT_KEYS]
     server_checks = (_shared_ids, _addresses, _causes, _stalls, _isolated, _full_epochs)
-    client_checks = (_bad_chroots, _clamped_timeouts, _sessions, _kept_sessions)
+    client_checks = (_bad_chroots, _check_timeouts, _sessions, _kept_sessions)
     checks = (*server_checks, *client_checks, _elections, _clocks, _probes)
     findings = [finding for check in checks for finding in check(relevant)]
     keys = {item.key for item in findings}
@@ -161,9 +161,9 @@ def _root_cause(finding: LogFinding, roots: Sequence[LogFinding]) -> LogFinding 
     if finding.key not in _CONSEQUENCES:
         return None
     for root in roots:
-        later_ms = finding.at_ms - root.at_ms if finding.at_ms and root.at_ms else 0
-        effect_has_ended = root.key in STALLS.values() and later_ms > _IMPACT_MS
-        if later_ms > -_IMPACT_MS and not effect_has_ended:
+        delay_ms = finding.at_ms - root.at_ms if finding.at_ms and root.at_ms else 0
+        effect_has_ended = root.key in STALLS.values() and delay_ms > _IMPACT_MS
+        if delay_ms > -_IMPACT_MS and not effect_has_ended:
             return root
     return None
 
@@ -186,8 +186,8 @@ def _causes(entries: Log) -> Iterator[LogFinding]:
             continue  # peers.py says more
         key = key.removeprefix("cause.")
         caller = str(params.get("who")).rpartition(":")[0]
-        is_named = "{who}" in CATALOG[f"cause.{key}"][0]
-        subject = caller if is_named else str(params.get("host", "?"))
+        names_caller = "{who}" in CATALOG[f"cause.{key}"][0]
+        subject = caller if names_caller else str(params.get("host", "?"))
         others = seen.setdefault((key, who), set())
         if subject not in others and len(others) < _ADDRESSES_PER_CAUSE_MAX:
             others.add(subject)
@@ -217,9 +217,9 @@ def _shared_ids(entries: Log) -> Iterator[LogFinding]:
     for entry in entries:
         if entry.host:
             hosts.setdefault(entry.node, {}).setdefault(entry.host, entry)
-    standalone = {entry.host for entry in entries if entry.key == "standalone"}
+    standalone_hosts = {entry.host for entry in entries if entry.key == "standalone"}
     for sid, hosts_with_id in hosts.items():
-        if len(hosts_with_id.keys() - standalone) > 1:
+        if len(hosts_with_id.keys() - standalone_hosts) > 1:
             first = next(iter(hosts_with_id.values()))
             params = {"hosts": ", ".join(sorted(hosts_with_id)), "sid": sid}
             yield LogFinding("one-myid", params, "", first.line.number)
@@ -233,8 +233,8 @@ def _addresses(entries: Log) -> Iterator[LogFinding]:
         params = entry.params
         match = _SUSPECT_ADDRESS.search(params["addr"])
         if match and int(params["sid"]) != entry.node:
-            wildcard = match["ip"] in ("0.0.0.0", "::")
-            key = "own-address" if wildcard else "loopback-address"
+            is_wildcard = match["ip"] in ("0.0.0.0", "::")
+            key = "own-address" if is_wildcard else "loopback-address"
             details = {**params, "who": entry.node or "?", "addr": match["ip"]}
             seen.add(entry.node)
             yield finding_of(key, entry, details)
@@ -249,15 +249,15 @@ def _isolated(entries: Log) -> Iterator[LogFinding]:
         key = entry.key
         if key in _VOTE_REQUEST_KEYS:
             attempts.setdefault(entry.node, entry)
-        if peer := larger_id(entry):
+        if peer := awaited_peer_id(entry):
             larger_sids.setdefault(entry.node, set()).add(peer)
         elif key in SERVING_KEYS or (
             key == "vote" and int(entry.params["sid"]) != entry.node
         ):
             progressed.add(entry.node)
-    in_election = {entry.node for entry in entries if entry.key == "asks"}
+    voting_nodes = {entry.node for entry in entries if entry.key == "asks"}
     for node, entry in attempts.items():
-        if node in progressed or node not in in_election or entry.host or not node:
+        if node in progressed or node not in voting_nodes or entry.host or not node:
             continue
         if ids := larger_sids.get(node):
             params = {"who": node, "larger": ", ".join(f"n{n}" for n in sorted(ids))}
@@ -322,12 +322,12 @@ def _clocks(entries: Log) -> Iterator[LogFinding]:
             first_entries.setdefault((entry.node, vote_key), entry)
     worst: dict[tuple[int, int], tuple[float, LogEntry]] = {}
     for (node, vote_key), entry in first_entries.items():
-        early_ms = sent.get(vote_key, 0.0) - (entry.line.at_ms or 0.0)
+        skew_ms = sent.get(vote_key, 0.0) - (entry.line.at_ms or 0.0)
         pair = (node, int(vote_key[0]))
-        if early_ms > max(_SKEW_MIN_MS, worst.get(pair, (0.0, entry))[0]):
-            worst[pair] = early_ms, entry
-    for (node, other), (early_ms, entry) in worst.items():
-        details = {"who": node, "other": other, "apart": f"{early_ms / 1000:.1f}"}
+        if skew_ms > max(_SKEW_MIN_MS, worst.get(pair, (0.0, entry))[0]):
+            worst[pair] = skew_ms, entry
+    for (node, other), (skew_ms, entry) in worst.items():
+        details = {"who": node, "other": other, "apart": f"{skew_ms / 1000:.1f}"}
         yield finding_of("clocks-apart", entry, details, act=False)
 
 
@@ -340,7 +340,7 @@ def _bad_chroots(entries: Log) -> Iterator[LogFinding]:
                 yield finding_of("chroot-each", entry, cause.how.params)
 
 
-def _clamped_timeouts(entries: Log) -> Iterator[LogFinding]:
+def _check_timeouts(entries: Log) -> Iterator[LogFinding]:
     """Report session timeouts that differ from what the client requested."""
     requested_ms = ""
     for entry in entries:
@@ -375,7 +375,7 @@ def _sessions(entries: Log) -> Iterator[LogFinding]:
 def _kept_sessions(entries: Log) -> Iterator[LogFinding]:
     """Report sessions that survived a server failure by moving to another."""
     broken: dict[str, LogEntry] = {}
-    established: set[str] = set()
+    session_ids: set[str] = set()
     for entry in entries:
         if not (sid := entry.params.get("id")):
             continue
@@ -383,18 +383,18 @@ def _kept_sessions(entries: Log) -> Iterator[LogFinding]:
             broken.setdefault(sid, entry)
         elif entry.key == "cl.session":
             first = broken.pop(sid, None)
-            if first is not None and sid in established:
+            if first is not None and sid in session_ids:
                 gap_ms = (entry.line.at_ms or 0.0) - (first.line.at_ms or 0.0)
                 params = {"id": sid, "seconds": f"{gap_ms / 1000:.1f}"}
                 params["server"] = entry.params["server"]
                 params["timeout"] = f"{int(entry.params['ms']) / 1000:g}"
                 yield finding_of("session-kept", first, params, act=False)
-            established.add(sid)
+            session_ids.add(sid)
 
 
 def _probes(entries: Log) -> Iterator[LogFinding]:
     """Report hosts that connect without opening a session, such as probes."""
-    visits: dict[tuple[str, str], LogEntry] = {}  # by server and host:port
+    first_entries: dict[tuple[str, str], LogEntry] = {}  # by server and host:port
     clients = set()
     latest: dict[str, str] = {}
     for entry in entries:
@@ -411,9 +411,9 @@ def _probes(entries: Log) -> Iterator[LogFinding]:
         elif _HANDSHAKE.search(text):
             clients.add(latest[server])
         elif latest[server] and (entry.key == "word" or _NO_SESSION.search(text)):
-            visits.setdefault((server, latest[server]), entry)
+            first_entries.setdefault((server, latest[server]), entry)
     hosts: dict[tuple[str, str], list[LogEntry]] = {}
-    for (server, address), entry in visits.items():
+    for (server, address), entry in first_entries.items():
         if address not in clients:
             hosts.setdefault((server, address.rpartition(":")[0]), []).append(entry)
     for (_, host), connections in hosts.items():

@@ -35,7 +35,7 @@ _EMBEDDED_TRACE = re.compile(
     r"(?<![\w.$])(?:at [\w.$/@<>]+\(|Caused by: |[\w.$]+(?:Exception|Error)(?::|$))"
 )
 _ANY_DIGIT = str.maketrans("123456789", "0" * 9)
-_PREFIX_MAX = 500
+_PREFIX_CHARS_MAX = 500
 _SAMPLE = 400  # from which the layout is inferred
 _SEARCHES_MAX = 2000  # lines after the sample for which all layouts are tried
 _PREFIXES_MAX = 3  # prefixes around a line
@@ -45,7 +45,7 @@ _LEVELS = {"WARNING": "WARN", "SEVERE": "ERROR", "CRITICAL": "FATAL", "NOTICE": 
 _CLASSLESS = "no-class"
 _GROUP_NAMES = ("at", "myid", "level", "thread", "cls", "message")
 _USUAL_STAMP_LENGTH = len("2024-02-11 08:20:10,101")
-_FRACTION = re.compile(r"[.,:](\d{1,9})")
+_FRACTION_PATTERN = re.compile(r"[.,:](\d{1,9})")
 
 
 class LogLine(NamedTuple):
@@ -139,7 +139,7 @@ def _trace_line(previous: LogLine, line: LogLine) -> str:
         return line.message
     if not any(map(line.raw.__contains__, ("at ", "Exception", "Error"))):
         return ""
-    match = _EMBEDDED_TRACE.search(line.raw, 0, _PREFIX_MAX)
+    match = _EMBEDDED_TRACE.search(line.raw, 0, _PREFIX_CHARS_MAX)
     if match is None:
         return ""
     prefix = line.raw[: match.start()].rstrip().translate(_ANY_DIGIT)
@@ -245,7 +245,7 @@ def _parser_for(layout: Layout) -> LineParser:
     pattern = line_patterns().get(layout.inner) or compile_pattern(layout.inner)
     default_class = "go" if layout.inner == "go-client" else ""  # Go logs no class
     # The last group is empty: it stands for what the pattern does not have.
-    fields_of = itemgetter(*(pattern.groupindex.get(g, 0) - 1 for g in _GROUP_NAMES))
+    get_fields = itemgetter(*(pattern.groupindex.get(g, 0) - 1 for g in _GROUP_NAMES))
 
     def parse_line(text: str, number: int) -> LogLine | None:
         rest = text
@@ -258,7 +258,7 @@ def _parser_for(layout: Layout) -> LineParser:
                 rest, _, trace = rest.partition("\n")
         if (match := pattern.fullmatch(rest)) is None:
             return None
-        stamp, myid, level, thread, cls, message = fields_of((*match.groups(""), ""))
+        stamp, myid, level, thread, cls, message = get_fields((*match.groups(""), ""))
         return LogLine(
             number,
             parse_time(stamp or prefix_stamp),
@@ -304,7 +304,7 @@ def _unparsed(text: str, number: int, wrappers: tuple[str, ...]) -> LogLine:
     if trace_match := _DATED_TRACE.match(rest):  # a collector dated every line
         rest = rest[trace_match.end() :]
     trace_lines = _trim_trace(trace_text)
-    stamp = _EMBEDDED_STAMP.search(text, 0, _PREFIX_MAX)
+    stamp = _EMBEDDED_STAMP.search(text, 0, _PREFIX_CHARS_MAX)
     at_ms = parse_time(stamp[0]) if stamp else None
     return LogLine(number, at_ms, None, "", "", "", rest, text, trace_lines, source)
 
@@ -326,14 +326,14 @@ def parse_time(stamp: str) -> float | None:
     """Parse a timestamp into ms since 1970; one without a date gives a small value."""
     try:
         if len(stamp) == _USUAL_STAMP_LENGTH and stamp[19] in ",.":  # most
-            return _second_ms(stamp[:19]) + int(stamp[20:])
+            return _to_epoch_ms(stamp[:19]) + int(stamp[20:])
         if not stamp:
             return None
         if stamp.isdecimal():
             return float(stamp)
         # Logs use local time, often without a zone, so assume this machine's.
         whole_part, part = _split_fraction(stamp)
-        return _second_ms(whole_part) + (float(f"0.{part}") * 1000 if part else 0)
+        return _to_epoch_ms(whole_part) + (float(f"0.{part}") * 1000 if part else 0)
     except (ValueError, OverflowError, OSError):
         return None
 
@@ -350,12 +350,12 @@ def _split_fraction(stamp: str) -> tuple[str, str]:
         stamp = f"1970-01-02 {stamp}"
     elif stamp[2:3] in ("-", "/"):
         stamp = f"20{stamp}"
-    part = _FRACTION.match(stamp, 19)
+    part = _FRACTION_PATTERN.match(stamp, 19)
     return stamp[:19], part[1] if part else ""
 
 
 @lru_cache(maxsize=1024)
-def _second_ms(whole_seconds: str) -> float:
+def _to_epoch_ms(whole_seconds: str) -> float:
     return datetime.fromisoformat(re.sub("[/.]", "-", whole_seconds)).timestamp() * 1000
 
 

@@ -16,8 +16,8 @@ from labctl.i18n.text import CATALOG, Text
 from node.config_keys import KEYS, find_key
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL
 
-_PORT = re.compile(r"(?:port\s*|:)?(\d{2,5})", re.IGNORECASE)
-_QUESTION_MAX = 200  # characters: a longer text is not a question
+_PORT_PATTERN = re.compile(r"(?:port\s*|:)?(\d{2,5})", re.IGNORECASE)
+_QUESTION_CHARS_MAX = 200  # characters: a longer text is not a question
 # Also names of an error or a metric, but not in a sentence.
 _COMMON_WORDS = ("system", "followers", "learners", "version")
 _STATE_QUESTION = re.compile(r"(?!PeerState)[\w ']+(?:LOOKING|FOLLOWING|LEADING)")
@@ -25,7 +25,7 @@ _LONG_NUMBER = re.compile(r"-?\d{7,20}")
 _SUMMARY_SUFFIX = re.compile(r"_(?:avg|min|max|cnt|sum|count|total|p\d+)$")
 _KEY_LINE = re.compile(r"(?:-D)?(?:zookeeper\.)?([\w.]+)\s*(?:=.*)?")
 
-CODES: Mapping[str, str] = {
+ERROR_BY_CODE: Mapping[str, str] = {
     "0": "OK",
     "-1": "SystemError",
     "-2": "RuntimeInconsistency",
@@ -78,7 +78,7 @@ def answer(text: str) -> Answer | None:
     return next(filter(None, (explain(query) for explain in _EXPLAINERS)), None)
 
 
-def names() -> Iterator[str]:
+def known_names() -> Iterator[str]:
     """Yield every name that can be looked up, for spelling suggestions."""
     yield from KEYS
     for kind in ("error", "word", "metric", "property"):
@@ -108,7 +108,7 @@ _KEEPER_ERROR = re.compile(r"KeeperErrorCode = (.+?)(?: for (\S+))?\s*$", re.MUL
 
 
 def _explain_error(query: str) -> Answer | None:
-    if name := CODES.get(query):
+    if name := ERROR_BY_CODE.get(query):
         return _error_answer(name, Text("ask.code", {"code": query}))
     normalized = _normalize_error(query)
     for form in (normalized, normalized.removeprefix("z")):
@@ -125,7 +125,7 @@ def _explain_keeper_error(query: str) -> Answer | None:
 
 
 def _error_answer(name: str, because: Text) -> Answer:
-    code = next(code for code, code_name in CODES.items() if code_name == name)
+    code = next(code for code, code_name in ERROR_BY_CODE.items() if code_name == name)
     title = Text("ask.error", {"name": name, "code": code})
     return Answer(title, Text(f"ask.error.{name}"), because)
 
@@ -187,22 +187,22 @@ def _explain_metric(query: str) -> Answer | None:
 
 
 def _explain_port(query: str) -> Answer | None:
-    match = _PORT.fullmatch(query)
+    match = _PORT_PATTERN.fullmatch(query)
     return _look_up("port", match[1]) if match else None
 
 
 def _explain_ports(query: str) -> Answer | None:
     port_numbers = re.findall(r"(?<!\d)\d{4}(?!\d)", query)
     port_numbers = [port for port in port_numbers if f"ask.port.{port}" in CATALOG]
-    if not port_numbers or len(query) > _QUESTION_MAX:
+    if not port_numbers or len(query) > _QUESTION_CHARS_MAX:
         return None
     meanings = [Text(f"ask.port.{port}") for port in dict.fromkeys(port_numbers)]
     description = meanings.pop()
     while meanings:
         description = Text("ask.ports", {"one": meanings.pop(), "others": description})
-    names = " · ".join(dict.fromkeys(port_numbers))
-    reason = Text("ask.inside", {"word": names})
-    return Answer(Text("ask.port", {"name": names}), description, reason)
+    known_names = " · ".join(dict.fromkeys(port_numbers))
+    reason = Text("ask.inside", {"word": known_names})
+    return Answer(Text("ask.port", {"name": known_names}), description, reason)
 
 
 def _look_up(kind: str, name: str) -> Answer | None:

@@ -20,7 +20,7 @@ _OWN_ID_WORDS = ("myid=", "My id =", " is accepting")
 _STARTUP_THREADS = ("main", "QuorumPeerListener")
 
 
-_ORDINAL = re.compile(r"-(\d+)$")  # a pod of a StatefulSet: zk-0 is server 1
+_ORDINAL_PATTERN = re.compile(r"-(\d+)$")  # a pod of a StatefulSet: zk-0 is server 1
 _REPLICA = re.compile(r"^(.*\d)[_-]\d+$")  # compose: zoo2_1, zoo2-1
 _DIGITS = re.compile(r"(\d+)\D*$")
 _REPLACEMENT_GAP_MS = 60_000.0  # a container that replaced another came later
@@ -68,7 +68,7 @@ def _attribute_source(parsed: list[LogLine], guess: int, file: str) -> list[LogE
 def _guess_ids(sources: list[str]) -> dict[str, int]:
     """Guess server ids from the numbers in source names; empty if they clash."""
     if any(name.endswith("-0") for name in sources):
-        ids = {n: int(m[1]) + 1 for n in sources if (m := _ORDINAL.search(n))}
+        ids = {n: int(m[1]) + 1 for n in sources if (m := _ORDINAL_PATTERN.search(n))}
     else:
         base_names = {n: (m[1] if (m := _REPLICA.match(n)) else n) for n in sources}
         ids = {n: int(m[1]) for n in sources if (m := _DIGITS.search(base_names[n]))}
@@ -111,7 +111,7 @@ def _overlap(
     return gap_ms < (_REPLACEMENT_GAP_MS if named else -1000)
 
 
-def merged(files: list[Log], names: Sequence[str]) -> list[LogEntry]:
+def merge_logs(files: list[Log], names: Sequence[str]) -> list[LogEntry]:
     """Return all lines by time, or file by file if one has no timestamps."""
     _label_hosts(files, names)
     logs = [file for file in files if file]
@@ -130,16 +130,16 @@ def _own_id(line: LogLine) -> int:
     if sid := _id_in_thread(line.thread):
         return sid
     if line.has_layout:
-        return _number(_OWN_ID.match(line.message)) or line.myid or 0
+        return _matched_id(_OWN_ID.match(line.message)) or line.myid or 0
     may_name_id = any(words in line.message for words in _OWN_ID_WORDS)
-    return _number(_OWN_ID.search(line.message)) if may_name_id else 0
+    return _matched_id(_OWN_ID.search(line.message)) if may_name_id else 0
 
 
 @lru_cache(maxsize=1024)
 def _id_in_thread(name: str) -> int:
-    return _number(_ID_IN_THREAD.search(name))
+    return _matched_id(_ID_IN_THREAD.search(name))
 
 
-def _number(match: re.Match[str] | None) -> int:
+def _matched_id(match: re.Match[str] | None) -> int:
     digits = next(filter(None, match.groups())) if match else ""
     return int(digits) if digits and len(digits) <= 3 else 0

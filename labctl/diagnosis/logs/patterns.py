@@ -14,10 +14,10 @@ LEVELS = (
     "TRACE|DEBUG|INFO|NOTICE|WARNING|WARN|ERROR|FATAL|SEVERE|CRITICAL"
     "|trace|debug|info|warning|warn|error|fatal"
 )
-_DAY = r"(?:\d{4}[-/.]\d\d[-/.]\d\d|\d\d/\d\d/\d\d|\d\d-[A-Z][a-z]{2}-\d{4})"
+_DATE = r"(?:\d{4}[-/.]\d\d[-/.]\d\d|\d\d/\d\d/\d\d|\d\d-[A-Z][a-z]{2}-\d{4})"
 _TIME = r"\d\d:\d\d:\d\d(?:[.,:]\d{1,9})?"
 _ZONE = r"(?:Z|\s?[+-]\d\d:?\d\d|\s(?:UTC|GMT))?"
-STAMP = rf"(?:{_DAY}[ T]{_TIME}{_ZONE}|\d\d:\d\d:\d\d[.,]\d+)"
+STAMP = rf"(?:{_DATE}[ T]{_TIME}{_ZONE}|\d\d:\d\d:\d\d[.,]\d+)"
 _CLASS = r"(?P<cls>[A-Za-z_~][\w.$~-]*)"
 _DOTTED_CLASS = r"(?P<cls>[A-Za-z_~][\w~]*(?:\.[\w$~-]+)+)"  # nothing else marks it
 
@@ -98,7 +98,7 @@ _PATTERNS: Mapping[str, str] = {
 
 
 _GAP = r"(?P<gap>[^\w%]{0,4}?)"
-_FIELDS = tuple(  # what a line tells before its message, in any order
+_FIELD_PATTERNS = tuple(  # what a line tells before its message, in any order
     (part, re.compile(_GAP + f"(?P<sign>{text})"))
     for part, text in (
         ("%d", STAMP),
@@ -142,7 +142,7 @@ def guess_pattern(text: str) -> str:
     """Guess the conversion pattern that produced a line."""
     rest = text
     pattern = ""
-    remaining = dict(_FIELDS)
+    remaining = dict(_FIELD_PATTERNS)
     while field := _next_field(rest, remaining):
         part, gap, rest = field
         del remaining[part]

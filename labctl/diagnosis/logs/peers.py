@@ -13,7 +13,7 @@ from labctl.diagnosis.logs.failure import (
     host_and_port,
     reason,
 )
-from labctl.diagnosis.logs.verdicts import leader_loss
+from labctl.diagnosis.logs.verdicts import leader_loss_kind
 from labctl.i18n.text import Text
 
 SERVING_KEYS = ("following", "leading", "observing")
@@ -28,7 +28,7 @@ _JOIN_ATTEMPT = re.compile(r"(?:connectTo|registerWith|syncWith)Leader|Failed co
 PeerFailure = tuple[LogEntry, Failure, bool]
 
 
-def larger_id(entry: LogEntry) -> int:
+def awaited_peer_id(entry: LogEntry) -> int:
     """Return the peer id in a "Have smaller server identifier" line; else 0."""
     match = _LARGER_SID.search(entry.line.message) if entry.key == "yields" else None
     return int(match[1]) if match else 0
@@ -41,35 +41,35 @@ def peer_failures(entries: Sequence[LogEntry]) -> Iterator[PeerFailure]:
         servers[entry.who].append(entry)
     log_ends_ms = {log[-1].node: log[-1].line.at_ms or 0 for log in servers.values()}
     for server_log in servers.values():
-        yield from _elections(server_log, log_ends_ms)
+        yield from _election_failures(server_log, log_ends_ms)
         yield from _join_failure(server_log)
 
 
-def _elections(
+def _election_failures(
     entries: Sequence[LogEntry], log_ends_ms: dict[int, float]
 ) -> Iterator[PeerFailure]:
-    failed: dict[int, list[LogEntry]] = defaultdict(list)
+    failures: dict[int, list[LogEntry]] = defaultdict(list)
     heard = set()
-    unresolved = set()
+    unresolved_hosts = set()
     has_served = False
     for entry in entries:
         if entry.key in ("open", "broken") and _is_unexplained(entry):
-            failed[int(entry.params["sid"])].append(entry)
+            failures[int(entry.params["sid"])].append(entry)
         elif entry.key in ("vote", "joins"):
             heard.add(int(entry.params["sid"]))
         elif entry.key == "yields":
-            failed.pop(larger_id(entry), None)
+            failures.pop(awaited_peer_id(entry), None)
         elif entry.key in (*SERVING_KEYS, "looking"):
             has_served = entry.key in SERVING_KEYS
         elif entry.verdict and entry.verdict.how.key == "cause.name-unknown":
-            unresolved.add(entry.verdict.how.params["host"])
-    for sid, tries in failed.items():
+            unresolved_hosts.add(entry.verdict.how.params["host"])
+    for sid, tries in failures.items():
         last = tries[-1]
         address = last.params.get("addr", "")
         kind = failure_kind("\n".join(last.line.more) or last.line.message) or UNKNOWN
         if last.key == "broken" and (len(tries) < 2 or sid in heard or kind == UNKNOWN):
             continue  # a peer that restarts looks the same
-        if kind == UNKNOWN and host_and_port(address)[0] in unresolved:
+        if kind == UNKNOWN and host_and_port(address)[0] in unresolved_hosts:
             kind = "no-name"
         evidence = evidence_in(last.line.text)
         if sid in heard:
@@ -85,29 +85,29 @@ def _elections(
 
 def _join_failure(entries: Sequence[LogEntry]) -> Iterator[PeerFailure]:
     """Report a learner that never got in sync with its leader."""
-    failed: list[LogEntry] = []
+    failures: list[LogEntry] = []
     address = ""
     for entry in entries:
         if entry.key in _SYNCED_KEYS:
-            failed.clear()
+            failures.clear()
         elif entry.key in ("lost", "no-leader", "retry") and _is_unexplained(entry):
             match = _LEADER_ADDRESS.search(entry.line.text)
             address = match[1] if match else address
             if entry.key != "lost" or _JOIN_ATTEMPT.search(entry.line.text):
-                failed.append(entry)
-    known_failures = [entry for entry in failed if failure_kind(entry.line.text)]
-    if not known_failures or (len(failed) < 3 and failed[-1].key == "retry"):
+                failures.append(entry)
+    known_failures = [entry for entry in failures if failure_kind(entry.line.text)]
+    if not known_failures or (len(failures) < 3 and failures[-1].key == "retry"):
         return  # a new leader's port opens a moment after the election
     last = known_failures[-1]
     kind = failure_kind(last.line.text)
     phase = "sync" if "syncWithLeader" in last.line.text else "join"
     cause = reason(kind, address or "leader")
-    if leader_loss(last.line, "lost") == "sync":
+    if leader_loss_kind(last.line, "lost") == "sync":
         cause = Text("logwhy.sync")
     description = Text("failure.join", {"why": cause})
     evidence = evidence_in(last.line.text) | {"peer-up"}  # it was elected a moment ago
     failure = Failure(f"{phase}-{kind}", phase, kind, address, evidence, description)
-    yield failed[0], failure, True
+    yield failures[0], failure, True
 
 
 def _is_unexplained(entry: LogEntry) -> bool:

@@ -27,7 +27,7 @@ class Unwrapped(NamedTuple):
 Unwrapper = Callable[[str], Unwrapped | None]
 _ISO_TIME = r"\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:[.,]\d+)?(?:Z|[+-]\d\d:?\d\d)"
 _MONTHS = "Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec"
-_PREFIXES: Mapping[str, str] = {
+_PREFIX_PATTERNS: Mapping[str, str] = {
     "compose": r"(?P<source>[A-Za-z0-9][\w.@-]{0,127}?)\s*\|(?:\s|$)",
     "kubectl": r"\[pod/(?P<source>[\w.-]{1,253})/[\w.-]{1,253}\]\s",
     "containerd": rf"(?P<at>{_ISO_TIME}) (?:stdout|stderr) [FP] ",
@@ -43,19 +43,19 @@ _PREFIXES: Mapping[str, str] = {
     "numbered": r"\s*\d{1,7}(?:\t|: ?|\| ?)",
     "indent": r"\s+(?=\S)",
 }
-_MESSAGE = re.compile(r'\b(?:msg|message)="((?:[^"\\]|\\.){1,4000})"')
-_TIME = re.compile(r'\b(?:time|ts|t)="?([^\s"]+)')
+_MESSAGE_PATTERN = re.compile(r'\b(?:msg|message)="((?:[^"\\]|\\.){1,4000})"')
+_TIME_PATTERN = re.compile(r'\b(?:time|ts|t)="?([^\s"]+)')
 _TAG = re.compile(r"</?(?:p|br|span|div|pre|code|li|td|tr|b|i|em|a)\b[^<>]{0,300}>")
 TEXT_KEYS = ("log", "message", "msg", "MESSAGE", "textPayload", "short_message", "line")
 NAME_KEYS = ("pod_name", "container_name", "pod", "container", "_HOSTNAME")
 
 
 def _prefix(pattern: str) -> Unwrapper:
-    compiled = re.compile(pattern)
-    has_source, has_time = (name in compiled.groupindex for name in ("source", "at"))
+    regex = re.compile(pattern)
+    has_source, has_time = (name in regex.groupindex for name in ("source", "at"))
 
     def unwrap(text: str) -> Unwrapped | None:
-        if (match := compiled.match(text)) is None:
+        if (match := regex.match(text)) is None:
             return None
         source = (match["source"] or "") if has_source else ""
         return Unwrapped(text[match.end() :], source, match["at"] if has_time else "")
@@ -63,12 +63,12 @@ def _prefix(pattern: str) -> Unwrapper:
     return unwrap
 
 
-def _markup(text: str) -> Unwrapped | None:
+def _unwrap_html(text: str) -> Unwrapped | None:
     plain_text = html.unescape(_TAG.sub("", text)).replace("\xa0", " ")
     return Unwrapped(clean(plain_text.strip())) if plain_text != text else None
 
 
-def _quoted(text: str) -> Unwrapped | None:
+def _unwrap_quoted(text: str) -> Unwrapped | None:
     body = text.strip().removeprefix("- ").removesuffix(",")
     for mark in ('"', "'"):
         if len(body) > 2 and body[0] == body[-1] == mark:
@@ -77,7 +77,7 @@ def _quoted(text: str) -> Unwrapped | None:
     return None
 
 
-def _csv(text: str) -> Unwrapped | None:
+def _unwrap_csv(text: str) -> Unwrapped | None:
     if "," not in text or '"' not in text:
         return None
     try:
@@ -101,7 +101,7 @@ def json_fields(text: str) -> Mapping[str, object] | None:
     return fields if isinstance(fields, dict) else None
 
 
-def _json(text: str) -> Unwrapped | None:
+def _unwrap_json(text: str) -> Unwrapped | None:
     fields = json_fields(text)
     if fields is None:
         return None
@@ -112,21 +112,21 @@ def _json(text: str) -> Unwrapped | None:
     return None
 
 
-def _logfmt(text: str) -> Unwrapped | None:
+def _unwrap_logfmt(text: str) -> Unwrapped | None:
     """Unwrap a logfmt line, such as `time="…" level=info msg="…"`."""
-    if (message := _MESSAGE.search(text)) is None:
+    if (message := _MESSAGE_PATTERN.search(text)) is None:
         return None
-    match = _TIME.search(text)
+    match = _TIME_PATTERN.search(text)
     return Unwrapped(message[1].replace('\\"', '"'), "", match[1] if match else "")
 
 
 PREFIXES: Mapping[str, Unwrapper] = {
-    "json": _json,
-    "quoted": _quoted,
-    **{name: _prefix(pattern) for name, pattern in _PREFIXES.items()},
-    "logfmt": _logfmt,
-    "csv": _csv,
-    "markup": _markup,
+    "json": _unwrap_json,
+    "quoted": _unwrap_quoted,
+    **{name: _prefix(pattern) for name, pattern in _PREFIX_PATTERNS.items()},
+    "logfmt": _unwrap_logfmt,
+    "csv": _unwrap_csv,
+    "markup": _unwrap_html,
     # Anything else that precedes the line's own timestamp, or its JSON.
     "prefix": _prefix(rf'.{{0,300}}?[^\w\[/"-](?<!-\d\d )(?=\[?{STAMP}|\{{")'),
 }

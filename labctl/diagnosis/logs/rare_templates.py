@@ -41,7 +41,7 @@ def theme_of(cls: str, message: str) -> str | None:
 
 def is_zookeeper(cls: str) -> bool:
     """Return whether ZooKeeper has a class of this name that writes logs."""
-    return cls in _by_class() or cls in _OTHER_CLASSES
+    return cls in _templates_by_class() or cls in _OTHER_CLASSES
 
 
 # Those whose every line `templates.py` takes apart, or that only set things up.
@@ -53,7 +53,7 @@ _OTHER_CLASSES = """
 
 
 @cache
-def _by_class() -> Mapping[str, list[Template]]:
+def _templates_by_class() -> Mapping[str, list[Template]]:
     """Return the templates by class, the most specific first."""
     classes: dict[str, list[Template]] = {}
     for template in sorted(templates(), key=lambda t: -len(t.text)):
@@ -65,7 +65,7 @@ def _by_class() -> Mapping[str, list[Template]]:
 def _candidates(cls: str, start: str) -> tuple[tuple[re.Pattern[str], str], ...]:
     """Compile the class's templates that could match a message with this start."""
     candidates = []
-    for _, text, theme in _by_class().get(cls, ()):
+    for _, text, theme in _templates_by_class().get(cls, ()):
         first_word = re.split("<>| ", text, maxsplit=1)[0]
         if start.startswith(first_word) or first_word.startswith(start):
             candidates.append((compiled(text), theme))
@@ -73,12 +73,12 @@ def _candidates(cls: str, start: str) -> tuple[tuple[re.Pattern[str], str], ...]
 
 
 @cache
-def compiled(text: str, wildcard: str = ".*?", before: str = "") -> re.Pattern[str]:
+def compiled(text: str, wildcard: str = ".*?", prefix: str = "") -> re.Pattern[str]:
     """Return a template as a pattern; a space stands for any run of spaces.
 
     The part after the last colon is optional: exceptions often have no message.
     """
     start = text.removesuffix(" <>") if text.endswith(": <>") else text
     words = (re.escape(word) for word in start.split("<>"))
-    pattern = before + wildcard.join(words).replace(r"\ ", r"\s+")
+    pattern = prefix + wildcard.join(words).replace(r"\ ", r"\s+")
     return re.compile(pattern if start == text else rf"{pattern}(?:\s+{wildcard})?")

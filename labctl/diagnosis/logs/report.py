@@ -18,28 +18,28 @@ from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.findings import LogFinding, find
 from labctl.diagnosis.logs.layout import Layout, format_time, layout_of, read_lines
-from labctl.diagnosis.logs.merge import attribute_lines, merged
+from labctl.diagnosis.logs.merge import attribute_lines, merge_logs
 from labctl.diagnosis.logs.patterns import guess_pattern, line_patterns
 from labctl.diagnosis.logs.prefixes import PREFIXES
 from labctl.diagnosis.logs.routine_errors import is_understood
 from labctl.diagnosis.logs.sources import read_sources
 from labctl.diagnosis.logs.templates import COLLAPSED_KEYS, has_second_entry
-from labctl.diagnosis.logs.verdicts import KINDS
+from labctl.diagnosis.logs.verdicts import VERDICT_KINDS
 from labctl.diagnosis.notation import Notation, settings_in
 from labctl.errors import INCONCLUSIVE, USAGE, LabError
 from labctl.i18n.text import Text, text
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL, Dialect
 
-_MARKS = {"expected": " ", "act": "!", "depends": "?"}
-_ADDRESS = re.compile(
+_MARK_BY_KIND = {"expected": " ", "act": "!", "depends": "?"}
+_ADDRESS_PATTERN = re.compile(
     r"(?<![\w./-])[\w.-]*/(?:\d+(?:\.\d+){3}|\[?[0-9a-f]*:[0-9a-f:]*[0-9a-f]\]?"
     r"|<unresolved>)(?::\d+)?|(?<= )[\w.-]+:[23][18]\d\d\b"
 )
-_find_addresses = lru_cache(maxsize=1024)(_ADDRESS.findall)
+_find_addresses = lru_cache(maxsize=1024)(_ADDRESS_PATTERN.findall)
 _CONNECTION_PREFIXES = tuple("cl caller word port goodbye auth sasl nio cnx".split())
 _ID_FINDINGS = ("my-id-file", "my-id-strange", "one-myid")
 _BATCH_LINES = 200  # lines that are written
-_QUOTED_MAX = 8  # lines that were not understood
+_QUOTED_LINES_MAX = 8  # lines that were not understood
 _ERROR_LIKE = re.compile(
     r"(?i)\b(?:fatal|fail(?:ed|ure|s)?|unrecognized|cannot|could not|unable|denied"
     r"|killed|invalid|insufficient|not found|no such|refused|panic|aborted|timed out)\b"
@@ -74,7 +74,7 @@ def read_files(
                 kept = len(source.lines)
                 params = {"file": source.name, "kept": kept, "dropped": source.dropped}
                 console.print(Text("read.dropped", params))
-        return explain_log(merged(files, _short_names(sources)))
+        return explain_log(merge_logs(files, _short_names(sources)))
 
 
 def _short_names(names: Sequence[str]) -> list[str]:
@@ -112,14 +112,14 @@ class LogReport(Result):
 
     def __init__(self, entries: list[LogEntry], shown: LineFilter) -> None:
         self.entries = entries
-        self.chosen = [item for item in entries if _is_shown(item, shown)]
+        self.shown_entries = [item for item in entries if _is_shown(item, shown)]
         self.findings = find(entries)
-        self.images = _images(entries)
+        self.images = _guess_images(entries)
         self.totals = summary(entries)
         layouts = Counter(entry.line.layout for entry in entries if entry.line.layout)
         self.layouts = dict(layouts.most_common(3))
         self.unexplained = _unexplained_entries(entries, self.findings)
-        self.wrong_input_hint = None if self.findings else _not_a_log(entries)
+        self.wrong_input_hint = None if self.findings else _wrong_input_hint(entries)
 
     def check(self) -> None:
         """Raise LabError if too little was understood to call the logs healthy."""
@@ -133,10 +133,10 @@ class LogReport(Result):
             sample = self.entries[0].line.raw
             params |= {"text": sample[:120], "layout": guess_pattern(sample)}
             raise LabError.of("read.stranger", INCONCLUSIVE, **params)
-        urgent = [finding for finding in self.findings if finding.act]
-        if known_count < _KNOWN_SHARE_MIN * len(self.entries) and not urgent:
+        urgent_findings = [finding for finding in self.findings if finding.act]
+        if known_count < _KNOWN_SHARE_MIN * len(self.entries) and not urgent_findings:
             raise LabError.of("read.few", INCONCLUSIVE, **params)
-        if self.unexplained and all(finding.unsure for finding in urgent):
+        if self.unexplained and all(finding.unsure for finding in urgent_findings):
             raise LabError.of("read.unsure", INCONCLUSIVE, count=len(self.unexplained))
 
     def show(self, console: Console) -> None:
@@ -146,7 +146,7 @@ class LogReport(Result):
         names = ", ".join(f"{name} {count}" for name, count in self.layouts.items())
         key = "read.layout" if names else "read.no-layout"
         console.print(Text(key, {"names": names, "lines": len(self.entries)}))
-        lines = _narration_lines(console, self.chosen)
+        lines = _narration_lines(console, self.shown_entries)
         while batch := list(islice(lines, _BATCH_LINES)):
             console.raw("\n".join(batch))
         console.print(Text("read.summary", self.totals))
@@ -154,12 +154,12 @@ class LogReport(Result):
             console.print(Text("read.verdicts", self.totals["verdicts"]))
         for finding in self.findings:
             self._show_finding(console, finding)
-        for item in self.unexplained[:_QUOTED_MAX]:
+        for item in self.unexplained[:_QUOTED_LINES_MAX]:
             causes = [line for line in item.line.more if "Caused by" in line]
-            quoted = " | ".join(
+            quoted_text = " | ".join(
                 (item.line.message, *(causes[-1:] or item.line.more[:1]))
             )
-            params = {"line": item.line.number, "text": quoted[:300]}
+            params = {"line": item.line.number, "text": quoted_text[:300]}
             console.print(Text("read.not-understood", params))
         if not (self.findings or self.unexplained or self.totals["verdicts"]["act"]):
             console.print(Text("read.no-cause"))
@@ -169,7 +169,7 @@ class LogReport(Result):
         """Return the lines, the summary and the findings."""
         return {
             "layout": self.layouts,
-            "lines": (_entry_json(console, item) for item in self.chosen),
+            "lines": (_entry_json(console, item) for item in self.shown_entries),
             "findings": [self._finding_json(console, item) for item in self.findings],
             "summary": self.totals,
             "not_understood": [item.line.number for item in self.unexplained],
@@ -210,7 +210,7 @@ class LogReport(Result):
         }
 
 
-def _not_a_log(entries: list[LogEntry]) -> str | None:
+def _wrong_input_hint(entries: list[LogEntry]) -> str | None:
     """Return an error's catalog key if the input is empty or is a config file."""
     if not entries:
         return "read.empty"
@@ -231,23 +231,23 @@ def _unexplained_entries(
         text_key = entry.verdict.how.key if entry.verdict else "read.look"
         if not entry.key and text_key == "read.look":
             is_raw = not line.level and (line.more or _ERROR_LIKE.search(line.message))
-            unclear = bool(entry.verdict or is_raw) or has_second_entry(line)
+            is_unclear = bool(entry.verdict or is_raw) or has_second_entry(line)
         elif entry.verdict and text_key == "read.look":
-            unclear = True
+            is_unclear = True
         else:  # a known line can come with an exception that is not
             is_known = text_key.startswith(("cause.", "failure.", "read.unconnected"))
-            unclear = bool(line.more) and not (is_known or is_understood(line))
-        if unclear or (entry.verdict and line.number in unsure_lines):
+            is_unclear = bool(line.more) and not (is_known or is_understood(line))
+        if is_unclear or (entry.verdict and line.number in unsure_lines):
             distinct.setdefault(re.sub(r"\d+", "", line.message), entry)
     return sorted(distinct.values(), key=lambda entry: entry.line.level == "WARN")
 
 
 def _narration_lines(console: Console, entries: list[LogEntry]) -> Iterator[str]:
     """Yield a narration line per log entry, collapsing runs of unimportant ones."""
-    fold = console.level == STORY
+    should_collapse = console.level == STORY
     for (_, _, key), group in groupby(entries, attrgetter("node", "host", "key")):
         lines = list(group)
-        if fold and key in COLLAPSED_KEYS and len(lines) > 1:
+        if should_collapse and key in COLLAPSED_KEYS and len(lines) > 1:
             description = Text(f"log.{key}", lines[0].params)
             folded = Text("read.folded", {"count": len(lines), "what": description})
             yield _line_prefix(lines[0]) + text(folded, console.lang)
@@ -255,7 +255,7 @@ def _narration_lines(console: Console, entries: list[LogEntry]) -> Iterator[str]
             yield from (_format_entry(console, entry) for entry in lines)
 
 
-def _images(entries: list[LogEntry]) -> list[Dialect]:
+def _guess_images(entries: list[LogEntry]) -> list[Dialect]:
     """Return the container images that may have produced this log."""
     start = " ".join(entry.line.raw for entry in entries[:_BATCH_LINES]).lower()
     images = (BITNAMI, CONFLUENT)
@@ -290,13 +290,13 @@ def summary(entries: list[LogEntry]) -> dict[str, Any]:
         "known": known_count,
         "unknown": len(entries) - known_count,
         "percent": f"{100 * known_count / max(1, len(entries)):.1f}",
-        "transitions": sum(entry.transition for entry in entries),
-        "verdicts": {kind: verdicts[kind] for kind in KINDS},
+        "transitions": sum(entry.is_transition for entry in entries),
+        "verdicts": {kind: verdicts[kind] for kind in VERDICT_KINDS},
     }
 
 
 def _is_shown(entry: LogEntry, shown: LineFilter) -> bool:
-    if not any(shown) or (shown.transitions and entry.transition):
+    if not any(shown) or (shown.transitions and entry.is_transition):
         return True
     error = entry.line.level in ("ERROR", "FATAL")  # shown whatever was asked for
     if not entry.key:
@@ -305,11 +305,11 @@ def _is_shown(entry: LogEntry, shown: LineFilter) -> bool:
 
 
 def _line_prefix(entry: LogEntry) -> str:
-    mark = _MARKS[entry.verdict.kind] if entry.verdict else " "
+    mark = _MARK_BY_KIND[entry.verdict.kind] if entry.verdict else " "
     return f" {format_time(entry.line.at_ms):<12} {entry.who:<4} {mark} "
 
 
-def _meaning(entry: LogEntry) -> Text:
+def _describe_entry(entry: LogEntry) -> Text:
     if not entry.key:
         return Text("read.unknown", {"text": entry.line.message or entry.line.raw})
     if entry.params.get("server") == "null":  # 3.4, before the socket is connected
@@ -330,7 +330,7 @@ def _meaning(entry: LogEntry) -> Text:
 
 
 def _format_entry(console: Console, entry: LogEntry) -> str:
-    sentence = text(_meaning(entry), console.lang)
+    sentence = text(_describe_entry(entry), console.lang)
     if entry.why is not None:
         sentence += " | " + text(entry.why, console.lang)
     if entry.verdict is not None:
@@ -346,7 +346,7 @@ def _entry_json(console: Console, entry: LogEntry) -> dict[str, Any]:
         "time": format_time(entry.line.at_ms),
         "level": entry.line.level,
         "key": entry.key or None,
-        "meaning": console.text(_meaning(entry)),
+        "meaning": console.text(_describe_entry(entry)),
         "why": console.text(entry.why) if entry.why else None,
         "verdict": entry.verdict.kind if entry.verdict else None,
         "how": console.text(entry.verdict.how) if entry.verdict else None,

@@ -7,7 +7,7 @@ from labctl.diagnosis.logs.layout import LogLine
 
 _EXCEPTION = re.compile(r"\b(?:\w+\.)+[\w$]*(?:Exception|Error)\b.*|\bEndOfStreamExc.*")
 _REASON = re.compile(r"close of session 0x\w+: (.+)")  # a message without its class
-_FRAME = re.compile(r"\s*(?:at\s|\.\.\. \d+)")
+_STACK_FRAME_PATTERN = re.compile(r"\s*(?:at\s|\.\.\. \d+)")
 _ROUTINE = re.compile(  # the class without its package, and the whole message
     r"(?:EOF|Interrupted|ClosedChannel|AsynchronousClose|CancelledKey)Exception"
     r"(?:: null|: sleep interrupted)?"
@@ -27,7 +27,7 @@ def exceptions(line: LogLine) -> list[str]:
     """Return the exception class names in a log line and its stack trace."""
     thrown = _EXCEPTION.findall(line.message)
     thrown = thrown or [f"IOException: {t}" for t in _REASON.findall(line.message)]
-    thrown += [t for t in line.more if not _FRAME.match(t)]
+    thrown += [t for t in line.more if not _STACK_FRAME_PATTERN.match(t)]
     return [re.sub(r"^\s*(?:Caused by: )?(?:\w+[.$])*", "", t).strip() for t in thrown]
 
 

@@ -2,11 +2,11 @@
 
 import re
 
-from node.config_keys import HIDDEN, hide_secret
+from node.config_keys import MASK_TEXT, hide_secret
 
-_COLOUR = re.compile(r"\x1b\[[0-9;]*m")
+_COLOUR_PATTERN = re.compile(r"\x1b\[[0-9;]*m")
 # Nor may it reverse the direction of the text.
-_CONTROL = re.compile(
+_CONTROL_CHAR_PATTERN = re.compile(
     r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u200e\u200f\u202a-\u202e\u2066-\u2069]"
 )
 _SECRET_WORDS = ("pasw", "passw", "secret", "ssl.", "superdigest")
@@ -23,7 +23,7 @@ def clean(text: str) -> str:
     text = text.rstrip("\r\n")
     if text.isprintable():  # most lines; no control character is
         return text
-    return _CONTROL.sub("\ufffd", _COLOUR.sub("", text))
+    return _CONTROL_CHAR_PATTERN.sub("\ufffd", _COLOUR_PATTERN.sub("", text))
 
 
 def may_hold_secret(text: str) -> bool:
@@ -35,5 +35,5 @@ def may_hold_secret(text: str) -> bool:
 def mask_secret(text: str) -> str:
     """Cut a line off where a secret begins, since its end cannot be known."""
     if match := _LOGGED_SECRET.search(text):
-        text = text[: match.end()] + HIDDEN
+        text = text[: match.end()] + MASK_TEXT
     return hide_secret(text)

@@ -28,7 +28,7 @@ from labctl.errors import NO_MATCH, LabError
 
 LINES_MAX = 200_000  # of one file that are kept: the newest
 CHARACTERS_MAX = 100_000_000  # of one file that are kept
-LINE_MAX = 8192  # characters of one line
+LINE_CHARS_MAX = 8192  # characters of one line
 _BLOCK_BYTES = 1 << 16
 _PEEK_BYTES = 200  # bytes by which a JSON document is told from lines
 _FILES_MAX = 100  # of one folder or archive
@@ -60,8 +60,8 @@ def read_sources(names: Sequence[str]) -> Iterator[Source]:
 
 
 def _folder_logs(folder: Path) -> Iterator[Source]:
-    for where, folders, files in os.walk(folder):
-        directory = Path(where)
+    for dirpath, folders, files in os.walk(folder):
+        directory = Path(dirpath)
         is_too_deep = len(directory.relative_to(folder).parts) >= _DEPTH_MAX
         folders[:] = [] if is_too_deep else sorted({*folders} - {"version-2", ".git"})
         for name in sorted(files):
@@ -89,12 +89,12 @@ def read_source(name: str) -> Source:
 
 
 def _read_stream(name: str, file: IO[bytes]) -> Source:
-    buffered = cast(io.BufferedReader, file)
+    reader = cast(io.BufferedReader, file)
     if not isinstance(file, io.BufferedReader):
-        buffered = io.BufferedReader(cast(io.RawIOBase, file))
-    if not buffered.peek(2).startswith(_GZIP_MAGIC):
-        return _lines(name, _entries(buffered))
-    with gzip.GzipFile(fileobj=buffered) as unpacked:
+        reader = io.BufferedReader(cast(io.RawIOBase, file))
+    if not reader.peek(2).startswith(_GZIP_MAGIC):
+        return _lines(name, _entries(reader))
+    with gzip.GzipFile(fileobj=reader) as unpacked:
         return _lines(name, _entries(io.BufferedReader(unpacked), UNPACKED_BYTES_MAX))
 
 
@@ -102,7 +102,7 @@ def _entries(file: io.BufferedReader, max_bytes: int = 0) -> Iterator[str]:
     """Yield a file's lines, or its records if it is a JSON document."""
     if not documents.may_start_document(file.peek(_PEEK_BYTES)[:_PEEK_BYTES]):
         return split(file, max_bytes)
-    start = file.read(documents.DOCUMENT_MAX)
+    start = file.read(documents.DOCUMENT_BYTES_MAX)
     records = documents.records(start) if not file.peek(1) else None
     return iter(records) if records else split(file, max_bytes, start)
 
@@ -130,19 +130,19 @@ def split(file: IO[bytes], max_bytes: int = 0, start: bytes = b"") -> Iterator[s
         codecs.getincrementaldecoder(encoding)("replace"), translate=True
     )
     line = ""
-    seen = 0
+    bytes_read = 0
     while block:
-        seen += len(block)
-        if max_bytes and seen > max_bytes:
+        bytes_read += len(block)
+        if max_bytes and bytes_read > max_bytes:
             raise EOFError(f"unfolds to more than {max_bytes >> 20} MB")
         first, *others = decoder.decode(block).split("\n")
-        line = (line + first)[:LINE_MAX]
+        line = (line + first)[:LINE_CHARS_MAX]
         for other in others:
             yield line
-            line = other[:LINE_MAX]
+            line = other[:LINE_CHARS_MAX]
         block = file.read(_BLOCK_BYTES)
-    if last := (line + decoder.decode(b"", final=True))[:LINE_MAX]:
-        yield last
+    if last_line := (line + decoder.decode(b"", final=True))[:LINE_CHARS_MAX]:
+        yield last_line
 
 
 def encoding_of(start: bytes) -> str:

@@ -14,7 +14,7 @@ from labctl.diagnosis.logs.sanitize import clean
 _SYSLOG_LEVELS = dict(
     zip("01234567", "FATAL FATAL FATAL ERROR WARN INFO INFO DEBUG".split(), strict=True)
 )
-_WRAPPERS = ("jsonPayload", "mdc", "contextMap", "fields", "@fields", "labels")
+_WRAPPER_KEYS = ("jsonPayload", "mdc", "contextMap", "fields", "@fields", "labels")
 _EXCEPTION_FIELDS = ("thrown", "throwable", "exception", "error")
 _WRAPPED_LINE = re.compile(  # a whole line of a log, or of a stack trace
     r"\d\d:\d\d:\d\d|INFO|WARN|ERROR|^(?:$|\s|at |Caused by|\S+(?:Exception|Error))"
@@ -48,22 +48,22 @@ def event(record: Fields) -> JsonEvent | None:
         values = (clean(str(arg)) for arg in arguments)
         message = re.sub(r"\{\}", lambda slot: next(values, slot[0]), message)
     return JsonEvent(
-        at=_time(fields),
+        at=_read_time(fields),
         level=_SYSLOG_LEVELS.get(level, level),
         logger=logger,
         thread=_first(fields, "threadname thread processthreadname"),
         myid=_first(fields, "myid"),
         source=_first(fields, "pod kubernetespodname resourcepodname host hostname"),
-        message="\n".join(filter(None, (message, *_trace(fields, message)))),
+        message="\n".join(filter(None, (message, *_stack_trace(fields, message)))),
     )
 
 
 def time_of(record: Fields) -> str:
     """Return a record's time stamp; a number of any unit becomes milliseconds."""
-    return _time(dict(_flat(record, "", 1)))
+    return _read_time(dict(_flat(record, "", 1)))
 
 
-def _time(fields: Fields) -> str:
+def _read_time(fields: Fields) -> str:
     if seconds := _first(fields, "instantepochsecond timestampseconds"):
         nanos = _first(fields, "instantnanoofsecond timestampnanos")
         return seconds + nanos.zfill(9)[:3]
@@ -73,7 +73,7 @@ def _time(fields: Fields) -> str:
     return timestamp
 
 
-def _trace(fields: Fields, message: str) -> Iterator[str]:
+def _stack_trace(fields: Fields, message: str) -> Iterator[str]:
     yield _first(fields, "stacktrace fullmessage").removeprefix(message).strip()
     for name in _EXCEPTION_FIELDS:
         yield _first(fields, name)
@@ -83,8 +83,8 @@ def _trace(fields: Fields, message: str) -> Iterator[str]:
             if not kind:
                 break
             yield f"{kind}: {_first(fields, 'message exceptionmessage', prefix)}"
-            for frames in ("extendedstacktrace", "steparray"):
-                steps = fields.get(prefix + frames)
+            for frames_key in ("extendedstacktrace", "steparray"):
+                steps = fields.get(prefix + frames_key)
                 for step in steps[:_DEPTH_MAX] if isinstance(steps, list) else ():
                     frame = dict(_flat(step, "", 1)) if isinstance(step, dict) else {}
                     method = _first(frame, "method methodname")
@@ -95,14 +95,14 @@ def _trace(fields: Fields, message: str) -> Iterator[str]:
 def _flat(record: Fields, prefix: str, depth: int) -> Iterator[tuple[str, object]]:
     for key, value in record.items():
         if not isinstance(value, dict):
-            yield prefix + _letters(key), value
+            yield prefix + _normalize_key(key), value
         elif depth:
-            inner = prefix if key in _WRAPPERS else prefix + _letters(key)
+            inner = prefix if key in _WRAPPER_KEYS else prefix + _normalize_key(key)
             yield from _flat(value, inner, depth - 1)
 
 
 @lru_cache(maxsize=512)
-def _letters(key: str) -> str:
+def _normalize_key(key: str) -> str:
     return re.sub("[^a-z]", "", key.lower())
 
 

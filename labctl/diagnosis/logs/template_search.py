@@ -14,9 +14,9 @@ from labctl.diagnosis.logs.rare_templates import compiled, templates
 _WORDS_MAX = 60  # of one line that are looked up
 _GROUP = re.compile(r"\((?:[^()]|\([^()]*\))*\)")  # what may be left out, or varies
 _LITERAL = re.compile(r"(?<![A-Za-z)\\])([A-Za-z]{3,})(?![A-Za-z)(\[?*+{])")
-_LETTERS = re.compile(r"[A-Za-z]+")
-_LITERALS_MIN = 21  # literal letters in a pattern
-_TEXT_MIN = 14  # literal letters in a template
+_LETTERS_PATTERN = re.compile(r"[A-Za-z]+")
+_PATTERN_LETTERS_MIN = 21  # literal letters in a pattern
+_TEMPLATE_LETTERS_MIN = 14  # literal letters in a template
 _GENERIC_THEMES = frozenset({"ending", "audit", "setting"})
 
 
@@ -41,14 +41,14 @@ def alternatives(pattern: str) -> list[str]:
     return parts
 
 
-Rules = Mapping[str, list[Rule]]  # by each word that one of them needs
+RuleIndex = Mapping[str, list[Rule]]  # by each word that one of them needs
 
 
-def rules(table: Iterable[tuple[str, str]]) -> Rules:
+def index_rules(table: Iterable[tuple[str, str]]) -> RuleIndex:
     """Index the patterns that are specific enough to search for within a line."""
     index: dict[str, list[Rule]] = {}
     for rank, (key, text) in enumerate(table):
-        if len(re.sub(r"\(\?P<\w+>|[^A-Za-z ]", "", text)) < _LITERALS_MIN:
+        if len(re.sub(r"\(\?P<\w+>|[^A-Za-z ]", "", text)) < _PATTERN_LETTERS_MIN:
             continue
         literals = [_LITERAL.findall(_GROUP.sub(")", p)) for p in alternatives(text)]
         if all(literals):
@@ -59,9 +59,9 @@ def rules(table: Iterable[tuple[str, str]]) -> Rules:
     return index
 
 
-def search(index: Rules, text: str) -> tuple[str, re.Match[str]] | None:
+def search(index: RuleIndex, text: str) -> tuple[str, re.Match[str]] | None:
     """Return the key and match of the first rule that matches the text."""
-    candidates = {rule for word in _words(text) for rule in index.get(word, ())}
+    candidates = {rule for word in _split_words(text) for rule in index.get(word, ())}
     for _, key, pattern in sorted(candidates):
         if match := pattern.search(text):
             return key, match
@@ -70,8 +70,8 @@ def search(index: Rules, text: str) -> tuple[str, re.Match[str]] | None:
 
 def theme_in(text: str) -> str | None:
     """Return the topic of the first log template found in the text, if any."""
-    index = _index()
-    words = _words(text)
+    index = _template_index()
+    words = _split_words(text)
     if index.keys().isdisjoint(words):
         return None
     for word in dict.fromkeys(words[:_WORDS_MAX]):
@@ -82,20 +82,20 @@ def theme_in(text: str) -> str | None:
 
 
 @lru_cache(maxsize=1)  # a line is looked at for several things, one after another
-def _words(text: str) -> list[str]:
-    return _LETTERS.findall(text)
+def _split_words(text: str) -> list[str]:
+    return _LETTERS_PATTERN.findall(text)
 
 
 @cache
-def _index() -> Mapping[str, list[tuple[re.Pattern[str], str]]]:
+def _template_index() -> Mapping[str, list[tuple[re.Pattern[str], str]]]:
     index: dict[str, list[tuple[re.Pattern[str], str]]] = {}
     for _, text, theme in sorted(templates(), key=lambda t: -len(t.text)):
         literals = text.replace("<>", "")
-        first = _LETTERS.match(text)
+        first = _LETTERS_PATTERN.match(text)
         if first is None or theme in _GENERIC_THEMES:
             continue
-        if len(literals) < _TEXT_MIN or len(literals.split()) < 2:
+        if len(literals) < _TEMPLATE_LETTERS_MIN or len(literals.split()) < 2:
             continue
-        pattern = compiled(text.rstrip("<>"), ".{0,200}?", before="(?<![A-Za-z])")
+        pattern = compiled(text.rstrip("<>"), ".{0,200}?", prefix="(?<![A-Za-z])")
         index.setdefault(first[0], []).append((pattern, theme))
     return index

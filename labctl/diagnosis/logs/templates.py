@@ -10,10 +10,10 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from labctl.diagnosis.logs.causes import cause_of
-from labctl.diagnosis.logs.client_templates import CLASSES, CLIENT_RULES
+from labctl.diagnosis.logs.client_templates import CLIENT_CLASSES, CLIENT_RULES
 from labctl.diagnosis.logs.layout import LogLine
 from labctl.diagnosis.logs.rare_templates import is_zookeeper, theme_of
-from labctl.diagnosis.logs.template_search import rules, search, theme_in
+from labctl.diagnosis.logs.template_search import index_rules, search, theme_in
 
 _HEX = r"(?:0x)?[0-9a-f-]+"
 _CLIENT_LEFT = r"(?: sessionid \S+)?(?:,? (?:likely client|it probably) .*)?"
@@ -154,12 +154,12 @@ _ANY_RULE = re.compile(  # all at once; the group that matches tells which
     "|".join(re.sub(r"\?P<\w+>", "?:", f"(?:{rule.pattern})()") for _, rule in _RULES)
 )
 # A property and its value, whatever a later release may call it.
-_SETTING = re.compile(
+_SETTING_PATTERN = re.compile(
     r"zookeeper\.[\w.]+\s*[=:].*|[a-z]\w*[A-Z.][\w.]* set to .*|[\w.]+=\S*"
 )
 COLLAPSED_KEYS = frozenset({"setting", "ending", "banner", "word", "jmx", "audit"})
 # What a shell, a kubelet or Java itself says of a failure, without those words.
-_FAILURE_TEXT = re.compile(
+_FAILURE_PATTERN = re.compile(
     r"unexpected EOF|No such file|Permission denied|probe failed|找不到"
     r"|ZOO_ENABLE_AUTH|next syntax|entrypoint\.sh|: command not found|interpreter"
     r"|Client port not found\. |\] FAILED"
@@ -172,13 +172,13 @@ _INLINE_EXCEPTION = re.compile(
 )
 _ZK_PACKAGE = re.compile(r"org\.apache\.zookeeper\.(?:server|common|client|Login)\b")
 _SCRIPT = re.compile(r"==>|Using config: |JMX enabled by default|Bitnami zookeeper")
-_BANNER = re.compile(r"[\s_|/\\()<'.]*")
+_BANNER_PATTERN = re.compile(r"[\s_|/\\()<'.]*")
 _JETTY_WARNING = re.compile(  # what it warns of at every start of the AdminServer
     r"contextPath ends with /|Empty contextPath|has uncovered http methods for path"
 )
 _KAFKA_NAME = re.compile(r"^\[ZooKeeperClient[^\]]*\] ")
 _ENTRY = re.compile(r"\d\d:\d\d:\d\d.{0,60}?\b(?:INFO|WARN|ERROR|FATAL)\b")
-_ANY_CLASS_RULES = rules(_TEMPLATES)
+_ANY_CLASS_RULES = index_rules(_TEMPLATES)
 
 
 class Recognized(NamedTuple):
@@ -199,25 +199,25 @@ def recognise(line: LogLine) -> Recognized | None:
         return None
     cls = line.cls.partition("$")[0]
     if not cls:
-        return _recognise_by_text(line) or _recognise_error(line, is_ours=False)
+        return _recognise_by_text(line) or _recognise_error(line, is_known_class=False)
     if recognized := _recognise_by_class(cls, line.level, line.message):
         return recognized
-    is_ours = is_zookeeper(cls) or cls in CLASSES
-    if is_ours and (exception := _INLINE_EXCEPTION.search(line.message)):
+    is_known_class = is_zookeeper(cls) or cls in CLIENT_CLASSES
+    if is_known_class and (exception := _INLINE_EXCEPTION.search(line.message)):
         message = line.message[: exception.start()]
         trace = (line.message[exception.end() :], *line.more)
         return recognise(line._replace(message=message, more=trace))
     # An inferred layout may have left a part of the prefix in the message.
-    has_prefix = is_ours and not line.message[:1].isupper()
+    has_prefix = is_known_class and not line.message[:1].isupper()
     if has_prefix and (recognized := _recognise_by_text(line)):
         return recognized
-    return _recognise_error(line, is_ours=is_zookeeper(cls))
+    return _recognise_error(line, is_known_class=is_zookeeper(cls))
 
 
-def _recognise_error(line: LogLine, *, is_ours: bool) -> Recognized | None:
+def _recognise_error(line: LogLine, *, is_known_class: bool) -> Recognized | None:
     """Recognise an error from ZooKeeper's code, whichever program logged it."""
-    is_ours = is_ours or any(map(_ZK_PACKAGE.search, line.more))
-    if line.more and is_ours and cause_of(line) is not None:
+    is_known_class = is_known_class or any(map(_ZK_PACKAGE.search, line.more))
+    if line.more and is_known_class and cause_of(line) is not None:
         return Recognized("exception", {"text": line.more[0]})
     return None
 
@@ -225,12 +225,12 @@ def _recognise_error(line: LogLine, *, is_ours: bool) -> Recognized | None:
 @lru_cache(maxsize=4096)  # every second line of a server's log was there before
 def _recognise_by_class(cls: str, level: str, message: str) -> Recognized | None:
     if cls == "ZookeeperBanner" or (
-        cls == "ZooKeeperServer" and _BANNER.fullmatch(message)
+        cls == "ZooKeeperServer" and _BANNER_PATTERN.fullmatch(message)
     ):
         return Recognized("banner", {})
     if cls.endswith("Handler") and _JETTY_WARNING.search(message):
         return Recognized("jetty", {})
-    for key, pattern in CLASSES.get(cls, ()):
+    for key, pattern in CLIENT_CLASSES.get(cls, ()):
         if match := pattern.fullmatch(_KAFKA_NAME.sub("", message)):
             return Recognized(key, match.groupdict("?"))
     if not is_zookeeper(cls):
@@ -240,7 +240,7 @@ def _recognise_by_class(cls: str, level: str, message: str) -> Recognized | None
         return Recognized(key, _captures(pattern.fullmatch(message) or any_match))
     if theme := theme_of(cls, message):
         return Recognized(theme, {})
-    if level in ("", "INFO") and _SETTING.fullmatch(message):
+    if level in ("", "INFO") and _SETTING_PATTERN.fullmatch(message):
         return Recognized("setting", {})
     return None
 
@@ -257,9 +257,9 @@ def _recognise_by_text(line: LogLine) -> Recognized | None:
         return Recognized(client[0], client[1].groupdict("?"))
     if theme := theme_in(text):
         return Recognized(theme, {})
-    is_failure = "xception" in text or "rror" in text or _FAILURE_TEXT.search(text)
-    is_ours = not line.has_layout or "==>" in text  # Bitnami's start script
-    if (is_failure or line.more) and is_ours and cause_of(line) is not None:
+    is_failure = "xception" in text or "rror" in text or _FAILURE_PATTERN.search(text)
+    is_known_class = not line.has_layout or "==>" in text  # Bitnami's start script
+    if (is_failure or line.more) and is_known_class and cause_of(line) is not None:
         return Recognized("exception", {"text": text if is_failure else line.more[0]})
     if line.level != "ERROR" and not is_failure and _SCRIPT.search(text):
         return Recognized("script", {"text": text})

@@ -10,13 +10,13 @@ from collections import Counter
 from collections.abc import Sequence
 
 from labctl.diagnosis.logs.causes import NOT_LOGGED, LogVerdict, caller_in, cause_of
-from labctl.diagnosis.logs.entry import LogEntry, Writer
+from labctl.diagnosis.logs.entry import LogEntry, WriterId
 from labctl.diagnosis.logs.failure import UNKNOWN, failure_kind, reason
 from labctl.diagnosis.logs.layout import LogLine, format_time
 from labctl.diagnosis.logs.routine_errors import is_harmless, is_understood
 from labctl.i18n.text import CATALOG, Text
 
-KINDS = ("expected", "act", "depends")
+VERDICT_KINDS = ("expected", "act", "depends")
 _PEER_ALIVE_KEYS = ("vote", "joins", "plan")  # lines that show that a peer is up
 _CONNECTED_KEYS = ("connected", "diff", "snap", "trunc", "newleader")
 _REPEAT_THRESHOLD = 3  # times: more than a hiccup
@@ -43,15 +43,15 @@ _LOSS_PHRASES = (
     ("leader: closed", "eof"),  # in older logs of our own
 )
 _SERIOUS_LEVELS = ("WARN", "ERROR", "FATAL")
-_LEVEL = re.compile(r"\b(?:DEBUG|INFO|WARN|ERROR|FATAL)")
+_LEVEL_PATTERN = re.compile(r"\b(?:DEBUG|INFO|WARN|ERROR|FATAL)")
 _NO_SESSION = re.compile(r"additional data from client.*session(?:id| =) 0x0\b")
 _ALWAYS_JUDGED_KEYS = ("client.newer", "jvm.pause")  # logged as INFO, and yet a cause
 STALLS = {"fsync": "disk-slow", "jvm.pause": "long-pause"}
-STALL_MS = 2000  # the usual tick
+STALL_MIN_MS = 2000  # the usual tick
 _FIRST_EXPECTED_ZXID = "0x1"  # what a learner expects before its first proposal
 
 
-def leader_loss(line: LogLine, key: str) -> str:
+def leader_loss_kind(line: LogLine, key: str) -> str:
     """Return how a leader was lost: eof, silent, sync, refused or reset."""
     trace = " ".join((line.message, *line.more))
     if "timed out" in trace and re.search("(?:sync|register)WithLeader", trace):
@@ -74,7 +74,7 @@ def _needs_verdict(line: LogLine, key: str) -> bool:
         return line.level in _SERIOUS_LEVELS or key in _ALWAYS_JUDGED_KEYS
     if key == "exception" or key in _ALWAYS_JUDGED_KEYS or f"act.{key}" in CATALOG:
         return True
-    if level := _LEVEL.search(line.raw):
+    if level := _LEVEL_PATTERN.search(line.raw):
         return level[0] in _SERIOUS_LEVELS
     return f"depends.{key}" in CATALOG or key == "lost"
 
@@ -95,11 +95,11 @@ class LogJudge:
     def __init__(self, entries: Sequence[LogEntry]) -> None:
         """Index the lines that show each peer alive, and count each kind of line."""
         self.entries = entries
-        self.peer_contacts: dict[tuple[Writer, int], list[tuple[int, str]]] = {}
-        self.elections: dict[Writer, list[tuple[int, str]]] = {}
+        self.peer_contacts: dict[tuple[WriterId, int], list[tuple[int, str]]] = {}
+        self.elections: dict[WriterId, list[tuple[int, str]]] = {}
         self.recovered: set[int] = set()  # retries that succeeded before an election
-        retries: dict[Writer, list[int]] = {}
-        self.counts: Counter[tuple[Writer, str]] = Counter()
+        retries: dict[WriterId, list[int]] = {}
+        self.counts: Counter[tuple[WriterId, str]] = Counter()
         self.peers: dict[str, int] = {}  # ids by host name
         self.without_sasl: set[tuple[str, str]] = set()  # clients, by file and source
         for i, entry in enumerate(entries):
@@ -128,8 +128,8 @@ class LogJudge:
         entry = self.entries[i]
         line, key = entry.line, entry.key
         is_serious = _needs_verdict(line, key)
-        bare_trace = key and line.more and not line.level
-        if not (is_serious or key in _PEER_KEYS or bare_trace):
+        is_bare_trace = key and line.more and not line.level
+        if not (is_serious or key in _PEER_KEYS or is_bare_trace):
             return None
         cause = cause_of(line)
         if cause and not key and not cause.how.key.startswith(_CLIENT_CAUSES):
@@ -151,7 +151,7 @@ class LogJudge:
             return verdict
         if not is_serious:
             return None
-        return _confirm_harmless(self._by_template(i, entry), line)
+        return _confirm_harmless(self._judge_by_template(i, entry), line)
 
     def _with_caller(self, i: int, how: Text) -> Text:
         """Add the remote address, from the line that closed or accepted the socket."""
@@ -164,11 +164,11 @@ class LogJudge:
                     return Text(how.key, {**how.params, "who": caller})
         return how
 
-    def _by_template(self, i: int, entry: LogEntry) -> LogVerdict:
+    def _judge_by_template(self, i: int, entry: LogEntry) -> LogVerdict:
         key = entry.key
         if _NO_SESSION.search(" ".join((entry.line.message, *entry.line.more[:1]))):
             return LogVerdict("expected", Text("read.sessionless"))
-        if key in STALLS and stall_ms(entry.line) >= STALL_MS:
+        if key in STALLS and stall_ms(entry.line) >= STALL_MIN_MS:
             return LogVerdict("act", Text(f"read.{STALLS[key]}"))
         if key == "first-proposal" and entry.params["want"] != _FIRST_EXPECTED_ZXID:
             return LogVerdict("act", Text("act.order"))
@@ -177,7 +177,7 @@ class LogJudge:
         if key == "handler" and failure_kind("\n".join(entry.line.more)) == "silent":
             return LogVerdict("depends", Text("read.learner-silent"))
         if key == "lost":
-            cause = leader_loss(entry.line, key)
+            cause = leader_loss_kind(entry.line, key)
             return LogVerdict("depends", Text(f"depends.lost.{cause}"))
         count = self.counts[entry.writer, key]
         if key in _TRANSIENT_KEYS and count >= _REPEAT_THRESHOLD:
@@ -190,20 +190,20 @@ class LogJudge:
 
     def _judge_peer(self, i: int, entry: LogEntry, sid: int) -> LogVerdict:
         """Classify a lost or unreachable peer by whether it responds later."""
-        times = self.peer_contacts.get((entry.writer, sid), [])
-        position = bisect_right(times, (i, "\U0010ffff"))
+        contacts = self.peer_contacts.get((entry.writer, sid), [])
+        position = bisect_right(contacts, (i, "\U0010ffff"))
         params: dict[str, object] = {"sid": sid}
         elections = [seen for seen in self.elections.get((sid, ""), ()) if seen[0] > i]
-        if position == len(times) and elections:  # its own log is here, too
+        if position == len(contacts) and elections:  # its own log is here, too
             params["when"] = elections[0][1] or f"+{elections[0][0] - i}"
             return LogVerdict("expected", Text("read.open.itself", params))
-        if position == len(times):
+        if position == len(contacts):
             if entry.key == "broken":
                 return LogVerdict("depends", Text("depends.broken", params))
             kind = failure_kind("\n".join(entry.line.more)) or UNKNOWN
             params["why"] = reason(kind, entry.params.get("addr", f"n{sid}"))
             return LogVerdict("act", Text("read.open.never", params))
-        later_index, later_ms = times[position]
+        later_index, later_ms = contacts[position]
         params["when"] = later_ms or f"+{later_index - i}"
         was_heard_before = entry.key == "broken" or position
         key = "read.open.again" if was_heard_before else "read.open.later"

@@ -11,7 +11,7 @@ from node import fault_events
 from node.wire.operations import WRITE_NAMES
 
 
-def _isolated(event: fault_events.ClientIsolated) -> Narration:
+def _narrate_client_isolated(event: fault_events.ClientIsolated) -> Narration:
     text_key = "ClientIsolated" if event.session else "ClientIsolated.new"
     return story(text_key, "ClientIsolated.why")
 
@@ -47,7 +47,7 @@ NARRATORS: Narrators = {
     fault_events.ClientDisconnected: turning(
         "ClientDisconnected", "ClientDisconnected.why"
     ),
-    fault_events.ClientIsolated: _isolated,
+    fault_events.ClientIsolated: _narrate_client_isolated,
     fault_events.MessageDelayed: _message_delayed,
     fault_events.RequestLost: turning("RequestLost", "RequestLost.why"),
     fault_events.ReplyLost: _reply_lost,

@@ -10,7 +10,7 @@ from labctl.narration.narrator.narration import (
 from node import events, login_events, service_events
 
 
-def _opened(event: events.SessionOpened) -> Narration:
+def _narrate_session_opened(event: events.SessionOpened) -> Narration:
     if event.reattached:
         return story("SessionOpened.resumed", "SessionOpened.resumed.why")
     return detail("SessionOpened")
@@ -34,7 +34,7 @@ def _quota_exceeded(event: service_events.QuotaExceeded) -> Narration:
 
 
 NARRATORS: Narrators = {
-    events.SessionOpened: _opened,
+    events.SessionOpened: _narrate_session_opened,
     events.SessionRefused: story("SessionRefused", "SessionRefused.{why}"),
     events.SessionExpired: story("SessionExpired", "SessionExpired.why"),
     events.SessionClosed: detail("SessionClosed", "SessionClosed.why"),

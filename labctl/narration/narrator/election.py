@@ -21,7 +21,7 @@ from node.groups import parse_groups
 Notification = events.NotificationSent | events.NotificationReceived
 
 
-def _started(
+def _narrate_election_started(
     cluster: ClusterState, sid: int, event: events.ElectionStarted
 ) -> Narration:
     if event.leader == NO_VOTE or not cluster.peers[sid].voter:
@@ -52,7 +52,7 @@ def _round_joined(event: events.RoundJoined) -> Narration:
     return story("RoundJoined", "RoundJoined.why" if newer else "RoundJoined.back")
 
 
-def _quorum_grouped(event: events.QuorumGrouped) -> Narration:
+def _narrate_quorum_groups(event: events.QuorumGrouped) -> Narration:
     groups = parse_groups(event.lines)
     if groups is None:
         return story("QuorumGrouped.no-more")
@@ -124,13 +124,13 @@ def _peer_refused(event: events.PeerRefused) -> Narration:
 
 
 NARRATORS: Narrators = {
-    events.ElectionStarted: StatefulNarrator(_started),
+    events.ElectionStarted: StatefulNarrator(_narrate_election_started),
     events.NotificationSent: _notification,
     events.NotificationReceived: _notification,
     events.NotificationTimedOut: detail("NotificationTimedOut"),
     events.VoteChanged: StatefulNarrator(_vote_changed),
     events.RoundJoined: _round_joined,
-    events.QuorumGrouped: _quorum_grouped,
+    events.QuorumGrouped: _narrate_quorum_groups,
     events.QuorumAgreed: StatefulNarrator(_agreed),
     events.ElectionDecided: StatefulNarrator(_election_decided),
     events.PeerConnected: detail("PeerConnected"),

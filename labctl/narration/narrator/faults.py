@@ -5,26 +5,26 @@ from labctl.narration.narrator.narration import Narration, Narrators, detail, st
 from node import fault_events
 
 
-def _link_set(event: fault_events.LinkFaultSet) -> Narration:
+def _narrate_link_fault_set(event: fault_events.LinkFaultSet) -> Narration:
     key = "LinkFaultSet.{action}.from" if event.from_type else "LinkFaultSet.{action}"
     return detail(key, fault=event.fault.partition(">")[0])
 
 
-def _link_cleared(event: fault_events.LinkFaultCleared) -> Narration:
+def _narrate_link_fault_cleared(event: fault_events.LinkFaultCleared) -> Narration:
     """Narrate a restored link, at the detail level if the user healed it."""
     level = detail if event.why == "asked" else story
     fault = event.fault.partition(">")[0]
     return level("LinkFaultCleared", "LinkFaultCleared.{why}", fault=fault)
 
 
-def _node_set(event: fault_events.NodeFaultSet) -> Narration:
+def _narrate_node_fault_set(event: fault_events.NodeFaultSet) -> Narration:
     reason = text_or_literal(
         f"NodeFaultSet.{event.action}.why", event.fault, event._asdict()
     )
     return story("NodeFaultSet.{action}", reason, s=f"{event.ms / 1000:+g}")
 
 
-def _node_cleared(event: fault_events.NodeFaultCleared) -> Narration:
+def _narrate_node_fault_cleared(event: fault_events.NodeFaultCleared) -> Narration:
     name = text_or_literal(f"NodeFaultCleared.name.{event.action}", event.action)
     return story("NodeFaultCleared", "NodeFaultCleared.{why}", what=name)
 
@@ -40,11 +40,11 @@ def _stepping_changed(event: fault_events.SteppingChanged) -> Narration:
 
 
 NARRATORS: Narrators = {
-    fault_events.LinkFaultSet: _link_set,
-    fault_events.LinkFaultCleared: _link_cleared,
+    fault_events.LinkFaultSet: _narrate_link_fault_set,
+    fault_events.LinkFaultCleared: _narrate_link_fault_cleared,
     fault_events.MessageLost: story("MessageLost", "MessageLost.why"),
-    fault_events.NodeFaultSet: _node_set,
-    fault_events.NodeFaultCleared: _node_cleared,
+    fault_events.NodeFaultSet: _narrate_node_fault_set,
+    fault_events.NodeFaultCleared: _narrate_node_fault_cleared,
     fault_events.PowerLost: _power_lost,
     fault_events.SteppingChanged: _stepping_changed,
     fault_events.MessageDelivered: detail("MessageDelivered"),

@@ -39,9 +39,9 @@ class JavaLog:
         if isinstance(event, events.NodeStarted) or node not in self.contexts:
             self.contexts[node] = self._new_context(cluster, record)
         lines = tuple(lines_for(self.contexts[node], event))
-        return self._condense(node, event, lines) if self.brief else lines
+        return self._buffer_routine_lines(node, event, lines) if self.brief else lines
 
-    def _condense(self, node: int, event: Any, lines: LogLines) -> LogLines:
+    def _buffer_routine_lines(self, node: int, event: Any, lines: LogLines) -> LogLines:
         """Buffer routine log lines until the narration line that they belong to."""
         match event:
             case events.StateChanged(new="LOOKING"):
@@ -57,7 +57,7 @@ class JavaLog:
             case _:
                 return lines
 
-    def with_logs(
+    def attach_log_lines(
         self, line: Line, cluster: ClusterState, record: events.Record
     ) -> Line:
         """Return the narration line with its Java log lines attached."""

@@ -15,7 +15,7 @@ from labctl.narration.narrator.narration import (
 )
 
 
-def _opened(event: lab_events.LabOpened) -> Narration:
+def _narrate_lab_opened(event: lab_events.LabOpened) -> Narration:
     return story(
         "LabOpened.observers" if event.observers else "LabOpened",
         voters=len(event.voters),
@@ -40,7 +40,7 @@ def _fault_set(event: lab_events.FaultSet) -> Narration:
     return story("FaultSet", text_key, where=targets, for_s=f"{event.for_ms / 1000:g}")
 
 
-def _healed(
+def _narrate_fault_healed(
     cluster: ClusterState, _sid: int, event: lab_events.FaultHealed
 ) -> Narration:
     fault = cluster.faults.get(event.fault)
@@ -56,7 +56,7 @@ def _guarantee_broken(event: lab_events.GuaranteeBroken) -> Narration:
 
 
 NARRATORS: Narrators = {
-    lab_events.LabOpened: _opened,
+    lab_events.LabOpened: _narrate_lab_opened,
     lab_events.VerbGiven: _command,
     lab_events.NodeAdded: turning("NodeAdded", "NodeAdded.why"),
     lab_events.JavaStarted: detail("JavaStarted", "JavaStarted.why"),
@@ -65,7 +65,7 @@ NARRATORS: Narrators = {
     lab_events.NodeResumed: turning("NodeResumed", "NodeResumed.why"),
     lab_events.NodeWiped: story("NodeWiped.{what}"),
     lab_events.FaultSet: _fault_set,
-    lab_events.FaultHealed: StatefulNarrator(_healed),
+    lab_events.FaultHealed: StatefulNarrator(_narrate_fault_healed),
     lab_events.ClientDid: _client_request,
     lab_events.GuaranteeBroken: _guarantee_broken,
     lab_events.QuorumRuleChanged: detail("QuorumRuleChanged"),

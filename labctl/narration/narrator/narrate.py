@@ -19,7 +19,7 @@ from labctl.narration.narrator import (
     zab,
 )
 from labctl.narration.narrator.narration import Narrators, StatefulNarrator, Wording
-from labctl.narration.narrator.wire import message_tapped
+from labctl.narration.narrator.wire import narrate_captured_message
 from node import events
 from node.zxid import show
 
@@ -32,7 +32,7 @@ NARRATORS: Narrators = {
     **faults.NARRATORS,
     **client_faults.NARRATORS,
     **lab.NARRATORS,
-    events.MessageTapped: StatefulNarrator(message_tapped),
+    events.MessageTapped: StatefulNarrator(narrate_captured_message),
 }
 _HEX_FIELDS = frozenset(  # session ids and zxids
     """
@@ -56,7 +56,7 @@ def narrate(cluster: ClusterState, record: events.Record) -> Line | None:
     params = {"me": record.node, **_fields(event), **narration.params}
     return Line(
         record.at_ms,
-        _subject(event) if is_lab_event else record.node,
+        _subject_sid(event) if is_lab_event else record.node,
         narration.level,
         _to_text(narration.what, params),
         _to_text(narration.why, params) if narration.why else None,
@@ -70,8 +70,8 @@ def _fields(event: Any) -> dict[str, Any]:
     fields: dict[str, Any] = event._asdict()
     for name in _HEX_FIELDS.intersection(fields):
         fields[name] = show(fields[name])
-    if purpose := fields.get("port_of"):
-        fields["port_of"] = text_or_literal(f"port-of.{purpose}", purpose)
+    if port_purpose := fields.get("port_of"):
+        fields["port_of"] = text_or_literal(f"port-of.{port_purpose}", port_purpose)
     return fields
 
 
@@ -85,6 +85,6 @@ def _to_text(wording: Wording, params: dict[str, Any]) -> Text:
     return Text(wording, params)
 
 
-def _subject(event: object) -> int:
+def _subject_sid(event: object) -> int:
     """Return the node that a lab event concerns; 0 if none or several."""
     return getattr(event, "sid", 0) or getattr(event, "node", 0)

@@ -11,12 +11,12 @@ from labctl.narration.narrator.narration import (
 from node import events, login_events
 
 
-def _started(event: events.NodeStarted) -> Narration:
+def _narrate_node_started(event: events.NodeStarted) -> Narration:
     reason = "NodeStarted.observer" if event.role == "observer" else "NodeStarted.voter"
     return turning("NodeStarted", reason)
 
 
-def _stopped(event: events.NodeStopped) -> Narration:
+def _narrate_node_stopped(event: events.NodeStopped) -> Narration:
     reason_key = "NodeStopped.why" if event.exit_code else "NodeStopped.asked"
     return story("NodeStopped", reason_key)
 
@@ -28,7 +28,7 @@ def _state_changed(event: events.StateChanged) -> Narration:
     return detail(text_key, "StateChanged.{why}", old=old, new=new)
 
 
-def _port_taken(event: events.PortUnavailable) -> Narration:
+def _narrate_port_unavailable(event: events.PortUnavailable) -> Narration:
     callers = {"observer master": "observers", "client": "clients", "election": "votes"}
     text_key = f"PortUnavailable.{callers.get(event.port_of, 'learners')}"
     return story(text_key, f"{text_key}.why")
@@ -43,11 +43,11 @@ def _recovered(event: events.Recovered) -> Narration:
 
 
 NARRATORS: Narrators = {
-    events.NodeStarted: _started,
-    events.NodeStopped: _stopped,
+    events.NodeStarted: _narrate_node_started,
+    events.NodeStopped: _narrate_node_stopped,
     events.StateChanged: _state_changed,
     events.ListenerOpened: detail("ListenerOpened"),
-    events.PortUnavailable: _port_taken,
+    events.PortUnavailable: _narrate_port_unavailable,
     events.AdminUnavailable: story("AdminUnavailable", "AdminUnavailable.why"),
     events.TlsRefused: story("TlsRefused", "TlsRefused.{why}"),
     login_events.PeerLoggedIn: detail("PeerLoggedIn", "PeerLoggedIn.why"),

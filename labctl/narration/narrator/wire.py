@@ -32,16 +32,16 @@ _TXN: Sequence[Field] = (
     ("i", "txnType"),
 )
 _TXN_PACKETS = ("PROPOSAL", "INFORM")
-_HEX_NAMES = ("zxid", "session", "electionEpoch", "peerEpoch")
+_HEX_FIELD_NAMES = ("zxid", "session", "electionEpoch", "peerEpoch")
 _RAW_BYTES_SHOWN = 8  # bytes shown of data that we do not decode
 _NO_AUTHINFO_BYTES = 4  # bytes: -1, there is no authinfo
 
 
-def message_tapped(
+def narrate_captured_message(
     _cluster: ClusterState, sid: int, event: events.MessageTapped
 ) -> Narration:
     """Narrate a captured peer message, with its bytes decoded field by field."""
-    data = _bytes(event.data)
+    data = _decode_hex(event.data)
     message = Message(sid, event.to, 0, event.type, data, 0.0, first=True)
     text_key = "MessageTapped.more" if event.left_out else "MessageTapped"
     dump_lines = tuple(
@@ -61,19 +61,19 @@ def fields(kind: str, data: bytes, size: int) -> Iterator[tuple[bytes, str]]:
         if end > len(data):
             break
         (value,) = struct.unpack_from(f">{format_char}", data, offset)
-        yield data[offset:end], f"{name} {_value(name, value)}"
+        yield data[offset:end], f"{name} {_format_value(name, value)}"
         offset = end
-    remaining = size - offset
-    if not remaining:
+    remaining_bytes = size - offset
+    if not remaining_bytes:
         return
     rest = "config" if vote else "data, authinfo"
-    if remaining == _NO_AUTHINFO_BYTES and not vote:  # no data, and no authinfo
+    if remaining_bytes == _NO_AUTHINFO_BYTES and not vote:  # no data, and no authinfo
         rest = "authinfo none"
-    suffix = f", {remaining} bytes" if remaining > _RAW_BYTES_SHOWN else ""
+    suffix = f", {remaining_bytes} bytes" if remaining_bytes > _RAW_BYTES_SHOWN else ""
     yield data[offset : offset + _RAW_BYTES_SHOWN], rest + suffix
 
 
-def _bytes(hexadecimal: str) -> bytes:
+def _decode_hex(hexadecimal: str) -> bytes:
     """Decode hexadecimal text; return empty bytes if it is invalid."""
     try:
         return bytes.fromhex(hexadecimal)
@@ -81,11 +81,11 @@ def _bytes(hexadecimal: str) -> bytes:
         return b""
 
 
-def _value(name: str, value: int) -> str:
+def _format_value(name: str, value: int) -> str:
     if name == "state" and value in PeerState._value2member_map_:
         return PeerState(value).name
     if name == "type" and value in PacketType._value2member_map_:
         return f"{value} {PacketType(value).name}"
     if name == "txnType":
         return f"{value} {op_name(value)}"
-    return show(value) if name in _HEX_NAMES else str(value)
+    return show(value) if name in _HEX_FIELD_NAMES else str(value)

@@ -5,7 +5,7 @@ from labctl.events.states import FOLLOWING
 from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.counting import count_text
 from labctl.narration.deviations import deviation, with_deviation
-from labctl.narration.failures import failure_reason, with_listening_port
+from labctl.narration.failures import append_leader_port, failure_reason
 from labctl.narration.narrator.narration import (
     Narration,
     Narrators,
@@ -17,8 +17,8 @@ from labctl.narration.narrator.narration import (
 from node import events
 from node.zxid import show
 
-Packet = events.PacketSent | events.PacketReceived
-Txns = events.TxnsProposed | events.TxnsLogged | events.TxnsCommitted
+PacketEvent = events.PacketSent | events.PacketReceived
+TxnEvent = events.TxnsProposed | events.TxnsLogged | events.TxnsCommitted
 _JOINING = ("discovery", "synchronization")  # initLimit applies, not syncLimit
 
 
@@ -28,13 +28,13 @@ def _phase_changed(event: events.PhaseChanged) -> Narration:
     return detail("PhaseChanged", reason, phase=text_or_literal(key, ""))
 
 
-def _oracle_heard(event: events.OracleHeard) -> Narration:
+def _narrate_oracle_answer(event: events.OracleHeard) -> Narration:
     """Narrate the quorum oracle's answer in a two-server ensemble."""
     text_key = "OracleHeard.alone" if event.alone else "OracleHeard.both"
     return story(text_key, f"{text_key}.why")
 
 
-def _packet(event: Packet) -> Narration:
+def _packet(event: PacketEvent) -> Narration:
     peer = event.to if isinstance(event, events.PacketSent) else event.sender
     peer_name = Text("packet.peer" if peer > 0 else "packet.somebody", {"sid": peer})
     zxid = show(event.zxid) if event.zxid >= 0 else ""
@@ -50,7 +50,7 @@ def _epoch_proposed(
     cluster: ClusterState, sid: int, event: events.EpochProposed
 ) -> Narration:
     if problem := deviation(cluster, sid, event):
-        count = _count(event.heard, len(cluster.voters), event.need)
+        count = _describe_count(event.heard, len(cluster.voters), event.need)
         return story("EpochProposed", with_deviation(cluster, count, problem))
     reason = count_text(cluster, "EpochProposed.why", event.heard)
     return story(
@@ -69,20 +69,20 @@ def _sync_planned(event: events.SyncPlanned) -> Narration:
     return story(text_key, "SyncPlanned.{because}")
 
 
-def _established(
+def _narrate_leader_established(
     cluster: ClusterState, sid: int, event: events.LeaderEstablished
 ) -> Narration:
     """Narrate that a quorum has the leader's history on disk."""
     if problem := deviation(cluster, sid, event):
-        count = _count(event.sids, event.voters, event.need)
+        count = _describe_count(event.sids, event.voters, event.need)
         return story("LeaderEstablished", with_deviation(cluster, count, problem))
     reason = count_text(cluster, "LeaderEstablished.why", event.sids)
     return story("LeaderEstablished", reason, have=len(event.sids))
 
 
-def _synced(event: events.LearnerSynced) -> Narration:
+def _narrate_learner_synced(event: events.LearnerSynced) -> Narration:
     """Narrate that the leader sent UPTODATE to a learner."""
-    return detail("LearnerSynced", kind=_role(event))
+    return detail("LearnerSynced", kind=_role_text(event))
 
 
 def _up_to_date(cluster: ClusterState, sid: int, _event: events.UpToDate) -> Narration:
@@ -92,7 +92,7 @@ def _up_to_date(cluster: ClusterState, sid: int, _event: events.UpToDate) -> Nar
     return story(text_key, "UpToDate.why" if peer.voter else "UpToDate.observer.why")
 
 
-def _txns(event: Txns) -> Narration:
+def _txns(event: TxnEvent) -> Narration:
     ends = {"first": show(event.first), "last": show(event.last)}
     zxid_text = ends["first"] if event.first == event.last else Text("txns.span", ends)
     return detail(type(event).__name__, which=zxid_text)
@@ -119,7 +119,7 @@ def _refusal(cluster: ClusterState, sid: int, leader: int) -> Text:
     if dial is None:
         return Text("LeaderLost.refused.why")
     refused = Text("LeaderLost.refused.at", {"host": dial.host, "port": dial.port})
-    return with_listening_port(cluster, dial, refused)
+    return append_leader_port(cluster, dial, refused)
 
 
 def _learner_lost(
@@ -131,7 +131,7 @@ def _learner_lost(
     reason = _disconnect_reason(event.why, joining=joining)
     if event.why == "silent" and not joining:  # it may answer PINGs but not PROPOSALs
         reason = Text("lost.silent.learner")
-    params = {"kind": _role(event), "how": reason}
+    params = {"kind": _role_text(event), "how": reason}
     if event.observer:
         return turning("LearnerLost", "LearnerLost.observer", **params)
     if event.have == event.voters and event.sid in cluster.voters:
@@ -144,23 +144,23 @@ def _learner_lost(
     return turning("LearnerLost", count_text(cluster, why, sorted(rest)), **params)
 
 
-def _stepped_down(
+def _narrate_leadership_lost(
     cluster: ClusterState, sid: int, event: events.LeadershipLost
 ) -> Narration:
     if problem := deviation(cluster, sid, event):
-        count_params = _count(event.synced, len(cluster.voters), event.need)
+        count_params = _describe_count(event.synced, len(cluster.voters), event.need)
         return turning("LeadershipLost", with_deviation(cluster, count_params, problem))
     count = {"have": len(event.synced), "voters": len(cluster.voters)}
     return turning("LeadershipLost", "LeadershipLost.{why}", **count)
 
 
-def _role(event: events.LearnerSynced | events.LearnerLost) -> Text:
+def _role_text(event: events.LearnerSynced | events.LearnerLost) -> Text:
     return Text("word.observer" if event.observer else "word.follower")
 
 
-def _count(sids: tuple[int, ...], voters: int, need: int) -> Text:
+def _describe_count(sids: tuple[int, ...], voters: int, quorum_size: int) -> Text:
     """Describe the servers that a leader counted, without drawing a conclusion."""
-    params = {"have": len(sids), "sids": sids, "voters": voters, "need": need}
+    params = {"have": len(sids), "sids": sids, "voters": voters, "need": quorum_size}
     return Text("counted.bare", params)
 
 
@@ -172,7 +172,7 @@ def _disconnect_reason(why: str, *, joining: bool) -> Text:
 
 NARRATORS: Narrators = {
     events.PhaseChanged: _phase_changed,
-    events.OracleHeard: _oracle_heard,
+    events.OracleHeard: _narrate_oracle_answer,
     events.ObserverMasterChosen: story(
         "ObserverMasterChosen", "ObserverMasterChosen.why"
     ),
@@ -189,8 +189,8 @@ NARRATORS: Narrators = {
     events.EpochSaved: detail("EpochSaved", "EpochSaved.why"),
     events.NewLeaderReceived: detail("NewLeaderReceived", "NewLeaderReceived.why"),
     events.NewLeaderAcked: detail("NewLeaderAcked"),
-    events.LeaderEstablished: StatefulNarrator(_established),
-    events.LearnerSynced: _synced,
+    events.LeaderEstablished: StatefulNarrator(_narrate_leader_established),
+    events.LearnerSynced: _narrate_learner_synced,
     events.UpToDate: StatefulNarrator(_up_to_date),
     events.ServingClients: detail("ServingClients"),
     events.TxnsProposed: _txns,
@@ -199,5 +199,5 @@ NARRATORS: Narrators = {
     events.ServingStopped: detail("ServingStopped", "ServingStopped.{why}"),
     events.LeaderLost: StatefulNarrator(_leader_lost),
     events.LearnerLost: StatefulNarrator(_learner_lost),
-    events.LeadershipLost: StatefulNarrator(_stepped_down),
+    events.LeadershipLost: StatefulNarrator(_narrate_leadership_lost),
 }

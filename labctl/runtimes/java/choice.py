@@ -41,7 +41,7 @@ def runtime_for(words: Sequence[str]) -> str | None:
     return "docker" if any(map(is_image, names)) else "process"
 
 
-def choose(topology: Topology, words: Sequence[str]) -> Topology:
+def apply_choices(topology: Topology, words: Sequence[str]) -> Topology:
     """Apply `--impl` choices to a topology; later ones override earlier ones."""
     nodes = [SelectableNode(n.sid, n.voter, up=False, state="") for n in topology.nodes]
     for choice in map(parse, words):

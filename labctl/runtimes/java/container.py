@@ -21,11 +21,11 @@ exec java -cp "/conf:$jars" "$@"
 def options(name: str, folder: Path) -> dict[str, Any]:
     """Return the options of a Java node's container; `folder` is the node's."""
     distribution.prepare(folder)
-    args = [*distribution.arguments(folder / "zoo.cfg"), "/conf/zoo.cfg"]
+    args = [*distribution.jvm_arguments(folder / "zoo.cfg"), "/conf/zoo.cfg"]
     script = _CONTAINER_SCRIPT
     if not distribution.is_image(name):
         path = ":".join(["/conf", *distribution.jars(name)])
-        args = [str(distribution.jvm()), "-cp", path, *args]
+        args = [str(distribution.find_jvm()), "-cp", path, *args]
         script = 'exec "$@"'
     return {
         "entrypoint": ["sh", "-c", f"{_EMPTY_LOGS}\n{script}", "zookeeper"],
@@ -45,7 +45,7 @@ def mounts(name: str) -> list[str]:
     """Return bind mounts for the local JVM, the jars, and their symlink targets."""
     if distribution.is_image(name):
         return []
-    folders = [distribution.jvm().parents[1], Path(name)]
+    folders = [distribution.find_jvm().parents[1], Path(name)]
     links = [*folders[0].rglob("*"), *map(Path, distribution.jars(name))]
     targets = {link.resolve() for link in links if link.is_symlink() and link.is_file()}
     outside = [item for item in targets if not any(map(item.is_relative_to, folders))]

@@ -58,7 +58,7 @@ def locate(name: str) -> str:
     if is_image(name) and name[0] not in ".~" and not folder.is_dir():
         return name
     jars(str(folder))
-    jvm()
+    find_jvm()
     return str(folder.resolve())
 
 
@@ -86,7 +86,7 @@ def _jars_in(folder: Path) -> list[Path]:
     return paths if any(path.match("zookeeper-[0-9]*") for path in paths) else []
 
 
-def jvm() -> Path:
+def find_jvm() -> Path:
     """Return the `java` of JAVA_HOME, or else of PATH or Homebrew."""
     if home := os.environ.get("JAVA_HOME"):
         program = shutil.which("java", path=Path(home, "bin"))
@@ -105,7 +105,7 @@ def _homebrew_paths(pattern: str) -> list[Path]:
     return [path for root in _HOMEBREW for path in sorted(Path(root).glob(pattern))]
 
 
-def arguments(config: Path) -> list[str]:
+def jvm_arguments(config: Path) -> list[str]:
     """Return the JVM arguments that go between the class path and zoo.cfg.
 
     Our node reads some keys from zoo.cfg that Java reads only from its command line.
@@ -136,7 +136,7 @@ def prepare(folder: Path) -> Path:
 def command(distribution: str, folder: Path) -> list[str]:
     """Return the command for the node in this folder, without its zoo.cfg."""
     path = os.pathsep.join([str(prepare(folder)), *jars(distribution)])
-    return [str(jvm()), "-cp", path, *arguments(folder / "zoo.cfg")]
+    return [str(find_jvm()), "-cp", path, *jvm_arguments(folder / "zoo.cfg")]
 
 
 def remove_empty_logs(folder: Path) -> None:

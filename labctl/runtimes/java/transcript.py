@@ -60,13 +60,13 @@ class _Boot:
         self.topology = topology
         self.sid = sid
         self.line = line
-        self.nonce = f"{int(_time_ms(line)) & 0xFFFFFFFF:08x}"
+        self.nonce = f"{int(_timestamp_ms(line)) & 0xFFFFFFFF:08x}"
         self.need = len(topology.voters) // 2 + 1
         self.new_records: list[events.Record] = []
         self.seq = 0
         self.cause: tuple[str, ...] = ()
         self.state = ""
-        self.since_ms = 0.0  # of the state
+        self.state_since_ms = 0.0  # of the state
         self.leader = 0
         self.epoch = 0  # only a leader logs it
         self.disk: dict[str, int] = {}  # what it recovered, until that is published
@@ -106,7 +106,7 @@ class _Boot:
             node=self.sid,
             boot=self.nonce,
             seq=self.seq,
-            at_ms=_time_ms(self.line),
+            at_ms=_timestamp_ms(self.line),
             cause=cause,
             src=f"{source}.java",
             event=event,
@@ -120,7 +120,7 @@ class _Boot:
 
     # --- start ----------------------------------------------------------------
 
-    def started(self) -> None:
+    def on_start(self) -> None:
         if self.seq:
             return
         lab = self.topology
@@ -146,23 +146,23 @@ class _Boot:
 
     # --- election -------------------------------------------------------------
 
-    def looking(self) -> None:
+    def on_looking(self) -> None:
         if self.state == LEADING and self.leader:
-            self.resigned("")
+            self.on_step_down("")
         reason = {"": "start", LEADING: "quorum-lost"}.get(self.state, "leader-lost")
         self.step(events.StateChanged(self.state, LOOKING, reason))
         self.state = LOOKING
-        self.since_ms = _time_ms(self.line)
+        self.state_since_ms = _timestamp_ms(self.line)
         self.leader = self.epoch = 0
         self.vote = None
         self.disconnect_reasons.clear()
 
-    def election(self, zxid: str) -> None:
+    def on_new_election(self, zxid: str) -> None:
         """Handle an election's start; its round and epoch come in a later line."""
         if _signed(zxid) == NO_VOTE:
-            self._begin(events.ElectionStarted(0, NO_VOTE, NO_VOTE, NO_VOTE))
+            self._begin_election(events.ElectionStarted(0, NO_VOTE, NO_VOTE, NO_VOTE))
 
-    def _begin(self, event: events.ElectionStarted) -> None:
+    def _begin_election(self, event: events.ElectionStarted) -> None:
         self.zxid = max(event.zxid, self.disk.get("last_zxid", 0))
         if self.disk:
             epoch = max(event.peer_epoch, epoch_of(self.zxid))
@@ -184,13 +184,13 @@ class _Boot:
             return
         self.votes[vote.sender] = vote
         if vote.sender == self.sid and state == self.state == LOOKING:
-            self._voted(vote)
+            self._record_own_vote(vote)
 
-    def _voted(self, new: events.NotificationReceived) -> None:
+    def _record_own_vote(self, new: events.NotificationReceived) -> None:
         old = self.vote
         self.vote = new
         if old is None:
-            self._begin(
+            self._begin_election(
                 events.ElectionStarted(new.round, new.leader, new.zxid, new.peer_epoch)
             )
             return
@@ -198,7 +198,7 @@ class _Boot:
         source = max(
             others, key=lambda v: (v.round, v.leader == new.leader), default=new
         ).sender
-        cause = self._ids([source])
+        cause = self._vote_ids_of([source])
         if new.round > old.round:
             self.step(events.RoundJoined(old.round, new.round, source), *cause)
         if new.leader != old.leader:
@@ -215,10 +215,10 @@ class _Boot:
             )
             self.step(change, *cause)
 
-    def _ids(self, senders: Iterable[int]) -> list[str]:
+    def _vote_ids_of(self, senders: Iterable[int]) -> list[str]:
         return [self.vote_ids[sid] for sid in senders if sid in self.vote_ids]
 
-    def decided(self, state: str) -> None:
+    def on_decided(self, state: str) -> None:
         """Handle an election's end; infer the winner from the latest votes."""
         tally = Counter(
             vote.leader
@@ -229,25 +229,25 @@ class _Boot:
         if tally:  # a reconfig hands over without an election
             self.leader = tally.most_common(1)[0][0]
             votes = {s: v for s, v in self.votes.items() if v.leader == self.leader}
-            best = votes.get(self.leader) or next(iter(votes.values()))
-            settled = sum(vote.state != LOOKING for vote in votes.values())
+            winning_vote = votes.get(self.leader) or next(iter(votes.values()))
+            decided_count = sum(vote.state != LOOKING for vote in votes.values())
             decision = events.ElectionDecided(
                 state=state,
-                round=best.round,
+                round=winning_vote.round,
                 leader=self.leader,
-                zxid=best.zxid,
-                peer_epoch=best.peer_epoch,
+                zxid=winning_vote.zxid,
+                peer_epoch=winning_vote.peer_epoch,
                 votes=tuple(sorted(votes)),
                 need=self.need,
                 voters=len(self.topology.voters),
-                how="join" if settled >= self.need else "vote",
-                took_ms=round(_time_ms(self.line) - self.since_ms),
+                how="join" if decided_count >= self.need else "vote",
+                took_ms=round(_timestamp_ms(self.line) - self.state_since_ms),
             )
-            self.step(decision, *self._ids(votes))
+            self.step(decision, *self._vote_ids_of(votes))
         self.step(events.StateChanged(self.state, state, "elected"))
         self.step(events.PhaseChanged(state, "discovery", 0))
         self.state = state
-        self.since_ms = _time_ms(self.line)
+        self.state_since_ms = _timestamp_ms(self.line)
         self.epoch = 0
         self.votes = {}
 
@@ -260,57 +260,57 @@ class _Boot:
                 self.leader = node.sid
         self.step(events.LeaderDialed(self.leader, host or address, int(port)))
 
-    def synced(self, how: str, zxid: str) -> None:
-        mode = {"diff": "DIFF", "snapshot": "SNAP", "Truncating": "TRUNC"}[how]
+    def synced(self, sync_word: str, zxid: str) -> None:
+        mode = {"diff": "DIFF", "snapshot": "SNAP", "Truncating": "TRUNC"}[sync_word]
         self.step(events.PhaseChanged(self.state, "synchronization", 0))
         self.step(events.SyncReceived(mode, _signed(zxid), self.zxid))
 
-    def serving(self) -> None:
+    def on_serving(self) -> None:
         if self.state != LEADING:
             self.step(events.UpToDate(0, self.leader))
         self.step(events.ServingClients(self.state, self.epoch))
 
-    def leader_lost(self) -> None:
-        after_ms = round(_time_ms(self.line) - self.since_ms)
+    def on_leader_lost(self) -> None:
+        after_ms = round(_timestamp_ms(self.line) - self.state_since_ms)
         reason = self.disconnect_reasons.pop(self.thread, "closed")
         self.cause = (self.note(events.LeaderLost(self.leader, reason, after_ms)),)
 
     # --- a leader -------------------------------------------------------------
 
-    def compared(self, sid: str, *zxids: str) -> None:
+    def on_sync_start(self, sid: str, *zxids: str) -> None:
         newest, oldest, last = map(_signed, zxids)
         self.handlers[self.thread] = int(sid)
         self.plans[self.thread] = events.SyncPlanned(
             int(sid), "", "", last, oldest, newest, truncate_to=-1, sent_txns=0
         )
 
-    def sending(self, how: str, zxid: str) -> None:
+    def on_sync_sent(self, mode: str, zxid: str) -> None:
         plan = self.plans.pop(self.thread, None)
         if plan is None:
             return
-        if how == "DIFF":
+        if mode == "DIFF":
             reason = "same" if plan.learner_last == _signed(zxid) else "behind"
             if reason == "behind" and plan.learner_last < plan.min_committed:
                 reason = "in-log"
-        elif how == "TRUNC":
+        elif mode == "TRUNC":
             is_ahead = plan.learner_last > plan.max_committed
             reason = "ahead" if is_ahead else "unknown-tail"
             plan = plan._replace(truncate_to=_signed(zxid))
         else:
-            how = "SNAP"
+            mode = "SNAP"
             is_behind = plan.learner_last < plan.min_committed
             reason = "too-far-behind" if is_behind else "no-diff"
-        planned = self.note(plan._replace(mode=how, because=reason), *self.cause)
+        plan_id = self.note(plan._replace(mode=mode, because=reason), *self.cause)
         observer = plan.sid in self.topology.observers
-        self.note(events.LearnerSynced(plan.sid, observer), planned)
+        self.note(events.LearnerSynced(plan.sid, observer), plan_id)
 
-    def established(self, sids: str, zxid: str) -> None:
+    def on_established(self, sids: str, zxid: str) -> None:
         self.epoch = epoch_of(_signed(zxid))
         voters = len(self.topology.voters)
         self.step(events.LeaderEstablished(self.epoch, _sids(sids), self.need, voters))
         self.step(events.PhaseChanged(LEADING, "broadcast", self.epoch))
 
-    def learner_lost(self) -> None:
+    def on_learner_lost(self) -> None:
         sid = self.handlers.pop(self.thread, None)
         reason = self.disconnect_reasons.pop(self.thread, "closed")
         if sid is not None and sid not in self.handlers.values():  # or it is back
@@ -321,7 +321,7 @@ class _Boot:
                 events.LearnerLost(sid, observer, reason, have, self.need, len(voters))
             )
 
-    def resigned(self, reason: str) -> None:
+    def on_step_down(self, reason: str) -> None:
         matches = (cause for words, cause in _STEP_DOWNS.items() if words in reason)
         why = next(matches, reason if self.epoch else "no-epoch-quorum")
         synced = _sids(reason.partition("sids:")[2]) or (self.sid,)
@@ -332,7 +332,7 @@ class _Boot:
 
 _HEX = "0x([0-9a-f]+)"
 _HANDLERS: dict[str, Callable[..., object]] = {
-    _BOOT_MESSAGE: _Boot.started,
+    _BOOT_MESSAGE: _Boot.on_start,
     r"Reading snapshot .*snapshot\.([0-9a-f]+)": lambda boot, zxid: boot.loaded(
         snapshot_zxid=_signed(zxid)
     ),
@@ -340,22 +340,25 @@ _HANDLERS: dict[str, Callable[..., object]] = {
     rf"Snapshot loaded in .* highest zxid is {_HEX}": lambda boot, zxid: boot.loaded(
         last_zxid=_signed(zxid)
     ),
-    "LOOKING$": _Boot.looking,
-    rf"New election\. .* proposed zxid={_HEX}": _Boot.election,
+    "LOOKING$": _Boot.on_looking,
+    rf"New election\. .* proposed zxid={_HEX}": _Boot.on_new_election,
     r"Notification: my state:(\w+); n.sid:(\d+), n.state:(\w+), n.leader:(-?\d+),"
     rf" n.round:{_HEX}, n.peerEpoch:{_HEX}, n.zxid:{_HEX},"
-    rf" message format version:{_HEX}, n.config version:{_HEX}": _Boot.notified,
-    "(LEADING|FOLLOWING|OBSERVING)$": _Boot.decided,
-    r"Successfully connected to leader, using address: (.*)/(.*):(\d+)": _Boot.dialed,
-    rf"(?:Getting a )?(diff|snapshot|Truncating) .* leader {_HEX}": _Boot.synced,
-    r"Peer state changed: \w+ - broadcast": _Boot.serving,
-    "shutdown (?:Follower|Observer)$": _Boot.leader_lost,
+    rf" message format version:{_HEX},"
+    rf" n.config version:{_HEX}": _Boot.notified,
+    "(LEADING|FOLLOWING|OBSERVING)$": _Boot.on_decided,
+    r"Successfully connected to leader,"
+    r" using address: (.*)/(.*):(\d+)": _Boot.dialed,
+    rf"(?:Getting a )?(diff|snapshot|Truncating)"
+    rf" .* leader {_HEX}": _Boot.synced,
+    r"Peer state changed: \w+ - broadcast": _Boot.on_serving,
+    "shutdown (?:Follower|Observer)$": _Boot.on_leader_lost,
     rf"Synchronizing with Learner sid: (\d+) maxCommittedLog={_HEX}"
-    rf" minCommittedLog={_HEX} .* peerLastZxid={_HEX}": _Boot.compared,
-    rf"Sending (DIFF|TRUNC|snapshot) .*?{_HEX}": _Boot.sending,
-    rf"Have quorum of supporters, sids: (.*);.* zxid: {_HEX}": _Boot.established,
-    r"\*+ GOODBYE": _Boot.learner_lost,
-    r"Shutdown called\. For the reason (.*)": _Boot.resigned,
+    rf" minCommittedLog={_HEX} .* peerLastZxid={_HEX}": _Boot.on_sync_start,
+    rf"Sending (DIFF|TRUNC|snapshot) .*?{_HEX}": _Boot.on_sync_sent,
+    rf"Have quorum of supporters, sids: (.*);.* zxid: {_HEX}": _Boot.on_established,
+    r"\*+ GOODBYE": _Boot.on_learner_lost,
+    r"Shutdown called\. For the reason (.*)": _Boot.on_step_down,
     rf"Expiring session {_HEX}, timeout of (\d+)ms": lambda boot, session, ms: (
         boot.note(events.SessionExpired(_signed(session), int(ms)))
     ),
@@ -367,7 +370,7 @@ def _ballot(vote: events.NotificationReceived) -> Ballot:
     return Ballot(vote.leader, vote.peer_epoch, vote.zxid, vote.round)
 
 
-def _time_ms(line: re.Match[str]) -> float:
+def _timestamp_ms(line: re.Match[str]) -> float:
     return round(datetime.fromisoformat(line[1]).timestamp() * 1000) + _ROUND_UP_MS
 
 

@@ -20,19 +20,19 @@ if sys.platform == "win32":
     from node.system import windows
 
 _KERNEL = (0, 2)  # the parents of Linux's kernel threads, which have no command line
-_ATTEMPTS = 20
+_READ_ATTEMPTS = 20
 _POLL_S = 0.05
 _EXIT_TIMEOUT_S = 30
 
 
 def find(pid: int) -> str | None:
     """Return a process's command line; "" while it is exiting, None if it is gone."""
-    _check_visible()
-    for _ in range(_ATTEMPTS):
+    _check_proc_visible()
+    for _ in range(_READ_ATTEMPTS):
         if not psutil.pid_exists(pid):
             return None
         try:
-            return _inspect(psutil.Process(pid))
+            return _read_command_line(psutil.Process(pid))
         except psutil.ZombieProcess:
             return None
         except psutil.NoSuchProcess:
@@ -46,7 +46,7 @@ def find(pid: int) -> str | None:
 
 def all_processes() -> Iterator[tuple[int, str]]:
     """Yield pid and command line of every process that we may inspect."""
-    _check_visible()
+    _check_proc_visible()
     for pid in psutil.pids():
         with suppress(psutil.Error, OSError):
             yield pid, " ".join(psutil.Process(pid).cmdline())
@@ -86,10 +86,10 @@ def environment_variable(pid: int, name: str) -> str:
     return ""
 
 
-def listener(port: int) -> tuple[int, str] | None:
+def find_listener(port: int) -> tuple[int, str] | None:
     """Return the pid and name of the process that listens on a TCP port, if visible."""
     with suppress(psutil.Error, OSError):
-        for pid, listening in _listeners():
+        for pid, listening in _listening_sockets():
             if pid and listening == port:
                 return pid, psutil.Process(pid).name()
     return None
@@ -157,7 +157,7 @@ def _ignoring_exited() -> Iterator[None]:
             raise PermissionError(str(error)) from error
 
 
-def _inspect(process: psutil.Process) -> str | None:
+def _read_command_line(process: psutil.Process) -> str | None:
     try:
         command = " ".join(process.cmdline())
     except psutil.ZombieProcess:  # Linux says so once the first thread has ended
@@ -171,7 +171,7 @@ def _inspect(process: psutil.Process) -> str | None:
     return command
 
 
-def _listeners() -> Iterator[tuple[int | None, int]]:
+def _listening_sockets() -> Iterator[tuple[int | None, int]]:
     """Yield pid and port of listening sockets."""
     try:
         for connection in psutil.net_connections("tcp"):
@@ -185,7 +185,7 @@ def _listeners() -> Iterator[tuple[int | None, int]]:
                         yield process.pid, own.laddr.port
 
 
-def _check_visible() -> None:
+def _check_proc_visible() -> None:
     """Raise LabError if /proc is missing, or shows another container's processes."""
     if sys.platform == "linux":
         with suppress(OSError):

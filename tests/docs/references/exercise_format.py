@@ -4,7 +4,7 @@ import json
 from collections.abc import Iterator
 from typing import Any
 
-from labctl.classroom.exercises.validation import SCHEMA
+from labctl.classroom.exercises.validation import SCHEMA_PATH
 from tests.docs.references.markdown import code, table, translated
 
 _HEADER = {"en": ("key", "meaning"), "zh": ("键", "含义")}
@@ -29,10 +29,10 @@ _STRUCTURAL_KEYS = ("properties", "additionalProperties", "items", "definitions"
 
 
 def parts(lang: str) -> dict[str, str]:
-    schema = json.loads(SCHEMA.read_bytes())
+    schema = json.loads(SCHEMA_PATH.read_bytes())
     del schema["definitions"]["form"]  # repeats the conditions of `expected`
     sections = []
-    for name, definition in _objects("file", schema):
+    for name, definition in _object_schemas("file", schema):
         english = _TITLES.get(name, f"An entry of `{name}`")
         title = translated(f"exercise.{name}", english, lang)
         sections += [
@@ -42,14 +42,14 @@ def parts(lang: str) -> dict[str, str]:
     return {"keys": "\n\n".join(sections)}
 
 
-def _objects(name: str, schema: Any) -> Iterator[tuple[str, dict[str, Any]]]:
+def _object_schemas(name: str, schema: Any) -> Iterator[tuple[str, dict[str, Any]]]:
     """Yield every schema object that has properties, with its key path."""
     if not isinstance(schema, dict):
         return
     if "properties" in schema:
         yield name, schema
     for key, child in schema.items():
-        yield from _objects(name if key in _STRUCTURAL_KEYS else key, child)
+        yield from _object_schemas(name if key in _STRUCTURAL_KEYS else key, child)
 
 
 def _rows(name: str, definition: dict[str, Any], lang: str) -> Iterator[list[str]]:

@@ -13,10 +13,10 @@ from tests.docs.pages import ROOT
 from tests.docs.references.markdown import code, table
 
 _HEADER = {"en": ("command", "fields"), "zh": ("命令", "字段")}
-_CONFIG = shlex.quote(str(ROOT / "docs/doctor/zoo3.cfg"))
-_LOG = shlex.quote(str(ROOT / "docs/logs/unconnected.log"))
+_CONFIG_PATH = shlex.quote(str(ROOT / "docs/doctor/zoo3.cfg"))
+_LOG_PATH = shlex.quote(str(ROOT / "docs/logs/unconnected.log"))
 # Each command with sample arguments, in an order in which all have something to show.
-SAMPLES = {
+SAMPLE_ARGS_BY_COMMAND = {
     "up": "",
     "do": "'create /a 1' 'get /a' 'ls /' 'stat /a'",
     "call": "'get /a'",
@@ -34,13 +34,16 @@ SAMPLES = {
     "log": "",
     "ls": "",
     "explain": "zxid",
-    "doctor": _CONFIG,
-    "read": _LOG,
+    "doctor": _CONFIG_PATH,
+    "read": _LOG_PATH,
 }
 
 
 def parts(lang: str) -> dict[str, str]:
-    rows = [[f"`{name}`", _grouped(paths)] for name, paths in sorted(fields().items())]
+    rows = [
+        [f"`{name}`", _format_by_parent(paths)]
+        for name, paths in sorted(fields().items())
+    ]
     return {"fields": table(_HEADER[lang], rows)}
 
 
@@ -49,30 +52,32 @@ def fields() -> dict[str, list[tuple[str, str]]]:
     """Return each command's fields, as pairs of the enclosing object and the name."""
     found = {}
     with TemporaryDirectory() as folder, chdir(folder), Sandbox(seed=1) as box:
-        for name, args in SAMPLES.items():
+        for name, args in SAMPLE_ARGS_BY_COMMAND.items():
             if name == "sessions":
                 box.run("do --async --hold 60s 'create -e /here 1'")
                 box.run("delay 1-3 10ms")
             output = box.run(f"{name} {args} -o json").out
             assert output.startswith("{"), f"{name}: {output}"
             documents = map(json.loads, output.splitlines())
-            paths = (path for document in documents for path in _paths(document, ""))
+            paths = (
+                path for document in documents for path in _field_paths(document, "")
+            )
             found[name] = list(dict.fromkeys(paths))
     return found
 
 
-def _paths(value: Any, parent: str) -> Iterator[tuple[str, str]]:
+def _field_paths(value: Any, parent: str) -> Iterator[tuple[str, str]]:
     if isinstance(value, list):
         for item in value:
-            yield from _paths(item, f"{parent}[]")
+            yield from _field_paths(item, f"{parent}[]")
     elif isinstance(value, dict):
         for key, item in value.items():
             name = "ID" if key.isdigit() else key
             yield parent, name
-            yield from _paths(item, f"{parent}.{name}".lstrip("."))
+            yield from _field_paths(item, f"{parent}.{name}".lstrip("."))
 
 
-def _grouped(paths: list[tuple[str, str]]) -> str:
+def _format_by_parent(paths: list[tuple[str, str]]) -> str:
     groups: dict[str, list[str]] = {}
     for parent, name in paths:
         groups.setdefault(parent, []).append(name)

@@ -9,14 +9,18 @@ from collections.abc import Iterable, Mapping, Sequence
 from functools import cache
 from pathlib import Path
 
-_PART = re.compile(r"(<!-- generated: ([\w-]+) -->\n).*?(?=<!-- -->)", re.DOTALL)
-_CHINESE = Path(__file__).with_name("chinese.txt")
+_GENERATED_SECTION_PATTERN = re.compile(
+    r"(<!-- generated: ([\w-]+) -->\n).*?(?=<!-- -->)", re.DOTALL
+)
+_CHINESE_CATALOG_PATH = Path(__file__).with_name("chinese.txt")
 
 
 def fill(page: str, parts: Mapping[str, str]) -> str:
     """Return the page with its generated parts replaced."""
-    assert {name for _, name in _PART.findall(page)} == set(parts)
-    return _PART.sub(lambda part: f"{part[1]}\n{parts[part[2]]}\n\n", page)
+    assert {name for _, name in _GENERATED_SECTION_PATTERN.findall(page)} == set(parts)
+    return _GENERATED_SECTION_PATTERN.sub(
+        lambda part: f"{part[1]}\n{parts[part[2]]}\n\n", page
+    )
 
 
 def table(header: Sequence[str], rows: Iterable[Sequence[str]]) -> str:
@@ -33,12 +37,12 @@ def translated(key: str, english: str, lang: str) -> str:
     """Return a text from the code, or its translation from chinese.txt."""
     if lang == "en":
         return english
-    assert key in _translations(), f"add to {_CHINESE}: {key} = {english}"
+    assert key in _translations(), f"add to {_CHINESE_CATALOG_PATH}: {key} = {english}"
     return _translations()[key]
 
 
 @cache
 def _translations() -> dict[str, str]:
-    lines = _CHINESE.read_text(encoding="utf-8").splitlines()
+    lines = _CHINESE_CATALOG_PATH.read_text(encoding="utf-8").splitlines()
     entries = (line for line in lines if line and not line.startswith("#"))
     return dict(entry.split(" = ", 1) for entry in entries)

@@ -19,10 +19,10 @@ from simulator.checkers.violation import Violation
 from tests.simulator.exhaustive.server import SIDS, Disk, Output, Server, fingerprint
 
 ROUNDS_MAX = 4  # election rounds; the search stops at later ones
-WIRES = [
+SID_PAIRS = [
     (sender, receiver) for sender in SIDS for receiver in SIDS if sender != receiver
 ]
-WIRE = {pair: index for index, pair in enumerate(WIRES)}
+PAIR_INDEX = {pair: index for index, pair in enumerate(SID_PAIRS)}
 Queues = tuple[tuple[int, ...], ...]  # event numbers, by wire
 
 
@@ -36,8 +36,8 @@ class Budget(NamedTuple):
 
 class World(NamedTuple):
     servers: tuple[int, ...]  # state numbers
-    votes: Queues = ((),) * len(WIRES)
-    packets: Queues = ((),) * len(WIRES)
+    votes: Queues = ((),) * len(SID_PAIRS)
+    packets: Queues = ((),) * len(SID_PAIRS)
     links: frozenset[tuple[int, int]] = frozenset()  # learner, leader
     shown: tuple[int, ...] = ()  # the longest history that clients could see
     leaders: frozenset[tuple[int, int]] = frozenset()  # epoch, sid
@@ -70,7 +70,7 @@ class Search:
     def __init__(self, *, all_vote_orders: bool) -> None:
         self.all_vote_orders = all_vote_orders
         self.servers: list[Server] = []
-        self.pickles: list[bytes] = []
+        self.pickled_servers: list[bytes] = []
         self.server_numbers: dict[object, int] = {}
         self.down_numbers: dict[tuple[int, Disk], int] = {}
         self.events: list[tuple] = []
@@ -86,7 +86,7 @@ class Search:
         histories = set()
         while queue:
             world = queue.popleft()
-            if self._round(world) > ROUNDS_MAX:
+            if self._max_round(world) > ROUNDS_MAX:
                 continue
             try:
                 successors = list(self._successors(world))
@@ -94,7 +94,7 @@ class Search:
                     self._check_end(world)
                     histories.add(world.shown)
             except Violation as violation:
-                trace = self._trace(parents, hash(world))
+                trace = self._format_trace(parents, hash(world))
                 raise Violation(f"{violation}, after: {trace}") from None
             for step, after in successors:
                 if (key := hash(after)) not in parents:
@@ -105,16 +105,16 @@ class Search:
     def _serving_ensemble(self) -> World:
         world = World(tuple(self._down_state_number(sid, Disk()) for sid in SIDS))
         for sid in SIDS:
-            world = self._act(Move(world, sid, self._event("boot")))
+            world = self._apply_move(Move(world, sid, self._event("boot")))
         while moves := self._moves(world):
-            world = self._act(moves[0])
+            world = self._apply_move(moves[0])
         return world
 
-    def _round(self, world: World) -> int:
+    def _max_round(self, world: World) -> int:
         peers = [self.servers[state].peer for state in world.servers]
         return max((peer.election.round for peer in peers if peer), default=0)
 
-    def _trace(self, parents: dict, key: int) -> str:
+    def _format_trace(self, parents: dict, key: int) -> str:
         steps = [self.current_move]
         while parents[key] is not None:
             key, step = parents[key]
@@ -134,17 +134,17 @@ class Search:
             self.events.append(event)
         return self.event_numbers[event]
 
-    def _state(self, server: Server) -> int:
+    def _state_number(self, server: Server) -> int:
         key = fingerprint(server)
         if key not in self.server_numbers:
             self.server_numbers[key] = len(self.servers)
             self.servers.append(server)
-            self.pickles.append(pickle.dumps(server))
+            self.pickled_servers.append(pickle.dumps(server))
         return self.server_numbers[key]
 
     def _down_state_number(self, sid: int, disk: Disk) -> int:
         if (sid, disk) not in self.down_numbers:
-            self.down_numbers[sid, disk] = self._state(Server(sid, disk))
+            self.down_numbers[sid, disk] = self._state_number(Server(sid, disk))
         return self.down_numbers[sid, disk]
 
     def _server(self, world: World, sid: int) -> Server:
@@ -153,10 +153,10 @@ class Search:
     def _step(self, move: Move) -> tuple[int, Output]:
         key = move.before.servers[move.sid - 1], move.event
         if key not in self.steps:
-            server = pickle.loads(self.pickles[key[0]])
+            server = pickle.loads(self.pickled_servers[key[0]])
             output = Output()
             server.step(self.events[move.event], output)
-            self.steps[key] = self._state(server), output
+            self.steps[key] = self._state_number(server), output
         return self.steps[key]
 
     # --- what can happen next ---------------------------------------------------
@@ -164,7 +164,7 @@ class Search:
     def _successors(self, world: World) -> Iterator[tuple[tuple, World]]:
         for move in self._moves(world):
             self.current_move = move.sid, move.event
-            yield self.current_move, self._act(move)
+            yield self.current_move, self._apply_move(move)
             if world.budget.crashes:
                 output = self._step(move)[1]
                 for disk, count in output.crash_points[:-1]:
@@ -202,20 +202,20 @@ class Search:
         for wire, queue in enumerate(queues):
             if queue:
                 before = world._replace(**{kind: replace_at(queues, wire, queue[1:])})
-                yield Move(before, WIRES[wire][1], queue[0])
+                yield Move(before, SID_PAIRS[wire][1], queue[0])
 
     def _local_moves(self, world: World) -> Iterator[Move]:
         for sid in SIDS:
             server = self._server(world, sid)
-            leader = server.dialing
-            if server.after_sync:
+            leader = server.dialed_sid
+            if server.effects_after_sync:
                 yield Move(world, sid, self._event("fsync"))
             if server.finalizing and not any(world.votes):
                 yield Move(world, sid, self._event("timer", "finalize"))
             replies = leader and self._server(world, leader).listening
-            if replies and not world.packets[WIRE[sid, leader]]:
+            if replies and not world.packets[PAIR_INDEX[sid, leader]]:
                 linked_world = world._replace(links=world.links | {(sid, leader)})
-                accepted = self._act(
+                accepted = self._apply_move(
                     Move(linked_world, leader, self._event("link up", sid))
                 )
                 yield Move(accepted, sid, self._event("link up", 0))
@@ -224,7 +224,7 @@ class Search:
         for sid in SIDS:
             server = self._server(world, sid)
             peer = server.peer
-            if server.dialing:
+            if server.dialed_sid:
                 yield Move(world, sid, self._event("refused"))
             elif server.listening:
                 if not (peer.serving and peer.role.has_synced_quorum(peer.role.quorum)):
@@ -234,7 +234,7 @@ class Search:
 
     # --- what a step does to the world ------------------------------------------
 
-    def _act(self, move: Move) -> World:
+    def _apply_move(self, move: Move) -> World:
         state, output = self._step(move)
         servers = replace_at(move.before.servers, move.sid - 1, state)
         return self._send(move.before._replace(servers=servers), move.sid, output.sent)
@@ -242,26 +242,26 @@ class Search:
     def _send(self, world: World, sid: int, sent: list[tuple]) -> World:
         for kind, receiver, *content in sent:
             if kind == "vote":
-                world = self._vote(world, sid, receiver, *content)
+                world = self._send_vote(world, sid, receiver, *content)
             elif kind == "close":
-                world = self._close(world, sid, receiver)
+                world = self._close_link(world, sid, receiver)
             elif kind == "leads":
                 world = check_leader(world, sid, *content)
             elif kind == "shows":
                 world = check_visible_history(world, sid, *content)
             else:
-                world = self._packet(world, sid, receiver, kind, *content)
+                world = self._send_packet(world, sid, receiver, kind, *content)
         return world
 
-    def _vote(self, world: World, sid: int, receiver: int, notification) -> World:
+    def _send_vote(self, world: World, sid: int, receiver: int, notification) -> World:
         vote = self._event("vote", sid, notification)
-        queue = world.votes[WIRE[sid, receiver]]
+        queue = world.votes[PAIR_INDEX[sid, receiver]]
         if not self._server(world, receiver).peer or queue[-1:] == (vote,):
             return world  # it is lost, or repeats the vote before it
-        votes = replace_at(world.votes, WIRE[sid, receiver], (*queue, vote))
+        votes = replace_at(world.votes, PAIR_INDEX[sid, receiver], (*queue, vote))
         return world._replace(votes=votes)
 
-    def _packet(
+    def _send_packet(
         self, world: World, sid: int, receiver: int, kind: str, *content
     ) -> World:
         if (sid, receiver) in world.links:
@@ -270,22 +270,22 @@ class Search:
             event = self._event(kind, 0, *content)
         else:
             return world
-        queue = (*world.packets[WIRE[sid, receiver]], event)
+        queue = (*world.packets[PAIR_INDEX[sid, receiver]], event)
         return world._replace(
-            packets=replace_at(world.packets, WIRE[sid, receiver], queue)
+            packets=replace_at(world.packets, PAIR_INDEX[sid, receiver], queue)
         )
 
-    def _close(self, world: World, sid: int, other: int) -> World:
-        world = self._packet(world, sid, other, "link down")
+    def _close_link(self, world: World, sid: int, other: int) -> World:
+        world = self._send_packet(world, sid, other, "link down")
         return world._replace(
-            packets=replace_at(world.packets, WIRE[other, sid], ()),
+            packets=replace_at(world.packets, PAIR_INDEX[other, sid], ()),
             links=world.links - {(sid, other), (other, sid)},
         )
 
     def _crash(self, world: World, sid: int, disk: Disk) -> World:
         """Cut the power: everything in flight from or to the server is lost."""
         for other in set(SIDS) - {sid}:
-            out, inbound = WIRE[sid, other], WIRE[other, sid]
+            out, inbound = PAIR_INDEX[sid, other], PAIR_INDEX[other, sid]
             endpoints = [
                 n for n in world.packets[out] if self.events[n][0] == "link down"
             ]
@@ -293,7 +293,7 @@ class Search:
                 votes=replace_at(replace_at(world.votes, out, ()), inbound, ()),
                 packets=replace_at(world.packets, out, tuple(endpoints)),
             )
-            world = self._close(world, sid, other)
+            world = self._close_link(world, sid, other)
         servers = replace_at(world.servers, sid - 1, self._down_state_number(sid, disk))
         return spend_budget(world._replace(servers=servers), "crashes")
 
@@ -316,9 +316,9 @@ class Search:
 
 def check_leader(world: World, sid: int, tree: tuple[int, ...], epoch: int) -> World:
     """Check that an epoch has one leader, and the newest has all visible writes."""
-    if any(led_epoch == epoch for led_epoch, _ in world.leaders):
+    if any(leader_epoch == epoch for leader_epoch, _ in world.leaders):
         raise Violation(f"Leadership: n{sid} is the second leader of epoch {epoch}")
-    newest = all(led_epoch < epoch for led_epoch, _ in world.leaders)
+    newest = all(leader_epoch < epoch for leader_epoch, _ in world.leaders)
     if newest and len(tree) < len(world.shown):
         raise Violation(f"PrimaryIntegrity: n{sid} leads without {_hex(world.shown)}")
     return world._replace(leaders=world.leaders | {(epoch, sid)})

@@ -21,9 +21,9 @@ from node.wire.quorum import Batch
 
 SIDS = (1, 2, 3)
 # Fields that never change here, or that only say when a timer fires.
-IGNORED = frozenset(
+IGNORED_FIELDS = frozenset(
     """member membership limits timeouts observers config resend_ms
-    zxids_at_ticks""".split()
+    last_zxid_per_tick""".split()
 )
 
 
@@ -58,7 +58,7 @@ def fingerprint(value):
     if isinstance(value, tuple | list | deque):
         return type(value).__name__, *map(fingerprint, value)
     fields = getattr(value, "__slots__", None) or sorted(vars(value))
-    state = [getattr(value, field) for field in fields if field not in IGNORED]
+    state = [getattr(value, field) for field in fields if field not in IGNORED_FIELDS]
     return type(value).__name__, *map(fingerprint, state)
 
 
@@ -69,18 +69,18 @@ class Server:
         self.sid = sid
         self.peer: Peer | None = None
         self.log = list(disk.log)
-        self.synced = len(self.log)
+        self.synced_count = len(self.log)
         self.accepted_epoch = disk.accepted_epoch
         self.current_epoch = disk.current_epoch
         self.tree: list[int] = []
         self.incoming_tree: tuple[int, ...] = ()
-        self.after_sync: list[list] = []  # effects that wait for the disk
+        self.effects_after_sync: list[list] = []  # effects that wait for the disk
         self.finalizing = False  # the election's last wait is running
         self.listening = False
-        self.dialing = 0  # a sid
+        self.dialed_sid = 0  # a sid
 
     def disk(self) -> Disk:
-        log = tuple(self.log[: self.synced])
+        log = tuple(self.log[: self.synced_count])
         return Disk(log, self.accepted_epoch, self.current_epoch)
 
     def step(self, event: tuple, output: Output) -> None:
@@ -88,8 +88,8 @@ class Server:
             case ("boot",):
                 self._boot(output)
             case ("fsync",):
-                self.synced = len(self.log)
-                waiting, self.after_sync = self.after_sync, []
+                self.synced_count = len(self.log)
+                waiting, self.effects_after_sync = self.effects_after_sync, []
                 for effects in waiting:
                     self._perform(effects, output)
             case ("write",):
@@ -104,9 +104,9 @@ class Server:
                     self.peer._apply_transitions([do.Abandon("no-quorum")], 0), output
                 )
             case _:
-                self._link_event(event, output)
+                self._handle_link_event(event, output)
 
-    def _link_event(self, event: tuple, output: Output) -> None:
+    def _handle_link_event(self, event: tuple, output: Output) -> None:
         match event:
             case ("packet", link, kind, pairs):
                 self._handle(on.Received(link, Batch(kind, list(pairs))), output)
@@ -114,7 +114,7 @@ class Server:
                 self.incoming_tree = tree
                 self._handle(on.TreeReceived(tree[-1] if tree else 0), output)
             case ("link up", link):
-                self.dialing = 0
+                self.dialed_sid = 0
                 self._handle(on.LinkUp(link), output)
             case ("link down", link):
                 self._handle(on.LinkDown(link, "closed"), output)
@@ -141,28 +141,30 @@ class Server:
     def _perform(self, effects: list, output: Output) -> None:
         for index, effect in enumerate(effects):
             if isinstance(effect, do.Sync):
-                self.after_sync.append(effects[index + 1 :])
+                self.effects_after_sync.append(effects[index + 1 :])
                 return
             before = self.disk()
-            self._store(effect, output)
+            self._perform_disk_effect(effect, output)
             if self.disk() != before:
                 output.crash_points.append((self.disk(), len(output.sent)))
             self._serve(effect, output)
             self._perform_network_effect(effect, output)
 
-    def _store(self, effect, output: Output) -> None:
+    def _perform_disk_effect(self, effect, output: Output) -> None:
         match effect:
             case do.Append(proposals):
                 self.log += [zxid for zxid, _ in proposals]
             case do.Flush():
-                self.synced = len(self.log)
-                self.after_sync = []
+                self.synced_count = len(self.log)
+                self.effects_after_sync = []
             case do.SaveEpoch("acceptedEpoch", epoch):
                 self.accepted_epoch = epoch
             case do.SaveEpoch("currentEpoch", epoch):
                 self.current_epoch = epoch
             case do.Truncate(zxid):
-                self._replace_log([kept for kept in self.log if kept <= zxid])
+                self._replace_log(
+                    [logged_zxid for logged_zxid in self.log if logged_zxid <= zxid]
+                )
             case do.AdoptTree():
                 self._replace_log(self.incoming_tree)
                 self.incoming_tree = ()
@@ -172,7 +174,7 @@ class Server:
     def _replace_log(self, zxids) -> None:
         self.log = list(zxids)
         self.tree = list(zxids)
-        self.synced = len(zxids)
+        self.synced_count = len(zxids)
 
     def _serve(self, effect, output: Output) -> None:
         match effect:
@@ -204,13 +206,13 @@ class Server:
                 sent.append(("tree", link, tuple(self.tree)))
                 self._handle(on.TreeSent(link), output)
             case do.Dial(sid):
-                self.dialing = sid
+                self.dialed_sid = sid
             case do.Listen():
                 self.listening = True
                 self._handle(on.Listening(), output)
             case do.CloseLinks():
                 self.listening = False
-                self.dialing = 0
+                self.dialed_sid = 0
                 self.incoming_tree = ()
                 sent += [("close", sid) for sid in others]
             case do.CloseLink(link):

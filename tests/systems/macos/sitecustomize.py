@@ -11,7 +11,7 @@ import sys
 
 OUR_PACKAGES = ("node", "labctl", "simulator")
 MISSING = frozenset(os.environ.get("QUORUMLAB_MISSING", "").split())
-MODULES = {"sys", "psutil", *(name.partition(".")[0] for name in MISSING)}
+PROXIED_MODULES = {"sys", "psutil", *(name.partition(".")[0] for name in MISSING)}
 real_import = builtins.__import__
 
 
@@ -43,7 +43,7 @@ def import_on_mac(name, *options, **kwargs):
     module = real_import(name, *options, **kwargs)
     return (
         MacModuleProxy(module)
-        if name in MODULES and options and is_ours(options[0])
+        if name in PROXIED_MODULES and options and is_ours(options[0])
         else module
     )
 

@@ -28,13 +28,13 @@ def run_query(tmp_path: Path) -> Query:
     def view(*lines: str) -> View:
         text = "\n".join([f"dataDir={tmp_path}", *lines])
         service = Standalone().service
-        empty = SimpleNamespace(names=tuple, size=int)
+        empty_disk = SimpleNamespace(names=tuple, size=int)
         node: Any = SimpleNamespace(
             config=read_config("zoo.cfg", text),
             service=service,
             peer=SimpleNamespace(leader=None),
             metrics=Metrics(),
-            disks=(empty, empty),
+            disks=(empty_disk, empty_disk),
             started_ms=0,
             now_ms=lambda: 5,
         )

@@ -65,8 +65,8 @@ class LearnerHarness:
 
     def ticks_until_timeout(self) -> int:
         """Advance half ticks until the learner times out; return how many passed."""
-        passed = 0
+        tick_count = 0
         while not (loss_events := events(LeaderLost, self.learner.handle(TICK))):
-            passed += 1
+            tick_count += 1
         assert loss_events == [LeaderLost(3, "silent", 1000 * self.learner.half_ticks)]
-        return passed
+        return tick_count

@@ -31,7 +31,7 @@ def sent(effects: list[do.Effect], *links: int) -> list[tuple[str, int]]:
     ]
 
 
-def stepped_down(effects: list[do.Effect]) -> list[str]:
+def step_down_reasons(effects: list[do.Effect]) -> list[str]:
     """Return the reason why the leader stepped down, if it did."""
     return [effect.why for effect in of(do.Abandon, effects)]
 
@@ -102,7 +102,7 @@ class LeaderHarness:
         """Propose one transaction, and return the effects."""
         return self.leader.handle(on.Propose([(self.leader.next_zxid, ENTRY)]))
 
-    def half_ticks(self, count: int, *alive: int) -> list[do.Effect]:
+    def advance_half_ticks(self, count: int, *alive: int) -> list[do.Effect]:
         """Advance by half ticks, with the given learners answering each PING."""
         effects: list[do.Effect] = []
         for _ in range(count):

@@ -15,7 +15,7 @@ from node.wire.quorum import (
     PacketType,
     pack_request,
 )
-from tests.packets import one_by_one
+from tests.packets import single_packets
 from tests.simulator.fast_mode import merge_batches
 from tests.unit.broadcast.following import UPSTREAM, LearnerHarness, z
 from tests.unit.broadcast.leading import ENTRY, LeaderHarness, sent
@@ -28,7 +28,7 @@ def proposals(*counters: int) -> Batch:
     return Batch(PacketType.PROPOSAL, [(z(1, counter), ENTRY) for counter in counters])
 
 
-def bare(kind: PacketType, *zxids: int) -> Batch:
+def batch_without_data(kind: PacketType, *zxids: int) -> Batch:
     return Batch(kind, [(zxid, None) for zxid in zxids])
 
 
@@ -53,7 +53,7 @@ def test_batch_with_a_gap_leaves_the_history_unchanged() -> None:
 def test_commit_batch_beyond_the_last_proposal_commits_nothing() -> None:
     harness = LearnerHarness().serving()
     harness.learner.handle(on.Received(UPSTREAM, proposals(1, 2)))
-    commits = bare(PacketType.COMMIT, z(1, 1), z(1, 2), z(1, 3))
+    commits = batch_without_data(PacketType.COMMIT, z(1, 1), z(1, 2), z(1, 3))
     with pytest.raises(ProtocolViolation, match="next pending txn none"):
         harness.learner.handle(on.Received(UPSTREAM, commits))
     assert (harness.history.committed_zxid, harness.tail()) == (0, [z(1, 1), z(1, 2)])
@@ -63,10 +63,10 @@ def test_sync_is_answered_after_earlier_commits_and_before_later_ones() -> None:
     harness = LeaderHarness().serve(2)
     first, second = harness.propose(2)
     harness.leader.handle(on.SyncRequested())
-    (third,) = harness.propose()
-    harness.leader.handle(on.OwnAck(third))
-    effects = harness.ack(2, third)
-    assert sent(effects) == [("COMMIT", zxid) for zxid in (first, second, third)]
+    (third_zxid,) = harness.propose()
+    harness.leader.handle(on.OwnAck(third_zxid))
+    effects = harness.ack(2, third_zxid)
+    assert sent(effects) == [("COMMIT", zxid) for zxid in (first, second, third_zxid)]
     kinds = [type(effect) for effect in effects]
     assert kinds == [do.Send, do.Deliver, do.SyncDone, do.Send, do.Deliver]
 
@@ -89,7 +89,7 @@ def test_proposal_ack_may_share_a_batch_with_the_newleader_ack() -> None:
     harness.add_learner(3)
     harness.ack_epoch(3)
     harness.leader.handle(on.OwnAck(zxid))
-    acks = bare(PacketType.ACK, z(1, 0), zxid)
+    acks = batch_without_data(PacketType.ACK, z(1, 0), zxid)
     assert sent(harness.leader.handle(on.Received(3, acks)), 3) == [
         ("COMMIT", zxid),
         ("UPTODATE", -1),
@@ -100,7 +100,9 @@ def test_batch_of_acks_commits_up_to_its_last_zxid() -> None:
     harness = LeaderHarness().serve(2)
     zxids = harness.propose(3)
     harness.leader.handle(on.OwnAck(zxids[-1]))
-    effects = harness.leader.handle(on.Received(2, bare(PacketType.ACK, *zxids)))
+    effects = harness.leader.handle(
+        on.Received(2, batch_without_data(PacketType.ACK, *zxids))
+    )
     assert sent(effects, 2) == [("COMMIT", zxid) for zxid in zxids]
 
 
@@ -108,7 +110,7 @@ def test_invalid_ack_in_a_batch_does_not_complete_the_sync() -> None:
     harness = LeaderHarness().serve(2)
     harness.add_learner(3)
     harness.ack_epoch(3)
-    acks = bare(PacketType.ACK, z(1, 0), z(1, 9))
+    acks = batch_without_data(PacketType.ACK, z(1, 0), z(1, 9))
     with pytest.raises(ProtocolViolation, match="never proposed"):
         harness.leader.handle(on.Received(3, acks))
     assert sent(harness.propose_one(), 3) == [("PROPOSAL", z(1, 1))], "it still learns"
@@ -122,7 +124,7 @@ def test_outcome_does_not_depend_on_how_packets_are_batched(
     committed = data.draw(st.lists(st.integers(0, 8), max_size=4).map(sorted))
     stream: list[Batch] = []
     for logged, commit_limit in enumerate(committed, 1):
-        stream += one_by_one([proposals(*range(logged * 8 - 7, logged * 8 + 1))])
+        stream += single_packets([proposals(*range(logged * 8 - 7, logged * 8 + 1))])
         commit_count = sum(packet.type == PacketType.COMMIT for packet in stream)
         new_zxids = range(commit_count + 1, (logged - 1) * 8 + commit_limit + 1)
         stream += [Batch.of(PacketType.COMMIT, z(1, n)) for n in new_zxids]

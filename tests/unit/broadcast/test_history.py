@@ -41,9 +41,9 @@ def test_transactions_after_a_zxid_are_returned_oldest_first() -> None:
 def test_failed_truncation_can_be_undone() -> None:
     log = history(3, 4, 5, 6)
     log.last_zxid = 7  # logged, not committed
-    tail = log.cut(4)
+    removed_tail = log.cut(4)
     assert (log.last_zxid, log.committed_zxid, log.window) == (4, 4, (3, 4))
-    log.undo_cut(tail)
+    log.undo_cut(removed_tail)
     assert (log.last_zxid, log.committed_zxid, log.window) == (7, 6, (3, 6))
     assert [zxid for zxid, _ in log.recent] == [3, 4, 5, 6]
 

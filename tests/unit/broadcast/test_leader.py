@@ -28,7 +28,7 @@ from tests.unit.broadcast.leading import (
     LeaderHarness,
     packets,
     sent,
-    stepped_down,
+    step_down_reasons,
 )
 from tests.unit.effects import events, of, timers
 
@@ -86,7 +86,7 @@ def test_leader_steps_down_without_a_majority_within_init_limit(
         harness.ack_epoch(3)
         harness.ack(2)
     effects = harness.leader.handle(INIT_TIMER)
-    assert stepped_down(effects) == [reason]
+    assert step_down_reasons(effects) == [reason]
     acked_sids = (1, 2) if steps > 1 else (1,)
     assert events(LeadershipLost, effects) == [LeadershipLost(reason, acked_sids, 3)]
 
@@ -98,7 +98,7 @@ def test_single_voter_serves_immediately() -> None:
         do.SaveEpoch("acceptedEpoch", 1),
         do.SaveEpoch("currentEpoch", 1),
     ]
-    assert stepped_down(harness.half_ticks(100)) == []
+    assert step_down_reasons(harness.advance_half_ticks(100)) == []
 
 
 # --- which epoch -------------------------------------------------------------------
@@ -155,7 +155,7 @@ def test_leader_steps_down_when_epochs_are_exhausted(
     harness = LeaderHarness(history=History(accepted_epoch=EPOCH_MAX - 1 + accepted))
     effects = harness.add_learner(2)
     assert harness.leader.epoch == expected_epoch
-    assert stepped_down(effects) == ([] if expected_epoch else [NO_EPOCH_LEFT])
+    assert step_down_reasons(effects) == ([] if expected_epoch else [NO_EPOCH_LEFT])
 
 
 def test_ackepoch_for_an_already_accepted_epoch_does_not_count_for_quorum() -> None:
@@ -214,7 +214,7 @@ def test_joining_follower_gets_newleader_and_the_pending_proposals() -> None:
 
 def test_newleader_is_sent_only_after_the_snapshot_transfer():
     harness = LeaderHarness(observers=1).serve(2)
-    harness.leader.history.sends_tree = True
+    harness.leader.history.force_snap_sync = True
     (first,) = harness.propose()
     for sid in (3, 4):
         harness.add_learner(sid)
@@ -312,14 +312,14 @@ def test_acks_of_synced_transactions_after_newleader_are_tolerated() -> None:
 def test_idle_connection_is_closed_after_init_limit_plus_sync_limit() -> None:
     harness = LeaderHarness().serve(2)
     harness.leader.handle(on.LinkUp(3))
-    assert of(do.CloseLink, harness.half_ticks(2 * 15 + 1, 2)) == []
-    assert of(do.CloseLink, harness.half_ticks(1, 2)) == [do.CloseLink(3)]
+    assert of(do.CloseLink, harness.advance_half_ticks(2 * 15 + 1, 2)) == []
+    assert of(do.CloseLink, harness.advance_half_ticks(1, 2)) == [do.CloseLink(3)]
 
 
 def test_a_silent_follower_is_cut_off_after_synclimit() -> None:
     harness = LeaderHarness(voters=5).serve(2, 3, 4)
-    assert lost_learners(harness.half_ticks(2 * 5 + 1, 2, 3)) == []
-    assert lost_learners(harness.half_ticks(1, 2, 3)) == [(4, "silent")]
+    assert lost_learners(harness.advance_half_ticks(2 * 5 + 1, 2, 3)) == []
+    assert lost_learners(harness.advance_half_ticks(1, 2, 3)) == [(4, "silent")]
 
 
 def test_sync_limit_of_a_waiting_learner_starts_at_uptodate() -> None:
@@ -329,19 +329,19 @@ def test_sync_limit_of_a_waiting_learner_starts_at_uptodate() -> None:
     for sid in (2, 3):
         harness.ack_epoch(sid)
     harness.ack(2)
-    harness.half_ticks(8)
+    harness.advance_half_ticks(8)
     harness.ack(3)  # four ticks later both get UPTODATE
-    assert lost_learners(harness.half_ticks(2 * 5 - 2, 3)) == []
-    assert lost_learners(harness.half_ticks(4, 3)) == [(2, "silent")]
+    assert lost_learners(harness.advance_half_ticks(2 * 5 - 2, 3)) == []
+    assert lost_learners(harness.advance_half_ticks(4, 3)) == [(2, "silent")]
 
 
 def test_snapshot_progress_resets_the_learner_timeout() -> None:
     harness = LeaderHarness().serve(2)
     harness.add_learner(3)
-    harness.half_ticks(20, 2)
+    harness.advance_half_ticks(20, 2)
     harness.leader.handle(on.TreeProgressed(3))
-    assert lost_learners(harness.half_ticks(2 * 15 + 1, 2)) == []
-    assert lost_learners(harness.half_ticks(1, 2)) == [(3, "silent")]
+    assert lost_learners(harness.advance_half_ticks(2 * 15 + 1, 2)) == []
+    assert lost_learners(harness.advance_half_ticks(1, 2)) == [(3, "silent")]
 
 
 @pytest.mark.parametrize(("half_ticks", "tolerated"), [(0, 11), (2, 11), (3, 10)])
@@ -350,34 +350,34 @@ def test_follower_that_pings_but_never_acks_is_disconnected(
 ) -> None:
     """The follower's disk may be stuck, and unacked proposals would pile up."""
     harness = LeaderHarness(voters=5).serve(2, 3, 4)
-    harness.half_ticks(half_ticks, 2, 3, 4)
+    harness.advance_half_ticks(half_ticks, 2, 3, 4)
     (zxid,) = harness.propose()
     harness.ack(2, zxid)
     harness.ack(3, zxid)
-    passed = 0
-    while not (losses := lost_learners(harness.half_ticks(1, 2, 3, 4))):
-        passed += 1
+    half_tick_count = 0
+    while not (losses := lost_learners(harness.advance_half_ticks(1, 2, 3, 4))):
+        half_tick_count += 1
     assert losses == [(4, "silent")]
-    assert passed == tolerated
+    assert half_tick_count == tolerated
 
 
 def test_newly_synced_follower_gets_an_extra_tick_to_ack() -> None:
     harness = LeaderHarness(voters=5).serve(2, 3)
     (zxid,) = harness.propose()
     harness.ack(2, zxid)
-    harness.half_ticks(2, 2, 3)
+    harness.advance_half_ticks(2, 2, 3)
     harness.serve(4)
     harness.ack(3, zxid)
-    assert lost_learners(harness.half_ticks(11, 2, 3, 4)) == []
-    assert lost_learners(harness.half_ticks(1, 2, 3, 4)) == [(4, "silent")]
+    assert lost_learners(harness.advance_half_ticks(11, 2, 3, 4)) == []
+    assert lost_learners(harness.advance_half_ticks(1, 2, 3, 4)) == [(4, "silent")]
 
 
 def test_leader_steps_down_when_the_majority_goes_silent() -> None:
     harness = LeaderHarness().serve(2, 3)
-    assert stepped_down(harness.half_ticks(2 * 5 + 1)) == []
-    effects = harness.half_ticks(1)
+    assert step_down_reasons(harness.advance_half_ticks(2 * 5 + 1)) == []
+    effects = harness.advance_half_ticks(1)
     assert lost_learners(effects) == [(2, "silent"), (3, "silent")]
-    assert stepped_down(effects) == ["no-quorum"]
+    assert step_down_reasons(effects) == ["no-quorum"]
     (event,) = events(LeadershipLost, effects)
     assert (event.synced, event.need) == ((1,), 2)
 
@@ -393,7 +393,7 @@ def test_learner_lost_event_reports_the_remaining_voters() -> None:
 
 def test_synced_learners_are_pinged_twice_per_tick() -> None:
     harness = LeaderHarness(observers=1)
-    assert sent(harness.half_ticks(2)) == []
+    assert sent(harness.advance_half_ticks(2)) == []
     harness.serve(2, 4)
     harness.add_learner(3)
     (zxid,) = harness.propose()
@@ -409,21 +409,21 @@ def test_synced_learners_are_pinged_twice_per_tick() -> None:
 def test_duplicate_sid_replaces_a_connection_silent_for_a_tick() -> None:
     harness = LeaderHarness().serve(2, 3)
     assert harness.add_learner(3, link=9) == []
-    assert of(do.CloseLink, harness.half_ticks(2, 2)) == []
-    effects = harness.half_ticks(1, 2)
+    assert of(do.CloseLink, harness.advance_half_ticks(2, 2)) == []
+    effects = harness.advance_half_ticks(1, 2)
     assert of(do.CloseLink, effects) == [do.CloseLink(3)]
     assert lost_learners(effects) == [(3, "replaced")]
-    effects = harness.half_ticks(1, 2)
+    effects = harness.advance_half_ticks(1, 2)
     assert sent(effects, 9) == [("LEADERINFO", make_zxid(1, 0))]
     assert harness.leader.learners[9].stage is Stage.KNOWN
 
 
 def test_duplicate_sid_is_rejected_while_the_old_connection_is_active() -> None:
     harness = LeaderHarness().serve(2, 3)
-    harness.half_ticks(4, 2, 3)
+    harness.advance_half_ticks(4, 2, 3)
     harness.add_learner(3, link=9)
-    assert of(do.CloseLink, harness.half_ticks(1, 2, 3)) == []
-    effects = harness.half_ticks(1, 2, 3)
+    assert of(do.CloseLink, harness.advance_half_ticks(1, 2, 3)) == []
+    effects = harness.advance_half_ticks(1, 2, 3)
     assert of(do.CloseLink, effects) == [do.CloseLink(9)]
     assert lost_learners(effects) == []
     assert 3 in harness.leader.learners

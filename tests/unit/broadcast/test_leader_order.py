@@ -14,7 +14,7 @@ from node.wire.quorum import (
     pack_touches,
 )
 from node.zxid import make_zxid
-from tests.unit.broadcast.leading import ENTRY, LeaderHarness, sent, stepped_down
+from tests.unit.broadcast.leading import ENTRY, LeaderHarness, sent, step_down_reasons
 from tests.unit.effects import of
 
 # --- proposals, acks, syncs ----------------------------------------------------------
@@ -131,7 +131,7 @@ def test_leader_steps_down_before_the_zxid_counter_overflows() -> None:
     harness.leader.agreement.last_zxid = make_zxid(1, 0xFFFFFFFD)
     harness.leader.handle(on.Propose([(make_zxid(1, 0xFFFFFFFE), ENTRY)]))
     effects = harness.leader.handle(on.Propose([(make_zxid(1, 0xFFFFFFFF), ENTRY)]))
-    assert stepped_down(effects) == ["rollover"]
+    assert step_down_reasons(effects) == ["rollover"]
     assert of(do.Append, effects) == []
 
 

@@ -36,11 +36,11 @@ def test_learner_tries_to_connect_five_times_with_backoff() -> None:
     harness = LearnerHarness()
     failed = on.DialFailed("host", 2888, "refused")
     pauses = []
-    for tries in range(1, 5):
+    for attempt in range(1, 5):
         effects = harness.learner.handle(failed)
         pauses.append(timers(effects)["redial"])
         (event,) = events(LeaderUnreachable, effects)
-        assert event == LeaderUnreachable(3, "host", 2888, tries, "refused")
+        assert event == LeaderUnreachable(3, "host", 2888, attempt, "refused")
         assert harness.learner.handle(TimerFired("redial")) == [do.Dial(3)]
     assert pauses == [5, 20, 80, 320]
     effects = harness.learner.handle(failed)

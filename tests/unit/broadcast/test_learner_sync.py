@@ -23,8 +23,10 @@ from tests.unit.effects import events, of
 
 def test_learner_logs_history_then_saves_the_epoch_then_acks_newleader() -> None:
     harness = LearnerHarness(History(z(1, 2), 1, 1)).syncing(2)
-    opened = harness.receive(PacketType.DIFF, z(1, 4))
-    assert events(SyncReceived, opened) == [SyncReceived("DIFF", z(1, 4), z(1, 2))]
+    diff_effects = harness.receive(PacketType.DIFF, z(1, 4))
+    assert events(SyncReceived, diff_effects) == [
+        SyncReceived("DIFF", z(1, 4), z(1, 2))
+    ]
     assert harness.propose(z(1, 3)) == []
     assert harness.receive(PacketType.COMMIT, z(1, 3)) == []
     assert harness.propose(z(1, 4)) == []

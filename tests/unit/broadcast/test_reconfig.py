@@ -40,8 +40,10 @@ def test_static_config_takes_its_version_from_newleader() -> None:
     harness.add_learner(2)
     effects = harness.ack_epoch(2)
     assert [e.version for e in events(ConfigProposed, effects)] == [make_zxid(1, 0)]
-    new_leader = next(p for p in packets(effects) if p.type == PacketType.NEWLEADER)
-    assert (new_leader.data or b"").endswith(b"version=100000000")
+    new_leader_packet = next(
+        p for p in packets(effects) if p.type == PacketType.NEWLEADER
+    )
+    assert (new_leader_packet.data or b"").endswith(b"version=100000000")
     assert [e.version for e in events(ConfigActivated, harness.ack(2))] == [
         make_zxid(1, 0)
     ]
@@ -57,10 +59,10 @@ def test_reconfig_is_saved_first_and_needs_old_and_new_majorities() -> None:
     harness.leader.handle(on.OwnAck(zxid))
     assert not harness.ack(2, zxid)  # a majority of the old ones alone
     assert not harness.ack(3, zxid)
-    committed = harness.ack(4, zxid)
-    assert ("COMMITANDACTIVATE", zxid) in sent(committed)
-    assert [e.leader for e in events(LeaderDesignated, committed)] == [4]
-    assert committed[-1] == do.Abandon("handed over", 4)
+    commit_effects = harness.ack(4, zxid)
+    assert ("COMMITANDACTIVATE", zxid) in sent(commit_effects)
+    assert [e.leader for e in events(LeaderDesignated, commit_effects)] == [4]
+    assert commit_effects[-1] == do.Abandon("handed over", 4)
 
 
 def test_leader_stays_after_a_reconfig_that_keeps_its_vote_and_address() -> None:
@@ -70,10 +72,10 @@ def test_leader_stays_after_a_reconfig_that_keeps_its_vote_and_address() -> None
     zxid = make_zxid(1, 1)
     harness.leader.handle(on.OwnAck(zxid))
     harness.ack(2, zxid)
-    committed = harness.ack(3, zxid)
-    assert [e.leader for e in events(LeaderDesignated, committed)] == [1]
-    assert not of(do.Abandon, committed)
-    (packet,) = [p for p in packets(committed) if p.data]
+    commit_effects = harness.ack(3, zxid)
+    assert [e.leader for e in events(LeaderDesignated, commit_effects)] == [1]
+    assert not of(do.Abandon, commit_effects)
+    (packet,) = [p for p in packets(commit_effects) if p.data]
     assert packet.data == (1).to_bytes(8, "big")
 
 
@@ -135,13 +137,13 @@ def test_follower_saves_a_reconfig_before_acking_it() -> None:
     effects = harness.receive(PacketType.PROPOSAL, zxid, reconfig(config, zxid))
     kinds = [type(effect) for effect in effects]
     assert kinds.index(do.Configure) < kinds.index(do.Append) < kinds.index(do.Send)
-    assert harness.membership.in_flight
-    committed = harness.receive(
+    assert harness.membership.reconfig_pending
+    commit_effects = harness.receive(
         PacketType.COMMITANDACTIVATE, zxid, designated_leader(3)
     )
     assert harness.membership.committed.version == zxid
-    assert not of(do.Abandon, committed)
-    assert of(do.Deliver, committed)
+    assert not of(do.Abandon, commit_effects)
+    assert of(do.Deliver, commit_effects)
 
 
 def test_follower_switches_to_the_designated_leader() -> None:
@@ -175,7 +177,7 @@ def test_removed_observer_reconnects_as_a_follower() -> None:
         PacketType.INFORMANDACTIVATE, zxid, designated_leader(3) + entry
     )
     assert effects[-1] == do.Abandon("role changed")
-    assert not harness.membership.observes
+    assert not harness.membership.is_observer
 
 
 def test_uncommitted_config_is_not_activated_by_uptodate() -> None:
@@ -185,7 +187,10 @@ def test_uncommitted_config_is_not_activated_by_uptodate() -> None:
     config = ensemble(1, 2, 3, 4, version=zxid)
     harness.receive(PacketType.PROPOSAL, zxid, reconfig(config, zxid))
     effects = harness.serve(config)
-    assert (harness.membership.committed.version, harness.membership.in_flight) == (
+    assert (
+        harness.membership.committed.version,
+        harness.membership.reconfig_pending,
+    ) == (
         1,
         True,
     )

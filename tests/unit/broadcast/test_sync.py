@@ -41,7 +41,7 @@ def test_sync_plan_picks_the_cheapest_safe_mode(
 
 def test_snap_sync_can_be_forced() -> None:
     leader = history(z(1, 4), z(1, 5))
-    leader.sends_tree = True
+    leader.force_snap_sync = True
     assert plan_sync(z(1, 5), leader)[:2] == ("SNAP", "forced")
 
 

@@ -4,9 +4,11 @@ import re
 from typing import Any
 from xml.etree import ElementTree as ET
 
-_VISIBILITY = {"enum": ["hidden", "after_due_date", "after_published", "visible"]}
-_FORMAT = {"enum": ["text", "html", "simple_format", "md", "ansi"]}
-_NUMBER, _TEXT = {"type": "number"}, {"type": "string"}
+_VISIBILITY_SCHEMA = {
+    "enum": ["hidden", "after_due_date", "after_published", "visible"]
+}
+_FORMAT_SCHEMA = {"enum": ["text", "html", "simple_format", "md", "ansi"]}
+_NUMBER_SCHEMA, _STRING_SCHEMA = {"type": "number"}, {"type": "string"}
 
 # https://gradescope-autograders.readthedocs.io/en/latest/specs/#output-format
 GRADESCOPE_SCHEMA: dict[str, Any] = {
@@ -15,13 +17,13 @@ GRADESCOPE_SCHEMA: dict[str, Any] = {
     "required": ["score", "tests"],
     "properties": {
         "score": {"type": "number", "minimum": 0},
-        "execution_time": _NUMBER,
-        "output": _TEXT,
-        "output_format": _FORMAT,
-        "test_output_format": _FORMAT,
-        "test_name_format": _FORMAT,
-        "visibility": _VISIBILITY,
-        "stdout_visibility": _VISIBILITY,
+        "execution_time": _NUMBER_SCHEMA,
+        "output": _STRING_SCHEMA,
+        "output_format": _FORMAT_SCHEMA,
+        "test_output_format": _FORMAT_SCHEMA,
+        "test_name_format": _FORMAT_SCHEMA,
+        "visibility": _VISIBILITY_SCHEMA,
+        "stdout_visibility": _VISIBILITY_SCHEMA,
         "extra_data": {"type": "object"},
         "tests": {
             "type": "array",
@@ -34,12 +36,12 @@ GRADESCOPE_SCHEMA: dict[str, Any] = {
                     "max_score": {"type": "number", "minimum": 0},
                     "status": {"enum": ["passed", "failed"]},
                     "name": {"type": "string", "minLength": 1},
-                    "name_format": _FORMAT,
-                    "number": _TEXT,
-                    "output": _TEXT,
-                    "output_format": _FORMAT,
-                    "tags": {"type": "array", "items": _TEXT},
-                    "visibility": _VISIBILITY,
+                    "name_format": _FORMAT_SCHEMA,
+                    "number": _STRING_SCHEMA,
+                    "output": _STRING_SCHEMA,
+                    "output_format": _FORMAT_SCHEMA,
+                    "tags": {"type": "array", "items": _STRING_SCHEMA},
+                    "visibility": _VISIBILITY_SCHEMA,
                     "extra_data": {"type": "object"},
                 },
             },
@@ -62,10 +64,10 @@ GITHUB_SCHEMA: dict[str, Any] = {
                 "required": ["name", "setup", "run", "timeout", "points"],
                 "properties": {
                     "name": {"type": "string", "minLength": 1},
-                    "setup": _TEXT,
+                    "setup": _STRING_SCHEMA,
                     "run": {"type": "string", "pattern": "^labctl grade "},
-                    "input": _TEXT,
-                    "output": _TEXT,
+                    "input": _STRING_SCHEMA,
+                    "output": _STRING_SCHEMA,
                     "comparison": {"enum": ["included", "exact", "regex"]},
                     "timeout": {"type": "integer", "minimum": 1, "maximum": 60},
                     "points": {"type": ["number", "null"]},
@@ -96,15 +98,19 @@ _JUNIT_SCHEMA: dict[str, tuple[set[str], set[str], set[str]]] = {
 }
 
 
-def is_junit(element: ET.Element) -> None:
+def assert_valid_junit(element: ET.Element) -> None:
     """Assert that an XML element and its children conform to the JUnit schema."""
-    children, required, optional = _JUNIT_SCHEMA[element.tag]
+    children, required_attributes, optional_attributes = _JUNIT_SCHEMA[element.tag]
     assert {child.tag for child in element} <= children, element.tag
-    assert required <= set(element.attrib) <= required | optional, element.tag
+    assert (
+        required_attributes
+        <= set(element.attrib)
+        <= required_attributes | optional_attributes
+    ), element.tag
     for name in {"tests", "failures", "errors", "skipped"} & set(element.attrib):
         assert re.fullmatch(r"\d+", element.attrib[name])
     if element.tag == "testsuite" and len(element):
         assert [child.tag for child in element].count("properties") <= 1
         assert "properties" not in [child.tag for child in element][1:]
     for child in element:
-        is_junit(child)
+        assert_valid_junit(child)

@@ -9,7 +9,7 @@ from labctl.classroom.attempts import submission
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import fill, seed_of
-from labctl.classroom.journal import EXERCISE_EVENTS, StepBegan, sealed
+from labctl.classroom.journal import EXERCISE_EVENTS, StepBegan, with_seal
 from labctl.classroom.lint import perform, predicted
 from labctl.classroom.scoring.marking import mark
 from node.events import Record
@@ -45,7 +45,7 @@ def _run_solution(
     return _SOLUTION_CACHE[exercise_key, variables]
 
 
-def with_valid_seals(
+def with_valid_hash_chain(
     records: Sequence[Record], student: str, name: str
 ) -> list[Record]:
     """Return the records with a valid journal hash chain."""
@@ -53,7 +53,7 @@ def with_valid_seals(
     for record in records:
         event: Any = record.event
         if type(event).__name__ in EXERCISE_EVENTS:
-            event = sealed(event, before, seed_of(student, name))
+            event = with_seal(event, before, seed_of(student, name))
             before = event.seal
         found.append(record._replace(event=event))
     return found
@@ -64,7 +64,7 @@ def hand_in(
 ) -> Path:
     """Write a submission as `ex submit` does."""
     path = folder / submission.file_name(name, student)
-    records = with_valid_seals(records, student, name)
+    records = with_valid_hash_chain(records, student, name)
     submission.write(path, submission.Submission(name, variant, student, records))
     return path
 

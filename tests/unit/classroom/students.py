@@ -5,10 +5,10 @@ import re
 from labctl.classroom.attempts import attempt
 from labctl.classroom.exercises.exercise import fill
 
-_COMMAND = re.compile(
+_COMMAND_PATTERN = re.compile(
     r"^ (?:then|do|repair|) +(labctl (?!ex predict).*)$", re.MULTILINE
 )
-_PREDICT = re.compile(r"^ +(labctl ex predict N.*)$", re.MULTILINE)
+_PREDICT_COMMAND_PATTERN = re.compile(r"^ +(labctl ex predict N.*)$", re.MULTILINE)
 
 
 class Student:
@@ -20,7 +20,12 @@ class Student:
         return "".join(self.run(line) for line in lines)
 
     def predict(self, output_text):
-        self.type(*(form.replace(" N", " 1") for form in _PREDICT.findall(output_text)))
+        self.type(
+            *(
+                form.replace(" N", " 1")
+                for form in _PREDICT_COMMAND_PATTERN.findall(output_text)
+            )
+        )
 
     def finish_step(self):
         """Follow `ex check`'s advice; its first suggestion must finish the step."""
@@ -49,7 +54,7 @@ class Student:
 
 
 def commands(output_text):
-    return _COMMAND.findall(output_text)
+    return _COMMAND_PATTERN.findall(output_text)
 
 
 def copied_commands(sandbox):

@@ -64,14 +64,16 @@ def test_completed_step_stays_completed(
     console, runs = Console("en"), home / "runs"
     runs.mkdir()
     first = runs / "20990101-120000-default.jsonl.gz"
-    write(first, recorded(attempt_state.began_ms, "labctl up --nodes 3"))
+    write(first, records_for_command(attempt_state.began_ms, "labctl up --nodes 3"))
     before, found = attempt.marks(attempt_state, console)
     assert [mark.passed for mark in before.of("in-order")[1:]] == [True, True]
     attempt.finish(attempt_state, attempt_state.exercise.steps[0], found)
     second = runs / "20990101-120100-default.jsonl.gz"
     write(
         second,
-        recorded(attempt_state.began_ms + 60_000, "labctl up --nodes 5 --together"),
+        records_for_command(
+            attempt_state.began_ms + 60_000, "labctl up --nodes 5 --together"
+        ),
     )
     first.unlink()  # recordings are deleted in time
     after, _ = attempt.marks(attempt_state, console)
@@ -86,7 +88,7 @@ def test_evidence_has_no_event_number_after_the_lab_is_gone(
     attempt_state, _ = attempt.begin(START_OPTIONS)
     now_s += 60
     (home / "runs").mkdir()
-    records = recorded(attempt_state.began_ms, "labctl up --nodes 3")
+    records = records_for_command(attempt_state.began_ms, "labctl up --nodes 3")
     write(home / "runs" / "20990101-120000-default.jsonl.gz", records)
     assert student.check(Console("en")) == 0
     output = capsys.readouterr().out
@@ -118,7 +120,7 @@ def test_hint_shows_its_cost_and_is_free_after_the_step(
     assert output.endswith("so it costs nothing" if done else "costs 0.5")
 
 
-def recorded(since_ms: float, command: str) -> tuple[Record, ...]:
+def records_for_command(since_ms: float, command: str) -> tuple[Record, ...]:
     """Return the records that a real lab writes for a command, from `since_ms` on."""
     lab = ScriptedLab(1)
     lab.perform(command)
@@ -156,11 +158,11 @@ def test_user_exercise_folder_takes_precedence(
     (own_folder / "kill-leader.yaml").write_text(
         VALID_EXERCISE.replace("id: small", "id: kill-leader"), encoding="utf-8"
     )
-    shipped = len(library.files())
+    shipped_count = len(library.files())
     monkeypatch.setenv("LABCTL_EXERCISES", str(own_folder))
     assert library.path_of("small") == own_folder / "small.yaml"
     assert library.find("kill-leader").title.en == "Small"
-    assert len(library.files()) == shipped + 1
+    assert len(library.files()) == shipped_count + 1
     attempt_state, _ = attempt.begin(
         START_OPTIONS._replace(name=str(own_folder / "small.yaml"))
     )

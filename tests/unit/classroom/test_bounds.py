@@ -27,7 +27,7 @@ ACCUMULATING_EVENTS = {
     "PeerConnected",
 }
 ACCUMULATING_EVENTS |= {"NotificationReceived", "LearnerSynced", "VoteChanged"}
-OVER_LIMIT = bounds.OPEN_ITEMS_MAX + 100
+OVER_LIMIT_COUNT = bounds.OPEN_ITEMS_MAX + 100
 
 
 def make_events(name: str, count: int) -> list[Record]:
@@ -96,11 +96,11 @@ def test_grading_work_is_linear_in_events(name: str) -> None:
 
 @pytest.mark.parametrize("name", sorted(ACCUMULATING_EVENTS))
 def test_oversized_state_is_refused_at_the_first_excess_event(name: str) -> None:
-    records = make_events(name, OVER_LIMIT)
-    with pytest.raises(bounds.StateTooLarge) as caught:
+    records = make_events(name, OVER_LIMIT_COUNT)
+    with pytest.raises(bounds.StateTooLarge) as excinfo:
         bounds.check(records)
     limits = (bounds.GAPS_MAX, bounds.OPEN_ITEMS_MAX)
-    assert int(str(caught.value)[1:]) - 1 in [limit + 1 for limit in limits]
+    assert int(str(excinfo.value)[1:]) - 1 in [limit + 1 for limit in limits]
 
 
 @pytest.mark.stories

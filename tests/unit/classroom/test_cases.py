@@ -35,22 +35,27 @@ def own_exercise(name, student):
 
 
 def test_exercise_variant_depends_only_on_the_student_name_or_seed():
-    def started(lab_sandbox, line):
+    def start_exercise(lab_sandbox, line):
         assert lab_sandbox.run(f"ex start {line}").code == 0
         with lab_sandbox.entered():
             exercise = attempt.current().exercise
         return exercise.version, exercise.case
 
     with Sandbox() as sandbox:
-        assert started(sandbox, "first-quorum") == (1, 0)
+        assert start_exercise(sandbox, "first-quorum") == (1, 0)
         sandbox.run("ex predict 2")
         sandbox.run(f"ex submit --student ada -o {sandbox.home}")
-        assert started(sandbox, "kill-leader") == (1, 0)
+        assert start_exercise(sandbox, "kill-leader") == (1, 0)
         own_case = own_exercise("observers", "ada").case
-        assert started(sandbox, "no-majority --student ada")[0] == 2
-        assert started(sandbox, "observers") == (2, own_case)
+        assert start_exercise(sandbox, "no-majority --student ada")[0] == 2
+        assert start_exercise(sandbox, "observers") == (2, own_case)
         assert (
-            len({started(sandbox, f"observers --again --seed {n}") for n in range(9)})
+            len(
+                {
+                    start_exercise(sandbox, f"observers --again --seed {n}")
+                    for n in range(9)
+                }
+            )
             > 2
         )
         assert sandbox.run("ex start observers --seed 99").code == 5
@@ -62,8 +67,11 @@ def test_student_name_can_be_set_until_the_work_begins():
         sandbox.run("ex start first-quorum --student ada")
         sandbox.run(f"ex submit -o {sandbox.home}")
         report = json.loads(sandbox.run(f"grade {sandbox.home} -f json").out)
-    (work,) = report["submissions"]
-    assert (work["version"], work["conduct"]["restarts"]) == (2, 0)
+    (work_by_variant,) = report["submissions"]
+    assert (work_by_variant["version"], work_by_variant["conduct"]["restarts"]) == (
+        2,
+        0,
+    )
 
 
 def test_released_exercise_definitions_are_unchanged():
@@ -73,7 +81,7 @@ def test_released_exercise_definitions_are_unchanged():
         path for path in sorted(library.files()) if path.stem not in unreleased_ids
     ]
     exercises = [load(path) for path in paths]
-    scoring = [
+    scoring_rules = [
         [
             item.correct_only,
             item.choices,
@@ -91,7 +99,7 @@ def test_released_exercise_definitions_are_unchanged():
         for item in exercises
         for step in item.steps
     ]
-    assert sha256(json.dumps(scoring).encode()).hexdigest()[:12] == "e4c226377e99"
+    assert sha256(json.dumps(scoring_rules).encode()).hexdigest()[:12] == "e4c226377e99"
 
 
 @pytest.mark.parametrize("name", EXERCISES_WITH_CASES)
@@ -118,7 +126,7 @@ def test_lint_solves_every_exercise_variant(name):
 @pytest.mark.stories
 @pytest.mark.parametrize("name", VARYING_EXERCISES)
 def test_copied_answers_lose_points_for_most_of_the_class(name):
-    work = {}  # by what was drawn: a solution, and the right predictions
+    work_by_variant = {}  # by what was drawn: a solution, and the right predictions
     values_by_student = {}
     for student in STUDENTS:
         exercise = own_exercise(name, student)
@@ -128,17 +136,23 @@ def test_copied_answers_lose_points_for_most_of_the_class(name):
             for k, v in exercise.variables_for(seed).items()
             if k in ("clients", "old", "new")
         }
-        own_draw = values_by_student[student] = (exercise.case, *values.values())
-        if own_draw not in work:
+        student_variant = values_by_student[student] = (exercise.case, *values.values())
+        if student_variant not in work_by_variant:
             records = perform(exercise, seed)
             variables = mark(exercise, records, seed).variables
-            work[own_draw] = exercise, predicted(exercise, records, variables), seed
+            work_by_variant[student_variant] = (
+                exercise,
+                predicted(exercise, records, variables),
+                seed,
+            )
 
     @cache
-    def percent(copier, source):
-        exercise, records, seed = work[copier]
+    def copied_score_percent(copying_student, source):
+        exercise, records, seed = work_by_variant[copying_student]
         predictions = (
-            r.event for r in work[source][1] if isinstance(r.event, PredictionLocked)
+            r.event
+            for r in work_by_variant[source][1]
+            if isinstance(r.event, PredictionLocked)
         )
         copied_records = [
             r._replace(event=next(predictions))
@@ -149,9 +163,12 @@ def test_copied_answers_lose_points_for_most_of_the_class(name):
         return mark(exercise, copied_records, seed).percent
 
     for source in STUDENTS:
-        assert percent(values_by_student[source], values_by_student[source]) == 100
+        assert (
+            copied_score_percent(values_by_student[source], values_by_student[source])
+            == 100
+        )
         others = [
-            percent(values_by_student[item], values_by_student[source])
+            copied_score_percent(values_by_student[item], values_by_student[source])
             for item in STUDENTS
             if item != source
         ]
@@ -164,11 +181,11 @@ def test_named_student_passes_by_following_the_printed_commands(name):
     with Sandbox() as sandbox:
         student = Student(lambda line: sandbox.run(line).out)
 
-        def turn(_number, console):
+        def play_turn(_number, console):
             student.predict(console)
             return commands(console)
 
-        student.work(student.type(f"ex start {name} --student Kim"), turn)
+        student.work(student.type(f"ex start {name} --student Kim"), play_turn)
         sandbox.run(f"ex submit -o {sandbox.home}/work.sub.gz")
         result = grade(sandbox.home / "work.sub.gz", Console("en"), rerun_seed=11)
     assert student.causes == []

@@ -9,7 +9,7 @@ import pytest
 from labctl.classroom.attempts import code_files, submission
 from labctl.classroom.attempts.code_files import CheckedFile
 from labctl.classroom.exercises import library
-from labctl.classroom.exercises.validation import review
+from labctl.classroom.exercises.validation import validate_file
 from labctl.classroom.grader import code_process
 from labctl.classroom.grader.grading import grade
 from labctl.classroom.journal import CodeAttached, CodeChecked
@@ -18,12 +18,12 @@ from labctl.console.console import Console
 from labctl.errors import ASKED_FALSE, DONE
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import text
-from tests.unit.classroom.handing_in import with_valid_seals
+from tests.unit.classroom.handing_in import with_valid_hash_chain
 from tests.unit.code.solutions import CORRECT_RULES
 
-RECIPES = Path(__file__).parents[2] / "data" / "recipes"
-COUNTER = (RECIPES / "right" / "counter-list.txt").read_text("utf-8")
-NO_RETRY = (RECIPES / "wrong" / "counter-no-retry.txt").read_text("utf-8")
+RECIPES_DIR = Path(__file__).parents[2] / "data" / "recipes"
+COUNTER_SOURCE = (RECIPES_DIR / "right" / "counter-list.txt").read_text("utf-8")
+NO_RETRY_SOURCE = (RECIPES_DIR / "wrong" / "counter-no-retry.txt").read_text("utf-8")
 
 
 @pytest.fixture
@@ -42,7 +42,7 @@ def check(sandbox, track, code):
 def genuine_work(tmp_path_factory):
     """A genuine submission whose counter recipe passes only the first stage."""
     folder = tmp_path_factory.mktemp("honest")
-    (folder / "counter.py").write_text(NO_RETRY, encoding="utf-8")
+    (folder / "counter.py").write_text(NO_RETRY_SOURCE, encoding="utf-8")
     with Sandbox() as sandbox:
         sandbox.run("ex start write-recipes --student Ann")
         sandbox.run(["code", "check", str(folder / "counter.py")])
@@ -61,7 +61,7 @@ def forged_submission(genuine_work, folder, *, stages=None, **changes):
         for record in genuine_work.records
         if not isinstance(record.event, CodeAttached)
     ]
-    records = with_valid_seals(records, "Ann", genuine_work.exercise)
+    records = with_valid_hash_chain(records, "Ann", genuine_work.exercise)
     path = folder / "forged.sub.gz"
     content = [*records, *code_files.attachments(folder, records)]
     submission.write(path, genuine_work._replace(student="Ann", records=content))
@@ -99,14 +99,14 @@ def test_invalid_code_check_in_an_exercise_file_is_reported(
     path = tmp_path / "write-rules.yaml"
     original = library.path_of("write-rules").read_text("utf-8")
     path.write_text(original.replace(old, new, 1), encoding="utf-8")
-    (error,), _ = review(path)
+    (error,), _ = validate_file(path)
     assert message in text(error, "en")
 
 
 def test_a_step_stays_open_until_every_stage_passes(sandbox):
     sandbox.run("ex start write-recipes")
     assert "labctl code new counter" in sandbox.run("ex check").out
-    assert "1 of 15" in check(sandbox, "counter", NO_RETRY).out
+    assert "1 of 15" in check(sandbox, "counter", NO_RETRY_SOURCE).out
     assert "points" not in check(sandbox, "rules", "def is_quorum(): 1 / 0").out
     assert (
         "this file is for step 3"
@@ -124,10 +124,10 @@ def test_a_step_stays_open_until_every_stage_passes(sandbox):
 
 
 def test_grade_runs_no_submitted_code_and_says_so(genuine_work, tmp_path):
-    marker = tmp_path / "ran"
-    source = f"open({str(marker)!r}, 'w').close()\n{NO_RETRY}"
+    marker_file = tmp_path / "ran"
+    source = f"open({str(marker_file)!r}, 'w').close()\n{NO_RETRY_SOURCE}"
     score, notes = graded(forged_submission(genuine_work, tmp_path, source=source))
-    assert (score, marker.exists()) == (1, False)
+    assert (score, marker_file.exists()) == (1, False)
     assert "code not run" in notes
 
 
@@ -153,20 +153,24 @@ def test_superseded_code_checks_are_not_replayed(genuine_work):
         return genuine_work.records[0]._replace(event=event)
 
     records = [record("a"), record("b"), record("a", "c"), record()]
-    decisive = code_files.decisive_checks(records)
-    assert [check.stages for check in decisive] == [("a", "c"), ("b",)]
+    decisive_checks = code_files.decisive_checks(records)
+    assert [check.stages for check in decisive_checks] == [("a", "c"), ("b",)]
 
 
 @pytest.mark.stories
 @pytest.mark.parametrize(
     ("source", "score", "note"),
     [
-        (NO_RETRY, 1, "the submitted code was run"),
+        (NO_RETRY_SOURCE, 1, "the submitted code was run"),
         ("def increment(zk, name):\n    return 1", 0, "not pass interleavings"),
-        (f"import os\nos._exit(0)\n{NO_RETRY}", 0, "it failed"),
-        (f"import os\nassert 'CI_TOKEN' not in os.environ\n{NO_RETRY}", 1, "was run"),
+        (f"import os\nos._exit(0)\n{NO_RETRY_SOURCE}", 0, "it failed"),
+        (
+            f"import os\nassert 'CI_TOKEN' not in os.environ\n{NO_RETRY_SOURCE}",
+            1,
+            "was run",
+        ),
         pytest.param(
-            f"bytearray(2 << 30)\n{NO_RETRY}",
+            f"bytearray(2 << 30)\n{NO_RETRY_SOURCE}",
             0,
             "more than 1024 MB",
             marks=pytest.mark.skipif(sys.platform != "linux", reason="no such limit"),
@@ -189,7 +193,7 @@ def test_run_code_option_times_out_on_an_endless_loop(
     genuine_work, tmp_path, monkeypatch
 ):
     monkeypatch.setattr(code_process, "TIME_LIMIT_S", 3)
-    source = f"import itertools\nall(itertools.count(1))\n{NO_RETRY}"
+    source = f"import itertools\nall(itertools.count(1))\n{NO_RETRY_SOURCE}"
     score, notes = graded(
         forged_submission(genuine_work, tmp_path, source=source), run_code=True
     )
@@ -200,12 +204,12 @@ def test_run_code_option_times_out_on_an_endless_loop(
 @pytest.mark.stories
 def test_a_recipe_is_solved_handed_in_and_graded(sandbox):
     sandbox.run("ex start write-recipes --student Ann")
-    assert check(sandbox, "counter", COUNTER).code == DONE
+    assert check(sandbox, "counter", COUNTER_SOURCE).code == DONE
     assert "labctl code new watcher" in sandbox.run("ex next").out
     sandbox.run("ex submit -o ann.sub.gz")
     (result,) = json.loads(sandbox.run("grade ann.sub.gz --json").out)["submissions"]
     assert result["score"] == 3
-    assert result["code"][0]["source"] == COUNTER
+    assert result["code"][0]["source"] == COUNTER_SOURCE
 
 
 @pytest.mark.stories

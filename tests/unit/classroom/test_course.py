@@ -13,25 +13,25 @@ import yaml
 
 from labctl.classroom.exercises.load import load
 from labctl.execution.sandbox import Sandbox
-from tests.goldens import approve
+from tests.goldens import assert_matches_golden
 from tests.unit.classroom.handing_in import hand_in, solved
 
 ROOT = Path(__file__).parents[3]
-COURSE = ROOT / "docs" / "course"
+COURSE_DIR = ROOT / "docs" / "course"
 EXERCISES = {path.stem: path for path in (ROOT / "conf/exercises").glob("*.yaml")}
-LANGUAGES = {".md": "en", ".zh.md": "zh"}
-HEAD = {
+LANGUAGE_BY_SUFFIX = {".md": "en", ".zh.md": "zh"}
+TABLE_HEADERS = {
     "en": "| exercise | asked | answered | the answer to it |",
     "zh": "| 练习 | 问 | 答 | 对此的回应 |",
 }
-_VARIABLE_FIELD = re.compile(r"\{\w+\}")  # differs from student to student
+_VARIABLE_FIELD_PATTERN = re.compile(r"\{\w+\}")  # differs from student to student
 
-every_language = pytest.mark.parametrize("suffix", LANGUAGES)
+every_language = pytest.mark.parametrize("suffix", LANGUAGE_BY_SUFFIX)
 
 
 def table(lang: str) -> Iterator[str]:
     """Yield the lines of the table of misconceptions."""
-    yield from (HEAD[lang], "| --- | --- | --- | --- |")
+    yield from (TABLE_HEADERS[lang], "| --- | --- | --- | --- |")
     for name in sorted(EXERCISES):
         exercise = load(EXERCISES[name])
         for misconception in exercise.misconceptions:
@@ -50,37 +50,39 @@ def table(lang: str) -> Iterator[str]:
                 question.shown(misconception.answer, lang),
                 answer,
             )
-            yield _VARIABLE_FIELD.sub("…", f"| {' | '.join(cells)} |")
+            yield _VARIABLE_FIELD_PATTERN.sub("…", f"| {' | '.join(cells)} |")
 
 
 @every_language
 def test_teaching_table_matches_the_exercise_files(suffix: str) -> None:
-    page = COURSE / f"teaching{suffix}"
+    page = COURSE_DIR / f"teaching{suffix}"
     before, head, _ = page.read_text(encoding="utf-8").partition(
-        HEAD[LANGUAGES[suffix]]
+        TABLE_HEADERS[LANGUAGE_BY_SUFFIX[suffix]]
     )
     assert head
-    text = before + "\n".join(table(LANGUAGES[suffix])) + "\n"
-    approve(page, text)
+    text = before + "\n".join(table(LANGUAGE_BY_SUFFIX[suffix])) + "\n"
+    assert_matches_golden(page, text)
 
 
 @every_language
 def test_every_exercise_has_a_chapter_and_a_week(suffix: str) -> None:
-    text = (COURSE / f"teaching{suffix}").read_text(encoding="utf-8")
-    for part in text.partition(HEAD[LANGUAGES[suffix]])[0].split("\n## 12 "):
+    text = (COURSE_DIR / f"teaching{suffix}").read_text(encoding="utf-8")
+    for part in text.partition(TABLE_HEADERS[LANGUAGE_BY_SUFFIX[suffix]])[0].split(
+        "\n## 12 "
+    ):
         assert set(re.findall(r"`([a-z-]+)`", part)) >= set(EXERCISES)
 
 
 @every_language
 def test_chapter_one_shows_the_first_sample_config(suffix: str) -> None:
-    page = (COURSE / f"01-three-config-files{suffix}").read_text(encoding="utf-8")
+    page = (COURSE_DIR / f"01-three-config-files{suffix}").read_text(encoding="utf-8")
     (excerpt,) = re.findall(r"```text\n(.*?)```", page, re.DOTALL)
     assert excerpt.split() == (ROOT / "conf/zoo_sample1.cfg").read_text().split()
 
 
 def test_eight_chapters_each_start_an_exercise() -> None:
-    for suffix in LANGUAGES:
-        chapters = sorted(COURSE.glob(f"0[1-8]-*{suffix}"))
+    for suffix in LANGUAGE_BY_SUFFIX:
+        chapters = sorted(COURSE_DIR.glob(f"0[1-8]-*{suffix}"))
         chapters = [
             item for item in chapters if suffix != ".md" or ".zh" not in item.name
         ]
@@ -97,9 +99,11 @@ def test_eight_chapters_each_start_an_exercise() -> None:
             assert set(exercise_ids) <= set(EXERCISES)
 
 
-def block(page: Path, kind: str, after: str = "") -> str:
+def block(page: Path, kind: str, after_text: str = "") -> str:
     text = page.read_text(encoding="utf-8")
-    return re.findall(rf"```{kind}\n(.*?)```", text[text.index(after) :], re.DOTALL)[0]
+    return re.findall(
+        rf"```{kind}\n(.*?)```", text[text.index(after_text) :], re.DOTALL
+    )[0]
 
 
 def run(sandbox: Sandbox, console: str) -> list[str]:
@@ -126,7 +130,7 @@ def run(sandbox: Sandbox, console: str) -> list[str]:
     ),
 )
 def test_extra_problem_of_each_chapter_gives_its_documented_answer(chapter, answer):
-    page = min(COURSE.glob(f"0{chapter}-*.md"))
+    page = min(COURSE_DIR.glob(f"0{chapter}-*.md"))
     with Sandbox(seed=1) as sandbox:
         assert answer in run(sandbox, block(page, "console", "## A new case"))[-2]
 

@@ -33,10 +33,10 @@ def test_log_exercise_shows_the_raw_log_and_then_explains_it(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     begin_attempt("read-the-log")
-    exhibit.look(Console("en"))
+    exhibit.show_exhibit(Console("en"))
     assert "  16 [QuorumPeer[myid=2]" in capsys.readouterr().out
     assert not journal_events(LogRead)
-    exhibit.reveal(Console("en"))
+    exhibit.reveal_exhibit(Console("en"))
     assert "▲ LEADING" in capsys.readouterr().out
     (read,) = journal_events(LogRead)
     assert read[:3] == ("started", ("article.log",), 27)
@@ -53,8 +53,8 @@ def test_bug_demonstration_does_not_reveal_the_bug_name(
     for student in ("a", "b", "c", "d", "e", "f"):
         attempt_state = begin_attempt(name, student)
         drawn_bugs.add(attempt_state.exercise.variables_for(attempt_state.seed)["bug"])
-        exhibit.look(Console(lang))
-        exhibit.reveal(Console(lang))
+        exhibit.show_exhibit(Console(lang))
+        exhibit.reveal_exhibit(Console(lang))
         output = capsys.readouterr().out
         saved_text = (attempt_state.folder / "lab.jsonl").read_text()
         for bug in BUGS.values():
@@ -75,7 +75,7 @@ def test_rule_broken_by_each_bug_is_an_answer_option() -> None:
 
 def test_look_fails_if_the_step_has_no_log_or_run_to_show() -> None:
     begin_attempt("first-quorum")
-    for function in (exhibit.look, exhibit.reveal):
+    for function in (exhibit.show_exhibit, exhibit.reveal_exhibit):
         with pytest.raises(LabError) as caught:
             function(Console("en"))
         assert caught.value.code == NO_MATCH
@@ -91,11 +91,11 @@ def test_exercise_files_are_filled_with_per_student_values() -> None:
     myid = (attempt_state.files / "same-id" / "data3" / "myid").read_text()
     assert myid == f"{variables['twin']}\n"
     (attempt_state.files / "swapped" / "zoo2.cfg").write_text("mended")
-    resumed, is_new = attempt.begin(
+    resumed_attempt, is_new = attempt.begin(
         StartOptions("broken-ensemble", "", "", "default", again=False)
     )
     assert not is_new
-    assert (resumed.files / "swapped" / "zoo2.cfg").read_text() == "mended"
+    assert (resumed_attempt.files / "swapped" / "zoo2.cfg").read_text() == "mended"
 
 
 @pytest.mark.parametrize(

@@ -69,7 +69,15 @@ def test_process_only_exercise_adds_the_runtime_option(name: str, up: str) -> No
     assert commands(exercise, exercise.steps[0], {}, "default")[0] == up
 
 
-CHANGES = ("looking", "following", "leading", "observing", "diff", "snap", "trunc")
+LOG_CHANGE_KINDS = (
+    "looking",
+    "following",
+    "leading",
+    "observing",
+    "diff",
+    "snap",
+    "trunc",
+)
 CAUSES = [key.partition(".")[2] for key in CATALOG if key.startswith("logwhy.")]
 
 
@@ -88,7 +96,7 @@ def feedback_text(change: LogChange, lang: str) -> str:
 
 
 @pytest.mark.parametrize("reason", ["", *CAUSES])
-@pytest.mark.parametrize("key", CHANGES)
+@pytest.mark.parametrize("key", LOG_CHANGE_KINDS)
 def test_log_change_evidence_is_described_in_words(key: str, reason: str) -> None:
     english, chinese = (
         feedback_text(LogChange(3, 17, key, reason, ""), language)
@@ -98,10 +106,11 @@ def test_log_change_evidence_is_described_in_words(key: str, reason: str) -> Non
     assert chinese.startswith("n3 第 17 行：")
     assert (" (" in english) == ("（" in chinese) == bool(reason)
     assert "{" not in english + chinese
-    terms = r"LOOKING|FOLLOWING|LEADING|OBSERVING|DIFF|SNAP|TRUNC"
+    terms_pattern = r"LOOKING|FOLLOWING|LEADING|OBSERVING|DIFF|SNAP|TRUNC"
     untranslated_terms = (
         r"n3|GC|epoch|zxid|id|leader|follower|quorum|syncLimit|initLimit"
     )
     assert not re.findall(
-        r"[A-Za-z]+", re.sub(rf"\b({terms}|{untranslated_terms})\b", "", chinese)
+        r"[A-Za-z]+",
+        re.sub(rf"\b({terms_pattern}|{untranslated_terms})\b", "", chinese),
     )

@@ -35,7 +35,11 @@ from labctl.events.lab_events import FaultSet
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import LANGUAGES
 from node.events import Record
-from tests.unit.classroom.consumers import GITHUB_SCHEMA, GRADESCOPE_SCHEMA, is_junit
+from tests.unit.classroom.consumers import (
+    GITHUB_SCHEMA,
+    GRADESCOPE_SCHEMA,
+    assert_valid_junit,
+)
 from tests.unit.classroom.handing_in import (
     hand_in,
     idle_records,
@@ -46,14 +50,14 @@ from tests.unit.classroom.handing_in import (
 from tests.unit.classroom.test_submission import write_gzip_bomb
 
 HOSTILE_NAME = '=cmd|"<b>&'  # a formula, a tag, an entity
-NAMES = ("first-quorum", "kill-leader", "stale-read")
+EXERCISE_IDS = ("first-quorum", "kill-leader", "stale-read")
 
 
 @pytest.fixture(scope="module")
 def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """A folder of correct, partial, wrong, idle, tampered and malicious submissions."""
     class_dir = tmp_path_factory.mktemp("class")
-    for name in NAMES:
+    for name in EXERCISE_IDS:
         hand_in(class_dir, name, "right", solved(name, "right"))
         hand_in(class_dir, name, "idle", idle_records(name))
         records = solved(name, "half")
@@ -68,10 +72,16 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
                 hand_in(class_dir, name, student, solved(name, student, wrong_answer))
         path = hand_in(class_dir, name, "changed", solved(name, "changed"))
         path.write_bytes(path.read_bytes()[:-9])
-    hand_in(class_dir, NAMES[0], HOSTILE_NAME, solved(NAMES[0], HOSTILE_NAME))
-    hand_in(class_dir, NAMES[1], "road", alternative_solution("road"))
-    tamper_with(hand_in(class_dir, NAMES[1], "tampered", solved(NAMES[1], "tampered")))
-    hand_in(class_dir, NAMES[1], "piles-up", too_many_faults())
+    hand_in(
+        class_dir, EXERCISE_IDS[0], HOSTILE_NAME, solved(EXERCISE_IDS[0], HOSTILE_NAME)
+    )
+    hand_in(class_dir, EXERCISE_IDS[1], "road", alternative_solution("road"))
+    tamper_with(
+        hand_in(
+            class_dir, EXERCISE_IDS[1], "tampered", solved(EXERCISE_IDS[1], "tampered")
+        )
+    )
+    hand_in(class_dir, EXERCISE_IDS[1], "piles-up", too_many_faults())
     (class_dir / "empty.sub.gz").touch()
     (class_dir / "noise.sub.gz").write_bytes(bytes(range(256)))
     write_gzip_bomb(class_dir / "bomb.sub.gz", [])
@@ -79,7 +89,7 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     (class_dir / "readme.txt").touch()
     for number in range(30 - len(submissions(class_dir))):
         student = f"more{number}"
-        hand_in(class_dir, NAMES[0], student, solved(NAMES[0], student))
+        hand_in(class_dir, EXERCISE_IDS[0], student, solved(EXERCISE_IDS[0], student))
     return class_dir
 
 
@@ -128,7 +138,7 @@ def find_graded(graded: Sequence[Graded], name: str, student: str) -> Graded:
 
 def test_each_submission_gets_the_expected_score(graded: list[Graded]) -> None:
     assert len(graded) == 30
-    for name in NAMES:
+    for name in EXERCISE_IDS:
         assert find_graded(graded, name, "right").percent == 100
         assert find_graded(graded, name, "idle").percent == 0
         assert 0 < find_graded(graded, name, "half").percent < 100
@@ -148,7 +158,7 @@ def test_each_submission_gets_the_expected_score(graded: list[Graded]) -> None:
     assert all(rejections.values())
     reason = {file: phrase.key for file, phrase in rejections.items() if phrase}
     assert reason == {
-        **{f"{name}-changed.sub.gz": "sub.not-packed" for name in NAMES},
+        **{f"{name}-changed.sub.gz": "sub.not-packed" for name in EXERCISE_IDS},
         "kill-leader-piles-up.sub.gz": "sub.piles-up",
         "empty.sub.gz": "sub.empty",
         "noise.sub.gz": "sub.not-packed",
@@ -257,7 +267,7 @@ def test_csv_has_a_row_per_submission_and_no_formulas(graded: list[Graded]) -> N
 
 def test_junit_counts_passed_failed_and_skipped(graded: list[Graded]) -> None:
     root = ET.fromstring(formats.as_junit(graded, "en"))
-    is_junit(root)
+    assert_valid_junit(root)
     suites = root.findall("testsuite")
     assert len(suites) == 30
     for suite, item in zip(suites, graded, strict=True):
@@ -271,7 +281,7 @@ def test_junit_counts_passed_failed_and_skipped(graded: list[Graded]) -> None:
         assert all(case.find("failure").text for case in failed)  # type: ignore[union-attr]
 
 
-class Checker(HTMLParser):
+class TagChecker(HTMLParser):
     """An HTML parser that counts tags and checks that each is closed."""
 
     def __init__(self) -> None:
@@ -293,7 +303,7 @@ def test_class_page_is_self_contained_and_has_no_scripts(
     graded: list[Graded], lang: str
 ) -> None:
     markup = page.render(graded, lang)
-    checker = Checker()
+    checker = TagChecker()
     checker.feed(markup)
     assert checker.open == []
     assert "script" not in checker.seen

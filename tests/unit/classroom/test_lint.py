@@ -8,12 +8,12 @@ from labctl.classroom.exercises import library
 from labctl.classroom.lint import lint
 from labctl.i18n.text import LANGUAGES, text
 
-SEEDS = 1  # `labctl ex lint --seeds 20` takes minutes
+SEED_COUNT = 1  # `labctl ex lint --seeds 20` takes minutes
 
 
 @pytest.mark.parametrize("path", library.files(), ids=lambda path: path.stem)
 def test_bundled_exercise_passes_lint(path: Path) -> None:
-    remarks = list(lint(path, SEEDS))
+    remarks = list(lint(path, SEED_COUNT))
     assert [text(remark.what, "en") for remark in remarks if not remark.warning] == []
     assert "lint.doubt.stated" not in [remark.what.key for remark in remarks]
 

@@ -11,17 +11,25 @@ import pytest
 from labctl.classroom.attempts import submission
 from labctl.classroom.exercises.origin import Origin
 from labctl.classroom.lms.downloads import Uploader, uploader_of
-from labctl.classroom.lms.identify import Directory
+from labctl.classroom.lms.identify import RosterIndex
 from labctl.classroom.lms.roster import read_roster
 from labctl.execution.sandbox import Sandbox
-from tests.unit.classroom.handing_in import solved, with_valid_seals
+from tests.unit.classroom.handing_in import solved, with_valid_hash_chain
 
 NAME = "first-quorum"
 WRONG_ANSWER = ("in-order", "leader", "3")  # 8 of 10
 # Family name, given name. The first two are namesakes.
-CLASS = [("张", "伟"), ("张", "伟"), ("=1+1", "Eve"), ("Müller", "Zoë")]
-CLASS += [(f"Family{chr(97 + n)}", f"Given{chr(97 + n)}") for n in range(26)]
-LATE, MISSING, SUBMITTED_TWICE, DAMAGED, WRONG_FILE, ZIPPED, COPIED = range(4, 11)
+CLASS_ROSTER = [("张", "伟"), ("张", "伟"), ("=1+1", "Eve"), ("Müller", "Zoë")]
+CLASS_ROSTER += [(f"Family{chr(97 + n)}", f"Given{chr(97 + n)}") for n in range(26)]
+(
+    LATE_STUDENT,
+    MISSING_STUDENT,
+    RESUBMITTING_STUDENT,
+    DAMAGED_FILE_STUDENT,
+    WRONG_FILE_STUDENT,
+    ZIPPING_STUDENT,
+    COPYING_STUDENT,
+) = range(4, 11)
 
 
 @pytest.fixture
@@ -31,9 +39,9 @@ def sandbox(tmp_path, monkeypatch):
         yield sandbox
 
 
-def write_submission(folder, student, wrong=("", "", "")):
+def write_submission(folder, student, wrong_answer=("", "", "")):
     path = folder / "scratch.sub.gz"
-    records = with_valid_seals(solved(NAME, student, wrong), student, NAME)
+    records = with_valid_hash_chain(solved(NAME, student, wrong_answer), student, NAME)
     submission.write(
         path,
         submission.Submission(
@@ -53,29 +61,33 @@ def zip_bytes(files):
 
 def uploads(folder, number):
     """Return one student's uploads; even-numbered students make one mistake."""
-    signed_name = f"{number:04}" if number == 0 else " ".join(reversed(CLASS[number]))
+    signed_name = (
+        f"{number:04}" if number == 0 else " ".join(reversed(CLASS_ROSTER[number]))
+    )
     own = (
         write_submission(folder, signed_name)
         if number % 2
         else write_submission(folder, signed_name, WRONG_ANSWER)
     )
-    if number == SUBMITTED_TWICE:
+    if number == RESUBMITTING_STUDENT:
         return {"w.sub.gz": own, "w.sub-1.gz": write_submission(folder, signed_name)}
-    if number == COPIED:
-        return uploads(folder, COPIED + 1)
+    if number == COPYING_STUDENT:
+        return uploads(folder, COPYING_STUDENT + 1)
     special_uploads = {
-        MISSING: {},
-        DAMAGED: {"w.sub.gz": own[:200]},
-        WRONG_FILE: {"essay.pdf": b"%PDF"},
-        ZIPPED: {"all.zip": zip_bytes({"w.sub.gz": own})},
+        MISSING_STUDENT: {},
+        DAMAGED_FILE_STUDENT: {"w.sub.gz": own[:200]},
+        WRONG_FILE_STUDENT: {"essay.pdf": b"%PDF"},
+        ZIPPING_STUDENT: {"all.zip": zip_bytes({"w.sub.gz": own})},
     }
     return special_uploads.get(number, {"w.sub.gz": own})
 
 
 def expected_scores(missing_score):
     scores = ["10" if number % 2 else "8" for number in range(30)]
-    scores[SUBMITTED_TWICE] = scores[COPIED] = "10"
-    scores[MISSING] = scores[DAMAGED] = scores[WRONG_FILE] = missing_score
+    scores[RESUBMITTING_STUDENT] = scores[COPYING_STUDENT] = "10"
+    scores[MISSING_STUDENT] = scores[DAMAGED_FILE_STUDENT] = scores[
+        WRONG_FILE_STUDENT
+    ] = missing_score
     return scores
 
 
@@ -85,14 +97,16 @@ def table(path):
 
 
 def check_remarks(remarks):
-    assert remarks[MISSING] == f"missing: {NAME}"
-    assert "2 files, the best counts" in remarks[SUBMITTED_TWICE]
-    assert "the gzip file is incomplete" in remarks[DAMAGED]
-    assert "essay.pdf" in remarks[WRONG_FILE]
-    assert "same work as" in remarks[COPIED + 1]
-    assert remarks[COPIED].startswith(f"{NAME}: the file is signed by Givenh Familyh")
-    assert "missing" not in remarks[DAMAGED]
-    assert remarks[ZIPPED] == remarks[3] == remarks[29] == ""
+    assert remarks[MISSING_STUDENT] == f"missing: {NAME}"
+    assert "2 files, the best counts" in remarks[RESUBMITTING_STUDENT]
+    assert "the gzip file is incomplete" in remarks[DAMAGED_FILE_STUDENT]
+    assert "essay.pdf" in remarks[WRONG_FILE_STUDENT]
+    assert "same work as" in remarks[COPYING_STUDENT + 1]
+    assert remarks[COPYING_STUDENT].startswith(
+        f"{NAME}: the file is signed by Givenh Familyh"
+    )
+    assert "missing" not in remarks[DAMAGED_FILE_STUDENT]
+    assert remarks[ZIPPING_STUDENT] == remarks[3] == remarks[29] == ""
 
 
 def test_canvas_download_becomes_a_canvas_gradebook(sandbox, tmp_path):
@@ -102,12 +116,12 @@ def test_canvas_download_becomes_a_canvas_gradebook(sandbox, tmp_path):
         ",,,,,Manual Posting,",
         "    Points Possible,,,,,5.00,(read only)",
     ]
-    for number, (family, given) in enumerate(CLASS):
+    for number, (family_name, given_name) in enumerate(CLASS_ROSTER):
         roster.append(
-            f'"{family}, {given}",{100 + number},{number:04},u{number},A,3,60'
+            f'"{family_name}, {given_name}",{100 + number},{number:04},u{number},A,3,60'
         )
-        name = "".join(filter(str.isalpha, family + given)).lower()
-        late_suffix = "_LATE" if number == LATE else ""
+        name = "".join(filter(str.isalpha, family_name + given_name)).lower()
+        late_suffix = "_LATE" if number == LATE_STUDENT else ""
         for file, content in uploads(tmp_path, number).items():
             files[f"{name}{late_suffix}_{100 + number}_{5000 + number}_{file}"] = (
                 content
@@ -122,22 +136,30 @@ def test_canvas_download_becomes_a_canvas_gradebook(sandbox, tmp_path):
         "1 damaged or refused, 2 with the same work as another, "
         "1 signed by another student"
     ) in " ".join(result.out.split())
-    head, maxima, *rows = table(tmp_path / "grades.csv")
+    head, max_points_row, *rows = table(tmp_path / "grades.csv")
     assert head == [*roster[0].split(",")[:5], NAME, "Total", "Remarks"]
-    assert maxima == ["Points Possible", "", "", "", "", "10", *["(read only)"] * 2]
+    assert max_points_row == [
+        "Points Possible",
+        "",
+        "",
+        "",
+        "",
+        "10",
+        *["(read only)"] * 2,
+    ]
     assert rows[0] == ["张, 伟", "100", "0000", "u0", "A", "8", "8", ""]
     assert rows[2][0] == "'=1+1, Eve"
     assert [row[5] for row in rows] == expected_scores("")
-    assert rows[LATE][7] == f"{NAME}: late"
+    assert rows[LATE_STUDENT][7] == f"{NAME}: late"
     check_remarks([row[7] for row in rows])
 
 
 def test_moodle_download_becomes_a_moodle_gradebook(sandbox, tmp_path):
     files = {"__MACOSX/._w.sub.gz": b""}
     roster = ["分布式系统 2026;;;", "名;姓;学号;电子邮件地址"]
-    for number, (family, given) in enumerate(CLASS):
-        roster.append(f"{given};{family};{number:04};u{number}@example.edu")
-        folder = f"{given} {family}_{700 + number}_assignsubmission_file"
+    for number, (family_name, given_name) in enumerate(CLASS_ROSTER):
+        roster.append(f"{given_name};{family_name};{number:04};u{number}@example.edu")
+        folder = f"{given_name} {family_name}_{700 + number}_assignsubmission_file"
         for file, content in uploads(tmp_path, number).items():
             files[f"{folder}/{file}"] = content
     (tmp_path / "download.zip").write_bytes(zip_bytes(files))
@@ -168,9 +190,9 @@ def test_gradebook_notes_unfinished_and_damaged_work_but_omits_the_seed(
     (tmp_path / "all.zip").write_bytes(zip_bytes(files))
     (tmp_path / "roster.csv").write_text("Name\nAda\nBob\n")
     sandbox.run("grade all.zip --rerun --roster roster.csv -o grades.csv")
-    _, ada, bob = table(tmp_path / "grades.csv")
-    assert ada[-1] == f"{NAME}: unfinished, steps not done: 2 of 2"
-    assert bob[-1].endswith("the gzip file is incomplete")
+    _, ada_row, bob_row = table(tmp_path / "grades.csv")
+    assert ada_row[-1] == f"{NAME}: unfinished, steps not done: 2 of 2"
+    assert bob_row[-1].endswith("the gzip file is incomplete")
 
 
 @pytest.mark.parametrize(
@@ -208,7 +230,7 @@ def test_ambiguous_student_match_is_not_guessed(
 ):
     path = tmp_path / "roster.csv"
     path.write_text("姓名,学号\n张伟,007\n张伟,008\nAda Byron,010", encoding="utf-8")
-    matches = Directory(read_roster(path)).candidates(uploader, signed_name)
+    matches = RosterIndex(read_roster(path)).candidates(uploader, signed_name)
     assert [student.get("number") for student in matches] == numbers
 
 

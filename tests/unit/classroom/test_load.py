@@ -7,7 +7,7 @@ import yaml
 
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.load import load
-from labctl.classroom.exercises.validation import review
+from labctl.classroom.exercises.validation import validate_file
 from labctl.errors import USAGE, LabError
 from labctl.i18n.text import LANGUAGES, text
 from labctl.system.yaml_lines import read
@@ -116,7 +116,9 @@ def test_all_errors_are_reported_at_once(tmp_path: Path) -> None:
         source = source.replace(old, new)
     path = tmp_path / "small.yaml"
     path.write_text(source, encoding="utf-8")
-    errors = [text(error, "en").removeprefix(f"{path}:") for error in review(path)[0]]
+    errors = [
+        text(error, "en").removeprefix(f"{path}:") for error in validate_file(path)[0]
+    ]
     assert [int(error.partition(":")[0]) for error in errors] == [
         5,
         6,

@@ -4,7 +4,7 @@ import pytest
 
 from labctl.classroom.exercises import library, template
 from labctl.classroom.exercises.load import load
-from labctl.classroom.exercises.validation import review
+from labctl.classroom.exercises.validation import validate_file
 from labctl.classroom.lint import lint
 from labctl.console.console import Console
 from labctl.errors import LabError
@@ -46,17 +46,21 @@ def test_subtle_mistakes_in_an_exercise_file_get_a_specific_error(
     assert expected_text in text(caught.value.message, "en")
 
 
-KILL = "VerbGiven, verb: kill, nodes: [1]"
+KILL_EVENT_YAML = "VerbGiven, verb: kill, nodes: [1]"
 
 
 def test_number_for_a_list_field_gets_a_warning(tmp_path):
-    _, (note,) = review(write_exercise(tmp_path, KILL, "ElectionDecided, votes: 5"))
+    _, (note,) = validate_file(
+        write_exercise(tmp_path, KILL_EVENT_YAML, "ElectionDecided, votes: 5")
+    )
     assert "n5 is among them" in text(note, "en")
 
 
 @pytest.mark.parametrize(("count", "solved"), [(2, True), (5, False)])
 def test_exercise_check_can_match_on_the_vote_count(tmp_path, count, solved):
-    path = write_exercise(tmp_path, KILL, f"ElectionDecided, votes.count: {count}")
+    path = write_exercise(
+        tmp_path, KILL_EVENT_YAML, f"ElectionDecided, votes.count: {count}"
+    )
     assert (not list(lint(path, 1))) == solved
 
 

@@ -16,7 +16,7 @@ from labctl.console.spans import SpanStream
 from labctl.execution.sandbox import Sandbox
 from tests.unit.classroom.students import commands
 
-KILL_LEADER = ["ex predict 3", "up", 'do "create {path} 1"', "kill leader"]
+KILL_LEADER_COMMANDS = ["ex predict 3", "up", 'do "create {path} 1"', "kill leader"]
 
 
 @pytest.fixture
@@ -55,13 +55,13 @@ def total(sandbox, *options):
 def test_commands_of_another_exercise_do_not_forfeit_a_prediction(sandbox):
     run(sandbox, "ex start kill-leader", "ex start first-quorum", "ex predict 2")
     run(sandbox, "up", "down -y", "ex start kill-leader")
-    assert "locked" in run(sandbox, KILL_LEADER[0])
-    run(sandbox, *KILL_LEADER[1:])
+    assert "locked" in run(sandbox, KILL_LEADER_COMMANDS[0])
+    run(sandbox, *KILL_LEADER_COMMANDS[1:])
     assert total(sandbox) == 6
 
 
 def test_commands_of_another_exercise_earn_no_points(sandbox):
-    run(sandbox, "ex start kill-leader", *KILL_LEADER[:-1])
+    run(sandbox, "ex start kill-leader", *KILL_LEADER_COMMANDS[:-1])
     run(sandbox, "ex start first-quorum", "kill leader", "ex start kill-leader")
     assert total(sandbox) == 1
     assert "putting it back" in run(sandbox, "kill leader")
@@ -124,7 +124,7 @@ def test_interactive_user_must_confirm_before_forfeiting_a_prediction(
 
 @pytest.mark.parametrize(("answer", "score"), [("y", 6), ("n", 1)])
 def test_a_real_lab_is_replaced_only_with_consent(sandbox, monkeypatch, answer, score):
-    run(sandbox, "ex start kill-leader", *KILL_LEADER[:-1])
+    run(sandbox, "ex start kill-leader", *KILL_LEADER_COMMANDS[:-1])
     run(sandbox, "ex start first-quorum", "kill leader", "ex start kill-leader")
     monkeypatch.setattr(ownership, "simulated", lambda _folder: False)
     _, output = run_with_input(sandbox, "kill 2", answer)
@@ -173,7 +173,9 @@ def test_listing_shows_finished_exercises_and_recommends_prerequisites(sandbox):
 
 # --- any interleaving -------------------------------------------------------------
 
-NAMES = "first-quorum kill-leader lost-update no-majority observers stale-read".split()
+EXERCISE_IDS = (
+    "first-quorum kill-leader lost-update no-majority observers stale-read".split()
+)
 UNRELATED_COMMANDS = [
     ["up --lab other", "kill leader --lab other", "down -y --lab other"],
     ["status", "tree", "why", "ex ls"],
@@ -202,7 +204,7 @@ def scores(sandbox, name):
     return graded(sandbox), graded(sandbox, "--rerun", "--seed", "5")
 
 
-def reloaded(sandbox):
+def reload_sandbox(sandbox):
     """Return a new sandbox on the same files, with their timestamps refreshed."""
     sandbox.close()
     for path in sandbox.home.rglob("*"):
@@ -212,19 +214,19 @@ def reloaded(sandbox):
 
 def check_interleaving(seed, home):
     rng = random.Random(seed)
-    scripts = {name: student_script(name, rng) for name in rng.sample(NAMES, 3)}
+    scripts = {name: student_script(name, rng) for name in rng.sample(EXERCISE_IDS, 3)}
     remaining = {name: list(script) for name, script in scripts.items()}
     sandbox = Sandbox(seed=1, home=home)
-    restarts = 2
+    restarts_left = 2
     while any(remaining.values()):
         name = rng.choice([name for name in remaining if remaining[name]])
         roll = rng.random()
         if roll < 0.15:
             run(sandbox, *rng.choice(UNRELATED_COMMANDS))
         elif roll < 0.3:
-            sandbox = reloaded(sandbox)
-        elif roll < 0.4 and restarts:
-            restarts -= 1
+            sandbox = reload_sandbox(sandbox)
+        elif roll < 0.4 and restarts_left:
+            restarts_left -= 1
             run(sandbox, f"ex start {name} --again")
             remaining[name] = list(scripts[name])
         else:
@@ -232,12 +234,12 @@ def check_interleaving(seed, home):
             run(sandbox, f"ex start {name}", *remaining[name][:count])
             del remaining[name][:count]
     with sandbox:
-        mixed = {name: scores(sandbox, name) for name in scripts}
+        interleaved_scores = {name: scores(sandbox, name) for name in scripts}
     for name, script in scripts.items():
         with Sandbox(seed=1) as solo_sandbox:
             run(solo_sandbox, f"ex start {name}", *script)
             expected = graded(solo_sandbox)
-        assert mixed[name] == (expected, expected), (name, script)
+        assert interleaved_scores[name] == (expected, expected), (name, script)
 
 
 @pytest.mark.stories

@@ -98,13 +98,13 @@ def test_predictions_are_counted_before_the_answer_is_shown(
     (folder / "noise.sub.gz").write_bytes(b"noise")
     output = run_presentation(monkeypatch, ["", "", "3 4", "", "", "", ""], folder)
     pages = output.split("\x1b[2J\x1b[H")[1:]
-    before, tally_page, do, story, reveal = pages[2:7]
+    before, tally_page, do, story, reveal_page = pages[2:7]
     assert [line.split()[0::2] for line in rows(before)] == [["2", "3"], ["3", "2"]]
     assert [line.split()[0::2] for line in rows(tally_page)] == [["3", "6"], ["2", "3"]]
     assert "it was" not in before + tally_page + do + story
-    assert "it was 2" in reveal
-    assert "✓ 2" in reveal
-    assert "it must be there when a majority forms" in " ".join(reveal.split())
+    assert "it was 2" in reveal_page
+    assert "✓ 2" in reveal_page
+    assert "it must be there when a majority forms" in " ".join(reveal_page.split())
 
 
 def rows(page: str) -> list[str]:
@@ -156,9 +156,9 @@ def test_exercise_without_simulation_is_presented_without_narration() -> None:
 
 def test_misconception_heading_shows_the_randomized_exercise_values():
     talk = present.prepare_talk(library.find("stale-read"), None)
-    new = talk.variables["new"]
+    new_leader = talk.variables["new"]
     console, output = terminal()
-    position = Position("", 0, {"held/shown": {str(new): 3}})
+    position = Position("", 0, {"held/shown": {str(new_leader): 3}})
     present._show_page(talk, Page("reveal", 0, 1), position, console)
-    heading = console.text(Text("present.who-said", {"said": new}))
+    heading = console.text(Text("present.who-said", {"said": new_leader}))
     assert heading.strip() in output.getvalue()

@@ -28,11 +28,11 @@ from node.events import NodeStarted, Record
 from tests.unit.classroom.handing_in import hand_in, solved
 
 STUDENT, RERUN_SEED = "ada", 4_711
-NAME = "kill-leader"
+EXERCISE_ID = "kill-leader"
 
 
 def grade_with_rerun(
-    folder: Path, records: Sequence[Record], name: str = NAME
+    folder: Path, records: Sequence[Record], name: str = EXERCISE_ID
 ) -> Graded:
     path = hand_in(folder, name, STUDENT, records)
     return grade(path, Console("en"), rerun_seed=RERUN_SEED)
@@ -77,13 +77,15 @@ def test_unrepeatable_exercise_is_graded_from_the_recording(
 def test_forged_events_without_commands_do_not_score(tmp_path: Path) -> None:
     """The forged events show a leader's death, but only a follower was killed."""
 
-    def forged(record: Record) -> Record:
+    def forge_record(record: Record) -> Record:
         event = record.event
         if isinstance(event, VerbGiven) and event.verb == "kill":
             return record._replace(event=event._replace(nodes=(1,)))
         return record
 
-    result = grade_with_rerun(tmp_path, [forged(r) for r in solved(NAME, STUDENT)])
+    result = grade_with_rerun(
+        tmp_path, [forge_record(r) for r in solved(EXERCISE_ID, STUDENT)]
+    )
     assert grade(tmp_path / result.file, Console("en")).percent == 100, "as recorded"
     assert outcomes(result)["equal/killed"] == ("passed", "failed")
     assert outcomes(result)["equal/elected"] == ("passed", "unreached")
@@ -95,7 +97,7 @@ def test_forged_events_without_commands_do_not_score(tmp_path: Path) -> None:
 
 def test_rerun_never_raises_the_score(tmp_path: Path) -> None:
     wrong_answer = ("equal", "next", "1")
-    result = grade_with_rerun(tmp_path, solved(NAME, STUDENT, wrong_answer))
+    result = grade_with_rerun(tmp_path, solved(EXERCISE_ID, STUDENT, wrong_answer))
     assert outcomes(result)["equal/next"] == ("failed", "failed")
     assert result.percent == grade(tmp_path / result.file, Console("en")).percent
 
@@ -113,12 +115,12 @@ def client_event(
     return ClientDid(client, node, op, path, "7", result, 0.0, 1.0)
 
 
-OPENED = LabOpened((1, 2, 3), (4,), "process")
+LAB_OPENED = LabOpened((1, 2, 3), (4,), "process")
 
 
 def test_events_are_decoded_into_commands() -> None:
     records = lab_records(
-        OPENED,
+        LAB_OPENED,
         VerbGiven("up", ("--together",), (1, 2, 3, 4)),
         client_event("do", 1, "create", "/a"),
         client_event("do", 1, "set", "/a", "BAD_VERSION"),
@@ -156,15 +158,15 @@ def test_commands_on_the_leader_are_retargeted_to_the_new_leader() -> None:
     assert (before.leader, now.leader) == (3, 2)
     hold_entry = ReplayEntry(0.0, ("hold", "3->1,3->2", "--from", "COMMIT"), recorded)
     assert rerun._for_current_roles(hold_entry, now)[1] == "2->1,2->3"
-    killed = ReplayEntry(0.0, ("kill", "3"), recorded)
-    assert rerun._for_current_roles(killed, now) == ["kill", "2"]
+    kill_entry = ReplayEntry(0.0, ("kill", "3"), recorded)
+    assert rerun._for_current_roles(kill_entry, now) == ["kill", "2"]
     delivery = lab_records(VerbGiven("deliver", ("n3>n1#3",), (3, 1)))
     decoded = next(commands_in(delivery))._replace(cluster=recorded)
     assert rerun._for_current_roles(decoded, now) == ["deliver", "n2>n1#3"]
 
 
 def test_unsupported_command_stops_the_rerun(tmp_path: Path) -> None:
-    records = solved(NAME, STUDENT)
+    records = solved(EXERCISE_ID, STUDENT)
     index = [type(r.event) for r in records].index(VerbGiven)
     limit = records[index]._replace(id="c", event=VerbGiven("limit", ("1",), (1,)))
     result = grade_with_rerun(
@@ -177,7 +179,7 @@ def test_unsupported_command_stops_the_rerun(tmp_path: Path) -> None:
 
 
 Change = Callable[[VerbGiven], VerbGiven]
-INVALID: dict[str, Any] = {
+INVALID_EVENTS: dict[str, Any] = {
     "words": VerbGiven("hold", ("; rm -rf /",), (1,)),
     "no-words": VerbGiven("cut", (), ()),
     "unknown-node": VerbGiven("kill", ("9",), (9,)),
@@ -189,15 +191,15 @@ INVALID: dict[str, Any] = {
 }
 
 
-@pytest.mark.parametrize("name", INVALID)
+@pytest.mark.parametrize("name", INVALID_EVENTS)
 def test_invalid_command_stops_the_rerun(name: str) -> None:
-    event = INVALID[name]
-    open_events = [] if isinstance(event, LabOpened) else [OPENED]
+    event = INVALID_EVENTS[name]
+    open_events = [] if isinstance(event, LabOpened) else [LAB_OPENED]
     up_event = VerbGiven("up", (), (1, 2, 3))
-    events = [event, up_event] if not open_events else [OPENED, up_event, event]
-    exercise = library.find(NAME)
+    events = [event, up_event] if not open_events else [LAB_OPENED, up_event, event]
+    exercise = library.find(EXERCISE_ID)
     done = rerun.rerun(
-        exercise, lab_records(*events), seed_of(STUDENT, NAME), RERUN_SEED
+        exercise, lab_records(*events), seed_of(STUDENT, EXERCISE_ID), RERUN_SEED
     )
     assert done.stopped is not None
     assert text(done.stopped, "zh")
@@ -209,10 +211,10 @@ def test_rerun_limits_the_number_of_commands_and_the_virtual_time(
 ) -> None:
     up_event = VerbGiven("up", (), (1, 2, 3))
     get_event = client_event("call", 1, "get", "/a")
-    too_many_commands = [OPENED, up_event, *[get_event] * (2 * rerun.COMMANDS_MAX)]
-    exercise, waits_ms = library.find(NAME), list[int]()
+    too_many_commands = [LAB_OPENED, up_event, *[get_event] * (2 * rerun.COMMANDS_MAX)]
+    exercise, waits_ms = library.find(EXERCISE_ID), list[int]()
     commands_run: list[str] = []
-    original_act = ScriptedLab.act
+    original_act = ScriptedLab.try_run
 
     def recording_act(lab: ScriptedLab, words: list[str], _stdin: str = "") -> Any:
         if words[0] == "wait":
@@ -221,14 +223,16 @@ def test_rerun_limits_the_number_of_commands_and_the_virtual_time(
             commands_run.append(words[0])
         return original_act(lab, words) if words[0] == "up" else Captured(0, "", "")
 
-    monkeypatch.setattr(ScriptedLab, "act", recording_act)
+    monkeypatch.setattr(ScriptedLab, "try_run", recording_act)
     rerun_result = rerun.rerun(exercise, lab_records(*too_many_commands), 1, RERUN_SEED)
     assert rerun_result.stopped is not None
     assert len(commands_run) == 2 * rerun.COMMANDS_MAX  # at two paces
     waits_ms.clear()
     slow = [
         record._replace(at_ms=1e9 * index)
-        for index, record in enumerate(lab_records(OPENED, up_event, *[get_event] * 30))
+        for index, record in enumerate(
+            lab_records(LAB_OPENED, up_event, *[get_event] * 30)
+        )
     ]
     rerun.rerun(exercise, slow, 1, RERUN_SEED)
     assert max(waits_ms) <= rerun.GAP_MS_MAX
@@ -257,9 +261,9 @@ def test_rerun_reproduces_every_kind_of_fault() -> None:
             first.perform(f"labctl {line}")
         rerun._perform(second, list(commands_in(first.records)), 1, 0)
         kinds = FaultSet | FaultHealed | NodeStarted
-        recorded, repeated = (
+        recorded, rerun_events = (
             [r.event for r in stage.records if isinstance(r.event, kinds)]
             for stage in (first, second)
         )
     assert len(recorded) == 9
-    assert repeated == recorded
+    assert rerun_events == recorded

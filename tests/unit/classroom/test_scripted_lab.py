@@ -23,8 +23,12 @@ def run_commands(*lines: str) -> ScriptedLab:
 def answers(lab: ScriptedLab) -> list[tuple[int, str, str]]:
     client_events = [r.event for r in lab.records if isinstance(r.event, ClientDid)]
     return [
-        (d.node, d.op, d.value if d.result.startswith("ok") else d.result)
-        for d in client_events
+        (
+            event.node,
+            event.op,
+            event.value if event.result.startswith("ok") else event.result,
+        )
+        for event in client_events
     ]
 
 

@@ -18,7 +18,7 @@ from labctl.i18n.text import LANGUAGES, text
 from tests.unit.classroom.handing_in import hand_in, solved
 
 NAME = "first-quorum"
-Write = Callable[[Path, list[str]], object]
+FileWriter = Callable[[Path, list[str]], object]
 
 
 @pytest.fixture(scope="module")
@@ -42,7 +42,7 @@ def first_index(lines: list[str], kind: str) -> int:
     )
 
 
-def change_first_event(kind: str, **variables: object) -> Write:
+def change_first_event(kind: str, **variables: object) -> FileWriter:
     """Write the submission with one field changed in the first event of a kind."""
 
     def write(path: Path, lines: list[str]) -> None:
@@ -55,7 +55,7 @@ def change_first_event(kind: str, **variables: object) -> Write:
     return write
 
 
-def head(**variables: object) -> Write:
+def head(**variables: object) -> FileWriter:
     return lambda path, lines: write_gzipped(
         path, [changed(lines[0], **variables), *lines[1:]]
     )
@@ -67,7 +67,7 @@ def write_gzip_bomb(path: Path, _lines: list[str]) -> None:
             file.write(bytes(1 << 20))
 
 
-def truncated(part: slice) -> Write:
+def truncating_writer(part: slice) -> FileWriter:
     def write(path: Path, lines: list[str]) -> None:
         write_gzipped(path, lines)
         path.write_bytes(path.read_bytes()[part])
@@ -80,19 +80,19 @@ def write_two_gzip_members(path: Path, lines: list[str]) -> None:
     path.write_bytes(path.read_bytes() * 2)
 
 
-def as_symlink(path: Path, _lines: list[str]) -> None:
+def write_symlink(path: Path, _lines: list[str]) -> None:
     (path.parent / "secret").write_text("not yours")
     path.symlink_to(path.parent / "secret")
 
 
-def append_line(words: str) -> Write:
-    return lambda path, lines: write_gzipped(path, [*lines, words])
+def append_line(text: str) -> FileWriter:
+    return lambda path, lines: write_gzipped(path, [*lines, text])
 
 
-HOSTILE_FILES: dict[str, tuple[Write, str]] = {
+HOSTILE_FILES: dict[str, tuple[FileWriter, str]] = {
     "empty": (lambda path, _: path.write_bytes(b""), "empty"),
     "no-gzip": (lambda path, _: path.write_text("hello"), "not-packed"),
-    "half": (truncated(slice(-20)), "not-packed"),
+    "half": (truncating_writer(slice(-20)), "not-packed"),
     "two-in-one": (write_two_gzip_members, "not-packed"),
     "nothing-inside": (lambda path, _: write_gzipped(path, []), "empty"),
     "no-text": (
@@ -117,7 +117,7 @@ HOSTILE_FILES: dict[str, tuple[Write, str]] = {
     "node-of-nowhere": (change_first_event("LeaderEstablished", node=100_000), "line"),
     "time-without-end": (change_first_event("LeaderEstablished", at_ms=1e300), "line"),
     "bomb": (write_gzip_bomb, "bomb"),
-    "link": (as_symlink, "no-file"),
+    "link": (write_symlink, "no-file"),
     "pipe": (lambda path, _: os.mkfifo(path), "no-file"),
     "folder": (lambda path, _: path.mkdir(), "no-file"),
     "large": (
@@ -165,7 +165,7 @@ def test_unmodified_submission_is_intact(tmp_path: Path, lines: list[str]) -> No
     ids=["answer", "time", "leader", "student", "digest", "last-line"],
 )
 def test_modified_submission_scores_nothing(
-    write: Write, tmp_path: Path, lines: list[str]
+    write: FileWriter, tmp_path: Path, lines: list[str]
 ) -> None:
     path = tmp_path / "eve.sub.gz"
     write(path, lines)

@@ -19,13 +19,13 @@ def client_event(op: str, value: str, result: str, at: float = 0.0) -> ClientDid
 
 
 KILL_RECORD = record(0, 0, VerbGiven("kill", ("2",), (2,)))
-NODE_ENDED = record(1, 0, NodeEnded(2, "killed"))
+NODE_ENDED_RECORD = record(1, 0, NodeEnded(2, "killed"))
 LEADER_RECORD = record(2, 3, LeaderEstablished(2, (1, 3), 2, 3))
 COMMIT_RECORD = record(3, 3, TxnsCommitted(0x200000001, 0x200000001, 1))
-RECORDS = (KILL_RECORD, NODE_ENDED, LEADER_RECORD, COMMIT_RECORD)
+RECORDS = (KILL_RECORD, NODE_ENDED_RECORD, LEADER_RECORD, COMMIT_RECORD)
 
-LEADER = {"event": "LeaderEstablished"}
-COMMIT = {"event": "TxnsCommitted"}
+LEADER_MATCHER = {"event": "LeaderEstablished"}
+COMMIT_MATCHER = {"event": "TxnsCommitted"}
 ABSENT_EVENT = {"event": "LeadershipLost"}
 
 
@@ -40,43 +40,43 @@ def verdict_for(
 @pytest.mark.parametrize(
     ("kind", "spec", "passed"),
     [
-        ("eventually", LEADER, True),
-        ("eventually", {**LEADER, "epoch": ">1"}, True),
-        ("eventually", {**LEADER, "epoch": ">2"}, False),
-        ("eventually", {**LEADER, "epoch": "!=2"}, False),
-        ("eventually", {**LEADER, "node": [1, 3]}, True),
-        ("eventually", {**LEADER, "node": [1, 2]}, False),
-        ("eventually", {**LEADER, "sids": 1}, True),
-        ("eventually", {**LEADER, "sids": 2}, False),
-        ("eventually", {**COMMIT, "first": "0x200000001"}, True),
-        ("eventually", {**LEADER, "node": "{unknown}"}, None),
-        ("eventually", {**LEADER, "node": "{three}"}, True),
+        ("eventually", LEADER_MATCHER, True),
+        ("eventually", {**LEADER_MATCHER, "epoch": ">1"}, True),
+        ("eventually", {**LEADER_MATCHER, "epoch": ">2"}, False),
+        ("eventually", {**LEADER_MATCHER, "epoch": "!=2"}, False),
+        ("eventually", {**LEADER_MATCHER, "node": [1, 3]}, True),
+        ("eventually", {**LEADER_MATCHER, "node": [1, 2]}, False),
+        ("eventually", {**LEADER_MATCHER, "sids": 1}, True),
+        ("eventually", {**LEADER_MATCHER, "sids": 2}, False),
+        ("eventually", {**COMMIT_MATCHER, "first": "0x200000001"}, True),
+        ("eventually", {**LEADER_MATCHER, "node": "{unknown}"}, None),
+        ("eventually", {**LEADER_MATCHER, "node": "{three}"}, True),
         ("never", ABSENT_EVENT, True),
-        ("never", LEADER, False),
-        ("sequence", [LEADER, COMMIT], True),
-        ("sequence", [COMMIT, LEADER], False),
-        ("count", {"match": LEADER, "is": 1}, True),
-        ("count", {"match": LEADER, "is": ">= 2"}, False),
+        ("never", LEADER_MATCHER, False),
+        ("sequence", [LEADER_MATCHER, COMMIT_MATCHER], True),
+        ("sequence", [COMMIT_MATCHER, LEADER_MATCHER], False),
+        ("count", {"match": LEADER_MATCHER, "is": 1}, True),
+        ("count", {"match": LEADER_MATCHER, "is": ">= 2"}, False),
         ("count", {"match": ABSENT_EVENT, "is": 0}, True),
-        ("before", {"first": LEADER, "then": COMMIT}, True),
-        ("before", {"first": COMMIT, "then": LEADER}, False),
-        ("before", {"first": ABSENT_EVENT, "then": LEADER}, False),
-        ("before", {"first": LEADER, "then": ABSENT_EVENT}, None),
+        ("before", {"first": LEADER_MATCHER, "then": COMMIT_MATCHER}, True),
+        ("before", {"first": COMMIT_MATCHER, "then": LEADER_MATCHER}, False),
+        ("before", {"first": ABSENT_EVENT, "then": LEADER_MATCHER}, False),
+        ("before", {"first": LEADER_MATCHER, "then": ABSENT_EVENT}, None),
         ("state", {"servers": 0, "serving": False}, True),
         ("state", {"node": 1, "word": "DOWN"}, True),
         ("state", {"node": 1, "word": "LEADING"}, False),
         ("state", {"node": 9, "word": "DOWN"}, None),
-        ("not", {"eventually": LEADER}, False),
-        ("not", {"eventually": {**LEADER, "node": "{unknown}"}}, None),
-        ("all", [{"eventually": LEADER}, {"never": ABSENT_EVENT}], True),
-        ("all", [{"eventually": LEADER}, {"eventually": ABSENT_EVENT}], False),
-        ("any", [{"eventually": ABSENT_EVENT}, {"eventually": LEADER}], True),
-        ("any", [{"eventually": ABSENT_EVENT}, {"never": LEADER}], False),
+        ("not", {"eventually": LEADER_MATCHER}, False),
+        ("not", {"eventually": {**LEADER_MATCHER, "node": "{unknown}"}}, None),
+        ("all", [{"eventually": LEADER_MATCHER}, {"never": ABSENT_EVENT}], True),
+        ("all", [{"eventually": LEADER_MATCHER}, {"eventually": ABSENT_EVENT}], False),
+        ("any", [{"eventually": ABSENT_EVENT}, {"eventually": LEADER_MATCHER}], True),
+        ("any", [{"eventually": ABSENT_EVENT}, {"never": LEADER_MATCHER}], False),
         (
             "all",
             [
-                {"eventually": LEADER},
-                {"before": {"first": LEADER, "then": ABSENT_EVENT}},
+                {"eventually": LEADER_MATCHER},
+                {"before": {"first": LEADER_MATCHER, "then": ABSENT_EVENT}},
             ],
             None,
         ),
@@ -90,13 +90,15 @@ def test_check_verdict_is_passed_failed_or_not_reached(
 
 @pytest.mark.parametrize("kind", ["eventually", "never"])
 def test_checks_are_unreached_without_any_action(kind: str) -> None:
-    assert verdict_for(kind, LEADER, (LEADER_RECORD,)) is None
+    assert verdict_for(kind, LEADER_MATCHER, (LEADER_RECORD,)) is None
 
 
 def test_evidence_lists_the_matching_events() -> None:
     step_state = StepState(RECORDS, initial_state((1, 2, 3), ()), {})
-    assert judge({"sequence": [LEADER, COMMIT]}, step_state).evidence == ("r2", "r3")
-    assert judge({"never": LEADER}, step_state).evidence == ("r2",)
+    assert judge(
+        {"sequence": [LEADER_MATCHER, COMMIT_MATCHER]}, step_state
+    ).evidence == ("r2", "r3")
+    assert judge({"never": LEADER_MATCHER}, step_state).evidence == ("r2",)
 
 
 @pytest.mark.parametrize(
@@ -162,4 +164,4 @@ def test_down_command_does_not_count_as_a_student_action() -> None:
     down_record = record(0, 0, VerbGiven("down", (), ()))
     assert not is_action(down_record)
     assert is_action(KILL_RECORD)
-    assert verdict_for("never", LEADER, (down_record,)) is None, "not reached"
+    assert verdict_for("never", LEADER_MATCHER, (down_record,)) is None, "not reached"

@@ -7,11 +7,11 @@ from labctl.classroom.exercises.exercise import seed_of
 from labctl.classroom.journal import PredictionLocked, StepBegan
 from labctl.classroom.scoring.marking import Marks, mark
 
-NAME = "first-quorum"
+EXERCISE_ID = "first-quorum"
 
 
 def marks_for(lab: ScriptedLab) -> Marks:
-    return mark(library.find(NAME), lab.records, seed_of("ada", NAME))
+    return mark(library.find(EXERCISE_ID), lab.records, seed_of("ada", EXERCISE_ID))
 
 
 def run_commands(*lines: str) -> ScriptedLab:
@@ -19,7 +19,7 @@ def run_commands(*lines: str) -> ScriptedLab:
     lab = ScriptedLab(1)
     for line in lines:
         if line == "begin":
-            lab.note(StepBegan(NAME, "in-order", ""))
+            lab.note(StepBegan(EXERCISE_ID, "in-order", ""))
         else:
             lab.perform(f"labctl {line}")
     return lab
@@ -46,13 +46,17 @@ def test_events_from_before_the_step_never_count() -> None:
     index = next(
         index for index, r in enumerate(lab.records) if isinstance(r.event, StepBegan)
     )
-    older, step_start, newer = (
+    older_records, step_start, newer_records = (
         lab.records[:index],
         lab.records[index],
         lab.records[index + 1 :],
     )
-    assert newer
-    marks = mark(library.find(NAME), [step_start, *older, *newer], seed_of("ada", NAME))
+    assert newer_records
+    marks = mark(
+        library.find(EXERCISE_ID),
+        [step_start, *older_records, *newer_records],
+        seed_of("ada", EXERCISE_ID),
+    )
     assert "leader" not in marks.variables
     assert marks.score == 0
 

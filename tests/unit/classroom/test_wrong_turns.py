@@ -13,14 +13,14 @@ from labctl.classroom.grades import points
 from labctl.execution.sandbox import Sandbox
 from tests.unit.classroom.students import Student, commands, copied_commands
 
-TABLE = Path(__file__).parents[2] / "cases" / "wrong_turns.txt"
+TABLE_PATH = Path(__file__).parents[2] / "cases" / "wrong_turns.txt"
 MISTAKES = [
     (line.split()[0], int(step), mistake)
-    for line in TABLE.read_text().splitlines()
+    for line in TABLE_PATH.read_text().splitlines()
     if not line.startswith("#")
     for step, mistake in re.findall(r" (\d) (\S+)", line)
 ]
-CAUSES = {  # a turn that is not here must not block anybody
+CAUSE_BY_MISTAKE = {  # a turn that is not here must not block anybody
     "leftover": "older than this step",
     "copied": "your exercise says",
     "no-lab": "taken down",
@@ -30,7 +30,7 @@ CAUSES = {  # a turn that is not here must not block anybody
     "twice": "extra command",
     "no-next": "changed before|have not been run|older than this step",
 }
-HARMLESS = {
+HARMLESS_MISTAKES = {
     ("paused-holder", "leftover"),
     ("bug-replicas", "leftover"),
     ("rolling-restart", "twice:5"),
@@ -106,7 +106,9 @@ def test_student_recovers_from_a_mistake(sandbox, student, name, step, mistake):
         student.type("labctl up")
     student.work(student.type(f"labctl ex start {name}"), lines)
     cause = (
-        None if (name, mistake) in HARMLESS else CAUSES.get(mistake.partition(":")[0])
+        None
+        if (name, mistake) in HARMLESS_MISTAKES
+        else CAUSE_BY_MISTAKE.get(mistake.partition(":")[0])
     )
     assert len(student.causes) == bool(cause), student.causes
     assert not cause or re.search(cause, student.causes[0])
@@ -188,8 +190,8 @@ def test_adding_a_student_name_later_keeps_the_progress(sandbox, student):
     lines = commands(student.type("ex start kill-leader"))
     assert "--student NAME" in student.type("ex predict 3", *lines, "ex submit")
     before = points("kill-leader-student.sub.gz", "kill-leader")
-    resumed = student.type('ex start kill-leader --student "李 雷"')
-    assert commands(resumed) == [], "no command of the step remains"
+    resume_output = student.type('ex start kill-leader --student "李 雷"')
+    assert commands(resume_output) == [], "no command of the step remains"
     student.type("ex submit")
     assert points("kill-leader-李_雷.sub.gz", "kill-leader") == before > 0
     assert sandbox.run("ex submit --student bob").code
@@ -212,9 +214,9 @@ def test_same_named_submissions_do_not_overwrite_each_other(student):
 
 def test_ex_check_reads_the_attempt_journal_only_once(student, monkeypatch):
     student.type("ex start first-quorum")
-    reads, read = [], attempt._read_journal
+    journal_reads, read = [], attempt._read_journal
     monkeypatch.setattr(
-        attempt, "_read_journal", lambda at: reads.append(at) or read(at)
+        attempt, "_read_journal", lambda at: journal_reads.append(at) or read(at)
     )
     student.type("ex check")
-    assert len(reads) == 1
+    assert len(journal_reads) == 1

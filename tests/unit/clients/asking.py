@@ -13,7 +13,7 @@ from tests.unit.clients.standalone import (
     take_frames,
 )
 
-HEAD_BYTES = 20  # length, xid, zxid, err
+REPLY_HEADER_BYTES = 20  # length, xid, zxid, err
 
 
 def create(path: str, data: bytes = b"", flags: int = 0) -> bytes:
@@ -31,7 +31,7 @@ def set_data(path: str, data: bytes = b"") -> bytes:
 def events(conn: Connection) -> list[tuple[int, str]]:
     """Drain a connection's output; return the type and path of each watch event."""
     watch_events = [
-        unpack(WatcherEvent, reply[HEAD_BYTES:])
+        unpack(WatcherEvent, reply[REPLY_HEADER_BYTES:])
         for reply in take_frames(conn)
         if reply[4:8] == b"\xff\xff\xff\xff"
     ]

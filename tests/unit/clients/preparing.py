@@ -24,7 +24,7 @@ from node.wire.txn import (
 )
 
 OPEN = (ACL(31, Id("world", "anyone")),)
-READ_ONLY = (ACL(1, Id("world", "anyone")),)
+READ_ONLY_ACL = (ACL(1, Id("world", "anyone")),)
 HERE = object()
 BOB = digest_id("bob:secret")
 

@@ -14,7 +14,7 @@ from node.wire.jute import INT
 
 OPEN_ACL = (ACL(31, Id("world", "anyone")),)
 SETTINGS = ClientSettings(1, 2000, 4000, 40000, 60)
-REPLY = struct.Struct(">iiqi")
+REPLY_HEADER = struct.Struct(">iiqi")
 
 
 class Standalone:
@@ -89,4 +89,4 @@ def take_frames(conn: Connection) -> list[bytes]:
 
 def take_headers(conn: Connection) -> list[tuple[int, int, int]]:
     """Drain a connection's output; return the xid, zxid and error of each frame."""
-    return [REPLY.unpack_from(reply)[1:] for reply in take_frames(conn)]
+    return [REPLY_HEADER.unpack_from(reply)[1:] for reply in take_frames(conn)]

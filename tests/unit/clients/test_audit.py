@@ -26,12 +26,12 @@ def test_audit_log_is_off_by_default() -> None:
 
 
 def test_ephemeral_cleanup_is_audited_as_the_server_user() -> None:
-    create_line, deleted = lines(flags=1)
+    create_line, delete_line = lines(flags=1)
     assert (create_line.operation, create_line.znode_type, create_line.users) == (
         *("create", "ephemeral"),
         "127.0.0.1",
     )
-    assert (deleted.znode, deleted.users, deleted.ip) == ("/a", "root", "")
+    assert (delete_line.znode, delete_line.users, delete_line.ip) == ("/a", "root", "")
 
 
 def test_znode_path_cannot_forge_an_audit_log_line() -> None:

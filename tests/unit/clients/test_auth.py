@@ -14,9 +14,9 @@ from node.wire.quorum import (
     unpack_packet,
 )
 
-SUPER = AuthSettings(digest_id("root:secret").id)
-PLAIN = AuthSettings()
-IP = Id("ip", "10.0.0.7")
+SUPERUSER_SETTINGS = AuthSettings(digest_id("root:secret").id)
+DEFAULT_SETTINGS = AuthSettings()
+IP_ID = Id("ip", "10.0.0.7")
 
 
 def client() -> Connection:
@@ -24,7 +24,7 @@ def client() -> Connection:
 
 
 def ids_after_auth(
-    scheme: str, auth: bytes | None, settings: AuthSettings = PLAIN
+    scheme: str, auth: bytes | None, settings: AuthSettings = DEFAULT_SETTINGS
 ) -> tuple[Id, ...]:
     conn = client()
     authenticate(conn, scheme, auth, settings)
@@ -32,37 +32,41 @@ def ids_after_auth(
 
 
 def test_client_ids_include_its_ip_and_digest_identity() -> None:
-    assert ids_after_auth("digest", b"me:pw") == (IP, digest_id("me:pw"))
-    assert ids_after_auth("ip", None) == (IP,)
+    assert ids_after_auth("digest", b"me:pw") == (IP_ID, digest_id("me:pw"))
+    assert ids_after_auth("ip", None) == (IP_ID,)
 
 
 def test_only_the_super_password_makes_a_super_user() -> None:
-    assert Id("super", "") in ids_after_auth("digest", b"root:secret", SUPER)
-    assert ids_after_auth("digest", b"root:other", SUPER) == (
-        IP,
+    assert Id("super", "") in ids_after_auth(
+        "digest", b"root:secret", SUPERUSER_SETTINGS
+    )
+    assert ids_after_auth("digest", b"root:other", SUPERUSER_SETTINGS) == (
+        IP_ID,
         digest_id("root:other"),
     )
-    assert ids_after_auth("digest", b"root:secret") == (IP, digest_id("root:secret"))
+    assert ids_after_auth("digest", b"root:secret") == (IP_ID, digest_id("root:secret"))
 
 
 def test_auth_ids_are_limited_to_what_fits_in_a_forwarded_request() -> None:
     conn = client()
     while authenticate(
-        conn, "digest", f"{len(conn.ids)}{'é' * 450}:pw".encode(), PLAIN
+        conn, "digest", f"{len(conn.ids)}{'é' * 450}:pw".encode(), DEFAULT_SETTINGS
     ):
         assert len(conn.ids) <= 1000
     request = Batch(PacketType.REQUEST, [(-1, pack_request(1, 1, 1, b""))], [conn.ids])
     packet, _ = unpack_packet(pack_packets(request), 0)
     assert packet is not None
     assert packet.authinfos == (conn.ids,)
-    assert not authenticate(client(), "digest", b"u" * 501 + b":pw", PLAIN)
-    assert authenticate(client(), "digest", b"u:" + b"a long token" * 1000, PLAIN)
+    assert not authenticate(client(), "digest", b"u" * 501 + b":pw", DEFAULT_SETTINGS)
+    assert authenticate(
+        client(), "digest", b"u:" + b"a long token" * 1000, DEFAULT_SETTINGS
+    )
 
 
 def test_digest_algorithm_is_configurable() -> None:
     hashed_id = Id("digest", "x:EnTihmhrVP52XsQHNWZbS/eJzuKlsiEkxeBJGojhUnE=")  # Java's
     assert ids_after_auth("digest", b"x:y", AuthSettings(digest="sha256")) == (
-        IP,
+        IP_ID,
         hashed_id,
     )
 
@@ -70,15 +74,15 @@ def test_digest_algorithm_is_configurable() -> None:
 def test_repeated_auth_adds_no_duplicate_ids() -> None:
     conn = client()
     for _ in range(2):
-        assert authenticate(conn, "digest", b"root:secret", SUPER)
-    assert conn.ids == (IP, Id("super", ""), digest_id("root:secret"))
+        assert authenticate(conn, "digest", b"root:secret", SUPERUSER_SETTINGS)
+    assert conn.ids == (IP_ID, Id("super", ""), digest_id("root:secret"))
 
 
 @pytest.mark.parametrize(("scheme", "auth"), [("world", b"anyone"), ("digest", None)])
 def test_invalid_auth_fails_and_adds_no_id(scheme: str, auth: bytes | None) -> None:
     conn = client()
-    assert not authenticate(conn, scheme, auth, SUPER)
-    assert conn.ids == (IP,)
+    assert not authenticate(conn, scheme, auth, SUPERUSER_SETTINGS)
+    assert conn.ids == (IP_ID,)
 
 
 def test_certificate_or_sasl_login_can_grant_super_user_rights() -> None:
@@ -106,7 +110,7 @@ def test_certificate_or_sasl_login_can_grant_super_user_rights() -> None:
 def test_sasl_login_name_can_be_stripped_of_its_host_and_realm(
     without_host: bool, without_realm: bool, known: str
 ) -> None:
-    settings = AuthSettings(without_host=without_host, without_realm=without_realm)
+    settings = AuthSettings(strip_host=without_host, strip_realm=without_realm)
     assert log_in(client(), "ada/here@HOME", settings) == known
     assert log_in(client(), "bob", settings) == "bob"
 

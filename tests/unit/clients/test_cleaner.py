@@ -8,7 +8,7 @@ from node.clients.cleaner import SCAN_BATCH_MAX, Cleaner, CleanerLimits
 from node.config import ConfigError, read_config
 from node.settings import client_settings
 from node.tree.apply import apply
-from node.tree.znodes import CONTAINER_OWNER, TTL_MARK, Tree, Znode
+from node.tree.znodes import CONTAINER_OWNER, TTL_OWNER_BASE, Tree, Znode
 from node.wire.client import (
     CreateRequest,
     CreateTTLRequest,
@@ -23,17 +23,19 @@ from node.wire.txn import header_of
 from tests.unit.clients.preparing import OPEN, Leader, err_of
 from tests.unit.clients.standalone import Standalone, take_frames, take_headers
 
-EVERY_MS = 1000
-LIMITS = CleanerLimits(EVERY_MS, 600_000, 0, ttl_nodes=True)
+SCAN_INTERVAL_MS = 1000
+LIMITS = CleanerLimits(SCAN_INTERVAL_MS, 600_000, 0, ttl_nodes=True)
 
 
-def tree_with_owners(*owners: int, mtime_ms: int = 0, used: bool = True) -> Tree:
+def tree_with_owners(
+    *owners: int, mtime_ms: int = 0, had_children: bool = True
+) -> Tree:
     """Return a tree with znodes /0, /1, … that have these ephemeral owners."""
     tree = Tree()
     for number, owner in enumerate(owners):
         node = Znode(b"", 1, owner, 1)
         node.mtime = mtime_ms
-        node.cversion = int(used)
+        node.cversion = int(had_children)
         tree.insert(f"/{number}", node)
     return tree
 
@@ -41,8 +43,8 @@ def tree_with_owners(*owners: int, mtime_ms: int = 0, used: bool = True) -> Tree
 def first_scan(tree: Tree, wall_ms: int, limits: CleanerLimits = LIMITS) -> list[str]:
     """Return the paths that a cleaner finds in its first scan."""
     cleaner = Cleaner(tree, limits, 0)
-    assert cleaner.due(limits.interval_ms - 1, wall_ms) == [], "too early"
-    return cleaner.due(limits.interval_ms, wall_ms) + cleaner.due(
+    assert cleaner.due_paths(limits.interval_ms - 1, wall_ms) == [], "too early"
+    return cleaner.due_paths(limits.interval_ms, wall_ms) + cleaner.due_paths(
         limits.interval_ms + 10, wall_ms
     )
 
@@ -58,7 +60,7 @@ def test_emptied_container_is_due_for_deletion() -> None:
 def test_unused_container_expires_after_the_configured_time(
     age_ms: int, has_expired: bool
 ) -> None:
-    tree = tree_with_owners(CONTAINER_OWNER, mtime_ms=100, used=False)
+    tree = tree_with_owners(CONTAINER_OWNER, mtime_ms=100, had_children=False)
     limits = LIMITS._replace(never_used_ms=500)
     assert first_scan(tree, 100 + age_ms, limits) == (["/0"] if has_expired else [])
     assert first_scan(tree, 10**12) == [], "without a limit it stays for ever"
@@ -68,73 +70,80 @@ def test_unused_container_expires_after_the_configured_time(
 def test_ttl_node_expires_when_unmodified_for_its_ttl(
     age_ms: int, has_expired: bool
 ) -> None:
-    tree = tree_with_owners(TTL_MARK + 30, mtime_ms=100, used=False)
+    tree = tree_with_owners(TTL_OWNER_BASE + 30, mtime_ms=100, had_children=False)
     assert first_scan(tree, 100 + age_ms) == (["/0"] if has_expired else [])
 
 
 def test_ttl_node_is_kept_if_it_has_children_or_ttl_support_is_off() -> None:
-    tree = tree_with_owners(TTL_MARK + 1, TTL_MARK + 1)
+    tree = tree_with_owners(TTL_OWNER_BASE + 1, TTL_OWNER_BASE + 1)
     tree.insert("/0/child", Znode(b"", 1, 0, 2))
     assert first_scan(tree, 10**12) == ["/1"]
     assert first_scan(tree, 10**12, LIMITS._replace(ttl_nodes=False)) == []
 
 
 def test_cleaner_scans_once_per_interval() -> None:
-    tree = tree_with_owners(TTL_MARK + 1)
+    tree = tree_with_owners(TTL_OWNER_BASE + 1)
     cleaner = Cleaner(tree, LIMITS, 0)
-    assert cleaner.due(EVERY_MS, 1) == []
-    assert cleaner.due(2 * EVERY_MS - 1, 10**12) == []
-    assert cleaner.due(2 * EVERY_MS, 10**12) == ["/0"]
+    assert cleaner.due_paths(SCAN_INTERVAL_MS, 1) == []
+    assert cleaner.due_paths(2 * SCAN_INTERVAL_MS - 1, 10**12) == []
+    assert cleaner.due_paths(2 * SCAN_INTERVAL_MS, 10**12) == ["/0"]
 
 
 def test_deletions_per_minute_are_limited() -> None:
     tree = tree_with_owners(*[CONTAINER_OWNER] * 100)
-    cleaner = Cleaner(tree, CleanerLimits(EVERY_MS, per_minute=30), 0)
-    due_paths = [cleaner.due(EVERY_MS + at_ms, 0) for at_ms in range(0, 60_001, 500)]
+    cleaner = Cleaner(tree, CleanerLimits(SCAN_INTERVAL_MS, max_per_minute=30), 0)
+    due_paths = [
+        cleaner.due_paths(SCAN_INTERVAL_MS + at_ms, 0)
+        for at_ms in range(0, 60_001, 500)
+    ]
     assert due_paths[:5] == [["/0"], [], [], [], ["/1"]]
     assert sum(map(len, due_paths)) == 31, "the first at once, then one every 2 s"
-    later = [cleaner.due(61_000 + at_ms, 0) for at_ms in range(500, 200_000, 500)]
+    later = [cleaner.due_paths(61_000 + at_ms, 0) for at_ms in range(500, 200_000, 500)]
     paths = [path for batch in due_paths + later for path in batch]
     assert paths[:100] == [f"/{number}" for number in range(100)]
 
 
 def test_unused_deletion_quota_does_not_accumulate() -> None:
     tree = tree_with_owners()
-    cleaner = Cleaner(tree, CleanerLimits(EVERY_MS, per_minute=60), 0)
+    cleaner = Cleaner(tree, CleanerLimits(SCAN_INTERVAL_MS, max_per_minute=60), 0)
     for now_ms in range(0, 60_000, 500):
-        assert cleaner.due(now_ms, 0) == []
+        assert cleaner.due_paths(now_ms, 0) == []
     for number in range(5):
         node = Znode(b"", 1, CONTAINER_OWNER, 1)
         node.cversion = 1
         tree.insert(f"/{number}", node)
-    assert cleaner.due(60_000, 0) == ["/0"]
+    assert cleaner.due_paths(60_000, 0) == ["/0"]
 
 
 def test_deletion_quota_does_not_accumulate_during_a_long_scan() -> None:
-    tree = tree_with_owners(*[CONTAINER_OWNER] * (5 * SCAN_BATCH_MAX), used=False)
+    tree = tree_with_owners(
+        *[CONTAINER_OWNER] * (5 * SCAN_BATCH_MAX), had_children=False
+    )
     for number in range(4 * SCAN_BATCH_MAX, 5 * SCAN_BATCH_MAX):
         tree.nodes[f"/{number}"].cversion = 1
-    cleaner = Cleaner(tree, CleanerLimits(EVERY_MS, per_minute=60), 0)
-    due_counts = [len(cleaner.due(at_ms, 0)) for at_ms in range(1000, 6000, 1000)]
+    cleaner = Cleaner(tree, CleanerLimits(SCAN_INTERVAL_MS, max_per_minute=60), 0)
+    due_counts = [len(cleaner.due_paths(at_ms, 0)) for at_ms in range(1000, 6000, 1000)]
     assert due_counts == [0] * 4 + [2]
 
 
 def test_nodes_changed_during_a_scan_are_checked_again() -> None:
     tree = tree_with_owners(CONTAINER_OWNER, CONTAINER_OWNER, CONTAINER_OWNER)
-    cleaner = Cleaner(tree, CleanerLimits(EVERY_MS, per_minute=60), 0)
-    assert cleaner.due(EVERY_MS, 0) == ["/0"]
+    cleaner = Cleaner(tree, CleanerLimits(SCAN_INTERVAL_MS, max_per_minute=60), 0)
+    assert cleaner.due_paths(SCAN_INTERVAL_MS, 0) == ["/0"]
     tree.remove("/1")
     tree.insert("/2/child", Znode(b"", 1, 0, 2))
-    assert cleaner.due(EVERY_MS + 5000, 0) == []
+    assert cleaner.due_paths(SCAN_INTERVAL_MS + 5000, 0) == []
 
 
 def test_scan_is_split_into_bounded_steps() -> None:
-    tree = tree_with_owners(*[CONTAINER_OWNER] * (SCAN_BATCH_MAX + 1), used=False)
+    tree = tree_with_owners(
+        *[CONTAINER_OWNER] * (SCAN_BATCH_MAX + 1), had_children=False
+    )
     last = f"/{SCAN_BATCH_MAX}"
     tree.nodes[last].cversion = 1
     cleaner = Cleaner(tree, LIMITS, 0)
-    assert cleaner.due(EVERY_MS, 0) == []
-    assert cleaner.due(EVERY_MS + 1, 0) == [last]
+    assert cleaner.due_paths(SCAN_INTERVAL_MS, 0) == []
+    assert cleaner.due_paths(SCAN_INTERVAL_MS + 1, 0) == [last]
 
 
 def test_tree_tracks_container_and_ttl_nodes() -> None:
@@ -144,20 +153,20 @@ def test_tree_tracks_container_and_ttl_nodes() -> None:
     leader.create("/plain")
     leader.create("/mine", 1)
     leader.commit()
-    assert [*leader.tree.cleanable] == ["/box", "/t"]
+    assert [*leader.tree.cleanable_paths] == ["/box", "/t"]
     leader.ask(Op.DELETE, DeleteRequest("/t", -1))
     leader.commit()
-    assert [*leader.tree.cleanable] == ["/box"]
+    assert [*leader.tree.cleanable_paths] == ["/box"]
 
 
-def clean(leader: Leader, path: str) -> bytes:
+def delete_container(leader: Leader, path: str) -> bytes:
     return leader.ask(Op.DELETE_CONTAINER, ustring_bytes(path), session=0)
 
 
 def test_delete_container_transaction_removes_the_node_and_fires_watches() -> None:
     leader = Leader()
     leader.ask(Op.CREATE_CONTAINER, CreateRequest("/box", b"", OPEN, 4))
-    entry = clean(leader, "/box")
+    entry = delete_container(leader, "/box")
     assert header_of(entry).type == Op.DELETE_CONTAINER
     assert err_of(leader.create("/box/x")) == Err.NO_NODE, "it is going"
     leader.waiting.pop()
@@ -174,12 +183,12 @@ def test_cleaner_cannot_delete_regular_or_non_empty_nodes() -> None:
     leader.create("/mine", 1)
     leader.ask(Op.CREATE_CONTAINER, CreateRequest("/box", b"", OPEN, 4))
     leader.create("/box/x")
-    assert err_of(clean(leader, "/plain")) == Err.BAD_VERSION
-    assert err_of(clean(leader, "/mine")) == Err.BAD_VERSION
-    assert err_of(clean(leader, "/box")) == Err.NOT_EMPTY
-    assert err_of(clean(leader, "/none")) == Err.NO_NODE
-    assert err_of(clean(leader, "/")) == Err.NOT_EMPTY
-    assert err_of(clean(leader, "")) == Err.BAD_ARGUMENTS
+    assert err_of(delete_container(leader, "/plain")) == Err.BAD_VERSION
+    assert err_of(delete_container(leader, "/mine")) == Err.BAD_VERSION
+    assert err_of(delete_container(leader, "/box")) == Err.NOT_EMPTY
+    assert err_of(delete_container(leader, "/none")) == Err.NO_NODE
+    assert err_of(delete_container(leader, "/")) == Err.NOT_EMPTY
+    assert err_of(delete_container(leader, "")) == Err.BAD_ARGUMENTS
 
 
 def test_preparer_tracks_paths_with_pending_changes() -> None:

@@ -6,7 +6,7 @@ from node.wire.client import Op, unpack_connect_response
 from node.wire.jute import INT
 from node.wire.txn import header_of
 from tests.unit.clients.standalone import Standalone, connect_request, take_frames
-from tests.unit.java import HELLOS, LOG, STEPS
+from tests.unit.java import CONNECT_FRAMES, LOG, STEPS
 from tests.unit.memory_disk import MemoryDisk
 from tests.vectors.load import downgrade_create2
 
@@ -45,7 +45,7 @@ def test_transactions_and_replies_match_java_byte_for_byte() -> None:
             assert entry == java[harness.zxid][: len(entry)]
 
     conns: list[Connection] = []
-    for expected in HELLOS:
+    for expected in CONNECT_FRAMES:
         conn = harness.service.connect("127.0.0.1:5000", 0)
         assert conn is not None
         session = unpack_connect_response(expected[4:]).session
@@ -66,8 +66,8 @@ def test_transactions_and_replies_match_java_byte_for_byte() -> None:
             our_replies = [mask_event_zxid(reply) for reply in frames]
             java_result = [mask_event_zxid(reply) for reply in expected_frames]
             if step.request[8:12] in LISTING_OPS:
-                assert [sorted(f or b"") for f in our_replies] == [
-                    sorted(f or b"") for f in java_result
+                assert [sorted(frame or b"") for frame in our_replies] == [
+                    sorted(frame or b"") for frame in java_result
                 ]
             else:
                 assert our_replies == java_result, f"step {number}: {step.request!r}"

@@ -52,13 +52,13 @@ def test_connect_response_has_the_read_only_flag_only_if_the_request_did(
 
 
 def test_connect_request_is_parsed_only_when_complete() -> None:
-    harness, greeting = Standalone(), connect_request(read_only=False)
+    harness, connect_frame = Standalone(), connect_request(read_only=False)
     conn = harness.service.connect("127.0.0.1:5000", 0)
     assert conn is not None
-    harness.service.feed(conn, greeting[:-1], 0)
+    harness.service.feed(conn, connect_frame[:-1], 0)
     harness.commit()
     assert take_frames(conn) == []
-    harness.service.feed(conn, greeting[-1:], 0)
+    harness.service.feed(conn, connect_frame[-1:], 0)
     harness.commit()
     assert len(take_frames(conn)[0]) == 4 + 37, "the last byte was its flag"
 
@@ -100,10 +100,10 @@ def test_wrong_password_gets_an_empty_response_and_is_disconnected() -> None:
 def test_wrong_password_does_not_affect_the_session_owner() -> None:
     harness = Standalone()
     owner = harness.connect()
-    intruder = harness.connect(session=owner.session, password=b"x" * 16)
-    harness.service.disconnect(intruder)
+    intruder_conn = harness.connect(session=owner.session, password=b"x" * 16)
+    harness.service.disconnect(intruder_conn)
 
-    assert intruder.closing
+    assert intruder_conn.closing
     assert not owner.closing
     assert harness.service.revalidations == []
     take_frames(owner)

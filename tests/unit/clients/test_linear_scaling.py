@@ -20,7 +20,7 @@ from node.wire.jute import pack, ustring_bytes
 from tests.unit.clients.asking import create, read_request, set_data
 from tests.unit.clients.preparing import multi
 from tests.unit.clients.standalone import SETTINGS, Standalone, request
-from tests.unit.effort import effort
+from tests.unit.effort import measure_effort
 
 GROWTH_MAX = 12  # work for 10 times the size, with slack for containers that double
 Workload = Callable[[], object]
@@ -75,8 +75,8 @@ def create_children(count: int) -> Workload:
 
 def delete_children(count: int) -> Workload:
     server = PopulatedServer(count)
-    deletes = [pack(DeleteRequest(path, -1)) for path in server.paths]
-    return server.together(Op.DELETE, deletes)
+    delete_requests = [pack(DeleteRequest(path, -1)) for path in server.paths]
+    return server.together(Op.DELETE, delete_requests)
 
 
 def list_children(count: int) -> Workload:
@@ -97,8 +97,8 @@ def run_multi(count: int) -> Workload:
 
 def run_refused_multi(count: int) -> Workload:
     server = PopulatedServer(count)
-    deletes = (DeleteRequest(path, -1) for path in (*server.paths, "/none"))
-    body = multi(*((Op.DELETE, item) for item in deletes))
+    delete_requests = (DeleteRequest(path, -1) for path in (*server.paths, "/none"))
+    body = multi(*((Op.DELETE, item) for item in delete_requests))
     return lambda: server.ask(server.client, Op.MULTI, body)
 
 
@@ -172,8 +172,8 @@ def test_work_scales_linearly_with_load(
     build_workload: Callable[[int], Workload], full_size: int
 ) -> None:
     tenth_effort, full_effort = (
-        effort(build_workload(full_size // 10)),
-        effort(build_workload(full_size)),
+        measure_effort(build_workload(full_size // 10)),
+        measure_effort(build_workload(full_size)),
     )
     assert full_effort.calls <= GROWTH_MAX * tenth_effort.calls
-    assert full_effort.copied <= GROWTH_MAX * tenth_effort.copied
+    assert full_effort.copied_bytes <= GROWTH_MAX * tenth_effort.copied_bytes

@@ -106,9 +106,9 @@ def test_local_session_resumes_although_the_leader_does_not_know_it() -> None:
     harness, conn = open_local_session()
     credentials = {"session": conn.session, "password": password_of(conn.session)}
     harness.service.disconnect(conn)
-    reconnected = harness.connect(**credentials)
+    new_conn = harness.connect(**credentials)
     harness.service.revalidated(conn.session, False)
-    assert read_connect_response(reconnected)[0] == conn.session
+    assert read_connect_response(new_conn)[0] == conn.session
     assert harness.tracker.touch(conn.session, 10_000, 0) is False
 
 

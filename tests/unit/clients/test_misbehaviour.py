@@ -85,7 +85,7 @@ def test_a_large_frame_may_come_in_many_pieces() -> None:
     assert len(harness.tree.nodes["/big"].data or b"") == 900_000
 
 
-SCRIPT = b"".join(
+REQUEST_STREAM = b"".join(
     [
         connect_request(),
         request(1, Op.CREATE, create("/a", b"1")),
@@ -111,11 +111,14 @@ def play(pieces: list[bytes]) -> bytes:
     return b"".join(conn.out)
 
 
-@given(st.integers(1, len(SCRIPT)))
+@given(st.integers(1, len(REQUEST_STREAM)))
 def test_replies_do_not_depend_on_how_the_input_is_split(size: int) -> None:
-    pieces = [SCRIPT[offset : offset + size] for offset in range(0, len(SCRIPT), size)]
+    pieces = [
+        REQUEST_STREAM[offset : offset + size]
+        for offset in range(0, len(REQUEST_STREAM), size)
+    ]
 
-    assert play(pieces) == play([SCRIPT])
+    assert play(pieces) == play([REQUEST_STREAM])
 
 
 @given(st.lists(st.binary(max_size=60), max_size=5))

@@ -30,7 +30,7 @@ from node.wire.txn import (
 from tests.unit.clients.preparing import (
     BOB,
     OPEN,
-    READ_ONLY,
+    READ_ONLY_ACL,
     Leader,
     err_of,
     multi,
@@ -120,7 +120,7 @@ def test_committing_a_write_keeps_later_pending_changes_to_the_znode() -> None:
     )
     assert third.version == 3
     leader.preparer.committed(leader.zxid)
-    assert leader.preparer._outstanding._latest == {}
+    assert leader.preparer._outstanding._latest_by_path == {}
 
 
 @pytest.mark.parametrize(
@@ -199,17 +199,17 @@ def test_permissions_are_checked_against_an_uncommitted_acl() -> None:
 
 def test_root_acl_applies_to_creating_a_child() -> None:
     leader = Leader()
-    leader.ask(Op.SET_ACL, SetACLRequest("/", READ_ONLY, -1))
+    leader.ask(Op.SET_ACL, SetACLRequest("/", READ_ONLY_ACL, -1))
 
     assert err_of(leader.create("/x")) == Err.NO_AUTH
 
 
 def test_preparing_a_request_does_not_add_to_the_acl_cache() -> None:
     leader = Leader()
-    before = leader.tree.acls.last_id
-    leader.create("/a", acl=READ_ONLY + OPEN)
+    acl_id_before = leader.tree.acls.last_id
+    leader.create("/a", acl=READ_ONLY_ACL + OPEN)
 
-    assert leader.tree.acls.last_id == before
+    assert leader.tree.acls.last_id == acl_id_before
 
 
 def test_close_session_includes_uncommitted_ephemerals() -> None:
@@ -299,18 +299,18 @@ def test_pipelined_and_sequential_preparation_give_the_same_transactions(
     steps: list[object],
 ) -> None:
     """Validating against pending changes must equal validating after their commit."""
-    pipelined, sequential = Leader(), Leader()
+    pipelined_leader, sequential_leader = Leader(), Leader()
     for step in steps:
         if isinstance(step, list):
             op, body = Op.MULTI, multi(*step)
         else:
             op, body = step[0], pack(step[1])  # type: ignore[index]
-        entry = pipelined.ask(op, body)
-        assert entry == sequential.ask(op, body)
-        sequential.commit()
-    pipelined.commit()
-    assert {p: n.packed_stat() for p, n in pipelined.tree.nodes.items()} == {
-        p: n.packed_stat() for p, n in sequential.tree.nodes.items()
+        entry = pipelined_leader.ask(op, body)
+        assert entry == sequential_leader.ask(op, body)
+        sequential_leader.commit()
+    pipelined_leader.commit()
+    assert {p: n.packed_stat() for p, n in pipelined_leader.tree.nodes.items()} == {
+        p: n.packed_stat() for p, n in sequential_leader.tree.nodes.items()
     }
 
 

@@ -66,7 +66,7 @@ def test_failed_multi_is_rolled_back() -> None:
     assert path_of(leader.create("/a/s", 2)) == "/a/s0000000000"
     leader.commit()
     assert leader.tree.nodes["/a"].version == 1
-    assert leader.preparer._outstanding._latest == {}
+    assert leader.preparer._outstanding._latest_by_path == {}
 
 
 def test_malformed_multi_is_rolled_back() -> None:
@@ -95,8 +95,8 @@ def test_multi_whose_transaction_is_too_large_is_rejected() -> None:
     assert len(leader.ask(Op.MULTI, multi(*create_ops[:300]), ids=ids)) < record_max()
     leader.commit()
     assert "/m0" in leader.tree.nodes
-    deletes = [(Op.DELETE, DeleteRequest(f"/m{n}", -1)) for n in range(300)]
-    entry = leader.ask(Op.MULTI, multi(*deletes, *create_ops), ids=ids)
+    delete_ops = [(Op.DELETE, DeleteRequest(f"/m{n}", -1)) for n in range(300)]
+    entry = leader.ask(Op.MULTI, multi(*delete_ops, *create_ops), ids=ids)
     assert err_of(entry) == Err.MARSHALLING
     assert err_of(leader.create("/m0")) == Err.NODE_EXISTS
 
@@ -109,8 +109,8 @@ def test_read_operation_in_a_multi_is_rejected() -> None:
 
 def test_version_check_requires_read_permission() -> None:
     leader = Leader()
-    write_only = (ACL(2, Id("world", "anyone")),)
-    leader.create("/hidden", acl=write_only)
+    write_only_acl = (ACL(2, Id("world", "anyone")),)
+    leader.create("/hidden", acl=write_only_acl)
     leader.create("/open")
     for path, outcome in (("/hidden", Op.ERROR), ("/open", Op.CHECK)):
         entry = leader.ask(Op.MULTI, multi((Op.CHECK, CheckVersionRequest(path, 0))))

@@ -8,7 +8,7 @@ from node.wire.jute import INT, pack, ustring_bytes
 from tests.unit.clients.asking import create, read_request, set_data
 from tests.unit.clients.standalone import Standalone, request, take_frames, take_headers
 
-READS = {
+READ_REQUESTS = {
     "data": (Op.GET_DATA, read_request("/a")),
     "stat": (Op.EXISTS, read_request("/a")),
     "the root": (Op.GET_DATA, read_request("/")),
@@ -39,11 +39,11 @@ OPEN = (ACL(31, Id("world", "anyone")),)
 BOB_ACL = (ACL(31, Id("digest", "bob:x")),)
 
 
-@pytest.mark.parametrize("name", READS)
+@pytest.mark.parametrize("name", READ_REQUESTS)
 def test_read_queued_behind_a_write_gets_the_same_reply_as_a_later_read(
     name: str,
 ) -> None:
-    op, body = READS[name]
+    op, body = READ_REQUESTS[name]
     write, read = request(1, Op.SET_DATA, set_data("/a", b"two")), request(2, op, body)
     harness, conn = server_with_client()
     harness.service.feed(conn, write, 0)

@@ -16,7 +16,7 @@ from tests.unit.clients.asking import (
 from tests.unit.clients.standalone import Standalone, take_frames, take_headers
 
 
-def leaderless() -> Standalone:
+def leaderless_server() -> Standalone:
     """Return a server in read-only mode whose tree has /a."""
     harness = Standalone()
     conn = harness.connect()
@@ -28,14 +28,14 @@ def leaderless() -> Standalone:
 
 
 def read_only_session() -> tuple[Standalone, Connection]:
-    harness = leaderless()
+    harness = leaderless_server()
     conn = harness.connect(read_only=True)
     take_frames(conn)
     return harness, conn
 
 
 def test_read_only_session_opens_without_a_transaction() -> None:
-    harness = leaderless()
+    harness = leaderless_server()
     conn = harness.connect(read_only=True)
 
     answer = unpack_connect_response(take_frames(conn)[0][4:])
@@ -47,7 +47,7 @@ def test_read_only_session_opens_without_a_transaction() -> None:
 
 @pytest.mark.parametrize("flag", [False, None])
 def test_client_without_the_read_only_flag_is_rejected(flag: bool | None) -> None:
-    harness = leaderless()
+    harness = leaderless_server()
     conn = harness.connect(read_only=flag)
 
     assert conn.closing
@@ -56,7 +56,7 @@ def test_client_without_the_read_only_flag_is_rejected(flag: bool | None) -> Non
 
 
 def test_global_session_cannot_resume_on_a_read_only_server() -> None:
-    harness = leaderless()
+    harness = leaderless_server()
     (session,) = harness.tree.sessions
     conn = harness.connect(
         session=session, password=password_of(session), read_only=True
@@ -72,8 +72,8 @@ def test_unknown_session_expires_and_read_only_session_resumes() -> None:
     assert read_connect_response(unknown_conn) == (0, 0)
 
     credentials = {"session": conn.session, "password": password_of(conn.session)}
-    reconnected = harness.connect(read_only=True, **credentials)
-    assert read_connect_response(reconnected)[0] == conn.session
+    new_conn = harness.connect(read_only=True, **credentials)
+    assert read_connect_response(new_conn)[0] == conn.session
     assert conn.closing
 
 

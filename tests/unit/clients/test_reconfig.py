@@ -24,16 +24,16 @@ FOURTH_SERVER = "server.4=h4:2888:3888;2181"
 class ReconfigPreparer:
     """A leader of three voters that prepares reconfig requests."""
 
-    def __init__(self, *, dynamic: bool = True, quorum_synced: bool = True) -> None:
+    def __init__(self, *, is_dynamic: bool = True, quorum_synced: bool = True) -> None:
         config = read_ensemble(f"{THREE_SERVERS}\nversion=5")
-        self.membership = Membership(1, config, dynamic=dynamic)
+        self.membership = Membership(1, config, dynamic=is_dynamic)
         self.queried_quorums: list[Majority] = []
 
-        def judge(quorum: Majority) -> bool:
+        def is_quorum_synced(quorum: Majority) -> bool:
             self.queried_quorums.append(quorum)
             return quorum_synced
 
-        reconfig = Reconfig(self.membership, judge, standalone=True)
+        reconfig = Reconfig(self.membership, is_quorum_synced, standalone=True)
         self.preparer = Preparer(Tree(), None, reconfig=reconfig)
 
     def ask(
@@ -130,7 +130,7 @@ def test_invalid_reconfig_returns_bad_arguments(change: dict[str, Any]) -> None:
 
 def test_reconfig_errors_are_checked_in_priority_order() -> None:
     invalid_spec = "nonsense"
-    static_preparer = ReconfigPreparer(dynamic=False)
+    static_preparer = ReconfigPreparer(is_dynamic=False)
     assert err_of(static_preparer.ask(joining=invalid_spec)) == Err.RECONFIG_DISABLED
     busy_preparer = ReconfigPreparer()
     busy_preparer.membership.propose(
@@ -148,11 +148,11 @@ def test_reconfig_errors_are_checked_in_priority_order() -> None:
         err_of(ReconfigPreparer().ask(joining=invalid_spec, ids=()))
         == Err.BAD_ARGUMENTS
     )
-    late_preparer = ReconfigPreparer(quorum_synced=False)
+    unsynced_preparer = ReconfigPreparer(quorum_synced=False)
     assert (
-        err_of(late_preparer.ask(joining=FOURTH_SERVER, ids=()))
+        err_of(unsynced_preparer.ask(joining=FOURTH_SERVER, ids=()))
         == Err.NEW_CONFIG_NO_QUORUM
     )
-    assert late_preparer.queried_quorums[0].voters == {1, 2, 3, 4}
+    assert unsynced_preparer.queried_quorums[0].voters == {1, 2, 3, 4}
     assert err_of(ReconfigPreparer().ask(joining=FOURTH_SERVER, ids=())) == Err.NO_AUTH
     assert err_of(ReconfigPreparer().ask(joining=FOURTH_SERVER, version=5)) == Err.OK

@@ -15,7 +15,7 @@ from node.wire.client import (
 from node.wire.jute import INT, ustring_bytes
 from node.wire.txn import TxnHeader, pack_entry
 from tests.unit.clients.asking import (
-    HEAD_BYTES,
+    REPLY_HEADER_BYTES,
     create,
     events,
     read_request,
@@ -49,14 +49,14 @@ def test_a_read_waits_for_the_writes_before_it_and_sees_them() -> None:
 
     replies = take_frames(conn)
     assert [INT.unpack_from(reply, 4)[0] for reply in replies] == [1, 2, -2]
-    assert replies[1][HEAD_BYTES + 4 :].startswith(b"new")
+    assert replies[1][REPLY_HEADER_BYTES + 4 :].startswith(b"new")
 
 
 def test_sessions_do_not_wait_for_each_other() -> None:
     harness = Standalone()
-    slow, fast_conn = harness.connect(), harness.connect()
+    slow_conn, fast_conn = harness.connect(), harness.connect()
     take_frames(fast_conn)
-    harness.service.feed(slow, request(1, Op.CREATE, create("/a")), 0)
+    harness.service.feed(slow_conn, request(1, Op.CREATE, create("/a")), 0)
 
     harness.service.feed(fast_conn, request(1, Op.EXISTS, read_request("/a")), 0)
 
@@ -76,19 +76,19 @@ def test_write_reply_has_its_own_zxid_and_read_reply_the_latest() -> None:
 
 def test_syncs_are_completed_in_the_order_they_were_asked() -> None:
     harness = Standalone()
-    ann, bob = harness.connect(), harness.connect()
-    take_frames(ann), take_frames(bob)
+    ann_conn, bob_conn = harness.connect(), harness.connect()
+    take_frames(ann_conn), take_frames(bob_conn)
     sync = request(1, Op.SYNC, ustring_bytes("/a"))
-    harness.service.feed(ann, sync + request(2, Op.EXISTS, read_request("/")), 0)
-    harness.service.feed(bob, sync, 0)
+    harness.service.feed(ann_conn, sync + request(2, Op.EXISTS, read_request("/")), 0)
+    harness.service.feed(bob_conn, sync, 0)
     assert [waiting.op for waiting in harness.service.requests] == [Op.SYNC, Op.SYNC]
     assert harness.service.outstanding == 2
 
     harness.service.sync_done()
-    assert [xid for xid, _, _ in take_headers(ann)] == [1, 2]
-    assert take_frames(bob) == []
+    assert [xid for xid, _, _ in take_headers(ann_conn)] == [1, 2]
+    assert take_frames(bob_conn) == []
     harness.service.sync_done()
-    assert take_frames(bob) == [
+    assert take_frames(bob_conn) == [
         frame(INT.pack(1) + struct.pack(">qi", 2, 0) + b"\0\0\0\2/a")
     ]
     harness.service.sync_done()  # one too many does no harm
@@ -113,16 +113,16 @@ def test_sync_queued_after_a_write_waits_for_the_write_and_the_leader() -> None:
 
 def test_sync_of_a_disconnected_client_keeps_its_queue_position() -> None:
     harness = Standalone()
-    ann, bob = harness.connect(), harness.connect()
-    take_frames(bob)
-    for conn in (ann, bob):
+    ann_conn, bob_conn = harness.connect(), harness.connect()
+    take_frames(bob_conn)
+    for conn in (ann_conn, bob_conn):
         harness.service.feed(conn, request(1, Op.SYNC, ustring_bytes("/")), 0)
-    harness.service.disconnect(ann)
+    harness.service.disconnect(ann_conn)
 
     harness.service.sync_done()
-    assert take_frames(bob) == []
+    assert take_frames(bob_conn) == []
     harness.service.sync_done()
-    assert len(take_frames(bob)) == 1
+    assert len(take_frames(bob_conn)) == 1
 
 
 def test_only_a_transaction_with_matching_session_and_cxid_sends_the_reply() -> None:

@@ -21,7 +21,13 @@ from node.wire.client import (
     WhoAmIResponse,
 )
 from node.wire.jute import pack, unpack, ustring_bytes
-from tests.unit.clients.asking import HEAD_BYTES, create, events, read_request, set_data
+from tests.unit.clients.asking import (
+    REPLY_HEADER_BYTES,
+    create,
+    events,
+    read_request,
+    set_data,
+)
 from tests.unit.clients.standalone import (
     SETTINGS,
     Standalone,
@@ -56,17 +62,17 @@ def test_only_exists_sets_a_watch_on_a_missing_node() -> None:
 
 def test_watch_events_require_read_permission() -> None:
     harness = Standalone()
-    bob, ann = harness.connect(), harness.connect()
+    bob, ann_conn = harness.connect(), harness.connect()
     harness.ask(bob, Op.AUTH, pack(AuthPacket(0, "digest", b"bob:secret")), -4)
     secret = (ACL(31, Id("auth", "")),)
-    for conn in (bob, ann):
+    for conn in (bob, ann_conn):
         harness.ask(conn, Op.EXISTS, read_request("/s", watch=True))
         take_frames(conn)
 
     harness.ask(bob, Op.CREATE, pack(CreateRequest("/s", b"", secret, 0)))
 
     assert events(bob) == [(EventType.NODE_CREATED, "/s")]
-    assert events(ann) == []
+    assert events(ann_conn) == []
 
 
 def test_watches_are_removed_on_disconnect() -> None:
@@ -157,7 +163,7 @@ def test_who_am_i_lists_the_authenticated_ids() -> None:
     harness.ask(conn, Op.WHO_AM_I)
 
     (reply,) = take_frames(conn)
-    assert unpack(WhoAmIResponse, reply[HEAD_BYTES:]).info == (
+    assert unpack(WhoAmIResponse, reply[REPLY_HEADER_BYTES:]).info == (
         ClientInfo("ip", "127.0.0.1"),
         ClientInfo("digest", "bob"),
     )
@@ -234,7 +240,7 @@ def test_each_read_of_a_multi_read_may_fail_alone() -> None:
 
     (reply,) = take_frames(conn)
     stat = harness.tree.nodes["/a"].packed_stat()
-    assert reply[HEAD_BYTES:] == (
+    assert reply[REPLY_HEADER_BYTES:] == (
         bytes.fromhex("ffffffff 00 ffffff9b ffffff9b")
         + bytes.fromhex("00000008 00 00000000 00000000")
         + bytes.fromhex("00000004 00 00000000 00000001 78")

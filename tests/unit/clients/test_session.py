@@ -3,10 +3,10 @@
 import pytest
 
 from node.clients.session import SessionTracker, make_session_id, password_of
-from node.tree.znodes import is_session
+from node.tree.znodes import is_session_owner
 from node.wire.client import Err
 
-ANN, BOB = object(), object()
+ANN_CONN, BOB_CONN = object(), object()
 
 
 def test_session_password_matches_java_util_random() -> None:
@@ -33,7 +33,7 @@ def test_session_id_encodes_the_server_id_and_time(
 @pytest.mark.parametrize("now_ms", [0, 60_000, (1 << 24) - 1, 1 << 40])
 def test_session_id_never_looks_like_a_ttl_or_container(sid: int, now_ms: int) -> None:
     session = make_session_id(sid, now_ms)
-    assert is_session(session)
+    assert is_session_owner(session)
     assert session >> 56 & 0xFF == sid
 
 
@@ -51,7 +51,7 @@ def test_a_session_expires_once_and_is_closing_until_it_is_removed() -> None:
 
     assert tracker.expired(100_000, 9) == [1]
     assert tracker.expired(200_000, 9) == []
-    assert tracker.check(1, ANN) == Err.SESSION_EXPIRED
+    assert tracker.check(1, ANN_CONN) == Err.SESSION_EXPIRED
     assert not tracker.touch(1, 4000, 200_000)
     tracker.remove(1)
     assert len(tracker) == 0
@@ -75,11 +75,11 @@ def test_first_server_to_use_a_session_becomes_its_owner() -> None:
     tracker = SessionTracker(2000)
     tracker.add(1, 4000, 0)
 
-    assert tracker.check(1, ANN) == Err.OK
-    assert tracker.check(1, BOB) == Err.SESSION_MOVED
-    tracker.set_owner(1, BOB)
-    assert tracker.check(1, BOB) == Err.OK
-    assert tracker.check(2, BOB) == Err.SESSION_EXPIRED
+    assert tracker.check(1, ANN_CONN) == Err.OK
+    assert tracker.check(1, BOB_CONN) == Err.SESSION_MOVED
+    tracker.set_owner(1, BOB_CONN)
+    assert tracker.check(1, BOB_CONN) == Err.OK
+    assert tracker.check(2, BOB_CONN) == Err.SESSION_EXPIRED
 
 
 def test_session_added_without_a_time_uses_the_latest_known_time() -> None:

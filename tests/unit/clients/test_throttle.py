@@ -41,15 +41,15 @@ def test_weighted_throttle_charges_by_session_type(
     is_renewal: bool, local: bool, sessions: int
 ) -> None:
     bucket = TokenBucket(ThrottleLimits(2, 3_600_000, 1, weighted=True))
-    admitted = [
+    admission_results = [
         bucket.take(0, is_renewal=is_renewal, local=local) for _ in range(sessions + 1)
     ]
-    assert admitted == [True] * sessions + [False]
+    assert admission_results == [True] * sessions + [False]
 
 
 def test_connection_over_the_rate_limit_is_rejected() -> None:
-    throttle = ThrottleLimits(1, fill_ms=10_000)
-    harness = Standalone(SETTINGS._replace(throttle=throttle))
+    limits = ThrottleLimits(1, fill_ms=10_000)
+    harness = Standalone(SETTINGS._replace(throttle=limits))
     assert not harness.connect().closing
     conn = harness.connect()
     assert conn.closing
@@ -72,12 +72,12 @@ def test_throttled_requests_are_queued_in_order() -> None:
         harness.service.feed(other, request(xid, Op.CREATE, create(f"/b{xid}")), 0)
     harness.service.feed(conn, request(4, Op.EXISTS, read_request("/a3")), 0)
 
-    order = []
+    prepared_paths = []
     while entries := harness.commit():
         assert len(entries) <= 2
-        order += [entry.partition(b"/")[2][:2] for entry in entries]
+        prepared_paths += [entry.partition(b"/")[2][:2] for entry in entries]
 
-    assert order == [b"a1", b"b1", b"a2", b"b2", b"a3", b"b3"]
+    assert prepared_paths == [b"a1", b"b1", b"a2", b"b2", b"a3", b"b3"]
     assert [(xid, err) for xid, _, err in take_headers(conn)] == [
         (n, 0) for n in (1, 2, 3, 4)
     ]

@@ -20,7 +20,7 @@ from node.wire.client import (
 )
 from node.wire.jute import pack, read, read_ustring
 from node.wire.txn import HEADER_BYTES, CreateTTLTxn
-from tests.unit.clients.asking import HEAD_BYTES, read_request
+from tests.unit.clients.asking import REPLY_HEADER_BYTES, read_request
 from tests.unit.clients.preparing import (
     OPEN,
     Leader,
@@ -36,8 +36,8 @@ from tests.unit.clients.standalone import (
     take_headers,
 )
 
-PLAIN, EPHEMERAL, SEQUENTIAL, CONTAINER, TTL, TTL_SEQUENTIAL = 0, 1, 2, 4, 5, 6
-OWNER_AT = 44  # of ephemeralOwner in a Stat
+PERSISTENT, EPHEMERAL, SEQUENTIAL, CONTAINER, TTL, TTL_SEQUENTIAL = 0, 1, 2, 4, 5, 6
+OWNER_OFFSET = 44  # of ephemeralOwner in a Stat
 
 
 def ttl_request(path: str, ttl_ms: int, flags: int = TTL) -> CreateTTLRequest:
@@ -78,10 +78,10 @@ def test_ttl_is_encoded_in_the_ephemeral_owner(ttl_ms: int) -> None:
         (-1, TTL),
         (-(1 << 63), TTL_SEQUENTIAL),
         (TTL_MAX_MS + 1, TTL),
-        (1000, PLAIN),
+        (1000, PERSISTENT),
         (1000, EPHEMERAL),
         (1000, CONTAINER),
-        (-1, PLAIN),
+        (-1, PERSISTENT),
         (1000, 7),
         (1000, -1),
     ],
@@ -122,14 +122,14 @@ def test_ttl_node_does_not_appear_ephemeral_to_clients() -> None:
     take_frames(conn)
     server.ask(conn, Op.CREATE_TTL, pack(ttl_request("/t", 9)))
     (reply,) = take_frames(conn)
-    path, offset = read_ustring(reply, HEAD_BYTES)
+    path, offset = read_ustring(reply, REPLY_HEADER_BYTES)
     assert (path, len(reply) - offset) == ("/t", 68), "as create2: path and Stat"
     server.ask(conn, Op.EXISTS, read_request("/t"))
     (frame,) = take_frames(conn)
-    assert frame[HEAD_BYTES:] == reply[offset:]
-    assert frame[HEAD_BYTES + OWNER_AT :][:8] == bytes(8)
+    assert frame[REPLY_HEADER_BYTES:] == reply[offset:]
+    assert frame[REPLY_HEADER_BYTES + OWNER_OFFSET :][:8] == bytes(8)
     server.ask(conn, Op.GET_EPHEMERALS, pack(PathRequest("/")))
-    assert take_frames(conn)[0][HEAD_BYTES:] == bytes(4), "none"
+    assert take_frames(conn)[0][REPLY_HEADER_BYTES:] == bytes(4), "none"
     server.ask(conn, Op.CLOSE_SESSION)
     assert "/t" in server.tree.nodes
 
@@ -149,7 +149,7 @@ def test_create_flags_select_the_node_type_in_a_multi() -> None:
         Op.MULTI,
         multi(
             (Op.CREATE_TTL, ttl_request("/t", 9)),
-            (Op.CREATE_TTL, ttl_request("/plain", 9, PLAIN)),
+            (Op.CREATE_TTL, ttl_request("/plain", 9, PERSISTENT)),
             (Op.CREATE_TTL, ttl_request("/box", 9, CONTAINER)),
         ),
     )
@@ -162,7 +162,7 @@ def test_create_flags_select_the_node_type_in_a_multi() -> None:
 def test_ttl_mode_without_a_ttl_in_a_multi_is_a_marshalling_error() -> None:
     leader = Leader(ttl_nodes=True)
     expected = (Op.CREATE, CreateRequest("/t", b"", OPEN, TTL))
-    first = (Op.CREATE, CreateRequest("/a", b"", OPEN, PLAIN))
+    first = (Op.CREATE, CreateRequest("/a", b"", OPEN, PERSISTENT))
     assert err_of(leader.ask(Op.MULTI, multi(first, expected))) == Err.MARSHALLING
     assert err_of(leader.create("/a")) == 0
 
@@ -172,7 +172,7 @@ def test_rejected_ttl_create_fails_the_whole_multi() -> None:
     entry = leader.ask(
         Op.MULTI,
         multi(
-            (Op.CREATE, CreateRequest("/a", b"", OPEN, PLAIN)),
+            (Op.CREATE, CreateRequest("/a", b"", OPEN, PERSISTENT)),
             (Op.CREATE_TTL, ttl_request("/t", 9)),
         ),
     )
@@ -210,9 +210,9 @@ def config(tmp_path: Path, my_id: int, line: str) -> Config:
     ],
 )
 def test_zoo_cfg_enables_ttl_nodes(tmp_path: Path, line: str, on: bool) -> None:
-    loaded = config(tmp_path, 254, line)
-    assert client_settings(loaded).cleaner.ttl_nodes is on
-    assert loaded.warnings == ()
+    loaded_config = config(tmp_path, 254, line)
+    assert client_settings(loaded_config).cleaner.ttl_nodes is on
+    assert loaded_config.warnings == ()
 
 
 @pytest.mark.parametrize(

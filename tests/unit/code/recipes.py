@@ -5,8 +5,8 @@ from pathlib import Path
 from labctl.code.check import check
 from labctl.usercode.source import Source
 
-FOLDER = Path(__file__).parents[2] / "data" / "recipes"
-CORRECT_RECIPES = sorted(path.stem for path in FOLDER.glob("right/*.txt"))
+RECIPES_DIR = Path(__file__).parents[2] / "data" / "recipes"
+CORRECT_RECIPES = sorted(path.stem for path in RECIPES_DIR.glob("right/*.txt"))
 # name: the harm, the stages passed, and a part of the line that is blamed
 WRONG_RECIPES = {
     "counter-blind-retry": ("high-count", 1, "zk.set"),
@@ -34,7 +34,7 @@ WRONG_RECIPES = {
 
 
 def source_of(name):
-    (path,) = FOLDER.glob(f"*/{name}.txt")
+    (path,) = RECIPES_DIR.glob(f"*/{name}.txt")
     return Source(path.read_text("utf-8"), f"{name}.py")
 
 

@@ -4,100 +4,117 @@ from pathlib import Path
 
 from node import rules
 
-VOTE = "vote_beats(a, b)"
-QUORUM = "is_quorum(servers, voters)"
-EPOCH = "new_epoch(own, reported)"
-FOLLOW = "may_follow(offered, own)"
+VOTE_SIGNATURE = "vote_beats(a, b)"
+QUORUM_SIGNATURE = "is_quorum(servers, voters)"
+EPOCH_SIGNATURE = "new_epoch(own, reported)"
+FOLLOW_SIGNATURE = "may_follow(offered, own)"
 SYNC = "sync_mode(last, history)"
-COMMIT = "commit_point(on_disk, voters)"
-EXPIRY = "session_expiry(now, timeout, tick)"
+COMMIT_SIGNATURE = "commit_point(on_disk, voters)"
+EXPIRY_SIGNATURE = "session_expiry(now, timeout, tick)"
 
 
-def file(signature, expression):
+def rule_source(signature, expression):
     return f"def {signature}:\n    return {expression}\n"
 
 
-def ranked_by(key):
-    return file(VOTE, f"({key.replace('X', 'a')}) > ({key.replace('X', 'b')})")
+def vote_rule_ranked_by(key):
+    return rule_source(
+        VOTE_SIGNATURE, f"({key.replace('X', 'a')}) > ({key.replace('X', 'b')})"
+    )
 
 
 WRONG_RULES = {
-    "vote-id-only": ranked_by("X.leader"),
-    "vote-no-epoch": ranked_by("X.zxid, X.leader"),
-    "vote-no-tie-break": ranked_by("X.peer_epoch, X.zxid"),
-    "vote-longest-log": ranked_by("X.zxid % 2**32, X.leader"),
-    "vote-or-chain": file(
-        VOTE, "a.peer_epoch > b.peer_epoch or a.zxid > b.zxid or a.leader > b.leader"
+    "vote-id-only": vote_rule_ranked_by("X.leader"),
+    "vote-no-epoch": vote_rule_ranked_by("X.zxid, X.leader"),
+    "vote-no-tie-break": vote_rule_ranked_by("X.peer_epoch, X.zxid"),
+    "vote-longest-log": vote_rule_ranked_by("X.zxid % 2**32, X.leader"),
+    "vote-or-chain": rule_source(
+        VOTE_SIGNATURE,
+        "a.peer_epoch > b.peer_epoch or a.zxid > b.zxid or a.leader > b.leader",
     ),
-    "vote-or-equal": ranked_by("X.peer_epoch, X.zxid, X.leader").replace(">", ">="),
-    "quorum-floor-half": file(QUORUM, "len(servers) >= len(voters) // 2"),
-    "quorum-half": file(QUORUM, "len(servers) >= len(voters) / 2"),
-    "quorum-two": file(QUORUM, "len(servers) >= 2"),
-    "quorum-all": file(QUORUM, "servers == voters"),
-    "epoch-no-plus-one": file(EPOCH, "max([1, own.accepted, *reported])"),
-    "epoch-from-current": file(EPOCH, "own.current + 1"),
-    "follow-anybody": file(FOLLOW, "True"),
-    "follow-only-newer": file(FOLLOW, "offered > own.accepted"),
-    "sync-never-trunc": file(SYNC, "'DIFF' if last >= history[0] else 'SNAP'"),
-    "sync-trunc-if-ahead": file(
+    "vote-or-equal": vote_rule_ranked_by("X.peer_epoch, X.zxid, X.leader").replace(
+        ">", ">="
+    ),
+    "quorum-floor-half": rule_source(
+        QUORUM_SIGNATURE, "len(servers) >= len(voters) // 2"
+    ),
+    "quorum-half": rule_source(QUORUM_SIGNATURE, "len(servers) >= len(voters) / 2"),
+    "quorum-two": rule_source(QUORUM_SIGNATURE, "len(servers) >= 2"),
+    "quorum-all": rule_source(QUORUM_SIGNATURE, "servers == voters"),
+    "epoch-no-plus-one": rule_source(
+        EPOCH_SIGNATURE, "max([1, own.accepted, *reported])"
+    ),
+    "epoch-from-current": rule_source(EPOCH_SIGNATURE, "own.current + 1"),
+    "follow-anybody": rule_source(FOLLOW_SIGNATURE, "True"),
+    "follow-only-newer": rule_source(FOLLOW_SIGNATURE, "offered > own.accepted"),
+    "sync-never-trunc": rule_source(SYNC, "'DIFF' if last >= history[0] else 'SNAP'"),
+    "sync-trunc-if-ahead": rule_source(
         SYNC,
         "'TRUNC' if last > history[-1] else 'DIFF' if last >= history[0] else 'SNAP'",
     ),
-    "sync-never-snap": file(
+    "sync-never-snap": rule_source(
         SYNC,
         "'TRUNC' if last not in history"
         " and any(z < last and z >> 32 == last >> 32 for z in history) else 'DIFF'",
     ),
-    "commit-first-disk": file(COMMIT, "max(on_disk.values())"),
-    "commit-all-connected": file(COMMIT, "min(on_disk.values())"),
-    "commit-median-of-heard": file(
-        COMMIT, "sorted(on_disk.values())[(len(on_disk) - 1) // 2]"
+    "commit-first-disk": rule_source(COMMIT_SIGNATURE, "max(on_disk.values())"),
+    "commit-all-connected": rule_source(COMMIT_SIGNATURE, "min(on_disk.values())"),
+    "commit-median-of-heard": rule_source(
+        COMMIT_SIGNATURE, "sorted(on_disk.values())[(len(on_disk) - 1) // 2]"
     ),
-    "ack-before-fsync": file("proposal_steps()", "['write', 'ack', 'fsync']"),
-    "epoch-before-history": file(
+    "ack-before-fsync": rule_source("proposal_steps()", "['write', 'ack', 'fsync']"),
+    "epoch-before-history": rule_source(
         "newleader_steps()", "['save_epoch', 'write', 'fsync', 'ack']"
     ),
-    "ack-before-history": file(
+    "ack-before-history": rule_source(
         "newleader_steps()", "['ack', 'write', 'fsync', 'save_epoch']"
     ),
-    "ack-before-epoch": file(
+    "ack-before-epoch": rule_source(
         "newleader_steps()", "['write', 'fsync', 'ack', 'save_epoch']"
     ),
-    "epoch-of-followers": file(EPOCH, "max(reported) + 1"),
-    "epoch-lowest": file(EPOCH, "min([own.accepted, *reported]) + 1"),
-    "follow-from-current": file(FOLLOW, "offered >= own.current"),
-    "session-rounded-down": file(EXPIRY, "(now + timeout) // tick * tick"),
-    "session-in-ticks": file(EXPIRY, "now + timeout * tick"),
+    "epoch-of-followers": rule_source(EPOCH_SIGNATURE, "max(reported) + 1"),
+    "epoch-lowest": rule_source(EPOCH_SIGNATURE, "min([own.accepted, *reported]) + 1"),
+    "follow-from-current": rule_source(FOLLOW_SIGNATURE, "offered >= own.current"),
+    "session-rounded-down": rule_source(
+        EXPIRY_SIGNATURE, "(now + timeout) // tick * tick"
+    ),
+    "session-in-ticks": rule_source(EXPIRY_SIGNATURE, "now + timeout * tick"),
 }
 
 CORRECT_RULES = {
     "reference": Path(rules.__file__).read_text(encoding="utf-8"),
-    "lowest-id-wins": ranked_by("X.peer_epoch, X.zxid, -X.leader"),
-    "epoch-plus-ten": file(EPOCH, "max([own.accepted, *reported]) + 10"),
-    "epoch-own-plus-one": file(EPOCH, "own.accepted + 1"),
-    "always-snap": file(SYNC, "'SNAP'"),
-    "session-exact": file(EXPIRY, "now + timeout"),
-    "casting-vote": file(
-        QUORUM, "2 * len(servers) + 0.5 * (2 in servers) > len(voters)"
+    "lowest-id-wins": vote_rule_ranked_by("X.peer_epoch, X.zxid, -X.leader"),
+    "epoch-plus-ten": rule_source(
+        EPOCH_SIGNATURE, "max([own.accepted, *reported]) + 10"
+    ),
+    "epoch-own-plus-one": rule_source(EPOCH_SIGNATURE, "own.accepted + 1"),
+    "always-snap": rule_source(SYNC, "'SNAP'"),
+    "session-exact": rule_source(EXPIRY_SIGNATURE, "now + timeout"),
+    "casting-vote": rule_source(
+        QUORUM_SIGNATURE, "2 * len(servers) + 0.5 * (2 in servers) > len(voters)"
     ),
 }
 
 # Written after the scenarios, to see whether those catch more than they were tuned on.
 # A twelfth one, "epoch-lowest" above, was missed and needed a new scenario.
-HARD_TO_BREAK = {
-    "vote-id-first": ranked_by("X.leader, X.peer_epoch, X.zxid"),
-    "vote-no-zxid": ranked_by("X.peer_epoch, X.leader"),
-    "vote-shorter-log": ranked_by("X.peer_epoch, -X.zxid, X.leader"),
-    "quorum-one-more": file(QUORUM, "len(servers) > len(voters) // 2 + 1"),
-    "quorum-all-but-one": file(QUORUM, "len(servers) >= len(voters) - 1"),
-    "follow-next-only": file(FOLLOW, "offered == own.current + 1"),
-    "sync-diff-unless-empty": file(SYNC, "'DIFF' if last else 'SNAP'"),
-    "commit-second-highest": file(
-        COMMIT, "sorted(on_disk.values())[-2] if len(on_disk) > 1 else None"
+SUBTLY_WRONG_RULES = {
+    "vote-id-first": vote_rule_ranked_by("X.leader, X.peer_epoch, X.zxid"),
+    "vote-no-zxid": vote_rule_ranked_by("X.peer_epoch, X.leader"),
+    "vote-shorter-log": vote_rule_ranked_by("X.peer_epoch, -X.zxid, X.leader"),
+    "quorum-one-more": rule_source(
+        QUORUM_SIGNATURE, "len(servers) > len(voters) // 2 + 1"
     ),
-    "commit-needs-everyone": file(
-        COMMIT, "min(on_disk.values()) if set(on_disk) == voters else None"
+    "quorum-all-but-one": rule_source(
+        QUORUM_SIGNATURE, "len(servers) >= len(voters) - 1"
     ),
-    "fsync-before-write": file("proposal_steps()", "['fsync', 'write', 'ack']"),
-    "session-one-tick": file(EXPIRY, "now + tick"),
+    "follow-next-only": rule_source(FOLLOW_SIGNATURE, "offered == own.current + 1"),
+    "sync-diff-unless-empty": rule_source(SYNC, "'DIFF' if last else 'SNAP'"),
+    "commit-second-highest": rule_source(
+        COMMIT_SIGNATURE, "sorted(on_disk.values())[-2] if len(on_disk) > 1 else None"
+    ),
+    "commit-needs-everyone": rule_source(
+        COMMIT_SIGNATURE, "min(on_disk.values()) if set(on_disk) == voters else None"
+    ),
+    "fsync-before-write": rule_source("proposal_steps()", "['fsync', 'write', 'ack']"),
+    "session-one-tick": rule_source(EXPIRY_SIGNATURE, "now + tick"),
 }

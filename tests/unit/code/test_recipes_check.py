@@ -17,23 +17,25 @@ from labctl.code.track import no_progress
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import LANGUAGES, text
 from labctl.usercode.source import Source
-from tests.unit.code.recipes import FOLDER, WRONG_RECIPES, check_text, source_of
+from tests.unit.code.recipes import RECIPES_DIR, WRONG_RECIPES, check_text, source_of
 
-STARTER_HARMS = {
+STARTER_VIOLATIONS = {
     "counter": "same-count",
     "lock": "stuck",
     "election": "two-leaders",
     "watcher": "uncaught",
     "fencing": "refused",
 }
-LOCK = "def run_locked(zk, name, work):\n    "
-COUNTER = "def increment(zk, name):\n    "
-ELECTION = "def elect(zk, name, announce):\n    "
-WATCHER = "def watch_config(zk, apply):\n    "
+LOCK_DEF_LINE = "def run_locked(zk, name, work):\n    "
+COUNTER_DEF_LINE = "def increment(zk, name):\n    "
+ELECTION_DEF_LINE = "def elect(zk, name, announce):\n    "
+WATCHER_DEF_LINE = "def watch_config(zk, apply):\n    "
 
 
 def test_every_wrong_recipe_has_an_expected_failure():
-    assert {path.stem for path in FOLDER.glob("wrong/*.txt")} == WRONG_RECIPES.keys()
+    assert {
+        path.stem for path in RECIPES_DIR.glob("wrong/*.txt")
+    } == WRONG_RECIPES.keys()
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -42,7 +44,7 @@ def test_starter_file_fails_and_the_report_points_to_its_line(name, lang):
     source = Source(TRACKS[name].starter(lang), f"{name}.py")
     report = check(source)
     assert f"def {SPECS[name].signature}:" in source.text
-    assert report.failure.kind == STARTER_HARMS[name]
+    assert report.failure.kind == STARTER_VIOLATIONS[name]
     output = "\n".join(text(line, lang) for line in show.lines(report, source))
     assert f"{name}.py:{report.failure.call.line}" in output
 
@@ -86,16 +88,24 @@ def test_named_client_keeps_its_session_until_it_expires():
 @pytest.mark.parametrize(
     ("code", "line", "message"),
     [
-        (LOCK + "while True: pass", 2, "still running"),
-        (LOCK + "zk.create('/a', 'text')", 2, "must be a byte string"),
-        (LOCK + "zk.get_children('/lock')[0]", 2, "raised IndexError"),
-        (LOCK + "zk.Lock('/lock')", 2, "zk.Lock is not available"),
-        ("from threading import Thread\n" + LOCK + "work()", 1, "Thread is not"),
+        (LOCK_DEF_LINE + "while True: pass", 2, "still running"),
+        (LOCK_DEF_LINE + "zk.create('/a', 'text')", 2, "must be a byte string"),
+        (LOCK_DEF_LINE + "zk.get_children('/lock')[0]", 2, "raised IndexError"),
+        (LOCK_DEF_LINE + "zk.Lock('/lock')", 2, "zk.Lock is not available"),
+        (
+            "from threading import Thread\n" + LOCK_DEF_LINE + "work()",
+            1,
+            "Thread is not",
+        ),
         ("def run_locked(zk):\n    return 1", 1, "raised TypeError"),
-        (COUNTER + "return b'1'", 1, "as an int, not b'1'"),
-        (ELECTION + "announce(name.encode())", 2, "not b'A'"),
-        (WATCHER + "apply(zk.get('/config'))", 2, "as bytes"),
-        ("import os\n" + LOCK + "zk.exists(os.urandom(9).hex())", 3, "different call"),
+        (COUNTER_DEF_LINE + "return b'1'", 1, "as an int, not b'1'"),
+        (ELECTION_DEF_LINE + "announce(name.encode())", 2, "not b'A'"),
+        (WATCHER_DEF_LINE + "apply(zk.get('/config'))", 2, "as bytes"),
+        (
+            "import os\n" + LOCK_DEF_LINE + "zk.exists(os.urandom(9).hex())",
+            3,
+            "different call",
+        ),
     ],
 )
 def test_broken_recipe_is_reported_with_its_line(code, line, message):
@@ -108,21 +118,23 @@ def test_broken_recipe_is_reported_with_its_line(code, line, message):
 @pytest.mark.parametrize(
     ("code", "kind"),
     [
-        (LOCK + "return", "no-work"),
-        (LOCK + "work()", "two-holders"),
-        (LOCK + "while not zk.exists('/never'): pass", "stuck"),
-        (LOCK + "while True: zk.set('/lock', b'')", "endless"),
+        (LOCK_DEF_LINE + "return", "no-work"),
+        (LOCK_DEF_LINE + "work()", "two-holders"),
+        (LOCK_DEF_LINE + "while not zk.exists('/never'): pass", "stuck"),
+        (LOCK_DEF_LINE + "while True: zk.set('/lock', b'')", "endless"),
         (
-            LOCK + "while True:\n        try: zk.get('/never')\n        except: pass",
+            LOCK_DEF_LINE
+            + "while True:\n        try: zk.get('/never')\n        except: pass",
             "stuck",
         ),
-        (COUNTER + "return 0", "low-count"),
-        (COUNTER + "return ' ABC'.index(name)", "high-count"),
-        (ELECTION + "announce(None)", "no-leader"),
-        (ELECTION + "announce('C')", "dead-leader"),
-        (WATCHER + "apply(b'v3')", "invented-config"),
+        (COUNTER_DEF_LINE + "return 0", "low-count"),
+        (COUNTER_DEF_LINE + "return ' ABC'.index(name)", "high-count"),
+        (ELECTION_DEF_LINE + "announce(None)", "no-leader"),
+        (ELECTION_DEF_LINE + "announce('C')", "dead-leader"),
+        (WATCHER_DEF_LINE + "apply(b'v3')", "invented-config"),
         (
-            WATCHER + "apply(zk.get('/config')[0]); apply(b'v1'); zk.sync('/')",
+            WATCHER_DEF_LINE
+            + "apply(zk.get('/config')[0]); apply(b'v1'); zk.sync('/')",
             "older-config",
         ),
     ],
@@ -137,7 +149,9 @@ def test_recipe_that_takes_a_shortcut_fails_the_check(code, kind):
 
 
 def test_check_is_deterministic_and_reports_the_printed_output():
-    code = "import uuid\n" + LOCK + "print(zk.create(f'/{uuid.uuid4()}')); work()"
+    code = (
+        "import uuid\n" + LOCK_DEF_LINE + "print(zk.create(f'/{uuid.uuid4()}')); work()"
+    )
     first = check_text(code)
     assert first == check_text(code)
     (printed,) = first.failure.call.printed
@@ -155,17 +169,17 @@ def passed():
     return check(source_of("counter-list"))
 
 
-def replayed(answers, track="counter"):
+def replay_answers(answers, track="counter"):
     return TRACKS[track].replay(json.loads(json.dumps(answers)), no_progress)
 
 
 def test_replaying_recorded_answers_reproduces_a_pass(passed):
     assert passed.status is Status.PASSED
-    assert replayed(passed.answers) == passed
+    assert replay_answers(passed.answers) == passed
 
 
 def test_replaying_recorded_answers_reproduces_a_failure_and_its_stages():
-    report = replayed(check(source_of("counter-blind-retry")).answers)
+    report = replay_answers(check(source_of("counter-blind-retry")).answers)
     assert (report.failure.kind, report.stages) == ("high-count", ("interleavings",))
 
 
@@ -174,7 +188,7 @@ def test_recipe_that_raises_in_a_later_stage_keeps_its_passed_stages():
         "return names.index(name)", "return x"
     )
     report = check_text(code)
-    for result in (report, replayed(report.answers)):
+    for result in (report, replay_answers(report.answers)):
         assert (result.status, result.stages) == (Status.ERROR, ("interleavings",))
         assert text(result.failure.summary, "en")
 
@@ -198,24 +212,26 @@ def test_tampered_recorded_answers_are_refused(passed, edit):
     )
     encoded = zlib.compress(json.dumps(edit(rows, order)).encode())
     with pytest.raises(ValueError, match="recorded actions"):
-        replayed({**passed.answers, "actions": base64.b64encode(encoded).decode()})
+        replay_answers(
+            {**passed.answers, "actions": base64.b64encode(encoded).decode()}
+        )
 
 
 def test_empty_answers_or_answers_for_another_recipe_are_refused(passed):
     with pytest.raises(ValueError, match="malformed"):
-        replayed({})
+        replay_answers({})
     with pytest.raises(ValueError, match="not a record of the recipe lock"):
-        replayed(passed.answers, "lock")
+        replay_answers(passed.answers, "lock")
 
 
 def test_a_kazoo_exception_that_is_not_imported_gets_its_import_line():
-    failure = check_text(LOCK + "raise ConnectionLoss").failure
+    failure = check_text(LOCK_DEF_LINE + "raise ConnectionLoss").failure
     assert "from kazoo.exceptions import ConnectionLoss" in text(failure.hint, "en")
 
 
 def test_hint_suggests_putting_the_client_name_in_the_lock_znode_path():
     create = "zk.create, '/lock/n-', name.encode(), ephemeral=True, sequence=True"
-    code = LOCK + (
+    code = LOCK_DEF_LINE + (
         f"own = zk.retry({create})\n"
         "    while min(zk.retry(zk.get_children, '/lock')) != own[6:]:\n"
         "        time.sleep(1)\n"

@@ -22,13 +22,13 @@ from labctl.usercode.source import Source
 from simulator.monitor.verdict import Verdict
 from tests.unit.code.solutions import (
     CORRECT_RULES,
-    EPOCH,
-    FOLLOW,
-    HARD_TO_BREAK,
-    QUORUM,
-    VOTE,
+    EPOCH_SIGNATURE,
+    FOLLOW_SIGNATURE,
+    QUORUM_SIGNATURE,
+    SUBTLY_WRONG_RULES,
+    VOTE_SIGNATURE,
     WRONG_RULES,
-    file,
+    rule_source,
 )
 
 
@@ -40,31 +40,40 @@ def test_starter_rules_lose_a_write_and_the_failing_lab_stays_available(
     tmp_path, monkeypatch
 ):
     monkeypatch.chdir(tmp_path)
-    with Sandbox() as box:
-        assert box.run("code new rules").code == 0
-        assert "already exists" in box.run("code new rules").err
-        result = box.run("code check rules.py")
+    with Sandbox() as sandbox:
+        assert sandbox.run("code new rules").code == 0
+        assert "already exists" in sandbox.run("code new rules").err
+        result = sandbox.run("code check rules.py")
         assert result.code == 1
         assert "/a was acknowledged and is now gone" in result.out
         assert "epoch 2; /a is gone here" in result.out
         assert "rules.py:16: in step 5, vote_beats(" in result.out
-        assert "add --lab default" in box.run("why --lab other").err
-        assert "other labs: default;" in box.run("down --yes --lab other").out
+        assert "add --lab default" in sandbox.run("why --lab other").err
+        assert "other labs: default;" in sandbox.run("down --yes --lab other").out
         Path("rules.py").unlink()  # the lab has its own copy
-        assert box.run("undo").code == 0
-        assert "/a was acknowledged and is now gone" in box.run("start 3").out
+        assert sandbox.run("undo").code == 0
+        assert "/a was acknowledged and is now gone" in sandbox.run("start 3").out
 
 
 @pytest.mark.parametrize(
     ("code", "line", "message"),
     [
-        (f"def {VOTE}:\n    while True: pass", 2, "still running"),
-        (f"def {VOTE}:\n    a.leader > b.leader", 1, "is a `return` missing?"),
-        (file(QUORUM, "sorted(servers)[2]"), 2, "raised IndexError"),
-        (file(EPOCH, "1.5"), 1, "returned 1.5"),
-        (file("is_quorum(servers)", "True"), 1, "raised TypeError"),
-        (file("vote_beat(a, b)", "True"), 1, "did you mean vote_beats?"),
-        (file(EPOCH, "1.5") + file("vote_beat(a, b)", "True"), 3, "mean vote_beats?"),
+        (f"def {VOTE_SIGNATURE}:\n    while True: pass", 2, "still running"),
+        (
+            f"def {VOTE_SIGNATURE}:\n    a.leader > b.leader",
+            1,
+            "is a `return` missing?",
+        ),
+        (rule_source(QUORUM_SIGNATURE, "sorted(servers)[2]"), 2, "raised IndexError"),
+        (rule_source(EPOCH_SIGNATURE, "1.5"), 1, "returned 1.5"),
+        (rule_source("is_quorum(servers)", "True"), 1, "raised TypeError"),
+        (rule_source("vote_beat(a, b)", "True"), 1, "did you mean vote_beats?"),
+        (
+            rule_source(EPOCH_SIGNATURE, "1.5")
+            + rule_source("vote_beat(a, b)", "True"),
+            3,
+            "mean vote_beats?",
+        ),
     ],
 )
 def test_a_broken_rule_is_reported_with_its_line(code, line, message):
@@ -80,9 +89,9 @@ def test_incomplete_recorded_answers_are_refused():
 
 
 @pytest.mark.stories
-@pytest.mark.parametrize("name", WRONG_RULES | HARD_TO_BREAK)
+@pytest.mark.parametrize("name", WRONG_RULES | SUBTLY_WRONG_RULES)
 def test_typical_rules_mistake_fails_both_the_check_and_its_replay(name):
-    report = checked((WRONG_RULES | HARD_TO_BREAK)[name])
+    report = checked((WRONG_RULES | SUBTLY_WRONG_RULES)[name])
     assert report.status is Status.FAILED
     answers = json.loads(json.dumps(dict(report.answers)))
     assert replay(answers, no_progress).failure.kind == report.failure.kind
@@ -97,8 +106,8 @@ def test_a_correct_solution_passes(name):
 @pytest.mark.parametrize(
     "body",
     [
-        f"def {VOTE}:\n    print('hi')",
-        f"def {VOTE}:\n    print('hi')\n    1 / 0",
+        f"def {VOTE_SIGNATURE}:\n    print('hi')",
+        f"def {VOTE_SIGNATURE}:\n    print('hi')\n    1 / 0",
         "def increment(zk, name):\n    print('hi')\n    zk.set('/counter', '1')",
     ],
 )
@@ -125,9 +134,10 @@ def test_each_vote_comparison_mistake_gets_its_own_hint(name, hint):
 @pytest.mark.parametrize(
     "code",
     [
-        file("has_quorum(a, b)", "True") + file(FOLLOW, "has_quorum(1, 2)"),
-        file("vote_beats2(a, b)", "True") + file(VOTE, "True"),
-        file("vote_key(a)", "1") + file(FOLLOW, "True"),
+        rule_source("has_quorum(a, b)", "True")
+        + rule_source(FOLLOW_SIGNATURE, "has_quorum(1, 2)"),
+        rule_source("vote_beats2(a, b)", "True") + rule_source(VOTE_SIGNATURE, "True"),
+        rule_source("vote_key(a)", "1") + rule_source(FOLLOW_SIGNATURE, "True"),
     ],
     ids=["used", "beside-the-rule", "another-name"],
 )
@@ -153,9 +163,9 @@ def test_every_scenario_command_with_an_option_has_an_explanation():
 def test_a_misspelled_file_name_suggests_the_file_beside_it(tmp_path, monkeypatch):
     monkeypatch.chdir(tmp_path)
     Path("lock.py").touch()
-    with Sandbox() as box:
-        assert "did you mean lock.py?" in box.run("code check lok.py").err
-        assert "code new" in box.run("code check election.py").err
+    with Sandbox() as sandbox:
+        assert "did you mean lock.py?" in sandbox.run("code check lok.py").err
+        assert "code new" in sandbox.run("code check election.py").err
 
 
 @pytest.mark.stories
@@ -163,16 +173,16 @@ def test_wrong_newleader_steps_are_found_even_if_sync_mode_is_always_snap(
     tmp_path, monkeypatch
 ):
     monkeypatch.chdir(tmp_path)
-    wrong = file("newleader_steps()", "['fsync', 'write', 'save_epoch', 'ack']")
+    wrong = rule_source("newleader_steps()", "['fsync', 'write', 'save_epoch', 'ack']")
     code = CORRECT_RULES["always-snap"] + wrong
     report = checked(code)
     assert (report.status, report.stages) == (Status.FAILED, ())
     assert replay(dict(report.answers), no_progress).status is Status.FAILED
     Path("rules.py").write_text(code, encoding="utf-8")
-    with Sandbox() as box:
-        assert "uses the lab's own sync_mode" in box.run("code check rules.py").out
-        assert box.run("undo").code == 0
-        assert "is now gone" in box.run(report.failure.commands[-1]).out
+    with Sandbox() as sandbox:
+        assert "uses the lab's own sync_mode" in sandbox.run("code check rules.py").out
+        assert sandbox.run("undo").code == 0
+        assert "is now gone" in sandbox.run(report.failure.commands[-1]).out
 
 
 def test_shrinking_skips_a_candidate_run_that_raises_lab_error(monkeypatch):

@@ -11,7 +11,7 @@ from labctl.errors import INTERRUPTED
 from labctl.execution.sandbox import Sandbox
 
 
-class Terminal(io.StringIO):
+class FakeTerminal(io.StringIO):
     encoding = "utf-8"
 
     def isatty(self):
@@ -43,10 +43,10 @@ def watch(monkeypatch, check, *edits):
 
 
 def test_watch_mode_checks_each_saved_version_of_the_file_once(file, monkeypatch):
-    checked = []
+    checked_sources = []
 
     def check(source, _progress):
-        checked.append(source.text)
+        checked_sources.append(source.text)
         return Report(Status.EMPTY)
 
     def save(text):
@@ -54,7 +54,7 @@ def test_watch_mode_checks_each_saved_version_of_the_file_once(file, monkeypatch
 
     edits = (save("first"), file.unlink, save(""), save("second"))
     assert "rules.py, check 2" in watch(monkeypatch, check, *edits)
-    assert checked == ["first", "second"]
+    assert checked_sources == ["first", "second"]
 
 
 def test_saving_the_file_cancels_the_running_check(file, monkeypatch):
@@ -71,7 +71,7 @@ def test_saving_the_file_cancels_the_running_check(file, monkeypatch):
 
 
 @pytest.mark.usefixtures("file")
-@pytest.mark.parametrize("stream", [Terminal, io.StringIO])
+@pytest.mark.parametrize("stream", [FakeTerminal, io.StringIO])
 def test_progress_bar_is_drawn_only_on_a_terminal_and_then_erased(monkeypatch, stream):
     def check(_source, progress):
         progress(1, 3)
@@ -84,5 +84,5 @@ def test_progress_bar_is_drawn_only_on_a_terminal_and_then_erased(monkeypatch, s
         box.run("code check rules.py", out=out)
     *bar_frames, report = out.getvalue().split("\r")
     bars = [line.strip() for line in bar_frames if line]
-    assert bars == ([f"[{'#' * 10:<30}] 1/3", ""] if stream is Terminal else [])
+    assert bars == ([f"[{'#' * 10:<30}] 1/3", ""] if stream is FakeTerminal else [])
     assert "nothing to check yet" in report

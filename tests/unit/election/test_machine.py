@@ -31,7 +31,7 @@ from tests.unit.election.voting import (
     vote_for,
 )
 
-FINALIZE, RESEND = TimerFired("finalize"), TimerFired("resend")
+FINALIZE_TIMER, RESEND_TIMER = TimerFired("finalize"), TimerFired("resend")
 
 
 def test_election_timeouts_match_zookeeper_defaults() -> None:
@@ -52,45 +52,45 @@ def test_election_starts_by_broadcasting_a_vote_for_self() -> None:
 def test_new_election_increments_the_round_and_discards_old_votes() -> None:
     machine = started(1)
     machine.handle(received_from(2, vote_for(2)))
-    machine.handle(FINALIZE)
+    machine.handle(FINALIZE_TIMER)
     effects = machine.handle(Start(Vote(1, LAST_ZXID, 1), 9000))
     assert {send.notification.round for send in of(SendVote, effects)} == {2}
     assert events(QuorumAgreed, effects) == []
-    assert machine.handle(FINALIZE) == [], "nobody has agreed in this round"
+    assert machine.handle(FINALIZE_TIMER) == [], "nobody has agreed in this round"
 
 
 def test_vote_is_resent_with_exponential_backoff() -> None:
     machine = started()
     delays = []
     for _ in range(10):
-        effects = machine.handle(RESEND)
+        effects = machine.handle(RESEND_TIMER)
         assert recipients(effects) == [2, 3]
-        (timed_out,) = events(NotificationTimedOut, effects)
-        assert timers(effects) == {"resend": timed_out.next_ms}
-        delays.append(timed_out.next_ms)
+        (timeout_event,) = events(NotificationTimedOut, effects)
+        assert timers(effects) == {"resend": timeout_event.next_ms}
+        delays.append(timeout_event.next_ms)
     assert delays[:8] == [400, 800, 1600, 3200, 6400, 12_800, 25_600, 51_200]
     assert delays[8:] == [60_000, 60_000]
 
 
 def test_new_election_resets_the_resend_backoff() -> None:
     machine = started()
-    machine.handle(RESEND)
+    machine.handle(RESEND_TIMER)
     assert timers(machine.handle(Start(Vote(1, LAST_ZXID, 1), 2000))) == {"resend": 200}
 
 
 def test_received_vote_restarts_the_resend_timer() -> None:
     machine = started()
-    machine.handle(RESEND)
+    machine.handle(RESEND_TIMER)
     assert timers(machine.handle(received_from(2, vote_for(1))))["resend"] == 400
     effects = machine.handle(received_from(3, vote_for(1), 1001))
     assert timers(effects) == {"resend": 400}, "and the last wait goes on"
 
 
-@pytest.mark.parametrize("timer", [FINALIZE, RESEND, TimerFired("tick")])
+@pytest.mark.parametrize("timer", [FINALIZE_TIMER, RESEND_TIMER, TimerFired("tick")])
 def test_a_timer_of_an_election_that_has_ended_does_nothing(timer: TimerFired) -> None:
     machine = started(1)
     machine.handle(received_from(2, vote_for(2)))
-    assert elected(machine.handle(FINALIZE)) is not None
+    assert elected(machine.handle(FINALIZE_TIMER)) is not None
     assert machine.handle(timer) == []
 
 
@@ -111,7 +111,7 @@ def test_decision_event_reports_the_voters_and_duration() -> None:
     machine.handle(received_from(3, vote_for(5), 1020))
     machine.handle(received_from(5, vote_for(5), 1050))
     machine.handle(received_from(2, vote_for(2), 1070))
-    effects = machine.handle(FINALIZE)
+    effects = machine.handle(FINALIZE_TIMER)
     assert elected(effects) == Elected(FOLLOWING, Vote(5, LAST_ZXID, 1))
     (decision,) = events(ElectionDecided, effects)
     assert decision == ElectionDecided(
@@ -125,7 +125,7 @@ def test_decision_event_reports_the_voters_and_duration() -> None:
 def test_server_with_the_best_vote_becomes_leader() -> None:
     machine = started(3)
     machine.handle(received_from(1, vote_for(3), 1030))
-    effects = machine.handle(FINALIZE)
+    effects = machine.handle(FINALIZE_TIMER)
     assert elected(effects) == Elected(LEADING, Vote(3, LAST_ZXID, 1))
     assert events(ElectionDecided, effects)[0].took_ms == 230
 
@@ -138,10 +138,10 @@ def test_quorum_lost_during_finalize_elects_nobody_and_can_form_again() -> None:
         received_from(2, vote_for(3))
     )  # better: our vote changes, 2's is 3 as well
     machine.handle(received_from(2, vote_for(2), 1100))  # and now it is not
-    assert machine.handle(FINALIZE) == []
+    assert machine.handle(FINALIZE_TIMER) == []
     effects = machine.handle(received_from(3, vote_for(3), 1200))
     assert timers(effects)["finalize"] == 200, "the wait begins again"
-    decision = elected(machine.handle(FINALIZE))
+    decision = elected(machine.handle(FINALIZE_TIMER))
     assert decision is not None
     assert decision.vote.leader == 3
 
@@ -150,7 +150,7 @@ def test_quorum_is_lost_when_a_supporter_follows_another_leader() -> None:
     machine = started(1)
     machine.handle(received_from(2, vote_for(2)))
     machine.handle(received_from(2, vote_for(3, FOLLOWING)))
-    assert machine.handle(FINALIZE) == []
+    assert machine.handle(FINALIZE_TIMER) == []
     effects = machine.handle(received_from(2, vote_for(2), 1400))
     assert timers(effects)["finalize"] == 200, "the wait begins again"
 
@@ -162,7 +162,7 @@ def test_better_vote_restarts_the_finalize_wait() -> None:
     assert machine.agreed
     effects = machine.handle(received_from(4, vote_for(4)))
     assert StopTimer("finalize") in effects
-    assert machine.handle(FINALIZE) == [], "left over from the wait before"
+    assert machine.handle(FINALIZE_TIMER) == [], "left over from the wait before"
     machine.handle(received_from(2, vote_for(4)))
     assert machine.agreed
     assert events(QuorumAgreed, machine.handle(received_from(3, vote_for(4)))) == []
@@ -414,8 +414,8 @@ def test_observing_notifications_are_ignored() -> None:
 def test_a_decided_server_answers_candidates_with_its_decision() -> None:
     machine = started(1)
     machine.handle(received_from(2, vote_for(2)))
-    machine.handle(FINALIZE)
-    machine.established(4)
+    machine.handle(FINALIZE_TIMER)
+    machine.set_established_epoch(4)
     effects = machine.handle(received_from(3, vote_for(3, round_=2)))
     (send,) = of(SendVote, effects)
     assert send == SendVote(3, Notification(FOLLOWING, 2, LAST_ZXID, 1, 4))

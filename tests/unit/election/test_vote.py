@@ -4,7 +4,7 @@ from typing import Any
 
 import pytest
 
-from node.election.vote import NO_VOTE, equivalent, reason_for_win
+from node.election.vote import NO_VOTE, are_equivalent, reason_for_win
 from node.rules import Vote, vote_beats
 from node.wire.notification import Notification, PeerState
 
@@ -41,16 +41,16 @@ BASE = Notification(LOOKING, 2, 5, 7, 1)
 def test_looking_votes_are_equal_only_if_all_vote_fields_match(
     change: dict[str, Any],
 ) -> None:
-    assert equivalent(BASE, BASE._replace(state=FOLLOWING, version=0, config="x"))
-    assert not equivalent(BASE, BASE._replace(**change))
-    assert not equivalent(BASE._replace(state=LEADING, **change), BASE)
+    assert are_equivalent(BASE, BASE._replace(state=FOLLOWING, version=0, config="x"))
+    assert not are_equivalent(BASE, BASE._replace(**change))
+    assert not are_equivalent(BASE._replace(state=LEADING, **change), BASE)
 
 
 def test_decided_votes_are_equal_if_leader_and_epoch_match() -> None:
     first, other = BASE._replace(state=FOLLOWING), BASE._replace(state=LEADING)
-    assert equivalent(first, other._replace(zxid=9, round=9))
-    assert not equivalent(first, other._replace(leader=3))
-    assert not equivalent(first, other._replace(peer_epoch=2))
+    assert are_equivalent(first, other._replace(zxid=9, round=9))
+    assert not are_equivalent(first, other._replace(leader=3))
+    assert not are_equivalent(first, other._replace(peer_epoch=2))
 
 
 def test_epoch_is_ignored_when_comparing_with_a_version_0_vote() -> None:
@@ -58,8 +58,8 @@ def test_epoch_is_ignored_when_comparing_with_a_version_0_vote() -> None:
     new, old = BASE._replace(state=FOLLOWING, version=1), BASE._replace(
         state=FOLLOWING, version=0, peer_epoch=9
     )  # fmt: skip
-    assert equivalent(new, old)
-    assert equivalent(old, new)
-    assert not equivalent(new, old._replace(leader=3))
-    assert not equivalent(old, old._replace(peer_epoch=1))
-    assert not equivalent(new, new._replace(version=2, peer_epoch=2))
+    assert are_equivalent(new, old)
+    assert are_equivalent(old, new)
+    assert not are_equivalent(new, old._replace(leader=3))
+    assert not are_equivalent(old, old._replace(peer_epoch=1))
+    assert not are_equivalent(new, new._replace(version=2, peer_epoch=2))

@@ -16,10 +16,10 @@ from node.shell.admin_port import AdminPort
 from node.shell.http import HttpConnection
 from tests.unit.faults.wire import FakeTransport
 
-CUT = b'[{"to": 2, "action": "cut", "id": "x", "for_ms": 60000}]'
+CUT_REQUEST_BODY = b'[{"to": 2, "action": "cut", "id": "x", "for_ms": 60000}]'
 
 
-class Settings:
+class FakeSettings:
     """The subset of Config that the admin port reads."""
 
     extra: dict[str, str] = {}  # noqa: RUF012 (never written to)
@@ -32,8 +32,8 @@ class Settings:
         return default
 
 
-class Commands:
-    def only_reads(self, _name: str) -> bool:
+class FakeCommands:
+    def is_read_only(self, _name: str) -> bool:
         return True
 
     def run(self, name: str, _: Mapping[str, str]) -> dict[str, str]:
@@ -62,7 +62,7 @@ def send_request(
 ) -> tuple[int, bytes, LinkFaults]:
     """Send one request in small pieces; return the status, body and faults."""
     owner, wire = Owner(lab), FakeTransport(host)
-    port = AdminPort(cast(Config, Settings()), cast(Any, Commands()), owner)
+    port = AdminPort(cast(Config, FakeSettings()), cast(Any, FakeCommands()), owner)
     lines = [
         f"{method} /commands/quorumlab/link-faults HTTP/1.1",
         f"Host: {name}",
@@ -86,7 +86,7 @@ def send_request(
 
 
 def test_a_link_fault_is_set_and_listed():
-    status, body, faults = send_request("POST", CUT)
+    status, body, faults = send_request("POST", CUT_REQUEST_BODY)
     assert status == 200
     assert [fault["id"] for fault in json.loads(body)] == ["x"]
     assert faults.cut(2)
@@ -102,14 +102,14 @@ def test_fault_list_is_initially_empty(method: str):
 def test_invalid_fault_command_gets_a_one_line_400():
     status, body, faults = send_request("POST", b'{"to": 9, "action": "cut"}')
     assert (status, body) == (400, b"there is no other server 9\n")
-    assert faults.listed() == []
+    assert faults.list_active() == []
 
 
 @pytest.mark.parametrize("host", ["10.1.2.3", "fe80::1%eth0", "?"])
 def test_fault_command_from_a_remote_address_is_forbidden(host: str):
-    status, _, faults = send_request("POST", CUT, host=host)
+    status, _, faults = send_request("POST", CUT_REQUEST_BODY, host=host)
     assert status == 403
-    assert faults.listed() == []
+    assert faults.list_active() == []
 
 
 @pytest.mark.parametrize("host", ["127.0.0.1", "127.8.8.8", "::1"])
@@ -118,9 +118,11 @@ def test_fault_commands_are_accepted_from_local_addresses(host: str):
 
 
 def test_fault_command_with_an_origin_header_is_forbidden():
-    status, _, faults = send_request("POST", CUT, "Origin: http://evil.example")
+    status, _, faults = send_request(
+        "POST", CUT_REQUEST_BODY, "Origin: http://evil.example"
+    )
     assert status == 403
-    assert faults.listed() == []
+    assert faults.list_active() == []
 
 
 def test_head_response_has_no_body_even_on_errors():
@@ -149,21 +151,21 @@ def test_host_header_is_validated(name: str, status: int):
 
 
 def test_fault_commands_are_disabled_outside_a_lab():
-    status, _, faults = send_request("POST", CUT, lab="")
+    status, _, faults = send_request("POST", CUT_REQUEST_BODY, lab="")
     assert status == 405
-    assert faults.listed() == []
+    assert faults.list_active() == []
     assert b"Unknown command" in send_request("GET", lab="")[1]
 
 
 def test_oversized_fault_command_is_rejected():
     status, _, faults = send_request("POST", b" " * (70 * 1024))
     assert status == 413
-    assert faults.listed() == []
+    assert faults.list_active() == []
 
 
 def test_lab_token_authorizes_a_remote_fault_command() -> None:
     status, _, faults = send_request(
-        "POST", CUT, "X-Quorumlab-Token: secret", host="172.17.0.1"
+        "POST", CUT_REQUEST_BODY, "X-Quorumlab-Token: secret", host="172.17.0.1"
     )
     assert status == 200
     assert faults.cut(2)
@@ -172,12 +174,15 @@ def test_lab_token_authorizes_a_remote_fault_command() -> None:
 @pytest.mark.parametrize("shown", ["", "Secret", "secret ü"])
 def test_wrong_lab_token_is_rejected(shown: str) -> None:
     header = f"X-Quorumlab-Token: {shown}"
-    assert send_request("POST", CUT, header, host="172.17.0.1")[0] in (400, 403)
+    assert send_request("POST", CUT_REQUEST_BODY, header, host="172.17.0.1")[0] in (
+        400,
+        403,
+    )
 
 
 def test_origin_header_is_forbidden_even_with_the_lab_token() -> None:
     origin, secret = "Origin: http://evil.example", "X-Quorumlab-Token: secret"
-    assert send_request("POST", CUT, origin, secret)[0] == 403
+    assert send_request("POST", CUT_REQUEST_BODY, origin, secret)[0] == 403
 
 
 def test_faults_are_restored_after_a_restart() -> None:
@@ -186,6 +191,6 @@ def test_faults_are_restored_after_a_restart() -> None:
         text = '{"link-faults": [{"to": 2, "action": "cut", "id": "f1>2"}]}'
         restore({"link-faults": faults}, text)
         restore({"link-faults": faults}, "nonsense")
-        return [fault["id"] for fault in faults.listed()]
+        return [fault["id"] for fault in faults.list_active()]
 
     assert asyncio.run(boot()) == ["f1>2"]

@@ -7,12 +7,12 @@ from typing import Any
 import pytest
 
 from node.faults.commands import CommandRefused
-from node.faults.link_faults import LinkFaults, one_notification, packets_in
-from node.wire.quorum import PacketType, pack_bare, pack_data
+from node.faults.link_faults import LinkFaults, split_notifications, split_packets
+from node.wire.quorum import PacketType, pack_data, pack_empty_packet
 from tests.unit import leaping
 from tests.unit.faults.wire import FakeTransport
 
-COMMIT = pack_bare(PacketType.COMMIT, 7)
+COMMIT = pack_empty_packet(PacketType.COMMIT, 7)
 PROPOSAL = pack_data(PacketType.PROPOSAL, 8, b"x" * 40)
 
 
@@ -29,23 +29,23 @@ def run_in_event_loop(
 def lab() -> tuple[LinkFaults, FakeTransport, Any]:
     """Return a link fault table, a fake transport to server 2, and its wrapper."""
     faults, wire = LinkFaults("lab", {2, 3}), FakeTransport()
-    line = faults.wrap(wire, packets_in)
+    line = faults.wrap(wire, split_packets)
     assert faults.identify_peer(line, 2)
     return faults, wire, line
 
 
 def test_snapshot_bytes_after_a_snap_packet_are_not_parsed_as_packets() -> None:
     """Step mode delivers a SNAP and its tree in one write."""
-    snap, tree = pack_bare(PacketType.SNAP, 7), b"\x07" * 60
-    parts = [("COMMIT", COMMIT), ("SNAP", snap), ("", tree)]
-    assert list(packets_in(COMMIT + snap + tree)) == parts
-    assert list(packets_in(snap)) == [("SNAP", snap)]
+    snap_packet, tree = pack_empty_packet(PacketType.SNAP, 7), b"\x07" * 60
+    parts = [("COMMIT", COMMIT), ("SNAP", snap_packet), ("", tree)]
+    assert list(split_packets(COMMIT + snap_packet + tree)) == parts
+    assert list(split_packets(snap_packet)) == [("SNAP", snap_packet)]
 
 
 def test_connections_are_not_wrapped_outside_a_lab() -> None:
     faults, wire = LinkFaults("", {2}), FakeTransport()
-    wrapped: object = faults.wrap(wire, packets_in)
-    assert wrapped is wire
+    wrapped_transport: object = faults.wrap(wire, split_packets)
+    assert wrapped_transport is wire
     assert faults.identify_peer(wire, 2)
 
 
@@ -56,10 +56,10 @@ async def test_cut_link_holds_packets_and_releases_them_in_order() -> None:
     line.write(PROPOSAL)
     line.write(COMMIT)
     assert wire.sent == b""
-    assert faults.listed()[0]["held_bytes"] == len(PROPOSAL + COMMIT)
+    assert faults.list_active()[0]["held_bytes"] == len(PROPOSAL + COMMIT)
     faults.clear("x")
     assert wire.sent == PROPOSAL + COMMIT
-    assert faults.listed() == []
+    assert faults.list_active() == []
 
 
 @run_in_event_loop
@@ -77,7 +77,7 @@ async def test_close_is_deferred_until_the_cut_is_healed() -> None:
 async def test_link_fault_does_not_affect_other_peers() -> None:
     faults, _, _ = lab()
     other = FakeTransport()
-    line = faults.wrap(other, packets_in)
+    line = faults.wrap(other, split_packets)
     faults.identify_peer(line, 3)
     faults.handle(b'[{"to": 2, "action": "cut"}]')
     line.write(COMMIT)
@@ -99,7 +99,7 @@ async def test_hold_from_commit_also_holds_every_later_packet() -> None:
 async def test_hold_on_a_packet_type_lets_votes_through() -> None:
     faults, _, _ = lab()
     wire = FakeTransport()
-    votes = faults.wrap(wire, one_notification)
+    votes = faults.wrap(wire, split_notifications)
     faults.identify_peer(votes, 2)
     faults.handle(b'{"to": 2, "action": "hold", "from_type": "COMMIT"}')
     votes.write(b"vote")
@@ -128,7 +128,7 @@ async def test_link_fault_expires_after_its_duration() -> None:
     assert wire.sent == b""
     await asyncio.sleep(0.002)
     assert wire.sent == COMMIT
-    assert faults.listed() == []
+    assert faults.list_active() == []
 
 
 @run_in_event_loop
@@ -147,7 +147,7 @@ async def test_incoming_connection_over_a_cut_link_is_ignored_then_closed() -> N
     faults, _, _ = lab()
     faults.handle(b'{"to": 3, "action": "cut", "id": "g"}')
     wire = FakeTransport()
-    line = faults.wrap(wire, packets_in)
+    line = faults.wrap(wire, split_packets)
     assert not faults.identify_peer(line, 3)
     assert not wire.reading
     assert not wire.closed
@@ -173,7 +173,7 @@ def test_invalid_link_fault_command_changes_nothing(order: bytes, reason: str) -
     faults = LinkFaults("lab", {2})
     with pytest.raises(CommandRefused, match=reason):
         faults.handle(order)
-    assert faults.listed() == []
+    assert faults.list_active() == []
 
 
 @run_in_event_loop
@@ -182,7 +182,7 @@ async def test_lose_fault_drops_one_packet_and_passes_the_rest() -> None:
     faults.handle(b'{"to": 2, "action": "lose", "from_type": "COMMIT", "id": "f1>2"}')
     line.write(PROPOSAL + COMMIT + PROPOSAL)
     assert wire.sent == PROPOSAL * 2
-    assert faults.listed() == []
+    assert faults.list_active() == []
     line.write(COMMIT)
     assert wire.sent == PROPOSAL * 2 + COMMIT
 
@@ -195,7 +195,7 @@ async def test_clearing_a_fault_id_clears_all_its_links() -> None:
     for fault, receiver in ((1, 2), (1, 3), (2, 3)):
         faults.handle((order % (receiver, fault, receiver)).encode())
     faults.handle(b'{"clear": "f1"}')
-    assert [fault["id"] for fault in faults.listed()] == ["f2>3"]
+    assert [fault["id"] for fault in faults.list_active()] == ["f2>3"]
     names = [type(event).__name__ for event in events]
     assert names == ["LinkFaultSet"] * 3 + ["LinkFaultCleared"] * 2
     assert {event.why for event in events[3:]} == {"asked"}
@@ -216,6 +216,6 @@ async def test_ignore_fault_stops_reading_from_a_peer_but_not_writing() -> None:
     faults.handle(b'{"to": 2, "action": "ignore"}')
     line.write(COMMIT)
     assert (wire.reading, wire.sent) == (False, COMMIT)
-    assert not faults.identify_peer(faults.wrap(FakeTransport(), packets_in), 2)
+    assert not faults.identify_peer(faults.wrap(FakeTransport(), split_packets), 2)
     faults.clear()
     assert wire.reading

@@ -22,8 +22,8 @@ def no_faults() -> NodeFaults:
     return NodeFaults(lambda _note: None)
 
 
-def set_fault(faults: NodeFaults, **order: Any) -> list[dict[str, Any]]:
-    return faults.handle(json.dumps([{"id": "f1", **order}]).encode())
+def set_fault(faults: NodeFaults, **fields: Any) -> list[dict[str, Any]]:
+    return faults.handle(json.dumps([{"id": "f1", **fields}]).encode())
 
 
 def entry(zxid: int) -> bytes:
@@ -46,18 +46,18 @@ def logged(
 def write_unsynced(log: TxnLog, disk: FaultyFiles, zxids: range) -> None:
     """Write a batch whose sync never completes."""
 
-    class PowerGoneError(Exception):
+    class PowerLossError(Exception):
         pass
 
     def sync(_name: str) -> None:
-        raise PowerGoneError
+        raise PowerLossError
 
     for zxid in zxids:
         log.append([(zxid, entry(zxid))])
     batch = log.take()
     assert batch is not None
     disk.sync = sync  # type: ignore[method-assign, assignment]
-    with pytest.raises(PowerGoneError):
+    with pytest.raises(PowerLossError):
         log.write(batch)
 
 
@@ -112,13 +112,13 @@ def test_node_faults_accumulate_and_are_listed_until_cleared() -> None:
     faults = NodeFaults(lambda note: notes.append(note.event))
     set_fault(faults, action="clock", ms=-5000)
     listing = set_fault(faults, id="f2", action="clock", ms=2000)
-    assert faults.clock_ms == -3000
+    assert faults.clock_offset_ms == -3000
     assert [(fault["id"], fault["kind"], fault["left_ms"]) for fault in listing] == [
         ("f1", "clock", None),
         ("f2", "clock", None),
     ]
     faults.handle(b'{"clear": "f1"}')
-    assert faults.clock_ms == 2000
+    assert faults.clock_offset_ms == 2000
     assert notes == [
         NodeFaultSet("f1", "clock", -5000, 0),
         NodeFaultSet("f2", "clock", 2000, 0),
@@ -135,7 +135,7 @@ def test_node_fault_expires_after_its_duration() -> None:
         await asyncio.sleep(0.039)
         assert faults.fsync_delay_ms == 800
         await asyncio.sleep(0.002)
-        assert (faults.fsync_delay_ms, faults.listed()) == (0, [])
+        assert (faults.fsync_delay_ms, faults.list_active()) == (0, [])
         assert notes[1:] == [NodeFaultCleared("f1", "fsync-delay", "time-up")]
 
     leaping.run(live())
@@ -161,4 +161,4 @@ def test_batch_with_an_invalid_fault_is_rejected_entirely(
     valid_fault = {"id": "f9", "action": "full"}
     with pytest.raises(CommandRefused):
         faults.handle(json.dumps([valid_fault, {"id": "f1", **order}]).encode())
-    assert (faults.listed(), faults.full) == ([], False)
+    assert (faults.list_active(), faults.full) == ([], False)

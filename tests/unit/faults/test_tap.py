@@ -7,7 +7,7 @@ import pytest
 from node.effects import Note
 from node.events import MessageTapped
 from node.faults.commands import CommandRefused
-from node.faults.tap import MESSAGES_MAX, SHOWN_BYTES, Tap
+from node.faults.tap import MESSAGES_MAX, SHOWN_BYTES, MessageTap
 
 
 class TapHarness:
@@ -16,7 +16,7 @@ class TapHarness:
     def __init__(self) -> None:
         self.now_s = 5.0
         self.notes: list[Note] = []
-        self.tap = Tap(self.notes.append, lambda: self.now_s)
+        self.tap = MessageTap(self.notes.append, lambda: self.now_s)
 
     def ask(self, **order: object) -> None:
         self.tap.handle(json.dumps(order).encode())
@@ -32,10 +32,10 @@ def test_tap_is_open_only_for_the_requested_duration() -> None:
     assert not harness.tap.open
     harness.ask(for_ms=1000)
     assert harness.tap.open
-    assert harness.tap.listed() == {"left_ms": 1000}
+    assert harness.tap.list_active() == {"left_ms": 1000}
     harness.now_s += 1.1
     assert not harness.tap.open
-    assert harness.tap.listed() == {"left_ms": 0}
+    assert harness.tap.list_active() == {"left_ms": 0}
     harness.ask(for_ms=1000)
     harness.tap.clear()
     assert not harness.tap.open

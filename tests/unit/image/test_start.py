@@ -19,7 +19,7 @@ from node.image.members import ImageError
 from node.quorum import read_ensemble
 from node.shell.config_files import ConfigFiles
 
-MAIN = [sys.executable, "-m", "node.image"]
+IMAGE_COMMAND = [sys.executable, "-m", "node.image"]
 TWO_SERVERS = "server.1=a:2888:3888;2181 server.2=b:2888:3888;2181"
 
 
@@ -34,7 +34,7 @@ def variables(folder: Path, **kwargs: str) -> dict[str, str]:
 
 def run(*words: str, **environment: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
-        [*MAIN, *words],
+        [*IMAGE_COMMAND, *words],
         env={**os.environ, **environment},
         capture_output=True,
         text=True,
@@ -104,10 +104,12 @@ def test_restart_keeps_reconfigured_members_and_applies_other_variables(
     capsys.readouterr()
 
     for _ in range(2):
-        reloaded = load_config(str(image.prepare({**env, "ZOO_TICK_TIME": "900"}, "")))
-        assert reloaded.voters == {1, 2, 3}
-        assert reloaded.version == 0x100000005
-        assert reloaded.tick_ms == 900
+        reloaded_config = load_config(
+            str(image.prepare({**env, "ZOO_TICK_TIME": "900"}, ""))
+        )
+        assert reloaded_config.voters == {1, 2, 3}
+        assert reloaded_config.version == 0x100000005
+        assert reloaded_config.tick_ms == 900
         output = capsys.readouterr().err
         assert "changed the members to 1, 2, 3: they count" in output
         assert "not those of ZOO_SERVERS, 1, 2" in output
@@ -135,9 +137,9 @@ def test_removed_member_restarts_as_an_observer(
     env["ZOO_CFG_EXTRA"] = "reconfigEnabled=true"
     save_membership(image.prepare(env, ""), *TWO_SERVERS.split())
     for _ in range(2):
-        reloaded = load_config(str(image.prepare(env, "")))
-        assert reloaded.voters == {1, 2}
-        assert reloaded.observers == {3}
+        reloaded_config = load_config(str(image.prepare(env, "")))
+        assert reloaded_config.voters == {1, 2}
+        assert reloaded_config.observers == {3}
         assert "server.3 is none of them" in capsys.readouterr().err
 
 
@@ -167,7 +169,7 @@ def test_empty_data_dir_is_reported_at_startup(
 def test_secret_can_be_read_from_a_file(tmp_path: Path) -> None:
     (tmp_path / "secret").write_text("hush\n")
     name = "ZOO_TLS_CLIENT_KEYSTORE_PASSWORD"
-    variables = image.with_file_variables(
+    variables = image.resolve_file_variables(
         {"ZOO_SERVER_ID": "1", f"{name}_FILE": f"{tmp_path}/secret"}
     )
     assert variables == {"ZOO_SERVER_ID": "1", name: "hush"}
@@ -225,11 +227,11 @@ def fake_server(tmp_path: Path) -> Iterator[Callable[[str], str]]:
             config = tmp_path / "zoo.cfg"
             port = server.getsockname()[1]
             config.write_text(
-                f"dataDir={tmp_path}\nclientPort={port}\n{admin_disabled}"
+                f"dataDir={tmp_path}\nclientPort={port}\n{admin_disabled_line}"
             )
             return str(config)
 
-        admin_disabled = "admin.enableServer=false\n"
+        admin_disabled_line = "admin.enableServer=false\n"
         yield serve
 
 

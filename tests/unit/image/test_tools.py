@@ -97,6 +97,6 @@ def test_an_overlay_network_is_recognized(tmp_path, mtus, swarm):
 
 
 def test_disabling_standalone_mode_configures_a_one_server_ensemble():
-    sheet = read({"ZOO_STANDALONE_ENABLED": "false"})
-    assert sheet.my_id == "1"
-    assert "server.1=localhost:2888:3888;2181" in sheet.lines
+    generated_config = read({"ZOO_STANDALONE_ENABLED": "false"})
+    assert generated_config.my_id == "1"
+    assert "server.1=localhost:2888:3888;2181" in generated_config.lines

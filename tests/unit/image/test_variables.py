@@ -7,7 +7,7 @@ import pytest
 from node.config import ConfigError, read_config
 from node.image.dialects import BITNAMI, OFFICIAL, Setting
 from node.image.members import ImageError
-from node.image.variables import NO_EFFECT, GeneratedConfig, read
+from node.image.variables import NO_EFFECT_VARIABLES, GeneratedConfig, read
 
 SERVERS = " ".join(f"server.{n}=zoo{n}:2888:3888;2181" for n in (1, 2, 3))
 THREE_SERVERS = "zoo1:2888:3888,zoo2:2888:3888;zoo3:2888:3888:observer"
@@ -109,11 +109,13 @@ def test_data_volume_of_another_server_is_refused() -> None:
 
 def test_missing_id_is_taken_from_myid_or_the_host_name() -> None:
     assert read({"ZOO_SERVERS": SERVERS}, stored_id="2\n").my_id == "2"
-    by_name = read({"ZOO_SERVERS": SERVERS}, host="zoo3")
-    assert by_name.my_id == "3"
-    assert by_name.warnings == ("no id is given: zoo3 is server.3, so it is 3",)
-    pods = SERVERS.replace("zoo", "zk-").replace(":2888", ".zk.lab.svc:2888")
-    assert read({"ZOO_SERVERS": pods}, host="zk-2").my_id == "2"
+    config_by_hostname = read({"ZOO_SERVERS": SERVERS}, host="zoo3")
+    assert config_by_hostname.my_id == "3"
+    assert config_by_hostname.warnings == (
+        "no id is given: zoo3 is server.3, so it is 3",
+    )
+    pod_servers = SERVERS.replace("zoo", "zk-").replace(":2888", ".zk.lab.svc:2888")
+    assert read({"ZOO_SERVERS": pod_servers}, host="zk-2").my_id == "2"
 
 
 def test_wildcard_peer_address_produces_a_warning() -> None:
@@ -162,9 +164,9 @@ def test_bitnami_variables_have_their_own_names_and_defaults() -> None:
     "setting", BITNAMI.settings, ids=lambda setting: setting.variable
 )
 def test_each_bitnami_variable_sets_its_key(setting: Setting) -> None:
-    variables = {setting.switch: "yes", setting.variable: "yes"}
+    variables = {setting.enabled_by: "yes", setting.variable: "yes"}
     generated = read_bitnami(**variables)
-    assert f"{setting.key}={'true' if setting.yes_no else 'yes'}" in generated.lines
+    assert f"{setting.key}={'true' if setting.is_boolean else 'yes'}" in generated.lines
     assert generated.warnings == ()
 
 
@@ -214,7 +216,7 @@ def test_invalid_setting_in_zoo_cfg_extra_is_rejected(tmp_path: Path) -> None:
 def test_variable_tables_have_no_duplicates() -> None:
     names = [setting.variable for setting in BITNAMI.settings]
     assert len(names) == len(set(names))
-    assert not NO_EFFECT & set(names)
+    assert not NO_EFFECT_VARIABLES & set(names)
 
 
 @pytest.mark.parametrize("name", ["ZOO_TLS_QUORUM_CLIENT_AUTH", "ZOO_TLS_QUORUM_AUTH"])

@@ -8,10 +8,10 @@ from labctl.errors import LabError
 from labctl.execution.parser import Invocation, tokenize
 
 # A gap, a list, an arrow, a mark, Chinese: there a command ends in any text.
-_END = re.compile(r" {2,}| · |→|`|\n|[^\x00-\x7f±…]|$")
-_WORD = re.compile(r"""(?:"[^"]*"|'[^']*'|[^\s"'])+""")
+_COMMAND_END_PATTERN = re.compile(r" {2,}| · |→|`|\n|[^\x00-\x7f±…]|$")
+_WORD_PATTERN = re.compile(r"""(?:"[^"]*"|'[^']*'|[^\s"'])+""")
 # Words that follow "labctl" when it is the subject of a sentence.
-_NO_COMMAND = re.compile(
+_NOT_A_COMMAND_PATTERN = re.compile(
     r"(works on|needs|knows|builds|refuses|does|is|waits|was killed"
     r"|VERB|COMMAND|import)\b"
 )
@@ -26,15 +26,15 @@ _ARGUMENT_WORDS = frozenset(
 def suggested_commands(text: str) -> Iterator[str]:
     """Yield the commands in a text, without the prose that follows each."""
     for match in re.finditer(r"(?<![\w/.~-])labctl +(?=\S)", text):
-        rest = _END.split(text[match.end() :], maxsplit=1)[0]
-        if rest and not _NO_COMMAND.match(rest):
+        rest = _COMMAND_END_PATTERN.split(text[match.end() :], maxsplit=1)[0]
+        if rest and not _NOT_A_COMMAND_PATTERN.match(rest):
             yield f"labctl {_command_part(rest)}"
 
 
 def _command_part(rest: str) -> str:
     """Return the command part of a sentence: `logs 2` from `logs 2 shows why`."""
     command_words: list[str] = []
-    for match in _WORD.finditer(rest):
+    for match in _WORD_PATTERN.finditer(rest):
         word = match[0].rstrip(",;:.)")
         if (
             command_words

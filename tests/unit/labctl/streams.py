@@ -5,15 +5,15 @@ from collections.abc import Iterator
 from node import events
 from node.events import Record
 
-Pairs = Iterator[tuple[int, object]]
-Decided = events.ElectionDecided
-Began = events.ElectionStarted
-Plan = events.SyncPlanned
+NodeEvents = Iterator[tuple[int, object]]
+ElectionDecided = events.ElectionDecided
+ElectionStarted = events.ElectionStarted
+SyncPlanned = events.SyncPlanned
 LOOKING, FOLLOWING, LEADING = "LOOKING", "FOLLOWING", "LEADING"
 EPOCH_1 = 0x100000000
 
 
-class Stream:
+class EventStream:
     """Builds a list of event records in time order."""
 
     def __init__(self) -> None:
@@ -44,7 +44,9 @@ def started(sid: int, role: str = "participant") -> events.NodeStarted:
     )
 
 
-def votes_for_itself(sid: int, round_: int, zxid: int = 0, epoch: int = 0) -> Began:
+def votes_for_itself(
+    sid: int, round_: int, zxid: int = 0, epoch: int = 0
+) -> ElectionStarted:
     return events.ElectionStarted(round_, sid, zxid, epoch)
 
 
@@ -54,14 +56,18 @@ def vote_from(sender, leader, round_, zxid=0, epoch=0):
     )
 
 
-def decided(sid: int, leader: int, round_: int, *, how: str = "vote") -> Decided:
+def election_decided(
+    sid: int, leader: int, round_: int, *, how: str = "vote"
+) -> ElectionDecided:
     state = LEADING if sid == leader else FOLLOWING
     return events.ElectionDecided(
         state, round_, leader, 0, 0, tuple(sorted({1, leader})), 2, 3, how, 250
     )
 
 
-def synced(leader: int, learner: int, epoch: int, plan: events.SyncPlanned) -> Pairs:
+def synced(
+    leader: int, learner: int, epoch: int, plan: events.SyncPlanned
+) -> NodeEvents:
     """Yield (node, event) pairs of one learner's synchronization."""
     yield leader, plan
     yield learner, events.PhaseChanged(FOLLOWING, "synchronization", epoch)
@@ -71,20 +77,20 @@ def synced(leader: int, learner: int, epoch: int, plan: events.SyncPlanned) -> P
     yield leader, events.NewLeaderAcked(learner, epoch)
 
 
-def serving_events(leader: int, learner: int, epoch: int) -> Pairs:
+def serving_events(leader: int, learner: int, epoch: int) -> NodeEvents:
     yield leader, events.LearnerSynced(learner, observer=False)
     yield learner, events.UpToDate(epoch, leader)
     yield learner, events.PhaseChanged(FOLLOWING, "broadcast", epoch)
     yield learner, events.ServingClients(FOLLOWING, epoch)
 
 
-def diff(sid: int, last: int = 0, because: str = "same") -> events.SyncPlanned:
-    return events.SyncPlanned(sid, "DIFF", because, last, 0, last, -1, 0)
+def diff(sid: int, last: int = 0, reason: str = "same") -> events.SyncPlanned:
+    return events.SyncPlanned(sid, "DIFF", reason, last, 0, last, -1, 0)
 
 
-def first_quorum() -> Stream:
+def first_quorum() -> EventStream:
     """Return a stream in which n1, n2 and n3 start in order, and n2 leads."""
-    stream = Stream()
+    stream = EventStream()
     stream.at(
         0.0,
         1,
@@ -112,15 +118,15 @@ def first_quorum() -> Stream:
     stream.at(0.65, 2, vote_from(1, 2, 1), events.QuorumAgreed(1, 2, (1, 2), 2, 3))
     _become_leader(stream, 0.85, leader=2, learner=1, epoch=1, plan=diff(1))
     stream.at(1.2, 3, started(3), events.StateChanged("", LOOKING, "start"))
-    stream.at(1.21, 3, votes_for_itself(3, 1), decided(3, 2, 1, how="join"))
+    stream.at(1.21, 3, votes_for_itself(3, 1), election_decided(3, 2, 1, how="join"))
     stream.at(1.22, 3, events.StateChanged(LOOKING, FOLLOWING, "elected"))
     _join(stream, 1.25, leader=2, learner=3, epoch=1, plan=diff(3, EPOCH_1))
     return stream
 
 
-def leader_killed() -> Stream:
+def leader_killed() -> EventStream:
     """Return a stream in which leader n2 dies, and n3 leads epoch 2."""
-    stream = Stream()
+    stream = EventStream()
     for sid in (1, 3):
         stream.at(
             0.01,
@@ -143,7 +149,7 @@ def leader_killed() -> Stream:
 
 
 def _become_leader(
-    stream: Stream,
+    stream: EventStream,
     time_s: float,
     *,
     leader: int,
@@ -154,7 +160,7 @@ def _become_leader(
     round_ = epoch
     for sid in (leader, learner):
         state = LEADING if sid == leader else FOLLOWING
-        stream.at(time_s, sid, decided(sid, leader, round_))
+        stream.at(time_s, sid, election_decided(sid, leader, round_))
         stream.at(time_s, sid, events.StateChanged(LOOKING, state, "elected"))
     time_s += 0.05
     stream.at(time_s, leader, events.PhaseChanged(LEADING, "discovery", 0))
@@ -175,7 +181,7 @@ def _become_leader(
 
 
 def _join(
-    stream: Stream,
+    stream: EventStream,
     time_s: float,
     *,
     leader: int,

@@ -13,13 +13,13 @@ from labctl.errors import USAGE, LabError
 from labctl.lifecycle.up import up
 from node.config import load_config
 
-CONF = Path(__file__).parents[3] / "conf"
+CONF_DIR = Path(__file__).parents[3] / "conf"
 
 
 def test_sample_config_files_produce_the_expected_ports_and_voters(
     tmp_path: Path,
 ) -> None:
-    lab = adopt(LabSpec(config=str(CONF / "zoo_sample*.cfg")), "default", tmp_path)
+    lab = adopt(LabSpec(config=str(CONF_DIR / "zoo_sample*.cfg")), "default", tmp_path)
     assert lab.voters == (1, 2, 3)
     assert lab.connection == "127.0.0.1:2181,127.0.0.1:2182,127.0.0.1:2183"
     assert [node.admin for node in lab.nodes] == [8081, 8082, 8083]
@@ -40,10 +40,10 @@ server.2=127.0.0.1:26889:26989;0.0.0.0:26182
 def write_configs_with_client_ports(tmp_path: Path) -> str:
     """Write configs with client ports in the `server.N` lines; return their glob."""
     for sid in (1, 2):
-        data = tmp_path / f"d{sid}"
-        data.mkdir()
-        (data / "myid").write_text(f"{sid}\n")
-        (tmp_path / f"zoo{sid}.cfg").write_text(DYNAMIC_CONFIG.format(data=data))
+        data_dir = tmp_path / f"d{sid}"
+        data_dir.mkdir()
+        (data_dir / "myid").write_text(f"{sid}\n")
+        (tmp_path / f"zoo{sid}.cfg").write_text(DYNAMIC_CONFIG.format(data=data_dir))
     return str(tmp_path / "zoo*.cfg")
 
 
@@ -81,11 +81,11 @@ def test_flags_that_conflict_with_config_files_are_rejected(
 
 
 def test_config_lines_are_kept_except_an_unusable_data_dir(tmp_path: Path) -> None:
-    lab = adopt(LabSpec(config=str(CONF / "zoo_sample*.cfg")), "default", tmp_path)
-    original = (CONF / "zoo_sample2.cfg").read_text().splitlines()
+    lab = adopt(LabSpec(config=str(CONF_DIR / "zoo_sample*.cfg")), "default", tmp_path)
+    original_lines = (CONF_DIR / "zoo_sample2.cfg").read_text().splitlines()
     text = adopted_cfg(lab, lab.node(2), "/e.jsonl")
     lines = text.splitlines()
-    dropped_lines = [line for line in original if line not in lines]
+    dropped_lines = [line for line in original_lines if line not in lines]
     assert dropped_lines == [r"dataDir=D:\\zookeeper\\data2"]
     assert rf"# {dropped_lines[0]}" in lines
     write_node(tmp_path / "n2", lab.node(2), text)
@@ -97,17 +97,17 @@ def test_config_lines_are_kept_except_an_unusable_data_dir(tmp_path: Path) -> No
 def test_existing_data_dir_and_its_myid_are_used(
     tmp_path: Path,
 ) -> None:
-    data = tmp_path / "mine"
-    data.mkdir()
-    (data / "myid").write_text("3\n")
+    data_dir = tmp_path / "mine"
+    data_dir.mkdir()
+    (data_dir / "myid").write_text("3\n")
     for number in (1, 2):
-        shutil.copy(CONF / f"zoo_sample{number}.cfg", tmp_path)
-    text = (CONF / "zoo_sample3.cfg").read_text()
-    text = text.replace(r"D:\\zookeeper\\data3", str(data))
+        shutil.copy(CONF_DIR / f"zoo_sample{number}.cfg", tmp_path)
+    text = (CONF_DIR / "zoo_sample3.cfg").read_text()
+    text = text.replace(r"D:\\zookeeper\\data3", str(data_dir))
     (tmp_path / "zoo_sample_three.cfg").write_text(text)
     lab = adopt(LabSpec(config=str(tmp_path / "*.cfg")), "x", tmp_path / "lab")
     assert lab.sids == (1, 2, 3)
-    assert lab.node(3).data_dir == str(data)
+    assert lab.node(3).data_dir == str(data_dir)
     assert not lab.node(3).owns_data
 
 
@@ -121,7 +121,7 @@ def test_existing_data_dir_and_its_myid_are_used(
 def test_invalid_config_file_is_named_in_the_error(
     tmp_path: Path, change: tuple[str, str], key: str
 ) -> None:
-    text = (CONF / "zoo_sample1.cfg").read_text().replace(*change)
+    text = (CONF_DIR / "zoo_sample1.cfg").read_text().replace(*change)
     (tmp_path / "zoo1.cfg").write_text(text)
     with pytest.raises(LabError) as raised:
         adopt(LabSpec(config=str(tmp_path / "zoo1.cfg")), "x", tmp_path)
@@ -132,14 +132,14 @@ def test_invalid_config_file_is_named_in_the_error(
 
 def test_two_config_files_for_one_server_are_rejected(tmp_path: Path) -> None:
     for name in ("a1.cfg", "b1.cfg"):
-        shutil.copy(CONF / "zoo_sample1.cfg", tmp_path / name)
+        shutil.copy(CONF_DIR / "zoo_sample1.cfg", tmp_path / name)
     with pytest.raises(LabError):
         adopt(LabSpec(config=str(tmp_path / "*.cfg")), "x", tmp_path)
 
 
 def test_member_without_a_config_file_is_an_error(tmp_path: Path) -> None:
     with pytest.raises(LabError) as raised:
-        adopt(LabSpec(config=str(CONF / "zoo_sample1.cfg")), "x", tmp_path)
+        adopt(LabSpec(config=str(CONF_DIR / "zoo_sample1.cfg")), "x", tmp_path)
     reason = raised.value.message.params["why"]
     assert getattr(reason, "params", None) == {"nodes": (2, 3)}
 
@@ -152,7 +152,7 @@ def test_pattern_matching_no_config_file_exits_with_code_4(tmp_path: Path) -> No
 
 def test_members_are_read_from_the_dynamic_config_file(tmp_path: Path) -> None:
     for number in (1, 2, 3):
-        text = (CONF / f"zoo_sample{number}.cfg").read_text().splitlines()
+        text = (CONF_DIR / f"zoo_sample{number}.cfg").read_text().splitlines()
         members = [line for line in text if line.startswith("server.")]
         rest = [line for line in text if line not in members]
         dynamic = tmp_path / f"members{number}"
@@ -172,13 +172,15 @@ def test_config_from_another_lab_gets_the_new_lab_name_and_event_path(
     other = tmp_path / "n1"
     lab = plan(LabSpec(nodes=1), "other", "process", tmp_path)
     write_node(other, lab.node(1), zoo_cfg(lab, lab.node(1), tmp_path))
-    adopted = adopt(LabSpec(config=str(other / "zoo.cfg")), "mine", tmp_path / "mine")
+    adopted_lab = adopt(
+        LabSpec(config=str(other / "zoo.cfg")), "mine", tmp_path / "mine"
+    )
     path = tmp_path / "zoo.cfg"
-    path.write_text(adopted_cfg(adopted, adopted.node(1), "/mine.jsonl"))
+    path.write_text(adopted_cfg(adopted_lab, adopted_lab.node(1), "/mine.jsonl"))
     extra = load_config(str(path)).extra
     assert (extra["quorumlab.lab"], extra["quorumlab.events"]) == (
         "mine",
         "/mine.jsonl",
     )
-    assert adopted.node(1).data_dir == lab.node(1).data_dir
-    assert not adopted.node(1).owns_data
+    assert adopted_lab.node(1).data_dir == lab.node(1).data_dir
+    assert not adopted_lab.node(1).owns_data

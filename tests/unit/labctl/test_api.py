@@ -17,9 +17,9 @@ from labctl.classroom.grader.rerun import rerun
 from labctl.errors import NO_MATCH, USAGE
 from labctl.execution.declaration import all_commands
 from labctl.execution.sandbox import Sandbox
-from tests.unit.tab.test_tab import ask, do
+from tests.unit.tab.test_tab import ask, run_command
 
-DECLARATION = """
+SITECUSTOMIZE_SOURCE = """
 from labctl.commands.common import Targets
 from labctl.execution.declaration import Access, command, register
 
@@ -71,7 +71,7 @@ def zap(tmp_path, monkeypatch):
     """Declare a test command `zap`, in this process and in its subprocesses."""
     folder = tmp_path / "site"
     folder.mkdir()
-    (folder / "sitecustomize.py").write_text(DECLARATION)
+    (folder / "sitecustomize.py").write_text(SITECUSTOMIZE_SOURCE)
     monkeypatch.setenv("PYTHONPATH", str(folder))
     runpy.run_path(str(folder / "sitecustomize.py"))
     yield
@@ -100,7 +100,7 @@ def test_newly_added_command_works_from_the_cli(tmp_path, monkeypatch):
 def test_newly_added_command_works_in_a_shared_link(tmp_path):
     with closing(Tab(tmp_path / "tab")) as tab:
         ask(tab, "follow", link="seed=7&do=up&do=zap+leader")
-        assert '"leader": 3' in do(tab, "status -o json")
+        assert '"leader": 3' in run_command(tab, "status -o json")
 
 
 @pytest.mark.usefixtures("zap")
@@ -118,9 +118,9 @@ def test_new_command_is_recorded_from_the_command_line_and_rerun(tmp_path):
     assert first == second != []
     work = submission.read(file)
     exercise = library.find("kill-leader")
-    with_zap = rerun(exercise, work.records, work.seed, 5)
-    assert with_zap.stopped is None
-    assert with_zap.marks.score > 0
+    rerun_with_plugin = rerun(exercise, work.records, work.seed, 5)
+    assert rerun_with_plugin.stopped is None
+    assert rerun_with_plugin.marks.score > 0
     # The score comes from running `zap` again.
     all_commands()["zap"] = all_commands()["votes"]
     assert rerun(exercise, work.records, work.seed, 5).stopped is not None

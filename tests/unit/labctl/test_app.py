@@ -70,11 +70,11 @@ def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
     source = (ROOT / "labctl/i18n/options.txt").read_text(encoding="utf-8")
     texts = parse_catalog(source, "options.txt")
     assert keys == set(texts)
-    untranslated = [
+    untranslated_texts = [
         english for english, chinese in texts.values() if english == chinese
     ]
     assert [
-        text for text in untranslated if re.search(r"[.\])]$", text)
+        text for text in untranslated_texts if re.search(r"[.\])]$", text)
     ] == []  # examples
     output = labctl(tmp_path, "up", "--help", "--lang", "zh", COLUMNS="80").stdout
     assert "投票节点数 [3]。" in output

@@ -7,29 +7,29 @@ import pytest
 from labctl.execution.declaration import all_commands
 from tests.forked import labctl
 
-NO_LAB = "there is no lab default"
+NO_LAB_MESSAGE = "there is no lab default"
 
 
 @pytest.mark.parametrize(
     ("words", "code", "line"),
     [
-        ("clock leader -2h", 4, NO_LAB),  # -h is not what is meant
-        ("clock leader -2h --for 5s", 4, NO_LAB),
+        ("clock leader -2h", 4, NO_LAB_MESSAGE),  # -h is not what is meant
+        ("clock leader -2h --for 5s", 4, NO_LAB_MESSAGE),
         ("clock leader -2h --bogus", 2, "there is no option --bogus"),
         ("clock leader", 2, "give an offset"),
-        ("kill -1", 4, NO_LAB),
-        ("do create /n -1", 4, NO_LAB),
+        ("kill -1", 4, NO_LAB_MESSAGE),
+        ("do create /n -1", 4, NO_LAB_MESSAGE),
         ("step -3", 2, "N takes a number from 0 to 10000, not -3"),
         ("step some", 2, "N takes a number, not some"),
-        ("limit 2 --memory 64m", 4, NO_LAB),
+        ("limit 2 --memory 64m", 4, NO_LAB_MESSAGE),
         ("limit 2 --memory 1m", 2, "minimum for a container, 6m"),
         ("limit 2 --cpus 0", 2, "a number from 0.01 to 64, not 0"),
         ("limit 2", 2, "limit what, and to how much?"),
         ("cut 1-2 --count 3", 2, "--count sets how many messages --lose drops"),
         ("cut 1-2 --lose PING --real --out-of-model", 2, "leave out --real"),
-        ("start 1 --no-together", 4, NO_LAB),
+        ("start 1 --no-together", 4, NO_LAB_MESSAGE),
         ("up --no-together --nodes 1", 2, "a single voter needs no election"),
-        ("wait sent", 4, NO_LAB),
+        ("wait sent", 4, NO_LAB_MESSAGE),
     ],
 )
 def test_argument_validation_gives_the_expected_exit_code_and_message(

@@ -27,7 +27,7 @@ from labctl.lifecycle.wait import wait
 FOREVER_S = 3600.0  # nothing below waits so long
 
 
-class AdminServers:
+class FakeAdminServers:
     """Fake AdminServers that return a scripted sequence of session lists."""
 
     def __init__(self, *dumps: tuple[int, ...]) -> None:
@@ -45,7 +45,7 @@ class AdminServers:
         }
 
 
-def lab(admin: AdminServers) -> Any:
+def lab(admin: FakeAdminServers) -> Any:
     messages: list[str] = []
     return SimpleNamespace(
         admin=admin,
@@ -62,7 +62,7 @@ def test_wait_no_sessions_polls_until_the_last_session_ends(
 ) -> None:
     pauses: list[float] = []
     monkeypatch.setattr("labctl.system.clock.sleep", pauses.append)
-    admin = AdminServers((7, 8), (8,), ())
+    admin = FakeAdminServers((7, 8), (8,), ())
     fake_lab = lab(admin)
     wait(fake_lab, "no-sessions", FOREVER_S)
     assert (admin.query_count, len(pauses)) == (3, 2)
@@ -70,10 +70,10 @@ def test_wait_no_sessions_polls_until_the_last_session_ends(
 
 
 def test_wait_no_sessions_times_out_if_a_session_remains() -> None:
-    with pytest.raises(LabError) as caught:
-        wait(lab(AdminServers((7,))), "no-sessions", -1.0)
-    assert (caught.value.code, caught.value.message.key) == (TIMED_OUT, "wait.no")
-    assert caught.value.message.params["condition"] == "no-sessions"
+    with pytest.raises(LabError) as excinfo:
+        wait(lab(FakeAdminServers((7,))), "no-sessions", -1.0)
+    assert (excinfo.value.code, excinfo.value.message.key) == (TIMED_OUT, "wait.no")
+    assert excinfo.value.message.params["condition"] == "no-sessions"
 
 
 class Client:
@@ -94,7 +94,7 @@ class Client:
 
 
 def reported_stages(
-    monkeypatch: pytest.MonkeyPatch, folder: Path, live: Any, after_s: float
+    monkeypatch: pytest.MonkeyPatch, folder: Path, keep_session: Any, after_s: float
 ) -> list[str]:
     """Return the session and stages that an unanswered async write reports."""
 
@@ -105,7 +105,7 @@ def reported_stages(
     monkeypatch.setattr(unawaited_write, "open_lab", lambda *_: fake_lab)
     monkeypatch.setattr(unawaited_write, "addresses", lambda *_: [])
     monkeypatch.setattr(unawaited_write, "Client", Client)
-    monkeypatch.setattr(unawaited_write, "_keep_alive", live)
+    monkeypatch.setattr(unawaited_write, "_keep_alive", keep_session)
     monkeypatch.setattr(unawaited_write, "_send", send)
     reports: list[str] = []
 
@@ -124,12 +124,12 @@ def test_async_session_is_held_for_the_requested_time(
 ) -> None:
     sessions: list[tuple[float, str, bool]] = []
 
-    async def live(_client: object, condition: Any, seconds: float) -> bool:
+    async def keep_session(_client: object, condition: Any, seconds: float) -> bool:
         (helper,) = running(tmp_path)
         sessions.append((seconds, helper.stage, condition()))
         return True
 
-    messages = reported_stages(monkeypatch, tmp_path, live, after_s)
+    messages = reported_stages(monkeypatch, tmp_path, keep_session, after_s)
     assert messages == ["0x77", SENT]
     before = OPEN if math.isinf(after_s) else SEND_REQUESTED
     assert sessions == [
@@ -148,10 +148,10 @@ def test_nothing_is_sent_once_the_session_has_expired(
 ) -> None:
     answers = [True] * expired + [False]
 
-    async def live(*_: object) -> bool:
+    async def keep_session(*_: object) -> bool:
         return answers.pop(0)
 
-    messages = reported_stages(monkeypatch, tmp_path, live, math.inf)
+    messages = reported_stages(monkeypatch, tmp_path, keep_session, math.inf)
     assert messages == ["0x77"]
     assert running(tmp_path) == []
 
@@ -165,18 +165,18 @@ def test_send_reports_success_only_after_the_write_is_sent(
     tmp_path: Path,
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    fake_lab = lab(AdminServers(()))
+    fake_lab = lab(FakeAdminServers(()))
     fake_lab.folder, fake_lab.record_command = tmp_path, lambda *_: None
     with status_file(tmp_path, "async", "create /a 1") as path:
         set_stage(path, OPEN)
 
-        def end_helper(_seconds: float) -> None:
+        def advance_helper(_seconds: float) -> None:
             if last is None:
                 path.unlink()
             else:
                 set_stage(path, last)
 
-        monkeypatch.setattr("labctl.system.clock.sleep", end_helper)
+        monkeypatch.setattr("labctl.system.clock.sleep", advance_helper)
         try:
             do.send(fake_lab)
         except LabError as refused:
@@ -205,7 +205,7 @@ def test_async_write_does_not_replace_its_expired_session() -> None:
 def test_keep_alive_gives_up_when_no_server_is_reachable(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    monkeypatch.setattr(unawaited_write, "_GIVE_UP_S", -1.0)
+    monkeypatch.setattr(unawaited_write, "_GIVE_UP_AFTER_S", -1.0)
     client: Any = Client()
     client.writer = None
     assert not asyncio.run(unawaited_write._keep_alive(client, lambda: True, FOREVER_S))
@@ -250,6 +250,6 @@ def test_async_command_is_recorded_with_its_options(
 @pytest.mark.parametrize("option", [("--hold", "5s"), ("--later",), ("--after", "3s")])
 def test_async_only_option_is_rejected_without_async(option: tuple[str, ...]) -> None:
     words = ["do", *option, "get /a"]
-    with pytest.raises(LabError) as caught:
+    with pytest.raises(LabError) as excinfo:
         execute(parse(words), Caller())
-    assert (caught.value.code, caught.value.message.key) == (USAGE, "data.async.only")
+    assert (excinfo.value.code, excinfo.value.message.key) == (USAGE, "data.async.only")

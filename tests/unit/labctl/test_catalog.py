@@ -17,8 +17,10 @@ def check(source, file):
         params = [
             {name for _, name, _, _ in Formatter().parse(column)} for column in columns
         ]
-        if unmatched := sorted(str(name) for name in params[0] ^ params[1] if name):
-            reason = f"{key!r} names {', '.join(unmatched)} in one language"
+        if unmatched_params := sorted(
+            str(name) for name in params[0] ^ params[1] if name
+        ):
+            reason = f"{key!r} names {', '.join(unmatched_params)} in one language"
             raise ValueError(f"{file}:{catalog._line_number(key, source)}: {reason}")
     return list(entries)
 
@@ -68,7 +70,7 @@ def test_catalog_error_gives_the_file_and_line(written: str, message: str) -> No
 
 def test_all_catalog_files_are_valid_and_keys_are_unique() -> None:
     keys: list[str] = []
-    for path in catalog.FILES:
+    for path in catalog.CATALOG_FILES:
         keys += check(path.read_text(encoding="utf-8"), path.name)
     assert len(keys) == len(set(keys)), "a phrase stands in two files"
 

@@ -11,12 +11,12 @@ from labctl.cluster.runs import load
 from labctl.events.order import LATE_MS, ReorderBuffer, causal_order
 from labctl.events.recording import Recording
 from labctl.pictures.plain import columns
-from labctl.pictures.spacetime import layout, whole
+from labctl.pictures.spacetime import full_scope, layout
 from node import events
 from node.events import Record
-from tests.unit.labctl.streams import Stream, started
+from tests.unit.labctl.streams import EventStream, started
 
-RUNS = Path(__file__).parents[2] / "vectors" / "runs"
+RECORDINGS_DIR = Path(__file__).parents[2] / "vectors" / "runs"
 E1 = 1 << 32
 PROPOSED, LOGGED, COMMITTED = (
     events.TxnsProposed,
@@ -27,7 +27,7 @@ PROPOSED, LOGGED, COMMITTED = (
 
 def records_at(*timed_events: tuple[float, int, object]) -> list[Record]:
     """Return records built from (milliseconds, node, event) tuples."""
-    stream = Stream()
+    stream = EventStream()
     for at_ms, node, event in timed_events:
         stream.at(at_ms / 1000, node, event)
     return stream.records
@@ -63,10 +63,13 @@ def test_much_later_events_are_not_reordered() -> None:
 
 
 def test_causal_cycle_loses_no_records() -> None:
-    ping, pong = "0.1", "3.1"
+    ping_id, pong_id = "0.1", "3.1"
     first, other = records_at((1.0, 3, LOGGED(1, 1, 1)), (1.0, 2, LOGGED(1, 1, 1)))
-    first, other = first._replace(id=pong, cause=(ping,)), other._replace(id=ping)
-    other = other._replace(cause=(pong,))
+    first, other = (
+        first._replace(id=pong_id, cause=(ping_id,)),
+        other._replace(id=ping_id),
+    )
+    other = other._replace(cause=(pong_id,))
     assert sorted(causal_order([first, other])) == sorted([first, other])
 
 
@@ -95,12 +98,12 @@ def test_causal_sort_keeps_every_record_and_the_order_within_each_node(
             )
         )
     )
-    ordered = causal_order(records)
-    assert sorted(r.id for r in ordered) == sorted(r.id for r in records)
+    ordered_records = causal_order(records)
+    assert sorted(r.id for r in ordered_records) == sorted(r.id for r in records)
     for node in (1, 2, 3):
-        own_seqs = [record.seq for record in ordered if record.node == node]
+        own_seqs = [record.seq for record in ordered_records if record.node == node]
         assert own_seqs == sorted(own_seqs)
-    assert causal_order(ordered) == ordered
+    assert causal_order(ordered_records) == ordered_records
 
 
 def test_buffered_records_are_released_in_causal_order() -> None:
@@ -115,14 +118,16 @@ def test_buffered_records_are_released_in_causal_order() -> None:
     assert hold.release(99.0) == []
 
 
-@pytest.mark.parametrize("name", sorted(path.name for path in RUNS.glob("*.gz")))
+@pytest.mark.parametrize(
+    "name", sorted(path.name for path in RECORDINGS_DIR.glob("*.gz"))
+)
 def test_no_picture_shows_a_commit_above_its_proposal(name: str) -> None:
-    check_pictures(load(RUNS / name))
+    check_pictures(load(RECORDINGS_DIR / name))
 
 
 def check_pictures(run: Recording) -> None:
     """Check that every format draws PROPOSAL, ACK and COMMIT from top to bottom."""
-    arrows = layout(run, whole(run)).arrows
+    arrows = layout(run, full_scope(run)).arrows
     assert all(item.y2 > item.y1 for item in arrows if item.arrow.received)
     proposed: dict[tuple[int, str], int] = {}
     for item in sorted(arrows, key=lambda item: (item.y2, item.y1)):
@@ -133,23 +138,23 @@ def check_pictures(run: Recording) -> None:
             assert proposed.get((item.arrow.target, label), 0) <= item.y2
         elif kind == "ACK":
             assert proposed.get((item.arrow.source, label), 0) < item.y2
-    text = columns(run, whole(run), "en")
+    text = columns(run, full_scope(run), "en")
     times = [float(line[2:9]) for line in text.splitlines() if line.startswith("t+")]
     assert times == sorted(times)
 
 
 def test_causal_cycle_does_not_move_a_stop_after_the_restart() -> None:
     """Under load, two batched events can each depend on the other."""
-    stopped = events.NodeStopped("SIGTERM", 0)
+    stop_event = events.NodeStopped("SIGTERM", 0)
     records = records_at(
         (0.0, 1, LOGGED(E1 + 1, E1 + 1, 1)),
         (1.0, 2, PROPOSED(E1 + 1, E1 + 1, 1)),
-        (2.0, 1, stopped),
+        (2.0, 1, stop_event),
         (900.0, 1, started(1)),
         (950.0, 3, COMMITTED(E1 + 1, E1 + 1, 1)),
     )
     records[0] = records[0]._replace(cause=(records[1].id,))
     records[1] = records[1]._replace(cause=(records[0].id,))
     records[3] = records[3]._replace(boot="another life", seq=1)
-    ordered = [record.event for record in causal_order(records)]
-    assert ordered.index(stopped) < ordered.index(records[3].event)
+    ordered_records = [record.event for record in causal_order(records)]
+    assert ordered_records.index(stop_event) < ordered_records.index(records[3].event)

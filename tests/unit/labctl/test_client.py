@@ -10,7 +10,7 @@ from typing import Any
 import pytest
 
 from labctl.clients.client import Client
-from labctl.clients.endpoints import exit_check, run_command, with_timeout
+from labctl.clients.endpoints import exit_predicate, run_command, with_timeout
 from labctl.clients.execute import CommandResult
 from labctl.clients.grammar import parse_command
 from labctl.clients.history import History
@@ -57,7 +57,7 @@ class Server:
         return await reader.readexactly(length)
 
 
-class Ensemble:
+class FakeEnsemble:
     """Fake servers n1, n2, … on their own ports, and a lab that lists them."""
 
     def __init__(self) -> None:
@@ -77,15 +77,15 @@ class Ensemble:
 
     def client(self) -> Client:
         addresses = [(LOOPBACK, port) for port in self.ports]
-        return Client(0, addresses, History(), SESSION_MS, exit_check(self.lab))
+        return Client(0, addresses, History(), SESSION_MS, exit_predicate(self.lab))
 
     async def do(self, client: Client, line: str) -> CommandResult:
         return await run_command(self.lab, client, parse_command(line), "do")
 
 
 @contextlib.asynccontextmanager
-async def ensemble(*behaviours: str) -> AsyncIterator[Ensemble]:
-    servers = Ensemble()
+async def ensemble(*behaviours: str) -> AsyncIterator[FakeEnsemble]:
+    servers = FakeEnsemble()
     async with contextlib.AsyncExitStack() as stack:
         for behaviour in behaviours:
             server = Server(behaviour)
@@ -97,7 +97,7 @@ async def ensemble(*behaviours: str) -> AsyncIterator[Ensemble]:
 
 
 def test_read_is_retried_on_the_next_server_after_a_disconnect() -> None:
-    async def live() -> None:
+    async def run_scenario() -> None:
         async with ensemble("hangs up", "answers") as servers:
             client = servers.client()
             answer = await servers.do(client, "get /a")
@@ -105,11 +105,11 @@ def test_read_is_retried_on_the_next_server_after_a_disconnect() -> None:
             assert (answer.node, answer.result) == (2, "NO_NODE")
             assert [server.request_count for server in servers.servers] == [1, 1]
 
-    asyncio.run(live())
+    asyncio.run(run_scenario())
 
 
 def test_write_with_a_lost_reply_is_not_retried_and_has_unknown_outcome() -> None:
-    async def live() -> None:
+    async def run_scenario() -> None:
         async with ensemble("hangs up", "answers") as servers:
             client = servers.client()
             with pytest.raises(LabError) as lost:
@@ -121,11 +121,11 @@ def test_write_with_a_lost_reply_is_not_retried_and_has_unknown_outcome() -> Non
                 (event.node, event.result) for event in servers.recorded_events
             ] == [(1, "unknown")]
 
-    asyncio.run(live())
+    asyncio.run(run_scenario())
 
 
 def test_client_leaves_a_silent_server_once_its_process_has_exited() -> None:
-    async def live() -> None:
+    async def run_scenario() -> None:
         async with ensemble("is silent", "answers") as servers:
             client = servers.client()
             request_task = asyncio.create_task(servers.do(client, "get /a"))
@@ -134,11 +134,11 @@ def test_client_leaves_a_silent_server_once_its_process_has_exited() -> None:
             assert (await request_task).node == 2
             await client.close()
 
-    asyncio.run(live())
+    asyncio.run(run_scenario())
 
 
 def test_client_skips_a_server_whose_process_has_exited() -> None:
-    async def live() -> None:
+    async def run_scenario() -> None:
         async with ensemble("is silent", "answers") as servers:
             servers.ended.add(1)
             client = servers.client()
@@ -146,11 +146,11 @@ def test_client_skips_a_server_whose_process_has_exited() -> None:
             await client.close()
             assert servers.servers[0].request_count == 0
 
-    asyncio.run(live())
+    asyncio.run(run_scenario())
 
 
 def test_connecting_fails_when_every_server_process_has_exited() -> None:
-    async def live() -> None:
+    async def run_scenario() -> None:
         async with ensemble("is silent") as servers:
             servers.ended.add(1)
             client = servers.client()
@@ -162,4 +162,4 @@ def test_connecting_fails_when_every_server_process_has_exited() -> None:
                 TIMED_OUT,
             )
 
-    asyncio.run(live())
+    asyncio.run(run_scenario())

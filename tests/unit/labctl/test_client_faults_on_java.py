@@ -28,9 +28,9 @@ def test_client_fault_on_a_lab_with_java_nodes_gives_a_one_line_error(
     folder = tmp_path / "labs" / "default"
     folder.mkdir(parents=True)
     topology = plan(LabSpec(3, base_port=12_400), "default", "process", folder)
-    first, second, third = topology.nodes
+    first, second, third_node = topology.nodes
     second = second._replace(impl=JAVA, distribution=str(tmp_path / "zookeeper"))
-    save(topology._replace(nodes=(first, second, third)), folder)
+    save(topology._replace(nodes=(first, second, third_node)), folder)
 
     result = run_command_line(command.split(), Caller("default"))
 

@@ -9,18 +9,23 @@ from labctl.events.cluster_state import (
 )
 from labctl.events.settled import has_started_voting, serving, settled
 from node import events
-from tests.unit.labctl.streams import Stream, first_quorum, started, votes_for_itself
+from tests.unit.labctl.streams import (
+    EventStream,
+    first_quorum,
+    started,
+    votes_for_itself,
+)
 
 
-def state_after(stream: Stream, world: ClusterState | None = None) -> ClusterState:
-    world = world or initial_state((1, 2, 3), ())
+def state_after(stream: EventStream, state: ClusterState | None = None) -> ClusterState:
+    state = state or initial_state((1, 2, 3), ())
     for record in stream.records:
-        world = advance(world, record)
-    return world
+        state = advance(state, record)
+    return state
 
 
 def test_lone_voter_is_settled_once_it_is_looking() -> None:
-    stream = Stream()
+    stream = EventStream()
     stream.at(0.0, 1, started(1))
     assert not has_started_voting(state_after(stream), 1)
     stream.at(0.1, 1, votes_for_itself(1, 1))
@@ -50,7 +55,7 @@ def test_cluster_is_not_settled_right_after_the_leader_dies() -> None:
 def test_cluster_settles_once_the_leader_notices_a_dead_follower() -> None:
     state = with_node_down(state_after(first_quorum()), 1)
     assert not settled(state)
-    stream = Stream()
+    stream = EventStream()
     stream.at(2.0, 2, events.LearnerLost(1, False, "closed", 2, 2, 3))
     assert settled(state_after(stream, state))
 
@@ -65,7 +70,7 @@ def test_paused_node_counts_as_down_until_it_is_resumed() -> None:
 def test_cluster_without_a_majority_is_settled_once_no_node_serves() -> None:
     state = with_node_down(with_node_down(state_after(first_quorum()), 1), 3)
     assert not settled(state)
-    stream = Stream()
+    stream = EventStream()
     stream.at(2.0, 2, events.LearnerLost(1, False, "closed", 1, 2, 3))
     stream.at(2.1, 2, events.LeadershipLost("no-quorum", (2,), 2))
     stream.at(2.1, 2, events.StateChanged("LEADING", "LOOKING", "no-quorum"))
@@ -77,7 +82,7 @@ def test_cluster_with_no_live_node_is_settled() -> None:
 
 
 def test_restart_resets_the_node_state() -> None:
-    stream = Stream()
+    stream = EventStream()
     stream.at(3.0, 2, started(2))
     peer = state_after(stream, state_after(first_quorum())).peers[2]
     assert (peer.up, peer.state, peer.serving, peer.learners) == (

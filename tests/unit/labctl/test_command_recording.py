@@ -10,9 +10,9 @@ from labctl.classroom.grader.rerun import _for_current_roles, commands_in
 
 @pytest.fixture
 def lab():
-    with ScriptedLab(1) as stage:
-        stage.perform("labctl up --dynamic")
-        yield stage
+    with ScriptedLab(1) as scripted_lab:
+        scripted_lab.perform("labctl up --dynamic")
+        yield scripted_lab
 
 
 @pytest.mark.parametrize(
@@ -37,7 +37,7 @@ def test_unsupported_command_arguments_are_rejected(lab, command, key):
 )
 def test_wait_accepts_a_process_state(lab, command_name, state):
     lab.perform(f"labctl {command_name} 1")
-    assert lab.act(["wait", f"n1={state}"]).code == 0
+    assert lab.try_run(["wait", f"n1={state}"]).code == 0
 
 
 @pytest.mark.parametrize(
@@ -60,4 +60,4 @@ def test_rerun_remaps_node_ids_when_a_different_node_leads(lab, command, repeate
 
 
 def test_reconfig_treats_voter_and_participant_as_the_same_role(lab):
-    assert lab.act(["reconfig", "3=voter", "3=participant"]).code == 0
+    assert lab.try_run(["reconfig", "3=voter", "3=participant"]).code == 0

@@ -18,7 +18,7 @@ from tests.forked import ROOT, labctl
 from tests.unit.labctl.test_app import SLOW_IMPORTS
 
 SHELLS = ("bash", "zsh", "fish")
-_LISTS_MODULES = (
+_LIST_MODULES_CODE = (
     "import atexit, sys\n"
     "before = set(sys.modules)\n"
     "new = lambda: set(sys.modules) - before\n"
@@ -153,7 +153,7 @@ def test_completion_imports_few_modules(home: Path, tmp_path: Path) -> None:
     modules_path = tmp_path / "modules"
     for line, limit in (("labctl ", 160), ("labctl ex start ", 165)):
         subprocess.run(
-            [sys.executable, "-c", _LISTS_MODULES, str(modules_path)],
+            [sys.executable, "-c", _LIST_MODULES_CODE, str(modules_path)],
             env=completion_environment("bash", line, home),
             cwd=ROOT,
             stdout=subprocess.DEVNULL,
@@ -174,18 +174,18 @@ def test_completion_continues_after_a_comma_or_exclamation_mark() -> None:
 @pytest.mark.terminal
 @pytest.mark.skipif(bool(terminal.missing()), reason=terminal.missing())
 def test_completion_works_in_a_real_bash(home: Path, tmp_path: Path) -> None:
-    tools = tmp_path / "bin"
-    tools.mkdir()
-    (tools / "labctl").write_text(
+    bin_dir = tmp_path / "bin"
+    bin_dir.mkdir()
+    (bin_dir / "labctl").write_text(
         f'#!/bin/sh\nexec env PYTHONPATH={ROOT} {sys.executable} -m labctl "$@"\n'
     )
-    (tools / "labctl").chmod(0o755)
-    path = f"{tools}:{os.environ['PATH']}"
+    (bin_dir / "labctl").chmod(0o755)
+    path = f"{bin_dir}:{os.environ['PATH']}"
     environment = {**os.environ, "PATH": path, "LABCTL_HOME": str(home)}
     with terminal.Terminal(tmp_path, environment) as shell:
         code, _ = shell.run("source <(labctl --show-completion)")
         assert code == 0
-        for prefix, completed in (
+        for prefix, completion in (
             ("labctl expl", "labctl explain "),
             ("labctl ex start first", "labctl ex start first-quorum "),
             ("labctl status --lab w", "labctl status --lab wide "),
@@ -193,5 +193,5 @@ def test_completion_works_in_a_real_bash(home: Path, tmp_path: Path) -> None:
             shell.press("C-l")
             shell.keys(prefix)
             shell.press("Tab")
-            shell.wait_until(completed.rstrip())
+            shell.wait_until(completion.rstrip())
             shell.press("C-u")

@@ -8,13 +8,13 @@ from collections.abc import Iterator
 import pytest
 
 from labctl.console.console import Console, Pipe
-from labctl.console.glyphs import GLYPHS, ascii_only, shape
+from labctl.console.glyphs import GLYPHS, ascii_only, state_label
 from labctl.console.line import PROTOCOL, STORY, Line
 from labctl.errors import LabError
 from labctl.i18n.text import Text
 
-VOTE = Text("VoteChanged", {"old_leader": 1, "new_leader": 2})
-WHY = Text(
+VOTE_TEXT = Text("VoteChanged", {"old_leader": 1, "new_leader": 2})
+WHY_TEXT = Text(
     "VoteChanged.higher-id", {"new_leader": 2, "new_epoch": 0, "new_zxid": "0x0"}
 )
 
@@ -24,7 +24,7 @@ def test_narration_line_shows_time_node_event_and_reason(
 ) -> None:
     console = Console("en")
     console.origin_ms = 1000.0
-    console.narrate(Line(1660.0, 1, STORY, VOTE, WHY))
+    console.narrate(Line(1660.0, 1, STORY, VOTE_TEXT, WHY_TEXT))
     assert capsys.readouterr().out == (
         " t+0.66   n1  vote n1 → n2              n2's vote is better:"
         " same epoch 0, same zxid 0x0, higher id\n"
@@ -35,7 +35,7 @@ def test_reason_column_is_aligned_in_chinese(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     console = Console("zh")
-    console.narrate(Line(0.0, 1, STORY, VOTE, WHY))
+    console.narrate(Line(0.0, 1, STORY, VOTE_TEXT, WHY_TEXT))
     assert " 改票 n1 → n2              n2 更好" in capsys.readouterr().out
 
 
@@ -43,7 +43,7 @@ def test_protocol_lines_are_hidden_at_the_default_level(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
     for level, lines in ((STORY, 0), (PROTOCOL, 1)):
-        Console("en", level).narrate(Line(0.0, 1, PROTOCOL, VOTE, None))
+        Console("en", level).narrate(Line(0.0, 1, PROTOCOL, VOTE_TEXT, None))
         assert len(capsys.readouterr().out.splitlines()) == lines
 
 
@@ -51,7 +51,7 @@ def test_plain_mode_prints_one_uncoloured_line_per_event(
     capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("FORCE_COLOR", "1")
-    Console("en", plain=True).narrate(Line(1250.0, 1, STORY, VOTE, WHY))
+    Console("en", plain=True).narrate(Line(1250.0, 1, STORY, VOTE_TEXT, WHY_TEXT))
     output = capsys.readouterr().out
     assert "\x1b" not in output
     assert output.startswith("t+1.25 n1 vote n1 → n2 (n2's vote is better")
@@ -61,10 +61,10 @@ def test_plain_mode_prints_one_uncoloured_line_per_event(
 def test_ascii_mode_has_a_distinct_symbol_for_each_state(
     capsys: pytest.CaptureFixture[str],
 ) -> None:
-    shapes = [ascii_only(shape(state)) for state in GLYPHS]
+    shapes = [ascii_only(state_label(state)) for state in GLYPHS]
     assert all(words.isascii() for words in shapes)
     assert len({words[0] for words in shapes}) == len(set(GLYPHS.values()))
-    Console("en", bare=True).narrate(Line(0.0, 1, STORY, VOTE, WHY))
+    Console("en", bare=True).narrate(Line(0.0, 1, STORY, VOTE_TEXT, WHY_TEXT))
     assert capsys.readouterr().out.isascii()
 
 
@@ -118,7 +118,7 @@ def test_quiet_console_prints_only_json(capsys: pytest.CaptureFixture[str]) -> N
     console = Console("en")
     console.quiet = True
     console.print(Text("ls.none"))
-    console.narrate(Line(0.0, 1, STORY, VOTE, WHY))
+    console.narrate(Line(0.0, 1, STORY, VOTE_TEXT, WHY_TEXT))
     console.document({"quorum": True})
     assert capsys.readouterr().out == '{"quorum": true}\n'
 

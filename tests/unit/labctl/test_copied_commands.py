@@ -21,18 +21,18 @@ from labctl.i18n.quoting import join_command, requote
 from labctl.i18n.text import CATALOG, Text, text
 from labctl.narration.narrator.narrate import narrate
 from tests.unit.labctl.commands import suggested_commands
-from tests.unit.labctl.streams import Stream
+from tests.unit.labctl.streams import EventStream
 
 ROOT = Path(__file__).parents[3]
-PAGES = ("README*.md", "docs/**/*.md")
+PAGE_GLOBS = ("README*.md", "docs/**/*.md")
 # Characters that a shell interprets: anywhere, and between double quotes.
 # Single quotes hold words together in two of the three: cmd knows no such thing.
-SPECIAL_CASES = {
+SPECIAL_CHAR_PATTERNS = {
     "bash": (r"[|&;<>()$`\\'*?\[\]{}~#!]", r"[$`\\!]"),
     "PowerShell": (r"[|&;<>()$`'{}@#]", r"[$`]"),
     "cmd": (r"[|&<>()^%!']", r"[%!]"),
 }
-_WORD = re.compile(r'"([^"]*)"|([^\s"]+)')
+_WORD_PATTERN = re.compile(r'"([^"]*)"|([^\s"]+)')
 # Facts that need no quotes: numbers, names of labs, faults and exercises.  Any other
 # one stays in < and >, which no shell takes: it is to be named {typed …}.
 _PLAIN_PARAMS = "down event fault id name nodes number paused pick sid terms"
@@ -85,7 +85,7 @@ def help_commands() -> Iterator[tuple[str, str]]:
 
 
 def page_commands() -> Iterator[tuple[str, str]]:
-    for path in sorted(path for pages in PAGES for path in ROOT.glob(pages)):
+    for path in sorted(path for pages in PAGE_GLOBS for path in ROOT.glob(pages)):
         page = path.read_text(encoding="utf-8")
         pattern = re.compile(r"^\$ (labctl .*)$|`(labctl [^`\n]+)`", re.MULTILINE)
         commands = [line or span for line, span in pattern.findall(page)]
@@ -126,9 +126,9 @@ def all_suggestions() -> frozenset[tuple[str, str]]:
     return frozenset().union(*command_sets)
 
 
-@pytest.mark.parametrize("shell", SPECIAL_CASES)
+@pytest.mark.parametrize("shell", SPECIAL_CHAR_PATTERNS)
 def test_suggested_commands_have_no_unquoted_shell_metacharacters(shell: str) -> None:
-    unquoted, quoted = SPECIAL_CASES[shell]
+    unquoted, quoted = SPECIAL_CHAR_PATTERNS[shell]
     problems = [
         (location, command)
         for location, command in all_suggestions()
@@ -139,7 +139,7 @@ def test_suggested_commands_have_no_unquoted_shell_metacharacters(shell: str) ->
 
 
 def words_of(command: str) -> list[str]:
-    return [quoted or unquoted for quoted, unquoted in _WORD.findall(command)]
+    return [quoted or unquoted for quoted, unquoted in _WORD_PATTERN.findall(command)]
 
 
 def test_suggested_commands_use_only_known_commands_and_options() -> None:
@@ -250,7 +250,7 @@ def test_single_quotes_are_rewritten_as_portable_double_quotes() -> None:
 def test_narrated_command_line_is_quoted_for_reuse(
     command_name: str, words: tuple[str, ...], shown_as: str
 ) -> None:
-    stream = Stream()
+    stream = EventStream()
     stream.at(0.0, 0, VerbGiven(command_name, words, ()))
     line = narrate(initial_state((1, 2, 3), ()), stream.records[0])
     assert text(line.what, "en") == f"$ labctl {command_name} {shown_as}"

@@ -75,15 +75,15 @@ def test_tree_diff_lists_changed_and_missing_znodes():
     assert differences(first_tree, first_tree) == {}
 
 
-def call(cxid: int, kind: str, time_s: float, zxid: int, **how: object) -> Call:
+def call(cxid: int, kind: str, time_s: float, zxid: int, **fields: object) -> Call:
     request = Call(
         0, SESSION, cxid, kind, "/load", time_s, time_s + 0.1, order=cxid, zxid=zxid
     )
-    return request._replace(**how)  # type: ignore[arg-type]  # by name
+    return request._replace(**fields)  # type: ignore[arg-type]  # by name
 
 
-def znode_stat(created: int, changed: int, version: int) -> ZnodeStat:
-    return ZnodeStat(created, changed, version, 0, 0, 0, created)
+def znode_stat(czxid: int, mzxid: int, version: int) -> ZnodeStat:
+    return ZnodeStat(czxid, mzxid, version, 0, 0, 0, czxid)
 
 
 def history() -> History:
@@ -116,24 +116,26 @@ def saved(folder: Path, kind: History, *, ended: bool = True) -> Path:
 
 
 def test_stale_read_is_reported_but_is_not_a_violation(tmp_path: Path):
-    stale, synced = stale_reads(history())
-    assert [(item.read.zxid, item.missed.zxid) for item in stale] == [(101, 102)]
-    assert 899 < stale[0].late_ms < 901
+    stale_findings, synced = stale_reads(history())
+    assert [(item.read.zxid, item.missed.zxid) for item in stale_findings] == [
+        (101, 102)
+    ]
+    assert 899 < stale_findings[0].staleness_ms < 901
     assert synced == []
     result = check_file(saved(tmp_path, history()), [log(101, 102)])
-    assert (result.by_zxid, result.by_order, result.code) == ([], [], DONE)
+    assert (result.zxid_problems, result.order_problems, result.code) == ([], [], DONE)
 
 
 def test_acknowledged_write_missing_from_all_logs_is_a_violation(tmp_path: Path):
     result = check_file(saved(tmp_path, history()), [log(101)])
     assert result.code == BROKEN
-    assert result.by_zxid is not None
-    assert "is lost" in result.by_zxid[0]
+    assert result.zxid_problems is not None
+    assert "is lost" in result.zxid_problems[0]
 
 
 def test_conflicting_server_logs_are_a_violation(tmp_path: Path):
     path = saved(tmp_path, history())
-    assert check_file(path, [log(101, 102), log(101, 102, session=9)]).by_zxid
+    assert check_file(path, [log(101, 102), log(101, 102, session=9)]).zxid_problems
     # but another client's session wrote below our znode, so nothing is certain
     assert check_file(path, [log(101, 102), log(102, session=9)]).code == INCONCLUSIVE
 
@@ -143,7 +145,7 @@ def test_response_that_no_write_order_explains_is_a_violation(tmp_path: Path):
     bad_call = call(3, "set", 4, 103, data="2", stat=znode_stat(101, 103, 5))
     recorded_history.calls.append(bad_call)
     result = check_file(saved(tmp_path, recorded_history), [log(101, 102, 103)])
-    assert (len(result.by_order), result.code) == (1, BROKEN)
+    assert (len(result.order_problems), result.code) == (1, BROKEN)
 
 
 @pytest.mark.parametrize("servers", [[], [{}], [log(102)]])

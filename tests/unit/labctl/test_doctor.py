@@ -25,10 +25,10 @@ VALID_CONFIG = [
     "4lw.commands.whitelist=ruok,srvr",
     *SERVERS,
 ]
-Change = Callable[[list[str]], list[str]]
+ConfigEdit = Callable[[list[str]], list[str]]
 
 
-def ensemble(folder: Path, change: Change, *, of: int = 1) -> list[Path]:
+def ensemble(folder: Path, change: ConfigEdit, *, of: int = 1) -> list[Path]:
     """Write three valid zoo.cfg files, then apply a change to one of them."""
     paths = []
     for sid in (1, 2, 3):
@@ -50,22 +50,22 @@ def findings_for(paths: list[Path]) -> list[Finding]:
     return [finding for finding in findings if finding.key != "in-tmp"]
 
 
-def add(*extra: str) -> Change:
+def add(*extra: str) -> ConfigEdit:
     return lambda lines: [*lines, *extra]
 
 
-def swap(old: str, new: str) -> Change:
+def replace_text(old: str, new: str) -> ConfigEdit:
     return lambda lines: [line.replace(old, new) for line in lines]
 
 
-def drop(start: str) -> Change:
+def drop_lines(start: str) -> ConfigEdit:
     return lambda lines: [line for line in lines if not line.startswith(start)]
 
 
-CONFIG_MISTAKES: list[tuple[str, str, Change]] = [
+CONFIG_MISTAKES: list[tuple[str, str, ConfigEdit]] = [
     ("id-twice", FIX, add("server.2=zk9:2888:3888")),
     ("key-twice", CONSIDER, add("tickTime=2000")),
-    ("typo", FIX, swap("tickTime", "ticktime")),
+    ("typo", FIX, replace_text("tickTime", "ticktime")),
     ("typo", FIX, add("zookeeper.skipACL=yes")),
     ("typo", FIX, add("ssl.quorum.keyStore.pasword=x")),
     ("joined", FIX, add("maxClientCnxns=60 ssl.keyStore.password=x")),
@@ -73,53 +73,57 @@ CONFIG_MISTAKES: list[tuple[str, str, Change]] = [
     ("jvm-only", CONSIDER, add("jute.maxbuffer=1")),
     ("jvm-only", CONSIDER, add("znode.container.maxPerMinute=9")),
     ("not-a-flag", FIX, add("quorumListenOnAllIPs=yes")),
-    ("not-a-number", FIX, swap("tickTime=2000", "tickTime=2s")),
-    ("no-client-port", FIX, drop("clientPort")),
-    ("port-range", FIX, swap("clientPort=2181", "clientPort=99999")),
+    ("not-a-number", FIX, replace_text("tickTime=2000", "tickTime=2s")),
+    ("no-client-port", FIX, drop_lines("clientPort")),
+    ("port-range", FIX, replace_text("clientPort=2181", "clientPort=99999")),
     ("election-alg", FIX, add("electionAlg=1")),
-    ("tick-zero", FIX, swap("tickTime=2000", "tickTime=0")),
-    ("tick-odd", CONSIDER, swap("tickTime=2000", "tickTime=20")),
-    ("no-limit", FIX, drop("initLimit")),
-    ("limit-zero", FIX, swap("syncLimit=5", "syncLimit=-1")),
-    ("sync-short", CONSIDER, swap("syncLimit=5", "syncLimit=1")),
-    ("init-short", CONSIDER, swap("initLimit=10", "initLimit=2")),
+    ("tick-zero", FIX, replace_text("tickTime=2000", "tickTime=0")),
+    ("tick-odd", CONSIDER, replace_text("tickTime=2000", "tickTime=20")),
+    ("no-limit", FIX, drop_lines("initLimit")),
+    ("limit-zero", FIX, replace_text("syncLimit=5", "syncLimit=-1")),
+    ("sync-short", CONSIDER, replace_text("syncLimit=5", "syncLimit=1")),
+    ("init-short", CONSIDER, replace_text("initLimit=10", "initLimit=2")),
     ("session-range", FIX, add("minSessionTimeout=9000", "maxSessionTimeout=8000")),
     ("session-range", FIX, add("maxSessionTimeout=3000")),
-    ("no-data-dir", FIX, drop("dataDir")),
-    ("relative", CONSIDER, lambda lines: [*drop("dataDir")(lines), "dataDir=data1"]),
-    ("log-dir", CONSIDER, drop("dataLogDir")),
-    ("no-purge", CONSIDER, drop("autopurge")),
-    ("no-purge", CONSIDER, swap("Interval=24", "Interval=-1")),
+    ("no-data-dir", FIX, drop_lines("dataDir")),
+    (
+        "relative",
+        CONSIDER,
+        lambda lines: [*drop_lines("dataDir")(lines), "dataDir=data1"],
+    ),
+    ("log-dir", CONSIDER, drop_lines("dataLogDir")),
+    ("no-purge", CONSIDER, drop_lines("autopurge")),
+    ("no-purge", CONSIDER, replace_text("Interval=24", "Interval=-1")),
     ("retain", CONSIDER, add("autopurge.snapRetainCount=1")),
-    ("words-few", CONSIDER, drop("4lw")),
-    ("words-all", CONSIDER, swap("ruok,srvr", "*")),
+    ("words-few", CONSIDER, drop_lines("4lw")),
+    ("words-all", CONSIDER, replace_text("ruok,srvr", "*")),
     ("no-fsync", FIX, add("forceSync=no")),
-    ("trailing", CONSIDER, swap("syncLimit=5", "syncLimit=5  ")),
-    ("bom", FIX, swap("tickTime=2000", "\ufefftickTime=2000")),
-    ("crlf", CONSIDER, swap("tickTime=2000", "tickTime=2000\r")),
+    ("trailing", CONSIDER, replace_text("syncLimit=5", "syncLimit=5  ")),
+    ("bom", FIX, replace_text("tickTime=2000", "\ufefftickTime=2000")),
+    ("crlf", CONSIDER, replace_text("tickTime=2000", "tickTime=2000\r")),
     ("broken", FIX, add(r"dataDir=\u12")),
-    ("any-address", CONSIDER, swap("server.1=zk1", "server.1=0.0.0.0")),
+    ("any-address", CONSIDER, replace_text("server.1=zk1", "server.1=0.0.0.0")),
     (
         "any-address",
         FIX,
-        swap("server.1=zk1", "reconfigEnabled=true\nserver.1=0.0.0.0"),
+        replace_text("server.1=zk1", "reconfigEnabled=true\nserver.1=0.0.0.0"),
     ),
-    ("any-address-other", FIX, swap("server.2=zk2", "server.2=0.0.0.0")),
-    ("loopback", FIX, swap("server.1=zk1", "server.1=localhost")),
-    ("ports-same", FIX, swap("zk2:2888:3888", "zk2:2888:2888")),
-    ("port-twice", FIX, swap("zk2:2888:3888", "zk1:2888:3999")),
-    ("client-port-taken", FIX, swap("clientPort=2181", "clientPort=3888")),
-    ("server-line", FIX, swap("zk2:2888:3888", "zk2:2888")),
-    ("role", FIX, swap("zk2:2888:3888", "zk2:2888:3888:king")),
+    ("any-address-other", FIX, replace_text("server.2=zk2", "server.2=0.0.0.0")),
+    ("loopback", FIX, replace_text("server.1=zk1", "server.1=localhost")),
+    ("ports-same", FIX, replace_text("zk2:2888:3888", "zk2:2888:2888")),
+    ("port-twice", FIX, replace_text("zk2:2888:3888", "zk1:2888:3999")),
+    ("client-port-taken", FIX, replace_text("clientPort=2181", "clientPort=3888")),
+    ("server-line", FIX, replace_text("zk2:2888:3888", "zk2:2888")),
+    ("role", FIX, replace_text("zk2:2888:3888", "zk2:2888:3888:king")),
     ("peer-type", FIX, add("peerType=observer")),
-    ("swapped", FIX, swap("zk2:2888:3888", "zk2:3888:2888")),
-    ("list-lacks", FIX, drop("server.3")),
-    ("list-ports", FIX, swap("zk2:2888:3888", "zk2:2889:3888")),
-    ("list-roles", FIX, swap("zk2:2888:3888", "zk2:2888:3888:observer")),
-    ("list-hosts", CONSIDER, swap("zk2:", "zoo2:")),
+    ("swapped", FIX, replace_text("zk2:2888:3888", "zk2:3888:2888")),
+    ("list-lacks", FIX, drop_lines("server.3")),
+    ("list-ports", FIX, replace_text("zk2:2888:3888", "zk2:2889:3888")),
+    ("list-roles", FIX, replace_text("zk2:2888:3888", "zk2:2888:3888:observer")),
+    ("list-hosts", CONSIDER, replace_text("zk2:", "zoo2:")),
     ("even", CONSIDER, add("server.4=zk4:2888:3888")),
-    ("limits-differ", CONSIDER, swap("tickTime=2000", "tickTime=3000")),
-    ("unresolved", CONSIDER, swap("zk2:", "nowhere:")),
+    ("limits-differ", CONSIDER, replace_text("tickTime=2000", "tickTime=3000")),
+    ("unresolved", CONSIDER, replace_text("zk2:", "nowhere:")),
 ]
 
 
@@ -129,7 +133,7 @@ def test_valid_ensemble_has_no_findings(tmp_path: Path):
 
 @pytest.mark.parametrize(("key", "severity", "change"), CONFIG_MISTAKES)
 def test_each_config_mistake_is_reported_with_its_severity(
-    tmp_path: Path, key: str, severity: str, change: Change
+    tmp_path: Path, key: str, severity: str, change: ConfigEdit
 ):
     findings = findings_for(ensemble(tmp_path, change))
     findings_of_key = [finding for finding in findings if finding.key == key]
@@ -222,13 +226,17 @@ def test_ports_held_by_a_running_lab_are_not_reported_as_conflicts(
         machine, "is_port_in_use", lambda port: port in (2181, 2888, 2182)
     )
     monkeypatch.setattr(machine, "describe_listener", lambda _port: "pid 7 (java)")
-    own, foreign = machine._check_ports()
-    assert (own.key, own.params["ports"], own.params["lab"]) == (
+    own_finding, foreign_finding = machine._check_ports()
+    assert (
+        own_finding.key,
+        own_finding.params["ports"],
+        own_finding.params["lab"],
+    ) == (
         "ports-own",
         "2181, 2888",
         "mine",
     )
-    assert (foreign.key, foreign.params["port"]) == ("port-taken", 2182)
+    assert (foreign_finding.key, foreign_finding.params["port"]) == ("port-taken", 2182)
 
 
 def test_machine_check_reports_python_and_disk_sync(

@@ -6,7 +6,7 @@ import pytest
 
 from labctl.diagnosis.doctor import report
 from labctl.diagnosis.doctor.finding import FIX, escape_controls
-from labctl.diagnosis.doctor.forms.environment import interpolated
+from labctl.diagnosis.doctor.forms.environment import interpolate
 from labctl.diagnosis.doctor.located import Located, documents
 
 LOCAL_IP, REMOTE_IP = "127.0.0.1", "192.0.2.1"
@@ -19,7 +19,7 @@ GENERIC_FINDINGS = {
 GIVEN_VARIABLES = {"HOST": Located("10.1.4.20"), "EMPTY": Located("")}
 
 
-def keys(path: Path, address: str = REMOTE_IP) -> set[str]:
+def finding_keys(path: Path, address: str = REMOTE_IP) -> set[str]:
     return {
         finding.key for finding in report.check_files([path], lambda _: [address])
     } - GENERIC_FINDINGS
@@ -40,14 +40,14 @@ def keys(path: Path, address: str = REMOTE_IP) -> set[str]:
 )
 def test_variables_are_interpolated_as_in_compose(written: str, read: str) -> None:
     (document,) = documents(f"a: ['{written}']")
-    (item,) = interpolated(document, GIVEN_VARIABLES).entries["a"].items
+    (item,) = interpolate(document, GIVEN_VARIABLES).entries["a"].items
     assert item.text == read
 
 
 def test_variable_expansion_is_limited_in_size() -> None:
     (document,) = documents("a: " + "$A" * 20_000)
-    expanded = interpolated(document, {"A": Located("x" * 4_000)})
-    assert len(expanded.entries["a"].text) < 5_000 * 4_000 + 40_000
+    expanded_document = interpolate(document, {"A": Located("x" * 4_000)})
+    assert len(expanded_document.entries["a"].text) < 5_000 * 4_000 + 40_000
 
 
 OWN_ENTRY_COMPOSE = """
@@ -83,10 +83,10 @@ def test_own_server_entry_is_checked_as_the_listen_address(
 ) -> None:
     path = tmp_path / "compose.yaml"
     path.write_text(OWN_ENTRY_COMPOSE.replace("HOST", host) + extra)
-    assert keys(path) == found
+    assert finding_keys(path) == found
 
 
-PODS = """
+PODS_YAML = """
 kind: StatefulSet
 metadata: {name: zk}
 spec:
@@ -104,7 +104,7 @@ spec:
               value: 'server.1=zk-0.CALLED:2888:3888;2181'
           volumeMounts: [{mountPath: /data}, {mountPath: /datalog}]
 """
-SERVICE = """
+SERVICE_YAML = """
 ---
 kind: Service
 metadata: {name: peers}
@@ -115,13 +115,13 @@ spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: zk}}
 @pytest.mark.parametrize(
     ("expected_text", "pod_domain", "service", "correct_name"),
     [
-        ("peers", "peers.data.svc", SERVICE, ""),
+        ("peers", "peers.data.svc", SERVICE_YAML, ""),
         ("peers", "peers", "", ""),  # the Service may be in another file
         ("zk", "peers", "", "peers"),
-        ("zk", "peers", SERVICE, "peers"),
-        ("zk", "zk", SERVICE, "peers"),
-        ("peers", "zk", SERVICE, "peers"),
-        ("zk", "zk", SERVICE.replace("app: zk", "app: kafka"), ""),
+        ("zk", "peers", SERVICE_YAML, "peers"),
+        ("zk", "zk", SERVICE_YAML, "peers"),
+        ("peers", "zk", SERVICE_YAML, "peers"),
+        ("zk", "zk", SERVICE_YAML.replace("app: zk", "app: kafka"), ""),
     ],
 )
 def test_pod_host_names_must_match_the_headless_service(
@@ -129,7 +129,7 @@ def test_pod_host_names_must_match_the_headless_service(
 ) -> None:
     path = tmp_path / "zk.yaml"
     path.write_text(
-        PODS.replace("SAID", expected_text).replace("CALLED", pod_domain) + service
+        PODS_YAML.replace("SAID", expected_text).replace("CALLED", pod_domain) + service
     )
     findings = report.check_files([path], lambda _: [REMOTE_IP])
     suggestions = [
@@ -144,8 +144,8 @@ def test_local_files_are_ignored_when_checking_a_remote_config(tmp_path: Path) -
     servers = "".join(f"server.{n}=zk{n}:2888:3888\n" for n in (1, 2, 3))
     path = tmp_path / "zoo.cfg"
     path.write_text(f"dataDir={tmp_path}/data\nclientPort=2181\n{servers}")
-    assert "my-id-text" in keys(path, LOCAL_IP)
-    assert "my-id-text" not in keys(path, REMOTE_IP)
+    assert "my-id-text" in finding_keys(path, LOCAL_IP)
+    assert "my-id-text" not in finding_keys(path, REMOTE_IP)
     assert report.check_files([path], lambda _: []) == report.check_files(
         [path], lambda _: [REMOTE_IP]
     )
@@ -174,7 +174,7 @@ def test_control_characters_are_escaped() -> None:
     assert escape_controls("数据/zk 1") == "数据/zk 1"
 
 
-FILES = """
+FILES_YAML = """
 services:
   a:
     image: zookeeper:3.9
@@ -189,12 +189,16 @@ services:
 
 def test_container_variables_are_read_from_env_files(tmp_path: Path) -> None:
     path = tmp_path / "compose.yaml"
-    path.write_text(FILES)
-    assert keys(path) == set(), "of files that are not here nothing is known"
+    path.write_text(FILES_YAML)
+    assert finding_keys(path) == set(), "of files that are not here nothing is known"
     servers = "ZOO_SERVERS=server.1=a:2888:3888;2181 server.2=b:2888:3888;2181\n"
     (tmp_path / "a.env").write_text("ZOO_MY_ID=1\n" + servers)
     (tmp_path / "all.env").write_text("ZOO_MY_ID=1\n" + servers)
     (tmp_path / "b.env").write_text("ZOO_MY_ID=2\n")
-    assert keys(path) == keys(tmp_path) == {"even"}
+    assert finding_keys(path) == finding_keys(tmp_path) == {"even"}
     (tmp_path / "b.env").write_text("")
-    assert keys(path) == keys(tmp_path) == {"even", "my-id-twice", "c-own-other"}
+    assert (
+        finding_keys(path)
+        == finding_keys(tmp_path)
+        == {"even", "my-id-twice", "c-own-other"}
+    )

@@ -28,10 +28,10 @@ def api_error(
     response = requests.Response()
     response.status_code = status
 
-    def refuse() -> NoReturn:
+    def raise_api_error() -> NoReturn:
         raise kind("refused", response, explanation)
 
-    return refuse
+    return raise_api_error
 
 
 def text(phrase: Text | None, lang: str) -> str:

@@ -5,7 +5,7 @@ import json
 import pytest
 
 from labctl.errors import LabError
-from labctl.runtimes.engine_clock import EngineClock, Offset, local_ms
+from labctl.runtimes.engine_clock import ClockOffset, EngineClock, local_ms
 from labctl.system import clock
 
 
@@ -18,13 +18,13 @@ class FixedClock(clock.Clock):
 
 @pytest.fixture
 def host():
-    with clock.using(fixed_clock := FixedClock()):
+    with clock.use_clock(fixed_clock := FixedClock()):
         yield fixed_clock
 
 
-def to_local_ms(folder, read, at_ms):
+def to_local_ms(folder, read_clock, at_ms):
     line = json.dumps({"at_ms": at_ms}, separators=(",", ":"))
-    (line,) = EngineClock(folder, read).to_local([line])
+    (line,) = EngineClock(folder, read_clock).to_local_time([line])
     return json.loads(line)["at_ms"]
 
 
@@ -40,17 +40,17 @@ def test_last_clock_offset_is_reused_when_docker_is_unreachable(
     EngineClock(tmp_path, lambda: host.at_ms + ahead_ms).synchronize()
     host.at_ms += 5000
 
-    def unreachable():
+    def raise_unreachable():
         raise LabError.of("docker.no-engine", 3, why="")
 
-    assert to_local_ms(tmp_path, unreachable, 1_002_000 + ahead_ms) == 1_002_000
+    assert to_local_ms(tmp_path, raise_unreachable, 1_002_000 + ahead_ms) == 1_002_000
 
 
 def test_docker_clock_jump_does_not_change_earlier_event_times():
-    offsets = [Offset(1000, 0), Offset(2000, -60_000)]
+    offsets = [ClockOffset(1000, 0), ClockOffset(2000, -60_000)]
     assert [local_ms(time_ms, offsets) for time_ms in (1500, 2500)] == [1500, 62_500]
 
 
 def test_event_after_a_clock_jump_is_ordered_before_the_next_command():
-    offsets = [Offset(1000, -60_000), Offset(70_000, 0)]
+    offsets = [ClockOffset(1000, -60_000), ClockOffset(70_000, 0)]
     assert local_ms(69_000, offsets) == 70_000

@@ -12,22 +12,22 @@ from labctl.i18n.text import LANGUAGES, Text, text
 from labctl.lifecycle import up
 from labctl.system.ephemeral_ports import EphemeralRange, ephemeral_range
 
-LINUX = EphemeralRange(32768, 60999)
+LINUX_PORT_RANGE = EphemeralRange(32768, 60999)
 
 
-def planned(base_port: int, runtime: str = "process") -> Topology:
+def planned_lab(base_port: int, runtime: str = "process") -> Topology:
     return topology.plan(LabSpec(base_port=base_port), "x", runtime, Path("/nowhere"))
 
 
-def kernel(folder: Path, reserved: str = "") -> Path:
+def fake_sysctl_dir(folder: Path, reserved_ports: str = "") -> Path:
     (folder / "ip_local_port_range").write_text("32768\t60999\n")
-    (folder / "ip_local_reserved_ports").write_text(f"{reserved}\n")
+    (folder / "ip_local_reserved_ports").write_text(f"{reserved_ports}\n")
     return folder
 
 
 def test_ephemeral_range_excludes_the_kernel_reserved_ports(tmp_path: Path) -> None:
-    assert ephemeral_range(kernel(tmp_path)) == LINUX
-    port_range = ephemeral_range(kernel(tmp_path, "40000-40002,50000"))
+    assert ephemeral_range(fake_sysctl_dir(tmp_path)) == LINUX_PORT_RANGE
+    port_range = ephemeral_range(fake_sysctl_dir(tmp_path, "40000-40002,50000"))
     assert port_range is not None
     assert port_range.of([22000, 32768, 40001, 40003, 50000, 60999, 61000]) == [
         *(32768, 40003, 60999)
@@ -47,10 +47,10 @@ def test_ephemeral_range_excludes_the_kernel_reserved_ports(tmp_path: Path) -> N
 def test_only_host_ports_are_checked_against_the_ephemeral_range(
     base_port: int, runtime: str, risky_ports: list[int]
 ) -> None:
-    assert LINUX.of(planned(base_port, runtime).ports) == risky_ports
+    assert LINUX_PORT_RANGE.of(planned_lab(base_port, runtime).ports) == risky_ports
 
 
-class Console:
+class FakeConsole:
     def __init__(self) -> None:
         self.printed: list[Text] = []
 
@@ -62,9 +62,9 @@ class Console:
 def test_up_warns_about_ephemeral_ports_in_one_line(
     monkeypatch: pytest.MonkeyPatch, base_port: int, warnings: int
 ) -> None:
-    monkeypatch.setattr(up, "ephemeral_range", lambda: LINUX)
-    console = Console()
-    up.warn_of_ephemeral_ports(planned(base_port), console)  # type: ignore[arg-type]
+    monkeypatch.setattr(up, "ephemeral_range", lambda: LINUX_PORT_RANGE)
+    console = FakeConsole()
+    up.warn_of_ephemeral_ports(planned_lab(base_port), console)  # type: ignore[arg-type]
     assert len(console.printed) == warnings
     for lang in LANGUAGES if warnings else ():
         message = text(console.printed[0], lang)
@@ -92,8 +92,8 @@ def test_doctor_checks_existing_labs_for_ephemeral_ports(
     severity: str,
 ) -> None:
     monkeypatch.setenv("LABCTL_HOME", str(tmp_path))
-    monkeypatch.setattr(machine, "ephemeral_range", lambda: LINUX)
-    topology.save(planned(base_port), tmp_path / "labs" / "x")
+    monkeypatch.setattr(machine, "ephemeral_range", lambda: LINUX_PORT_RANGE)
+    topology.save(planned_lab(base_port), tmp_path / "labs" / "x")
     (finding,) = [
         f for f in machine.examine() if f.key in ("ports-ephemeral", "ports-kept")
     ]

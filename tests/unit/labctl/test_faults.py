@@ -10,7 +10,7 @@ from labctl.config.fault_ledger import Entry, Ledger, environment, token
 from labctl.config.selectors import SelectableNode
 from labctl.errors import NO_MATCH, LabError
 from labctl.events.cluster_state import ClusterState, initial_state
-from labctl.events.settled import islands, settled
+from labctl.events.settled import connected_groups, settled
 from labctl.execution.sandbox import Sandbox
 from labctl.faults import chaos, grammar, link_faults
 from labctl.faults.active import Fault, FaultRow, merge_rows
@@ -129,14 +129,14 @@ def test_per_node_rows_of_one_fault_are_merged() -> None:
         FaultRow("f2", 1, "link-faults", "partition", "1 / 2", 500, "f2>2", 2, "cut"),
         FaultRow("f2", 2, "link-faults", "partition", "1 / 2", 400, "f2>1", 1, "cut"),
     ]
-    second, tenth = merge_rows(rows)
+    second, tenth_row = merge_rows(rows)
     assert (second.id, second.nodes, second.links, second.left_ms) == (
         "f2",
         (1, 2),
         ("1>2", "2>1"),
         500,
     )
-    assert (tenth.id, tenth.left_ms) == ("f10", None)
+    assert (tenth_row.id, tenth_row.left_ms) == ("f10", None)
 
 
 def partitioned_cluster(*, minority: str) -> ClusterState:
@@ -163,9 +163,9 @@ def test_partition_settles_once_the_minority_is_looking() -> None:
 
 def test_one_way_cut_does_not_count_as_a_partition() -> None:
     state = partitioned_cluster(minority="LOOKING")
-    assert islands(state, N3_ISOLATED) == ((1, 2), (3,))
-    assert islands(state, frozenset({(3, 2)})) is None
-    assert islands(state, frozenset({(3, 2), (2, 3)})) is None
+    assert connected_groups(state, N3_ISOLATED) == ((1, 2), (3,))
+    assert connected_groups(state, frozenset({(3, 2)})) is None
+    assert connected_groups(state, frozenset({(3, 2), (2, 3)})) is None
     assert settled(state, frozenset({(3, 2)}))
 
 
@@ -198,16 +198,16 @@ def test_chaos_plan_rejects_a_zero_interval() -> None:
 
 
 def test_chaos_restarts_a_node_that_is_slow_to_exit(monkeypatch):
-    exits = {}
+    exit_times = {}
     kill, run = SimRuntime.kill, SimRuntime.run
 
     def kill_slowly(runtime, sid):
-        exits[sid] = clock.monotonic() + 3  # after its planned restart
+        exit_times[sid] = clock.monotonic() + 3  # after its planned restart
         kill(runtime, sid)
 
     def run_of_slow_exit(runtime, sid):
         real_run = run(runtime, sid)
-        has_exited = clock.monotonic() >= exits.get(sid, 0)
+        has_exited = clock.monotonic() >= exit_times.get(sid, 0)
         return real_run if has_exited else real_run._replace(condition=UP)
 
     with Sandbox(seed=1) as sandbox:

@@ -13,10 +13,10 @@ from labctl.cluster.spent_faults import full_disk, remaining_faults, remove_used
 from labctl.config.fault_ledger import Entry, Ledger
 from labctl.config.topology import LabSpec, plan
 
-CUT = {"id": "f1>2", "to": 2, "action": "cut", "kind": "cut", "left_ms": None}
+CUT_FAULT = {"id": "f1>2", "to": 2, "action": "cut", "kind": "cut", "left_ms": None}
 
 
-class FirstServer(BaseHTTPRequestHandler):
+class FirstReleaseHandler(BaseHTTPRequestHandler):
     """A fake AdminServer with the exact responses of the first release."""
 
     faults: dict[str, list[dict[str, object]]]
@@ -58,7 +58,11 @@ class FirstServer(BaseHTTPRequestHandler):
 
 @pytest.fixture
 def client(tmp_path: Path) -> Iterator[AdminClient]:
-    handler = type("Handler", (FirstServer,), {"faults": {"gates": [CUT], "ills": []}})
+    handler = type(
+        "Handler",
+        (FirstReleaseHandler,),
+        {"faults": {"gates": [CUT_FAULT], "ills": []}},
+    )
     with ThreadingHTTPServer(("127.0.0.1", 0), handler) as server:
         Thread(target=server.serve_forever, args=(0.01,), daemon=True).start()
         lab = plan(LabSpec(nodes=2), "x", "process", tmp_path)
@@ -70,7 +74,7 @@ def client(tmp_path: Path) -> Iterator[AdminClient]:
 def test_faults_of_a_first_release_server_are_listed_under_current_names(
     client: AdminClient,
 ) -> None:
-    assert client.active_faults(1) == {"link-faults": [CUT], "node-faults": []}
+    assert client.active_faults(1) == {"link-faults": [CUT_FAULT], "node-faults": []}
 
 
 def test_first_release_server_accepts_and_clears_faults(client: AdminClient) -> None:

@@ -31,15 +31,15 @@ def test_zookeeper_and_jdk_of_an_intel_mac_are_found(homebrew):
     java = program(homebrew / "openjdk/bin/java")
     jar = program(homebrew / "zookeeper/libexec/zookeeper-3.9.5.jar")
     assert distribution.locate("") == str(jar.parent)
-    assert distribution.jvm() == java
+    assert distribution.find_jvm() == java
 
 
 def test_homebrew_jdk_is_used_instead_of_the_macos_java_stub(
     homebrew, tmp_path, monkeypatch
 ):
     java = program(homebrew / "openjdk@17/bin/java")
-    on_path = program(tmp_path / "bin/java")
-    assert distribution.jvm() == on_path.resolve()
+    java_on_path = program(tmp_path / "bin/java")
+    assert distribution.find_jvm() == java_on_path.resolve()
     monkeypatch.setattr(distribution.platform, "system", lambda: "Darwin")
-    monkeypatch.setattr(distribution, "_MACOS_LAUNCHER", ("Darwin", str(on_path)))
-    assert distribution.jvm() == java
+    monkeypatch.setattr(distribution, "_MACOS_LAUNCHER", ("Darwin", str(java_on_path)))
+    assert distribution.find_jvm() == java

@@ -35,10 +35,10 @@ def test_each_delayed_link_gets_its_own_netem_band() -> None:
         [delay_rule(1, 300), delay_rule(2, 80)], ADDRESSES.__getitem__
     ).splitlines()
     assert "tc qdisc add dev eth0 root handle 1: prio bands 5" in lines
-    delays = [line.partition("parent ")[2] for line in lines if "netem" in line]
-    assert delays == ["1:4 netem delay 300ms 5ms", "1:5 netem delay 80ms 5ms"]
-    flows = [line.split("match ip dst ")[1] for line in lines if "u32" in line]
-    assert flows == ["10.0.0.2/32 flowid 1:4", "10.0.0.3/32 flowid 1:5"]
+    delay_rules = [line.partition("parent ")[2] for line in lines if "netem" in line]
+    assert delay_rules == ["1:4 netem delay 300ms 5ms", "1:5 netem delay 80ms 5ms"]
+    filter_rules = [line.split("match ip dst ")[1] for line in lines if "u32" in line]
+    assert filter_rules == ["10.0.0.2/32 flowid 1:4", "10.0.0.3/32 flowid 1:5"]
 
 
 def test_memory_and_cpu_limits_are_parsed() -> None:

@@ -11,7 +11,7 @@ from labctl.errors import LabError
 from labctl.execution.sandbox import Sandbox
 from labctl.lifecycle.compare import Difference, differences, read_script
 from labctl.runtimes.java import distribution
-from labctl.runtimes.java.choice import choose, runtime_for
+from labctl.runtimes.java.choice import apply_choices, runtime_for
 from labctl.runtimes.java.transcript import Transcript
 from labctl.shipped import SHIPPED
 from node import events
@@ -24,7 +24,7 @@ def release(tmp_path, monkeypatch):
     (tmp_path / "lib").mkdir()
     (tmp_path / "lib" / "zookeeper-3.9.4.jar").touch()
     monkeypatch.setenv("ZOOKEEPER_HOME", str(tmp_path))
-    monkeypatch.setattr(distribution, "jvm", lambda: Path("java"))
+    monkeypatch.setattr(distribution, "find_jvm", lambda: Path("java"))
 
 
 @pytest.mark.parametrize(
@@ -37,7 +37,7 @@ def release(tmp_path, monkeypatch):
     ],
 )
 def test_impl_option_selects_the_java_nodes(words, java):
-    assert choose(LAB, words.split()).java == java
+    assert apply_choices(LAB, words.split()).java == java
 
 
 @pytest.mark.parametrize(
@@ -45,7 +45,7 @@ def test_impl_option_selects_the_java_nodes(words, java):
 )
 def test_invalid_impl_option_is_refused(word):
     with pytest.raises(LabError):
-        choose(LAB, [word])
+        apply_choices(LAB, [word])
 
 
 def test_impl_with_an_image_selects_the_docker_runtime():
@@ -54,14 +54,14 @@ def test_impl_with_an_image_selects_the_docker_runtime():
 
 
 def test_impl_random_picks_the_same_java_node_when_repeated():
-    topology = choose(LAB, ["random=java"])
+    topology = apply_choices(LAB, ["random=java"])
     assert len(topology.java) == 1
-    assert all(choose(topology, ["random=java"]) == topology for _ in range(20))
+    assert all(apply_choices(topology, ["random=java"]) == topology for _ in range(20))
 
 
 @pytest.mark.parametrize(("word", "version"), [("random=python", 1), ("2=java", 2)])
 def test_lab_file_uses_version_2_only_with_java_nodes(word, version):
-    topology = choose(LAB, [word])
+    topology = apply_choices(LAB, [word])
     text = to_json(topology)
     assert json.loads(text)["v"] == version
     assert ('"impl"' in text) == (version == 2)
@@ -92,9 +92,9 @@ def test_java_log_of_a_failover_is_converted_to_events(name, sid, old, reason):
     ]
     assert [(e.leader, e.why) for e in events_of(events.LeaderLost)] == [(old, reason)]
     assert [e.sids for e in events_of(events.LeaderEstablished)] == [(1, sid)]
-    line_by_line = Transcript(LAB, sid)
+    incremental_transcript = Transcript(LAB, sid)
     assert [
-        item for line in logged(name) for item in line_by_line.read([line])
+        item for line in logged(name) for item in incremental_transcript.read([line])
     ] == records
 
 

@@ -6,14 +6,14 @@ from labctl.events.cluster_state import advance, initial_state
 from labctl.i18n.text import ENGLISH, text
 from labctl.narration.failures import join_failures
 from node import events
-from tests.unit.labctl.streams import Stream, started
+from tests.unit.labctl.streams import EventStream, started
 
-REFUSED = events.PeerUnreachable(2, "h", 3888, "Connection refused")
+PEER_REFUSED = events.PeerUnreachable(2, "h", 3888, "Connection refused")
 OLDER_EPOCH_ERROR = "protocol: Leaders epoch, 2 is less than accepted epoch, 3"
 
 
 def failures(*node_events):
-    stream = Stream()
+    stream = EventStream()
     for node, event in [(1, started(1)), (2, started(2)), *node_events]:
         stream.at(0.0, node, event)
     state = initial_state((1, 2, 3), ())
@@ -33,7 +33,7 @@ def test_why_shows_a_repeated_connection_failure_once():
 
 
 def test_why_shows_a_failed_connection_to_a_running_peer():
-    assert failures((1, REFUSED)) == [
+    assert failures((1, PEER_REFUSED)) == [
         "n1 could not connect to n2 at h:3888: Connection refused"
     ]
 
@@ -55,14 +55,14 @@ def test_rejection_logged_only_by_the_leader_is_shown():
     ids=lambda pair: type(pair[1]).__name__,
 )
 def test_why_omits_an_outdated_connection_failure(later_event):
-    assert failures((1, REFUSED), later_event) == []
+    assert failures((1, PEER_REFUSED), later_event) == []
 
 
 def test_leader_crash_is_not_a_join_failure():
     assert failures((1, events.LeaderLost(2, "closed", 5))) == []
 
 
-def leading(port):
+def leading_events(port):
     return [
         (2, events.StateChanged("LOOKING", "LEADING", "elected")),
         (2, events.ListenerOpened("quorum", "h", port)),
@@ -73,14 +73,14 @@ DIAL_FAILED = (1, events.LeaderUnreachable(2, "h", 2999, 5, "Connection refused"
 
 
 def test_wrong_quorum_port_failure_names_the_port_the_leader_listens_on():
-    assert failures(*leading(2888), DIAL_FAILED) == [
+    assert failures(*leading_events(2888), DIAL_FAILED) == [
         "n1 could not connect to n2 at h:2999: Connection refused;"
         " n2 listens on port 2888: compare server.2 in their zoo.cfg files"
     ]
 
 
 def test_why_omits_a_connection_refused_before_the_leader_was_listening():
-    assert failures(DIAL_FAILED, *leading(2999)) == []
+    assert failures(DIAL_FAILED, *leading_events(2999)) == []
 
 
 def test_host_name_rejection_logged_only_by_a_peer_is_shown():

@@ -11,12 +11,14 @@ from labctl.errors import LabError
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import text
 
-HEAD = "apiVersion: labctl/v1\nkind: Lab\n"
-SHIPPED = Path(__file__).parents[3] / "conf" / "lab.yaml"
+LAB_FILE_HEADER = "apiVersion: labctl/v1\nkind: Lab\n"
+SHIPPED_LAB_FILE = Path(__file__).parents[3] / "conf" / "lab.yaml"
 
 
 def test_command_line_options_override_the_lab_file() -> None:
-    spec, together = read_lab_file(SHIPPED, LabSpec(nodes=5, runtime="process"))
+    spec, together = read_lab_file(
+        SHIPPED_LAB_FILE, LabSpec(nodes=5, runtime="process")
+    )
     assert spec == LabSpec(
         nodes=5, runtime="process", dynamic=True, settings={"snapCount": "1000"}
     )
@@ -25,7 +27,9 @@ def test_command_line_options_override_the_lab_file() -> None:
 
 def test_lab_file_settings_override_defaults_in_every_zoo_cfg(tmp_path: Path) -> None:
     path = tmp_path / "lab.yaml"
-    path.write_text(HEAD + "base-port: 21000\nsettings: {tickTime: 500, syncLimit: 4}")
+    path.write_text(
+        LAB_FILE_HEADER + "base-port: 21000\nsettings: {tickTime: 500, syncLimit: 4}"
+    )
     spec, _ = read_lab_file(path, LabSpec())
     lab = plan(spec, "x", "process", tmp_path)
     assert lab.sync_limit_s == 2.0
@@ -37,7 +41,7 @@ def test_lab_file_settings_override_defaults_in_every_zoo_cfg(tmp_path: Path) ->
 
 def test_setting_may_use_the_java_system_property_name(tmp_path: Path) -> None:
     path = tmp_path / "lab.yaml"
-    path.write_text(HEAD + "settings: {zookeeper.snapCount: 500}")
+    path.write_text(LAB_FILE_HEADER + "settings: {zookeeper.snapCount: 500}")
     spec, _ = read_lab_file(path, LabSpec())
     lab = plan(spec, "x", "process", tmp_path)
     assert "snapCount=500" in zoo_cfg(lab, lab.nodes[0], tmp_path).splitlines()
@@ -59,7 +63,7 @@ def test_lab_file_error_gives_the_line_number(
     body: str, expected_error: str, tmp_path: Path
 ) -> None:
     path = tmp_path / "lab.yaml"
-    path.write_text(HEAD + body)
+    path.write_text(LAB_FILE_HEADER + body)
     with pytest.raises(LabError) as raised:
         read_lab_file(path, LabSpec())
     assert raised.value.code == 2
@@ -69,7 +73,7 @@ def test_lab_file_error_gives_the_line_number(
 @pytest.mark.parametrize("key", ["tickTime", "syncLimit"])
 def test_non_numeric_time_setting_is_rejected(key: str, tmp_path: Path) -> None:
     path = tmp_path / "lab.yaml"
-    path.write_text(f"{HEAD}settings:\n  {key}: 2s")
+    path.write_text(f"{LAB_FILE_HEADER}settings:\n  {key}: 2s")
     with Sandbox() as sandbox:
         result = sandbox.run(["up", "-f", str(path)])
     assert result.code == 2

@@ -23,20 +23,20 @@ from labctl.i18n.text import CATALOG, CHINESE, ENGLISH, LANGUAGES, Text, text
 from labctl.narration.narrator.narrate import NARRATORS, narrate
 from node import events
 from simulator.bugs.plant import BUGS
-from tests.goldens import approve
+from tests.goldens import assert_matches_golden
 from tests.unit.labctl.streams import (
     EPOCH_1,
-    Stream,
-    decided,
+    EventStream,
+    election_decided,
     first_quorum,
     leader_killed,
     vote_from,
     votes_for_itself,
 )
 
-GOLDEN = Path(__file__).parents[2] / "golden"
+GOLDEN_DIR = Path(__file__).parents[2] / "golden"
 EVENTS = [*events.EVENTS.values(), *LAB_EVENTS.values()]
-_SAMPLES: dict[Any, Any] = {
+_SAMPLE_VALUES: dict[Any, Any] = {
     int: 2,
     str: "text",
     bool: False,
@@ -46,23 +46,23 @@ _SAMPLES: dict[Any, Any] = {
 
 
 def sample(kind: type[Any]) -> object:
-    return kind(*(_SAMPLES.get(t, (1, 2)) for t in get_type_hints(kind).values()))
+    return kind(*(_SAMPLE_VALUES.get(t, (1, 2)) for t in get_type_hints(kind).values()))
 
 
-def lines(stream: Stream, world: ClusterState) -> tuple[list[Line], ClusterState]:
+def lines(stream: EventStream, state: ClusterState) -> tuple[list[Line], ClusterState]:
     lines = []
     for record in stream.records:
-        line = narrate(world, record)
+        line = narrate(state, record)
         if line is not None:
             lines.append(line)
-        world = advance(world, record)
-    return lines, world
+        state = advance(state, record)
+    return lines, state
 
 
 def narrate_as_text(
-    stream: Stream, world: ClusterState, lang: str, *, level: str = STORY
+    stream: EventStream, state: ClusterState, lang: str, *, level: str = STORY
 ) -> list[str]:
-    messages, _ = lines(stream, world)
+    messages, _ = lines(stream, state)
     return [
         f"t+{line.at_ms / 1000:.2f} n{line.node} {text(line.what, lang)}"
         + (f" | {text(line.why, lang)}" if line.why else "")
@@ -103,7 +103,7 @@ def test_every_published_event_has_a_narrator() -> None:
 def test_every_event_can_be_narrated_in_every_language(
     kind: type[Any], lang: str
 ) -> None:
-    stream = Stream()
+    stream = EventStream()
     stream.at(0.0, 1, sample(kind))
     (line,), _ = lines(stream, initial_state((1, 2, 3), ()))
     assert text(line.what, lang).strip()
@@ -114,7 +114,7 @@ def test_every_event_can_be_narrated_in_every_language(
 
 @pytest.mark.parametrize("kind", EVENTS, ids=lambda kind: kind.__name__)
 def test_narration_key_starts_with_the_event_name(kind: type[Any]) -> None:
-    stream = Stream()
+    stream = EventStream()
     stream.at(0.0, 1, sample(kind))
     (line,), _ = lines(stream, initial_state((1, 2, 3), ()))
     assert line.what.key.split(".")[0] in (kind.__name__, "as-is")
@@ -161,14 +161,16 @@ def test_lists_use_the_separator_of_their_language() -> None:
 
 def narrated_keys() -> set[str]:
     """Return the catalog keys used to narrate two samples of each event."""
-    stream = Stream()
+    stream = EventStream()
     others = {"on": True, "alone": True, "old_voters": (1,)}
     for kind in EVENTS:
         changes = {name: others[name] for name in kind._fields if name in others}
         stream.at(0.0, 1, sample(kind))
         stream.at(0.0, 1, sample(kind)._replace(**changes))
-    story = [narrate(cluster_led_by(1), record) for record in stream.records]
-    return {phrase.key for line in story for phrase in (line.what, line.why) if phrase}
+    narration = [narrate(cluster_led_by(1), record) for record in stream.records]
+    return {
+        phrase.key for line in narration for phrase in (line.what, line.why) if phrase
+    }
 
 
 def test_every_catalog_text_is_used() -> None:
@@ -178,38 +180,44 @@ def test_every_catalog_text_is_used() -> None:
     ]
     code = "\n".join(path.read_text() for path in sources)
     # f"lost.{why}", or a narrator's "SessionRefused.{why}"
-    family = r'(?:f"|"(?=[A-Z]))([A-Za-z][A-Za-z.-]*\.)\{'
+    key_prefix_pattern = r'(?:f"|"(?=[A-Z]))([A-Za-z][A-Za-z.-]*\.)\{'
+    # These are handed to the front end whole.
     page_prefix_pattern = r'_phrases\("([a-z]+\.)"\)'  # handed to the front end whole
-    families = (*set(re.findall(family, code)), *re.findall(page_prefix_pattern, code))
+    key_prefixes = (
+        *set(re.findall(key_prefix_pattern, code)),
+        *re.findall(page_prefix_pattern, code),
+    )
     options = set(parse_catalog((root / "i18n/options.txt").read_text("utf-8"), ""))
-    bugs = {f"bug.{name}" for name in BUGS}
-    for key in set(CATALOG) - options - bugs - narrated_keys():
+    bug_keys = {f"bug.{name}" for name in BUGS}
+    for key in set(CATALOG) - options - bug_keys - narrated_keys():
         literals = {f'"{key}"', f'"{key.removesuffix(".hint")}"'}  # f"{key}.hint"
-        assert any(name in code for name in literals) or key.startswith(families), key
+        assert any(name in code for name in literals) or key.startswith(key_prefixes), (
+            key
+        )
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_first_quorum_narration_matches_the_golden_file(lang: str) -> None:
-    story = narrate_as_text(first_quorum(), initial_state((1, 2, 3), ()), lang)
-    _approve(f"narration-first-quorum.{lang}.txt", story)
+    narration = narrate_as_text(first_quorum(), initial_state((1, 2, 3), ()), lang)
+    _assert_golden(f"narration-first-quorum.{lang}.txt", narration)
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
 def test_leader_crash_narration_matches_the_golden_file(lang: str) -> None:
     state = cluster_led_by(2)
     state = with_peer(state, NodeState(2, voter=True))
-    _approve(
+    _assert_golden(
         f"narration-leader-killed.{lang}.txt",
         narrate_as_text(leader_killed(), state, lang),
     )
 
 
-def _approve(name: str, story: list[str]) -> None:
-    approve(GOLDEN / name, "\n".join(story) + "\n")
+def _assert_golden(name: str, narration: list[str]) -> None:
+    assert_matches_golden(GOLDEN_DIR / name, "\n".join(narration) + "\n")
 
 
 def test_vote_change_narration_names_the_deciding_rule() -> None:
-    stream = Stream()
+    stream = EventStream()
     for reason, old_zxid, old_epoch in (
         ("higher id", 5, 1),  # the numbers decide, not what the server claims
         ("newer zxid", 5, 2),
@@ -243,29 +251,29 @@ def test_vote_change_narration_names_the_deciding_rule() -> None:
 def test_narration_flags_an_election_result_that_contradicts_the_votes(
     vote_round, votes, deviation
 ):
-    stream = Stream()
+    stream = EventStream()
     stream.at(0.0, 2, votes_for_itself(2, 2), vote_from(1, 2, vote_round))
-    stream.at(0.2, 2, decided(2, 2, 2)._replace(votes=votes))
+    stream.at(0.2, 2, election_decided(2, 2, 2)._replace(votes=votes))
     line = narrate_as_text(stream, cluster_led_by(3), ENGLISH)[-1]
     assert line.partition("; changed rule: ")[2] == deviation
 
 
 def test_follower_loss_narration_explains_why_there_is_no_election() -> None:
-    stream = Stream()
+    stream = EventStream()
     stream.at(0.0, 2, events.LearnerLost(1, False, "closed", 2, 2, 3))
     (line,) = narrate_as_text(stream, cluster_led_by(2), ENGLISH)
     assert "2 of 3 remain, need 2: still a majority, it stays leader" in line
 
 
 def test_replaced_follower_connection_is_narrated_as_a_reconnect() -> None:
-    stream = Stream()
+    stream = EventStream()
     stream.at(0.0, 2, events.LearnerLost(1, False, "replaced", 3, 2, 3))
     (line,) = narrate_as_text(stream, cluster_led_by(2), ENGLISH)
     assert line.endswith("it reconnected; it is already back")
 
 
 def test_losing_the_majority_explains_why_the_leader_steps_down() -> None:
-    stream = Stream()
+    stream = EventStream()
     stream.at(0.0, 2, events.LearnerLost(1, False, "closed", 1, 2, 3))
     stream.at(0.0, 2, events.LeadershipLost("no-quorum", (2,), 2))
     loss_line, second_line = narrate_as_text(stream, cluster_led_by(2), ENGLISH)
@@ -289,7 +297,7 @@ def test_losing_the_majority_explains_why_the_leader_steps_down() -> None:
 def test_each_sync_mode_is_narrated_with_its_reason(
     because: str, mode: str, reason: str
 ) -> None:
-    stream = Stream()
+    stream = EventStream()
     stream.at(0.0, 2, events.SyncPlanned(1, mode, because, 5, 1, 9, 3, 0))
     (line,) = narrate_as_text(stream, cluster_led_by(2), ENGLISH)
     assert mode in line
@@ -302,7 +310,7 @@ def test_every_sync_reason_has_a_text_in_both_languages() -> None:
 
 
 def test_late_server_with_a_higher_id_follows_the_current_leader() -> None:
-    stream = Stream()
+    stream = EventStream()
     stream.at(
         0.0, 3, events.ElectionDecided("FOLLOWING", 1, 2, 0, 0, (1, 2), 2, 3, "join", 9)
     )
@@ -312,16 +320,18 @@ def test_late_server_with_a_higher_id_follows_the_current_leader() -> None:
 
 def test_peer_messages_are_narrated_only_at_protocol_level() -> None:
     stream = first_quorum()
-    story = narrate_as_text(stream, initial_state((1, 2, 3), ()), ENGLISH)
-    protocol = narrate_as_text(
+    narration = narrate_as_text(stream, initial_state((1, 2, 3), ()), ENGLISH)
+    protocol_lines = narrate_as_text(
         stream, initial_state((1, 2, 3), ()), ENGLISH, level="protocol"
     )
-    assert not any("round 1: I am" in line for line in story)
-    assert any("→ n1 round 1: I am LOOKING, votes n2" in line for line in protocol)
+    assert not any("round 1: I am" in line for line in narration)
+    assert any(
+        "→ n1 round 1: I am LOOKING, votes n2" in line for line in protocol_lines
+    )
 
 
 def test_event_from_an_unknown_node_is_not_narrated() -> None:
-    stream = Stream()
+    stream = EventStream()
     stream.at(0.0, 9, events.NewLeaderReceived(1))
     assert narrate_as_text(stream, cluster_led_by(2), ENGLISH, level="protocol") == []
 
@@ -334,7 +344,7 @@ def test_cluster_state_tracks_the_final_leader() -> None:
 
 
 def test_a_zxid_is_shown_as_zookeeper_prints_it() -> None:
-    stream = Stream()
+    stream = EventStream()
     stream.at(0.0, 1, events.ElectionStarted(2, 1, EPOCH_1, 1))
     (line,) = narrate_as_text(stream, cluster_led_by(2), CHINESE)
     assert "0x100000000" in line
@@ -347,7 +357,7 @@ def test_a_zxid_is_shown_as_zookeeper_prints_it() -> None:
 def test_session_that_returns_to_its_server_has_not_moved(
     lang: str, expected: str
 ) -> None:
-    stream = Stream()
+    stream = EventStream()
     stream.at(0.0, 3, events.SessionOpened(7, 4000, False, "127.0.0.1:5000"))
     stream.at(1.0, 3, events.SessionOpened(7, 4000, True, "127.0.0.1:5001"))
     (line,) = narrate_as_text(stream, cluster_led_by(1), lang)

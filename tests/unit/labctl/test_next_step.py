@@ -12,13 +12,15 @@ def test_next_step_hint_suggests_delivering_a_held_message(
 ) -> None:
     console = Console("en")
     console.lab = " --lab class"
-    for waiting, middle in (
+    for waiting, deliver_command in (
         ((Message(2, 3, 1, "PING", b"", 0.0, first=True),), 'deliver "n2>n3#1"'),
         ((), ""),
     ):
         console.render(stepping.HeldMessages("class", (1, 2, 3), waiting, ()))
         output = capsys.readouterr().out.splitlines()[-1]
-        suggestion = f"labctl {middle} --lab class · " if middle else ""
+        suggestion = (
+            f"labctl {deliver_command} --lab class · " if deliver_command else ""
+        )
         assert output.endswith(
             f"labctl step --lab class · {suggestion}labctl go --lab class"
         )

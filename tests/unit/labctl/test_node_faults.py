@@ -14,7 +14,7 @@ from labctl.narration.peer_message import Message, content
 from labctl.runtimes.base import DOWN, UP, NodeRun
 from node.wire.client import Op
 from node.wire.notification import Notification, pack_notification
-from node.wire.quorum import PacketType, pack_bare, pack_data
+from node.wire.quorum import PacketType, pack_data, pack_empty_packet
 from node.wire.txn import HEADER
 
 
@@ -63,6 +63,6 @@ def test_held_vote_and_proposal_messages_are_decoded() -> None:
 def test_every_packet_type_is_described_even_when_malformed(
     kind: PacketType, lang: str
 ) -> None:
-    assert describe_message(kind.name, pack_bare(kind, 0x200000001), lang)
+    assert describe_message(kind.name, pack_empty_packet(kind, 0x200000001), lang)
     assert describe_message(kind.name, b"\0\0\0\1", lang)
     assert describe_message(kind.name, pack_data(kind, 1, b"x"), lang)

@@ -53,9 +53,9 @@ def test_doctor_repeats_renamed_findings_under_their_older_keys(
 ):
     kinds = ("container", "process", "volume")
     resources = [Resource(kind, "7", "gone", str(tmp_path / "gone")) for kind in kinds]
-    kernel = EphemeralRange(1024, 65535)
+    port_range = EphemeralRange(1024, 65535)
     monkeypatch.setattr(machine, "find", lambda: SimpleNamespace(resources=resources))
-    monkeypatch.setattr(machine, "ephemeral_range", lambda: kernel)
+    monkeypatch.setattr(machine, "ephemeral_range", lambda: port_range)
     findings = [*machine._check_port_range(), *machine._check_leftovers()]
     monkeypatch.setattr(machine, "examine", lambda: findings)
     console = Console("en")

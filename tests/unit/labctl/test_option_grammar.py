@@ -11,7 +11,7 @@ from labctl.errors import USAGE
 from labctl.execution.declaration import all_commands
 from labctl.execution.parser import Invocation
 from labctl.execution.pasted import repair
-from labctl.execution.sandbox import Capture, Sandbox
+from labctl.execution.sandbox import CaptureStream, Sandbox
 from labctl.execution.simulated import _NonBlockingClock
 
 
@@ -36,11 +36,11 @@ def sandbox():
     ],
 )
 def test_json_output_includes_the_text_of_the_command(sandbox, line):
-    printed = sandbox.run(line).out.split()
-    assert printed
+    printed_words = sandbox.run(line).out.split()
+    assert printed_words
     assert (
         " ".join(json.loads(sandbox.run(f"{line} --json").out)["output"]).split()
-        == printed
+        == printed_words
     )
 
 
@@ -82,7 +82,7 @@ def test_why_repeats_its_conclusion_at_the_bottom_of_a_small_terminal(
 ):
     monkeypatch.setenv("COLUMNS", "80")
     monkeypatch.setenv("LINES", "8")
-    output = Capture()
+    output = CaptureStream()
     output.isatty = lambda: True
     sandbox.run("why 3", out=output)
     lines = output.getvalue().splitlines()
@@ -177,7 +177,9 @@ def test_watch_prints_one_json_document_for_each_event(sandbox, monkeypatch):
 
 def test_site_accepts_its_folder_as_the_out_option(sandbox, tmp_path, monkeypatch):
     monkeypatch.setattr("labctl.browser.build.bundle", lambda *_: b"")
-    monkeypatch.setattr("labctl.browser.build.site", lambda *_: {"index.html": b"x"})
+    monkeypatch.setattr(
+        "labctl.browser.build.site_files", lambda *_: {"index.html": b"x"}
+    )
     folder = tmp_path / "public"
     assert sandbox.run(["site", "other", "--out", str(folder)]).code == USAGE
     assert sandbox.run(["site", "--out", str(folder)]).code == 0

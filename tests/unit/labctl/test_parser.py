@@ -48,5 +48,5 @@ def test_invalid_command_line_is_rejected(line, key):
 
 def test_rewritten_arguments_keep_their_order_with_the_command_first():
     invocation = parse(["--lab=a", "-y", "do", "x", "--node", "1", "--", "-z"])
-    args = invocation.rewritten(lambda _param, value: value.upper(), without=["lab"])
+    args = invocation.rewrite_args(lambda _param, value: value.upper(), without=["lab"])
     assert args == ["do", "-y", "X", "--node", "1", "--", "-Z"]

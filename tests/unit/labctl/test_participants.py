@@ -3,20 +3,24 @@
 from labctl.events.ballots import Ballot, Ballots, VoteChange
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.participants import last_election, participants
-from labctl.narration.votes import matrix
+from labctl.narration.votes import vote_rows
 from node.events import ElectionDecided
 
 
-def ballots_of(first_ms: float, sid: int, leader: int, number: int = 1) -> Ballots:
+def ballots_of(
+    first_ms: float, sid: int, leader: int, round_number: int = 1
+) -> Ballots:
     """Return the ballots of a node that voted for itself and then decided."""
-    own, last = (Ballot(sender, 1, 0x100000000, number) for sender in (sid, leader))
+    own, last = (
+        Ballot(sender, 1, 0x100000000, round_number) for sender in (sid, leader)
+    )
     changes = (
         VoteChange(first_ms, own, "itself", 0, f"n{sid}.1"),
         VoteChange(first_ms + 10, last, "higher id", leader, f"n{sid}.2"),
     )
     state = "LEADING" if sid == leader else "FOLLOWING"
     decision = ElectionDecided(
-        state, number, leader, 0x100000000, 1, (sid, leader), 2, 3, "vote", 20
+        state, round_number, leader, 0x100000000, 1, (sid, leader), 2, 3, "vote", 20
     )
     return Ballots(last, changes=changes, at_ms=first_ms + 20, decided=decision)
 
@@ -38,13 +42,13 @@ def test_stale_vote_of_a_dead_voter_is_excluded_from_a_new_election() -> None:
     assert set(last_election(after)) == {1, 3}
     assert set(participants(after, 1)) == {1, 3}
     assert set(participants(after, 2)) == {2}
-    assert {row.voter for row in matrix(after)} == {1, 3}
+    assert {row.voter for row in vote_rows(after)} == {1, 3}
 
 
 def test_last_election_is_chosen_by_time_not_by_round_number() -> None:
     after = world(
         peer(1, ballots_of(9_000, 1, 3)),
-        peer(2, ballots_of(0, 2, 2, number=3), up=False),
+        peer(2, ballots_of(0, 2, 2, round_number=3), up=False),
         peer(3, ballots_of(9_005, 3, 3)),
     )
     assert set(last_election(after)) == {1, 3}

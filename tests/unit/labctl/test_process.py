@@ -21,7 +21,7 @@ from labctl.system.processes import table
 from tests.waiting import wait_for
 
 # The runtime needs only this from a node: a line on stdout, a nonce, a process.
-_FAKE_NODE = (
+_FAKE_NODE_SOURCE = (
     "import os, signal, sys\n"
     "signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))\n"
     "print('started', os.environ['QUORUMLAB_BOOT'], flush=True)\n"
@@ -32,9 +32,9 @@ _FAKE_NODE = (
 @pytest.fixture
 def runtime(tmp_path: Path) -> Iterator[ProcessRuntime]:
     lab = plan(LabSpec(nodes=1, base_port=21900), "x", "process", tmp_path)
-    fake = tmp_path / "fake.py"
-    fake.write_text(_FAKE_NODE)
-    command = (sys.executable, str(fake))
+    fake_script = tmp_path / "fake.py"
+    fake_script.write_text(_FAKE_NODE_SOURCE)
+    command = (sys.executable, str(fake_script))
     runtime = ProcessRuntime(lab, tmp_path)
     runtime.launcher = partial(launch, command=command)
     for _ in runtime.create():
@@ -46,7 +46,7 @@ def runtime(tmp_path: Path) -> Iterator[ProcessRuntime]:
         child.wait(timeout=60)
 
 
-def until(condition: str, runtime: ProcessRuntime) -> None:
+def wait_until(condition: str, runtime: ProcessRuntime) -> None:
     """Wait for a condition of the process: up, down or paused."""
     run = lambda: runtime.run(1)  # noqa: E731
     wait_for(lambda: run().condition == condition, f"it is {condition}", run)
@@ -77,11 +77,11 @@ def test_second_runtime_instance_controls_the_same_process(
     other = ProcessRuntime(runtime.topology, runtime.folder)
     assert other.run(1) == runtime.run(1)
     other.pause(1)
-    until(PAUSED, runtime)
+    wait_until(PAUSED, runtime)
     other.resume(1)
-    until(UP, runtime)
+    wait_until(UP, runtime)
     other.terminate(1)
-    until(DOWN, runtime)
+    wait_until(DOWN, runtime)
     assert other.run(1).condition == DOWN
     assert runtime.run(1).exit_code == 0
 
@@ -89,16 +89,16 @@ def test_second_runtime_instance_controls_the_same_process(
 def test_paused_node_can_be_terminated(runtime: ProcessRuntime) -> None:
     started(runtime)
     runtime.pause(1)
-    until(PAUSED, runtime)
+    wait_until(PAUSED, runtime)
     runtime.terminate(1)
-    until(DOWN, runtime)
+    wait_until(DOWN, runtime)
 
 
 def test_each_start_gets_a_new_boot_id(runtime: ProcessRuntime) -> None:
     started(runtime)
     first = runtime.run(1).boot
     runtime.kill(1)
-    until(DOWN, runtime)
+    wait_until(DOWN, runtime)
     started(runtime)
     assert runtime.run(1).boot != first
 
@@ -213,12 +213,12 @@ def test_node_is_found_by_boot_id_if_its_pid_was_never_written(
     package = tmp_path / "n1" / "node"  # found first: a node runs in its folder
     package.mkdir(parents=True)
     (package / "__init__.py").touch()
-    (package / "__main__.py").write_text(_FAKE_NODE)
-    starter = ProcessRuntime(lab, tmp_path)
-    for _ in starter.create():
+    (package / "__main__.py").write_text(_FAKE_NODE_SOURCE)
+    starting_runtime = ProcessRuntime(lab, tmp_path)
+    for _ in starting_runtime.create():
         pass
-    started(starter)
-    child = starter.children[1]
+    started(starting_runtime)
+    child = starting_runtime.children[1]
     assert isinstance(child, subprocess.Popen)
     record = tmp_path / "n1" / "run.json"
     run_file = json.loads(record.read_text())
@@ -251,7 +251,7 @@ def test_an_interrupt_while_locking_releases_the_lock(tmp_path, monkeypatch):
     folder = tmp_path / "lab"
     with monkeypatch.context() as patch:
         patch.setattr(lock, "take", take_and_interrupt)
-        with pytest.raises(KeyboardInterrupt) as interrupt, lock.locked(folder, "kill"):
+        with pytest.raises(KeyboardInterrupt) as excinfo, lock.locked(folder, "kill"):
             pass
-    assert interrupt.tb is not None  # its frames still refer to the lock file
+    assert excinfo.tb is not None  # its frames still refer to the lock file
     assert lock.lock_holder(tmp_path / ".lab.lock") == ""

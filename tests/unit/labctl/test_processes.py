@@ -23,7 +23,7 @@ from labctl.system.processes.spawn import spawn
 from node.system.folder_lock import take
 from tests.waiting import wait_for
 
-LINUX = pytest.mark.skipif(sys.platform != "linux", reason="/proc is Linux's")
+LINUX_ONLY = pytest.mark.skipif(sys.platform != "linux", reason="/proc is Linux's")
 
 
 @pytest.fixture
@@ -34,7 +34,7 @@ def child() -> Iterator[subprocess.Popen[bytes]]:
         process.kill()
 
 
-def deny(*_):
+def raise_access_denied(*_):
     raise psutil.AccessDenied
 
 
@@ -45,7 +45,7 @@ def test_process_is_identified_by_command_line_and_start_time(child):
     assert not local.is_alive(child.pid, "another day"), "its id is another's by now"
 
 
-@LINUX
+@LINUX_ONLY
 def test_process_start_time_matches_the_proc_stat_field(child):
     columns = Path(f"/proc/{child.pid}/stat").read_text().rpartition(")")[2].split()
     assert local.start_time(child.pid) == columns[19]
@@ -67,7 +67,7 @@ def test_unreaped_process_counts_as_exited(child):
     table.kill(child.pid)  # there is nothing to do
 
 
-@LINUX
+@LINUX_ONLY
 @pytest.mark.parametrize("proc", ["unmounted", "of another container"])
 def test_unreadable_proc_is_an_error_instead_of_a_missing_process(
     tmp_path, monkeypatch, proc
@@ -86,7 +86,7 @@ def test_unreadable_proc_is_an_error_instead_of_a_missing_process(
 def test_unreadable_command_line_is_an_error_only_for_python_processes(
     monkeypatch, child
 ):
-    monkeypatch.setattr(psutil.Process, "cmdline", deny)
+    monkeypatch.setattr(psutil.Process, "cmdline", raise_access_denied)
     monkeypatch.setattr(psutil.Process, "name", lambda _: "svchost.exe")
     assert table.find(child.pid) == "svchost.exe"
     monkeypatch.setattr(psutil.Process, "name", lambda _: "Python")
@@ -102,13 +102,13 @@ def test_process_with_an_empty_command_line_is_still_alive(monkeypatch, child):
 
 @pytest.mark.skipif(sys.platform == "win32", reason="Windows tells everybody")
 def test_own_listener_is_found_without_root_privileges(monkeypatch):
-    monkeypatch.setattr(psutil, "net_connections", deny)
+    monkeypatch.setattr(psutil, "net_connections", raise_access_denied)
     with socket.create_server(("127.0.0.1", 0)) as server:
-        pid, _ = table.listener(server.getsockname()[1])
+        pid, _ = table.find_listener(server.getsockname()[1])
     assert pid == os.getpid()
 
 
-@LINUX
+@LINUX_ONLY
 @pytest.mark.parametrize("record", ['{"pid": %d, "boot": "b"}', "spoilt %d"])
 def test_down_deletes_nothing_when_it_cannot_list_processes(
     tmp_path: Path,
@@ -148,7 +148,7 @@ def test_down_keeps_a_data_dir_locked_by_another_server(
     assert not folder.exists()
 
 
-@LINUX
+@LINUX_ONLY
 @pytest.mark.parametrize("platform", ["linux", "darwin"])  # `make macos` runs on Linux
 def test_process_is_alive_until_its_last_thread_exits(platform, monkeypatch):
     monkeypatch.setattr(table, "sys", SimpleNamespace(platform=platform))

@@ -4,7 +4,7 @@ from labctl.events.cluster_state import advance, initial_state
 from labctl.i18n.text import Text, text
 from labctl.narration.counting import count_text
 from node.events import QuorumGrouped, Record
-from tests.unit.labctl.streams import Stream
+from tests.unit.labctl.streams import EventStream
 
 PLAIN_MAJORITY = Text("why.enough")
 
@@ -28,6 +28,6 @@ def test_cluster_state_counts_a_quorum_by_groups_when_configured() -> None:
 
 
 def groups_record(lines: str) -> Record:
-    stream = Stream()
+    stream = EventStream()
     stream.at(0.0, 1, QuorumGrouped(lines))
     return stream.records[0]

@@ -13,28 +13,28 @@ from labctl.console.console import Console
 from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.layout import parse, read_lines
-from labctl.diagnosis.logs.merge import attribute_lines, merged
+from labctl.diagnosis.logs.merge import attribute_lines, merge_logs
 from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files, summary
 from labctl.diagnosis.logs.templates import recognise
 from labctl.errors import INCONCLUSIVE, NO_MATCH, LabError
 from labctl.i18n.text import CATALOG, LANGUAGES
-from tests.goldens import approve
+from tests.goldens import assert_matches_golden
 from tests.unit.labctl.template_keys import KEYS
 
-VECTORS = Path(__file__).parents[2] / "vectors" / "logs"
-JAVA = [str(VECTORS / f"java-3.8.0-{sid}.log.gz") for sid in (1, 2, 3, 4)]
+VECTORS_DIR = Path(__file__).parents[2] / "vectors" / "logs"
+JAVA_LOG_PATHS = [str(VECTORS_DIR / f"java-3.8.0-{sid}.log.gz") for sid in (1, 2, 3, 4)]
 
 
 @pytest.fixture(scope="module")
 def java() -> list[LogEntry]:
-    return read_files(JAVA)
+    return read_files(JAVA_LOG_PATHS)
 
 
 def causes(reads: list[LogEntry]) -> list[tuple[int, str, str]]:
     return [
         (entry.node, entry.key, entry.why.key.removeprefix("logwhy."))
         for entry in reads
-        if entry.transition and entry.key and entry.why
+        if entry.is_transition and entry.key and entry.why
     ]
 
 
@@ -46,39 +46,39 @@ def test_at_least_95_percent_of_java_log_lines_are_recognized(java: list[LogEntr
 
 
 def test_every_state_transition_in_the_java_logs_gets_a_cause(java: list[LogEntry]):
-    found = causes(java)
-    assert found[:2] == [(1, "looking", "start"), (2, "looking", "start")]
-    assert (1, "following", "higher-id") in found
-    assert (3, "following", "joined") in found
-    assert (1, "looking", "eof") in found, "kill -9 of the leader"
-    assert (3, "leading", "newer-zxid") in found
-    assert (1, "looking", "silent") in found, "the paused leader"
-    assert (3, "looking", "no-quorum") in found, "it woke up alone"
-    assert (2, "trunc", "trunc") in found
-    assert (1, "snap", "snap") in found
-    assert not [item for item in found if item[2] == "unsaid"]
+    found_causes = causes(java)
+    assert found_causes[:2] == [(1, "looking", "start"), (2, "looking", "start")]
+    assert (1, "following", "higher-id") in found_causes
+    assert (3, "following", "joined") in found_causes
+    assert (1, "looking", "eof") in found_causes, "kill -9 of the leader"
+    assert (3, "leading", "newer-zxid") in found_causes
+    assert (1, "looking", "silent") in found_causes, "the paused leader"
+    assert (3, "looking", "no-quorum") in found_causes, "it woke up alone"
+    assert (2, "trunc", "trunc") in found_causes
+    assert (1, "snap", "snap") in found_causes
+    assert not [item for item in found_causes if item[2] == "unsaid"]
 
 
 def test_successor_of_a_paused_leader_is_identified(java: list[LogEntry]):
     after = [entry for entry in java if entry.why and entry.why.key == "logwhy.silent"]
     index = java.index(after[-1])
-    elected = [
+    elected_leaders = [
         entry.why.params["leader"]
         for entry in java[index:]
         if entry.why and entry.key in ("following", "leading")
     ]
-    assert elected[0] == 2
+    assert elected_leaders[0] == 2
 
 
 def test_every_line_of_the_sample_log_is_recognized():
-    reads = read_files([str(VECTORS / "article.log")])
+    reads = read_files([str(VECTORS_DIR / "article.log")])
     assert summary(reads)["unknown"] == 0
     assert {entry.node for entry in reads} == {1, 2, 3}
     assert (2, "leading", "higher-id") in causes(reads)
     assert (1, "following", "newer-epoch") in causes(reads), "it had voted in epoch 4"
 
 
-OLD_AND_NEW = {
+KEY_BY_MESSAGE = {
     "Notification: 1 (n.leader), 0x0 (n.zxid), 0x1 (n.round), LOOKING (n.state),"
     " 1 (n.sid), 0x0 (n.peerEpoch), LOOKING (my state)": "vote",
     "Notification time out: 400": "asks",
@@ -96,13 +96,13 @@ OLD_AND_NEW = {
 }
 
 
-@pytest.mark.parametrize(("message", "key"), OLD_AND_NEW.items())
+@pytest.mark.parametrize(("message", "key"), KEY_BY_MESSAGE.items())
 def test_log_messages_of_all_zookeeper_releases_are_recognized(message: str, key: str):
-    recognized = recognise(
+    recognized_line = recognise(
         parse(f"[QuorumPeer[myid=1]/0.0.0.0:2181:Follower@1] - {message}")
     )
-    assert recognized is not None
-    assert recognized.key == key
+    assert recognized_line is not None
+    assert recognized_line.key == key
 
 
 @pytest.mark.parametrize(
@@ -134,23 +134,23 @@ def test_every_log_key_has_an_explanation():
 
 # --- complete reports, compared with the reviewed output ------------------------------
 
-EXPLAINED_DIR = VECTORS / "explained"
-READ: dict[str, tuple[str, ...]] = {
-    "article": (str(VECTORS / "article.log"),),
-    "old-3.4": (str(VECTORS / "old-3.4.log"),),
-    "compose-3.5": (str(VECTORS / "compose-3.5.log"),),
-    "full-names-3.9": (str(VECTORS / "full-names-3.9.log"),),
-    "java-3.8.0": tuple(JAVA),
+EXPLAINED_DIR = VECTORS_DIR / "explained"
+READ_ARGS_BY_NAME: dict[str, tuple[str, ...]] = {
+    "article": (str(VECTORS_DIR / "article.log"),),
+    "old-3.4": (str(VECTORS_DIR / "old-3.4.log"),),
+    "compose-3.5": (str(VECTORS_DIR / "compose-3.5.log"),),
+    "full-names-3.9": (str(VECTORS_DIR / "full-names-3.9.log"),),
+    "java-3.8.0": tuple(JAVA_LOG_PATHS),
 }
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-@pytest.mark.parametrize("name", READ)
+@pytest.mark.parametrize("name", READ_ARGS_BY_NAME)
 def test_log_explanation_matches_the_golden_file(
     name: str, lang: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    Console(lang).render(LogReport(read_files(READ[name]), LineFilter()))
-    approve(EXPLAINED_DIR / f"{name}.{lang}.txt", capsys.readouterr().out)
+    Console(lang).render(LogReport(read_files(READ_ARGS_BY_NAME[name]), LineFilter()))
+    assert_matches_golden(EXPLAINED_DIR / f"{name}.{lang}.txt", capsys.readouterr().out)
 
 
 # --- verdicts ---------------------------------------------------------------------
@@ -174,10 +174,12 @@ SLOW_FSYNC_LINE = line(
 OPEN = line(
     "QuorumCnxManager", "Cannot open channel to 2 at election address /1.1.1.1:3"
 )
-FOLLOWER_CONNECTED = line("LearnerHandler", "Follower sid: 2 : info : x", "INFO")
+FOLLOWER_CONNECTED_LINE = line("LearnerHandler", "Follower sid: 2 : info : x", "INFO")
 LOOKING = line("QuorumPeer", "LOOKING", "INFO")
-FAILED = line("Learner", "Unexpected exception, tries=0, connecting to /1.1.1.1:2")
-DIFF = line("Learner", "Getting a diff from the leader 0x0", "INFO")
+CONNECT_FAILED_LINE = line(
+    "Learner", "Unexpected exception, tries=0, connecting to /1.1.1.1:2"
+)
+DIFF_LINE = line("Learner", "Getting a diff from the leader 0x0", "INFO")
 
 
 def test_slow_fsync_needs_action_only_when_repeated() -> None:
@@ -189,16 +191,20 @@ def test_slow_fsync_needs_action_only_when_repeated() -> None:
 
 
 def test_failed_peer_connection_is_expected_if_the_peer_responds_later() -> None:
-    assert verdicts(OPEN, FOLLOWER_CONNECTED) == [("expected", "read.open.later")]
-    assert verdicts(FOLLOWER_CONNECTED, OPEN, FOLLOWER_CONNECTED) == [
+    assert verdicts(OPEN, FOLLOWER_CONNECTED_LINE) == [("expected", "read.open.later")]
+    assert verdicts(FOLLOWER_CONNECTED_LINE, OPEN, FOLLOWER_CONNECTED_LINE) == [
         ("expected", "read.open.again")
     ]
     assert verdicts(OPEN) == [("act", "read.open.never")]
 
 
 def test_failed_leader_connection_is_expected_if_the_retry_succeeds() -> None:
-    assert verdicts(LOOKING, FAILED, DIFF) == [("expected", "expected.retry")]
-    assert verdicts(LOOKING, FAILED, LOOKING, DIFF) == [("depends", "depends.retry")]
+    assert verdicts(LOOKING, CONNECT_FAILED_LINE, DIFF_LINE) == [
+        ("expected", "expected.retry")
+    ]
+    assert verdicts(LOOKING, CONNECT_FAILED_LINE, LOOKING, DIFF_LINE) == [
+        ("depends", "depends.retry")
+    ]
 
 
 def test_zxid_gap_needs_action_except_on_the_first_proposal() -> None:
@@ -208,17 +214,17 @@ def test_zxid_gap_needs_action_except_on_the_first_proposal() -> None:
     assert verdicts(gap) == [("act", "act.order")]
 
 
-_PAUSED = (
+_PAUSE_MESSAGE = (
     "Detected pause in JVM or host machine (eg GC): pause of approximately 12000ms"
 )
 
 
 def test_leader_loss_right_after_a_jvm_pause_is_blamed_on_the_pause() -> None:
-    pause = line("JvmPauseMonitor", _PAUSED)
+    pause = line("JvmPauseMonitor", _PAUSE_MESSAGE)
     loss_line = line("Follower", "Exception when following the leader", second=1)
-    much_later = line("Follower", "Exception when following the leader", second=40)
+    late_loss_line = line("Follower", "Exception when following the leader", second=40)
     looking_line = line("QuorumPeer", "LOOKING", "INFO", second=41)
-    for message, cause in ((loss_line, "own-pause"), (much_later, "eof")):
+    for message, cause in ((loss_line, "own-pause"), (late_loss_line, "eof")):
         text = (pause, message, "java.io.EOFException", looking_line)
         (reason,) = [
             entry.why
@@ -263,7 +269,7 @@ def test_corrupt_gzip_file_is_rejected(tmp_path: Path) -> None:
 @given(st.lists(st.text(max_size=200), max_size=20))
 def test_random_input_never_crashes_the_log_reader(lines: list[str]):
     assert len(
-        explain_log(merged([attribute_lines(read_lines(lines))], ["log"]))
+        explain_log(merge_logs([attribute_lines(read_lines(lines))], ["log"]))
     ) <= len(lines)
 
 
@@ -279,7 +285,7 @@ def test_repeated_line_is_classified_by_its_own_stack_trace() -> None:
 
 def test_function_calls_per_log_line_are_bounded() -> None:
     """Measures speed by counting function calls, since timing is unreliable."""
-    lines = len(read_files(JAVA[:1]))  # warms the regex cache
+    lines = len(read_files(JAVA_LOG_PATHS[:1]))  # warms the regex cache
     call_count = 0
 
     def count(_frame: FrameType, event: str, _arg: object) -> None:
@@ -288,7 +294,7 @@ def test_function_calls_per_log_line_are_bounded() -> None:
 
     sys.setprofile(count)
     try:
-        read_files(JAVA[:1])
+        read_files(JAVA_LOG_PATHS[:1])
     finally:
         sys.setprofile(None)
     assert call_count / lines < 26

@@ -7,19 +7,19 @@ from typing import NamedTuple
 
 import pytest
 
-from labctl.diagnosis.logs.client_templates import CLASSES
+from labctl.diagnosis.logs.client_templates import CLIENT_CLASSES
 from labctl.diagnosis.logs.explain import explain_log
 from labctl.diagnosis.logs.layout import parse, read_lines
 from labctl.diagnosis.logs.merge import attribute_lines
 from labctl.diagnosis.logs.rare_templates import templates
 from labctl.diagnosis.logs.templates import _RULES, recognise
-from labctl.diagnosis.logs.verdicts import KINDS
+from labctl.diagnosis.logs.verdicts import VERDICT_KINDS
 from labctl.i18n.text import CATALOG
 from tests.unit.labctl.template_keys import KEYS
 
-LIST = Path(__file__).parents[2] / "vectors" / "logs" / "templates.tsv"
+TEMPLATES_PATH = Path(__file__).parents[2] / "vectors" / "logs" / "templates.tsv"
 LEVELS = {"I": "INFO", "W": "WARN", "E": "ERROR"}
-_PLACEHOLDER = re.compile(r'<(?=[A-Za-z("])(?:[^<>]|<[^<>]*>)*>')
+_PLACEHOLDER_PATTERN = re.compile(r'<(?=[A-Za-z("])(?:[^<>]|<[^<>]*>)*>')
 LAYOUTS = {
     "log4j": "2021-05-04 08:00:00,100 [myid:1] - {level:<5} [main:{cls}@1] - {text}",
     "logback": "2025-05-04 08:00:00,100 [myid:] - {level:<5}"
@@ -47,7 +47,7 @@ class Row(NamedTuple):
 
 
 def rows() -> list[Row]:
-    lines = LIST.read_text(encoding="utf-8").splitlines()
+    lines = TEMPLATES_PATH.read_text(encoding="utf-8").splitlines()
     return [Row(*line.split("\t")) for line in lines if not line.startswith("#")]
 
 
@@ -64,7 +64,7 @@ def fill_placeholders(text: str) -> str:
             return "/127.0.0.1:2888"
         return "3"
 
-    return _PLACEHOLDER.sub(fill, text)
+    return _PLACEHOLDER_PATTERN.sub(fill, text)
 
 
 @pytest.mark.parametrize("layout", LAYOUTS)
@@ -90,12 +90,14 @@ def test_every_warning_and_error_template_gets_a_verdict() -> None:
         if r.level != "I"
     ]
     lines = [item for line in lines for item in (line, "java.io.EOFException")]
-    reads = explain_log(attribute_lines(read_lines(lines)))
-    assert len(reads) > 350
-    assert all(entry.verdict for entry in reads)
-    keys = {entry.key for entry in reads if entry.verdict.how.key == "read.look"}
+    entries = explain_log(attribute_lines(read_lines(lines)))
+    assert len(entries) > 350
+    assert all(entry.verdict for entry in entries)
+    keys = {entry.key for entry in entries if entry.verdict.how.key == "read.look"}
     assert keys == KEYS_WITHOUT_ADVICE | {"client.io"}  # its reason is made up here
-    assert {entry.verdict.kind for entry in reads if entry.verdict} == set(KINDS)
+    assert {entry.verdict.kind for entry in entries if entry.verdict} == set(
+        VERDICT_KINDS
+    )
 
 
 def test_log_template_themes_and_catalog_texts_match_each_other() -> None:
@@ -130,16 +132,18 @@ def test_templates_per_java_class_are_limited_in_number() -> None:
     """A log line is matched against its class's templates, so they must be few."""
     from labctl.diagnosis.logs import rare_templates
 
-    maximum = max(len(patterns) for patterns in rare_templates._by_class().values())
+    maximum = max(
+        len(patterns) for patterns in rare_templates._templates_by_class().values()
+    )
     assert maximum < 120
 
 
 def test_quota_warning_is_classified_as_a_quota_message() -> None:
     text = "Quota exceeded: /a bytes=30 limit=20"
     line = LAYOUTS["log4j"].format(level="WARN", cls="DataTree", text=text)
-    recognized = recognise(parse(line))
-    assert recognized is not None
-    assert recognized.key == "quota"
+    recognized_line = recognise(parse(line))
+    assert recognized_line is not None
+    assert recognized_line.key == "quota"
 
 
 def _missing_params(
@@ -148,7 +152,7 @@ def _missing_params(
     """Return the patterns that lack a parameter which their explanation needs."""
     found = []
     for key, pattern in rules:
-        sentences = [f"{kind}.{key}" for kind in ("log", *KINDS)]
+        sentences = [f"{kind}.{key}" for kind in ("log", *VERDICT_KINDS)]
         needed_params = set(
             re.findall(r"\{(\w+)\}", str([CATALOG.get(s) for s in sentences]))
         )
@@ -160,7 +164,9 @@ def _missing_params(
 def test_every_log_pattern_captures_the_parameters_of_its_explanation() -> None:
     assert _missing_params(_RULES) == []
     assert [
-        problem for rules in CLASSES.values() for problem in _missing_params(rules)
+        problem
+        for rules in CLIENT_CLASSES.values()
+        for problem in _missing_params(rules)
     ] == []
     assert _missing_params([("cl.fails", re.compile(".*errno=104.*"))]) == [
         ("cl.fails", {"server"})

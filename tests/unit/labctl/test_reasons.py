@@ -17,7 +17,7 @@ from labctl.events.log_comparison import (
     doomed,
     recovered,
     subtract_spans,
-    truncated,
+    truncate_log,
     union_spans,
     zxid_status,
 )
@@ -28,19 +28,19 @@ from labctl.i18n.text import CATALOG, ENGLISH, LANGUAGES, Text, text
 from labctl.narration.diff import compare
 from labctl.narration.timeline import Timeline, fold
 from labctl.narration.transactions import log_rows
-from labctl.narration.votes import matrix
+from labctl.narration.votes import vote_rows
 from labctl.narration.why import explain_event, explain_lab, explain_node
 from labctl.reports.replay import TimeRange, step
 from labctl.reports.why import document
 from node import events
 
 ROOT = Path(__file__).parents[3]
-RUNS = ROOT / "tests" / "vectors" / "runs"
-E1, E2 = 1 << 32, 2 << 32
+RECORDINGS_DIR = ROOT / "tests" / "vectors" / "runs"
+EPOCH_1, EPOCH_2 = 1 << 32, 2 << 32
 
 
 def run(name: str) -> Recording:
-    return load(RUNS / f"{name}.jsonl.gz")
+    return load(RECORDINGS_DIR / f"{name}.jsonl.gz")
 
 
 def timeline(name: str) -> Timeline:
@@ -120,7 +120,10 @@ def test_fault_appears_in_cluster_state_only_while_active() -> None:
 def test_why_leader_shows_the_votes_tally_and_deciding_rule() -> None:
     reason = explain_node(timeline("first-quorum"), 2)
     assert in_english(reason.state) == "n2 is ▲ LEADING in epoch 1, and serves"
-    assert [(cast.voter, cast.vote.leader) for cast in reason.votes] == [(1, 2), (2, 2)]
+    assert [(ballot.voter, ballot.vote.leader) for ballot in reason.votes] == [
+        (1, 2),
+        (2, 2),
+    ]
     assert in_english(reason.tally) == "2 of 3: n1, n2; need 2: a majority"
     (rule,) = reason.rules
     assert in_english(rule).startswith("over n1: n2's vote is better: same epoch 0")
@@ -173,14 +176,14 @@ def test_why_can_explain_every_recorded_event(name: str) -> None:
 
 def test_vote_matrix_shows_vote_changes_in_order() -> None:
     history = timeline("leader-killed")
-    rows = matrix(history.at(number_of(history, events.ElectionDecided, 3)))
+    rows = vote_rows(history.at(number_of(history, events.ElectionDecided, 3)))
     assert [row.votes for row in rows][-1] == {1: 3, 3: 3}
     assert rows[-1].change.because == "higher id"
     assert {row.round for row in rows} == {2}
 
 
 def test_vote_matrix_is_empty_before_any_vote() -> None:
-    assert matrix(timeline("first-quorum").at(1)) == []
+    assert vote_rows(timeline("first-quorum").at(1)) == []
 
 
 # --- the log comparison ----------------------------------------------------------
@@ -188,7 +191,7 @@ def test_vote_matrix_is_empty_before_any_vote() -> None:
 
 def test_uncommitted_write_is_marked_for_truncation_and_then_truncated() -> None:
     history = timeline("ghost")
-    zxid = E1 + 6
+    zxid = EPOCH_1 + 6
     outcomes: list[str] = []
     for _, state in fold(history.recording):
         now = zxid_status(state.peers[2].log, zxid, state.agreed, state.epoch)
@@ -201,7 +204,12 @@ def test_uncommitted_write_is_marked_for_truncation_and_then_truncated() -> None
 def test_log_comparison_shows_the_status_of_each_zxid_on_each_node() -> None:
     history = timeline("ghost")
     rows = log_rows(history.at(history.end), {}, 4)
-    assert [row.zxid for row in rows] == [E1 + 6, E2 + 1, E2 + 2, E2 + 3]
+    assert [row.zxid for row in rows] == [
+        EPOCH_1 + 6,
+        EPOCH_2 + 1,
+        EPOCH_2 + 2,
+        EPOCH_2 + 3,
+    ]
     assert rows[0].fates == {1: "", 2: "cut", 3: ""}
     assert rows[-1].fates == dict.fromkeys((1, 2, 3), "committed")
 
@@ -209,40 +217,52 @@ def test_log_comparison_shows_the_status_of_each_zxid_on_each_node() -> None:
 def test_consecutive_writes_are_stored_as_one_zxid_range() -> None:
     node_log = NodeLog()
     for first in range(1, 100_001, 500):
-        log_event = events.TxnsLogged(E1 + first, E1 + first + 499, 500)
+        log_event = events.TxnsLogged(EPOCH_1 + first, EPOCH_1 + first + 499, 500)
         node_log = advance_log(
             advance_log(node_log, log_event), events.TxnsCommitted(*log_event)
         )
-    assert node_log.logged == node_log.committed == ((E1 + 1, E1 + 100_000),)
+    assert node_log.logged == node_log.committed == ((EPOCH_1 + 1, EPOCH_1 + 100_000),)
     assert count(node_log.logged) == 100_000
 
 
 def test_zxid_ranges_of_different_epochs_are_not_merged() -> None:
-    assert batch_spans(E1 + 4, E2 + 2, 4) == ((E1 + 4, E1 + 5), (E2 + 1, E2 + 2))
-    assert len(union_spans(((E1 + 1, E1 + 2),), ((E2 + 1, E2 + 1),))) == 2
+    assert batch_spans(EPOCH_1 + 4, EPOCH_2 + 2, 4) == (
+        (EPOCH_1 + 4, EPOCH_1 + 5),
+        (EPOCH_2 + 1, EPOCH_2 + 2),
+    )
+    assert (
+        len(union_spans(((EPOCH_1 + 1, EPOCH_1 + 2),), ((EPOCH_2 + 1, EPOCH_2 + 1),)))
+        == 2
+    )
     assert subtract_spans(((1, 9),), ((3, 5),)) == ((1, 2), (6, 9))
 
 
 def test_snap_sync_replaces_the_tracked_log() -> None:
-    node_log = NodeLog(logged=((E1 + 1, E1 + 3),), committed=((E1 + 1, E1 + 2),))
-    node_log = advance_log(node_log, events.SyncReceived("SNAP", E2 + 5, E1 + 3))
-    assert zxid_status(node_log, E1 + 1, (), 2) == "before"
-    assert zxid_status(node_log, E1 + 3, (), 2) == "cut"
-    assert node_log.last == E2 + 5
+    node_log = NodeLog(
+        logged=((EPOCH_1 + 1, EPOCH_1 + 3),), committed=((EPOCH_1 + 1, EPOCH_1 + 2),)
+    )
+    node_log = advance_log(
+        node_log, events.SyncReceived("SNAP", EPOCH_2 + 5, EPOCH_1 + 3)
+    )
+    assert zxid_status(node_log, EPOCH_1 + 1, (), 2) == "before"
+    assert zxid_status(node_log, EPOCH_1 + 3, (), 2) == "cut"
+    assert node_log.last == EPOCH_2 + 5
 
 
 def test_recovery_drops_entries_that_were_not_on_disk() -> None:
-    node_log = NodeLog(logged=((E1 + 1, E1 + 3),))
-    assert recovered(node_log, E1 + 2).cut == ((E1 + 3, E1 + 3),)
-    assert recovered(node_log, E1 + 5).logged == ((E1 + 1, E1 + 5),)
-    assert recovered(NodeLog(), E1 + 5) == NodeLog(base=E1 + 5)
-    assert truncated(node_log, 0).logged == ()
+    node_log = NodeLog(logged=((EPOCH_1 + 1, EPOCH_1 + 3),))
+    assert recovered(node_log, EPOCH_1 + 2).cut == ((EPOCH_1 + 3, EPOCH_1 + 3),)
+    assert recovered(node_log, EPOCH_1 + 5).logged == ((EPOCH_1 + 1, EPOCH_1 + 5),)
+    assert recovered(NodeLog(), EPOCH_1 + 5) == NodeLog(base=EPOCH_1 + 5)
+    assert truncate_log(node_log, 0).logged == ()
 
 
 def test_only_uncommitted_entries_of_older_epochs_are_due_for_truncation() -> None:
-    node_log = NodeLog(logged=((E1 + 1, E1 + 3),))
-    assert doomed(node_log, ((E1 + 1, E1 + 2),), 2) == ((E1 + 3, E1 + 3),)
-    assert doomed(node_log, ((E1 + 1, E1 + 2),), 1) == ()
+    node_log = NodeLog(logged=((EPOCH_1 + 1, EPOCH_1 + 3),))
+    assert doomed(node_log, ((EPOCH_1 + 1, EPOCH_1 + 2),), 2) == (
+        (EPOCH_1 + 3, EPOCH_1 + 3),
+    )
+    assert doomed(node_log, ((EPOCH_1 + 1, EPOCH_1 + 2),), 1) == ()
 
 
 # --- replay and diff ---------------------------------------------------------------

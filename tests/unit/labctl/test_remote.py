@@ -45,7 +45,7 @@ def runtime(request, tmp_path, monkeypatch):
         get=lambda *_: {"metadata": {"uid": "p"}, "status": status},
         log=lambda _pod: LOG + EVENTS,
         follow=lambda *_: LOG + EVENTS,
-        time_s=time.time,
+        server_time_s=time.time,
     )
     monkeypatch.setattr(docker, "connect", lambda _url: engine)
     monkeypatch.setattr(cluster, "connect", lambda _place: namespace)
@@ -92,5 +92,5 @@ def test_pod_log_stream_opens_before_the_log_is_fetched(runtime):
 
 @pytest.mark.parametrize("runtime", ["docker"], indirect=True)
 def test_container_log_stream_starts_just_after_the_last_line(runtime):
-    position = runtime._stream(1, events=True).end()
+    position = runtime._open_stream(1, events=True).end()
     assert 1_000_000_000.5000009 < position < 1_000_000_000.50001

@@ -37,15 +37,17 @@ def test_compose_file_passes_the_lab_settings_to_the_image(
     assert list(services) == ["n1", "n2", "n3", "n4"]
     assert services["n4"]["ports"] == ["127.0.0.1:21003:2181", "127.0.0.1:21303:8080"]
     for name, service in services.items():
-        sheet = read(service["environment"], host=service["hostname"], stored_id="")
+        generated_config = read(
+            service["environment"], host=service["hostname"], stored_id=""
+        )
         config = tmp_path / f"{name}.cfg"
-        config.write_text("\n".join(sheet.lines))
-        (tmp_path / "myid").write_text(sheet.my_id)
+        config.write_text("\n".join(generated_config.lines))
+        (tmp_path / "myid").write_text(generated_config.my_id)
         output = config.read_text()
         assert "server.4=n4:2888:3888:observer;2181" in output
         assert "initLimit=10" in output
         assert ("snapCount=500" in output) == (name == "n2")
-        assert f"n{sheet.my_id}" == name
+        assert f"n{generated_config.my_id}" == name
 
 
 @pytest.mark.parametrize("form", ["procfile", "systemd"])

@@ -61,13 +61,13 @@ def test_cleanup_skips_a_locked_lab(
 ) -> None:
     removed: list[Resource] = []
     monkeypatch.setattr(belongings, "remove", removed.append)
-    busy, free = tmp_path / "busy" / "x", tmp_path / "free" / "x"
-    busy.parent.mkdir()
-    resources = [process(busy), process(free)]
-    with locked(busy, "up"), pytest.raises(LabError) as raised:
+    busy_folder, free_folder = tmp_path / "busy" / "x", tmp_path / "free" / "x"
+    busy_folder.parent.mkdir()
+    resources = [process(busy_folder), process(free_folder)]
+    with locked(busy_folder, "up"), pytest.raises(LabError) as raised:
         list(remove_all(resources))
     assert raised.value.code == PARTLY
-    assert removed == [process(free)]
+    assert removed == [process(free_folder)]
 
 
 def test_cleanup_skips_a_resource_that_a_new_lab_has_claimed(
@@ -85,23 +85,23 @@ def test_cleanup_removes_half_created_exercise_attempts_only(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setenv("LABCTL_HOME", str(tmp_path))
-    begun_folder, partial_folder = (
+    begun_folder, incomplete_folder = (
         tmp_path / "classroom" / name for name in ("begun", "half")
     )
-    for folder in (begun_folder, partial_folder):
+    for folder in (begun_folder, incomplete_folder):
         folder.mkdir(parents=True)
     (begun_folder / "attempt.json").touch()
     (begun_folder.parent / "current").touch()
     # Leftovers of other labs on this machine are found too, and left alone.
-    left_over = belongings.find(engine=False).left_over()
+    leftovers = belongings.find(engine=False).left_over()
     (leftover,) = [
-        resource for resource in left_over if resource.name.startswith(str(tmp_path))
+        resource for resource in leftovers if resource.name.startswith(str(tmp_path))
     ]
-    assert leftover.name == str(partial_folder)
+    assert leftover.name == str(incomplete_folder)
     assert belongings.count_attempts() == 1
-    (partial_folder / "attempt.json").touch()  # it was begun meanwhile
+    (incomplete_folder / "attempt.json").touch()  # it was begun meanwhile
     assert list(remove_all([leftover])) == []
-    (partial_folder / "attempt.json").unlink()
+    (incomplete_folder / "attempt.json").unlink()
     assert list(remove_all([leftover])) == [leftover]
     assert sorted(path.name for path in begun_folder.parent.iterdir()) == [
         "begun",

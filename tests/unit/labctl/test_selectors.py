@@ -7,7 +7,7 @@ from labctl.errors import LabError
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import Text
 
-LAB = [
+SELECTABLE_NODES = [
     SelectableNode(1, voter=True, up=True, state="FOLLOWING"),
     SelectableNode(2, voter=True, up=True, state="LEADING"),
     SelectableNode(3, voter=True, up=False, state=""),
@@ -49,7 +49,7 @@ LAB = [
 def test_selector_resolves_to_the_expected_nodes(
     words: list[str], expected: tuple[int, ...]
 ) -> None:
-    assert select(words, LAB) == expected
+    assert select(words, SELECTABLE_NODES) == expected
 
 
 @pytest.mark.parametrize(
@@ -72,14 +72,14 @@ def test_unmatched_or_invalid_selector_fails_with_a_hint(
     words: list[str], code: int
 ) -> None:
     with pytest.raises(LabError) as raised:
-        select(words, LAB)
+        select(words, SELECTABLE_NODES)
     assert raised.value.code == code
     assert raised.value.hint is not None
 
 
 def test_empty_selection_is_not_reported_as_a_missing_leader() -> None:
     with pytest.raises(LabError) as raised:
-        select(["leader", "down"], LAB)
+        select(["leader", "down"], SELECTABLE_NODES)
     assert raised.value.message.key == "target.empty"
 
 
@@ -117,6 +117,6 @@ def test_only_a_singular_role_gets_the_hint(
     selectors: list[str], roles: list[str]
 ) -> None:
     hints: list[Text] = []
-    nodes = [*LAB, SelectableNode(6, voter=False, up=False, state="")]
+    nodes = [*SELECTABLE_NODES, SelectableNode(6, voter=False, up=False, state="")]
     select(selectors, nodes, hints.append)
     assert [hint.params["role"] for hint in hints] == roles

@@ -19,26 +19,28 @@ from simulator.faults import KINDS
 from simulator.schedule import play
 from simulator.world import Scenario
 from tests.forked import labctl
-from tests.sample import times
+from tests.sample import scaled_count
 
 
-def sim(home: Path, *words: str) -> subprocess.CompletedProcess[str]:
-    own_env = {"LABCTL_HOME": str(home), "PYTHONUTF8": "1"}
-    return labctl(("sim", *words), {**os.environ, **own_env})
+def run_sim(home: Path, *args: str) -> subprocess.CompletedProcess[str]:
+    extra_env = {"LABCTL_HOME": str(home), "PYTHONUTF8": "1"}
+    return labctl(("sim", *args), {**os.environ, **extra_env})
 
 
 def test_schedule_is_narrated_checked_and_reproducible(tmp_path: Path) -> None:
-    first = sim(tmp_path, "--nodes", "3", "--seed", "7")
+    first = run_sim(tmp_path, "--nodes", "3", "--seed", "7")
     assert first.returncode == 0, first.stdout + first.stderr
     assert re.search(r"n\d  ▲ leads epoch 1", first.stdout)
     assert "no promise was broken · schedules: 1" in first.stdout
     command = re.search(r"replay +labctl sim (.*)", first.stdout)
     assert command
-    assert sim(tmp_path, *command[1].split()).stdout == first.stdout
+    assert run_sim(tmp_path, *command[1].split()).stdout == first.stdout
 
 
 def test_planted_bug_is_described_and_violates_a_guarantee(tmp_path: Path) -> None:
-    output = sim(tmp_path, "--bug", "half-is-enough", "--seed", "0", "--schedules", "9")
+    output = run_sim(
+        tmp_path, "--bug", "half-is-enough", "--seed", "0", "--schedules", "9"
+    )
     assert output.returncode == 8
     assert "A quorum is half of the voters" in output.stdout
     assert re.search(
@@ -49,14 +51,14 @@ def test_planted_bug_is_described_and_violates_a_guarantee(tmp_path: Path) -> No
 def test_fault_free_run_prints_its_no_violation_verdict_in_chinese(
     tmp_path: Path,
 ) -> None:
-    output = sim(tmp_path, "--nodes", "3", "--faults", "none", "--lang", "zh")
+    output = run_sim(tmp_path, "--nodes", "3", "--faults", "none", "--lang", "zh")
     assert output.returncode == 0
     assert "没有违反任何保证" in output.stdout
     assert "0 次故障停机" in output.stdout
 
 
 def test_single_voter_simulation_reports_no_violation(tmp_path: Path) -> None:
-    assert sim(tmp_path, "--nodes", "1", "--schedules", "3").returncode == 0
+    assert run_sim(tmp_path, "--nodes", "1", "--schedules", "3").returncode == 0
 
 
 def test_full_host_disk_is_an_environment_error_not_a_violation(
@@ -72,7 +74,7 @@ def test_full_host_disk_is_an_environment_error_not_a_violation(
 
 def test_unknown_bug_or_fault_name_lists_the_valid_ones(tmp_path: Path) -> None:
     for flag, valid_name in (("--bug", "half-is-enough"), ("--faults", "partition")):
-        output = sim(tmp_path, flag, "nonsense")
+        output = run_sim(tmp_path, flag, "nonsense")
         assert output.returncode == 2
         assert valid_name in output.stderr
 
@@ -113,7 +115,7 @@ def test_every_simulator_fault_is_applied_to_the_lab_and_healed(kind: str) -> No
 def test_same_seed_exports_the_same_page_and_leaves_no_lab(tmp_path: Path) -> None:
     pages = tmp_path / "a.html", tmp_path / "b.html"
     for page in pages:
-        sim(tmp_path, "--seed", "4", "--export", "html", "-o", str(page))
+        run_sim(tmp_path, "--seed", "4", "--export", "html", "-o", str(page))
     assert pages[0].read_bytes() == pages[1].read_bytes()
     assert not list(tmp_path.glob("labs/*"))
 
@@ -122,13 +124,13 @@ def test_same_seed_exports_the_same_page_and_leaves_no_lab(tmp_path: Path) -> No
 @pytest.mark.timeout(900)
 def test_simulation_without_a_planted_bug_reports_no_violation() -> None:
     with Sandbox() as sandbox:
-        result = sandbox.run(f"sim --schedules {times(100)}")
+        result = sandbox.run(f"sim --schedules {scaled_count(100)}")
     assert result.code == 0, result.out
 
 
 def test_unknown_bug_is_rejected_before_any_output(
     tmp_path: Path,
 ) -> None:
-    process = sim(tmp_path, "--bug", "nosuch")
+    process = run_sim(tmp_path, "--bug", "nosuch")
     assert (process.returncode, process.stdout) == (2, "")
     assert len(process.stderr.splitlines()) == 2

@@ -6,10 +6,10 @@ from typing import Any
 import pytest
 
 from labctl.errors import LabError
-from labctl.runtimes.swarm import hosts_of
+from labctl.runtimes.swarm import available_hosts
 
 
-def manager(*hosts: tuple[str, str, str], control: bool = True) -> Any:
+def fake_manager(*hosts: tuple[str, str, str], is_manager: bool = True) -> Any:
     """Return a fake Docker client for an engine on the first of these hosts."""
     nodes = [
         {
@@ -19,7 +19,7 @@ def manager(*hosts: tuple[str, str, str], control: bool = True) -> Any:
         }
         for name, state, availability in hosts
     ]
-    swarm = {"ControlAvailable": control, "NodeID": hosts[0][0] if hosts else ""}
+    swarm = {"ControlAvailable": is_manager, "NodeID": hosts[0][0] if hosts else ""}
     return SimpleNamespace(
         info=lambda: {"Swarm": swarm},
         nodes=SimpleNamespace(list=lambda: [SimpleNamespace(attrs=n) for n in nodes]),
@@ -27,14 +27,17 @@ def manager(*hosts: tuple[str, str, str], control: bool = True) -> Any:
 
 
 def test_only_ready_and_active_swarm_nodes_are_used():
-    swarm = manager(
+    swarm = fake_manager(
         *(("b", "ready", "active"), ("c", "down", "active")),
         *(("d", "ready", "drain"), ("a", "ready", "active")),
     )
-    assert list(hosts_of(swarm).items()) == [("a.example", "a"), ("127.0.0.1", "b")]
+    assert list(available_hosts(swarm).items()) == [
+        ("a.example", "a"),
+        ("127.0.0.1", "b"),
+    ]
 
 
 def test_missing_swarm_suggests_docker_swarm_init():
     with pytest.raises(LabError, match="docker swarm init") as raised:
-        hosts_of(manager(control=False))
+        available_hosts(fake_manager(is_manager=False))
     assert raised.value.code == 3

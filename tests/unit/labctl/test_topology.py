@@ -165,10 +165,10 @@ def test_added_node_gets_ports_by_id_and_existing_nodes_keep_theirs(
     assert {node.sid: node.role for node in larger_lab.nodes} == roles
     assert larger_lab.node(1) == lab.node(1)
     assert larger_lab.node(5).client == 21004
-    assert load_after(larger_lab, tmp_path) == larger_lab
+    assert save_and_load(larger_lab, tmp_path) == larger_lab
 
 
-def load_after(lab: Topology, folder: Path) -> Topology | None:
+def save_and_load(lab: Topology, folder: Path) -> Topology | None:
     save(lab, folder)
     return load(folder)
 

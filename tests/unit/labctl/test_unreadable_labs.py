@@ -29,21 +29,21 @@ def home(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     record = Record("0.a.1", "x", 0, "a", 1, 5.0, (), "", open_event)
     write(runs / "20260101-000000-whole.jsonl.gz", (record,))
     (runs / "20260102-000000-broken.jsonl.gz").write_text("no gzip")
-    newer = json.dumps({"v": SCHEMA_VERSION + 1, "event": "LabOpened"})
-    (runs / "20260103-000000-newer.jsonl").write_text(newer + "\n")
+    newer_version_line = json.dumps({"v": SCHEMA_VERSION + 1, "event": "LabOpened"})
+    (runs / "20260103-000000-newer.jsonl").write_text(newer_version_line + "\n")
     return tmp_path
 
 
 def test_ls_reports_an_unreadable_lab_and_lists_the_others(
     home: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    Console("en").render(list_labs(Console("en"), everything=False))
+    Console("en").render(list_labs(Console("en"), include_orphans=False))
     output = capsys.readouterr().out
     assert "whole" in output
     assert f"lab broken: {home}/labs/broken/lab.json cannot be read" in output
     console = Console("en")
     console.quiet = True
-    console.render(list_labs(console, everything=False))
+    console.render(list_labs(console, include_orphans=False))
     document = json.loads(capsys.readouterr().out)
     assert [lab["lab"] for lab in document["labs"]] == ["whole"]
     assert [lab["lab"] for lab in document["unread"]] == ["broken"]

@@ -17,13 +17,13 @@ from labctl.cluster.status import (
     look,
     status_of,
     verdict,
-    verdict_phrase,
+    verdict_text,
 )
 from labctl.config.topology import VOTER, LabSpec, Node, plan
 from labctl.i18n.text import ENGLISH, text
 from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun
 
-ANSWER: dict[str, Any] = {
+ADMIN_RESPONSE: dict[str, Any] = {
     "lab": "x",
     "node": 1,
     "boot": "b1",
@@ -76,7 +76,7 @@ def servers() -> Iterator[Any]:
         server.server_close()
 
 
-def admin(body: bytes) -> type[_AdminHandler]:
+def admin_handler(body: bytes) -> type[_AdminHandler]:
     return type("Admin", (_AdminHandler,), {"body": body})
 
 
@@ -112,7 +112,9 @@ def one_node(
 def test_admin_response_is_accepted_if_lab_node_and_boot_id_match(
     tmp_path: Path, servers: Any
 ) -> None:
-    port = servers(ThreadingHTTPServer, admin(json.dumps(ANSWER).encode()))
+    port = servers(
+        ThreadingHTTPServer, admin_handler(json.dumps(ADMIN_RESPONSE).encode())
+    )
     view = one_node(tmp_path, NodeRun(UP, "b1", 7), admin_port=port)
     assert view.answer is not None
     assert (view.state, view.answer.epoch, view.stranger) == ("LEADING", 3, False)
@@ -124,7 +126,9 @@ def test_admin_response_is_accepted_if_lab_node_and_boot_id_match(
 def test_admin_response_from_another_server_is_ignored(
     tmp_path: Path, servers: Any, other: dict[str, Any]
 ) -> None:
-    port = servers(ThreadingHTTPServer, admin(json.dumps(ANSWER | other).encode()))
+    port = servers(
+        ThreadingHTTPServer, admin_handler(json.dumps(ADMIN_RESPONSE | other).encode())
+    )
     view = one_node(tmp_path, NodeRun(UP, "b1", 7), admin_port=port)
     assert view.answer is None
     assert view.stranger
@@ -134,7 +138,9 @@ def test_admin_response_from_another_server_is_ignored(
 def test_response_on_a_stopped_nodes_port_is_attributed_to_another_server(
     tmp_path: Path, servers: Any
 ) -> None:
-    port = servers(ThreadingHTTPServer, admin(json.dumps(ANSWER).encode()))
+    port = servers(
+        ThreadingHTTPServer, admin_handler(json.dumps(ADMIN_RESPONSE).encode())
+    )
     view = one_node(tmp_path, NodeRun(DOWN, "b1"), admin_port=port)
     assert view.stranger
     assert (view.state, view.up) == ("DOWN", False)
@@ -142,7 +148,10 @@ def test_response_on_a_stopped_nodes_port_is_attributed_to_another_server(
 
 @pytest.mark.parametrize("body", [b"", b"[]", b"null", b"{}", b"\xff", b'{"lab": 1}'])
 def test_malformed_admin_response_is_ignored(servers: Any, body: bytes) -> None:
-    assert probe.query_admin(node_at(servers(ThreadingHTTPServer, admin(body)))) is None
+    assert (
+        probe.query_admin(node_at(servers(ThreadingHTTPServer, admin_handler(body))))
+        is None
+    )
 
 
 def test_node_without_admin_server_is_probed_with_four_letter_words(
@@ -253,7 +262,7 @@ def test_status_summary_says_what_would_restore_a_quorum(
     tmp_path: Path, states: str, line: str
 ) -> None:
     views = views_of(tmp_path, states)
-    assert text(verdict_phrase(views), ENGLISH) == line
+    assert text(verdict_text(views), ENGLISH) == line
 
 
 def test_status_json_has_the_documented_keys(tmp_path: Path) -> None:
@@ -279,7 +288,9 @@ def test_initial_cluster_state_is_built_from_node_responses(tmp_path: Path) -> N
 def test_leader_zxid_is_its_last_transaction_not_the_epoch_start(
     servers: Any, processed_zxid: int, shown: int
 ) -> None:
-    body = json.dumps({**ANSWER, "processed_zxid": processed_zxid}).encode()
-    answer = probe.query_admin(node_at(servers(ThreadingHTTPServer, admin(body))))
+    body = json.dumps({**ADMIN_RESPONSE, "processed_zxid": processed_zxid}).encode()
+    answer = probe.query_admin(
+        node_at(servers(ThreadingHTTPServer, admin_handler(body)))
+    )
     assert answer is not None
     assert answer.zxid == shown

@@ -12,7 +12,7 @@ from labctl.events.settled import settled
 from labctl.i18n.text import ENGLISH, text
 from labctl.runtimes.base import DOWN, UP, NodeRun
 from node.events import encode
-from tests.unit.labctl.streams import Stream, first_quorum
+from tests.unit.labctl.streams import EventStream, first_quorum
 
 
 class FakeTail:
@@ -34,11 +34,13 @@ class RecordedRuntime:
 
     name = "recorded"
 
-    def __init__(self, stream: Stream, *, noise: tuple[str, ...] = ()) -> None:
+    def __init__(
+        self, stream: EventStream, *, junk_lines: tuple[str, ...] = ()
+    ) -> None:
         self.lines: dict[int, list[str]] = {1: [], 2: [], 3: []}
         for record in stream.records:
             self.lines[record.node].append(encode(record))
-        self.lines[1] += noise
+        self.lines[1] += junk_lines
         self.condition = UP
 
     def events(self, sid: int) -> FakeTail:
@@ -73,23 +75,25 @@ def test_startup_is_narrated_in_time_order_until_it_settles() -> None:
 
 def test_malformed_lines_and_events_of_other_labs_are_ignored() -> None:
     other = first_quorum().records[0]._replace(lab="other")
-    noise = ("not json", "{}", '{"v": 99}', encode(other), "null", '"text"')
+    junk_lines = ("not json", "{}", '{"v": 99}', encode(other), "null", '"text"')
     quiet_lines: list[Line] = []
     noisy_lines: list[Line] = []
-    for lines, extra in ((quiet_lines, ()), (noisy_lines, noise)):
-        watch = monitor_of(RecordedRuntime(first_quorum(), noise=extra), lines.append)
+    for lines, extra in ((quiet_lines, ()), (noisy_lines, junk_lines)):
+        watch = monitor_of(
+            RecordedRuntime(first_quorum(), junk_lines=extra), lines.append
+        )
         assert watch.until(lambda w: settled(w) and len(w.alive()) == 3, 60.0)
     assert noisy_lines == quiet_lines
 
 
 def test_waiting_for_a_condition_returns_false_on_timeout() -> None:
-    watch = monitor_of(RecordedRuntime(Stream()), lambda _line: None)
+    watch = monitor_of(RecordedRuntime(EventStream()), lambda _line: None)
     assert not watch.until(lambda _cluster: False, 0.05)
 
 
 def test_unexpected_exit_is_narrated_with_the_last_log_line() -> None:
     lines: list[Line] = []
-    runtime = RecordedRuntime(Stream())
+    runtime = RecordedRuntime(EventStream())
     watch = monitor_of(runtime, lines.append)
     watch.expect_running(2)
     runtime.condition = DOWN
@@ -102,7 +106,7 @@ def test_unexpected_exit_is_narrated_with_the_last_log_line() -> None:
 
 def test_expected_exit_is_not_reported() -> None:
     lines: list[Line] = []
-    runtime = RecordedRuntime(Stream())
+    runtime = RecordedRuntime(EventStream())
     watch = monitor_of(runtime, lines.append)
     watch.expect_running(2)
     watch.expect_exit(2)

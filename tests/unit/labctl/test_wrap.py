@@ -4,24 +4,24 @@ from rich.cells import cell_len
 
 from labctl.console.wrap import fold
 
-ENGLISH = "its connection closed; without a leader nobody may answer: clients wait"
-CHINESE = "连接断开；没有 leader 谁都不能应答：客户端等待，开始投票"
+ENGLISH_TEXT = "its connection closed; without a leader nobody may answer: clients wait"
+CHINESE_TEXT = "连接断开；没有 leader 谁都不能应答：客户端等待，开始投票"
 
 
 def test_english_text_wraps_at_spaces() -> None:
-    lines = fold(ENGLISH, 40)
+    lines = fold(ENGLISH_TEXT, 40)
     assert lines[0] == "its connection closed; without a leader"
-    assert " ".join(lines) == ENGLISH
+    assert " ".join(lines) == ENGLISH_TEXT
 
 
 def test_chinese_text_wraps_at_full_width_without_losing_characters() -> None:
-    lines = fold(CHINESE, 40)
+    lines = fold(CHINESE_TEXT, 40)
     assert lines == ["连接断开；没有 leader 谁都不能应答：客户", "端等待，开始投票"]
 
 
 def test_wrapped_lines_fit_and_never_start_with_closing_punctuation() -> None:
     for width in range(10, 60):
-        for line in fold(CHINESE, width):
+        for line in fold(CHINESE_TEXT, width):
             assert cell_len(line) <= width
             assert line[0] not in "，；：）"
 

@@ -10,18 +10,18 @@ from simulator.schedule import play
 from simulator.world import Scenario
 
 
-class EnoughEvents(Exception):
+class EventLimitReached(Exception):
     """Raised to stop the simulation once it has produced enough events."""
 
 
 def seeded_run(seed: int, events: int) -> Recording:
     """Return a recording of the first events of this seed's fault schedule."""
     rng = Random(seed)
-    with scheduled_lab(seed, Scenario.drawn(rng), Console("en")) as world:
+    with scheduled_lab(seed, Scenario.draw(rng), Console("en")) as world:
 
         def count() -> None:
             if world.checker.spec.event_count >= events:
-                raise EnoughEvents  # ends the schedule
+                raise EventLimitReached  # ends the schedule
             world.later(1, count)
 
         count()

@@ -5,24 +5,24 @@ from pathlib import Path
 
 import pytest
 
-from labctl.pictures.spacetime import layout, whole
+from labctl.pictures.spacetime import full_scope, layout
 from labctl.pictures.svg import place_labels, svg
 from tests.unit.pictures.generated import seeded_run
 
-SEEDS, SEEDS_PER_TEST = 200, 20
+SEED_COUNT, SEEDS_PER_TEST = 200, 20
 EVENTS = 160
-STYLES = Path(__file__).parents[3] / "labctl" / "frontend"
+STYLES_DIR = Path(__file__).parents[3] / "labctl" / "frontend"
 
 
 @pytest.mark.sim
 @pytest.mark.stories
 @pytest.mark.timeout(300)
-@pytest.mark.parametrize("first", range(0, SEEDS, SEEDS_PER_TEST))
+@pytest.mark.parametrize("first", range(0, SEED_COUNT, SEEDS_PER_TEST))
 def test_labels_do_not_overlap_in_generated_diagrams(first: int) -> None:
     arrows = label_count = 0
     for seed in range(first, first + SEEDS_PER_TEST):
         run = seeded_run(seed, EVENTS)
-        diagram = layout(run, whole(run))
+        diagram = layout(run, full_scope(run))
         found = place_labels(diagram, "zh" if seed % 2 else "en")
         labels = [
             label for label in (*found.arrows, *found.marks, *found.bands) if label.text
@@ -39,9 +39,9 @@ def test_labels_do_not_overlap_in_generated_diagrams(first: int) -> None:
 
 
 def test_no_text_is_below_12_pixels() -> None:
-    for sheet in STYLES.rglob("*.css"):
+    for sheet in STYLES_DIR.rglob("*.css"):
         css = sheet.read_text(encoding="utf-8")
         sizes = re.findall(r"font(?:-size)?: *([\d.]+)(px|rem)", css)
         assert all(float(n) >= (12 if unit == "px" else 0.8) for n, unit in sizes)
     run = seeded_run(1, EVENTS)
-    assert "font-size=" not in svg(layout(run, whole(run)), "t", "en")
+    assert "font-size=" not in svg(layout(run, full_scope(run)), "t", "en")

@@ -5,7 +5,7 @@ import pytest
 from labctl.console.console import Console
 from labctl.events.cluster_state import initial_state, with_peer
 from labctl.lifecycle.schedule import scheduled_lab
-from labctl.pictures.messages import NOTIFICATION, Arrow, Messages, arrows
+from labctl.pictures.messages import NOTIFICATION, Arrow, Messages, message_arrows
 from node.events import Record, TxnsCommitted, TxnsLogged, TxnsProposed
 from node.zxid import make_zxid, show
 from simulator.world import Scenario
@@ -18,7 +18,7 @@ def test_an_observer_that_votes_for_nobody_is_shown_without_numbers() -> None:
         run = world.recording()
     labels = {
         sent.label
-        for sent in arrows(run)
+        for sent in message_arrows(run)
         if sent.kind == NOTIFICATION and sent.source == 4
     }
     assert f"{NOTIFICATION} -" in labels
@@ -39,14 +39,16 @@ def test_arrows_are_drawn_as_delivered_whatever_the_order_of_events(
     kinds = {"p": TxnsProposed, "l": TxnsLogged, "c": TxnsCommitted}
     state = initial_state((1, 2, 3), ())
     state = with_peer(state, state.peers[2]._replace(learners=frozenset({1, 3})))
-    messages, by_id = Messages(), dict[int, Arrow]()
+    messages, arrows_by_id = Messages(), dict[int, Arrow]()
     for counter in (1, 2):
         zxid = make_zxid(1, counter)
         for index, step in enumerate(published.split(), start=10 * counter):
             sid, event = int(step[0]), kinds[step[1]](zxid, zxid, 1)
             record = Record(f"{index}", "", sid, "", index, 0.0, (), "", event)
-            by_id.update(messages.update(index, record, state))
-    first = [arrow for arrow in by_id.values() if show(make_zxid(1, 1)) in arrow.label]
+            arrows_by_id.update(messages.update(index, record, state))
+    first = [
+        arrow for arrow in arrows_by_id.values() if show(make_zxid(1, 1)) in arrow.label
+    ]
     assert {(arrow.kind, arrow.target) for arrow in first} >= {
         ("PROPOSAL", 1),
         ("COMMIT", 1),

@@ -15,23 +15,23 @@ from labctl.narration.timeline import Timeline
 from labctl.pictures import plain
 from labctl.pictures.entries import Entries, Entry
 from labctl.pictures.html import html
-from labctl.pictures.messages import arrows
-from labctl.pictures.spacetime import layout, whole
+from labctl.pictures.messages import message_arrows
+from labctl.pictures.spacetime import full_scope, layout
 from labctl.pictures.svg import svg
 
-RUNS = Path(__file__).parents[2] / "vectors" / "runs"
+RECORDINGS_DIR = Path(__file__).parents[2] / "vectors" / "runs"
 NAMES = ("pictures-quorum", "pictures-snap")
 
 
 @pytest.fixture(params=NAMES)
 def run(request: pytest.FixtureRequest) -> Recording:
-    return load(RUNS / f"{request.param}.jsonl.gz")
+    return load(RECORDINGS_DIR / f"{request.param}.jsonl.gz")
 
 
 def test_delivered_arrows_point_downward_between_different_nodes(
     run: Recording,
 ) -> None:
-    all_arrows = layout(run, whole(run)).arrows
+    all_arrows = layout(run, full_scope(run)).arrows
     assert all_arrows
     for arrow in all_arrows:
         assert arrow.arrow.source != arrow.arrow.target
@@ -41,11 +41,11 @@ def test_delivered_arrows_point_downward_between_different_nodes(
 
 
 def test_layout_is_deterministic(run: Recording) -> None:
-    assert layout(run, whole(run)) == layout(run, whole(run))
+    assert layout(run, full_scope(run)) == layout(run, full_scope(run))
 
 
 def test_commit_arrow_is_drawn_after_an_ack_arrow() -> None:
-    all_arrows = arrows(load(RUNS / "pictures-snap.jsonl.gz"))
+    all_arrows = message_arrows(load(RECORDINGS_DIR / "pictures-snap.jsonl.gz"))
     first = {
         kind: min(a.sent for a in all_arrows if a.kind == kind)
         for kind in ("PROPOSAL", "ACK", "COMMIT")
@@ -57,20 +57,22 @@ def test_commit_arrow_is_drawn_after_an_ack_arrow() -> None:
 def test_every_arrow_of_the_svg_has_a_title_and_a_description(
     run: Recording, lang: str
 ) -> None:
-    space = "{http://www.w3.org/2000/svg}"
-    drawing = ET.fromstring(svg(layout(run, whole(run)), "<a & b>", lang))
+    svg_namespace = "{http://www.w3.org/2000/svg}"
+    drawing = ET.fromstring(svg(layout(run, full_scope(run)), "<a & b>", lang))
     assert drawing.get("role") == "img"
     groups = [
-        g for g in drawing.iter(f"{space}g") if "arrow" in g.get("class", "").split()
+        group
+        for group in drawing.iter(f"{svg_namespace}g")
+        if "arrow" in group.get("class", "").split()
     ]
     assert groups
     for group in groups:
-        assert group.findtext(f"{space}title")
-        assert group.findtext(f"{space}desc")
+        assert group.findtext(f"{svg_namespace}title")
+        assert group.findtext(f"{svg_namespace}desc")
 
 
 def test_uncommitted_tail_of_a_dead_leader_is_doomed_then_truncated() -> None:
-    run = load(RUNS / "pictures-snap.jsonl.gz")
+    run = load(RECORDINGS_DIR / "pictures-snap.jsonl.gz")
     changes = [entry.get("changes", {}).get("logs", {}) for entry in entries(run)]
     logs = [change[2] for change in changes if 2 in change]
     assert any("doomed" in log for log in logs)
@@ -79,7 +81,7 @@ def test_uncommitted_tail_of_a_dead_leader_is_doomed_then_truncated() -> None:
 
 
 def test_transaction_count_includes_those_received_by_snap() -> None:
-    run = load(RUNS / "pictures-snap.jsonl.gz")
+    run = load(RECORDINGS_DIR / "pictures-snap.jsonl.gz")
     transactions = {}
     for entry in entries(run):
         servers = entry.get("changes", {}).get("servers", {})
@@ -106,27 +108,29 @@ def test_entry_cause_matches_the_chain_shown_by_why(run: Recording) -> None:
 
 
 def test_three_node_text_diagram_fits_a_terminal(run: Recording) -> None:
-    lines = plain.columns(run, whole(run), "en").splitlines()
+    lines = plain.columns(run, full_scope(run), "en").splitlines()
     assert max(map(len, lines)) <= 80
 
 
 def test_mermaid_diagram_limits_the_number_of_arrows() -> None:
-    run = load(RUNS / "pictures-snap.jsonl.gz")
-    lines = plain.mermaid(run, whole(run), "en").splitlines()
+    run = load(RECORDINGS_DIR / "pictures-snap.jsonl.gz")
+    lines = plain.to_mermaid(run, full_scope(run), "en").splitlines()
     assert lines[0] == "sequenceDiagram"
     count = len([line for line in lines if "->>" in line or "-x" in line])
     assert count <= plain.ARROWS_MAX
 
 
 def test_asciicast_has_a_header_and_no_long_pauses(run: Recording) -> None:
-    head, *events = map(json.loads, plain.asciicast(run, whole(run), "zh").splitlines())
+    head, *events = map(
+        json.loads, plain.to_asciicast(run, full_scope(run), "zh").splitlines()
+    )
     assert head["version"] == 2
     times = [event[0] for event in events]
     assert max(b - a for a, b in pairwise(times)) <= 2.001
 
 
 def test_exported_page_has_no_external_references(run: Recording) -> None:
-    page = html(run, whole(run), "en")
+    page = html(run, full_scope(run), "en")
     assert "<!--" not in page
     assert "https://" not in page
     assert page.count("http://") == page.count("http://www.w3.org/2000/svg")

@@ -7,7 +7,7 @@ from labctl.pictures.frames import apply_changes
 from labctl.pictures.writes import Write
 from node.events import Record, TxnsProposed
 
-CREATE = 'do --node 1 "create /x 1"'
+CREATE_COMMAND = 'do --node 1 "create /x 1"'
 
 
 def scenes(recording):
@@ -23,18 +23,18 @@ def headings(recording):
 
 
 def test_write_is_drawn_as_safe_once_a_majority_has_logged_it():
-    recording, last = record(["up"], [CREATE, 'do "get /x"'])
+    recording, last = record(["up"], [CREATE_COMMAND, 'do "get /x"'])
     seen = set()
     for scene in scenes(recording):
-        copies = [block for disk in scene["blocks"].values() for block in disk]
-        seen |= {(len(copies), block["safe"]) for block in copies}
+        blocks = [block for disk in scene["blocks"].values() for block in disk]
+        seen |= {(len(blocks), block["safe"]) for block in blocks}
     assert seen == {(1, False), (2, True), (3, True)}
     receipts = [(receipt["label"], receipt["status"]) for receipt in last["receipts"]]
     assert receipts == [("x=1", "ok"), ("x=1", "read")]
 
 
 def test_session_transactions_are_drawn_only_if_they_decide_an_election():
-    setup = ["up", CREATE, "kill 3", 'do "get /x"', "kill 2"]
+    setup = ["up", CREATE_COMMAND, "kill 3", 'do "get /x"', "kill 2"]
     recording, last = record(setup, ["start 3"])
     (marks, *_) = [scene["marks"] for scene in scenes(recording) if scene["marks"]]
     assert marks[1] == marks[3] + 2
@@ -47,19 +47,21 @@ def test_killing_all_servers_produces_a_single_caption():
 
 
 def test_every_change_of_a_displayed_vote_gets_a_caption():
-    recording, _ = record(["up --nodes 5", CREATE], ["partition 3,4 / rest"])
+    recording, _ = record(["up --nodes 5", CREATE_COMMAND], ["partition 3,4 / rest"])
     changes = [text for text in headings(recording) if text.startswith("n1 changes")]
     assert changes == ["n1 changes its vote to n2.", "n1 changes its vote to n5."]
 
 
 def test_caption_explains_why_a_deposed_leader_cannot_commit():
     prepare = 'do --async --later --node 2 --session-timeout 40s "set /x 2"'
-    recording, _ = record(["up", CREATE, prepare, "pause 2"], ["send", "resume 2"])
+    recording, _ = record(
+        ["up", CREATE_COMMAND, prepare, "pause 2"], ["send", "resume 2"]
+    )
     assert "a majority has joined a newer epoch" in str(recording["entries"])
 
 
 def test_new_epoch_caption_appears_when_the_leader_is_drawn_with_it():
-    recording, _ = record(["up", "kill 3", CREATE, "kill 2"], ["start 3"])
+    recording, _ = record(["up", "kill 3", CREATE_COMMAND, "kill 2"], ["start 3"])
     frames = zip(recording["entries"], scenes(recording), strict=True)
     first = next(entry for entry, scene in frames if scene["servers"][1]["epoch"] == 2)
     assert first["caption"]["what"][0] == "n1 begins epoch 2."
@@ -75,7 +77,7 @@ def test_pausing_a_node_produces_a_single_caption():
 
 
 def test_majority_overlap_is_not_drawn_if_the_last_write_was_lost():
-    setup = ["up", CREATE, "kill 3", 'do "set /x 2"', "kill all"]
+    setup = ["up", CREATE_COMMAND, "kill 3", 'do "set /x 2"', "kill all"]
     recording, _ = record([*setup, "wipe 1 --out-of-model"], ["start 1 3"])
     assert "n3 is the new leader." in headings(recording)
     assert not any(scene["majorities"] for scene in scenes(recording))

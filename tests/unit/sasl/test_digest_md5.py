@@ -14,23 +14,23 @@ RESPONSE = (
 SERVER_RESPONSE = b"rspauth=ea40f60335c427b5527b84dbabcdfffd"
 
 
-def acceptor() -> DigestServer:
+def digest_server() -> DigestServer:
     return DigestServer({"chris": "secret"}, "OA6MG9tEQGm2hh", URI)
 
 
 def test_exchange_matches_the_rfc_2831_example() -> None:
-    server = acceptor()
+    server = digest_server()
     client = DigestClient("chris", "secret", "OA6MHXh6VqTrRk", URI)
     answer = client.answer(server.answer(b""))
     assert b"response=d388dad90d4bbd760a152321f2143af7" in answer
     assert server.answer(answer) == SERVER_RESPONSE
     assert server.user == "chris"
     assert client.answer(SERVER_RESPONSE) == b""
-    assert b"nonce" in acceptor().answer(RESPONSE), "nobody has asked him that"
+    assert b"nonce" in digest_server().answer(RESPONSE), "nobody has asked him that"
 
 
 def refusal_for(answer: bytes) -> str:
-    server = acceptor()
+    server = digest_server()
     server.answer(b"")
     with pytest.raises(LoginRefused) as raised:
         server.answer(answer)
@@ -62,7 +62,7 @@ def test_invalid_digest_response_is_rejected(
 
 
 def test_digest_response_cannot_be_replayed() -> None:
-    server = acceptor()
+    server = digest_server()
     server.answer(b"")
     server.answer(RESPONSE)
     for token in (RESPONSE, b""):

@@ -4,7 +4,7 @@ import pytest
 
 from node.sasl.jaas import JaasError, Login, read_jaas
 
-TEXT = """
+JAAS_TEXT = """
 // who may come in
 Server {
     org.apache.zookeeper.server.auth.DigestLoginModule required
@@ -18,7 +18,7 @@ QuorumLearner { a.B optional username=x password="y"; c.D Sufficient debug=true;
 
 def test_jaas_sections_modules_and_options_are_parsed() -> None:
     module = "org.apache.zookeeper.server.auth.DigestLoginModule"
-    assert read_jaas(TEXT) == {
+    assert read_jaas(JAAS_TEXT) == {
         "Server": Login(
             module, {"user_super": "adminsecret", "user_ada@HOME": 'say "hi"'}
         ),

@@ -3,30 +3,30 @@
 import pytest
 
 from node.sasl.digest_md5 import DigestClient, DigestServer, LoginRefused
-from node.sasl.peers import DONE, IN_PROGRESS, REFUSED, URI, PeerLogin, packet
+from node.sasl.peers import DIGEST_URI, DONE, IN_PROGRESS, REFUSED, PeerLogin, packet
 
 
 def server_login() -> PeerLogin:
-    return PeerLogin(DigestServer({"zk": "secret"}, "n", URI))
+    return PeerLogin(DigestServer({"zk": "secret"}, "n", DIGEST_URI))
 
 
 def client_login(password: str = "secret") -> PeerLogin:
-    return PeerLogin(DigestClient("zk", password, "c", URI))
+    return PeerLogin(DigestClient("zk", password, "c", DIGEST_URI))
 
 
 @pytest.mark.parametrize("piece", [1, 7, 1000])
 def test_handshake_completes_and_preserves_trailing_bytes(piece: int) -> None:
     server_side, client_side = server_login(), client_login()
-    to_remote, to_local = packet(IN_PROGRESS, b""), b""
+    bytes_to_server, bytes_to_client = packet(IN_PROGRESS, b""), b""
     while not (server_side.done and client_side.done):
-        while to_remote:
-            to_local += server_side.feed(to_remote[:piece])
-            to_remote = to_remote[piece:]
+        while bytes_to_server:
+            bytes_to_client += server_side.feed(bytes_to_server[:piece])
+            bytes_to_server = bytes_to_server[piece:]
         if server_side.done:
-            to_local += b"more"
-        while to_local:
-            to_remote += client_side.feed(to_local[:piece])
-            to_local = to_local[piece:]
+            bytes_to_client += b"more"
+        while bytes_to_client:
+            bytes_to_server += client_side.feed(bytes_to_client[:piece])
+            bytes_to_client = bytes_to_client[piece:]
     assert client_side.rest + client_side.feed(b"") == b"more"
 
 

@@ -75,13 +75,13 @@ def test_reconfig_is_saved_in_a_thread_before_later_writes_are_durable(tmp_path)
     async def run() -> None:
         async with serving(tmp_path) as node:
             disk = slow_reconfig(node, steps)
-            durable = asyncio.Event()
+            durable_event = asyncio.Event()
             node.store.append([(1, create(1))])
-            node.store.when_durable(durable.set)
+            node.store.when_durable(durable_event.set)
             node.store.sync()
             steps.append("loop runs")
             disk.set()
-            await durable.wait()
+            await durable_event.wait()
             steps.append("durable")
 
     asyncio.run(run())
@@ -96,10 +96,10 @@ def test_snapshots_and_role_changes_wait_until_a_reconfig_is_saved(tmp_path):
             node.store._trigger.txns = 10**6
             assert node.store.snapshot_due()
             disk = slow_reconfig(node, steps)
-            due = node.store.snapshot_due()
+            is_due = node.store.snapshot_due()
             disk.set()
             node.store.flush()
-            assert (due, steps) == (False, ["saved"])
+            assert (is_due, steps) == (False, ["saved"])
 
     asyncio.run(run())
 

@@ -22,7 +22,7 @@ server.1=a:2888:3888
 server.2=b:2888:3888
 server.3=c:2888:3888
 """
-FOUR = "server.4=d:2888:3888:participant;0.0.0.0:2181"
+FOURTH_SERVER = "server.4=d:2888:3888:participant;0.0.0.0:2181"
 
 
 def test_a_configuration_survives_a_restart(tmp_path: Path) -> None:
@@ -44,16 +44,21 @@ def test_a_configuration_survives_a_restart(tmp_path: Path) -> None:
     members = tmp_path / "zoo.cfg.dynamic.100000000"
     assert members.read_text() == versioned.config.rpartition("\n")[0]
 
-    four_servers = read_ensemble(f"{members.read_text()}\n{FOUR}\nversion=100000005")
+    four_servers = read_ensemble(
+        f"{members.read_text()}\n{FOURTH_SERVER}\nversion=100000005"
+    )
     files.save(versioned, four_servers)
     loaded = membership(load_config(str(path)))
-    assert loaded.in_flight
+    assert loaded.reconfig_pending
     assert loaded.committed.version == 0x100000000
     assert loaded.last_seen.config == four_servers.config
 
     files.save(four_servers, four_servers)
     loaded = membership(load_config(str(path)))
-    assert (loaded.committed.config, loaded.in_flight) == (four_servers.config, False)
+    assert (loaded.committed.config, loaded.reconfig_pending) == (
+        four_servers.config,
+        False,
+    )
     names = {p.name for p in tmp_path.iterdir()}
     assert names == {
         "myid",
@@ -64,7 +69,7 @@ def test_a_configuration_survives_a_restart(tmp_path: Path) -> None:
     }
 
 
-def configured(folder: Path) -> Path:
+def write_server_files(folder: Path) -> Path:
     """Write the files of server 1; return its zoo.cfg."""
     path = folder / "zoo.cfg"
     path.write_text(CFG.format(data=folder))
@@ -75,29 +80,29 @@ def configured(folder: Path) -> Path:
 def test_server_started_with_a_relative_path_restarts_from_any_folder(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    configured(tmp_path)
+    write_server_files(tmp_path)
     monkeypatch.chdir(tmp_path)
     config = load_config("zoo.cfg")
     versioned = membership(config).committed.with_version(0x100000000)
     ConfigFiles(config).save(versioned, versioned)
     monkeypatch.chdir("/")
-    reloaded = load_config(os.path.relpath(tmp_path / "zoo.cfg"))
-    assert membership(reloaded).committed.config == versioned.config
+    reloaded_config = load_config(os.path.relpath(tmp_path / "zoo.cfg"))
+    assert membership(reloaded_config).committed.config == versioned.config
 
 
 def test_failed_save_leaves_no_temporary_files(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    config = load_config(str(configured(tmp_path)))
+    config = load_config(str(write_server_files(tmp_path)))
     files = ConfigFiles(config)
     rename = files.disk.rename
 
-    def renamed(old: str, new: str) -> None:
+    def on_rename(old: str, new: str) -> None:
         if new == "zoo.cfg":
             raise OSError(EBUSY, "Device or resource busy")
         rename(old, new)
 
-    monkeypatch.setattr(files.disk, "rename", renamed)
+    monkeypatch.setattr(files.disk, "rename", on_rename)
     versioned = membership(config).committed.with_version(0x100000000)
     with pytest.raises(OSError, match="busy"):
         files.save(versioned, versioned)
@@ -106,17 +111,19 @@ def test_failed_save_leaves_no_temporary_files(
 
 def test_reconfig_is_remembered_when_zoo_cfg_cannot_be_replaced(tmp_path: Path) -> None:
     """zoo.cfg cannot be replaced when it is bind-mounted as a single file."""
-    path = configured(tmp_path)
+    path = write_server_files(tmp_path)
     (tmp_path / "zoo.cfg.tmp").mkdir()
     config = load_config(str(path))
     files = ConfigFiles(config)
     versioned = membership(config).committed.with_version(0x100000000)
     with pytest.raises(OSError, match="directory"):
         files.save(versioned, versioned)
-    assert not membership(load_config(str(path))).in_flight, "nobody asked for one"
+    assert not membership(load_config(str(path))).reconfig_pending, (
+        "nobody asked for one"
+    )
 
     four_servers = read_ensemble(
-        f"{versioned.config.rpartition(chr(10))[0]}\n{FOUR}\nversion=105"
+        f"{versioned.config.rpartition(chr(10))[0]}\n{FOURTH_SERVER}\nversion=105"
     )
     with pytest.raises(OSError, match="directory"):
         files.save(four_servers, four_servers)

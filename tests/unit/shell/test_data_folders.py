@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.diagnosis.doctor.data_folder import examine
+from labctl.diagnosis.doctor.data_folder import check_data_folder
 from node.config import Config, load_config
 from node.settings import config_warnings
 from node.shell.data_folders import FolderError, expects_data, locked_data_folders
@@ -78,10 +78,10 @@ def test_a_killed_server_leaves_no_lock(tmp_path: Path) -> None:
 def test_unsupported_file_locking_produces_a_warning(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def refuse(*_: object) -> None:
+    def raise_os_error(*_: object) -> None:
         raise OSError(errno.ENOLCK, "No locks available")
 
-    monkeypatch.setattr(fcntl, "flock", refuse)
+    monkeypatch.setattr(fcntl, "flock", raise_os_error)
     with locked_data_folders(config(tmp_path)) as (warning,):
         assert "cannot be locked: No locks available" in warning
 
@@ -89,10 +89,10 @@ def test_unsupported_file_locking_produces_a_warning(
 def test_read_only_data_dir_error_names_the_setting(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def refuse(path: Path, *_: object) -> int:
+    def raise_os_error(path: Path, *_: object) -> int:
         raise OSError(errno.EROFS, "Read-only file system", str(path))
 
-    monkeypatch.setattr(os, "open", refuse)
+    monkeypatch.setattr(os, "open", raise_os_error)
     raises_error = pytest.raises(
         FolderError, match="cfg:1: dataDir: .*Read-only file system:"
     )
@@ -144,11 +144,11 @@ def test_moving_logs_into_the_data_dir_updates_the_recorded_location(
 def test_locking_succeeds_on_a_full_disk(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def refuse(*_: object, **__: object) -> None:
+    def raise_os_error(*_: object, **__: object) -> None:
         raise OSError(errno.ENOSPC, "No space left on device")
 
-    monkeypatch.setattr(os, "write", refuse)
-    monkeypatch.setattr(Path, "write_text", refuse)
+    monkeypatch.setattr(os, "write", raise_os_error)
+    monkeypatch.setattr(Path, "write_text", raise_os_error)
     path = tmp_path / "zoo.cfg"
     path.write_bytes(f"dataDir={tmp_path}/data\ndataLogDir={tmp_path}/log\n".encode())
     with locked_data_folders(load_config(str(path))) as warnings:
@@ -158,15 +158,15 @@ def test_locking_succeeds_on_a_full_disk(
 def test_doctor_can_inspect_a_locked_data_dir(tmp_path: Path) -> None:
     with locked_data_folders(config(tmp_path)):
         (tmp_path / "data/myid").write_text("1\n")
-        (finding,) = examine(tmp_path / "data")
+        (finding,) = check_data_folder(tmp_path / "data")
     assert finding.key == "data-good"
 
 
 def test_missing_folders_are_created_unless_autocreate_is_off(tmp_path: Path) -> None:
-    no_autocreate = config(tmp_path, "datadir.autocreate=false")
+    no_autocreate_config = config(tmp_path, "datadir.autocreate=false")
     with (
         pytest.raises(FolderError, match="Missing data directory"),
-        locked_data_folders(no_autocreate),
+        locked_data_folders(no_autocreate_config),
     ):
         pass
     assert not (tmp_path / "data").exists()
@@ -187,10 +187,10 @@ def member_config(folder: Path, *lines: str) -> Config:
 def test_initialize_file_allows_one_start_without_data(
     tmp_path: Path, folder: str
 ) -> None:
-    no_autocreate = member_config(tmp_path, "db.autocreate=false")
+    no_autocreate_config = member_config(tmp_path, "db.autocreate=false")
     (tmp_path / folder / "initialize").touch()
-    assert not expects_data(no_autocreate)
-    assert expects_data(no_autocreate)
+    assert not expects_data(no_autocreate_config)
+    assert expects_data(no_autocreate_config)
 
 
 @pytest.mark.parametrize("line", ["", "db.autocreate=true", "db.autocreate=maybe"])

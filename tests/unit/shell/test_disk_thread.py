@@ -16,12 +16,14 @@ def test_fsync_never_runs_on_the_event_loop_thread_even_when_fast(tmp_path) -> N
     threads = set()
 
     async def run() -> None:
-        syncer = open_store(load_config(str(path)), Mock(), None).env.sync_worker
+        sync_worker = open_store(load_config(str(path)), Mock(), None).env.sync_worker
         results: asyncio.Queue[OSError | None] = asyncio.Queue()
         for _ in range(50):
-            syncer.start(lambda: threads.add(threading.get_ident()), results.put_nowait)
+            sync_worker.start(
+                lambda: threads.add(threading.get_ident()), results.put_nowait
+            )
             await results.get()
-        syncer.close()
+        sync_worker.close()
 
     asyncio.run(run())
     assert threads.isdisjoint({threading.get_ident()})

@@ -13,11 +13,11 @@ from node.system import durable
 Calls = list[str]
 
 
-def macos(monkeypatch: pytest.MonkeyPatch, error: int = 0) -> Calls:
+def emulate_macos(monkeypatch: pytest.MonkeyPatch, error: int = 0) -> Calls:
     """Emulate F_FULLFSYNC with the given outcome; return the list of sync calls."""
     calls: Calls = []
 
-    def fcntl(_fd: int, _order: int) -> int:
+    def fcntl(_fd: int, _command: int) -> int:
         calls.append("full")
         if error:
             raise OSError(error, os.strerror(error))
@@ -35,7 +35,7 @@ def test_macos_sync_uses_full_fsync(
 ) -> None:
     files = Files(tmp_path)
     files.write("a", 0, b"data")
-    calls = macos(monkeypatch)
+    calls = emulate_macos(monkeypatch)
     files.sync("a")
     assert calls == ["full", "full"]  # the data, and the name
     files.sync("a")
@@ -46,7 +46,7 @@ def test_macos_sync_uses_full_fsync(
 def test_unsupported_full_fsync_falls_back_to_fsync(
     monkeypatch: pytest.MonkeyPatch, error: int
 ) -> None:
-    calls = macos(monkeypatch, error)
+    calls = emulate_macos(monkeypatch, error)
     durable.sync_data(0)
     durable.sync(0)
     assert calls == ["full", "fsync"] * 2
@@ -54,7 +54,7 @@ def test_unsupported_full_fsync_falls_back_to_fsync(
 
 def test_failed_sync_is_not_retried(monkeypatch: pytest.MonkeyPatch) -> None:
     """A retried fsync might succeed although the first one already lost the data."""
-    calls = macos(monkeypatch, errno.EIO)
+    calls = emulate_macos(monkeypatch, errno.EIO)
     with pytest.raises(OSError, match="Input/output"):
         durable.sync_data(0)
     assert calls == ["full"]
@@ -74,7 +74,7 @@ def test_new_or_empty_directory_is_synced_to_its_parent(
 ) -> None:
     """An empty directory may have been created by a process killed before its sync."""
     calls: list[Path] = []
-    monkeypatch.setattr(durable, "sync_name", calls.append)
+    monkeypatch.setattr(durable, "sync_directory_entry", calls.append)
     (tmp_path / "zoo.cfg").touch()
     folder = tmp_path / "data" / "version-2"
     Files(folder)
@@ -89,11 +89,11 @@ def test_new_or_empty_directory_is_synced_to_its_parent(
 def test_existing_unreadable_directory_is_left_alone(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def refuse(path: Path) -> None:
+    def raise_os_error(path: Path) -> None:
         raise PermissionError(errno.EACCES, "Permission denied", str(path))
 
-    monkeypatch.setattr(Path, "iterdir", refuse)
-    monkeypatch.setattr(Path, "mkdir", refuse)
+    monkeypatch.setattr(Path, "iterdir", raise_os_error)
+    monkeypatch.setattr(Path, "mkdir", raise_os_error)
     durable.make_folder(tmp_path)
 
 

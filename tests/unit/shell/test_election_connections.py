@@ -13,7 +13,7 @@ from node.wire.errors import ProtocolViolation
 from node.wire.notification import Greeting
 
 
-class Sockets:
+class FakeSockets:
     """Fake sockets whose outgoing connections never complete."""
 
     async def connect(self, *_: object) -> None:
@@ -25,11 +25,11 @@ class Link:
 
     transport = None
 
-    def hang_up(self) -> None:
+    def disconnect(self) -> None:
         """Do nothing."""
 
 
-class Owner:
+class FakePortOwner:
     """A fake owner that discards events."""
 
     def publish(self, *_: object) -> None:
@@ -43,7 +43,7 @@ def test_outgoing_connections_to_non_members_are_limited(tmp_path: Path) -> None
         "server.900=127.0.0.1:2888:3888\nserver.899=127.0.0.1:2889:3889\n"
     )
     config = load_config(str(tmp_path / "zoo.cfg"))
-    parts: list[Any] = [Owner(), Sockets(), Link()]
+    parts: list[Any] = [FakePortOwner(), FakeSockets(), Link()]
     owner, sockets, link = parts
 
     async def dialed_sids() -> set[int]:
@@ -55,8 +55,8 @@ def test_outgoing_connections_to_non_members_are_limited(tmp_path: Path) -> None
             with pytest.raises(ProtocolViolation, match="too many callers"):
                 port.on_greeting(link, Greeting(sid, address))
         port.on_greeting(link, Greeting(899, address))
-        dialed = set(port.dialing)
+        dialing_sids = set(port.dial_tasks)
         port.close()
-        return dialed
+        return dialing_sids
 
     assert asyncio.run(dialed_sids()) == {*range(NON_MEMBERS_MAX), 899}

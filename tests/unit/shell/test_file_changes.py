@@ -5,9 +5,17 @@ from collections.abc import Iterator
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[3]
-CHANGES = {"mkdir", "unlink", "rmdir", "touch", "write_text", "write_bytes", "rename"}
+MUTATING_METHODS = {
+    "mkdir",
+    "unlink",
+    "rmdir",
+    "touch",
+    "write_text",
+    "write_bytes",
+    "rename",
+}
 # Other code that changes files, and why it need not survive a power cut.
-EXEMPT = {
+EXEMPT_CALLS = {
     "node/faults/faulty_files.py open": "it is the power cut",
     "node/image/__main__.py mkdir": "made again at each start of a container",
     "node/image/__main__.py touch": "written anew at each start",
@@ -24,17 +32,17 @@ def changes(path: Path) -> Iterator[str]:
         match node:
             case ast.Call(func=ast.Attribute(value=owner, attr=name), args=args):
                 is_own_disk = ast.unparse(owner) in ("self.folder", "disk", "self.disk")
-                if name in CHANGES and not is_own_disk:
+                if name in MUTATING_METHODS and not is_own_disk:
                     yield name
                 elif name == "replace" and len(args) == 1 and not is_own_disk:
                     yield name  # of a path; a text's takes two
-                elif name == "open" and _writes(args):
+                elif name == "open" and _opens_for_writing(args):
                     yield name
             case _:
                 pass
 
 
-def _writes(args: list[ast.expr]) -> bool:
+def _opens_for_writing(args: list[ast.expr]) -> bool:
     match args:
         case [ast.Constant(value=str(mode)), *_]:
             return not set("wax+").isdisjoint(mode)
@@ -53,9 +61,9 @@ def test_durable_file_changes_happen_only_in_the_storage_modules() -> None:
     assert {location for location in found if location.startswith(allowed_files)}, (
         "void: none is seen"
     )
-    unexpected = {
+    unexpected_calls = {
         location for location in found if not location.startswith(allowed_files)
     }
-    assert unexpected <= EXEMPT.keys(), (
+    assert unexpected_calls <= EXEMPT_CALLS.keys(), (
         "use node.shell.files, or durable.make_folder: a power cut would take this back"
     )

@@ -7,7 +7,7 @@ import sys
 from tests.e2e.ensemble import LOOPBACK, ROOT
 
 # Runs the server, but stops it between reading its configuration and its recovery.
-PAUSED_SERVER = """
+PAUSED_SERVER_CODE = """
 import node.__main__ as server
 
 def pause(config, log):
@@ -24,7 +24,7 @@ def test_automatically_chosen_client_port_stays_bound_during_recovery(tmp_path):
     path.write_text(
         f"dataDir={tmp_path}/data\nclientPort=0\nadmin.enableServer=false\n"
     )
-    command = [sys.executable, "-c", PAUSED_SERVER, str(path)]
+    command = [sys.executable, "-c", PAUSED_SERVER_CODE, str(path)]
     pipes = {"stdin": subprocess.PIPE, "stdout": subprocess.PIPE}
     with subprocess.Popen(command, cwd=ROOT, **pipes) as server:
         try:

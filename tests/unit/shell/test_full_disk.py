@@ -13,13 +13,13 @@ from node.shell.eventlog import EventLog
 from node.shell.zklog import ZkLog
 from node.wording.line import V3_5, Line, LogContext
 
-FULL = Path("/dev/full")  # takes nothing: ENOSPC for every write
-pytestmark = pytest.mark.skipif(not FULL.exists(), reason="no /dev/full here")
+DEV_FULL = Path("/dev/full")  # takes nothing: ENOSPC for every write
+pytestmark = pytest.mark.skipif(not DEV_FULL.exists(), reason="no /dev/full here")
 
 
 def test_events_that_a_full_disk_refuses_are_dropped(tmp_path: Path) -> None:
     link = tmp_path / "events.jsonl"
-    link.symlink_to(FULL)
+    link.symlink_to(DEV_FULL)
     log = EventLog(str(link), "lab", 1, "boot")
     open_event = note(ListenerOpened("client", "", 2181))
     log.write(open_event)
@@ -35,7 +35,7 @@ def test_events_that_a_full_disk_refuses_are_dropped(tmp_path: Path) -> None:
 def test_events_are_dropped_when_their_file_cannot_be_reopened(tmp_path: Path) -> None:
     folder = tmp_path / "gone"
     folder.mkdir()
-    (folder / "events.jsonl").symlink_to(FULL)
+    (folder / "events.jsonl").symlink_to(DEV_FULL)
     log = EventLog(str(folder / "events.jsonl"), "lab", 1, "boot")
     (folder / "events.jsonl").unlink()
     folder.rmdir()

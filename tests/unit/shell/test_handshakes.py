@@ -13,11 +13,11 @@ from node.shell.secure import Credentials, Sockets
 from node.system.loop import new_loop
 from node.tls.settings import quorum_tls
 from node.wire.notification import Greeting, pack_greeting
-from tests.certificates import Authority
+from tests.certificates import CertificateAuthority
 from tests.e2e.ensemble import LOOPBACK, free_ports
 
 GREETING = pack_greeting(Greeting(3, (f"{LOOPBACK}:3888",)))
-ROOT = Authority("root")
+ROOT = CertificateAuthority("root")
 
 
 @pytest.fixture(params=["default", "asyncio"])
@@ -50,7 +50,7 @@ class RecordingProtocol(asyncio.Protocol):
         self.record(close_reason(exc))
 
 
-async def connect(acceptor, dialer, *, hang_up=False):
+async def connect(acceptor, dialer, *, disconnect=False):
     """Send a greeting; return what the accepting and the calling side saw."""
     server, caller = RecordingProtocol(), RecordingProtocol()
     acceptor.refused = lambda _address, reason: server.record(reason)
@@ -62,7 +62,7 @@ async def connect(acceptor, dialer, *, hang_up=False):
         caller.record(connect_failure_reason(error))
     else:
         caller.transport.write(GREETING)
-        if hang_up:
+        if disconnect:
             caller.transport.close()
     outcomes = await server.outcome, await caller.outcome
     listener.close()
@@ -89,7 +89,7 @@ def tls(tmp_path_factory):
 
 
 def test_trusting_only_the_issuing_ca_is_sufficient(run, tls):
-    issuer = Authority("issuer", issuer=ROOT)
+    issuer = CertificateAuthority("issuer", issuer=ROOT)
     contexts = [tls(issuer.sign(name), issuer) for name in ("a", "b")]
     assert run(connect(*contexts)) == (GREETING, b"welcome")
 
@@ -108,7 +108,7 @@ def test_trusting_one_certificate_does_not_trust_its_siblings(run, tls):
     ("bad", "their_reason", "our_reason"),
     [
         (ROOT.sign("old", days=-1), "expired", "ours-expired"),
-        (Authority("other").sign("eve"), "foreign", "ours-refused"),
+        (CertificateAuthority("other").sign("eve"), "foreign", "ours-refused"),
     ],
     ids=["expired", "foreign"],
 )
@@ -128,8 +128,8 @@ def test_both_sides_learn_why_a_certificate_is_refused(
 
 def test_both_sides_learn_that_tls_versions_differ(run, tls):
     old, new = (
-        tls(ROOT.sign("zk"), ROOT, f"ssl.quorum.protocol=TLSv1.{minor}")
-        for minor in (2, 3)
+        tls(ROOT.sign("zk"), ROOT, f"ssl.quorum.protocol=TLSv1.{minor_version}")
+        for minor_version in (2, 3)
     )
     assert run(connect(new, old)) == ("version", "TLS: version")
 
@@ -147,7 +147,7 @@ def test_reverse_dns_lookup_setting_controls_host_name_verification(
 
 def test_greeting_survives_a_disconnect_during_the_reverse_lookup(run, tls):
     acceptor, dialer = tls(ROOT.sign("a"), ROOT), tls(ROOT.sign_name_only("b"), ROOT)
-    assert run(connect(acceptor, dialer, hang_up=True))[0] == GREETING
+    assert run(connect(acceptor, dialer, disconnect=True))[0] == GREETING
 
 
 @pytest.mark.parametrize("required", [False, True])
@@ -157,14 +157,18 @@ def test_peer_without_sasl_is_accepted_unless_sasl_is_required(
     monkeypatch.setattr(peer_login, "DETECTION_TIMEOUT_S", 0)
     if required:
         monkeypatch.setattr(peer_login, "LOGIN_TIMEOUT_S", 0.05)
-    logins = PeerLoginSettings(
+    login_settings = PeerLoginSettings(
         {"zk": "pw"}, "zk", "pw", login_required=required, sends_login=required
     )
-    plain = Sockets(None, print)
+    plain_sockets = Sockets(None, print)
 
     def publish(note):
         server_side.refused("", note.event.why)
 
-    server_side = peer_login.SaslSockets(plain, logins, "election", publish)
+    server_side = peer_login.SaslSockets(
+        plain_sockets, login_settings, "election", publish
+    )
     server_side.greeting = GREETING
-    assert run(connect(server_side, plain))[0] == ("silent" if required else GREETING)
+    assert run(connect(server_side, plain_sockets))[0] == (
+        "silent" if required else GREETING
+    )

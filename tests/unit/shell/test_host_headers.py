@@ -55,11 +55,11 @@ class FakeTransport:
 
 def request_status(site: Site, target: str, name: str, method: str = "GET") -> int:
     """Send a request with this Host header; return the status code."""
-    wire = FakeTransport()
+    transport = FakeTransport()
 
     async def send() -> None:
         exchange = HttpConnection(site)
-        exchange.connection_made(wire)
+        exchange.connection_made(transport)
         text = (
             f"{method} {target} HTTP/1.1\r\nHost: {name}\r\nContent-Length: 0\r\n\r\n"
         )
@@ -67,7 +67,7 @@ def request_status(site: Site, target: str, name: str, method: str = "GET") -> i
         exchange.connection_lost(None)
 
     asyncio.run(send())
-    return int(wire.sent.split()[1])
+    return int(transport.sent.split()[1])
 
 
 @pytest.fixture

@@ -8,7 +8,7 @@ import pytest
 from node.shell.quorum_port import BYTES_PER_TURN, Link
 
 
-class Socket:
+class FakeSocket:
     """A fake transport that records whether reading is paused."""
 
     def __init__(self) -> None:
@@ -24,30 +24,30 @@ class Socket:
         return self.closing
 
 
-class Owner:
+class FakePortOwner:
     """A stub for the link's owner."""
 
     def settle_soon(self) -> None:
         """Do nothing."""
 
 
-class Port:
+class FakePort:
     """A minimal stub of the quorum port, for one link."""
 
-    owner = Owner()
+    owner = FakePortOwner()
 
 
 @pytest.fixture
 def link(monkeypatch: pytest.MonkeyPatch) -> Any:
-    port: Any = Port()
+    port: Any = FakePort()
     link = Link(port, 1)
-    link.socket = link.transport = Socket()
+    link.socket = link.transport = FakeSocket()
     monkeypatch.setattr(link, "_read", lambda _data: None)
     return link
 
 
 def test_large_read_pauses_reading_for_one_loop_iteration(link: Any) -> None:
-    async def turns() -> list[bool]:
+    async def reading_states() -> list[bool]:
         link.data_received(bytes(BYTES_PER_TURN - 1))
         seen = [link.socket.reading]
         link.data_received(bytes(BYTES_PER_TURN))
@@ -55,14 +55,14 @@ def test_large_read_pauses_reading_for_one_loop_iteration(link: Any) -> None:
         await asyncio.sleep(0)
         return [*seen, link.socket.reading]
 
-    assert asyncio.run(turns()) == [True, False, True]
+    assert asyncio.run(reading_states()) == [True, False, True]
 
 
 def test_closed_link_does_not_resume_reading(link: Any) -> None:
-    async def turns() -> bool:
+    async def reading_states() -> bool:
         link.data_received(bytes(BYTES_PER_TURN))
         link.socket.closing = True
         await asyncio.sleep(0)
         return bool(link.socket.reading)
 
-    assert not asyncio.run(turns())
+    assert not asyncio.run(reading_states())

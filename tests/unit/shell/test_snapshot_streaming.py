@@ -18,14 +18,14 @@ class StalledTransport:
     """A transport whose other end reads nothing."""
 
     def __init__(self) -> None:
-        self.unsent = 0
+        self.unsent_bytes = 0
         self.closed = False
 
     def write(self, data: bytes) -> None:
-        self.unsent += len(data)
+        self.unsent_bytes += len(data)
 
     def get_write_buffer_size(self) -> int:
-        return self.unsent
+        return self.unsent_bytes
 
     def get_extra_info(self, _name: str) -> None:
         return None
@@ -77,7 +77,7 @@ def test_each_sent_snapshot_chunk_reports_progress() -> None:
 def test_learner_that_does_not_read_is_disconnected_at_the_buffer_limit(
     monkeypatch: pytest.MonkeyPatch, receives_snapshot: bool
 ) -> None:
-    monkeypatch.setattr(quorum_port, "UNSENT_MAX", 999)
+    monkeypatch.setattr(quorum_port, "UNSENT_BYTES_MAX", 999)
 
     def tree() -> Iterator[bytes]:
         yield bytes(100)

@@ -5,7 +5,7 @@ from typing import Any
 
 from node.config import load_config
 from node.storage.store import DoneCallback, Job, Store, StoreEnvironment
-from node.tree.acl import OPEN_ID
+from node.tree.acl import OPEN_ACL_ID
 from node.tree.znodes import Tree, Znode
 from node.wire.client import ACL, Id, Op
 from node.wire.jute import pack
@@ -15,7 +15,7 @@ from tests.unit.memory_disk import MemoryDisk
 OPEN = (ACL(31, Id("world", "anyone")),)
 
 
-class Worker:
+class ManualWorker:
     """A worker that runs a job only when the test calls `work`."""
 
     def __init__(self) -> None:
@@ -36,7 +36,7 @@ class Worker:
         else:
             on_done(None)
 
-    def work_all(self) -> int:
+    def run_all_jobs(self) -> int:
         """Run jobs until none is left; return how many ran."""
         count = 0
         while self.jobs:
@@ -62,24 +62,24 @@ class StoreHarness:
         text = "\n".join((f"dataDir={folder}", "clientPort=0", *lines))
         config.write_text(text + "\n")
         self.disk, self.logs = MemoryDisk(), MemoryDisk()
-        self.sync_worker, self.snapshot_worker = Worker(), Worker()
+        self.sync_worker, self.snapshot_worker = ManualWorker(), ManualWorker()
         self.outputs: list[Any] = []  # events, batches and "settle", as they came
-        self.failed: list[OSError] = []
+        self.disk_errors: list[OSError] = []
         self.random_bounds: list[int] = []
         self.draw = 0
         self.now_ms = 0
         env = StoreEnvironment(
             *(self.disk, self.logs, self.sync_worker, self.snapshot_worker),
             publish=lambda note: self.outputs.append(note.event),
-            fail=self.failed.append,
+            fail=self.disk_errors.append,
             logged=lambda *batch: self.outputs.append(batch),
             settle=lambda: self.outputs.append("settle"),
             now_ms=lambda: self.now_ms,
-            draw=self._draw,
+            draw=self._fake_random,
         )
         self.store = Store(load_config(str(config)), env)
 
-    def _draw(self, maximum: int) -> int:
+    def _fake_random(self, maximum: int) -> int:
         self.random_bounds.append(maximum)
         return self.draw
 
@@ -103,5 +103,5 @@ def wide_tree(nodes: int, size: int) -> Tree:
     tree = Tree()
     for number in range(nodes):
         data = bytes([number % 256]) * size
-        tree.insert(f"/w{number}", Znode(data, OPEN_ID, 0, 1))
+        tree.insert(f"/w{number}", Znode(data, OPEN_ACL_ID, 0, 1))
     return tree

@@ -6,7 +6,7 @@ from node.storage.disk import StorageError
 from node.storage.epochfiles import (
     ACCEPTED,
     CURRENT,
-    PENDING_EPOCH,
+    PENDING_EPOCH_FILE,
     read_epoch,
     recover_epochs,
     save_epoch,
@@ -73,7 +73,7 @@ def test_missing_epoch_is_derived_from_the_log(
     accepted: int | None, current: int | None, found: tuple[int, int]
 ) -> None:
     disk = disk_with_epochs(accepted, current)
-    assert recover_epochs(disk, 0x500000003, alone=False) == found
+    assert recover_epochs(disk, 0x500000003, is_standalone=False) == found
     assert (read_epoch(disk, ACCEPTED), read_epoch(disk, CURRENT)) == found
 
 
@@ -89,17 +89,23 @@ def test_epochs_that_contradict_the_log_are_rejected_and_left_unchanged(
     with pytest.raises(
         StorageError, match=f"^{older}: .*: they date from different times"
     ):
-        recover_epochs(disk, 0x500000003, alone=False)
+        recover_epochs(disk, 0x500000003, is_standalone=False)
     assert disk.durable == files
 
 
 def test_standalone_server_uses_the_newest_epoch() -> None:
-    assert recover_epochs(disk_with_epochs(1, 2), 0x500000003, alone=True) == (5, 5)
-    assert recover_epochs(disk_with_epochs(1, 6), 0x500000003, alone=True) == (6, 6)
+    assert recover_epochs(disk_with_epochs(1, 2), 0x500000003, is_standalone=True) == (
+        5,
+        5,
+    )
+    assert recover_epochs(disk_with_epochs(1, 6), 0x500000003, is_standalone=True) == (
+        6,
+        6,
+    )
 
 
 def test_crash_during_an_epoch_change_is_recovered() -> None:
     disk = disk_with_epochs(6, 4)
-    save_epoch(disk, PENDING_EPOCH, 5)
-    assert recover_epochs(disk, 0x500000003, alone=False) == (6, 5)
+    save_epoch(disk, PENDING_EPOCH_FILE, 5)
+    assert recover_epochs(disk, 0x500000003, is_standalone=False) == (6, 5)
     assert disk.durable[CURRENT] == b"5"

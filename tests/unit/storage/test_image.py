@@ -6,7 +6,7 @@ from random import Random
 import pytest
 
 from node.storage.disk import StorageError
-from node.storage.image import Image, ImageReader
+from node.storage.image import ImageReader, TreeImage
 from node.storage.snapshot import file_chunks, load_file
 from node.tree.apply import apply
 from node.tree.znodes import Tree
@@ -20,7 +20,7 @@ from node.wire.txn import (
     pack_entry,
 )
 from tests.unit.storage.test_snapshot import (
-    READ,
+    READ_ACL,
     assert_same_tree,
     create,
     populated_tree,
@@ -34,7 +34,7 @@ def change(tree: Tree, rng: Random) -> None:
     kind, record = rng.choice(
         (
             (Op.SET_DATA, SetDataTxn(path, b"later" * rng.randint(0, 9), 7)),
-            (Op.SET_ACL, SetACLTxn(path, READ, 3)),
+            (Op.SET_ACL, SetACLTxn(path, READ_ACL, 3)),
             (Op.DELETE, DeleteTxn(path)),
             (Op.CREATE, None),
         )
@@ -61,7 +61,7 @@ def test_snapshot_image_is_unaffected_by_concurrent_tree_changes(seed: int) -> N
     for _ in range(500):
         change(tree, rng)
     old_tree = load_file(b"".join(file_chunks(tree, 0)))
-    image = Image(tree)
+    image = TreeImage(tree)
     size, file = 0, b""
     for part in image.sizes():
         size += part
@@ -75,9 +75,9 @@ def test_snapshot_image_is_unaffected_by_concurrent_tree_changes(seed: int) -> N
     assert len(file) == size
     assert_same_tree(load_file(file), old_tree)
     assert_same_tree(read(file, rng), old_tree)
-    copy_count = len(image.originals)
+    copy_count = len(image.original_nodes)
     change(tree, rng)
-    assert len(image.originals) == copy_count, "nothing is put aside any more"
+    assert len(image.original_nodes) == copy_count, "nothing is put aside any more"
 
 
 @pytest.mark.parametrize(

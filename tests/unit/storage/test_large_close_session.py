@@ -59,10 +59,12 @@ def test_close_session_deletes_listed_and_unlisted_ephemerals(
     before = large_session.zxid
     large_session.ask(Op.CLOSE_SESSION, b"", SESSION)
     pending_paths = large_session.preparer.pending_paths()
-    predicted = digest_after(large_session.tree, pending_paths, large_session.waiting)
+    predicted_digest = digest_after(
+        large_session.tree, pending_paths, large_session.waiting
+    )
     large_session.commit()
     assert large_session.tree.nodes.keys().isdisjoint(PATHS)
-    assert large_session.tree.digest.value() == predicted
+    assert large_session.tree.digest.value() == predicted_digest
 
     final_moments = {path: len(large_session.moments) - 1 for path in PATHS}
     disk = large_session.disk(
@@ -88,7 +90,7 @@ def test_oversized_close_session_from_a_java_log_is_read_and_forwarded(
 
     recovered = recover(disk, disk)
     assert full_state(recovered.tree) == full_state(large_session.tree)
-    reader = LogReader(disk, disk, share=100)
+    reader = LogReader(disk, disk, size_factor=100)
     entries = reader.read(large_session.zxid, large_session.zxid)
     for _, sent in (recovered.recent[-1], *entries):
         assert sent == with_digest(entry, large_session.tree.digest.value())

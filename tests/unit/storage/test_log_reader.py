@@ -11,7 +11,9 @@ from tests.unit.storage.stores import create, wide_tree
 FIRST_ZXID = 5
 
 
-def reader(txns: int, tree_bytes: int = 10_000_000, share: float = 0.33) -> LogReader:
+def reader(
+    txns: int, tree_bytes: int = 10_000_000, size_factor: float = 0.33
+) -> LogReader:
     """Return a log reader over two log files and a snapshot of the given size."""
     disk = MemoryDisk()
     log = TxnLog(disk, 0)
@@ -23,7 +25,7 @@ def reader(txns: int, tree_bytes: int = 10_000_000, share: float = 0.33) -> LogR
     assert batch is not None
     log.write(batch)
     disk.write("snapshot.0", 0, b"".join(file_chunks(wide_tree(1, tree_bytes), 0)))
-    return LogReader(disk, disk, share)
+    return LogReader(disk, disk, size_factor)
 
 
 def read(log: LogReader, first: int, last: int) -> list[int]:

@@ -121,7 +121,7 @@ def test_purge_runs_at_startup_and_after_every_interval(
     harness = StoreHarness(tmp_path, DAILY_PURGE)
     add_snapshots_and_logs(harness)
     harness.store.purge()
-    assert harness.snapshot_worker.work_all() == 5, "one look, and four files"
+    assert harness.snapshot_worker.run_all_jobs() == 5, "one look, and four files"
     assert harness.disk.names() == SNAPSHOTS_KEPT
     assert harness.logs.names() == LOGS_KEPT
     assert harness.outputs == [OldFilesRemoved(2, 2, 3)]
@@ -129,10 +129,10 @@ def test_purge_runs_at_startup_and_after_every_interval(
     add_snapshots_and_logs(harness)
     harness.now_ms = 24 * HOUR_MS - 1
     harness.store.purge()
-    assert harness.snapshot_worker.work_all() == 0, "not yet"
+    assert harness.snapshot_worker.run_all_jobs() == 0, "not yet"
     harness.now_ms += 1
     harness.store.purge()
-    harness.snapshot_worker.work_all()
+    harness.snapshot_worker.run_all_jobs()
     assert harness.disk.names() == SNAPSHOTS_KEPT
     assert harness.outputs[1:] == [OldFilesRemoved(2, 2, 3)]
 
@@ -152,7 +152,7 @@ def test_more_snapshots_are_kept_if_zoo_cfg_says_so(tmp_path: Path) -> None:
     harness = StoreHarness(tmp_path, DAILY_PURGE, "autopurge.snapRetainCount=4")
     add_snapshots_and_logs(harness)
     harness.store.purge()
-    harness.snapshot_worker.work_all()
+    harness.snapshot_worker.run_all_jobs()
     assert harness.disk.names() == ["snapshot.2", *SNAPSHOTS_KEPT]
     assert harness.logs.names() == ["log.2", *LOGS_KEPT]
 
@@ -163,10 +163,10 @@ def test_purge_waits_while_a_snapshot_is_written(tmp_path: Path) -> None:
     harness.store.save_tree(wide_tree(3, 10), 9)
     harness.snapshot_worker.work()
     harness.store.purge()
-    harness.snapshot_worker.work_all()
+    harness.snapshot_worker.run_all_jobs()
     assert len(harness.disk.names()) == 6, "the snapshot, and nothing less"
     harness.store.purge()
-    harness.snapshot_worker.work_all()
+    harness.snapshot_worker.run_all_jobs()
     assert harness.disk.names() == ["snapshot.4", "snapshot.5", "snapshot.9"]
     assert [type(event) for event in harness.outputs] == [
         SnapshotTaken,
@@ -180,15 +180,15 @@ def test_purge_waits_until_a_received_snapshot_is_adopted(
     harness = StoreHarness(tmp_path, DAILY_PURGE)
     add_snapshots_and_logs(harness)
     tree, callbacks = wide_tree(3, 10), []
-    harness.store.write_ahead(tree, 9, lambda: None, lambda: callbacks.append(9))
+    harness.store.prewrite_tree(tree, 9, lambda: None, lambda: callbacks.append(9))
     harness.store.purge()
-    harness.snapshot_worker.work_all()
+    harness.snapshot_worker.run_all_jobs()
     assert callbacks == [9]
     harness.store.purge()
     assert harness.snapshot_worker.jobs == [], "its tree has no name yet"
     harness.store.adopt(tree, 9)
     harness.store.purge()
-    harness.snapshot_worker.work_all()
+    harness.snapshot_worker.run_all_jobs()
     assert harness.disk.names() == ["snapshot.9"]
     assert harness.outputs == [OldFilesRemoved(0, 0, 9)]
 
@@ -202,10 +202,10 @@ def test_snapshot_interrupts_a_purge_which_resumes_later(
     harness.snapshot_worker.work()
     harness.store.save_tree(wide_tree(3, 10), 9)
     assert harness.disk.names()[0] == "snapshot.2", "the file at hand was removed"
-    harness.snapshot_worker.work_all()
+    harness.snapshot_worker.run_all_jobs()
     assert harness.outputs == [SnapshotTaken(9, 0, harness.disk.size("snapshot.9"))]
     harness.store.purge()
-    harness.snapshot_worker.work_all()
+    harness.snapshot_worker.run_all_jobs()
     assert harness.disk.names() == ["snapshot.4", "snapshot.5", "snapshot.9"]
     assert harness.logs.names() == ["log.4", "log.5"]
     assert harness.outputs[1:] == [OldFilesRemoved(2, 3, 4)]
@@ -228,7 +228,7 @@ def test_truncation_stops_a_running_purge(tmp_path: Path) -> None:
         "snapshot.4",
     ]
     harness.store.purge()
-    harness.snapshot_worker.work_all()
+    harness.snapshot_worker.run_all_jobs()
     assert harness.disk.names() == ["snapshot.2", "snapshot.3", "snapshot.4"]
 
 
@@ -241,8 +241,8 @@ def test_failed_purge_is_fatal(tmp_path: Path) -> None:
         raise OSError(30, "Read-only file system")
 
     harness.disk.remove = fail  # type: ignore[method-assign,assignment]
-    harness.snapshot_worker.work_all()
-    assert [error.errno for error in harness.failed] == [30]
+    harness.snapshot_worker.run_all_jobs()
+    assert [error.errno for error in harness.disk_errors] == [30]
     assert harness.snapshot_worker.jobs == []
 
 

@@ -3,7 +3,7 @@
 import pytest
 
 from node.storage.disk import StorageError
-from node.storage.recovery import RECENT_MAX, recover
+from node.storage.recovery import RECENT_TXNS_MAX, recover
 from node.storage.snapshot import file_chunks
 from node.storage.txnlog import TxnLog
 from node.tree.apply import apply
@@ -59,25 +59,25 @@ def test_java_data_dir_is_recovered() -> None:
     disk.replace("snapshot.0", snapshot_at(0))
     disk.replace("log.1", LOG + bytes(4096))
     disk.replace("snapshot.5d", SNAPSHOT)
-    recovered = recover(disk, disk)
+    recovery = recover(disk, disk)
 
-    assert recovered.snapshot_zxid == 0x5D
-    assert recovered.last_zxid >= 0x5D
+    assert recovery.snapshot_zxid == 0x5D
+    assert recovery.last_zxid >= 0x5D
 
 
 def test_recovery_keeps_only_the_last_500_transactions_in_memory() -> None:
     disk = disk_with([0], range(1, 700))
 
-    assert len(recover(disk, disk).recent) == RECENT_MAX
+    assert len(recover(disk, disk).recent) == RECENT_TXNS_MAX
 
 
 def test_corrupt_snapshot_falls_back_to_the_previous_one() -> None:
     disk = disk_with([0, 5], range(1, 10))
     disk.files["snapshot.5"][40] ^= 1
 
-    recovered = recover(disk, disk)
+    recovery = recover(disk, disk)
 
-    assert (recovered.snapshot_zxid, recovered.replayed) == (0, 9)
+    assert (recovery.snapshot_zxid, recovery.replayed) == (0, 9)
 
 
 def test_recovery_fails_if_every_snapshot_is_corrupt() -> None:
@@ -105,9 +105,9 @@ def test_torn_tail_is_dropped_and_reported() -> None:
     full_log = bytes(disk.files["log.1"]).rstrip(b"\0")
     disk.replace("log.1", full_log[:-3])
 
-    recovered = recover(disk, disk)
+    recovery = recover(disk, disk)
 
-    assert (recovered.last_zxid, recovered.torn) == (3, True)
+    assert (recovery.last_zxid, recovery.torn) == (3, True)
 
 
 def test_an_empty_log_file_at_the_end_is_deleted() -> None:
@@ -152,6 +152,6 @@ def test_recovery_tries_at_most_100_snapshots(broken: int, *, found: bool) -> No
 
 def test_last_zxid_comes_from_the_snapshot_if_the_log_ends_earlier() -> None:
     disk = disk_with([0, 5], range(1, 4))
-    recovered = recover(disk, disk)
-    assert (recovered.last_zxid, recovered.replayed, recovered.recent) == (5, 0, [])
-    assert recovered.tree.processed_zxid == 5
+    recovery = recover(disk, disk)
+    assert (recovery.last_zxid, recovery.replayed, recovery.recent) == (5, 0, [])
+    assert recovery.tree.processed_zxid == 5

@@ -5,7 +5,7 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from node.storage.snappy import MAGIC, MalformedSnappy, decompress, decompress_block
-from tests.vectors.load import COMPRESSED
+from tests.vectors.load import COMPRESSED_DIR
 
 HEADER = MAGIC + (1).to_bytes(4) + (1).to_bytes(4)
 
@@ -18,7 +18,7 @@ def varint(number: int) -> bytes:
     return bytes([*decoded, number])
 
 
-def literal(data: bytes) -> bytes:
+def literal_element(data: bytes) -> bytes:
     size = len(data) - 1
     if size < 60:
         return bytes([size << 2]) + data
@@ -26,7 +26,7 @@ def literal(data: bytes) -> bytes:
     return bytes([59 + count << 2]) + size.to_bytes(count, "little") + data
 
 
-def copy(distance: int, length: int) -> bytes:
+def copy_element(distance: int, length: int) -> bytes:
     """Encode a copy tag in its shortest form."""
     if distance < 1 << 11 and 4 <= length < 12:
         return bytes([distance >> 8 << 5 | length - 4 << 2 | 1, distance & 0xFF])
@@ -45,7 +45,7 @@ def stream(*blocks: bytes) -> bytes:
 def test_literals_of_any_length_are_decoded(size: int) -> None:
     data = bytes(range(256)) * (size // 256 + 1)
     data = data[:size]
-    assert decompress_block(varint(size) + literal(data)) == data
+    assert decompress_block(varint(size) + literal_element(data)) == data
 
 
 @pytest.mark.parametrize("distance", [1, 2, 7, 2047, 2048, 65_535, 65_536, 70_000])
@@ -57,13 +57,15 @@ def test_copies_with_short_and_long_offsets_are_decoded(
     expected = bytearray(data)
     for _ in range(length):
         expected.append(expected[-distance])
-    block = varint(len(expected)) + literal(data) + copy(distance, length)
+    block = (
+        varint(len(expected)) + literal_element(data) + copy_element(distance, length)
+    )
     assert decompress_block(block) == expected
 
 
 def test_concatenated_blocks_and_streams_are_decoded() -> None:
-    block = varint(3) + literal(b"abc")
-    second = varint(8) + literal(b"de") + copy(2, 6)
+    block = varint(3) + literal_element(b"abc")
+    second = varint(8) + literal_element(b"de") + copy_element(2, 6)
     assert decompress(stream(block, second)) == b"abcdedededed"[:11]
     assert decompress(stream(block) + stream(second)) == b"abcdedededed"[:11]
     assert decompress(HEADER) == b""
@@ -74,12 +76,12 @@ def test_concatenated_blocks_and_streams_are_decoded() -> None:
     [
         (b"", "ends early"),
         (varint(3), "says it has 3"),
-        (varint(3) + literal(b"abc")[:-1], "ends early"),
-        (varint(3) + literal(b"abcd"), "says it has 3"),
-        (varint(6) + literal(b"ab") + copy(3, 4), "back, of 2"),
-        (varint(6) + literal(b"ab") + bytes([1, 0]), "0 bytes back"),
+        (varint(3) + literal_element(b"abc")[:-1], "ends early"),
+        (varint(3) + literal_element(b"abcd"), "says it has 3"),
+        (varint(6) + literal_element(b"ab") + copy_element(3, 4), "back, of 2"),
+        (varint(6) + literal_element(b"ab") + bytes([1, 0]), "0 bytes back"),
         (varint(80) + bytes([60 << 2]), "ends early"),
-        (varint(4) + literal(b"ab") + copy(1, 12)[:-1], "ends early"),
+        (varint(4) + literal_element(b"ab") + copy_element(1, 12)[:-1], "ends early"),
         (varint(1 << 30), "unreasonable"),
         (b"\xff" * 9, "unreasonable"),
     ],
@@ -114,7 +116,7 @@ def test_random_bytes_are_decoded_or_rejected_cleanly(noise: bytes) -> None:
 
 
 def test_java_snappy_snapshot_is_decoded() -> None:
-    (path,) = COMPRESSED.glob("*.snappy")
+    (path,) = COMPRESSED_DIR.glob("*.snappy")
     plain_data = decompress(path.read_bytes())
     assert plain_data.startswith(b"ZKSN")
     assert b"again and again again and again" in plain_data

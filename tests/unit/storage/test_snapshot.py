@@ -14,9 +14,9 @@ from node.storage.snapshot import (
     StreamReader,
     file_chunks,
     load_file,
-    newer_than,
     read_file,
     snapshot_names,
+    snapshots_newer_than,
     stream_chunks,
 )
 from node.storage.txnlog import TxnLog
@@ -31,7 +31,7 @@ from tests.unit.memory_disk import MemoryDisk
 from tests.unit.storage.stores import wide_tree
 
 OPEN = (ACL(31, Id("world", "anyone")),)
-READ = (ACL(1, Id("world", "anyone")),)
+READ_ACL = (ACL(1, Id("world", "anyone")),)
 
 
 def create(
@@ -48,7 +48,7 @@ def populated_tree(count: int) -> Tree:
     for zxid in range(1, count + 1):
         apply(tree, create(zxid, f"/n{zxid}"))
     apply(tree, create(count + 1, "/deep"))
-    apply(tree, create(count + 2, "/deep/er", READ))
+    apply(tree, create(count + 2, "/deep/er", READ_ACL))
     tree.nodes["/deep"].data = None
     return tree
 
@@ -135,12 +135,12 @@ def test_snapshot_digest_is_verified_after_replay() -> None:
 
 def test_a_snapshot_with_any_byte_missing_or_wrong_is_refused() -> None:
     data = b"".join(file_chunks(populated_tree(1), 3))
-    seals = [
+    checksum_offsets = [
         offset + len(END_OF_NODES)
         for offset in range(len(data))
         if data[offset:].startswith(END_OF_NODES)
     ]
-    for size in set(range(len(data))) - set(seals[-3:]):
+    for size in set(range(len(data))) - set(checksum_offsets[-3:]):
         with pytest.raises(StorageError):
             load_file(data[:size])
     for offset in range(len(data)):
@@ -196,10 +196,10 @@ def test_znode_without_a_parent_is_malformed() -> None:
 def test_fuzzy_snapshot_plus_log_replay_restores_the_tree() -> None:
     """Transactions are applied between chunks; replaying the log repairs the result."""
     tree = populated_tree(600)
-    zxid = begin = tree.processed_zxid
+    zxid = start_zxid = tree.processed_zxid
     later_txns: list[bytes] = []
     pieces = []
-    for piece in file_chunks(tree, begin):
+    for piece in file_chunks(tree, start_zxid):
         pieces.append(piece)
         zxid += 4
         owner = (ACL(31, Id("digest", f"u:{zxid}")),)
@@ -234,7 +234,10 @@ def test_concurrently_created_znode_with_a_new_acl_is_left_to_replay() -> None:
     pieces = stream_chunks(tree)
     data = next(pieces)
     own_acl = (ACL(31, Id("digest", "ada:1")),)
-    later_txns = [create(700, "/deep/hers", own_acl), create(701, "/deep/ours", READ)]
+    later_txns = [
+        create(700, "/deep/hers", own_acl),
+        create(701, "/deep/ours", READ_ACL),
+    ]
     for entry in later_txns:
         apply(tree, entry)
     reader = StreamReader()
@@ -261,15 +264,15 @@ def test_unused_acls_are_dropped_on_load() -> None:
     loaded = load_file(b"".join(file_chunks(tree, 3)))
     assert_same_tree(loaded, tree)
     assert len(loaded.acls.raw) == 2
-    first_new = loaded.acls.number(acl_bytes((ACL(1, Id("ip", "10.0.0.7")),)))
-    assert first_new == tree.acls.last_id + 1
+    new_acl_id = loaded.acls.number(acl_bytes((ACL(1, Id("ip", "10.0.0.7")),)))
+    assert new_acl_id == tree.acls.last_id + 1
 
 
 def test_snapshot_names_are_ordered_by_zxid_newest_first() -> None:
     names = ["snapshot.a", "snapshot.10", "snapshot.x", "log.1", "snapshot.9.tmp"]
 
     assert snapshot_names(names) == ["snapshot.10", "snapshot.a"]
-    assert newer_than(names, 0xA) == ["snapshot.10"]
+    assert snapshots_newer_than(names, 0xA) == ["snapshot.10"]
 
 
 def test_snapshot_header_is_sixteen_bytes() -> None:

@@ -126,17 +126,17 @@ def test_an_acl_has_any_number_of_entries(entries: int) -> None:
     assert tree.acls.raw[5] == acl(5, entries)[12:]
 
 
-LARGEST_ACL = 2 * BUFFER_MAX // ACL_ENTRY_BYTES
+ACL_ENTRIES_MAX = 2 * BUFFER_MAX // ACL_ENTRY_BYTES
 
 
-@pytest.mark.parametrize("entries", [-2, LARGEST_ACL + 1])
+@pytest.mark.parametrize("entries", [-2, ACL_ENTRIES_MAX + 1])
 def test_oversized_acl_is_malformed(entries: int) -> None:
     with pytest.raises(MalformedRecord, match=f"an ACL of {entries} entries"):
         read(EMPTY_LIST + acl(5, entries, declared_count=0))
 
 
 def test_reader_waits_for_the_rest_of_a_maximum_size_acl() -> None:
-    partial_data = EMPTY_LIST + acl(5, LARGEST_ACL, declared_count=2)
+    partial_data = EMPTY_LIST + acl(5, ACL_ENTRIES_MAX, declared_count=2)
     assert StreamReader().feed(partial_data) is None
 
 
@@ -220,14 +220,14 @@ def test_unexpected_bytes_after_the_checksum_are_rejected(extra: int) -> None:
 @pytest.mark.parametrize("seal", [0, 1, 2])
 def test_every_section_checksum_is_verified(extra: tuple[int, ...], seal: int) -> None:
     data = without_digest()
-    seals = [len(data) - 13]
+    checksum_offsets = [len(data) - 13]
     for size in extra:
         data += bytes(size)
-        seals.append(len(data))
+        checksum_offsets.append(len(data))
         data += struct.pack(">q", adler32(data)) + END_OF_NODES
     load_file(data)
-    if seal < len(seals):
-        offset = seals[seal] + 7
+    if seal < len(checksum_offsets):
+        offset = checksum_offsets[seal] + 7
         with pytest.raises(StorageError, match="CRC corruption"):
             load_file(data[:offset] + bytes([data[offset] ^ 1]) + data[offset + 1 :])
 

@@ -97,7 +97,7 @@ def test_failed_sync_is_fatal_and_runs_no_callbacks(harness: StoreHarness) -> No
     harness.store.sync()
     harness.logs.fail_sync = True
     harness.sync_worker.work()
-    assert [str(error) for error in harness.failed] == ["planned"]
+    assert [str(error) for error in harness.disk_errors] == ["planned"]
     assert harness.outputs == []
 
 
@@ -144,11 +144,14 @@ def test_recovery_syncs_the_newest_files_it_read(tmp_path: Path) -> None:
     harness.store.flush()
     harness.disk.write("snapshot.1", 0, b"".join(file_chunks(Tree(), 1)))
     harness.logs.write("log.2", 0, harness.logs.read("log.1", 0, 16))
-    restarted = StoreHarness(tmp_path)
-    restarted.disk.files, restarted.logs.files = harness.disk.files, harness.logs.files
-    restarted.store.recover()
-    assert set(restarted.disk.durable) == {"snapshot.1"}, "the newest"
-    assert set(restarted.logs.durable) == {"log.2"}
+    restarted_harness = StoreHarness(tmp_path)
+    restarted_harness.disk.files, restarted_harness.logs.files = (
+        harness.disk.files,
+        harness.logs.files,
+    )
+    restarted_harness.store.recover()
+    assert set(restarted_harness.disk.durable) == {"snapshot.1"}, "the newest"
+    assert set(restarted_harness.logs.durable) == {"log.2"}
 
 
 def test_missing_epochs_are_derived_from_the_log_and_saved(
@@ -205,13 +208,13 @@ def test_snapshot_is_written_in_chunks_and_renamed_when_complete(
     harness.disk.write("snapshot.1.tmp", 0, b"left over" * 1000)
     harness.now_ms = 100
     harness.store.save_tree(tree, 1)
-    pieces = 0
+    piece_count = 0
     while "snapshot.1" not in harness.disk.names():
         harness.snapshot_worker.work()
-        pieces += 1
+        piece_count += 1
     harness.now_ms = 130
     encoded = b"".join(file_chunks(tree, 1))
-    assert pieces > 5
+    assert piece_count > 5
     assert harness.disk.durable["snapshot.1"] == encoded
     assert "snapshot.1.tmp" not in harness.disk.names()
     assert harness.snapshot_worker.jobs == []
@@ -222,7 +225,7 @@ def test_snapshot_duration_is_reported(harness: StoreHarness) -> None:
     harness.now_ms = 100
     harness.store.save_tree(Tree(), 3)
     harness.now_ms = 130
-    harness.snapshot_worker.work_all()
+    harness.snapshot_worker.run_all_jobs()
     (event,) = harness.outputs
     assert (event.zxid, event.took_ms) == (3, 30)
 
@@ -230,11 +233,11 @@ def test_snapshot_duration_is_reported(harness: StoreHarness) -> None:
 def test_only_one_snapshot_is_written_at_a_time(harness: StoreHarness) -> None:
     harness.store.save_tree(Tree(), 3)
     harness.store.save_tree(Tree(), 4)
-    harness.snapshot_worker.work_all()
+    harness.snapshot_worker.run_all_jobs()
     assert "snapshot.3" in harness.disk.names()
     assert "snapshot.4" not in harness.disk.names()
     harness.store.save_tree(Tree(), 4)
-    harness.snapshot_worker.work_all()
+    harness.snapshot_worker.run_all_jobs()
     assert "snapshot.4" in harness.disk.names()
 
 
@@ -263,7 +266,7 @@ def test_cancelled_snapshot_is_not_reported(harness: StoreHarness) -> None:
     harness.store.drop_snapshot()
     assert harness.outputs == []
     harness.store.save_tree(Tree(), 4)
-    harness.snapshot_worker.work_all()
+    harness.snapshot_worker.run_all_jobs()
     assert "snapshot.4" in harness.disk.names()
 
 
@@ -295,7 +298,7 @@ def test_truncate_cancels_a_snapshot_in_progress(harness: StoreHarness) -> None:
     harness.append(1, 2)
     harness.store.save_tree(Tree(), 1)
     harness.store.truncate(1)
-    assert harness.snapshot_worker.work_all() == 0
+    assert harness.snapshot_worker.run_all_jobs() == 0
     assert "snapshot.1" not in harness.disk.names()
 
 
@@ -331,9 +334,9 @@ def test_adopting_a_tree_removes_all_older_data(harness: StoreHarness) -> None:
     assert harness.disk.names() == ["snapshot.5"]
     assert harness.disk.durable["snapshot.5"] == b"".join(file_chunks(tree, 5))
     assert harness.logged() == []
-    recovered = harness.store.recover()
-    assert (recovered.last_zxid, recovered.replayed) == (5, 0)
-    assert len(recovered.tree.nodes) == len(tree.nodes)
+    recovery = harness.store.recover()
+    assert (recovery.last_zxid, recovery.replayed) == (5, 0)
+    assert len(recovery.tree.nodes) == len(tree.nodes)
 
 
 def test_adopting_a_tree_cancels_a_snapshot_in_progress(
@@ -342,28 +345,28 @@ def test_adopting_a_tree_cancels_a_snapshot_in_progress(
     harness.append(7)
     harness.store.save_tree(Tree(), 7)
     harness.store.adopt(Tree(), 5)
-    assert harness.snapshot_worker.work_all() == 0
+    assert harness.snapshot_worker.run_all_jobs() == 0
     assert harness.store.recover().snapshot_zxid == 5
 
 
 def test_a_large_tree_is_written_in_pieces_of_a_megabyte(
     harness: StoreHarness, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    callbacks: list[tuple[int, int]] = []
+    writes: list[tuple[int, int]] = []
     write = harness.disk.write
 
     def recording_write(name: str, offset: int, data: bytes) -> None:
-        callbacks.append((offset, len(data)))
+        writes.append((offset, len(data)))
         write(name, offset, data)
 
     monkeypatch.setattr(harness.disk, "write", recording_write)
     harness.store.adopt(wide_tree(1300, 2000), 5)
-    assert len(callbacks) > 2
-    assert all(1 << 20 <= size < 1600_000 for _, size in callbacks[:-1])
+    assert len(writes) > 2
+    assert all(1 << 20 <= size < 1600_000 for _, size in writes[:-1])
     assert all(
-        item[0] + item[1] == next_item[0] for item, next_item in pairwise(callbacks)
+        item[0] + item[1] == next_item[0] for item, next_item in pairwise(writes)
     )
-    assert callbacks[0][0] == 0
+    assert writes[0][0] == 0
 
 
 def test_transactions_logged_after_a_restart_follow_the_earlier_ones(
@@ -371,9 +374,12 @@ def test_transactions_logged_after_a_restart_follow_the_earlier_ones(
 ) -> None:
     harness.append(1, 2)
     harness.store.flush()
-    restarted = StoreHarness(tmp_path, "preAllocSize=1")
-    restarted.disk.files, restarted.logs.files = harness.disk.files, harness.logs.files
-    assert restarted.store.recover().last_zxid == 2
-    restarted.store.append([(3, create(3))])
-    restarted.store.flush()
-    assert restarted.logged() == [1, 2, 3]
+    restarted_harness = StoreHarness(tmp_path, "preAllocSize=1")
+    restarted_harness.disk.files, restarted_harness.logs.files = (
+        harness.disk.files,
+        harness.logs.files,
+    )
+    assert restarted_harness.store.recover().last_zxid == 2
+    restarted_harness.store.append([(3, create(3))])
+    restarted_harness.store.flush()
+    assert restarted_harness.logged() == [1, 2, 3]

@@ -71,7 +71,7 @@ def test_appended_entries_do_not_reach_the_disk_until_write_is_called() -> None:
 
 def test_one_sync_serves_a_whole_batch() -> None:
     disk = write_log(1)
-    before = disk.syncs
+    before = disk.sync_count
     log = TxnLog(disk, preallocate_bytes=0)
     log.roll()
     for zxid in range(2, 50):
@@ -81,7 +81,7 @@ def test_one_sync_serves_a_whole_batch() -> None:
     assert (batch.first, batch.last, batch.txns) == (2, 49, 48)
     log.write(batch)
 
-    assert disk.syncs - before == 2  # the new file's header, then the batch
+    assert disk.sync_count - before == 2  # the new file's header, then the batch
     disk.crash()
     assert zxids_in(disk) == list(range(1, 50))
 
@@ -153,31 +153,33 @@ def test_empty_zxid_range_yields_nothing() -> None:
     assert list(TxnLog(disk).read(2, up_to_zxid=2)) == []
 
 
-FOUR = write_log(1, 2, 3, 4).read("log.1").rstrip(b"\0")
+FOUR_RECORD_LOG = write_log(1, 2, 3, 4).read("log.1").rstrip(b"\0")
 RECORD_ENDS = [
-    len(HEADER) + n * (len(FOUR) - len(HEADER)) // 4 for n in range(5)
+    len(HEADER) + n * (len(FOUR_RECORD_LOG) - len(HEADER)) // 4 for n in range(5)
 ]  # where each record ends; they are of one size
 
 
 @pytest.mark.parametrize("padding", [0, 100])
-@pytest.mark.parametrize("size", range(len(HEADER), len(FOUR) + 1))
+@pytest.mark.parametrize("size", range(len(HEADER), len(FOUR_RECORD_LOG) + 1))
 def test_torn_tail_loses_only_the_incomplete_record(size: int, padding: int) -> None:
     disk = MemoryDisk()
-    disk.write("log.1", 0, FOUR[:size] + bytes(padding))
+    disk.write("log.1", 0, FOUR_RECORD_LOG[:size] + bytes(padding))
     record_count = sum(end <= size for end in RECORD_ENDS) - 1
     log = TxnLog(disk)
 
     # A hole inside a record that still has its end mark would be decay; a tail
     # of zeros has none, so it is a torn tail and no more.
     assert [zxid for zxid, _ in log.read(0)] == list(range(1, record_count + 1))
-    if size not in RECORD_ENDS and any(FOUR[RECORD_ENDS[record_count] : size]):
+    if size not in RECORD_ENDS and any(
+        FOUR_RECORD_LOG[RECORD_ENDS[record_count] : size]
+    ):
         has_length_field = size >= RECORD_ENDS[record_count] + 12
         assert log.torn is (has_length_field or padding == 0)
 
 
-@given(st.integers(0, (len(FOUR) - len(HEADER)) * 8 - 1))
+@given(st.integers(0, (len(FOUR_RECORD_LOG) - len(HEADER)) * 8 - 1))
 def test_flipped_bit_never_yields_a_wrong_record(bit: int) -> None:
-    data = bytearray(FOUR + bytes(50))
+    data = bytearray(FOUR_RECORD_LOG + bytes(50))
     data[len(HEADER) + bit // 8] ^= 1 << bit % 8
     disk = MemoryDisk()
     disk.write("log.1", 0, bytes(data))
@@ -193,7 +195,7 @@ def test_flipped_bit_never_yields_a_wrong_record(bit: int) -> None:
 
 def test_reading_continues_in_the_next_file_after_a_torn_record() -> None:
     disk = MemoryDisk()
-    disk.write("log.1", 0, FOUR[: RECORD_ENDS[2] + 20])
+    disk.write("log.1", 0, FOUR_RECORD_LOG[: RECORD_ENDS[2] + 20])
     write_log(3, 4, disk=disk)
 
     assert zxids_in(disk) == [1, 2, 3, 4]
@@ -201,7 +203,7 @@ def test_reading_continues_in_the_next_file_after_a_torn_record() -> None:
 
 def test_torn_first_record_is_overwritten() -> None:
     disk = MemoryDisk()
-    disk.write("log.1", 0, FOUR[:30])
+    disk.write("log.1", 0, FOUR_RECORD_LOG[:30])
     write_log(1, 2, disk=disk)
 
     assert zxids_in(disk) == [1, 2]

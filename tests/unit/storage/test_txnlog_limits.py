@@ -6,32 +6,38 @@ from node.storage.disk import StorageError
 from node.storage.txnlog import (
     HEADER,
     TxnLog,
+    count_whole_records,
     end_of_log,
     files_after,
     first_zxid,
-    half_a_record,
+    half_of_first_record,
     is_log,
     torn_record,
-    whole_records,
 )
 from node.wire.limits import entry_max
-from node.zxid import follows
+from node.zxid import is_next_zxid
 from tests.unit.memory_disk import MemoryDisk
-from tests.unit.storage.test_txnlog import FOUR, RECORD_ENDS, entry, write_log, zxids_in
+from tests.unit.storage.test_txnlog import (
+    FOUR_RECORD_LOG,
+    RECORD_ENDS,
+    entry,
+    write_log,
+    zxids_in,
+)
 
 # --- names and zxids ------------------------------------------------------------------
 
 
 def test_the_next_zxid_is_one_more_or_the_first_of_a_newer_epoch() -> None:
-    assert follows(0x100000004, 0x100000005)
-    assert follows(0x100000004, 0x200000001)
-    assert follows(0x100000004, 0x500000001)
-    assert not follows(0x100000004, 0x100000004)
-    assert not follows(0x100000004, 0x100000006)
-    assert not follows(0x100000004, 0x200000002)
-    assert not follows(0x100000004, 0x200000000)
-    assert not follows(0x100000004, 0x100000001)
-    assert not follows(0x200000004, 0x100000001)
+    assert is_next_zxid(0x100000004, 0x100000005)
+    assert is_next_zxid(0x100000004, 0x200000001)
+    assert is_next_zxid(0x100000004, 0x500000001)
+    assert not is_next_zxid(0x100000004, 0x100000004)
+    assert not is_next_zxid(0x100000004, 0x100000006)
+    assert not is_next_zxid(0x100000004, 0x200000002)
+    assert not is_next_zxid(0x100000004, 0x200000000)
+    assert not is_next_zxid(0x100000004, 0x100000001)
+    assert not is_next_zxid(0x200000004, 0x100000001)
 
 
 def test_gap_in_zxids_is_rejected() -> None:
@@ -64,11 +70,11 @@ def test_log_end_offset_follows_the_last_complete_record() -> None:
 
 
 def test_helpers_count_whole_records_and_build_torn_ones() -> None:
-    records = FOUR[len(HEADER) :]
-    assert whole_records(records) == 4
-    assert whole_records(b"") == 0
-    assert whole_records(records[: RECORD_ENDS[1] - len(HEADER)]) == 1
-    half = half_a_record(records)
+    records = FOUR_RECORD_LOG[len(HEADER) :]
+    assert count_whole_records(records) == 4
+    assert count_whole_records(b"") == 0
+    assert count_whole_records(records[: RECORD_ENDS[1] - len(HEADER)]) == 1
+    half = half_of_first_record(records)
     size = RECORD_ENDS[1] - RECORD_ENDS[0]
     assert records.startswith(half)
     torn = torn_record()
@@ -77,7 +83,7 @@ def test_helpers_count_whole_records_and_build_torn_ones() -> None:
 
 
 @pytest.mark.parametrize(
-    "torn_bytes", [torn_record(), half_a_record(FOUR[len(HEADER) :])]
+    "torn_bytes", [torn_record(), half_of_first_record(FOUR_RECORD_LOG[len(HEADER) :])]
 )
 def test_half_a_record_at_the_end_is_a_torn_tail(torn_bytes: bytes) -> None:
     disk = write_log(1, 2)
@@ -139,19 +145,19 @@ def sizes_after_writes(disk: MemoryDisk, *sizes: int) -> list[int]:
     return entries
 
 
-MARGIN = 4096
+MARGIN_BYTES = 4096
 
 
 def test_preallocation_grows_before_the_margin_is_used_up() -> None:
     """The file is extended when less than 4096 preallocated bytes remain."""
-    free_bytes = 10_000 - 5000 - MARGIN
+    free_bytes = 10_000 - 5000 - MARGIN_BYTES
     assert sizes_after_writes(MemoryDisk(), 5000, free_bytes - 1) == [10_000, 10_000]
     assert sizes_after_writes(MemoryDisk(), 5000, free_bytes) == [10_000, 20_000]
     assert sizes_after_writes(MemoryDisk(), 5000, 900, 100, 40_000) == [
         *(10_000, 10_000, 20_000, 60_000),
     ]
-    assert sizes_after_writes(MemoryDisk(), 10_000 - MARGIN) == [20_000]
-    assert sizes_after_writes(MemoryDisk(), 10_000 - MARGIN - 1) == [10_000]
+    assert sizes_after_writes(MemoryDisk(), 10_000 - MARGIN_BYTES) == [20_000]
+    assert sizes_after_writes(MemoryDisk(), 10_000 - MARGIN_BYTES - 1) == [10_000]
 
 
 def test_overwriting_a_torn_log_file_leaves_no_stale_bytes() -> None:
@@ -208,7 +214,7 @@ def test_reading_stops_in_the_file_that_holds_the_last_durable_zxid() -> None:
 
 def test_torn_flag_reflects_the_latest_read() -> None:
     disk = MemoryDisk()
-    disk.write("log.1", 0, FOUR[:-3])
+    disk.write("log.1", 0, FOUR_RECORD_LOG[:-3])
     log = TxnLog(disk)
     assert not log.torn
     assert len(list(log.read(0))) == 3

@@ -17,13 +17,13 @@ def large_tree() -> Tree:
 
 
 class WriteAheadRecorder:
-    """Records the progress and completion callbacks of `write_ahead`."""
+    """Records the progress and completion callbacks of `prewrite_tree`."""
 
     def __init__(self, store: Store, tree: Tree, zxid: int) -> None:
         self.pieces = self.done_count = 0
         self.slow = DeferredWorker()
         store.env = store.env._replace(snapshot_worker=self.slow)
-        store.write_ahead(tree, zxid, self.moved, self.done)
+        store.prewrite_tree(tree, zxid, self.moved, self.done)
 
     def moved(self) -> None:
         self.pieces += 1
@@ -76,7 +76,7 @@ def test_snapshot_can_start_from_the_write_ahead_callback(
         store.adopt(tree, 9)
         store.save_tree(tree, 10)
 
-    store.write_ahead(tree, 9, lambda: None, done)
+    store.prewrite_tree(tree, 9, lambda: None, done)
     slow.finish()
     assert set(store.snap_disk.names()) >= {"snapshot.9", "snapshot.a"}
 
@@ -87,6 +87,8 @@ def test_leftover_temp_snapshot_is_removed_on_recovery(
     store = open_store_with_log(tmp_path)
     WriteAheadRecorder(store, large_tree(), 9).slow.finish()
     assert "snapshot.9.tmp" in store.snap_disk.names()
-    reopened = Store(load_config(str(tmp_path / "zoo.cfg")), store.env)  # it was killed
-    reopened.recover()
-    assert set(reopened.snap_disk.names()) == {"log.1", "snapshot.0"}
+    reopened_store = Store(
+        load_config(str(tmp_path / "zoo.cfg")), store.env
+    )  # it was killed
+    reopened_store.recover()
+    assert set(reopened_store.snap_disk.names()) == {"log.1", "snapshot.0"}

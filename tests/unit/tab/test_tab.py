@@ -9,7 +9,7 @@ import pytest
 
 from labctl.browser import terminal
 from labctl.browser.chapters import chapter
-from labctl.browser.serve import announce
+from labctl.browser.serve import print_url
 from labctl.browser.tab import Tab
 from labctl.browser.tour import STORIES, recorded
 from labctl.console.console import Console
@@ -42,13 +42,13 @@ def ask(tab, target, **request):
     return answer
 
 
-def do(tab, line, **kwargs):
+def run_command(tab, line, **kwargs):
     return "".join(words for words, _ in ask(tab, "do", line=line, **kwargs)["spans"])
 
 
 def test_incremental_events_match_the_full_recording(tab):
     for line in ("up", "kill 1", "undo", 'do "create /a 1"', "kill leader", "start 2"):
-        do(tab, line)
+        run_command(tab, line)
     entries = Entries(initial_state((1, 2, 3), ()))
     all_entries = [entries.add(record) for record in tab.box.records()]
     assert len(all_entries) > 200
@@ -56,9 +56,9 @@ def test_incremental_events_match_the_full_recording(tab):
 
 
 def test_shell_session_is_interactive_and_reproducible_from_a_link(tab, other):
-    do(tab, "ex start kill-leader --student ada")  # it moves the lab's clock
-    do(tab, "ex predict 3")
-    do(tab, 'up --config "conf/zoo_sample*.cfg"')
+    run_command(tab, "ex start kill-leader --student ada")  # it moves the lab's clock
+    run_command(tab, "ex predict 3")
+    run_command(tab, 'up --config "conf/zoo_sample*.cfg"')
     lines = ["create /a 1", "get /a", None]
     is_waiting = [ask(tab, "do", line="sh", input=lines[:n])["waits"] for n in range(4)]
     assert is_waiting == [True, True, True, False]
@@ -74,21 +74,28 @@ def spy_on(owner, name):
     return patch.object(owner, name, autospec=True, side_effect=getattr(owner, name))
 
 
-HISTORY = ("up", "kill leader", 'do "create /a 1"', "start down", "pause 1", "resume 1")
+COMMAND_HISTORY = (
+    "up",
+    "kill leader",
+    'do "create /a 1"',
+    "start down",
+    "pause 1",
+    "resume 1",
+)
 
 
 def test_undo_and_shell_input_give_the_same_records_without_replaying_the_lab(tab):
-    lines = (*HISTORY, "undo", "undo 2", "start down", "kill leader", "undo")
-    with spy_on(Simulation, "_replay") as replay, Sandbox(tab.seed) as sandbox:
+    lines = (*COMMAND_HISTORY, "undo", "undo 2", "start down", "kill leader", "undo")
+    with spy_on(Simulation, "_replay") as replay_spy, Sandbox(tab.seed) as sandbox:
         for line in lines:
             assert ask(tab, "do", line=line)["code"] == 0
         for typed_lines in ([], ["set /a 2"], ["set /a 2", None]):
-            do(tab, "sh", input=typed_lines)
-        assert replay.call_count == 0
+            run_command(tab, "sh", input=typed_lines)
+        assert replay_spy.call_count == 0
         for line in lines:
             sandbox.run(line)
         sandbox.run("sh", stdin="set /a 2\n")
-        assert replay.call_count > 0
+        assert replay_spy.call_count > 0
         assert sandbox.records() == tab.box.records()
 
 
@@ -96,12 +103,12 @@ def test_undo_rewinds_the_feed_without_reprocessing_events(tab, other, monkeypat
     monkeypatch.setattr(
         "labctl.web.feed.CHUNK_ENTRIES", 20
     )  # most chunks go to the file
-    for line in HISTORY:
-        do(tab, line)
-    with spy_on(Entries, "add") as counter:
-        do(tab, "undo 4")
-    assert counter.call_count == 0
-    do(tab, "start down")
+    for line in COMMAND_HISTORY:
+        run_command(tab, line)
+    with spy_on(Entries, "add") as add_spy:
+        run_command(tab, "undo 4")
+    assert add_spy.call_count == 0
+    run_command(tab, "start down")
     ask(other, "follow", **ask(tab, "link"))
     other.feed.boot = tab.feed.boot
     assert tab.feed.archived
@@ -111,15 +118,15 @@ def test_undo_rewinds_the_feed_without_reprocessing_events(tab, other, monkeypat
 
 
 def test_queries_do_not_reprocess_the_whole_history(tab):
-    for line in (*HISTORY, "undo 3", "start down", "kill leader"):
-        do(tab, line)
-    with spy_on(run, "causal_order") as order, spy_on(timeline, "fold") as fold:
+    for line in (*COMMAND_HISTORY, "undo 3", "start down", "kill leader"):
+        run_command(tab, line)
+    with spy_on(run, "causal_order") as order_spy, spy_on(timeline, "fold") as fold_spy:
         answers = {
             command_name: tab.box.run(command_name)
             for command_name in ("why", "votes", "log")
         }
-    assert order.call_count == 0
-    assert max(len(call.args[0].records) for call in fold.call_args_list) < 25
+    assert order_spy.call_count == 0
+    assert max(len(call.args[0].records) for call in fold_spy.call_args_list) < 25
     assert not any(answer.code for answer in answers.values())
     with Sandbox(home=tab.box.home) as new_sandbox:
         assert {
@@ -131,36 +138,36 @@ def test_queries_do_not_reprocess_the_whole_history(tab):
     "line", ["up --runtime docker", "up --nodes 5 --runtime=process"]
 )
 def test_non_simulated_runtime_is_rejected(tab, line):
-    assert "needs a real machine" in do(tab, line)
+    assert "needs a real machine" in run_command(tab, line)
     assert not tab.box.commands
 
 
 def test_saved_lab_can_be_restored(tab, other):
-    do(tab, "up")
-    do(tab, 'do "create /a kept"')
+    run_command(tab, "up")
+    run_command(tab, 'do "create /a kept"')
     ask(other, "restore", **ask(tab, "save"))
-    assert "kept" in do(other, 'do "get /a"')
+    assert "kept" in run_command(other, 'do "get /a"')
 
 
 def test_score_after_a_reload_ignores_events_of_an_earlier_lab(tab, other):
     for line in ("up", "kill 3", 'do "create /a 1"', "kill leader", "start 3"):
-        do(tab, line)
+        run_command(tab, line)
     for line in ("down --yes", "ex start kill-leader", "ex predict 3"):
-        do(tab, line)
+        run_command(tab, line)
     for line in ask(tab, "exercise")["commands"]:
-        do(tab, line)
+        run_command(tab, line)
     ask(other, "restore", **ask(tab, "save"))
     assert [ask(item, "exercise")["score"] for item in (tab, other)] == [6, 6]
 
 
 def test_link_is_refused_after_a_config_file_was_edited(tab):
     for line in ("up --dynamic", "add 4", "restart 1", "remove 4", "wipe 1 --yes"):
-        do(tab, line)
+        run_command(tab, line)
     assert "do=add+4" in ask(tab, "link")["link"]
     name, config = ask(tab, "do", line=f"edit {tab.box.folder}/n1/zoo.cfg")["edit"]
     content = base64.b64encode(f"{config}snapCount=5\n".encode()).decode()
     ask(tab, "write", name=name, content=content)
-    do(tab, "start 1")
+    run_command(tab, "start 1")
     assert ask(tab, "link")["code"] == USAGE
 
 
@@ -185,7 +192,7 @@ def test_link_with_an_invalid_part_runs_nothing(tab, part):
 
 @pytest.mark.parametrize("line", ["status | less", 'do "get', "cat none", "doctor"])
 def test_unsupported_terminal_input_prints_an_error(tab, line):
-    assert do(tab, line).startswith("✕")
+    assert run_command(tab, line).startswith("✕")
 
 
 def test_terminal_splits_arguments_colours_output_and_completes(tab):
@@ -264,18 +271,18 @@ def test_failed_site_command_leaves_existing_files_unchanged(
 
 
 def test_read_only_server_prints_a_short_link_and_a_qr_code(capsys):
-    announce(Address("teacher", 8180, read_only=True), Console("en"))
+    print_url(Address("teacher", 8180, read_only=True), Console("en"))
     printed = capsys.readouterr().out
     assert "http://teacher:8180\n" in printed
     assert "█ ▄▄▄▄▄ █" in printed
 
 
 def test_opening_a_link_warns_if_the_replay_gives_different_events(tab, other):
-    do(tab, "up")
+    run_command(tab, "up")
     link = ask(tab, "link")["link"]
     assert ask(other, "follow", link=link)["notice"] == ""
-    other_events = link.replace("seed=7", "seed=8")
-    assert "events differ" in ask(other, "follow", link=other_events)["notice"]
+    other_seed_link = link.replace("seed=7", "seed=8")
+    assert "events differ" in ask(other, "follow", link=other_seed_link)["notice"]
 
 
 def test_wrong_answer_in_a_puzzle_level_submission_loses_points(tab, tmp_path):

@@ -8,12 +8,12 @@ from node.config import ConfigError, read_config
 from node.config_keys import KEYS, OBEYED
 from node.tls.settings import TlsSettings, client_tls, quorum_tls
 
-STORES = {"keyStore.location": "/k.pem", "trustStore.location": "/t.pem"}
+STORE_SETTINGS = {"keyStore.location": "/k.pem", "trustStore.location": "/t.pem"}
 
 
 def client(**settings: str) -> TlsSettings | None:
     lines = {"secureClientPort": "2182"}
-    lines |= {f"ssl.{key}": value for key, value in (STORES | settings).items()}
+    lines |= {f"ssl.{key}": value for key, value in (STORE_SETTINGS | settings).items()}
     text = "dataDir=/d\n" + "".join(f"{key}={value}\n" for key, value in lines.items())
     return client_tls(read_config("zoo.cfg", text))
 
@@ -24,17 +24,17 @@ def test_tls_defaults_match_zookeeper() -> None:
     assert (tls_settings.client_auth, tls_settings.detection_ms) == ("need", 5000)
     assert tls_settings.checks_servers
     assert not tls_settings.checks_clients
-    assert not tls_settings.reloads
+    assert not tls_settings.auto_reload
 
 
 def test_quorum_tls_verifies_server_and_client() -> None:
     lines = ["dataDir=/d", "sslQuorum=true", "sslQuorumReloadCertFiles=true"]
-    lines += [f"ssl.quorum.{key}={value}" for key, value in STORES.items()]
+    lines += [f"ssl.quorum.{key}={value}" for key, value in STORE_SETTINGS.items()]
     tls_settings = quorum_tls(read_config("zoo.cfg", "\n".join(lines)))
     assert tls_settings is not None
     assert tls_settings.checks_servers
     assert tls_settings.checks_clients
-    assert tls_settings.reloads
+    assert tls_settings.auto_reload
 
 
 def test_key_store_alone_does_not_enable_tls() -> None:
@@ -75,10 +75,20 @@ def test_invalid_tls_setting_is_rejected(
         client(**{key: value})
 
 
-CHANGED = {"clientAuth": "want", "protocol": "TLSv1.3", "enabledProtocols": "TLSv1.2"}
-CHANGED |= {"handshakeDetectionTimeoutMillis": "7", "keyStore.password": "x"}
-CHANGED |= {"trustStore.password": "x", "hostnameVerification": "false"}
-CHANGED |= {"clientHostnameVerification": "true", "allowReverseDnsLookup": "false"}
+NON_DEFAULT_SETTINGS = {
+    "clientAuth": "want",
+    "protocol": "TLSv1.3",
+    "enabledProtocols": "TLSv1.2",
+}
+NON_DEFAULT_SETTINGS |= {
+    "handshakeDetectionTimeoutMillis": "7",
+    "keyStore.password": "x",
+}
+NON_DEFAULT_SETTINGS |= {"trustStore.password": "x", "hostnameVerification": "false"}
+NON_DEFAULT_SETTINGS |= {
+    "clientHostnameVerification": "true",
+    "allowReverseDnsLookup": "false",
+}
 
 
 @pytest.mark.parametrize(
@@ -95,6 +105,6 @@ CHANGED |= {"clientHostnameVerification": "true", "allowReverseDnsLookup": "fals
 def test_every_tls_key_takes_effect_or_is_rejected(name: str) -> None:
     """No `ssl.*` key may be silently ignored."""
     try:
-        assert client(**{name: CHANGED.get(name, "/other")}) != client()
+        assert client(**{name: NON_DEFAULT_SETTINGS.get(name, "/other")}) != client()
     except ConfigError as refused:
         assert f"ssl.{name}" in str(refused)

@@ -14,30 +14,38 @@ from node.shell.secure import Credentials
 from node.tls.jks import MAGIC, KeyStoreError
 from node.tls.settings import client_tls
 from node.tls.stores import KeyStoreFile, read_store
-from tests.certificates import PASSWORD, Authority
+from tests.certificates import PASSWORD, CertificateAuthority
 
 
 @pytest.fixture(scope="module")
-def authority() -> Authority:
-    return Authority()
+def authority() -> CertificateAuthority:
+    return CertificateAuthority()
 
 
-def test_pem_store_is_used_unchanged(authority: Authority, tmp_path: Path) -> None:
+def test_pem_store_is_used_unchanged(
+    authority: CertificateAuthority, tmp_path: Path
+) -> None:
     path = authority.sign("ada").pem(tmp_path / "ada.pem")
     store = read_store(KeyStoreFile(str(path)))
     assert store.identity == path.read_bytes()
 
 
-def test_pkcs12_gives_key_and_certificate(authority: Authority, tmp_path: Path) -> None:
-    ada = authority.sign("ada")
-    store = read_store(KeyStoreFile(str(ada.pkcs12(tmp_path / "ada.p12")), PASSWORD))
-    pem_text = ada.pem(tmp_path / "ada.pem").read_text()
+def test_pkcs12_gives_key_and_certificate(
+    authority: CertificateAuthority, tmp_path: Path
+) -> None:
+    ada_identity = authority.sign("ada")
+    store = read_store(
+        KeyStoreFile(str(ada_identity.pkcs12(tmp_path / "ada.p12")), PASSWORD)
+    )
+    pem_text = ada_identity.pem(tmp_path / "ada.pem").read_text()
     certificate = pem_text[pem_text.index("-----BEGIN CERTIFICATE") :].split()
     assert store.identity.decode().split()[-len(certificate) :] == certificate
     assert store.identity.startswith(b"-----BEGIN PRIVATE KEY-----")
 
 
-def test_wrong_store_password_is_reported(authority: Authority, tmp_path: Path) -> None:
+def test_wrong_store_password_is_reported(
+    authority: CertificateAuthority, tmp_path: Path
+) -> None:
     path = authority.sign("ada").pkcs12(tmp_path / "ada.p12")
     with pytest.raises(KeyStoreError, match="the password is wrong"):
         read_store(KeyStoreFile(str(path), "guess"))
@@ -63,12 +71,16 @@ def test_file_of_another_format_is_reported(tmp_path: Path) -> None:
     ],
 )
 def test_password_error_names_the_setting(
-    authority: Authority, tmp_path: Path, kind: str, line: str, complaint: str
+    authority: CertificateAuthority,
+    tmp_path: Path,
+    kind: str,
+    line: str,
+    complaint: str,
 ) -> None:
     store = getattr(authority.sign("ada"), kind)(tmp_path / "ada").as_posix()
-    trust = authority.trust_store(tmp_path / "ca.pem").as_posix()
+    trust_store_path = authority.trust_store(tmp_path / "ca.pem").as_posix()
     lines = ["dataDir=/d", "secureClientPort=2182", f"ssl.keyStore.location={store}"]
-    lines += [f"ssl.trustStore.location={trust}", line]
+    lines += [f"ssl.trustStore.location={trust_store_path}", line]
     settings = client_tls(read_config("zoo.cfg", "\n".join(lines)))
     assert settings is not None
     with pytest.raises(ConfigError, match=complaint) as error:
@@ -83,10 +95,10 @@ def jks(tmp_path_factory: pytest.TempPathFactory) -> Path:
         pytest.skip("no keytool in PATH (Debian: apt install default-jre-headless)")
     folder = tmp_path_factory.mktemp("jks")
     path = folder / "me.jks"
-    trusted = Authority().trust_store(folder / "ca.pem")
+    ca_pem = CertificateAuthority().trust_store(folder / "ca.pem")
     common = ["-keystore", str(path), "-storepass", PASSWORD, "-storetype", "JKS"]
     generate_args = ["-genkeypair", "-alias", "me", "-keyalg", "EC", "-dname", "CN=ada"]
-    import_args = ["-importcert", "-noprompt", "-alias", "ca", "-file", str(trusted)]
+    import_args = ["-importcert", "-noprompt", "-alias", "ca", "-file", str(ca_pem)]
     for command in (generate_args, import_args):
         subprocess.run(["keytool", *command, *common], check=True, capture_output=True)
     return path
@@ -125,7 +137,7 @@ def test_jks_with_an_empty_key_entry_is_rejected(tmp_path: Path) -> None:
 
 
 def test_changed_key_store_is_reloaded_unless_half_written(
-    authority: Authority, tmp_path: Path
+    authority: CertificateAuthority, tmp_path: Path
 ) -> None:
     keystore = authority.sign("ada").pem(tmp_path / "me.pem")
     trust_store = authority.trust_store(tmp_path / "ca.pem")

@@ -36,14 +36,14 @@ class Moment(NamedTuple):
     zxid: int  # the last transaction that is in here as a whole
     nodes: dict[str, Znode]
     sessions: dict[int, int]
-    lists: dict[int, bytes]
+    acl_lists: dict[int, bytes]
 
 
 class JavaAclIds:
     """ACL ids as Java assigns them; an unused ACL loses its id."""
 
     def __init__(self) -> None:
-        self.lists: dict[int, bytes] = {}
+        self.acl_lists: dict[int, bytes] = {}
         self._use_counts: Counter[int] = Counter()
         self._acl_by_path: dict[
             str, tuple[int, bytes | None, int]
@@ -64,20 +64,22 @@ class JavaAclIds:
             self._acl_by_path[path] = (*snapshot[path], self._number(snapshot[path][1]))
         return {path: number for path, (_, _, number) in self._acl_by_path.items()}
 
-    def _number(self, raw: bytes | None) -> int:
-        if raw is None:
+    def _number(self, acl_data: bytes | None) -> int:
+        if acl_data is None:
             return -1
-        acl_ids = [number for number, other in self.lists.items() if other == raw]
+        acl_ids = [
+            number for number, other in self.acl_lists.items() if other == acl_data
+        ]
         if not acl_ids:
             self._last_id += 1
-            acl_ids, self.lists[self._last_id] = [self._last_id], raw
+            acl_ids, self.acl_lists[self._last_id] = [self._last_id], acl_data
         self._use_counts[acl_ids[0]] += 1
         return acl_ids[0]
 
     def _release(self, number: int) -> None:
         self._use_counts[number] -= 1
         if not self._use_counts[number]:
-            self.lists.pop(number, None)
+            self.acl_lists.pop(number, None)
 
 
 class TreeHistory(Leader):
@@ -87,27 +89,27 @@ class TreeHistory(Leader):
         super().__init__(ttl_nodes=True)
         self.log: list[tuple[int, bytes]] = []
         self._step_tree = Tree()
-        self._numbers = JavaAclIds()
+        self._acl_ids = JavaAclIds()
         self.moments: list[Moment] = []
-        self._remember(0)
+        self._record_state(0)
 
     def commit(self) -> None:
         for entry in self.waiting:
             zxid = header_of(entry).zxid
-            for step in _steps(entry):
-                self._remember(zxid - 1)
+            for step in _split_entry(entry):
+                self._record_state(zxid - 1)
                 apply(self._step_tree, step)
-            self._remember(zxid)
+            self._record_state(zxid)
             self.log.append((zxid, entry))
         super().commit()
 
-    def _remember(self, zxid: int) -> None:
-        numbers, nodes = self._numbers.follow(self._step_tree), {}
+    def _record_state(self, zxid: int) -> None:
+        numbers, nodes = self._acl_ids.follow(self._step_tree), {}
         for path, node in self._step_tree.nodes.items():
             nodes[path] = seen = copy(node)
             seen.children = dict(node.children or {})
             seen.acl = numbers[path]
-        lists, sessions = dict(self._numbers.lists), dict(self._step_tree.sessions)
+        lists, sessions = dict(self._acl_ids.acl_lists), dict(self._step_tree.sessions)
         self.moments.append(Moment(zxid, nodes, sessions, lists))
 
     def index_after(self, zxid: int) -> int:
@@ -117,14 +119,14 @@ class TreeHistory(Leader):
     def snapshot(self, moment_of: Callable[[str], int]) -> bytes:
         """Build a fuzzy snapshot; `moment_of` picks the recorded state for each part.
 
-        The parts are `sessions`, `lists`, and the nodes by their paths.
+        The parts are `sessions`, `acl_lists`, and the nodes by their paths.
         """
         sessions = self.moments[moment_of("sessions")].sessions
-        lists = self.moments[moment_of("lists")].lists
+        lists = self.moments[moment_of("lists")].acl_lists
         parts = [INT.pack(len(sessions))]
         parts += [LONG.pack(item) + INT.pack(ms) for item, ms in sessions.items()]
         parts.append(INT.pack(len(lists)))
-        parts += [LONG.pack(number) + raw for number, raw in lists.items()]
+        parts += [LONG.pack(number) + acl_data for number, acl_data in lists.items()]
         waiting = [""]
         while waiting:
             path = waiting.pop()
@@ -152,7 +154,7 @@ class TreeHistory(Leader):
         return self.snapshot(moment_of) + SIGNATURE
 
 
-def _steps(entry: bytes) -> Iterator[bytes]:
+def _split_entry(entry: bytes) -> Iterator[bytes]:
     """Split a transaction into the steps that a snapshot may interleave with."""
     header = header_of(entry)
     if header.type == Op.MULTI:
@@ -181,7 +183,7 @@ def full_state(tree: Tree) -> dict[str, object]:
         **nodes,
         "sessions": tree.sessions,
         "ephemerals": ephemerals,
-        "cleanable": set(tree.cleanable),
+        "cleanable": set(tree.cleanable_paths),
         "quotas": set(tree.quotas),
         "digest": tree.digest.value(),
         "zxid": tree.processed_zxid,

@@ -4,7 +4,7 @@ import pytest
 
 from node.tree.acl import (
     OPEN_ACL,
-    OPEN_ID,
+    OPEN_ACL_ID,
     WORLD,
     AclTable,
     acl_bytes,
@@ -16,8 +16,8 @@ from node.tree.acl import (
 from node.wire.client import ACL, Id, Perm, RequestedACL, RequestedId
 from node.wire.jute import MalformedRecord
 
-BOB = digest_id("bob:secret")
-LOCAL = Id("ip", "127.0.0.1")
+BOB_ID = digest_id("bob:secret")
+LOCALHOST_ID = Id("ip", "127.0.0.1")
 
 
 def test_digest_id_is_the_user_and_a_hash_of_the_credentials() -> None:
@@ -52,39 +52,39 @@ def test_leading_zero_in_an_ip_acl_is_decimal_not_octal() -> None:
 
 def test_acls_are_numbered_in_order_of_first_use() -> None:
     table = AclTable()
-    bob_acl = acl_bytes((ACL(31, BOB),))
+    bob_acl = acl_bytes((ACL(31, BOB_ID),))
 
     assert [table.number(raw) for raw in (OPEN_ACL, bob_acl, OPEN_ACL)] == [1, 2, 1]
-    assert table.entries(2) == (ACL(31, BOB),)
+    assert table.entries(2) == (ACL(31, BOB_ID),)
     assert table.find(bob_acl) == 2
     assert table.find(b"") is None
 
 
 def test_open_acl_id_allows_everything() -> None:
-    assert AclTable().allows(OPEN_ID, Perm.ADMIN, ())
+    assert AclTable().allows(OPEN_ACL_ID, Perm.ADMIN, ())
 
 
 def test_unknown_acl_id_grants_nothing() -> None:
-    assert not AclTable().allows(77, Perm.READ, (LOCAL,))
+    assert not AclTable().allows(77, Perm.READ, (LOCALHOST_ID,))
 
 
 def test_acl_grants_only_the_listed_permissions_to_the_listed_ids() -> None:
     table = AclTable()
-    number = table.number(acl_bytes((ACL(Perm.READ, WORLD), ACL(Perm.WRITE, BOB))))
+    number = table.number(acl_bytes((ACL(Perm.READ, WORLD), ACL(Perm.WRITE, BOB_ID))))
 
-    assert table.allows(number, Perm.READ, (LOCAL,))
-    assert not table.allows(number, Perm.WRITE, (LOCAL,))
-    assert table.allows(number, Perm.WRITE, (LOCAL, BOB))
+    assert table.allows(number, Perm.READ, (LOCALHOST_ID,))
+    assert not table.allows(number, Perm.WRITE, (LOCALHOST_ID,))
+    assert table.allows(number, Perm.WRITE, (LOCALHOST_ID, BOB_ID))
     assert table.allows(number, Perm.ADMIN, (Id("super", ""),))
 
 
 def test_uncached_acl_is_checked_from_its_bytes() -> None:
     table = AclTable()
-    raw = acl_bytes((ACL(Perm.READ, WORLD), ACL(Perm.WRITE, BOB)))
+    raw = acl_bytes((ACL(Perm.READ, WORLD), ACL(Perm.WRITE, BOB_ID)))
 
     assert table.allows(raw, Perm.READ, ())
-    assert not table.allows(raw, Perm.WRITE, (LOCAL,))
-    assert table.allows(raw, Perm.WRITE, (BOB,))
+    assert not table.allows(raw, Perm.WRITE, (LOCALHOST_ID,))
+    assert table.allows(raw, Perm.WRITE, (BOB_ID,))
     assert table.raw == {}
 
 
@@ -108,10 +108,10 @@ def test_ip_acl_matches_by_prefix(pattern: str, address: str, is_match: bool) ->
 
 
 def test_auth_scheme_expands_to_the_authenticated_ids() -> None:
-    auth = (ACL(Perm.READ, Id("auth", "")),)
+    auth_acl = (ACL(Perm.READ, Id("auth", "")),)
 
-    assert normalize_acl(auth, (LOCAL, BOB)) == (ACL(Perm.READ, BOB),)
-    assert normalize_acl(auth, (LOCAL,)) is None
+    assert normalize_acl(auth_acl, (LOCALHOST_ID, BOB_ID)) == (ACL(Perm.READ, BOB_ID),)
+    assert normalize_acl(auth_acl, (LOCALHOST_ID,)) is None
 
 
 def test_auth_scheme_with_a_null_id_is_expanded_too() -> None:
@@ -158,14 +158,14 @@ def test_empty_acl_is_rejected() -> None:
 
 
 def test_digest_hashes_are_masked() -> None:
-    assert mask_digests((ACL(1, BOB), ACL(1, WORLD))) == (
+    assert mask_digests((ACL(1, BOB_ID), ACL(1, WORLD))) == (
         ACL(1, Id("digest", "bob:x")),
         ACL(1, WORLD),
     )
 
 
 def test_skip_acl_returns_the_offset_after_any_encoded_acl() -> None:
-    for raw in (OPEN_ACL, acl_bytes(()), acl_bytes((ACL(1, BOB),)), b"\xff" * 4):
+    for raw in (OPEN_ACL, acl_bytes(()), acl_bytes((ACL(1, BOB_ID),)), b"\xff" * 4):
         assert skip_acl(b"ab" + raw + b"tail", 2) == 2 + len(raw)
 
 
@@ -173,5 +173,5 @@ def test_skip_acl_returns_the_offset_after_any_encoded_acl() -> None:
 def test_skip_acl_setting_bypasses_permission_checks(skip: bool) -> None:
     table = AclTable()
     table.rules = table.rules._replace(skip=skip)
-    number = table.number(acl_bytes((ACL(Perm.READ, BOB),)))
-    assert table.allows(number, Perm.WRITE, (LOCAL,)) is skip
+    number = table.number(acl_bytes((ACL(Perm.READ, BOB_ID),)))
+    assert table.allows(number, Perm.WRITE, (LOCALHOST_ID,)) is skip

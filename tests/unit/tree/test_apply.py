@@ -7,7 +7,7 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from node.tree.apply import Applied, apply, reply_body
+from node.tree.apply import TxnResult, apply, reply_body
 from node.tree.znodes import CONFIG_PATH, Tree
 from node.wire.client import ACL, Err, EventType, Id, Op, Stat
 from node.wire.jute import INT, MalformedRecord, pack, unpack
@@ -27,7 +27,7 @@ from node.wire.txn import (
     pack_entry,
 )
 
-OPEN = (ACL(31, Id("world", "anyone")),)
+OPEN_ACL = (ACL(31, Id("world", "anyone")),)
 DIGEST = struct.pack(">iq", 2, 12345)
 SESSION = 0x1000
 
@@ -41,7 +41,7 @@ def create(
 ) -> bytes:
     session = SESSION if ephemeral else 9
     return entry(
-        zxid, Op.CREATE, CreateTxn(path, data, OPEN, ephemeral, count), session
+        zxid, Op.CREATE, CreateTxn(path, data, OPEN_ACL, ephemeral, count), session
     )
 
 
@@ -147,8 +147,10 @@ def test_set_acl_increments_aversion_and_fires_no_watch() -> None:
 
 def test_containers_and_ttl_nodes_report_no_ephemeral_owner() -> None:
     tree = Tree()
-    apply(tree, entry(1, Op.CREATE_CONTAINER, CreateContainerTxn("/c", b"", OPEN, 1)))
-    apply(tree, entry(2, Op.CREATE_TTL, CreateTTLTxn("/t", b"", OPEN, 2, 1000)))
+    apply(
+        tree, entry(1, Op.CREATE_CONTAINER, CreateContainerTxn("/c", b"", OPEN_ACL, 1))
+    )
+    apply(tree, entry(2, Op.CREATE_TTL, CreateTTLTxn("/t", b"", OPEN_ACL, 2, 1000)))
 
     assert stat_of(tree, "/c").ephemeral_owner == 0
     assert stat_of(tree, "/t").ephemeral_owner == 0
@@ -162,11 +164,13 @@ def test_ephemerals_end_with_their_session() -> None:
     assert tree.sessions == {SESSION: 4000}
     assert stat_of(tree, "/e").ephemeral_owner == SESSION
 
-    closed = apply(tree, entry(3, Op.CLOSE_SESSION, CloseSessionTxn(("/e",)), SESSION))
+    close_result = apply(
+        tree, entry(3, Op.CLOSE_SESSION, CloseSessionTxn(("/e",)), SESSION)
+    )
 
     assert "/e" not in tree.nodes
     assert (tree.sessions, tree.ephemerals) == ({}, {})
-    assert [kind for kind, _, _ in closed.triggers] == [
+    assert [kind for kind, _, _ in close_result.triggers] == [
         EventType.NODE_DELETED,
         EventType.NODE_CHILDREN_CHANGED,
     ]
@@ -206,43 +210,45 @@ def test_error_transaction_advances_only_the_zxid() -> None:
 
 
 def multi(zxid: int, *operations: tuple[int, tuple[object, ...]]) -> bytes:
-    members = tuple(SubTxn(kind, pack(record)) for kind, record in operations)
-    return entry(zxid, Op.MULTI, MultiTxn(members))
+    sub_txns = tuple(SubTxn(kind, pack(record)) for kind, record in operations)
+    return entry(zxid, Op.MULTI, MultiTxn(sub_txns))
 
 
 def test_each_multi_result_has_the_stat_at_that_step() -> None:
     tree = Tree()
-    applied = apply(
+    apply_result = apply(
         tree,
         multi(
             4,
-            (Op.CREATE, CreateTxn("/m", b"", OPEN, False, 1)),
+            (Op.CREATE, CreateTxn("/m", b"", OPEN_ACL, False, 1)),
             (Op.SET_DATA, SetDataTxn("/m", b"1", 1)),
             (Op.SET_DATA, SetDataTxn("/m", b"22", 2)),
         ),
     )
 
-    assert applied.results is not None
-    versions = [unpack(Stat, result.body).version for result in applied.results[1:]]
+    assert apply_result.results is not None
+    versions = [
+        unpack(Stat, result.body).version for result in apply_result.results[1:]
+    ]
     assert versions == [1, 2]
-    assert len(applied.triggers) == 4
+    assert len(apply_result.triggers) == 4
 
 
 def test_failed_multi_changes_nothing_and_reports_each_result() -> None:
     tree = Tree()
-    applied = apply(
+    apply_result = apply(
         tree,
         multi(
             4,
-            (Op.CREATE, CreateTxn("/m", b"", OPEN, False, 1)),
+            (Op.CREATE, CreateTxn("/m", b"", OPEN_ACL, False, 1)),
             (Op.ERROR, ErrorTxn(Err.NO_NODE)),
             (Op.ERROR, ErrorTxn(Err.RUNTIME_INCONSISTENCY)),
         ),
     )
 
     assert "/m" not in tree.nodes
-    assert applied.results is not None
-    assert [result.err for result in applied.results] == [0, -101, -2]
+    assert apply_result.results is not None
+    assert [result.err for result in apply_result.results] == [0, -101, -2]
 
 
 HISTORY = [
@@ -297,13 +303,13 @@ def test_arbitrary_record_is_applied_or_rejected_as_malformed(
         result = apply(Tree(), pack_entry(TxnHeader(1, 1, 1, 1, kind), record))
     except MalformedRecord:
         return
-    assert isinstance(result, Applied)
+    assert isinstance(result, TxnResult)
 
 
-NAMES = ["/a", "/b", "/a/x", "/a/y", "/b/x", "/a/x/1"]
+PATHS = ["/a", "/b", "/a/x", "/a/y", "/b/x", "/a/x/1"]
 
 
-@given(st.lists(st.tuples(st.sampled_from("csd"), st.sampled_from(NAMES))))
+@given(st.lists(st.tuples(st.sampled_from("csd"), st.sampled_from(PATHS))))
 def test_tree_matches_a_dictionary_model(steps: list[tuple[str, str]]) -> None:
     """Compares the tree with a plain dictionary that applies the leader's checks."""
     tree, model = Tree(), dict[str, bytes]()

@@ -5,12 +5,17 @@ import pytest
 from node.clients.quota_reports import QuotaReporter
 from node.service_events import QuotaExceeded
 from node.storage.snapshot import file_chunks, load_file
-from node.tree.quotas import Excess, format_quota, parse_quota, per_namespace
+from node.tree.quotas import (
+    QuotaViolation,
+    format_quota,
+    namespace_metrics,
+    parse_quota,
+)
 from node.wire.client import DeleteRequest, Err, Op, SetDataRequest
 from tests.unit.clients.preparing import Leader, err_of, multi
 
-A_LIMITS = "/zookeeper/quota/a/zookeeper_limits"
-A_STATS = "/zookeeper/quota/a/zookeeper_stats"
+LIMITS_PATH = "/zookeeper/quota/a/zookeeper_limits"
+STATS_PATH = "/zookeeper/quota/a/zookeeper_stats"
 
 
 def leader_with_quota(limits: bytes, *, enforce_quota: bool = True) -> Leader:
@@ -18,7 +23,7 @@ def leader_with_quota(limits: bytes, *, enforce_quota: bool = True) -> Leader:
     leader = Leader(enforce_quota=enforce_quota)
     for path, data in (
         *(("/a", b""), ("/a/x", b"12"), ("/zookeeper/quota/a", b"")),
-        *((A_LIMITS, limits), (A_STATS, b"count=0,bytes=0")),
+        *((LIMITS_PATH, limits), (STATS_PATH, b"count=0,bytes=0")),
     ):
         assert err_of(leader.create(path, data=data)) == 0
     leader.commit()
@@ -33,7 +38,7 @@ def commit_write(leader: Leader, op: int, record: tuple[object, ...]) -> int:
 
 
 def stats(leader: Leader) -> bytes | None:
-    return leader.tree.nodes[A_STATS].data
+    return leader.tree.nodes[STATS_PATH].data
 
 
 def test_new_quota_counts_existing_znodes() -> None:
@@ -55,7 +60,7 @@ def test_quota_usage_tracks_every_change_in_the_subtree() -> None:
 
 def test_stat_of_the_quota_stats_znode_is_refreshed() -> None:
     leader = leader_with_quota(b"")
-    node = leader.tree.nodes[A_STATS]
+    node = leader.tree.nodes[STATS_PATH]
     before = node.packed_stat()
     leader.create("/a/long", data=b"x" * 1000)
     leader.commit()
@@ -63,20 +68,24 @@ def test_stat_of_the_quota_stats_znode_is_refreshed() -> None:
 
 
 def test_hard_limit_rejects_and_soft_limit_only_reports() -> None:
-    hard = leader_with_quota(b"count=-1,bytes=-1=;byteHardLimit=4;countHardLimit=3")
-    assert err_of(hard.create("/a/y", data=b"345")) == Err.QUOTA_EXCEEDED
-    assert err_of(hard.create("/a/y", data=b"34")) == 0
-    hard.commit()
-    assert err_of(hard.create("/a/z")) == Err.QUOTA_EXCEEDED
+    hard_quota_leader = leader_with_quota(
+        b"count=-1,bytes=-1=;byteHardLimit=4;countHardLimit=3"
+    )
+    assert err_of(hard_quota_leader.create("/a/y", data=b"345")) == Err.QUOTA_EXCEEDED
+    assert err_of(hard_quota_leader.create("/a/y", data=b"34")) == 0
+    hard_quota_leader.commit()
+    assert err_of(hard_quota_leader.create("/a/z")) == Err.QUOTA_EXCEEDED
     larger_write = SetDataRequest("/a/y", b"345", -1)
-    assert commit_write(hard, Op.SET_DATA, larger_write) == Err.QUOTA_EXCEEDED
-    assert [excess.hard for excess in hard.preparer.excesses] == [True] * 3
+    assert (
+        commit_write(hard_quota_leader, Op.SET_DATA, larger_write) == Err.QUOTA_EXCEEDED
+    )
+    assert [excess.hard for excess in hard_quota_leader.preparer.excesses] == [True] * 3
 
-    soft = leader_with_quota(b"count=2,bytes=4")
-    assert err_of(soft.create("/a/y", data=b"345")) == 0
-    assert soft.preparer.excesses == [
-        Excess("/a", "count", 3, 2, hard=False),
-        Excess("/a", "bytes", 5, 4, hard=False),
+    soft_quota_leader = leader_with_quota(b"count=2,bytes=4")
+    assert err_of(soft_quota_leader.create("/a/y", data=b"345")) == 0
+    assert soft_quota_leader.preparer.excesses == [
+        QuotaViolation("/a", "count", 3, 2, hard=False),
+        QuotaViolation("/a", "bytes", 5, 4, hard=False),
     ]
 
 
@@ -108,7 +117,7 @@ def test_only_the_nearest_quota_applies() -> None:
     assert stats(leader) == b"count=2,bytes=2"
     inner = leader.tree.nodes["/zookeeper/quota/a/x/zookeeper_stats"].data
     assert inner == b"count=2,bytes=2"
-    assert per_namespace(leader.tree) == {
+    assert namespace_metrics(leader.tree) == {
         "quota_count_limit_per_namespace": {"a": 2 + 5},
         "quota_count_usage_per_namespace": {"a": 4},
         "quota_bytes_limit_per_namespace": {"a": -1 + 5},
@@ -118,7 +127,7 @@ def test_only_the_nearest_quota_applies() -> None:
 
 def test_deleting_the_limits_znode_removes_the_quota() -> None:
     leader = leader_with_quota(b"count=-1,bytes=-1=;countHardLimit=2")
-    assert commit_write(leader, Op.DELETE, DeleteRequest(A_LIMITS, -1)) == 0
+    assert commit_write(leader, Op.DELETE, DeleteRequest(LIMITS_PATH, -1)) == 0
     assert err_of(leader.create("/a/y")) == 0
     leader.commit()
     assert stats(leader) == b"count=2,bytes=2"
@@ -135,9 +144,9 @@ def test_multi_over_quota_is_rejected_entirely() -> None:
 
 def test_quota_usage_is_recomputed_on_load() -> None:
     leader = leader_with_quota(b"count=-1,bytes=-1")
-    leader.tree.nodes[A_STATS].data = b"count=77,bytes=77"
+    leader.tree.nodes[STATS_PATH].data = b"count=77,bytes=77"
     tree = load_file(b"".join(file_chunks(leader.tree, 0)))
-    assert tree.nodes[A_STATS].data == b"count=2,bytes=2"
+    assert tree.nodes[STATS_PATH].data == b"count=2,bytes=2"
     assert list(tree.quotas) == ["/a"]
 
 
@@ -185,13 +194,13 @@ def test_quota_format_is_readable_by_old_zookeeper_releases() -> None:
 
 
 def test_first_quota_violation_is_reported_at_once_and_later_ones_batched() -> None:
-    excesses = QuotaReporter()
-    excess = Excess("/a", "count", 3, 2, hard=True)
+    reporter = QuotaReporter()
+    excess = QuotaViolation("/a", "count", 3, 2, hard=True)
     first = QuotaExceeded("/a", "count", 3, 2, hard=True, writes=1)
-    assert excesses.add(excess) == first
-    assert [excesses.add(excess) for _ in range(4)] == [None] * 4
-    assert excesses.take() == [first._replace(writes=4)]
-    assert excesses.add(excess) is None
-    assert excesses.take() == [first]
-    assert excesses.take() == []
-    assert excesses.add(excess) == first
+    assert reporter.add(excess) == first
+    assert [reporter.add(excess) for _ in range(4)] == [None] * 4
+    assert reporter.take() == [first._replace(writes=4)]
+    assert reporter.add(excess) is None
+    assert reporter.take() == [first]
+    assert reporter.take() == []
+    assert reporter.add(excess) == first

@@ -25,8 +25,10 @@ from tests.unit.clients.preparing import OPEN, multi
 from tests.unit.tree.past import TreeHistory, full_state
 
 NAMES = ["/a", "/a/b", "/a/b/c", "/a/d", "/e", "/e/f", "/e/f/g", "/h"]
-WORLD = Id("world", "anyone")
-ACL_LISTS = [(ACL(31, WORLD), ACL(1, digest_id(f"u{n}:p"))) for n in range(6)] + [OPEN]
+WORLD_ID = Id("world", "anyone")
+ACL_LISTS = [(ACL(31, WORLD_ID), ACL(1, digest_id(f"u{n}:p"))) for n in range(6)] + [
+    OPEN
+]
 LIMITS_PATH, STATS_PATH = (
     f"/zookeeper/quota/a/zookeeper_{kind}" for kind in ("limits", "stats")
 )
@@ -41,7 +43,7 @@ class RandomHistory:
         self.sessions = [1]
         self.history.ask(Op.CREATE_SESSION, INT.pack(4000), 1)
 
-    def live(self, steps: int) -> TreeHistory:
+    def run_steps(self, steps: int) -> TreeHistory:
         for _ in range(steps):
             self._random_step()
             self.history.commit()
@@ -57,8 +59,8 @@ class RandomHistory:
                 container = CreateRequest(self._unused_path(), b"", acl, 4)
                 ask(Op.CREATE_CONTAINER, container)
             case 4:
-                ttl = CreateTTLRequest(self._unused_path(), b"", acl, 5, 999)
-                ask(Op.CREATE_TTL, ttl)
+                ttl_request = CreateTTLRequest(self._unused_path(), b"", acl, 5, 999)
+                ask(Op.CREATE_TTL, ttl_request)
             case 5 | 6:
                 ask(Op.DELETE, DeleteRequest(self._existing_path(), -1))
             case 7:
@@ -66,7 +68,7 @@ class RandomHistory:
             case 8:
                 ask(Op.SET_ACL, SetACLRequest(self._existing_path(), acl, -1))
             case 9 | 10:
-                members = [self._member() for _ in range(rng.randrange(1, 4))]
+                members = [self._random_multi_op() for _ in range(rng.randrange(1, 4))]
                 ask(Op.MULTI, multi(*members), session)
             case _:
                 self._change_sessions(session)
@@ -81,12 +83,12 @@ class RandomHistory:
     def _unused_path(self) -> str:
         """Return a path that could be created."""
         nodes = self.history.tree.nodes
-        free = [
+        free_paths = [
             name for name in NAMES if name not in nodes and parent_of(name) in nodes
         ]
-        return self.rng.choice(free or NAMES)
+        return self.rng.choice(free_paths or NAMES)
 
-    def _member(self) -> tuple[int, tuple[object, ...]]:
+    def _random_multi_op(self) -> tuple[int, tuple[object, ...]]:
         match self.rng.randrange(3):
             case 0:
                 return Op.CREATE, self._create_request(self._unused_path())
@@ -125,29 +127,29 @@ def random_moments(
     history: TreeHistory, rng: random.Random
 ) -> tuple[int, Callable[[str], int]]:
     """Return a snapshot's zxid, and a random later state for each of its parts."""
-    begin, end = sorted(rng.choices(range(len(history.moments)), k=2))
+    start, end = sorted(rng.choices(range(len(history.moments)), k=2))
     moments: dict[str, int] = {}
 
     def moment_of(part: str) -> int:
-        return moments.setdefault(part, rng.randint(begin, end))
+        return moments.setdefault(part, rng.randint(start, end))
 
-    return history.moments[begin].zxid, moment_of
+    return history.moments[start].zxid, moment_of
 
 
 @pytest.mark.parametrize("seed", range(100))
 def test_log_replay_repairs_any_fuzzy_snapshot(seed: int) -> None:
-    history, rng = RandomHistory(seed).live(60), random.Random(seed)
+    history, rng = RandomHistory(seed).run_steps(60), random.Random(seed)
     for _ in range(5):
         zxid, moment_of = random_moments(history, rng)
         disk = history.disk(zxid, moment_of)
-        recovered = recover(disk, disk)
-        assert full_state(recovered.tree) == full_state(history.tree)
-        assert recovered.tree.digest.value() == history.tree.digest.value()
+        recovery = recover(disk, disk)
+        assert full_state(recovery.tree) == full_state(history.tree)
+        assert recovery.tree.digest.value() == history.tree.digest.value()
 
 
 @pytest.mark.parametrize("seed", range(20))
 def test_log_replay_repairs_any_fuzzy_snapshot_stream(seed: int) -> None:
-    history, rng = RandomHistory(seed).live(60), random.Random(seed)
+    history, rng = RandomHistory(seed).run_steps(60), random.Random(seed)
     zxid, moment_of = random_moments(history, rng)
     reader = StreamReader()
     assert reader.feed(history.stream(moment_of)) == b""

@@ -61,7 +61,7 @@ def close(session: int) -> Step:
 
 
 CONTAINER = Op.CREATE_CONTAINER, CreateRequest("/a", b"", OPEN, 4)
-TTL = Op.CREATE_TTL, CreateTTLRequest("/a", b"", OPEN, 5, 999)
+CREATE_TTL_STEP = Op.CREATE_TTL, CreateTTLRequest("/a", b"", OPEN, 5, 999)
 
 CASES: dict[str, tuple[list[Step], int, dict[str, int]]] = {
     "create: its list is not in the table": (
@@ -150,8 +150,16 @@ CASES: dict[str, tuple[list[Step], int, dict[str, int]]] = {
         ],
         *(1, {"/a": 4}),
     ),
-    "time to live: a container by now": ([TTL, drop("/a"), CONTAINER], 1, {"/a": 3}),
-    "time to live: none before": ([create("/a"), drop("/a"), TTL], 1, {"/a": 3}),
+    "time to live: a container by now": (
+        [CREATE_TTL_STEP, drop("/a"), CONTAINER],
+        1,
+        {"/a": 3},
+    ),
+    "time to live: none before": (
+        [create("/a"), drop("/a"), CREATE_TTL_STEP],
+        1,
+        {"/a": 3},
+    ),
     "ephemeral: another session's by now": (
         [
             open_session(1),
@@ -209,7 +217,7 @@ def at_moment(moment: int) -> Callable[[str], int]:
     return lambda _part: moment
 
 
-def replayed(history: TreeHistory, zxid: int, seen: dict[str, int]) -> Tree:
+def replayed_tree(history: TreeHistory, zxid: int, seen: dict[str, int]) -> Tree:
     disk = history.disk(zxid, lambda part: history.index_after(seen.get(part, zxid)))
     return recover(disk, disk).tree
 
@@ -218,7 +226,7 @@ def replayed(history: TreeHistory, zxid: int, seen: dict[str, int]) -> Tree:
 def test_replay_over_a_snapshot_that_is_ahead_restores_the_tree(case: str) -> None:
     steps, zxid, seen = CASES[case]
     history = history_of(steps)
-    assert full_state(replayed(history, zxid, seen)) == full_state(history.tree)
+    assert full_state(replayed_tree(history, zxid, seen)) == full_state(history.tree)
 
 
 def test_partly_snapshotted_multi_is_replayed_in_full() -> None:
@@ -238,7 +246,7 @@ def test_legacy_close_session_replays_over_a_fuzzy_snapshot() -> None:
     steps = [open_session(1), create_ephemeral(1, "/e"), write("/e", b"1"), close(1)]
     history = history_of([*steps, open_session(2), create_ephemeral(2, "/e")])
     history.log[3] = 4, history.log[3][1][:HEADER_BYTES]
-    assert full_state(replayed(history, 2, {"": 6, "/e": 6})) == full_state(
+    assert full_state(replayed_tree(history, 2, {"": 6, "/e": 6})) == full_state(
         history.tree
     )
 
@@ -247,7 +255,7 @@ def test_legacy_create_replay_does_not_count_children_twice() -> None:
     """Replay must not count a child that the parent's snapshot already counts."""
     history = history_of([create("/a"), create("/a/b"), create("/a/c"), create("/a/d")])
     history.log = [(zxid, entry[:-4]) for zxid, entry in history.log]
-    assert full_state(replayed(history, 1, {"/a": 3})) == full_state(history.tree)
+    assert full_state(replayed_tree(history, 1, {"/a": 3})) == full_state(history.tree)
 
 
 def test_replayed_create_of_a_system_znode_returns_node_exists() -> None:

@@ -8,7 +8,7 @@ from node.tree.watches import (
     RECURSIVE,
     Watches,
 )
-from node.tree.znodes import CONTAINER_OWNER, TTL_MARK, is_session
+from node.tree.znodes import CONTAINER_OWNER, TTL_OWNER_BASE, is_session_owner
 from node.wire.client import EventType
 
 CREATED = EventType.NODE_CREATED
@@ -107,8 +107,8 @@ def test_watch_lookup_matches_any_of_the_given_watch_types() -> None:
 
 def test_ttl_and_container_owners_are_not_sessions() -> None:
     """An owner with 0xff in its top byte marks a TTL node (EphemeralType)."""
-    assert TTL_MARK & 0xFFFFFFFFFFFFFFFF == 0xFF00000000000000
-    assert not is_session(TTL_MARK + 5000)
-    assert not is_session(CONTAINER_OWNER)
-    assert is_session(0x100000000000001)
-    assert is_session(-5)
+    assert TTL_OWNER_BASE & 0xFFFFFFFFFFFFFFFF == 0xFF00000000000000
+    assert not is_session_owner(TTL_OWNER_BASE + 5000)
+    assert not is_session_owner(CONTAINER_OWNER)
+    assert is_session_owner(0x100000000000001)
+    assert is_session_owner(-5)

@@ -11,7 +11,7 @@ from labctl.events.lab_events import NodeAdded
 from labctl.pictures.entries import Entries
 from labctl.web.feed import CHUNK_ENTRIES, CHUNKS_IN_MEMORY, Feed
 from tests.unit.pictures.generated import big_run
-from tests.unit.pictures.test_pictures import RUNS
+from tests.unit.pictures.test_pictures import RECORDINGS_DIR
 
 
 def feed_with_events(events: int) -> Feed:
@@ -23,7 +23,7 @@ def feed_with_events(events: int) -> Feed:
 
 
 def test_live_feed_has_the_same_entries_as_the_export() -> None:
-    run = load(RUNS / "pictures-snap.jsonl.gz")
+    run = load(RECORDINGS_DIR / "pictures-snap.jsonl.gz")
     feed = Feed("x", run.voters, run.observers)
     for record in run.records:
         feed.append(record)

@@ -16,7 +16,7 @@ from tests.unit.pictures.generated import big_run
 
 TOKEN = "s3cret"
 TIMEOUT_S = 60.0
-Scene = Callable[["LiveServer"], Awaitable[None]]
+ServerScenario = Callable[["LiveServer"], Awaitable[None]]
 
 
 class LiveServer:
@@ -33,7 +33,11 @@ class LiveServer:
 
     async def ask(self, line: str, *headers: str, body: bytes = b"") -> bytes:
         """Send one HTTP request, with a valid Host header unless one is given."""
-        host_line = () if any(h.startswith("Host:") for h in headers) else (self.host,)
+        host_line = (
+            ()
+            if any(header.startswith("Host:") for header in headers)
+            else (self.host,)
+        )
         size = (f"Content-Length: {len(body)}",) if body else ()
         head = "\r\n".join((f"{line} HTTP/1.1", *host_line, *size, *headers, "", ""))
         return await self.send(head.encode() + body)
@@ -74,20 +78,22 @@ async def serving(*, with_controls: bool = False) -> AsyncIterator[LiveServer]:
         feed.close()
 
 
-def play(scene: Scene, *, with_controls: bool = False) -> None:
-    unhandled: list[object] = []
+def play(scene: ServerScenario, *, with_controls: bool = False) -> None:
+    unhandled_errors: list[object] = []
 
-    async def run_scene() -> None:
+    async def run_scenario() -> None:
         loop = asyncio.get_running_loop()
-        loop.set_exception_handler(lambda _loop, context: unhandled.append(context))
+        loop.set_exception_handler(
+            lambda _loop, context: unhandled_errors.append(context)
+        )
         async with (
             asyncio.timeout(TIMEOUT_S),
             serving(with_controls=with_controls) as web,
         ):
             await scene(web)
 
-    asyncio.run(run_scene())
-    assert unhandled == [], "no stranger makes the terminal show a traceback"
+    asyncio.run(run_scenario())
+    assert unhandled_errors == [], "no stranger makes the terminal show a traceback"
 
 
 def status(answer: bytes) -> int:
@@ -165,8 +171,8 @@ def test_requests_for_file_system_paths_return_404(path: str) -> None:
 
 def test_oversized_headers_are_refused_without_reading_them() -> None:
     async def scene(web: LiveServer) -> None:
-        flood = b"GET / HTTP/1.1\r\nX: " + b"x" * (10 << 20)
-        assert status(await web.send(flood)) in (0, 431)
+        oversized_request = b"GET / HTTP/1.1\r\nX: " + b"x" * (10 << 20)
+        assert status(await web.send(oversized_request)) in (0, 431)
         assert status(await web.ask("GET /", web.cookie)) == 200
 
     play(scene)
@@ -252,7 +258,7 @@ def test_empty_token_never_authorizes() -> None:
 def test_token_is_created_once_and_atomically(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(Path, "replace", interrupted)
+    monkeypatch.setattr(Path, "replace", raise_interrupt)
     with pytest.raises(KeyboardInterrupt):
         lab_token(tmp_path)
     monkeypatch.undo()
@@ -262,5 +268,5 @@ def test_token_is_created_once_and_atomically(
     assert (tmp_path / FILE).stat().st_mode & 0o077 == 0
 
 
-def interrupted(*_: object) -> None:
+def raise_interrupt(*_: object) -> None:
     raise KeyboardInterrupt

@@ -9,8 +9,8 @@ from labctl.web.feed import CHUNK_ENTRIES, CHUNKS_IN_MEMORY
 from tests.unit.pictures.generated import big_run
 from tests.unit.web.test_security import LiveServer, play
 
-WATCHERS = 50
-EVENTS = 3_000
+WATCHER_COUNT = 50
+EVENT_COUNT = 3_000
 
 
 async def watch(web: LiveServer, until: int, *, after: int) -> list[int]:
@@ -34,14 +34,15 @@ async def watch(web: LiveServer, until: int, *, after: int) -> list[int]:
 @pytest.mark.stories
 def test_stalled_viewer_does_not_affect_fifty_others() -> None:
     async def scene(web: LiveServer) -> None:
-        run = big_run(3, 300 + EVENTS)
+        run = big_run(3, 300 + EVENT_COUNT)
         start = web.feed.newest
         _, slow = await asyncio.open_connection("127.0.0.1", web.port)
         after = f"GET /events?after={web.feed.boot}-0 HTTP/1.1"
         slow.write("\r\n".join((after, web.host, web.cookie, "", "")).encode())
-        end = start + EVENTS
+        end = start + EVENT_COUNT
         watchers = [
-            asyncio.create_task(watch(web, end, after=start)) for _ in range(WATCHERS)
+            asyncio.create_task(watch(web, end, after=start))
+            for _ in range(WATCHER_COUNT)
         ]
         for index, record in enumerate(run.records[300:]):
             web.feed.append(record)  # returns at once, whoever reads or not

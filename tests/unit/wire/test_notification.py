@@ -17,17 +17,17 @@ from node.wire.notification import (
     unpack_notification,
 )
 
-LONG = st.integers(-(2**63), 2**63 - 1)
+LONGS = st.integers(-(2**63), 2**63 - 1)
 
 
 @given(
     st.builds(
         Notification,
         st.integers(0, 3),
-        LONG,
-        LONG,
-        LONG,
-        LONG,
+        LONGS,
+        LONGS,
+        LONGS,
+        LONGS,
         st.just(2),
         st.text(max_size=40),
     )
@@ -57,9 +57,9 @@ def test_older_notification_formats_are_decoded() -> None:
     assert unpack_notification(old) == Notification(0, 2, 0x300000007, 4, 3, 0)
     middle = old + struct.pack(">q", 9)
     assert unpack_notification(middle).peer_epoch == 9
-    with_version = middle + struct.pack(">i", 1)
-    assert unpack_notification(with_version).version == 0
-    first = with_version + struct.pack(">i", 0)
+    payload_with_version = middle + struct.pack(">i", 1)
+    assert unpack_notification(payload_with_version).version == 0
+    first = payload_with_version + struct.pack(">i", 0)
     assert unpack_notification(first).version == 1
 
 

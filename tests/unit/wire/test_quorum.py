@@ -13,8 +13,8 @@ from node.wire.quorum import (
     ForwardedRequest,
     LearnerInfo,
     PacketType,
-    pack_bare,
     pack_data,
+    pack_empty_packet,
     pack_learner_info,
     pack_packets,
     pack_request,
@@ -34,30 +34,30 @@ from node.wire.txn import (
     pack_entry,
     with_digest,
 )
-from tests.packets import one_by_one
+from tests.packets import single_packets
 
-LONG = st.integers(-(2**63), 2**63 - 1)
-IDS = st.lists(st.tuples(st.text(max_size=9), st.text(max_size=9))).map(tuple)
-PACKET = st.tuples(LONG, st.none() | st.binary(max_size=40)), st.none() | IDS
-RUN = st.builds(
+LONGS = st.integers(-(2**63), 2**63 - 1)
+AUTH_IDS = st.lists(st.tuples(st.text(max_size=9), st.text(max_size=9))).map(tuple)
+PACKETS = st.tuples(LONGS, st.none() | st.binary(max_size=40)), st.none() | AUTH_IDS
+BATCHES = st.builds(
     lambda kind, packets: Batch(
         kind, [pair for pair, _ in packets], [ids for _, ids in packets]
     ),
     st.integers(1, 14),
-    st.lists(st.tuples(*PACKET), min_size=1, max_size=4),
+    st.lists(st.tuples(*PACKETS), min_size=1, max_size=4),
 )
 
 
-@given(st.lists(RUN, max_size=6))
+@given(st.lists(BATCHES, max_size=6))
 def test_packets_round_trip_in_any_chunk_size(runs: list[Batch]) -> None:
-    data, sent = pack_packets(*runs), [*one_by_one(runs)]
+    data, sent = pack_packets(*runs), [*single_packets(runs)]
     packets, end = unpack_packets(data)
-    assert ([*one_by_one(packets)], end) == (sent, len(data))
+    assert ([*single_packets(packets)], end) == (sent, len(data))
     buffer, batches = b"", list[Batch]()
     for byte in data:
         buffer += bytes([byte])
         batch, end = unpack_packets(buffer)
-        batches += one_by_one(batch)
+        batches += single_packets(batch)
         buffer = buffer[end:]
     assert batches == sent
     assert buffer == b""
@@ -73,25 +73,27 @@ def test_only_adjacent_packets_of_a_batchable_type_are_batched() -> None:
 
 
 def test_specialized_packers_match_the_general_packer() -> None:
-    assert pack_bare(3, 7) == pack_packets(Batch.of(3, 7))
+    assert pack_empty_packet(3, 7) == pack_packets(Batch.of(3, 7))
     assert pack_data(2, 7, b"x") == pack_packets(Batch.of(2, 7, b"x"))
 
 
 def test_packet_parsing_stops_after_snap() -> None:
-    data = pack_bare(PacketType.SNAP, 5)
+    data = pack_empty_packet(PacketType.SNAP, 5)
     assert unpack_packets(data + bytes(100)) == ([Batch.of(15, 5)], len(data))
 
 
 @pytest.mark.parametrize(
     "data",
     [
-        pack_bare(1, 1)[:12] + (packet_max() + 1).to_bytes(4, "big") + bytes(8),
-        pack_bare(2, 1)[:12] + (proposal_max() + 1).to_bytes(4, "big") + bytes(8),
+        pack_empty_packet(1, 1)[:12] + (packet_max() + 1).to_bytes(4, "big") + bytes(8),
+        pack_empty_packet(2, 1)[:12]
+        + (proposal_max() + 1).to_bytes(4, "big")
+        + bytes(8),
         pack_data(2, 1, bytes(packet_max() + 1)),
-        pack_bare(2, 1)[:12] + b"\xff\xff\xff\xfe" + bytes(8),
-        pack_bare(1, 1)[:16] + b"\x7f\xff\xff\xff",
-        pack_bare(1, 1)[:16] + b"\0\0\0\1" + b"\x7f\xff\xff\xff" + bytes(8),
-        pack_bare(1, 1)[:16] + b"\0\0\0\1" + b"\0\0\0\1\xff\0\0\0\0",
+        pack_empty_packet(2, 1)[:12] + b"\xff\xff\xff\xfe" + bytes(8),
+        pack_empty_packet(1, 1)[:16] + b"\x7f\xff\xff\xff",
+        pack_empty_packet(1, 1)[:16] + b"\0\0\0\1" + b"\x7f\xff\xff\xff" + bytes(8),
+        pack_empty_packet(1, 1)[:16] + b"\0\0\0\1" + b"\0\0\0\1\xff\0\0\0\0",
     ],
 )
 def test_out_of_range_length_is_a_protocol_violation(data: bytes) -> None:
@@ -103,9 +105,11 @@ def test_oversized_close_session_proposal_is_shortened_on_receipt() -> None:
     """Java's leader lists every ephemeral, even if that exceeds the packet limit."""
     paths = tuple(f"/services/{n:090}" for n in range(25_000))
     header = TxnHeader(5, 0, 7, 1000, Op.CLOSE_SESSION)
-    whole = with_digest(pack_entry(header, pack(CloseSessionTxn(paths))), 77)
-    assert len(whole) > packet_max()
-    ((run,), _) = unpack_packets(pack_packets(Batch.of(PacketType.PROPOSAL, 7, whole)))
+    full_entry = with_digest(pack_entry(header, pack(CloseSessionTxn(paths))), 77)
+    assert len(full_entry) > packet_max()
+    ((run,), _) = unpack_packets(
+        pack_packets(Batch.of(PacketType.PROPOSAL, 7, full_entry))
+    )
     assert run.data is not None
     assert len(run.data) < packet_max()
     assert (header_of(run.data), digest_in(run.data)) == (header, 77)

@@ -18,17 +18,17 @@ from node.wording.line import (
     Line,
     LogContext,
     Release,
-    logger,
+    logger_name,
 )
 from node.wording.say import FORMATTERS, lines_for
 
-VECTORS = Path(__file__).parents[2] / "vectors" / "logs"
+VECTORS_DIR = Path(__file__).parents[2] / "vectors" / "logs"
 E1 = 1 << 32
 VOTE = events.NotificationReceived(3, "LOOKING", 1, 3, E1, 1, 2, 0, "LOOKING")
 TAIL_ZXIDS = (E1 + 1, E1, E1 + 5)
 
 # One of each, and what `labctl read` should call it.
-KNOWN: tuple[tuple[events.Record | object, tuple[str, ...]], ...] = (
+KNOWN_LOG_LINES: tuple[tuple[events.Record | object, tuple[str, ...]], ...] = (
     (
         events.NodeStarted("participant", (1, 2), (), 2181, 0, 2000, 10, 5, 7),
         ("begins",),
@@ -77,7 +77,7 @@ def log_context(release: Release, *, state: str = "LOOKING") -> LogContext:
 
 def format_and_parse(release: Release, log_entry: Line) -> LogLine:
     """Format a line in that release's layout, and parse it as `labctl read` does."""
-    location = logger(release, log_entry.place)
+    location = logger_name(release, log_entry.place)
     return parse(
         f"2026-11-22 07:44:42,818 [myid:1] - {log_entry.level:<5}"
         f" [{log_entry.thread}:{location}@1] - {log_entry.message}"
@@ -85,7 +85,7 @@ def format_and_parse(release: Release, log_entry: Line) -> LogLine:
 
 
 @pytest.mark.parametrize("release", RELEASES, ids=str)
-@pytest.mark.parametrize("row", KNOWN, ids=lambda row: type(row[0]).__name__)
+@pytest.mark.parametrize("row", KNOWN_LOG_LINES, ids=lambda row: type(row[0]).__name__)
 def test_generated_log_lines_are_recognized_by_the_log_reader(
     release: Release, row: tuple[object, tuple[str, ...]]
 ) -> None:
@@ -150,7 +150,7 @@ def java_shapes(names: list[str]) -> set[str]:
 
     def lines() -> Iterator[LogLine]:
         for name in names:
-            data = (VECTORS / name).read_bytes()
+            data = (VECTORS_DIR / name).read_bytes()
             text = gzip.decompress(data) if name.endswith(".gz") else data
             yield from read_lines(text.decode().split("\n"))
 
@@ -161,7 +161,7 @@ def java_shapes(names: list[str]) -> set[str]:
     }
 
 
-LIFECYCLE: tuple[object, ...] = (
+LIFECYCLE_EVENTS: tuple[object, ...] = (
     events.NodeStarted("participant", (1, 2), (), 1, 0, 200, 50, 6, 7),
     events.Recovered(-1, 0, 0, 0, 0, torn=False),
     events.ListenerOpened("client", "127.0.0.1", 40000),
@@ -207,20 +207,24 @@ LIFECYCLE: tuple[object, ...] = (
 )
 
 # Java names these threads by addresses and pools that no event of ours carries.
-_THREADS = re.compile(
+_THREAD_NAME_PATTERN = re.compile(
     r"\[(?:LearnerHandler-|NIOWorkerThread-|SyncThread:)[^\]]*?:(?=\w+\])"
 )
 
 
 def test_log_wording_matches_real_zookeeper_3_8_logs() -> None:
     java_lines = java_shapes([f"java-3.8.0-{sid}.log.gz" for sid in (1, 2, 3, 4)])
-    java_lines = {_THREADS.sub("[T:", item) for item in java_lines}
+    java_lines = {_THREAD_NAME_PATTERN.sub("[T:", item) for item in java_lines}
     context = LogContext(V3_8, 1, "127.0.0.1:40000", {2: "127.0.0.1:2:3:participant"})
-    log_entry = [line for event in LIFECYCLE for line in lines_for(context, event)]
+    log_entry = [
+        line for event in LIFECYCLE_EVENTS for line in lines_for(context, event)
+    ]
     problems = [
         item
         for line in log_entry
-        for item in [_THREADS.sub("[T:", shape(*line[:2], line.level, line.message))]
+        for item in [
+            _THREAD_NAME_PATTERN.sub("[T:", shape(*line[:2], line.level, line.message))
+        ]
         if item not in java_lines
     ]
     assert len(log_entry) > 60
@@ -241,7 +245,7 @@ def test_log_wording_matches_the_zookeeper_3_5_sample() -> None:
     )
     log_entry = {
         shape(line.thread, line.place, "", line.message).removeprefix(" ")
-        for event in LIFECYCLE
+        for event in LIFECYCLE_EVENTS
         for line in lines_for(context, event)
     }
     assert len(java_lines) > 15
@@ -251,15 +255,15 @@ def test_log_wording_matches_the_zookeeper_3_5_sample() -> None:
 
 @pytest.mark.parametrize("release", RELEASES, ids=str)
 def test_only_zookeeper_3_4_and_3_5_log_short_class_names(release: Release) -> None:
-    name = logger(release, "QuorumCnxManager$Listener")
+    name = logger_name(release, "QuorumCnxManager$Listener")
     assert name.startswith("o.a.z.s.q.") == (release >= V3_8)
-    assert logger(release, "FileTxnLog").endswith("FileTxnLog")
+    assert logger_name(release, "FileTxnLog").endswith("FileTxnLog")
 
 
 def test_observer_vote_is_logged_as_unsigned_hex() -> None:
-    lowest = -(1 << 63)
+    long_min = -(1 << 63)
     vote = events.NotificationReceived(
-        4, "LOOKING", 1, lowest, lowest, lowest, 2, 0, "LOOKING"
+        4, "LOOKING", 1, long_min, long_min, long_min, 2, 0, "LOOKING"
     )
     for release in RELEASES:
         (log_entry,) = lines_for(log_context(release), vote)
@@ -301,11 +305,14 @@ def test_failure_is_logged_with_its_reason(event: object, reason: str) -> None:
 def test_learner_logs_reconfig_is_disabled_only_when_reconfig_is_off(
     *, enabled: bool
 ) -> None:
-    me = log_context(V3_5)
+    context = log_context(V3_5)
     lines_for(
-        me, events.NodeStarted("participant", (1, 2), (), 1, 0, 200, 5, 5, 7, enabled)
+        context,
+        events.NodeStarted("participant", (1, 2), (), 1, 0, 200, 5, 5, 7, enabled),
     )
-    messages = [line.message for line in lines_for(me, events.NewLeaderReceived(1))]
+    messages = [
+        line.message for line in lines_for(context, events.NewLeaderReceived(1))
+    ]
     assert any("reconfig is disabled" in text for text in messages) is not enabled
 
 

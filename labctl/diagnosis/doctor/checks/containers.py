@@ -17,7 +17,7 @@ from labctl.diagnosis.doctor.model import (
 from node.image import dialects
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL, TRUTHY, Dialect
 
-_NEEDS_QUORUM = re.compile(r"zkServer\.sh status|\b(?:srvr|stat|mntr)\b|ls\s+/")
+_QUORUM_PROBE_PATTERN = re.compile(r"zkServer\.sh status|\b(?:srvr|stat|mntr)\b|ls\s+/")
 _DATA_PATH = re.compile(r"data|(?:lib|mnt|bitnami)/zookeeper/?$|^/(?:zookeeper)?$")
 _HOST_PORT = re.compile(r"(?<![\w.-])([\w.-]+):(\d{2,5})(?!\d)")
 _BARE_PROPERTY = re.compile(  # ZooKeeper's system properties begin with zookeeper.
@@ -40,10 +40,10 @@ def _check_variables(server: Server) -> Iterator[Finding]:
     dialect = server.dialect
     if dialect is None:
         return
-    meanings: dict[str, str] = {}
+    key_by_variable: dict[str, str] = {}
     for image in dialects.DIALECTS:
-        meanings |= _variable_keys(image)
-    meanings |= dict.fromkeys(("ZOO_ID", "ZK_ID", "ZOOKEEPER_ID"), "myid")
+        key_by_variable |= _variable_keys(image)
+    key_by_variable |= dict.fromkeys(("ZOO_ID", "ZK_ID", "ZOOKEEPER_ID"), "myid")
     names = {key: name for name, key in _variable_keys(dialect).items()}
     scripts = " ".join((server.script, *(probe.text for probe in server.probes)))
     # We list only some of Confluent's own variables.
@@ -54,8 +54,8 @@ def _check_variables(server: Server) -> Iterator[Finding]:
         if dialect.reads(name) or name in scripts or not name.startswith(prefixes):
             continue
         close = difflib.get_close_matches(name, dialect.variables, 1, 0.85)
-        suggestion = names.get(meanings.get(name, "")) or next(iter(close), "")
-        key = meanings.get(suggestion, "")
+        suggestion = names.get(key_by_variable.get(name, "")) or next(iter(close), "")
+        key = key_by_variable.get(suggestion, "")
         default = {"clientPort": "2181", "myid": "1"}.get(key)
         is_harmless = value.text == (server.config.value(key) or default)
         params = {"name": name, "image": dialect.name, "near": suggestion}
@@ -171,7 +171,7 @@ def _check_bind_address(server: Server) -> Iterator[Finding]:
         yield fix("c-own-port", place, **params, port=wrong[0], inner=inner[wrong[0]])
 
 
-def _check_callers(server: Server) -> Iterator[Finding]:
+def _check_client_ports(server: Server) -> Iterator[Finding]:
     """Report containers that connect to this one by its host-published port."""
     own_port = server.own.line.client_port if server.own else 0
     correct = server.config.number("clientPort", own_port)
@@ -190,12 +190,12 @@ def _check_pods(server: Server) -> Iterator[Finding]:
     if pods is None:
         return
     name = server.name
-    if server.copies > 1 and _NEEDS_QUORUM.search(pods.readiness):
+    if server.copies > 1 and _QUORUM_PROBE_PATTERN.search(pods.readiness):
         # nc succeeds whatever the answer is, unless the probe looks at it.
-        strict = "nc " not in pods.readiness or _REPLY_CHECK.search(pods.readiness)
-        if strict and pods.starts_in_order:
+        is_strict = "nc " not in pods.readiness or _REPLY_CHECK.search(pods.readiness)
+        if is_strict and pods.starts_in_order:
             yield fix("c-ready-ring", server.where, name=name, probe=pods.readiness)
-        if strict and pods.ready_only_service:
+        if is_strict and pods.ready_only_service:
             yield fix("c-not-ready-hidden", pods.ready_only_service, name=name)
     service = pods.service.text
     hosts = " ".join(server.config.hosts)
@@ -203,8 +203,8 @@ def _check_pods(server: Server) -> Iterator[Finding]:
     wrong_names = {*re.findall(pattern, hosts)} - {service}
     if service and (wrong_names or (pods.headless and service not in pods.headless)):
         called = min(wrong_names, default=service)
-        usable = [c for c in (called, service) if c in pods.headless]
-        correct = [*usable, *pods.headless, called][0]
+        usable_names = [c for c in (called, service) if c in pods.headless]
+        correct = [*usable_names, *pods.headless, called][0]
         params = {"name": name, "service": service, "called": called, "right": correct}
         yield fix("c-pod-names", pods.service.where, **params)
     elif service and not pods.headless and f".{service}" in hosts:
@@ -216,12 +216,12 @@ def _check_memory(server: Server) -> Iterator[Finding]:
     """Report a heap that may grow past the container's limit."""
     texts = [server.script, *(value.text for value in server.variables.values())]
     heaps = re.findall(r"-Xmx(\w+)", " ".join(texts))
-    if heaps and _size(heaps[-1]) > _size(server.memory.text) > 0:
+    if heaps and _parse_size(heaps[-1]) > _parse_size(server.memory.text) > 0:
         params = {"name": server.name, "heap": heaps[-1], "limit": server.memory.text}
         yield fix("c-heap", server.memory.where, **params)
 
 
-def _size(size: str) -> float:
+def _parse_size(size: str) -> float:
     """Parse 2g, 256M or 1.5Gi; 0 if it is not a size."""
     parts = re.fullmatch(r"(\d{1,15}(?:\.\d+)?)([kmg]?)i?b?", size.lower())
     return float(parts[1]) * 1024 ** " kmg".index(parts[2] or " ") if parts else 0
@@ -245,7 +245,7 @@ CHECKS = (
     _check_mounted_config,
     _check_storage,
     _check_bind_address,
-    _check_callers,
+    _check_client_ports,
     _check_pods,
     _check_memory,
     _check_probes,

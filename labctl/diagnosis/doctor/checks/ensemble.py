@@ -23,7 +23,7 @@ _IMAGE_KEYS = """
 """.split()  # faults only if the image's start script works as assumed
 
 
-def examine(ensemble: Sequence[Server]) -> list[Finding]:
+def check_ensemble(ensemble: Sequence[Server]) -> list[Finding]:
     """Return everything that is wrong with these servers, alone and together."""
     findings: dict[tuple[str, ...], Finding] = {}
 
@@ -42,7 +42,7 @@ def examine(ensemble: Sequence[Server]) -> list[Finding]:
         collect(server, _compare_configs(peers[0].config, server.config))
     for first, other in combinations(ensemble, 2):
         collect(other, _check_conflicts(first, other))
-    for check in (_check_absent, _check_unconnected, _check_shared_volumes):
+    for check in (_check_absent_members, _check_unconnected, _check_shared_volumes):
         collect(ensemble[0], check(ensemble))
     return [*findings.values()]
 
@@ -53,11 +53,11 @@ def _check_server(server: Server) -> list[Finding]:
     checks = (*settings.CHECKS, *members.CHECKS, *containers.CHECKS)
     findings = [finding for check in checks for finding in check(server)]
     findings += [*syntax.examine(server, findings)]
-    uncertain = [item for item in findings if item.key in _IMAGE_KEYS]
-    if server.is_guessed and uncertain:
-        findings = [item for item in findings if item not in uncertain]
+    uncertain_findings = [item for item in findings if item.key in _IMAGE_KEYS]
+    if server.is_guessed and uncertain_findings:
+        findings = [item for item in findings if item not in uncertain_findings]
         params = {"image": server.dialect and server.dialect.name}
-        for skipped in uncertain:
+        for skipped in uncertain_findings:
             caveat = Text("doctor.unread.if", params | {"what": skipped.what})
             findings.append(unread(caveat))
         findings.append(unread(NO_SETTINGS))
@@ -90,10 +90,10 @@ def _is_unknown(host: str, server: Server, ensemble: Sequence[Server]) -> bool:
 
 def _check_hosts(server: Server, ensemble: Sequence[Server]) -> Iterator[Finding]:
     """Report server.N entries whose host is no container, or the wrong one."""
-    running = sum(peer.copies for peer in ensemble) >= len(server.config.members)
+    all_running = sum(peer.copies for peer in ensemble) >= len(server.config.members)
     for sid, (line, location) in server.config.members.items():
         host = line.host
-        exists = running or any(sid in peer.ids for peer in ensemble)
+        exists = all_running or any(sid in peer.ids for peer in ensemble)
         if exists and _is_unknown(host, server, ensemble):
             yield fix("c-stranger", location, sid=sid, host=host)
         is_taken = sid in server.ids and any(peer.is_named(host) for peer in ensemble)
@@ -101,7 +101,7 @@ def _check_hosts(server: Server, ensemble: Sequence[Server]) -> Iterator[Finding
             yield fix("c-own-other", location, name=server.name, sid=sid, host=host)
 
 
-def _check_absent(ensemble: Sequence[Server]) -> Iterator[Finding]:
+def _check_absent_members(ensemble: Sequence[Server]) -> Iterator[Finding]:
     """Report members that are listed but never started."""
     server = max(ensemble, key=lambda peer: len(peer.config.members))
     config = server.config
@@ -119,8 +119,8 @@ def _check_absent(ensemble: Sequence[Server]) -> Iterator[Finding]:
         yield unread(Text("doctor.unread.servers", params))
         return
     majority = len(config.voters) // 2 + 1
-    spare = len(config.voters - {*absent}) - majority
-    margin = "never" if spare < 0 else "some" if spare else "none"
+    spare_count = len(config.voters - {*absent}) - majority
+    margin = "never" if spare_count < 0 else "some" if spare_count else "none"
     yield fix(
         "members-absent",
         config.members[absent[0]].where,
@@ -128,7 +128,7 @@ def _check_absent(ensemble: Sequence[Server]) -> Iterator[Finding]:
         running=len(config.members) - len(absent),
         ids=tuple(f"server.{sid} ({config.members[sid].line.host})" for sid in absent),
         majority=majority,
-        margin=Text(f"doctor.margin.{margin}", {"spare": spare}),
+        margin=Text(f"doctor.margin.{margin}", {"spare": spare_count}),
     )
 
 

@@ -8,7 +8,7 @@ from labctl.diagnosis.doctor.finding import Finding, consider, fix
 from labctl.diagnosis.doctor.model import Server
 from labctl.i18n.text import Text
 from node import config_keys
-from node.config_keys import HIDDEN, JVM_ONLY, JVM_PREFIX, find_key, is_secret
+from node.config_keys import JVM_ONLY, JVM_PREFIX, MASK_TEXT, find_key, is_secret
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL
 from node.java_rules import BOOLEAN_KEYS, INTEGER_KEYS, is_integer
 
@@ -24,8 +24,8 @@ def _check_file(server: Server) -> Iterator[Finding]:
         yield fix("utf-16", file.where)
     elif file.text.startswith("\ufeff"):
         yield fix("bom", file.at(1))
-    windows = PureWindowsPath(server.config.value("dataDir")).drive  # no zkServer.sh
-    if "\r\n" in file.text and not windows:
+    drive = PureWindowsPath(server.config.value("dataDir")).drive  # no zkServer.sh
+    if "\r\n" in file.text and not drive:
         yield consider("crlf", file.where)
     for number, line in enumerate(file.text.splitlines(), 1):
         key, _, raw = (part.strip() for part in line.partition("="))
@@ -44,7 +44,7 @@ def _check_keys(server: Server) -> Iterator[Finding]:
     values = {s.key: s.value for s in reversed(server.config.settings)}  # first
     lacks_secret = False  # the previous line: its password may have slipped to this one
     for key, value, location in server.config.settings:
-        shown_key = HIDDEN if lacks_secret else config_keys.printable_key(key, value)
+        shown_key = MASK_TEXT if lacks_secret else config_keys.printable_key(key, value)
         lacks_secret = not value and find_key(key) is not None and is_secret(key)
         if key in seen and key.startswith("server.") and values[key] != value:
             yield fix("id-twice", location, key=key, first=seen[key])
@@ -90,8 +90,8 @@ def _check_values(server: Server) -> Iterator[Finding]:
         yield consider("relative", config.at("dataDir"), folder=folder)
     if config.number(_PURGE, 1) <= 0:
         yield consider("no-purge", config.at(_PURGE))
-    if (retain := config.number(_RETAIN_KEY, 3)) < 3:
-        yield consider("retain", config.at(_RETAIN_KEY), retain=retain)
+    if (retain_count := config.number(_RETAIN_KEY, 3)) < 3:
+        yield consider("retain", config.at(_RETAIN_KEY), retain=retain_count)
     if "*" in config.value(WHITELIST_KEY) and not config.value("quorumlab.lab"):
         yield consider("words-all", config.at(WHITELIST_KEY))
 

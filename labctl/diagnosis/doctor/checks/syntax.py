@@ -8,16 +8,16 @@ from labctl.diagnosis.doctor.model import PLACEHOLDER, Server
 from labctl.i18n.text import Text
 from node import java_rules
 from node.config import ConfigError, UnsupportedConfigError, read_config
-from node.config_keys import HIDDEN, is_secret
+from node.config_keys import MASK_TEXT, is_secret
 
-_LOOKALIKE = re.compile("[\xa0\u3000\uff1a]")
+_LOOKALIKE_PATTERN = re.compile("[\xa0\u3000\uff1a]")
 
 
 def examine(server: Server, others: Sequence[Finding]) -> Iterator[Finding]:
     """Yield the syntax errors that other findings do not already cover."""
     config = server.config
     faulty_locations = {other.where for other in others if other.severity == FIX}
-    refusals = {config.at(key): reason for key, reason in _refusals(server)}
+    refusals = {config.at(key): reason for key, reason in _java_refusals(server)}
     for number, line in enumerate(re.split("\r\n|[\r\n]", config.file.text), 1):
         location = config.file.at(number)
         if line.lstrip().startswith(("#", "!")):
@@ -27,38 +27,38 @@ def examine(server: Server, others: Sequence[Finding]) -> Iterator[Finding]:
             yield (fix if key == JAVA_ONLY else consider)(key, location, why=character)
         elif "=" in line and line.endswith((" ", "\t")) and location not in refusals:
             key = line.partition("=")[0].strip()
-            shown_line = f"{key}={HIDDEN}" if is_secret(key) else line.strip()
+            shown_line = f"{key}={MASK_TEXT}" if is_secret(key) else line.strip()
             yield consider("trailing", location, line=shown_line)
     for location, cause in refusals.items():
         if location not in faulty_locations:
             yield fix(JAVA_ONLY, location, why=cause)
     if not faulty_locations:
-        yield from _refused_by_our_node(server, java_refuses=bool(refusals))
+        yield from _check_python_parser(server, java_refuses=bool(refusals))
 
 
 def lookalike(line: str) -> Text | None:
     """Name the first Unicode look-alike of a space or a colon in a line."""
-    if match := _LOOKALIKE.search(line):
+    if match := _LOOKALIKE_PATTERN.search(line):
         return Text(f"ex.sign.{ord(match[0]):04x}", {"column": match.end()})
     return None
 
 
-def _refusals(server: Server) -> Iterator[java_rules.Refusal]:
+def _java_refusals(server: Server) -> Iterator[java_rules.Refusal]:
     if not server.is_3_5_or_later:
         return
     config = server.config
     raw_values = {setting.key: setting.value for setting in config.settings}
-    static_config = java_rules.as_java_reads(config.file.text)
+    static_config = java_rules.parse_untrimmed(config.file.text)
     if config.file and server.complete and not PLACEHOLDER.search(config.file.text):
         yield from java_rules.conflicts(static_config)
-    untrimmed = static_config | java_rules.as_java_reads(config.dynamic.text)
+    untrimmed = static_config | java_rules.parse_untrimmed(config.dynamic.text)
     settings = {key: untrimmed.get(key, value) for key, value in raw_values.items()}
     for refusal in java_rules.bad_lines(settings):
         if not PLACEHOLDER.search(settings[refusal.key]):
             yield refusal
 
 
-def _refused_by_our_node(server: Server, *, java_refuses: bool) -> Iterator[Finding]:
+def _check_python_parser(server: Server, *, java_refuses: bool) -> Iterator[Finding]:
     config = server.config
     if server.network or not (config.file and server.ids and server.complete):
         return

@@ -27,19 +27,19 @@ class Project:
         self.folder = path.parent
         self.included_files = {v.path for v in variables.values()}
         self.parsed: dict[str, Located] = {}
-        self.variables = environment.dotenv(self._file(".env")) | variables
-        override = f"{path.name.removesuffix(path.suffix)}.override{path.suffix}"
-        self.raw = _merged(document, self._yaml(override))
-        self.document = environment.interpolated(self.raw, self.variables)
+        self.variables = environment.parse_dotenv(self._read_file(".env")) | variables
+        override_name = f"{path.name.removesuffix(path.suffix)}.override{path.suffix}"
+        self.raw = _merge(document, self._read_yaml(override_name))
+        self.document = environment.interpolate(self.raw, self.variables)
 
     def servers(self) -> list[Server]:
         """Return the compose project's ZooKeeper servers."""
         services = (self.raw.get("services") or self.raw).entries
         full_services = {name: self._extended(spec) for name, spec in services.items()}
         document = self.raw.with_value(full_services)
-        services = environment.interpolated(document, self.variables).entries
+        services = environment.interpolate(document, self.variables).entries
         containers = [
-            self._container(name, spec)
+            self._build_server(name, spec)
             for name, spec in services.items()
             if spec.entries.keys() & {"image", "build", "extends"}
             or self.raw.get("services")
@@ -63,7 +63,7 @@ class Project:
             configure(server)
         return servers
 
-    def _file(self, name: str) -> Located:
+    def _read_file(self, name: str) -> Located:
         """Read a project file; absolute paths refer to another host and are skipped."""
         if name.startswith("/"):
             return ABSENT
@@ -71,9 +71,9 @@ class Project:
         self.included_files.add(file.path)
         return file
 
-    def _yaml(self, name: str) -> Located:
+    def _read_yaml(self, name: str) -> Located:
         if name not in self.parsed:
-            file = self._file(name)
+            file = self._read_file(name)
             self.parsed[name] = ABSENT
             with suppress(YamlError, IndexError):
                 self.parsed[name] = documents(file.text, file.path)[0]
@@ -88,13 +88,13 @@ class Project:
             own_entries = dict(service.entries)
             link = own_entries.pop("extends", ABSENT)
             if file := link.get("file").text:
-                document = self._yaml(file)
+                document = self._read_yaml(file)
             base = document.get("services", (link.get("service") or link).text)
             if base:
-                service = _merged(base, service.with_value(own_entries))
-        return _merged(service, service.with_value({"environment": ABSENT}))
+                service = _merge(base, service.with_value(own_entries))
+        return _merge(service, service.with_value({"environment": ABSENT}))
 
-    def _container(self, name: str, service: Located) -> Server:
+    def _build_server(self, name: str, service: Located) -> Server:
         server = Server(name, service.where, image=service.get("image").text)
         copies = service.get("deploy", "replicas") or service.get("scale")
         server.copies = copies.number(1)
@@ -106,8 +106,8 @@ class Project:
             server.mark_unread("Dockerfile")
         for entry in _as_list(service.get("env_file")):
             path = (entry.get("path") or entry).text
-            if file := self._file(path):
-                server.variables |= environment.dotenv(file, self.variables)
+            if file := self._read_file(path):
+                server.variables |= environment.parse_dotenv(file, self.variables)
             else:
                 server.mark_unread(path)
         server.variables |= service.get("environment").entries
@@ -118,9 +118,9 @@ class Project:
         server.memory = service.get("mem_limit") or limits.get("memory")
         server.probes = [service.get("healthcheck", "test")]
         # Swarm puts these on machines of their own, where volumes and ports are local.
-        is_placed = bool(service.get("deploy", "placement"))
+        is_pinned = bool(service.get("deploy", "placement"))
         if not service.get("volumes_from"):
-            volumes = {v.target: v for v in self._volumes(service, placed=is_placed)}
+            volumes = {v.target: v for v in self._volumes(service, pinned=is_pinned)}
             server.volumes = [*volumes.values()]
         server.network = self.raw.path
         server.names = _names(name, service, server.copies)
@@ -128,10 +128,10 @@ class Project:
             "host" not in service.get("networks").text.split()
         )
         if server.isolated:
-            server.ports = [*_ports(service, name if is_placed else "")]
+            server.ports = [*_ports(service, name if is_pinned else "")]
         return server
 
-    def _volumes(self, service: Located, *, placed: bool) -> Iterator[Volume]:
+    def _volumes(self, service: Located, *, pinned: bool) -> Iterator[Volume]:
         if service.get("volumes") and "cp-zookeeper" in service.get("image").text:
             # The image declares these as volumes, so they hide a mount of their parent.
             for target in ("/var/lib/zookeeper/data", "/var/lib/zookeeper/log"):
@@ -142,7 +142,7 @@ class Project:
             target = match[2] if match else mount.get("target").text
             declared = self.document.get("volumes", source)
             kinds = (mount.get("type").text, declared.get("driver_opts", "type").text)
-            is_shared = not placed and "{{" not in source + declared.get("name").text
+            is_shared = not pinned and "{{" not in source + declared.get("name").text
             if "tmpfs" in kinds:
                 yield Volume("tmpfs", target, mount.where, Lifetime.RESTART)
             elif not source:
@@ -156,16 +156,16 @@ class Project:
             yield Volume("tmpfs", target, tmpfs.where, Lifetime.RESTART)
         for kind in ("configs", "secrets"):
             for use in service.get(kind).items:
-                yield self._config(kind, use)
+                yield self._config_volume(kind, use)
 
     def _bind(self, source: str, target: str, where: str) -> Volume:
         def read(name: str) -> Located:
-            return self._file(re.sub(r"^\$\{?PWD\}?", ".", f"{source}/{name}"))
+            return self._read_file(re.sub(r"^\$\{?PWD\}?", ".", f"{source}/{name}"))
 
         files = [name for name in FILE_NAMES if read(name)]
         return Volume(source, target, where, read=read, files=files)
 
-    def _config(self, kind: str, use: Located) -> Volume:
+    def _config_volume(self, kind: str, use: Located) -> Volume:
         name = (use.get("source") or use).text
         target = use.get("target").text or f"/{name}"
         declaration = self.document.get(kind, name)
@@ -175,7 +175,7 @@ class Project:
         return Volume(f"{kind}: {name}", target, use.where, read=lambda _: content)
 
 
-def _merged(base: Located, top: Located, key: str = "") -> Located:
+def _merge(base: Located, top: Located, key: str = "") -> Located:
     """Merge one file or service into another, as compose does."""
     if key == "environment":
         return (top or base).with_value(
@@ -186,7 +186,7 @@ def _merged(base: Located, top: Located, key: str = "") -> Located:
     if not base.entries or not top.entries:
         return top or base
     names = base.entries | top.entries
-    merged = {name: _merged(base.get(name), top.get(name), name) for name in names}
+    merged = {name: _merge(base.get(name), top.get(name), name) for name in names}
     return top.with_value(merged)
 
 

@@ -41,7 +41,7 @@ _EDITS_CONFIG = re.compile(
 _LISTS_SERVERS = re.compile(r"\bserver\.[\d$%]|_SERVERS=")
 _ID_ASSIGNMENT = re.compile(r"myid|MY_ID|SERVER_ID")
 _ID_FROM_ZERO = re.compile(r'_ID="?\$\{HOSTNAME##\*-\}|echo "?\$\{HOSTNAME##\*-\}"? *>')
-_PROPERTY = re.compile(
+_PROPERTY_PATTERN = re.compile(
     r"-Dzookeeper\.((?:4lw|ssl|admin)\.[\w.]+|serverCnxnFactory|forceSync)=([^\s\"']+)"
 )
 
@@ -63,7 +63,7 @@ def is_zookeeper(server: Server) -> bool:
 
 def configure(server: Server, init_script: str = "") -> Server:
     """Derive a server's config and id; `init_script` is the init containers' code."""
-    server.dialect = _dialect(server)
+    server.dialect = _detect_dialect(server)
     if release := re.search(r":v?(\d{1,3})\.(\d{1,3})[^/]*$", server.image):
         min_version = (5, 4) if server.dialect is CONFLUENT else (3, 5)
         server.is_3_5_or_later = (int(release[1]), int(release[2])) >= min_version
@@ -71,7 +71,7 @@ def configure(server: Server, init_script: str = "") -> Server:
     is_stock = any(re.search(pattern, server.image) for _, pattern in _IMAGES)
     if server.dialect is None or (server.pods and not is_stock):
         server.mark_unread(Text("doctor.unread.image", {"image": server.image}))
-    _follow_scripts(server, init_script)
+    _add_called_scripts(server, init_script)
     skips_entrypoint = server.own_entrypoint and not _STOCK_SCRIPT.search(server.script)
     # A script that is handed the official member list is taken to pass it on.
     member_list = server.variable("ZOO_SERVERS")
@@ -89,14 +89,14 @@ def configure(server: Server, init_script: str = "") -> Server:
     properties = [
         Setting(key, value, variable.where)
         for variable in server.variables.values()
-        for key, value in _PROPERTY.findall(variable.text)
+        for key, value in _PROPERTY_PATTERN.findall(variable.text)
         if find_key(key) and not (config.file and config.value(key))
     ]
     set_config(server, replace(config, settings=[*config.settings, *properties]))
     if server.pods and not server.complete and not server.config.members:
-        settings = [*server.config.settings, *_counted_members(server)]
+        settings = [*server.config.settings, *_members_from_count(server)]
         server.config = replace(server.config, settings=settings)
-    _identify(server, id_is_unknown=id_is_unknown)
+    _set_server_id(server, id_is_unknown=id_is_unknown)
     return server
 
 
@@ -127,7 +127,7 @@ def pod_members(name: str, count: int, where: str, first: int = 1) -> list[Setti
     ]
 
 
-def _counted_members(server: Server) -> list[Setting]:
+def _members_from_count(server: Server) -> list[Setting]:
     """Derive the members from a server count that is passed to a start script."""
     if option := re.search(r"--servers=(\d{1,3})\b", server.script):
         return pod_members(server.name, int(option[1]), server.where)
@@ -135,7 +135,7 @@ def _counted_members(server: Server) -> list[Setting]:
     return pod_members(server.name, count.number(0), count.where)
 
 
-def _dialect(server: Server) -> Dialect | None:
+def _detect_dialect(server: Server) -> Dialect | None:
     """Return the image's environment variable convention, such as Bitnami's."""
     for dialect, pattern in _IMAGES:
         if re.search(pattern, server.image):
@@ -158,7 +158,7 @@ def _read(server: Server, path: str) -> Located:
     return volume.read(volume.relative_path(path)) if volume and volume.read else ABSENT
 
 
-def _follow_scripts(server: Server, init_script: str) -> None:
+def _add_called_scripts(server: Server, init_script: str) -> None:
     """Add the mounted scripts that the command calls, and note unavailable ones."""
     command = server.script
     server.script = f"{init_script}\n{command}".strip()
@@ -231,7 +231,7 @@ def _generated_config(server: Server) -> Iterator[Setting]:
         yield Setting(f"server.{sid}", line, members.where)
 
 
-def _identify(server: Server, *, id_is_unknown: bool) -> None:
+def _set_server_id(server: Server, *, id_is_unknown: bool) -> None:
     """Determine the server id from a script, a mounted myid, or a variable."""
     dialect = server.dialect or OFFICIAL
     path = f"{server.config.value('dataDir') or dialect.data_dir}/myid"

@@ -14,11 +14,11 @@ Variables = dict[str, Located]
 _EXPANSIONS_MAX = 5_000  # references filled in per file
 _VALUE_MAX = 4_000  # characters: a longer value is not filled in
 _DEFAULT_VALUE = r"(?P<how>:?[-+?])(?P<other>(?:[^{}]|\{[^{}]*\}){0,4000})"
-_REFERENCE = re.compile(
+_REFERENCE_PATTERN = re.compile(
     r"\$(?:(?P<dollar>\$)|(?P<bare>[A-Za-z_]\w*)"
     rf"|\{{(?P<name>[A-Za-z_]\w*)(?:{_DEFAULT_VALUE})?\}})"
 )
-_ASSIGNMENT = re.compile(
+_ASSIGNMENT_PATTERN = re.compile(
     r"^[ \t]*(?:export[ \t]+|- )?(?P<name>[A-Za-z_][\w.]*)[ \t]*[=:]"
     r"""(?:[ \t]*(?P<quote>["'])(?P<quoted>(?:\\[\s\S]|[^\\])*?)(?P=quote)"""
     r"|(?P<plain>.*))",
@@ -27,17 +27,17 @@ _ASSIGNMENT = re.compile(
 _ESCAPES = {"n": "\n", "r": "\r", "t": "\t", "$": "$$", '"': '"', "\\": "\\"}
 
 
-def dotenv(file: Located, outer: Variables | None = None) -> Variables:
+def parse_dotenv(file: Located, outer_variables: Variables | None = None) -> Variables:
     """Return the variables of an .env file; values may use earlier and outer ones."""
     variables: Variables = {}
-    scope = ChainMap(outer or {}, variables)
+    scope = ChainMap(outer_variables or {}, variables)
     budget = iter(range(_EXPANSIONS_MAX))
     text = file.text.removeprefix("\ufeff")
     line = 1
-    counted_length = 0
-    for match in _ASSIGNMENT.finditer(text):
-        line += text.count("\n", counted_length, match.start())
-        counted_length = match.start()
+    scanned_offset = 0
+    for match in _ASSIGNMENT_PATTERN.finditer(text):
+        line += text.count("\n", scanned_offset, match.start())
+        scanned_offset = match.start()
         value = match["quoted"]
         if match["quote"] == "'":
             value = value.replace("\\'", "'").replace("$", "$$")
@@ -64,7 +64,7 @@ def variables_of(environment: Located) -> Variables:
     return variables
 
 
-def interpolated(document: Located, variables: Variables) -> Located:
+def interpolate(document: Located, variables: Variables) -> Located:
     """Return a compose file with these variables filled in."""
     budget = iter(range(_EXPANSIONS_MAX))
 
@@ -93,4 +93,4 @@ def _expand(text: str, variables: Mapping[str, Located], budget: Iterator[int]) 
             return _expand(match["other"], variables, budget)
         return match[0] if value is None or len(value.text) > _VALUE_MAX else value.text
 
-    return _REFERENCE.sub(replacement, text)
+    return _REFERENCE_PATTERN.sub(replacement, text)

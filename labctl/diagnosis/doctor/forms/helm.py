@@ -68,7 +68,7 @@ def servers(values: Located, name: str = "", origin: str = "chart") -> Iterator[
     named = "zookeeper" in name.lower() and has_size
     if named or container.is_zookeeper(server) or _first(values, *_KEYS, "minServerId"):
         server.mark_unread(Text(f"doctor.unread.{origin}"))
-        yield _chart(server, values)
+        yield _apply_values(server, values)
         return
     for key, inner in values.entries.items():
         section = values.get("kind").text if key == "spec" else key
@@ -80,12 +80,12 @@ def _first(values: Located, *paths: str) -> Located:
     return next(filter(None, present), ABSENT)
 
 
-def _chart(server: Server, values: Located) -> Server:
+def _apply_values(server: Server, values: Located) -> Server:
     server.script = values.get("command").text
     server.own_entrypoint = bool(server.script)
-    copies = _first(values, *_REPLICA_KEYS)
-    server.copies = copies.number(1)
-    server.where = copies.where or server.where
+    replicas = _first(values, *_REPLICA_KEYS)
+    server.copies = replicas.number(1)
+    server.where = replicas.where or server.where
     first = values.get("minServerId").number(1)
     names = {key: name for name, key in _KEYS.items()}
     settings = []
@@ -110,9 +110,9 @@ def _chart(server: Server, values: Located) -> Server:
         members = container.pod_members(server.name, server.copies, server.where, first)
         config = replace(config, settings=[*config.settings, *members])
     container.set_config(server, config)
-    server.id_source = IdSource.ORDINAL if copies else IdSource.UNKNOWN
-    server.id_text = copies.with_value(str(first)) if copies else ABSENT
-    server.is_full_ensemble = bool(copies)
+    server.id_source = IdSource.ORDINAL if replicas else IdSource.UNKNOWN
+    server.id_text = replicas.with_value(str(first)) if replicas else ABSENT
+    server.is_full_ensemble = bool(replicas)
     if (claim := values.get("persistence", "existingClaim")).text:
         server.volumes = [Volume(claim.text, "/", claim.where, shared=True)]
     for path, word in _EPHEMERAL_SETTINGS:

@@ -71,7 +71,7 @@ class _Workload:
             server = Server(name, container.where, image=container.get("image").text)
             server.script = _command(container)
             server.own_entrypoint = bool(container.get("command").text)
-            self._environment(server, container)
+            self._add_variables(server, container)
             if containers.is_zookeeper(server):
                 self._describe_pod(server, container)
                 init_commands = map(_command, self.pod.get("initContainers").items)
@@ -80,21 +80,21 @@ class _Workload:
 
     def _of_kind(self, kind: str) -> list[Located]:
         """Return the objects of a kind in this namespace, same-file ones first."""
-        matching = [
+        matching_objects = [
             obj
             for obj in self.objects
             if obj.get("kind").text == kind
             and len({obj.get("metadata", "namespace").text, self.namespace} - {""}) < 2
         ]
-        return sorted(matching, key=lambda obj: obj.path != self.workload.path)
+        return sorted(matching_objects, key=lambda obj: obj.path != self.workload.path)
 
-    def _named(self, kind: str, name: str) -> Located:
+    def _find_object(self, kind: str, name: str) -> Located:
         return next((obj for obj in self._of_kind(kind) if _name(obj) == name), ABSENT)
 
     def _data(self, reference: Located) -> Located:
-        return self._named("ConfigMap", reference.get("name").text).get("data")
+        return self._find_object("ConfigMap", reference.get("name").text).get("data")
 
-    def _environment(self, server: Server, container: Located) -> None:
+    def _add_variables(self, server: Server, container: Located) -> None:
         for ref in container.get("envFrom").items:
             data = self._data(ref.get("configMapRef"))
             for name, value in data.entries.items():
@@ -151,7 +151,7 @@ class _Workload:
 
     def _pods(self, services: list[Located], readiness: str) -> Pods:
         name = self.spec.get("serviceName")
-        service = self._named("Service", name.text)
+        service = self._find_object("Service", name.text)
         is_published = service.get("spec", "publishNotReadyAddresses").text == "true"
         is_parallel = self.spec.get("podManagementPolicy").text == "Parallel"
         headless = [s for s in services if s.get("spec", "clusterIP").text == "None"]

@@ -22,9 +22,9 @@ _IMAGE_VARIABLES = {
 _DOCKER_RUN = re.compile(
     r"(?:docker|podman|nerdctl)(?:\s+container)?\s+(?:run|create)\s"
 )
-_SCRIPT = re.compile(r"zkServer|zookeeper-server|org\.apache\.zookeeper")
+_SCRIPT_PATTERN = re.compile(r"zkServer|zookeeper-server|org\.apache\.zookeeper")
 _FORKING_START = re.compile(r"zkServer\.sh\s+(?:--config\s+\S+\s+)?(?:re)?start(?!-)\b")
-_VARIABLE = re.compile(r"([A-Za-z_]\w*)=(.*)", re.DOTALL)
+_VARIABLE_PATTERN = re.compile(r"([A-Za-z_]\w*)=(.*)", re.DOTALL)
 
 
 def read(file: Located) -> tuple[list[Server], list[Finding]]:
@@ -33,8 +33,8 @@ def read(file: Located) -> tuple[list[Server], list[Finding]]:
     findings: list[Finding] = []
     unit = file.with_value({key: value for key, value in _settings(file) if value.text})
     for key, value in _settings(file):
-        for word in _words(value.text) if key == "Environment" else ():
-            if assignment := _VARIABLE.fullmatch(word):
+        for word in _split_words(value.text) if key == "Environment" else ():
+            if assignment := _VARIABLE_PATTERN.fullmatch(word):
                 variables[assignment[1]] = value.with_value(assignment[2])
             elif variables and not findings:
                 name = [*variables][-1]
@@ -48,9 +48,9 @@ def read(file: Located) -> tuple[list[Server], list[Finding]]:
         findings.append(fix("c-unit-forks", command.where, kind=kind))
     if names := [name for name in variables if name in _IMAGE_VARIABLES]:
         location = variables[names[0]].where
-        program = next(iter(_words(command.text)), "ExecStart").lstrip("-@:+!")
+        program = next(iter(_split_words(command.text)), "ExecStart").lstrip("-@:+!")
         params = {"names": ", ".join(names), "program": program}
-        if _SCRIPT.search(command.text):
+        if _SCRIPT_PATTERN.search(command.text):
             findings.append(fix("c-unit-script", location, **params))
         else:
             findings.append(consider("c-unit-program", location, **params))
@@ -73,7 +73,7 @@ def _settings(file: Located) -> Iterator[tuple[str, Located]]:
         pending = ""
 
 
-def _words(value: str) -> list[str]:
+def _split_words(value: str) -> list[str]:
     """Split a value as systemd does, at spaces outside quotes."""
     try:
         return shlex.split(value)
@@ -84,7 +84,7 @@ def _words(value: str) -> list[str]:
 def _container(command: Located, variables: Variables) -> Server:
     """Return the container of a `docker run` command."""
     server = Server(command.path, command.where, variables=variables)
-    words = _words(re.sub(r"(--env|--env-file|--volume)=", r"\1 ", command.text))
+    words = _split_words(re.sub(r"(--env|--env-file|--volume)=", r"\1 ", command.text))
     for option, word in pairwise(words):
         name, _, value = word.partition("=")
         if option in ("-e", "--env"):

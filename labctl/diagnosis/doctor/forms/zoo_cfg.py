@@ -14,10 +14,10 @@ from node.config_keys import find_key, nearest_key
 from node.properties import PropertiesError, parse_properties
 
 FILE_NAMES = ("zoo.cfg", "zookeeper.properties")
-_KEY = re.compile(r"^\W{0,40}?(\w[\w.-]*)(?:\s*[=:：]|\s+\S+\s*$)")
+_KEY_PATTERN = re.compile(r"^\W{0,40}?(\w[\w.-]*)(?:\s*[=:：]|\s+\S+\s*$)")
 _KEYS_MAX = 200  # that are looked up
-_KEYS_NEEDED = 4  # known keys, however long the file is
-_EXCERPT = re.compile(r"^\s*(?:```|\.\.\.|…|[>$] |cat |\[?\w+@)", re.MULTILINE)
+_KNOWN_KEYS_MIN = 4  # known keys, however long the file is
+_EXCERPT_PATTERN = re.compile(r"^\s*(?:```|\.\.\.|…|[>$] |cat |\[?\w+@)", re.MULTILINE)
 
 
 def is_key(key: str) -> bool:
@@ -28,17 +28,17 @@ def is_key(key: str) -> bool:
 def is_zoo_cfg(text: str) -> bool:
     """Return whether a text is a zoo.cfg: it has no shebang, and enough known keys."""
     lines = [line for line in map(str.strip, text.splitlines()) if line[:1] not in "#!"]
-    keys = [key[1] for key in map(_KEY.match, lines) if key]
-    known_keys = [*islice(filter(is_key, keys[:_KEYS_MAX]), _KEYS_NEEDED)]
+    keys = [key[1] for key in map(_KEY_PATTERN.match, lines) if key]
+    known_keys = [*islice(filter(is_key, keys[:_KEYS_MAX]), _KNOWN_KEYS_MIN)]
     if text.startswith("#!") or not known_keys:
         return False
-    return len(known_keys) >= min(len(lines) / 3, _KEYS_NEEDED)
+    return len(known_keys) >= min(len(lines) / 3, _KNOWN_KEYS_MIN)
 
 
 def is_excerpt(config: Config) -> bool:
     """Return whether a file is clearly only an excerpt of a zoo.cfg."""
     has_basic_keys = config.value("dataDir") or config.value("tickTime")
-    return not has_basic_keys or bool(_EXCERPT.search(config.file.text))
+    return not has_basic_keys or bool(_EXCERPT_PATTERN.search(config.file.text))
 
 
 def parse(file: Located, read: Callable[[str], Located] | None = None) -> Config:
@@ -59,7 +59,7 @@ def parse(file: Located, read: Callable[[str], Located] | None = None) -> Config
 
 
 def host_server(
-    path: AnyPath, file: Located, on_this_host: Callable[[Config], bool]
+    path: AnyPath, file: Located, is_on_this_host: Callable[[Config], bool]
 ) -> Server:
     """Return the server described by a zoo.cfg that no container mounts.
 
@@ -76,14 +76,14 @@ def host_server(
 
     config = parse(file, dynamic)
     server = Server(file.path, file.path, config)
-    local = isinstance(path, Path) and on_this_host(config)
+    local = isinstance(path, Path) and is_on_this_host(config)
     data = Path(config.value("dataDir"))
-    visible = data.is_absolute() and (local or not isinstance(path, Path))
-    myid_in_data_dir = locate_file(data / "myid") if visible else None
+    is_data_visible = data.is_absolute() and (local or not isinstance(path, Path))
+    myid_in_data_dir = locate_file(data / "myid") if is_data_visible else None
     server.id_text = first_file(path.parent / "myid", myid_in_data_dir)
     if server.id_text:
         server.id_source = IdSource.LITERAL
-    elif visible and local and isdir(data):  # noqa: PTH112  (never raises)
+    elif is_data_visible and local and isdir(data):  # noqa: PTH112  (never raises)
         server.id_source = IdSource.MISSING
     elif config.members:
         server.unread.append("myid")
