@@ -46,6 +46,7 @@ _BUSY_MARKER = "sim/busy"  # the folder is ahead of the script
 _EVENT_LOGS = ("lab.jsonl", "n*/events.jsonl")
 _ADDED_FIELDS_PATTERN = re.compile(  # a release's digests were made without them
     rb',"requests":\[.*\],"sessions":\[[-\d,]*\]|,"reconfig_enabled":\w+'
+    rb'|,"why":"[\w-]*","length":\d+,"limit":\d+'
 )
 _SOURCE = re.compile(rb'"src":"[^"]*",')  # line numbers are not part of the digest
 _RULE_EVENT = re.compile(rb'(?m)^.*"QuorumRuleChanged".*\n')  # describes the run only

@@ -43,3 +43,14 @@ def test_shared_link_from_a_release_reproduces_the_same_lab_state(entry, tmp_pat
         status = json.loads(run_command(tab, "status -o json"))
         assert status_summary(status) == status_summary(stored_status(entry))
         assert "/fig = ripe" in run_command(tab, 'do "get /fig"')
+
+
+def test_run_that_loses_a_client_has_the_digests_of_release_7d925a5f(tmp_path):
+    """Event fields added since then must not make a stored run look different."""
+    cli = Cli(tmp_path, 0)
+    cli.ok("up", "--runtime", "sim", "--seed", "1")
+    cli.ok("do", "--async", "create /x 1")
+    cli.ok("kill", "1,3")
+    script = json.loads((tmp_path / "labs/default/sim/script.json").read_text())
+    digests = [command["digest"] for command in script["verbs"]]
+    assert digests == ["564d9e4fb9cd8c2c", "c6dd811c79b93661", "a9429dd697834a83"]
