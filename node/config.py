@@ -266,21 +266,21 @@ class _Reader:
     ) -> tuple[str, int]:
         """Fill in a standalone server's client address from its `server.N` line."""
         if line.secure_port and "secureClientPort" not in self.unread:
-            origin = f"server.{line.sid}"
+            server_key = f"server.{line.sid}"
             for key, value in (
                 ("secureClientPort", str(line.secure_port)),
                 ("secureClientPortAddress", line.secure_host),
             ):
                 self.unread.setdefault(key, Property(key, value, 0))
-                self.key_locations.setdefault(key, self.key_locations[origin])
+                self.key_locations.setdefault(key, self.key_locations[server_key])
         if port:
             return host, port
         return host or line.client_host, line.client_port
 
     def _wants_free_port(self, servers: Mapping[int, ServerSpec]) -> bool:
         """Return whether `clientPort=0` asks for a free port (true without TLS)."""
-        secure = self.unread.get("secureClientPort")
-        if secure is not None and secure.value != "0":
+        secure_port_setting = self.unread.get("secureClientPort")
+        if secure_port_setting is not None and secure_port_setting.value != "0":
             return False
         if any(server.secure_port for server in servers.values()):
             return False
@@ -425,13 +425,15 @@ class _Reader:
 
     def _check_ensemble(self, servers: dict[int, ServerSpec]) -> dict[int, ServerSpec]:
         voters = [s for s in servers.values() if s.role == PARTICIPANT]
-        file_note = self.members_file and f": {self.members_file} lists none"
+        error_suffix = self.members_file and f": {self.members_file} lists none"
         if not voters and self._is_set_to("standaloneEnabled", "false"):
             why = "standaloneEnabled = false then number of participants should be >0"
-            self._fail(why + file_note, "standaloneEnabled")
-        if file_note and not servers:  # a lost file must not split us from the ensemble
+            self._fail(why + error_suffix, "standaloneEnabled")
+        if (
+            error_suffix and not servers
+        ):  # a lost file must not split us from the ensemble
             why = "no servers to join (a standalone server has no dynamicConfigFile)"
-            self._fail(why + file_note, "dynamicConfigFile")
+            self._fail(why + error_suffix, "dynamicConfigFile")
         if servers and not voters:
             self._fail("Observers w/o participants is an invalid configuration")
         if len(voters) == 1 and not self._is_set_to("standaloneEnabled", "false"):

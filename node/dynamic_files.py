@@ -37,13 +37,13 @@ def next_ensemble(path: str) -> Ensemble | None:
     return read_ensemble(text)
 
 
-def point_to_dynamic_file(text: str, path: Path, members: Ensemble, me: int) -> str:
+def point_to_dynamic_file(text: str, path: Path, members: Ensemble, my_id: int) -> str:
     """Return zoo.cfg with its member lines replaced by a pointer to their file.
 
     Comments are kept; our client port is dropped if our server line has it.  A
     backslash would be read as an escape, so the path has none, even on Windows.
     """
-    own_server = members.server(me)
+    own_server = members.server(my_id)
     moved_keys = (
         _CLIENT_KEYS if own_server is not None and own_server.client_port else ()
     )
@@ -52,12 +52,12 @@ def point_to_dynamic_file(text: str, path: Path, members: Ensemble, me: int) -> 
 
 def without_members(text: str, extra_keys: tuple[str, ...] = ()) -> str:
     """Return zoo.cfg without its membership lines, keeping comments."""
-    kept = []
+    kept_lines = []
     for line in text.splitlines():
         line_keys = [prop.key for prop in parse_properties(line)]
-        removed = (*_OTHER_DYNAMIC_KEYS, *extra_keys)
+        removed_keys = (*_OTHER_DYNAMIC_KEYS, *extra_keys)
         if not any(
-            key in removed or key.startswith(_MEMBER_PREFIXES) for key in line_keys
+            key in removed_keys or key.startswith(_MEMBER_PREFIXES) for key in line_keys
         ):
-            kept.append(line)
-    return "".join(f"{line}\n" for line in kept)
+            kept_lines.append(line)
+    return "".join(f"{line}\n" for line in kept_lines)

@@ -24,11 +24,11 @@ class Groups(NamedTuple):
     @property
     def weighted_groups(self) -> dict[int, tuple[int, ...]]:
         """The groups that have any weight; others do not count."""
-        weight = dict(self.weights)
+        weight_by_sid = dict(self.weights)
         return {
             group: sids
             for group, sids in self.members
-            if any(weight[sid] for sid in sids)
+            if any(weight_by_sid[sid] for sid in sids)
         }
 
     @property
@@ -43,12 +43,12 @@ class Groups(NamedTuple):
 
     def groups_won(self, sids: Collection[int]) -> tuple[int, ...]:
         """Return the groups in which these servers have more than half the weight."""
-        weight = dict(self.weights)
+        weight_by_sid = dict(self.weights)
         return tuple(
             group
             for group, members in self.weighted_groups.items()
-            if 2 * sum(weight[sid] for sid in members if sid in sids)
-            > sum(weight[sid] for sid in members)
+            if 2 * sum(weight_by_sid[sid] for sid in members if sid in sids)
+            > sum(weight_by_sid[sid] for sid in members)
         )
 
     def agree(self, sids: Collection[int]) -> bool:
@@ -57,10 +57,12 @@ class Groups(NamedTuple):
 
     def smallest_quorum_size(self) -> int:
         """Return how many servers the smallest quorum has."""
-        weight = dict(self.weights)
+        weight_by_sid = dict(self.weights)
         sizes = []
         for members in self.weighted_groups.values():
-            sorted_weights = sorted((weight[sid] for sid in members), reverse=True)
+            sorted_weights = sorted(
+                (weight_by_sid[sid] for sid in members), reverse=True
+            )
             sizes.append(
                 next(
                     n

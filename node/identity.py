@@ -71,12 +71,12 @@ def acl_rules(config: Config) -> AclRules:
         raise UnsupportedConfigError(
             f"{config.where(key)}: {key}: only x509 is supported here"
         )
-    skip = config.extra.get("skipACL", "no")
-    if skip not in ("yes", "no"):
+    skip_acl = config.extra.get("skipACL", "no")
+    if skip_acl not in ("yes", "no"):
         raise ConfigError(f"{config.where('skipACL')}: skipACL must be yes or no")
     return AclRules(
         frozenset(schemes),
-        skip == "yes",
+        skip_acl == "yes",
         config.extra.get("letAnySaslUserDoX", ""),
     )
 
@@ -198,14 +198,16 @@ def peer_logins(config: Config) -> PeerLoginSettings | None:
     keys = [
         f"quorum.auth.{name}" for name in ("serverRequireSasl", "learnerRequireSasl")
     ]
-    login_required, must_log_in = (config.flag(key) for key in keys)
+    server_requires_sasl, learner_requires_sasl = (config.flag(key) for key in keys)
     if not config.flag("quorum.auth.enableSasl"):
-        for key, enabled in zip(keys, (login_required, must_log_in), strict=True):
+        for key, enabled in zip(
+            keys, (server_requires_sasl, learner_requires_sasl), strict=True
+        ):
             if enabled:
                 where = config.where(key)
                 raise ConfigError(f"{where}: {key} needs quorum.auth.enableSasl=true")
         return None
-    if login_required and not must_log_in:
+    if server_requires_sasl and not learner_requires_sasl:
         where = config.where(keys[0])
         raise ConfigError(f"{where}: {keys[0]} needs {keys[1]}=true as well")
     server = _quorum_jaas_section(config, "server", "QuorumServer")
@@ -213,10 +215,10 @@ def peer_logins(config: Config) -> PeerLoginSettings | None:
     user, password = (
         learner.options.get(name, "") for name in ("username", "password")
     )
-    if must_log_in and not user:
+    if learner_requires_sasl and not user:
         raise ConfigError(f"{config.extra[JAAS_KEY]}: QuorumLearner has no username")
     return PeerLoginSettings(
-        users_of(server), user, password, login_required, must_log_in
+        users_of(server), user, password, server_requires_sasl, learner_requires_sasl
     )
 
 

@@ -26,7 +26,7 @@ BOOLEAN_KEYS = """
     quorum.auth.serverRequireSasl quorum.auth.learnerRequireSasl
     multiAddress.enabled multiAddress.reachabilityCheckEnabled
 """.split()
-_LONG_KEY_SUFFIXES = ("warn-threshold.ms", "info-threshold.ms", "sleep.time.ms")
+_INT64_KEY_SUFFIXES = ("warn-threshold.ms", "info-threshold.ms", "sleep.time.ms")
 _KEY_DEPENDENCIES = (
     ("quorum.auth.serverRequireSasl", "quorum.auth.learnerRequireSasl"),
     ("quorum.auth.learnerRequireSasl", "quorum.auth.enableSasl"),
@@ -54,7 +54,7 @@ def bad_lines(settings: Mapping[str, str]) -> Iterator[Refusal]:
     """Yield the settings that Java cannot parse."""
     for key, value in settings.items():
         try:
-            _parse(key, value)
+            _check_setting(key, value)
         except ValueError as error:
             yield Refusal(key, f"{key}: {error}")
 
@@ -92,8 +92,12 @@ def _check_membership(
     if observers and len(voters) == 1 and plain.get("standaloneEnabled") != "false":
         yield Refusal(observers[0], "observers need more than one voter")
     groups = [key for key in members if key not in servers]
-    lists = (_split(members[key], ":") for key in groups if key.startswith("group"))
-    if groups and sorted(int(sid) for sids in lists for sid in sids) != sorted(voters):
+    group_members = (
+        _split(members[key], ":") for key in groups if key.startswith("group")
+    )
+    if groups and sorted(int(sid) for sids in group_members for sid in sids) != sorted(
+        voters
+    ):
         yield Refusal(
             groups[0], "the groups must list each voter once, and nobody else"
         )
@@ -104,7 +108,7 @@ def _role_of(line: str) -> str:
     return quorum_part.rpartition(":")[2].strip(_BLANKS)
 
 
-def _parse(key: str, raw_value: str) -> None:
+def _check_setting(key: str, raw_value: str) -> None:
     value = raw_value.strip(_BLANKS)
     if key in ("clientPort", "secureClientPort"):
         _parse_port(value)
@@ -112,7 +116,7 @@ def _parse(key: str, raw_value: str) -> None:
         _parse_integer(value)
     elif (
         key.startswith("jvm.pause.")
-        and key.removeprefix("jvm.pause.") in _LONG_KEY_SUFFIXES
+        and key.removeprefix("jvm.pause.") in _INT64_KEY_SUFFIXES
     ):
         _parse_integer(value, 64)
     elif key in BOOLEAN_KEYS:
@@ -124,7 +128,7 @@ def _parse(key: str, raw_value: str) -> None:
     elif key.startswith(("server.", *_GROUP_PREFIXES)):
         _parse_integer(key[key.find(".") + 1 :], 64)
         if key.startswith("server."):
-            _server(raw_value)
+            _check_server_line(raw_value)
         else:
             numbers = _split(raw_value, ":") if key.startswith("group") else [raw_value]
             for number in numbers:
@@ -133,21 +137,21 @@ def _parse(key: str, raw_value: str) -> None:
 
 def _check_provider(name: str) -> None:
     """Check a provider class name; only ZooKeeper's own classes can be verified."""
-    own = "org.apache.zookeeper.metrics."
-    known = name in [f"{own}{kind}MetricsProvider" for kind in _PROVIDERS]
+    zookeeper_package = "org.apache.zookeeper.metrics."
+    known = name in [f"{zookeeper_package}{kind}MetricsProvider" for kind in _PROVIDERS]
     is_class_name = re.fullmatch(r"[\w$]+(?:\.[\w$]+)+", name, re.ASCII)
-    if not known and (name.startswith(own) or not is_class_name):
+    if not known and (name.startswith(zookeeper_package) or not is_class_name):
         raise ValueError(f"there is no class {name!r}")
 
 
-def _server(line: str) -> None:
+def _check_server_line(line: str) -> None:
     quorum_part, *client_parts = _split(line, ";") or [""]
     if len(client_parts) > 1:
         raise ValueError("only one ; is allowed, before the client port")
-    for side in client_parts:
-        fields = _split_address(side)
+    for client_address in client_parts:
+        fields = _split_address(client_address)
         if len(fields) not in (1, 2):
-            raise ValueError(f"{side!r} is neither port nor host:port")
+            raise ValueError(f"{client_address!r} is neither port nor host:port")
         _parse_port(fields[-1])
     for address in _split(quorum_part, "|"):
         fields = _split_address(address)
@@ -177,8 +181,10 @@ def _split(text: str, separator: str) -> list[str]:
 def _parse_integer(text: str, bits: int = 32) -> int:
     if is_integer(text, bits):
         return int(text)
-    blank = is_integer(text.strip(), bits)
-    raise ValueError(f"{text!r} {'has a blank in it' if blank else 'is not a number'}")
+    is_padded_integer = is_integer(text.strip(), bits)
+    raise ValueError(
+        f"{text!r} {'has a blank in it' if is_padded_integer else 'is not a number'}"
+    )
 
 
 def _parse_port(text: str) -> int:

@@ -88,10 +88,13 @@ class ServerSpec(NamedTuple):
 
         Two names may resolve to one address, so only numeric hosts are compared.
         """
-        own, line_host = _numeric_host(host), _numeric_host(self.client_host or host)
+        client_port_ip, server_line_ip = (
+            _numeric_host(host),
+            _numeric_host(self.client_host or host),
+        )
         hosts_differ = (
-            own != line_host
-            and None not in (own, line_host)
+            client_port_ip != server_line_ip
+            and None not in (client_port_ip, server_line_ip)
             and host not in _WILDCARD_HOSTS
         )
         return bool(port and self.client_port) and (
@@ -153,13 +156,13 @@ def server_problem(server: ServerSpec, others: Iterable[ServerSpec]) -> str:
 def parse_server(line: str) -> ServerSpec | None:
     """Parse the value of `server.N` (sid 0 in the result); None if malformed."""
     quorum_part, _, client_part = line.partition(";")
-    addresses = [_address(text.strip()) for text in quorum_part.split("|")]
-    known = [address for address in addresses if address is not None]
-    if len(known) < len(addresses):
+    addresses = [_parse_quorum_address(text.strip()) for text in quorum_part.split("|")]
+    valid_addresses = [address for address in addresses if address is not None]
+    if len(valid_addresses) < len(addresses):
         return None
-    role = next((role for _, role in known if role), PARTICIPANT)
-    plain, _, secure_part = client_part.partition(";")
-    clients = [_client_address(side.strip()) for side in (plain, secure_part)]
+    role = next((role for _, role in valid_addresses if role), PARTICIPANT)
+    plaintext_part, _, secure_part = client_part.partition(";")
+    clients = [_client_address(side.strip()) for side in (plaintext_part, secure_part)]
     if None in clients:
         return None
     try:
@@ -168,13 +171,13 @@ def parse_server(line: str) -> ServerSpec | None:
         )
     except ValueError:
         return None
-    first, *more = [address for address, _ in known]
+    first, *more = [address for address, _ in valid_addresses]
     return ServerSpec(
         0, *first, role, host, port, secure_host, secure_port, more=tuple(more)
     )
 
 
-def _address(text: str) -> tuple[Address, str] | None:
+def _parse_quorum_address(text: str) -> tuple[Address, str] | None:
     """Parse `host:port:port[:role]`; None if it is malformed."""
     fields = _split_host(text)
     if fields is None or len(fields) not in (3, 4) or not fields[0]:

@@ -78,7 +78,7 @@ class Peer:
         self.serving = False
         self.read_only = False  # serving reads while LOOKING
         # How many times we, as an observer, have tried a voter.
-        self.master_attempts = 0
+        self.observer_master_attempts = 0
         self.election = election.Election(member.membership, member.election_timeouts)
 
     @property
@@ -170,8 +170,8 @@ class Peer:
         except ProtocolViolation as violation:
             if not isinstance(event, on.Received):
                 raise
-            down = on.LinkDown(event.link, f"protocol: {violation}")
-            effects = [do.CloseLink(event.link), *machine.handle(down)]
+            link_down_event = on.LinkDown(event.link, f"protocol: {violation}")
+            effects = [do.CloseLink(event.link), *machine.handle(link_down_event)]
         if _TRANSITION_EFFECTS.isdisjoint(map(type, effects)):
             return [*effects]  # the usual case
         return self._apply_transitions(effects, now_ms)
@@ -275,8 +275,8 @@ class Peer:
         """
         voters = self.member.membership.committed.quorum.voters
         followers = sorted(voters - {leader})
-        position = self.master_attempts % (len(followers) + 1)
-        self.master_attempts += 1
+        position = self.observer_master_attempts % (len(followers) + 1)
+        self.observer_master_attempts += 1
         if position == len(followers):
             return leader
         return followers[(self.member.sid + position) % len(followers)]

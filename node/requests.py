@@ -84,7 +84,7 @@ class Requests:
         self.moved: dict[int, set[int]] = {}  # by link: sessions that have left it
         # There may be expired sessions still to close.
         self.has_expired_sessions = False
-        self.expiry_zxid = 0  # the last close proposed; 0: it has been applied
+        self.pending_close_zxid = 0  # the last close proposed; 0: it has been applied
         self.waiting: list[Request] = []  # writes for the next batch
         self.batches: deque[list[Proposal]] = deque()  # in flight
         self.digest_due_ms = 0  # when a transaction carries the tree's digest again
@@ -150,7 +150,7 @@ class Requests:
         """Drop the changes in flight: we are no longer the leader."""
         self.preparer.forget()
         self.has_expired_sessions = False
-        self.expiry_zxid = 0
+        self.pending_close_zxid = 0
         self.waiting.clear()
         self.batches.clear()
         self.moved.clear()
@@ -177,8 +177,8 @@ class Requests:
         for txn in applied:
             if txn.type == Op.CLOSE_SESSION:
                 self.tracker.remove(txn.session)
-        if 0 < self.expiry_zxid <= zxid:
-            self.expiry_zxid = 0
+        if 0 < self.pending_close_zxid <= zxid:
+            self.pending_close_zxid = 0
             if self.has_expired_sessions:
                 self.env.settle_soon()
 
@@ -375,7 +375,7 @@ class Requests:
         Closing ten thousand at once would stall everybody else for seconds.  A session
         that is waiting for its batch has not ended yet and can still be refreshed.
         """
-        if self.expiry_zxid:
+        if self.pending_close_zxid:
             return
         now_ms = self.env.now_ms()
         expired = self.tracker.expired(now_ms, EXPIRY_BATCH_MAX, self._close_cost)
@@ -385,7 +385,7 @@ class Requests:
         for session in expired:
             timeout_ms = self.tracker.timeout_of(session)
             self.env.publish(note(SessionExpired(session, timeout_ms)))
-        self.expiry_zxid = self._leader().next_zxid + len(expired) - 1
+        self.pending_close_zxid = self._leader().next_zxid + len(expired) - 1
         service = self.service
         self._propose(
             [

@@ -161,14 +161,14 @@ class Server:
             self.link_down(link, f"protocol: {violation}")
         self.settle()
 
-    def restore(self, tree: Tree, done: Callable[[int], None]) -> None:
+    def restore(self, tree: Tree, on_restored: Callable[[int], None]) -> None:
         """Replace the leader's tree; the other servers then get it by synchronizing.
 
-        When this server serves again, `done` is called with the restored tree's zxid,
-        or with -1 if the restore did not take effect.
+        When this server serves again, `on_restored` is called with the restored tree's
+        zxid, or with -1 if the restore did not take effect.
         """
         zxid = make_zxid(self.peer.history.current_epoch, COUNTER_MAX)
-        self.restoring = tree, zxid, done
+        self.restoring = tree, zxid, on_restored
         self.tree_received(UPSTREAM, zxid, tree)
 
     def tree_progressed(self, link: int) -> None:
@@ -218,8 +218,8 @@ class Server:
         for index, effect in enumerate(effects):
             if type(effect) is do.Sync:
                 # Even without a tail: what was appended must get to the disk.
-                tail = effects[index + 1 :]
-                self.env.store.when_durable(partial(self.perform, tail))
+                remaining_effects = effects[index + 1 :]
+                self.env.store.when_durable(partial(self.perform, remaining_effects))
                 return
             handlers[type(effect)](effect)
 
@@ -397,8 +397,8 @@ class Server:
         leading = self.peer.state is LEADING and bool(self.config.servers)
         self.service.start(leading=leading)
         if self.restoring is not None:
-            (restored, zxid, done), self.restoring = self.restoring, None
-            done(zxid if tree is restored else -1)
+            (restored_tree, zxid, on_restored), self.restoring = self.restoring, None
+            on_restored(zxid if tree is restored_tree else -1)
 
     def _stop_serving(self, _effect: do.StopServing) -> None:
         self.requests.stop()
@@ -427,8 +427,8 @@ class Server:
             else:
                 self.env.publish_soon()
         if service.notes:
-            for item in service.notes:
-                self._publish(note(item))
+            for service_event in service.notes:
+                self._publish(note(service_event))
             service.notes.clear()
         if self.log_grew and service.serving:
             self.log_grew = False

@@ -134,8 +134,8 @@ def snapshot_size_factor(config: Config) -> float:
     key = "snapshotSizeFactor"
     text = config.extra.get(key, str(SNAPSHOT_SIZE_FACTOR))
     with suppress(ValueError):
-        if isfinite(share := float(text)):
-            return share
+        if isfinite(factor := float(text)):
+            return factor
     raise ConfigError(f"{config.where(key)}: {key} must be a number, not {text!r}")
 
 

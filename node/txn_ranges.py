@@ -12,7 +12,7 @@ from typing import Any
 from node.effects import Note, note
 from node.events import TxnsCommitted, TxnsLogged, TxnsProposed
 
-GATHER_WRITES_MS = 20  # how long writes are gathered when there are many
+WRITE_EVENTS_DELAY_MS = 20  # how long writes are gathered when there are many
 UNBATCHED_EVENTS_MAX = 10  # this many publications per window need no batching
 WINDOW_MS = 100
 DESCRIBED_TXNS_MAX = 8  # a larger batch is published without its contents

@@ -88,7 +88,7 @@ class Client:
         self.stays_disconnected = False  # whether it stays disconnected
         self.acked = 0  # writes that were acknowledged
         self.created_paths: list[str] = []  # znodes that it created and will delete
-        self.expiring_rng: Random | None = None  # draws container and TTL requests
+        self.ttl_request_rng: Random | None = None  # draws container and TTL requests
 
     # --- the connection -------------------------------------------------------------
 
@@ -311,8 +311,8 @@ class Client:
         self.later(self.rng.randint(1, 40), self._send_requests)
 
     def _send_request(self) -> None:
-        if self.expiring_rng and self.expiring_rng.random() <= 0.25:
-            self._send_ttl_or_container_request(self.expiring_rng)
+        if self.ttl_request_rng and self.ttl_request_rng.random() <= 0.25:
+            self._send_ttl_or_container_request(self.ttl_request_rng)
         elif self.rare_rng and self.rare_rng.random() < 0.2:
             self._send_rare_request(self.rare_rng)
         else:

@@ -103,7 +103,7 @@ class SimDisk:
         self.crash_point()
         if name not in self.files:
             self.files[name] = File()
-            self._journal_names()
+            self._journal_directory_change()
         self.files[name].write(offset, data)
 
     def sync(self, name: str) -> None:
@@ -115,14 +115,14 @@ class SimDisk:
         self.files[name].sync()
         if self.journal:
             self.crash_point()
-            self._sync_names()
+            self._sync_directory()
 
     def replace(self, name: str, data: bytes) -> None:
         """Write a temporary file, sync it, and rename it."""
         temporary = name + ".tmp"
         self.crash_point()
         self.files[temporary] = file = File()
-        self._journal_names()
+        self._journal_directory_change()
         file.write(0, data)
         self.crash_point()
         file.sync()
@@ -132,9 +132,9 @@ class SimDisk:
         """Rename, then sync the directory; the power may fail in between."""
         self.crash_point()
         self.files[new] = self.files.pop(old)
-        self._journal_names()
+        self._journal_directory_change()
         self.crash_point()
-        self._sync_names()
+        self._sync_directory()
 
     def truncate(self, name: str, size: int) -> None:
         """Truncate a file durably."""
@@ -144,9 +144,9 @@ class SimDisk:
     def remove(self, name: str) -> None:
         """Delete a file, durably."""
         if self.files.pop(name, None) is not None:
-            self._journal_names()
+            self._journal_directory_change()
         self.crash_point()
-        self._sync_names()
+        self._sync_directory()
 
     # --- what may happen to it ----------------------------------------------------
 
@@ -154,7 +154,7 @@ class SimDisk:
         """Simulate a power cut: keep synced data, and a random part of the rest."""
         count = rng.randint(0, len(self.journal))
         self.files = dict(self.journal[count - 1] if count else self.journaled_files)
-        self._sync_names()
+        self._sync_directory()
         self.durable_files = {
             name: bytes(file.durable) for name, file in self.files.items()
         }
@@ -177,10 +177,10 @@ class SimDisk:
                 self.files[name].durable = bytearray(data)
         self.durable_files = {}
 
-    def _journal_names(self) -> None:
+    def _journal_directory_change(self) -> None:
         self.journal.append(dict(self.files))
 
-    def _sync_names(self) -> None:
+    def _sync_directory(self) -> None:
         self.journaled_files = dict(self.files)
         self.journal = []
 

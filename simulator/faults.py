@@ -128,8 +128,8 @@ class Faults:
         if not pairs:
             return False
         direction = rng.choice(("both", "out", "in"))
-        reverse = [(receiver, sender) for sender, receiver in pairs]
-        cut = {"both": pairs + reverse, "out": pairs, "in": reverse}[direction]
+        inbound = [(receiver, sender) for sender, receiver in pairs]
+        cut = {"both": pairs + inbound, "out": pairs, "in": inbound}[direction]
         network = self.world.network
         network.cut_links(cut)
         self.world.later(rng.randint(300, 4000), network.restore_links, cut)
@@ -172,8 +172,8 @@ class Faults:
         pairs = [(client.number, host.sid), (host.sid, client.number)]
         cut = pairs if rng.random() < 0.5 else pairs[: rng.randint(1, 2)]
         self.world.network.cut_links(cut)
-        later_ms = rng.randint(300, 4000)
-        self.world.later(later_ms, self.world.network.restore_links, cut)
+        outage_ms = rng.randint(300, 4000)
+        self.world.later(outage_ms, self.world.network.restore_links, cut)
         return True
 
 

@@ -105,7 +105,7 @@ def _run_with_faults(world: World, rng: Random, *, rare_requests: bool) -> None:
         rare_rng = Random(f"client {world.seed} {number}") if rare_requests else None
         client = Client(world, -number, Random(world.seed * 100 + number), rare_rng)
         if world.scenario.expiring:
-            client.expiring_rng = Random(f"passing {world.seed} {number}")
+            client.ttl_request_rng = Random(f"passing {world.seed} {number}")
         world.clients.append(client)
         world.later(rng.randint(0, 500), client.connect)
     for number in range(1, CONTENDER_COUNT + 1):

@@ -69,7 +69,7 @@ class CertificateAuthority:
             name, issuer.identity if issuer else None, is_ca=True
         )
 
-    def sign_name_only(self, name: str) -> Identity:
+    def sign_without_ip(self, name: str) -> Identity:
         """Issue a certificate for this host's name, without its IP address."""
         return _make_identity(name, self.identity, address=False)
 
@@ -107,7 +107,7 @@ def _make_identity(
         alt_names.pop()
     signing_key = issuer.key if issuer else key
     # Python 3.13 and newer believe no certificate without these three.
-    unused = (
+    disabled_key_usages = (
         *("content_commitment", "key_encipherment", "data_encipherment"),
         *("key_agreement", "encipher_only", "decipher_only"),
     )
@@ -115,7 +115,7 @@ def _make_identity(
         digital_signature=True,
         key_cert_sign=is_ca,
         crl_sign=is_ca,
-        **dict.fromkeys(unused, False),
+        **dict.fromkeys(disabled_key_usages, False),
     )
     key_identifier = x509.SubjectKeyIdentifier.from_public_key(key.public_key())
     authority_key_id = x509.AuthorityKeyIdentifier.from_issuer_public_key(

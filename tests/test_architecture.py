@@ -50,19 +50,19 @@ def import_cycles(root: Path) -> list[list[str]]:
         name: sorted(set(imported_modules(path, files))) for name, path in files.items()
     }
     number: dict[str, int] = {}
-    low: dict[str, int] = {}
+    lowlink: dict[str, int] = {}
     stack: list[str] = []
     cycles: list[list[str]] = []
 
     def visit(name: str) -> None:
-        number[name] = low[name] = len(number)
+        number[name] = lowlink[name] = len(number)
         stack.append(name)
         for other in graph[name]:
             if other not in number:
                 visit(other)
             if other in stack:
-                low[name] = min(low[name], low[other])
-        if low[name] == number[name]:
+                lowlink[name] = min(lowlink[name], lowlink[other])
+        if lowlink[name] == number[name]:
             cycle = stack[stack.index(name) :]
             del stack[stack.index(name) :]
             if len(cycle) > 1 or name in graph[name]:

@@ -42,7 +42,7 @@ _BUNDLE_GLOB = "quorumlab-????????????.bin"
 def bundle(runtime: Path | None, exercises: Path | None, console: Console) -> bytes:
     """Return the gzipped bundle: a JSON line of names and sizes, then the files."""
     contents = _course_contents(exercises)
-    python = pyodide.files(runtime)
+    pyodide_files = pyodide.files(runtime)
     console.print(Text("site.building"))
     code_editor = editor.load_library()
     if code_editor is None:
@@ -54,7 +54,7 @@ def bundle(runtime: Path | None, exercises: Path | None, console: Console) -> by
         (app / "contents.json").write_text(json.dumps(contents), encoding="utf-8")
         (app / "editor.json").write_text(json.dumps(code_editor), encoding="utf-8")
         (app / "runtime").mkdir()
-        for name, content in python.items():
+        for name, content in pyodide_files.items():
             (app / "runtime" / name).write_bytes(content)
         is_compiled = nodejs.precompile(app)
         if not is_compiled:
@@ -74,7 +74,7 @@ def site_files(bundle_bytes: bytes, lang: str) -> dict[str, bytes]:
         name: bundle_bytes,
         "offline.js": read("workers/offline.js").replace("BUNDLE", name).encode(),
         "licenses.txt": _licenses().encode(),
-        "index.html": _page(name, bundle_bytes, lang).encode(),
+        "index.html": _index_html(name, bundle_bytes, lang).encode(),
     }
 
 
@@ -85,7 +85,7 @@ def single_file_site(bundle_bytes: bytes, lang: str) -> bytes:
         f'<script type="text/plain" id="{name}">{part}</script>\n'
         for name, part in parts.items()
     )
-    html = _page("", bundle_bytes, lang).removesuffix("</html>\n")
+    html = _index_html("", bundle_bytes, lang).removesuffix("</html>\n")
     return f"{html}{blocks}</html>\n".encode()
 
 
@@ -106,7 +106,7 @@ def write(files: dict[str, bytes], folder: Path) -> None:
                 old.unlink()
 
 
-def _page(bundle_name: str, bundle_bytes: bytes, lang: str) -> str:
+def _index_html(bundle_name: str, bundle_bytes: bytes, lang: str) -> str:
     stories = [recorded(story) for story in STORIES]
     contents = _bundled_contents(bundle_bytes)
     data = {

@@ -32,7 +32,7 @@ _CONSOLE_BLOCK = re.compile(
 _INLINE_COMMAND = re.compile(r"(?<!<pre>)<code>(labctl [^<]+)</code>")
 _PLACEHOLDER_PATTERN = re.compile(r"\b(N|ID|NAME|FILE|FOLDER|VERB|TERM|WORD)\b|…")
 _NAVIGATION_PATTERN = re.compile(r"^\*\[(简体中文|English)\].*", re.MULTILINE)
-_TERMINAL_ONLY = re.compile(r"<!-- terminal -->.*?<!-- /terminal -->", re.DOTALL)
+_TERMINAL_SECTION = re.compile(r"<!-- terminal -->.*?<!-- /terminal -->", re.DOTALL)
 _IMAGE_SOURCE = re.compile(r'(?<=<img src=")[^"]+')
 _CHOICES_PATTERN = re.compile(r"<!-- choices: (.*?) -->")
 
@@ -46,7 +46,7 @@ def chapters(lang: str) -> list[dict[str, Any]]:
 def chapter(path: Path) -> dict[str, Any]:
     """Parse a chapter into its title and cards, omitting its sample output."""
     title, _, body = path.read_text(encoding="utf-8").partition("\n")
-    body = _TERMINAL_ONLY.sub("", _NAVIGATION_PATTERN.sub("", body))
+    body = _TERMINAL_SECTION.sub("", _NAVIGATION_PATTERN.sub("", body))
     cards = []
     for heading, blocks in _split_sections(body):
         markup = [_make_interactive(block, path.parent) for block in blocks]

@@ -72,7 +72,7 @@ def parse(fragment: str) -> Link:
         elif name == "in" and commands:
             commands[-1] = commands[-1]._replace(stdin=value)
         else:
-            raise _invalid_part(f"{name}={value}")
+            raise _invalid_link_error(f"{name}={value}")
     return Link(seed, tuple(commands), origin_ms, events_digest)
 
 
@@ -80,15 +80,15 @@ def _checked_args(line: str) -> tuple[str, ...]:
     try:
         invocation = parser.parse(shlex.split(line))
     except (ValueError, LabError):
-        raise _invalid_part(line) from None
+        raise _invalid_link_error(line) from None
     command = invocation.command
     if invocation.wants_help or not command or not command.scriptable:
-        raise _invalid_part(line)
+        raise _invalid_link_error(line)
     leaves_sandbox = invocation.shared.lab or command.needs_machine(invocation.values)
     if leaves_sandbox or _CONTROL_CHAR_PATTERN.search(" ".join(invocation.args)):
-        raise _invalid_part(line)
+        raise _invalid_link_error(line)
     return tuple(invocation.args)
 
 
-def _invalid_part(part: str) -> LabError:
+def _invalid_link_error(part: str) -> LabError:
     return LabError.of("site.link.bad", USAGE, part=repr(part[:60]))

@@ -33,7 +33,7 @@ def record(
         "before": start,
         "scene": scene,
         "messages": _writes_in_flight(setup_entries),
-        "entries": [_story_depth(entries.add(record)) for record in records[start:]],
+        "entries": [_trim_for_story(entries.add(record)) for record in records[start:]],
     }
     return recording, entries.frames.scene
 
@@ -60,7 +60,7 @@ def _writes_in_flight(entries: Sequence[Entry]) -> list[dict[str, Any]]:
     return list(messages.values())
 
 
-def _story_depth(entry: Entry) -> Entry:
+def _trim_for_story(entry: Entry) -> Entry:
     """Reduce an event feed entry to the fields that the simplest animation draws."""
     messages = entry.get("messages", ())
     parts = {

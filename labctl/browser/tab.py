@@ -193,8 +193,8 @@ class Tab:
     def _events_after(self, request: Json) -> Json:
         """Return the feed entries after a given one; none if a reload is needed."""
         self._feed_new_events()
-        boot, _, number = request.get("after", "").partition("-")
-        entries = self.feed.since(int(number)) if boot == self.feed.boot else None
+        boot_id, _, number = request.get("after", "").partition("-")
+        entries = self.feed.since(int(number)) if boot_id == self.feed.boot else None
         return {
             "entries": entries and json.loads(f"[{','.join(entries)}]"),
             "voters": self.feed.voters,

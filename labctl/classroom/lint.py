@@ -153,7 +153,7 @@ def _run_problems(
     try:
         records = perform(exercise, seed, lab_type)
         if seed == 1:
-            yield from _start_races(records)
+            yield from _election_race_warnings(records)
         yield from scores(exercise, records, seed)
     except LabError as error:
         failure_text = Text("lint.cannot", {"seed": seed, "why": error.message})
@@ -172,7 +172,7 @@ def _stated_answers(exercise: Exercise) -> Iterator[str]:
                 yield f"{step.id}/{question.id}"
 
 
-def _start_races(records: Sequence[Record]) -> Iterator[Text]:
+def _election_race_warnings(records: Sequence[Record]) -> Iterator[Text]:
     """Yield a warning where nodes started together could elect a different leader."""
     step = ""
     starting_sids: tuple[int, ...] = ()

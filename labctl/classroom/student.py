@@ -16,11 +16,11 @@ from labctl.classroom.attempts.feedback import (
     print_text,
     repair_commands,
     show_commands,
-    show_head,
     show_marks,
     show_obstacle,
     show_question,
     show_step,
+    show_title,
     show_total,
 )
 from labctl.classroom.attempts.obstacles import find_obstacle
@@ -108,7 +108,7 @@ def _recommend(stored: Container[str], finished: set[str], console: Console) -> 
         console.print(Text("ex.ls.all-finished"))
 
 
-def _print_ending(active: Attempt, console: Console) -> None:
+def _print_closing_hints(active: Attempt, console: Console) -> None:
     params = {"id": active.exercise.id, "lab": lab_option(active.lab)}
     if active.exercise.tracks:
         console.print(Text("ex.after.code"))
@@ -131,7 +131,7 @@ def show(name: str, variant: str, console: Console) -> None:
         show_step(active, step, marks.variables, console)
         return
     exercise = library.find(name, variant)
-    show_head(exercise, console)
+    show_title(exercise, console)
     variables = exercise.variables_for(seed_of(DEFAULT_STUDENT, exercise.id))
     variables["files"] = attempt.files_folder(exercise)
     for step in exercise.steps:
@@ -232,7 +232,7 @@ def check(console: Console) -> int:
                 "repair": repair_commands(active, blocker),
             }
         console.document(report)
-    show_head(active.exercise, console, step)
+    show_title(active.exercise, console, step)
     evidence = evidence_of(
         step_marks, records, _event_numbers(active, console), console
     )
@@ -258,7 +258,7 @@ def check(console: Console) -> int:
         console.print(Text("ex.after.more", {"hint": hint_offer(active, step)}))
         return ASKED_FALSE
     if step is active.exercise.steps[-1]:
-        _print_ending(active, console)
+        _print_closing_hints(active, console)
     else:
         console.print(Text("ex.after.next"))
     return DONE
@@ -275,7 +275,7 @@ def advance(console: Console, *, skip: bool) -> int:
     next_index = active.exercise.steps.index(step) + 1
     if next_index == len(active.exercise.steps):
         show_total(marks, console)
-        _print_ending(active, console)
+        _print_closing_hints(active, console)
         return DONE
     next_step = active.exercise.steps[next_index]
     attempt.note(active, StepBegan(active.exercise.id, next_step.id, ""))

@@ -80,12 +80,12 @@ def status_file(folder: Path, what: str, detail: str, name: str = "") -> Iterato
             path.unlink(missing_ok=True)
 
 
-def set_stage(path: Path, stage: str, **more: str) -> None:
+def set_stage(path: Path, stage: str, **extra_fields: str) -> None:
     """Record an asynchronous write's progress in its status file."""
     if entry := read_status(path):
         with contextlib.suppress(OSError):
             write_atomically(
-                path, json.dumps({**entry, "stage": stage, **more}).encode()
+                path, json.dumps({**entry, "stage": stage, **extra_fields}).encode()
             )
 
 

@@ -76,12 +76,12 @@ def check_file(path: Path, servers: Sequence[Entries]) -> "HistoryReport":
     except Contradiction as error:
         by_zxid = [str(error)]
     else:
-        doubt = _missing_logs(history, final_txns)
-        if doubt is None:
+        log_warning = _log_gap_warning(history, final_txns)
+        if log_warning is None:
             own_txns = [txn for txn in final_txns if txn.session in sessions]
             by_zxid = zxid_order.check(history, own_txns)
         else:
-            doubts.append(doubt)
+            doubts.append(log_warning)
     load = history.marks.get("load", {})
     if _has_other_writers(servers, str(load.get("root", "")), sessions):
         doubts.append(Text("data.doubt.strangers", {"root": load["root"]}))
@@ -90,7 +90,7 @@ def check_file(path: Path, servers: Sequence[Entries]) -> "HistoryReport":
     return HistoryReport(path, history, by_zxid, by_order, stale, synced, doubts)
 
 
-def _missing_logs(history: History, final_txns: Sequence[TxnHeader]) -> Text | None:
+def _log_gap_warning(history: History, final_txns: Sequence[TxnHeader]) -> Text | None:
     zxids = [write.zxid for write in history.acknowledged]
     if not final_txns:
         return Text("data.doubt.no-logs")
@@ -202,8 +202,8 @@ class HistoryReport(Result):
             console.print(Text("data.check.example", example))
         if self.stale_synced:
             console.print(Text("data.check.stale-synced", params))
-        for doubt in self.doubts:
-            console.print(Text("data.check.doubt", {"why": doubt}))
+        for log_warning in self.doubts:
+            console.print(Text("data.check.doubt", {"why": log_warning}))
         key = {DONE: "good", BROKEN: "bad"}.get(self.code, "open")
         console.print(Text(f"data.check.{key}"))
 

@@ -225,8 +225,8 @@ class Client:
         for coroutine in coroutines:
             self.tasks.append(asyncio.get_running_loop().create_task(coroutine))
         if any(self.watched_paths):
-            lists = [tuple(sorted(paths)) for paths in self.watched_paths]
-            request = wire.SetWatches(self.last_zxid, *lists)
+            watch_lists = [tuple(sorted(paths)) for paths in self.watched_paths]
+            request = wire.SetWatches(self.last_zxid, *watch_lists)
             self._write(wire.Xid.SET_WATCHES, Op.SET_WATCHES, pack(request))
 
     async def _ping(self, writer: asyncio.StreamWriter) -> None:
@@ -306,7 +306,7 @@ class Client:
         event = read(wire.WatcherEvent, body, 0)[0]
         for kind in _WATCH_KINDS_BY_EVENT[event.type]:
             self.watched_paths[kind].discard(event.path)
-        fired = Event(
+        watch_event = Event(
             self.number,
             self.session,
             event.type,
@@ -316,8 +316,8 @@ class Client:
             self.link,
             zxid,
         )
-        self.history.events.append(fired)
-        self.on_event(fired)
+        self.history.events.append(watch_event)
+        self.on_event(watch_event)
 
     def _track_watch(self, call: Call) -> None:
         if call.kind == "children" and not call.err:

@@ -5,7 +5,7 @@ from typing import NamedTuple
 from labctl.clients.client import Client, request_body
 from labctl.clients.grammar import Command
 from labctl.clients.history import Call
-from labctl.console.glyphs import CONTROL, one_line
+from labctl.console.glyphs import CONTROL_CHARS, one_line
 from labctl.i18n.text import Text, text_or_literal
 from labctl.system import clock
 from node.wire import client as wire
@@ -147,7 +147,7 @@ def result_text(result: CommandResult) -> Text:
 
 def _shown_value(value: str) -> str | Text:
     """Return text as it is, and the beginning of binary data on one line."""
-    if not CONTROL.search(value):
+    if not CONTROL_CHARS.search(value):
         return value
     head = one_line(value[:_BINARY_SHOWN])
     return Text("data.binary", {"head": head}) if len(value) > _BINARY_SHOWN else head

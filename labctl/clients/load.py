@@ -34,7 +34,7 @@ SESSION_MS = 6000
 _START_TIMEOUT_S = 10.0
 _FOREVER_S = 86_400
 _SAVE_INTERVAL_S = 0.25
-_GAP_S = 1.0  # report a gap of this length between acknowledged writes
+_ACK_GAP_S = 1.0  # report a gap of this length between acknowledged writes
 
 
 class LoadPlan(NamedTuple):
@@ -127,7 +127,7 @@ class _LoadRunner:
     history: History = field(default_factory=History)
     saved_calls = saved_events = 0
     last_ack = 0.0
-    is_silent = False
+    in_ack_gap = False
 
     def save(self) -> list[Call]:
         """Append the calls and events since the last save; return those calls."""
@@ -225,14 +225,14 @@ class _LoadRunner:
         acks = [call.returned or 0.0 for call in new_calls if call.acknowledged]
         now = clock.monotonic()
         if acks:
-            if self.is_silent:
+            if self.in_ack_gap:
                 gap = f"{min(acks) - self.last_ack:.1f}"
                 self.lab.console.print(Text("data.load.again", {"gap": gap}))
-            self.is_silent = False
+            self.in_ack_gap = False
             self.last_ack = max(acks)
-        elif now - self.last_ack > _GAP_S and not self.is_silent:
-            self.is_silent = True
-            self.lab.console.print(Text("data.load.silent", {"gap": f"{_GAP_S:g}"}))
+        elif now - self.last_ack > _ACK_GAP_S and not self.in_ack_gap:
+            self.in_ack_gap = True
+            self.lab.console.print(Text("data.load.silent", {"gap": f"{_ACK_GAP_S:g}"}))
         self.lab.console.pipe.flush()
 
 

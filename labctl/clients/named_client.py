@@ -37,7 +37,7 @@ from labctl.clients.history import Call, History, ZnodeStat
 from labctl.cluster.lab import OpenLab, open_lab
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, TIMED_OUT, USAGE, LabError
-from labctl.faults.client_targets import CLIENT_NAME, NAMED_CLIENT, session_name
+from labctl.faults.client_targets import CLIENT_NAME_PATTERN, NAMED_CLIENT, session_name
 from labctl.runtimes.base import wait_until
 from labctl.system import clock
 
@@ -57,7 +57,7 @@ class ClientSpec(NamedTuple):
 
 def request(lab: OpenLab, spec: ClientSpec, line: str) -> CommandResult:
     """Send one request through a named client, starting the client if needed."""
-    if not re.fullmatch(CLIENT_NAME, spec.name):
+    if not re.fullmatch(CLIENT_NAME_PATTERN, spec.name):
         raise LabError.of("data.client.name", USAGE, name=spec.name)
     path = status_path(lab.folder, NAMED_CLIENT, spec.name)
     if all(client.path != path for client in running(lab.folder)):

@@ -35,8 +35,8 @@ def final_history(servers: Sequence[Entries]) -> list[TxnHeader]:
     entries = {zxid: entry for log in servers for zxid, entry in log.items()}
     runs = [run for log in servers for run in _contiguous_runs(sorted(log))]
     for run in runs:
-        spanned = {zxid for zxid in entries if run[0] < zxid < run[-1]}
-        for zxid in spanned.difference(run):
+        zxids_in_range = {zxid for zxid in entries if run[0] < zxid < run[-1]}
+        for zxid in zxids_in_range.difference(run):
             del entries[zxid]
     return [header_of(entries[zxid]) for zxid in sorted(entries)]
 

@@ -26,7 +26,7 @@ def recovered(name: str, folder: Path) -> Topology | None:
         if token:
             write_secret(folder / TOKEN_FILE, token)
         for sid in topology.sids:
-            config_files.write_container(folder, topology, sid)
+            config_files.write_container_config(folder, topology, sid)
         save(topology, folder)  # last: this file is what makes it a lab
         return topology
     return None

@@ -81,8 +81,8 @@ def _query_node(topology: Topology, node: Node, runtime: Runtime) -> NodeView:
         return NodeView(node, run, answer)
     if run.condition == DOWN:
         may_be_held = node.host == LOOPBACK and not traits(topology.runtime).forwarded
-        is_held = answer is not None or (may_be_held and is_port_in_use(node.client))
-        return NodeView(node, run, None, stranger=is_held)
+        port_taken = answer is not None or (may_be_held and is_port_in_use(node.client))
+        return NodeView(node, run, None, stranger=port_taken)
     if answer is None:
         return NodeView(node, run, probe.query_srvr(node))  # no AdminServer
     ours = (answer.lab, answer.node, answer.boot) == (topology.lab, node.sid, run.boot)

@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Annotated
 
 from labctl.commands import completers
-from labctl.commands.common import PAGE_TEXT, BasePort, OutputFile, WebPort, format_of
+from labctl.commands.common import TEXT_RE, BasePort, OutputFile, WebPort, format_of
 from labctl.errors import ASKED_FALSE, DONE, USAGE, LabError
 from labctl.execution.context import Context
 from labctl.execution.declaration import Command, command
@@ -95,7 +95,7 @@ def ex_look(ctx: Context) -> None:
     exhibit.show_exhibit(ctx.console)
 
 
-@command("labctl ex predict 3", name="ex predict", page_args=(PAGE_TEXT,))
+@command("labctl ex predict 3", name="ex predict", page_args=(TEXT_RE,))
 def ex_predict(
     ctx: Context,
     answer: Annotated[str, Argument()] = "",

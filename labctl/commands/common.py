@@ -9,18 +9,18 @@ from labctl.errors import USAGE, LabError
 from labctl.execution.params import Argument, Option
 
 # Patterns for `page_args`.
-PAGE_NODE = r"[1-9]\d{0,2}|down"
-PAGE_LINK = r"\d{1,3}(->|-)\d{1,3}"
-PAGE_TEXT = r"(?!-)[^\0\n]{1,500}"
+NODE_RE = r"[1-9]\d{0,2}|down"
+LINK_RE = r"\d{1,3}(->|-)\d{1,3}"
+TEXT_RE = r"(?!-)[^\0\n]{1,500}"
 
 
-_EXTENSIONS = {"md": "markdown", "mmd": "mermaid", "xml": "junit", "htm": "html"}
+_FORMAT_ALIASES = {"md": "markdown", "mmd": "mermaid", "xml": "junit", "htm": "html"}
 
 
 def format_of(file: Path, formats: tuple[str, ...]) -> str:
     """Return the format that a file's extension names; "text" if it names none."""
     extension = file.suffix.lower().removeprefix(".")
-    name = _EXTENSIONS.get(extension, extension)
+    name = _FORMAT_ALIASES.get(extension, extension)
     return name if name in formats else "text"
 
 

@@ -7,7 +7,7 @@ from pathlib import Path
 from typing import Annotated
 
 from labctl.commands import completers
-from labctl.commands.common import PAGE_TEXT, BasePort
+from labctl.commands.common import TEXT_RE, BasePort
 from labctl.console.results import Result
 from labctl.errors import USAGE, LabError
 from labctl.execution.context import Context
@@ -22,9 +22,7 @@ OneNode = Annotated[
 ]
 
 
-@client(
-    'labctl do "create /a 1"', common=8, page_args=("--node", r"\d{1,3}", PAGE_TEXT)
-)
+@client('labctl do "create /a 1"', common=8, page_args=("--node", r"\d{1,3}", TEXT_RE))
 def do(
     ctx: Context,
     lines: Annotated[list[str], Argument(metavar="COMMAND…")],

@@ -4,7 +4,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Annotated, Literal
 
 from labctl.commands import completers
-from labctl.commands.common import PAGE_LINK, PAGE_NODE, ForOption, Targets, no_targets
+from labctl.commands.common import LINK_RE, NODE_RE, ForOption, Targets, no_targets
 from labctl.console.results import Result
 from labctl.errors import USAGE, LabError
 from labctl.execution.context import Context
@@ -36,7 +36,7 @@ PathPattern = Annotated[str, Option(metavar="PATTERN")]
 CountOption = Annotated[int, Option(min=0)]
 
 
-@fault_command("labctl kill leader", common=4, page_args=(PAGE_NODE,), stops_nodes=True)
+@fault_command("labctl kill leader", common=4, page_args=(NODE_RE,), stops_nodes=True)
 def kill(ctx: Context, targets: Targets) -> None:
     """Kill nodes with SIGKILL."""
     from labctl.lifecycle import change
@@ -86,7 +86,7 @@ def heal(
         link_faults.heal_faults(lab, what)
 
 
-@fault_command("labctl pause leader --for 8s", page_args=(PAGE_NODE,))
+@fault_command("labctl pause leader --for 8s", page_args=(NODE_RE,))
 def pause(ctx: Context, targets: Targets, duration: ForOption = "") -> None:
     """Pause nodes with SIGSTOP."""
     from labctl.lifecycle import change
@@ -96,7 +96,7 @@ def pause(ctx: Context, targets: Targets, duration: ForOption = "") -> None:
         change.pause(lab, targets, for_ms)
 
 
-@fault_command("labctl resume all", page_args=(PAGE_NODE,))
+@fault_command("labctl resume all", page_args=(NODE_RE,))
 def resume(ctx: Context, targets: Targets) -> None:
     """Resume paused nodes with SIGCONT."""
     from labctl.lifecycle import change
@@ -119,7 +119,7 @@ def crash(
         change.crash(lab, targets, torn=torn_tail)
 
 
-@fault_command("labctl wipe 2", page_args=(PAGE_NODE,))
+@fault_command("labctl wipe 2", page_args=(NODE_RE,))
 def wipe(
     ctx: Context,
     targets: Targets,
@@ -135,7 +135,7 @@ def wipe(
         wipe(lab, targets, kind, out_of_model=out_of_model)
 
 
-@fault_command('labctl cut "3->1"', page_args=(PAGE_LINK,))
+@fault_command('labctl cut "3->1"', page_args=(LINK_RE,))
 def cut(
     ctx: Context,
     link: LinkOrClient,
@@ -180,7 +180,7 @@ def cut(
             link_faults.cut_link(lab, link, for_ms, real=real)
 
 
-@fault_command('labctl hold "leader->1" --from COMMIT', page_args=(PAGE_LINK,))
+@fault_command('labctl hold "leader->1" --from COMMIT', page_args=(LINK_RE,))
 def hold(
     ctx: Context,
     link: LinkOrClient,
@@ -207,7 +207,7 @@ def hold(
         link_faults.hold_messages(lab, link, first_type, for_ms)
 
 
-@fault_command('labctl delay "leader->*" 300ms', page_args=(PAGE_LINK, r"\d{1,5}ms"))
+@fault_command('labctl delay "leader->*" 300ms', page_args=(LINK_RE, r"\d{1,5}ms"))
 def delay(
     ctx: Context,
     link: LinkOrClient,

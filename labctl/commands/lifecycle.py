@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Literal, get_args
 
 from labctl.commands import completers
-from labctl.commands.common import PAGE_NODE, BasePort, Targets
+from labctl.commands.common import NODE_RE, BasePort, Targets
 from labctl.console.results import Result
 from labctl.errors import CONFLICT, DONE, USAGE, LabError
 from labctl.execution.context import Context, lab_name
@@ -147,7 +147,7 @@ def down(ctx: Context) -> None:
         down(ctx.lab, ctx.console, sure=ctx.options.yes)
 
 
-@lifecycle_command("labctl start down", common=5, page_args=(PAGE_NODE,))
+@lifecycle_command("labctl start down", common=5, page_args=(NODE_RE,))
 def start(ctx: Context, targets: Targets, together: TogetherOption = None) -> None:
     """Start nodes that are down."""
     from labctl.lifecycle import change

@@ -25,11 +25,11 @@ IMAGE = f"quorumlab/node:{VERSION}"  # what `labctl up` builds
 CONTAINER_CLIENT = 2181  # inside every container
 
 # Settings that depend on where a node runs: folders, ports and addresses.
-LOCAL_KEYS = (
+PER_NODE_KEYS = (
     "dataDir clientPort clientPortAddress peerType dynamicConfigFile"
     " admin.serverPort admin.serverAddress"
 ).split()
-LOCAL_PREFIXES = ("server.", "quorumlab.")
+PER_NODE_PREFIXES = ("server.", "quorumlab.")
 _SUPER_DIGEST_KEY = "DigestAuthenticationProvider.superDigest"
 
 
@@ -121,7 +121,7 @@ def write_node(folder: Path, node: Node, config: str) -> None:
         (data / "myid").write_text(f"{node.sid}\n", encoding="ascii")
 
 
-def write_container(folder: Path, topology: Topology, sid: int) -> None:
+def write_container_config(folder: Path, topology: Topology, sid: int) -> None:
     """Write the `zoo.cfg` that is sent to the node's container."""
     node_folder = folder / f"n{sid}"
     node_folder.mkdir(parents=True, exist_ok=True)
@@ -141,8 +141,8 @@ def ensemble_settings(folder: Path, sid: int) -> dict[str, str]:
     return {
         setting.key: setting.value
         for setting in properties
-        if setting.key not in (*LOCAL_KEYS, "dataLogDir", _SUPER_DIGEST_KEY)
-        and not setting.key.startswith(LOCAL_PREFIXES)
+        if setting.key not in (*PER_NODE_KEYS, "dataLogDir", _SUPER_DIGEST_KEY)
+        and not setting.key.startswith(PER_NODE_PREFIXES)
     }
 
 

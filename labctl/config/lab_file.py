@@ -10,7 +10,7 @@ settings:           # lines for every zoo.cfg
 
 from pathlib import Path
 
-from labctl.config.config_files import LOCAL_KEYS, LOCAL_PREFIXES
+from labctl.config.config_files import PER_NODE_KEYS, PER_NODE_PREFIXES
 from labctl.config.topology import LabSpec
 from labctl.i18n.text import Text
 from labctl.shipped import resolve_conf_path
@@ -44,7 +44,7 @@ def _setting_value(value: object) -> str:
 
 def _setting_problem(key: str) -> Text | None:
     """Return why a key cannot be set in every zoo.cfg; None if it can."""
-    if key in (*LOCAL_KEYS, "reconfigEnabled") or key.startswith(LOCAL_PREFIXES):
+    if key in (*PER_NODE_KEYS, "reconfigEnabled") or key.startswith(PER_NODE_PREFIXES):
         return Text("lab-file.ours")
     if known_key(key) is None:
         return Text("lab-file.unknown", {"near": nearest_key(key) or "labctl config"})

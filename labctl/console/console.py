@@ -53,7 +53,7 @@ class Pipe(TextIOBase):
     def write(self, text: str) -> int:
         """Write text; discard it if the reader has closed the pipe."""
         self.lines_written += text.count("\n")
-        self._unless_broken(self.stream.write, text)
+        self._ignoring_epipe(self.stream.write, text)
         return len(text)
 
     def write_utf8(self, text: str) -> None:
@@ -63,14 +63,14 @@ class Pipe(TextIOBase):
             self.write(text)
         else:
             self.flush()
-            self._unless_broken(buffer.write, text.encode("utf-8", "surrogateescape"))
-            self._unless_broken(buffer.flush)
+            self._ignoring_epipe(buffer.write, text.encode("utf-8", "surrogateescape"))
+            self._ignoring_epipe(buffer.flush)
 
     def flush(self) -> None:
         """Flush the stream, ignoring a closed pipe."""
-        self._unless_broken(self.stream.flush)
+        self._ignoring_epipe(self.stream.flush)
 
-    def _unless_broken(self, operation: Callable[..., object], *args: object) -> None:
+    def _ignoring_epipe(self, operation: Callable[..., object], *args: object) -> None:
         try:
             if not self.broken:
                 operation(*args)

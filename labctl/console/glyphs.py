@@ -47,12 +47,12 @@ _TO_ASCII = str.maketrans(
 
 
 # Control characters, except tabs and line ends.
-CONTROL = re.compile(r"(?!\r\n)[\x00-\x08\x0b-\x1f\x7f-\x9f]")
+CONTROL_CHARS = re.compile(r"(?!\r\n)[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 
 
 def escape_controls(text: str) -> str:
     """Return the text with control characters written as in a Python string."""
-    return CONTROL.sub(lambda match: one_line(match[0]), text)
+    return CONTROL_CHARS.sub(lambda match: one_line(match[0]), text)
 
 
 def one_line(text: str) -> str:

@@ -40,9 +40,9 @@ class SpanStream(io.StringIO):
         end = self.tell() if end is None else end
         merged: list[Span] = []
         position = 0
-        for whole, style in self._spans:
-            text = whole[max(0, start - position) : max(0, end - position)]
-            position += len(whole)
+        for span_text, style in self._spans:
+            text = span_text[max(0, start - position) : max(0, end - position)]
+            position += len(span_text)
             if merged and merged[-1].style == style:
                 text = merged.pop().text + text
             if text:

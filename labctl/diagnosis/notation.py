@@ -10,7 +10,14 @@ from typing import NamedTuple
 
 from labctl.i18n.text import Text
 from node.config_keys import find_key
-from node.image.dialects import ANY_KEY, BITNAMI, CONFLUENT, EXTRA, OFFICIAL, Dialect
+from node.image.dialects import (
+    BITNAMI,
+    CFG_VARIABLE_PREFIX,
+    CONFLUENT,
+    EXTRA,
+    OFFICIAL,
+    Dialect,
+)
 
 _SETTING = re.compile(r"(?<![\w.-])([\w.]+)=((?:[\w./:*…-]|[,;](?=\w))+)", re.ASCII)
 
@@ -48,5 +55,5 @@ class Notation(NamedTuple):
         if variable:
             return f"{variable}={value}"
         if dialect is BITNAMI:
-            return f"{ANY_KEY}{key.replace('.', '_')}={value}"
+            return f"{CFG_VARIABLE_PREFIX}{key.replace('.', '_')}={value}"
         return f'{EXTRA}="… {key}={value}"'

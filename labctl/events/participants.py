@@ -12,7 +12,7 @@ from labctl.events.cluster_state import ClusterState, NodeState
 def participants(cluster: ClusterState, sid: int) -> dict[int, NodeState]:
     """Return the voters that vote in the election of this node, by id."""
     node = cluster.peers[sid]
-    began_ms = _began_ms(cluster, sid)
+    began_ms = _election_start_ms(cluster, sid)
     ended_ms = inf if node.up else node.ballots.at_ms
     return {
         peer.sid: peer
@@ -40,7 +40,7 @@ def _election_round(peer: NodeState) -> int:
     return peer.ballots.vote.round if peer.ballots.vote is not None else 0
 
 
-def _began_ms(cluster: ClusterState, sid: int) -> float:
+def _election_start_ms(cluster: ClusterState, sid: int) -> float:
     """Return when a node's election began; a late joiner gets its leader's time."""
     ballots = cluster.peers[sid].ballots
     began_ms = ballots.changes[0].at_ms if ballots.changes else 0

@@ -94,8 +94,8 @@ class Command:
     @cached_property
     def takes_requests(self) -> bool:
         """Whether the command's arguments are a client's requests."""
-        has_lines = any(param.label.startswith("COMMAND") for param in self.params)
-        return has_lines and self.changes_lab
+        takes_commands = any(param.label.startswith("COMMAND") for param in self.params)
+        return takes_commands and self.changes_lab
 
     @property
     def scriptable(self) -> bool:

@@ -105,12 +105,12 @@ def _report_violations(ctx: Context) -> Iterator[None]:
     """Print the guarantee violations that a command caused; `down` prints all."""
     from labctl.narration.guarantees import recorded_verdicts, verdict_line
 
-    before = recorded_verdicts(ctx.folder)
+    old_verdicts = recorded_verdicts(ctx.folder)
     try:
         yield
     finally:
-        new = recorded_verdicts(ctx.folder)[len(before) :]
-        for verdict in new if ctx.has_lab else before:
+        new = recorded_verdicts(ctx.folder)[len(old_verdicts) :]
+        for verdict in new if ctx.has_lab else old_verdicts:
             ctx.console.print(verdict_line(verdict))
 
 

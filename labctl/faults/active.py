@@ -46,7 +46,7 @@ def fault_rows(lab: OpenLab) -> list[FaultRow]:
     """Return every active fault, split into its per-node rows."""
     ledger = Ledger(lab.folder)
     rows: list[FaultRow] = []
-    listings = []
+    fault_reports = []
     for sid in lab.topology.sids:
         condition = lab.condition(sid)
         if condition == PAUSED:
@@ -56,13 +56,13 @@ def fault_rows(lab: OpenLab) -> list[FaultRow]:
         if condition == UP and (reported := lab.admin.active_faults(sid)) is not None:
             container_commands = commands_by_kind.get(CONTAINER_FAULTS, [])
             commands_by_kind = reported | {CONTAINER_FAULTS: container_commands}
-            listings.append(reported)
+            fault_reports.append(reported)
         for command, commands in commands_by_kind.items():
             rows += [_parse_row(sid, command, fields) for fields in commands]
         if condition == UP:
             applied_ids = {row.part_id for row in rows if row.sid == sid}
             rows += _unapplied(ledger, sid, applied_ids)
-    used_up_ids = used_up_client_faults(listings)
+    used_up_ids = used_up_client_faults(fault_reports)
     return [row for row in rows if row.fault not in used_up_ids]
 
 

@@ -119,7 +119,7 @@ def expire_sessions(lab: OpenLab, client: str) -> list[str]:
         lab.record_command("expire", [client if session else ALL_CLIENTS], ())
         expired_ids: list[int] = []
         for sid in lab.nodes(UP):
-            expired_ids += _send_sessions(lab, sid, "expire", sessions)
+            expired_ids += _apply_to_sessions(lab, sid, "expire", sessions)
         if not expired_ids:
             raise LabError.of("client.no-leader", NO_MATCH)
         if skips_settling(lab, monitor):
@@ -148,7 +148,7 @@ def disconnect_clients(lab: OpenLab, client: str) -> list[str]:
         lab.record_command("disconnect", [client if session else ALL_CLIENTS], ())
         # Each node gets only its own sessions: a client that moves is not hit twice.
         for sid, sessions in sessions_by_node.items():
-            dropped_ids += _send_sessions(lab, sid, "disconnect", sessions)
+            dropped_ids += _apply_to_sessions(lab, sid, "disconnect", sessions)
         _narrate_so_far(monitor)
     return [*map(session_name, dropped_ids)]
 
@@ -160,7 +160,7 @@ def trace_clients(lab: OpenLab) -> None:
         lab.admin.send(sid, "client-trace", {"on": True})
 
 
-def _send_sessions(
+def _apply_to_sessions(
     lab: OpenLab, sid: int, action: str, sessions: list[int]
 ) -> list[int]:
     """Send session ids to a node in batches; return the sessions affected."""

@@ -13,7 +13,7 @@ from labctl.errors import NO_MATCH, USAGE, LabError
 ALL_CLIENTS_ID = 0
 ALL_CLIENTS = "clients"
 NAMED_CLIENT = "named"  # the kind of background client that `do --client` starts
-CLIENT_NAME = "[A-Za-z0-9]{1,20}"
+CLIENT_NAME_PATTERN = "[A-Za-z0-9]{1,20}"
 _OWNER_PREFIX = "owner:"
 _SESSION_ID_PATTERN = re.compile(r"0[xX][0-9a-fA-F]{1,16}")
 _SESSION_ID_MODULUS = 1 << 64
@@ -35,7 +35,7 @@ def resolve_client(lab: OpenLab, target: str) -> int:
         return ALL_CLIENTS_ID
     if target.startswith(f"{_OWNER_PREFIX}/"):
         return _owner_of(lab, target.removeprefix(_OWNER_PREFIX))
-    if match := re.fullmatch(f"client:({CLIENT_NAME})", target):
+    if match := re.fullmatch(f"client:({CLIENT_NAME_PATTERN})", target):
         target = _named_client_session(lab, match[1])
     if not _SESSION_ID_PATTERN.fullmatch(target):
         raise LabError.of("client.unknown", USAGE, target=target)

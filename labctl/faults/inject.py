@@ -93,7 +93,7 @@ def set_links(lab: OpenLab, spec: LinkFaultSpec) -> str:
     fault = FaultSet(
         fault_id, spec.kind, spec.endpoints, links, spec.detail, spec.for_ms
     )
-    bodies = _commands(fault_id, spec, () if spec.real else lab.topology.java)
+    bodies = _link_commands(fault_id, spec, () if spec.real else lab.topology.java)
     inject(lab, fault, CONTAINER_FAULTS if spec.real else "link-faults", bodies)
     lab.record_event(fault)
     return fault_id
@@ -183,7 +183,7 @@ def reconcile_faults(lab: OpenLab, sid: int) -> None:
             lab.admin.send(sid, command, missing)
 
 
-def _commands(name: str, spec: LinkFaultSpec, java: Sequence[int]) -> BodiesByNode:
+def _link_commands(name: str, spec: LinkFaultSpec, java: Sequence[int]) -> BodiesByNode:
     commands: dict[int, list[dict[str, Any]]] = {}
     for sender, receiver in spec.links:
         command = {
@@ -214,10 +214,10 @@ def deadline(for_ms: int) -> float:
 
 def schedule_expiry(lab: OpenLab, fault: str) -> None:
     """Schedule the fault's end, in a background process or in virtual time."""
-    if simulated := clock.current_virtual():
+    if virtual_clock := clock.current_virtual():
         entry = next(entry for entry in Ledger(lab.folder) if entry.id == fault)
         remaining_s = (entry.until_ms - clock.now_ms()) / 1000
-        simulated.machine.timers.call_later(
+        virtual_clock.machine.timers.call_later(
             remaining_s, _heal_expired, lab.topology.lab, fault
         )
         return

@@ -147,7 +147,7 @@ def heal_faults(lab: OpenLab, target: str) -> None:
 
 
 def _client_faults(lab: OpenLab, target: str, active: Sequence[Fault]) -> list[str]:
-    """Return the ids of all client faults, or of a session's; it may have expired."""
+    """Return the ids of all client faults, or of those of one session, live or not."""
     session = target.lower()
     if not session.startswith("0x"):
         session_id = resolve_client(lab, target)

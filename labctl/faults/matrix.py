@@ -41,12 +41,12 @@ class LinkMatrix(Result):
         nodes = [{"id": view.node.sid, "state": view.state} for view in self.views]
         links = []
         for a, b in permutations((view.node.sid for view in self.views), 2):
-            action, names = self._link(a, b)
+            action, names = self._worst_link_fault(a, b)
             links.append({"from": a, "to": b, "state": action, "faults": names})
         faults = [fault._asdict() for fault in merge_rows(self.rows)]
         return {"lab": self.lab, "nodes": nodes, "links": links, "faults": faults}
 
-    def _link(self, sender: int, receiver: int) -> tuple[str, list[str]]:
+    def _worst_link_fault(self, sender: int, receiver: int) -> tuple[str, list[str]]:
         """Return the most severe action on a link, and the ids of its faults."""
         rows = [r for r in self.rows if r.in_force and r.link == (sender, receiver)]
         actions = {row.action for row in rows}
@@ -68,7 +68,7 @@ class LinkMatrix(Result):
     def _cell(self, sender: int, receiver: int) -> str:
         if sender == receiver:
             return ""
-        action, names = self._link(sender, receiver)
+        action, names = self._worst_link_fault(sender, receiver)
         if not names:
             return OPEN_LINK_SYMBOL
         more = "+" if len(names) > 1 else ""
@@ -104,15 +104,15 @@ def _fault_line(fault: Fault) -> Text:
     if fault.kind == "partition" or not targets:  # its groups already imply the links
         targets = " ".join(f"n{sid}" for sid in fault.nodes)
     is_message_loss = fault.kind.startswith("lose")
-    left = Text("fault.until-spent" if is_message_loss else "fault.until-healed")
+    time_left = Text("fault.until-spent" if is_message_loss else "fault.until-healed")
     if fault.left_ms is not None:
-        left = Text("fault.left", {"left": f"{fault.left_ms / 1000:.1f}"})
+        time_left = Text("fault.left", {"left": f"{fault.left_ms / 1000:.1f}"})
     params: dict[str, object] = {
         "fault": f"{fault.id:<4}",
         "kind": f"{fault.kind:<9}",
         "detail": f"{fault.detail}  " if fault.detail and targets else fault.detail,
         "where": targets,
-        "left": left,
+        "left": time_left,
         "unapplied": fault.unapplied,
         "id": fault.id,
     }

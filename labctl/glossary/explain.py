@@ -106,7 +106,7 @@ class TermEntry(Result):
         console.print(Text(f"term.{self.name}"))
         if self.example is not None:
             console.print(Text("explain.live", {"example": self.example}))
-        if commands := _experiment(self.name, console.lab, lab_is_up=self.lab_is_up):
+        if commands := _demo_commands(self.name, console.lab, lab_is_up=self.lab_is_up):
             console.print(Text("explain.try", {"commands": " · ".join(commands)}))
         console.print(Text("explain.ours", {"path": term.source_file}))
         console.print(Text("explain.theirs", {"where": term.reference}))
@@ -127,11 +127,11 @@ class TermEntry(Result):
             "source": term.source_file,
             "elsewhere": term.reference,
             "related": term.related.split(),
-            "experiment": _experiment(self.name, "", lab_is_up=False),
+            "experiment": _demo_commands(self.name, "", lab_is_up=False),
         }
 
 
-def _experiment(name: str, lab: str, *, lab_is_up: bool) -> list[str]:
+def _demo_commands(name: str, lab: str, *, lab_is_up: bool) -> list[str]:
     commands = EXPERIMENTS.get(name, ())
     if commands and not lab_is_up and not commands[0].startswith(("ex ", "play")):
         commands = ("up", *commands)
@@ -160,7 +160,7 @@ def _quorum(source: ExampleSource) -> Text:
     return Text("live.quorum", {"alive": len(alive), **params})
 
 
-def _leader(source: ExampleSource) -> Text:
+def _leader_example(source: ExampleSource) -> Text:
     leader = source.cluster.leader()
     if leader is None:
         return Text("live.no-leader")
@@ -178,7 +178,7 @@ def _epochs(source: ExampleSource) -> Text:
     return Text("live.epochs", {"sid": peer.sid, **params})
 
 
-def _round_example(source: ExampleSource) -> Text | None:
+def _election_round_example(source: ExampleSource) -> Text | None:
     votes = [peer.ballots.vote for peer in source.cluster.peers.values()]
     rounds = [vote.round for vote in votes if vote is not None]
     return Text("live.round", {"round": max(rounds)}) if rounds else None
@@ -223,8 +223,8 @@ def _tick_example(source: ExampleSource) -> Text | None:
     for record in source.recording.records:
         if isinstance(record.event, events.NodeStarted):
             tick = record.event.tick_ms
-            init = record.event.init_limit
-            params = {"tick": tick, "init": init, "sync": record.event.sync_limit}
+            init_limit = record.event.init_limit
+            params = {"tick": tick, "init": init_limit, "sync": record.event.sync_limit}
             return Text("live.tick", {**params, "patience": tick * params["sync"]})
     return None
 
@@ -281,10 +281,10 @@ _EXAMPLES: Mapping[str, Callable[[ExampleSource], Text | None]] = {
     **dict.fromkeys(
         ("quorum", "majority", "even", "ensemble", "voter", "split-brain"), _quorum
     ),
-    **dict.fromkeys(("leader", "follower", "learner", "join", "Zab"), _leader),
+    **dict.fromkeys(("leader", "follower", "learner", "join", "Zab"), _leader_example),
     **dict.fromkeys(("observer", "INFORM"), _observers_example),
     **dict.fromkeys(("epoch", "acceptedEpoch", "currentEpoch", "fencing"), _epochs),
-    "round": _round_example,
+    "round": _election_round_example,
     "finalize": _election_time_example,
     **dict.fromkeys(("log", "committed"), _log),
     "ghost": _uncommitted_example,

@@ -20,12 +20,12 @@ from labctl.shipped import SHIPPED
 _SATURATION = 1.2  # BM25's k1
 _LENGTH_WEIGHT = 0.6  # BM25's b
 _MIN_COVERAGE = 0.35  # of a question's weight, or the passage is about something else
-_ENTRY_BONUS = 1.5  # an entry was written to be read by itself
+_GLOSSARY_BOOST = 1.5  # an entry was written to be read by itself
 _PASSAGE_MIN_CHARS = 40
 _CODE_BLOCK_PATTERN = re.compile(r"^```.*?^```", re.MULTILINE | re.DOTALL)
 _LINK_PATTERN = re.compile(r"!?\[([^\]]*)\]\([^)]*\)")
 _QUESTION_SECTIONS = ("Predict", "先预测")  # these sections of the course only ask
-_NOT_PROSE = ("|", "![", "*[", "<")
+_MARKUP_STARTS = ("|", "![", "*[", "<")
 
 
 class Passage(NamedTuple):
@@ -49,7 +49,7 @@ def nearest(question: str, lang: str) -> list[Passage]:
     index = _index(lang)
     weights = {word: _word_rarity(word, lang) for word in words}
     total_weight = math.fsum(weights.values())
-    average = sum(counts.total() for _, counts in index) / len(index)
+    mean_length = sum(counts.total() for _, counts in index) / len(index)
     on_topic = not is_off_topic(words)
     topics = [match.term for match in matches(question)[:1] if on_topic]
     coverage: dict[Passage, float] = {}
@@ -58,8 +58,8 @@ def nearest(question: str, lang: str) -> list[Passage]:
         shared_words = words & counts.keys()
         share = math.fsum(weights[word] for word in shared_words) / total_weight
         if passage.term in topics or share >= (_MIN_COVERAGE if on_topic else 1):
-            length = 1 - _LENGTH_WEIGHT + _LENGTH_WEIGHT * counts.total() / average
-            bonus = _ENTRY_BONUS if passage.source.startswith("labctl") else 1
+            length = 1 - _LENGTH_WEIGHT + _LENGTH_WEIGHT * counts.total() / mean_length
+            bonus = _GLOSSARY_BOOST if passage.source.startswith("labctl") else 1
             coverage[passage] = share
             relevance = math.fsum(
                 weights[word] * counts[word] / (counts[word] + _SATURATION * length)
@@ -112,7 +112,7 @@ def _page_passages(page: Path) -> Iterator[Passage]:
         plain_text = " ".join(_LINK_PATTERN.sub(r"\1", block).replace("*", "").split())
         if plain_text.startswith("#"):
             title = plain_text.lstrip("# ")
-        elif title in _QUESTION_SECTIONS or block.lstrip().startswith(_NOT_PROSE):
+        elif title in _QUESTION_SECTIONS or block.lstrip().startswith(_MARKUP_STARTS):
             continue
         elif len(plain_text) >= _PASSAGE_MIN_CHARS:
             yield Passage(title, plain_text.removeprefix("- "), source)

@@ -21,7 +21,7 @@ _LIKELY_SCORE = 0.55  # below this, a match is only suggested
 _POSSIBLE_SCORE = 0.3  # below this, it is not even suggested
 _MIN_MARGIN = 0.05  # how far a likely match must be ahead of the next
 _OFF_TOPIC_SHARE = 1 / 3  # this share of unknown words suggests another subject
-_QUESTION_MAX = 400  # characters that are looked at
+_QUESTION_CHARS_MAX = 400  # characters that are looked at
 _UNKNOWN_WORD_WEIGHT = 2.5  # the weight of a word that no entry has
 _COMMON_WORDS = ("zookeeper", "server")  # in any question
 _FILLER_WORD = "filler"
@@ -81,7 +81,7 @@ def words_in(sentence: str) -> list[str]:
 
 def question_words(question: str) -> Words:
     """Return the words of a question, with misspellings corrected."""
-    stems = [_correct_spelling(stem) for stem in _stems(question[:_QUESTION_MAX])]
+    stems = [_correct_spelling(stem) for stem in _stems(question[:_QUESTION_CHARS_MAX])]
     return frozenset(_normalize(stems))
 
 

@@ -140,10 +140,10 @@ def _resolve_targets(
 
 
 def _start_stopped_nodes(
-    lab: OpenLab, monitor: EventMonitor, chosen: Sequence[int], *, together: bool
+    lab: OpenLab, monitor: EventMonitor, target_sids: Sequence[int], *, together: bool
 ) -> None:
-    down_sids = lab.nodes(DOWN, among=chosen)
-    for sid in chosen:
+    down_sids = lab.nodes(DOWN, among=target_sids)
+    for sid in target_sids:
         if sid not in down_sids:
             monitor.note(sid, Text("already", {"sid": sid}))
     start_nodes(lab, monitor, down_sids, together=together)
@@ -155,12 +155,12 @@ def _start_stopped_nodes(
 
 
 def stop_nodes(
-    lab: OpenLab, monitor: EventMonitor, chosen: Sequence[int], *, graceful: bool
+    lab: OpenLab, monitor: EventMonitor, target_sids: Sequence[int], *, graceful: bool
 ) -> None:
     """Stop or kill the processes, and wait until they have exited."""
-    running = lab.nodes(UP, PAUSED, among=chosen)
+    running = lab.nodes(UP, PAUSED, among=target_sids)
     paused = [view.node.sid for view in monitor.before if view.run.condition == PAUSED]
-    for sid in chosen:
+    for sid in target_sids:
         if sid not in running:
             monitor.note(sid, Text("already", {"sid": sid}))
     for sid in running:

@@ -12,7 +12,7 @@ from labctl.lifecycle import change
 from labctl.runtimes.base import PAUSED, UP
 
 _FAULT_DELAY_S = 1.0  # a fault has reached its node by then
-_SLOW = "fsync-delay"
+_SLOW_DISK = "fsync-delay"
 
 
 def wipe(
@@ -58,13 +58,13 @@ def inject(
         return
     params["nodes"] = ",".join(map(str, sids))
     expectation_key = f"fault.expect.{fault.action}"
-    if fault.action == _SLOW and not monitor.cluster.agree(_fast_nodes(lab)):
+    if fault.action == _SLOW_DISK and not monitor.cluster.agree(_fast_disk_sids(lab)):
         expectation_key = "fault.expect.fsync-delay.majority"
     lab.console.print(Text(expectation_key, params))
     lab.console.print(Text("fault.name.for" if fault.for_ms else "fault.name", params))
 
 
-def _fast_nodes(lab: OpenLab) -> list[int]:
+def _fast_disk_sids(lab: OpenLab) -> list[int]:
     """Return the running nodes whose disks no fault has slowed."""
-    faults = [f for f in Ledger(lab.folder).active() if f.detail.startswith(_SLOW)]
+    faults = [f for f in Ledger(lab.folder).active() if f.detail.startswith(_SLOW_DISK)]
     return [sid for sid in lab.nodes(UP) if not any(sid in f.commands for f in faults)]

@@ -83,7 +83,7 @@ def change(lab: OpenLab, args: Sequence[str]) -> None:
     """Turn voters into observers and back: `4=observer 5=voter`."""
     _check_reconfig_enabled(lab)
     roles = _roles_by_sid(lab.topology)
-    changes = _changes(args, roles)
+    changes = _parse_changes(args, roles)
     _check_voters({**roles, **changes})
     lab.record_command("reconfig", args, tuple(changes))
     target = with_roles(lab.topology, {**roles, **changes}, lab.folder)
@@ -159,7 +159,7 @@ def _parse_new_sids(args: Sequence[str]) -> tuple[int, ...]:
     return tuple(sorted(sids))
 
 
-def _changes(args: Sequence[str], roles: Mapping[int, str]) -> dict[int, str]:
+def _parse_changes(args: Sequence[str], roles: Mapping[int, str]) -> dict[int, str]:
     changes: dict[int, str] = {}
     for word in ",".join(args).split(","):
         sid, _, role = word.strip().removeprefix("n").partition("=")

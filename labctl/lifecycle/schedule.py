@@ -126,7 +126,7 @@ class _LabNetwork(Network):
         super().__init__(world.scheduler, rng, rng.random())
         self.world = world
 
-    def _set(self, kind: str, pairs: Links, **more: Any) -> None:
+    def _inject(self, kind: str, pairs: Links, **more: Any) -> None:
         if links := tuple(pair for pair in pairs if min(pair) > 0):
             name = set_links(self.world.lab, LinkFaultSpec(kind, links, **more))
             key = tuple(pairs) if kind == "cut" else kind  # cuts heal in any order
@@ -134,14 +134,14 @@ class _LabNetwork(Network):
 
     def cut_links(self, pairs: Links) -> None:
         super().cut_links(pairs)
-        self._set("cut", pairs)
+        self._inject("cut", pairs)
 
     def restore_links(self, pairs: Links) -> None:
         super().restore_links(pairs)
         self.world.heal_oldest(tuple(pairs))
 
     def hold(self, pairs: Links, from_type: str) -> None:
-        self._set("hold", pairs, from_type=from_type, detail=f"from {from_type}")
+        self._inject("hold", pairs, from_type=from_type, detail=f"from {from_type}")
 
     def release(self, _pairs: Links) -> None:
         self.world.heal_oldest("hold")
@@ -153,9 +153,9 @@ class _LabNetwork(Network):
         pairs = list(permutations(self.world.hosts, 2))
         if delay_max_ms > NORMAL_DELAY_MS:
             ms = delay_max_ms // 2
-            self._set("delay", pairs, wait=Delay(ms, ms), detail=f"{ms} ± {ms} ms")
+            self._inject("delay", pairs, wait=Delay(ms, ms), detail=f"{ms} ± {ms} ms")
         lossy = [pair for pair in pairs if self.rng.random() < loss]
-        self._set("lose", lossy, from_type="NOTIFICATION", detail="1 × NOTIFICATION")
+        self._inject("lose", lossy, from_type="NOTIFICATION", detail="1 × NOTIFICATION")
 
     def heal(self) -> None:
         super().heal()

@@ -117,9 +117,9 @@ def _new_lab(name: str, spec: LabSpec, folder: Path, console: Console) -> OpenLa
     if spec.config is not None:
         if spec.runtime in plans.CONTAINERS:
             raise LabError.of("config.docker", USAGE)
-        from labctl.diagnosis.doctor.report import refuse_faults  # it loads YAML
+        from labctl.diagnosis.doctor.report import require_valid_config  # it loads YAML
 
-        refuse_faults(console, matches(spec.config))
+        require_valid_config(console, matches(spec.config))
         topology = adopt(spec, name, folder)
         topology = topology._replace(runtime=spec.runtime or topology.runtime)
         if conflicts := plans.differences(spec, topology):

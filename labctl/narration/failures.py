@@ -8,7 +8,7 @@ from labctl.events.cluster_state import ClusterState
 from labctl.i18n.text import Text, text_or_literal
 from node import events, login_events
 
-_OLDER_EPOCH = re.compile(r"Leaders epoch, (\d+) is less than accepted epoch, (\d+)")
+_OLD_EPOCH_RE = re.compile(r"Leaders epoch, (\d+) is less than accepted epoch, (\d+)")
 _PEER_PORTS = ("election", "quorum")
 # How connections end when a server stops or a link is cut; the story covers those.
 _ROUTINE_REASONS = ("closed", "reset", "silent", "refused", "replaced")
@@ -17,7 +17,7 @@ _ROUTINE_REASONS = ("closed", "reset", "silent", "refused", "replaced")
 def failure_reason(why: str) -> Text:
     """Describe the `why` field of a connection event."""
     kind, _, detail = why.partition(": ")
-    if match := _OLDER_EPOCH.fullmatch(detail):
+    if match := _OLD_EPOCH_RE.fullmatch(detail):
         return Text("lost.older-epoch", {"epoch": match[1], "accepted": match[2]})
     match kind:
         case "unreachable":

@@ -68,10 +68,10 @@ class Timeline:
         self.recording = recording
         self.checkpoints = [start_state(recording)]
         if earlier and earlier.checkpoints[0] == self.checkpoints[0]:
-            shared = sum(
+            n_shared = sum(
                 takewhile(bool, map(is_, earlier.recording.records, recording.records))
             )
-            self.checkpoints = earlier.checkpoints[: shared // _CHECKPOINT_EVERY + 1]
+            self.checkpoints = earlier.checkpoints[: n_shared // _CHECKPOINT_EVERY + 1]
         applied_count = (len(self.checkpoints) - 1) * _CHECKPOINT_EVERY
         rest = recording._replace(
             records=recording.records[applied_count:], before=self.checkpoints[-1]

@@ -70,19 +70,19 @@ class VoteMatrix(Result):
                 params["have"] = len(decision.votes)
                 includes_leader = decision.leader in decision.votes
                 key = "votes.decided" if includes_leader else "votes.decided-others"
-                simple_count = Text(key, params)
+                tally_text = Text(key, params)
                 problem = deviation(cluster, sid, decision)
                 console.print(
-                    with_deviation(cluster, simple_count, problem)
+                    with_deviation(cluster, tally_text, problem)
                     if problem
-                    else simple_count
+                    else tally_text
                 )
                 if cluster.groups:
-                    console.print(count_text(cluster, simple_count, decision.votes))
+                    console.print(count_text(cluster, tally_text, decision.votes))
 
     def document(self, console: Console) -> Json:
         """Return each changed vote."""
-        return {"votes": [_document(row) for row in vote_rows(self.cluster)]}
+        return {"votes": [_row_to_json(row) for row in vote_rows(self.cluster)]}
 
 
 def _format_cell(row: VoteRow, sid: int) -> str:
@@ -102,7 +102,7 @@ def _change_reason(row: VoteRow) -> Text:
     return Text(key if key in CATALOG else "rule.better", params)
 
 
-def _document(row: VoteRow) -> dict[str, Any]:
+def _row_to_json(row: VoteRow) -> dict[str, Any]:
     vote = row.change.vote
     return {
         "at_ms": row.at_ms,

@@ -101,7 +101,7 @@ def explain_event(timeline: Timeline, number: int, sid: int = 0) -> Reason:
     event = record.event
     line = timeline.line(number)
     description = line.what if line else Text("as-is", {"text": type(event).__name__})
-    steps = [step for n in timeline.chain(number) if (step := _step(timeline, n))]
+    steps = [step for n in timeline.chain(number) if (step := _chain_step(timeline, n))]
     is_election = isinstance(event, _ELECTION_EVENTS) and subject_sid in cluster.peers
     return Reason(
         sid=subject_sid,
@@ -212,8 +212,8 @@ def _describe_tally(cluster: ClusterState, record: Record) -> Text | None:
     if problem := deviation(cluster, record.node, event):
         return with_deviation(cluster, Text("why.counted", params), problem)
     has_quorum = len(votes) >= event.need
-    simple_count = Text("why.enough" if has_quorum else "why.few", params)
-    return count_text(cluster, simple_count, votes)
+    tally_text = Text("why.enough" if has_quorum else "why.few", params)
+    return count_text(cluster, tally_text, votes)
 
 
 def repair_advice(cluster: ClusterState) -> Text | None:
@@ -276,13 +276,13 @@ def _consequences(timeline: Timeline, sid: int, number: int) -> tuple[ChainStep,
         event = record.event
         subject = event.sid if isinstance(event, events.SyncPlanned) else record.node
         if isinstance(event, _RESULT_EVENTS) and subject == sid:
-            step = _step(timeline, later_number)
+            step = _chain_step(timeline, later_number)
             if step is not None and step.line.level == STORY:
                 consequences.append(step)
     return tuple(consequences[:6])
 
 
-def _step(timeline: Timeline, number: int) -> ChainStep | None:
+def _chain_step(timeline: Timeline, number: int) -> ChainStep | None:
     line = timeline.line(number)
     if line is None:
         return None

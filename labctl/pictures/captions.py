@@ -198,17 +198,17 @@ class Captions:
         return first
 
 
-def _apply_deviation(state: ClusterState, record: Record, usual: Caption) -> Caption:
+def _apply_deviation(state: ClusterState, record: Record, original: Caption) -> Caption:
     """Replace the usual reason if a planted bug changed the server's rule."""
     broken_rule = deviation(state, record.node, record.event)
     if broken_rule is None:
-        return usual
+        return original
     if state.bug_hidden:
-        return usual._replace(why=None)
+        return original._replace(why=None)
     why = Text("caption.deviation", {"deviation": broken_rule})
     if broken_rule.key == "deviation.need":  # no count stands beside it here
         why = Text("caption.deviation.need", broken_rule.params)
-    return usual._replace(why=why)
+    return original._replace(why=why)
 
 
 def _lab_caption(

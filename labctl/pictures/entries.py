@@ -84,7 +84,7 @@ class Entries:
         optional_fields = {
             "changes": self.frames.update(self.state, self.writes, extra_fields),
             "cause": self.causes.add(record),
-            "line": line and _line(record, line),
+            "line": line and _line_to_json(record, line),
             "caption": caption and _caption_to_json(record, caption),
             "messages": messages,
         }
@@ -148,7 +148,7 @@ def _caption_to_json(record: Record, caption: Caption) -> Entry:
     }
 
 
-def _line(record: Record, line: Line) -> Entry:
+def _line_to_json(record: Record, line: Line) -> Entry:
     entry: Entry = {
         "node": line.node,
         "purpose": event_purpose(record.event),

@@ -16,7 +16,7 @@ from labctl.pictures.writes import Writes, blocks
 from node.zxid import show
 
 Scene = dict[str, Any]
-PER_SERVER = ("servers", "votes", "logs", "blocks")  # these change server by server
+SERVER_FIELDS = ("servers", "votes", "logs", "blocks")  # these change server by server
 
 
 class Frames:
@@ -25,7 +25,7 @@ class Frames:
     def __init__(self) -> None:
         self.previous = ClusterState({})
         self.writes_version = 0
-        self.scene: Scene = {name: {} for name in PER_SERVER}
+        self.scene: Scene = {name: {} for name in SERVER_FIELDS}
 
     def update(self, state: ClusterState, writes: Writes, extra_fields: Scene) -> Scene:
         """Advance to a new state; return the scene diff, with `extra_fields`."""
@@ -48,7 +48,7 @@ class Frames:
     def _per_server_fields(self, state: ClusterState, writes: Writes) -> Scene:
         """Recompute the per-server scene fields that may have changed."""
         previous = self.previous
-        parts: Scene = {name: {} for name in PER_SERVER}
+        parts: Scene = {name: {} for name in SERVER_FIELDS}
         committed = (state.agreed, state.epoch) != (previous.agreed, previous.epoch)
         for sid, peer in state.peers.items():
             before = previous.peers.get(sid)
@@ -66,7 +66,7 @@ class Frames:
 def apply_changes(scene: Scene, changes: Scene) -> Scene:
     """Return a new scene with the changes applied, as the page does."""
     merged = scene | changes
-    for name in PER_SERVER:
+    for name in SERVER_FIELDS:
         if name in changes:
             merged[name] = scene.get(name, {}) | changes[name]
     return merged

@@ -38,9 +38,9 @@ def html(
         "observers": run.observers,
         "lang": lang,
         "at": at or opening_record_number(run),
-        "entries": _packed(timeline),
+        "entries": _compress_json(timeline),
         "rows": entries.rows.rows(),
-        "diagram": _packed(diagram(layout(run, Scope(scope.first, last)), lang)),
+        "diagram": _compress_json(diagram(layout(run, Scope(scope.first, last)), lang)),
     }
     title = text(Text("page.title", {"name": run.name}), lang)
     if name[0]:
@@ -83,6 +83,6 @@ def _width_dependent_parts(wide_layout: Layout, lang: str) -> dict[str, Any]:
     }
 
 
-def _packed(data: object) -> str:
+def _compress_json(data: object) -> str:
     """Return the data as compressed JSON in base64."""
     return base64.b64encode(zlib.compress(json.dumps(data).encode())).decode()

@@ -84,19 +84,19 @@ class Messages:
             case _:
                 pass
 
-    def _sent(
+    def _new_arrow(
         self, kind: str, purpose: str, ends: tuple[int, int], label: str
     ) -> NumberedArrow:
         self.count += 1
         sent = self.record_number
         return self.count, Arrow(kind, purpose, *ends, sent, 0, label, (sent,))
 
-    def _received(self, numbered_arrow: NumberedArrow, sid: int) -> NumberedArrow:
+    def _mark_received(self, numbered_arrow: NumberedArrow, sid: int) -> NumberedArrow:
         number, arrow = numbered_arrow
         ids = (arrow.sent, self.record_number)
         return number, arrow._replace(received=self.record_number, target=sid, ids=ids)
 
-    def _lost(self, numbered_arrow: NumberedArrow) -> NumberedArrow:
+    def _mark_lost(self, numbered_arrow: NumberedArrow) -> NumberedArrow:
         number, arrow = numbered_arrow
         return number, arrow._replace(lost=self.record_number)
 
@@ -105,11 +105,11 @@ class Messages:
         event = record.event
         ends = (record.node, max(event.to, 0))
         if isinstance(event, events.NotificationSent):
-            label = f"{NOTIFICATION} {_vote(event)}"
-            numbered_arrow = self._sent(NOTIFICATION, ELECTION, ends, label)
+            label = f"{NOTIFICATION} {_vote_label(event)}"
+            numbered_arrow = self._new_arrow(NOTIFICATION, ELECTION, ends, label)
         else:
             label = f"{event.type} {show(event.zxid)}" if event.zxid > 0 else event.type
-            numbered_arrow = self._sent(event.type, SYNC, ends, label)
+            numbered_arrow = self._new_arrow(event.type, SYNC, ends, label)
         self.in_flight[record.id] = numbered_arrow
         self.queues.setdefault(_link_of(numbered_arrow), {})[record.id] = None
         if len(self.in_flight) > _IN_FLIGHT_MAX:
@@ -128,8 +128,8 @@ class Messages:
                 link = _link_of(self.in_flight[cause])
                 if link[1]:  # else its receiver and connection are unknown
                     while (oldest := next(iter(self.queues[link]))) != cause:
-                        yield self._lost(self._pop(oldest))
-                yield self._received(self._pop(cause), record.node)
+                        yield self._mark_lost(self._pop(oldest))
+                yield self._mark_received(self._pop(cause), record.node)
 
     def _batches_up_to(self, first: int, last: int) -> list["_Batch"]:
         """Return the batches up to zxid `last`; acknowledgements are cumulative.
@@ -150,21 +150,21 @@ class Messages:
             yield self._send("PROPOSAL", batch, (record.node, learner))
 
     def _send(self, kind: str, batch: "_Batch", ends: tuple[int, int]) -> NumberedArrow:
-        number, arrow = self._sent(kind, BROADCAST, ends, f"{kind} {batch.label}")
+        number, arrow = self._new_arrow(kind, BROADCAST, ends, f"{kind} {batch.label}")
         numbered_arrow = number, arrow._replace(zxids=(batch.first, batch.last))
         batch.open[kind, *ends] = numbered_arrow
         return numbered_arrow
 
-    def _arrive(
+    def _deliver_arrow(
         self, kind: str, batch: "_Batch", ends: tuple[int, int]
     ) -> Iterator[NumberedArrow]:
         if pending := batch.open.pop((kind, *ends), None):
-            yield self._received(pending, ends[1])
+            yield self._mark_received(pending, ends[1])
 
     def _on_logged(self, batch: "_Batch", sid: int) -> Iterator[NumberedArrow]:
         if sid in batch.observers:
             return
-        yield from self._arrive("PROPOSAL", batch, (batch.leader, sid))
+        yield from self._deliver_arrow("PROPOSAL", batch, (batch.leader, sid))
         if sid in batch.waiting and not batch.committed:  # later, none is needed
             batch.waiting.discard(sid)
             yield self._send("ACK", batch, (sid, batch.leader))
@@ -173,19 +173,19 @@ class Messages:
         if sid == batch.leader and not batch.committed:
             batch.committed = True
             for learner in sorted(batch.voters):
-                yield from self._arrive("ACK", batch, (learner, sid))
+                yield from self._deliver_arrow("ACK", batch, (learner, sid))
             for learner in sorted(batch.voters | batch.observers):
                 kind = "COMMIT" if learner in batch.voters else "INFORM"
                 yield self._send(kind, batch, (sid, learner))
                 if learner in batch.early_committers:
-                    yield from self._arrive(kind, batch, (sid, learner))
+                    yield from self._deliver_arrow(kind, batch, (sid, learner))
         elif sid != batch.leader:
             # A quorum may be quicker than this disk: then COMMIT is seen first.  And a
             # learner may publish that it has committed before its leader does.
             if not batch.committed:
                 batch.early_committers.add(sid)
             for kind in ("PROPOSAL", "COMMIT", "INFORM"):
-                yield from self._arrive(kind, batch, (batch.leader, sid))
+                yield from self._deliver_arrow(kind, batch, (batch.leader, sid))
         if batch.committed and not batch.open:
             self.batches.remove(batch)
 
@@ -194,9 +194,9 @@ class Messages:
         for record_id, (_, arrow) in list(self.in_flight.items()):
             is_affected = sid in (arrow.source, arrow.target)
             if is_affected and (has_exited or arrow.purpose != ELECTION):
-                yield self._lost(self._pop(record_id))
+                yield self._mark_lost(self._pop(record_id))
         for batch in list(self.batches):
-            yield from map(self._lost, batch.drop(sid))
+            yield from map(self._mark_lost, batch.drop(sid))
             if sid == batch.leader or not (batch.voters | batch.observers):
                 self.batches.remove(batch)
 
@@ -233,7 +233,7 @@ def _link_of(numbered_arrow: NumberedArrow) -> _Link:
     return arrow.source, arrow.target, arrow.purpose
 
 
-def _vote(event: events.NotificationSent) -> str:
+def _vote_label(event: events.NotificationSent) -> str:
     if event.leader <= 0:  # an observer's: it votes for nobody
         return "-"
     return f"n{event.leader} ({event.peer_epoch}, {show(event.zxid)})"

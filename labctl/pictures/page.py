@@ -15,8 +15,8 @@ from typing import Any
 from labctl.i18n.text import CATALOG, CHINESE
 
 FRONTEND_DIR = Path(__file__).parents[1] / "frontend"
-_PREFIX = "quorumlab/"  # a module in a data: URL cannot import by a relative path
-_IMPORT = re.compile(r'^((?:import [^;]*? from |import )")(\.[^"]+)"', re.MULTILINE)
+_MODULE_ROOT = "quorumlab/"  # a module in a data: URL cannot import by a relative path
+_IMPORT_RE = re.compile(r'^((?:import [^;]*? from |import )")(\.[^"]+)"', re.MULTILINE)
 _URL_ESCAPES = str.maketrans({"%": "%25", "#": "%23", "\n": "%0A", "?": "%3F"})
 _STYLE_FOLDERS = ("pages", "picture", "stage")
 
@@ -40,7 +40,7 @@ def page(name: str, data: Mapping[str, Any], title: str, head: str = "") -> str:
         "STYLE": "\n".join(path.read_text(encoding="utf-8") for path in stylesheets),
         "DATA": _embeddable_json({**data, "phrases": phrases}),
         "MODULES": _embeddable_json({"imports": _module_urls(entry)}),
-        "ENTRY": _PREFIX + entry,
+        "ENTRY": _MODULE_ROOT + entry,
     }
     return re.sub(r"<!--([A-Z]+)-->", lambda match: parts[match[1]], read("index.html"))
 
@@ -56,11 +56,11 @@ def _module_urls(entry: str) -> dict[str, str]:
     pending = [entry]
     while pending:
         name = pending.pop()
-        if _PREFIX + name not in urls:
+        if _MODULE_ROOT + name not in urls:
             source, imported_modules = _make_imports_absolute(name)
-            source += f"//# sourceURL={_PREFIX}{name}"  # for stack traces
+            source += f"//# sourceURL={_MODULE_ROOT}{name}"  # for stack traces
             encoded = source.translate(_URL_ESCAPES)
-            urls[_PREFIX + name] = f"data:text/javascript;charset=utf-8,{encoded}"
+            urls[_MODULE_ROOT + name] = f"data:text/javascript;charset=utf-8,{encoded}"
             pending += imported_modules
     return urls
 
@@ -72,9 +72,9 @@ def _make_imports_absolute(name: str) -> tuple[str, list[str]]:
     def resolve(statement: re.Match[str]) -> str:
         path = posixpath.normpath(posixpath.join(posixpath.dirname(name), statement[2]))
         imported_modules.append(path)
-        return f'{statement[1]}{_PREFIX}{path}"'
+        return f'{statement[1]}{_MODULE_ROOT}{path}"'
 
-    return _IMPORT.sub(resolve, read(name)), imported_modules
+    return _IMPORT_RE.sub(resolve, read(name)), imported_modules
 
 
 def _phrases(prefix: str) -> dict[str, list[str]]:

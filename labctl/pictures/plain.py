@@ -15,7 +15,7 @@ from labctl.pictures.spacetime import Scope, layout
 from node.events import encode
 
 ARROWS_MAX = 60
-_COLUMN = 23  # cells from lane to lane
+_LANE_WIDTH = 23  # cells from lane to lane
 _MARGIN = 11  # cells before the first lane
 _IDLE_MAX_S = 2.0
 
@@ -24,13 +24,13 @@ def columns(run: Recording, scope: Scope, lang: str) -> str:
     """Return one line per arrow or change of state, one column per node."""
     diagram = layout(run, scope)
     sids = list(diagram.lanes)
-    lane_x = {sid: _MARGIN + number * _COLUMN for number, sid in enumerate(sids)}
+    lane_x = {sid: _MARGIN + number * _LANE_WIDTH for number, sid in enumerate(sids)}
     rows: list[tuple[int, int, int, str]] = []
     for item in diagram.arrows:
         arrow = item.arrow
         ends = (
             lane_x[arrow.source],
-            lane_x.get(arrow.target, lane_x[arrow.source] + _COLUMN),
+            lane_x.get(arrow.target, lane_x[arrow.source] + _LANE_WIDTH),
         )
         label = arrow.kind + (f" x{arrow.repeats}" if arrow.repeats > 1 else "")
         line = _line(lane_x, _arrow_text(ends, label, lost=not arrow.received))
@@ -41,7 +41,7 @@ def columns(run: Recording, scope: Scope, lang: str) -> str:
             (mark.y, mark.y, mark.number, _line(lane_x, (lane_x[mark.sid], label)))
         )
     start_ms = run.records[0].at_ms
-    head = " " * (_MARGIN - 1) + "".join(f"n{sid}".ljust(_COLUMN) for sid in sids)
+    head = " " * (_MARGIN - 1) + "".join(f"n{sid}".ljust(_LANE_WIDTH) for sid in sids)
     out = [head.rstrip()]
     latest = start_ms
     for *_, number, line in sorted(rows):
@@ -54,7 +54,7 @@ def columns(run: Recording, scope: Scope, lang: str) -> str:
 
 
 def _line(lane_x: dict[int, int], piece: tuple[int, str]) -> str:
-    cells = [" "] * (max(lane_x.values()) + _COLUMN)
+    cells = [" "] * (max(lane_x.values()) + _LANE_WIDTH)
     for x in lane_x.values():
         cells[x] = "│"
     x, label = piece
@@ -126,13 +126,13 @@ def to_asciicast(run: Recording, scope: Scope, lang: str) -> str:
     """Return the narration as an asciinema v2 recording, without long pauses."""
     header = {"version": 2, "width": 100, "height": 30, "title": run.name}
     out = [json.dumps(header)]
-    clock = before = 0.0
+    playback_s = before = 0.0
     start_ms = run.records[0].at_ms
     for number, record, line in narrated(run):
         if line.level != STORY or not scope.first <= number <= scope.last:
             continue
         elapsed = (record.at_ms - start_ms) / 1000
-        clock += min(_IDLE_MAX_S, elapsed - before)
+        playback_s += min(_IDLE_MAX_S, elapsed - before)
         before = elapsed
         summary = escape_controls(text(line.what, lang))
         reason = escape_controls(text(line.why, lang)) if line.why else ""
@@ -141,6 +141,6 @@ def to_asciicast(run: Recording, scope: Scope, lang: str) -> str:
         label = f"\x1b[2mt+{elapsed:<6.2f}\x1b[0m {node:4}{summary}"
         label += f"{gap}\x1b[2m{reason}\x1b[0m" if reason else ""
         out.append(
-            json.dumps([round(clock, 3), "o", label + "\r\n"], ensure_ascii=False)
+            json.dumps([round(playback_s, 3), "o", label + "\r\n"], ensure_ascii=False)
         )
     return "\n".join(out) + "\n"

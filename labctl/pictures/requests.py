@@ -6,12 +6,12 @@
 from labctl.events.lab_events import ClientDid
 
 _COMMAND_BY_OP = {"children": "ls"}
-_UNNAMED = ("do", "async", "call", "sh")  # `ClientDid.client` without `--client`
+_DEFAULT_NAMES = ("do", "async", "call", "sh")  # `ClientDid.client` without `--client`
 
 
 def client_of(event: ClientDid) -> str:
     """Return the name that `do --client` gave the client, if any."""
-    return "" if event.client in _UNNAMED else event.client
+    return "" if event.client in _DEFAULT_NAMES else event.client
 
 
 def request_of(event: ClientDid) -> str:

@@ -99,7 +99,7 @@ def layout(run: Recording, scope: Scope, *, real: bool = False) -> Layout:
     ]
     states = [start_state(run), *(state for _, state in fold(run))]
     span = Scope(scope.first, last)
-    row_y = _rows(run, span, messages, states, real=real)
+    row_y = _row_positions(run, span, messages, states, real=real)
     sids = sorted((*run.voters, *run.observers))
     lanes = {
         sid: LEFT_PX + LANE_PX // 2 + column * LANE_PX
@@ -142,7 +142,7 @@ def for_phone(wide_layout: Layout) -> Layout | None:
     )
 
 
-def _rows(
+def _row_positions(
     run: Recording,
     scope: Scope,
     messages: list[Arrow],
@@ -210,16 +210,16 @@ def _shaded_bands(
     states: Sequence[ClusterState], row_y: Sequence[int], scope: Scope, bottom: int
 ) -> list[Band]:
     """Return the shaded spans for downtime, pauses, phases, faults and epochs."""
-    tops: dict[Band, int] = {}  # of the spans that are still open
+    band_tops: dict[Band, int] = {}  # of the spans that are still open
     out: list[Band] = []
     for number in range(scope.first - 1, scope.last + 1):
         now = _active_bands(states[number])
         y = row_y[number]
-        ended = [band for band in tops if band not in now]
-        out += [band._replace(top=tops.pop(band), bottom=y) for band in ended]
+        ended = [band for band in band_tops if band not in now]
+        out += [band._replace(top=band_tops.pop(band), bottom=y) for band in ended]
         for band in now:
-            tops.setdefault(band, y)
-    out += [band._replace(top=top, bottom=bottom) for band, top in tops.items()]
+            band_tops.setdefault(band, y)
+    out += [band._replace(top=top, bottom=bottom) for band, top in band_tops.items()]
     visible_bands = [band for band in out if band.bottom > band.top]
     return sorted(visible_bands, key=lambda band: (band.top, band.kind, band.sid))
 

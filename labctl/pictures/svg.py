@@ -59,7 +59,7 @@ def svg(layout: Layout, title: str, lang: str) -> str:
         SVG_MARKERS,
         f"<style>{_STYLESHEET_PATH.read_text(encoding='utf-8')}</style>",
         '<rect class="paper" width="100%" height="100%"/>',
-        *_lanes(layout),
+        *_lanes_markup(layout),
         *(piece.markup for piece in sorted(pieces(layout, lang, with_titles=True))),
     ]
     return "\n".join([*parts, "</svg>\n"])
@@ -77,7 +77,7 @@ SVG_MARKERS = (
 )
 
 
-def _lanes(layout: Layout) -> Iterator[str]:
+def _lanes_markup(layout: Layout) -> Iterator[str]:
     for sid, x in layout.lanes.items():
         end = layout.height - ROW_PX
         yield f'<line class="lane" x1="{x}" y1="52" x2="{x}" y2="{end}"/>'
@@ -91,7 +91,7 @@ def pieces(layout: Layout, lang: str, *, with_titles: bool = False) -> Iterator[
     """
     labels = place_labels(layout, lang)
     for band, label in zip(layout.bands, labels.bands, strict=True):
-        yield Piece(0, band.top, band.bottom, _band(band, label, layout, lang))
+        yield Piece(0, band.top, band.bottom, _band_markup(band, label, layout, lang))
     for y, elapsed in layout.times:
         markup = f'<text class="time" x="14" y="{y + 4}">t+{elapsed:.2f}</text>'
         yield Piece(0, y - ROW_PX, y + ROW_PX, markup)
@@ -100,7 +100,7 @@ def pieces(layout: Layout, lang: str, *, with_titles: bool = False) -> Iterator[
         numbers = " ".join(map(str, item.arrow.ids))
         description = _arrow_description(item, lang) if with_titles else ""
         yield Piece(
-            1, top - ROW_PX, bottom + ROW_PX, _arrow(item, numbers, description)
+            1, top - ROW_PX, bottom + ROW_PX, _arrow_markup(item, numbers, description)
         )
         if label.text:
             kind = f"label {item.arrow.purpose}"
@@ -108,7 +108,7 @@ def pieces(layout: Layout, lang: str, *, with_titles: bool = False) -> Iterator[
             yield Piece(3, int(label.box.top), int(label.box.bottom), label_svg)
     for mark, label in zip(layout.marks, labels.marks, strict=True):
         x = layout.lanes[mark.sid]
-        yield Piece(2, mark.y - ROW_PX, mark.y + ROW_PX, _mark(mark, x, label))
+        yield Piece(2, mark.y - ROW_PX, mark.y + ROW_PX, _mark_markup(mark, x, label))
     if layout.left_out:
         notice = text(Text("picture.left-out", {"count": layout.left_out}), lang)
         y = layout.height
@@ -133,33 +133,33 @@ def place_labels(layout: Layout, lang: str) -> Labels:
     return Labels(tuple(arrows), tuple(marks), tuple(bands))
 
 
-def _mark_label(mark: Mark, x: int, taken: Boxes) -> Label:
+def _mark_label(mark: Mark, x: int, occupied: Boxes) -> Label:
     width = width_of(mark.state)
     sides = (x + 14 + width / 2, x - 14 - width / 2)
-    return _first_free([(mark.state, side, mark.y) for side in sides], taken)
+    return _place_label([(mark.state, side, mark.y) for side in sides], occupied)
 
 
-def _first_free(places: Iterable[tuple[str, float, float]], taken: Boxes) -> Label:
+def _place_label(places: Iterable[tuple[str, float, float]], occupied: Boxes) -> Label:
     for caption, x, y in places:
         half = width_of(caption) / 2
         box = Box(x - half, y - _LINE_HEIGHT / 2, x + half, y + _LINE_HEIGHT / 2)
-        if taken.is_free(box):
-            taken.add(box)
+        if occupied.is_free(box):
+            occupied.add(box)
             return Label(caption, box)
     return Label("", Box(0, 0, 0, 0))
 
 
-def _band_label(band: Band, left: int, taken: Boxes, lang: str) -> Label:
+def _band_label(band: Band, left: int, occupied: Boxes, lang: str) -> Label:
     """Label a fault's shaded span at its start; other spans get only a tooltip."""
     if band.kind != "fault":
         return Label("", Box(0, 0, 0, 0))
     name = band_name(band, lang)
     x = left + 8 + width_of(name) / 2
     places = [(name, x, band.top + 12 + row * _LINE_HEIGHT) for row in range(3)]
-    return _first_free(places, taken)
+    return _place_label(places, occupied)
 
 
-def _arrow_label(placed: PlacedArrow, lane_width: int, taken: Boxes) -> Label:
+def _arrow_label(placed: PlacedArrow, lane_width: int, occupied: Boxes) -> Label:
     arrow, x1, y1, x2, y2 = placed
     times = f" ×{arrow.repeats}" if arrow.repeats > 1 else ""
     span = abs(x2 - x1) / lane_width or 1
@@ -171,7 +171,7 @@ def _arrow_label(placed: PlacedArrow, lane_width: int, taken: Boxes) -> Label:
         for caption in (arrow.label, arrow.kind)[is_narrow:]
         for part in ((*near, *_LABEL_POSITIONS) if span > 1 else _LABEL_POSITIONS)
     )
-    return _first_free(places, taken)
+    return _place_label(places, occupied)
 
 
 def band_name(band: Band, lang: str) -> str:
@@ -187,7 +187,7 @@ def band_name(band: Band, lang: str) -> str:
     return text(Text(f"picture.{band.kind}", {"node": band.sid}), lang)
 
 
-def _band(band: Band, label: Label, layout: Layout, lang: str) -> str:
+def _band_markup(band: Band, label: Label, layout: Layout, lang: str) -> str:
     height = band.bottom - band.top
     name = band_name(band, lang)
     markup = _label_markup(label, "why") if label.text else ""
@@ -210,7 +210,7 @@ def _band(band: Band, label: Label, layout: Layout, lang: str) -> str:
     )
 
 
-def _mark(mark: Mark, x: int, label: Label) -> str:
+def _mark_markup(mark: Mark, x: int, label: Label) -> str:
     return (
         f'<g class="mark {mark.state}" data-n="{mark.number}">'
         f"<title>n{mark.sid} {escape(state_label(mark.state))} · e{mark.number}</title>"
@@ -242,7 +242,7 @@ def _arrow_description(placed: PlacedArrow, lang: str) -> str:
     return f"<desc>{escape(description)} · e{arrow.sent}</desc>"
 
 
-def _arrow(placed: PlacedArrow, numbers: str, description: str) -> str:
+def _arrow_markup(placed: PlacedArrow, numbers: str, description: str) -> str:
     arrow = placed.arrow
     lost_class = "" if arrow.received else " lost"
     tip_x = placed.x2 - (2 if placed.x2 > placed.x1 else -2)  # short of the lane's line

@@ -60,7 +60,7 @@ class Writes:
         self.newly_safe_writes = []
         if isinstance(event, events.TxnsProposed):
             self._forget_from(event.first)
-            self.proposed = list(_proposed(event, state))
+            self.proposed = list(_writes_in(event, state))
             self._add(self.proposed)
         elif isinstance(event, ClientDid):
             self._add_acknowledged_write(event, state)
@@ -107,7 +107,7 @@ class Writes:
     def _add_acknowledged_write(self, event: ClientDid, state: ClusterState) -> None:
         zxid = acknowledged_zxid(event)
         if zxid and zxid not in self.by_zxid:
-            self._add([_write(zxid, request_of(event), event.node)])
+            self._add([_new_write(zxid, request_of(event), event.node)])
             self._mark_safe(state)
 
     def _mark_safe(self, state: ClusterState) -> None:
@@ -170,7 +170,7 @@ def _holds(sid: int, write: Write, state: ClusterState) -> bool:
     return in_snapshot or spans_contain(log.logged, write.zxid)
 
 
-def _proposed(event: events.TxnsProposed, state: ClusterState) -> Iterator[Write]:
+def _writes_in(event: events.TxnsProposed, state: ClusterState) -> Iterator[Write]:
     if event.txns > _SMALL_BATCH_MAX:
         yield Write(event.last, "", f"×{event.txns}", 0)
     for index, (request, session) in enumerate(
@@ -180,9 +180,9 @@ def _proposed(event: events.TxnsProposed, state: ClusterState) -> Iterator[Write
             peers = state.peers.values()
             servers = [peer.sid for peer in peers if session in peer.sessions]
             via_sid = servers[0] if len(servers) == 1 else 0
-            yield _write(event.first + index, request, via_sid)
+            yield _new_write(event.first + index, request, via_sid)
 
 
-def _write(zxid: int, request: str, via: int) -> Write:
+def _new_write(zxid: int, request: str, via: int) -> Write:
     path = request.partition(" ")[2].partition(" ")[0]
     return Write(zxid, path, label_of(request), via)

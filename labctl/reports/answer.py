@@ -25,7 +25,7 @@ from labctl.i18n.text import CHINESE, ENGLISH, LANGUAGES, Text, text
 if TYPE_CHECKING:
     from labctl.diagnosis.logs.lookup import Answer
 
-_SERVER = re.compile(r"\b(?:n|node ?|server ?)(\d{1,3})\b", re.ASCII | re.IGNORECASE)
+_SERVER_RE = re.compile(r"\b(?:n|node ?|server ?)(\d{1,3})\b", re.ASCII | re.IGNORECASE)
 _HYPOTHETICAL_PATTERN = re.compile(r"(?i)\b(?:if|when|would|will)\b|如果|会怎|怎么办")
 _CHINESE_PATTERN = re.compile(r"[\u3400-\u9fff]")
 _ENGLISH_QUESTION = re.compile(r"(?i)(?:wh[a-z]+|how|can|does|do|is|are|should) \w+")
@@ -112,7 +112,7 @@ def servers_in(question: str) -> list[str]:
     is_about_data = any(match.term in _DATA_TERMS for match in matches(question)[:1])
     if is_about_data or _HYPOTHETICAL_PATTERN.search(question):
         return []
-    return _SERVER.findall(question)
+    return _SERVER_RE.findall(question)
 
 
 def _term_entry(term: str, ctx: Context) -> TermEntry:

@@ -58,7 +58,7 @@ class LabList(Result):
         unreadable = [
             {"lab": n, "why": console.text(reason)} for n, reason in self.unread.items()
         ]
-        others = {"others": [*map(_row, self.others)]} if self.inventory else {}
+        others = {"others": [*map(_to_json, self.others)]} if self.inventory else {}
         labs = [lab.document(console) for lab in self.labs]
         return {"labs": labs, "unread": unreadable, **others}
 
@@ -90,7 +90,7 @@ def _table(labs: Sequence[Status], console: Console) -> Table:
     return table
 
 
-def _row(resource: Resource) -> dict[str, Any]:
+def _to_json(resource: Resource) -> dict[str, Any]:
     """Return a resource that belongs to no lab as JSON data."""
     folder = resource.folder or None
     fields = {"kind": resource.kind, "name": resource.name, "lab": resource.lab or None}

@@ -13,15 +13,15 @@ from importlib.metadata import distribution
 
 from labctl.shipped import SHIPPED
 
-_SOURCE = SHIPPED / "node"
+_NODE_DIR = SHIPPED / "node"
 
 
 def build_context() -> dict[str, bytes]:
     """Return the build's files by path, from a checkout or an installed package."""
     paths = {
-        path.relative_to(SHIPPED).as_posix(): path for path in _SOURCE.rglob("*.py")
+        path.relative_to(SHIPPED).as_posix(): path for path in _NODE_DIR.rglob("*.py")
     }
-    paths["node/image/pinned.txt"] = _SOURCE / "image" / "pinned.txt"
+    paths["node/image/pinned.txt"] = _NODE_DIR / "image" / "pinned.txt"
     paths["Dockerfile"] = SHIPPED / "Dockerfile"
     paths |= {f"wheels/{w.name}": w for w in SHIPPED.glob("wheels/*.whl")}
     files = {name: path.read_bytes() for name, path in paths.items()}

@@ -38,7 +38,7 @@ from labctl.system.ports import LOOPBACK
 
 _UID = 1000  # the image's user
 _ADMIN_PORT = 8080
-_MARGIN_S = 2e-6  # a timestamp has nanoseconds, of which Python keeps microseconds
+_ROUNDING_S = 2e-6  # a timestamp has nanoseconds, of which Python keeps microseconds
 
 
 class DockerRuntime(RemoteFiles):
@@ -311,7 +311,7 @@ def _end_of_log(container: Container) -> float | None:
     if not last:
         return None
     logged_at = datetime.fromisoformat(last.partition(b" ")[0].decode())
-    return logged_at.timestamp() + _MARGIN_S
+    return logged_at.timestamp() + _ROUNDING_S
 
 
 def _name_taken_error(kind: str, holder: Container | Network) -> LabError:

@@ -33,7 +33,7 @@ SOURCE_LABEL = "quorumlab.source"  # label: the digest of what was built
 _TIMEOUT_S = 20
 _LOCAL_BASE = "quorumlab-base:local"  # .ci/docker-base makes it without a registry
 _HTTP_CONFLICT = 409
-_STEP_CELLS = 60
+_BUILD_LINE_MAX = 60
 # Engine messages, in lower case -> our text for each.
 _KNOWN_ERRORS: Mapping[str, str] = {
     "address pool": "docker.no-subnet",
@@ -192,7 +192,7 @@ def _build(client: DockerClient, context: Mapping[str, bytes]) -> Iterator[str]:
                 raise _build_error(output if is_ours else str(message["error"]))
             line = str(message.get("stream", "")).strip()
             if line.startswith("Step"):
-                yield shorten(line, _STEP_CELLS, placeholder=" …")  # RUN: a script
+                yield shorten(line, _BUILD_LINE_MAX, placeholder=" …")  # RUN: a script
             elif line:
                 output = line
     except (docker.errors.DockerException, OSError) as error:

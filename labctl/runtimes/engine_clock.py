@@ -21,7 +21,7 @@ from labctl.system import clock
 OFFSETS_FILE = "clock.jsonl"
 _OFFSET_VALID_S = 5.0  # a long-running command measures again after this time
 _PRECISION_MS = 25.0
-_REFINE_S = 1.2  # long enough to see a clock with a resolution of one second tick
+_REFINE_LIMIT_S = 1.2  # long enough to see a clock with a resolution of one second tick
 _REFINE_PAUSE_S = 0.01
 _TIMESTAMP_PATTERN = re.compile(r'(?<="at_ms":)[0-9.]+')
 
@@ -82,7 +82,7 @@ class EngineClock:
 
         With that bound, events appear slightly late, never before their cause.
         """
-        deadline = time.monotonic() + _REFINE_S
+        deadline = time.monotonic() + _REFINE_LIMIT_S
         while high_ms - low_ms > _PRECISION_MS and time.monotonic() < deadline:
             time.sleep(_REFINE_PAUSE_S)
             _, new_low_ms, new_high_ms = self._measure_offset()

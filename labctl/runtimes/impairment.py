@@ -21,7 +21,7 @@ from labctl.runtimes.engine import call
 
 CUT, DELAY, UNPLUG, LIMIT = "cut", "delay", "unplug", "limit"
 _CHAIN_NAME = "QUORUMLAB"
-_PERIOD_US = 100_000  # of the kernel's CPU scheduler
+_CPU_PERIOD_US = 100_000  # of the kernel's CPU scheduler
 _DEFAULT_BANDS = 3  # those that tc's prio has for everybody
 _ENGINE_MOUNT = "/engine"
 _ENVIRONMENT = {
@@ -90,12 +90,12 @@ def set_limits(client: DockerClient, node: Container, impairments: Impairments) 
     total = int(client.info()["MemTotal"])
     memory = min((item["memory"] for item in limits if item["memory"]), default=total)
     cpus = min((item["cpus"] for item in limits if item["cpus"]), default=0.0)
-    quota = int(cpus * _PERIOD_US) or -1
+    quota = int(cpus * _CPU_PERIOD_US) or -1
     call(
         node.update,
         mem_limit=memory,
         memswap_limit=memory,
-        cpu_period=_PERIOD_US,
+        cpu_period=_CPU_PERIOD_US,
         cpu_quota=quota,
     )
 
@@ -103,6 +103,6 @@ def set_limits(client: DockerClient, node: Container, impairments: Impairments) 
 def _unsupported_error(error: docker.errors.ContainerError) -> LabError:
     stderr = error.stderr or ""
     line = (stderr.strip().splitlines() or [str(error)])[-1]
-    kernel = "qdisc" in stderr and ("unknown" in stderr or "not found" in stderr)
-    key = "real.no-netem" if kernel else "real.refused"
+    lacks_netem = "qdisc" in stderr and ("unknown" in stderr or "not found" in stderr)
+    key = "real.no-netem" if lacks_netem else "real.refused"
     return LabError.of(key, ENVIRONMENT, why=line)

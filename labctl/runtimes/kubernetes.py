@@ -159,9 +159,9 @@ class KubernetesRuntime(RemoteFiles):
 
     def txn_logs(self, sid: int) -> list[bytes]:
         """Fetch the node's transaction logs, skipping their sparse regions."""
-        pack = "cd /data/version-2 && ls | grep ^log | tar -cSf - -T -"
+        tar_command = "cd /data/version-2 && ls | grep ^log | tar -cSf - -T -"
         with self._pod_with_disk(sid) as pod:
-            return logs_in(self.cluster.run(pod, ["sh", "-c", pack]))
+            return logs_in(self.cluster.run(pod, ["sh", "-c", tar_command]))
 
     def last_output(self, sid: int) -> str:
         """Return the pod's last log line, or else why Kubernetes stopped it."""

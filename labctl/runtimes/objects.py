@@ -12,7 +12,7 @@ from labctl.runtimes.manifests import Object, labels
 from labctl.runtimes.owner import TOPOLOGY, resource_from_labels
 from labctl.system.home import home
 
-_TOKEN = "QUORUMLAB_TOKEN"  # noqa: S105  (a variable's name)
+_TOKEN_ENV = "QUORUMLAB_TOKEN"  # noqa: S105  (a variable's name)
 
 
 def resources(cluster: Cluster, lab: str = "") -> list[Resource]:
@@ -36,14 +36,14 @@ def remove(cluster: Cluster, item: Resource) -> None:
 def description(cluster: Cluster, lab: str, marks: dict[str, str]) -> tuple[str, str]:
     """Read a lab's topology and token from Kubernetes; "" for any that is missing."""
 
-    def marked(kind: str) -> list[Object]:
+    def lab_objects(kind: str) -> list[Object]:
         items = cluster.list_by_labels(kind, labels(lab))
         return [item for item in items if marks.items() <= annotations_of(item).items()]
 
-    descriptions = [annotations_of(item)[TOPOLOGY] for item in marked(CONFIGS)]
-    pods = marked(PODS)
+    descriptions = [annotations_of(item)[TOPOLOGY] for item in lab_objects(CONFIGS)]
+    pods = lab_objects(PODS)
     variables = [entry for pod in pods for entry in pod["spec"]["containers"][0]["env"]]
-    tokens = [str(entry["value"]) for entry in variables if entry["name"] == _TOKEN]
+    tokens = [str(entry["value"]) for entry in variables if entry["name"] == _TOKEN_ENV]
     return next(iter(descriptions), ""), next(iter(tokens), "")
 
 

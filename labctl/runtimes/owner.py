@@ -23,19 +23,19 @@ OWNER_FILE = "owner"
 
 def lab_labels(lab: str, folder: Path) -> dict[str, str]:
     """Return the ownership labels that all of this lab's resources carry."""
-    return {LAB: lab, FOLDER: f"{stored_owner(folder) or _machine()}:{folder}"}
+    return {LAB: lab, FOLDER: f"{stored_owner(folder) or _short_hostname()}:{folder}"}
 
 
-def resource_from_labels(kind: str, name: str, marks: Mapping[str, str]) -> Resource:
+def resource_from_labels(kind: str, name: str, labels: Mapping[str, str]) -> Resource:
     """Build a `Resource` from its labels; another host's is not removable."""
-    owner, folder = parse_owner(marks)
-    is_ours = bool(owner) and owner in (_machine(), stored_owner(Path(folder)))
-    return Resource(kind, name, marks.get(LAB, ""), folder, ours=is_ours)
+    owner, folder = parse_owner(labels)
+    is_ours = bool(owner) and owner in (_short_hostname(), stored_owner(Path(folder)))
+    return Resource(kind, name, labels.get(LAB, ""), folder, ours=is_ours)
 
 
-def parse_owner(marks: Mapping[str, str]) -> tuple[str, str]:
+def parse_owner(labels: Mapping[str, str]) -> tuple[str, str]:
     """Return the owning host and the state folder from ownership labels."""
-    owner, _, folder = marks.get(FOLDER, "").partition(":")
+    owner, _, folder = labels.get(FOLDER, "").partition(":")
     return owner, folder
 
 
@@ -47,12 +47,12 @@ def stored_owner(folder: Path) -> str:
         return ""
 
 
-def store_owner(folder: Path, marks: Mapping[str, str]) -> None:
+def store_owner(folder: Path, labels: Mapping[str, str]) -> None:
     """Store the owning host name from these labels in the lab's folder."""
-    owner, _ = parse_owner(marks)
+    owner, _ = parse_owner(labels)
     write_atomically(folder / OWNER_FILE, owner.encode())
 
 
-def _machine() -> str:
+def _short_hostname() -> str:
     """Return the host name without its domain, which varies by network."""
     return platform.node().partition(".")[0]

@@ -92,22 +92,22 @@ class RemoteFiles(Runtime):
         super().__init__(topology, folder)
         self.clock = EngineClock(folder, self._clock_ms, self.clock_resolution_ms)
         if (folder / "lab.json").exists() and not stored_owner(folder):
-            self._recover_owner()
+            self._restore_owner_file()
         self.labels = {**self.extra_labels, **lab_labels(topology.lab, folder)}
 
-    def _recover_owner(self) -> None:
+    def _restore_owner_file(self) -> None:
         """Restore a lab folder's missing owner name from its containers' labels.
 
         Another host may use the same path, but its nodes have another token.
         """
-        marks, existing_token = self._existing_labels()
-        _, folder = parse_owner(marks)
+        labels, existing_token = self._existing_labels()
+        _, folder = parse_owner(labels)
         if folder == str(self.folder) and existing_token in ("", token(self.folder)):
-            store_owner(self.folder, marks)
+            store_owner(self.folder, labels)
 
     def configure(self, sid: int) -> None:
         """Write the zoo.cfg that is copied into the node's container."""
-        config_files.write_container(self.folder, self.topology, sid)
+        config_files.write_container_config(self.folder, self.topology, sid)
 
     def events(self, sid: int) -> LineTail:
         """Follow the node's events from now on, across restarts."""

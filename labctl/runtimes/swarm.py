@@ -87,7 +87,7 @@ class SwarmRuntime(DockerRuntime):
         self.image = yield from ready(self.client)
         self._ensure_network()
         for sid in self.topology.sids:
-            config_files.write_container(self.folder, self.topology, sid)
+            config_files.write_container_config(self.folder, self.topology, sid)
 
     def start(self, sid: int) -> None:
         """Start a task for the node, creating its service if necessary."""

@@ -90,8 +90,8 @@ def save(folder: Path, script: Script, machine: VirtualMachine) -> None:
         body = pickle.dumps((pickled, read_files(folder)))
         count = len(script.commands)
         write_atomically(_path(folder, count), _signature(folder, script, body) + body)
-        earlier = [n for n in range(count) if _path(folder, n).exists()]
-        for old in earlier[: 1 - DISK_CHECKPOINTS_MAX]:
+        saved_numbers = [n for n in range(count) if _path(folder, n).exists()]
+        for old in saved_numbers[: 1 - DISK_CHECKPOINTS_MAX]:
             _path(folder, old).unlink()
 
 
@@ -120,8 +120,8 @@ def _signature(folder: Path, script: Script, body: bytes) -> bytes:
     key_stat = path.stat()
     if hasattr(os, "getuid") and key_stat.st_uid != os.getuid():
         key = os.urandom(16).hex()  # its owner could sign anything
-    bound = (key, key_stat.st_ino, key_stat.st_ctime_ns, folder, script, _code())
-    return hmac.digest(repr(bound).encode(), body, "sha256")
+    key_material = (key, key_stat.st_ino, key_stat.st_ctime_ns, folder, script, _code())
+    return hmac.digest(repr(key_material).encode(), body, "sha256")
 
 
 def _code() -> tuple[str, str, int]:

@@ -48,7 +48,7 @@ _ADDED_FIELDS_PATTERN = re.compile(  # a release's digests were made without the
     rb',"requests":\[.*\],"sessions":\[[-\d,]*\]|,"reconfig_enabled":\w+'
     rb'|,"why":"[\w-]*","length":\d+,"limit":\d+'
 )
-_SOURCE = re.compile(rb'"src":"[^"]*",')  # line numbers are not part of the digest
+_SRC_FIELD = re.compile(rb'"src":"[^"]*",')  # line numbers are not part of the digest
 _RULE_EVENT = re.compile(rb'(?m)^.*"QuorumRuleChanged".*\n')  # describes the run only
 _CONFIG_FILE_PATTERN = re.compile(r"lab\.json|n\d+/(zoo\.cfg|data/myid)")
 
@@ -93,7 +93,7 @@ class Simulation:
         console: Console,
     ) -> int:
         """Restore the lab from a script, run a command, and return its exit code."""
-        edits = self._edits()
+        edits = self._cfg_edits()
         with self._patched_servers(script):
             self._restore(script, console)
             try:
@@ -123,7 +123,7 @@ class Simulation:
 
     def cache_checkpoint(self) -> None:
         """Cache a checkpoint in memory, unless the lab's files were edited."""
-        if self.machine is not None and self.script.commands and not self._edits():
+        if self.machine is not None and self.script.commands and not self._cfg_edits():
             with self._patched_servers(self.script):
                 self.cache.save(self.folder, self.script, self.machine)
 
@@ -193,7 +193,7 @@ class Simulation:
             with path.open("rb") as stream:
                 stream.seek(sizes.get(path, 0))
                 published = _ADDED_FIELDS_PATTERN.sub(b"", stream.read())
-                events_hash.update(_SOURCE.sub(b"", _RULE_EVENT.sub(b"", published)))
+                events_hash.update(_SRC_FIELD.sub(b"", _RULE_EVENT.sub(b"", published)))
         if (self.folder / "lab.json").exists():
             # They only observe, so they are not in the digest.
             record_verdicts(machine, self.folder)
@@ -274,7 +274,7 @@ class Simulation:
         if not self.stays_in_memory:
             checkpoint.save(self.folder, self.script, self.machine)
 
-    def _edits(self) -> dict[str, str]:
+    def _cfg_edits(self) -> dict[str, str]:
         """Return each zoo.cfg that was edited since the last command."""
         if (self.folder / _BUSY_MARKER).exists():
             return {}

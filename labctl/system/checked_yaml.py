@@ -80,9 +80,9 @@ class CheckedYaml:
             path = path[:-1]
         return self._error_at(self.lines.get(path, 1), ".".join(field), why)
 
-    def _lookalike(self, text: str, suspects: Container[int]) -> LabError | None:
+    def _lookalike(self, text: str, line_numbers: Container[int]) -> LabError | None:
         for number, line in enumerate(text.split("\n"), 1):
-            if number in suspects and (match := _LOOKALIKE_PATTERN.search(line)):
+            if number in line_numbers and (match := _LOOKALIKE_PATTERN.search(line)):
                 why = Text(f"ex.sign.{ord(match[0][-1]):04x}", {"column": match.end()})
                 return self._error_at(number, "", why)
         return None

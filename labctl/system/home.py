@@ -33,8 +33,8 @@ def home() -> Path:
     if sys.platform == "darwin":
         return Path.home() / "Library" / "Application Support" / "quorumlab"
     if sys.platform == "win32":
-        local = os.environ.get("LOCALAPPDATA", str(Path.home() / "AppData" / "Local"))
-        return Path(local) / "quorumlab"
+        appdata = os.environ.get("LOCALAPPDATA", str(Path.home() / "AppData" / "Local"))
+        return Path(appdata) / "quorumlab"
     state = os.environ.get("XDG_STATE_HOME", str(Path.home() / ".local" / "state"))
     return Path(state) / "quorumlab"
 

@@ -49,7 +49,7 @@ def run_losing_each_reply(item: pytest.Item, nextitem: pytest.Item | None) -> No
         item._report_sections.clear()  # noqa: SLF001  (the earlier runs' output)
         rerun = runtestprotocol(item, log=False, nextitem=nextitem)
         if failed := [report for report in rerun if report.failed]:
-            failed[0].sections.append(("Lost reply", _advice(item, number, writes)))
+            failed[0].sections.append(("Lost reply", _rerun_hint(item, number, writes)))
             reports = rerun
             break
     for report in reports:
@@ -57,7 +57,7 @@ def run_losing_each_reply(item: pytest.Item, nextitem: pytest.Item | None) -> No
     item.ihook.pytest_runtest_logfinish(nodeid=item.nodeid, location=item.location)
 
 
-def _advice(item: pytest.Item, number: int, writes: int) -> str:
+def _rerun_hint(item: pytest.Item, number: int, writes: int) -> str:
     test = f"{relpath(item.path)}::{item.nodeid.partition('::')[2]}"
     command = join_command(("pytest", test, f"--zk-lose-reply={number}"))
     params = {"number": number, "writes": writes, "command": command}

@@ -49,13 +49,13 @@ def instrument(tree: ast.Module) -> ast.Module:
 
 class _Instrumenter(ast.NodeTransformer):
     def visit_For(self, node: ast.For) -> ast.For:
-        return self._block(node)
+        return self._add_tick(node)
 
     def visit_While(self, node: ast.While) -> ast.While:
-        return self._block(node)
+        return self._add_tick(node)
 
     def visit_FunctionDef(self, node: ast.FunctionDef) -> ast.FunctionDef:
-        return self._block(node, index=0 if ast.get_docstring(node) is None else 1)
+        return self._add_tick(node, index=0 if ast.get_docstring(node) is None else 1)
 
     def visit_Lambda(self, node: ast.Lambda) -> ast.Lambda:
         self.generic_visit(node)
@@ -67,7 +67,7 @@ class _Instrumenter(ast.NodeTransformer):
         node.ifs.insert(0, _tick_call(node.iter))
         return node
 
-    def _block(self, node: _Block, index: int = 0) -> _Block:
+    def _add_tick(self, node: _Block, index: int = 0) -> _Block:
         self.generic_visit(node)
         node.body.insert(index, _copy_location(node, ast.Expr(_tick_call(node))))
         return node

@@ -30,7 +30,7 @@ class Zxid(int):
     __str__ = __repr__
 
 
-def _vote(vote: rules.Vote) -> rules.Vote:
+def _student_vote(vote: rules.Vote) -> rules.Vote:
     return vote._replace(zxid=Zxid(vote.zxid))
 
 
@@ -58,7 +58,7 @@ class Rule(NamedTuple):
 
 RULES = {
     "is_quorum": Rule(lambda *sets: tuple(set(sorted(s)) for s in sets), _is_bool),  # noqa: C414
-    "vote_beats": Rule(lambda a, b: (_vote(a), _vote(b)), _is_bool),
+    "vote_beats": Rule(lambda a, b: (_student_vote(a), _student_vote(b)), _is_bool),
     "new_epoch": Rule(
         lambda own, reported: (own, list(reported)),
         partial(_is_int, low=1, high=EPOCH_MAX),

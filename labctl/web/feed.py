@@ -30,8 +30,8 @@ from node.events import Record
 
 CHUNK_ENTRIES = 500
 CHUNKS_IN_MEMORY = 4
-_CAUSES_MAX = 2_000  # records in which a cause is looked for
-_ANY_BOOT = "BOOT"  # a placeholder in the file, which outlasts a boot
+_CAUSE_RECORDS_MAX = 2_000  # records in which a cause is looked for
+_BOOT_ID_MARKER = "BOOT"  # a placeholder in the file, which outlasts a boot
 
 
 class Chunk:
@@ -62,7 +62,7 @@ class Feed:
         self.observers = observers
         self.boot = secrets.token_hex(4)  # identifies this numbering of the entries
         state = initial_state(voters, observers)
-        self.entries = Entries(state, causes_max=_CAUSES_MAX)
+        self.entries = Entries(state, causes_max=_CAUSE_RECORDS_MAX)
         self.chunks: deque[Chunk] = deque([Chunk(0, "{}", state)])
         self.file = SpooledTemporaryFile(max_size=1 << 16)  # noqa: SIM115
         self.archived: list[tuple[int, int]] = []  # of older chunks: offset, bytes
@@ -156,7 +156,7 @@ class Feed:
         if index < len(self.archived):
             offset, size = self.archived[index]
             self.file.seek(offset)
-            return self.file.read(size).decode().replace(_ANY_BOOT, self.boot, 1)
+            return self.file.read(size).decode().replace(_BOOT_ID_MARKER, self.boot, 1)
         return self.chunks[index - len(self.archived)].text(self.boot)
 
     def diagram(self, lang: str) -> str:
@@ -174,7 +174,7 @@ class Feed:
 
     def _archive_old_chunks(self) -> None:
         while len(self.chunks) > CHUNKS_IN_MEMORY:
-            data = self.chunks.popleft().text(_ANY_BOOT).encode()
+            data = self.chunks.popleft().text(_BOOT_ID_MARKER).encode()
             offset = self.file.seek(0, 2)
             self.file.write(data)
             self.archived.append((offset, len(data)))
@@ -184,9 +184,9 @@ class Feed:
         self.updated.set()
         self.updated = asyncio.Event()
 
-    async def changed(self, seen: int) -> int:
-        """Wait until the feed's version differs from `seen`; return the new one."""
-        while self.version == seen:
+    async def changed(self, version: int) -> int:
+        """Wait until the feed's version differs from `version`; return the new one."""
+        while self.version == version:
             await self.updated.wait()
         return self.version
 

@@ -82,7 +82,7 @@ class HttpServer:
     async def _handle_connection(
         self, reader: asyncio.StreamReader, writer: asyncio.StreamWriter
     ) -> None:
-        if not self._make_room():
+        if not self._free_connection_slot():
             writer.transport.abort()
             return
         self.open.add(writer)
@@ -103,7 +103,7 @@ class HttpServer:
             else:
                 writer.close()
 
-    def _make_room(self) -> bool:
+    def _free_connection_slot(self) -> bool:
         """Close the oldest idle connection if needed; False if none can be closed."""
         if len(self.open) < CONNECTIONS_MAX:
             return True

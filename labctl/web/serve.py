@@ -28,7 +28,7 @@ from labctl.web.site import Site
 from node.events import Record
 
 PORT = 8180
-_PORTS_TRIED = 20  # ports after it, if none was asked for
+_FALLBACK_PORTS = 20  # ports after it, if none was asked for
 _PROCESS_POLL_S = 0.5  # between checks for a process that exited by itself
 _STEP_POLL_S = 0.3  # between polls of the messages that step mode holds back
 _SHUTDOWN_GRACE_S = 10.0  # for a page that is slow to read the last events
@@ -79,7 +79,7 @@ async def _serve(lab: OpenLab, address: Address) -> None:
 
 async def listen(server: HttpServer, address: Address) -> int:
     """Start listening on the address, and return the port."""
-    ports = [address.port] if address.port else range(PORT, PORT + _PORTS_TRIED + 1)
+    ports = [address.port] if address.port else range(PORT, PORT + _FALLBACK_PORTS + 1)
     for port in ports:
         try:
             await server.listen(address.host, port)
@@ -153,8 +153,8 @@ class LabStream:
         self.lab = lab
         self.feed = feed
         self.loop = asyncio.get_running_loop()
-        past, self.monitor = follow(lab, Hooks(on_record=self._publish), brief=False)
-        for record in past.records:
+        history, self.monitor = follow(lab, Hooks(on_record=self._publish), brief=False)
+        for record in history.records:
             feed.append(record)
         self.stopped = Event()
         self.thread = Thread(target=self._run, daemon=True)

@@ -150,8 +150,12 @@ class Commands:
         return {
             "current_config": {
                 str(sid): {
-                    "server_addresses": [f"{h}:{p}" for h, p in s.quorum_addresses],
-                    "election_addresses": [f"{h}:{p}" for h, p in s.election_addresses],
+                    "server_addresses": [
+                        f"{host}:{port}" for host, port in s.quorum_addresses
+                    ],
+                    "election_addresses": [
+                        f"{host}:{port}" for host, port in s.election_addresses
+                    ],
                     "client_address": f"{s.client_host or '0.0.0.0'}:{s.client_port}",
                     "learner_type": s.role.upper(),
                 }

@@ -33,7 +33,7 @@ COUNTERS = (
     "stale_sessions_expired",
     "unsuccessful_handshake",
 )
-_LIMIT_REASONS = ("too-many-connections", "throttled")
+_OVERLOAD_REFUSAL_REASONS = ("too-many-connections", "throttled")
 QUOTA_EXCEEDED = "quota_exceeded_error_per_namespace"
 SUMMARIES = (
     "election_time",
@@ -147,7 +147,7 @@ class Metrics(Measures):
         self.counters["stale_sessions_expired"] += 1
 
     def _on_session_refused(self, event: on.SessionRefused, _: int) -> None:
-        self.counters["connection_rejected"] += event.why in _LIMIT_REASONS
+        self.counters["connection_rejected"] += event.why in _OVERLOAD_REFUSAL_REASONS
 
     def _on_requests_throttled(
         self, event: service_events.RequestsThrottled, _: int
@@ -175,24 +175,24 @@ def mntr_values(measures: Measures) -> dict[str, float]:
         }
         if name in PERCENTILE_METRICS:
             values |= {
-                f"{suffix}_{name}": int(summary.quantile(share))
-                for suffix, share in PERCENTILES.items()
+                f"{suffix}_{name}": int(summary.quantile(quantile))
+                for suffix, quantile in PERCENTILES.items()
             }
     return values
 
 
 def prometheus_text(
-    numbers: Mapping[str, Any],
+    gauges: Mapping[str, Any],
     keyed_metrics: Mapping[str, Mapping[str, int]],
     all_measures: Iterable[Measures],
 ) -> str:
     """Return all metrics in Prometheus's text format, version 0.0.4.
 
-    `numbers` are the current gauges; text values (the version, the state) are
+    `gauges` are the current gauges; text values (the version, the state) are
     skipped. `keyed_counters` holds the labelled metrics.
     """
     lines = []
-    for name, value in numbers.items():
+    for name, value in gauges.items():
         if isinstance(value, int | float):
             lines += [f"# TYPE {name} gauge", f"{name} {float(value)}"]
     for name, values in keyed_metrics.items():
@@ -206,9 +206,9 @@ def prometheus_text(
             lines += [f"# TYPE {name} counter", f"{name} {float(count)}"]
         for name, summary in measures.summaries.items():
             lines.append(f"# TYPE {name} summary")
-            for share in QUANTILES:
-                value = summary.quantile(share)
-                lines.append(f'{name}{{quantile="{share}"}} {float(value)}')
+            for quantile in QUANTILES:
+                value = summary.quantile(quantile)
+                lines.append(f'{name}{{quantile="{quantile}"}} {float(value)}')
             lines.append(f"{name}_count {float(summary.count)}")
             lines.append(f"{name}_sum {float(summary.total)}")
     return "\n".join(lines) + "\n"

@@ -180,14 +180,14 @@ class FourLetterWords:
             for conn in service.connections
         ]
         return (
-            f"SessionTracker dump:\n{self._session_sets()}"
+            f"SessionTracker dump:\n{self._format_session_dump()}"
             f"ephemeral nodes dump:\nSessions with Ephemerals ({len(ephemerals)}):\n"
             f"{_format_table(ephemerals, key_suffix=':', end='')}"
             f"Connections dump:\nConnections Sets (0)/({len(connections)}):\n"
             f"{''.join(connections)}"
         )
 
-    def _session_sets(self) -> str:
+    def _format_session_dump(self) -> str:
         """List the sessions: by expiry time on a leader, with timeouts elsewhere."""
         service = self.view.node.service
         expiries = self.view.session_expiries()

@@ -133,13 +133,13 @@ class Agreement:
                 inform_batch = Batch(PacketType.INFORM, batch)
                 effects.append(do.Send(self.observers, [inform_batch]))
             if self.receiving_snap:
-                effects.append(self._send_after_snap(batch))
+                effects.append(self._send_to_snap_receivers(batch))
             effects.append(do.Deliver(batch))
             if self.pending_syncs:
                 effects += self._answer_syncs(last)
         return effects
 
-    def _send_after_snap(self, batch: list[Proposal]) -> do.Effect:
+    def _send_to_snap_receivers(self, batch: list[Proposal]) -> do.Effect:
         """Send committed transactions to learners that are receiving a snapshot."""
         commits = packet_per_zxid(PacketType.COMMIT, batch)
         return do.Send(
@@ -183,10 +183,10 @@ class Agreement:
             ),
         ]
         if self.observers:
-            inform = inform_and_activate(proposal, leader)
-            effects.append(do.Send(self.observers, [inform]))
+            inform_packet = inform_and_activate(proposal, leader)
+            effects.append(do.Send(self.observers, [inform_packet]))
         if self.receiving_snap:
-            effects.append(self._send_after_snap([proposal]))
+            effects.append(self._send_to_snap_receivers([proposal]))
         effects.append(do.Deliver([proposal]))
         effects += self._answer_syncs(zxid)
         if leader != self.sid:

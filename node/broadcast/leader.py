@@ -23,7 +23,7 @@ from node.broadcast.learner_handler import (
     Stage,
     choose_successor,
     find_same_sid_link,
-    highest_acked,
+    highest_acked_zxid,
     leader_info_packet,
     lost,
     read_learner_info,
@@ -186,7 +186,7 @@ class Leader:
     def _receive(self, learner: LearnerHandler, batch: Batch) -> list[do.Effect]:
         match learner.stage, batch.type:
             case Stage.ACKED_NEWLEADER | Stage.BROADCASTING, PacketType.ACK:
-                return self.agreement.acked(learner, highest_acked(batch))
+                return self.agreement.acked(learner, highest_acked_zxid(batch))
             case Stage.BROADCASTING, _:
                 return handle_packets(learner.link, batch, self.agreement)
             case Stage.CONNECTED, PacketType.FOLLOWERINFO | PacketType.OBSERVERINFO:

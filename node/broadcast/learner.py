@@ -232,15 +232,15 @@ class Learner:
             case PacketType.INFORMANDACTIVATE:
                 return self._inform_and_activate(batch)
             case PacketType.INFORM:
-                return self._inform(batch.pairs)
+                return self._on_inform(batch.pairs)
             case PacketType.DIFF:
                 if self.history.needs_tree:
                     self.tree_zxid = 0  # we reported 0, and the leader is at 0 too
                 return [self._on_sync_received("DIFF", batch.zxid)]
             case PacketType.TRUNC:
-                received = self._on_sync_received("TRUNC", batch.zxid)
+                sync_note = self._on_sync_received("TRUNC", batch.zxid)
                 self.truncated_tail = self.history.cut(batch.zxid)
-                return [received, do.Truncate(batch.zxid)]
+                return [sync_note, do.Truncate(batch.zxid)]
             case PacketType.SNAP:
                 return [self._on_sync_received("SNAP", batch.zxid)]
             case PacketType.NEWLEADER:
@@ -367,7 +367,7 @@ class Learner:
             effects.append(steps[step])
         return effects
 
-    def _inform(self, proposals: Sequence[Proposal]) -> list[do.Effect]:
+    def _on_inform(self, proposals: Sequence[Proposal]) -> list[do.Effect]:
         """Handle INFORM: log and apply at once, since an observer sends no ACK."""
         if not self.accepted:
             commits = packet_per_zxid(PacketType.COMMIT, proposals)
@@ -394,16 +394,16 @@ class Learner:
     def _inform_and_activate(self, packet: Batch) -> list[do.Effect]:
         """Handle INFORMANDACTIVATE: a reconfig's proposal and commit in one packet."""
         leader, entry = read_designated_leader(packet)
-        inform_effects = self._inform([(packet.zxid, entry)])
+        inform_effects = self._on_inform([(packet.zxid, entry)])
         if not self.accepted:
             return inform_effects  # NEWLEADER will bring the configuration
         return self.config.activate(entry, leader, inform_effects)
 
     def _check_order(self, proposals: Sequence[Proposal]) -> int:
         """Check that proposals continue our log; return the last one's zxid."""
-        base = self.history.last_zxid if self.tree_zxid == -1 else self.tree_zxid
+        base_zxid = self.history.last_zxid if self.tree_zxid == -1 else self.tree_zxid
         self.last_received_zxid = check_order(
-            proposals, self.last_received_zxid or base
+            proposals, self.last_received_zxid or base_zxid
         )
         return self.last_received_zxid
 
@@ -413,7 +413,7 @@ class Learner:
             case PacketType.PING:
                 return self._on_ping(batch)
             case PacketType.INFORM if self.observer:
-                return self._inform(batch.pairs)
+                return self._on_inform(batch.pairs)
             case PacketType.INFORMANDACTIVATE if self.observer:
                 return self._inform_and_activate(batch)
             case PacketType.REVALIDATE:

@@ -102,15 +102,15 @@ class LearnerHandler:
         A Java learner acks a DIFF's transactions as soon as they are on disk, which may
         be before it acks NEWLEADER.
         """
-        self.logged = max(self.logged, highest_acked(acks))
-        epochs = [zxid for zxid, _ in acks.pairs if not counter_of(zxid)]
-        for zxid in epochs:
+        self.logged = max(self.logged, highest_acked_zxid(acks))
+        epoch_start_zxids = [zxid for zxid, _ in acks.pairs if not counter_of(zxid)]
+        for zxid in epoch_start_zxids:
             if zxid != newleader_zxid:
                 raise ProtocolViolation(
                     f"NEWLEADER ACK from sid: {self.sid} is from a different epoch -"
                     f" current 0x{newleader_zxid:x} received 0x{zxid:x}"
                 )
-        return epochs != []
+        return epoch_start_zxids != []
 
     def votes(self, quorum: Majority) -> bool:
         """Return whether this learner's acks count toward a quorum."""
@@ -120,7 +120,7 @@ class LearnerHandler:
 UNKNOWN_SID = -1
 
 
-def highest_acked(acks: Batch) -> int:
+def highest_acked_zxid(acks: Batch) -> int:
     """Return the highest zxid that these ACKs report as durable.
 
     This is the last ACK's zxid, unless that ACK is for UPTODATE (zxid counter 0).
@@ -202,11 +202,13 @@ def lost(
     )
 
 
-def refusal_effects(learner: LearnerHandler, port_of: str, why: str) -> list[do.Effect]:
+def refusal_effects(
+    learner: LearnerHandler, port_name: str, why: str
+) -> list[do.Effect]:
     """Return the event for a link closed before it was accepted as a learner."""
     if why in ("closed", "reset", "replaced"):
         return []
-    return [note(PeerRefused(port_of, learner.sid, "", why))]
+    return [note(PeerRefused(port_name, learner.sid, "", why))]
 
 
 def timed_out_learners(

@@ -33,13 +33,13 @@ class SyncPlan(NamedTuple):
     truncate_to: int = -1  # zxid, if TRUNC
     missing: tuple[Proposal, ...] = ()  # to send afterwards, committed
 
-    def first_packet(self, learner_last: int, newest: int) -> Batch:
+    def first_packet(self, learner_last_zxid: int, newest_zxid: int) -> Batch:
         """Return the packet that tells the learner the sync mode."""
         if self.mode == "TRUNC":
             return Batch.of(PacketType.TRUNC, self.truncate_to)
         if self.mode == "SNAP":
-            return Batch.of(PacketType.SNAP, newest)
-        reached_zxid = last_zxid_in(self.missing) if self.missing else learner_last
+            return Batch.of(PacketType.SNAP, newest_zxid)
+        reached_zxid = last_zxid_in(self.missing) if self.missing else learner_last_zxid
         return Batch.of(PacketType.DIFF, reached_zxid)
 
     def replay(self) -> list[Batch]:
@@ -63,11 +63,14 @@ def sync_learner(
     plan = plan_sync(learner.last_zxid, history, learner.txns_from_log)
     learner.txns_from_log = ()
     learner.synced_zxid = history.committed_zxid
-    announcement = _announce_sync_mode(plan, learner, history)
+    sync_mode_effects = _announce_sync_mode(plan, learner, history)
     if plan.mode == "SNAP":
         learner.receiving_snap = True
-        return [*announcement, do.SendTree(learner.link)]
-    return [*announcement, do.Send((learner.link,), [*plan.replay(), *final_packets])]
+        return [*sync_mode_effects, do.SendTree(learner.link)]
+    return [
+        *sync_mode_effects,
+        do.Send((learner.link,), [*plan.replay(), *final_packets]),
+    ]
 
 
 def finish_snap(
@@ -84,7 +87,7 @@ def _announce_sync_mode(
 ) -> list[do.Effect]:
     """Send the sync mode to the learner, and publish it as an event."""
     last = learner.last_zxid
-    newest = history.committed_zxid
+    newest_zxid = history.committed_zxid
     planned_event = SyncPlanned(
         learner.sid,
         plan.mode,
@@ -96,18 +99,18 @@ def _announce_sync_mode(
     )
     return [
         note(planned_event),
-        do.Send((learner.link,), [plan.first_packet(last, newest)]),
+        do.Send((learner.link,), [plan.first_packet(last, newest_zxid)]),
     ]
 
 
 def request_log_read(
-    learner: LearnerHandler, history: History, durable: int
+    learner: LearnerHandler, history: History, durable_zxid: int
 ) -> list[do.Effect]:
     """Request a disk read of transactions no longer in memory; [] if it cannot help.
 
     The log must hold the learner's last transaction (a bare epoch does not count);
-    otherwise we cannot know that its history matches ours.  `durable` is the last zxid
-    on our own disk.
+    otherwise we cannot know that its history matches ours.  `durable_zxid` is the last
+    zxid on our own disk.
     """
     reached_zxid = (
         last_zxid_in(learner.txns_from_log)
@@ -122,8 +125,8 @@ def request_log_read(
     ):
         return []
     learner.log_read_count += 1
-    newest = min(history.committed_zxid, durable)
-    return [do.ReadLog(learner.link, reached_zxid, newest)]
+    newest_zxid = min(history.committed_zxid, durable_zxid)
+    return [do.ReadLog(learner.link, reached_zxid, newest_zxid)]
 
 
 def store_log_txns(learner: LearnerHandler, txns: Sequence[Proposal]) -> LearnerHandler:
@@ -135,35 +138,37 @@ def store_log_txns(learner: LearnerHandler, txns: Sequence[Proposal]) -> Learner
 
 
 def plan_sync(
-    learner_last: int, history: History, older_proposals: Sequence[Proposal] = ()
+    learner_last_zxid: int, history: History, older_proposals: Sequence[Proposal] = ()
 ) -> SyncPlan:
-    """Plan how a learner whose log ends with `learner_last` gets our history.
+    """Plan how a learner whose log ends with `learner_last_zxid` gets our history.
 
     `older_proposals` are transactions from our log, the learner's last one first.
     """
-    oldest, newest = history.window
+    oldest_zxid, newest_zxid = history.window
     if history.force_snap_sync:
         return SyncPlan("SNAP", "forced")
-    from_log = bool(older_proposals) and last_zxid_in(older_proposals) >= oldest
+    from_log = bool(older_proposals) and last_zxid_in(older_proposals) >= oldest_zxid
     known = (
         [*older_proposals, *history.after(last_zxid_in(older_proposals))]
         if from_log
         else history.recent
     )
     zxids = [zxid for zxid, _ in known]
-    if newest not in zxids:
-        zxids.append(newest)  # the last zxid of a snapshot
-    if counter_of(learner_last) == 0 and learner_last > oldest:
+    if newest_zxid not in zxids:
+        zxids.append(newest_zxid)  # the last zxid of a snapshot
+    if counter_of(learner_last_zxid) == 0 and learner_last_zxid > oldest_zxid:
         # The start of an epoch is not a transaction, so there is nothing to truncate.
-        mode = "DIFF" if learner_last <= newest else "SNAP"
+        mode = "DIFF" if learner_last_zxid <= newest_zxid else "SNAP"
     else:
-        mode = rules.sync_mode(learner_last, zxids)
+        mode = rules.sync_mode(learner_last_zxid, zxids)
     if mode == "SNAP":
-        too_far_behind = learner_last < oldest
+        too_far_behind = learner_last_zxid < oldest_zxid
         return SyncPlan("SNAP", "too-far-behind" if too_far_behind else "other-epoch")
-    missing = tuple(txn for txn in known if txn[0] > learner_last)
+    missing = tuple(txn for txn in known if txn[0] > learner_last_zxid)
     if mode == "TRUNC":
-        common_zxid = max((zxid for zxid in zxids if zxid < learner_last), default=0)
+        common_zxid = max(
+            (zxid for zxid in zxids if zxid < learner_last_zxid), default=0
+        )
         missing = tuple(txn for txn in known if txn[0] > common_zxid)
         return SyncPlan(
             "TRUNC", "unknown-tail" if missing else "ahead", common_zxid, missing

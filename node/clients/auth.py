@@ -12,7 +12,7 @@ from node.wire.client import Id
 
 SUPER_ID = Id("super", "")
 IDS_MAX = 1000  # identities per client
-NAME_MAX = 500  # characters of a user's name and hash
+IDENTITY_MAX_CHARS = 500  # characters of a user's name and hash
 
 
 class AuthSettings(NamedTuple):
@@ -48,7 +48,7 @@ def authenticate(
     """
     if scheme == "digest" and auth is not None:
         known = digest_identities(auth.decode("utf-8", "replace"), settings)
-        if len(conn.ids) >= IDS_MAX or len(known[-1].id) > NAME_MAX:
+        if len(conn.ids) >= IDS_MAX or len(known[-1].id) > IDENTITY_MAX_CHARS:
             return False
         for identity in known:
             add(conn, identity)
@@ -68,7 +68,7 @@ def add_certificate_id(conn: Connection, name: str, settings: AuthSettings) -> N
 def log_in(conn: Connection, login: str, settings: AuthSettings) -> str:
     """Add a SASL user as an identity; return the name that ACLs use for it."""
     user = short_name(
-        login, host=not settings.strip_host, realm=not settings.strip_realm
+        login, keep_host=not settings.strip_host, keep_realm=not settings.strip_realm
     )
     add(conn, Id("sasl", user))
     if user in settings.super_users:
@@ -76,12 +76,12 @@ def log_in(conn: Connection, login: str, settings: AuthSettings) -> str:
     return user
 
 
-def short_name(user: str, *, host: bool, realm: bool) -> str:
+def short_name(user: str, *, keep_host: bool, keep_realm: bool) -> str:
     """Shorten `user/host@REALM` by dropping its host, its realm or both."""
     name, at, home = user.partition("@")
-    if not host:
+    if not keep_host:
         name = name.partition("/")[0]
-    return name + at + home if realm else name
+    return name + at + home if keep_realm else name
 
 
 def add(conn: Connection, identity: Id) -> None:

@@ -232,9 +232,9 @@ def _pack_multi_results(results: list[TxnResult], request: bytes) -> bytes:
     if any(result.type == Op.ERROR for result in results):
         return b"".join([*(multi_error(result.err) for result in results), MULTI_END])
     has_create = any(result.type == Op.CREATE for result in results)
-    requested = requested_types(request) if has_create else []
+    requested_ops = requested_types(request) if has_create else []
     parts = []
-    for result, requested_type in zip_longest(results, requested[: len(results)]):
+    for result, requested_type in zip_longest(results, requested_ops[: len(results)]):
         if result.type == Op.CREATE and requested_type == Op.CREATE2:
             parts.append(multi_result(Op.CREATE2, result.body + result.stat))
         else:

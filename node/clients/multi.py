@@ -37,7 +37,7 @@ def operations(body: bytes) -> list[tuple[int, bytes]]:
 def requested_types(body: bytes) -> list[int]:
     """Return each operation's type as the client sent it; [] if it is malformed."""
     try:
-        return [requested for requested, _, _ in _parse(body)]
+        return [requested_op for requested_op, _, _ in _parse(body)]
     except (MalformedRecord, struct.error):
         return []
 
@@ -46,18 +46,18 @@ def _parse(body: bytes) -> Iterator[tuple[int, int, bytes]]:
     """Yield each operation's type as requested and as logged, and its body."""
     at = 0
     while True:
-        requested, done, _ = MULTI_HEADER.unpack_from(body, at)
+        requested_op, done, _ = MULTI_HEADER.unpack_from(body, at)
         at += MULTI_HEADER.size
         if done:
             return
-        record = _REQUEST_TYPES.get(requested)
+        record = _REQUEST_TYPES.get(requested_op)
         if record is None:
-            raise MalformedRecord(f"multi with an operation of type {requested}")
+            raise MalformedRecord(f"multi with an operation of type {requested_op}")
         operation, end = read(record, body, at)
-        kind = requested
+        kind = requested_op
         if isinstance(operation, CreateRequest | CreateTTLRequest):
-            kind = _kind_by_flags(operation)
-        yield requested, kind, body[at:end]
+            kind = _create_op_from_flags(operation)
+        yield requested_op, kind, body[at:end]
         at = end
 
 
@@ -76,7 +76,7 @@ def makes_ephemeral(op: int, body: bytes) -> bool:
         return False
 
 
-def _kind_by_flags(operation: CreateRequest | CreateTTLRequest) -> int:
+def _create_op_from_flags(operation: CreateRequest | CreateTTLRequest) -> int:
     """Return a create's opcode; in a multi, only its flags determine it."""
     if operation.flags == CONTAINER_FLAG:
         return Op.CREATE_CONTAINER

@@ -389,9 +389,9 @@ class Preparer:
         """Refuse a write that exceeds a hard quota; only report a soft one."""
         if not self.tree.quotas:
             return
-        for excess in quotas.excesses(self.tree, path, nodes, size):
-            self.excesses.append(excess)
-            if excess.hard:
+        for violation in quotas.find_violations(self.tree, path, nodes, size):
+            self.excesses.append(violation)
+            if violation.hard:
                 raise Refused(Err.QUOTA_EXCEEDED)
 
     def _check_can_create(self, path: str, parent: Change | Znode) -> None:

@@ -12,25 +12,25 @@ class QuotaReporter:
     """Collects quota violations and rate-limits their reports."""
 
     def __init__(self) -> None:
-        self._waiting: dict[tuple[str, str], QuotaExceeded | None] = {}
+        self._unreported_by_quota: dict[tuple[str, str], QuotaExceeded | None] = {}
 
-    def add(self, excess: QuotaViolation) -> QuotaExceeded | None:
+    def add(self, violation: QuotaViolation) -> QuotaExceeded | None:
         """Record a violation; return its report if that is due immediately."""
-        key = excess.path, excess.what
-        if key not in self._waiting:
-            self._waiting[key] = None  # reported, and none pending
-            return QuotaExceeded(*excess, writes=1)
-        before = self._waiting[key]
+        key = violation.path, violation.what
+        if key not in self._unreported_by_quota:
+            self._unreported_by_quota[key] = None  # reported, and none pending
+            return QuotaExceeded(*violation, writes=1)
+        before = self._unreported_by_quota[key]
         writes = 1 if before is None else before.writes + 1
-        self._waiting[key] = QuotaExceeded(*excess, writes=writes)
+        self._unreported_by_quota[key] = QuotaExceeded(*violation, writes=writes)
         return None
 
     def take(self) -> list[QuotaExceeded]:
         """Return the pending reports, and start the next reporting interval."""
         pending_events = [
-            event for event in self._waiting.values() if event is not None
+            event for event in self._unreported_by_quota.values() if event is not None
         ]
-        self._waiting = dict.fromkeys(
+        self._unreported_by_quota = dict.fromkeys(
             (event.path, event.what) for event in pending_events
         )
         return pending_events

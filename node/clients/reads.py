@@ -12,7 +12,14 @@ from collections.abc import Callable
 from node.clients.connection import UNSENT_BYTES_MAX, Connection
 from node.clients.request import Refused
 from node.tree.acl import AclList, mask_digests
-from node.tree.watches import CHILD, DATA, KINDS_OF_TYPE, PERSISTENT, RECURSIVE, Watches
+from node.tree.watches import (
+    CHILD,
+    DATA,
+    KINDS_BY_WATCHER_TYPE,
+    PERSISTENT,
+    RECURSIVE,
+    Watches,
+)
 from node.tree.znodes import Tree, Znode
 from node.wire.client import (
     MULTI_END,
@@ -49,7 +56,11 @@ SYNC_CONNECTED = 3
 _Paths = tuple[str, ...] | None
 MULTI_READ_MAX = 16 << 20  # bytes of one answer: no client accepts a larger one
 _SIMPLE_READ_OPS = frozenset((Op.GET_DATA, Op.EXISTS))
-_unpack_int, _pack_size, _pack_reply = INT.unpack_from, INT.pack, REPLY_HEADER.pack
+_unpack_int, _pack_size, _pack_reply_header = (
+    INT.unpack_from,
+    INT.pack,
+    REPLY_HEADER.pack,
+)
 
 
 def event_frame(event_type: int, path: str, zxid: int) -> bytes:
@@ -122,10 +133,10 @@ class Reads:
             stat = node.stat or node.packed_stat()
             size = len(node.data)
             if op == Op.EXISTS:
-                out += (_pack_reply(84, xid, zxid, 0), stat)
+                out += (_pack_reply_header(84, xid, zxid, 0), stat)
             else:
                 out += (
-                    _pack_reply(88 + size, xid, zxid, 0),
+                    _pack_reply_header(88 + size, xid, zxid, 0),
                     _pack_size(size),
                     node.data,
                     stat,
@@ -228,13 +239,13 @@ class Reads:
         return INT.pack(Err.OK)
 
     def _remove_watches(self, conn: Connection, body: bytes) -> bytes:
-        path, kinds = _path_and_kinds(body)
+        path, kinds = _parse_path_and_watch_kinds(body)
         if path is None or not self.watches.remove(path, conn, kinds):
             raise Refused(Err.NO_WATCHER)
         return b""
 
     def _check_watches(self, conn: Connection, body: bytes) -> bytes:
-        path, kinds = _path_and_kinds(body)
+        path, kinds = _parse_path_and_watch_kinds(body)
         if path is None:
             raise MalformedRecord("no path")
         if not self.watches.has(path, conn, kinds):
@@ -309,11 +320,11 @@ def _path_and_watch(body: bytes) -> tuple[str, bool]:
     return str(body[INT.size : at], "utf-8", "replace"), body[at] != 0
 
 
-def _path_and_kinds(body: bytes) -> tuple[str | None, tuple[int, ...]]:
+def _parse_path_and_watch_kinds(body: bytes) -> tuple[str | None, tuple[int, ...]]:
     path, kind = read(CheckWatchesRequest, body, 0)[0]
-    if kind not in KINDS_OF_TYPE:
+    if kind not in KINDS_BY_WATCHER_TYPE:
         raise MalformedRecord(f"watches of type {kind}")
-    return path, KINDS_OF_TYPE[kind]
+    return path, KINDS_BY_WATCHER_TYPE[kind]
 
 
 def _pack_names(names: list[str]) -> bytes:

@@ -31,7 +31,9 @@ def reserve_reply_bytes(tree: Tree, conn: Connection, op: int, body: bytes) -> N
         elif op == Op.MULTI_READ:
             conn.reserved_bytes += _estimate_multi_reply(tree, body, conn.largest_write)
         elif op == Op.GET_EPHEMERALS:
-            conn.reserved_bytes += _paths_bytes(tree.ephemerals.get(conn.session))
+            conn.reserved_bytes += _estimate_path_list_bytes(
+                tree.ephemerals.get(conn.session)
+            )
     except struct.error:
         pass  # its reply is a short error
 
@@ -46,7 +48,7 @@ def _estimate_read_reply(tree: Tree, op: int, body: bytes, at: int) -> int:
         return len(node.data or b"")
     if op == Op.GET_ACL:
         return len(tree.acls.raw.get(node.acl, b""))
-    return _paths_bytes(node.children)
+    return _estimate_path_list_bytes(node.children)
 
 
 def _estimate_multi_reply(tree: Tree, body: bytes, minimum: int) -> int:
@@ -61,7 +63,7 @@ def _estimate_multi_reply(tree: Tree, body: bytes, minimum: int) -> int:
         at += INT.size + max(INT.unpack_from(body, at)[0], 0) + 1  # path, watch flag
 
 
-def _paths_bytes(paths: dict[str, None] | None) -> int:
+def _estimate_path_list_bytes(paths: dict[str, None] | None) -> int:
     """Estimate the size of a list of paths from its first one."""
     if not paths:
         return 0

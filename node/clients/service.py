@@ -27,7 +27,7 @@ from node.clients.logins import OPS_WITHOUT_LOGIN, Logins
 from node.clients.multi import makes_ephemeral
 from node.clients.reply_sizes import reserve_reply_bytes
 from node.clients.state import (
-    END_LOCAL_SESSION,
+    END_LOCAL_SESSION_OP,
     REFUSED_IF_READ_ONLY,
     WRITE_OPS,
     ClientSettings,
@@ -42,7 +42,7 @@ from node.wire.client import REPLY_HEADER, Err, Op, Perm
 from node.wire.jute import INT
 
 HANDSHAKE_TIMEOUT_MS = 10_000  # how long a connection may take to open a session
-HEAD_BYTES = 8  # xid and type: the smallest possible request
+REQUEST_HEADER_BYTES = 8  # xid and type: the smallest possible request
 LARGE_REPLY_BYTES = 4096  # replies this large count toward back pressure
 
 # What the hot loop needs, as globals: each saves an attribute lookup.
@@ -50,7 +50,7 @@ _REQUEST_HEAD = struct.Struct(">iiii")  # frame length, xid, type, and the path'
 _SHORT_HEAD = struct.Struct(">iii")  # of a frame without a path, at a chunk's end
 _DATA_REPLY_HEAD = struct.Struct(">iiqii")  # a reply's head and the data's length
 _unpack_head, _unpack_short_head = _REQUEST_HEAD.unpack_from, _SHORT_HEAD.unpack_from
-_pack_reply, _pack_data = REPLY_HEADER.pack, _DATA_REPLY_HEAD.pack
+_pack_reply_header, _pack_data_header = REPLY_HEADER.pack, _DATA_REPLY_HEAD.pack
 _new_tuple = tuple.__new__  # makes a NamedTuple in half the time
 _GET_DATA, _EXISTS, _READ = Op.GET_DATA, Op.EXISTS, Perm.READ
 
@@ -59,7 +59,7 @@ def _missing_nonce_source() -> str:
     raise AssertionError("a SASL login needs a source of nonces")
 
 
-def _client_lost(conn: Connection) -> ClientLost:
+def _client_lost_event(conn: Connection) -> ClientLost:
     event = ClientLost(conn.session, conn.address, conn.why_closed)
     if event.why != "too-large":
         return event
@@ -197,8 +197,8 @@ class Service:
         """Accept a connection; None if the per-host or total limit is reached."""
         conn = Connection(client_address, now_ms)
         limit = self.settings.max_client_cnxns
-        total_limit = self.settings.max_cnxns
-        if (total_limit and len(self.connections) >= total_limit) or (
+        max_connections = self.settings.max_cnxns
+        if (max_connections and len(self.connections) >= max_connections) or (
             limit and self.state.connections_per_host[conn.ip] >= limit
         ):
             self.notes.append(SessionRefused(0, client_address, "too-many-connections"))
@@ -221,7 +221,7 @@ class Service:
         if self.state.by_session.get(conn.session) is conn:
             del self.state.by_session[conn.session]
             if conn.state == OPEN:
-                self.notes.append(_client_lost(conn))
+                self.notes.append(_client_lost_event(conn))
 
     def feed(self, conn: Connection, chunk: bytes, now_ms: int) -> None:
         """Process bytes from a client and act on every frame that is complete.
@@ -263,35 +263,47 @@ class Service:
         Everything else takes the readable path through `_request`.
         """
         tree, out, pending = self.state.tree, conn.out, conn.pending
-        nodes, fast_ops = self._fast_path(conn)
-        get_node, granted, submit = nodes.get, tree.acls.world.get, self.state.submit
+        nodes, fast_ops = self._fast_path_nodes_and_ops(conn)
+        get_node, get_world_perms, submit = (
+            nodes.get,
+            tree.acls.world.get,
+            self.state.submit,
+        )
         zxid, end = tree.processed_zxid, len(chunk)
         at = answered = others = 0
         xid, op = conn.last_cxid, conn.last_op
         while conn.unsent_bytes + conn.reserved_bytes <= UNSENT_BYTES_HIGH:
             if end - at >= 16:
-                length, xid, op, path_bytes = _unpack_head(chunk, at)
+                length, xid, op, path_length = _unpack_head(chunk, at)
             elif end - at >= 12:
-                length, xid, op, path_bytes = *_unpack_short_head(chunk, at), -1
+                length, xid, op, path_length = *_unpack_short_head(chunk, at), -1
             else:
                 break
             stop = at + 4 + length
-            if stop > end or length < HEAD_BYTES:
+            if stop > end or length < REQUEST_HEADER_BYTES:
                 break
             if (
                 (op == _GET_DATA or op == _EXISTS)  # noqa: PLR1714, SIM109 (speed)
-                and path_bytes == length - 13
+                and path_length == length - 13
                 and not chunk[stop - 1]  # no watch
                 and not pending
             ):
                 node = get_node(chunk[at + 16 : stop - 1].decode("utf-8", "replace"))
-                if node and node.data is not None and granted(node.acl, 0) & _READ:
+                if (
+                    node
+                    and node.data is not None
+                    and get_world_perms(node.acl, 0) & _READ
+                ):
                     stat, data = node.stat or node.packed_stat(), node.data
                     if op == _EXISTS:
-                        out += (_pack_reply(84, xid, zxid, 0), stat)
+                        out += (_pack_reply_header(84, xid, zxid, 0), stat)
                     else:
                         size = len(data)
-                        out += (_pack_data(88 + size, xid, zxid, 0, size), data, stat)
+                        out += (
+                            _pack_data_header(88 + size, xid, zxid, 0, size),
+                            data,
+                            stat,
+                        )
                         conn.unsent_bytes += size if size > LARGE_REPLY_BYTES else 0
                     answered += 1
                     at = stop
@@ -310,7 +322,9 @@ class Service:
             self._count(conn, answered, others, now_ms)
         return at
 
-    def _fast_path(self, conn: Connection) -> tuple[dict[str, Znode], frozenset[int]]:
+    def _fast_path_nodes_and_ops(
+        self, conn: Connection
+    ) -> tuple[dict[str, Znode], frozenset[int]]:
         """Return the nodes and the request types that may take the fast path."""
         if self.settings.auth.enforced_schemes and not self._logins.may_forward(conn):
             return {}, frozenset()  # `_request` checks who must log in first
@@ -342,10 +356,12 @@ class Service:
         conn.bytes_needed = INT.size
         if len(rest) >= INT.size and conn.state != CONNECTING:
             (length,) = INT.unpack_from(rest)
-            minimum = HEAD_BYTES if conn.state == OPEN else 0
+            min_length = REQUEST_HEADER_BYTES if conn.state == OPEN else 0
             conn.bytes_needed = INT.size + length
-            if not minimum <= length <= limits.buffer_max:
-                self.state.close(conn, "malformed" if length < minimum else "too-large")
+            if not min_length <= length <= limits.buffer_max:
+                self.state.close(
+                    conn, "malformed" if length < min_length else "too-large"
+                )
                 return
         conn.waiting = [rest]
         conn.waiting_bytes = len(rest)
@@ -361,7 +377,7 @@ class Service:
         elif state.read_only and op in REFUSED_IF_READ_ONLY:
             self._answer_in_order(conn, refused_request(request, Err.NOT_READ_ONLY))
         elif op == Op.CLOSE_SESSION and conn.session in state.local:
-            self._answer_in_order(conn, request._replace(op=END_LOCAL_SESSION))
+            self._answer_in_order(conn, request._replace(op=END_LOCAL_SESSION_OP))
         elif (
             op in WRITE_OPS
             and conn.session in state.local
@@ -385,10 +401,10 @@ class Service:
                 conn, refused_request(request, Err.EPHEMERAL_ON_LOCAL_SESSION)
             )
             return
-        timeout = INT.pack(state.local.timeout_of(conn.session))
+        packed_timeout = INT.pack(state.local.timeout_of(conn.session))
         state.local.remove(conn.session)
         state.upgrading_sessions.add(conn.session)
-        state.submit(conn, Pending(0, Op.CREATE_SESSION, timeout, request.at_ms))
+        state.submit(conn, Pending(0, Op.CREATE_SESSION, packed_timeout, request.at_ms))
         state.submit(conn, request)
 
     def _answer_in_order(self, conn: Connection, request: Pending) -> None:
@@ -413,7 +429,7 @@ class Service:
         """Complete the oldest sync: the leader answers them in order."""
         self._final_processor.sync_done()
 
-    def revalidated(self, session: int, ok: bool) -> None:  # noqa: FBT001 (a verdict)
+    def revalidated(self, session: int, is_alive: bool) -> None:  # noqa: FBT001 (a verdict)
         """Handle the leader's answer to whether a resumed session is still alive.
 
         If its client connected twice, only the second answer counts. Otherwise a
@@ -425,7 +441,7 @@ class Service:
             return
         conn = self.state.by_session.get(session)
         if conn is not None and conn.state == CONNECTING and not conn.pending:
-            self._handshaker.revalidated(conn, alive=ok)
+            self._handshaker.revalidated(conn, alive=is_alive)
             self._serve_buffered(session)
 
     def close_moved_sessions(self, sessions: Iterable[int]) -> None:

@@ -142,20 +142,29 @@ class SessionTracker:
         }
 
     def expired(
-        self, now_ms: int, limit: int, work: Callable[[int], int] = _default_close_cost
+        self,
+        now_ms: int,
+        limit: int,
+        close_cost: Callable[[int], int] = _default_close_cost,
     ) -> list[int]:
         """Return the expired sessions and mark them as closing.
 
-        Their total cost, as given by `work`, stays within `limit`; but one session is
-        returned even if it alone costs more.
+        Their total cost, as given by `close_cost`, stays within `limit`; but one
+        session is returned even if it alone costs more.
         """
         self.advance(now_ms)
         clock_ms = self.clock.read(now_ms)
-        due = sorted(expiry_ms for expiry_ms in self._buckets if expiry_ms <= clock_ms)
-        waiting = (session for expiry_ms in due for session in self._buckets[expiry_ms])
+        due_expiries_ms = sorted(
+            expiry_ms for expiry_ms in self._buckets if expiry_ms <= clock_ms
+        )
+        waiting = (
+            session
+            for expiry_ms in due_expiries_ms
+            for session in self._buckets[expiry_ms]
+        )
         expired_sessions: list[int] = []
         for session in waiting:
-            limit -= work(session)
+            limit -= close_cost(session)
             if expired_sessions and limit < 0:
                 break
             expired_sessions.append(session)

@@ -45,7 +45,7 @@ FORWARDED_OPS = TXN_OPS | {Op.SYNC}
 REFUSED_IF_READ_ONLY = WRITE_OPS - {Op.CLOSE_SESSION} | {Op.SYNC}
 # Internal types for writes that this server answers itself, in the client's order.
 # No client can send these numbers: on the wire an op has 32 bits.
-END_LOCAL_SESSION, REFUSED_OP = 1 << 32, 2 << 32
+END_LOCAL_SESSION_OP, REFUSED_PSEUDO_OP = 1 << 32, 2 << 32
 
 
 COUNTERS = (
@@ -185,16 +185,16 @@ class ClientState:
         xid, op, body, at_ms = request
         if op == Op.PING:
             xid = Xid.PING  # whatever xid the client sent, as in ZooKeeper
-        if op == END_LOCAL_SESSION:
+        if op == END_LOCAL_SESSION_OP:
             self._end_local_session(conn, xid)
             return
-        if op != REFUSED_OP and not self.reads.supports(op):
+        if op != REFUSED_PSEUDO_OP and not self.reads.supports(op):
             self.put(conn, reply(xid, -1, Err.UNIMPLEMENTED))
             self.close(conn, "unimplemented")
             return
         zxid = self.tree.processed_zxid
         try:
-            if op == REFUSED_OP:
+            if op == REFUSED_PSEUDO_OP:
                 raise Refused(*INT.unpack(body))
             frame = reply(xid, zxid, Err.OK, self.reads.answer(conn, op, body))
         except Refused as refused:
@@ -280,4 +280,4 @@ class ClientState:
 
 def refused_request(request: Pending, err: int) -> Pending:
     """Return a queue placeholder for a request that will be answered with an error."""
-    return request._replace(op=REFUSED_OP, body=INT.pack(err))
+    return request._replace(op=REFUSED_PSEUDO_OP, body=INT.pack(err))

@@ -39,10 +39,10 @@ class TokenBucket:
             refill = elapsed_ms * self.fill_count // self.limits.fill_ms
             self.tokens = min(self.tokens + refill, self.capacity)
             self.last_refill_ms = now_ms
-        need = self._cost(is_renewal=is_renewal, local=local)
-        if self.tokens < need:
+        tokens_needed = self._cost(is_renewal=is_renewal, local=local)
+        if self.tokens < tokens_needed:
             return False
-        self.tokens -= need
+        self.tokens -= tokens_needed
         return True
 
     def _cost(self, *, is_renewal: bool, local: bool) -> int:

@@ -209,7 +209,7 @@ class Election:
             received = {**self.ballots, **self.decisions}
             quorum = self.membership.committed.quorum
         cause = [received[sid].id for sid in votes if sid in received]
-        decided = ElectionDecided(
+        decided_event = ElectionDecided(
             self.state.name,
             round_,
             *vote,
@@ -222,7 +222,7 @@ class Election:
         return [
             StopTimer("resend"),
             StopTimer("finalize"),
-            note(decided, *cause),
+            note(decided_event, *cause),
             Elected(self.state, vote),
         ]
 
@@ -233,11 +233,11 @@ class Election:
         effects: list[Effect] = [note(self._received_event(received), received.id)]
         if notification.round - self.round > ROUNDS_AHEAD_MAX:
             return effects  # joining it would bring our round close to overflow
-        decided = self.state is not LOOKING
-        if decided or received.sender not in self.quorum.voters:
+        has_decided = self.state is not LOOKING
+        if has_decided or received.sender not in self.quorum.voters:
             # Two LOOKING observers must not answer each other: it would never stop.
             if notification.state == LOOKING and (
-                decided or self.sid in self.quorum.voters
+                has_decided or self.sid in self.quorum.voters
             ):
                 effects.append(self._reply(received.sender))
             return effects
@@ -294,14 +294,14 @@ class Election:
         if old == vote:
             return []
         self.agreed = False  # any quorum was for the previous vote
-        because = "newer round"
+        reason = "newer round"
         if rules.vote_beats(vote, old):
-            because = reason_for_win(vote, old)
+            reason = reason_for_win(vote, old)
         changed = VoteChanged(
             self.round,
             old.leader,
             vote.leader,
-            because,
+            reason,
             received.sender,
             old.zxid,
             vote.zxid,

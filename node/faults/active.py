@@ -46,7 +46,7 @@ class ActiveFaults(Generic[F]):
         if len(self.by_id) + len(faults) > self.max_faults:
             raise CommandRefused(f"more than {self.max_faults} {self.kind}")
         for fault in faults:
-            self._stop(fault.id)
+            self._cancel_timer(fault.id)
             self.by_id[fault.id] = fault
             if fault.for_ms:
                 self._timers[fault.id] = asyncio.get_running_loop().call_later(
@@ -62,7 +62,7 @@ class ActiveFaults(Generic[F]):
         ]
         for fault in removed:
             del self.by_id[fault.id]
-            self._stop(fault.id)
+            self._cancel_timer(fault.id)
         return removed
 
     def left_ms(self, name: str) -> int | None:
@@ -72,7 +72,7 @@ class ActiveFaults(Generic[F]):
             return None
         return math.ceil((timer.when() - asyncio.get_running_loop().time()) * 1000)
 
-    def _stop(self, name: str) -> None:
+    def _cancel_timer(self, name: str) -> None:
         timer = self._timers.pop(name, None)
         if timer is not None:
             timer.cancel()

@@ -199,15 +199,15 @@ class ClientFaults:
 
     def _disconnect(self, sessions: list[int]) -> list[int]:
         """Drop these sessions' connections; return those that were connected here."""
-        dropped = []
+        dropped_sessions = []
         for client in self.owner.clients():
             if client.conn is not None and client.conn.session in sessions:
-                dropped.append(client.conn.session)
+                dropped_sessions.append(client.conn.session)
                 self.publish(
                     note(ClientDisconnected(client.conn.session), EXTERNAL_CAUSE)
                 )
                 client.transport.abort()
-        return dropped
+        return dropped_sessions
 
 
 class ClientTracing:

@@ -15,13 +15,13 @@ from node.wire.client import (
     WatcherEvent,
 )
 from node.wire.jute import INT, MalformedRecord, read, read_buffer, read_ustring
-from node.wire.operations import READ_NAMES, WRITE_NAMES
+from node.wire.operations import READ_OP_NAMES, WRITE_OP_NAMES
 
 _REQUEST_HEADER = struct.Struct(">iii")  # frame length, xid, type
 _ERROR_NAMES = {code: name for name, code in vars(Err).items() if name.isupper()}
 _EVENT_NAMES = {code: name for name, code in vars(EventType).items() if name.isupper()}
 _WATCH_CAPABLE_OPS = ("get", "exists", "children")
-VALUE_MAX = 40  # bytes of a write's data that are reported
+REPORTED_DATA_MAX_BYTES = 40  # bytes of a write's data that are reported
 
 
 class Operation(NamedTuple):
@@ -49,9 +49,10 @@ class RequestSummary(NamedTuple):
     def matches(self, op: str, pattern: str) -> bool:
         """Return whether the request (or any part of a multi) matches the filter."""
         group = "write" if self.is_write else "read"
-        selects_all = op in ("", "any", group, self.name)
+        matches_whole_request = op in ("", "any", group, self.name)
         return any(
-            (selects_all or part.name == op) and path_matches(part.path, pattern)
+            (matches_whole_request or part.name == op)
+            and path_matches(part.path, pattern)
             for part in self.operations
         )
 
@@ -73,7 +74,7 @@ def summarize_request(frame: bytes) -> RequestSummary | None:
     """Summarize a frame; None for pings, logins and malformed requests."""
     try:
         _, xid, op = _REQUEST_HEADER.unpack_from(frame)
-        name = WRITE_NAMES.get(op) or READ_NAMES.get(op)
+        name = WRITE_OP_NAMES.get(op) or READ_OP_NAMES.get(op)
         if name is None:
             return None
         body = frame[_REQUEST_HEADER.size :]
@@ -81,7 +82,7 @@ def summarize_request(frame: bytes) -> RequestSummary | None:
     except (MalformedRecord, struct.error):
         return None
     sets_watch = name == "addwatch" or (name in _WATCH_CAPABLE_OPS and frame[-1] != 0)
-    return RequestSummary(xid, name, op in WRITE_NAMES, sets_watch, parts)
+    return RequestSummary(xid, name, op in WRITE_OP_NAMES, sets_watch, parts)
 
 
 def _parse_operations(op: int, body: bytes) -> Iterator[Operation]:
@@ -89,10 +90,10 @@ def _parse_operations(op: int, body: bytes) -> Iterator[Operation]:
         for part_op, part_body in operations(body):
             yield from _parse_operations(part_op, part_body)
         return
-    name = WRITE_NAMES.get(op) or READ_NAMES.get(op, "check")
+    name = WRITE_OP_NAMES.get(op) or READ_OP_NAMES.get(op, "check")
     path, end = read_ustring(body, 0)
     data = read_buffer(body, end)[0] if name in ("create", "set") else None
-    value = (data or b"")[:VALUE_MAX].decode("utf-8", "replace")
+    value = (data or b"")[:REPORTED_DATA_MAX_BYTES].decode("utf-8", "replace")
     yield Operation(name, path or "", value)
 
 

@@ -196,8 +196,8 @@ class ClientProxy(asyncio.Protocol):
         """Queue complete messages; pass unframed input on to the server as it is."""
         while not self._is_passthrough and len(self._unparsed_bytes) >= INT.size:
             (length,) = INT.unpack_from(self._unparsed_bytes)
-            is_command = bytes(self._unparsed_bytes[:4]) in FOUR_LETTER_WORDS
-            if is_command or not 0 <= length <= limits.buffer_max:
+            is_four_letter_word = bytes(self._unparsed_bytes[:4]) in FOUR_LETTER_WORDS
+            if is_four_letter_word or not 0 <= length <= limits.buffer_max:
                 self._is_passthrough = True
                 break
             end = INT.size + length

@@ -36,17 +36,19 @@ class ConnectionTrace:
             self.publish(note(WatchFired(session, change, path), EXTERNAL_CAUSE))
         elif write := self._writes.pop(xid, None):
             zxid, result, path = summarize_reply(write, frame)
-            event = ClientWrote(session, write.name, path, _value(write), result, zxid)
+            event = ClientWrote(
+                session, write.name, path, _written_value(write), result, zxid
+            )
             self.publish(note(event, EXTERNAL_CAUSE))
 
     def closed(self, session: int) -> None:
         """Record the writes left unanswered when the connection closed."""
         for write in self._writes.values():
-            value = _value(write)
+            value = _written_value(write)
             event = ClientWrote(session, write.name, write.path, value, "unknown", 0)
             self.publish(note(event, EXTERNAL_CAUSE))
         self._writes.clear()
 
 
-def _value(write: RequestSummary) -> str:
+def _written_value(write: RequestSummary) -> str:
     return " ".join(part.value for part in write.operations if part.value)

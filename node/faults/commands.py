@@ -30,7 +30,7 @@ def document(body: bytes) -> Any:
         raise CommandRefused(f"this is no JSON: {error}") from None
 
 
-def name_to_clear(command: Any) -> str | None:
+def fault_name_to_clear(command: Any) -> str | None:
     """Return the name in `{"clear": name}`, or None for any other command."""
     if isinstance(command, dict) and set(command) == {"clear"}:
         return str(command["clear"])

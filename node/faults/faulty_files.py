@@ -57,7 +57,9 @@ class FaultyFiles:
         """Wrap `folder`; every operation checks `faults`."""
         self.folder = folder
         self.faults = faults
-        self._step_lock = threading.RLock()  # a power cut falls between two steps
+        self._file_operation_lock = (
+            threading.RLock()
+        )  # a power cut falls between two steps
         self._undo_log: list[UndoRecord] = []
 
     # --- the disk ---------------------------------------------------------------
@@ -76,7 +78,7 @@ class FaultyFiles:
 
     def write(self, name: str, offset: int, data: bytes) -> None:
         """Write to the page cache, unless a full-disk fault is active."""
-        with self._step_lock:
+        with self._file_operation_lock:
             self._raise_if_disk_full()
             size = self.size(name) if self._path(name).exists() else -1
             before = self.read(name, offset, len(data)) if size > offset else b""
@@ -88,32 +90,32 @@ class FaultyFiles:
         delay_ms = self.faults.fsync_delay_ms
         if delay_ms:
             time.sleep(delay_ms / 1000)
-        with self._step_lock:
+        with self._file_operation_lock:
             self.folder.sync(name)
             self._mark_durable({name})
 
     def replace(self, name: str, data: bytes) -> None:
         """Replace a file durably, unless a full-disk fault is active."""
-        with self._step_lock:
+        with self._file_operation_lock:
             self._raise_if_disk_full()
             self.folder.replace(name, data)
             self._mark_durable({name})
 
     def rename(self, old: str, new: str) -> None:
         """Rename durably; earlier writes to either file can no longer be undone."""
-        with self._step_lock:
+        with self._file_operation_lock:
             self.folder.rename(old, new)
             self._mark_durable({old, new})
 
     def truncate(self, name: str, size: int) -> None:
         """Truncate a file, which also syncs it."""
-        with self._step_lock:
+        with self._file_operation_lock:
             self.folder.truncate(name, size)
             self._mark_durable({name})
 
     def remove(self, name: str) -> None:
         """Delete a file, durably."""
-        with self._step_lock:
+        with self._file_operation_lock:
             self.folder.remove(name)
             self._mark_durable({name})
 
@@ -124,7 +126,7 @@ class FaultyFiles:
 
         The lock is never released: the disk's thread ends with the process.
         """
-        self._step_lock.acquire()
+        self._file_operation_lock.acquire()
         log_appends = [
             undo
             for undo in self._undo_log
@@ -151,16 +153,16 @@ class FaultyFiles:
         if log_appends and self._path(log_appends[0].name).exists():
             name = log_appends[0].name
             at = log_appends[0].offset
-            half = half_of_first_record(log_appends[0].written)
+            half_record = half_of_first_record(log_appends[0].written)
         else:
             end = end_of_log(self)
             if end is None:
                 return False
             name, at = end
-            half = torn_record()
+            half_record = torn_record()
         with self._path(name).open("r+b", buffering=0) as file:
             file.seek(at)
-            file.write(half)
+            file.write(half_record)
         return True
 
     def _mark_durable(self, names: Collection[str]) -> None:

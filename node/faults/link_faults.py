@@ -37,7 +37,7 @@ from node.faults.commands import (
     CommandRefused,
     checked,
     document,
-    name_to_clear,
+    fault_name_to_clear,
     number,
     text,
 )
@@ -151,7 +151,7 @@ class LinkFaults:
         set and CommandRefused is raised. Returns the active faults.
         """
         command = document(body)
-        name = name_to_clear(command)
+        name = fault_name_to_clear(command)
         if name is not None:
             self.clear(name)
             return self.list_active()
@@ -180,7 +180,11 @@ class LinkFaults:
         """Return all faults as JSON values, each with its remaining time."""
         rows = []
         for fault in self.active.by_id.values():
-            held = sum(t.held for t in self.transports if t.sid == fault.to)
+            held = sum(
+                transport.held
+                for transport in self.transports
+                if transport.sid == fault.to
+            )
             more = {"left_ms": self.active.left_ms(fault.id), "held_bytes": held}
             rows.append({**fault._asdict(), **more})
         return rows
@@ -207,8 +211,8 @@ class LinkFaults:
         if name == "*" or len(name) > 64:
             raise CommandRefused(f"{name[:64]!r} cannot be a fault's id")
         numbers = (delay_ms, for_ms, jitter_ms, times)
-        labels = (text(fields, "kind", action), text(fields, "detail"))
-        return LinkFault(name, to, action, from_type, *numbers, *labels)
+        kind_and_detail = (text(fields, "kind", action), text(fields, "detail"))
+        return LinkFault(name, to, action, from_type, *numbers, *kind_and_detail)
 
     def _apply_faults(self) -> None:
         """Apply changed faults to every connection and pending connection attempt."""

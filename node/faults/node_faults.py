@@ -19,7 +19,7 @@ from node.faults.commands import (
     CommandRefused,
     checked,
     document,
-    name_to_clear,
+    fault_name_to_clear,
     number,
     text,
 )
@@ -39,7 +39,7 @@ NEEDS_MS_ARGUMENT = {
 DELAY_MAX_MS = 10 * 60 * 1000
 OFFSET_MAX_MS = 100 * 365 * DURATION_MAX_MS
 FAULTS_MAX = 64
-SYNCS_MAX = 1000
+SYNCS_UNTIL_FULL_MAX = 1000
 
 
 class NodeFault(NamedTuple):
@@ -71,7 +71,7 @@ class NodeFaults:
     def handle(self, body: bytes) -> list[dict[str, Any]]:
         """Set a list of faults or clear one; on CommandRefused, nothing has changed."""
         command = document(body)
-        name = name_to_clear(command)
+        name = fault_name_to_clear(command)
         if name is not None:
             self.clear(name)
             return self.list_active()
@@ -134,5 +134,5 @@ def _parse(entry: Any) -> NodeFault:
         raise CommandRefused(f"{str(name)[:64]!r} cannot be a fault's id")
     kind = text(fields, "kind", "clock" if is_clock_offset else "disk")
     detail = text(fields, "detail", action)
-    after_syncs = number(fields, "after_syncs", SYNCS_MAX)
+    after_syncs = number(fields, "after_syncs", SYNCS_UNTIL_FULL_MAX)
     return NodeFault(name, action, ms, for_ms, kind, detail, after_syncs)

@@ -27,7 +27,7 @@ class SharedCount:
         self.boot = boot
         self.post = post
         self._tickets: dict[str, list[str]] = {}
-        self._numbers = itertools.count(1)
+        self._ticket_numbers = itertools.count(1)
 
     def seen(self, fault: str) -> int:
         """Return how many messages are known here to have matched this fault."""
@@ -43,7 +43,7 @@ class SharedCount:
 
     async def count(self, fault: str, admin_ports: Mapping[int, int]) -> int:
         """Count a matching message ensemble-wide; return the count before it."""
-        ticket = f"{self.sid}.{self.boot}.{next(self._numbers)}"
+        ticket = f"{self.sid}.{self.boot}.{next(self._ticket_numbers)}"
         tickets = [*self._tickets.get(fault, ()), ticket]
         position = 0
         for sid in sorted({self.sid, *admin_ports}):

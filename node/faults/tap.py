@@ -62,8 +62,10 @@ class MessageTap:
 
     def list_active(self) -> dict[str, Any]:
         """Return how much longer the tap stays enabled."""
-        left_s = max(0.0, self._ends_at_s - self.now_s()) if self._ends_at_s else 0.0
-        return {"left_ms": round(left_s * 1000)}
+        remaining_s = (
+            max(0.0, self._ends_at_s - self.now_s()) if self._ends_at_s else 0.0
+        )
+        return {"left_ms": round(remaining_s * 1000)}
 
     def sent(self, to: int, messages: Iterable[tuple[str, bytes]]) -> None:
         """Publish messages that are sent to a peer, up to a rate limit."""

@@ -69,8 +69,8 @@ def _exec(command: list[str]) -> None:
 
 def prepare(environment: Mapping[str, str], host: str) -> Path:
     """Write zoo.cfg and myid if needed; return the path of the zoo.cfg to use."""
-    my_id = folders(environment)[0] / "myid"
-    stored_id = my_id.read_text() if my_id.exists() else ""
+    myid_path = folders(environment)[0] / "myid"
+    stored_id = myid_path.read_text() if myid_path.exists() else ""
     config = config_path(environment)
     if config.exists() and not config.read_bytes().startswith(
         GENERATED_MARKER.encode()
@@ -85,7 +85,7 @@ def prepare(environment: Mapping[str, str], host: str) -> Path:
         sid = generated.my_id
     _warn_if_empty(config)
     if sid and not stored_id:
-        _ensure_writable(my_id).write_text(f"{sid}\n")
+        _ensure_writable(myid_path).write_text(f"{sid}\n")
     return config
 
 
@@ -192,8 +192,8 @@ def _drop_root(*folders_to_own: Path) -> None:
         return
     for folder in folders_to_own:
         folder.mkdir(parents=True, exist_ok=True)
-        for below, _, files in os.walk(folder):
-            for path in [Path(below), *(Path(below) / name for name in files)]:
+        for directory, _, files in os.walk(folder):
+            for path in [Path(directory), *(Path(directory) / name for name in files)]:
                 os.chown(path, UID, GID, follow_symlinks=False)
     os.setgroups([])
     os.setgid(GID)

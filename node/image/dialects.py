@@ -8,7 +8,7 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 TRUTHY = ("yes", "true", "1")
-EXTRA, ANY_KEY = "ZOO_CFG_EXTRA", "ZOO_CFG_"
+EXTRA, CFG_VARIABLE_PREFIX = "ZOO_CFG_EXTRA", "ZOO_CFG_"
 CLIENT_TLS_VARIABLE, QUORUM_TLS_VARIABLE = (
     "ZOO_TLS_CLIENT_ENABLE",
     "ZOO_TLS_QUORUM_ENABLE",
@@ -68,7 +68,7 @@ class Dialect(NamedTuple):
 
     def reads(self, name: str) -> bool:
         """Whether a variable has any effect; Bitnami's also reads NAME_FILE."""
-        if self is BITNAMI and name.startswith(ANY_KEY):
+        if self is BITNAMI and name.startswith(CFG_VARIABLE_PREFIX):
             return True
         is_file_variable = (
             self is BITNAMI and name.removesuffix("_FILE") in self.variables
@@ -85,11 +85,19 @@ class Dialect(NamedTuple):
                 flag = "true" if value.lower() in TRUTHY else "false"
                 yield variable, key, flag if is_boolean else value
         for name, value in environment.items():
-            if self is BITNAMI and name.startswith(ANY_KEY) and name != EXTRA:
-                yield name, name.removeprefix(ANY_KEY).replace("_", "."), value
+            if (
+                self is BITNAMI
+                and name.startswith(CFG_VARIABLE_PREFIX)
+                and name != EXTRA
+            ):
+                yield (
+                    name,
+                    name.removeprefix(CFG_VARIABLE_PREFIX).replace("_", "."),
+                    value,
+                )
 
 
-_CLIENT_STORES = {
+_CLIENT_TLS_KEY_BY_VARIABLE = {
     "ZOO_TLS_CLIENT_KEYSTORE_FILE": "ssl.keyStore.location",
     "ZOO_TLS_CLIENT_KEYSTORE_TYPE": "ssl.keyStore.type",
     "ZOO_TLS_CLIENT_KEYSTORE_PASSWORD": "ssl.keyStore.password",
@@ -97,7 +105,7 @@ _CLIENT_STORES = {
     "ZOO_TLS_CLIENT_TRUSTSTORE_TYPE": "ssl.trustStore.type",
     "ZOO_TLS_CLIENT_TRUSTSTORE_PASSWORD": "ssl.trustStore.password",
 }
-_QUORUM_STORES = {
+_QUORUM_TLS_KEY_BY_VARIABLE = {
     "ZOO_TLS_QUORUM_KEYSTORE_FILE": "ssl.quorum.keyStore.location",
     "ZOO_TLS_QUORUM_KEYSTORE_TYPE": "ssl.quorum.keyStore.type",
     "ZOO_TLS_QUORUM_KEYSTORE_PASSWORD": "ssl.quorum.keyStore.password",
@@ -177,7 +185,7 @@ BITNAMI = Dialect(
             "ssl.clientAuth",
             enabled_by=CLIENT_TLS_VARIABLE,
         ),
-        *_settings_enabled_by(CLIENT_TLS_VARIABLE, _CLIENT_STORES),
+        *_settings_enabled_by(CLIENT_TLS_VARIABLE, _CLIENT_TLS_KEY_BY_VARIABLE),
         Setting(
             QUORUM_TLS_VARIABLE,
             None,
@@ -191,7 +199,7 @@ BITNAMI = Dialect(
             "ssl.quorum.clientAuth",
             enabled_by=QUORUM_TLS_VARIABLE,
         ),
-        *_settings_enabled_by(QUORUM_TLS_VARIABLE, _QUORUM_STORES),
+        *_settings_enabled_by(QUORUM_TLS_VARIABLE, _QUORUM_TLS_KEY_BY_VARIABLE),
         Setting(
             "ZOO_PROMETHEUS_METRICS_PORT_NUMBER",
             "7000",

@@ -88,7 +88,11 @@ def resolve_identity(
 def _sid_by_host(servers: Mapping[int, str], host: str) -> str:
     """Return the id of the only `server.N` line whose host name is ours."""
     hosts = {sid: _parse_valid_server(text).host for sid, text in servers.items()}
-    matches = [s for s, h in hosts.items() if host and h.partition(".")[0] == host]
+    matches = [
+        sid
+        for sid, hostname in hosts.items()
+        if host and hostname.partition(".")[0] == host
+    ]
     if len(matches) == 1:
         return str(matches[0])
     id_list = ", ".join(f"{sid} ({name})" for sid, name in hosts.items())

@@ -50,8 +50,10 @@ class Session:
         with socket.create_connection(address, timeout_ms / 1000) as sock:
             self.stream = sock.makefile("rwb")
         self.lock = Lock()
-        hello = wire.ConnectRequest(0, 0, timeout_ms, 0, bytes(16), read_only=False)
-        reply = self._exchange(wire.pack_connect_request(hello))
+        connect_request = wire.ConnectRequest(
+            0, 0, timeout_ms, 0, bytes(16), read_only=False
+        )
+        reply = self._exchange(wire.pack_connect_request(connect_request))
         self.timeout_ms = wire.unpack_connect_response(reply).timeout_ms
         Thread(target=self._ping, daemon=True).start()
 
@@ -76,9 +78,9 @@ class Session:
             names.append(name or "")
         return sorted(names)
 
-    def subtree(self, top: str) -> list[str]:
+    def subtree(self, root_path: str) -> list[str]:
         """Return a znode and all below it, parents first."""
-        paths = [top]
+        paths = [root_path]
         for path in paths:
             paths.extend(f"{path.rstrip('/')}/{name}" for name in self.children(path))
         return paths
@@ -117,7 +119,7 @@ def main(args: list[str]) -> int:
     sys.stdout.write(f"Connecting to {servers}\n")
     code = 0
     with closing(_connect(servers, int(options["-timeout"]))) as session:
-        for line in [shlex.join(args)] if args else _lines(servers):
+        for line in [shlex.join(args)] if args else _read_command_lines(servers):
             if line == "quit":
                 break
             try:
@@ -141,7 +143,7 @@ def _connect(servers: str, timeout_ms: int) -> Session:
     raise ConnectionError(f"KeeperErrorCode = ConnectionLoss for {servers}")
 
 
-def _lines(servers: str) -> Iterator[str]:
+def _read_command_lines(servers: str) -> Iterator[str]:
     prompt = f"[zk: {servers}(CONNECTED)] " if sys.stdin.isatty() else ""
     with suppress(EOFError):
         while True:
@@ -163,7 +165,9 @@ def _run_command(session: Session, command: str, *args: str) -> Iterator[str]:
     data = rest[1].encode() if rest[1:] else None
     yield from _request(session, command, path, data, options)
     if command == "stat" or ("-s" in options and command != "create"):
-        yield _stat(wire.Stat(*wire.STAT.unpack(session.request(Op.EXISTS, path))))
+        yield _format_stat(
+            wire.Stat(*wire.STAT.unpack(session.request(Op.EXISTS, path)))
+        )
 
 
 def _request(
@@ -201,7 +205,7 @@ def _request(
             )
 
 
-def _stat(stat: wire.Stat) -> str:
+def _format_stat(stat: wire.Stat) -> str:
     def format_date(ms: int) -> str:
         return time.strftime("%a %b %d %H:%M:%S %Z %Y", time.localtime(ms / 1000))
 

@@ -49,22 +49,25 @@ class PeerLogin:
         Raises LoginRefused.
         """
         self.rest += data
-        answers = b""
+        reply_bytes = b""
         while not self.done:
             head = self.rest[: _PACKET_HEADER.size]
             if head[:8] != MAGIC.to_bytes(8)[: len(head)]:
                 raise LoginRefused("no-login")
             if len(head) < _PACKET_HEADER.size:
-                return answers
+                return reply_bytes
             _, status, length = _PACKET_HEADER.unpack(head)
             if length > TOKEN_MAX or status not in (IN_PROGRESS, DONE):
                 raise LoginRefused("refused" if status == REFUSED else "malformed")
-            end = _PACKET_HEADER.size + max(length, 0)  # -1: no token
-            if len(self.rest) < end:
-                return answers
-            token, self.rest = self.rest[_PACKET_HEADER.size : end], self.rest[end:]
-            answers += self._answer(token, done=status == DONE)
-        return answers
+            packet_end = _PACKET_HEADER.size + max(length, 0)  # -1: no token
+            if len(self.rest) < packet_end:
+                return reply_bytes
+            token, self.rest = (
+                self.rest[_PACKET_HEADER.size : packet_end],
+                self.rest[packet_end:],
+            )
+            reply_bytes += self._answer(token, done=status == DONE)
+        return reply_bytes
 
     def _answer(self, token: bytes, *, done: bool) -> bytes:
         answer = self.mechanism.answer(token)

@@ -133,21 +133,21 @@ async def _connect_first(host_ports: HostPorts) -> tuple[socket.socket, HostPort
         for number, host_port in enumerate(host_ports)
     ]
     last_error = OSError("no address")
-    winner = None
+    first_connection = None
     try:
         for completed in asyncio.as_completed(attempts):
             try:
-                winner = await completed
+                first_connection = await completed
             except OSError as error:
                 last_error = error
             else:
-                return winner
+                return first_connection
         raise last_error
     finally:
         for attempt in attempts:
             attempt.cancel()
         for result in await asyncio.gather(*attempts, return_exceptions=True):
-            if isinstance(result, tuple) and result is not winner:
+            if isinstance(result, tuple) and result is not first_connection:
                 result[0].close()
 
 

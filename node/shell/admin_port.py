@@ -109,8 +109,8 @@ class AdminPort:
 
     def allows_request(self, method: str, target: str, host: bytes) -> bool:
         """Return whether this request is allowed with this Host header."""
-        reads = method in ("GET", "HEAD") and self.handler(target) is None
-        if reads and self.commands.is_read_only(
+        is_read_request = method in ("GET", "HEAD") and self.handler(target) is None
+        if is_read_request and self.commands.is_read_only(
             self._command_name(target.partition("?")[0])
         ):
             return True

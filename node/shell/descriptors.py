@@ -37,7 +37,7 @@ class AdmissionControl:
         """`publish` reports refusals, at most once every `REPORT_EVERY_S`."""
         self.port_of = port_of
         self.publish = publish
-        self._report_at_s = 0.0
+        self._next_report_s = 0.0
 
     def admits(self, descriptor: int) -> bool:
         """Return whether this descriptor is below the range that is reserved."""
@@ -48,8 +48,8 @@ class AdmissionControl:
         if limit <= 0 or descriptor < limit - reserved_count:
             return True
         now_s = asyncio.get_running_loop().time()
-        if self.publish is not None and now_s >= self._report_at_s:
-            self._report_at_s = now_s + REPORT_EVERY_S
+        if self.publish is not None and now_s >= self._next_report_s:
+            self._next_report_s = now_s + REPORT_EVERY_S
             self.publish(
                 note(DescriptorsExhausted(self.port_of, limit), EXTERNAL_CAUSE)
             )
@@ -81,8 +81,8 @@ async def listen(
         return await loop.create_server(new_protocol, **listen_args)
     server = await loop.create_server(new_protocol, backlog=1, **listen_args)
     for listening in server.sockets:
-        with suppress(OSError), listening.dup() as duplicate:
-            duplicate.listen(BACKLOG)
+        with suppress(OSError), listening.dup() as duplicate_socket:
+            duplicate_socket.listen(BACKLOG)
     return server
 
 

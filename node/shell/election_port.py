@@ -60,7 +60,7 @@ UNSENT_BYTES_MAX = 1 << 20  # bytes: disconnect a peer that reads nothing
 NON_MEMBERS_MAX = 100  # non-members that we call back, or stay connected to, at once
 _LENGTH_PREFIX = struct.Struct(">i")
 _TLS_HELLO = b"\x16\x03"
-_SASL_LOGIN = MAGIC.to_bytes(8)
+_SASL_LOGIN_PREFIX = MAGIC.to_bytes(8)
 
 
 class ElectionPortOwner(Protocol):
@@ -121,7 +121,7 @@ class ElectionPort:
         self.me = new
         self.sockets.greeting = greeting_of(new)
         self._stop_listening()
-        self.move_task = asyncio.get_running_loop().create_task(self._move(new))
+        self.move_task = asyncio.get_running_loop().create_task(self._rebind(new))
 
     async def open(self) -> None:
         """Listen; OSError once the configured number of bind attempts has failed."""
@@ -135,7 +135,7 @@ class ElectionPort:
                     raise
                 await asyncio.sleep(BIND_RETRY_S)
 
-    async def _move(self, me: ServerSpec) -> None:
+    async def _rebind(self, me: ServerSpec) -> None:
         """Listen at a new address as soon as it is free; open connections stay."""
         has_reported = False
         while self.server is None:
@@ -374,7 +374,7 @@ class _Link(asyncio.Protocol):
             self.port.on_greeting(self, greeting)
         while self.sid is not None and len(self.buffer) >= _LENGTH_PREFIX.size:
             (length,) = _LENGTH_PREFIX.unpack_from(self.buffer)
-            if self.buffer.startswith(_SASL_LOGIN):
+            if self.buffer.startswith(_SASL_LOGIN_PREFIX):
                 raise ProtocolViolation("the peer uses SASL, but it is off here")
             if not 0 < length <= NOTIFICATION_MAX:
                 raise ProtocolViolation(

@@ -27,12 +27,12 @@ async def post_client_faults(
     target = f"{prefix}/quorumlab/client-faults"
     try:
         async with asyncio.timeout(TIMEOUT_S):
-            return await _exchange(address, target, token, json.dumps(body).encode())
+            return await _http_post(address, target, token, json.dumps(body).encode())
     except (OSError, ValueError, h11.ProtocolError):
         return None
 
 
-async def _exchange(
+async def _http_post(
     address: tuple[str, int], target: str, token: str, body: bytes
 ) -> object:
     host, port = address

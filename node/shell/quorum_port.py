@@ -215,7 +215,7 @@ class Link(asyncio.Protocol):
         """Set up the transport; an incoming link is ready at once."""
         faults = self.port.faults
         self.socket = transport
-        self.transport = faults.wrap(transport, self._split)
+        self.transport = faults.wrap(transport, self._split_packets)
         self.local_address = transport.get_extra_info("sockname")
         self.remote_address = transport.get_extra_info("peername")
         set_socket_options(transport)
@@ -323,7 +323,7 @@ class Link(asyncio.Protocol):
         self.sid = unpack_learner_info(packet.data).sid
         return self.port.faults.identify_peer(self.transport, self.sid)
 
-    def _split(self, data: bytes) -> Iterable[tuple[str, bytes]]:
+    def _split_packets(self, data: bytes) -> Iterable[tuple[str, bytes]]:
         """Split outgoing bytes into packets, for faults that match a packet type."""
         return split_packets(data) if self.stream_task is None else (("", data),)
 
@@ -331,9 +331,9 @@ class Link(asyncio.Protocol):
         """Stream a tree; packets queued meanwhile are sent after it."""
         self.write()
         loop = asyncio.get_running_loop()
-        self.stream_task = loop.create_task(self._stream(chunks))
+        self.stream_task = loop.create_task(self._stream_chunks(chunks))
 
-    async def _stream(self, chunks: Iterator[bytes]) -> None:
+    async def _stream_chunks(self, chunks: Iterator[bytes]) -> None:
         for chunk in chunks:
             self.transport.write(chunk)
             await self.drained.wait()

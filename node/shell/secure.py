@@ -43,29 +43,29 @@ class Credentials:
     def __init__(self, settings: TlsSettings) -> None:
         """Read the stores; ConfigError names the line of one that cannot be read."""
         self.settings = settings
-        self._loaded_stamps = self._file_stamps()
-        self._server, self._client = self.new_contexts()
+        self._loaded_file_versions = self._file_versions()
+        self._server_context, self._client_context = self.new_contexts()
 
     def server(self) -> ssl.SSLContext:
         """Return the context for incoming connections."""
         self._reload_if_changed()
-        return self._server
+        return self._server_context
 
     def client(self) -> ssl.SSLContext:
         """Return the context for outgoing connections."""
         self._reload_if_changed()
-        return self._client
+        return self._client_context
 
     def _reload_if_changed(self) -> None:
         if (
             self.settings.auto_reload
-            and (stamps := self._file_stamps()) != self._loaded_stamps
+            and (file_versions := self._file_versions()) != self._loaded_file_versions
         ):
             with suppress(ConfigError):  # the next caller tries again
-                self._server, self._client = self.new_contexts()
-                self._loaded_stamps = stamps
+                self._server_context, self._client_context = self.new_contexts()
+                self._loaded_file_versions = file_versions
 
-    def _file_stamps(self) -> tuple[tuple[int, int], ...]:
+    def _file_versions(self) -> tuple[tuple[int, int], ...]:
         return tuple(
             _mtime_and_size(store.path)
             for store in (self.settings.key_store, self.settings.trust_store)
@@ -84,14 +84,16 @@ class Credentials:
             raise ConfigError(
                 f"{settings.key_locations[1]}: nobody is in the trust store"
             )
-        server = self._context(ssl.PROTOCOL_TLS_SERVER, key_store, trust_store)
+        server = self._new_context(ssl.PROTOCOL_TLS_SERVER, key_store, trust_store)
         verify_mode = (
             ssl.CERT_REQUIRED if settings.client_auth == NEED else ssl.CERT_OPTIONAL
         )
         server.verify_mode = (
             ssl.CERT_NONE if settings.client_auth == NONE else verify_mode
         )
-        return server, self._context(ssl.PROTOCOL_TLS_CLIENT, key_store, trust_store)
+        return server, self._new_context(
+            ssl.PROTOCOL_TLS_CLIENT, key_store, trust_store
+        )
 
     def _read(self, store: KeyStoreFile, location: str) -> Pem:
         try:
@@ -102,7 +104,9 @@ class Credentials:
             why = error.strerror if isinstance(error, OSError) else str(error)
             raise ConfigError(f"{location}: {store.path}: {why}") from None
 
-    def _context(self, side: int, key_store: Pem, trust_store: Pem) -> ssl.SSLContext:
+    def _new_context(
+        self, side: int, key_store: Pem, trust_store: Pem
+    ) -> ssl.SSLContext:
         context = ssl.SSLContext(side)
         context.check_hostname = False  # `matches_host` does it, as ZooKeeper does
         context.verify_mode = ssl.CERT_REQUIRED

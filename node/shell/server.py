@@ -43,7 +43,7 @@ from node.shell.zklog import ZkLog
 from node.storage.disk import Disk
 from node.storage.store import run_now
 from node.tls.settings import client_tls, quorum_tls, secure_endpoint
-from node.txn_ranges import GATHER_WRITES_MS
+from node.txn_ranges import WRITE_EVENTS_DELAY_MS
 from node.wire.notification import Notification
 from node.wire.quorum import Batch
 
@@ -110,13 +110,13 @@ class Node:
         )
         self.stepping.tap.now_s = self.loop.time
         self.stepping.on_clock_moved = self.server.on_clock_moved
-        injection_point = self.stepping if lab else self.link_faults
+        fault_injector = self.stepping if lab else self.link_faults
         self.token = system.variables.get("QUORUMLAB_TOKEN", "")  # allows commands
         self.election_port = ElectionPort(
-            config, self, injection_point, self._peer_sockets("election")
+            config, self, fault_injector, self._peer_sockets("election")
         )
         self.quorum_port = QuorumPort(
-            config, self, injection_point, self._peer_sockets("quorum")
+            config, self, fault_injector, self._peer_sockets("quorum")
         )
         self.config_files = ConfigFiles(config)
         self.client_port = ClientPort(
@@ -381,7 +381,7 @@ class Node:
         """Publish the batched write events after a short real-time delay."""
         if not self.publish_scheduled:
             self.publish_scheduled = True
-            self.loop.call_later(GATHER_WRITES_MS / 1000, self._flush_events)
+            self.loop.call_later(WRITE_EVENTS_DELAY_MS / 1000, self._flush_events)
 
     def run_in_background(
         self, job: Callable[[], T], done: Callable[[T], None]

@@ -126,11 +126,11 @@ class ZkLog:
 
     def _format(self, line: Line, number: str) -> str:
         now = self.now()
-        stamp = f"{now:%Y-%m-%d %H:%M:%S},{now.microsecond // 1000:03d}"
+        timestamp = f"{now:%Y-%m-%d %H:%M:%S},{now.microsecond // 1000:03d}"
         my_id = self.me.my_id if self.me.my_id >= 0 else ""
         trace = f"{line.trace}\n" if line.trace else ""
         return (
-            f"{stamp} [myid:{my_id}] - {line.level:<5} "
+            f"{timestamp} [myid:{my_id}] - {line.level:<5} "
             f"[{line.thread}:{line.place}@{number}] - {line.message}\n{trace}"
         )
 

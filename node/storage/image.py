@@ -23,7 +23,7 @@ from node.storage.snapshot import (
 from node.tree.znodes import Tree, Znode
 from node.wire.jute import LONG
 
-NODES_PER_PIECE = 1024
+NODES_PER_BATCH = 1024
 TRAILER_MAX = 256  # bytes that can follow the last node
 
 
@@ -86,7 +86,7 @@ class TreeImage:
                 if path in original_nodes
                 else node_size(path, nodes[path])
             )
-            if len(piece) == NODES_PER_PIECE or size >= CHUNK_BYTES:
+            if len(piece) == NODES_PER_BATCH or size >= CHUNK_BYTES:
                 yield piece, size
                 piece = []
                 size = 0

@@ -73,15 +73,15 @@ class Autopurge:
         return self.interval_ms > 0 and now_ms >= self._due_ms
 
     def jobs(
-        self, now_ms: int, unreadable: Collection[str] = ()
+        self, now_ms: int, damaged_snapshots: Collection[str] = ()
     ) -> Iterator[Callable[[], None]]:
         """Yield one job per file; a purge that is abandoned becomes due again.
 
-        `unreadable` names the snapshots that are known to be damaged.
+        `damaged_snapshots` names the snapshots that are known to be damaged.
         """
         self.running = True
         plans: list[PurgePlan] = []
-        yield lambda: plans.append(self._plan(unreadable))
+        yield lambda: plans.append(self._plan(damaged_snapshots))
         (plan,) = plans
         for disk, names in (
             (self.snap_disk, plan.snapshots),
@@ -94,9 +94,9 @@ class Autopurge:
         removed = len(plan.snapshots), len(plan.logs)
         self.publish(note(OldFilesRemoved(*removed, plan.oldest_kept_zxid)))
 
-    def _plan(self, unreadable: Collection[str]) -> PurgePlan:
+    def _plan(self, damaged_snapshots: Collection[str]) -> PurgePlan:
         disk = self.snap_disk
         snapshots = snapshot_names(disk.names())
         broken_names = [name for name in snapshots if not looks_complete(disk, name)]
         names = [*snapshots, *log_names(self.log_disk.names())]
-        return plan_purge(names, self.retain_count, {*broken_names, *unreadable})
+        return plan_purge(names, self.retain_count, {*broken_names, *damaged_snapshots})

@@ -22,7 +22,7 @@ END_OF_NODES = ustring_bytes(
 SEAL_BYTES = 8 + len(END_OF_NODES)
 _DIGEST_STRUCT = struct.Struct(">qiq")
 _NO_DIGEST = _DIGEST_STRUCT.pack(0, DIGEST_VERSION, 0)
-_PART_SIZES: dict[int, tuple[int, ...]] = {  # by their length, seals included
+_TRAILER_PART_SIZES: dict[int, tuple[int, ...]] = {  # by their length, seals included
     sum(sizes) + len(sizes) * SEAL_BYTES: sizes
     for sizes in (
         (),
@@ -59,11 +59,11 @@ def verify_trailer(trailer: bytes, checksum: int, name: str) -> tuple[int, int]:
     Return the zxid and the value of the digest in it, two zeros if there is none.
     """
     rest = len(trailer) - SEAL_BYTES
-    if rest not in _PART_SIZES:
+    if rest not in _TRAILER_PART_SIZES:
         raise StorageError(f"{name}: {rest} bytes after the seal")
     recorded = _NO_DIGEST
     at = 0
-    for size in (0, *_PART_SIZES[rest]):
+    for size in (0, *_TRAILER_PART_SIZES[rest]):
         part = trailer[at : at + size]
         if size == _DIGEST_STRUCT.size:
             recorded = part

@@ -61,27 +61,29 @@ def _decode_element(block: bytes, at: int, out: bytearray) -> int:
     """Decode one literal or copy; return where the next tag is."""
     tag = block[at]
     kind = tag & 3
-    high = tag >> 2
+    length_field = tag >> 2
     at += 1
     if kind == _LITERAL:
-        if high >= _SHORT_LITERAL_MAX:
-            length_bytes = high - _SHORT_LITERAL_MAX + 1
-            high = _read_little_endian(block, at, length_bytes)
+        if length_field >= _SHORT_LITERAL_MAX:
+            length_bytes = length_field - _SHORT_LITERAL_MAX + 1
+            length_field = _read_little_endian(block, at, length_bytes)
             at += length_bytes
-        end = at + high + 1
+        end = at + length_field + 1
         if end > len(block):
             raise IndexError
         out += block[at:end]
         return end
     if kind == _COPY_1_BYTE:
-        _copy(out, (tag >> 5) << 8 | block[at], (high & 7) + 4)
+        _copy_back_reference(out, (tag >> 5) << 8 | block[at], (length_field & 7) + 4)
         return at + 1
-    width = 2 if kind == _COPY_2_BYTES else 4
-    _copy(out, _read_little_endian(block, at, width), high + 1)
-    return at + width
+    distance_bytes = 2 if kind == _COPY_2_BYTES else 4
+    _copy_back_reference(
+        out, _read_little_endian(block, at, distance_bytes), length_field + 1
+    )
+    return at + distance_bytes
 
 
-def _copy(out: bytearray, distance: int, length: int) -> None:
+def _copy_back_reference(out: bytearray, distance: int, length: int) -> None:
     """Copy earlier output; the source may overlap the bytes being appended."""
     if not 0 < distance <= len(out):
         raise MalformedSnappy(f"a copy from {distance} bytes back, of {len(out)}")

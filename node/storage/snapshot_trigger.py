@@ -29,7 +29,7 @@ class SnapshotTrigger:
     def restart(self, written: int, znodes: int) -> None:
         """Restart the count, given the log's size and the snapshot's znode count."""
         self.txns = 0
-        self._written_at_start = written
+        self._log_bytes_at_start = written
         half_count = (
             self._count if self._count_is_set else max(self._count, znodes)
         ) // 2
@@ -38,5 +38,5 @@ class SnapshotTrigger:
 
     def due(self, written: int) -> bool:
         """Return whether a snapshot is due; a size limit of 0 or less is ignored."""
-        log_is_large = 0 < self._byte_threshold < written - self._written_at_start
+        log_is_large = 0 < self._byte_threshold < written - self._log_bytes_at_start
         return self.txns >= self._txn_threshold or log_is_large

@@ -111,7 +111,7 @@ class Store:
         self._autopurge = Autopurge(config, *disks, env.publish)
         self._syncing_batch: LogBatch | None = None
         self._waiting_callbacks: list[Job] = []
-        self._queued_jobs = 0  # of `run_before_next_write`
+        self._queued_job_count = 0  # of `run_before_next_write`
         self._pending_snapshot_jobs: Iterator[Job] | None = None
         self._temp_name = ""  # the file that it is written to
         self._on_tree_written: Job | None = None
@@ -193,11 +193,11 @@ class Store:
 
         No snapshot starts until the job ends, as it could persist a later transaction.
         """
-        self._queued_jobs += 1
+        self._queued_job_count += 1
         self.env.sync_worker.enqueue(job, partial(self._queued_job_done, done))
 
     def _queued_job_done(self, done: DoneCallback, error: OSError | None) -> None:
-        self._queued_jobs -= 1
+        self._queued_job_count -= 1
         done(error)
 
     def sync(self) -> None:
@@ -210,10 +210,10 @@ class Store:
             self._run_callbacks(callbacks)
             return
         self._syncing_batch = batch
-        done = partial(self._synced, batch, callbacks, self.env.now_ms())
+        done = partial(self._on_log_synced, batch, callbacks, self.env.now_ms())
         self.env.sync_worker.start(partial(self.log.write, batch), done)
 
-    def _synced(
+    def _on_log_synced(
         self,
         batch: LogBatch,
         callbacks: list[Job],
@@ -243,7 +243,7 @@ class Store:
         """
         self._waiting_callbacks = []
         running, self._syncing_batch = self._syncing_batch, None
-        if running is not None or self._queued_jobs:
+        if running is not None or self._queued_job_count:
             self._run_or_fail(self.env.sync_worker.finish)
         if running is not None:
             self.env.logged(running.first, running.last, running.txns)
@@ -326,7 +326,7 @@ class Store:
     def _prewrite_jobs(
         self, tree: Tree, zxid: int, on_progress: Job, done: Job
     ) -> Iterator[Job]:
-        for job in self._file_jobs(
+        for job in self._file_write_jobs(
             f"{PREFIX}{zxid:x}{TEMP_SUFFIX}", file_chunks(tree, zxid)
         ):
             on_progress()
@@ -362,7 +362,7 @@ class Store:
 
     def snapshot_due(self) -> bool:
         """Return whether enough was logged since the last snapshot."""
-        return self._trigger.due(self.log.written) and not self._queued_jobs
+        return self._trigger.due(self.log.written) and not self._queued_job_count
 
     def save_tree(self, tree: Tree, zxid: int) -> None:
         """Write a snapshot in the background, unless one is being written.
@@ -387,13 +387,13 @@ class Store:
     ) -> Iterator[Job]:
         """Yield a snapshot's write jobs; clients are served between them."""
         started_ms = self.env.now_ms()
-        length = yield from self._file_jobs(f"{name}{TEMP_SUFFIX}", chunks)
+        length = yield from self._file_write_jobs(f"{name}{TEMP_SUFFIX}", chunks)
         yield partial(self.snap_disk.rename, f"{name}{TEMP_SUFFIX}", name)
         self._temp_name = ""
         took_ms = self.env.now_ms() - started_ms
         self.env.publish(note(SnapshotTaken(zxid, took_ms, length)))
 
-    def _file_jobs(
+    def _file_write_jobs(
         self, name: str, chunks: Iterator[bytes]
     ) -> Generator[Job, None, int]:
         """Yield the jobs that write a whole file durably; return its length."""

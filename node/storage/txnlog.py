@@ -54,7 +54,7 @@ class TxnLog:
         # it is filled with records, and with zeros after them, and its length.
         self._name = ""
         self._write_offset = 0
-        self._zeroed_end = 0
+        self._zero_filled_offset = 0
         self._size = 0
         self.written = 0  # bytes, since the start
 
@@ -145,7 +145,7 @@ class TxnLog:
         self.disk.write(name, 0, HEADER)
         self.disk.sync(name)
         self._name = name
-        self._write_offset = self._zeroed_end = self._size = len(HEADER)
+        self._write_offset = self._zero_filled_offset = self._size = len(HEADER)
 
     def _flush(self, parts: list[bytes]) -> None:
         if not parts:
@@ -153,7 +153,7 @@ class TxnLog:
         data = b"".join(parts)
         parts.clear()
         needed_bytes = self._write_offset + len(data) + MARGIN_BYTES
-        if needed_bytes >= self._zeroed_end and self._preallocate_bytes:
+        if needed_bytes >= self._zero_filled_offset and self._preallocate_bytes:
             self._reserve(needed_bytes)
         self.disk.write(self._name, self._write_offset, data)
         self.disk.sync(self._name)
@@ -170,15 +170,15 @@ class TxnLog:
             while needed_bytes >= self._size:
                 self._size += self._preallocate_bytes
             self.disk.write(self._name, self._size - 1, b"\0")
-        if needed_bytes >= self._zeroed_end < self._size:
+        if needed_bytes >= self._zero_filled_offset < self._size:
             reserve_bytes = min(
-                max(self._zeroed_end, ZERO_FILL_MIN_BYTES), ZERO_FILL_MAX_BYTES
+                max(self._zero_filled_offset, ZERO_FILL_MIN_BYTES), ZERO_FILL_MAX_BYTES
             )
             zero_count = (
-                min(needed_bytes + reserve_bytes, self._size) - self._zeroed_end
+                min(needed_bytes + reserve_bytes, self._size) - self._zero_filled_offset
             )
-            self.disk.write(self._name, self._zeroed_end, bytes(zero_count))
-            self._zeroed_end += zero_count
+            self.disk.write(self._name, self._zero_filled_offset, bytes(zero_count))
+            self._zero_filled_offset += zero_count
 
 
 def log_names(names: list[str]) -> list[str]:

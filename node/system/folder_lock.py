@@ -44,11 +44,11 @@ def take(file: int, *, shared: bool = False) -> None:
         _lock(file, shared=shared)
     except OSError as error:
         if error.errno in _LOCKED_ERRNOS:
-            raise LockHeldError(_holder(file)) from None
+            raise LockHeldError(_read_lock_holder(file)) from None
         raise
 
 
-def _holder(file: int) -> str:
+def _read_lock_holder(file: int) -> str:
     owner = ""
     with suppress(OSError):
         owner = os.read(file, 200).decode("utf-8", "replace")

@@ -43,9 +43,9 @@ class _BatchSelector(selectors.SelectSelector):
             batch = keys[first : first + _SELECT_BATCH]
             readers = [key.fd for key in batch if key.events & read]
             writers = [key.fd for key in batch if key.events & write]
-            readable, writable, refused = select.select(readers, writers, writers, 0)
+            readable, writable, failed_fds = select.select(readers, writers, writers, 0)
             ready += [(self.get_key(fd), read) for fd in readable]
-            ready += [(self.get_key(fd), write) for fd in {*writable, *refused}]
+            ready += [(self.get_key(fd), write) for fd in {*writable, *failed_fds}]
         if not ready and timeout != 0:
             time.sleep(_POLL_S)
         return ready

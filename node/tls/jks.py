@@ -114,12 +114,12 @@ def _decrypt_key(encrypted: bytes, secret: bytes) -> bytes:
     salt = encrypted_key[:_DIGEST_BYTES]
     digest = encrypted_key[-_DIGEST_BYTES:]
     ciphertext = encrypted_key[_DIGEST_BYTES:-_DIGEST_BYTES]
-    stream = b""
+    keystream = b""
     block = salt
-    while len(stream) < len(ciphertext):
+    while len(keystream) < len(ciphertext):
         block = _sha1(secret, block)
-        stream += block
-    key = bytes(a ^ b for a, b in zip(ciphertext, stream, strict=False))
+        keystream += block
+    key = bytes(a ^ b for a, b in zip(ciphertext, keystream, strict=False))
     if not hmac.compare_digest(_sha1(secret, key), digest):
         raise KeyStoreError("the key's password differs from the store's")
     return key

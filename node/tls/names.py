@@ -20,14 +20,14 @@ _SHORT_NAMES = {
     "domainComponent": "DC",
     "userId": "UID",
 }
-_IA5, _PRINTABLE, _UTF8 = 0x16, 0x13, 0x0C
+_IA5_STRING_TAG, _PRINTABLE_STRING_TAG, _UTF8_STRING_TAG = 0x16, 0x13, 0x0C
 _OID_ATTRIBUTES = {
-    "emailAddress": ("1.2.840.113549.1.9.1", _IA5),
-    "serialNumber": ("2.5.4.5", _PRINTABLE),
-    "surname": ("2.5.4.4", _UTF8),
-    "title": ("2.5.4.12", _UTF8),
-    "givenName": ("2.5.4.42", _UTF8),
-    "dnQualifier": ("2.5.4.46", _PRINTABLE),
+    "emailAddress": ("1.2.840.113549.1.9.1", _IA5_STRING_TAG),
+    "serialNumber": ("2.5.4.5", _PRINTABLE_STRING_TAG),
+    "surname": ("2.5.4.4", _UTF8_STRING_TAG),
+    "title": ("2.5.4.12", _UTF8_STRING_TAG),
+    "givenName": ("2.5.4.42", _UTF8_STRING_TAG),
+    "dnQualifier": ("2.5.4.46", _PRINTABLE_STRING_TAG),
 }
 _SPECIAL_CHARS = frozenset(',+"\\<>;')
 
@@ -76,15 +76,15 @@ def _common_names(certificate: Certificate) -> list[tuple[str, str]]:
 
 
 def _matches_alt_name(kind: str, name: str, host: str) -> bool:
-    address = _address(host)
+    address = _parse_ip(host)
     if address is None:
         return kind == "DNS" and _matches_dns_name(
             name.lower(), host.lower().rstrip(".")
         )
-    return kind == "IP Address" and _address(name.strip()) == address
+    return kind == "IP Address" and _parse_ip(name.strip()) == address
 
 
-def _address(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
+def _parse_ip(text: str) -> ipaddress.IPv4Address | ipaddress.IPv6Address | None:
     """Parse an IP address; None for a host name or an invalid address."""
     try:
         return ipaddress.ip_address(text)

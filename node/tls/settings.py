@@ -78,14 +78,16 @@ def client_tls(config: Config) -> TlsSettings | None:
     _, port = secure_endpoint(config)
     if not (port or config.flag("client.portUnification")):
         return None
-    return _read(config, CLIENT_PREFIX, auto_reload=config.flag("client.certReload"))
+    return _read_settings(
+        config, CLIENT_PREFIX, auto_reload=config.flag("client.certReload")
+    )
 
 
 def quorum_tls(config: Config) -> TlsSettings | None:
     """Return the TLS settings between servers, or None if TLS is off."""
     if not (config.flag("sslQuorum") or config.flag("portUnification")):
         return None
-    return _read(
+    return _read_settings(
         config, QUORUM_PREFIX, auto_reload=config.flag("sslQuorumReloadCertFiles")
     )
 
@@ -101,7 +103,7 @@ def admin_tls(config: Config) -> TlsSettings | None:
         if needs_client_auth:
             raise ConfigError(f"{config.where(key)}: {key} needs admin.forceHttps=true")
         return None
-    return _read(config, QUORUM_PREFIX, auto_reload=False)._replace(
+    return _read_settings(config, QUORUM_PREFIX, auto_reload=False)._replace(
         client_auth=NEED if needs_client_auth else NONE, checks_clients=False
     )
 
@@ -115,7 +117,7 @@ def metrics_tls(config: Config) -> TlsSettings | None:
         client_auth = NEED
     elif config.flag(f"{METRICS_PREFIX}want.client.auth", default=True):
         client_auth = WANT
-    return _read(config, METRICS_PREFIX, auto_reload=False)._replace(
+    return _read_settings(config, METRICS_PREFIX, auto_reload=False)._replace(
         client_auth=client_auth
     )
 
@@ -140,7 +142,7 @@ def _refuse_unknown(config: Config, prefix: str) -> None:
             raise ConfigError(f"{where}: {key} is not supported here: {advice}")
 
 
-def _read(config: Config, prefix: str, *, auto_reload: bool) -> TlsSettings:
+def _read_settings(config: Config, prefix: str, *, auto_reload: bool) -> TlsSettings:
     _refuse_unknown(config, prefix)
     for name, supported_value in _ONLY_SUPPORTED_VALUES.items():
         key = prefix + name
@@ -156,8 +158,8 @@ def _read(config: Config, prefix: str, *, auto_reload: bool) -> TlsSettings:
         f"{prefix}clientHostnameVerification", default=prefix == QUORUM_PREFIX
     )
     return TlsSettings(
-        _store(config, f"{prefix}keyStore."),
-        _store(config, f"{prefix}trustStore."),
+        _key_store_file(config, f"{prefix}keyStore."),
+        _key_store_file(config, f"{prefix}trustStore."),
         auth,
         verify_hostname,
         verify_hostname and checks_clients,
@@ -172,7 +174,7 @@ def _read(config: Config, prefix: str, *, auto_reload: bool) -> TlsSettings:
     )
 
 
-def _store(config: Config, prefix: str) -> KeyStoreFile:
+def _key_store_file(config: Config, prefix: str) -> KeyStoreFile:
     key = f"{prefix}location"
     path = config.extra.get(key, "")
     if not path:

@@ -36,7 +36,7 @@ class AclRules(NamedTuple):
 
 
 class AclList(NamedTuple):
-    """An access control list as a record of its own, as the table stores it."""
+    """An access control list, wrapped in a record so that it can be serialized."""
 
     entries: tuple[ACL, ...]
 
@@ -99,14 +99,14 @@ class AclTable:
         self.bytes_until_gc -= len(raw)
         self.last_id = max(self.last_id, number)
 
-    def keep(self, used: Set[int], nodes: int = 0) -> None:
-        """Drop the ACLs that no node uses, and never reuse the `used` numbers.
+    def keep(self, used_ids: Set[int], nodes: int = 0) -> None:
+        """Drop the ACLs that no node uses, and never reuse the `used_ids` numbers.
 
         Some numbers may not be in the table yet: see the module's docstring.  `nodes`
         is the size of the tree.
         """
-        self.last_id = max(self.last_id, max(used, default=0))
-        for number in self.raw.keys() - used:
+        self.last_id = max(self.last_id, max(used_ids, default=0))
+        for number in self.raw.keys() - used_ids:
             raw = self.raw.pop(number)
             del self.world[number]
             if self._ids.get(raw) == number:

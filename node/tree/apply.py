@@ -53,13 +53,13 @@ from node.wire.txn import (
 
 Trigger = tuple[int, str, int]  # event type, path, number of the node's ACL
 
-_CREATE_TAIL = struct.Struct(
+_EPHEMERAL_AND_CVERSION = struct.Struct(
     ">?i"
 )  # after the ACL of a plain node: ephemeral, cversion
 _PLAIN_CREATE_OPS = frozenset((Op.CREATE, Op.CREATE2))
 
 _unpack_header = HEADER.unpack_from
-_unpack_create_tail = _CREATE_TAIL.unpack_from
+_unpack_ephemeral_and_cversion = _EPHEMERAL_AND_CVERSION.unpack_from
 _unpack_int = INT.unpack_from
 
 
@@ -190,8 +190,11 @@ def _create(tree: Tree, applied: TxnResult, entry: bytes, at: int) -> None:
     if length < 0 or size < -1 or at > len(entry) or not is_path(path):
         raise MalformedRecord(f"create of {length} and {size} bytes: {path!r}")
     acl, end = tree.acls.read(entry, at)
-    if applied.type in _PLAIN_CREATE_OPS and len(entry) - end >= _CREATE_TAIL.size:
-        ephemeral, cversion = _unpack_create_tail(entry, end)
+    if (
+        applied.type in _PLAIN_CREATE_OPS
+        and len(entry) - end >= _EPHEMERAL_AND_CVERSION.size
+    ):
+        ephemeral, cversion = _unpack_ephemeral_and_cversion(entry, end)
         owner = applied.session if ephemeral else 0
     else:
         owner, cversion = _owner_and_cversion(applied, entry, end)

@@ -19,7 +19,7 @@ from typing import NamedTuple, Protocol
 HISTORY_INTERVAL = 128
 HISTORY_MAX = 1024
 CACHE_MAX = 10_000  # checksums of nodes that were written recently
-FUZZY_MARGIN = 1000  # transactions after the last that left its zxid in a snapshot
+FUZZY_MARGIN_TXNS = 1000  # transactions after the last that left its zxid in a snapshot
 
 
 class ChecksummedNode(Protocol):
@@ -55,7 +55,7 @@ class TreeDigest:
         self.latest = 0  # the last transaction that left its zxid in the snapshot
         self.history: deque[tuple[int, int]] = deque(maxlen=HISTORY_MAX)
         self.mismatches: list[Mismatch] = []  # for the owner to empty
-        self._last_matched = True
+        self._last_digest_matched = True
         self._nodes = nodes
         self._sum = start
         # Paths whose checksums are not in the sum.
@@ -90,7 +90,7 @@ class TreeDigest:
 
     def mark_fuzzy(self, until_zxid: int = 0) -> None:
         """Mark the loaded tree as fuzzy, up to zxid `until_zxid` if that is known."""
-        self.fuzzy_until_zxid = until_zxid or self.latest + FUZZY_MARGIN
+        self.fuzzy_until_zxid = until_zxid or self.latest + FUZZY_MARGIN_TXNS
 
     def value(self) -> int:
         """Return the digest of the tree as it is now."""
@@ -113,10 +113,12 @@ class TreeDigest:
         actual = self.value()
         if actual == expected:
             self.fuzzy_until_zxid = 0
-            self._last_matched = True
+            self._last_digest_matched = True
         elif zxid >= self.fuzzy_until_zxid:
-            self.mismatches.append(Mismatch(zxid, expected, actual, self._last_matched))
-            self._last_matched = False
+            self.mismatches.append(
+                Mismatch(zxid, expected, actual, self._last_digest_matched)
+            )
+            self._last_digest_matched = False
 
     def record_history(self, zxid: int) -> None:
         """Record the digest after a transaction, so that servers can be compared."""

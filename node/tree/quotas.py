@@ -38,13 +38,15 @@ def parse_quota(data: bytes | None) -> dict[str, int]:
 
 def format_quota(numbers: Mapping[str, int]) -> bytes:
     """Format a quota node's data, starting with the two fields that 3.4 has."""
-    first = {COUNT: -1, BYTES: -1, **numbers}
-    text = f"count={first.pop(COUNT)},bytes={first.pop(BYTES)}"
-    more = "".join(f";{name}={value}" for name, value in sorted(first.items()))
-    return f"{text}={more}".encode() if more else text.encode()
+    fields = {COUNT: -1, BYTES: -1, **numbers}
+    text = f"count={fields.pop(COUNT)},bytes={fields.pop(BYTES)}"
+    extra_fields = "".join(f";{name}={value}" for name, value in sorted(fields.items()))
+    return f"{text}={extra_fields}".encode() if extra_fields else text.encode()
 
 
-def excesses(tree: Tree, path: str, nodes: int, size: int) -> Iterator[QuotaViolation]:
+def find_violations(
+    tree: Tree, path: str, nodes: int, size: int
+) -> Iterator[QuotaViolation]:
     """Yield the limits that adding this many nodes and bytes would exceed.
 
     As in ZooKeeper, only applied writes count, not those in flight.
@@ -56,10 +58,10 @@ def excesses(tree: Tree, path: str, nodes: int, size: int) -> Iterator[QuotaViol
         return
     limits = parse_quota(limits_node.data)
     stats = parse_quota(stats_node.data)
-    for what, more in ((COUNT, nodes), (BYTES, size)):
+    for what, increase in ((COUNT, nodes), (BYTES, size)):
         limit, hard = _effective_limit(limits, what)
-        usage = stats.get(what, -1) + more
-        if more and -1 < limit < usage:
+        usage = stats.get(what, -1) + increase
+        if increase and -1 < limit < usage:
             yield QuotaViolation(quota, what, usage, limit, hard)
 
 
@@ -103,9 +105,9 @@ def load_quotas(tree: Tree) -> None:
     inconsistent.
     """
     tree.quotas.clear()
-    for below in _descendants(tree, QUOTA_PATH):
-        quota, _, name = below.removeprefix(QUOTA_PATH).rpartition("/")
-        if quota and name == LIMITS_NODE and not tree.nodes[below].children:
+    for node_path in _descendants(tree, QUOTA_PATH):
+        quota, _, name = node_path.removeprefix(QUOTA_PATH).rpartition("/")
+        if quota and name == LIMITS_NODE and not tree.nodes[node_path].children:
             tree.quotas[quota] = None
     for quota in tree.quotas:
         stats_node = tree.nodes.get(f"{QUOTA_PATH}{quota}/{STATS_NODE}")
@@ -116,23 +118,25 @@ def load_quotas(tree: Tree) -> None:
 def namespace_metrics(tree: Tree) -> dict[str, dict[str, int]]:
     """Return ZooKeeper's four quota metrics, by top-level namespace."""
     metrics: dict[str, dict[str, int]] = {
-        f"quota_{what}_{side}_per_namespace": {}
+        f"quota_{what}_{limit_or_usage}_per_namespace": {}
         for what in (COUNT, BYTES)
-        for side in ("limit", "usage")
+        for limit_or_usage in ("limit", "usage")
     }
     for quota in tree.quotas:
         namespace = top_namespace(quota)
-        for side, name in (("limit", LIMITS_NODE), ("usage", STATS_NODE)):
+        for limit_or_usage, name in (("limit", LIMITS_NODE), ("usage", STATS_NODE)):
             node = tree.nodes.get(f"{QUOTA_PATH}{quota}/{name}")
             if node is None:
                 continue
             numbers = parse_quota(node.data)
             for what in (COUNT, BYTES):
                 value = numbers.get(what, -1)
-                if side == "limit":
+                if limit_or_usage == "limit":
                     value = _effective_limit(numbers, what)[0]
-                sums = metrics[f"quota_{what}_{side}_per_namespace"]
-                sums[namespace] = sums.get(namespace, 0) + value
+                namespace_totals = metrics[
+                    f"quota_{what}_{limit_or_usage}_per_namespace"
+                ]
+                namespace_totals[namespace] = namespace_totals.get(namespace, 0) + value
     return metrics
 
 
@@ -167,8 +171,8 @@ def _write_stats(stats_node: Znode, stats: Mapping[str, int]) -> None:
 
 def _descendants(tree: Tree, path: str) -> Iterator[str]:
     """Yield the paths of all nodes below this one."""
-    waiting = [path]
-    while waiting:
-        paths = list(tree.nodes[waiting.pop()].children or ())
-        waiting += paths
+    unvisited_paths = [path]
+    while unvisited_paths:
+        paths = list(tree.nodes[unvisited_paths.pop()].children or ())
+        unvisited_paths += paths
         yield from paths

@@ -14,7 +14,7 @@ from node.wire.client import EventType
 DATA, CHILD, PERSISTENT, RECURSIVE = range(4)
 
 # What removeWatches and checkWatches name by number.
-KINDS_OF_TYPE = {
+KINDS_BY_WATCHER_TYPE = {
     1: (CHILD,),
     2: (DATA,),
     3: (DATA, CHILD, PERSISTENT, RECURSIVE),

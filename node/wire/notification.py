@@ -17,8 +17,8 @@ GREETING_MAX = 2048  # bytes of address text
 NOTIFICATION_MAX = 512 * 1024
 NOTIFICATION_VERSION = 2
 
-_GREETING = struct.Struct(">qqi")
-_BALLOT = struct.Struct(">iqqqq")  # 36 bytes: "version 1", before configs
+_GREETING_HEADER = struct.Struct(">qqi")
+_NOTIFICATION_HEADER = struct.Struct(">iqqqq")  # 36 bytes: "version 1", before configs
 _VERSION_AND_LENGTH = struct.Struct(">ii")
 _OLD_NOTIFICATION = struct.Struct(">iqqq")  # 28 bytes: before 3.4.6, without peerEpoch
 
@@ -56,7 +56,7 @@ def pack_greeting(greeting: Greeting) -> bytes:
     has_many_addresses = len(greeting.addresses) > 1
     text = "|".join(greeting.addresses).encode()
     version = GREETING_MANY_ADDRESSES if has_many_addresses else GREETING_ONE_ADDRESS
-    return _GREETING.pack(version, greeting.sid, len(text)) + text
+    return _GREETING_HEADER.pack(version, greeting.sid, len(text)) + text
 
 
 def unpack_greeting(data: bytes) -> tuple[Greeting, int] | None:
@@ -71,16 +71,16 @@ def unpack_greeting(data: bytes) -> tuple[Greeting, int] | None:
         return Greeting(version, ()), 8
     if version not in (GREETING_ONE_ADDRESS, GREETING_MANY_ADDRESSES):
         raise ProtocolViolation(f"Got unrecognized protocol version {version}")
-    if len(data) < _GREETING.size:
+    if len(data) < _GREETING_HEADER.size:
         return None
-    _, sid, length = _GREETING.unpack_from(data)
+    _, sid, length = _GREETING_HEADER.unpack_from(data)
     if not 0 < length <= GREETING_MAX:
         raise ProtocolViolation(f"Unreasonable buffer length: {length}")
-    end = _GREETING.size + length
+    end = _GREETING_HEADER.size + length
     if len(data) < end:
         return None
     try:
-        text = data[_GREETING.size : end].decode()
+        text = data[_GREETING_HEADER.size : end].decode()
     except UnicodeDecodeError as error:
         raise ProtocolViolation(f"Badly formed address: {error}") from None
     addresses = tuple(text.split("|"))
@@ -98,7 +98,7 @@ def unpack_greeting(data: bytes) -> tuple[Greeting, int] | None:
 def pack_notification(notification: Notification) -> bytes:
     """Return the notification's bytes, without the length in front."""
     config = notification.config.encode()
-    ballot = _BALLOT.pack(
+    ballot = _NOTIFICATION_HEADER.pack(
         notification.state,
         notification.leader,
         notification.zxid,
@@ -120,18 +120,18 @@ def unpack_notification(data: bytes) -> Notification:
     """
     if len(data) < _OLD_NOTIFICATION.size:
         raise ProtocolViolation(f"Got a short response: {len(data)}")
-    if len(data) < _BALLOT.size:
+    if len(data) < _NOTIFICATION_HEADER.size:
         state, leader, zxid, round_ = _OLD_NOTIFICATION.unpack_from(data)
         return _validate_state(Notification(state, leader, zxid, round_, zxid >> 32, 0))
-    state, leader, zxid, round_, peer_epoch = _BALLOT.unpack_from(data)
-    if len(data) < _BALLOT.size + _VERSION_AND_LENGTH.size:
+    state, leader, zxid, round_, peer_epoch = _NOTIFICATION_HEADER.unpack_from(data)
+    if len(data) < _NOTIFICATION_HEADER.size + _VERSION_AND_LENGTH.size:
         return _validate_state(Notification(state, leader, zxid, round_, peer_epoch, 0))
-    version, length = _VERSION_AND_LENGTH.unpack_from(data, _BALLOT.size)
+    version, length = _VERSION_AND_LENGTH.unpack_from(data, _NOTIFICATION_HEADER.size)
     if version < NOTIFICATION_VERSION:
         return _validate_state(
             Notification(state, leader, zxid, round_, peer_epoch, version)
         )
-    start = _BALLOT.size + _VERSION_AND_LENGTH.size
+    start = _NOTIFICATION_HEADER.size + _VERSION_AND_LENGTH.size
     if not 0 <= length <= len(data) - start:
         raise ProtocolViolation(f"config of {length} bytes in {len(data)}")
     try:

@@ -2,7 +2,7 @@
 
 from node.wire.client import Op
 
-WRITE_NAMES = {
+WRITE_OP_NAMES = {
     Op.CREATE: "create",
     Op.CREATE2: "create",
     Op.CREATE_CONTAINER: "create",
@@ -12,7 +12,7 @@ WRITE_NAMES = {
     Op.SET_ACL: "setacl",
     Op.MULTI: "multi",
 }
-READ_NAMES = {
+READ_OP_NAMES = {
     Op.GET_DATA: "get",
     Op.EXISTS: "exists",
     Op.GET_CHILDREN: "children",
@@ -26,5 +26,5 @@ OP_SELECTORS = (
     "write",
     "read",
     "any",
-    *dict.fromkeys([*WRITE_NAMES.values(), *READ_NAMES.values()]),
+    *dict.fromkeys([*WRITE_OP_NAMES.values(), *READ_OP_NAMES.values()]),
 )

@@ -116,7 +116,7 @@ class ForwardedRequest(NamedTuple):
     ids: tuple[Id, ...] = ()  # the client's identities: the packet's authinfo
 
 
-_HEAD = struct.Struct(">iqi")  # type, zxid, length of data
+_PACKET_HEADER = struct.Struct(">iqi")  # type, zxid, length of data
 _INT = struct.Struct(">i")
 _NO_AUTHINFO = b"\xff\xff\xff\xff"  # null, as jute has it
 _NO_DATA_OR_AUTHINFO = 2 * _NO_AUTHINFO  # neither data nor authinfo
@@ -126,9 +126,9 @@ _REQUEST_HEADER = struct.Struct(">qii")
 _SESSION_TOUCH = struct.Struct(">qi")
 _REVALIDATE_REPLY = struct.Struct(">q?")
 _unpack_head, _pack_empty, _pack_head = (
-    _HEAD.unpack_from,
+    _PACKET_HEADER.unpack_from,
     _EMPTY_PACKET.pack,
-    _HEAD.pack,
+    _PACKET_HEADER.pack,
 )
 _new_tuple = tuple.__new__  # makes a NamedTuple in half the time
 _SNAP = int(PacketType.SNAP)
@@ -142,7 +142,10 @@ def pack_empty_packet(packet_type: int, zxid: int) -> bytes:
 
 def pack_data(packet_type: int, zxid: int, data: bytes) -> bytes:
     """Return a packet with data and no authinfo, as PROPOSAL is."""
-    return b"%b%b\xff\xff\xff\xff" % (_HEAD.pack(packet_type, zxid, len(data)), data)
+    return b"%b%b\xff\xff\xff\xff" % (
+        _PACKET_HEADER.pack(packet_type, zxid, len(data)),
+        data,
+    )
 
 
 @lru_cache
@@ -250,7 +253,7 @@ def unpack_packet(buffer: bytes, at: int) -> tuple[Batch | None, int]:
     """Decode one packet; return it and its end offset, or (None, at) if partial."""
     if len(buffer) - at < _EMPTY_PACKET.size:
         return None, at
-    kind, zxid, length = _HEAD.unpack_from(buffer, at)
+    kind, zxid, length = _PACKET_HEADER.unpack_from(buffer, at)
     start = at + 16
     is_oversized = length > limits.packet_max()
     if is_oversized and (kind not in _TXN_TYPES or length > limits.proposal_max()):
@@ -285,12 +288,12 @@ def _unpack_authinfo(
     if not 0 <= count <= AUTHINFO_MAX:
         raise ProtocolViolation(f"authinfo of {count} ids")
     texts: list[str] = []
-    end_max = at + AUTHINFO_BYTES_MAX
+    end_offset_max = at + AUTHINFO_BYTES_MAX
     for _ in range(2 * count):
         if len(buffer) - at < 4:
             return None, at
         (length,) = _INT.unpack_from(buffer, at)
-        if not 0 <= length <= end_max - at:
+        if not 0 <= length <= end_offset_max - at:
             raise ProtocolViolation(f"authinfo text of {length} bytes")
         at += 4
         if len(buffer) - at < length:

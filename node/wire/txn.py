@@ -178,8 +178,8 @@ def pack_close_session(paths: Sequence[str]) -> bytes:
     names = [ustring_bytes(path) for path in paths]
     if sum(map(len, names)) > limits.buffer_max:
         path_by_parent = {path.rpartition("/")[0]: path for path in paths}
-        ordered = dict.fromkeys((*path_by_parent.values(), *paths))
-        names = [ustring_bytes(path) for path in ordered]
+        ordered_paths = dict.fromkeys((*path_by_parent.values(), *paths))
+        names = [ustring_bytes(path) for path in ordered_paths]
         end_offsets = accumulate(map(len, names))
         del names[sum(end <= limits.buffer_max for end in end_offsets) :]
     return INT.pack(len(names)) + b"".join(names)

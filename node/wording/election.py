@@ -141,8 +141,8 @@ def log_notification_timed_out(
 
 def log_peer_unreachable(context: LogContext, event: events.PeerUnreachable) -> Lines:
     """Log that a peer's election port did not answer."""
-    where = address(event.host, event.port)
-    text = f"Cannot open channel to {event.sid} at election address {where}"
+    address_text = address(event.host, event.port)
+    text = f"Cannot open channel to {event.sid} at election address {address_text}"
     thread = (
         f"WorkerSender[myid={context.my_id}]"
         if context.before(V3_5)

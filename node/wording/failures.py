@@ -1,7 +1,7 @@
 """The exception line below a log message: why a connection failed or ended."""
 
 _REFUSED_EXCEPTION = "java.net.ConnectException: Connection refused"
-_EXCEPTIONS = {
+_JAVA_EXCEPTION_BY_REASON = {
     "closed": "java.io.EOFException",
     "silent": "java.net.SocketTimeoutException: Read timed out",
     "reset": "java.net.SocketException: Connection reset",
@@ -13,7 +13,7 @@ _EXCEPTIONS = {
     "sid-taken": "java.io.IOException: a running server already has this id",
     "cannot-truncate": "java.io.IOException: Not able to truncate the log",
 }
-_TLS_TEXTS = {
+_TLS_ERROR_TEXTS = {
     "expired": "the peer's certificate has expired",
     "not-yet-valid": "the peer's certificate is not valid yet",
     "foreign": "No trusted certificate: the trust store lacks the peer's and its CA's",
@@ -54,9 +54,9 @@ def exception_for(why: str) -> str:
             one_line = " ".join(detail.split())  # it may quote what a peer sent
             return f"java.io.IOException: {one_line}"
         case _:
-            return _EXCEPTIONS.get(why, f"java.io.IOException: {why}")
+            return _JAVA_EXCEPTION_BY_REASON.get(why, f"java.io.IOException: {why}")
 
 
 def tls_reason(why: str) -> str:
     """Return why a TLS handshake failed, as a sentence."""
-    return _TLS_TEXTS.get(why, why)
+    return _TLS_ERROR_TEXTS.get(why, why)

@@ -48,7 +48,7 @@ class LogContext:
         """
         self.release = release
         self.my_id = my_id
-        self.peer = _peer_thread(release, my_id, client)
+        self.peer = _peer_thread_name(release, my_id, client)
         self.servers = dict(servers or {})
         self.folder = UNKNOWN  # of the snapshots
         self.startup_message = ""  # what a new server logs about its settings
@@ -92,7 +92,7 @@ def address(host: str, port: int) -> str:
     return f"/{host}:{port}" if host[:1].isdigit() else f"{host}:{port}"
 
 
-def _peer_thread(release: Release, my_id: int, client: str) -> str:
+def _peer_thread_name(release: Release, my_id: int, client: str) -> str:
     if my_id < 0:
         return "main"
     if release < V3_5:

@@ -90,10 +90,10 @@ def log_slow_sync(context: LogContext, event: events.SlowSync) -> Lines:
     """Log a warning about a slow fsync."""
     thread = f"SyncThread:{context.my_id}"
     size = "" if context.before(V3_5) else f"File size is {UNKNOWN} bytes. "
-    gap = " " if context.before(V3_8) else ""
+    separator = " " if context.before(V3_8) else ""
     text = (
         f"fsync-ing the write ahead log in {thread} took {event.took_ms}ms which will"
-        f" adversely effect operation latency.{gap}{size}"
+        f" adversely effect operation latency.{separator}{size}"
         "See the ZooKeeper troubleshooting guide"
     )
     yield Line(thread, "FileTxnLog", text, "WARN")

@@ -25,8 +25,8 @@ def _role_start_lines(context: LogContext, state: str) -> Lines:
     context.is_first_proposal = state != "LEADING"
     role = {"LEADING": "Leader", "FOLLOWING": "Follower"}.get(state, "")
     if context.before(V3_8):
-        place = "Leader" if state == "LEADING" else "Learner"
-        yield Line(context.peer, place, "TCP NoDelay set to: true")
+        java_class = "Leader" if state == "LEADING" else "Learner"
+        yield Line(context.peer, java_class, "TCP NoDelay set to: true")
     if context.startup_message:
         yield Line(context.peer, "ZooKeeperServer", context.startup_message)
     if role:  # an observer took part in no election
@@ -52,15 +52,15 @@ def log_leader_unreachable(
     context: LogContext, event: events.LeaderUnreachable
 ) -> Lines:
     """Log a failed attempt to connect to the leader."""
-    where = address(event.host, event.port)
+    address_text = address(event.host, event.port)
     first = event.tries <= 1 and context.limit_ms
     limit_text = f" remaining init limit={context.limit_ms if first else UNKNOWN},"
     text = f"Unexpected exception, tries={event.tries - 1},"
-    text += f"{'' if context.before(V3_5) else limit_text} connecting to {where}"
-    thread, place = f"LeaderConnector-{where}", "Learner$LeaderConnector"
+    text += f"{'' if context.before(V3_5) else limit_text} connecting to {address_text}"
+    thread, java_class = f"LeaderConnector-{address_text}", "Learner$LeaderConnector"
     if context.before(V3_8):
-        thread, place = context.peer, "Learner"
-    yield Line(thread, place, text, "WARN", exception_for(event.why or "refused"))
+        thread, java_class = context.peer, "Learner"
+    yield Line(thread, java_class, text, "WARN", exception_for(event.why or "refused"))
 
 
 def log_learner_joined(context: LogContext, event: events.LearnerJoined) -> Lines:
@@ -76,7 +76,7 @@ def log_learner_joined(context: LogContext, event: events.LearnerJoined) -> Line
 def log_sync_planned(context: LogContext, event: events.SyncPlanned) -> Lines:
     """Log where the learner's log ends, and how it will be synchronized."""
     thread = _handler_thread_name(event.sid)
-    place = "LearnerHandler"
+    java_class = "LearnerHandler"
     sid = event.sid
     last = show(event.max_committed)
     own = "" if context.before(V3_5) else f" lastProcessedZxid={last}"
@@ -86,8 +86,8 @@ def log_sync_planned(context: LogContext, event: events.SyncPlanned) -> Lines:
         f" maxCommittedLog={last} minCommittedLog={show(event.min_committed)}{own}"
         f" peerLastZxid={show(event.learner_last)}"
     )
-    yield Line(thread, place, text)
-    yield Line(thread, place, _sync_message(context, event))
+    yield Line(thread, java_class, text)
+    yield Line(thread, java_class, _sync_message(context, event))
 
 
 def _sync_message(context: LogContext, event: events.SyncPlanned) -> str:
@@ -122,8 +122,8 @@ def log_sync_received(context: LogContext, event: events.SyncReceived) -> Lines:
             text = f"Getting a diff from the leader {zxid}"
             level = "INFO"
         case "SNAP":
-            where = "" if context.before(V3_5) else f" {zxid}"
-            text = f"Getting a snapshot from leader{where}"
+            zxid_suffix = "" if context.before(V3_5) else f" {zxid}"
+            text = f"Getting a snapshot from leader{zxid_suffix}"
             level = "INFO"
         case _:
             text = f"Truncating log to get in sync with the leader {zxid}"
@@ -188,13 +188,15 @@ def log_leader_lost(context: LogContext, event: events.LeaderLost) -> Lines:
 
 def log_learner_lost(context: LogContext, event: events.LearnerLost) -> Lines:
     """Log that the leader lost its connection to a learner."""
-    thread, place = _handler_thread_name(event.sid), "LearnerHandler"
+    thread, java_class = _handler_thread_name(event.sid), "LearnerHandler"
     text = "Unexpected exception in LearnerHandler: "
     if context.before(V3_8):
         text = "Unexpected exception causing shutdown while sock still open"
-    yield Line(thread, place, text, "ERROR", exception_for(event.why))
-    who = "" if context.before(V3_9) else f"sid:{event.sid} "
-    yield Line(thread, place, f"******* GOODBYE {who}/{UNKNOWN} ********", "WARN")
+    yield Line(thread, java_class, text, "ERROR", exception_for(event.why))
+    sid_text = "" if context.before(V3_9) else f"sid:{event.sid} "
+    yield Line(
+        thread, java_class, f"******* GOODBYE {sid_text}/{UNKNOWN} ********", "WARN"
+    )
 
 
 def log_peer_refused(context: LogContext, event: events.PeerRefused) -> Lines:
@@ -253,14 +255,14 @@ def log_port_unavailable(context: LogContext, event: events.PortUnavailable) -> 
         yield Line("main", "NIOServerCnxnFactory", text, "ERROR", trace)
         return
     if event.port_of == "election":
-        where = address(event.address, event.port)
-        text = f"Exception while listening to address {where}"
+        address_text = address(event.address, event.port)
+        text = f"Exception while listening to address {address_text}"
         yield Line(context.peer, "QuorumCnxManager$Listener", text, "ERROR", trace)
         return
-    where = (
+    address_text = (
         str(event.port) if context.before(V3_8) else address(event.address, event.port)
     )
-    text = f"Couldn't bind to {'port ' if context.before(V3_8) else ''}{where}"
+    text = f"Couldn't bind to {'port ' if context.before(V3_8) else ''}{address_text}"
     yield Line(context.peer, "Leader", text, "ERROR", trace)
     yield Line(context.peer, "QuorumPeer", "Unexpected exception", "WARN", trace)
 

@@ -81,13 +81,13 @@ def _bug_leader_behind_follower(
     self: Leader, learner: LearnerHandler, packet: Batch
 ) -> list[do.Effect]:
     """Bug: a leader continues although a follower has a newer history."""
-    current = int.from_bytes(packet.data or b"", "big", signed=True)
+    peer_epoch = int.from_bytes(packet.data or b"", "big", signed=True)
     learner.last_zxid = packet.zxid
     learner.stage = Stage.EPOCH_ACKED
-    effects: list[do.Effect] = [note(EpochAcked(learner.sid, current, packet.zxid))]
+    effects: list[do.Effect] = [note(EpochAcked(learner.sid, peer_epoch, packet.zxid))]
     if self.phase is not Phase.DISCOVERY:
         return effects + self._synchronize(learner)
-    if current != -1 and learner.votes(self.quorum):
+    if peer_epoch != -1 and learner.votes(self.quorum):
         self.epoch_acked.add(learner.sid)
     return effects + self._start_synchronization()
 

@@ -28,7 +28,7 @@ _original_delete_node = application._delete_node
 
 
 @BUGS.add("follower-expires", "ZOOKEEPER-5010", Service, "disconnect")
-def _follower_expires(self: Service, conn: Connection) -> None:
+def _bug_follower_expires_session(self: Service, conn: Connection) -> None:
     """Bug: a server removes ephemerals by itself when a connection ends."""
     _original_disconnect(self, conn)
     for path in tuple(self.tree.ephemerals.get(conn.session, ())):
@@ -36,7 +36,7 @@ def _follower_expires(self: Service, conn: Connection) -> None:
 
 
 @BUGS.add("time-runs-back", "classic", Handshaker, "_open_session")
-def _accepts_client_ahead(
+def _bug_accepts_client_ahead(
     self: Handshaker, conn: Connection, request: ConnectRequest, now_ms: int
 ) -> None:
     """Bug: a server accepts a client that has seen a newer zxid than its own."""
@@ -65,7 +65,7 @@ def _sync_skips_leader(self: Service, conn: Connection, request: Pending) -> Non
 
 
 @BUGS.add("event-after-answer", "classic", FinalProcessor, "deliver")
-def _event_after_answer(
+def _bug_watch_event_after_reply(
     self: FinalProcessor, entries: Iterable[bytes], now_ms: int
 ) -> list[TxnResult]:
     """Bug: the reply to a write is sent before the watch event that it triggers."""

@@ -40,8 +40,8 @@ class Coverage(Counter[str]):
             self[f"observer master, observer {stage} <- {kind}"] += 1
         elif isinstance(role, Learner):
             who = "observer" if role.observer else "follower"
-            acked = role.phase.value == "synchronization" and role.accepted
-            phase = "NEWLEADER acked" if acked else role.phase.value
+            has_acked = role.phase.value == "synchronization" and role.accepted
+            phase = "NEWLEADER acked" if has_acked else role.phase.value
             self[f"{who} in {phase} <- {kind}"] += 1
 
     def count_sync_plan(self, peer: Peer, event: SyncPlanned) -> None:

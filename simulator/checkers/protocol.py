@@ -92,7 +92,7 @@ class Checker:
         self.epochs: dict[int, dict[str, int]] = {}
         self.epoch_savers: dict[int, set[int]] = {}  # epoch -> sids that ever saved it
         self.epoch_files: dict[int, tuple[object, object]] = {}
-        self.truncating: dict[int, tuple[object, int]] = {}  # sid -> its role, zxid
+        self.pending_truncs: dict[int, tuple[object, int]] = {}  # sid -> its role, zxid
         self.elections = 0
         self.operations = 0  # client requests that got a reply
 
@@ -109,12 +109,12 @@ class Checker:
                 self.spec.voters = frozenset(voters)
             case ServingClients(state, epoch):
                 leading = state == "LEADING"
-                now_ms = self._note_running(host)
+                now_ms = self._record_step(host)
                 self.sessions.on_start_serving(host.sid, leading=leading, now_ms=now_ms)
                 if leading:
                     self._check_new_leader(host, epoch)
             case SessionExpired(session):
-                self.sessions.expired(host.sid, session, self._note_running(host))
+                self.sessions.expired(host.sid, session, self._record_step(host))
             case NewLeaderReceived(epoch):
                 self._check_epoch_unsaved(host, epoch)
             case SyncPlanned() as event:
@@ -125,7 +125,7 @@ class Checker:
             case _:
                 pass
 
-    def _note_running(self, host: CheckedServer) -> int:
+    def _record_step(self, host: CheckedServer) -> int:
         """Record that a server is running, and return its clock's time.
 
         A gap of over half a tick between steps counts as a stall, except in step mode.
@@ -164,8 +164,8 @@ class Checker:
         """
         disks = host.disks
         voters = self.spec.voters
-        on_disk = {s for s in voters if _epochs_on(disks[s]).get(CURRENT) == epoch}
-        saved_by = sorted(on_disk | self.epoch_savers.get(epoch, set()) & voters)
+        sids_on_disk = {s for s in voters if _epochs_on(disks[s]).get(CURRENT) == epoch}
+        saved_by = sorted(sids_on_disk | self.epoch_savers.get(epoch, set()) & voters)
         if self.spec.lacks_quorum(saved_by, voters):
             raise Violation(f"n{host.sid} serves, epoch {epoch} is only on {saved_by}")
 
@@ -187,25 +187,25 @@ class Checker:
             for _, data in batch.pairs:
                 for session in unpack_touches(data):
                     self.sessions.leader_heard(
-                        host.sid, session, self._note_running(host)
+                        host.sid, session, self._record_step(host)
                     )
 
     def _check_truncated(self, host: CheckedServer, batch: Batch) -> None:
         """Check that a TRUNC has lowered a learner's last zxid by the next packet."""
         peer = host.server.peer
-        role, zxid = self.truncating.pop(host.sid, (None, 0))
+        role, zxid = self.pending_truncs.pop(host.sid, (None, 0))
         if role is not None and role is peer.role and peer.history.last_zxid > zxid:
             raise Violation(
                 f"n{host.sid} claims {peer.history.last_zxid:#x} after a TRUNC to"
                 f" {zxid:#x}"
             )
         if batch.type == PacketType.TRUNC:
-            self.truncating[host.sid] = peer.role, batch.zxid
+            self.pending_truncs[host.sid] = peer.role, batch.zxid
 
     def on_client_request(self, host: CheckedServer, session: int) -> None:
         """Record that a server received a request of an open session."""
         if host.server.peer.state is PeerState.LEADING:
-            self.sessions.leader_heard(host.sid, session, self._note_running(host))
+            self.sessions.leader_heard(host.sid, session, self._record_step(host))
         else:
             self.sessions.on_touch_at_learner(host.sid, session)
 
@@ -226,7 +226,7 @@ class Checker:
     def _check_proposal(self, host: CheckedServer, zxid: int, entry: bytes) -> None:
         """Check integrity: no two proposals share a zxid."""
         if zxid not in self.proposed:  # else it is sent again, in a synchronization
-            self.sessions.proposed(host.sid, entry, self._note_running(host))
+            self.sessions.proposed(host.sid, entry, self._record_step(host))
             self.writes.proposed(entry)
         if self.proposed.setdefault(zxid, entry) != entry:
             raise Violation(f"Integrity: two transactions called {zxid:#x}")
@@ -256,7 +256,7 @@ class Checker:
         A server that dies in mid-step may not have applied its decisions yet, so its
         history counts but its tree does not.
         """
-        self._note_running(host)
+        self._record_step(host)
         files = host.disk.files
         epoch_files = files.get(ACCEPTED), files.get(CURRENT)
         if self.epoch_files.get(host.sid) != epoch_files and not is_exiting:
@@ -266,13 +266,13 @@ class Checker:
         if not peer.serving:
             self.serving_periods.pop(host.sid, None)
             return
-        served = self.serving_periods.get(host.sid)
+        period = self.serving_periods.get(host.sid)
         period_key = host.incarnation, peer.history.current_epoch
-        if served is None or (served.incarnation, served.epoch) != period_key:
-            served = self.serving_periods[host.sid] = ServingPeriod(*period_key)
-            self._check_history(host, served, is_exiting=is_exiting)
-        elif served.zxid != peer.history.committed_zxid:
-            self._check_deliveries(host, served, is_exiting=is_exiting)
+        if period is None or (period.incarnation, period.epoch) != period_key:
+            period = self.serving_periods[host.sid] = ServingPeriod(*period_key)
+            self._check_history(host, period, is_exiting=is_exiting)
+        elif period.zxid != peer.history.committed_zxid:
+            self._check_deliveries(host, period, is_exiting=is_exiting)
 
     def _check_epoch_files(self, host: CheckedServer) -> None:
         """Epochs never decrease, and currentEpoch never exceeds acceptedEpoch."""
@@ -287,14 +287,14 @@ class Checker:
             raise Violation(f"n{sid} claims an epoch it never accepted: {epochs}")
 
     def _check_history(
-        self, host: CheckedServer, served: ServingPeriod, *, is_exiting: bool
+        self, host: CheckedServer, period: ServingPeriod, *, is_exiting: bool
     ) -> None:
         """Check the whole history of a server that has begun to serve."""
         reference = self.agreed_history
         history = host.server.peer.history
-        end = served.zxid = history.committed_zxid
+        end = period.zxid = history.committed_zxid
         self._mark_agreed_up_to(host.sid, end)
-        served.index = index = reference.index.get(end, -1)
+        period.index = index = reference.index.get(end, -1)
         for age, proposal in enumerate(reversed(history.recent)):
             agreed_entry = reference.agreed[index - age] if age <= index else (0, b"")
             if agreed_entry != proposal:
@@ -307,47 +307,47 @@ class Checker:
         if index + 1 < len(reference.agreed):
             missing_zxid = reference.agreed[index + 1][0]
         # A leader that was paused cannot know what its successors wrote.
-        if is_leader and missing_zxid and epoch_of(missing_zxid) < served.epoch:
+        if is_leader and missing_zxid and epoch_of(missing_zxid) < period.epoch:
             raise Violation(
-                f"PrimaryIntegrity: n{host.sid} leads epoch {served.epoch} without"
+                f"PrimaryIntegrity: n{host.sid} leads epoch {period.epoch} without"
                 f" {missing_zxid:#x}"
             )
         if not is_exiting:
             self.compare(host)
 
     def _check_deliveries(
-        self, host: CheckedServer, served: ServingPeriod, *, is_exiting: bool
+        self, host: CheckedServer, period: ServingPeriod, *, is_exiting: bool
     ) -> None:
         """Check that deliveries match or extend the agreed history."""
         reference = self.agreed_history
         history = host.server.peer.history
         newest_first = reversed(history.recent)
-        delivered = list(takewhile(lambda txn: txn[0] > served.zxid, newest_first))
+        delivered = list(takewhile(lambda txn: txn[0] > period.zxid, newest_first))
         for proposal in reversed(delivered):
-            served.index += 1
-            if served.index == len(reference.agreed):
+            period.index += 1
+            if period.index == len(reference.agreed):
                 self._mark_agreed(host.sid, proposal)
-            elif reference.agreed[served.index] != proposal:
+            elif reference.agreed[period.index] != proposal:
                 raise Violation(
                     f"TotalOrder: n{host.sid} delivered {proposal[0]:#x} where"
-                    f" {reference.agreed[served.index][0]:#x}"
+                    f" {reference.agreed[period.index][0]:#x}"
                     " was delivered before"
                 )
-        served.zxid = history.committed_zxid
-        served.deliveries += len(delivered)
+        period.zxid = history.committed_zxid
+        period.deliveries += len(delivered)
         if not is_exiting:
-            self._check_tree_position(host, served)
+            self._check_tree_position(host, period)
 
-    def _check_tree_position(self, host: CheckedServer, served: ServingPeriod) -> None:
+    def _check_tree_position(self, host: CheckedServer, period: ServingPeriod) -> None:
         tree = host.server.service.tree
-        is_ahead = tree.processed_zxid > served.zxid and counter_of(tree.processed_zxid)
-        if tree.processed_zxid < served.zxid or is_ahead:
+        is_ahead = tree.processed_zxid > period.zxid and counter_of(tree.processed_zxid)
+        if tree.processed_zxid < period.zxid or is_ahead:
             raise Violation(
                 f"n{host.sid}'s tree is at {tree.processed_zxid:#x}, its history at"
-                f" {served.zxid:#x}"
+                f" {period.zxid:#x}"
             )
-        if served.deliveries >= TREE_COMPARE_INTERVAL:
-            served.deliveries = 0
+        if period.deliveries >= TREE_COMPARE_INTERVAL:
+            period.deliveries = 0
             self.compare(host)
 
     def _mark_agreed_up_to(self, sid: int, end: int) -> None:
@@ -379,14 +379,14 @@ class Checker:
 
     def compare(self, host: CheckedServer) -> None:
         """Check that a server's tree equals the model's at the same zxid."""
-        served = self.serving_periods[host.sid]
+        period = self.serving_periods[host.sid]
         reference = self.agreed_history
         tree = host.server.service.tree
-        if fingerprint(tree) == reference.fingerprints[served.index + 1]:
+        if fingerprint(tree) == reference.fingerprints[period.index + 1]:
             return
-        is_current = served.index + 1 == len(reference.agreed)
+        is_current = period.index + 1 == len(reference.agreed)
         reason = difference(tree, reference.model) if is_current else "an older state"
-        raise Violation(f"Agreement: n{host.sid}'s tree at {served.zxid:#x}: {reason}")
+        raise Violation(f"Agreement: n{host.sid}'s tree at {period.zxid:#x}: {reason}")
 
     def finish(self, hosts: Iterable[CheckedServer]) -> None:
         """Check that every acknowledged write is on a quorum's disks, unchanged.

@@ -157,14 +157,14 @@ class ReplyChecker:
 
     def _check_multi(self, index: int, body: bytes) -> None:
         """Check that a multi either failed whole or changed the tree."""
-        refused = set()
+        error_flags = set()
         offset = REPLY_HEAD_BYTES
         while True:
             kind, is_last, _ = MULTI_HEADER.unpack_from(body, offset)
             offset += MULTI_HEADER.size
             if is_last:
                 break
-            refused.add(kind == Op.ERROR)
+            error_flags.add(kind == Op.ERROR)
             if kind == Op.ERROR:
                 offset += INT.size
             elif kind == Op.SET_DATA:
@@ -173,9 +173,9 @@ class ReplyChecker:
                 offset = read_ustring(body, offset)[1]
         fingerprints = self.history.fingerprints
         is_unchanged = fingerprints[index] == fingerprints[index + 1]
-        if refused != {is_unchanged}:
+        if error_flags != {is_unchanged}:
             zxid = self.history.agreed[index][0]
-            raise Violation(f"Multi: {zxid:#x} was refused in part: {refused}")
+            raise Violation(f"Multi: {zxid:#x} was refused in part: {error_flags}")
 
     def _check_read(
         self, request: PendingRequest, zxid: int, body: bytes, err: int

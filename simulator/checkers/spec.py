@@ -59,11 +59,11 @@ class SpecChecker:
 
     def lacks_quorum(self, sids: Iterable[int], voters: frozenset[int]) -> bool:
         """Return whether these servers fall short of a quorum."""
-        present = voters.intersection(sids)
+        present_voters = voters.intersection(sids)
         if groups := self.groups:
-            majorities = [g for g in groups if 2 * len(g & present) > len(g)]
+            majorities = [g for g in groups if 2 * len(g & present_voters) > len(g)]
             return 2 * len(majorities) <= len(groups)
-        return 2 * len(present) <= len(voters)
+        return 2 * len(present_voters) <= len(voters)
 
     def feed(self, record: events.Record) -> None:
         """Check a server's next event; raise Violation if it is illegal."""

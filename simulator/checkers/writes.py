@@ -92,8 +92,8 @@ def _possible_causes(writes: list[Write], txn_type: int, entry: bytes) -> list[W
     if txn_type == Op.ERROR:
         return list(writes)
     same_op_writes = [write for write in writes if write.op == txn_type]
-    same_path = [write for write in same_op_writes if write.path.encode() in entry]
-    matching_writes = [write for write in same_path if (write.data or b"") in entry]
+    path_matches = [write for write in same_op_writes if write.path.encode() in entry]
+    matching_writes = [write for write in path_matches if (write.data or b"") in entry]
     if txn_type == Op.MULTI:  # a refused one keeps none of its content
         return matching_writes or same_op_writes
     return matching_writes

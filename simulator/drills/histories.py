@@ -88,12 +88,12 @@ def cut_below_a_snapshot(world: World, rng: Random) -> Iterator[Wait]:
     """
     receiver, first = yield from _create_divergent_logs(world, rng)
     rest = other_voters(world, receiver, first)
-    third = rng.choice(rest)
-    with links_held_from_packet(world, "NEWLEADER", (first, third)):
-        world.boot(first, receiver, third)
+    third_voter = rng.choice(rest)
+    with links_held_from_packet(world, "NEWLEADER", (first, third_voter)):
+        world.boot(first, receiver, third_voter)
         receiver.crash_trigger = "NewLeaderReceived", rng.randint(5, 7), KILL
         yield lambda: not receiver.up
-        world.kill(first, third)
+        world.kill(first, third_voter)
     # The receiver may have restarted already; keep it out of this election.
     with held_links(world, *[(receiver.sid, host.sid) for host in rest]):
         world.boot(*rest)

@@ -63,8 +63,8 @@ class VirtualMachine:
     def token(self, size: int) -> str:
         """Return `size` deterministic bytes in hex, unique to the virtual time."""
         self.stamp_s()
-        moment = f"{self.seed} {self.origin_ms} {self.scheduler.now_us}"
-        return sha256(moment.encode()).hexdigest()[: 2 * size]
+        hash_input = f"{self.seed} {self.origin_ms} {self.scheduler.now_us}"
+        return sha256(hash_input.encode()).hexdigest()[: 2 * size]
 
     def run(self, seconds: float, done: Callable[[], bool] = lambda: False) -> None:
         """Advance time by this much, or until `done`."""

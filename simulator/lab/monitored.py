@@ -56,18 +56,18 @@ class Monitor:
             for sid, node in running.items()
             if not node.stepping.on and not node.node_faults.active.by_id
         }
-        impaired = frozenset(
+        impaired_links = frozenset(
             (sid, fault.to)
             for sid, node in running.items()
             for fault in node.link_faults.active.by_id.values()
         )
-        for sid in (self.servers.keys() - healthy.keys()).union(*impaired):
+        for sid in (self.servers.keys() - healthy.keys()).union(*impaired_links):
             self.clients.sessions.last_fault_ms[sid] = self.now_ms
         refusing_sids = {sid for sid, p in processes if p.exit_code == _EXIT_BAD_DATA}
         self.service.check_starts(self.voters, refusing_sids)
         self.service.check_leaders(serving)
         self.clients.data.inspect(serving)
-        self.service.check_progress(healthy, impaired, self.now_ms)
+        self.service.check_progress(healthy, impaired_links, self.now_ms)
 
     def attach(self, node: Node) -> None:
         """Attach the monitor to a node's events, transactions and clients."""
@@ -78,7 +78,7 @@ class Monitor:
         vars(service)["feed"] = partial(self._feed, node, service.feed)
 
     def _publish(
-        self, node: Node, publish: Callable[..., str], note: Note, *more: str
+        self, node: Node, publish: Callable[..., str], note: Note, *args: str
     ) -> str:
         sid = node.config.my_id
         sessions = self.clients.sessions
@@ -87,7 +87,7 @@ class Monitor:
             self.loop.call_soon(self.inspect)
         elif isinstance(note.event, SessionExpired):
             sessions.expired(sid, note.event.session, node.config.tick_ms, self.now_ms)
-        return publish(note, *more)  # last, because a schedule's checker may raise
+        return publish(note, *args)  # last, because a schedule's checker may raise
 
     def _deliver(
         self,

@@ -60,9 +60,9 @@ class DataMonitor:
 
     def _check_writes(self, sid: int, server: Server) -> None:
         tree = server.service.tree
-        required = required_zxid_of(server)
+        min_zxid = required_zxid_of(server)
         for write in self.acknowledged.values():
-            if write.zxid <= required and not _has_write(tree, write):
+            if write.zxid <= min_zxid and not _has_write(tree, write):
                 self.missing.add((sid, write))
                 kind = "lost-update" if write.path in tree.nodes else "lost"
                 kind = "lost-delete" if write.is_delete else kind
@@ -70,7 +70,7 @@ class DataMonitor:
         for write in self.visible_writes.values():
             acknowledged = self.acknowledged.get(write.path)
             reported = (sid, acknowledged) in self.missing
-            if write.zxid <= required and not reported and not _has_write(tree, write):
+            if write.zxid <= min_zxid and not reported and not _has_write(tree, write):
                 self.report(Verdict("lost-readable", (sid,), write.path))
 
     def _check_ephemerals(self, sid: int, tree: Tree) -> None:

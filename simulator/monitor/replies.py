@@ -16,13 +16,13 @@ from simulator.monitor.data import DataMonitor, Write
 from simulator.monitor.sessions import SessionMonitor
 from simulator.monitor.verdict import ReportCallback, Verdict, epoch
 
-_REQUEST = struct.Struct(">ii")  # xid, operation
+_REQUEST_HEAD = struct.Struct(">ii")  # xid, operation
 _REPLY = struct.Struct(">iqi")  # xid, zxid, error
 _CREATE_OPS = (Op.CREATE, Op.CREATE2)
 _WRITE_OPS = (*_CREATE_OPS, Op.SET_DATA, Op.DELETE)
 _READ_OPS = (Op.GET_DATA, Op.EXISTS, Op.GET_CHILDREN, Op.GET_CHILDREN2)
 _SEQUENTIAL_FLAG = 2  # a flag of create
-_NUMBER_DIGITS = 10
+_SEQUENCE_DIGITS = 10
 
 
 class Request(NamedTuple):
@@ -71,18 +71,18 @@ class ConnectionMonitor:
             self.connect_ms = now_ms
             return
         self.clients.sessions.heard(self.session, self.sid, now_ms)
-        xid, op = _REQUEST.unpack_from(message)
+        xid, op = _REQUEST_HEAD.unpack_from(message)
         if op == Op.CLOSE_SESSION:
             self.clients.sessions.closing(self.connect_request.session or self.session)
         if op == Op.SET_WATCHES:
-            self.watches.restore(read(wire.SetWatches, message, _REQUEST.size)[0])
+            self.watches.restore(read(wire.SetWatches, message, _REQUEST_HEAD.size)[0])
         if xid >= 0:
             self.pending.append(self._parse(xid, op, message))
 
     def _parse(self, xid: int, op: int, message: bytes) -> Request:
         if op not in (*_WRITE_OPS, *_READ_OPS, Op.SYNC):
             return Request(xid, op)
-        path = read_ustring(message, _REQUEST.size)[0] or ""
+        path = read_ustring(message, _REQUEST_HEAD.size)[0] or ""
         seen = self.clients.seen  # a deposed leader cannot know of later epochs
         return Request(
             xid,
@@ -135,7 +135,7 @@ class ConnectionMonitor:
     def _check_state(self, zxid: int, last_seen_zxid: int) -> None:
         if zxid < last_seen_zxid:
             self._report("back-in-time", zxid=last_seen_zxid)
-        if path := self.watches.overdue_path(self.server.service.tree, zxid):
+        if path := self.watches.missed_event_path(self.server.service.tree, zxid):
             self._report("watch-late", path)
         seen = self.clients.seen
         if counter_of(zxid):
@@ -171,7 +171,7 @@ class ConnectionMonitor:
         tree = self.server.service.tree
         path = request.path
         if request.sequential:
-            number = (read_ustring(message, _REPLY.size)[0] or "")[-_NUMBER_DIGITS:]
+            number = (read_ustring(message, _REPLY.size)[0] or "")[-_SEQUENCE_DIGITS:]
             path += number
             self._check_sequence_number(path, number)
         write = Write(path, zxid, self.sid, is_delete=request.op == Op.DELETE)

@@ -81,7 +81,7 @@ def _progress_limits_ms(
     """
     leader = healthy[sid]
     committed = leader.peer.history.committed_zxid
-    holders = [
+    holder_sids = [
         other
         for other in _followers(sid, healthy)
         if healthy[other].peer.serving
@@ -89,7 +89,7 @@ def _progress_limits_ms(
         and impaired.isdisjoint({(sid, other), (other, sid)})
     ]
     limits_ms = {}
-    if 2 * len(holders) > len(leader.config.voters):
+    if 2 * len(holder_sids) > len(leader.config.voters):
         limits_ms[Verdict("write-stuck", (sid,), zxid=committed)] = _WRITE_LIMIT_MS
     for other, server in healthy.items():
         may_join = not impaired and server.peer.history.accepted_epoch <= epoch(leader)

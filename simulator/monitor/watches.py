@@ -38,7 +38,7 @@ class Watches:
             del self.since[key]
         return bool(keys)
 
-    def overdue_path(self, tree: Tree, zxid: int) -> str:
+    def missed_event_path(self, tree: Tree, zxid: int) -> str:
         """Return a watched path whose event was due before a reply at this zxid."""
         if self.restoring:
             return ""

@@ -166,5 +166,7 @@ def open_reader(
     with page:
         yield Reader(page, profile / "downloads")
         assert page.console_errors == [], page.console_errors
-        own = ("http://127.0.0.1:", "data:", "blob:", "file:")
-        assert [url for url in page.requests if not url.startswith(own)] == []
+        local_url_prefixes = ("http://127.0.0.1:", "data:", "blob:", "file:")
+        assert [
+            url for url in page.requests if not url.startswith(local_url_prefixes)
+        ] == []

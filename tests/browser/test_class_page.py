@@ -15,7 +15,7 @@ from tests.unit.classroom.handing_in import hand_in, solved, submissions
 pytestmark = [pytest.mark.browser, pytest.mark.timeout(300)]
 
 EXERCISE = "kill-leader"
-ANSWERS = {  # whose prediction differs from the right one, and how
+WRONG_ANSWER_BY_STUDENT = {  # whose prediction differs from the right one, and how
     "ada": ("", "", ""),
     "bob": ("equal", "next", "1"),
     "eve": ("newer", "next", "3"),
@@ -27,7 +27,7 @@ ANSWERS = {  # whose prediction differs from the right one, and how
 def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
     """Four students' submissions, and one file that is not a submission."""
     found = tmp_path_factory.mktemp("class")
-    for student, wrong_answer in ANSWERS.items():
+    for student, wrong_answer in WRONG_ANSWER_BY_STUDENT.items():
         hand_in(found, EXERCISE, student, solved(EXERCISE, student, wrong_answer))
     (found / "notes.sub.gz").touch()
     return found

@@ -145,9 +145,9 @@ def repair(reader: Reader, edit: Edit) -> None:
     files = "#card details button"
     click(reader, files, reader.texts(files).index(edit.file))
     (before,) = reader.texts("#dialog textarea")
-    after = subprocess.check_output(["sed", edit.script], input=before, text=True)
+    edited_text = subprocess.check_output(["sed", edit.script], input=before, text=True)
     editor_js = "document.querySelector('#dialog textarea')"
-    reader.page.evaluate(f"{editor_js}.value = {json.dumps(after)}")
+    reader.page.evaluate(f"{editor_js}.value = {json.dumps(edited_text)}")
     click(reader, "#dialog .primary")
 
 

@@ -11,7 +11,7 @@ from labctl.i18n.text import LANGUAGES
 from tests.browser.axe import load_axe, serious_violations
 from tests.browser.chromium import Page, missing_chinese_font
 from tests.browser.live import LiveServer, live_server
-from tests.browser.test_page import CURRENT_IS_VISIBLE_JS, caption, text_of
+from tests.browser.test_page import CURRENT_IS_VISIBLE_JS, caption, text_content_js
 from tests.browser.test_page import screenshot_dir as shown
 from tests.e2e.labs import Cli
 from tests.e2e.test_labctl_node_faults import silent_client
@@ -91,7 +91,7 @@ def test_clicking_kill_on_the_leader_shows_the_new_leader(page: Page, cli: Cli) 
     click(page, "n2", "kill 2")
     page.until(f"{TIMELINE_JS}.latest.leader === 3")
     page.until("document.querySelector('.server[data-key=n2]').dataset.state==='DOWN'")
-    page.until(f"{text_of('#verdict')} === 'Majority: 2 of 3 · leader n3'")
+    page.until(f"{text_content_js('#verdict')} === 'Majority: 2 of 3 · leader n3'")
     assert "new leader: n2 → n3" in wait_for_command_output(page)
     click(page, "n2", "start 2")
     page.until("quorumlab.player.timeline.latest.servers[2].serving")

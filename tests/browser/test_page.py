@@ -63,12 +63,12 @@ def count(selector: str) -> str:
     return f"document.querySelectorAll({selector!r}).length"
 
 
-def text_of(selector: str) -> str:
+def text_content_js(selector: str) -> str:
     return f"document.querySelector({selector!r}).textContent"
 
 
 def caption(page: Page) -> str:
-    return page.evaluate(text_of("#caption h2"))
+    return page.evaluate(text_content_js("#caption h2"))
 
 
 def test_page_can_be_played_and_rewound_with_the_keyboard(page: Page) -> None:
@@ -113,17 +113,17 @@ def test_log_view_shows_an_uncommitted_write_being_truncated(
     page.press("3")
     page.until(count("#view-logs td"))
     page.press("Home")
-    saw_doomed = cut = False
+    saw_entry_to_truncate = saw_truncated = False
     while not page.evaluate(f"{PLAYER_JS}.atEnd"):
         page.press("ArrowRight", modifiers=SHIFT)
-        doomed_count = page.evaluate(count("td:nth-child(3)[data-status=doomed]"))
-        saw_doomed |= bool(doomed_count)
-        cut |= (
-            not doomed_count
+        to_truncate_count = page.evaluate(count("td:nth-child(3)[data-status=doomed]"))
+        saw_entry_to_truncate |= bool(to_truncate_count)
+        saw_truncated |= (
+            not to_truncate_count
             and page.evaluate(count("td:nth-child(3)[data-status=cut]")) > 0
         )
-    assert saw_doomed
-    assert cut
+    assert saw_entry_to_truncate
+    assert saw_truncated
     page.press("4")
     assert page.evaluate(count("#view-votes tbody tr")) == 3
 
@@ -132,7 +132,7 @@ def test_the_language_can_be_changed(page: Page) -> None:
     page.press("End")
     page.press("l")
     assert page.evaluate("document.documentElement.lang") == "zh-CN"
-    assert page.evaluate(text_of("#verdict")) == "客户端只能等待"
+    assert page.evaluate(text_content_js("#verdict")) == "客户端只能等待"
 
 
 def test_captions_are_announced_and_controls_have_accessible_names(page: Page) -> None:
@@ -146,7 +146,9 @@ def test_each_detail_level_shows_more_information(page: Page) -> None:
     page.evaluate(f"{PLAYER_JS}.seek(200)")
     for shown in ([], ["0x1"], ["0x1", ".py:"]):
         words = page.evaluate("document.body.innerText")
-        assert [sign for sign in ("0x1", ".py:") if sign in words] == shown
+        assert [
+            detail_marker for detail_marker in ("0x1", ".py:") if detail_marker in words
+        ] == shown
         page.press("d")
 
 
@@ -230,7 +232,7 @@ def test_chinese_text_renders_and_fits_in_the_screenshot(
     page.press("l")
     page.evaluate("location.hash = '#seq=262'")
     page.until(f"{POSITION_JS} === 262")
-    glyph_count, character_count = page.evaluate(_SHAPES_JS)
+    glyph_count, character_count = page.evaluate(_COUNT_CHINESE_GLYPHS_JS)
     assert character_count > 60
     assert glyph_count == character_count, (
         "a letter no font has looks like every other such letter"
@@ -248,7 +250,7 @@ def test_chinese_text_renders_and_fits_in_the_screenshot(
 
 
 # How many different letters the page has in Chinese, and how many shapes they have.
-_SHAPES_JS = """(() => {
+_COUNT_CHINESE_GLYPHS_JS = """(() => {
   const letters = [...new Set(document.body.innerText.match(/[\\u4e00-\\u9fff]/g))];
   const options = {willReadFrequently: true};
   const canvas = new OffscreenCanvas(40, 40).getContext("2d", options);

@@ -74,10 +74,12 @@ def test_lesson_opens_in_the_lab_view_and_the_back_button_returns_to_it(reader, 
         "n3 begins epoch 2.",
         "n3 has established epoch 2.",
     ]
-    recorded = [(entry["ms"], entry.get("caption")) for entry in reader.events]
+    recorded_events = [(entry["ms"], entry.get("caption")) for entry in reader.events]
     reader.click("#story-explore")
-    live = [(entry["ms"], entry.get("caption")) for entry in reader.events]
-    assert live[-len(recorded) :] == recorded, "the live servers take over"
+    live_events = [(entry["ms"], entry.get("caption")) for entry in reader.events]
+    assert live_events[-len(recorded_events) :] == recorded_events, (
+        "the live servers take over"
+    )
     reader.page.evaluate("history.back()")
     reader.page.until("document.body.dataset.screen === 'stories'")
     assert reader.texts("#telling h2") == ["Who leads next?"]
@@ -145,10 +147,10 @@ def test_browser_submissions_get_the_same_grade_from_the_cli(reader):
         with Sandbox() as box:
             result = box.run(["grade", str(file), "--format", "json", "--rerun"])
         assert result.code == 0, result
-        (marks,) = json.loads(result.out)["submissions"]
-        assert marks["student"] == "Ada 李"
-        assert marks["score"] > 0
-        assert f" {marks['score']:g} of " in reader.texts("#card h2")[0]
+        (graded_submission,) = json.loads(result.out)["submissions"]
+        assert graded_submission["student"] == "Ada 李"
+        assert graded_submission["score"] > 0
+        assert f" {graded_submission['score']:g} of " in reader.texts("#card h2")[0]
         reader.click("#ex-all")
 
 
@@ -171,8 +173,8 @@ def test_terminal_runs_every_command_with_completion_colour_and_prompts(reader):
     reader.type("y")
     reader.click("#up")
     examples = {name: command.example for name, command in subcommands().items()}
-    play = examples.pop("play")
-    for line in (*examples.values(), "doctor", "ex present kill-leader", play):
+    play_example = examples.pop("play")
+    for line in (*examples.values(), "doctor", "ex present kill-leader", play_example):
         reader.type(line)
         assert reader.code != BUG, reader.output
         if reader.page.evaluate("Boolean(quorumlab.lab.waiting)"):
@@ -451,8 +453,10 @@ def test_page_reload_during_a_command_restores_the_last_saved_exercise(url, tmp_
         reader.reload()
         assert reader.texts("#card > *") == card_texts
         assert reader.page.evaluate("location.hash") == saved_address
-        interrupted = reader.texts("#card .run")[1]
-        assert reader.texts("#notice")[0].startswith(f'"{interrupted}" was interrupted')
+        interrupted_command = reader.texts("#card .run")[1]
+        assert reader.texts("#notice")[0].startswith(
+            f'"{interrupted_command}" was interrupted'
+        )
         reader.reload()
         assert reader.texts("#notice") == [""]
         reader.click("#labs")

@@ -33,11 +33,11 @@ def read(tmp_path, capsys):
         paths = [tmp_path / f"{n}.log" for n in range(len(logs))]
         for path, log in zip(paths, logs, strict=True):
             path.write_text(log + "\n", encoding="utf-8")
-        reads = read_files([*map(str, paths)])
+        log_entries = read_files([*map(str, paths)])
         for lang in ("zh", "en"):
             with pytest.raises(LabError, match="not sure") if unsure else nullcontext():
-                Console(lang).render(LogReport(reads, LineFilter()))
-        return find(reads), capsys.readouterr().out
+                Console(lang).render(LogReport(log_entries, LineFilter()))
+        return find(log_entries), capsys.readouterr().out
 
     return run
 

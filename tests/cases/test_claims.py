@@ -107,12 +107,18 @@ def test_unresolved_pod_name_suggests_a_missing_service(run):
 
 
 def test_reason_logged_by_the_server_rules_out_other_candidate_causes(run):
-    reset = client_failure_log("java.io.IOException: Connection reset by peer")
+    connection_reset_log = client_failure_log(
+        "java.io.IOException: Connection reset by peer"
+    )
     refusal = "Too many connections from /203.0.113.7 - max is 10"
-    assert candidates(run, reset) == ["no-quorum", "turned-away", "proxy"]
-    assert candidates(run, log_line("NIOServerCnxnFactory", refusal) + reset) == [
-        "turned-away"
+    assert candidates(run, connection_reset_log) == [
+        "no-quorum",
+        "turned-away",
+        "proxy",
     ]
+    assert candidates(
+        run, log_line("NIOServerCnxnFactory", refusal) + connection_reset_log
+    ) == ["turned-away"]
 
 
 def test_exception_is_diagnosed_only_if_its_stack_is_in_zookeeper(run):
@@ -142,10 +148,13 @@ def test_missing_myid_is_reported_only_for_a_local_server(
 
 
 def test_summary_mentions_warnings_instead_of_saying_all_is_fine(run):
-    for address, last in (("0.0.0.0", "the warnings (!)"), ("203.0.113.1", "no fault")):
+    for address, expected_verdict in (
+        ("0.0.0.0", "the warnings (!)"),
+        ("203.0.113.1", "no fault"),
+    ):
         reply = run("doctor", "dataDir=/srv/zk\n" + ENSEMBLE_CONFIG.format(own=address))
         assert reply.code == 0
-        assert last in reply.out.splitlines()[-1]
+        assert expected_verdict in reply.out.splitlines()[-1]
 
 
 @pytest.mark.parametrize(

@@ -5,7 +5,7 @@ import pytest
 from labctl.diagnosis.doctor import addresses
 from labctl.execution.sandbox import Sandbox
 
-HANDLER_MESSAGE = "Unexpected exception causing shutdown while sock still open"
+LEARNER_HANDLER_ERROR = "Unexpected exception causing shutdown while sock still open"
 MEMBERS = "server.1=a:2888:3888\nserver.2=b:2888:3888\nserver.3=c:2888:3888\n"
 COMPLETE_CONFIG = (
     "tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir=/srv/zk\nclientPort=2181\n"
@@ -32,20 +32,22 @@ def run(tmp_path, monkeypatch):
 @pytest.mark.parametrize(
     "log",
     [
-        log_line("LearnerHandler", HANDLER_MESSAGE),
+        log_line("LearnerHandler", LEARNER_HANDLER_ERROR),
         log_line("NIOServerCnxn", "Exception causing close of session 0x0: Kaputt"),
         log_line("NIOServerCnxn", "Unable to read additional data from client, oddly"),
         log_line(
             "LearnerHandler",
-            HANDLER_MESSAGE,
+            LEARNER_HANDLER_ERROR,
             "java.io.FileNotFoundException: /d (Refusé)",
         ),
         log_line(
-            "LearnerHandler", HANDLER_MESSAGE, "java.io.IOException: 设备上没有空间"
+            "LearnerHandler",
+            LEARNER_HANDLER_ERROR,
+            "java.io.IOException: 设备上没有空间",
         ),
         log_line(
             "LearnerHandler",
-            HANDLER_MESSAGE,
+            LEARNER_HANDLER_ERROR,
             "java.io.EOFException",
             "Caused by: a.BError",
         ),
@@ -72,7 +74,8 @@ def test_known_log_message_with_unknown_detail_is_reported_as_unrecognized(log, 
 
 def test_known_log_message_with_its_usual_exception_is_classed_as_expected(run):
     reply = run(
-        "read", log_line("LearnerHandler", HANDLER_MESSAGE, "java.io.EOFException")
+        "read",
+        log_line("LearnerHandler", LEARNER_HANDLER_ERROR, "java.io.EOFException"),
     )
     assert (reply.code, "expected:" in reply.out) == (0, True)
 

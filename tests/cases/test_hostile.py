@@ -77,10 +77,10 @@ def test_escape_sequences_never_reach_the_terminal(
         write.format(e=encoded_escape, h=entities),
         "java.io.IOException: Permission denied" + escape,
     ]
-    reads = explain_log(attribute_lines(read_lines(lines)))
+    log_entries = explain_log(attribute_lines(read_lines(lines)))
     for lang in ("en", "zh"):
         try:
-            Console(lang).render(LogReport(reads, LineFilter()))
+            Console(lang).render(LogReport(log_entries, LineFilter()))
         except LabError as error:
             for phrase in (error.message, error.hint):
                 assert phrase is None or not control_characters(text(phrase, lang))
@@ -157,10 +157,10 @@ def test_few_log_templates_are_tried_per_log_line(
     counting_candidates = count_calls(rare_templates._candidates)
     monkeypatch.setattr(rare_templates, "_candidates", counting_candidates)
     templates._recognise_by_class.cache_clear()  # other tests have filled it
-    reads = read_files([str(LOG)])
-    assert len(reads) > 400
-    assert all(read.key for read in reads)
-    assert 0 < attempts < 5 * len(reads)
+    log_entries = read_files([str(LOG)])
+    assert len(log_entries) > 400
+    assert all(entry.key for entry in log_entries)
+    assert 0 < attempts < 5 * len(log_entries)
 
 
 def test_a_gzip_bomb_is_refused(
@@ -263,7 +263,7 @@ def test_logged_vote_with_a_redacted_number_is_not_recognized_as_a_vote(
     vote: str, masked: str
 ) -> None:
     line = f"[myid:1] - INFO  [main:FastLeaderElection@1] - Notification: {vote}"
-    reads = explain_log(
+    log_entries = explain_log(
         attribute_lines(read_lines([line, line.replace(masked, "0xNNNN")]))
     )
-    assert [entry.key == "vote" for entry in reads] == [True, False]
+    assert [entry.key == "vote" for entry in log_entries] == [True, False]

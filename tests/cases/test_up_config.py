@@ -13,7 +13,7 @@ from labctl.i18n.text import LANGUAGES, text
 from labctl.lifecycle.up import up
 
 CONF_DIR = Path(__file__).parents[2] / "conf"
-FAULTS = {
+BAD_EDIT_BY_FINDING = {
     "not-a-number": ("tickTime=2000", "tickTime=soon"),
     "typo": ("initLimit", "initlimit"),
     "no-data-dir": ("dataDir=", "#dataDir="),
@@ -36,11 +36,11 @@ def file(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-@pytest.mark.parametrize("key", FAULTS)
+@pytest.mark.parametrize("key", BAD_EDIT_BY_FINDING)
 def test_up_reports_config_errors_like_doctor_and_starts_nothing(
     key: str, lang: str, file: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    faulty_text = file.read_text().replace(*FAULTS[key])
+    faulty_text = file.read_text().replace(*BAD_EDIT_BY_FINDING[key])
     file.write_text(faulty_text.replace("FOLDER", file.parent.as_posix()))
     findings = report.check_files([file], lambda _: ["192.0.2.1"])
     faults = [finding for finding in findings if finding.severity == FIX]
@@ -73,7 +73,7 @@ def test_each_config_warning_is_printed_once_across_files(
     config_paths = sorted(folder.glob("n*/zoo.cfg"))
     findings = report.check_files(config_paths, lambda _: ["192.0.2.1"])
     assert {finding.severity for finding in findings} == {CONSIDER}
-    report.refuse_faults(Console(lang), config_paths)
+    report.require_valid_config(Console(lang), config_paths)
     output = capsys.readouterr().out
     assert len(output.splitlines()) == len({finding.key for finding in findings})
     first = {finding.key: finding for finding in reversed(findings)}

@@ -77,9 +77,13 @@ class Pod:
         async for line in self.process.stdout:
             self.lines.append((time.time(), line))
         code = await self.process.wait()
-        finished = {"exitCode": code if code >= 0 else 128 - code, "finishedAt": _now()}
+        terminated_state = {
+            "exitCode": code if code >= 0 else 128 - code,
+            "finishedAt": _now(),
+        }
         self.announce_status(
-            {"phase": "Failed" if code else "Succeeded"}, {"terminated": finished}
+            {"phase": "Failed" if code else "Succeeded"},
+            {"terminated": terminated_state},
         )
 
     async def exec(self, command: list[str]) -> tuple[int, bytes, bytes]:

@@ -28,8 +28,8 @@ KEYWORDS = (
 def mutate(seeds: Sequence[bytes], rng: Random) -> bytes:
     """Return a mutated seed; one in sixteen is unchanged, to cover valid input."""
     data = bytearray(rng.choice(seeds))
-    count_roll = rng.randrange(16)
-    for _ in range(count_roll and 1 + count_roll // 5):
+    mutation_count_draw = rng.randrange(16)
+    for _ in range(mutation_count_draw and 1 + mutation_count_draw // 5):
         offset = rng.randrange(len(data) + 1)
         rng.choice(MUTATIONS)(data, offset, rng, seeds)
     return bytes(data)

@@ -46,7 +46,7 @@ def check_client_bytewise(data: bytes) -> None:
     connect_frame, rest = data[:49], data[49:400]  # the prefix of most seeds
     whole_input_conn, received = _send_in_turns(Standalone(), [connect_frame, rest])
     bytewise_conn, received_bytewise = _send_in_turns(
-        Standalone(), [_bytes(connect_frame), _bytes(rest)]
+        Standalone(), [_split_into_bytes(connect_frame), _split_into_bytes(rest)]
     )
     assert received == received_bytewise
     assert (whole_input_conn.closing, whole_input_conn.command) == (
@@ -55,7 +55,7 @@ def check_client_bytewise(data: bytes) -> None:
     )
 
 
-def _bytes(data: bytes) -> list[bytes]:
+def _split_into_bytes(data: bytes) -> list[bytes]:
     return [data[offset : offset + 1] for offset in range(len(data))]
 
 
@@ -114,7 +114,7 @@ def check_records(data: bytes) -> None:
 def check_four_letter_word(data: bytes) -> None:
     """A four-letter word is recognized however the input is split."""
     records = []
-    for turn in (data, _bytes(data)):
+    for turn in (data, _split_into_bytes(data)):
         conn, _ = _send_in_turns(_shared_server.current_server(), [turn])
         records.append(conn.command)
     word = data[:4].decode("latin-1") if data[:4] in FOUR_LETTER_WORDS else ""

@@ -25,11 +25,11 @@ def check_quorum_bytewise(data: bytes) -> None:
     """Packets decode the same when they arrive one byte at a time."""
     data = data[:500]
     results: list[list[quorum.Batch]] = []
-    for step in (len(data) or 1, 1):
+    for chunk_size in (len(data) or 1, 1):
         buffer, batches = b"", list[quorum.Batch]()
         try:
-            for offset in range(0, len(data), step):
-                buffer += data[offset : offset + step]
+            for offset in range(0, len(data), chunk_size):
+                buffer += data[offset : offset + chunk_size]
                 runs, end = quorum.unpack_packets(buffer)
                 while runs:
                     batches += single_packets(runs)

@@ -111,13 +111,13 @@ def check_http(data: bytes) -> None:
     outcomes = []
     step = 1 + adler32(data) % 50
     for size in (len(data) or 1, *[step] * (step % 4 == 0)):
-        exchange, wire = HttpConnection(_ADMIN_PORT), _FakeTransport()
-        exchange.transport = wire
+        connection, transport = HttpConnection(_ADMIN_PORT), _FakeTransport()
+        connection.transport = transport
         for offset in range(0, len(data), size):
-            if wire.closed:
+            if transport.closed:
                 break
-            exchange.data_received(data[offset : offset + size])
-        outcomes.append((_response_status(wire.output), wire.closed))
+            connection.data_received(data[offset : offset + size])
+        outcomes.append((_response_status(transport.output), transport.closed))
     assert len(set(outcomes)) == 1
 
 

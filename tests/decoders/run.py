@@ -18,7 +18,7 @@ from tests.decoders.mutate import mutate
 # Time only raises a suspicion, at what a fast machine needs for the steps allowed; the
 # steps are lines of Python.  What a loop in C does is bounded by the far limit.
 SLOW_INPUT_S = 0.005
-STEPS_MAX = 50_000
+EXECUTED_LINES_MAX = 50_000
 TIME_LIMIT_S = 2.0
 MEMORY_CHECK_INTERVAL = 250  # tracemalloc costs a hundredfold
 # Python objects are larger than the bytes they stand for; what matters is that
@@ -63,7 +63,7 @@ def run(decoder: Decoder, inputs: int, seed: int, first: int = 0) -> Result:
         elapsed_s = clock() - before
         if elapsed_s > SLOW_INPUT_S:
             step_count = steps(decoder.check, data)
-            if step_count > STEPS_MAX or elapsed_s > TIME_LIMIT_S:
+            if step_count > EXECUTED_LINES_MAX or elapsed_s > TIME_LIMIT_S:
                 reason = f"takes {step_count} steps and {1000 * elapsed_s:.1f} ms"
                 raise PropertyViolation(
                     _replay(decoder, seed, index, data) + f"\n{reason}"

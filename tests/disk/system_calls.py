@@ -28,7 +28,7 @@ from tests.disk.power import SECTOR_BYTES
 
 RECORDED_CALLS = "open close pwrite write ftruncate fsync replace unlink mkdir"
 F_FULLFSYNC = 51  # what macOS calls F_FULLFSYNC; Linux knows no such number
-SUBSETS_MAX = 4  # up to this many changed names, try losing every subset
+LOSABLE_CHANGES_MAX = 4  # up to this many changed names, try losing every subset
 
 Image = dict[str, bytes]  # path below the root -> content; folders end with "/"
 
@@ -230,14 +230,14 @@ class _File:
         first = next(
             (offset for offset, (new, old) in pairs if new != old), common_length
         )
-        last = max(first, len(self.data.rstrip(b"\0")))
-        torn = (first + last) // 2
+        data_end_offset = max(first, len(self.data.rstrip(b"\0")))
+        tear_offset = (first + data_end_offset) // 2
         next_sector_offset = (first // SECTOR_BYTES + 1) * SECTOR_BYTES
         old = self.durable.ljust(next_sector_offset, b"\0")
         return [
             self.durable,
             self.data,
-            self.data[:torn] + self.durable[torn:],
+            self.data[:tear_offset] + self.durable[tear_offset:],
             old[:next_sector_offset] + self.data[next_sector_offset:],
         ]
 
@@ -297,15 +297,19 @@ class CallReplayer:
 
     def possible_images(self) -> Iterator[Image]:
         """Yield every disk image that a power cut may leave at this point."""
-        ordered = self.system == "win32"
-        for changes in _prefixes(self.changes) if ordered else _subsets(self.changes):
+        keeps_change_order = self.system == "win32"
+        for changes in (
+            _prefixes(self.changes) if keeps_change_order else _subsets(self.changes)
+        ):
             names = _apply_changes(self.names, changes)
             linked_files = {number for number in names.values() if number}
             unsynced_files = [
                 n for n in linked_files if len(self.files[n].possible_images()) > 1
             ]
-            is_certain = not unsynced_files or (ordered and changes != self.changes)
-            for variant in range(1 if is_certain else 4):
+            has_one_variant = not unsynced_files or (
+                keeps_change_order and changes != self.changes
+            )
+            for variant in range(1 if has_one_variant else 4):
                 content = {n: self.files[n].possible_images()[0] for n in linked_files}
                 for number in unsynced_files:
                     content[number] = self.files[number].possible_images()[variant]
@@ -347,7 +351,10 @@ def _prefixes(changes: list[_Change]) -> Iterator[list[_Change]]:
 
 def _subsets(changes: list[_Change]) -> Iterator[list[_Change]]:
     """Yield every subset of the changes that may survive, in order."""
-    settled_changes, unsynced_changes = changes[:-SUBSETS_MAX], changes[-SUBSETS_MAX:]
+    settled_changes, unsynced_changes = (
+        changes[:-LOSABLE_CHANGES_MAX],
+        changes[-LOSABLE_CHANGES_MAX:],
+    )
     for count in range(len(unsynced_changes) + 1):
         for subset in combinations(unsynced_changes, count):
             yield settled_changes + list(subset)

@@ -30,8 +30,8 @@ def log_of(first: int, appended_zxids: list[int], size: int) -> tuple[bytes, byt
     """Return a log before and after the last write; `first` shifts its sectors."""
     disk = PowerCutDisk()
     write_log(disk, SYNCED_ZXIDS[:1], first)
-    synced = disk.files["log.1"] + records(SYNCED_ZXIDS[1:], 20)
-    return synced, synced + records(appended_zxids, size)
+    synced_log = disk.files["log.1"] + records(SYNCED_ZXIDS[1:], 20)
+    return synced_log, synced_log + records(appended_zxids, size)
 
 
 def records(zxids: list[int], size: int) -> bytes:
@@ -75,17 +75,17 @@ def assert_accepts_writes(image: DiskImage, zxids: tuple[int, ...]) -> None:
 
 def test_recovery_handles_a_log_truncated_at_any_length() -> None:
     for size in (20, 700, 3000):
-        synced, full_log = log_of(20, [4], size)
+        synced_log, full_log = log_of(20, [4], size)
         check_images(
             "lengths",
-            (full_log[:n] for n in range(len(synced), len(full_log))),
+            (full_log[:n] for n in range(len(synced_log), len(full_log))),
             [1, 2, 3, 4],
         )
 
 
 def test_recovery_handles_any_truncation_followed_by_zero_padding() -> None:
-    synced, full_log = log_of(20, [4, 5], 300)
-    cut_lengths = range(len(synced), len(full_log))
+    synced_log, full_log = log_of(20, [4, 5], 300)
+    cut_lengths = range(len(synced_log), len(full_log))
     check_images(
         "lengths",
         (full_log[:n].ljust(8192, b"\0") for n in cut_lengths),
@@ -95,10 +95,10 @@ def test_recovery_handles_any_truncation_followed_by_zero_padding() -> None:
 
 @pytest.mark.parametrize("size", [0, 20, 31, 500])
 def test_recovery_handles_any_flipped_bit_in_the_last_record(size: int) -> None:
-    synced, full_log = log_of(20, [4], size)
+    synced_log, full_log = log_of(20, [4], size)
 
     def logs_with_flipped_bit() -> Iterator[bytes]:
-        for bit in range(8 * len(synced), 8 * len(full_log)):
+        for bit in range(8 * len(synced_log), 8 * len(full_log)):
             data = bytearray(full_log.ljust(4096, b"\0"))
             data[bit // 8] ^= 1 << bit % 8
             yield bytes(data)
@@ -111,29 +111,31 @@ def test_recovery_handles_any_flipped_bit_in_the_last_record(size: int) -> None:
 def test_recovery_handles_any_subset_of_the_last_eight_sectors(
     first: int, extra: list[int], size: int
 ) -> None:
-    synced, full_log = log_of(first, extra, size)
-    old = synced.ljust(len(full_log), b"\0")
+    synced_log, full_log = log_of(first, extra, size)
+    old = synced_log.ljust(len(full_log), b"\0")
     flags = [True] * (len(sector_offsets(full_log)) - 8)
-    assert len(flags) * 512 <= len(synced) + 512, "the last write has eight sectors"
+    assert len(flags) * 512 <= len(synced_log) + 512, "the last write has eight sectors"
     images = (with_sectors_kept(old, full_log, flags + subset) for subset in subsets(8))
     check_images("sectors", images, [*SYNCED_ZXIDS, *extra])
 
 
 def test_recovery_handles_trailing_zeros_or_garbage() -> None:
     _synced_log, full_log = log_of(20, [4], 40)
-    stale = records([2], 20)
+    stale_record = records([2], 20)
 
     def images() -> Iterator[bytes]:
         for size in range(1, 100):
             yield full_log + bytes(size)
             yield full_log + b"\xff" * size
             yield full_log + b"B" * size
-            yield full_log + bytes(size) + stale
-            yield full_log + stale[:size]
-        yield full_log + stale
+            yield full_log + bytes(size) + stale_record
+            yield full_log + stale_record[:size]
+        yield full_log + stale_record
 
     check_images("behind", images(), [1, 2, 3, 4])
-    result = recover_image({"snapshot.0": EMPTY_SNAPSHOT, "log.1": full_log + stale})
+    result = recover_image(
+        {"snapshot.0": EMPTY_SNAPSHOT, "log.1": full_log + stale_record}
+    )
     assert "log.1" in result.refused, "an old record behind a newer one is no history"
 
 

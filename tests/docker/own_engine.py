@@ -145,9 +145,11 @@ class DisposableEngine:
         """Copy an image from the local engine to this one."""
         load = ["docker", "-H", self.url, "load"]
         save = ["docker", "save", image]
-        with subprocess.Popen(save, stdout=subprocess.PIPE) as saved:
-            subprocess.run(load, stdin=saved.stdout, check=True, capture_output=True)
-        assert saved.returncode == 0
+        with subprocess.Popen(save, stdout=subprocess.PIPE) as save_process:
+            subprocess.run(
+                load, stdin=save_process.stdout, check=True, capture_output=True
+            )
+        assert save_process.returncode == 0
 
     def fill(self) -> Path:
         """Fill the engine's disk; return the filler file."""

@@ -47,16 +47,19 @@ class DockerEnsemble:
         """Return the ids of this test's Docker resources."""
         found = {self.network.id[:12]} if self.network.id else set()
         for sid in (1, 2, 3):
-            handle = self.docker(sid)
-            mounts = handle.attrs["Mounts"]
-            found |= {str(handle.id)[:12], *(m["Name"] for m in mounts if "Name" in m)}
+            docker_container = self.docker(sid)
+            mounts = docker_container.attrs["Mounts"]
+            found |= {
+                str(docker_container.id)[:12],
+                *(m["Name"] for m in mounts if "Name" in m),
+            }
         return found
 
     def docker(self, sid: int) -> Container:
         """Return a refreshed Docker SDK object for a server's container."""
-        handle: Container = self.containers[sid - 1].get_wrapped_container()
-        handle.reload()
-        return handle
+        docker_container: Container = self.containers[sid - 1].get_wrapped_container()
+        docker_container.reload()
+        return docker_container
 
     def address(self, sid: int) -> str:
         """Return where clients reach a server from outside."""
@@ -136,9 +139,9 @@ def test_container_runs_as_non_root_is_healthy_and_stops_cleanly(
     ensemble: DockerEnsemble,
 ):
     ensemble.leader()
-    handle = ensemble.docker(1)
-    assert exec_output(handle, ["id", "-u"]).strip() == "1000"
+    docker_container = ensemble.docker(1)
+    assert exec_output(docker_container, ["id", "-u"]).strip() == "1000"
     health_status = lambda: ensemble.docker(1).attrs["State"]["Health"]["Status"]  # noqa: E731
     wait_for(lambda: health_status() == "healthy", "a healthy container", health_status)
-    handle.stop()  # the engine's own patience, 10 s
+    docker_container.stop()  # the engine's own patience, 10 s
     assert ensemble.docker(1).attrs["State"]["ExitCode"] == 0, "SIGTERM ends it cleanly"

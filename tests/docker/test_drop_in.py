@@ -149,15 +149,15 @@ def test_container_without_a_quorum_is_not_healthy(containers: Containers) -> No
     wait_for(lambda: containers.health(name) == "unhealthy", "unhealthy")
 
     def outputs() -> list[str]:
-        inspect = documented_command("docker_inspect")[1:]
-        (details,) = json.loads(docker(*inspect, name))
+        inspect_args = documented_command("docker_inspect")[1:]
+        (details,) = json.loads(docker(*inspect_args, name))
         return [entry["Output"] for entry in details["State"]["Health"]["Log"]]
 
     # On a slow machine, the first checks fail because the server is still starting.
-    no_quorum = "alive, serves nobody: no quorum"
-    wait_for(lambda: f"{no_quorum}\n" in outputs(), no_quorum, outputs)
+    no_quorum_message = "alive, serves nobody: no quorum"
+    wait_for(lambda: f"{no_quorum_message}\n" in outputs(), no_quorum_message, outputs)
     assert containers.health(name) == "unhealthy"
-    assert docker("exec", name, *_HEALTH_COMMAND) == no_quorum
+    assert docker("exec", name, *_HEALTH_COMMAND) == no_quorum_message
     assert containers.state(name)["Running"]
     assert "no id is given: me is server.1, so it is 1" in docker("logs", name)
 

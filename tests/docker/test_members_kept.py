@@ -49,7 +49,7 @@ class MemberContainers:
     def create_container(self, sid: int, count: int, *options: str) -> None:
         """Create a server's container, with `count` members in its environment."""
         servers = " ".join(self.line(sid) for sid in range(1, count + 1))
-        created = docker(
+        create_output = docker(
             *("run", "-d", "--name", self.of(sid), "--network", self.name),
             *("--network-alias", f"zoo{sid}", "-p", f"{self.address(sid)}:2181"),
             *("-v", f"{self.of(sid)}:/data", "-e", f"ZOO_MY_ID={sid}"),
@@ -63,7 +63,7 @@ class MemberContainers:
             ),
             self.image,
         )
-        assert "Error" not in created, created
+        assert "Error" not in create_output, create_output
 
     def of(self, sid: int) -> str:
         """Return a container's name, which is also its volume's."""
@@ -88,8 +88,8 @@ class MemberContainers:
     def wait_serving(self, *sids: int) -> None:
         """Wait until these servers are serving."""
         roles = lambda: [self.role(sid) for sid in sids]  # noqa: E731
-        serve = lambda: all("serves as" in role for role in roles())  # noqa: E731
-        wait_for(serve, f"{sids} serve", lambda: f"{roles()}")
+        all_serving = lambda: all("serves as" in role for role in roles())  # noqa: E731
+        wait_for(all_serving, f"{sids} serve", lambda: f"{roles()}")
 
     def end(self) -> None:
         """Remove the containers, volumes and network."""

@@ -110,19 +110,19 @@ def _align_lines(shown: list[str], printed: list[str]) -> tuple[tuple[int, int],
     """Pair old lines with new ones, in order, for the greatest total similarity."""
 
     @cache
-    def best(old: int, new: int) -> tuple[float, tuple[tuple[int, int], ...]]:
+    def best_alignment(old: int, new: int) -> tuple[float, tuple[tuple[int, int], ...]]:
         if old == len(shown) or new == len(printed):
             return 0, ()
-        options = [best(old, new + 1), best(old + 1, new)]
+        options = [best_alignment(old, new + 1), best_alignment(old + 1, new)]
         similarity = _similarity(shown[old], printed[new])
         if shown[old] != GAP_MARKER and similarity > _SIMILARITY_MIN:
-            score, pairs = best(old + 1, new + 1)
+            score, pairs = best_alignment(old + 1, new + 1)
             options.insert(0, (score + similarity**4, ((old, new), *pairs)))
         return max(options, key=lambda option: option[0])
 
     for new in reversed(range(len(printed))):  # fill the cache without deep recursion
-        best(0, new)
-    return best(0, 0)[1]
+        best_alignment(0, new)
+    return best_alignment(0, 0)[1]
 
 
 def _similarity(old: str, new: str) -> float:

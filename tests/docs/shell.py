@@ -12,7 +12,7 @@ from tests.docker.own_engine import machine_lock
 from tests.docs.pages import ROOT
 
 # An outer make or pytest passes its options on in these.
-_OUTER_OPTIONS = (
+_MAKE_AND_PYTEST_ENV_PREFIXES = (
     "ARGS", "MAKE", "MFLAGS", "PYTEST_", "QUORUMLAB_SAMPLE", "QUORUMLAB_REWRITE",
 )  # fmt: skip
 
@@ -38,12 +38,12 @@ def run(command, folder, environment=os.environ, input_text=""):
     return result.stdout
 
 
-def without_outer_options():
+def clean_environment():
     """Return the environment for a make or pytest that a test starts."""
     return {
         name: value
         for name, value in os.environ.items()
-        if not name.startswith(_OUTER_OPTIONS)
+        if not name.startswith(_MAKE_AND_PYTEST_ENV_PREFIXES)
     }
 
 
@@ -53,5 +53,5 @@ def installed(name):
     if not (folder / "ready").exists() and not which("micromamba"):
         pytest.skip(f"installing {name} needs micromamba")
     with machine_lock("quorumlab-install"):
-        run(["make", f".venv/{name}/ready"], ROOT, without_outer_options())
+        run(["make", f".venv/{name}/ready"], ROOT, clean_environment())
     return folder / "bin"

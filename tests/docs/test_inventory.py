@@ -25,12 +25,12 @@ def test_every_pattern_in_the_test_plan_matches_a_documented_command():
     group_patterns = [
         pattern for group in EXAMPLE_PLAN["groups"].values() for pattern in group
     ]
-    unused = [
+    unmatched_patterns = [
         pattern
         for pattern in (*EXAMPLE_PLAN["simulated"], *group_patterns)
         if not any(examples.matches(line, pattern) for line in PAGE_BY_LINE)
     ]
-    assert not unused
+    assert not unmatched_patterns
 
 
 def test_every_group_of_documented_commands_is_used_by_a_test():

@@ -11,7 +11,7 @@ import pytest
 
 from tests.docs.examples import documented_lines, words
 from tests.docs.pages import ROOT
-from tests.docs.shell import installed, run, without_outer_options
+from tests.docs.shell import clean_environment, installed, run
 
 pytestmark = [pytest.mark.stories, pytest.mark.timeout(1800)]
 
@@ -35,7 +35,7 @@ def make(line, tree, args="", **variables):
     command = [*words(line), "--assume-old=pyproject.toml"]
     if args:
         command.append(f"ARGS={args}")
-    return run(command, tree, without_outer_options() | variables)
+    return run(command, tree, clean_environment() | variables)
 
 
 def documented_args(line):
@@ -122,8 +122,8 @@ def test_mutants_tests_a_mutant_and_writes_the_report(tree):
     )
     assert len(re.findall(r"(?:killed|survived|endless) +\d+ node/tree/", output)) == 1
     report = table_rows((tree / "build/mutation.md").read_text("utf-8"))
-    package, seed, _, drawn, *_ = report[0]
-    assert (package, seed, drawn) == ("`tree`", "7", "1")
+    package, seed, _, mutant_count, *_ = report[0]
+    assert (package, seed, mutant_count) == ("`tree`", "7", "1")
 
 
 @pytest.mark.skipif(not shutil.which("micromamba"), reason="needs micromamba")
@@ -156,8 +156,8 @@ def test_bench_scale_measures_three_ensembles_and_rewrites_the_page(tree):
     points = json.loads((tree / "bench/results.json").read_text())["scale"]["points"]
     assert [point[:2] for point in points] == [[3, 0], [5, 0], [3, 2]]
     page = table_rows((tree / "docs/design/performance.md").read_text("utf-8"))
-    shapes = [row[:2] for row in page if row[0].isdigit()]
-    assert shapes == [["3", "0"], ["5", "0"], ["3", "2"]]
+    ensemble_sizes = [row[:2] for row in page if row[0].isdigit()]
+    assert ensemble_sizes == [["3", "0"], ["5", "0"], ["3", "2"]]
 
 
 def test_bench_steps_counts_for_each_server_and_lists_functions(tree):

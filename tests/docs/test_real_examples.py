@@ -88,8 +88,8 @@ def test_downloaded_snapshot_restores_the_old_tree(cli, tmp_path):
     run(words(download_command, **ports), tmp_path)
     cli.ok("do", "set /a new")
     run(words(upload_command, **ports), tmp_path)
-    restored = lambda: "/a = old" in cli.run("do", "get /a").stdout  # noqa: E731
-    wait_for(restored, "the restored tree")
+    is_restored = lambda: "/a = old" in cli.run("do", "get /a").stdout  # noqa: E731
+    wait_for(is_restored, "the restored tree")
 
 
 @pytest.mark.docker

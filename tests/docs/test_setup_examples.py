@@ -47,11 +47,14 @@ def test_fish_finds_labctl_after_activation(user):
 
 def powershell(script, folder, environment):
     # PowerShell would otherwise report its use, and look for updates.
-    offline = {"POWERSHELL_TELEMETRY_OPTOUT": "1", "POWERSHELL_UPDATECHECK": "Off"}
+    no_network_env = {
+        "POWERSHELL_TELEMETRY_OPTOUT": "1",
+        "POWERSHELL_UPDATECHECK": "Off",
+    }
     programs = installed("powershell")
     runtime = {"DOTNET_ROOT": str(programs.parent / "lib/dotnet")}
     command = [programs / "pwsh", "-NoProfile", "-Command", script]
-    return run(command, folder, environment | offline | runtime)
+    return run(command, folder, environment | no_network_env | runtime)
 
 
 def test_powershell_appends_the_folder_of_labctl_to_the_path(user, tmp_path):
@@ -59,8 +62,10 @@ def test_powershell_appends_the_folder_of_labctl_to_the_path(user, tmp_path):
     (line,) = documented_lines("powershell_path")
     (tmp_path / ".venv").mkdir()
     (tmp_path / ".venv/Scripts").symlink_to(sysconfig.get_path("scripts"))
-    look_up = "$old, $new = $env:Path -split ';'; $old; & $new/labctl version"
-    output = powershell(f"{line}; {look_up}", tmp_path, user | {"Path": "before"})
+    check_path_script = "$old, $new = $env:Path -split ';'; $old; & $new/labctl version"
+    output = powershell(
+        f"{line}; {check_path_script}", tmp_path, user | {"Path": "before"}
+    )
     assert output.startswith("before\n")
     assert "labctl 0." in output
 

@@ -32,9 +32,11 @@ def image():
 def container(image):
     """A container whose server is serving."""
     name = run(["docker", "run", "-d", image], ROOT).strip()
-    health = ["docker", "exec", name, "zkServer.sh", "status"]
+    health_command = ["docker", "exec", name, "zkServer.sh", "status"]
     try:
-        wait_for(lambda: not subprocess.call(health), "the server in the container")
+        wait_for(
+            lambda: not subprocess.call(health_command), "the server in the container"
+        )
         yield name
     finally:
         run(["docker", "rm", "-fv", name], ROOT)

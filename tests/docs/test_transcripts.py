@@ -28,8 +28,8 @@ def test_docs_transcripts_match_the_exact_command_output(
         pages.write(
             page,
             [
-                updated_excerpt(old.shown, printed_lines)
-                for old, printed_lines in outputs
+                updated_excerpt(documented_command.shown, printed_lines)
+                for documented_command, printed_lines in outputs
             ],
         )
 

@@ -127,11 +127,11 @@ class Server:
 
     def kill(self) -> None:
         """Kill the process with SIGKILL, and wait for it to exit."""
-        self._end(table.kill)
+        self._signal_and_wait(table.kill)
 
     def stop(self) -> int:
         """Stop the process with SIGTERM, and return its exit code."""
-        return self._end(table.terminate)
+        return self._signal_and_wait(table.terminate)
 
     def pause(self) -> None:
         """Pause the process with SIGSTOP.
@@ -183,7 +183,7 @@ class Server:
         assert self.process is not None, f"server {self.sid} was never started"
         return self.process
 
-    def _end(self, send_signal: Callable[[int], None]) -> int:
+    def _signal_and_wait(self, send_signal: Callable[[int], None]) -> int:
         process = self._process()
         if self.running:
             send_signal(process.pid)
@@ -339,13 +339,13 @@ def _reserved_ports() -> Iterator[int]:
 
 def _bind(port: int) -> socket.socket | None:
     """Bind without SO_REUSEADDR, so that a port which was just used is not free."""
-    bound = socket.socket()
+    bound_socket = socket.socket()
     try:
-        bound.bind((LOOPBACK, port))
+        bound_socket.bind((LOOPBACK, port))
     except OSError:
-        bound.close()
+        bound_socket.close()
         return None
-    return bound
+    return bound_socket
 
 
 _FREE_PORTS = _reserved_ports()

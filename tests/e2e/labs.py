@@ -132,7 +132,8 @@ def labs(home: Path) -> Iterator[Cli]:
             except OSError:
                 continue
             if not all(
-                _ports_are_free(base_port + family) for family in (0, 100, 200, 300)
+                _ports_are_free(base_port + port_offset)
+                for port_offset in (0, 100, 200, 300)
             ):
                 continue
             cli = Cli(home, base_port)

@@ -33,9 +33,9 @@ def test_student_completes_an_exercise_and_it_is_graded(cli: Cli) -> None:
     cli.up()
     cli.ok("do", f"create {path} 1")
     cli.ok("kill", "follower:1")
-    failed = cli.run("ex", "check")
-    assert failed.returncode == 1
-    assert "✗ 0/1  The leader was killed" in failed.stdout
+    failed_check_run = cli.run("ex", "check")
+    assert failed_check_run.returncode == 1
+    assert "✗ 0/1  The leader was killed" in failed_check_run.stdout
     assert cli.run("ex", "next").returncode == 1
     assert "costs 0.5" in cli.ok("ex", "hint")
 

@@ -108,10 +108,10 @@ def test_installed_lab_works_beside_another_module_named_node(
     (installed.project / "test_it.py").write_text(TEST_SOURCE)
     installed.run("-m", "pytest", "-q", "-p", "no:cacheprovider", "test_it.py")
     for cli in labs(installed.project / "home"):
-        exercise_lab(installed, cli)
+        smoke_test_lab(installed, cli)
 
 
-def exercise_lab(installed: InstalledProject, cli: Cli) -> None:
+def smoke_test_lab(installed: InstalledProject, cli: Cli) -> None:
     """Start a lab with background load, and send commands from its live page."""
     lab_env = {key: cli.environment[key] for key in ("LABCTL_HOME", "LABCTL_LANG")}
     ports = ("--runtime", "process", "--base-port", str(cli.base_port))

@@ -59,8 +59,8 @@ def test_join_failure_explains_an_expired_certificate(tmp_path, sid):
         reason = "says that our certificate has expired"
         assert_cannot_join(servers, sid, reason, reason)
         peer = servers[2]
-        seen = "the peer's certificate has expired"
-        servers.wait_for(lambda: seen in peer.log(), seen)
+        expected_log_text = "the peer's certificate has expired"
+        servers.wait_for(lambda: expected_log_text in peer.log(), expected_log_text)
 
 
 def test_join_failure_explains_a_wrong_sasl_password(tmp_path):
@@ -94,5 +94,7 @@ def test_join_failure_explains_a_tls_mismatch(tmp_path):
         assert_cannot_join(
             servers, 3, "during the handshake", "during the TLS handshake"
         )
-        seen = "the peer uses TLS, but sslQuorum is off here"
-        servers.wait_for(lambda: seen in servers[1].log(), seen)
+        expected_log_text = "the peer uses TLS, but sslQuorum is off here"
+        servers.wait_for(
+            lambda: expected_log_text in servers[1].log(), expected_log_text
+        )

@@ -121,13 +121,13 @@ def shorten_session(server: Server, session: int) -> None:
 
 def test_a_client_that_falls_silent_loses_its_ephemerals(ensemble: Ensemble):
     leader = ensemble.leader()
-    silent = Client(leader)
-    silent.ask("create", CREATE, create("/silent", b"", 1))
-    silent.link.close()
+    silent_client = Client(leader)
+    silent_client.ask("create", CREATE, create("/silent", b"", 1))
+    silent_client.link.close()
     with connected(ensemble.followers()[0].address) as client:
         deletions: Queue[Any] = Queue()
         assert client.exists("/silent", watch=deletions.put) is not None
-        shorten_session(leader, silent.session)  # only now that the watch is set
+        shorten_session(leader, silent_client.session)  # only now that the watch is set
         assert deletions.get(timeout=60).type == EventType.DELETED
         assert client.exists("/silent") is None
 
@@ -217,14 +217,14 @@ def test_multi_transaction_is_atomic(client: KazooClient):
 
 
 def test_a_lock_has_one_holder_at_a_time(ensemble: Ensemble):
-    holder_count, maximum = [0], [0]
+    holder_count, max_holder_count = [0], [0]
 
     def increment_under_lock(host: str) -> None:
         with connected(host) as worker:
             for _ in range(5):
                 with worker.Lock("/lock", host):
                     holder_count[0] += 1
-                    maximum[0] = max(maximum[0], holder_count[0])
+                    max_holder_count[0] = max(max_holder_count[0], holder_count[0])
                     worker.exists("/lock")
                     holder_count[0] -= 1
 
@@ -234,7 +234,7 @@ def test_a_lock_has_one_holder_at_a_time(ensemble: Ensemble):
                 increment_under_lock, [server.address for server in ensemble.servers]
             )
         )
-    assert maximum == [1]
+    assert max_holder_count == [1]
 
 
 def test_election_recipe_elects_each_candidate_in_turn(ensemble: Ensemble):

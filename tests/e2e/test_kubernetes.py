@@ -70,5 +70,5 @@ def test_lab_and_rendered_manifests_run_on_real_kubernetes(
     path.write_text(path.read_text().replace(IMAGE, engine.IMAGE))
     kubectl(cluster, "apply", "-f", str(path))
     name = f"statefulset/quorumlab-{cli.environment['LABCTL_LAB']}"
-    ended = kubectl(cluster, "rollout", "status", "--timeout", "120s", name)
-    assert "4 pods" in ended, "each is ready, so it serves in a quorum"
+    rollout_output = kubectl(cluster, "rollout", "status", "--timeout", "120s", name)
+    assert "4 pods" in rollout_output, "each is ready, so it serves in a quorum"

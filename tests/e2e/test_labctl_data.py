@@ -28,13 +28,13 @@ def clients_of(cli: Cli) -> list[BackgroundClient]:
 
 
 def test_write_by_one_client_is_readable_on_every_node(lab_cli: Cli) -> None:
-    story = lab_cli.ok(
+    narration = lab_cli.ok(
         "do", "create /a 1", "create -e /e x", "get /a", "ls /", "stat /a"
     )
-    assert "created /a, persistent" in story
-    assert "= epoch 1, counter 2" in story
-    assert "it forwarded the write to n2" in story
-    assert "/: a  e  zookeeper" in story
+    assert "created /a, persistent" in narration
+    assert "= epoch 1, counter 2" in narration
+    assert "it forwarded the write to n2" in narration
+    assert "/: a  e  zookeeper" in narration
     result = lab_cli.run("do", "create /a 1")
     assert (result.returncode, "NODE_EXISTS" in result.stdout) == (1, True)
     failed_multi = lab_cli.run("do", "multi 'set /a 2' 'rm /nothing'", "get /a")
@@ -165,8 +165,8 @@ def test_client_command_fails_clearly_when_no_node_is_serving(shared: Cli) -> No
 @pytest.mark.stories
 def test_async_write_keeps_a_background_session_until_down(shared: Cli) -> None:
     shared.up()
-    story = shared.ok("do", "--async", "create /ghost 1", "--session-timeout", "4s")
-    assert "the outcome is unknown" in story
+    narration = shared.ok("do", "--async", "create /ghost 1", "--session-timeout", "4s")
+    assert "the outcome is unknown" in narration
     assert len(clients_of(shared)) == 1
     assert "async" in shared.ok("status")
     assert "/ghost = 1" in shared.ok("call", "get /ghost")

@@ -37,9 +37,15 @@ def assert_non_root_and_loopback_only(cli: Cli) -> None:
             container = client.containers.get(name)
             assert container.exec_run("id -u").output == b"1000\n"
             bindings = container.attrs["NetworkSettings"]["Ports"]
-            hosts = {b["HostIp"] for bound in bindings.values() for b in bound or ()}
+            hosts = {
+                b["HostIp"]
+                for host_bindings in bindings.values()
+                for b in host_bindings or ()
+            }
             assert hosts == {"127.0.0.1"}
-            published_ports = {port for port, bound in bindings.items() if bound}
+            published_ports = {
+                port for port, host_bindings in bindings.items() if host_bindings
+            }
             assert published_ports == {"2181/tcp", "8080/tcp"}
     finally:
         client.close()

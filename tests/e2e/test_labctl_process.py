@@ -147,12 +147,15 @@ def test_logs_are_followed_across_a_restart(lab_cli: Cli) -> None:
 
 def test_timed_fault_expires(lab_cli: Cli) -> None:
     output = lab_cli.ok("delay", "1-3", "50ms±20ms", "--for", "3s")
-    delay = re.search(r"(f\d+) ends by itself", output)
-    assert delay is not None
+    fault_id_match = re.search(r"(f\d+) ends by itself", output)
+    assert fault_id_match is not None
     wait_for(lambda: not lab_cli.status()["faults"], "no fault is active")
-    ended = f'"fault":"{delay[1]}>3","to":3,"action":"delay","why":"time-up"'
+    fault_ended_json = (
+        f'"fault":"{fault_id_match[1]}>3","to":3,"action":"delay","why":"time-up"'
+    )
     assert (
-        ended in (lab_cli.home / "labs" / "default" / "n1" / "events.jsonl").read_text()
+        fault_ended_json
+        in (lab_cli.home / "labs" / "default" / "n1" / "events.jsonl").read_text()
     )
     narration = lab_cli.ok("partition", "1", "--for", "1s")
     assert re.search(r"f\d+ is over: its time is up", narration)

@@ -73,5 +73,7 @@ def test_server_raises_its_open_file_limit_to_the_hard_limit(tmp_path: Path) -> 
     with Ensemble(tmp_path, [low_soft_limit_command]) as standalone:
         standalone[1].start()
         standalone.wait_for(standalone[1].mode, "it serves")
-        granted = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
-        assert f"zk_max_file_descriptor_count\t{granted}\n" in standalone[1].ask("mntr")
+        hard_limit = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+        assert f"zk_max_file_descriptor_count\t{hard_limit}\n" in standalone[1].ask(
+            "mntr"
+        )

@@ -36,12 +36,12 @@ def test_clustered_setup_survives_a_leader_crash(tmp_path):
 
 def test_corrupt_database_can_be_replaced_under_load(tmp_path):
     with Ensemble(tmp_path, [ours] * 3) as servers, under_load(servers) as operator:
-        broken = servers.leader()
-        broken.kill()
+        damaged_server = servers.leader()
+        damaged_server.kill()
         operator.check_health()
-        for path in broken.data.iterdir():
+        for path in damaged_server.data.iterdir():
             path.unlink()
-        operator.start(broken)
+        operator.start(damaged_server)
 
 
 def test_data_dir_autocreation_can_be_disabled(tmp_path):
@@ -139,8 +139,8 @@ def test_java_purge_tool_works_on_a_live_server(tmp_path):
         old = snapshots(server)
         first_log = min(server.data.glob("log.*"))
         folder = str(server.data.parent)
-        purge = java_main(PURGE_TOOL, folder, folder, "-n", "3")
-        subprocess.run(purge, check=True, capture_output=True)
+        purge_command = java_main(PURGE_TOOL, folder, folder, "-n", "3")
+        subprocess.run(purge_command, check=True, capture_output=True)
         assert not set(old[:-3]) & set(snapshots(server))
         assert not first_log.exists()
         operator.check_health()
@@ -269,12 +269,12 @@ def test_quorum_sasl_can_be_enabled_by_rolling_restarts_under_load(tmp_path):
         f'QuorumServer {{ {LOGIN_MODULE} required user_zk="pw"; }};\n'
         f'QuorumLearner {{ {LOGIN_MODULE} required username="zk" password="pw"; }};\n'
     )
-    enabled = {
+    sasl_settings = {
         "quorum.auth.enableSasl": "true",
         "java.security.auth.login.config": jaas,
     }
     with Ensemble(tmp_path, [ours] * 3) as servers, under_load(servers) as operator:
-        operator.rolling_restart(enabled)
+        operator.rolling_restart(sasl_settings)
         operator.rolling_restart({"quorum.auth.learnerRequireSasl": "true"})
         operator.rolling_restart({"quorum.auth.serverRequireSasl": "true"})
         assert servers.leader().events_named("PeerLoggedIn")
@@ -392,8 +392,8 @@ def test_ports_of_all_voters_can_be_changed_by_reconfig(tmp_path, ports):
         under_load(servers) as operator,
     ):
         for server in servers.servers:
-            free = free_ports()._asdict()
-            new_ports = {name: free[name] for name in ports.split()}
+            free_port_by_name = free_ports()._asdict()
+            new_ports = {name: free_port_by_name[name] for name in ports.split()}
             server.ports = server.ports._replace(**new_ports)
         lines = [server_line(server) for server in servers.servers]
         assert reconfig(operator, ",".join(lines)) == lines

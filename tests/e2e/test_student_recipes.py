@@ -84,36 +84,36 @@ def test_counter_counts_each_call_once(lab, clients, solution):
 @solutions("lock")
 def test_lock_admits_one_client_at_a_time(lab, clients, solution):
     run_locked = load(solution, "run_locked")
-    finished = []
-    finish = {name: Event() for name in clients}
+    lock_holders = []
+    release_events = {name: Event() for name in clients}
 
     def start(name):
         def work():
-            finished.append(name)
-            assert finish[name].wait(WAIT_LIMIT_S)
+            lock_holders.append(name)
+            assert release_events[name].wait(WAIT_LIMIT_S)
 
         return run_in_thread(run_locked, clients[name], name, work)
 
     with lab.lose_reply():  # of A's create
         calls = [start("A")]
-        wait_for(lambda: finished, "A holds the lock")
+        wait_for(lambda: lock_holders, "A holds the lock")
     calls += [start("B"), start("C")]
     wait_for(lambda: all(is_watching(clients[name]) for name in "BC"), "B and C wait")
     lab.expire(clients["B"].client_id[0])
     lab.disconnect(clients["C"].client_id[0])
-    assert finished == ["A"]
+    assert lock_holders == ["A"]
     with lab.lose_reply(clients["A"].client_id[0]):  # of its delete
-        finish["A"].set()
+        release_events["A"].set()
         calls[0].result(WAIT_LIMIT_S)
-    wait_for(lambda: len(finished) > 1, "a second holder")
-    (last,) = set("BC") - {finished[1]}
+    wait_for(lambda: len(lock_holders) > 1, "a second holder")
+    (last,) = set("BC") - {lock_holders[1]}
     wait_for(lambda: is_watching(clients[last]), "the third client waits")
-    assert len(finished) == 2
+    assert len(lock_holders) == 2
     for name in "BC":
-        finish[name].set()
+        release_events[name].set()
     for call in calls:
         call.result(WAIT_LIMIT_S)
-    assert sorted(finished) == ["A", "B", "C"]
+    assert sorted(lock_holders) == ["A", "B", "C"]
 
 
 @solutions("fencing")

@@ -145,11 +145,15 @@ def test_partial_packet_is_freed_when_its_connection_closes(
 ) -> None:
     before = memory_mb(leader)
     sid = ensemble.followers()[0].sid
-    half = struct.pack(">iqi", PacketType.REQUEST, 0, BUFFER_MAX) + bytes(BUFFER_MAX)
+    incomplete_packet = struct.pack(">iqi", PacketType.REQUEST, 0, BUFFER_MAX) + bytes(
+        BUFFER_MAX
+    )
     for _ in range(100):
         with _connect(leader.ports.quorum) as link:
             with suppress(OSError):  # the leader closes it once the real one answers
-                link.sendall(learner_info_packet(FOLLOWERINFO, sid, 1) + half)
+                link.sendall(
+                    learner_info_packet(FOLLOWERINFO, sid, 1) + incomplete_packet
+                )
                 link.shutdown(socket.SHUT_WR)
             _read_until_closed(link)
     assert memory_mb(leader) - before < 20

@@ -22,7 +22,7 @@ STAT_STRUCT = struct.Struct(">qqqqiiiqiiq")
 CLOSED = "closed"
 # Reply fields: b a string or buffer, n names in any order, s a Stat, a an ACL,
 # i a number, w a whoAmI result.
-RECORDS = {
+REPLY_LAYOUT_BY_OP = {
     drawn.CREATE: "b",
     drawn.CREATE2: "bs",
     drawn.CREATE_CONTAINER: "bs",
@@ -152,8 +152,8 @@ class Client:
     def _parse_body(self, op: int, body: bytes) -> tuple[object, ...]:
         if op in (drawn.MULTI, drawn.MULTI_READ) and body:
             return tuple(self._parse_multi_results(Reader(body)))
-        fields = Reader(body).fields(RECORDS.get(op, ""), self.server)
-        return fields if op in RECORDS else (body,)
+        fields = Reader(body).fields(REPLY_LAYOUT_BY_OP.get(op, ""), self.server)
+        return fields if op in REPLY_LAYOUT_BY_OP else (body,)
 
     def _parse_multi_results(self, reader: "Reader") -> Iterator[object]:
         """Yield the result of each operation in a multi."""
@@ -162,7 +162,11 @@ class Client:
             if is_last:
                 yield reader.rest()
                 return
-            yield kind, err, reader.fields(RECORDS.get(kind, ""), self.server)
+            yield (
+                kind,
+                err,
+                reader.fields(REPLY_LAYOUT_BY_OP.get(kind, ""), self.server),
+            )
 
 
 class Reader:

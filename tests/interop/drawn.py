@@ -11,14 +11,14 @@ from typing import Any, NamedTuple
 from tests.vectors.raw import NULL, buffer
 
 ROOT_PATH = b"/r"  # below it all happens, but for quotas
-NAMES = [
+COMMON_PATHS = [
     ROOT_PATH,
     *(ROOT_PATH + name for name in (b"/a", b"/b", b"/a/c", b"/a/c/d", b"/n/o")),
 ]
 # Persistent watches have paths of their own, one mode each: on one path 3.8.0 keeps
 # only the last mode, 3.9 and ours keep every one (ZOOKEEPER-4466).
 WATCHED_PATHS = {b"/r/p": 0, b"/r/p/a": 1, b"/r/q": 0, b"/r/q/a/c": 1}
-ODD_NAMES = [
+EDGE_CASE_PATHS = [
     b"", b"r", b"/r/", b"/r//a", b"/r/./a", b"/r/../a", b"/r/.", b"/r/a\0b",
     b"/r/a\x01", b"/r/\xc2\x9f", b"/r/\xee\x80\x80", b"/r/\xff",
     b"/r/\xe5\xad\x97", b"/r/a b", b"/", b"/zookeeper",
@@ -163,10 +163,10 @@ class RequestGenerator:
         """Return a path, occasionally an invalid one."""
         rng = self.rng.random()
         if rng < 0.08:
-            return self.rng.choice(ODD_NAMES)
+            return self.rng.choice(EDGE_CASE_PATHS)
         if rng < 0.2 and self.sequential_paths:
             return self.rng.choice(self.sequential_paths)
-        return self.rng.choice([*NAMES, *NAMES, *WATCHED_PATHS])
+        return self.rng.choice([*COMMON_PATHS, *COMMON_PATHS, *WATCHED_PATHS])
 
     def _random_path(self) -> bytes:
         return NULL if self.rng.random() < self.null_rate else buffer(self._name())
@@ -282,7 +282,7 @@ class RequestGenerator:
 
     def _set_watches_body(self, op: int) -> bytes:
         """Return the path lists of a setWatches request."""
-        lists = [self._random_list(NAMES) for _ in range(3)]
+        lists = [self._random_list(COMMON_PATHS) for _ in range(3)]
         if op == SET_WATCHES2:
             lists += [
                 self._random_list(

@@ -117,9 +117,9 @@ def query_lone_member(
     settings = SETTINGS | extra
     with Ensemble(folder / "three", [launcher] * 3, settings=settings) as servers:
         servers[1].start()
-        ready = "ro" if extra else "imok"
+        ready_reply = "ro" if extra else "imok"
         word = "isro" if extra else "ruok"
-        servers.wait_for(lambda: servers[1].ask(word) == ready, "it is there")
+        servers.wait_for(lambda: servers[1].ask(word) == ready_reply, "it is there")
         servers.wait_for(lambda: is_listening(servers[1]), "its AdminServer is there")
         return collect_responses(servers[1])
 

@@ -42,8 +42,8 @@ def test_truncated_compressed_snapshot_is_skipped(name: str, tmp_path: Path) -> 
         with pytest.raises(StorageError, match=name):
             load_file(data[:cut], name)
     shutil.copy(COMPRESSED_DIR / name, tmp_path)
-    newer = f"snapshot.200000000{Path(name).suffix}"
-    (tmp_path / newer).write_bytes(data[:-1])
+    newer_snapshot_name = f"snapshot.200000000{Path(name).suffix}"
+    (tmp_path / newer_snapshot_name).write_bytes(data[:-1])
     files = Files(tmp_path)
     assert recover(files, files).snapshot_zxid == zxid_in(name)
 

@@ -77,5 +77,5 @@ def test_digests_agree_with_java_under_either_leader(tmp_path: Path) -> None:
         assert digests(servers, 1, 2) > count_with_our_leader + 1
         # A container that is asked for as a plain node, or the other way round, is
         # foreseen wrongly by Java's leader: it says so itself, and so do we.
-        our_count, java_result = mismatches(servers, (1, 2))
-        assert our_count == java_result < 10
+        our_count, java_count = mismatches(servers, (1, 2))
+        assert our_count == java_count < 10

@@ -88,35 +88,35 @@ def type_name_if_error(value: object) -> object:
 def watch_events(client: KazooClient) -> object:
     """Return the events that a data watch and a child watch received, in order."""
     client.create("/w", b"0")
-    seen: list[object] = []
+    watched_values: list[object] = []
     change_events = [Event(), Event(), Event()]
 
     @client.DataWatch("/w")  # type: ignore[untyped-decorator]
     def data(value: bytes | None, _stat: object) -> None:
-        seen.append(value)
+        watched_values.append(value)
         change_events[0 if value == b"1" else 2 if value is None else 1].set()
 
     client.set("/w", b"1")
     assert change_events[0].wait(ACQUIRE_TIMEOUT_S)
     client.delete("/w")
     assert change_events[2].wait(ACQUIRE_TIMEOUT_S)
-    return seen
+    return watched_values
 
 
 def children(client: KazooClient) -> object:
     client.create("/w")
-    seen: list[list[str]] = []
+    watched_values: list[list[str]] = []
     event_arrived = Event()
 
     @client.ChildrenWatch("/w")  # type: ignore[untyped-decorator]
     def names(found: list[str]) -> None:
-        seen.append(found)
+        watched_values.append(found)
         if found:
             event_arrived.set()
 
     client.create("/w/a")
     assert event_arrived.wait(ACQUIRE_TIMEOUT_S)
-    return seen
+    return watched_values
 
 
 def acquire_and_release(recipe: Any) -> object:

@@ -17,7 +17,7 @@ from tests.interop.java import java
 
 pytestmark = [pytest.mark.e2e, pytest.mark.interop]
 
-PLACEMENTS = (
+SERVER_ROLES = (
     *("ours under ours", "java under ours", "ours leads"),
     *("java leads", "ours under java"),
 )
@@ -146,7 +146,7 @@ def sessions(server: Server) -> tuple[int, int]:
     return int(values["zk_local_sessions"]), int(values["zk_global_sessions"])
 
 
-@pytest.mark.parametrize("role", PLACEMENTS)
+@pytest.mark.parametrize("role", SERVER_ROLES)
 def test_local_session_behaves_the_same_on_every_server(
     stories: tuple[str, dict[str, SessionResults]], role: str
 ) -> None:

@@ -20,19 +20,21 @@ def test_log_of_a_live_java_ensemble_is_explained(
         path = tmp_path / f"{sid}.log"
         path.write_text(log)
         files.append(str(path))
-    reads = read_files(files)
-    warnings = [entry for entry in reads if entry.line.level in ("INFO", "WARN")]
+    log_entries = read_files(files)
+    warnings = [entry for entry in log_entries if entry.line.level in ("INFO", "WARN")]
     known_entries = [entry for entry in warnings if entry.key]
     assert len(warnings) > 1000
     assert len(known_entries) / len(warnings) >= 0.95
-    for entry in reads:
+    for entry in log_entries:
         if entry.is_transition:
             assert entry.why is not None, entry.line.raw
             assert entry.why.key != "logwhy.unsaid", entry.line.raw
         if entry.key and entry.line.level in ("WARN", "ERROR"):
             assert entry.verdict is not None, entry.line.raw
             assert entry.verdict.how.key != "read.look", entry.line.raw
-    causes = {entry.why.key.removeprefix("logwhy.") for entry in reads if entry.why}
+    causes = {
+        entry.why.key.removeprefix("logwhy.") for entry in log_entries if entry.why
+    }
     assert causes >= {
         *("start", "higher-id", "joined", "observer"),  # first start, observer
         *("eof", "newer-zxid", "restart"),  # kill -9 of the leader
@@ -40,7 +42,7 @@ def test_log_of_a_live_java_ensemble_is_explained(
         *("trunc", "snap"),
     }
     for lang in LANGUAGES:
-        Console(lang).render(LogReport(reads, LineFilter()))
+        Console(lang).render(LogReport(log_entries, LineFilter()))
         words = capsys.readouterr().out
         assert "{" not in words
         assert words.count("LEADING") >= 4

@@ -129,10 +129,10 @@ def test_write_logged_only_by_the_dead_leader_is_truncated(
 ):
     """Pauses both followers, writes once, and then kills the leader."""
     with Ensemble(tmp_path, launchers) as servers:
-        _write_and_cut_off(make_third_leader(servers))
+        _check_uncommitted_write_is_truncated(make_third_leader(servers))
 
 
-def _write_and_cut_off(mixed: Ensemble) -> None:
+def _check_uncommitted_write_is_truncated(mixed: Ensemble) -> None:
     session = Client(mixed[3], LONG_TIMEOUT_MS)
     mixed.wait_in_sync()
     mixed[1].pause()
@@ -180,9 +180,9 @@ def test_pings_keep_a_session_alive_on_every_server(mixed: Ensemble):
         sessions = [stack.enter_context(Client(s, 4000)) for s in mixed.servers]
         for sid, session in enumerate(sessions, start=1):
             session.ask("create", CREATE, create(f"/alive{sid}", b"", 1))
-        silent = Client(mixed[2], 4000)
-        stack.callback(silent.link.close)
-        silent.ask("create", CREATE, create("/silent", b"", 1))
+        silent_client = Client(mixed[2], 4000)
+        stack.callback(silent_client.link.close)
+        silent_client.ask("create", CREATE, create("/silent", b"", 1))
 
         def ping_and_list() -> set[str]:
             for session in sessions:

@@ -106,16 +106,16 @@ AUTH_REQUEST = Request(100, ZERO + buffer(b"digest") + buffer(b"bob:pw"))
 
 
 def error_code(
-    port: int, step_request: Request, password: bytes, *, authenticated: bool = False
+    port: int, tested_request: Request, password: bytes, *, authenticated: bool = False
 ) -> str:
     """Send one request in a new session; return its error code, or the disconnect."""
     with socket.create_connection((LOOPBACK, port), 10) as link:
         line = RecordingConnection(link, "client")
-        hello = CONNECT_REQUEST_PREFIX + password + b"\0"
-        link.sendall(struct.pack(">i", len(hello)) + hello)
+        connect_request = CONNECT_REQUEST_PREFIX + password + b"\0"
+        link.sendall(struct.pack(">i", len(connect_request)) + connect_request)
         try:
             line.frame()
-            for request in [AUTH_REQUEST] * authenticated + [step_request]:
+            for request in [AUTH_REQUEST] * authenticated + [tested_request]:
                 xid = SPECIAL_XID_BY_OP.get(request.op, 1)
                 body = struct.pack(">ii", xid, request.op) + request.body
                 link.sendall(struct.pack(">i", len(body)) + body)
@@ -123,7 +123,7 @@ def error_code(
         except ConnectionError:
             return CLOSED
         err = struct.unpack_from(">i", reply, 12)[0]
-        return f"{err} {reply[16:].hex()}" if step_request.op == MULTI else str(err)
+        return f"{err} {reply[16:].hex()}" if tested_request.op == MULTI else str(err)
 
 
 def answers(port: int, parent_path: bytes) -> dict[str, str]:

@@ -66,13 +66,13 @@ def delete_subtree(client: Client, path: bytes) -> None:
         client, RandomRequest(drawn.GET_CHILDREN, buffer(path or b"/") + b"\0")
     )
     for name in answer.body[0]:
-        child = path + b"/" + name
-        delete_subtree(client, child)
-        if child not in SYSTEM_PATHS:
+        child_path = path + b"/" + name
+        delete_subtree(client, child_path)
+        if child_path not in SYSTEM_PATHS:
             deleted = send_request(
-                client, RandomRequest(drawn.DELETE, buffer(child) + ANY_VERSION)
+                client, RandomRequest(drawn.DELETE, buffer(child_path) + ANY_VERSION)
             )
-            assert deleted.err == 0, child
+            assert deleted.err == 0, child_path
 
 
 def reset_server(server: Server, *, quota: bool) -> None:
@@ -80,14 +80,14 @@ def reset_server(server: Server, *, quota: bool) -> None:
     admin_client = Client(server)
     assert send_request(admin_client, SUPERUSER_AUTH_REQUEST).err == 0
     delete_subtree(admin_client, b"")
-    for kept in (b"/", *SYSTEM_PATHS):
+    for permanent_path in (b"/", *SYSTEM_PATHS):
         send_request(
             admin_client,
-            RandomRequest(drawn.SET_ACL, buffer(kept) + OPEN + ANY_VERSION),
+            RandomRequest(drawn.SET_ACL, buffer(permanent_path) + OPEN + ANY_VERSION),
         )
         send_request(
             admin_client,
-            RandomRequest(drawn.SET_DATA, buffer(kept) + NULL + ANY_VERSION),
+            RandomRequest(drawn.SET_DATA, buffer(permanent_path) + NULL + ANY_VERSION),
         )
     server.first_zxid = send_request(admin_client, drawn.create_request(ROOT_PATH)).zxid
     if quota:

@@ -19,7 +19,7 @@ from tests.interop.starts import (
     our_startup_outcome,
 )
 
-ROWS = [*CONFIG_CASES, *DATA_CASES]
+REFUSAL_CASES = [*CONFIG_CASES, *DATA_CASES]
 SEEDS = range(40)
 EXTENDED_SEEDS = range(40, 1500)
 
@@ -34,7 +34,7 @@ def case_id(row: RefusalCase) -> str:
     return re.sub(r"\W+", "-", row.cause)
 
 
-@pytest.mark.parametrize("row", ROWS, ids=case_id)
+@pytest.mark.parametrize("row", REFUSAL_CASES, ids=case_id)
 def test_our_startup_errors_match_the_documentation(
     row: RefusalCase, tmp_path: Path
 ) -> None:
@@ -47,13 +47,13 @@ def test_our_startup_errors_match_the_documentation(
 @pytest.mark.interop
 @pytest.mark.stories
 def test_java_startup_errors_match_the_documentation(tmp_path: Path) -> None:
-    folders = [tmp_path / str(number) for number in range(len(ROWS))]
-    starts = java_startup_outcomes(
-        row.write(folder) for row, folder in zip(ROWS, folders, strict=True)
+    folders = [tmp_path / str(number) for number in range(len(REFUSAL_CASES))]
+    java_outcomes = java_startup_outcomes(
+        row.write(folder) for row, folder in zip(REFUSAL_CASES, folders, strict=True)
     )
     mismatches = [
         (row.cause, start)
-        for row, start in zip(ROWS, starts, strict=True)
+        for row, start in zip(REFUSAL_CASES, java_outcomes, strict=True)
         if start.code != row.java[0] or row.java[1] not in start.message
     ]
     assert not mismatches
@@ -64,7 +64,7 @@ def test_java_startup_errors_match_the_documentation(tmp_path: Path) -> None:
 @pytest.mark.parametrize("code", [1, 2, 3])
 def test_java_exit_codes_match_the_documentation(code: int, tmp_path: Path) -> None:
     """Runs real Java, because the test harness only infers exit codes from errors."""
-    row = next(row for row in ROWS if row.java[0] == code)
+    row = next(row for row in REFUSAL_CASES if row.java[0] == code)
     process = subprocess.run(
         java(row.write(tmp_path)), capture_output=True, text=True, check=False
     )
@@ -97,11 +97,11 @@ def differences(
     java_result = java_startup_outcomes(configs)
     assert {0, 1, 3} <= {start.code for start in java_result}, "folders of every kind"
     return [
-        comparison
-        for comparison in zip(
+        seed_results
+        for seed_results in zip(
             seeds, applied_corruptions, our_results, java_result, strict=True
         )
-        if not _outcomes_match(*comparison[2:])
+        if not _outcomes_match(*seed_results[2:])
     ]
 
 

@@ -20,11 +20,11 @@ pytestmark = [
     pytest.mark.skipif(bool(missing()), reason=missing()),
 ]
 
-MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule"
-SERVER_JAAS = f"""Server {{ {MODULE} required
+LOGIN_MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule"
+SERVER_JAAS = f"""Server {{ {LOGIN_MODULE} required
     user_ada="of ada" user_super="of root"; }};
 """
-CLIENT_JAAS = f'Client {{ {MODULE} required username="ada" password="%s"; }};\n'
+CLIENT_JAAS = f'Client {{ {LOGIN_MODULE} required username="ada" password="%s"; }};\n'
 SETTINGS = {
     "authProvider.1": "org.apache.zookeeper.server.auth.SASLAuthenticationProvider",
     "superUser": "super",
@@ -72,8 +72,8 @@ def try_logins(folder: Path, launcher: Launcher) -> LoginResults:
             "super": run_as_user(server.address, "super", "of root"),
         }
         shell = {
-            "right": zkcli(folder, server.address, "of ada"),
-            "wrong": zkcli(folder, server.address, "a guess"),
+            "right": read_with_zkcli(folder, server.address, "of ada"),
+            "wrong": read_with_zkcli(folder, server.address, "a guess"),
         }
         return LoginResults(kazoo, shell)
 
@@ -90,7 +90,7 @@ def run_as_user(address: str, user: str, password: str) -> list[object]:
     bad_acl = [make_acl("sasl", "a@b@c")]
     sent: Queue[list[IAsyncResult]] = Queue()
 
-    def ask(state: str) -> None:
+    def send_requests_once_connected(state: str) -> None:
         if state == KazooState.CONNECTED:
             requests = [
                 client.create_async("/hers", b"secret", acl=ada_acl),
@@ -102,7 +102,7 @@ def run_as_user(address: str, user: str, password: str) -> list[object]:
 
     # kazoo calls this before it logs in. Its thread then sends what waits, or,
     # refused, fails it. Asking later would race with the end of that thread.
-    client.add_listener(ask)
+    client.add_listener(send_requests_once_connected)
     try:
         client.start_async()
         return [outcome(request) for request in sent.get(timeout=20)]
@@ -120,7 +120,7 @@ def outcome(request: IAsyncResult) -> object:
     return answer[0] if isinstance(answer, tuple) else answer
 
 
-def zkcli(folder: Path, address: str, password: str) -> str:
+def read_with_zkcli(folder: Path, address: str, password: str) -> str:
     """Read a znode with Java's unmodified zkCli, and return the outcome.
 
     It prints data and events from two threads: their order means nothing.

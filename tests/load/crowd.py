@@ -71,13 +71,13 @@ async def open_sessions(
     server: Server, count: int, *, timeout_ms: int = 30_000
 ) -> list[LoadClient]:
     """Open many sessions, a hundred at a time."""
-    callers: list[LoadClient] = []
-    while len(callers) < count:
-        batch_size = min(100, count - len(callers))
-        callers += await asyncio.gather(
+    clients: list[LoadClient] = []
+    while len(clients) < count:
+        batch_size = min(100, count - len(clients))
+        clients += await asyncio.gather(
             *[open_session(server, timeout_ms=timeout_ms) for _ in range(batch_size)]
         )
-    return callers
+    return clients
 
 
 def memory_mb(server: Server) -> float:

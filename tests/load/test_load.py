@@ -92,10 +92,12 @@ def test_node_serves_1000_idle_and_200_busy_sessions(tmp_path: Path) -> None:
         for client in [*idle_sessions, *callers, first]:
             client.abort()
 
-    with node(tmp_path) as alone:
-        asyncio.run(run_clients(alone[1]))
+    with node(tmp_path) as standalone_ensemble:
+        asyncio.run(run_clients(standalone_ensemble[1]))
         metric_line = "zk_num_alive_connections\t1\n"
-        alone.wait_for(lambda: metric_line in alone[1].ask("mntr"), "all have gone")
+        standalone_ensemble.wait_for(
+            lambda: metric_line in standalone_ensemble[1].ask("mntr"), "all have gone"
+        )
 
 
 def test_clients_that_never_read_cannot_exhaust_memory(tmp_path: Path) -> None:
@@ -123,7 +125,7 @@ def test_clients_that_never_read_cannot_exhaust_memory(tmp_path: Path) -> None:
 
 @pytest.mark.stories
 def test_slow_readers_eventually_get_every_reply(tmp_path: Path) -> None:
-    async def slow(client: LoadClient) -> list[int]:
+    async def read_slowly(client: LoadClient) -> list[int]:
         client.send_bytes(b"".join(read(n, "/big") for n in range(40)))
         records = []
         for _ in range(40):
@@ -138,7 +140,7 @@ def test_slow_readers_eventually_get_every_reply(tmp_path: Path) -> None:
         await create_znode(first, "/big", BIG_VALUE)
         before = memory_mb(server)
         callers = await open_sessions(server, 10)
-        replies = await asyncio.gather(*[slow(client) for client in callers])
+        replies = await asyncio.gather(*[read_slowly(client) for client in callers])
         assert replies == [list(range(40))] * 10
         assert peak_mb(server) - before < 10 * 4 + 60  # of 200 MB of answers
         for client in [*callers, first]:
@@ -153,17 +155,19 @@ def test_write_flood_is_held_back_by_the_outstanding_limit(
     tmp_path: Path,
 ) -> None:
     """40 clients each write 200 x 20 KB at once: 160 MB, mostly left in the sockets."""
-    clients, writes, data = 40, 200, b"x" * 20_000
+    clients, writes_per_client, data = 40, 200, b"x" * 20_000
 
     async def flood(client: LoadClient, number: int) -> None:
         await create_znode(client, f"/n{number}")
         client.send_bytes(
-            b"".join(write(n, f"/n{number}", data) for n in range(writes))
+            b"".join(write(n, f"/n{number}", data) for n in range(writes_per_client))
         )
-        replies = await client.receive_all(writes)
-        assert [(r.xid, r.err) for r in replies] == [(n, 0) for n in range(writes)]
+        replies = await client.receive_all(writes_per_client)
+        assert [(r.xid, r.err) for r in replies] == [
+            (n, 0) for n in range(writes_per_client)
+        ]
 
-    async def watch(server: Server, seen: list[int]) -> None:
+    async def poll_metrics(server: Server, seen: list[int]) -> None:
         while True:
             answer = await asyncio.to_thread(server.ask, "mntr")
             seen += [
@@ -177,7 +181,7 @@ def test_write_flood_is_held_back_by_the_outstanding_limit(
         callers = await open_sessions(server, clients)
         before = memory_mb(server)
         seen: list[int] = []
-        watch_task = asyncio.create_task(watch(server, seen))
+        watch_task = asyncio.create_task(poll_metrics(server, seen))
         await asyncio.gather(*[flood(c, n) for n, c in enumerate(callers)])
         watch_task.cancel()
         # One chunk of 256 KiB, 13 requests, from each client that was not full.

@@ -76,11 +76,11 @@ class MutantRunner:
                 items.sort(key=partial(_tests_other_module, mutant))
                 if not items:
                     raise session.Interrupted(f"no tests for {mutant.file}")
-                pid, output_path = self._fork(partial(self._run_mutant, mutant, items))
-                running[pid] = (mutant, output_path)
+                pid, result_fd = self._fork(partial(self._run_mutant, mutant, items))
+                running[pid] = (mutant, result_fd)
             pid, status = os.wait()
-            mutant, output_path = running.pop(pid)
-            self._note(mutant, status, _read_all(output_path))
+            mutant, result_fd = running.pop(pid)
+            self._note(mutant, status, _read_all(result_fd))
         return True
 
     def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
@@ -89,8 +89,8 @@ class MutantRunner:
 
     def _measure_test_costs(self, items: list[pytest.Item]) -> None:
         """Time each test, and abort if one fails without a mutant."""
-        pid, output_path = self._fork(lambda: self._time_tests(items))
-        text = _read_all(output_path)
+        pid, result_fd = self._fork(lambda: self._time_tests(items))
+        text = _read_all(result_fd)
         os.waitpid(pid, 0)
         for line in text.splitlines():
             cost_s, _, name = line.partition(" ")
@@ -147,14 +147,14 @@ class MutantRunner:
                 file.write(text.encode())
             os._exit(code)
 
-    def _note(self, mutant: Mutant, status: int, output_path: str) -> None:
+    def _note(self, mutant: Mutant, status: int, killing_test: str) -> None:
         if os.WIFSIGNALED(status):
             outcome = Outcome(
                 mutant, "endless", signal.Signals(os.WTERMSIG(status)).name
             )
         else:
             outcomes = {SURVIVED: "survived", KILLED: "killed", INVALID: "stillborn"}
-            outcome = Outcome(mutant, outcomes[os.WEXITSTATUS(status)], output_path)
+            outcome = Outcome(mutant, outcomes[os.WEXITSTATUS(status)], killing_test)
         self.outcomes.append(outcome)
         self.report(outcome)
 

@@ -58,12 +58,14 @@ def mutants_of_package(package: str) -> tuple[Mutant, ...]:
 def mutants_of_file(path: Path) -> list[Mutant]:
     """Return every mutant of one file."""
     tree = ast.parse(path.read_text(encoding="utf-8"))
-    shown = str(path.relative_to(ROOT)) if path.is_relative_to(ROOT) else path.name
+    display_path = (
+        str(path.relative_to(ROOT)) if path.is_relative_to(ROOT) else path.name
+    )
     seen: Counter[str] = Counter()
     found = []
     for index, edit in enumerate(list(edits(tree))):
         line, before, after = edit.describe()
-        mutant = Mutant(shown, index, line, edit.where, edit.kind, before, after)
+        mutant = Mutant(display_path, index, line, edit.where, edit.kind, before, after)
         if before != after:
             seen[mutant.key] += 1
             found.append(mutant._replace(number=seen[mutant.key]))
@@ -88,15 +90,15 @@ def apply_mutant(file: str, source: str, number: int) -> None:
     tree = ast.parse(source)
     edit = list(edits(tree))[number]
     edit.apply()
-    changed: dict[str, Any] = {"__name__": module.__name__, "__file__": file}
+    mutated_namespace: dict[str, Any] = {"__name__": module.__name__, "__file__": file}
     try:
-        exec(compile(ast.fix_missing_locations(tree), file, "exec"), changed)
+        exec(compile(ast.fix_missing_locations(tree), file, "exec"), mutated_namespace)
         if edit.where:
             _find_function(vars(module), edit.where).__code__ = _find_function(
-                changed, edit.where
+                mutated_namespace, edit.where
             ).__code__
         else:
-            _replace_constants(module, changed)
+            _replace_constants(module, mutated_namespace)
     except (SyntaxError, TypeError, ValueError, ArithmeticError) as error:
         raise InvalidMutant(str(error)) from error
 
@@ -118,9 +120,9 @@ def applied_mutant(key: str) -> Iterator[None]:
 
 def _find_function(names: Any, where: str) -> FunctionType:
     """Find a function or method, unwrapping properties and decorators."""
-    first, *more = where.split(".")
+    first, *attribute_names = where.split(".")
     found = names[first]
-    for name in more:
+    for name in attribute_names:
         found = vars(found)[name]
     found = getattr(found, "fget", None) or found
     found = getattr(found, "__func__", found)
@@ -129,22 +131,28 @@ def _find_function(names: Any, where: str) -> FunctionType:
     return found
 
 
-def _replace_constants(module: ModuleType, changed: dict[str, Any]) -> None:
+def _replace_constants(module: ModuleType, mutated_namespace: dict[str, Any]) -> None:
     """Replace the mutated constants in every module that imported them."""
     for name, value in vars(module).copy().items():
-        if not name.isupper() or name not in changed or changed[name] == value:
+        if (
+            not name.isupper()
+            or name not in mutated_namespace
+            or mutated_namespace[name] == value
+        ):
             continue
         for holder in _related_modules(module):
             if vars(holder).get(name) is value:
-                setattr(holder, name, changed[name])
+                setattr(holder, name, mutated_namespace[name])
 
-    _replace_defaults(vars(module), changed)
+    _replace_defaults(vars(module), mutated_namespace)
 
 
-def _replace_defaults(old: Any, changed: Any) -> None:
+def _replace_defaults(old_namespace: Any, mutated_namespace: Any) -> None:
     """Replace the mutated constants in NamedTuple and function defaults."""
-    for name in list(old):
-        value, other = (_unwrap(names.get(name)) for names in (old, changed))
+    for name in list(old_namespace):
+        value, other = (
+            _unwrap(names.get(name)) for names in (old_namespace, mutated_namespace)
+        )
         if isinstance(value, FunctionType) and isinstance(other, FunctionType):
             value.__defaults__ = other.__defaults__
             value.__kwdefaults__ = other.__kwdefaults__

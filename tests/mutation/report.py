@@ -105,11 +105,11 @@ def saved_runs() -> list[Run]:
     """Return every saved run, sorted by package and seed."""
     files = (HERE / "results").glob("*.json")
     runs = [Run(**json.loads(path.read_text(encoding="utf-8"))) for path in files]
-    order = {
+    rank_by_package = {
         package: index
         for index, package in enumerate((*PACKAGES_WITH_TARGET, "clients", "tree"))
     }
-    return sorted(runs, key=lambda run: (order[run.package], run.seed))
+    return sorted(runs, key=lambda run: (rank_by_package[run.package], run.seed))
 
 
 @cache
@@ -126,7 +126,10 @@ def load_verdicts() -> dict[str, tuple[str, str]]:
 def write() -> bool:
     """Write the report; return whether every required package meets the threshold."""
     runs, verdicts = saved_runs(), load_verdicts()
-    lines = [INTRODUCTION.format(bar=TARGET_PERCENT), *_table(runs, verdicts)]
+    lines = [
+        INTRODUCTION.format(bar=TARGET_PERCENT),
+        *_summary_table_lines(runs, verdicts),
+    ]
     for run in runs:
         lines += _survivor_lines(run, verdicts)
     lines += _killed_by_new_tests(runs, verdicts)
@@ -136,7 +139,9 @@ def write() -> bool:
     return all(run.share(verdicts) >= TARGET_PERCENT for run in runs_with_target)
 
 
-def _table(runs: list[Run], verdicts: dict[str, tuple[str, str]]) -> Iterator[str]:
+def _summary_table_lines(
+    runs: list[Run], verdicts: dict[str, tuple[str, str]]
+) -> Iterator[str]:
     yield "## What ran\n"
     headings = "package seed possible drawn killed survived equivalent share".split()
     yield f"| {' | '.join(headings)} |"

@@ -181,8 +181,13 @@ def _is_vote_change(sentence, facts):
     """Return whether a row of `votes` describes a change that was recorded."""
     node = facts.nodes[int(re.match(r"n(\d+)", sentence)[1])]
     election = node.election
-    if own := re.search(r"votes for itself: epoch (\d+), zxid (\w+)", sentence):
-        return Vote(int(own[1]), int(own[2], 0), node.sid) in node.own_votes
+    if own_vote_match := re.search(
+        r"votes for itself: epoch (\d+), zxid (\w+)", sentence
+    ):
+        return (
+            Vote(int(own_vote_match[1]), int(own_vote_match[2], 0), node.sid)
+            in node.own_votes
+        )
     if join_match := re.search(r"hears that n(\d+) leads already", sentence):
         decision = election.decision
         return (decision.how, decision.leader) == ("join", int(join_match[1]))

@@ -162,7 +162,7 @@ _QUORUM_DECISIONS = (
 
 
 @claim("changed rule: a majority of <#> (?:is|should be) <#>")
-def need_was_changed(c, voters, majority):
+def quorum_size_was_changed(c, voters, majority):
     quorum_size = getattr(c.event, "need", c.facts.need)
     expected = (len(c.facts.voters), c.facts.majority)
     return (voters, majority) == expected and quorum_size != majority
@@ -170,7 +170,7 @@ def need_was_changed(c, voters, majority):
 
 @claim("changed rule: these servers need <#>, a majority of <#> is <#>")
 def effective_quorum_size(c, need, voters, majority):
-    return need == c.facts.need and need_was_changed(c, voters, majority)
+    return need == c.facts.need and quorum_size_was_changed(c, voters, majority)
 
 
 @claim("changed rule: it goes ahead without a majority")
@@ -187,7 +187,7 @@ def gave_up_despite_quorum(c):
     "changed rule: it counts <L> without such a vote in round <#>",
     "changed rule: it counts <L> without an ACK of NEWLEADER",
 )
-def counted_without_proof(c, missing, round_=None):
+def counted_ineligible_servers(c, missing, round_=None):
     counted_sids, eligible_sids = counted_and_eligible(c)
     return missing == counted_sids - eligible_sids and round_ in (
         None,
@@ -206,7 +206,7 @@ def _rival_votes(c, loser):
 
 
 @claim("over <N>: <N>'s vote is better: newer epoch <#>, not <#>")
-def rival_by_epoch(c, loser, winner, new, old):
+def rival_lost_on_epoch(c, loser, winner, new, old):
     is_own_vote = c.election.vote
     is_known = any(vote.epoch == old for vote in _rival_votes(c, loser))
     return (
@@ -217,14 +217,14 @@ def rival_by_epoch(c, loser, winner, new, old):
 
 
 @claim("over <N>: <N>'s vote is better: same epoch <#>, newer zxid <Z>, not <Z>")
-def rival_by_zxid(c, loser, winner, epoch, *zxids):
+def rival_lost_on_zxid(c, loser, winner, epoch, *zxids):
     new, old = zxids
     is_known = Vote(epoch, old, loser) in _rival_votes(c, loser)
     return is_known and new > old and c.election.vote == Vote(epoch, new, winner)
 
 
 @claim("over <N>: <N>'s vote is better: same epoch <#>, same zxid <Z>, higher id")
-def rival_by_id(c, loser, winner, epoch, zxid):
+def rival_lost_on_id(c, loser, winner, epoch, zxid):
     is_known = Vote(epoch, zxid, loser) in _rival_votes(c, loser)
     return is_known and winner > loser and c.election.vote == Vote(epoch, zxid, winner)
 
@@ -250,19 +250,19 @@ def _was_adopted(c, old, new):
 
 
 @claim("<N>'s vote is better: newer epoch <#>, not <#>")
-def adopted_by_epoch(c, winner, new, old):
+def adopted_vote_with_newer_epoch(c, winner, new, old):
     before = Vote(old, c.event.old_zxid, c.event.old_leader)
     return new > old and _was_adopted(c, before, Vote(new, c.event.new_zxid, winner))
 
 
 @claim("<N>'s vote is better: same epoch <#>, newer zxid <Z>, not <Z>")
-def adopted_by_zxid(c, winner, epoch, new, old):
+def adopted_vote_with_higher_zxid(c, winner, epoch, new, old):
     before = Vote(epoch, old, c.event.old_leader)
     return new > old and _was_adopted(c, before, Vote(epoch, new, winner))
 
 
 @claim("<N>'s vote is better: same epoch <#>, same zxid <Z>, higher id")
-def adopted_by_id(c, winner, epoch, zxid):
+def adopted_vote_with_higher_id(c, winner, epoch, zxid):
     before = Vote(epoch, zxid, c.event.old_leader)
     return _was_adopted(c, before, Vote(epoch, zxid, winner))
 
@@ -273,8 +273,8 @@ def adopted_by_id(c, winner, epoch, zxid):
 )
 def joined_newer_round(c, sender, round_):
     last = c.election.received[-1]
-    newer = c.kind != "RoundJoined" or round_ > c.event.old_round
-    return newer and (last.sender, last.round) == (sender, round_)
+    is_newer_round = c.kind != "RoundJoined" or round_ > c.event.old_round
+    return is_newer_round and (last.sender, last.round) == (sender, round_)
 
 
 @claim("<N> votes for <N>; it has no vote of its own")
@@ -445,8 +445,8 @@ def is_confirmed(c, leader, available, need):
 def is_next_epoch(c):
     known_epochs = {c.node.epoch_at_election, *c.node.reported.values()}
     connected = (c.node.reported[sid] for sid in c.node.connected)
-    highest = max([c.node.epoch_at_election, *connected])
-    return c.event.epoch - 1 in known_epochs and c.event.epoch > highest
+    highest_epoch = max([c.node.epoch_at_election, *connected])
+    return c.event.epoch - 1 in known_epochs and c.event.epoch > highest_epoch
 
 
 @claim("observers do not vote: the majority is untouched")
@@ -472,22 +472,22 @@ def _reported_zxid(c, zxid):
 
 
 @claim("same history, both end at <Z>")
-def same_history(c, zxid):
+def zxid_equals_last_committed(c, zxid):
     return _reported_zxid(c, zxid) and zxid == c.event.max_committed
 
 
 @claim("it ends at <Z>, inside our window <Z>…<Z>")
-def inside_window(c, zxid, low, high):
+def zxid_is_inside_commit_log(c, zxid, low, high):
     return _reported_zxid(c, zxid) and low <= zxid < high == c.event.max_committed
 
 
 @claim("it ends at <Z>, before our window <Z>…<Z>")
-def before_window(c, zxid, low, high):
+def zxid_is_before_commit_log(c, zxid, low, high):
     return _reported_zxid(c, zxid) and zxid < low <= high == c.event.max_committed
 
 
 @claim("it ends at <Z>, past the (?:leader's|agreed) history: truncate to <Z>")
-def past_history(c, zxid, end):
+def zxid_is_past_last_committed(c, zxid, end):
     return _reported_zxid(c, zxid) and zxid > end == c.event.max_committed
 
 
@@ -573,9 +573,9 @@ def faults_active(c):
 
 
 @claim("<N> and <N> have the same log, so the higher id wins")
-def caption_by_id(c, old, new):
+def vote_changed_for_higher_id(c, old, new):
     event = c.event
-    return old == event.old_leader and adopted_by_id(
+    return old == event.old_leader and adopted_vote_with_higher_id(
         c, new, event.new_epoch, event.new_zxid
     )
 
@@ -584,16 +584,16 @@ def caption_by_id(c, old, new):
     "<N> has a newer log than <N>, and the log counts before the id",
     r"<N> has a newer log than <N>\. The small marks decide",
 )
-def caption_by_zxid(c, new, old):
+def vote_changed_for_higher_zxid(c, new, old):
     event = c.event
-    return new != old == event.old_leader and adopted_by_zxid(
+    return new != old == event.old_leader and adopted_vote_with_higher_zxid(
         c, new, event.new_epoch, event.new_zxid, event.old_zxid
     )
 
 
 @claim("<N> has reached epoch <#>, <N> only epoch <#>")
-def caption_by_epoch(c, new, new_epoch, old, old_epoch):
-    return new != old == c.event.old_leader and adopted_by_epoch(
+def vote_changed_for_newer_epoch(c, new, new_epoch, old, old_epoch):
+    return new != old == c.event.old_leader and adopted_vote_with_newer_epoch(
         c, new, new_epoch, old_epoch
     )
 
@@ -608,7 +608,7 @@ def _named_writes(c, pattern):
 
 
 @claim(r"It is on <#> of <#> disks: a majority\.")
-def on_a_majority(c, available, voters):
+def write_is_on_a_majority(c, available, voters):
     copies_match = any(
         c.facts.copy_count(zxid) == available for zxid in _batch_zxids(c)
     )
@@ -618,7 +618,7 @@ def on_a_majority(c, available, voters):
 
 
 @claim(r"It is on <#> of <#> disks\. The block stays hollow until a majority has it")
-def on_a_minority(c, available, voters):
+def write_is_on_a_minority(c, available, voters):
     copies_match = any(
         c.facts.copy_count(zxid) == available for zxid in _batch_zxids(c)
     )
@@ -638,14 +638,14 @@ def committed(c):
 
 
 @claim(r"drops .+\. It never reached a majority of disks")
-def dropped_unsaved(c):
+def dropped_writes_lacked_majority(c):
     writes = _named_writes(c, r"drops (.+?)\. It")
     majority = c.facts.majority
     return all(any(c.facts.copy_count(z) < majority for z in zxids) for zxids in writes)
 
 
 @claim(r"drops .+\. It was on a majority of disks")
-def dropped_saved(c):
+def dropped_write_had_majority(c):
     writes = _named_writes(c, r"drops (.+?)\. It")
     majority = c.facts.majority
     return any(c.facts.copy_count(z) >= majority for zxids in writes for z in zxids)

@@ -126,7 +126,7 @@ class Facts:
         name = type(event).__name__
         if record.node in self.nodes:
             node = self.nodes[record.node]
-            _vote(node, name, event, record.at_ms)
+            _track_election(node, name, event, record.at_ms)
             _track_role(node, name, event)
             _track_learners(node, name, event)
             self._track_writes(node.sid, name, event)
@@ -151,7 +151,7 @@ def _mark_node_down(node):
     node.leader = 0
 
 
-def _vote(node, name, event, at_ms):
+def _track_election(node, name, event, at_ms):
     election = node.election
     if name == "ElectionStarted":
         vote = Vote(event.peer_epoch, event.zxid, event.leader)
@@ -198,14 +198,15 @@ def _track_role(node, name, event):
     elif name in ("ServingStopped", "LeaderLost"):
         node.serving = False
     elif (
-        name == "LeadershipLost" or (name, getattr(event, "new", "")) == _STARTS_LOOKING
+        name == "LeadershipLost"
+        or (name, getattr(event, "new", "")) == _CHANGE_TO_LOOKING
     ):
         node.state = "LOOKING"
         node.leader = 0
         node.serving = False
 
 
-_STARTS_LOOKING = ("StateChanged", "LOOKING")
+_CHANGE_TO_LOOKING = ("StateChanged", "LOOKING")
 
 
 def _track_learners(node, name, event):

@@ -89,7 +89,7 @@ def check(commands, seed=1):
     """Run commands in a new lab; return the checker after verifying the run."""
     live_lines = {}
 
-    def keep(world, record):
+    def narrate_and_record(world, record):
         live_lines[record.id] = narrate(world, record)
         return live_lines[record.id]
 
@@ -97,7 +97,7 @@ def check(commands, seed=1):
     with (
         harmless_bug(),
         Sandbox(seed) as sandbox,
-        patch.object(follower, "narrate", keep),
+        patch.object(follower, "narrate", narrate_and_record),
     ):
         config = sandbox.home / "zoo.cfg"
         config.write_text(_ONE_VOTER_CONFIG.format(folder=sandbox.home))

@@ -21,14 +21,14 @@ def test_split_brain_is_attributed_to_the_changed_quorum_rule():
         status = output(sandbox, "status")
         sandbox.run("do --node 1 'create /a 1'")
         sandbox.run("do --node 3 'create /a 2'")
-        call = output(sandbox, "call 'get /a'")
+        call_output = output(sandbox, "call 'get /a'")
         heal_output = output(sandbox, "heal f1")
         why_output = output(sandbox, "why")
     assert "1 of 4, needs 2; changed rule: a majority of 4 is 3" in started
     assert "needs 3" not in started
     assert f"4/4 voters serving, at most 2 under one leader; {rule}" in status
-    assert "n2, n4 each lead with a history of their own" in call
-    assert "Not yet at zxid" not in call
+    assert "n2, n4 each lead with a history of their own" in call_output
+    assert "Not yet at zxid" not in call_output
     assert f"still led by n2, n4 after 50 s; {rule}" in heal_output
     assert "heal --all" not in heal_output
     assert "nobody may serve" not in why_output
@@ -39,12 +39,12 @@ def test_repair_advice_uses_the_changed_quorum_size():
     rule = "changed rule: these servers need 3, a majority of 3 is 2"
     with Sandbox() as sandbox:
         sandbox.run("up --bug all-must-agree")
-        killed = output(sandbox, "kill 1,2")
+        kill_output = output(sandbox, "kill 1,2")
         status = output(sandbox, "status")
         started = output(sandbox, "start 1")
         why_output = output(sandbox, "why")
-    assert "1 of 3, needs 3; changed rule: a majority of 3 is 2" in killed
-    assert f"{rule}) · 2 of n1, n2 must start" in killed
+    assert "1 of 3, needs 3; changed rule: a majority of 3 is 2" in kill_output
+    assert f"{rule}) · 2 of n1, n2 must start" in kill_output
     assert f"{rule}) · 2 of n1, n2 must start" in status
     assert "earlier verdict, 30 s after the lab opened: a majority (n1, n2)" in status
     assert f"no leader: 2 of 3 voters up; {rule}" in started

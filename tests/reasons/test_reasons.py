@@ -16,8 +16,14 @@ TWO_LEADERS_COMMANDS = ["up --bug half-is-enough", "partition 1 / rest"]
 
 def captions(sandbox):
     entries = Entries(initial_state((1, 2, 3), ()))
-    turns = (entries.add(record).get("caption") for record in sandbox.records())
-    return [(turn["what"][0], turn["why"] and turn["why"][0]) for turn in turns if turn]
+    entry_captions = (
+        entries.add(record).get("caption") for record in sandbox.records()
+    )
+    return [
+        (caption["what"][0], caption["why"] and caption["why"][0])
+        for caption in entry_captions
+        if caption
+    ]
 
 
 @pytest.mark.parametrize("commands", [CUT_OFF_LEADER_COMMANDS, TWO_LEADERS_COMMANDS])

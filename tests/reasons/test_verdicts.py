@@ -93,8 +93,8 @@ def test_violation_appears_in_command_output_status_replay_and_html():
     english = "/b was acknowledged and is now gone: n1 serves without it"
     chinese_verdict = "/b 已被确认，现在却不见了：正在服务的 n1 上没有它"
     with Sandbox() as sandbox:
-        split = play(sandbox, "half-is-enough", ["up", "partition 1 / rest"])
-        assert "✕ verdict  n1, n2 both lead and accept writes" in split
+        partition_output = play(sandbox, "half-is-enough", ["up", "partition 1 / rest"])
+        assert "✕ verdict  n1, n2 both lead and accept writes" in partition_output
         sandbox.precompute()
         sandbox.unload()  # the monitor must survive a snapshot
         output = sandbox.run("do --node 2 'create /b 1'").out
@@ -120,12 +120,12 @@ def test_violation_appears_in_command_output_status_replay_and_html():
 def test_conflicting_writes_are_reported_as_a_violation_until_undone():
     commands = ["up", "do 'create /a 1'", "partition 1 / rest"]
     commands += ["do --node 1 'set /a 2'", "do --node 2 'set /a 3'"]
-    conflict = "two servers (n1, n2) acknowledged conflicting writes to /a"
+    conflict_message = "two servers (n1, n2) acknowledged conflicting writes to /a"
     with Sandbox() as sandbox:
-        assert conflict in play(sandbox, "half-is-enough", commands)
+        assert conflict_message in play(sandbox, "half-is-enough", commands)
         sandbox.run("undo")
-        assert conflict not in sandbox.run("status").out
-        assert conflict in sandbox.run(commands[-1]).out
+        assert conflict_message not in sandbox.run("status").out
+        assert conflict_message in sandbox.run(commands[-1]).out
 
 
 def test_sim_reports_a_violation_that_no_client_observed():

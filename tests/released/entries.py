@@ -18,7 +18,7 @@ def unpack_lab(entry: str, home: Path, first_port: int = 0) -> Path:
     lab_json = json.loads((home / "labs" / "default" / "lab.json").read_text())
     original_home = lab_json["nodes"][0]["data_dir"].partition("/labs/")[0]
     base = lab_json["base_port"]
-    port_bases = [base + 100 * family for family in range(4)]
+    port_bases = [base + 100 * block_index for block_index in range(4)]
     port_prefixes = "|".join(str(port // 100) for port in port_bases)
     port = re.compile(rf"\b(?:{port_prefixes})\d\d\b")
     for path in (*home.glob("labs/*/lab.json"), *home.glob("labs/*/n*/zoo.cfg")):

@@ -39,8 +39,8 @@ def test_a_saved_attempt_keeps_its_score_and_can_be_finished(tab):
         assert ask(tab, "do", line=line)["code"] == 0
     for line in ask(tab, "exercise")["commands"]:
         assert ask(tab, "do", line=line)["code"] == 0
-    card = ask(tab, "exercise")
-    assert (card["score"], card["most"]) == (12, 12)
+    exercise_status = ask(tab, "exercise")
+    assert (exercise_status["score"], exercise_status["most"]) == (12, 12)
 
 
 def test_link_from_a_release_reproduces_the_same_leaders_and_data(tab):
@@ -56,9 +56,9 @@ def test_link_from_a_release_reproduces_the_same_leaders_and_data(tab):
 
 def test_link_reproduces_the_events_the_release_recorded(tab):
     restore(tab, json.loads(STORED_RECORD_JSON)["state"])
-    digests = [command_name.digest for command_name in tab.box.commands]
+    digests = [command.digest for command in tab.box.commands]
     ask(tab, "follow", link=json.loads(STORED_RECORD_JSON)["link"])
-    assert [command_name.digest for command_name in tab.box.commands] == digests
+    assert [command.digest for command in tab.box.commands] == digests
 
 
 @pytest.mark.parametrize("changed", [False, True])

@@ -43,16 +43,16 @@ def test_stored_znodes_match_what_the_release_reported(cli: Cli, entry: str) -> 
         for path in newest_recovery.tree.nodes
         if path
     }
-    for usage in (stored_znodes, expected):  # the first release did not count it
-        del usage["/zookeeper/quota/limited/zookeeper_stats"]
+    for znodes in (stored_znodes, expected):  # the first release did not count it
+        del znodes["/zookeeper/quota/limited/zookeeper_stats"]
     assert stored_znodes == expected
 
 
 def _znode_row(tree: Tree, path: str) -> list[Any]:
     """Return a znode as `tests.released.znodes.shown` writes it."""
     node = tree.nodes[path]
-    granted = tree.acls.entries(node.acl)
-    entries = sorted([item.perms, item.id.scheme, item.id.id] for item in granted)
+    acl_entries = tree.acls.entries(node.acl)
+    entries = sorted([item.perms, item.id.scheme, item.id.id] for item in acl_entries)
     digest = sha256(node.data or b"").hexdigest()[:16]
     return [digest, list(STAT.unpack(node.packed_stat())), entries]
 

@@ -82,10 +82,10 @@ class Stage:
         self.send_event(callee, on.LinkUp(self.last_link_number))
         self.send_event(self.servers[caller], on.LinkUp(do.UPSTREAM))
 
-    def call(self, outsider: int, leader: int) -> None:
+    def call(self, caller_sid: int, leader: int) -> None:
         """Connect a peer that is not one of the scenario's servers."""
         self.last_link_number += 1
-        self.links[leader, outsider] = self.last_link_number
+        self.links[leader, caller_sid] = self.last_link_number
         self.send_event(self.servers[leader], on.LinkUp(self.last_link_number))
 
     def hang_up(self, first: int, other: int) -> None:
@@ -192,10 +192,12 @@ class Stage:
                 self._perform_one(server, do.Send((do.UPSTREAM,), [packet]))
             case do.ReadLog(link, first, last):
                 log = server.disk.log
-                read = [txn for txn in log if first <= txn[0] <= last]
+                txns_in_range = [txn for txn in log if first <= txn[0] <= last]
                 self.print_line(f"n{sid} disk: reads {show(first)} to {show(last)}")
-                known = read and read[0][0] == first
-                self.send_event(server, on.LogRead(link, read if known else []))
+                known = txns_in_range and txns_in_range[0][0] == first
+                self.send_event(
+                    server, on.LogRead(link, txns_in_range if known else [])
+                )
             case do.Dial(called, follower):
                 self.dial(sid, called, "observers" if follower else "learners")
             case do.Listen(observers):
@@ -226,8 +228,8 @@ class Stage:
             case do.Prepare(link, requests):
                 link_peer = self.peer_on(sid, link)
                 for request in requests:
-                    order = f"to order request {request.cxid}"
-                    self.print_line(f"n{sid} is asked by n{link_peer} {order}")
+                    request_text = f"to order request {request.cxid}"
+                    self.print_line(f"n{sid} is asked by n{link_peer} {request_text}")
             case do.Revalidate(link, session):
                 link_peer = self.peer_on(sid, link)
                 self.print_line(

@@ -358,11 +358,11 @@ class FastHost(Host):
 
     # --- clients ----------------------------------------------------------------
 
-    def accept(self, address: str, replies: Channel) -> Connection | None:
+    def accept(self, address: str, reply_channel: Channel) -> Connection | None:
         """Accept a client's connection."""
         conn = self.server.service.connect(address, self.world.now_ms)
         if conn is not None:
-            self.clients[conn] = replies
+            self.clients[conn] = reply_channel
         return conn
 
     def feed(self, conn: Connection, chunk: bytes | ConnectionClosed) -> None:

@@ -18,9 +18,9 @@ def test_guarantees_hold_with_hierarchical_quorums(seed: int) -> None:
 def test_simple_majority_in_place_of_groups_is_detected(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
-    def agrees(self: HierarchicalMajority, sids: Iterable[int]) -> bool:
+    def agrees_ignoring_groups(self: HierarchicalMajority, sids: Iterable[int]) -> bool:
         return Majority(self.voters).agrees(sids)
 
-    monkeypatch.setattr(HierarchicalMajority, "agrees", agrees)
+    monkeypatch.setattr(HierarchicalMajority, "agrees", agrees_ignoring_groups)
     violations = (run_schedule(seed, grouped=True).broken for seed in range(20))
     assert next(filter(None, violations), "") != ""

@@ -25,9 +25,9 @@ def test_guarantees_hold_during_reconfiguration(seed: int) -> None:
 def test_counting_only_one_config_during_reconfig_is_detected(
     config_index: int, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    def agrees(self: JointMajority, sids: Iterable[int]) -> bool:
+    def agrees_in_one_config(self: JointMajority, sids: Iterable[int]) -> bool:
         return self.majorities[config_index].agrees(frozenset(sids))
 
-    monkeypatch.setattr(JointMajority, "agrees", agrees)
+    monkeypatch.setattr(JointMajority, "agrees", agrees_in_one_config)
     violations = (run_schedule(seed, reconfiguring=True).broken for seed in range(200))
     assert next(filter(None, violations), "") != ""

@@ -126,12 +126,12 @@ def test_guarantees_hold_while_old_files_are_purged() -> None:
 @pytest.mark.stories
 @pytest.mark.sim
 def test_cleaner_deletes_only_expired_nodes() -> None:
-    cleaned = 0
+    cleaned_znode_count = 0
     for seed in (102, 107, 112, 115):
         result = run_schedule(seed, expiring=True)
         assert not result.broken, f"seed {seed}: {result.broken}"
-        cleaned += result.cleaned_count
-    assert cleaned > 0, "void: no container and no TTL node has ended"
+        cleaned_znode_count += result.cleaned_count
+    assert cleaned_znode_count > 0, "void: no container and no TTL node has ended"
 
 
 @pytest.mark.sim

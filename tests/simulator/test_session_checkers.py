@@ -13,7 +13,7 @@ from simulator.checkers.writes import Write, WriteChecker
 from tests.simulator.fast_mode import run_schedule
 from tests.simulator.test_judges import BASE_ZXID, SESSION, entry
 
-SEEDS = 30
+SEED_COUNT = 30
 STALL_DRILL = "reconnects_while_commits_stall"
 # The checks that would notice the same bug first.
 REPLY_CHECKS = [(WriteChecker, "acked"), (ReplyChecker, "_check_write")]
@@ -44,7 +44,7 @@ def test_checker_finds_a_planted_bug(bug, muted_checks, message, monkeypatch):
         monkeypatch.setattr(owner, check, lambda *_: None)
     with planted(bug):
         violations = (
-            run_schedule(seed, drill=STALL_DRILL).broken for seed in range(SEEDS)
+            run_schedule(seed, drill=STALL_DRILL).broken for seed in range(SEED_COUNT)
         )
         assert any(message in broken for broken in violations)
 

@@ -57,7 +57,7 @@ def test_down_removes_a_lab_while_load_and_watch_are_running(cli):
     cli.up()
     cli.ok("load", "--rate", "5", "--background")
     cli.ok("do", "--async", "--later", "create /unawaited 1")
-    pids = [helper.pid for helper in running(cli.home / "labs/default")]
+    pids = [helper_process.pid for helper_process in running(cli.home / "labs/default")]
     pids += [node["pid"] for node in cli.status()["nodes"]]
     assert [is_alive(pid) for pid in pids] == [True] * 5
     with locked(cli.home / "labs/default", "a test"):

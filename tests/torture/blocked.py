@@ -27,8 +27,8 @@ def command(
         assert answer.status == 200, f"{answer.status}: {text}"
     finally:
         link.close()
-    found: list[dict[str, Any]] = json.loads(text)
-    return found
+    fault_list: list[dict[str, Any]] = json.loads(text)
+    return fault_list
 
 
 def cut(ensemble: Ensemble, pairs: Iterable[tuple[int, int]], **kwargs: object) -> None:

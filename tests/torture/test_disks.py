@@ -56,20 +56,20 @@ def test_twenty_failing_fsyncs_end_the_node_and_lose_nothing(tmp_path: Path, see
     with Ensemble(tmp_path, [ours] * 3, settings=SETTINGS) as ensemble:
         victim = ensemble[VICTIM_SID]
         ensemble.start(1, 2)
-        with Workload(endpoints(ensemble), seed) as work:
-            work.wait_acknowledged(time.monotonic())
+        with Workload(endpoints(ensemble), seed) as workload:
+            workload.wait_acknowledged(time.monotonic())
             for failure_number in range(1, FAILURE_COUNT + 1):
                 victim.launcher = failing_fsync_launcher(failure_number)
                 victim.start()
                 exit_codes.append(_wait_for_exit(victim, ensemble))
-                work.wait_acknowledged(time.monotonic())
+                workload.wait_acknowledged(time.monotonic())
                 victim.launcher = ours
                 victim.start()
                 ensemble.wait_serving()
-                work.wait_for_more(WRITES_MIN // FAILURE_COUNT + 1)
+                workload.wait_for_more(WRITES_MIN // FAILURE_COUNT + 1)
                 if failure_number < FAILURE_COUNT:
                     victim.kill()
-        check_current_logs("failing fsync", work.history, ensemble, tmp_path)
+        check_current_logs("failing fsync", workload.history, ensemble, tmp_path)
         text = victim.log().count("disk: ")
     disk_exit_count = exit_codes.count(DISK_FAILURE_EXIT_CODE)
     figures.record_figure(
@@ -91,17 +91,17 @@ def test_a_leader_whose_disk_fails_under_load_loses_nothing(tmp_path: Path, seed
         follower.kill()
         follower.launcher = ours
         ensemble.start(follower.sid)
-        with Workload(endpoints(ensemble), seed) as work:
-            work.wait_for_more(100)
+        with Workload(endpoints(ensemble), seed) as workload:
+            workload.wait_for_more(100)
             code = _wait_for_exit(victim, ensemble)
             end_s = time.monotonic()
-            work.wait_acknowledged(end_s)
+            workload.wait_acknowledged(end_s)
             victim.launcher = ours
             victim.start()
             ensemble.wait_serving()
-            work.wait_for_more(WRITES_MIN)
+            workload.wait_for_more(WRITES_MIN)
         check_current_logs(
-            "failing fsync of a leader", work.history, ensemble, tmp_path
+            "failing fsync of a leader", workload.history, ensemble, tmp_path
         )
     assert code == DISK_FAILURE_EXIT_CODE
     delete_server_files(tmp_path)
@@ -119,11 +119,11 @@ def small_file_system(server: Server) -> Iterator[Callable[[], None]]:
         server.data.mkdir()
         (data / "myid").write_text(myid_text)
 
-        def grow() -> None:
+        def enlarge_file_system() -> None:
             remount_command = ["mount", "-o", "remount,size=64m", str(data)]
             subprocess.run(remount_command, check=True)
 
-        yield grow
+        yield enlarge_file_system
     finally:
         subprocess.run(["umount", "-l", str(data)], check=True)
 
@@ -155,15 +155,15 @@ def test_full_disk_exits_with_one_error_line_and_loses_nothing(
     ):
         victim = ensemble[VICTIM_SID]
         ensemble.start()
-        with Workload(endpoints(ensemble), seed) as work:
+        with Workload(endpoints(ensemble), seed) as workload:
             code = _wait_for_exit(victim, ensemble)
-            work.wait_acknowledged(time.monotonic())
+            workload.wait_acknowledged(time.monotonic())
             make_room()
             victim.start()
             ensemble.wait_serving()
-            work.wait_for_more(50)
+            workload.wait_for_more(50)
         stage = f"full disk ({how})"
-        check_current_logs(stage, work.history, ensemble, tmp_path)
+        check_current_logs(stage, workload.history, ensemble, tmp_path)
         lines = [line for line in victim.log().splitlines() if "disk: " in line]
         _stop(ensemble)
     figures.record_figure(stage, "exit code", code, DISK_FAILURE_EXIT_CODE)

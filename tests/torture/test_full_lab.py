@@ -32,9 +32,11 @@ def cli(tmp_path: Path) -> Iterator[Cli]:
 def test_lab_on_a_full_disk_reports_it_and_recovers(cli: Cli) -> None:
     cli.up()
     assert "disk  " not in cli.ok("status")
-    fill = cli.home.parent / "fill"
+    filler_path = cli.home.parent / "fill"
     fill_result = subprocess.run(
-        ["dd", "if=/dev/zero", f"of={fill}", "bs=64k"], capture_output=True, check=False
+        ["dd", "if=/dev/zero", f"of={filler_path}", "bs=64k"],
+        capture_output=True,
+        check=False,
     )
     assert b"No space left" in fill_result.stderr
     result = cli.run("do", "create /a 1")
@@ -46,7 +48,7 @@ def test_lab_on_a_full_disk_reports_it_and_recovers(cli: Cli) -> None:
     )
     assert "labctl start down" in status
     assert "has 0 KiB left" in cli.ok("why")
-    fill.unlink()
+    filler_path.unlink()
     assert "quorum: yes (3/3 voters)" in cli.ok("start", "down")
     assert "created /a" in cli.ok("do", "create /a 1")
     serving_count = sum(node["serving"] for node in cli.status()["nodes"])

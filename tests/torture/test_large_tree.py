@@ -41,10 +41,12 @@ def test_empty_server_syncs_a_million_znodes_on_the_first_attempt(
             )
             work.wait_for_more(100)
         assert ensemble.leader() is leader
-        plans = [e for e in leader.events_named("SyncPlanned") if e["sid"] == third.sid]
+        sync_plans = [
+            e for e in leader.events_named("SyncPlanned") if e["sid"] == third.sid
+        ]
         peak_kib, tree = _memory_kib(third, "VmHWM"), _memory_kib(leader, "VmRSS")
         figures.record_figure(
-            STAGE, "snapshots until the third server followed", len(plans), 1
+            STAGE, "snapshots until the third server followed", len(sync_plans), 1
         )
         figures.record_figure(
             STAGE,
@@ -52,7 +54,7 @@ def test_empty_server_syncs_a_million_znodes_on_the_first_attempt(
             f"{peak_kib / tree:.2f}",
             f"<= {PEAK_MEMORY_RATIO_MAX}",
         )
-        assert [plan["mode"] for plan in plans] == ["SNAP"]
+        assert [plan["mode"] for plan in sync_plans] == ["SNAP"]
         assert peak_kib <= PEAK_MEMORY_RATIO_MAX * tree, (
             f"{peak_kib} KiB at the peak, the tree is {tree}"
         )

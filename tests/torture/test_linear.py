@@ -97,8 +97,8 @@ def test_only_reads_that_directly_follow_a_write_are_checked() -> None:
     other = first_create._replace(
         session=8, cxid=8, path="/o", called=3.5, returned=3.8
     )
-    own_read = stale_read._replace(behind=8)
-    assert check(History([first_create, later_write, other, own_read])) == [
+    read_after_own_write = stale_read._replace(behind=8)
+    assert check(History([first_create, later_write, other, read_after_own_write])) == [
         "no order explains the 3 calls on /k"
     ]
 

@@ -99,13 +99,13 @@ FAULTS = (stall_commits, drop_connections, stall_commits, stall_commits, kill_le
 def wait_for_everyones_turn(ensemble: Ensemble, contenders: list[Contender]) -> None:
     before = {contender: contender.turn_count for contender in contenders}
 
-    def done() -> bool:
+    def all_held_lock_again() -> bool:
         assert not [
             failure for contender in contenders for failure in contender.failures
         ]
         return all(contender.turn_count > turns for contender, turns in before.items())
 
-    ensemble.wait_for(done, "every contender has held the lock again")
+    ensemble.wait_for(all_held_lock_again, "every contender has held the lock again")
 
 
 def test_lock_stays_exclusive_and_every_client_acquires_it_under_faults(tmp_path, seed):

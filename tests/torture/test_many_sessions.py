@@ -71,20 +71,20 @@ async def open_many_sessions(servers: Ensemble) -> int:
     assert {reply.err for reply in replies} == {0}
     live_sessions = range(0, SESSION_COUNT, 2)
     silent_clients = [client for number, client in enumerate(clients) if number % 2]
-    closed = asyncio.gather(*[client.reader.read() for client in silent_clients])
+    eof_reads = asyncio.gather(*[client.reader.read() for client in silent_clients])
     async with asyncio.timeout(TIMEOUT_S):
-        while not closed.done():
+        while not eof_reads.done():
             await ping([clients[number] for number in live_sessions])
             await asyncio.sleep(0.5)
-    assert set(closed.result()) == {b""}, "they were hung up on, without a word"
+    assert set(eof_reads.result()) == {b""}, "they were hung up on, without a word"
     await ping([clients[number] for number in live_sessions])
     await asyncio.to_thread(servers.wait_in_sync)
     expected = f"zk_ephemerals_count\t{len(live_sessions)}\n"
     for server in servers.servers:
         words = await asyncio.to_thread(server.ask, "mntr")
         assert expected in words, f"server {server.sid}"
-    existing = await asyncio.to_thread(_names, servers)
-    assert existing == {f"s{number}" for number in live_sessions}
+    ephemeral_names = await asyncio.to_thread(_ephemeral_names, servers)
+    assert ephemeral_names == {f"s{number}" for number in live_sessions}
     for client in clients:
         client.abort()
     return len(live_sessions)
@@ -98,7 +98,7 @@ async def ping(clients: Sequence[LoadClient]) -> None:
     assert {(reply.xid, reply.err) for reply in replies} <= {(-2, 0)}
 
 
-def _names(servers: Ensemble) -> set[str]:
+def _ephemeral_names(servers: Ensemble) -> set[str]:
     """Return the ephemeral znodes, as the leader has them."""
     with connected(servers.leader().address) as client:
         return {name for name in client.get_children("/") if name[0] == "s"}

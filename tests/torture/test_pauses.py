@@ -52,11 +52,13 @@ def test_ensemble_survives_pauses_longer_than_the_sync_limit(tmp_path: Path, see
                 ensemble.wait_serving()
                 workload.wait_for_more(WRITES_MIN // PAUSE_COUNT + 1)
         check_history("pauses", workload.history, ensemble, archive)
-        expired = sum("Expiring session" in server.log() for server in ensemble.servers)
-    worst = f"{max(rejoin_times):.2f} s"
-    figures.record_figure("pauses", "majority serves again, worst", worst)
+        expiring_server_count = sum(
+            "Expiring session" in server.log() for server in ensemble.servers
+        )
+    worst_time_text = f"{max(rejoin_times):.2f} s"
+    figures.record_figure("pauses", "majority serves again, worst", worst_time_text)
     assert len(rejoin_times) == PAUSE_COUNT, "void"
-    assert expired, "void: no session has expired"
+    assert expiring_server_count, "void: no session has expired"
     figures.count("pauses", "SIGSTOPs survived", len(rejoin_times))
     delete_server_files(tmp_path)
 

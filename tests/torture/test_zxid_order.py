@@ -162,5 +162,8 @@ def test_history_round_trips_through_save_and_load(tmp_path: Path) -> None:
         [CREATE_CALL, WATCHING_READ, CHANGE_CALL._replace(names=("x",))], [WATCH_EVENT]
     )
     history.save(tmp_path / "history.jsonl")
-    loaded = load(tmp_path / "history.jsonl")
-    assert (loaded.calls, loaded.events) == (history.calls, history.events)
+    loaded_history = load(tmp_path / "history.jsonl")
+    assert (loaded_history.calls, loaded_history.events) == (
+        history.calls,
+        history.events,
+    )

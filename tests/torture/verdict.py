@@ -91,8 +91,10 @@ def check_against_logs(
     order_violations = linearizability.check(history)
     write_counts = Counter((txn.session, txn.cxid) for txn in final_log)
     counts = [write_counts[write.session, write.cxid] for write in history.acknowledged]
-    answers = f"{len(history.acknowledged)}, {len(history.unknown)}"
-    figures.record_figure(stage, "writes acknowledged, never answered", answers)
+    write_counts_text = f"{len(history.acknowledged)}, {len(history.unknown)}"
+    figures.record_figure(
+        stage, "writes acknowledged, never answered", write_counts_text
+    )
     figures.record_figure(stage, "reads and events judged", _observation_count(history))
     regression_count = sum(problem.startswith("rule 5") for problem in report)
     summary = (

@@ -102,11 +102,11 @@ class Workload:
 
     def wait_acknowledged(self, since_s: float, *clients: int) -> Call:
         """Wait until a write sent after the given time is acknowledged."""
-        found = self._wait_for(
+        acknowledged_write = self._wait_for(
             lambda: self.acknowledged_after(since_s, *clients), "an acknowledged write"
         )
-        assert found is not None
-        return found
+        assert acknowledged_write is not None
+        return acknowledged_write
 
     def wait_for_more(self, count: int) -> None:
         """Wait until this many more writes of any kind are acknowledged."""

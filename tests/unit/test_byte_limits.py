@@ -98,7 +98,7 @@ def test_learner_gives_up_an_oversized_diff_and_asks_for_a_snap(kind, monkeypatc
 def test_watches_and_sessions_release_their_memory() -> None:
     server = Standalone()
 
-    def use(sessions: int, watches: int) -> None:
+    def run_sessions_with_watches(sessions: int, watches: int) -> None:
         for _ in range(sessions):
             conn = server.connect()
             for number in range(watches):
@@ -109,11 +109,11 @@ def test_watches_and_sessions_release_their_memory() -> None:
         server.service.notes.clear()  # as the server does
         server.service.touched()
 
-    use(1, 1)
+    run_sessions_with_watches(1, 1)
     tracemalloc.start()
     try:
-        use(sessions=300, watches=0)
-        use(sessions=1, watches=3000)
+        run_sessions_with_watches(sessions=300, watches=0)
+        run_sessions_with_watches(sessions=1, watches=3000)
         gc.collect()
         retained_bytes, peak_bytes = tracemalloc.get_traced_memory()
     finally:

@@ -16,7 +16,7 @@ from node.fault_events import (
     NodeFaultSet,
 )
 
-VOTE = VoteChanged(1, 1, 2, "higher id", 2, 0, 0, 0, 0)
+VOTE_CHANGED_EVENT = VoteChanged(1, 1, 2, "higher id", 2, 0, 0, 0, 0)
 
 
 def record(event: object) -> Record:
@@ -25,7 +25,7 @@ def record(event: object) -> Record:
 
 
 def test_event_round_trips_through_encoding() -> None:
-    assert decode(encode(record(VOTE))) == record(VOTE)
+    assert decode(encode(record(VOTE_CHANGED_EVENT))) == record(VOTE_CHANGED_EVENT)
 
 
 def test_fault_event_round_trips_through_encoding() -> None:
@@ -34,7 +34,7 @@ def test_fault_event_round_trips_through_encoding() -> None:
 
 
 def test_unknown_event_or_version_decodes_to_none() -> None:
-    document = json.loads(encode(record(VOTE)))
+    document = json.loads(encode(record(VOTE_CHANGED_EVENT)))
     assert decode(json.dumps({**document, "event": "Newfangled"})) is None
     assert decode(json.dumps({**document, "v": 99})) is None
 
@@ -85,8 +85,10 @@ def test_every_old_event_name_maps_to_a_current_event() -> None:
 
 
 def test_a_field_that_this_version_does_not_know_is_dropped() -> None:
-    document = json.loads(encode(record(VOTE)))
-    assert decode(json.dumps({**document, "mood": "sunny"})) == record(VOTE)
+    document = json.loads(encode(record(VOTE_CHANGED_EVENT)))
+    assert decode(json.dumps({**document, "mood": "sunny"})) == record(
+        VOTE_CHANGED_EVENT
+    )
 
 
 @given(st.text())

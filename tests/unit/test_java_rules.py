@@ -44,4 +44,4 @@ def test_node_accepts_a_config_that_java_rejects_and_doctor_flags_it(
     ]
     assert faults == [("java-refuses", f"{path}:{line}")]
     assert "trailing" not in {finding.key for finding in findings}
-    report.refuse_faults(Console("en"), [path])  # `labctl up --config` goes on
+    report.require_valid_config(Console("en"), [path])  # `labctl up --config` goes on

@@ -49,7 +49,7 @@ SECRET_LINES = [
     f"ssl.keyStore.password={SECRET}\nssl.keyStore.password=new",
     f"ssl.keyStore.password{SECRET}",
 ]
-JOINED_LINES = [
+RUN_TOGETHER_SECRET_LINES = [
     f"maxClientCnxns=60 ssl.keyStore.password={SECRET}",
     f"maxClientCnxns=60ssl.keyStore.password={SECRET}",
     f"tickTime=2000\\\nssl.quorum.trustStore.pw = {SECRET}",
@@ -108,7 +108,7 @@ def test_misspelled_tls_key_gets_a_suggestion() -> None:
     assert warning.endswith("did you mean ssl.quorum.keyStore.password?")
 
 
-@pytest.mark.parametrize("line", JOINED_LINES)
+@pytest.mark.parametrize("line", RUN_TOGETHER_SECRET_LINES)
 def test_secret_merged_into_another_line_is_rejected_without_being_shown(
     line: str,
 ) -> None:

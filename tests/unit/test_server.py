@@ -161,9 +161,9 @@ def test_proposal_batch_is_limited_in_bytes(
 ) -> None:
     write = Request(1, 1, Op.SET_DATA, bytes(1 << 20), (), None)
     standalone.service.requests.extend([write] * 40)
-    for appended_count in (16, 32, 32):
+    for expected_append_count in (16, 32, 32):
         standalone.settle()
-        assert len(world.store.appended) == appended_count
+        assert len(world.store.appended) == expected_append_count
     world.store.synced()
     standalone.settle()
     assert len(world.store.appended) == 40

@@ -87,10 +87,12 @@ def play_leader(servers: Ensemble) -> list[RecordedMessage]:
     """Act as leader 3, and record what Java's follower 1 sends."""
     own_server, config = servers[3], _config_text(servers)
     with (
-        socket.create_server((LOOPBACK, own_server.ports.election)) as election,
+        socket.create_server(
+            (LOOPBACK, own_server.ports.election)
+        ) as election_listener,
         socket.create_server((LOOPBACK, own_server.ports.quorum)) as quorum,
     ):
-        election.settimeout(10)
+        election_listener.settimeout(10)
         quorum.settimeout(10)
         servers[1].start()
         servers.wait_for(lambda: "LOOKING" in servers[1].log(), "1 looks for a leader")

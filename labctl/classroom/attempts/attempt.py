@@ -39,8 +39,8 @@ from labctl.classroom.journal import (
     StepBegan,
     StepDone,
     StudentNamed,
-    came_last,
     events_of,
+    is_more_recent,
     is_paused,
     is_sealed,
     lab_events,
@@ -215,8 +215,8 @@ def _new_origin(folder: Path) -> Origin:
             json.loads((folder / "attempt.json").read_bytes())["origin"]
         )
     hints = before.earlier_hints + len(events_of(HintTaken, journal))
-    solutions = before.earlier_solutions + len(events_of(SolutionShown, journal))
-    return Origin(token, before.restarts + 1, hints, solutions)
+    solution_count = before.earlier_solutions + len(events_of(SolutionShown, journal))
+    return Origin(token, before.restarts + 1, hints, solution_count)
 
 
 def set_student(attempt: Attempt, student: str) -> None:
@@ -426,7 +426,7 @@ def is_complete(attempt: Attempt) -> bool:
 
 def is_finished(journal: Sequence[Record]) -> bool:
     """Return whether the step that was begun last is done."""
-    return came_last(StepDone, StepBegan, journal)
+    return is_more_recent(StepDone, StepBegan, journal)
 
 
 def finish(attempt: Attempt, step: Step, recording: Sequence[Record]) -> None:

@@ -53,14 +53,14 @@ def record_and_show(console: Console, source: Source, report: Report) -> None:
     is_done = all(mark.passed for mark in marks.of(step.id))
     if report.failure and track == RULES_TRACK.name and not is_done:
         console.print(Text("ex.code.whole-file"))
-    if _counts_earlier_file(step, marks, report):
+    if _has_regressed_stage(step, marks, report):
         console.print(Text("ex.code.earlier"))
     show_total(marks, console)
     if is_done:
         console.print(Text("ex.next-action", {"command": "labctl ex check"}))
 
 
-def _counts_earlier_file(step: Step, marks: Marks, report: Report) -> bool:
+def _has_regressed_stage(step: Step, marks: Marks, report: Report) -> bool:
     """Return whether an earlier check passed a stage of this step that now fails."""
     passed = {mark.id for mark in marks.of(step.id) if mark.passed}
     return any(

@@ -31,7 +31,7 @@ class RecordedCommand(NamedTuple):
         return (self.words[0], "--yes", *self.words[1:])
 
 
-def given_commands(records: Sequence[Record]) -> dict[str, RecordedCommand]:
+def commands_by_id(records: Sequence[Record]) -> dict[str, RecordedCommand]:
     """Return the attempt's commands in order, keyed by record id."""
     commands: dict[str, RecordedCommand] = {}
     last: RecordedCommand | None = None
@@ -48,12 +48,12 @@ def given_commands(records: Sequence[Record]) -> dict[str, RecordedCommand]:
             last = None
         elif is_journal_record(record):
             same_session = False
-        elif last and _is_effect(event):
+        elif last and _is_command_effect(event):
             last.effects.append(record)
     return commands
 
 
-def _is_effect(event: object) -> bool:
+def _is_command_effect(event: object) -> bool:
     if isinstance(event, ClientDid):
         return event.client != "async"  # a background client answers at any time
     return type(event).__name__ in LAB_EVENTS
@@ -65,7 +65,7 @@ def commands_of_last_lab(records: Sequence[Record]) -> list[RecordedCommand] | N
     The list is empty if the attempt has no lab. None means that its lab cannot be
     rebuilt, because the attempt's commands do not cover all of its changes.
     """
-    commands = given_commands(records)
+    commands = commands_by_id(records)
     script: list[RecordedCommand] | None = []
     effect_ids = {record.id for entry in commands.values() for record in entry.effects}
     script_before_pause = script

@@ -63,7 +63,7 @@ def show_step(
     attempt: Attempt, step: Step, variables: Variables, console: Console
 ) -> None:
     """Print a step: what it is about, what to predict, what to type."""
-    show_head(attempt.exercise, console, step)
+    show_title(attempt.exercise, console, step)
     print_text(console, step.say, variables)
     if step.puzzle:
         _show_rules(attempt.exercise, step.puzzle, console)
@@ -124,7 +124,7 @@ def hint_offer(attempt: Attempt, step: Step) -> Text:
     return Text("ex.offer", {"cost": f"{step.hints[hint_count].cost:g}"})
 
 
-def show_head(exercise: Exercise, console: Console, step: Step | None = None) -> None:
+def show_title(exercise: Exercise, console: Console, step: Step | None = None) -> None:
     """Print the exercise's title and the step's number."""
     params = heading_params(exercise, console.lang)
     if step is not None:

@@ -90,19 +90,19 @@ def _not_started_obstacle(
 
 def _timed_out(records: Sequence[Record]) -> bool:
     """Whether a server timed out on held messages, or a background client quit."""
-    was_held = expired = False
+    saw_hold = expired = False
     client_exit_ms = float("inf")
     for record in records:
         match record.event:
             case FaultSet(kind="hold"):
-                was_held = True
+                saw_hold = True
             case VerbGiven(verb="do", words=words) if "--async" in words:
                 duration_option = "--hold" if "--hold" in words else "--session-timeout"
                 client_exit_ms = record.at_ms + parse_duration_ms(
                     words[words.index(duration_option) + 1]
                 )
                 expired = False  # only the latest client matters
-            case LeaderLost(why="silent") | LearnerLost(why="silent") if was_held:
+            case LeaderLost(why="silent") | LearnerLost(why="silent") if saw_hold:
                 return True
             case SessionExpired() if record.at_ms > client_exit_ms:
                 expired = True

@@ -43,16 +43,16 @@ def rewind_journal(lab: str, at_ms: float, count: int) -> None:
         raise LabError.of("undo.exercise", CONFLICT, name=active.exercise.id)
     attempt.note(active, CommandsUndone(count))
     idle_ms = at_ms - QUIET_MS - NOTE_MS  # the undone commands came after this
-    notes = [
+    kept_records = [
         record
         for record in active.journal
         if not (isinstance(record.event, CommandGiven) and record.at_ms > idle_ms)
     ]
-    for index, record in enumerate(notes):
+    for index, record in enumerate(kept_records):
         if record.at_ms > at_ms:
-            moment = max(at_ms - QUIET_MS, notes[index - 1].at_ms + NOTE_MS)
-            notes[index] = record._replace(at_ms=moment)
+            moment = max(at_ms - QUIET_MS, kept_records[index - 1].at_ms + NOTE_MS)
+            kept_records[index] = record._replace(at_ms=moment)
     write_atomically(
         active.folder / FILE,
-        "".join(f"{encode(record)}\n" for record in notes).encode(),
+        "".join(f"{encode(record)}\n" for record in kept_records).encode(),
     )

@@ -84,8 +84,8 @@ def _command_args(event: Any, cluster: ClusterState) -> Args:
             observers = len(cluster.peers) - voters
             if not 0 < len(cluster.peers) <= NODES_MAX:
                 raise ValueError(len(cluster.peers))
-            shape = ("--nodes", str(voters), "--observers", str(observers))
-            return ("up", *shape, *_known_flags(words))
+            size_options = ("--nodes", str(voters), "--observers", str(observers))
+            return ("up", *size_options, *_known_flags(words))
         case VerbGiven(verb="chaos" | "wipe" | "disk" | "clock"):
             return ()  # the events that follow say more
         case VerbGiven(verb=verb, words=words) if _takes_nodes(verb):

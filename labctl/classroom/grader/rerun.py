@@ -9,7 +9,7 @@ import re
 from collections.abc import Iterator, Sequence
 from typing import Any, NamedTuple
 
-from labctl.classroom.attempts.commands import given_commands
+from labctl.classroom.attempts.commands import commands_by_id
 from labctl.classroom.attempts.scripted_lab import ScriptedLab, parse_untrusted
 from labctl.classroom.exercises.exercise import LEVEL_SEED, Exercise
 from labctl.classroom.grader.decoder import Decoder
@@ -137,20 +137,20 @@ def commands_in(records: Sequence[Record]) -> Iterator[ReplayEntry]:
     Commands are decoded from events only where none were recorded: in an older
     submission, and in a lab that the attempt found running.
     """
-    commands = given_commands(records)
-    as_given = {
+    commands = commands_by_id(records)
+    verbatim_by_id = {
         name: command
         for name, command in commands.items()
         if command.effects and _rerun_mode(command.words[0]) != "events"
     }
     effect_ids = {
-        record.id for command in as_given.values() for record in command.effects
+        record.id for command in verbatim_by_id.values() for record in command.effects
     }
     rebuild_ids = _rebuild_event_ids(records)
     decoder = Decoder()
     for cluster, record, _ in replay_states(records):
         empty_entry = ReplayEntry(record.at_ms, (), cluster)
-        if command := as_given.get(record.id):
+        if command := verbatim_by_id.get(record.id):
             yield empty_entry._replace(words=command.confirmed, stdin=command.stdin)
         elif is_journal_record(record):
             decoder.end_command()
@@ -203,7 +203,7 @@ def _perform(
                 left_ms -= wait_ms
         recorded_ms = entry.at_ms
         began_ms = lab.now_ms
-        words = _scale_durations(_for_current_roles(entry, lab), scale)
+        words = _scale_durations(_retarget_command(entry, lab), scale)
         error = lab.try_run(words, entry.stdin or "").error
         if error and error.message.key == "target.unknown-id":
             raise error
@@ -228,7 +228,7 @@ def _scale_durations(words: Sequence[str], scale: float) -> list[str]:
     return parse_untrusted(words).rewrite_args(scale_duration)
 
 
-def _for_current_roles(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
+def _retarget_command(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
     """Retarget the command at the nodes that now have the same roles.
 
     Another seed may elect another node, and a command aimed at the old leader must go
@@ -239,12 +239,12 @@ def _for_current_roles(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
     is_repeatable = command and command.changes_lab and command.rerun != "events"
     if entry.stdin is not None and not is_repeatable:
         raise ValueError(entry.words[0])
-    swap = {}
+    swapped_sids = {}
     if (old_leader := entry.cluster.leader()) and (new_leader := lab.leader):
-        swap = {old_leader.sid: new_leader, new_leader: old_leader.sid}
+        swapped_sids = {old_leader.sid: new_leader, new_leader: old_leader.sid}
 
     def swap_node(node: re.Match[str]) -> str:
-        return f"{node[1]}{swap.get(int(node[2]), node[2])}"
+        return f"{node[1]}{swapped_sids.get(int(node[2]), node[2])}"
 
     def retarget(param: Param, value: str) -> str:
         return _NODE_PATTERN.sub(swap_node, value) if param.spec.names_nodes else value

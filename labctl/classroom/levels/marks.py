@@ -2,7 +2,7 @@
 
 from collections.abc import Sequence
 
-from labctl.classroom.attempts.commands import given_commands
+from labctl.classroom.attempts.commands import commands_by_id
 from labctl.classroom.exercises.exercise import Bilingual, Puzzle
 from labctl.classroom.journal import PredictionLocked, SolutionShown, events_of
 from labctl.classroom.levels.moves import are_legal
@@ -20,7 +20,7 @@ def bilingual_text(key: str, **params: object) -> Bilingual:
 
 def played_moves(records: Sequence[Record]) -> list[tuple[str, ...]]:
     """Return the recorded commands that had an effect on the lab."""
-    return [entry.words for entry in given_commands(records).values() if entry.effects]
+    return [entry.words for entry in commands_by_id(records).values() if entry.effects]
 
 
 def level_marks(

@@ -53,16 +53,16 @@ def set_up(active: Attempt, run_command: Callable[[Sequence[str]], None]) -> Non
 def require_move(active: Attempt, args: Sequence[str], console: Console) -> None:
     """Refuse a command that is not an available move of the attempt's level."""
     puzzle = active.exercise.puzzle
-    rewinds = args[0] in names_of(lambda command: command.access is Access.REWIND)
-    if puzzle is None or rewinds or args[0] == "down":
+    is_rewind = args[0] in names_of(lambda command: command.access is Access.REWIND)
+    if puzzle is None or is_rewind or args[0] == "down":
         return
     (window,) = split(active.exercise, attempt.records(active, console)).values()
     if window.rebuilding or not events_of(StepRetried, active.journal):
         return  # the level is being set up
     available = available_moves(puzzle, played_moves(window.records))
     if move_name(args) not in available:
-        forms = [console.text(Text(f"level.command.{name}")) for name in available]
-        hint = Text("level.no-move.hint", {"moves": " · ".join(forms) or "-"})
+        usages = [console.text(Text(f"level.command.{name}")) for name in available]
+        hint = Text("level.no-move.hint", {"moves": " · ".join(usages) or "-"})
         raise LabError(Text("level.no-move", {"id": active.exercise.id}), hint, USAGE)
 
 

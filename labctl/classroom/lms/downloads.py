@@ -86,7 +86,7 @@ class Downloads(AbstractContextManager["Downloads"]):
         with ExitStack() as archives:  # it closes them if this fails
             self._archives = archives
             for path in dict.fromkeys(paths):
-                self._add_path(path, alone=len(paths) == 1)
+                self._add_path(path, is_only_path=len(paths) == 1)
             if len(self.found) > FILES_MAX:
                 counts = {"count": len(self.found), "limit": FILES_MAX}
                 raise LabError.of(
@@ -98,14 +98,14 @@ class Downloads(AbstractContextManager["Downloads"]):
         """Close the archives."""
         self._archives.close()
 
-    def _add_path(self, path: Path, *, alone: bool) -> None:
-        name = path.name if alone else path.as_posix()
+    def _add_path(self, path: Path, *, is_only_path: bool) -> None:
+        name = path.name if is_only_path else path.as_posix()
         if not os.path.lexists(path):
             raise LabError.of("grade.none", NO_MATCH, path=path)
         if path.is_dir():
-            self._add_folder(path, "" if alone else f"{name}/")
+            self._add_folder(path, "" if is_only_path else f"{name}/")
         elif path.suffix.lower() == ".zip" and path.is_file():
-            self._add_archive(path, name, "" if alone else f"{name}/", 1)
+            self._add_archive(path, name, "" if is_only_path else f"{name}/", 1)
         else:
             self.found.append(file_on_disk(name, path))
 

@@ -145,8 +145,8 @@ def render(book: Gradebook, layout: str, lang: str) -> str:
         else:
             identity = [row.student.get(kind) for kind in columns]
         scores = book.scores(row)
-        missing = "" if is_canvas else "-"  # how each of them writes "no grade"
-        cells = [missing if score is None else f"{score:g}" for score in scores]
+        no_grade = "" if is_canvas else "-"  # how each of them writes "no grade"
+        cells = [no_grade if score is None else f"{score:g}" for score in scores]
         total = f"{sum(score or 0 for score in scores):g}"
         remarks = safe_cell("; ".join(text(remark, lang) for remark in row.remarks))
         table.append([*map(safe_cell, identity), *cells, total, remarks])

@@ -68,9 +68,9 @@ class Roster(NamedTuple):
     @property
     def from_canvas(self) -> bool:
         """Whether the roster is a Canvas gradebook export."""
-        canvas = self.headings.get("id") == "ID" and "section" in self.headings
+        has_canvas_ids = self.headings.get("id") == "ID" and "section" in self.headings
         names = (self.headings.get("name"), self.headings.get("last"))
-        return canvas and ("Student" in names or "LastName" in names)
+        return has_canvas_ids and ("Student" in names or "LastName" in names)
 
 
 def plain(text: str) -> str:

@@ -27,7 +27,7 @@ from labctl.classroom.attempts.feedback import (
     print_commands,
     print_question,
     print_text,
-    show_head,
+    show_title,
 )
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import (
@@ -126,14 +126,14 @@ def _show_page(talk: Talk, page: Page, position: Position, console: Console) -> 
     step = talk.exercise.steps[page.step]
     if console.out.is_terminal:
         console.out.clear()
-    show_head(talk.exercise, console, step)
+    show_title(talk.exercise, console, step)
     match page.kind:
         case "say":
             print_text(console, step.say, talk.variables)
         case "ask":
             _show_question(talk, step, step.questions[page.part], console)
         case "count" | "reveal":
-            _histogram(talk, page, position, console)
+            _show_tally(talk, page, position, console)
         case "do":
             _show_commands(talk, step, console)
         case "story":
@@ -167,7 +167,7 @@ def _show_commands(talk: Talk, step: Step, console: Console) -> None:
         console.print(Text("present.no-story"))
 
 
-def _histogram(talk: Talk, page: Page, position: Position, console: Console) -> None:
+def _show_tally(talk: Talk, page: Page, position: Position, console: Console) -> None:
     """Print the count of each prediction; on a reveal page, mark the correct one."""
     step = talk.exercise.steps[page.step]
     question = step.questions[page.part]
@@ -262,13 +262,13 @@ def _apply_entry(
         return Text("present.not-here", {"entry": entry})
     step = talk.exercise.steps[page.step]
     question = step.questions[page.part]
-    invalid_text = Text("present.wrong", {"entry": entry})
+    bad_entry_message = Text("present.wrong", {"entry": entry})
     if not (match := _TALLY_ENTRY.fullmatch(entry)):
-        return invalid_text
+        return bad_entry_message
     try:
         answer = answers.normalize(question, match[1], talk.servers(step.id))
     except answers.InvalidAnswer:
-        return invalid_text
+        return bad_entry_message
     name = f"{step.id}/{question.id}"
     counts = {**position.counted.get(name, {}), answer: int(match[2])}
     nonzero_counts = {choice: number for choice, number in counts.items() if number}

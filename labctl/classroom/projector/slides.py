@@ -90,13 +90,13 @@ def part_of(talk: Talk) -> Part:
     return Part(_exercise_html(talk, talk.exercise.title), slides)
 
 
-def _question_slides(poll: Poll, notes: str, situation: str = "") -> list[Slide]:
+def _question_slides(poll: Poll, notes: str, intro_html: str = "") -> list[Slide]:
     """Return a question's slide, and a histogram without the answer."""
     choices = "".join(f"<li>{label}</li>" for label in poll.choices.values())
-    body = f"<p>{situation}</p><h1>{poll.ask}</h1><ul>{choices}</ul>"
+    body = f"<p>{intro_html}</p><h1>{poll.ask}</h1><ul>{choices}</ul>"
     question = Slide("ask", body, catalog_html("slides.note.ask"), poll)
-    count_notes = catalog_html("slides.note.count") + notes
-    return [question, Slide("count", _bars(poll, ()), count_notes, poll)]
+    tally_slide_notes = catalog_html("slides.note.count") + notes
+    return [question, Slide("count", _bars(poll, ()), tally_slide_notes, poll)]
 
 
 def _reveal_slide(poll: Poll, right: Sequence[str], notes: str) -> Slide:

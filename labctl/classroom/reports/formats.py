@@ -14,7 +14,7 @@ from labctl.classroom.scoring.mark import Mark
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text, text
 
-_NOT_XML = re.compile("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
+_INVALID_XML_CHAR = re.compile("[^\t\n\r\x20-\ud7ff\ue000-\ufffd\U00010000-\U0010ffff]")
 _COLUMNS = "file student exercise score max_score percent remark lost events".split()
 _FORMULA_PREFIXES = ("=", "+", "-", "@", "\t", "\r")
 TIMEOUT_MINUTES = 2
@@ -63,7 +63,7 @@ def _add_suite(root: ET.Element, result: Graded, lang: str) -> None:
 
 
 def _xml_safe(content: str) -> str:
-    return _NOT_XML.sub("�", content)
+    return _INVALID_XML_CHAR.sub("�", content)
 
 
 def as_csv(graded: Sequence[Graded], lang: str) -> str:
@@ -77,8 +77,8 @@ def as_csv(graded: Sequence[Graded], lang: str) -> str:
         events = [result.moments[name].name for name in failed_ids]
         names = map(safe_cell, (result.file, result.student, result.exercise))
         numbers = [f"{result.score:g}", f"{result.max_score:g}", f"{result.percent:g}"]
-        list_cells = [" ".join(failed_ids), " ".join(events)]
-        writer.writerow([*names, *numbers, safe_cell(reason), *list_cells])
+        id_list_cells = [" ".join(failed_ids), " ".join(events)]
+        writer.writerow([*names, *numbers, safe_cell(reason), *id_list_cells])
     return out.getvalue()
 
 

@@ -33,7 +33,7 @@ pre{white-space:pre-wrap;margin:.2rem 0 .8rem 1.5rem}
 @media (prefers-color-scheme:dark){body{background:#121212;color:#eee}
 th,td{border-color:#444}}
 """
-_PASSED_KEYS = {True: "true", False: "false", None: "none"}
+_VERDICT_TEXT_KEYS = {True: "true", False: "false", None: "none"}
 _BAR_PERCENT_MAX = 85  # of its cell, which leaves room for the number
 
 
@@ -92,7 +92,7 @@ def _summary(result: Graded, lang: str) -> list[str]:
 
 def _mark_details(result: Graded, line: Mark, lang: str) -> str:
     title = escape(line.title.render(lang, result.variables))
-    word = escape(text(Text(f"grade.word.{_PASSED_KEYS[line.passed]}"), lang))
+    word = escape(text(Text(f"grade.word.{_VERDICT_TEXT_KEYS[line.passed]}"), lang))
     reason = escape(reasons(line, result, lang))
     picture = _picture_html(result.moments.get(line.id), lang)
     points = f"{line.score:g}/{line.max_score:g}"

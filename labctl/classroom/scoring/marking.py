@@ -124,7 +124,7 @@ def mark(
             state = state._replace(variables=final)
         for question in step.questions:
             prediction = _mark_prediction(exercise, step, question, state, window.tries)
-            if exercise.waits_for_checks and _is_unproven(step, question, checks):
+            if exercise.waits_for_checks and _basis_not_passed(step, question, checks):
                 prediction = prediction._replace(correct_answer="")
             known = sources.keys() & state.variables.keys()
             names = placeholders_in(str(question.answer))
@@ -176,7 +176,7 @@ def _foreign_event_ids(records: Sequence[Record]) -> set[str]:
     lab that the student removed without using it.
     """
     foreign_ids = set()
-    has_begun = paused = was_used = is_clearing = False
+    has_begun = paused = was_used = is_old_lab_teardown = False
     for record in records:
         event = record.event
         if isinstance(event, StepBegan):
@@ -187,12 +187,12 @@ def _foreign_event_ids(records: Sequence[Record]) -> set[str]:
             paused = False
             was_used = event.restored
         elif isinstance(event, LabOpened):
-            was_used = is_clearing = False
+            was_used = is_old_lab_teardown = False
         elif isinstance(event, VerbGiven) and event.verb == "down" and not paused:
-            is_clearing = not was_used
+            is_old_lab_teardown = not was_used
             continue
         was_used = was_used or (has_begun and is_action(record))
-        if paused or is_clearing:
+        if paused or is_old_lab_teardown:
             foreign_ids.add(record.id)
     return foreign_ids
 
@@ -308,7 +308,7 @@ def _mark_prediction(
     )
 
 
-def _is_unproven(step: Step, question: Question, checks: Sequence[Mark]) -> bool:
+def _basis_not_passed(step: Step, question: Question, checks: Sequence[Mark]) -> bool:
     """Return whether the check that verifies a hard-coded answer has not passed."""
     basis_id = f"{step.id}/{question.basis}"
     return any(check.id == basis_id and not check.passed for check in checks)

@@ -70,11 +70,11 @@ def moments(
     failure_moments: dict[str, Moment] = {}
     number_of = numbers(records)
     runs = list(_split_by_lab(lab_events(records)))
-    ends = _last_event_numbers(records)
+    step_ends = _last_event_numbers(records)
     for mark in marks:
         if mark.passed is False:
             shown = [number_of[name] for name in mark.evidence if name in number_of]
-            number = shown[-1] if shown else ends.get(mark.id.partition("/")[0], 0)
+            number = shown[-1] if shown else step_ends.get(mark.id.partition("/")[0], 0)
             for before, run in runs:
                 if 0 < (number_in_run := number - before) <= len(run.records):
                     failure_moments[mark.id] = Moment(
@@ -100,11 +100,11 @@ def _last_event_numbers(records: Sequence[Record]) -> dict[str, int]:
     """Return, for each step, the number of the last event in it."""
     step = ""
     number = 0
-    ends = {}
+    step_ends = {}
     for record in records:
         if is_journal_record(record):
             step = getattr(record.event, "step", step)  # not all of them name it
         else:
             number += 1
-            ends[step] = number
-    return ends
+            step_ends[step] = number
+    return step_ends

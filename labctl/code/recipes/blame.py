@@ -17,7 +17,7 @@ from labctl.code.recipes.world import (
 )
 
 # Harms that one call explains, whichever faults led to it.
-_WORK_HARMS = ("refused", "lost-update", "worked-twice")
+_WORK_VIOLATION_KINDS = ("refused", "lost-update", "worked-twice")
 _HINT_OF_FAULT = {
     LOSE_REPLY: "lost-reply",
     LOSE_REQUEST: "lost-request",
@@ -43,7 +43,7 @@ def find_culprit(found: Counterexample) -> tuple[RunStep | None, str]:
     for step in own_steps[-1:]:
         if step.client.point.action.kind == CLEAR and step.reply and step.reply.events:
             return step, "cleared"
-    if harm.kind in _WORK_HARMS:
+    if harm.kind in _WORK_VIOLATION_KINDS:
         work_steps = [
             step for step in own_steps if step.client.point.action.kind == WORK
         ]

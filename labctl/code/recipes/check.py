@@ -52,5 +52,5 @@ def _report(
         status = Status.ERROR if failure.kind == ERROR else Status.FAILED
         return report._replace(status=status, failure=failure)
     key = "recipes.tried.partly" if result.truncated else "recipes.tried"
-    tried = Text(key, {"states": f"{result.states:,}", "rounds": result.truncated})
-    return report._replace(status=Status.PASSED, search_summary=tried)
+    coverage = Text(key, {"states": f"{result.states:,}", "rounds": result.truncated})
+    return report._replace(status=Status.PASSED, search_summary=coverage)

@@ -104,11 +104,11 @@ def _describe_step(step: RunStep) -> Step:
         kind = "fenced-work" if kind == WORK and action.value is not None else kind
         text = Text(f"recipes.step.{kind}", {**params, "call": call_text(action)})
         shows_event = events and action.kind != WRITE
-        return Step(text, _event(events[-1]) if shows_event else None)
+        return Step(text, _describe_event(events[-1]) if shows_event else None)
     text = Text("recipes.step.request", {**params, "call": _call_and_result(step)})
     if step.move != ACT:
         return Step(text, Text(f"recipes.fault.{step.move}"))
-    return Step(text, _event(LOST_EVENT) if LOST_EVENT in events else None)
+    return Step(text, _describe_event(LOST_EVENT) if LOST_EVENT in events else None)
 
 
 def _ephemerals_lost(step: RunStep) -> Text | None:
@@ -122,7 +122,7 @@ def _ephemerals_lost(step: RunStep) -> Text | None:
     return Text("recipes.step.ephemerals", {"paths": paths})
 
 
-def _event(event: Event) -> Text:
+def _describe_event(event: Event) -> Text:
     if event == SUSPENDED:
         return Text("recipes.event.suspended")
     if event == LOST_EVENT:

@@ -59,7 +59,7 @@ class RecordedRecipe:
             rows, order = json.loads(
                 zlib.decompressobj().decompress(encoded, _BYTES_MAX)
             )
-            distinct_actions = [_action(spec, *row) for row in rows]
+            distinct_actions = [_to_action(spec, *row) for row in rows]
             actions: list[Action] = [distinct_actions[number] for number in order]
         except (LookupError, TypeError, RecursionError, struct.error, zlib.error):
             raise ValueError("the recorded actions are malformed") from None
@@ -78,7 +78,7 @@ class RecordedRecipe:
             raise ValueError("the recorded actions go on after the search has ended")
 
 
-def _action(spec: Spec, kind: Any, command: Any, value: Any, stack: Any) -> Action:
+def _to_action(spec: Spec, kind: Any, command: Any, value: Any, stack: Any) -> Action:
     value_types: dict[str, Any] = {
         **dict.fromkeys((REQUEST, WAIT, POLL, CLEAR, RETURN, ERROR), type(None)),
         RAISE: str,

@@ -42,11 +42,11 @@ class TreeState:
         self,
         fields: frozenset[str],
         server: SingleServer | None = None,
-        known: "dict[object, TreeState] | None" = None,
+        known_states: "dict[object, TreeState] | None" = None,
     ) -> None:
         self._fields = fields
         self._server = server or SingleServer()
-        self._known_states = {} if known is None else known
+        self._known_states = {} if known_states is None else known_states
         self._outcomes: dict[tuple[int, Command | None], Outcome] = {}
         self.znodes = self._server.znodes()
         self.owners = {stat.ephemeral_owner for _, stat in self.znodes.values()}
@@ -97,13 +97,13 @@ class TreeState:
         elif command.kind == "children":
             # ZooKeeper promises no order, so code that relies on one must fail.
             value = tuple(sorted(read(Children, body, 0)[0].names, reverse=True))
-        stat = self._visible(Stat(*STAT.unpack(body[-STAT.size :])))
+        stat = self._visible_stat(Stat(*STAT.unpack(body[-STAT.size :])))
         return Outcome(Reply(0, value, stat), self, watches=watches)
 
     def _after_write(self, written: WriteResult) -> "TreeState":
         tree = TreeState(self._fields, written.server, self._known_states)
         znodes = frozenset(
-            (path, data, stat.cversion, stat.ephemeral_owner, self._visible(stat))
+            (path, data, stat.cversion, stat.ephemeral_owner, self._visible_stat(stat))
             for path, (data, stat) in tree.znodes.items()
         )
         reads_zxids = any(field.endswith("zxid") for field in self._fields)
@@ -112,9 +112,9 @@ class TreeState:
 
     def stat_of(self, path: str) -> StatFields:
         """Return the visible Stat of a znode; () if there is none."""
-        return self._visible(self.znodes[path][1]) if path in self.znodes else ()
+        return self._visible_stat(self.znodes[path][1]) if path in self.znodes else ()
 
-    def _visible(self, stat: Stat) -> StatFields:
+    def _visible_stat(self, stat: Stat) -> StatFields:
         return tuple(
             (name, value)
             for name, value in zip(STAT_FIELDS, stat, strict=True)

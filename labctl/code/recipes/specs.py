@@ -88,8 +88,8 @@ class Counter(Spec):
                     raise Harm("same-count", name, other=other, count=count)
             if count > len(floors):
                 raise Harm("high-count", name, count=count, calls=len(floors))
-            if count <= (floor := dict(floors)[name]):
-                raise Harm("low-count", name, count=count, floor=floor)
+            if count <= (lower_bound := dict(floors)[name]):
+                raise Harm("low-count", name, count=count, floor=lower_bound)
             results |= {(count, name)}
         return _Increments(floors, results)
 

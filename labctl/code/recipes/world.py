@@ -40,7 +40,7 @@ ACTIONS_MAX = 120  # of one client
 _LONG_RUN = 30  # actions, after which a client lets the others go first
 # These happen as early as they can, which is the worst case for every recipe.
 _IMMEDIATE_ACTIONS = frozenset((WORK, ANNOUNCE, APPLY, RETURN, RAISE, ERROR))
-_fire = lru_cache(maxsize=4096)(fire)
+_cached_fire = lru_cache(maxsize=4096)(fire)
 
 Move = tuple[int, str]  # the index of a client, and ACT or a fault
 
@@ -259,7 +259,7 @@ def _with_outcome(state: State, outcome: Outcome) -> State:
         return state
     clients = []
     for client in state.clients:
-        events, watches = _fire(client.watches, outcome.triggers)
+        events, watches = _cached_fire(client.watches, outcome.triggers)
         if events:
             clients.append(
                 client._replace(watches=watches, events=client.events + events)

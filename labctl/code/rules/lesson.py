@@ -4,7 +4,7 @@ import re
 
 from labctl.code.report import Call, Failure, Step
 from labctl.code.rules.blame import find_culprit
-from labctl.code.rules.trial import HARMS_WITHOUT_LAB, SEED, Trial, TrialStep
+from labctl.code.rules.trial import SEED, STARTUP_FAILURES, Trial, TrialStep
 from labctl.events.lab_events import GuaranteeBroken
 from labctl.i18n.text import Text
 from labctl.narration.guarantees import guarantee_text
@@ -39,7 +39,7 @@ _MEANING_KEYS = {
 def summary(trial: Trial) -> Text:
     """Return a one-line description of the failure that a client observed."""
     assert trial.harm is not None
-    if trial.harm.kind in HARMS_WITHOUT_LAB:
+    if trial.harm.kind in STARTUP_FAILURES:
         return Text(f"rules.{trial.harm.kind}")
     return guarantee_text(GuaranteeBroken(*trial.harm))
 
@@ -48,14 +48,14 @@ def lesson(student: StudentRules, trial: Trial) -> Failure:
     """Return the explanation of a failing trial."""
     assert trial.harm is not None
     question = find_culprit(student, trial)
-    leaves_no_lab = trial.harm.kind in HARMS_WITHOUT_LAB
+    startup_failed = trial.harm.kind in STARTUP_FAILURES
     return Failure(
         kind=trial.harm.kind,
         summary=summary(trial),
         steps=_steps(trial),
-        call=_call(student, trial, question) if question else None,
+        call=_describe_call(student, trial, question) if question else None,
         hint=_hint(question) if question else None,
-        commands=trial.commands[:-1] if leaves_no_lab else trial.commands,
+        commands=trial.commands[:-1] if startup_failed else trial.commands,
         seed=SEED,
         uses_rules=True,
     )
@@ -80,15 +80,15 @@ def _steps(trial: Trial) -> tuple[Step, ...]:
     previous = None
     for index, played in enumerate(trial.played):
         action = Text("as-is", {"text": f"labctl {played.command}"})
-        remark = _joined(command_meaning(played.command), _effect(played, previous))
+        remark = _join_texts(command_meaning(played.command), _effect(played, previous))
         if played is trial.played[-1]:
-            remark = _joined(remark, _loss(trial))
+            remark = _join_texts(remark, _lost_write_remark(trial))
         steps.append(Step(action, remark, range(index, index + 1)))
         previous = played
     return tuple(steps)
 
 
-def _loss(trial: Trial) -> Text | None:
+def _lost_write_remark(trial: Trial) -> Text | None:
     """Return the remark for the step in which a write turns out to be lost."""
     if trial.harm is None or trial.harm.kind not in _LOSS_KINDS:
         return None
@@ -118,13 +118,13 @@ def command_meaning(command: str) -> Text | None:
     return None
 
 
-def _joined(first: Text | None, second: Text | None) -> Text | None:
+def _join_texts(first: Text | None, second: Text | None) -> Text | None:
     if first is None or second is None:
         return first or second
     return Text("rules.step.both", {"first": first, "second": second})
 
 
-def _call(student: StudentRules, trial: Trial, question: RuleCall) -> Call:
+def _describe_call(student: StudentRules, trial: Trial, question: RuleCall) -> Call:
     answer = student.answers[question.text]
     is_zxid = question.name == "commit_point" and answer is not None
     params = {

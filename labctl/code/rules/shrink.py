@@ -22,8 +22,8 @@ def shrink(student: StudentRules, trial: Trial) -> Trial:
             if fewer_commands not in tried_commands:
                 tried_commands.add(fewer_commands)
                 shorter = _try_commands(student, fewer_commands)
-                same_harm = shorter.harm is not None and shorter.harm.kind == kind
-                if same_harm and len(shorter.played) < len(trial.played):
+                fails_same_way = shorter.harm is not None and shorter.harm.kind == kind
+                if fails_same_way and len(shorter.played) < len(trial.played):
                     trial = shorter
             start = min(start, len(trial.played)) - size
         if size == 1 and len(trial.played) == length:

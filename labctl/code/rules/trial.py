@@ -14,10 +14,10 @@ from simulator.monitor.verdict import Verdict
 
 SEED = 1
 ENDLESS_ELECTION = "endless-election"
-NEVER_STARTS = "never-starts"
-HARMS_WITHOUT_LAB = (
+STARTUP_TIMEOUT = "never-starts"
+STARTUP_FAILURES = (
     ENDLESS_ELECTION,
-    NEVER_STARTS,
+    STARTUP_TIMEOUT,
 )  # the last command leaves no run to open
 _ELECTION_WAIT = "wait 35s"  # a little more than the monitor allows for an election
 _RETRY_WAIT = "wait 2m"
@@ -73,7 +73,7 @@ class _TrialRunner:
             asked = tuple(self.student.asked)
             played.append(TrialStep(command, succeeded, self._leaders(), asked))
             if self.sandbox.machine(self.sandbox.folder) is None:  # `up` timed out
-                return Trial(tuple(played), Verdict(NEVER_STARTS, ()))
+                return Trial(tuple(played), Verdict(STARTUP_TIMEOUT, ()))
             harm = self._find_violation()
             if harm is not None and harm.kind == "stalled" and self._await_recovery():
                 leaders = self._leaders()
@@ -109,7 +109,7 @@ class _TrialRunner:
         roles = self._roles() if any("{" in command for command in commands) else {}
         for command in commands[1:]:
             yield command.format_map(roles)
-        if not all(node.peer.serving for node in self._running().values()):
+        if not all(node.peer.serving for node in self._running_nodes().values()):
             yield _ELECTION_WAIT
 
     def _roles(self) -> dict[str, int]:
@@ -120,13 +120,13 @@ class _TrialRunner:
             return 1 if BUILT_IN["vote_beats"](*votes) else -1
 
         leaders = [sid for sid, _ in self._leaders()[:1]]
-        others = sorted(self._running().keys() - leaders)
+        others = sorted(self._running_nodes().keys() - leaders)
         sids = [*leaders, *sorted(others, key=cmp_to_key(compare))]
         return dict(
             zip("ABCDE", [*sids, *sorted({1, 2, 3, 4, 5} - set(sids))], strict=True)
         )
 
-    def _running(self) -> dict[int, Any]:
+    def _running_nodes(self) -> dict[int, Any]:
         machine = self.sandbox.machine(self.sandbox.folder)
         servers = sorted(machine.servers.items()) if machine else []
         return {sid: server.node for sid, server in servers if server.node}
@@ -134,7 +134,7 @@ class _TrialRunner:
     def _leaders(self) -> tuple[tuple[int, int], ...]:
         return tuple(
             (sid, node.peer.history.current_epoch)
-            for sid, node in self._running().items()
+            for sid, node in self._running_nodes().items()
             if node.peer.serving and node.peer.leader == sid
         )
 

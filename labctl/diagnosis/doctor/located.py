@@ -16,7 +16,7 @@ from labctl.errors import NO_MATCH, LabError
 from labctl.system.yaml_lines import YamlError
 
 SIZE_MAX = 4 << 20  # bytes: no configuration is larger
-_VISITS_MAX = 20_000
+_YAML_NODES_MAX = 20_000
 _DEPTH_MAX = 60
 
 
@@ -114,7 +114,7 @@ def documents(text: str, path: str = "-") -> list[Located]:
         raise YamlError(error.problem or "?", mark.line + 1 if mark else 1) from None
     except (yaml.YAMLError, RecursionError, ValueError) as error:
         raise YamlError(type(error).__name__, 1) from None
-    visits = iter(range(_VISITS_MAX))
+    visits = iter(range(_YAML_NODES_MAX))
     return [_located(node, path, visits, 0) for node in nodes]
 
 

@@ -28,7 +28,7 @@ from node.system.resources import file_limits
 _PORTS = {"client": 2181, "quorum": 2888, "election": 3888, "admin": 8081}
 _FREE_MB = 1024  # three nodes reserve 64 MB each for their logs
 _SLOW_SYNC_MS = 50.0
-_FILES_MIN = 1024
+_OPEN_FILES_MIN = 1024
 _CLOCK_SAMPLE_S = 0.2
 _DRIFT_MS_MAX = 20.0
 
@@ -165,9 +165,9 @@ def _check_file_limit() -> Iterator[Finding]:
         return
     _, ceiling = limits  # a server raises its limit to this one, ours as well as Java's
     severity, key = (
-        (CONSIDER, "few-files") if 0 <= ceiling < _FILES_MIN else (FINE, "files")
+        (CONSIDER, "few-files") if 0 <= ceiling < _OPEN_FILES_MIN else (FINE, "files")
     )
-    yield Finding(severity, key, "", {"limit": ceiling, "least": _FILES_MIN})
+    yield Finding(severity, key, "", {"limit": ceiling, "least": _OPEN_FILES_MIN})
 
 
 def _check_leftovers() -> Iterator[Finding]:

@@ -103,7 +103,7 @@ def doctor(files: Sequence[Path]) -> Diagnosis:
     return Diagnosis(findings, unreadable, bool(files), lacks_settings)
 
 
-def refuse_faults(console: Console, files: Sequence[Path]) -> None:
+def require_valid_config(console: Console, files: Sequence[Path]) -> None:
     """Check config files before use: LabError for errors, otherwise print advice."""
     findings = check_files(files, addresses.addresses_of)
     faults = [finding for finding in findings if finding.severity == FIX]

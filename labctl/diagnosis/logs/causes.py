@@ -10,7 +10,7 @@ from labctl.i18n.text import Text
 
 NEEDS_ACTION, MAY_NEED_ACTION = "act", "depends"
 OWN_ADDRESS = re.compile(r"QuorumPeer\[myid=\d+\]\S*")  # in the name of a thread
-NOT_LOGGED = Text("cause.address-not-said")
+NO_ADDRESS = Text("cause.address-not-said")
 
 
 class LogVerdict(NamedTuple):
@@ -102,14 +102,14 @@ def _cause(key: str, kind: str, params: dict[str, str], caller: str) -> LogVerdi
         our_zxid = int(params["ours"], 16)
         is_lagging = our_zxid >> 32 and int(params["theirs"], 16) - our_zxid < _LAG_MAX
         kind = MAY_NEED_ACTION if is_lagging else kind
-    how = Text(f"cause.{key}", {"who": caller or NOT_LOGGED, **_DEFAULTS, **params})
+    how = Text(f"cause.{key}", {"who": caller or NO_ADDRESS, **_DEFAULTS, **params})
     return LogVerdict(kind, how)
 
 
 def length_cause(number: int, trace: str = "") -> LogVerdict:
     """Explain an invalid packet length: from disk, a client, or another protocol."""
     size = f"{number / _MB:.1f} MB" if number >= _MB else f"{number} bytes"
-    caller = caller_in(trace) or NOT_LOGGED
+    caller = caller_in(trace) or NO_ADDRESS
     params = {"number": number, "text": _as_text(number), "size": size, "who": caller}
     if protocol := _guess_protocol(number):
         return LogVerdict(NEEDS_ACTION, Text(f"cause.length.{protocol}", params))

@@ -72,7 +72,7 @@ _ADDRESSES = re.compile(
     rf"({_HOST_PORT}(?:, ?{_HOST_PORT})*)",
     re.IGNORECASE,
 )
-_HOST = re.compile(r"(?:UnknownHostException:|Cannot resolve(?! any)) ([\w.-]+)")
+_BAD_HOST = re.compile(r"(?:UnknownHostException:|Cannot resolve(?! any)) ([\w.-]+)")
 _DEFAULT_PORT = re.compile(r"(?<![\w.-])[\w.-]+:2181\b")
 _NEW_ENTRY = re.compile(r"\d\d:\d\d:\d\d|\b(?:INFO|WARN|ERROR)\b")
 _ATTEMPT = re.compile(r"\(version .{1,60}\), \S+:\d+\s*$")  # ClickHouse lists each
@@ -111,8 +111,8 @@ class _Client:
 
     def read(self, index: int, line: LogLine, key: str) -> None:
         text = line.text
-        may_be_foreign = key == "cl." and not self.continuations
-        if may_be_foreign and not any(map(text.lower().__contains__, _KEYWORDS)):
+        may_be_unrelated = key == "cl." and not self.continuations
+        if may_be_unrelated and not any(map(text.lower().__contains__, _KEYWORDS)):
             return  # most lines of another program's log
         self._collect_evidence(text, line.at_ms or 0.0)
         if "Client environment" in text:
@@ -160,7 +160,7 @@ class _Client:
         del counts["sasl"]  # a login fails after the connection is made
         if not self.failed or not self.confirmed:
             return
-        if not counts and (late_failure := self._late_connection()):
+        if not counts and (late_failure := self._slow_connect_failure()):
             yield next(iter(self.failed)), late_failure
         if self.had_session:  # then a silent or closing server is an ordinary move
             del counts["silent"], counts["turned-away"], counts["protocol"]
@@ -181,7 +181,7 @@ class _Client:
         if state == "never":
             yield from dict.fromkeys(others).items()
 
-    def _late_connection(self) -> Failure | None:
+    def _slow_connect_failure(self) -> Failure | None:
         """Return a failure if the program gave up although its client got a session."""
         if "began" not in self.times or "connected" not in self.times:
             return None
@@ -209,14 +209,14 @@ class _Client:
 def _addresses(text: str) -> list[str]:
     named = [p for g in _ADDRESSES.findall(text) for p in re.split(", ?", g)]
     named = [n for n in named if not re.search(r"\.(?:java|scala|clj|cpp|go|py):", n)]
-    return named or _DEFAULT_PORT.findall(text) or _HOST.findall(text)
+    return named or _DEFAULT_PORT.findall(text) or _BAD_HOST.findall(text)
 
 
 def _shorten(addresses: Sequence[str]) -> tuple[str, ...] | Text:
     """Deduplicate addresses for display; zk/10.0.0.1:2181 covers zk:2181 and zk."""
     unique = [*dict.fromkeys(a.replace("/<unresolved>", "") for a in addresses)]
-    implied = {re.sub(r"[/(].*:", ":", a) for a in unique if re.search("[/(]", a)}
-    implied |= {re.split("[/:(]", a)[0] for a in unique if ":" in a}
-    kept = [address for address in unique if address not in implied]
+    redundant = {re.sub(r"[/(].*:", ":", a) for a in unique if re.search("[/(]", a)}
+    redundant |= {re.split("[/:(]", a)[0] for a in unique if ":" in a}
+    kept = [address for address in unique if address not in redundant]
     ellipsis = ["…"] if len(kept) > _SHOWN_MAX else []
     return (*kept[:_SHOWN_MAX], *ellipsis) if kept else Text("failure.unnamed")

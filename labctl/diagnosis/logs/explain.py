@@ -129,7 +129,7 @@ def _track_lifecycle(node: _NodeState, key: str) -> None:
 
 def _loss_reason(node: _NodeState, line: LogLine, key: str) -> str:
     cause = leader_loss_kind(line, key)
-    if cause in ("eof", "reset") and _soon_after(node.paused_at_ms, line.at_ms):
+    if cause in ("eof", "reset") and _follows_pause(node.paused_at_ms, line.at_ms):
         return "own-pause"
     was_refused = not node.reached_leader and node.cause.key == "logwhy.refused"
     if cause == "reset" and was_refused:
@@ -145,10 +145,10 @@ def _sync_reason(key: str, own_zxid: str, last: str) -> Text:
     return Text(f"logwhy.{key}", {"mine": own_zxid})
 
 
-def _soon_after(earlier_ms: float | None, now_ms: float | None) -> bool:
-    if earlier_ms is None or now_ms is None:
+def _follows_pause(paused_at_ms: float | None, now_ms: float | None) -> bool:
+    if paused_at_ms is None or now_ms is None:
         return False
-    return 0 <= now_ms - earlier_ms <= _PAUSE_EFFECT_MS
+    return 0 <= now_ms - paused_at_ms <= _PAUSE_EFFECT_MS
 
 
 def _record_vote(node: _NodeState, own_sid: int, params: Mapping[str, str]) -> None:

@@ -10,7 +10,7 @@ from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.failure import Failure, evidence_in, host_and_port
 from labctl.diagnosis.logs.peers import (
     SERVING_KEYS,
-    VAGUE_KEYS,
+    VAGUE_CAUSE_KEYS,
     awaited_peer_id,
     peer_failures,
 )
@@ -113,8 +113,8 @@ def find(entries: Log) -> list[LogFinding]:
     # Most lines cannot contribute to a finding.
     relevant = [e for e in entries if e.verdict or e.host or e.key in _RELEVANT_KEYS]
     server_checks = (_shared_ids, _addresses, _causes, _stalls, _isolated, _full_epochs)
-    client_checks = (_bad_chroots, _check_timeouts, _sessions, _kept_sessions)
-    checks = (*server_checks, *client_checks, _elections, _clocks, _probes)
+    client_checks = (_bad_chroots, _check_timeouts, _lost_sessions, _resumed_sessions)
+    checks = (*server_checks, *client_checks, _frequent_elections, _clock_skew, _probes)
     findings = [finding for check in checks for finding in check(relevant)]
     keys = {item.key for item in findings}
     if "no-space" in keys:  # otherwise it is a choice
@@ -182,7 +182,7 @@ def _causes(entries: Log) -> Iterator[LogFinding]:
         if entry.verdict is None or not entry.verdict.how.key.startswith("cause."):
             continue
         kind, (key, params) = entry.verdict
-        if entry.key in ("open", "broken") and key in VAGUE_KEYS:
+        if entry.key in ("open", "broken") and key in VAGUE_CAUSE_KEYS:
             continue  # peers.py says more
         key = key.removeprefix("cause.")
         caller = str(params.get("who")).rpartition(":")[0]
@@ -269,7 +269,7 @@ def _isolated(entries: Log) -> Iterator[LogFinding]:
 def _stalls(entries: Log) -> Iterator[LogFinding]:
     """Report each server's worst fsync and pause, preferring those that did harm."""
     latest: dict[tuple[str, str], LogEntry] = {}
-    worst: dict[tuple[str, str], tuple[bool, int, LogEntry]] = {}
+    worst_stalls: dict[tuple[str, str], tuple[bool, int, LogEntry]] = {}
     for entry in entries:
         if entry.key in STALLS:
             latest[entry.who, entry.key] = entry
@@ -278,9 +278,9 @@ def _stalls(entries: Log) -> Iterator[LogFinding]:
         for kind, stall in latest.items():
             recent = (entry.line.at_ms or 0) - (stall.line.at_ms or 0) < _IMPACT_MS
             weight = (recent and entry.key in _STALL_EFFECT_KEYS, stall_ms(stall.line))
-            if kind not in worst or weight > worst[kind][:2]:
-                worst[kind] = (*weight, stall)
-    for harmful, ms, entry in sorted(worst.values(), key=lambda item: -item[1]):
+            if kind not in worst_stalls or weight > worst_stalls[kind][:2]:
+                worst_stalls[kind] = (*weight, stall)
+    for harmful, ms, entry in sorted(worst_stalls.values(), key=lambda item: -item[1]):
         is_frequent = entry.verdict is not None and entry.verdict.kind == "act"
         params = {"seconds": f"{ms / 1000:.1f}"}
         yield finding_of(STALLS[entry.key], entry, params, act=harmful or is_frequent)
@@ -293,7 +293,7 @@ def _full_epochs(entries: Log) -> Iterator[LogFinding]:
             yield finding_of("epoch-full", entry, {}, act=False)
 
 
-def _elections(entries: Log) -> Iterator[LogFinding]:
+def _frequent_elections(entries: Log) -> Iterator[LogFinding]:
     looking_entries: dict[int, list[LogEntry]] = {}
     for entry in entries:
         if entry.key == "looking" and not entry.host:
@@ -305,7 +305,7 @@ def _elections(entries: Log) -> Iterator[LogFinding]:
             yield finding_of("elections", with_cause[0], params, act=False)
 
 
-def _clocks(entries: Log) -> Iterator[LogFinding]:
+def _clock_skew(entries: Log) -> Iterator[LogFinding]:
     """Detect clock skew: a vote logged as received before it was sent."""
     sent: dict[tuple[str, ...], float] = {}
     first_entries: dict[tuple[int, tuple[str, ...]], LogEntry] = {}
@@ -353,7 +353,7 @@ def _check_timeouts(entries: Log) -> Iterator[LogFinding]:
             requested_ms = ""
 
 
-def _sessions(entries: Log) -> Iterator[LogFinding]:
+def _lost_sessions(entries: Log) -> Iterator[LogFinding]:
     """Report the sessions that a client lost, with their negotiated timeouts."""
     timeouts: dict[str, str] = {}
     seen = False
@@ -372,7 +372,7 @@ def _sessions(entries: Log) -> Iterator[LogFinding]:
             yield finding_of("session-lost", entry, {"which": description})
 
 
-def _kept_sessions(entries: Log) -> Iterator[LogFinding]:
+def _resumed_sessions(entries: Log) -> Iterator[LogFinding]:
     """Report sessions that survived a server failure by moving to another."""
     broken: dict[str, LogEntry] = {}
     session_ids: set[str] = set()
@@ -427,9 +427,9 @@ def _probes(entries: Log) -> Iterator[LogFinding]:
 
 def _period(times: Sequence[float]) -> float:
     """Return the period of the timestamps, or 0; up to 3 series may be interleaved."""
-    for stride in (1, 2, 3):
-        gaps = [b - a for a, b in zip(times, times[stride:], strict=False)]
-        if len(gaps) > stride and (period := median(gaps)) >= _PERIOD_MIN_MS:
+    for series_count in (1, 2, 3):
+        gaps = [b - a for a, b in zip(times, times[series_count:], strict=False)]
+        if len(gaps) > series_count and (period := median(gaps)) >= _PERIOD_MIN_MS:
             regular_gaps = sum(abs(gap - period) <= _JITTER * period for gap in gaps)
             if regular_gaps >= 0.75 * len(gaps):
                 return period

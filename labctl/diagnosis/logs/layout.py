@@ -34,7 +34,7 @@ _DATED_TRACE = re.compile(rf"{STAMP}\s+(?={_TRACE.pattern})")
 _EMBEDDED_TRACE = re.compile(
     r"(?<![\w.$])(?:at [\w.$/@<>]+\(|Caused by: |[\w.$]+(?:Exception|Error)(?::|$))"
 )
-_ANY_DIGIT = str.maketrans("123456789", "0" * 9)
+_ZERO_DIGITS = str.maketrans("123456789", "0" * 9)
 _PREFIX_CHARS_MAX = 500
 _SAMPLE = 400  # from which the layout is inferred
 _SEARCHES_MAX = 2000  # lines after the sample for which all layouts are tried
@@ -142,8 +142,8 @@ def _trace_line(previous: LogLine, line: LogLine) -> str:
     match = _EMBEDDED_TRACE.search(line.raw, 0, _PREFIX_CHARS_MAX)
     if match is None:
         return ""
-    prefix = line.raw[: match.start()].rstrip().translate(_ANY_DIGIT)
-    is_shared = prefix == "!" or previous.raw.translate(_ANY_DIGIT).startswith(prefix)
+    prefix = line.raw[: match.start()].rstrip().translate(_ZERO_DIGITS)
+    is_shared = prefix == "!" or previous.raw.translate(_ZERO_DIGITS).startswith(prefix)
     return line.raw[match.start() :] if is_shared else ""
 
 
@@ -364,8 +364,8 @@ def format_time(at_ms: float | None) -> str:
     if at_ms is None:
         return ""
     try:
-        whole_part = int(at_ms) if at_ms.is_integer() else round(at_ms * 1000) // 1000
-        second, ms = divmod(whole_part, 1000)
+        whole_ms = int(at_ms) if at_ms.is_integer() else round(at_ms * 1000) // 1000
+        second, ms = divmod(whole_ms, 1000)
         return f"{_time_of_day(second)}.{ms:03d}"
     except (ValueError, OverflowError, OSError):
         return ""

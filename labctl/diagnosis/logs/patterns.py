@@ -23,7 +23,7 @@ _DOTTED_CLASS = r"(?P<cls>[A-Za-z_~][\w~]*(?:\.[\w$~-]+)+)"  # nothing else mark
 
 _HEAD_LENGTH = 400  # characters in which a line tells all but its message
 
-_PART = re.compile(r"%-?(?:\d*\.)?-?\d*(X\{\w+\}|[a-zA-Z]+)(?:\{[^}]*\})*|(\s+)|(.)")
+_TOKEN = re.compile(r"%-?(?:\d*\.)?-?\d*(X\{\w+\}|[a-zA-Z]+)(?:\{[^}]*\})*|(\s+)|(.)")
 _CONVERSIONS: Mapping[str, str] = {
     **dict.fromkeys(("d", "date"), rf"(?P<at>{STAMP})"),
     **dict.fromkeys(("r", "relative"), r"(?P<at>\d{1,12})"),
@@ -97,9 +97,9 @@ _PATTERNS: Mapping[str, str] = {
 }
 
 
-_GAP = r"(?P<gap>[^\w%]{0,4}?)"
+_FIELD_SEPARATOR = r"(?P<gap>[^\w%]{0,4}?)"
 _FIELD_PATTERNS = tuple(  # what a line tells before its message, in any order
-    (part, re.compile(_GAP + f"(?P<sign>{text})"))
+    (part, re.compile(_FIELD_SEPARATOR + f"(?P<sign>{text})"))
     for part, text in (
         ("%d", STAMP),
         ("%p", rf"(?:{LEVELS})\b"),
@@ -120,7 +120,7 @@ def compile_pattern(pattern: str) -> re.Pattern[str]:
     """Return a conversion pattern as a regular expression; ValueError if invalid."""
     parts: list[str] = []
     used_groups: set[str] = set()
-    for word, space, other in _PART.findall(pattern.strip()):
+    for word, space, other in _TOKEN.findall(pattern.strip()):
         if space:
             parts.append(r"\s+")
         elif other:

@@ -18,7 +18,7 @@ from labctl.i18n.text import Text
 
 SERVING_KEYS = ("following", "leading", "observing")
 _SYNCED_KEYS = ("uptodate", "newleader", "first-proposal", "snapshot", "leading")
-VAGUE_KEYS = ("cause.name-unknown", "cause.tls-common", "cause.sasl-login")
+VAGUE_CAUSE_KEYS = ("cause.name-unknown", "cause.tls-common", "cause.sasl-login")
 _CAUSE_KEYS = {"refused": "peer-down", UNKNOWN: "peer-down", "no-name": "name-unknown"}
 _LARGER_SID = re.compile(r"(?:\(|sid:)(\d{1,18})[,)]")  # (2, 1) or (myId:1 --> sid:2)
 _LEADER_ADDRESS = re.compile(r"(?:connecting|Failed connect) to (\S+:\d+)")
@@ -115,4 +115,4 @@ def _is_unexplained(entry: LogEntry) -> bool:
     if entry.verdict is None or entry.verdict.kind == "expected":
         return False
     key = entry.verdict.how.key
-    return key in VAGUE_KEYS or not key.startswith(("cause.", "read.look"))
+    return key in VAGUE_CAUSE_KEYS or not key.startswith(("cause.", "read.look"))

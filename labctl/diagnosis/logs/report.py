@@ -45,7 +45,7 @@ _ERROR_LIKE = re.compile(
     r"|killed|invalid|insufficient|not found|no such|refused|panic|aborted|timed out)\b"
     r"|(?:error|exception)(?:: |$| in )|\berror\b|错误|失败|异常|无法"
 )
-_CONFIGURATION = re.compile(  # or an answer to mntr
+_CONFIG_LINE = re.compile(  # or an answer to mntr
     r"(?:dataDir|clientPort|tickTime|server\.\d+|ZOO\w+) *=|zk_\w+\s"
     r"|(?:services|apiVersion|replicaCount):"
 )
@@ -189,7 +189,7 @@ class LogReport(Result):
             console.print(Text("read.found.maybe", params))
         if not candidates:
             console.print(Text("read.found.repair", {"text": finding.repair}))
-        image_vars = _variables(finding.key, console.text(finding.repair), self.images)
+        image_vars = _env_vars(finding.key, console.text(finding.repair), self.images)
         for image, variables in image_vars.items():
             console.print(Text("read.found.image", {"image": image, "text": variables}))
 
@@ -204,7 +204,7 @@ class LogReport(Result):
             "what": console.text(finding.what),
             "keep": console.text(finding.keep) if finding.keep else None,
             "repair": repair,
-            "variables": _variables(finding.key, repair, self.images),
+            "variables": _env_vars(finding.key, repair, self.images),
             "follows": finding.after.key if finding.after else None,
             "candidates": [row._asdict() for row in candidates],
         }
@@ -216,7 +216,7 @@ def _wrong_input_hint(entries: list[LogEntry]) -> str | None:
         return "read.empty"
     if any(entry.line.level or entry.line.at_ms or entry.verdict for entry in entries):
         return None
-    is_configuration = any(_CONFIGURATION.match(entry.line.raw) for entry in entries)
+    is_configuration = any(_CONFIG_LINE.match(entry.line.raw) for entry in entries)
     return "read.for-doctor" if is_configuration else None
 
 
@@ -264,7 +264,7 @@ def _guess_images(entries: list[LogEntry]) -> list[Dialect]:
     return named or [OFFICIAL, BITNAMI]
 
 
-def _variables(key: str, repair: str, images: list[Dialect]) -> dict[str, str]:
+def _env_vars(key: str, repair: str, images: list[Dialect]) -> dict[str, str]:
     """Translate a fix's zoo.cfg settings into each image's environment variables."""
     if key.removeprefix("cause.") in _ID_FINDINGS:
         return {image.name: f"{image.my_id}=…" for image in images}

@@ -20,7 +20,7 @@ _ROUTINE = re.compile(  # the class without its package, and the whole message
     r"|InstanceAlreadyExistsException: org\.apache\.ZooKeeperService:\S+"
     r"|Exception: shutdown (?:Follower|Observer|Leader! reason: .*)"
 )
-_NETWORK = re.compile(r"(?:Socket|Connect|Host|Address|SSL|Sasl|Session)\w*Exception")
+_NET_ERROR = re.compile(r"(?:Socket|Connect|Host|Address|SSL|Sasl|Session)\w*Exception")
 
 
 def exceptions(line: LogLine) -> list[str]:
@@ -43,6 +43,6 @@ def is_harmless(line: LogLine) -> bool:
 def is_understood(line: LogLine) -> bool:
     """Return whether each exception is routine, or a known network failure."""
     return all(
-        _ROUTINE.fullmatch(error) or (_NETWORK.search(error) and failure_kind(error))
+        _ROUTINE.fullmatch(error) or (_NET_ERROR.search(error) and failure_kind(error))
         for error in exceptions(line)
     )

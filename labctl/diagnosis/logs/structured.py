@@ -84,8 +84,8 @@ def _stack_trace(fields: Fields, message: str) -> Iterator[str]:
                 break
             yield f"{kind}: {_first(fields, 'message exceptionmessage', prefix)}"
             for frames_key in ("extendedstacktrace", "steparray"):
-                steps = fields.get(prefix + frames_key)
-                for step in steps[:_DEPTH_MAX] if isinstance(steps, list) else ():
+                frames = fields.get(prefix + frames_key)
+                for step in frames[:_DEPTH_MAX] if isinstance(frames, list) else ():
                     frame = dict(_flat(step, "", 1)) if isinstance(step, dict) else {}
                     method = _first(frame, "method methodname")
                     yield f"\tat {_first(frame, 'class classname')}.{method}()"

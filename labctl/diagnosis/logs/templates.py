@@ -150,7 +150,7 @@ _RULES = tuple(
     (key, re.compile(pattern.replace(" ?", r"\s*").replace(" ", r"\s+")))
     for key, pattern in _TEMPLATES
 )
-_ANY_RULE = re.compile(  # all at once; the group that matches tells which
+_COMBINED_PATTERN = re.compile(  # all at once; the group that matches tells which
     "|".join(re.sub(r"\?P<\w+>", "?:", f"(?:{rule.pattern})()") for _, rule in _RULES)
 )
 # A property and its value, whatever a later release may call it.
@@ -171,7 +171,7 @@ _INLINE_EXCEPTION = re.compile(
     r" (?:=> )?(?=(?:\w+\.){0,9}[\w$]+(?:Exception|Error)\b)"
 )
 _ZK_PACKAGE = re.compile(r"org\.apache\.zookeeper\.(?:server|common|client|Login)\b")
-_SCRIPT = re.compile(r"==>|Using config: |JMX enabled by default|Bitnami zookeeper")
+_SHELL_LOG = re.compile(r"==>|Using config: |JMX enabled by default|Bitnami zookeeper")
 _BANNER_PATTERN = re.compile(r"[\s_|/\\()<'.]*")
 _JETTY_WARNING = re.compile(  # what it warns of at every start of the AdminServer
     r"contextPath ends with /|Empty contextPath|has uncovered http methods for path"
@@ -235,7 +235,7 @@ def _recognise_by_class(cls: str, level: str, message: str) -> Recognized | None
             return Recognized(key, match.groupdict("?"))
     if not is_zookeeper(cls):
         return None
-    if any_match := _ANY_RULE.fullmatch(message):
+    if any_match := _COMBINED_PATTERN.fullmatch(message):
         key, pattern = _RULES[(any_match.lastindex or 0) - 1]
         return Recognized(key, _captures(pattern.fullmatch(message) or any_match))
     if theme := theme_of(cls, message):
@@ -261,7 +261,7 @@ def _recognise_by_text(line: LogLine) -> Recognized | None:
     is_known_class = not line.has_layout or "==>" in text  # Bitnami's start script
     if (is_failure or line.more) and is_known_class and cause_of(line) is not None:
         return Recognized("exception", {"text": text if is_failure else line.more[0]})
-    if line.level != "ERROR" and not is_failure and _SCRIPT.search(text):
+    if line.level != "ERROR" and not is_failure and _SHELL_LOG.search(text):
         return Recognized("script", {"text": text})
     return None
 

@@ -9,7 +9,7 @@ from bisect import bisect_right
 from collections import Counter
 from collections.abc import Sequence
 
-from labctl.diagnosis.logs.causes import NOT_LOGGED, LogVerdict, caller_in, cause_of
+from labctl.diagnosis.logs.causes import NO_ADDRESS, LogVerdict, caller_in, cause_of
 from labctl.diagnosis.logs.entry import LogEntry, WriterId
 from labctl.diagnosis.logs.failure import UNKNOWN, failure_kind, reason
 from labctl.diagnosis.logs.layout import LogLine, format_time
@@ -107,8 +107,8 @@ class LogJudge:
                 self.counts[entry.writer, entry.key] += 1
             elif entry.key in _PEER_ALIVE_KEYS:
                 pair = (entry.writer, int(entry.params["sid"]))
-                moment = (i, format_time(entry.line.at_ms))
-                self.peer_contacts.setdefault(pair, []).append(moment)
+                index_and_time = (i, format_time(entry.line.at_ms))
+                self.peer_contacts.setdefault(pair, []).append(index_and_time)
             elif entry.key == "open":
                 host = re.split("[/:]", entry.params["addr"])[0]
                 self.peers[host] = int(entry.params["sid"])
@@ -120,8 +120,8 @@ class LogJudge:
                 self.recovered.update(retries.pop(entry.writer, ()))
             elif entry.key == "looking":
                 retries.pop(entry.writer, None)
-                moment = (i, format_time(entry.line.at_ms))
-                self.elections.setdefault(entry.writer, []).append(moment)
+                index_and_time = (i, format_time(entry.line.at_ms))
+                self.elections.setdefault(entry.writer, []).append(index_and_time)
 
     def judge(self, i: int) -> LogVerdict | None:
         """Classify the log line at index `i`; None if it needs no classification."""
@@ -155,7 +155,7 @@ class LogJudge:
 
     def _with_caller(self, i: int, how: Text) -> Text:
         """Add the remote address, from the line that closed or accepted the socket."""
-        if how.params.get("who") is not NOT_LOGGED:
+        if how.params.get("who") is not NO_ADDRESS:
             return how
         for index, word in ((i + 1, "Clos"), (i - 1, "Accepted|Received connection")):
             for entry in self.entries[index : index + 1]:

@@ -8,7 +8,7 @@ from labctl.narration.narrator.narration import (
     turning,
 )
 from node import fault_events
-from node.wire.operations import WRITE_NAMES
+from node.wire.operations import WRITE_OP_NAMES
 
 
 def _narrate_client_isolated(event: fault_events.ClientIsolated) -> Narration:
@@ -16,21 +16,21 @@ def _narrate_client_isolated(event: fault_events.ClientIsolated) -> Narration:
     return story(text_key, "ClientIsolated.why")
 
 
-def _message_delayed(event: fault_events.MessageDelayed) -> Narration:
+def _narrate_message_delayed(event: fault_events.MessageDelayed) -> Narration:
     reason_key = "MessageDelayed.late" if event.delay_ms else "MessageDelayed.held"
     return story("MessageDelayed.{messages}", reason_key)
 
 
-def _reply_lost(event: fault_events.ReplyLost) -> Narration:
+def _narrate_reply_lost(event: fault_events.ReplyLost) -> Narration:
     if event.result == "unknown":
         return turning("ReplyLost", "ReplyLost.unknown")
-    if event.op not in WRITE_NAMES.values():
+    if event.op not in WRITE_OP_NAMES.values():
         return turning("ReplyLost", "ReplyLost.read")
     reason_key = "ReplyLost.committed" if event.result == "OK" else "ReplyLost.refused"
     return turning("ReplyLost", reason_key)
 
 
-def _client_wrote(event: fault_events.ClientWrote) -> Narration:
+def _narrate_client_wrote(event: fault_events.ClientWrote) -> Narration:
     request = f"{event.op} {event.path}"
     if event.value:
         request += f" {event.value!r}"
@@ -48,10 +48,10 @@ NARRATORS: Narrators = {
         "ClientDisconnected", "ClientDisconnected.why"
     ),
     fault_events.ClientIsolated: _narrate_client_isolated,
-    fault_events.MessageDelayed: _message_delayed,
+    fault_events.MessageDelayed: _narrate_message_delayed,
     fault_events.RequestLost: turning("RequestLost", "RequestLost.why"),
-    fault_events.ReplyLost: _reply_lost,
-    fault_events.ClientWrote: _client_wrote,
+    fault_events.ReplyLost: _narrate_reply_lost,
+    fault_events.ClientWrote: _narrate_client_wrote,
     fault_events.WatchRequested: detail("WatchRequested"),
     fault_events.WatchFired: detail("WatchFired"),
 }

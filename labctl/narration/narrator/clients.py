@@ -16,7 +16,7 @@ def _narrate_session_opened(event: events.SessionOpened) -> Narration:
     return detail("SessionOpened")
 
 
-def _lost(event: events.ClientLost) -> Narration:
+def _narrate_client_lost(event: events.ClientLost) -> Narration:
     if not event.why:
         return detail("ClientLost", "ClientLost.why")
     level = story if event.why == "too-large" else detail
@@ -38,7 +38,7 @@ NARRATORS: Narrators = {
     events.SessionRefused: story("SessionRefused", "SessionRefused.{why}"),
     events.SessionExpired: story("SessionExpired", "SessionExpired.why"),
     events.SessionClosed: detail("SessionClosed", "SessionClosed.why"),
-    events.ClientLost: _lost,
+    events.ClientLost: _narrate_client_lost,
     login_events.ClientLoggedIn: detail("ClientLoggedIn", "ClientLoggedIn.why"),
     login_events.ClientLoginRefused: _login_refused,
     login_events.Audited: detail("Audited", "Audited.why"),

@@ -33,7 +33,7 @@ def _narrate_election_started(
     return story("ElectionStarted", "ElectionStarted.self", **quorum)
 
 
-def _notification(event: Notification) -> Narration:
+def _narrate_notification(event: Notification) -> Narration:
     key = "ballot.none" if event.leader == NO_VOTE else "ballot"
     return detail(type(event).__name__, vote=Text(key, {"leader": event.leader}))
 
@@ -46,7 +46,7 @@ def _vote_changed(
     return story("VoteChanged", f"VoteChanged.{reason_for(event).replace(' ', '-')}")
 
 
-def _round_joined(event: events.RoundJoined) -> Narration:
+def _narrate_round_joined(event: events.RoundJoined) -> Narration:
     """Narrate a move to a peer's election round, which may be an older one."""
     newer = event.new_round > event.old_round
     return story("RoundJoined", "RoundJoined.why" if newer else "RoundJoined.back")
@@ -125,11 +125,11 @@ def _peer_refused(event: events.PeerRefused) -> Narration:
 
 NARRATORS: Narrators = {
     events.ElectionStarted: StatefulNarrator(_narrate_election_started),
-    events.NotificationSent: _notification,
-    events.NotificationReceived: _notification,
+    events.NotificationSent: _narrate_notification,
+    events.NotificationReceived: _narrate_notification,
     events.NotificationTimedOut: detail("NotificationTimedOut"),
     events.VoteChanged: StatefulNarrator(_vote_changed),
-    events.RoundJoined: _round_joined,
+    events.RoundJoined: _narrate_round_joined,
     events.QuorumGrouped: _narrate_quorum_groups,
     events.QuorumAgreed: StatefulNarrator(_agreed),
     events.ElectionDecided: StatefulNarrator(_election_decided),

@@ -34,7 +34,7 @@ def _narrate_port_unavailable(event: events.PortUnavailable) -> Narration:
     return story(text_key, f"{text_key}.why")
 
 
-def _recovered(event: events.Recovered) -> Narration:
+def _narrate_recovered(event: events.Recovered) -> Narration:
     if event.torn:
         return story("Recovered", "Recovered.torn")
     if event.last_zxid <= 0 and event.current_epoch == 0:
@@ -52,7 +52,7 @@ NARRATORS: Narrators = {
     events.TlsRefused: story("TlsRefused", "TlsRefused.{why}"),
     login_events.PeerLoggedIn: detail("PeerLoggedIn", "PeerLoggedIn.why"),
     login_events.PeerLoginRefused: story("PeerLoginRefused", "PeerLoginRefused.{why}"),
-    events.Recovered: _recovered,
+    events.Recovered: _narrate_recovered,
     events.SnapshotTaken: detail("SnapshotTaken", "SnapshotTaken.why"),
     events.OldFilesRemoved: detail("OldFilesRemoved", "OldFilesRemoved.why"),
     events.SlowSync: story("SlowSync", "SlowSync.why"),

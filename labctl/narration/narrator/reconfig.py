@@ -15,7 +15,7 @@ from node import events
 from node.zxid import counter_of
 
 
-def _config(
+def _narrate_config(
     cluster: ClusterState,
     sid: int,
     event: events.ConfigProposed | events.ConfigActivated,
@@ -52,8 +52,8 @@ def _leader_designated(
 
 
 NARRATORS: Narrators = {
-    events.ConfigProposed: StatefulNarrator(_config),
-    events.ConfigActivated: StatefulNarrator(_config),
+    events.ConfigProposed: StatefulNarrator(_narrate_config),
+    events.ConfigActivated: StatefulNarrator(_narrate_config),
     events.ConfigUnwritten: _config_not_saved,
     events.LeaderDesignated: StatefulNarrator(_leader_designated),
 }

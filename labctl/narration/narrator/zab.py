@@ -34,7 +34,7 @@ def _narrate_oracle_answer(event: events.OracleHeard) -> Narration:
     return story(text_key, f"{text_key}.why")
 
 
-def _packet(event: PacketEvent) -> Narration:
+def _narrate_packet(event: PacketEvent) -> Narration:
     peer = event.to if isinstance(event, events.PacketSent) else event.sender
     peer_name = Text("packet.peer" if peer > 0 else "packet.somebody", {"sid": peer})
     zxid = show(event.zxid) if event.zxid >= 0 else ""
@@ -92,7 +92,7 @@ def _up_to_date(cluster: ClusterState, sid: int, _event: events.UpToDate) -> Nar
     return story(text_key, "UpToDate.why" if peer.voter else "UpToDate.observer.why")
 
 
-def _txns(event: TxnEvent) -> Narration:
+def _narrate_txns(event: TxnEvent) -> Narration:
     ends = {"first": show(event.first), "last": show(event.last)}
     zxid_text = ends["first"] if event.first == event.last else Text("txns.span", ends)
     return detail(type(event).__name__, which=zxid_text)
@@ -107,11 +107,11 @@ def _leader_lost(
         params = {"master": event.leader, "leader": leader, "how": reason}
         return turning("LeaderLost.master", "LeaderLost.master.why", **params)
     if event.why == "refused":
-        return turning("LeaderLost.refused", _refusal(cluster, sid, event.leader))
+        return turning("LeaderLost.refused", _why_refused(cluster, sid, event.leader))
     return turning("LeaderLost", "LeaderLost.why", how=reason)
 
 
-def _refusal(cluster: ClusterState, sid: int, leader: int) -> Text:
+def _why_refused(cluster: ClusterState, sid: int, leader: int) -> Text:
     """Say what is known about a refused connection to the leader."""
     if leader in cluster.peers and not cluster.peers[leader].up:
         return Text("LeaderLost.refused.down", {"leader": leader})
@@ -178,8 +178,8 @@ NARRATORS: Narrators = {
     ),
     events.LeaderDialed: detail("LeaderDialed"),
     events.LeaderUnreachable: detail("LeaderUnreachable", "LeaderUnreachable.why"),
-    events.PacketSent: _packet,
-    events.PacketReceived: _packet,
+    events.PacketSent: _narrate_packet,
+    events.PacketReceived: _narrate_packet,
     events.LearnerJoined: _learner_joined,
     events.EpochProposed: StatefulNarrator(_epoch_proposed),
     events.EpochAccepted: _epoch_accepted,
@@ -193,9 +193,9 @@ NARRATORS: Narrators = {
     events.LearnerSynced: _narrate_learner_synced,
     events.UpToDate: StatefulNarrator(_up_to_date),
     events.ServingClients: detail("ServingClients"),
-    events.TxnsProposed: _txns,
-    events.TxnsLogged: _txns,
-    events.TxnsCommitted: _txns,
+    events.TxnsProposed: _narrate_txns,
+    events.TxnsLogged: _narrate_txns,
+    events.TxnsCommitted: _narrate_txns,
     events.ServingStopped: detail("ServingStopped", "ServingStopped.{why}"),
     events.LeaderLost: StatefulNarrator(_leader_lost),
     events.LearnerLost: StatefulNarrator(_learner_lost),

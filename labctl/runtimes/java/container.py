@@ -6,7 +6,7 @@ from typing import Any
 
 from labctl.runtimes.java import distribution
 
-_EMPTY_LOGS = 'for f in /data/version-2/log.*; do [ -s "$f" ] || rm -f "$f"; done'
+_RM_EMPTY_LOGS = 'for f in /data/version-2/log.*; do [ -s "$f" ] || rm -f "$f"; done'
 # Where the official image, Bitnami's and self-made ones keep their jars.
 _ZK_DIRS = '"$ZOOKEEPER_HOME" /apache-zookeeper-* /opt/bitnami/zookeeper /opt/zookeeper'
 _CONTAINER_SCRIPT = f"""\
@@ -28,7 +28,7 @@ def options(name: str, folder: Path) -> dict[str, Any]:
         args = [str(distribution.find_jvm()), "-cp", path, *args]
         script = 'exec "$@"'
     return {
-        "entrypoint": ["sh", "-c", f"{_EMPTY_LOGS}\n{script}", "zookeeper"],
+        "entrypoint": ["sh", "-c", f"{_RM_EMPTY_LOGS}\n{script}", "zookeeper"],
         "command": args,
         "user": "1000:1000",  # as in our image: they share the volume
         "healthcheck": {"test": ["NONE"]},
@@ -37,7 +37,7 @@ def options(name: str, folder: Path) -> dict[str, Any]:
 
 def files() -> dict[str, bytes]:
     """Return the extra files for a Java container, besides zoo.cfg and myid."""
-    loggers = {f"conf/{n}": text.encode() for n, text in distribution.LOGGING.items()}
+    loggers = {f"conf/{n}": text.encode() for n, text in distribution.LOG_CONFS.items()}
     return {"conf/": b"", "data/": b"", **loggers}
 
 

@@ -10,7 +10,7 @@ import shutil
 from pathlib import Path
 
 from labctl.errors import ENVIRONMENT, LabError
-from labctl.system.processes.local import JAVA_NODE
+from labctl.system.processes.local import JAVA_NODE_ARGS
 from node.config_keys import JVM_PROPERTIES
 from node.properties import decode_settings, parse_properties
 
@@ -23,7 +23,7 @@ _MACOS_LAUNCHER = ("Darwin", "/usr/bin/java")  # present even without a JDK
 
 _TIME_FORMAT = "yyyy-MM-dd'T'HH:mm:ss.SSSZ"
 # One layout for each logger that a distribution may come with.
-LOGGING = {
+LOG_CONFS = {
     "simplelogger.properties": f"""\
 org.slf4j.simpleLogger.logFile=System.out
 org.slf4j.simpleLogger.showDateTime=true
@@ -120,7 +120,7 @@ def jvm_arguments(config: Path) -> list[str]:
         "-XX:-UsePerfData",  # a killed JVM would leave its file in /tmp
         "-Dzookeeper.jmx.log4j.disable=true",
         *(f"-D{setting.key}={setting.value}" for setting in properties),
-        *JAVA_NODE.split(),
+        *JAVA_NODE_ARGS.split(),
     ]
 
 
@@ -128,7 +128,7 @@ def prepare(folder: Path) -> Path:
     """Write the logging configuration into a node's folder; return its location."""
     java_dir = folder / "java"
     java_dir.mkdir(parents=True, exist_ok=True)
-    for name, content in LOGGING.items():
+    for name, content in LOG_CONFS.items():
         (java_dir / name).write_text(content, encoding="ascii")
     return java_dir
 

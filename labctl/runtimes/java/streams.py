@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable
 
 from labctl.runtimes.base import LineTail, Runtime
 
-_ALL_LINES = 10**7  # lines
+_LOG_LINES_MAX = 10**7  # lines
 
 
 class EventTail:
@@ -15,11 +15,11 @@ class EventTail:
         self.sid = sid
         self.published = runtime.events(sid)
         self.log: LineTail | None = None
-        self._logged()  # the past only sets the scene
+        self._read_java_log()  # the past only sets the scene
 
     def read(self) -> list[str]:
         """Return the events that arrived, one line each."""
-        return self.runtime.to_local_time(self.published.read() + self._logged())
+        return self.runtime.to_local_time(self.published.read() + self._read_java_log())
 
     def close(self) -> None:
         """Stop following the node's events."""
@@ -27,12 +27,12 @@ class EventTail:
         if self.log is not None:
             self.log.close()
 
-    def _logged(self) -> list[str]:
+    def _read_java_log(self) -> list[str]:
         if self.log is None:
             if not _has_run_java(self.runtime, self.sid):
                 return []
             self.translate = _translator(self.runtime, self.sid)
-            lines, self.log = self.runtime.log(self.sid, last=_ALL_LINES)
+            lines, self.log = self.runtime.log(self.sid, last=_LOG_LINES_MAX)
             return self.translate(lines)
         return self.translate(self.log.read())
 
@@ -41,11 +41,11 @@ def history(runtime: Runtime, sid: int) -> list[str]:
     """Return all events of a node so far, also those that a Java log shows."""
     events = runtime.history(sid)
     if _has_run_java(runtime, sid):
-        lines, tail = runtime.log(sid, last=_ALL_LINES)
+        lines, tail = runtime.log(sid, last=_LOG_LINES_MAX)
         tail.close()
-        archived = runtime.node_folder(sid) / "node.log"  # of replaced containers
-        if runtime.name == "docker" and archived.exists():
-            lines[:0] = archived.read_text("utf-8", "replace").splitlines()
+        old_log_path = runtime.node_folder(sid) / "node.log"  # of replaced containers
+        if runtime.name == "docker" and old_log_path.exists():
+            lines[:0] = old_log_path.read_text("utf-8", "replace").splitlines()
         events += _translator(runtime, sid)(lines)
     return runtime.to_local_time(events)
 

@@ -7,7 +7,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager
 
-_REPEAT_S = 0.05  # an exception in a callback of the garbage collector gets lost
+_ALARM_REPEAT_S = 0.05  # an exception in a callback of the garbage collector gets lost
 
 
 @contextmanager
@@ -32,13 +32,13 @@ def cpu_alarm(cpu_s: float, on_alarm: Callable[[], None]) -> Iterator[None]:
         elif sys.platform != "emscripten":
             handle(signal.SIGVTALRM)
             cleanup.callback(signal.setitimer, signal.ITIMER_VIRTUAL, 0)
-            signal.setitimer(signal.ITIMER_VIRTUAL, cpu_s, _REPEAT_S)
+            signal.setitimer(signal.ITIMER_VIRTUAL, cpu_s, _ALARM_REPEAT_S)
         yield
 
 
 def _interrupt_at(deadline: float, done: threading.Event) -> None:
     from _thread import interrupt_main
 
-    while not done.wait(_REPEAT_S):
+    while not done.wait(_ALARM_REPEAT_S):
         if time.process_time() >= deadline:
             interrupt_main(signal.SIGTERM)

@@ -13,7 +13,7 @@ from labctl.errors import LabError
 BOOT = "QUORUMLAB_BOOT"  # in a node's environment: the nonce of its boot
 _NODE_COMMAND = " -m node "
 # The property tells a lab's Java server from any other ZooKeeper on this machine.
-JAVA_NODE = " -Dquorumlab.node org.apache.zookeeper.server.quorum.QuorumPeerMain "
+JAVA_NODE_ARGS = " -Dquorumlab.node org.apache.zookeeper.server.quorum.QuorumPeerMain "
 
 
 class NodeProcess(NamedTuple):
@@ -47,8 +47,8 @@ def nodes() -> Iterator[NodeProcess]:
     from labctl.system.processes import table
 
     for pid, command in table.all_processes():
-        mark = JAVA_NODE if JAVA_NODE in command else _NODE_COMMAND
-        _, is_node, config = command.partition(mark)  # paths may have blanks
+        node_args = JAVA_NODE_ARGS if JAVA_NODE_ARGS in command else _NODE_COMMAND
+        _, is_node, config = command.partition(node_args)  # paths may have blanks
         if is_node and config.endswith(f"{os.sep}zoo.cfg"):
             boot = table.environment_variable(pid, BOOT)
             yield NodeProcess(pid, config, boot, table.can_kill(pid))

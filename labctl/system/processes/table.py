@@ -89,8 +89,8 @@ def environment_variable(pid: int, name: str) -> str:
 def find_listener(port: int) -> tuple[int, str] | None:
     """Return the pid and name of the process that listens on a TCP port, if visible."""
     with suppress(psutil.Error, OSError):
-        for pid, listening in _listening_sockets():
-            if pid and listening == port:
+        for pid, listening_port in _listening_sockets():
+            if pid and listening_port == port:
                 return pid, psutil.Process(pid).name()
     return None
 

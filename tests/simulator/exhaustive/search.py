@@ -71,8 +71,8 @@ class Search:
         self.all_vote_orders = all_vote_orders
         self.servers: list[Server] = []
         self.pickled_servers: list[bytes] = []
-        self.server_numbers: dict[object, int] = {}
-        self.down_numbers: dict[tuple[int, Disk], int] = {}
+        self.state_number_by_fingerprint: dict[object, int] = {}
+        self.down_state_numbers: dict[tuple[int, Disk], int] = {}
         self.events: list[tuple] = []
         self.event_numbers: dict[tuple, int] = {}
         self.steps: dict[tuple[int, int], tuple[int, Output]] = {}
@@ -136,16 +136,16 @@ class Search:
 
     def _state_number(self, server: Server) -> int:
         key = fingerprint(server)
-        if key not in self.server_numbers:
-            self.server_numbers[key] = len(self.servers)
+        if key not in self.state_number_by_fingerprint:
+            self.state_number_by_fingerprint[key] = len(self.servers)
             self.servers.append(server)
             self.pickled_servers.append(pickle.dumps(server))
-        return self.server_numbers[key]
+        return self.state_number_by_fingerprint[key]
 
     def _down_state_number(self, sid: int, disk: Disk) -> int:
-        if (sid, disk) not in self.down_numbers:
-            self.down_numbers[sid, disk] = self._state_number(Server(sid, disk))
-        return self.down_numbers[sid, disk]
+        if (sid, disk) not in self.down_state_numbers:
+            self.down_state_numbers[sid, disk] = self._state_number(Server(sid, disk))
+        return self.down_state_numbers[sid, disk]
 
     def _server(self, world: World, sid: int) -> Server:
         return self.servers[world.servers[sid - 1]]
@@ -199,10 +199,12 @@ class Search:
 
     def _deliveries(self, world: World, kind: str) -> Iterator[Move]:
         queues = getattr(world, kind)
-        for wire, queue in enumerate(queues):
+        for pair_index, queue in enumerate(queues):
             if queue:
-                before = world._replace(**{kind: replace_at(queues, wire, queue[1:])})
-                yield Move(before, SID_PAIRS[wire][1], queue[0])
+                before = world._replace(
+                    **{kind: replace_at(queues, pair_index, queue[1:])}
+                )
+                yield Move(before, SID_PAIRS[pair_index][1], queue[0])
 
     def _local_moves(self, world: World) -> Iterator[Move]:
         for sid in SIDS:
@@ -212,13 +214,13 @@ class Search:
                 yield Move(world, sid, self._event("fsync"))
             if server.finalizing and not any(world.votes):
                 yield Move(world, sid, self._event("timer", "finalize"))
-            replies = leader and self._server(world, leader).listening
-            if replies and not world.packets[PAIR_INDEX[sid, leader]]:
+            is_leader_listening = leader and self._server(world, leader).listening
+            if is_leader_listening and not world.packets[PAIR_INDEX[sid, leader]]:
                 linked_world = world._replace(links=world.links | {(sid, leader)})
-                accepted = self._apply_move(
+                accepted_world = self._apply_move(
                     Move(linked_world, leader, self._event("link up", sid))
                 )
-                yield Move(accepted, sid, self._event("link up", 0))
+                yield Move(accepted_world, sid, self._event("link up", 0))
 
     def _timeouts(self, world: World) -> Iterator[Move]:
         for sid in SIDS:
@@ -285,12 +287,12 @@ class Search:
     def _crash(self, world: World, sid: int, disk: Disk) -> World:
         """Cut the power: everything in flight from or to the server is lost."""
         for other in set(SIDS) - {sid}:
-            out, inbound = PAIR_INDEX[sid, other], PAIR_INDEX[other, sid]
+            out, inbound_index = PAIR_INDEX[sid, other], PAIR_INDEX[other, sid]
             endpoints = [
                 n for n in world.packets[out] if self.events[n][0] == "link down"
             ]
             world = world._replace(
-                votes=replace_at(replace_at(world.votes, out, ()), inbound, ()),
+                votes=replace_at(replace_at(world.votes, out, ()), inbound_index, ()),
                 packets=replace_at(world.packets, out, tuple(endpoints)),
             )
             world = self._close_link(world, sid, other)

@@ -10,8 +10,12 @@ import os
 import sys
 
 OUR_PACKAGES = ("node", "labctl", "simulator")
-MISSING = frozenset(os.environ.get("QUORUMLAB_MISSING", "").split())
-PROXIED_MODULES = {"sys", "psutil", *(name.partition(".")[0] for name in MISSING)}
+MISSING_ATTRIBUTES = frozenset(os.environ.get("QUORUMLAB_MISSING", "").split())
+PROXIED_MODULES = {
+    "sys",
+    "psutil",
+    *(name.partition(".")[0] for name in MISSING_ATTRIBUTES),
+}
 real_import = builtins.__import__
 
 
@@ -23,7 +27,7 @@ class MacModuleProxy:
 
     def __getattr__(self, name):
         dotted_name = f"{self.module.__name__}.{name}"
-        if dotted_name in MISSING:
+        if dotted_name in MISSING_ATTRIBUTES:
             raise AttributeError(f"macOS has no {dotted_name}")
         if dotted_name == "psutil.net_connections":  # for root only
             raise self.module.AccessDenied

@@ -128,8 +128,11 @@ def test_outcome_does_not_depend_on_how_packets_are_batched(
         commit_count = sum(packet.type == PacketType.COMMIT for packet in stream)
         new_zxids = range(commit_count + 1, (logged - 1) * 8 + commit_limit + 1)
         stream += [Batch.of(PacketType.COMMIT, z(1, n)) for n in new_zxids]
-    cuts = sorted(data.draw(st.sets(st.integers(0, len(stream)))))
-    pieces = [stream[a:b] for a, b in zip([0, *cuts], [*cuts, None], strict=True)]
+    split_offsets = sorted(data.draw(st.sets(st.integers(0, len(stream)))))
+    pieces = [
+        stream[a:b]
+        for a, b in zip([0, *split_offsets], [*split_offsets, None], strict=True)
+    ]
     assert outcome(pieces) == outcome([[packet] for packet in stream])
 
 
@@ -143,7 +146,11 @@ def outcome(pieces: list[list[Batch]]) -> tuple[object, ...]:
         for e in harness.learner.handle(on.Received(UPSTREAM, run))
     ]
     logged_txns = [txn for append in of(do.Append, effects) for txn in append.proposals]
-    applied = [txn for deliver in of(do.Deliver, effects) for txn in deliver.proposals]
+    applied = [
+        txn
+        for deliver_effect in of(do.Deliver, effects)
+        for txn in deliver_effect.proposals
+    ]
     history = harness.history
     end = history.last_zxid, history.committed_zxid, tuple(history.recent)
     return logged_txns, applied, sent(effects), harness.tail(), end

@@ -355,9 +355,11 @@ def test_follower_that_pings_but_never_acks_is_disconnected(
     harness.ack(2, zxid)
     harness.ack(3, zxid)
     half_tick_count = 0
-    while not (losses := lost_learners(harness.advance_half_ticks(1, 2, 3, 4))):
+    while not (
+        dropped_learners := lost_learners(harness.advance_half_ticks(1, 2, 3, 4))
+    ):
         half_tick_count += 1
-    assert losses == [(4, "silent")]
+    assert dropped_learners == [(4, "silent")]
     assert half_tick_count == tolerated
 
 

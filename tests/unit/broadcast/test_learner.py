@@ -35,14 +35,14 @@ def test_learner_connects_to_the_leader_and_starts_the_half_tick_timer() -> None
 def test_learner_tries_to_connect_five_times_with_backoff() -> None:
     harness = LearnerHarness()
     failed = on.DialFailed("host", 2888, "refused")
-    pauses = []
+    redial_delays_ms = []
     for attempt in range(1, 5):
         effects = harness.learner.handle(failed)
-        pauses.append(timers(effects)["redial"])
+        redial_delays_ms.append(timers(effects)["redial"])
         (event,) = events(LeaderUnreachable, effects)
         assert event == LeaderUnreachable(3, "host", 2888, attempt, "refused")
         assert harness.learner.handle(TimerFired("redial")) == [do.Dial(3)]
-    assert pauses == [5, 20, 80, 320]
+    assert redial_delays_ms == [5, 20, 80, 320]
     effects = harness.learner.handle(failed)
     assert [event.tries for event in events(LeaderUnreachable, effects)] == [5]
     assert events(LeaderLost, effects) == [LeaderLost(3, "refused", 0)]

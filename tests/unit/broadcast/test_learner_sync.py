@@ -123,8 +123,8 @@ def test_proposals_already_in_the_snapshot_are_skipped() -> None:
 
 
 def test_trunc_truncates_the_log_to_the_given_zxid() -> None:
-    recent = [(z(1, n), ENTRY) for n in (1, 2, 3)]
-    harness = LearnerHarness(History(z(1, 3), 1, 1, recent)).syncing(2)
+    recent_txns = [(z(1, n), ENTRY) for n in (1, 2, 3)]
+    harness = LearnerHarness(History(z(1, 3), 1, 1, recent_txns)).syncing(2)
     effects = harness.receive(PacketType.TRUNC, z(1, 1))
     assert events(SyncReceived, effects) == [SyncReceived("TRUNC", z(1, 1), z(1, 3))]
     assert of(do.Truncate, effects) == [do.Truncate(z(1, 1))]
@@ -133,8 +133,8 @@ def test_trunc_truncates_the_log_to_the_given_zxid() -> None:
 
 
 def test_failed_truncation_keeps_the_history_and_requests_a_snapshot() -> None:
-    recent = [(z(1, n), ENTRY) for n in (1, 2, 3)]
-    harness = LearnerHarness(History(z(1, 3), 1, 1, recent)).syncing(2)
+    recent_txns = [(z(1, n), ENTRY) for n in (1, 2, 3)]
+    harness = LearnerHarness(History(z(1, 3), 1, 1, recent_txns)).syncing(2)
     harness.receive(PacketType.TRUNC, z(1, 1))
     effects = harness.learner.handle(on.CannotTruncate(z(1, 1)))
     assert events(LeaderLost, effects) == [LeaderLost(3, "cannot-truncate", 0)]

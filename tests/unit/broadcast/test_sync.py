@@ -64,9 +64,9 @@ def test_applying_the_sync_plan_reproduces_the_leader_log(
     shared: int, ours: int, theirs: int
 ) -> None:
     """Both logs have `shared` entries; the leader adds `ours`, the learner `theirs`."""
-    base = [z(1, n) for n in range(1, shared + 1)]
-    leader = base + [z(2, n) for n in range(1, ours + 1)]
-    learner = base + [z(1, shared + n) for n in range(1, theirs + 1)]
+    shared_zxids = [z(1, n) for n in range(1, shared + 1)]
+    leader = shared_zxids + [z(2, n) for n in range(1, ours + 1)]
+    learner = shared_zxids + [z(1, shared + n) for n in range(1, theirs + 1)]
     known = History(leader[-1] if leader else 0, recent=[(x, b"") for x in leader])
     plan = plan_sync(learner[-1] if learner else 0, known)
     if plan.mode == "SNAP":

@@ -49,14 +49,14 @@ def with_valid_hash_chain(
     records: Sequence[Record], student: str, name: str
 ) -> list[Record]:
     """Return the records with a valid journal hash chain."""
-    before, found = "", []
+    before, chained_records = "", []
     for record in records:
         event: Any = record.event
         if type(event).__name__ in EXERCISE_EVENTS:
             event = with_seal(event, before, seed_of(student, name))
             before = event.seal
-        found.append(record._replace(event=event))
-    return found
+        chained_records.append(record._replace(event=event))
+    return chained_records
 
 
 def hand_in(
@@ -74,7 +74,7 @@ def submissions(folder: Path) -> list[Path]:
 
 
 def records_for_commands(
-    name: str, student: str, *steps: Sequence[str], answered: bool = True
+    name: str, student: str, *steps: Sequence[str], with_predictions: bool = True
 ) -> list[Record]:
     """Return the records of a student who typed these commands in each step."""
     exercise = library.find(name)
@@ -85,7 +85,7 @@ def records_for_commands(
             variables = mark(exercise, lab.records, seed_of(student, name)).variables
             lab.perform(fill(command, variables))
     records = lab.records
-    if not answered:
+    if not with_predictions:
         return records
     variables = mark(exercise, records, seed_of(student, name)).variables
     return predicted(exercise, records, variables)

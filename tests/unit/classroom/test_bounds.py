@@ -80,9 +80,9 @@ def steps(records: Sequence[Record]) -> int:
     before = sys.gettrace()
     sys.settrace(trace)
     try:
-        ordered = merged(records[1:], records[:1])
-        bounds.check(ordered)
-        mark(library.find(NAME), ordered, 1)
+        merged_records = merged(records[1:], records[:1])
+        bounds.check(merged_records)
+        mark(library.find(NAME), merged_records, 1)
     finally:
         sys.settrace(before)
     return count

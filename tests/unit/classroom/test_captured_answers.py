@@ -29,7 +29,7 @@ steps:
 """
 
 
-def attempt_at(sandbox, version, *lines):
+def start_exercise_and_run(sandbox, version, *lines):
     path = sandbox.home / "returns.yaml"
     path.write_text(EXERCISE.replace("VERSION", version))
     for line in (f"ex start {path}", *lines):
@@ -45,7 +45,7 @@ def score(sandbox):
 @pytest.mark.parametrize(("prediction", "final_result"), [(2, 1), (3, 2)])
 def test_prediction_is_not_scored_before_the_step_is_done(prediction, final_result):
     with Sandbox() as sandbox:
-        attempt_at(sandbox, "v2", f"ex predict {prediction}", "up")
+        start_exercise_and_run(sandbox, "v2", f"ex predict {prediction}", "up")
         console = sandbox.run("ex check").out
         assert "in the end (not reached yet)" in console
         assert "it was" not in console
@@ -57,11 +57,11 @@ def test_prediction_is_not_scored_before_the_step_is_done(prediction, final_resu
 
 def test_later_commands_cannot_make_a_wrong_prediction_correct():
     with Sandbox() as sandbox:
-        attempt_at(sandbox, "v2", "ex predict 2", "up", "kill 1", "start 1")
+        start_exercise_and_run(sandbox, "v2", "ex predict 2", "up", "kill 1", "start 1")
         assert score(sandbox) == 0
 
 
 def test_version_1_exercise_is_still_scored_by_the_old_rule():
     with Sandbox() as sandbox:
-        attempt_at(sandbox, "v1", "ex predict 2", "up")
+        start_exercise_and_run(sandbox, "v1", "ex predict 2", "up")
         assert score(sandbox) == 1

@@ -60,8 +60,8 @@ def test_bug_demonstration_does_not_reveal_the_bug_name(
         for bug in BUGS.values():
             assert bug.name not in output + saved_text
             assert CATALOG[f"bug.{bug.name}"][0] not in output + saved_text
-        (judgement,) = journal_events(RunJudged)
-        assert judgement.verdict in output.replace("\n", " ")
+        (judged_event,) = journal_events(RunJudged)
+        assert judged_event.verdict in output.replace("\n", " ")
     assert drawn_bugs == set(attempt_state.exercise.choices["bug"])
 
 

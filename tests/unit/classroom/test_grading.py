@@ -95,10 +95,10 @@ def folder(tmp_path_factory: pytest.TempPathFactory) -> Path:
 
 def alternative_solution(student: str) -> list[Record]:
     """Solve it differently: restart a follower, then kill the leader by its id."""
-    _, newer = library.find("kill-leader").steps
+    _, second_step = library.find("kill-leader").steps
     first = ("up", "do 'create {path} 1'", "kill 1", "start 1", "status", "kill 2")
     return records_for_commands(
-        "kill-leader", student, [f"labctl {c}" for c in first], newer.solution
+        "kill-leader", student, [f"labctl {c}" for c in first], second_step.solution
     )
 
 
@@ -147,9 +147,9 @@ def test_each_submission_gets_the_expected_score(graded: list[Graded]) -> None:
                 marks = find_graded(graded, name, f"wrong{number}")
                 assert marks.percent == pytest.approx(misconception.scores, abs=0.06)
                 assert misconception.text in [line.reply for line in marks.lines]
-    commands_per_step = find_graded(graded, "kill-leader", "road")
-    assert commands_per_step.percent == 100, [
-        line.id for line in commands_per_step.lines if not line.passed
+    alternative_result = find_graded(graded, "kill-leader", "road")
+    assert alternative_result.percent == 100, [
+        line.id for line in alternative_result.lines if not line.passed
     ]
     changed = find_graded(graded, "kill-leader", "tampered")
     assert changed.why is not None
@@ -208,7 +208,9 @@ def test_missing_event_is_illustrated_with_the_final_state_of_its_step(
     tmp_path: Path,
 ) -> None:
     first = [f"labctl {c}" for c in ("up", "do 'create {path} 1'", "kill 1")]
-    records = records_for_commands("kill-leader", "never", first, (), answered=False)
+    records = records_for_commands(
+        "kill-leader", "never", first, (), with_predictions=False
+    )
     submission = grade(
         hand_in(tmp_path, "kill-leader", "never", records), Console("en")
     )

@@ -73,13 +73,13 @@ def uploads(folder, number):
         return {"w.sub.gz": own, "w.sub-1.gz": write_submission(folder, signed_name)}
     if number == COPYING_STUDENT:
         return uploads(folder, COPYING_STUDENT + 1)
-    special_uploads = {
+    uploads_by_special_student = {
         MISSING_STUDENT: {},
         DAMAGED_FILE_STUDENT: {"w.sub.gz": own[:200]},
         WRONG_FILE_STUDENT: {"essay.pdf": b"%PDF"},
         ZIPPING_STUDENT: {"all.zip": zip_bytes({"w.sub.gz": own})},
     }
-    return special_uploads.get(number, {"w.sub.gz": own})
+    return uploads_by_special_student.get(number, {"w.sub.gz": own})
 
 
 def expected_scores(missing_score):
@@ -283,11 +283,11 @@ def test_grade_report_counts_restarts_hints_and_viewed_solutions(sandbox):
     for line in ("hint", "solve -y", f"start {NAME} --again", f"start {NAME} --again"):
         sandbox.run(f"ex {line}")
     sandbox.run("ex submit -o w.sub.gz")
-    for form in ("text", "csv", "html", "markdown"):
-        report = sandbox.run(f"grade w.sub.gz -f {form}").out
+    for output_format in ("text", "csv", "html", "markdown"):
+        report = sandbox.run(f"grade w.sub.gz -f {output_format}").out
         assert all(
             note in report for note in ("2 restarts", "1 hint", "1 solution shown")
-        ), form
+        ), output_format
     (item,) = json.loads(sandbox.run("grade w.sub.gz -f json").out)["submissions"]
     assert list(item["conduct"].values()) == [2, 1, 1, 0, 0]
 

@@ -80,12 +80,16 @@ def test_missing_prediction_is_reported_as_missing() -> None:
 
 def test_wrong_prediction_shows_the_correct_answer() -> None:
     marks = marks_for(solved(NAME, "ada", ("equal", "next", "1")))
-    wrong = marks.of("equal")[0]
-    assert (wrong.passed, wrong.predicted, wrong.correct_answer) == (False, "1", "3")
-    assert wrong.timing == ON_TIME
-    assert wrong.reply is not None
-    assert "lowest id" in wrong.reply.en
-    assert len(wrong.evidence) == 2  # the prediction, and the event that decided
+    wrong_mark = marks.of("equal")[0]
+    assert (wrong_mark.passed, wrong_mark.predicted, wrong_mark.correct_answer) == (
+        False,
+        "1",
+        "3",
+    )
+    assert wrong_mark.timing == ON_TIME
+    assert wrong_mark.reply is not None
+    assert "lowest id" in wrong_mark.reply.en
+    assert len(wrong_mark.evidence) == 2  # the prediction, and the event that decided
 
 
 def add_hints(number: int, times: int) -> Callable[[list[Record]], list[Record]]:

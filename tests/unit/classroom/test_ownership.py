@@ -103,9 +103,11 @@ def test_rerun_skips_rejected_and_undone_commands(sandbox):
 
 
 def run_with_input(sandbox, line, answer):
-    display = SpanStream()
-    code = sandbox.run(line, stdin=Keyboard([answer], display), out=display).code
-    return code, display.getvalue()
+    output_stream = SpanStream()
+    code = sandbox.run(
+        line, stdin=Keyboard([answer], output_stream), out=output_stream
+    ).code
+    return code, output_stream.getvalue()
 
 
 @pytest.mark.parametrize(
@@ -220,12 +222,12 @@ def check_interleaving(seed, home):
     restarts_left = 2
     while any(remaining.values()):
         name = rng.choice([name for name in remaining if remaining[name]])
-        roll = rng.random()
-        if roll < 0.15:
+        random_fraction = rng.random()
+        if random_fraction < 0.15:
             run(sandbox, *rng.choice(UNRELATED_COMMANDS))
-        elif roll < 0.3:
+        elif random_fraction < 0.3:
             sandbox = reload_sandbox(sandbox)
-        elif roll < 0.4 and restarts_left:
+        elif random_fraction < 0.4 and restarts_left:
             restarts_left -= 1
             run(sandbox, f"ex start {name} --again")
             remaining[name] = list(scripts[name])

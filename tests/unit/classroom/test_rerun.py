@@ -157,12 +157,12 @@ def test_commands_on_the_leader_are_retargeted_to_the_new_leader() -> None:
     now.perform("labctl up")
     assert (before.leader, now.leader) == (3, 2)
     hold_entry = ReplayEntry(0.0, ("hold", "3->1,3->2", "--from", "COMMIT"), recorded)
-    assert rerun._for_current_roles(hold_entry, now)[1] == "2->1,2->3"
+    assert rerun._retarget_command(hold_entry, now)[1] == "2->1,2->3"
     kill_entry = ReplayEntry(0.0, ("kill", "3"), recorded)
-    assert rerun._for_current_roles(kill_entry, now) == ["kill", "2"]
+    assert rerun._retarget_command(kill_entry, now) == ["kill", "2"]
     delivery = lab_records(VerbGiven("deliver", ("n3>n1#3",), (3, 1)))
     decoded = next(commands_in(delivery))._replace(cluster=recorded)
-    assert rerun._for_current_roles(decoded, now) == ["deliver", "n2>n1#3"]
+    assert rerun._retarget_command(decoded, now) == ["deliver", "n2>n1#3"]
 
 
 def test_unsupported_command_stops_the_rerun(tmp_path: Path) -> None:

@@ -67,9 +67,9 @@ def test_lab_commands_during_a_log_reading_step_do_not_forfeit_a_prediction() ->
     lab = ScriptedLab(1)
     lab.note(StepBegan(name, "found", ""))
     lab.perform("labctl up")
-    (judgement,) = reveal_events(
+    (judged_event,) = reveal_events(
         exercise, exercise.steps[0], exercise.variables_for(seed), seed
     )
-    lab.note(PredictionLocked("found", "rule", judgement.breaks, ""))
-    lab.note(judgement)
+    lab.note(PredictionLocked("found", "rule", judged_event.breaks, ""))
+    lab.note(judged_event)
     assert mark(exercise, lab.records, seed).percent == 100

@@ -252,13 +252,13 @@ def test_leader_rejects_clients_when_leader_serves_is_off(leading: bool) -> None
 
 def test_connection_without_a_handshake_times_out() -> None:
     harness = Standalone()
-    conn, bare_conn = harness.connect(), harness.service.connect("h:1", 0)
-    assert bare_conn is not None
+    conn, sessionless_conn = harness.connect(), harness.service.connect("h:1", 0)
+    assert sessionless_conn is not None
 
     harness.service.tick(10_000)
-    assert not bare_conn.closing
+    assert not sessionless_conn.closing
     harness.service.tick(10_001)
-    assert bare_conn.closing
+    assert sessionless_conn.closing
     assert not conn.closing
 
 
@@ -287,15 +287,15 @@ def test_stmk_command_reads_its_trace_mask() -> None:
 def test_non_serving_server_accepts_only_four_letter_words() -> None:
     harness = Standalone()
     harness.service.stop()
-    conn, bare_conn = (
+    conn, sessionless_conn = (
         harness.service.connect("h:1", 0),
         harness.service.connect("h:2", 0),
     )
     assert conn is not None
-    assert bare_conn is not None
+    assert sessionless_conn is not None
 
     harness.service.feed(conn, connect_request(), 0)
-    harness.service.feed(bare_conn, b"ruok", 0)
+    harness.service.feed(sessionless_conn, b"ruok", 0)
 
     assert conn.closing
-    assert bare_conn.command == "ruok"
+    assert sessionless_conn.command == "ruok"

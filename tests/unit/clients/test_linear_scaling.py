@@ -171,9 +171,9 @@ def take_snapshot(count: int) -> Workload:
 def test_work_scales_linearly_with_load(
     build_workload: Callable[[int], Workload], full_size: int
 ) -> None:
-    tenth_effort, full_effort = (
+    small_size_effort, full_effort = (
         measure_effort(build_workload(full_size // 10)),
         measure_effort(build_workload(full_size)),
     )
-    assert full_effort.calls <= GROWTH_MAX * tenth_effort.calls
-    assert full_effort.copied_bytes <= GROWTH_MAX * tenth_effort.copied_bytes
+    assert full_effort.calls <= GROWTH_MAX * small_size_effort.calls
+    assert full_effort.copied_bytes <= GROWTH_MAX * small_size_effort.copied_bytes

@@ -87,9 +87,9 @@ def test_multi_whose_transaction_is_too_large_is_rejected() -> None:
     """Each `auth` ACL expands to 100 ids, so a small request becomes a huge txn."""
     leader = Leader()
     ids = tuple(Id("digest", f"user{n}:" + "x" * 28) for n in range(100))
-    own_acl = (ACL(31, Id("auth", "")),)
+    creator_acl = (ACL(31, Id("auth", "")),)
     create_ops = [
-        (Op.CREATE, CreateRequest(f"/m{n}", b"", own_acl, 0)) for n in range(500)
+        (Op.CREATE, CreateRequest(f"/m{n}", b"", creator_acl, 0)) for n in range(500)
     ]
 
     assert len(leader.ask(Op.MULTI, multi(*create_ops[:300]), ids=ids)) < record_max()

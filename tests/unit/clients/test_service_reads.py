@@ -64,12 +64,12 @@ def test_watch_events_require_read_permission() -> None:
     harness = Standalone()
     bob, ann_conn = harness.connect(), harness.connect()
     harness.ask(bob, Op.AUTH, pack(AuthPacket(0, "digest", b"bob:secret")), -4)
-    secret = (ACL(31, Id("auth", "")),)
+    creator_acl = (ACL(31, Id("auth", "")),)
     for conn in (bob, ann_conn):
         harness.ask(conn, Op.EXISTS, read_request("/s", watch=True))
         take_frames(conn)
 
-    harness.ask(bob, Op.CREATE, pack(CreateRequest("/s", b"", secret, 0)))
+    harness.ask(bob, Op.CREATE, pack(CreateRequest("/s", b"", creator_acl, 0)))
 
     assert events(bob) == [(EventType.NODE_CREATED, "/s")]
     assert events(ann_conn) == []
@@ -231,9 +231,9 @@ def test_each_read_of_a_multi_read_may_fail_alone() -> None:
     conn = harness.connect()
     harness.ask(conn, Op.CREATE, create("/a", b"x"))
     take_frames(conn)
-    head = MULTI_HEADER
+    multi_header = MULTI_HEADER
     body = b"".join(
-        head.pack(op, False, -1) + read_request(path)
+        multi_header.pack(op, False, -1) + read_request(path)
         for op, path in ((4, "/none"), (8, "/a"), (4, "/a"))
     )
     harness.ask(conn, Op.MULTI_READ, body + MULTI_END)

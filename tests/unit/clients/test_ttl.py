@@ -112,8 +112,8 @@ def test_a_sequential_ttl_node_gets_its_number() -> None:
 
 def test_truncated_ttl_request_is_a_marshalling_error() -> None:
     leader = Leader(ttl_nodes=True)
-    cut = pack(ttl_request("/t", 9))[:-1]
-    assert err_of(leader.ask(Op.CREATE_TTL, cut)) == Err.MARSHALLING
+    truncated_request = pack(ttl_request("/t", 9))[:-1]
+    assert err_of(leader.ask(Op.CREATE_TTL, truncated_request)) == Err.MARSHALLING
 
 
 def test_ttl_node_does_not_appear_ephemeral_to_clients() -> None:

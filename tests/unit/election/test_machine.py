@@ -289,9 +289,9 @@ def test_observer_gets_a_reply_but_its_vote_is_not_counted() -> None:
 def test_observer_falls_back_to_an_older_round_only_once_per_resend() -> None:
     """Without this limit, peers in two rounds make an observer resend endlessly."""
     machine = started(4, observers=(4,))
-    for sid, calls in ((2, True), (1, True), (2, True), (1, False), (2, False)):
+    for sid, expects_send in ((2, True), (1, True), (2, True), (1, False), (2, False)):
         effects = machine.handle(received_from(sid, vote_for(sid, round_=2 + sid)))
-        assert (recipients(effects) != []) is calls, sid
+        assert (recipients(effects) != []) is expects_send, sid
     machine.handle(TimerFired("resend"))
     assert recipients(machine.handle(received_from(1, vote_for(1, round_=3)))) == [
         1,

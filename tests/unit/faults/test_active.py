@@ -37,7 +37,7 @@ def test_batch_over_the_fault_limit_is_rejected_entirely() -> None:
 
 
 def test_replacing_a_fault_cancels_its_expiry_timer() -> None:
-    async def live() -> None:
+    async def run_scenario() -> None:
         ended_faults: list[tuple[str, str]] = []
         faults: ActiveFaults[Fault] = ActiveFaults(
             "faults", 3, lambda name, reason: ended_faults.append((name, reason))
@@ -51,7 +51,7 @@ def test_replacing_a_fault_cancels_its_expiry_timer() -> None:
         await asyncio.sleep(0.002)
         assert ended_faults == [("f2", "time-up")]
 
-    leaping.run(live())
+    leaping.run(run_scenario())
 
 
 @pytest.mark.parametrize("value", [-1, 4, 1.5, "2", True])

@@ -72,13 +72,13 @@ def send_request(
     request = "\r\n".join([*lines, "", ""]).encode() + body
 
     async def send() -> None:
-        exchange = HttpConnection(port)
-        exchange.connection_made(wire)
+        connection = HttpConnection(port)
+        connection.connection_made(wire)
         size = len(request) // 1000 + 1
         for offset in range(0, len(request), size):
             if not wire.closed:
-                exchange.data_received(request[offset : offset + size])
-        exchange.connection_lost(None)
+                connection.data_received(request[offset : offset + size])
+        connection.connection_lost(None)
 
     asyncio.run(send())
     head, _, answer = wire.sent.partition(b"\r\n\r\n")
@@ -181,8 +181,8 @@ def test_wrong_lab_token_is_rejected(shown: str) -> None:
 
 
 def test_origin_header_is_forbidden_even_with_the_lab_token() -> None:
-    origin, secret = "Origin: http://evil.example", "X-Quorumlab-Token: secret"
-    assert send_request("POST", CUT_REQUEST_BODY, origin, secret)[0] == 403
+    origin, token_header = "Origin: http://evil.example", "X-Quorumlab-Token: secret"
+    assert send_request("POST", CUT_REQUEST_BODY, origin, token_header)[0] == 403
 
 
 def test_faults_are_restored_after_a_restart() -> None:

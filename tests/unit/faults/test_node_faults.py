@@ -70,8 +70,8 @@ def test_power_cut_loses_only_unsynced_transactions(tmp_path: Path) -> None:
     log, disk = logged(tmp_path, no_faults(), range(1, 4))
     size = disk.size("log.1")
     write_unsynced(log, disk, range(4, 6))
-    loss = disk.lose_power(torn=False)
-    assert (loss.txns, loss.torn) == (2, False)
+    power_loss_result = disk.lose_power(torn=False)
+    assert (power_loss_result.txns, power_loss_result.torn) == (2, False)
     assert disk.size("log.1") == size
     assert read(tmp_path) == ([1, 2, 3], False)
 

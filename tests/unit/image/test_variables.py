@@ -205,9 +205,9 @@ def test_zoo_my_id_selects_the_official_image_defaults() -> None:
 
 def test_invalid_setting_in_zoo_cfg_extra_is_rejected(tmp_path: Path) -> None:
     (tmp_path / "myid").write_text("1\n")
-    refused = "quorumListenOnAllIPs=perhaps"
+    invalid_setting = "quorumListenOnAllIPs=perhaps"
     generated = read_with_three_servers(
-        ZOO_CFG_EXTRA=refused, ZOO_DATA_DIR=str(tmp_path)
+        ZOO_CFG_EXTRA=invalid_setting, ZOO_DATA_DIR=str(tmp_path)
     )
     with pytest.raises(ConfigError, match="Invalid option perhaps"):
         read_config("zoo.cfg", "\n".join(generated.lines))

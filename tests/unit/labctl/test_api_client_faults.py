@@ -74,8 +74,11 @@ def test_isolate_and_delay_faults_are_healed_when_their_with_block_exits(lab):
 
 
 def test_delay_and_hold_faults_accept_a_link_between_servers(lab):
-    with lab.delay("1->3", "5ms") as slow, lab.hold("2->1", messages="COMMIT") as held:
-        assert lab.status().faults == [slow.id, held.id]
+    with (
+        lab.delay("1->3", "5ms") as delay_fault,
+        lab.hold("2->1", messages="COMMIT") as held,
+    ):
+        assert lab.status().faults == [delay_fault.id, held.id]
     assert lab.status().faults == []
     with pytest.raises(LabError, match="invalid client") as caught:
         lab.isolate("1-2")

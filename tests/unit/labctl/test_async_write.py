@@ -30,8 +30,8 @@ FOREVER_S = 3600.0  # nothing below waits so long
 class FakeAdminServers:
     """Fake AdminServers that return a scripted sequence of session lists."""
 
-    def __init__(self, *dumps: tuple[int, ...]) -> None:
-        self.dumps = list(dumps)
+    def __init__(self, *session_ids_per_query: tuple[int, ...]) -> None:
+        self.dumps = list(session_ids_per_query)
         self.query_count = 0
 
     def fetch_json(self, _sid: int, name: str) -> dict[str, Any]:
@@ -125,8 +125,8 @@ def test_async_session_is_held_for_the_requested_time(
     sessions: list[tuple[float, str, bool]] = []
 
     async def keep_session(_client: object, condition: Any, seconds: float) -> bool:
-        (helper,) = running(tmp_path)
-        sessions.append((seconds, helper.stage, condition()))
+        (writer_process,) = running(tmp_path)
+        sessions.append((seconds, writer_process.stage, condition()))
         return True
 
     messages = reported_stages(monkeypatch, tmp_path, keep_session, after_s)
@@ -138,8 +138,8 @@ def test_async_session_is_held_for_the_requested_time(
         (60.0, SENT, True),
     ]
     assert Client.closed
-    (helper,) = running(tmp_path)  # we still run; else its file would go now
-    assert helper.stage == SENT, "`send` can read it, however short the hold"
+    (writer_process,) = running(tmp_path)  # we still run; else its file would go now
+    assert writer_process.stage == SENT, "`send` can read it, however short the hold"
 
 
 @pytest.mark.parametrize("expired", [0, 1])

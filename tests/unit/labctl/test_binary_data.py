@@ -9,8 +9,8 @@ import pytest
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import LANGUAGES
 
-BINARY = "a\x1b[31mb\x00\x07\x9b\rc"
-CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
+TEXT_WITH_CONTROL_CHARS = "a\x1b[31mb\x00\x07\x9b\rc"
+CONTROL_CHAR_PATTERN = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f]")
 
 
 @pytest.fixture
@@ -22,10 +22,10 @@ def sandbox() -> Iterator[Sandbox]:
 
 def test_no_command_prints_control_characters(sandbox: Sandbox) -> None:
     for args in (
-        ["do", f"create /x '{BINARY}'"],
+        ["do", f"create /x '{TEXT_WITH_CONTROL_CHARS}'"],
         ["do", "get /x"],
-        ["do", f"set /x '{BINARY}' 0"],
-        ["do", f"get '/{BINARY}'"],
+        ["do", f"set /x '{TEXT_WITH_CONTROL_CHARS}' 0"],
+        ["do", f"get '/{TEXT_WITH_CONTROL_CHARS}'"],
         ["do", "--client", "a", "get /x"],
         ["call", "get /x"],
         ["tree"],
@@ -37,7 +37,7 @@ def test_no_command_prints_control_characters(sandbox: Sandbox) -> None:
     ):
         result = sandbox.run(args)
         assert result.out, (args, result.err)
-        assert not CONTROL.search(result.out + result.err), args
+        assert not CONTROL_CHAR_PATTERN.search(result.out + result.err), args
     assert "u001b[31m" not in sandbox.run("export --format cast").out
     assert r"/x = a\x1b[31mb\x00\x07\x9b\rc " in sandbox.run("do 'get /x'").out
 

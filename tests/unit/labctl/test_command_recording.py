@@ -5,7 +5,7 @@ from types import SimpleNamespace
 import pytest
 
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
-from labctl.classroom.grader.rerun import _for_current_roles, commands_in
+from labctl.classroom.grader.rerun import _retarget_command, commands_in
 
 
 @pytest.fixture
@@ -56,7 +56,7 @@ def test_rerun_remaps_node_ids_when_a_different_node_leads(lab, command, repeate
     for line in ("delay 1-2 5ms", "delay 2-3 5ms", command):
         lab.perform(f"labctl {line}")
     *_, last = commands_in(lab.records)
-    assert _for_current_roles(last, SimpleNamespace(leader=3)) == repeated.split()
+    assert _retarget_command(last, SimpleNamespace(leader=3)) == repeated.split()
 
 
 def test_reconfig_treats_voter_and_participant_as_the_same_role(lab):

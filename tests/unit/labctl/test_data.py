@@ -90,9 +90,11 @@ def history() -> History:
     created = call(
         1, "create", 1, 101, data="0", value="/load", stat=znode_stat(101, 101, 0)
     )
-    changed = call(2, "set", 2, 102, data="1", stat=znode_stat(101, 102, 1))
+    set_call = call(2, "set", 2, 102, data="1", stat=znode_stat(101, 102, 1))
     late_call = call(1, "get", 3, 101, value="0", stat=znode_stat(101, 101, 0))
-    return History([created, changed, late_call._replace(client=1, session=8, order=1)])
+    return History(
+        [created, set_call, late_call._replace(client=1, session=8, order=1)]
+    )
 
 
 def log(*zxids: int, session: int = SESSION, path: str = "/load") -> dict[int, bytes]:

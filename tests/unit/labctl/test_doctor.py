@@ -13,7 +13,11 @@ from labctl.diagnosis.doctor.finding import CONSIDER, FINE, FIX, Finding
 from labctl.errors import LabError
 from labctl.i18n.text import CATALOG
 from labctl.runtimes.base import DOWN, UP, NodeRun
-from tests.unit.test_security_settings import JOINED_LINES, SECRET, SECRET_LINES
+from tests.unit.test_security_settings import (
+    RUN_TOGETHER_SECRET_LINES,
+    SECRET,
+    SECRET_LINES,
+)
 
 SERVERS = [f"server.{n}=zk{n}:2888:3888" for n in (1, 2, 3)]
 VALID_CONFIG = [
@@ -28,7 +32,7 @@ VALID_CONFIG = [
 ConfigEdit = Callable[[list[str]], list[str]]
 
 
-def ensemble(folder: Path, change: ConfigEdit, *, of: int = 1) -> list[Path]:
+def ensemble(folder: Path, change: ConfigEdit, *, changed_sid: int = 1) -> list[Path]:
     """Write three valid zoo.cfg files, then apply a change to one of them."""
     paths = []
     for sid in (1, 2, 3):
@@ -37,7 +41,9 @@ def ensemble(folder: Path, change: ConfigEdit, *, of: int = 1) -> list[Path]:
         (data / "myid").write_text(f"{sid}\n")
         lines = [*VALID_CONFIG, f"dataDir={data}", f"dataLogDir={folder / f'log{sid}'}"]
         path = folder / f"zoo{sid}.cfg"
-        path.write_text("\n".join(change(lines) if sid == of else lines) + "\n")
+        path.write_text(
+            "\n".join(change(lines) if sid == changed_sid else lines) + "\n"
+        )
         paths.append(path)
     return paths
 
@@ -50,8 +56,8 @@ def findings_for(paths: list[Path]) -> list[Finding]:
     return [finding for finding in findings if finding.key != "in-tmp"]
 
 
-def add(*extra: str) -> ConfigEdit:
-    return lambda lines: [*lines, *extra]
+def add(*new_lines: str) -> ConfigEdit:
+    return lambda lines: [*lines, *new_lines]
 
 
 def replace_text(old: str, new: str) -> ConfigEdit:
@@ -267,7 +273,7 @@ def report_for(folder: Path, line: str) -> str:
     return str(diagnosis.document(Console("en")))
 
 
-@pytest.mark.parametrize("line", [*JOINED_LINES, *SECRET_LINES])
+@pytest.mark.parametrize("line", [*RUN_TOGETHER_SECRET_LINES, *SECRET_LINES])
 def test_no_finding_shows_a_secret(line: str, tmp_path: Path) -> None:
     assert SECRET not in report_for(tmp_path, line)
 

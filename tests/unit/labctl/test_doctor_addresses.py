@@ -149,10 +149,12 @@ def test_local_files_are_ignored_when_checking_a_remote_config(tmp_path: Path) -
     assert report.check_files([path], lambda _: []) == report.check_files(
         [path], lambda _: [REMOTE_IP]
     )
-    unknown = report.check_files(
+    unresolved_findings = report.check_files(
         [path], lambda host: [LOCAL_IP] if host == "zk1" else []
     )
-    (lost,) = [finding for finding in unknown if finding.key == "unresolved"]
+    (lost,) = [
+        finding for finding in unresolved_findings if finding.key == "unresolved"
+    ]
     assert lost.params["hosts"] == "zk2, zk3"
 
 

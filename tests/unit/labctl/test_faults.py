@@ -105,7 +105,8 @@ def test_ledger_returns_only_the_active_faults_of_a_node(tmp_path: Path) -> None
     )
     ledger.add(Entry(ledger.next_id(), "cut", "", 1.0, {1: {"link-faults": [part]}}))
     remaining_ms = [
-        order["for_ms"] for order in Ledger(tmp_path).commands_for(1)["link-faults"]
+        fault_command["for_ms"]
+        for fault_command in Ledger(tmp_path).commands_for(1)["link-faults"]
     ]
     assert remaining_ms[0] == 0
     assert 50_000 < remaining_ms[1] <= 60_000
@@ -205,7 +206,7 @@ def test_chaos_restarts_a_node_that_is_slow_to_exit(monkeypatch):
         exit_times[sid] = clock.monotonic() + 3  # after its planned restart
         kill(runtime, sid)
 
-    def run_of_slow_exit(runtime, sid):
+    def run_state_with_slow_exit(runtime, sid):
         real_run = run(runtime, sid)
         has_exited = clock.monotonic() >= exit_times.get(sid, 0)
         return real_run if has_exited else real_run._replace(condition=UP)
@@ -213,7 +214,7 @@ def test_chaos_restarts_a_node_that_is_slow_to_exit(monkeypatch):
     with Sandbox(seed=1) as sandbox:
         sandbox.run(["up"])
         monkeypatch.setattr(SimRuntime, "kill", kill_slowly)
-        monkeypatch.setattr(SimRuntime, "run", run_of_slow_exit)
+        monkeypatch.setattr(SimRuntime, "run", run_state_with_slow_exit)
         result = sandbox.run(
             "chaos --seed 1 --faults kill --every 3s --for 24s".split()
         )

@@ -34,42 +34,42 @@ def peer(sid: int, ballots: Ballots, *, up: bool = True) -> NodeState:
 
 
 def test_stale_vote_of_a_dead_voter_is_excluded_from_a_new_election() -> None:
-    after = world(
+    later_state = world(
         peer(1, ballots_of(9_000, 1, 3)),
         peer(2, ballots_of(0, 2, 2), up=False),
         peer(3, ballots_of(9_005, 3, 3)),
     )
-    assert set(last_election(after)) == {1, 3}
-    assert set(participants(after, 1)) == {1, 3}
-    assert set(participants(after, 2)) == {2}
-    assert {row.voter for row in vote_rows(after)} == {1, 3}
+    assert set(last_election(later_state)) == {1, 3}
+    assert set(participants(later_state, 1)) == {1, 3}
+    assert set(participants(later_state, 2)) == {2}
+    assert {row.voter for row in vote_rows(later_state)} == {1, 3}
 
 
 def test_last_election_is_chosen_by_time_not_by_round_number() -> None:
-    after = world(
+    later_state = world(
         peer(1, ballots_of(9_000, 1, 3)),
         peer(2, ballots_of(0, 2, 2, round_number=3), up=False),
         peer(3, ballots_of(9_005, 3, 3)),
     )
-    assert set(last_election(after)) == {1, 3}
+    assert set(last_election(later_state)) == {1, 3}
 
 
 def test_late_joiner_counts_as_an_election_participant() -> None:
-    after = world(
+    later_state = world(
         peer(1, ballots_of(0, 1, 2)),
         peer(2, ballots_of(5, 2, 2)),
         peer(3, ballots_of(60_000, 3, 2)),
     )
-    assert set(last_election(after)) == {1, 2, 3}
+    assert set(last_election(later_state)) == {1, 2, 3}
 
 
 def test_voter_that_died_after_the_decision_counts_as_a_participant() -> None:
-    after = world(
+    later_state = world(
         peer(1, ballots_of(0, 1, 2)),
         peer(2, ballots_of(5, 2, 2)),
         peer(3, ballots_of(3, 3, 2), up=False),
     )
-    assert set(last_election(after)) == {1, 2, 3}
+    assert set(last_election(later_state)) == {1, 2, 3}
 
 
 def test_last_election_is_empty_before_any_vote() -> None:

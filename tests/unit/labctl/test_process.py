@@ -96,11 +96,11 @@ def test_paused_node_can_be_terminated(runtime: ProcessRuntime) -> None:
 
 def test_each_start_gets_a_new_boot_id(runtime: ProcessRuntime) -> None:
     started(runtime)
-    first = runtime.run(1).boot
+    first_boot_id = runtime.run(1).boot
     runtime.kill(1)
     wait_until(DOWN, runtime)
     started(runtime)
-    assert runtime.run(1).boot != first
+    assert runtime.run(1).boot != first_boot_id
 
 
 def test_process_with_a_reused_pid_is_not_signalled(
@@ -243,14 +243,14 @@ def test_last_lines_handles_long_lines(tmp_path):
 def test_an_interrupt_while_locking_releases_the_lock(tmp_path, monkeypatch):
     from labctl.system import lock
 
-    def take_and_interrupt(descriptor):
+    def lock_then_interrupt(descriptor):
         real_take(descriptor)
         raise KeyboardInterrupt
 
     real_take = lock.take
     folder = tmp_path / "lab"
     with monkeypatch.context() as patch:
-        patch.setattr(lock, "take", take_and_interrupt)
+        patch.setattr(lock, "take", lock_then_interrupt)
         with pytest.raises(KeyboardInterrupt) as excinfo, lock.locked(folder, "kill"):
             pass
     assert excinfo.tb is not None  # its frames still refer to the lock file

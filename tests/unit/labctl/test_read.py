@@ -220,12 +220,12 @@ _PAUSE_MESSAGE = (
 
 
 def test_leader_loss_right_after_a_jvm_pause_is_blamed_on_the_pause() -> None:
-    pause = line("JvmPauseMonitor", _PAUSE_MESSAGE)
+    pause_line = line("JvmPauseMonitor", _PAUSE_MESSAGE)
     loss_line = line("Follower", "Exception when following the leader", second=1)
     late_loss_line = line("Follower", "Exception when following the leader", second=40)
     looking_line = line("QuorumPeer", "LOOKING", "INFO", second=41)
     for message, cause in ((loss_line, "own-pause"), (late_loss_line, "eof")):
-        text = (pause, message, "java.io.EOFException", looking_line)
+        text = (pause_line, message, "java.io.EOFException", looking_line)
         (reason,) = [
             entry.why
             for entry in explain_log(attribute_lines(read_lines(text)))

@@ -14,11 +14,11 @@ from labctl.runtimes.remote import logs_in
 from tests.waiting import wait_for
 
 LOG = [b"first\n", b"second\n"]
-EVENTS = [b'{"seq":1}\n']
+EVENT_LINES = [b'{"seq":1}\n']
 
 
 def service_logs(*, stdout, stderr, **_):
-    return LOG * stdout + EVENTS * stderr
+    return LOG * stdout + EVENT_LINES * stderr
 
 
 def container_logs(*, stdout=True, stderr=True, stream=False, timestamps=False, **_):
@@ -43,8 +43,8 @@ def runtime(request, tmp_path, monkeypatch):
     status = {"containerStatuses": [{"state": {"running": {}}}]}
     namespace = SimpleNamespace(
         get=lambda *_: {"metadata": {"uid": "p"}, "status": status},
-        log=lambda _pod: LOG + EVENTS,
-        follow=lambda *_: LOG + EVENTS,
+        log=lambda _pod: LOG + EVENT_LINES,
+        follow=lambda *_: LOG + EVENT_LINES,
         server_time_s=time.time,
     )
     monkeypatch.setattr(docker, "connect", lambda _url: engine)

@@ -118,7 +118,7 @@ def test_backslashes_are_escaped_for_java_properties() -> None:
 
 def test_a_container_finds_its_peers_by_name(tmp_path: Path) -> None:
     lab = plan(LabSpec(nodes=3, observers=1), "x", "docker", tmp_path)
-    config_files.write_container(tmp_path, lab, 4)
+    config_files.write_container_config(tmp_path, lab, 4)
     text = (tmp_path / "n4/zoo.cfg").read_text()
     assert "server.1=n1:2888:3888\n" in text
     assert "server.4=n4:2888:3888:observer\n" in text

@@ -99,7 +99,7 @@ def node_at(port: int) -> Node:
     return Node(1, VOTER, port, 0, 0, port, "")
 
 
-def one_node(
+def single_node_view(
     tmp_path: Path, run: NodeRun, *, admin_port: int, client: int = 1
 ) -> NodeView:
     lab = plan(LabSpec(nodes=1), "x", "process", tmp_path)
@@ -115,7 +115,7 @@ def test_admin_response_is_accepted_if_lab_node_and_boot_id_match(
     port = servers(
         ThreadingHTTPServer, admin_handler(json.dumps(ADMIN_RESPONSE).encode())
     )
-    view = one_node(tmp_path, NodeRun(UP, "b1", 7), admin_port=port)
+    view = single_node_view(tmp_path, NodeRun(UP, "b1", 7), admin_port=port)
     assert view.answer is not None
     assert (view.state, view.answer.epoch, view.stranger) == ("LEADING", 3, False)
 
@@ -129,7 +129,7 @@ def test_admin_response_from_another_server_is_ignored(
     port = servers(
         ThreadingHTTPServer, admin_handler(json.dumps(ADMIN_RESPONSE | other).encode())
     )
-    view = one_node(tmp_path, NodeRun(UP, "b1", 7), admin_port=port)
+    view = single_node_view(tmp_path, NodeRun(UP, "b1", 7), admin_port=port)
     assert view.answer is None
     assert view.stranger
     assert view.state == "STARTING"
@@ -141,7 +141,7 @@ def test_response_on_a_stopped_nodes_port_is_attributed_to_another_server(
     port = servers(
         ThreadingHTTPServer, admin_handler(json.dumps(ADMIN_RESPONSE).encode())
     )
-    view = one_node(tmp_path, NodeRun(DOWN, "b1"), admin_port=port)
+    view = single_node_view(tmp_path, NodeRun(DOWN, "b1"), admin_port=port)
     assert view.stranger
     assert (view.state, view.up) == ("DOWN", False)
 
@@ -161,7 +161,7 @@ def test_node_without_admin_server_is_probed_with_four_letter_words(
         b"Zookeeper version: 3.8.0\nZxid: 0x300000005\nMode: leader\nNode count: 5\n"
     )
     port = servers(socketserver.ThreadingTCPServer, srvr_handler(reply))
-    view = one_node(tmp_path, NodeRun(UP, "b1", 7), admin_port=0, client=port)
+    view = single_node_view(tmp_path, NodeRun(UP, "b1", 7), admin_port=0, client=port)
     assert view.answer is not None
     assert (view.answer.state, view.answer.epoch) == ("LEADING", 3)
     assert verdict([view]).leader == 1
@@ -193,10 +193,10 @@ def test_not_serving_response_is_read_as_looking(servers: Any) -> None:
     )
     assert answer is not None
     assert (answer.state, answer.serving) == ("LOOKING", False)
-    noise = servers(
+    http_error_port = servers(
         socketserver.ThreadingTCPServer, srvr_handler(b"HTTP/1.1 400 Bad\r\n")
     )
-    assert probe.query_srvr(node_at(noise)) is None
+    assert probe.query_srvr(node_at(http_error_port)) is None
 
 
 def views_of(tmp_path: Path, states: str) -> list[NodeView]:
@@ -269,8 +269,12 @@ def test_status_json_has_the_documented_keys(tmp_path: Path) -> None:
     lab = plan(LabSpec(), "x", "process", tmp_path)
     document = status_of(lab, views_of(tmp_path, "FLx")).document(None)
     assert {"lab", "runtime", "quorum", "leader", "epoch", "nodes"} <= set(document)
-    third = document["nodes"][2]
-    assert (third["id"], third["state"], third["up"]) == (3, "DOWN", False)
+    third_node = document["nodes"][2]
+    assert (third_node["id"], third_node["state"], third_node["up"]) == (
+        3,
+        "DOWN",
+        False,
+    )
     assert document["nodes"][1]["zxid"] == "0x400000001"
     assert json.loads(json.dumps(document)) == document
 

@@ -10,7 +10,7 @@ from labctl.pictures.svg import place_labels, svg
 from tests.unit.pictures.generated import seeded_run
 
 SEED_COUNT, SEEDS_PER_TEST = 200, 20
-EVENTS = 160
+EVENTS_PER_RUN = 160
 STYLES_DIR = Path(__file__).parents[3] / "labctl" / "frontend"
 
 
@@ -21,7 +21,7 @@ STYLES_DIR = Path(__file__).parents[3] / "labctl" / "frontend"
 def test_labels_do_not_overlap_in_generated_diagrams(first: int) -> None:
     arrows = label_count = 0
     for seed in range(first, first + SEEDS_PER_TEST):
-        run = seeded_run(seed, EVENTS)
+        run = seeded_run(seed, EVENTS_PER_RUN)
         diagram = layout(run, full_scope(run))
         found = place_labels(diagram, "zh" if seed % 2 else "en")
         labels = [
@@ -39,9 +39,9 @@ def test_labels_do_not_overlap_in_generated_diagrams(first: int) -> None:
 
 
 def test_no_text_is_below_12_pixels() -> None:
-    for sheet in STYLES_DIR.rglob("*.css"):
-        css = sheet.read_text(encoding="utf-8")
+    for stylesheet in STYLES_DIR.rglob("*.css"):
+        css = stylesheet.read_text(encoding="utf-8")
         sizes = re.findall(r"font(?:-size)?: *([\d.]+)(px|rem)", css)
         assert all(float(n) >= (12 if unit == "px" else 0.8) for n, unit in sizes)
-    run = seeded_run(1, EVENTS)
+    run = seeded_run(1, EVENTS_PER_RUN)
     assert "font-size=" not in svg(layout(run, full_scope(run)), "t", "en")

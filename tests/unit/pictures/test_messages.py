@@ -17,9 +17,9 @@ def test_an_observer_that_votes_for_nobody_is_shown_without_numbers() -> None:
         world.run(3_000)
         run = world.recording()
     labels = {
-        sent.label
-        for sent in message_arrows(run)
-        if sent.kind == NOTIFICATION and sent.source == 4
+        arrow.label
+        for arrow in message_arrows(run)
+        if arrow.kind == NOTIFICATION and arrow.source == 4
     }
     assert f"{NOTIFICATION} -" in labels
     assert not [label for label in labels if "-9" in label or "0x8000" in label]

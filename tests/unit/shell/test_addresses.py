@@ -54,13 +54,13 @@ def test_listen_skips_resolved_addresses_that_are_not_local(
     """`localhost` names ::1 in a container that has no IPv6."""
     port = free_ports().quorum
 
-    def resolved(_host: str, port: int, *_: int, **__: int) -> list[Any]:
+    def fake_getaddrinfo(_host: str, port: int, *_: int, **__: int) -> list[Any]:
         kind = socket.AF_INET, socket.SOCK_STREAM, 6, ""
         return [(*kind, (host, port)) for host in ("203.0.113.1", "127.0.0.1")]
 
     async def identify_peer() -> None:
         with monkeypatch.context() as patch:
-            patch.setattr(socket, "getaddrinfo", resolved)
+            patch.setattr(socket, "getaddrinfo", fake_getaddrinfo)
             listeners = await listen(SOCKETS, asyncio.Protocol, [("localhost", port)])
         servers: list[Any] = listeners.listeners
         assert [server.sockets[0].getsockname()[0] for server in servers] == [
@@ -78,11 +78,11 @@ def test_connect_fails_when_every_address_refuses() -> None:
 
 
 def test_listen_binds_all_addresses_or_none() -> None:
-    busy_port, free = free_ports().quorum, free_ports().quorum
+    busy_port, free_port = free_ports().quorum, free_ports().quorum
 
     async def identify_peer() -> None:
         other = await SOCKETS.listen(asyncio.Protocol, "127.0.0.1", busy_port)
-        addresses = [("127.0.0.1", free), ("127.0.0.1", busy_port)]
+        addresses = [("127.0.0.1", free_port), ("127.0.0.1", busy_port)]
         with pytest.raises(OSError, match="in use"):
             await listen(SOCKETS, asyncio.Protocol, addresses)
         other.close()

@@ -75,10 +75,10 @@ async def connect(acceptor, dialer, *, disconnect=False):
 
 @pytest.fixture
 def tls(tmp_path_factory):
-    def sockets(identity, trusted, *lines):
+    def sockets(identity, trusted_authority, *lines):
         folder = tmp_path_factory.mktemp("stores")
         keys = identity.pem(folder / "key.pem")
-        trust_store = trusted.trust_store(folder / "trust.pem")
+        trust_store = trusted_authority.trust_store(folder / "trust.pem")
         lines += ("dataDir=/d", "sslQuorum=true")
         lines += (f"ssl.quorum.keyStore.location={keys.as_posix()}",)
         lines += (f"ssl.quorum.trustStore.location={trust_store.as_posix()}",)
@@ -142,11 +142,11 @@ def test_reverse_dns_lookup_setting_controls_host_name_verification(
 ):
     setting = f"ssl.quorum.allowReverseDnsLookup={allowed}"
     server_side = tls(ROOT.sign("a"), ROOT, setting)
-    assert run(connect(server_side, tls(ROOT.sign_name_only("b"), ROOT)))[0] == outcome
+    assert run(connect(server_side, tls(ROOT.sign_without_ip("b"), ROOT)))[0] == outcome
 
 
 def test_greeting_survives_a_disconnect_during_the_reverse_lookup(run, tls):
-    acceptor, dialer = tls(ROOT.sign("a"), ROOT), tls(ROOT.sign_name_only("b"), ROOT)
+    acceptor, dialer = tls(ROOT.sign("a"), ROOT), tls(ROOT.sign_without_ip("b"), ROOT)
     assert run(connect(acceptor, dialer, disconnect=True))[0] == GREETING
 
 

@@ -16,7 +16,7 @@ def loop_clock(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def test_paused_clock_fires_no_timers_and_resumes_where_it_stopped() -> None:
-    async def live() -> None:
+    async def run_scenario() -> None:
         fired_timers: list[str] = []
         timers = Timers(fired_timers.append)
         timers.set("tick", 30)
@@ -31,11 +31,11 @@ def test_paused_clock_fires_no_timers_and_resumes_where_it_stopped() -> None:
         await asyncio.sleep(0.002)
         assert (fired_timers, timers.now_ms()) == (["tick"], 31)
 
-    leaping.run(live())
+    leaping.run(run_scenario())
 
 
 def test_advancing_the_clock_fires_only_due_timers() -> None:
-    async def live() -> None:
+    async def run_scenario() -> None:
         fired_timers: list[str] = []
         timers = Timers(fired_timers.append)
         timers.pause()
@@ -47,11 +47,11 @@ def test_advancing_the_clock_fires_only_due_timers() -> None:
         assert (fired_timers, timers.left_ms()) == (["soon"], {"late": 800})
         assert timers.now_ms() == before_ms + 200
 
-    leaping.run(live())
+    leaping.run(run_scenario())
 
 
 def test_timer_cancelled_by_another_timer_does_not_fire() -> None:
-    async def live() -> None:
+    async def run_scenario() -> None:
         fired_timers: list[str] = []
 
         def fire(name: str) -> None:
@@ -65,4 +65,4 @@ def test_timer_cancelled_by_another_timer_does_not_fire() -> None:
         timers.advance(5)
         assert fired_timers == ["a"]
 
-    leaping.run(live())
+    leaping.run(run_scenario())

@@ -92,7 +92,7 @@ def test_oversized_close_session_from_a_java_log_is_read_and_forwarded(
     assert full_state(recovered.tree) == full_state(large_session.tree)
     reader = LogReader(disk, disk, size_factor=100)
     entries = reader.read(large_session.zxid, large_session.zxid)
-    for _, sent in (recovered.recent[-1], *entries):
-        assert sent == with_digest(entry, large_session.tree.digest.value())
-        assert digest_in(sent) == large_session.tree.digest.value()
+    for _, close_entry in (recovered.recent[-1], *entries):
+        assert close_entry == with_digest(entry, large_session.tree.digest.value())
+        assert digest_in(close_entry) == large_session.tree.digest.value()
     assert list(TxnLog(disk).read(before)) == large_session.log[-1:]

@@ -74,12 +74,14 @@ def test_helpers_count_whole_records_and_build_torn_ones() -> None:
     assert count_whole_records(records) == 4
     assert count_whole_records(b"") == 0
     assert count_whole_records(records[: RECORD_ENDS[1] - len(HEADER)]) == 1
-    half = half_of_first_record(records)
+    half_record = half_of_first_record(records)
     size = RECORD_ENDS[1] - RECORD_ENDS[0]
-    assert records.startswith(half)
+    assert records.startswith(half_record)
     torn = torn_record()
     assert 2 * (len(torn) - 12) == int.from_bytes(torn[8:12], "big")
-    assert 12 + 32 // 2 < len(half) < size - 1, "its length is whole, its entry is not"
+    assert 12 + 32 // 2 < len(half_record) < size - 1, (
+        "its length is whole, its entry is not"
+    )
 
 
 @pytest.mark.parametrize(
@@ -163,9 +165,9 @@ def test_preallocation_grows_before_the_margin_is_used_up() -> None:
 def test_overwriting_a_torn_log_file_leaves_no_stale_bytes() -> None:
     """A long first record is torn, then overwritten by a shorter one."""
     disk = write_log(1)
-    long_disk = MemoryDisk()
-    sizes_after_writes(long_disk, 3000)
-    disk.files["log.1"] = long_disk.files["log.1"][:2900]
+    disk_with_long_record = MemoryDisk()
+    sizes_after_writes(disk_with_long_record, 3000)
+    disk.files["log.1"] = disk_with_long_record.files["log.1"][:2900]
     write_log(1, disk=disk)
     log = TxnLog(disk)
     assert [zxid for zxid, _ in log.read(0)] == [1]

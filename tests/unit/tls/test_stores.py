@@ -96,11 +96,20 @@ def jks(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("jks")
     path = folder / "me.jks"
     ca_pem = CertificateAuthority().trust_store(folder / "ca.pem")
-    common = ["-keystore", str(path), "-storepass", PASSWORD, "-storetype", "JKS"]
+    keystore_args = [
+        "-keystore",
+        str(path),
+        "-storepass",
+        PASSWORD,
+        "-storetype",
+        "JKS",
+    ]
     generate_args = ["-genkeypair", "-alias", "me", "-keyalg", "EC", "-dname", "CN=ada"]
     import_args = ["-importcert", "-noprompt", "-alias", "ca", "-file", str(ca_pem)]
     for command in (generate_args, import_args):
-        subprocess.run(["keytool", *command, *common], check=True, capture_output=True)
+        subprocess.run(
+            ["keytool", *command, *keystore_args], check=True, capture_output=True
+        )
     return path
 
 

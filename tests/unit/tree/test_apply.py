@@ -327,8 +327,12 @@ def test_tree_matches_a_dictionary_model(steps: list[tuple[str, str]]) -> None:
                 continue
             apply(tree, entry(zxid, Op.DELETE, DeleteTxn(path)))
             del model[path]
-    system = Tree().nodes
-    seen = {path: node.data for path, node in tree.nodes.items() if path not in system}
+    system_znodes = Tree().nodes
+    seen = {
+        path: node.data
+        for path, node in tree.nodes.items()
+        if path not in system_znodes
+    }
     assert seen == model
     for path, node in tree.nodes.items():
         children = {p for p in tree.nodes if _is_child(p, path)}

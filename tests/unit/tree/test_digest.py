@@ -80,12 +80,14 @@ def test_leader_predicts_the_digest_of_uncommitted_writes() -> None:
         for _ in range(rng.randrange(1, 9)):
             send_random_request()
         pending_paths = leader.preparer.pending_paths()
-        predicted = digest_after(leader.tree, pending_paths, leader.waiting)
-        leader.waiting[-1] = with_digest(leader.waiting[-1], predicted)
+        predicted_digest = digest_after(leader.tree, pending_paths, leader.waiting)
+        leader.waiting[-1] = with_digest(leader.waiting[-1], predicted_digest)
         if rng.randrange(3):
             leader.commit()
             assert (
-                leader.tree.digest.value() == predicted == computed_digest(leader.tree)
+                leader.tree.digest.value()
+                == predicted_digest
+                == computed_digest(leader.tree)
             )
     assert leader.tree.digest.mismatches == []
     assert len(leader.tree.nodes) > len(PATHS)
@@ -97,10 +99,12 @@ def test_every_digest_mismatch_is_recorded_and_only_one_is_marked_first() -> Non
     for entry in entries:
         apply(leader.tree, entry)
 
-    first, *others = leader.tree.digest.mismatches
+    first, *later_mismatches = leader.tree.digest.mismatches
     assert first[:2] == (1, 7)
-    assert [mismatch.first for mismatch in others] == [False, False]
-    assert others[-1] == Mismatch(3, 7, computed_digest(leader.tree), first=False)
+    assert [mismatch.first for mismatch in later_mismatches] == [False, False]
+    assert later_mismatches[-1] == Mismatch(
+        3, 7, computed_digest(leader.tree), first=False
+    )
 
 
 def test_digest_mismatches_after_a_fuzzy_load_are_ignored_until_a_match() -> None:

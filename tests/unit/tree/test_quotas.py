@@ -79,7 +79,9 @@ def test_hard_limit_rejects_and_soft_limit_only_reports() -> None:
     assert (
         commit_write(hard_quota_leader, Op.SET_DATA, larger_write) == Err.QUOTA_EXCEEDED
     )
-    assert [excess.hard for excess in hard_quota_leader.preparer.excesses] == [True] * 3
+    assert [violation.hard for violation in hard_quota_leader.preparer.excesses] == [
+        True
+    ] * 3
 
     soft_quota_leader = leader_with_quota(b"count=2,bytes=4")
     assert err_of(soft_quota_leader.create("/a/y", data=b"345")) == 0
@@ -115,8 +117,8 @@ def test_only_the_nearest_quota_applies() -> None:
     assert err_of(leader.create("/a/x/deep")) == 0
     leader.commit()
     assert stats(leader) == b"count=2,bytes=2"
-    inner = leader.tree.nodes["/zookeeper/quota/a/x/zookeeper_stats"].data
-    assert inner == b"count=2,bytes=2"
+    child_quota_stats = leader.tree.nodes["/zookeeper/quota/a/x/zookeeper_stats"].data
+    assert child_quota_stats == b"count=2,bytes=2"
     assert namespace_metrics(leader.tree) == {
         "quota_count_limit_per_namespace": {"a": 2 + 5},
         "quota_count_usage_per_namespace": {"a": 4},
@@ -195,12 +197,12 @@ def test_quota_format_is_readable_by_old_zookeeper_releases() -> None:
 
 def test_first_quota_violation_is_reported_at_once_and_later_ones_batched() -> None:
     reporter = QuotaReporter()
-    excess = QuotaViolation("/a", "count", 3, 2, hard=True)
+    violation = QuotaViolation("/a", "count", 3, 2, hard=True)
     first = QuotaExceeded("/a", "count", 3, 2, hard=True, writes=1)
-    assert reporter.add(excess) == first
-    assert [reporter.add(excess) for _ in range(4)] == [None] * 4
+    assert reporter.add(violation) == first
+    assert [reporter.add(violation) for _ in range(4)] == [None] * 4
     assert reporter.take() == [first._replace(writes=4)]
-    assert reporter.add(excess) is None
+    assert reporter.add(violation) is None
     assert reporter.take() == [first]
     assert reporter.take() == []
-    assert reporter.add(excess) == first
+    assert reporter.add(violation) == first

@@ -213,7 +213,7 @@ def history_of(steps: list[Step]) -> TreeHistory:
     return history
 
 
-def at_moment(moment: int) -> Callable[[str], int]:
+def constant_moment_picker(moment: int) -> Callable[[str], int]:
     return lambda _part: moment
 
 
@@ -237,7 +237,7 @@ def test_partly_snapshotted_multi_is_replayed_in_full() -> None:
     window = range(history.index_after(1), history.index_after(2))
     assert len(window) > 3
     for moment in window:
-        disk = history.disk(1, at_moment(moment))
+        disk = history.disk(1, constant_moment_picker(moment))
         assert full_state(recover(disk, disk).tree) == full_state(history.tree)
 
 

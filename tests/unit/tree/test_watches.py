@@ -3,7 +3,7 @@
 from node.tree.watches import (
     CHILD,
     DATA,
-    KINDS_OF_TYPE,
+    KINDS_BY_WATCHER_TYPE,
     PERSISTENT,
     RECURSIVE,
     Watches,
@@ -91,8 +91,13 @@ def test_forgetting_a_watcher_removes_all_its_watches() -> None:
 
 def test_watcher_type_codes_match_zookeeper() -> None:
     all_types = (DATA, CHILD, PERSISTENT, RECURSIVE)
-    single_kinds = {1: (CHILD,), 2: (DATA,), 4: (PERSISTENT,), 5: (RECURSIVE,)}
-    assert single_kinds | {3: all_types} == KINDS_OF_TYPE
+    watch_kinds_by_type_code = {
+        1: (CHILD,),
+        2: (DATA,),
+        4: (PERSISTENT,),
+        5: (RECURSIVE,),
+    }
+    assert watch_kinds_by_type_code | {3: all_types} == KINDS_BY_WATCHER_TYPE
     assert len(set(all_types)) == 4
 
 

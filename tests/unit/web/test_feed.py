@@ -28,10 +28,12 @@ def test_live_feed_has_the_same_entries_as_the_export() -> None:
     for record in run.records:
         feed.append(record)
     all_entries = Entries(initial_state(run.voters, run.observers))
-    held = json.loads(json.dumps([all_entries.add(record) for record in run.records]))
+    expected_entries = json.loads(
+        json.dumps([all_entries.add(record) for record in run.records])
+    )
     entries = feed.since(0)
     assert entries is not None
-    assert [json.loads(entry) for entry in entries] == held
+    assert [json.loads(entry) for entry in entries] == expected_entries
     feed.close()
 
 
@@ -64,7 +66,7 @@ def test_feed_window_starts_with_the_complete_scene_state() -> None:
 
 
 def test_new_record_wakes_a_waiting_subscriber() -> None:
-    async def scene() -> list[str] | None:
+    async def run_scenario() -> list[str] | None:
         run = big_run(3, 20)
         feed = Feed("x", run.voters, run.observers)
         seen = feed.version
@@ -75,7 +77,7 @@ def test_new_record_wakes_a_waiting_subscriber() -> None:
         feed.close()
         return feed.since(0)
 
-    assert len(asyncio.run(scene()) or []) == 1
+    assert len(asyncio.run(run_scenario()) or []) == 1
 
 
 def test_added_node_is_drawn_and_forces_pages_to_reload() -> None:

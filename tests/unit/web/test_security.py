@@ -188,12 +188,12 @@ def test_oversized_body_is_rejected() -> None:
 
 def test_idle_connections_do_not_block_new_clients() -> None:
     async def scene(web: LiveServer) -> None:
-        idle = [
+        idle_connections = [
             await asyncio.open_connection("127.0.0.1", web.port) for _ in range(1000)
         ]
         assert status(await web.ask("GET /", web.cookie)) == 200
         assert len(web.server.open) <= CONNECTIONS_MAX
-        for _, writer in idle:
+        for _, writer in idle_connections:
             writer.close()
 
     play(scene)

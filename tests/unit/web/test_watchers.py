@@ -13,15 +13,15 @@ WATCHER_COUNT = 50
 EVENT_COUNT = 3_000
 
 
-async def watch(web: LiveServer, until: int, *, after: int) -> list[int]:
+async def watch(web: LiveServer, last_entry_number: int, *, after: int) -> list[int]:
     """Follow the event stream like a browser, resuming and reloading as needed."""
     seen: list[int] = []
-    while after < until:
+    while after < last_entry_number:
         reader, writer = await asyncio.open_connection("127.0.0.1", web.port)
         last = f"Last-Event-ID: {web.feed.boot}-{after}"
         head = ("GET /events HTTP/1.1", web.host, web.cookie, last, "", "")
         writer.write("\r\n".join(head).encode())
-        while after < until and (line := await reader.readline()):
+        while after < last_entry_number and (line := await reader.readline()):
             assert b"reload" not in line, "who reads in time is never left behind"
             if line.startswith(b"data: ["):
                 count = len(json.loads(line[6:]))

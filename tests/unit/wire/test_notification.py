@@ -55,9 +55,9 @@ def test_notification_bytes_match_zookeeper() -> None:
 def test_older_notification_formats_are_decoded() -> None:
     old = struct.pack(">iqqq", 0, 2, 0x300000007, 4)
     assert unpack_notification(old) == Notification(0, 2, 0x300000007, 4, 3, 0)
-    middle = old + struct.pack(">q", 9)
-    assert unpack_notification(middle).peer_epoch == 9
-    payload_with_version = middle + struct.pack(">i", 1)
+    payload_with_peer_epoch = old + struct.pack(">q", 9)
+    assert unpack_notification(payload_with_peer_epoch).peer_epoch == 9
+    payload_with_version = payload_with_peer_epoch + struct.pack(">i", 1)
     assert unpack_notification(payload_with_version).version == 0
     first = payload_with_version + struct.pack(">i", 0)
     assert unpack_notification(first).version == 1

@@ -25,7 +25,7 @@ from node.wording.say import FORMATTERS, lines_for
 VECTORS_DIR = Path(__file__).parents[2] / "vectors" / "logs"
 E1 = 1 << 32
 VOTE = events.NotificationReceived(3, "LOOKING", 1, 3, E1, 1, 2, 0, "LOOKING")
-TAIL_ZXIDS = (E1 + 1, E1, E1 + 5)
+SYNC_RANGE_ZXIDS = (E1 + 1, E1, E1 + 5)
 
 # One of each, and what `labctl read` should call it.
 KNOWN_LOG_LINES: tuple[tuple[events.Record | object, tuple[str, ...]], ...] = (
@@ -102,15 +102,17 @@ def test_generated_log_lines_are_recognized_by_the_log_reader(
 @pytest.mark.parametrize("release", RELEASES, ids=str)
 @pytest.mark.parametrize("mode", ["DIFF", "SNAP", "TRUNC"])
 def test_leader_and_learner_both_log_the_sync_mode(release: Release, mode: str) -> None:
-    planned = events.SyncPlanned(2, mode, "behind", *TAIL_ZXIDS, E1 + 1, 4)
-    leader = lines_for(log_context(release, state="LEADING"), planned)
+    sync_planned_event = events.SyncPlanned(
+        2, mode, "behind", *SYNC_RANGE_ZXIDS, E1 + 1, 4
+    )
+    leader = lines_for(log_context(release, state="LEADING"), sync_planned_event)
     learner = lines_for(
         log_context(release, state="FOLLOWING"), events.SyncReceived(mode, E1 + 5, E1)
     )
-    plan = recognise(format_and_parse(release, leader[0]))
+    recognized_plan_line = recognise(format_and_parse(release, leader[0]))
     recognized = recognise(format_and_parse(release, learner[-1]))
-    assert plan is not None
-    assert plan.key == "plan"
+    assert recognized_plan_line is not None
+    assert recognized_plan_line.key == "plan"
     assert recognized is not None
     assert recognized.key == mode.lower()
     assert mode in leader[-1].message.upper() or "snapshot" in leader[-1].message
@@ -145,7 +147,7 @@ def shape(thread: str, location: str, level: str, message: str) -> str:
     return re.sub(r"\d+|…", "N", text)
 
 
-def java_shapes(names: list[str]) -> set[str]:
+def normalized_java_lines(names: list[str]) -> set[str]:
     """Return the normalized form of every line in these Java logs."""
 
     def lines() -> Iterator[LogLine]:
@@ -193,9 +195,9 @@ LIFECYCLE_EVENTS: tuple[object, ...] = (
     events.StateChanged("LOOKING", "LEADING", "elected"),
     events.PhaseChanged("LEADING", "discovery", 0),
     events.LearnerJoined(2, observer=False, accepted_epoch=1),
-    events.SyncPlanned(2, "DIFF", "behind", *TAIL_ZXIDS, -1, 4),
-    events.SyncPlanned(2, "TRUNC", "ahead", *TAIL_ZXIDS, E1, 4),
-    events.SyncPlanned(2, "SNAP", "other-epoch", *TAIL_ZXIDS, -1, 0),
+    events.SyncPlanned(2, "DIFF", "behind", *SYNC_RANGE_ZXIDS, -1, 4),
+    events.SyncPlanned(2, "TRUNC", "ahead", *SYNC_RANGE_ZXIDS, E1, 4),
+    events.SyncPlanned(2, "SNAP", "other-epoch", *SYNC_RANGE_ZXIDS, -1, 0),
     events.LeaderEstablished(1, (1, 2), 2, 3),
     events.LearnerLost(2, False, "closed", 2, 2, 3),
     events.LeadershipLost("no-quorum", (1,), 2),
@@ -213,7 +215,9 @@ _THREAD_NAME_PATTERN = re.compile(
 
 
 def test_log_wording_matches_real_zookeeper_3_8_logs() -> None:
-    java_lines = java_shapes([f"java-3.8.0-{sid}.log.gz" for sid in (1, 2, 3, 4)])
+    java_lines = normalized_java_lines(
+        [f"java-3.8.0-{sid}.log.gz" for sid in (1, 2, 3, 4)]
+    )
     java_lines = {_THREAD_NAME_PATTERN.sub("[T:", item) for item in java_lines}
     context = LogContext(V3_8, 1, "127.0.0.1:40000", {2: "127.0.0.1:2:3:participant"})
     log_entry = [
@@ -236,7 +240,9 @@ def test_log_wording_matches_real_zookeeper_3_8_logs() -> None:
 
 def test_log_wording_matches_the_zookeeper_3_5_sample() -> None:
     """The sample has no timestamps or levels, and mixes three servers."""
-    java_lines = {entry.removeprefix(" ") for entry in java_shapes(["article.log"])}
+    java_lines = {
+        entry.removeprefix(" ") for entry in normalized_java_lines(["article.log"])
+    }
     context = LogContext(V3_5, 1, "[0:0:0:0:0:0:0:0]:2181")
     context.startup_message = (
         "Created server with tickTime 2000 minSessionTimeout 4000 maxSessionTimeout"

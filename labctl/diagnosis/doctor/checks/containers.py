@@ -72,8 +72,8 @@ def _check_image(server: Server) -> Iterator[Finding]:
     members = server.variable(dialect.servers if dialect else "")
     if dialect is OFFICIAL and "," in members.text:
         yield fix("c-commas", members.where, variable=OFFICIAL.servers)
-    foreign = ("server." in members.text) != (dialect is OFFICIAL)
-    if dialect and members.text and server.config.members and server.image and foreign:
+    bad_form = ("server." in members.text) != (dialect is OFFICIAL)
+    if dialect and members.text and server.config.members and server.image and bad_form:
         yield fix("c-list-form", members.where, image=dialect.name)
     if re.search(r"(?:^|/)zookeeper:3\.[0-4]\b", server.image):
         for sid, (line, location) in server.config.members.items():
@@ -82,8 +82,8 @@ def _check_image(server: Server) -> Iterator[Finding]:
                 break
     if server.dialect is not BITNAMI or not server.complete:
         return
-    switches = ("ZOO_ENABLE_AUTH", "ALLOW_ANONYMOUS_LOGIN", "ALLOW_EMPTY_PASSWORD")
-    answers = [server.variable(name).text.lower() for name in switches]
+    auth_vars = ("ZOO_ENABLE_AUTH", "ALLOW_ANONYMOUS_LOGIN", "ALLOW_EMPTY_PASSWORD")
+    answers = [server.variable(name).text.lower() for name in auth_vars]
     if "bitnami" in server.image and not any(a in TRUTHY or "$" in a for a in answers):
         yield fix("c-anonymous", server.where, name=server.name)
     users = server.variable("ZOO_SERVER_USERS")
@@ -111,10 +111,10 @@ def _check_mounted_config(server: Server) -> Iterator[Finding]:
         yield consider("c-idle", server.variable(unused[0]).where, names=tuple(unused))
     expected = server.variable("ZOO_DATA_DIR").text or dialect.data_dir
     folder = config.value("dataDir").rstrip("/")
-    by_variable = server.id_source is IdSource.LITERAL and (
+    id_from_variable = server.id_source is IdSource.LITERAL and (
         server.id_text == server.variable(dialect.my_id)
     )
-    if config.members and by_variable and folder not in ("", expected.rstrip("/")):
+    if config.members and id_from_variable and folder not in ("", expected.rstrip("/")):
         data = server.volume(folder)
         report = consider if data and data.read else fix  # it may bring its own
         location = config.at("dataDir")

@@ -120,7 +120,7 @@ def _check_absent_members(ensemble: Sequence[Server]) -> Iterator[Finding]:
         return
     majority = len(config.voters) // 2 + 1
     spare_count = len(config.voters - {*absent}) - majority
-    margin = "never" if spare_count < 0 else "some" if spare_count else "none"
+    tolerance = "never" if spare_count < 0 else "some" if spare_count else "none"
     yield fix(
         "members-absent",
         config.members[absent[0]].where,
@@ -128,7 +128,7 @@ def _check_absent_members(ensemble: Sequence[Server]) -> Iterator[Finding]:
         running=len(config.members) - len(absent),
         ids=tuple(f"server.{sid} ({config.members[sid].line.host})" for sid in absent),
         majority=majority,
-        margin=Text(f"doctor.margin.{margin}", {"spare": spare_count}),
+        margin=Text(f"doctor.margin.{tolerance}", {"spare": spare_count}),
     )
 
 

@@ -12,7 +12,7 @@ from node.config_keys import JVM_ONLY, JVM_PREFIX, MASK_TEXT, find_key, is_secre
 from node.image.dialects import BITNAMI, CONFLUENT, OFFICIAL
 from node.java_rules import BOOLEAN_KEYS, INTEGER_KEYS, is_integer
 
-_PROPERTIES = ("admin.serverPort", "snapCount")  # Java ignores what is not a number
+_INT_KEYS = ("admin.serverPort", "snapCount")  # Java ignores what is not a number
 _SANE_TICK_MS = range(100, 60_001)
 _PURGE, _RETAIN_KEY = "autopurge.purgeInterval", "autopurge.snapRetainCount"
 WHITELIST_KEY = "4lw.commands.whitelist"
@@ -67,7 +67,7 @@ def _check_keys(server: Server) -> Iterator[Finding]:
             continue  # a later line wins
         elif key in BOOLEAN_KEYS and value.lower() not in ("true", "false"):
             yield fix("not-a-flag", location, key=key, value=value)
-        elif key in _PROPERTIES and not is_integer(value):
+        elif key in _INT_KEYS and not is_integer(value):
             yield consider("ignored", location, key=key, value=value)
         elif key in INTEGER_KEYS and not is_integer(value):
             has_unit = key == _PURGE and re.fullmatch(r"(?i)\d+(?:ms|[smhd])", value)
@@ -166,8 +166,8 @@ def _check_client_port(server: Server) -> Iterator[Finding]:
     elif server.notation.dialect is not OFFICIAL:
         yield fix("no-client-port", config.where)
     elif members and "quorumlab" not in server.image:
-        bare = [sid for sid, m in config.members.items() if not m.line.client_port]
-        ids = ", ".join(f"server.{sid}" for sid in bare)
+        portless = [sid for sid, m in config.members.items() if not m.line.client_port]
+        ids = ", ".join(f"server.{sid}" for sid in portless)
         yield fix("c-no-client-part", members[0].where, ids=ids)
 
 

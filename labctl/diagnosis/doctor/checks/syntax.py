@@ -66,8 +66,8 @@ def _check_python_parser(server: Server, *, java_refuses: bool) -> Iterator[Find
         read_config(config.file.path, config.file.text)
     except ConfigError as error:
         location, _, reason = str(error).partition(": ")
-        checked = ("myid", config.value("dynamicConfigFile"))
-        if any(name and name in str(error) for name in checked):
+        checked_files = ("myid", config.value("dynamicConfigFile"))
+        if any(name and name in str(error) for name in checked_files):
             return
         if java_refuses and not isinstance(error, UnsupportedConfigError):
             yield fix("refused", location, why=reason)

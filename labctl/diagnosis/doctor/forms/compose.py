@@ -165,14 +165,14 @@ class Project:
         files = [name for name in FILE_NAMES if read(name)]
         return Volume(source, target, where, read=read, files=files)
 
-    def _config_volume(self, kind: str, use: Located) -> Volume:
-        name = (use.get("source") or use).text
-        target = use.get("target").text or f"/{name}"
+    def _config_volume(self, kind: str, mount: Located) -> Volume:
+        name = (mount.get("source") or mount).text
+        target = mount.get("target").text or f"/{name}"
         declaration = self.document.get(kind, name)
         if file := declaration.get("file").text:
-            return self._bind(file, target, use.where)
+            return self._bind(file, target, mount.where)
         content = declaration.get("content")
-        return Volume(f"{kind}: {name}", target, use.where, read=lambda _: content)
+        return Volume(f"{kind}: {name}", target, mount.where, read=lambda _: content)
 
 
 def _merge(base: Located, top: Located, key: str = "") -> Located:

@@ -30,15 +30,15 @@ _IMAGES = (
     (CONFLUENT, r"cp-zookeeper"),
     (OFFICIAL, r"(?:^|^docker\.io/|library/|31z4/|arm64v8/)zookeeper(?:[:@]|$)"),
 )
-_STARTS_SERVER = re.compile(r"zkServer\.sh|zookeeper-server-start|QuorumPeerMain")
+_START_COMMAND = re.compile(r"zkServer\.sh|zookeeper-server-start|QuorumPeerMain")
 _STOCK_SCRIPT = re.compile(  # the scripts that the images bring along
-    rf"{_STARTS_SERVER.pattern}|/docker-entrypoint\.sh|/entrypoint\.sh /run\.sh"
+    rf"{_START_COMMAND.pattern}|/docker-entrypoint\.sh|/entrypoint\.sh /run\.sh"
     r"|/opt/bitnami/scripts/\S+|/etc/confluent/docker/run"
 )
-_EDITS_CONFIG = re.compile(
+_CONFIG_EDIT = re.compile(
     r"(?:>|\b(?:sed|tee)\b.{0,200})\s*\S{0,200}\.(?:cfg|properties)|\bZOO(?!\w*_ID)\w+="
 )
-_LISTS_SERVERS = re.compile(r"\bserver\.[\d$%]|_SERVERS=")
+_SERVER_LIST_ENTRY = re.compile(r"\bserver\.[\d$%]|_SERVERS=")
 _ID_ASSIGNMENT = re.compile(r"myid|MY_ID|SERVER_ID")
 _ID_FROM_ZERO = re.compile(r'_ID="?\$\{HOSTNAME##\*-\}|echo "?\$\{HOSTNAME##\*-\}"? *>')
 _PROPERTY_PATTERN = re.compile(
@@ -49,7 +49,7 @@ _PROPERTY_PATTERN = re.compile(
 def is_zookeeper(server: Server) -> bool:
     """Return whether a container runs a ZooKeeper server, not a client or tool."""
     name = re.split("[:@]", server.image.rpartition("/")[2])[0]
-    if _STARTS_SERVER.search(server.script):
+    if _START_COMMAND.search(server.script):
         return True
     if _TOOL_NAME.search(name) or re.search("zkCli|zookeeper-shell", server.script):
         return False
@@ -80,7 +80,7 @@ def configure(server: Server, init_script: str = "") -> Server:
     is_known_image = (is_stock or "quorumlab" in server.image) and not skips_entrypoint
     server.is_guessed = server.dialect is not None and not is_known_image
     id_is_unknown = not server.complete
-    if _EDITS_CONFIG.search(server.script) or _LISTS_SERVERS.search(server.script):
+    if _CONFIG_EDIT.search(server.script) or _SERVER_LIST_ENTRY.search(server.script):
         server.mark_unread(Text("doctor.unread.command", {"name": server.name}))
     config = _mounted_config(server)
     if config is None:
@@ -103,7 +103,7 @@ def configure(server: Server, init_script: str = "") -> Server:
 def set_config(server: Server, config: Config) -> None:
     """Set a server's configuration, leaving out unfilled placeholders."""
     settings = []
-    knows_members = not _LISTS_SERVERS.search(server.script)
+    knows_members = not _SERVER_LIST_ENTRY.search(server.script)
     for setting in config.settings:
         placeholders = PLACEHOLDER.findall(f"{setting.key} {setting.value}")
         if placeholders and "password" not in setting.key:
@@ -180,8 +180,8 @@ def _mounted_config(server: Server) -> Config | None:
         paths.append(f"{folder}/zoo.cfg")
     if server.dialect is None or server.script:  # it may be copied from anywhere
         for mount in server.volumes or ():
-            offered = (mount.target, *(f"{mount.target}/{n}" for n in mount.files))
-            paths += [p for p in offered if p.endswith(FILE_NAMES)]
+            mount_paths = (mount.target, *(f"{mount.target}/{n}" for n in mount.files))
+            paths += [p for p in mount_paths if p.endswith(FILE_NAMES)]
     missing = ""
     for path in paths:
         volume = server.volume(path)

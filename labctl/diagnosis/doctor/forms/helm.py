@@ -116,7 +116,7 @@ def _apply_values(server: Server, values: Located) -> Server:
     if (claim := values.get("persistence", "existingClaim")).text:
         server.volumes = [Volume(claim.text, "/", claim.where, shared=True)]
     for path, word in _EPHEMERAL_SETTINGS:
-        if (switch := _first(values, path)).text == word:
+        if (storage_opt := _first(values, path)).text == word:
             source = f"emptyDir ({path}: {word})"
-            server.volumes = [Volume(source, "/", switch.where, Lifetime.RESTART)]
+            server.volumes = [Volume(source, "/", storage_opt.where, Lifetime.RESTART)]
     return server
