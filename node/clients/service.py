@@ -50,7 +50,7 @@ _REQUEST_HEAD = struct.Struct(">iiii")  # frame length, xid, type, and the path'
 _SHORT_HEAD = struct.Struct(">iii")  # of a frame without a path, at a chunk's end
 _DATA_REPLY_HEAD = struct.Struct(">iiqii")  # a reply's head and the data's length
 _unpack_head, _unpack_short_head = _REQUEST_HEAD.unpack_from, _SHORT_HEAD.unpack_from
-_pack_reply_header, _pack_data_header = REPLY_HEADER.pack, _DATA_REPLY_HEAD.pack
+_pack_reply, _pack_data = REPLY_HEADER.pack, _DATA_REPLY_HEAD.pack
 _new_tuple = tuple.__new__  # makes a NamedTuple in half the time
 _GET_DATA, _EXISTS, _READ = Op.GET_DATA, Op.EXISTS, Perm.READ
 
@@ -264,11 +264,7 @@ class Service:
         """
         tree, out, pending = self.state.tree, conn.out, conn.pending
         nodes, fast_ops = self._fast_path_nodes_and_ops(conn)
-        get_node, get_world_perms, submit = (
-            nodes.get,
-            tree.acls.world.get,
-            self.state.submit,
-        )
+        get_node, perms_of, submit = (nodes.get, tree.acls.world.get, self.state.submit)
         zxid, end = tree.processed_zxid, len(chunk)
         at = answered = others = 0
         xid, op = conn.last_cxid, conn.last_op
@@ -289,21 +285,13 @@ class Service:
                 and not pending
             ):
                 node = get_node(chunk[at + 16 : stop - 1].decode("utf-8", "replace"))
-                if (
-                    node
-                    and node.data is not None
-                    and get_world_perms(node.acl, 0) & _READ
-                ):
+                if node and node.data is not None and perms_of(node.acl, 0) & _READ:
                     stat, data = node.stat or node.packed_stat(), node.data
                     if op == _EXISTS:
-                        out += (_pack_reply_header(84, xid, zxid, 0), stat)
+                        out += (_pack_reply(84, xid, zxid, 0), stat)
                     else:
                         size = len(data)
-                        out += (
-                            _pack_data_header(88 + size, xid, zxid, 0, size),
-                            data,
-                            stat,
-                        )
+                        out += (_pack_data(88 + size, xid, zxid, 0, size), data, stat)
                         conn.unsent_bytes += size if size > LARGE_REPLY_BYTES else 0
                     answered += 1
                     at = stop

@@ -20,11 +20,11 @@ pytestmark = [
     pytest.mark.skipif(bool(missing()), reason=missing()),
 ]
 
-LOGIN_MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule"
-SERVER_JAAS = f"""Server {{ {LOGIN_MODULE} required
+MODULE = "org.apache.zookeeper.server.auth.DigestLoginModule"
+SERVER_JAAS = f"""Server {{ {MODULE} required
     user_ada="of ada" user_super="of root"; }};
 """
-CLIENT_JAAS = f'Client {{ {LOGIN_MODULE} required username="ada" password="%s"; }};\n'
+CLIENT_JAAS = f'Client {{ {MODULE} required username="ada" password="%s"; }};\n'
 SETTINGS = {
     "authProvider.1": "org.apache.zookeeper.server.auth.SASLAuthenticationProvider",
     "superUser": "super",

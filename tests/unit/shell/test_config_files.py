@@ -34,8 +34,8 @@ def test_a_configuration_survives_a_restart(tmp_path: Path) -> None:
     assert first.version == 0
     assert first.quorum.voters == {1, 2, 3}
 
-    versioned_ensemble = first.with_version(0x100000000)
-    files.save(versioned_ensemble, versioned_ensemble)
+    versioned = first.with_version(0x100000000)
+    files.save(versioned, versioned)
     assert (tmp_path / "zoo.cfg.bak").read_text() == CONFIG_TEMPLATE.format(
         data=tmp_path
     )
@@ -44,12 +44,12 @@ def test_a_configuration_survives_a_restart(tmp_path: Path) -> None:
     assert "server." not in text.replace(str(tmp_path), "")
     assert "clientPort=2181" in text  # the line of server 1 has none
     members = tmp_path / "zoo.cfg.dynamic.100000000"
-    assert members.read_text() == versioned_ensemble.config.rpartition("\n")[0]
+    assert members.read_text() == versioned.config.rpartition("\n")[0]
 
     four_servers = read_ensemble(
         f"{members.read_text()}\n{FOURTH_SERVER}\nversion=100000005"
     )
-    files.save(versioned_ensemble, four_servers)
+    files.save(versioned, four_servers)
     loaded = membership(load_config(str(path)))
     assert loaded.reconfig_pending
     assert loaded.committed.version == 0x100000000
@@ -85,11 +85,11 @@ def test_server_started_with_a_relative_path_restarts_from_any_folder(
     write_server_files(tmp_path)
     monkeypatch.chdir(tmp_path)
     config = load_config("zoo.cfg")
-    versioned_ensemble = membership(config).committed.with_version(0x100000000)
-    ConfigFiles(config).save(versioned_ensemble, versioned_ensemble)
+    versioned = membership(config).committed.with_version(0x100000000)
+    ConfigFiles(config).save(versioned, versioned)
     monkeypatch.chdir("/")
     reloaded_config = load_config(os.path.relpath(tmp_path / "zoo.cfg"))
-    assert membership(reloaded_config).committed.config == versioned_ensemble.config
+    assert membership(reloaded_config).committed.config == versioned.config
 
 
 def test_failed_save_leaves_no_temporary_files(
@@ -105,9 +105,9 @@ def test_failed_save_leaves_no_temporary_files(
         rename(old, new)
 
     monkeypatch.setattr(files.disk, "rename", on_rename)
-    versioned_ensemble = membership(config).committed.with_version(0x100000000)
+    versioned = membership(config).committed.with_version(0x100000000)
     with pytest.raises(OSError, match="busy"):
-        files.save(versioned_ensemble, versioned_ensemble)
+        files.save(versioned, versioned)
     assert not list(tmp_path.glob("*.tmp"))
 
 
@@ -117,15 +117,15 @@ def test_reconfig_is_remembered_when_zoo_cfg_cannot_be_replaced(tmp_path: Path) 
     (tmp_path / "zoo.cfg.tmp").mkdir()
     config = load_config(str(path))
     files = ConfigFiles(config)
-    versioned_ensemble = membership(config).committed.with_version(0x100000000)
+    versioned = membership(config).committed.with_version(0x100000000)
     with pytest.raises(OSError, match="directory"):
-        files.save(versioned_ensemble, versioned_ensemble)
+        files.save(versioned, versioned)
     assert not membership(load_config(str(path))).reconfig_pending, (
         "nobody asked for one"
     )
 
     four_servers = read_ensemble(
-        f"{versioned_ensemble.config.rpartition(chr(10))[0]}\n{FOURTH_SERVER}\nversion=105"
+        f"{versioned.config.rpartition(chr(10))[0]}\n{FOURTH_SERVER}\nversion=105"
     )
     with pytest.raises(OSError, match="directory"):
         files.save(four_servers, four_servers)
