@@ -32,7 +32,7 @@ steps:
     capture:
       leader:
         after: {event: LabOpened}
-        match: {event: LeaderEstablished}
+        match: {event: LeaderEstablished, voters: "{size}"}
         take: node
         which: first
     expect:
@@ -45,7 +45,7 @@ steps:
         sequence:
           - {event: LabOpened}
           - {event: ElectionDecided, state: LEADING}
-          - {event: LeaderEstablished}
+          - {event: LeaderEstablished, voters: "{size}"}
       - id: joined
         needs: [quorum]
         say: {en: "The last server to start found a leader and followed it", zh: "最后启动的服务器发现已有 leader，便跟随它"}
@@ -80,7 +80,7 @@ steps:
     capture:
       second:
         after: {event: LabOpened}
-        match: {event: ElectionDecided, state: LEADING, votes: ["{again}"], peer_epoch: 0}
+        match: {event: ElectionDecided, state: LEADING, votes: ["{again}"], voters: "{again}", peer_epoch: 0}
         take: node
         which: first
     expect:
@@ -99,7 +99,7 @@ steps:
           zh: "数据相同时，赶上投票的服务器中编号最大的获胜。如果在你的机器上 n{again} 来晚了，请再启动一次：labctl down，labctl up --together。"
         sequence:
           - {event: LabOpened}
-          - {event: ElectionDecided, state: LEADING, votes: ["{again}"], peer_epoch: 0}
+          - {event: ElectionDecided, state: LEADING, votes: ["{again}"], voters: "{again}", peer_epoch: 0}
           - {event: LeaderEstablished}
     hints:
       - cost: 0.5

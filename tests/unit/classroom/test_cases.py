@@ -191,3 +191,30 @@ def test_named_student_passes_by_following_the_printed_commands(name):
     assert student.causes == []
     assert result.marks.exercise.version == 2
     assert all(line.passed for line in result.lines if line.kind == "check")
+
+
+@pytest.mark.stories
+@pytest.mark.parametrize("name", EXERCISES_WITH_CASES)
+def test_work_on_the_common_version_fails_a_case_with_other_servers(name):
+    def server_counts(exercise):
+        return [step.started_sids for step in exercise.steps]
+
+    common = library.find(name)
+    records = perform(common, 1)
+    copied_work = predicted(common, records, mark(common, records, 1).variables)
+    for student in STUDENTS:
+        exercise = own_exercise(name, student)
+        if server_counts(exercise) != server_counts(common):
+            assert mark(exercise, copied_work, 1).percent < 100, exercise.case
+
+
+def test_prediction_earns_nothing_on_a_lab_of_the_wrong_size():
+    with Sandbox() as sandbox:
+        assert "4 servers" in sandbox.run("ex start first-quorum --student Ana").out
+        sandbox.run("ex predict 2")
+        sandbox.run("up")
+        feedback = sandbox.run("ex check").out
+        sandbox.run(f"ex submit -o {sandbox.home}/work.sub.gz")
+        result = grade(sandbox.home / "work.sub.gz", Console("en"))
+    assert result.marks.score == 0
+    assert "has 3 servers" in feedback
