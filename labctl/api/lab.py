@@ -5,7 +5,7 @@ The commands run in another process (`labctl.api.host`), so a program may have i
 """
 
 import json
-from collections.abc import Mapping, Sequence
+from collections.abc import Collection, Mapping, Sequence
 from functools import partial
 from secrets import token_hex
 from typing import Any, Self, Unpack
@@ -17,6 +17,7 @@ from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.i18n.text import ENGLISH
 
 Node = int | str  # an id, or a role such as "leader" and "follower:1"
+Nodes = Node | Collection[Node]  # one node, or a list, tuple or set of them
 Client = int | str  # a session id, "owner:/path" or "clients"
 Settings = Mapping[str, int | str]
 
@@ -95,7 +96,7 @@ class Lab:
         line = _command_line(command, args, {**options, "json": True})
         return json.loads(self._execute(line, echo=False)[0].text)
 
-    def status(self, *nodes: Node) -> Status:
+    def status(self, *nodes: Nodes) -> Status:
         """Return the state of the ensemble, and of these nodes or all of them."""
         line = _command_line("status", nodes, {})
         status: Status = self._execute(line, echo=False, exclusive=False)[0].value
@@ -111,7 +112,7 @@ class Lab:
         """The connection string for clients; a simulated lab has no real ports."""
         return self.status().connection
 
-    def connection_to(self, *nodes: Node) -> str:
+    def connection_to(self, *nodes: Nodes) -> str:
         """Return a connection string for these nodes only."""
         return ",".join(node.client for node in self.status(*nodes).nodes.values())
 
@@ -119,36 +120,36 @@ class Lab:
         """Send requests such as `"create /a 1"` in one session."""
         return list(self.run("do", *requests, node=node).value)
 
-    def why(self, *nodes: Node) -> Output:
+    def why(self, *nodes: Nodes) -> Output:
         """Explain the state of these nodes, or of the lab."""
         return self.run("why", *nodes)
 
-    def kill(self, *nodes: Node, wait: bool = True) -> Output:
+    def kill(self, *nodes: Nodes, wait: bool = True) -> Output:
         """Kill nodes with SIGKILL."""
         return self._change("kill", *nodes, wait=wait)
 
-    def crash(self, *nodes: Node, wait: bool = True) -> Output:
+    def crash(self, *nodes: Nodes, wait: bool = True) -> Output:
         """Cut the power to nodes: they lose what they have not synced."""
         return self._change("crash", *nodes, wait=wait)
 
-    def stop(self, *nodes: Node, wait: bool = True) -> Output:
+    def stop(self, *nodes: Nodes, wait: bool = True) -> Output:
         """Stop nodes with SIGTERM."""
         return self._change("stop", *nodes, wait=wait)
 
-    def start(self, *nodes: Node, wait: bool = True) -> Output:
+    def start(self, *nodes: Nodes, wait: bool = True) -> Output:
         """Start nodes; by default, all that are down."""
         together = self._options.get("together")
         return self._change("start", *(nodes or ["down"]), wait=wait, together=together)
 
-    def restart(self, *nodes: Node, wait: bool = True) -> Output:
+    def restart(self, *nodes: Nodes, wait: bool = True) -> Output:
         """Stop nodes and start them again."""
         return self._change("restart", *nodes, wait=wait)
 
-    def pause(self, *nodes: Node, wait: bool = True) -> Fault:
+    def pause(self, *nodes: Nodes, wait: bool = True) -> Fault:
         """Pause nodes: they are silent, and their connections stay open."""
         return self._inject("pause", *nodes, wait=wait)
 
-    def resume(self, *nodes: Node, wait: bool = True) -> Output:
+    def resume(self, *nodes: Nodes, wait: bool = True) -> Output:
         """Resume paused nodes."""
         return self._change("resume", *nodes, wait=wait)
 
@@ -252,13 +253,14 @@ class Lab:
         return self._execute(_command_line(command, args, options), wait=wait)[0]
 
     def _inject(
-        self, command: str, *args: Node, wait: bool = True, **options: object
+        self, command: str, *args: Nodes, wait: bool = True, **options: object
     ) -> Fault:
         output, fault_id = self._execute(
             _command_line(command, args, options), wait=wait
         )
-        description = " ".join([command, *map(str, args), *_option_args(options)])
-        if not fault_id or not is_client(str(args[0])):  # it has taken effect
+        words = _positional_args(args)
+        description = " ".join([command, *words, *_option_args(options)])
+        if not fault_id or not is_client(words[0]):  # it has taken effect
             return Fault(fault_id, description, output, self._heal_if_active)
         has_fired = partial(self._request, "has_fired")
         fault = Fault(fault_id, description, output, self._heal_if_active, has_fired)
@@ -299,7 +301,18 @@ class Lab:
 def _command_line(
     command: str, args: Sequence[object], options: dict[str, Any]
 ) -> list[str]:
-    return [*command.split(), *_option_args(options), "--", *map(str, args)]
+    return [*command.split(), *_option_args(options), "--", *_positional_args(args)]
+
+
+def _positional_args(args: Sequence[object]) -> list[str]:
+    """Return arguments as words; a collection gives one word for each of its items."""
+    words: list[str] = []
+    for arg in args:
+        if isinstance(arg, Collection) and not isinstance(arg, str | bytes):
+            words += map(str, arg)
+        else:
+            words.append(str(arg))
+    return words
 
 
 def _option_args(options: dict[str, Any]) -> list[str]:

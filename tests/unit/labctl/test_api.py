@@ -135,3 +135,16 @@ def test_importing_the_grades_module_first_leaves_commands_usable():
         "print(Sandbox().run('version').code)"
     )
     assert subprocess.check_output([sys.executable, "-c", program], text=True) == "0\n"
+
+
+@pytest.mark.parametrize("collection", [list, tuple, set])
+def test_nodes_may_be_given_as_a_collection(collection):
+    nodes = collection([1, 2])
+    with Lab() as lab:
+        assert list(lab.status(nodes).nodes) == [1, 2]
+        lab.kill(nodes)
+        assert list(lab.status("down").nodes) == [1, 2]
+        lab.start(nodes)
+        with lab.pause(nodes), pytest.raises(LabError):
+            lab.kill(collection())
+        assert list(lab.status("up").nodes) == [1, 2, 3]
