@@ -9,7 +9,7 @@ from labctl.commands.common import OutputFile
 from labctl.console.results import Result
 from labctl.errors import DONE, USAGE, LabError
 from labctl.execution.context import Context
-from labctl.execution.declaration import TOPICS, command, subcommands
+from labctl.execution.declaration import TOPICS, Command, command, subcommands
 from labctl.execution.params import Argument, Option
 from labctl.i18n.text import Text
 from node import VERSION
@@ -110,7 +110,6 @@ def help_command(
     from shutil import get_terminal_size
 
     from labctl.execution.help import help_page, show_page, topic_page
-    from labctl.execution.parser import find_command
 
     name = " ".join(subject or ())
     lang = ctx.console.lang
@@ -120,9 +119,23 @@ def help_command(
         topics = [name] if name else TOPICS
         rows = topic_page(topics, lang, get_terminal_size().columns)
     else:
-        rows = help_page(find_command(name) if name else None, lang)
+        rows = help_page(_help_subject(name) if name else None, lang)
     if ctx.console.quiet:
         for row in rows:
             ctx.console.suppressed_lines.append("".join(span.text for span in row))
     else:
         show_page(rows, ctx.console.pipe.stream)
+
+
+def _help_subject(name: str) -> Command:
+    """Return the command of this name; the error also suggests topics and terms."""
+    from labctl.execution.parser import find_command
+
+    try:
+        return find_command(name, other_names=TOPICS)
+    except LabError as error:
+        from labctl.glossary.explain import is_term
+
+        if not error.hint and is_term(name):
+            error.hint = Text("usage.term.hint", {"term": name})
+        raise

@@ -263,7 +263,7 @@ def grade(
         ctx.refuse_options("json.and-format", "file_format")
         file_format = "json"
     elif file and not roster and not ctx.given_flags("file_format"):
-        file_format = format_of(file, GRADE_FORMATS)
+        file_format = format_of(ctx, file, GRADE_FORMATS)
     if rerun and seed is None:
         seed = secrets.randbelow(1 << 31)
     options = teacher.GradeOptions(file_format, file, seed, roster, run_code)

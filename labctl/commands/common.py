@@ -6,7 +6,9 @@ from typing import Annotated
 
 from labctl.commands import completers
 from labctl.errors import USAGE, LabError
+from labctl.execution.context import Context
 from labctl.execution.params import Argument, Option
+from labctl.i18n.text import Text
 
 # Patterns for `page_args`.
 NODE_RE = r"[1-9]\d{0,2}|down"
@@ -15,11 +17,17 @@ TEXT_RE = r"(?!-)[^\0\n]{1,500}"
 
 
 _FORMAT_ALIASES = {"md": "markdown", "mmd": "mermaid", "xml": "junit", "htm": "html"}
+_UNSUPPORTED_EXTENSIONS = (
+    "png jpg jpeg gif webp bmp tif tiff eps mp4 pdf doc docx odt xls xlsx ods ppt pptx"
+).split()
 
 
-def format_of(file: Path, formats: tuple[str, ...]) -> str:
+def format_of(ctx: Context, file: Path, formats: tuple[str, ...]) -> str:
     """Return the format that a file's extension names; "text" if it names none."""
     extension = file.suffix.lower().removeprefix(".")
+    if extension in _UNSUPPORTED_EXTENSIONS:
+        params = {"path": str(file), "extension": extension, "formats": formats}
+        ctx.console.remark(Text("output.is-text", params))
     name = _FORMAT_ALIASES.get(extension, extension)
     return name if name in formats else "text"
 

@@ -113,7 +113,7 @@ def export(
     from labctl.reports.export import TimeOptions, draw
 
     if file and not ctx.given_flags("file_format"):
-        file_format = format_of(file, _EXPORT_FORMATS)
+        file_format = format_of(ctx, file, _EXPORT_FORMATS)
     if file_format not in _EXPORT_FORMATS:
         raise LabError.of(
             "picture.format", USAGE, format=file_format, formats=_EXPORT_FORMATS

@@ -111,8 +111,11 @@ def tokenize(invocation: Invocation) -> None:
     _assign_args(args, invocation)
 
 
-def find_command(name: str) -> Command:
-    """Return the command of this name; LabError with suggestions if there is none."""
+def find_command(name: str, other_names: Iterable[str] = ()) -> Command:
+    """Return the command of this name; LabError with suggestions if there is none.
+
+    `other_names` are extra candidates for the suggestions.
+    """
     if name in all_commands():
         return all_commands()[name]
     from labctl.clients.grammar import KINDS
@@ -122,7 +125,8 @@ def find_command(name: str) -> Command:
     group = name.rpartition(" ")[0]
     siblings = subcommands(group).values()
     similar = tuple(known.name for known in siblings if name in known.suggested_for)
-    similar = similar or _similar(name, (known.name for known in siblings))
+    candidates = [*(known.name for known in siblings), *other_names]
+    similar = similar or _similar(name, dict.fromkeys(candidates))
     key = "usage.no-verb.near" if similar else "usage.no-verb"
     raise LabError.of(key, USAGE, verb=name, names=similar)
 

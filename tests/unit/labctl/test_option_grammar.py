@@ -71,6 +71,35 @@ def test_export_infers_format_from_extension_and_hints_at_the_format_flag(
     assert "<svg" not in (tmp_path / "svg").read_text("utf-8")
 
 
+@pytest.mark.parametrize(("lang", "hint"), [("en", "plain text"), ("zh", "纯文本")])
+def test_export_to_an_unsupported_format_writes_text_and_says_so(
+    sandbox, tmp_path, lang, hint
+):
+    with chdir(tmp_path):
+        picture = sandbox.run(f"export -o c.PNG --lang {lang}")
+        assert not sandbox.run(f"export -o c.txt --lang {lang}").err
+    assert picture.code == 0
+    assert hint in picture.err
+    assert "svg" in picture.err
+    assert (tmp_path / "c.PNG").read_bytes() == (tmp_path / "c.txt").read_bytes()
+
+
+def test_grade_names_its_formats_for_a_spreadsheet_file(sandbox, tmp_path):
+    with chdir(tmp_path):
+        assert "csv" in sandbox.run("grade . -o marks.xlsx").err
+
+
+@pytest.mark.parametrize("lang", ["en", "zh"])
+@pytest.mark.parametrize(
+    ("word", "suggestion"),
+    [("quorum", "labctl explain quorum"), ("brake", "break"), ("kil", "kill")],
+)
+def test_help_suggests_a_term_a_topic_or_a_command(sandbox, word, suggestion, lang):
+    result = sandbox.run(f"help {word} --lang {lang}")
+    assert result.code == USAGE
+    assert suggestion in result.err
+
+
 def test_help_shows_a_command_or_a_topic(sandbox):
     assert sandbox.run("help ex start").out == sandbox.run("ex start --help").out
     assert " kill " in sandbox.run("help break").out
@@ -96,6 +125,13 @@ def test_why_repeats_its_conclusion_at_the_bottom_of_a_small_terminal(
         ("kill\u3000２", ["kill", "２"]),
         ("do “create /a 1” ‘get /a’", ["do", "create /a 1", "get /a"]),
         ("do set /a 你好\u3000世界", ["do", "set", "/a", "你好\u3000世界"]),
+        ("status —json", ["status", "--json"]),
+        ("–lang zh ex ls –lab=a", ["--lang", "zh", "ex", "ls", "--lab=a"]),
+        ("do “get /a” ——json", ["do", "get /a", "--json"]),
+        ("status —rolling", ["status", "—rolling"]),
+        ("export -o —json", ["export", "-o", "—json"]),
+        ("explain -- —json", ["explain", "--", "—json"]),
+        ("do set /a —json", ["do", "set", "/a", "—json"]),
     ],
 )
 def test_pasted_command_line_is_normalized_before_parsing(pasted, args):
