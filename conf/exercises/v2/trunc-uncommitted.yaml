@@ -56,7 +56,7 @@ steps:
       - "labctl kill leader"
     capture:
       author: {match: {event: LeaderEstablished, epoch: 1}, take: node, which: first}
-      winner: {match: {event: LeaderEstablished, epoch: ">1"}, take: node}
+      winner: {match: {event: LeaderEstablished, epoch: ">1", voters: "{size}"}, take: node}
     expect:
       - id: held
         say: {en: "Proposals were held at the leader", zh: "提案被扣在 leader 处"}
@@ -78,7 +78,7 @@ steps:
         rule:
           en: "The others have the same last zxid, so the highest id wins."
           zh: "其余服务器最后的 zxid 相同，所以编号最大的获胜。"
-        eventually: {event: LeaderEstablished, epoch: ">1", node: "!={author}"}
+        eventually: {event: LeaderEstablished, epoch: ">1", node: "!={author}", voters: "{size}"}
     hints:
       - cost: 0.5
         en: "How many disks have the write? How many are needed?"
