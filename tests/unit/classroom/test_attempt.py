@@ -64,7 +64,7 @@ def test_completed_step_stays_completed(
     console, runs = Console("en"), home / "runs"
     runs.mkdir()
     first = runs / "20990101-120000-default.jsonl.gz"
-    write(first, records_for_command(attempt_state.began_ms, "labctl up --nodes 3"))
+    write(first, records_for_command(attempt_state.began_ms, "labctl up --nodes 4"))
     before, found = attempt.marks(attempt_state, console)
     assert [mark.passed for mark in before.of("in-order")[1:]] == [True, True]
     attempt.finish(attempt_state, attempt_state.exercise.steps[0], found)
@@ -88,11 +88,11 @@ def test_evidence_has_no_event_number_after_the_lab_is_gone(
     attempt_state, _ = attempt.begin(START_OPTIONS)
     now_s += 60
     (home / "runs").mkdir()
-    records = records_for_command(attempt_state.began_ms, "labctl up --nodes 3")
+    records = records_for_command(attempt_state.began_ms, "labctl up --nodes 4")
     write(home / "runs" / "20990101-120000-default.jsonl.gz", records)
     assert student.check(Console("en")) == 0
     output = capsys.readouterr().out
-    assert re.search(r"\n +n2 \? → ▲ LEADING", output)
+    assert re.search(r"\n +n3 \? → ▲ LEADING", output)
     assert "--event" not in output
 
 
