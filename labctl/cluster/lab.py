@@ -176,6 +176,8 @@ class OpenLab:
 
     def changed_rule(self) -> QuorumRuleChanged | None:
         """Return the servers' quorum rule, if a planted bug has changed it."""
+        if not traits(self.topology.runtime).virtual_time:
+            return None
         from labctl.events.quorum_rule import recorded_rule  # it loads all events
 
         return recorded_rule(self.folder)

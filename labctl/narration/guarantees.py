@@ -4,7 +4,6 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from labctl.events.lab_events import GuaranteeBroken, LabOpened
-from labctl.events.recorder import Recorder, read_events
 from labctl.i18n.text import Text, text_or_literal
 from node.zxid import show
 
@@ -34,6 +33,8 @@ def recorded_verdicts(folder: Path) -> list[GuaranteeBroken]:
 
 def timed_verdicts(folder: Path) -> list[tuple[float, GuaranteeBroken]]:
     """Return the recorded violations, each with its time since the lab opened."""
+    from labctl.events.recorder import read_events  # it loads all events
+
     records = read_events(folder, _VERDICT_BOOT_ID, "LabOpened")
     opened_ms = next((r.at_ms for r in records if isinstance(r.event, LabOpened)), 0)
     return [
@@ -48,6 +49,8 @@ def record_verdicts(machine: "VirtualMachine", folder: Path) -> None:
 
     `Recorder.record` would use the present time, and advance the virtual clock.
     """
+    from labctl.events.recorder import Recorder
+
     if machine.monitor is None:
         return
     machine.monitor.inspect()

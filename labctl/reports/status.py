@@ -15,6 +15,7 @@ from labctl.cluster.status import (
     status_of,
     verdict_text,
 )
+from labctl.config.topology import traits
 from labctl.console.console import Console, colour_line
 from labctl.console.glyphs import state_label
 from labctl.console.results import Json, Result, Status
@@ -78,7 +79,9 @@ def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> StatusReport:
     """Query the lab; by default, every node is selected."""
     views = lab.look()
     sids = select_sids(targets, views) if targets else lab.topology.sids
-    return StatusReport(lab, views, sids, faults(lab), timed_verdicts(lab.folder))
+    is_simulated = traits(lab.topology.runtime).virtual_time  # only it has a monitor
+    broken = timed_verdicts(lab.folder) if is_simulated else []
+    return StatusReport(lab, views, sids, faults(lab), broken)
 
 
 def _verdict_to_json(event: GuaranteeBroken, console: Console) -> Json:
