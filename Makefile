@@ -20,7 +20,8 @@ PYTHON_ONLY = -m "not (torture or slow or interop or browser)"
 # To end within five minutes, `make test` runs only the main end-to-end tests, and
 # `make test-external` the others. `make test ARGS=…` selects among all of them.
 MAIN_E2E = $(addprefix tests/e2e/test_,$(addsuffix .py,kazoo up_kill_start up_kill_start_docker))
-SYSTEM_TESTS = tests/docker $(filter-out $(MAIN_E2E),$(wildcard tests/e2e/test_*.py)) tests/released
+SYSTEM_TESTS = tests/docker $(filter-out $(MAIN_E2E),$(wildcard tests/e2e/test_*.py)) \
+  tests/labctl/testing tests/released
 # `make check` and `make test-external` run these.
 NOT_IN_TEST = $(addprefix --ignore=,$(STYLE_TESTS) tests/browser $(if $(ARGS),,$(SYSTEM_TESTS)))
 # The tests start thousands of processes, which are slow without cached bytecode.
@@ -117,7 +118,7 @@ windows: $(DEV)  ## run the README's commands and tests/systems on CPython for W
 macos: $(DEV)  ## run the end-to-end tests with Linux-only features disabled
 	$(BIN)/python -m tests.support.without_linux pytest -n $(LANES) --dist loadfile \
 	  -m "not (slow or docker or compose or engine or cluster or interop or browser)" \
-	  $(or $(ARGS),tests/systems tests/e2e)
+	  $(or $(ARGS),tests/systems tests/e2e tests/labctl/testing)
 
 mutants: $(DEV)  ## run mutation tests on the node
 	PYTHONHASHSEED=0 $(BIN)/python -m tests.mutation $(ARGS)

@@ -159,5 +159,5 @@ python:
   docs/teaching/grading.md: tests/labctl/classroom/test_course.py
   docs/guides/client-faults.md: tests/e2e/test_client_faults_guide.py
   docs/guides/clients.md: tests/e2e/test_readme.py
-  docs/guides/testing.md: tests/e2e/test_zookeeper_lab.py
+  docs/guides/testing.md: tests/labctl/testing/test_fixture.py
   docs/reference/python-api.md: tests/docs/test_examples.py

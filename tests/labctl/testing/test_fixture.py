@@ -20,7 +20,7 @@ from tools.harness.waiting import wait_for
 
 pytestmark = [pytest.mark.e2e, pytest.mark.timeout(300)]
 
-GUIDES_DIR = Path(__file__).resolve().parents[2] / "docs" / "guides"
+GUIDES_DIR = Path(__file__).resolve().parents[3] / "docs" / "guides"
 _PYTHON_FILE_PATTERN = re.compile(
     r"^```python\n(# (\S+\.py)\n.*?)^```$", re.MULTILINE | re.DOTALL
 )
