@@ -14,12 +14,6 @@ def box(tmp_path, monkeypatch):
         yield sandbox
 
 
-def test_config_command_accepts_a_role_as_node_selector(box):
-    box.run("up", mute=True)
-    assert box.run("config leader").out == box.run("config 2").out
-    assert box.run("config followers").out.count("myid\n") == 2
-
-
 def test_extra_argument_error_shows_a_usage_example(box):
     assert 'labctl cut "3->1"' in box.run("cut 2 1").err
 

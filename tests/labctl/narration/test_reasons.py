@@ -1,4 +1,4 @@
-"""`why`, `votes`, `log`, `replay` and `diff`, on recordings of real labs."""
+"""The timeline, `votes`, `log`, `replay` and `diff`, on recordings of real labs."""
 
 import io
 from pathlib import Path
@@ -20,31 +20,24 @@ from labctl.events.log_comparison import (
     union_spans,
     zxid_status,
 )
-from labctl.events.recording import Recording
 from labctl.glossary.explain import ExampleSource, find_term, live_example
 from labctl.glossary.terms import TERMS
-from labctl.i18n.text import CATALOG, ENGLISH, LANGUAGES, Text, text
+from labctl.i18n.text import CATALOG, LANGUAGES, text
 from labctl.lab.runs import load
 from labctl.narration.diff import compare
 from labctl.narration.timeline import Timeline, fold
 from labctl.narration.transactions import log_rows
 from labctl.narration.votes import vote_rows
-from labctl.narration.why import explain_event, explain_lab, explain_node
 from labctl.reports.replay import TimeRange, step
-from labctl.reports.why import document
 from node import events
+from tests.labctl.narration.recorded import (
+    ROOT,
+    in_english,
+    run,
+    timeline,
+)
 
-ROOT = Path(__file__).parents[3]
-RECORDINGS_DIR = ROOT / "tests" / "vectors" / "runs"
 EPOCH_1, EPOCH_2 = 1 << 32, 2 << 32
-
-
-def run(name: str) -> Recording:
-    return load(RECORDINGS_DIR / f"{name}.jsonl.gz")
-
-
-def timeline(name: str) -> Timeline:
-    return Timeline(run(name))
 
 
 def causes(run_timeline: Timeline, record: events.Record) -> list[type]:
@@ -52,11 +45,6 @@ def causes(run_timeline: Timeline, record: events.Record) -> list[type]:
     return [
         type(run_timeline.recording.records[number - 1].event) for number in numbers
     ]
-
-
-def in_english(phrase: Text | None) -> str:
-    assert phrase is not None
-    return text(phrase, ENGLISH)
 
 
 def number_of(run_timeline: Timeline, kind: type, node: int) -> int:
@@ -112,63 +100,6 @@ def test_fault_appears_in_cluster_state_only_while_active() -> None:
     active_faults = [set(state.faults) for state in states]
     assert {"f1"} in active_faults
     assert active_faults[0] == active_faults[-1] == set()
-
-
-# --- why -----------------------------------------------------------------------
-
-
-def test_why_leader_shows_the_votes_tally_and_deciding_rule() -> None:
-    reason = explain_node(timeline("first-quorum"), 2)
-    assert in_english(reason.state) == "n2 is ▲ LEADING in epoch 1, and serves"
-    assert [(ballot.voter, ballot.vote.leader) for ballot in reason.votes] == [
-        (1, 2),
-        (2, 2),
-    ]
-    assert in_english(reason.tally) == "2 of 3: n1, n2; need 2: a majority"
-    (rule,) = reason.rules
-    assert in_english(rule).startswith("over n1: n2's vote is better: same epoch 0")
-    assert in_english(rule).endswith("higher id")
-
-
-def test_why_explains_that_a_late_starter_follows_despite_its_higher_id() -> None:
-    reason = explain_node(timeline("first-quorum"), 3)
-    (rule,) = reason.rules
-    assert "a latecomer joins, whatever its id" in in_english(rule)
-
-
-def test_why_lab_explains_the_current_leader() -> None:
-    reason = explain_lab(timeline("leader-killed"))
-    assert in_english(reason.state).startswith("quorum: yes · n3 leads epoch 2")
-    assert [step.line.node for step in reason.chain][-1] == 3
-
-
-def test_why_without_quorum_suggests_starting_a_node() -> None:
-    history = timeline("first-quorum")
-    exit_records = [
-        history.recording.records[-1]._replace(
-            id=f"x{sid}", event=NodeEnded(sid, "killed")
-        )
-        for sid in (1, 2)
-    ]
-    records = history.recording.records[: history.end] + tuple(exit_records)
-    reason = explain_lab(Timeline(history.recording._replace(records=records)))
-    assert "1 of 3 voters live, need 2: no leader, no service" in in_english(
-        reason.state
-    )
-    assert "1 more must run, for example: labctl start 1" in in_english(reason.repair)
-
-
-@pytest.mark.parametrize(
-    "name", ["first-quorum", "leader-killed", "ghost", "partition"]
-)
-def test_why_can_explain_every_recorded_event(name: str) -> None:
-    history = timeline(name)
-    for number in range(1, len(history) + 1):
-        reason = explain_event(history, number)
-        for lang in LANGUAGES:
-            answer = document(reason, lang)
-            assert answer["state"]
-            assert all(link["event"] <= number for link in answer["chain"])
 
 
 # --- votes -----------------------------------------------------------------------

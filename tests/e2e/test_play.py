@@ -1,0 +1,74 @@
+"""`labctl play`, the five-minute tour, on real servers."""
+
+import os
+import signal
+import subprocess
+import sys
+
+import pytest
+
+from labctl.errors import INTERRUPTED
+from tools.harness.labs import ROOT, Cli
+
+pytestmark = [pytest.mark.e2e, pytest.mark.timeout(900)]
+
+
+@pytest.mark.parametrize("lang", ["en", pytest.param("zh", marks=pytest.mark.slow)])
+def test_play_command_removes_its_lab_afterwards(cli: Cli, lang: str) -> None:
+    port = str(cli.base_port)
+    cli.environment["LABCTL_LANG"] = lang
+    result = cli.run("play", "--answer", "me")
+    assert (result.returncode, "n3" in result.stderr) == (2, True)
+    output = cli.ok("play", "--answer", "n3", "--base-port", port)
+    assert output.count("SIGKILL") == 1
+    sentence = {"en": "You predicted n3, and n3 leads.", "zh": "你预测 n3，现在 n3"}
+    assert "/greeting = hello" in output.partition(sentence[lang])[2]
+    for word in ("zxid", "DIFF", "syncLimit", "LEADERINFO"):
+        assert word not in output
+    assert not list(cli.home.glob("labs/*"))
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("end", [signal.SIGHUP, signal.SIGTERM])
+def test_interrupted_play_removes_its_lab(cli: Cli, end: signal.Signals) -> None:
+    play_process = cli.popen(
+        "play", "--answer", "n3", "--base-port", str(cli.base_port)
+    )
+    assert play_process.stdout is not None
+    assert any("It will be killed now" in line for line in play_process.stdout)
+    play_process.send_signal(end)
+    play_process.communicate()
+    assert play_process.returncode == INTERRUPTED
+    assert not list(cli.home.glob("labs/*"))
+
+
+_TERMINAL_WRAPPER_CODE = """
+import fcntl, os, sys, termios
+os.setsid()
+fcntl.ioctl(0, termios.TIOCSCTTY, 0)
+os.execv(sys.executable, [sys.executable, *sys.argv[1:]])
+"""
+
+
+@pytest.mark.slow
+def test_play_removes_its_lab_when_the_terminal_closes(cli: Cli) -> None:
+    """Closing the terminal, as with `xterm -e labctl play`, sends several signals."""
+    console, terminal = os.openpty()
+    play_process = subprocess.Popen(
+        [
+            *(sys.executable, "-c", _TERMINAL_WRAPPER_CODE),
+            *("-m", "labctl", "play", "--base-port", str(cli.base_port)),
+        ],
+        stdin=terminal,
+        stdout=terminal,
+        stderr=terminal,
+        env=cli.environment,
+        cwd=ROOT,
+    )
+    os.close(terminal)
+    output = b""
+    while b"then Enter" not in output:
+        output += os.read(console, 4096)
+    os.close(console)
+    play_process.wait()
+    assert not list(cli.home.glob("labs/*"))
