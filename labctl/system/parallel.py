@@ -1,29 +1,44 @@
-"""Spreads independent work over this machine's cores, and keeps the results in order.
+"""Runs work in forked processes: spread over the cores, or on a copy of this process.
 
-Workers are forked, so they start in milliseconds and share the loaded code.  Where
-forking is impossible or unsafe (Windows, a browser, a program with threads), the work
-runs in this process.  Either way the caller sees the same results and exceptions.
+A fork starts in milliseconds and shares the loaded code.  Where forking is impossible
+or unsafe (Windows, a browser, a program with threads), `mapped` runs the work in this
+process.  Either way the caller sees the same results and exceptions.
 """
 
+import gc
 import os
-import pickle
 import signal
 import sys
 import tempfile
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import ExitStack, contextmanager
-from typing import BinaryIO, NoReturn, TypeVar
+from contextlib import ExitStack, contextmanager, suppress
+from functools import partial
+from importlib import import_module
+from typing import TYPE_CHECKING, Any, TypeVar, cast
+
+if TYPE_CHECKING:  # a browser lacks the module
+    from multiprocessing.connection import Connection
 
 Item = TypeVar("Item")
 Outcome = TypeVar("Outcome")
 
 WORKERS_MAX = 8  # a search has a few dozen items
+_OWN_PACKAGES = ("labctl.", "node.", "simulator.")
+
+
+class ForkFailed(Exception):
+    """A forked process ended without a result."""
+
+
+def can_fork() -> bool:
+    """Return whether this process can be forked safely."""
+    has_threads = len(sys._current_frames()) > 1  # noqa: SLF001  (`threading` misses some)
+    return not has_threads and sys.platform not in ("win32", "emscripten")
 
 
 def worker_count() -> int:
     """Return how many processes can work at once."""
-    has_threads = len(sys._current_frames()) > 1  # noqa: SLF001  (`threading` misses some)
-    if has_threads or sys.platform in ("win32", "emscripten"):
+    if not can_fork():
         return 1
     if sys.platform == "linux":  # a container may be limited to some of the cores
         return min(len(os.sched_getaffinity(0)), WORKERS_MAX)
@@ -37,6 +52,7 @@ def mapped(
     """Yield an iterator over `work(item)`; leaving the block stops the remaining work.
 
     Only the result comes back from a worker, so `work` must not rely on side effects.
+    Each free worker takes the next item, so the longest items should come first.
     """
     count = min(worker_count(), len(items))
     if count < 2:
@@ -45,54 +61,97 @@ def mapped(
     with ExitStack() as cleanup:
         # A worker that is stopped cannot remove its own temporary files.
         folder = cleanup.enter_context(tempfile.TemporaryDirectory(prefix="labctl-"))
-        pipes = [
-            cleanup.enter_context(_worker(work, items[first::count], folder))
-            for first in range(count)
-        ]
-        yield _collect(work, items, pipes)
+        serve = partial(_serve, work, items, folder)
+        workers = [cleanup.enter_context(_child(serve)) for _ in range(count)]
+        yield _collect(work, items, workers)
+
+
+def forked(work: Callable[[], Outcome]) -> Outcome:
+    """Run work on a copy of this process; ForkFailed if it raises or is killed."""
+
+    def respond(parent: "Connection") -> None:
+        known = set(sys.modules)
+        outcome = work()
+        parent.send((outcome, [name for name in sys.modules if name not in known]))
+
+    with _child(respond) as child:
+        try:
+            outcome, imported = child.recv()
+        except (EOFError, OSError):
+            raise ForkFailed from None
+    for name in imported:  # or every later copy would import them again
+        if name.startswith(_OWN_PACKAGES):
+            import_module(name)
+    return cast(Outcome, outcome)
+
+
+def _serve(
+    work: Callable[[Item], Outcome],
+    items: Sequence[Item],
+    folder: str,
+    parent: "Connection",
+) -> None:
+    tempfile.tempdir = folder
+    while True:
+        parent.send(work(items[parent.recv()]))
 
 
 def _collect(
-    work: Callable[[Item], Outcome], items: Sequence[Item], pipes: Sequence[BinaryIO]
+    work: Callable[[Item], Outcome],
+    items: Sequence[Item],
+    workers: Sequence["Connection"],
 ) -> Iterator[Outcome]:
+    from multiprocessing.connection import wait
+
+    unassigned = iter(range(len(items)))
+    assigned: dict[Any, int] = {}  # the index of each busy worker's item
+    outcomes: dict[int, Outcome] = {}
+
+    def assign(worker: Any) -> None:
+        if (index := next(unassigned, None)) is not None:
+            assigned[worker] = index
+            with suppress(OSError):  # it has died, which reading from it will show
+                worker.send(index)
+
+    for worker in workers:
+        assign(worker)
     for index, item in enumerate(items):
-        try:
-            outcome = pickle.load(pipes[index % len(pipes)])  # noqa: S301  (our child)
-        except (EOFError, pickle.UnpicklingError):
-            # The worker has failed.  If the work itself raises, it does so again here.
-            outcome = work(item)
-        yield outcome
+        while index in assigned.values():
+            for worker in cast("list[Connection]", wait(assigned)):
+                finished = assigned.pop(worker)
+                with suppress(EOFError, OSError):
+                    outcomes[finished] = worker.recv()
+                    assign(worker)
+        # If a worker has failed because the work raises, it does so again here.
+        yield outcomes.pop(index) if index in outcomes else work(item)
 
 
 @contextmanager
-def _worker(
-    work: Callable[[Item], Outcome], items: Sequence[Item], folder: str
-) -> Iterator[BinaryIO]:
-    """Fork a worker, and yield the pipe on which its results arrive."""
+def _child(main: Callable[["Connection"], None]) -> Iterator["Connection"]:
+    """Fork a process that runs `main`, and yield the connection to it."""
     if sys.platform == "win32":
         raise NotImplementedError("Windows cannot fork")
-    read_fd, write_fd = os.pipe()
-    with os.fdopen(read_fd, "rb") as results:
-        with os.fdopen(write_fd, "wb") as pipe:
+    from multiprocessing.connection import Pipe
+
+    to_child, to_parent = Pipe()
+    with to_child:
+        with to_parent:
             pid = os.fork()
             if not pid:
-                results.close()  # so that a write fails once the parent is gone
-                _run_worker(work, items, folder, pipe)
+                try:
+                    to_child.close()  # so that it notices when the parent is gone
+                    signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent stops it
+                    gc.freeze()  # a collection would copy every shared page
+                    main(to_parent)
+                finally:
+                    os._exit(0)  # never return into the parent's code, or flush buffers
         try:
-            yield results
+            yield to_child
         finally:
             os.kill(pid, signal.SIGKILL)
             os.waitpid(pid, 0)
-
-
-def _run_worker(
-    work: Callable[[Item], Outcome], items: Sequence[Item], folder: str, pipe: BinaryIO
-) -> NoReturn:
-    try:
-        signal.signal(signal.SIGINT, signal.SIG_IGN)  # the parent stops us
-        tempfile.tempdir = folder
-        for item in items:
-            pickle.dump(work(item), pipe)
-            pipe.flush()
-    finally:
-        os._exit(0)  # never return into the parent's code, or flush its buffers
+            # A fork of the child may still be writing files. It inherited the child's
+            # end of the connection, which therefore closes when both have exited.
+            with suppress(EOFError, OSError):
+                while True:
+                    to_child.recv_bytes()

@@ -65,6 +65,32 @@ def test_leaving_early_stops_the_workers_and_removes_their_files():
         assert not Path(folder).exists()
 
 
+def test_free_worker_takes_the_items_behind_a_long_one(monkeypatch):
+    monkeypatch.setattr(parallel, "worker_count", lambda: 2)
+    read_fd, write_fd = os.pipe()
+
+    def work(number):
+        if number == 0:
+            os.read(read_fd, 1)
+        elif number == 5:
+            os.write(write_fd, b"x")
+        return os.getpid()
+
+    with mapped(work, range(6)) as outcomes:
+        first, *others = outcomes
+    os.close(read_fd)
+    os.close(write_fd)
+    assert first not in others
+
+
+def test_forked_work_leaves_this_process_unchanged():
+    numbers = [1, 2]
+    assert parallel.forked(numbers.pop) == 2
+    assert numbers == [1, 2]
+    with pytest.raises(parallel.ForkFailed):
+        parallel.forked(lambda: numbers[2])
+
+
 def test_program_with_threads_is_not_forked():
     finished = threading.Event()
     thread = threading.Thread(target=finished.wait)
