@@ -8,11 +8,12 @@ from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from typing import NamedTuple
 
+from labctl.classroom.scoring.states import NO_LAB, state_after
 from labctl.classroom.scoring.verdicts import is_action
 from labctl.clients.grammar import WRITES, as_lines, parse_command
 from labctl.config.selectors import SelectableNode, select
 from labctl.errors import LabError
-from labctl.events.cluster_state import ClusterState, advance, initial_state
+from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import (
     ClientDid,
     FaultSet,
@@ -177,13 +178,13 @@ def _planned_fault(invocation: Invocation, nodes: Sequence[SelectableNode]) -> C
 def recorded_changes(records: Sequence[Record]) -> list[RecordedChange]:
     """Return the changes in the records of one lab, in order."""
     changes: list[RecordedChange] = []
-    cluster = initial_state((), ())
+    cluster = NO_LAB
     command = VerbGiven("", (), ())
     is_open = False  # the last change is still playing out
     for index, record in enumerate(records):
         event = record.event
         if isinstance(event, LabOpened):
-            cluster = initial_state(event.voters, event.observers)
+            cluster = state_after(cluster, record)
             continue
         if isinstance(event, VerbGiven):
             command = event
@@ -198,7 +199,7 @@ def recorded_changes(records: Sequence[Record]) -> list[RecordedChange]:
                 RecordedChange(change, text, index, len(records), cluster, cluster)
             )
             is_open = True
-        cluster = advance(cluster, record)
+        cluster = state_after(cluster, record)
     if is_open:
         changes[-1] = changes[-1]._replace(after=cluster)
     return changes

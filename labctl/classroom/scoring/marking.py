@@ -32,6 +32,7 @@ from labctl.classroom.scoring import answers
 from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.matching import UnresolvedVariable, field, matching
 from labctl.classroom.scoring.scenario import Scenario, follow
+from labctl.classroom.scoring.states import NO_LAB, state_after
 from labctl.classroom.scoring.verdicts import (
     StepState,
     Verdict,
@@ -40,7 +41,7 @@ from labctl.classroom.scoring.verdicts import (
     is_action,
     judge,
 )
-from labctl.events.cluster_state import ClusterState, advance, initial_state
+from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import LabOpened, VerbGiven
 from labctl.i18n.text import Text
 from node.events import Record
@@ -179,7 +180,7 @@ def split(exercise: Exercise, records: Sequence[Record]) -> dict[str, Window]:
     """Split the records into one slice for each step that was begun."""
     step_ids = {step.id for step in exercise.steps}
     windows: dict[str, Window] = {}
-    cluster = initial_state((), ())
+    cluster = NO_LAB
     name = ""
     step_records: list[Record] = []
     lab_records: list[Record] = []
@@ -260,13 +261,10 @@ def replay_states(
     records: Iterable[Record],
 ) -> Iterator[tuple[ClusterState, Record, ClusterState]]:
     """Yield (state before, record, state after); each lab starts afresh."""
-    cluster = initial_state((), ())
+    cluster = NO_LAB
     for record in records:
         before = cluster
-        if isinstance(record.event, LabOpened):
-            cluster = initial_state(record.event.voters, record.event.observers)
-        else:
-            cluster = advance(cluster, record)
+        cluster = state_after(cluster, record)
         yield before, record, cluster
 
 
