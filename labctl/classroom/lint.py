@@ -6,21 +6,18 @@ Anything that seeds cannot prove is reported as a warning. Then `careless` searc
 other runs that are scored wrongly.
 """
 
-from collections.abc import Iterator, Sequence
+from collections import defaultdict
+from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
 from labctl.assignments.show import progress_bar
-from labctl.classroom.attempts.exhibit import reveal_events
+from labctl.assignments.track import Progress, no_progress
 from labctl.classroom.attempts.scripted_lab import ScriptedLab, ScriptedProcessLab
+from labctl.classroom.careless.runs import SEED
 from labctl.classroom.careless.search import Finding, can_search, search
 from labctl.classroom.exercises import library
-from labctl.classroom.exercises.exercise import (
-    Exercise,
-    Variables,
-    fill,
-    placeholders_in,
-)
+from labctl.classroom.exercises.exercise import Exercise, placeholders_in
 from labctl.classroom.exercises.folders import version_of, versions
 from labctl.classroom.exercises.load import load
 from labctl.classroom.exercises.validation import validate_file
@@ -30,6 +27,11 @@ from labctl.classroom.scoring import answers
 from labctl.classroom.scoring.marking import Marks, mark, replay_states
 from labctl.classroom.scoring.matching import UnresolvedVariable
 from labctl.classroom.scoring.predictions import predicted
+from labctl.classroom.solutions import (
+    Performance,
+    perform_solution,
+    perform_solutions,
+)
 from labctl.console.console import Console
 from labctl.errors import USAGE, LabError
 from labctl.events.lab_events import VerbGiven
@@ -39,7 +41,6 @@ from labctl.i18n.text import Text
 from labctl.system.parallel import mapped
 from node.events import LeaderEstablished, Record
 
-REVEAL_COMMAND = "labctl ex reveal"
 ROUNDING_TOLERANCE = 0.06  # percent: marks are rounded to one place
 
 
@@ -56,21 +57,52 @@ class Problem(NamedTuple):
         return self.what.key.startswith(("lint.doubt.", "lint.note."))
 
 
+class _RunKey(NamedTuple):
+    """Names one simulated run of a reference solution."""
+
+    path: Path
+    variant: str
+    case: int
+    seed: int
+
+
+class _CheckedRun(NamedTuple):
+    """The problems that one run shows."""
+
+    problems: list[Text]
+    performance: Performance | None  # kept if the search can start from it
+
+
+_Runs = Mapping[_RunKey, _CheckedRun]
+
+
 def lint(path: Path, seeds: int, *, real: bool = False) -> Iterator[Problem]:
     """Yield an exercise's problems; with `real`, also solve it on real processes."""
+    return _problems(path, _simulate({path: seeds}, no_progress), real=real)
+
+
+def _problems(path: Path, runs: _Runs, *, real: bool) -> Iterator[Problem]:
     base = load(path)
     for text in _unknown_terms(base):
         yield Problem(base.name, text)
-    for variant in ("", *(entry.id for entry in base.variants)):
+    for variant in _variants(base):
         seen_warnings = set()
-        cases = _cases(path, variant)
-        texts_by_case = _problems_by_case(cases, seeds, real=real)
-        for case, texts in enumerate(texts_by_case):
-            for text in texts:
-                problem = Problem(cases[case].name, text, case + 1 if base.cases else 0)
+        for case, exercise in enumerate(_cases(path, variant)):
+            simulated = [
+                text
+                for key in sorted(runs)
+                if (key.path, key.variant, key.case) == (path, variant, case)
+                for text in runs[key].problems
+            ]
+            for text in _solution_problems(exercise, simulated, real=real):
+                problem = Problem(exercise.name, text, case + 1 if base.cases else 0)
                 if not problem.warning or text.key not in seen_warnings or not case:
                     yield problem
                 seen_warnings.add(text.key)
+
+
+def _variants(base: Exercise) -> list[str]:
+    return ["", *(entry.id for entry in base.variants)]
 
 
 def _cases(path: Path, variant: str) -> list[Exercise]:
@@ -78,16 +110,34 @@ def _cases(path: Path, variant: str) -> list[Exercise]:
     return [first, *(load(path, variant, case) for case in range(1, first.cases))]
 
 
-def _problems_by_case(
-    cases: Sequence[Exercise], seeds: int, *, real: bool
-) -> list[list[Text]]:
-    def problems(exercise: Exercise) -> list[Text]:
-        return list(_solution_problems(exercise, seeds, real=real))
+def _simulate(seeds_by_path: Mapping[Path, int], progress: Progress) -> _Runs:
+    """Run and check the solutions of these versions of one exercise, on all cores."""
+    # Those of one seed and case mostly begin alike, so they share a lab.
+    groups: dict[tuple[int, int], dict[_RunKey, Exercise]] = defaultdict(dict)
+    for path, seeds in seeds_by_path.items():
+        for variant in _variants(load(path)):
+            for case, exercise in enumerate(_cases(path, variant)):
+                if _is_scripted(exercise) and exercise.can_be_simulated:
+                    for seed in range(1, seeds + 1):
+                        key = _RunKey(path, variant, case, seed)
+                        groups[seed, case][key] = exercise
+    runs: dict[_RunKey, _CheckedRun] = {}
+    largest_first = sorted(groups.values(), key=len, reverse=True)
+    with mapped(_check_runs, largest_first) as results:
+        for done, checked_runs in enumerate(results, 1):
+            runs |= checked_runs
+            progress(done, len(groups))
+    return runs
 
-    if real:  # a worker that is stopped would leave its servers running
-        return list(map(problems, cases))
-    with mapped(problems, cases) as results:
-        return list(results)
+
+def _check_runs(group: Mapping[_RunKey, Exercise]) -> dict[_RunKey, _CheckedRun]:
+    (seed,) = {key.seed for key in group}
+    performances = perform_solutions(list(group.values()), seed)
+    runs = {}
+    for key, performance in zip(group, performances, strict=True):
+        problems = list(_run_problems(group[key], seed, ScriptedLab, performance))
+        runs[key] = _CheckedRun(problems, performance if seed == SEED else None)
+    return runs
 
 
 def perform(
@@ -95,18 +145,7 @@ def perform(
 ) -> list[Record]:
     """Run the reference solution, and return its recording."""
     with lab_type(seed) as lab:
-        for step in exercise.steps:
-            lab.note(StepBegan(exercise.id, step.id, ""))
-            for command in step.solution:
-                variables: Variables = {}
-                if command == REVEAL_COMMAND or placeholders_in(command):
-                    variables = mark(exercise, lab.records, seed).variables
-                if command == REVEAL_COMMAND:
-                    for event in reveal_events(exercise, step, variables, seed):
-                        lab.note(event)
-                else:
-                    lab.perform(fill(command, variables))
-        return lab.records
+        return list(perform_solution(exercise, seed, lab).records)
 
 
 def _unknown_terms(exercise: Exercise) -> Iterator[Text]:
@@ -117,7 +156,14 @@ def _unknown_terms(exercise: Exercise) -> Iterator[Text]:
             yield Text("lint.term", {"term": term})
 
 
-def _solution_problems(exercise: Exercise, seeds: int, *, real: bool) -> Iterator[Text]:
+def _is_scripted(exercise: Exercise) -> bool:
+    """Return whether the exercise is solved by its listed commands alone."""
+    return not (exercise.puzzle or exercise.tracks or exercise.files)
+
+
+def _solution_problems(
+    exercise: Exercise, simulated: Sequence[Text], *, real: bool
+) -> Iterator[Text]:
     if exercise.puzzle:
         yield from level_problems(exercise)
         return
@@ -129,10 +175,8 @@ def _solution_problems(exercise: Exercise, seeds: int, *, real: bool) -> Iterato
     if exercise.files:
         yield Text("lint.doubt.files")
         return
-    if exercise.can_be_simulated:
-        for seed in range(1, seeds + 1):
-            yield from _run_problems(exercise, seed, ScriptedLab)
-    elif not real:
+    yield from simulated
+    if not exercise.can_be_simulated and not real:
         yield Text("lint.doubt.unperformed")
     if real:
         for description in _run_problems(exercise, 0, ScriptedProcessLab):
@@ -140,10 +184,17 @@ def _solution_problems(exercise: Exercise, seeds: int, *, real: bool) -> Iterato
 
 
 def _run_problems(
-    exercise: Exercise, seed: int, lab_type: type[ScriptedLab]
+    exercise: Exercise,
+    seed: int,
+    lab_type: type[ScriptedLab],
+    performance: Performance | None = None,
 ) -> Iterator[Text]:
+    """Check one run. Without a performance it runs here, and shows why it fails."""
     try:
-        records = perform(exercise, seed, lab_type)
+        if performance:
+            records = performance.records
+        else:
+            records = perform(exercise, seed, lab_type)
         if seed == 1:
             yield from _election_race_warnings(records)
         yield from scores(exercise, records, seed)
@@ -225,8 +276,10 @@ def lint_all(
             _validate(path, console)
         *older, newest = paths
         # Submissions are graded by the older versions, so those cannot be corrected.
-        passed += [_report(path, 1, console, real=real) for path in older]
-        passed.append(_report(newest, seeds, console, real=real, searches=True))
+        with progress_bar(console) as progress:
+            runs = _simulate(dict.fromkeys(older, 1) | {newest: seeds}, progress)
+        passed += [_report(path, runs, console, real=real) for path in older]
+        passed.append(_report(newest, runs, console, real=real, search_seeds=seeds))
     return all(passed)
 
 
@@ -241,22 +294,23 @@ def _validate(path: Path, console: Console) -> None:
 
 
 def _report(
-    path: Path, seeds: int, console: Console, *, real: bool, searches: bool = False
+    path: Path, runs: _Runs, console: Console, *, real: bool, search_seeds: int = 0
 ) -> bool:
+    """Print one version's problems; with `search_seeds`, also search for more."""
     folder = f"{path.absolute().parent.name}/" if version_of(path) > 1 else ""
     name = folder + path.stem
     console.print(Text("lint.scoring", {"name": name, "rule": load(path).scoring_rule}))
     passed = True
-    for problem in lint(path, seeds, real=real):
+    for problem in _problems(path, runs, real=real):
         summary = problem.what
         if problem.case:
             summary = Text("lint.case", {"number": problem.case, "what": summary})
         params = {"name": folder + problem.exercise, "what": summary}
         console.print(Text("lint.problem", params))
         passed = passed and problem.warning
-    if passed and searches and load(path).puzzle:
-        passed = _report_level_search(load(path), name, seeds, console)
-    if passed and searches and _report_search(path, folder, console):
+    if passed and search_seeds and load(path).puzzle:
+        passed = _report_level_search(load(path), name, search_seeds, console)
+    if passed and search_seeds and _report_search(path, runs, folder, console):
         if load(path).is_strict:
             return False
         # Its format allows these marks, and scripts rely on its passing.
@@ -277,20 +331,25 @@ def _report_level_search(
     return all(Problem(name, finding).warning for finding in findings)
 
 
-def _report_search(path: Path, folder: str, console: Console) -> bool:
+def _report_search(path: Path, runs: _Runs, folder: str, console: Console) -> bool:
     """Print the runs that are scored wrongly, and return whether there are any."""
     base = load(path)
     if not can_search(base):
         return False
     has_findings = False
-    for variant in ("", *(entry.id for entry in base.variants)):
+    for variant in _variants(base):
         cases = _cases(path, variant)
         name = folder + cases[0].name
         own_steps = [
             step.id for step in cases[0].steps if not variant or step not in base.steps
         ]
+        performances = [
+            run.performance
+            for key, run in sorted(runs.items())
+            if (key.path, key.variant) == (path, variant) and run.performance
+        ]
         with progress_bar(console) as progress:
-            result = search(cases, console.lang, progress, own_steps)
+            result = search(cases, console.lang, progress, own_steps, performances)
         console.print(Text("lint.searched", {"name": name, "runs": result.runs}))
         for finding in result.findings:
             has_findings = True

@@ -24,6 +24,7 @@ POSIX_ONLY_TESTS = {
     "signals, sh, flock, FIFOs, file modes": """
         e2e released node/image labctl/runtimes/test_process.py
         labctl/system/test_parallel.py node/shell/test_data_folders.py
+        labctl/classroom/test_solutions.py
         labctl/classroom/test_submission.py::test_malformed_submission
         labctl/faults/test_faults.py::test_lab_token_is_readable_only
         labctl/console/test_console.py::test_broken_pipe_is_recorded

@@ -6,9 +6,10 @@ Only labctl's own commands are run, because exercises and submissions are untrus
 import re
 import shlex
 import subprocess
-from collections.abc import Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import AbstractContextManager
-from typing import Any, NamedTuple
+from functools import partial
+from typing import Any, NamedTuple, TypeVar
 
 from labctl.classroom.attempts.attempt import NOTE_MS, QUIET_MS, merged
 from labctl.classroom.journal import events_of
@@ -35,9 +36,13 @@ from labctl.lab.open_lab import OpenLab, open_lab
 from labctl.lab.status import verdict
 from labctl.runtimes.sim_script import Script, read_script
 from labctl.shipped import our_environment, python
-from labctl.system import clock
+from labctl.system import clock, parallel
+from labctl.system.folder_copy import FolderCopy
 from node.events import Record
 from simulator.lab import EPOCH_MS
+
+Item = TypeVar("Item")
+Outcome = TypeVar("Outcome")
 
 # A write may be refused, and a node may not serve.
 _EXPECTED_EXIT_CODES = (DONE, ASKED_FALSE, PARTLY)
@@ -107,9 +112,8 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
             raise LabError.of("stage.no-verb", USAGE, command=line)
         invocation = invocation_of(args)
         if invocation.name == "heal":  # with nothing to heal, a lab lets any name pass
-            faults = {event.fault for event in events_of(FaultSet, self.records)}
             for name in invocation.arguments:
-                if re.fullmatch(r"f\d+", name) and name not in faults:
+                if re.fullmatch(r"f\d+", name) and name not in self._fault_ids():
                     raise LabError.of("stage.no-fault", NO_MATCH, fault=name)
         result = self.try_run(args)
         key = result.error.message.key if result.error else ""
@@ -135,6 +139,33 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
             raise _refusal_error(args, result)
         return result
 
+    def branches(
+        self, work: Callable[[Item], Outcome], items: Sequence[Item]
+    ) -> Iterator[Outcome]:
+        """Yield `work(item)` for each item, starting from the present state each time.
+
+        `work` may run in another process. The lab is left as the last item leaves it.
+        """
+        pending = list(items)
+        # A fork also copies running clients, for which a checkpoint needs a replay.
+        if len(pending) > 1 and parallel.can_fork():
+            files = FolderCopy(self.box.home)
+            while len(pending) > 1:
+                try:
+                    outcome = parallel.forked(partial(work, pending[0]))
+                except parallel.ForkFailed:
+                    break  # if the work raises, it does so again below
+                finally:
+                    files.restore()
+                del pending[0]
+                yield outcome
+        if len(pending) > 1:
+            checkpoint = self.checkpoint()
+            while len(pending) > 1:
+                yield work(pending.pop(0))
+                self.return_to(checkpoint)
+        yield from map(work, pending)
+
     def checkpoint(self) -> LabCheckpoint:
         """Remember the present state."""
         folder = self.box.folder
@@ -144,16 +175,20 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
         return LabCheckpoint(script, self.box.script, records, tuple(self.notes))
 
     def return_to(self, checkpoint: LabCheckpoint) -> None:
-        """Undo everything since a checkpoint, whose lab must not have been removed."""
+        """Undo everything since a checkpoint."""
         folder = self.box.folder
-        if checkpoint.script:
+        script = checkpoint.script
+        if folder.exists() and not (script and read_script(folder).begins_with(script)):
+            self.try_run(["down"])  # a later lab
+        if script:
             with self.box.entered():
-                self.box.simulations[folder].rewind(checkpoint.script, Console("en"))
-        elif folder.exists():
-            self.try_run(["down"])
+                self.box.simulations[folder].rewind(script, Console("en"))
         self.box.script = checkpoint.next_script
         self.past_records = list(checkpoint.past_records)
         self.notes = list(checkpoint.notes)
+
+    def _fault_ids(self) -> set[str]:
+        return {event.fault for event in events_of(FaultSet, self.records)}
 
     def _current_records(self) -> Sequence[Record]:
         return self.box.records()

@@ -2,23 +2,21 @@
 
 import shlex
 from bisect import bisect_left
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
-from typing import NamedTuple
+from typing import NamedTuple, TypeVar
 
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.careless.mutations import Line, Mutant
-from labctl.classroom.exercises.exercise import (
-    Exercise,
-    Variables,
-    fill,
-    placeholders_in,
-)
+from labctl.classroom.exercises.exercise import Exercise, Variables
 from labctl.classroom.journal import StepBegan
 from labctl.classroom.scoring.marking import mark, replay_states
+from labctl.classroom.solutions import Performance, perform_solution
 from labctl.errors import LabError
 from labctl.events.cluster_state import ClusterState, initial_state
 from node.events import Record
+
+Outcome = TypeVar("Outcome")
 
 SEED = 1
 
@@ -51,28 +49,31 @@ class Reference(NamedTuple):
 
 
 def play_reference(exercise: Exercise) -> Reference:
-    """Run the solution; LabError if the lab refuses it."""
-    lines: list[Line] = []
-    ends_ms: list[float] = []
+    """Run the solution's commands for the lab; LabError if the lab refuses them."""
+    steps = [
+        step if step.needs_lab else step._replace(do=(), solve=())
+        for step in exercise.steps
+    ]
     with ScriptedLab(SEED) as lab:
-        for step in exercise.steps:
-            lab.note(StepBegan(exercise.id, step.id, ""))
-            for command in step.solution if step.needs_lab else ():
-                variables = exercise.variables_for(SEED)
-                if placeholders_in(fill(command, variables)):
-                    variables = dict(mark(exercise, lab.records, SEED).variables)
-                lines.append(Line(step.id, fill(command, variables), len(lines)))
-                lab.perform(lines[-1].text)
-                ends_ms.append(lab.now_ms)
-        records = lab.records
+        performance = perform_solution(exercise._replace(steps=tuple(steps)), SEED, lab)
+    return reference_of(exercise, performance)
+
+
+def reference_of(exercise: Exercise, performance: Performance) -> Reference:
+    """Return the reference for a run with `SEED` in which only the lab was used."""
+    commands, records = performance
+    lines = [Line(item.step, item.text, index) for index, item in enumerate(commands)]
+    ends_ms = [command.end_ms for command in commands]
     variables = dict(mark(exercise, records, SEED).variables)
     return Reference(exercise, Run(lines, records), variables, ends_ms)
 
 
 def play_mutants(
-    reference: Reference, mutants: Sequence[Mutant]
-) -> Iterator[tuple[Mutant, Run]]:
-    """Run mutants of one position, returning to a checkpoint between them."""
+    reference: Reference,
+    mutants: Sequence[Mutant],
+    judge: Callable[[Mutant, Run], Outcome],
+) -> Iterator[Outcome]:
+    """Run mutants of one position, and yield what `judge` makes of each."""
     exercise = reference.exercise
     position = mutants[0].position
     prefix = reference.run.lines[:position]
@@ -81,12 +82,14 @@ def play_mutants(
         _play(lab, exercise, prefix, "")
         if not prefix or prefix[-1].step != step:
             lab.note(StepBegan(exercise.id, step, ""))
-        checkpoint = lab.checkpoint()
-        for mutant in mutants:
+        mark(exercise, lab.records, SEED)  # fills the caches that all branches use
+
+        def play(mutant: Mutant) -> Outcome:
             lines = [*mutant.lines, *_later_lines(reference, step, mutant)]
-            lab.return_to(checkpoint)
             _play(lab, exercise, lines, step)
-            yield mutant, Run([*prefix, *lines], lab.records)
+            return judge(mutant, Run([*prefix, *lines], lab.records))
+
+        yield from lab.branches(play, mutants)
 
 
 def _later_lines(reference: Reference, step_id: str, mutant: Mutant) -> list[Line]:

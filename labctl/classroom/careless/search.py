@@ -6,7 +6,7 @@ against what `truth` says happened.
 
 import shlex
 from collections.abc import Callable, Container, Iterator, Sequence
-from functools import partial
+from itertools import chain
 from typing import NamedTuple
 
 from labctl.classroom.careless import truth
@@ -17,6 +17,7 @@ from labctl.classroom.careless.runs import (
     Run,
     play_mutants,
     play_reference,
+    reference_of,
 )
 from labctl.classroom.exercises.exercise import (
     Bilingual,
@@ -29,6 +30,7 @@ from labctl.classroom.scoring import answers
 from labctl.classroom.scoring.marking import Marks, mark
 from labctl.classroom.scoring.matching import UnresolvedVariable
 from labctl.classroom.scoring.predictions import predicted
+from labctl.classroom.solutions import Performance
 from labctl.system.parallel import mapped
 from node.events import Record
 
@@ -55,6 +57,18 @@ class Search(NamedTuple):
     runs: int
 
 
+class _Batch(NamedTuple):
+    """The mutants of one command, which share the run up to it."""
+
+    reference: Reference
+    mutants: list[Mutant]
+
+    @property
+    def cost(self) -> int:
+        """A rough measure of how long they take to play."""
+        return sum(len(mutant.lines) + 1 for mutant in self.mutants)
+
+
 def can_search(exercise: Exercise) -> bool:
     """Return whether the simulator can play the exercise as a student would."""
     uses_lab = any(step.needs_lab for step in exercise.steps)
@@ -67,32 +81,47 @@ def search(
     lang: str,
     progress: Callable[[int, int], None] = lambda _done, _total: None,
     steps: Container[str] | None = None,
+    performances: Sequence[Performance] = (),
 ) -> Search:
     """Try every mutation once; the cases take turns, one command each.
 
     Their reference solutions must earn full marks. `steps` limits which are mutated.
+    `performances` are the cases' runs with `SEED`, if the caller has them.
     """
-    with mapped(play_reference, cases) as results:
-        references = list(results)
+    references = _references(cases, performances)
     batches = []
     for turn, reference in enumerate(references):
         for position in range(turn, len(reference.run.lines), len(references)):
             is_wanted = steps is None or reference.run.lines[position].step in steps
             if is_wanted and (mutants := _mutants(reference, position)):
-                batches.append((reference, mutants))
-    findings = list(_wrong_answers_in_reference(references[0], lang))
-    total = sum(len(mutants) for _, mutants in batches)
+                batches.append(_Batch(reference, mutants))
+    total = sum(len(batch.mutants) for batch in batches)
     done = 0
-    with mapped(partial(_search_batch, lang), batches) as results_of_batches:
+    order = sorted(range(len(batches)), key=lambda index: -batches[index].cost)
+    found: dict[int, list[Finding]] = {}
+    with mapped(lambda index: _search_batch(batches[index], lang), order) as results:
         progress(done, max(total, 1))
-        for (_, mutants), found in zip(batches, results_of_batches, strict=True):
-            findings += found
-            done += len(mutants)
+        for index, batch_findings in zip(order, results, strict=True):
+            found[index] = batch_findings
+            done += len(batches[index].mutants)
             progress(done, total)
+    findings = list(_wrong_answers_in_reference(references[0], lang))
+    for index in sorted(found):
+        findings += found[index]
     shortest: dict[tuple[str, str], Finding] = {}
     for finding in sorted(findings, key=lambda finding: len(finding.commands)):
         shortest.setdefault((finding.mark_id, finding.kind), finding)
     return Search(list(shortest.values()), total)
+
+
+def _references(
+    cases: Sequence[Exercise], performances: Sequence[Performance]
+) -> list[Reference]:
+    uses_only_lab = all(step.needs_lab for step in cases[0].steps)
+    if len(performances) == len(cases) and uses_only_lab:
+        return list(map(reference_of, cases, performances))
+    with mapped(play_reference, cases) as results:
+        return list(results)
 
 
 def _mutants(reference: Reference, position: int) -> list[Mutant]:
@@ -108,14 +137,10 @@ def _mutants(reference: Reference, position: int) -> list[Mutant]:
     return list(mutants_at(reference.run.lines, position, cluster, winners))
 
 
-def _search_batch(lang: str, batch: tuple[Reference, list[Mutant]]) -> list[Finding]:
-    reference, mutants = batch
-    judge = _Judge(reference, lang)
-    return [
-        finding
-        for mutant, run in play_mutants(reference, mutants)
-        for finding in judge.findings(mutant, run)
-    ]
+def _search_batch(batch: _Batch, lang: str) -> list[Finding]:
+    judge = _Judge(batch.reference, lang)
+    findings = play_mutants(*batch, lambda *played: list(judge.findings(*played)))
+    return list(chain.from_iterable(findings))
 
 
 def _wrong_answers_in_reference(reference: Reference, lang: str) -> Iterator[Finding]:
