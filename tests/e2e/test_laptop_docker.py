@@ -51,7 +51,22 @@ def narration(cli, shift_s):
     outputs = [output_of(cli, clock_shift_code(shift_s), *args) for args in commands]
     times = [float(t) for t in re.findall(r"t\+([\d.]+)", "".join(outputs))]
     masked_outputs = [re.sub(VARYING_TEXT_PATTERN, "", output) for output in outputs]
-    return [sorted(output.splitlines()) for output in masked_outputs], times
+    return [sorted(without_redials(output)) for output in masked_outputs], times
+
+
+def without_redials(output):
+    """Return the lines, without a follower's tries to reach a leader that was late.
+
+    Which of the two ends the election first is a race between real processes.
+    """
+    lines = output.splitlines()
+    for refusal in [line for line in lines if ":2888 refused the connection" in line]:
+        node = refusal.split()[0]
+        before = lines[: lines.index(refusal)]
+        following = f" {node}  ? → ● FOLLOWING"
+        lines.remove(refusal)
+        lines.remove(next(line for line in before[::-1] if line.startswith(following)))
+    return lines
 
 
 def test_narration_is_unaffected_by_docker_engine_clock_skew(cli):
