@@ -278,6 +278,10 @@ def check(console: Console) -> int:
     if blocker:
         for question in open_questions:
             show_question(step, question, marks.variables, console)
+        if open_questions and blocker.cause.key == "blocked.remaining":
+            # Offered as a repair, the commands would be run before the prediction.
+            show_commands(active, step, marks.variables, console)
+            return ASKED_FALSE
         show_obstacle(active, blocker, console)
         console.print(Text("ex.after.more", {"hint": hint_offer(active, step)}))
         return ASKED_FALSE

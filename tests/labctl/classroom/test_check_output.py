@@ -77,3 +77,12 @@ def test_predictions_and_points_stay_on_a_small_terminal(monkeypatch, lang, said
     visible = "\n".join(lines[-23:])
     assert visible.count(said) == 2
     assert "%" in visible
+
+
+def test_an_open_question_comes_before_the_commands_that_answer_it():
+    with Sandbox() as sandbox:
+        sandbox.run("ex start start-order")
+        sandbox.run("ex predict 4 --question leader")
+        output = sandbox.run("ex check").out
+    assert output.index("--question late") < output.index("labctl up")
+    assert "repair" not in output
