@@ -38,9 +38,11 @@ RUN if python3 -m pip --version >/dev/null 2>&1; then \
       exit 1; \
     }
 
-# Bytecode that names no date is the same in every build.
+# Bytecode that names no date is the same in every build.  The official base image has
+# none for the standard library, so one import writes what each start would compile.
 COPY node/ node/
 RUN python3 -m compileall -q --invalidation-mode unchecked-hash node lib; \
+    PYTHONPATH=lib python3 -c 'import node.__main__, node.image.__main__'; \
     mkdir -p /data /datalog /conf /logs /bitnami/zookeeper \
  && chown 1000:1000 /data /datalog /conf /logs /bitnami/zookeeper
 # Stand-ins for what health checks call in the official image, and in Bitnami's.
