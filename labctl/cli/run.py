@@ -1,5 +1,6 @@
 """Runs the command line of this process, and exits with its code."""
 
+import gc
 import os
 import sys
 from contextlib import suppress
@@ -41,6 +42,7 @@ def _exit(code: int) -> NoReturn:
                 code = ENVIRONMENT
                 _report_lost_output(error)
             os.dup2(os.open(os.devnull, os.O_WRONLY), stream.fileno())
+    gc.freeze()  # Python's last collections would take 50 ms, and free nothing of use
     sys.exit(code)
 
 

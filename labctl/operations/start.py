@@ -29,6 +29,7 @@ def start_nodes(
 ) -> None:
     """Start these nodes and narrate until all of them serve."""
     order = sorted(sids, key=lambda sid: sid not in lab.topology.voters)
+    lab.runtime.prepare_starts(order)
     for batch in [order] if together else [[sid] for sid in order]:
         for sid in batch:
             lab.runtime.start(sid)

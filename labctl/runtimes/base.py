@@ -77,6 +77,9 @@ class Runtime(Protocol):
     def configure(self, sid: int) -> None:
         """Rewrite one node's files with the current members."""
 
+    def prepare_starts(self, sids: Sequence[int]) -> None:
+        """Do in advance, side by side, whatever starting these nodes allows."""
+
     def start(self, sid: int) -> None:
         """Start one node with a fresh boot nonce (a random id for this start)."""
 

@@ -9,6 +9,7 @@ because its boot nonce is part of the container's environment.
 
 import os
 from collections.abc import Callable, Iterator, Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from datetime import datetime
 from functools import partial
@@ -47,6 +48,7 @@ from labctl.system.ports import LOOPBACK
 _UID = 1000  # the image's user
 _ADMIN_PORT = 8080
 _SAVED_CONF = "conf.tar"  # in the node's folder
+_CREATING_MAX = 8  # containers at once; the SDK keeps ten connections
 _ROUNDING_S = 2e-6  # a timestamp has nanoseconds, of which Python keeps microseconds
 
 
@@ -59,6 +61,7 @@ class DockerRuntime(RemoteFiles):
         self.client = connect(topology.engine)
         super().__init__(topology, folder)
         self.image = ""  # "": the one that the node ran before
+        self._prepared: dict[int, Container] = {}  # created, and yet to be started
 
     def create(self) -> Iterator[Text]:
         """Build the image on first use, create the network, and write the configs."""
@@ -77,8 +80,21 @@ class DockerRuntime(RemoteFiles):
             (self.node_folder(sid) / _SAVED_CONF).unlink(missing_ok=True)
         super().configure(sid)
 
+    def prepare_starts(self, sids: Sequence[int]) -> None:
+        """Create the containers of the nodes that have none yet, side by side."""
+        new_sids = [sid for sid in sids if self._container_by_name(sid) is None]
+        with ThreadPoolExecutor(_CREATING_MAX) as pool:
+            containers = pool.map(self._replace_container, new_sids)
+            self._prepared = dict(zip(new_sids, containers, strict=True))
+
     def start(self, sid: int) -> None:
-        """Replace the node's container by a fresh one on the same volume."""
+        """Start the node in a fresh container on the same volume."""
+        container = self._prepared.pop(sid, None) or self._replace_container(sid)
+        call(container.start)
+        (self.node_folder(sid) / _SAVED_CONF).unlink(missing_ok=True)
+
+    def _replace_container(self, sid: int) -> Container:
+        """Return a new container that has the node's files and is not started."""
         self._remove_old_container(sid)
         conf_path = self.node_folder(sid) / _SAVED_CONF
         saved_conf = conf_path.read_bytes() if conf_path.exists() else b""
@@ -92,8 +108,7 @@ class DockerRuntime(RemoteFiles):
         archives = (saved_conf, pack(files, _UID))
         for archive in filter(None, archives):  # each costs a mount
             call(container.put_archive, "/", archive)
-        call(container.start)
-        conf_path.unlink(missing_ok=True)
+        return container
 
     def send_signal(self, sid: int, name: Signal) -> None:
         """Signal the node's container; STOP and CONT use Docker's pause and unpause."""

@@ -9,7 +9,7 @@ work as in `containers.py`, for nodes on the engine that we are connected to.
 import hashlib
 import json
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from contextlib import closing
 from functools import partial
 from itertools import cycle
@@ -87,6 +87,9 @@ class SwarmRuntime(DockerRuntime):
         self._ensure_network()
         for sid in self.topology.sids:
             config_files.write_container_config(self.folder, self.topology, sid)
+
+    def prepare_starts(self, sids: Sequence[int]) -> None:
+        """Do nothing: a service starts as soon as it is created."""
 
     def start(self, sid: int) -> None:
         """Start a task for the node, creating its service if necessary."""
