@@ -69,6 +69,7 @@ fix: $(DEV)  ## fix lint errors and format the code
 #   scale       ensembles with more voters and observers
 #   steps       the calls, allocations and system calls of one write
 #   stalls      the longest stalls of the event loop, with a million znodes
+#   commands    `up` and `kill 2` on processes and in containers
 #   simulated   commands in a simulated lab
 #   code_check  `labctl code check`, in a terminal and in a browser
 #   lint        `labctl ex lint` of each exercise
@@ -76,7 +77,7 @@ fix: $(DEV)  ## fix lint errors and format the code
 #   site        the browser lab: start time, frame rate and size
 SUITE = compare
 SERVER_SUITES = compare scale steps
-OTHER_SUITES = stalls simulated code_check lint page site
+OTHER_SUITES = stalls commands simulated code_check lint page site
 ifneq ($(filter $(SERVER_SUITES),$(SUITE)),)
 bench: $(BENCH_ENV)/ready  ## run a benchmark: make bench SUITE=steps ARGS=--help
 	$(BENCH_ENV)/bin/python -m bench.$(SUITE) $(ARGS)

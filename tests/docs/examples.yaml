@@ -143,6 +143,7 @@ groups:
   make_bench: [make bench]
   make_bench_scale: [make bench SUITE=scale]
   make_bench_steps: [make bench SUITE=steps]
+  make_bench_commands: [make bench SUITE=commands]
   make_bench_sim: [make bench SUITE=simulated]
   make_bench_code: [make bench SUITE=code_check]
   make_bench_lint: [make bench SUITE=lint]

@@ -170,6 +170,12 @@ def test_bench_steps_counts_for_each_server_and_lists_functions(tree):
     assert ".data_received " in output
 
 
+def test_bench_commands_compares_two_checkouts(tree):
+    (line,) = documented_lines("make_bench_commands")
+    output = make(line, tree, "--rounds 1 --runtime process --against .")
+    assert re.findall(r"(?m)^process +(.+?) +\d.*: ratio", output) == ["up", "kill 2"]
+
+
 def test_bench_sim_times_commands_and_chapters(tree):
     (line,) = documented_lines("make_bench_sim")
     output = make(line, tree, "--rounds 1")

@@ -1,0 +1,75 @@
+"""`make bench SUITE=commands`: times `up` and `kill 2` on real servers.
+
+With `--against FOLDER`, a checkout of another version runs the same commands in each
+round, and the ratio is the median of the rounds' ratios.
+"""
+
+import argparse
+import os
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+from statistics import median
+
+from labctl.config.topology import free_base_port
+
+ROOT = Path(__file__).parents[1]
+RUNTIMES = ("process", "docker")
+
+
+def time_lab(checkout: Path, runtime: str) -> dict[str, float]:
+    """Return the seconds that `up` and `kill 2` take in a new lab."""
+    with tempfile.TemporaryDirectory() as home:
+        environment = {**os.environ, "LABCTL_HOME": home, "PYTHONPATH": str(checkout)}
+
+        def run(*args: str) -> float:
+            began = time.perf_counter()
+            subprocess.run(
+                [sys.executable, "-m", "labctl", *args, "--lab", "bench"],
+                env=environment,
+                cwd=checkout,
+                stdout=subprocess.DEVNULL,
+                check=True,
+            )
+            return time.perf_counter() - began
+
+        port = str(free_base_port())
+        try:
+            up_s = run("up", "--runtime", runtime, "--base-port", port)
+            return {"up": up_s, "kill 2": run("kill", "2")}
+        finally:
+            run("down", "--yes")
+
+
+def report(runtime: str, checkouts: list[Path], rounds: int) -> None:
+    """Measure the checkouts in turn, and print one line for each command."""
+    for checkout in checkouts:
+        time_lab(checkout, runtime)  # builds the image and the bytecode
+    results = [[time_lab(path, runtime) for path in checkouts] for _ in range(rounds)]
+    for command in results[0][0]:
+        ours, *others = (
+            [times[command] for times in side] for side in zip(*results, strict=True)
+        )
+        line = f"{runtime:<8} {command:<7} {median(ours):.2f} s"
+        for other in others:
+            ratio = median(a / b for a, b in zip(ours, other, strict=True))
+            line += f", against {median(other):.2f} s: ratio {ratio:.2f}"
+        print(line, flush=True)
+
+
+def main() -> None:
+    """Measure and print."""
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--rounds", type=int, default=5)
+    parser.add_argument("--runtime", action="append", choices=RUNTIMES)
+    parser.add_argument("--against", type=Path, metavar="FOLDER")
+    options = parser.parse_args()
+    checkouts = [ROOT, *([options.against.resolve()] if options.against else [])]
+    for runtime in options.runtime or RUNTIMES:
+        report(runtime, checkouts, options.rounds)
+
+
+if __name__ == "__main__":
+    main()
