@@ -29,7 +29,8 @@ def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
             raise
     if owner is None:
         return run()
-    console.hidden_keys |= {key for key in CATALOG if key.startswith("next.")}
+    next_steps = {key for key in CATALOG if key.startswith("next.")}
+    console.hidden_keys |= {*next_steps, "wipe.next"}  # the exercise names its own
     with advising_moves(owner, console):
         code = run()
     if not console.prints_json and (owner := ownership.owner_of(ctx.lab)):

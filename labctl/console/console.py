@@ -191,15 +191,15 @@ class Console:
         content = escape_controls(content)
         return ascii_only(content) if self.ascii else content
 
-    def print(self, message: Text) -> None:
-        """Print one sentence."""
+    def print(self, message: Text, *, wrap: bool = True) -> None:
+        """Print one sentence; a command to be copied needs `wrap=False`."""
         if message.key in self.hidden_keys:
             return
         if self.prints_json:
             self.suppressed_lines += self.text(message).splitlines()
         else:
             for content in (_MARGIN + self.text(message)).splitlines():
-                for line in self._wrap(content):
+                for line in self._wrap(content) if wrap else [content]:
                     self._print(colour_line(line))
 
     def progress(self, message: Text | None) -> None:
@@ -421,7 +421,7 @@ class Console:
 class MuteConsole(Console):
     """A silent console for replayed commands; it confirms every prompt."""
 
-    def print(self, message: Text) -> None:
+    def print(self, message: Text, *, wrap: bool = True) -> None:
         """Discard the message."""
 
     def narrate(self, line: Line, *, tag: str = "", src: str = "") -> None:

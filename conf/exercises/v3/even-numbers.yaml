@@ -85,7 +85,7 @@ steps:
       - "labctl down --yes"
       - "labctl up --nodes 3 --observers 1"
       - "labctl kill 1 4"
-      - 'labctl do "create /still-here 1"'
+      - 'labctl do "create /note 1"'
     expect:
       - id: written
         say: {en: "A write succeeded without n1 and n4", zh: "没有 n1 和 n4，写入仍然成功"}

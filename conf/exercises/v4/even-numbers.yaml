@@ -16,8 +16,8 @@ cases:
 steps:
   - id: four
     say:
-      en: "You have {odd} servers. To be safer, you run {size}. Then they crash one by one, n1 first, until the service stops."
-      zh: "你原有 {odd} 台服务器。为了更保险，你用了 {size} 台。随后它们从 n1 开始逐台宕机，直到服务停止。"
+      en: "You have {odd} servers. To be safer, you run {size}. Then they crash one by one, n1 first."
+      zh: "你原有 {odd} 台服务器。为了更保险，你用了 {size} 台。随后它们从 n1 开始逐台宕机。"
     predict:
       - id: failures
         type: number
@@ -95,7 +95,7 @@ steps:
       - "labctl down --yes"
       - "labctl up --nodes 3 --observers 1"
       - "labctl kill {voter} 4"
-      - 'labctl do "create /still-here 1"'
+      - 'labctl do "create /note 1"'
     capture:
       leader: {match: {event: LeaderEstablished}, take: node}
     expect:

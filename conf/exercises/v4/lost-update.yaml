@@ -78,10 +78,10 @@ steps:
     say:
       en: |
         Try again, this time passing the version that each client read: the write
-        succeeds only if the version is still 2. It is the number after the data.
+        succeeds only if the version is still 2. A number after the data is short for -v.
       zh: |
         再来一次，带上各自读到的版本：只有版本仍为 2 时才写入。
-        数据后面的数字就是版本。
+        数据后面的数字就是版本，是 -v 的简写。
     predict:
       - id: second
         type: choice

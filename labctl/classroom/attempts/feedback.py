@@ -59,7 +59,8 @@ def print_text(
 def print_commands(console: Console, key: str, lines: Sequence[str]) -> None:
     """Print one command per line; the text `key` introduces the first."""
     for index, command in enumerate(lines):
-        console.print(Text("ex.do.more" if index else key, {"command": command}))
+        message = Text("ex.do.more" if index else key, {"command": command})
+        console.print(message, wrap=False)
 
 
 def show_step(

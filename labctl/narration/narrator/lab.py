@@ -44,6 +44,8 @@ def _narrate_fault_healed(
 
 
 def _client_request(event: lab_events.ClientDid) -> Narration:
+    if event.result == "unknown" and not event.took_ms:  # its wait was not timed
+        return detail("ClientDid.unanswered")
     return detail("ClientDid", took=f"{event.took_ms:.0f}")
 
 
