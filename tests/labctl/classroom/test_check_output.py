@@ -6,6 +6,7 @@ import json
 import pytest
 
 from labctl.classroom import student
+from labctl.classroom.attempts.feedback import print_commands
 from labctl.console.console import Console
 from labctl.execution.sandbox import Sandbox
 from tests.labctl.classroom.students import Student, commands
@@ -86,3 +87,12 @@ def test_an_open_question_comes_before_the_commands_that_answer_it():
         output = sandbox.run("ex check").out
     assert output.index("--question late") < output.index("labctl up")
     assert "repair" not in output
+
+
+def test_a_long_command_stays_on_one_line_to_be_copied():
+    command = 'labctl do --node 2 --async --session-timeout 4s --hold 60m "create /a 1"'
+    screen = Terminal()
+    console = Console("en", out=screen)
+    console.out.size = (60, 24)
+    print_commands(console, "ex.do", [command])
+    assert command in screen.getvalue()
