@@ -34,8 +34,9 @@ def doctor(
 ) -> Result:
     """Lint a ZooKeeper configuration, or check this machine."""
     from labctl.diagnosis.doctor import report
+    from labctl.shipped import resolve_conf_path
 
-    return report.doctor(files or [])
+    return report.doctor([resolve_conf_path(file) for file in files or []])
 
 
 @admin("labctl sim --nodes 5 --seed 7")

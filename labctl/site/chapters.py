@@ -3,9 +3,11 @@
 Some comments in a chapter are meant for the browser:
 
     <!-- choices: n1 | *n3 | nobody -->    buttons for a prediction; * is right
-    <!-- start: up -->    the lab that the prediction describes; `down` for none
+    <!-- start: up -->    the lab to show beside this card; `down` for none
     <!-- outcome -->    marks the last prediction here, as its "Answer" does
     <!-- terminal --> … <!-- /terminal -->    terminal-only text, which is omitted
+    <!-- browser: … -->    a paragraph that only the browser shows
+    <!-- code: lock -->    a link to this track of the Code screen
 """
 
 import base64
@@ -21,7 +23,9 @@ from markdown_it import MarkdownIt
 from markdown_it.token import Token
 from rich.cells import cell_len
 
-from labctl.i18n.text import ENGLISH
+from labctl.classroom.exercises import folders
+from labctl.classroom.exercises.names import public_name
+from labctl.i18n.text import ENGLISH, Text, text
 from labctl.shipped import SHIPPED
 
 COURSE_DIR = SHIPPED / "docs" / "course"
@@ -35,9 +39,13 @@ _INLINE_COMMAND = re.compile(r"(?<!<pre>)<code>(labctl [^<]+)</code>")
 _PLACEHOLDER_PATTERN = re.compile(r"\b(N|ID|NAME|FILE|FOLDER|VERB|TERM|WORD)\b|…")
 _NAVIGATION_PATTERN = re.compile(r"^\*\[(简体中文|English)\].*", re.MULTILINE)
 _TERMINAL_SECTION = re.compile(r"<!-- terminal -->.*?<!-- /terminal -->", re.DOTALL)
-_IMAGE_SOURCE = re.compile(r'(?<=<img src=")[^"]+')
+_BROWSER_TEXT = re.compile(r"<!-- browser: (.*?) -->")
+_IMAGE = re.compile(r'<p><img src="([^"]+)" alt="([^"]*)" /></p>')
+_CODE_PATTERN = re.compile(r"<!-- code: (\w+) -->")
 _CHOICES_PATTERN = re.compile(r"<!-- choices: (.*?) -->")
 _START_PATTERN = re.compile(r"<!-- start: (.*?) -->")
+# `up` replaces the lab by itself, and the card shows the exported picture.
+_TERMINAL_COMMANDS = ("labctl down ", "labctl export ")
 _OUTCOME_COMMENT = "<!-- outcome -->"
 _OUTCOME_HTML = '<p class="outcome" role="status"></p>'
 
@@ -52,9 +60,11 @@ def chapter(path: Path) -> dict[str, Any]:
     """Parse a chapter into its title and cards, omitting its sample output."""
     title, _, body = path.read_text(encoding="utf-8").partition("\n")
     body = _TERMINAL_SECTION.sub("", _NAVIGATION_PATTERN.sub("", body))
+    body = _BROWSER_TEXT.sub(r"\1", body)
+    lang = "zh" if ".zh" in path.suffixes else ENGLISH
     cards = []
     for heading, blocks in _split_sections(body):
-        markup = [_make_interactive(block, path.parent) for block in blocks]
+        markup = [_make_interactive(block, path.parent, lang) for block in blocks]
         cards += [{"heading": heading, "html": html} for html in _fill_cards(markup)]
     return {"title": title.lstrip("# "), "cards": cards}
 
@@ -72,9 +82,29 @@ def _split_sections(body: str) -> list[tuple[str, list[str]]]:
             sections.append((_plain(html).strip(), []))
         elif in_details or (blocks and html.startswith("<!--")):
             blocks[-1] += html
+        elif tokens[0].tag == "table" and _is_wide(html):
+            blocks += _stack_rows(html)
         else:
             blocks.append(html)
     return sections
+
+
+def _is_wide(table: str) -> bool:
+    return table.count("<th>") > 2 and cell_len(_plain(table)) > CARD_CELLS * 2 // 3
+
+
+def _stack_rows(table: str) -> list[str]:
+    """Return a block for each row, with its cells one below the other."""
+    _, *labels = re.findall(r"<th>(.*?)</th>", table)
+    blocks = []
+    for row in table.split("<tr>")[2:]:
+        name, *cells = re.findall(r"<td>(.*?)</td>", row)
+        pairs = zip(labels, cells, strict=True)
+        items = "".join(
+            f"<dt>{label}</dt><dd>{cell}</dd>" for label, cell in pairs if cell
+        )
+        blocks.append(f"<h3>{name}</h3><dl>{items}</dl>")
+    return blocks
 
 
 def _group_blocks(tokens: list[Token]) -> Iterator[list[Token]]:
@@ -88,15 +118,36 @@ def _group_blocks(tokens: list[Token]) -> Iterator[list[Token]]:
 
 
 def _fill_cards(blocks: list[str]) -> list[str]:
-    """Split blocks into cards; a block ending in a colon stays with the next block."""
-    cards: list[str] = []
-    for block in blocks:
-        has_introduction = cards and _plain(cards[-1]).rstrip().endswith((":", "："))
-        if cards and (has_introduction or _size(cards[-1] + block) <= CARD_CELLS):
-            cards[-1] += block
+    """Split a section's blocks into cards."""
+    groups: list[str] = []
+    for block in filter(str.strip, blocks):
+        if groups and _belong_together(groups[-1], block):
+            groups[-1] += block
         else:
-            cards.append(block)
+            groups.append(block)
+    cards: list[str] = []
+    for group in groups:
+        if cards and _fits(cards[-1], group):
+            cards[-1] += group
+        else:
+            cards.append(group)
     return cards
+
+
+def _fits(card: str, group: str) -> bool:
+    """Whether both go on one card; it may grow to take in a few lines."""
+    is_short = min(_size(card), _size(group)) < CARD_CELLS // 3
+    limit = CARD_CELLS * 3 // 2 if is_short else CARD_CELLS
+    return _size(card + group) <= limit
+
+
+def _belong_together(before: str, block: str) -> bool:
+    """Whether `block` continues a question or a colon, or explains commands."""
+    if 'class="prediction"' in before:
+        return True
+    if _plain(before).rstrip().endswith((":", "：")):
+        return True
+    return before.rstrip().endswith("</button>") and block.startswith("<p>")
 
 
 def _plain(html: str) -> str:
@@ -104,25 +155,58 @@ def _plain(html: str) -> str:
 
 
 def _size(html: str) -> int:
-    pictures = html.count("<img") * CARD_CELLS // 2
+    pictures = html.count("<img") * CARD_CELLS // 3
     return cell_len(_plain(html)) + html.count('class="run"') * _BUTTON_CELLS + pictures
 
 
-def _make_interactive(html: str, folder: Path) -> str:
+def _make_interactive(html: str, folder: Path, lang: str) -> str:
+    html = re.sub(r'<a href="([^"]*)"[^>]*>(.*?)</a>', _rewrite_link, html)
     html = _INLINE_COMMAND.sub(_code_to_button, html)
+    html = re.sub(r"<code>(\w+(?:-\w+)+)</code>", _exercise_to_button, html)
     html = _CONSOLE_BLOCK.sub(_block_to_buttons, html)
     html = _CHOICES_PATTERN.sub(_render_choices, html)
     html = _START_PATTERN.sub(r'<span data-start="\1" hidden></span>', html)
     html = html.replace(_OUTCOME_COMMENT, _OUTCOME_HTML)
     html = re.sub(r"<summary>(Answer|答案)</summary>", rf"\g<0>{_OUTCOME_HTML}", html)
-    html = re.sub(r'<a href="([^"]*)"[^>]*>(.*?)</a>', _rewrite_link, html)
-    return _IMAGE_SOURCE.sub(lambda name: _data_url(folder / name[0]), html)
+    html = _CODE_PATTERN.sub(lambda track: _code_link(track[1], lang), html)
+    return _IMAGE.sub(lambda image: _figure(folder / image[1], image[2], lang), html)
+
+
+def _code_link(track: str, lang: str) -> str:
+    label = text(Text("tab.course.open-code", {"track": track}), lang)
+    return f'<p><a class="to-code" href="#code={track}">{label} →</a></p>'
+
+
+def _figure(picture: Path, caption: str, lang: str) -> str:
+    """Return the top of a picture, which a click opens whole."""
+    enlarge = text(Text("tab.course.enlarge"), lang)
+    return (
+        '<figure><button type="button" class="enlarge">'
+        f'<img src="{_data_url(picture)}" alt="{caption}"><span>{enlarge}</span>'
+        f"</button><figcaption>{caption}</figcaption></figure>"
+    )
 
 
 def _block_to_buttons(block: re.Match[str]) -> str:
-    lines = unescape(block[1]).splitlines()
-    buttons = [_button(line[2:], "run") for line in lines if line.startswith("$ ")]
-    return "".join(buttons) or block[0]
+    _, *commands = re.split(r"(?m)^\$ ", unescape(block[1]))
+    if not commands:
+        return block[0]
+    buttons = []
+    for command in commands:
+        line, _, output = command.partition("\n")
+        exit_code = re.search(r"(?m)^\(exit (\d+)\)$", output)
+        if not line.startswith(_TERMINAL_COMMANDS):
+            buttons.append(_button(line, "run", int(exit_code[1]) if exit_code else 0))
+    return "".join(buttons)
+
+
+def _exercise_to_button(code: re.Match[str]) -> str:
+    """Make an exercise's name start it: the page lists exercises only by title."""
+    name = code[1]
+    if name not in map(public_name, folders.ids()):
+        return code[0]
+    data = f'data-exercise="{name}"'
+    return f'<button type="button" class="run inline" {data}>{name}</button>'
 
 
 def _code_to_button(code: re.Match[str]) -> str:
@@ -131,7 +215,7 @@ def _code_to_button(code: re.Match[str]) -> str:
     return _button(unescape(code[1]), "run inline")
 
 
-def _button(line: str, style: str) -> str:
+def _button(line: str, style: str, exit_code: int = 0) -> str:
     """Return a command's button. `up` first replaces any existing lab."""
     match shlex.split(line)[1:]:
         case ["ex", "start", exercise]:
@@ -139,7 +223,7 @@ def _button(line: str, style: str) -> str:
         case ["up", *args] if style == "run" and "--lab" not in args:
             data = " data-afresh"
         case _:
-            data = ""
+            data = f' data-code="{exit_code}"' if exit_code else ""
     return f'<button type="button" class="{style}"{data}>{escape(line)}</button>'
 
 

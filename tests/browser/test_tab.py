@@ -2,6 +2,7 @@
 
 import base64
 import json
+import re
 import shutil
 import zlib
 
@@ -28,9 +29,6 @@ from tools.harness.waiting import wait_for
 
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]
 
-CLOSED_SECTIONS_SELECTOR = (
-    "#chapter details:not([open]):has(.run:not(.inline)) > summary"
-)
 COMMAND_SELECTOR = "#chapter .run:not(.inline)"
 FIND_OVERFLOW_JS = """[document.documentElement].flatMap((all) =>
   [all.scrollWidth > innerWidth, all.scrollHeight > innerHeight])"""
@@ -130,8 +128,8 @@ def test_course_chapters_can_be_completed_by_clicking_their_commands(reader):
         with Sandbox(7) as box, pytest.MonkeyPatch.context() as patch:
             patch.chdir(box.home)
             while not is_last_card:
-                while reader.texts(CLOSED_SECTIONS_SELECTOR):
-                    reader.click(CLOSED_SECTIONS_SELECTOR)
+                if reader.texts(".prediction"):
+                    reader.click(".prediction button")
                 for index, command in enumerate(reader.texts(COMMAND_SELECTOR)):
                     clicked_commands.append(command)
                     reader.click(COMMAND_SELECTOR, index)
@@ -140,12 +138,17 @@ def test_course_chapters_can_be_completed_by_clicking_their_commands(reader):
                         assert focused_id == "student"
                         reader.click("#tab-course")
                         continue
+                    if command.startswith("labctl up"):
+                        box.run("down --yes")
                     assert reader.code == box.run(command).code, reader.output
+                    assert reader.texts(".run[data-outcome=failed]") == []
                     assert "\n✕" not in reader.output
                 is_last_card = bool(reader.texts("#card-next[data-last=true]"))
                 reader.click("#card-next")
-        lines = path.read_text("utf-8").splitlines()
-        assert clicked_commands == [line[2:] for line in lines if line.startswith("$ ")]
+        source = path.read_text("utf-8")
+        assert clicked_commands == re.findall(
+            r"(?m)^\$ (labctl (?!down|export).*)", source
+        )
 
 
 def test_course_asks_before_it_shows_and_then_marks_the_prediction(url, tmp_path):
@@ -164,6 +167,17 @@ def test_course_asks_before_it_shows_and_then_marks_the_prediction(url, tmp_path
         reader.click("#labs")
         reader.page.until("Boolean(document.querySelector('.saved-lab'))")
         assert 'do "create /mine 1"' in reader.texts(".saved-lab code")
+        reader.page.press("Escape")
+
+        # The next chapter gets its own servers even after this one's exercise.
+        while not reader.texts("#chapter [data-exercise]"):
+            reader.click("#card-next")
+        reader.page.evaluate("document.querySelector('#student').value = 'Ada'")
+        reader.click("#chapter [data-exercise]")
+        reader.type("up --nodes 7")
+        reader.click("#tab-course")
+        reader.click("#card-next")
+        assert len(reader.texts(".server")) == 3
 
 
 def test_browser_submissions_get_the_same_grade_from_the_cli(reader):

@@ -1,6 +1,7 @@
 // The course, one card at a time. labctl/site/chapters.py makes the cards from the Markdown.
 /** @import {Lab} from "./lab.js" */
-import { button, el } from "../core/dom.js";
+/** @import {Job} from "./session.js" */
+import { button, el, openDialog } from "../core/dom.js";
 import { language, t } from "../core/i18n.js";
 import { readSetting, writeSetting } from "./storage.js";
 
@@ -15,6 +16,8 @@ export class CoursePane {
   element = el("div", { class: "reading" },
     this.#chapters, this.#card, el("div", { class: "pager" }, this.#previous, this.#count, this.#next));
   #drawn = "";
+  /** The lab's link after the course's last command. Any other lab has the reader's own work in it. */
+  #courseLink = "";
   /** @type {Record<string, number>} The chosen button, by chapter and prediction. */
   #predictions = readSetting("predictions") ?? {};
 
@@ -58,39 +61,67 @@ export class CoursePane {
   /** @param {number} by */
   #turn(by) {
     const { chapter, card } = this.lab.place;
-    if (this.chapters[chapter].cards[card + by]) this.#turnTo(chapter, card + by);
-    else this.#turnTo(chapter + by, by > 0 ? 0 : Infinity);
+    if (this.chapters[chapter].cards[card + by]) this.#turnTo(chapter, card + by, { prepare: by > 0 });
+    else if (by > 0) this.#turnTo(chapter + 1, 0, { leaveExercise: true });
+    else this.#turnTo(chapter - 1, Infinity);
   }
 
   /**
+   * Going back to reread a card leaves the lab alone, and so does looking something up during an exercise.
    * @param {number} chapter
    * @param {number} card
    */
-  #turnTo(chapter, card) {
-    Object.assign(this.lab.place, { chapter, card });
+  #turnTo(chapter, card, { prepare = true, leaveExercise = false } = {}) {
+    const { lab } = this;
+    Object.assign(lab.place, { chapter, card });
     this.draw();
-    this.lab.savePlace();
+    lab.savePlace();
     const start = this.#card.querySelector("[data-start]")?.getAttribute("data-start");
-    if (start) this.#prepareLab(start);
+    if (!start || !prepare) return;
+    if (lab.place.exercise && !leaveExercise) this.#offerLab(start);
+    else this.#prepareLab(start);
+  }
+
+  /** @param {string} start */
+  #offerLab(start) {
+    const offer = el("blockquote", { class: "offer" }, t("course.exercise-lab"), button({}, () => {
+      offer.remove();
+      this.#prepareLab(start);
+    }, t("course.set-up")));
+    this.#card.prepend(offer);
   }
 
   /**
-   * Show the lab that a prediction describes. The reader's own stays in "My labs".
+   * Show the lab that a card describes.
    * @param {string} start A command, without `labctl`.
    */
   #prepareLab(start) {
     const { lab } = this;
     const { session, stage } = lab.app;
+    // Python may still be starting, and until then the old leader would answer "Who will lead?".
+    stage.element.classList.toggle("clearing", start === "down");
     lab.queue(async (job) => {
-      const isReady = String(new URLSearchParams(session.link).getAll("do")) === start;
-      if (isReady || lab.place.exercise || lab.waiting || !job.isCurrent()) return;
-      if (stage.player.timeline.sids.length) {
-        lab.fork();
-        await lab.execute(job, "labctl down --yes", { quiet: true });
-      }
+      const isReady = !lab.place.exercise && String(new URLSearchParams(session.link).getAll("do")) === start;
+      if (isReady || lab.waiting || !job.isCurrent()) return;
+      await this.#clearLab(job);
       if (start !== "down") await lab.execute(job, `labctl ${start}`, { quiet: true });
+      this.#courseLink = session.link;
       stage.player.end();
-    });
+      lab.terminal.clear(); // the output of an earlier election would answer the question
+      lab.terminal.fold();
+    }).then(() => stage.element.classList.remove("clearing"));
+  }
+
+  /**
+   * Remove the servers. An exercise, or a lab with the reader's own commands, stays in "My labs".
+   * @param {Job} job
+   */
+  async #clearLab(job) {
+    const { lab } = this;
+    if (lab.app.session.link !== this.#courseLink) lab.fork();
+    lab.place.exercise = "";
+    if (lab.app.stage.player.timeline.sids.length) await lab.execute(job, "labctl down --yes", { quiet: true });
+    this.#courseLink = lab.app.session.link;
   }
 
   /**
@@ -132,6 +163,9 @@ export class CoursePane {
       this.#turnTo(Number(target.dataset.chapter), 0);
     } else if (target.dataset.exercise) {
       this.startExercise(target.dataset.exercise);
+    } else if (target.matches(".enlarge")) {
+      const picture = /** @type {HTMLImageElement} */ (target.querySelector("img"));
+      openDialog(picture.alt, el("div", { class: "enlarged", tabindex: 0 }, el("img", { src: picture.src, alt: picture.alt })));
     } else if (target.matches(".run")) {
       this.#run(target);
     } else if (target.matches(".prediction button") && event.detail < 2) {
@@ -142,14 +176,17 @@ export class CoursePane {
   /** @param {HTMLElement} command */
   #run(command) {
     const { lab } = this;
-    const { stage } = lab.app;
-    if ("afresh" in command.dataset) {
-      lab.queue((job) => stage.player.timeline.sids.length && lab.execute(job, "labctl down --yes", { quiet: true }));
-    }
-    lab.run(command.textContent ?? "", {
-      onExit: (code) => {
-        command.dataset.outcome = code === 0 ? "done" : "failed";
-      },
+    const { session, stage } = lab.app;
+    /** @param {number} code Some commands are meant to fail. */
+    const onExit = (code) => {
+      command.dataset.outcome = code === Number(command.dataset.code ?? 0) ? "done" : "failed";
+    };
+    lab.terminal.unfold(); // the cards explain the output
+    lab.queue(async (job) => {
+      if ("afresh" in command.dataset) await this.#clearLab(job);
+      const isCourseLab = session.link === this.#courseLink;
+      await lab.execute(job, command.textContent ?? "", { onExit });
+      if (isCourseLab) this.#courseLink = session.link;
     });
     stage.element.scrollIntoView({ block: "nearest" });
   }
@@ -163,6 +200,6 @@ export class CoursePane {
     this.#predictions[this.#lastPrediction().key] = [...group.children].indexOf(choice);
     writeSetting("predictions", this.#predictions);
     this.#drawPredictions();
-    this.#next.focus({ preventScroll: true });
+    /** @type {HTMLElement} */ (this.#card.querySelector(".prediction ~ .run") ?? this.#next).focus();
   }
 }

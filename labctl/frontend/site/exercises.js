@@ -126,6 +126,7 @@ export class ExercisesPane {
       const key = `${card.attempt} ${card.step} ${index} ${line}`;
       /** @param {number} code */
       const onExit = (code) => {
+        lab.place.exercise = card.title; // the course may have used the lab in between
         lab.place.outcomes[key] = code === 0 ? "done" : "failed";
         this.#nextRefused = false;
         const { stage } = lab.app;

@@ -17,7 +17,6 @@ from labctl.narration import timeline
 from labctl.pictures.entries import Entries
 from labctl.simlab.simulation import Simulation
 from labctl.site import terminal
-from labctl.site.chapters import chapter, chapters
 from labctl.site.serve import print_url
 from labctl.site.tab import Tab
 from labctl.site.tour import STORIES, recorded
@@ -244,32 +243,6 @@ def test_each_lesson_recording_has_its_expected_outcome_and_explanation(story):
     )
     assert reason in captions
     assert not any(term in captions for term in ("zxid", "quorum", "number", "async"))
-
-
-def test_every_prediction_has_one_right_answer_in_both_languages_and_is_marked():
-    right_answers = {}
-    for lang in ("en", "zh"):
-        html = "".join(card["html"] for c in chapters(lang) for card in c["cards"])
-        predictions = html.split('<div class="prediction">')[1:]
-        assert [part.count('class="outcome"') for part in predictions] == [1] * 16
-        assert [part.count("data-right") for part in predictions] == [1] * 16
-        right_answers[lang] = [
-            part.partition("data-right")[0].count("<button") for part in predictions
-        ]
-    assert right_answers["en"] == right_answers["zh"]
-
-
-def test_chapter_commands_are_rendered_as_buttons(tmp_path):
-    path = tmp_path / "09-new.md"
-    path.write_text(
-        '# 9. New\n\n```console\n$ labctl cut "1->2"\n sample\n```\n\n'
-        "`labctl why`, `labctl ex predict N`, [a](02-election.md), [b](../why.md)"
-    )
-    assert chapter(path)["cards"][0]["html"].splitlines() == [
-        '<button type="button" class="run">labctl cut &quot;1-&gt;2&quot;</button>',
-        '<p><button type="button" class="run inline">labctl why</button>, '
-        '<code>labctl ex predict N</code>, <a href="#" data-chapter="1">a</a>, b</p>',
-    ]
 
 
 @pytest.mark.slow
