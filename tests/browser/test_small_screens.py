@@ -22,7 +22,14 @@ def test_open_terminal_leaves_room_for_the_picture_and_the_course(
 ):
     reader = Reader(browser, tmp_path)
     reader.visit(f"{url}#lab")
+    reader.type("labctl kill 1")
+    reader.page.evaluate("quorumlab.player.end()")
     reader.type("labctl status")
+    browser.set_size(*LAPTOP_SIZES[0])
+    assert (
+        box_of(browser, ".move:last-child")["right"]
+        <= box_of(browser, "#stage")["right"]
+    )
     for width, height in LAPTOP_SIZES:
         browser.set_size(width, height)
         assert box_of(browser, "#picture")["height"] >= 260, height

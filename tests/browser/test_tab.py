@@ -120,13 +120,13 @@ def test_a_double_click_does_not_answer_the_next_question(url, tmp_path):
         assert reader.texts(".choice") == ["It survives", "It is gone"]
 
 
-def test_course_chapters_can_be_completed_by_clicking_their_commands(reader):
+def test_course_chapters_can_be_completed_by_clicking_their_commands(reader, tmp_path):
     reader.click("#to-lab")
     for path in sorted((ROOT / "docs/course").glob("0[1-4]*[!h].md")):
         clicked_commands = []
         is_last_card = False
         with Sandbox(7) as box, pytest.MonkeyPatch.context() as patch:
-            patch.chdir(box.home)
+            patch.chdir(tmp_path)
             while not is_last_card:
                 if reader.texts(".prediction"):
                     reader.click(".prediction button")
@@ -174,7 +174,9 @@ def test_course_asks_before_it_shows_and_then_marks_the_prediction(url, tmp_path
             reader.click("#card-next")
         reader.page.evaluate("document.querySelector('#student').value = 'Ada'")
         reader.click("#chapter [data-exercise]")
-        reader.type("up --nodes 7")
+        for line in ("ex predict 4", "ex predict 3", "up --nodes 7"):
+            reader.type(line)
+        assert len(reader.texts(".server")) == 7
         reader.click("#tab-course")
         reader.click("#card-next")
         assert len(reader.texts(".server")) == 3

@@ -102,10 +102,13 @@ export class CoursePane {
     stage.element.classList.toggle("clearing", start === "down");
     lab.queue(async (job) => {
       const isReady = !lab.place.exercise && String(new URLSearchParams(session.link).getAll("do")) === start;
-      if (isReady || lab.waiting || !job.isCurrent()) return;
-      await this.#clearLab(job);
-      if (start !== "down") await lab.execute(job, `labctl ${start}`, { quiet: true });
-      this.#courseLink = session.link;
+      if (lab.waiting || !job.isCurrent()) return;
+      if (!isReady) {
+        await this.#clearLab(job);
+        if (start !== "down") await lab.execute(job, `labctl ${start}`, { quiet: true });
+        this.#courseLink = session.link;
+      }
+      if (lab.waiting) return; // an unanswered exercise asks before its points are forfeited
       stage.player.end();
       lab.terminal.clear(); // the output of an earlier election would answer the question
       lab.terminal.fold();
@@ -181,7 +184,8 @@ export class CoursePane {
     const onExit = (code) => {
       command.dataset.outcome = code === Number(command.dataset.code ?? 0) ? "done" : "failed";
     };
-    lab.terminal.unfold(); // the cards explain the output
+    // The cards explain the output, but on a phone the terminal would cover the picture.
+    if (matchMedia("(min-width: 861px)").matches) lab.terminal.unfold();
     lab.queue(async (job) => {
       if ("afresh" in command.dataset) await this.#clearLab(job);
       const isCourseLab = session.link === this.#courseLink;
