@@ -16,6 +16,9 @@ concurrency: pages
 jobs:
   build:
     runs-on: ubuntu-latest
+    permissions:
+      contents: read
+      pages: read
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-python@v6
@@ -26,6 +29,12 @@ jobs:
           node-version: 22
       - run: pip install ".[docs]"
       - run: labctl site public
+      - id: pages
+        uses: actions/configure-pages@v5
+      - name: Give the preview image its full address, which link previews need
+        run: sed -i "s|content=\"preview.png\"|content=\"$SITE_URL/preview.png\"|" public/index.html
+        env:
+          SITE_URL: ${{ steps.pages.outputs.base_url }}
       - run: mkdocs build --site-dir public/docs
         env:
           NO_MKDOCS_2_WARNING: "1"
