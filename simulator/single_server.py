@@ -12,7 +12,7 @@ from node.clients.prepare import Preparer
 from node.clients.reads import Reads
 from node.clients.request import Refused, Request
 from node.tree.apply import Trigger, apply
-from node.tree.watches import Watches
+from node.tree.watches import CHILD, Watches
 from node.tree.znodes import Tree
 from node.wire.client import STAT, Err, Stat
 from node.zxid import make_zxid
@@ -70,6 +70,11 @@ class SingleServer:
             for path, node in self._tree.nodes.items()
             if path and path.split("/")[1] != "zookeeper"
         }
+
+
+def is_child_watch(watch: Watch) -> bool:
+    """Return whether a watch is on a znode's children rather than on its data."""
+    return watch[0] == CHILD
 
 
 def fire(

@@ -6,6 +6,7 @@ from enum import StrEnum
 from types import MappingProxyType
 from typing import Any, NamedTuple
 
+from labctl.assignments.recipes.picture import Frame
 from labctl.i18n.text import Text
 from labctl.usercode.source import CodeError
 
@@ -39,6 +40,15 @@ class Call(NamedTuple):
     printed: tuple[str, ...] = ()
 
 
+class Decision(NamedTuple):
+    """The answer of a student's rule that caused the failure."""
+
+    call: str  # with its arguments
+    answer: str
+    effect: Text  # what a server did because of it
+    steps: tuple[int, ...]  # in which a server asked for it, from 1
+
+
 class Failure(NamedTuple):
     """The reason why a student's file failed its check."""
 
@@ -55,6 +65,8 @@ class Failure(NamedTuple):
     replaced: tuple[str, ...] = ()  # its functions that ours stand in for in this run
     setting: Text | None = None  # how this run differs from a plain one at its start
     plan: Any = None  # of a recipe: the steps, to repeat them on real servers
+    frames: tuple[Frame, ...] = ()  # of a recipe: the start, each step, and the end
+    decision: Decision | None = None  # of rules
 
     @property
     def note(self) -> Text | None:

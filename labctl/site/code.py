@@ -57,7 +57,7 @@ def exercise_of(track: str) -> str:
 
 
 def _check(track: str, code: str, box: Sandbox) -> Json:
-    """Check the editor's code, and replay a failing run in the browser's lab."""
+    """Check the editor's code; replay a failing run of rules in the browser's lab."""
     source = Source(code, f"{track}.py")
     if len(code.encode(errors="replace")) > SIZE_MAX:
         limit_kb = SIZE_MAX // 1024
@@ -66,7 +66,7 @@ def _check(track: str, code: str, box: Sandbox) -> Json:
     with box.entered():
         record_check(source, report)
     commands = []
-    if report.failure and report.failure.commands:
+    if report.failure and report.failure.commands and report.failure.uses_rules:
         code = source.without(report.failure.replaced).text
         Path(source.filename).write_text(code, encoding="utf-8", errors="replace")
         commands = report.failure.lab_commands(source.filename)
@@ -99,8 +99,9 @@ def _report_json(report: Report, positions: list[int]) -> Json:
 
 
 def _failure(failure: Failure, positions: list[int]) -> Json:
-    call = failure.call
+    call, decision = failure.call, failure.decision
     return {
+        "kind": failure.kind,
         "summary": _translations_of(failure.summary),
         "steps": [
             {
@@ -116,7 +117,26 @@ def _failure(failure: Failure, positions: list[int]) -> Json:
         "printed": call.printed if call else failure.printed,
         "line": failure.line or (call.line if call else 0),
         "hint": _translations_of(failure.hint),
+        "frames": _plain(failure.frames) if failure.steps else [],
+        "decision": _plain(decision),
     }
+
+
+def _plain(value: Any) -> Any:
+    """Convert named tuples and their texts to JSON, with JavaScript's field names."""
+    if isinstance(value, Text):
+        return _translations_of(value)
+    if hasattr(value, "_asdict"):
+        fields = value._asdict().items()
+        return {_camel_case(name): _plain(field) for name, field in fields}
+    if isinstance(value, tuple):
+        return [_plain(item) for item in value]
+    return value
+
+
+def _camel_case(name: str) -> str:
+    first, *others = name.split("_")
+    return first + "".join(map(str.title, others))
 
 
 def _current_step() -> Json:

@@ -26,7 +26,7 @@ def lesson(reader):
 
 
 def test_starter_code_fails_and_the_page_can_explain_and_undo_the_run(reader, url):
-    reader.visit(f"{url}#code=rules")
+    reader.visit(f"{url}#code=rules", (1366, 650))
     assert "def" in reader.texts("#editor .keyword")
     reader.click("#code-check")
     assert "/a was acknowledged and is now gone" in lesson(reader)
@@ -34,6 +34,10 @@ def test_starter_code_fails_and_the_page_can_explain_and_undo_the_run(reader, ur
     assert reader.leader == 3
     reader.page.evaluate("quorumlab.player.end()")
     assert "start 3" in reader.texts("#lesson [aria-current=true]")[0]
+    (decision,) = reader.texts("#decision[data-now]")
+    assert decision.startswith("Your decision in step 5: vote_beats(Vote(leader=1,")
+    assert "→ FalseA server kept its vote for n3" in decision
+    assert reader.page.evaluate("document.querySelector('#picture').clientHeight") > 250
     assert lesson(reader).index("Line 16") < lesson(reader).index("labctl up")
     load_axe(reader.page)
     assert not serious_violations(reader.page)
@@ -45,6 +49,38 @@ def test_starter_code_fails_and_the_page_can_explain_and_undo_the_run(reader, ur
     assert reader.page.evaluate("location.hash") == "#code=rules"
     reader.click("#language")
     assert "已确认" in lesson(reader)
+
+
+def test_recipe_is_drawn_in_step_with_its_code_and_the_transport(reader, url):
+    reader.visit(f"{url}#code=lock", (1366, 650))
+    reader.click("#code-check")
+    reader.click("#last")
+    assert "waits forever" in reader.texts("[data-card=B][data-harmed]")[0]
+    assert reader.texts("#recipe [data-path][data-harmed] > *") == [
+        "/lock/holder",
+        "does not exist",
+        "B watches",
+    ]
+    assert len(reader.texts("[data-wire=watches][data-client=B]")) == 1
+    assert "zk.exists" in reader.texts("#editor .blamed")[0]
+    assert "changed.wait()" in reader.texts("#editor :has(> .at[data-client=B])")[0]
+    load_axe(reader.page)
+    assert not serious_violations(reader.page)
+    for key in ("Home", "ArrowRight", "ArrowRight", "ArrowRight", "ArrowLeft"):
+        reader.page.press(key)
+    assert reader.texts("#editor .current") == ["    work()\n"]
+    assert reader.texts("#lesson [aria-current=true]") == ["A begins work()"]
+    assert reader.texts("[data-card=A] .claim") == ["holds the lock"]
+    assert "ephemeral, owner A" in reader.texts("[data-path='/lock/holder']")[0]
+    assert not reader.texts("#recipe [data-harmed]")
+    reader.page.set_size(390, 844)
+    reader.click("#language")
+    assert reader.texts("[data-card=A] .claim") == ["持有锁"]
+    assert reader.texts("#recipe-line code") == ["work()"]
+    assert reader.page.evaluate("document.documentElement.scrollWidth") == 390
+    reader.paste("#source", "# other code\n" * 40)
+    reader.click("#forward")
+    assert not reader.texts("#editor :is(.current, .at)")
 
 
 def test_endless_loop_typed_on_a_phone_is_reported_and_saved(reader, url):
@@ -88,10 +124,10 @@ def test_recipe_exercise_is_kept_when_switching_screens_and_is_graded(reader, ur
     reader.click("#code-hint")
     reader.click("#code-check")
     assert reader.texts("#lesson[data-status=failed] li")
-    reader.click("#code-why")
-    assert "counter = " in reader.texts("#code-output")[0]
-    reader.page.press("Escape")
+    reader.click("#last")
+    assert reader.texts("#recipe [data-harmed] .claim") == ["returned 1"] * 2
     reader.click("#to-lab")
+    assert not reader.texts("#recipe")
     reader.click("#to-code")
     reader.paste("#source", COUNTER_SOURCE)
     reader.click("#code-check")

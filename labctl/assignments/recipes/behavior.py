@@ -113,6 +113,10 @@ class Point:
             options = self._options[inbox] = tuple(self._find_options(inbox))
         return options
 
+    def explored_options(self, inbox: Inbox) -> tuple[Option, ...]:
+        """Return the options if they are known already; this runs no code."""
+        return self._options.get(inbox, ())
+
     def _find_options(self, inbox: Inbox) -> Iterator[Option]:
         reached = [Option((), self, inbox, None, sleeps=False)]
         numbers = {(self, inbox): 0}

@@ -3,6 +3,7 @@
 from labctl.assignments.recipes.actions import (
     ANNOUNCE,
     APPLY,
+    DEADLOCK,
     FINISH,
     WORK,
     Action,
@@ -14,6 +15,7 @@ from labctl.assignments.recipes.runtime.exceptions import ERROR_BY_CODE
 from labctl.assignments.recipes.runtime.stat import ZnodeStat
 from labctl.clients.grammar import EPHEMERAL, SEQUENTIAL, Command
 from labctl.usercode.program import printable
+from labctl.usercode.source import Source
 from node.wire.client import Err
 
 _METHODS = {"children": "get_children", "multi": "commit"}
@@ -60,6 +62,24 @@ def result_text(command: Command, reply: Reply) -> str:
         case _:
             result = reply.value
     return printable(repr(result))
+
+
+def short_call_text(action: Action, reply: Reply) -> str:
+    """Return a request without its arguments, and the gist of its result."""
+    command, method = action.command, method_of(action)
+    if command is None or action.kind == DEADLOCK:
+        return method
+    if reply.err or command.kind in ("children", "multi"):
+        return f"{method} → {result_text(command, reply)}"
+    if command.kind == "get":
+        return printable(f"get → {as_bytes(reply.value)!r}")
+    return f"{method} ✓"
+
+
+def source_line(source: Source, action: Action) -> int:
+    """Return the source line that made the call, skipping retry helpers."""
+    callers = (line for line in action.stack if method_of(action) in source.line(line))
+    return next(callers, action.stack[0] if action.stack else 0)
 
 
 def _request_text(command: Command) -> str:

@@ -9,11 +9,11 @@ from labctl.assignments.recipes.actions import (
     RAISE,
     RETURN,
     WORK,
-    Action,
     as_bytes,
 )
 from labctl.assignments.recipes.blame import blocked_line, find_culprit
-from labctl.assignments.recipes.calls import call_text, method_of, result_text
+from labctl.assignments.recipes.calls import call_text, result_text, source_line
+from labctl.assignments.recipes.frames import frames_of
 from labctl.assignments.recipes.lab_commands import lab_commands
 from labctl.assignments.recipes.real.plan import plan_of
 from labctl.assignments.recipes.runtime.connection import EVENT_TYPES
@@ -26,7 +26,6 @@ from labctl.assignments.recipes.world import ACT, CRASH, EXPIRE, LOCAL, RunStep
 from labctl.assignments.report import Call, Failure, Step
 from labctl.i18n.text import Text
 from labctl.usercode.program import printable
-from labctl.usercode.source import Source
 
 _ENDLESS_STEPS_SHOWN = 10  # shown of a run that never ends
 _THREAD_KEYS = {CONNECTION_THREAD: "listener", CALLBACK_THREAD: "callback"}
@@ -50,7 +49,10 @@ def explain_failure(student: StudentRecipe, found: Counterexample) -> Failure:
     )
     kind = "uncaught" if harm.kind == RAISE else harm.kind
     failure = Failure(kind, summary(harm), steps, commands=commands)
-    failure = failure._replace(plan=plan_of(student.spec.name, run))
+    failure = failure._replace(
+        plan=plan_of(student.spec.name, run),
+        frames=frames_of(found, story, student.source, student.spec.name),
+    )
     if run.scenario.variation == "used":
         params = {"path": run.scenario.setup[0].path, "number": FIRST_SEQUENCE_NUMBER}
         failure = failure._replace(setting=Text("recipes.scenario.used", params))
@@ -145,7 +147,7 @@ def _describe_call(
     story: list[RunStep],
 ) -> Call:
     number = next(n for n, step in enumerate(story, 1) if step is culprit)
-    line = _source_line(student.source, culprit.action) or student.return_line
+    line = source_line(student.source, culprit.action) or student.return_line
     call = _call_and_result(culprit)
     if culprit.move == LOCAL:
         call = printable(student.source.line(line))
@@ -157,9 +159,3 @@ def _describe_call(
             point = client.point
     params = {"call": call, "client": culprit.name, "step": number}
     return Call(Text("recipes.call", params), line, student.printed(point.state))
-
-
-def _source_line(source: Source, action: Action) -> int:
-    """Return the source line that made the call, skipping retry helpers."""
-    callers = (line for line in action.stack if method_of(action) in source.line(line))
-    return next(callers, action.stack[0] if action.stack else 0)

@@ -9,7 +9,6 @@ A client waits forever if no run without a further fault leads to a good end.
 
 import heapq
 from collections.abc import Callable, Sequence
-from contextlib import suppress
 from typing import NamedTuple
 
 from labctl.assignments.recipes.actions import FINISH
@@ -85,6 +84,13 @@ class Run(NamedTuple):
     scenario: Scenario
     steps: tuple[RunStep, ...]
     end: State  # before the violation, if a step causes one
+    is_interrupted: bool  # its last step causes the violation
+
+    def state_at(self, position: int) -> State:
+        """Return the state after so many steps; a violating step changes nothing."""
+        if position < len(self.steps):
+            return self.steps[position].state
+        return self.steps[-1].state if self.is_interrupted else self.end
 
 
 class Counterexample(NamedTuple):
@@ -136,12 +142,15 @@ def run_of(world: World, state: State, moves: Sequence[Move]) -> Run:
     """Repeat a run, and return each of its steps."""
     steps: list[RunStep] = []
     world.log = steps
-    with suppress(Harm):
+    is_interrupted = False
+    try:
         for move in moves:
             state = world.after(state, move)
         state = world.settle(state)
+    except Harm:
+        is_interrupted = True
     world.log = None
-    return Run(world.scenario, tuple(steps), state)
+    return Run(world.scenario, tuple(steps), state, is_interrupted)
 
 
 class _Node(NamedTuple):

@@ -59,10 +59,16 @@ class Move(NamedTuple):
 class RunStep(NamedTuple):
     """One step of a run, for its explanation."""
 
+    number: int  # its index in the run
     client: ClientState  # before the step
-    tree: TreeState  # before the step
+    state: State  # before the step
     move: str
     input: Input = Input()  # empty for a fault that hits no request
+
+    @property
+    def tree(self) -> TreeState:
+        """The tree before the step."""
+        return self.state.tree
 
     @property
     def name(self) -> str:
@@ -155,7 +161,11 @@ class World:
         self, state: State, client: ClientState, move: str, step: Input | None = None
     ) -> None:
         if self.log is not None:
-            self.log.append(RunStep(client, state.tree, move, step or Input()))
+            names = [other.point.name for other in state.clients]
+            state = _with_client(state, names.index(client.point.name), client)
+            self.log.append(
+                RunStep(len(self.log), client, state, move, step or Input())
+            )
 
     def _after_path(
         self, state: State, client: ClientState, option: Option
@@ -163,6 +173,8 @@ class World:
         if self.log is not None:
             for point, step in option.path:
                 self._note(state, client._replace(point=point), LOCAL, step)
+                if step.event is not None:
+                    client = client._replace(inbox=client.inbox[1:])
         return client._replace(point=option.point, inbox=option.inbox, started=True)
 
     def _perform(

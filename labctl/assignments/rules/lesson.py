@@ -3,8 +3,9 @@
 import re
 from functools import reduce
 
-from labctl.assignments.report import Call, Failure, Step
+from labctl.assignments.report import Call, Decision, Failure, Step
 from labctl.assignments.rules.blame import find_culprit
+from labctl.assignments.rules.decision import effect_of
 from labctl.assignments.rules.sweep import Violation
 from labctl.assignments.rules.trial import (
     SEED,
@@ -67,6 +68,7 @@ def lesson(student: StudentRules, trial: Trial) -> Failure:
         commands=trial.commands[:-1] if is_unfinished else trial.commands,
         seed=SEED,
         uses_rules=True,
+        decision=_decision(student, trial, question) if question else None,
     )
 
 
@@ -158,7 +160,7 @@ def _both(first: Text, second: Text) -> Text:
     return Text("rules.step.both", {"first": first, "second": second})
 
 
-def _call_params(student: StudentRules, question: RuleCall) -> dict[str, object]:
+def _call_params(student: StudentRules, question: RuleCall) -> dict[str, str]:
     answer = student.answers[question.text]
     is_zxid = question.name == "commit_point" and answer is not None
     return {
@@ -167,9 +169,21 @@ def _call_params(student: StudentRules, question: RuleCall) -> dict[str, object]
     }
 
 
+def _steps_asking(trial: Trial, question: RuleCall) -> tuple[int, ...]:
+    numbered = enumerate(trial.played, 1)
+    return tuple(number for number, played in numbered if question in played.asked)
+
+
+def _decision(student: StudentRules, trial: Trial, question: RuleCall) -> Decision:
+    params = _call_params(student, question)
+    effect = effect_of(question, student.answers[question.text])
+    steps = _steps_asking(trial, question)
+    return Decision(params["call"], params["answer"], effect, steps)
+
+
 def _describe_call(student: StudentRules, trial: Trial, question: RuleCall) -> Call:
     params = _call_params(student, question)
-    steps = [n for n, played in enumerate(trial.played, 1) if question in played.asked]
+    steps = _steps_asking(trial, question)
     if len(steps) == 1:
         text = Text("rules.call.in-step", {**params, "step": steps[0]})
     else:

@@ -35,6 +35,7 @@ export class CodeEditor {
     for (const [name, text] of Object.entries(attributes)) this.textarea.setAttribute(name, text);
     const changed = () => {
       this.markLine(0);
+      this.markClients([]);
       this.handlers.change(this.value);
     };
     if (editor) editor.on("update", changed);
@@ -65,16 +66,27 @@ export class CodeEditor {
     if (focused) this.textarea.focus();
   }
 
-  /** @param {number} number The line to highlight, from 1; 0 for none. */
-  markLine(number) {
-    this.element.querySelector(".blamed")?.classList.remove("blamed");
+  /**
+   * @param {number} number The line to highlight, from 1; 0 for none.
+   * @param {"blamed" | "current"} style
+   */
+  markLine(number, style = "blamed") {
+    this.element.querySelector(".blamed, .current")?.classList.remove("blamed", "current");
     const line = number ? this.#lines?.[number] : undefined;
     const view = this.element.firstElementChild;
     if (!line || !view) return;
-    line.classList.add("blamed");
+    line.classList.add(style);
     const { top, height } = view.getBoundingClientRect();
     const offset = line.getBoundingClientRect().top - top;
     if (offset < 0 || offset > height * 0.9) view.scrollBy(0, offset - height / 3);
+  }
+
+  /** @param {{name: string, line: number}[]} clients Each gets a badge at the end of its line. */
+  markClients(clients) {
+    for (const badge of this.element.querySelectorAll(".at")) badge.remove();
+    for (const { name, line } of clients) {
+      if (line) this.#lines?.[line]?.prepend(el("i", { class: "at", "data-client": name }));
+    }
   }
 
   /** @param {number} number Put the cursor at the end of this line. */

@@ -1,5 +1,6 @@
 // The result of a check, as labctl/site/code.py describes it.
 /** @import {Translated} from "../core/types.js" */
+/** @import {Frame} from "./recipe-parts.js" */
 import { button, el } from "../core/dom.js";
 import { local, t } from "../core/i18n.js";
 
@@ -9,8 +10,11 @@ import { local, t } from "../core/i18n.js";
  * @property {string[]} written
  * @property {Translated | null} tried
  * @property {Translated | null} [cost]
- * @property {boolean} hasRun The failing run is in the tab's lab.
+ * @property {boolean} hasRun A failing run of rules is in the tab's lab.
+ * @property {string} [kind] Of the violation.
  * @property {Translated} [summary]
+ * @property {Frame[]} [frames] Of a recipe's failing run: its start, each step, and its end.
+ * @property {{call: string, answer: string, effect: Translated, steps: number[]} | null} [decision] The rule's answer that is at fault.
  * @property {{action: Translated, remark: Translated | null, from: number, to: number}[]} [steps]
  *   Each with its span of positions on the timeline.
  * @property {Translated | null} [call]
@@ -51,10 +55,8 @@ export function lessonView(lesson, goToLine) {
 /**
  * Mark the step that the picture is showing.
  * @param {HTMLElement} view
- * @param {Lesson} lesson
- * @param {number} position
+ * @param {number} current Its index.
  */
-export function markStep(view, { steps = [] }, position) {
-  const current = steps.findIndex(({ from, to }) => from < position && position <= to);
+export function markStep(view, current) {
   view.querySelectorAll("li").forEach((item, index) => item.setAttribute("aria-current", String(index === current)));
 }

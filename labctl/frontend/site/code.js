@@ -12,6 +12,7 @@ import { standardMoves } from "../stage/moves.js";
 import { CodeEditor } from "./code-editor.js";
 import { startForm, stepView } from "./code-exercise.js";
 import { lessonView, markStep } from "./code-lesson.js";
+import { RecipeReplay, RulesReplay } from "./code-replay.js";
 import { base64Of, download } from "./files.js";
 import { readSetting, requestPersistence, writeSetting } from "./storage.js";
 
@@ -36,6 +37,8 @@ export class CodeScreen {
   /** The name of the submission file, from its download until the next check or step. */
   #submission = "";
   #hasLibrary = false;
+  /** @type {RecipeReplay | RulesReplay | null} The failing run on the stage. */
+  #replay = null;
   editor = new CodeEditor({
     change: (value) => this.#save(value),
     submit: () => this.check(),
@@ -45,9 +48,8 @@ export class CodeScreen {
   #checkButton = button({ id: "code-check", class: "primary" }, () => (this.checking ? this.#stop() : this.check()));
   #progress = el("progress", { "data-label": "code.checking" });
   #lesson = el("div", { id: "lesson", "aria-live": "polite" });
-  #explainButton = button({ id: "code-why" }, () => this.#run([this.track === "rules" ? "why" : "tree"]));
   #runButtons = el("div", { class: "buttons run-buttons" },
-    this.#explainButton,
+    button({ id: "code-why", "data-text": "code.why" }, () => this.#run(["why"])),
     button({ id: "code-undo", "data-text": "undo" }, () => this.#run(["undo"])));
   #error = el("p", { id: "code-error", role: "alert" });
   #exerciseTitle = el("summary");
@@ -71,7 +73,7 @@ export class CodeScreen {
     /** @type {string[]} */
     this.tracks = app.data.tracks;
     this.track = this.tracks[0];
-    app.stage.player.addEventListener("change", () => this.#markStep());
+    app.stage.player.addEventListener("change", () => this.#drawReplay());
     onLanguageChange(() => {
       if (app.screen !== this) return;
       if (this.#saved === null) this.#openEditor();
@@ -101,7 +103,7 @@ export class CodeScreen {
   /** @param {URLSearchParams} route */
   open(route) {
     this.track = this.tracks.find((name) => name === route.get("code")) ?? this.tracks[0];
-    this.lesson = this.step = null;
+    this.step = null;
     this.exercise = this.error = this.#submission = "";
     this.#exercise.open = false;
     this.app.setAddress(this.home());
@@ -117,20 +119,19 @@ export class CodeScreen {
 
   close() {
     if (this.checking) this.#stop();
-    this.#runButtons.remove();
+    this.#clearLesson();
   }
 
   check() {
     if (this.checking || this.editor.textarea.disabled) return;
-    const { session, stage } = this.app;
+    const { session } = this.app;
     const source = this.editor.value;
     const check = { started: false };
     this.checking = check;
-    this.lesson = null;
+    this.#clearLesson();
     this.error = this.#submission = "";
     this.#progress.removeAttribute("value");
     session.python.onProgress = (share) => (this.#progress.value = share);
-    stage.player.pause();
     this.#draw();
     this.#queue(async (job) => {
       if (this.checking !== check) return;
@@ -141,25 +142,38 @@ export class CodeScreen {
       this.lesson = lesson;
       if (lesson.status === "passed") writeSetting(`code passed ${this.track}`, source);
       if (this.editor.value === source) this.editor.markLine(lesson.line ?? 0);
-    }).then(() => this.checking === check && this.#finishCheck());
+    }).then(() => this.checking === check && this.#finishCheck(source));
   }
 
-  #finishCheck() {
+  /** @param {string} source The code that was checked. */
+  #finishCheck(source) {
+    const { lesson, app: { stage } } = this;
     this.checking = null;
+    if (lesson?.frames?.length) {
+      this.#replay = new RecipeReplay(stage, this.editor, lesson, source);
+    } else if (lesson?.hasRun) {
+      this.#replay = new RulesReplay(stage, lesson);
+      stage.configure({ transport: true, live: true, moves: standardMoves, onMove: ({ args }) => this.#run(args) });
+      stage.element.querySelector(".stage-bar")?.append(this.#runButtons);
+      translate(this.#runButtons);
+    }
+    this.#replay?.start();
     this.#draw();
+    if (lesson?.hasRun && this.editor.value === source) this.editor.markLine(lesson.line ?? 0); // the editor may have shrunk
     this.drawer.scrollTo(0, 0);
-    this.drawer.scrollIntoView({ block: "nearest" });
-    if (!this.lesson?.hasRun) return;
-    const { stage } = this.app;
-    stage.configure({ transport: true, live: true, moves: standardMoves, onMove: ({ args }) => this.#run(args) });
-    stage.element.querySelector(".stage-bar")?.append(this.#runButtons);
-    translate(this.#runButtons);
-    stage.player.seek(Math.max(stage.player.timeline.first, this.lesson.steps?.[0]?.from ?? 0));
-    if (!stage.player.atEnd) stage.player.play();
+    (this.#replay ? stage.element : this.drawer).scrollIntoView({ block: "nearest" });
   }
 
-  #markStep() {
-    if (this.app.screen === this && this.lesson?.hasRun) markStep(this.#lesson, this.lesson, this.app.stage.player.position);
+  #clearLesson() {
+    this.app.stage.player.pause();
+    this.#replay?.stop();
+    this.lesson = this.#replay = null;
+    this.#runButtons.remove();
+    this.editor.markLine(0);
+  }
+
+  #drawReplay() {
+    if (this.#replay) markStep(this.#lesson, this.#replay.draw());
   }
 
   /** @param {string} track */
@@ -222,7 +236,7 @@ export class CodeScreen {
       const { spans, code } = await job.request("do", { line, columns: OUTPUT_COLUMNS });
       await job.show();
       if (!job.isCurrent()) return;
-      if (["why", "tree"].includes(args[0])) openDialog(line, el("pre", { id: "code-output", tabindex: 0 }, plainText(spans)));
+      if (args[0] === "why") openDialog(line, el("pre", { id: "code-output", tabindex: 0 }, plainText(spans)));
       else this.app.stage.notify(code ? plainText(spans) : "");
     });
   }
@@ -236,7 +250,7 @@ export class CodeScreen {
       this.#submission = Object.keys(files ?? {})[0] ?? "";
       await this.#request(job, "open");
       if (!job.isCurrent() || !["start", "next"].includes(args[0])) return;
-      if (this.lesson?.status === "passed") this.lesson = null;
+      if (this.lesson?.status === "passed") this.#clearLesson();
       if (this.step && this.step.track !== this.track) this.app.navigate(`code=${this.step.track}`);
     });
   }
@@ -259,13 +273,13 @@ export class CodeScreen {
     writeSetting(`code ${this.track}`, source);
     requestPersistence();
     if (this.#saved !== source) this.error = t("code.unsaved");
-    if (!this.lesson?.hasRun || this.error) this.#draw();
+    if (!this.#replay || this.error) this.#draw();
   }
 
   #reset() {
     if (!this.starter || !confirm(t("code.reset.sure", { track: this.track }))) return;
     writeSetting(`code ${this.track}`, null);
-    this.lesson = null;
+    this.#clearLesson();
     this.#openEditor();
     this.#draw();
   }
@@ -278,15 +292,14 @@ export class CodeScreen {
     if (this.app.screen !== this) return;
     const { lesson, step, track } = this;
     document.title = `${t(`code.track.${track}`)} · quorumlab`;
-    this.app.setLayout(lesson?.hasRun ? "split" : "panel");
+    this.app.setLayout(this.#replay ? "split" : "panel");
     fill(this.#tracks, ...this.tracks.map((name) =>
       el("a", { href: `#code=${name}`, "aria-current": name === track && "page" }, t(`code.track.${name}`), this.#hasPassed(name) && " ✓")));
     this.#checkButton.textContent = t(this.checking ? "stop" : "do.ex.check");
-    this.#explainButton.textContent = t(track === "rules" ? "code.why" : "code.tree");
     this.#progress.hidden = !this.checking && Boolean(this.starter);
     this.#lesson.dataset.status = lesson?.status ?? "";
     fill(this.#lesson, ...(lesson ? lessonView(lesson, (line) => this.editor.goToLine(line)) : this.#introduction()));
-    this.#markStep();
+    this.#drawReplay();
     this.#error.textContent = this.error;
     this.#exerciseTitle.textContent = step ? t("ex.step", step) : t("code.exercise");
     this.#exercise.hidden = !this.exercise;
