@@ -35,7 +35,7 @@ def test_every_pattern_in_the_test_plan_matches_a_documented_command():
 
 
 def test_every_group_of_documented_commands_is_used_by_a_test():
-    tests = [*pages.ROOT.glob("tests/*/test_*.py"), pages.ROOT / "tests/systems/wine"]
+    tests = [*pages.ROOT.glob("tests/**/test_*.py"), pages.ROOT / "tests/systems/wine"]
     sources = "".join(path.read_text("utf-8") for path in tests)
     call = r'\b(?:documented_command|documented_lines|scripts_of)\("(\w+)"\)'
     assert set(re.findall(call, sources)) == {"simulated", *EXAMPLE_PLAN["groups"]}
