@@ -52,8 +52,8 @@ steps:
         points: 2
         say: {en: "The leader sent n{victim} all the data again", zh: "leader 向 n{victim} 重新发送了全部数据"}
         rule:
-          en: "A server that is behind the leader's window of recent writes gets the whole tree."
-          zh: "落后太多、超出 leader 近期写入窗口的服务器，会收到整棵树。"
+          en: "A server with an empty log, or one that is behind the leader's window of recent writes, gets the whole tree."
+          zh: "日志为空的服务器，或者落后太多、超出 leader 近期写入窗口的服务器，会收到整棵树。"
         sequence:
           - {event: NodeWiped, sid: "{victim}"}
           - {event: SyncPlanned, sid: "{victim}", mode: [SNAP, DIFF]}

@@ -68,11 +68,14 @@ def _parse_server_id(word: str) -> int:
 
 
 def _parse_option(question: Question, entry: str) -> str:
-    """Return the option with this id, or with this number counted from 1."""
+    """Return the option with this number counted from 1, this id or this label."""
     entry = entry.strip()
     if entry.isdecimal() and 1 <= int(entry) <= len(question.options):
         return question.options[int(entry) - 1]
     for option in question.options:
         if option.lower() == entry.lower():
+            return option
+    for option, labels in zip(question.options, question.names, strict=False):
+        if entry.lower() in (labels.en.lower(), labels.zh.lower()):
             return option
     raise InvalidAnswer(entry)

@@ -96,3 +96,12 @@ def test_a_long_command_stays_on_one_line_to_be_copied():
     console.out.size = (60, 24)
     print_commands(console, "ex.do", [command])
     assert command in screen.getvalue()
+
+
+def test_an_option_is_accepted_by_its_label():
+    with Sandbox() as sandbox:
+        sandbox.run("ex start even-numbers")
+        sandbox.run("ex next --skip")
+        result = sandbox.run("ex predict 两边都不能")
+    assert result.code == 0
+    assert "neither" in result.out
