@@ -3,7 +3,7 @@
 import pytest
 
 from tests.browser.axe import load_axe, serious_violations
-from tests.browser.test_page import file, page
+from tests.browser.test_exported_page import file, page
 from tools.harness.browser.chromium import Page
 
 __all__ = ["file", "page"]  # fixtures

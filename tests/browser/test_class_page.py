@@ -8,7 +8,7 @@ from labctl.classroom.grader.grading import grade
 from labctl.classroom.reports.page import render
 from labctl.console.console import Console
 from tests.browser.axe import load_axe, serious_violations
-from tests.browser.test_page import VIEWPORT_SIZES, screenshot_dir
+from tests.browser.test_exported_page import VIEWPORT_SIZES, screenshot_dir
 from tests.labctl.classroom.handing_in import hand_in, solved, submissions
 from tools.harness.browser.chromium import Page
 

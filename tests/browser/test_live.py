@@ -9,8 +9,12 @@ import pytest
 
 from labctl.i18n.text import LANGUAGES
 from tests.browser.axe import load_axe, serious_violations
-from tests.browser.test_page import CURRENT_IS_VISIBLE_JS, caption, text_content_js
-from tests.browser.test_page import screenshot_dir as shown
+from tests.browser.test_exported_page import (
+    CURRENT_IS_VISIBLE_JS,
+    caption,
+    text_content_js,
+)
+from tests.browser.test_exported_page import screenshot_dir as shown
 from tests.e2e.test_labctl_node_faults import silent_client
 from tests.vectors.client import CREATE, create
 from tools.harness.browser.chromium import Page, missing_chinese_font

@@ -11,7 +11,7 @@ from labctl.site.tour import STORIES
 from tests import sample
 from tests.browser.axe import load_axe, serious_violations
 from tests.browser.levels import solve_level
-from tests.browser.test_page import VIEWPORT_SIZES
+from tests.browser.test_exported_page import VIEWPORT_SIZES
 from tools.harness.browser.site import ALL_BROWSERS, Reader, open_reader
 
 pytestmark = [

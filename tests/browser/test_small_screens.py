@@ -3,7 +3,7 @@
 import pytest
 
 from tests.browser.levels import click_move, wait_until_settled
-from tests.browser.test_page import VIEWPORT_SIZES
+from tests.browser.test_exported_page import VIEWPORT_SIZES
 from tools.harness.browser.site import Reader
 
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]

@@ -90,7 +90,7 @@ def test_pictures_retakes_every_picture_and_handout(tree):
     for path in committed:
         path.unlink()
     test = (
-        "tests/browser/test_tab.py::"
+        "tests/browser/test_browser_lab.py::"
         "test_site_is_accessible_and_fits_every_window_size_in_screenshots"
     )
     make(line, tree, f"--deselect '{test}[firefox' --deselect '{test}[webkit'")

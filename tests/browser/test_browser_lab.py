@@ -14,7 +14,7 @@ from labctl.execution.sandbox import Sandbox
 from labctl.site import build
 from tests.browser.axe import load_axe, serious_violations
 from tests.browser.storage import saved_files
-from tests.browser.test_page import ROOT, VIEWPORT_SIZES, screenshot_dir
+from tests.browser.test_exported_page import ROOT, VIEWPORT_SIZES, screenshot_dir
 from tests.released.test_browser import STORAGE, STORED_RECORD_JSON
 from tools.harness.browser.site import (
     ALL_BROWSERS,
