@@ -5,7 +5,6 @@ its own body.
 """
 
 from labctl.commands import (
-    admin,
     classroom,
     code,
     data,
@@ -14,6 +13,7 @@ from labctl.commands import (
     lifecycle,
     site,
     timeline,
+    utilities,
 )
 from labctl.execution.declaration import register
 from labctl.execution.execute import ATTEMPT_HOOKS, CHANGE_HOOKS
@@ -23,7 +23,7 @@ def load() -> None:
     """Register all commands; each entry point calls this first."""
     for module in (
         site,
-        admin,
+        utilities,
         classroom,
         code,
         data,

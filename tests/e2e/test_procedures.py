@@ -10,7 +10,7 @@ from kazoo.exceptions import BadVersionError, ConnectionLoss, NewConfigNoQuorumE
 
 from tests.e2e.procedures import configure, under_load, write_member_lines
 from tests.e2e.reconfiguring import SETTINGS, server_line, superuser_client
-from tests.e2e.test_snapshot_command import UNPRIVILEGED_AUTH, fetch
+from tests.e2e.test_backup import UNPRIVILEGED_AUTH, fetch
 from tests.support.certificates import PASSWORD, CertificateAuthority
 from tools.harness.ensemble import Ensemble, free_ports, ours
 from tools.harness.java import java_main

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.e2e.test_snapshot_command import UNPRIVILEGED_AUTH, fetch
+from tests.e2e.test_backup import UNPRIVILEGED_AUTH, fetch
 from tools.harness.ensemble import Ensemble, ours
 from tools.harness.kazoos import connected
 

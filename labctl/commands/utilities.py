@@ -1,4 +1,4 @@
-"""Commands for operators and developers."""
+"""The commands that need no lab: `doctor`, `sim`, `render`, `version` and `help`."""
 
 from functools import partial
 from pathlib import Path
