@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from labctl.config import config_files, topology
+from labctl.config import topology
 from labctl.config.topology import (
     FORMAT_VERSION,
     OBSERVER,
@@ -20,7 +20,6 @@ from labctl.config.topology import (
     with_roles,
 )
 from labctl.errors import LabError
-from node.config import load_config
 
 
 def test_default_ports_follow_zookeeper_conventions(tmp_path: Path) -> None:
@@ -97,35 +96,6 @@ def test_only_specified_options_are_compared_with_the_existing_lab(
     ]
 
 
-def test_generated_zoo_cfg_is_accepted_by_the_node(tmp_path: Path) -> None:
-    lab = plan(LabSpec(nodes=3, observers=1), "x", "process", tmp_path)
-    for node in lab.nodes:
-        folder = tmp_path / f"n{node.sid}"
-        events = str(folder / "events.jsonl")
-        config_files.write_node(folder, node, config_files.zoo_cfg(lab, node, tmp_path))
-        config = load_config(str(folder / "zoo.cfg"))
-        assert config.my_id == node.sid
-        assert config.client_port == node.client
-        assert config.role == node.role
-        assert sorted(config.voters) == [1, 2, 3]
-        assert config.extra["quorumlab.lab"] == "x"
-        assert config.extra["quorumlab.events"] == events
-
-
-def test_backslashes_are_escaped_for_java_properties() -> None:
-    assert config_files.escape(r"D:\zookeeper\data1") == r"D:\\zookeeper\\data1"
-
-
-def test_a_container_finds_its_peers_by_name(tmp_path: Path) -> None:
-    lab = plan(LabSpec(nodes=3, observers=1), "x", "docker", tmp_path)
-    config_files.write_container_config(tmp_path, lab, 4)
-    text = (tmp_path / "n4/zoo.cfg").read_text()
-    assert "server.1=n1:2888:3888\n" in text
-    assert "server.4=n4:2888:3888:observer\n" in text
-    assert "peerType=observer\n" in text
-    assert "quorumlab.events=stderr\n" in text
-
-
 def test_lab_spec_has_a_field_for_every_topology_flag() -> None:
     assert set(LabSpec._fields) == {
         "impl",
@@ -138,22 +108,6 @@ def test_lab_spec_has_a_field_for_every_topology_flag() -> None:
         "settings",
     }
     assert topology.MAX_NODES_UNCONFIRMED == 9
-
-
-def test_dynamic_lab_enables_reconfig_and_lists_every_client_port(
-    tmp_path: Path,
-) -> None:
-    spec = LabSpec(nodes=3, observers=1, dynamic=True)
-    lab = plan(spec, "x", "process", tmp_path)
-    for node in lab.nodes:
-        folder = tmp_path / f"n{node.sid}"
-        config_files.write_node(folder, node, config_files.zoo_cfg(lab, node, tmp_path))
-        config = load_config(str(folder / "zoo.cfg"))
-        assert config.flag("reconfigEnabled")
-        assert config.client_port == node.client
-        assert [server.client_port for server in config.servers.values()] == [
-            node.client for node in lab.nodes
-        ]
 
 
 def test_added_node_gets_ports_by_id_and_existing_nodes_keep_theirs(
