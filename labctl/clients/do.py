@@ -54,7 +54,7 @@ from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import NodeView
 from labctl.system import clock
-from node.zxid import show
+from node.zxid import counter_of, show
 
 _POLL_S = 0.02
 Replies = dict[int, CommandResult | None]  # by node
@@ -287,8 +287,11 @@ class NodeReplies(Result):
                 f"n{sid}", console.fit(self.views[sid].state), zxid, result_line + mark
             )
         console.show(table)
+        lagging = tuple(s for s, r in replies.items() if r and r.call.zxid < newest)
         if self.all_agree:
             console.print(Text("data.call.same"))
+            if lagging and counter_of(newest) == 0:
+                console.print(Text("data.call.new-epoch", {"zxid": show(newest)}))
             return
         leaders = tuple(
             s for s, v in self.views.items() if v.serving and v.state == LEADING
@@ -296,7 +299,6 @@ class NodeReplies(Result):
         if len(leaders) > 1 and has_planted_bug():
             console.print(Text("data.call.split", {"leaders": leaders}))
             return
-        lagging = tuple(s for s, r in replies.items() if r and r.call.zxid < newest)
         key = "data.call.differ" if lagging else "data.call.diverged"
         console.print(Text(key, {"nodes": lagging, "zxid": show(newest)}))
 
