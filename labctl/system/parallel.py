@@ -7,6 +7,7 @@ process.  Either way the caller sees the same results and exceptions.
 
 import gc
 import os
+import shutil
 import signal
 import sys
 import tempfile
@@ -23,6 +24,8 @@ Item = TypeVar("Item")
 Outcome = TypeVar("Outcome")
 
 WORKERS_MAX = 8  # a search has a few dozen items
+_MEMORY_DIR = "/dev/shm"  # noqa: S108  (only the parent of a private folder)
+_MEMORY_FREE_MIN = 1 << 30  # a container's is too small: 64 MiB
 _OWN_PACKAGES = ("labctl.", "node.", "simulator.")
 
 
@@ -60,7 +63,8 @@ def mapped(
         return
     with ExitStack() as cleanup:
         # A worker that is stopped cannot remove its own temporary files.
-        folder = cleanup.enter_context(tempfile.TemporaryDirectory(prefix="labctl-"))
+        scratch = tempfile.TemporaryDirectory(prefix="labctl-", dir=_scratch_parent())
+        folder = cleanup.enter_context(scratch)
         serve = partial(_serve, work, items, folder)
         workers = [cleanup.enter_context(_child(serve)) for _ in range(count)]
         yield _collect(work, items, workers)
@@ -83,6 +87,17 @@ def forked(work: Callable[[], Outcome]) -> Outcome:
         if name.startswith(_OWN_PACKAGES):
             import_module(name)
     return cast(Outcome, outcome)
+
+
+def _scratch_parent() -> str | None:
+    """Return a folder in memory, unless there is none or the user has chosen another.
+
+    A simulated lab replaces small files all the time, and a disk flushes each of them.
+    """
+    if "TMPDIR" in os.environ or not os.access(_MEMORY_DIR, os.W_OK):
+        return None
+    has_room = shutil.disk_usage(_MEMORY_DIR).free >= _MEMORY_FREE_MIN
+    return _MEMORY_DIR if has_room else None
 
 
 def _serve(
