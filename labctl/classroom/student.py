@@ -49,6 +49,7 @@ from labctl.classroom.journal import (
 )
 from labctl.classroom.levels import terminal as levels
 from labctl.classroom.scoring import answers
+from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import Marks, split
 from labctl.classroom.scoring.moments import numbers
 from labctl.classroom.scoring.verdicts import is_action
@@ -270,26 +271,35 @@ def check(console: Console) -> int:
         attempt.finish(active, step, records)
         print_text(console, step.explain, marks.variables, "ex.explain")
         repeat_predictions(step_marks, marks, console)
-    show_total(marks, console)
-    if len(active.exercise.steps) > 1 and step_marks:
-        step_total = {"score": f"{sum(mark.score for mark in step_marks):g}"}
-        step_total["most"] = f"{sum(mark.max_score for mark in step_marks):g}"
-        console.print(Text("ex.sum.step", step_total))
+    _show_totals(marks, step_marks, console)
     if blocker:
         for question in open_questions:
             show_question(step, question, marks.variables, console)
         if open_questions and blocker.cause.key == "blocked.remaining":
             # Offered as a repair, the commands would be run before the prediction.
             show_commands(active, step, marks.variables, console)
-            return ASKED_FALSE
-        show_obstacle(active, blocker, console)
-        console.print(Text("ex.after.more", {"hint": hint_offer(active, step)}))
+        else:
+            show_obstacle(active, blocker, console)
+            console.print(Text("ex.after.more", {"hint": hint_offer(active, step)}))
         return ASKED_FALSE
+    _show_what_follows(active, step, console)
+    return DONE
+
+
+def _show_what_follows(active: Attempt, step: Step, console: Console) -> None:
     if step is active.exercise.steps[-1]:
         _print_closing_hints(active, console)
     else:
         console.print(Text("ex.after.next"))
-    return DONE
+
+
+def _show_totals(marks: Marks, step_marks: Sequence[Mark], console: Console) -> None:
+    """Print the exercise's points, and those of the step if there are several."""
+    show_total(marks, console)
+    if len(marks.exercise.steps) > 1 and step_marks:
+        step_total = {"score": f"{sum(mark.score for mark in step_marks):g}"}
+        step_total["most"] = f"{sum(mark.max_score for mark in step_marks):g}"
+        console.print(Text("ex.sum.step", step_total))
 
 
 def _print_document(

@@ -79,6 +79,7 @@ class Runtime(Protocol):
 
     def prepare_starts(self, sids: Sequence[int]) -> None:
         """Do in advance, side by side, whatever starting these nodes allows."""
+        return  # only containers have anything to prepare
 
     def start(self, sid: int) -> None:
         """Start one node with a fresh boot nonce (a random id for this start)."""
