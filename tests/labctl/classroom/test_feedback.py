@@ -1,6 +1,7 @@
 """A step's output fits an 80x24 terminal, and its evidence is narrated."""
 
 import io
+import math
 import re
 from pathlib import Path
 
@@ -53,8 +54,11 @@ def test_exercise_step_fits_on_one_terminal_screen(
     variables = {"old": 20, "new": 11, "winner": 3, **exercise.variables_for(1)}
     show_step(attempt, exercise.step(name), variables, console)
     lines = output.getvalue().splitlines()
-    assert len(lines) <= LINES
-    assert max(map(cell_len, lines)) <= COLUMNS
+    assert sum(math.ceil(cell_len(line) / COLUMNS) or 1 for line in lines) <= LINES
+    # The terminal wraps a long command itself, so that it is copied in one piece.
+    step_commands = tuple(commands(exercise, exercise.step(name), variables, "default"))
+    prose = [line for line in lines if not line.endswith(step_commands)]
+    assert max(map(cell_len, prose)) <= COLUMNS
     assert "labctl ex check" in lines[-1]
 
 

@@ -166,6 +166,7 @@ IN_PLACE = {
     "runtimes/process.py": "a process's output",
     "simlab/checkpoint.py": "logs, which the lab's script reproduces",
     "system/atomic.py": "it implements the safe writes",
+    "system/folder_copy.py": "a temporary folder",
     "system/lock.py": "the name of a lock's holder",
 }
 
