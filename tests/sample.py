@@ -1,7 +1,7 @@
 """Samples the slow tests in `.ci/run`; their own make targets run all of them.
 
 `QUORUMLAB_SAMPLE` is the sample's seed; CI sets it to the commit, so a commit always
-gets the same sample.  Each sample runs one test from each of a third of the files, so
+gets the same sample.  Each sample runs one test from each of a quarter of the files, so
 that CI ends within 30 minutes on a slow machine.  Torture tests run a tenth of their
 repetitions.  The files in `ALWAYS_RUN_FILES` are not sampled.
 """
@@ -80,7 +80,7 @@ def deselected_items(items: Iterable[pytest.Item]) -> set[pytest.Item]:
         sampled_paths = [
             path for path in paths if not path.as_posix().endswith(ALWAYS_RUN_FILES)
         ]
-        chosen = Random(SEED).sample(sampled_paths, ceil(len(sampled_paths) / 3))
+        chosen = Random(SEED).sample(sampled_paths, ceil(len(sampled_paths) / 4))
         for path in sampled_paths:
             tests = files[path, marker]
             kept = {Random(f"{SEED} {path.name}").choice(tests)}
