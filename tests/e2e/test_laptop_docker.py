@@ -133,7 +133,7 @@ def test_image_is_built_although_the_credential_helper_is_missing(cli, tmp_path)
     cli.environment["DOCKER_CONFIG"] = str(tmp_path)
     cli.environment["BASE_IMAGE"] = base_image()
     force_build_code = (
-        "from labctl.runtimes import engine\n"
+        "from labctl.runtimes.docker import engine\n"
         f"engine.digest = lambda _files: {lab_name(cli)!r}"
     )
     options = ("--runtime", "docker", "--base-port", str(cli.base_port))
@@ -145,8 +145,8 @@ def test_image_is_built_although_the_credential_helper_is_missing(cli, tmp_path)
 
 def test_up_uses_processes_when_containers_do_not_start(cli):
     broken = (
-        "from labctl.runtimes import docker\n"
-        "docker.DockerRuntime._unused_volumes = lambda *_: ['/opt/quorumlab']"
+        "from labctl.runtimes.docker import containers\n"
+        "containers.DockerRuntime._unused_volumes = lambda *_: ['/opt/quorumlab']"
     )  # an empty folder hides the server
     port = ("--base-port", str(cli.base_port))
     assert run_patched(cli, broken, "up", "--runtime", "docker", *port).returncode
