@@ -65,7 +65,8 @@ fix: $(DEV)  ## fix lint errors and format the code
 	$(BIN)/ruff check --fix . ; $(BIN)/ruff format .
 
 # Each suite is a module in bench/:
-#   compare     this server and Apache ZooKeeper 3.8.0, side by side
+#   compare     this server and Apache ZooKeeper, side by side
+#   pythons     this server on several Python interpreters
 #   scale       ensembles with more voters and observers
 #   steps       the calls, allocations and system calls of one write
 #   stalls      the longest stalls of the event loop, with a million znodes
@@ -76,7 +77,7 @@ fix: $(DEV)  ## fix lint errors and format the code
 #   page        the live page: load time, latency and frame rate
 #   site        the browser lab: start time, frame rate and size
 SUITE = compare
-SERVER_SUITES = compare scale steps
+SERVER_SUITES = compare pythons scale steps
 OTHER_SUITES = stalls commands simulated code_check lint page site
 ifneq ($(filter $(SERVER_SUITES),$(SUITE)),)
 bench: $(BENCH_ENV)/ready  ## run a benchmark: make bench SUITE=steps ARGS=--help

@@ -1,8 +1,8 @@
 """`make bench`: our three servers and Java's, one run, one machine, one table.
 
-Both ensembles stand side by side as processes on loopback, fsync on, ZooKeeper's
+The ensembles stand side by side as processes on loopback, fsync on, ZooKeeper's
 default timing; they are measured in turn, several rounds, and the medians are
-compared.  The load generator shares the cores with the servers, for both.
+compared.  The load generator shares the cores with the servers, for all of them.
 
     make bench ARGS="--part reads --part writes"
 
@@ -11,47 +11,70 @@ docs/design/performance.md and the table in the README are written.
 """
 
 import argparse
-import compileall
-import sys
 import tempfile
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import closing
 from pathlib import Path
 
-import node
 from bench import measure, speed
-from bench.parts import PARTS, Bench
-from tools.harness import java
+from bench.parts import PARTS, Bench, Row
+from bench.sides import Side, java_side, python_side
 
 
-def main() -> None:
-    """Measure the parts that are asked for and print the table."""
-    options = _options()
-    lack = java.missing()
-    if lack:
-        sys.exit(f"bench: {lack}")
-    # As pip leaves it when it installs: Java comes compiled, too.
-    compileall.compile_dir(str(Path(node.__file__).parent), quiet=1)
-    with (
-        tempfile.TemporaryDirectory(prefix="quorumlab-bench-", dir=options.dir) as top,
-        closing(Bench(Path(top), options.rounds, options.seconds)) as bench,
-    ):
-        for name in options.part or PARTS:
-            rows = []
-            for row in PARTS[name](bench):
-                rows.append(row._asdict())
-                print(speed.line(rows[-1]), flush=True)
-            if options.write:
-                speed.write(name, {"machine": measure.machine(bench.top), "rows": rows})
-
-
-def _options() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(description="Compare our servers with Java's.")
-    parser.add_argument("--part", action="append", choices=PARTS, help="all, if none")
+def new_parser(description: str) -> argparse.ArgumentParser:
+    """Return a parser with the options that `run_parts` reads, and `--python`."""
+    parser = argparse.ArgumentParser(description=description)
     parser.add_argument("--rounds", type=int, default=5)
     parser.add_argument("--seconds", type=float, default=2.0, help="of load a round")
     parser.add_argument("--dir", default=None, help="where the servers keep their data")
     parser.add_argument("--no-write", dest="write", action="store_false")
-    return parser.parse_args()
+    parser.add_argument(
+        "--python",
+        action="append",
+        default=[],
+        metavar="PATH",
+        help="also measure our server on this interpreter",
+    )
+    return parser
+
+
+def run_parts(
+    parts: Mapping[str, Callable[[Bench], Iterator[Row]]],
+    sides: Sequence[Side],
+    options: argparse.Namespace,
+) -> None:
+    """Measure the parts, print their rows, and store them unless `--no-write`."""
+    names = [side.name for side in sides]
+    print(*speed.header(names), sep="\n")
+    measured = {}
+    with (
+        tempfile.TemporaryDirectory(prefix="quorumlab-bench-", dir=options.dir) as top,
+        closing(Bench(Path(top), sides, options.rounds, options.seconds)) as bench,
+    ):
+        for name, part in parts.items():
+            rows = []
+            for row in part(bench):
+                rows.append(row._asdict())
+                print(speed.line(rows[-1], names), flush=True)
+            machine = measure.machine(bench.top, sides)
+            measured[name] = {"machine": machine, "sides": names, "rows": rows}
+    if options.write:
+        speed.write(measured)
+
+
+def main() -> None:
+    """Measure the parts that are asked for and print the table."""
+    parser = new_parser("Compare our servers with Java's.")
+    parser.add_argument("--part", action="append", choices=PARTS, help="all, if none")
+    parser.add_argument(
+        "--jars",
+        type=Path,
+        metavar="FOLDER",
+        help="the jars of a ZooKeeper release, instead of Debian's",
+    )
+    options = parser.parse_args()
+    sides = [python_side(), *map(python_side, options.python), java_side(options.jars)]
+    run_parts({name: PARTS[name] for name in options.part or PARTS}, sides, options)
 
 
 if __name__ == "__main__":

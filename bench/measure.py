@@ -6,13 +6,13 @@ import os
 import platform
 import re
 import subprocess
-import sys
-import sysconfig
 import time
+from collections.abc import Sequence
 from datetime import UTC, datetime
 from pathlib import Path
 from typing import NamedTuple
 
+from bench.sides import Side
 from tools.harness.ensemble import Ensemble, Server
 from tools.harness.kazoos import connected
 
@@ -150,7 +150,7 @@ def memory_mib(server: Server) -> float:
     return int(pss[1]) / 1024
 
 
-def machine(where: Path) -> list[str]:
+def machine(where: Path, sides: Sequence[Side]) -> list[str]:
     """Describe the hardware, file system and runtimes of a measurement."""
     cpu = next(
         (
@@ -160,27 +160,10 @@ def machine(where: Path) -> list[str]:
         ),
         platform.processor(),
     )
-    kind = _output(["stat", "-f", "-c", "%T", str(where)])
-    java = _output(["java", "-version"]).partition("\n")[0] + ", -Xmx1000m"
-    loop = (
-        "uvloop" if _output([sys.executable, "-c", "import uvloop; print(1)"]) else ""
-    )
+    command = ["stat", "-f", "-c", "%T", str(where)]
+    kind = subprocess.check_output(command, text=True).strip()
     return [
         f"{os.cpu_count()} cores, {cpu}; Linux {platform.release()}; data on {kind}",
-        f"{_python()}, {loop or 'asyncio'}; {java}",
+        "; ".join(dict.fromkeys(side.runtime for side in sides)),
         f"{datetime.now(UTC):%Y-%m-%d}",
     ]
-
-
-def _python() -> str:
-    # Without these two, CPython takes about a third more time for the same work.
-    asked = sysconfig.get_config_var("CONFIG_ARGS") or ""
-    options = {"--enable-optimizations": "PGO", "--with-lto": "LTO"}
-    optimizations = [name for option, name in options.items() if option in asked]
-    version = f"{platform.python_implementation()} {platform.python_version()}"
-    return f"{version} ({' and '.join(optimizations) or 'neither PGO nor LTO'})"
-
-
-def _output(command: list[str]) -> str:
-    run = subprocess.run(command, capture_output=True, text=True, check=False)
-    return (run.stdout + run.stderr).strip() if run.returncode == 0 else ""

@@ -1,7 +1,7 @@
-"""The comparisons with Java, in parts that take a few minutes each."""
+"""The comparisons between servers, in parts that take a few minutes each."""
 
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import ExitStack
 from pathlib import Path
 from tempfile import TemporaryDirectory
@@ -9,9 +9,9 @@ from typing import NamedTuple, TypeVar
 
 from bench import measure, warm_up
 from bench.measure import Load, Shape
+from bench.sides import Side
 from bench.stalls import PATIENCE_S, install_snapshot, large_snapshot
-from tools.harness import java
-from tools.harness.ensemble import Ensemble, Launcher, ours
+from tools.harness.ensemble import Ensemble, Launcher
 
 SETTINGS = {"tickTime": 2000, "initLimit": 10, "syncLimit": 5}
 MANY, CROWD, ALONE = Shape(6, 32), Shape(60, 64), Shape(1, 1)
@@ -22,107 +22,101 @@ R = TypeVar("R")
 
 
 class Row(NamedTuple):
-    """One line of the table: the same measurement of both, round by round."""
+    """One line of the table: the same measurement of each side, round by round."""
 
     what: str
     unit: str
-    ours: list[float]
-    java: list[float]
+    samples: list[list[float]]
 
 
 class Bench:
     """The benchmark's settings, and the warm servers that its parts share."""
 
-    def __init__(self, top: Path, rounds: int, seconds: float) -> None:
+    def __init__(
+        self, top: Path, sides: Sequence[Side], rounds: int, seconds: float
+    ) -> None:
         """Work below the folder `top`; each round of a load takes `seconds`."""
         self.top = top
+        self.sides = sides
         self.tool = measure.build_zkload(top)
         self.rounds = rounds
         self.seconds = seconds
         self._stack = ExitStack()
-        self._pair: Pair | None = None
+        self._warm: WarmServers | None = None
 
-    def warm_pair(self) -> "Pair":
-        """Return both ensembles; the first call starts them and warms them up."""
-        if self._pair is None:
-            self._pair = Pair(self, self._stack)
-        return self._pair
+    def in_turn(self, measure_once: Callable[[Side], R]) -> list[list[R]]:
+        """Measure every side in each round, so that a slow minute hits all of them."""
+        rounds = [list(map(measure_once, self.sides)) for _ in range(self.rounds)]
+        return [list(column) for column in zip(*rounds, strict=True)]
+
+    def new_ensemble(self, stack: ExitStack, side: Side, voters: int = 3) -> Ensemble:
+        """Return servers that are not started yet, and that end with `stack`."""
+        folder = Path(stack.enter_context(TemporaryDirectory(dir=self.top)))
+        return stack.enter_context(ensemble(folder, side.launch, voters))
+
+    def start_all(self, stack: ExitStack) -> dict[Side, Ensemble]:
+        """Start three servers of each side."""
+        ensembles = {side: self.new_ensemble(stack, side) for side in self.sides}
+        for servers in ensembles.values():
+            servers.start()
+        return ensembles
+
+    def warm_servers(self) -> "WarmServers":
+        """Return every side's ensemble; the first call starts and warms them up."""
+        if self._warm is None:
+            self._warm = WarmServers(self, self.start_all(self._stack))
+        return self._warm
 
     def close(self) -> None:
         """Stop the warm servers, if they run."""
-        self._pair = None
+        self._warm = None
         self._stack.close()
 
 
-def zkserver(config: Path) -> list[str]:
-    """Return the command that runs Java's server as its own zkServer.sh does."""
-    main = "org.apache.zookeeper.server.quorum.QuorumPeerMain"
-    return ["java", "-Xmx1000m", "-cp", java.classpath(), main, str(config)]
+class WarmServers:
+    """Three running servers of each side."""
 
-
-KINDS: tuple[Launcher, Launcher] = (ours, zkserver)
-
-
-def in_turn(
-    rounds: int, measure_once: Callable[[Launcher], R]
-) -> tuple[list[R], list[R]]:
-    """Measure ours, Java's, ours, Java's…, so that a slow minute hits both."""
-    results: dict[Launcher, list[R]] = {kind: [] for kind in KINDS}
-    for _ in range(rounds):
-        for kind, values in results.items():
-            values.append(measure_once(kind))
-    return results[ours], results[zkserver]
-
-
-class Pair:
-    """Three servers of each kind, side by side."""
-
-    def __init__(self, bench: Bench, stack: ExitStack) -> None:
-        """Start them all, and warm them up."""
+    def __init__(self, bench: Bench, ensembles: dict[Side, Ensemble]) -> None:
+        """Warm them up."""
         self.bench = bench
-        top = Path(stack.enter_context(TemporaryDirectory(dir=bench.top)))
-        self.majorities = {
-            kind: stack.enter_context(ensemble(top / kind.__name__, kind))
-            for kind in KINDS
-        }
-        for servers in self.majorities.values():
-            servers.start()
-        self.steady_rate(ours, "set", MANY, window_s=2)
-        self.steady_rate(zkserver, "set", MANY, window_s=5, least_s=JVM_WARM_UP_S)
+        self.ensembles = ensembles
+        for side in ensembles:
+            if side.is_java:
+                self.steady_rate(side, "set", MANY, window_s=5, least_s=JVM_WARM_UP_S)
+            else:
+                self.steady_rate(side, "set", MANY, window_s=2)
 
     def steady_rate(
-        self, kind: Launcher, operation: str, shape: Shape, **durations: float
+        self, side: Side, operation: str, shape: Shape, **durations: float
     ) -> float:
         """Warm one side up with this load, and return its operations per second."""
 
         def run(count: int) -> float:
-            servers = self.majorities[kind]
+            servers = self.ensembles[side]
             load = measure.load(self.bench.tool, servers, operation, shape, count)
             return load.ops_per_s
 
         return warm_up.steady_rate(run, **durations)
 
-    def kazoo(self, operation: str) -> tuple[list[float], list[float]]:
-        """Return the rates that one kazoo client gets from both, in turn."""
-        return in_turn(
-            self.bench.rounds,
-            lambda kind: measure.kazoo_rate(
-                self.majorities[kind], operation, self.bench.seconds
-            ),
+    def kazoo(self, operation: str) -> list[list[float]]:
+        """Return the rates that one kazoo client gets from each side, in turn."""
+        return self.bench.in_turn(
+            lambda side: measure.kazoo_rate(
+                self.ensembles[side], operation, self.bench.seconds
+            )
         )
 
-    def load(self, operation: str, shape: Shape) -> tuple[list[Load], list[Load]]:
-        """Warm both up with this load, then load them in turn for the same time."""
-        counts: dict[Launcher, int] = {}
-        for kind, window_s in ((ours, 0.5), (zkserver, 1.5)):
-            rate = self.steady_rate(kind, operation, shape, window_s=window_s)
-            counts[kind] = int(rate * self.bench.seconds)
-        tool = self.bench.tool
-        return in_turn(
-            self.bench.rounds,
-            lambda kind: measure.load(
-                tool, self.majorities[kind], operation, shape, counts[kind]
-            ),
+    def load(self, operation: str, shape: Shape) -> list[list[Load]]:
+        """Warm each side up with this load, then load them in turn for as long."""
+        counts: dict[Side, int] = {}
+        for side in self.ensembles:
+            window_s = 1.5 if side.is_java else 0.5
+            rate = self.steady_rate(side, operation, shape, window_s=window_s)
+            counts[side] = int(rate * self.bench.seconds)
+        return self.bench.in_turn(
+            lambda side: measure.load(
+                self.bench.tool, self.ensembles[side], operation, shape, counts[side]
+            )
         )
 
 
@@ -131,13 +125,13 @@ def ensemble(folder: Path, kind: Launcher, voters: int = 3) -> Ensemble:
     return Ensemble(folder, [kind] * voters, settings=SETTINGS, events=False)
 
 
-def _column(loads: tuple[list[Load], list[Load]], name: str) -> list[list[float]]:
+def _column(loads: list[list[Load]], name: str) -> list[list[float]]:
     return [[getattr(load, name) for load in side] for side in loads]
 
 
 def writes(bench: Bench) -> Iterator[Row]:
     """Measure throughput, latency and CPU time of writes from many clients."""
-    pair = bench.warm_pair()
+    servers = bench.warm_servers()
     for operation, shape in (
         ("set", MANY),
         ("set", CROWD),
@@ -145,57 +139,62 @@ def writes(bench: Bench) -> Iterator[Row]:
         ("create", MANY),  # last, because the tree grows
         ("create", CROWD),
     ):
-        loads = pair.load(operation, shape)
+        loads = servers.load(operation, shape)
         what = f"{operation}, {shape}"
-        yield Row(what, "ops/s", *_column(loads, "ops_per_s"))
-        yield Row(f"{what}: p50", "ms", *_column(loads, "p50_ms"))
-        yield Row(f"{what}: p99", "ms", *_column(loads, "p99_ms"))
-        yield Row(f"{what}: longest", "ms", *_column(loads, "max_ms"))
-        yield Row(f"{what}: CPU", "µs/op", *_column(loads, "cpu_us"))
+        yield Row(what, "ops/s", _column(loads, "ops_per_s"))
+        yield Row(f"{what}: p50", "ms", _column(loads, "p50_ms"))
+        yield Row(f"{what}: p99", "ms", _column(loads, "p99_ms"))
+        yield Row(f"{what}: longest", "ms", _column(loads, "max_ms"))
+        yield Row(f"{what}: CPU", "µs/op", _column(loads, "cpu_us"))
     bench.close()  # its large trees would distort any later part
 
 
 def reads(bench: Bench) -> Iterator[Row]:
     """Measure reads from many clients, and single requests one at a time."""
-    pair = bench.warm_pair()
+    servers = bench.warm_servers()
     for operation in ("get", "exists"):
-        loads = pair.load(operation, MANY)
-        yield Row(f"{operation}, {MANY}", "ops/s", *_column(loads, "ops_per_s"))
+        loads = servers.load(operation, MANY)
+        yield Row(f"{operation}, {MANY}", "ops/s", _column(loads, "ops_per_s"))
     for operation in ("set", "create", "get"):
-        loads = pair.load(operation, ALONE)
+        loads = servers.load(operation, ALONE)
         what = f"one {operation} at a time"
-        yield Row(f"{what}: p50", "ms", *_column(loads, "p50_ms"))
-        yield Row(f"{what}: p99", "ms", *_column(loads, "p99_ms"))
-        yield Row(f"{what}: CPU", "µs/op", *_column(loads, "cpu_us"))
+        yield Row(f"{what}: p50", "ms", _column(loads, "p50_ms"))
+        yield Row(f"{what}: p99", "ms", _column(loads, "p99_ms"))
+        yield Row(f"{what}: CPU", "µs/op", _column(loads, "cpu_us"))
     for operation in ("get", "set"):
-        yield Row(f"kazoo, one {operation} at a time", "ops/s", *pair.kazoo(operation))
+        rates = servers.kazoo(operation)
+        yield Row(f"kazoo, one {operation} at a time", "ops/s", rates)
+
+
+def overview(bench: Bench) -> Iterator[Row]:
+    """Measure the few loads that tell interpreters or versions of our server apart."""
+    servers = bench.warm_servers()
+    for operation, shape in (("set", MANY), ("set", CROWD), ("get", MANY)):
+        loads = servers.load(operation, shape)
+        yield Row(f"{operation}, {shape}", "ops/s", _column(loads, "ops_per_s"))
+    loads = servers.load("set", ALONE)
+    yield Row("one set at a time: p50", "ms", _column(loads, "p50_ms"))
+    yield from lifecycle(bench)
 
 
 def lifecycle(bench: Bench) -> Iterator[Row]:
     """Measure startup, idle memory and failover."""
     bench.close()
-    numbers = iter(range(1000))
 
-    def start(kind: Launcher) -> float:
-        with ensemble(bench.top / f"start-{next(numbers)}", kind) as servers:
-            return measure.seconds_to_quorum(servers)
+    def start(side: Side) -> float:
+        with ExitStack() as stack:
+            return measure.seconds_to_quorum(bench.new_ensemble(stack, side))
 
-    yield Row("three started → all serve", "s", *in_turn(bench.rounds, start))
+    yield Row("three started → all serve", "s", bench.in_turn(start))
     with ExitStack() as stack:
-        both = {
-            kind: stack.enter_context(ensemble(bench.top / kind.__name__, kind))
-            for kind in KINDS
-        }
-        for servers in both.values():
-            servers.start()
+        ensembles = bench.start_all(stack)
         time.sleep(IDLE_S)  # let start-up garbage settle: idle is what we measure
-        memory = [[*map(measure.memory_mib, both[kind].servers)] for kind in KINDS]
-        yield Row("memory, idle node", "MiB", *memory)
-        fails = in_turn(
-            bench.rounds,
-            lambda kind: measure.seconds_to_next_write(bench.tool, both[kind]),
+        memory = [[*map(measure.memory_mib, e.servers)] for e in ensembles.values()]
+        yield Row("memory, idle node", "MiB", memory)
+        failovers = bench.in_turn(
+            lambda side: measure.seconds_to_next_write(bench.tool, ensembles[side])
         )
-        yield Row("leader killed → next write", "s", *fails)
+        yield Row("leader killed → next write", "s", failovers)
 
 
 def large(bench: Bench) -> Iterator[Row]:
@@ -208,11 +207,9 @@ def large(bench: Bench) -> Iterator[Row]:
 def _restarts(bench: Bench, znodes: int) -> Iterator[Row]:
     snapshot = large_snapshot(znodes, b"x" * measure.DATA_BYTES)
 
-    def restart(kind: Launcher) -> tuple[float, float]:
-        with (
-            TemporaryDirectory(dir=bench.top) as folder,
-            ensemble(Path(folder), kind, voters=1) as alone,
-        ):
+    def restart(side: Side) -> tuple[float, float]:
+        with ExitStack() as stack:
+            alone = bench.new_ensemble(stack, side, voters=1)
             install_snapshot(alone[1], snapshot)
             began_s = time.monotonic()
             alone[1].start()
@@ -221,10 +218,10 @@ def _restarts(bench: Bench, znodes: int) -> Iterator[Row]:
             time.sleep(IDLE_S)
             return took_s, measure.memory_mib(alone[1])
 
-    both = in_turn(bench.rounds, restart)
+    results = bench.in_turn(restart)
     for at, (what, unit) in enumerate((("restart", "s"), ("memory", "MiB"))):
-        samples = [[pair[at] for pair in side] for side in both]
-        yield Row(f"{what}, {znodes:,} znodes", unit, *samples)
+        samples = [[pair[at] for pair in side] for side in results]
+        yield Row(f"{what}, {znodes:,} znodes", unit, samples)
 
 
 PARTS: dict[str, Callable[[Bench], Iterator[Row]]] = {

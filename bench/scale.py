@@ -11,6 +11,7 @@ from typing import NamedTuple
 from bench import measure, speed
 from bench.measure import Shape
 from bench.parts import SETTINGS
+from bench.sides import python_side
 from tools.harness.ensemble import Ensemble, ours
 
 SHAPES = ((3, 0), (5, 0), (9, 0), (25, 0), (3, 2), (3, 4), (3, 6))  # voters, observers
@@ -43,8 +44,8 @@ def main() -> None:
                 folder = Path(top) / f"{voters}-{observers}"
                 points.append(point(folder, tool, voters, observers, options.writes))
                 print(points[-1], flush=True)
-        machine = measure.machine(Path(top))
-    speed.write("scale", {"machine": machine, "points": points})
+        machine = measure.machine(Path(top), [python_side()])
+    speed.write({"scale": {"machine": machine, "points": points}})
 
 
 def point(folder: Path, tool: Path, voters: int, observers: int, count: int) -> Point:

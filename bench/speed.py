@@ -1,11 +1,13 @@
 """Writes the figures of `results.json` into the performance pages and the READMEs.
 
 Each table stands between `<!-- make bench NAME -->` and `<!-- -->`.  The suites
-`compare` and `scale` rewrite them, and a test compares them with the results.
+`compare`, `pythons` and `scale` rewrite them, and a test compares them with the
+results.
 """
 
 import json
 import re
+import sys
 from pathlib import Path
 from statistics import median
 from typing import Any
@@ -22,6 +24,7 @@ QUOTED = (
     "leader killed → next write",
     "memory, idle node",
 )
+_COMPARED = ("reads", "writes", "life", "large")
 _TABLE = re.compile(r"(<!-- make bench ?(\w*) -->\n).*?(?=<!-- -->)", re.DOTALL)
 _READ = re.compile(r"\b(get|exists)\b")
 
@@ -39,10 +42,9 @@ _CHINESE = {
     ": ": "：",
     ", ": "，",
 }
-_COLUMNS = (
-    ("quorumlab", "Java 3.8.0", "ratio"),
-    ("quorumlab", "Java 3.8.0", "比值"),
-)
+_RATIO = ("ratio", "比值")
+_OURS_ON = ("ours on {}", "本项目，{}")
+_SUITES = {"scale": "`make bench SUITE=scale`", "pythons": "`make bench SUITE=pythons`"}
 _SCALE_HEADER = (
     "| voters | observers | CPU per write, µs | writes/s | start, s | next write, s |",
     "| 投票服务器 | observer | 每次写入的 CPU，µs | 每秒写入 | 启动，秒"
@@ -50,10 +52,14 @@ _SCALE_HEADER = (
 )
 
 
-def write(part: str, figures: dict[str, Any]) -> None:
+def write(parts: dict[str, Any]) -> None:
     """Put what was measured into `results.json` and write the pages."""
-    results = json.loads(RESULTS.read_text()) if RESULTS.exists() else {}
-    results[part] = figures
+    results = json.loads(RESULTS.read_text()) | parts
+    if len({tuple(results[name]["sides"]) for name in _COMPARED}) > 1:
+        sys.exit(
+            "bench: nothing was stored, because the other parts measured other servers;"
+            " measure all parts, or add --no-write"
+        )
     RESULTS.write_text(json.dumps(results, indent=1, ensure_ascii=False) + "\n")
     for path, text in pages(json.loads(RESULTS.read_text())).items():
         path.write_text(text, encoding="utf-8")
@@ -81,21 +87,23 @@ def _tables(results: dict[str, Any], language: int) -> dict[str, list[str]]:
     writes = [row for row in loads if row not in reads]
     lifecycle = [*results["life"]["rows"], *results["large"]["rows"]]
     by_name = {row["what"]: row for row in (*loads, *lifecycle)}
+    sides = results["writes"]["sides"]
+    pythons = results["pythons"]
     return {
-        "": _headline([by_name[name] for name in QUOTED], language),
-        "writes": _table(writes, language),
-        "reads": _table(reads, language),
-        "lifecycle": _table(lifecycle, language),
+        "": _medians([by_name[name] for name in QUOTED], sides, language),
+        "writes": _table(writes, sides, language),
+        "reads": _table(reads, sides, language),
+        "lifecycle": _table(lifecycle, sides, language),
+        "pythons": _table(pythons["rows"], pythons["sides"], language),
         "scale": _scale_table(results["scale"]["points"], language),
         "hardware": _hardware(results),
     }
 
 
-def _headline(rows: list[dict[str, Any]], language: int) -> list[str]:
-    ours, java, _ = _COLUMNS[language]
-    lines = [f"| | {ours} | {java} |", "| --- | ---: | ---: |"]
+def _medians(rows: list[dict[str, Any]], sides: list[str], language: int) -> list[str]:
+    lines = _columns(_titles(sides, language))
     for row in rows:
-        medians = " | ".join(_number(median(row[side])) for side in ("ours", "java"))
+        medians = " | ".join(_number(median(values)) for values in row["samples"])
         lines.append(f"| {_label(row, language)} | {medians} |")
     return lines
 
@@ -104,27 +112,44 @@ def _hardware(results: dict[str, Any]) -> list[str]:
     """Return one line for each machine and date, with the targets measured there."""
     targets: dict[str, set[str]] = {}
     for name, part in results.items():
-        target = "`make bench SUITE=scale`" if name == "scale" else "`make bench`"
+        target = _SUITES.get(name, "`make bench`")
         targets.setdefault("; ".join(part["machine"]), set()).add(target)
     return [
         f"- {', '.join(sorted(names))}: {machine}" for machine, names in targets.items()
     ]
 
 
-def _table(rows: list[dict[str, Any]], language: int) -> list[str]:
-    columns = " | ".join(("", *_COLUMNS[language]))
-    return [
-        f"|{columns} |",
-        "| --- | ---: | ---: | ---: |",
-        *(line(row, language) for row in rows),
-    ]
+def _table(rows: list[dict[str, Any]], sides: list[str], language: int) -> list[str]:
+    return [*header(sides, language), *(line(row, sides, language) for row in rows)]
 
 
-def line(row: dict[str, Any], language: int = 0) -> str:
+def header(sides: list[str], language: int = 0) -> list[str]:
+    """Return the first two lines of a table; one that ends with Java has a ratio."""
+    ratio = [_RATIO[language]] if _is_java(sides[-1]) else []
+    return _columns([*_titles(sides, language), *ratio])
+
+
+def line(row: dict[str, Any], sides: list[str], language: int = 0) -> str:
     """Return a row of the table as Markdown, which a terminal shows well enough."""
-    ratio = median(row["ours"]) / median(row["java"])
-    figures = f"{_spread(row['ours'])} | {_spread(row['java'])} | {ratio:.2f}"
-    return f"| {_label(row, language)} | {figures} |"
+    samples = row["samples"]
+    cells = [_label(row, language), *map(_spread, samples)]
+    if _is_java(sides[-1]):
+        cells.append(f"{median(samples[0]) / median(samples[-1]):.2f}")
+    return f"| {' | '.join(cells)} |"
+
+
+def _is_java(side: str) -> bool:
+    return side.startswith("Java")
+
+
+def _titles(sides: list[str], language: int) -> list[str]:
+    if not _is_java(sides[-1]):
+        return sides
+    return [*map(_OURS_ON[language].format, sides[:-1]), sides[-1]]
+
+
+def _columns(titles: list[str]) -> list[str]:
+    return [f"| | {' | '.join(titles)} |", "| --- |" + " ---: |" * len(titles)]
 
 
 def _label(row: dict[str, Any], language: int) -> str:

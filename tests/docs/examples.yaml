@@ -141,6 +141,8 @@ groups:
   make_mutants: [make mutants]
   make_geckodriver: [make .venv/geckodriver/ready]
   make_bench: [make bench]
+  make_bench_release: ['make bench ARGS="--jars *']
+  make_bench_pythons: [make bench SUITE=pythons]
   make_bench_scale: [make bench SUITE=scale]
   make_bench_steps: [make bench SUITE=steps]
   make_bench_commands: [make bench SUITE=commands]

@@ -6,14 +6,21 @@ The tests check which rows a benchmark prints, and never its figures.
 import json
 import re
 import shutil
+import sys
+from pathlib import Path
 
 import pytest
 
+from bench.parts import PARTS
+from bench.sides import java_side, python_side
 from tests.docs.examples import documented_lines, words
 from tests.docs.shell import clean_environment, installed, run
+from tools.harness import java
 from tools.harness.pages import ROOT
 
 pytestmark = [pytest.mark.slow, pytest.mark.timeout(1800)]
+
+BENCH_PYTHON = str(ROOT / ".venv/python/bin/python")
 
 
 @pytest.fixture
@@ -135,16 +142,52 @@ def test_geckodriver_is_installed(tmp_path):
     assert version.startswith("geckodriver ")
 
 
+def relabel_results(tree, sides):
+    """Pretend that the stored comparison measured these two servers."""
+    path = tree / "bench/results.json"
+    results = json.loads(path.read_text())
+    for name in PARTS:
+        results[name]["sides"] = sides
+        for row in results[name]["rows"]:
+            del row["samples"][1:-1]
+    path.write_text(json.dumps(results))
+
+
 @pytest.mark.interop
 def test_bench_compares_with_java_and_rewrites_the_pages(tree):
     (line,) = documented_lines("make_bench")
     installed("python")
+    relabel_results(tree, [python_side(BENCH_PYTHON).name, java_side().name])
     rows = table_rows(make(line, tree, "--part life --rounds 1"))
     assert [row[0] for row in rows] == [
         "three started → all serve (s)",
         "memory, idle node (MiB)",
         "leader killed → next write (s)",
     ]
+    page = table_rows((tree / "docs/design/performance.md").read_text("utf-8"))
+    assert [row for row in rows if row not in page] == []
+
+
+@pytest.mark.interop
+def test_bench_takes_another_java_release_and_another_python(tree, tmp_path):
+    (line,) = documented_lines("make_bench_release")
+    installed("python")
+    jars = tmp_path / "lib"
+    jars.mkdir()
+    for jar in map(Path, java.classpath().split(":")):
+        (jars / jar.name).symlink_to(jar)
+    args = documented_args(line).replace("FOLDER", str(jars))
+    args = args.replace("PATH", sys.executable) + " --part life --rounds 1 --no-write"
+    output = make("make bench", tree, args)
+    assert f"| ours on {python_side().name} | {java_side().name} | ratio |" in output
+    assert [len(row) for row in table_rows(output)] == [5, 5, 5]
+
+
+def test_bench_pythons_rewrites_its_table(tree):
+    (line,) = documented_lines("make_bench_pythons")
+    installed("python")
+    rows = table_rows(make(line, tree, "--rounds 1 --seconds 0.2"))
+    assert [len(row) for row in rows] == [2] * 7
     page = table_rows((tree / "docs/design/performance.md").read_text("utf-8"))
     assert [row for row in rows if row not in page] == []
 

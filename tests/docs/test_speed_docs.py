@@ -15,6 +15,17 @@ def test_performance_pages_match_the_benchmark_results() -> None:
         assert "| --- | ---: |" in text
 
 
+def test_part_of_other_servers_is_not_mixed_into_the_results(tmp_path, monkeypatch):
+    stored = speed.RESULTS.read_text()
+    monkeypatch.setattr(speed, "RESULTS", tmp_path / "results.json")
+    monkeypatch.setattr(speed, "pages", lambda _results: {})
+    speed.RESULTS.write_text(stored)
+    life = json.loads(stored)["life"] | {"sides": ["CPython 3.11", "Java 3.4.0"]}
+    with pytest.raises(SystemExit, match="nothing was stored"):
+        speed.write({"life": life})
+    assert speed.RESULTS.read_text() == stored
+
+
 @pytest.mark.parametrize(
     ("rates", "minimum_s"),
     [
