@@ -70,7 +70,7 @@ fix: $(DEV)  ## fix lint errors and format the code
 #   scale       ensembles with more voters and observers
 #   steps       the calls, allocations and system calls of one write
 #   stalls      the longest stalls of the event loop, with a million znodes
-#   commands    `up` and `kill 2` on processes and in containers
+#   commands    `up` and `kill 2` on real servers; `code check` and `sim`
 #   simulated   commands in a simulated lab
 #   code_check  `labctl code check`, in a terminal and in a browser
 #   lint        `labctl ex lint` of each exercise

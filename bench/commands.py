@@ -1,5 +1,6 @@
 """`make bench SUITE=commands`: times `up` and `kill 2` on real servers.
 
+On simulated ones it times `code check` of the right rules, and 20 schedules of `sim`.
 With `--against FOLDER`, a checkout of another version runs the same commands in each
 round, and the ratio is the median of the rounds' ratios.
 """
@@ -10,49 +11,58 @@ import subprocess
 import sys
 import tempfile
 import time
+from functools import partial
 from pathlib import Path
 from statistics import median
 
 from labctl.config.topology import free_base_port
 
 ROOT = Path(__file__).parents[1]
-RUNTIMES = ("process", "docker")
+RUNTIMES = ("process", "docker", "sim")
 
 
-def time_lab(checkout: Path, runtime: str) -> dict[str, float]:
-    """Return the seconds that `up` and `kill 2` take in a new lab."""
+def seconds_of(checkout: Path, home: str, *args: str) -> float:
+    """Run a checkout's `labctl` with this state folder, and return how long it took."""
+    began = time.perf_counter()
+    subprocess.run(
+        [sys.executable, "-m", "labctl", *args],
+        env={**os.environ, "LABCTL_HOME": home, "PYTHONPATH": str(checkout)},
+        cwd=checkout,
+        stdout=subprocess.DEVNULL,
+        check=True,
+    )
+    return time.perf_counter() - began
+
+
+def time_commands(checkout: Path, runtime: str) -> dict[str, float]:
+    """Return the seconds of `up` and `kill 2` in a new lab, or of the two searches."""
     with tempfile.TemporaryDirectory() as home:
-        environment = {**os.environ, "LABCTL_HOME": home, "PYTHONPATH": str(checkout)}
-
-        def run(*args: str) -> float:
-            began = time.perf_counter()
-            subprocess.run(
-                [sys.executable, "-m", "labctl", *args, "--lab", "bench"],
-                env=environment,
-                cwd=checkout,
-                stdout=subprocess.DEVNULL,
-                check=True,
-            )
-            return time.perf_counter() - began
-
+        run = partial(seconds_of, checkout, home)
+        if runtime == "sim":
+            return {
+                "code check": run("code", "check", "node/rules.py"),
+                "sim": run("sim", "--seed", "1", "--schedules", "20"),
+            }
+        lab = ("--lab", "bench")
         port = str(free_base_port())
         try:
-            up_s = run("up", "--runtime", runtime, "--base-port", port)
-            return {"up": up_s, "kill 2": run("kill", "2")}
+            up_s = run("up", "--runtime", runtime, "--base-port", port, *lab)
+            return {"up": up_s, "kill 2": run("kill", "2", *lab)}
         finally:
-            run("down", "--yes")
+            run("down", "--yes", *lab)
 
 
 def report(runtime: str, checkouts: list[Path], rounds: int) -> None:
     """Measure the checkouts in turn, and print one line for each command."""
+    measure = partial(time_commands, runtime=runtime)
     for checkout in checkouts:
-        time_lab(checkout, runtime)  # builds the image and the bytecode
-    results = [[time_lab(path, runtime) for path in checkouts] for _ in range(rounds)]
+        measure(checkout)  # builds the image and the bytecode
+    results = [list(map(measure, checkouts)) for _ in range(rounds)]
     for command in results[0][0]:
         ours, *others = (
             [times[command] for times in side] for side in zip(*results, strict=True)
         )
-        line = f"{runtime:<8} {command:<7} {median(ours):.2f} s"
+        line = f"{runtime:<8} {command:<10} {median(ours):.2f} s"
         for other in others:
             ratio = median(a / b for a, b in zip(ours, other, strict=True))
             line += f", against {median(other):.2f} s: ratio {ratio:.2f}"
