@@ -59,5 +59,5 @@ steps:
     en: Crash both holders of B, wipe one, and let it vote with n3.
     zh: 让存有 B 的两台都宕机，清空其中一台，再让它和 n3 投票。
   explain:
-    en: 'You lost a saved write. The guarantee assumes that disks remember: a wiped server voted as if it had never seen B. Let an empty server rejoin only while the others have a leader.'
-    zh: 你弄丢了一次已保存的写入。这项保证的前提是磁盘不会遗忘，而被清空的服务器投票时就像从未见过 B。只应在其他服务器已有 leader 时让空服务器重新加入。
+    en: 'You lost a saved write. The guarantee assumes that disks remember: a wiped server voted as if it had never seen B. A server that still has B must erase it to follow the new leader. Let an empty server rejoin only while the others have a leader.'
+    zh: 你弄丢了一次已保存的写入。这项保证的前提是磁盘不会遗忘，而被清空的服务器投票时就像从未见过 B。还存着 B 的服务器要跟随新 leader，也只能把它删掉。只应在其他服务器已有 leader 时让空服务器重新加入。

@@ -31,7 +31,7 @@ steps:
     bug:
       name: diff-never-logged
       correct: '"write": self._write_history(),'
-      planted: '"write": [],'
+      planted: '"write": without_append(self._write_history()),'
     wrong:
     - - labctl start 3
       - labctl kill 3
