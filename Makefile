@@ -21,9 +21,13 @@ PYTHON_ONLY = -m "not (torture or slow or interop or browser)"
 # `make test-external` the others. `make test ARGS=…` selects among all of them.
 MAIN_E2E = $(addprefix tests/e2e/test_,$(addsuffix .py,kazoo up_kill_start up_kill_start_docker))
 SYSTEM_TESTS = tests/docker $(filter-out $(MAIN_E2E),$(wildcard tests/e2e/test_*.py)) \
-  tests/labctl/testing tests/released
+  tests/labctl/api tests/labctl/site tests/labctl/testing tests/released
+# It also leaves these searches to `make test-external`, which runs them whole.
+SEARCH_TESTS = tests/decoders tests/simulator/test_reconfig.py \
+  $(addprefix tests/labctl/,classroom/test_lint.py diagnosis/test_slips.py glossary/test_questions.py)
+LATER_TESTS = $(SYSTEM_TESTS) $(SEARCH_TESTS)
 # `make check` and `make test-external` run these.
-NOT_IN_TEST = $(addprefix --ignore=,$(STYLE_TESTS) tests/browser $(if $(ARGS),,$(SYSTEM_TESTS)))
+NOT_IN_TEST = $(addprefix --ignore=,$(STYLE_TESTS) tests/browser $(if $(ARGS),,$(LATER_TESTS)))
 # The tests start thousands of processes, which are slow without cached bytecode.
 unexport PYTHONDONTWRITEBYTECODE
 
@@ -46,8 +50,8 @@ down: $(READY)  ## stop the lab and delete its data
 test: $(DEV)  ## run the unit tests, the simulator and the main end-to-end tests
 	@$(FAST_TESTS) $(NOT_IN_TEST) $(PYTHON_ONLY) $(ARGS)
 
-test-external: $(DEV)  ## run the other fast tests: Java, browsers, the image, releases
-	$(if $(ARGS),,@$(FAST_TESTS) -n 4 $(PYTHON_ONLY) $(SYSTEM_TESTS))
+test-external: $(DEV)  ## run the other fast tests: Java, browsers, the image, releases, searches
+	$(if $(ARGS),,@$(FAST_TESTS) -n 4 $(PYTHON_ONLY) $(LATER_TESTS))
 	$(FAST_TESTS) -m "(interop or browser) and not (torture or slow)" $(ARGS)
 
 check: $(DEV) node_modules/ready  ## check style, types and import rules
