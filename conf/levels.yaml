@@ -52,3 +52,11 @@
   - weakest-link
   - deja-vu
   - two-truths
+- title:
+    en: Half-broken networks
+    zh: 半通不通的网络
+  levels:
+  - scissors
+  - troublemaker
+  - go-between
+  - hearsay

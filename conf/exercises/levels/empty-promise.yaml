@@ -58,11 +58,11 @@ steps:
   - labctl call "get /x"
   hints:
   - cost: 0.5
-    en: n3 forgets B when it crashes, but a leader would send it again. So n3 has to win.
-    zh: n3 一宕机就会忘掉 B，但 leader 会再发给它。所以 n3 必须赢得选举。
+    en: n3 forgets B when it crashes as a follower, but a leader would send it again. So n3 has to win.
+    zh: n3 作为 follower 宕机时会忘掉 B，但 leader 会再发给它。所以 n3 必须赢得选举。
   - cost: 0.5
     en: Let n3 catch up in a new epoch that n2 misses.
     zh: 让 n3 在 n2 错过的新 epoch 里追上进度。
   explain:
-    en: A saved epoch claims that the server has that leader's whole history. n3 won on that claim, and n2 had to erase B. So a follower must put the history on disk first, and the epoch last.
-    zh: 磁盘上的 epoch 等于宣称：我有那任 leader 的全部历史。n3 靠这句话当选，n2 只好抹掉 B。所以 follower 必须先把历史写入磁盘，最后才写 epoch。
+    en: A saved epoch claims that the server has that leader's whole history. n3 won on that claim, over a server that had B and must erase it. So a follower must put the history on disk first, and the epoch last.
+    zh: 磁盘上的 epoch 等于宣称：我有那任 leader 的全部历史。n3 靠这句话当选，输给它的服务器明明存着 B，也只好抹掉。所以 follower 必须先把历史写入磁盘，最后才写 epoch。

@@ -11,8 +11,8 @@ runtimes:
 steps:
 - id: play
   say:
-    en: Servers can join and leave while the service runs. Each change of members is saved like a write.
-    zh: 服务运行时，服务器可以加入或退出。每次成员变更都像写入一样被保存。
+    en: Servers can join and leave while the service runs. Each change of members is saved like a write, and at least two must remain.
+    zh: 服务运行时，服务器可以加入或退出。每次成员变更都像写入一样被保存，而且至少要保留两台。
   puzzle:
     setup:
     - labctl up --dynamic
@@ -51,8 +51,8 @@ steps:
   - labctl remove 2
   hints:
   - cost: 0.5
-    en: Add new servers first. At least two members must remain.
-    zh: 先添加新服务器。成员至少要保留两台。
+    en: Add new servers first.
+    zh: 先添加新服务器。
   explain:
     en: A change needs a majority of the old members and of the new ones, so every saved write is handed on.
     zh: 成员变更需要新旧成员各自的多数派同意，所以已保存的写入都会传下去。
