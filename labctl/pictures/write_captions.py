@@ -7,7 +7,7 @@ from labctl.events.cluster_state import ClusterState
 from labctl.events.states import LEADING
 from labctl.i18n.text import Text
 from labctl.pictures.requests import client_of, format_reply, request_of
-from labctl.pictures.writes import WRITE_OPS, Write, Writes, label_of
+from labctl.pictures.writes import WRITE_OPS, Write, Writes, acknowledged_zxid, label_of
 from node import events
 from node.zxid import epoch_of
 
@@ -55,7 +55,7 @@ def write_caption(
         case events.TxnsCommitted(first=first, last=last):
             return _committed(sid, writes.between(first, last), state)
         case lab_events.ClientDid():
-            return _reply_caption(record.event)
+            return _reply_caption(record.event, writes)
         case _:
             return None
 
@@ -130,16 +130,22 @@ def _committed(sid: int, committed: list[Write], state: ClusterState) -> Caption
     return result._replace(why=None)  # a changed rule, or a disk that reports late
 
 
-def _reply_caption(event: lab_events.ClientDid) -> Caption:
+def _reply_caption(event: lab_events.ClientDid, writes: Writes) -> Caption:
     request = request_of(event)
     params = {"node": event.node, "request": request[:80]}
     generic_caption = caption("client", reply=format_reply(event)[:80], **params)
+    succeeded = event.result.startswith("ok")
+    if event.op == "children" and succeeded:  # the names are not recorded
+        generic_caption = generic_caption._replace(why=Text("caption.client.children"))
     if client := client_of(event):
         named = Text("caption.client.named", {"client": client, **params})
         return generic_caption._replace(what=named)
-    succeeded = event.result.startswith("ok")
     if event.op in WRITE_OPS and succeeded:
-        return caption("acknowledged", node=event.node, write=label_of(request))
+        label = label_of(request)
+        write = writes.by_zxid.get(acknowledged_zxid(event))
+        if event.op == "create" and write and write.path:
+            label = write.label  # the request lacks a sequential znode's number
+        return caption("acknowledged", node=event.node, write=label)
     if event.op in WRITE_OPS and event.result == "unknown":
         return caption("unanswered", write=label_of(request))
     if event.op == "get" and succeeded:

@@ -5,6 +5,7 @@ older recordings do not, so there a write appears when its client gets the reply
 Transactions that only open or close a session are not writes.
 """
 
+import re
 from collections.abc import Iterable, Iterator
 from typing import Any, NamedTuple
 
@@ -19,6 +20,7 @@ WRITE_OPS = ("create", "set", "delete", "multi")
 BLOCKS_MAX = 5  # per server and per message; the newest
 _WRITES_MAX = 64
 _LABEL_MAX = 16  # characters
+_SEQUENCE_PADDING = re.compile(r"(?=\d{10}$)0{2,9}")
 _SMALL_BATCH_MAX = 8  # up to this size, a batch without contents may be sessions only
 
 Block = dict[str, Any]
@@ -184,7 +186,8 @@ def label_of(request: str) -> str:
     """Return a block's label: `x=1` for `set /x 1`, `x` for `create /x`."""
     op, _, arguments = request.partition(" ")
     path, _, data = arguments.partition(" ")
-    name = path.rpartition("/")[2] or path or op
+    # Sequential znodes differ only at the end, which a narrow block would cut off.
+    name = _SEQUENCE_PADDING.sub("…", path.rpartition("/")[2]) or path or op
     if op == "delete":
         name = f"−{name}"
     label = f"{name}={data}" if data else name

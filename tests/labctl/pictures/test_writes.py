@@ -47,6 +47,20 @@ def test_recording_may_leave_a_write_unanswered():
     assert last["receipts"][-1]["status"] == "unknown"
 
 
+def test_sequential_znodes_are_told_apart_by_their_numbers():
+    create = 'do "create -s /long-name- a"'
+    recording, last = record(["up"], [create, create])
+    labels = ["long-name-…0=a", "long-name-…1=a"]
+    assert [block["label"] for block in last["blocks"][1]] == labels
+    assert headings(recording)[-1] == f"The client hears: {labels[1]} is saved."
+
+
+def test_listing_of_children_is_not_captioned_as_ok():
+    recording, _ = record(["up"], ['do "ls /"'])
+    (caption,) = [item["caption"] for item in recording["entries"] if "caption" in item]
+    assert "lists the znode's children" in caption["why"][0]
+
+
 def test_killing_all_servers_produces_a_single_caption():
     recording, _ = record(["up"], ["kill all"])
     assert headings(recording) == ["n1, n2, n3 are down."]

@@ -219,7 +219,11 @@ def _is_current(context):
 
 def _is_request(sentence, event):
     """Return whether a caption shows a value as part of the right request or reply."""
-    name = event.path.rpartition("/")[2]
+    name = re.sub(r"0{2,9}(?=\d+$)", "…", event.path.rpartition("/")[2])
+    if event.op == "create" and "…" not in name:  # the server may have numbered it
+        sentence = re.sub(rf"(?<={re.escape(name)})…\d+", "", sentence)
+    if event.op == "children" and event.result.startswith("ok"):
+        return f"ls {event.path} The server lists" in sentence
     if sentence.startswith(("The client hears", "The client reads")):
         is_write = sentence.startswith("The client hears")
         is_correct = event.result.startswith("ok") and is_write == (event.op != "get")
