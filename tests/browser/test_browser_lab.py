@@ -160,10 +160,12 @@ def test_course_asks_before_it_shows_and_then_marks_the_prediction(url, tmp_path
         assert reader.texts(".server") == [], "no crown gives the answer away"
         reader.click(".prediction button", 2)
         reader.reload()
-        assert reader.texts(".prediction [aria-pressed=true]") == ["n3"]
+        assert reader.texts(".prediction [aria-pressed=true]") == ["It was chance"]
         while not reader.texts(".outcome"):
             reader.click("#card-next")
-        assert reader.texts(".outcome") == ["✕ You predicted “n3”. The answer is “n2”."]
+        assert reader.texts(".outcome") == [
+            "✕ You predicted “It was chance”. The answer is “n3 came too late”."
+        ]
         reader.click("#labs")
         reader.page.until("Boolean(document.querySelector('.saved-lab'))")
         assert 'do "create /mine 1"' in reader.texts(".saved-lab code")
