@@ -4,6 +4,7 @@ import pytest
 
 from tests.browser.levels import click_move, wait_until_settled
 from tests.browser.test_exported_page import VIEWPORT_SIZES
+from tests.browser.test_playthrough import FIND_UNREADABLE_TEXT_JS
 from tools.harness.browser.site import Reader
 
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]
@@ -14,6 +15,14 @@ LAPTOP_SIZES = ((1366, 650), (1536, 730), (1280, 860), (1440, 900))
 def box_of(page, selector):
     return page.evaluate(
         f"document.querySelector('{selector}').getBoundingClientRect().toJSON()"
+    )
+
+
+def resize(page, size):
+    """Resize the window, and wait until the picture has followed."""
+    page.set_size(*size)
+    page.evaluate(
+        "new Promise((ok) => requestAnimationFrame(() => requestAnimationFrame(ok)))"
     )
 
 
@@ -36,6 +45,55 @@ def test_open_terminal_leaves_room_for_the_picture_and_the_course(
         assert box_of(browser, "#chapter")["height"] >= 180, height
         assert box_of(browser, "#line")["bottom"] <= height
 
+    for command in ("create /lock A", "create -s /job- a", "create -s /job- b"):
+        reader.type(f'do "{command}"')
+    for size in (*LAPTOP_SIZES, VIEWPORT_SIZES["phone"]):
+        resize(browser, size)
+        assert browser.evaluate(FIND_UNREADABLE_TEXT_JS) == [], size
+        assert reader.texts("[data-key=n2] .block b")[-2:] == ["job…1", "job…2"], size
+    reader.type("down --yes")
+    reader.type("up --nodes 5")
+    for size in LAPTOP_SIZES:
+        resize(browser, size)
+        assert box_of(browser, ".server")["height"] >= 80, size
+
+
+def test_short_window_shows_a_whole_story_and_a_level_s_move_count(
+    browser, url, tmp_path
+):
+    reader = Reader(browser, tmp_path)
+    reader.visit(f"{url}#story=rivals", LAPTOP_SIZES[0])
+    banner = browser.evaluate("document.querySelector('#verdict').innerText")
+    assert banner.strip() == "Two crowns: n2 still believes that it leads."
+    browser.evaluate("quorumlab.app.navigate('story=silence')")
+    reader.click(".choice")
+    reader.click("#last")
+    assert box_of(browser, "#answers")["bottom"] <= box_of(browser, "#panel")["bottom"]
+    browser.evaluate("quorumlab.app.navigate('level=figure-eight')")
+    wait_until_settled(reader)
+    assert box_of(browser, ".count")["bottom"] <= box_of(browser, ".actions")["top"]
+
+
+def test_phone_shows_the_course_s_card_and_then_what_its_command_does(
+    browser, url, tmp_path
+):
+    reader = Reader(browser, tmp_path)
+    reader.visit(f"{url}#lab", VIEWPORT_SIZES["phone"])
+    assert box_of(browser, "#card-next")["bottom"] <= box_of(browser, "#drawer")["top"]
+    while not reader.texts(".run"):
+        reader.click("#card-next")
+        assert box_of(browser, "#chapter")["top"] >= 0
+    reader.click(".run")
+    assert box_of(browser, "#picture")["top"] >= 0
+    assert box_of(browser, "#caption")["bottom"] <= box_of(browser, "#drawer")["top"]
+    while not reader.texts(".enlarge"):
+        reader.click("#card-next")
+    reader.click(".enlarge")
+    assert 0 < box_of(browser, ".enlarged img")["right"] <= VIEWPORT_SIZES["phone"][0]
+    browser.press("Escape")
+    browser.evaluate("quorumlab.app.navigate('do=up&do=kill+1')")
+    assert box_of(browser, "#stage")["top"] < box_of(browser, "#panel")["top"]
+
 
 def test_phone_shows_the_premise_the_changed_rule_and_undo_without_scrolling(
     browser, url, tmp_path
@@ -50,3 +108,5 @@ def test_phone_shows_the_premise_the_changed_rule_and_undo_without_scrolling(
     assert reader.texts(".played li") == ["labctl start 1"]
     reader.click("#level-brief-undo")
     assert reader.texts(".played li") == []
+    browser.evaluate("quorumlab.app.navigate('level=any-one-crash')")
+    assert reader.texts("#level-brief .limits") == ["Crash ×1"]

@@ -8,16 +8,43 @@ import { STORY, serverIn } from "../core/timeline.js";
 const EPOCH_COLOURS = 5;
 const MARKS_MAX = 5;
 const GAPS_MAX = 2; // outlines of missing blocks
+const BLOCK_LABEL_MAX = 3; // the layout has room for labels of this length
+const TEXT_PX_MIN = 12; // --smallest in picture.css
 const RECEIPT_LABEL_MAX = 5; // a longer label leaves room only for the outcome's sign
 const RECEIPT_SIGNS = { waiting: "…", ok: "✓", read: "←", missing: "∅", unknown: "?", error: "✕", lost: "✕", stale: "!" };
 
 /** @param {number} epoch */
 const colourOf = (epoch) => (epoch ? ((epoch - 1) % EPOCH_COLOURS) + 1 : 0);
 
+/**
+ * A sequential znode is known by its number, so its block has little else: `job…1` for `job-…1=a`.
+ * @param {string} label
+ */
+const blockText = (label) => label.replace(/^(.{0,3}).*(…\d+).*/, "$1$2");
+
 /** @param {Pick<Block, "label" | "epoch" | "safe">} block */
 export function blockElement({ label, epoch, safe }) {
   const attributes = { class: "block", "data-colour": colourOf(epoch), "data-safe": safe, title: label };
-  return el("span", attributes, el("b", {}, label), el("small", {}, `e${epoch}`));
+  return el("span", attributes, el("b", {}, blockText(label)), el("small", {}, `e${epoch}`));
+}
+
+/**
+ * How many of the last blocks a disk shows. Long labels take the room of older blocks, so that they stay readable.
+ * @param {{label: string}[]} blocks
+ * @param {Box} card
+ * @param {Layout} layout
+ */
+function countFitting(blocks, card, { em, blocks: most }) {
+  const labels = blocks.map(({ label }) => blockText(label)).reverse().slice(0, most);
+  if (labels.every((label) => label.length <= BLOCK_LABEL_MAX)) return most;
+  const characterWidth = 0.66 * Math.max(0.92 * em, TEXT_PX_MIN);
+  let room = card.width - 2.4 * em;
+  let count = 0;
+  for (const label of labels) {
+    room -= Math.max(2.6 * em, label.length * characterWidth + 0.7 * em);
+    if (room >= 0) count++;
+  }
+  return Math.max(1, count);
 }
 
 /**
@@ -73,7 +100,8 @@ export class ServerCard {
     let epoch = server.epoch ? t("node.epoch", server) : "";
     if (depth !== STORY) role = `${server.state} ${server.zxid}`;
     if (depth !== STORY && layout.shape === "tall") [role, epoch] = [server.state, server.zxid]; // no room for all three
-    place(element, /** @type {Box} */ (layout.boxes.get(sid)));
+    const box = /** @type {Box} */ (layout.boxes.get(sid));
+    place(element, box);
     element.dataset.state = server.state;
     element.toggleAttribute("data-crown", server.state === "LEADING" || server.leader === sid);
     element.dataset.alarm = alarm?.kind ?? "";
@@ -82,8 +110,8 @@ export class ServerCard {
     element.setAttribute("aria-label", [`n${sid}`, epoch, role, ...described].filter(Boolean).join(", "));
     fill(this.heading, el("b", {}, `n${sid}`), epoch && el("span", { class: "epoch", "data-colour": colourOf(server.epoch) }, epoch));
     fill(this.role, server.state === "DOWN" && icon("cross"), server.state === "PAUSED" && icon("pause"), role);
-    this.#drawBlocks(blocks, Math.max(0, layout.blocks - gaps.length), animated);
-    fill(this.gaps, ...gaps.map(({ label }) => el("span", { class: "block missing" }, el("b", {}, label))));
+    this.#drawBlocks(blocks, Math.max(0, countFitting([...blocks, ...gaps], box, layout) - gaps.length), animated);
+    fill(this.gaps, ...gaps.map(({ label }) => el("span", { class: "block missing" }, el("b", {}, blockText(label)))));
     const common = Math.max(0, Math.min(...Object.values(scene.marks)) - 1); // only the difference matters
     const shown = sid in scene.marks ? Math.min(scene.marks[sid] - common, MARKS_MAX) : 0;
     fill(this.marks, ...Array.from({ length: shown }, () => el("i")));

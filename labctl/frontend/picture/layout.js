@@ -25,8 +25,9 @@ const TALL_RINGS = {
  * The size of a card and of the whole ring, in em.
  * @param {number} count
  * @param {boolean} wide
+ * @param {boolean} short Height is scarcer than width.
  */
-function design(count, wide) {
+function design(count, wide, short) {
   if (count > (wide ? 9 : 6)) {
     const side = Math.max(22, count * 1.45);
     return { card: [3.4, 2.2], ring: [side, side], blocks: 0 };
@@ -35,6 +36,7 @@ function design(count, wide) {
   if (!wide && count <= 4) return { card: [10.2, 6.4], ring: [26, 17.5], blocks: 3 };
   if (!wide) return { card: [9.7, 6.6], ring: [27, 26], blocks: 3 };
   if (count <= 4) return { card: [13.5, 6.4], ring: [35, 20], blocks: 4 };
+  if (count === 5 && short) return { card: [11, 6.4], ring: [41, 22], blocks: 3 };
   return { card: [10.6, 6.4], ring: count <= 6 ? [38, 25] : [52, 33], blocks: 3 };
 }
 
@@ -65,7 +67,7 @@ function ringPoints(count, wide) {
  */
 export function layoutOf(width, height, sids) {
   const wide = width >= 560 && width > 1.1 * height;
-  const { card, ring, blocks } = design(sids.length, wide);
+  const { card, ring, blocks } = design(sids.length, wide, width > 2.1 * height);
   const client = wide ? [10.4, 9.6] : [Math.min(ring[0] + 12, 26), 3];
   const reserved = wide ? [client[0] + (sids.length > 1 ? 2.5 : 7), 0] : [0, client[1] + 1.6];
   const needed = [

@@ -76,6 +76,7 @@ export class CoursePane {
     Object.assign(lab.place, { chapter, card });
     this.draw();
     lab.savePlace();
+    this.#chapters.scrollIntoView({ block: "nearest" }); // on a phone, the page scrolls instead of the card
     const start = this.#card.querySelector("[data-start]")?.getAttribute("data-start");
     if (!start || !prepare) return;
     if (lab.place.exercise && !leaveExercise) this.#offerLab(start);
@@ -192,7 +193,7 @@ export class CoursePane {
       await lab.execute(job, command.textContent ?? "", { onExit });
       if (isCourseLab) this.#courseLink = session.link;
     });
-    stage.element.scrollIntoView({ block: "nearest" });
+    stage.reveal();
   }
 
   /**

@@ -130,7 +130,7 @@ export class ExercisesPane {
         lab.place.outcomes[key] = code === 0 ? "done" : "failed";
         this.#nextRefused = false;
         const { stage } = lab.app;
-        if (stage.player.playing) stage.element.scrollIntoView({ block: "nearest" }); // on a phone it is above
+        if (stage.player.playing) stage.reveal();
       };
       return button({ class: "run", "data-outcome": lab.place.outcomes[key] ?? "" }, () => lab.run(line, { onExit }), line);
     };

@@ -91,9 +91,12 @@ export class LabScreen {
     });
     const link = ownLab ? lab.link || this.openings[0].link : address;
     const from = this.#preview(link, !ownLab);
+    const isOwn = ownLab || link === this.openings[0].link;
+    this.panel.toggleAttribute("data-first", isOwn); // on a phone; a shared link opens on its picture
     const labs = ownLab && (lab.saved || lab.link) ? [lab.saved].filter((own) => own !== null) : await savedLabs();
     if (visit !== this.#opened) return;
     const saved = (ownLab ? labs[0] : findSaved(labs, address)) ?? null;
+    if (saved) this.panel.toggleAttribute("data-first", true);
     if (saved?.preview) stage.load(saved.preview);
     if (saved) this.#drawLoading(t("loading.saved"), saved.history.slice(-1));
     lab.select(saved, saved?.link ?? link);

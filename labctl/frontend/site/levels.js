@@ -26,7 +26,7 @@ const isImpossible = (level) => level.reasons.some(({ correct }) => correct);
 export class LevelsScreen {
   name = "levels";
   panel = el("div", { class: "levels" });
-  /** The premise, the goal and Undo, above the picture on a phone, where the panel is below it. */
+  /** The premise, the goal, Undo and the limited moves, above the picture on a phone, where the panel is below it. */
   tools = el("div", { id: "level-brief" });
   /** @type {Level | undefined} Undefined on the map. */
   level;
@@ -94,6 +94,7 @@ export class LevelsScreen {
       this.app.setLayout("panel");
     }
     this.#draw();
+    this.panel.scrollTop = 0;
   }
 
   close() {
@@ -221,7 +222,7 @@ export class LevelsScreen {
     if (this.app.screen !== this) return;
     const { level } = this;
     document.title = `${level ? local(level.title) : t("level.dare")} · quorumlab`;
-    fill(this.tools, ...(level ? [...this.#premise(level), this.result ? this.#resultButton() : this.#undoButton("brief-undo")] : []));
+    fill(this.tools, ...(level ? this.#briefView(level) : []));
     this.panel.classList.toggle("map", !level);
     fill(this.panel, ...(level ? this.#levelView(level) : this.#mapView()));
   }
@@ -263,6 +264,13 @@ export class LevelsScreen {
       bug && el("pre", { class: "bug" }, el("del", {}, `- ${bug.correct}`), el("ins", {}, `+ ${bug.planted}`)),
       el("p", { class: "goal" }, el("b", {}, t("level.goal")), goals.map(local).join(" ")),
     ];
+  }
+
+  /** @param {Level} level */
+  #briefView(level) {
+    if (this.result) return [...this.#premise(level), this.#resultButton()];
+    const limits = level.moves.filter((name) => level.limits[name]).map((name) => this.#describeMove(level, name));
+    return [...this.#premise(level), this.#undoButton("brief-undo"), limits.length > 0 && el("p", { class: "limits" }, limits.join(" · "))];
   }
 
   #resultButton() {

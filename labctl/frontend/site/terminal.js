@@ -65,6 +65,7 @@ export class Terminal {
         button({ id: "stop", "data-text": "stop" }, actions.interrupt),
         button({ id: "attach", "data-text": "attach" }, () => files.click()), files));
     player.addEventListener("change", () => this.#reveal());
+    new ResizeObserver(() => this.#scrollDown()).observe(this.screen); // a question on the last line stays in view
   }
 
   /** How many characters fit on a line. */

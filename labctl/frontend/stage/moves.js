@@ -72,7 +72,7 @@ export function standardMoves(target, scene) {
   const moves = running.length ? clientMoves(scene.leader || running[0], scene) : [];
   if (target) return moves;
   if (scene.leader) moves.push(move("kill-leader", ["kill", scene.leader]));
-  if (sids.some((sid) => serverIn(scene, sid).state === "DOWN")) moves.push(move("start-all", ["start", "down"]));
+  if (sids.some((sid) => serverIn(scene, sid).state === "DOWN" && !scene.removed.includes(sid))) moves.push(move("start-all", ["start", "down"]));
   if (scene.faults.length) moves.push(move("heal-all", ["heal", "--all"]));
   return moves;
 }

@@ -65,9 +65,9 @@ export class Stage {
     logs: el("div", { tabindex: 0 }),
     votes: el("div", { tabindex: 0 }),
   }, (name) => this.openView(name));
+  #bar = el("div", { class: "stage-bar" }, this.#verdict, this.#past, this.views.element, this.#depthGroup);
   element = el("section", { id: "stage", "data-label": "stage" },
-    el("div", { class: "stage-bar" }, this.#verdict, this.#past, this.views.element, this.#depthGroup),
-    ...Object.values(this.views.panels), this.#notice, this.#caption, this.#moves, this.transport.element);
+    this.#bar, ...Object.values(this.views.panels), this.#notice, this.#caption, this.#moves, this.transport.element);
 
   constructor() {
     this.player.addEventListener("change", () => this.draw());
@@ -114,6 +114,12 @@ export class Stage {
   setStepping(stepping) {
     this.stepping = stepping;
     this.draw();
+  }
+
+  /** On a phone, scroll to the picture and its caption, and no further. */
+  reveal() {
+    this.#caption.scrollIntoView({ block: "nearest" });
+    this.#bar.scrollIntoView({ block: "nearest" });
   }
 
   /** In step mode, deliver the oldest message. */
