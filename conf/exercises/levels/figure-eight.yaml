@@ -17,7 +17,7 @@ steps:
     setup:
     - labctl up
     - labctl do "create /x A"
-    - labctl do --client C --node 3 --session-timeout 40s "get /x"
+    - labctl do --client Bob --node 3 --session-timeout 40s "get /x"
     - labctl do --async --later --node 2 --session-timeout 40s "set /x B"
     - labctl hold 2-1
     - labctl hold 2-3
@@ -25,7 +25,7 @@ steps:
     - labctl kill 2
     - labctl heal --all
     - labctl hold "3->1" --from PROPOSAL
-    - labctl do --client C "set /x C"
+    - labctl do --client Bob "set /x C"
     - labctl kill 1,3
     - labctl heal --all
     moves:

@@ -11,8 +11,8 @@ runtimes:
 steps:
 - id: play
   say:
-    en: The code is correct again. n3 leads epoch 2, and x=B is saved on n1 and n3. n2 has been down since epoch 1. You have one wipe, one write and one read.
-    zh: 代码恢复正确了。n3 是 epoch 2 的 leader，x=B 已保存在 n1 和 n3 上。n2 从 epoch 1 起就一直宕机。清空磁盘、写入和读取，你各有一次机会。
+    en: n3 leads epoch 2, and x=B is saved on n1 and n3. n2 has been down since epoch 1. You have one wipe, one write and one read.
+    zh: n3 是 epoch 2 的 leader，x=B 已保存在 n1 和 n3 上。n2 从 epoch 1 起就一直宕机。清空磁盘、写入和读取，你各有一次机会。
   puzzle:
     setup:
     - labctl up
