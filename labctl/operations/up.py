@@ -110,6 +110,7 @@ def _start_existing(lab: OpenLab, spec: LabSpec, *, together: bool) -> list[Node
             console.print(Text("up.already.together", {"lab": lab.suffix}))
         return lab.conclude()
     console.print(Text("up.missing", {"lab": existing.lab, "nodes": tuple(down_sids)}))
+    lab.runtime.cancel_prepared_starts()
     if not traits(existing.runtime).forwarded:
         check_ports_free(existing, down_sids)
     return _bring_up(lab, fresh=False, together=together)

@@ -81,6 +81,10 @@ class Runtime(Protocol):
         """Do in advance, side by side, whatever starting these nodes allows."""
         return  # only containers have anything to prepare
 
+    def cancel_prepared_starts(self) -> None:
+        """Free the ports of nodes that a killed command prepared and did not start."""
+        return
+
     def start(self, sid: int) -> None:
         """Start one node with a fresh boot nonce (a random id for this start)."""
 

@@ -1,10 +1,14 @@
 """The lifecycle of a lab in containers: up, kill, start, pause and down."""
 
+from contextlib import closing
+from pathlib import Path
 from typing import Any
 
 import pytest
 from kazoo.client import KazooClient
 
+from labctl.config.topology import load
+from labctl.runtimes.registry import make_runtime
 from tools.harness.labs import Cli
 
 pytestmark = [pytest.mark.docker, pytest.mark.timeout(900)]
@@ -100,3 +104,24 @@ def test_links_between_containers_are_cut_and_healed(cli: Cli) -> None:
     ]
     assert "quorum: yes (3/3 voters)" in cli.ok("heal", "--all")
     assert cli.status()["faults"] == []
+
+
+@pytest.mark.slow
+def test_server_in_a_prepared_container_waits_for_its_start(cli: Cli) -> None:
+    cli.ok("up", "--runtime", "docker", "--base-port", str(cli.base_port))
+    lab = cli.environment["LABCTL_LAB"]
+    folder = Path(cli.environment["LABCTL_HOME"], "labs", lab)
+    runtime = make_runtime(load(folder), folder)
+    with closing(runtime.client):
+        containers = runtime.client.containers
+        for sid in (1, 3):
+            containers.get(f"quorumlab-{lab}-{sid}").remove(force=True)
+        list(runtime.create())
+        runtime.prepare_starts([1, 3])
+        runtime.start(1)  # and `up` is killed before it reaches n3
+        cli.ok("wait", "quorum")
+        containers.get(f"quorumlab-{lab}-1").restart()
+        cli.ok("wait", "quorum")
+        assert containers.get(f"quorumlab-{lab}-3").status == "running"
+        assert runtime.history(3) == []
+    assert "quorum: yes (3/3 voters)" in cli.ok("up")

@@ -48,6 +48,12 @@ from labctl.system.ports import LOOPBACK
 _UID = 1000  # the image's user
 _ADMIN_PORT = 8080
 _SAVED_CONF = "conf.tar"  # in the node's folder
+_HELD_MARKER = "held"  # in the node's folder: its container runs, but not its server
+_RELEASE_FILE = "logs/started"  # in the container, so it outlasts a `docker restart`
+_HELD_ENTRYPOINT = (
+    *("python3", "-m", "node.image.held"),
+    *(f"/{_RELEASE_FILE}", "/conf/zoo.cfg"),
+)
 _CREATING_MAX = 8  # containers at once; the SDK keeps ten connections
 _ROUNDING_S = 2e-6  # a timestamp has nanoseconds, of which Python keeps microseconds
 
@@ -61,11 +67,13 @@ class DockerRuntime(RemoteFiles):
         self.client = connect(topology.engine)
         super().__init__(topology, folder)
         self.image = ""  # "": the one that the node ran before
-        self._prepared: dict[int, Container] = {}  # created, and yet to be started
+        self._is_image_current = False  # an earlier release's cannot hold a server
+        self._prepared: dict[int, Callable[[], object]] = {}  # starts each server
 
     def create(self) -> Iterator[Text]:
         """Build the image on first use, create the network, and write the configs."""
         self.image = yield from ready(self.client)
+        self._is_image_current = True
         self._ensure_network()
         for sid in self.topology.sids:
             if not (self.topology.dynamic and self._container_by_name(sid)):
@@ -81,19 +89,37 @@ class DockerRuntime(RemoteFiles):
         super().configure(sid)
 
     def prepare_starts(self, sids: Sequence[int]) -> None:
-        """Create the containers of the nodes that have none yet, side by side."""
+        """Make the containers of the nodes that have none yet, side by side."""
         new_sids = [sid for sid in sids if self._container_by_name(sid) is None]
         with ThreadPoolExecutor(_CREATING_MAX) as pool:
-            containers = pool.map(self._replace_container, new_sids)
-            self._prepared = dict(zip(new_sids, containers, strict=True))
+            self._prepared = dict(
+                zip(new_sids, pool.map(self._prepare, new_sids), strict=True)
+            )
+
+    def _prepare(self, sid: int) -> Callable[[], object]:
+        """Make a node's container; return the call that starts its server."""
+        if sid in self.topology.java or not self._is_image_current:
+            return self._replace_container(sid).start
+        container = self._replace_container(sid, _HELD_ENTRYPOINT)
+        (self.node_folder(sid) / _HELD_MARKER).touch()
+        call(container.start)
+        return partial(container.put_archive, "/", pack({_RELEASE_FILE: b""}))
+
+    def cancel_prepared_starts(self) -> None:
+        """Remove the containers whose servers are still held."""
+        for sid in filter(self._is_held, self.topology.sids):
+            self._remove_old_container(sid)
+
+    def _is_held(self, sid: int) -> bool:
+        return (self.node_folder(sid) / _HELD_MARKER).exists()
 
     def start(self, sid: int) -> None:
         """Start the node in a fresh container on the same volume."""
-        container = self._prepared.pop(sid, None) or self._replace_container(sid)
-        call(container.start)
-        (self.node_folder(sid) / _SAVED_CONF).unlink(missing_ok=True)
+        call(self._prepared.pop(sid, None) or self._replace_container(sid).start)
+        for name in (_HELD_MARKER, _SAVED_CONF):
+            (self.node_folder(sid) / name).unlink(missing_ok=True)
 
-    def _replace_container(self, sid: int) -> Container:
+    def _replace_container(self, sid: int, entrypoint: Sequence[str] = ()) -> Container:
         """Return a new container that has the node's files and is not started."""
         self._remove_old_container(sid)
         conf_path = self.node_folder(sid) / _SAVED_CONF
@@ -104,7 +130,7 @@ class DockerRuntime(RemoteFiles):
         if not saved_conf:
             files["conf/zoo.cfg"] = (self.node_folder(sid) / "zoo.cfg").read_bytes()
         boot = os.urandom(4).hex()
-        container = call(self._new_container, sid, boot)
+        container = call(self._new_container, sid, boot, entrypoint)
         archives = (saved_conf, pack(files, _UID))
         for archive in filter(None, archives):  # each costs a mount
             call(container.put_archive, "/", archive)
@@ -146,7 +172,7 @@ class DockerRuntime(RemoteFiles):
     def process_state(self, sid: int) -> NodeRun:
         """Return the state of the node's container."""
         container = self._container(sid)
-        if container is None:
+        if container is None or self._is_held(sid):
             return NodeRun(DOWN)
         state: dict[str, Any] = container.attrs["State"]
         boot = str(container.labels.get(BOOT, ""))
@@ -238,7 +264,9 @@ class DockerRuntime(RemoteFiles):
                 labels={**self.labels, TOPOLOGY: to_json(self.topology)},
             )
 
-    def _new_container(self, sid: int, boot: str) -> Container:
+    def _new_container(
+        self, sid: int, boot: str, entrypoint: Sequence[str]
+    ) -> Container:
         member = self.topology.node(sid)
         labels = {**self.labels, NODE: str(sid)}
         volume = f"{self.prefix}-{sid}-data"
@@ -252,7 +280,7 @@ class DockerRuntime(RemoteFiles):
         network: Any = {self.prefix: api.create_endpoint_config(aliases=[f"n{sid}"])}
         image = self.image or config_files.IMAGE
         binds = [f"{volume}:/data:rw"]
-        options = {}
+        options: dict[str, Any] = {"entrypoint": list(entrypoint)} if entrypoint else {}
         if sid in self.topology.java:
             image = member.distribution if is_image(member.distribution) else image
             binds += java.mounts(member.distribution)

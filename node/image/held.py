@@ -1,0 +1,25 @@
+"""`python -m node.image.held FILE zoo.cfg`: runs the server once FILE exists.
+
+Starting a container and importing the server take most of a start. With this entry
+point a lab does both for all its nodes at once, and still starts the servers in order.
+"""
+
+import sys
+import time
+from pathlib import Path
+
+from node.__main__ import main as run_server
+
+_POLL_S = 0.01
+
+
+def main() -> None:
+    """Wait for the file, then run the server."""
+    release = Path(sys.argv.pop(1))
+    while not release.exists():
+        time.sleep(_POLL_S)
+    run_server()
+
+
+if __name__ == "__main__":
+    main()
