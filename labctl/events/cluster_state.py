@@ -9,7 +9,15 @@ from typing import NamedTuple
 
 from labctl.events import lab_events
 from labctl.events.ballots import Ballots, advance_ballots
-from labctl.events.log_comparison import NodeLog, Spans, advance_log, union_spans
+from labctl.events.log_comparison import (
+    NodeLog,
+    Spans,
+    advance_log,
+    batch_spans,
+    spans_up_to,
+    subtract_spans,
+    union_spans,
+)
 from labctl.events.quorum import Quorum
 from labctl.events.states import LEADING, LOOKING
 from node import events, fault_events, service_events
@@ -44,6 +52,7 @@ class NodeState(NamedTuple):
     log: NodeLog = NodeLog()  # on disk: its transactions
     quorum_port: int = 0  # where it listens as leader; 0: it does not, or unknown
     failed_dial: events.LeaderUnreachable | None = None  # since its last election
+    unlogged: Spans = ()  # applied while it caught up, and not on its disk
 
     @property
     def status(self) -> str:
@@ -181,11 +190,38 @@ def with_epoch(cluster: ClusterState, record: events.Record) -> events.Record:
 def _advance_node(peer: NodeState, record: events.Record) -> NodeState:
     event = record.event
     peer = _track_role(_track_connections(_track_learners(peer, event), event), event)
+    peer = _track_unlogged(peer, event)
     ballots = advance_ballots(peer.ballots, record)
     log = advance_log(peer.log, event)
     if ballots is peer.ballots and log is peer.log:
         return peer
     return peer._replace(ballots=ballots, log=log)
+
+
+def _track_unlogged(peer: NodeState, event: object) -> NodeState:
+    """Track the transactions that a learner has caught up on in memory only."""
+    unlogged = peer.unlogged
+    if isinstance(event, events.TxnsCommitted) and not peer.serving:
+        applied = batch_spans(event.first, event.last, event.txns)
+        on_disk = ((0, peer.log.base), *peer.log.logged)
+        unlogged = union_spans(unlogged, subtract_spans(applied, on_disk))
+    if not unlogged:
+        return peer
+    match event:
+        case events.TxnsLogged(first=first, last=last, txns=txns):
+            unlogged = subtract_spans(unlogged, batch_spans(first, last, txns))
+        case events.SyncReceived(mode="TRUNC", zxid=zxid):
+            unlogged = spans_up_to(unlogged, zxid)
+        case events.SyncReceived(mode="SNAP"):
+            unlogged = ()
+        case events.SnapshotTaken(zxid=zxid):  # it is written from memory
+            saved = spans_up_to(unlogged, zxid)
+            unlogged = subtract_spans(unlogged, saved)
+            logged = union_spans(peer.log.logged, saved)
+            peer = peer._replace(log=peer.log._replace(logged=logged))
+        case _:
+            pass
+    return peer._replace(unlogged=unlogged)
 
 
 def _track_commits(cluster: ClusterState, record: events.Record) -> ClusterState:

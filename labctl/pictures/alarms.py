@@ -9,6 +9,7 @@ from typing import NamedTuple
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import ClientDid, NodeWiped, VerbGiven
 from labctl.events.states import LEADING
+from labctl.i18n.text import Text
 from labctl.pictures.requests import request_of
 from labctl.pictures.write_captions import Caption, caption
 from labctl.pictures.writes import Write, Writes, acknowledged_zxid, label_of
@@ -24,6 +25,7 @@ class Alarm(NamedTuple):
     caption: Caption
     nodes: tuple[int, ...]
     missing: tuple[Write, ...] = ()  # from these servers
+    is_late: bool = False  # the missing writes are not lost, and may still arrive
 
 
 class Alarms:
@@ -108,6 +110,8 @@ class Alarms:
         voters = tuple(sorted(decision.votes)) or (leader,)
         why, nodes = self._cause_of_loss(lost[-1], voters, state)
         text = caption("lost", why, write=lost[-1].label, leader=leader, nodes=nodes)
+        if why == "alone":  # the first story, which has not defined "committed"
+            text = text._replace(what=Text("caption.lost.saved", text.what.params))
         return Alarm("lost", text, voters, tuple(lost))
 
     def _cause_of_loss(
@@ -157,7 +161,7 @@ class Alarms:
         why = "lost" if is_lost else ""
         text = caption("stale", why, node=reply.node, old=label, write=newest.label)
         missing = () if _is_among(newest, held) else (newest,)
-        return Alarm("stale", text, (reply.node,), missing)
+        return Alarm("stale", text, (reply.node,), missing, is_late=not is_lost)
 
 
 def _is_among(write: Write, others: list[Write]) -> bool:

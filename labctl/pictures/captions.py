@@ -164,8 +164,8 @@ class Captions:
             return None
         self.reported.add(("voter", sid))
         if rule == "zxid" and old in state.peers:
-            held_writes = writes.held_by(new, state)
-            if writes.by_zxid and held_writes == writes.held_by(old, state):
+            known_writes = writes.known_to(new, state)
+            if writes.by_zxid and known_writes == writes.known_to(old, state):
                 rule = "sessions"
                 self.marks = {
                     voter: writes.count_session_records(voter, state) for voter in side

@@ -92,8 +92,10 @@ class Client:
             hop = (CLIENT, event.node)
             messages.append(self._message("REQUEST", hop, number, question))
         answer = {"ok": "OK", "read": label}.get(status, event.result)
-        messages.append(self._message("REPLY", (event.node, CLIENT), number, answer))
-        return messages
+        reply = self._message("REPLY", (event.node, CLIENT), number, answer)
+        if status in ("missing", "error"):
+            reply["failure"] = status
+        return [*messages, reply]
 
     def _pending_receipt(self, event: ClientDid, zxid: int) -> Receipt | None:
         for receipt in self.receipts:

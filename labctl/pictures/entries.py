@@ -162,6 +162,7 @@ def _alarm_to_json(alarm: Alarm) -> Entry:
         "why": why and translations(why),
         "nodes": alarm.nodes,
         "missing": blocks(list(alarm.missing)),
+        "late": alarm.is_late,
     }
 
 

@@ -12,7 +12,7 @@ from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.lab_events import FaultSet
 from labctl.events.log_comparison import Spans, count, doomed, stored, subtract_spans
 from labctl.events.states import LOOKING
-from labctl.pictures.writes import Writes, blocks
+from labctl.pictures.writes import Writes
 from node.zxid import show
 
 Scene = dict[str, Any]
@@ -58,8 +58,9 @@ class Frames:
             log_changed = before is None or peer.log is not before.log or committed
             if log_changed:
                 parts["logs"][sid] = _log(peer, state)
-            if log_changed or writes.version != self.writes_version:
-                parts["blocks"][sid] = blocks(writes.held_by(sid, state))
+            memory_changed = before is not None and peer.unlogged != before.unlogged
+            if log_changed or memory_changed or writes.version != self.writes_version:
+                parts["blocks"][sid] = writes.blocks_on(sid, state)
         return parts
 
 

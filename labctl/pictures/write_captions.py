@@ -78,11 +78,31 @@ def sync_caption(
                 why = "safe" if any(write.safe for write in dropped_writes) else ""
                 result = caption("dropped", why, node=sid, write=_named(dropped_writes))
                 return result._replace(why=None) if state.changed_rule else result
+        case events.UpToDate() if sid in state.peers:
+            if unlogged := writes.unlogged_on(sid, state):
+                return caption("unlogged", node=sid, write=_named(unlogged))
+        case events.SnapshotTaken() if sid in before.peers:
+            held = writes.held_by(sid, state)
+            if saved := [w for w in writes.unlogged_on(sid, before) if w in held]:
+                return caption("snapshot-taken", node=sid, write=_named(saved))
         case events.LeaderEstablished(epoch=epoch) if len(state.voters) > 1:
+            if warning := _unlogged_history_caption(record.event, sid, state, writes):
+                return warning
             adopted_writes = _named(writes.newly_safe_writes)
             why = "adopted" if adopted_writes else ""
             result = caption("ready", why, node=sid, epoch=epoch, write=adopted_writes)
             return result._replace(why=None) if state.groups else result
+    return None
+
+
+def _unlogged_history_caption(
+    event: events.LeaderEstablished, leader: int, state: ClusterState, writes: Writes
+) -> Caption | None:
+    """Caption an epoch whose history is not on the disks that acknowledged it."""
+    for sid in event.sids:
+        if sid in state.peers and (unlogged := writes.unlogged_on(sid, state)):
+            params = {"epoch": event.epoch, "holder": sid, "write": _named(unlogged)}
+            return caption("ready", "unlogged", node=leader, **params)
     return None
 
 

@@ -88,6 +88,23 @@ class Writes:
         writes += [write for key, write in self.replaced.items() if key[0] == sid]
         return sorted(writes)
 
+    def unlogged_on(self, sid: int, state: ClusterState) -> list[Write]:
+        """Return the writes that a server has in memory only, oldest first."""
+        unlogged = state.peers[sid].unlogged
+        return [w for w in self.by_zxid.values() if spans_contain(unlogged, w.zxid)]
+
+    def known_to(self, sid: int, state: ClusterState) -> list[Write]:
+        """Return the writes on a server's disk or in its memory, oldest first."""
+        return sorted({*self.held_by(sid, state), *self.unlogged_on(sid, state)})
+
+    def blocks_on(self, sid: int, state: ClusterState) -> list[Block]:
+        """Return a server's newest writes as JSON data for the page to draw."""
+        unlogged = self.unlogged_on(sid, state)
+        return [
+            write.block() | ({"unlogged": True} if write in unlogged else {})
+            for write in self.known_to(sid, state)[-BLOCKS_MAX:]
+        ]
+
     def holders(self, write: Write, state: ClusterState) -> tuple[int, ...]:
         """Return the voters that have this write on disk."""
         return tuple(sid for sid in state.voters if self._has(sid, write, state))
@@ -100,14 +117,19 @@ class Writes:
 
     def missing_on(self, sid: int, source: int, state: ClusterState) -> list[Write]:
         """Return the writes that `source` has and server `sid` lacks."""
-        writes = self.held_by(source, state)
-        return [write for write in writes if not _holds(sid, write, state)]
+        unlogged = self.unlogged_on(sid, state)
+        return [
+            write
+            for write in self.known_to(source, state)
+            if not _holds(sid, write, state) and write not in unlogged
+        ]
 
     def count_session_records(self, sid: int, state: ClusterState) -> int:
         """Count the transactions in a server's log after its last write."""
-        writes = self.held_by(sid, state)
+        peer = state.peers[sid]
+        writes = self.known_to(sid, state)
         last_write = writes[-1].zxid if writes else 0
-        spans = stored(state.peers[sid].log, state.agreed)
+        spans = (*stored(peer.log, state.agreed), *peer.unlogged)
         return count(spans) - count(spans_up_to(spans, last_write))
 
     def _has(self, sid: int, write: Write, state: ClusterState) -> bool:
@@ -166,6 +188,7 @@ _DISK_CHANGE_EVENTS = (
     events.TxnsCommitted,
     events.LeaderEstablished,
     events.UpToDate,
+    events.SnapshotTaken,
 )
 
 

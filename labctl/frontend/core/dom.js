@@ -92,6 +92,18 @@ export function fillKeepingFocus(parent, ...children) {
   }
 }
 
+/**
+ * Scroll only this container: `scrollIntoView` would also move a phone's page away from the picture.
+ * @param {Element} container
+ * @param {Element} child
+ */
+export function scrollWithin(container, child) {
+  const outer = container.getBoundingClientRect();
+  const inner = child.getBoundingClientRect();
+  const margin = parseFloat(getComputedStyle(container).paddingBottom);
+  container.scrollTop += Math.max(0, inner.bottom + margin - outer.bottom) + Math.min(0, inner.top - outer.top);
+}
+
 const ICONS = {
   back: "M10 3L5 8l5 5",
   forward: "M6 3l5 5-5 5",

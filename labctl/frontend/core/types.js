@@ -9,6 +9,7 @@
  * @property {string} label
  * @property {number} epoch
  * @property {boolean} safe A majority has had it on disk.
+ * @property {boolean} [unlogged] This server has it in memory only.
  */
 
 /**
@@ -47,6 +48,7 @@
  * @property {Translated} why
  * @property {number[]} nodes
  * @property {Block[]} missing From these servers.
+ * @property {boolean} late The missing writes are not lost, and may still arrive.
  */
 
 /** @typedef {Partial<Record<"committed" | "doomed" | "logged" | "cut", number[][]>> & {snapshot?: number}} Log */
@@ -83,6 +85,7 @@
  * @property {number} [lost]
  * @property {string} contents
  * @property {Block[]} [blocks]
+ * @property {"missing" | "error"} [failure] Of the request that a reply answers.
  */
 
 /** @typedef {{what: Translated, why?: Translated | null, purpose?: string, routine?: boolean, silence?: number[]}} Caption `silence`: who timed out, waiting for whom. */

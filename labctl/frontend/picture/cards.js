@@ -22,10 +22,29 @@ const colourOf = (epoch) => (epoch ? ((epoch - 1) % EPOCH_COLOURS) + 1 : 0);
  */
 const blockText = (label) => label.replace(/^(.{0,3}).*(…\d+).*/, "$1$2");
 
-/** @param {Pick<Block, "label" | "epoch" | "safe">} block */
-export function blockElement({ label, epoch, safe }) {
-  const attributes = { class: "block", "data-colour": colourOf(epoch), "data-safe": safe, title: label };
-  return el("span", attributes, el("b", {}, blockText(label)), el("small", {}, `e${epoch}`));
+/** @param {Pick<Block, "label" | "epoch" | "safe" | "unlogged">} block */
+export function blockElement({ label, epoch, safe, unlogged }) {
+  const attributes = { class: "block", "data-colour": colourOf(epoch), "data-safe": safe, "data-unlogged": unlogged, title: label };
+  return el("span", attributes, el("b", {}, blockText(label)), el("small", {}, unlogged ? t("block.memory") : `e${epoch}`));
+}
+
+/**
+ * The outline of a block that a server should have.
+ * @param {string} label
+ * @param {boolean} late It is not lost, and may still arrive.
+ */
+export function gapElement(label, late) {
+  return el("span", { class: `block ${late ? "late" : "missing"}` }, el("b", {}, blockText(label)));
+}
+
+/**
+ * The writes that the scene's alarm misses on a server.
+ * @param {Scene} scene
+ * @param {number} sid
+ */
+export function missingOn({ alarm, blocks }, sid) {
+  if (!alarm?.nodes.includes(sid)) return [];
+  return alarm.missing.filter(({ zxid, label }) => !blocks[sid]?.some((held) => held.zxid === zxid && held.label === label));
 }
 
 /**
@@ -94,7 +113,7 @@ export class ServerCard {
     if (server.state === "DOWN" && scene.removed.includes(sid)) server = { ...server, state: "REMOVED" };
     const blocks = scene.blocks[sid] ?? [];
     const alarm = scene.alarm?.nodes.includes(sid) ? scene.alarm : null;
-    const missing = (alarm?.missing ?? []).filter(({ zxid, label }) => !blocks.some((held) => held.zxid === zxid && held.label === label));
+    const missing = missingOn(scene, sid);
     const gaps = missing.slice(-GAPS_MAX);
     let role = roleOf(sid, server);
     let epoch = server.epoch ? t("node.epoch", server) : "";
@@ -105,13 +124,16 @@ export class ServerCard {
     element.dataset.state = server.state;
     element.toggleAttribute("data-crown", server.state === "LEADING" || server.leader === sid);
     element.dataset.alarm = alarm?.kind ?? "";
-    const described = blocks.map((block) => t(block.safe ? "block.safe" : "block.pending", block));
+    const described = blocks.map((block) => {
+      if (block.unlogged) return t("block.unlogged", block);
+      return t(block.safe ? "block.safe" : "block.pending", block);
+    });
     described.push(...missing.map((block) => t("block.missing", block)));
     element.setAttribute("aria-label", [`n${sid}`, epoch, role, ...described].filter(Boolean).join(", "));
     fill(this.heading, el("b", {}, `n${sid}`), epoch && el("span", { class: "epoch", "data-colour": colourOf(server.epoch) }, epoch));
     fill(this.role, server.state === "DOWN" && icon("cross"), server.state === "PAUSED" && icon("pause"), role);
     this.#drawBlocks(blocks, Math.max(0, countFitting([...blocks, ...gaps], box, layout) - gaps.length), animated);
-    fill(this.gaps, ...gaps.map(({ label }) => el("span", { class: "block missing" }, el("b", {}, blockText(label)))));
+    fill(this.gaps, ...gaps.map(({ label }) => gapElement(label, Boolean(alarm?.late))));
     const common = Math.max(0, Math.min(...Object.values(scene.marks)) - 1); // only the difference matters
     const shown = sid in scene.marks ? Math.min(scene.marks[sid] - common, MARKS_MAX) : 0;
     fill(this.marks, ...Array.from({ length: shown }, () => el("i")));
@@ -137,7 +159,7 @@ export class ServerCard {
     }
     shown.forEach((block, index) => {
       let element = this.blocks.get(block.zxid);
-      if (element?.title !== block.label) {
+      if (element?.title !== block.label || element.hasAttribute("data-unlogged") !== Boolean(block.unlogged)) {
         element?.remove();
         element = blockElement(block);
         this.blocks.set(block.zxid, element);

@@ -19,13 +19,13 @@ const BLOCKS_MAX = 3;
  * @param {number} depth
  */
 function messageElement(message, scene, depth) {
-  const { kind, contents, purpose, source, target } = message;
+  const { kind, contents, purpose, source, target, failure } = message;
   const onDisks = Object.values(scene.blocks).flat();
   const carried = CARRIERS.includes(kind) ? (message.blocks ?? []).slice(-BLOCKS_MAX) : [];
-  const blocks = carried.map((block) => onDisks.find(({ zxid }) => zxid === block.zxid) ?? block);
+  const blocks = carried.map((block) => onDisks.find(({ zxid, unlogged }) => zxid === block.zxid && !unlogged) ?? block);
   let label = kind;
   if (purpose === "client" && !blocks.length) {
-    label = contents;
+    label = depth === STORY && failure === "missing" ? t("receipt.missing") : contents;
   } else if (depth === STORY && kind === "PROPOSAL" && blocks.length && blocks.every(({ safe }) => safe)) {
     label = t("message.late");
   } else if (depth === STORY && hasPhrase(`message.${kind}`)) {
@@ -33,7 +33,7 @@ function messageElement(message, scene, depth) {
   } else if (kind === "NOTIFICATION") {
     label = t("message.vote", { candidate: contents.split(" ")[0] });
   }
-  const attributes = { class: `message ${purpose}`, "data-kind": kind, "data-source": source, "data-target": target };
+  const attributes = { class: `message ${purpose}`, "data-kind": kind, "data-source": source, "data-target": target, "data-failure": failure };
   return el("div", attributes,
     blocks.length > 0 && el("span", { class: "cargo" }, ...blocks.map(blockElement)),
     el("span", { class: "label" }, label));

@@ -9,7 +9,7 @@ import { ClientCard, ServerCard } from "./cards.js";
 import { layoutOf } from "./layout.js";
 import { handleOf, linksOf, majoritiesOf, votesOf, wireOf } from "./links.js";
 import { drawMessages, markSaved } from "./messages.js";
-import { timerOf } from "./silence.js";
+import { heartbeatsOf, timersOf } from "./silence.js";
 
 /** @typedef {{kind: "server", sid: number} | {kind: "link", a: number, b: number} | {kind: "client"}} Target */
 
@@ -28,6 +28,8 @@ export class Picture {
   isEnabled = () => false;
   /** @type {(target: Target) => boolean} Whether a link can be held, but not cut. */
   onlyHolds = () => false;
+  /** Recordings have no heartbeats, so they can be drawn only on a healthy ensemble at rest. */
+  showsHeartbeats = false;
   /** @type {Map<number, ServerCard>} */
   #servers = new Map();
   /** @type {Step | null} */
@@ -70,7 +72,7 @@ export class Picture {
     this.element.toggleAttribute("data-crowded", [5, 6].includes(timeline.sids.length));
     if (!width) return;
     const layout = layoutOf(width, height, timeline.sids);
-    const look = [width, height, language()].join();
+    const look = [width, height, language(), this.showsHeartbeats].join();
     const isNew = step !== this.#drawnStep;
     const animated = isNew && step.animated && !reducedMotion.matches;
     if (isNew || look !== this.#drawnLook) {
@@ -80,7 +82,8 @@ export class Picture {
       this.messages.replaceChildren(...drawMessages(step, inFlight, layout, { depth, animated }));
       const silence = this.player.caption?.silence;
       const isTimeout = timeline.stopAt(this.player.position, depth) === timeline.stopAt(this.player.position, STORY);
-      if (silence && isTimeout) this.messages.append(timerOf(silence, layout, animated ? step.arrivalMs : 0));
+      if (silence && isTimeout) this.messages.append(...timersOf(silence, scene, layout, animated ? step.arrivalMs : 0));
+      if (this.showsHeartbeats) this.messages.append(...heartbeatsOf(scene, layout, !reducedMotion.matches));
     }
     this.#drawnStep = step;
     this.#drawnLook = look;

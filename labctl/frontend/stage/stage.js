@@ -5,11 +5,11 @@
 /** @import {Move, Moves} from "./moves.js" */
 /** @import {LogRow} from "./tables.js" */
 import { commandLine } from "../core/commands.js";
-import { button, el, fill, fillKeepingFocus, icon } from "../core/dom.js";
+import { button, el, fill, fillKeepingFocus, icon, singleClick } from "../core/dom.js";
 import { language, local, onLanguageChange, t } from "../core/i18n.js";
 import { Player } from "../core/player.js";
 import { PROTOCOL, SOURCE, STORY, Timeline } from "../core/timeline.js";
-import { blockElement } from "../picture/cards.js";
+import { blockElement, gapElement, missingOn } from "../picture/cards.js";
 import { faultName } from "../picture/links.js";
 import { Picture, keyOf } from "../picture/picture.js";
 import { DiagramView } from "./diagram.js";
@@ -23,6 +23,7 @@ import { Transport } from "./transport.js";
  * @property {Moves} [moves] What can be done on the picture; nothing if left out.
  * @property {(move: Move) => unknown} [onMove]
  * @property {(sid: number) => (() => void) | undefined} [onServer] Without moves: what a click on a server does.
+ * @property {boolean} [heartbeats] Draw the leader's heartbeats.
  * @property {boolean} [transport] Show the playback controls.
  * @property {boolean} [details] Offer the other depths and views.
  * @property {boolean} [live] The end of the timeline is the present, so the past is labelled.
@@ -33,6 +34,7 @@ import { Transport } from "./transport.js";
 
 const HELD_MAX = 8; // messages offered in step mode
 const CLIENT_MOVES = ["write", "read", "send"];
+const STEP_MOVES = ["step", "deliver"];
 
 export class Stage {
   player = new Player();
@@ -82,6 +84,7 @@ export class Stage {
   configure(options) {
     this.options = options;
     this.picture.selection = null;
+    this.picture.showsHeartbeats = Boolean(options.heartbeats);
     this.picture.isEnabled = (target) => {
       if (options.moves) return options.moves(target, this.player.timeline.latest).length > 0;
       return target.kind === "server" && Boolean(options.onServer?.(target.sid));
@@ -214,6 +217,13 @@ export class Stage {
       item(blockElement({ label: "", epoch: 1, safe: false }), t("legend.pending")),
       item(blockElement({ label: "", epoch: 1, safe: true }), t("legend.safe")),
     ];
+    if (Object.values(scene.blocks).flat().some(({ unlogged }) => unlogged)) {
+      items.push(item(blockElement({ label: "", epoch: 1, safe: true, unlogged: true }), t("legend.unlogged")));
+    }
+    if (timeline.sids.some((sid) => missingOn(scene, sid).length)) {
+      const late = Boolean(scene.alarm?.late);
+      items.push(item(gapElement("", late), t(late ? "legend.late" : "legend.missing")));
+    }
     this.#legend.hidden = !timeline.sids.length;
     fill(this.#legend, ...items, ...faults.map((fault) => el("span", { class: "fault" }, faultName(fault))));
   }
@@ -239,9 +249,18 @@ export class Stage {
     this.#moves.toggleAttribute("data-selected", Boolean(selection));
     fillKeepingFocus(this.#moves,
       subject && el("span", { class: "subject" }, subject),
-      ...offered.map((move) => button({ class: "move", "data-move": move.name }, () => this.#make(move),
+      ...offered.map((move) => button({ class: "move", "data-move": move.name }, this.#onClickOf(move),
         el("b", {}, move.label), el("code", {}, commandLine(move.args).replace("labctl ", "")))),
       selection && button({ class: "plain", "aria-label": t("close") }, () => this.select(null), icon("cross")));
+  }
+
+  /**
+   * A double click makes one move, except in step mode, where clicking fast is the point.
+   * @param {Move} move
+   */
+  #onClickOf(move) {
+    const make = () => this.#make(move);
+    return STEP_MOVES.includes(move.name) ? make : singleClick(make);
   }
 
   /** @returns {Move[]} */

@@ -53,11 +53,13 @@ def test_lost_write_turns_its_receipt_red_and_is_missing_on_the_voters():
     assert receipts(last) == [("x=A", "ok"), ("x=B", "lost")]
     assert last["alarm"]["nodes"] == (1, 3)
     assert [block["label"] for block in last["alarm"]["missing"]] == ["x=B"]
+    assert not last["alarm"]["late"]
 
 
 def test_only_the_read_from_the_server_that_is_behind_is_stale():
     _, last = solve("read-the-past")
     assert receipts(last)[-3:] == [("x=A", "stale"), ("x=B", "read"), ("x=B", "read")]
+    assert last["alarm"]["late"]
 
 
 def test_two_writes_with_one_zxid_are_each_drawn_on_their_own_disks():

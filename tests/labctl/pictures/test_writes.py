@@ -41,6 +41,19 @@ def test_session_transactions_are_drawn_only_if_they_decide_an_election():
     assert (last["leader"], last["marks"]) == (1, {})
 
 
+def test_write_that_a_follower_never_logs_is_in_memory_until_a_snapshot():
+    setup = ["up --bug diff-never-logged", CREATE_COMMAND, "kill 3", 'do "set /x 2"']
+
+    def blocks_on_n3(*commands):
+        _, last = record(setup, ["start 3", *commands])
+        return [(block["label"], "unlogged" in block) for block in last["blocks"][3]]
+
+    assert blocks_on_n3() == [("x=1", False), ("x=2", True)]
+    assert blocks_on_n3("kill 3") == [("x=1", False)]
+    # A new leader takes a snapshot, and that is what n3 recovers from.
+    assert blocks_on_n3("kill 2", "kill 3") == [("x=1", False), ("x=2", False)]
+
+
 def test_recording_may_leave_a_write_unanswered():
     setup = ["up", CREATE_COMMAND, 'do --client C "get /x"', 'hold "2->*"']
     _, last = record(setup, ['do --client C "set /x 2"'])

@@ -698,6 +698,7 @@ def dropped_write_had_majority(c):
 @claim(
     "Its whole log is now on a majority of disks, so .+ is committed too",
     "A majority now has its log",
+    "A majority has joined it",
 )
 def majority_adopted(c):
     return len({c.sid, *c.node.acks} & c.facts.voters) >= c.facts.majority
