@@ -25,6 +25,8 @@ from rich.cells import cell_len
 
 from labctl.classroom.exercises import folders
 from labctl.classroom.exercises.names import public_name
+from labctl.execution.parser import parse
+from labctl.i18n.quoting import join_command
 from labctl.i18n.text import ENGLISH, Text, text
 from labctl.shipped import SHIPPED
 
@@ -46,6 +48,7 @@ _CHOICES_PATTERN = re.compile(r"<!-- choices: (.*?) -->")
 _START_PATTERN = re.compile(r"<!-- start: (.*?) -->")
 # `up` replaces the lab by itself, and the card shows the exported picture.
 _TERMINAL_COMMANDS = ("labctl down ", "labctl export ")
+_RUN_BUTTON = re.compile(r'class="run"[^>]*>labctl (.*?)</button>')
 _OUTCOME_COMMENT = "<!-- outcome -->"
 _OUTCOME_HTML = '<p class="outcome" role="status"></p>'
 
@@ -62,11 +65,32 @@ def chapter(path: Path) -> dict[str, Any]:
     body = _TERMINAL_SECTION.sub("", _NAVIGATION_PATTERN.sub("", body))
     body = _BROWSER_TEXT.sub(r"\1", body)
     lang = "zh" if ".zh" in path.suffixes else ENGLISH
-    cards = []
+    cards: list[dict[str, Any]] = []
     for heading, blocks in _split_sections(body):
         markup = [_make_interactive(block, path.parent, lang) for block in blocks]
         cards += [{"heading": heading, "html": html} for html in _fill_cards(markup)]
+    _add_needed_commands(cards)
     return {"title": title.lstrip("# "), "cards": cards}
+
+
+def _add_needed_commands(cards: list[dict[str, Any]]) -> None:
+    """Give each card the commands that made the lab it describes, as in a link."""
+    commands: list[str] = []
+    is_automatic = True  # no button has a part in them yet
+    for card in cards:
+        lines = [unescape(line) for line in _RUN_BUTTON.findall(card["html"])]
+        if start := re.search(r'data-start="(.*?)"', card["html"]):
+            commands = [] if start[1] == "down" else [start[1]]
+            is_automatic = True
+        leaves_lab = bool(lines) and lines[0].startswith(("up", "ex start", "sim"))
+        card["needs"] = [] if is_automatic or leaves_lab else list(commands)
+        for args in map(shlex.split, lines):
+            command = parse(args).command
+            if args[0] in ("up", "sim", "ex"):
+                commands = []
+            if command and command.scriptable and command.changes_lab:
+                commands.append(join_command(args))
+                is_automatic = False
 
 
 def _split_sections(body: str) -> list[tuple[str, list[str]]]:

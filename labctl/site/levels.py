@@ -1,6 +1,7 @@
 """Levels in the browser: the map's data, and the game that runs in the tab's lab."""
 
 import shlex
+from collections import Counter
 from collections.abc import Sequence
 from typing import Any
 
@@ -36,6 +37,7 @@ class Game:
         self.puzzle = level.puzzle
         self.checks = level.steps[0].checks
         self.box = box
+        self.refusals = 0  # requests that no server took, which are not moves
         for line in self.puzzle.setup:
             box.run(split_command(line, {})[1:], mute=True)
         self.setup_length = len(box.commands)
@@ -56,12 +58,15 @@ class Game:
             return text(Text("level.wipe-running"), lang)
         before = self.played
         replies = self._request_count()
-        error = self.box.run(list(args), mute=True).err.partition("\n")[0]
+        result = self.box.run(list(args), mute=True)
         if move_name(args) in ("read", "write") and self._request_count() == replies:
             if self.played != before:
                 self.box.run(["undo"], mute=True)
-            return text(Text("level.refused"), lang)
-        return error
+            self.refusals += 1
+            return text(_refusal(args), lang)
+        if result.error and result.error.message.key == "settle.leaders":
+            return ""  # the planted rule at work, as the picture shows
+        return result.err.partition("\n")[0]
 
     def status(self) -> Json:
         """Return the moves made and available, and whether the goal is reached."""
@@ -76,6 +81,8 @@ class Game:
             "deadEnd": bool(dead_end and judge(dead_end, state).passed),
             "played": [shlex.join(args) for args in self.played],
             "available": self._available_moves(),
+            "used": Counter(map(move_name, self.played)),
+            "refusals": self.refusals,
             "value": unused_value(command.args for command in self.box.commands),
             "solved": all(judge(check.form, state).passed for check in self.checks),
         }
@@ -109,6 +116,12 @@ class Game:
 
     def _available_moves(self) -> list[str]:
         return available_moves(self.puzzle, self.played)
+
+
+def _refusal(args: Sequence[str]) -> Text:
+    if "--node" in args:
+        return Text("level.refused.node", {"node": args[args.index("--node") + 1]})
+    return Text("level.refused")
 
 
 def level_map() -> list[Json]:

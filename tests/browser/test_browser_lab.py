@@ -128,6 +128,7 @@ def test_course_chapters_can_be_completed_by_clicking_their_commands(reader, tmp
         with Sandbox(7) as box, pytest.MonkeyPatch.context() as patch:
             patch.chdir(tmp_path)
             while not is_last_card:
+                assert reader.texts(".skipped") == []
                 if reader.texts(".prediction"):
                     reader.click(".prediction button")
                 for index, command in enumerate(reader.texts(COMMAND_SELECTOR)):
@@ -158,6 +159,7 @@ def test_course_asks_before_it_shows_and_then_marks_the_prediction(url, tmp_path
         while not reader.texts(".prediction"):
             reader.click("#card-next")
         assert reader.texts(".server") == [], "no crown gives the answer away"
+        assert "My labs" in reader.texts(".kept")[0]
         reader.click(".prediction button", 2)
         reader.reload()
         assert reader.texts(".prediction [aria-pressed=true]") == ["It was chance"]
@@ -182,6 +184,11 @@ def test_course_asks_before_it_shows_and_then_marks_the_prediction(url, tmp_path
         reader.click("#tab-course")
         reader.click("#card-next")
         assert len(reader.texts(".server")) == 3
+
+        while not reader.texts(".skipped"):
+            reader.click("#card-next")
+        reader.click(".skipped button")
+        assert reader.leader == 3, "the skipped card kills the leader"
 
 
 def test_browser_submissions_get_the_same_grade_from_the_cli(reader):
@@ -389,8 +396,9 @@ def test_page_prompts_for_a_name_and_confirms_before_forfeiting_points(url, tmp_
         reader.click(".exercise[data-id=kill-leader]")
         assert reader.page.evaluate("document.activeElement.id") == "student"
         assert not reader.texts("#card .run")
+        assert not reader.texts(".exercise"), "only the chosen one is offered"
         reader.fill("#student", "Ada")
-        reader.click(".exercise[data-id=kill-leader]")
+        reader.click("#ex-begin")
         reader.click("#up")
         assert "forfeits 2 points of kill-leader" in reader.output
         reader.type("n")

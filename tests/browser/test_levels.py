@@ -14,6 +14,11 @@ from tools.harness.waiting import wait_for
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]
 
 
+def shared_link(page):
+    page.until("Boolean(document.querySelector('dialog[open] input'))")
+    return page.evaluate("document.querySelector('dialog[open] input').value")
+
+
 def test_level_screen_supports_undo_hints_claims_and_challenge_links(
     browser, url, tmp_path
 ):
@@ -38,8 +43,9 @@ def test_level_screen_supports_undo_hints_claims_and_challenge_links(
     assert "can be done" in reader.texts(".levels .hint")[1]
     solve_level(reader, "next-leader")
     reader.click("#level-share")
-    link = browser.evaluate("document.querySelector('#level-link').value")
+    link = shared_link(browser)
     assert link.endswith("#level=next-leader&beat=1")
+    browser.press("Escape")
     load_axe(browser)
     assert not serious_violations(browser)
     reader.click("#level-again")
@@ -69,8 +75,25 @@ def test_level_page_shows_exhausted_moves_and_the_reply_to_a_claim(
     reader.click("#level-reason-1")
     assert reader.texts(".success h3") == ["✓ Right: it cannot be done."]
     reader.click("#level-share")
-    link = browser.evaluate("document.querySelector('#level-link').value")
-    assert link.endswith("#level=any-one-crash")
+    assert shared_link(browser).endswith("#level=any-one-crash")
+    browser.press("Escape")
+
+    # Refused writes are attempts too.
+    browser.evaluate("quorumlab.app.navigate('level=minority-report')")
+    wait_until_settled(reader)
+    for server in ("n1", "n3"):
+        reader.click(f"[data-key={server}]")
+        reader.click("#moves [data-move=write]")
+    reader.click("#level-impossible")
+    assert reader.texts(".reasons h3") == ["Why is it impossible?"]
+
+    browser.evaluate("quorumlab.app.navigate('level=empty-promise&beat=1')")
+    wait_until_settled(reader)
+    click_move(reader, "labctl start 3")
+    assert reader.texts(".tally > *") == ["Moves: 1", "start 3"]
+    assert "Crash ×3 · Start ×2" in reader.texts(".allowed")[0]
+    assert reader.texts("[data-key=n3] [data-unlogged]") == ["x=BRAM"]
+    assert "in memory only" in reader.texts("#legend")[0]
 
 
 def test_last_level_ends_the_game_and_leads_into_code(browser, url, tmp_path):
@@ -114,6 +137,7 @@ def test_lost_write_is_visible_in_the_picture(browser, url, tmp_path):
     solve_level(reader, "amnesia")
     assert reader.texts(".receipt[data-status=lost]") == ["x=B✕ lost"]
     assert reader.texts("[data-key=n3] .block.missing") == ["x=B"]
+    assert "missing here" in reader.texts("#legend")[0]
     banner, receipt = browser.evaluate(
         """[...document.querySelectorAll("#verdict, [data-status=lost]")].map(
           (part) => getComputedStyle(part).backgroundColor)"""

@@ -1,7 +1,7 @@
 // The result of a check, as labctl/site/code.py describes it.
 /** @import {Translated} from "../core/types.js" */
 /** @import {Frame} from "./recipe-parts.js" */
-import { button, el } from "../core/dom.js";
+import { button, el, scrollWithin } from "../core/dom.js";
 import { local, t } from "../core/i18n.js";
 
 /**
@@ -53,10 +53,17 @@ export function lessonView(lesson, goToLine) {
 }
 
 /**
- * Mark the step that the picture is showing.
+ * Mark the step that the picture is showing, and scroll to it. The end of the run returns to the verdict.
  * @param {HTMLElement} view
  * @param {number} current Its index.
+ * @param {boolean} atEnd
  */
-export function markStep(view, current) {
-  view.querySelectorAll("li").forEach((item, index) => item.setAttribute("aria-current", String(index === current)));
+export function markStep(view, current, atEnd) {
+  const items = view.querySelectorAll("li");
+  items.forEach((item, index) => item.setAttribute("aria-current", String(index === current)));
+  const shown = atEnd ? "end" : String(current);
+  if (view.dataset.shown === shown) return; // the reader may have scrolled since
+  view.dataset.shown = shown;
+  if (atEnd) view.scrollTop = 0;
+  else if (items[current]) scrollWithin(view, items[current]);
 }

@@ -173,7 +173,7 @@ export class CodeScreen {
   }
 
   #drawReplay() {
-    if (this.#replay) markStep(this.#lesson, this.#replay.draw());
+    if (this.#replay) markStep(this.drawer, this.#replay.draw(), this.app.stage.player.atEnd);
   }
 
   /** @param {string} track */

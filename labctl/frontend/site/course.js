@@ -5,7 +5,22 @@ import { button, el, openDialog } from "../core/dom.js";
 import { language, t } from "../core/i18n.js";
 import { readSetting, writeSetting } from "./storage.js";
 
-/** @typedef {{title: string, cards: {heading: string, html: string}[]}} Chapter */
+/** @typedef {{title: string, cards: {heading: string, html: string, needs: string[]}[]}} Chapter `needs`: the commands that made the lab that a card describes. */
+
+/**
+ * The needed commands that a lab has not run, or not in this order.
+ * @param {string[]} needs
+ * @param {string} link
+ */
+function skippedCommands(needs, link) {
+  const done = new URLSearchParams(link).getAll("do");
+  let from = 0;
+  return needs.filter((command) => {
+    const index = done.indexOf(command, from);
+    if (index >= 0) from = index + 1;
+    return index < 0;
+  });
+}
 
 export class CoursePane {
   #chapters = el("select", { id: "chapters", "data-label": "chapter", onchange: (event) => this.#turnTo(event.target.selectedIndex, 0) });
@@ -78,9 +93,37 @@ export class CoursePane {
     lab.savePlace();
     this.#chapters.scrollIntoView({ block: "nearest" }); // on a phone, the page scrolls instead of the card
     const start = this.#card.querySelector("[data-start]")?.getAttribute("data-start");
-    if (!start || !prepare) return;
-    if (lab.place.exercise && !leaveExercise) this.#offerLab(start);
+    if (!prepare) return;
+    if (!start) this.#offerSkipped();
+    else if (lab.place.exercise && !leaveExercise) this.#offerLab(start);
     else this.#prepareLab(start);
+  }
+
+  /** If the card counts on commands that were not run, say so. Catching up starts afresh, because their order matters. */
+  #offerSkipped() {
+    const { lab } = this;
+    const { session, stage } = lab.app;
+    const { needs } = this.chapters[lab.place.chapter].cards[lab.place.card];
+    const drawn = this.#drawn;
+    /** @param {Job} job */
+    const catchUp = async (job) => {
+      await this.#clearLab(job);
+      for (const command of needs) {
+        if (!lab.waiting) await lab.execute(job, `labctl ${command}`, { quiet: true });
+      }
+      this.#courseLink = session.link;
+    };
+    session.idle.then(() => {
+      const skipped = skippedCommands(needs, session.link);
+      if (!skipped.length || lab.place.exercise || drawn !== this.#drawn || this.#card.querySelector(".skipped")) return;
+      const commands = el("code", {}, skipped.length > 1 ? `${skipped[0]} …` : skipped[0]);
+      const offer = el("blockquote", { class: "offer skipped" }, el("span", {}, `${t("course.skipped")} `, commands), button({}, () => {
+        offer.remove();
+        lab.queue(catchUp);
+        stage.reveal();
+      }, t("course.catch-up")));
+      this.#card.prepend(offer);
+    });
   }
 
   /** @param {string} start */
@@ -122,9 +165,13 @@ export class CoursePane {
    */
   async #clearLab(job) {
     const { lab } = this;
-    if (lab.app.session.link !== this.#courseLink) lab.fork();
+    const hasServers = lab.app.stage.player.timeline.sids.length > 0;
+    if (lab.app.session.link !== this.#courseLink) {
+      if (lab.saved && hasServers) this.#card.prepend(el("blockquote", { class: "offer kept", role: "status" }, t("course.kept")));
+      lab.fork();
+    }
     lab.place.exercise = "";
-    if (lab.app.stage.player.timeline.sids.length) await lab.execute(job, "labctl down --yes", { quiet: true });
+    if (hasServers) await lab.execute(job, "labctl down --yes", { quiet: true });
     this.#courseLink = lab.app.session.link;
   }
 

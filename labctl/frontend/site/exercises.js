@@ -31,6 +31,8 @@ export class ExercisesPane {
   #card = el("div", { id: "card", class: "prose" });
   element = el("div", { class: "reading", tabindex: 0 }, this.#studentLabel, this.#card);
   #listing = false;
+  /** The exercise that waits for the student's name. */
+  #chosen = "";
   #drawnStep = "";
   #nextRefused = false;
 
@@ -41,6 +43,9 @@ export class ExercisesPane {
   constructor(lab, reveal) {
     this.lab = lab;
     this.reveal = reveal;
+    this.#student.addEventListener("keydown", (event) => {
+      if (event.key === "Enter" && !event.isComposing && this.#chosen) this.start(this.#chosen);
+    });
     lab.addEventListener("change", () => this.element.offsetParent && this.refresh());
   }
 
@@ -68,6 +73,7 @@ export class ExercisesPane {
       const current = await job.request("exercise");
       field.value = field.value.trim() || (current?.student ?? "");
       this.#listing = !field.value;
+      this.#chosen = field.value ? "" : id;
       if (field.value) {
         if (!current) lab.fork(); // the exercise replaces the reader's own servers
         lab.place.exercise = title;
@@ -103,7 +109,22 @@ export class ExercisesPane {
     return this.lab.app.data.contents[language()].exercises;
   }
 
+  #showList() {
+    this.#listing = true;
+    this.#chosen = "";
+    this.refresh();
+  }
+
   #list() {
+    const chosen = this.#exercises.find(({ id }) => id === this.#chosen);
+    if (chosen) {
+      return [
+        el("h2", {}, chosen.title, el("small", {}, t("ex.minutes", chosen))),
+        el("div", { class: "buttons" },
+          button({ id: "ex-begin", class: "primary" }, singleClick(() => this.start(chosen.id)), t("ex.begin")),
+          button({ id: "ex-all" }, () => this.#showList(), t("ex.all"))),
+      ];
+    }
     return this.#exercises.map(({ id, title, minutes }) => button({ class: "exercise", "data-id": id }, () => this.start(id),
       el("b", {}, title), el("small", {}, t("ex.minutes", { minutes }))));
   }
@@ -134,15 +155,11 @@ export class ExercisesPane {
       };
       return button({ class: "run", "data-outcome": lab.place.outcomes[key] ?? "" }, () => lab.run(line, { onExit }), line);
     };
-    const showList = () => {
-      this.#listing = true;
-      this.refresh();
-    };
     const files = card.files.map(([name, line]) => button({}, () => lab.run(line), name));
     return [
       el("div", { class: "title-row" },
         el("h2", {}, card.title, el("small", {}, t("ex.step", card))),
-        button({ id: "ex-all" }, showList, t("ex.all"))),
+        button({ id: "ex-all" }, () => this.#showList(), t("ex.all"))),
       el("p", {}, card.text),
       ...card.first.map(command),
       ...card.questions.map((question) => this.#questionForm(question)),

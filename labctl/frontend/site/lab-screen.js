@@ -11,6 +11,7 @@ import { Tabs } from "../stage/tabs.js";
 import { CoursePane } from "./course.js";
 import { ExercisesPane } from "./exercises.js";
 import { Lab } from "./lab.js";
+import { shareLink } from "./share.js";
 import { deleteLab, keyOf, savedLabs, storageNotice } from "./storage.js";
 
 /** @typedef {{link: string, recording: Recording}} Opening A link whose picture is known without Python. */
@@ -80,7 +81,7 @@ export class LabScreen {
     const { lab } = this;
     const { stage, session } = this.app;
     const visit = ++this.#opened;
-    const ownLab = route.has("lab");
+    const ownLab = route.has("lab") || route.has("course");
     stage.configure({
       transport: true,
       details: true,
@@ -100,6 +101,7 @@ export class LabScreen {
     if (saved?.preview) stage.load(saved.preview);
     if (saved) this.#drawLoading(t("loading.saved"), saved.history.slice(-1));
     lab.select(saved, saved?.link ?? link);
+    if (route.has("course")) lab.place.pane = "course";
     this.#drawPanes();
     lab.queue(async (job) => {
       await job.show({ from: saved || ownLab ? undefined : from });
@@ -169,11 +171,7 @@ export class LabScreen {
         this.lab.terminal.unfold();
         return;
       }
-      const url = new URL(`#${link}`, location.href).href;
-      const copied = await navigator.clipboard?.writeText(url).then(() => true, () => false);
-      const field = el("input", { type: "text", readonly: true, value: url, size: 60, "aria-label": t("copy") });
-      openDialog(t(copied ? "copied" : "copy"), el("p", {}, t("copy.why")), field);
-      field.select();
+      await shareLink(link, t("copy.why"));
     });
   }
 

@@ -4,7 +4,10 @@ import { t } from "../core/i18n.js";
 import { serverIn } from "../core/timeline.js";
 import { faultsBetween } from "../picture/links.js";
 
-/** @typedef {{played: string[], available: string[], value: string, solved: boolean, deadEnd: boolean, error: string}} Status */
+/**
+ * @typedef {{played: string[], available: string[], used: Record<string, number>, refusals: number,
+ *   value: string, solved: boolean, deadEnd: boolean, error: string}} Status
+ */
 
 /** @type {Record<string, string[]>} */
 const BY_STATE = { DOWN: ["start", "wipe"], PAUSED: ["resume", "kill"] };

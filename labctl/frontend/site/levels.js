@@ -7,6 +7,7 @@ import { local, onLanguageChange, t } from "../core/i18n.js";
 import { download } from "./files.js";
 import { levelMoves } from "./level-moves.js";
 import { partnersField, partnersOf } from "./partners.js";
+import { shareLink } from "./share.js";
 import { readSetting, writeSetting } from "./storage.js";
 
 /** @typedef {{text: Translated, reply: Translated, correct: boolean}} Reason */
@@ -23,6 +24,9 @@ const TRIED_MIN = 2; // moves before a claim that the goal is impossible
 /** @param {Level} level */
 const isImpossible = (level) => level.reasons.some(({ correct }) => correct);
 
+/** @param {Status} status */
+const attemptsIn = ({ played, refusals }) => played.length + refusals;
+
 export class LevelsScreen {
   name = "levels";
   panel = el("div", { class: "levels" });
@@ -36,7 +40,7 @@ export class LevelsScreen {
   best = readSetting("levels") ?? {};
   /** @type {Reason[]} */
   claims = [];
-  /** The number of moves made, including those taken back. */
+  /** The number of moves made, including those taken back or refused. */
   tried = 0;
   choosingReason = false;
   hintsShown = 0;
@@ -44,7 +48,10 @@ export class LevelsScreen {
   result = 0;
   /** The number of moves to beat, from a challenge link. */
   challenge = 0;
-  sharedLink = "";
+  /** The moves that Python is replaying after a reload. */
+  #restoring = 0;
+  /** This is the finale, or it was the last unsolved level. */
+  #endsGame = false;
   /** @type {HTMLElement | null} The form that asks for the student's name. */
   #handIn = null;
 
@@ -75,19 +82,19 @@ export class LevelsScreen {
     this.level = this.levels.find(({ id }) => id === route.get("level"));
     /** @type {Progress} */
     const progress = history.state?.progress ?? { played: [], claims: [], hints: 0, tried: 0 };
-    // In older links to an impossible level, `beat` counts claims.
-    const hasMovesToBeat = this.level && !isImpossible(this.level);
-    this.challenge = hasMovesToBeat ? Math.max(0, parseInt(route.get("beat") ?? "", 10) || 0) : 0;
+    // In older links to an impossible level, `beat` counts claims. Nobody has beaten par.
+    const beat = parseInt(route.get("beat") ?? "", 10);
+    this.challenge = this.level && !isImpossible(this.level) && beat >= this.level.par ? beat : 0;
     this.status = null;
     this.claims = progress.claims.flatMap((index) => this.level?.reasons[index] ?? []);
     this.hintsShown = progress.hints;
     this.tried = progress.tried;
     this.result = 0;
-    this.sharedLink = "";
+    this.#restoring = progress.played.length;
     this.#handIn = null;
     if (this.level) {
       this.app.remember(`level=${this.level.id}`);
-      this.app.stage.configure({ idleCaption: () => t("level.loading") });
+      this.app.stage.configure({ idleCaption: () => t(this.#restoring ? "level.restoring" : "level.loading") });
       this.app.stage.load(this.level.recording);
       this.#request({ id: this.level.id, played: progress.played });
     } else {
@@ -132,7 +139,7 @@ export class LevelsScreen {
       const status = await job.request("level", body);
       await job.show();
       if (!job.isCurrent()) return;
-      if (this.status && status.played.length > this.status.played.length) this.tried++;
+      if (this.status && attemptsIn(status) > attemptsIn(this.status)) this.tried++;
       this.status = status;
       this.#keepProgress();
       stage.configure({
@@ -161,6 +168,8 @@ export class LevelsScreen {
     if (!this.level) return;
     this.result = moves;
     this.best = { ...this.best, ...readSetting("levels") };
+    const unsolved = this.levels.filter(({ id }) => !this.best[id]);
+    this.#endsGame = this.level.finale || (unsolved.length === 1 && unsolved[0] === this.level);
     this.best[this.level.id] = Math.min(moves, this.best[this.level.id] ?? Infinity);
     writeSetting("levels", this.best);
     this.#draw();
@@ -190,8 +199,7 @@ export class LevelsScreen {
 
   #share() {
     const toBeat = this.status?.solved ? `&beat=${this.result}` : ""; // a claim has no moves to beat
-    this.sharedLink = new URL(`#level=${this.level?.id}${toBeat}`, location.href).href;
-    navigator.clipboard?.writeText(this.sharedLink).catch(console.info); // the link is shown as well
+    shareLink(`level=${this.level?.id}${toBeat}`, t("level.share.why"));
   }
 
   #openHandIn() {
@@ -231,7 +239,7 @@ export class LevelsScreen {
     const solved = this.levels.filter(({ id }) => this.best[id]).length;
     return [
       el("h2", {}, t("level.dare")),
-      el("p", {}, t("level.intro", { solved, all: this.levels.length })),
+      el("p", {}, t("level.intro", { solved, all: this.levels.length }), " ", el("a", { href: "#course" }, t("story.course"))),
       ...this.chapters.map(({ title, levels }) => el("section", {},
         el("h3", {}, local(title)),
         el("div", { class: "tiles" }, ...levels.map((level) => this.#tile(level))))),
@@ -286,20 +294,18 @@ export class LevelsScreen {
   #playingView(level) {
     const played = this.status?.played ?? [];
     const moveNames = level.moves.map((name) => this.#describeMove(level, name));
-    // An impossible level has no par in moves, so showing it earlier would give those away.
-    const hasPar = Boolean(this.best[level.id]) && !isImpossible(level);
     const mayClaim = this.tried >= TRIED_MIN;
     const lastClaim = this.claims.at(-1);
     return [
       el("p", { class: "allowed" }, t("level.allowed", { moves: moveNames.join(" · ") })),
-      el("p", { class: "count" }, t(hasPar ? "level.count" : "level.count.no-par", { moves: played.length, par: level.par }),
-        this.challenge > 0 && ` · ${t("level.beat", { moves: this.challenge })}`),
       el("ol", { class: "played" }, ...played.map((line) => el("li", {}, el("code", {}, `labctl ${line}`)))),
-      el("div", { class: "actions" },
-        this.#undoButton("undo"),
-        this.#action("restart", () => this.#request({ id: level.id }), played.length === 0),
-        this.#action("hint", () => this.#showHint(), this.hintsShown >= level.hints.length),
-        this.#action("impossible", () => (this.choosingReason = !this.choosingReason))),
+      el("div", { class: "pinned" },
+        el("div", { class: "tally" }, el("p", { class: "count" }, this.#describeCount(level)), played.length > 0 && el("code", {}, played.at(-1))),
+        el("div", { class: "actions" },
+          this.#undoButton("undo"),
+          this.#action("restart", () => this.#request({ id: level.id }), played.length === 0),
+          this.#action("hint", () => this.#showHint(), this.hintsShown >= level.hints.length),
+          this.#action("impossible", () => (this.choosingReason = !this.choosingReason)))),
       ...level.hints.slice(0, this.hintsShown).map((hint) => el("p", { class: "hint", role: "status" }, local(hint))),
       this.choosingReason && !mayClaim && el("div", { class: "reasons" }, el("p", { class: "hint", role: "status" }, t("level.try-first"))),
       this.choosingReason && mayClaim && el("div", { class: "reasons" },
@@ -309,6 +315,15 @@ export class LevelsScreen {
     ];
   }
 
+  /** @param {Level} level */
+  #describeCount(level) {
+    if (!this.status && this.#restoring) return t("level.restoring");
+    // An impossible level has no par in moves, so showing it earlier would give those away.
+    const hasPar = Boolean(this.best[level.id]) && !isImpossible(level);
+    const count = t(hasPar ? "level.count" : "level.count.no-par", { moves: this.status?.played.length ?? 0, par: level.par });
+    return this.challenge ? `${count} · ${t("level.beat", { moves: this.challenge })}` : count;
+  }
+
   /**
    * @param {Level} level
    * @param {string} name
@@ -316,7 +331,7 @@ export class LevelsScreen {
   #describeMove({ limits }, name) {
     const move = t(`level.move.${name}`);
     if (this.status && !this.status.available.includes(name)) return t("level.used-up", { move });
-    return limits[name] ? `${move} ×${limits[name]}` : move;
+    return limits[name] ? `${move} ×${limits[name] - (this.status?.used[name] ?? 0)}` : move;
   }
 
   /** @param {Level} level */
@@ -330,16 +345,15 @@ export class LevelsScreen {
         el("h3", {}, `${atPar ? "★" : "✓"} ${t(headline)}`),
         !claimed && el("p", { class: "count" }, t("level.count", { moves: this.result, par: level.par })),
         el("p", {}, local(level.explanation))),
-      level.finale && this.#ending(),
+      this.#endsGame && this.#ending(),
       el("div", { class: "actions" },
-        level.finale
+        this.#endsGame
           ? this.#action("next", () => this.app.navigate("code"), false, t("level.to-code"))
           : this.#action("next", () => this.app.navigate(next ? `level=${next.id}` : "levels"), false, t(next ? "level.next" : "level.map")),
         this.#action("again", () => this.#playAgain()),
         this.#action("share", () => this.#share()),
         this.#action("hand-in", () => this.#handIn ?? this.#openHandIn())),
       this.#handIn ?? el("div"),
-      this.sharedLink && el("input", { id: "level-link", type: "text", readonly: true, value: this.sharedLink, "aria-label": t("level.share") }),
     ];
   }
 
@@ -349,6 +363,7 @@ export class LevelsScreen {
     return el("div", { class: "ending" },
       el("h3", {}, t("level.ending")),
       el("p", {}, t("level.ending.why")),
+      el("p", {}, el("a", { href: "#course" }, t("level.course"))),
       el("p", { class: "count" }, t("level.ending.score", { solved: solved.length, all: this.levels.length, stars })));
   }
 

@@ -84,11 +84,11 @@ function stateTags({ name, status, claim, isHarmed }, harm) {
 }
 
 /** @param {Client} client */
-function sessionTags({ session, link }) {
+function sessionTags({ name, session, link }) {
   const expired = link === "closed" ? session : session - 1;
   return [
-    expired > 0 && el("span", { class: "trouble" }, t("recipe.session.expired", { number: expired })),
-    link !== "closed" && el("span", {}, t("recipe.session", { number: session })),
+    expired > 0 && el("span", { class: "trouble" }, t("recipe.session.expired", { number: `${name}${expired}` })),
+    link !== "closed" && el("span", {}, t("recipe.session", { number: `${name}${session}` })),
     (link === "disconnected" || link === "lagging") && el("span", { class: "trouble" }, t(`recipe.link.${link}`)),
   ];
 }

@@ -1,7 +1,7 @@
 // The stories: a question, the recording that answers it, and the rule. No Python is needed.
 /** @import {Recording, Translated} from "../core/types.js" */
 /** @import {App} from "./app.js" */
-import { button, el, fill, fillKeepingFocus, singleClick } from "../core/dom.js";
+import { button, el, fill, fillKeepingFocus, scrollWithin, singleClick } from "../core/dom.js";
 import { local, onLanguageChange, t } from "../core/i18n.js";
 import { STORY } from "../core/timeline.js";
 import { readSetting, writeSetting } from "./storage.js";
@@ -69,6 +69,7 @@ export class StoriesScreen {
     this.#tagline.toggleAttribute("data-first", this.index === 0);
     if (this.index) this.app.remember(this.home());
     stage.configure({
+      heartbeats: this.story.name === "silence",
       idleCaption: () => (this.isDare ? "" : t("story.predict")),
       onServer: (sid) => {
         const choice = this.story.choices.find((candidate) => candidate.sid === sid);
@@ -115,11 +116,9 @@ export class StoriesScreen {
     if (this.finished && focused) this.#buttons.scrollIntoView({ block: "nearest" });
   }
 
-  /** Scroll only the list: `scrollIntoView` would also move a phone's page away from the picture. */
   #showCurrentStep() {
-    const step = this.#steps.querySelector("[aria-current=true]")?.getBoundingClientRect();
-    const list = this.#steps.getBoundingClientRect();
-    if (step) this.#steps.scrollTop += Math.max(0, step.bottom - list.bottom) + Math.min(0, step.top - list.top);
+    const step = this.#steps.querySelector("[aria-current=true]");
+    if (step) scrollWithin(this.#steps, step);
   }
 
   #sentences() {
@@ -169,6 +168,7 @@ export class StoriesScreen {
         player.play();
       }),
       action("explore", "plain", () => app.navigate(story.links[1])),
+      ...(next ? [] : [action("course", "plain", () => app.navigate("course"))]),
     ];
   }
 }

@@ -5,6 +5,7 @@ import re
 from contextlib import closing
 from functools import cache
 from html import unescape
+from urllib.parse import parse_qs
 
 import pytest
 
@@ -123,7 +124,12 @@ def test_every_button_of_a_chapter_ends_as_its_card_expects(index, tmp_path):
         def run(line):
             return json.loads(tab.ask("do", json.dumps({"line": line})))
 
-        for card in cards_by_chapter("en")[index]:
+        for item in chapters("en")[index]["cards"]:
+            card = item["html"]
+            if item["needs"]:  # the page looks for them in the lab's link
+                link = json.loads(tab.ask("events?after=-0", "{}"))["link"]
+                done = iter(parse_qs(link)["do"])
+                assert all(command in done for command in item["needs"]), link
             for start in re.findall(r'data-start="(.*?)"', card):
                 run("down --yes")
                 assert start == "down" or run(start)["code"] == 0

@@ -321,6 +321,13 @@ def test_write_that_reaches_no_server_does_not_count_as_a_puzzle_move(tab):
     status = ask(tab, "level", args=["do", "--node", "2", "set /x B"])
     assert (status["played"], status["value"]) == ([], "B")
     assert "does not count as a move" in status["error"]
+    assert status["error"].startswith("n2 refuses the client")
+    assert status["refusals"] == 1
+
+
+def test_move_that_leaves_a_planted_rule_at_work_is_not_an_error(tab):
+    status = ask(tab, "level", id="harmless-bug", played=["add 4"], args=["kill", "3"])
+    assert (status["error"], status["used"]) == ("", {"add": 1, "kill": 1})
 
 
 def test_write_committed_under_a_changed_quorum_rule_is_drawn_as_safe(tab):
