@@ -400,7 +400,8 @@ def test_page_prompts_for_a_name_and_confirms_before_forfeiting_points(url, tmp_
         reader.fill("#student", "Ada")
         reader.click("#ex-begin")
         reader.click("#up")
-        assert "forfeits 2 points of kill-leader" in reader.output
+        question = " ".join(reader.output.split())  # the terminal wraps it
+        assert "forfeits 2 points of kill-leader" in question
         reader.type("n")
         assert (
             reader.code,
