@@ -44,6 +44,14 @@
   - figure-eight
   - empty-promise
 - title:
+    en: Half-broken networks
+    zh: 半通不通的网络
+  levels:
+  - scissors
+  - troublemaker
+  - go-between
+  - hearsay
+- title:
     en: Think ahead
     zh: 深谋远虑
   levels:
@@ -52,11 +60,3 @@
   - weakest-link
   - deja-vu
   - two-truths
-- title:
-    en: Half-broken networks
-    zh: 半通不通的网络
-  levels:
-  - scissors
-  - troublemaker
-  - go-between
-  - hearsay

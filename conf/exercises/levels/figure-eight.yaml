@@ -11,8 +11,8 @@ runtimes:
 steps:
 - id: play
   say:
-    en: 'Votes ignore the epoch, and compare only the last write. All three servers are down. Two writes got no answer: x=B, on n2 alone, and later x=C, on n3 alone.'
-    zh: 投票不看 epoch，只比较最后一次写入。三台服务器都已宕机。有两次写入没有得到答复：x=B 只在 n2 上，后来的 x=C 只在 n3 上。
+    en: 'Votes ignore the epoch, and compare only the last write. All three servers are down. Two writes got no answer: x=B, on n2 alone, and later Bob''s x=C, on n3 alone.'
+    zh: 投票不看 epoch，只比较最后一次写入。三台服务器都已宕机。有两次写入没有得到答复：x=B 只在 n2 上，后来 Bob 写的 x=C 只在 n3 上。
   puzzle:
     setup:
     - labctl up
