@@ -115,7 +115,10 @@ class DockerRuntime(RemoteFiles):
 
     def start(self, sid: int) -> None:
         """Start the node in a fresh container on the same volume."""
-        call(self._prepared.pop(sid, None) or self._replace_container(sid).start)
+        if sid in self._prepared:
+            call(self._prepared.pop(sid))
+        else:
+            call(self._replace_container(sid).start)
         for name in (_HELD_MARKER, _SAVED_CONF):
             (self.node_folder(sid) / name).unlink(missing_ok=True)
 
