@@ -24,6 +24,7 @@ SYSTEM_TESTS = tests/docker $(filter-out $(MAIN_E2E),$(wildcard tests/e2e/test_*
   tests/labctl/api tests/labctl/site tests/labctl/testing tests/released
 # It also leaves these searches to `make test-external`, which runs them whole.
 SEARCH_TESTS = tests/decoders tests/simulator/test_reconfig.py \
+  $(addprefix tests/node/durability/test_,planted_bugs.py real_files.py torn_log.py) \
   $(addprefix tests/labctl/,classroom/test_lint.py diagnosis/test_slips.py glossary/test_questions.py)
 LATER_TESTS = $(SYSTEM_TESTS) $(SEARCH_TESTS)
 # `make check` and `make test-external` run these.
