@@ -72,7 +72,7 @@ class OneContainer:
         if name == self.refused:
             raise APIError(f"{name} failed")
 
-    def create(self, _sid, _boot):
+    def create(self, _sid, _boot, _entrypoint):
         self._request("create")
         self.status = "created"
         return self
