@@ -188,7 +188,7 @@ def test_lab_runs_on_podman(cli, tmp_path):
     assert "f1: unplug n1" in output
     assert output.count("no faults remain") == 2
     if "cannot change the limits" in output:  # Podman 4.3
-        assert "no faults" in output.partition("cannot change the limits")[2]
+        assert "no fault is active" in output.partition("cannot change the limits")[2]
     assert "new leader: n2 → n3" in output
 
 
