@@ -10,12 +10,14 @@ import stat
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
+from threading import Lock
 
 from node.system.durable import sync, sync_directory_entry
 from node.system.sharing import retry_while_in_use
 
 # The folder is read-only, or the file is a mount point, as with `docker run -v FILE`.
 _NOT_REPLACEABLE = (errno.EACCES, errno.EPERM, errno.EROFS, errno.EBUSY)
+_SECRET_LOCK = Lock()
 
 
 @contextmanager
@@ -148,8 +150,9 @@ def load_or_create_secret(path: Path) -> str:
 
     The file is written atomically: an empty secret would let everybody in.
     """
-    if not path.exists():
-        write_secret(path, os.urandom(16).hex())
+    with _SECRET_LOCK:  # containers are created side by side, and share one token
+        if not path.exists():
+            write_secret(path, os.urandom(16).hex())
     return path.read_text(encoding="ascii").strip()
 
 
