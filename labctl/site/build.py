@@ -57,7 +57,7 @@ def bundle(runtime: Path | None, exercises: Path | None, console: Console) -> by
         (app / "runtime").mkdir()
         for name, content in pyodide_files.items():
             (app / "runtime" / name).write_bytes(content)
-        is_compiled = nodejs.precompile(app)
+        is_compiled = nodejs.precompile(app, list(_LIBRARIES))
         if not is_compiled:
             console.remark(Text("site.uncompiled"))
         paths = sorted(path for path in app.rglob("*") if path.is_file())

@@ -18,9 +18,17 @@ from zipfile import ZipFile
 _PYC_HEADER = MAGIC_NUMBER + (1).to_bytes(12, "little")  # a .pyc's header: PEP 552
 
 
-def precompile(app: Path) -> None:
-    """Compile our code, and the part of the standard library that it imports."""
+def precompile(app: Path, libraries: list[str]) -> None:
+    """Compile our code, its libraries, and the standard modules that it imports.
+
+    The page shows only our own source, so the others' bytecode replaces theirs.
+    """
     mode = PycInvalidationMode.UNCHECKED_HASH
+    for name in libraries:
+        for path in list((app / name).rglob("*.py")):
+            bytecode = _bytecode(path.read_bytes(), str(path))
+            path.with_suffix(".pyc").write_bytes(bytecode)
+            path.unlink()
     compileall.compile_dir(app, quiet=1, invalidation_mode=mode)
     for package in ("labctl", "node", "simulator"):
         for module in pkgutil.walk_packages([str(app / package)], f"{package}."):
@@ -36,7 +44,11 @@ def precompile(app: Path) -> None:
     with ZipFile(library, "w") as archive:  # stored: the bundle is compressed whole
         for name, source in sources.items():
             if name in loaded:
-                code = compile(source, name, "exec", optimize=2)
-                archive.writestr(f"{name}c", _PYC_HEADER + marshal.dumps(code))
+                archive.writestr(f"{name}c", _bytecode(source, name))
             else:
                 archive.writestr(name, source)
+
+
+def _bytecode(source: bytes, filename: str) -> bytes:
+    """Return a .pyc file without docstrings."""
+    return _PYC_HEADER + marshal.dumps(compile(source, filename, "exec", optimize=2))

@@ -22,9 +22,12 @@ try {{
 _REASON_LENGTH_MAX = 300  # characters
 
 
-def precompile(app: Path) -> bool:
+def precompile(app: Path, libraries: list[str]) -> bool:
     """Compile bytecode with Pyodide's Python; False if Node.js cannot run Pyodide."""
-    code = "from labctl.site.bytecode import Path, precompile; precompile(Path('/app'))"
+    code = (
+        "from labctl.site.bytecode import Path, precompile;"
+        f" precompile(Path('/app'), {libraries!r})"
+    )
     if shutil.which("node") is None:
         return False
     result = _run(app, code)
