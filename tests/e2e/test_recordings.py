@@ -10,6 +10,8 @@ from labctl.events.recording import Recording
 from labctl.lab.runs import load
 from labctl.pictures.messages import BROADCAST
 from labctl.pictures.spacetime import full_scope, layout
+from labctl.runtimes.base import wait_until
+from node.events import TxnsCommitted
 from node.txn_ranges import WINDOW_MS
 from tests.labctl.events.test_causal_order import check_pictures
 from tools.harness.labs import Cli
@@ -21,6 +23,9 @@ def test_each_write_is_drawn_as_proposal_ack_commit(lab_cli: Cli) -> None:
     for number in range(3):
         time.sleep(WINDOW_MS / 1000)  # quiet: else a node sums up what it did
         lab_cli.ok("do", f"create /q{number} 1")
+    # A client is answered before every follower has committed its write.
+    last_zxid = max(int(node["zxid"], 16) for node in lab_cli.status()["nodes"])
+    assert wait_until(lambda: committers(lab_cli, last_zxid) == {1, 2, 3}, 60)
     run = load_recording(lab_cli)
     arrows = layout(run, full_scope(run)).arrows
     kinds: dict[str, list[str]] = {}
@@ -33,6 +38,15 @@ def test_each_write_is_drawn_as_proposal_ack_commit(lab_cli: Cli) -> None:
         assert sequence[0] == "PROPOSAL"
         assert sequence.count("PROPOSAL") == sequence.count("COMMIT") == 2
         assert sequence.index("ACK") < sequence.index("COMMIT")
+
+
+def committers(cli: Cli, zxid: int) -> set[int]:
+    """Return the nodes that have recorded their commit of this transaction."""
+    return {
+        record.node
+        for record in load_recording(cli).records
+        if isinstance(record.event, TxnsCommitted) and record.event.last >= zxid
+    }
 
 
 def load_recording(cli: Cli) -> Recording:
