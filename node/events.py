@@ -667,13 +667,13 @@ def decode(
             document = _upgrade_version_1(document)
         name = document["event"]
         kind = EVENTS.get(name) or extra_events[name]
-        values = {**kind._field_defaults, **document}
-        fields = {
-            name: tuple(value) if isinstance(value, list) else value
-            for name, value in ((name, values[name]) for name in kind._fields)
-        }
         if document["v"] != SCHEMA_VERSION:
             return None
+        defaults = kind._field_defaults
+        values = [
+            document[field] if field in document else defaults[field]
+            for field in kind._fields
+        ]
         return Record(
             id=str(document["id"]),
             lab=str(document["lab"]),
@@ -681,9 +681,9 @@ def decode(
             boot=str(document["boot"]),
             seq=int(document["seq"]),
             at_ms=float(document["at_ms"]),
-            cause=tuple(str(cause) for cause in document["cause"]),
+            cause=tuple(map(str, document["cause"])),
             src=str(document["src"]),
-            event=kind(**fields),
+            event=kind._make([tuple(v) if type(v) is list else v for v in values]),
         )
     except _DECODE_ERRORS:
         return None

@@ -1,6 +1,7 @@
 """A recording: all events of one lab, in order of time."""
 
 from collections.abc import Iterable
+from functools import lru_cache
 from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
@@ -19,9 +20,18 @@ class Recording(NamedTuple):
     before: ClusterState | None = None  # for an excerpt: the state at its start
 
 
+@lru_cache(maxsize=4096)
+def decode_line(line: str) -> Record | None:
+    """Decode a node's or the lab's event; None if the line is neither.
+
+    Recent lines are remembered, because one command narrates and then scores them.
+    """
+    return decode(line, LAB_EVENTS)
+
+
 def parse(name: str, lines: Iterable[str]) -> Recording:
     """Parse a recording from lines of JSON; other lines are skipped."""
-    return _build_recording(name, (decode(line, LAB_EVENTS) for line in lines))
+    return _build_recording(name, map(decode_line, lines))
 
 
 class Parser:
@@ -36,8 +46,7 @@ class Parser:
         """Parse a recording, reusing the records of lines that were seen before."""
         if lines != self._lines:
             self._decoded = {
-                line: self._decoded.get(line) or decode(line, LAB_EVENTS)
-                for line in lines
+                line: self._decoded.get(line) or decode_line(line) for line in lines
             }
             self._recording = _build_recording(name, map(self._decoded.get, lines))
             self._lines = lines

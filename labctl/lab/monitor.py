@@ -19,8 +19,9 @@ from labctl.events.cluster_state import (
     with_node_down,
     with_pause,
 )
-from labctl.events.lab_events import LAB_EVENTS, NodeAdded
+from labctl.events.lab_events import NodeAdded
 from labctl.events.order import ReorderBuffer
+from labctl.events.recording import decode_line
 from labctl.events.states import LEADING, LOOKING
 from labctl.i18n.text import Text
 from labctl.lab.status import NodeView, groups_of
@@ -36,7 +37,6 @@ from node.events import (
     LeadershipLost,
     LearnerLost,
     Record,
-    decode,
 )
 
 _REORDER_WINDOW_MS = 60.0  # a slower stream may still deliver earlier events
@@ -187,7 +187,7 @@ class EventMonitor:
             self.hooks.tap.renew()
         for tail in self.start.tails.values():
             for line in tail.read():
-                record = decode(line, LAB_EVENTS)
+                record = decode_line(line)
                 if (
                     record
                     and record.lab == self.lab
