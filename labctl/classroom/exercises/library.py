@@ -83,11 +83,14 @@ def path_of(name: str) -> Path:
     """Return the file of the exercise with this id or path."""
     if is_file_name(name) and Path(name).is_file():
         return Path(name)
+    listed = by_id()
+    if name in listed:
+        return listed[name]
     # These need Apache ZooKeeper, so they are not listed with the course's.
     java_exercises = {file.stem: file for file in SHIPPED.glob("conf/java/*.yaml")}
     levels = {file.stem: file for file in SHIPPED.glob("conf/exercises/levels/*.yaml")}
     code_exercises = {file.stem: file for file in code_files()}
-    paths = java_exercises | levels | code_exercises | by_id()
+    paths = java_exercises | levels | code_exercises | listed
     if path := paths.get(name) or paths.get(id_of(name)):
         return path
     if Path(name).is_file():
