@@ -10,11 +10,11 @@ from labctl.events.recording import Recording
 from labctl.lab.runs import load
 from labctl.pictures.messages import BROADCAST
 from labctl.pictures.spacetime import full_scope, layout
-from labctl.runtimes.base import wait_until
 from node.events import TxnsCommitted
 from node.txn_ranges import WINDOW_MS
 from tests.labctl.events.test_causal_order import check_pictures
 from tools.harness.labs import Cli
+from tools.harness.waiting import wait_for
 
 pytestmark = pytest.mark.e2e
 
@@ -25,7 +25,7 @@ def test_each_write_is_drawn_as_proposal_ack_commit(lab_cli: Cli) -> None:
         lab_cli.ok("do", f"create /q{number} 1")
     # A client is answered before every follower has committed its write.
     last_zxid = max(int(node["zxid"], 16) for node in lab_cli.status()["nodes"])
-    assert wait_until(lambda: committers(lab_cli, last_zxid) == {1, 2, 3}, 60)
+    wait_for(lambda: committers(lab_cli, last_zxid) == {1, 2, 3}, "three commits")
     run = load_recording(lab_cli)
     arrows = layout(run, full_scope(run)).arrows
     kinds: dict[str, list[str]] = {}
