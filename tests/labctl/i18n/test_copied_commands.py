@@ -9,7 +9,6 @@ from shutil import which
 from typing import Any
 
 import pytest
-import yaml
 
 from labctl.cli.run import _COMPLETION_FLAGS
 from labctl.errors import LabError
@@ -20,6 +19,7 @@ from labctl.execution.parser import Invocation, tokenize
 from labctl.i18n.quoting import join_command, requote
 from labctl.i18n.text import CATALOG, Text, text
 from labctl.narration.narrator.narrate import narrate
+from labctl.system.yaml_lines import read as read_yaml
 from tests.support.event_streams import EventStream
 from tests.support.suggested_commands import suggested_commands
 
@@ -103,7 +103,7 @@ def exercise_commands() -> Iterator[tuple[str, str]]:
 
     template_path = ROOT / "labctl" / "classroom" / "exercises" / "template.yaml"
     for path in (template_path, *sorted((ROOT / "conf").rglob("*.yaml"))):
-        for message in strings(yaml.safe_load(path.read_text(encoding="utf-8"))):
+        for message in strings(read_yaml(path.read_text(encoding="utf-8"))[0]):
             if message.startswith("labctl "):
                 yield path.name, message
             else:

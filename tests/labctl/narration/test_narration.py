@@ -189,11 +189,10 @@ def test_every_catalog_text_is_used() -> None:
     )
     options = set(parse_catalog((root / "i18n/options.txt").read_text("utf-8"), ""))
     bug_keys = {f"bug.{name}" for name in BUGS}
+    literals = set(code.split('"'))
     for key in set(CATALOG) - options - bug_keys - narrated_keys():
-        literals = {f'"{key}"', f'"{key.removesuffix(".hint")}"'}  # f"{key}.hint"
-        assert any(name in code for name in literals) or key.startswith(key_prefixes), (
-            key
-        )
+        names = {key, key.removesuffix(".hint")}  # f"{key}.hint"
+        assert names & literals or key.startswith(key_prefixes), key
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
