@@ -29,6 +29,8 @@ SEARCH_TESTS = tests/decoders tests/simulator/test_reconfig.py \
 LATER_TESTS = $(SYSTEM_TESTS) $(SEARCH_TESTS)
 # `make check` and `make test-external` run these.
 NOT_IN_TEST = $(addprefix --ignore=,$(STYLE_TESTS) tests/browser $(if $(ARGS),,$(LATER_TESTS)))
+# With ARGS, temporary files stay on disk, where a failed test's can be read.
+IN_MEMORY = $(if $(ARGS),,$(BIN)/python -m tests.support.in_memory)
 # The tests start thousands of processes, which are slow without cached bytecode.
 unexport PYTHONDONTWRITEBYTECODE
 
@@ -49,7 +51,7 @@ down: $(READY)  ## stop the lab and delete its data
 	$(BIN)/labctl down --yes
 
 test: $(DEV)  ## run the unit tests, the simulator and the main end-to-end tests
-	@$(FAST_TESTS) $(NOT_IN_TEST) $(PYTHON_ONLY) $(ARGS)
+	@$(IN_MEMORY) $(FAST_TESTS) $(NOT_IN_TEST) $(PYTHON_ONLY) $(ARGS)
 
 test-external: $(DEV)  ## run the other fast tests: Java, browsers, the image, releases, searches
 	$(if $(ARGS),,@$(FAST_TESTS) -n 4 $(PYTHON_ONLY) $(LATER_TESTS))

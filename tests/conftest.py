@@ -23,6 +23,7 @@ from tools.harness import java
 from tools.harness.browser import chromium, site
 
 load()  # the commands, for every Sandbox
+gc.set_threshold(50_000)  # as in `labctl`: the default collects too often
 
 pytest_plugins = ["tests.systems.support", "tests.support.fixtures"]
 
@@ -78,7 +79,11 @@ def pytest_report_header() -> str:
 def pytest_collection_modifyitems(
     config: pytest.Config, items: list[pytest.Item]
 ) -> None:
-    """Deselect the slow tests that are not in the sample."""
+    """Deselect the slow tests that are not in the sample, and start with long files.
+
+    The simulator's tests would come last by name, and then leave the other cores idle.
+    """
+    items.sort(key=lambda item: not item.nodeid.startswith("tests/simulator/"))
     if out := sample.deselected_items(items):
         config.hook.pytest_deselected(items=list(out))
         items[:] = [item for item in items if item not in out]

@@ -63,7 +63,7 @@ def mapped(
         return
     with ExitStack() as cleanup:
         # A worker that is stopped cannot remove its own temporary files.
-        scratch = tempfile.TemporaryDirectory(prefix="labctl-", dir=_scratch_parent())
+        scratch = tempfile.TemporaryDirectory(prefix="labctl-", dir=scratch_parent())
         folder = cleanup.enter_context(scratch)
         serve = partial(_serve, work, items, folder)
         workers = [cleanup.enter_context(_child(serve)) for _ in range(count)]
@@ -89,7 +89,7 @@ def forked(work: Callable[[], Outcome]) -> Outcome:
     return cast(Outcome, outcome)
 
 
-def _scratch_parent() -> str | None:
+def scratch_parent() -> str | None:
     """Return a folder in memory, unless there is none or the user has chosen another.
 
     A simulated lab replaces small files all the time, and a disk flushes each of them.
