@@ -27,7 +27,7 @@ from labctl.config.topology import Topology, to_json
 from labctl.errors import CONFLICT, LabError
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, PAUSED, UP, Impairments, NodeRun, Signal
-from labctl.runtimes.docker import impairment
+from labctl.runtimes.docker import holding, impairment
 from labctl.runtimes.docker.build_context import pack
 from labctl.runtimes.docker.engine import (
     SOURCE_LABEL,
@@ -48,12 +48,6 @@ from labctl.system.ports import LOOPBACK
 _UID = 1000  # the image's user
 _ADMIN_PORT = 8080
 _SAVED_CONF = "conf.tar"  # in the node's folder
-_HELD_MARKER = "held"  # in the node's folder: its container runs, but not its server
-_RELEASE_FILE = "logs/started"  # in the container, so it outlasts a `docker restart`
-_HELD_ENTRYPOINT = (
-    *("python3", "-m", "node.image.held"),
-    *(f"/{_RELEASE_FILE}", "/conf/zoo.cfg"),
-)
 _CREATING_MAX = 8  # containers at once; the SDK keeps ten connections
 _ROUNDING_S = 2e-6  # a timestamp has nanoseconds, of which Python keeps microseconds
 
@@ -100,10 +94,10 @@ class DockerRuntime(RemoteFiles):
         """Make a node's container; return the call that starts its server."""
         if sid in self.topology.java or not self._is_image_current:
             return self._replace_container(sid).start
-        container = self._replace_container(sid, _HELD_ENTRYPOINT)
-        (self.node_folder(sid) / _HELD_MARKER).touch()
+        container = self._replace_container(sid, holding.ENTRYPOINT)
+        holding.marker(self.node_folder(sid)).touch()
         call(container.start)
-        return partial(container.put_archive, "/", pack({_RELEASE_FILE: b""}))
+        return partial(holding.release, container)
 
     def cancel_prepared_starts(self) -> None:
         """Remove the containers whose servers are still held."""
@@ -111,7 +105,7 @@ class DockerRuntime(RemoteFiles):
             self._remove_old_container(sid)
 
     def _is_held(self, sid: int) -> bool:
-        return (self.node_folder(sid) / _HELD_MARKER).exists()
+        return holding.marker(self.node_folder(sid)).exists()
 
     def start(self, sid: int) -> None:
         """Start the node in a fresh container on the same volume."""
@@ -119,8 +113,8 @@ class DockerRuntime(RemoteFiles):
             call(self._prepared.pop(sid))
         else:
             call(self._replace_container(sid).start)
-        for name in (_HELD_MARKER, _SAVED_CONF):
-            (self.node_folder(sid) / name).unlink(missing_ok=True)
+        holding.marker(self.node_folder(sid)).unlink(missing_ok=True)
+        (self.node_folder(sid) / _SAVED_CONF).unlink(missing_ok=True)
 
     def _replace_container(self, sid: int, entrypoint: Sequence[str] = ()) -> Container:
         """Return a new container that has the node's files and is not started."""
