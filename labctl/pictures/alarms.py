@@ -7,7 +7,7 @@ read from the servers' logs and the clients' replies, so they need no planted bu
 from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
-from labctl.events.lab_events import ClientDid, NodeWiped, VerbGiven
+from labctl.events.lab_events import ClientDid, GuaranteeBroken, NodeWiped, VerbGiven
 from labctl.events.states import LEADING
 from labctl.i18n.text import Text
 from labctl.pictures.requests import request_of
@@ -69,9 +69,20 @@ class Alarms:
                 self.broken = self.raised or self.broken
             case ClientDid() as reply:
                 self._on_reply(reply, state, writes)
+            case GuaranteeBroken(kind="two-leaders"):
+                rivals = _rival_leaders(state)
+                if rivals and rivals.kind == "two-leaders":
+                    self.raised = rivals
             case _:
                 pass
         self.shown = self.broken or self.stale or _rival_leaders(state)
+
+    def has_reported(self, event: object) -> bool:
+        """Whether the event is a verdict on a loss that the picture shows already."""
+        if not isinstance(event, GuaranteeBroken) or not event.kind.startswith("lost"):
+            return False
+        lost = self.broken.missing if self.broken and self.broken.kind == "lost" else ()
+        return any(write.path == event.path for write in lost)
 
     def _remember(self, committed: list[Write]) -> None:
         self.committed.update({write.zxid: write for write in committed})

@@ -47,7 +47,7 @@ class Client:
         """Mark the receipts that a new alarm contradicts."""
         if alarm.kind in ("stale", "diverged"):
             *earlier, read = self.receipts
-            self.receipts = [*earlier, read | {"status": "stale"}]
+            self.receipts = [*earlier, read | {"status": alarm.kind}]
         elif alarm.kind == "lost":
             self.receipts = [
                 receipt | {"status": "lost"}

@@ -86,6 +86,8 @@ class Entries:
         if alarm := self.alarms.raised:
             caption = alarm.caption
             self.client.mark(alarm)
+        elif self.alarms.has_reported(record.event):
+            caption = None
         for number, arrow in self.messages.update(self.number, record, self.state):
             messages.append(self._message_to_json(number, arrow))
         extra_fields = {

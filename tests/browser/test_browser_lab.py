@@ -340,6 +340,8 @@ def test_a_command_or_a_link_that_takes_too_long_is_stopped(reader):
         f"quorumlab.lab.linkLimitMs = 50, location.hash = 'do=up&do={endless_command}'"
     )
     reader.page.until("quorumlab.lab.terminal.screen.textContent.includes('a minute')")
+    # The next command first opens an empty link, which can take 50 ms as well.
+    reader.page.evaluate("quorumlab.lab.linkLimitMs = 60_000")
     assert "leader n2" in reader.type("up")
 
 

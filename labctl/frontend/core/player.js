@@ -36,6 +36,8 @@ export class Player extends EventTarget {
   playing = false;
   /** Play the routine steps of an election fast, unless the reader has chosen a pace. */
   hurries = false;
+  /** The reader joins at this position, so the caption from before it no longer applies. */
+  start = -1;
   /** @type {Step} */
   step = { from: 0, animated: false, flights: [], legMs: 0, arrivalMs: 0 };
   /** @type {ReturnType<typeof setTimeout> | undefined} */
@@ -58,7 +60,9 @@ export class Player extends EventTarget {
 
   /** @param {number} position */
   captionAt(position) {
-    return this.timeline.entry(this.timeline.stopAt(position, STORY))?.caption;
+    const stop = this.timeline.stopAt(position, STORY);
+    if (stop <= this.start && this.start <= position) return undefined;
+    return this.timeline.entry(stop)?.caption;
   }
 
   /** Have everything drawn again, because the picture has caught up with the position. */

@@ -37,7 +37,7 @@
  * @typedef {object} Receipt What the client knows about one of its requests.
  * @property {string} label
  * @property {string} path
- * @property {"waiting" | "ok" | "read" | "missing" | "unknown" | "error" | "lost" | "stale"} status
+ * @property {"waiting" | "ok" | "read" | "missing" | "unknown" | "error" | "lost" | "stale" | "diverged"} status
  * @property {number} epoch
  */
 
@@ -47,7 +47,7 @@
  * @property {Translated} what
  * @property {Translated} why
  * @property {number[]} nodes
- * @property {Block[]} missing From these servers.
+ * @property {Block[]} missing From these servers. If they have diverged, they hold other writes with the same zxids.
  * @property {boolean} late The missing writes are not lost, and may still arrive.
  */
 

@@ -11,7 +11,7 @@ const GAPS_MAX = 2; // outlines of missing blocks
 const BLOCK_LABEL_MAX = 3; // the layout has room for labels of this length
 const TEXT_PX_MIN = 12; // --smallest in picture.css
 const RECEIPT_LABEL_MAX = 5; // a longer label leaves room only for the outcome's sign
-const RECEIPT_SIGNS = { waiting: "…", ok: "✓", read: "←", missing: "∅", unknown: "?", error: "✕", lost: "✕", stale: "!" };
+const RECEIPT_SIGNS = { waiting: "…", ok: "✓", read: "←", missing: "∅", unknown: "?", error: "✕", lost: "✕", stale: "!", diverged: "≠" };
 
 /** @param {number} epoch */
 const colourOf = (epoch) => (epoch ? ((epoch - 1) % EPOCH_COLOURS) + 1 : 0);
@@ -43,7 +43,7 @@ export function gapElement(label, late) {
  * @param {number} sid
  */
 export function missingOn({ alarm, blocks }, sid) {
-  if (!alarm?.nodes.includes(sid)) return [];
+  if (!alarm?.nodes.includes(sid) || alarm.kind === "diverged") return [];
   return alarm.missing.filter(({ zxid, label }) => !blocks[sid]?.some((held) => held.zxid === zxid && held.label === label));
 }
 
@@ -135,6 +135,8 @@ export class ServerCard {
     fill(this.heading, el("b", {}, `n${sid}`), epoch && el("span", { class: "epoch", "data-colour": colourOf(server.epoch) }, epoch));
     fill(this.role, server.state === "DOWN" && icon("cross"), server.state === "PAUSED" && icon("pause"), role);
     this.#drawBlocks(blocks, Math.max(0, countFitting([...blocks, ...gaps], box, layout) - gaps.length), animated);
+    const conflicts = scene.alarm?.kind === "diverged" ? scene.alarm.missing.map(({ zxid }) => zxid) : [];
+    for (const [zxid, block] of this.blocks) block.toggleAttribute("data-conflict", conflicts.includes(zxid));
     fill(this.gaps, ...gaps.map(({ label }) => gapElement(label, Boolean(alarm?.late))));
     const common = Math.max(0, Math.min(...Object.values(scene.marks)) - 1); // only the difference matters
     const shown = sid in scene.marks ? Math.min(scene.marks[sid] - common, MARKS_MAX) : 0;

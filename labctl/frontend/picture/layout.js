@@ -20,6 +20,12 @@ const TALL_RINGS = {
   5: [[0.06, 1], [0, 0.48], [0.5, 0], [1, 0.48], [0.94, 1]],
   6: [[0.1, 1], [0, 0.5], [0.1, 0], [0.9, 0], [1, 0.5], [0.9, 1]],
 };
+/**
+ * In the tall ring of five, a line from the top card's centre to a bottom card's would pass under a third.
+ * By places in the ring: how far right of their centres a link meets its two cards, in card widths.
+ * @type {Record<string, number[]>}
+ */
+const TALL_FIVE_OFFSETS = { "0-2": [0.45, -0.2], "2-4": [0.2, -0.45], "1-2": [0, -0.3], "2-3": [0.3, 0] };
 
 /**
  * The size of a card and of the whole ring, in em.
@@ -99,6 +105,25 @@ export function layoutOf(width, height, sids) {
  */
 export function between(from, to, fraction) {
   return { x: from.x + (to.x - from.x) * fraction, y: from.y + (to.y - from.y) * fraction };
+}
+
+/**
+ * The ends of the link from one server to another.
+ * @param {Layout} layout
+ * @param {number} from
+ * @param {number} to
+ * @returns {[Point, Point]}
+ */
+export function linkEnds({ boxes, shape }, from, to, padding = 0) {
+  const ring = [...boxes.keys()].filter((sid) => sid !== CLIENT);
+  const [a, b] = [ring.indexOf(from), ring.indexOf(to)];
+  const table = shape === "tall" && ring.length === 5 ? TALL_FIVE_OFFSETS : {};
+  const offsets = table[`${a}-${b}`] ?? table[`${b}-${a}`]?.toReversed() ?? [0, 0];
+  const [start, end] = [from, to].map((sid, index) => {
+    const box = /** @type {Box} */ (boxes.get(sid));
+    return { ...box, x: box.x + offsets[index] * box.width };
+  });
+  return gapBetween(start, end, padding);
 }
 
 /**

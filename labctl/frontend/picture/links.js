@@ -4,7 +4,7 @@
 import { el, icon, svg } from "../core/dom.js";
 import { hasPhrase, t } from "../core/i18n.js";
 import { CLIENT, serverIn } from "../core/timeline.js";
-import { between, gapBetween } from "./layout.js";
+import { between, linkEnds } from "./layout.js";
 
 /** @type {Record<string, Parameters<typeof icon>[0]>} */
 const FAULT_ICONS = { cut: "cross", partition: "cross", hold: "pause", delay: "clock", lose: "scissors" };
@@ -49,7 +49,7 @@ export function faultName(fault) {
 export function linksOf(scene, layout, sids) {
   const pairs = sids.flatMap((a, first) => sids.slice(first + 1).map((b) => ({ a, b, fault: faultsBetween(scene, a, b)[0] })));
   const links = pairs.filter(({ fault }) => fault || !layout.compact).map((pair) => {
-    const ends = gapBetween(boxOf(layout, pair.a), boxOf(layout, pair.b));
+    const ends = linkEnds(layout, pair.a, pair.b);
     return { ...pair, ends, middle: between(...ends, 0.5) };
   });
   if (!layout.compact) spreadHandles(links, sids.map((sid) => boxOf(layout, sid)));
@@ -57,7 +57,19 @@ export function linksOf(scene, layout, sids) {
 }
 
 /**
- * Slide handles along their links until a finger can tell them from each other and from the cards.
+ * @param {Point} point
+ * @param {Link} link
+ */
+function distanceToWire({ x, y }, { ends: [from, to] }) {
+  const [dx, dy] = [to.x - from.x, to.y - from.y];
+  const fraction = ((x - from.x) * dx + (y - from.y) * dy) / (dx * dx + dy * dy);
+  const nearest = between(from, to, Math.max(0, Math.min(1, fraction)));
+  return Math.hypot(nearest.x - x, nearest.y - y);
+}
+
+/**
+ * Slide handles along their links until a finger can tell them from each other and from the cards,
+ * and the eye can tell which link each is on.
  * @param {Link[]} links
  * @param {Box[]} cards
  */
@@ -66,6 +78,7 @@ function spreadHandles(links, cards) {
   const room = ({ x, y }, link) => Math.min(
     HANDLE_PX,
     ...links.filter((other) => other !== link).map(({ middle }) => Math.hypot(middle.x - x, middle.y - y)),
+    ...links.filter((other) => other !== link).map((other) => HANDLE_PX / 2 + 2 * distanceToWire({ x, y }, other)),
     ...cards.map((card) => HANDLE_PX / 2 + 2 * Math.max(Math.abs(card.x - x) - card.width / 2, Math.abs(card.y - y) - card.height / 2)),
   );
   for (const link of [...links, ...links]) {
@@ -124,7 +137,7 @@ export function votesOf(scene, layout, sids) {
     const reachable = vote !== CLIENT && layout.boxes.has(vote) && serverIn(scene, vote).state !== "DOWN";
     if (state !== "LOOKING" || vote === sid || !reachable || layout.compact) return null;
     if (faultsBetween(scene, sid, vote).some(({ kind }) => kind === "cut" || kind === "partition")) return null;
-    const [from, to] = gapBetween(boxOf(layout, sid), boxOf(layout, vote), layout.em * 0.3);
+    const [from, to] = linkEnds(layout, sid, vote, layout.em * 0.3);
     const degrees = (Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI;
     const transform = `translate(${to.x} ${to.y}) rotate(${degrees}) scale(${layout.em})`;
     const shaft = between(to, from, (0.6 * layout.em) / Math.hypot(to.x - from.x, to.y - from.y));

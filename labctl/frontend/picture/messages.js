@@ -7,7 +7,7 @@ import { el } from "../core/dom.js";
 import { hasPhrase, t } from "../core/i18n.js";
 import { STORY } from "../core/timeline.js";
 import { blockElement } from "./cards.js";
-import { between, gapBetween } from "./layout.js";
+import { between, linkEnds } from "./layout.js";
 import { faultsBetween } from "./links.js";
 
 const CARRIERS = ["REQUEST", "PROPOSAL", "INFORM", "DIFF", "SNAP"]; // the others only name a write
@@ -63,7 +63,7 @@ export function markSaved(messages, scene, depth) {
  */
 function routeOf({ source, target }, scene, layout) {
   const [from, to] = /** @type {Box[]} */ ([source, target].map((sid) => layout.boxes.get(sid)));
-  const [start, end] = gapBetween(from, to);
+  const [start, end] = linkEnds(layout, source, target);
   const length = Math.hypot(to.x - from.x, to.y - from.y);
   const blocked = faultsBetween(scene, source, target).length > 0;
   const aside = layout.em * (blocked ? 3 : 0.9); // clear of the fault's sign

@@ -1,5 +1,6 @@
 // The level map and the level screen. Python plays the moves and judges the goal.
 /** @import {Recording, Translated} from "../core/types.js" */
+/** @import {Moves} from "../stage/moves.js" */
 /** @import {App} from "./app.js" */
 /** @import {Status} from "./level-moves.js" */
 import { button, el, fill, singleClick } from "../core/dom.js";
@@ -94,7 +95,10 @@ export class LevelsScreen {
     this.#handIn = null;
     if (this.level) {
       this.app.remember(`level=${this.level.id}`);
-      this.app.stage.configure({ idleCaption: () => t(this.#restoring ? "level.restoring" : "level.loading") });
+      this.app.stage.configure({
+        start: this.level.recording.before,
+        idleCaption: () => t(this.#restoring ? "level.restoring" : "level.loading"),
+      });
       this.app.stage.load(this.level.recording);
       this.#request({ id: this.level.id, played: progress.played });
     } else {
@@ -142,17 +146,23 @@ export class LevelsScreen {
       if (this.status && attemptsIn(status) > attemptsIn(this.status)) this.tried++;
       this.status = status;
       this.#keepProgress();
-      stage.configure({
-        moves: status.solved ? undefined : levelMoves(status),
-        onMove: ({ args }) => this.#request({ args }),
-        transport: true,
-        live: true,
-        start: this.level?.recording.before,
-        idleCaption: () => t("level.your-move"),
-      });
+      this.#configureStage(status.solved ? undefined : levelMoves(status));
       stage.notify(status.deadEnd && !status.solved ? t("level.dead-end") : status.error);
       this.#draw();
+      if ("args" in body) stage.reveal();
       this.#finishIfSolved();
+    });
+  }
+
+  /** @param {Moves} [moves] None once the level is over. */
+  #configureStage(moves) {
+    this.app.stage.configure({
+      moves,
+      onMove: ({ args }) => this.#request({ args }),
+      transport: true,
+      live: true,
+      start: this.level?.recording.before,
+      idleCaption: () => (moves ? t("level.your-move") : ""),
     });
   }
 
@@ -167,6 +177,7 @@ export class LevelsScreen {
   #finish(moves) {
     if (!this.level) return;
     this.result = moves;
+    this.#configureStage();
     this.best = { ...this.best, ...readSetting("levels") };
     const unsolved = this.levels.filter(({ id }) => !this.best[id]);
     this.#endsGame = this.level.finale || (unsolved.length === 1 && unsolved[0] === this.level);

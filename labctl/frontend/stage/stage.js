@@ -83,6 +83,7 @@ export class Stage {
    */
   configure(options) {
     this.options = options;
+    this.player.start = options.start ?? -1;
     this.picture.selection = null;
     this.picture.showsHeartbeats = Boolean(options.heartbeats);
     this.picture.isEnabled = (target) => {
@@ -189,9 +190,8 @@ export class Stage {
   /** @param {number} position */
   #drawCaption(position) {
     const { timeline, depth } = this.player;
-    const { start = -1 } = this.options;
     const stop = timeline.stopAt(position, depth);
-    const caption = stop <= start && start <= position ? undefined : this.player.captionAt(position);
+    const caption = this.player.captionAt(position);
     const line = depth === STORY ? undefined : timeline.entry(stop)?.line;
     const causes = timeline.causes(stop).slice(-5);
     fill(this.#caption,
@@ -224,6 +224,7 @@ export class Stage {
       const late = Boolean(scene.alarm?.late);
       items.push(item(gapElement("", late), t(late ? "legend.late" : "legend.missing")));
     }
+    if (scene.alarm?.kind === "diverged") items.push(item(el("i", { class: "block", "data-conflict": true }), t("legend.conflict")));
     this.#legend.hidden = !timeline.sids.length;
     fill(this.#legend, ...items, ...faults.map((fault) => el("span", { class: "fault" }, faultName(fault))));
   }
