@@ -12,9 +12,11 @@ from pathlib import Path
 RequestHandler = Callable[[str, str], bytes]
 _PRELOADED_MODULES = (
     "labctl.site.tab",
+    "labctl.events.quorum_rule",
     "labctl.execution.simulated",
     "labctl.operations.kill_start",
     "labctl.operations.up",
+    "node.faults.client_faults",
     "simulator.lab.pickling",
 )
 

@@ -43,10 +43,10 @@ export class Python {
 
   async start() {
     const [bundle, snapshot] = await Promise.all([
-      this.#bundle ?? this.#fetchBundle(),
-      this.#snapshot ?? this.#cachedSnapshot(),
-      painted(), // the picture comes first
+      this.#bundle ?? this.#loadBundle(),
+      this.#snapshot ?? this.#cached(SNAPSHOT),
     ]);
+    if (!snapshot) await painted(); // a first start takes long, and the picture comes first
     this.#bundle = bundle;
     this.#snapshot = snapshot;
     this.restored = Boolean(snapshot);
@@ -115,13 +115,17 @@ export class Python {
     return caches.open(`quorumlab ${new URL(".", location.href)} ${this.bundleName}`);
   }
 
-  async #cachedSnapshot() {
+  /** @param {string} name */
+  async #cached(name) {
     if (!this.bundleName) return undefined;
-    return this.#cache().then(async (cache) => (await cache.match(SNAPSHOT))?.blob()).catch(() => undefined);
+    return this.#cache().then(async (cache) => (await cache.match(name))?.blob()).catch(() => undefined);
   }
 
-  async #fetchBundle() {
+  async #loadBundle() {
     if (this.bundleName) {
+      // The service worker would answer from the same cache, but with a copy.
+      const cached = await this.#cached(this.bundleName);
+      if (cached) return cached;
       const response = await fetch(this.bundleName);
       if (!response.ok) throw new Error(`${this.bundleName}: ${response.status}`);
       return response.blob();

@@ -8,6 +8,8 @@ from labctl.site.start import preload, start
 preload()`;
 
 const GZIP_FIRST_BYTE = 0x1f;
+const FOLDER_MODE = 0o40777;
+const FILE_MODE = 0o100666;
 
 /** @param {ArrayBuffer} bundle Gzipped as it is downloaded, or plain as the page keeps it. */
 async function decompress(bundle) {
@@ -55,15 +57,26 @@ async function loadInterpreter(files, snapshot) {
     _makeSnapshot: !snapshot,
     _loadSnapshot: snapshot,
   });
-  const folders = new Set();
-  for (const [name, content] of files) {
-    if (name.startsWith("runtime/")) continue;
-    const folder = `/app/${name}`.replace(/\/[^/]*$/, "");
-    if (!folders.has(folder)) python.FS.mkdirTree(folder);
-    folders.add(folder);
-    python.FS.writeFile(`/app/${name}`, content);
-  }
+  writeFiles(python.FS.mkdir("/app"), files);
   return python;
+}
+
+/**
+ * Create the files as nodes of Emscripten's memory file system. Its `writeFile` resolves
+ * and checks every path several times, which for 2,000 files delays each start.
+ * @param {any} root
+ * @param {Map<string, Uint8Array<ArrayBuffer>>} files
+ */
+function writeFiles(root, files) {
+  for (const [path, content] of files) {
+    if (path.startsWith("runtime/")) continue;
+    const names = path.split("/");
+    const fileName = names.pop();
+    let folder = root;
+    for (const name of names) folder = folder.contents[name] ?? folder.node_ops.mknod(folder, name, FOLDER_MODE, 0);
+    const node = folder.node_ops.mknod(folder, fileName, FILE_MODE, 0);
+    node.stream_ops.write({ node }, content, 0, content.length, 0);
+  }
 }
 
 /**
