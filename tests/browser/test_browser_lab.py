@@ -97,7 +97,9 @@ def test_first_screen_plays_a_write_and_lets_the_visitor_lose_it(url, tmp_path):
 def test_caption_waits_for_the_timer_that_it_describes(url, tmp_path):
     with open_reader("chromium", tmp_path, animated=True) as reader:
         reader.visit(f"{url}#story=silence")
+        assert reader.texts(".heartbeat") == ["♥", "♥"], "one for each follower"
         reader.click(".choice")
+        assert reader.texts(".heartbeat") == []
         caption, timer, state = reader.page.evaluate("""(() => {
           const { player } = quorumlab;
           player.seek(player.timeline.stops(0)[0]);
@@ -112,12 +114,36 @@ def test_caption_waits_for_the_timer_that_it_describes(url, tmp_path):
         )
 
 
-def test_a_double_click_does_not_answer_the_next_question(url, tmp_path):
+def test_follower_only_tries_to_join_until_its_leader_answers(browser, url, tmp_path):
+    reader = Reader(browser, tmp_path)
+    reader.visit(f"{url}#story=crash")
+    reader.click(".choice")
+    roles = browser.evaluate("""quorumlab.player.timeline.entries.map((_, index) => {
+      quorumlab.player.seek(quorumlab.player.timeline.first + index + 1);
+      return document.querySelector("[data-key=n1] .role").textContent;
+    })""")
+    *_, vote, attempt, outcome = dict.fromkeys(roles)
+    assert (vote, attempt, outcome) == (
+        "votes for n3",
+        "tries to join n3",
+        "follows n3",
+    )
+
+
+def test_a_double_click_answers_no_second_question_and_makes_one_move(url, tmp_path):
     with open_reader("chromium", tmp_path) as reader:
         reader.visit(f"{url}#story=survive")
         second_click_js = "dispatchEvent(new MouseEvent('click', {detail: 2}))"
         reader.page.evaluate(f"document.querySelector('.choice').{second_click_js}")
         assert reader.texts(".choice") == ["It survives", "It is gone"]
+        reader.click("#to-lab")
+        reader.click("[data-move=write]")
+        write_js = "document.querySelector('[data-move=write]')"
+        reader.page.evaluate(f"{write_js}.{second_click_js}")
+        reader.page.evaluate(
+            "quorumlab.session.idle.then(() => quorumlab.player.end())"
+        )
+        assert reader.texts(".receipt b") == ["x=1"]
 
 
 def test_course_chapters_can_be_completed_by_clicking_their_commands(reader, tmp_path):
@@ -370,6 +396,10 @@ def test_site_serve_option_hosts_a_working_lab(tmp_path):
         finally:
             process.terminate()
             process.communicate()
+
+
+def test_site_is_smaller_than_15_mb(site):
+    assert sum(path.stat().st_size for path in site.iterdir()) < 15e6
 
 
 def test_shared_links_have_a_preview_image(site):

@@ -74,6 +74,8 @@ def test_level_page_shows_exhausted_moves_and_the_reply_to_a_claim(
     reader.click("#level-impossible")
     reader.click("#level-reason-1")
     assert reader.texts(".success h3") == ["✓ Right: it cannot be done."]
+    assert browser.evaluate("document.querySelector('#moves').hidden")
+    assert reader.texts(".ending") == []
     reader.click("#level-share")
     assert shared_link(browser).endswith("#level=any-one-crash")
     browser.press("Escape")
@@ -94,6 +96,11 @@ def test_level_page_shows_exhausted_moves_and_the_reply_to_a_claim(
     assert "Crash ×3 · Start ×2" in reader.texts(".allowed")[0]
     assert reader.texts("[data-key=n3] [data-unlogged]") == ["x=BRAM"]
     assert "in memory only" in reader.texts("#legend")[0]
+
+    # Its setup ends with a timeout, which the player has not seen.
+    browser.evaluate("quorumlab.app.navigate('level=go-between')")
+    wait_until_settled(reader)
+    assert reader.texts(".silence") == []
 
 
 def test_last_level_ends_the_game_and_leads_into_code(browser, url, tmp_path):
@@ -131,7 +138,9 @@ def test_puzzle_level_solved_in_the_browser_is_submitted_and_graded(url, tmp_pat
     assert (marks["student"], marks["score"]) == ("Ada", 4.5)
 
 
-def test_lost_write_is_visible_in_the_picture(browser, url, tmp_path):
+def test_lost_write_and_diverged_logs_are_visible_in_the_picture(
+    browser, url, tmp_path
+):
     reader = Reader(browser, tmp_path)
     reader.visit(f"{url}#level=amnesia")
     solve_level(reader, "amnesia")
@@ -146,6 +155,12 @@ def test_lost_write_is_visible_in_the_picture(browser, url, tmp_path):
     assert reader.texts("#verdict b") == [
         "Promise broken: x=B was committed, and is lost."
     ]
+
+    browser.evaluate("quorumlab.app.navigate('level=two-truths')")
+    solve_level(reader, "two-truths")
+    assert reader.texts(".receipt[data-status=diverged]") == ["x=B≠ differs"]
+    assert reader.texts(".server [data-conflict] b") == ["x=C", "x=C", "x=B"]
+    assert reader.texts(".block.missing") == []
 
 
 def test_level_added_by_a_teacher_appears_on_the_level_map(url, tmp_path):

@@ -10,6 +10,13 @@ from tools.harness.browser.site import Reader
 pytestmark = [pytest.mark.browser, pytest.mark.site, pytest.mark.slow]
 
 LAPTOP_SIZES = ((1366, 650), (1536, 730), (1280, 860), (1440, 900))
+FIND_WIRES_UNDER_CARDS_JS = """[...document.querySelectorAll(".wire")].flatMap((wire) =>
+  [0.2, 0.35, 0.5, 0.65, 0.8].flatMap((fraction) => {
+    const point = wire.getPointAtLength(fraction * wire.getTotalLength());
+    const { x, y } = point.matrixTransform(wire.getScreenCTM());
+    const cards = document.elementsFromPoint(x, y).filter((e) => e.matches(".server"));
+    return cards.map((card) => card.dataset.key);
+  }))"""
 
 
 def box_of(page, selector):
@@ -104,6 +111,8 @@ def test_phone_shows_the_premise_the_changed_rule_and_undo_without_scrolling(
     for part in (".setting", ".bug ins", ".goal", "#level-brief-undo", "#moves"):
         box = box_of(browser, part)
         assert 0 <= box["top"] < box["bottom"] <= VIEWPORT_SIZES["phone"][1], part
+    assert box_of(browser, "#caption")["bottom"] <= box_of(browser, "#moves")["top"]
+    assert browser.evaluate(FIND_WIRES_UNDER_CARDS_JS) == []
     click_move(reader, "labctl start 1")
     assert reader.texts(".played li") == ["labctl start 1"]
     reader.click("#level-brief-undo")

@@ -81,7 +81,7 @@ function place(element, { x, y, width, height }) {
 function roleOf(sid, server) {
   if (server.state === "FOLLOWING" && !server.leader) return t("role.joining");
   // It has chosen a leader, which may be out of reach or may never win.
-  if (server.state === "FOLLOWING" && server.phase === "discovery") return t("role.trying", server);
+  if (server.state === "FOLLOWING" && ["election", "discovery"].includes(server.phase)) return t("role.trying", server);
   if (server.state !== "LOOKING" || !server.vote) return t(`role.${server.state}`, server);
   return t(server.vote === sid ? "node.self" : "node.vote", server);
 }

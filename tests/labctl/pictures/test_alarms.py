@@ -66,6 +66,17 @@ def test_two_writes_with_one_zxid_are_each_drawn_on_their_own_disks():
     _, last = solve("two-truths")
     newest = {sid: blocks[-1]["label"] for sid, blocks in last["blocks"].items()}
     assert newest == {1: "x=C", 2: "x=C", 3: "x=B"}
+    assert receipts(last)[-1] == ("x=B", "diverged")
+
+
+def test_verdicts_on_a_planted_bug_are_captioned_once_in_the_picture_s_words():
+    recording, _ = solve("rounding-down")
+    entries = recording["entries"]
+    captions = [entry["caption"]["what"][0] for entry in entries if "caption" in entry]
+    assert captions[-2:] == [
+        "Promise broken: x=B was committed, and is lost.",
+        "Promise broken: n3 and n2 both lead.",
+    ]
 
 
 def test_rule_that_only_an_added_server_exposes_is_drawn_as_the_servers_apply_it():
