@@ -16,6 +16,7 @@ from labctl.i18n.text import Text
 from labctl.narration.deviations import deviation
 from labctl.narration.guarantees import guarantee_text
 from labctl.pictures.frames import current_vote, shown_epoch
+from labctl.pictures.stuck_captions import reachable_voters, stuck_caption
 from labctl.pictures.write_captions import Caption, caption, sync_caption, write_caption
 from labctl.pictures.writes import Writes
 from node import events, service_events
@@ -81,6 +82,7 @@ class Captions:
         result = (
             _lab_caption(before, state, event)
             or self._timeout_caption(record.node, event)
+            or self._stuck_caption(record.node, event)
             or self._election_caption(record.node, event, writes)
             or _server_caption(state, record.node, event)
             or write_caption(record, state, writes)
@@ -124,6 +126,13 @@ class Captions:
             return None
         return caption(name, node=sid, peer=peer)._replace(silence=(sid, peer))
 
+    def _stuck_caption(self, sid: int, event: object) -> Caption | None:
+        """Say once why servers stay out, although they try again and again."""
+        result = stuck_caption(self.state, sid, event)
+        if result and self._is_first_report(result.what.key):
+            return result
+        return None
+
     def _election_caption(
         self, sid: int, event: object, writes: Writes
     ) -> Caption | None:
@@ -144,6 +153,8 @@ class Captions:
             case events.ElectionDecided(how="join", leader=leader):
                 if event.state == OBSERVING:
                     return caption("observes", node=sid, leader=leader)
+                if "caption.older-epoch" in self.reported:
+                    return None  # it will refuse this leader again
                 return caption("joined", node=sid, leader=leader)
             case _:
                 return None
@@ -154,7 +165,7 @@ class Captions:
         state = self.state
         old, new = event.old_leader, event.new_leader
         rule = _RULE_BY_REASON.get(reason_for(event))
-        side = _reachable_voters(state, sid)
+        side = reachable_voters(state, sid)
         # A minority's votes matter only while servers are starting to join it.
         is_relevant = {sid, new} <= {*side} and (state.agree(side) or self.starting)
         if not (is_relevant and rule and new != old):
@@ -194,7 +205,7 @@ class Captions:
     def _looking_caption(self, sid: int) -> Caption | None:
         """Caption an election's start, or a minority that cannot elect a leader."""
         state = self.state
-        side = _reachable_voters(state, sid)
+        side = reachable_voters(state, sid)
         looking_count = sum(state.peers[voter].state == LOOKING for voter in side)
         needed_count = min(2, len(side)) if state.agree(side) else len(side)
         if (
@@ -207,6 +218,8 @@ class Captions:
             if any(_votes_for_another(state.peers[voter]) for voter in side):
                 return caption("election.joined", node=sid)
             return caption("election")
+        if any(state.agree(reachable_voters(state, voter)) for voter in side):
+            return None  # a neighbour may still collect a majority
         if state.changed_rule:
             return None  # a majority is not what these servers wait for
         if state.groups:
@@ -295,7 +308,7 @@ def _crash_caption(before: ClusterState, state: ClusterState, sid: int) -> Capti
     if before.peers[sid].state == LEADING and not has_leader and len(state.peers) > 1:
         return caption("leader-down", node=sid)
     leader = state.quorum_leader()
-    if leader and leader_of(state, _reachable_voters(state, leader.sid)) == leader:
+    if leader and leader_of(state, reachable_voters(state, leader.sid)) == leader:
         return caption("follower-down", node=sid, leader=leader.sid)
     voter_count = sum(peer.voter for peer in state.alive())
     return caption("down", node=sid, have=voter_count, voters=len(state.voters))
@@ -321,10 +334,3 @@ def _server_caption(state: ClusterState, sid: int, event: object) -> Caption | N
 
 def _is_leading(state: ClusterState, sid: int) -> bool:
     return state.peers[sid].state == LEADING
-
-
-def _reachable_voters(state: ClusterState, sid: int) -> tuple[int, ...]:
-    """Return the running voters that can reach this server, itself included."""
-    blocked = blocked_links(state)
-    voters = (peer.sid for peer in state.alive() if peer.voter)
-    return tuple(voter for voter in voters if (voter, sid) not in blocked)

@@ -26,6 +26,9 @@ from labctl.site.recording import record as record_commands
 
 Json = dict[str, Any]
 
+# A planted rule at work, or a server that keeps refusing its leader.
+_SHOWN_BY_THE_PICTURE = ("settle.leaders", "settle.slow", "start.slow")
+
 
 class Game:
     """One puzzle level being played, in a sandbox that starts without a lab."""
@@ -64,8 +67,8 @@ class Game:
                 self.box.run(["undo"], mute=True)
             self.refusals += 1
             return text(_refusal(args), lang)
-        if result.error and result.error.message.key == "settle.leaders":
-            return ""  # the planted rule at work, as the picture shows
+        if result.error and result.error.message.key in _SHOWN_BY_THE_PICTURE:
+            return ""
         return result.err.partition("\n")[0]
 
     def status(self) -> Json:

@@ -10,8 +10,9 @@ from labctl.pictures.entries import Entries, Entry
 from labctl.pictures.frames import Scene
 from labctl.site.link import SEED
 
-# A level may leave a write unanswered, or a leader in office without a majority.
-_EXPECTED_ERRORS = ("data.silent", "data.lost", "settle.leaders")
+# A level may leave a write unanswered, a leader in office without a majority, or a
+# server that keeps refusing its leader.
+_EXPECTED_ERRORS = ("data.silent", "data.lost", "settle.leaders", "start.slow")
 _UNUSED_FIELDS = ("votes", "logs")  # only the protocol views show these
 
 
