@@ -49,14 +49,26 @@
   levels:
   - scissors
   - troublemaker
-  - go-between
   - hearsay
+  - full-house
+  - hub
+  - go-between
+  - middle-seat
 - title:
     en: Think ahead
     zh: 深谋远虑
   levels:
-  - dark-horse
   - pass-the-crown
+  - empty-throne
+  - dark-horse
   - weakest-link
   - deja-vu
   - two-truths
+- title:
+    en: The final round
+    zh: 最后一战
+  levels:
+  - clean-slate
+  - last-word
+  - runner-up
+  - grand-coalition

@@ -26,6 +26,10 @@ steps:
     par: 5
     limits:
       wipe: 1
+    reasons:
+    - everyone
+    - overlap
+    - leader-copy
     dead-end:
       eventually:
         event: NodeWiped

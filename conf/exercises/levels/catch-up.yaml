@@ -24,6 +24,10 @@ steps:
     - start
     - read
     par: 3
+    reasons:
+    - leader-copy
+    - majority
+    - client
     wrong:
     - - labctl start 3
       - labctl call "get /x"

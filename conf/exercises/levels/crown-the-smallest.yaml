@@ -23,6 +23,10 @@ steps:
     - start
     - write
     par: 3
+    reasons:
+    - highest
+    - reelected
+    - tie
     wrong:
     - - labctl kill 2
       - labctl start 3

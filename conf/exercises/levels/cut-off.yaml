@@ -21,6 +21,10 @@ steps:
     - cut
     - heal
     par: 2
+    reasons:
+    - relayed
+    - loyal
+    - reelected
     wrong:
     - - labctl cut 1-2
     - - labctl cut 2-3

@@ -21,6 +21,10 @@ steps:
     - kill
     - start
     par: 6
+    reasons:
+    - tie
+    - highest
+    - reelected
     wrong:
     - - labctl kill 5
       - labctl kill 4

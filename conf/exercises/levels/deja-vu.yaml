@@ -25,6 +25,10 @@ steps:
     limits:
       wipe: 1
       kill: 3
+    reasons:
+    - knows
+    - overlap
+    - leader-copy
     wrong:
     - - labctl kill 2
       - labctl kill 1

@@ -28,6 +28,10 @@ steps:
       read: 1
       kill: 3
       start: 3
+    reasons:
+    - disk
+    - client
+    - everyone
     bug:
       name: diff-never-logged
       correct: '"write": self._write_history(),'

@@ -11,13 +11,12 @@ runtimes:
 steps:
 - id: play
   say:
-    en: 'Votes ignore the epoch, and compare only the last write. All three servers are down. Two writes got no answer: x=B, on n2 alone, and later Bob''s x=C, on n3 alone.'
-    zh: 投票不看 epoch，只比较最后一次写入。三台服务器都已宕机。有两次写入没有得到答复：x=B 只在 n2 上，后来 Bob 写的 x=C 只在 n3 上。
+    en: 'Votes ignore the epoch, and compare only the last write. All three servers are down. Bob saved x=A. Then two writes got no answer: another client''s x=B, on n2 alone, and later Bob''s x=C, on n3 alone.'
+    zh: 投票不看 epoch，只比较最后一次写入。三台服务器都已宕机。Bob 保存了 x=A，随后有两次写入没有得到答复：另一个客户端写的 x=B 只在 n2 上，后来 Bob 写的 x=C 只在 n3 上。
   puzzle:
     setup:
     - labctl up
-    - labctl do "create /x A"
-    - labctl do --client Bob --node 3 --session-timeout 40s "get /x"
+    - labctl do --client Bob --node 3 --session-timeout 40s "create /x A"
     - labctl do --async --later --node 2 --session-timeout 40s "set /x B"
     - labctl hold 2-1
     - labctl hold 2-3
@@ -36,6 +35,10 @@ steps:
     limits:
       read: 2
       kill: 2
+    reasons:
+    - leader-copy
+    - overlap
+    - everyone
     bug:
       name: vote-ignores-epoch
       correct: return (a.peer_epoch, a.zxid, a.leader) > (b.peer_epoch, b.zxid, b.leader)

@@ -21,6 +21,10 @@ steps:
     - kill
     - start
     par: 2
+    reasons:
+    - reelected
+    - loyal
+    - highest
     wrong:
     - - labctl kill 3
   expect:

@@ -17,11 +17,17 @@ steps:
     setup:
     - labctl up
     - labctl do "create /x A"
+    - labctl kill 3
     - labctl cut 2-3
+    - labctl start 3
     moves:
     - kill
     - start
     par: 5
+    reasons:
+    - mesh
+    - tie
+    - highest
     wrong:
     - - labctl kill 1
       - labctl start 1

@@ -24,6 +24,10 @@ steps:
     - start
     - write
     par: 5
+    reasons:
+    - client
+    - everyone
+    - disk
     bug:
       name: tie-is-a-majority
       correct: return 2 * len(servers) > len(voters)

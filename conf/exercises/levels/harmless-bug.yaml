@@ -29,6 +29,10 @@ steps:
       write: 1
       kill: 3
       start: 2
+    reasons:
+    - overlap
+    - everyone
+    - leader-copy
     bug:
       name: tie-is-a-majority
       correct: return 2 * len(servers) > len(voters)

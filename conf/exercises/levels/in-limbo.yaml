@@ -25,6 +25,10 @@ steps:
     par: 3
     limits:
       send: 1
+    reasons:
+    - everyone
+    - client
+    - majority
     dead-end:
       eventually:
         event: TxnsLogged

@@ -27,6 +27,10 @@ steps:
     - kill
     - start
     par: 4
+    reasons:
+    - highest
+    - tie
+    - leader-copy
     wrong:
     - - labctl start 1
       - labctl start 2

@@ -27,6 +27,10 @@ steps:
     - start
     - read
     par: 3
+    reasons:
+    - majority
+    - leader-copy
+    - everyone
     dead-end:
       eventually:
         event: LeaderEstablished

@@ -27,6 +27,10 @@ steps:
     - start
     - read
     par: 3
+    reasons:
+    - client
+    - leader-copy
+    - disk
     dead-end:
       eventually:
         event: LeaderEstablished

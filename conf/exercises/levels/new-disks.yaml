@@ -22,6 +22,10 @@ steps:
     - start
     - wipe
     par: 8
+    reasons:
+    - majority
+    - leader-copy
+    - everyone
     dead-end:
       not:
         history: no-lost-writes

@@ -21,6 +21,10 @@ steps:
     - kill
     - start
     par: 1
+    reasons:
+    - reelected
+    - loyal
+    - alive
     wrong:
     - - labctl kill 1
     - - labctl kill 3

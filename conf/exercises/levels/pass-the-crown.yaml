@@ -23,6 +23,10 @@ steps:
     par: 7
     limits:
       kill: 4
+    reasons:
+    - highest
+    - tie
+    - reelected
     wrong:
     - - labctl kill 2
       - labctl start 2

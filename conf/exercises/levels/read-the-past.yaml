@@ -23,6 +23,10 @@ steps:
     - write
     - read
     par: 3
+    reasons:
+    - everyone
+    - overlap
+    - knows
     wrong:
     - - labctl do "set /x B"
       - labctl call "get /x"

@@ -25,6 +25,10 @@ steps:
     - start
     - heal
     par: 2
+    reasons:
+    - knows
+    - overlap
+    - leader-copy
     bug:
       name: half-is-enough
       correct: return 2 * len(servers) > len(voters)

@@ -21,6 +21,10 @@ steps:
     - cut
     - heal
     par: 4
+    reasons:
+    - highest
+    - relayed
+    - tie
     wrong:
     - - labctl cut 2-3
       - labctl cut 1-2

@@ -21,6 +21,10 @@ steps:
     - add
     - remove
     par: 5
+    reasons:
+    - leader-copy
+    - everyone
+    - majority
     wrong:
     - - labctl add 4
       - labctl remove 1

@@ -21,6 +21,10 @@ steps:
     - cut
     - heal
     par: 3
+    reasons:
+    - loyal
+    - reelected
+    - relayed
     wrong:
     - - labctl cut 1-2
       - labctl cut 2-3

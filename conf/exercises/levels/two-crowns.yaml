@@ -23,6 +23,10 @@ steps:
     - pause
     - resume
     par: 1
+    reasons:
+    - knows
+    - reelected
+    - loyal
     wrong:
     - - labctl kill 2
     - - labctl pause 1

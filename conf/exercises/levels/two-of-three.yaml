@@ -23,6 +23,10 @@ steps:
     - start
     - write
     par: 2
+    reasons:
+    - majority
+    - everyone
+    - knows
     wrong:
     - - labctl do "set /x B"
     - - labctl start 1

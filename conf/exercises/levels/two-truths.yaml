@@ -32,6 +32,10 @@ steps:
       read: 1
       kill: 2
       start: 3
+    reasons:
+    - everyone
+    - leader-copy
+    - overlap
     wrong:
     - - labctl kill 1
       - labctl kill 3

@@ -29,6 +29,10 @@ steps:
       wipe: 1
       kill: 3
       start: 3
+    reasons:
+    - leader-copy
+    - everyone
+    - overlap
     wrong:
     - - labctl kill 3
       - labctl kill 4

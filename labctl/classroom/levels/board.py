@@ -102,7 +102,8 @@ class Board:
             return self._played
         names = [move_name(move) for move in self._played]
         used = tuple(names.count(name) for name in self._puzzle.limits)
-        exact = "wipe" in self._puzzle.moves or "epoch" in str(self._goals)
+        wipes = "wipe" in (*self._puzzle.moves, *map(move_name, self._setup))
+        exact = wipes or "epoch" in str(self._goals)
         return position_of(state, self._goals, exact=exact), used
 
 

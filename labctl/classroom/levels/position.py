@@ -12,6 +12,7 @@ from labctl.classroom.scoring.verdicts import StepState, judge
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.lab_events import ClientDid, FaultSet
 from labctl.events.log_comparison import spans_contain
+from labctl.events.states import LOOKING
 from node.events import Record
 
 _SILENCE_S = 10  # syncLimit ticks: then the servers give a silent link up
@@ -23,6 +24,7 @@ def position_of(state: StepState, goals: Iterable[Form], *, exact: bool) -> Hash
     return (
         _servers(cluster),
         _numbers(cluster) if exact else None,
+        _votes_for_crashed_servers(cluster),
         _disagreements(cluster),
         _saved_writes(state.lab_records, cluster),
         _faults(state.lab_records, cluster),
@@ -54,6 +56,16 @@ def _numbers(cluster: ClusterState) -> Hashable:
     return tuple(
         (peer.accepted_epoch, peer.current_epoch, peer.log.last)
         for _, peer in sorted(cluster.peers.items())
+    )
+
+
+def _votes_for_crashed_servers(cluster: ClusterState) -> Hashable:
+    """Return the votes that outlive their candidates: no other state implies them."""
+    down = {peer.sid for peer in cluster.peers.values() if not peer.up}
+    return frozenset(
+        (peer.sid, vote.leader)
+        for peer in cluster.alive()
+        if peer.state == LOOKING and (vote := peer.ballots.vote) and vote.leader in down
     )
 
 

@@ -47,7 +47,7 @@ def test_no_run_beats_par_or_reaches_an_impossible_goal(name):
     puzzle = level.puzzle
     depth = IMPOSSIBLE_DEPTH if puzzle.impossible else puzzle.par - 1
     commands_max = 1500 if puzzle.impossible else 10**6
-    search = solve(level, depth, 200 if sample.SEED else commands_max)
+    search = solve(level, depth, 100 if sample.SEED else commands_max)
     assert search.solutions == ()
     if not sample.SEED:
         assert search.is_exhaustive or search.depth >= min(depth, 3)

@@ -48,6 +48,15 @@ def test_level_map_lists_every_level_file():
     assert sorted(level_ids()) == sorted(path.stem for path in files)
 
 
+def test_offered_reasons_do_not_tell_impossible_levels_from_solvable_ones():
+    puzzles = [library.find(name).puzzle for name in level_ids()]
+    offered = {True: set(), False: set()}
+    for puzzle in puzzles:
+        offered[bool(puzzle.impossible)].update(puzzle.reasons)
+    assert offered[True] <= offered[False]
+    assert {len(puzzle.reasons) for puzzle in puzzles} == {3}
+
+
 def test_undone_move_does_not_count_against_the_move_target(sandbox):
     assert "Make n3 the leader" in run_all(sandbox, "ex start next-leader")
     assert sandbox.run("ex check").code == 1

@@ -12,6 +12,8 @@ from tests import sample
 ALARMS = {
     "amnesia": ("lost", "n1 voted with a wiped disk"),
     "weakest-link": ("lost", "n3 voted with a wiped disk"),
+    "clean-slate": ("lost", "n1 voted with a wiped disk"),
+    "last-word": ("lost", "n1 voted with a wiped disk"),
     "half-a-majority": ("lost", "none of them has it"),
     "rounding-down": ("lost", "none of them has it"),
     "harmless-bug": ("lost", "none of them has it"),
