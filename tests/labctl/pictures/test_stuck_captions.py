@@ -42,10 +42,9 @@ def test_caption_names_the_rule_once(level_id, moves, expected):
 
 
 def test_server_is_not_called_a_minority_while_its_neighbour_can_win():
-    shown = captions("hub", ["kill 3", "start 4", "kill 1", "start 3", "start 1"])
-    assert not [caption for caption in shown if "No leader for n1, n4" in caption]
-    shown = captions("runner-up", ["kill 1", "kill 3", "start 1"])
-    assert not [caption for caption in shown if "No leader for n1, n2." in caption]
+    shown = captions("runner-up", ["kill 3", "start 3", "kill 3", "start 4"])
+    assert any("n2 is the new leader" in caption for caption in shown)
+    assert not any("No leader for n2, n4" in caption for caption in shown)
 
 
 def test_server_that_refuses_its_leader_is_not_an_error_of_the_move():
