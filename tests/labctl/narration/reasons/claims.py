@@ -780,6 +780,12 @@ def two_leaders(c, leaders):
     return len(leaders) == 2 and leaders <= c.facts.leaders()
 
 
+@claim(r"<N> and <N> both lead\. Their quorums share no server, so both can commit")
+def disjoint_quorums(c, first, second):
+    shared = c.facts.supporters_of(first) & c.facts.supporters_of(second)
+    return two_leaders(c, {first, second}) and not shared
+
+
 @claim(r"a majority \(<L>\) is up and connected but has not served for 30 s")
 def is_stalled(c, sids):
     has_quorum = len(sids & c.facts.voters & c.facts.running()) >= c.facts.majority
