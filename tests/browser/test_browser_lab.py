@@ -627,3 +627,23 @@ def test_second_visit_loads_python_from_a_memory_snapshot(browser, url, tmp_path
         assert reader.page.evaluate("quorumlab.session.python.restored")
         assert reader.events == events
         assert "leader n3" in reader.type("start 2")
+
+
+CUT_CACHED_FILES_JS = """(async () => {
+  const cache = await caches.open((await caches.keys())[0]);
+  for (const request of await cache.keys()) {
+    if (request.url.endsWith("index.html")) continue;
+    const response = await cache.match(request);
+    const part = (await response.arrayBuffer()).slice(0, 1 << 20);
+    await cache.put(request, new Response(part, { headers: response.headers }));
+  }
+})()"""
+
+
+def test_site_starts_although_its_cached_files_were_cut_short(url, tmp_path):
+    with open_reader("chromium", tmp_path) as reader:
+        reader.visit(url)
+        reader.page.until("caches.match('memory').then(Boolean)")
+        reader.page.evaluate(CUT_CACHED_FILES_JS)
+        reader.reload()
+        assert reader.page.evaluate("document.body.dataset.status") == "ready"

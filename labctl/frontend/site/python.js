@@ -4,7 +4,11 @@ import { byId } from "../core/dom.js";
 import { language } from "../core/i18n.js";
 
 const SNAPSHOT = "memory"; // its name in the cache
+const SIZE_HEADER = "X-Size"; // on the entries that this page writes
 const PAINT_WAIT_MS = 300; // a hidden tab never paints
+
+/** @param {Blob} blob */
+const withSize = (blob) => new Response(blob, { headers: { [SIZE_HEADER]: String(blob.size) } });
 
 /** Resolves once the page has been painted. */
 function painted() {
@@ -89,9 +93,9 @@ export class Python {
     const name = this.bundleName;
     if (!name || !this.#bundle || !navigator.serviceWorker) return;
     const cache = await this.#cache();
-    if (!(await cache.match(name))) await cache.put(name, new Response(this.#bundle));
+    if (!(await cache.match(name))) await cache.put(name, withSize(this.#bundle));
     await navigator.serviceWorker.register("offline.js");
-    if (this.#snapshot && !(await cache.match(SNAPSHOT))) await cache.put(SNAPSHOT, new Response(this.#snapshot));
+    if (this.#snapshot && !(await cache.match(SNAPSHOT))) await cache.put(SNAPSHOT, withSize(this.#snapshot));
   }
 
   /** @param {{snapshot: ArrayBuffer, bundle: ArrayBuffer}} buffers */
@@ -115,10 +119,24 @@ export class Python {
     return caches.open(`quorumlab ${new URL(".", location.href)} ${this.bundleName}`);
   }
 
-  /** @param {string} name */
+  /**
+   * Firefox keeps part of an entry if the reader leaves while it is being written; such a one is deleted.
+   * @param {string} name
+   */
   async #cached(name) {
     if (!this.bundleName) return undefined;
-    return this.#cache().then(async (cache) => (await cache.match(name))?.blob()).catch(() => undefined);
+    try {
+      const cache = await this.#cache();
+      const response = await cache.match(name);
+      if (!response) return undefined;
+      const blob = await response.blob();
+      const size = response.headers.get(SIZE_HEADER);
+      if (size === null || Number(size) === blob.size) return blob;
+      await cache.delete(name);
+    } catch (error) {
+      console.info(error);
+    }
+    return undefined;
   }
 
   async #loadBundle() {
