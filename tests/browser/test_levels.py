@@ -103,6 +103,17 @@ def test_level_page_shows_exhausted_moves_and_the_reply_to_a_claim(
     assert reader.texts(".silence") == []
 
 
+def test_level_says_when_no_move_is_left(browser, url, tmp_path):
+    reader = Reader(browser, tmp_path)
+    reader.visit(f"{url}#level=grand-coalition")
+    wait_until_settled(reader)
+    for move in ("kill 4", "kill 1", "start 3", "start 5", "start 1"):
+        click_move(reader, f"labctl {move}")
+    assert "No move is left" not in "".join(reader.texts("#notice"))
+    click_move(reader, "labctl start 4")
+    assert "No move is left" in reader.texts("#notice")[0]
+
+
 def test_last_level_ends_the_game_and_leads_into_code(browser, url, tmp_path):
     reader = Reader(browser, tmp_path)
     reader.visit(f"{url}#story=crash")

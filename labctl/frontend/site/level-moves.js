@@ -16,6 +16,19 @@ const BY_STATE = { DOWN: ["start", "wipe"], PAUSED: ["resume", "kill"] };
 const move = (name, ...args) => ({ name, label: t(`level.move.${name}`), args: args.map(String) });
 
 /**
+ * Whether any move is left, on a server, a link or the client.
+ * @param {Status} status
+ * @param {import("../core/types.js").Scene} scene
+ */
+export function hasMoves(status, scene) {
+  const moves = levelMoves(status);
+  const sids = Object.keys(scene.servers).map(Number);
+  const onServer = sids.some((sid) => moves({ kind: "server", sid }, scene).length);
+  const onLink = sids.some((a) => sids.some((b) => a < b && moves({ kind: "link", a, b }, scene).length));
+  return onServer || onLink || moves(null, scene).length > 0;
+}
+
+/**
  * @param {Status} status
  * @returns {Moves}
  */

@@ -6,7 +6,7 @@
 import { button, el, fill, singleClick } from "../core/dom.js";
 import { local, onLanguageChange, t } from "../core/i18n.js";
 import { download } from "./files.js";
-import { levelMoves } from "./level-moves.js";
+import { hasMoves, levelMoves } from "./level-moves.js";
 import { partnersField, partnersOf } from "./partners.js";
 import { shareLink } from "./share.js";
 import { readSetting, writeSetting } from "./storage.js";
@@ -147,11 +147,19 @@ export class LevelsScreen {
       this.status = status;
       this.#keepProgress();
       this.#configureStage(status.solved ? undefined : levelMoves(status));
-      stage.notify(status.deadEnd && !status.solved ? t("level.dead-end") : status.error);
+      stage.notify(this.#notice(status));
       this.#draw();
       if ("args" in body) stage.reveal();
       this.#finishIfSolved();
     });
+  }
+
+  /** @param {Status} status */
+  #notice(status) {
+    if (status.solved) return status.error;
+    if (status.deadEnd) return t("level.dead-end");
+    const isStuck = !hasMoves(status, this.app.stage.player.timeline.latest);
+    return status.error || (isStuck ? t("level.no-moves") : "");
   }
 
   /** @param {Moves} [moves] None once the level is over. */
