@@ -145,9 +145,7 @@ class Captions:
                 return self._vote_change_caption(sid, event, writes)
             case events.ElectionDecided(state=state) if state == LEADING:
                 self.reported.clear()
-                key = "elected.groups" if self.state.groups else "elected"
-                vote_count = len(event.votes)
-                return caption(key, node=sid, have=vote_count, voters=event.voters)
+                return _elected_caption(self.state, sid, event)
             case events.StateChanged(new=state) if state == LEADING:
                 return self._quorum_overlap_caption(sid, writes)
             case events.ElectionDecided(how="join", leader=leader):
@@ -312,6 +310,18 @@ def _crash_caption(before: ClusterState, state: ClusterState, sid: int) -> Capti
         return caption("follower-down", node=sid, leader=leader.sid)
     voter_count = sum(peer.voter for peer in state.alive())
     return caption("down", node=sid, have=voter_count, voters=len(state.voters))
+
+
+def _elected_caption(
+    state: ClusterState, sid: int, event: events.ElectionDecided
+) -> Caption:
+    """Caption a new leader, and name the votes that have outlived their servers."""
+    counts = {"node": sid, "have": len(event.votes), "voters": event.voters}
+    if state.groups:
+        return caption("elected.groups", **counts)
+    down = {peer.sid for peer in state.peers.values() if not peer.up}
+    gone = tuple(sorted(down.intersection(event.votes)))
+    return caption("elected", "outlived" if gone else "", nodes=gone, **counts)
 
 
 def _server_caption(state: ClusterState, sid: int, event: object) -> Caption | None:

@@ -29,6 +29,11 @@ def captions(level_id, moves):
             "n1 chooses n2, which is down.",
         ),
         (
+            "grand-coalition",
+            ["kill 4", "kill 1", "start 3"],
+            "a majority. n1 voted before going down",
+        ),
+        (
             "clean-slate",
             ["start 1", "start 2", "start 3"],
             "It has accepted epoch 3, and n2 leads the older epoch 2.",

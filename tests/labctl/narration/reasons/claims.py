@@ -355,6 +355,13 @@ def more_than_half(c, available, voters):
     return numbers_match and 2 * available > voters
 
 
+@claim(r"It has <#> of <#> votes, a majority\. <L> voted before going down")
+def outlived_votes(c, available, voters, sids):
+    counted_sids, _ = counted_and_eligible(c)
+    are_down = sids == set(counted_sids) - c.facts.running()
+    return are_down and more_than_half(c, available, voters)
+
+
 @claim("<#> of <#> remain, need <#>", "counts <#> of <#>,(?: and)? needs <#>")
 def remaining(c, available, voters, need):
     connected = {c.sid, *c.node.connected} & c.facts.voters
