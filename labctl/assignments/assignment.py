@@ -10,6 +10,7 @@ from labctl.assignments import show
 from labctl.assignments.check import TRACKS, check
 from labctl.assignments.recipes.constants import SETUP_COMMAND
 from labctl.assignments.report import Failure, Report, Status
+from labctl.console.progress_bar import progress_bar
 from labctl.console.streams import redirected
 from labctl.errors import ASKED_FALSE, CONFLICT, DONE, USAGE, LabError
 from labctl.execution.context import Context
@@ -44,7 +45,7 @@ def check_file(
     ctx: Context, source: Source, on_report: ReportCallback, *, real: bool = False
 ) -> int:
     """Check a file, report, and replay any failure in a lab; return the exit code."""
-    with show.progress_bar(ctx.console) as progress:
+    with progress_bar(ctx.console) as progress:
         report = check(source, progress)
     _show_report(ctx, source, report, on_report, real=real)
     return DONE if report.status is Status.PASSED else ASKED_FALSE
@@ -74,7 +75,7 @@ class _FileChanged(Exception):
 
 
 def _check_until_saved(ctx: Context, path: Path, source: Source) -> Report:
-    with show.progress_bar(ctx.console) as draw:
+    with progress_bar(ctx.console) as draw:
 
         def progress(done: int, total: int) -> None:
             if _reread(path, source) != source:

@@ -1,38 +1,13 @@
-"""Shows a check's progress and its report, as text or as JSON."""
+"""Shows a check's report, as text or as JSON."""
 
 from collections.abc import Iterator
-from contextlib import contextmanager
 from typing import Any
 
 from labctl.assignments.report import Cost, Failure, Report, Status
-from labctl.assignments.track import Progress, no_progress
 from labctl.console.console import Console
 from labctl.i18n.text import Text
 from labctl.usercode.program import printable
 from labctl.usercode.source import Source
-
-_BAR_WIDTH = 30
-
-
-@contextmanager
-def progress_bar(console: Console) -> Iterator[Progress]:
-    """Draw a bar on a terminal, and erase it at the end."""
-    if console.prints_json or console.plain or not console.pipe.isatty():
-        yield no_progress
-        return
-
-    def draw(line: str) -> None:
-        console.pipe.write(f"\r{line:<{_BAR_WIDTH + 16}}\r")
-        console.pipe.flush()
-
-    def progress(done: int, total: int) -> None:
-        filled_bar = "#" * (_BAR_WIDTH * done // total)
-        draw(f" [{filled_bar:<{_BAR_WIDTH}}] {done}/{total}")
-
-    try:
-        yield progress
-    finally:
-        draw("")
 
 
 def lines(report: Report, source: Source) -> Iterator[Text]:

@@ -11,7 +11,6 @@ from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.assignments.show import progress_bar
 from labctl.assignments.track import Progress, no_progress
 from labctl.classroom.attempts.scripted_lab import ScriptedLab, ScriptedProcessLab
 from labctl.classroom.careless.runs import SEED
@@ -33,6 +32,7 @@ from labctl.classroom.solutions import (
     perform_solutions,
 )
 from labctl.console.console import Console
+from labctl.console.progress_bar import progress_bar
 from labctl.errors import USAGE, LabError
 from labctl.events.lab_events import VerbGiven
 from labctl.execution.recorded import invocation_of
