@@ -169,6 +169,14 @@ class Console:
         return self.prefers_summary and self.level == STORY and not needs_events
 
     @property
+    def shows_progress(self) -> bool:
+        """Whether a line can be overwritten; a web page only gets the final output."""
+        is_terminal = self.pipe.isatty() and not isinstance(
+            self.pipe.stream, SpanStream
+        )
+        return is_terminal and not self.prints_json and not self.plain
+
+    @property
     def quiet(self) -> bool:
         """The name that `prints_json` was released with."""
         return self.prints_json
@@ -204,7 +212,7 @@ class Console:
 
     def progress(self, message: Text | None) -> None:
         """On a terminal, show a line that the next one overwrites; None erases it."""
-        if self.pipe.isatty() and not self.prints_json and not self.plain:
+        if self.shows_progress:
             content = _MARGIN + self.text(message) if message else ""
             self.pipe.write(f"{content:<{_PROGRESS_CELLS}}\r")
             self.pipe.flush()

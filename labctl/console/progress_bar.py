@@ -11,7 +11,7 @@ _BAR_WIDTH = 30
 @contextmanager
 def progress_bar(console: Console) -> Iterator[Callable[[int, int], None]]:
     """Draw a bar on a terminal, and erase it at the end."""
-    if console.prints_json or console.plain or not console.pipe.isatty():
+    if not console.shows_progress:
         yield lambda _done, _total: None
         return
 

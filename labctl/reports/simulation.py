@@ -1,6 +1,6 @@
 """`labctl sim`: runs random schedules, and reports whether a guarantee broke."""
 
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import nullcontext
 from functools import partial
 from heapq import merge
@@ -9,6 +9,7 @@ from random import Random
 from typing import NamedTuple
 
 from labctl.console.console import Console
+from labctl.console.progress_bar import progress_bar
 from labctl.errors import BROKEN, DONE, USAGE, LabError
 from labctl.events.lab_events import GuaranteeBroken
 from labctl.events.recording import Recording
@@ -51,6 +52,13 @@ class SimRequest(NamedTuple):
         return " ".join(parts)
 
 
+class _Outcome(NamedTuple):
+    """One schedule's result, and the guarantees that it broke for a client."""
+
+    result: Result
+    verdicts: list[GuaranteeBroken]
+
+
 def simulate(request: SimRequest, console: Console) -> int:
     """Run schedules until one breaks a guarantee; narrate a single schedule."""
     kinds = _parse_fault_kinds(request.faults)
@@ -58,24 +66,44 @@ def simulate(request: SimRequest, console: Console) -> int:
     console.print(Text("sim.plan", {"seed": request.seed}))
     if request.bug is not None:
         console.print(Text("sim.bug", _describe_bug(BUGS[request.bug])))
-    seeds = range(request.seed, request.seed + request.schedules)
     run = partial(_run_schedule, request, kinds, console)
+    with planted_bug:
+        if request.schedules == 1:
+            outcomes = [run(request.seed)]
+        else:
+            outcomes = _search(request, run, console)
+    return _print_conclusion(request, outcomes, console)
+
+
+def _search(
+    request: SimRequest, run: Callable[[int], _Outcome], console: Console
+) -> list[_Outcome]:
+    """Run the seeds until one breaks a guarantee; on Ctrl-C, say where to go on."""
+    seeds = range(request.seed, request.seed + request.schedules)
     # Each schedule writes the page anew, so they must run in order.
     runs = nullcontext(map(run, seeds)) if request.file else mapped(run, seeds)
-    results = []
-    verdicts: list[GuaranteeBroken] = []
-    with planted_bug, runs as outcomes:
-        for result, broken_guarantees in outcomes:
-            results.append(result)
-            if result.broken:
-                verdicts = broken_guarantees
-                break
-    return _print_conclusion(request, results, verdicts, console)
+    outcomes: list[_Outcome] = []
+    try:
+        with runs as finished, progress_bar(console) as progress:
+            progress(0, len(seeds))
+            for outcome in finished:
+                outcomes.append(outcome)
+                if outcome.result.broken:
+                    break
+                progress(len(outcomes), len(seeds))
+    except KeyboardInterrupt:
+        passed = sum(not outcome.result.broken for outcome in outcomes)
+        if rest := seeds[passed:]:
+            command = f"{request.command(rest[0])} --schedules {len(rest)}"
+            console.print(Text("sim.stopped", {"passed": passed, "total": len(seeds)}))
+            console.print(Text("sim.resume", {"command": command}), wrap=False)
+        raise
+    return outcomes
 
 
 def _run_schedule(
     request: SimRequest, kinds: Sequence[str] | None, console: Console, seed: int
-) -> tuple[Result, list[GuaranteeBroken]]:
+) -> _Outcome:
     """Run one schedule; narrate it if it is the only one, or write it as a page."""
     rng = Random(seed)
     with scheduled_lab(seed, Scenario.draw(rng, request.nodes), console) as lab:
@@ -87,7 +115,7 @@ def _run_schedule(
             _save_html(lab.recording(), request.file, console)
         elif request.schedules == 1:
             _narrate(lab, console)
-    return result, verdicts
+    return _Outcome(result, verdicts)
 
 
 def _save_html(run: Recording, file: Path, console: Console) -> None:
@@ -144,12 +172,9 @@ def _broken_rule(check: str) -> Text:
 
 
 def _print_conclusion(
-    request: SimRequest,
-    results: Sequence[Result],
-    verdicts: Sequence[GuaranteeBroken],
-    console: Console,
+    request: SimRequest, outcomes: Sequence[_Outcome], console: Console
 ) -> int:
-    last = results[-1]
+    last, verdicts = outcomes[-1]
     if last.broken:
         if request.bug is None:
             console.print(Text("sim.broken", {"seed": last.seed, "why": last.broken}))
@@ -159,6 +184,7 @@ def _print_conclusion(
             console.print(Text("sim.check", {"check": last.broken}))
         console.print(Text("sim.replay", {"command": request.command(last.seed)}))
         return BROKEN
+    results = [outcome.result for outcome in outcomes]
     params = {
         "schedules": len(results),
         "deaths": sum(result.deaths for result in results),

@@ -7,15 +7,10 @@ import pytest
 
 from labctl.assignments import assignment
 from labctl.assignments.report import Report, Status
+from labctl.console.spans import SpanStream
 from labctl.errors import INTERRUPTED
 from labctl.execution.sandbox import Sandbox
-
-
-class FakeTerminal(io.StringIO):
-    encoding = "utf-8"
-
-    def isatty(self):
-        return True
+from tests.support.terminal import FakeTerminal
 
 
 @pytest.fixture
@@ -71,7 +66,7 @@ def test_saving_the_file_cancels_the_running_check(file, monkeypatch):
 
 
 @pytest.mark.usefixtures("file")
-@pytest.mark.parametrize("stream", [FakeTerminal, io.StringIO])
+@pytest.mark.parametrize("stream", [FakeTerminal, io.StringIO, SpanStream])
 def test_progress_bar_is_drawn_only_on_a_terminal_and_then_erased(monkeypatch, stream):
     def check(_source, progress):
         progress(1, 3)

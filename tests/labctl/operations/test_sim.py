@@ -10,15 +10,17 @@ from random import Random
 import pytest
 
 from labctl.console.console import Console
-from labctl.errors import ENVIRONMENT
+from labctl.errors import ENVIRONMENT, INTERRUPTED
 from labctl.execution.sandbox import Sandbox
 from labctl.faults.active import faults
 from labctl.i18n.text import CATALOG
 from labctl.operations.schedule import REMARK_KINDS, scheduled_lab
+from labctl.reports import simulation
 from simulator.faults import KINDS
-from simulator.schedule import play
+from simulator.schedule import Result, play
 from simulator.world import Scenario
 from tests.sample import scaled_count
+from tests.support.terminal import FakeTerminal
 from tools.harness.forked import labctl
 
 
@@ -135,3 +137,20 @@ def test_unknown_bug_is_rejected_before_any_output(
     process = run_sim(tmp_path, "--bug", "nosuch")
     assert (process.returncode, process.stdout) == (2, "")
     assert len(process.stderr.splitlines()) == 2
+
+
+def test_search_shows_progress_and_says_how_to_resume_after_ctrl_c(monkeypatch):
+    def play_until_seed_7(lab, *_, **__):
+        if lab.seed == 7:
+            raise KeyboardInterrupt
+        return Result(lab.seed, "", {}, 0, 0, 0, 0, 0, {}, 0)
+
+    monkeypatch.setattr(simulation, "play", play_until_seed_7)
+    terminal = FakeTerminal()
+    with Sandbox() as sandbox:
+        result = sandbox.run("sim --nodes 3 --seed 5 --schedules 9", out=terminal)
+    assert result.code == INTERRUPTED
+    counts = [line.rpartition(" ")[2] for line in terminal.overwritten() if line]
+    assert counts == ["0/9", "1/9", "2/9"]
+    assert "2 of 9 schedules had passed" in terminal.getvalue()
+    assert "labctl sim --nodes 3 --seed 7 --schedules 7" in terminal.getvalue()
