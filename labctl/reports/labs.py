@@ -6,7 +6,7 @@ from typing import Any
 
 from rich.table import Table
 
-from labctl.config.topology import load
+from labctl.config.topology import load, traits
 from labctl.console.console import Console
 from labctl.console.results import Json, Result, Status
 from labctl.errors import LabError
@@ -86,7 +86,8 @@ def _table(labs: Sequence[Status], console: Console) -> Table:
         quorum = Text(
             "quorum.yes" if lab.quorum else "quorum.no", {"leader": lab.leader}
         )
-        table.add_row(lab.lab, lab.runtime, count, console.text(quorum), lab.connection)
+        clients = lab.connection if traits(lab.runtime).has_ports else "-"
+        table.add_row(lab.lab, lab.runtime, count, console.text(quorum), clients)
     return table
 
 

@@ -226,3 +226,11 @@ def test_undo_leaves_no_file_of_the_undone_command(command) -> None:
         assert sandbox.run(command).code == 0
         assert sandbox.run("undo").err == ""
         assert files() == before
+
+
+def test_list_of_labs_gives_a_simulated_lab_no_address():
+    with Sandbox() as sandbox:
+        sandbox.run("up")
+        _, row = sandbox.run("ls").out.splitlines()
+    assert row.split()[:3] == ["default", "sim", "3/3"]
+    assert row.split()[-1] == "-"
