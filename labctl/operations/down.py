@@ -116,7 +116,7 @@ def _take_down(
         lab.down_marker.unlink(missing_ok=True)  # the lab is still there
         raise
     params = {"lab": name, "nodes": tuple(running), "what": ", ".join(removed_names)}
-    console.print(Text("down.done", params))
+    console.print(Text("down.done" if running else "down.done.stopped", params))
     if record is not None:
         console.print(Text("down.run", {"id": run_id(record), "path": record}))
     for node in topology.nodes:

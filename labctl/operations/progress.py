@@ -1,11 +1,27 @@
-"""Show a runtime's preparations, with an image build as one line."""
+"""Show what a runtime is doing while the user waits."""
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import contextmanager
 
+from labctl.config.topology import traits
 from labctl.console.console import Console
 from labctl.console.line import PROTOCOL, WIRE
 from labctl.errors import LabError
 from labctl.i18n.text import Text
+from labctl.lab.open_lab import OpenLab
+
+
+@contextmanager
+def waiting_for_engine(lab: OpenLab, message: Text) -> Iterator[None]:
+    """On a terminal, show a line during a step that takes an engine a few seconds."""
+    if traits(lab.topology.runtime).local:
+        yield
+        return
+    lab.console.progress(message)
+    try:
+        yield
+    finally:
+        lab.console.progress(None)
 
 
 def print_progress(steps: Iterable[Text], console: Console) -> None:

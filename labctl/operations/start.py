@@ -18,6 +18,7 @@ from labctl.i18n.text import Text
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.spent_faults import full_disk
+from labctl.operations.progress import waiting_for_engine
 from labctl.runtimes.exits import exit_cause
 from labctl.system import clock
 
@@ -29,7 +30,8 @@ def start_nodes(
 ) -> None:
     """Start these nodes and narrate until all of them serve."""
     order = sorted(sids, key=lambda sid: sid not in lab.topology.voters)
-    lab.runtime.prepare_starts(order)
+    with waiting_for_engine(lab, Text("up.preparing")):
+        lab.runtime.prepare_starts(order)
     for batch in [order] if together else [[sid] for sid in order]:
         for sid in batch:
             lab.runtime.start(sid)

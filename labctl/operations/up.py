@@ -6,6 +6,7 @@ import signal
 import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
+from shutil import rmtree
 
 from labctl.config import topology as plans
 from labctl.config.adopt import adopt, matches
@@ -18,7 +19,7 @@ from labctl.events.lab_events import LabOpened
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab, find_topology, open_lab
 from labctl.lab.status import NodeView, connect_text, verdict
-from labctl.operations.progress import print_progress
+from labctl.operations.progress import print_progress, waiting_for_engine
 from labctl.operations.start import start_nodes
 from labctl.runtimes.base import DOWN, PAUSED, UP, wait_until
 from labctl.runtimes.java.choice import apply_choices, runtime_for
@@ -348,16 +349,21 @@ def _roll_back(lab: OpenLab, started: list[int], *, fresh: bool) -> None:
     stamp = time.strftime("%Y%m%d-%H%M%S")
     log_folder = home() / "failed" / f"{lab.topology.lab}-{stamp}"
     try:
-        kill_nodes(lab, started)
-        with contextlib.suppress(OSError):  # a full disk may be why `up` failed
-            lab.runtime.save_logs(log_folder)
-        if fresh:
-            lab.remove()
+        with waiting_for_engine(lab, Text("up.rolling-back")):
+            kill_nodes(lab, started)
+            with contextlib.suppress(OSError):  # a full disk may be why `up` failed
+                lab.runtime.save_logs(log_folder)
+            if fresh:
+                lab.remove()
     except LabError as error:  # the engine is gone: the folder says what to clear
         params = {"why": error.message, "lab": lab.suffix}
         lab.console.print(Text("up.half", params))
         return
-    lab.console.print(Text("up.rolled-back", {"folder": log_folder}))
+    if any(file.stat().st_size for file in log_folder.glob("*/*")):
+        lab.console.print(Text("up.rolled-back", {"folder": log_folder}))
+    else:
+        rmtree(log_folder, ignore_errors=True)
+        lab.console.print(Text("up.rolled-back.no-logs"))
 
 
 def kill_nodes(lab: OpenLab, sids: Sequence[int]) -> None:

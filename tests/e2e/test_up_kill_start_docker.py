@@ -7,8 +7,12 @@ from typing import Any
 import pytest
 from kazoo.client import KazooClient
 
-from labctl.config.topology import load
+from labctl.config.topology import LabSpec, load
+from labctl.console.console import Console
+from labctl.operations.up import up
+from labctl.runtimes.docker.containers import DockerRuntime
 from labctl.runtimes.registry import make_runtime
+from tests.support.terminal import FakeTerminal
 from tools.harness.labs import Cli
 
 pytestmark = [pytest.mark.docker, pytest.mark.timeout(900)]
@@ -125,3 +129,22 @@ def test_server_in_a_prepared_container_waits_for_its_start(cli: Cli) -> None:
         assert containers.get(f"quorumlab-{lab}-3").status == "running"
         assert runtime.history(3) == []
     assert "quorum: yes (3/3 voters)" in cli.ok("up")
+
+
+@pytest.mark.slow
+def test_terminal_says_what_the_engine_does_before_and_after_ctrl_c(cli, monkeypatch):
+    def interrupt(*_):
+        raise KeyboardInterrupt
+
+    monkeypatch.setenv("LABCTL_HOME", str(cli.home))
+    monkeypatch.setattr(DockerRuntime, "start", interrupt)
+    terminal = FakeTerminal()
+    console = Console("en", out=terminal)
+    spec = LabSpec(3, 0, "docker", cli.base_port)
+    with pytest.raises(KeyboardInterrupt):
+        up(cli.environment["LABCTL_LAB"], spec, console, together=False, sure=True)
+    shown = terminal.overwritten()[-4:]
+    assert shown == ["creating containers…", "", "rolling back…", ""]
+    assert terminal.getvalue().endswith("rolled back: nothing was left running\n")
+    assert not list(cli.home.glob("failed/*"))
+    assert not any(lab_resources(cli).values())

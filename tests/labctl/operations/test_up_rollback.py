@@ -44,3 +44,10 @@ def test_failed_up_keeps_existing_data_even_if_lab_json_is_missing(
     snapshot.write_bytes(b"all that was written")
     fail_to_start()
     assert snapshot.read_bytes() == b"all that was written"
+
+
+def test_rollback_names_the_folder_with_what_it_saved(folder, capsys):
+    fail_to_start()
+    (saved,) = folder.parents[1].glob("failed/*")
+    assert f"logs kept in {saved}" in capsys.readouterr().out
+    assert (saved / "n1/zoo.cfg").read_text()
