@@ -124,7 +124,9 @@ def _lost_write_remark(trial: Trial) -> Text | None:
     """Return the remark for the step in which a write turns out to be lost."""
     if trial.harm is None or trial.harm.kind not in _LOSS_KINDS:
         return None
-    return Text("rules.step.gone", {"path": trial.harm.path})
+    params = {"path": trial.harm.path, "nodes": trial.harm.nodes}
+    is_written_here = f'"create {trial.harm.path} ' in trial.commands[-1]
+    return Text("rules.step.lacked" if is_written_here else "rules.step.gone", params)
 
 
 def _effect(played: TrialStep, previous: TrialStep | None) -> Text | None:

@@ -58,6 +58,15 @@ def test_starter_rules_lose_a_write_and_the_failing_lab_stays_available(
         Path("rules.py").unlink()  # the lab has its own copy
         assert sandbox.run("undo").code == 0
         assert "/a was acknowledged and is now gone" in sandbox.run("start 3").out
+        assert "lab default is gone: removed " in sandbox.run("down --yes").out
+
+
+@pytest.mark.slow
+def test_step_that_writes_the_lost_znode_names_the_server_without_it():
+    source = Source(WRONG_RULES["quorum-half"], "rules.py")
+    shown = [text(line, "en") for line in lines(check(source), source)]
+    (write,) = (line for line in shown if '"create /a 1"' in line)
+    assert write.endswith("# acknowledged; n3 serves without /a")
 
 
 @pytest.mark.parametrize(
