@@ -1,5 +1,6 @@
 """`labctl sim`: runs random schedules, and reports whether a guarantee broke."""
 
+import sys
 from collections.abc import Callable, Sequence
 from contextlib import nullcontext
 from functools import partial
@@ -79,7 +80,8 @@ def _search(
     request: SimRequest, run: Callable[[int], _Outcome], console: Console
 ) -> list[_Outcome]:
     """Run the seeds until one breaks a guarantee; on Ctrl-C, say where to go on."""
-    seeds = range(request.seed, request.seed + request.schedules)
+    count = min(request.schedules, sys.maxsize)  # the most that `len` can return
+    seeds = range(request.seed, request.seed + count)
     # Each schedule writes the page anew, so they must run in order.
     runs = nullcontext(map(run, seeds)) if request.file else mapped(run, seeds)
     outcomes: list[_Outcome] = []
