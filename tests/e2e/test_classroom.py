@@ -20,17 +20,19 @@ def test_student_completes_an_exercise_and_it_is_graded(cli: Cli) -> None:
     path = re.findall(r"create (/\w+) 1", output)[0]
     early_check = cli.run("ex", "check")
     assert early_check.returncode == 1
-    assert early_check.stdout.count("not reached yet") == 4
+    assert "not reached yet" not in early_check.stdout  # labels give answers away
 
     assert cli.run("ex", "predict", "the tall one").returncode == 2
     assert "n2 is killed? 1" in cli.ok("ex", "predict", "n1")
     assert cli.run("ex", "predict", "3").returncode == 1  # it is locked
+    assert cli.run("ex", "check").stdout.count("not reached yet") == 4
     cli.up()
     cli.ok("do", f"create {path} 1")
     cli.ok("kill", "follower:1")
     failed_check_run = cli.run("ex", "check")
     assert failed_check_run.returncode == 1
-    assert "✗ 0/1  The leader was killed" in failed_check_run.stdout
+    assert "· 0/1  The leader was killed (not reached yet)" in failed_check_run.stdout
+    assert "down, but needed at this point: n1" in failed_check_run.stdout
     assert cli.run("ex", "next").returncode == 1
     assert "costs 0.5" in cli.ok("ex", "hint")
 
