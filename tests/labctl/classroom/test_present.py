@@ -19,6 +19,7 @@ from labctl.classroom.projector.present import (
 )
 from labctl.classroom.projector.slides import part_of
 from labctl.console.console import Console
+from labctl.i18n.quoting import requote
 from labctl.i18n.text import LANGUAGES, Text
 from tests.labctl.classroom.handing_in import hand_in, idle_records, solved
 
@@ -80,8 +81,13 @@ def test_every_presentation_page_fits_on_one_terminal_screen(
             present._show_page(talk, page, position, console)
             console.print(Text("present.prompt", {"page": 10, "pages": 40}))
             lines = output.getvalue().replace("\x1b[2J\x1b[H", "").splitlines()
-            assert len(lines) <= ROWS, (page, output.getvalue())
-            assert max(map(cell_len, lines)) <= COLUMNS, (page, output.getvalue())
+            # A long command stays on one line, to be copied; the terminal folds it.
+            folded = [line for line in lines if cell_len(line) > COLUMNS]
+            extra_rows = sum(cell_len(line) // COLUMNS for line in folded)
+            assert len(lines) + extra_rows <= ROWS, (page, output.getvalue())
+            solution = exercise.steps[page.step].solution if page.kind == "do" else ()
+            commands = tuple(requote(fill(c, talk.variables)) for c in solution)
+            assert all(line.endswith(commands) for line in folded), folded
 
 
 def test_predictions_are_counted_before_the_answer_is_shown(
