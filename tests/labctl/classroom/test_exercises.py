@@ -13,6 +13,7 @@ from pathlib import Path
 import pytest
 
 from labctl.classroom.exercises import library
+from labctl.classroom.exercises.folders import versions
 from labctl.classroom.scoring import answers
 from labctl.errors import CONFLICT
 from labctl.execution.sandbox import Sandbox
@@ -95,7 +96,9 @@ def test_lint_runs_the_exercise_solution_on_the_process_runtime(
     cli: Cli, tmp_path: Path
 ) -> None:
     path = tmp_path / "kill-leader.yaml"
-    original_text = library.path_of("kill-leader").read_text(encoding="utf-8")
+    # The first version without the marks that lint's careless student can earn.
+    original = versions(library.path_of("kill-leader"))[3]
+    original_text = original.read_text(encoding="utf-8")
     path.write_text(original_text, encoding="utf-8")
     assert "no problems" in cli.ok("ex", "lint", str(path), "--real")
     path.write_text(original_text.replace("kill leader", "kill 9"), encoding="utf-8")
