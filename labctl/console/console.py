@@ -356,10 +356,14 @@ class Console:
         if error.hint is not None:
             self._print_error(self.fit("  → "), "", self.text(error.hint))
 
-    def remark(self, message: Text) -> None:
+    def remark(self, message: Text, *, wrap: bool = True) -> None:
         """Print a sentence to standard error, apart from the result."""
         lang = ENGLISH if self.lacks_chinese else self.page_lang
-        self._print_error("", "", self.fit(text(message, lang)))
+        content = self.fit(text(message, lang))
+        if wrap:
+            self._print_error("", "", content)
+        else:
+            _render(self.err, RichText(content), wrap=False)
 
     def _print_error(self, prefix: str, style: str, content: str) -> None:
         """Print to standard error, wrapping at word boundaries on a terminal."""

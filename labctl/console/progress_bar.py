@@ -4,24 +4,30 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
 from labctl.console.console import Console
+from labctl.i18n.text import Text
 
 _BAR_WIDTH = 30
+_LINE_WIDTH = 60  # with the counts and their unit
 
 
 @contextmanager
-def progress_bar(console: Console) -> Iterator[Callable[[int, int], None]]:
+def progress_bar(
+    console: Console, unit: Text | None = None
+) -> Iterator[Callable[[int, int], None]]:
     """Draw a bar on a terminal, and erase it at the end."""
     if not console.shows_progress:
         yield lambda _done, _total: None
         return
 
+    unit_name = console.text(unit) if unit else ""
+
     def draw(line: str) -> None:
-        console.pipe.write(f"\r{line:<{_BAR_WIDTH + 16}}\r")
+        console.pipe.write(f"\r{line:<{_LINE_WIDTH}}\r")
         console.pipe.flush()
 
     def progress(done: int, total: int) -> None:
         filled_bar = "#" * (_BAR_WIDTH * done // total)
-        draw(f" [{filled_bar:<{_BAR_WIDTH}}] {done}/{total}")
+        draw(f" [{filled_bar:<{_BAR_WIDTH}}] {done}/{total} {unit_name}")
 
     try:
         yield progress

@@ -14,6 +14,7 @@ from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.resources import Inventory, find
 from labctl.lab.runs import archive_lab, run_id
+from labctl.operations.progress import waiting_for_engine
 from labctl.operations.prune import (
     confirmed,
     print_resources,
@@ -108,12 +109,16 @@ def _take_down(
     with suppress(OSError):  # on a full disk, running commands notice it later
         lab.down_marker.touch()
     try:
-        end_helpers(folder)
-        running = lab.nodes(UP, PAUSED)
-        record = _stop_and_archive(lab, running)
-        removed_names = lab.remove()
-    except BaseException:
+        with waiting_for_engine(lab, Text("down.waiting")):
+            end_helpers(folder)
+            running = lab.nodes(UP, PAUSED)
+            record = _stop_and_archive(lab, running)
+            removed_names = lab.remove()
+    except BaseException as error:
         lab.down_marker.unlink(missing_ok=True)  # the lab is still there
+        is_undone = traits(topology.runtime).virtual_time  # by its simulation
+        if isinstance(error, KeyboardInterrupt) and not is_undone:
+            console.remark(Text("down.interrupted", {"name": name}))
         raise
     params = {"lab": name, "nodes": tuple(running), "what": ", ".join(removed_names)}
     console.print(Text("down.done" if running else "down.done.stopped", params))

@@ -34,7 +34,8 @@ def start_nodes(
         lab.runtime.prepare_starts(order)
     for batch in [order] if together else [[sid] for sid in order]:
         for sid in batch:
-            lab.runtime.start(sid)
+            with waiting_for_engine(lab, Text("start.waiting", {"sid": sid})):
+                lab.runtime.start(sid)
             reapply_container_faults(lab)
             monitor.expect_running(sid)
         _await_start(lab, monitor, batch)

@@ -86,7 +86,7 @@ def _search(
     runs = nullcontext(map(run, seeds)) if request.file else mapped(run, seeds)
     outcomes: list[_Outcome] = []
     try:
-        with runs as finished, progress_bar(console) as progress:
+        with runs as finished, progress_bar(console, Text("sim.unit")) as progress:
             progress(0, len(seeds))
             for outcome in finished:
                 outcomes.append(outcome)
@@ -97,8 +97,9 @@ def _search(
         passed = sum(not outcome.result.broken for outcome in outcomes)
         if rest := seeds[passed:]:
             command = f"{request.command(rest[0])} --schedules {len(rest)}"
-            console.print(Text("sim.stopped", {"passed": passed, "total": len(seeds)}))
-            console.print(Text("sim.resume", {"command": command}), wrap=False)
+            # On standard error: Ctrl-C also ends the reader of a pipe.
+            console.remark(Text("sim.stopped", {"passed": passed, "total": len(seeds)}))
+            console.remark(Text("as-is", {"text": command}), wrap=False)
         raise
     return outcomes
 

@@ -9,6 +9,7 @@ from kazoo.client import KazooClient
 
 from labctl.config.topology import LabSpec, load
 from labctl.console.console import Console
+from labctl.operations.down import down
 from labctl.operations.up import up
 from labctl.runtimes.docker.containers import DockerRuntime
 from labctl.runtimes.registry import make_runtime
@@ -131,11 +132,12 @@ def test_server_in_a_prepared_container_waits_for_its_start(cli: Cli) -> None:
     assert "quorum: yes (3/3 voters)" in cli.ok("up")
 
 
+def interrupt(*_):
+    raise KeyboardInterrupt
+
+
 @pytest.mark.slow
 def test_terminal_says_what_the_engine_does_before_and_after_ctrl_c(cli, monkeypatch):
-    def interrupt(*_):
-        raise KeyboardInterrupt
-
     monkeypatch.setenv("LABCTL_HOME", str(cli.home))
     monkeypatch.setattr(DockerRuntime, "start", interrupt)
     terminal = FakeTerminal()
@@ -143,8 +145,29 @@ def test_terminal_says_what_the_engine_does_before_and_after_ctrl_c(cli, monkeyp
     spec = LabSpec(3, 0, "docker", cli.base_port)
     with pytest.raises(KeyboardInterrupt):
         up(cli.environment["LABCTL_LAB"], spec, console, together=False, sure=True)
-    shown = terminal.overwritten()[-4:]
-    assert shown == ["creating containers…", "", "rolling back…", ""]
+    shown = terminal.overwritten()[-6:]
+    assert shown == [
+        "creating containers…",
+        "",
+        "starting n1…",
+        "",
+        "rolling back…",
+        "",
+    ]
     assert terminal.getvalue().endswith("rolled back: nothing was left running\n")
     assert not list(cli.home.glob("failed/*"))
+    assert not any(lab_resources(cli).values())
+
+
+@pytest.mark.slow
+def test_interrupted_down_says_so_and_can_be_repeated(cli, monkeypatch, capsys):
+    cli.ok("up", "--runtime", "docker", "--base-port", str(cli.base_port))
+    monkeypatch.setenv("LABCTL_HOME", str(cli.home))
+    monkeypatch.setattr(DockerRuntime, "remove", interrupt)
+    terminal = FakeTerminal()
+    with pytest.raises(KeyboardInterrupt):
+        down(cli.environment["LABCTL_LAB"], Console("en", out=terminal), sure=True)
+    assert terminal.overwritten() == ["removing containers…", ""]
+    assert "repeat this command to finish" in capsys.readouterr().err
+    assert "is gone: removed quorumlab-" in cli.ok("down", "--yes")
     assert not any(lab_resources(cli).values())
