@@ -301,7 +301,7 @@ def open_lab(name: str, console: Console) -> OpenLab:
     folder = lab_folder(name)
     topology = find_topology(name, folder)
     if topology is None:
-        raise LabError.of("lab.none", NO_MATCH, lab=name)
+        raise LabError(Text("lab.none", {"lab": name}), Text("lab.none.hint"), NO_MATCH)
     return OpenLab.at(topology, folder, console)
 
 

@@ -234,3 +234,8 @@ def test_list_of_labs_gives_a_simulated_lab_no_address():
         _, row = sandbox.run("ls").out.splitlines()
     assert row.split()[:3] == ["default", "sim", "3/3"]
     assert row.split()[-1] == "-"
+
+
+def test_advice_for_a_missing_lab_creates_that_lab():
+    with Sandbox() as sandbox:
+        assert "labctl up --lab other creates" in sandbox.run("status --lab other").err
