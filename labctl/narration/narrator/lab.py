@@ -40,7 +40,9 @@ def _narrate_fault_healed(
     cluster: ClusterState, _sid: int, event: lab_events.FaultHealed
 ) -> Narration:
     fault = cluster.faults.get(event.fault)
-    return story("FaultHealed", "FaultHealed.{why}", kind=fault.kind if fault else "")
+    if fault is None:  # it has used up its count
+        return story("fault.gone", "FaultHealed.{why}")
+    return story("FaultHealed", "FaultHealed.{why}", kind=fault.kind)
 
 
 def _client_request(event: lab_events.ClientDid) -> Narration:

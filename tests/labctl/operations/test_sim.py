@@ -11,11 +11,15 @@ import pytest
 
 from labctl.console.console import Console
 from labctl.errors import ENVIRONMENT, INTERRUPTED
+from labctl.events.cluster_state import initial_state
+from labctl.events.lab_events import FaultHealed
 from labctl.execution.sandbox import Sandbox
 from labctl.faults.active import faults
-from labctl.i18n.text import CATALOG
+from labctl.i18n.text import CATALOG, text
+from labctl.narration.narrator.narrate import narrate
 from labctl.operations.schedule import REMARK_KINDS, scheduled_lab
 from labctl.reports import simulation
+from node.events import Record
 from simulator.faults import KINDS
 from simulator.schedule import Result, play
 from simulator.world import Scenario
@@ -150,7 +154,13 @@ def test_search_shows_progress_and_says_how_to_resume_after_ctrl_c(monkeypatch):
     with Sandbox() as sandbox:
         result = sandbox.run("sim --nodes 3 --seed 5 --schedules 9", out=terminal)
     assert result.code == INTERRUPTED
-    counts = [line.rpartition(" ")[2] for line in terminal.overwritten() if line]
-    assert counts == ["0/9", "1/9", "2/9"]
-    assert "2 of 9 schedules had passed" in terminal.getvalue()
-    assert "labctl sim --nodes 3 --seed 7 --schedules 7" in terminal.getvalue()
+    counts = [line.partition("] ")[2] for line in terminal.overwritten()[1:]]
+    assert counts == ["0/9 schedules", "1/9 schedules", "2/9 schedules", ""]
+    assert "2 of 9 schedules had passed" in result.err
+    assert result.err.endswith("\nlabctl sim --nodes 3 --seed 7 --schedules 7\n")
+
+
+def test_healing_a_spent_fault_is_narrated_without_an_empty_kind():
+    record = Record("", "", 0, "", 1, 0, (), "", FaultHealed("f6", "asked"))
+    line = narrate(initial_state((1, 2, 3), ()), record)
+    assert text(line.what, "en") == "fault f6 is gone"
