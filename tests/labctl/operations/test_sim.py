@@ -152,7 +152,8 @@ def test_search_shows_progress_and_says_how_to_resume_after_ctrl_c(monkeypatch):
     monkeypatch.setattr(simulation, "play", play_until_seed_7)
     terminal = FakeTerminal()
     with Sandbox() as sandbox:
-        result = sandbox.run("sim --nodes 3 --seed 5 --schedules 9", out=terminal)
+        sandbox.run("sim --nodes 3 --seed 5 --schedules 9", out=terminal)
+        result = sandbox.run("sim --nodes 3 --seed 5 --schedules 9 --json")
     assert result.code == INTERRUPTED
     counts = [line.partition("] ")[2] for line in terminal.overwritten()[1:]]
     assert counts == ["0/9 schedules", "1/9 schedules", "2/9 schedules", ""]
