@@ -1,5 +1,6 @@
 """Every runtime must give the outcomes listed in table.txt."""
 
+import json
 import re
 from pathlib import Path
 
@@ -56,9 +57,11 @@ def test_commands_give_their_specified_outcomes_through_the_cli(
     runtime: str, scene: str, cli: Cli, tmp_path: Path
 ) -> None:
     def labctl(words: list[str], stdin: str) -> tuple[int, str]:
-        if words[0] == "up":
+        if "up" in words:
             words = [*words, "--runtime", runtime, "--base-port", str(cli.base_port)]
         process = forked(words, cli.environment, stdin)
+        for topology_file in cli.home.glob("labs/*/lab.json"):
+            assert json.loads(topology_file.read_text())["runtime"] == runtime
         return process.returncode, BUILD_OUTPUT_PATTERN.sub(
             "", process.stdout
         ) + process.stderr
