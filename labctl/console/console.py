@@ -171,10 +171,9 @@ class Console:
     @property
     def shows_progress(self) -> bool:
         """Whether a line can be overwritten; a web page only gets the final output."""
-        is_terminal = self.pipe.isatty() and not isinstance(
-            self.pipe.stream, SpanStream
-        )
-        return is_terminal and not self.prints_json and not self.plain
+        if isinstance(self.pipe.stream, SpanStream):
+            return False
+        return self.pipe.isatty() and not self.prints_json and not self.plain
 
     @property
     def quiet(self) -> bool:

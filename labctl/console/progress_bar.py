@@ -3,11 +3,13 @@
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 
+from rich.cells import cell_len
+
 from labctl.console.console import Console
 from labctl.i18n.text import Text
 
 _BAR_WIDTH = 30
-_LINE_WIDTH = 60  # with the counts and their unit
+_COUNTS_WIDTH = 16  # with the brackets and spaces
 
 
 @contextmanager
@@ -20,9 +22,10 @@ def progress_bar(
         return
 
     unit_name = console.text(unit) if unit else ""
+    line_width = _BAR_WIDTH + _COUNTS_WIDTH + cell_len(unit_name)
 
     def draw(line: str) -> None:
-        console.pipe.write(f"\r{line:<{_LINE_WIDTH}}\r")
+        console.pipe.write(f"\r{line:<{line_width}}\r")
         console.pipe.flush()
 
     def progress(done: int, total: int) -> None:

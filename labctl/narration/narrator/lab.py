@@ -40,7 +40,7 @@ def _narrate_fault_healed(
     cluster: ClusterState, _sid: int, event: lab_events.FaultHealed
 ) -> Narration:
     fault = cluster.faults.get(event.fault)
-    if fault is None:  # it has used up its count
+    if fault is None:  # for example, one that has used up its count
         return story("fault.gone", "FaultHealed.{why}")
     return story("FaultHealed", "FaultHealed.{why}", kind=fault.kind)
 
