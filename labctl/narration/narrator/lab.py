@@ -41,7 +41,7 @@ def _narrate_fault_healed(
 ) -> Narration:
     fault = cluster.faults.get(event.fault)
     if fault is None:  # for example, one that has used up its count
-        return story("fault.gone", "FaultHealed.{why}")
+        return story("FaultHealed.no-kind", "FaultHealed.{why}")
     return story("FaultHealed", "FaultHealed.{why}", kind=fault.kind)
 
 
