@@ -362,6 +362,29 @@ def outlived_votes(c, available, voters, sids):
     return are_down and more_than_half(c, available, voters)
 
 
+@claim(
+    r"<N> hears <N>, but does not follow it\. To join a leader, it must hear that from"
+    r" <#> other servers\. It hears it only from <L>\."
+)
+def too_few_witnesses(c, sid, leader, need, witnesses):
+    supporters = c.facts.supporters_of(leader)
+    return (
+        c.facts.nodes[sid].state == "LOOKING"
+        and leader in c.facts.leaders()
+        and leader in witnesses
+        and witnesses <= supporters
+        and not any(c.facts.is_cut(other, sid) for other in witnesses)
+        and not any(c.facts.can_exchange_votes(s, sid) for s in supporters - witnesses)
+        and len(witnesses) < need == c.facts.need
+    )
+
+
+@claim(r"<N> chooses <N>, which is down\.")
+def chose_dead_server(c, sid, leader):
+    is_chosen = (sid, leader) == (c.sid, c.event.leader)
+    return is_chosen and not c.facts.nodes[leader].up
+
+
 @claim("<#> of <#> remain, need <#>", "counts <#> of <#>,(?: and)? needs <#>")
 def remaining(c, available, voters, need):
     connected = {c.sid, *c.node.connected} & c.facts.voters
