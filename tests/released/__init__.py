@@ -14,7 +14,7 @@ COMMIT/link.txt           a browser link to the same run
 Since f3567cf8 also:
 
 COMMIT/classwork.tar.gz   a LABCTL_HOME with attempts and submissions: an exercise,
-                          a level and a code exercise
+                          a level and code exercises
 COMMIT/grades.json        the marks that the release gave those submissions
 COMMIT/storage.json.gz    Chromium's IndexedDB and localStorage after using the site
 

@@ -1,4 +1,4 @@
-"""Has a release's `labctl` solve part of an exercise, a level and a code exercise."""
+"""Has a release's `labctl` solve part of an exercise, a level and code exercises."""
 
 import shlex
 from pathlib import Path
@@ -9,6 +9,7 @@ STUDENT = "安娜 Ana"
 # The last two are left unfinished, so that a later release has to go on with them.
 COMMANDS_BY_EXERCISE = {
     "two-of-three": ("ex hint", "start 1", 'do "set /x B"', "ex check", "down --yes"),
+    "write-rules": ("code check node/rules.py",),
     "write-recipes": ("ex hint", "code check {home}/counter.py", "ex next"),
     "kill-leader": (
         "ex predict 5",
@@ -29,6 +30,9 @@ def record_classwork(cli: OldCli, grades: Path) -> None:
         cli.ok("ex", "start", exercise, "--student", STUDENT)
         for command in commands:
             cli.ok(*shlex.split(command.format(home=cli.home)))
-        cli.ok("ex", "submit", "-o", str(submissions / f"{exercise}.sub.gz"))
+        options = ["-o", str(submissions / f"{exercise}.sub.gz")]
+        if exercise == "write-rules" and "--partner" in cli.ok("help", "ex", "submit"):
+            options += ["--partner", "Bo"]  # only a pair's submission has format 3
+        cli.ok("ex", "submit", *options)
     report = cli.ok("grade", str(submissions), "-f", "json")
     grades.write_text(report, encoding="utf-8")

@@ -10,6 +10,7 @@ from tests.released.entries import HERE, entries_with, unpack_simulation
 
 RECIPES = HERE.parent / "data" / "recipes" / "right"
 KEPT_FIELDS = ("student", "score", "max_score", "refused", "version", "conduct", "code")
+FORMATS = {"f3567cf8": [2, 2, 2], "6bcbc3a2": [2, 2, 2, 3]}
 
 
 @pytest.fixture(params=entries_with("classwork.tar.gz"))
@@ -46,8 +47,11 @@ def released_marks(entry):
 
 def test_submissions_get_the_marks_that_the_release_gave(box, entry):
     folder = box.home / "submissions"
-    headers = [gzip.decompress(file.read_bytes())[:20] for file in folder.iterdir()]
-    assert [header.startswith(b'{"submission": 2,') for header in headers] == [True] * 3
+    headers = [
+        json.loads(gzip.decompress(file.read_bytes()).splitlines()[0])
+        for file in folder.iterdir()
+    ]
+    assert sorted(header["submission"] for header in headers) == FORMATS[entry]
     assert marks(ok(box, "grade", str(folder), "-f", "json")) == released_marks(entry)
 
 
