@@ -53,6 +53,7 @@ class HostedLab:
         self.language = ""
         self.encoding = ""  # of the stream on which the owner may print the output
         self.lock = Lock()
+        self._removal_lock = Lock()
         self.resources = ExitStack()
 
     @property
@@ -118,17 +119,31 @@ class HostedLab:
         return cast(Status, result.value) if result else None
 
     def remove(self) -> None:
-        """Kill every node and delete its data."""
-        del _labs[self.caller.lab]
-        with self.resources:
-            if not self.caller.sandbox and (self.folder / "lab.json").exists():
+        """Kill every node and delete its data.
+
+        The lab stays registered until it is gone, so an exiting host waits for a
+        removal that is under way, and repeats one that failed.
+        """
+        with self._removal_lock, self.resources:
+            if self.caller.sandbox or self._remove_real_lab():
+                _labs.pop(self.caller.lab, None)
+
+    def _remove_real_lab(self) -> bool:
+        """Return False if a command is still running, and may start servers later."""
+        if (self.folder / "lab.json").exists():
+            with suppress(OSError):  # the disk may be full
+                self.lab.down_marker.touch()  # a running command gives up
+        is_idle = self.lock.acquire(timeout=_BUSY_TIMEOUT_S)
+        try:
+            if (self.folder / "lab.json").exists():
                 lab = self.lab
-                with suppress(OSError):  # the disk may be full
-                    lab.down_marker.touch()  # a running command gives up
-                self.lock.acquire(timeout=_BUSY_TIMEOUT_S)
                 stop_all(self.folder)
                 kill_nodes(lab, lab.topology.sids)
                 lab.remove()
+        finally:
+            if is_idle:
+                self.lock.release()
+        return is_idle
 
     def has_fired(self, fault: str, timeout_s: float) -> bool:
         """Wait for a client fault to fire; a simulated lab waits in virtual time."""
@@ -239,5 +254,6 @@ def dispatch(name: str, method: str, args: Sequence[object], options: Json) -> A
 
 def remove_all() -> None:
     """Remove the labs that the calling program did not close."""
-    for lab in list(_labs.values()):
-        lab.remove()
+    with ExitStack() as removals:  # one that fails does not stop the others
+        for lab in list(_labs.values()):
+            removals.callback(lab.remove)
