@@ -1,6 +1,5 @@
 """Commands that create and remove labs, and start, stop and replace their servers."""
 
-import shutil
 from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Annotated, Literal, get_args
@@ -13,6 +12,7 @@ from labctl.execution.context import Context, lab_name
 from labctl.execution.declaration import Access, command
 from labctl.execution.params import Argument, Option
 from labctl.system.home import default_runtime, has_started_exercise
+from labctl.system.ownership import check_free, has_server_data, remove_files
 
 if TYPE_CHECKING:
     from labctl.runtimes.sim_script import Script
@@ -83,10 +83,12 @@ def up(
     is_new_simulation = is_new and traits(spec.runtime).virtual_time
     if rules is not None and (bug or not is_new_simulation):
         raise LabError.of("rules.new-lab", USAGE)
+    if is_new:
+        check_free(ctx.folder)
     if is_new_simulation:
         return run_in_virtual_time(ctx, bring_up, _new_script(ctx, seed, bug, rules))
     if is_new:  # remove what a simulated lab left when it lost its lab.json
-        shutil.rmtree(ctx.folder / "sim", ignore_errors=True)
+        remove_files(ctx.folder, only="sim")
     _check_seed_and_bug(ctx.folder, seed, bug)
     return bring_up()
 
@@ -109,7 +111,7 @@ def _new_script(
     from labctl.simlab.student_rules import store_source
     from labctl.usercode.source import read_source
 
-    if any(ctx.folder.glob("n*/data/version-2")):  # of a lab that lost its lab.json
+    if has_server_data(ctx.folder):  # of a lab that lost its lab.json
         raise LabError.of("sim.data", CONFLICT, folder=ctx.folder)
     default = ctx.caller.sandbox.script if ctx.caller.sandbox else Script(seed=1)
     origin_ms = default.origin_ms

@@ -16,6 +16,7 @@ from labctl.config.topology import (
 )
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.system.atomic import write_atomically
+from labctl.system.ownership import remove_files
 from labctl.system.ports import LOOPBACK
 from node import VERSION
 from node.config_keys import JVM_PREFIX
@@ -113,8 +114,7 @@ def escape(text: str) -> str:
 def write_node(folder: Path, node: Node, config: str) -> None:
     """Write one node's `zoo.cfg` and `myid`, and remove files left by a reconfig."""
     folder.mkdir(parents=True, exist_ok=True)
-    for old in folder.glob("zoo.cfg?*"):
-        old.unlink()
+    remove_files(folder.parent, only=rf"n{node.sid}/zoo\.cfg\.")
     write_atomically(folder / "zoo.cfg", config.encode())
     data = Path(node.data_dir)
     data.mkdir(parents=True, exist_ok=True)

@@ -61,7 +61,7 @@ class Sandbox(ResidentLabs):
         if home is None:
             home = Path(mkdtemp(prefix="labctl-"))
             self.cleanup.callback(shutil.rmtree, home, ignore_errors=True)
-        self.home = home.absolute()
+        self.home = home.resolve()
         self.folder = self.home / "labs" / "default"
 
     def run(

@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import closing, contextmanager
 from functools import cached_property
 from pathlib import Path
-from shutil import disk_usage, rmtree
+from shutil import disk_usage
 from typing import TYPE_CHECKING, Any
 
 from labctl.config.fault_ledger import Ledger, token
@@ -31,6 +31,7 @@ from labctl.runtimes.registry import make_runtime
 from labctl.system import clock
 from labctl.system.home import default_runtime, lab_folder
 from labctl.system.lock import locked
+from labctl.system.ownership import remove_lab_folder
 
 if TYPE_CHECKING:  # read-only commands need no narrator, which saves 60 modules
     from labctl.events.cluster_state import NodeState
@@ -79,7 +80,7 @@ class OpenLab:
     def remove(self) -> list[str]:
         """Delete the stopped lab; return the runtime resources that were removed."""
         removed = self.runtime.remove()
-        rmtree(self.folder, ignore_errors=True)
+        remove_lab_folder(self.folder)
         return removed
 
     def look(self) -> list[NodeView]:

@@ -5,13 +5,14 @@ only in the folder is lost: the lab's own events, and faults of nodes that are d
 """
 
 from contextlib import closing
+from functools import partial
 from pathlib import Path
 
 from labctl.config import config_files
 from labctl.config.fault_ledger import TOKEN_FILE
 from labctl.config.topology import Topology, from_json, save
 from labctl.errors import LabError
-from labctl.runtimes.owner import lab_labels
+from labctl.runtimes.owner import LabelTest, names_folder
 from labctl.system.atomic import write_secret
 from labctl.system.home import home
 
@@ -20,7 +21,7 @@ def recovered(name: str, folder: Path) -> Topology | None:
     """Recreate a lab's state folder; None if none of its resources remain."""
     for read_topology in (_read_from_engine, _read_from_kubernetes):
         try:
-            topology, token = read_topology(name, folder)
+            topology, token = read_topology(name, partial(names_folder, folder=folder))
         except (LabError, ValueError, KeyError, TypeError):
             continue  # no engine, or nothing of this lab
         if token:
@@ -32,21 +33,21 @@ def recovered(name: str, folder: Path) -> Topology | None:
     return None
 
 
-def _read_from_engine(name: str, folder: Path) -> tuple[Topology, str]:
+def _read_from_engine(name: str, is_ours: LabelTest) -> tuple[Topology, str]:
     from labctl.runtimes.docker import engine, labels
 
     with closing(engine.connect()) as client:
-        text, token = labels.description(client, lab_labels(name, folder))
+        text, token = labels.description(client, name, is_ours)
         return from_json(text)._replace(engine=engine.endpoint()), token
 
 
-def _read_from_kubernetes(name: str, folder: Path) -> tuple[Topology, str]:
-    if not (home() / "clusters").exists():
+def _read_from_kubernetes(name: str, is_ours: LabelTest) -> tuple[Topology, str]:
+    if not (home() / "clusters").is_file():
         raise KeyError(name)
     from labctl.runtimes.kubernetes import cluster, objects
 
     descriptions = [
-        objects.description(cluster.connect(context), name, lab_labels(name, folder))
+        objects.description(cluster.connect(context), name, is_ours)
         for context in sorted(objects.contexts_with_labs())
     ]
     text, token = next((found for found in descriptions if found[0]), ("", ""))

@@ -1,16 +1,16 @@
 """Finds the labs' resources on this machine, even without their state folders.
 
-Processes are found by command line and boot nonce; containers, networks, volumes and
-pods by label. Each resource names its state folder, and is classified as:
+Only what passes the rule in `system/ownership.py` is a resource. Each names its state
+folder, and is classified as:
 
     of a lab    the folder has a lab and, for a process, records that process
     left over   the folder has no lab, or records a different process
-    elsewhere   another user's, another machine's, or from an unknown folder
+    elsewhere   another user's, another machine's, or from a folder out of sight
 """
 
 import contextlib
 import json
-import shutil
+import os
 import sys
 from collections.abc import Iterable, Iterator
 from pathlib import Path
@@ -20,11 +20,18 @@ from labctl.config.topology import CONTAINERS, load
 from labctl.errors import PARTLY, LabError
 from labctl.i18n.text import Text
 from labctl.runtimes.base import Resource
-from labctl.runtimes.owner import LAB
-from labctl.system.home import home
+from labctl.runtimes.local import check_unlocked
+from labctl.system import layout
+from labctl.system.home import home, lab_folder
 from labctl.system.lock import locked
+from labctl.system.ownership import (
+    contents,
+    is_ours,
+    is_same_folder,
+    remove_files,
+    trash_of,
+)
 from labctl.system.processes.local import nodes
-from node.system.sharing import retry_while_in_use
 
 OWNED_BY_LAB, LEFT_OVER, IN_OTHER_HOME = "lab", "left-over", "elsewhere"
 
@@ -64,7 +71,7 @@ def ownership(resource: Resource) -> str:
     """Classify a resource as in use by a lab, left over, or foreign."""
     if not resource.ours or (resource.kind != "image" and not resource.folder):
         return IN_OTHER_HOME
-    if resource.kind == "image" or _marked_for_deletion(Path(resource.name)):
+    if resource.kind == "image" or _is_trash(Path(resource.name)):
         return LEFT_OVER
     try:
         return OWNED_BY_LAB if _in_use(resource) else LEFT_OVER
@@ -72,10 +79,15 @@ def ownership(resource: Resource) -> str:
         return IN_OTHER_HOME
 
 
+def is_in_this_home(resource: Resource) -> bool:
+    """Return whether a resource names a lab's folder in our LABCTL_HOME."""
+    folder = home() / "labs" / resource.lab
+    return any(is_same_folder(resource.folder, f) for f in (folder, trash_of(folder)))
+
+
 def is_listed(resource: Resource) -> bool:
     """Return whether a resource belongs to a lab that `labctl ls` already lists."""
-    is_in_home = resource.folder == str(home() / "labs" / resource.lab)
-    return is_in_home and ownership(resource) == OWNED_BY_LAB
+    return is_in_this_home(resource) and ownership(resource) == OWNED_BY_LAB
 
 
 def remove_all(resources: Iterable[Resource]) -> Iterator[Resource]:
@@ -106,7 +118,9 @@ def remove(resource: Resource) -> None:
         if resource in _processes():  # its pid may have been reused
             table.kill_and_wait(int(resource.name))
     elif resource.kind == "folder":
-        retry_while_in_use(lambda: shutil.rmtree(resource.name))
+        folder = Path(resource.name)
+        check_unlocked(folder.glob("n*/data/version-2"))
+        remove_files(folder, _layout_of(folder))
     elif resource.kind == "object":
         from labctl.runtimes.kubernetes import cluster, objects
 
@@ -120,22 +134,62 @@ def remove(resource: Resource) -> None:
 
 
 def _processes() -> Iterator[Resource]:
-    """Yield the processes that run …/labs/NAME/nN/zoo.cfg."""
-    for pid, config, boot_id, ours in nodes():
-        folder = Path(config).parent.parent
-        if folder.parent.name == "labs":
+    """Yield the servers that labctl started on …/labs/NAME/nN/zoo.cfg."""
+    for pid, node_folder, boot_id, ours in nodes():
+        folder = node_folder.parent
+        is_started_by_hand = ours and not boot_id
+        if folder.parent.name == "labs" and not is_started_by_hand:
             yield Resource("process", str(pid), folder.name, str(folder), boot_id, ours)
 
 
-def _incomplete_folders() -> Iterator[Resource]:
-    """Yield the incomplete folders that a killed command left in LABCTL_HOME."""
+def _unused_folders() -> Iterator[Path]:
+    """Yield the folders beside the labs and attempts that hold neither."""
     for path in sorted(home().glob("labs/*/")):
-        if _marked_for_deletion(path) or not (path / "lab.json").exists():
-            name = path.name.removeprefix(".").removesuffix(".gone")
-            yield Resource("folder", str(path), name, str(path))
+        if _is_trash(path) or not os.path.exists(path / "lab.json"):  # noqa: PTH110  (never raises)
+            yield path
     for path in sorted(home().glob("classroom/*/")):
         if not _has_attempt(path):
-            yield Resource("folder", str(path), "", str(path))
+            yield path
+
+
+def _incomplete_folders() -> Iterator[Resource]:
+    """Yield the folders in which a killed command left files."""
+    for path in filter(_has_our_files, _unused_folders()):
+        lab = _lab_name(path) if path.parent.name == "labs" else ""
+        yield Resource("folder", str(path), lab, str(path))
+
+
+def foreign_paths(lab: str = "") -> list[Path]:
+    """Return the user's files and folders in the places where leftovers are sought."""
+    paths = []
+    for folder in _unused_folders():
+        if lab not in ("", _lab_name(folder)):
+            continue
+        if _has_our_files(folder):
+            names = contents(folder, _layout_of(folder)).foreign
+            paths += [folder / name for name in names]
+        else:
+            paths.append(folder)
+    return paths
+
+
+def _has_our_files(folder: Path) -> bool:
+    if folder.is_symlink():
+        return False
+    if _is_trash(folder):  # only labctl gives a folder such a name
+        found = contents(folder)
+        return bool(found.files) or not found.foreign
+    return is_ours(folder, _layout_of(folder))
+
+
+def _layout_of(folder: Path) -> layout.Layout:
+    if folder.parent.name == "labs":
+        return layout.LAB
+    return layout.STAGING if folder.match(".*.tmp") else layout.ATTEMPT
+
+
+def _lab_name(folder: Path) -> str:
+    return folder.stem.removeprefix(".") if _is_trash(folder) else folder.name
 
 
 def count_attempts() -> int:
@@ -145,12 +199,12 @@ def count_attempts() -> int:
 
 def _has_attempt(attempt: Path) -> bool:
     """Whether `ex start` got as far as recording the attempt."""
-    return (attempt / "attempt.json").exists()
+    return os.path.exists(attempt / "attempt.json")  # noqa: PTH110  (never raises)
 
 
-def _marked_for_deletion(path: Path) -> bool:
+def _is_trash(path: Path) -> bool:
     """Whether `down` has renamed this folder to delete it."""
-    return path.name.startswith(".")
+    return path.match("labs/.*.gone")
 
 
 def _in_use(resource: Resource) -> bool:
@@ -159,25 +213,31 @@ def _in_use(resource: Resource) -> bool:
         return True
     try:
         topology = load(Path(resource.folder))
+        if topology is None and resource.kind not in ("process", "folder"):
+            topology = load(lab_folder(resource.lab))  # its home may have moved here
     except LabError:  # it cannot be read, which is no reason to end anything
         return True
     if topology is None:
         return False
     if resource.kind == "process":
-        return resource.boot in ("", *_recorded_boot_ids(resource))
-    return topology.runtime in CONTAINERS
+        return resource.boot in _recorded_boot_ids(resource)
+    return resource.kind == "folder" or topology.runtime in CONTAINERS
 
 
 def _docker_resources(lab: str) -> list[Resource]:
     from labctl.runtimes.docker import engine, labels
 
     with contextlib.closing(engine.connect()) as client:
-        images = () if lab else labels.old_images(client)
-        return [*labels.resources(client, {LAB: lab}), *images]
+        found = labels.resources(client, lab)
+        for index, resource in enumerate(found):
+            if resource.kind == "network":
+                guests = labels.guests(client, "network", resource.name)
+                found[index] = resource._replace(guests=tuple(guests))
+        return found if lab else [*found, *labels.old_images(client)]
 
 
 def _kube_resources(lab: str) -> list[Resource]:
-    if not (home() / "clusters").exists():
+    if not (home() / "clusters").is_file():
         return []
     from labctl.runtimes.kubernetes import cluster, objects
 
@@ -204,5 +264,5 @@ def _lock_of(resource: Resource) -> Iterator[None]:
         return
     with locked(place.with_name(resource.lab), "prune") as lock:
         yield
-        if not place.with_name(resource.lab).exists():
+        if not (place.with_name(resource.lab) / "lab.json").exists():
             lock.remove()

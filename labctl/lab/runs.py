@@ -6,12 +6,15 @@ per line; ID is the time of `down` and the lab's name. The newest twenty are kep
 
 import gzip
 import json
+import re
 import time
 import zlib
 from collections.abc import Iterator, Sequence
+from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
 
+from labctl.config.topology import traits
 from labctl.console.console import Console
 from labctl.errors import NO_MATCH, USAGE, LabError, newer_format_error
 from labctl.events.lab_events import NodeEnded
@@ -43,6 +46,8 @@ _MTIME_TOLERANCE_S = 2  # from a gzip header's whole second until the file is wr
 LATEST = "latest"
 _HINT_KEY = "run.hint"
 _SUFFIXES = (".jsonl.gz", ".jsonl")
+_ARCHIVE_NAME = re.compile(r"\d{8}-\d{6}-(?P<lab>.+)\.jsonl\.gz")
+_ARCHIVED_FILE = "archived"  # in a lab's folder: names the recording that `down` saved
 
 
 class RecordingSummary(NamedTuple):
@@ -63,9 +68,44 @@ def folder() -> Path:
 
 
 def archive_lab(lab: OpenLab) -> Path | None:
-    """Save the lab's recording to a file; None if it is empty."""
+    """Save the lab's recording to a file; None if it is empty.
+
+    The lab remembers the file. If `down` then fails halfway, that may have the only
+    copy of the events of containers that are gone.
+    """
     recording = current_recording(lab)
-    return archive(recording) if recording.records else None
+    if not recording.records:
+        return None
+    earlier_path = _earlier_archive(lab)
+    path = archive(recording)
+    if not traits(lab.topology.runtime).virtual_time:  # there, a failure is undone
+        with suppress(OSError):  # on a full disk, `down` must go on
+            write_atomically(lab.folder / _ARCHIVED_FILE, path.name.encode())
+            if earlier_path:
+                earlier_path.unlink()
+    return path
+
+
+def _earlier_archive(lab: OpenLab) -> Path | None:
+    """Return the recording that an unfinished `down` of this lab has saved."""
+    try:
+        path = folder() / (lab.folder / _ARCHIVED_FILE).read_text(encoding="utf-8")
+    except FileNotFoundError:
+        return None
+    return path if _is_own_archive(path) else None
+
+
+def _is_own_archive(path: Path) -> bool:
+    """Return whether `archive` wrote this file, and the user has not renamed it."""
+    name = _ARCHIVE_NAME.fullmatch(path.name)
+    if name is None or path.is_symlink():
+        return False
+    try:
+        with gzip.open(path) as file:
+            head = file.read(HEAD_BYTES)
+    except (OSError, EOFError, zlib.error):
+        return False
+    return f'"lab":"{name["lab"]}","node":'.encode() in head
 
 
 def archive(recording: Recording) -> Path:
@@ -76,7 +116,8 @@ def archive(recording: Recording) -> Path:
     path = folder() / f"{ids[ids.index(newest) + 1 if newest else 0]}{_SUFFIXES[0]}"
     path.parent.mkdir(parents=True, exist_ok=True)
     write(path, recording.records)
-    for old in saved_paths()[:-RECORDINGS_KEPT]:
+    own_paths = list(filter(_is_own_archive, saved_paths()))
+    for old in own_paths[:-RECORDINGS_KEPT]:
         old.unlink(missing_ok=True)
     return path
 
@@ -220,6 +261,10 @@ def current_recording(lab: OpenLab, parser: Parser | None = None) -> Recording:
         lines += path.read_text(encoding="utf-8").splitlines()
     for sid in (*lab.topology.sids, *lab.topology.left):
         lines += history(lab.runtime, sid)
+    if earlier_path := _earlier_archive(lab):
+        known_ids = {record.id for record in parse("", lines).records}
+        saved_records = load(earlier_path).records
+        lines += [encode(r) for r in saved_records if r.id not in known_ids]
     recording = (parser.parse if parser else parse)(lab.topology.lab, lines)
     topology = lab.topology
     if not topology.dynamic:  # else it began with other members

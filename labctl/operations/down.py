@@ -2,7 +2,6 @@
 
 from contextlib import suppress
 from pathlib import Path
-from shutil import rmtree
 
 from labctl.clients.background import stop_all as end_helpers
 from labctl.config.topology import Topology, load, traits
@@ -12,13 +11,13 @@ from labctl.events.lab_events import NodeEnded
 from labctl.faults.signals import end_process
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
-from labctl.lab.resources import Inventory, find
+from labctl.lab.resources import Inventory, find, foreign_paths, is_in_this_home
 from labctl.lab.runs import archive_lab, run_id
 from labctl.operations.progress import waiting_for_engine
 from labctl.operations.prune import (
     confirmed,
+    print_kept,
     print_resources,
-    remove_empty_folders,
     remove_resources,
 )
 from labctl.operations.up import await_exit
@@ -26,13 +25,14 @@ from labctl.runtimes.base import PAUSED, UP
 from labctl.runtimes.owner import OWNER_FILE
 from labctl.system.home import default_runtime, lab_folder, lab_names
 from labctl.system.lock import lock_holder, locked
+from labctl.system.ownership import contents, remove_files, remove_if_empty
 from node.system.folder_lock import LOCK_FILE
 
 
 def down(name: str, console: Console, *, sure: bool) -> None:
     """Stop every node and remove what the lab created, after confirmation.
 
-    This includes resources that outlived the lab's folder.
+    This includes resources that outlived the lab's folder, but none of another home.
     """
     folder = lab_folder(name)
     with locked(folder, "down") as lock:
@@ -44,19 +44,22 @@ def down(name: str, console: Console, *, sure: bool) -> None:
         _remove_orphans(name, console, sure=sure)
     elif is_gone and traits(topology.runtime).leaves_resources:
         _kill_stale_processes(folder, console)
-    remove_empty_folders()
+    remove_if_empty(folder.parent)
 
 
 def _remove_orphans(name: str, console: Console, *, sure: bool) -> None:
-    """Remove resources that carry the lab's name but have lost their folder."""
+    """Remove the resources that outlived a lab of this name in this home."""
     may_have_orphans = traits(default_runtime()).leaves_resources
     inventory = find(name) if may_have_orphans else Inventory(())
     for warning in inventory.warnings:
         console.print(warning)
-    resources = inventory.left_over()
+    print_kept(foreign_paths(name), console)
+    resources = list(filter(is_in_this_home, inventory.left_over()))
     if not resources:
         _refuse_other_owner(name, inventory)
         console.print(Text("down.nothing", {"lab": name}))
+        if not all(map(is_in_this_home, inventory.resources)):
+            console.print(Text("down.other-home", {"name": name}))
         if others := lab_names():
             console.print(Text("down.other-labs", {"names": tuple(others)}))
         return
@@ -64,6 +67,10 @@ def _remove_orphans(name: str, console: Console, *, sure: bool) -> None:
     question = Text("prune.sure", {"n": len(resources)})
     if confirmed(console, "down", question, sure=sure):
         remove_resources(resources, console)
+        if any(resource.kind == "container" for resource in resources):
+            # `_refuse_other_owner` may have asked the user to write this file.
+            remove_files(lab_folder(name), only=OWNER_FILE)
+            remove_if_empty(lab_folder(name))
     else:
         console.print(Text("down.kept", {"lab": name}))
 
@@ -78,7 +85,7 @@ def _refuse_other_owner(name: str, inventory: Inventory) -> None:
         resource.name
         for resource in inventory.resources
         if resource.kind == "container"
-        and resource.folder == folder
+        and is_in_this_home(resource)
         and not resource.ours
     ]
     if containers:
@@ -91,7 +98,7 @@ def _refuse_other_owner(name: str, inventory: Inventory) -> None:
 def _kill_stale_processes(folder: Path, console: Console) -> None:
     """Kill this lab's stale processes, which its folder no longer records."""
     inventory = find(folder.name, engine=False)
-    stale = [item for item in inventory.left_over() if item.folder == str(folder)]
+    stale = list(filter(is_in_this_home, inventory.left_over()))
     if stale:
         print_resources(stale, console)
         remove_resources(stale, console)
@@ -113,6 +120,7 @@ def _take_down(
             end_helpers(folder)
             running = lab.nodes(UP, PAUSED)
             record = _stop_and_archive(lab, running)
+            guests = lab.runtime.guests()
             removed_names = lab.remove()
     except BaseException as error:
         lab.down_marker.unlink(missing_ok=True)  # the lab is still there
@@ -120,10 +128,16 @@ def _take_down(
         if isinstance(error, KeyboardInterrupt) and not is_undone:
             console.remark(Text("down.interrupted", {"name": name}))
         raise
-    params = {"lab": name, "nodes": tuple(running), "what": ", ".join(removed_names)}
+    what: str | Text = ", ".join(removed_names)
+    if not what or (what == str(folder) and folder.exists()):
+        what = Text("down.own-files", {"folder": folder})
+    params = {"lab": name, "nodes": tuple(running), "what": what}
     console.print(Text("down.done" if running else "down.done.stopped", params))
     if record is not None:
         console.print(Text("down.run", {"id": run_id(record), "path": record}))
+    for guest in guests:
+        console.print(Text("down.guest", {"name": guest}))
+    print_kept([folder / name for name in contents(folder).foreign], console)
     for node in topology.nodes:
         if not node.owns_data:
             console.print(Text("down.stays", {"folder": node.data_dir}))
@@ -182,4 +196,4 @@ def _delete_node_data(lab: OpenLab) -> None:
     """Make room by deleting the nodes' data, which `down` would delete next."""
     for folder in lab.folder.glob("n*/data/version-2"):
         if not lock_holder(folder / LOCK_FILE):
-            rmtree(folder, ignore_errors=True)
+            remove_files(lab.folder, only=folder.relative_to(lab.folder).as_posix())

@@ -1,13 +1,23 @@
 """`labctl prune`: remove the resources that old labs left on this machine."""
 
 from collections.abc import Sequence
+from pathlib import Path
 
 from labctl.console.console import Console
 from labctl.errors import USAGE, LabError
 from labctl.i18n.text import Text
-from labctl.lab.resources import count_attempts, find, remove_all
+from labctl.lab.resources import (
+    count_attempts,
+    find,
+    foreign_paths,
+    is_in_this_home,
+    remove_all,
+)
 from labctl.runtimes.base import Resource
 from labctl.system.home import home
+from labctl.system.ownership import remove_if_empty
+
+_NAMES_SHOWN = 10
 
 
 def prune(lab: str, console: Console, *, dry_run: bool, sure: bool) -> None:
@@ -19,6 +29,7 @@ def prune(lab: str, console: Console, *, dry_run: bool, sure: bool) -> None:
     if not lab and (exercises := count_attempts()):
         params = {"n": exercises, "folder": home() / "classroom"}
         console.print(Text("prune.exercises", params))
+    print_kept(foreign_paths(lab), console)
     if not resources:
         console.print(Text("prune.nothing"))
         return
@@ -43,9 +54,28 @@ def confirmed(console: Console, command: str, question: Text, *, sure: bool) -> 
 
 
 def print_resources(resources: Sequence[Resource], console: Console) -> None:
-    """Print the leftover resources and their labs."""
+    """Print the leftover resources, grouped by the state folder that they name."""
+    by_folder: dict[str, list[Resource]] = {}
     for resource in resources:
-        console.print(description(resource))
+        folder = resource.folder if resource.lab else ""
+        by_folder.setdefault(folder, []).append(resource)
+    for folder, group in sorted(by_folder.items()):
+        if folder:
+            key = "prune.here" if is_in_this_home(group[0]) else "prune.other-home"
+            console.print(Text(key, {"folder": folder}))
+        for resource in group:
+            console.print(description(resource))
+            for name in resource.guests:
+                console.print(Text("prune.guest", {"name": name}))
+
+
+def print_kept(paths: Sequence[Path], console: Console) -> None:
+    """Name the user's files in LABCTL_HOME that a removal leaves alone."""
+    names = [str(path.relative_to(home())) for path in paths[:_NAMES_SHOWN]]
+    if len(paths) > _NAMES_SHOWN:
+        names.append("…")
+    if names:
+        console.print(Text("prune.foreign", {"names": tuple(names), "home": home()}))
 
 
 def description(resource: Resource) -> Text:
@@ -56,21 +86,11 @@ def description(resource: Resource) -> Text:
 
 
 def remove_resources(resources: Sequence[Resource], console: Console) -> None:
-    """Remove the resources, print their count, and delete empty state folders."""
+    """Remove the resources, and print their count."""
     removed_count = 0
     try:
         for _ in remove_all(resources):
             removed_count += 1
     finally:
         console.print(Text("prune.done", {"n": removed_count}))
-        remove_empty_folders()
-
-
-def remove_empty_folders() -> None:
-    """Remove the state directories that are empty."""
-    classroom_dir = home() / "classroom"
-    if [path.name for path in classroom_dir.glob("*")] == ["current"]:
-        (classroom_dir / "current").unlink()  # what it names is gone
-    for folder in (classroom_dir, home() / "labs", home()):
-        if folder.exists() and not any(folder.iterdir()):
-            folder.rmdir()
+        remove_if_empty(home() / "labs")

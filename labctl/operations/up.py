@@ -6,7 +6,6 @@ import signal
 import time
 from collections.abc import Iterator, Sequence
 from pathlib import Path
-from shutil import rmtree
 
 from labctl.config import topology as plans
 from labctl.config.adopt import adopt, matches
@@ -28,6 +27,7 @@ from labctl.system import clock
 from labctl.system.ephemeral_ports import ephemeral_range
 from labctl.system.home import home, lab_folder, lab_names
 from labctl.system.lock import locked
+from labctl.system.ownership import has_server_data, remove_files
 from labctl.system.ports import describe_listener, is_port_in_use
 
 _KILL_TIMEOUT_S = 30  # how long a killed process may take to disappear
@@ -316,7 +316,7 @@ def _bring_up(lab: OpenLab, *, fresh: bool, together: bool) -> list[NodeView]:
     """Create and start the nodes; roll back on any failure or on Ctrl-C."""
     missing = lab.nodes(DOWN)
     # A lab may have lost its lab.json, and have its data: those are not ours to undo.
-    is_new = fresh and not any(lab.folder.glob("n*/data/version-2"))
+    is_new = fresh and not has_server_data(lab.folder)
     try:
         prepare(lab, missing, fresh=fresh, together=together)
         with lab.monitor() as monitor:
@@ -362,7 +362,7 @@ def _roll_back(lab: OpenLab, started: list[int], *, fresh: bool) -> None:
     if any(file.stat().st_size for file in log_folder.glob("*/*")):
         lab.console.print(Text("up.rolled-back", {"folder": log_folder}))
     else:
-        rmtree(log_folder, ignore_errors=True)
+        remove_files(log_folder)
         lab.console.print(Text("up.rolled-back.no-logs"))
 
 

@@ -35,6 +35,7 @@ class Resource(NamedTuple):
     folder: str  # the state folder that it names; "": it names none
     boot: str = ""  # nonce of its boot, if it is a process that runs
     ours: bool = True  # whether we may end it
+    guests: tuple[str, ...] = ()  # of a network: the user's containers on it
 
 
 class LineTail(Protocol):
@@ -148,6 +149,10 @@ class Runtime(Protocol):
 
     def save_logs(self, to: Path) -> None:
         """Copy every node's log to a folder, to diagnose a failed start."""
+
+    def guests(self) -> list[str]:
+        """Return the user's containers that `remove` will disconnect from the lab."""
+        return []
 
     def remove(self) -> list[str]:
         """Delete everything of this lab; return what was removed."""

@@ -1,15 +1,18 @@
 """File handling for nodes whose files are in the lab's folder."""
 
+import re
 import shutil
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from pathlib import Path
 
 from labctl.errors import CONFLICT, LabError
 from labctl.runtimes.base import LineTail, Runtime
 from labctl.runtimes.files import FileTail, last_lines, log_files
+from labctl.system.layout import SERVER_DATA
 from labctl.system.lock import lock_holder
+from labctl.system.ownership import remove_lab_folder
 from node.system.folder_lock import LOCK_FILE
-from node.system.sharing import LOCKS_FILES, retry_while_in_use
+from node.system.sharing import retry_while_in_use
 
 
 class LocalFiles(Runtime):
@@ -30,11 +33,14 @@ class LocalFiles(Runtime):
 
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
         """Delete matching files from version-2 in the node's dataDir and dataLogDir."""
+        folders = [folder / "version-2" for folder in self._data_folders(sid)]
+        check_unlocked(folders)
         paths = {
             path
-            for folder in self._data_folders(sid)
+            for folder in folders
             for pattern in patterns
-            for path in (folder / "version-2").glob(pattern)
+            for path in folder.glob(pattern)
+            if re.fullmatch(SERVER_DATA, path.name)
         }
         for path in paths:
             retry_while_in_use(path.unlink)
@@ -83,22 +89,11 @@ class LocalFiles(Runtime):
                     shutil.copy2(self.node_folder(sid) / name, target / name)
 
     def remove(self) -> list[str]:
-        """Delete the lab's folder, data and all; nodes must be down already."""
+        """Delete the lab's files, data and all; nodes must be down already."""
         if not self.folder.exists():
             return []
-        for lock in self.folder.glob(f"n*/data/version-2/{LOCK_FILE}"):
-            if holder := lock_holder(lock):
-                raise LabError.of("data.held", CONFLICT, folder=lock.parent, who=holder)
-        trash_path = self.folder.with_name(f".{self.folder.name}.gone")
-        shutil.rmtree(trash_path, ignore_errors=True)  # of a `down` that was killed
-        try:
-            # Rename it first: it must go at once, for any late writer.
-            retry_while_in_use(lambda: self.folder.rename(trash_path))
-        except PermissionError as error:
-            if not LOCKS_FILES:
-                raise
-            raise LabError.of("folder.in-use", CONFLICT, folder=self.folder) from error
-        retry_while_in_use(lambda: shutil.rmtree(trash_path))
+        check_unlocked(self.folder.glob("n*/data/version-2"))
+        remove_lab_folder(self.folder)
         return [str(self.folder)]
 
     def _data_folders(self, sid: int) -> tuple[Path, Path]:
@@ -107,3 +102,10 @@ class LocalFiles(Runtime):
 
         config = load_config(str(self.node_folder(sid) / "zoo.cfg"))
         return Path(config.data_dir), Path(config.data_log_dir)
+
+
+def check_unlocked(data_folders: Iterable[Path]) -> None:
+    """Raise LabError if a server runs on one of these folders."""
+    for folder in data_folders:
+        if holder := lock_holder(folder / LOCK_FILE):
+            raise LabError.of("data.held", CONFLICT, folder=folder, who=holder)

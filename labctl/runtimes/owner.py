@@ -7,11 +7,12 @@ name changes with its network.
 """
 
 import platform
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from pathlib import Path
 
 from labctl.runtimes.base import Resource
 from labctl.system.atomic import write_atomically
+from labctl.system.ownership import is_same_folder
 
 LAB = "quorumlab.lab"
 NODE = "quorumlab.node"
@@ -19,6 +20,8 @@ BOOT = "quorumlab.boot"
 TOPOLOGY = "quorumlab.topology"  # the whole lab, as lab.json had it then
 FOLDER = "quorumlab.folder"
 OWNER_FILE = "owner"
+
+LabelTest = Callable[[Mapping[str, str]], bool]
 
 
 def lab_labels(lab: str, folder: Path) -> dict[str, str]:
@@ -31,6 +34,20 @@ def resource_from_labels(kind: str, name: str, labels: Mapping[str, str]) -> Res
     owner, folder = parse_owner(labels)
     is_ours = bool(owner) and owner in (_short_hostname(), stored_owner(Path(folder)))
     return Resource(kind, name, labels.get(LAB, ""), folder, ours=is_ours)
+
+
+def has_labels(required: Mapping[str, str], labels: Mapping[str, str]) -> bool:
+    """Return whether a resource's labels include the required ones.
+
+    The first release set no folder label; its labs own nothing that has one.
+    """
+    return all(labels.get(name) == required.get(name) for name in (*required, FOLDER))
+
+
+def names_folder(labels: Mapping[str, str], folder: Path) -> bool:
+    """Return whether labels name this machine and, in any spelling, this folder."""
+    resource = resource_from_labels("", "", labels)
+    return resource.ours and is_same_folder(resource.folder, folder)
 
 
 def parse_owner(labels: Mapping[str, str]) -> tuple[str, str]:

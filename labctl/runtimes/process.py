@@ -2,8 +2,8 @@
 
 Each node leads its own session, so a Ctrl-C at the terminal does not reach it
 and it outlives the command that started it.  `run.json` beside its files holds
-its pid and boot nonce; a pid is trusted only if its command line names our
-configuration file, because pids are reused.
+its pid and boot nonce; a pid is trusted only if it is a server that runs on this
+folder, because pids are reused.
 """
 
 import json
@@ -21,8 +21,9 @@ from labctl.runtimes.base import DOWN, PAUSED, UP, Impairments, NodeRun, Signal
 from labctl.runtimes.local import LocalFiles
 from labctl.shipped import our_environment, python
 from labctl.system.atomic import write_atomically
+from labctl.system.ownership import is_same_folder
 from labctl.system.processes import table
-from labctl.system.processes.local import BOOT, nodes
+from labctl.system.processes.local import BOOT, node_process, nodes
 from labctl.system.processes.spawn import spawn
 
 FORK_SERVER_MODULE = "labctl.runtimes.fork_server"
@@ -154,9 +155,10 @@ class ProcessRuntime(LocalFiles):
 
         If the nonce is not visible, or the record is corrupt, match by zoo.cfg.
         """
-        config = str(self.node_folder(sid) / "zoo.cfg")
         for node in nodes():
-            if node.config == config and ("" in (boot, node.boot) or node.boot == boot):
+            has_nonce = "" in (boot, node.boot) or node.boot == boot
+            is_here = is_same_folder(node.folder, self.node_folder(sid))
+            if has_nonce and is_here and self._is_node(node.pid, sid):
                 return node.pid
         return 0
 
@@ -169,7 +171,14 @@ class ProcessRuntime(LocalFiles):
         if child is not None and child.pid == pid:
             return child.poll() is None
         command = table.find(pid)
-        if command and command.endswith(FORK_SERVER_MODULE):  # its nodes look like it
-            return table.runs_in(pid, self.node_folder(sid))
-        config = str(self.node_folder(sid) / "zoo.cfg")
-        return command is not None and (not command or config in command)
+        if not command:
+            return command is not None  # it is exiting
+        folder = self.node_folder(sid)
+        if command.endswith(FORK_SERVER_MODULE):  # its nodes look like it
+            return table.runs_in(pid, folder)
+        node = node_process(pid, command)
+        if node is None:
+            return False
+        if table.runs_in(pid, folder):
+            return True
+        return is_same_folder(node.folder, folder) and not table.runs_out_of_sight(pid)

@@ -1,6 +1,7 @@
 """Accesses the output and files of nodes in Docker, Swarm or Kubernetes containers."""
 
 import io
+import os
 import queue
 import shlex
 import tarfile
@@ -16,8 +17,18 @@ from labctl.config.fault_ledger import token
 from labctl.config.topology import Topology
 from labctl.runtimes.base import LineTail, Runtime
 from labctl.runtimes.engine_clock import EngineClock
-from labctl.runtimes.owner import lab_labels, parse_owner, store_owner, stored_owner
+from labctl.runtimes.owner import (
+    FOLDER,
+    LAB,
+    has_labels,
+    lab_labels,
+    names_folder,
+    parse_owner,
+    store_owner,
+    stored_owner,
+)
 from labctl.system.atomic import append_lines
+from labctl.system.ownership import is_same_folder
 
 _CHECK_INTERVAL_S = 0.2  # asking for the present run costs milliseconds
 
@@ -92,19 +103,40 @@ class RemoteFiles(Runtime):
     def __init__(self, topology: Topology, folder: Path) -> None:
         super().__init__(topology, folder)
         self.clock = EngineClock(folder, self._clock_ms, self.clock_resolution_ms)
-        if (folder / "lab.json").exists() and not stored_owner(folder):
-            self._restore_owner_file()
-        self.labels = {**self.extra_labels, **lab_labels(topology.lab, folder)}
+        self.labels = {**self.extra_labels, **self._ownership_labels()}
 
-    def _restore_owner_file(self) -> None:
-        """Restore a lab folder's missing owner name from its containers' labels.
+    def owns(self, labels: Mapping[str, str]) -> bool:
+        """Return whether the resource with these labels belongs to this lab."""
+        return has_labels(self.labels, labels) or names_folder(labels, self.folder)
 
-        Another host may use the same path, but its nodes have another token.
+    def _ownership_labels(self) -> dict[str, str]:
+        """Return the labels that the lab's resources have, or else those for new ones.
+
+        The two differ if the host was renamed or the home was moved, and in labs of
+        earlier releases.
         """
-        labels, existing_token = self._existing_labels()
+        labels = lab_labels(self.topology.lab, self.folder)
+        if not (self.folder / "lab.json").exists():
+            return labels
+        existing = self._existing_labels()
+        existing = {name: existing[name] for name in labels if name in existing}
+        if LAB not in existing or not self._has_made(existing):
+            return labels
+        if FOLDER in existing and not stored_owner(self.folder):
+            store_owner(self.folder, existing)
+        return existing
+
+    def _has_made(self, labels: Mapping[str, str]) -> bool:
+        """Return whether this lab made the resources that have these labels."""
+        if names_folder(labels, self.folder):
+            return True
         _, folder = parse_owner(labels)
-        if folder == str(self.folder) and existing_token in ("", token(self.folder)):
-            store_owner(self.folder, labels)
+        is_here = is_same_folder(folder, self.folder)
+        if folder and not is_here and os.path.exists(Path(folder, "lab.json")):  # noqa: PTH110  (never raises)
+            return False  # our folder may be a copy of that one, token and all
+        if existing_token := self._existing_token(labels):
+            return existing_token == token(self.folder)
+        return is_here and not stored_owner(self.folder)
 
     def configure(self, sid: int) -> None:
         """Write the zoo.cfg that is copied into the node's container."""
@@ -144,8 +176,12 @@ class RemoteFiles(Runtime):
             append_lines(folder / name, lines.encode())
 
     @abstractmethod
-    def _existing_labels(self) -> tuple[Mapping[str, str], str]:
-        """Return the labels and token of an existing remote lab with our name."""
+    def _existing_labels(self) -> Mapping[str, str]:
+        """Return the labels of an existing remote lab with our name."""
+
+    @abstractmethod
+    def _existing_token(self, labels: Mapping[str, str]) -> str:
+        """Return the token of the servers with these labels; "" if there are none."""
 
     @abstractmethod
     def _clock_ms(self) -> float:

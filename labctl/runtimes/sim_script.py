@@ -17,6 +17,7 @@ from labctl.system.clock import Clock
 
 SCRIPT_FILE = "sim/script.json"
 CACHED_STATUS_FILE = "sim/still.json"
+BUSY_MARKER = "sim/busy"  # the folder is ahead of the script
 FORMAT_VERSION = 1
 
 
@@ -67,7 +68,8 @@ class CachedClock(Clock):
 
 def simulated(folder: Path) -> bool:
     """Return whether the lab in this folder is a simulated one."""
-    return os.path.isdir(folder / "sim")  # noqa: PTH112  (no name makes it raise)
+    names = (SCRIPT_FILE, CACHED_STATUS_FILE, BUSY_MARKER)
+    return any(os.path.exists(folder / name) for name in names)  # noqa: PTH110  (no name makes it raise)
 
 
 def read_script(folder: Path) -> Script:

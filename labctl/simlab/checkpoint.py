@@ -7,7 +7,7 @@ It is valid only for the same code, Python version, folder and commands.
 import hmac
 import os
 import pickle
-import shutil
+import re
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -17,6 +17,7 @@ from typing import NamedTuple
 import simulator
 from labctl.runtimes.sim_script import Script
 from labctl.system.atomic import load_or_create_secret, naming_errors, write_atomically
+from labctl.system.ownership import contents, remove_files
 from node import VERSION
 from simulator.lab.machine import VirtualMachine
 
@@ -24,8 +25,8 @@ DISK_CHECKPOINTS_MAX = 4  # the newest ones, so that `undo` is quick too
 MEMORY_CHECKPOINTS_MAX = 12  # the same in memory, where they cost less
 Files = dict[str, bytes]  # by their paths in the lab
 # What commands and servers write into a lab's folder.
-_FILE_GLOBS = (
-    "lab.json* faults.json stepping tracing wire load.log clients/* histories/* n*/**/*"
+_STATE_PATTERN = re.compile(
+    r"lab\.json|faults\.json|stepping|tracing|wire|load\.log|clients/|histories/|n"
 )
 _LOG_NAMES = ("events.jsonl", "lab.jsonl", "node.log")
 _SIGNATURE_BYTES = 32
@@ -142,10 +143,9 @@ def _code() -> tuple[str, str, int]:
 def read_files(folder: Path) -> Files:
     """Return the contents of the files that commands and servers have written."""
     return {
-        path.relative_to(folder).as_posix(): path.read_bytes()
-        for pattern in _FILE_GLOBS.split()
-        for path in sorted(folder.glob(pattern))
-        if path.is_file()
+        name: (folder / name).read_bytes()
+        for name in contents(folder).files
+        if _STATE_PATTERN.match(name)
     }
 
 
@@ -171,7 +171,7 @@ def keeping_files(folder: Path) -> Iterator[None]:
                 copy.replace(folder / name)
             raise
     finally:
-        shutil.rmtree(backup, ignore_errors=True)
+        remove_files(folder, only="sim/backup")
 
 
 def restore_files(folder: Path, files: Files) -> None:

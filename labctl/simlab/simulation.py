@@ -10,9 +10,8 @@ import math
 import os
 import re
 import shlex
-import shutil
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
+from contextlib import AbstractContextManager, contextmanager, nullcontext
 from functools import partial
 from pathlib import Path
 
@@ -25,6 +24,7 @@ from labctl.lab import runs
 from labctl.narration.guarantees import record_verdicts
 from labctl.runtimes.sim import CONFIG_GLOB, cached_status_of, texts
 from labctl.runtimes.sim_script import (
+    BUSY_MARKER,
     CACHED_STATUS_FILE,
     Script,
     ScriptEntry,
@@ -36,6 +36,7 @@ from labctl.simlab.digest import digest_of
 from labctl.system import clock
 from labctl.system.atomic import replacing_file, write_atomically
 from labctl.system.lock import locked
+from labctl.system.ownership import remove_files, remove_if_empty
 from labctl.usercode.rules import StudentRules
 from labctl.usercode.source import CodeError
 from node import VERSION
@@ -48,7 +49,6 @@ TYPING_S = 0.25  # passes after each command: nobody types the next one sooner
 # less, because a check plays a failing run several times.
 _WORK_PER_SERVER = 70_000
 _WORK_PER_SERVER_WITH_RULES = 7000
-_BUSY_MARKER = "sim/busy"  # the folder is ahead of the script
 _EVENT_LOGS = ("lab.jsonl", "n*/events.jsonl")
 _CONFIG_FILE_PATTERN = re.compile(r"lab\.json|n\d+/(zoo\.cfg|data/myid)")
 
@@ -83,11 +83,10 @@ class Simulation:
                 if is_removed or not self.stays_in_memory:
                     self.close()
                 if is_removed:
-                    shutil.rmtree(self.folder / "sim", ignore_errors=True)
+                    remove_files(self.folder, only="sim")
                     lock.remove()
-                    for directory in (self.folder, lock_dir, lock_dir.parent):
-                        with suppress(OSError):
-                            directory.rmdir()
+                    remove_if_empty(self.folder)
+                    remove_if_empty(lock_dir)
 
     def perform(
         self,
@@ -114,7 +113,7 @@ class Simulation:
                         raise _unsettled_error(error) from None
                     raise
                 if is_new and isinstance(error, OSError):  # its script may be missing
-                    shutil.rmtree(self.folder, ignore_errors=True)
+                    remove_files(self.folder)
                 elif before.commands and self.folder.exists():
                     self._roll_back(before, sizes, console)
                     self._write(edits)
@@ -191,13 +190,13 @@ class Simulation:
             machine.budget = None
 
     def _run_and_save(self, entry: ScriptEntry, action: Callable[[], int]) -> int:
-        (self.folder / _BUSY_MARKER).touch()
+        (self.folder / BUSY_MARKER).touch()
         with self._work_budget():
             finished_entry, outcome = self._run(entry, action)
         if (self.folder / "lab.json").exists() and finished_entry is not None:
             commands = (*self.script.commands, finished_entry)
             self._save(self.script._replace(commands=commands))
-        (self.folder / _BUSY_MARKER).unlink(missing_ok=True)
+        (self.folder / BUSY_MARKER).unlink(missing_ok=True)
         if isinstance(outcome, LabError):
             raise outcome
         return outcome
@@ -253,7 +252,7 @@ class Simulation:
         if not script.commands:
             return
         recorded = b"".join(path.read_bytes() for path in self._event_log_paths())
-        (self.folder / _BUSY_MARKER).touch()
+        (self.folder / BUSY_MARKER).touch()
         entries = script.commands[start.commands :]
         with checkpoint.keeping_files(self.folder) if entries else nullcontext():
             try:
@@ -270,7 +269,7 @@ class Simulation:
             self._report_difference(script, recorded, console)
         if start.commands < len(commands):
             self._save(self.script)
-        (self.folder / _BUSY_MARKER).unlink(missing_ok=True)
+        (self.folder / BUSY_MARKER).unlink(missing_ok=True)
 
     def _new_machine(self, script: Script) -> VirtualMachine:
         machine = VirtualMachine(script.seed, script.origin_ms)
@@ -322,7 +321,7 @@ class Simulation:
 
     def _cfg_edits(self) -> dict[str, str]:
         """Return each zoo.cfg that was edited since the last command."""
-        if (self.folder / _BUSY_MARKER).exists():
+        if (self.folder / BUSY_MARKER).exists():
             return {}
         known = read_cached_status(self.folder).configs
         configs = texts(self.folder, CONFIG_GLOB).items()

@@ -36,7 +36,7 @@ _LIBRARIES = {  # module: distribution
     "yaml": "PyYAML",
 }
 _IGNORE_UNUSED = shutil.ignore_patterns(".*", "__pycache__", "*.so", "*.pyd", "bundled")
-_BUNDLE_GLOB = "quorumlab-????????????.bin"
+_BUNDLE_GLOB = f"quorumlab-{'[0-9a-f]' * 12}.bin"
 _PREVIEW = "preview.png"  # the solved level "amnesia", at 1200 by 630
 
 

@@ -115,7 +115,13 @@ def replacing_folder(folder: Path) -> Iterator[Path]:
     """Yield an empty folder to fill; it then replaces `folder`, unless that fails."""
     staging = folder.with_name(f".{folder.name}.tmp")
     draft, previous = staging / "new", staging / "old"
-    shutil.rmtree(staging, ignore_errors=True)  # of a command that was killed
+
+    def clean_up() -> None:
+        if previous.exists() and not folder.exists():
+            previous.rename(folder)
+        shutil.rmtree(staging, ignore_errors=True)
+
+    clean_up()  # after a command that was killed
     try:
         draft.mkdir(parents=True)
         yield draft
@@ -123,9 +129,7 @@ def replacing_folder(folder: Path) -> Iterator[Path]:
             retry_while_in_use(lambda: folder.rename(previous))
         retry_while_in_use(lambda: draft.rename(folder))
     finally:
-        if previous.exists() and not folder.exists():
-            previous.rename(folder)
-        shutil.rmtree(staging, ignore_errors=True)
+        clean_up()
 
 
 def append_lines(path: Path, lines: bytes, *, durable: bool = False) -> None:

@@ -1,7 +1,7 @@
 """Where the lab keeps its files: one folder per lab below LABCTL_HOME.
 
 labs/NAME/lab.json          the topology: nodes, ports, runtime
-labs/NAME/lock              who is changing the lab right now
+labs/.NAME.lock             who is changing the lab right now
 labs/NAME/owner             the name under which its containers are marked
 labs/NAME/clock.jsonl       the offset of its engine's clock, if there is one
 labs/NAME/n1/zoo.cfg        the node's configuration, as it was started
@@ -14,6 +14,8 @@ clusters                    contexts of kubeconfig where labs have pods
 failed/NAME-TIME/           the logs of a bring-up that was rolled back
 runs/ID.jsonl.gz            recordings that were kept, see `labctl.lab.runs`
 classroom/ID/               exercises that were begun, see `labctl.classroom`
+
+The user's own files may be anywhere among these; `ownership.py` tells them apart.
 """
 
 import os
@@ -27,9 +29,16 @@ _LAB_NAME_PATTERN = re.compile(r"[a-z0-9][a-z0-9-]{0,39}")
 
 
 def home() -> Path:
-    """Return the state folder: LABCTL_HOME, or the platform's default."""
+    """Return the state folder: LABCTL_HOME, or the platform's default.
+
+    Links are resolved, because the path is stored in zoo.cfg files and in labels.
+    """
+    return Path(os.path.realpath(_configured_home()))
+
+
+def _configured_home() -> Path:
     if folder := os.environ.get("LABCTL_HOME"):
-        return Path(folder).expanduser().absolute()
+        return Path(folder).expanduser()
     if sys.platform == "darwin":
         return Path.home() / "Library" / "Application Support" / "quorumlab"
     if sys.platform == "win32":
@@ -58,4 +67,5 @@ def lab_folder(name: str) -> Path:
 
 def lab_names() -> list[str]:
     """Return the names of the labs that exist in the state folder."""
-    return sorted(path.parent.name for path in home().glob("labs/[!.]*/lab.json"))
+    names = (path.parent.name for path in home().glob("labs/*/lab.json"))
+    return sorted(filter(_LAB_NAME_PATTERN.fullmatch, names))

@@ -103,8 +103,9 @@ def test_half_removed_folders_are_cleared(cli: Cli) -> None:
     for folder in (trash_dir, incomplete_lab_dir):
         (folder / "n1").mkdir(parents=True)
     (trash_dir / "lab.json").write_text("{}")
+    (incomplete_lab_dir / "n1/zoo.cfg").write_text(f"quorumlab.lab={lab_name(cli)}\n")
     listing = cli.ok("prune", "--dry-run")
     assert str(trash_dir) in listing
     assert str(incomplete_lab_dir) in listing
     assert "removed 2" in cli.ok("prune", "--yes")
-    assert not cli.home.exists()
+    assert list(cli.home.iterdir()) == []

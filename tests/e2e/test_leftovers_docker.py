@@ -77,7 +77,7 @@ def test_prune_clears_networks_volumes_and_old_images(cli: Cli) -> None:
             f"quorumlab-{lab_name(cli)}-1-data", labels=network_labels
         )
         file = io.BytesIO(f"FROM {base_image()}\n".encode())
-        tag = f"quorumlab/node:{lab_name(cli)}"
+        tag = f"quorumlab/node:0.0.{cli.base_port}"
         client.images.build(
             fileobj=file, tag=tag, labels={SOURCE_LABEL: "old"}, rm=True
         )

@@ -72,7 +72,9 @@ from labctl.system import clock
 from labctl.system.atomic import replacing_folder, write_atomically
 from labctl.system.clock import Clock
 from labctl.system.home import default_runtime, home, lab_folder
+from labctl.system.layout import ATTEMPT
 from labctl.system.lock import locked_in_turn
+from labctl.system.ownership import check_free, contents, copy_foreign
 from node.events import Record
 from node.system.folder_lock import LockHeldError
 from simulator.lab import EPOCH_MS
@@ -217,10 +219,12 @@ def _create(options: StartOptions, folder: Path, origin: Origin) -> Attempt:
         "earlier_runs": earlier_runs,
         "origin": origin._asdict(),
     }
+    check_free(folder, ATTEMPT)
     with replacing_folder(folder) as draft:
         write_atomically(
             draft / "attempt.json", json.dumps(header).encode(), durable=True
         )
+        copy_foreign(folder, draft, ATTEMPT)
         if exercise.files:
             _copy_files(attempt, draft / attempt.files.name)
         _append(attempt, StepBegan(exercise.id, exercise.steps[0].id, ""), draft)
@@ -231,7 +235,7 @@ def _create(options: StartOptions, folder: Path, origin: Origin) -> Attempt:
 def _new_origin(folder: Path) -> Origin:
     """Return a new attempt's metadata, keeping the counts of any replaced attempt."""
     token = secrets.token_hex(8)
-    if not folder.exists():
+    if not contents(folder, ATTEMPT).files:
         return Origin(token)
     before = Origin()
     journal: list[Record] = []

@@ -19,6 +19,7 @@ from typing import Any
 from docker.errors import DockerException
 from docker.models.containers import Container
 from docker.models.networks import Network
+from docker.models.volumes import Volume
 from requests import RequestException
 
 from labctl.config import config_files
@@ -37,10 +38,24 @@ from labctl.runtimes.docker.engine import (
     ready,
     run_once,
 )
-from labctl.runtimes.docker.labels import description, labels_of, remove, resources
+from labctl.runtimes.docker.labels import (
+    description,
+    guests,
+    labels_of,
+    remove,
+    resources,
+)
 from labctl.runtimes.java import container as java
 from labctl.runtimes.java.distribution import is_image
-from labctl.runtimes.owner import BOOT, FOLDER, LAB, NODE, TOPOLOGY, store_owner
+from labctl.runtimes.owner import (
+    BOOT,
+    FOLDER,
+    LAB,
+    NODE,
+    TOPOLOGY,
+    has_labels,
+    store_owner,
+)
 from labctl.runtimes.remote import Output, RemoteFiles, lines_of, logs_in, wipe_command
 from labctl.system.atomic import write_atomically
 from labctl.system.ports import LOOPBACK
@@ -161,7 +176,7 @@ class DockerRuntime(RemoteFiles):
 
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
         """Delete files from the node's volume, using a temporary container."""
-        volumes = {f"{self.prefix}-{sid}-data": {"bind": "/data", "mode": "rw"}}
+        volumes = {self._own_volume(sid): {"bind": "/data", "mode": "rw"}}
         command = wipe_command(patterns)
         output = self._run_once(command, volumes=volumes, network_disabled=True)
         return len(output.splitlines())
@@ -196,11 +211,23 @@ class DockerRuntime(RemoteFiles):
         texts = [line.strip() for line in lines if line and not line.startswith("{")]
         return texts[-1] if texts else ""
 
+    def guests(self) -> list[str]:
+        """Return the names of the user's containers on the lab's network."""
+        if not self.owns(self._existing_labels()):
+            return []
+        return guests(self.client, "network", self.prefix)
+
     def remove(self) -> list[str]:
-        """Remove this lab's containers, network and volumes."""
-        lab_resources = resources(self.client, self.labels)
+        """Remove this lab's containers, network and volumes, as many as possible."""
+        lab_resources = resources(self.client, self.topology.lab, self.owns)
+        errors = []
         for resource in lab_resources:
-            remove(self.client, resource)
+            try:
+                remove(self.client, resource)
+            except LabError as error:
+                errors.append(error)
+        if errors:
+            raise errors[0]
         return [
             resource.name
             if resource.kind == "container"
@@ -229,13 +256,14 @@ class DockerRuntime(RemoteFiles):
         now = datetime.fromisoformat(call(self.client.info)["SystemTime"])
         return now.timestamp() * 1000
 
-    def _existing_labels(self) -> tuple[Mapping[str, str], str]:
+    def _existing_labels(self) -> Mapping[str, str]:
         network = find(self.client.networks.get, self.prefix)
-        marks = labels_of(network) if network else {}
-        if FOLDER not in marks:
-            return {}, ""
-        _, token = description(self.client, {FOLDER: marks[FOLDER]})
-        return marks, token
+        return labels_of(network) if network else {}
+
+    def _existing_token(self, labels: Mapping[str, str]) -> str:
+        is_ours = partial(has_labels, labels)
+        _, token = description(self.client, self.topology.lab, is_ours)
+        return token
 
     def _run_once(self, entrypoint: list[str], **options: Any) -> bytes:
         """Run a command in a temporary container of our image."""
@@ -248,7 +276,7 @@ class DockerRuntime(RemoteFiles):
         similar = call(self.client.networks.list, names=[self.prefix])
         networks = [network for network in similar if network.name == self.prefix]
         for network in networks:
-            if not self.labels.items() <= labels_of(network).items():
+            if not self.owns(labels_of(network)):
                 raise _name_taken_error("network", network)
         store_owner(self.folder, self.labels)
         if not networks:
@@ -266,7 +294,7 @@ class DockerRuntime(RemoteFiles):
     ) -> Container:
         member = self.topology.node(sid)
         labels = {**self.labels, NODE: str(sid)}
-        volume = f"{self.prefix}-{sid}-data"
+        volume = self._own_volume(sid)
         self.client.volumes.create(volume, labels=labels)
         host = LOOPBACK if member.host == LOOPBACK else "0.0.0.0"
         ports: Any = {
@@ -297,6 +325,14 @@ class DockerRuntime(RemoteFiles):
             **options,
         )
         return self.client.containers.get(container["Id"])
+
+    def _own_volume(self, sid: int) -> str:
+        """Return the name of a node's volume; LabError if somebody else has it."""
+        name = f"{self.prefix}-{sid}-data"
+        volume = find(self.client.volumes.get, name)
+        if volume is not None and not self.owns(labels_of(volume)):
+            raise _name_taken_error("volume", volume)
+        return name
 
     def _unused_volumes(self, image: str) -> list[str]:
         """Return the volumes that an image declares besides /data.
@@ -343,7 +379,7 @@ class DockerRuntime(RemoteFiles):
         return find(self.client.containers.get, f"{self.prefix}-{sid}")
 
     def _is_ours(self, container: Container, sid: int) -> bool:
-        return {**self.labels, NODE: str(sid)}.items() <= container.labels.items()
+        return self.owns(container.labels) and container.labels.get(NODE) == str(sid)
 
 
 def follow(
@@ -363,10 +399,11 @@ def _end_of_log(container: Container) -> float | None:
     return logged_at.timestamp() + _ROUNDING_S
 
 
-def _name_taken_error(kind: str, holder: Container | Network) -> LabError:
+def _name_taken_error(kind: str, holder: Container | Network | Volume) -> LabError:
     labels = labels_of(holder)
     lab = labels.get(LAB, "")
     key = "docker.held" if lab else "docker.held.stranger"
     folder = labels.get(FOLDER, "?")
-    params = {"name": str(holder.name), "id": holder.short_id, "folder": folder}
+    short_id = str(holder.name) if kind == "volume" else holder.short_id
+    params = {"name": str(holder.name), "id": short_id, "folder": folder}
     return LabError.of(key, CONFLICT, kind=kind, lab=lab, **params)

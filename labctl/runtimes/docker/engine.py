@@ -17,6 +17,7 @@ import requests
 from docker import DockerClient
 from docker.context import ContextAPI
 from docker.context.config import get_current_context_name
+from docker.models.images import Image
 from docker.utils import kwargs_from_env
 
 from labctl.config.config_files import IMAGE
@@ -30,6 +31,7 @@ P = ParamSpec("P")
 T = TypeVar("T")
 
 SOURCE_LABEL = "quorumlab.source"  # label: the digest of what was built
+OUR_TAG = re.compile(r"quorumlab/node:\d+\.\d+\.\d+")
 _TIMEOUT_S = 20
 _LOCAL_BASE = "quorumlab-base:local"  # .ci/docker-base makes it without a registry
 _HTTP_CONFLICT = 409
@@ -151,6 +153,21 @@ def _no_engine_error(error: Exception) -> LabError:
     return LabError.of("docker.no-engine", ENVIRONMENT, hint="docker.hint", why=reason)
 
 
+def short_tags(image: Image) -> list[str]:
+    """Return an image's tags as Docker writes them; Podman adds a registry."""
+    return [re.sub(r"^(docker\.io|localhost)/", "", tag) for tag in image.tags]
+
+
+def is_built_by_labctl(image: Image) -> bool:
+    """Return whether an image with our label is ours, and not a user's built on it.
+
+    One that has lost our tag is known by its last build step, which set the label.
+    """
+    if any(map(OUR_TAG.fullmatch, short_tags(image))):
+        return True
+    return SOURCE_LABEL in call(image.history)[0]["CreatedBy"]
+
+
 def ready(client: DockerClient) -> Generator[Text, None, str]:
     """Make sure that our image exists; yield progress, and return its id.
 
@@ -159,16 +176,16 @@ def ready(client: DockerClient) -> Generator[Text, None, str]:
     """
     context = build_context()
     filters: Any = {"label": f"{SOURCE_LABEL}={digest(context)}"}
-    for image in call(client.images.list, filters=filters):
-        if IMAGE not in image.tags:
+    for image in filter(is_built_by_labctl, call(client.images.list, filters=filters)):
+        if IMAGE not in short_tags(image):
             call(image.tag, *IMAGE.split(":"))
         return str(image.id)
     yield Text("docker.building", {"image": IMAGE})
     for step in _build(client, context):
         yield Text("docker.step", {"step": step})
     yield Text("docker.built", {"image": IMAGE})
-    built_images = call(client.images.list, filters=filters)
-    return str(built_images[0].id) if built_images else IMAGE
+    built_images = filter(is_built_by_labctl, call(client.images.list, filters=filters))
+    return next((str(image.id) for image in built_images), IMAGE)
 
 
 def _build(client: DockerClient, context: Mapping[str, bytes]) -> Iterator[str]:

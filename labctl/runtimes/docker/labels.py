@@ -1,26 +1,34 @@
 """Find and remove a lab's Docker resources by their labels."""
 
 import time
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterator
 from typing import Any
 
 from docker import DockerClient
+from docker.models.containers import Container
 from docker.models.resource import Model
 
 from labctl.config.config_files import IMAGE
+from labctl.errors import CONFLICT, LabError
 from labctl.runtimes.base import Resource
-from labctl.runtimes.docker.engine import SOURCE_LABEL, call, find
-from labctl.runtimes.owner import TOPOLOGY, resource_from_labels
+from labctl.runtimes.docker.engine import (
+    OUR_TAG,
+    SOURCE_LABEL,
+    call,
+    find,
+    is_built_by_labctl,
+    short_tags,
+)
+from labctl.runtimes.owner import LAB, TOPOLOGY, LabelTest, resource_from_labels
 
 _SERVICE_LABEL = "com.docker.swarm.service.name"
 _REMOVAL_TIMEOUT_S = 30.0  # the engine itself kills after 10
 _TOKEN = "QUORUMLAB_TOKEN="  # noqa: S105  (a variable's name)
 
 
-def label_filter(labels: Mapping[str, str]) -> Any:
-    """Return a filter that matches all of these labels; "" matches any value."""
-    terms = [f"{name}={value}" if value else name for name, value in labels.items()]
-    return {"label": terms}
+def _lab_filter(lab: str) -> Any:
+    """Return a filter for one lab's name, or for any."""
+    return {"label": [f"{LAB}={lab}" if lab else LAB]}
 
 
 def labels_of(item: Model) -> dict[str, str]:
@@ -29,30 +37,62 @@ def labels_of(item: Model) -> dict[str, str]:
     return section.get("Labels") or {}
 
 
-def resources(client: DockerClient, labels: Mapping[str, str]) -> list[Resource]:
-    """Return the resources that have these labels, in order of removal."""
+def resources(
+    client: DockerClient, lab: str, accepts: LabelTest = lambda _: True
+) -> list[Resource]:
+    """Return the resources of the labs with this name, or of all, in removal order."""
     kinds = ["container", "network", "volume"]
     if call(client.info)["Swarm"].get("ControlAvailable"):
         kinds = ["service", "config", *kinds]
     found = []
     for kind in kinds:
-        options = {"all": True, "ignore_removed": True} if kind == "container" else {}
-        collection = getattr(client, f"{kind}s")
-        items = call(collection.list, filters=label_filter(labels), **options)
         found += sorted(
-            resource_from_labels(kind, item.name, labels_of(item)) for item in items
+            resource_from_labels(kind, item.name, labels_of(item))
+            for item in _labelled(client, kind, lab, accepts)
         )
     return found
 
 
-def description(client: DockerClient, labels: dict[str, str]) -> tuple[str, str]:
+def _labelled(
+    client: DockerClient, kind: str, lab: str, accepts: LabelTest
+) -> list[Any]:
+    """Return the objects of one kind that a lab has labelled."""
+    if kind == "container":
+        containers = _containers(client, _lab_filter(lab))
+        items = [item for item in containers if _is_made_by_a_lab(item)]
+    else:
+        items = call(getattr(client, f"{kind}s").list, filters=_lab_filter(lab))
+    return [item for item in items if accepts(labels_of(item))]
+
+
+def _containers(client: DockerClient, filters: Any) -> list[Container]:
+    return call(client.containers.list, all=True, ignore_removed=True, filters=filters)
+
+
+def _is_made_by_a_lab(container: Container) -> bool:
+    """Return whether a container has a lab's labels, and did not inherit them.
+
+    `docker commit` copies a container's labels into the user's image.
+    """
+    if LAB not in container.labels:
+        return False
+    image = find(lambda: container.image)
+    return image is None or LAB not in image.labels
+
+
+def guests(client: DockerClient, kind: str, name: str) -> list[str]:
+    """Return the names of the user's containers that use a network or a volume."""
+    containers = _containers(client, {kind: name})
+    return sorted(str(item.name) for item in containers if not _is_made_by_a_lab(item))
+
+
+def description(client: DockerClient, lab: str, is_ours: LabelTest) -> tuple[str, str]:
     """Read a lab's topology and token from Docker; "" for any that is missing.
 
     The membership may have changed, so the newest resource wins.
     """
-    filters = label_filter(labels)
-    networks = call(client.networks.list, filters=filters)
-    nodes = call(client.containers.list, all=True, filters=filters)
+    networks = _labelled(client, "network", lab, is_ours)
+    nodes = _labelled(client, "container", lab, is_ours)
     nodes.sort(key=lambda node: str(node.attrs["Created"]), reverse=True)
     label_sets = map(labels_of, [*nodes, *networks])
     topologies = [marks[TOPOLOGY] for marks in label_sets if TOPOLOGY in marks]
@@ -66,7 +106,10 @@ def old_images(client: DockerClient) -> Iterator[Resource]:
     containers = call(client.containers.list, all=True, sparse=True)
     used_images = {str(container.attrs["ImageID"]) for container in containers}
     for image in call(client.images.list, filters={"label": SOURCE_LABEL}):
-        if IMAGE not in image.tags and image.id not in used_images:
+        tags = short_tags(image)
+        is_needed = IMAGE in tags or image.id in used_images
+        has_user_tag = not all(map(OUR_TAG.fullmatch, tags))
+        if not is_needed and not has_user_tag and is_built_by_labctl(image):
             name = next(iter(image.tags), str(image.id))
             yield Resource("image", name, "", "")
 
@@ -78,8 +121,15 @@ def remove(client: DockerClient, resource: Resource) -> None:
     elif resource.kind == "image":
         call(client.images.remove, resource.name)
     elif resource.kind == "volume":
+        if names := tuple(guests(client, "volume", resource.name)):
+            raise LabError.of("volume.used", CONFLICT, name=resource.name, names=names)
         call(lambda: client.volumes.get(resource.name).remove(force=True))
-    else:  # service, config, network
+    elif resource.kind == "network":
+        network = call(client.networks.get, resource.name)
+        for name in guests(client, "network", resource.name):
+            call(network.disconnect, name)
+        call(network.remove)
+    else:  # service, config
         call(lambda: getattr(client, f"{resource.kind}s").get(resource.name).remove())
 
 

@@ -38,6 +38,7 @@ from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, wait_until
 from labctl.runtimes.docker.containers import DockerRuntime, follow
 from labctl.runtimes.docker.engine import address, call, connect, find, ready
+from labctl.runtimes.docker.labels import labels_of
 from labctl.runtimes.owner import NODE
 from labctl.runtimes.remote import Output, lines_of
 
@@ -198,6 +199,7 @@ class SwarmRuntime(DockerRuntime):
         member = self.topology.node(sid)
         name = f"{self.prefix}-{sid}"
         labels = {**self.labels, NODE: str(sid)}
+        volume = self._own_volume(sid)
         host = available_hosts(self.client).get(member.host, "gone")
         ports: Any = {
             member.client: (2181, "tcp", "host"),
@@ -212,7 +214,7 @@ class SwarmRuntime(DockerRuntime):
             container_labels=labels,
             env=environment,
             configs=[config],
-            mounts=[Mount("/data", f"{name}-data", labels=labels), *unused],
+            mounts=[Mount("/data", volume, labels=labels), *unused],
             networks=[NetworkAttachmentConfig(self.prefix, aliases=[f"n{sid}"])],
             # A name resolves directly to the server, even before it is healthy: a
             # server that is waiting for a quorum must be reachable.
@@ -240,7 +242,8 @@ class SwarmRuntime(DockerRuntime):
         return ConfigReference(config_id, name, "/conf/zoo.cfg", uid="1000", gid="1000")
 
     def _service(self, sid: int) -> Service | None:
-        return find(self.client.services.get, f"{self.prefix}-{sid}")
+        service = find(self.client.services.get, f"{self.prefix}-{sid}")
+        return service if service and self.owns(labels_of(service)) else None
 
     def _tasks(self, sid: int) -> list[dict[str, Any]]:
         """Return the node's swarm tasks, newest first.

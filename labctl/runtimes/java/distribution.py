@@ -6,11 +6,13 @@ only chooses the JVM's options and the layout of the log.
 
 import os
 import platform
+import re
 import shutil
 from pathlib import Path
 
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.system.atomic import write_atomically
+from labctl.system.layout import SERVER_DATA
 from labctl.system.processes.local import JAVA_NODE_ARGS
 from node.config_keys import JVM_PROPERTIES
 from node.properties import decode_settings, parse_properties
@@ -143,5 +145,5 @@ def command(distribution: str, folder: Path) -> list[str]:
 def remove_empty_logs(folder: Path) -> None:
     """Delete empty txn logs, which keep Java from starting (ZOOKEEPER-2332)."""
     for path in folder.glob("version-2/log.*"):
-        if not path.stat().st_size:
+        if re.fullmatch(SERVER_DATA, path.name) and not path.stat().st_size:
             path.unlink()

@@ -23,6 +23,7 @@ from labctl.runtimes.kubernetes.cluster import Cluster, connect
 from labctl.runtimes.kubernetes.manifests import ADMIN_PORT
 from labctl.shipped import python
 from labctl.system.atomic import write_atomically
+from labctl.system.ownership import is_same_folder
 from labctl.system.ports import LOOPBACK
 from labctl.system.processes import table
 from labctl.system.processes.spawn import spawn
@@ -57,8 +58,8 @@ def _pid(folder: Path) -> int:
     """Return the pid of the lab's running port forwarder; 0 if there is none."""
     command = table.find(pid) if (pid := _recorded_pid(folder)) else None
     # An earlier release started this module from another package.
-    is_ours = command and command.endswith(f".forwarding {folder}")
-    return pid if is_ours else 0
+    _, _, its_folder = (command or "").partition(".forwarding ")
+    return pid if is_same_folder(its_folder, folder) else 0
 
 
 def _recorded_pid(folder: Path) -> int:

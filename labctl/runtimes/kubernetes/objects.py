@@ -9,14 +9,16 @@ from pathlib import Path
 from labctl.runtimes.base import Resource
 from labctl.runtimes.kubernetes.cluster import CONFIGS, KINDS, PODS, Cluster
 from labctl.runtimes.kubernetes.manifests import Object, labels
-from labctl.runtimes.owner import TOPOLOGY, resource_from_labels
+from labctl.runtimes.owner import TOPOLOGY, LabelTest, resource_from_labels
 from labctl.system.atomic import write_atomically
 from labctl.system.home import home
 
 _TOKEN_ENV = "QUORUMLAB_TOKEN"  # noqa: S105  (a variable's name)
 
 
-def resources(cluster: Cluster, lab: str = "") -> list[Resource]:
+def resources(
+    cluster: Cluster, lab: str = "", accepts: LabelTest = lambda _: True
+) -> list[Resource]:
     """Return the objects of this lab, or of any lab, in order of removal."""
     return [
         resource_from_labels(
@@ -24,6 +26,7 @@ def resources(cluster: Cluster, lab: str = "") -> list[Resource]:
         )
         for kind in KINDS.values()
         for item in cluster.list_by_labels(kind, labels(lab))
+        if accepts(annotations_of(item))
     ]
 
 
@@ -34,12 +37,12 @@ def remove(cluster: Cluster, item: Resource) -> None:
         _write_contexts(contexts_with_labs() - {cluster.place})
 
 
-def description(cluster: Cluster, lab: str, marks: dict[str, str]) -> tuple[str, str]:
+def description(cluster: Cluster, lab: str, is_ours: LabelTest) -> tuple[str, str]:
     """Read a lab's topology and token from Kubernetes; "" for any that is missing."""
 
     def lab_objects(kind: str) -> list[Object]:
         items = cluster.list_by_labels(kind, labels(lab))
-        return [item for item in items if marks.items() <= annotations_of(item).items()]
+        return [item for item in items if is_ours(annotations_of(item))]
 
     descriptions = [annotations_of(item)[TOPOLOGY] for item in lab_objects(CONFIGS)]
     pods = lab_objects(PODS)

@@ -11,6 +11,7 @@ import secrets
 import time
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager, suppress
+from functools import partial
 from pathlib import Path
 
 from labctl.config import config_files
@@ -31,7 +32,7 @@ from labctl.runtimes.base import (
 from labctl.runtimes.kubernetes import cluster, forwarding, manifests, objects
 from labctl.runtimes.kubernetes.manifests import Object
 from labctl.runtimes.kubernetes.objects import annotations_of
-from labctl.runtimes.owner import BOOT, FOLDER, TOPOLOGY, store_owner
+from labctl.runtimes.owner import BOOT, FOLDER, TOPOLOGY, has_labels, store_owner
 from labctl.runtimes.remote import Output, RemoteFiles, lines_of, logs_in, wipe_command
 
 _PAUSED_KEY = "quorumlab.paused"
@@ -50,6 +51,7 @@ _SIGNAL_SCRIPT = (
     " pid=${{found#/proc/}}; pid=${{pid%/environ}};"
     " [ $pid = $$ ] || kill -{name} $pid 2>/dev/null; done; true"
 )
+_SHARED_OBJECTS = (manifests.peers, manifests.clients, manifests.network_policy)
 
 
 class KubernetesRuntime(RemoteFiles):
@@ -68,11 +70,7 @@ class KubernetesRuntime(RemoteFiles):
         """Create the ConfigMap, Services, network policy and volumes for the pods."""
         place = {"place": self.cluster.place, "namespace": self.cluster.namespace}
         yield Text("cluster.at", place)
-        if existing := self.cluster.get(cluster.CONFIGS, self.prefix):
-            folder = annotations_of(existing).get(FOLDER, "?")
-            if folder != self.labels[FOLDER]:
-                params = {"lab": self.topology.lab, "name": self.prefix}
-                raise LabError.of("cluster.held", CONFLICT, folder=folder, **params)
+        self._check_names_are_free()
         store_owner(self.folder, self.labels)
         for sid in self.topology.sids:
             self.configure(sid)
@@ -80,7 +78,7 @@ class KubernetesRuntime(RemoteFiles):
         objects.remember_context(self.cluster)
         annotation = {TOPOLOGY: to_json(self.topology)}
         self._apply(manifests.config_map(self.topology, texts), annotation)
-        for make in (manifests.peers, manifests.clients, manifests.network_policy):
+        for make in _SHARED_OBJECTS:
             self._apply(make(self.topology))
         for sid in self.topology.sids:
             claim = manifests.volume_claim(self.topology, sid)
@@ -90,8 +88,9 @@ class KubernetesRuntime(RemoteFiles):
 
     def start(self, sid: int) -> None:
         """Replace the node's pod with a new one on the same disk; wait for it."""
-        old = self._pod(sid)
+        old = self.cluster.get(cluster.PODS, f"{self.prefix}-{sid}")
         if old is not None:
+            self._check_owner(old)
             self._archive_output(sid, self.folder)
             self._remove_pod(f"{self.prefix}-{sid}")
         boot = secrets.token_hex(4)
@@ -172,13 +171,31 @@ class KubernetesRuntime(RemoteFiles):
 
     def remove(self) -> list[str]:
         """Delete all of this lab's Kubernetes objects, including its volumes."""
-        lab_objects = objects.resources(self.cluster, self.topology.lab)
-        folder = str(self.folder)
-        own_resources = [r for r in lab_objects if r.ours and r.folder == folder]
+        own_resources = objects.resources(self.cluster, self.topology.lab, self.owns)
         for resource in own_resources:
             objects.remove(self.cluster, resource)
         forwarding.end(self.folder)
         return [resource.name for resource in own_resources]
+
+    def _check_names_are_free(self) -> None:
+        """Raise LabError if somebody else's object has a name that the lab needs."""
+        topology = self.topology
+        needed = [manifests.config_map(topology, {})]
+        needed += [make(topology) for make in _SHARED_OBJECTS]
+        for sid in topology.sids:
+            needed += [manifests.volume_claim(topology, sid), self._new_pod(sid, None)]
+        names = {(item["kind"], item["metadata"]["name"]) for item in needed}
+        for kind in sorted({kind for kind, _ in names}):
+            for item in self.cluster.list_by_labels(cluster.KINDS[kind], {}):
+                if (kind, item["metadata"]["name"]) in names:
+                    self._check_owner(item)
+
+    def _check_owner(self, item: Object) -> None:
+        marks = annotations_of(item)
+        if not self.owns(marks):
+            key = "cluster.held" if FOLDER in marks else "cluster.held.stranger"
+            params = {"name": item["metadata"]["name"], "folder": marks.get(FOLDER)}
+            raise LabError.of(key, CONFLICT, "cluster.held.hint", **params)
 
     def _apply(self, manifest: Object, marks: Mapping[str, str] = {}) -> None:
         manifest["metadata"]["annotations"] = {**self.labels, **marks}
@@ -191,7 +208,8 @@ class KubernetesRuntime(RemoteFiles):
         return manifests.zoo_cfg(self.topology, sid, settings) + "\n".join(added) + "\n"
 
     def _pod(self, sid: int) -> Object | None:
-        return self.cluster.get(cluster.PODS, f"{self.prefix}-{sid}")
+        pod = self.cluster.get(cluster.PODS, f"{self.prefix}-{sid}")
+        return pod if pod and self.owns(annotations_of(pod)) else None
 
     def _new_pod(self, sid: int, old: Object | None) -> Object:
         """Return a pod without restarts or probes, so it can stay killed or paused."""
@@ -277,14 +295,14 @@ class KubernetesRuntime(RemoteFiles):
     def _clock_ms(self) -> float:
         return self.cluster.server_time_s() * 1000
 
-    def _existing_labels(self) -> tuple[Mapping[str, str], str]:
+    def _existing_labels(self) -> Mapping[str, str]:
         config = self.cluster.get(cluster.CONFIGS, self.prefix)
-        marks = annotations_of(config) if config else {}
-        if FOLDER not in marks:
-            return {}, ""
-        owner = {FOLDER: marks[FOLDER]}
-        _, token = objects.description(self.cluster, self.topology.lab, owner)
-        return marks, token
+        return annotations_of(config) if config else {}
+
+    def _existing_token(self, labels: Mapping[str, str]) -> str:
+        is_ours = partial(has_labels, labels)
+        _, token = objects.description(self.cluster, self.topology.lab, is_ours)
+        return token
 
 
 def _uid(resource: Object) -> str:

@@ -1,11 +1,14 @@
 """Queries about local processes.
 
+A server is identified by the folder that it runs on, however its path was spelt. One
+that labctl started also has a boot nonce in its environment, and works in that folder.
+
 The `table` module needs psutil, which the browser build lacks, so it is imported lazily
 everywhere except in the process runtime.
 """
 
-import os
 from collections.abc import Iterator
+from pathlib import Path
 from typing import NamedTuple
 
 from labctl.errors import LabError
@@ -20,9 +23,9 @@ class NodeProcess(NamedTuple):
     """One process that runs our node: its command line ends in `-m node …/zoo.cfg`."""
 
     pid: int
-    config: str  # the zoo.cfg that it was given
-    boot: str  # nonce of its boot; "" if it cannot be read
-    ours: bool  # we are allowed to kill it
+    folder: Path  # of its zoo.cfg
+    boot: str  # nonce of its boot; "" if it has none, or that cannot be read
+    ours: bool  # we can see its folder, and are allowed to kill it
 
 
 def is_alive(pid: int, start: str = "") -> bool:
@@ -42,13 +45,28 @@ def start_time(pid: int) -> str:
     return table.start_time(pid)
 
 
+def node_process(pid: int, command: str) -> NodeProcess | None:
+    """Describe the process with this command line; None if it is not a server."""
+    from labctl.system.processes import table
+
+    node_args = JAVA_NODE_ARGS if JAVA_NODE_ARGS in command else _NODE_COMMAND
+    _, _, config = command.partition(node_args)  # paths may have blanks
+    if Path(config).name != "zoo.cfg":
+        return None
+    boot = table.environment_variable(pid, BOOT)
+    working_folder = Path(table.working_folder(pid))
+    if boot and working_folder.match("labs/*/n*"):
+        folder = working_folder  # unlike the command line, it follows a moved home
+    else:
+        folder = (working_folder / config).parent
+    is_ours = table.can_kill(pid) and not table.runs_out_of_sight(pid)
+    return NodeProcess(pid, folder, boot, is_ours)
+
+
 def nodes() -> Iterator[NodeProcess]:
     """Yield every process that runs our node on a zoo.cfg."""
     from labctl.system.processes import table
 
     for pid, command in table.all_processes():
-        node_args = JAVA_NODE_ARGS if JAVA_NODE_ARGS in command else _NODE_COMMAND
-        _, is_node, config = command.partition(node_args)  # paths may have blanks
-        if is_node and config.endswith(f"{os.sep}zoo.cfg"):
-            boot = table.environment_variable(pid, BOOT)
-            yield NodeProcess(pid, config, boot, table.can_kill(pid))
+        if node := node_process(pid, command):
+            yield node

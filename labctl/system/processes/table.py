@@ -20,6 +20,7 @@ if sys.platform == "win32":
     from node.system import windows
 
 _KERNEL = (0, 2)  # the parents of Linux's kernel threads, which have no command line
+_DELETED = " (deleted)"  # Linux appends this to the name of a deleted folder
 _READ_ATTEMPTS = 20
 _POLL_S = 0.05
 _EXIT_TIMEOUT_S = 30
@@ -62,11 +63,32 @@ def start_time(pid: int) -> str:
     return ""
 
 
+def working_folder(pid: int) -> str:
+    """Return a process's name for its working directory; "" if that is hidden."""
+    with suppress(psutil.Error, OSError):
+        return psutil.Process(pid).cwd().removesuffix(_DELETED)
+    return ""
+
+
 def runs_in(pid: int, folder: Path) -> bool:
     """Return whether `folder` is the process's working directory, or it is exiting."""
     with suppress(psutil.Error, OSError):
+        if sys.platform == "linux":  # the link also leads into other mount namespaces
+            return folder.samefile(f"{psutil.PROCFS_PATH}/{pid}/cwd")
         return folder.samefile(psutil.Process(pid).cwd())
     return find(pid) == ""
+
+
+def runs_out_of_sight(pid: int) -> bool:
+    """Return whether a process works in a folder that exists, but not for us.
+
+    That is so in a container, or on a private mount.
+    """
+    if sys.platform == "linux":
+        with suppress(OSError):
+            folder = Path(f"{psutil.PROCFS_PATH}/{pid}/cwd").readlink()
+            return not folder.name.endswith(_DELETED) and not runs_in(pid, folder)
+    return False
 
 
 def is_paused(pid: int) -> bool:

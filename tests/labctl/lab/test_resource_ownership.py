@@ -90,6 +90,7 @@ def test_cleanup_removes_half_created_exercise_attempts_only(
     )
     for folder in (begun_folder, incomplete_folder):
         folder.mkdir(parents=True)
+    (incomplete_folder / ".0123456789ab.tmp").touch()
     (begun_folder / "attempt.json").touch()
     (begun_folder.parent / "current").touch()
     # Leftovers of other labs on this machine are found too, and left alone.

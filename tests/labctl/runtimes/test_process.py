@@ -34,7 +34,7 @@ def runtime(tmp_path: Path) -> Iterator[ProcessRuntime]:
     lab = plan(LabSpec(nodes=1, base_port=21900), "x", "process", tmp_path)
     fake_script = tmp_path / "fake.py"
     fake_script.write_text(_FAKE_NODE_SOURCE)
-    command = (sys.executable, str(fake_script))
+    command = (sys.executable, str(fake_script), "-m", "node")
     runtime = ProcessRuntime(lab, tmp_path)
     runtime.launcher = partial(launch, command=command)
     for _ in runtime.create():

@@ -119,7 +119,7 @@ class ApiServer:
         return web.json_response(manifest, status=HTTPStatus.CREATED)
 
     def _list_objects(self, kind: str, selector: str) -> web.Response:
-        labels = dict(item.split("=") for item in selector.split(","))
+        labels = dict(item.split("=") for item in selector.split(",") if item)
         items = [
             item
             for (object_kind, _), item in self.objects.items()
