@@ -169,7 +169,12 @@ labctl heal --all --brief
 labctl wait synced
 labctl limit 1 --cpus 0.5 2>&1 || labctl fault ls
 labctl kill leader
+network=quorumlab-$LABCTL_LAB
+podman run -d --name app --network "$network" {base} sleep 600
 labctl down --yes
+podman ps --format "still running: {{{{.Names}}}}"
+podman network exists "$network" || echo "the network is gone"
+env -u LABCTL_LAB labctl prune --dry-run
 """
 
 
@@ -182,7 +187,7 @@ def test_lab_runs_on_podman(cli, tmp_path):
     for name, text in _PODMAN_CONFIG.items():
         (tmp_path / name).write_text(text)
         cli.environment[name] = str(tmp_path / name)
-    script = _PODMAN_SCRIPT.format(service=service)
+    script = _PODMAN_SCRIPT.format(service=service, base=engine.base_image())
     output = run([*_UNSHARE, "bash", "-ec", script], tmp_path, cli.environment)
     assert output.count("running quorumlab-") == 3
     assert "f1: unplug n1" in output
@@ -190,6 +195,7 @@ def test_lab_runs_on_podman(cli, tmp_path):
     if "cannot change the limits" in output:  # Podman 4.3
         assert "no fault is active" in output.partition("cannot change the limits")[2]
     assert "new leader: n2 → n3" in output
+    assert "still running: app\nthe network is gone\n nothing is left over" in output
 
 
 @pytest.mark.docker

@@ -95,3 +95,18 @@ def test_missing_kubernetes_library_suggests_pip_install(
     up_process = cli.popen("up", "--runtime", "kubernetes")
     assert "pip install 'quorumlab[kubernetes]'" in up_process.communicate()[1]
     assert up_process.returncode == 3
+
+
+@pytest.mark.parametrize(
+    ("kind", "name"),
+    [
+        ("pods", "quorumlab-default-2"),
+        ("services", "quorumlab-default-peers"),
+        ("persistentvolumeclaims", "data-quorumlab-default-2"),
+    ],
+)
+def test_up_does_not_take_over_an_object_of_the_user(cli, server, kind, name):
+    server.objects[kind, name] = {"metadata": {"name": name, "labels": {}}}
+    result = cli.run("up", "--runtime", "kubernetes", "--base-port", str(cli.base_port))
+    assert (result.returncode, name in result.stderr) == (5, True), result.stderr
+    assert server.objects == {(kind, name): {"metadata": {"name": name, "labels": {}}}}

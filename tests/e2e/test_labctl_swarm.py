@@ -80,3 +80,19 @@ def test_swarm_lab_lifecycle_leaves_no_resources(cli: Cli, tmp_path: Path) -> No
         containers_left = lambda: docker("ps", "-aq", "--filter", label_filter)  # noqa: E731
         wait_for(lambda: not containers_left(), "the stack is gone", containers_left)
         docker("volume", "rm", *(f"{lab}_n{sid}" for sid in (1, 2, 3)))
+
+
+@pytest.mark.usefixtures("swarm")
+def test_up_does_not_take_over_a_service_of_the_user(cli):
+    lab = cli.environment["LABCTL_LAB"]
+    name = f"quorumlab-{lab}-1"
+    options = ("--detach", "--no-resolve-image", "--replicas", "0", "--name", name)
+    docker("service", "create", *options, cli.environment["BASE_IMAGE"])
+    try:
+        spec = ("service", "inspect", "-f", "{{json .Spec}}", name)
+        before = docker(*spec)
+        result = cli.run("up", "--runtime", "swarm", "--base-port", str(cli.base_port))
+        assert (result.returncode, docker(*spec)) == (5, before)
+        assert swarm_resources(lab) == []
+    finally:
+        docker("service", "rm", name)
