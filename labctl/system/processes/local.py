@@ -55,7 +55,7 @@ def node_process(pid: int, command: str) -> NodeProcess | None:
         return None
     boot = table.environment_variable(pid, BOOT)
     working_folder = Path(table.working_folder(pid))
-    if boot and working_folder.match("labs/*/n*"):
+    if boot and working_folder.match("labs/[!.]*/n*"):
         folder = working_folder  # unlike the command line, it follows a moved home
     else:
         folder = (working_folder / config).parent
