@@ -19,7 +19,7 @@ from labctl.runtimes.docker.engine import (
     is_built_by_labctl,
     short_tags,
 )
-from labctl.runtimes.owner import LAB, TOPOLOGY, LabelTest, resource_from_labels
+from labctl.runtimes.owner import BOOT, LAB, TOPOLOGY, LabelTest, resource_from_labels
 
 _SERVICE_LABEL = "com.docker.swarm.service.name"
 _REMOVAL_TIMEOUT_S = 30.0  # the engine itself kills after 10
@@ -77,7 +77,8 @@ def _is_made_by_a_lab(container: Container) -> bool:
     if LAB not in container.labels:
         return False
     image = find(lambda: container.image)
-    return image is None or LAB not in image.labels
+    inherited = image.labels if image else {}
+    return any(container.labels.get(key) != inherited.get(key) for key in (LAB, BOOT))
 
 
 def guests(client: DockerClient, kind: str, name: str) -> list[str]:
