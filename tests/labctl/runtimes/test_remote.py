@@ -42,8 +42,9 @@ def runtime(request, tmp_path, monkeypatch):
         info=lambda: {"SystemTime": datetime.now(UTC).isoformat()},
     )
     status = {"containerStatuses": [{"state": {"running": {}}}]}
+    metadata = {"uid": "p"}
     namespace = SimpleNamespace(
-        get=lambda *_: {"metadata": {"uid": "p"}, "status": status},
+        get=lambda *_: {"metadata": metadata, "status": status},
         log=lambda _pod: LOG + EVENT_LINES,
         follow=lambda *_: LOG + EVENT_LINES,
         server_time_s=time.time,
@@ -52,6 +53,8 @@ def runtime(request, tmp_path, monkeypatch):
     monkeypatch.setattr(cluster, "connect", lambda _place: namespace)
     runtime = make_runtime(plan(LabSpec(), "x", request.param, tmp_path), tmp_path)
     container.labels = {**runtime.labels, "quorumlab.node": "1"}
+    service.attrs = {"Spec": {"Labels": container.labels}}
+    metadata["annotations"] = runtime.labels
     return runtime
 
 
