@@ -19,7 +19,7 @@ from node.properties import decode_settings, parse_properties
 
 DEBIAN = Path("/usr/share/java")
 # Debian keeps all packages' jars in one folder; zookeeper.jar names most of its own.
-_DEBIAN_JARS = ("zookeeper", "slf4j-simple", "jetty9-util-ajax", "servlet-api")
+_DEBIAN_JARS = "zookeeper slf4j-simple jetty9-util-ajax servlet-api netty-codec".split()
 # Homebrew's packages on Apple silicon, on Intel Macs and on Linux.
 _HOMEBREW = ("/opt/homebrew/opt", "/usr/local/opt", "/home/linuxbrew/.linuxbrew/opt")
 _MACOS_LAUNCHER = ("Darwin", "/usr/bin/java")  # present even without a JDK
