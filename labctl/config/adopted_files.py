@@ -60,6 +60,8 @@ def adopted_cfg(topology: Topology, node: Node, events: str, log_dir: str = "") 
     ]
     if node.admin:
         added_lines.append(f"admin.serverPort={node.admin}")
+    if file.settings.get("secureClientPort", "0") != "0":
+        added_lines.append(f"secureClientPortAddress={LOOPBACK}")
     if "metricsProvider.className" in file.settings:
         added_lines.append(f"metricsProvider.httpHost={LOOPBACK}")
     lines.append("# added by labctl")
@@ -73,6 +75,7 @@ def _overrides(file: ConfigFile, node: Node, log_dir: str) -> dict[str, str | No
     overrides: dict[str, str | None] = {
         "clientPort": str(node.client),
         "clientPortAddress": LOOPBACK,
+        "secureClientPortAddress": LOOPBACK,
         "admin.serverAddress": LOOPBACK,
         "metricsProvider.httpHost": LOOPBACK,
         "quorumListenOnAllIPs": "false",
@@ -105,8 +108,9 @@ def _member_lines(
             lines[f"server.{sid}"] = None
             continue
         moved = _moved(listed, topology.node(sid))
-        if sid == node.sid and moved.host in WILDCARD_HOSTS:  # it would listen there
-            moved = moved._replace(host=LOOPBACK)
+        has_wildcard = any(item.host in WILDCARD_HOSTS for item in moved.addresses)
+        if sid == node.sid and has_wildcard:  # it would listen there
+            moved = moved._replace(host=LOOPBACK, more=())
         if moved != listed:
             lines[f"server.{sid}"] = moved.describe()
     return lines
