@@ -8,7 +8,6 @@ carries the token: from the printed link at first, in a cookie from then on.
 
 import hmac
 import socket
-from http.cookies import CookieError, SimpleCookie
 from ipaddress import ip_address
 from pathlib import Path
 from urllib.parse import parse_qs
@@ -63,11 +62,13 @@ class Guard:
         return self.exposed and name == socket.gethostname().lower()
 
     def _has_cookie(self, header: str) -> bool:
-        try:
-            cookie = SimpleCookie(header).get(self.cookie)
-        except CookieError:
-            return False
-        return cookie is not None and self._matches_token(cookie.value)
+        # The header has the cookies of every application on this host, and
+        # `http.cookies` drops them all if it dislikes one.
+        for cookie in header.split(";"):
+            name, _, value = cookie.strip().partition("=")
+            if name == self.cookie and self._matches_token(value.strip('"')):
+                return True
+        return False
 
     def _matches_token(self, token: str) -> bool:
         return bool(token) and hmac.compare_digest(token.encode(), self.token.encode())

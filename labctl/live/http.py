@@ -12,7 +12,7 @@ from typing import NamedTuple
 
 import h11
 
-HEADERS_MAX = 1 << 14  # bytes
+HEADERS_MAX = 1 << 17  # bytes; they include other local applications' cookies
 BODY_MAX = 1 << 12
 REQUEST_TIMEOUT_S = 10.0  # to send a whole request, or the next one
 DRAIN_TIMEOUT_S = 30.0  # for the client to read what was written

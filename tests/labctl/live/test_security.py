@@ -126,6 +126,30 @@ def test_a_foreign_host_is_refused(host: str) -> None:
     play(scene)
 
 
+@pytest.mark.parametrize(
+    "other",
+    [
+        'prefs={"a":1}',
+        "name=Ada Lovelace",
+        "version=2",
+        "nameless",
+        'open="quote',
+        "名=字",
+        "quorumlab-PORT=stale",
+        pytest.param("; ".join(["jwt=" + "x" * 4000] * 20), id="large"),
+    ],
+)
+def test_cookies_of_other_applications_change_nothing(other):
+    async def scene(web):
+        foreign = other.replace("PORT", str(web.port))
+        own = web.cookie.removeprefix("Cookie: ")
+        assert status(await web.ask("GET /", f"Cookie: {foreign}; {own}")) == 200
+        assert status(await web.ask("GET /", f"Cookie: {own}; {foreign}")) == 200
+        assert status(await web.ask("GET /", f"Cookie: {foreign}")) == 403
+
+    play(scene)
+
+
 def test_foreign_origin_can_neither_read_nor_send_commands() -> None:
     async def scene(web: LiveServer) -> None:
         own = f"Origin: http://127.0.0.1:{web.port}"
