@@ -11,6 +11,7 @@ from labctl.i18n.text import Text
 from node.members import ServerSpec, parse_server
 from node.properties import PropertiesError, decode_settings, parse_properties
 
+SIZE_MAX = 4 << 20  # bytes: no configuration is larger
 # A line, and the lines that a backslash at its end continues it onto.
 _LOGICAL_LINE = re.compile(r"[ \t\f]*[#!].*|(?:[^\\\n]|\\[\s\S]?)+|^$", re.MULTILINE)
 
@@ -63,7 +64,11 @@ def read_properties(path: Path) -> ConfigFile:
     lines = []
     settings: dict[str, str] = {}
     try:
-        text = decode_settings(path.read_bytes().removeprefix(b"\xef\xbb\xbf"))
+        with path.open("rb") as file:
+            data = file.read(SIZE_MAX + 1)
+        if len(data) > SIZE_MAX:
+            raise config_error(path, Text("as-is", {"text": f"> {SIZE_MAX >> 20} MB"}))
+        text = decode_settings(data.removeprefix(b"\xef\xbb\xbf"))
         text = re.sub("\r\n?", "\n", text).rstrip("\n")
         for line in _LOGICAL_LINE.findall(text):
             setting = {item.key: item.value for item in parse_properties(line)}

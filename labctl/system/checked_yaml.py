@@ -14,9 +14,11 @@ from fastjsonschema import JsonSchemaValueException, JsonSchemaValuesException
 from labctl.errors import USAGE, LabError
 from labctl.i18n.decoding import decode_text
 from labctl.i18n.text import CATALOG, Text
-from labctl.system.yaml_lines import Lines, YamlError, read
+from labctl.system.yaml_lines import BYTES_MAX, Lines, YamlError, read
 
 Field = tuple[str, ...]
+# Enough to exceed the limit in any encoding: it counts characters, of up to four bytes.
+_READ_BYTES = 5 * BYTES_MAX
 # Look-alikes of a space or a colon, before a key or right after it.
 _LOOKALIKE_PATTERN = re.compile(
     r"^[ -]*([\t\xa0\u3000])(?=\s*(?:-|[a-zA-Z]+:))"
@@ -47,7 +49,8 @@ class CheckedYaml:
         self.errors: list[LabError] = []
         text = ""
         try:
-            text = decode_text(path.read_bytes())
+            with path.open("rb") as file:
+                text = decode_text(file.read(_READ_BYTES))
             self.data, self.lines = read(text)
         except YamlError as error:
             reason = Text("ex.yaml", {"why": error.why})

@@ -7,6 +7,7 @@ from itertools import islice
 from os.path import realpath
 from pathlib import Path, PurePosixPath
 
+from labctl.config.own_files import SIZE_MAX
 from labctl.diagnosis.archives.in_memory import AnyPath, LoadedArchive, children_of
 from labctl.diagnosis.archives.members import is_archive
 from labctl.diagnosis.doctor import data_folder, located, monitor
@@ -16,7 +17,7 @@ from labctl.diagnosis.doctor.forms import helm, kubernetes, systemd, zoo_cfg
 from labctl.diagnosis.doctor.forms.compose import Project
 from labctl.diagnosis.doctor.forms.container import configure, is_zookeeper, set_config
 from labctl.diagnosis.doctor.forms.environment import Variables, parse_dotenv
-from labctl.diagnosis.doctor.located import SIZE_MAX, Located, documents, first_file
+from labctl.diagnosis.doctor.located import Located, documents, first_file
 from labctl.diagnosis.doctor.model import PLACEHOLDER, Config, Server
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import Text

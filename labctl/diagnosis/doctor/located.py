@@ -10,12 +10,12 @@ from dataclasses import dataclass
 
 import yaml
 
+from labctl.config.own_files import SIZE_MAX
 from labctl.diagnosis.archives.in_memory import AnyPath
 from labctl.diagnosis.logs.sources import encoding_of
 from labctl.errors import NO_MATCH, LabError
 from labctl.system.yaml_lines import YamlError
 
-SIZE_MAX = 4 << 20  # bytes: no configuration is larger
 _YAML_NODES_MAX = 20_000
 _DEPTH_MAX = 60
 

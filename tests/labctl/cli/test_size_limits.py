@@ -1,0 +1,56 @@
+"""A file past a stated limit is refused without being read whole."""
+
+import tracemalloc
+
+import pytest
+
+from labctl.errors import BUG, DONE
+from labctl.execution.sandbox import Sandbox
+from labctl.system.yaml_lines import BYTES_MAX
+
+FILE_BYTES = 256 << 20
+
+
+@pytest.mark.parametrize(
+    ("line", "name", "limit"),
+    [
+        ("ex lint big.yaml", "big.yaml", "256 KiB"),
+        ("ex start big.yaml", "big.yaml", "256 KiB"),
+        ("up -f big.yaml", "big.yaml", "256 KiB"),
+        ("up --config big.cfg", "big.cfg", "4 MB"),
+        ("up --config zoo.cfg", "big.dynamic", "4 MB"),
+        ("up --rules big.py", "big.py", "64 KB"),
+        ("code check big.py", "big.py", "64 KB"),
+        ("doctor big.yaml", "big.yaml", "4 MB"),
+        ("grade big.sub.gz", "big.sub.gz", "4 MiB"),
+        ("grade zoo.cfg --roster big.csv", "big.csv", "8 MiB"),
+    ],
+)
+def test_huge_file_is_refused_in_little_memory(
+    line, name, limit, tmp_path, monkeypatch
+):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "zoo.cfg").write_text(
+        "dataDir=data\ntickTime=2000\ninitLimit=10\nsyncLimit=5\n"
+        "dynamicConfigFile=big.dynamic\n"
+    )
+    with (tmp_path / name).open("wb") as file:
+        file.truncate(FILE_BYTES)
+    with Sandbox() as box:
+        tracemalloc.start()
+        try:
+            result = box.run(line)
+            _, peak_bytes = tracemalloc.get_traced_memory()
+        finally:
+            tracemalloc.stop()
+    assert result.code not in (DONE, BUG)
+    assert limit in result.out + result.err
+    assert peak_bytes < FILE_BYTES / 2
+
+
+@pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "gb18030"])
+def test_yaml_within_the_limit_is_read_to_its_end_in_any_encoding(encoding, tmp_path):
+    path = tmp_path / "lab.yaml"
+    path.write_text("#" + "注" * (BYTES_MAX - 20) + "\nnodes: [\n", encoding=encoding)
+    with Sandbox() as box:
+        assert "lab.yaml:3:" in box.run(["up", "-f", str(path)]).err
