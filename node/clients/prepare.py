@@ -35,6 +35,7 @@ from node.tree.znodes import (
     Tree,
     Znode,
     is_session_owner,
+    owner_of,
     parent_of,
 )
 from node.wire import limits
@@ -212,7 +213,7 @@ class Preparer:
         self._check_can_create(path, parent)
         if self.enforce_quota:
             self._check_quota(path, 1, size)
-        owner = request.session if ephemeral else 0
+        owner = owner_of(request.session) if ephemeral else 0
         if request.op == Op.CREATE_CONTAINER:
             owner = CONTAINER_OWNER
         elif with_ttl:

@@ -28,6 +28,7 @@ from node.tree.znodes import (
     Tree,
     Znode,
     is_path,
+    owner_of,
     parent_of,
 )
 from node.wire.client import Err, EventType, Op
@@ -195,7 +196,7 @@ def _create(tree: Tree, applied: TxnResult, entry: bytes, at: int) -> None:
         and len(entry) - end >= _EPHEMERAL_AND_CVERSION.size
     ):
         ephemeral, cversion = _unpack_ephemeral_and_cversion(entry, end)
-        owner = applied.session if ephemeral else 0
+        owner = owner_of(applied.session) if ephemeral else 0
     else:
         owner, cversion = _owner_and_cversion(applied, entry, end)
     parent_path = path[: path.rfind("/")]
@@ -240,7 +241,7 @@ def _owner_and_cversion(applied: TxnResult, entry: bytes, at: int) -> tuple[int,
         )[0]
     if at >= len(entry):
         raise MalformedRecord("a creation that ends early")
-    owner = applied.session if entry[at] else 0
+    owner = owner_of(applied.session) if entry[at] else 0
     at += 1
     # Logs of 3.4 lack the parent's counter.
     return owner, _unpack_int(entry, at)[0] if at < len(entry) else -1

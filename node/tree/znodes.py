@@ -29,6 +29,15 @@ PathSet: TypeAlias = dict[str, None]  # an ordered set, so runs are reproducible
 _CHECKSUM_FIELDS = struct.Struct(">qqqqqiiiq")
 
 
+class SessionOwner(int):
+    """A znode's owner that is known to be a session, whatever its number.
+
+    A Java server with id 255 issues session ids that read as TTL marks.
+    """
+
+    __slots__ = ()
+
+
 class Znode:
     """One znode: its data, its ACL, and the fields of `Stat`.
 
@@ -207,6 +216,8 @@ class Tree:
         self.nodes[path] = node
         if not node.owner:
             return
+        if node.owner in self.sessions:  # a snapshot has no other sign of it
+            node.owner = owner_of(node.owner)
         if is_session_owner(node.owner):
             self.ephemerals.setdefault(node.owner, {})[path] = None
         else:
@@ -260,9 +271,14 @@ class Tree:
                 self.insert(path, node)
 
 
+def owner_of(session: int) -> int:
+    """Return the owner field of a session's ephemeral nodes."""
+    return session if session >= 0 else SessionOwner(session)
+
+
 def is_session_owner(owner: int) -> bool:
     """Return whether an ephemeralOwner is a session, not a container or TTL mark."""
-    if owner >= 0:
+    if owner >= 0 or isinstance(owner, SessionOwner):
         return True
     return (
         owner != CONTAINER_OWNER

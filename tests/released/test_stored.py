@@ -46,6 +46,8 @@ def test_stored_znodes_match_what_the_release_reported(cli: Cli, entry: str) -> 
     for znodes in (stored_znodes, expected):  # the first release did not count it
         del znodes["/zookeeper/quota/limited/zookeeper_stats"]
     assert stored_znodes == expected
+    has_ttl_node = "/short-lived" in newest_recovery.tree.cleanable_paths
+    assert has_ttl_node == (entry != "3c1348b")  # the first release had none
 
 
 def _znode_row(tree: Tree, path: str) -> list[Any]:

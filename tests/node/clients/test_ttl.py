@@ -5,10 +5,12 @@ from pathlib import Path
 import pytest
 
 from node.clients.cleaner import CleanerLimits
+from node.clients.prepare import Preparer
 from node.config import Config, ConfigError, read_config
 from node.settings import client_settings
+from node.storage.snapshot import file_chunks, load_file
 from node.tree.apply import apply
-from node.tree.znodes import TTL_MAX_MS, Tree
+from node.tree.znodes import TTL_MAX_MS, TTL_OWNER_BASE, Tree
 from node.wire.client import (
     CreateRequest,
     CreateTTLRequest,
@@ -18,7 +20,7 @@ from node.wire.client import (
     PathRequest,
     SetDataRequest,
 )
-from node.wire.jute import pack, read, read_ustring
+from node.wire.jute import INT, LONG, pack, read, read_ustring
 from node.wire.txn import HEADER_BYTES, CreateTTLTxn
 from tests.node.clients.preparing import (
     OPEN,
@@ -227,3 +229,26 @@ def test_invalid_extended_types_setting_is_reported_with_its_line(
 ) -> None:
     with pytest.raises(ConfigError, match=rf"^zoo.cfg:4: extendedTypes.*{reason}"):
         client_settings(config(tmp_path, my_id, line))
+
+
+# Java's server 255 issues such an id ten minutes after its machine has booted.
+SESSION_OF_255 = TTL_OWNER_BASE + (600_000 << 16)
+
+
+@pytest.mark.parametrize("from_snapshot", [False, True])
+def test_ephemeral_whose_session_id_reads_as_a_ttl_ends_with_its_session(from_snapshot):
+    leader = Leader(ttl_nodes=True)
+    leader.ask(Op.CREATE_SESSION, INT.pack(3000), SESSION_OF_255)
+    leader.ask(Op.CREATE_TTL, ttl_request("/ttl", 5000))
+    leader.create("/lock", EPHEMERAL, SESSION_OF_255)
+    assert err_of(leader.create("/lock/child")) == Err.NO_CHILDREN_FOR_EPHEMERALS
+    leader.commit()
+    if from_snapshot:
+        leader.tree = load_file(b"".join(file_chunks(leader.tree, leader.zxid)))
+        leader.preparer = Preparer(leader.tree, None)
+    stat = leader.tree.nodes["/lock"].packed_stat()
+    assert LONG.unpack_from(stat, OWNER_OFFSET) == (SESSION_OF_255,)
+    assert list(leader.tree.cleanable_paths) == ["/ttl"]
+    leader.ask(Op.CLOSE_SESSION, b"", SESSION_OF_255)
+    leader.commit()
+    assert sorted(leader.tree.nodes["/"].names()) == ["ttl", "zookeeper"]
