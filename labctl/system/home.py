@@ -55,7 +55,7 @@ def default_runtime() -> str:
 
 def has_started_exercise() -> bool:
     """Return whether an exercise has been started."""
-    return (home() / "classroom" / "current").exists()
+    return (home() / "classroom" / "current").is_file()
 
 
 def lab_folder(name: str) -> Path:

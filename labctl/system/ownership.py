@@ -85,11 +85,14 @@ def is_ours(folder: Path, layout: Layout = LAB) -> bool:
 def _matches(folder: Path, name: str, signatures: Mapping[str, str]) -> bool:
     for path_pattern, content_pattern in signatures.items():
         if re.fullmatch(path_pattern, name):
-            with (folder / name).open("rb") as file:
-                head = file.read(_HEAD_BYTES).decode("utf-8", "replace")
             pattern = content_pattern.replace("NAME", re.escape(folder.name))
-            return re.search(pattern, head) is not None
+            return re.search(pattern, _head(folder / name)) is not None
     return False
+
+
+def _head(path: Path) -> str:
+    with path.open("rb") as file:
+        return file.read(_HEAD_BYTES).decode("utf-8", "replace")
 
 
 def has_server_data(folder: Path) -> bool:
@@ -108,6 +111,13 @@ def check_free(folder: Path, layout: Layout = LAB) -> None:
         if re.fullmatch(layout.files, name) or re.fullmatch(layout.folders, name):
             hint = "folder.taken.lab" if layout is LAB else "folder.taken.attempt"
             raise LabError.of("folder.taken", CONFLICT, hint, folder=folder, name=name)
+
+
+def may_replace(path: Path, content_pattern: str) -> bool:
+    """Return whether a file is missing, or holds only what labctl writes there."""
+    if path.is_symlink() or path.is_dir():
+        return False
+    return not path.exists() or re.fullmatch(content_pattern, _head(path)) is not None
 
 
 def copy_foreign(folder: Path, draft: Path, layout: Layout) -> None:

@@ -74,12 +74,13 @@ from labctl.system.clock import Clock
 from labctl.system.home import default_runtime, home, lab_folder
 from labctl.system.layout import ATTEMPT
 from labctl.system.lock import locked_in_turn
-from labctl.system.ownership import check_free, contents, copy_foreign
+from labctl.system.ownership import check_free, contents, copy_foreign, may_replace
 from node.events import Record
 from node.system.folder_lock import LockHeldError
 from simulator.lab import EPOCH_MS
 
 EVIDENCE_FILE = "done.jsonl.gz"
+_CURRENT_CONTENT = r"[a-z0-9-]*\s*"  # an exercise's id
 QUIET_MS = 0.9  # a simulated command ends with this long without events
 NOTE_MS = 0.002  # the gap between journal events when no virtual time passes
 _LOCK_WAIT_S = 30.0
@@ -163,6 +164,11 @@ def files_folder(exercise: Exercise) -> Path:
 
 def begin(options: StartOptions) -> tuple[Attempt, bool]:
     """Start or resume an exercise; return True if the attempt is new."""
+    if not may_replace(classroom() / "current", _CURRENT_CONTENT):
+        hint = "folder.taken.attempt"
+        raise LabError.of(
+            "folder.taken", CONFLICT, hint, folder=classroom(), name="current"
+        )
     folder = classroom() / library.find(options.name, options.variant).id
     if options.again or not folder.joinpath("attempt.json").exists():
         return _create(options, folder, _new_origin(folder)), True
@@ -290,6 +296,8 @@ def _copy_files(attempt: Attempt, destination: Path) -> None:
 
 def current() -> Attempt:
     """Return the attempt that was begun or resumed last."""
+    if not may_replace(classroom() / "current", _CURRENT_CONTENT):  # it is the user's
+        raise LabError.of("ex.no-attempt", NO_MATCH)
     try:
         name = (classroom() / "current").read_text(encoding="utf-8").strip()
         return _read(classroom() / name)

@@ -6,18 +6,23 @@ An attempt cannot stand in for it: one that was begun without a name stays commo
 from pathlib import Path
 
 from labctl.system.atomic import write_atomically
+from labctl.system.ownership import may_replace
 
 _FILE = "student"
+_CONTENT = r".{0,200}"  # one line, without a line break
 
 
 def remember_name(classroom: Path, name: str) -> None:
-    """Store the name in the folder of all attempts."""
-    write_atomically(classroom / _FILE, name.encode())
+    """Store the name in the folder of all attempts, unless the file is the user's."""
+    if may_replace(classroom / _FILE, _CONTENT):
+        write_atomically(classroom / _FILE, name.encode())
 
 
 def remembered_name(classroom: Path) -> str:
     """Return the stored name; "" if there is none."""
     try:
+        if not may_replace(classroom / _FILE, _CONTENT):
+            return ""
         return (classroom / _FILE).read_text(encoding="utf-8")
     except (OSError, ValueError):
         return ""
