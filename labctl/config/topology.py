@@ -8,6 +8,7 @@ from typing import NamedTuple
 from labctl.errors import ENVIRONMENT, USAGE, LabError, newer_format_error
 from labctl.i18n.text import Text
 from labctl.system.atomic import write_atomically
+from labctl.system.ownership import is_ours
 from labctl.system.ports import LOOPBACK, is_port_in_use
 
 # Increase this whenever `lab.json` changes. Older files get defaults for the fields
@@ -304,4 +305,6 @@ def load(folder: Path) -> Topology | None:
         params = {"path": path, "folder": folder, "why": why}
         has_run_files = any(folder.glob("n*/run.json"))
         hint = "lab.unreadable.files" if has_run_files else "lab.unreadable.engine"
+        if not is_ours(folder):
+            hint = "lab.unreadable.foreign"
         raise LabError.of("lab.unreadable", ENVIRONMENT, hint, **params) from error

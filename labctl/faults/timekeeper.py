@@ -47,11 +47,9 @@ def _lift(lab: OpenLab, fault: str) -> bool:
     If the engine fails, the fault stays listed for `labctl heal`.
     """
     try:
-        with locked(lab.folder, TIMEKEEPER_COMMAND) as lock:
+        with locked(lab.folder, TIMEKEEPER_COMMAND):
             if entry := Ledger(lab.folder).get(fault):
                 expire_fault(lab, entry)
-            if not lab.folder.exists():  # the lab has been removed
-                lock.remove()
     except LabError as error:
         return error.message.key != "lab.locked"
     return True

@@ -55,7 +55,7 @@ class OpenLab:
         self.unlock: Callable[[], None] = lambda: None  # lets other commands change it
         self.command_id = ""  # of the latest command
         self.settles = True  # False: a change returns without waiting for its outcome
-        self.suffix = lab_option(topology.lab)
+        self.suffix = lab_option(folder.name)
 
     @classmethod
     def at(cls, topology: Topology, folder: Path, console: Console) -> "OpenLab":

@@ -262,7 +262,5 @@ def _lock_of(resource: Resource) -> Iterator[None]:
     if not resource.lab or not place.parent.is_dir():
         yield
         return
-    with locked(place.with_name(resource.lab), "prune") as lock:
+    with locked(place.with_name(resource.lab), "prune"):
         yield
-        if not (place.with_name(resource.lab) / "lab.json").exists():
-            lock.remove()

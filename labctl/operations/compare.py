@@ -135,10 +135,9 @@ def _temporary_lab(spec: LabSpec) -> Iterator[OpenLab]:
     try:
         yield lab
     finally:
-        with locked(lab.folder, "down") as lock:
+        with locked(lab.folder, "down"):
             kill_nodes(lab, lab.topology.sids)
             lab.remove()
-            lock.remove()
 
 
 async def _run_script(lab: OpenLab, script: Script, *, strict: bool) -> Outcome:

@@ -35,11 +35,9 @@ def down(name: str, console: Console, *, sure: bool) -> None:
     This includes resources that outlived the lab's folder, but none of another home.
     """
     folder = lab_folder(name)
-    with locked(folder, "down") as lock:
+    with locked(folder, "down"):
         topology = load(folder)
         is_gone = topology is None or _take_down(topology, folder, console, sure=sure)
-        if is_gone:
-            lock.remove()
     if topology is None:
         _remove_orphans(name, console, sure=sure)
     elif is_gone and traits(topology.runtime).leaves_resources:
@@ -107,12 +105,14 @@ def _kill_stale_processes(folder: Path, console: Console) -> None:
 def _take_down(
     topology: Topology, folder: Path, console: Console, *, sure: bool
 ) -> bool:
-    name = topology.lab
+    name = folder.name  # a copy of a lab's folder has the original's topology
     question = Text("down.sure", {"lab": name})
     if not confirmed(console, "down", question, sure=sure):
         console.print(Text("down.kept", {"lab": name}))
         return False
     lab = OpenLab.at(topology, folder, console)
+    for guest in lab.runtime.guests():
+        console.print(Text("prune.guest", {"name": guest}))
     with suppress(OSError):  # on a full disk, running commands notice it later
         lab.down_marker.touch()
     try:
@@ -120,7 +120,6 @@ def _take_down(
             end_helpers(folder)
             running = lab.nodes(UP, PAUSED)
             record = _stop_and_archive(lab, running)
-            guests = lab.runtime.guests()
             removed_names = lab.remove()
     except BaseException as error:
         lab.down_marker.unlink(missing_ok=True)  # the lab is still there
@@ -135,8 +134,6 @@ def _take_down(
     console.print(Text("down.done" if running else "down.done.stopped", params))
     if record is not None:
         console.print(Text("down.run", {"id": run_id(record), "path": record}))
-    for guest in guests:
-        console.print(Text("down.guest", {"name": guest}))
     print_kept([folder / name for name in contents(folder).foreign], console)
     for node in topology.nodes:
         if not node.owns_data:

@@ -72,7 +72,7 @@ def list_labs(console: Console, *, include_orphans: bool) -> LabList:
         try:
             if topology := load(folder):
                 views = OpenLab.at(topology, folder, console).look()
-                labs.append(status_of(topology, views))
+                labs.append(status_of(topology._replace(lab=name), views))
         except LabError as error:  # its file is damaged, or its engine does not answer
             unread[name] = error.message
     return LabList(labs, unread, find() if include_orphans else None)

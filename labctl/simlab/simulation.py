@@ -71,7 +71,7 @@ class Simulation:
     def locked(self, command: str) -> Iterator[None]:
         """Lock the lab for one command, since all commands share one virtual clock."""
         lock_dir = self.folder.parents[1] / "simulations"
-        with locked(lock_dir / self.folder.name, command) as lock:
+        with locked(self.folder, command, lock_dir):
             try:
                 yield
             except OSError as error:
@@ -84,9 +84,8 @@ class Simulation:
                     self.close()
                 if is_removed:
                     remove_files(self.folder, only="sim")
-                    lock.remove()
                     remove_if_empty(self.folder)
-                    remove_if_empty(lock_dir)
+        remove_if_empty(lock_dir)
 
     def perform(
         self,

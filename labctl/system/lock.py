@@ -40,17 +40,24 @@ class LabLock:
 
 
 @contextlib.contextmanager
-def locked(folder: Path, command: str) -> Iterator[LabLock]:
+def locked(
+    folder: Path, command: str, lock_dir: Path | None = None
+) -> Iterator[LabLock]:
     """Lock a lab for one modifying command; the lock ends if its holder dies.
 
     It is an OS file lock; the text in the file only names the holder. The file is
-    outside the lab's folder, since `down` deletes that; `down` may delete the file too.
+    outside the lab's folder, since `down` deletes that, and is kept only with a lab.
     """
-    folder.parent.mkdir(parents=True, exist_ok=True)
-    path = folder.parent / f".{folder.name}.lock"
+    path = (lock_dir or folder.parent) / f".{folder.name}.lock"
+    path.parent.mkdir(parents=True, exist_ok=True)
     with _acquire(path, folder.name) as file:
         _sign(file, command)
-        yield LabLock(path, file)
+        lock = LabLock(path, file)
+        try:
+            yield lock
+        finally:
+            if not file.closed and not (folder / "lab.json").exists():
+                lock.remove()
 
 
 @contextlib.contextmanager

@@ -4,7 +4,7 @@ import shutil
 
 import pytest
 
-from labctl.errors import CONFLICT
+from labctl.errors import CONFLICT, NO_MATCH
 from labctl.execution.sandbox import Sandbox
 from labctl.lab import resources, runs
 from tests.support.planted import IN_A_HOME, IN_A_LAB, damaged, files_in, plant
@@ -109,7 +109,7 @@ def test_renamed_recording_is_not_rotated_out(box, monkeypatch):
 
 def test_starting_an_exercise_over_resets_its_files_and_keeps_the_students(box):
     folder = box.home / "classroom/broken-ensemble"
-    planted = plant(folder, ("notes.md",))
+    planted = plant(folder, ("notes.md", "../student"))
     ok(box, "ex start broken-ensemble --student Ann")
     originals = files_in(folder / "files")
     planted |= plant(folder, ("files/answer.sub.gz", "drafts/one.md"))
@@ -119,10 +119,35 @@ def test_starting_an_exercise_over_resets_its_files_and_keeps_the_students(box):
     assert damaged(planted | originals) == []
 
 
-def test_exercise_refuses_a_folder_in_which_it_would_overwrite_a_file(box):
-    planted = plant(box.home, ("classroom/kill-leader/lab.jsonl",))
+@pytest.mark.parametrize(
+    "name", ["kill-leader/lab.jsonl", "current", "current/plan.md"]
+)
+def test_file_in_the_way_of_an_exercise_stays_and_does_not_block_labs(box, name):
+    planted = plant(box.home / "classroom", (name,))
     assert box.run("ex start kill-leader").code == CONFLICT
-    assert files_in(box.home) == planted
+    ok(box, "up")
+    ok(box, "down --yes")
+    assert files_in(box.home / "classroom") == planted
+
+
+def test_copy_of_a_lab_goes_by_the_name_of_its_folder(box):
+    ok(box, "up")
+    shutil.copytree(box.folder, box.folder.with_name("backup"))
+    original = files_in(box.folder)
+    assert "backup" in ok(box, "ls")
+    assert "lab backup is gone" in ok(box, "down --yes --lab backup")
+    assert files_in(box.folder) == original
+
+
+def test_users_own_lab_json_is_not_taken_for_a_damaged_lab(box):
+    planted = plant(box.folder, ("lab.json",))
+    assert box.run("down --yes").error.hint.key == "lab.unreadable.foreign"
+    assert files_in(box.folder) == planted
+
+
+def test_command_that_finds_no_lab_leaves_no_lock_file(box):
+    assert box.run("kill 1").code == NO_MATCH
+    assert files_in(box.home) == {}
 
 
 def test_prune_clears_the_draft_of_a_killed_exercise_start(box):
