@@ -14,7 +14,14 @@ from labctl.config.adopt import (
     files_of,
     is_remote,
 )
-from labctl.config.config_files import escape, lab_lines, missing_defaults, write_node
+from labctl.config.config_files import (
+    OPTIONAL_ADDRESS_KEYS,
+    escape,
+    lab_lines,
+    missing_defaults,
+    optional_address_lines,
+    write_node,
+)
 from labctl.config.own_files import ConfigFile, read_properties, working_folder
 from labctl.config.server_ids import WILDCARD_HOSTS, read_my_id
 from labctl.config.topology import Node, Topology, traits
@@ -60,10 +67,7 @@ def adopted_cfg(topology: Topology, node: Node, events: str, log_dir: str = "") 
     ]
     if node.admin:
         added_lines.append(f"admin.serverPort={node.admin}")
-    if file.settings.get("secureClientPort", "0") != "0":
-        added_lines.append(f"secureClientPortAddress={LOOPBACK}")
-    if "metricsProvider.className" in file.settings:
-        added_lines.append(f"metricsProvider.httpHost={LOOPBACK}")
+    added_lines += optional_address_lines(file.settings)
     lines.append("# added by labctl")
     file_keys = {key for key in file.settings if not key.startswith(_LAB_KEY_PREFIX)}
     lines += missing_defaults(added_lines, file_keys)
@@ -75,9 +79,8 @@ def _overrides(file: ConfigFile, node: Node, log_dir: str) -> dict[str, str | No
     overrides: dict[str, str | None] = {
         "clientPort": str(node.client),
         "clientPortAddress": LOOPBACK,
-        "secureClientPortAddress": LOOPBACK,
         "admin.serverAddress": LOOPBACK,
-        "metricsProvider.httpHost": LOOPBACK,
+        **dict.fromkeys(OPTIONAL_ADDRESS_KEYS.values(), LOOPBACK),
         "quorumListenOnAllIPs": "false",
         "dynamicConfigFile": None,  # its lines follow
     }

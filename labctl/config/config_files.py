@@ -2,7 +2,7 @@
 
 import base64
 import hashlib
-from collections.abc import Container
+from collections.abc import Container, Mapping
 from pathlib import Path
 
 from labctl.config.fault_ledger import token
@@ -31,6 +31,11 @@ PER_NODE_KEYS = (
     "dataDir clientPort clientPortAddress peerType dynamicConfigFile"
     " admin.serverPort admin.serverAddress"
 ).split()
+# A setting that opens a further port, and the setting for that port's address.
+OPTIONAL_ADDRESS_KEYS = {
+    "secureClientPort": "secureClientPortAddress",
+    "metricsProvider.className": "metricsProvider.httpHost",
+}
 PER_NODE_PREFIXES = ("server.", "quorumlab.")
 _SUPER_DIGEST_KEY = "DigestAuthenticationProvider.superDigest"
 
@@ -40,12 +45,15 @@ def zoo_cfg(topology: Topology, node: Node, folder: Path) -> str:
 
     `folder` is the lab's.
     """
+    settings = topology.settings.items()
+    overrides = {key.removeprefix(JVM_PREFIX): value for key, value in settings}
     if topology.runtime in CONTAINERS:
         node = node._replace(data_dir="/data", client=CONTAINER_CLIENT, admin=8080)
         addresses = []
         events = "stderr"
     else:
         addresses = [f"clientPortAddress={LOOPBACK}", f"admin.serverAddress={LOOPBACK}"]
+        addresses += optional_address_lines(overrides)
         events = str(folder / f"n{node.sid}/events.jsonl")
     defaults = [
         f"tickTime={TICK_MS}",
@@ -57,8 +65,6 @@ def zoo_cfg(topology: Topology, node: Node, folder: Path) -> str:
     if not (node.voter or topology.dynamic):
         defaults.append("peerType=observer")
     defaults += [*addresses, f"admin.serverPort={node.admin}"]
-    settings = topology.settings.items()
-    overrides = {key.removeprefix(JVM_PREFIX): value for key, value in settings}
     lines = [
         *missing_defaults(defaults, overrides),
         *(f"{key}={escape(value)}" for key, value in overrides.items()),
@@ -67,6 +73,15 @@ def zoo_cfg(topology: Topology, node: Node, folder: Path) -> str:
         *missing_defaults(lab_lines(topology.lab, escape(events)), overrides),
     ]
     return "\n".join(lines) + "\n"
+
+
+def optional_address_lines(settings: Mapping[str, str]) -> list[str]:
+    """Return the lines that keep the TLS and metrics ports, if any, on loopback."""
+    return [
+        f"{address_key}={LOOPBACK}"
+        for key, address_key in OPTIONAL_ADDRESS_KEYS.items()
+        if settings.get(key, "0") != "0"
+    ]
 
 
 def missing_defaults(lines: list[str], keys: Container[str]) -> list[str]:

@@ -4,10 +4,11 @@ from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.config.config_files import ensemble_settings, zoo_cfg
-from labctl.config.topology import Topology
+from labctl.config.config_files import OPTIONAL_ADDRESS_KEYS, ensemble_settings, zoo_cfg
+from labctl.config.topology import CONTAINERS, Topology
 from labctl.i18n.text import Text, text
 from labctl.lab.open_lab import OpenLab
+from labctl.system.ports import LOOPBACK
 
 Files = Mapping[str, str]  # path below the folder -> text
 
@@ -48,5 +49,15 @@ class Blueprint(NamedTuple):
 
 def blueprint(lab: OpenLab, folder: Path) -> Blueprint:
     """Build a blueprint from a lab's files; LabError if one cannot be read."""
-    settings = {sid: ensemble_settings(lab.folder, sid) for sid in lab.topology.sids}
+    settings = {sid: _portable_settings(lab, sid) for sid in lab.topology.sids}
     return Blueprint(lab.topology, settings, folder, lab.console.page_lang)
+
+
+def _portable_settings(lab: OpenLab, sid: int) -> dict[str, str]:
+    """Return a node's settings without the addresses that keep it on this machine."""
+    settings = ensemble_settings(lab.folder, sid)
+    if lab.topology.runtime not in CONTAINERS:
+        for key in OPTIONAL_ADDRESS_KEYS.values():
+            if settings.get(key) == LOOPBACK and key not in lab.topology.settings:
+                del settings[key]
+    return settings

@@ -98,3 +98,6 @@ def test_servers_listen_on_loopback_only(cli, tmp_path, impl, addresses):
         for host, port in listening(pids)
         if not ip_address(host.removeprefix("::ffff:")).is_loopback
     ] == []
+    # On a container's own loopback address, no client could reach the port.
+    on_loopback = "secureClientPortAddress=127.0.0.1"
+    assert on_loopback not in cli.ok("render", "kubernetes")
