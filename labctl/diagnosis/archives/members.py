@@ -18,6 +18,7 @@ from contextlib import contextmanager
 from pathlib import Path, PurePosixPath
 from typing import IO, cast
 
+from labctl.diagnosis.archives.zip_member import open_member
 from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import Text
 
@@ -143,7 +144,7 @@ def _zip_members(archive: Path) -> Iterator[Member]:
                 raise refused(archive, "archive.unfolds", mb=UNPACKED_BYTES_MAX >> 20)
             if info.is_dir():
                 continue
-            with zip_file.open(info) as file:
+            with open_member(zip_file, info) as file:
                 if stat.S_ISLNK(info.external_attr >> 16):
                     _check_link(archive, path, file.read(4096).decode(errors="replace"))
                 else:

@@ -5,6 +5,7 @@ import io
 import random
 import stat
 import tarfile
+import tracemalloc
 import zipfile
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
@@ -261,3 +262,45 @@ def test_truncated_compressed_log_in_an_archive_is_refused(
     with pytest.raises(LabError) as raised:
         read_files([str(path)])
     assert raised.value.message.key == "archive.refused"
+
+
+each_zip_method = pytest.mark.parametrize(
+    "method",
+    [zipfile.ZIP_DEFLATED, zipfile.ZIP_BZIP2, zipfile.ZIP_LZMA],
+    ids=["deflate", "bzip2", "lzma"],
+)
+
+
+@each_zip_method
+def test_zip_member_is_unpacked_only_as_far_as_it_is_read(method, tmp_path):
+    size = 24 << 20
+    path = tmp_path / "bundle.zip"
+    with zipfile.ZipFile(path, "w", method) as archive:
+        archive.writestr("zoo.cfg", bytes(size))
+    tracemalloc.start()
+    try:
+        assert [file.read(10) for _, file in members(path)] == [bytes(10)]
+        _, peak_bytes = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    assert peak_bytes < size / 2
+
+
+@each_zip_method
+def test_zip_of_any_method_is_read_whole(method, tmp_path):
+    path = tmp_path / "bundle.zip"
+    with zipfile.ZipFile(path, "w", method) as archive:
+        for name, data in ALL_FILES.items():
+            archive.writestr(name, data)
+    assert {str(name): file.read() for name, file in members(path)} == ALL_FILES
+
+
+@each_zip_method
+@pytest.mark.parametrize("field", ["CRC", "file_size", "compress_size"])
+def test_zip_member_that_contradicts_the_directory_is_refused(method, field, tmp_path):
+    path = tmp_path / "bundle.zip"
+    with zipfile.ZipFile(path, "w", method) as archive:
+        archive.writestr("zookeeper.log", LOG)
+        setattr(archive.getinfo("zookeeper.log"), field, 3)
+    with pytest.raises(LabError), archives.archive_errors(path):
+        _ = [file.read() for _, file in members(path)]
