@@ -12,6 +12,7 @@ from node.members import ServerSpec, parse_server
 from node.properties import PropertiesError, decode_settings, parse_properties
 
 SIZE_MAX = 4 << 20  # bytes: no configuration is larger
+TOO_LARGE = Text("config.too-large", {"mb": SIZE_MAX >> 20})
 # A line, and the lines that a backslash at its end continues it onto.
 _LOGICAL_LINE = re.compile(r"[ \t\f]*[#!].*|(?:[^\\\n]|\\[\s\S]?)+|^$", re.MULTILINE)
 
@@ -67,7 +68,7 @@ def read_properties(path: Path) -> ConfigFile:
         with path.open("rb") as file:
             data = file.read(SIZE_MAX + 1)
         if len(data) > SIZE_MAX:
-            raise config_error(path, Text("as-is", {"text": f"> {SIZE_MAX >> 20} MB"}))
+            raise config_error(path, TOO_LARGE)
         text = decode_settings(data.removeprefix(b"\xef\xbb\xbf"))
         text = re.sub("\r\n?", "\n", text).rstrip("\n")
         for line in _LOGICAL_LINE.findall(text):

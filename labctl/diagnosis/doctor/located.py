@@ -10,10 +10,11 @@ from dataclasses import dataclass
 
 import yaml
 
-from labctl.config.own_files import SIZE_MAX
+from labctl.config.own_files import SIZE_MAX, TOO_LARGE
 from labctl.diagnosis.archives.in_memory import AnyPath
 from labctl.diagnosis.logs.sources import encoding_of
 from labctl.errors import NO_MATCH, LabError
+from labctl.i18n.text import Text
 from labctl.system.yaml_lines import YamlError
 
 _YAML_NODES_MAX = 20_000
@@ -78,7 +79,7 @@ ABSENT = Located()
 
 def read_file(path: AnyPath) -> Located:
     """Return a file's text; - is standard input.  LabError if it cannot be read."""
-    reason = f"> {SIZE_MAX >> 20} MB"
+    reason: Text | str = TOO_LARGE
     try:
         if str(path) == "-":
             data = sys.stdin.buffer.read(SIZE_MAX + 1)

@@ -1,6 +1,10 @@
 """A file past a stated limit is refused without being read whole."""
 
+import os
+import sys
 import tracemalloc
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
 
 import pytest
 
@@ -46,6 +50,39 @@ def test_huge_file_is_refused_in_little_memory(
     assert result.code not in (DONE, BUG)
     assert limit in result.out + result.err
     assert peak_bytes < FILE_BYTES / 2
+
+
+def fill_pipe(descriptor):
+    """Write until the pipe has no reader; return how many bytes it took."""
+    written = 0
+    with suppress(BrokenPipeError), os.fdopen(descriptor, "wb", buffering=0) as pipe:
+        while written < FILE_BYTES:
+            written += pipe.write(b"#" * (1 << 16))
+    return written
+
+
+@pytest.mark.skipif(sys.platform == "win32", reason="a pipe has no path")
+@pytest.mark.parametrize(
+    ("line", "message"),
+    [
+        ("up -f", "256 KiB"),
+        ("up --config", "larger than 4 MB"),
+        ("up --rules", "64 KB"),
+        ("code check", "64 KB"),
+        ("doctor", "larger than 4 MB"),
+        ("grade ada.sub.gz --roster", "8 MiB"),
+    ],
+)
+def test_pipe_is_refused_before_its_end(line, message, tmp_path, monkeypatch):
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "ada.sub.gz").touch()
+    reader, writer = os.pipe()
+    with ThreadPoolExecutor() as pool, os.fdopen(reader, "rb"), Sandbox() as box:
+        written = pool.submit(fill_pipe, writer)
+        result = box.run(f"{line} /dev/fd/{reader}")
+    assert result.code not in (DONE, BUG)
+    assert message in result.out + result.err
+    assert written.result() < FILE_BYTES / 2
 
 
 @pytest.mark.parametrize("encoding", ["utf-8-sig", "utf-16", "gb18030"])
