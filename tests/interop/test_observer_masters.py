@@ -11,6 +11,7 @@ from tests.interop.test_mixed import dump_tree
 from tools.harness.ensemble import Ensemble, Launcher, free_ports, ours
 from tools.harness.java import java
 from tools.harness.kazoos import SESSION_TIMEOUT_S, connected
+from tools.harness.waiting import WAIT_LIMIT_S
 
 pytestmark = [pytest.mark.interop, pytest.mark.slow]
 
@@ -70,6 +71,7 @@ def test_java_observer_completes_writes_after_one_of_a_moved_session(tmp_path: P
         left_behind = normalized_clients.Client(
             normalized_clients.Server(servers[3].ports.client)
         )
+        bystander = normalized_clients.Client(left_behind.server)
         session = left_behind.session, left_behind.password
         with ExitStack() as stack:
             start(KazooClient(servers[1].address, client_id=session), stack)
@@ -80,6 +82,9 @@ def test_java_observer_completes_writes_after_one_of_a_moved_session(tmp_path: P
                 "it is disconnected",
             )
             left_behind.close()
+            bystander.link.settimeout(WAIT_LIMIT_S)
+            with bystander.link, pytest.raises(ConnectionError):
+                bystander.line.frame()  # the observer disconnects all of its clients
         with connected(servers[3].address) as client:
             assert client.create("/next") == "/next"
             assert client.exists("/late") is None
