@@ -2,7 +2,7 @@
 
 `QUORUMLAB_SAMPLE` is the sample's seed; CI sets it to the commit, so a commit always
 gets the same sample.  Each sample runs one test from each of a quarter of the files, so
-that CI ends within 30 minutes on a slow machine.  Torture tests run a tenth of their
+that CI takes about half an hour on two cores.  Torture tests run a tenth of their
 repetitions.  The files in `ALWAYS_RUN_FILES` are not sampled.
 """
 
