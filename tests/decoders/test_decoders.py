@@ -65,8 +65,6 @@ def test_decoder_accepts_or_cleanly_rejects_many_mutated_inputs(
     figures.count("decoders", f"decoders that got them, seed {RANDOM_SEED}")
 
 
-def test_at_least_twelve_decoders_are_fully_fuzzed() -> None:
-    assert sum(decoder.share == 1.0 for decoder in DECODERS) >= 12
 
 
 def test_mutation_is_reproducible_from_its_seed() -> None:

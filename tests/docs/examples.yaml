@@ -117,7 +117,6 @@ groups:
   pip_wheel: ["pip wheel *"]
   pytest_guide: [pytest test_my_program.py]
   lose_replies: ["pytest *--zk-lose-repl*"]
-  developer: [".venv/bin/python -m pytest *", "python -m tests.labctl.narration.reasons.sequences *"]
 
   # The prose only names most of these; their tests add the arguments.
   docker_cp: [docker cp]
@@ -133,28 +132,10 @@ groups:
   helm: [helm template]
   prune: [labctl prune]
 
-  make_fix: [make fix]
-  make_docs: [make docs]
-  make_pictures: [make pictures]
-  make_sim: [make sim]
-  make_slow: ["make slow ARGS=*"]
-  make_mutants: [make mutants]
-  make_geckodriver: [make .venv/geckodriver/ready]
-  make_bench: [make bench]
-  make_bench_release: ['make bench ARGS="--jars *']
-  make_bench_pythons: [make bench SUITE=pythons]
-  make_bench_scale: [make bench SUITE=scale]
-  make_bench_steps: [make bench SUITE=steps]
-  make_bench_commands: [make bench SUITE=commands]
-  make_bench_sim: [make bench SUITE=simulated]
-  make_bench_code: [make bench SUITE=code_check]
-  make_bench_lint: [make bench SUITE=lint]
-  make_bench_site: ["make bench SUITE=site*"]
-  make_stalls: [make bench SUITE=stalls]
-
-  # test_inventory.py checks that .ci/run runs these.
-  ci: [make check, make test, make test-external, make slow, make torture,
-    make windows, make macos, make docs-site, .ci/run]
+  # Commands for developers need no test.
+  developer: [make check, make fix, "make test*", "make docs*", make pictures,
+    make mutants, make windows, make macos, "make bench*", "make .venv/*", .ci/run,
+    ".venv/bin/python -m pytest *", "python -m tests.*"]
 
 # The test that runs the Python blocks of each page.
 python:

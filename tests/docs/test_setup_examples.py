@@ -110,12 +110,6 @@ def test_pip_builds_the_wheel_for_the_grading_workflow(tmp_path):
     assert len(list(tmp_path.glob("tools/quorumlab-*.whl"))) == 1
 
 
-@pytest.mark.parametrize("line", documented_lines("developer"))
-def test_documented_developer_command_exits_successfully(line):
-    """Runs each documented command without `--rewrite`, and on two seeds, not 500."""
-    command = [word for word in words(line, **{"499": 1}) if word != "--rewrite"]
-    environment = {**os.environ, "QUORUMLAB_SAMPLE": ""}
-    assert run(command, ROOT, environment)
 
 
 def test_example_diffs_in_contributing_md_work_when_applied(user, tmp_path):

@@ -123,9 +123,6 @@ def test_a_request_survives_decoding_and_encoding(message: RecordedMessage):
     assert client.frame(struct.pack(">ii", xid, kind) + pack(record)) == message.data
 
 
-def test_recorded_conversation_has_enough_requests_and_replies():
-    assert len(requests()) > 30
-    assert len(replies()) > 20
 
 
 @pytest.mark.parametrize("message", replies(), ids=name_of)

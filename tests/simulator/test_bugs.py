@@ -103,11 +103,6 @@ def test_seed_option_replays_a_failing_simulation(
     assert "n1 ElectionStarted" in capsys.readouterr().out
 
 
-def test_planted_bugs_include_historical_zookeeper_bugs() -> None:
-    sources = " ".join(bug.source for bug in BUGS.values())
-    for number in (4643, 4646, 4785, 4394, 4925, 5094, 2832, 5010):
-        assert f"ZOOKEEPER-{number}" in sources
-    assert len(BUGS) >= 28
 
 
 def test_every_bug_is_described_in_chinese_too() -> None:

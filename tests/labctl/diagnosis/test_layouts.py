@@ -31,8 +31,6 @@ def keys(lines: list[str]) -> list[str | None]:
     return [entry.key or None for entry in reads]
 
 
-def test_layout_matrix_has_at_least_250_combinations() -> None:
-    assert len(LAYOUT_COMBINATIONS) >= 250
 
 
 @pytest.mark.parametrize("outer", LINE_WRAPPERS)

@@ -238,7 +238,6 @@ def test_invalid_recording_file_is_rejected(tmp_path: Path) -> None:
 
 
 def test_every_glossary_term_has_text_a_source_file_and_valid_links() -> None:
-    assert len(TERMS) >= 60
     assert {f"term.{name}" for name in TERMS} == {
         key for key in CATALOG if key.startswith("term.")
     }

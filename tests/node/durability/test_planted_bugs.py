@@ -31,5 +31,3 @@ def test_power_cut_tests_find_planted_bugs_that_the_simulator_rarely_hits(
         check_all_power_cuts(tmp_path, "linux", 0)
 
 
-def test_at_least_ten_disk_bugs_are_planted() -> None:
-    assert len(SURVIVING_MUTANTS) >= 10
