@@ -4,7 +4,9 @@
 name: pages
 
 on:
-  push:
+  workflow_run:
+    workflows: [tests]
+    types: [completed]
     branches: [main]
   workflow_dispatch:
 
@@ -15,18 +17,26 @@ concurrency: pages
 
 jobs:
   build:
+    # A pull request from a fork's main is not a push, and must not be published.
+    if: >-
+      github.event_name == 'workflow_dispatch' ||
+      (github.event.workflow_run.conclusion == 'success' && github.event.workflow_run.event == 'push')
     runs-on: ubuntu-latest
     permissions:
       contents: read
       pages: read
     steps:
       - uses: actions/checkout@v5
+        with:
+          ref: ${{ github.event.workflow_run.head_sha || github.sha }}
       - uses: actions/setup-python@v6
         with:
           python-version: "3.13"
       - uses: actions/setup-node@v5
         with:
           node-version: 22
+      - if: github.event_name == 'workflow_dispatch'
+        run: make test
       - run: pip install ".[docs]"
       - run: labctl site public
       - id: pages

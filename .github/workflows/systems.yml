@@ -1,5 +1,5 @@
-# `make check`, and `make test` on Linux and on the systems that .ci/run can only imitate.
-name: tests
+# The systems and the versions of Python and Node.js that .ci/run does not cover.
+name: systems
 on: [push, pull_request, workflow_dispatch]
 permissions:
   contents: read
@@ -12,6 +12,9 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: "3.11"
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 24
       - run: make check
 
   test:
@@ -19,7 +22,6 @@ jobs:
       fail-fast: false
       matrix:
         include:
-          - { os: ubuntu-latest, make: make }
           - { os: macos-latest, make: make }
           - { os: windows-latest, make: .\make.cmd }
     runs-on: ${{ matrix.os }}
@@ -34,7 +36,8 @@ jobs:
         with:
           python-version: "3.13"
       - run: ${{ matrix.make }} test
-        env: { ARGS: tests }  # every end-to-end test too
+      - run: ${{ matrix.make }} test-system
+        env: { ARGS: '-m "not slow"' }
 
   # The jobs above run on 3.11 and 3.13.
   other-pythons:
@@ -49,4 +52,5 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: ${{ matrix.python }}
-      - run: make test ARGS="tests/systems tests/labctl/simlab tests/labctl/api"
+      - run: make test
+      - run: make test-system ARGS="tests/systems/test_lab.py tests/labctl/api"
