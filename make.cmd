@@ -10,14 +10,18 @@ if "%~1"=="" set RUN=labctl up --nodes 3
 if "%~1"=="up" set RUN=labctl up --nodes 3
 if "%~1"=="play" set RUN=labctl play
 if "%~1"=="down" set RUN=labctl down --yes
-if "%~1"=="test" (
+set TIER=
+if "%~1"=="test" set TIER=quick
+if "%~1"=="test-system" set TIER=system
+if "%~1"=="test-full" set TIER=full
+if defined TIER (
   set READY=dev-ready
   set EXTRAS=[dev]
   set PYTHONUTF8=1
-  set RUN=pytest -n 3 --dist loadfile -m "not torture and not slow"
+  set RUN=pytest -n 3 --dist loadfile --tier %TIER%
 )
 if not defined RUN (
-  echo usage: make up, make play, make test or make down 1>&2
+  echo usage: make up, play, down, test, test-system or test-full 1>&2
   exit /b 2
 )
 

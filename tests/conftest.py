@@ -15,7 +15,6 @@ import pytest
 from hypothesis import HealthCheck, settings
 
 from labctl.commands import load
-from tests import sample
 from tests.docker import engine, own_engine
 from tests.e2e import terminal
 from tests.support.kubernetes import own_cluster
@@ -25,13 +24,7 @@ from tools.harness.browser import chromium, site
 load()  # the commands, for every Sandbox
 gc.set_threshold(50_000)  # as in `labctl`: the default collects too often
 
-pytest_plugins = ["tests.systems.support", "tests.support.fixtures"]
-
-# No example is judged by how fast this machine is.
-settings.register_profile(
-    "untimed", deadline=None, suppress_health_check=[HealthCheck.too_slow]
-)
-settings.load_profile("untimed")
+pytest_plugins = ["tests.systems.support", "tests.support.fixtures", "tests.tiers"]
 
 
 def _systemd_missing() -> str:
@@ -49,6 +42,7 @@ _REQUIREMENTS: dict[str, tuple[str, Callable[[], str]]] = {
     "engine": ("engine", own_engine.missing),
     "cluster": ("cluster", own_cluster.missing),
     "systemd": ("systemd", _systemd_missing),
+    "wine": ("wine", lambda: "" if which("wine") else "not in PATH"),
     "promtool": ("promtool", lambda: "" if which("promtool") else "not in PATH"),
     "chinese": ("font", cache(chromium.missing_chinese_font)),
 }
@@ -69,24 +63,23 @@ def pytest_configure(config: pytest.Config) -> None:
     pytest.register_assert_rewrite("tests.support.goldens")
     if config.getoption("--rewrite"):
         os.environ["QUORUMLAB_REWRITE"] = "1"
+    _configure_hypothesis(config)
 
 
-def pytest_report_header() -> str:
-    """Print the sample seed, so that a failure can be reproduced."""
-    return f"QUORUMLAB_SAMPLE={sample.SEED}" if sample.SEED else ""
+def _configure_hypothesis(config: pytest.Config) -> None:
+    """Ignore the machine's speed, and draw the same examples in every CI run."""
+    settings.register_profile(
+        "untimed",
+        deadline=None,
+        suppress_health_check=[HealthCheck.too_slow],
+        derandomize=config.getoption("--tier") != "full",
+    )
+    settings.load_profile("untimed")
 
 
-def pytest_collection_modifyitems(
-    config: pytest.Config, items: list[pytest.Item]
-) -> None:
-    """Deselect the slow tests that are not in the sample, and start with long files.
-
-    The simulator's tests would come last by name, and then leave the other cores idle.
-    """
+def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+    """Start with the simulator's long tests, which would leave cores idle if last."""
     items.sort(key=lambda item: not item.nodeid.startswith("tests/simulator/"))
-    if out := sample.deselected_items(items):
-        config.hook.pytest_deselected(items=list(out))
-        items[:] = [item for item in items if item not in out]
 
 
 def pytest_collection_finish() -> None:

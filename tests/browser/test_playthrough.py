@@ -1,14 +1,12 @@
 """Plays every lesson and level by real clicks, in each browser, size and language.
 
-`open_reader` fails the test on a console error or a request to another host. CI runs
-only one combination, with two lessons and two levels.
+`open_reader` fails the test on a console error or a request to another host.
 """
 
 import pytest
 
 from labctl.classroom.levels.level_map import level_ids
 from labctl.site.tour import STORIES
-from tests import sample
 from tests.browser.axe import load_axe, serious_violations
 from tests.browser.levels import solve_level
 from tests.browser.test_exported_page import VIEWPORT_SIZES
@@ -68,7 +66,7 @@ def test_every_lesson_and_level_is_playable_readable_and_accessible(
         assert page.evaluate("document.documentElement.lang").startswith(lang)
         load_axe(page)
         problems = {"first screen": serious_violations(page)}
-        for index in sorted(sample.sample_of(range(len(STORIES)))):
+        for index in range(len(STORIES)):
             play_story(reader, index)
             problems[STORIES[index].name] = page.evaluate(
                 FIND_UNREADABLE_TEXT_JS
@@ -76,7 +74,7 @@ def test_every_lesson_and_level_is_playable_readable_and_accessible(
             reader.click("#answers .primary")
         reader.click("#to-levels")
         problems["map"] = serious_violations(page)
-        for level_id in sample.sample_of(level_ids()):
+        for level_id in level_ids():
             reader.click(f'.tile[href="#level={level_id}"]')
             solve_level(reader, level_id)
             problems[level_id] = page.evaluate(

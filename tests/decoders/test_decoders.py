@@ -6,20 +6,18 @@ failure gives the command that reproduces it.
 """
 
 import os
-from collections.abc import Callable, Mapping
+from collections.abc import Callable
 from random import SystemRandom
 
 import pytest
 
 from tests.decoders.decoders import DECODERS, Decoder
 from tests.decoders.mutate import mutate
-from tests.decoders.run import PropertyViolation, Result, run
-from tests.sample import scaled_count
-from tests.simulator.parallel import parallel_map
+from tests.decoders.run import PropertyViolation, run
 from tests.torture import figures
 
 QUICK_MUTATIONS = 2_000
-FULL_MUTATIONS = int(os.environ.get("QUORUMLAB_MUTANTS", scaled_count(80_000)))
+FULL_MUTATIONS = int(os.environ.get("QUORUMLAB_MUTANTS", "80000"))
 RANDOM_SEED = int(  # set for all lanes
     os.environ.setdefault("QUORUMLAB_SEED", str(SystemRandom().randrange(1 << 31)))
 )
@@ -35,36 +33,16 @@ def test_decoder_accepts_or_cleanly_rejects_a_few_mutated_inputs(
     assert run(decoder, QUICK_MUTATIONS, seed=1).inputs == QUICK_MUTATIONS
 
 
-def fuzz_decoder(name: str) -> Result | str:
-    """Fuzz one decoder; return its statistics or its failure."""
-    decoder = next(decoder for decoder in DECODERS if decoder.name == name)
-    try:
-        return run(decoder, int(FULL_MUTATIONS * decoder.share), RANDOM_SEED)
-    except PropertyViolation as broken:
-        return str(broken)
-
-
-@pytest.fixture(scope="module")
-def outcomes() -> Mapping[str, Result | str]:
-    """Fuzz all decoders in parallel."""
-    names = [decoder.name for decoder in DECODERS]
-    return dict(zip(names, parallel_map(fuzz_decoder, names), strict=True))
-
-
 @pytest.mark.torture
 @pytest.mark.timeout(1200)  # on a busy machine; alone it takes minutes
 @EACH_DECODER
 def test_decoder_accepts_or_cleanly_rejects_many_mutated_inputs(
-    decoder: Decoder, outcomes: Mapping[str, Result | str]
+    decoder: Decoder,
 ) -> None:
-    result = outcomes[decoder.name]
-
-    assert isinstance(result, Result), result
-    assert result.inputs >= scaled_count(20_000)
+    result = run(decoder, int(FULL_MUTATIONS * decoder.share), RANDOM_SEED)
+    assert result.inputs >= 20_000
     figures.count("decoders", "mutated inputs read or refused", result.inputs)
     figures.count("decoders", f"decoders that got them, seed {RANDOM_SEED}")
-
-
 
 
 def test_mutation_is_reproducible_from_its_seed() -> None:

@@ -12,9 +12,7 @@ from tests.docker.own_engine import machine_lock
 from tools.harness.pages import ROOT
 
 # An outer make or pytest passes its options on in these.
-_MAKE_AND_PYTEST_ENV_PREFIXES = (
-    "ARGS", "MAKE", "MFLAGS", "PYTEST_", "QUORUMLAB_SAMPLE", "QUORUMLAB_REWRITE",
-)  # fmt: skip
+_MAKE_AND_PYTEST_ENV_PREFIXES = ("ARGS", "MAKE", "MFLAGS", "PYTEST_", "SHARD")
 
 
 def with_venv_on_path(environment):

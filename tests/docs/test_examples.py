@@ -1,7 +1,4 @@
-"""Runs the docs' example commands and Python code (not transcripts) on simulated labs.
-
-CI runs every test in this file, not just a sample.
-"""
+"""Runs the docs' commands and Python code (not transcripts) on simulated labs."""
 
 import shutil
 from pathlib import Path

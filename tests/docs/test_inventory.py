@@ -1,4 +1,4 @@
-"""Every command and Python example that the docs give to users is assigned to a test."""
+"""Every command and Python example for users is assigned to a test."""
 
 import re
 
@@ -64,5 +64,3 @@ def test_no_command_appears_in_an_unchecked_kind_of_code_block():
         assert examples.block_languages(page) <= DATA_LANGUAGES | tested_languages, page
         lines = "".join(examples.blocks(page, "text")).splitlines()
         assert not [line for line in lines if examples.looks_like_a_command(line)], page
-
-

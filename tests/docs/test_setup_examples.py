@@ -110,8 +110,6 @@ def test_pip_builds_the_wheel_for_the_grading_workflow(tmp_path):
     assert len(list(tmp_path.glob("tools/quorumlab-*.whl"))) == 1
 
 
-
-
 def test_example_diffs_in_contributing_md_work_when_applied(user, tmp_path):
     copy = tmp_path / "copy"
     for package in ("labctl", "node", "simulator", "conf"):

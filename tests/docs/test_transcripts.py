@@ -1,7 +1,7 @@
 """Every transcript is exactly what labctl prints on a simulated lab with seed 1.
 
 `pytest tests/docs/test_transcripts.py --rewrite` regenerates the transcripts and the
-course's diagrams.  CI runs every test in this file, not just a sample.
+course's diagrams.
 """
 
 import re

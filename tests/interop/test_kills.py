@@ -5,7 +5,6 @@ import re
 import pytest
 
 from tests.interop.workload import servers, under_load
-from tests.sample import scaled_count
 from tools.harness.kazoos import connected, written_numbers
 
 pytestmark = [pytest.mark.interop, pytest.mark.slow, pytest.mark.timeout(900)]
@@ -44,11 +43,11 @@ def wipe_and_resync(cli, load, sid):
 def test_two_minutes_of_random_kills_lose_no_writes(cli):
     cli.up("--nodes", "5", "--observers", "2", "--impl", "2,4,6=java", "--together")
     assert servers(cli) == ["python", "java"] * 3 + ["python"]
-    plan = ("--faults", "kill", "--every", "3s", "--for", f"{scaled_count(120)}s")
+    plan = ("--faults", "kill", "--every", "3s", "--for", "120s")
     with under_load(cli) as load:
         story = cli.ok("chaos", "--seed", "7", "--detail=story", *plan)
         for sid in (2, 4):
             (log,) = cli.home.glob(f"labs/*/n{sid}/node.log")
             if has_logged_twice(log.read_text()):
                 wipe_and_resync(cli, load, sid)
-    assert story.count("SIGKILL") == scaled_count(120) // 3
+    assert story.count("SIGKILL") == 120 // 3

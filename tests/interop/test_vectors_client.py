@@ -123,8 +123,6 @@ def test_a_request_survives_decoding_and_encoding(message: RecordedMessage):
     assert client.frame(struct.pack(">ii", xid, kind) + pack(record)) == message.data
 
 
-
-
 @pytest.mark.parametrize("message", replies(), ids=name_of)
 def test_a_reply_survives_decoding_and_encoding(message: RecordedMessage):
     _, xid, zxid, err = client.REPLY_HEADER.unpack_from(message.data)

@@ -100,7 +100,7 @@ def _run_mutants(
     paths = sorted({path for package in packages for path in TESTS_BY_PACKAGE[package]})
     exit_code = pytest.main(
         ["-q", "-s", "-p", "no:cacheprovider", "--timeout=0", "--hypothesis-seed=0",
-         "-m", "not torture and not slow and not e2e", *paths],
+         "-m", "not (torture or e2e)", *paths],
         plugins=[runner, _SetupPlugin()],
     )  # fmt: skip
     if len(runner.outcomes) < len(mutants):

@@ -137,6 +137,8 @@ def variables(root: Path) -> Iterable[str]:
 def targets(root: Path) -> Iterable[str]:
     """Return the Makefile's targets, with the aliases that have no help text."""
     text = (root / "Makefile").read_text(encoding="utf-8")
+    for name in " ".join(re.findall(r"(?m)^include (.*)", text)).split():
+        text += (root / name).read_text(encoding="utf-8")
     rules = re.findall(r"^([a-z][a-z -]*):", text, re.MULTILINE)
     return {f"make {name}" for names in rules for name in names.split()}
 

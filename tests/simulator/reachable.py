@@ -1,7 +1,7 @@
 """The packet and state pairs, and the sync plans, that a full run must cover.
 
-Each entry of `ALWAYS_REACHED` occurs in at least one schedule in thirty, so a run of a
-thousand schedules must reach them all. The entries of `RARELY_REACHED` are rare, or
+Each entry of `ALWAYS_REACHED` occurs in at least one schedule in thirty, so a run of
+190 schedules must reach them all. The entries of `RARELY_REACHED` are rare, or
 impossible with our own servers; each has a reason that says which.
 """
 

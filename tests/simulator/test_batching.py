@@ -28,7 +28,6 @@ from node.wire.jute import INT, pack, ustring_bytes
 from simulator.bugs.plant import planted
 from simulator.world import Scenario
 from tests.node.clients.preparing import OPEN, READ_ONLY_ACL, multi
-from tests.sample import scaled_count
 from tests.simulator.fast_mode import FastWorld
 from tests.simulator.test_session_moves import RawClient, ensemble
 from tools.harness.client_messages import read_request, set_data
@@ -203,7 +202,7 @@ def test_writes_in_flight_give_the_same_results_as_one_at_a_time():
 
 @pytest.mark.torture
 def test_thousands_of_histories_give_the_same_results_in_flight():
-    assert_same_results(range(40, 40 + scaled_count(2000)))
+    assert_same_results(range(40, 40 + 2000))
 
 
 @pytest.mark.parametrize(

@@ -9,7 +9,6 @@ from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import CATALOG
 from simulator.bugs.plant import BUGS, planted
 from simulator.schedule import Result
-from tests.sample import sample_of
 from tests.simulator.fast_mode import run_schedule
 from tests.simulator.parallel import parallel_map
 from tests.simulator.replay import REPLAY_COMMAND, main
@@ -70,7 +69,7 @@ def test_planted_bug_is_found_within_a_few_seeds(name: str) -> None:
 @pytest.mark.torture
 @pytest.mark.timeout(900)
 def test_every_planted_bug_is_found() -> None:
-    names = sample_of(sorted(BUGS))
+    names = sorted(BUGS)
     results = dict(zip(names, parallel_map(first_failing_seed, names), strict=True))
     seeds = [seed for seed in results.values() if seed is not None]
     figures.count(STAGE, FOUND_LABEL, len(seeds))
@@ -89,7 +88,7 @@ def sim_exit_code(name: str) -> int:
 @pytest.mark.torture
 @pytest.mark.timeout(1800)
 def test_every_planted_bug_is_found_in_a_simulated_lab() -> None:
-    names = sample_of(sorted(BUGS))
+    names = sorted(BUGS)
     codes = dict(zip(names, parallel_map(sim_exit_code, names), strict=True))
     assert codes == dict.fromkeys(names, 8)
 
@@ -101,8 +100,6 @@ def test_seed_option_replays_a_failing_simulation(
         broken = run_schedule(3).broken
     assert main(["--seed", "3", "--bug", "half-is-enough"]) == broken
     assert "n1 ElectionStarted" in capsys.readouterr().out
-
-
 
 
 def test_every_bug_is_described_in_chinese_too() -> None:

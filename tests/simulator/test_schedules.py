@@ -14,23 +14,18 @@ import pytest
 
 from node.events import OldFilesRemoved, Record
 from simulator.schedule import Result
-from tests.sample import scaled_count
 from tests.simulator.fast_mode import Listener, run_schedule
 from tests.simulator.parallel import parallel_map
+from tests.simulator.reachable import ALWAYS_REACHED, RARELY_REACHED
 from tests.simulator.replay import REPLAY_COMMAND
 from tests.torture import figures
 
 STAGE = "simulator"
 # Fresh schedules in one test. Many schedules have no partition, so a smaller batch
 # would fall short of the minimums in `assert_no_violations` by chance.
-BATCH_SIZE = max(40, scaled_count(100))
-# `make test` runs the first ten, `make sim` two hundred, `make torture` a thousand.
+BATCH_SIZE = 100
 SHORT_SEED_RANGES = [range(10)]
-LONG_SEED_RANGES = [
-    *(pytest.param(range(n, n + 95), marks=pytest.mark.sim) for n in (10, 105)),
-    *(range(start, start + scaled_count(90)) for start in range(1000, 1360, 90)),
-]
-# pytest-xdist's lanes must agree on the tests' names: one environment for all.
+LONG_SEED_RANGES = [range(start, start + 90) for start in range(1000, 1360, 90)]
 FIRST_FRESH_SEED = int(
     os.environ.setdefault(
         "QUORUMLAB_FRESH_SEED", str(SystemRandom().randrange(10**6, 10**9))
@@ -73,13 +68,21 @@ def assert_no_violations(
     figures.count(STAGE, "deaths in them", sum(r.deaths for r in results))
     figures.count(STAGE, "partitions in them", partition_count)
     figures.count(STAGE, "operations answered", sum(r.operations for r in results))
-    figures.record_coverage(r.reached for r in results)
 
 
 @pytest.mark.sim
 @pytest.mark.parametrize("seeds", SHORT_SEED_RANGES, ids=str)
 def test_guarantees_hold_under_random_schedules(seeds: range) -> None:
     assert_no_violations(run_schedule(seed) for seed in seeds)
+
+
+@pytest.mark.sim
+@pytest.mark.torture
+def test_schedules_deliver_each_packet_in_each_state_where_it_is_common() -> None:
+    results = list(parallel_map(run_schedule, range(10, 200)))
+    assert_no_violations(results)
+    reached = {pair for result in results for pair in result.reached}
+    assert reached - RARELY_REACHED.keys() == ALWAYS_REACHED
 
 
 @pytest.mark.torture

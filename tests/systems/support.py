@@ -12,7 +12,7 @@ TESTS_DIR = Path(__file__).resolve().parents[1]
 # Folders, files, or FILE::START-OF-A-NAME below tests/.
 LINUX_ONLY_TESTS = {
     "containers, Debian's packages, root": """
-        browser support/kubernetes docker interop torture
+        browser support/kubernetes docker interop torture systems/test_stand_ins.py
     """,
     "/proc, rlimits": "node/load mutation e2e/test_live_page.py e2e/test_open_files.py",
     "stand-ins for Linux's system calls": """

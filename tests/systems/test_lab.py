@@ -20,12 +20,11 @@ from labctl.system.lock import locked
 from labctl.system.processes.local import is_alive
 from labctl.testing.lab import ZooKeeperLab
 from node.shell.files import Files
-from tests.systems.support import SYSTEM
 from tools.harness.kazoos import connected
 from tools.harness.labs import labs
 from tools.harness.waiting import wait_for
 
-pytestmark = [pytest.mark.e2e, *([pytest.mark.slow] if SYSTEM == "linux" else [])]
+pytestmark = pytest.mark.e2e
 
 
 @pytest.fixture

@@ -12,7 +12,6 @@ from pathlib import Path
 import pytest
 
 from labctl.clients.history import History
-from tests.sample import scaled_count
 from tests.torture import figures
 from tests.torture.verdict import (
     WRITES_MIN,
@@ -26,7 +25,7 @@ from tools.harness.ensemble import Ensemble, Launcher, Server, ours
 
 pytestmark = [pytest.mark.torture, pytest.mark.timeout(900)]
 
-FAILURE_COUNT = scaled_count(20)
+FAILURE_COUNT = 20
 DISK_FAILURE_EXIT_CODE = 10
 VICTIM_SID = 3
 SMALL_DISK_KB = 768

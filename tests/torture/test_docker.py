@@ -14,7 +14,6 @@ from docker.models.containers import Container
 
 from tests.docker import conftest
 from tests.docker import test_image_failover as containers
-from tests.sample import scaled_count
 from tests.torture import figures
 from tests.torture.verdict import WRITES_MIN, check_against_logs, merged_history
 from tests.torture.workload import Workload, read_all_znodes
@@ -28,7 +27,7 @@ pytestmark = [
 
 image, ensemble = conftest.image, containers.ensemble  # fixtures
 SIDS = (1, 2, 3)
-KILL_COUNT = scaled_count(6)  # half of them the leader
+KILL_COUNT = 6  # half of them the leader
 PAUSE_S = 7.0  # beyond syncLimit (5 s) and the sessions' 4 s
 
 

@@ -7,7 +7,6 @@ from statistics import median
 
 import pytest
 
-from tests.sample import scaled_count
 from tests.torture import figures
 from tests.torture.verdict import LogArchive, check_history, delete_server_files
 from tests.torture.workload import Workload, endpoints
@@ -16,7 +15,7 @@ from tools.harness.ensemble import Ensemble, Server, ours
 pytestmark = [pytest.mark.torture, pytest.mark.timeout(900)]
 
 STAGE = "kill -9"
-KILL_COUNT = scaled_count(40)
+KILL_COUNT = 40
 WRITES_BETWEEN_KILLS = 80  # acknowledged between two kills, all three serving
 
 

@@ -6,7 +6,6 @@ import pytest
 
 from node.storage.snapshot import file_chunks
 from node.tree.znodes import Tree, Znode
-from tests.sample import scaled_count
 from tests.torture import figures
 from tests.torture.workload import Workload, endpoints
 from tools.harness.ensemble import Ensemble, Server, ours
@@ -14,7 +13,7 @@ from tools.harness.ensemble import Ensemble, Server, ours
 pytestmark = [pytest.mark.torture, pytest.mark.timeout(600)]
 
 STAGE = "large tree"
-FOLDER_COUNT, NODES_PER_FOLDER = scaled_count(1_000), 1_000
+FOLDER_COUNT, NODES_PER_FOLDER = 1_000, 1_000
 LAST_ZXID = 0x100000001
 TIMEOUT_SETTINGS = {"tickTime": 2000, "initLimit": 10, "syncLimit": 5}
 PEAK_MEMORY_RATIO_MAX = 1.5  # times what the tree takes

@@ -14,7 +14,6 @@ from threading import Event, Thread
 import pytest
 from kazoo.client import KazooClient
 
-from tests.sample import scaled_count
 from tests.torture import figures
 from tools.harness.ensemble import Ensemble, ours
 from tools.harness.kazoos import connected
@@ -23,7 +22,7 @@ pytestmark = [pytest.mark.torture, pytest.mark.timeout(600)]
 
 LOCK_PATH = "/lock"
 CONTENDER_COUNT = 5
-DURATION_S = scaled_count(120)
+DURATION_S = 120
 STALL_S = 0.3  # before the connections are dropped, and again after
 HOLD_S = 0.002
 

@@ -9,7 +9,6 @@ import pytest
 
 from node.wire.client import CreateRequest, Op
 from node.wire.jute import pack
-from tests.sample import scaled_count
 from tests.torture import figures
 from tools.harness.crowd import LoadClient, open_sessions
 from tools.harness.ensemble import Ensemble, ours
@@ -19,7 +18,7 @@ from tools.harness.standalone import OPEN_ACL, request
 pytestmark = [pytest.mark.torture, pytest.mark.timeout(600)]
 
 STAGE = "many sessions"
-CONNECT_BATCH_SIZE = scaled_count(1_000)
+CONNECT_BATCH_SIZE = 1_000
 SESSION_COUNT = 10 * CONNECT_BATCH_SIZE
 TIMEOUT_MS = 40_000  # between two rounds of pings, on any machine
 FILE_LIMIT = SESSION_COUNT + 1_000

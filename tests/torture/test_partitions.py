@@ -13,7 +13,6 @@ from typing import NamedTuple
 
 import pytest
 
-from tests.sample import sample_of
 from tests.torture import blocked, figures
 from tests.torture.blocked import both_ways
 from tests.torture.verdict import (
@@ -146,13 +145,12 @@ def test_ten_partitions_lose_nothing_and_no_minority_acknowledges(
         }
         with work:
             work.wait_acknowledged(time.monotonic())
-            faults = sample_of(FAULTS)
-            for fault in faults:
+            for fault in FAULTS:
                 results[fault.name] = _run_partition(
                     fault, LoadedEnsemble(ensemble, work, pinned_clients)
                 )
                 ensemble.wait_serving()
-                work.wait_for_more(WRITES_MIN // len(faults) + 1)
+                work.wait_for_more(WRITES_MIN // len(FAULTS) + 1)
         check_history("partitions", work.history, ensemble, archive)
     slowest_fault = max(results, key=lambda name: results[name].recovery_s)
     summary = f"{results[slowest_fault].recovery_s:.2f} s ({slowest_fault})"

@@ -6,7 +6,6 @@ from random import Random
 
 import pytest
 
-from tests.sample import scaled_count
 from tests.torture import figures
 from tests.torture.verdict import (
     WRITES_MIN,
@@ -19,7 +18,7 @@ from tools.harness.ensemble import Ensemble, Server, ours
 
 pytestmark = [pytest.mark.torture, pytest.mark.timeout(600)]
 
-PAUSE_COUNT = scaled_count(6)
+PAUSE_COUNT = 6
 SESSION_TIMEOUT_MS = 1200
 PAUSE_S = 1.5 * SESSION_TIMEOUT_MS / 1000
 SYNC_LIMIT_S = 1.0

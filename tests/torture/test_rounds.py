@@ -7,12 +7,11 @@ from typing import Any
 import pytest
 
 from tests.docker.engine import resource_ids
-from tests.sample import scaled_count
 from tests.torture import figures
 from tools.harness.labs import Cli
 
 pytestmark = [pytest.mark.torture, pytest.mark.docker, pytest.mark.timeout(1800)]
-ROUND_COUNT = scaled_count(20)
+ROUND_COUNT = 20
 
 
 @pytest.fixture

@@ -13,7 +13,6 @@ from labctl.classroom.levels.lint import IMPOSSIBLE_DEPTH, level_problems, reach
 from labctl.classroom.levels.solver import solve
 from labctl.execution.sandbox import Sandbox
 from labctl.site.levels import Game
-from tests import sample
 
 pytestmark = [
     pytest.mark.slow,
@@ -47,11 +46,10 @@ def test_no_run_beats_par_or_reaches_an_impossible_goal(name):
     puzzle = level.puzzle
     depth = IMPOSSIBLE_DEPTH if puzzle.impossible else puzzle.par - 1
     commands_max = 1500 if puzzle.impossible else 10**6
-    search = solve(level, depth, 100 if sample.SEED else commands_max)
+    search = solve(level, depth, commands_max)
     assert search.solutions == ()
-    if not sample.SEED:
-        assert search.is_exhaustive or search.depth >= min(depth, 3)
-        assert puzzle.impossible or search.is_exhaustive or search.depth == depth
+    assert search.is_exhaustive or search.depth >= min(depth, 3)
+    assert puzzle.impossible or search.is_exhaustive or search.depth == depth
 
 
 def test_search_shows_the_solution_that_missed_the_lesson():
@@ -65,7 +63,7 @@ def test_search_shows_the_solution_that_missed_the_lesson():
 @pytest.mark.parametrize("name", ["crown-the-smallest", "amnesia", "read-the-past"])
 def test_merging_runs_hides_no_position(name):
     level = library.find(name)
-    depth = 2 if sample.SEED else 3
+    depth = 3
     with ScriptedLab(LEVEL_SEED) as lab:
         board = Board(level, lab)
         runs, positions = [()], set()

@@ -10,7 +10,6 @@ import pytest
 import labctl
 from labctl.errors import ENVIRONMENT
 from labctl.execution.declaration import all_commands
-from tests.sample import sample_of
 from tests.support.desk import Desk
 from tests.support.failing_disk import FailingDisk
 
@@ -105,7 +104,7 @@ def check_each_write(tmp_path, line, setup, *, stays_full):
         desk.ok(line)
     new = visible_state(desk)
     assert healthy.writes
-    for number in sample_of(distinct_writes(healthy.writes)):
+    for number in distinct_writes(healthy.writes):
         restore()
         disk = FailingDisk(desk.folder, number, stays_full=stays_full)
         with disk.installed():

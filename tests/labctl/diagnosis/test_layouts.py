@@ -31,8 +31,6 @@ def keys(lines: list[str]) -> list[str | None]:
     return [entry.key or None for entry in reads]
 
 
-
-
 @pytest.mark.parametrize("outer", LINE_WRAPPERS)
 def test_every_prefix_and_layout_combination_is_parsed(outer: str) -> None:
     keys_by_layout = {

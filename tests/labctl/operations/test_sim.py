@@ -23,7 +23,6 @@ from node.events import Record
 from simulator.faults import KINDS
 from simulator.schedule import Result, play
 from simulator.world import Scenario
-from tests.sample import scaled_count
 from tests.support.terminal import FakeTerminal
 from tools.harness.forked import labctl
 
@@ -131,7 +130,7 @@ def test_same_seed_exports_the_same_page_and_leaves_no_lab(tmp_path: Path) -> No
 @pytest.mark.timeout(900)
 def test_simulation_without_a_planted_bug_reports_no_violation() -> None:
     with Sandbox() as sandbox:
-        result = sandbox.run(f"sim --schedules {scaled_count(100)}")
+        result = sandbox.run("sim --schedules 100")
     assert result.code == 0, result.out
 
 

@@ -6,7 +6,6 @@ from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import LEVEL_SEED
 from labctl.classroom.levels.level_map import level_ids
 from labctl.site.recording import record
-from tests import sample
 
 # Each level's goal says what its solution breaks; all other solutions break nothing.
 ALARMS = {
@@ -36,7 +35,7 @@ def receipts(scene):
 
 
 @pytest.mark.slow
-@pytest.mark.parametrize("level_id", sample.sample_of(level_ids()))
+@pytest.mark.parametrize("level_id", level_ids())
 def test_a_solution_raises_the_alarm_that_its_goal_describes(level_id):
     recording, last = solve(level_id)
     if level_id in ALARMS:

@@ -29,5 +29,3 @@ def test_power_cut_tests_find_planted_bugs_that_the_simulator_rarely_hits(
 ) -> None:
     with plant.planted(name), pytest.raises((AssertionError, StorageError)):
         check_all_power_cuts(tmp_path, "linux", 0)
-
-

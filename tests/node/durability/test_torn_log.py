@@ -146,5 +146,3 @@ def test_corruption_before_the_last_record_is_rejected() -> None:
         result = recover_image({**later_disk.files, "log.1": bytes(data)})
         lost_count += not result.refused
     assert lost_count == 0, "a hole in the middle of history must be refused"
-
-

@@ -4,7 +4,6 @@ import pytest
 
 from simulator.bugs.plant import planted
 from simulator.checkers.violation import Violation
-from tests import sample
 from tests.simulator.exhaustive.search import Budget, Search
 from tests.torture import figures
 
@@ -37,6 +36,6 @@ def test_search_detects_lack_of_progress_after_a_crash():
 @pytest.mark.torture
 @pytest.mark.timeout(900)
 def test_guarantees_hold_in_every_order_of_a_write_crash_and_restart():
-    outcome = Search(all_vote_orders=not sample.SEED).run(RECOVERY_BUDGET)
+    outcome = Search(all_vote_orders=True).run(RECOVERY_BUDGET)
     assert outcome.histories >= FINAL_HISTORIES
     figures.count("simulator", "states searched exhaustively", outcome.states)

@@ -12,7 +12,6 @@ from tests.labctl.narration.reasons.sequences import (
     check,
     random_commands,
 )
-from tests.sample import sample_of
 
 CUT_OFF_LEADER_COMMANDS = ["up", "do 'create /a 1' 'get /a'", "partition leader / rest"]
 STEP_DOWN_COMMANDS = ["up --nodes 4", "kill follower:1 follower:2"]
@@ -175,5 +174,5 @@ def test_random_command_sequences_cover_all_ensemble_sizes_and_bugs():
 @pytest.mark.parametrize("first", range(0, SEQUENCE_COUNT, 250))
 @pytest.mark.timeout(1800)
 def test_random_command_sequences_produce_no_false_explanation(first):
-    for seed in sample_of(range(first, first + 250)):
+    for seed in range(first, first + 250):
         assert check(random_commands(seed), seed).findings == [], random_commands(seed)

@@ -1,0 +1,37 @@
+# `make bench`.
+.PHONY: bench
+BENCH_ENV = .venv/python
+
+# Each suite is a module in bench/:
+#   compare     this server and Apache ZooKeeper, side by side
+#   pythons     this server on several Python interpreters
+#   scale       ensembles with more voters and observers
+#   steps       the calls, allocations and system calls of one write
+#   stalls      the longest stalls of the event loop, with a million znodes
+#   commands    `up` and `kill 2` on real servers; `code check` and `sim`
+#   simulated   commands in a simulated lab
+#   code_check  `labctl code check`, in a terminal and in a browser
+#   lint        `labctl ex lint` of each exercise
+#   page        the live page: load time, latency and frame rate
+#   site        the browser lab: start time, frame rate and size
+SUITE = compare
+SERVER_SUITES = compare pythons scale steps
+OTHER_SUITES = stalls commands simulated code_check lint page site
+ifneq ($(filter $(SERVER_SUITES),$(SUITE)),)
+bench: $(BENCH_ENV)/ready  ## run a benchmark: make bench SUITE=steps ARGS=--help
+	$(BENCH_ENV)/bin/python -m bench.$(SUITE) $(ARGS)
+else ifneq ($(filter $(OTHER_SUITES),$(SUITE)),)
+bench: $(DEV)
+	$(BIN)/python -m bench.$(SUITE) $(ARGS)
+else
+bench:
+	$(error no suite '$(SUITE)'; choose one of: $(SERVER_SUITES) $(OTHER_SUITES))
+endif
+
+# The server benchmarks run on the image's CPython version, built with PGO and LTO like
+# the image's. Without micromamba they use $(PYTHON). The results record the version.
+$(BENCH_ENV)/ready: pyproject.toml
+	if command -v micromamba >/dev/null; then \
+	  micromamba create -q -y -p $(@D) -c conda-forge python=3.14 pip; \
+	else $(PYTHON) -m venv $(@D); fi
+	$(@D)/bin/python -m pip install -q --disable-pip-version-check -e . kazoo && touch $@

@@ -1,0 +1,44 @@
+"""Runs the main container tests on a current Docker with the containerd image store."""
+
+import sys
+from shutil import which
+
+import pytest
+
+from tests.docker.own_engine import machine_lock
+from tests.docs.shell import clean_environment, run
+from tools.harness.pages import ROOT
+
+pytestmark = [
+    pytest.mark.docker,
+    pytest.mark.engine,
+    pytest.mark.full,
+    pytest.mark.skipif(not which("mmdebstrap"), reason="needs mmdebstrap"),
+]
+
+
+def run_with_current_engine(*command):
+    with machine_lock("quorumlab-install"):
+        run(["make", ".venv/current-docker/ready"], ROOT, clean_environment())
+    return run(["tests/docker/current-engine", *command], ROOT, clean_environment())
+
+
+def test_engine_is_current_and_uses_the_containerd_image_store():
+    fields = "{{.ServerVersion}} {{.DriverStatus}}"
+    info = run_with_current_engine("docker", "info", "--format", fields)
+    assert int(info.partition(".")[0]) >= 28
+    assert "io.containerd.snapshotter" in info
+
+
+@pytest.mark.parametrize(
+    "paths",
+    [
+        ["tests/e2e/test_up_kill_start_docker.py", "tests/e2e/test_real_faults.py"],
+        ["tests/e2e/test_leftovers_docker.py"],
+        ["tests/docker/test_compose.py"],
+    ],
+    ids=["lab", "prune", "compose"],
+)
+def test_container_tests_pass_on_a_current_engine(paths):
+    output = run_with_current_engine(sys.executable, "-m", "pytest", "-q", *paths)
+    assert " passed" in output

@@ -1,0 +1,84 @@
+"""A pytest plugin that sorts tests into three tiers by their markers.
+
+    quick    `make test`         tests without any of the markers below
+    system   `make test-system`  SYSTEM_MARKERS, unless the test is marked `smoke`
+    full     `make test-full`    FULL_MARKERS; the target also runs the lower tiers
+
+`full(but=["kill-leader-*"])` keeps the cases with a matching id in the system tier.
+"""
+
+import re
+from argparse import ArgumentTypeError
+from fnmatch import fnmatchcase
+
+import pytest
+
+SYSTEM_MARKERS = {
+    "slow", "e2e", "docker", "compose", "engine", "interop", "cclient", "browser",
+    "site", "chinese", "terminal", "systemd", "promtool", "wine",
+}  # fmt: skip
+FULL_MARKERS = {"full", "torture", "cluster"}
+
+
+def tier(item):
+    """Return the lowest tier that runs a test."""
+    markers = list(item.iter_markers())
+    names = {marker.name for marker in markers}
+    for marker in markers:
+        is_kept = any(_has_id(item, case) for case in marker.kwargs.get("but", ()))
+        if marker.name in FULL_MARKERS and not is_kept:
+            return "full"
+    if names & (SYSTEM_MARKERS | FULL_MARKERS) and "smoke" not in names:
+        return "system"
+    return "quick"
+
+
+def _has_id(item, pattern):
+    return fnmatchcase(item.callspec.id, pattern)
+
+
+def _parse_shard(text):
+    match = re.fullmatch(r"(\d+)/(\d+)", text)
+    if not match or not 1 <= int(match[1]) <= int(match[2]):
+        raise ArgumentTypeError(f"invalid shard '{text}': the third of twelve is 3/12")
+    return int(match[1]), int(match[2])
+
+
+def _shard(items, number, count):
+    """Deal the tests out in turn. A file's shorter tests stay with their fixtures."""
+
+    def group(item):
+        if tier(item) == "full":
+            return "full", item.nodeid
+        return tier(item), item.nodeid.partition("::")[0]
+
+    groups = sorted({group(item) for item in items})
+    chosen = set(groups[number - 1 :: count])
+    return [item for item in items if group(item) in chosen]
+
+
+def pytest_addoption(parser):
+    parser.addoption("--tier", choices=["quick", "system", "full"], default="full")
+    parser.addoption("--shard", type=_parse_shard, help="run one part, such as 3/12")
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_pycollect_makeitem():
+    """Reject a `but` without a matching case, which would drop a test from CI."""
+    cases = yield
+    if isinstance(cases, list) and cases:
+        for marker in cases[0].iter_markers("full"):
+            for pattern in marker.kwargs.get("but", ()):
+                if not any(_has_id(case, pattern) for case in cases):
+                    message = f"{cases[0].originalname} has no case '{pattern}'"
+                    pytest.fail(message, pytrace=False)
+    return cases
+
+
+def pytest_collection_modifyitems(config, items):
+    requested = config.getoption("--tier")
+    selected = [item for item in items if requested in ("full", tier(item))]
+    if shard := config.getoption("--shard"):
+        selected = _shard(selected, *shard)
+    config.hook.pytest_deselected(items=list(set(items) - set(selected)))
+    items[:] = selected

@@ -1,0 +1,18 @@
+# Target names of earlier releases.
+.PHONY: all test-external slow stories sim torture stalls \
+  bench-code bench-compiled bench-page bench-scale bench-sim bench-site bench-steps
+
+all: check test bench
+test-external: test-system
+stories: slow
+slow sim torture: $(DEV)
+	$(PYTEST) -m $@ $(ARGS)
+bench-page bench-scale bench-site bench-steps stalls:
+	@$(MAKE) --no-print-directory bench SUITE=$(@:bench-%=%)
+bench-code:
+	@$(MAKE) --no-print-directory bench SUITE=code_check
+bench-sim:
+	@$(MAKE) --no-print-directory bench SUITE=simulated
+bench-compiled:
+	@echo "mypyc raised throughput by 20 %, too little to maintain a second build."
+	@echo "See docs/design/performance.md. This is no longer measured."

@@ -1,0 +1,42 @@
+# Rules that install into .venv and node_modules what the other targets need.
+IS_USABLE = import sys, ensurepip; sys.exit(sys.version_info < (3, 11))
+PYTHON ?= $(shell for p in python3 python3.13 python3.12 python3.11 python3.14 python3.15; do \
+            $$p -c '$(IS_USABLE)' >/dev/null 2>&1 && { echo $$p; break; }; done)
+
+# READY installs the package; DEV also installs the development tools.
+$(READY): EXTRAS =
+$(DEV):   EXTRAS = [dev]
+$(READY) $(DEV): pyproject.toml
+	@test -n "$(PYTHON)" || { echo "Python 3.11 or newer with venv is needed (Debian: apt install python3-venv)"; exit 1; }
+	@echo "installing into .venv: about half a minute"
+	@test -x $(BIN)/python || $(PYTHON) -m venv .venv
+	@test -z '$(EXTRAS)' || $(BIN)/python -m pip install -q --disable-pip-version-check \
+	  --upgrade --no-deps --target .venv/released typer==0.28.0  # for tests/released
+	@$(BIN)/python -m pip install -q --disable-pip-version-check -e '.$(EXTRAS)' && touch $(READY) $@
+
+node_modules/ready: package.json
+	npm install --silent --no-package-lock --no-audit --no-fund --ignore-scripts
+	touch $@
+
+# The tests build a Kubernetes cluster from these programs. A kubelet newer than 1.34
+# refuses the feature gate that tests/support/kubernetes/host.sh needs.
+.venv/kubernetes/ready:
+	micromamba create -q -y -p $(@D) -c conda-forge kubernetes-server=1.34 \
+	  kubernetes-client=1.34 etcd coredns cni-plugins
+	touch $@
+
+# Selenium drives Firefox through geckodriver, which Debian does not package.  The tests
+# of the manual and of the image install the other packages below on demand.
+CONDA_PACKAGES = geckodriver fish powershell kubernetes-helm docker-buildx docker-compose
+$(CONDA_PACKAGES:%=.venv/%/ready):
+	micromamba create -q -y -p $(@D) -c conda-forge $(notdir $(@D))
+	touch $@
+
+# Debian testing's Docker, for tests/docker/current-engine. Needs root and mmdebstrap.
+.venv/current-docker/ready:
+	rm -rf $(@D)
+	mmdebstrap --variant=extract --include=docker.io,docker-cli,docker-buildx,docker-compose \
+	  --aptopt="$$(apt-config dump Acquire::Check-Valid-Until)" \
+	  testing $(@D) http://deb.debian.org/debian
+	ln -s /etc/alternatives/iptables /etc/alternatives/ip6tables $(@D)/usr/sbin/
+	touch $@
