@@ -18,6 +18,7 @@ SYSTEM_MARKERS = {
     "site", "chinese", "terminal", "systemd", "promtool", "wine",
 }  # fmt: skip
 FULL_MARKERS = {"full", "torture", "cluster"}
+FULL_TIMEOUT_S = 3600  # only stops a test that hangs
 
 
 def tier(item):
@@ -73,6 +74,11 @@ def pytest_pycollect_makeitem():
                     message = f"{cases[0].originalname} has no case '{pattern}'"
                     pytest.fail(message, pytrace=False)
     return cases
+
+
+def pytest_itemcollected(item):
+    if tier(item) == "full":
+        item.add_marker(pytest.mark.timeout(FULL_TIMEOUT_S))
 
 
 def pytest_collection_modifyitems(config, items):

@@ -13,7 +13,7 @@ import pytest
 from tests.e2e.test_process import NodeSetup
 from tools.harness.browser.chromium import Page
 
-pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]
+pytestmark = pytest.mark.browser
 
 DNS_REBINDING_FLAG = "--host-resolver-rules=MAP evil.example 127.0.0.1"
 BODY_TEXT_JS = "document.body.innerText"

@@ -7,7 +7,7 @@ from tests.browser.test_exported_page import file, page
 from tools.harness.browser.chromium import Page
 
 __all__ = ["file", "page"]  # fixtures
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 
 @pytest.mark.parametrize("lang", ["en", "zh"])

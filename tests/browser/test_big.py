@@ -9,7 +9,7 @@ from labctl.pictures.spacetime import full_scope
 from tools.harness.browser.chromium import Page
 from tools.harness.generated_runs import big_run
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 
 def test_large_recording_opens_and_plays_without_errors(tmp_path: Path) -> None:

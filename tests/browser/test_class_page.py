@@ -12,7 +12,7 @@ from tests.browser.test_exported_page import VIEWPORT_SIZES, screenshot_dir
 from tests.labctl.classroom.handing_in import hand_in, solved, submissions
 from tools.harness.browser.chromium import Page
 
-pytestmark = [pytest.mark.browser, pytest.mark.timeout(300)]
+pytestmark = pytest.mark.browser
 
 EXERCISE = "kill-leader"
 WRONG_ANSWER_BY_STUDENT = {  # whose prediction differs from the right one, and how

@@ -11,7 +11,7 @@ from tools.harness.browser.driver import CONTROL
 from tools.harness.browser.site import Reader
 from tools.harness.waiting import wait_for
 
-pytestmark = [pytest.mark.browser, pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.browser, pytest.mark.slow]
 SOURCE_ELEMENT_JS = "document.querySelector('#source')"
 
 

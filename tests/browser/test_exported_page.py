@@ -13,7 +13,7 @@ from labctl.pictures.spacetime import full_scope
 from tests.support.goldens import is_rewriting
 from tools.harness.browser.chromium import Page
 
-pytestmark = [pytest.mark.browser, pytest.mark.timeout(600)]
+pytestmark = pytest.mark.browser
 
 ROOT = Path(__file__).parents[2]
 RECORDING = ROOT / "tests" / "vectors" / "runs" / "ghost.jsonl.gz"  # a TRUNC in it

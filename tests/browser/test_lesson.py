@@ -17,7 +17,7 @@ from tests.support.goldens import is_rewriting
 from tools.harness.browser.chromium import Page
 from tools.harness.labs import ROOT
 
-pytestmark = [pytest.mark.browser, pytest.mark.timeout(300)]
+pytestmark = pytest.mark.browser
 
 TEACHING_DIR = ROOT / "docs" / "teaching"
 VISIBLE_SLIDE_JS = "document.querySelector('section:not([hidden])')"

@@ -25,7 +25,6 @@ pytestmark = [
     pytest.mark.browser,
     pytest.mark.e2e,
     pytest.mark.slow,
-    pytest.mark.timeout(300),
 ]
 TIMELINE_JS = "quorumlab.player.timeline"
 HELD_MESSAGES_JS = "quorumlab.stage.stepping.messages"

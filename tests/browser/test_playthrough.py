@@ -16,7 +16,6 @@ pytestmark = [
     pytest.mark.browser,
     pytest.mark.site,
     pytest.mark.slow,
-    pytest.mark.timeout(1800),
 ]
 
 CORRECT_CHOICE_JS = "quorumlab.app.screen.story.choices.findIndex(({right}) => right)"

@@ -34,7 +34,6 @@ def test_decoder_accepts_or_cleanly_rejects_a_few_mutated_inputs(
 
 
 @pytest.mark.torture
-@pytest.mark.timeout(1200)  # on a busy machine; alone it takes minutes
 @EACH_DECODER
 def test_decoder_accepts_or_cleanly_rejects_many_mutated_inputs(
     decoder: Decoder,

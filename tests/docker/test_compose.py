@@ -22,7 +22,6 @@ pytestmark = [
     pytest.mark.compose,
     pytest.mark.docker,
     pytest.mark.slow,
-    pytest.mark.timeout(900),
 ]
 
 

@@ -16,7 +16,7 @@ from tools.harness.ensemble import free_ports
 from tools.harness.kazoos import connected
 from tools.harness.waiting import wait_for
 
-pytestmark = [pytest.mark.docker, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.docker, pytest.mark.slow]
 
 EXAMPLE_COMPOSE_FILE = Path(__file__).with_name("official.yml")
 

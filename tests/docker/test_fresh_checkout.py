@@ -9,7 +9,7 @@ from tests.docker.checkout import fresh_checkout, with_plugins
 from tests.docs.examples import documented_lines, words
 from tests.docs.shell import run
 
-pytestmark = [pytest.mark.docker, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.docker, pytest.mark.slow]
 
 
 @pytest.mark.parametrize("builder", ["buildkit", "classic"])

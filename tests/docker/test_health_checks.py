@@ -12,7 +12,7 @@ from tests.docker.test_drop_in import EXAMPLE_COMPOSE_FILE, docker
 from tests.e2e.test_labctl_swarm import swarm  # noqa: F401  (a fixture)
 from tools.harness.waiting import wait_for
 
-pytestmark = [pytest.mark.docker, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.docker, pytest.mark.slow]
 
 COMPOSE_FILES = sorted(Path(__file__).with_name("healthy").glob("*.yml"))
 

@@ -12,7 +12,7 @@ from tools.harness.ensemble import free_ports
 from tools.harness.kazoos import connected
 from tools.harness.waiting import wait_for
 
-pytestmark = [pytest.mark.docker, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.docker, pytest.mark.slow]
 
 EXTRA_SETTINGS = " ".join(f"{key}={value}" for key, value in SETTINGS.items())
 HEALTH_COMMAND = ("python3", "-m", "node.image", "health")

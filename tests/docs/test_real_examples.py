@@ -28,7 +28,7 @@ from tools.harness.ensemble import Ensemble
 from tools.harness.pages import ROOT
 from tools.harness.waiting import wait_for
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 
 
 def labctl(cli, line):

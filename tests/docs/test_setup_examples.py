@@ -12,7 +12,7 @@ from tests.docs.examples import documented_lines, words
 from tests.docs.shell import installed, run
 from tools.harness.pages import ROOT
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = pytest.mark.slow
 
 
 @pytest.fixture

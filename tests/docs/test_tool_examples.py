@@ -19,7 +19,7 @@ from tests.docs.shell import installed, run, with_venv_on_path
 from tools.harness.pages import ROOT
 from tools.harness.waiting import wait_for
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = pytest.mark.slow
 
 SERVERS = " ".join(f"server.{n}=zoo{n}:2888:3888;2181" for n in (1, 2, 3))
 

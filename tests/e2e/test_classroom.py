@@ -11,7 +11,7 @@ from labctl.classroom.exercises.load import load
 from tests.e2e.solving import solve
 from tools.harness.labs import Cli
 
-pytestmark = [pytest.mark.e2e, pytest.mark.timeout(900)]
+pytestmark = pytest.mark.e2e
 
 
 @pytest.mark.slow

@@ -6,7 +6,7 @@ from labctl.classroom.exercises import library
 from tests.e2e.solving import solve
 from tools.harness.labs import Cli
 
-pytestmark = [pytest.mark.docker, pytest.mark.slow, pytest.mark.timeout(240)]
+pytestmark = [pytest.mark.docker, pytest.mark.slow]
 
 
 @pytest.mark.parametrize("name", ["kill-leader", "stale-read", "session-expiry"])

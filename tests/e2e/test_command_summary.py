@@ -10,7 +10,7 @@ from kazoo.exceptions import KazooException
 
 from tools.harness.labs import Cli
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = pytest.mark.slow
 
 
 @contextmanager

@@ -7,7 +7,7 @@ from labctl.errors import ENVIRONMENT, LabError
 from labctl.operations.down import down
 from tests.support.failing_disk import FailingDisk
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 
 
 def test_down_stops_the_servers_and_finishes_once_there_is_space(cli, monkeypatch):

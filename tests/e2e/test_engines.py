@@ -17,7 +17,6 @@ pytestmark = [
     pytest.mark.docker,
     pytest.mark.engine,
     pytest.mark.slow,
-    pytest.mark.timeout(900),
 ]
 
 

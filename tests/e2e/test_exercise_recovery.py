@@ -9,7 +9,7 @@ import pytest
 
 from tests.labctl.classroom.students import Student, commands
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 
 
 @pytest.fixture

@@ -14,7 +14,6 @@ from tools.harness.kazoos import SESSION_TIMEOUT_S
 from tools.harness.labs import Cli, labs, sample_config_files
 from tools.harness.waiting import wait_for
 
-pytestmark = pytest.mark.timeout(600)
 TICK_MS = 400  # syncLimit 5: two seconds of silence are noticed
 
 

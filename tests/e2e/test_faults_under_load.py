@@ -14,7 +14,7 @@ import pytest
 from tools.harness.labs import Cli, sample_config_files
 from tools.harness.waiting import wait_for
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 TICK_MS = 200  # syncLimit 5: a second of silence is noticed
 MIN_WRITES = 3  # acknowledged writes that a lab in order has soon
 

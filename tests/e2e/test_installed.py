@@ -16,7 +16,7 @@ import pytest
 from tools.harness.labs import ROOT, Cli, labs
 from tools.harness.waiting import wait_for
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 
 REPOSITORY = "https://example.org/quorumlab"
 USER_MODULE = "MINE = True\n"

@@ -19,7 +19,6 @@ pytestmark = [
     pytest.mark.docker,
     pytest.mark.cluster,
     pytest.mark.slow,
-    pytest.mark.timeout(900),
 ]
 
 

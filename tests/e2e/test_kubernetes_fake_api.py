@@ -15,7 +15,7 @@ from tests.support.kubernetes.server import ApiServer, api_server
 from tools.harness.kazoos import connected
 from tools.harness.labs import ROOT, Cli
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 
 
 @pytest.fixture

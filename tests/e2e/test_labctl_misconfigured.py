@@ -9,8 +9,6 @@ from tests.support.certificates import CertificateAuthority
 from tools.harness.labs import Cli
 from tools.harness.waiting import wait_for
 
-pytestmark = pytest.mark.timeout(900)
-
 
 def zoo_cfg(cli: Cli, sid: int) -> Path:
     (path,) = cli.home.glob(f"labs/*/n{sid}/zoo.cfg")

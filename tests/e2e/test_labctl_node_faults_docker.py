@@ -9,7 +9,7 @@ from kazoo.client import KazooClient
 from tests.e2e.test_labctl_node_faults import check_paused_node_recovers
 from tools.harness.labs import Cli
 
-pytestmark = [pytest.mark.docker, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.docker, pytest.mark.slow]
 
 
 def test_crash_wipe_and_step_work_in_containers(cli: Cli) -> None:

@@ -15,7 +15,7 @@ from tools.harness.kazoos import connected
 from tools.harness.labs import Cli
 from tools.harness.waiting import wait_for
 
-pytestmark = [pytest.mark.docker, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.docker, pytest.mark.slow]
 
 
 def docker(*args: str) -> str:

@@ -14,7 +14,7 @@ from tests.e2e.test_up_kill_start_docker import lab_resources
 from tests.released.trees import OldCli
 from tools.harness.labs import ROOT
 
-pytestmark = [pytest.mark.docker, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.docker, pytest.mark.slow]
 NO_RESOURCES = {"containers": set(), "networks": set(), "volumes": set()}
 VARYING_TEXT_PATTERN = r"t\+[\d.]+ *|\be\d+ +|\d{8}-\d{6}|\d+ events in [\d.]+ s"
 RENAME_HOST_CODE = "import platform; platform.node = lambda: 'renamed.local'"

@@ -10,7 +10,7 @@ from labctl.system.processes import local
 from tests.docs.examples import documented_command
 from tools.harness.labs import Cli
 
-pytestmark = [pytest.mark.e2e, pytest.mark.timeout(900)]
+pytestmark = pytest.mark.e2e
 
 
 @pytest.fixture

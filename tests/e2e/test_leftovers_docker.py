@@ -12,7 +12,7 @@ from tests.e2e.test_leftovers import delete_lab_folder, lab_name, leftovers
 from tests.e2e.test_up_kill_start_docker import lab_resources
 from tools.harness.labs import Cli
 
-pytestmark = [pytest.mark.docker, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.docker, pytest.mark.slow]
 NO_RESOURCES: dict[str, set[str]] = {
     "containers": set(),
     "networks": set(),

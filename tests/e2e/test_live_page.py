@@ -10,7 +10,7 @@ from tools.harness.browser.live import LiveServer, live_server
 from tools.harness.labs import Cli
 from tools.harness.waiting import wait_for
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(300)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 VIEWER_COUNT = 50
 LINE_MAX_BYTES = 1 << 22
 Streams = tuple[asyncio.StreamReader, asyncio.StreamWriter]

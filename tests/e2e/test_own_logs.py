@@ -6,7 +6,7 @@ from labctl.diagnosis.logs.entry import LogEntry
 from labctl.diagnosis.logs.report import read_files
 from tools.harness.labs import Cli
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 ASYNC_WRITE_ARGS = ("do", "--async", "--later", "--node", "leader")
 LONG_SESSION_CREATE_ARGS = ("--session-timeout", "40s", "create /ghost 1")
 

@@ -15,7 +15,7 @@ from tests.docs.running import TERMINAL_PAGES, run_with_cli
 from tools.harness.labs import Cli
 from tools.harness.pages import ENGLISH_PAGES, SIMULATED_PAGES, commands
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 
 SCENARIOS_PAGE = "docs/course/scenarios.md"
 PAGES_WITH_LABS = [

@@ -10,7 +10,7 @@ import pytest
 from labctl.errors import INTERRUPTED
 from tools.harness.labs import ROOT, Cli
 
-pytestmark = [pytest.mark.e2e, pytest.mark.timeout(900)]
+pytestmark = pytest.mark.e2e
 
 
 @pytest.mark.parametrize("lang", ["en", pytest.param("zh", marks=pytest.mark.slow)])

@@ -13,7 +13,7 @@ from tests.e2e.terminal import COLUMNS, Terminal
 from tools.harness.labs import Cli
 from tools.harness.pages import CONFIRM_PROMPT, Command, commands, language
 
-pytestmark = [pytest.mark.e2e, pytest.mark.terminal, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.e2e, pytest.mark.terminal]
 
 
 def type_command(terminal: Terminal, command: Command) -> str:

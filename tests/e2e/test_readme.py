@@ -11,7 +11,7 @@ import pytest
 
 from tools.harness.labs import ROOT, Cli, sample_config_files
 
-pytestmark = [pytest.mark.e2e, pytest.mark.timeout(900)]
+pytestmark = pytest.mark.e2e
 
 READMES = {"README.md": "en", "README.zh-CN.md": "zh"}
 CLIENT_GUIDES = {"docs/guides/clients.md": "en", "docs/guides/clients.zh.md": "zh"}

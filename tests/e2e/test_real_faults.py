@@ -12,7 +12,6 @@ pytestmark = [
     pytest.mark.docker,
     pytest.mark.interop,
     pytest.mark.slow,
-    pytest.mark.timeout(900),
 ]
 
 

@@ -20,7 +20,6 @@ from tools.harness.labs import Cli
 
 pytestmark = [
     pytest.mark.slow,
-    pytest.mark.timeout(900),
     # Servers outlive the command that starts them; the fixture stops them.
     pytest.mark.filterwarnings("ignore:subprocess .* is still running:ResourceWarning"),
 ]

@@ -15,7 +15,7 @@ from tools.harness.kazoos import connected
 from tools.harness.labs import Cli
 from tools.harness.waiting import wait_for
 
-pytestmark = [pytest.mark.e2e, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.e2e, pytest.mark.slow]
 
 
 def render_lab(cli: Cli, output_format: str, folder: Path, *args: str) -> str:

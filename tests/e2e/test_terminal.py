@@ -10,7 +10,7 @@ import pytest
 from tests.e2e.terminal import COLUMNS, Terminal
 from tools.harness.labs import ROOT, Cli
 
-pytestmark = [pytest.mark.e2e, pytest.mark.terminal, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.e2e, pytest.mark.terminal]
 
 
 @pytest.fixture

@@ -16,7 +16,7 @@ from labctl.runtimes.registry import make_runtime
 from tests.support.terminal import FakeTerminal
 from tools.harness.labs import Cli
 
-pytestmark = [pytest.mark.docker, pytest.mark.timeout(900)]
+pytestmark = pytest.mark.docker
 
 
 def lab_resources(cli: Cli) -> dict[str, set[Any]]:

@@ -7,7 +7,7 @@ import pytest
 from tests.interop.workload import servers, under_load
 from tools.harness.kazoos import connected, written_numbers
 
-pytestmark = [pytest.mark.interop, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.interop, pytest.mark.slow]
 
 
 def has_logged_twice(log):

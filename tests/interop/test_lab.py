@@ -12,7 +12,7 @@ from tests.interop.workload import servers
 from tools.harness.java import classpath
 from tools.harness.kazoos import connected
 
-pytestmark = [pytest.mark.interop, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.interop, pytest.mark.slow]
 
 
 @pytest.fixture

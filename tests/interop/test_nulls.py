@@ -14,7 +14,7 @@ from tests.vectors.raw import NULL, PASSWORD, RecordingConnection, buffer
 from tools.harness.ensemble import LOOPBACK, Ensemble, Launcher, ours
 from tools.harness.java import java
 
-pytestmark = [pytest.mark.e2e, pytest.mark.interop, pytest.mark.timeout(600)]
+pytestmark = [pytest.mark.e2e, pytest.mark.interop]
 
 ANY = struct.pack(">i", -1)  # any version
 ZERO = struct.pack(">i", 0)

@@ -10,7 +10,7 @@ from tools.harness.ensemble import LONG_TIMEOUT_MS, Ensemble, ours
 from tools.harness.java import java
 from tools.harness.kazoos import connected
 
-pytestmark = [pytest.mark.interop, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.interop, pytest.mark.slow]
 
 
 @pytest.mark.parametrize("size", [3, 5])

@@ -4,7 +4,7 @@ import pytest
 
 from tests.interop.workload import servers, under_load
 
-pytestmark = [pytest.mark.interop, pytest.mark.slow, pytest.mark.timeout(900)]
+pytestmark = [pytest.mark.interop, pytest.mark.slow]
 
 
 @pytest.mark.parametrize("size", [3, 5])

@@ -7,7 +7,7 @@ from tests.released.trees import RELEASED_COMMITS, OldCli
 from tools.harness.kazoos import connected
 from tools.harness.labs import Cli
 
-pytestmark = [pytest.mark.slow, pytest.mark.timeout(600)]
+pytestmark = pytest.mark.slow
 
 
 @pytest.mark.parametrize("commit", RELEASED_COMMITS)

@@ -12,7 +12,6 @@ from tests.torture.verdict import LogArchive, check_history, delete_server_files
 from tests.torture.workload import Workload, endpoints
 from tools.harness.ensemble import Ensemble, ours
 
-pytestmark = pytest.mark.timeout(900)
 ENSEMBLE_SIZES = (
     pytest.param(3, marks=pytest.mark.slow),
     pytest.param(5, marks=pytest.mark.torture),

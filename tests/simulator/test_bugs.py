@@ -67,7 +67,6 @@ def test_planted_bug_is_found_within_a_few_seeds(name: str) -> None:
 
 
 @pytest.mark.torture
-@pytest.mark.timeout(900)
 def test_every_planted_bug_is_found() -> None:
     names = sorted(BUGS)
     results = dict(zip(names, parallel_map(first_failing_seed, names), strict=True))
@@ -86,7 +85,6 @@ def sim_exit_code(name: str) -> int:
 
 
 @pytest.mark.torture
-@pytest.mark.timeout(1800)
 def test_every_planted_bug_is_found_in_a_simulated_lab() -> None:
     names = sorted(BUGS)
     codes = dict(zip(names, parallel_map(sim_exit_code, names), strict=True))

@@ -86,14 +86,12 @@ def test_schedules_deliver_each_packet_in_each_state_where_it_is_common() -> Non
 
 
 @pytest.mark.torture
-@pytest.mark.timeout(900)
 @pytest.mark.parametrize("seeds", LONG_SEED_RANGES, ids=str)
 def test_guarantees_hold_under_many_more_schedules(seeds: range) -> None:
     assert_no_violations(parallel_map(run_schedule, seeds))
 
 
 @pytest.mark.torture
-@pytest.mark.timeout(900)
 @pytest.mark.parametrize("batch", range(5))
 def test_guarantees_hold_under_fresh_seeds(batch: int) -> None:
     first = FIRST_FRESH_SEED + BATCH_SIZE * batch

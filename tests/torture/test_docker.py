@@ -22,7 +22,6 @@ from tools.harness.waiting import wait_for
 pytestmark = [
     pytest.mark.torture,
     pytest.mark.docker,
-    pytest.mark.timeout(900),
 ]
 
 image, ensemble = conftest.image, containers.ensemble  # fixtures

@@ -12,7 +12,7 @@ from labctl.system.processes import table
 from tests.torture import figures
 from tools.harness.labs import Cli, labs
 
-pytestmark = [pytest.mark.torture, pytest.mark.timeout(900)]
+pytestmark = pytest.mark.torture
 
 SIZE_MB = 200  # three empty servers leave more room than a log file takes
 

@@ -12,7 +12,7 @@ from tests.torture.verdict import LogArchive, check_history, delete_server_files
 from tests.torture.workload import Workload, endpoints
 from tools.harness.ensemble import Ensemble, Server, ours
 
-pytestmark = [pytest.mark.torture, pytest.mark.timeout(900)]
+pytestmark = pytest.mark.torture
 
 STAGE = "kill -9"
 KILL_COUNT = 40

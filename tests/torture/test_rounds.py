@@ -10,7 +10,7 @@ from tests.docker.engine import resource_ids
 from tests.torture import figures
 from tools.harness.labs import Cli
 
-pytestmark = [pytest.mark.torture, pytest.mark.docker, pytest.mark.timeout(1800)]
+pytestmark = [pytest.mark.torture, pytest.mark.docker]
 ROUND_COUNT = 20
 
 

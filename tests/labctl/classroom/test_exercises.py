@@ -81,7 +81,6 @@ def test_same_seed_gives_an_identical_recording(name: str) -> None:
 
 
 @pytest.mark.slow
-@pytest.mark.timeout(300)
 @pytest.mark.parametrize("name", ["first-quorum", "trunc-uncommitted"])
 def test_exercise_can_be_solved_on_the_sim_runtime_from_the_cli(
     cli: Cli, name: str
@@ -91,7 +90,6 @@ def test_exercise_can_be_solved_on_the_sim_runtime_from_the_cli(
 
 
 @pytest.mark.slow
-@pytest.mark.timeout(300)
 def test_lint_runs_the_exercise_solution_on_the_process_runtime(
     cli: Cli, tmp_path: Path
 ) -> None:

@@ -16,7 +16,6 @@ from labctl.site.levels import Game
 
 pytestmark = [
     pytest.mark.slow,
-    pytest.mark.timeout(3600),
     pytest.mark.filterwarnings("ignore:.*multi-threaded:DeprecationWarning"),
 ]
 DEAD_END_LEVELS = [name for name in level_ids() if library.find(name).puzzle.dead_end]

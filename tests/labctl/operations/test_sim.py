@@ -127,7 +127,6 @@ def test_same_seed_exports_the_same_page_and_leaves_no_lab(tmp_path: Path) -> No
 
 
 @pytest.mark.torture
-@pytest.mark.timeout(900)
 def test_simulation_without_a_planted_bug_reports_no_violation() -> None:
     with Sandbox() as sandbox:
         result = sandbox.run("sim --schedules 100")

@@ -16,7 +16,6 @@ STYLES_DIR = Path(__file__).parents[3] / "labctl" / "frontend"
 
 @pytest.mark.sim
 @pytest.mark.slow
-@pytest.mark.timeout(300)
 @pytest.mark.parametrize("first", range(0, SEED_COUNT, SEEDS_PER_TEST))
 def test_labels_do_not_overlap_in_generated_diagrams(first: int) -> None:
     arrows = label_count = 0

@@ -18,7 +18,7 @@ from labctl.testing.lab import ZooKeeperLab
 from tests.docs.examples import documented_lines
 from tools.harness.waiting import wait_for
 
-pytestmark = [pytest.mark.e2e, pytest.mark.timeout(300)]
+pytestmark = pytest.mark.e2e
 
 GUIDES_DIR = Path(__file__).resolve().parents[3] / "docs" / "guides"
 _PYTHON_FILE_PATTERN = re.compile(

@@ -23,7 +23,7 @@ from tools.harness.crowd import (
 from tools.harness.ensemble import Ensemble, Server, ours
 from tools.harness.standalone import OPEN_ACL, request
 
-pytestmark = [pytest.mark.e2e, pytest.mark.timeout(600)]
+pytestmark = pytest.mark.e2e
 
 IDLE_CLIENTS, BUSY_CLIENTS = 1000, 200
 BIG_VALUE = b"x" * 500_000

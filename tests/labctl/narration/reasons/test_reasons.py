@@ -172,7 +172,6 @@ def test_random_command_sequences_cover_all_ensemble_sizes_and_bugs():
 
 @pytest.mark.torture
 @pytest.mark.parametrize("first", range(0, SEQUENCE_COUNT, 250))
-@pytest.mark.timeout(1800)
 def test_random_command_sequences_produce_no_false_explanation(first):
     for seed in range(first, first + 250):
         assert check(random_commands(seed), seed).findings == [], random_commands(seed)

@@ -50,7 +50,6 @@ def test_commands_give_their_specified_outcomes_in_a_sandbox(
 
 
 @pytest.mark.slow
-@pytest.mark.timeout(600)
 @pytest.mark.parametrize("scene", SCENES)
 @pytest.mark.parametrize("runtime", RUNTIMES)
 def test_commands_give_their_specified_outcomes_through_the_cli(
@@ -70,7 +69,6 @@ def test_commands_give_their_specified_outcomes_through_the_cli(
 
 
 @pytest.mark.slow
-@pytest.mark.timeout(300)
 @pytest.mark.parametrize("runtime", RUNTIMES)
 def test_watch_shows_changes_made_from_another_terminal(runtime: str, cli: Cli) -> None:
     cli.runtime = runtime
