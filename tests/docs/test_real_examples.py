@@ -23,6 +23,7 @@ from tests.docker import engine
 from tests.docs import examples
 from tests.docs.examples import documented_command, documented_lines, scripts_of, words
 from tests.docs.shell import run, with_venv_on_path
+from tests.support.archives import extract
 from tools.harness.browser.site import open_reader
 from tools.harness.ensemble import Ensemble
 from tools.harness.pages import ROOT
@@ -111,7 +112,7 @@ def test_container_fault_is_listed_and_healed(line, cli):
 def test_image_builds_and_its_tools_work(cli, tmp_path):
     """Builds offline, from a copy of the build context that includes the wheels."""
     with tarfile.open(fileobj=io.BytesIO(pack(build_context()))) as tar:
-        tar.extractall(tmp_path / "project", filter="data")
+        extract(tar, tmp_path / "project")
     name = f"quorumlab-test-{cli.environment['LABCTL_LAB']}"
     (build_command,) = documented_lines("image_build")
     offline_args = [

@@ -5,6 +5,8 @@ import re
 import tarfile
 from pathlib import Path
 
+from tests.support.archives import extract
+
 HERE = Path(__file__).parent
 
 
@@ -14,7 +16,7 @@ def unpack_lab(entry: str, home: Path, first_port: int = 0) -> Path:
     Only the directory paths and port numbers in its files are rewritten.
     """
     with tarfile.open(HERE / entry / "home.tar.gz") as archive:
-        archive.extractall(home, filter="data")
+        extract(archive, home)
     lab_json = json.loads((home / "labs" / "default" / "lab.json").read_text())
     original_home = lab_json["nodes"][0]["data_dir"].partition("/labs/")[0]
     base = lab_json["base_port"]
@@ -37,7 +39,7 @@ def entries_with(name: str) -> list[str]:
 def unpack_simulation(entry: str, home: Path, name: str = "simulated.tar.gz") -> Path:
     """Unpack the entry's simulated lab here, with its files naming this folder."""
     with tarfile.open(HERE / entry / name) as archive:
-        archive.extractall(home, filter="data")
+        extract(archive, home)
     lab_json = json.loads((home / "labs" / "default" / "lab.json").read_text())
     original_home = lab_json["nodes"][0]["data_dir"].partition("/labs/")[0]
     for path in (*home.rglob("*.json"), *home.rglob("zoo.cfg")):

@@ -13,6 +13,8 @@ from tempfile import TemporaryDirectory
 
 import pytest
 
+from tests.support.archives import extract
+
 ROOT = Path(__file__).resolve().parents[2]
 # The oldest first.  Each has a folder here, which `python -m tests.released` writes.
 RELEASED_COMMITS = ("3c1348b", "eb8646a", "7d925a5f", "f3567cf8", "6bcbc3a2")
@@ -38,7 +40,7 @@ def tree(commit: str) -> Path:
     folder = TemporaryDirectory(prefix=f"quorumlab-{commit}-")
     register(folder.cleanup)
     with tarfile.open(fileobj=BytesIO(result.stdout)) as archive:
-        archive.extractall(folder.name, filter="data")
+        extract(archive, folder.name)
     return Path(folder.name)
 
 
