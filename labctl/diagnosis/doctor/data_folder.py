@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from contextlib import suppress
 
 from labctl.diagnosis.archives.in_memory import AnyPath, children_of
-from labctl.diagnosis.doctor.finding import FINE, FIX, Finding, consider, fix
+from labctl.diagnosis.doctor.finding import FINE, FIX, Finding, consider, fix, quoted
 from node.zxid import epoch_of
 
 _LOG_MAGIC, _SNAPSHOT_MAGIC = b"ZKLG", b"ZKSN"
@@ -58,7 +58,7 @@ def check_my_id(data_dir: AnyPath) -> Iterator[Finding]:
         return
     text = head.decode("utf-8", "replace")
     if not text.strip().isdecimal() or text.splitlines()[0] != text.strip():
-        params = {"text": repr(text.strip("\n")), "holder": "myid"}
+        params = {"text": quoted(text), "holder": "myid"}
         yield fix("my-id-text", str(path), **params)
 
 

@@ -14,6 +14,7 @@ FINE = "fine"
 UNREAD_KEY = "unread"
 JAVA_ONLY = "java-refuses"  # this lab's own node may start all the same
 NO_SETTINGS = Text("doctor.unread.settings")
+EMPTY_VALUE = Text("doctor.empty-value")
 GLYPHS = {FIX: "✕", CONSIDER: "!", FINE: "✓"}
 
 
@@ -50,6 +51,10 @@ class Finding(NamedTuple):
         """Return a one-line form of the finding, with the setting it recommends."""
         return self.notation.rewrite(self._text("brief", lang) or "")
 
+    def params_except(self, *names: str) -> str:
+        """Return the other parameters as a string, for comparing findings."""
+        return repr([item for item in self.params.items() if item[0] not in names])
+
     def _text(self, part: str, lang: str) -> str | None:
         key = f"doctor.{self.key}.{part}"
         return text(Text(key, self._printable_params), lang) if key in CATALOG else None
@@ -72,6 +77,12 @@ def consider(key: str, where: str, /, **params: object) -> Finding:
 def unread(name: str | Text) -> Finding:
     """Return a finding for a relevant input that could not be read."""
     return consider(UNREAD_KEY, "", name=name)
+
+
+def quoted(content: str) -> str | Text:
+    """Quote a file's content so that spaces show, or say that it is empty."""
+    content = content.strip("\n")
+    return repr(content) if content else EMPTY_VALUE
 
 
 def _printable(value: object) -> object:

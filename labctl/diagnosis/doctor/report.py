@@ -29,13 +29,14 @@ from labctl.diagnosis.doctor.located import read_file
 from labctl.diagnosis.doctor.model import Config, ensembles
 from labctl.diagnosis.doctor.suggestions import TAILORED_KEYS
 from labctl.errors import ASKED_FALSE, DONE, INCONCLUSIVE, USAGE, LabError
-from labctl.i18n.text import Text, text
+from labctl.i18n.text import ENGLISH, Text, text
 
 _COMMON_KEYS = ("no-purge", "words-few", "log-dir")  # they fit almost any file
 # The lab's own node reads these lines, and the lab chooses its own data folders.
 _HARMLESS_IN_A_LAB = (JAVA_ONLY, "backslash", "backslash-lost")
 _FAILOVER_RISKS = ("quorum-port-twice", "any-address-local", "list-latent")
 _VARYING_REPAIRS = (*TAILORED_KEYS, "no-limit", "no-data-dir")
+_SHARED_BY_CONTAINERS = ("c-port-twice", "c-volume-twice")
 _UNKNOWN_LINES_MAX = 3  # for one file; more would bury the faults
 _LEGACY_KEYS = {  # by today's key and, for what is left over, its kind
     ("ports-ephemeral", ""): "ports-lent",
@@ -68,8 +69,8 @@ class Diagnosis(Result):
     def show(self, console: Console) -> None:
         """Print the findings and the verdict."""
         specific = [item for item in self.findings if item.key not in _COMMON_KEYS]
-        specific = _with_unknown_keys_grouped(specific)
-        _show_all(console, specific)
+        facts = _by_fact(_with_unknown_keys_grouped(specific))
+        _show_facts(console, facts)
         general = {item.key: item for item in self.findings if item.key in _COMMON_KEYS}
         if line := " · ".join(item.brief(console.lang) for item in general.values()):
             console.print(Text("doctor.sum.general", {"text": line}))
@@ -84,7 +85,8 @@ class Diagnosis(Result):
             verdict = "doubts" if has_warnings else "partly"
         else:
             verdict = "good"
-        total = {"fix": self.must_fix, "rest": len(specific) - self.must_fix}
+        fix_count = sum(findings[0].severity == FIX for findings in facts)
+        total = {"fix": fix_count, "rest": len(facts) - fix_count}
         console.print(Text(f"doctor.sum.{verdict}", total))
 
     def document(self, console: Console) -> Json:
@@ -122,9 +124,10 @@ def require_valid_config(console: Console, files: Sequence[Path]) -> None:
     findings = check_files(files, addresses.addresses_of)
     faults = [finding for finding in findings if finding.severity == FIX]
     if any(fault.key not in _HARMLESS_IN_A_LAB for fault in faults):
-        _show_all(console, faults)
+        facts = _by_fact(faults)
+        _show_facts(console, facts)
         raise LabError.of(
-            "doctor.refused-to-run", USAGE, n=len(faults), files=tuple(map(str, files))
+            "doctor.refused-to-run", USAGE, n=len(facts), files=tuple(map(str, files))
         )
     by_key: dict[str, Finding] = {}
     for finding in findings:
@@ -133,7 +136,7 @@ def require_valid_config(console: Console, files: Sequence[Path]) -> None:
         by_key.pop(key, None)
     for finding in by_key.values():
         if finding.severity == FIX or finding.key in _FAILOVER_RISKS:
-            _show_all(console, [finding])
+            _show_facts(console, [[finding]])
         elif console.level != BRIEF:  # advice for real servers is not for a first look
             _show_finding(finding, console)
 
@@ -155,18 +158,42 @@ def _require_ensemble_member(path: Path) -> None:
         raise config_error(path, Text("config.no-servers"))
 
 
-def _show_all(console: Console, findings: Sequence[Finding]) -> None:
-    """Print findings; explain each kind once, but give every tailored repair."""
-    shown: set[tuple[str, str, str]] = set()
+def _by_fact(findings: Sequence[Finding]) -> list[list[Finding]]:
+    """Group the findings that say the same thing about different places."""
+    facts: dict[tuple[str, str, str], list[Finding]] = {}
     for finding in findings:
-        _show_finding(finding, console)
-        for part, words in (("why", finding.why), ("repair", finding.repair)):
-            sentence = words(console.lang) or ""
-            is_tailored = part == "repair" and finding.key in _VARYING_REPAIRS
-            identity = (finding.key, part, sentence if is_tailored else "")
+        if finding.key in _SHARED_BY_CONTAINERS:
+            subject = finding.params_except("name")
+        else:
+            subject = text(finding.what, ENGLISH)
+        facts.setdefault((finding.severity, finding.key, subject), []).append(finding)
+    return list(facts.values())
+
+
+def _show_facts(console: Console, facts: Sequence[Sequence[Finding]]) -> None:
+    """Print each fact; explain each kind once, but give every tailored repair."""
+    shown: set[tuple[str, str, str]] = set()
+    for findings in facts:
+        first, *others = findings
+        _show_finding(first, console)
+        if places := tuple(escape_controls(it.where) for it in others if it.where):
+            console.print(Text("doctor.part.also", {"places": places}))
+        parts = [("why", first.why(console.lang) or "")]
+        parts += [("repair", repair) for repair in _repairs(findings, console.lang)]
+        for part, sentence in parts:
+            is_tailored = part == "repair" and first.key in _VARYING_REPAIRS
+            identity = (first.key, part, sentence if is_tailored else "")
             if sentence and identity not in shown:
                 console.print(Text(f"doctor.part.{part}", {"text": sentence}))
             shown.add(identity)
+
+
+def _repairs(findings: Sequence[Finding], lang: str) -> list[str]:
+    """Return a fact's repair, or one for each place if they need different values."""
+    repairs = {escape_controls(it.where): it.repair(lang) for it in findings}
+    if findings[0].key in _VARYING_REPAIRS and len(set(repairs.values())) > 1:
+        return [f"{place}: {repair}" for place, repair in repairs.items()]
+    return [findings[0].repair(lang) or ""]
 
 
 def _with_unknown_keys_grouped(findings: Sequence[Finding]) -> list[Finding]:

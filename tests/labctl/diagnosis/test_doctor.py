@@ -285,3 +285,10 @@ def test_doctor_report_states_that_it_checks_for_apache_zookeeper(
     output = report_for(tmp_path, "java.security.auth.login.config=/jaas.conf")
     assert "checked for Apache ZooKeeper" in output
     assert "this lab's own node obeys it" in output
+
+
+def test_an_empty_myid_is_called_empty(tmp_path: Path) -> None:
+    paths = ensemble(tmp_path, add())
+    (tmp_path / "data1/myid").write_text("")
+    (finding,) = [it for it in findings_for(paths) if it.key == "my-id-text"]
+    assert "holds an empty value" in Console("en").text(finding.what)

@@ -66,7 +66,7 @@ def test_java_accepts_a_line_after_the_advice_on_a_lookalike(sign, tmp_path):
     line = f"server.3=127.0.0.1:2883{sign}3883"
     output = report(write_files(tmp_path, THIRD, line))
     advice = re.search(
-        r"in column (\d+); (.*)", " ".join(output.split()).replace(" repair", "\n")
+        r"in column (\d+); (.*)", " ".join(output.split()).replace(" also in", "\n")
     )
     replacement = {"replace it with a plain colon": ":", "delete it": ""}[advice[2]]
     column = int(advice[1])
@@ -144,9 +144,9 @@ def test_a_shared_folder_is_reported_before_its_shared_myid(tmp_path):
 def test_unknown_keys_share_a_line_and_the_count_matches_the_lines(tmp_path):
     foreign = "".join(f"shop.item{n}=1\n" for n in range(18))
     output = report(write_files(tmp_path, r"clientPort=.*\n", foreign))
-    assert output.count("none of these 18 keys") == 3
-    assert (output.count("✕ fix it"), output.count("! consider")) == (3, 3)
-    assert "3 to fix, 3 others" in output
+    assert output.count("none of these 18 keys") == 1
+    assert (output.count("✕ fix it"), output.count("! consider")) == (1, 1)
+    assert "1 to fix, 1 other" in output
 
 
 def test_a_byte_order_mark_is_reported_with_the_key_that_it_hides(tmp_path):
@@ -184,3 +184,34 @@ def test_kazoos_connect_request_is_known_and_its_address_is_plain(prefix, tmp_pa
     assert " 0 unknown" in output
     assert "never got a connection to 127.0.0.1:2183" in output
     assert "(127.0.0.1):" not in output
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "sids", "fact"),
+    [
+        (":2883", ":2882", SIDS, "has the quorum port 2882"),
+        ("clientPort=.*", "clientPort=2181", SIDS, "clientPort 2181 on"),
+        ("admin.serverPort=.*", "", SIDS, "port 8080 on"),
+        ("dataDir=.*", "dataDir=/srv/zk", SIDS, "dataDir /srv/zk on"),
+        ("tickTime", "ticktime", SIDS, "ticktime is unknown"),
+        (THIRD, "", (1,), "server.3 is missing"),
+    ],
+)
+def test_a_fact_about_several_files_is_shown_once(old, new, sids, fact, tmp_path):
+    output = " ".join(report(write_files(tmp_path, old, new, sids)).split())
+    assert output.count(fact) == 1
+    assert [sid for sid in sids if f"zoo{sid}.cfg" not in output] == []
+
+
+def test_a_shared_port_counts_once_and_has_a_repair_for_each_file(tmp_path):
+    paths = write_files(tmp_path, "clientPort=.*", "clientPort=2181")
+    output = " ".join(report(paths).split())
+    repairs = re.findall(r"(zoo\d).cfg:\d+: clientPort=(\d+)", output)
+    assert repairs == [("zoo2", "2182"), ("zoo3", "2183")]
+    assert "1 to fix" in output
+
+
+@pytest.mark.parametrize("key", ["tickTime", "snapCount", "reconfigEnabled"])
+def test_an_empty_setting_is_called_empty(key, tmp_path):
+    output = report(write_files(tmp_path, "tickTime=.*", f"{key}="))
+    assert "not an empty value" in " ".join(output.split())

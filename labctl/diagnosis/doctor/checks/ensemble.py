@@ -48,17 +48,27 @@ def check_ensemble(ensemble: Sequence[Server]) -> list[Finding]:
                 completed = suggestions.complete(finding, server)
                 findings[identity] = completed._replace(notation=server.notation)
 
+    compared: set[tuple[str, str, str]] = set()
+
+    def collect_pair(server: Server, new_findings: Iterable[Finding]) -> None:
+        """Report a line's conflict with the first other server, not with each one."""
+        for finding in new_findings:
+            identity = (finding.key, finding.where, finding.params_except("other"))
+            if identity not in compared:
+                compared.add(identity)
+                collect(server, [finding])
+
     for server in ensemble:
         collect(server, _check_server(server))
         collect(server, _check_hosts(server, ensemble))
     peers = [peer for peer in ensemble if peer.config.members or _standalone(peer)]
     for server in peers[1:]:  # against the first alone: each difference once
-        collect(server, _compare_configs(peers[0].config, server.config))
+        collect_pair(server, _compare_configs(peers[0].config, server.config))
     for first, other in combinations(ensemble, 2):
         # A shared dataDir comes first: it is the cause of a shared myid.
-        collect(other, _check_same_machine(first, other))
-        collect(other, _check_conflicts(first, other))
-        collect(other, _check_standalone_folders(first, other))
+        collect_pair(other, _check_same_machine(first, other))
+        collect_pair(other, _check_conflicts(first, other))
+        collect_pair(other, _check_standalone_folders(first, other))
     for check in (_check_absent_members, _check_unconnected, _check_shared_volumes):
         collect(ensemble[0], check(ensemble))
     return [*findings.values()]

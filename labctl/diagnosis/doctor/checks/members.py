@@ -2,7 +2,7 @@
 
 from collections.abc import Iterator
 
-from labctl.diagnosis.doctor.finding import Finding, consider, fix
+from labctl.diagnosis.doctor.finding import Finding, consider, fix, quoted
 from labctl.diagnosis.doctor.model import (
     ANY_ADDRESS,
     PLACEHOLDER,
@@ -37,7 +37,7 @@ def _check_id(server: Server) -> Iterator[Finding]:
     elif not id_text:
         return
     elif not server.ids or id_text.text.splitlines()[0] != str(server.ids[0]):
-        text = repr(id_text.text.strip("\n"))
+        text = quoted(id_text.text)
         if server.copies:
             yield fix("my-id-text", id_text.where, text=text, holder=holder)
     elif unlisted := [sid for sid in server.ids if not config.value(f"server.{sid}")]:

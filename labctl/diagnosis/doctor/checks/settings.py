@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from pathlib import PurePosixPath, PureWindowsPath
 
 from labctl.diagnosis.doctor import repairs
-from labctl.diagnosis.doctor.finding import Finding, consider, fix
+from labctl.diagnosis.doctor.finding import EMPTY_VALUE, Finding, consider, fix
 from labctl.diagnosis.doctor.model import Member, Server
 from labctl.i18n.text import Text
 from node import config_keys
@@ -96,14 +96,15 @@ def _check_keys(server: Server) -> Iterator[Finding]:
 
 
 def _check_type(key: str, value: str, location: str) -> Iterator[Finding]:
+    shown = value or EMPTY_VALUE
     if key in BOOLEAN_KEYS and value.lower() not in ("true", "false"):
-        yield fix("not-a-flag", location, key=key, value=value)
+        yield fix("not-a-flag", location, key=key, value=shown)
     elif key in _INT_KEYS and not is_integer(value):
-        yield consider("ignored", location, key=key, value=value)
+        yield consider("ignored", location, key=key, value=shown)
     elif key in INTEGER_KEYS and not is_integer(value):
         has_unit = key == _PURGE and re.fullmatch(r"(?i)\d+(?:ms|[smhd])", value)
         note = Text("doctor.purge-unit") if has_unit else ""
-        yield fix("not-a-number", location, key=key, value=value, note=note)
+        yield fix("not-a-number", location, key=key, value=shown, note=note)
 
 
 def _check_values(server: Server) -> Iterator[Finding]:
