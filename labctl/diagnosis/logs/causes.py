@@ -102,8 +102,11 @@ def _cause(key: str, kind: str, params: dict[str, str], caller: str) -> LogVerdi
         our_zxid = int(params["ours"], 16)
         is_lagging = our_zxid >> 32 and int(params["theirs"], 16) - our_zxid < _LAG_MAX
         kind = MAY_NEED_ACTION if is_lagging else kind
-    how = Text(f"cause.{key}", {"who": caller or NO_ADDRESS, **_DEFAULTS, **params})
-    return LogVerdict(kind, how)
+    shown: dict[str, object] = {"who": caller or NO_ADDRESS, **_DEFAULTS, **params}
+    # Java reads the first line of an empty myid file as null.
+    if shown["value"] == "" or (key == "my-id-text" and shown["value"] == "null"):
+        shown["value"] = Text("doctor.empty-value")
+    return LogVerdict(kind, Text(f"cause.{key}", shown))
 
 
 def length_cause(number: int, trace: str = "") -> LogVerdict:

@@ -21,12 +21,17 @@ class LogFinding(NamedTuple):
     at_ms: float | None = None
     after: "LogFinding | None" = None  # the cause that this one follows from
     failure: Failure | None = None  # of a connection; it supplies the texts
+    advice: Text | None = None  # of a line that needs action but names no cause
 
     @property
     def what(self) -> Text:
         """The description of the finding."""
         if self.failure:
             return self.failure.what
+        if self.advice:
+            return Text(self.key, self.params)
+        if self.after and f"cause.{self.key}.explained" in CATALOG:
+            return Text(f"cause.{self.key}.explained", self.params)
         return Text(f"cause.{self.key}", self.params)
 
     @property
@@ -45,7 +50,7 @@ class LogFinding(NamedTuple):
         """The advice on how to repair it."""
         if self.failure:
             return self.failure.advice()
-        return Text(f"cause.{self.key}.repair", self.params)
+        return self.advice or Text(f"cause.{self.key}.repair", self.params)
 
 
 def finding_of(

@@ -21,6 +21,7 @@ from labctl.diagnosis.logs.entry import CLIENT, LogEntry
 from labctl.diagnosis.logs.failure import Failure, evidence_in, host_and_port
 from labctl.diagnosis.logs.finding import Log, LogFinding, finding_of
 from labctl.diagnosis.logs.keys import (
+    BLOCKING_LINES,
     CONSEQUENCES,
     REFUSALS,
     ROOT_CAUSES,
@@ -36,6 +37,8 @@ from labctl.i18n.text import CATALOG, Text
 
 _CHECKED_KEYS = server_checks.LINE_KEYS | client_checks.LINE_KEYS | probes.LINE_KEYS
 _PEER_KEYS = (LineKey.PEER_UNREACHABLE, LineKey.PEER_DISCONNECTED)
+# `_named_causes` and peers.py report the lines that have these verdicts.
+_REPORTED_VERDICTS = ("cause.", "failure.", "read.unconnected", "read.open.")
 _HANDSHAKE_KINDS: dict[str, FailureKind] = {
     Cause.SASL_LOGIN: FailureKind.SASL,
     Cause.TLS_MISMATCH: FailureKind.TLS,
@@ -56,6 +59,7 @@ def find(entries: Log) -> list[LogFinding]:
     ):  # on a disk with room, keeping all snapshots is a choice
         findings += _purge_settings(entries)
     findings = _with_peer_failures(findings, entries)
+    findings += _other_action_lines(findings, entries)
     findings = [_with_evidence(finding, keys) for finding in _distinct(findings)]
     roots = [finding for finding in findings if _is_root_cause(finding)]
     linked = [item._replace(after=_root_cause(item, roots)) for item in findings]
@@ -174,6 +178,26 @@ def _is_unknown_host(finding: LogFinding, host: str) -> bool:
     return finding.key == Cause.NAME_UNKNOWN and finding.params.get("host") == host
 
 
+def _other_action_lines(findings: list[LogFinding], entries: Log) -> list[LogFinding]:
+    """Report the remaining lines that need action, once per writer and message."""
+    reported_lines = {(finding.line, finding.at_ms) for finding in findings}
+    first_findings: dict[tuple[str, str], LogFinding] = {}
+    for entry in entries:
+        verdict = entry.verdict
+        if verdict is None or verdict.kind != NEEDS_ACTION:
+            continue
+        if entry.key in STALLS or verdict.how.key.startswith(_REPORTED_VERDICTS):
+            continue
+        finding = finding_of(f"log.{entry.key}", entry, entry.params)
+        finding = finding._replace(advice=verdict.how)
+        first_findings.setdefault((entry.who, entry.key), finding)
+    return [
+        finding
+        for finding in first_findings.values()
+        if (finding.line, finding.at_ms) not in reported_lines
+    ]
+
+
 # --- merge, link and rank -----------------------------------------------------------
 
 
@@ -199,7 +223,8 @@ def _with_evidence(finding: LogFinding, other_keys: set[str]) -> LogFinding:
 def _is_root_cause(finding: LogFinding) -> bool:
     failure = finding.failure
     is_between_servers = failure is not None and failure.phase != Phase.SESSION
-    return finding.act and (finding.key in ROOT_CAUSES or is_between_servers)
+    stops_server = finding.key in ROOT_CAUSES or finding.key in BLOCKING_LINES
+    return finding.act and (stops_server or is_between_servers)
 
 
 def _root_cause(finding: LogFinding, roots: Sequence[LogFinding]) -> LogFinding | None:
@@ -224,6 +249,7 @@ def _rank(finding: LogFinding) -> tuple[bool, ...]:
     return (
         not finding.act,
         finding.key not in ROOT_CAUSES,
+        finding.advice is not None and finding.key not in BLOCKING_LINES,
         finding.key in CONSEQUENCES,
         finding.unsure,
     )

@@ -121,6 +121,13 @@ ROOT_CAUSES = frozenset(
     own-address loopback-address not-my-address name-unknown port-taken
     """.split()
 )
+# Lines that name no single cause, but show why a server cannot join its ensemble.
+BLOCKING_LINES = frozenset(
+    """
+    log.cnx.same-id log.cnx.leaving log.bind log.resolve log.peer.address
+    log.leader.find log.leader.init log.learner.auth log.epoch.write
+    """.split()
+)
 # How a root cause appears to other servers and to clients.
 CONSEQUENCES = frozenset(
     """

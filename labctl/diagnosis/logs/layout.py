@@ -103,22 +103,30 @@ def layout_of(layout_names: str) -> Layout:
 def read_lines(
     lines: Iterable[str], chosen: Layout | None = None, first: int = 1
 ) -> Iterator[LogLine]:
-    """Yield the lines of one log; stack traces fold into the line above them.
+    """Yield the lines of one log, each with the stack trace that follows it.
 
-    `first` is the number of the first line, if older ones were left out.
+    Containers write at the same time, so a trace continues the last line of its own
+    source.  `first` is the number of the first line, if older ones were left out.
     """
-    previous: LogLine | None = None
-    rest: list[str] = []
+    messages: list[LogLine] = []
+    traces: dict[int, list[str]] = {}  # by the number of the message's line
+    latest: dict[str, LogLine] = {}  # by source
     for line in _parse_lines(enumerate(lines, first), chosen):
-        if previous and not line.has_layout and (trace := _trace_line(previous, line)):
-            rest += [trace] if _should_keep(len(rest), trace) else []
-            continue
-        if previous is not None:
-            yield previous._replace(more=(*previous.more, *rest)) if rest else previous
-        previous = line
-        rest = []
-    if previous is not None:
-        yield previous._replace(more=(*previous.more, *rest)) if rest else previous
+        if messages and not line.has_layout:
+            previous = latest.get(line.source, messages[-1])
+            if trace_line := _trace_line(previous, line):
+                trace = traces.setdefault(previous.number, [])
+                if _should_keep(len(trace), trace_line):
+                    trace.append(trace_line)
+                continue
+        messages.append(line)
+        if line.source:
+            latest[line.source] = line
+    for line in messages:
+        if line.number in traces:
+            yield line._replace(more=(*line.more, *traces[line.number]))
+        else:
+            yield line
 
 
 def _should_keep(index: int, trace: str) -> bool:

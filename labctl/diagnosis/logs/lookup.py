@@ -218,7 +218,9 @@ def _explain_log_line(query: str) -> Answer | None:
     line = parse(first)._replace(more=tuple(extra_lines))
     if not line.level and _STATE_QUESTION.fullmatch(query):
         return None
-    recognized = recognise(line)
+    # People often leave out the ids or addresses at the end of a message.
+    completions = (line._replace(message=line.message + end) for end in ("", " ", ": "))
+    recognized = next(filter(None, map(recognise, completions)), None)
     cause = cause_of(line)
     title = Text("ask.cause", {"what": first[:200]})
     if recognized is not None and recognized.key != "exception":

@@ -135,7 +135,8 @@ class LogReport(Result):
             sample = self.entries[0].line.raw
             params |= {"text": sample[:120], "layout": guess_pattern(sample)}
             raise LabError.of("read.stranger", INCONCLUSIVE, **params)
-        urgent_findings = [finding for finding in self.findings if finding.act]
+        # A line's general advice does not explain an unknown error.
+        urgent_findings = [it for it in self.findings if it.act and not it.advice]
         # Another program's log is mostly unknown, so its finding stands, unless
         # errors that might say otherwise were not understood.
         is_settled = urgent_findings and not self.unexplained

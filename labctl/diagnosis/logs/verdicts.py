@@ -46,6 +46,7 @@ _SERIOUS_LEVELS = ("WARN", "ERROR", "FATAL")
 _LEVEL_PATTERN = re.compile(r"\b(?:DEBUG|INFO|WARN|ERROR|FATAL)")
 _NO_SESSION = re.compile(r"additional data from client.*session(?:id| =) 0x0\b")
 _ALWAYS_JUDGED_KEYS = ("client.newer", "jvm.pause")  # logged as INFO, and yet a cause
+_CURATOR_NOTICE = "Authentication failed"  # also when SASL was only skipped
 STALLS = {"fsync": "disk-slow", "jvm.pause": "long-pause"}
 STALL_MIN_MS = 2000  # the usual tick
 _FIRST_EXPECTED_ZXID = "0x1"  # what a learner expects before its first proposal
@@ -112,7 +113,9 @@ class LogJudge:
             elif entry.key == "open":
                 host = re.split("[/:]", entry.params["addr"])[0]
                 self.peers[host] = int(entry.params["sid"])
-            elif entry.key == "cl.auth-ok" and "without SASL" in entry.line.message:
+            elif (
+                entry.key in ("cl.auth-ok", "") and "without SASL" in entry.line.message
+            ):
                 self.without_sasl.add((entry.file, entry.line.source))
             elif entry.key == "retry":
                 retries.setdefault(entry.writer, []).append(i)
@@ -137,7 +140,8 @@ class LogJudge:
         verdict = cause and LogVerdict(cause.kind, self._with_caller(i, cause.how))
         if not key:
             return verdict or LogVerdict("depends", Text("read.look"))
-        if key == "cl.app-auth" and (entry.file, line.source) in self.without_sasl:
+        is_auth_notice = key == "cl.app-auth" or line.message.endswith(_CURATOR_NOTICE)
+        if is_auth_notice and (entry.file, line.source) in self.without_sasl:
             return LogVerdict("depends", Text("cause.sasl-skipped"))
         sid = int(entry.params["sid"]) if key in _PEER_KEYS else None
         if sid is None and cause and cause.how.key == "cause.name-unknown":

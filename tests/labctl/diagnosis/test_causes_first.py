@@ -9,9 +9,11 @@ import pytest
 
 from labctl.console.console import Console
 from labctl.diagnosis.logs.findings import find
+from labctl.diagnosis.logs.layout import read_lines
+from labctl.diagnosis.logs.rare_templates import templates
 from labctl.diagnosis.logs.report import LineFilter, LogReport, read_files
 from labctl.errors import LabError
-from labctl.i18n.text import text
+from labctl.i18n.text import CATALOG, text
 
 CLIENT_LOGS = dict(
     case.split("\n", 1)
@@ -354,3 +356,67 @@ def test_a_client_that_goes_on_without_sasl_keeps_its_session(failure, read):
 )
 def test_container_log_error_gets_container_specific_advice(log, words, read):
     assert words in read(log)[1]
+
+
+def server_line(cls, message, level="WARN"):
+    return f"2026-01-05 10:00:00,100 [myid:1] - {level} [main:{cls}@1] - {message}"
+
+
+def test_a_connection_from_the_own_id_explains_a_lonely_election(read):
+    warning = server_line(
+        "QuorumCnxManager",
+        "We got a connection request from a server with our own ID."
+        " This should be either a configuration error, or a bug.",
+    )
+    timeout = server_line("FastLeaderElection", "Notification time out: 400", "INFO")
+    (cause, effect), output = read(f"{timeout}\n{warning}\n{warning}")
+    assert (cause.line, effect.key, effect.after) == (2, "no-majority", cause)
+    assert "same myid" in text(cause.repair, "en")
+    assert "points back at this host" in text(cause.repair, "en")
+    assert "not show the cause" not in " ".join(output.split())
+
+
+def test_every_message_that_needs_action_is_a_finding(tmp_path):
+    path = tmp_path / "zookeeper.log"
+    has_finding = {}
+    for cls, message, theme in templates():
+        if f"act.{theme}" in CATALOG:
+            line = server_line(cls, message.replace("<>", "1"))
+            path.write_text(line, encoding="utf-8")
+            (entry,) = read_files([str(path)])
+            if entry.verdict.kind == "act":
+                has_finding[message] = [it.line for it in find([entry])] == [1]
+    assert len(has_finding) > 50
+    assert [message for message, found in has_finding.items() if not found] == []
+
+
+def test_interleaved_stack_traces_stay_with_their_containers():
+    warning = server_line("Learner", "Exception when following the leader")
+    log = [
+        f"zoo1-1  | {warning}",
+        f"zoo2-1  | {warning}",
+        "zoo1-1  | java.io.EOFException",
+        "zoo2-1  | java.net.SocketException",
+        "zoo3-1  | java.io.IOException",
+        "zoo1-1  | Caused by: one",
+    ]
+    assert [(line.source, line.more) for line in read_lines(log)] == [
+        ("zoo1-1", ("java.io.EOFException", "Caused by: one")),
+        ("zoo2-1", ("java.net.SocketException",)),
+        ("zoo3-1", ()),
+    ]
+
+
+@pytest.mark.parametrize(
+    ("error", "words"),
+    [
+        ("IllegalArgumentException: serverid null is not a number", "an empty value"),
+        ("IllegalArgumentException: serverid  is not a number", "an empty value"),
+        ('NumberFormatException: For input string: ""', "an empty value"),
+        ('NumberFormatException: For input string: "null"', "null is given"),
+    ],
+)
+def test_an_empty_value_in_a_log_is_called_empty(error, words, read):
+    line = server_line("QuorumPeerMain", "Invalid config, exiting abnormally", "ERROR")
+    (finding,), _ = read(f"{line}\njava.lang.{error}")
+    assert words in text(finding.what, "en")

@@ -33,3 +33,8 @@ def test_failure_kinds_are_those_that_are_recognized_and_explained():
 def test_phases_and_evidence_select_candidates():
     assert set(keys.Phase) <= candidate_column(1)
     assert set(keys.Evidence) <= candidate_column(2)
+
+
+def test_blocking_lines_need_action():
+    advice = {key.replace("log.", "act.", 1) for key in keys.BLOCKING_LINES}
+    assert {key for key in advice if key not in CATALOG} == set()
