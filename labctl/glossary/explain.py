@@ -12,11 +12,17 @@ from labctl.errors import NO_MATCH, LabError
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.log_comparison import count, doomed
 from labctl.events.recording import Recording
+from labctl.glossary.index import QUESTION_CHARS_MAX, question_words
 from labctl.glossary.questions import best_term, matches
 from labctl.glossary.terms import EXPERIMENTS, TERMS, THEMES
 from labctl.i18n.text import LANGUAGES, Text, text, text_or_literal
 from node import events
 from node.zxid import counter_of, epoch_of, show
+
+_WORD_EDGE = r"(?:(?<![a-z])|(?![a-z]))"  # Chinese has no spaces between words
+_COMPARING_WORDS = re.compile(
+    r"\b(?:differ\w*|compar\w*|between|versus|vs)\b|区别|不同|差别|比较"
+)
 
 
 class ExampleSource(NamedTuple):
@@ -59,6 +65,18 @@ def suggestion(name: str) -> dict[str, Any]:
 def term_for_question(question: str) -> str | None:
     """Return the term that answers a question; None if none is likely to."""
     return None if is_name(question) else best_term(question)
+
+
+def named_terms(question: str) -> list[str]:
+    """Return the terms that a question names, if it asks about little else."""
+    names = _names()
+    longest_first = "|".join(map(re.escape, sorted(names, key=len, reverse=True)))
+    pattern = re.compile(rf"{_WORD_EDGE}({longest_first})(?:e?s)?{_WORD_EDGE}")
+    question = _COMPARING_WORDS.sub(" ", question[:QUESTION_CHARS_MAX].casefold())
+    terms = dict.fromkeys(names[name] for name in pattern.findall(question))
+    terms.pop("ZooKeeper", None)  # any question may name it
+    other_words = question_words(pattern.sub(" ", question))
+    return list(terms) if len(terms) > 2 * len(other_words) else []
 
 
 def is_name(question: str) -> bool:

@@ -74,6 +74,12 @@ def nearest(question: str, lang: str) -> list[Passage]:
     return sorted(best, key=lambda entry: coverage[entry] < 1) if entries else best
 
 
+def definition(term: str, lang: str) -> Passage:
+    """Return a glossary entry as a passage."""
+    title, body = (text(Text(f"{part}.{term}"), lang) for part in ("heading", "term"))
+    return Passage(title, body, f"labctl explain {term}", term)
+
+
 def gist(term: str, lang: str) -> Passage:
     """Return an entry's answer in one line; by default, its first sentence."""
     key = f"gist.{term}" if f"gist.{term}" in CATALOG else f"term.{term}"
@@ -108,8 +114,7 @@ def _word_counts(passage: Passage) -> Counter[str]:
 
 def _glossary_passages(lang: str) -> Iterator[Passage]:
     for name in TERMS:
-        title, body = (text(Text(f"{p}.{name}"), lang) for p in ("heading", "term"))
-        yield Passage(title, body, f"labctl explain {name}", name)
+        yield definition(name, lang)
     for name in CATALOG.below("ask.error."):
         body = text(Text(f"ask.error.{name}"), lang)
         yield Passage(name, body, f"labctl explain {name}")

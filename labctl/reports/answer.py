@@ -15,10 +15,11 @@ from labctl.glossary.explain import (
     is_name,
     is_term,
     live_example,
+    named_terms,
     suggestion,
     term_for_question,
 )
-from labctl.glossary.passages import Passage, gist, nearest
+from labctl.glossary.passages import Passage, definition, gist, nearest
 from labctl.glossary.questions import (
     CERTAIN_SCORE,
     covers_question,
@@ -61,6 +62,15 @@ class NearestPassages(Result):
         """Return the topic's entry, and the passages."""
         entry = self.entry.document(console) if self.entry else {"term": None}
         return {**entry, "nearest": [passage._asdict() for passage in self.passages]}
+
+
+class Definitions(NearestPassages):
+    """The entries of the terms that a question names, then that of its likely topic."""
+
+    def show(self, console: Console) -> None:
+        """Print each definition."""
+        for passage in self.passages:
+            console.print(Text("explain.passage", passage._asdict()))
 
 
 @dataclass
@@ -116,9 +126,14 @@ def explain(question: str, ctx: Context) -> Result:
         return LogAnswer(answer)
     term = term_for_question(question)
     entry = _entry_with_alternatives(term, question, ctx) if term else None
+    lang = ctx.console.lang
+    named = [] if is_name(question) else named_terms(question)
+    is_certain = entry is not None and not entry.also
+    if named and named != [term] and not is_certain:
+        shown = dict.fromkeys(filter(None, [*named, term]))
+        return Definitions([definition(it, lang) for it in shown], entry, ctx.has_lab)
     if entry and covers_question(entry.name, question):
         return entry
-    lang = ctx.console.lang
     passages = [] if is_name(question) else nearest(question, lang)
     if not entry and (terms := story_candidates(question)):
         pages = [it for it in passages if not it.source.startswith("labctl")]

@@ -1,6 +1,7 @@
 """`why` and `explain` accept questions in natural language."""
 
 import json
+import re
 import subprocess
 import sys
 from collections import Counter
@@ -203,3 +204,30 @@ def test_explaining_a_term_does_not_import_the_diagnosis_package():
     ).stderr
     assert "labctl.glossary.explain" in import_log
     assert "labctl.diagnosis" not in import_log
+
+
+@pytest.mark.parametrize(
+    ("question", "terms"),
+    [
+        ("What is the difference between an ensemble and a quorum?", "ensemble quorum"),
+        ("how do quorums differ from ensembles", "quorum ensemble"),
+        ("集群和法定人数有什么区别？", "ensemble quorum"),
+        ("difference between leader and follower", "leader follower synchronization"),
+        ("compare zxid, epoch and snapshot", "zxid epoch snapshot"),
+    ],
+)
+def test_the_terms_that_a_question_names_come_first(sandbox, question, terms):
+    output = sandbox.run(["explain", question]).out
+    assert re.findall(r"· labctl explain (\S+)", output) == terms.split()
+
+
+@pytest.mark.parametrize(
+    ("message", "key"),
+    [
+        ("Have smaller server identifier, so dropping the connection", "log.yields"),
+        ("Received connection request", "log.caller"),
+        ("Unable to find proposals from txnlog for zxid", "log.memory-short"),
+    ],
+)
+def test_a_log_message_is_known_without_its_last_values(sandbox, message, key):
+    assert json.loads(sandbox.run(["explain", message, "--json"]).out)["key"] == key
