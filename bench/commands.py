@@ -3,6 +3,10 @@
 On simulated ones it times `code check` of the right rules, and 20 schedules of `sim`.
 With `--against FOLDER`, a checkout of another version runs the same commands in each
 round, and the ratio is the median of the rounds' ratios.
+
+The election takes about 0.25 s of `kill 2`, and Python's imports most of the rest. New
+containers start side by side, which takes the engine about a second. Each loads its
+server and waits for a file, and `up` writes those files in order.
 """
 
 import argparse

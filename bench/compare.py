@@ -7,7 +7,7 @@ compared.  The load generator shares the cores with the servers, for all of them
     make bench ARGS="--part reads --part writes"
 
 measures a part; the other parts' earlier results stay in `results.json`, from which
-docs/design/performance.md and the table in the README are written.
+docs/design/performance.md and the ratios in the README are written.
 """
 
 import argparse

@@ -3,6 +3,10 @@
 The site is built and served on the loopback, so download time is not included. Times
 are medians. `--commands 360` then runs that many commands in one lab, which with
 `--pause 10` is an hour of use, and reads the memory (USS) of the largest process.
+
+About 40 % of a warm start goes to replaying and drawing the link's two commands, 20 %
+to starting WebAssembly and 15 % to loading the page. A click first pulses its target;
+its events follow when Python has run the move and saved the lab, after about 0.5 s.
 """
 
 import argparse

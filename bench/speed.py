@@ -16,21 +16,40 @@ ROOT = Path(__file__).parents[1]
 RESULTS = Path(__file__).with_name("results.json")
 PAGES = {"docs/design/performance.md": 0, "docs/design/performance.zh.md": 1}
 READMES = {"README.md": 0, "README.zh-CN.md": 1}
-QUOTED = (
+SHOWN = (
+    "set, 6×32",
     "set, 60×64",
+    "get, 6×32",
     "one set at a time: p50",
+    "one set at a time: p99",
+    "one set at a time: CPU",
     "kazoo, one set at a time",
     "kazoo, one get at a time",
+    "three started → all serve",
     "leader killed → next write",
+    "restart, 1,000,000 znodes",
     "memory, idle node",
+    "memory, 1,000,000 znodes",
+)
+_SUMMARY_ROWS = {
+    "writes": "set, 60×64",
+    "memory": "memory, idle node",
+    "latency": "one set at a time: p50",
+}
+_SUMMARY = (
+    "Compared with Apache ZooKeeper on one machine, they handle about {writes} times as"
+    " many pipelined writes, and need {memory} times the memory when idle. A client"
+    " that waits for each write is slower: a write takes about {latency} times as long"
+    " ([method and figures](docs/design/performance.md)).",
+    "在同一台机器上与 Apache ZooKeeper 相比，流水线写入的吞吐量约为它的 {writes} 倍，"
+    "空闲时的内存约为它的 {memory} 倍。客户端逐个等待写入时则更慢，每次写入的耗时约为"
+    "它的 {latency} 倍（[测量方法和数据](docs/design/performance.zh.md)）。",
 )
 _COMPARED = ("reads", "writes", "life", "large")
 _TABLE = re.compile(r"(<!-- make bench ?(\w*) -->\n).*?(?=<!-- -->)", re.DOTALL)
-_READ = re.compile(r"\b(get|exists)\b")
 
 _CHINESE = {
     "one set at a time": "一次一个 set",
-    "one create at a time": "一次一个 create",
     "one get at a time": "一次一个 get",
     "three started → all serve": "三台启动 → 都在服务",
     "leader killed → next write": "杀掉 leader → 下一次写入",
@@ -38,7 +57,6 @@ _CHINESE = {
     "memory": "内存",
     "restart": "重新启动",
     " znodes": " 个 znode",
-    "longest": "最长",
     ": ": "：",
     ", ": "，",
 }
@@ -46,9 +64,8 @@ _RATIO = ("ratio", "比值")
 _OURS_ON = ("ours on {}", "本项目，{}")
 _SUITES = {"scale": "`make bench SUITE=scale`", "pythons": "`make bench SUITE=pythons`"}
 _SCALE_HEADER = (
-    "| voters | observers | CPU per write, µs | writes/s | start, s | next write, s |",
-    "| 投票服务器 | observer | 每次写入的 CPU，µs | 每秒写入 | 启动，秒"
-    " | 下一次写入，秒 |",
+    "| voters | observers | writes per second | time to fail over |",
+    "| 投票服务器 | observer | 每秒写入 | 故障切换耗时 |",
 )
 
 
@@ -82,30 +99,39 @@ def _filled(page: Path, tables: dict[str, list[str]]) -> str:
 
 def _tables(results: dict[str, Any], language: int) -> dict[str, list[str]]:
     """Return each table by the name in its marker; the README's has no name."""
-    loads = [*results["writes"]["rows"], *results["reads"]["rows"]]
-    reads = [row for row in loads if _READ.search(row["what"])]
-    writes = [row for row in loads if row not in reads]
-    lifecycle = [*results["life"]["rows"], *results["large"]["rows"]]
-    by_name = {row["what"]: row for row in (*loads, *lifecycle)}
-    sides = results["writes"]["sides"]
-    pythons = results["pythons"]
+    rows = {row["what"]: row for part in _COMPARED for row in results[part]["rows"]}
+    ours, *_, java = results["writes"]["sides"]
+    compared = []
+    for name in SHOWN:
+        our_samples, *_, java_samples = rows[name]["samples"]
+        compared.append(rows[name] | {"samples": [our_samples, java_samples]})
+    ratios = {key: f"{_ratio(rows[name]):.1f}" for key, name in _SUMMARY_ROWS.items()}
     return {
-        "": _medians([by_name[name] for name in QUOTED], sides, language),
-        "writes": _table(writes, sides, language),
-        "reads": _table(reads, sides, language),
-        "lifecycle": _table(lifecycle, sides, language),
-        "pythons": _table(pythons["rows"], pythons["sides"], language),
+        "": [_SUMMARY[language].format(**ratios)],
+        "java": _table(compared, [ours, java], language),
+        "pythons": _pythons_table(results["pythons"], language),
         "scale": _scale_table(results["scale"]["points"], language),
         "hardware": _hardware(results),
     }
 
 
-def _medians(rows: list[dict[str, Any]], sides: list[str], language: int) -> list[str]:
-    lines = _columns(_titles(sides, language))
-    for row in rows:
-        medians = " | ".join(_number(median(values)) for values in row["samples"])
-        lines.append(f"| {_label(row, language)} | {medians} |")
+def _pythons_table(part: dict[str, Any], language: int) -> list[str]:
+    """Return ratios to the first interpreter, or its figures if it is the only one."""
+    first, *others = part["sides"]
+    if not others:
+        return _table(part["rows"], [first], language)
+    lines = _columns([f"{side} / {first.removeprefix('CPython ')}" for side in others])
+    for row in part["rows"]:
+        if row["unit"] == "ops/s":
+            base, *medians = map(median, row["samples"])
+            ratios = " | ".join(f"{value / base:.1f}" for value in medians)
+            lines.append(f"| {row['what']} | {ratios} |")
     return lines
+
+
+def _ratio(row: dict[str, Any]) -> float:
+    """Return the first side's median divided by the last side's."""
+    return float(median(row["samples"][0]) / median(row["samples"][-1]))
 
 
 def _hardware(results: dict[str, Any]) -> list[str]:
@@ -134,7 +160,7 @@ def line(row: dict[str, Any], sides: list[str], language: int = 0) -> str:
     samples = row["samples"]
     cells = [_label(row, language), *map(_spread, samples)]
     if _is_java(sides[-1]):
-        cells.append(f"{median(samples[0]) / median(samples[-1]):.2f}")
+        cells.append(_number(_ratio(row)))
     return f"| {' | '.join(cells)} |"
 
 
@@ -163,19 +189,25 @@ def _label(row: dict[str, Any], language: int) -> str:
 
 def _spread(values: list[float]) -> str:
     """Return the median, with the lowest and the highest value in brackets."""
-    extremes = f"{_number(min(values))}–{_number(max(values))}"
-    return f"{_number(median(values))} ({extremes})"
+    lowest, highest = _number(min(values)), _number(max(values))
+    if lowest == highest:
+        return lowest
+    return f"{_number(median(values))} ({lowest}–{highest})"
 
 
 def _scale_table(points: list[list[float]], language: int) -> list[str]:
-    lines = [_SCALE_HEADER[language], "| ---: | ---: | ---: | ---: | ---: | ---: |"]
-    for voters, observers, start_s, next_write_s, ops_per_s, cpu_us in points:
+    """Return each ensemble's figures as ratios to the first one's."""
+    lines = [_SCALE_HEADER[language], "| ---: | ---: | ---: | ---: |"]
+    *_, base_failover_s, base_ops_per_s, _cpu_us = points[0]
+    for voters, observers, _start_s, failover_s, ops_per_s, _cpu_us in points:
         lines.append(
-            f"| {voters} | {observers} | {cpu_us:,.0f} | {ops_per_s:,.0f}"
-            f" | {start_s:.1f} | {next_write_s:.2f} |"
+            f"| {voters} | {observers} | {ops_per_s / base_ops_per_s:.1f}"
+            f" | {failover_s / base_failover_s:.1f} |"
         )
     return lines
 
 
 def _number(value: float) -> str:
-    return f"{value:,.0f}" if value >= 1000 else f"{value:.2f}"
+    """Round to two significant digits; the rounds seldom agree on a third."""
+    rounded = float(f"{value:.2g}")
+    return f"{rounded:,.0f}" if rounded >= 10 else f"{rounded:#.2g}"

@@ -12,7 +12,21 @@ def test_performance_pages_match_the_benchmark_results() -> None:
     pages = speed.pages(json.loads(speed.RESULTS.read_text()))
     for path, text in pages.items():
         assert_matches_golden(path, text)
-        assert "| --- | ---: |" in text
+        assert "<!-- make bench" in text
+        assert ("| --- | ---: |" in text) == (path.name not in speed.READMES)
+
+
+@pytest.mark.parametrize(
+    ("samples", "shown"),
+    [
+        ([208.14, 229.23, 250.0], "230 (210–250)"),
+        ([0.064, 3.04, 26_772], "3.0 (0.064–27,000)"),
+        ([23.94, 23.97, 23.98], "24"),
+    ],
+)
+def test_figures_are_rounded_to_two_digits(samples, shown):
+    row = {"what": "set", "unit": "ms", "samples": [samples]}
+    assert speed.line(row, ["CPython 3.14"]) == f"| set (ms) | {shown} |"
 
 
 def test_part_of_other_servers_is_not_mixed_into_the_results(tmp_path, monkeypatch):
