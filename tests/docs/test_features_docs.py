@@ -15,26 +15,28 @@ from tests.support.goldens import assert_matches_golden
 TESTS_DIR = Path(__file__).parents[1]
 DOCS = TESTS_DIR.parent / "docs" / "reference"
 ROW_COUNT = 198
-STATUS_LABELS = {
-    "yes": ("supported", "支持"),
-    "differs": ("differs", "有差别"),
-    "no": ("not here", "没有"),
+SECTIONS = {
+    "no": ("## Missing", "## 不支持的功能"),
+    "differs": ("## Different", "## 有差别的功能"),
 }
 TITLE = ("# Compatibility with ZooKeeper", "# 与 ZooKeeper 的兼容性")
 INTRO = (
-    "Every feature of ZooKeeper 3.9, whether our node has it, and the tests that "
-    "exercise it; where there is none for a feature or a part of it, the row says "
-    "*untested*. Detailed differences are in "
-    "[DIVERGENCES.md](../../node/DIVERGENCES.md), every key of `zoo.cfg` in "
-    "[Settings](settings.md).",
-    "ZooKeeper 3.9 的每一项功能、本服务器是否具备，以及验证它的测试；"
-    "没有测试的功能或部分标为*未测试*。细节差别见 "
-    "[DIVERGENCES.md](../../node/DIVERGENCES.md)，`zoo.cfg` 的每个键见"
-    "[设置](settings.zh.md)。",
+    "Our server has the features of ZooKeeper 3.9, except as listed here. It uses the "
+    "same protocols and files, so it can join an ensemble of Java servers. kazoo, the "
+    "Java and C clients and `zkCli.sh` work unmodified.\n\n"
+    "[DIVERGENCES.md](../../node/DIVERGENCES.md) has the smaller differences, and "
+    "[Settings](settings.md) every key of `zoo.cfg`. "
+    "[An index](../../tests/docs/features.txt) lists every feature with its tests.",
+    "除本页所列之外，本服务器具备 ZooKeeper 3.9 的各项功能。两者的协议和文件格式相同，"
+    "所以它可以加入 Java 服务器组成的集群。kazoo、Java 和 C 客户端以及 `zkCli.sh` "
+    "都无需修改即可使用。\n\n"
+    "细节差别见 [DIVERGENCES.md](../../node/DIVERGENCES.md)，`zoo.cfg` 的每个键见"
+    "[设置](settings.zh.md)，全部功能及其测试见[索引](../../tests/docs/features.txt)。",
 )
-UNTESTED_LABELS = ("*untested*", "*未测试*")
-COLON = (": ", "：")
-TABLE_HEADERS = ("| | feature | here | test |", "| | 功能 | 本服务器 | 测试 |")
+TABLE_HEADERS = ("| feature | here |", "| 功能 | 本服务器 |")
+UNTESTED_TITLE = ("## Not tested", "## 未经测试的部分")
+UNTESTED_HEADERS = ("| feature | untested part |", "| 功能 | 未测试的部分 |")
+WHOLE_FEATURE = ("all of it", "全部")
 
 
 class Feature(NamedTuple):
@@ -46,27 +48,6 @@ class Feature(NamedTuple):
     tests: tuple[str, ...]
     why: tuple[str, str]
     untested_reason: tuple[str, str] = ("", "")
-
-    def support_text(self, language: int) -> str:
-        """Return the feature's support status, with the reason."""
-        text = STATUS_LABELS[self.status][language]
-        return text + COLON[language] + self.why[language] if self.why[0] else text
-
-    def evidence(self, language: int) -> str:
-        """Return links to the feature's tests, and notes on what is untested."""
-        parts = []
-        for test in self.tests:
-            name = test.split("::")[-1].split("/")[-1]
-            parts.append(
-                f"[{name}](../../{file_of(test).relative_to(TESTS_DIR.parent)})"
-            )
-        if self.untested_reason[language]:
-            parts.append(
-                UNTESTED_LABELS[language]
-                + COLON[language]
-                + self.untested_reason[language]
-            )
-        return " · ".join(parts) or UNTESTED_LABELS[language]
 
 
 def file_of(test: str) -> Path:
@@ -82,43 +63,39 @@ def read_row(line: str) -> Feature:
     """Parse one row of the feature table."""
     head, english, chinese, cited_tests, *reason = line.split(" | ")
     number, status = head.split()
+    assert status in ("yes", *SECTIONS), line
     tests = () if cited_tests == "-" else tuple(cited_tests.split())
     reasons = (reason[0], reason[1]) if reason else ("", "")
     return Feature(number, status, (english, chinese), tests, reasons)
 
 
 @cache
-def features_by_area() -> dict[str, list[Feature]]:
-    """Return all feature rows, grouped by their bilingual area name."""
-    features_by_section: dict[str, list[Feature]] = {}
-    for line in (TESTS_DIR / "docs/features.txt").read_text("utf-8").splitlines():
-        if line.startswith("= "):
-            features_by_section[line[2:]] = []
-        elif line.startswith("untested | "):
-            _, english, chinese = line.split(" | ")
-            rows = features_by_section[next(reversed(features_by_section))]
-            rows[-1] = rows[-1]._replace(untested_reason=(english, chinese))
-        elif line and not line.startswith("#"):
-            features_by_section[next(reversed(features_by_section))].append(
-                read_row(line)
-            )
-    return features_by_section
-
-
 def features() -> list[Feature]:
-    return [feature for area in features_by_area().values() for feature in area]
+    """Return all rows of the feature table."""
+    rows: list[Feature] = []
+    for line in (TESTS_DIR / "docs/features.txt").read_text("utf-8").splitlines():
+        if line.startswith("untested | "):
+            _, english, chinese = line.split(" | ")
+            rows[-1] = rows[-1]._replace(untested_reason=(english, chinese))
+        elif line and not line.startswith(("#", "= ")):
+            rows.append(read_row(line))
+    return rows
 
 
 def page(language: int) -> Iterator[str]:
     """Yield the lines of the page; 0 is English, 1 is Chinese."""
     yield from (TITLE[language], "", INTRO[language])
-    for area, rows in features_by_area().items():
-        yield from ("", f"## {area.split(' | ')[language]}", "")
-        yield from (TABLE_HEADERS[language], "| --- | --- | --- | --- |")
-        for row in rows:
-            tests = row.evidence(language)
-            cells = (row.number, row.what[language], row.support_text(language), tests)
-            yield f"| {' | '.join(cells)} |"
+    for status, title in SECTIONS.items():
+        yield from ("", title[language], "", TABLE_HEADERS[language], "| --- | --- |")
+        for row in features():
+            if row.status == status:
+                yield f"| {row.what[language]} | {row.why[language]} |"
+    yield from ("", UNTESTED_TITLE[language], "")
+    yield from (UNTESTED_HEADERS[language], "| --- | --- |")
+    for row in features():
+        part = row.untested_reason if row.tests else WHOLE_FEATURE
+        if row.status != "no" and part[language]:
+            yield f"| {row.what[language]} | {part[language]} |"
 
 
 @pytest.mark.parametrize(

@@ -60,10 +60,8 @@ def test_paths_cited_in_protocol_docs_and_code_exist() -> None:
     assert [name for name in sorted(cited_tests) if not (ROOT / name).exists()] == []
 
 
-def test_untrusted_input_page_cites_existing_tests() -> None:
-    page = (ROOT / "docs/design/protocol" / "untrusted-input.md").read_text(
-        encoding="utf-8"
-    )
+def test_untrusted_input_index_cites_existing_tests() -> None:
+    page = Path(__file__).with_name("untrusted-input.md").read_text(encoding="utf-8")
     rows = [line for line in page.splitlines() if line.startswith("| ")]
     test_cells = [row.split("|")[-2].strip().strip("`") for row in rows]
     cited_tests = [cell for cell in test_cells if cell not in {"test", "---"}]

@@ -1,4 +1,4 @@
-"""Checks docs/design/protocol/untrusted-input.md against Apache ZooKeeper."""
+"""Checks tests/docs/untrusted-input.md against Apache ZooKeeper."""
 
 import socket
 import struct
