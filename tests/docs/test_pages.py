@@ -56,6 +56,7 @@ REQUIRED_LINES = {
     ],
     "docs/course/04-partitions.md": ["n2 steps down", "n2 LOOKING - not serving"],
     "docs/course/05-sessions.md": [
+        "the outcome is unknown",
         "10000 ms n2 /here",
         "there is no /here",
         "watch: /config has new data",
@@ -63,10 +64,15 @@ REQUIRED_LINES = {
         "job-0000000001",
     ],
     "docs/course/06-observers.md": ["n2 steps down", "peerType=observer"],
-    "docs/course/07-membership.md": ["no leader: 2 of 4", "leadership goes to n5"],
+    "docs/course/07-membership.md": [
+        "no leader: 2 of 4",
+        "leadership goes to n5",
+        "server.4 is missing",
+    ],
     "docs/course/08-prove-it.md": [
         "check epoch 1 was established by n2, n4",
         "was acknowledged and is now gone",
+        "PrimaryIntegrity: n3 leads epoch 5 without 0x4000001bc",
     ],
 }
 TRANSCRIPT_PAGES = [
