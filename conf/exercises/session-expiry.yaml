@@ -87,7 +87,7 @@ steps:
         ephemeral {other}. Two seconds later it exits without closing its session, as if
         it had been killed. Its server sees the connection close.
       zh: |
-        重新启动一个实验。客户端申请一秒的会话超时，并创建临时 znode {other}。
+        重新启动一个实验环境。客户端申请一秒的会话超时，并创建临时 znode {other}。
         两秒后它直接退出，不关闭会话，就像被杀掉一样。服务器只看到连接断开。
     predict:
       - id: granted

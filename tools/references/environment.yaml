@@ -3,16 +3,16 @@ internal: [COMP_CWORD, COMP_WORDS, PYTHONPATH, QUORUMLAB_BOOT, QUORUMLAB_FAULTS,
 
 LABCTL_LAB:
   en: The lab to use when `--lab` is not given; `default` otherwise.
-  zh: 未指定 `--lab` 时使用的实验，默认为 `default`。
+  zh: 未指定 `--lab` 时使用的实验环境，默认为 `default`。
 LABCTL_RUNTIME:
   en: The runtime of a new lab when `--runtime` is not given.
-  zh: 未指定 `--runtime` 时，新实验使用的运行时。
+  zh: 未指定 `--runtime` 时，新实验环境使用的运行时。
 LABCTL_LANG:
   en: The language of the output, `en` or `zh`, when `--lang` is not given.
   zh: 未指定 `--lang` 时的输出语言：`en` 或 `zh`。
 LABCTL_HOME:
   en: The folder for labs, recordings and exercise attempts.
-  zh: 保存实验、录像和练习记录的目录。
+  zh: 保存实验环境、运行记录和练习进度的目录。
 LABCTL_EXERCISES:
   en: A folder of your own exercises, searched before the bundled ones.
   zh: 存放自编练习的目录，优先于自带的练习。

@@ -72,4 +72,4 @@ steps:
     zh: 让 n1 一直投着 n2。第三票必须来自一台比不过 n2 的服务器。
   explain:
     en: 'Nobody asks for votes: servers pass on the best one that they have heard, and it can outlive its candidate. n1 even counted the vote that n2 had cast before it crashed. That is safe, because an election only suggests a leader, which must then gather a majority itself.'
-    zh: 没有谁去拉票：服务器只是转发自己听到的最好的选票，所以候选者宕机后，选票还可能继续流传。n1 甚至把 n2 宕机前投出的那一票也算上了。这并不危险，因为选举只是推荐一个 leader，它还必须亲自召集到多数派。
+    zh: 没有谁去拉票：服务器只是转发自己收到的最好的选票，所以候选者宕机后，选票还可能继续流传。n1 甚至把 n2 宕机前投出的那一票也算上了。这并不危险，因为选举只是推荐一个 leader，它还必须亲自召集到多数派。

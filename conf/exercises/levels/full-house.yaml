@@ -52,7 +52,7 @@ steps:
   hints:
   - cost: 0.5
     en: A latecomer must hear from a majority who leads, and does not count itself. In an election, its own vote counts.
-    zh: 后来者必须从多数派那里听到谁是 leader，而且不算它自己。在选举中，它自己的一票是算数的。
+    zh: 后来者必须从多数派那里得知谁是 leader，而且不算它自己。在选举中，它自己的一票是算数的。
   - cost: 0.5
     en: Both n1 and n3 must be waiting when n2 is elected. First give n2 something that beats n3.
     zh: n2 当选时，n1 和 n3 必须都在等待选举。先让 n2 具备胜过 n3 的条件。

@@ -64,10 +64,10 @@ steps:
   hints:
   - cost: 0.5
     en: n5 can get in only through an election, and n4 only afterwards. How many servers must n4 then hear?
-    zh: n5 只能通过选举加入，n4 只能在那之后加入。到那时，n4 必须听到几台服务器的确认？
+    zh: n5 只能通过选举加入，n4 只能在那之后加入。到那时，n4 必须收到几台服务器的确认？
   - cost: 0.5
     en: Four servers must take part in one election. Find three that cannot finish it without the fourth.
     zh: 必须有四台服务器参加同一次选举。找出这样的三台：少了第四台，它们就无法完成选举。
   explain:
     en: Three servers are a majority, yet n3 and n5 could not finish the election, because each heard only two votes. That kept it open for a fourth server, and then n4 had three witnesses. On a half-broken network, who gets in depends on the order of arrival.
-    zh: 三台服务器已经是多数派，但 n3 和 n5 各自只能听到两票，无法完成选举。选举因此一直等到了第四台服务器，随后 n4 也就有了三个证人。在半通不通的网络里，谁能加入取决于到达的顺序。
+    zh: 三台服务器已经是多数派，但 n3 和 n5 各自只能收到两票，无法完成选举。选举因此一直等到了第四台服务器，随后 n4 也就有了三个证人。在半通不通的网络里，谁能加入取决于到达的顺序。

@@ -47,7 +47,7 @@ steps:
   hints:
   - cost: 0.5
     en: A server passes on the best vote that it has heard, also to those who cannot reach that candidate.
-    zh: 服务器会转发自己听到的最好的选票，哪怕对方联系不到那位候选者。
+    zh: 服务器会转发自己收到的最好的选票，哪怕对方联系不到那位候选者。
   explain:
     en: Three servers can talk to one another, and still elect nobody. The one that hears n5 passes its better vote on, so all three choose n5, which cannot reach a majority. A majority is necessary for a leader, but a half-broken network can keep it from finding one.
     zh: 有三台服务器彼此都能通信，却仍然选不出 leader。能联系到 n5 的那一台转发了 n5 更好的选票，于是三台都选 n5，而 n5 联系不到多数派。有多数派是选出 leader 的必要条件，但半通不通的网络仍可能让选举一直失败。

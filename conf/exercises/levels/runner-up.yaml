@@ -65,7 +65,7 @@ steps:
   hints:
   - cost: 0.5
     en: Without n3, no three servers all reach one another. How can a voter still hear three votes?
-    zh: 没有 n3，就找不出三台彼此都能连通的服务器。投票者还能怎样听到三票？
+    zh: 没有 n3，就找不出三台彼此都能连通的服务器。投票者还能怎样收到三票？
   - cost: 0.5
     en: A server that cannot reach n2 can still vote for it, if n2 beats it. n4 and n5 must both miss an epoch.
     zh: 联系不到 n2 的服务器也能投票给它，只要它比不过 n2。n4 和 n5 都必须错过一个 epoch。

@@ -106,7 +106,7 @@ steps:
       zh: |
         下面三台：{files}/ensemble2
 
-        请对照着读 zoo1.cfg、zoo2.cfg、zoo3.cfg，先预测。结束正在运行的实验，
+        请对照着读 zoo1.cfg、zoo2.cfg、zoo3.cfg，先预测。结束正在运行的实验环境，
         再试着启动这三台：labctl 会拒绝并指出是哪一行，ZooKeeper 自己则不会。
         改好那一行，重新启动，再像刚才那样验证：三台都能服务，
         杀掉 leader 后能选出新的 leader。

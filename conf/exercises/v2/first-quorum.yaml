@@ -20,7 +20,7 @@ steps:
         first, and changes its vote when it hears of a better one. As long as their data
         is the same, the vote for the higher id is better. A majority is more than half.
       zh: |
-        {size} 台服务器依次启动，都还没有数据。每台先投自己，听到更好的选票就改投。
+        {size} 台服务器依次启动，都还没有数据。每台先投自己，收到更好的选票就改投。
         数据相同时，编号大的优先。超过一半就是多数派。
     predict:
       - id: leader
@@ -69,7 +69,7 @@ steps:
       en: |
         Now {again} servers, all at once: end the lab, then start a new one with --together.
       zh: |
-        现在让 {again} 台同时启动：结束实验，再用 --together 重新开始。
+        现在让 {again} 台同时启动：结束实验环境，再用 --together 重新开始。
     predict:
       - id: leader
         type: node
@@ -85,7 +85,7 @@ steps:
         which: first
     expect:
       - id: anew
-        say: {en: "A fresh lab was started", zh: "启动了一个全新的实验"}
+        say: {en: "A fresh lab was started", zh: "启动了一个全新的实验环境"}
         rule:
           en: "down deletes the data, and with it everything that was agreed before."
           zh: "down 会删除数据；之前达成的一致也随之消失。"

@@ -94,7 +94,7 @@ steps:
         it had been killed. Its server sees the connection close. A server grants
         a timeout of at least two ticks and at most twenty.
       zh: |
-        重新启动一个实验。客户端申请 {asked} 毫秒的会话超时，并创建临时 znode {other}。
+        重新启动一个实验环境。客户端申请 {asked} 毫秒的会话超时，并创建临时 znode {other}。
         两秒后它直接退出，不关闭会话，就像被杀掉一样。服务器只看到连接断开。
         服务器给出的超时至少是两个 tick，至多是二十个。
     predict:

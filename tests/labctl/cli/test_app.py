@@ -107,7 +107,7 @@ def test_every_option_is_explained_in_chinese(tmp_path: Path) -> None:
         (("sim", "--gallery", "x", "--seed", "3"), 2, "--seed: not with --gallery"),
         (("sim", "--bugs", "-o", "json"), 2, "--output: not with --bugs"),
         (("sim", "--bugs", "--no-drills", "--gallery", "x"), 2, "--no-drills, --gal"),
-        (("status", "--lang", "zh"), 4, "没有实验 default"),
+        (("status", "--lang", "zh"), 4, "没有实验环境 default"),
     ],
 )
 def test_error_prints_a_message_and_a_hint_and_sets_the_exit_code(
@@ -142,7 +142,7 @@ def test_unknown_command_or_flag_is_a_usage_error(tmp_path: Path) -> None:
 
 def test_environment_variables_select_the_lab_and_language(tmp_path: Path) -> None:
     process = labctl(tmp_path, "status", LABCTL_LAB="mine", LABCTL_LANG="zh")
-    assert "没有实验 mine" in process.stderr
+    assert "没有实验环境 mine" in process.stderr
     process = labctl(tmp_path, "status", "--lab", "other", LABCTL_LAB="mine")
     assert "there is no lab other" in process.stderr
 

@@ -12,15 +12,16 @@ CHECKED_PATHS = ("labctl", "conf", "docs", "README.zh-CN.md")
 SUFFIXES = {".md", ".txt", ".yaml", ".yml", ".js", ".html", ".svg"}
 
 # 多数派 is a majority, and a quorum need not be one; 实验室 is a room;
-# 配方 is a formula for food or medicine.
+# 配方 is a formula for food or medicine; 录像 is a video.
 PREFERRED_TERMS = {
-    "实验室": "实验",
+    "实验室": "实验环境",
+    "录像": "记录",
     "仲裁端口": "quorum 端口",
     "仲裁服务器": "服务器",
     "配方": "协调模式",
 }
 FIXED_TRANSLATIONS = {
-    r"\brecordings?\b": "录像",
+    r"\brecordings?\b": "记录",
     r"(?<=[a-z] )quorums?\b(?! (?:port|and election|protocol|connections))": "法定人数",
 }
 
@@ -55,7 +56,7 @@ def test_the_manual_says_server_or_znode() -> None:
 
 def test_discouraged_term_is_reported_with_file_and_line() -> None:
     assert discouraged_terms("page.yaml", "en: end\nzh: 结束实验室\n") == [
-        "page.yaml:2: 实验室 → 实验"
+        "page.yaml:2: 实验室 → 实验环境"
     ]
 
 
