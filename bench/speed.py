@@ -37,7 +37,7 @@ _SUMMARY_ROWS = {
     "latency": "one set at a time: p50",
 }
 _SUMMARY = (
-    "Compared with Apache ZooKeeper on one machine, they handle about {writes} times as"
+    "Compared with Apache ZooKeeper on one machine, ours handle about {writes} times as"
     " many pipelined writes, and need {memory} times the memory when idle. A client"
     " that waits for each write is slower: a write takes about {latency} times as long"
     " ([method and figures](docs/design/performance.md)).",
