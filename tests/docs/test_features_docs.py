@@ -23,13 +23,13 @@ TITLE = ("# Compatibility with ZooKeeper", "# 与 ZooKeeper 的兼容性")
 INTRO = (
     "Our server has the features of ZooKeeper 3.9, except as listed here. It uses the "
     "same protocols and files, so it can join an ensemble of Java servers. kazoo, the "
-    "Java and C clients and `zkCli.sh` work unmodified.\n\n"
+    "Java and C clients, `zkCli.sh` and `zkServer.sh status` work unmodified.\n\n"
     "[DIVERGENCES.md](../../node/DIVERGENCES.md) has the smaller differences, and "
     "[Settings](settings.md) every key of `zoo.cfg`. "
     "[An index](../../tests/docs/features.txt) lists every feature with its tests.",
     "除本页所列之外，本服务器具备 ZooKeeper 3.9 的各项功能。两者的协议和文件格式相同，"
     "所以它可以加入 Java 服务器组成的集群。kazoo、Java 和 C 客户端以及 `zkCli.sh` "
-    "都无需修改即可使用。\n\n"
+    "和 `zkServer.sh status` 都无需修改即可使用。\n\n"
     "细节差别见 [DIVERGENCES.md](../../node/DIVERGENCES.md)，`zoo.cfg` 的每个键见"
     "[设置](settings.zh.md)，全部功能及其测试见[索引](../../tests/docs/features.txt)。",
 )
