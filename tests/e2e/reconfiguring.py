@@ -7,7 +7,7 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from kazoo.client import KazooClient
-from kazoo.exceptions import ConnectionLoss
+from kazoo.exceptions import BadVersionError, ConnectionLoss
 
 from tools.harness.ensemble import LOOPBACK, Ensemble, Launcher, Server
 from tools.harness.kazoos import BackgroundWriter, connected, written_numbers
@@ -106,6 +106,9 @@ def _change_members(
         assert second is not None
         writer.wait_for_more(servers, 10)
         third = next(server for server in reversed(others) if server is not second)
-        client.retry(client.reconfig, None, str(third.sid), None)
+        config, _ = client.retry(client.get, "/zookeeper/config")
+        version = int(config.rpartition(b"version=")[2], 16)
+        with suppress(BadVersionError):  # the first try succeeded, but lost its reply
+            client.retry(client.reconfig, None, str(third.sid), None, version)
         writer.wait_for_more(servers, 10)
     return first, second, third
