@@ -35,7 +35,8 @@ $(CONDA_PACKAGES:%=.venv/%/ready):
 # Debian testing's Docker, for tests/docker/current-engine. Needs root and mmdebstrap.
 .venv/current-docker/ready:
 	rm -rf $(@D)
-	mmdebstrap --variant=extract --include=docker.io,docker-cli,docker-buildx,docker-compose \
+	mmdebstrap --variant=extract \
+	  --include=docker.io,docker-cli,docker-buildx,docker-compose,dash,iproute2 \
 	  --aptopt="$$(apt-config dump Acquire::Check-Valid-Until)" \
 	  testing $(@D) http://deb.debian.org/debian
 	ln -s /etc/alternatives/iptables /etc/alternatives/ip6tables $(@D)/usr/sbin/
