@@ -126,5 +126,5 @@ def test_example_diffs_in_contributing_md_work_when_applied(user, tmp_path):
 
     labctl("up")
     assert labctl("where").strip().endswith("labs/default")
-    assert "显示实验的文件在哪里" in labctl("where", "--help", "--lang", "zh")
+    assert "显示实验环境的文件在哪里" in labctl("where", "--help", "--lang", "zh")
     assert "set back by 70 ms" in labctl("explain", "Time went back by 70 ms")
