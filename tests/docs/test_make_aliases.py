@@ -34,4 +34,4 @@ def test_released_benchmark_target_runs_its_suite(target, suite):
 
 
 def test_stories_runs_the_slow_tests():
-    assert " -m slow tests --help" in last_command("stories")
+    assert " -m slow --help" in last_command("stories")
