@@ -36,7 +36,7 @@ $(CONDA_PACKAGES:%=.venv/%/ready):
 .venv/current-docker/ready:
 	rm -rf $(@D)
 	mmdebstrap --variant=extract \
-	  --include=docker.io,docker-cli,docker-buildx,docker-compose,dash,iproute2 \
+	  --include=docker.io,docker-cli,docker-buildx,docker-compose,dash,iproute2,procps \
 	  --aptopt="$$(apt-config dump Acquire::Check-Valid-Until)" \
 	  testing $(@D) http://deb.debian.org/debian
 	ln -s /etc/alternatives/iptables /etc/alternatives/ip6tables $(@D)/usr/sbin/
