@@ -1,4 +1,5 @@
-# Three quorum servers for people who prefer compose; labctl does not need this.
+# Three quorum servers for people who prefer compose.  They are a lab too: try
+# `labctl status`, `labctl watch` or `labctl kill 2` while they run.
 #   docker compose up --build        (docker-compose 1.29 reads the file as well)
 #   docker compose --profile observers up --build             and two who do not vote
 # The volumes belong to the project, which is named after this folder; the servers say
@@ -12,6 +13,8 @@ x-node: &node
   image: quorumlab:local
   pull_policy: never
   restart: "no"
+  labels:
+    quorumlab.compose: ${LABCTL_LAB:-default}
 
 x-environment: &environment
   ZOO_SERVERS: >-
@@ -23,6 +26,12 @@ x-environment: &environment
   ZOO_INIT_LIMIT: "10"
   ZOO_SYNC_LIMIT: "5"
   ZOO_4LW_COMMANDS_WHITELIST: "*"
+  # For labctl.  Whoever has the token and reaches port 8080 can inject faults.
+  QUORUMLAB_TOKEN: ${QUORUMLAB_TOKEN:-compose}
+  ZOO_CFG_EXTRA: >-
+    quorumlab.lab=${LABCTL_LAB:-default}
+    quorumlab.events=/data/events.jsonl
+    quorumListenOnAllIPs=true
 
 services:
   zoo1:

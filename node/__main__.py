@@ -74,7 +74,7 @@ async def serve(config: Config, client_sockets: Sequence[socket.socket] = ()) ->
         config.extra.get("quorumlab.events", ""),
         config.extra.get("quorumlab.lab", ""),
         config.my_id,
-        os.environ.get("QUORUMLAB_BOOT", f"{os.getpid():x}"),
+        os.environ.get("QUORUMLAB_BOOT", os.urandom(4).hex()),
     )
     gc.disable()  # a tree that is read back is all new, and has no cycles
     try:

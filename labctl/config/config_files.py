@@ -25,6 +25,7 @@ from node.properties import PropertiesError, parse_properties
 
 IMAGE = f"quorumlab/node:{VERSION}"  # what `labctl up` builds
 CONTAINER_CLIENT = 2181  # inside every container
+VOLUME_EVENTS = "/data/events.jsonl"
 
 # Settings that depend on where a node runs: folders, ports and addresses.
 PER_NODE_KEYS = (
@@ -51,6 +52,10 @@ def zoo_cfg(topology: Topology, node: Node, folder: Path) -> str:
         node = node._replace(data_dir="/data", client=CONTAINER_CLIENT, admin=8080)
         addresses = []
         events = "stderr"
+        if topology.runtime == "docker":
+            events = VOLUME_EVENTS
+            # `docker network connect` may give a running server another address.
+            addresses = ["quorumListenOnAllIPs=true"]
     else:
         addresses = [f"clientPortAddress={LOOPBACK}", f"admin.serverAddress={LOOPBACK}"]
         addresses += optional_address_lines(overrides)

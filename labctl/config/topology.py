@@ -19,6 +19,7 @@ FORMAT_VERSION = 2
 PYTHON, JAVA = "python", "java"
 VOTER, OBSERVER = "participant", "observer"
 SIM = "sim"  # the runtime in virtual time
+COMPOSE = "compose"  # containers that `docker compose up` has made of our file
 MAX_NODES_UNCONFIRMED = 9  # more nodes than this need confirmation
 TICK_MS = 2000  # these three as in ZooKeeper's own sample
 INIT_LIMIT = 10
@@ -40,6 +41,7 @@ class Traits(NamedTuple):
 
 _TRAITS = {
     "docker": Traits(),
+    COMPOSE: Traits(),
     "swarm": Traits(),
     "kubernetes": Traits(forwarded=True),
     "process": Traits(local=True),
@@ -87,10 +89,10 @@ class Topology(NamedTuple):
     """The description of a lab, as stored in `lab.json`."""
 
     lab: str
-    runtime: str  # process | docker | swarm | kubernetes | sim
+    runtime: str  # process | docker | compose | swarm | kubernetes | sim
     nodes: tuple[Node, ...]
     base_port: int  # 0: the article's ports
-    source: str  # "" when generated, else the glob of configuration files
+    source: str  # "" when generated, else a glob of zoo.cfg files, or a project
     files: Mapping[int, str] = {}  # sid -> the article's file, for --config
     sync_limit_s: float = 10.0  # how long a silent learner counts as alive
     dynamic: bool = False  # its members can change while it runs (reconfigEnabled)

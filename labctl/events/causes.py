@@ -13,7 +13,8 @@ from node import events, fault_events
 from node.events import Record
 
 _RECEIVE_EVENTS = (events.NotificationReceived, events.PacketReceived)
-_HEAL_EVENTS = (lab_events.FaultHealed, fault_events.LinkFaultCleared)
+_LOSS_EVENTS = (events.LeaderLost, events.LearnerLost, events.PeerLost)
+_AFTEREFFECT_MS = 10_000  # a fault that ended longer ago breaks no connection
 
 
 def latest_cause(
@@ -26,7 +27,8 @@ def latest_cause(
     if (fault := client_fault_cause(records, index)) is not None:
         return fault
     causes = [cause for cause in listed_causes if cause < index]
-    if not causes:
+    event = records[index].event
+    if not causes or (isinstance(event, events.NodeStopped) and not event.exit_code):
         return inferred_cause(records, index)
     unblock_index = unblocking_event(records, max(causes), index)
     return max(causes) if unblock_index is None else unblock_index
@@ -69,19 +71,79 @@ def inferred_cause(records: Sequence[Record], index: int) -> int | None:
     is_cause = _node_cause_filter(record) or _fault_cause_filter(record)
     if is_cause is None:
         return None
-    healed_ids: set[str] = set()
+    ended_ms: dict[object, float] = {}  # of the faults, pauses and downtimes so far
+    was_connected = False  # later than the candidate, so that did not break it
     fallback = None  # a fault that was healed by then, if nothing else explains it
     for prior_index in range(index - 1, -1, -1):
-        event = records[prior_index].event
-        if isinstance(event, _HEAL_EVENTS):
-            healed_ids.add(event.fault.partition(">")[0])
-        if not is_cause(records[prior_index]):
+        prior = records[prior_index]
+        was_connected = was_connected or _makes_connection(prior, record)
+        ended_ms |= dict.fromkeys(_ended_states(prior), prior.at_ms)
+        if not is_cause(prior):
             continue
-        if not (isinstance(event, lab_events.FaultSet) and event.fault in healed_ids):
+        over_ms = ended_ms.get(_begun_state(prior))
+        if _is(record, *_LOSS_EVENTS) and _is_stale(
+            prior, record, over_ms, was_connected=was_connected
+        ):
+            continue
+        if over_ms is None or not _is(prior, lab_events.FaultSet):
             return prior_index
         if fallback is None:
             fallback = prior_index
     return fallback
+
+
+def _is_stale(
+    candidate: Record, loss: Record, over_ms: float | None, *, was_connected: bool
+) -> bool:
+    """Return whether a disturbance was over too early to explain a lost connection."""
+    if _is(candidate, lab_events.NodeResumed):
+        over_ms = candidate.at_ms
+    elif _begun_state(candidate) and over_ms is None:
+        return False
+    if was_connected or over_ms is None or _is(candidate, lab_events.NodeEnded):
+        return was_connected
+    return loss.at_ms - over_ms > _AFTEREFFECT_MS
+
+
+def _begun_state(record: Record) -> object:
+    """Identify the lasting disturbance that a record begins; None if it begins none."""
+    match record.event:
+        case lab_events.FaultSet(fault=name):
+            return name
+        case lab_events.NodePaused(sid=sid):
+            return "paused", sid
+        case lab_events.NodeEnded(sid=sid):
+            return "down", sid
+        case _:
+            return None
+
+
+def _ended_states(record: Record) -> list[object]:
+    match record.event:
+        case (
+            lab_events.FaultHealed(fault=name)
+            | fault_events.LinkFaultCleared(fault=name)
+        ):
+            return [name.partition(">")[0]]
+        case lab_events.NodeResumed(sid=sid):
+            return [("paused", sid)]
+        case events.NodeStarted():
+            return [("down", record.node), ("paused", record.node)]
+        case _:
+            return []
+
+
+def _makes_connection(record: Record, loss: Record) -> bool:
+    """Return whether a record shows the lost connection at work."""
+    match loss.event, record.event:
+        case (
+            (events.LeaderLost(leader=lost), events.UpToDate(leader=peer))
+            | (events.LearnerLost(sid=lost), events.LearnerSynced(sid=peer))
+            | (events.PeerLost(sid=lost), events.PeerConnected(sid=peer))
+        ):
+            return (record.node, peer) == (loss.node, lost)
+        case _:
+            return False
 
 
 def unblocking_event(records: Sequence[Record], sent: int, received: int) -> int | None:
@@ -99,9 +161,13 @@ def unblocking_event(records: Sequence[Record], sent: int, received: int) -> int
 
 
 def _fault_cause_filter(record: Record) -> Callable[[Record], bool] | None:
-    """Return a predicate for the cause of a resume or a link fault event."""
+    """Return a predicate for the cause of a start, stop, resume or link fault."""
     match record.event:
-        case lab_events.NodeResumed(sid=sid):
+        case events.NodeStarted():
+            return lambda r: _starts(r, record.node)
+        case events.NodeStopped(exit_code=0):
+            return lambda r: _is(r, lab_events.NodeEnded) and r.event.sid == record.node
+        case lab_events.NodeResumed(sid=sid, outside=""):
             return lambda r: _is(r, lab_events.NodePaused) and r.event.sid == sid
         case fault_events.LinkFaultCleared(fault=name, why="time-up"):
             name = name.partition(">")[0]
@@ -111,7 +177,7 @@ def _fault_cause_filter(record: Record) -> Callable[[Record], bool] | None:
             | fault_events.LinkFaultCleared()
             | fault_events.MessageDelivered()
         ):
-            return lambda r: _is(r, lab_events.VerbGiven)
+            return lambda r: _is(r, lab_events.VerbGiven) or _starts(r, record.node)
         case _:
             return None
 
@@ -120,8 +186,6 @@ def _node_cause_filter(record: Record) -> Callable[[Record], bool] | None:
     """Return a predicate for the cause of a node's event; None if it has none."""
     own_sid = record.node
     match record.event:
-        case events.NodeStarted():  # by the last command that acted on it
-            return lambda r: _is(r, lab_events.VerbGiven) and own_sid in r.event.nodes
         case (
             events.LeaderLost(leader=sid, why=why)
             | events.LearnerLost(sid=sid, why=why)
@@ -159,6 +223,13 @@ def _is(record: Record, *kinds: type) -> bool:
     return isinstance(record.event, kinds)
 
 
+def _starts(record: Record, sid: int) -> bool:
+    """Return whether the record is a command on this node, or an outside start."""
+    if isinstance(record.event, lab_events.NodeStartedOutside):
+        return record.event.sid == sid
+    return _is(record, lab_events.VerbGiven) and sid in record.event.nodes
+
+
 def _sets_vote(record: Record) -> bool:
     """Count the move to LOOKING too: Java may send a vote before it logs it."""
     if isinstance(record.event, events.StateChanged):
@@ -182,6 +253,8 @@ def _unblocks(record: Record, pair: tuple[int, int]) -> bool:
             return (record.node, to) == pair
         case lab_events.NodeResumed(sid=sid):
             return sid in pair
+        case lab_events.FaultHealed():
+            return lab_events.disconnected_node(record.event) in pair
         case _:
             return False
 

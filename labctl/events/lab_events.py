@@ -4,7 +4,12 @@ Node 0 is the lab. Its events are recorded among those of the nodes, so that a p
 or `why` can say "because you cut this link".
 """
 
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
+
+if TYPE_CHECKING:
+    from node.events import Record
+
+_NETWORK_FAULT = "net-n"  # with a node's id: its container has left the lab's network
 
 
 class LabOpened(NamedTuple):
@@ -44,22 +49,33 @@ class JavaStarted(NamedTuple):
 
 
 class NodeEnded(NamedTuple):
-    """The lab ended a node's process."""
+    """A node's process ended."""
 
     sid: int
     how: str  # terminated | killed | unsynced-lost | died
+    # If labctl did not end it: killed | stopped | removed | out-of-memory | failed |
+    # gone | unknown
+    outside: str = ""
+
+
+class NodeStartedOutside(NamedTuple):
+    """A node was started, but not by labctl."""
+
+    sid: int
 
 
 class NodePaused(NamedTuple):
-    """The lab paused a node."""
+    """A node was paused."""
 
     sid: int
+    outside: str = ""  # if labctl did not do it: timed | estimated
 
 
 class NodeResumed(NamedTuple):
-    """The lab resumed a node."""
+    """A node was resumed."""
 
     sid: int
+    outside: str = ""  # if labctl did not do it: timed | estimated
 
 
 class NodeWiped(NamedTuple):
@@ -84,7 +100,7 @@ class FaultHealed(NamedTuple):
     """A fault was healed, or expired."""
 
     fault: str
-    why: str  # asked | time-up | node-gone
+    why: str  # asked | time-up | node-gone | outside
 
 
 class ClientDid(NamedTuple):
@@ -138,3 +154,42 @@ LAB_EVENTS: dict[str, Any] = {
     for name, kind in list(globals().items())
     if isinstance(kind, type) and issubclass(kind, tuple)
 }
+
+
+def is_lab_event(event: object) -> bool:
+    """Return whether the lab recorded this event, rather than a node."""
+    return type(event).__name__ in LAB_EVENTS
+
+
+def network_fault(sid: int, peers: tuple[int, ...]) -> FaultSet:
+    """Return the fault that stands for `docker network disconnect`."""
+    links = [f"{sid}>{peer}" for peer in peers] + [f"{peer}>{sid}" for peer in peers]
+    return FaultSet(f"{_NETWORK_FAULT}{sid}", "unplug", (sid,), tuple(links), "", 0)
+
+
+def disconnected_node(event: object) -> int | None:
+    """Return the node whose `network_fault` this event sets or heals, if any."""
+    if isinstance(event, FaultSet | FaultHealed):
+        number = event.fault.removeprefix(_NETWORK_FAULT)
+        return int(number) if number.isdecimal() else None
+    return None
+
+
+def is_outside(event: object) -> bool:
+    """Return whether labctl has only observed this event, and did not cause it."""
+    match event:
+        case NodeEnded() | NodePaused() | NodeResumed():
+            return bool(event.outside)
+        case FaultHealed(why="asked"):
+            return False
+        case NodeStartedOutside() | FaultHealed(why="outside"):
+            return True
+        case _:
+            return disconnected_node(event) is not None
+
+
+def subject_of(record: "Record") -> int | None:
+    """Return the node that published a record, or whose process or network it names."""
+    if not is_lab_event(record.event):
+        return record.node
+    return getattr(record.event, "sid", disconnected_node(record.event))

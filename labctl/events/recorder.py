@@ -60,11 +60,24 @@ class Recorder:
     def append(self, event: Any, seq: int, at_ms: float, src: str, *cause: str) -> str:
         """Append an event with a given time, unless the lab is gone; return its id."""
         name = f"{LAB}.{self.boot}.{seq}"
-        record = Record(name, self.lab, LAB, self.boot, seq, at_ms, cause, src, event)
+        self.store(
+            Record(name, self.lab, LAB, self.boot, seq, at_ms, cause, src, event)
+        )
+        return name
+
+    def dated(self, event: Any, at_ms: float) -> Record:
+        """Return the record of an event that happened earlier, without storing it."""
+        seq = next(self.numbers)
+        name = f"{LAB}.{self.boot}.{seq}"
+        return Record(
+            name, self.lab, LAB, self.boot, seq, round(at_ms, 3), (), "", event
+        )
+
+    def store(self, record: Record) -> None:
+        """Append a record, unless the lab is gone."""
         line = encode(record).encode() + b"\n"
         with contextlib.suppress(FileNotFoundError):
             append_lines(self.folder / FILE, line, durable=self.durable)
-        return name
 
 
 def pending_since_ms(folder: Path) -> float:

@@ -37,7 +37,8 @@ def settled(cluster: ClusterState, blocked: LinkSet = NO_BLOCKED_LINKS) -> bool:
 
 def blocked_links(cluster: ClusterState) -> LinkSet:
     """Return the one-way links that the active faults block."""
-    cuts = [f for f in cluster.faults.values() if f.kind in ("cut", "partition")]
+    kinds = ("cut", "partition", "unplug")
+    cuts = [fault for fault in cluster.faults.values() if fault.kind in kinds]
     links = [link.split(">") for fault in cuts for link in fault.links]
     return frozenset((int(source), int(target)) for source, target in links)
 

@@ -4,9 +4,12 @@ from collections.abc import Container, Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
 
 from labctl.config.fault_ledger import CLIENT_FAULTS, CONTAINER_FAULTS, Ledger
+from labctl.events.lab_events import network_fault
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.spent_faults import used_up_client_faults
 from labctl.runtimes.base import PAUSED, UP
+
+NETWORK = "network"  # in place of a command: somebody disconnected the container
 
 
 class FaultRow(NamedTuple):
@@ -48,7 +51,10 @@ def fault_rows(lab: OpenLab) -> list[FaultRow]:
     rows: list[FaultRow] = []
     fault_reports = []
     for sid in lab.topology.sids:
-        condition = lab.condition(sid)
+        run = lab.runtime.process_state(sid)
+        condition = run.condition
+        if run.is_disconnected:
+            rows += _network_rows(sid, lab.topology.sids)
         if condition == PAUSED:
             rows.append(_pause_row(ledger, sid))
         commands_by_kind = ledger.all_commands_for(sid)
@@ -102,6 +108,16 @@ def _merge_fault(name: str, rows: Sequence[FaultRow]) -> Fault:
 
 def _creation_order(name: str) -> tuple[int, str]:
     return (int(name[1:]) if name[1:].isdecimal() else 1 << 30, name)
+
+
+def _network_rows(sid: int, sids: Iterable[int]) -> Iterator[FaultRow]:
+    name = network_fault(sid, ()).fault
+    row = FaultRow(name, sid, NETWORK, "unplug", "", None, name, action="unplug")
+    yield row
+    for peer in sids:
+        if peer != sid:
+            yield row._replace(to=peer, action="cut")
+            yield row._replace(to=peer, action="cut", inbound=True)
 
 
 def _pause_row(ledger: Ledger, sid: int) -> FaultRow:

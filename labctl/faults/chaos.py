@@ -249,7 +249,7 @@ def _end_step(lab: OpenLab, monitor: EventMonitor, step: ChaosStep) -> None:
             monitor.set_paused(sid, paused=False)
             monitor.note(sid, Text("NodeResumed"), Text("NodeResumed.alone"))
     elif lab.condition(sid) == DOWN:
-        lab.runtime.start(sid)
+        lab.start_node(sid)
         monitor.expect_running(sid)
 
 
@@ -260,5 +260,5 @@ def _heal_all(lab: OpenLab, monitor: EventMonitor) -> None:
     for sid in lab.topology.sids:
         monitor.set_paused(sid, paused=False)
         if lab.condition(sid) == DOWN:
-            lab.runtime.start(sid)
+            lab.start_node(sid)
             monitor.expect_running(sid)

@@ -12,10 +12,15 @@ from labctl.config.fault_ledger import CONTAINER_FAULTS, Entry, Ledger
 from labctl.console.console import Console
 from labctl.errors import PARTLY, USAGE, LabError
 from labctl.events.lab_events import FaultHealed, FaultSet
-from labctl.faults.active import fault_rows
+from labctl.faults.active import NETWORK, FaultRow, fault_rows
 from labctl.faults.grammar import Delay, Link
 from labctl.faults.signals import resume_process
 from labctl.i18n.text import Text
+from labctl.lab.fault_sync import (
+    apply_container_faults,
+    reapply_container_faults,
+    reconcile_faults,
+)
 from labctl.lab.open_lab import OpenLab, open_lab
 from labctl.runtimes.base import PAUSED, UP
 from labctl.shipped import python
@@ -74,7 +79,7 @@ def inject(lab: OpenLab, fault: FaultSet, command: str, bodies: BodiesByNode) ->
         for sid in lab.nodes(*conditions, among=bodies):
             reached_sids.append(sid)
             if in_containers:
-                apply_container_faults(lab, [sid])
+                apply_container_faults(lab.runtime, [sid])
             else:
                 lab.admin.send(sid, command, bodies[sid])
     except LabError as error:
@@ -127,7 +132,12 @@ def _clear_on_node(
     A container's faults are set all at once, so those in `healing` must be left out.
     """
     if command == CONTAINER_FAULTS:
-        apply_container_faults(lab, [sid], without={name, *healing})
+        apply_container_faults(lab.runtime, [sid], without={name, *healing})
+    elif command == NETWORK:
+        if lab.runtime.process_state(sid).is_disconnected:
+            healed = FaultHealed(name, "asked")
+            lab.record_action(healed, lambda: lab.runtime.reconnect(sid))
+            reapply_container_faults(lab.runtime)  # its address may be new
     elif lab.condition(sid) == UP:
         lab.admin.clear(sid, command, name)
 
@@ -160,35 +170,6 @@ def adapt_to_java(lab: OpenLab, spec: LinkFaultSpec) -> LinkFaultSpec:
     return spec
 
 
-def apply_container_faults(
-    lab: OpenLab, sids: Iterable[int], without: Collection[str] = ()
-) -> None:
-    """Apply the ledger's network and resource faults to these nodes' containers.
-
-    `without` names faults, or links such as `f1>3`, that are being undone.
-    """
-    entries = [
-        entry
-        for entry in Ledger(lab.folder)
-        if not entry.has_expired and entry.id not in without
-    ]
-    for sid in lab.nodes(UP, PAUSED, among=sids):
-        impairments = [
-            impairment
-            for entry in entries
-            for impairment in entry.commands_of(sid).get(CONTAINER_FAULTS, [])
-            if impairment["id"] not in without
-        ]
-        lab.runtime.impair(sid, impairments)
-
-
-def reapply_container_faults(lab: OpenLab) -> None:
-    """Reapply all container faults after a start, since addresses may change."""
-    parts = (part for entry in Ledger(lab.folder) for part in entry.commands.values())
-    if any(CONTAINER_FAULTS in part for part in parts):
-        apply_container_faults(lab, lab.topology.sids)
-
-
 def heal(lab: OpenLab, names: Sequence[str], why: str = "asked") -> None:
     """Heal these faults; a node that one of them paused is resumed."""
     ledger = Ledger(lab.folder)
@@ -205,20 +186,25 @@ def heal(lab: OpenLab, names: Sequence[str], why: str = "asked") -> None:
             elif lab.condition(sid) == PAUSED:
                 resume_process(lab, sid)
                 resumed_sids.append(sid)
-                reconcile_faults(lab, sid, healing=names)
+                reconcile_faults(Ledger(lab.folder), lab.admin, sid, healing=names)
         except LabError as error:
             errors.append(error)
             if command or sid not in resumed_sids:
                 stuck_sids[name].add(sid)
     for name, sids in stuck_sids.items():
         ledger.keep_on(name, sids)
-        if not sids:
+        if not sids and name not in _network_faults(rows):
             lab.record_event(FaultHealed(name, why))
     for name, sids in stuck_sids.items():
         if sids:
             raise _stuck_error(lab, errors[0], name, sids)
     if errors:
         raise LabError(errors[0].message, errors[0].hint, PARTLY)
+
+
+def _network_faults(rows: Iterable[FaultRow]) -> set[str]:
+    """Return the disconnections, whose end is recorded as they are healed."""
+    return {row.fault for row in rows if row.command == NETWORK}
 
 
 def heal_links(lab: OpenLab, links: Collection[Link]) -> None:
@@ -237,32 +223,11 @@ def heal_links(lab: OpenLab, links: Collection[Link]) -> None:
         else:
             ledger.drop_command(row.fault, row.sid, row.part_id)
     remaining = {row.fault for row in fault_rows(lab)}
-    for name in sorted({row.fault for row in rows} - remaining):
+    for name in sorted({row.fault for row in rows} - remaining - _network_faults(rows)):
         ledger.drop(name)
         lab.record_event(FaultHealed(name, "asked"))
     if errors:
         raise errors[0]
-
-
-def reconcile_faults(lab: OpenLab, sid: int, healing: Collection[str] = ()) -> None:
-    """Send a node the fault changes that it missed while it was unreachable."""
-    ledger = Ledger(lab.folder)
-    ledger_ids = {entry.id for entry in ledger if entry.id not in healing}
-    active = lab.admin.active_faults(sid) or {}
-    for command, faults in active.items():
-        for fault in faults:
-            if _fault_id(fault) not in ledger_ids:
-                lab.admin.clear(sid, command, str(fault.get("id", "")))
-    for command, bodies in ledger.commands_for(sid).items():
-        names = {fault.get("id") for fault in active.get(command, [])}
-        wanted = [body for body in bodies if _fault_id(body) not in healing]
-        if missing := [body for body in wanted if body.get("id") not in names]:
-            lab.admin.send(sid, command, missing)
-
-
-def _fault_id(command: Mapping[str, Any]) -> str:
-    """Return the fault that a node's command belongs to: `f1` for `f1>3`."""
-    return str(command.get("id", "")).partition(">")[0]
 
 
 def _link_commands(name: str, spec: LinkFaultSpec, java: Sequence[int]) -> BodiesByNode:
@@ -323,4 +288,4 @@ def expire_fault(lab: OpenLab, entry: Entry) -> None:
         resume_process(lab, sid)
     lab.recorder.record(FaultHealed(entry.id, "time-up"))
     for sid in paused:
-        reconcile_faults(lab, sid)
+        reconcile_faults(Ledger(lab.folder), lab.admin, sid)

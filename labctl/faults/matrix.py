@@ -32,7 +32,11 @@ class LinkMatrix(Result):
         console.print(Text("net.head"))
         console.show(self._table(console))
         console.print(Text("net.legend"))
-        if not any(row.command == CLIENT_FAULTS for row in self.rows):
+        if unplugged := {row.sid for row in self.rows if row.action == "unplug"}:
+            console.print(
+                Text("net.clients.cut-off", {"nodes": tuple(sorted(unplugged))})
+            )
+        elif not any(row.command == CLIENT_FAULTS for row in self.rows):
             console.print(Text("net.clients"))
         print_faults(console, merge_rows(self.rows))
 

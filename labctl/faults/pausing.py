@@ -14,10 +14,10 @@ from labctl.events.lab_events import FaultHealed, FaultSet
 from labctl.faults.inject import (
     deadline,
     next_fault_id,
-    reconcile_faults,
     schedule_expiry,
 )
 from labctl.faults.signals import pause_process, resume_process
+from labctl.lab.fault_sync import reconcile_faults
 from labctl.lab.open_lab import OpenLab
 from labctl.runtimes.base import PAUSED
 
@@ -61,7 +61,7 @@ def resume_node(lab: OpenLab, sid: int) -> None:
     resume_process(lab, sid)
     forget_pause(lab, sid)
     with suppress(LabError):  # it may be busy: `status` shows what is active
-        reconcile_faults(lab, sid)
+        reconcile_faults(Ledger(lab.folder), lab.admin, sid)
 
 
 def forget_pause(lab: OpenLab, sid: int) -> None:

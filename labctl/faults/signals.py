@@ -39,9 +39,13 @@ def end_process(lab: OpenLab, sid: int, *, graceful: bool) -> None:
 
 def _send(lab: OpenLab, signal: Callable[[int], None], sid: int, result: str) -> None:
     """Signal a node. An engine may act and then fail, so the node's state decides."""
+    run = lab.runtime.process_state(sid)
     try:
         signal(sid)
     except LabError:
         limit_s = _EXIT_LIMIT_S if result == DOWN else 0.0
         if not wait_until(lambda: lab.condition(sid) == result, limit_s):
             raise
+    if result == PAUSED:  # a process stops only once it is scheduled
+        wait_until(lambda: lab.condition(sid) != UP, _EXIT_LIMIT_S, 0.005)
+    lab.observer.expect(sid, result, run)

@@ -10,9 +10,10 @@ from typing import Any
 
 import h11
 
+from labctl.config.fault_ledger import token
 from labctl.config.topology import Node, Topology
 from labctl.errors import CONFLICT, ENVIRONMENT, LabError
-from labctl.runtimes.base import Runtime
+from labctl.runtimes.base import UP, Runtime
 from labctl.system import clock
 
 TIMEOUT_S = 5.0
@@ -171,3 +172,13 @@ class AdminClient:
                 if clock.monotonic() >= deadline or not self.is_up(sid):
                     raise
             clock.sleep(_POLL_S)
+
+
+def admin_client(runtime: Runtime) -> AdminClient:
+    """Return the client of a lab's AdminServers."""
+    return AdminClient(
+        runtime.topology,
+        token(runtime.folder),
+        lambda sid: runtime.process_state(sid).condition == UP,
+        transport_of(runtime),
+    )

@@ -4,8 +4,9 @@ Records of several nodes are merged by their time; a short hold-back lets a
 slower file catch up, so that a cause is narrated before its effect.
 """
 
-from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
+from math import inf
 from typing import NamedTuple
 
 from labctl.config.topology import Topology
@@ -19,11 +20,12 @@ from labctl.events.cluster_state import (
     with_node_down,
     with_pause,
 )
-from labctl.events.lab_events import NodeAdded
+from labctl.events.lab_events import NodeAdded, NodeEnded, is_lab_event, is_outside
 from labctl.events.order import ReorderBuffer
 from labctl.events.recording import decode_line
 from labctl.events.states import LEADING, LOOKING
 from labctl.i18n.text import Text
+from labctl.lab.observer import Observer
 from labctl.lab.status import NodeView, groups_of
 from labctl.lab.wire_tap import Wiretap
 from labctl.narration.narrator.java import JavaLog
@@ -36,12 +38,16 @@ from node.events import (
     LeaderLost,
     LeadershipLost,
     LearnerLost,
+    NodeStarted,
+    NodeStopped,
+    PeerLost,
     Record,
 )
 
 _REORDER_WINDOW_MS = 60.0  # a slower stream may still deliver earlier events
 _POLL_S = 0.02
 _LIVENESS_CHECK_S = 0.25
+_CAUSE_WAIT_MS = 3000.0  # an engine reports an exit later than the peers notice it
 
 Tails = dict[int, LineTail]  # of each node
 ShowLine = Callable[[Line, Record | None], None]  # None: the lab's own line
@@ -54,9 +60,12 @@ class StartPoint(NamedTuple):
     cluster: ClusterState
     views: Sequence[NodeView] = ()  # the nodes' answers, if the state is made of them
     known: Collection[str] = ()  # the records' ids, if it is made of those
+    lab_tail: LineTail | None = None  # of the lab's own events
 
     def includes(self, record: Record) -> bool:
         """Return whether the initial state already includes this event."""
+        if self.views and is_lab_event(record.event):
+            return not is_outside(record.event)  # a command narrates its own actions
         return record.id in self.known or any(
             (view.node.sid, view.run.boot) == (record.node, record.boot)
             and record.seq <= view.answer.seq
@@ -70,7 +79,8 @@ class Hooks(NamedTuple):
 
     show: ShowLine = lambda _line, _record: None
     on_record: Callable[[Record], None] = lambda _record: None
-    on_exit: Callable[[int], None] = lambda _sid: None  # a node ended by itself
+    on_exit: Callable[[int], None] = lambda _sid: None  # a simulated node ended
+    observer: Observer | None = None  # of real nodes
     is_gone: Callable[[], bool] = lambda: False  # the lab was taken down
     # For nodes that only answer `srvr`.
     poll_eventless: Callable[[], Mapping[int, NodeState]] = dict
@@ -98,6 +108,7 @@ class EventMonitor:
         self.elections = 0  # how many times a voter began to vote
         self.losses: dict[int, Record] = {}  # the first that each node reported
         self.next_check_s = 0.0
+        self.checked: set[str] = set()  # ids of starts and of outside actions
 
     def add_listener(self, listener: ShowLine) -> None:
         """Pass every line to this function too."""
@@ -140,7 +151,7 @@ class EventMonitor:
         while True:
             pending_since_ms = self.hooks.pending_since_ms()
             self._read()
-            now_ms = min(clock.now_ms(), pending_since_ms)
+            now_ms = min(clock.now_ms(), pending_since_ms, self._unexplained_since_ms())
             self._release_records(now_ms)
             self.hooks.on_time(now_ms - _REORDER_WINDOW_MS)
             if self.hooks.is_gone():
@@ -178,28 +189,58 @@ class EventMonitor:
 
     def close(self) -> None:
         """Stop monitoring, and close the event streams."""
-        for tail in self.start.tails.values():
+        for tail in self._tails():
             tail.close()
         self.hooks.on_time(float("inf"))
+
+    def _tails(self) -> list[LineTail]:
+        return [*self.start.tails.values(), *filter(None, [self.start.lab_tail])]
+
+    def _unexplained_since_ms(self) -> float:
+        """Return the time of the first event whose cause the observer has yet to find.
+
+        Only a watcher waits for that; a command knows what it has done.
+        """
+        if self.hooks.observer is None or self.start.views:
+            return inf
+        cluster = self.cluster
+        oldest_ms = clock.now_ms() - _CAUSE_WAIT_MS
+        for record in sorted(self.buffer.held, key=lambda record: record.at_ms):
+            if isinstance(record.event, NodeStarted) and record.id not in self.checked:
+                self.checked.add(record.id)
+                with suppress(LabError, OSError):
+                    self.hooks.observer.record()
+                return record.at_ms  # until its findings are read
+            if record.at_ms > oldest_ms and _contradicts(cluster, record):
+                return record.at_ms
+            cluster = advance(cluster, record)
+        return inf
 
     def _read(self) -> None:
         if self.hooks.tap is not None:
             self.hooks.tap.renew()
-        for tail in self.start.tails.values():
-            for line in tail.read():
-                record = decode_line(line)
-                if (
-                    record
-                    and record.lab == self.lab
-                    and not self.start.includes(record)
-                ):
-                    self.buffer.add([record])
+        for tail in self._tails():
+            self._add(filter(None, map(decode_line, tail.read())))
+
+    def _add(self, records: Iterable[Record]) -> None:
+        for record in records:
+            if record.lab != self.lab or self.start.includes(record):
+                continue
+            if is_outside(record.event):
+                if record.id in self.checked:
+                    continue
+                self.checked.add(record.id)
+            self.buffer.add([record])
 
     def _release_records(self, now_ms: float) -> None:
         for record in self.buffer.release(now_ms):
             line = narrate(self.cluster, record)
             if line is not None and self.hooks.java is not None:
                 line = self.hooks.java.attach_log_lines(line, self.cluster, record)
+            if isinstance(record.event, NodeEnded):
+                self.expect_exit(record.event.sid)
+                if line is not None and record.event.outside == "failed":
+                    line = line._replace(why=exit_cause(self.runtime, record.event.sid))
             peer = self.cluster.peers.get(record.node)
             if isinstance(record.event, ElectionStarted) and peer and peer.voter:
                 self.elections += 1
@@ -221,6 +262,9 @@ class EventMonitor:
         self.cluster = self.cluster._replace(
             peers={**self.cluster.peers, **self.hooks.poll_eventless()}
         )
+        if self.hooks.observer is not None:
+            self._add(self.hooks.observer.check())  # a full disk does not store them
+            return
         down_sids = [
             s for s in self.expected if self.runtime.process_state(s).condition == DOWN
         ]
@@ -229,6 +273,20 @@ class EventMonitor:
             self.note(sid, Text("NodeEnded.unasked"), why)
             self.hooks.on_exit(sid)
             self.mark_down(sid)
+
+
+def _contradicts(cluster: ClusterState, record: Record) -> bool:
+    """Return whether a node's event suggests an exit or a resume that is not known."""
+    peer = cluster.peers.get(record.node)
+    if peer is None or is_lab_event(record.event):
+        return False
+    match record.event:
+        case PeerLost(sid=sid, why="closed" | "reset") if sid in cluster.peers:
+            return cluster.peers[sid].up
+        case NodeStopped():
+            return peer.up
+        case _:
+            return peer.paused
 
 
 def eventless_peers(

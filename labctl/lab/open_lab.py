@@ -7,16 +7,18 @@ from pathlib import Path
 from shutil import disk_usage
 from typing import TYPE_CHECKING, Any
 
-from labctl.config.fault_ledger import Ledger, token
+from labctl.config.fault_ledger import Ledger
 from labctl.config.selectors import select
-from labctl.config.topology import Topology, load, save, traits
+from labctl.config.topology import COMPOSE, Topology, load, save, traits
 from labctl.console.console import Console
 from labctl.console.line import STORY, WIRE
 from labctl.errors import NO_MATCH, LabError
-from labctl.events.lab_events import LabOpened, QuorumRuleChanged
+from labctl.events.lab_events import LabOpened, QuorumRuleChanged, network_fault
 from labctl.i18n.quoting import lab_option
 from labctl.i18n.text import Text
-from labctl.lab.admin import AdminClient, transport_of
+from labctl.lab.admin import AdminClient, admin_client
+from labctl.lab.fault_sync import reconcile_faults
+from labctl.lab.observer import Observer
 from labctl.lab.spent_faults import full_disk, remaining_faults, remove_used_up
 from labctl.lab.status import (
     NodeView,
@@ -27,6 +29,7 @@ from labctl.lab.status import (
     verdict_text,
 )
 from labctl.runtimes.base import PAUSED, UP, Runtime
+from labctl.runtimes.files import FileTail
 from labctl.runtimes.registry import make_runtime
 from labctl.system import clock
 from labctl.system.home import default_runtime, lab_folder
@@ -51,6 +54,7 @@ class OpenLab:
         self.runtime = runtime
         self.folder = folder
         self.console = console
+        self.observer = Observer(runtime)
         self.down_marker = folder / "ending"  # `down` has begun
         self.unlock: Callable[[], None] = lambda: None  # lets other commands change it
         self.command_id = ""  # of the latest command
@@ -70,6 +74,13 @@ class OpenLab:
         """Return the ids of the nodes that are in one of these conditions."""
         sids = self.topology.sids if among is None else among
         return [sid for sid in sids if self.condition(sid) in conditions]
+
+    def start_node(self, sid: int) -> None:
+        """Start a node that is down, with the faults that it should have."""
+        self.runtime.start(sid)
+        self.observer.expect(sid, UP)
+        if self.topology.runtime == COMPOSE:  # others get them in their environment
+            reconcile_faults(Ledger(self.folder), self.admin, sid)
 
     def set_topology(self, topology: Topology) -> None:
         """Save a new topology, and switch to it."""
@@ -125,12 +136,7 @@ class OpenLab:
     @cached_property
     def admin(self) -> AdminClient:
         """Return the client of this lab's AdminServers."""
-        return AdminClient(
-            self.topology,
-            token(self.folder),
-            lambda sid: self.condition(sid) == UP,
-            transport_of(self.runtime),
-        )
+        return admin_client(self.runtime)
 
     def tails(self) -> "Tails":
         """Start collecting the nodes' events, for a monitor to narrate later."""
@@ -151,6 +157,7 @@ class OpenLab:
             self.console.print(Text("java.unlogged", {"nodes": self.topology.java}))
         hooks = hooks._replace(
             is_gone=self._is_gone,
+            observer=self.observer if self.observer.is_active else None,
             java=java_log(self.console.release, brief=brief),
             tap=Wiretap(self.admin, self.runtime) if taps_wire else None,
         )
@@ -165,6 +172,7 @@ class OpenLab:
     def monitor(self, show: "ShowLine | None" = None) -> "closing[EventMonitor]":
         """Query the nodes' state once, and monitor their events from then on."""
         from labctl.events.lab_events import NodeEnded
+        from labctl.events.recorder import FILE
         from labctl.lab.monitor import (
             Hooks,
             StartPoint,
@@ -173,6 +181,7 @@ class OpenLab:
         )
 
         tails = self.tails()  # before the look: nothing may fall between the two
+        lab_tail = FileTail(self.folder / FILE) if self.observer.is_active else None
         views = self.look()
         self.console.origin_ms = clock.now_ms()
         polled_sids = {v.node.sid for v in views if v.answer and not v.answer.lab}
@@ -189,7 +198,7 @@ class OpenLab:
         )
         rule = self.changed_rule()
         cluster = state_from_views(self.topology, views)._replace(rule=rule)
-        start = StartPoint(tails, cluster, views)
+        start = StartPoint(tails, cluster, views, lab_tail=lab_tail)
         brief = self.console.level == STORY
         monitor = self.event_monitor(start, hooks, brief=brief)
         if show is None and self.console.summarizes:
@@ -280,6 +289,10 @@ class OpenLab:
             return Text("next.start-all", params)
         if down_sids:
             return Text("next.start", params)
+        for view in views:
+            if view.run.is_disconnected:
+                fault = network_fault(view.node.sid, ()).fault
+                return Text("next.heal", {**params, "fault": fault})
         if active:
             return Text("next.heal", {**params, "fault": active[-1].id})
         if self.changed_rule() and not params["leader"]:
@@ -290,6 +303,10 @@ class OpenLab:
 def find_topology(name: str, folder: Path) -> Topology | None:
     """Load a lab's topology from its folder, or else from its containers."""
     topology = load(folder)
+    if topology and topology.runtime == COMPOSE:
+        from labctl.lab.recovery import compose_lab
+
+        return compose_lab(name, folder, topology)
     if topology or not traits(default_runtime()).leaves_resources:
         return topology
     from labctl.lab.recovery import recovered  # the docker SDK: 270 ms
@@ -303,7 +320,9 @@ def open_lab(name: str, console: Console) -> OpenLab:
     topology = find_topology(name, folder)
     if topology is None:
         raise LabError(Text("lab.none", {"lab": name}), Text("lab.none.hint"), NO_MATCH)
-    return OpenLab.at(topology, folder, console)
+    lab = OpenLab.at(topology, folder, console)
+    lab.observer.check()
+    return lab
 
 
 @contextmanager

@@ -8,11 +8,12 @@ from contextlib import closing
 from functools import partial
 from pathlib import Path
 
-from labctl.config import config_files
 from labctl.config.fault_ledger import TOKEN_FILE
 from labctl.config.topology import Topology, from_json, save
 from labctl.errors import LabError
 from labctl.runtimes.owner import LabelTest, names_folder
+from labctl.runtimes.registry import make_runtime
+from labctl.runtimes.remote import RemoteFiles
 from labctl.system.atomic import write_secret
 from labctl.system.home import home
 
@@ -26,11 +27,23 @@ def recovered(name: str, folder: Path) -> Topology | None:
             continue  # no engine, or nothing of this lab
         if token:
             write_secret(folder / TOKEN_FILE, token)
+        runtime = make_runtime(topology, folder)
+        assert isinstance(runtime, RemoteFiles)
         for sid in topology.sids:
-            config_files.write_container_config(folder, topology, sid)
+            runtime.write_config(sid)
         save(topology, folder)  # last: this file is what makes it a lab
         return topology
-    return None
+    return compose_lab(name, folder, None)
+
+
+def compose_lab(name: str, folder: Path, known: Topology | None) -> Topology | None:
+    """Return the lab that `docker compose up` has made, with its current members."""
+    from labctl.runtimes.docker.compose import adopt
+
+    try:
+        return adopt(name, folder, known)
+    except (LabError, ValueError, KeyError, TypeError):
+        return known  # no engine, or a file that is no longer like ours
 
 
 def _read_from_engine(name: str, is_ours: LabelTest) -> tuple[Topology, str]:

@@ -9,7 +9,7 @@ import json
 import re
 import time
 import zlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import TYPE_CHECKING, NamedTuple
@@ -17,14 +17,13 @@ from typing import TYPE_CHECKING, NamedTuple
 from labctl.config.topology import traits
 from labctl.console.console import Console
 from labctl.errors import NO_MATCH, USAGE, LabError, newer_format_error
-from labctl.events.lab_events import NodeEnded
-from labctl.events.recorder import FILE, LAB, pending_since_ms
+from labctl.events.recorder import FILE, pending_since_ms
 from labctl.events.recording import Parser, Recording, parse
 from labctl.i18n.text import Text
-from labctl.lab.open_lab import OpenLab, open_lab
-from labctl.runtimes.base import DOWN
+from labctl.lab.open_lab import OpenLab, find_topology, open_lab
 from labctl.runtimes.files import FileTail
-from labctl.runtimes.java.streams import history
+from labctl.runtimes.java.streams import all_events
+from labctl.system import clock
 from labctl.system.atomic import write_atomically
 from labctl.system.home import home, lab_folder, lab_names
 from labctl.system.outputs import (
@@ -33,7 +32,7 @@ from labctl.system.outputs import (
     holds_submission,
     starts_submission,
 )
-from node.events import SCHEMA_VERSION, NodeStarted, NodeStopped, Record, encode
+from node.events import SCHEMA_VERSION, Record, encode
 
 if TYPE_CHECKING:
     from labctl.lab.monitor import EventMonitor, Hooks
@@ -157,6 +156,8 @@ def find(
     recording while the lab is up, and otherwise the newest saved recording.
     """
     newest = name == LATEST
+    if not name and not clock.current_virtual():
+        find_topology(lab, lab_folder(lab))  # it may exist only as containers so far
     if (newest or not name) and lab_folder(lab).joinpath("lab.json").exists():
         return current_recording(open_lab(lab, console), parser)
     if newest and saved_paths():
@@ -255,25 +256,21 @@ def summaries(console: Console) -> tuple[list[RecordingSummary], dict[str, Text]
 
 def current_recording(lab: OpenLab, parser: Parser | None = None) -> Recording:
     """Return the recording so far of a lab that still exists."""
-    lines: list[str] = []
-    path = lab.folder / FILE
-    if path.exists():
-        lines += path.read_text(encoding="utf-8").splitlines()
-    for sid in (*lab.topology.sids, *lab.topology.left):
-        lines += history(lab.runtime, sid)
+    lab.observer.check()
+    lines = all_events(lab.runtime)
     if earlier_path := _earlier_archive(lab):
         known_ids = {record.id for record in parse("", lines).records}
         saved_records = load(earlier_path).records
         lines += [encode(r) for r in saved_records if r.id not in known_ids]
     recording = (parser.parse if parser else parse)(lab.topology.lab, lines)
+    if observed := lab.observer.complete(recording.records):
+        recording = parse(recording.name, [*lines, *map(encode, observed)])
     topology = lab.topology
     if not topology.dynamic:  # else it began with other members
         recording = recording._replace(
             voters=topology.voters, observers=topology.observers
         )
-    return recording._replace(
-        records=recording.records + tuple(_unrecorded_exits(lab, recording))
-    )
+    return recording
 
 
 def follow(
@@ -283,34 +280,18 @@ def follow(
     from labctl.lab.monitor import StartPoint
     from labctl.narration.timeline import Timeline
 
-    tails = lab.tails() | {LAB: FileTail(lab.folder / FILE)}
+    tails = lab.tails()
+    lab_tail = FileTail(lab.folder / FILE)
     recording = current_recording(lab)
     cluster = Timeline(recording).at(len(recording.records))
     start = StartPoint(
-        tails, cluster, known={record.id for record in recording.records}
+        tails,
+        cluster,
+        known={record.id for record in recording.records},
+        lab_tail=lab_tail,
     )
     hooks = hooks._replace(pending_since_ms=lambda: pending_since_ms(lab.folder))
     return recording, lab.event_monitor(start, hooks, brief=brief)
-
-
-def _unrecorded_exits(lab: OpenLab, recording: Recording) -> Iterator[Record]:
-    """Yield a synthetic exit record for each down node that recorded no exit."""
-    running_sids: set[int] = set()
-    for record in recording.records:
-        match record.event:
-            case NodeStarted():
-                running_sids.add(record.node)
-            case NodeStopped():
-                running_sids.discard(record.node)
-            case NodeEnded(sid=sid):
-                running_sids.discard(sid)
-            case _:
-                pass
-    for sid in lab.nodes(DOWN, among=sorted(running_sids)):
-        end = NodeEnded(sid, "died")
-        yield recording.records[-1]._replace(
-            id=f"{LAB}.seen.{sid}", node=LAB, cause=(), src="", event=end
-        )
 
 
 def _summary(recording: Recording, file: str) -> RecordingSummary:

@@ -27,6 +27,7 @@ class NodeView(NamedTuple):
     run: NodeRun
     answer: probe.NodeAnswer | None  # None: it does not answer, or is not ours
     stranger: bool = False  # another program holds its client port
+    is_silent: bool = False  # it does not answer, so `answer` is made of its events
 
     @property
     def up(self) -> bool:
@@ -36,7 +37,7 @@ class NodeView(NamedTuple):
     @property
     def serving(self) -> bool:
         """Whether the node is serving clients."""
-        return bool(self.answer and self.answer.serving)
+        return bool(self.answer and self.answer.serving and not self.is_silent)
 
     @property
     def state(self) -> str:
@@ -64,6 +65,8 @@ class LabVerdict(NamedTuple):
 def look(topology: Topology, runtime: Runtime) -> list[NodeView]:
     """Query the status of every node."""
     views = [_query_node(topology, node, runtime) for node in topology.nodes]
+    if traits(topology.runtime).has_ports:
+        views = [_with_recorded_state(view, runtime) for view in views]
     leaders = [
         (v.answer.epoch, v.node.sid) for v in views if v.answer and v.state == LEADING
     ]
@@ -72,7 +75,7 @@ def look(topology: Topology, runtime: Runtime) -> list[NodeView]:
 
 def _query_node(topology: Topology, node: Node, runtime: Runtime) -> NodeView:
     run = runtime.process_state(node.sid)
-    if run.condition == PAUSED:
+    if run.condition == PAUSED or run.is_disconnected:
         return NodeView(node, run, None)
     if node.sid in topology.java and run.condition == UP:
         return NodeView(node, run, probe.query_srvr(node, TIMEOUT_S))  # a cold JVM
@@ -85,8 +88,24 @@ def _query_node(topology: Topology, node: Node, runtime: Runtime) -> NodeView:
         return NodeView(node, run, None, stranger=port_taken)
     if answer is None:
         return NodeView(node, run, probe.query_srvr(node))  # no AdminServer
-    ours = (answer.lab, answer.node, answer.boot) == (topology.lab, node.sid, run.boot)
-    return NodeView(node, run, answer if ours else None, stranger=not ours)
+    # A restarted container extends its nonce; labctl gave others' servers none.
+    is_this_run = answer.boot.startswith(run.boot)
+    if (answer.lab, answer.node) != (topology.lab, node.sid) or not is_this_run:
+        return NodeView(node, run, None, stranger=True)
+    return NodeView(node, run._replace(boot=answer.boot), answer)
+
+
+def _with_recorded_state(view: NodeView, runtime: Runtime) -> NodeView:
+    """Take the state of a running node that does not answer from its events."""
+    if view.answer or view.stranger or view.run.condition != UP:
+        return view
+    from labctl.lab.recorded_state import recorded_answer  # it loads all events
+
+    answer = recorded_answer(runtime, view.node.sid)
+    if answer is None:
+        return view
+    run = view.run._replace(boot=answer.boot)
+    return view._replace(run=run, answer=answer, is_silent=True)
 
 
 def _with_leader(view: NodeView, epoch: int, leader: int) -> NodeView:
@@ -169,7 +188,7 @@ def candidates(views: Iterable[NodeView]) -> list[SelectableNode]:
     """Convert node statuses into the form that node selectors match against."""
     nodes = []
     for view in views:
-        state = view.answer.state if view.answer else ""
+        state = view.answer.state if view.answer and not view.is_silent else ""
         nodes.append(SelectableNode(view.node.sid, view.node.voter, view.up, state))
     return nodes
 

@@ -3,7 +3,6 @@
 import asyncio
 import os
 import socket
-import time
 from contextlib import suppress
 from errno import EADDRINUSE
 from threading import Event, Thread
@@ -11,8 +10,6 @@ from typing import NamedTuple
 
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.events.cluster_state import ClusterState
-from labctl.events.lab_events import NodeEnded
-from labctl.events.recorder import LAB, pending_since_ms
 from labctl.faults import stepping
 from labctl.i18n.text import Text
 from labctl.lab.monitor import Hooks
@@ -23,13 +20,10 @@ from labctl.live.commands import CommandRunner
 from labctl.live.feed import Feed
 from labctl.live.guard import Guard, is_address, lab_token
 from labctl.live.http import HttpServer
-from labctl.runtimes.base import DOWN
-from labctl.system import clock
 from node.events import Record
 
 PORT = 8180
 _FALLBACK_PORTS = 20  # ports after it, if none was asked for
-_PROCESS_POLL_S = 0.5  # between checks for a process that exited by itself
 _STEP_POLL_S = 0.3  # between polls of the messages that step mode holds back
 _SHUTDOWN_GRACE_S = 10.0  # for a page that is slow to read the last events
 
@@ -158,8 +152,6 @@ class LabStream:
             feed.append(record)
         self.stopped = Event()
         self.thread = Thread(target=self._run, daemon=True)
-        self.next_check_s = 0.0
-        self.missed: frozenset[int] = frozenset()
 
     def stop(self) -> None:
         """Stop the thread."""
@@ -177,24 +169,6 @@ class LabStream:
         finally:
             self.loop.call_soon_threadsafe(self.feed.end)
 
-    def _should_stop(self, state: ClusterState) -> bool:
-        if time.monotonic() >= self.next_check_s:
-            self.next_check_s = time.monotonic() + _PROCESS_POLL_S
-            self._detect_exited_nodes(state)
+    def _should_stop(self, _state: ClusterState) -> bool:
         is_removed = not (self.lab.folder / "lab.json").exists()
         return is_removed or self.stopped.is_set()
-
-    def _detect_exited_nodes(self, state: ClusterState) -> None:
-        """Record nodes that exited by themselves, which no command reports."""
-        if pending_since_ms(self.lab.folder) <= clock.now_ms():
-            return  # a command may be ending one
-        up_sids = [sid for sid, peer in state.peers.items() if peer.up]
-        missed = frozenset(sid for sid in up_sids if self.lab.condition(sid) == DOWN)
-        for sid in missed & self.missed:
-            now_ms = clock.now_ms()
-            event = NodeEnded(sid, "died")
-            name = f"{LAB}.seen.{sid}.{now_ms:.0f}"
-            lab = self.lab.topology.lab
-            self._publish(Record(name, lab, LAB, "seen", 0, now_ms, (), "", event))
-            self.monitor.mark_down(sid)
-        self.missed = missed

@@ -4,7 +4,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from labctl.clients.background import stop_all as end_helpers
-from labctl.config.topology import Topology, load, traits
+from labctl.config.topology import COMPOSE, Topology, load, traits
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, ENVIRONMENT, NO_SPACE_ERRNOS, LabError
 from labctl.events.lab_events import NodeEnded
@@ -37,6 +37,10 @@ def down(name: str, console: Console, *, sure: bool) -> None:
     folder = lab_folder(name)
     with locked(folder, "down"):
         topology = load(folder)
+        if topology is None and traits(default_runtime()).leaves_resources:
+            from labctl.lab.recovery import compose_lab
+
+            topology = compose_lab(name, folder, None)
         is_gone = topology is None or _take_down(topology, folder, console, sure=sure)
     if topology is None:
         _remove_orphans(name, console, sure=sure)
@@ -106,11 +110,14 @@ def _take_down(
     topology: Topology, folder: Path, console: Console, *, sure: bool
 ) -> bool:
     name = folder.name  # a copy of a lab's folder has the original's topology
+    lab = OpenLab.at(topology, folder, console)
+    lab.runtime.check_removable()
     question = Text("down.sure", {"lab": name})
-    if not confirmed(console, "down", question, sure=sure):
+    keeps_data = topology.runtime == COMPOSE
+    if not keeps_data and not confirmed(console, "down", question, sure=sure):
         console.print(Text("down.kept", {"lab": name}))
         return False
-    lab = OpenLab.at(topology, folder, console)
+    lab.observer.check()
     for guest in lab.runtime.guests():
         console.print(Text("prune.guest", {"name": guest}))
     with suppress(OSError):  # on a full disk, running commands notice it later

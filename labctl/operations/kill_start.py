@@ -46,6 +46,7 @@ def crash(lab: OpenLab, targets: Sequence[str], *, torn: bool) -> None:
         running = cut_power(lab, monitor, target_sids, torn=torn)
         _await_exit(lab, monitor, running)
         for sid in running:
+            lab.runtime.collect_events(sid)
             monitor.mark_down(sid)
         _settle_and_report(lab, monitor)
 
@@ -187,6 +188,8 @@ def stop_nodes(
                 lab.runtime.kill(sid)
         _await_exit(lab, monitor, running)
     for sid in running:
+        if graceful:
+            lab.runtime.collect_events(sid)
         if sid in paused:
             forget_pause(lab, sid)
         monitor.mark_down(sid)

@@ -12,9 +12,9 @@ from labctl.errors import ASKED_FALSE, TIMED_OUT, LabError
 from labctl.events.cluster_state import ClusterState
 from labctl.events.settled import has_started_voting, settled
 from labctl.faults.active import blocked_links
-from labctl.faults.inject import reapply_container_faults
 from labctl.faults.stepping import is_step_mode
 from labctl.i18n.text import Text
+from labctl.lab.fault_sync import reapply_container_faults
 from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.spent_faults import full_disk
@@ -35,8 +35,8 @@ def start_nodes(
     for batch in [order] if together else [[sid] for sid in order]:
         for sid in batch:
             with waiting_for_engine(lab, Text("start.waiting", {"sid": sid})):
-                lab.runtime.start(sid)
-            reapply_container_faults(lab)
+                lab.start_node(sid)
+            reapply_container_faults(lab.runtime)
             monitor.expect_running(sid)
         _await_start(lab, monitor, batch)
 

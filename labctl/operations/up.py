@@ -14,7 +14,7 @@ from labctl.config.topology import MAX_NODES_UNCONFIRMED, LabSpec, Topology, tra
 from labctl.console.console import Console
 from labctl.console.line import BRIEF
 from labctl.errors import CONFLICT, ENVIRONMENT, TIMED_OUT, USAGE, LabError
-from labctl.events.lab_events import LabOpened
+from labctl.events.lab_events import LabOpened, NodeEnded
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab, find_topology, open_lab
 from labctl.lab.status import NodeView, connect_text, verdict
@@ -47,6 +47,7 @@ def up(
         if existing is not None:
             lab = OpenLab.at(existing, folder, console)
             lab.down_marker.unlink(missing_ok=True)  # of a `down` that was killed
+            lab.observer.check()
             return lab, _start_existing(lab, spec, together=together)
         _check_node_count(spec, console, sure=sure)
         lab = _plan_lab(name, spec, console, together=together)
@@ -368,6 +369,9 @@ def _roll_back(lab: OpenLab, started: list[int], *, fresh: bool) -> None:
 
 def kill_nodes(lab: OpenLab, sids: Sequence[int]) -> None:
     """Kill these nodes and wait for them to exit; LabError if one does not."""
+    for sid in lab.nodes(UP, PAUSED, among=sids):
+        with contextlib.suppress(OSError):  # the disk may be full
+            lab.record_event(NodeEnded(sid, "killed"))
     for sid in sids:
         lab.runtime.kill(sid)
     await_exit(lab, sids)

@@ -24,6 +24,7 @@ from labctl.lab.status import (
     verdict_text,
 )
 from labctl.narration.guarantees import guarantee_text, timed_verdicts
+from labctl.runtimes.base import UP
 from labctl.system import clock
 
 _POLL_S = 0.05
@@ -54,6 +55,8 @@ class StatusReport(Result):
             console.print(Text("guarantee.earlier", time_params))
         shown_views = [view for view in self.views if view.node.sid in self.sids]
         console.show(_table(self.lab, shown_views, self.active))
+        for remark in _remarks(self.lab, shown_views):
+            console.print(remark)
         if disk_message := self.lab.full_disk(self.views):
             console.print(disk_message)
         stepping = [v.node.sid for v in self.views if v.answer and v.answer.stepping]
@@ -82,6 +85,21 @@ def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> StatusReport:
     is_simulated = traits(lab.topology.runtime).virtual_time  # only it has a monitor
     broken = timed_verdicts(lab.folder) if is_simulated else []
     return StatusReport(lab, views, sids, faults(lab), broken)
+
+
+def _remarks(lab: OpenLab, views: Sequence[NodeView]) -> list[Text]:
+    """Explain the nodes that do not answer, unless labctl stopped them."""
+    sids = [v.node.sid for v in views if v.run.condition != UP or v.is_silent]
+    if not sids or not lab.observer.is_active:
+        return []
+    from labctl.events.recorder import read_events  # these load all events
+    from labctl.narration.outside import outside_actions
+
+    records = read_events(lab.folder, '"Node', '"Fault', '"VerbGiven"')
+    remarks = outside_actions(sorted(records, key=lambda r: r.at_ms), sids)
+    if silent := tuple(view.node.sid for view in views if view.is_silent):
+        remarks.append(Text("status.silent", {"nodes": silent}))
+    return remarks
 
 
 def _verdict_to_json(event: GuaranteeBroken, console: Console) -> Json:

@@ -13,9 +13,11 @@ from labctl.console.line import STORY
 from labctl.console.results import Json, Result
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.lab_events import NodeEnded, NodePaused
+from labctl.events.settled import serving
 from labctl.i18n.text import Text, text
 from labctl.narration.answer import answer_lines
 from labctl.narration.failures import join_failures
+from labctl.narration.outside import outside_actions
 from labctl.narration.summary import Summary
 from labctl.narration.timeline import Timeline
 from labctl.narration.why import (
@@ -26,6 +28,7 @@ from labctl.narration.why import (
     explain_lab,
     explain_node,
 )
+from node.events import LeaderLost, LearnerLost
 from node.zxid import show
 
 _SELECTOR = re.compile(
@@ -57,9 +60,30 @@ def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reas
     records = timeline.recording.records
     explained = []
     for answer in answers:
-        failures = (*answer.failures, *join_failures(cluster, records, answer.sid))
+        subjects = [answer.sid] if targets else _not_serving(cluster)
+        failures = (
+            *outside_actions(records[: timeline.end], subjects),
+            *answer.failures,
+            *join_failures(cluster, records, answer.sid),
+            *_unknown_cause(answer.chain),
+        )
         explained.append(answer._replace(failures=failures))
     return explained
+
+
+def _not_serving(cluster: ClusterState) -> list[int]:
+    return sorted(cluster.peers.keys() - set(serving(cluster)))
+
+
+def _unknown_cause(chain: Sequence[ChainStep]) -> list[Text]:
+    """Admit it if the chain of causes ends at a lost connection."""
+    match chain[0].record.event if chain else None:
+        case LeaderLost(leader=peer, why=why) | LearnerLost(sid=peer, why=why) if (
+            why in ("closed", "reset", "silent")
+        ):
+            return [Text("why.no-cause", {"sid": chain[0].record.node, "peer": peer})]
+        case _:
+            return []
 
 
 def with_exit_messages(

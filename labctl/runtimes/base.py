@@ -24,6 +24,17 @@ class NodeRun(NamedTuple):
     boot: str = ""  # nonce of this run
     pid: int = 0
     exit_code: int | None = None  # of the last run, where it is known
+    started: str = ""  # tells apart the runs that labctl did not give a nonce
+    is_removed: bool = False  # its container or pod does not exist
+    is_disconnected: bool = False  # its container runs, but not on the lab's network
+
+
+class Sighting(NamedTuple):
+    """Something that a container engine saw happen to a node."""
+
+    at_ms: float
+    action: str  # kill | oom | die | pause | unpause | disconnect | connect
+    exit_code: int | None = None
 
 
 class Resource(NamedTuple):
@@ -114,6 +125,18 @@ class Runtime(Protocol):
         See `labctl.runtimes.docker.impairment`; a LabError where it is not possible.
         """
 
+    def reconnect(self, sid: int) -> None:
+        """Put a node's container back on the lab's network."""
+        return
+
+    def sightings(self) -> Mapping[int, Sequence[Sighting]]:
+        """Return what the engine remembers of each node, with local times."""
+        return {}
+
+    def collect_events(self, sid: int) -> None:
+        """Save the node's events on this machine, if they are kept elsewhere."""
+        return
+
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
         """Delete files of a node that is down, by patterns; return how many."""
 
@@ -153,6 +176,10 @@ class Runtime(Protocol):
     def guests(self) -> list[str]:
         """Return the user's containers that `remove` will disconnect from the lab."""
         return []
+
+    def check_removable(self) -> None:
+        """Raise LabError if the servers belong to somebody else."""
+        return
 
     def remove(self) -> list[str]:
         """Delete everything of this lab; return what was removed."""

@@ -58,6 +58,11 @@ class EngineClock:
 
         return [_TIMESTAMP_PATTERN.sub(convert, line, count=1) for line in lines]
 
+    def to_local_ms(self, engine_ms: float) -> float:
+        """Convert one of the engine's times to the local clock."""
+        self.synchronize()
+        return local_ms(engine_ms, self.offsets)
+
     def synchronize(self) -> None:
         """Measure the clock offset unless just measured, and store it if it changed."""
         if time.monotonic() < self.valid_until:

@@ -6,7 +6,9 @@ from labctl.i18n.text import Text
 from labctl.runtimes.base import Runtime
 
 _EXIT_DISK = 10
-_ROUTINE_LINE = re.compile(r"^\d{4}-\d\d-\d\d \S+ (\[\S*\] )?(- )?(INFO|DEBUG|TRACE)\b")
+_ROUTINE_LINE = re.compile(
+    r"^\d{4}-\d\d-\d\d \S+ (\[\S*\] )?(- )?(WARN|INFO|DEBUG|TRACE)\b"
+)
 
 
 def last_error(runtime: Runtime, sid: int) -> str:

@@ -3,7 +3,8 @@
 Each node leads its own session, so a Ctrl-C at the terminal does not reach it
 and it outlives the command that started it.  `run.json` beside its files holds
 its pid and boot nonce; a pid is trusted only if it is a server that runs on this
-folder, because pids are reused.
+folder, because pids are reused.  A server that somebody starts on a node's files is
+that node too.
 """
 
 import json
@@ -25,6 +26,7 @@ from labctl.system.ownership import is_same_folder
 from labctl.system.processes import table
 from labctl.system.processes.local import BOOT, node_process, nodes
 from labctl.system.processes.spawn import spawn
+from node.system.folder_lock import LOCK_FILE
 
 FORK_SERVER_MODULE = "labctl.runtimes.fork_server"
 _SIGNALS = {
@@ -105,8 +107,7 @@ class ProcessRuntime(LocalFiles):
 
     def send_signal(self, sid: int, name: Signal) -> None:
         """Signal the node's process, if it is running."""
-        pid, _ = self._read_run_file(sid)
-        if pid and self._is_node(pid, sid):
+        if pid := self.process_state(sid).pid:
             try:
                 _SIGNALS[name](pid)
             except PermissionError as error:
@@ -122,14 +123,27 @@ class ProcessRuntime(LocalFiles):
             raise LabError.of("real.process", USAGE, hint)
 
     def process_state(self, sid: int) -> NodeRun:
-        """Return the state of the process in `run.json`, if it is still this node."""
+        """Return the state of the node's process, whoever started it."""
         pid, boot = self._read_run_file(sid)
+        if pid and self._is_node(pid, sid):
+            return NodeRun(_condition(pid), boot, pid)
+        owner = self._last_owner(sid)
+        events = self.node_folder(sid) / "events.jsonl"
+        if owner not in (0, pid) and table.has_open(owner, events):
+            return NodeRun(_condition(owner), pid=owner, started=str(owner))
         child = self.children.get(sid)
-        if child is not None and (code := child.poll()) is not None:
-            return NodeRun(DOWN, boot, exit_code=code)
-        if not pid or not self._is_node(pid, sid):
-            return NodeRun(DOWN, boot)
-        return NodeRun(PAUSED if table.is_paused(pid) else UP, boot, pid)
+        code = child.poll() if child and child.pid == pid else None
+        return NodeRun(DOWN, boot, exit_code=code)
+
+    def _last_owner(self, sid: int) -> int:
+        """Return the pid of the last server that locked the node's data; 0 if none."""
+        if sid not in self.topology.sids:
+            return 0
+        path = Path(self.topology.node(sid).data_dir, "version-2", LOCK_FILE)
+        try:
+            return int(path.read_bytes().split()[1])  # process PID on HOST
+        except (OSError, IndexError, ValueError):
+            return 0
 
     def _read_run_file(self, sid: int) -> tuple[int, str]:
         """Return the pid and nonce saved at the node's last start, if readable."""
@@ -182,3 +196,7 @@ class ProcessRuntime(LocalFiles):
         if table.runs_in(pid, folder):
             return True
         return is_same_folder(node.folder, folder) and not table.runs_out_of_sight(pid)
+
+
+def _condition(pid: int) -> str:
+    return PAUSED if table.is_paused(pid) else UP

@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from labctl.config.topology import CONTAINERS, SIM, Topology
+from labctl.config.topology import COMPOSE, CONTAINERS, SIM, Topology
 from labctl.errors import USAGE, LabError
 from labctl.runtimes.base import Runtime
 
@@ -13,6 +13,10 @@ def make_runtime(topology: Topology, folder: Path) -> Runtime:
         from labctl.runtimes.docker.containers import DockerRuntime  # 270 ms
 
         return DockerRuntime(topology, folder)
+    if topology.runtime == COMPOSE:
+        from labctl.runtimes.docker.compose import ComposeRuntime
+
+        return ComposeRuntime(topology, folder)
     if topology.runtime == "swarm":
         from labctl.runtimes.docker.swarm import SwarmRuntime
 

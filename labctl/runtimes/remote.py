@@ -139,6 +139,10 @@ class RemoteFiles(Runtime):
         return is_here and not stored_owner(self.folder)
 
     def configure(self, sid: int) -> None:
+        """Rewrite one node's files with the current members."""
+        self.write_config(sid)
+
+    def write_config(self, sid: int) -> None:
         """Write the zoo.cfg that is copied into the node's container."""
         config_files.write_container_config(self.folder, self.topology, sid)
 
@@ -153,9 +157,11 @@ class RemoteFiles(Runtime):
 
     def history(self, sid: int) -> list[str]:
         """Return the events of the node's earlier containers and its current one."""
+        return self._saved_events(sid) + self._lines(sid, events=True)
+
+    def _saved_events(self, sid: int) -> list[str]:
         path = self.node_folder(sid) / "events.jsonl"
-        archived_data = path.read_bytes() if path.exists() else b""
-        return lines_of(archived_data) + self._lines(sid, events=True)
+        return lines_of(path.read_bytes()) if path.exists() else []
 
     def log(self, sid: int, *, last: int) -> tuple[list[str], LineTail]:
         """Return the end of the node's log, and follow it."""

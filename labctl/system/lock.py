@@ -17,7 +17,7 @@ from node.system.sharing import LOCKS_FILES, retry_while_in_use
 TIMEKEEPER_COMMAND = "heal in time"  # it holds the lock only briefly
 _TIMEKEEPER_WAIT_S = 20.0
 _POLL_S = 0.05
-_held: set[tuple[int, Path]] = set()  # by `locked_in_turn`, with the holder's thread
+_held: set[tuple[int, Path]] = set()  # each with its holder's thread
 
 
 class LabLock:
@@ -26,10 +26,15 @@ class LabLock:
     def __init__(self, path: Path, file: TextIO) -> None:
         self.path = path
         self._file = file
+        self._key = (threading.get_ident(), path)
+        _held.add(self._key)
 
     def release(self) -> None:
         """Release the lock; calling this twice is safe."""
-        self._file.close()
+        if not self._file.closed:
+            _held.discard(self._key)
+            with self._file, contextlib.suppress(OSError):
+                self._file.truncate(0)  # or the next holder would go by our name
 
     def remove(self) -> None:
         """Delete the lock file of a lab that is gone, unless it is still open."""
@@ -58,6 +63,22 @@ def locked(
         finally:
             if not file.closed and not (folder / "lab.json").exists():
                 lock.remove()
+            lock.release()
+
+
+@contextlib.contextmanager
+def locked_if_free(folder: Path) -> Iterator[bool]:
+    """Lock a lab briefly, while commands wait; yield False if another one has it."""
+    with contextlib.ExitStack() as stack:
+        is_free = True
+        if (threading.get_ident(), folder.parent / f".{folder.name}.lock") not in _held:
+            try:
+                stack.enter_context(locked(folder, TIMEKEEPER_COMMAND))
+            except LabError:
+                is_free = False
+            except OSError:
+                pass  # nobody can change a lab on a read-only disk
+        yield is_free
 
 
 @contextlib.contextmanager
@@ -71,14 +92,13 @@ def locked_in_turn(path: Path, command: str, wait_s: float) -> Iterator[None]:
     if file is None:
         yield
         return
-    _held.add(key)
+    lock = LabLock(path, file)
     try:
         _sign(file, command)
         yield
     finally:
-        _held.remove(key)
-        with file:
-            LabLock(path, file).remove()
+        lock.remove()
+        lock.release()
 
 
 def _wait_for(path: Path, wait_s: float) -> TextIO | None:

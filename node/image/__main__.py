@@ -20,6 +20,7 @@ from node.image.dialects import BITNAMI
 from node.image.health import ALIVE, SERVING, health, in_swarm
 from node.image.kept import with_saved_members
 from node.image.members import ImageError
+from node.image.restarts import renew_lab_variables
 from node.image.variables import GeneratedConfig, dialect_of, read
 from node.properties import decode_settings, parse_properties
 from node.shell.files import Files
@@ -48,6 +49,7 @@ def main() -> None:
     except (ImageError, OSError) as error:
         sys.stderr.write(f"quorumlab: {error}\n")
         sys.exit(EXIT_CONFIG)
+    renew_lab_variables(os.environ)
     _exec([sys.executable, "-m", "node", str(config)])
 
 

@@ -4,11 +4,13 @@ Starting a container and importing the server take most of a start. With this en
 point a lab does both for all its nodes at once, and still starts the servers in order.
 """
 
+import os
 import sys
 import time
 from pathlib import Path
 
 from node.__main__ import main as run_server
+from node.image.restarts import renew_lab_variables
 
 _POLL_S = 0.01
 
@@ -18,6 +20,7 @@ def main() -> None:
     release = Path(sys.argv.pop(1))
     while not release.exists():
         time.sleep(_POLL_S)
+    renew_lab_variables(os.environ)
     run_server()
 
 

@@ -26,8 +26,11 @@ from node.config import Config
 from node.effects import Note, note
 from node.events import AdminUnavailable, ListenerOpened, TlsRefused
 from node.faults.commands import AllCommands, CommandHandler, CommandRefused
+from node.shell import event_feed
 from node.shell.descriptors import AdmissionControl
+from node.shell.eventlog import EventLog
 from node.shell.http import (
+    EVENTS_PATH,
     BodyConsumer,
     BufferedBody,
     HttpConnection,
@@ -50,6 +53,10 @@ class AdminPortOwner(Protocol):
     @property
     def token(self) -> str:
         """The lab's access token; empty if there is none."""
+
+    @property
+    def events(self) -> EventLog:
+        """The node's event stream."""
 
     def publish(self, published: Note, /) -> object:
         """Publish an event."""
@@ -110,7 +117,8 @@ class AdminPort:
     def allows_request(self, method: str, target: str, host: bytes) -> bool:
         """Return whether this request is allowed with this Host header."""
         is_read_request = method in ("GET", "HEAD") and self.handler(target) is None
-        if is_read_request and self.commands.is_read_only(
+        is_public = is_read_request and not target.startswith(EVENTS_PATH)
+        if is_public and self.commands.is_read_only(
             self._command_name(target.partition("?")[0])
         ):
             return True
@@ -133,6 +141,8 @@ class AdminPort:
             return self._handle_post(method, name, authorization)
         if method not in ("GET", "HEAD"):
             return 405, "text/plain", b"only GET is understood here\n"
+        if path == EVENTS_PATH and self.owner.fault_commands:
+            return event_feed.respond(self.owner.events, query)
         if not path.startswith(self.prefix):
             return 404, "text/plain", f"try {self.prefix}\n".encode()
         if not name:

@@ -3,6 +3,7 @@
 import contextlib
 import sys
 import time
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any, TextIO
 
@@ -29,8 +30,10 @@ class EventLog:
         self.seq = 0
         self.wall_s = time.time
         self.because: tuple[str, ...] = ()
-        self._target = target
+        self.target = target
         self.out = _open(target)
+        self.listeners: list[Callable[[], None]] = []  # called when events are flushed
+        self._flushed_seq = 0
 
     def write(self, note: Note, message_id: str = "") -> str:
         """Write one event and return its id."""
@@ -54,10 +57,10 @@ class EventLog:
             )
             try:
                 self.out.write(encode(record) + "\n")
-                if type(note.event) not in _FREQUENT_EVENTS:
-                    self.out.flush()
             except OSError:
                 self._reopen()
+            if type(note.event) not in _FREQUENT_EVENTS:
+                self.flush()
         return event_id
 
     def flush(self) -> None:
@@ -67,6 +70,10 @@ class EventLog:
                 self.out.flush()
             except OSError:
                 self._reopen()
+        if self.listeners and self._flushed_seq != self.seq:
+            self._flushed_seq = self.seq
+            for listener in self.listeners.copy():
+                listener()
 
     def _reopen(self) -> None:
         """Reopen the file after a write error, dropping the unwritten events."""
@@ -74,7 +81,7 @@ class EventLog:
             self.close()
         self.out = None  # for good, if it cannot be opened either
         with contextlib.suppress(OSError):
-            self.out = _open(self._target)
+            self.out = _open(self.target)
 
     def close(self) -> None:
         """Close the file."""

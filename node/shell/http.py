@@ -14,6 +14,7 @@ IDLE_TIMEOUT_S = 30.0  # zookeeper.admin.idleTimeout
 BODY_MAX = 1 << 16  # bytes; only a restore may post more
 BYTES_PER_TURN = 32 << 10  # read from one client before yielding to others
 TOKEN_HEADER = b"x-quorumlab-token"
+EVENTS_PATH = "/quorumlab/events"  # guarded like a fault command: it shows data
 UNKNOWN_HOST_MESSAGE = (
     b"under this name the server only tells how it is: call it by its address,"
     b" or send the header Host: localhost\n"
@@ -202,6 +203,9 @@ class HttpConnection(asyncio.Protocol):
         ):
             return 421, "text/plain", UNKNOWN_HOST_MESSAGE
         handler = self.site.handler(target)
+        is_for_lab = handler is not None or target.startswith(EVENTS_PATH)
+        if is_for_lab and not self._is_from_lab(request):
+            return 403, "text/plain", b"only from this machine's tools\n"
         if handler is None:
             if self.method == "POST" and _is_from_browser(request):
                 return 403, "text/plain", b"not from a web page\n"
@@ -210,11 +214,12 @@ class HttpConnection(asyncio.Protocol):
                 None if header_value is None else header_value.decode("latin-1")
             )
             return self.site.respond(self.method, target, authorization)
-        if _is_from_browser(request) or not (
-            _is_local(self.transport) or _has_token(request, self.site.token)
-        ):
-            return 403, "text/plain", b"only from this machine's tools\n"
         return BufferedBody(partial(self.site.command, self.method, handler))
+
+    def _is_from_lab(self, request: h11.Request) -> bool:
+        if _is_from_browser(request):
+            return False
+        return _is_local(self.transport) or _has_token(request, self.site.token)
 
     def connection_lost(self, exc: Exception | None) -> None:
         """Cancel the idle timer and any download."""

@@ -211,7 +211,7 @@ def _unplanned_down_nodes(
                     stopped |= set(nodes) - planned_sids
                 if "leader" in planned_targets and leader in nodes:
                     stopped.discard(leader)
-            case NodeEnded(sid=sid, how="died"):
+            case NodeEnded(sid, how, outside) if outside or how == "died":
                 stopped.add(sid)
             case _:
                 pass

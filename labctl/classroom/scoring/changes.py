@@ -221,7 +221,7 @@ def _recorded_change(
             if op in WRITES and result.startswith("ok"):
                 return _write(op, path, value)
             return None if client == "call" else Change(READ)
-        case NodeEnded(sid, "died"):  # perhaps killed from the student's shell
+        case NodeEnded(sid, how, outside) if outside or how == "died":
             return Change("stop", frozenset([sid]))
         case _:
             return None

@@ -28,7 +28,27 @@ def _command(event: lab_events.VerbGiven) -> Narration:
     return story("VerbGiven", words=join_command(("labctl", *event.args)))
 
 
+def _node_ended(event: lab_events.NodeEnded) -> Narration:
+    if event.outside:
+        return turning("NodeEnded.outside.{outside}", "NodeEnded.outside.{outside}.why")
+    return turning("NodeEnded.{how}")
+
+
+def _node_paused(event: lab_events.NodePaused) -> Narration:
+    if event.outside:
+        return turning("NodePaused.outside", "outside.{outside}")
+    return turning("NodePaused", "NodePaused.why")
+
+
+def _node_resumed(event: lab_events.NodeResumed) -> Narration:
+    return turning(
+        "NodeResumed", "outside.{outside}" if event.outside else "NodeResumed.why"
+    )
+
+
 def _fault_set(event: lab_events.FaultSet) -> Narration:
+    if (sid := lab_events.disconnected_node(event)) is not None:
+        return turning("FaultSet.outside", "outside.timed", sid=sid)
     targets = ", ".join(event.links) or " ".join(f"n{sid}" for sid in event.nodes)
     text_key = "FaultSet.for" if event.for_ms else "FaultSet.until"
     if not targets:
@@ -39,6 +59,9 @@ def _fault_set(event: lab_events.FaultSet) -> Narration:
 def _narrate_fault_healed(
     cluster: ClusterState, _sid: int, event: lab_events.FaultHealed
 ) -> Narration:
+    sid = lab_events.disconnected_node(event)
+    if sid is not None and event.why != "node-gone":
+        return turning("FaultHealed.reconnected", "FaultHealed.{why}", sid=sid)
     fault = cluster.faults.get(event.fault)
     if fault is None:  # for example, one that has used up its count
         return story("FaultHealed.no-kind", "FaultHealed.{why}")
@@ -60,9 +83,10 @@ NARRATORS: Narrators = {
     lab_events.VerbGiven: _command,
     lab_events.NodeAdded: turning("NodeAdded", "NodeAdded.why"),
     lab_events.JavaStarted: detail("JavaStarted", "JavaStarted.why"),
-    lab_events.NodeEnded: turning("NodeEnded.{how}"),
-    lab_events.NodePaused: turning("NodePaused", "NodePaused.why"),
-    lab_events.NodeResumed: turning("NodeResumed", "NodeResumed.why"),
+    lab_events.NodeStartedOutside: turning("NodeStartedOutside", "outside.timed"),
+    lab_events.NodeEnded: _node_ended,
+    lab_events.NodePaused: _node_paused,
+    lab_events.NodeResumed: _node_resumed,
     lab_events.NodeWiped: story("NodeWiped.{what}"),
     lab_events.FaultSet: _fault_set,
     lab_events.FaultHealed: StatefulNarrator(_narrate_fault_healed),

@@ -8,11 +8,12 @@ because its boot nonce is part of the container's environment.
 """
 
 import os
+import shutil
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from datetime import datetime
-from functools import partial
+from functools import cached_property, partial
 from pathlib import Path
 from typing import Any
 
@@ -24,11 +25,21 @@ from requests import RequestException
 
 from labctl.config import config_files
 from labctl.config.fault_ledger import environment as lab_environment
+from labctl.config.fault_ledger import token
 from labctl.config.topology import Topology, to_json
 from labctl.errors import CONFLICT, LabError
 from labctl.i18n.text import Text
-from labctl.runtimes.base import DOWN, PAUSED, UP, Impairments, NodeRun, Signal
-from labctl.runtimes.docker import holding, impairment
+from labctl.runtimes.base import (
+    DOWN,
+    PAUSED,
+    UP,
+    Impairments,
+    LineTail,
+    NodeRun,
+    Sighting,
+    Signal,
+)
+from labctl.runtimes.docker import engine_events, holding, impairment
 from labctl.runtimes.docker.build_context import pack
 from labctl.runtimes.docker.engine import (
     SOURCE_LABEL,
@@ -38,11 +49,13 @@ from labctl.runtimes.docker.engine import (
     ready,
     run_once,
 )
+from labctl.runtimes.docker.event_copy import CopyingTail, EventCopy
 from labctl.runtimes.docker.labels import (
     description,
     guests,
     labels_of,
     remove,
+    renamed_container,
     resources,
 )
 from labctl.runtimes.java import container as java
@@ -57,11 +70,12 @@ from labctl.runtimes.owner import (
     store_owner,
 )
 from labctl.runtimes.remote import Output, RemoteFiles, lines_of, logs_in, wipe_command
-from labctl.system.atomic import write_atomically
+from labctl.system.atomic import append_lines, write_atomically
 from labctl.system.ports import LOOPBACK
 
 _UID = 1000  # the image's user
 _ADMIN_PORT = 8080
+_EVENTS_LABEL = "quorumlab.events"  # its server writes them to the volume
 _SAVED_CONF = "conf.tar"  # in the node's folder
 _CREATING_MAX = 8  # containers at once; the SDK keeps ten connections
 _ROUNDING_S = 2e-6  # a timestamp has nanoseconds, of which Python keeps microseconds
@@ -71,6 +85,7 @@ class DockerRuntime(RemoteFiles):
     """One lab's nodes as containers on a Docker engine."""
 
     driver = "bridge"  # of its network
+    log_folder = "/data/version-2"
 
     def __init__(self, topology: Topology, folder: Path) -> None:
         self.client = connect(topology.engine)
@@ -78,6 +93,16 @@ class DockerRuntime(RemoteFiles):
         self.image = ""  # "": the one that the node ran before
         self._is_image_current = False  # an earlier release's cannot hold a server
         self._prepared: dict[int, Callable[[], object]] = {}  # starts each server
+        self._copies: dict[int, EventCopy] = {}
+
+    @property
+    def network(self) -> str:
+        """The name of the network between the nodes."""
+        return self.prefix
+
+    def host_name(self, sid: int) -> str:
+        """Return the name by which the other nodes reach this one."""
+        return f"n{sid}"
 
     def create(self) -> Iterator[Text]:
         """Build the image on first use, create the network, and write the configs."""
@@ -97,8 +122,19 @@ class DockerRuntime(RemoteFiles):
             (self.node_folder(sid) / _SAVED_CONF).unlink(missing_ok=True)
         super().configure(sid)
 
+    def write_config(self, sid: int) -> None:
+        """Write a node's zoo.cfg; one of an earlier release goes on logging events."""
+        super().write_config(sid)
+        container = self._container(sid)
+        if container and self._logs_events(container):
+            path = self.node_folder(sid) / "zoo.cfg"
+            text = path.read_text("utf-8").replace(config_files.VOLUME_EVENTS, "stderr")
+            write_atomically(path, text.encode())
+
     def prepare_starts(self, sids: Sequence[int]) -> None:
         """Make the containers of the nodes that have none yet, side by side."""
+        if not self._is_image_current:  # else `create` has just done this
+            self._ensure_network()  # `docker network prune` may have removed it
         new_sids = [sid for sid in sids if self._container_by_name(sid) is None]
         with ThreadPoolExecutor(_CREATING_MAX) as pool:
             self._prepared = dict(
@@ -167,12 +203,23 @@ class DockerRuntime(RemoteFiles):
         if node is None or node.status not in ("running", "paused"):
             return
         unplug = any(item["action"] == impairment.UNPLUG for item in impairments)
-        if not (unplug or self._address(sid)):  # an earlier release disconnected it
-            network = call(self.client.networks.get, self.prefix)
-            call(network.connect, node, aliases=[f"n{sid}"])
+        if not unplug and self._logs_events(node):
+            self.reconnect(sid)  # an earlier release unplugged by disconnecting
         impairment.set_limits(self.client, node, impairments)
         rules = impairment.script(impairments, self._address)
         impairment.set_rules(self._run_once, node, rules)
+
+    def reconnect(self, sid: int) -> None:
+        """Put a node's container back on the lab's network."""
+        container = self._container(sid)
+        if container and self._is_disconnected(container):
+            network = call(self.client.networks.get, self.network)
+            call(network.connect, container, aliases=[self.host_name(sid)])
+
+    def _is_disconnected(self, container: Container) -> bool:
+        return self.network not in (
+            container.attrs["NetworkSettings"].get("Networks") or {}
+        )
 
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
         """Delete files from the node's volume, using a temporary container."""
@@ -185,21 +232,132 @@ class DockerRuntime(RemoteFiles):
         """Return the state of the node's container."""
         container = self._container(sid)
         if container is None or self._is_held(sid):
-            return NodeRun(DOWN)
+            return NodeRun(DOWN, is_removed=container is None)
         state: dict[str, Any] = container.attrs["State"]
         boot = str(container.labels.get(BOOT, ""))
-        if container.status == "paused":
-            return NodeRun(PAUSED, boot, int(state["Pid"]))
-        if container.status in ("running", "restarting"):
-            return NodeRun(UP, boot, int(state["Pid"]))
-        return NodeRun(DOWN, boot, exit_code=int(state.get("ExitCode", 0)))
+        run = NodeRun(DOWN, boot, started=state.get("StartedAt", ""))
+        if container.status == "created":
+            return run
+        if container.status not in ("running", "paused"):
+            return run._replace(exit_code=int(state.get("ExitCode", 0)))
+        return run._replace(
+            condition=PAUSED if container.status == "paused" else UP,
+            pid=int(state["Pid"]),
+            is_disconnected=self._is_disconnected(container),
+        )
+
+    def sightings(self) -> dict[int, list[Sighting]]:
+        """Return what the engine remembers of each node, with local times."""
+        events = engine_events.recent_events(self.client, self._clock_ms())
+        found = {}
+        for sid in self.topology.sids:
+            container, labels = self._container(sid), self._node_labels(sid)
+            found[sid] = [
+                seen._replace(at_ms=self.clock.to_local_ms(seen.at_ms))
+                for seen in engine_events.sightings(
+                    events, container, labels, self.network
+                )
+            ]
+        return found
+
+    def events(self, sid: int) -> LineTail:
+        """Follow the node's events from now on, across restarts."""
+        self.clock.synchronize()
+        container = self._container(sid)
+        self._update_copy(sid, container)
+        if self._logs_events(container) if container else not self._writes_file(sid):
+            return super().events(sid)
+
+        def is_running() -> bool:
+            is_python = sid in self.topology.sids and sid not in self.topology.java
+            return is_python and (
+                self._is_held(sid) or self.process_state(sid).condition == UP
+            )
+
+        def from_engine() -> None:
+            if current := self._container(sid):
+                self._copy(sid).from_engine(self.client, current)
+
+        from_node = partial(self._copy_from_node, sid, wait=True)
+        return CopyingTail(self._copy(sid).path, is_running, from_node, from_engine)
+
+    def history(self, sid: int) -> list[str]:
+        """Return all events that the node has written so far."""
+        container = self._container(sid)
+        if container and self._logs_events(container):
+            return super().history(sid)
+        self._update_copy(sid, container)
+        return self._saved_events(sid)
+
+    def collect_events(self, sid: int) -> None:
+        """Copy the node's events, even if only its volume is left."""
+        container = self._container(sid)
+        self._update_copy(sid, container)
+        volume = None if container else find(self.client.volumes.get, self._volume(sid))
+        if volume is None:
+            return
+        image = self.image or config_files.IMAGE
+        options: Any = {"labels": self.labels, "volumes": [f"{volume.name}:/data:ro"]}
+        if reader := find(self.client.containers.create, image, **options):
+            try:
+                self._copy(sid).from_engine(self.client, reader)
+            finally:
+                find(reader.remove, v=True)
+
+    def _copy(self, sid: int) -> EventCopy:
+        path = self.node_folder(sid) / "events.jsonl"
+        return self._copies.setdefault(sid, EventCopy(path))
+
+    def _update_copy(self, sid: int, container: Container | None) -> None:
+        if container is None or self._logs_events(container):
+            return
+        if container.status != "running" or not self._copy_from_node(sid):
+            self._copy(sid).from_engine(self.client, container)
+
+    def _copy_from_node(self, sid: int, *, wait: bool = False) -> bool:
+        if (
+            self._is_held(sid)
+            or sid not in self.topology.sids
+            or sid in self.topology.java
+        ):
+            return self._is_held(sid)  # such a server has no events yet
+        return self._copy(sid).from_node(
+            self.topology.node(sid), self._token, wait=wait
+        )
+
+    @cached_property
+    def _token(self) -> str:
+        return token(self.folder)
+
+    def _logs_events(self, container: Container) -> bool:
+        """Return whether a container logs its events, as in earlier releases."""
+        return _EVENTS_LABEL not in container.labels
+
+    def _writes_file(self, sid: int) -> bool:
+        """Return whether the node's next container writes events to its volume."""
+        path = self.node_folder(sid) / "zoo.cfg"
+        return not path.exists() or config_files.VOLUME_EVENTS in path.read_text(
+            "utf-8"
+        )
+
+    def _archive_output(self, sid: int, to: Path) -> None:
+        container = self._container(sid)
+        if container is None or self._logs_events(container):
+            super()._archive_output(sid, to)
+            return
+        folder = to / f"n{sid}"
+        folder.mkdir(parents=True, exist_ok=True)
+        append_lines(folder / "node.log", call(lambda: container.logs(stream=False)))
+        self._update_copy(sid, container)
+        if to != self.folder and self._copy(sid).path.exists():
+            shutil.copy(self._copy(sid).path, folder)
 
     def txn_logs(self, sid: int) -> list[bytes]:
         """Fetch the log files from the container, running or not."""
         container = self._container(sid)
         if container is None:
             return []
-        archive = find(lambda: b"".join(container.get_archive("/data/version-2")[0]))
+        archive = find(lambda: b"".join(container.get_archive(self.log_folder)[0]))
         return [] if archive is None else logs_in(archive)
 
     def last_output(self, sid: int) -> str:
@@ -293,7 +451,7 @@ class DockerRuntime(RemoteFiles):
         self, sid: int, boot: str, entrypoint: Sequence[str]
     ) -> Container:
         member = self.topology.node(sid)
-        labels = {**self.labels, NODE: str(sid)}
+        labels = self._node_labels(sid)
         volume = self._own_volume(sid)
         self.client.volumes.create(volume, labels=labels)
         host = LOOPBACK if member.host == LOOPBACK else "0.0.0.0"
@@ -310,6 +468,8 @@ class DockerRuntime(RemoteFiles):
             image = member.distribution if is_image(member.distribution) else image
             binds += java.mounts(member.distribution)
             options = java.options(member.distribution, self.node_folder(sid))
+        if self._writes_file(sid):
+            labels[_EVENTS_LABEL] = config_files.VOLUME_EVENTS
         tmpfs = dict.fromkeys(self._unused_volumes(image), "")
         container = api.create_container(
             image,
@@ -322,13 +482,21 @@ class DockerRuntime(RemoteFiles):
                 port_bindings=ports, binds=binds, tmpfs=tmpfs
             ),
             networking_config=api.create_networking_config(network),
+            # Checks would push `docker kill` and the like out of the engine's memory.
+            healthcheck={"test": ["NONE"]},
             **options,
         )
         return self.client.containers.get(container["Id"])
 
+    def _node_labels(self, sid: int) -> dict[str, str]:
+        return {**self.labels, NODE: str(sid)}
+
+    def _volume(self, sid: int) -> str:
+        return f"{self.prefix}-{sid}-data"
+
     def _own_volume(self, sid: int) -> str:
         """Return the name of a node's volume; LabError if somebody else has it."""
-        name = f"{self.prefix}-{sid}-data"
+        name = self._volume(sid)
         volume = find(self.client.volumes.get, name)
         if volume is not None and not self.owns(labels_of(volume)):
             raise _name_taken_error("volume", volume)
@@ -347,7 +515,7 @@ class DockerRuntime(RemoteFiles):
         """Return the node's address on the lab's network, or "" if it has none now."""
         node = self._container(sid)
         networks = node.attrs["NetworkSettings"]["Networks"] if node else {}
-        return str(networks.get(self.prefix, {}).get("IPAddress") or "")
+        return str(networks.get(self.network, {}).get("IPAddress") or "")
 
     def _remove_old_container(self, sid: int) -> None:
         """Remove the node's container, keeping its output and its volume.
@@ -376,7 +544,8 @@ class DockerRuntime(RemoteFiles):
 
     def _container_by_name(self, sid: int) -> Container | None:
         """Return the container with the node's name, even if it is not ours."""
-        return find(self.client.containers.get, f"{self.prefix}-{sid}")
+        container = find(self.client.containers.get, f"{self.prefix}-{sid}")
+        return container or renamed_container(self.client, self._node_labels(sid))
 
     def _is_ours(self, container: Container, sid: int) -> bool:
         return self.owns(container.labels) and container.labels.get(NODE) == str(sid)

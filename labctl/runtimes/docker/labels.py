@@ -81,6 +81,12 @@ def _is_made_by_a_lab(container: Container) -> bool:
     return any(container.labels.get(key) != inherited.get(key) for key in (LAB, BOOT))
 
 
+def renamed_container(client: DockerClient, labels: dict[str, str]) -> Container | None:
+    """Return the lab's container with these labels, whatever its name is now."""
+    pairs = [f"{key}={value}" for key, value in labels.items()]
+    return next(filter(_is_made_by_a_lab, _containers(client, {"label": pairs})), None)
+
+
 def guests(client: DockerClient, kind: str, name: str) -> list[str]:
     """Return the names of the user's containers that use a network or a volume."""
     containers = _containers(client, {kind: name})

@@ -35,12 +35,12 @@ from labctl.config.fault_ledger import environment as lab_environment
 from labctl.config.topology import Topology
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.i18n.text import Text
-from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, wait_until
+from labctl.runtimes.base import DOWN, PAUSED, UP, LineTail, NodeRun, wait_until
 from labctl.runtimes.docker.containers import DockerRuntime, follow
 from labctl.runtimes.docker.engine import address, call, connect, find, ready
 from labctl.runtimes.docker.labels import labels_of
 from labctl.runtimes.owner import NODE
-from labctl.runtimes.remote import Output, lines_of
+from labctl.runtimes.remote import Output, RemoteFiles, lines_of
 
 _RESTART_DELAY_NS = 5 * 10**9  # before the swarm restarts a node that exited
 _STARTING_STATES = "new pending assigned accepted preparing ready starting".split()
@@ -240,6 +240,17 @@ class SwarmRuntime(DockerRuntime):
             config = call(configs.create, name=name, data=text, labels=self.labels)
         config_id = str(config.id)
         return ConfigReference(config_id, name, "/conf/zoo.cfg", uid="1000", gid="1000")
+
+    def events(self, sid: int) -> LineTail:
+        """Follow the events in the service's log: its volume may be on another host."""
+        return RemoteFiles.events(self, sid)
+
+    def history(self, sid: int) -> list[str]:
+        """Return the events in the service's log."""
+        return RemoteFiles.history(self, sid)
+
+    def collect_events(self, sid: int) -> None:
+        """Do nothing: the swarm keeps the service's log."""
 
     def _service(self, sid: int) -> Service | None:
         service = find(self.client.services.get, f"{self.prefix}-{sid}")

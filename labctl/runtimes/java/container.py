@@ -31,7 +31,6 @@ def options(name: str, folder: Path) -> dict[str, Any]:
         "entrypoint": ["sh", "-c", f"{_RM_EMPTY_LOGS}\n{script}", "zookeeper"],
         "command": args,
         "user": "1000:1000",  # as in our image: they share the volume
-        "healthcheck": {"test": ["NONE"]},
     }
 
 

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Iterable
 
+from labctl.events.recorder import FILE
 from labctl.runtimes.base import LineTail, Runtime
 
 _LOG_LINES_MAX = 10**7  # lines
@@ -35,6 +36,15 @@ class EventTail:
             lines, self.log = self.runtime.log(self.sid, last=_LOG_LINES_MAX)
             return self.translate(lines)
         return self.translate(self.log.read())
+
+
+def all_events(runtime: Runtime) -> list[str]:
+    """Return the lines of the lab's own events and of all its nodes."""
+    path = runtime.folder / FILE
+    lines = path.read_text(encoding="utf-8").splitlines() if path.exists() else []
+    for sid in (*runtime.topology.sids, *runtime.topology.left):
+        lines += history(runtime, sid)
+    return lines
 
 
 def history(runtime: Runtime, sid: int) -> list[str]:

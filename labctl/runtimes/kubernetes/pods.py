@@ -144,7 +144,7 @@ class KubernetesRuntime(RemoteFiles):
         """Return the state of the container in the node's pod."""
         pod = self._pod(sid)
         if pod is None:
-            return NodeRun(DOWN)
+            return NodeRun(DOWN, is_removed=True)
         boot = annotations_of(pod).get(BOOT, "")
         termination = _exit_info(pod)
         if termination is not None or "running" not in _state(pod):

@@ -91,6 +91,14 @@ def runs_out_of_sight(pid: int) -> bool:
     return False
 
 
+def has_open(pid: int, path: Path) -> bool:
+    """Return whether a process has this file open."""
+    with suppress(psutil.Error, OSError):
+        files = (Path(file.path) for file in psutil.Process(pid).open_files())
+        return any(file.name == path.name and file.samefile(path) for file in files)
+    return False
+
+
 def is_paused(pid: int) -> bool:
     """Return whether the process is suspended."""
     with suppress(psutil.Error, OSError):

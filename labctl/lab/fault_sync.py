@@ -1,0 +1,63 @@
+"""Gives nodes and their containers the faults that the ledger lists for them."""
+
+from collections.abc import Collection, Iterable, Mapping
+from typing import Any
+
+from labctl.config.fault_ledger import CONTAINER_FAULTS, Ledger
+from labctl.lab.admin import AdminClient
+from labctl.runtimes.base import DOWN, Runtime
+
+
+def apply_container_faults(
+    runtime: Runtime, sids: Iterable[int], without: Collection[str] = ()
+) -> None:
+    """Apply the ledger's network and resource faults to these nodes' containers.
+
+    `without` names faults, or links such as `f1>3`, that are being undone.
+    """
+    entries = [
+        entry
+        for entry in Ledger(runtime.folder)
+        if not entry.has_expired and entry.id not in without
+    ]
+    for sid in sids:
+        if runtime.process_state(sid).condition == DOWN:
+            continue
+        impairments = [
+            impairment
+            for entry in entries
+            for impairment in entry.commands_of(sid).get(CONTAINER_FAULTS, [])
+            if impairment["id"] not in without
+        ]
+        runtime.impair(sid, impairments)
+
+
+def reapply_container_faults(runtime: Runtime) -> None:
+    """Reapply all container faults after a start, since addresses may change."""
+    parts = (
+        part for entry in Ledger(runtime.folder) for part in entry.commands.values()
+    )
+    if any(CONTAINER_FAULTS in part for part in parts):
+        apply_container_faults(runtime, runtime.topology.sids)
+
+
+def reconcile_faults(
+    ledger: Ledger, admin: AdminClient, sid: int, healing: Collection[str] = ()
+) -> None:
+    """Send a node the fault changes that it missed while it was unreachable."""
+    ledger_ids = {entry.id for entry in ledger if entry.id not in healing}
+    active = admin.active_faults(sid) or {}
+    for command, faults in active.items():
+        for fault in faults:
+            if _fault_id(fault) not in ledger_ids:
+                admin.clear(sid, command, str(fault.get("id", "")))
+    for command, bodies in ledger.commands_for(sid).items():
+        names = {fault.get("id") for fault in active.get(command, [])}
+        wanted = [body for body in bodies if _fault_id(body) not in healing]
+        if missing := [body for body in wanted if body.get("id") not in names]:
+            admin.send(sid, command, missing)
+
+
+def _fault_id(command: Mapping[str, Any]) -> str:
+    """Return the fault that a node's command belongs to: `f1` for `f1>3`."""
+    return str(command.get("id", "")).partition(">")[0]

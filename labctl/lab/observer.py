@@ -1,0 +1,183 @@
+"""Records what happens to a lab's servers without labctl, such as `docker kill`.
+
+There is no daemon. Each command compares the runtime with the recording before it
+acts, and so does a running `watch`. The differences become events in `lab.jsonl`, from
+which everything else reads them. `nN/seen.json` has each node's last known state, so
+that the recording need not be read while nothing has changed.
+"""
+
+import json
+from collections.abc import Mapping, Sequence
+from contextlib import suppress
+from math import inf
+from typing import TYPE_CHECKING
+
+from labctl.config.fault_ledger import Ledger
+from labctl.config.topology import traits
+from labctl.errors import LabError
+from labctl.events.lab_events import (
+    FaultHealed,
+    NodeResumed,
+    NodeStartedOutside,
+)
+from labctl.lab.admin import admin_client
+from labctl.lab.fault_sync import reapply_container_faults, reconcile_faults
+from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, Runtime
+from labctl.runtimes.exits import last_error
+from labctl.system import clock
+from labctl.system.atomic import write_atomically
+from labctl.system.lock import locked_if_free
+
+if TYPE_CHECKING:  # `status` usually needs no events, which take long to import
+    from labctl.lab.differences import Missing
+    from node.events import Record
+
+_SEEN_FILE = "seen.json"
+
+
+class Observer:
+    """Keeps one lab's recording in step with its servers."""
+
+    def __init__(self, runtime: Runtime) -> None:
+        self.runtime = runtime
+        # Nothing but labctl can touch a simulated server.
+        self.is_active = not traits(runtime.name).virtual_time
+        self.unstored: list[Record] = []  # because the disk is full
+
+    def expect(self, sid: int, condition: str, run: NodeRun | None = None) -> None:
+        """Note that labctl itself has put a node into this condition."""
+        if self.is_active:
+            with suppress(LabError):
+                run = run or self.runtime.process_state(sid)
+                self._save(sid, run._replace(condition=condition), clock.now_ms())
+
+    def check(self) -> list["Record"]:
+        """Record and return the differences, if any node's state has changed."""
+        if self.is_active:
+            with suppress(LabError, OSError):  # the command reports a missing engine
+                if any(map(self._has_changed, self._runs().items())):
+                    return self.record()
+        return []
+
+    def complete(self, records: Sequence["Record"]) -> list["Record"]:
+        """Record and return what these records lack, such as a pause that is over."""
+        if self.is_active and self._missing(records, clock.now_ms(), self._runs()):
+            earlier = self.unstored.copy()
+            return earlier + self.record()
+        return []
+
+    def record(self) -> list["Record"]:
+        """Record and return the differences, unless another command is at work."""
+        from labctl.events.recorder import pending_since_ms
+        from labctl.events.recording import parse
+        from labctl.runtimes.java.streams import all_events
+        from node.events import encode
+
+        runtime = self.runtime
+        if not self.is_active or not (runtime.folder / "lab.json").exists():
+            return []
+        with locked_if_free(runtime.folder) as is_free:
+            if not is_free or pending_since_ms(runtime.folder) < inf:
+                return []
+            now_ms, runs = clock.now_ms(), self._runs()
+            for sid, _ in filter(self._has_changed, runs.items()):
+                runtime.collect_events(sid)
+            records = parse(
+                "", [*all_events(runtime), *map(encode, self.unstored)]
+            ).records
+            missing = self._missing(records, now_ms, runs)
+            if runs != self._runs():
+                return []  # the evidence is of two moments; the next check repeats this
+            new_records = self._store(missing, now_ms, runs)
+            with suppress(LabError, OSError):
+                self._restore_faults(missing, runs)
+            return new_records
+
+    def _runs(self) -> dict[int, NodeRun]:
+        return {
+            sid: self.runtime.process_state(sid) for sid in self.runtime.topology.sids
+        }
+
+    def _missing(
+        self, records: Sequence["Record"], now_ms: float, runs: Mapping[int, NodeRun]
+    ) -> list["Missing"]:
+        from labctl.lab.differences import Evidence, missing_events
+
+        topology = self.runtime.topology
+        sightings = self.runtime.sightings()
+        missing = []
+        for sid, run in runs.items():
+            seen, seen_ms = self._load(sid)
+            evidence = Evidence(
+                sid,
+                peers=tuple(peer for peer in topology.sids if peer != sid),
+                run=run,
+                now_ms=now_ms,
+                sightings=sightings.get(sid, ()),
+                seen_running_ms=0.0 if seen.condition == DOWN else seen_ms,
+                has_error=run.condition == DOWN and bool(last_error(self.runtime, sid)),
+                sync_limit_ms=topology.sync_limit_s * 1000,
+            )
+            missing += missing_events(records, evidence)
+        return missing
+
+    def _store(
+        self, missing: Sequence["Missing"], now_ms: float, runs: Mapping[int, NodeRun]
+    ) -> list["Record"]:
+        """Return the events as records, even if a full disk cannot take them."""
+        from labctl.events.recorder import Recorder
+
+        recorder = Recorder(self.runtime.topology.lab, self.runtime.folder)
+        records = [recorder.dated(item.event, item.at_ms) for item in missing]
+        self.unstored += records
+        with suppress(OSError):
+            while self.unstored:
+                recorder.store(self.unstored[0])
+                del self.unstored[0]
+            for sid, run in filter(self._has_changed, runs.items()):
+                self._save(sid, run, now_ms)
+        return records
+
+    def _restore_faults(
+        self, missing: Sequence["Missing"], runs: Mapping[int, NodeRun]
+    ) -> None:
+        """Drop the pauses that somebody ended; give returning nodes their faults."""
+        from labctl.events.recorder import Recorder
+
+        runtime = self.runtime
+        ledger = Ledger(runtime.folder)
+        changed = {getattr(item.event, "sid", None) for item in missing}
+        paused = {sid for sid, run in runs.items() if run.condition == PAUSED}
+        for entry in ledger:
+            if changed & set(entry.paused) and not paused & set(entry.paused):
+                ledger.drop(entry.id)
+                recorder = Recorder(runtime.topology.lab, runtime.folder)
+                recorder.record(FaultHealed(entry.id, "outside"))
+        for _, event in missing:
+            has_returned = isinstance(event, NodeStartedOutside | NodeResumed)
+            if has_returned and runs[event.sid].condition == UP:
+                reapply_container_faults(runtime)
+                reconcile_faults(ledger, admin_client(runtime), event.sid)
+
+    def _has_changed(self, node: tuple[int, NodeRun]) -> bool:
+        sid, run = node
+        seen, _ = self._load(sid)
+        if seen.condition == DOWN:  # it may still be exiting
+            run = run._replace(condition=DOWN)
+        return _outline(run) != _outline(seen)
+
+    def _load(self, sid: int) -> tuple[NodeRun, float]:
+        try:
+            seen = json.loads((self.runtime.node_folder(sid) / _SEEN_FILE).read_bytes())
+            return NodeRun(**seen["run"]), float(seen["at_ms"])
+        except (OSError, ValueError, KeyError, TypeError):
+            return NodeRun(DOWN), 0.0
+
+    def _save(self, sid: int, run: NodeRun, at_ms: float) -> None:
+        text = json.dumps({"run": run._asdict(), "at_ms": at_ms})
+        with suppress(OSError):  # the next command then reads the recording
+            write_atomically(self.runtime.node_folder(sid) / _SEEN_FILE, text.encode())
+
+
+def _outline(run: NodeRun) -> tuple[str, str, str, bool]:
+    return run.condition, run.boot, run.started, run.is_disconnected

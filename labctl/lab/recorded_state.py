@@ -1,0 +1,32 @@
+"""The status of a node that cannot be asked, computed from its events."""
+
+from functools import reduce
+
+from labctl.events.cluster_state import advance, initial_state
+from labctl.events.order import causal_order
+from labctl.events.recorder import read_events
+from labctl.events.recording import parse
+from labctl.lab.probe import NodeAnswer
+from labctl.runtimes.base import Runtime
+from labctl.runtimes.java.streams import history
+
+
+def recorded_answer(runtime: Runtime, sid: int) -> NodeAnswer | None:
+    """Return what the node would answer; None if its current run has no state yet."""
+    own = parse("", history(runtime, sid)).records
+    records = causal_order([*own, *read_events(runtime.folder, "NodeEnded")])
+    peer = reduce(advance, records, initial_state([sid], ())).peers[sid]
+    if not (peer.up and peer.state):
+        return None
+    return NodeAnswer(
+        lab=runtime.topology.lab,
+        node=sid,
+        boot=own[-1].boot,
+        state=peer.state,
+        phase=peer.phase,
+        leader=peer.leader,
+        epoch=peer.current_epoch or peer.epoch,
+        zxid=max([peer.log.base, *(last for _, last in peer.log.committed)]),
+        serving=peer.serving,
+        seq=own[-1].seq,
+    )

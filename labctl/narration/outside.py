@@ -1,0 +1,52 @@
+"""Says in whole sentences what was last done to a server outside labctl."""
+
+from collections.abc import Iterable, Sequence
+
+from labctl.events.lab_events import (
+    FaultHealed,
+    FaultSet,
+    NodeEnded,
+    NodePaused,
+    NodeResumed,
+    NodeStartedOutside,
+    VerbGiven,
+    is_outside,
+    subject_of,
+)
+from labctl.i18n.text import Text
+from node.events import Record
+
+_CHANGES = (
+    NodeEnded,
+    NodePaused,
+    NodeResumed,
+    NodeStartedOutside,
+    FaultSet,
+    FaultHealed,
+)
+
+
+def outside_actions(records: Sequence[Record], sids: Iterable[int]) -> list[Text]:
+    """Name each server's last change, unless labctl made it."""
+    return [_sentence(sid, event) for sid in sids for event in _latest(records, sid)]
+
+
+def _latest(records: Sequence[Record], sid: int) -> list[object]:
+    """Return the last change; a start comes with the end before it."""
+    latest: list[object] = []
+    for record in records:
+        event = record.event
+        if isinstance(event, VerbGiven) and event.verb in ("up", "start", "restart"):
+            if sid in event.nodes and latest and isinstance(latest[-1], NodeEnded):
+                latest = []
+        elif isinstance(event, _CHANGES) and subject_of(record) == sid:
+            if isinstance(event, FaultHealed) and event.why == "node-gone":
+                continue
+            is_restart = isinstance(event, NodeStartedOutside)
+            latest = [*latest[-1:], event] if is_restart else [event]
+    return list(filter(is_outside, latest))
+
+
+def _sentence(sid: int, event: object) -> Text:
+    name = event.outside if isinstance(event, NodeEnded) else type(event).__name__
+    return Text(f"outside.{name}", {"sid": sid})
