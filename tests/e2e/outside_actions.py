@@ -1,0 +1,330 @@
+"""Plays seeded mixes of labctl commands, Docker commands and signals on a real lab.
+
+The judges do not use labctl: they are the engine or the process table, each server's
+`srvr`, and a write by kazoo.
+"""
+
+import gzip
+import json
+import re
+import signal
+import socket
+import subprocess
+import sys
+from contextlib import ExitStack, closing, suppress
+from itertools import takewhile
+from random import Random
+from threading import Thread
+
+import docker
+import psutil
+from kazoo.client import KazooClient
+from kazoo.handlers.threading import KazooTimeoutError
+
+from tests.docker.engine import base_image
+from tools.harness.kazoos import connected
+from tools.harness.waiting import wait_for
+
+SIDS = (1, 2, 3)
+KILLED = "was killed outside labctl (SIGKILL)"
+STOPPED = "was stopped outside labctl"
+STARTED = "was started outside labctl"
+PAUSED = "was paused outside labctl"
+RESUMED = "was resumed outside labctl"
+# For each condition: the action, the new condition, what `why` says, and the events.
+LABCTL_ACTIONS = {
+    "up": [
+        ("labctl kill", "down", "", ["NodeEnded"]),
+        ("labctl pause", "paused", "", ["NodePaused"]),
+    ],
+    "down": [("labctl start", "up", "", [])],
+    "removed": [("labctl start", "up", "", [])],
+    "paused": [("labctl heal", "up", "", ["NodeResumed"])],
+    "disconnected": [("labctl heal", "up", "", [])],
+}
+DOCKER_ACTIONS = {
+    "up": [
+        ("kill", "down", KILLED, ["NodeEnded"]),
+        ("stop", "down", STOPPED, ["NodeEnded"]),
+        ("rm -f", "removed", "container was removed outside labctl", ["NodeEnded"]),
+        ("restart", "up", STARTED, ["NodeEnded", "NodeStartedOutside"]),
+        ("pause", "paused", PAUSED, ["NodePaused"]),
+        ("network disconnect", "disconnected", "was disconnected from the lab", []),
+    ],
+    "down": [("start", "up", STARTED, ["NodeStartedOutside"])],
+    "paused": [("unpause", "up", RESUMED, ["NodeResumed"])],
+    "disconnected": [("network connect", "up", "was reconnected outside labctl", [])],
+}
+PROCESS_ACTIONS = {
+    "up": [
+        ("SIGKILL", "down", "process ended; labctl did not stop it", ["NodeEnded"]),
+        ("SIGTERM", "down", STOPPED, ["NodeEnded"]),
+        ("SIGSTOP", "paused", PAUSED, ["NodePaused"]),
+    ],
+    "down": [("start", "up", STARTED, ["NodeStartedOutside"])],
+    "paused": [("SIGCONT", "up", RESUMED, ["NodeResumed"])],
+}
+LIFE_EVENTS = ("NodeEnded", "NodeStartedOutside", "NodePaused", "NodeResumed")
+
+
+class Containers:
+    actions = DOCKER_ACTIONS
+
+    def __init__(self, cli, cleanup):
+        self.prefix = f"quorumlab-{cli.environment['LABCTL_LAB']}"
+        self.client = cleanup.enter_context(closing(docker.from_env()))
+
+    def act(self, action, sid):
+        network = [self.prefix] if action.startswith("network") else []
+        command = ["docker", *action.split(), *network, f"{self.prefix}-{sid}"]
+        subprocess.run(command, check=True, capture_output=True)
+
+    def condition(self, sid):
+        try:
+            container = self.client.containers.get(f"{self.prefix}-{sid}")
+        except docker.errors.NotFound:
+            return "removed"
+        if container.status != "running":
+            return "paused" if container.status == "paused" else "down"
+        is_connected = self.prefix in container.attrs["NetworkSettings"]["Networks"]
+        return "up" if is_connected else "disconnected"
+
+    def forget(self):
+        """Push everything out of the engine's memory of 256 events."""
+        names = [f"{self.prefix}-{sid}" for sid in SIDS if self.condition(sid) == "up"]
+        image = "" if names else base_image()
+        for _ in range(256):
+            if names:  # this only prepares a command, which is the cheapest event
+                self.client.api.exec_create(names[0], "true")
+            else:
+                self.client.api.tag(image, self.prefix)
+        if not names:
+            self.client.images.remove(self.prefix)
+
+
+class Processes:
+    actions = PROCESS_ACTIONS
+
+    def __init__(self, cli, cleanup):
+        self.cli = cli
+        self.cleanup = cleanup
+
+    def act(self, action, sid):
+        if action != "start":
+            self._process(sid).send_signal(signal.Signals[action])
+            return
+        command = [sys.executable, "-m", "node", self._config(sid)]
+        server = subprocess.Popen(
+            command, env=self.cli.environment, stdout=subprocess.DEVNULL
+        )
+        self.cleanup.enter_context(server)
+        self.cleanup.callback(server.kill)
+
+    def condition(self, sid):
+        with suppress(psutil.Error):
+            if process := self._process(sid):
+                return "paused" if process.status() == psutil.STATUS_STOPPED else "up"
+        return "down"
+
+    def forget(self):
+        """Do nothing: the system keeps no history."""
+
+    def _config(self, sid):
+        return str(self.cli.home / f"labs/default/n{sid}/zoo.cfg")
+
+    def _process(self, sid):
+        for process in psutil.process_iter(["cmdline"]):
+            if self._config(sid) in (process.info["cmdline"] or ()):
+                return process
+        return None
+
+
+def srvr_state(port):
+    with suppress(OSError), socket.create_connection(("127.0.0.1", port), 5) as link:
+        link.sendall(b"srvr")
+        answer = b"".join(iter(lambda: link.recv(4096), b"")).decode()
+        states = {
+            "Mode: leader": "LEADING",
+            "Mode: follower": "FOLLOWING",
+            "not currently": "LOOKING",
+        }
+        return next((state for text, state in states.items() if text in answer), None)
+    return None
+
+
+class Game:
+    """A running lab, with what the test has done to it."""
+
+    def __init__(self, cli, cleanup: ExitStack, *, watching):
+        self.cli = cli
+        spec = cli.home.parent / "lab.yaml"
+        spec.write_text(
+            "apiVersion: labctl/v1\nkind: Lab\n"
+            "settings: {tickTime: 500, syncLimit: 8, maxSessionTimeout: 60000}"
+        )
+        cli.up("-f", str(spec))
+        self.servers = (Containers if cli.runtime == "docker" else Processes)(
+            cli, cleanup
+        )
+        self.conditions = dict.fromkeys(SIDS, "up")
+        self.expected_events = []
+        self.watched = self._watch(cleanup) if watching else None
+
+    def _watch(self, cleanup):
+        watch = cleanup.enter_context(self.cli.popen("watch", "-v", "--json"))
+        lines = []
+        reader = Thread(target=lines.extend, args=[map(json.loads, watch.stdout)])
+        reader.start()
+        cleanup.callback(reader.join)
+        cleanup.callback(watch.kill)
+        wait_for(lambda: self.cli.ok("do", "ls /") and lines, "watch shows a request")
+        return lines
+
+    def play(self, seed, steps):
+        rng = Random(seed)
+        for _ in range(steps):
+            broken = [sid for sid in SIDS if self.conditions[sid] != "up"]
+            sid = rng.choice([*SIDS, *broken])
+            self.step(rng.choice(self._actions(sid))[0], sid)
+
+    def _actions(self, sid):
+        condition = self.conditions[sid]
+        return LABCTL_ACTIONS[condition] + self.servers.actions.get(condition, [])
+
+    def step(self, action, sid):
+        sys.stdout.write(f"{action} {sid}\n")
+        _, condition, sentence, kinds = next(
+            a for a in self._actions(sid) if a[0] == action
+        )
+        leader = self._leader(self._settled_states())
+        if action == "labctl heal":
+            faults = self.cli.status()["faults"]
+            (fault,) = (
+                f for f in faults if f["nodes"] == [sid] or f["id"] == f"net-n{sid}"
+            )
+            self.cli.ok("heal", fault["id"])
+        elif action.startswith("labctl"):
+            self.cli.ok(action.split()[1], str(sid))
+        else:
+            self.servers.act(action, sid)
+        self.conditions[sid] = condition
+        self.expected_events += [(kind, sid) for kind in kinds]
+        wait_for(
+            lambda: self.servers.condition(sid) == condition, f"n{sid} {condition}"
+        )
+        states = self._settled_states()
+        if self.watched is None and sentence:
+            self.servers.forget()
+        self._check_status(states)
+        self._check_write(states)
+        self._check_why(action, sid, sentence)
+        if sid == leader and condition != "up" and self._leader(states):
+            self._check_election_cause(action)
+        if self.watched is not None:
+            self._check_watch()
+
+    def _port(self, sid):
+        return self.cli.base_port + sid - 1
+
+    @staticmethod
+    def _leader(states):
+        return next((sid for sid in states if states[sid] == "LEADING"), None)
+
+    def _settled_states(self):
+        sids = [sid for sid in SIDS if self.conditions[sid] == "up"]
+        expected = ["LOOKING"] * len(sids)
+        if len(sids) > 1:
+            expected = ["FOLLOWING"] * (len(sids) - 1) + ["LEADING"]
+        states = {}
+
+        def has_settled():
+            states.update({sid: srvr_state(self._port(sid)) for sid in sids})
+            if sorted(map(str, states.values())) != expected:
+                return False
+            return len(sids) < 2 or self._follower_count(states) == len(sids) - 1
+
+        wait_for(has_settled, "the servers settle", lambda: states)
+        return states
+
+    def _follower_count(self, states):
+        address = ("127.0.0.1", self._port(self._leader(states)))
+        with socket.create_connection(address) as link, link.makefile() as answer:
+            link.sendall(b"mntr")
+            count = re.search(r"zk_synced_followers\t(\d+)", answer.read())
+        return count and int(count[1])
+
+    def _check_status(self, states):
+        status = self.cli.status()
+        assert status["leader"] == self._leader(states), status
+        assert status["quorum"] == (len(states) > 1), status
+        allowed = {
+            "down": ["DOWN"],
+            "removed": ["DOWN"],
+            "paused": ["PAUSED"],
+            "disconnected": ["LOOKING", "FOLLOWING", "LEADING"],  # until it notices
+        }
+        for node in status["nodes"]:
+            sid = node["id"]
+            assert node["state"] in allowed.get(self.conditions[sid], [states.get(sid)])
+            assert node["serving"] == (sid in states and len(states) > 1), status
+
+    def _check_write(self, states):
+        hosts = ",".join(f"127.0.0.1:{self._port(sid)}" for sid in states)
+        if len(states) > 1:
+            with connected(hosts) as client:
+                assert client.create("/step", sequence=True)
+        elif states:
+            client = KazooClient(hosts)
+            with suppress(KazooTimeoutError):
+                client.start(timeout=0.5)
+            assert not client.connected
+
+    def _why(self, *args):
+        (answer,) = json.loads(self.cli.ok("why", *args, "--json"))["answers"]
+        return answer
+
+    def _check_why(self, action, sid, sentence):
+        answer = self._why(str(sid))
+        text = " ".join(answer["failures"])
+        if action == "rm -f" and self.watched is not None and KILLED in text:
+            return  # `watch` saw it between its kill and its removal
+        if sentence:
+            assert sentence in text, answer
+        else:
+            assert not re.search("outside labctl|did not stop it", text), answer
+
+    def _check_election_cause(self, action):
+        answer = self._why()
+        root = answer["chain"][0]
+        if action.startswith("labctl"):
+            assert root["what"].startswith(f"$ {action}"), answer
+        else:
+            assert re.search("outside labctl|did not stop it", root["why"] or ""), (
+                answer
+            )
+
+    def _check_watch(self):
+        def shown():
+            return [
+                (e["kind"], e["node"]) for e in self.watched if e["kind"] in LIFE_EVENTS
+            ]
+
+        wait_for(lambda: len(shown()) >= len(self.expected_events), "watch", shown)
+        assert shown() == self.expected_events
+        lines = [json.dumps(event) for event in self.watched]
+        assert len(lines) == len(set(lines))
+
+    def check_recording(self):
+        """The saved recording has each action once, in order, and no id twice."""
+        self.cli.ok("down", "--yes")
+        (path,) = (self.cli.home / "runs").iterdir()
+        records = [
+            json.loads(line) for line in gzip.decompress(path.read_bytes()).splitlines()
+        ]
+        ids = [record["id"] for record in records if not record["id"].startswith("m:")]
+        assert len(ids) == len(set(ids))
+        before_down = takewhile(lambda record: record.get("verb") != "down", records)
+        life = [
+            (r["event"], r["sid"]) for r in before_down if r["event"] in LIFE_EVENTS
+        ]
+        assert life == self.expected_events

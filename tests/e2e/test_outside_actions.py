@@ -1,0 +1,104 @@
+"""The lab tells what happened to its servers, whoever did it."""
+
+import subprocess
+from contextlib import ExitStack
+
+import pytest
+
+from tests.e2e.outside_actions import Game
+from tools.harness.waiting import wait_for
+
+pytestmark = pytest.mark.e2e
+
+RUNTIMES = ["process", pytest.param("docker", marks=pytest.mark.docker)]
+EVERY_ACTION = {
+    "process": "SIGKILL 2, start 2, SIGSTOP 3, SIGCONT 3, labctl kill 2, SIGTERM 1",
+    "docker": "kill 2, start 2, pause 3, unpause 3, network disconnect 2,"
+    " network connect 2, restart 1, rm -f 3, labctl start 3, stop 2",
+}
+
+
+@pytest.fixture
+def cleanup():
+    with ExitStack() as stack:
+        yield stack
+
+
+@pytest.mark.parametrize("watching", [True, False], ids=["watching", "afterwards"])
+@pytest.mark.parametrize("runtime", RUNTIMES)
+def test_every_outside_action_is_told_truly(cli, cleanup, runtime, watching):
+    cli.runtime = runtime
+    game = Game(cli, cleanup, watching=watching)
+    for step in EVERY_ACTION[runtime].split(", "):
+        action, sid = step.rsplit(" ", 1)
+        game.step(action, int(sid))
+    game.check_recording()
+
+
+@pytest.mark.full(but=["*-0", "*-1"])
+@pytest.mark.parametrize("seed", range(50))
+@pytest.mark.parametrize("runtime", RUNTIMES)
+def test_random_mix_of_actions_is_told_truly(cli, cleanup, runtime, seed):
+    cli.runtime = runtime
+    game = Game(cli, cleanup, watching=seed % 2 == 0)
+    game.play(seed, steps=4)
+    game.check_recording()
+
+
+@pytest.fixture
+def docker(cli):
+    """Start a lab; return a function that runs a Docker command on one of its nodes."""
+    cli.runtime = "docker"
+    cli.up()
+
+    def run(command, sid, *args):
+        name = f"quorumlab-{cli.environment['LABCTL_LAB']}-{sid}"
+        words = ["docker", *command.split(), name, *args]
+        return subprocess.check_output(words, stderr=subprocess.STDOUT, text=True)
+
+    return run
+
+
+@pytest.mark.docker
+def test_restart_keeps_active_faults_and_not_healed_ones(cli, docker):
+    cli.ok("delay", "1->2", "1ms")
+    cli.ok("restart", "1")
+    cli.ok("heal", "--all")
+    cli.ok("delay", "1->3", "1ms")
+    docker("restart", 1)
+    cli.ok("wait", "n1=FOLLOWING")
+    assert [fault["links"] for fault in cli.status()["faults"]] == [["1>3"]]
+
+
+@pytest.mark.docker
+def test_recording_outlives_container_and_volume_and_stays_out_of_the_log(cli, docker):
+    assert "LEADING" in docker("logs", 2)
+    assert '"event"' not in docker("logs", 2)
+    name = docker("rm -f", 2).strip()
+    subprocess.run(["docker", "volume", "rm", f"{name}-data"], check=True)
+    cli.ok("start", "2")
+    story = cli.ok(
+        "replay", cli.environment["LABCTL_LAB"], "--plain", "--detail", "story"
+    )
+    assert story.count("leads epoch 1") == story.count("container removed") == 1
+    assert "n2 was" not in cli.ok("why", "2")
+    assert "FOLLOWING" in cli.ok("why", "2")
+
+
+@pytest.mark.docker
+def test_running_out_of_memory_is_named(cli, docker):
+    docker("update --memory 64m --memory-swap 64m", 1)
+    docker("exec", 1, "sh", "-c", "echo 1000 >/proc/1/oom_score_adj")
+    with pytest.raises(subprocess.CalledProcessError):
+        docker("exec", 1, "python3", "-c", "b'x' * 2**30")
+    wait_for(lambda: "exited" in docker("inspect -f {{.State.Status}}", 1), "n1 exits")
+    assert "n1 ran out of memory" in cli.ok("why", "1")
+
+
+@pytest.mark.docker
+@pytest.mark.usefixtures("docker")
+def test_lab_settles_beside_an_unplugged_server(cli):
+    cli.ok("cut", "1", "--real")
+    assert "quorum: no" in cli.ok("kill", "leader")
+    assert [n["state"] for n in cli.status()["nodes"]] == ["LOOKING", "DOWN", "LOOKING"]
+    assert "clients cannot reach n1" in cli.ok("net")
