@@ -75,6 +75,17 @@ def missing_events(records: Sequence[Record], evidence: Evidence) -> list[Missin
     return sorted(missing, key=lambda item: item.at_ms)
 
 
+def is_running(records: Sequence[Record], sid: int) -> bool:
+    """Return whether a node's last recorded start is later than its last end."""
+    life = [
+        (record.at_ms, isinstance(record.event, events.NodeStarted))
+        for record in records
+        if isinstance(record.event, events.NodeStarted | NodeEnded)
+        and subject_of(record) == sid
+    ]
+    return max(life, default=(0.0, False))[1]
+
+
 def _outside_starts(
     records: Sequence[Record], missing: Sequence[Missing], sid: int, known_ms: float
 ) -> Iterator[Missing]:

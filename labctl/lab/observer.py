@@ -70,6 +70,7 @@ class Observer:
         """Record and return the differences, unless another command is at work."""
         from labctl.events.recorder import pending_since_ms
         from labctl.events.recording import parse
+        from labctl.lab.differences import is_running
         from labctl.runtimes.java.streams import all_events
         from node.events import encode
 
@@ -88,7 +89,14 @@ class Observer:
             missing = self._missing(records, now_ms, runs)
             if runs != self._runs():
                 return []  # the evidence is of two moments; the next check repeats this
-            new_records = self._store(missing, now_ms, runs)
+            new_records = self._store(missing)
+            for sid, run in filter(self._has_changed, runs.items()):
+                # A node that is starting has yet to publish its first event.
+                is_known = run.condition == DOWN or is_running(
+                    [*records, *new_records], sid
+                )
+                if is_known and not self.unstored:
+                    self._save(sid, run, now_ms)
             with suppress(LabError, OSError):
                 self._restore_faults(missing, runs)
             return new_records
@@ -121,9 +129,7 @@ class Observer:
             missing += missing_events(records, evidence)
         return missing
 
-    def _store(
-        self, missing: Sequence["Missing"], now_ms: float, runs: Mapping[int, NodeRun]
-    ) -> list["Record"]:
+    def _store(self, missing: Sequence["Missing"]) -> list["Record"]:
         """Return the events as records, even if a full disk cannot take them."""
         from labctl.events.recorder import Recorder
 
@@ -134,8 +140,6 @@ class Observer:
             while self.unstored:
                 recorder.store(self.unstored[0])
                 del self.unstored[0]
-            for sid, run in filter(self._has_changed, runs.items()):
-                self._save(sid, run, now_ms)
         return records
 
     def _restore_faults(

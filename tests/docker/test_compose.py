@@ -42,7 +42,11 @@ class ComposeProject:
         (folder / "docker-compose.yml").write_text(yaml.safe_dump(compose))
         self.folder = folder
         self.command = engine.compose()
-        self.variables = {"BASE_IMAGE": base_image, "COMPOSE_PROJECT_NAME": name}
+        self.variables = {
+            "BASE_IMAGE": base_image,
+            "COMPOSE_PROJECT_NAME": name,
+            "LABCTL_LAB": name,
+        }
 
     def run(self, *arguments: str) -> str:
         """Run one compose command to completion, and return its output."""
@@ -166,3 +170,38 @@ def test_the_guides_offline_steps_build_from_wheels(project: ComposeProject) -> 
     project.variables[variable] = engine.base_image()  # it has no package index
     project.run(*up[3:])
     wait_for(lambda: has_quorum(project), "a quorum", project.states)
+
+
+def test_compose_project_is_a_lab_that_labctl_never_removes(project, cli):
+    cli.environment["LABCTL_LAB"] = project.variables["LABCTL_LAB"]
+    project.run("build", "zoo1")
+    project.run("up", "-d")
+    wait_for(lambda: project.states().count("follower") == 2, "a quorum")
+    leader = project.states().index("leader") + 1
+    assert f"n{leader} leads" in cli.ok("why")
+    assert cli.status()["leader"] == leader
+    cli.ok("do", "create /kept 1")
+    containers = project.run("ps", "-q")
+
+    assert "quorum: yes (2/3 voters)" in cli.ok("kill", "2")
+    assert project.states()[1] == ""
+    assert cli.run("wipe", "2", "--yes").returncode == 5
+    assert "quorum: yes (3/3 voters)" in cli.ok("start", "2")
+    assert "outside labctl" not in cli.ok("why", "2").partition("how it came")[0]
+    project.run("stop", "zoo2")
+    assert "n2 was stopped outside labctl" in cli.ok("why", "2")
+    cli.ok("start", "2")
+
+    refusal = cli.run("down", "--yes")
+    assert refusal.returncode == 5
+    assert "docker compose -p" in refusal.stderr
+    assert "zoo" not in cli.ok("prune", "--dry-run")
+    assert project.run("ps", "-q") == containers
+
+    project.run("down")
+    assert "docker compose -p" in cli.run("start", "2").stderr
+    cli.ok("down")
+    project.run("up", "-d")
+    wait_for(lambda: project.states().count("follower") == 2, "a quorum")
+    assert "kept" in cli.ok("do", "ls /")
+    assert "was killed" not in cli.ok("why", "2")

@@ -8,24 +8,19 @@ because its boot nonce is part of the container's environment.
 """
 
 import os
-import shutil
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
 from datetime import datetime
-from functools import cached_property, partial
+from functools import partial
 from pathlib import Path
 from typing import Any
 
-from docker.errors import DockerException
 from docker.models.containers import Container
 from docker.models.networks import Network
 from docker.models.volumes import Volume
-from requests import RequestException
 
 from labctl.config import config_files
 from labctl.config.fault_ledger import environment as lab_environment
-from labctl.config.fault_ledger import token
 from labctl.config.topology import Topology, to_json
 from labctl.errors import CONFLICT, LabError
 from labctl.i18n.text import Text
@@ -34,7 +29,6 @@ from labctl.runtimes.base import (
     PAUSED,
     UP,
     Impairments,
-    LineTail,
     NodeRun,
     Sighting,
     Signal,
@@ -44,12 +38,10 @@ from labctl.runtimes.docker.build_context import pack
 from labctl.runtimes.docker.engine import (
     SOURCE_LABEL,
     call,
-    connect,
     find,
     ready,
     run_once,
 )
-from labctl.runtimes.docker.event_copy import CopyingTail, EventCopy
 from labctl.runtimes.docker.labels import (
     description,
     guests,
@@ -58,6 +50,7 @@ from labctl.runtimes.docker.labels import (
     renamed_container,
     resources,
 )
+from labctl.runtimes.docker.output import EVENTS_LABEL, ContainerOutput
 from labctl.runtimes.java import container as java
 from labctl.runtimes.java.distribution import is_image
 from labctl.runtimes.owner import (
@@ -69,31 +62,26 @@ from labctl.runtimes.owner import (
     has_labels,
     store_owner,
 )
-from labctl.runtimes.remote import Output, RemoteFiles, lines_of, logs_in, wipe_command
-from labctl.system.atomic import append_lines, write_atomically
+from labctl.runtimes.remote import logs_in, wipe_command
+from labctl.system.atomic import write_atomically
 from labctl.system.ports import LOOPBACK
 
 _UID = 1000  # the image's user
 _ADMIN_PORT = 8080
-_EVENTS_LABEL = "quorumlab.events"  # its server writes them to the volume
 _SAVED_CONF = "conf.tar"  # in the node's folder
 _CREATING_MAX = 8  # containers at once; the SDK keeps ten connections
-_ROUNDING_S = 2e-6  # a timestamp has nanoseconds, of which Python keeps microseconds
 
 
-class DockerRuntime(RemoteFiles):
+class DockerRuntime(ContainerOutput):
     """One lab's nodes as containers on a Docker engine."""
 
     driver = "bridge"  # of its network
     log_folder = "/data/version-2"
 
     def __init__(self, topology: Topology, folder: Path) -> None:
-        self.client = connect(topology.engine)
         super().__init__(topology, folder)
-        self.image = ""  # "": the one that the node ran before
         self._is_image_current = False  # an earlier release's cannot hold a server
         self._prepared: dict[int, Callable[[], object]] = {}  # starts each server
-        self._copies: dict[int, EventCopy] = {}
 
     @property
     def network(self) -> str:
@@ -122,15 +110,6 @@ class DockerRuntime(RemoteFiles):
             (self.node_folder(sid) / _SAVED_CONF).unlink(missing_ok=True)
         super().configure(sid)
 
-    def write_config(self, sid: int) -> None:
-        """Write a node's zoo.cfg; one of an earlier release goes on logging events."""
-        super().write_config(sid)
-        container = self._container(sid)
-        if container and self._logs_events(container):
-            path = self.node_folder(sid) / "zoo.cfg"
-            text = path.read_text("utf-8").replace(config_files.VOLUME_EVENTS, "stderr")
-            write_atomically(path, text.encode())
-
     def prepare_starts(self, sids: Sequence[int]) -> None:
         """Make the containers of the nodes that have none yet, side by side."""
         if not self._is_image_current:  # else `create` has just done this
@@ -154,9 +133,6 @@ class DockerRuntime(RemoteFiles):
         """Remove the containers whose servers are still held."""
         for sid in filter(self._is_held, self.topology.sids):
             self._remove_old_container(sid)
-
-    def _is_held(self, sid: int) -> bool:
-        return holding.marker(self.node_folder(sid)).exists()
 
     def start(self, sid: int) -> None:
         """Start the node in a fresh container on the same volume."""
@@ -260,98 +236,6 @@ class DockerRuntime(RemoteFiles):
             ]
         return found
 
-    def events(self, sid: int) -> LineTail:
-        """Follow the node's events from now on, across restarts."""
-        self.clock.synchronize()
-        container = self._container(sid)
-        self._update_copy(sid, container)
-        if self._logs_events(container) if container else not self._writes_file(sid):
-            return super().events(sid)
-
-        def is_running() -> bool:
-            is_python = sid in self.topology.sids and sid not in self.topology.java
-            return is_python and (
-                self._is_held(sid) or self.process_state(sid).condition == UP
-            )
-
-        def from_engine() -> None:
-            if current := self._container(sid):
-                self._copy(sid).from_engine(self.client, current)
-
-        from_node = partial(self._copy_from_node, sid, wait=True)
-        return CopyingTail(self._copy(sid).path, is_running, from_node, from_engine)
-
-    def history(self, sid: int) -> list[str]:
-        """Return all events that the node has written so far."""
-        container = self._container(sid)
-        if container and self._logs_events(container):
-            return super().history(sid)
-        self._update_copy(sid, container)
-        return self._saved_events(sid)
-
-    def collect_events(self, sid: int) -> None:
-        """Copy the node's events, even if only its volume is left."""
-        container = self._container(sid)
-        self._update_copy(sid, container)
-        volume = None if container else find(self.client.volumes.get, self._volume(sid))
-        if volume is None:
-            return
-        image = self.image or config_files.IMAGE
-        options: Any = {"labels": self.labels, "volumes": [f"{volume.name}:/data:ro"]}
-        if reader := find(self.client.containers.create, image, **options):
-            try:
-                self._copy(sid).from_engine(self.client, reader)
-            finally:
-                find(reader.remove, v=True)
-
-    def _copy(self, sid: int) -> EventCopy:
-        path = self.node_folder(sid) / "events.jsonl"
-        return self._copies.setdefault(sid, EventCopy(path))
-
-    def _update_copy(self, sid: int, container: Container | None) -> None:
-        if container is None or self._logs_events(container):
-            return
-        if container.status != "running" or not self._copy_from_node(sid):
-            self._copy(sid).from_engine(self.client, container)
-
-    def _copy_from_node(self, sid: int, *, wait: bool = False) -> bool:
-        if (
-            self._is_held(sid)
-            or sid not in self.topology.sids
-            or sid in self.topology.java
-        ):
-            return self._is_held(sid)  # such a server has no events yet
-        return self._copy(sid).from_node(
-            self.topology.node(sid), self._token, wait=wait
-        )
-
-    @cached_property
-    def _token(self) -> str:
-        return token(self.folder)
-
-    def _logs_events(self, container: Container) -> bool:
-        """Return whether a container logs its events, as in earlier releases."""
-        return _EVENTS_LABEL not in container.labels
-
-    def _writes_file(self, sid: int) -> bool:
-        """Return whether the node's next container writes events to its volume."""
-        path = self.node_folder(sid) / "zoo.cfg"
-        return not path.exists() or config_files.VOLUME_EVENTS in path.read_text(
-            "utf-8"
-        )
-
-    def _archive_output(self, sid: int, to: Path) -> None:
-        container = self._container(sid)
-        if container is None or self._logs_events(container):
-            super()._archive_output(sid, to)
-            return
-        folder = to / f"n{sid}"
-        folder.mkdir(parents=True, exist_ok=True)
-        append_lines(folder / "node.log", call(lambda: container.logs(stream=False)))
-        self._update_copy(sid, container)
-        if to != self.folder and self._copy(sid).path.exists():
-            shutil.copy(self._copy(sid).path, folder)
-
     def txn_logs(self, sid: int) -> list[bytes]:
         """Fetch the log files from the container, running or not."""
         container = self._container(sid)
@@ -359,15 +243,6 @@ class DockerRuntime(RemoteFiles):
             return []
         archive = find(lambda: b"".join(container.get_archive(self.log_folder)[0]))
         return [] if archive is None else logs_in(archive)
-
-    def last_output(self, sid: int) -> str:
-        """Return the container's last output line that is not a JSON event."""
-        container = self._container(sid)
-        if container is None:
-            return ""
-        lines = lines_of(call(lambda: container.logs(tail=50)))
-        texts = [line.strip() for line in lines if line and not line.startswith("{")]
-        return texts[-1] if texts else ""
 
     def guests(self) -> list[str]:
         """Return the names of the user's containers on the lab's network."""
@@ -392,23 +267,6 @@ class DockerRuntime(RemoteFiles):
             else f"{resource.kind} {resource.name}"
             for resource in lab_resources
         ]
-
-    def _lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:
-        container = self._container(sid)
-        if container is None:
-            return []
-        logs: Any = partial(container.logs, stdout=not events, stderr=events)
-        lines = lines_of(call(logs, tail=last or "all"))
-        # Podman counts the lines of both streams towards the tail.
-        return lines_of(call(logs)) if len(lines) < last else lines
-
-    def _open_stream(self, sid: int, *, events: bool) -> Output | None:
-        container = self._container(sid)
-        if container is None or container.status == "created":
-            return None
-        run = f"{container.id} {container.attrs['State'].get('StartedAt', '')}"
-        logs = partial(container.logs, stream=True, stdout=not events, stderr=events)
-        return Output(run, partial(follow, logs), partial(_end_of_log, container))
 
     def _clock_ms(self) -> float:
         now = datetime.fromisoformat(call(self.client.info)["SystemTime"])
@@ -469,7 +327,7 @@ class DockerRuntime(RemoteFiles):
             binds += java.mounts(member.distribution)
             options = java.options(member.distribution, self.node_folder(sid))
         if self._writes_file(sid):
-            labels[_EVENTS_LABEL] = config_files.VOLUME_EVENTS
+            labels[EVENTS_LABEL] = config_files.VOLUME_EVENTS
         tmpfs = dict.fromkeys(self._unused_volumes(image), "")
         container = api.create_container(
             image,
@@ -549,23 +407,6 @@ class DockerRuntime(RemoteFiles):
 
     def _is_ours(self, container: Container, sid: int) -> bool:
         return self.owns(container.labels) and container.labels.get(NODE) == str(sid)
-
-
-def follow(
-    logs: Callable[..., Iterator[bytes]], since: float | None
-) -> Iterator[bytes]:
-    """Yield the output of a container or service until it ends or is removed."""
-    with suppress(DockerException, RequestException):
-        yield from logs(follow=True, since=since)
-
-
-def _end_of_log(container: Container) -> float | None:
-    """Return the timestamp of a container's last log line, to resume after it."""
-    last = find(lambda: container.logs(tail=1, timestamps=True))
-    if not last:
-        return None
-    logged_at = datetime.fromisoformat(last.partition(b" ")[0].decode())
-    return logged_at.timestamp() + _ROUNDING_S
 
 
 def _name_taken_error(kind: str, holder: Container | Network | Volume) -> LabError:

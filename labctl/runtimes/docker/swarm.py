@@ -36,9 +36,10 @@ from labctl.config.topology import Topology
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, PAUSED, UP, LineTail, NodeRun, wait_until
-from labctl.runtimes.docker.containers import DockerRuntime, follow
+from labctl.runtimes.docker.containers import DockerRuntime
 from labctl.runtimes.docker.engine import address, call, connect, find, ready
 from labctl.runtimes.docker.labels import labels_of
+from labctl.runtimes.docker.output import follow
 from labctl.runtimes.owner import NODE
 from labctl.runtimes.remote import Output, RemoteFiles, lines_of
 
