@@ -131,6 +131,7 @@ groups:
   kubectl_logs: [kubectl logs --prefix]
   helm: [helm template]
   prune: [labctl prune]
+  outside: [labctl heal net-n3]
 
   # Commands for developers need no test.
   developer: [make check, make fix, "make test*", "make docs*", make pictures,

@@ -5,6 +5,7 @@ from contextlib import ExitStack
 
 import pytest
 
+from tests.docs.examples import documented_lines
 from tests.e2e.outside_actions import Game
 from tools.harness.waiting import wait_for
 
@@ -102,3 +103,17 @@ def test_lab_settles_beside_an_unplugged_server(cli):
     assert "quorum: no" in cli.ok("kill", "leader")
     assert [n["state"] for n in cli.status()["nodes"]] == ["LOOKING", "DOWN", "LOOKING"]
     assert "clients cannot reach n1" in cli.ok("net")
+
+
+@pytest.mark.docker
+@pytest.mark.usefixtures("docker")
+def test_containers_guide_breaks_and_repairs_a_lab(cli):
+    output = ""
+    for line in documented_lines("outside"):
+        program, *args = line.replace("default", cli.environment["LABCTL_LAB"]).split()
+        if program == "docker":
+            subprocess.run([program, *args], check=True)
+        else:
+            output += cli.ok(*args)
+    assert "n2 was killed outside labctl (SIGKILL)" in output
+    assert all(node["serving"] for node in cli.status()["nodes"])

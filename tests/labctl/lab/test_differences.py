@@ -1,0 +1,95 @@
+"""Which events the observer adds, and where, when the evidence is incomplete."""
+
+import pytest
+
+from labctl.events.causes import inferred_cause
+from labctl.events.lab_events import (
+    FaultHealed,
+    NodeEnded,
+    NodePaused,
+    NodeResumed,
+    NodeStartedOutside,
+    VerbGiven,
+    network_fault,
+)
+from labctl.lab.differences import Evidence, missing_events
+from labctl.runtimes.base import DOWN, PAUSED, UP, NodeRun, Sighting
+from node.events import LeaderLost, NodeStarted, NodeStopped, Record
+
+STARTED = NodeStarted("participant", (1, 2, 3), (), 2181, 8080, 2000, 10, 5, 1)
+UP_RECORDS = [(1, 0, VerbGiven("up", (), (1, 2, 3))), (2, 2, STARTED)]
+# Records as (second, node, event), n2's state at second 100, sightings, new events.
+CASES = {
+    "a death precedes the loss that the engine reports it after": (
+        [(20, 1, LeaderLost(2, "closed", 0))],
+        NodeRun(DOWN, exit_code=137),
+        [(21, "die")],
+        [(20, NodeEnded(2, "killed", "killed"))],
+    ),
+    "a forgotten restart is not called a kill": (
+        [(30, 2, STARTED)],
+        NodeRun(UP),
+        [],
+        [(30, NodeEnded(2, "died", "gone")), (30, NodeStartedOutside(2))],
+    ),
+    "a failure is not blamed on anybody": (
+        [(30, 2, NodeStopped("disk", 10))],
+        NodeRun(DOWN),
+        [],
+        [(30, NodeEnded(2, "died", "failed"))],
+    ),
+    "a pause is dated from the timeout": (
+        [(50, 1, LeaderLost(2, "silent", 0))],
+        NodeRun(PAUSED),
+        [],
+        [(40, NodePaused(2, "estimated"))],
+    ),
+    "a pause that is over is taken from the engine": (
+        [],
+        NodeRun(UP),
+        [(10, "pause"), (30, "unpause")],
+        [(10, NodePaused(2, "timed")), (30, NodeResumed(2, "timed"))],
+    ),
+    "labctl's own actions are not repeated": (
+        [(10, 0, NodePaused(2)), (20, 0, NodeEnded(2, "killed"))],
+        NodeRun(DOWN, exit_code=137),
+        [(11, "pause"), (21, "unpause"), (22, "kill"), (23, "die"), (24, "disconnect")],
+        [],
+    ),
+    "a disconnection ends with its server": (
+        [(20, 0, NodeEnded(2, "killed"))],
+        NodeRun(DOWN, exit_code=137),
+        [(10, "disconnect")],
+        [(10, network_fault(2, (1, 3))), (20, FaultHealed("net-n2", "node-gone"))],
+    ),
+}
+
+
+def records(rows):
+    return [
+        Record(str(number), "lab", node, "boot", number, second * 1000, (), "", event)
+        for number, (second, node, event) in enumerate(sorted(rows, key=lambda r: r[0]))
+    ]
+
+
+@pytest.mark.parametrize(("rows", "run", "seen", "expected"), CASES.values(), ids=CASES)
+def test_missing_events_are_found_once(rows, run, seen, expected):
+    sightings = [Sighting(second * 1000, action) for second, action in seen]
+    evidence = Evidence(2, (1, 3), run, 100_000, sightings)
+    found = missing_events(records(UP_RECORDS + rows), evidence)
+    assert repr([(round(ms / 1000), event) for ms, event in found]) == repr(expected)
+    added = [(at_ms / 1000, 0, event) for at_ms, event in found]
+    assert missing_events(records(UP_RECORDS + rows + added), evidence) == []
+
+
+def test_nobody_is_blamed_after_the_state_folder_was_lost():
+    evidence = Evidence(2, (1, 3), NodeRun(DOWN, exit_code=137), 100_000)
+    found = missing_events(records([(2, 2, STARTED), (9, 2, STARTED)]), evidence)
+    assert [item.event for item in found] == [NodeEnded(2, "died", "unknown")]
+
+
+@pytest.mark.parametrize(("lost_s", "cause"), [(12, 0), (90, None)])
+def test_pause_that_is_long_over_explains_no_timeout(lost_s, cause):
+    rows = [(1, 0, NodePaused(2)), (11, 0, NodeResumed(2))]
+    rows.append((lost_s, 1, LeaderLost(2, "silent", 0)))
+    assert inferred_cause(records(rows), 2) == cause
