@@ -12,8 +12,8 @@ _COMMAND_END_PATTERN = re.compile(r" {2,}| · |→|`|\n|[^\x00-\x7f±…]|$")
 _WORD_PATTERN = re.compile(r"""(?:"[^"]*"|'[^']*'|[^\s"'])+""")
 # Words that follow "labctl" when it is the subject of a sentence.
 _NOT_A_COMMAND_PATTERN = re.compile(
-    r"(works on|needs|knows|builds|refuses|does|is|waits|was killed"
-    r"|VERB|COMMAND|import)\b"
+    r"(works on|needs|knows|builds|refuses|does|did|is|waits|was killed"
+    r"|VERB|COMMAND|import|\(SIGKILL)\b"
 )
 # Command arguments that look like ordinary words.
 _ARGUMENT_WORDS = frozenset(

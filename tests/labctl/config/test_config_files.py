@@ -36,7 +36,7 @@ def test_a_container_finds_its_peers_by_name(tmp_path: Path) -> None:
     assert "server.1=n1:2888:3888\n" in text
     assert "server.4=n4:2888:3888:observer\n" in text
     assert "peerType=observer\n" in text
-    assert "quorumlab.events=stderr\n" in text
+    assert "quorumlab.events=/data/events.jsonl\n" in text
 
 
 def test_dynamic_lab_enables_reconfig_and_lists_every_client_port(

@@ -227,7 +227,8 @@ def test_node_is_found_by_boot_id_if_its_pid_was_never_written(
         other = ProcessRuntime(lab, tmp_path)
         assert other.process_state(1) == NodeRun(UP, run_file["boot"], child.pid)
         record.write_text(json.dumps({"pid": 0, "boot": "of-another"}))
-        assert other.process_state(1).condition == DOWN
+        run = other.process_state(1)  # it now counts as started by hand
+        assert (run.pid, run.boot) == (child.pid, "")
     finally:
         child.kill()
         child.wait(timeout=60)

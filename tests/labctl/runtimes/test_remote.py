@@ -7,7 +7,6 @@ from types import SimpleNamespace
 import pytest
 
 from labctl.config.topology import LabSpec, plan
-from labctl.runtimes.docker import containers as docker
 from labctl.runtimes.docker.build_context import pack
 from labctl.runtimes.kubernetes import cluster
 from labctl.runtimes.registry import make_runtime
@@ -49,7 +48,7 @@ def runtime(request, tmp_path, monkeypatch):
         follow=lambda *_: LOG + EVENT_LINES,
         server_time_s=time.time,
     )
-    monkeypatch.setattr(docker, "connect", lambda _url: engine)
+    monkeypatch.setattr("labctl.runtimes.docker.output.connect", lambda _url: engine)
     monkeypatch.setattr(cluster, "connect", lambda _place: namespace)
     runtime = make_runtime(plan(LabSpec(), "x", request.param, tmp_path), tmp_path)
     container.labels = {**runtime.labels, "quorumlab.node": "1"}

@@ -101,7 +101,7 @@ class OneContainer:
     "step", ["get_archive", "remove", "create", "put_archive", "start"]
 )
 def test_reconfigured_members_survive_a_failed_start(step, tmp_path, monkeypatch):
-    monkeypatch.setattr(runtimes, "connect", lambda _url: None)
+    monkeypatch.setattr("labctl.runtimes.docker.output.connect", lambda _url: None)
     topology = plan(LabSpec(nodes=3), "x", "docker", tmp_path)._replace(dynamic=True)
     runtime = runtimes.DockerRuntime(topology, tmp_path)
     labels = {**runtime.labels, runtimes.NODE: "1"}
