@@ -194,9 +194,8 @@ class HostedLab:
             rows.append(text(Text("testing.omitted", {"count": omitted_count})))
         for line in lines[-TIMELINE_LINES_MAX:]:
             seconds = (line.at_ms - lines[0].at_ms) / 1000
-            node = f"n{line.node}" if line.node else ""
             reason = f" ({text(line.why)})" if line.why else ""
-            rows.append(f"t+{seconds:<7.3f} {node:<3} {text(line.what)}{reason}")
+            rows.append(f"t+{seconds:<7.3f} {line.who:<3} {text(line.what)}{reason}")
         return "\n".join(rows)
 
     def _reserve_ports(self, spec: LabSpec) -> int:

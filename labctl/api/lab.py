@@ -104,7 +104,10 @@ class Lab:
 
     @property
     def leader(self) -> int:
-        """The id of the node that leads a majority; 0 if none does."""
+        """The id of the node that leads a majority; 0 if none does.
+
+        If a server has id 0, use `status().leader`, which is None without a leader.
+        """
         return self.status().leader or 0
 
     @property

@@ -72,7 +72,7 @@ def _without_label(row: str) -> str:
 def _event_of(line: Line, record: Record | None, lang: str) -> Event:
     return Event(
         kind=type(record.event).__name__ if record else _action_kind(line),
-        node=line.node or None,
+        node=line.node,
         at_ms=line.at_ms,
         what=text(line.what, lang),
         why=text(line.why, lang) if line.why else None,

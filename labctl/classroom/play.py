@@ -15,7 +15,7 @@ from labctl.console.typed import plain_answer, yes_or_no
 from labctl.errors import TIMED_OUT, USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab, open_for_change, open_lab
-from labctl.lab.status import verdict
+from labctl.lab.status import select_sids
 from labctl.operations import kill_start as change
 from labctl.operations.down import down
 from labctl.operations.up import up
@@ -51,12 +51,12 @@ def play(prediction: str, base_port: int | None, console: Console) -> None:
     spec = LabSpec(3, 0, "process", base_port or free_base_port(), None)
     try:
         up(lab, spec, console, together=False, sure=True)
-        leader = verdict(open_lab(lab, console).look()).leader
+        leader = _leader_of(open_lab(lab, console))
         _write(open_lab(lab, console), leader)
         guess = _ask_prediction(prediction, leader, console)
         with open_for_change(lab, "kill", console) as running_lab:
             change.kill(running_lab, [str(leader)])
-        new_leader = verdict(open_lab(lab, console).look()).leader
+        new_leader = _leader_of(open_lab(lab, console))
         _print_outcome(guess, new_leader, console)
         _read_back(open_lab(lab, console), leader, new_leader, ask=not prediction)
     except KeyboardInterrupt as interrupt:
@@ -68,6 +68,10 @@ def play(prediction: str, base_port: int | None, console: Console) -> None:
         if lab_folder(lab).exists():
             down(lab, console, sure=True)
     console.print(Text("play.next"))
+
+
+def _leader_of(lab: OpenLab) -> int:
+    return select_sids(["leader"], lab.look())[0]
 
 
 def _send(lab: OpenLab, sid: int, line: str) -> CommandResult:

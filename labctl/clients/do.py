@@ -157,8 +157,8 @@ def _explain_write_path(lab: OpenLab, results: Sequence[CommandResult]) -> None:
         return
     node = written[-1].node
     views = [view for view in lab.look() if view.node.sid == node and view.serving]
-    leader = views[0].answer.leader if views and views[0].answer else 0
-    if leader:
+    leader = views[0].answer.leader if views and views[0].answer else None
+    if leader is not None:
         key = "data.way.leader" if leader == node else "data.way.follower"
         lab.console.print(Text(key, {"node": node, "leader": leader}))
 

@@ -19,8 +19,8 @@ class SessionInfo(NamedTuple):
 
     session: str
     timeout_ms: int
-    node: int  # where its client is connected; 0: nowhere now
-    address: str
+    node: int  # where its client is connected, if it has an address; else 0
+    address: str  # empty while the client is not connected
     ephemerals: tuple[str, ...]
     known_to: tuple[int, ...]
 
@@ -84,7 +84,7 @@ class SessionList(Result):
         )
         not_connected_text = console.text(Text("data.sessions.nowhere"))
         for info in self.sessions:
-            node = f"n{info.node}" if info.node else not_connected_text
+            node = f"n{info.node}" if info.address else not_connected_text
             if self.is_isolated(info):
                 node = console.text(Text("data.sessions.isolated", {"node": node}))
             ephemerals = " ".join(info.ephemerals) or "-"

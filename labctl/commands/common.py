@@ -11,7 +11,7 @@ from labctl.execution.params import Argument, Option
 from labctl.i18n.text import Text
 
 # Patterns for `page_args`.
-NODE_RE = r"[1-9]\d{0,2}|down"
+NODE_RE = r"0|[1-9]\d{0,2}|down"
 LINK_RE = r"\d{1,3}(->|-)\d{1,3}"
 TEXT_RE = r"(?!-)[^\0\n]{1,500}"
 

@@ -223,7 +223,7 @@ class Console:
         """
         if self.prints_json:
             if tag or line.is_shown_at(self.level):
-                node = f"n{line.node} " if line.node else ""
+                node = f"{line.who} " if line.who else ""
                 self.suppressed_lines += (node + self.text(line.what)).splitlines()
         elif line.bare:
             self.java(line)
@@ -247,17 +247,16 @@ class Console:
 
     def _print_event(self, line: Line, tag: str, src: str) -> None:
         elapsed_s = max(0.0, line.at_ms - self.origin_ms) / 1000
-        node_label = f"n{line.node}" if line.node else ""
         summary = self.text(line.what)
         cause = self.text(line.why) if line.why else ""
         if self.plain:
             source = f"[{src}]" if src else ""
             reason = f"({cause})" if cause else ""
-            parts = (f"t+{elapsed_s:.2f}", tag, node_label, summary, reason, source)
+            parts = (f"t+{elapsed_s:.2f}", tag, line.who, summary, reason, source)
             self._print(RichText(" ".join(part for part in parts if part)))
             return
         number = f"{tag:<6}" if tag else ""
-        head = f"{_MARGIN}t+{elapsed_s:<6.2f} {number}{node_label:<4}"
+        head = f"{_MARGIN}t+{elapsed_s:<6.2f} {number}{line.who:<3} "
         gap = " " * max(2, _EVENT_COLUMN_CELLS - cell_len(summary)) if cause else ""
         source = f"  [{src}]" if src else ""
         width = self.out.width if self.out.is_terminal else math.inf
@@ -276,7 +275,7 @@ class Console:
                 content = f"n{line.node} logs: {entry.level} [{entry.thread}:{place}]"
                 self._print(RichText(self.fit(f"{content} - {entry.message}")))
                 continue
-            prefix = f"{'':10}{f'n{line.node}':<4}{self.fit('┊')} {entry.level:<5} "
+            prefix = f"{'':10}{line.who:<3} {self.fit('┊')} {entry.level:<5} "
             indent = " " * (len(prefix) + 2)
             pieces = [self.fit(f"{place} - {entry.message}")]
             if self.out.is_terminal:

@@ -13,10 +13,10 @@ LEVELS = (BRIEF, STORY, PROTOCOL, WIRE)  # each shows all that those before it s
 
 
 class Line(NamedTuple):
-    """A narration line with its time and node; node 0 is the lab itself."""
+    """A narration line with its time and node."""
 
     at_ms: float
-    node: int
+    node: int | None  # None: the lab itself
     level: str
     what: Text
     why: Text | None
@@ -24,6 +24,11 @@ class Line(NamedTuple):
     bare: bool = False  # show only the Java log lines
     below: tuple[str, ...] = ()
     turning: bool = False
+
+    @property
+    def who(self) -> str:
+        """The node's name, such as n1; empty for the lab."""
+        return "" if self.node is None else f"n{self.node}"
 
     def is_shown_at(self, level: str) -> bool:
         """Whether the line is shown at this verbosity level."""

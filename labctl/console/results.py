@@ -110,7 +110,7 @@ class Event:
     data: Json = field(default_factory=dict, repr=False, hash=False)
 
     def __str__(self) -> str:
-        node = f"n{self.node} " if self.node else ""
+        node = f"n{self.node} " if self.node is not None else ""
         reason = f" ({self.why})" if self.why else ""
         return f"{node}{self.what}{reason}"
 

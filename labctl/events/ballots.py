@@ -16,11 +16,16 @@ _VoteEvent = (
 class Ballot(NamedTuple):
     """A ballot: a candidate and its history."""
 
-    leader: int  # 0: nobody
+    leader: int  # or NO_VOTE
     epoch: int
     zxid: int
     round: int
     state: str = LOOKING  # of the voter
+
+    @property
+    def candidate(self) -> int | None:
+        """The server that the vote is for; None in an observer's vote."""
+        return None if self.leader == NO_VOTE else self.leader
 
     def advantage_over(self, other: "Ballot") -> str:
         """Return the criterion by which this vote beats `other`; "" if it does not."""
@@ -37,7 +42,7 @@ class VoteChange(NamedTuple):
     at_ms: float
     vote: Ballot
     because: str  # itself | join | a result of `reason_for`
-    heard_from: int  # the peer whose vote caused it; 0 if none
+    heard_from: int | None  # the peer whose vote caused it
     event: str  # the record's id
 
 
@@ -113,12 +118,15 @@ def advance_ballots(ballots: Ballots, record: events.Record) -> Ballots:
 
 
 def _ballot(event: _VoteEvent, state: str) -> Ballot:
-    leader = 0 if event.leader == NO_VOTE else event.leader
-    return Ballot(leader, event.peer_epoch, event.zxid, event.round, state)
+    return Ballot(event.leader, event.peer_epoch, event.zxid, event.round, state)
 
 
 def _add_vote_change(
-    ballots: Ballots, record: events.Record, vote: Ballot, because: str, source: int = 0
+    ballots: Ballots,
+    record: events.Record,
+    vote: Ballot,
+    because: str,
+    source: int | None = None,
 ) -> Ballots:
     change = VoteChange(record.at_ms, vote, because, source, record.id)
     changes = (*ballots.changes, change)

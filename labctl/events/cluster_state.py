@@ -37,7 +37,7 @@ class NodeState(NamedTuple):
     paused: bool = False
     state: str = ""  # "" while unknown
     phase: str = ""
-    leader: int = 0  # whom it follows, itself if it leads; 0: nobody
+    leader: int | None = None  # whom it follows, itself if it leads
     epoch: int = 0
     serving: bool = False
     learners: frozenset[int] = frozenset()  # the sids of its synchronized learners
@@ -157,7 +157,7 @@ def with_pause(cluster: ClusterState, sid: int, *, paused: bool) -> ClusterState
 def advance(cluster: ClusterState, record: events.Record) -> ClusterState:
     """Return the state after one event of a node or of the lab."""
     peer = cluster.peers.get(record.node)
-    if peer is None:
+    if peer is None or lab_events.is_lab_event(record.event):
         return _apply_lab_event(cluster, record.event)
     event = record.event
     if isinstance(event, events.NodeStopped):
@@ -179,9 +179,8 @@ def with_epoch(cluster: ClusterState, record: events.Record) -> events.Record:
     event = record.event
     if not isinstance(event, _SERVING_EVENTS) or event.epoch:
         return record
-    leader = cluster.peers.get(
-        getattr(event, "leader", cluster.peers[record.node].leader)
-    )
+    sid = getattr(event, "leader", cluster.peers[record.node].leader)
+    leader = None if sid is None else cluster.peers.get(sid)
     if leader is None or (leader.state, leader.phase) != (LEADING, "broadcast"):
         return record
     return record._replace(event=event._replace(epoch=leader.epoch))
@@ -298,7 +297,7 @@ def _track_role(peer: NodeState, event: object) -> NodeState:
             return peer._replace(
                 state=LOOKING,
                 phase="election",
-                leader=0,
+                leader=None,
                 serving=False,
                 learners=_NO_SIDS,
                 quorum_port=0,

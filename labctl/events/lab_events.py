@@ -1,7 +1,8 @@
 """The lab's own events, stored in the same stable record format as node events.
 
-Node 0 is the lab. Its events are recorded among those of the nodes, so that a picture
-or `why` can say "because you cut this link".
+They are recorded among those of the nodes, so that a picture or `why` can say "because
+you cut this link". Their records have node 0, which may also be a server's id:
+`reporter_of` tells the two apart.
 """
 
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -186,6 +187,13 @@ def is_outside(event: object) -> bool:
             return True
         case _:
             return disconnected_node(event) is not None
+
+
+def reporter_of(record: "Record") -> int | None:
+    """Return the server in whose event stream a record is; None for the lab's own."""
+    if is_lab_event(record.event) and not isinstance(record.event, JavaStarted):
+        return None
+    return record.node
 
 
 def subject_of(record: "Record") -> int | None:

@@ -10,6 +10,7 @@ from collections.abc import Iterable, Sequence
 from heapq import heapify, heappop, heappush
 from math import inf
 
+from labctl.events.lab_events import reporter_of
 from node import events
 from node.events import Record
 from node.zxid import epoch_of
@@ -26,9 +27,7 @@ def causal_order(records: Iterable[Record]) -> list[Record]:
     oldest record before much newer ones overtake it; otherwise a node's exit could
     follow its next start.
     """
-    by_time = sorted(
-        records, key=lambda record: (record.at_ms, record.node, record.seq)
-    )
+    by_time = sorted(records, key=_time_order)
     pending_causes = _cause_indices(by_time)
     effects: dict[int, list[int]] = {}
     for index, causes in enumerate(pending_causes):
@@ -53,6 +52,12 @@ def causal_order(records: Iterable[Record]) -> list[Record]:
             if not pending_causes[effect]:
                 heappush(ready, effect)
     return ordered_records
+
+
+def _time_order(record: Record) -> tuple[float, int, int]:
+    """Sort by time; at the same time, the lab comes before every server."""
+    sid = reporter_of(record)
+    return record.at_ms, -1 if sid is None else sid, record.seq
 
 
 class ReorderBuffer:

@@ -18,7 +18,7 @@ _PENDING_FILE = "pending"  # holds the time of an action that is not recorded ye
 _PENDING_MAX_MS = 5000  # an older one was left by a command that was killed
 # They record on behalf of commands.
 _WRAPPER_MODULES = ("labctl.lab.open_lab", "labctl.faults.signals")
-LAB = 0  # the node number of the lab itself
+LAB = 0  # the `node` of the lab's own records; a server may have this id too
 
 
 class Recorder:

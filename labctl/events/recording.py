@@ -5,7 +5,7 @@ from functools import lru_cache
 from typing import NamedTuple
 
 from labctl.events.cluster_state import ClusterState
-from labctl.events.lab_events import LAB_EVENTS, LabOpened, NodeAdded
+from labctl.events.lab_events import LAB_EVENTS, LabOpened, NodeAdded, is_lab_event
 from labctl.events.order import causal_order
 from node.events import Record, decode
 
@@ -56,7 +56,8 @@ class Parser:
 def _build_recording(name: str, decoded_records: Iterable[Record | None]) -> Recording:
     records = causal_order(record for record in decoded_records if record is not None)
     starts = [r.event for r in records if isinstance(r.event, LabOpened)]
-    voters = starts[0].voters if starts else tuple({r.node for r in records if r.node})
+    reporters = (r.node for r in records if not is_lab_event(r.event))
+    voters = starts[0].voters if starts else tuple(set(reporters))
     added_sids = {r.event.sid for r in records if isinstance(r.event, NodeAdded)}
     observers = {*(starts[0].observers if starts else ()), *added_sids} - {*voters}
     return Recording(

@@ -22,14 +22,16 @@ class FaultRow(NamedTuple):
     detail: str
     left_ms: int | None  # None: until healed
     part_id: str = ""  # the row's own id: f1>3
-    to: int = 0  # a link fault's other end
+    to: int | None = None  # a link fault's other end
     action: str = ""  # a link fault's: cut | hold | delay | lose
     in_force: bool = True  # False: recorded, but the node never got it
     inbound: bool = False  # the receiver carries it out: the sender runs Java
 
     @property
-    def link(self) -> tuple[int, int]:
-        """The affected link, as the ids of its sender and receiver."""
+    def link(self) -> tuple[int, int] | None:
+        """The affected link, if any, as the ids of its sender and receiver."""
+        if self.to is None:
+            return None
         return (self.to, self.sid) if self.inbound else (self.sid, self.to)
 
 
@@ -89,7 +91,7 @@ def merge_rows(rows: Iterable[FaultRow]) -> tuple[Fault, ...]:
 def blocked_links(lab: OpenLab) -> frozenset[tuple[int, int]]:
     """Return the directions in which no message gets through."""
     cut_rows = (row for row in fault_rows(lab) if row.action == "cut" and row.in_force)
-    return frozenset(row.link for row in cut_rows)
+    return frozenset(row.link for row in cut_rows if row.link)
 
 
 def _merge_fault(name: str, rows: Sequence[FaultRow]) -> Fault:
@@ -98,8 +100,10 @@ def _merge_fault(name: str, rows: Sequence[FaultRow]) -> Fault:
     return Fault(
         id=name,
         kind=rows[0].kind,
-        nodes=tuple(sorted({sid for row in node_rows for sid in row.link if sid})),
-        links=tuple(sorted({"{}>{}".format(*row.link) for row in rows if row.to})),
+        nodes=tuple(
+            sorted({sid for row in node_rows for sid in row.link or [row.sid]})
+        ),
+        links=tuple(sorted({"{}>{}".format(*row.link) for row in rows if row.link})),
         detail=rows[0].detail,
         left_ms=max(left_ms) if len(left_ms) == len(rows) else None,
         unapplied=tuple(sorted({row.sid for row in rows if not row.in_force})),
@@ -145,6 +149,7 @@ def _parse_row(sid: int, command: str, fields: dict[str, Any]) -> FaultRow:
     left_ms = fields.get("left_ms", fields.get("for_ms") or None)
     inbound = fields.get("action") == "ignore"
     action = "cut" if inbound else str(fields.get("action") or "")
+    is_node_wide = action in ("unplug", "limit")  # older ledgers give these `to: 0`
     return FaultRow(
         inbound=inbound,
         fault=part_id.partition(">")[0],
@@ -154,6 +159,6 @@ def _parse_row(sid: int, command: str, fields: dict[str, Any]) -> FaultRow:
         detail=str(fields.get("detail") or ""),
         left_ms=left_ms if isinstance(left_ms, int) else None,
         part_id=part_id,
-        to=int(fields.get("to") or 0),
+        to=None if is_node_wide else fields.get("to"),
         action=action if command in ("link-faults", CONTAINER_FAULTS) else "",
     )

@@ -218,7 +218,7 @@ def _begin_step(lab: OpenLab, monitor: EventMonitor, step: ChaosStep) -> None:
     elif running_sids or step.kind not in ("disk", "clock"):
         fault = _inject_fault(lab, step, running_sids)
         params = {"fault": fault, "kind": step.kind, "where": _describe_targets(step)}
-        monitor.note(0, Text("chaos.does", params))
+        monitor.note(None, Text("chaos.does", params))
 
 
 def _await_exit(lab: OpenLab, monitor: EventMonitor, sid: int) -> None:
@@ -255,7 +255,7 @@ def _end_step(lab: OpenLab, monitor: EventMonitor, step: ChaosStep) -> None:
 
 def _heal_all(lab: OpenLab, monitor: EventMonitor) -> None:
     """Heal every fault, and resume or start every node."""
-    with monitor.noting(0, Text("chaos.heals")):
+    with monitor.noting(None, Text("chaos.heals")):
         heal(lab, [fault.id for fault in faults(lab)])
     for sid in lab.topology.sids:
         monitor.set_paused(sid, paused=False)

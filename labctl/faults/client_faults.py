@@ -93,7 +93,7 @@ def set_client_fault(lab: OpenLab, spec: ClientFaultSpec) -> str:
         what = Text("fault.set", {"fault": fault, "what": description})
         commands = {sid: [command] for sid in lab.topology.sids}
         send = partial(inject, lab, event, CLIENT_FAULTS, commands)
-        with monitor.noting(0, what, cause):
+        with monitor.noting(None, what, cause):
             lab.record_action(event, send)  # it may fire before the last node has it
         _narrate_so_far(monitor)
     if spec.action == "lose":
@@ -171,7 +171,7 @@ def _apply_to_sessions(
 
 def _await_expiry(lab: OpenLab, monitor: EventMonitor, sessions: list[int]) -> None:
     """Wait until the sessions are gone on all nodes not affected by a link fault."""
-    delayed_nodes = {row.link[1] for row in fault_rows(lab) if row.to}
+    delayed_nodes = {row.link[1] for row in fault_rows(lab) if row.link}
     delayed_nodes.discard(verdict(monitor.before).leader)
 
     def have_expired(_state: object) -> bool:

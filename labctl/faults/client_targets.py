@@ -92,7 +92,7 @@ def _owner_of(lab: OpenLab, path: str) -> int:
     In the lock and election recipes, the lock holder or leader owns the oldest child.
     """
     leader = verdict(lab.look()).leader
-    if not leader:
+    if leader is None:
         raise LabError.of("client.no-leader", NO_MATCH)
     path = path.rstrip("/") or "/"
     znodes = lab.admin.send(leader, "glance", {"path": path, "deep": True})["znodes"]

@@ -249,7 +249,7 @@ def _link_commands(name: str, spec: LinkFaultSpec, java: Sequence[int]) -> Bodie
             command |= {"id": f"{name}>from{sender}", "to": sender, "action": "ignore"}
         commands.setdefault(receiver if sender in java else sender, []).append(command)
     for sid in spec.unplug:
-        command = {"id": name, "to": 0, "action": "unplug", "for_ms": spec.for_ms}
+        command = {"id": name, "to": None, "action": "unplug", "for_ms": spec.for_ms}
         commands[sid].append({**command, "kind": spec.kind, "detail": spec.detail})
     return commands
 

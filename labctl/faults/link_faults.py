@@ -168,7 +168,7 @@ def parse_message_type(argument: str) -> str:
 def _selectable_nodes(lab: OpenLab) -> list[SelectableNode]:
     """Return the nodes with their current roles, and print the leader."""
     views = lab.look()
-    if leader := verdict(views).leader:
+    if (leader := verdict(views).leader) is not None:
         lab.console.print(Text("leader.is", {"sid": leader}))
     return candidates(views)
 
@@ -189,7 +189,7 @@ def _disrupt(lab: OpenLab, spec: LinkFaultSpec, what: Text, why: Text) -> None:
         if not skips_settling(lab, monitor):
             links = blocked_links(lab)
             if not settle(lab, monitor, links, fault_ended=expired) and expired():
-                monitor.note(0, Text("fault.over", {"fault": fault}))
+                monitor.note(None, Text("fault.over", {"fault": fault}))
                 links = blocked_links(lab)
                 settle(lab, monitor, links, stable_s=CLOSE_GRACE_S)
             print_detections(lab, monitor)
@@ -220,7 +220,7 @@ def _inject(
     spec = adapt_to_java(lab, spec)  # what is refused is not recorded
     lab.record_command(*_command_line(spec), spec.endpoints)
     fault = set_links(lab, spec)
-    monitor.note(0, Text("fault.set", {"fault": fault, "what": what}), why)
+    monitor.note(None, Text("fault.set", {"fault": fault, "what": what}), why)
     return fault
 
 
@@ -252,10 +252,10 @@ def _heal(
     rows = [row for row in fault_rows(lab) if row.fault in names]
     paused = [row.sid for row in rows if not row.command]
     # False for the faults of a disk or a clock.
-    reopens_links = links or paused or any(row.to for row in rows)
+    reopens_links = links or paused or any(row.link for row in rows)
     with lab.monitor() as monitor:
         lab.record_command("heal", [_format_argument(links)] if links else names, ())
-        with monitor.noting(0, what, Text("heal.why") if reopens_links else None):
+        with monitor.noting(None, what, Text("heal.why") if reopens_links else None):
             if links:
                 heal_links(lab, links)
             else:

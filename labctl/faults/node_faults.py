@@ -154,7 +154,7 @@ def limit(lab: OpenLab, sids: Sequence[int], limits: Limits, for_ms: int) -> str
     """Limit these nodes' containers; return the fault's id."""
     name = next_fault_id(lab)
     fault = FaultSet(name, "limit", tuple(sids), (), limits.detail, for_ms)
-    body = {"id": name, "to": 0, "action": "limit", **limits._asdict()}
+    body = {"id": name, "to": None, "action": "limit", **limits._asdict()}
     body |= {"kind": "limit", "detail": limits.detail}
     inject(lab, fault, CONTAINER_FAULTS, {sid: [body] for sid in sids})
     lab.record_event(fault)

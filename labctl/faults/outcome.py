@@ -172,7 +172,7 @@ def print_sides(lab: OpenLab, cluster: ClusterState, blocked_links: LinkSet) -> 
             "have": len([peer for peer in peers if peer.voter]),
             "need": cluster.effective_quorum_size,
             "voters": len(cluster.voters),
-            "leader": leader.sid if leader else 0,
+            "leader": leader.sid if leader else None,
             "epoch": leader.epoch if leader else 0,
         }
         state = Text("side.leads" if leader else "side.mute", params)
@@ -192,12 +192,12 @@ def print_outcome(
     leader = cluster.leader()
     previous = (before.leader, before.epoch)
     has_changed = leader is not None and previous != (leader.sid, leader.epoch)
-    if not even_if_unchanged and not (has_changed and before.leader):
+    if not even_if_unchanged and not (has_changed and before.quorum):
         return
     live_voters = [peer.sid for peer in cluster.alive() if peer.voter]
     params: dict[str, object] = {
         "old": before.leader,
-        "new": leader.sid if leader else 0,
+        "new": leader.sid if leader else None,
         "old_epoch": before.epoch,
         "epoch": leader.epoch if leader else 0,
         "have": len(live_voters),
@@ -214,7 +214,7 @@ def print_outcome(
         outcome = "same-without" if out else "same-joined"
         if monitor.elections == 0:
             outcome = "same"
-    elif not before.leader:
+    elif not before.quorum:
         outcome = "first"
     else:
         outcome = "again" if before.leader == leader.sid else "new"

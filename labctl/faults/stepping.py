@@ -195,7 +195,9 @@ def _message_monitor(lab: OpenLab) -> Iterator[EventMonitor]:
 
 def _deliver(lab: OpenLab, monitor: EventMonitor, message: Message) -> None:
     description = Text("step.delivers", _message_params(message))
-    lab.console.narrate(Line(clock.now_ms(), 0, STORY, description, content(message)))
+    lab.console.narrate(
+        Line(clock.now_ms(), None, STORY, description, content(message))
+    )
     body = {"deliver": message.number, "to": message.to}
     if not message.first:
         body["out_of_order"] = True
@@ -209,7 +211,9 @@ def _advance_to_next_timer(
     timer = held.timers[0]
     params = _timer_params(held)
     why = text_or_literal(f"timer.{timer.name}", timer.name, params)
-    lab.console.narrate(Line(clock.now_ms(), 0, STORY, Text("step.time", params), why))
+    lab.console.narrate(
+        Line(clock.now_ms(), None, STORY, Text("step.time", params), why)
+    )
     for sid in sorted(held.on, key=lambda sid: sid == timer.sid):
         lab.admin.send(sid, "step", {"advance_ms": timer.left_ms})
     wait_until_quiet(monitor)

@@ -120,13 +120,15 @@ class EventMonitor:
 
         self.hooks = self.hooks._replace(show=show_and_pass_on)
 
-    def note(self, sid: int, what: Text, why: Text | None = None) -> None:
+    def note(self, sid: int | None, what: Text, why: Text | None = None) -> None:
         """Narrate an action of this command, after all earlier events."""
         with self.noting(sid, what, why):
             pass
 
     @contextmanager
-    def noting(self, sid: int, what: Text, why: Text | None = None) -> Iterator[None]:
+    def noting(
+        self, sid: int | None, what: Text, why: Text | None = None
+    ) -> Iterator[None]:
         """Narrate the enclosed action ahead of its effects, unless it fails."""
         self._read()
         self._release_records(float("inf"))

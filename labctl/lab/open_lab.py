@@ -274,11 +274,12 @@ class OpenLab:
     def _next_step_hint(self, views: list[NodeView]) -> Text:
         down_sids = [view.node.sid for view in views if not view.up]
         paused = [v.node.sid for v in views if v.run.condition == PAUSED]
+        status = verdict(views)
         params = {
             "lab": self.suffix,
             "down": ",".join(map(str, down_sids)),
             "paused": ",".join(map(str, paused)),
-            "leader": verdict(views).leader,
+            "leader": status.leader,
         }
         if paused:
             return Text("next.resume", params)
@@ -295,9 +296,9 @@ class OpenLab:
                 return Text("next.heal", {**params, "fault": fault})
         if active:
             return Text("next.heal", {**params, "fault": active[-1].id})
-        if self.changed_rule() and not params["leader"]:
+        if self.changed_rule() and not status.quorum:
             return Text("next.why", params)
-        return Text("next.break" if params["leader"] else "next.no-leader", params)
+        return Text("next.break" if status.quorum else "next.no-leader", params)
 
 
 def find_topology(name: str, folder: Path) -> Topology | None:

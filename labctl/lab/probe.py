@@ -21,12 +21,12 @@ class NodeAnswer(NamedTuple):
     """The status that a node reports at /commands/quorumlab."""
 
     lab: str = ""  # `srvr` reveals neither this nor the next three
-    node: int = 0
+    node: int | None = None
     boot: str = ""
     pid: int = 0
     state: str = "LOOKING"
     phase: str = "election"
-    leader: int = 0  # 0: none
+    leader: int | None = None
     epoch: int = 0
     zxid: int = 0  # of the last transaction that it applied
     serving: bool = False
@@ -49,7 +49,7 @@ def query_srvr(node: Node, limit_s: float = QUERY_TIMEOUT_S) -> NodeAnswer | Non
     """Ask a node that has no AdminServer, using the four-letter word `srvr`.
 
     The answer has no lab name or boot id, so query only a process known to be ours.  A
-    follower does not say whom it follows; leader 0 stands for that.
+    follower does not say whom it follows.
     """
     try:
         with socket.create_connection((node.host, node.client), limit_s) as connection:
@@ -83,7 +83,7 @@ def _parse(document: dict[str, Any]) -> NodeAnswer:
         pid=int(document["pid"]),
         state=str(document["state"]),
         phase=str(document["phase"]),
-        leader=int(document["leader"] or 0),
+        leader=None if document["leader"] is None else int(document["leader"]),
         epoch=int(document["epoch"]),
         zxid=last,
         serving=bool(document["serving"]),

@@ -53,13 +53,13 @@ class LabVerdict(NamedTuple):
     serving: tuple[int, ...]  # voters that serve
     voters: tuple[int, ...]
     need: int
-    leader: int = 0  # 0: none has a majority
+    leader: int | None = None  # None: no leader has a majority
     epoch: int = 0
 
     @property
     def quorum(self) -> bool:
         """Whether a majority serves under one leader."""
-        return bool(self.leader)
+        return self.leader is not None
 
 
 def look(topology: Topology, runtime: Runtime) -> list[NodeView]:
@@ -205,7 +205,7 @@ def status_of(topology: Topology, views: Sequence[NodeView]) -> Status:
         lab=topology.lab,
         runtime=topology.runtime,
         quorum=status.quorum,
-        leader=status.leader or None,
+        leader=status.leader,
         epoch=status.epoch or None,
         connection=topology.connection,
         stepping=any(view.answer and view.answer.stepping for view in views),

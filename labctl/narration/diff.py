@@ -52,22 +52,22 @@ class Milestone(NamedTuple):
 class Divergence(NamedTuple):
     """The first difference of two recordings; None for a side that has ended."""
 
-    node: int
+    node: int | None  # None: the lab
     a: Milestone | None
     b: Milestone | None
 
 
-def milestones(recording: Recording) -> Mapping[int, list[Milestone]]:
-    """Return each node's milestones in order; node 0 is the lab itself."""
+def milestones(recording: Recording) -> Mapping[int | None, list[Milestone]]:
+    """Return each node's milestones in order; None stands for the lab itself."""
     start_ms = recording.records[0].at_ms if recording.records else 0.0
     lines = {number: line for number, _, line in narrated(recording)}
-    by_node: dict[int, list[Milestone]] = {0: []}
+    by_node: dict[int | None, list[Milestone]] = {None: []}
     for number, (record, cluster) in enumerate(fold(recording), start=1):
         if type(record.event) in _COMPARED and (line := lines.get(number)):
             milestone = Milestone(
                 number, record.at_ms - start_ms, _comparison_key(record, cluster), line
             )
-            by_node.setdefault(record.node, []).append(milestone)
+            by_node.setdefault(lab_events.reporter_of(record), []).append(milestone)
     return by_node
 
 
@@ -77,7 +77,8 @@ def compare(a: Recording, b: Recording) -> tuple[Divergence | None, int]:
     steps_b = milestones(b)
     divergences: list[Divergence] = []
     match_count = 0
-    for node in sorted({*steps_a, *steps_b}):
+    sids = sorted(sid for sid in {*steps_a, *steps_b} if sid is not None)
+    for node in (None, *sids):
         for left, right in zip_longest(steps_a.get(node, []), steps_b.get(node, [])):
             if not (left and right and left.key == right.key):
                 divergences.append(Divergence(node, left, right))

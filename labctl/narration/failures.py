@@ -42,13 +42,13 @@ def append_leader_port(
 
 
 def join_failures(
-    cluster: ClusterState, records: Sequence[events.Record], sid: int = 0
+    cluster: ClusterState, records: Sequence[events.Record], sid: int | None = None
 ) -> tuple[Text, ...]:
-    """Return the failures that keep a running node from serving; sid 0: any node."""
+    """Return the failures that keep a running node from serving; None: any node."""
     waiting = [peer.sid for peer in cluster.alive() if not peer.serving]
     failures: list[Text] = []
     for node in waiting:
-        if sid in (0, node):
+        if sid in (None, node):
             found = _failures_of(cluster, records, node)
             failures += [failure for failure in found if failure not in failures]
     return tuple(failures)
@@ -59,7 +59,7 @@ def _failures_of(
 ) -> list[Text]:
     """Return the latest failure with each peer since the node started or served."""
     failures: list[Text] = []
-    settled: set[int] = set()  # peers whose earlier failures are out of date
+    settled: set[int | None] = set()  # peers whose earlier failures are out of date
     listening: set[int] = set()  # the same for failures at a leader's quorum port
     for record in reversed(records):
         event = record.event
@@ -87,8 +87,8 @@ def _failures_of(
 
 def _parse_failure(
     cluster: ClusterState, own_sid: int, event: Any
-) -> tuple[int, Text | None]:
-    """Return the peer (0 if unknown) and the connection failure in this event."""
+) -> tuple[int | None, Text | None]:
+    """Return the peer (if known) and the connection failure in this event."""
     match event:
         case events.LeaderLost(leader=peer, why=why) if why not in _ROUTINE_REASONS:
             return peer, _failure_text("why.failed.leader", own_sid, why, peer=peer)
@@ -102,12 +102,12 @@ def _parse_failure(
         case events.LeaderUnreachable(why="refused" | "Connection refused"):
             return event.leader, _describe_refused_connect(cluster, own_sid, event)
         case events.TlsRefused(port_of=port, why=why) if port in _PEER_PORTS:
-            return 0, _failure_text("why.failed.caller", own_sid, f"TLS: {why}")
+            return None, _failure_text("why.failed.caller", own_sid, f"TLS: {why}")
         case login_events.PeerLoginRefused(why=why):
-            return 0, _failure_text("why.failed.caller", own_sid, f"SASL: {why}")
+            return None, _failure_text("why.failed.caller", own_sid, f"SASL: {why}")
         case events.PeerRefused(why=why) if why not in _ROUTINE_REASONS:
-            return 0, _failure_text("why.failed.caller", own_sid, why)
-    return 0, None
+            return None, _failure_text("why.failed.caller", own_sid, why)
+    return None, None
 
 
 def _describe_refused_connect(

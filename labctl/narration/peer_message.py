@@ -55,7 +55,7 @@ def _describe_vote(data: bytes) -> Text:
         "round": vote.round,
         "state": PeerState(vote.state).name,
     }
-    key = "step.vote" if vote.leader > 0 else "step.vote.none"
+    key = "step.vote" if vote.leader >= 0 else "step.vote.none"
     return Text(key, params)
 
 

@@ -56,7 +56,7 @@ class Row(NamedTuple):
         if len(self.nodes) > 1:
             what = _variant(what, f"{what.key}.many")
             why = why and _variant(why, f"{why.key}.many")
-        return Line(self.at_ms, 0, STORY, what, why)
+        return Line(self.at_ms, None, STORY, what, why)
 
 
 class Summary:
@@ -66,7 +66,7 @@ class Summary:
         self.show_row = show_row
         self.rows: list[Row] = []  # of the current moment
         self.began_ms = 0.0  # of the current moment
-        self.causes: dict[int, Text] = {}  # why a server is about to vote
+        self.causes: dict[int | None, Text] = {}  # why a server is about to vote
 
     def add(self, line: Line, cluster: ClusterState) -> None:
         """Add a line of the story; `cluster` is the state just after it."""
@@ -108,7 +108,7 @@ class Summary:
             params = {**why.params, "cause": self.causes.pop(line.node), "why": why}
             key = f"{why.key}.after"
             why = Text(key if key in CATALOG else "short.after", params)
-        return Row(line.at_ms, (line.node,) if line.node else (), what, why)
+        return Row(line.at_ms, () if line.node is None else (line.node,), what, why)
 
 
 def shorten(message: Text) -> Text:
@@ -152,7 +152,7 @@ def _is_outdated_vote(line: Line, cluster: ClusterState) -> bool:
 
 
 def _short_reason(line: Line, cluster: ClusterState) -> Text | None:
-    peer = cluster.peers.get(line.node)
+    peer = None if line.node is None else cluster.peers.get(line.node)
     if peer and line.what.key in _SIGNALS:
         is_known = f"short.was.{peer.status}" in CATALOG
         role = Text(f"short.was.{peer.status}" if is_known else "nothing")

@@ -20,7 +20,7 @@ class VoteRow(NamedTuple):
     at_ms: float
     round: int
     voter: int
-    votes: dict[int, int]  # voter -> candidate
+    votes: dict[int, int | None]  # voter -> candidate
     change: VoteChange
 
 
@@ -32,9 +32,9 @@ def vote_rows(cluster: ClusterState) -> list[VoteRow]:
         for change in peer.ballots.changes
     ]
     rows: list[VoteRow] = []
-    votes: dict[int, int] = {}
+    votes: dict[int, int | None] = {}
     for at_ms, sid, change in sorted(steps, key=lambda step: step[:2]):
-        votes = {**votes, sid: change.vote.leader}
+        votes = {**votes, sid: change.vote.candidate}
         rows.append(VoteRow(at_ms, change.vote.round, sid, votes, change))
     return rows
 
@@ -89,14 +89,14 @@ def _format_cell(row: VoteRow, sid: int) -> str:
     if sid not in row.votes:
         return ""
     mark = "*" if sid == row.voter else " "
-    return f"{mark}n{row.votes[sid]}" if row.votes[sid] else f"{mark}-"
+    return f"{mark}n{row.votes[sid]}" if row.votes[sid] is not None else f"{mark}-"
 
 
 def _change_reason(row: VoteRow) -> Text:
     vote = row.change.vote
     params = {**vote._asdict(), "voter": row.voter, "from": row.change.heard_from}
     params["zxid"] = show(vote.zxid)
-    if not vote.leader:
+    if vote.candidate is None:
         return Text("rule.no-candidate", params)
     key = f"rule.{row.change.because.replace(' ', '-')}"
     return Text(key if key in CATALOG else "rule.better", params)
@@ -108,9 +108,9 @@ def _row_to_json(row: VoteRow) -> dict[str, Any]:
         "at_ms": row.at_ms,
         "round": row.round,
         "voter": row.voter,
-        "votes": {str(sid): leader or None for sid, leader in row.votes.items()},
+        "votes": {str(sid): leader for sid, leader in row.votes.items()},
         "because": row.change.because,
-        "heard_from": row.change.heard_from or None,
+        "heard_from": row.change.heard_from,
         "epoch": vote.epoch,
         "zxid": show(vote.zxid),
         "event": row.change.event,

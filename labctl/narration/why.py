@@ -6,7 +6,7 @@ from labctl.console.glyphs import state_label
 from labctl.console.line import STORY, Line
 from labctl.events.ballots import Ballot
 from labctl.events.cluster_state import ClusterState
-from labctl.events.lab_events import NodeEnded, NodePaused
+from labctl.events.lab_events import NodeEnded, NodePaused, reporter_of
 from labctl.events.participants import participants
 from labctl.events.quorum import rule_text
 from labctl.events.states import LEADING, LOOKING
@@ -73,7 +73,7 @@ class ChainStep(NamedTuple):
 class Reason(NamedTuple):
     """The explanation of one node's state, or of one event."""
 
-    sid: int  # 0: the lab
+    sid: int | None  # None: the lab
     number: int  # of the event that decided; 0: there was none
     state: Text
     votes: tuple[CastVote, ...] = ()
@@ -98,40 +98,40 @@ def explain_node(timeline: Timeline, sid: int) -> Reason:
             votes=received_votes(cluster, sid), rules=vote_comparisons(cluster, sid)
         )
     reason = reason._replace(state=state, chain=chain, repair=repair_advice(cluster))
-    return _with_reach(reason, timeline)
+    return _with_reach(reason, timeline, sid)
 
 
-def _with_reach(reason: Reason, timeline: Timeline) -> Reason:
+def _with_reach(reason: Reason, timeline: Timeline, sid: int) -> Reason:
     """Add the faults on a running node's links; too few voters outweigh any vote."""
     cluster = timeline.at(timeline.end)
-    status = cluster.peers[reason.sid].status
+    status = cluster.peers[sid].status
     if status in ("DOWN", "PAUSED"):
         return reason
     links = faulty_links(cluster, timeline.recording.records[: timeline.end])
-    failures = obstacles(cluster, links, reason.sid)
-    if status == LOOKING and (minority := minority_text(cluster, links, reason.sid)):
+    failures = obstacles(cluster, links, sid)
+    if status == LOOKING and (minority := minority_text(cluster, links, sid)):
         reason = reason._replace(rules=(minority,))
         failures += absent_voters(cluster)
     return reason._replace(failures=tuple(failures))
 
 
-def explain_event(timeline: Timeline, number: int, sid: int = 0) -> Reason:
+def explain_event(timeline: Timeline, number: int, sid: int | None = None) -> Reason:
     """Explain why the event with this number happened."""
     record = timeline.recording.records[number - 1]
     cluster = timeline.at(number)
-    subject_sid = sid or record.node
+    subject_sid = reporter_of(record) if sid is None else sid
     event = record.event
     line = timeline.line(number)
     description = line.what if line else Text("as-is", {"text": type(event).__name__})
     steps = [step for n in timeline.chain(number) if (step := _chain_step(timeline, n))]
-    is_election = isinstance(event, _ELECTION_EVENTS) and subject_sid in cluster.peers
+    is_election = isinstance(event, _ELECTION_EVENTS) and record.node in cluster.peers
     return Reason(
         sid=subject_sid,
         number=number,
         state=description,
-        votes=received_votes(cluster, subject_sid) if is_election else (),
+        votes=received_votes(cluster, record.node) if is_election else (),
         tally=_describe_tally(cluster, record),
-        rules=vote_comparisons(cluster, subject_sid) if is_election else (),
+        rules=vote_comparisons(cluster, record.node) if is_election else (),
         chain=tuple(steps),
     )
 
@@ -142,13 +142,13 @@ def explain_lab(timeline: Timeline) -> Reason:
     state = _quorum_text(cluster)
     if leader := cluster.quorum_leader():
         reason = explain_node(timeline, leader.sid)
-        return reason._replace(sid=0, state=state, failures=())
+        return reason._replace(sid=None, state=state, failures=())
     for number in range(timeline.end, 0, -1):
         event = timeline.recording.records[number - 1].event
         if isinstance(event, _LEADER_LOSS_EVENTS):
             reason = explain_event(timeline, number)
-            return reason._replace(sid=0, state=state, repair=repair_advice(cluster))
-    return Reason(0, 0, state, repair=repair_advice(cluster))
+            return reason._replace(sid=None, state=state, repair=repair_advice(cluster))
+    return Reason(None, 0, state, repair=repair_advice(cluster))
 
 
 def describe_state(cluster: ClusterState, sid: int) -> Text:

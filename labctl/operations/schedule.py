@@ -99,7 +99,7 @@ class ScheduledLab(World):
         if kind in REMARK_KINDS:
             words = Text(f"sim.{kind}"), Text(f"sim.{kind}.why")
             self.remarks += [
-                Line(clock.now_ms(), n, STORY, *words) for n in sids or [0]
+                Line(clock.now_ms(), n, STORY, *words) for n in sids or [None]
             ]
 
     def heal_oldest(self, key: Hashable) -> None:

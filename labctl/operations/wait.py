@@ -19,8 +19,8 @@ _POLL_S = 0.1
 
 _CONDITIONS: dict[str, Condition] = {
     "quorum": lambda views: verdict(views).quorum,
-    "leader": lambda views: verdict(views).leader != 0,
-    "no-leader": lambda views: verdict(views).leader == 0,
+    "leader": lambda views: verdict(views).quorum,
+    "no-leader": lambda views: not verdict(views).quorum,
     "no-quorum": lambda views: not verdict(views).quorum,
     "synced": lambda views: verdict(views).quorum and all(v.serving for v in views),
     "down": lambda views: not any(view.up for view in views),

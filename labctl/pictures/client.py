@@ -36,8 +36,8 @@ class Client:
             receipt["zxid"] for receipt in self.receipts if receipt["status"] == "ok"
         ]
         for write in proposed:
-            if write.via_sid and hex(write.zxid) not in ok_zxids:
-                messages += self._request(number, write, record.node)
+            if write.via_sid is not None and hex(write.zxid) not in ok_zxids:
+                messages += self._request(number, write, write.via_sid, record.node)
         if isinstance(record.event, ClientDid):
             messages += self._reply_messages(number, record.event)
         self.receipts = self.receipts[-_RECEIPTS_MAX:]
@@ -56,12 +56,14 @@ class Client:
                 for receipt in self.receipts
             ]
 
-    def _request(self, number: int, write: Write, leader: int) -> list[Message]:
+    def _request(
+        self, number: int, write: Write, via_sid: int, leader: int
+    ) -> list[Message]:
         receipt = _new_receipt(write.label, "waiting", write.zxid, write.path)
         self.receipts = [*self.receipts, receipt]
-        hops = [(CLIENT, write.via_sid)]
-        if write.via_sid != leader:
-            hops.append((write.via_sid, leader))
+        hops = [(CLIENT, via_sid)]
+        if via_sid != leader:
+            hops.append((via_sid, leader))
         block = {"blocks": [write.block()]}
         return [self._message("REQUEST", hop, number, "") | block for hop in hops]
 
@@ -82,7 +84,7 @@ class Client:
             self.receipts = [*self.receipts, receipt]
         if client := client_of(event):
             receipt["label"] = f"{client}: {receipt['label']}"
-        if not event.node or status == "unknown":
+        if status == "unknown":
             return []
         messages = []
         if not pending:

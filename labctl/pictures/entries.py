@@ -131,7 +131,7 @@ class Entries:
         """Return the writes that a protocol message carries or refers to."""
         if arrow.zxids:
             return blocks(self.writes.between(*arrow.zxids))
-        if arrow.target not in self.state.peers:
+        if arrow.target is None or arrow.target not in self.state.peers:
             return []
         match arrow.kind:
             case "DIFF":

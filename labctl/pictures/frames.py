@@ -90,7 +90,7 @@ def _ensemble_fields(state: ClusterState) -> Scene:
         "voters": len(state.voters),
         "need": state.need,
         "have": len(serving) if quorum else 0,
-        "leader": leader.sid if leader and quorum else 0,
+        "leader": leader.sid if leader and quorum else None,
         "epoch": leader.epoch if leader and quorum else 0,
         "faults": [_fault_to_json(fault) for fault in state.faults.values()],
     }
@@ -117,7 +117,7 @@ def _server_to_json(peer: NodeState, agreed: Spans) -> dict[str, Any]:
         "serving": peer.serving,
         "zxid": show(peer.log.last),
         "transactions": count(stored(peer.log, agreed)),
-        "vote": max(vote.leader, 0) if vote else 0,
+        "vote": vote.candidate if vote else None,
     }
 
 
@@ -141,7 +141,7 @@ def _votes_to_json(peer: NodeState) -> dict[str, str]:
     return {
         str(sid): f"n{vote.leader} ({vote.epoch}, {show(vote.zxid)})"
         for sid, vote in sorted(votes.items())
-        if vote.leader
+        if vote.candidate is not None
     }
 
 

@@ -33,7 +33,7 @@ class Arrow(NamedTuple):
     kind: str  # NOTIFICATION, LEADERINFO, DIFF, PROPOSAL, …
     purpose: str  # election | sync | broadcast
     source: int  # sid
-    target: int  # sid; 0 if unknown
+    target: int | None  # sid; None if unknown
     sent: int  # the number of the record, e1 is 1
     received: int  # 0: it never arrived
     label: str  # at most 48 characters
@@ -43,7 +43,7 @@ class Arrow(NamedTuple):
     zxids: tuple[int, int] | None = None  # first and last, of a group commit
 
 
-_Link = tuple[int, int, str]  # from, to, purpose: one connection, in its order
+_Link = tuple[int, int | None, str]  # from, to, purpose: one connection, in its order
 NumberedArrow = tuple[int, Arrow]  # the message's number, and its current state
 
 
@@ -85,7 +85,7 @@ class Messages:
                 pass
 
     def _new_arrow(
-        self, kind: str, purpose: str, ends: tuple[int, int], label: str
+        self, kind: str, purpose: str, ends: tuple[int, int | None], label: str
     ) -> NumberedArrow:
         self.count += 1
         sent = self.record_number
@@ -103,7 +103,7 @@ class Messages:
     def _enqueue(self, record: Record) -> NumberedArrow:
         """Put a vote or a packet in flight on its connection."""
         event = record.event
-        ends = (record.node, max(event.to, 0))
+        ends = (record.node, event.to if event.to >= 0 else None)
         if isinstance(event, events.NotificationSent):
             label = f"{NOTIFICATION} {_vote_label(event)}"
             numbered_arrow = self._new_arrow(NOTIFICATION, ELECTION, ends, label)
@@ -126,7 +126,7 @@ class Messages:
         for cause in record.cause:
             if cause in self.in_flight:
                 link = _link_of(self.in_flight[cause])
-                if link[1]:  # else its receiver and connection are unknown
+                if link[1] is not None:  # else its receiver and connection are unknown
                     while (oldest := next(iter(self.queues[link]))) != cause:
                         yield self._mark_lost(self._pop(oldest))
                 yield self._mark_received(self._pop(cause), record.node)
@@ -234,7 +234,7 @@ def _link_of(numbered_arrow: NumberedArrow) -> _Link:
 
 
 def _vote_label(event: events.NotificationSent) -> str:
-    if event.leader <= 0:  # an observer's: it votes for nobody
+    if event.leader < 0:  # an observer's: it votes for nobody
         return "-"
     return f"n{event.leader} ({event.peer_epoch}, {show(event.zxid)})"
 

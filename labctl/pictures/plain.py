@@ -28,10 +28,8 @@ def columns(run: Recording, scope: Scope, lang: str) -> str:
     rows: list[tuple[int, int, int, str]] = []
     for item in diagram.arrows:
         arrow = item.arrow
-        ends = (
-            lane_x[arrow.source],
-            lane_x.get(arrow.target, lane_x[arrow.source] + _LANE_WIDTH),
-        )
+        x = lane_x[arrow.source]
+        ends = (x, lane_x[arrow.target] if arrow.target in sids else x + _LANE_WIDTH)
         label = arrow.kind + (f" x{arrow.repeats}" if arrow.repeats > 1 else "")
         line = _line(lane_x, _arrow_text(ends, label, lost=not arrow.received))
         rows.append((item.y2, item.y1, arrow.received or arrow.sent, line))
@@ -83,7 +81,7 @@ def to_mermaid(run: Recording, scope: Scope, lang: str) -> str:
         arrow = item.arrow
         pair = f"n{arrow.source}{'->>' if arrow.received else '-x'}n{arrow.target}"
         times = f" ×{arrow.repeats}" if arrow.repeats > 1 else ""
-        if arrow.target:
+        if arrow.target is not None:
             rows.append((item.y2, item.y1, f"    {pair}: {arrow.label}{times}"))
     end = arrivals[ARROWS_MAX].y1 if len(arrivals) > ARROWS_MAX else diagram.height
     for mark in diagram.marks:
@@ -117,7 +115,8 @@ def table(run: Recording, scope: Scope, lang: str) -> str:
             kind = type(record.event).__name__
             summary = text(line.what, lang)
             name = f"e{number}"
-            row = [name, stamp, line.node, kind, line.level, summary, cause, record.src]
+            node = line.node or 0  # the lab's own, as in a record
+            row = [name, stamp, node, kind, line.level, summary, cause, record.src]
             writer.writerow(row)
     return out.getvalue()
 
@@ -137,8 +136,7 @@ def to_asciicast(run: Recording, scope: Scope, lang: str) -> str:
         summary = escape_controls(text(line.what, lang))
         reason = escape_controls(text(line.why, lang)) if line.why else ""
         gap = " " * max(2, 34 - cell_len(summary))
-        node = f"n{line.node}" if line.node else "  "
-        label = f"\x1b[2mt+{elapsed:<6.2f}\x1b[0m {node:4}{summary}"
+        label = f"\x1b[2mt+{elapsed:<6.2f}\x1b[0m {line.who:3} {summary}"
         label += f"{gap}\x1b[2m{reason}\x1b[0m" if reason else ""
         out.append(
             json.dumps([round(playback_s, 3), "o", label + "\r\n"], ensure_ascii=False)

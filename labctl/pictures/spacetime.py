@@ -37,10 +37,10 @@ class Mark(NamedTuple):
 
 
 class Band(NamedTuple):
-    """A shaded time span on one lane, or on all lanes if sid is 0."""
+    """A shaded time span on one lane, or on all lanes if sid is None."""
 
     kind: str  # down | paused | fault | election | discovery | … | epoch
-    sid: int
+    sid: int | None
     details: tuple[str, ...] = ()  # epoch and leader, or a fault's id, kind and targets
     top: int = 0
     bottom: int = 0
@@ -162,8 +162,8 @@ def _row_positions(
     for number in range(scope.first, scope.last + 1):
         record = run.records[number - 1]
         changed_node = _changed_node(states[number - 1], states[number])
-        if number in ends or changed_node:
-            sid = changed_node or record.node
+        if number in ends or changed_node is not None:
+            sid = record.node if changed_node is None else changed_node
             lower_bounds = [y, last_y.get(sid, TOP_PX) + ROW_PX]
             lower_bounds += [row_y[sent] + ROW_PX for sent in sender.get(number, ())]
             if real:
@@ -176,12 +176,12 @@ def _row_positions(
     return row_y
 
 
-def _changed_node(before: ClusterState, after: ClusterState) -> int:
-    """Return the node whose state changed; 0 if none."""
+def _changed_node(before: ClusterState, after: ClusterState) -> int | None:
+    """Return the node whose state changed, if any."""
     for sid, peer in after.peers.items():
         if peer is not before.peers[sid] and peer.status != before.peers[sid].status:
             return sid
-    return 0
+    return None
 
 
 def _place_arrow(
@@ -189,7 +189,9 @@ def _place_arrow(
 ) -> PlacedArrow:
     x1 = lanes[arrow.source]
     y1 = row_y[arrow.sent]
-    x2 = lanes.get(arrow.target, x1 + LANE_PX // 2)
+    x2 = x1 + LANE_PX // 2
+    if arrow.target is not None:
+        x2 = lanes.get(arrow.target, x2)
     if arrow.received:
         return PlacedArrow(arrow, x1, y1, x2, row_y[arrow.received])
     stub_x = x1 + (LANE_PX * 2 // 5 if x2 > x1 else -LANE_PX * 2 // 5)
@@ -202,7 +204,7 @@ def _state_marks(
     return [
         Mark(number, sid, row_y[number], states[number].peers[sid].status)
         for number in range(scope.first, scope.last + 1)
-        if (sid := _changed_node(states[number - 1], states[number]))
+        if (sid := _changed_node(states[number - 1], states[number])) is not None
     ]
 
 
@@ -236,10 +238,10 @@ def _active_bands(state: ClusterState) -> list[Band]:
         targets = ", ".join(fault_targets[:_FAULT_TARGETS_MAX])
         if len(fault_targets) > _FAULT_TARGETS_MAX:
             targets += f" +{len(fault_targets) - _FAULT_TARGETS_MAX}"
-        bands.append(Band("fault", 0, (name, fault.kind, targets)))
+        bands.append(Band("fault", None, (name, fault.kind, targets)))
     leader = state.leader()
     if leader is not None:
-        bands.append(Band("epoch", 0, (str(leader.epoch), f"n{leader.sid}")))
+        bands.append(Band("epoch", None, (str(leader.epoch), f"n{leader.sid}")))
     return bands
 
 

@@ -197,7 +197,7 @@ def _band_markup(band: Band, label: Label, layout: Layout, lang: str) -> str:
         rotation = f'transform="translate({x + 13},{band.top + height / 2})rotate(-90)"'
         if height > width_of(name):
             markup = f'<text class="ribbon" {rotation}>{escape(name)}</text>'
-    elif band.sid:
+    elif band.sid is not None:
         width = _PHASE_WIDTH * layout.lane_width // LANE_PX
         x = layout.lanes[band.sid] - width // 2
     else:
@@ -236,7 +236,8 @@ def _label_markup(label: Label, kind: str, attributes: str = "") -> str:
 
 def _arrow_description(placed: PlacedArrow, lang: str) -> str:
     arrow = placed.arrow
-    params = {"from": arrow.source, "to": arrow.target, "what": arrow.label}
+    target = "?" if arrow.target is None else arrow.target
+    params = {"from": arrow.source, "to": target, "what": arrow.label}
     key = "picture.arrow" if arrow.received else "picture.lost"
     description = text(Text(key, params), lang)
     return f"<desc>{escape(description)} · e{arrow.sent}</desc>"

@@ -36,7 +36,7 @@ def write_caption(
     match record.event:
         case events.TxnsProposed() if writes.proposed:
             write = writes.proposed[0]
-            reason = "forwarded" if write.via_sid not in (0, sid) else ""
+            reason = "forwarded" if write.via_sid not in (None, sid) else ""
             if len(state.voters) == 1:
                 reason = "alone"
             successor = state.quorum_leader()
@@ -46,7 +46,7 @@ def write_caption(
             proposed = caption(
                 "proposed", reason, write=labels_text, node=write.via_sid, leader=sid
             )
-            if write.via_sid:
+            if write.via_sid is not None:
                 return proposed
             what = Text("caption.proposed.server-unknown", {"write": labels_text})
             return proposed._replace(what=what)

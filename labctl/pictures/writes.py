@@ -32,7 +32,7 @@ class Write(NamedTuple):
     zxid: int
     path: str
     label: str  # "x=1"
-    via_sid: int  # the server that its client talks to; 0 if unknown
+    via_sid: int | None  # the server that its client talks to, if known
     safe: bool = False  # a majority has had it on disk
     lost: bool = False  # it was committed, and the newest leader lacks it
 
@@ -225,17 +225,17 @@ def _holds(sid: int, write: Write, state: ClusterState) -> bool:
 
 def _writes_in(event: events.TxnsProposed, state: ClusterState) -> Iterator[Write]:
     if event.txns > _SMALL_BATCH_MAX:
-        yield Write(event.last, "", f"×{event.txns}", 0)
+        yield Write(event.last, "", f"×{event.txns}", None)
     for index, (request, session) in enumerate(
         zip(event.requests, event.sessions, strict=False)
     ):
         if request and request != "reconfig":  # a change of members is not a write
             peers = state.peers.values()
             servers = [peer.sid for peer in peers if session in peer.sessions]
-            via_sid = servers[0] if len(servers) == 1 else 0
+            via_sid = servers[0] if len(servers) == 1 else None
             yield _new_write(event.first + index, request, via_sid)
 
 
-def _new_write(zxid: int, request: str, via: int) -> Write:
+def _new_write(zxid: int, request: str, via: int | None) -> Write:
     path = request.partition(" ")[2].partition(" ")[0]
     return Write(zxid, path, label_of(request), via)

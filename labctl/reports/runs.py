@@ -83,7 +83,7 @@ class RunDiff(Result):
         return {
             "same": divergence is None,
             "alike": self.shared_milestones,
-            "node": divergence.node if divergence else None,
+            "node": (divergence.node or 0) if divergence else None,  # as in a record
             "a": _milestone_to_json(divergence.a, console) if divergence else None,
             "b": _milestone_to_json(divergence.b, console) if divergence else None,
         }

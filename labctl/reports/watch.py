@@ -58,7 +58,7 @@ class Watch:
             event = {
                 "v": 1,
                 "at_ms": line.at_ms,
-                "node": line.node or None,
+                "node": line.node,
                 "kind": type(record.event).__name__,
                 "what": console.text(line.what),
                 "why": line.why and console.text(line.why),
@@ -93,7 +93,7 @@ class Watch:
         sids = sorted(self.monitor.cluster.peers)
         width = _column_width(console, len(sids))
         prefix = f"t+{elapsed_s:.2f}".ljust(_TIME_COLUMN_WIDTH)
-        if line.node not in self.monitor.cluster.peers:
+        if line.node not in sids:
             console.raw(prefix + console.text(line.what))
             return
         before = " " * (width * sids.index(line.node))

@@ -60,7 +60,7 @@ def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reas
     records = timeline.recording.records
     explained = []
     for answer in answers:
-        subjects = [answer.sid] if targets else _not_serving(cluster)
+        subjects = _not_serving(cluster) if answer.sid is None else [answer.sid]
         failures = (
             *outside_actions(records[: timeline.end], subjects),
             *answer.failures,
@@ -99,7 +99,7 @@ def with_exit_messages(
     failures = list(reason.failures)
     for sid, peer in sorted(cluster.peers.items()):
         has_died = endings.get(sid) == "died" and not peer.up
-        if has_died and reason.sid in (0, sid) and (words := last_output(sid)):
+        if has_died and reason.sid in (None, sid) and (words := last_output(sid)):
             failures.append(Text("why.failed.exit", {"sid": sid, "words": words}))
     return reason._replace(failures=tuple(failures))
 
@@ -217,7 +217,7 @@ def _comparison_table(votes: Sequence[CastVote], console: Console) -> Table:
             "voter": f"   n{row.voter}",
             "own-epoch": str(row.own.epoch) if row.own else "-",
             "own-zxid": show(row.own.zxid) if row.own else "-",
-            "votes-for": f"n{row.vote.leader}" if row.vote.leader else "-",
+            "votes-for": "-" if row.vote.candidate is None else f"n{row.vote.leader}",
             "round": str(row.vote.round),
             "heard": console.text(Text("why.heard" if row.heard else "why.unheard")),
         }
@@ -233,7 +233,7 @@ def _vote_table(votes: Sequence[CastVote], console: Console) -> Table:
         heard_label = Text("why.heard" if row.heard else "why.unheard")
         table.add_row(
             f"   n{row.voter}",
-            f"n{row.vote.leader}" if row.vote.leader else "-",
+            "-" if row.vote.candidate is None else f"n{row.vote.leader}",
             str(row.vote.epoch),
             show(row.vote.zxid),
             str(row.vote.round),
@@ -249,13 +249,13 @@ def document(reason: Reason, lang: str, lab: str = "") -> dict[str, Any]:
         return text(message, lang, lab) if message else None
 
     return {
-        "node": reason.sid or None,
+        "node": reason.sid,
         "event": reason.number or None,
         "state": translate(reason.state),
         "votes": [
             {
                 "voter": row.voter,
-                "leader": row.vote.leader or None,
+                "leader": row.vote.candidate,
                 "epoch": row.vote.epoch,
                 "zxid": show(row.vote.zxid),
                 "round": row.vote.round,

@@ -37,7 +37,7 @@ class Story(NamedTuple):
 
 
 def _leader_question(*choices: int) -> Question:
-    return Question("leader", choices, lambda scene: scene["leader"])
+    return Question("leader", choices, lambda scene: scene["leader"] or NO_NODE)
 
 
 def _holder_count(scene: Scene, label: str) -> int:

@@ -94,7 +94,7 @@ def reveal_events(
             if entry.is_transition:
                 reason = entry.why.key.partition(".")[2] if entry.why else ""
                 number = entry.line.number
-                events.append(LogChange(entry.node, number, entry.key, reason, ""))
+                events.append(LogChange(entry.node or 0, number, entry.key, reason, ""))
     if step.simulated:
         run = step.simulated[variables["bug"]]
         verdict = broken_guarantee(run, seed)

@@ -316,7 +316,7 @@ def _describe_event(cluster: ClusterState, record: Record, console: Console) -> 
     line = narrate(cluster, record)
     if line is None:
         return ""
-    prefix = f"n{line.node} " if line.node else ""
+    prefix = f"{line.who} " if line.who else ""
     return prefix + console.text(_append_reason(line.what, line.why))
 
 

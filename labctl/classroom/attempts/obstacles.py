@@ -197,7 +197,7 @@ def _unplanned_down_nodes(
     ]
     planned_sids = named_ids(planned_targets)
     stopped: set[int] = set()
-    leader = 0
+    leader: int | None = None
     for record in window.lab_records:
         match record.event:
             case LeaderEstablished():

@@ -83,10 +83,10 @@ class ScriptedLab(AbstractContextManager["ScriptedLab"]):
         return (self.box.now_ms or self.box.script.origin_ms) - QUIET_MS
 
     @property
-    def leader(self) -> int:
-        """The id of the leader that has a quorum; 0 if there is none."""
+    def leader(self) -> int | None:
+        """The id of the leader that has a quorum, if there is one."""
         if not self.box.folder.exists():
-            return 0
+            return None
         with self.box.entered():
             return verdict(open_lab(self.box.folder.name, Console("en")).look()).leader
 

@@ -52,7 +52,7 @@ class Decoder:
             if args[0] == "do" and "--async" not in args:
                 self.pending_commands.append((parse_command(args[-1]), args))
             else:
-                sids = getattr(event, "nodes", ()) or (getattr(event, "sid", 0),)
+                sids = getattr(event, "nodes", ()) or (getattr(event, "sid", None),)
                 yield _with_targets(args, sids)
 
     def _decode_request(self, operation: ClientDid) -> Iterator[Args]:
@@ -120,10 +120,10 @@ def _fault_args(event: Any) -> Args:
             return ()
 
 
-def _with_targets(args: Args, sids: Sequence[int]) -> Args:
-    """Return the arguments with `sids` as the target nodes, ignoring id 0."""
+def _with_targets(args: Args, sids: Sequence[int | None]) -> Args:
+    """Return the arguments with `sids` as the target nodes, ignoring None."""
     name, *rest = args
-    nodes = [str(sid) for sid in sids if sid]
+    nodes = [str(sid) for sid in sids if sid is not None]
     if name == "do":
         *options, line = rest
         while "--node" in options:

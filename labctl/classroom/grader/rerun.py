@@ -242,7 +242,9 @@ def _retarget_command(entry: ReplayEntry, lab: ScriptedLab) -> list[str]:
     if entry.stdin is not None and not is_repeatable:
         raise ValueError(entry.words[0])
     swapped_sids = {}
-    if (old_leader := entry.cluster.leader()) and (new_leader := lab.leader):
+    if (old_leader := entry.cluster.leader()) and (
+        new_leader := lab.leader
+    ) is not None:
         swapped_sids = {old_leader.sid: new_leader, new_leader: old_leader.sid}
 
     def swap_node(node: re.Match[str]) -> str:

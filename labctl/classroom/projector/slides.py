@@ -188,7 +188,7 @@ def _narration_slides(narration: Sequence[NarratedLine]) -> Iterator[Slide]:
             continue
         while batch := list(islice(group, _LINES_MAX)):
             rows = "".join(
-                f"<tr><th>{f'n{line.node}' if line.node else ''}</th>"
+                f"<tr><th>{line.who}</th>"
                 f"<td>{_text_html(line.what)}</td><td>{_text_html(line.why)}</td></tr>"
                 for line, _, _ in batch
             )

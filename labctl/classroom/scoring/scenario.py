@@ -33,7 +33,7 @@ from labctl.classroom.scoring.changes import (
 )
 from labctl.clients.grammar import parse_command
 from labctl.events.cluster_state import ClusterState
-from labctl.events.lab_events import LabOpened
+from labctl.events.lab_events import LabOpened, reporter_of
 from node.events import Record
 
 _REQUESTS = (READ, WRITE, BACKGROUND)
@@ -147,7 +147,8 @@ def _detour_ids(
         record.id
         for detour in detours
         for record in lab_records[detour.start : detour.end]
-        if {record.node, getattr(record.event, "sid", 0)} & detour.change.targets
+        if {reporter_of(record), getattr(record.event, "sid", None)}
+        & detour.change.targets
     }
 
 

@@ -227,7 +227,7 @@ def _state(spec: Any, state: StepState) -> Verdict:
         if not sids:
             return Verdict(None)
         subject = peer = cluster.peers[sids[0]]
-        actual = {"word": peer.status, "leader": peer.leader, "epoch": peer.epoch}
+        actual = {"word": peer.status, "leader": peer.leader or 0, "epoch": peer.epoch}
         actual["serving"] = peer.serving
     fields = [name for name in expected if name != "node"]
     passed = all(value_matches(expected[name], actual.get(name)) for name in fields)

@@ -13,14 +13,14 @@ CLIENT = "cl"  # the writer of a client's line
 STATES = ("looking", "following", "leading", "observing")
 SYNC_MODES = ("diff", "snap", "trunc")
 
-WriterId = tuple[int, str]  # a server's id, and its host if the id is not unique
+WriterId = tuple[int | None, str]  # a server's id, and its host if the id is not unique
 
 
 @dataclass(slots=True)
 class LogEntry:
     """A log line; `merge.py` says who wrote it, and `explain.py` what it means."""
 
-    node: int  # 0 if it is unknown
+    node: int | None  # None if it is unknown
     line: LogLine
     file: str = ""
     host: str = ""  # set where several hosts use one id
@@ -40,7 +40,7 @@ class LogEntry:
         """The line's writer as it is shown: n1, a host, "cl" for a client, or ""."""
         if self.key.startswith(CLIENT_PREFIX):
             return CLIENT
-        return self.host or (f"n{self.node}" if self.node else "")
+        return self.host or (f"n{self.node}" if self.node is not None else "")
 
     @property
     def is_transition(self) -> bool:

@@ -47,7 +47,7 @@ class _NodeState:
         self.start_logged = False
         self.cause = Text("logwhy.start")
         self.votes: set[LoggedVote] = set()
-        self.leader = 0
+        self.leader: int | None = None
         self.established_leaders: set[int] = set()  # they vote as LEADING
         self.paused_at_ms: float | None = None
         self.zxid = ""  # where its history ends, while the log tells it
@@ -107,7 +107,7 @@ def _advance_node(node: _NodeState, entry: LogEntry) -> Text | None:
         node.reached_leader = False
         if key == "looking":
             node.established_leaders = set()
-            node.leader = 0
+            node.leader = None
             cause = node.cause
             node.cause = Text("logwhy.unsaid")
             return cause
@@ -154,7 +154,9 @@ def _follows_pause(paused_at_ms: float | None, now_ms: float | None) -> bool:
     return 0 <= now_ms - paused_at_ms <= _PAUSE_EFFECT_MS
 
 
-def _record_vote(node: _NodeState, own_sid: int, params: Mapping[str, str]) -> None:
+def _record_vote(
+    node: _NodeState, own_sid: int | None, params: Mapping[str, str]
+) -> None:
     sid = int(params["sid"])
     leader = int(params["leader"])
     zxid = int(params["zxid"], 16)
@@ -171,7 +173,7 @@ def _record_vote(node: _NodeState, own_sid: int, params: Mapping[str, str]) -> N
             node.leader = max(node.votes).leader
 
 
-def _election_reason(node: _NodeState, leader: int) -> Text:
+def _election_reason(node: _NodeState, leader: int | None) -> Text:
     params: dict[str, object] = {"leader": leader}
     if leader in node.established_leaders:
         return Text("logwhy.joined", params)

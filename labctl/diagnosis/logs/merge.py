@@ -34,33 +34,36 @@ def attribute_lines(lines: Iterable[LogLine], file: str = "") -> list[LogEntry]:
     parsed = list(lines)
     sources = sorted({line.source for line in parsed if line.source})
     if not sources:
-        return _attribute_source(parsed, 0, file)
+        return _attribute_source(parsed, None, file)
     claimed = {*map(_own_id, parsed)}
     guesses = {name: n for name, n in _guess_ids(sources).items() if n not in claimed}
     entries = []
     for source in ("", *sources):
         own_lines = [line for line in parsed if line.source == source]
-        entries += _attribute_source(own_lines, guesses.get(source, 0), file)
+        entries += _attribute_source(own_lines, guesses.get(source), file)
     return sorted(entries, key=lambda entry: entry.line.number)
 
 
-def _attribute_source(parsed: list[LogLine], guess: int, file: str) -> list[LogEntry]:
+def _attribute_source(
+    parsed: list[LogLine], guess: int | None, file: str
+) -> list[LogEntry]:
     """Attribute the lines of one container, pod, host or file to nodes."""
     own_ids = [_own_id(line) for line in parsed]
-    known_sids = {sid for sid in own_ids if sid}
+    known_sids = {sid for sid in own_ids if sid is not None}
     if len(known_sids) < 2:
         node = next(iter(known_sids), guess)
         return [LogEntry(node, line, file) for line in parsed]
     # For each line, the next id that the log names.
     next_ids = own_ids.copy()
     for index in reversed(range(len(parsed) - 1)):
-        next_ids[index] = own_ids[index] or next_ids[index + 1]
-    current = 0
+        if own_ids[index] is None:
+            next_ids[index] = next_ids[index + 1]
+    current = None
     node_lines = []
     for index, line in enumerate(parsed):
-        if line.thread in _STARTUP_THREADS or not current:
+        names_id = own_ids[index] is not None
+        if names_id or line.thread in _STARTUP_THREADS or current is None:
             current = next_ids[index]
-        current = own_ids[index] or current
         node_lines.append(LogEntry(current, line, file))
     return node_lines
 
@@ -83,10 +86,14 @@ def _label_hosts(files: list[Log], names: Sequence[str]) -> None:
     spans: dict[tuple[int, str], tuple[float, float]] = {}
     for name, file in zip(names, files, strict=True):
         # An id that was guessed from a name, such as kafka_1, is no evidence.
-        servers = {entry.line.source for entry in file if _own_id(entry.line)}
+        servers = {e.line.source for e in file if _own_id(e.line) is not None}
         for entry in file:
             at_ms = entry.line.at_ms
-            if entry.node and entry.line.source in servers and at_ms is not None:
+            if (
+                entry.node is not None
+                and entry.line.source in servers
+                and at_ms is not None
+            ):
                 key = (entry.node, entry.line.source or f"#{name}")
                 low, high = spans.get(key) or (at_ms, at_ms)
                 if not low < at_ms <= high:
@@ -126,20 +133,21 @@ def merge_logs(files: list[Log], names: Sequence[str]) -> list[LogEntry]:
     return [entry for _, entry in sorted(timed_lines, key=lambda pair: pair[0])]
 
 
-def _own_id(line: LogLine) -> int:
-    if sid := _id_in_thread(line.thread):
+def _own_id(line: LogLine) -> int | None:
+    if (sid := _id_in_thread(line.thread)) is not None:
         return sid
     if line.has_layout:
-        return _matched_id(_OWN_ID.match(line.message)) or line.myid or 0
+        sid = _matched_id(_OWN_ID.match(line.message))
+        return line.myid if sid is None else sid
     may_name_id = any(words in line.message for words in _OWN_ID_WORDS)
-    return _matched_id(_OWN_ID.search(line.message)) if may_name_id else 0
+    return _matched_id(_OWN_ID.search(line.message)) if may_name_id else None
 
 
 @lru_cache(maxsize=1024)
-def _id_in_thread(name: str) -> int:
+def _id_in_thread(name: str) -> int | None:
     return _matched_id(_ID_IN_THREAD.search(name))
 
 
-def _matched_id(match: re.Match[str] | None) -> int:
+def _matched_id(match: re.Match[str] | None) -> int | None:
     digits = next(filter(None, match.groups())) if match else ""
-    return int(digits) if digits and len(digits) <= 3 else 0
+    return int(digits) if digits and len(digits) <= 3 else None

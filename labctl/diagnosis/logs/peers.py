@@ -31,10 +31,10 @@ _JOIN_ATTEMPT = re.compile(r"(?:connectTo|registerWith|syncWith)Leader|Failed co
 PeerFailure = tuple[LogEntry, Failure, bool]
 
 
-def awaited_peer_id(entry: LogEntry) -> int:
-    """Return the peer id in a "Have smaller server identifier" line; else 0."""
+def awaited_peer_id(entry: LogEntry) -> int | None:
+    """Return the peer id in a "Have smaller server identifier" line; else None."""
     match = _LARGER_SID.search(entry.line.message) if entry.key == "yields" else None
-    return int(match[1]) if match else 0
+    return int(match[1]) if match else None
 
 
 def peer_failures(entries: Sequence[LogEntry]) -> Iterator[PeerFailure]:
@@ -49,7 +49,7 @@ def peer_failures(entries: Sequence[LogEntry]) -> Iterator[PeerFailure]:
 
 
 def _election_failures(
-    entries: Sequence[LogEntry], log_ends_ms: dict[int, float]
+    entries: Sequence[LogEntry], log_ends_ms: dict[int | None, float]
 ) -> Iterator[PeerFailure]:
     failures: dict[int, list[LogEntry]] = defaultdict(list)
     heard = set()
@@ -60,8 +60,8 @@ def _election_failures(
             failures[int(entry.params["sid"])].append(entry)
         elif entry.key in ("vote", "joins"):
             heard.add(int(entry.params["sid"]))
-        elif entry.key == "yields":
-            failures.pop(awaited_peer_id(entry), None)
+        elif (awaited := awaited_peer_id(entry)) is not None:
+            failures.pop(awaited, None)
         elif entry.key in (*SERVING_KEYS, "looking"):
             has_served = entry.key in SERVING_KEYS
         elif entry.verdict and entry.verdict.how.key == "cause.name-unknown":

@@ -364,7 +364,7 @@ def _format_entry(console: Console, entry: LogEntry) -> str:
 
 def _entry_json(console: Console, entry: LogEntry) -> dict[str, Any]:
     return {
-        "node": entry.node,
+        "node": entry.node or 0,  # 0 also if it is unknown
         "host": entry.host or None,
         "number": entry.line.number,
         "time": format_time(entry.line.at_ms),

@@ -82,7 +82,7 @@ def shared_ids(entries: Log) -> Iterator[LogFinding]:
     """Report hosts of an ensemble that have the same myid."""
     first_lines: dict[int, dict[str, LogEntry]] = defaultdict(dict)  # by id and host
     for entry in entries:
-        if entry.host:
+        if entry.host and entry.node is not None:
             first_lines[entry.node].setdefault(entry.host, entry)
     # A standalone server belongs to no ensemble, so its id cannot clash.
     standalone_hosts = {e.host for e in entries if e.key == LineKey.STANDALONE}
@@ -105,19 +105,23 @@ def self_addresses(entries: Log) -> Iterator[LogFinding]:
         reported_sids.add(entry.node)
         is_wildcard = match["ip"] in _WILDCARD_IPS
         cause = Cause.WILDCARD_ADDRESS if is_wildcard else Cause.LOOPBACK_ADDRESS
-        params = {**entry.params, "who": entry.node or "?", "addr": match["ip"]}
+        params = {**entry.params, "who": _shown_id(entry.node), "addr": match["ip"]}
         yield finding_of(cause, entry, params)
+
+
+def _shown_id(sid: int | None) -> str:
+    return "?" if sid is None else str(sid)
 
 
 def isolated_servers(entries: Log) -> Iterator[LogFinding]:
     """Report servers that asked for votes until the log ends, and got none."""
-    first_requests: dict[int, LogEntry] = {}
-    awaited_sids: dict[int, set[int]] = defaultdict(set)
+    first_requests: dict[int | None, LogEntry] = {}
+    awaited_sids: dict[int | None, set[int]] = defaultdict(set)
     answered_sids = set()
     for entry in entries:
         if entry.key in _VOTE_REQUEST_KEYS:
             first_requests.setdefault(entry.node, entry)
-        if peer := awaited_peer_id(entry):
+        if (peer := awaited_peer_id(entry)) is not None:
             awaited_sids[entry.node].add(peer)
         elif entry.key in SERVING_KEYS or _is_vote_of_peer(entry):
             answered_sids.add(entry.node)
@@ -125,7 +129,7 @@ def isolated_servers(entries: Log) -> Iterator[LogFinding]:
     waiting_sids = {e.node for e in entries if e.key == LineKey.VOTE_TIMED_OUT}
     isolated_sids = waiting_sids - answered_sids
     for sid, entry in first_requests.items():
-        is_identified = sid and not entry.host  # else the lines may be of several
+        is_identified = sid is not None and not entry.host  # else it may be several
         if sid not in isolated_sids or not is_identified:
             continue
         if larger_sids := awaited_sids.get(sid):
@@ -176,7 +180,7 @@ def full_epochs(entries: Log) -> Iterator[LogFinding]:
 
 def frequent_elections(entries: Log) -> Iterator[LogFinding]:
     """Report servers that went back to LOOKING many times while they were running."""
-    looking_lines: dict[int, list[LogEntry]] = defaultdict(list)
+    looking_lines: dict[int | None, list[LogEntry]] = defaultdict(list)
     for entry in entries:
         if entry.key == LineKey.LOOKING and not entry.host:
             looking_lines[entry.node].append(entry)
@@ -184,7 +188,7 @@ def frequent_elections(entries: Log) -> Iterator[LogFinding]:
         # Every start begins with an election, which is no sign of trouble.
         forced = [e for e in lines if e.why and not e.why.key.endswith("start")]
         if len(forced) >= _ELECTIONS_MIN:
-            params = {"who": sid, "count": len(forced)}
+            params = {"who": _shown_id(sid), "count": len(forced)}
             yield finding_of(Cause.FREQUENT_ELECTIONS, forced[0], params, act=False)
 
 
@@ -194,7 +198,7 @@ def clock_skew(entries: Log) -> Iterator[LogFinding]:
     A server receives its own vote too, so that line gives the time of sending.
     """
     sent_ms: dict[_Vote, float] = {}
-    first_receipts: dict[tuple[int, _Vote], LogEntry] = {}  # by receiver and vote
+    first_receipts: dict[tuple[str, _Vote], LogEntry] = {}  # by receiver and vote
     for entry in entries:
         if entry.key != LineKey.VOTE_RECEIVED or entry.line.at_ms is None:
             continue
@@ -204,8 +208,8 @@ def clock_skew(entries: Log) -> Iterator[LogFinding]:
         if entry.node == vote.sender:
             sent_ms.setdefault(vote, entry.line.at_ms)
         else:
-            first_receipts.setdefault((entry.node, vote), entry)
-    largest: dict[tuple[int, int], tuple[float, LogEntry]] = {}  # by receiver, sender
+            first_receipts.setdefault((_shown_id(entry.node), vote), entry)
+    largest: dict[tuple[str, int], tuple[float, LogEntry]] = {}  # by receiver, sender
     for (receiver, vote), entry in first_receipts.items():
         skew_ms = sent_ms.get(vote, 0.0) - (entry.line.at_ms or 0.0)
         largest_ms, _ = largest.get((receiver, vote.sender), (_SKEW_MIN_MS, entry))

@@ -7,13 +7,21 @@ const STALE_MS = 1500; // an older message on a working link is not drawn
 const FLIGHTS_MAX = 40;
 const LEGS_MAX = 3;
 
+/** @typedef {Message & {target: number}} AddressedMessage */
+
 /**
  * @typedef {object} Flight
- * @property {Message} message
+ * @property {AddressedMessage} message
  * @property {"arrives" | "waits" | "lost"} outcome
  * @property {boolean} departs It leaves its sender in this step.
  * @property {number} leg An answer arrives one leg after its request.
  */
+
+/**
+ * @param {Message} message
+ * @returns {message is AddressedMessage}
+ */
+const isAddressed = (message) => message.target !== null;
 
 /** @param {Message} message */
 const concernsWrite = (message) => message.purpose === "client" || Boolean(message.blocks);
@@ -33,7 +41,7 @@ export function flightsBetween(timeline, from, to, depth) {
   const flights = [];
   for (const message of timeline.messages.values()) {
     const ended = message.arrived || message.lost || Infinity;
-    if (message.sent > to || ended <= from || !message.target) continue;
+    if (message.sent > to || ended <= from || !isAddressed(message)) continue;
     if (depth === STORY && !concernsWrite(message)) continue;
     if (message.purpose === "election" && serverIn(scene, message.target).state === "DOWN") continue;
     const departs = message.sent > from;

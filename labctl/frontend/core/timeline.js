@@ -13,14 +13,14 @@ const CHECKPOINT_EVERY = 200; // entries; going back is as quick as going forwar
 
 /** @type {Scene} */
 const EMPTY_SCENE = {
-  quorum: false, voters: 0, need: 0, have: 0, leader: 0, epoch: 0,
+  quorum: false, voters: 0, need: 0, have: 0, leader: null, epoch: 0,
   faults: [], receipts: [], alarm: null, removed: [], majorities: null, marks: {},
   servers: {}, blocks: {}, votes: {}, logs: {},
 };
 
 /** @type {Server} */
 const NEVER_STARTED = {
-  state: "DOWN", phase: "", leader: 0, epoch: 0, serving: false, zxid: "0x0", transactions: 0, vote: 0,
+  state: "DOWN", phase: "", leader: null, epoch: 0, serving: false, zxid: "0x0", transactions: 0, vote: null,
 };
 
 /**

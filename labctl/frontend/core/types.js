@@ -16,12 +16,12 @@
  * @typedef {object} Server
  * @property {string} state LEADING, FOLLOWING, LOOKING, OBSERVING, STARTING, PAUSED or DOWN.
  * @property {string} phase
- * @property {number} leader The server that it follows, or itself; 0 for none.
+ * @property {number | null} leader The server that it follows, or itself.
  * @property {number} epoch
  * @property {boolean} serving
  * @property {string} zxid The last one in its log.
  * @property {number} transactions
- * @property {number} vote
+ * @property {number | null} vote
  */
 
 /**
@@ -59,7 +59,7 @@
  * @property {number} voters
  * @property {number} need
  * @property {number} have
- * @property {number} leader
+ * @property {number | null} leader
  * @property {number} epoch
  * @property {Fault[]} faults
  * @property {Receipt[]} receipts
@@ -79,7 +79,7 @@
  * @property {string} kind
  * @property {string} purpose election, sync, broadcast or client.
  * @property {number} source
- * @property {number} target
+ * @property {number | null} target Null while the receiver is unknown.
  * @property {number} sent The number of an entry, like `arrived` and `lost`.
  * @property {number} [arrived]
  * @property {number} [lost]
@@ -89,7 +89,7 @@
  */
 
 /** @typedef {{what: Translated, why?: Translated | null, purpose?: string, routine?: boolean, silence?: number[]}} Caption `silence`: who timed out, waiting for whom. */
-/** @typedef {Caption & {node: number, src: string, event: string, depth?: number}} Line */
+/** @typedef {Caption & {node: number | null, src: string, event: string, depth?: number}} Line */
 
 /**
  * @typedef {object} Entry One recorded event.

@@ -79,10 +79,10 @@ function place(element, { x, y, width, height }) {
  * @param {Server} server
  */
 function roleOf(sid, server) {
-  if (server.state === "FOLLOWING" && !server.leader) return t("role.joining");
+  if (server.state === "FOLLOWING" && server.leader === null) return t("role.joining");
   // It has chosen a leader, which may be out of reach or may never win.
   if (server.state === "FOLLOWING" && ["election", "discovery"].includes(server.phase)) return t("role.trying", server);
-  if (server.state !== "LOOKING" || !server.vote) return t(`role.${server.state}`, server);
+  if (server.state !== "LOOKING" || server.vote === null) return t(`role.${server.state}`, server);
   return t(server.vote === sid ? "node.self" : "node.vote", server);
 }
 

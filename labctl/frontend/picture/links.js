@@ -3,7 +3,7 @@
 /** @import {Box, Layout, Point} from "./layout.js" */
 import { el, icon, svg } from "../core/dom.js";
 import { hasPhrase, t } from "../core/i18n.js";
-import { CLIENT, serverIn } from "../core/timeline.js";
+import { serverIn } from "../core/timeline.js";
 import { between, linkEnds } from "./layout.js";
 
 /** @type {Record<string, Parameters<typeof icon>[0]>} */
@@ -134,7 +134,7 @@ export function handleOf({ a, b, fault, middle }, { enabled, onlyHolds, selected
 export function votesOf(scene, layout, sids) {
   return sids.map((sid) => {
     const { state, vote } = serverIn(scene, sid);
-    const reachable = vote !== CLIENT && layout.boxes.has(vote) && serverIn(scene, vote).state !== "DOWN";
+    const reachable = vote !== null && layout.boxes.has(vote) && serverIn(scene, vote).state !== "DOWN";
     if (state !== "LOOKING" || vote === sid || !reachable || layout.compact) return null;
     if (faultsBetween(scene, sid, vote).some(({ kind }) => kind === "cut" || kind === "partition")) return null;
     const [from, to] = linkEnds(layout, sid, vote, layout.em * 0.3);

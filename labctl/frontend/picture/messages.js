@@ -1,6 +1,6 @@
 // Draws messages and moves them along their links.
 /** @import {Message, Scene} from "../core/types.js" */
-/** @import {Flight} from "../core/flights.js" */
+/** @import {AddressedMessage, Flight} from "../core/flights.js" */
 /** @import {Step} from "../core/player.js" */
 /** @import {Box, Layout, Point} from "./layout.js" */
 import { el } from "../core/dom.js";
@@ -14,7 +14,7 @@ const CARRIERS = ["REQUEST", "PROPOSAL", "INFORM", "DIFF", "SNAP"]; // the other
 const BLOCKS_MAX = 3;
 
 /**
- * @param {Message} message
+ * @param {AddressedMessage} message
  * @param {Scene} scene
  * @param {number} depth
  */
@@ -57,7 +57,7 @@ export function markSaved(messages, scene, depth) {
 
 /**
  * Where a message starts, waits and ends. It keeps to the right of its link.
- * @param {Message} message
+ * @param {AddressedMessage} message
  * @param {Scene} scene
  * @param {Layout} layout
  */
@@ -68,7 +68,7 @@ function routeOf({ source, target }, scene, layout) {
   const blocked = faultsBetween(scene, source, target).length > 0;
   const aside = layout.em * (blocked ? 3 : 0.9); // clear of the fault's sign
   const middle = between(start, end, 0.5);
-  const centre = [...layout.boxes].filter(([sid]) => sid > 0).reduce(
+  const centre = [...layout.boxes].filter(([sid]) => sid >= 0).reduce(
     (sum, [, box], _, all) => ({ x: sum.x + box.x / all.length, y: sum.y + box.y / all.length }), { x: 0, y: 0 });
   const right = { x: -(to.y - from.y) / length, y: (to.x - from.x) / length };
   const inward = right.x * (centre.x - middle.x) + right.y * (centre.y - middle.y) > 0;

@@ -24,8 +24,10 @@ function followersOf(leader, { servers }) {
  * @param {boolean} animated
  */
 export function heartbeatsOf(scene, layout, animated) {
-  return followersOf(scene.leader, scene).map((sid) => {
-    const [from, to] = [layout.boxes.get(scene.leader), layout.boxes.get(sid)];
+  const { leader } = scene;
+  if (leader === null) return [];
+  return followersOf(leader, scene).map((sid) => {
+    const [from, to] = [layout.boxes.get(leader), layout.boxes.get(sid)];
     if (!from || !to) return "";
     const [start, end] = gapBetween(from, to);
     const middle = between(start, end, 0.5);

@@ -51,7 +51,7 @@ export function levelMoves({ available, value }) {
     }
     const newId = 1 + Math.max(0, ...Object.keys(scene.servers).map(Number));
     return [
-      scene.leader ? write("--node", scene.leader) : write(),
+      scene.leader !== null ? write("--node", scene.leader) : write(),
       move("read", "call", "get /x"),
       move("send", "send"),
       move("add", "add", newId),

@@ -32,7 +32,7 @@ export function revealPositions(lines, timeline, from) {
   const narrated = [];
   for (let position = from + 1; position <= timeline.last; position++) {
     const line = timeline.entry(position)?.line;
-    if (line?.depth) narrated.push({ position, node: line.node ? `n${line.node} ` : "", what: local(line.what), ms: timeline.entry(position)?.ms ?? 0 });
+    if (line?.depth) narrated.push({ position, node: line.node !== null ? `n${line.node} ` : "", what: local(line.what), ms: timeline.entry(position)?.ms ?? 0 });
   }
   let reached = from;
   let lastMatch = -1;

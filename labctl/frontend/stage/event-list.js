@@ -52,7 +52,7 @@ export class EventList {
     const { timeline, depth } = this.player;
     const { caption, line, ms = 0 } = timeline.entry(position) ?? {};
     const text = depth === STORY ? caption : line ?? caption;
-    const node = depth !== STORY && line?.node ? `n${line.node} ` : "";
+    const node = depth !== STORY && line && line.node !== null ? `n${line.node} ` : "";
     return el("li", { "data-purpose": text?.purpose }, button({}, () => this.player.seek(position),
       depth !== STORY && el("span", { class: "time" }, depth === SOURCE ? `e${position}` : (ms / 1000).toFixed(2)),
       el("span", {},

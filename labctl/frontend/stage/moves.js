@@ -27,7 +27,7 @@ const move = (name, args, params = {}) => ({ name, label: t(`do.${name}`, params
 function clientMoves(sid, scene) {
   const known = [...Object.values(scene.blocks).flat(), ...scene.receipts].filter(({ path }) => path === PATH);
   const value = 1 + Math.max(0, ...known.map(({ label }) => Number(label.split("=")[1]) || 0));
-  const lastWrite = (scene.blocks[scene.leader || sid] ?? []).findLast(({ path }) => path === PATH);
+  const lastWrite = (scene.blocks[scene.leader ?? sid] ?? []).findLast(({ path }) => path === PATH);
   const lastReply = scene.receipts.findLast(({ path }) => path === PATH);
   const exists = lastWrite ? lastWrite.label.startsWith("x") : lastReply?.status === "error";
   return [
@@ -69,9 +69,9 @@ export function standardMoves(target, scene) {
   if (target?.kind === "link") return linkMoves(target.a, target.b, scene);
   const sids = Object.keys(scene.servers).map(Number);
   const running = sids.filter((sid) => !["DOWN", "PAUSED"].includes(serverIn(scene, sid).state));
-  const moves = running.length ? clientMoves(scene.leader || running[0], scene) : [];
+  const moves = running.length ? clientMoves(scene.leader ?? running[0], scene) : [];
   if (target) return moves;
-  if (scene.leader) moves.push(move("kill-leader", ["kill", scene.leader]));
+  if (scene.leader !== null) moves.push(move("kill-leader", ["kill", scene.leader]));
   if (sids.some((sid) => serverIn(scene, sid).state === "DOWN" && !scene.removed.includes(sid))) moves.push(move("start-all", ["start", "down"]));
   if (scene.faults.length) moves.push(move("heal-all", ["heal", "--all"]));
   return moves;

@@ -197,7 +197,7 @@ export class Stage {
     fill(this.#caption,
       el("h2", {}, local(caption?.what)),
       el("p", {}, caption ? local(caption.why) : this.options.idleCaption?.()),
-      line && el("p", { class: "event" }, el("b", {}, `${line.node ? `n${line.node} ` : ""}${local(line.what)} `), local(line.why)),
+      line && el("p", { class: "event" }, el("b", {}, `${line.node !== null ? `n${line.node} ` : ""}${local(line.what)} `), local(line.why)),
       line && depth === SOURCE && el("p", { class: "source" },
         `e${stop} ${line.event} · ${line.src} `,
         causes.length > 0 && `· ${t("because")} `,

@@ -5,6 +5,7 @@ from typing import Any
 
 from labctl.console.line import STORY, Line
 from labctl.events.cluster_state import ClusterState
+from labctl.events.lab_events import reporter_of
 from node import events
 from node.wording import line as wording
 from node.wording.line import RELEASES, UNKNOWN, V3_8, LogContext, Release
@@ -32,9 +33,9 @@ class JavaLog:
 
     def log_lines_for(self, cluster: ClusterState, record: events.Record) -> LogLines:
         """Return a record's log lines; `cluster` is the state before it."""
-        node = record.node
+        node = reporter_of(record)
         event = record.event
-        if node not in cluster.peers:
+        if node is None or node not in cluster.peers:
             return ()
         if isinstance(event, events.NodeStarted) or node not in self.contexts:
             self.contexts[node] = self._new_context(cluster, record)

@@ -7,6 +7,7 @@ from typing import Any
 
 from labctl.console.line import Line
 from labctl.events.cluster_state import ClusterState, with_epoch
+from labctl.events.lab_events import ClientDid
 from labctl.i18n.text import Text, text_or_literal
 from labctl.narration.narrator import (
     client_faults,
@@ -56,7 +57,7 @@ def narrate(cluster: ClusterState, record: events.Record) -> Line | None:
     params = {"me": record.node, **_fields(event), **narration.params}
     return Line(
         record.at_ms,
-        _subject_sid(event) if is_lab_event else record.node,
+        _subject_sid(cluster, event) if is_lab_event else record.node,
         narration.level,
         _to_text(narration.what, params),
         _to_text(narration.why, params) if narration.why else None,
@@ -85,6 +86,8 @@ def _to_text(wording: Wording, params: dict[str, Any]) -> Text:
     return Text(wording, params)
 
 
-def _subject_sid(event: object) -> int:
-    """Return the node that a lab event concerns; 0 if none or several."""
-    return getattr(event, "sid", 0) or getattr(event, "node", 0)
+def _subject_sid(cluster: ClusterState, event: object) -> int | None:
+    """Return the node that a lab event concerns; None if none or several."""
+    if isinstance(event, ClientDid) and event.node in cluster.peers:
+        return event.node
+    return getattr(event, "sid", None)

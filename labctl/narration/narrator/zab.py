@@ -36,7 +36,7 @@ def _narrate_oracle_answer(event: events.OracleHeard) -> Narration:
 
 def _narrate_packet(event: PacketEvent) -> Narration:
     peer = event.to if isinstance(event, events.PacketSent) else event.sender
-    peer_name = Text("packet.peer" if peer > 0 else "packet.somebody", {"sid": peer})
+    peer_name = Text("packet.peer" if peer >= 0 else "packet.somebody", {"sid": peer})
     zxid = show(event.zxid) if event.zxid >= 0 else ""
     return detail(type(event).__name__, who=peer_name, zxid=zxid)
 
@@ -106,7 +106,7 @@ def _leader_lost(
 ) -> Narration:
     leader = cluster.peers[sid].leader
     reason = _disconnect_reason(event.why, joining=cluster.peers[sid].phase in _JOINING)
-    if leader not in (0, event.leader):  # an observer, served by a follower
+    if leader not in (None, event.leader):  # an observer, served by a follower
         params = {"master": event.leader, "leader": leader, "how": reason}
         return turning("LeaderLost.master", "LeaderLost.master.why", **params)
     if event.why == "refused":

@@ -38,7 +38,9 @@ def script(impairments: Impairments, address: Callable[[int], str]) -> str:
 
     `address` returns a peer's address, or "" if it currently has none.
     """
-    sids = [int(entry["to"]) for entry in impairments if entry["to"]]
+    sids = [
+        int(entry["to"]) for entry in impairments if entry["action"] in (CUT, DELAY)
+    ]
     peers = {sid: address(sid) for sid in sids}
     delay_entries = [
         entry

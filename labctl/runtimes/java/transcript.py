@@ -67,7 +67,7 @@ class _Boot:
         self.cause: tuple[str, ...] = ()
         self.state = ""
         self.state_since_ms = 0.0  # of the state
-        self.leader = 0
+        self.leader = _NO_LEADER
         self.epoch = 0  # only a leader logs it
         self.disk: dict[str, int] = {}  # what it recovered, until that is published
         self.zxid = 0
@@ -147,13 +147,14 @@ class _Boot:
     # --- election -------------------------------------------------------------
 
     def on_looking(self) -> None:
-        if self.state == LEADING and self.leader:
+        if self.state == LEADING and self.leader != _NO_LEADER:
             self.on_step_down("")
         reason = {"": "start", LEADING: "quorum-lost"}.get(self.state, "leader-lost")
         self.step(events.StateChanged(self.state, LOOKING, reason))
         self.state = LOOKING
         self.state_since_ms = _timestamp_ms(self.line)
-        self.leader = self.epoch = 0
+        self.leader = _NO_LEADER
+        self.epoch = 0
         self.vote = None
         self.disconnect_reasons.clear()
 
@@ -225,7 +226,7 @@ class _Boot:
             for vote in self.votes.values()
             if (vote.leader == self.sid) == (state == LEADING)
         )
-        self.leader = self.sid if state == LEADING else 0
+        self.leader = self.sid if state == LEADING else _NO_LEADER
         if tally:  # a reconfig hands over without an election
             self.leader = tally.most_common(1)[0][0]
             votes = {s: v for s, v in self.votes.items() if v.leader == self.leader}
@@ -326,10 +327,11 @@ class _Boot:
         why = next(matches, reason if self.epoch else "no-epoch-quorum")
         synced = _sids(reason.partition("sids:")[2]) or (self.sid,)
         self.cause = (self.note(events.LeadershipLost(why, synced, self.need)),)
-        self.leader = 0
+        self.leader = _NO_LEADER
         self.handlers.clear()
 
 
+_NO_LEADER = -1  # as in the events of a node
 _HEX = "0x([0-9a-f]+)"
 _HANDLERS: dict[str, Callable[..., object]] = {
     _BOOT_MESSAGE: _Boot.on_start,

@@ -109,7 +109,7 @@ def test_reconfig_adds_and_removes_members_and_hands_over_leadership() -> None:
     assert members(lab)[-1] == (1, 2, 3, 4)
     lab.perform("labctl remove leader")
     assert members(lab)[-1] == tuple(sid for sid in (1, 2, 3, 4) if sid != first)
-    assert lab.leader not in (0, first)
+    assert lab.leader not in (None, first)
     designated_sids = [
         r.event.leader for r in lab.records if isinstance(r.event, LeaderDesignated)
     ]

@@ -298,3 +298,10 @@ def test_function_calls_per_log_line_are_bounded() -> None:
     finally:
         sys.setprofile(None)
     assert call_count / lines < 26
+
+
+def test_lines_of_server_0_have_its_name(tmp_path: Path):
+    line = "2026-11-22 07:44:42,818 [myid:{}] - INFO  [main:QuorumPeer@1] - LOOKING\n"
+    path = tmp_path / "zookeeper.log"
+    path.write_text("".join(line.format(sid) for sid in (0, 1, 0)))
+    assert [entry.who for entry in read_files([str(path)])] == ["n0", "n1", "n0"]

@@ -15,7 +15,7 @@ def ballots_of(
         Ballot(sender, 1, 0x100000000, round_number) for sender in (sid, leader)
     )
     changes = (
-        VoteChange(first_ms, own, "itself", 0, f"n{sid}.1"),
+        VoteChange(first_ms, own, "itself", None, f"n{sid}.1"),
         VoteChange(first_ms + 10, last, "higher id", leader, f"n{sid}.2"),
     )
     state = "LEADING" if sid == leader else "FOLLOWING"

@@ -24,6 +24,12 @@ test("a forwarded request arrives leg by leg, and its proposal waits on the link
   assert.deepEqual(flights, [["arrives", 0], ["arrives", 1], ["waits", 0]]);
 });
 
+test("a message to server 0 is drawn, and one to an unknown receiver is not", () => {
+  const messages = [0, null].map((target, number) => ({ number, kind: "DIFF", source: 2, target, sent: 1, blocks: [{}] }));
+  const flights = flightsBetween(timelineOf([{ ms: 0, messages }]), 0, 1, STORY);
+  assert.deepEqual(flights.map(({ message }) => message.target), [0]);
+});
+
 test("a terminal line appears with its event, and the conclusion at the end", () => {
   const narrated = (what) => ({ ms: 0, line: { node: 1, depth: 1, what: [what] } });
   const timeline = timelineOf([narrated("votes"), { ms: 0 }, narrated("leads"), { ms: 0 }]);
