@@ -68,6 +68,8 @@ class CauseTracker:
 def inferred_cause(records: Sequence[Record], index: int) -> int | None:
     """Infer a record's cause from the earlier records; return its index."""
     record = records[index]
+    if isinstance(record.event, events.ConfigProposed):
+        return _removal_command(records, index)
     is_cause = _node_cause_filter(record) or _fault_cause_filter(record)
     if is_cause is None:
         return None
@@ -90,6 +92,21 @@ def inferred_cause(records: Sequence[Record], index: int) -> int | None:
         if fallback is None:
             fallback = prior_index
     return fallback
+
+
+def _removal_command(records: Sequence[Record], index: int) -> int | None:
+    """Return the index of the command that asked to drop this proposal's old voters."""
+    config = records[index].event
+    leaving = set(config.old_voters) - set(config.voters)
+    if not leaving:
+        return None
+    for prior_index in range(index - 1, -1, -1):
+        match records[prior_index].event:
+            case lab_events.VerbGiven(verb="remove" | "reconfig", nodes=nodes):
+                return prior_index if leaving <= set(nodes) else None
+            case events.ConfigActivated():
+                break  # earlier commands are done, so a client sent this reconfig
+    return None
 
 
 def _is_stale(
@@ -210,6 +227,12 @@ def _node_cause_filter(record: Record) -> Callable[[Record], bool] | None:
             return lambda r: (
                 (r.node != own_sid and _covers_zxid(r, events.TxnsLogged, last))
                 or _covers_zxid(r, events.TxnsProposed, last)
+            )
+        case events.ConfigActivated(version=version):
+            return lambda r: (
+                r.node == own_sid
+                and _is(r, events.ConfigProposed)
+                and r.event.version == version
             )
         case events.LeadershipLost():
             return lambda r: r.node == own_sid and _is(r, events.LearnerLost)

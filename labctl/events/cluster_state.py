@@ -52,6 +52,7 @@ class NodeState(NamedTuple):
     log: NodeLog = NodeLog()  # on disk: its transactions
     quorum_port: int = 0  # where it listens as leader; 0: it does not, or unknown
     failed_dial: events.LeaderUnreachable | None = None  # since its last election
+    handed_over: bool = False  # it is between two roles, and skips the election
     unlogged: Spans = ()  # applied while it caught up, and not on its disk
 
     @property
@@ -302,9 +303,10 @@ def _track_role(peer: NodeState, event: object) -> NodeState:
                 learners=_NO_SIDS,
                 quorum_port=0,
                 failed_dial=None,
+                handed_over=getattr(event, "why", "") == "handed over",
             )
         case events.StateChanged(new=new):
-            return peer._replace(state=new)
+            return peer._replace(state=new, handed_over=False)
         case events.ElectionDecided(state=state, leader=leader):
             return peer._replace(state=state, leader=leader)
         case events.PhaseChanged(state=state, phase=phase, epoch=epoch):

@@ -93,6 +93,8 @@ def explain_node(timeline: Timeline, sid: int) -> Reason:
         return Reason(sid, 0, state, repair=repair_advice(cluster))
     reason = explain_event(timeline, number, sid)
     chain = (*reason.chain, *_consequences(timeline, sid, number))
+    if _is_handover(timeline.recording.records[number - 1].event):
+        reason = reason._replace(rules=_handover_rules(timeline, sid, number))
     if cluster.peers[sid].status == LOOKING and reason.votes:  # its election goes on
         reason = reason._replace(
             votes=received_votes(cluster, sid), rules=vote_comparisons(cluster, sid)
@@ -281,9 +283,32 @@ def _deciding_event(timeline: Timeline, sid: int) -> int:
         event = record.event
         if is_halted and isinstance(event, NodeEnded | NodePaused) and event.sid == sid:
             return number
-        if isinstance(event, _DECISION_EVENTS) and record.node == sid:
+        is_decision = isinstance(event, _DECISION_EVENTS) or _is_handover(event)
+        if is_decision and record.node == sid:
             return number
     return 0
+
+
+def _is_handover(event: object) -> bool:
+    return isinstance(event, events.StateChanged) and event.why == "handed over"
+
+
+def _handover_rules(timeline: Timeline, sid: int, number: int) -> tuple[Text, ...]:
+    """Explain the handover that ended a node's previous role in this event."""
+    config = None
+    for record in reversed(timeline.recording.records[:number]):
+        if isinstance(record.event, events.ConfigActivated) and record.node == sid:
+            config = record.event
+            break
+    for record in timeline.recording.records:
+        event = record.event
+        if not isinstance(event, events.LeaderDesignated) or config is None:
+            continue
+        if event.version == config.version and event.leader not in (record.node, -1):
+            params = {"old": record.node, "leader": event.leader}
+            change = "address" if record.node in config.voters else "vote"
+            return Text(f"why.handover.{change}", params), Text("why.successor", params)
+    return (Text("why.handover"),)  # a Java leader does not report its choice
 
 
 def _consequences(timeline: Timeline, sid: int, number: int) -> tuple[ChainStep, ...]:

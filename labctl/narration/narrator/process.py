@@ -1,9 +1,11 @@
 """Narrates a server process: its start and exit, its ports and its disk."""
 
+from labctl.events.cluster_state import ClusterState
 from labctl.i18n.text import text_or_literal
 from labctl.narration.narrator.narration import (
     Narration,
     Narrators,
+    StatefulNarrator,
     detail,
     story,
     turning,
@@ -21,11 +23,16 @@ def _narrate_node_stopped(event: events.NodeStopped) -> Narration:
     return story("NodeStopped", reason_key)
 
 
-def _state_changed(event: events.StateChanged) -> Narration:
+def _state_changed(
+    cluster: ClusterState, sid: int, event: events.StateChanged
+) -> Narration:
     old = text_or_literal(f"shape.{event.old}", event.old)
     new = text_or_literal(f"shape.{event.new}", event.new)
     text_key = "StateChanged" if event.old else new
-    return detail(text_key, "StateChanged.{why}", old=old, new=new)
+    why = "StateChanged.{why}"
+    if event.why == "handed over" or cluster.peers[sid].handed_over:
+        why = "StateChanged.handed-over"
+    return detail(text_key, why, old=old, new=new)
 
 
 def _narrate_port_unavailable(event: events.PortUnavailable) -> Narration:
@@ -45,7 +52,7 @@ def _narrate_recovered(event: events.Recovered) -> Narration:
 NARRATORS: Narrators = {
     events.NodeStarted: _narrate_node_started,
     events.NodeStopped: _narrate_node_stopped,
-    events.StateChanged: _state_changed,
+    events.StateChanged: StatefulNarrator(_state_changed),
     events.ListenerOpened: detail("ListenerOpened"),
     events.PortUnavailable: _narrate_port_unavailable,
     events.AdminUnavailable: story("AdminUnavailable", "AdminUnavailable.why"),

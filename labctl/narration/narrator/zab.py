@@ -101,6 +101,12 @@ def _narrate_txns(event: TxnEvent) -> Narration:
     return detail(type(event).__name__, which=zxid_text)
 
 
+def _serving_stopped(event: events.ServingStopped) -> Narration:
+    if event.why == "handed over":
+        return detail("ServingStopped", "StateChanged.handed-over")
+    return detail("ServingStopped", "ServingStopped.{why}")
+
+
 def _leader_lost(
     cluster: ClusterState, sid: int, event: events.LeaderLost
 ) -> Narration:
@@ -200,7 +206,7 @@ NARRATORS: Narrators = {
     events.TxnsProposed: _narrate_txns,
     events.TxnsLogged: _narrate_txns,
     events.TxnsCommitted: _narrate_txns,
-    events.ServingStopped: detail("ServingStopped", "ServingStopped.{why}"),
+    events.ServingStopped: _serving_stopped,
     events.LeaderLost: StatefulNarrator(_leader_lost),
     events.LearnerLost: StatefulNarrator(_learner_lost),
     events.LeadershipLost: StatefulNarrator(_narrate_leadership_lost),

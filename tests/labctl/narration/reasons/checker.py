@@ -8,6 +8,7 @@ for each decision, and `votes`.
 import re
 from bisect import bisect_right
 from collections import Counter
+from copy import copy
 
 from labctl.console.line import STORY
 from labctl.i18n.text import text
@@ -175,7 +176,9 @@ class Checker:
         for sentence in console.sentences:
             if match := re.match(r"n(\d+) decides", sentence):
                 node = self.facts.nodes[int(match[1])]
-                context = Context(self.facts, node.sid, node.election.decision)
+                facts = copy(self.facts)
+                facts.set_voters(node.election.voters_at_decision)
+                context = Context(facts, node.sid, node.election.decision)
                 self._report("votes", sentence, errors_in_decision(sentence, context))
 
     def _check_short_answer(self, reason, timeline):

@@ -484,6 +484,47 @@ def joined_with_higher_id(c, leader):
     return joined_existing_leader(c, leader) and c.sid > leader
 
 
+@claim("<#> of <#> decide")
+def is_majority_of_new_voters(c, need, voters):
+    return voters == len(c.event.voters) and need == voters // 2 + 1
+
+
+def _since_designation(c):
+    """Return the records from the last LeaderDesignated until now."""
+    records = c.facts.records[: c.facts.taken_count]
+    kinds = [type(record.event).__name__ for record in records]
+    return records[-1 - kinds[::-1].index("LeaderDesignated") :]
+
+
+@claim("<N> handed over to <N> without an election")
+def has_handed_over(c, old, leader):
+    designation, *later = _since_designation(c)
+    own_kinds = {type(r.event).__name__ for r in later if r.node == c.sid}
+    is_named = (designation.node, designation.event.leader) == (old, leader)
+    return is_named and "ElectionStarted" not in own_kinds
+
+
+@claim("after the reconfig, <N> is no longer a voter")
+def has_lost_its_vote(c, sid):
+    return sid not in c.facts.voters
+
+
+@claim("the reconfig changed <N>'s address")
+def has_handed_over_as_a_voter(c, sid):
+    return sid == _since_designation(c)[0].node and sid in c.facts.voters
+
+
+@claim(
+    "<N> chose <N>: the voter that had acknowledged the most of its log;"
+    " a tie goes to the higher id"
+)
+def is_successor(c, old, leader):
+    """ACKs are not recorded, but the successor must have logged the reconfig."""
+    zxid = _since_designation(c)[0].event.version
+    holders = {s for s, first, last in c.facts.logged_ranges if first <= zxid <= last}
+    return has_handed_over(c, old, leader) and leader in holders & c.facts.voters
+
+
 @claim(r"<N> was already the leader, as <#> confirmed \(need <#>\)")
 def is_confirmed(c, leader, available, need):
     decision = c.election.decision

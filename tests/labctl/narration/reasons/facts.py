@@ -32,6 +32,7 @@ class Election:
     changes: list = field(default_factory=list)  # its VoteChanged events
     decision: object = None
     first_vote: Vote | None = None
+    voters_at_decision: set[int] = field(default_factory=set)
     up_at_decision: set[int] = field(default_factory=set)
 
     def heard_from(self, sender):
@@ -102,6 +103,11 @@ class Facts:
                 return
             yield self.records[index]
 
+    def set_voters(self, voters):
+        if voters != self.voters:
+            self.voters = voters
+            self.need = self.majority = len(voters) // 2 + 1
+
     def running(self):
         return {s for s, node in self.nodes.items() if node.up and not node.paused}
 
@@ -157,6 +163,7 @@ class Facts:
         elif name == "ElectionDecided":
             up = {node.sid for node in self.nodes.values() if node.up}
             self.nodes[sid].election.up_at_decision = up
+            self.nodes[sid].election.voters_at_decision = self.voters
         elif name in ("NodeEnded", "NodePaused"):
             self.role_before = self.nodes[event.sid].state
 
@@ -172,6 +179,8 @@ class Facts:
             _track_role(node, name, event)
             _track_learners(node, name, event)
             self._track_writes(node.sid, name, event)
+            if name == "ConfigActivated":
+                self.set_voters(set(event.voters))
             if name == "LinkFaultCleared" and event.why != "asked":
                 self.faults.pop(event.fault.partition(">")[0], None)
         elif name == "NodeEnded":
@@ -235,6 +244,10 @@ def _track_role(node, name, event):
         node.leader = event.leader
         node.synced = False
         node.epoch_at_election = node.accepted_epoch
+    elif name == "UpToDate":  # after a handover, no election has named the leader
+        node.leader = event.leader
+    elif name == "LeaderEstablished":
+        node.leader = node.sid
     elif name == "ServingClients":
         node.state = event.state
         node.epoch = event.epoch

@@ -1,5 +1,7 @@
 """labctl's explanations are true, and the reason checker detects false ones."""
 
+import re
+
 import pytest
 
 from labctl.events.cluster_state import initial_state
@@ -132,6 +134,22 @@ def test_why_command_compares_only_votes_that_the_node_received():
     assert "f1 (partition 2 / 1,3) cuts n2 off from n1, n3" in why_output
     assert "is better" not in why_output
     assert "over n1: n3's vote is better: same epoch 1, same zxid 0x0" in elected
+
+
+@pytest.mark.parametrize("command", ["remove leader", "reconfig 2=observer"])
+def test_why_explains_a_handover(command):
+    commands = ["up --dynamic", command]
+    with Sandbox() as sandbox:
+        for line in commands:
+            sandbox.run(line)
+        for question in ("why", "why 1", "why 3"):
+            answer = sandbox.run(question).out
+            assert "n2 handed over to n3 without an election" in answer
+            assert f"$ labctl {command}" in answer
+        _, _, handover = sandbox.run("replay -v").out.partition(command)
+        assert "LEADING" in handover
+        assert not re.search("LEADING +that is the election result", handover)
+    assert check(commands).findings == []
 
 
 def test_closing_lines_count_a_server_whose_pause_ended_meanwhile():
