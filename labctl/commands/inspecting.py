@@ -68,7 +68,7 @@ def _explain_why(
     from labctl.runtimes.exits import last_error
 
     is_about_client = False
-    if targets and not event and re.fullmatch(_CLIENT_PATTERN, targets[0]):
+    if targets and not event and _names_client(ctx, run, targets[0]):
         is_about_client = True
         event = _session_event(ctx, run, targets[0])
     if targets and not event and is_question(targets):
@@ -279,6 +279,17 @@ def config(
     sids = [int(node)] if node.isdecimal() else select_sids([node], lab.look())
     files = ("\n".join(explain(lab, sid, comments=comments)) for sid in sids)
     ctx.console.file("\n\n".join(files))
+
+
+def _names_client(ctx: Context, run: str, target: str) -> bool:
+    """Return whether this is a client; server 0's session ids are as short as zxids."""
+    from labctl.narration.client_timeline import latest_session_event
+
+    if re.fullmatch(_CLIENT_PATTERN, target):
+        return True
+    if not re.fullmatch("0x[1-9a-f][0-9a-f]*", target) or not (run or ctx.has_lab):
+        return False
+    return latest_session_event(ctx.timeline(run).recording, target) > 0
 
 
 def _session_event(ctx: Context, run: str, client: str) -> int:

@@ -106,6 +106,8 @@ def _removal_command(records: Sequence[Record], index: int) -> int | None:
                 return prior_index if leaving <= set(nodes) else None
             case events.ConfigActivated():
                 break  # earlier commands are done, so a client sent this reconfig
+            case _:
+                pass
     return None
 
 

@@ -218,7 +218,7 @@ def views_of(tmp_path: Path, states: str) -> list[NodeView]:
             pid=1,
             state=names[letter],
             phase="broadcast" if is_serving else "election",
-            leader=leader if is_serving else 0,
+            leader=leader if is_serving else None,
             epoch=4,
             zxid=0x400000001,
             serving=is_serving,
@@ -233,16 +233,16 @@ def views_of(tmp_path: Path, states: str) -> list[NodeView]:
     [
         ("FLF", True, 2),
         ("xLF", True, 2),
-        ("xLx", False, 0),
-        ("???", False, 0),
-        ("F=F", False, 0),
-        ("xxx", False, 0),
+        ("xLx", False, None),
+        ("???", False, None),
+        ("F=F", False, None),
+        ("xxx", False, None),
         ("FLFxx", True, 2),
-        ("FLxxx", False, 0),
+        ("FLxxx", False, None),
     ],
 )
 def test_quorum_requires_a_leader_with_a_majority_following(
-    tmp_path: Path, states: str, quorum: bool, leader: int
+    tmp_path: Path, states: str, quorum: bool, leader: int | None
 ) -> None:
     summary = verdict(views_of(tmp_path, states))
     assert (summary.quorum, summary.leader) == (quorum, leader)

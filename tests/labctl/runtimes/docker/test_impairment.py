@@ -47,3 +47,8 @@ def test_memory_and_cpu_limits_are_parsed() -> None:
     for memory in ("", "64", "much"):
         with pytest.raises(LabError):
             parse_limits(memory, 0.0)
+
+
+def test_link_to_server_0_can_be_cut():
+    rules = script([{"to": 0, "action": "cut"}], {0: "172.18.0.9"}.__getitem__)
+    assert "172.18.0.9" in rules
