@@ -45,7 +45,7 @@ def test_starter_code_fails_and_the_page_can_explain_and_undo_the_run(reader, ur
     assert "n3 leads because it won 2 of 3 votes" in reader.texts("#code-output")[0]
     reader.page.press("Escape")
     reader.click("#code-undo")
-    assert reader.leader == 0
+    assert reader.leader is None
     assert reader.page.evaluate("location.hash") == "#code=rules"
     reader.click("#language")
     assert "已确认" in lesson(reader)

@@ -141,7 +141,7 @@ class Reader:
         return int(self.page.evaluate(f"{_TERMINAL_SCREEN_JS}.lastChild.dataset.code"))
 
     @property
-    def leader(self) -> int:
+    def leader(self) -> int | None:
         return self.page.evaluate(f"{TIMELINE_JS}.latest.leader")
 
     @property
