@@ -36,7 +36,7 @@ def _narrate_oracle_answer(event: events.OracleHeard) -> Narration:
 
 def _narrate_packet(event: PacketEvent) -> Narration:
     peer = event.to if isinstance(event, events.PacketSent) else event.sender
-    peer_name = Text("packet.peer" if peer > 0 else "packet.somebody", {"sid": peer})
+    peer_name = Text("packet.peer" if peer >= 0 else "packet.somebody", {"sid": peer})
     zxid = show(event.zxid) if event.zxid >= 0 else ""
     return detail(type(event).__name__, who=peer_name, zxid=zxid)
 
@@ -101,12 +101,18 @@ def _narrate_txns(event: TxnEvent) -> Narration:
     return detail(type(event).__name__, which=zxid_text)
 
 
+def _serving_stopped(event: events.ServingStopped) -> Narration:
+    if event.why == "handed over":
+        return detail("ServingStopped", "StateChanged.handed-over")
+    return detail("ServingStopped", "ServingStopped.{why}")
+
+
 def _leader_lost(
     cluster: ClusterState, sid: int, event: events.LeaderLost
 ) -> Narration:
     leader = cluster.peers[sid].leader
     reason = _disconnect_reason(event.why, joining=cluster.peers[sid].phase in _JOINING)
-    if leader not in (0, event.leader):  # an observer, served by a follower
+    if leader not in (None, event.leader):  # an observer, served by a follower
         params = {"master": event.leader, "leader": leader, "how": reason}
         return turning("LeaderLost.master", "LeaderLost.master.why", **params)
     if event.why == "refused":
@@ -200,7 +206,7 @@ NARRATORS: Narrators = {
     events.TxnsProposed: _narrate_txns,
     events.TxnsLogged: _narrate_txns,
     events.TxnsCommitted: _narrate_txns,
-    events.ServingStopped: detail("ServingStopped", "ServingStopped.{why}"),
+    events.ServingStopped: _serving_stopped,
     events.LeaderLost: StatefulNarrator(_leader_lost),
     events.LearnerLost: StatefulNarrator(_learner_lost),
     events.LeadershipLost: StatefulNarrator(_narrate_leadership_lost),
