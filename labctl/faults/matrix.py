@@ -32,7 +32,7 @@ class LinkMatrix(Result):
         console.print(Text("net.head"))
         console.show(self._table(console))
         console.print(Text("net.legend"))
-        if unplugged := {row.sid for row in self.rows if row.action == "unplug"}:
+        if unplugged := {view.node.sid for view in self.views if view.is_silent}:
             console.print(
                 Text("net.clients.cut-off", {"nodes": tuple(sorted(unplugged))})
             )

@@ -20,6 +20,7 @@ from labctl.events.lab_events import (
     NodePaused,
     NodeResumed,
     NodeStartedOutside,
+    NodeWiped,
     VerbGiven,
     is_lab_event,
     is_outside,
@@ -126,6 +127,7 @@ class _Run:
         self.is_last = next_ms == inf
         self.until_ms = min(evidence.now_ms, next_ms - 3 * _BEFORE_MS)
         self.records = [r for r in records if began_ms <= r.at_ms < next_ms]
+        self.later_records = (r for r in records if r.at_ms >= next_ms)
         self.sightings = [s for s in evidence.sightings if began_ms < s.at_ms < next_ms]
         self.about = [r for r in self.records if subject_of(r) == self.sid]
         self.own = [r for r in self.about if not is_lab_event(r.event)]
@@ -141,12 +143,34 @@ class _Run:
         if self.own:
             yield from self._pauses(ended_ms)
             yield from self._disconnections(ended_ms)
+            if self._has_lost_data():
+                yield Missing(self.until_ms + _BEFORE_MS, NodeWiped(self.sid, "all"))
+
+    def _has_lost_data(self) -> bool:
+        """Return whether its volume is gone, or the next run found nothing on disk."""
+        if any(isinstance(record.event, NodeWiped) for record in self.about):
+            return False
+        if self.is_last:
+            return self.evidence.run.is_removed and bool(self._sighted("no-volume"))
+        had_data = any(isinstance(r.event, events.EpochSaved) for r in self.own)
+        for record in self.later_records:
+            if record.node == self.sid and isinstance(record.event, events.Recovered):
+                found = record.event
+                return had_data and found.current_epoch == 0 and found.last_zxid <= 0
+        return False
 
     def _lacks_end(self, end_times: Sequence[float]) -> bool:
         is_down = self.is_last and self.evidence.run.condition == DOWN
         if end_times or not self.own:  # a start may fail before the first event
-            return is_down and self.evidence.seen_running_ms > max([0, *end_times])
-        return is_down or not self.is_last or bool(self._sighted("die"))
+            start_times = [self.evidence.seen_running_ms]
+            if self.evidence.run.exit_code is not None:
+                start_times += [sighting.at_ms for sighting in self._sighted("start")]
+            return is_down and max(start_times) > max([0, *end_times])
+        return (
+            is_down
+            or not self.is_last
+            or bool(self._sighted("die") or self._shutdown())
+        )
 
     def _sighted(self, *actions: str) -> list[Sighting]:
         return sorted(
@@ -172,7 +196,8 @@ class _Run:
         code = next((code for code in codes if code is not None), None)
         if code in (0, _EXIT_SIGTERM):
             return self._ended("terminated", "stopped")
-        if self._sighted("oom"):
+        known_ms = max([0, *(record.at_ms for record in self.about)])
+        if any(sighting.at_ms > known_ms for sighting in self._sighted("oom")):
             return self._ended("died", "out-of-memory")
         if run.is_removed:
             return self._ended("killed", "removed")

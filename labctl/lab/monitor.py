@@ -108,7 +108,7 @@ class EventMonitor:
         self.elections = 0  # how many times a voter began to vote
         self.losses: dict[int, Record] = {}  # the first that each node reported
         self.next_check_s = 0.0
-        self.checked: set[str] = set()  # ids of starts and of outside actions
+        self.checked: set[str] = set()  # ids of starts, stops and outside actions
 
     def add_listener(self, listener: ShowLine) -> None:
         """Pass every line to this function too."""
@@ -208,7 +208,8 @@ class EventMonitor:
         cluster = self.cluster
         oldest_ms = clock.now_ms() - _CAUSE_WAIT_MS
         for record in sorted(self.buffer.held, key=lambda record: record.at_ms):
-            if isinstance(record.event, NodeStarted) and record.id not in self.checked:
+            is_change = isinstance(record.event, NodeStarted | NodeStopped)
+            if is_change and record.id not in self.checked:
                 self.checked.add(record.id)
                 with suppress(LabError, OSError):
                     self.hooks.observer.record()
@@ -240,9 +241,10 @@ class EventMonitor:
             if line is not None and self.hooks.java is not None:
                 line = self.hooks.java.attach_log_lines(line, self.cluster, record)
             if isinstance(record.event, NodeEnded):
-                self.expect_exit(record.event.sid)
-                if line is not None and record.event.outside == "failed":
-                    line = line._replace(why=exit_cause(self.runtime, record.event.sid))
+                sid = record.event.sid
+                if line and record.event.outside == "failed" and sid in self.expected:
+                    line = line._replace(why=exit_cause(self.runtime, sid))
+                self.expect_exit(sid)
             peer = self.cluster.peers.get(record.node)
             if isinstance(record.event, ElectionStarted) and peer and peer.voter:
                 self.elections += 1

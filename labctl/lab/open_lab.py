@@ -117,6 +117,8 @@ class OpenLab:
         """Record a command, which becomes the cause of the lab's next events."""
         from labctl.events.lab_events import VerbGiven
 
+        if self.topology.runtime == COMPOSE and command in ("up", "start", "restart"):
+            self.runtime.prepare_starts(nodes)  # a refused command causes nothing
         event = VerbGiven(command, tuple(args), tuple(nodes))
         self.command_id = self.recorder.record(event)
 

@@ -75,7 +75,7 @@ def look(topology: Topology, runtime: Runtime) -> list[NodeView]:
 
 def _query_node(topology: Topology, node: Node, runtime: Runtime) -> NodeView:
     run = runtime.process_state(node.sid)
-    if run.condition == PAUSED or run.is_disconnected:
+    if run.condition == PAUSED:
         return NodeView(node, run, None)
     if node.sid in topology.java and run.condition == UP:
         return NodeView(node, run, probe.query_srvr(node, TIMEOUT_S))  # a cold JVM
@@ -102,8 +102,9 @@ def _with_recorded_state(view: NodeView, runtime: Runtime) -> NodeView:
     from labctl.lab.recorded_state import recorded_answer  # it loads all events
 
     answer = recorded_answer(runtime, view.node.sid)
-    if answer is None:
-        return view
+    run = runtime.process_state(view.node.sid)  # it may turn out to be frozen
+    if answer is None or run.condition != UP:
+        return view._replace(run=run)
     run = view.run._replace(boot=answer.boot)
     return view._replace(run=run, answer=answer, is_silent=True)
 

@@ -31,6 +31,16 @@ def outside_actions(records: Sequence[Record], sids: Iterable[int]) -> list[Text
     return [_sentence(sid, event) for sid in sids for event in _latest(records, sid)]
 
 
+def outside_outages(records: Sequence[Record], sids: Iterable[int]) -> list[Text]:
+    """Name only the changes that still keep a server from working."""
+    return [
+        _sentence(sid, event)
+        for sid in sids
+        for event in _latest(records, sid)[-1:]
+        if isinstance(event, NodeEnded | NodePaused | FaultSet)
+    ]
+
+
 def _latest(records: Sequence[Record], sid: int) -> list[object]:
     """Return the last change; a start comes with the end before it."""
     latest: list[object] = []

@@ -93,10 +93,13 @@ def _remarks(lab: OpenLab, views: Sequence[NodeView]) -> list[Text]:
     if not sids or not lab.observer.is_active:
         return []
     from labctl.events.recorder import read_events  # these load all events
-    from labctl.narration.outside import outside_actions
+    from labctl.narration.outside import outside_outages
 
     records = read_events(lab.folder, '"Node', '"Fault', '"VerbGiven"')
-    remarks = outside_actions(sorted(records, key=lambda r: r.at_ms), sids)
+    remarks = outside_outages(sorted(records, key=lambda r: r.at_ms), sids)
+    said = {text.params["sid"] for text in remarks if text.key == "outside.removed"}
+    if removed := {view.node.sid for view in views if view.run.is_removed} - said:
+        remarks.append(Text("status.removed", {"nodes": tuple(sorted(removed))}))
     if silent := tuple(view.node.sid for view in views if view.is_silent):
         remarks.append(Text("status.silent", {"nodes": silent}))
     return remarks
@@ -116,6 +119,8 @@ def show_logs(lab: OpenLab, targets: list[str], *, last: int, follow: bool) -> N
     target_sids = select_sids(targets, lab.look())
     tails = {}
     for sid in target_sids:
+        if lab.runtime.name == "process" and lab.runtime.process_state(sid).started:
+            lab.console.remark(Text("logs.elsewhere", {"sid": sid}))
         lines, tails[sid] = lab.runtime.log(sid, last=last)
         for line in lines:
             lab.console.raw(f"n{sid} | {line}")

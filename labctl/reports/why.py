@@ -13,11 +13,10 @@ from labctl.console.line import STORY
 from labctl.console.results import Json, Result
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.lab_events import NodeEnded, NodePaused
-from labctl.events.settled import serving
 from labctl.i18n.text import Text, text
 from labctl.narration.answer import answer_lines
 from labctl.narration.failures import join_failures
-from labctl.narration.outside import outside_actions
+from labctl.narration.outside import outside_actions, outside_outages
 from labctl.narration.summary import Summary
 from labctl.narration.timeline import Timeline
 from labctl.narration.why import (
@@ -60,19 +59,18 @@ def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reas
     records = timeline.recording.records
     explained = []
     for answer in answers:
-        subjects = _not_serving(cluster) if answer.sid is None else [answer.sid]
+        if answer.sid is None:
+            outside = outside_outages(records[: timeline.end], sorted(cluster.peers))
+        else:
+            outside = outside_actions(records[: timeline.end], [answer.sid])
         failures = (
-            *outside_actions(records[: timeline.end], subjects),
+            *outside,
             *answer.failures,
             *join_failures(cluster, records, answer.sid),
             *_unknown_cause(answer.chain),
         )
         explained.append(answer._replace(failures=failures))
     return explained
-
-
-def _not_serving(cluster: ClusterState) -> list[int]:
-    return sorted(cluster.peers.keys() - set(serving(cluster)))
 
 
 def _unknown_cause(chain: Sequence[ChainStep]) -> list[Text]:

@@ -33,7 +33,8 @@ class Sighting(NamedTuple):
     """Something that a container engine saw happen to a node."""
 
     at_ms: float
-    action: str  # kill | oom | die | pause | unpause | disconnect | connect
+    # start | kill | oom | die | pause | unpause | disconnect | connect | no-volume
+    action: str
     exit_code: int | None = None
 
 

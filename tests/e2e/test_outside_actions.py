@@ -82,6 +82,7 @@ def test_recording_outlives_container_and_volume_and_stays_out_of_the_log(cli, d
         "replay", cli.environment["LABCTL_LAB"], "--plain", "--detail", "story"
     )
     assert story.count("leads epoch 1") == story.count("container removed") == 1
+    assert story.count("disk emptied") == 1
     assert "n2 was" not in cli.ok("why", "2")
     assert "FOLLOWING" in cli.ok("why", "2")
 
@@ -94,6 +95,12 @@ def test_running_out_of_memory_is_named(cli, docker):
         docker("exec", 1, "python3", "-c", "b'x' * 2**30")
     wait_for(lambda: "exited" in docker("inspect -f {{.State.Status}}", 1), "n1 exits")
     assert "n1 ran out of memory" in cli.ok("why", "1")
+
+    cli.ok("stop", "3")
+    docker("update --memory 8m --memory-swap 8m", 3)
+    docker("start", 3)
+    docker("wait", 3)
+    assert "n3 ran out of memory" in cli.ok("why", "3")  # before its first event
 
 
 @pytest.mark.docker
@@ -117,3 +124,11 @@ def test_containers_guide_breaks_and_repairs_a_lab(cli):
             output += cli.ok(*args)
     assert "n2 was killed outside labctl (SIGKILL)" in output
     assert all(node["serving"] for node in cli.status()["nodes"])
+
+
+@pytest.mark.docker
+def test_sigstop_in_a_container_is_a_pause(cli, docker):
+    docker("kill -s STOP", 1)
+    wait_for(lambda: "T" in docker("top", 1, "-o", "pid,state").split(), "n1 stops")
+    assert "n1 was paused outside labctl" in cli.ok("why", "1")
+    assert "quorum: yes (3/3 voters)" in cli.ok("heal", "--all")

@@ -145,18 +145,27 @@ class ComposeRuntime(DockerRuntime):
 
     def prepare_starts(self, sids: Sequence[int]) -> None:
         """Raise LabError if one of these nodes has no container."""
-        for sid in sids:
-            self._existing_container(sid)
+        if missing := tuple(sid for sid in sids if not self._container(sid)):
+            services = " ".join(map(self.host_name, missing))
+            project = self.topology.source
+            raise LabError.of(
+                "compose.missing",
+                CONFLICT,
+                nodes=missing,
+                services=services,
+                project=project,
+            )
 
     def start(self, sid: int) -> None:
         """Start the node's container again."""
-        container = self._existing_container(sid)
+        self.prepare_starts([sid])
         self.reconnect(sid)
-        call(container.start)
+        if container := self._container(sid):
+            call(container.start)
 
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
         """Raise LabError: the volumes are not the lab's."""
-        raise LabError.of("compose.wipe", CONFLICT, sid=sid)
+        raise LabError.of("compose.wipe", CONFLICT)
 
     def history(self, sid: int) -> list[str]:
         """Return the node's events, without those of earlier labs on its volume."""
@@ -178,12 +187,8 @@ class ComposeRuntime(DockerRuntime):
         """Remove nothing."""
         return []
 
-    def _existing_container(self, sid: int) -> Container:
-        container = self._container(sid)
-        if container is None:
-            project = self.topology.source
-            raise LabError.of("compose.missing", CONFLICT, sid=sid, project=project)
-        return container
+    def _ensure_network(self) -> None:
+        """Do nothing: the network is compose's."""
 
     def _node_labels(self, sid: int) -> dict[str, str]:
         project, service = self.topology.source, self.host_name(sid)

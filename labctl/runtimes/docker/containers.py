@@ -33,7 +33,7 @@ from labctl.runtimes.base import (
     Sighting,
     Signal,
 )
-from labctl.runtimes.docker import engine_events, holding, impairment
+from labctl.runtimes.docker import engine_events, freezing, holding, impairment
 from labctl.runtimes.docker.build_context import pack
 from labctl.runtimes.docker.engine import (
     SOURCE_LABEL,
@@ -63,6 +63,7 @@ from labctl.runtimes.owner import (
     store_owner,
 )
 from labctl.runtimes.remote import logs_in, wipe_command
+from labctl.system import clock
 from labctl.system.atomic import write_atomically
 from labctl.system.ports import LOOPBACK
 
@@ -170,6 +171,10 @@ class DockerRuntime(ContainerOutput):
             call(container.pause)
         if name != "STOP" and is_paused:
             call(container.unpause)
+        if name in ("TERM", "CONT") and freezing.is_frozen(
+            container, self.node_folder(sid)
+        ):
+            call(container.kill, signal="SIGCONT")
         if name in ("TERM", "KILL"):
             call(container.kill, signal=f"SIG{name}")
 
@@ -189,6 +194,7 @@ class DockerRuntime(ContainerOutput):
         """Put a node's container back on the lab's network."""
         container = self._container(sid)
         if container and self._is_disconnected(container):
+            self._ensure_network()
             network = call(self.client.networks.get, self.network)
             call(network.connect, container, aliases=[self.host_name(sid)])
 
@@ -216,8 +222,9 @@ class DockerRuntime(ContainerOutput):
             return run
         if container.status not in ("running", "paused"):
             return run._replace(exit_code=int(state.get("ExitCode", 0)))
+        is_frozen = freezing.is_frozen(container, self.node_folder(sid))
         return run._replace(
-            condition=PAUSED if container.status == "paused" else UP,
+            condition=PAUSED if is_frozen or container.status == "paused" else UP,
             pid=int(state["Pid"]),
             is_disconnected=self._is_disconnected(container),
         )
@@ -234,7 +241,12 @@ class DockerRuntime(ContainerOutput):
                     events, container, labels, self.network
                 )
             ]
+            if container is None and not self._has_volume(sid):
+                found[sid].append(Sighting(clock.now_ms(), "no-volume"))
         return found
+
+    def _has_volume(self, sid: int) -> bool:
+        return find(self.client.volumes.get, self._volume(sid)) is not None
 
     def txn_logs(self, sid: int) -> list[bytes]:
         """Fetch the log files from the container, running or not."""

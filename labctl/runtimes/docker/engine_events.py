@@ -13,6 +13,7 @@ from labctl.runtimes.base import Sighting
 from labctl.runtimes.docker.engine import call
 
 _ACTIONS = ["kill", "die", "oom", "pause", "unpause", "connect", "disconnect"]
+_SIGNALS = {"9": "kill", "18": "unpause", "19": "pause"}
 
 
 def recent_events(client: DockerClient, now_ms: float) -> list[dict[str, Any]]:
@@ -43,13 +44,17 @@ def sightings(
                 yield Sighting(at_ms, event["Action"])
         elif labels.items() <= attributes.items():
             code = attributes.get("exitCode")
-            if event["Action"] != "kill" or attributes.get("signal") == "9":
-                yield Sighting(at_ms, event["Action"], int(code) if code else None)
+            action = event["Action"]
+            if action == "kill":
+                action = _SIGNALS.get(attributes.get("signal"))
+            if action:
+                yield Sighting(at_ms, action, int(code) if code else None)
     state = container.attrs["State"] if container else {}
     if (finished_ms := time_ms(state.get("FinishedAt", ""))) > 0:
         # Starting a container resets its exit code.
         has_code = state["Status"] in ("exited", "restarting")
         yield Sighting(finished_ms, "die", state["ExitCode"] if has_code else None)
+        yield Sighting(time_ms(state["StartedAt"]), "start")
         if has_code and state.get("OOMKilled"):
             yield Sighting(finished_ms, "oom")
 

@@ -23,6 +23,7 @@ from docker.utils import decode_json_header
 from labctl.config.config_files import VOLUME_EVENTS
 from labctl.config.topology import Node
 from labctl.errors import LabError
+from labctl.runtimes.docker import freezing
 from labctl.runtimes.docker.engine import call, find
 from labctl.runtimes.files import FileTail, last_lines
 
@@ -77,7 +78,9 @@ class EventCopy:
 
         try:
             self.update(fetch, lambda: fetch(0, 0))
-        except ConnectionError:
+        except ConnectionError as error:
+            if isinstance(error.__cause__, TimeoutError):
+                freezing.suspect(self.path.parent)
             return False
         return True
 

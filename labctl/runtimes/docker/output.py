@@ -20,7 +20,7 @@ from labctl.runtimes.base import (
     UP,
     LineTail,
 )
-from labctl.runtimes.docker import holding
+from labctl.runtimes.docker import freezing, holding
 from labctl.runtimes.docker.engine import (
     call,
     connect,
@@ -115,7 +115,8 @@ class ContainerOutput(RemoteFiles):
     def _update_copy(self, sid: int, container: Container | None) -> None:
         if container is None or self._logs_events(container):
             return
-        if container.status != "running" or not self._copy_from_node(sid):
+        is_frozen = freezing.is_frozen(container, self.node_folder(sid))
+        if container.status != "running" or is_frozen or not self._copy_from_node(sid):
             self._copy(sid).from_engine(self.client, container)
 
     def _copy_from_node(self, sid: int, *, wait: bool = False) -> bool:
