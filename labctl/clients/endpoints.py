@@ -105,6 +105,8 @@ def _no_session_hint(lab: OpenLab, sids: Sequence[int]) -> Text:
     views = [view for view in lab.look() if view.node.sid in sids]
     if any(view.answer and view.answer.stepping for view in views):
         return Text("data.silent.step", {"lab": lab.suffix})
+    if all(view.is_silent for view in views):
+        return Text("data.silent.unreachable", {"lab": lab.suffix})
     if not any(view.serving for view in views):
         return Text("data.silent.alone", {"lab": lab.suffix})
     return Text("data.silent.unsent", {"lab": lab.suffix})

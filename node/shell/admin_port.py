@@ -26,7 +26,6 @@ from node.config import Config
 from node.effects import Note, note
 from node.events import AdminUnavailable, ListenerOpened, TlsRefused
 from node.faults.commands import AllCommands, CommandHandler, CommandRefused
-from node.shell import event_feed
 from node.shell.descriptors import AdmissionControl
 from node.shell.eventlog import EventLog
 from node.shell.http import (
@@ -142,6 +141,8 @@ class AdminPort:
         if method not in ("GET", "HEAD"):
             return 405, "text/plain", b"only GET is understood here\n"
         if path == EVENTS_PATH and self.owner.fault_commands:
+            from node.shell import event_feed  # only a lab in containers asks
+
             return event_feed.respond(self.owner.events, query)
         if not path.startswith(self.prefix):
             return 404, "text/plain", f"try {self.prefix}\n".encode()
