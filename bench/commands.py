@@ -1,4 +1,4 @@
-"""`make bench SUITE=commands`: times `up` and `kill 2` on real servers.
+"""`make bench SUITE=commands`: times `up`, `status` and `kill 2` on real servers.
 
 On simulated ones it times `code check` of the right rules, and 20 schedules of `sim`.
 With `--against FOLDER`, a checkout of another version runs the same commands in each
@@ -39,7 +39,7 @@ def seconds_of(checkout: Path, home: str, *args: str) -> float:
 
 
 def time_commands(checkout: Path, runtime: str) -> dict[str, float]:
-    """Return the seconds of `up` and `kill 2` in a new lab, or of the two searches."""
+    """Return the seconds of three commands in a new lab, or of the two searches."""
     with tempfile.TemporaryDirectory() as home:
         run = partial(seconds_of, checkout, home)
         if runtime == "sim":
@@ -51,7 +51,8 @@ def time_commands(checkout: Path, runtime: str) -> dict[str, float]:
         port = str(free_base_port())
         try:
             up_s = run("up", "--runtime", runtime, "--base-port", port, *lab)
-            return {"up": up_s, "kill 2": run("kill", "2", *lab)}
+            status_s = run("status", *lab)
+            return {"up": up_s, "status": status_s, "kill 2": run("kill", "2", *lab)}
         finally:
             run("down", "--yes", *lab)
 
