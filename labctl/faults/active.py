@@ -4,9 +4,12 @@ from collections.abc import Container, Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
 
 from labctl.config.fault_ledger import CLIENT_FAULTS, CONTAINER_FAULTS, Ledger
+from labctl.events.lab_events import network_fault
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.spent_faults import used_up_client_faults
 from labctl.runtimes.base import PAUSED, UP
+
+NETWORK = "network"  # in place of a command: somebody disconnected the container
 
 
 class FaultRow(NamedTuple):
@@ -19,14 +22,16 @@ class FaultRow(NamedTuple):
     detail: str
     left_ms: int | None  # None: until healed
     part_id: str = ""  # the row's own id: f1>3
-    to: int = 0  # a link fault's other end
+    to: int | None = None  # a link fault's other end
     action: str = ""  # a link fault's: cut | hold | delay | lose
     in_force: bool = True  # False: recorded, but the node never got it
     inbound: bool = False  # the receiver carries it out: the sender runs Java
 
     @property
-    def link(self) -> tuple[int, int]:
-        """The affected link, as the ids of its sender and receiver."""
+    def link(self) -> tuple[int, int] | None:
+        """The affected link, if any, as the ids of its sender and receiver."""
+        if self.to is None:
+            return None
         return (self.to, self.sid) if self.inbound else (self.sid, self.to)
 
 
@@ -48,7 +53,10 @@ def fault_rows(lab: OpenLab) -> list[FaultRow]:
     rows: list[FaultRow] = []
     fault_reports = []
     for sid in lab.topology.sids:
-        condition = lab.condition(sid)
+        run = lab.runtime.process_state(sid)
+        condition = run.condition
+        if run.is_disconnected:
+            rows += _network_rows(sid, lab.topology.sids)
         if condition == PAUSED:
             rows.append(_pause_row(ledger, sid))
         commands_by_kind = ledger.all_commands_for(sid)
@@ -83,7 +91,7 @@ def merge_rows(rows: Iterable[FaultRow]) -> tuple[Fault, ...]:
 def blocked_links(lab: OpenLab) -> frozenset[tuple[int, int]]:
     """Return the directions in which no message gets through."""
     cut_rows = (row for row in fault_rows(lab) if row.action == "cut" and row.in_force)
-    return frozenset(row.link for row in cut_rows)
+    return frozenset(row.link for row in cut_rows if row.link)
 
 
 def _merge_fault(name: str, rows: Sequence[FaultRow]) -> Fault:
@@ -92,8 +100,10 @@ def _merge_fault(name: str, rows: Sequence[FaultRow]) -> Fault:
     return Fault(
         id=name,
         kind=rows[0].kind,
-        nodes=tuple(sorted({sid for row in node_rows for sid in row.link if sid})),
-        links=tuple(sorted({"{}>{}".format(*row.link) for row in rows if row.to})),
+        nodes=tuple(
+            sorted({sid for row in node_rows for sid in row.link or [row.sid]})
+        ),
+        links=tuple(sorted({"{}>{}".format(*row.link) for row in rows if row.link})),
         detail=rows[0].detail,
         left_ms=max(left_ms) if len(left_ms) == len(rows) else None,
         unapplied=tuple(sorted({row.sid for row in rows if not row.in_force})),
@@ -102,6 +112,16 @@ def _merge_fault(name: str, rows: Sequence[FaultRow]) -> Fault:
 
 def _creation_order(name: str) -> tuple[int, str]:
     return (int(name[1:]) if name[1:].isdecimal() else 1 << 30, name)
+
+
+def _network_rows(sid: int, sids: Iterable[int]) -> Iterator[FaultRow]:
+    name = network_fault(sid, ()).fault
+    row = FaultRow(name, sid, NETWORK, "unplug", "", None, name, action="unplug")
+    yield row
+    for peer in sids:
+        if peer != sid:
+            yield row._replace(to=peer, action="cut")
+            yield row._replace(to=peer, action="cut", inbound=True)
 
 
 def _pause_row(ledger: Ledger, sid: int) -> FaultRow:
@@ -129,6 +149,7 @@ def _parse_row(sid: int, command: str, fields: dict[str, Any]) -> FaultRow:
     left_ms = fields.get("left_ms", fields.get("for_ms") or None)
     inbound = fields.get("action") == "ignore"
     action = "cut" if inbound else str(fields.get("action") or "")
+    is_node_wide = action in ("unplug", "limit")  # older ledgers give these `to: 0`
     return FaultRow(
         inbound=inbound,
         fault=part_id.partition(">")[0],
@@ -138,6 +159,6 @@ def _parse_row(sid: int, command: str, fields: dict[str, Any]) -> FaultRow:
         detail=str(fields.get("detail") or ""),
         left_ms=left_ms if isinstance(left_ms, int) else None,
         part_id=part_id,
-        to=int(fields.get("to") or 0),
+        to=None if is_node_wide else fields.get("to"),
         action=action if command in ("link-faults", CONTAINER_FAULTS) else "",
     )

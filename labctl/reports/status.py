@@ -24,6 +24,7 @@ from labctl.lab.status import (
     verdict_text,
 )
 from labctl.narration.guarantees import guarantee_text, timed_verdicts
+from labctl.runtimes.base import UP
 from labctl.system import clock
 
 _POLL_S = 0.05
@@ -54,6 +55,8 @@ class StatusReport(Result):
             console.print(Text("guarantee.earlier", time_params))
         shown_views = [view for view in self.views if view.node.sid in self.sids]
         console.show(_table(self.lab, shown_views, self.active))
+        for remark in _remarks(self.lab, shown_views):
+            console.print(remark)
         if disk_message := self.lab.full_disk(self.views):
             console.print(disk_message)
         stepping = [v.node.sid for v in self.views if v.answer and v.answer.stepping]
@@ -84,6 +87,24 @@ def status_report(lab: OpenLab, targets: Sequence[str] = ()) -> StatusReport:
     return StatusReport(lab, views, sids, faults(lab), broken)
 
 
+def _remarks(lab: OpenLab, views: Sequence[NodeView]) -> list[Text]:
+    """Explain the nodes that do not answer, unless labctl stopped them."""
+    sids = [v.node.sid for v in views if v.run.condition != UP or v.is_silent]
+    if not sids or not lab.observer.is_active:
+        return []
+    from labctl.events.recorder import read_events  # these load all events
+    from labctl.narration.outside import outside_outages
+
+    records = read_events(lab.folder, '"Node', '"Fault', '"VerbGiven"')
+    remarks = outside_outages(sorted(records, key=lambda r: r.at_ms), sids)
+    said = {text.params["sid"] for text in remarks if text.key == "outside.removed"}
+    if removed := {view.node.sid for view in views if view.run.is_removed} - said:
+        remarks.append(Text("status.removed", {"nodes": tuple(sorted(removed))}))
+    if silent := tuple(view.node.sid for view in views if view.is_silent):
+        remarks.append(Text("status.silent", {"nodes": silent}))
+    return remarks
+
+
 def _verdict_to_json(event: GuaranteeBroken, console: Console) -> Json:
     return {
         "kind": event.kind,
@@ -98,6 +119,8 @@ def show_logs(lab: OpenLab, targets: list[str], *, last: int, follow: bool) -> N
     target_sids = select_sids(targets, lab.look())
     tails = {}
     for sid in target_sids:
+        if lab.runtime.name == "process" and lab.runtime.process_state(sid).started:
+            lab.console.remark(Text("logs.elsewhere", {"sid": sid}))
         lines, tails[sid] = lab.runtime.log(sid, last=last)
         for line in lines:
             lab.console.raw(f"n{sid} | {line}")

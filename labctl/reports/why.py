@@ -16,6 +16,7 @@ from labctl.events.lab_events import NodeEnded, NodePaused
 from labctl.i18n.text import Text, text
 from labctl.narration.answer import answer_lines
 from labctl.narration.failures import join_failures
+from labctl.narration.outside import outside_actions, outside_outages
 from labctl.narration.summary import Summary
 from labctl.narration.timeline import Timeline
 from labctl.narration.why import (
@@ -26,6 +27,7 @@ from labctl.narration.why import (
     explain_lab,
     explain_node,
 )
+from node.events import LeaderLost, LearnerLost
 from node.zxid import show
 
 _SELECTOR = re.compile(
@@ -57,9 +59,29 @@ def reasons(timeline: Timeline, targets: Sequence[str], event: int) -> list[Reas
     records = timeline.recording.records
     explained = []
     for answer in answers:
-        failures = (*answer.failures, *join_failures(cluster, records, answer.sid))
+        if answer.sid is None:
+            outside = outside_outages(records[: timeline.end], sorted(cluster.peers))
+        else:
+            outside = outside_actions(records[: timeline.end], [answer.sid])
+        failures = (
+            *outside,
+            *answer.failures,
+            *join_failures(cluster, records, answer.sid),
+            *_unknown_cause(answer.chain),
+        )
         explained.append(answer._replace(failures=failures))
     return explained
+
+
+def _unknown_cause(chain: Sequence[ChainStep]) -> list[Text]:
+    """Admit it if the chain of causes ends at a lost connection."""
+    match chain[0].record.event if chain else None:
+        case LeaderLost(leader=peer, why=why) | LearnerLost(sid=peer, why=why) if (
+            why in ("closed", "reset", "silent")
+        ):
+            return [Text("why.no-cause", {"sid": chain[0].record.node, "peer": peer})]
+        case _:
+            return []
 
 
 def with_exit_messages(
@@ -75,7 +97,7 @@ def with_exit_messages(
     failures = list(reason.failures)
     for sid, peer in sorted(cluster.peers.items()):
         has_died = endings.get(sid) == "died" and not peer.up
-        if has_died and reason.sid in (0, sid) and (words := last_output(sid)):
+        if has_died and reason.sid in (None, sid) and (words := last_output(sid)):
             failures.append(Text("why.failed.exit", {"sid": sid, "words": words}))
     return reason._replace(failures=tuple(failures))
 
@@ -193,7 +215,7 @@ def _comparison_table(votes: Sequence[CastVote], console: Console) -> Table:
             "voter": f"   n{row.voter}",
             "own-epoch": str(row.own.epoch) if row.own else "-",
             "own-zxid": show(row.own.zxid) if row.own else "-",
-            "votes-for": f"n{row.vote.leader}" if row.vote.leader else "-",
+            "votes-for": "-" if row.vote.candidate is None else f"n{row.vote.leader}",
             "round": str(row.vote.round),
             "heard": console.text(Text("why.heard" if row.heard else "why.unheard")),
         }
@@ -209,7 +231,7 @@ def _vote_table(votes: Sequence[CastVote], console: Console) -> Table:
         heard_label = Text("why.heard" if row.heard else "why.unheard")
         table.add_row(
             f"   n{row.voter}",
-            f"n{row.vote.leader}" if row.vote.leader else "-",
+            "-" if row.vote.candidate is None else f"n{row.vote.leader}",
             str(row.vote.epoch),
             show(row.vote.zxid),
             str(row.vote.round),
@@ -225,13 +247,13 @@ def document(reason: Reason, lang: str, lab: str = "") -> dict[str, Any]:
         return text(message, lang, lab) if message else None
 
     return {
-        "node": reason.sid or None,
+        "node": reason.sid,
         "event": reason.number or None,
         "state": translate(reason.state),
         "votes": [
             {
                 "voter": row.voter,
-                "leader": row.vote.leader or None,
+                "leader": row.vote.candidate,
                 "epoch": row.vote.epoch,
                 "zxid": show(row.vote.zxid),
                 "round": row.vote.round,

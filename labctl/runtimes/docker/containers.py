@@ -10,30 +10,34 @@ because its boot nonce is part of the container's environment.
 import os
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
-from contextlib import suppress
 from datetime import datetime
 from functools import partial
 from pathlib import Path
 from typing import Any
 
-from docker.errors import DockerException
 from docker.models.containers import Container
 from docker.models.networks import Network
 from docker.models.volumes import Volume
-from requests import RequestException
 
 from labctl.config import config_files
 from labctl.config.fault_ledger import environment as lab_environment
 from labctl.config.topology import Topology, to_json
 from labctl.errors import CONFLICT, LabError
 from labctl.i18n.text import Text
-from labctl.runtimes.base import DOWN, PAUSED, UP, Impairments, NodeRun, Signal
-from labctl.runtimes.docker import holding, impairment
+from labctl.runtimes.base import (
+    DOWN,
+    PAUSED,
+    UP,
+    Impairments,
+    NodeRun,
+    Sighting,
+    Signal,
+)
+from labctl.runtimes.docker import engine_events, freezing, holding, impairment
 from labctl.runtimes.docker.build_context import pack
 from labctl.runtimes.docker.engine import (
     SOURCE_LABEL,
     call,
-    connect,
     find,
     ready,
     run_once,
@@ -43,8 +47,10 @@ from labctl.runtimes.docker.labels import (
     guests,
     labels_of,
     remove,
+    renamed_container,
     resources,
 )
+from labctl.runtimes.docker.output import EVENTS_LABEL, ContainerOutput
 from labctl.runtimes.java import container as java
 from labctl.runtimes.java.distribution import is_image
 from labctl.runtimes.owner import (
@@ -56,7 +62,8 @@ from labctl.runtimes.owner import (
     has_labels,
     store_owner,
 )
-from labctl.runtimes.remote import Output, RemoteFiles, lines_of, logs_in, wipe_command
+from labctl.runtimes.remote import logs_in, wipe_command
+from labctl.system import clock
 from labctl.system.atomic import write_atomically
 from labctl.system.ports import LOOPBACK
 
@@ -64,20 +71,27 @@ _UID = 1000  # the image's user
 _ADMIN_PORT = 8080
 _SAVED_CONF = "conf.tar"  # in the node's folder
 _CREATING_MAX = 8  # containers at once; the SDK keeps ten connections
-_ROUNDING_S = 2e-6  # a timestamp has nanoseconds, of which Python keeps microseconds
 
 
-class DockerRuntime(RemoteFiles):
+class DockerRuntime(ContainerOutput):
     """One lab's nodes as containers on a Docker engine."""
 
     driver = "bridge"  # of its network
+    log_folder = "/data/version-2"
 
     def __init__(self, topology: Topology, folder: Path) -> None:
-        self.client = connect(topology.engine)
         super().__init__(topology, folder)
-        self.image = ""  # "": the one that the node ran before
         self._is_image_current = False  # an earlier release's cannot hold a server
         self._prepared: dict[int, Callable[[], object]] = {}  # starts each server
+
+    @property
+    def network(self) -> str:
+        """The name of the network between the nodes."""
+        return self.prefix
+
+    def host_name(self, sid: int) -> str:
+        """Return the name by which the other nodes reach this one."""
+        return f"n{sid}"
 
     def create(self) -> Iterator[Text]:
         """Build the image on first use, create the network, and write the configs."""
@@ -99,6 +113,8 @@ class DockerRuntime(RemoteFiles):
 
     def prepare_starts(self, sids: Sequence[int]) -> None:
         """Make the containers of the nodes that have none yet, side by side."""
+        if not self._is_image_current:  # else `create` has just done this
+            self._ensure_network()  # `docker network prune` may have removed it
         new_sids = [sid for sid in sids if self._container_by_name(sid) is None]
         with ThreadPoolExecutor(_CREATING_MAX) as pool:
             self._prepared = dict(
@@ -118,9 +134,6 @@ class DockerRuntime(RemoteFiles):
         """Remove the containers whose servers are still held."""
         for sid in filter(self._is_held, self.topology.sids):
             self._remove_old_container(sid)
-
-    def _is_held(self, sid: int) -> bool:
-        return holding.marker(self.node_folder(sid)).exists()
 
     def start(self, sid: int) -> None:
         """Start the node in a fresh container on the same volume."""
@@ -158,6 +171,10 @@ class DockerRuntime(RemoteFiles):
             call(container.pause)
         if name != "STOP" and is_paused:
             call(container.unpause)
+        if name in ("TERM", "CONT") and freezing.is_frozen(
+            container, self.node_folder(sid)
+        ):
+            call(container.kill, signal="SIGCONT")
         if name in ("TERM", "KILL"):
             call(container.kill, signal=f"SIG{name}")
 
@@ -167,12 +184,24 @@ class DockerRuntime(RemoteFiles):
         if node is None or node.status not in ("running", "paused"):
             return
         unplug = any(item["action"] == impairment.UNPLUG for item in impairments)
-        if not (unplug or self._address(sid)):  # an earlier release disconnected it
-            network = call(self.client.networks.get, self.prefix)
-            call(network.connect, node, aliases=[f"n{sid}"])
+        if not unplug and self._logs_events(node):
+            self.reconnect(sid)  # an earlier release unplugged by disconnecting
         impairment.set_limits(self.client, node, impairments)
         rules = impairment.script(impairments, self._address)
         impairment.set_rules(self._run_once, node, rules)
+
+    def reconnect(self, sid: int) -> None:
+        """Put a node's container back on the lab's network."""
+        container = self._container(sid)
+        if container and self._is_disconnected(container):
+            self._ensure_network()
+            network = call(self.client.networks.get, self.network)
+            call(network.connect, container, aliases=[self.host_name(sid)])
+
+    def _is_disconnected(self, container: Container) -> bool:
+        return self.network not in (
+            container.attrs["NetworkSettings"].get("Networks") or {}
+        )
 
     def wipe(self, sid: int, patterns: Sequence[str]) -> int:
         """Delete files from the node's volume, using a temporary container."""
@@ -185,31 +214,47 @@ class DockerRuntime(RemoteFiles):
         """Return the state of the node's container."""
         container = self._container(sid)
         if container is None or self._is_held(sid):
-            return NodeRun(DOWN)
+            return NodeRun(DOWN, is_removed=container is None)
         state: dict[str, Any] = container.attrs["State"]
         boot = str(container.labels.get(BOOT, ""))
-        if container.status == "paused":
-            return NodeRun(PAUSED, boot, int(state["Pid"]))
-        if container.status in ("running", "restarting"):
-            return NodeRun(UP, boot, int(state["Pid"]))
-        return NodeRun(DOWN, boot, exit_code=int(state.get("ExitCode", 0)))
+        run = NodeRun(DOWN, boot, started=state.get("StartedAt", ""))
+        if container.status == "created":
+            return run
+        if container.status not in ("running", "paused"):
+            return run._replace(exit_code=int(state.get("ExitCode", 0)))
+        is_frozen = freezing.is_frozen(container, self.node_folder(sid))
+        return run._replace(
+            condition=PAUSED if is_frozen or container.status == "paused" else UP,
+            pid=int(state["Pid"]),
+            is_disconnected=self._is_disconnected(container),
+        )
+
+    def sightings(self) -> dict[int, list[Sighting]]:
+        """Return what the engine remembers of each node, with local times."""
+        events = engine_events.recent_events(self.client, self._clock_ms())
+        found = {}
+        for sid in self.topology.sids:
+            container, labels = self._container(sid), self._node_labels(sid)
+            found[sid] = [
+                seen._replace(at_ms=self.clock.to_local_ms(seen.at_ms))
+                for seen in engine_events.sightings(
+                    events, container, labels, self.network
+                )
+            ]
+            if container is None and not self._has_volume(sid):
+                found[sid].append(Sighting(clock.now_ms(), "no-volume"))
+        return found
+
+    def _has_volume(self, sid: int) -> bool:
+        return find(self.client.volumes.get, self._volume(sid)) is not None
 
     def txn_logs(self, sid: int) -> list[bytes]:
         """Fetch the log files from the container, running or not."""
         container = self._container(sid)
         if container is None:
             return []
-        archive = find(lambda: b"".join(container.get_archive("/data/version-2")[0]))
+        archive = find(lambda: b"".join(container.get_archive(self.log_folder)[0]))
         return [] if archive is None else logs_in(archive)
-
-    def last_output(self, sid: int) -> str:
-        """Return the container's last output line that is not a JSON event."""
-        container = self._container(sid)
-        if container is None:
-            return ""
-        lines = lines_of(call(lambda: container.logs(tail=50)))
-        texts = [line.strip() for line in lines if line and not line.startswith("{")]
-        return texts[-1] if texts else ""
 
     def guests(self) -> list[str]:
         """Return the names of the user's containers on the lab's network."""
@@ -234,23 +279,6 @@ class DockerRuntime(RemoteFiles):
             else f"{resource.kind} {resource.name}"
             for resource in lab_resources
         ]
-
-    def _lines(self, sid: int, *, events: bool, last: int = 0) -> list[str]:
-        container = self._container(sid)
-        if container is None:
-            return []
-        logs: Any = partial(container.logs, stdout=not events, stderr=events)
-        lines = lines_of(call(logs, tail=last or "all"))
-        # Podman counts the lines of both streams towards the tail.
-        return lines_of(call(logs)) if len(lines) < last else lines
-
-    def _open_stream(self, sid: int, *, events: bool) -> Output | None:
-        container = self._container(sid)
-        if container is None or container.status == "created":
-            return None
-        run = f"{container.id} {container.attrs['State'].get('StartedAt', '')}"
-        logs = partial(container.logs, stream=True, stdout=not events, stderr=events)
-        return Output(run, partial(follow, logs), partial(_end_of_log, container))
 
     def _clock_ms(self) -> float:
         now = datetime.fromisoformat(call(self.client.info)["SystemTime"])
@@ -293,7 +321,7 @@ class DockerRuntime(RemoteFiles):
         self, sid: int, boot: str, entrypoint: Sequence[str]
     ) -> Container:
         member = self.topology.node(sid)
-        labels = {**self.labels, NODE: str(sid)}
+        labels = self._node_labels(sid)
         volume = self._own_volume(sid)
         self.client.volumes.create(volume, labels=labels)
         host = LOOPBACK if member.host == LOOPBACK else "0.0.0.0"
@@ -310,6 +338,8 @@ class DockerRuntime(RemoteFiles):
             image = member.distribution if is_image(member.distribution) else image
             binds += java.mounts(member.distribution)
             options = java.options(member.distribution, self.node_folder(sid))
+        if self._writes_file(sid):
+            labels[EVENTS_LABEL] = config_files.VOLUME_EVENTS
         tmpfs = dict.fromkeys(self._unused_volumes(image), "")
         container = api.create_container(
             image,
@@ -322,13 +352,21 @@ class DockerRuntime(RemoteFiles):
                 port_bindings=ports, binds=binds, tmpfs=tmpfs
             ),
             networking_config=api.create_networking_config(network),
+            # Checks would push `docker kill` and the like out of the engine's memory.
+            healthcheck={"test": ["NONE"]},
             **options,
         )
         return self.client.containers.get(container["Id"])
 
+    def _node_labels(self, sid: int) -> dict[str, str]:
+        return {**self.labels, NODE: str(sid)}
+
+    def _volume(self, sid: int) -> str:
+        return f"{self.prefix}-{sid}-data"
+
     def _own_volume(self, sid: int) -> str:
         """Return the name of a node's volume; LabError if somebody else has it."""
-        name = f"{self.prefix}-{sid}-data"
+        name = self._volume(sid)
         volume = find(self.client.volumes.get, name)
         if volume is not None and not self.owns(labels_of(volume)):
             raise _name_taken_error("volume", volume)
@@ -347,7 +385,7 @@ class DockerRuntime(RemoteFiles):
         """Return the node's address on the lab's network, or "" if it has none now."""
         node = self._container(sid)
         networks = node.attrs["NetworkSettings"]["Networks"] if node else {}
-        return str(networks.get(self.prefix, {}).get("IPAddress") or "")
+        return str(networks.get(self.network, {}).get("IPAddress") or "")
 
     def _remove_old_container(self, sid: int) -> None:
         """Remove the node's container, keeping its output and its volume.
@@ -376,27 +414,11 @@ class DockerRuntime(RemoteFiles):
 
     def _container_by_name(self, sid: int) -> Container | None:
         """Return the container with the node's name, even if it is not ours."""
-        return find(self.client.containers.get, f"{self.prefix}-{sid}")
+        container = find(self.client.containers.get, f"{self.prefix}-{sid}")
+        return container or renamed_container(self.client, self._node_labels(sid))
 
     def _is_ours(self, container: Container, sid: int) -> bool:
         return self.owns(container.labels) and container.labels.get(NODE) == str(sid)
-
-
-def follow(
-    logs: Callable[..., Iterator[bytes]], since: float | None
-) -> Iterator[bytes]:
-    """Yield the output of a container or service until it ends or is removed."""
-    with suppress(DockerException, RequestException):
-        yield from logs(follow=True, since=since)
-
-
-def _end_of_log(container: Container) -> float | None:
-    """Return the timestamp of a container's last log line, to resume after it."""
-    last = find(lambda: container.logs(tail=1, timestamps=True))
-    if not last:
-        return None
-    logged_at = datetime.fromisoformat(last.partition(b" ")[0].decode())
-    return logged_at.timestamp() + _ROUNDING_S
 
 
 def _name_taken_error(kind: str, holder: Container | Network | Volume) -> LabError:
