@@ -20,6 +20,7 @@ ROOT = Path(__file__).resolve().parents[2]
 RELEASED_COMMITS = ("3c1348b", "eb8646a", "7d925a5f", "f3567cf8", "6bcbc3a2")
 # They do not run on typer 0.29, so `make` installs an older one here for them.
 _LIBRARIES_DIR = Path(sys.prefix, "released")
+_IMAGE_LINE = b'IMAGE = f"quorumlab/node:'
 
 # `python -m node` or `labctl` of another tree than the one that runs this test.
 _RUN_MODULE_CODE = (
@@ -41,6 +42,13 @@ def tree(commit: str) -> Path:
     register(folder.cleanup)
     with tarfile.open(fileobj=BytesIO(result.stdout)) as archive:
         extract(archive, folder.name)
+    # Releases share an image tag with this tree, and tests run side by side.
+    for path in Path(folder.name, "labctl").rglob("*.py"):
+        source = path.read_bytes()
+        if _IMAGE_LINE in source:
+            path.write_bytes(
+                source.replace(_IMAGE_LINE, _IMAGE_LINE + f"{commit}-".encode())
+            )
     return Path(folder.name)
 
 
