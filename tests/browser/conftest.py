@@ -7,6 +7,7 @@ import pytest
 
 from labctl.execution.sandbox import Sandbox
 from labctl.shipped import SHIPPED
+from tests.docker.own_engine import machine_lock
 from tools.harness.browser.chromium import Page
 from tools.harness.browser.site import serve_site
 
@@ -18,7 +19,18 @@ def browser(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Page]:
 
 
 @pytest.fixture(scope="session")
-def site(tmp_path_factory) -> Path:
+def site(tmp_path_factory, worker_id) -> Path:
+    """Build the site once for all workers, since that takes half a minute."""
+    base = tmp_path_factory.getbasetemp()
+    folder = (base if worker_id == "master" else base.parent) / "host" / "lab"
+    with machine_lock("quorumlab-site"):
+        if not folder.exists():
+            folder.parent.mkdir(exist_ok=True)
+            build_site(tmp_path_factory).rename(folder)
+    return folder
+
+
+def build_site(tmp_path_factory) -> Path:
     own = tmp_path_factory.mktemp("exercises")
     exercise = (SHIPPED / "conf/exercises/first-quorum.yaml").read_text("utf-8")
     (own / "ours.yaml").write_text(exercise.replace("first-quorum", "ours"), "utf-8")

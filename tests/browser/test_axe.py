@@ -10,6 +10,7 @@ __all__ = ["file", "page"]  # fixtures
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 
+@pytest.mark.full(but=["light-en"])
 @pytest.mark.parametrize("lang", ["en", "zh"])
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 def test_axe_finds_no_serious_accessibility_violations(

@@ -12,6 +12,7 @@ from tools.harness.generated_runs import big_run
 pytestmark = [pytest.mark.browser, pytest.mark.slow]
 
 
+@pytest.mark.full
 def test_large_recording_opens_and_plays_without_errors(tmp_path: Path) -> None:
     run = big_run(25, 10_000)
     file = tmp_path / "big.html"

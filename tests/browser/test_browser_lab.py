@@ -53,6 +53,7 @@ def answer(reader: Reader, choice: int) -> list[str]:
     return list(dict.fromkeys(captions))
 
 
+@pytest.mark.full(but=["chromium*"])
 def test_clicked_step_of_a_lesson_stays_in_view(reader, url):
     reader.visit(f"{url}#story=return", (1440, 700))
     reader.click(".choice")
@@ -62,6 +63,7 @@ def test_clicked_step_of_a_lesson_stays_in_view(reader, url):
     assert reader.page.evaluate("document.querySelector('#steps').scrollTop") == 0
 
 
+@pytest.mark.full(but=["chromium*"])
 def test_lesson_opens_in_the_lab_view_and_the_back_button_returns_to_it(reader, url):
     reader.visit(f"{url}#story=1")  # as a released site wrote it
     assert answer(reader, 1) == [
@@ -146,6 +148,7 @@ def test_a_double_click_answers_no_second_question_and_makes_one_move(url, tmp_p
         assert reader.texts(".receipt b") == ["x=1"]
 
 
+@pytest.mark.full
 def test_course_chapters_can_be_completed_by_clicking_their_commands(reader, tmp_path):
     reader.click("#to-lab")
     for path in sorted((ROOT / "docs/course").glob("0[1-4]*[!h].md")):
@@ -217,6 +220,7 @@ def test_course_asks_before_it_shows_and_then_marks_the_prediction(url, tmp_path
         assert reader.leader == 3, "the skipped card kills the leader"
 
 
+@pytest.mark.full(but=["chromium*"])
 def test_browser_submissions_get_the_same_grade_from_the_cli(reader):
     reader.click("#to-lab")
     reader.click("#tab-exercises")
@@ -252,6 +256,7 @@ def test_browser_submissions_get_the_same_grade_from_the_cli(reader):
         reader.click("#ex-all")
 
 
+@pytest.mark.full(but=["chromium*"])
 def test_terminal_runs_every_command_with_completion_colour_and_prompts(reader):
     reader.click("#to-lab")
     reader.type("labctl kill l", "Tab")
@@ -280,6 +285,7 @@ def test_terminal_runs_every_command_with_completion_colour_and_prompts(reader):
     assert reader.texts("#telling h2") == ["Who leads next?"]
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("browsers", [BROWSERS, BROWSERS[::-1]], ids="-".join)
 def test_shared_link_reproduces_the_run_in_another_browser(browsers, url, tmp_path):
     with open_reader(browsers[0], tmp_path) as reader:
@@ -298,6 +304,7 @@ def test_shared_link_reproduces_the_run_in_another_browser(browsers, url, tmp_pa
         assert reader.texts("img[src=x]") == []
 
 
+@pytest.mark.full(but=["chromium*"])
 @pytest.mark.parametrize("browser", BROWSERS)
 def test_reopened_tab_restores_its_lab_offline(browser, site, tmp_path):
     with open_reader(browser, tmp_path) as reader:
@@ -354,6 +361,7 @@ def test_progress_stored_by_a_released_site_is_shown(entry, url, tmp_path):
         assert "2.5 of 15 points" in reader.texts("#code-exercise summary")[0]
 
 
+@pytest.mark.full
 def test_a_command_or_a_link_that_takes_too_long_is_stopped(reader):
     endless_command = "load --clients 20 --for 50m"
     reader.click("#to-lab")
@@ -371,6 +379,7 @@ def test_a_command_or_a_link_that_takes_too_long_is_stopped(reader):
     assert "leader n2" in reader.type("up")
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("browser", BROWSERS)
 def test_single_file_build_runs_without_a_web_server(browser, site, tmp_path):
     file = tmp_path / "lab.html"
@@ -384,6 +393,7 @@ def test_single_file_build_runs_without_a_web_server(browser, site, tmp_path):
         assert "leader n3" in reader.type("kill leader")
 
 
+@pytest.mark.full
 def test_site_serve_option_hosts_a_working_lab(tmp_path):
     for cli in labs(tmp_path / "home"):
         process = cli.popen("site", "--serve", "--port", str(cli.base_port + 390))
@@ -408,6 +418,7 @@ def test_shared_links_have_a_preview_image(site):
     assert (site / "preview.png").read_bytes().startswith(b"\x89PNG")
 
 
+@pytest.mark.full
 def test_site_is_not_written_if_its_commands_fail_to_run(tmp_path, monkeypatch):
     broken = tmp_path / "cloudpickle"
     broken.mkdir()
@@ -485,6 +496,7 @@ def test_page_warns_of_data_loss_unless_browser_storage_is_persistent(url, tmp_p
         assert notices() == []
 
 
+@pytest.mark.full(but=["chromium*"])
 @pytest.mark.parametrize("browser", ALL_BROWSERS)
 def test_browser_console_errors_fail_the_test(browser, tmp_path):
     script = "console.error('logged'); throw Error('thrown')"
@@ -517,6 +529,7 @@ DOCUMENTED_SCREENSHOTS = {
 }
 
 
+@pytest.mark.full
 @pytest.mark.chinese
 @pytest.mark.parametrize("scheme", ["light", "dark"])
 @pytest.mark.parametrize("browser", BROWSERS)
@@ -570,6 +583,7 @@ def test_site_is_accessible_and_fits_every_window_size_in_screenshots(
         check_layout("exercise")
 
 
+@pytest.mark.full
 def test_page_reload_during_a_command_restores_the_last_saved_exercise(url, tmp_path):
     with open_reader("chromium", tmp_path) as reader:
         reader.visit(f"{url}#do=up")
@@ -598,6 +612,7 @@ def test_page_reload_during_a_command_restores_the_last_saved_exercise(url, tmp_
         assert reader.texts(".saved-lab code") == ["The leader dies", "kill 1"]
 
 
+@pytest.mark.full
 def test_the_page_says_when_a_link_or_a_saved_lab_replays_differently(url, tmp_path):
     with open_reader("chromium", tmp_path) as reader:
         reader.visit(f"{url}#do=up&events=00000000")
@@ -616,6 +631,7 @@ def test_the_page_says_when_a_link_or_a_saved_lab_replays_differently(url, tmp_p
         assert "its events differ" in reader.texts("#notice")[0]
 
 
+@pytest.mark.full(but=["chromium*"])
 @pytest.mark.parametrize("browser", ALL_BROWSERS)
 def test_second_visit_loads_python_from_a_memory_snapshot(browser, url, tmp_path):
     link = f"{url}#do=up&do=kill+leader"

@@ -148,6 +148,7 @@ def test_recipe_exercise_is_kept_when_switching_screens_and_is_graded(reader, ur
     )
 
 
+@pytest.mark.full
 def test_last_step_names_the_file_to_submit_and_shows_the_reference_rules(reader, url):
     reader.visit(f"{url}#code=rules")
     reader.click("#code-exercise summary")

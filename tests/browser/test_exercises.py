@@ -34,6 +34,7 @@ OUTCOMES_JS = (
 )
 
 
+@pytest.mark.full(but=["chromium-kill-leader"])
 @pytest.mark.parametrize(("browser", "name"), CASES)
 def test_browser_solution_of_each_exercise_earns_full_marks(
     browser, name, url, tmp_path
@@ -71,6 +72,7 @@ def test_browser_solution_of_each_exercise_earns_full_marks(
     assert f" {marks['score']:g} of {marks['score']:g} points" in heading
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("name", [path.stem for path in library.code_files()])
 def test_browser_solution_of_a_code_exercise_earns_full_marks(name, url, tmp_path):
     steps = library.find(name).steps

@@ -49,6 +49,7 @@ FIND_UNREADABLE_TEXT_JS = """(() => {
 })()"""
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("lang", ["en", "zh"])
 @pytest.mark.parametrize("size", ["wide", "phone"])
 @pytest.mark.parametrize("browser", ALL_BROWSERS)

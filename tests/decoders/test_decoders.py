@@ -26,6 +26,7 @@ EACH_DECODER = pytest.mark.parametrize(
 )
 
 
+@pytest.mark.slow
 @EACH_DECODER
 def test_decoder_accepts_or_cleanly_rejects_a_few_mutated_inputs(
     decoder: Decoder,

@@ -95,6 +95,7 @@ EMPTY_DATA_NOTICE = "quorumlab: /data has no data: this server starts empty"
 
 
 # Current compose refuses conda-forge's buildx, which reports its version as 0.0.0.
+@pytest.mark.full(but=["installed-buildkit"])
 @pytest.mark.parametrize(
     ("version", "builder"),
     [("installed", "buildkit"), ("installed", "classic"), ("current", "classic")],
@@ -138,6 +139,7 @@ def test_empty_volumes_of_a_renamed_compose_project_are_reported(
     assert EMPTY_DATA_NOTICE not in project.startup_log()
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("line", documented_lines("compose"))
 def test_compose_project_name_from_the_docs_prefixes_the_volume_names(
     line: str, project: ComposeProject

@@ -47,6 +47,7 @@ def test_single_server_leads_when_standalone_is_disabled(image):
         docker("rm", "-f", "-v", name)
 
 
+@pytest.mark.full
 @pytest.mark.usefixtures("swarm")
 def test_official_stack_forms_a_quorum_in_a_swarm(image, tmp_path):
     stack = yaml.safe_load(EXAMPLE_COMPOSE_FILE.read_text())

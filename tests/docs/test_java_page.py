@@ -13,7 +13,7 @@ from tools.harness.labs import Cli
 from tools.harness.pages import JAVA_PAGES
 
 
-@pytest.mark.slow
+@pytest.mark.full(but=["docs/guides/apache-zookeeper.md"])
 @pytest.mark.interop
 @pytest.mark.parametrize("page", JAVA_PAGES)
 def test_java_page_transcripts_match_real_output(

@@ -65,6 +65,7 @@ def test_copied_data_directory_restores_the_old_tree(cli, tmp_path):
     assert "/a = old" in cli.ok("do", "get /a")
 
 
+@pytest.mark.full
 @pytest.mark.docker
 def test_copied_volume_restores_the_old_tree(cli, tmp_path):
     cli.runtime = "docker"
@@ -93,6 +94,7 @@ def test_downloaded_snapshot_restores_the_old_tree(cli, tmp_path):
     wait_for(is_restored, "the restored tree")
 
 
+@pytest.mark.full(but=["labctl limit 2 --cpus 0.1 --for 20s"])
 @pytest.mark.docker
 @pytest.mark.parametrize("line", documented_lines("container_faults"))
 def test_container_fault_is_listed_and_healed(line, cli):
@@ -246,12 +248,14 @@ def test_web_command_serves_a_page(line, cli, tmp_path):
     assert "<html" in fetch_served_page(line, cli, tmp_path)
 
 
+@pytest.mark.full
 @pytest.mark.site
 @pytest.mark.parametrize("line", documented_lines("site_served"))
 def test_site_is_served_by_the_documented_command(line, cli):
     assert "<html" in fetch_served_page(line, cli, ROOT)
 
 
+@pytest.mark.full
 @pytest.mark.site
 @pytest.mark.parametrize("line", documented_lines("site_written"))
 def test_site_is_written_by_the_documented_command(line, cli, tmp_path):
@@ -264,6 +268,7 @@ def test_site_is_written_by_the_documented_command(line, cli, tmp_path):
     assert "<html" in page.read_text("utf-8")
 
 
+@pytest.mark.full
 @pytest.mark.site
 def test_site_is_usable_from_a_plain_web_server(cli, tmp_path):
     site, port = tmp_path / "site", cli.base_port + 390

@@ -178,6 +178,7 @@ env -u LABCTL_LAB labctl prune --dry-run
 """
 
 
+@pytest.mark.full
 @pytest.mark.docker
 @pytest.mark.engine
 @pytest.mark.skipif(not which("podman"), reason="podman is not installed")
@@ -198,6 +199,7 @@ def test_lab_runs_on_podman(cli, tmp_path):
     assert "still running: app\nthe network is gone\n nothing is left over" in output
 
 
+@pytest.mark.full
 @pytest.mark.docker
 @pytest.mark.engine
 @pytest.mark.skipif(not which("podman"), reason="podman is not installed")
@@ -230,6 +232,7 @@ def bare_debian(tmp_path):
     run(["docker", "rmi", image], tmp_path)
 
 
+@pytest.mark.full
 @pytest.mark.docker
 @pytest.mark.skipif(not which("mmdebstrap"), reason="mmdebstrap is not installed")
 def test_apt_provides_java_servers_on_a_bare_debian(bare_debian, cli):

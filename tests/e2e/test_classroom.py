@@ -94,7 +94,7 @@ def solutions() -> list[tuple[str, str]]:
     return found
 
 
-@pytest.mark.slow
+@pytest.mark.full(but=["kill-leader-", "stale-read-", "broken-ensemble-"])
 @pytest.mark.parametrize(("name", "variant"), solutions())
 def test_reference_solution_earns_full_marks_on_real_servers(
     cli: Cli, name: str, variant: str

@@ -14,6 +14,8 @@ from tools.harness.kazoos import SESSION_TIMEOUT_S
 from tools.harness.labs import Cli, labs, sample_config_files
 from tools.harness.waiting import wait_for
 
+pytestmark = pytest.mark.e2e
+
 TICK_MS = 400  # syncLimit 5: two seconds of silence are noticed
 
 

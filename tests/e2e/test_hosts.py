@@ -41,6 +41,7 @@ def hosts(tmp_path: Path) -> Iterator[list[DisposableEngine]]:
         yield engines
 
 
+@pytest.mark.full
 def test_swarm_lab_survives_a_partitioned_host(
     cli: Cli, hosts: list[DisposableEngine]
 ) -> None:

@@ -9,6 +9,8 @@ from tests.support.certificates import CertificateAuthority
 from tools.harness.labs import Cli
 from tools.harness.waiting import wait_for
 
+pytestmark = pytest.mark.e2e
+
 
 def zoo_cfg(cli: Cli, sid: int) -> Path:
     (path,) = cli.home.glob(f"labs/*/n{sid}/zoo.cfg")

@@ -15,6 +15,8 @@ from tests.vectors.client import CREATE, Client, create
 from tools.harness.labs import Cli
 from tools.harness.waiting import wait_for
 
+pytestmark = pytest.mark.e2e
+
 
 def client_of(cli: Cli, sid: int) -> KazooClient:
     client = KazooClient(hosts=f"127.0.0.1:{cli.base_port + sid - 1}", timeout=30)

@@ -32,6 +32,7 @@ _VERDICT_PATTERN = re.compile(r" (quorum:|new leader:|no election:|no leader:|po
 _DATA_LOST_TEXT = "written but not yet synced"
 
 
+@pytest.mark.full(but=["README.md", "*/02-election.md"])
 @pytest.mark.parametrize("page", sorted(set(PAGES_WITH_LABS) - set(TERMINAL_PAGES)))
 def test_cli_output_matches_the_docs_exactly(
     page: str, cli: Cli, tmp_path: Path
@@ -40,6 +41,7 @@ def test_cli_output_matches_the_docs_exactly(
         assert matches(command.shown, printed), "\n".join([command.line, *printed])
 
 
+@pytest.mark.full(but=["*/quick-start.md", "*/article.md", "*/04-partitions.md"])
 @pytest.mark.parametrize("page", PROCESS_PAGES)
 def test_documented_verdicts_hold_on_real_processes(
     page: str, cli: Cli, tmp_path: Path
@@ -52,6 +54,7 @@ def test_documented_verdicts_hold_on_real_processes(
             assert _DATA_LOST_TEXT in output  # how much depends on the timing
 
 
+@pytest.mark.full
 @pytest.mark.parametrize(
     "runtime", ["process", pytest.param("docker", marks=pytest.mark.docker)]
 )

@@ -199,6 +199,7 @@ def keytool(store, *args):
     subprocess.run(command, check=True, capture_output=True)
 
 
+@pytest.mark.full
 @pytest.mark.interop
 def test_quorum_tls_works_with_self_signed_keytool_certificates(tmp_path):
     """The certificates name their host only in the CN, so reverse DNS is needed."""
@@ -280,6 +281,7 @@ def test_quorum_sasl_can_be_enabled_by_rolling_restarts_under_load(tmp_path):
         assert servers.leader().events_named("PeerLoggedIn")
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("new_sid", [1, 4])
 def test_ensemble_grows_and_shrinks_by_rolling_restarts(tmp_path, new_sid):
     """Runs without reconfigEnabled; the new server starts first (ZOOKEEPER-3829)."""

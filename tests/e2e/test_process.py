@@ -18,7 +18,7 @@ from tools.harness.ensemble import free_ports
 from tools.harness.waiting import wait_for
 
 pytestmark = pytest.mark.e2e
-MODULES_MAX = 350  # imported before it listens, Python's own with them
+MODULES_MAX = 324  # imported after Python's start-up, which differs between builds
 
 
 class NodeSetup:
@@ -121,7 +121,7 @@ def test_node_imports_few_modules_at_startup(setting: NodeSetup) -> None:
             if line.startswith("import time:")
         ]
     assert "node.shell.server" in imported_modules
-    assert len(imported_modules) <= MODULES_MAX
+    assert len(imported_modules[imported_modules.index("site") + 1 :]) <= MODULES_MAX
 
 
 def test_a_busy_admin_port_is_a_warning(setting: NodeSetup) -> None:

@@ -50,6 +50,7 @@ def drop_rule_count(cli: Cli, sid: int) -> int:
     ).stdout.count("DROP")  # fmt: skip
 
 
+@pytest.mark.full
 def test_real_cut_and_resource_limits_apply_to_a_java_container(cli: Cli) -> None:
     cli.runtime = "docker"
     cli.up("--impl", "3=java")
@@ -98,6 +99,7 @@ def test_real_fault_expires_even_if_labctl_is_killed(cli: Cli) -> None:
     cli.ok("down", "--yes")  # even in the moment in which the fault ends
 
 
+@pytest.mark.full
 def test_real_faults_heal_on_a_paused_node_and_keep_its_address(cli: Cli) -> None:
     cli.runtime = "docker"
     cli.up()

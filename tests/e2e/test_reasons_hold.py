@@ -63,6 +63,7 @@ def check_on_real_servers(cli: Cli, runtime: str, story: str) -> Checker:
     return checker
 
 
+@pytest.mark.full(but=["process-*"])
 @pytest.mark.parametrize("story", STORIES)
 @pytest.mark.parametrize(
     "runtime", ["process", pytest.param("docker", marks=pytest.mark.docker)]

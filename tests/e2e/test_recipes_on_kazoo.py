@@ -66,6 +66,7 @@ def test_correct_recipe_takes_the_same_steps_and_survives_real_faults(name):
     assert (outcome.harm, outcome.followed) == (None, True)
 
 
+@pytest.mark.full
 def test_run_is_not_confirmed_for_a_file_without_the_mistake():
     failure = check(source_of("counter-blind-retry")).failure
     assert (

@@ -45,6 +45,7 @@ def assert_in_order(narration: str, *sentences: str) -> None:
         index = position + len(sentence)
 
 
+@pytest.mark.smoke
 def test_three_nodes_start_in_order_and_the_second_becomes_leader(shared: Cli) -> None:
     narration = shared.ensure_healthy("--nodes", "3", "--detail=story")
     assert_in_order(
@@ -180,6 +181,7 @@ def test_a_killed_follower_starts_no_election_and_up_starts_only_it(
     assert "is already up" in lab_cli.ok("up")
 
 
+@pytest.mark.smoke
 def test_a_killed_leader_is_replaced_and_clients_lose_nothing(lab_cli: Cli) -> None:
     hosts = lab_cli.status()["connection"]
     client = KazooClient(hosts=hosts, timeout=20)

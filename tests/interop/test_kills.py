@@ -40,6 +40,7 @@ def wipe_and_resync(cli, load, sid):
     cli.ok("start", str(sid))
 
 
+@pytest.mark.full
 def test_two_minutes_of_random_kills_lose_no_writes(cli):
     cli.up("--nodes", "5", "--observers", "2", "--impl", "2,4,6=java", "--together")
     assert servers(cli) == ["python", "java"] * 3 + ["python"]

@@ -125,6 +125,7 @@ def java_image(tmp_path):
     subprocess.check_output(["docker", "rmi", "-f", name])
 
 
+@pytest.mark.full
 @pytest.mark.docker
 def test_two_java_servers_in_containers_can_be_partitioned(
     java_image, cli, short_timeouts

@@ -26,16 +26,8 @@ JAVA_LEADS, OURS_LEADS = "Java leads Java and ours", "ours leads ours and Java"
 TXNS_BEYOND_COMMIT_LOG = 600  # commitLogCount is 500
 
 
-def parametrize_layouts(*always_run: str) -> pytest.MarkDecorator:
-    """Parametrize a test by ensemble layout; tests of one layout share an ensemble.
-
-    The layouts in `always_run` run with `make test`, the rest with `make slow`.
-    """
-    params = [
-        pytest.param(name, marks=() if name in always_run else pytest.mark.slow)
-        for name in LAYOUTS
-    ]
-    return pytest.mark.parametrize("shared", params, indirect=True)
+# Tests of one layout share an ensemble.
+every_layout = pytest.mark.parametrize("shared", LAYOUTS, indirect=True)
 
 
 @pytest.fixture(scope="module")
@@ -72,7 +64,7 @@ def make_third_leader(servers: Ensemble) -> Ensemble:
     return servers
 
 
-@parametrize_layouts(JAVA_LEADS, OURS_LEADS)
+@every_layout
 def test_writes_through_any_server_are_visible_on_all(mixed: Ensemble):
     names: list[str] = []
     for server in mixed.servers:
@@ -91,7 +83,7 @@ def test_writes_through_any_server_are_visible_on_all(mixed: Ensemble):
     assert {"/by1", "/by2", "/by3", *names} <= set(stats[0])
 
 
-@parametrize_layouts(OURS_LEADS)
+@every_layout
 def test_a_learner_far_behind_gets_a_snapshot(mixed: Ensemble):
     mixed[1].kill()
     with connected(mixed[3].address) as client:
@@ -102,7 +94,7 @@ def test_a_learner_far_behind_gets_a_snapshot(mixed: Ensemble):
     assert dump_tree(mixed[1]) == dump_tree(mixed[3])
 
 
-@parametrize_layouts(JAVA_LEADS)
+@every_layout
 def test_slightly_lagging_learner_gets_a_diff(mixed: Ensemble):
     with connected(mixed[1].address) as client:
         client.create("/known-to-all")
@@ -153,7 +145,7 @@ def _check_uncommitted_write_is_truncated(mixed: Ensemble) -> None:
     assert not mixed[3].logged(b"/never-agreed-on")
 
 
-@parametrize_layouts(JAVA_LEADS, OURS_LEADS)
+@every_layout
 def test_session_moves_between_java_and_python_servers(mixed: Ensemble):
     first, second = mixed[1], mixed[2]
     with connected(first.address) as client:
@@ -168,7 +160,7 @@ def test_session_moves_between_java_and_python_servers(mixed: Ensemble):
         assert client.exists("/mine") is None, "closed with its session"
 
 
-@parametrize_layouts()
+@every_layout
 def test_pings_keep_a_session_alive_on_every_server(mixed: Ensemble):
     """The leader expires sessions; learners report the live ones in PING replies.
 
@@ -194,7 +186,7 @@ def test_pings_keep_a_session_alive_on_every_server(mixed: Ensemble):
         assert {"alive1", "alive2", "alive3"} <= ping_and_list()
 
 
-@parametrize_layouts(JAVA_LEADS, OURS_LEADS)
+@every_layout
 def test_a_dead_leader_is_replaced_and_returns_as_a_follower(mixed: Ensemble):
     with BackgroundWriter(mixed.hosts) as writer:
         writer.wait_for_more(mixed, 20)
@@ -211,7 +203,7 @@ def test_a_dead_leader_is_replaced_and_returns_as_a_follower(mixed: Ensemble):
 
 
 @pytest.mark.slow
-@parametrize_layouts(JAVA_LEADS, OURS_LEADS)
+@every_layout
 def test_leader_killed_without_pending_writes_rejoins_by_diff(mixed: Ensemble):
     with connected(mixed.hosts) as client:
         _create_many(client, 20)

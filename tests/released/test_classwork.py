@@ -45,6 +45,7 @@ def released_marks(entry):
     return marks((HERE / entry / "grades.json").read_text(encoding="utf-8"))
 
 
+@pytest.mark.slow
 def test_submissions_get_the_marks_that_the_release_gave(box, entry):
     folder = box.home / "submissions"
     headers = [
@@ -55,13 +56,14 @@ def test_submissions_get_the_marks_that_the_release_gave(box, entry):
     assert marks(ok(box, "grade", str(folder), "-f", "json")) == released_marks(entry)
 
 
-@pytest.mark.slow
+@pytest.mark.full
 def test_submissions_keep_their_marks_when_they_are_run_again(box, entry):
     options = ("-f", "json", "--rerun", "--seed", "1", "--run-code")
     report = ok(box, "grade", str(box.home / "submissions"), *options)
     assert marks(report) == released_marks(entry)
 
 
+@pytest.mark.slow
 def test_attempts_can_be_submitted_again_with_the_same_marks(box, entry):
     folder = box.home / "again"
     for exercise in released_marks(entry):
@@ -70,6 +72,7 @@ def test_attempts_can_be_submitted_again_with_the_same_marks(box, entry):
     assert marks(ok(box, "grade", str(folder), "-f", "json")) == released_marks(entry)
 
 
+@pytest.mark.slow
 def test_unfinished_exercise_can_be_finished(box):
     ok(box, "ex", "next")
     ok(box, "ex", "predict", "2")

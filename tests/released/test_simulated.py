@@ -26,6 +26,7 @@ def stored_status(entry):
     return json.loads((HERE / entry / "simulated.json").read_text(encoding="utf-8"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("entry", ENTRIES)
 def test_simulated_lab_from_a_release_keeps_its_state_data_and_history(entry, tmp_path):
     cli = Cli(unpack_simulation(entry, tmp_path), 0)

@@ -86,6 +86,7 @@ def test_every_released_selector_and_condition_is_still_accepted(entry: str) -> 
             assert callable(_parse_condition(word, lab))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "entry",
     [

@@ -8,6 +8,7 @@ from node.quorum import HierarchicalMajority, Majority
 from tests.simulator.fast_mode import run_schedule
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_guarantees_hold_with_hierarchical_quorums(seed: int) -> None:
     result = run_schedule(seed, grouped=True)

@@ -2,11 +2,14 @@
 
 from collections import Counter
 
+import pytest
+
 from tests.simulator.fast_mode import run_schedule
 
 RELAYED_TYPES = ("PING", "REQUEST", "REVALIDATE")
 
 
+@pytest.mark.slow
 def test_guarantees_hold_with_observer_masters() -> None:
     """Runs four schedules, since a single one may have no session that moves."""
     counts: Counter[str] = Counter()

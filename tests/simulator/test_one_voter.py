@@ -10,6 +10,7 @@ from tests.simulator.fast_mode import run_schedule
 pytestmark = pytest.mark.sim
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", range(3))
 def test_observers_rejoin_a_single_voter(
     seed: int, monkeypatch: pytest.MonkeyPatch

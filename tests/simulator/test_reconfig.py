@@ -13,6 +13,7 @@ from tests.simulator.fast_mode import run_schedule
 REGRESSION_SEEDS = (5, 9, 63, 81, 100, 110, 112, 117, 185, 206, 215, 391)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [*range(3), *REGRESSION_SEEDS])
 def test_guarantees_hold_during_reconfiguration(seed: int) -> None:
     result = run_schedule(seed, reconfiguring=True)

@@ -70,6 +70,7 @@ def assert_no_violations(
     figures.count(STAGE, "operations answered", sum(r.operations for r in results))
 
 
+@pytest.mark.slow
 @pytest.mark.sim
 @pytest.mark.parametrize("seeds", SHORT_SEED_RANGES, ids=str)
 def test_guarantees_hold_under_random_schedules(seeds: range) -> None:
@@ -100,6 +101,7 @@ def test_guarantees_hold_under_fresh_seeds(batch: int) -> None:
     assert_no_violations(parallel_map(run_schedule, seeds), has_fresh_seeds=True)
 
 
+@pytest.mark.slow
 @pytest.mark.sim
 @pytest.mark.parametrize(("seed", "how"), REGRESSION_SEEDS)
 def test_regression_seeds_still_pass(seed: int, how: str) -> None:
@@ -152,6 +154,7 @@ def test_seed_is_deterministic_with_or_without_a_listener() -> None:
     assert seen
 
 
+@pytest.mark.slow
 @pytest.mark.sim
 def test_fault_free_run_has_no_crashes_and_one_election() -> None:
     result = run_schedule(5, nodes=3, kinds=())

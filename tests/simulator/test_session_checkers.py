@@ -25,6 +25,7 @@ TREE_CHECKS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.sim
 @pytest.mark.parametrize(
     ("bug", "muted_checks", "message"),

@@ -6,6 +6,8 @@ from pathlib import Path
 
 import pytest
 
+pytestmark = pytest.mark.slow  # it needs git, which `make test` does not
+
 ROOT = Path(__file__).resolve().parents[2]
 
 

@@ -5,6 +5,10 @@ from collections.abc import Callable, Iterable, Iterator
 from functools import cache
 from pathlib import Path
 
+import pytest
+
+pytestmark = pytest.mark.slow
+
 ROOT = Path(__file__).resolve().parents[2]
 FOLDERS = ("node", "labctl", "simulator", "bench", "tools", "tests")
 SHIPPED_PACKAGES = ("node", "labctl", "simulator")

@@ -54,7 +54,6 @@ def test_lab_returns_typed_results_and_prints_nothing(capfd):
     assert capfd.readouterr() == ("", "")
 
 
-@pytest.mark.slow
 def test_process_lab_works_when_the_caller_has_its_own_node_module(tmp_path):
     (tmp_path / "node.py").write_text("MINE = True\n")
     program = (

@@ -57,7 +57,6 @@ def test_a_watch_is_set_then_on_its_way_then_gone():
     assert frames[3].message == ("A", "/config", "event")
 
 
-@pytest.mark.slow
 def test_paused_holder_only_thinks_that_it_holds_the_lock():
     frames = check(source_of("fencing-paused-holder")).failure.frames
     both = next(f for f in frames if all(client.claim for client in f.clients))

@@ -28,6 +28,16 @@ from tests.labctl.assignments.recipes import (
 pytestmark = pytest.mark.slow
 
 
+@pytest.mark.full(
+    but=[
+        "counter-list",
+        "election-queue",
+        "fencing-czxid",
+        "lock-queue",
+        "reader-sync",
+        "watcher-loop",
+    ]
+)
 @pytest.mark.parametrize("name", CORRECT_RECIPES)
 def test_correct_recipe_passes(name):
     report = check(source_of(name))

@@ -41,6 +41,7 @@ def checked(code):
     return check(Source(code, "rules.py"))
 
 
+@pytest.mark.slow
 def test_starter_rules_lose_a_write_and_the_failing_lab_stays_available(
     tmp_path, monkeypatch
 ):
@@ -102,7 +103,7 @@ def test_incomplete_recorded_answers_are_refused():
         replay({"is_quorum({9}, {9})": True}, no_progress)
 
 
-@pytest.mark.slow
+@pytest.mark.full(but=["vote-*", "quorum-*", "sync-never-*", "ack-*"])
 @pytest.mark.parametrize("name", WRONG_RULES | SUBTLY_WRONG_RULES)
 def test_typical_rules_mistake_fails_both_the_check_and_its_replay(name):
     report = checked((WRONG_RULES | SUBTLY_WRONG_RULES)[name])
@@ -111,7 +112,7 @@ def test_typical_rules_mistake_fails_both_the_check_and_its_replay(name):
     assert replay(answers, no_progress).failure.kind == report.failure.kind
 
 
-@pytest.mark.slow
+@pytest.mark.full(but=["reference"])
 @pytest.mark.parametrize("name", CORRECT_RULES | UNUSUAL_RULES)
 def test_a_correct_solution_passes(name):
     assert checked((CORRECT_RULES | UNUSUAL_RULES)[name]).status is Status.PASSED
@@ -182,7 +183,7 @@ def test_a_misspelled_file_name_suggests_the_file_beside_it(tmp_path, monkeypatc
         assert "code new" in sandbox.run("code check election.py").err
 
 
-@pytest.mark.slow
+@pytest.mark.full
 def test_wrong_newleader_steps_are_found_even_if_sync_mode_is_always_snap(
     tmp_path, monkeypatch
 ):

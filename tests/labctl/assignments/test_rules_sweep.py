@@ -47,7 +47,6 @@ def test_safe_rule_breaks_no_requirement(name):
     assert sweep(loaded((CORRECT_RULES | UNUSUAL_RULES)[name])) == []
 
 
-@pytest.mark.slow
 @pytest.mark.parametrize("name", WRONG_RULES | SUBTLY_WRONG_RULES)
 def test_rule_that_fails_a_scenario_breaks_a_requirement(name):
     assert sweep(loaded((WRONG_RULES | SUBTLY_WRONG_RULES)[name]))
@@ -121,7 +120,6 @@ def is_known_to_be_safe(name, args, answer):
     return answer == ours
 
 
-@pytest.mark.slow
 def test_every_mutant_of_our_rules_is_refused_or_safe():
     tree = ast.parse(Path(rules.__file__).read_text(encoding="utf-8"))
     rng = Random(1)

@@ -103,6 +103,14 @@ def test_template_has_no_findings_and_reports_its_progress(tmp_path):
     assert result.runs > 10
 
 
+@pytest.mark.full(
+    but=[
+        "kill-leader-v4-*-0",
+        "first-quorum-v4-*-0",
+        "no-majority-v4-*-0",
+        "ambiguous-write-*",
+    ]
+)
 @pytest.mark.parametrize(("path", "variant", "case", "step"), list(steps_in_use()))
 def test_bundled_exercise_has_no_findings(path, variant, case, step):
     assert findings(load(path, variant, case), steps=[step]) == {}

@@ -201,7 +201,6 @@ def test_run_code_option_times_out_on_an_endless_loop(
     assert "still running after 3 s" in notes
 
 
-@pytest.mark.slow
 def test_a_recipe_is_solved_handed_in_and_graded(sandbox):
     sandbox.run("ex start write-recipes --student Ann")
     assert check(sandbox, "counter", COUNTER_SOURCE).code == DONE
@@ -212,7 +211,7 @@ def test_a_recipe_is_solved_handed_in_and_graded(sandbox):
     assert result["code"][0]["source"] == COUNTER_SOURCE
 
 
-@pytest.mark.slow
+@pytest.mark.full
 def test_file_implementing_every_rule_completes_all_exercise_steps(sandbox):
     sandbox.run("ex start write-rules --student Ann")
     assert check(sandbox, "rules", CORRECT_RULES["reference"]).code == DONE

@@ -23,7 +23,7 @@ every_language = pytest.mark.parametrize("suffix", SUFFIXES)
 @every_language
 def test_planning_page_schedules_every_exercise_and_names_no_other(suffix: str) -> None:
     text = (ROOT / f"docs/teaching/planning{suffix}").read_text(encoding="utf-8")
-    _, units, _, _, misconceptions = text.split("\n## ")
+    _, _, units, _, misconceptions = text.split("\n## ")
     name_pattern = re.compile(r"`([a-z-]+)`")
     assert set(name_pattern.findall(units)) == set(EXERCISES)
     assert set(name_pattern.findall(misconceptions)) - {"misconceptions"} < set(

@@ -67,7 +67,7 @@ def test_printed_solution_earns_full_marks(name: str, variant: str) -> None:
     assert report["submissions"][0]["percent"] == 100
 
 
-@pytest.mark.slow
+@pytest.mark.full(but=["first-quorum"])
 @pytest.mark.parametrize("name", ["first-quorum", "session-expiry", "reconfig"])
 def test_same_seed_gives_an_identical_recording(name: str) -> None:
     def recording(seed: int) -> bytes:
@@ -89,7 +89,7 @@ def test_exercise_can_be_solved_on_the_sim_runtime_from_the_cli(
     solve(cli, name)
 
 
-@pytest.mark.slow
+@pytest.mark.full
 def test_lint_runs_the_exercise_solution_on_the_process_runtime(
     cli: Cli, tmp_path: Path
 ) -> None:

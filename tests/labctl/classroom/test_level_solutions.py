@@ -39,6 +39,7 @@ def test_level_solution_never_reaches_a_dead_end(name):
             assert not game.status()["deadEnd"], line
 
 
+@pytest.mark.full(but=["two-of-three", "next-leader", "catch-up"])
 @pytest.mark.parametrize("name", level_ids())
 def test_no_run_beats_par_or_reaches_an_impossible_goal(name):
     level = library.find(name)
@@ -51,6 +52,7 @@ def test_no_run_beats_par_or_reaches_an_impossible_goal(name):
     assert puzzle.impossible or search.is_exhaustive or search.depth == depth
 
 
+@pytest.mark.full
 def test_search_shows_the_solution_that_missed_the_lesson():
     first, second = map(load, versions(library.path_of("longer-log-loses")).values())
     _, other = solve(first, depth_max=5, commands_max=10**6).solutions
@@ -59,6 +61,7 @@ def test_search_shows_the_solution_that_missed_the_lesson():
     assert not reaches_goal(second, other)
 
 
+@pytest.mark.full
 @pytest.mark.parametrize("name", ["crown-the-smallest", "amnesia", "read-the-past"])
 def test_merging_runs_hides_no_position(name):
     level = library.find(name)

@@ -11,6 +11,7 @@ from labctl.i18n.text import LANGUAGES, text
 SEED_COUNT = 1  # `labctl ex lint --seeds 20` takes minutes
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("path", library.files(), ids=lambda path: path.stem)
 def test_bundled_exercise_passes_lint(path: Path) -> None:
     remarks = list(lint(path, SEED_COUNT))
@@ -34,6 +35,7 @@ def test_bundled_exercise_is_translated_and_explains_wrong_answers(path):
     assert [item for item in texts if item.en == item.zh] == []
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("old", "new", "key"),
     [

@@ -73,6 +73,7 @@ def test_removing_an_old_lab_does_not_count_as_killing_its_leader(sandbox):
     assert graded(sandbox)["equal/killed"] == 0
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("recorded", [True, False], ids=["as given", "older format"])
 def test_do_command_with_several_requests_scores_the_same_in_a_rerun(
     sandbox, monkeypatch, recorded
@@ -244,7 +245,7 @@ def check_interleaving(seed, home):
         assert interleaved_scores[name] == (expected, expected), (name, script)
 
 
-@pytest.mark.slow
+@pytest.mark.full(but=["0", "1"])
 @pytest.mark.parametrize("seed", range(12))
 def test_interleaved_attempts_score_as_they_do_alone(seed, tmp_path):
     check_interleaving(seed, tmp_path / "home")

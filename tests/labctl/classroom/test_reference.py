@@ -10,6 +10,7 @@ from labctl.execution.sandbox import Sandbox
 PAGES = sorted((Path(__file__).parents[3] / "docs").glob("*/exercise-format*.md"))
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("page", "version", "rule", "score"),
     [

@@ -207,7 +207,6 @@ def test_invalid_command_stops_the_rerun(name: str) -> None:
     assert text(done.stopped, "zh")
 
 
-@pytest.mark.slow
 def test_rerun_limits_the_number_of_commands_and_the_virtual_time(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:

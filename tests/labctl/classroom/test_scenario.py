@@ -122,6 +122,7 @@ def test_a_typo_is_passed_over_and_a_departure_is_announced(student):
     assert "down, but needed at this point: n5\n" in student.type("ex check")
 
 
+@pytest.mark.slow
 def test_retry_recovers_from_an_earlier_step_and_from_a_split_kill(student):
     lines = commands(student.type(f"ex start {NAME} --student Alice"))
     assert "left the scenario" not in student.type("ex predict 5", *lines, lines[-1])

@@ -87,9 +87,7 @@ def test_every_exercise_has_three_mistake_scenarios():
 @pytest.mark.parametrize(
     ("name", "step", "mistake"),
     [
-        pytest.param(
-            *item, marks=[] if item[:2] == ("kill-leader", 1) else pytest.mark.slow
-        )
+        item
         for item in MISTAKES
         if item[0]
         != "broken-ensemble"  # real files: tests/e2e/test_exercise_recovery.py
@@ -126,7 +124,7 @@ def mistype_commands(run):
     return mistype
 
 
-@pytest.mark.slow
+@pytest.mark.full(but=["leftover"])
 @pytest.mark.parametrize(
     "repeated_mistake", ["leftover", "copied", "slow", "typos", "closes"]
 )

@@ -64,6 +64,7 @@ def finding_severities(form, ensemble, folder):
     return {(finding.key, finding.severity) for finding in findings}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("ensemble", HEALTHY_ENSEMBLES)
 def test_healthy_ensemble_has_no_findings_in_any_deployment_format(ensemble, tmp_path):
     for form in FORMS:

@@ -103,6 +103,7 @@ def test_every_set_has_a_verdict_on_its_current_files():
     assert {name: verdict.digest for name, verdict in VERDICTS.items()} == digests
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("name", sets(surviving=True))
 def test_set_that_survives_on_java_has_no_fault_and_survives_in_a_lab(name, root, lab):
     pattern, findings = write_set(name, root)

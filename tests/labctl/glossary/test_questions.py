@@ -28,6 +28,7 @@ def sandbox():
         yield sandbox
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("command_name", ["why", "explain"])
 def test_questions_are_answered_without_a_lab(sandbox, command_name):
     terms = table("answered.tsv")
@@ -75,12 +76,14 @@ def test_explain_rarely_gives_wrong_answers_to_sloppy_questions(
     assert counts["wrong"] <= wrong
 
 
+@pytest.mark.slow
 def test_most_questions_told_as_a_story_get_their_entry(sandbox):
     counts = outcomes(sandbox, "told.tsv")
     assert counts["right"] >= 48
     assert counts["wrong"] <= 2
 
 
+@pytest.mark.slow
 def test_stories_in_everyday_words_get_no_wrong_entry(sandbox):
     counts = outcomes(sandbox, "everyday.tsv")
     assert counts["right"] >= 13

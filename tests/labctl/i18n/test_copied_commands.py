@@ -142,6 +142,7 @@ def words_of(command: str) -> list[str]:
     return [quoted or unquoted for quoted, unquoted in _WORD_PATTERN.findall(command)]
 
 
+@pytest.mark.slow
 def test_suggested_commands_use_only_known_commands_and_options() -> None:
     problems = []
     for location, command in all_suggestions():

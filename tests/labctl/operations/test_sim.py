@@ -32,6 +32,7 @@ def run_sim(home: Path, *args: str) -> subprocess.CompletedProcess[str]:
     return labctl(("sim", *args), {**os.environ, **extra_env})
 
 
+@pytest.mark.slow
 def test_schedule_is_narrated_checked_and_reproducible(tmp_path: Path) -> None:
     first = run_sim(tmp_path, "--nodes", "3", "--seed", "7")
     assert first.returncode == 0, first.stdout + first.stderr
@@ -53,6 +54,7 @@ def test_planted_bug_is_described_and_violates_a_guarantee(tmp_path: Path) -> No
     )
 
 
+@pytest.mark.slow
 def test_fault_free_run_prints_its_no_violation_verdict_in_chinese(
     tmp_path: Path,
 ) -> None:
@@ -62,6 +64,7 @@ def test_fault_free_run_prints_its_no_violation_verdict_in_chinese(
     assert "0 次故障停机" in output.stdout
 
 
+@pytest.mark.slow
 def test_single_voter_simulation_reports_no_violation(tmp_path: Path) -> None:
     assert run_sim(tmp_path, "--nodes", "1", "--schedules", "3").returncode == 0
 
@@ -105,9 +108,9 @@ TRACES = {
 }
 
 
+@pytest.mark.full(but=["kill", "partition", "client"])
 @pytest.mark.sim
 @pytest.mark.parametrize("kind", KINDS)
-@pytest.mark.slow
 def test_every_simulator_fault_is_applied_to_the_lab_and_healed(kind: str) -> None:
     with scheduled_lab(2, Scenario(3, 0, 60), Console("en")) as world:
         assert not play(world, Random(2), [kind], biased=False).broken
@@ -117,7 +120,7 @@ def test_every_simulator_fault_is_applied_to_the_lab_and_healed(kind: str) -> No
     assert not world.lab.folder.exists()
 
 
-@pytest.mark.slow
+@pytest.mark.full
 def test_same_seed_exports_the_same_page_and_leaves_no_lab(tmp_path: Path) -> None:
     pages = tmp_path / "a.html", tmp_path / "b.html"
     for page in pages:
@@ -141,6 +144,7 @@ def test_unknown_bug_is_rejected_before_any_output(
     assert len(process.stderr.splitlines()) == 2
 
 
+@pytest.mark.slow
 def test_search_shows_progress_and_says_how_to_resume_after_ctrl_c(monkeypatch):
     def play_until_seed_7(lab, *_, **__):
         if lab.seed == 7:

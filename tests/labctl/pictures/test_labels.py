@@ -14,8 +14,8 @@ EVENTS_PER_RUN = 160
 STYLES_DIR = Path(__file__).parents[3] / "labctl" / "frontend"
 
 
+@pytest.mark.full(but=["0"])
 @pytest.mark.sim
-@pytest.mark.slow
 @pytest.mark.parametrize("first", range(0, SEED_COUNT, SEEDS_PER_TEST))
 def test_labels_do_not_overlap_in_generated_diagrams(first: int) -> None:
     arrows = label_count = 0

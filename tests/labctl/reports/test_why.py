@@ -51,6 +51,7 @@ def test_why_without_quorum_suggests_starting_a_node() -> None:
     assert "1 more must run, for example: labctl start 1" in in_english(reason.repair)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "name", ["first-quorum", "leader-killed", "ghost", "partition"]
 )

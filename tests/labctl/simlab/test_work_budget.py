@@ -42,7 +42,6 @@ def test_command_with_a_looping_server_names_it_and_is_undone(tmp_path):
         assert sandbox.run('do "create /d 1"').code == 0
 
 
-@pytest.mark.slow
 def test_time_and_requests_add_to_the_budget():
     writes = [f"create /k{number} 1" for number in range(250)]
     with Sandbox() as sandbox:

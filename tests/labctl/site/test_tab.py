@@ -83,6 +83,7 @@ COMMAND_HISTORY = (
 )
 
 
+@pytest.mark.slow
 def test_undo_and_shell_input_give_the_same_records_without_replaying_the_lab(tab):
     lines = (*COMMAND_HISTORY, "undo", "undo 2", "start down", "kill leader", "undo")
     with spy_on(Simulation, "_replay") as replay_spy, Sandbox(tab.seed) as sandbox:
@@ -232,6 +233,7 @@ OUTCOMES = {
 }
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("story", STORIES, ids=lambda story: story.name)
 def test_each_lesson_recording_has_its_expected_outcome_and_explanation(story):
     outcome, reason = OUTCOMES[story.name]

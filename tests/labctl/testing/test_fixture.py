@@ -51,6 +51,7 @@ def run(folder: Path, name: str) -> str:
     return process.stdout
 
 
+@pytest.mark.smoke
 def test_testing_guide_examples_pass(tmp_path: Path):
     test_source = "def test_five(five):\n    assert five.connection.count(':') == 5\n"
     (tmp_path / "test_five.py").write_text(test_source)
@@ -123,6 +124,7 @@ def test_user_container_reaches_the_servers_by_name():
             assert container.exec(["python3", "-c", program]).exit_code == 0
 
 
+@pytest.mark.smoke
 def test_zookeeper_lab_rejects_invalid_settings_and_use_outside_with():
     with pytest.raises(LabError, match="clientPort: the lab sets this"):
         ZooKeeperLab(settings={"clientPort": 2181})

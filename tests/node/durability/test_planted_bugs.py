@@ -17,6 +17,7 @@ SURVIVING_MUTANTS = [
 ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("key", SURVIVING_MUTANTS)
 def test_a_planted_bug_is_found(tmp_path: Path, key: str) -> None:
     with applied_mutant(key), pytest.raises((AssertionError, StorageError)):

@@ -248,6 +248,7 @@ def corruptions(data: bytes) -> list[bytes]:
     return images
 
 
+@pytest.mark.slow
 def test_corrupt_snapshot_falls_back_to_an_older_one_or_is_rejected() -> None:
     newest, older = snapshot_of(EPOCH_1[:6]), snapshot_of(EPOCH_1[:2])
     disk = PowerCutDisk({f"snapshot.{EPOCH_1[1]:x}": older})

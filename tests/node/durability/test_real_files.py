@@ -217,6 +217,7 @@ def check_all_power_cuts(folder: Path, system: str, preallocate_bytes: int) -> i
     return len(checker.found)
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("preallocate_bytes", [0, 1024])
 @pytest.mark.parametrize("system", ["linux", "darwin", "win32"])
 def test_acknowledged_data_survives_a_power_cut_at_any_system_call(

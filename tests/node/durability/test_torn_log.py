@@ -89,6 +89,7 @@ def test_recovery_handles_any_truncation_followed_by_zero_padding() -> None:
     )
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("size", [0, 20, 31, 500])
 def test_recovery_handles_any_flipped_bit_in_the_last_record(size: int) -> None:
     synced_log, full_log = log_of(20, [4], size)

@@ -48,6 +48,7 @@ BATCHES = st.builds(
 )
 
 
+@pytest.mark.slow
 @given(st.lists(BATCHES, max_size=6))
 def test_packets_round_trip_in_any_chunk_size(runs: list[Batch]) -> None:
     data, sent = pack_packets(*runs), [*single_packets(runs)]

@@ -41,6 +41,7 @@ def captions(sandbox):
     ]
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     "commands",
     [
@@ -59,6 +60,7 @@ def test_explanation_checker_covers_all_outputs_and_finds_no_errors(commands):
     assert set(checker.checked_counts) == sources
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("commands", "key", "false_sentence"),
     [

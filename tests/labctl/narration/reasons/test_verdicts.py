@@ -71,7 +71,7 @@ def test_every_planted_bug_is_observable_or_documented_as_unobservable():
         assert [bug for bug in UNOBSERVED_BUGS if f"`{bug}`" not in guide_text] == []
 
 
-@pytest.mark.torture
+@pytest.mark.full(but=["half-is-enough", "ack-before-*"])
 @pytest.mark.parametrize("bug", VIOLATIONS_BY_BUG)
 def test_violation_is_reported_with_a_planted_bug_but_not_without(bug):
     kind, commands = VIOLATIONS_BY_BUG[bug]
@@ -164,7 +164,7 @@ def test_find_the_bug_exercise_hides_the_violation_and_the_changed_rule(tmp_path
     assert "counts 2 of 3: n1, n3; need 2\n" in replays["leads-too-early"]
 
 
-@pytest.mark.torture
+@pytest.mark.slow
 def test_why_command_still_shows_decided_votes_after_a_new_round():
     _, commands = VIOLATIONS_BY_BUG["leader-behind-follower"]
     steps = commands[1:]

@@ -49,7 +49,17 @@ def test_commands_give_their_specified_outcomes_in_a_sandbox(
         assert_contract(scene, labctl, tmp_path)
 
 
-@pytest.mark.slow
+@pytest.mark.full(
+    but=[
+        "*-life",
+        "process-refusals",
+        "process-pauses",
+        "process-links",
+        "process-steps",
+        "docker-disks",
+        "docker-members",
+    ]
+)
 @pytest.mark.parametrize("scene", SCENES)
 @pytest.mark.parametrize("runtime", RUNTIMES)
 def test_commands_give_their_specified_outcomes_through_the_cli(
