@@ -11,13 +11,16 @@ from tools.harness.generated_runs import big_run
 
 WATCHER_COUNT = 50
 EVENT_COUNT = 3_000
+LINE_BYTES = 1 << 24  # a browser has no limit, and a busy server sends larger batches
 
 
 async def watch(web: LiveServer, last_entry_number: int, *, after: int) -> list[int]:
     """Follow the event stream like a browser, resuming and reloading as needed."""
     seen: list[int] = []
     while after < last_entry_number:
-        reader, writer = await asyncio.open_connection("127.0.0.1", web.port)
+        reader, writer = await asyncio.open_connection(
+            "127.0.0.1", web.port, limit=LINE_BYTES
+        )
         last = f"Last-Event-ID: {web.feed.boot}-{after}"
         head = ("GET /events HTTP/1.1", web.host, web.cookie, last, "", "")
         writer.write("\r\n".join(head).encode())
