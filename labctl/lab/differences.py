@@ -150,6 +150,8 @@ class _Run:
         """Return whether its volume is gone, or the next run found nothing on disk."""
         if any(isinstance(record.event, NodeWiped) for record in self.about):
             return False
+        if any(getattr(record.event, "verb", "") == "down" for record in self.records):
+            return False  # a `down` that failed halfway has removed it
         if self.is_last:
             return self.evidence.run.is_removed and bool(self._sighted("no-volume"))
         had_data = any(isinstance(r.event, events.EpochSaved) for r in self.own)
@@ -209,8 +211,13 @@ class _Run:
         )
 
     def _end_time(self, earlier_ends: Sequence[float]) -> float:
-        if earlier_ends:
-            return self.until_ms
+        if earlier_ends:  # this run had no events, or they went with its pod
+            losses = (
+                self._losses(self._last_known_ms())
+                if self.evidence.run.is_removed
+                else ()
+            )
+            return min([self.until_ms, *(at_ms - _BEFORE_MS for at_ms, _ in losses)])
         if (
             shutdown := self._shutdown()
         ):  # a signal precedes it, a failure is part of it

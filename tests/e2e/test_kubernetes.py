@@ -60,6 +60,15 @@ def test_lab_and_rendered_manifests_run_on_real_kubernetes(
     cli.ok("restart", "all", "--rolling")
     with connected(str(cli.status()["connection"]).split(",")[1]) as client:
         assert client.get("/kept")[0] == b"through other pods"
+    leader = cli.status()["leader"]
+    kubectl(
+        cluster, "delete", "pod", f"quorumlab-{cli.environment['LABCTL_LAB']}-{leader}"
+    )
+    cli.ok("wait", "leader")
+    answer, _, chain = cli.ok("why").partition("how it came to this")
+    assert f"n{leader}'s container was removed outside labctl" in answer
+    assert "container removed" in chain
+    assert "quorum: yes (3/3 voters)" in cli.ok("start", str(leader))
     cli.ok("render", "kubernetes", "-o", str(cluster))
     cli.ok("down", "--yes")
     resource_args = ("pods,services,pvc,networkpolicies", "-o", "name")

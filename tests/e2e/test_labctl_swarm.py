@@ -3,6 +3,7 @@
 The test creates a swarm on the loopback interface, and leaves it afterwards.
 """
 
+import re
 import subprocess
 from collections.abc import Iterator
 from pathlib import Path
@@ -66,6 +67,17 @@ def test_swarm_lab_lifecycle_leaves_no_resources(cli: Cli, tmp_path: Path) -> No
         assert story.count("new leader") == 1
         assert client.retry(client.get, "/kept")[0] == b"through three tasks"
     assert all(node["serving"] for node in cli.status()["nodes"])
+    boot = cli.status()["nodes"][0]["boot"]
+    docker("kill", f"quorumlab-{lab}-1.1.{boot}")
+
+    def has_returned():
+        node = cli.status()["nodes"][0]
+        return node["serving"] and node["boot"] != boot
+
+    wait_for(has_returned, "Docker starts n1 again")
+    answer = cli.ok("why", "1")
+    assert re.search("n1 was killed outside labctl|labctl did not stop it", answer)
+    assert "n1 was started outside labctl" in answer
     assert len(swarm_resources(lab)) >= 3 * 3 + 1
     cli.ok("render", "swarm", "-o", str(tmp_path))
     cli.ok("down", "--yes")

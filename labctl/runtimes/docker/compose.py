@@ -1,7 +1,7 @@
 """The servers of our docker-compose.yml as a lab.
 
 Compose owns the containers, the network and the volumes: labctl signals and starts
-the containers, but never creates, changes or removes any of these. The file labels each
+the containers, but never creates or removes any of these. The file labels each
 container with the lab's name, and the topology's `source` is the compose project.
 """
 
@@ -26,6 +26,7 @@ from labctl.runtimes.docker.engine import call
 from labctl.runtimes.docker.engine_events import time_ms
 from labctl.runtimes.docker.event_copy import read_file
 from labctl.system.atomic import write_atomically, write_secret
+from labctl.system.ownership import check_free
 
 _LAB = "quorumlab.compose"
 _PROJECT = "com.docker.compose.project"
@@ -41,6 +42,7 @@ def adopt(name: str, folder: Path, known: Topology | None) -> Topology | None:
         found = _containers(client, {_LAB: name})
         if not found:
             return known
+        check_free(folder)
         first = min(found, key=lambda c: (c.status != "running", c.attrs["Created"]))
         project = first.labels[_PROJECT]
         containers = {
@@ -59,11 +61,12 @@ def adopt(name: str, folder: Path, known: Topology | None) -> Topology | None:
             sync_limit_s=tick_ms * int(variables["ZOO_SYNC_LIMIT"]) / 1000,
             engine=url,
         )
+        if known is None:  # first, since it proves that the folder is a lab's
+            folder.mkdir(parents=True, exist_ok=True)
+            _record_opening(topology, folder, list(containers.values()))
         _write_files(topology, folder, containers)
     if token(folder) != variables["QUORUMLAB_TOKEN"]:
         write_secret(folder / TOKEN_FILE, variables["QUORUMLAB_TOKEN"])
-    if known is None:
-        _record_opening(topology, folder, list(containers.values()))
     if topology != known:
         save(topology, folder)
     return topology
