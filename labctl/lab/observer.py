@@ -68,7 +68,6 @@ class Observer:
 
     def record(self) -> list["Record"]:
         """Record and return the differences, unless another command is at work."""
-        from labctl.events.recorder import pending_since_ms
         from labctl.events.recording import parse
         from labctl.lab.differences import is_running
         from labctl.runtimes.java.streams import all_events
@@ -78,7 +77,8 @@ class Observer:
         if not self.is_active or not (runtime.folder / "lab.json").exists():
             return []
         with locked_if_free(runtime.folder) as is_free:
-            if not is_free or pending_since_ms(runtime.folder) < inf:
+            resumes = self._resume_count()
+            if not is_free or resumes is None:
                 return []
             now_ms, runs = clock.now_ms(), self._runs()
             for sid, _ in filter(self._has_changed, runs.items()):
@@ -87,7 +87,7 @@ class Observer:
                 "", [*all_events(runtime), *map(encode, self.unstored)]
             ).records
             missing = self._missing(records, now_ms, runs)
-            if runs != self._runs():
+            if runs != self._runs() or resumes != self._resume_count():
                 return []  # the evidence is of two moments; the next check repeats this
             new_records = self._store(missing)
             for sid, run in filter(self._has_changed, runs.items()):
@@ -100,6 +100,17 @@ class Observer:
             with suppress(LabError, OSError):
                 self._restore_faults(missing, runs)
             return new_records
+
+    def _resume_count(self) -> int | None:
+        """Count the recorded resumes; None while an action is not recorded yet.
+
+        A timed pause ends without the lab's lock.
+        """
+        from labctl.events.recorder import pending_since_ms, read_events
+
+        if pending_since_ms(self.runtime.folder) < inf:
+            return None
+        return len(read_events(self.runtime.folder, "NodeResumed"))
 
     def _runs(self) -> dict[int, NodeRun]:
         return {

@@ -51,6 +51,7 @@ def adopt(name: str, folder: Path, known: Topology | None) -> Topology | None:
             if container.labels[_PROJECT] == project
         }
         variables = _variables(first)
+        secret = variables["QUORUMLAB_TOKEN"]
         tick_ms = int(variables.get("ZOO_TICK_TIME", "2000"))
         topology = Topology(
             name,
@@ -65,8 +66,8 @@ def adopt(name: str, folder: Path, known: Topology | None) -> Topology | None:
             folder.mkdir(parents=True, exist_ok=True)
             _record_opening(topology, folder, list(containers.values()))
         _write_files(topology, folder, containers)
-    if token(folder) != variables["QUORUMLAB_TOKEN"]:
-        write_secret(folder / TOKEN_FILE, variables["QUORUMLAB_TOKEN"])
+    if token(folder) != secret:
+        write_secret(folder / TOKEN_FILE, secret)
     if topology != known:
         save(topology, folder)
     return topology
