@@ -103,7 +103,7 @@ def main() -> None:
             for row in big(folder, servers, events):
                 print(row, flush=True)
         for cli in labs(folder / "home"):
-            cli.ensure_healthy()
+            cli.up()
             times = killed(cli, folder, asked.rounds)
             print(
                 f"leader killed by a click, {len(times)} times: the next one is seen"

@@ -181,6 +181,7 @@ def test_course_chapters_can_be_completed_by_clicking_their_commands(reader, tmp
         )
 
 
+@pytest.mark.full
 def test_course_asks_before_it_shows_and_then_marks_the_prediction(url, tmp_path):
     with open_reader("chromium", tmp_path) as reader:
         reader.visit(f"{url}#lab")
@@ -256,7 +257,7 @@ def test_browser_submissions_get_the_same_grade_from_the_cli(reader):
         reader.click("#ex-all")
 
 
-@pytest.mark.full(but=["chromium*"])
+@pytest.mark.full
 def test_terminal_runs_every_command_with_completion_colour_and_prompts(reader):
     reader.click("#to-lab")
     reader.type("labctl kill l", "Tab")
@@ -339,6 +340,7 @@ def test_browser_storage_from_an_earlier_release_is_restored(url, tmp_path):
         assert "6 of 12 points" in reader.texts("#card h2")[0]
 
 
+@pytest.mark.full(but=["6bcbc3a2"])
 @pytest.mark.parametrize("entry", STORAGE)
 def test_progress_stored_by_a_released_site_is_shown(entry, url, tmp_path):
     with open_reader("chromium", tmp_path) as reader:

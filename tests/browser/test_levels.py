@@ -55,6 +55,7 @@ def test_level_screen_supports_undo_hints_claims_and_challenge_links(
     assert reader.texts(".tile[data-solved]") == ["2The next leader★ fewest moves"]
 
 
+@pytest.mark.full
 def test_level_page_shows_exhausted_moves_and_the_reply_to_a_claim(
     browser, url, tmp_path
 ):

@@ -125,6 +125,7 @@ def test_compose_brings_up_a_quorum_and_observers_if_asked(
     )
 
 
+@pytest.mark.full
 def test_empty_volumes_of_a_renamed_compose_project_are_reported(
     project: ComposeProject,
 ) -> None:
@@ -165,6 +166,7 @@ def test_the_guides_steps_start_list_and_stop_a_quorum(project: ComposeProject) 
     assert not any(project.states())
 
 
+@pytest.mark.full
 def test_the_guides_offline_steps_build_from_wheels(project: ComposeProject) -> None:
     download, up = map(words, documented_lines("compose_offline"))
     subprocess.run([sys.executable, *download[1:]], cwd=project.folder, check=True)

@@ -3,7 +3,6 @@
 import json
 import re
 import threading
-from collections.abc import Iterator
 from typing import Any
 
 import pytest
@@ -11,7 +10,7 @@ from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
 
 from tools.harness.kazoos import SESSION_TIMEOUT_S
-from tools.harness.labs import Cli, labs, sample_config_files
+from tools.harness.labs import Cli, sample_config_files
 from tools.harness.waiting import wait_for
 
 pytestmark = pytest.mark.e2e
@@ -19,13 +18,12 @@ pytestmark = pytest.mark.e2e
 TICK_MS = 400  # syncLimit 5: two seconds of silence are noticed
 
 
-@pytest.fixture(scope="module")
-def shared(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cli]:
-    """A shared three-node lab with short timeouts; see `lab_cli`."""
-    folder = tmp_path_factory.mktemp("faults")
-    for cli in labs(folder / "home"):
-        cli.files = sample_config_files(folder, cli.base_port, tick_ms=TICK_MS)
-        yield cli
+@pytest.fixture
+def lab_cli(cli: Cli, tmp_path) -> Cli:
+    """A three-node lab with short timeouts."""
+    cli.files = sample_config_files(tmp_path, cli.base_port, tick_ms=TICK_MS)
+    cli.up()
+    return cli
 
 
 def client_of(cli: Cli, sid: int) -> KazooClient:

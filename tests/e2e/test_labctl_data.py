@@ -151,35 +151,35 @@ def test_history_check_passes_after_a_kill_and_detects_a_tampered_history(
     assert (process.returncode, "BROKEN" in process.stdout) == (8, True), process.stdout
 
 
-def test_client_command_fails_clearly_when_no_node_is_serving(shared: Cli) -> None:
-    shared.up()
-    shared.ok("kill", "1,2")
-    process = shared.run("do", "get /")
+def test_client_command_fails_clearly_when_no_node_is_serving(cli: Cli) -> None:
+    cli.up()
+    cli.ok("kill", "1,2")
+    process = cli.run("do", "get /")
     assert (process.returncode, "no node is serving clients" in process.stderr) == (
         4,
         True,
     )
-    assert shared.run("call", "get /").returncode == 7
+    assert cli.run("call", "get /").returncode == 7
 
 
 @pytest.mark.slow
-def test_async_write_keeps_a_background_session_until_down(shared: Cli) -> None:
-    shared.up()
-    narration = shared.ok("do", "--async", "create /ghost 1", "--session-timeout", "4s")
+def test_async_write_keeps_a_background_session_until_down(cli: Cli) -> None:
+    cli.up()
+    narration = cli.ok("do", "--async", "create /ghost 1", "--session-timeout", "4s")
     assert "the outcome is unknown" in narration
-    assert len(clients_of(shared)) == 1
-    assert "async" in shared.ok("status")
-    assert "/ghost = 1" in shared.ok("call", "get /ghost")
-    wait_for(lambda: not clients_of(shared), "no client is left")
-    assert shared.run("send").returncode == NO_MATCH
-    shared.ok("do", "--async", "create /later 1", "--later")
-    assert "NO_NODE" in shared.ok("call", "get /later")
-    assert "the outcome is unknown" in shared.ok("send")
-    assert shared.run("send").returncode == NO_MATCH
+    assert len(clients_of(cli)) == 1
+    assert "async" in cli.ok("status")
+    assert "/ghost = 1" in cli.ok("call", "get /ghost")
+    wait_for(lambda: not clients_of(cli), "no client is left")
+    assert cli.run("send").returncode == NO_MATCH
+    cli.ok("do", "--async", "create /later 1", "--later")
+    assert "NO_NODE" in cli.ok("call", "get /later")
+    assert "the outcome is unknown" in cli.ok("send")
+    assert cli.run("send").returncode == NO_MATCH
     expected = "/later = 1"
-    wait_for(lambda: expected in shared.ok("call", "get /later"), "it is written")
-    shared.ok("do", "--async", "create /never 1", "--later")
-    client_pids = [client.pid for client in clients_of(shared)]
+    wait_for(lambda: expected in cli.ok("call", "get /later"), "it is written")
+    cli.ok("do", "--async", "create /never 1", "--later")
+    client_pids = [client.pid for client in clients_of(cli)]
     assert len(client_pids) == 2
-    shared.ok("down", "--yes")
+    cli.ok("down", "--yes")
     assert not any(map(is_alive, client_pids))

@@ -91,7 +91,7 @@ def test_live_page_serves_fifty_viewers_despite_a_stalled_one(cli: Cli) -> None:
             assert count >= now - start
         slow_connection[1].close()
 
-    cli.ensure_healthy()
+    cli.up()
     with live_server(cli, "--read-only") as web:
         asyncio.run(scene(web))
         wait_for(lambda: not connections(web), "every connection to be closed")

@@ -40,8 +40,8 @@ def test_lab_grows_and_shrinks_under_load_without_losing_writes(cli: Cli) -> Non
     assert "verdict: every guarantee held" in verdict, verdict
 
 
-def test_add_on_a_static_lab_suggests_up_dynamic(shared: Cli) -> None:
-    shared.ensure_healthy()
-    result = shared.run("add")
+def test_add_on_a_static_lab_suggests_up_dynamic(cli: Cli) -> None:
+    cli.up()
+    result = cli.run("add")
     assert result.returncode == 5
     assert "labctl up --dynamic" in result.stderr + result.stdout

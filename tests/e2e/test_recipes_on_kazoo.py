@@ -48,6 +48,16 @@ def random_run(world, rng):
     return run_of(world, start, moves)
 
 
+@pytest.mark.full(
+    but=[
+        "counter-*",
+        "*-sorted-by-name",
+        "fencing-*",
+        "lock-retried-*",
+        "reader-*",
+        "watcher-gap",
+    ]
+)
 @pytest.mark.parametrize("name", WRONG_RECIPES)
 def test_counterexample_happens_on_real_servers(name):
     source = source_of(name)
@@ -57,6 +67,9 @@ def test_counterexample_happens_on_real_servers(name):
     assert outcome.followed
 
 
+@pytest.mark.full(
+    but=["counter-list", "*-queue", "fencing-czxid", "reader-sync", "watcher-loop"]
+)
 @pytest.mark.parametrize("name", CORRECT_RECIPES)
 def test_correct_recipe_takes_the_same_steps_and_survives_real_faults(name):
     source = source_of(name)

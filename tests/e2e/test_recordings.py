@@ -124,12 +124,10 @@ def test_watch_follows_a_failover_and_exits_cleanly_on_ctrl_c(lab_cli: Cli) -> N
     assert "Traceback" not in out + err
 
 
-def test_diagrams_of_a_busy_lab_keep_causal_order(shared: Cli) -> None:
-    shared.up()
-    shared.ok(
-        "load", "--clients", "4", "--rate", "400", "--mix", "r10w90", "--for", "2s"
-    )
-    check_pictures(load_recording(shared))
+def test_diagrams_of_a_busy_lab_keep_causal_order(cli: Cli) -> None:
+    cli.up()
+    cli.ok("load", "--clients", "4", "--rate", "400", "--mix", "r10w90", "--for", "2s")
+    check_pictures(load_recording(cli))
 
 
 @pytest.mark.slow

@@ -14,7 +14,7 @@ pytestmark = [pytest.mark.e2e, pytest.mark.terminal]
 
 
 @pytest.fixture
-def terminal(shared: Cli, tmp_path: Path) -> Iterator[Terminal]:
+def terminal(cli: Cli, tmp_path: Path) -> Iterator[Terminal]:
     """A terminal in which `labctl` is the one under test."""
     bin_dir = tmp_path / "bin"
     bin_dir.mkdir()
@@ -22,13 +22,13 @@ def terminal(shared: Cli, tmp_path: Path) -> Iterator[Terminal]:
     command.write_text(f'#!/bin/sh\nexec {sys.executable} -m labctl "$@"\n')
     command.chmod(0o755)
     path = f"{bin_dir}:{os.environ['PATH']}"
-    with Terminal(tmp_path, {**shared.environment, "PATH": path}) as session:
+    with Terminal(tmp_path, {**cli.environment, "PATH": path}) as session:
         session.run(f"cd {ROOT}")
         yield session
 
 
-def test_narration_fits_80_columns(shared: Cli, terminal: Terminal) -> None:
-    up_command = f"labctl up --runtime process --base-port {shared.base_port}"
+def test_narration_fits_80_columns(cli: Cli, terminal: Terminal) -> None:
+    up_command = f"labctl up --runtime process --base-port {cli.base_port}"
     for command in (up_command, "labctl kill 2", "labctl status", "labctl down --yes"):
         code, output = terminal.run(command)
         assert code == 0, output
@@ -41,10 +41,10 @@ def test_narration_fits_80_columns(shared: Cli, terminal: Terminal) -> None:
 @pytest.mark.slow
 @pytest.mark.parametrize("lang", ["en", "zh"])
 def test_first_commands_each_fit_one_screen(
-    lang: str, shared: Cli, terminal: Terminal
+    lang: str, cli: Cli, terminal: Terminal
 ) -> None:
-    shared.run("down", "--yes")
-    up_command = f"up --runtime process --base-port {shared.base_port}"
+    cli.run("down", "--yes")
+    up_command = f"up --runtime process --base-port {cli.base_port}"
     for command in (up_command, "kill 2", "why"):
         code, output = terminal.run(f"labctl {command} --lang {lang}")
         assert code == 0, output
@@ -61,9 +61,9 @@ def test_narration_with_log_lines_fits_80_columns(terminal: Terminal) -> None:
 
 
 def test_ctrl_c_stops_the_command_and_leaves_the_lab_running(
-    shared: Cli, terminal: Terminal
+    cli: Cli, terminal: Terminal
 ) -> None:
-    shared.up()
+    cli.up()
     for command, text in (
         ("labctl pause leader", "paused"),
         ("labctl logs -f 1", "n1 |"),
@@ -75,14 +75,12 @@ def test_ctrl_c_stops_the_command_and_leaves_the_lab_running(
         terminal.wait_exited(exit_count + 1)
         assert terminal.codes()[-1] == 130
         assert "Traceback" not in terminal.shown()
-        assert sum(node["up"] for node in shared.status()["nodes"]) == 3
+        assert sum(node["up"] for node in cli.status()["nodes"]) == 3
 
 
-def test_closed_pipe_does_not_break_the_command(
-    shared: Cli, terminal: Terminal
-) -> None:
-    shared.up()
+def test_closed_pipe_does_not_break_the_command(cli: Cli, terminal: Terminal) -> None:
+    cli.up()
     _, output = terminal.run("labctl kill 2 | head -1; echo ${PIPESTATUS[*]}")
     assert "0 0" in output
     assert "Broken" not in output
-    assert not shared.status()["nodes"][1]["up"]
+    assert not cli.status()["nodes"][1]["up"]

@@ -46,8 +46,8 @@ def assert_in_order(narration: str, *sentences: str) -> None:
 
 
 @pytest.mark.smoke
-def test_three_nodes_start_in_order_and_the_second_becomes_leader(shared: Cli) -> None:
-    narration = shared.ensure_healthy("--nodes", "3", "--detail=story")
+def test_three_nodes_start_in_order_and_the_second_becomes_leader(cli: Cli) -> None:
+    narration = cli.up("--nodes", "3", "--detail=story")
     assert_in_order(
         narration,
         "start in order 1, 2, 3",
@@ -63,12 +63,12 @@ def test_three_nodes_start_in_order_and_the_second_becomes_leader(shared: Cli) -
         "quorum: yes (3/3 voters) · leader n2 · epoch 1",
         "next     labctl kill leader",
     )
-    status = shared.status()
+    status = cli.status()
     assert status["quorum"] is True
     assert (status["leader"], status["epoch"], status["runtime"]) == (2, 1, "process")
     states = {node["id"]: node["state"] for node in status["nodes"]}
     assert states == {1: "FOLLOWING", 2: "LEADING", 3: "FOLLOWING"}
-    assert status["nodes"][0]["client"] == f"127.0.0.1:{shared.base_port}"
+    assert status["nodes"][0]["client"] == f"127.0.0.1:{cli.base_port}"
 
 
 def test_up_with_different_options_conflicts_with_the_existing_lab(
@@ -241,9 +241,9 @@ def test_failed_request_names_the_missing_znode(lab_cli: Cli) -> None:
     assert 'labctl do "get …"' in lab_cli.run("get", "/x").stderr
 
 
-def test_no_acknowledged_write_is_lost_when_all_nodes_are_killed(shared: Cli) -> None:
-    shared.up()
-    hosts = shared.status()["connection"]
+def test_no_acknowledged_write_is_lost_when_all_nodes_are_killed(cli: Cli) -> None:
+    cli.up()
+    hosts = cli.status()["connection"]
     client = KazooClient(hosts=hosts)
     client.start(timeout=60)
     for number in range(50):
@@ -251,13 +251,13 @@ def test_no_acknowledged_write_is_lost_when_all_nodes_are_killed(shared: Cli) ->
     client.stop()
     client.close()
     assert_in_order(
-        shared.ok("kill", "all"),
+        cli.ok("kill", "all"),
         "no leader",
         "quorum: no (0/3",
         "2 of n1, n2, n3 must start",
     )
     assert_in_order(
-        shared.ok("start", "all"), "up to write 0x", "quorum: yes (3/3 voters)"
+        cli.ok("start", "all"), "up to write 0x", "quorum: yes (3/3 voters)"
     )
     client = KazooClient(hosts=hosts)
     client.start(timeout=60)

@@ -128,7 +128,7 @@ def test_server_in_a_prepared_container_waits_for_its_start(cli: Cli) -> None:
         containers.get(f"quorumlab-{lab}-1").restart()
         cli.ok("wait", "quorum")
         assert containers.get(f"quorumlab-{lab}-3").status == "running"
-        assert runtime.history(3) == []
+        assert sum("NodeStarted" in line for line in runtime.history(3)) == 1  # of `up`
     assert "quorum: yes (3/3 voters)" in cli.ok("up")
 
 

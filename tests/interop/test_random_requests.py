@@ -241,6 +241,7 @@ def ports(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[list[int]]
         yield [tested[sid].ports.client, reference[1].ports.client]
 
 
+@pytest.mark.full(but=["leader", "Java follower*"])
 def test_random_requests_are_answered_as_java_answers_them(ports: list[int]) -> None:
     for seed in range(SEED, SEED + SEQUENCE_COUNT):
         assert difference(ports, seed) is None

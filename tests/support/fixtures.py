@@ -1,4 +1,4 @@
-"""Lab fixtures: a private lab per test, or a three-node lab shared by a file."""
+"""Lab fixtures: a private lab per test."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -19,14 +19,8 @@ def cli(request: pytest.FixtureRequest, tmp_path: Path) -> Iterator[Cli]:
         yield cli
 
 
-@pytest.fixture(scope="module")
-def shared(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Cli]:
-    """The lab that the tests of a file share; see `lab_cli`."""
-    yield from labs(tmp_path_factory.mktemp("shared") / "home")
-
-
 @pytest.fixture
-def lab_cli(shared: Cli) -> Cli:
-    """The shared three-node lab, reset to its initial healthy state."""
-    shared.ensure_healthy()
-    return shared
+def lab_cli(cli: Cli) -> Cli:
+    """A new three-node lab, in which n2 leads epoch 1."""
+    cli.up()
+    return cli

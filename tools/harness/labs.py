@@ -90,19 +90,6 @@ class Cli:
         document: dict[str, Any] = json.loads(self.ok("status", "-o", "json"))
         return document
 
-    def ensure_healthy(self, *args: str) -> str:
-        """Ensure a healthy three-node lab in which n2 leads epoch 1.
-
-        A shared lab in that state is reused, with its data. Return the output of `up`,
-        or "" if the lab was reused.
-        """
-        now = self.run("status", "-o", "json")
-        if now.returncode == 0:
-            if _is_healthy(json.loads(now.stdout)):
-                return ""
-            self.run("down", "--yes")
-        return self.up(*args)
-
     def popen(self, *args: str) -> subprocess.Popen[str]:
         return subprocess.Popen(
             [sys.executable, "-m", "labctl", *args],
@@ -143,16 +130,6 @@ def labs(home: Path) -> Iterator[Cli]:
                 cli.end()
             return
     raise AssertionError("no free block of ports")
-
-
-def _is_healthy(status: dict[str, Any]) -> bool:
-    serving = all(node["serving"] for node in status["nodes"])
-    leader_and_epoch = (status["leader"], status["epoch"])
-    return (
-        serving
-        and leader_and_epoch == (2, 1)
-        and not (status["faults"] or status["stepping"])
-    )
 
 
 def _ports_are_free(first: int) -> bool:

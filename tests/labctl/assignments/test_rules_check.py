@@ -103,7 +103,7 @@ def test_incomplete_recorded_answers_are_refused():
         replay({"is_quorum({9}, {9})": True}, no_progress)
 
 
-@pytest.mark.full(but=["vote-*", "quorum-*", "sync-never-*", "ack-*"])
+@pytest.mark.full(but=["vote-*", "quorum-half", "sync-never-*", "ack-before-fsync"])
 @pytest.mark.parametrize("name", WRONG_RULES | SUBTLY_WRONG_RULES)
 def test_typical_rules_mistake_fails_both_the_check_and_its_replay(name):
     report = checked((WRONG_RULES | SUBTLY_WRONG_RULES)[name])
@@ -220,7 +220,7 @@ def test_trial_on_a_rewound_lab_plays_as_on_a_new_one():
     assert trials[1].harm.kind == "lost"
 
 
-@pytest.mark.slow
+@pytest.mark.full(but=["starter"])
 @pytest.mark.filterwarnings("ignore:.*multi-threaded:DeprecationWarning")
 @pytest.mark.parametrize("track_file", ["starter", "reference"])
 def test_report_is_the_same_for_any_number_of_cores(track_file, monkeypatch):

@@ -83,7 +83,7 @@ def test_every_exercise_has_three_mistake_scenarios():
     assert sorted(name for name, _, _ in MISTAKES) == sorted(ids() * 3)
 
 
-@pytest.mark.slow
+@pytest.mark.full(but=["*-1-*"])
 @pytest.mark.parametrize(
     ("name", "step", "mistake"),
     [

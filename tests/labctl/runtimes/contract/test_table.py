@@ -49,17 +49,7 @@ def test_commands_give_their_specified_outcomes_in_a_sandbox(
         assert_contract(scene, labctl, tmp_path)
 
 
-@pytest.mark.full(
-    but=[
-        "*-life",
-        "process-refusals",
-        "process-pauses",
-        "process-links",
-        "process-steps",
-        "docker-disks",
-        "docker-members",
-    ]
-)
+@pytest.mark.full(but=["*-life", "process-pauses", "process-steps"])
 @pytest.mark.parametrize("scene", SCENES)
 @pytest.mark.parametrize("runtime", RUNTIMES)
 def test_commands_give_their_specified_outcomes_through_the_cli(
