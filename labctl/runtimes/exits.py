@@ -9,12 +9,14 @@ _EXIT_DISK = 10
 _ROUTINE_LINE = re.compile(
     r"^\d{4}-\d\d-\d\d \S+ (\[\S*\] )?(- )?(WARN|INFO|DEBUG|TRACE)\b"
 )
+# A warning may end with a stack trace. A fatal error has a line of its own after that.
+_TRACE_LINE = re.compile(r"java\.\w+\.|at [\w.$/]+\(|\.\.\. \d+ ")
 
 
 def last_error(runtime: Runtime, sid: int) -> str:
     """Return the node's last output, or "" if that is a routine log line."""
     line = runtime.last_output(sid)
-    return "" if _ROUTINE_LINE.match(line) else line
+    return "" if _ROUTINE_LINE.match(line) or _TRACE_LINE.match(line) else line
 
 
 def exit_cause(runtime: Runtime, sid: int) -> Text:
