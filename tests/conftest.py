@@ -113,6 +113,17 @@ def container_names(request):
         yield
 
 
+@pytest.fixture(autouse=True)
+def exercise_ports(request):
+    """Let real labs of `broken-ensemble` take turns, since its files name the ports."""
+    name = request.node.name.replace("_", "-")
+    if "broken-ensemble" in name and request.node.get_closest_marker("e2e"):
+        with own_engine.machine_lock("quorumlab-broken-ensemble"):
+            yield
+    else:
+        yield
+
+
 @pytest.hookimpl(wrapper=True)
 def pytest_runtest_makereport() -> Generator[
     None, pytest.TestReport, pytest.TestReport

@@ -36,8 +36,9 @@ AFTER_REDRAW_JS = (
 
 
 @pytest.fixture
-def cli(lab_cli: Cli) -> Cli:
-    return lab_cli
+def cli(cli: Cli) -> Cli:
+    cli.up()
+    return cli
 
 
 @pytest.fixture

@@ -93,6 +93,7 @@ def wait_for_writes(cli: Cli) -> None:
     wait_for(lambda: acknowledged_count(cli) >= before + MIN_WRITES, "the load goes on")
 
 
+@pytest.mark.full
 def test_tolerated_faults_violate_no_guarantee_under_load(cli: Cli) -> None:
     load_output = cli.ok("load", "--background", "--rate", "40", "--for", "5m")
     for case in CASES:

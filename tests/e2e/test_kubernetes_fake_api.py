@@ -28,6 +28,7 @@ def server(cli: Cli, tmp_path: Path) -> Iterator[ApiServer]:
     assert api.violations == []
 
 
+@pytest.mark.full
 def test_kubernetes_lab_supports_faults_and_leaves_no_resources(
     cli: Cli, server: ApiServer
 ) -> None:

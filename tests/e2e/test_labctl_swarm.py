@@ -16,7 +16,7 @@ from tools.harness.kazoos import connected
 from tools.harness.labs import Cli
 from tools.harness.waiting import wait_for
 
-pytestmark = [pytest.mark.docker, pytest.mark.slow]
+pytestmark = [pytest.mark.docker, pytest.mark.full]
 
 
 def docker(*args: str) -> str:

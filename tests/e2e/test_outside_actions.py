@@ -36,7 +36,7 @@ def test_every_outside_action_is_told_truly(cli, cleanup, runtime, watching):
     game.check_recording()
 
 
-@pytest.mark.full(but=["process-0", "docker-1"])
+@pytest.mark.full(but=["process-42", "docker-1"])
 @pytest.mark.parametrize("seed", range(50))
 @pytest.mark.parametrize("runtime", RUNTIMES)
 def test_random_mix_of_actions_is_told_truly(cli, cleanup, runtime, seed):

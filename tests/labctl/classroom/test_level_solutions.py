@@ -21,6 +21,7 @@ pytestmark = [
 DEAD_END_LEVELS = [name for name in level_ids() if library.find(name).puzzle.dead_end]
 
 
+@pytest.mark.full(but=["two-of-three", "next-leader", "amnesia", "read-the-past"])
 @pytest.mark.parametrize("name", level_ids())
 def test_level_solution_meets_the_move_target_and_wrong_attempts_fail(name):
     level = library.find(name)
