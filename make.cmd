@@ -37,7 +37,7 @@ if not exist "%BIN%\python.exe" (
   echo Python 3.11 or newer is needed: winget install Python.Python.3.13 1>&2
   exit /b 1
 )
-"%BIN%\python" -m pip install -q --no-compile --disable-pip-version-check -e ".%EXTRAS%"
+"%BIN%\python" tools\make\install.py %EXTRAS%
 if errorlevel 1 exit /b 1
 rem Python 3.11 misreads a path with non-ASCII letters in this file: make it relative.
 for %%f in (.venv\Lib\site-packages\_*quorumlab.pth) do echo ../../..>%%f
@@ -57,5 +57,5 @@ exit /b 0
 
 :venv
 call %1 -c "import sys; assert sys.hexversion // 0x030B0000" >nul 2>nul
-if "%errorlevel%"=="0" call %1 -m venv .venv
+if "%errorlevel%"=="0" call %1 -m venv --without-pip .venv
 exit /b 0

@@ -8,11 +8,11 @@ $(READY): EXTRAS =
 $(DEV):   EXTRAS = [dev]
 $(READY) $(DEV): pyproject.toml
 	@test -n "$(PYTHON)" || { echo "Python 3.11 or newer with venv is needed (Debian: apt install python3-venv)"; exit 1; }
-	@echo "installing into .venv: about half a minute"
-	@test -x $(BIN)/python || $(PYTHON) -m venv .venv
+	@echo "installing into .venv: this can take half a minute"
+	@$(PYTHON) tools/make/install.py '$(EXTRAS)'
 	@test -z '$(EXTRAS)' || $(BIN)/python -m pip install -q --disable-pip-version-check \
 	  --upgrade --no-deps --target .venv/released typer==0.28.0  # for tests/released
-	@$(BIN)/python -m pip install -q --disable-pip-version-check -e '.$(EXTRAS)' && touch $(READY) $@
+	@touch $(READY) $@
 
 node_modules/ready: package.json
 	npm install --silent --no-package-lock --no-audit --no-fund --ignore-scripts
