@@ -85,7 +85,7 @@ def prepare(environment: Mapping[str, str], host: str) -> Path:
             config = _ensure_writable(Path(generated.data_dir) / config.name)
         config = _write(config, generated)
         sid = generated.my_id
-    _warn_if_empty(config)
+    _check_data_folders(config)
     if sid and not stored_id:
         _ensure_writable(myid_path).write_text(f"{sid}\n")
     return config
@@ -154,13 +154,16 @@ def _write_config_and_jaas(config: Path, generated: GeneratedConfig) -> None:
     )
 
 
-def _warn_if_empty(config: Path) -> None:
-    """Warn if the server has no data: the wrong volume may be mounted."""
+def _check_data_folders(config: Path) -> None:
+    """Refuse unwritable folders, and warn of an empty one, which may be a mistake."""
     try:
         settings = parse_properties(decode_settings(config.read_bytes()))
     except ValueError:
         return  # the node says what is wrong with it
-    data = Path({setting.key: setting.value for setting in settings}.get("dataDir", ""))
+    values = {setting.key: setting.value for setting in settings}
+    for folder in filter(None, map(values.get, ("dataDir", "dataLogDir"))):
+        _check_writable(Path(folder, "version-2"))
+    data = Path(values.get("dataDir", ""))
     if not any((data / "version-2").glob("snapshot.*")):
         sys.stderr.write(
             f"quorumlab: {data} has no data: this server starts empty. If it is not"
@@ -178,14 +181,21 @@ def _warn_ignored_variables(config: Path, environment: Mapping[str, str]) -> Non
 
 
 def _ensure_writable(path: Path) -> Path:
-    """Return the path if it is writable; else raise ImageError with the remedy."""
+    """Create the folder of a file that is about to be written; return the path."""
+    _check_writable(path.parent)
     path.parent.mkdir(parents=True, exist_ok=True)
-    if sys.platform != "win32" and not os.access(path.parent, os.W_OK):
-        raise ImageError(
-            f"{path.parent} cannot be written by uid {os.getuid()}: chown it, or start"
-            " as root (--user 0), which hands it over and then is root no more"
-        )
     return path
+
+
+def _check_writable(folder: Path) -> None:
+    """Raise ImageError with the remedy if a folder cannot be written or created."""
+    existing = next(p for p in (folder, *folder.parents) if os.access(p, os.F_OK))
+    if sys.platform != "win32" and not os.access(existing, os.W_OK):
+        raise ImageError(
+            f"{existing} cannot be written by uid {os.getuid()}: add the line"
+            " `user: root` to this compose service (docker run: --user root). The"
+            f" image then gives its data folders to uid {UID} and runs as that user"
+        )
 
 
 def _drop_root(*folders_to_own: Path) -> None:

@@ -168,7 +168,7 @@ def test_container_started_as_root_chowns_its_data_and_drops_privileges(
     """Docker creates a bind-mounted host directory with root as its owner."""
     data = tmp_path / "data"
     data.mkdir(mode=0o700)
-    name = containers.run("--user", "0", "-v", f"{data}:/data", "-e", "ZOO_MY_ID=7")
+    name = containers.run("--user", "root", "-v", f"{data}:/data", "-e", "ZOO_MY_ID=7")
     wait_for(lambda: containers.health(name) == "healthy", "healthy")
     status = docker("exec", name, "cat", "/proc/1/status")
     assert "Uid:\t1000\t1000\t1000\t1000" in status
@@ -181,7 +181,8 @@ def test_container_started_as_root_chowns_its_data_and_drops_privileges(
     ("options", "words"),
     [
         (("-e", "ZOO_SERVERS=server.1=a:1:2 server.2=b:1:2"), "ZOO_MY_ID"),
-        (("--tmpfs", "/data:mode=0555"), "cannot be written by uid 1000"),
+        (("--tmpfs", "/data:mode=0555"), "add the line `user: root`"),
+        (("--tmpfs", "/datalog:mode=0555"), "/datalog cannot be written by uid 1000"),
     ],
 )
 def test_invalid_setup_exits_with_one_line_and_code_2(
