@@ -1,6 +1,6 @@
-"""`make bench SUITE=commands`: times `up`, `status` and `kill 2` on real servers.
+"""`make bench SUITE=commands`: times `up`, `status`, `kill 2` and `down`.
 
-On simulated ones it times `code check` of the right rules, and 20 schedules of `sim`.
+On simulated servers it times `code check` of the right rules, and 20 runs of `sim`.
 With `--against FOLDER`, a checkout of another version runs the same commands in each
 round, and the ratio is the median of the rounds' ratios.
 
@@ -39,7 +39,7 @@ def seconds_of(checkout: Path, home: str, *args: str) -> float:
 
 
 def time_commands(checkout: Path, runtime: str) -> dict[str, float]:
-    """Return the seconds of three commands in a new lab, or of the two searches."""
+    """Return the seconds of four commands in a new lab, or of the two searches."""
     with tempfile.TemporaryDirectory() as home:
         run = partial(seconds_of, checkout, home)
         if runtime == "sim":
@@ -52,9 +52,10 @@ def time_commands(checkout: Path, runtime: str) -> dict[str, float]:
         try:
             up_s = run("up", "--runtime", runtime, "--base-port", port, *lab)
             status_s = run("status", *lab)
-            return {"up": up_s, "status": status_s, "kill 2": run("kill", "2", *lab)}
+            kill_s = run("kill", "2", *lab)
         finally:
-            run("down", "--yes", *lab)
+            down_s = run("down", "--yes", *lab)
+        return {"up": up_s, "status": status_s, "kill 2": kill_s, "down": down_s}
 
 
 def report(runtime: str, checkouts: list[Path], rounds: int) -> None:
