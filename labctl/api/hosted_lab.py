@@ -79,7 +79,8 @@ class HostedLab:
             sandbox = self.resources.enter_context(Sandbox())
             self.caller = self.caller._replace(sandbox=sandbox)
         elif not (values["base_port"] or values["config"]):
-            port = self._reserve_ports(LabSpec(values["nodes"], values["observers"]))
+            spec = LabSpec(values["nodes"], values["observers"], values["runtime"])
+            port = self._reserve_ports(spec)
             return [up[0], f"--base-port={port}", *up[1:]]
         return up
 
@@ -203,8 +204,15 @@ class HostedLab:
 
         Binding the first port of a block reserves all of it; no node uses that port.
         """
+        published: set[int] = set()
+        if spec.runtime == "docker":  # the engine's host may not be this one
+            from labctl.runtimes.docker.engine import published_ports
+
+            published = published_ports()
         for first in sample(_PORT_BLOCKS, len(_PORT_BLOCKS)):
             topology = plan(spec._replace(base_port=first + 1), "", "process", Path())
+            if published.intersection(topology.ports):
+                continue
             with socket.socket() as reservation:
                 try:
                     reservation.bind((LOOPBACK, first))

@@ -12,6 +12,7 @@ from labctl.config.selectors import select
 from labctl.config.topology import COMPOSE, Topology, load, save, traits
 from labctl.console.console import Console
 from labctl.console.line import STORY, WIRE
+from labctl.console.progress import print_progress
 from labctl.errors import NO_MATCH, LabError
 from labctl.events.lab_events import LabOpened, QuorumRuleChanged, network_fault
 from labctl.i18n.quoting import lab_option
@@ -25,6 +26,7 @@ from labctl.lab.status import (
     candidates,
     groups_of,
     look,
+    mixed_code_text,
     verdict,
     verdict_text,
 )
@@ -75,8 +77,13 @@ class OpenLab:
         sids = self.topology.sids if among is None else among
         return [sid for sid in sids if self.condition(sid) in conditions]
 
+    def update_code(self) -> None:
+        """Make the nodes that start next run the current source."""
+        print_progress(self.runtime.update_code(), self.console)
+
     def start_node(self, sid: int) -> None:
         """Start a node that is down, with the faults that it should have."""
+        self.update_code()
         self.runtime.start(sid)
         self.observer.expect(sid, UP)
         if self.topology.runtime == COMPOSE:  # others get them in their environment
@@ -235,6 +242,8 @@ class OpenLab:
         self.console.print(verdict_text(views, self.changed_rule()))
         if self.console.summarizes and (spare := self._spare_voters(views)):
             self.console.print(spare)
+        if mixed := mixed_code_text(self.topology, views):
+            self.console.print(mixed)
         if disk_message := self.full_disk(views):
             self.console.print(disk_message)
         self.console.print(self._next_step_hint(views))

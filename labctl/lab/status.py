@@ -233,3 +233,16 @@ def _node_status(view: NodeView) -> NodeStatus:
         boot=view.run.boot or None,
         stranger=view.stranger,
     )
+
+
+def mixed_code_text(topology: Topology, views: Sequence[NodeView]) -> Text | None:
+    """Return a remark if the running Python servers have different code."""
+    groups: dict[str, list[int]] = {}
+    for view in views:
+        if view.run.code and view.node.sid not in topology.java:
+            groups.setdefault(view.run.code, []).append(view.node.sid)
+    if len(groups) < 2:
+        return None
+    smallest, *rest = sorted(groups.values(), key=len)
+    others = tuple(sorted(sid for group in rest for sid in group))
+    return Text("code.mixed", {"nodes": tuple(smallest), "others": others})

@@ -89,6 +89,7 @@ def resume(lab: OpenLab, targets: Sequence[str]) -> None:
 
 def start(lab: OpenLab, targets: Sequence[str], *, together: bool) -> None:
     """Start nodes that are down, in order."""
+    lab.update_code()
     with lab.monitor() as monitor:
         args = ("--together",) if together else ()
         target_sids = _resolve_targets(lab, "start", targets, monitor.before, args)
@@ -102,6 +103,7 @@ def start(lab: OpenLab, targets: Sequence[str], *, together: bool) -> None:
 
 def restart(lab: OpenLab, targets: Sequence[str], *, rolling: bool = False) -> None:
     """Stop nodes cleanly, then start them again; `rolling`: one at a time."""
+    lab.update_code()  # first, so that a mistake in the source stops no server
     with lab.monitor() as monitor:
         batches = [targets]
         if rolling:  # the leader goes last, so there is only one election

@@ -30,6 +30,7 @@ def start_nodes(
 ) -> None:
     """Start these nodes and narrate until all of them serve."""
     order = sorted(sids, key=lambda sid: sid not in lab.topology.voters)
+    lab.update_code()
     with waiting_for_engine(lab, Text("up.preparing")):
         lab.runtime.prepare_starts(order)
     for batch in [order] if together else [[sid] for sid in order]:

@@ -22,6 +22,7 @@ def swap(lab: OpenLab, targets: Sequence[str], impl: str) -> None:
         raise LabError.of("swap.form", USAGE, word=impl)
     if is_step_mode(lab) or faults(lab):  # our node may be carrying them out
         raise LabError.of("swap.faults", CONFLICT)
+    lab.update_code()
     with lab.monitor() as monitor:
         before = verdict(monitor.before)
         sids = lab.select(targets, monitor.before)

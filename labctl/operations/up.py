@@ -13,12 +13,13 @@ from labctl.config.adopted_files import adoption_notes
 from labctl.config.topology import MAX_NODES_UNCONFIRMED, LabSpec, Topology, traits
 from labctl.console.console import Console
 from labctl.console.line import BRIEF
+from labctl.console.progress import print_progress
 from labctl.errors import CONFLICT, ENVIRONMENT, TIMED_OUT, USAGE, LabError
 from labctl.events.lab_events import LabOpened, NodeEnded
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab, find_topology, open_lab
 from labctl.lab.status import NodeView, connect_text, verdict
-from labctl.operations.progress import print_progress, waiting_for_engine
+from labctl.operations.progress import waiting, waiting_for_engine
 from labctl.operations.start import start_nodes
 from labctl.runtimes.base import DOWN, PAUSED, UP, wait_until
 from labctl.runtimes.java.choice import apply_choices, runtime_for
@@ -42,8 +43,11 @@ def up(
     """
     folder = lab_folder(name)
     with locked(folder, "up"):
-        local = traits(spec.runtime).local
-        existing = plans.load(folder) if local else find_topology(name, folder)
+        if traits(spec.runtime).local:
+            existing = plans.load(folder)
+        else:
+            with waiting(console, Text("docker.looking")):
+                existing = find_topology(name, folder)
         if existing is not None:
             lab = OpenLab.at(existing, folder, console)
             lab.down_marker.unlink(missing_ok=True)  # of a `down` that was killed
@@ -178,15 +182,21 @@ def _choose_runtime(spec: LabSpec, console: Console) -> str:
     """Return the requested runtime, else Docker if it works, else processes."""
     if spec.runtime and (traits(spec.runtime).local or spec.runtime == "kubernetes"):
         return spec.runtime
-    from labctl.runtimes.docker import engine
+    from labctl.runtimes.docker import engine, image
 
     try:
-        with contextlib.closing(engine.connect()) as client:
-            print_progress(engine.ready(client), console)
+        with waiting(console, Text("docker.looking")):
+            client = engine.connect()
+        with contextlib.closing(client):
+            chosen = image.chosen_image()
+            steps = image.ready(client, chosen, is_optional=not spec.runtime)
+            print_progress(steps, console)
     except LabError as error:
-        if spec.runtime in plans.CONTAINERS:
+        if spec.runtime in plans.CONTAINERS or error.code == USAGE:
             raise
         console.print(Text("up.processes", {"why": error.message}))
+        if error.message.key.startswith("pull."):
+            console.print(Text("pull.later", error.message.params))
         return "process"
     return spec.runtime or "docker"
 

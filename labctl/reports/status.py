@@ -19,6 +19,7 @@ from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import (
     NodeView,
     connect_text,
+    mixed_code_text,
     select_sids,
     status_of,
     verdict_text,
@@ -57,6 +58,8 @@ class StatusReport(Result):
         console.show(_table(self.lab, shown_views, self.active))
         for remark in _remarks(self.lab, shown_views):
             console.print(remark)
+        if mixed := mixed_code_text(self.lab.topology, self.views):
+            console.print(mixed)
         if disk_message := self.lab.full_disk(self.views):
             console.print(disk_message)
         stepping = [v.node.sid for v in self.views if v.answer and v.answer.stepping]

@@ -27,6 +27,7 @@ class NodeRun(NamedTuple):
     started: str = ""  # tells apart the runs that labctl did not give a nonce
     is_removed: bool = False  # its container or pod does not exist
     is_disconnected: bool = False  # its container runs, but not on the lab's network
+    code: str = ""  # equal for Python servers that run the same source; "" if unknown
 
 
 class Sighting(NamedTuple):
@@ -89,6 +90,10 @@ class Runtime(Protocol):
 
     def configure(self, sid: int) -> None:
         """Rewrite one node's files with the current members."""
+
+    def update_code(self) -> Iterator[Text]:
+        """Make the nodes that start next run the current source; yield progress."""
+        yield from ()  # a process reads it when it starts
 
     def prepare_starts(self, sids: Sequence[int]) -> None:
         """Do in advance, side by side, whatever starting these nodes allows."""

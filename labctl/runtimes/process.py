@@ -20,6 +20,7 @@ from labctl.errors import ENVIRONMENT, USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, PAUSED, UP, Impairments, NodeRun, Signal
 from labctl.runtimes.local import LocalFiles
+from labctl.runtimes.source import source_digest
 from labctl.shipped import our_environment, python
 from labctl.system.atomic import write_atomically
 from labctl.system.ownership import is_same_folder
@@ -86,7 +87,8 @@ class ProcessRuntime(LocalFiles):
         folder = self.node_folder(sid)
         boot = os.urandom(4).hex()
         variables = our_environment() | lab_environment(self.folder, sid) | {BOOT: boot}
-        self._write_run_file(sid, 0, boot)  # first, so that we cannot lose track of it
+        run = NodeRun(UP, boot, code=source_digest())
+        self._write_run_file(sid, run)  # first, so that we cannot lose track of it
         try:
             child = self._launcher_of(sid)(folder, variables)
         except OSError as error:
@@ -94,7 +96,7 @@ class ProcessRuntime(LocalFiles):
                 "node.unstartable", ENVIRONMENT, sid=sid, why=error
             ) from error
         self.children[sid] = child
-        self._write_run_file(sid, child.pid, boot)
+        self._write_run_file(sid, run._replace(pid=child.pid))
 
     def _launcher_of(self, sid: int) -> Launcher:
         if sid not in self.topology.java:
@@ -124,9 +126,9 @@ class ProcessRuntime(LocalFiles):
 
     def process_state(self, sid: int) -> NodeRun:
         """Return the state of the node's process, whoever started it."""
-        pid, boot = self._read_run_file(sid)
+        pid, boot, source = self._read_run_file(sid)
         if pid and self._is_node(pid, sid):
-            return NodeRun(_condition(pid), boot, pid)
+            return NodeRun(_condition(pid), boot, pid, code=source)
         owner = self._last_owner(sid)
         events = self.node_folder(sid) / "events.jsonl"
         if owner not in (0, pid) and table.has_open(owner, events):
@@ -145,24 +147,25 @@ class ProcessRuntime(LocalFiles):
         except (OSError, IndexError, ValueError):
             return 0
 
-    def _read_run_file(self, sid: int) -> tuple[int, str]:
-        """Return the pid and nonce saved at the node's last start, if readable."""
+    def _read_run_file(self, sid: int) -> tuple[int, str, str]:
+        """Return the pid, nonce and code of the node's last start, if readable."""
         pid = 0
-        boot = ""
+        boot = code = ""
         try:
             text = (self.node_folder(sid) / "run.json").read_text(encoding="ascii")
             document = json.loads(text)
             pid = int(document["pid"])
             boot = str(document["boot"])
+            code = str(document.get("code", "an earlier release"))
         except FileNotFoundError:
-            return 0, ""  # it was never started
+            return 0, "", ""  # it was never started
         except (OSError, ValueError, KeyError, TypeError):
             pass
-        return pid or self._find_pid(sid, boot), boot
+        return pid or self._find_pid(sid, boot), boot, code
 
-    def _write_run_file(self, sid: int, pid: int, boot: str) -> None:
-        run = json.dumps({"pid": pid, "boot": boot})
-        write_atomically(self.node_folder(sid) / "run.json", run.encode())
+    def _write_run_file(self, sid: int, run: NodeRun) -> None:
+        text = json.dumps({"pid": run.pid, "boot": run.boot, "code": run.code})
+        write_atomically(self.node_folder(sid) / "run.json", text.encode())
 
     def _find_pid(self, sid: int, boot: str) -> int:
         """Find a process by its nonce, if labctl was killed before saving the pid.

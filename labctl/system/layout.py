@@ -43,7 +43,7 @@ SERVER_DATA = _any_of(
 LAB = Layout(
     files=_any_of(
         r"lab\.jsonl?|faults\.json|clock\.jsonl|load\.log|forwarding\.pid",
-        r"token|web-token|owner|ending|archived|pending|stepping|tracing|wire",
+        r"token|web-token|owner|ending|archived|pending|stepping|tracing|wire|image-name",
         _CLIENT,
         _HISTORY,
         r"sim/(script\.json|still\.json|key|busy|\d+\.snapshot|backup/\d+)",

@@ -2,6 +2,7 @@
 
 import os
 import shutil
+import subprocess
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -59,3 +60,30 @@ def with_plugins(folder: Path, *plugins: str) -> dict[str, str]:
     for plugin in plugins:
         (folder / "cli-plugins" / plugin).symlink_to(installed(plugin) / plugin)
     return {**os.environ, "DOCKER_CONFIG": str(folder), "DOCKER_HOST": endpoint()}
+
+
+def copy_tag(cli):
+    """Return the tag of an edited copy's image, which no other test uses."""
+    return f"quorumlab/node:0.0.{cli.base_port}"
+
+
+def use_edited_copy(cli, folder):
+    """Copy the source so that it has no image; return its rules file and its labctl."""
+    for package in ("labctl", "node", "simulator"):
+        shutil.copytree(ROOT / package, folder / package)
+    shutil.copy(ROOT / "Dockerfile", folder)
+    config = folder / "labctl/config/config_files.py"
+    config.write_text(f"{config.read_text()}\nIMAGE = {copy_tag(cli)!r}\n")
+    rules = folder / "node/rules.py"
+    rules.write_text(f"{rules.read_text()}# {os.urandom(8).hex()}\n")
+
+    def labctl(*args, code=0):
+        result = subprocess.run(
+            [sys.executable, "-m", "labctl", *args],
+            env={**cli.environment, "PYTHONPATH": str(folder)},
+            cwd=folder, capture_output=True, text=True, check=False,
+        )  # fmt: skip
+        assert result.returncode == code, result.stdout + result.stderr
+        return result.stdout + result.stderr
+
+    return rules, labctl

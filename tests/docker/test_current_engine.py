@@ -5,6 +5,7 @@ from shutil import which
 
 import pytest
 
+from labctl.config.config_files import IMAGE
 from tests.docker.own_engine import machine_lock
 from tests.docs.shell import clean_environment, run
 from tools.harness.pages import ROOT
@@ -36,9 +37,20 @@ def test_engine_is_current_and_uses_the_containerd_image_store():
         ["tests/e2e/test_up_kill_start_docker.py", "tests/e2e/test_real_faults.py"],
         ["tests/e2e/test_leftovers_docker.py"],
         ["tests/docker/test_compose.py"],
+        ["tests/docker/test_lab_image.py", "tests/docker/test_pull.py", "-knot socket"],
     ],
-    ids=["lab", "prune", "compose"],
+    ids=["lab", "prune", "compose", "image"],
 )
 def test_container_tests_pass_on_a_current_engine(paths):
     output = run_with_current_engine(sys.executable, "-m", "pytest", "-q", *paths)
     assert " passed" in output
+
+
+@pytest.mark.parametrize(("setting", "builder"), [("", "BuildKit"), ("0", "classic")])
+def test_first_up_uses_buildkit_unless_it_is_turned_off(setting, builder, tmp_path):
+    script = f"""
+        export DOCKER_BUILDKIT={setting} LABCTL_HOME={tmp_path}
+        {sys.executable} -m labctl up --runtime docker && docker history {IMAGE}
+    """
+    output = run_with_current_engine("sh", "-c", script)
+    assert ("buildkit.dockerfile" in output) == (builder == "BuildKit")

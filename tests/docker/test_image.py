@@ -9,7 +9,8 @@ import pytest
 import yaml
 
 from labctl.execution.sandbox import Sandbox
-from labctl.runtimes.docker.build_context import build_context, build_wheel, digest
+from labctl.runtimes import source
+from labctl.runtimes.docker.build_context import build_context, build_wheel
 from node import VERSION
 from node.config import load_config
 from node.image.__main__ import prepare
@@ -69,7 +70,20 @@ def test_build_context_is_sufficient_for_an_offline_build():
     assert "node/__main__.py" in files
     assert [name for name in files if name.startswith("wheels/h11-")]
     assert "node/image/pinned.txt" in files
-    assert digest(build_context()) == digest(build_context())
+
+
+def test_digest_depends_on_the_source_and_not_on_the_installation(
+    tmp_path, monkeypatch
+):
+    original = source.source_digest()
+    for name, content in source.source_files().items():
+        (tmp_path / name).parent.mkdir(parents=True, exist_ok=True)
+        (tmp_path / name).write_bytes(content.replace(b"\n", b"\r\n"))
+    (tmp_path / "node/.#rules.py").touch()
+    monkeypatch.setattr(source, "SHIPPED", tmp_path)
+    assert source.source_digest() == original
+    (tmp_path / "node/rules.py").write_text("")
+    assert source.source_digest() != original
 
 
 def test_image_declares_its_version_and_pins_dependency_hashes():
@@ -114,7 +128,8 @@ def test_an_image_without_h11_is_refused_with_the_cause():
     source_files = {name: text for name, text in files.items() if "wheels/" not in name}
     build_result = engine.build_image(source_files, "quorumlab-test:bare")
     assert build_result.returncode != 0
-    assert b"quorumlab: h11 is missing: put it into wheels/" in build_result.stdout
+    output = build_result.stdout + build_result.stderr
+    assert b"quorumlab: h11 is missing: put it into wheels/" in output
 
 
 def test_compose_file_uses_only_keys_that_compose_1_29_supports():

@@ -87,6 +87,7 @@ groups:
   snapshot: ["curl -H *"]
   container_faults: ["labctl * --real", "labctl limit *"]
   image_build: ["docker build -t quorumlab:*"]
+  image_offline: ["docker save *", "docker load *"]
   grader: [done]  # the loop over submissions
   image_tools: ["python3 -m node.image *", "nc *", "curl -f *", zkServer.sh status]
   compose: ["COMPOSE_PROJECT_NAME=* docker compose up"]

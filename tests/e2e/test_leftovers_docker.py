@@ -67,7 +67,7 @@ def test_prune_clears_networks_volumes_and_old_images(cli: Cli) -> None:
     import docker  # only where an engine is
 
     from labctl.runtimes.docker import labels
-    from labctl.runtimes.docker.engine import SOURCE_LABEL
+    from labctl.runtimes.docker.image import SOURCE_LABEL
     from labctl.runtimes.owner import lab_labels
 
     network_labels: Any = lab_labels(lab_name(cli), cli.home / "labs" / lab_name(cli))

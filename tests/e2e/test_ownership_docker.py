@@ -11,7 +11,7 @@ import pytest
 
 from labctl.config.config_files import IMAGE
 from labctl.lab import runs
-from labctl.runtimes.docker.engine import SOURCE_LABEL
+from labctl.runtimes.docker.image import SOURCE_LABEL
 from labctl.runtimes.docker.labels import old_images
 from tests.docker.engine import base_image
 from tests.e2e.test_leftovers import delete_lab_folder, lab_name, leftovers

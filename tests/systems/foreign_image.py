@@ -6,6 +6,7 @@
 import os
 import sys
 import tarfile
+from hashlib import sha256
 from pathlib import Path
 from tempfile import TemporaryDirectory
 
@@ -13,14 +14,15 @@ from labctl.config.topology import LabSpec
 from labctl.console.console import Console
 from labctl.operations.down import down
 from labctl.operations.up import up
-from labctl.runtimes.docker import engine
+from labctl.runtimes.docker import image
 from tools.harness.labs import labs
 
 
 def main(archive):
     with tarfile.open(archive) as tar:
         files = {entry.name: tar.extractfile(entry).read() for entry in tar}
-    engine.build_context = lambda: files
+    image.build_context = lambda: dict(files)
+    image.source_digest = lambda: sha256(Path(archive).read_bytes()).hexdigest()[:16]
     console = Console("en", plain=True)
     with TemporaryDirectory() as home:
         os.environ["LABCTL_HOME"] = home

@@ -20,11 +20,17 @@ LABCTL_STUDENT:
   en: The student's name when `--student` is not given.
   zh: 未指定 `--student` 时的学生姓名。
 LABCTL_IMAGE:
-  en: The image to run, instead of the one that `labctl` builds.
-  zh: 要运行的镜像，取代 `labctl` 自己构建的镜像。
+  en: The image to run, instead of the one that `labctl` builds. A lab on Docker keeps it; an empty value returns it to your source.
+  zh: 要运行的镜像，取代 `labctl` 自己构建的镜像。Docker 上的实验环境会记住它；设为空值则改回运行你的源码。
 BASE_IMAGE:
   en: The base image on which `labctl` builds its own.
   zh: "`labctl` 构建镜像时使用的基础镜像。"
+DOCKER_BUILDKIT:
+  en: With `0`, `labctl` builds its image without BuildKit.
+  zh: 设为 `0` 时，`labctl` 不用 BuildKit 构建镜像。
+TESTCONTAINERS_HOST_OVERRIDE:
+  en: Inside a container that mounts the engine's socket, the host on which the lab's ports are reached. The default is the container's gateway; Docker Desktop needs `host.docker.internal`.
+  zh: 在挂载了引擎套接字的容器里，通过哪个主机访问实验环境的端口。默认是该容器的网关；Docker Desktop 需要设为 `host.docker.internal`。
 DOCKER_HOST:
   en: The address of the Docker engine.
   zh: Docker 引擎的地址。

@@ -4,39 +4,24 @@ A container may have no access to a package registry. The node's dependencies ar
 Python and installed beside labctl, so they are taken from there.
 """
 
-import hashlib
 import io
 import tarfile
 import zipfile
 from collections.abc import Mapping
 from importlib.metadata import distribution
 
+from labctl.runtimes.source import source_files
 from labctl.shipped import SHIPPED
-
-_NODE_DIR = SHIPPED / "node"
 
 
 def build_context() -> dict[str, bytes]:
     """Return the build's files by path, from a checkout or an installed package."""
-    paths = {
-        path.relative_to(SHIPPED).as_posix(): path for path in _NODE_DIR.rglob("*.py")
-    }
-    paths["node/image/pinned.txt"] = _NODE_DIR / "image" / "pinned.txt"
-    paths["Dockerfile"] = SHIPPED / "Dockerfile"
-    paths |= {f"wheels/{w.name}": w for w in SHIPPED.glob("wheels/*.whl")}
-    files = {name: path.read_bytes() for name, path in paths.items()}
+    files = source_files()
+    for wheel in SHIPPED.glob("wheels/*.whl"):
+        files[f"wheels/{wheel.name}"] = wheel.read_bytes()
     file_name, content = build_wheel("h11")  # for the AdminServer, which injects faults
     files[f"wheels/{file_name}"] = content
     return dict(sorted(files.items()))
-
-
-def digest(files: Mapping[str, bytes]) -> str:
-    """Return a hash of everything that goes into the image."""
-    hasher = hashlib.sha256()
-    for name, content in files.items():
-        hasher.update(f"{name} {len(content)}\n".encode())
-        hasher.update(content)
-    return hasher.hexdigest()[:16]
 
 
 def pack(files: Mapping[str, bytes], owner: int = 0) -> bytes:

@@ -147,6 +147,10 @@ class ComposeRuntime(DockerRuntime):
         """Do nothing: only compose creates anything."""
         yield from ()
 
+    def update_code(self) -> Iterator[Text]:
+        """Do nothing: the compose file chooses the image."""
+        yield from ()
+
     def prepare_starts(self, sids: Sequence[int]) -> None:
         """Raise LabError if one of these nodes has no container."""
         if missing := tuple(sid for sid in sids if not self._container(sid)):

@@ -35,13 +35,8 @@ from labctl.runtimes.base import (
 )
 from labctl.runtimes.docker import engine_events, freezing, holding, impairment
 from labctl.runtimes.docker.build_context import pack
-from labctl.runtimes.docker.engine import (
-    SOURCE_LABEL,
-    call,
-    find,
-    ready,
-    run_once,
-)
+from labctl.runtimes.docker.engine import call, find, run_once
+from labctl.runtimes.docker.image import SOURCE_LABEL, ready
 from labctl.runtimes.docker.labels import (
     description,
     guests,
@@ -50,7 +45,11 @@ from labctl.runtimes.docker.labels import (
     renamed_container,
     resources,
 )
-from labctl.runtimes.docker.output import EVENTS_LABEL, ContainerOutput
+from labctl.runtimes.docker.output import (
+    CHOSEN_IMAGE_FILE,
+    EVENTS_LABEL,
+    ContainerOutput,
+)
 from labctl.runtimes.java import container as java
 from labctl.runtimes.java.distribution import is_image
 from labctl.runtimes.owner import (
@@ -95,14 +94,25 @@ class DockerRuntime(ContainerOutput):
 
     def create(self) -> Iterator[Text]:
         """Build the image on first use, create the network, and write the configs."""
-        self.image = yield from ready(self.client)
-        self._is_image_current = True
+        yield from self.update_code()
+        self._is_image_current = not self._chosen_image()
         self._ensure_network()
         for sid in self.topology.sids:
             if not (self.topology.dynamic and self._container_by_name(sid)):
                 self.configure(sid)
         if (host := self.topology.nodes[0].host) != LOOPBACK:
             yield Text("docker.remote", {"host": host})
+
+    def update_code(self) -> Iterator[Text]:
+        """Build an image of the current source, unless the user chose an image."""
+        if self.image:
+            return
+        chosen = self._chosen_image()
+        self.image = yield from ready(self.client, chosen)
+        if chosen:
+            write_atomically(self.folder / CHOSEN_IMAGE_FILE, chosen.encode())
+        else:
+            (self.folder / CHOSEN_IMAGE_FILE).unlink(missing_ok=True)
 
     def configure(self, sid: int) -> None:
         """Write a node's zoo.cfg; remove its container, whose members may be stale."""
@@ -227,6 +237,7 @@ class DockerRuntime(ContainerOutput):
             condition=PAUSED if is_frozen or container.status == "paused" else UP,
             pid=int(state["Pid"]),
             is_disconnected=self._is_disconnected(container),
+            code=container.labels.get(SOURCE_LABEL) or container.attrs["Image"],
         )
 
     def sightings(self) -> dict[int, list[Sighting]]:
@@ -295,9 +306,10 @@ class DockerRuntime(ContainerOutput):
 
     def _run_once(self, entrypoint: list[str], **options: Any) -> bytes:
         """Run a command in a temporary container of our image."""
-        image = self.image or config_files.IMAGE
+        if not find(self.client.images.get, self._image_name()):  # after an upgrade
+            list(self.update_code())
         options |= {"entrypoint": entrypoint, "labels": self.labels}
-        return call(run_once, self.client, image, **options)
+        return call(run_once, self.client, self._image_name(), **options)
 
     def _ensure_network(self) -> None:
         """Create the lab's network if it is missing, labelled with the topology."""
@@ -331,7 +343,7 @@ class DockerRuntime(ContainerOutput):
         }
         api = self.client.api
         network: Any = {self.prefix: api.create_endpoint_config(aliases=[f"n{sid}"])}
-        image = self.image or config_files.IMAGE
+        image = self._image_name()
         binds = [f"{volume}:/data:rw"]
         options: dict[str, Any] = {"entrypoint": list(entrypoint)} if entrypoint else {}
         if sid in self.topology.java:
@@ -397,8 +409,6 @@ class DockerRuntime(ContainerOutput):
             return
         if not self._is_ours(old, sid):
             raise _name_taken_error("container", old)
-        if SOURCE_LABEL in old.labels:  # not an image of Apache's server
-            self.image = self.image or str(old.attrs["Image"])
         # A container that never started may not have received its files.
         if self.topology.dynamic and old.status != "created":
             files = call(lambda: b"".join(old.get_archive("/conf")[0]))

@@ -1,13 +1,13 @@
-"""Connect to the Docker engine, and build the node image if it is missing.
+"""Connect to the Docker engine, and translate its errors.
 
 The docker SDK is slow to import, so code outside `runtimes/` imports this lazily.
 """
 
-import io
 import os
 import re
-from collections.abc import Callable, Generator, Iterator, Mapping
-from textwrap import shorten
+from collections.abc import Callable, Mapping
+from contextlib import closing, suppress
+from pathlib import Path
 from typing import Any, ParamSpec, TypeVar
 from urllib.parse import urlsplit
 
@@ -17,25 +17,17 @@ import requests
 from docker import DockerClient
 from docker.context import ContextAPI
 from docker.context.config import get_current_context_name
-from docker.models.images import Image
 from docker.utils import kwargs_from_env
 
-from labctl.config.config_files import IMAGE
 from labctl.errors import CONFLICT, ENVIRONMENT, LabError, root_cause_text
-from labctl.i18n.text import Text
-from labctl.runtimes.docker.build_context import build_context, digest, pack
 from labctl.runtimes.docker.credentials import tolerate_broken_helpers
 from labctl.system.ports import LOOPBACK
 
 P = ParamSpec("P")
 T = TypeVar("T")
 
-SOURCE_LABEL = "quorumlab.source"  # label: the digest of what was built
-OUR_TAG = re.compile(r"quorumlab/node:\d+\.\d+\.\d+")
 _TIMEOUT_S = 20
-_LOCAL_BASE = "quorumlab-base:local"  # .ci/docker-base makes it without a registry
 _HTTP_CONFLICT = 409
-_BUILD_LINE_MAX = 60
 # Engine messages, in lower case -> our text for each.
 _KNOWN_ERRORS: Mapping[str, str] = {
     "address pool": "docker.no-subnet",
@@ -68,9 +60,41 @@ def connect(url: str = "") -> DockerClient:
 def address() -> str:
     """Return the host on which published container ports are reachable."""
     url = urlsplit(endpoint())
-    if url.scheme in ("unix", "npipe") or url.hostname in (None, "localhost"):
+    if url.scheme == "unix":
+        return _host_of_own_container() or LOOPBACK
+    if url.scheme == "npipe" or url.hostname in (None, "localhost"):
         return LOOPBACK
     return str(url.hostname)
+
+
+def _host_of_own_container() -> str:
+    """Return the engine's address if we run in one of its containers, else "".
+
+    As in testcontainers, that is the gateway, unless its variable says otherwise. An
+    engine that runs inside our container does not know it, and shares our loopback.
+    """
+    if not Path("/.dockerenv").exists():
+        return ""
+    if override := os.environ.get("TESTCONTAINERS_HOST_OVERRIDE"):
+        return LOOPBACK if override == "localhost" else override
+    mounts = Path("/proc/self/mountinfo").read_text("utf-8", "replace")
+    own_id = re.search(r"/([0-9a-f]{64})/hostname /etc/hostname ", mounts)
+    if own_id is None:
+        return ""
+    with suppress(LabError), closing(connect()) as client:
+        settings = call(client.containers.get, own_id[1]).attrs["NetworkSettings"]
+        for network in settings["Networks"].values():
+            if network["Gateway"]:  # the host's own network has none
+                return str(network["Gateway"])
+    return ""
+
+
+def published_ports() -> set[int]:
+    """Return the ports that containers occupy on the engine's host."""
+    with closing(connect()) as client:
+        containers = call(client.api.containers)
+    mappings = [port for entry in containers for port in entry["Ports"] or ()]
+    return {port["PublicPort"] for port in mappings if "PublicPort" in port}
 
 
 def endpoint() -> str:
@@ -151,77 +175,3 @@ def _as_lab_error(error: Exception) -> LabError:
 def _no_engine_error(error: Exception) -> LabError:
     reason = root_cause_text(error)
     return LabError.of("docker.no-engine", ENVIRONMENT, hint="docker.hint", why=reason)
-
-
-def short_tags(image: Image) -> list[str]:
-    """Return an image's tags as Docker writes them; Podman adds a registry."""
-    return [re.sub(r"^(docker\.io|localhost)/", "", tag) for tag in image.tags]
-
-
-def is_built_by_labctl(image: Image) -> bool:
-    """Return whether an image with our label is ours, and not a user's built on it.
-
-    One that has lost our tag is known by its last build step, which set the label.
-    """
-    if any(map(OUR_TAG.fullmatch, short_tags(image))):
-        return True
-    return SOURCE_LABEL in call(image.history)[0]["CreatedBy"]
-
-
-def ready(client: DockerClient) -> Generator[Text, None, str]:
-    """Make sure that our image exists; yield progress, and return its id.
-
-    It is rebuilt whenever its inputs change. The previous image may belong to another
-    checkout, so it is left for `labctl prune`.
-    """
-    context = build_context()
-    filters: Any = {"label": f"{SOURCE_LABEL}={digest(context)}"}
-    for image in filter(is_built_by_labctl, call(client.images.list, filters=filters)):
-        if IMAGE not in short_tags(image):
-            call(image.tag, *IMAGE.split(":"))
-        return str(image.id)
-    yield Text("docker.building", {"image": IMAGE})
-    for step in _build(client, context):
-        yield Text("docker.step", {"step": step})
-    yield Text("docker.built", {"image": IMAGE})
-    built_images = filter(is_built_by_labctl, call(client.images.list, filters=filters))
-    return next((str(image.id) for image in built_images), IMAGE)
-
-
-def _build(client: DockerClient, context: Mapping[str, bytes]) -> Iterator[str]:
-    """Build the image from the project's Dockerfile; yield each step as it runs."""
-    base = _base_image(client)
-    output = ""
-    try:
-        messages = client.api.build(
-            fileobj=io.BytesIO(pack(context)),
-            custom_context=True,
-            tag=IMAGE,
-            buildargs={"BASE_IMAGE": base} if base else {},
-            labels={SOURCE_LABEL: digest(context)},
-            rm=True,
-            forcerm=True,  # a step that fails leaves no container either
-            decode=True,
-        )
-        for message in messages:
-            if "error" in message:
-                is_ours = output.startswith("quorumlab: ")  # the step explains itself
-                raise _build_error(output if is_ours else str(message["error"]))
-            line = str(message.get("stream", "")).strip()
-            if line.startswith("Step"):
-                yield shorten(line, _BUILD_LINE_MAX, placeholder=" …")  # RUN: a script
-            elif line:
-                output = line
-    except (docker.errors.DockerException, OSError) as error:
-        raise _build_error(root_cause_text(error)) from error
-
-
-def _base_image(client: DockerClient) -> str:
-    """Return $BASE_IMAGE, else the local base image if it exists, else ""."""
-    if override := os.environ.get("BASE_IMAGE", ""):
-        return override
-    return _LOCAL_BASE if find(client.images.get, _LOCAL_BASE) else ""
-
-
-def _build_error(why: str) -> LabError:
-    return LabError.of("docker.no-image", ENVIRONMENT, why=why.strip())

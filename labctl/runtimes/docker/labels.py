@@ -11,11 +11,10 @@ from docker.models.resource import Model
 from labctl.config.config_files import IMAGE
 from labctl.errors import CONFLICT, LabError
 from labctl.runtimes.base import Resource
-from labctl.runtimes.docker.engine import (
+from labctl.runtimes.docker.engine import call, find
+from labctl.runtimes.docker.image import (
     OUR_TAG,
     SOURCE_LABEL,
-    call,
-    find,
     is_built_by_labctl,
     short_tags,
 )

@@ -27,10 +27,12 @@ from labctl.runtimes.docker.engine import (
     find,
 )
 from labctl.runtimes.docker.event_copy import CopyingTail, EventCopy
+from labctl.runtimes.docker.image import chosen_image
 from labctl.runtimes.remote import Output, RemoteFiles, lines_of
 from labctl.system.atomic import append_lines, write_atomically
 
 EVENTS_LABEL = "quorumlab.events"  # the container's server writes them to its volume
+CHOSEN_IMAGE_FILE = "image-name"  # in the lab's folder
 _ROUNDING_S = 2e-6  # a timestamp has nanoseconds, of which Python keeps microseconds
 
 
@@ -40,7 +42,7 @@ class ContainerOutput(RemoteFiles):
     def __init__(self, topology: Topology, folder: Path) -> None:
         self.client = connect(topology.engine)
         super().__init__(topology, folder)
-        self.image = ""  # "": the one that the node ran before
+        self.image = ""  # the id of the image for new servers, once it is ready
         self._copies: dict[int, EventCopy] = {}
 
     def write_config(self, sid: int) -> None:
@@ -88,7 +90,7 @@ class ContainerOutput(RemoteFiles):
         volume = None if container else find(self.client.volumes.get, self._volume(sid))
         if volume is None:
             return
-        image = self.image or config_files.IMAGE
+        image = self._image_name()
         options: Any = {"labels": self.labels, "volumes": [f"{volume.name}:/data:ro"]}
         if reader := find(self.client.containers.create, image, **options):
             try:
@@ -104,6 +106,14 @@ class ContainerOutput(RemoteFiles):
         lines = lines_of(call(lambda: container.logs(tail=50)))
         texts = [line.strip() for line in lines if line and not line.startswith("{")]
         return texts[-1] if texts else ""
+
+    def _chosen_image(self) -> str:
+        """Return the image that the user chose, now or at an earlier start."""
+        path = self.folder / CHOSEN_IMAGE_FILE
+        return chosen_image(path.read_text("utf-8") if path.exists() else "")
+
+    def _image_name(self) -> str:
+        return self.image or self._chosen_image() or config_files.IMAGE
 
     def _is_held(self, sid: int) -> bool:
         return holding.marker(self.node_folder(sid)).exists()

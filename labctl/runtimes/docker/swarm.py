@@ -30,14 +30,13 @@ from docker.types import (
 )
 
 from labctl.config import config_files
-from labctl.config.config_files import IMAGE
 from labctl.config.fault_ledger import environment as lab_environment
 from labctl.config.topology import Topology
 from labctl.errors import ENVIRONMENT, LabError
 from labctl.i18n.text import Text
 from labctl.runtimes.base import DOWN, PAUSED, UP, LineTail, NodeRun, wait_until
 from labctl.runtimes.docker.containers import DockerRuntime
-from labctl.runtimes.docker.engine import address, call, connect, find, ready
+from labctl.runtimes.docker.engine import address, call, connect, find
 from labctl.runtimes.docker.labels import labels_of
 from labctl.runtimes.docker.output import follow
 from labctl.runtimes.owner import NODE
@@ -85,7 +84,7 @@ class SwarmRuntime(DockerRuntime):
     def create(self) -> Iterator[Text]:
         """Build the image on first use, create the network, and write the configs."""
         available_hosts(self.client)  # or say that there is no swarm
-        self.image = yield from ready(self.client)
+        yield from self.update_code()
         self._ensure_network()
         for sid in self.topology.sids:
             config_files.write_container_config(self.folder, self.topology, sid)
@@ -149,7 +148,8 @@ class SwarmRuntime(DockerRuntime):
                 container = self._container_of(task)
                 paused = container is not None and container.status == "paused"
                 pid = _container_status(task).get("PID") or 0
-                return NodeRun(PAUSED if paused else UP, str(task["ID"]), int(pid))
+                run = NodeRun(PAUSED if paused else UP, str(task["ID"]), int(pid))
+                return run._replace(code=task["Spec"]["ContainerSpec"]["Image"])
         statuses = map(_container_status, tasks)
         exit_codes = [status["ExitCode"] for status in statuses if "ExitCode" in status]
         return NodeRun(DOWN, exit_code=exit_codes[0] if exit_codes else None)
@@ -206,9 +206,10 @@ class SwarmRuntime(DockerRuntime):
             member.client: (2181, "tcp", "host"),
             member.admin: (8080, "tcp", "host"),
         }
-        unused = [Mount(path, None, "tmpfs") for path in self._unused_volumes(IMAGE)]
+        image = self._image_id()
+        unused = [Mount(path, None, "tmpfs") for path in self._unused_volumes(image)]
         self.client.services.create(  # type: ignore[no-untyped-call]  # in types-docker
-            self._image_id(),
+            image,
             name=name,
             hostname=f"n{sid}",
             labels=labels,
@@ -228,7 +229,7 @@ class SwarmRuntime(DockerRuntime):
 
     def _image_id(self) -> str:
         """Return the image's id, since using its name makes hosts query a registry."""
-        return str(call(self.client.images.get, IMAGE).id)
+        return str(call(self.client.images.get, self._image_name()).id)
 
     def _config_reference(self, sid: int) -> ConfigReference:
         """Return the immutable swarm config object that holds the node's zoo.cfg."""

@@ -10,11 +10,11 @@ from rich.console import Console as RichConsole
 
 from labctl.console.console import Console
 from labctl.console.line import PROTOCOL, STORY
-from labctl.errors import ENVIRONMENT, TIMED_OUT, LabError
+from labctl.console.progress import print_progress
+from labctl.errors import TIMED_OUT
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.catalog import FOLDER
 from labctl.i18n.text import Text
-from labctl.operations.progress import print_progress
 
 
 def outputs(*commands):
@@ -111,26 +111,17 @@ def test_chinese_output_says_server_or_znode():
     assert [text for text in texts if "节点" in text] == []
 
 
-def build_steps(*, fails):
+def build_steps():
     yield Text("docker.building", {"image": "lab"})
-    yield Text("docker.step", {"step": "Step 1/2 : FROM base"})
-    if fails:
-        raise LabError.of("docker.no-image", ENVIRONMENT, why="no base")
+    yield Text("docker.step", {"step": "1/2 FROM"})
     yield Text("docker.built", {"image": "lab"})
 
 
 @pytest.mark.parametrize(("level", "line_count"), [(STORY, 1), (PROTOCOL, 3)])
 def test_image_build_is_one_line_unless_verbose(level, line_count):
     out = io.StringIO()
-    print_progress(build_steps(fails=False), Console("en", level, out=out))
+    print_progress(build_steps(), Console("en", level, out=out))
     assert len(out.getvalue().splitlines()) == line_count
-
-
-def test_failed_image_build_shows_its_steps():
-    out = io.StringIO()
-    with pytest.raises(LabError):
-        print_progress(build_steps(fails=True), Console("en", out=out))
-    assert "Step 1/2 : FROM base" in out.getvalue()
 
 
 def test_why_shows_the_data_that_the_election_compared():

@@ -225,7 +225,8 @@ def test_node_is_found_by_boot_id_if_its_pid_was_never_written(
     try:
         record.write_text(json.dumps({**run_file, "pid": 0}))
         other = ProcessRuntime(lab, tmp_path)
-        assert other.process_state(1) == NodeRun(UP, run_file["boot"], child.pid)
+        expected = NodeRun(UP, run_file["boot"], child.pid, code=run_file["code"])
+        assert other.process_state(1) == expected
         record.write_text(json.dumps({"pid": 0, "boot": "of-another"}))
         run = other.process_state(1)  # it now counts as started by hand
         assert (run.pid, run.boot) == (child.pid, "")

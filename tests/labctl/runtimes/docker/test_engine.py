@@ -14,7 +14,7 @@ from labctl.errors import CONFLICT, ENVIRONMENT, LabError
 from labctl.i18n.text import LANGUAGES, Text
 from labctl.i18n.text import text as put
 from labctl.runtimes.docker import containers as runtimes
-from labctl.runtimes.docker.engine import address, call, connect, find, ready
+from labctl.runtimes.docker.engine import address, call, connect, find
 
 HOLDER_ID = "4f2a" * 16
 NAME_IN_USE_ERROR = (
@@ -155,26 +155,3 @@ def test_unknown_docker_context_is_an_error(
     with pytest.raises(LabError) as caught:
         connect()
     assert "nosuch" in text(caught.value.message, "en")
-
-
-def test_image_build_prints_one_short_line_per_step(
-    monkeypatch: pytest.MonkeyPatch,
-) -> None:
-    monkeypatch.setenv("BASE_IMAGE", "python:3.13-slim")
-    script = "Step 2/2 : RUN if python3 -m pip --version; then " + "install; " * 99
-    messages = [
-        "Step 1/2 : WORKDIR /opt",
-        " ---> 4f2a",
-        script,
-        "Successfully built 4f2a",
-    ]
-    client: Any = SimpleNamespace(
-        images=SimpleNamespace(list=lambda **_: []),
-        api=SimpleNamespace(build=lambda **_: [{"stream": line} for line in messages]),
-    )
-    lines = [text(phrase, "en").strip() for phrase in ready(client)]
-    assert lines[1] == "Step 1/2 : WORKDIR /opt"
-    assert lines[2].startswith("Step 2/2 : RUN if python3")
-    assert lines[2].endswith(" …")
-    assert len(lines[2]) <= 60
-    assert len(lines) == 4

@@ -1,0 +1,37 @@
+"""Show the progress of a download or a build."""
+
+from collections.abc import Iterable
+from typing import cast
+
+from labctl.console.console import Console
+from labctl.console.line import PROTOCOL, WIRE
+from labctl.i18n.text import Text
+
+_UPDATES = ("pull.connecting", "pull.progress", "docker.progress")
+_DETAILS = ("docker.step", "docker.built")
+_LOG_INTERVAL_S = 10
+
+
+def print_progress(steps: Iterable[Text], console: Console) -> None:
+    """Print each step; those of the Dockerfile only with `-v`.
+
+    On a terminal an update overwrites the last one; a pipe gets one now and then.
+    """
+    is_verbose = console.level in (PROTOCOL, WIRE)
+    logged_s = 0
+    try:
+        for step in steps:
+            if step.key in _UPDATES:
+                console.progress(step)
+                seconds = cast(int, step.params["seconds"])
+                logged_s = min(logged_s, seconds)  # a build counts from 0 again
+                if console.shows_progress or seconds < logged_s + _LOG_INTERVAL_S:
+                    continue
+                logged_s = seconds
+            elif step.key in _DETAILS and not is_verbose:
+                continue
+            console.progress(None)
+            console.print(step)
+            console.pipe.flush()
+    finally:
+        console.progress(None)

@@ -1,0 +1,49 @@
+# Run by the Dockerfile: prepares everything in the image except the node's source.
+set -e
+cd /opt/quorumlab
+fail() { echo "quorumlab: $*"; exit 1; }
+python3 -c 'import sys; sys.exit(sys.version_info < (3, 11))' ||
+  fail "the base image has no Python 3.11 or newer"
+
+# The protocols need only the standard library. h11 serves the AdminServer, and is
+# required; uvloop adds speed, and is not worth a long download. Each comes from wheels/,
+# where labctl puts its own h11, or else from a package index, as pinned.txt pins it.
+unpack() {
+  for wheel in "$@"; do
+    if [ -f "$wheel" ]; then python3 -m zipfile -e "$wheel" lib; fi
+  done
+}
+pip_install() {
+  timeout 30 python3 -m pip install --quiet --no-cache-dir --no-deps --no-compile \
+    --disable-pip-version-check --retries 0 --timeout 10 --root-user-action=ignore \
+    --only-binary :all: --target lib "$@"
+}
+if python3 -c 'import pip' 2>/dev/null; then
+  unpack wheels/h11-*.whl
+  if ls wheels/uvloop-* >/dev/null 2>&1; then  # pip knows whether it fits this Python
+    pip_install --no-index --find-links wheels uvloop || true
+  fi
+  for name in h11 uvloop; do
+    grep "^$name==" wheels/pinned.txt >wheels/one.txt
+    [ -d lib/$name ] || pip_install --require-hashes -r wheels/one.txt ||
+      echo "going on without $name"
+  done
+  # A server installs nothing. A pip that belongs to the system refuses to go.
+  python3 -m pip uninstall --quiet --yes --root-user-action=ignore pip || true
+else
+  unpack wheels/*.whl
+fi
+rm -rf wheels "$(dirname "$(python3 -c 'import os; print(os.__file__)')")/ensurepip"
+[ -d lib/h11 ] || python3 -c 'import h11' 2>/dev/null ||
+  fail "h11 is missing: put it into wheels/ (pip download -d wheels -r node/image/pinned.txt)"
+
+mkdir -p /data /datalog /conf /logs /bitnami/zookeeper /opt/bitnami/zookeeper
+chown 1000:1000 /data /datalog /conf /logs /bitnami/zookeeper
+
+# Stand-ins for what health checks call in the official image, and in Bitnami's.
+ln -s /usr/local/bin /opt/bitnami/zookeeper/bin
+for tool in zkServer.sh zkCli.sh nc curl wget; do
+  command -v $tool >/dev/null && continue
+  printf '#!/bin/sh\nexec python3 -m node.image.tools %s "$@"\n' $tool >/usr/local/bin/$tool
+  chmod 755 /usr/local/bin/$tool
+done
