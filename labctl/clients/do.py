@@ -23,7 +23,7 @@ from labctl.clients.endpoints import (
     TIMEOUT_S,
     nodes_to_try,
     record_result,
-    run_command,
+    run_and_record,
     run_in_session,
     select_nodes,
 )
@@ -34,6 +34,7 @@ from labctl.clients.execute import (
     zxid_text,
 )
 from labctl.clients.grammar import Command, as_lines, parse_command
+from labctl.clients.history import Event
 from labctl.clients.named_client import ClientSpec, Notice, request
 from labctl.clients.node_reads import read
 from labctl.clients.unawaited_write import WriteSpec, start_writer
@@ -70,9 +71,10 @@ class DoOptions(NamedTuple):
 
 @dataclass
 class SessionReplies(Result):
-    """The replies of one session; each was narrated when it arrived."""
+    """The replies and notices of one session; each was narrated when it arrived."""
 
     results: list[CommandResult]
+    notices: list[Notice]
 
     @property
     def code(self) -> int:
@@ -85,20 +87,9 @@ class SessionReplies(Result):
         return [_to_reply(result) for result in self.results]
 
     def document(self, console: Console) -> Json:
-        """Return the replies as JSON."""
-        return {"answers": [*map(vars, self.value)]}
-
-
-@dataclass
-class NamedClientReplies(SessionReplies):
-    """A named client's replies, and the notices that arrived before them."""
-
-    notices: list[Notice]
-
-    def document(self, console: Console) -> Json:
         """Return the replies and the notices as JSON."""
         notices = [notice._asdict() for notice in self.notices]
-        return {**super().document(console), "notices": notices}
+        return {"answers": [*map(vars, self.value)], "notices": notices}
 
 
 def do(lab: OpenLab, options: DoOptions) -> SessionReplies:
@@ -106,12 +97,12 @@ def do(lab: OpenLab, options: DoOptions) -> SessionReplies:
     commands = [parse_command(line) for line in options.lines]
     sids = nodes_to_try(lab, options.node)
     for line, command in zip(options.lines, commands, strict=True):
-        if command.flags or command.version >= 0:  # its answer does not say so
+        if command.create_flags or command.version >= 0:  # the reply omits them
             lab.record_command("do", [line], sids if options.node else ())
     work = partial(_run_commands, lab, commands)
-    results = run_in_session(lab, sids, work, options.timeout_ms)
-    _explain_write_path(lab, results)
-    return SessionReplies(results)
+    replies = run_in_session(lab, sids, work, options.timeout_ms)
+    _explain_write_path(lab, replies.results)
+    return replies
 
 
 def do_as_named_client(lab: OpenLab, options: DoOptions, name: str) -> SessionReplies:
@@ -134,20 +125,26 @@ def do_as_named_client(lab: OpenLab, options: DoOptions, name: str) -> SessionRe
         results.append(request(lab, spec, line, report))
         lab.console.print(result_text(results[-1]))
         lab.console.print(zxid_text(results[-1]))
-    return NamedClientReplies(results, notices)
+    return SessionReplies(results, notices)
 
 
 async def _run_commands(
     lab: OpenLab, commands: Sequence[Command], client: Client
-) -> list[CommandResult]:
+) -> SessionReplies:
     results = []
+    notices = []
+
+    def report(event: Event) -> None:
+        notices.append(Notice.of(event))
+        lab.console.print(notices[-1].text("do"))
+
+    client.on_event = report
     for command in commands:
-        result = await run_command(lab, client, command, "do")
-        record_result(lab, result, "do")
+        result = await run_and_record(lab, client, command, "do")
         lab.console.print(result_text(result))
         lab.console.print(zxid_text(result))
         results.append(result)
-    return results
+    return SessionReplies(results, notices)
 
 
 def _explain_write_path(lab: OpenLab, results: Sequence[CommandResult]) -> None:

@@ -9,6 +9,7 @@ from labctl.clients.client import AllServersDown, Client, ConnectionLost
 from labctl.clients.execute import CommandResult, execute_command
 from labctl.clients.grammar import Command
 from labctl.clients.history import History
+from labctl.clients.steps import run_in_steps
 from labctl.config.selectors import select
 from labctl.errors import NO_MATCH, TIMED_OUT, LabError
 from labctl.events.lab_events import ClientDid
@@ -110,6 +111,17 @@ def _no_session_hint(lab: OpenLab, sids: Sequence[int]) -> Text:
     if not any(view.serving for view in views):
         return Text("data.silent.alone", {"lab": lab.suffix})
     return Text("data.silent.unsent", {"lab": lab.suffix})
+
+
+async def run_and_record(
+    lab: OpenLab, client: Client, command: Command, client_name: str
+) -> CommandResult:
+    """Run a command, with a timeout for each of its steps, and record them."""
+    return await run_in_steps(
+        command,
+        lambda step: run_command(lab, client, step, client_name),
+        lambda result: record_result(lab, result, client_name),
+    )
 
 
 async def run_command(

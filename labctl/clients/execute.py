@@ -3,14 +3,15 @@
 from typing import NamedTuple
 
 from labctl.clients.client import Client, request_body
-from labctl.clients.grammar import Command
-from labctl.clients.history import Call
+from labctl.clients.grammar import RECURSIVE, WITH_STAT, Command
+from labctl.clients.history import Call, ZnodeStat
 from labctl.console.glyphs import CONTROL_CHARS, one_line
 from labctl.i18n.text import Text, text_or_literal
 from labctl.system import clock
+from node.cli_grammar import permission_letters
 from node.wire import client as wire
 from node.wire.client import Err, Op
-from node.wire.jute import INT, read_ustring
+from node.wire.jute import INT, pack, read_ustring, unpack
 from node.zxid import counter_of, epoch_of, show
 
 _CREATE_MODES = ("plain", "ephemeral", "sequential", "both")  # by the flags of a create
@@ -48,13 +49,17 @@ async def execute_command(
         call = await _multi(client, command)
     elif command.kind == "watch":
         call = await _set_watch(client, command)
+    elif command.kind == "getAcl":
+        call = await _get_acl(client, command.path)
+    elif command.flags & RECURSIVE:
+        call = await _list_subtree(client, command)
     else:
         call = await client.call(
             command.kind,
             command.path,
             data=command.data,
             version=command.version,
-            flags=command.flags,
+            flags=command.create_flags,
             watch=command.watch,
         )
     took_ms = (clock.monotonic() - start_s) * 1000
@@ -67,6 +72,48 @@ async def _set_watch(client: Client, command: Command) -> Call:
     if not exists.err:
         await client.call("children", command.path, watch=True)
     return exists._replace(err=Err.OK, value="" if exists.err else "there")
+
+
+async def _get_acl(client: Client, path: str) -> Call:
+    reply = await client.request_raw(Op.GET_ACL, pack(wire.PathRequest(path)))
+    call = client.new_call("getAcl", path, err=reply.err, zxid=reply.zxid)
+    if reply.err:
+        return call
+    acl, stat = unpack(wire.GetACLResponse, reply.body)
+    entries = [
+        f"{identity.scheme}:{identity.id}:{permission_letters(perms)}"
+        for perms, identity in acl
+    ]
+    return call._replace(value=",".join(entries), stat=ZnodeStat.of(stat._asdict()))
+
+
+async def _list_subtree(client: Client, command: Command) -> Call:
+    """Return a call whose `names` are all paths below a znode, parents first."""
+    root = await client.call("children", command.path, watch=command.watch)
+    if command.watch and not root.err:  # zkCli also watches the root's data
+        await client.call("exists", command.path, watch=True)
+    descendants = []
+    level = _child_paths(root)
+    zxid = root.zxid
+    while level:
+        replies = [
+            await client.send("children", path, watch=command.watch) for path in level
+        ]
+        level = []
+        for reply in replies:
+            call = await reply
+            zxid = call.zxid
+            if call.err == Err.NO_NODE:  # deleted since its parent was listed
+                continue
+            if call.err:
+                return call
+            descendants.append(call.path)
+            level += _child_paths(call)
+    return root._replace(names=tuple(sorted(descendants)), zxid=zxid)
+
+
+def _child_paths(call: Call) -> list[str]:
+    return [f"{call.path.rstrip('/')}/{name}" for name in sorted(call.names)]
 
 
 async def _multi(client: Client, command: Command) -> Call:
@@ -123,7 +170,7 @@ def result_text(result: CommandResult) -> Text:
         "names": "  ".join(sorted(call.names)),
         "count": len(call.names),
         "version": call.stat.version if call.stat else 0,
-        "kind": Text(f"data.mode.{_CREATE_MODES[command.flags]}"),
+        "kind": Text(f"data.mode.{_CREATE_MODES[command.create_flags]}"),
         "parts": len(command.parts),
         "stat": _format_stat(call),
     }
@@ -133,15 +180,19 @@ def result_text(result: CommandResult) -> Text:
             key = "data.done.childless"
         if command.kind == "watch" and not call.value:
             key = "data.done.watch-absent"
+        if command.flags & WITH_STAT:
+            return Text("data.with-stat", {**params, "reply": Text(key, params)})
         return Text(key, params)
     part = call.value or ""  # of a multi: create /a
-    kind, _, path = (part or f"{command.kind} {command.path}").partition(" ")
+    kind, _, path = (part or f"{command.kind} {call.path}").partition(" ")
     params |= {"path": path, "parent": path.rpartition("/")[0]}
     parent_is_missing = (kind, call.err) == ("create", Err.NO_NODE)
     reason = "NO_PARENT" if parent_is_missing else result.result
     cause = text_or_literal(f"data.err.{reason}", result.result, params)
     failed = {"result": result.result, "why": cause, "part": part}
     key = "data.failed.multi" if command.kind == "multi" else "data.failed"
+    if command.kind == "deleteall" and call.names:
+        key = "data.failed.deleteall"
     return Text(key, {**params, **failed})
 
 
@@ -165,7 +216,8 @@ def zxid_text(result: CommandResult) -> Text:
     }
     if result.command.writes and result.ok and has_planted_bug():
         return Text("data.place.unproven", params)
-    if result.command.writes:
+    only_listed = result.call.kind == "children"  # a `deleteall` may get no further
+    if result.command.writes and not only_listed:
         return Text("data.place.write" if result.ok else "data.place.refused", params)
     return Text("data.place.read", params)
 

@@ -12,6 +12,7 @@ import os
 import re
 import sys
 from collections.abc import Callable, Sequence
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -34,8 +35,9 @@ from labctl.clients.endpoints import (
     record_unanswered,
 )
 from labctl.clients.execute import CommandResult, execute_command
-from labctl.clients.grammar import parse_command
+from labctl.clients.grammar import Command, parse_command
 from labctl.clients.history import EVENT_NAMES, Call, Event, History, ZnodeStat
+from labctl.clients.steps import run_in_steps
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, USAGE, LabError
 from labctl.faults.client_targets import CLIENT_NAME_PATTERN, NAMED_CLIENT, session_name
@@ -65,6 +67,12 @@ class Notice(NamedTuple):
     kind: str  # created, deleted, changed, children or expired
     path: str  # of the watch; empty for an expiry
     session: str
+
+    @classmethod
+    def of(cls, event: Event) -> "Notice":
+        """Return the notice of a watch event."""
+        kind = EVENT_NAMES.get(event.kind, "changed")
+        return cls(kind, event.path, session_name(event.session))
 
     def text(self, client: str) -> Text:
         """Describe the notice in one line."""
@@ -149,8 +157,7 @@ def _collect_notices(client: Client) -> list[Notice]:
     notices: list[Notice] = []
 
     def on_event(event: Event) -> None:
-        kind = EVENT_NAMES.get(event.kind, "changed")
-        notices.append(Notice(kind, event.path, session_name(event.session)))
+        notices.append(Notice.of(event))
 
     def on_expired(session: int) -> None:
         notices.append(Notice(_EXPIRED, "", session_name(session)))
@@ -183,12 +190,18 @@ async def _send(
     command = parse_command(read_status(path)["line"])
     nodes = nodes_by_port(lab)
     result = None
-    try:
-        answer = await execute_command(client, command, nodes)
-    except (ConnectionLost, TimeoutError):
-        record_unanswered(lab, command, nodes.get(client.endpoint, 0), name)
-    else:
-        record_result(lab, answer, name)
+
+    async def send(step: Command) -> CommandResult:
+        try:
+            return await execute_command(client, step, nodes)
+        except (ConnectionLost, TimeoutError):
+            record_unanswered(lab, step, nodes.get(client.endpoint, 0), name)
+            raise
+
+    with contextlib.suppress(ConnectionLost, TimeoutError):
+        answer = await run_in_steps(
+            command, send, partial(record_result, lab, client=name)
+        )
         result = (answer.call, answer.node, answer.took_ms)
     _allow_failover(lab, client)
     unread = json.loads(read_status(path).get("notices", "[]"))  # `do` had given up

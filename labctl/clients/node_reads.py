@@ -9,7 +9,7 @@ from typing import Any
 
 from labctl.clients.endpoints import run_command, run_in_session
 from labctl.clients.execute import CommandResult
-from labctl.clients.grammar import Command
+from labctl.clients.grammar import RECURSIVE, Command
 from labctl.clients.history import READ_OPS, Call, ZnodeStat
 from labctl.errors import LabError
 from labctl.lab.open_lab import OpenLab
@@ -30,8 +30,11 @@ def inspect_znodes(
 def read(lab: OpenLab, sid: int, command: Command) -> CommandResult | None:
     """Run a read on one node; None if the node does not reply."""
     start_s = clock.monotonic()
-    state = inspect_znodes(lab, sid, command.path) if command.kind in READ_OPS else None
-    if state is not None:
+    recursive = bool(command.flags & RECURSIVE)
+    state = None
+    if command.kind in READ_OPS:
+        state = inspect_znodes(lab, sid, command.path, recursive=recursive)
+    if state is not None and not (recursive and _is_truncated(state["znodes"])):
         call = _as_call(command, state, start_s)
         return CommandResult(command, call, sid, (clock.monotonic() - start_s) * 1000)
     try:
@@ -42,6 +45,12 @@ def read(lab: OpenLab, sid: int, command: Command) -> CommandResult | None:
         return None
 
 
+def _is_truncated(subtree: dict[str, Any]) -> bool:
+    """Return whether the node left out part of a large subtree."""
+    descendants = sum(len(znode["names"]) for znode in subtree.values())
+    return bool(subtree) and len(subtree) < 1 + descendants
+
+
 def _as_call(command: Command, state: dict[str, Any], start_s: float) -> Call:
     znode = state["znodes"].get(command.path)
     call = Call(0, 0, 0, command.kind, command.path, start_s, clock.monotonic())
@@ -50,4 +59,6 @@ def _as_call(command: Command, state: dict[str, Any], start_s: float) -> Call:
         return call._replace(err=Err.NO_NODE)
     value = znode["data"] if command.kind == "get" else None
     names = tuple(znode["names"]) if command.kind == "children" else ()
+    if command.flags & RECURSIVE:
+        names = tuple(sorted(state["znodes"].keys() - {command.path}))
     return call._replace(value=value, names=names, stat=ZnodeStat.of(znode))

@@ -13,11 +13,10 @@ from labctl.clients.endpoints import (
     connect,
     nodes_by_port,
     nodes_to_try,
-    record_result,
-    run_command,
+    run_and_record,
 )
 from labctl.clients.execute import result_text, zxid_text
-from labctl.clients.grammar import parse_command
+from labctl.clients.grammar import help_texts, parse_command
 from labctl.clients.history import EVENT_NAMES, Event
 from labctl.errors import ASKED_FALSE, DONE, LabError
 from labctl.i18n.text import Text
@@ -57,15 +56,15 @@ def shell(
 def _run_line(lab: OpenLab, run: clock.Runner, client: Client, line: str) -> bool:
     clock.current().record_input(line)
     if line == "help":
-        lab.console.print(Text("data.sh.help"))
+        for text in help_texts():
+            lab.console.print(text)
         return True
     try:
         command = parse_command(line)
-        result = run(run_command(lab, client, command, "sh"))
+        result = run(run_and_record(lab, client, command, "sh"))
     except LabError as error:
         lab.console.fail(error)
         return False
-    record_result(lab, result, "sh")
     lab.console.print(result_text(result))
     if result.command.writes:
         lab.console.print(zxid_text(result))

@@ -14,6 +14,7 @@ import math
 import os
 import sys
 from collections.abc import Callable
+from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
@@ -34,9 +35,10 @@ from labctl.clients.endpoints import (
     record_result,
     record_unanswered,
 )
-from labctl.clients.execute import execute_command
-from labctl.clients.grammar import parse_command
+from labctl.clients.execute import CommandResult, execute_command
+from labctl.clients.grammar import Command, parse_command
 from labctl.clients.history import History
+from labctl.clients.steps import run_in_steps
 from labctl.console.console import Console
 from labctl.lab.open_lab import OpenLab, open_lab
 from labctl.system import clock
@@ -125,13 +127,17 @@ async def _keep_alive(
 
 async def _send(lab: OpenLab, client: Client, spec: WriteSpec) -> None:
     """Send the write once, and record its result or that it is unknown."""
-    command = parse_command(spec.line)
-    try:
-        result = await execute_command(client, command, nodes_by_port(lab))
-    except (ConnectionLost, asyncio.CancelledError):
-        record_unanswered(lab, command, spec.node, "async")
-        return
-    record_result(lab, result, "async")
+
+    async def send(step: Command) -> CommandResult:
+        try:
+            return await execute_command(client, step, nodes_by_port(lab))
+        except (ConnectionLost, asyncio.CancelledError):
+            record_unanswered(lab, step, spec.node, "async")
+            raise
+
+    record = partial(record_result, lab, client="async")
+    with contextlib.suppress(ConnectionLost, asyncio.CancelledError):
+        await run_in_steps(parse_command(spec.line), send, record)
 
 
 if __name__ == "__main__":

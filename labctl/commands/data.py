@@ -41,7 +41,7 @@ def do(
 ) -> Result | None:
     """Send one or more requests in one session."""
     from labctl.clients import do
-    from labctl.clients.grammar import as_lines
+    from labctl.clients.grammar import as_lines, help_texts
 
     for option, value in (("--later", later), ("--after", after), ("--hold", hold)):
         if value and not is_async:
@@ -50,6 +50,12 @@ def do(
         raise LabError.of("data.client.async", USAGE)
     if later and after:
         raise LabError.of("data.async.when", USAGE)
+    if "help" in as_lines(lines):
+        for text in help_texts():
+            ctx.console.print(text)
+        lines = [line for line in lines if line != "help"]
+        if not lines:
+            return do.SessionReplies([], [])
     lab = ctx.open_lab()
     requests = do.DoOptions(as_lines(lines), node, parse_duration_ms(session_timeout))
     if client:

@@ -125,9 +125,9 @@ def find_command(name: str, other_names: Iterable[str] = ()) -> Command:
     """
     if name in all_commands():
         return all_commands()[name]
-    from labctl.clients.grammar import KINDS
+    from labctl.clients.grammar import NAMES
 
-    if name in KINDS:  # a client request, such as `get`
+    if name in NAMES:  # a client request, such as `get`
         raise LabError.of("usage.request", USAGE, verb=name)
     group = name.rpartition(" ")[0]
     siblings = subcommands(group).values()

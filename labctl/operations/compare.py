@@ -12,6 +12,7 @@ from labctl.clients.endpoints import client_session, nodes_by_port, with_timeout
 from labctl.clients.execute import ERROR_NAMES, execute_command
 from labctl.clients.grammar import Command, parse_command
 from labctl.clients.history import EVENT_NAMES, Call, Event
+from labctl.clients.steps import run_in_steps
 from labctl.config.topology import JAVA, LabSpec, free_base_port
 from labctl.console.console import Console
 from labctl.console.results import Json, Result
@@ -143,12 +144,16 @@ def _temporary_lab(spec: LabSpec) -> Iterator[OpenLab]:
 async def _run_script(lab: OpenLab, script: Script, *, strict: bool) -> Outcome:
     outcome: Outcome = {}
     events: list[Event] = []
+    nodes = nodes_by_port(lab)
     async with client_session(lab, [1], _SESSION_TIMEOUT_MS) as client:
         client.on_event = events.append
         for place, command in script.items():
             try:
-                answer = await with_timeout(
-                    execute_command(client, command, nodes_by_port(lab)), [1]
+                answer = await run_in_steps(
+                    command,
+                    lambda step: with_timeout(
+                        execute_command(client, step, nodes), [1]
+                    ),
                 )
                 outcome[ANSWER, place] = _describe_reply(answer.call, strict=strict)
             except LabError:

@@ -7,24 +7,23 @@ import sys
 import time
 from collections.abc import Iterator
 from contextlib import closing, suppress
-from getopt import GetoptError, getopt
+from getopt import GetoptError
+from queue import SimpleQueue
 from threading import Lock, Thread
 
+from node import cli_grammar
+from node.cli_grammar import GrammarError, ParsedLine
 from node.wire import client as wire
-from node.wire.client import Err, Op
-from node.wire.jute import INT, pack, read_buffer, read_ustring, ustring_bytes
+from node.wire.client import Err, EventType, Op
+from node.wire.jute import INT, pack, read_buffer, read_ustring, unpack, ustring_bytes
 
 _REPLY_HEADER = struct.Struct(">iqi")  # xid, zxid, error
 _OPEN_ACL = (wire.ACL(wire.Perm.ALL, wire.Id("world", "anyone")),)
-_COMMANDS = {  # options, and how it is typed
-    "ls": ("sR", "ls [-s] [-R] path"),
-    "get": ("s", "get [-s] path"),
-    "stat": ("", "stat path"),
-    "create": ("es", "create [-s] [-e] path [data]"),
-    "set": ("sv:", "set [-s] [-v version] path data"),
-    "delete": ("v:", "delete [-v version] path"),
-    "deleteall": ("", "deleteall path"),
-    "sync": ("", "sync path"),
+_EVENTS = {
+    EventType.NODE_CREATED: "NodeCreated",
+    EventType.NODE_DELETED: "NodeDeleted",
+    EventType.NODE_DATA_CHANGED: "NodeDataChanged",
+    EventType.NODE_CHILDREN_CHANGED: "NodeChildrenChanged",
 }
 _ERRORS = {
     Err.NO_NODE: "Node does not exist",
@@ -42,69 +41,91 @@ class RequestError(Exception):
 
 
 class Session:
-    """One client session; a background thread pings to keep it alive."""
+    """One client session; background threads ping, and print watch events."""
 
     def __init__(self, server: str, timeout_ms: int) -> None:
         host, colon, port = server.rpartition(":")
         address = (host.strip("[]"), int(port)) if colon else (server, 2181)
-        with socket.create_connection(address, timeout_ms / 1000) as sock:
-            self.stream = sock.makefile("rwb")
+        self.socket = socket.create_connection(address, timeout_ms / 1000)
+        request = wire.ConnectRequest(0, 0, timeout_ms, 0, bytes(16), read_only=False)
+        try:
+            self.socket.sendall(wire.frame(wire.pack_connect_request(request)))
+            response = wire.unpack_connect_response(self._read_frame())
+        except OSError:
+            self.socket.close()
+            raise
+        self.timeout_ms = response.timeout_ms
+        self.socket.settimeout(self.timeout_ms / 1000)
         self.lock = Lock()
-        connect_request = wire.ConnectRequest(
-            0, 0, timeout_ms, 0, bytes(16), read_only=False
-        )
-        reply = self._exchange(wire.pack_connect_request(connect_request))
-        self.timeout_ms = wire.unpack_connect_response(reply).timeout_ms
+        self.replies: SimpleQueue[bytes | OSError] = SimpleQueue()
+        Thread(target=self._receive, daemon=True).start()
         Thread(target=self._ping, daemon=True).start()
 
-    def request(self, op: int, path: str, body: bytes | None = None) -> bytes:
-        """Send a request and return the reply; without a body it is a read."""
-        body = ustring_bytes(path) + b"\0" if body is None else body
+    def request(self, op: int, path: str, body: bytes) -> bytes:
+        """Send a request and return the body of its reply."""
         xid = wire.Xid.PING if op == Op.PING else 1
-        reply = self._exchange(INT.pack(xid) + INT.pack(op) + body)
+        with self.lock:
+            self.socket.sendall(wire.frame(INT.pack(xid) + INT.pack(op) + body))
+            reply = self.replies.get()
+        if isinstance(reply, OSError):
+            self.replies.put(reply)  # every later request fails too
+            raise reply
         if error := _REPLY_HEADER.unpack_from(reply)[2]:
             raise RequestError(
                 f"{_ERRORS.get(error, f'KeeperErrorCode = {error}')}: {path}"
             )
         return reply[_REPLY_HEADER.size :]
 
-    def children(self, path: str) -> list[str]:
-        """Return the names below a znode, sorted."""
-        reply = self.request(Op.GET_CHILDREN, path)
-        at = INT.size
-        names = []
-        while at < len(reply):
-            name, at = read_ustring(reply, at)
-            names.append(name or "")
-        return sorted(names)
+    def read(self, op: int, path: str, *, watch: bool) -> bytes:
+        """Send a read, which may set a watch."""
+        return self.request(op, path, ustring_bytes(path) + bytes([watch]))
 
-    def subtree(self, root_path: str) -> list[str]:
-        """Return a znode and all below it, parents first."""
-        paths = [root_path]
-        for path in paths:
-            paths.extend(f"{path.rstrip('/')}/{name}" for name in self.children(path))
+    def subtree(self, root: str, *, watch: bool = False) -> list[str]:
+        """Return a znode and all below it, parents first, in zkCli's order."""
+        if watch:  # zkCli also watches the root's data
+            self.read(Op.GET_DATA, root, watch=True)
+        paths = [root]
+        unvisited = [root]
+        while unvisited:
+            path = unvisited.pop()
+            names = _child_names(self.read(Op.GET_CHILDREN2, path, watch=watch))
+            children = [f"{path.rstrip('/')}/{name}" for name in names]
+            paths += children
+            unvisited += reversed(children)
         return paths
 
     def close(self) -> None:
         """End the session, and with it its ephemerals."""
-        with suppress(OSError, RequestError), self.stream:
+        with suppress(OSError, RequestError), self.socket:
             self.request(Op.CLOSE_SESSION, "", b"")
 
     def _ping(self) -> None:
-        with suppress(OSError, ValueError, RequestError):  # the next command reports it
+        with suppress(OSError, RequestError):  # the next command reports it
             while True:
                 time.sleep(self.timeout_ms / 3000)
                 self.request(Op.PING, "", b"")
 
-    def _exchange(self, message: bytes) -> bytes:
-        with self.lock:
-            self.stream.write(INT.pack(len(message)) + message)
-            self.stream.flush()
-            return self._read(INT.unpack(self._read(INT.size))[0])
+    def _receive(self) -> None:
+        try:
+            while True:
+                frame = self._read_frame()
+                if INT.unpack_from(frame)[0] == wire.Xid.EVENT:
+                    _print_event(unpack(wire.WatcherEvent, frame[_REPLY_HEADER.size :]))
+                else:
+                    self.replies.put(frame)
+        except OSError as error:
+            self.replies.put(error)
 
-    def _read(self, size: int) -> bytes:
-        if len(data := self.stream.read(size)) < size:
-            raise ConnectionError("the server closed the connection")
+    def _read_frame(self) -> bytes:
+        return self._read_bytes(INT.unpack(self._read_bytes(INT.size))[0])
+
+    def _read_bytes(self, size: int) -> bytes:
+        data = b""
+        while len(data) < size:
+            chunk = self.socket.recv(min(size - len(data), 1 << 16))
+            if not chunk:
+                raise ConnectionError("the server closed the connection")
+            data += chunk
         return data
 
 
@@ -123,10 +144,9 @@ def main(args: list[str]) -> int:
             if line == "quit":
                 break
             try:
-                reply = list(_run_command(session, *shlex.split(line)))
-                sys.stdout.writelines(f"{text}\n" for text in reply)
+                _print_lines(_run_line(session, line))
                 code = 0
-            except (RequestError, GetoptError, ValueError, struct.error) as error:
+            except (RequestError, ValueError) as error:
                 sys.stderr.write(f"{error}\n")
                 code = 1
     return code
@@ -151,58 +171,110 @@ def _read_command_lines(servers: str) -> Iterator[str]:
                 yield line
 
 
-def _run_command(session: Session, command: str, *args: str) -> Iterator[str]:
-    if command not in _COMMANDS:
-        raise GetoptError(f"quorumlab's stand-in knows {', '.join(_COMMANDS)}, quit")
-    short_options, usage = _COMMANDS[command]
-    pairs, rest = getopt(list(args), short_options)
-    options = dict(pairs)
-    if len(rest) not in {"create": (1, 2), "set": (2,)}.get(command, (1,)):
-        raise GetoptError(usage)
-    path = rest[0]
-    if not path.startswith("/"):
-        raise GetoptError("Path must start with / character")
-    data = rest[1].encode() if rest[1:] else None
-    yield from _request(session, command, path, data, options)
-    if command == "stat" or ("-s" in options and command != "create"):
-        yield _format_stat(
-            wire.Stat(*wire.STAT.unpack(session.request(Op.EXISTS, path)))
-        )
+def _print_lines(lines: list[str]) -> None:
+    sys.stdout.write("".join(f"{line}\n" for line in lines))
+    sys.stdout.flush()
 
 
-def _request(
-    session: Session,
-    command: str,
-    path: str,
-    data: bytes | None,
-    options: dict[str, str],
-) -> Iterator[str]:
-    version = int(options.get("-v", -1))
-    if command == "ls" and "-R" in options:
-        yield from session.subtree(path)
-    elif command == "ls":
-        yield f"[{', '.join(session.children(path))}]"
-    elif command == "get":
-        value, _ = read_buffer(session.request(Op.GET_DATA, path), 0)
-        yield "null" if value is None else value.decode("utf-8", "replace")
-    elif command == "create":
-        flags = ("-e" in options) + 2 * ("-s" in options)
-        body = pack(wire.CreateRequest(path, data, _OPEN_ACL, flags))
-        yield f"Created {read_ustring(session.request(Op.CREATE, path, body), 0)[0]}"
-    elif command == "set":
-        session.request(
-            Op.SET_DATA, path, pack(wire.SetDataRequest(path, data, version))
-        )
-    elif command == "sync":
-        session.request(Op.SYNC, path, ustring_bytes(path))
-        yield "Sync is OK"
-    elif command in ("delete", "deleteall"):
-        for target in reversed(
-            session.subtree(path) if command == "deleteall" else [path]
-        ):
-            session.request(
-                Op.DELETE, target, pack(wire.DeleteRequest(target, version))
-            )
+def _print_event(event: wire.WatcherEvent) -> None:
+    details = f"state:SyncConnected type:{_EVENTS[event.type]} path:{event.path}"
+    _print_lines(["", "WATCHER::", "", f"WatchedEvent {details}"])
+
+
+def _run_line(session: Session, line: str) -> list[str]:
+    """Run a command and return its output; ValueError if it is invalid."""
+    if line == "help":
+        usages = sorted([*cli_grammar.usage_lines(), "quit"])
+        return [
+            "ZooKeeper -server host:port cmd args",
+            *(f"\t{usage}" for usage in usages),
+        ]
+    name = ""
+    try:
+        name, *args = cli_grammar.split(line)
+        command = cli_grammar.parse(name, args)
+    except GrammarError as error:
+        raise ValueError(_describe_error(error, name)) from None
+    if command.kind in ("children", "get", "getAcl", "exists"):
+        lines, reply = _read(session, command)
+    else:
+        lines, reply = _write(session, command)
+    if command.with_stat or command.kind == "exists":
+        lines.append(_format_stat(unpack(wire.Stat, reply[-wire.STAT.size :])))
+    return lines
+
+
+def _describe_error(error: GrammarError, name: str) -> str:
+    path = error.params.get("path", "")
+    match error.reason:
+        case "unclear":
+            return error.params["why"]
+        case "unknown-verb" | "nothing":
+            names = ", ".join(cli_grammar.COMMANDS)
+            return f"quorumlab's stand-in knows {names}, help, quit"
+        case "bad-path" if not path.startswith("/"):
+            return "Path must start with / character"
+        case "bad-path":
+            return f"Path must not end with / or contain //: {path}"
+        case "undeletable":
+            return f"{path} holds ZooKeeper's own znodes and cannot be deleted"
+        case _:
+            name = cli_grammar.ALIASES.get(name, name)
+            return f"{name} {cli_grammar.COMMANDS[name].usage}"
+
+
+def _read(session: Session, command: ParsedLine) -> tuple[list[str], bytes]:
+    """Return the lines to print, and the reply, which ends with the stat."""
+    path = command.path
+    watch = "w" in command.options
+    if "R" in command.options:
+        return session.subtree(path, watch=watch), b""
+    if command.kind == "children":
+        reply = session.read(Op.GET_CHILDREN2, path, watch=watch)
+        return [f"[{', '.join(_child_names(reply))}]"], reply
+    if command.kind == "get":
+        reply = session.read(Op.GET_DATA, path, watch=watch)
+        value, _ = read_buffer(reply, 0)
+        return ["null" if value is None else value.decode("utf-8", "replace")], reply
+    if command.kind == "getAcl":
+        reply = session.request(Op.GET_ACL, path, ustring_bytes(path))
+        lines = []
+        for perms, identity in unpack(wire.GetACLResponse, reply).acl:
+            lines.append(f"'{identity.scheme},'{identity.id}")
+            lines.append(f": {cli_grammar.permission_letters(perms)}")
+        return lines, reply
+    return [], session.read(Op.EXISTS, path, watch=watch)
+
+
+def _write(session: Session, command: ParsedLine) -> tuple[list[str], bytes]:
+    """Send a command that goes through the leader; return its lines and its reply."""
+    path = command.path
+    data = None if command.data is None else command.data.encode()
+    if command.kind == "create":
+        body = pack(wire.CreateRequest(path, data, _OPEN_ACL, command.create_flags))
+        reply = session.request(Op.CREATE, path, body)
+        return [f"Created {read_ustring(reply, 0)[0]}"], reply
+    if command.kind == "set":
+        body = pack(wire.SetDataRequest(path, data, command.version))
+        return [], session.request(Op.SET_DATA, path, body)
+    if command.kind == "sync":
+        return ["Sync is OK"], session.request(Op.SYNC, path, ustring_bytes(path))
+    targets = session.subtree(path) if command.kind == "deleteall" else [path]
+    targets.sort(key=lambda target: target.count("/"))
+    for target in reversed(targets):
+        body = pack(wire.DeleteRequest(target, command.version))
+        session.request(Op.DELETE, target, body)
+    return [], b""
+
+
+def _child_names(reply: bytes) -> list[str]:
+    (count,) = INT.unpack_from(reply)
+    offset = INT.size
+    names = []
+    for _ in range(count):
+        name, offset = read_ustring(reply, offset)
+        names.append(name or "")
+    return sorted(names)
 
 
 def _format_stat(stat: wire.Stat) -> str:

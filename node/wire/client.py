@@ -284,6 +284,13 @@ class SetACLRequest(NamedTuple):
     version: Int
 
 
+class GetACLResponse(NamedTuple):
+    """A znode's ACL and its metadata."""
+
+    acl: tuple[ACL, ...]
+    stat: Stat
+
+
 class ReconfigRequest(NamedTuple):
     """Change the membership: servers that join and leave, or the whole list."""
 
