@@ -11,7 +11,7 @@ from labctl.clients.grammar import Command
 from labctl.clients.history import History
 from labctl.clients.steps import run_in_steps
 from labctl.config.selectors import select
-from labctl.errors import NO_MATCH, TIMED_OUT, LabError
+from labctl.errors import NO_MATCH, TIMED_OUT, USAGE, LabError
 from labctl.events.lab_events import ClientDid
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
@@ -52,6 +52,8 @@ def nodes_to_try(lab: OpenLab, target: str | None) -> tuple[int, ...]:
 
     Serving nodes come first; the others are a fallback in case those go down.
     """
+    if not lab.topology.connection:
+        raise LabError.of("data.tls-only", USAGE)
     sids = select_nodes(lab, target)
     others = () if target else tuple(s for s in lab.topology.sids if s not in sids)
     return (*sids, *others)

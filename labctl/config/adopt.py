@@ -12,14 +12,25 @@ from collections.abc import Iterator, Mapping, Sequence
 from itertools import chain
 from pathlib import Path
 
-from labctl.config.own_files import ConfigFile, config_error, read_config_file
+from labctl.config.own_files import (
+    ConfigFile,
+    config_error,
+    read_config_file,
+    standalone_error,
+)
 from labctl.config.server_ids import WILDCARD_HOSTS, read_my_id, server_ids
 from labctl.config.topology import OBSERVER, LabSpec, Node, Topology, traits
 from labctl.errors import ENVIRONMENT, NO_MATCH, USAGE, LabError
 from labctl.i18n.text import Text
 from labctl.shipped import SHIPPED
 from labctl.system.ports import is_loopback, is_port_in_use
-from node.config import ConfigError, UnsupportedConfigError, load_config
+from node.config import (
+    METRICS_PORT,
+    PROMETHEUS_PROVIDER,
+    ConfigError,
+    UnsupportedConfigError,
+    load_config,
+)
 
 DEFAULT_ADMIN_PORT = 8080
 _PORTS = range(1024, 65536)  # that the lab may choose
@@ -90,12 +101,42 @@ def admin_port(file: ConfigFile) -> int:
     return port if 0 < port < _PORTS.stop else DEFAULT_ADMIN_PORT
 
 
+def optional_ports(file: ConfigFile) -> dict[str, int]:
+    """Return the TLS and metrics ports that a file opens, by key."""
+    ports = {"secureClientPort": file.number("secureClientPort", 0)}
+    if file.settings.get("metricsProvider.className", "").endswith(PROMETHEUS_PROVIDER):
+        http, https = "metricsProvider.httpPort", "metricsProvider.httpsPort"
+        ports[http] = file.number(http, 0 if https in file.settings else METRICS_PORT)
+        ports[https] = file.number(https, 0)
+    return {key: port for key, port in ports.items() if port}
+
+
+def moved_optional_ports(
+    topology: Topology, files: Mapping[int, ConfigFile]
+) -> dict[int, dict[str, int]]:
+    """Return, by server and key, new ports for TLS and metrics ports that clash.
+
+    They are not stored, so they must follow from the topology and the files alone.
+    """
+    wanted = {sid: optional_ports(files[sid]) for sid in sorted(files)}
+    reserved = {port for ports in wanted.values() for port in ports.values()}
+    taken = set(topology.ports)
+    moved: dict[int, dict[str, int]] = {sid: {} for sid in files}
+    for sid, ports in wanted.items():
+        for key, port in ports.items():
+            if port in taken:
+                unused = (p for p in _ports_after(port) if p not in reserved | taken)
+                moved[sid][key] = next(unused)
+            taken.add(moved[sid].get(key, port))
+    return moved
+
+
 def _files_by_id(files: Sequence[ConfigFile]) -> dict[int, ConfigFile]:
     for file in files:
         if not file.settings.get("dataDir"):
             raise config_error(file.path, Text("doctor.no-data-dir"))
         if not file.members():
-            raise config_error(file.path, Text("config.no-servers"))
+            raise standalone_error(file.path)
     members = files[0].members()
     hosts = {server.host for server in members.values() if is_remote(server.host)}
     if len(files) == 1 and len(hosts) == len(members):  # every host gets this file

@@ -13,6 +13,8 @@ from labctl.config.adopt import (
     client_port,
     files_of,
     is_remote,
+    moved_optional_ports,
+    optional_ports,
 )
 from labctl.config.config_files import (
     OPTIONAL_ADDRESS_KEYS,
@@ -22,7 +24,12 @@ from labctl.config.config_files import (
     optional_address_lines,
     write_node,
 )
-from labctl.config.own_files import ConfigFile, read_properties, working_folder
+from labctl.config.own_files import (
+    ConfigFile,
+    folder_with,
+    read_properties,
+    working_folder,
+)
 from labctl.config.server_ids import WILDCARD_HOSTS, read_my_id
 from labctl.config.topology import Node, Topology, traits
 from labctl.i18n.text import Text
@@ -31,6 +38,7 @@ from node.java_rules import is_integer
 from node.members import ServerSpec
 
 _LAB_KEY_PREFIX = "quorumlab."  # keys and files that only our node knows
+_KEY_STORE_SUFFIXES = ("Store.location", "Store.passwordPath")
 _OPTIONAL_NUMBER_KEYS = ("snapCount", "preAllocSize", "globalOutstandingLimit")
 
 
@@ -52,6 +60,9 @@ def adopted_cfg(topology: Topology, node: Node, events: str, log_dir: str = "") 
     files = files_of(topology)
     file = files[node.sid]
     overrides = _overrides(file, node, log_dir) | _member_lines(topology, node, files)
+    moved_ports = moved_optional_ports(topology, files)[node.sid]
+    overrides |= {key: str(port) for key, port in moved_ports.items()}
+    overrides |= _key_store_paths(file)
     lines = []
     for text, key in file.lines:
         if key in overrides and overrides[key] != file.settings.get(key, ""):
@@ -67,6 +78,7 @@ def adopted_cfg(topology: Topology, node: Node, events: str, log_dir: str = "") 
     ]
     if node.admin:
         added_lines.append(f"admin.serverPort={node.admin}")
+    added_lines += [f"{key}={port}" for key, port in moved_ports.items()]
     added_lines += optional_address_lines(file.settings)
     lines.append("# added by labctl")
     file_keys = {key for key in file.settings if not key.startswith(_LAB_KEY_PREFIX)}
@@ -90,6 +102,17 @@ def _overrides(file: ConfigFile, node: Node, log_dir: str) -> dict[str, str | No
         overrides |= {"admin.enableServer": "true", "admin.serverPort": str(node.admin)}
     left_by_a_lab = [key for key in file.settings if key.startswith(_LAB_KEY_PREFIX)]
     return overrides | dict.fromkeys([*left_by_a_lab, *_ignored_keys(file)])
+
+
+def _key_store_paths(file: ConfigFile) -> dict[str, str]:
+    """Make the key stores' paths absolute, since a node runs in the lab's folder."""
+    paths = {}
+    for key, name in file.settings.items():
+        if not key.endswith(_KEY_STORE_SUFFIXES):
+            continue
+        if folder := folder_with(file.path, Path(name)):
+            paths[key] = str(folder / name)
+    return paths
 
 
 def _ignored_keys(file: ConfigFile) -> Iterator[str]:
@@ -161,6 +184,7 @@ def adoption_notes(topology: Topology) -> Iterator[Text]:
         yield Text("plan.hosts", {"hosts": ", ".join(remote_hosts)})
     if moved := [n.sid for n in topology.nodes if _has_other_ports(n, files[n.sid])]:
         yield Text("plan.ports-moved", {"nodes": tuple(moved)})
+    yield from _optional_port_notes(topology, files)
     if _disagree_about_ports(files):
         yield Text("plan.own-lines")
     if not remote_hosts:
@@ -174,6 +198,23 @@ def adoption_notes(topology: Topology) -> Iterator[Text]:
     folders = [p for sid in files for p in _data_folders(topology, sid, files[sid])]
     if folders:
         yield Text("plan.copied", {"folders": ", ".join(map(str, folders))})
+
+
+def _optional_port_notes(
+    topology: Topology, files: Mapping[int, ConfigFile]
+) -> Iterator[Text]:
+    moved = moved_optional_ports(topology, files)
+    tls_only = {}
+    for node in topology.nodes:
+        for key, port in moved[node.sid].items():
+            yield Text("plan.port-moved", {"sid": node.sid, "key": key, "port": port})
+        if not node.client:
+            file = files[node.sid]
+            ports = optional_ports(file) | moved[node.sid]
+            listed_port = file.members()[node.sid].secure_port
+            tls_only[node.sid] = ports.get("secureClientPort", listed_port)
+    if addresses := ",".join(f"{LOOPBACK}:{p}" for p in tls_only.values() if p):
+        yield Text("plan.tls-only", {"nodes": tuple(tls_only), "addresses": addresses})
 
 
 def _has_other_ports(node: Node, file: ConfigFile) -> bool:

@@ -1,6 +1,7 @@
 """Read a user's own `zoo.cfg`, and find the files and folders that it names."""
 
 import re
+import sys
 from collections.abc import Mapping
 from os.path import isfile
 from pathlib import Path
@@ -95,11 +96,22 @@ def working_folder(config: Path, data_dir: str) -> Path | None:
     A relative dataDir depends on where the server was started: usually in the folder
     of its zoo.cfg, in the one above `conf/`, or here.
     """
+    return folder_with(config, Path(data_dir, "myid"))
+
+
+def folder_with(config: Path, file: Path) -> Path | None:
+    """Return the likely working folder in which a file that a zoo.cfg names exists."""
     folder = config.absolute().parent
     for candidate in (folder, folder.parent, Path.cwd()):
-        if isfile(candidate / data_dir / "myid"):  # noqa: PTH113  (never raises)
+        if isfile(candidate / file):  # noqa: PTH113  (never raises)
             return candidate
     return None
+
+
+def standalone_error(path: Path) -> LabError:
+    """Return the error for a file without members, with the command that runs it."""
+    command = (sys.executable or "python", "-m", "node", str(path))
+    return LabError.of("config.no-servers", USAGE, path=path, command=command)
 
 
 def config_error(path: Path, why: Text) -> LabError:

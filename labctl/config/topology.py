@@ -139,7 +139,7 @@ class Topology(NamedTuple):
     @property
     def connection(self) -> str:
         """The connection string for clients."""
-        return ",".join(f"{node.host}:{node.client}" for node in self.nodes)
+        return ",".join(f"{n.host}:{n.client}" for n in self.nodes if n.client)
 
     def shares_quorum_port(self, node: Node) -> bool:
         """Return whether another node has this quorum port; only a leader binds it."""

@@ -115,9 +115,9 @@ def _start_existing(lab: OpenLab, spec: LabSpec, *, together: bool) -> list[Node
     console = lab.console
     if changes := plans.differences(spec, existing):
         _print_differences(changes, console)
-        raise LabError.of("up.conflict", CONFLICT, lab=existing.lab)
+        raise LabError.of("up.conflict", CONFLICT, name=existing.lab)
     if apply_choices(existing, spec.impl or ()).nodes != existing.nodes:
-        message = Text("up.conflict", {"lab": existing.lab})
+        message = Text("up.conflict", {"name": existing.lab})
         raise LabError(message, Text("impl.conflict.hint"), CONFLICT)
     down_sids = lab.nodes(DOWN)
     if not down_sids:
@@ -232,7 +232,7 @@ def _print_plan(lab: OpenLab, *, together: bool) -> None:
         "observers": len(topology.observers),
         "runtime": Text(f"runtime.{topology.runtime}"),
         "order": ", ".join(map(str, [*topology.voters, *topology.observers])),
-        "clients": _format_ports([node.client for node in topology.nodes]),
+        "clients": _format_ports([n.client for n in topology.nodes if n.client]),
         "admins": _format_ports([node.admin for node in topology.nodes if node.admin]),
         "tick": topology.settings.get("tickTime", plans.TICK_MS),
         "init": topology.settings.get("initLimit", plans.INIT_LIMIT),

@@ -154,7 +154,7 @@ def _table(lab: OpenLab, views: Sequence[NodeView], active: Sequence[Fault]) -> 
         cells: dict[str, str | RichText] = {
             "node": f"n{node.sid}",
             "state": colour_line(console.fit(state)),
-            "client": f":{node.client}",
+            "client": f":{node.client}" if node.client else "-",
             "admin": f":{node.admin}" if node.admin else "",
             "impl": node.impl,
             "faults": " ".join(fault.id for fault in active if node.sid in fault.nodes),

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
 
-from labctl.config.own_files import config_error
+from labctl.config.own_files import standalone_error
 from labctl.console.console import Console
 from labctl.console.line import BRIEF
 from labctl.console.results import Json, Result
@@ -34,6 +34,8 @@ from labctl.i18n.text import ENGLISH, Text, text
 _COMMON_KEYS = ("no-purge", "words-few", "log-dir")  # they fit almost any file
 # The lab's own node reads these lines, and the lab chooses its own data folders.
 _HARMLESS_IN_A_LAB = (JAVA_ONLY, "backslash", "backslash-lost")
+# Advice for production, which does not apply to the copies that a lab runs.
+_PRODUCTION_ADVICE = (*_COMMON_KEYS, "words-all", "in-tmp", "relative")
 _FAILOVER_RISKS = ("quorum-port-twice", "any-address-local", "list-latent")
 _VARYING_REPAIRS = (*TAILORED_KEYS, "no-limit", "no-data-dir")
 _SHARED_BY_CONTAINERS = ("c-port-twice", "c-volume-twice")
@@ -131,7 +133,8 @@ def require_valid_config(console: Console, files: Sequence[Path]) -> None:
         )
     by_key: dict[str, Finding] = {}
     for finding in findings:
-        by_key.setdefault(finding.key, finding)
+        if finding.key not in _PRODUCTION_ADVICE:
+            by_key.setdefault(finding.key, finding)
     for key in (UNREAD_KEY, "admin-port-twice"):  # the lab's plan covers these
         by_key.pop(key, None)
     for finding in by_key.values():
@@ -155,7 +158,7 @@ def _require_ensemble_member(path: Path) -> None:
     if not (
         config.broken or any(key.startswith(("server.", "dynamic")) for key in keys)
     ):
-        raise config_error(path, Text("config.no-servers"))
+        raise standalone_error(path)
 
 
 def _by_fact(findings: Sequence[Finding]) -> list[list[Finding]]:

@@ -53,6 +53,30 @@ def write_configs_with_client_ports(tmp_path: Path) -> str:
     return str(tmp_path / "zoo*.cfg")
 
 
+def test_tls_only_file_for_three_hosts_gets_own_ports_and_finds_its_key_store(
+    tmp_path: Path,
+) -> None:
+    (tmp_path / "keys.pem").touch()
+    lines = [
+        *("tickTime=2000", "initLimit=5", "syncLimit=2", "dataDir=/data"),
+        *("secureClientPort=2281", "ssl.keyStore.location=keys.pem"),
+        "metricsProvider.className=PrometheusMetricsProvider",
+        *(f"server.{sid}=zoo{sid}:2888:3888" for sid in (1, 2, 3)),
+    ]
+    (tmp_path / "zoo.cfg").write_text("\n".join(lines))
+    lab = adopt(SAMPLES._replace(config=str(tmp_path / "zoo.cfg")), "x", tmp_path)
+    for offset, node in enumerate(lab.nodes):
+        folder = tmp_path / f"n{node.sid}"
+        write_adopted_node(lab, node, folder)
+        config = load_config(str(folder / "zoo.cfg"))
+        assert config.metrics_port == 7000 + offset
+        assert config.extra["secureClientPort"] == str(2281 + offset)
+        assert config.extra["ssl.keyStore.location"] == str(tmp_path / "keys.pem")
+    (note,) = (note for note in adoption_notes(lab) if note.key == "plan.tls-only")
+    assert note.params["addresses"] == "127.0.0.1:2281,127.0.0.1:2282,127.0.0.1:2283"
+    assert lab.connection == ""
+
+
 def test_client_port_is_read_from_the_server_line(tmp_path: Path) -> None:
     lab = adopt(
         LabSpec(config=write_configs_with_client_ports(tmp_path)), "x", tmp_path / "lab"
@@ -303,7 +327,11 @@ def test_ids_are_not_guessed_if_the_names_are_off_by_one(tmp_path: Path) -> None
     [
         ("compose.yml", "services:\n  a:\n    image: zookeeper\n", "config.yaml"),
         ("log4j.properties", "log4j.rootLogger=INFO\n", "config.other"),
-        ("zoo1.cfg", "dataDir=d\nclientPort=2181\n#server.1=a:1:2\n", "config.bad"),
+        (
+            "zoo1.cfg",
+            "dataDir=d\nclientPort=2181\n#server.1=a:1:2\n",
+            "config.no-servers",
+        ),
     ],
 )
 def test_file_that_is_no_ensemble_member_is_named(

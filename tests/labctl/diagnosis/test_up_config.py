@@ -1,5 +1,6 @@
 """`up --config` and `doctor` report the same problems for the same files."""
 
+import sys
 from pathlib import Path
 
 import pytest
@@ -9,6 +10,7 @@ from labctl.console.console import Console
 from labctl.diagnosis.doctor import addresses, report
 from labctl.diagnosis.doctor.finding import CONSIDER, FIX, Finding
 from labctl.errors import USAGE, LabError
+from labctl.i18n.quoting import join_command
 from labctl.i18n.text import LANGUAGES, text
 from labctl.operations.up import up
 
@@ -61,7 +63,7 @@ def finding_text(finding: Finding, lang: str) -> str:
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
-def test_each_config_warning_is_printed_once_across_files(
+def test_up_prints_a_warning_once_and_no_production_advice(
     lang: str, file: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     folder = file.parent
@@ -70,14 +72,21 @@ def test_each_config_warning_is_printed_once_across_files(
         (folder / f"zoo{number}.cfg").rename(folder / f"n{number}/zoo.cfg")
         (folder / f"n{number}/myid").write_text(f"{number}\n")
     config_paths = sorted(folder.glob("n*/zoo.cfg"))
+    production_advice = report.check_files(config_paths, lambda _: ["192.0.2.1"])
+    assert "words-few" in {finding.key for finding in production_advice}
+    for path in config_paths:
+        path.write_text(path.read_text() + "\nforceSync=no\n")
     findings = report.check_files(config_paths, lambda _: ["192.0.2.1"])
     assert {finding.severity for finding in findings} == {CONSIDER}
     report.require_valid_config(Console(lang), config_paths)
-    output = capsys.readouterr().out
-    assert len(output.splitlines()) == len({finding.key for finding in findings})
-    first = {finding.key: finding for finding in reversed(findings)}
-    assert [
-        finding
-        for finding in first.values()
-        if finding_text(finding, lang) not in output
-    ] == []
+    (line,) = capsys.readouterr().out.splitlines()
+    first = next(finding for finding in findings if finding.key == "no-fsync")
+    assert finding_text(first, lang) in line
+
+
+def test_standalone_file_is_refused_with_the_command_that_runs_it(file: Path) -> None:
+    file.write_text("tickTime=2000\ndataDir=/var/lib/zookeeper\nclientPort=2181\n")
+    with pytest.raises(LabError) as raised:
+        up("x", LabSpec(config=str(file)), Console("en"), together=False, sure=True)
+    assert raised.value.code == USAGE
+    assert join_command([sys.executable, "-m", "node", str(file)]) in str(raised.value)

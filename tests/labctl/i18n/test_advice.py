@@ -1,9 +1,10 @@
-"""labctl's advice never suggests deleting data or stopping running servers."""
+"""labctl's advice never deletes data or stops servers without saying so."""
 
 import re
 
 import pytest
 
+from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import CATALOG, LANGUAGES
 
 _DESTRUCTIVE_COMMAND_PATTERN = re.compile(
@@ -12,6 +13,8 @@ _DESTRUCTIVE_COMMAND_PATTERN = re.compile(
 _ADVICE_KEY_SUFFIXES = (".hint", ".repair", ".next", ".files", ".engine", ".cfg")
 # After `up`, `down` is one of three suggested commands; it asks for confirmation.
 _FAULT_MENU_KEY = "next.break"
+# Replacing a lab needs `down`; the last test checks how that is offered.
+_REPLACE_LAB_KEY = "up.conflict.hint"
 
 
 @pytest.mark.parametrize("lang", LANGUAGES)
@@ -23,8 +26,20 @@ def test_no_advice_suggests_a_destructive_command(lang: str) -> None:
     ]
     messages = {key: CATALOG[key][LANGUAGES.index(lang)] for key in advice}
     assert len(messages) > 100
-    assert [
+    assert {
         key
         for key, words in messages.items()
         if _DESTRUCTIVE_COMMAND_PATTERN.search(words)
-    ] == [_FAULT_MENU_KEY]
+    } == {_FAULT_MENU_KEY, _REPLACE_LAB_KEY}
+
+
+@pytest.mark.parametrize(
+    ("lang", "warning"), [("en", "deletes its data"), ("zh", "删除它的数据")]
+)
+def test_down_is_offered_after_the_harmless_way_and_with_a_warning(
+    lang: str, warning: str
+) -> None:
+    with Sandbox() as sandbox:
+        sandbox.run("up --lab old", mute=True)
+        advice = sandbox.run(f"up --lab old --nodes 5 --lang {lang}").err
+    assert re.search(f"--lab NAME.*labctl down --lab old.*{warning}", advice)
