@@ -79,6 +79,23 @@ def test_zkcli_runs_a_script(server):
     assert process.returncode == 1
 
 
+@pytest.mark.slow
+def test_idle_zkcli_prints_a_watch_event_and_fails_once_its_server_is_gone(tmp_path):
+    with Ensemble(tmp_path, [ours]) as ensemble:
+        server = ensemble.start_alone()
+        args = ["zkCli.sh", "-server", server.address]
+        command = [sys.executable, "-m", "node.image.tools", *args]
+        pipes = dict.fromkeys(("stdin", "stdout", "stderr"), subprocess.PIPE)
+        with subprocess.Popen(command, cwd=ROOT, text=True, bufsize=1, **pipes) as cli:
+            cli.stdin.write("stat -w /w\n")
+            assert cli.stderr.readline() == "Node does not exist: /w\n"
+            assert run(*args, "create", "/w") == 0
+            assert any("type:NodeCreated path:/w" in line for line in cli.stdout)
+            server.stop()
+            _, errors = cli.communicate("ls /\n")
+    assert (cli.returncode, len(errors.splitlines())) == (1, 1)
+
+
 @pytest.mark.parametrize("line", ["zkServer.sh stop", "nc -l", "curl", "wget -r"])
 def test_unsupported_tool_usage_prints_a_one_line_error(line, capsys):
     assert run(*line.split()) == 2
