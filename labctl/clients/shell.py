@@ -18,6 +18,7 @@ from labctl.clients.endpoints import (
 from labctl.clients.execute import result_text, zxid_text
 from labctl.clients.grammar import help_texts, parse_command
 from labctl.clients.history import EVENT_NAMES, Event
+from labctl.clients.stored_input import MARKER, is_newer_syntax, refused_lines
 from labctl.errors import ASKED_FALSE, DONE, LabError
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
@@ -28,7 +29,11 @@ _SESSION_TIMEOUT_MS = 30_000
 
 
 def shell(
-    lab: OpenLab, node: str | None, on_line: Callable[[str], None] | None = None
+    lab: OpenLab,
+    node: str | None,
+    on_line: Callable[[str], None] | None = None,
+    *,
+    replaying: bool = False,
 ) -> int:
     """Run commands until the input ends; exit 1 if any failed."""
     sids = nodes_to_try(lab, node)
@@ -43,6 +48,8 @@ def shell(
         try:
             with _readline_history() if interactive else contextlib.nullcontext():
                 lines = _prompt_lines(f"n{sid}> ") if interactive else sys.stdin
+                if replaying:
+                    lines = _replayed_lines(sys.stdin.read())
                 outcomes = []
                 for line in _commands(lines):
                     if on_line:
@@ -54,6 +61,8 @@ def shell(
 
 
 def _run_line(lab: OpenLab, run: clock.Runner, client: Client, line: str) -> bool:
+    if is_newer_syntax(line):
+        clock.current().record_input(MARKER)
     clock.current().record_input(line)
     if line == "help":
         for text in help_texts():
@@ -83,6 +92,16 @@ def _commands(lines: Iterable[str]) -> Iterator[str]:
         if line in ("quit", "exit"):
             return
         if line and not line.startswith("#"):
+            yield line
+
+
+def _replayed_lines(stored: str) -> Iterator[str]:
+    """Yield the lines to run again; a refused one only stays in the script."""
+    refused = refused_lines(stored)
+    for line in stored.split("\n"):
+        if line in refused:
+            clock.current().record_input(line)
+        else:
             yield line
 
 

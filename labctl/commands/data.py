@@ -73,7 +73,9 @@ def sh(ctx: Context, node: OneNode = None) -> int:
     """Open a shell on the tree."""
     from labctl.clients import shell
 
-    return shell.shell(ctx.open_lab(), node, ctx.on_line)
+    return shell.shell(
+        ctx.open_lab(), node, ctx.on_line, replaying=ctx.caller.replaying
+    )
 
 
 @client("labctl send")

@@ -276,6 +276,8 @@ class Tab:
 
     def _open_link(self, request: Json) -> Json:
         """Open a shared link: run its commands in a new lab."""
+        from labctl.clients.stored_input import without_refused_lines
+
         self._reset(link.SEED, {})
         seed, commands, origin_ms, events_digest = link.parse(request["link"])
         self._reset(seed, {})
@@ -285,7 +287,7 @@ class Tab:
             # A few commands replay quickly.
             if index >= max(DISK_CHECKPOINTS_MAX, len(commands) - DISK_CHECKPOINTS_MAX):
                 self.box.checkpoint(self.box.folder)
-            result = self.box.run(args, stdin=stdin, mute=True)
+            result = self.box.run(args, stdin=without_refused_lines(stdin), mute=True)
             lines.append(f"$ labctl {join_command(args)}\n{result.err}")
         events_differ = events_digest not in ("", self._events_digest())
         notice = text(Text("site.link.differs"), self.lang) if events_differ else ""
