@@ -13,12 +13,12 @@ from labctl.clients.endpoints import (
     connect,
     nodes_by_port,
     nodes_to_try,
-    record_result,
-    run_command,
+    run_and_record,
 )
 from labctl.clients.execute import result_text, zxid_text
-from labctl.clients.grammar import parse_command
+from labctl.clients.grammar import help_texts, parse_command
 from labctl.clients.history import EVENT_NAMES, Event
+from labctl.clients.stored_input import MARKER, is_newer_syntax, refused_lines
 from labctl.errors import ASKED_FALSE, DONE, LabError
 from labctl.i18n.text import Text
 from labctl.lab.open_lab import OpenLab
@@ -29,7 +29,11 @@ _SESSION_TIMEOUT_MS = 30_000
 
 
 def shell(
-    lab: OpenLab, node: str | None, on_line: Callable[[str], None] | None = None
+    lab: OpenLab,
+    node: str | None,
+    on_line: Callable[[str], None] | None = None,
+    *,
+    replaying: bool = False,
 ) -> int:
     """Run commands until the input ends; exit 1 if any failed."""
     sids = nodes_to_try(lab, node)
@@ -44,6 +48,8 @@ def shell(
         try:
             with _readline_history() if interactive else contextlib.nullcontext():
                 lines = _prompt_lines(f"n{sid}> ") if interactive else sys.stdin
+                if replaying:
+                    lines = _replayed_lines(sys.stdin.read())
                 outcomes = []
                 for line in _commands(lines):
                     if on_line:
@@ -55,17 +61,19 @@ def shell(
 
 
 def _run_line(lab: OpenLab, run: clock.Runner, client: Client, line: str) -> bool:
+    if is_newer_syntax(line):
+        clock.current().record_input(MARKER)
     clock.current().record_input(line)
     if line == "help":
-        lab.console.print(Text("data.sh.help"))
+        for text in help_texts():
+            lab.console.print(text)
         return True
     try:
         command = parse_command(line)
-        result = run(run_command(lab, client, command, "sh"))
+        result = run(run_and_record(lab, client, command, "sh"))
     except LabError as error:
         lab.console.fail(error)
         return False
-    record_result(lab, result, "sh")
     lab.console.print(result_text(result))
     if result.command.writes:
         lab.console.print(zxid_text(result))
@@ -84,6 +92,16 @@ def _commands(lines: Iterable[str]) -> Iterator[str]:
         if line in ("quit", "exit"):
             return
         if line and not line.startswith("#"):
+            yield line
+
+
+def _replayed_lines(stored: str) -> Iterator[str]:
+    """Yield the lines to run again; a refused one only stays in the script."""
+    refused = refused_lines(stored)
+    for line in stored.split("\n"):
+        if line in refused:
+            clock.current().record_input(line)
+        else:
             yield line
 
 
