@@ -43,7 +43,8 @@ def select_nodes(lab: OpenLab, target: str | None) -> tuple[int, ...]:
     serving = tuple(view.node.sid for view in views if view.serving)
     if not serving:
         now = verdict_text(views, lab.changed_rule())
-        raise LabError.of("data.nobody", NO_MATCH, now=now, lab=lab.suffix)
+        hint = "data.nobody.hint" if lab.nodes(DOWN) else "data.nobody.why"
+        raise LabError.of("data.nobody", NO_MATCH, hint, now=now, lab=lab.suffix)
     return serving
 
 

@@ -88,10 +88,34 @@ def inferred_cause(records: Sequence[Record], index: int) -> int | None:
         ):
             continue
         if over_ms is None or not _is(prior, lab_events.FaultSet):
-            return prior_index
+            return _start_of_silence(records, prior_index, index)
         if fallback is None:
             fallback = prior_index
     return fallback
+
+
+def _start_of_silence(records: Sequence[Record], latest: int, index: int) -> int:
+    """Of overlapping causes of a timeout, return the first: it hid the later ones."""
+    loss = records[index]
+    is_cause = _node_cause_filter(loss)
+    if not (is_cause and _is(loss, *_LOSS_EVENTS) and loss.event.why == "silent"):
+        return latest
+    first = latest
+    ended: set[object] = set()
+    for prior_index in range(index - 1, -1, -1):
+        prior = records[prior_index]
+        if _makes_connection(prior, loss):
+            break
+        ended.update(_ended_states(prior))
+        if _silences(prior) and is_cause(prior) and _begun_state(prior) not in ended:
+            first = min(first, prior_index)
+    return first
+
+
+def _silences(record: Record) -> bool:
+    if isinstance(record.event, lab_events.FaultSet):
+        return record.event.kind in ("unplug", "partition")
+    return _is(record, lab_events.NodePaused)
 
 
 def _removal_command(records: Sequence[Record], index: int) -> int | None:

@@ -34,6 +34,7 @@ from node.events import Record
 _STARTING_VERBS = ("up", "start", "restart", "add", "swap", "chaos")
 _STOPPING_VERBS = ("kill", "stop", "crash", "remove", "down")
 _EXIT_SIGKILL, _EXIT_SIGTERM = 137, 143
+_OOM_TO_DEATH_MS = 5_000
 _BEFORE_MS = 0.01  # records keep microseconds
 
 
@@ -180,6 +181,17 @@ class _Run:
             key=lambda sighting: sighting.at_ms,
         )
 
+    def _fatal_ooms(self) -> list[Sighting]:
+        """The engine also reports an "oom" that only a `docker exec` died of."""
+        if self._sighted("kill"):
+            return []
+        deaths = [sighting.at_ms for sighting in self._sighted("die")]
+        return [
+            oom
+            for oom in self._sighted("oom")
+            if any(abs(died_ms - oom.at_ms) < _OOM_TO_DEATH_MS for died_ms in deaths)
+        ]
+
     def _ended(self, how: str, outside: str) -> NodeEnded:
         return NodeEnded(self.sid, how, outside)
 
@@ -199,7 +211,7 @@ class _Run:
         if code in (0, _EXIT_SIGTERM):
             return self._ended("terminated", "stopped")
         known_ms = max([0, *(record.at_ms for record in self.about)])
-        if any(sighting.at_ms > known_ms for sighting in self._sighted("oom")):
+        if any(sighting.at_ms > known_ms for sighting in self._fatal_ooms()):
             return self._ended("died", "out-of-memory")
         if run.is_removed:
             return self._ended("killed", "removed")
@@ -226,7 +238,7 @@ class _Run:
             )
         alive_ms = self._last_known_ms()
         effects = [at_ms for at_ms, why in self._losses(alive_ms) if why != "silent"]
-        sighted = [sighting.at_ms for sighting in self._sighted("kill", "oom", "die")]
+        sighted = [s.at_ms for s in self._sighted("kill", "die") + self._fatal_ooms()]
         first_ms = min([self.until_ms, *effects, *sighted])
         return max(alive_ms + _BEFORE_MS, first_ms - _BEFORE_MS)
 

@@ -147,7 +147,11 @@ def explain_lab(timeline: Timeline) -> Reason:
         return reason._replace(sid=None, state=state, failures=())
     for number in range(timeline.end, 0, -1):
         event = timeline.recording.records[number - 1].event
-        if isinstance(event, _LEADER_LOSS_EVENTS):
+        # Paused servers record nothing, and any loss before the pause was repaired.
+        ends_quorum = (
+            isinstance(event, NodePaused) and timeline.at(number - 1).quorum_leader()
+        )
+        if ends_quorum or isinstance(event, _LEADER_LOSS_EVENTS):
             reason = explain_event(timeline, number)
             return reason._replace(sid=None, state=state, repair=repair_advice(cluster))
     return Reason(None, 0, state, repair=repair_advice(cluster))

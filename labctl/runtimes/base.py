@@ -26,7 +26,7 @@ class NodeRun(NamedTuple):
     exit_code: int | None = None  # of the last run, where it is known
     started: str = ""  # tells apart the runs that labctl did not give a nonce
     is_removed: bool = False  # its container or pod does not exist
-    is_disconnected: bool = False  # its container runs, but not on the lab's network
+    is_disconnected: bool = False  # its container is not on the lab's network
     code: str = ""  # equal for Python servers that run the same source; "" if unknown
 
 

@@ -132,3 +132,17 @@ def test_sigstop_in_a_container_is_a_pause(cli, docker):
     wait_for(lambda: "T" in docker("top", 1, "-o", "pid,state").split(), "n1 stops")
     assert "n1 was paused outside labctl" in cli.ok("why", "1")
     assert "quorum: yes (3/3 voters)" in cli.ok("heal", "--all")
+
+
+@pytest.mark.docker
+def test_changed_myid_and_missing_network_of_a_stopped_server_are_named(cli, docker):
+    docker("exec", 1, "sh", "-c", "echo 3 >/data/myid")
+    docker("restart", 1)
+    docker("wait", 1)
+    assert "myid no longer says 1" in cli.ok("why", "1")
+    assert "FOLLOWING" in cli.ok("why", "3")
+
+    docker(f"network disconnect quorumlab-{cli.environment['LABCTL_LAB']}", 1)
+    assert "net-n1" in cli.ok("net")
+    assert "quorum: yes (3/3 voters)" in cli.ok("start", "1")
+    assert cli.status()["faults"] == []

@@ -230,13 +230,13 @@ class DockerRuntime(ContainerOutput):
         run = NodeRun(DOWN, boot, started=state.get("StartedAt", ""))
         if container.status == "created":
             return run
+        run = run._replace(is_disconnected=self._is_disconnected(container))
         if container.status not in ("running", "paused"):
             return run._replace(exit_code=int(state.get("ExitCode", 0)))
         is_frozen = freezing.is_frozen(container, self.node_folder(sid))
         return run._replace(
             condition=PAUSED if is_frozen or container.status == "paused" else UP,
             pid=int(state["Pid"]),
-            is_disconnected=self._is_disconnected(container),
             code=container.labels.get(SOURCE_LABEL) or container.attrs["Image"],
         )
 

@@ -26,6 +26,12 @@ CASES = {
         [(21, "die")],
         [(20, NodeEnded(2, "killed", "killed"))],
     ),
+    "a kill is not blamed on another process that ran out of memory": (
+        [],
+        NodeRun(DOWN, exit_code=137),
+        [(10, "oom"), (30, "kill"), (31, "die"), (31, "oom")],
+        [(30, NodeEnded(2, "killed", "killed"))],
+    ),
     "a forgotten restart is not called a kill": (
         [(30, 2, STARTED)],
         NodeRun(UP),
@@ -93,3 +99,10 @@ def test_pause_that_is_long_over_explains_no_timeout(lost_s, cause):
     rows = [(1, 0, NodePaused(2)), (11, 0, NodeResumed(2))]
     rows.append((lost_s, 1, LeaderLost(2, "silent", 0)))
     assert inferred_cause(records(rows), 2) == cause
+
+
+@pytest.mark.parametrize("later", [NodePaused(2), NodeEnded(2, "killed")])
+def test_timeout_is_blamed_on_the_first_of_two_overlapping_causes(later):
+    rows = [(1, 0, network_fault(1, (2, 3))), (3, 0, later)]
+    rows.append((11, 1, LeaderLost(2, "silent", 0)))
+    assert inferred_cause(records(rows), 2) == 0

@@ -175,3 +175,10 @@ def test_an_option_that_the_lab_lacks_is_reported_in_words():
     _, output = outputs("up", "up --base-port 26100 --observers 1")
     assert "--base-port: asked for 26100, but the lab was created without" in output
     assert "--observers: has 0, asked for 1" in output
+
+
+def test_why_does_not_blame_a_repaired_outage_for_a_pause():
+    *_, why = outputs("up", "kill 1,3", "start 1,3", "pause all", "why")
+    chain = why.partition("how it came to this")[2]
+    assert "paused" in chain
+    assert "killed" not in chain
