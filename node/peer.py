@@ -341,3 +341,6 @@ class Peer:
         if designated_sid in self.member.membership.quorum.voters:
             return effects + self._begin_designated_role(designated_sid, now_ms)
         return effects + self._start_election(now_ms)
+
+    def __repr__(self) -> str:
+        return f"<Peer n{self.member.sid}: {self.state.name}, {self.phase}>"

@@ -27,9 +27,10 @@ from collections.abc import Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from typing import NamedTuple
 
-from node.zxid import epoch_of
+from node.zxid import epoch_of, hex_repr
 
 
+@hex_repr
 class Vote(NamedTuple):
     """A proposal that `leader` should lead, with the history that backs it."""
 

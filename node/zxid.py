@@ -5,8 +5,12 @@ bits count within it.  Compare two zxids as plain integers and you compare
 epochs first: that is the key property, and the reason it is an `int` here.
 """
 
+from typing import Any, TypeVar
+
 COUNTER_MAX = 0xFFFFFFFF
 EPOCH_MAX = 0x7FFFFFFF  # a zxid is a signed number on the wire
+
+_Class = TypeVar("_Class", bound=type)
 
 
 def make_zxid(epoch: int, counter: int) -> int:
@@ -33,3 +37,33 @@ def is_next_zxid(last: int, zxid: int) -> bool:
 def show(zxid: int) -> str:
     """Format a zxid as ZooKeeper does: `0x100000002`; -1 is all ones."""
     return f"0x{zxid & 0xFFFFFFFFFFFFFFFF:x}"
+
+
+def show_value(name: str, value: object) -> str:
+    """Return a variable's `repr` with zxids in hex, for reading in a debugger.
+
+    A number counts as a zxid if its name says so, or if it has an epoch and is no time.
+    """
+    if type(value) is int and value >= 0:
+        has_epoch = epoch_of(value) > 0 and not name.endswith("_ms")
+        return show(value) if name.endswith("zxid") or has_epoch else repr(value)
+    if type(value) is dict:
+        entries = (f"{key!r}: {show_value('', item)}" for key, item in value.items())
+        return f"{{{', '.join(entries)}}}"
+    if type(value) is list:
+        return f"[{', '.join(show_value('', item) for item in value)}]"
+    if type(value) is tuple and len(value) > 1:
+        return f"({', '.join(show_value('', item) for item in value)})"
+    return repr(value)
+
+
+def hex_repr(named_tuple: _Class) -> _Class:
+    """Make a named tuple's `repr` show zxids in hex."""
+    named_tuple.__repr__ = _show_fields  # type: ignore[method-assign, assignment]
+    return named_tuple
+
+
+def _show_fields(record: Any) -> str:
+    fields = record._asdict().items()
+    text = ", ".join(f"{name}={show_value(name, value)}" for name, value in fields)
+    return f"{type(record).__name__}({text})"

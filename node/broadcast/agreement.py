@@ -149,7 +149,8 @@ class Agreement:
     def _batch_end_zxid(self, quorum_zxid: int) -> int:
         """Return the last zxid to commit at once; a reconfig or a sync ends a batch."""
         if self.pending_syncs:
-            quorum_zxid = min(quorum_zxid, self.pending_syncs[0][0])
+            sync_zxid, _link = self.pending_syncs[0]
+            quorum_zxid = min(quorum_zxid, sync_zxid)
         if self.membership.reconfig_pending:
             configs = (zxid for zxid, entry in self.outstanding if new_config(entry))
             quorum_zxid = min(quorum_zxid, next(configs, quorum_zxid + 1) - 1)

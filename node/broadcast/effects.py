@@ -16,6 +16,7 @@ from node.broadcast.history import Proposal
 from node.effects import Note, SetTimer, StopTimer
 from node.quorum import Ensemble
 from node.wire.quorum import Batch, ForwardedRequest
+from node.zxid import hex_repr
 
 UPSTREAM = 0  # the link of a learner to its leader; a leader's links count from 1
 
@@ -23,12 +24,14 @@ UPSTREAM = 0  # the link of a learner to its leader; a leader's links count from
 # --- effects: the disk --------------------------------------------------------
 
 
+@hex_repr
 class Append(NamedTuple):
     """Write transactions to the log; durable only after the next Sync or Flush."""
 
     proposals: Sequence[Proposal]
 
 
+@hex_repr
 class ReadLog(NamedTuple):
     """Read committed transactions back for a learner; the result is a `LogRead`.
 
@@ -69,12 +72,14 @@ class Configure(NamedTuple):
     last_seen: Ensemble
 
 
+@hex_repr
 class Truncate(NamedTuple):
     """Durably truncate the log after `zxid` and reload the tree from disk."""
 
     zxid: int
 
 
+@hex_repr
 class AdoptTree(NamedTuple):
     """Install the snapshot received with SNAP: on disk first, then in memory.
 
@@ -132,6 +137,7 @@ class CloseLinks(NamedTuple):
     """Close every link and the quorum port, because the role has ended."""
 
 
+@hex_repr
 class Pong(NamedTuple):
     """Answer a PING with the sessions that were active since the last one."""
 
@@ -141,18 +147,21 @@ class Pong(NamedTuple):
 # --- effects: the service -------------------------------------------------------
 
 
+@hex_repr
 class AckSelf(NamedTuple):
     """Feed `OwnAck` back to the leader, whose own log counts toward the quorum."""
 
     zxid: int
 
 
+@hex_repr
 class Deliver(NamedTuple):
     """Apply committed transactions to the tree and reply to their clients."""
 
     proposals: Sequence[Proposal]
 
 
+@hex_repr
 class ApplyTail(NamedTuple):
     """Apply logged transactions that may be uncommitted to the tree.
 

@@ -11,6 +11,7 @@ from node.broadcast.effects import UPSTREAM
 from node.broadcast.history import Proposal
 from node.effects import TimerFired
 from node.wire.quorum import Batch
+from node.zxid import hex_repr
 
 
 class Listening(NamedTuple):
@@ -59,6 +60,7 @@ class Received(NamedTuple):
     batch: Batch
 
 
+@hex_repr
 class TreeReceived(NamedTuple):
     """The snapshot that follows a SNAP packet has been received in full."""
 
@@ -77,6 +79,7 @@ class TreeProgressed(NamedTuple):
     link: int
 
 
+@hex_repr
 class LogRead(NamedTuple):
     """The transactions read from the log for a learner; possibly none."""
 
@@ -84,18 +87,21 @@ class LogRead(NamedTuple):
     proposals: Sequence[Proposal]
 
 
+@hex_repr
 class CannotTruncate(NamedTuple):
     """Our oldest usable snapshot is newer than the truncation point."""
 
     zxid: int
 
 
+@hex_repr
 class Propose(NamedTuple):
     """Prepared transactions are ready to propose, starting at `Leader.next_zxid`."""
 
     proposals: Sequence[Proposal]
 
 
+@hex_repr
 class OwnAck(NamedTuple):
     """Our own log is durable up to this zxid; the result of `AckSelf`."""
 

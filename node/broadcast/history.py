@@ -16,6 +16,7 @@ from typing import NamedTuple, TypeAlias
 
 from node.rules import Epochs
 from node.wire import limits
+from node.zxid import show
 
 COMMIT_LOG_COUNT = 500  # zookeeper.commitLogCount
 
@@ -118,3 +119,9 @@ class History:
         """Return the in-memory committed transactions after `zxid`, oldest first."""
         start = bisect_right(self.recent, zxid, key=itemgetter(0))
         return tuple(islice(self.recent, start, None))
+
+    def __repr__(self) -> str:
+        return (
+            f"<History: last {show(self.last_zxid)},"
+            f" committed {show(self.committed_zxid)}, {self.epochs}>"
+        )

@@ -503,3 +503,6 @@ class Leader:
             note(LeadershipLost(why, tuple(sorted(alive)), self.quorum.need)),
             do.Abandon(why),
         ]
+
+    def __repr__(self) -> str:
+        return f"<Leader n{self.sid}: {self.phase.value}, epoch {self.epoch}>"

@@ -257,7 +257,7 @@ class Learner:
         if batch.zxid > self.tree_zxid:
             return batch
         return batch._replace(
-            pairs=[pair for pair in batch.pairs if pair[0] > self.tree_zxid]
+            pairs=[(zxid, data) for zxid, data in batch.pairs if zxid > self.tree_zxid]
         )
 
     def _on_sync_received(self, mode: str, zxid: int) -> do.Effect:
@@ -483,3 +483,6 @@ class Learner:
 
     def _send(self, *batches: Batch) -> do.Effect:
         return do.Send((UPSTREAM,), batches)
+
+    def __repr__(self) -> str:
+        return f"<Learner n{self.sid} of leader n{self.leader}: {self.phase.value}>"

@@ -116,6 +116,9 @@ class LearnerHandler:
         """Return whether this learner's acks count toward a quorum."""
         return not self.observer and self.sid in quorum.voters
 
+    def __repr__(self) -> str:
+        return f"<LearnerHandler of n{self.sid}: link {self.link}, {self.stage.name}>"
+
 
 UNKNOWN_SID = -1
 

@@ -117,7 +117,8 @@ def request_log_read(
         if learner.txns_from_log
         else learner.last_zxid
     )
-    is_before_window = counter_of(reached_zxid) and reached_zxid < history.window[0]
+    oldest_zxid, _ = history.window
+    is_before_window = counter_of(reached_zxid) and reached_zxid < oldest_zxid
     if (
         history.force_snap_sync
         or not is_before_window
@@ -164,15 +165,19 @@ def plan_sync(
     if mode == "SNAP":
         too_far_behind = learner_last_zxid < oldest_zxid
         return SyncPlan("SNAP", "too-far-behind" if too_far_behind else "other-epoch")
-    missing = tuple(txn for txn in known if txn[0] > learner_last_zxid)
+    missing = _txns_after(learner_last_zxid, known)
     if mode == "TRUNC":
         common_zxid = max(
             (zxid for zxid in zxids if zxid < learner_last_zxid), default=0
         )
-        missing = tuple(txn for txn in known if txn[0] > common_zxid)
+        missing = _txns_after(common_zxid, known)
         return SyncPlan(
             "TRUNC", "unknown-tail" if missing else "ahead", common_zxid, missing
         )
     if from_log:
         return SyncPlan("DIFF", "in-log", missing=missing)
     return SyncPlan("DIFF", "behind" if missing else "same", missing=missing)
+
+
+def _txns_after(last_zxid: int, txns: Sequence[Proposal]) -> tuple[Proposal, ...]:
+    return tuple((zxid, entry) for zxid, entry in txns if zxid > last_zxid)

@@ -427,3 +427,6 @@ class Election:
             config_version(notification.config),
             self.state.name,
         )
+
+    def __repr__(self) -> str:
+        return f"<Election of n{self.sid}: {self.state.name}, {self.vote}>"

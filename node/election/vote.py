@@ -26,7 +26,12 @@ def are_equivalent(first: Notification, second: Notification) -> bool:
     version 0, whose epochs are unreliable (ZOOKEEPER-1732).
     """
     if PeerState.LOOKING in (first.state, second.state):
-        return first[1:5] == second[1:5]
+        return (
+            first.leader == second.leader
+            and first.zxid == second.zxid
+            and first.round == second.round
+            and first.peer_epoch == second.peer_epoch
+        )
     if (first.version > 0) != (second.version > 0):
         return first.leader == second.leader
     return (first.leader, first.peer_epoch) == (second.leader, second.peer_epoch)

@@ -10,6 +10,7 @@ from enum import IntEnum
 from typing import NamedTuple
 
 from node.wire.errors import ProtocolViolation
+from node.zxid import show_value
 
 GREETING_ONE_ADDRESS = -65536  # 3.5.0 and later
 GREETING_MANY_ADDRESSES = -65535  # 3.6.0 and later, addresses joined by "|"
@@ -49,6 +50,14 @@ class Notification(NamedTuple):
     peer_epoch: int
     version: int = NOTIFICATION_VERSION
     config: str = ""  # the sender's member list
+
+    def __repr__(self) -> str:
+        state = next((s.name for s in PeerState if s == self.state), self.state)
+        zxid = show_value("zxid", self.zxid)
+        return (
+            f"Notification({state}, leader={self.leader}, zxid={zxid},"
+            f" round={self.round}, peer_epoch={self.peer_epoch})"
+        )
 
 
 def pack_greeting(greeting: Greeting) -> bytes:

@@ -18,6 +18,7 @@ from node.wire import limits
 from node.wire.client import Id
 from node.wire.errors import ProtocolViolation
 from node.wire.txn import shorten_close_session
+from node.zxid import show_value
 
 PROTOCOL_VERSION = 0x10000
 AUTHINFO_MAX = 1024  # ids
@@ -96,6 +97,11 @@ class Batch(NamedTuple):
     def last(self) -> int:
         """The zxid of the last packet."""
         return self.pairs[-1][0]
+
+    def __repr__(self) -> str:
+        name = next((t.name for t in PacketType if t == self.type), self.type)
+        zxids = ", ".join(show_value("zxid", zxid) for zxid, _ in self.pairs)
+        return f"Batch({name}, zxids=[{zxids}])"
 
 
 class LearnerInfo(NamedTuple):
