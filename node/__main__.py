@@ -17,6 +17,7 @@ from io import TextIOWrapper
 from typing import NoReturn
 
 from node.config import Config, ConfigError, load_config
+from node.shell.breakpoints import exit_at_breakpoints
 from node.shell.data_folders import FolderError, locked_data_folders
 from node.shell.eventlog import EventLog
 from node.shell.own_certificate import host_warnings
@@ -45,6 +46,8 @@ def main() -> None:
         _exit_with_error(EXIT_CONFIG, "Usage: python -m node configfile")
     if isinstance(sys.stdout, TextIOWrapper):  # a code page may lack a path's letters
         sys.stdout.reconfigure(errors="backslashreplace")
+    if "QUORUMLAB_BOOT" in os.environ:  # a lab has started us in the background
+        exit_at_breakpoints()
     try:
         config = load_config(sys.argv[1])
         _check_own_host(config)

@@ -29,7 +29,7 @@ def run() -> NoReturn:
         from labctl.cli.shell_completion import run_typer
 
         run_typer(is_completing=_COMPLETION_ENV in os.environ)
-    _exit(run_command_line(args, Caller()).code)
+    _exit(run_command_line(args, Caller(may_debug=True)).code)
 
 
 def _exit(code: int) -> NoReturn:

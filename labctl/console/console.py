@@ -139,6 +139,7 @@ class Console:
         self.release: Release | None = None  # whose log lines accompany the narration
         self.prefers_summary = False  # no option asked for an amount of detail
         self.flush_rows: Callable[[], None] = lambda: None  # held back for merging
+        self.narrate_pending: Callable[[], None] = lambda: None  # before a pdb prompt
         self.out = RichConsole(
             file=cast(TextIO, self.pipe),
             highlight=False,

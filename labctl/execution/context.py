@@ -16,6 +16,7 @@ from labctl.system.home import lab_folder
 if TYPE_CHECKING:  # help and completion need none of these
     from labctl.console.console import Console
     from labctl.console.results import Result
+    from labctl.debugger.locations import Location
     from labctl.lab.monitor import ShowLine
     from labctl.lab.open_lab import OpenLab
     from labctl.narration.timeline import Timeline
@@ -36,6 +37,7 @@ class Caller(NamedTuple):
     settles: bool = True  # False: a change returns without waiting for its outcome
     settings: Mapping[str, str] = {}  # lines of every zoo.cfg of a new lab
     on_event: "ShowLine | None" = None  # gets each event that a change narrates
+    may_debug: bool = False  # pdb runs any code, so the input must be the user's own
 
 
 class Outcome(NamedTuple):
@@ -65,6 +67,7 @@ class Context:
         self.lab = lab_name(self.options.lab, caller)
         self.result: Result | None = None  # once the handler has returned one
         self.on_line: Callable[[str], None] | None = None  # gets each line of `sh`
+        self.breakpoints: list[Location] = []  # of `--break`
 
     @property
     def folder(self) -> Path:

@@ -7,6 +7,7 @@ from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
+from labctl.debugger.hook import ignoring_breakpoints
 from labctl.errors import BUG, DONE, INTERRUPTED, TIMED_OUT, USAGE, LabError, os_error
 from labctl.execution.context import Caller, Context, Outcome, lab_name
 from labctl.execution.declaration import Access
@@ -22,11 +23,16 @@ CHANGE_HOOKS: list[Callable[[Context, Callable[[], int]], int]] = []
 ATTEMPT_HOOKS: list[Callable[[Context, Callable[[], int]], int]] = []
 
 
+@ignoring_breakpoints()
 def execute(invocation: Invocation, caller: Caller) -> Outcome:
     """Record and run a parsed command; LabError if it fails."""
     ctx = Context(invocation, caller, run_command_line)
     if not ctx.command.json and "json" in invocation.given:
         raise LabError.of("json.interactive", USAGE, command=invocation.name)
+    if ctx.options.breaks:
+        from labctl.execution.debugging import take_breakpoints
+
+        take_breakpoints(ctx)
     run = partial(_run_on_runtime, ctx)
     if ctx.command.changes_lab and not (caller.replaying or caller.restoring):
         for hook in CHANGE_HOOKS:
@@ -140,6 +146,10 @@ def as_lab_error(error: Exception) -> LabError:
         return lab_error
     import traceback
 
+    from labctl.system.server_source import is_caused_by_edit, source_error
+
+    if is_caused_by_edit(error) and (edit_error := source_error(error)):
+        return edit_error
     path = home() / "crash.txt"
     with suppress(OSError):
         path.parent.mkdir(parents=True, exist_ok=True)

@@ -63,6 +63,7 @@ class Sandbox(ResidentLabs):
             self.cleanup.callback(shutil.rmtree, home, ignore_errors=True)
         self.home = home.resolve()
         self.folder = self.home / "labs" / "default"
+        self.may_debug = False  # see `Caller`
 
     def run(
         self,
@@ -82,8 +83,9 @@ class Sandbox(ResidentLabs):
         if args[:1] == ["labctl"]:
             del args[0]
         stdout, stderr = CaptureStream(), CaptureStream()
+        caller = Caller(sandbox=self, mute=mute, may_debug=self.may_debug)
         with self._environment(), redirected(stdin, out or stdout, out or stderr):
-            result = run_command_line(args, Caller(sandbox=self, mute=mute))
+            result = run_command_line(args, caller)
         return Captured(result.code, stdout.getvalue(), stderr.getvalue(), result.error)
 
     @property

@@ -16,7 +16,7 @@ _WORDING_OPTION = Option(
 
 @dataclass
 class SharedOptions:
-    """The values of the shared options; if one is repeated, the last value wins."""
+    """The values of the shared options; the last one wins, except for `--break`."""
 
     lab: Annotated[str, _LAB_OPTION] = ""
     lang: Annotated[str, one_of("en|zh")] = ""
@@ -28,6 +28,7 @@ class SharedOptions:
     plain: bool = False
     ascii: bool = False
     wording: Annotated[str, _WORDING_OPTION] = ""
+    breaks: Annotated[list[str] | None, Option("--break", metavar="WHERE")] = None
     help: Annotated[bool, Option("--help -h")] = False
 
 

@@ -2,11 +2,13 @@
 
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext, suppress
+from functools import partial
 from typing import TYPE_CHECKING
 
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, DONE, NO_SPACE_ERRNOS, USAGE, LabError
 from labctl.execution.context import Caller, Context
+from labctl.execution.debugging import run_with_breakpoints
 from labctl.execution.declaration import Access
 from labctl.execution.language import usable_language
 from labctl.i18n.text import Text
@@ -17,6 +19,7 @@ from labctl.runtimes.sim_script import (
     read_script,
 )
 from labctl.system import clock
+from labctl.system.server_source import SourceError
 
 if TYPE_CHECKING:
     from labctl.simlab.simulation import Simulation
@@ -85,6 +88,8 @@ def run_in_virtual_time(ctx: Context, action: Action, new: Script | None = None)
     """Run a command on its simulated lab, or on a new one, and add it to the script."""
     console = Console(usable_language(ctx.options.lang))
     simulation = simulation_of(ctx)
+    if ctx.caller.may_debug and not ctx.console.prints_json:
+        action = partial(run_with_breakpoints, ctx, action)
     with simulation.locked(ctx.command.name):
         try:
             script: Script | None = new or read_script(simulation.folder)
@@ -94,12 +99,23 @@ def run_in_virtual_time(ctx: Context, action: Action, new: Script | None = None)
             script = None
         if script is None or (script.rules and ctx.command.removes_lab):
             # The script or the student's code may be gone.
-            script = Script(0, origin_ms=read_cached_status(simulation.folder).now_ms)
+            script = _empty_script(ctx)
         needs_monitor = script.bug or script.rules
         if needs_monitor:  # the evidence of a bug is in the steps that a summary omits
             ctx.console.prefers_summary = False
         with _report_violations(ctx) if needs_monitor else nullcontext():
-            return simulation.perform(script, ctx.invocation.args, action, console)
+            args = ctx.invocation.args
+            try:
+                return simulation.perform(script, args, action, console)
+            except SourceError:
+                if not ctx.command.removes_lab:
+                    raise
+                return simulation.perform(_empty_script(ctx), args, action, console)
+
+
+def _empty_script(ctx: Context) -> Script:
+    """Return a script for removing a lab whose own cannot be replayed."""
+    return Script(0, origin_ms=read_cached_status(ctx.folder).now_ms)
 
 
 @contextmanager
@@ -128,6 +144,8 @@ def simulation_of(ctx: Context) -> "Simulation":
         cause = error.__cause__ if error else None
         if isinstance(cause, OSError) and cause.errno in NO_SPACE_ERRNOS:
             raise cause  # the run did not play out differently
+        if error and error.message.key == "source.failed":
+            raise SourceError(error)
         return code
 
     if ctx.caller.sandbox:

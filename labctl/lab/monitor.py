@@ -21,7 +21,7 @@ from labctl.events.cluster_state import (
     with_pause,
 )
 from labctl.events.lab_events import NodeAdded, NodeEnded, is_lab_event, is_outside
-from labctl.events.order import ReorderBuffer
+from labctl.events.order import ReorderBuffer, causal_order
 from labctl.events.recording import decode_line
 from labctl.events.states import LEADING, LOOKING
 from labctl.i18n.text import Text
@@ -109,6 +109,8 @@ class EventMonitor:
         self.losses: dict[int, Record] = {}  # the first that each node reported
         self.next_check_s = 0.0
         self.checked: set[str] = set()  # ids of starts, stops and outside actions
+        self.narrated_early: set[str] = set()  # ids; see `narrate_pending`
+        self.is_closed = False
 
     def add_listener(self, listener: ShowLine) -> None:
         """Pass every line to this function too."""
@@ -172,6 +174,24 @@ class EventMonitor:
                 return False
             clock.sleep(poll_s)
 
+    def narrate_pending(self) -> None:
+        """Narrate the events that are still held back, for a stop in a debugger.
+
+        They stay in the buffer and out of the cluster state. Otherwise the command
+        would act on them sooner than it does without the stop.
+        """
+        if self.is_closed:
+            return
+        self._read_tails()
+        released_state = self.cluster
+        for record in causal_order(self.buffer.held):
+            line = self._line_for(record)
+            self.narrated_early.add(record.id)
+            self.cluster = advance(self.cluster, record)
+            if line is not None:
+                self.hooks.show(line, record)
+        self.cluster = released_state
+
     def expect_running(self, sid: int) -> None:
         """Expect this node to be running from now on."""
         self.expected.add(sid)
@@ -191,6 +211,7 @@ class EventMonitor:
 
     def close(self) -> None:
         """Stop monitoring, and close the event streams."""
+        self.is_closed = True
         for tail in self._tails():
             tail.close()
         self.hooks.on_time(float("inf"))
@@ -222,6 +243,9 @@ class EventMonitor:
     def _read(self) -> None:
         if self.hooks.tap is not None:
             self.hooks.tap.renew()
+        self._read_tails()
+
+    def _read_tails(self) -> None:
         for tail in self._tails():
             self._add(filter(None, map(decode_line, tail.read())))
 
@@ -235,11 +259,17 @@ class EventMonitor:
                 self.checked.add(record.id)
             self.buffer.add([record])
 
+    def _line_for(self, record: Record) -> Line | None:
+        if record.id in self.narrated_early:
+            return None
+        line = narrate(self.cluster, record)
+        if line is not None and self.hooks.java is not None:
+            line = self.hooks.java.attach_log_lines(line, self.cluster, record)
+        return line
+
     def _release_records(self, now_ms: float) -> None:
         for record in self.buffer.release(now_ms):
-            line = narrate(self.cluster, record)
-            if line is not None and self.hooks.java is not None:
-                line = self.hooks.java.attach_log_lines(line, self.cluster, record)
+            line = self._line_for(record)
             if isinstance(record.event, NodeEnded):
                 sid = record.event.sid
                 if line and record.event.outside == "failed" and sid in self.expected:

@@ -207,6 +207,7 @@ class OpenLab:
             self._summarize(monitor)
         if self.console.on_event:
             monitor.add_listener(self.console.on_event)
+        self.console.narrate_pending = monitor.narrate_pending
         return closing(monitor)
 
     def _summarize(self, monitor: "EventMonitor") -> None:

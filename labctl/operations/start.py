@@ -19,7 +19,7 @@ from labctl.lab.monitor import EventMonitor
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.spent_faults import full_disk
 from labctl.operations.progress import waiting_for_engine
-from labctl.runtimes.exits import exit_cause
+from labctl.runtimes.exits import exception_hint, exit_cause
 from labctl.system import clock
 
 STEP_LIMIT_S = 40.0  # initLimit is 20 s; a busy machine may need two tries
@@ -60,7 +60,8 @@ def _await_start(lab: OpenLab, monitor: EventMonitor, sids: Sequence[int]) -> No
 
     if not monitor.until(done, STEP_LIMIT_S) and not _stalled_by_bug():
         params = {"nodes": tuple(sids), "limit": int(STEP_LIMIT_S), "lab": lab.suffix}
-        raise LabError.of("start.slow", TIMED_OUT, "start.slow.hint", **params)
+        hint = exception_hint(lab.runtime) or Text("start.slow.hint", params)
+        raise LabError(Text("start.slow", params), hint, TIMED_OUT)
     for sid in sids:
         if sid not in monitor.expected:
             run = lab.runtime.process_state(sid)

@@ -163,7 +163,7 @@ def replay_up(name: str, console: Console, *, together: bool) -> None:
     lab = open_lab(name, console)
     is_first_command = clock.monotonic() == 0
     if is_first_command:
-        _bring_up(lab, fresh=True, together=together)
+        _bring_up(lab, fresh=True, together=together, replaying=True)
     else:
         _start_existing(lab, LabSpec(), together=together)
 
@@ -327,7 +327,9 @@ def prepare(lab: OpenLab, sids: Sequence[int], *, fresh: bool, together: bool) -
     print_progress(lab.runtime.create(), lab.console)
 
 
-def _bring_up(lab: OpenLab, *, fresh: bool, together: bool) -> list[NodeView]:
+def _bring_up(
+    lab: OpenLab, *, fresh: bool, together: bool, replaying: bool = False
+) -> list[NodeView]:
     """Create and start the nodes; roll back on any failure or on Ctrl-C."""
     missing = lab.nodes(DOWN)
     # A lab may have lost its lab.json, and have its data: those are not ours to undo.
@@ -342,6 +344,8 @@ def _bring_up(lab: OpenLab, *, fresh: bool, together: bool) -> list[NodeView]:
                 "up.no-quorum", TIMED_OUT, have=len(status.serving), need=status.need
             )
     except BaseException:
+        if replaying:  # a rollback would remove the lab, with all its later commands
+            raise
         with _ignoring_ctrl_c():
             _roll_back(lab, missing, fresh=is_new)
         raise

@@ -11,6 +11,7 @@ _ROUTINE_LINE = re.compile(
 )
 # A warning may end with a stack trace. A fatal error has a line of its own after that.
 _TRACE_LINE = re.compile(r"java\.\w+\.|at [\w.$/]+\(|\.\.\. \d+ ")
+_SOURCE_LINE = re.compile(r"node/\S+\.py:\d+: ")
 
 
 def last_error(runtime: Runtime, sid: int) -> str:
@@ -26,3 +27,12 @@ def exit_cause(runtime: Runtime, sid: int) -> Text:
     if runtime.process_state(sid).exit_code == _EXIT_DISK:
         return Text("exit.disk")
     return Text("exit.unexplained")
+
+
+def exception_hint(runtime: Runtime) -> Text | None:
+    """Cite an exception that a server process has logged, if there is one."""
+    if runtime.name == "process":
+        for sid in runtime.topology.sids:
+            if _SOURCE_LINE.match(line := runtime.last_output(sid)):
+                return Text("source.raised", {"sid": sid, "why": line})
+    return None

@@ -11,11 +11,12 @@ import re
 import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
+from functools import cache
 from pathlib import Path
 from typing import NamedTuple
 
 import simulator
-from labctl.runtimes.sim_script import Script
+from labctl.runtimes.sim_script import BUSY_MARKER, Script
 from labctl.system.atomic import load_or_create_secret, naming_errors, write_atomically
 from labctl.system.ownership import contents, remove_files
 from node import VERSION
@@ -133,6 +134,7 @@ def _signature(folder: Path, script: Script, body: bytes) -> bytes:
     return hmac.digest(repr(key_material).encode(), body, "sha256")
 
 
+@cache  # an edit made at a breakpoint does not change the code that is running
 def _code() -> tuple[str, str, int]:
     """Return a fingerprint of the source code, which a student may have edited."""
     root = Path(simulator.__file__).parents[1]
@@ -151,11 +153,12 @@ def read_files(folder: Path) -> Files:
 
 @contextmanager
 def keeping_files(folder: Path) -> Iterator[None]:
-    """Put the lab's files back if a replay cannot write them.
+    """Put the lab's files back if a replay fails or is interrupted.
 
     A replay empties the recording first. The copies are made before that, because
     moving them back needs no space.
     """
+    was_busy = (folder / BUSY_MARKER).exists()
     backup = folder / "sim/backup"
     files = read_files(folder)
     copies = {name: backup / str(number) for number, name in enumerate(files)}
@@ -169,6 +172,11 @@ def keeping_files(folder: Path) -> Iterator[None]:
             for name, copy in copies.items():
                 (folder / name).parent.mkdir(parents=True, exist_ok=True)
                 copy.replace(folder / name)
+            raise
+        except BaseException:
+            restore_files(folder, files)
+            if not was_busy:  # with the marker, an edited zoo.cfg would be discarded
+                (folder / BUSY_MARKER).unlink(missing_ok=True)
             raise
     finally:
         remove_files(folder, only="sim/backup")

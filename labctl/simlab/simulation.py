@@ -1,7 +1,8 @@
 """Runs a command in a simulated lab: restore its state, run the command, save it.
 
 Restoring replays the lab's script, from a checkpoint if there is one. A command that
-fails is recorded; an interrupted command is discarded.
+fails is recorded; an interrupted command is discarded, and so is one in which the
+server's source, which a student may have edited, raises an exception.
 """
 
 import io
@@ -14,6 +15,7 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from functools import partial
 from pathlib import Path
+from typing import NoReturn
 
 from labctl.console.console import Console
 from labctl.console.streams import redirected
@@ -37,11 +39,14 @@ from labctl.system import clock
 from labctl.system.atomic import replacing_file, write_atomically
 from labctl.system.lock import locked
 from labctl.system.ownership import remove_files, remove_if_empty
+from labctl.system.server_source import SourceError, source_error
 from labctl.usercode.rules import StudentRules
 from labctl.usercode.source import CodeError
 from node import VERSION
+from simulator.bugs.bug import patched
 from simulator.lab.budget import WorkBudget, WorkLimitExceeded
 from simulator.lab.machine import TimeLimitExceeded, VirtualMachine
+from simulator.lab.server import ServerProcess
 
 Replay = Callable[[Sequence[str]], int]  # runs a command of the script again
 TYPING_S = 0.25  # passes after each command: nobody types the next one sooner
@@ -74,6 +79,8 @@ class Simulation:
         with locked(self.folder, command, lock_dir):
             try:
                 yield
+            except SourceError as failure:
+                raise failure.error from None
             except OSError as error:
                 if error.filename is None and error.errno in NO_SPACE_ERRNOS:
                     error.filename = str(self.folder)  # a simulated server's write
@@ -111,7 +118,8 @@ class Simulation:
                     if isinstance(error, WorkLimitExceeded):
                         raise _unsettled_error(error) from None
                     raise
-                if is_new and isinstance(error, OSError):  # its script may be missing
+                has_failed = isinstance(error, OSError | SourceError)
+                if is_new and has_failed:  # its script may be missing
                     remove_files(self.folder)
                 elif before.commands and self.folder.exists():
                     self._roll_back(before, sizes, console)
@@ -122,7 +130,7 @@ class Simulation:
                     ) from None
                 if isinstance(error, WorkLimitExceeded):
                     raise _unsettled_error(error) from None
-                if isinstance(error, OSError):
+                if has_failed:
                     console.remark(Text("sim.unchanged"))
                 elif not isinstance(error, CodeError):
                     console.remark(Text("sim.rolled-back"))
@@ -178,7 +186,7 @@ class Simulation:
 
     @contextmanager
     def _work_budget(self) -> Iterator[None]:
-        """Limit a new command's work; a stored command replays without a limit."""
+        """Limit the work of a new command, or of the replay of the first `up`."""
         machine = self.machine
         assert machine is not None
         work = _WORK_PER_SERVER_WITH_RULES if self.script.rules else _WORK_PER_SERVER
@@ -188,9 +196,27 @@ class Simulation:
         finally:
             machine.budget = None
 
+    @property
+    def _checks_source(self) -> bool:
+        """Whether this is a user's own lab, with servers that should be correct."""
+        return not (self.stays_in_memory or self.script.bug or self.script.rules)
+
+    def _on_source_error(
+        self, handle: Callable[[LabError], None]
+    ) -> AbstractContextManager[None]:
+        """Pass on the servers' exceptions, which they would otherwise only log."""
+        if not self._checks_source:
+            return nullcontext()
+
+        def on_exception(_server: ServerProcess, error: BaseException) -> None:
+            if lab_error := source_error(error):
+                handle(lab_error)
+
+        return patched([(ServerProcess, "on_exception", on_exception)])
+
     def _run_and_save(self, entry: ScriptEntry, action: Callable[[], int]) -> int:
         (self.folder / BUSY_MARKER).touch()
-        with self._work_budget():
+        with self._work_budget(), self._on_source_error(_abort):
             finished_entry, outcome = self._run(entry, action)
         if (self.folder / "lab.json").exists() and finished_entry is not None:
             commands = (*self.script.commands, finished_entry)
@@ -251,16 +277,16 @@ class Simulation:
         if not script.commands:
             return
         recorded = b"".join(path.read_bytes() for path in self._event_log_paths())
-        (self.folder / BUSY_MARKER).touch()
         entries = script.commands[start.commands :]
         with checkpoint.keeping_files(self.folder) if entries else nullcontext():
             try:
+                (self.folder / BUSY_MARKER).touch()
                 checkpoint.restore_files(self.folder, start.files)
                 commands = (
                     *script.commands[: start.commands],
                     *map(self._replay, entries),
                 )
-            except OSError:
+            except BaseException:
                 self.close()  # it is half replayed, and closing may write
                 raise
         self.script = self.script._replace(commands=commands)
@@ -287,8 +313,21 @@ class Simulation:
                 raise KeyboardInterrupt
             return code
 
-        with redirected(entry.stdin, io.StringIO(), io.StringIO()):
-            finished_entry, _ = self._run(entry, action)
+        assert self.machine is not None
+        errors: list[LabError] = []
+        # An edit can make the first election endless.
+        is_limited = self._checks_source and self.machine.now_s == 0
+        with (
+            redirected(entry.stdin, io.StringIO(), io.StringIO()),
+            self._on_source_error(errors.append),
+            self._work_budget() if is_limited else nullcontext(),
+        ):
+            try:
+                finished_entry, _ = self._run(entry, action)
+            except WorkLimitExceeded:
+                _abort(LabError.of("source.endless", TIMED_OUT))
+        if errors and finished_entry != entry:  # else the recorded run had them too
+            _abort(errors[0])
         return finished_entry or entry._replace(digest="")
 
     def _report_difference(
@@ -333,6 +372,10 @@ class Simulation:
 
     def _event_log_paths(self) -> list[Path]:
         return [path for name in _EVENT_LOGS for path in sorted(self.folder.glob(name))]
+
+
+def _abort(error: LabError) -> NoReturn:
+    raise SourceError(error)
 
 
 def _unsettled_error(error: WorkLimitExceeded) -> LabError:

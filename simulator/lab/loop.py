@@ -124,8 +124,11 @@ class Loop:
         """Schedule a coroutine as a task."""
         task = asyncio.Task(work, loop=self)
         self.tasks[task] = None
-        task.add_done_callback(self.tasks.pop)
+        task.add_done_callback(self._on_task_done)
         return task
+
+    def _on_task_done(self, task: "asyncio.Task[Any]") -> None:
+        del self.tasks[task]
 
     def call_exception_handler(self, _context: dict[str, Any]) -> None:
         """Do nothing: asyncio reports here the tasks that `kill` has cut short."""

@@ -58,6 +58,7 @@ class ServerProcess(Process, SystemServices):
         self.errors.path.write_bytes(b"")
         self.real_folders: list[SimFolder] = []
         self.node: Node | None = None
+        self.start_error: Exception | None = None  # until `perform` reports it
         self.on_node: Callable[[Node], None] | None = None  # before the node starts
         self.call_later(self.rng.randint(*self.start_us) / US_PER_S, self._begin)
 
@@ -73,7 +74,8 @@ class ServerProcess(Process, SystemServices):
             self._fail(1, f"{self.folder}/data/version-2: {error}")
         except OSError as error:
             self._fail(3, f"{self.folder}/zoo.cfg: dataDir: {error}")
-        except Exception:  # noqa: BLE001  (as the interpreter would end)
+        except Exception as error:  # noqa: BLE001  (as the interpreter would end)
+            self.start_error = error
             self._fail(1, traceback.format_exc().rstrip())
 
     async def _open(self) -> None:
@@ -106,10 +108,27 @@ class ServerProcess(Process, SystemServices):
             callback(*args)
         except ProcessExited:
             return
-        except Exception:  # noqa: BLE001  (a planted bug may raise anything)
+        except Exception as error:  # noqa: BLE001  (a planted bug may raise anything)
             self.print_error(traceback.format_exc().rstrip())
-        if self.node is not None and self.node.stopped.done():
+            self._report(error)
+        if self.node is None:
+            start_error, self.start_error = self.start_error, None
+            self._report(start_error)
+        elif self.node.stopped.done():
             self.kill(self.node.stopped.result())
+
+    def _on_task_done(self, task: "asyncio.Task[Any]") -> None:
+        super()._on_task_done(task)
+        if not task.cancelled():
+            self._report(task.exception())
+
+    def _report(self, error: BaseException | None) -> None:
+        is_fault = isinstance(error, OSError | StorageError)  # a lab injects those
+        if isinstance(error, Exception) and not is_fault:
+            self.on_exception(error)
+
+    def on_exception(self, error: Exception) -> None:
+        """Do nothing; a lab patches this to learn of errors in the server's code."""
 
     def terminate(self) -> None:
         """Ask the server to shut down cleanly, as SIGTERM does."""

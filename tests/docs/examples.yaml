@@ -20,6 +20,7 @@ simulated:
   labctl up *--rules *: {after: [code new rules]}
   labctl up*: {after: []}
   labctl down: {add: [--yes]}
+  labctl down --yes --lab sim: {after: [up --lab sim]}
   labctl stop: {add: ["3"]}
   labctl start down: {after: [up, kill 1]}
   labctl add *: {after: [up --dynamic]}
@@ -96,6 +97,8 @@ groups:
   swarm: [labctl restart all --rolling]
   java: ["labctl swap *", "labctl compare *"]
   by_hand: [python -m node zoo3.cfg]
+  debugger: ["labctl * --break *"]
+  ide: ["labctl * --lab ide"]
   server: [python -m node zoo.cfg]
   tour: [labctl play]
   following: [labctl watch, labctl watch --columns, "labctl logs -f *"]
@@ -140,6 +143,7 @@ groups:
 
 # The test that runs the Python blocks of each page.
 python:
+  docs/course/debugger.md: tests/systems/test_edited_source.py
   docs/course/10-write-recipes.md: tests/docs/test_real_examples.py
   docs/teaching/grading.md: tests/labctl/classroom/test_course.py
   docs/guides/client-faults.md: tests/e2e/test_client_faults_guide.py

@@ -60,6 +60,7 @@ def run_in_process(page: str, folder: Path) -> Outputs:
         "COLUMNS": str(COLUMNS),
     }
     with Sandbox(SEED, folder / "home") as box:
+        box.may_debug = True
         for command in commands(page):
             words = command.words
             if not words:
@@ -71,6 +72,8 @@ def run_in_process(page: str, folder: Path) -> Outputs:
             if page in TERMINAL_PAGES:
                 output = _FakeTtyOutput()
                 stdin = _FakeTtyInput(command.answer, output)
+            elif command.pdb_input:
+                stdin = _FakeTtyInput("\n".join(command.pdb_input), output)
             with patch.dict(os.environ, environment, clear=True), chdir(folder):
                 code = box.run(words, stdin=stdin, out=output).code
             yield command, _checked_output(command, code, output.getvalue(), box.home)

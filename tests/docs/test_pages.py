@@ -63,6 +63,14 @@ REQUIRED_LINES = {
         "BAD_VERSION",
         "job-0000000001",
     ],
+    "docs/course/debugger.md": [
+        "Vote(leader=1, zxid=0x100000003, peer_epoch=1)",
+        "stopped n1 in vote_beats",
+        "vote_beats()->True",
+        "new_epoch()->2",
+        "sync_mode()->'DIFF'",
+        "commit_point()->0x200000001",
+    ],
     "docs/course/06-observers.md": ["n2 steps down", "peerType=observer"],
     "docs/course/07-membership.md": [
         "no leader: 2 of 4",

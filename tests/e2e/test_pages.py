@@ -23,6 +23,7 @@ PAGES_WITH_LABS = [
     for page in SIMULATED_PAGES
     if page in ENGLISH_PAGES
     and any(command.words[:1] == ["up"] for command in commands(page))
+    and not any(command.pdb_input for command in commands(page))  # see test_debugger.py
 ]
 # The README has its own test, and the page on simulation starts no real server.
 PROCESS_PAGES = sorted(

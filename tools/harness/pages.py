@@ -23,6 +23,7 @@ ENGLISH_PAGES = [page for page in PAGES if ".zh" not in page]
 # Apache ZooKeeper cannot be simulated.
 JAVA_PAGES = ["docs/guides/apache-zookeeper.md", "docs/guides/apache-zookeeper.zh.md"]
 CONFIRM_PROMPT = "[y/N] "
+PDB_PROMPT = "(Pdb) "
 
 _CONSOLE_BLOCK_PATTERN = re.compile(
     r"^```console\n(.*?)^```$", re.MULTILINE | re.DOTALL
@@ -53,6 +54,12 @@ class Command(NamedTuple):
         """The input that the user types when the command prompts."""
         prompt_lines = [line for line in self.shown if CONFIRM_PROMPT in line]
         return prompt_lines[0].partition(CONFIRM_PROMPT)[2] if prompt_lines else ""
+
+    @property
+    def pdb_input(self) -> list[str]:
+        """The lines that the user types at pdb's prompts."""
+        prompts = [line for line in self.shown if line.startswith(PDB_PROMPT)]
+        return [line.removeprefix(PDB_PROMPT) for line in prompts]
 
 
 def read(page: str) -> str:

@@ -254,7 +254,7 @@ def parse_untrusted(args: Sequence[str]) -> Invocation:
     if command is None or command.access in (Access.NONE, Access.REWIND):
         raise not_allowed_error
     names_local_files = any(re.search(r"(^|=)java:|^--rules", arg) for arg in args)
-    if invocation.shared.lab or names_local_files:
+    if invocation.shared.lab or invocation.shared.breaks or names_local_files:
         raise not_allowed_error
     return invocation
 

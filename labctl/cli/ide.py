@@ -1,0 +1,111 @@
+"""`python -m labctl.cli.ide`: the programs of .vscode/launch.json.
+
+    sim COMMAND…         run a command on a new simulated lab, which is then discarded
+    1|2|3 [BASE_PORT]    run this server of the lab `ide` in this process
+    watch [BASE_PORT]    narrate that lab
+
+Each prepares the lab that it needs, so they can be started in any order, or at once.
+"""
+
+import os
+import re
+import subprocess
+import sys
+from collections.abc import Sequence
+from tempfile import TemporaryDirectory
+
+from labctl.commands import load
+from labctl.console.console import Console
+from labctl.console.streams import configure_stream
+from labctl.debugger.hook import ignoring_breakpoints
+from labctl.errors import CONFLICT, USAGE, LabError
+from labctl.execution.context import Caller
+from labctl.execution.execute import as_lab_error, run_command_line
+from labctl.execution.language import usable_language
+from labctl.i18n.text import CATALOG
+from labctl.shipped import our_environment, python
+from labctl.system.home import home, lab_folder
+from labctl.system.lock import locked, locked_in_turn
+
+LAB = "ide"
+_REAL_ARGS = re.compile(r"(?P<target>[123]|watch)(?: (?P<port>[0-9]{4,5}))?")
+_LOCK_WAIT_S = 120
+
+
+def main(args: Sequence[str]) -> int:
+    """Run one launch configuration, and return its exit code."""
+    load()
+    for stream in (sys.stdout, sys.stderr):
+        configure_stream(stream)
+    if len(args) > 1 and args[0] == "sim":
+        return _simulate(args[1:])
+    console = Console(usable_language(""))
+    try:
+        match = _REAL_ARGS.fullmatch(" ".join(args))
+        if match is None:
+            raise LabError.of("ide.usage", USAGE)
+        turn = locked_in_turn(home() / f".{LAB}.lock", "up", _LOCK_WAIT_S)
+        with turn, ignoring_breakpoints():
+            _create_lab(int(match["port"]) if match["port"] else None, console)
+    except (LabError, OSError, SyntaxError) as error:
+        lab_error = as_lab_error(error)
+        console.fail(lab_error)
+        return lab_error.code
+    if match["target"] == "watch":
+        return run_command_line(["watch"], Caller(LAB)).code
+    _serve(int(match["target"]))
+    return 0
+
+
+def _simulate(command: Sequence[str]) -> int:
+    with TemporaryDirectory(prefix="labctl-") as folder:
+        os.environ.update(LABCTL_HOME=folder, LABCTL_RUNTIME="sim", LABCTL_LAB="")
+        if command[0] != "up":
+            # In another process, so that breakpoints do not stop in this election.
+            up = subprocess.run(  # noqa: S603
+                python("-m", "labctl", "up", "--json"),
+                env=our_environment(),
+                stdout=subprocess.DEVNULL,
+                check=False,
+            )
+            if up.returncode:
+                return up.returncode
+        next_steps = frozenset(key for key in CATALOG if key.startswith("next."))
+        caller = Caller(hidden_keys=next_steps, may_debug=True)
+        return run_command_line(command, caller).code
+
+
+def _create_lab(base_port: int | None, console: Console) -> None:
+    """Write the files of three servers, unless they exist; start none of them."""
+    from labctl.config import topology  # these import source that may not compile
+    from labctl.lab.open_lab import OpenLab
+    from labctl.operations.up import check_ports_free, prepare
+    from labctl.system.ownership import check_free
+
+    folder = lab_folder(LAB)
+    if existing := topology.load(folder):
+        if existing.runtime != "process":
+            raise LabError.of("ide.runtime", CONFLICT)
+        return
+    check_free(folder)
+    spec = topology.LabSpec(base_port=base_port, settings=topology.PATIENT_SETTINGS)
+    planned = topology.plan(spec, LAB, "process", folder)
+    topology.check_ports(planned)
+    check_ports_free(planned, planned.sids, "ide.port.hint")
+    with locked(folder, "up"):
+        prepare(OpenLab.at(planned, folder, console), (), fresh=True, together=False)
+
+
+def _serve(sid: int) -> None:
+    """Do what `python -m node zoo.cfg` does, with the lab's token and faults."""
+    from labctl.config.fault_ledger import environment
+    from node.__main__ import main as run_server
+
+    folder = lab_folder(LAB)
+    os.environ.update(environment(folder, sid))
+    sys.argv = ["node", str(folder / f"n{sid}" / "zoo.cfg")]
+    run_server()
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

@@ -1,0 +1,1 @@
+"""`--break`: pdb on the servers of a simulated lab."""

@@ -1,0 +1,75 @@
+"""Checks a command's `--break` options, and runs the command under the debugger."""
+
+from collections.abc import Callable
+from types import FrameType
+from typing import TYPE_CHECKING
+
+from labctl.config import topology
+from labctl.debugger.hook import handling_breakpoints
+from labctl.errors import NO_MATCH, USAGE, LabError
+from labctl.execution.context import Context
+from labctl.execution.parser import parse
+from labctl.i18n.text import Text
+from labctl.runtimes.sim_script import simulated
+from labctl.system.home import default_runtime
+
+if TYPE_CHECKING:
+    from labctl.debugger.server_pdb import ServerPdb
+
+
+def take_breakpoints(ctx: Context) -> None:
+    """Move `--break` from the command line, which gets stored, to the context."""
+    if not ctx.caller.may_debug or ctx.console.prints_json:
+        raise LabError.of("break.no-prompt", USAGE)
+    if not ctx.command.scriptable:
+        raise LabError.of("break.no-servers", USAGE, command=ctx.command.name)
+    if not _is_simulated(ctx):
+        raise LabError.of("break.real", USAGE)
+    from labctl.debugger.locations import locate
+
+    ctx.breakpoints = [locate(spec) for spec in ctx.options.breaks or ()]
+    lab = topology.load(ctx.folder)
+    if lab is not None and not lab.dynamic:  # else the command may add the server
+        for location in ctx.breakpoints:
+            if location.sid not in (None, *lab.sids):
+                raise LabError.of(
+                    "break.no-node", NO_MATCH, sid=location.sid, nodes=tuple(lab.sids)
+                )
+    ctx.invocation = parse(ctx.invocation.rewrite_args(without=["breaks"]))
+
+
+def _is_simulated(ctx: Context) -> bool:
+    if ctx.has_lab or not ctx.command.creates_lab:
+        return simulated(ctx.folder)
+    runtime: str = ctx.invocation.values["runtime"]
+    if runtime == "auto":
+        runtime = default_runtime()
+    return runtime == "sim"
+
+
+def run_with_breakpoints(ctx: Context, action: Callable[[], int]) -> int:
+    """Run a simulated command; stop at its `--break`s and at any `breakpoint()`."""
+    debugger: ServerPdb | None = None
+
+    def get_debugger() -> "ServerPdb":
+        from labctl.debugger.server_pdb import ServerPdb  # most commands need no pdb
+
+        nonlocal debugger
+        debugger = debugger or ServerPdb(ctx.console)
+        return debugger
+
+    def stop_after(frame: FrameType) -> None:
+        get_debugger().stop_after(frame)
+
+    try:
+        with handling_breakpoints(stop_after):
+            if ctx.breakpoints:
+                get_debugger().start(ctx.breakpoints)
+            code = action()
+    finally:
+        if debugger is not None:
+            debugger.close()
+    if ctx.breakpoints and not get_debugger().has_stopped:
+        names = tuple(ctx.options.breaks or ())
+        ctx.console.print(Text("break.not-reached", {"names": names}))
+    return code

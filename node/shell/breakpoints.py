@@ -1,0 +1,25 @@
+"""Handles a `breakpoint()` in a server that has no terminal for pdb."""
+
+import os
+import sys
+from typing import NoReturn
+
+
+def exit_at_breakpoints() -> None:
+    """Exit with the reason, unless PYTHONBREAKPOINT names another debugger.
+
+    Without input pdb quits at once, and the server would drop the message in hand.
+    """
+    if not os.environ.get("PYTHONBREAKPOINT"):
+        sys.breakpointhook = _exit_with_reason
+
+
+def _exit_with_reason(*_args: object, **_kwargs: object) -> NoReturn:
+    frame = sys._getframe(1)  # noqa: SLF001
+    module = frame.f_globals["__spec__"].name.replace(".", "/")
+    sys.stderr.write(
+        f"{module}.py:{frame.f_lineno}: breakpoint() in a server without a terminal;"
+        " remove it, or use a simulated lab: labctl up --runtime sim --lab sim\n"
+    )
+    sys.stderr.flush()
+    os._exit(1)

@@ -1,0 +1,36 @@
+"""The README's way to a breakpoint, typed into a real terminal."""
+
+import os
+
+import pytest
+
+from labctl.errors import INTERRUPTED
+from tests.docs.examples import documented_lines
+from tests.docs.shell import with_venv_on_path
+from tests.e2e.terminal import Terminal
+
+pytestmark = [pytest.mark.e2e, pytest.mark.terminal]
+
+
+def test_readme_stops_at_the_deciding_comparison(tmp_path):
+    up, kill = documented_lines("debugger")
+    variables = {"LABCTL_HOME": str(tmp_path / "home"), "LABCTL_LANG": "en"}
+    with Terminal(tmp_path, with_venv_on_path(os.environ | variables)) as terminal:
+        assert terminal.run(up)[0] == 0
+        terminal.type(kill)
+        terminal.wait_until("(Pdb)")
+        for text in ("lost leader n2", "stopped  n1 in vote_beats", "message  from n3"):
+            assert text in terminal.shown()
+        assert terminal.cut() == []
+        terminal.type("p no_such_name")
+        terminal.wait_until("NameError")
+        terminal.type("p a.leader, b.leader, 1 << 32")
+        terminal.wait_until("(3, 1, 0x100000000)")
+        assert terminal.run("q")[0] == INTERRUPTED
+
+        terminal.type(kill)
+        terminal.wait_until("(Pdb)")
+        terminal.type("disable 1")
+        code, shown = terminal.run("c")
+        assert code == 0
+        assert "new leader: n2 → n3" in shown

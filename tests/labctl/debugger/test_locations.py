@@ -1,0 +1,67 @@
+"""`--break` finds functions and lines, including all that the course page names."""
+
+import linecache
+import re
+
+import pytest
+
+from labctl.debugger.locations import locate
+from labctl.errors import LabError
+from labctl.system.server_source import short_path
+from node import rules
+from tools.harness import pages
+
+DEF_LINE = rules.vote_beats.__code__.co_firstlineno
+
+
+@pytest.mark.parametrize(
+    "spec",
+    [
+        "vote_beats",
+        "node.rules.vote_beats",
+        f"rules.py:{DEF_LINE}",
+        f"node\\rules.py:{DEF_LINE + 1}",
+        f"{rules.__file__}:{DEF_LINE}",
+    ],
+    ids=["name", "dotted", "def", "docstring", "absolute"],
+)
+def test_function_is_located_at_its_first_statement(spec):
+    location = locate(f"{spec}@n3")
+    assert "return (a.peer_epoch" in linecache.getline(location.path, location.line)
+    assert location.sid == 3
+
+
+@pytest.mark.parametrize(
+    ("spec", "message"),
+    [
+        ("", "no function"),
+        ("vote_beats@x", "no function"),
+        ("_synchronize", "Leader._synchronize, Learner._synchronize"),
+        ("server.py:100", "node/server.py, node/shell/server.py"),
+        ("labctl/errors.py:40", "no file"),
+        (":3", "no file"),
+        ("rules.py:1", "not a statement"),
+        ("rules.py:9999", "not a statement"),
+    ],
+)
+def test_bad_location_is_refused(spec, message):
+    with pytest.raises(LabError, match=message):
+        locate(spec)
+
+
+def test_unknown_name_lists_the_nine_rules():
+    names = re.findall(r"(?m)^def (\w+)", pages.read("node/rules.py"))
+    assert len(names) == 9
+    with pytest.raises(LabError, match=", ".join(names)):
+        locate("totalOrderPredicate")
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("page", ["debugger.md", "debugger.zh.md"])
+def test_functions_in_the_table_of_java_names_exist(page):
+    table = pages.read(f"docs/course/{page}").partition("| Apache ZooKeeper |")[2]
+    rows = [re.findall(r"`(.+?)`", row) for row in table.splitlines()[2:]]
+    assert rows
+    for _java, function, file in rows:
+        module = file.removesuffix(".py").replace("/", ".")
+        assert short_path(locate(f"{module}.{function}").path) == file

@@ -1,0 +1,150 @@
+"""A student edits a copy of the source: a rule, a `breakpoint()`, a mistake."""
+
+import shutil
+import subprocess
+import sys
+
+import pytest
+
+from labctl.errors import INTERRUPTED, USAGE
+from labctl.simlab.checkpoint import read_files
+from tests.docs.examples import blocks
+from tools.harness.labs import ROOT, labs
+
+pytestmark = pytest.mark.e2e
+
+COMPARISON = (
+    "return (a.peer_epoch, a.zxid, a.leader) > (b.peer_epoch, b.zxid, b.leader)"
+)
+MISTAKES = {  # the file, the line before which it is made, and the mistake
+    "syntax": ("node/rules.py", COMPARISON, "if a"),
+    "replay": ("node/rules.py", COMPARISON, "a.epoch"),
+    "command": ("node/rules.py", COMPARISON, "assert a.peer_epoch == 0"),
+    "narrator": ("node/rules.py", "return 2 * len(servers)", "oops"),
+    "boot": ("node/election/machine.py", "self.round += 1", "oops"),
+    "task": ("node/server.py", "self.handle(on.Listening())", "oops"),
+    "import": ("node/peer.py", "GOLDEN_RATIO =", "oops"),
+}
+
+
+class Checkout:
+    def __init__(self, folder, cli):
+        self.folder = folder
+        self.cli = cli
+        for package in ("labctl", "node", "simulator"):
+            ignored = shutil.ignore_patterns("frontend")
+            shutil.copytree(ROOT / package, folder / package, ignore=ignored)
+
+    def replace(self, file, old, new):
+        """Edit a file; return the place of the edit as FILE:LINE."""
+        before, after = (self.folder / file).read_text("utf-8").split(old)
+        lines = before.split("\n")
+        indented = new.replace("\n", f"\n{lines[-1]}")
+        (self.folder / file).write_text(before + indented + after, "utf-8")
+        return f"{file}:{len(lines)}"
+
+    def insert(self, file, before, line):
+        return self.replace(file, before, f"{line}\n{before}")
+
+    def run(self, line, typed=""):
+        variables = {"PYTHONPATH": str(self.folder), "PYTHONIOENCODING": "utf-8"}
+        result = subprocess.run(
+            [sys.executable, "-m", "labctl", *line.split()],
+            cwd=self.folder,
+            env=self.cli.environment | variables,
+            input=typed,
+            capture_output=True,
+            encoding="utf-8",
+            check=False,
+        )
+        return result.returncode, result.stdout + result.stderr
+
+    def lab_state(self):
+        folder = self.cli.home / "labs/default"
+        stored = [path.read_bytes() for path in sorted(folder.glob("sim/*.json"))]
+        assert stored
+        return read_files(folder), stored, (folder / "sim/busy").exists()
+
+
+@pytest.fixture
+def checkout(tmp_path):
+    for cli in labs(tmp_path / "home"):
+        yield Checkout(tmp_path / "copy", cli)
+
+
+def test_lab_survives_quitting_at_a_breakpoint_in_the_source(checkout):
+    checkout.run("up --runtime sim")
+    before = checkout.lab_state()
+    checkout.insert("node/rules.py", COMPARISON, "breakpoint()")
+    # labctl itself calls this rule, when it is imported.
+    checkout.insert("node/rules.py", 'return ("write", "fsync", "ack")', "breakpoint()")
+    code, output = checkout.run("kill 2", "c\np a.peer_epoch + 41\nq\n")
+    assert code == INTERRUPTED, output
+    assert output.count("stopped  n3 in vote_beats") == 2
+    assert "(Pdb) 42" in output
+    assert checkout.lab_state() == before
+    code, output = checkout.run("kill 2 --break new_epoch", "c\n" * 20)
+    assert (code, output.count("n3 in new_epoch")) == (0, 1)
+
+
+@pytest.mark.full(but=["syntax", "replay", "command"])
+@pytest.mark.parametrize("name", MISTAKES)
+def test_mistake_is_cited_and_leaves_the_lab_as_it_was(checkout, name):
+    file, anchor, mistake = MISTAKES[name]
+    checkout.run("up --runtime sim")
+    before = checkout.lab_state()
+    place = checkout.insert(file, anchor, mistake)
+    code, output = checkout.run("kill 2")
+    assert code == USAGE, output
+    assert f"{place}: " in output
+    assert f"the line is: {mistake}" in output
+    assert "Traceback" not in output
+    assert checkout.lab_state() == before
+    shutil.copyfile(ROOT / file, checkout.folder / file)
+    assert "new leader: n2 → n3" in checkout.run("kill 2")[1]
+
+
+@pytest.mark.full
+def test_lab_outlives_an_edit_that_elects_nobody(checkout):
+    checkout.run("up --runtime sim")
+    checkout.run("do create /kept 42")
+    checkout.replace("node/rules.py", COMPARISON, "return False")
+    assert "plays out differently" in checkout.run("wait 1s")[1]
+    shutil.copyfile(ROOT / "node/rules.py", checkout.folder / "node/rules.py")
+    code, output = checkout.run("do get /kept")
+    assert (code, "42" in output) == (0, True), output
+
+
+@pytest.mark.full
+def test_edit_that_makes_the_election_endless_is_reported(checkout):
+    checkout.run("up --runtime sim")
+    before = checkout.lab_state()
+    checkout.replace("node/rules.py", COMPARISON, COMPARISON.replace(">", ">="))
+    assert "never ends" in checkout.run("kill 2")[1]
+    assert checkout.lab_state() == before
+
+
+@pytest.mark.full
+def test_lab_can_be_removed_while_the_servers_raise(checkout):
+    checkout.run("up --runtime sim")
+    checkout.insert("node/rules.py", COMPARISON, "oops")
+    assert checkout.run("down --yes")[0] == 0
+    assert not (checkout.cli.home / "labs/default").exists()
+
+
+def test_edit_of_the_course_page_elects_n1(checkout):
+    (edit,) = blocks("docs/course/debugger.md", "python")
+    checkout.replace("node/rules.py", COMPARISON, edit.strip())
+    _, output = checkout.run("up --runtime sim")
+    assert "leader n1" in output
+    assert "changed rule" in output
+
+
+@pytest.mark.full(but=["breakpoint()"])
+@pytest.mark.parametrize("line", ["breakpoint()", "oops"])
+def test_processes_that_cannot_start_cite_the_line(checkout, line):
+    place = checkout.insert("node/rules.py", COMPARISON, line)
+    port = checkout.cli.base_port
+    code, output = checkout.run(f"up --runtime process --base-port {port}")
+    assert code != 0
+    assert line in output.partition(f"{place}: ")[2], output
