@@ -70,13 +70,22 @@ class ServerPdb(pdb.Pdb):
         return None
 
     def dispatch_return(self, frame: FrameType, arg: Any) -> Any:
-        """Stop at a coroutine's end; bdb waits for its caller, but a task has none."""
-        code = frame.f_code
-        if frame is self.stopframe and code.co_flags & inspect.CO_COROUTINE:
-            instruction = dis.opname[code.co_code[frame.f_lasti]]
-            if instruction.startswith("RETURN"):  # an `await` gets here too
-                self.set_step()
-        return super().dispatch_return(frame, arg)
+        """Keep stepping when a task or callback ends; bdb waits for its caller."""
+        if frame is self.stopframe and _is_finished_coroutine(frame):
+            self.set_step()
+        trace = super().dispatch_return(frame, arg)  # it may prompt for the next step
+        caller = frame.f_back
+        leaves_task = frame is self.stopframe and _is_finished_coroutine(frame)
+        leaves_server = (
+            caller and caller is self.stopframe and not is_server_code(caller)
+        )
+        if leaves_task or leaves_server:
+            self.set_step()
+        return trace
+
+    def stop_here(self, frame: FrameType) -> bool:
+        """Return whether a step ends here; it passes through the simulator's frames."""
+        return is_server_code(frame) and super().stop_here(frame)
 
     def break_here(self, frame: FrameType) -> bool:
         """Return whether a breakpoint applies to this line on this server."""
@@ -165,3 +174,11 @@ class ServerPdb(pdb.Pdb):
         self.console.print(Text("break.restart"))
 
     do_restart = do_run
+
+
+def _is_finished_coroutine(frame: FrameType) -> bool:
+    """Tell a coroutine's end from an `await`; tracing reports both as a return."""
+    code = frame.f_code
+    instruction = dis.opname[code.co_code[frame.f_lasti]]
+    is_coroutine = bool(code.co_flags & inspect.CO_COROUTINE)
+    return is_coroutine and instruction.startswith("RETURN")

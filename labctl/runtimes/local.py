@@ -11,7 +11,6 @@ from labctl.runtimes.files import FileTail, last_lines, log_files
 from labctl.system.layout import SERVER_DATA
 from labctl.system.lock import lock_holder
 from labctl.system.ownership import remove_lab_folder
-from labctl.system.server_source import summarize_traceback
 from node.system.folder_lock import LOCK_FILE
 from node.system.sharing import retry_while_in_use
 
@@ -76,6 +75,8 @@ class LocalFiles(Runtime):
 
     def last_output(self, sid: int) -> str:
         """Return the last line on stderr, else the last of the log."""
+        from labctl.system.server_source import summarize_traceback
+
         for name in ("stderr.log", "node.log"):
             lines, _ = last_lines(self.node_folder(sid) / name, _TRACEBACK_LINES)
             if lines and lines[-1].strip():

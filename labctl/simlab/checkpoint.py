@@ -134,12 +134,16 @@ def _signature(folder: Path, script: Script, body: bytes) -> bytes:
     return hmac.digest(repr(key_material).encode(), body, "sha256")
 
 
-@cache  # an edit made at a breakpoint does not change the code that is running
 def _code() -> tuple[str, str, int]:
     """Return a fingerprint of the source code, which a student may have edited."""
+    return VERSION, sys.version, _last_edit_ns()
+
+
+@cache  # an edit made at a breakpoint does not change the code that is running
+def _last_edit_ns() -> int:
     root = Path(simulator.__file__).parents[1]
     sources = (*root.glob("node/**/*.py"), *root.glob("simulator/**/*.py"))
-    return VERSION, sys.version, max(path.stat().st_mtime_ns for path in sources)
+    return max(path.stat().st_mtime_ns for path in sources)
 
 
 def read_files(folder: Path) -> Files:

@@ -7,8 +7,10 @@ that is connecting over a cut link.
 import asyncio
 import io
 import itertools
+import marshal
 import struct
 import threading
+from types import CodeType
 from typing import Any
 
 import cloudpickle  # type: ignore[import-untyped]
@@ -37,6 +39,8 @@ class _Pickler(cloudpickle.Pickler):  # type: ignore[misc]
             return _restore_future, (obj.get_loop(), obj.done())
         if isinstance(obj, asyncio.StreamReaderProtocol):  # of a client that has left
             return asyncio.Protocol, ()
+        if isinstance(obj, CodeType):  # cloudpickle drops the file name; pdb needs it
+            return marshal.loads, (marshal.dumps(obj),)
         if isinstance(obj, _LOCK_TYPE):
             return threading.RLock, ()
         if isinstance(obj, struct.Struct):

@@ -87,7 +87,7 @@ def test_lab_survives_quitting_at_a_breakpoint_in_the_source(checkout):
     assert (code, output.count("n3 in new_epoch")) == (0, 1)
 
 
-@pytest.mark.full(but=["syntax", "replay", "command"])
+@pytest.mark.full(but=["syntax", "replay"])
 @pytest.mark.parametrize("name", MISTAKES)
 def test_mistake_is_cited_and_leaves_the_lab_as_it_was(checkout, name):
     file, anchor, mistake = MISTAKES[name]
@@ -119,7 +119,7 @@ def test_lab_outlives_an_edit_that_elects_nobody(checkout):
 def test_edit_that_makes_the_election_endless_is_reported(checkout):
     checkout.run("up --runtime sim")
     before = checkout.lab_state()
-    checkout.replace("node/rules.py", COMPARISON, COMPARISON.replace(">", ">="))
+    checkout.replace("node/rules.py", COMPARISON, "return True")
     assert "never ends" in checkout.run("kill 2")[1]
     assert checkout.lab_state() == before
 

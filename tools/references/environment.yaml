@@ -40,6 +40,9 @@ ZOOKEEPER_HOME:
 JAVA_HOME:
   en: The Java runtime for `--impl java`.
   zh: "`--impl java` 使用的 Java 运行环境。"
+PYTHONBREAKPOINT:
+  en: Another debugger for a `breakpoint()` in the server's source; `0` ignores such calls.
+  zh: 为服务器源码中的 `breakpoint()` 指定其他调试器；设为 `0` 则忽略这些调用。
 NO_COLOR:
   en: Any non-empty value turns colours off.
   zh: 设为任意非空值即可关闭颜色。

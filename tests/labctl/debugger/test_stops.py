@@ -89,9 +89,10 @@ def test_breakpoint_on_one_server_and_with_a_comprehension_stops_once(box):
     assert stops(out) == [("3", "Leader._propose_epoch")] * 2  # alone, then with n1
 
 
-def test_stepping_stays_in_the_servers_and_names_each_one(box):
+@pytest.mark.parametrize("keys", ["r\nn\n", "r\n"])
+def test_stepping_stays_in_the_servers_and_names_each_one(box, keys):
     box.run("up")
-    out = box.run("kill 2 --break _decide@3", stdin="w\n" + "r\nn\n" * 60).out
+    out = box.run("kill 2 --break _decide@3", stdin="w\n" + keys * 60).out
     assert {sid for sid, _ in stops(out)} == {"1", "3"}
     assert set(re.findall(r"(\w+)/\S+\.py\(\d+\)", out)) == {"node"}
 
@@ -111,6 +112,14 @@ def test_quitting_takes_the_command_back(box, line):
     result = box.run(line, stdin="q\n")
     assert (result.code, len(stops(result.out))) == (INTERRUPTED, 1)
     assert (box.records(), box.commands, box.run("status").out) == before
+
+
+def test_closure_restored_from_a_checkpoint_stops(box):
+    box.run("up")
+    box.checkpoint(box.folder)
+    box.unload()
+    out = box.run("wait 1s --break repeat@1", stdin="q\n").out
+    assert "-> callback()" in out
 
 
 def test_quitting_the_first_up_leaves_no_lab(box):
