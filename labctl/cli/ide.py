@@ -17,8 +17,8 @@ from tempfile import TemporaryDirectory
 from labctl.commands import load
 from labctl.console.console import Console
 from labctl.console.streams import configure_stream
-from labctl.debugger.hook import ignoring_breakpoints
 from labctl.errors import CONFLICT, USAGE, LabError
+from labctl.execution.breakpoint_hook import ignoring_breakpoints
 from labctl.execution.context import Caller
 from labctl.execution.execute import as_lab_error, run_command_line
 from labctl.execution.language import usable_language

@@ -5,8 +5,8 @@ from types import FrameType
 from typing import TYPE_CHECKING
 
 from labctl.config import topology
-from labctl.debugger.hook import handling_breakpoints
 from labctl.errors import NO_MATCH, USAGE, LabError
+from labctl.execution.breakpoint_hook import handling_breakpoints
 from labctl.execution.context import Context
 from labctl.execution.parser import parse
 from labctl.i18n.text import Text

@@ -7,8 +7,8 @@ from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
-from labctl.debugger.hook import ignoring_breakpoints
 from labctl.errors import BUG, DONE, INTERRUPTED, TIMED_OUT, USAGE, LabError, os_error
+from labctl.execution.breakpoint_hook import ignoring_breakpoints
 from labctl.execution.context import Caller, Context, Outcome, lab_name
 from labctl.execution.declaration import Access
 from labctl.execution.language import usable_language
