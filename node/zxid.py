@@ -42,10 +42,11 @@ def show(zxid: int) -> str:
 def show_value(name: str, value: object) -> str:
     """Return a variable's `repr` with zxids in hex, for reading in a debugger.
 
-    A number counts as a zxid if its name says so, or if it has an epoch and is no time.
+    A number counts as a zxid if its name says so, or if it is large enough to have an
+    epoch and is neither a time nor a server id.
     """
     if type(value) is int and value >= 0:
-        has_epoch = epoch_of(value) > 0 and not name.endswith("_ms")
+        has_epoch = epoch_of(value) > 0 and not name.endswith(("_ms", "leader", "sid"))
         return show(value) if name.endswith("zxid") or has_epoch else repr(value)
     if type(value) is dict:
         entries = (f"{key!r}: {show_value('', item)}" for key, item in value.items())
