@@ -72,6 +72,7 @@ class ProcessRuntime(LocalFiles):
     def __init__(self, topology: Topology, folder: Path) -> None:
         super().__init__(topology, folder)
         self.children: dict[int, ChildProcess] = {}
+        self.outside_servers: dict[int, tuple[int, str]] = {}  # pid and command line
 
     def create(self) -> Iterator[Text]:
         """Write each node's config files, preserving dynamic membership files."""
@@ -128,12 +129,25 @@ class ProcessRuntime(LocalFiles):
         if pid and self._is_node(pid, sid):
             return NodeRun(_condition(pid), boot, pid)
         owner = self._last_owner(sid)
-        events = self.node_folder(sid) / "events.jsonl"
-        if owner not in (0, pid) and table.has_open(owner, events):
+        if owner not in (0, pid) and self._is_outside_server(owner, sid):
             return NodeRun(_condition(owner), pid=owner, started=str(owner))
         child = self.children.get(sid)
         code = child.poll() if child and child.pid == pid else None
         return NodeRun(DOWN, boot, exit_code=code)
+
+    def _is_outside_server(self, pid: int, sid: int) -> bool:
+        """Return whether a process that labctl did not start runs this node.
+
+        A match is remembered, because listing open files is slow on Windows.
+        """
+        known_pid, known_command = self.outside_servers.pop(sid, (0, ""))
+        if pid == known_pid and table.find(pid) == known_command:
+            self.outside_servers[sid] = pid, known_command
+            return True
+        is_server = table.has_open(pid, self.node_folder(sid) / "events.jsonl")
+        if is_server and (command := table.find(pid)):
+            self.outside_servers[sid] = pid, command
+        return is_server
 
     def _last_owner(self, sid: int) -> int:
         """Return the pid of the last server that locked the node's data; 0 if none."""
