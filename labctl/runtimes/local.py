@@ -14,6 +14,8 @@ from labctl.system.ownership import remove_lab_folder
 from node.system.folder_lock import LOCK_FILE
 from node.system.sharing import retry_while_in_use
 
+_TRACEBACK_LINES = 40
+
 
 class LocalFiles(Runtime):
     """The file handling that the process and simulated runtimes share."""
@@ -73,10 +75,12 @@ class LocalFiles(Runtime):
 
     def last_output(self, sid: int) -> str:
         """Return the last line on stderr, else the last of the log."""
+        from labctl.system.server_source import summarize_traceback
+
         for name in ("stderr.log", "node.log"):
-            lines, _ = last_lines(self.node_folder(sid) / name, 1)
+            lines, _ = last_lines(self.node_folder(sid) / name, _TRACEBACK_LINES)
             if lines and lines[-1].strip():
-                return lines[-1].strip()
+                return summarize_traceback(lines) or lines[-1].strip()
         return ""
 
     def save_logs(self, to: Path) -> None:
