@@ -1,4 +1,4 @@
-apiVersion: labctl/v1
+apiVersion: labctl/v3
 kind: Exercise
 id: broken-ensemble
 title: {en: "Four broken ensembles", zh: "四个坏掉的集群"}
@@ -20,7 +20,7 @@ steps:
         zoo2.cfg, zoo3.cfg and the myid files in data1, data2, data3, and predict before
         you start them. The files are in:
 
-        {files}/same-id
+        {files}/ensemble1
 
         Fix it in any editor, then show that it works: all three serve, and a new leader
         is elected when you kill the old one. For help, run
@@ -30,7 +30,7 @@ steps:
         请读 zoo1.cfg、zoo2.cfg、zoo3.cfg 和 data1、data2、data3 里的 myid；先预测，
         再启动。文件在：
 
-        {files}/same-id
+        {files}/ensemble1
 
         用编辑器修好后请验证：三台都能服务，杀掉 leader 后能选出新的 leader。
         可以在该目录运行 `labctl doctor zoo1.cfg zoo2.cfg zoo3.cfg` 帮你检查。
@@ -52,11 +52,11 @@ steps:
         basis: reasoning
         points: 1
     do:
-      - 'labctl up --config "{files}/same-id/zoo*.cfg"'
+      - 'labctl up --config "{files}/ensemble1/zoo*.cfg"'
       - "labctl kill leader"
     solve:
-      - "sed -i.bak s/{twin}/3/ {files}/same-id/data3/myid"
-      - 'labctl up --config "{files}/same-id/zoo*.cfg"'
+      - "sed -i.bak s/{twin}/3/ {files}/ensemble1/data3/myid"
+      - 'labctl up --config "{files}/ensemble1/zoo*.cfg"'
       - "labctl kill leader"
     expect:
       - id: up
@@ -97,14 +97,14 @@ steps:
   - id: swapped
     say:
       en: |
-        The next three: {files}/swapped
+        The next three: {files}/ensemble2
 
         Read zoo1.cfg, zoo2.cfg and zoo3.cfg side by side, and predict. Shut down the
         running lab, then try to start these. Unlike ZooKeeper, labctl refuses them and
         points to the line. Fix it, start them, and test as before: all three serve, and
         a new leader is elected when you kill the old one.
       zh: |
-        下面三台：{files}/swapped
+        下面三台：{files}/ensemble2
 
         请对照着读 zoo1.cfg、zoo2.cfg、zoo3.cfg，先预测。结束正在运行的实验环境，
         再试着启动这三台：labctl 会拒绝并指出是哪一行，ZooKeeper 自己则不会。
@@ -133,12 +133,12 @@ steps:
         points: 2
     do:
       - "labctl down --yes"
-      - 'labctl up --config "{files}/swapped/zoo*.cfg"'
+      - 'labctl up --config "{files}/ensemble2/zoo*.cfg"'
       - "labctl kill leader"
     solve:
       - "labctl down --yes"
-      - "sed -i.bak s/^server.2=.*/server.2=127.0.0.1:26{block}2:27{block}2/ {files}/swapped/zoo2.cfg"
-      - 'labctl up --config "{files}/swapped/zoo*.cfg"'
+      - "sed -i.bak s/^server.2=.*/server.2=127.0.0.1:26{block}2:27{block}2/ {files}/ensemble2/zoo2.cfg"
+      - 'labctl up --config "{files}/ensemble2/zoo*.cfg"'
       - "labctl kill leader"
     expect:
       - id: up
@@ -179,7 +179,7 @@ steps:
   - id: own-line
     say:
       en: |
-        {files}/own-line
+        {files}/ensemble3
 
         ZooKeeper would start these, and on one machine they would even work. On three
         machines n1 and n2 would never reach n3: if n3 were elected, nobody could follow
@@ -187,7 +187,7 @@ steps:
         it. Write 127.0.0.1 there, in all three files, and test it: kill the leader, n2,
         so that n3 has to take over.
       zh: |
-        {files}/own-line
+        {files}/ensemble3
 
         ZooKeeper 会启动这三台，在一台机器上它们甚至能工作。但分别部署到三台机器后，
         n1 和 n2 永远连不到 n3：即使选出 n3，也没有谁能跟随它。找到那一行，先预测；
@@ -212,13 +212,13 @@ steps:
         points: 2
     do:
       - "labctl down --yes"
-      - "labctl doctor {files}/own-line/zoo1.cfg {files}/own-line/zoo2.cfg {files}/own-line/zoo3.cfg"
-      - 'labctl up --config "{files}/own-line/zoo*.cfg"'
+      - "labctl doctor {files}/ensemble3/zoo1.cfg {files}/ensemble3/zoo2.cfg {files}/ensemble3/zoo3.cfg"
+      - 'labctl up --config "{files}/ensemble3/zoo*.cfg"'
       - "labctl kill leader"
     solve:
       - "labctl down --yes"
-      - "sed -i.bak s/0.0.0.0/127.0.0.1/ {files}/own-line/zoo1.cfg {files}/own-line/zoo2.cfg {files}/own-line/zoo3.cfg"
-      - 'labctl up --config "{files}/own-line/zoo*.cfg"'
+      - "sed -i.bak s/0.0.0.0/127.0.0.1/ {files}/ensemble3/zoo1.cfg {files}/ensemble3/zoo2.cfg {files}/ensemble3/zoo3.cfg"
+      - 'labctl up --config "{files}/ensemble3/zoo*.cfg"'
       - "labctl kill leader"
     expect:
       - id: up
@@ -265,13 +265,13 @@ steps:
   - id: one-admin
     say:
       en: |
-        {files}/one-admin
+        {files}/ensemble4
 
         The last three share something that cannot be shared. Read the files and
         predict. Then start them, and read what labctl up does about it. Test as before:
         all three serve, and a new leader is elected when you kill the old one.
       zh: |
-        {files}/one-admin
+        {files}/ensemble4
 
         最后三台共用了一样不能共用的东西。读文件，先预测，再启动，
         看看 labctl up 如何处理。然后像刚才那样验证：三台都能服务，
@@ -299,13 +299,13 @@ steps:
         points: 2
     do:
       - "labctl down --yes"
-      - 'labctl up --config "{files}/one-admin/zoo*.cfg"'
+      - 'labctl up --config "{files}/ensemble4/zoo*.cfg"'
       - "labctl kill leader"
     solve:
       - "labctl down --yes"
-      - "sed -i.bak s/^admin.serverPort=.*/admin.serverPort=25{block}2/ {files}/one-admin/zoo2.cfg"
-      - "sed -i.bak s/^admin.serverPort=.*/admin.serverPort=25{block}3/ {files}/one-admin/zoo3.cfg"
-      - 'labctl up --config "{files}/one-admin/zoo*.cfg"'
+      - "sed -i.bak s/^admin.serverPort=.*/admin.serverPort=25{block}2/ {files}/ensemble4/zoo2.cfg"
+      - "sed -i.bak s/^admin.serverPort=.*/admin.serverPort=25{block}3/ {files}/ensemble4/zoo3.cfg"
+      - 'labctl up --config "{files}/ensemble4/zoo*.cfg"'
       - "labctl kill leader"
     expect:
       - id: up

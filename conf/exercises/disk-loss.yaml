@@ -1,4 +1,4 @@
-apiVersion: labctl/v1
+apiVersion: labctl/v3
 kind: Exercise
 id: disk-loss
 title: {en: "Lost disks", zh: "磁盘数据丢失"}
@@ -11,67 +11,72 @@ predict: correctness
 vars:
   early: {pick: [/early, /first, /old]}
   acked: {pick: [/acked, /agreed, /promised]}
+cases:
+  - {size: 3, victim: 3, others: [1, 2], other: 1, wiped: 2}
+  - {size: 3, victim: 1, others: [2, 3], other: 3, wiped: 2}
+  - {size: 5, victim: 2, others: [1, 3, 4, 5], other: 5, wiped: 4}
+  - {size: 5, victim: 5, others: [1, 2, 3, 4], other: 3, wiped: 4}
 steps:
   - id: one-disk
     say:
       en: |
-        Write {early}. Then n3 dies, its disk is replaced by an empty one, and it starts
-        again.
+        Start {size} servers and write {early}. Then n{victim} dies, its disk is replaced by an
+        empty one, and it starts again.
       zh: |
-        写入 {early}。然后 n3 宕机，它的磁盘换成空的，再重新启动。
+        启动 {size} 台服务器，写入 {early}。然后 n{victim} 宕机，它的磁盘换成空的，再重新启动。
     predict:
       - id: mode
         type: choice
-        ask: {en: "How does n3 get its data back?", zh: "n3 如何取回数据？"}
+        ask: {en: "How does n{victim} get its data back?", zh: "n{victim} 如何取回数据？"}
         options: ["DIFF", "SNAP", "TRUNC"]
         answer: "{mode}"
         points: 2
     do:
-      - "labctl up --nodes 3"
+      - "labctl up --nodes {size}"
       - 'labctl do "create {early} 1"'
-      - "labctl kill 3"
-      - "labctl wipe 3 --out-of-model"
-      - "labctl start 3"
+      - "labctl kill {victim}"
+      - "labctl wipe {victim} --out-of-model"
+      - "labctl start {victim}"
       - 'labctl call "get {early}"'
     capture:
-      mode: {match: {event: SyncPlanned, sid: 3, because: "!=same"}, take: mode}
+      mode: {match: {event: SyncPlanned, sid: "{victim}", because: "!=same"}, take: mode}
     expect:
       - id: wiped
-        say: {en: "n3's disk was emptied", zh: "n3 的磁盘被清空"}
+        say: {en: "n{victim}'s disk was emptied", zh: "n{victim} 的磁盘被清空"}
         rule:
           en: "A server that loses its disk forgets both its data and its promises."
           zh: "磁盘清空后，服务器的数据和它作过的承诺就都丢了。"
-        eventually: {event: NodeWiped, sid: 3}
+        eventually: {event: NodeWiped, sid: "{victim}"}
       - id: refilled
         needs: [wiped]
         points: 2
-        say: {en: "The leader sent n3 all the data again", zh: "leader 向 n3 重新发送了全部数据"}
+        say: {en: "The leader sent n{victim} all the data again", zh: "leader 向 n{victim} 重新发送了全部数据"}
         rule:
-          en: "A server that is behind the leader's window of recent writes gets the whole tree."
-          zh: "落后太多、超出 leader 近期写入窗口的服务器，会收到整棵树。"
+          en: "A server with an empty log, or one that is behind the leader's window of recent writes, gets the whole tree."
+          zh: "日志为空的服务器，或者落后太多、超出 leader 近期写入窗口的服务器，会收到整棵树。"
         sequence:
-          - {event: NodeWiped, sid: 3}
-          - {event: SyncPlanned, sid: 3, mode: [SNAP, DIFF]}
-          - {event: ClientDid, op: get, path: "{early}", node: 3, value: "1"}
+          - {event: NodeWiped, sid: "{victim}"}
+          - {event: SyncPlanned, sid: "{victim}", mode: [SNAP, DIFF]}
+          - {event: ClientDid, op: get, path: "{early}", node: "{victim}", value: "1"}
     hints:
       - cost: 0.5
-        en: "n3's last zxid is 0x0. What does the leader have to send?"
-        zh: "n3 最后的 zxid 是 0x0。leader 必须发送什么？"
+        en: "n{victim}'s last zxid is 0x0. What does the leader have to send?"
+        zh: "n{victim} 最后的 zxid 是 0x0。leader 必须发送什么？"
     explain:
       en: |
-        Two of three disks still held everything, so nothing was lost: n3 was sent the
+        The other disks still held everything, so nothing was lost: n{victim} was sent the
         whole tree.
       zh: |
-        三块磁盘中的两块仍有全部内容，所以什么都没有丢失：n3 收到了整棵树。
+        其余的磁盘仍有全部内容，所以什么都没有丢失：n{victim} 收到了整棵树。
   - id: two-disks
     say:
       en: |
-        n3 dies again, and n1 and n2 agree on {acked} without it. The client gets its
-        acknowledgement. Then all die, and the disks of n1 and n2 are emptied. All start
-        again, n3 first.
+        n{victim} dies again, and the others agree on {acked} without it. The client gets its
+        acknowledgement. Then all die, and all disks but n{victim}'s are emptied. All start
+        again, n{victim} first.
       zh: |
-        n3 再次宕机，n1 和 n2 在它缺席时就 {acked} 达成一致，客户端得到确认。
-        然后全部宕机，n1 和 n2 的磁盘被清空。全部重新启动，n3 最先。
+        n{victim} 再次宕机，其余服务器在它缺席时就 {acked} 达成一致，客户端得到确认。
+        然后全部宕机，除 n{victim} 以外的磁盘都被清空。全部重新启动，n{victim} 最先。
     predict:
       - id: kept
         type: choice
@@ -87,34 +92,38 @@ steps:
         answer: "yes"
         basis: old-kept
         points: 1
+      - id: leader
+        type: node
+        ask: {en: "Who leads afterwards?", zh: "之后谁是 leader？"}
+        answer: "{leader}"
+        points: 1
     do:
-      - "labctl kill 3"
+      - "labctl kill {victim}"
       - 'labctl do "create {acked} 1"'
       - "labctl kill all"
-      - "labctl wipe 1 2 --out-of-model"
-      - "labctl start 3"
+      - "labctl wipe {others} --out-of-model"
+      - "labctl start {victim}"
       - "labctl start down"
       - 'labctl call "get {acked}"'
       - 'labctl call "get {early}"'
+    capture:
+      leader: {match: {event: LeaderEstablished}, take: node}
     expect:
       - id: promised
         say: {en: "{acked} was acknowledged", zh: "{acked} 得到了确认"}
         rule:
-          en: "n1 and n2 were a majority of three."
-          zh: "n1 和 n2 是三台中的多数派。"
+          en: "The others were a majority of {size}."
+          zh: "其余服务器是 {size} 台中的多数派。"
         eventually: {event: ClientDid, op: create, path: "{acked}"}
       - id: emptied
         needs: [promised]
-        say: {en: "Both disks that had it were emptied", zh: "存有它的两块磁盘都被清空"}
+        say: {en: "All disks that had it were emptied", zh: "存有它的磁盘都被清空"}
         rule:
           en: "ZooKeeper keeps a write only as long as a majority of disks survives."
           zh: "只有多数派的磁盘完好，ZooKeeper 才能保证数据不丢。"
-        all:
-          - eventually: {event: NodeWiped, sid: 1}
-          - eventually: {event: NodeWiped, sid: 2}
+        count: {match: {event: NodeWiped, sid: "{others}"}, is: ">= {wiped}"}
       - id: lost
         needs: [emptied]
-        points: 2
         say: {en: "An acknowledged write was lost", zh: "一次已确认的写入丢失了"}
         rule:
           en: "The newest surviving history becomes everyone's history."
@@ -122,11 +131,11 @@ steps:
         not: {history: no-lost-acks}
       - id: old-kept
         needs: [emptied]
-        say: {en: "{early} was recovered from n3", zh: "{early} 从 n3 恢复了"}
+        say: {en: "{early} was recovered from n{victim}", zh: "{early} 从 n{victim} 恢复了"}
         rule:
-          en: "n3 had it on its disk, and n3's history won."
-          zh: "n3 的磁盘上有它，而 n3 的历史获胜。"
-        eventually: {event: ClientDid, op: get, path: "{early}", node: 1, value: "1"}
+          en: "n{victim} had it on its disk, and n{victim}'s history won."
+          zh: "n{victim} 的磁盘上有它，而 n{victim} 的历史获胜。"
+        eventually: {event: ClientDid, op: get, path: "{early}", node: "{other}", value: "1"}
     hints:
       - cost: 0.5
         en: "Which disk still holds {acked}?"
@@ -141,21 +150,23 @@ steps:
         多数派的磁盘丢了，只存在于这些磁盘上的数据也就丢了。
         所有保证都有一个前提：多数派的磁盘完好。
 misconceptions:
+  - step: two-disks
+    question: leader
+    answer: "{other}"
+    en: "n{other}'s disk is empty. Any data beats none, whatever the ids."
+    zh: "n{other} 的磁盘是空的。不论编号大小，有数据的总是胜过没有数据的。"
   - step: one-disk
     question: mode
     answer: TRUNC
-    scores: 84.6
-    en: "TRUNC removes extra transactions, but n3 has none at all."
-    zh: "TRUNC 用来截掉多余的事务，而 n3 是空的。"
+    en: "TRUNC removes extra transactions, but n{victim} has none at all."
+    zh: "TRUNC 用来截掉多余的事务，而 n{victim} 是空的。"
   - step: two-disks
     question: kept
     answer: "yes"
-    scores: 84.6
     en: "An acknowledged write is on a majority of disks. It is not safe if those disks are lost."
     zh: "已确认只说明写入了多数派的磁盘；这些磁盘都丢了，数据也就没了。"
   - step: two-disks
     question: early
     answer: "no"
-    scores: 92.3
-    en: "n3's disk was not wiped this time: it still had {early} and passed it on."
-    zh: "这次 n3 的磁盘没有被清空，它还存有 {early}，并同步给了其他服务器。"
+    en: "n{victim}'s disk was not wiped this time: it still had {early} and passed it on."
+    zh: "这次 n{victim} 的磁盘没有被清空，它还存有 {early}，并同步给了其他服务器。"

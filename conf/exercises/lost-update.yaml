@@ -1,4 +1,4 @@
-apiVersion: labctl/v1
+apiVersion: labctl/v3
 kind: Exercise
 id: lost-update
 title: {en: "Two clients add one", zh: "两个客户端各加一"}
@@ -10,14 +10,21 @@ runtimes: [sim, process, docker]
 predict: correctness
 vars:
   path: {pick: [/counter, /visits, /votes, /tickets]}
+cases:
+  - {start: 3, next: 4, after: 5}
+  - {start: 7, next: 8, after: 9}
+  - {start: 12, next: 13, after: 14}
+  - {start: 25, next: 26, after: 27}
+  - {start: 40, next: 41, after: 42}
+  - {start: 58, next: 59, after: 60}
 steps:
   - id: blind
     say:
       en: |
-        Two clients each add one to {path}. Both read 0, both write 1, one after the
-        other. No server is broken and no message is late.
+        Two clients each add one to {path}. Both read {start}, both write back one more, one
+        after the other. No server is broken and no message is late.
       zh: |
-        两个客户端各给 {path} 加一。两者都读到 0，先后都写入 1。服务器没有故障，
+        两个客户端各给 {path} 加一。两者都读到 {start}，加一后先后写回。服务器没有故障，
         消息也没有延迟。
     predict:
       - id: final
@@ -27,11 +34,11 @@ steps:
         points: 2
     do:
       - "labctl up --nodes 3"
-      - 'labctl do "create {path} 0"'
+      - 'labctl do "create {path} {start}"'
       - 'labctl do --node 1 "get {path}"'
       - 'labctl do --node 3 "get {path}"'
-      - 'labctl do --node 1 "set {path} 1"'
-      - 'labctl do --node 3 "set {path} 1"'
+      - 'labctl do --node 1 "set {path} {next}"'
+      - 'labctl do --node 3 "set {path} {next}"'
       - 'labctl call "get {path}"'
     capture:
       final: {match: {event: ClientDid, op: get, path: "{path}"}, take: value}
@@ -43,7 +50,7 @@ steps:
           en: "A set without a version overwrites whatever is there."
           zh: "不带版本号的 set 会直接覆盖原有的值。"
         all:
-          - count: {match: {event: ClientDid, op: set, path: "{path}", value: "1"}, is: ">= 2"}
+          - count: {match: {event: ClientDid, op: set, path: "{path}", value: "{next}"}, is: ">= 2"}
           - never: {event: ClientDid, op: set, path: "{path}", result: BAD_VERSION}
       - id: lost
         needs: [both]
@@ -53,9 +60,9 @@ steps:
           en: "Ordering the writes does not make a read followed by a write atomic."
           zh: "写入有统一的顺序，并不代表“先读后写”是原子操作。"
         sequence:
-          - {event: ClientDid, op: set, path: "{path}", value: "1"}
-          - {event: ClientDid, op: set, path: "{path}", value: "1"}
-          - {event: ClientDid, op: get, path: "{path}", value: "1"}
+          - {event: ClientDid, op: set, path: "{path}", value: "{next}"}
+          - {event: ClientDid, op: set, path: "{path}", value: "{next}"}
+          - {event: ClientDid, op: get, path: "{path}", value: "{next}"}
     hints:
       - cost: 0.5
         en: "What did the second client know when it wrote?"
@@ -71,10 +78,10 @@ steps:
     say:
       en: |
         Try again, this time passing the version that each client read: the write
-        succeeds only if the version is still 2. It is the number after the data.
+        succeeds only if the version is still 2. A number after the data is short for -v.
       zh: |
         再来一次，带上各自读到的版本：只有版本仍为 2 时才写入。
-        数据后面的数字就是版本。
+        数据后面的数字就是版本，是 -v 的简写。
     predict:
       - id: second
         type: choice
@@ -84,15 +91,15 @@ steps:
         basis: refused
         points: 2
     do:
-      - 'labctl do --node 1 "set {path} 2 2"'
-      - 'labctl do --node 3 "set {path} 2 2"'
+      - 'labctl do --node 1 "set {path} {after} 2"'
+      - 'labctl do --node 3 "set {path} {after} 2"'
     expect:
       - id: first
         say: {en: "The first write was accepted", zh: "第一次写入被接受"}
         rule:
           en: "The version was still 2, and each set increments it."
           zh: "版本仍是 2，每次 set 使它加一。"
-        eventually: {event: ClientDid, op: set, path: "{path}", value: "2", result: "!=BAD_VERSION"}
+        eventually: {event: ClientDid, op: set, path: "{path}", value: "{after}"}
       - id: refused
         points: 2
         say: {en: "The second was refused: BAD_VERSION", zh: "第二次被拒绝：BAD_VERSION"}
@@ -114,13 +121,11 @@ steps:
 misconceptions:
   - step: blind
     question: final
-    answer: 2
-    scores: 81.8
+    answer: "{after}"
     en: "ZooKeeper orders writes; it does not know that a write was based on an earlier read."
     zh: "ZooKeeper 只负责给写入排序，并不知道写入的值是根据先前的读取算出来的。"
   - step: versions
     question: second
     answer: OK
-    scores: 81.8
     en: "The first write raised the version to 3, so the second no longer matches."
     zh: "第一次写入使版本变成 3，所以第二次不再匹配。"

@@ -1,4 +1,4 @@
-apiVersion: labctl/v2
+apiVersion: labctl/v3
 kind: Exercise
 id: next-in-line
 title: {en: "Who is next in line?", zh: "谁来接任？"}

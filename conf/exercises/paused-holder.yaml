@@ -1,4 +1,4 @@
-apiVersion: labctl/v2
+apiVersion: labctl/v3
 kind: Exercise
 id: paused-holder
 title: {en: "The paused lock holder", zh: "暂停的锁持有者"}

@@ -1,4 +1,4 @@
-apiVersion: labctl/v1
+apiVersion: labctl/v3
 kind: Exercise
 id: session-expiry
 title: {en: "When does a session end?", zh: "会话何时结束？"}
@@ -12,6 +12,11 @@ vars:
   path: {pick: [/alive, /here, /member]}
   other: {pick: [/worker, /owner, /turn]}
   last: {pick: [/far, /away, /apart]}
+cases:
+  - {asked: 1000, granted: 4000, mistaken: 1000}
+  - {asked: 5000, granted: 5000, mistaken: 4000}
+  - {asked: 7000, granted: 7000, mistaken: 4000}
+  - {asked: 50000, granted: 40000, mistaken: 50000}
 steps:
   - id: server-dies
     say:
@@ -51,6 +56,7 @@ steps:
           - {event: SessionOpened, node: 1, reattached: false}
           - {event: NodeEnded, sid: 1}
       - id: moved
+        unordered: true
         needs: [killed]
         points: 2
         say: {en: "The client resumed its session on another server", zh: "客户端在另一台服务器上恢复了会话"}
@@ -83,17 +89,19 @@ steps:
   - id: client-falls-silent
     say:
       en: |
-        In a fresh lab, a client asks for a one-second session timeout and creates the
-        ephemeral {other}. Two seconds later it exits without closing its session, as if
-        it had been killed. Its server sees the connection close.
+        In a fresh lab, a client asks for a session timeout of {asked} ms and creates
+        the ephemeral {other}. Two seconds later it exits without closing its session, as if
+        it had been killed. Its server sees the connection close. A server grants
+        a timeout of at least two ticks and at most twenty.
       zh: |
-        重新启动一个实验环境。客户端申请一秒的会话超时，并创建临时 znode {other}。
+        重新启动一个实验环境。客户端申请 {asked} 毫秒的会话超时，并创建临时 znode {other}。
         两秒后它直接退出，不关闭会话，就像被杀掉一样。服务器只看到连接断开。
+        服务器给出的超时至少是两个 tick，至多是二十个。
     predict:
       - id: granted
         type: number
-        ask: {en: "It asks for a timeout of 1000 ms. How many ms does it get? A tick is 2000 ms.", zh: "它申请的超时是 1000 毫秒，实际得到多少毫秒？一个 tick 是 2000 毫秒。"}
-        answer: 4000
+        ask: {en: "It asks for a timeout of {asked} ms. How many ms does it get? A tick is 2000 ms.", zh: "它申请的超时是 {asked} 毫秒，实际得到多少毫秒？一个 tick 是 2000 毫秒。"}
+        answer: "{granted}"
         basis: reasoning
         points: 2
       - id: when
@@ -109,7 +117,7 @@ steps:
     do:
       - "labctl down --yes"
       - "labctl up --nodes 3"
-      - 'labctl do --node 1 --async --session-timeout 1s --hold 2s "create -e {other} 1"'
+      - 'labctl do --node 1 --async --session-timeout {asked}ms --hold 2s "create -e {other} 1"'
       - "labctl wait no-sessions"
       - 'labctl call "get {other}"'
     expect:
@@ -134,8 +142,8 @@ steps:
           - {event: ClientDid, op: get, path: "{other}", result: NO_NODE}
     hints:
       - cost: 0.5
-        en: "minSessionTimeout is two ticks, maxSessionTimeout twenty."
-        zh: "minSessionTimeout 是两个 tick，maxSessionTimeout 是二十个。"
+        en: "Can the server tell a dead client from one that is moving to another server?"
+        zh: "服务器分得清客户端是宕机了，还是正在换服务器吗？"
     explain:
       en: |
         A server grants a timeout of two to twenty ticks. When the connection closed,
@@ -218,42 +226,35 @@ misconceptions:
   - step: server-dies
     question: fate
     answer: at-once
-    scores: 89.5
     en: "A session is not a connection: it outlives the server that it was connected to."
     zh: "会话不等于连接：所连的服务器宕机后，会话仍然有效。"
   - step: server-dies
     question: fate
     answer: later
-    scores: 89.5
     en: "The timeout restarts whenever any server hears from the client, and it reconnected at once."
     zh: "任何一台服务器收到客户端的消息，超时都会重新计算，而客户端马上就重连了。"
   - step: client-falls-silent
     question: granted
-    answer: 1000
-    scores: 89.5
-    en: "The server decides the timeout, and never grants less than two ticks."
-    zh: "超时时间最终由服务器决定，至少是两个 tick。"
+    answer: "{mistaken}"
+    en: "The server grants what was asked, but at least two ticks and at most twenty."
+    zh: "服务器按申请的值给出超时，但至少是两个 tick，至多是二十个。"
   - step: client-falls-silent
     question: when
     answer: at-once
-    scores: 89.5
     en: "The client may just be moving to another server, so the session does not end yet."
     zh: "连接关闭可能只是客户端在换服务器，所以会话不会马上结束。"
   - step: client-falls-silent
     question: when
     answer: never
-    scores: 89.5
     en: "A session also ends if its client stays silent for the whole timeout."
     zh: "即使不主动关闭，超时时间内一直没有心跳，会话也会结束。"
   - step: cut-off
     question: fate
     answer: lives
-    scores: 89.5
     en: "n1 gets the pings, but the leader decides, and n1 can no longer reach the leader."
     zh: "n1 收得到心跳，但是否过期由 leader 判定，而 n1 已经联系不上 leader。"
   - step: cut-off
     question: fate
     answer: moves
-    scores: 89.5
     en: "The client has no reason to move: n1 answers its pings until n1 itself gives up."
     zh: "客户端没有理由换服务器：n1 在自己超时之前，一直正常回应心跳。"

@@ -1,4 +1,4 @@
-apiVersion: labctl/v1
+apiVersion: labctl/v3
 kind: Exercise
 id: stale-read
 title: {en: "A COMMIT is held back", zh: "被扣住的 COMMIT"}
@@ -56,6 +56,7 @@ steps:
           - {event: FaultSet, kind: hold}
           - {event: ClientDid, op: set, path: "{path}", value: "{new}"}
       - id: stale
+        unordered: true
         needs: [agreed]
         points: 2
         say: {en: "n1 still showed {old}", zh: "n1 仍显示 {old}"}

@@ -37,11 +37,16 @@ steps:
     - - labctl start 1
       - labctl start 3
       - labctl start 2
+    - - labctl start 1
+      - labctl start 2
+      - labctl kill 2
+      - labctl start 3
+      - labctl start 2
   expect:
   - id: goal
     say:
-      en: Make n1 the leader, with n2 following it.
-      zh: 让 n1 成为 leader，并让 n2 跟随它。
+      en: Make n1 the leader, with n2 following it and x=B erased.
+      zh: 让 n1 成为 leader，让 n2 跟随它，并抹掉 x=B。
     points: 4
     all:
     - state:
@@ -49,6 +54,10 @@ steps:
     - state:
         node: 2
         word: FOLLOWING
+    - eventually:
+        event: SyncReceived
+        node: 2
+        mode: [TRUNC, SNAP]
   solve:
   - labctl start 1
   - labctl start 3
@@ -62,5 +71,5 @@ steps:
     en: Let n1 join a new epoch with n3. Then swap n3 for n2.
     zh: 先让 n1 和 n3 进入新的 epoch，再用 n2 换下 n3。
   explain:
-    en: In every election the newer epoch wins, then the longer log, then the higher id. n1 had followed a later leader, so n2's extra write did not count.
-    zh: 每次选举都是先看谁的 epoch 新，再看谁的日志长，最后看谁的编号大。n1 跟随过更晚的 leader，所以 n2 多出的写入不算数。
+    en: When logs differ, the newer epoch wins, then the longer log, then the higher id. n1 had followed a later leader, so n2's extra write did not count.
+    zh: 日志不同时，先看谁的 epoch 新，再看谁的日志长，最后看谁的编号大。n1 跟随过更晚的 leader，所以 n2 多出的写入不算数。

@@ -1,4 +1,4 @@
-apiVersion: labctl/v3
+apiVersion: labctl/v1
 kind: Exercise
 id: kill-leader
 title: {en: "The leader dies", zh: "leader 宕机"}
@@ -10,28 +10,22 @@ runtimes: [sim, process, docker]
 predict: correctness
 vars:
   path: {pick: [/apple, /pear, /plum, /fig]}
-cases:
-  - {size: 3, majority: 2, first: 2, behind: "3", ahead: "1,2", fresh: 1}
-  - {size: 3, majority: 2, first: 2, behind: "3", ahead: "1,2", fresh: 2}
-  - {size: 5, majority: 3, first: 3, behind: "4,5", ahead: "1,2,3", fresh: 1}
-  - {size: 5, majority: 3, first: 3, behind: "4,5", ahead: "1,2,3", fresh: 2}
-  - {size: 5, majority: 3, first: 3, behind: "4,5", ahead: "1,2,3", fresh: 3}
 steps:
   - id: equal
     say:
       en: |
-        Bring {size} servers up and write the value 1 under the name {path}. All of them
-        have the same data then. Kill the leader, and those that are left must choose.
+        Bring three servers up and write the value 1 under the name {path}. All three
+        have the same data then. Kill the leader, and the two that are left must choose.
       zh: |
-        启动 {size} 台服务器，以 {path} 为名写入值 1。此时它们的数据相同。
-        杀掉 leader，剩下的服务器必须选出新的。
+        启动三台服务器，以 {path} 为名写入值 1。此时三台的数据相同。
+        杀掉 leader，剩下的两台必须选出新的。
     predict:
       - id: next
         type: node
-        ask: {en: "Who leads after the leader n{first} is killed?", zh: "leader n{first} 被杀掉后，谁成为 leader？"}
+        ask: {en: "Who leads after the leader n2 is killed?", zh: "leader n2 被杀掉后，谁成为 leader？"}
         answer: "{winner}"
         points: 2
-    do: ["labctl up --nodes {size}", 'labctl do "create {path} 1"', "labctl kill leader"]
+    do: ["labctl up --nodes 3", 'labctl do "create {path} 1"', "labctl kill leader"]
     capture:
       before: {match: {event: LeaderEstablished, epoch: 1}, take: node, which: first}
       winner: {match: {event: LeaderEstablished, epoch: ">1"}, take: node, which: first}
@@ -58,85 +52,84 @@ steps:
         eventually: {event: LeaderEstablished, epoch: ">1", node: "!={before}"}
     hints:
       - cost: 0.5
-        en: "They all have the same epoch and the same zxid. What is left to compare?"
-        zh: "它们的 epoch 和 zxid 都相同。还能比较什么？"
+        en: "Both have the same epoch and the same zxid. What is left to compare?"
+        zh: "两台的 epoch 和 zxid 都相同。还能比较什么？"
     explain:
       en: |
-        The survivors had the same data, so the highest id decided: n{size}. It needed
-        {majority} of {size} votes.
+        n1 and n3 had the same data, so the higher id decided: n3. It needed 2 of 3
+        votes: its own and n1's.
       zh: |
-        剩下的服务器数据相同，所以由编号决定：n{size}。它需要 {size} 票中的 {majority} 票。
+        n1 和 n3 的数据相同，所以由编号决定：n3。它需要 3 票中的 2 票：自己的和 n1 的。
   - id: newer
     say:
       en: |
-        Now let their data differ. Start n{first} again. Then kill {behind}, so that
-        the next write reaches only servers {ahead}. Kill those too, and
-        start n{fresh} together with what you killed first. n{fresh} has the newer data, n{size} the
-        highest id.
+        Now let their data differ. Start n2 again, and kill n3: the next
+        write reaches only n1 and n2. Then kill both, and start n1 and n3. n1 has the
+        newer data, n3 the higher id.
       zh: |
-        现在让数据不同。重新启动 n{first}，杀掉 {behind} 号：
-        下一次写入只到达 {ahead} 号。然后杀掉它们，再同时启动 n{fresh} 和 {behind} 号。
-        n{fresh} 的数据较新，n{size} 的编号最大。
+        现在让数据不同。重新启动 n2，杀掉 n3：下一次写入只到达 n1 和 n2。
+        然后杀掉这两台，再启动 n1 和 n3。n1 的数据较新，n3 的编号较大。
     predict:
       - id: next
         type: node
-        ask: {en: "Who leads then?", zh: "这时谁成为 leader？"}
+        ask: {en: "Who leads, n1 or n3?", zh: "谁成为 leader，n1 还是 n3？"}
         answer: "{winner2}"
         points: 2
     do:
-      - "labctl start {first}"
-      - "labctl kill {behind}"
+      - "labctl start 2"
+      - "labctl kill 3"
       - 'labctl do "create {path}-2 1"'
-      - "labctl kill {ahead}"
-      - "labctl start {fresh},{behind} --together"
+      - "labctl kill 1 2"
+      - "labctl start 1 3 --together"
     capture:
       winner2: {match: {event: LeaderEstablished, epoch: ">=4"}, take: node}
     expect:
       - id: written
-        say: {en: "The second write was acknowledged without n{size}", zh: "第二次写入在 n{size} 缺席时得到确认"}
+        say: {en: "The second write was acknowledged without n3", zh: "第二次写入在 n3 缺席时得到确认"}
         rule:
-          en: "{majority} of {size} disks are a majority; n{size} need not be there."
-          zh: "{size} 块磁盘中的 {majority} 块就是多数派；不需要 n{size}。"
+          en: "Two of three disks are a majority; n3 need not be there."
+          zh: "三块磁盘中的两块就是多数派；不需要 n3。"
         sequence:
-          - {event: NodeEnded, sid: "{size}", how: killed}
+          - {event: NodeEnded, sid: 3, how: killed}
           - {event: ClientDid, op: create, path: "{path}-2"}
       - id: newer-wins
         needs: [written]
         points: 2
-        say: {en: "n{fresh}, with the newer data, leads n{size}", zh: "数据较新的 n{fresh} 当选，n{size} 跟随"}
+        say: {en: "n1, with the newer data, leads n3", zh: "数据较新的 n1 当选，n3 跟随"}
         rule:
           en: "Newer data beats a higher id, so nothing acknowledged is lost: first the epoch is compared, then the zxid, and only then the id."
           zh: "较新的数据胜过较大的编号，所以已确认的写入不会丢失：先比 epoch，再比 zxid，最后才比编号。"
-        eventually: {event: LeaderEstablished, node: "{fresh}", sids: ["{size}"]}
+        eventually: {event: LeaderEstablished, node: 1, sids: [3]}
       - id: caught-up
-        unordered: true
-        needs: [written]
-        say: {en: "n{size} received what it had missed", zh: "n{size} 补齐了错过的数据"}
+        needs: [newer-wins]
+        say: {en: "n3 received what it had missed", zh: "n3 补齐了错过的数据"}
         rule:
           en: "The leader sends a server that is behind only what it missed; the word for this is DIFF."
           zh: "对落后的服务器，leader 只发送它错过的内容；这叫 DIFF。"
-        eventually: {event: SyncPlanned, node: "{fresh}", sid: "{size}", mode: DIFF}
+        eventually: {event: SyncPlanned, node: 1, sid: 3, mode: DIFF}
     hints:
       - cost: 0.5
-        en: "n{size} was down during the second write. Which of those that start has it?"
-        zh: "第二次写入时 n{size} 已经宕机了。启动的服务器中哪一台持有这次写入？"
+        en: "n3 was down during the second write. Which of the two has it?"
+        zh: "第二次写入时 n3 已经宕机了。两台中哪一台持有这次写入？"
     explain:
       en: |
-        n{size} switched its vote to n{fresh}. The write it missed was made under a later leader,
+        n3 switched its vote to n1. The write it missed was made under a later leader,
         so the epoch alone settled it. If ids were compared first, an acknowledged write
         would be lost.
       zh: |
-        n{size} 改投了 n{fresh}。
+        n3 改投了 n1。
         它错过的写入发生在更晚的任期，所以比较 epoch 就分出了胜负。
         如果先比编号，已确认的写入就会丢失。
 misconceptions:
   - step: equal
     question: next
     answer: 1
+    scores: 83.3
     en: "The lowest id has no advantage: with equal data the higher id wins."
     zh: "编号最小没有优势：数据相同时，编号大的获胜。"
   - step: newer
     question: next
-    answer: "{size}"
+    answer: 3
+    scores: 83.3
     en: "The highest id does not always win: epoch and zxid are compared before it."
     zh: "编号最大者并不总是获胜：先比 epoch 和 zxid，后比编号。"

@@ -1,4 +1,4 @@
-apiVersion: labctl/v3
+apiVersion: labctl/v2
 kind: Exercise
 id: ambiguous-write
 title: {en: "The ambiguous write", zh: "结果未知的写入"}
@@ -43,8 +43,8 @@ steps:
         all:
           - sequence:
               - {event: ReplyLost, op: create, result: OK}
-              - {event: ClientDid, op: create, path: "{path}/n-"}
-          - count: {match: {event: ClientDid, op: create, path: "{path}/n-", result: ["ok *", unknown]}, is: 2}
+              - {event: ClientDid, op: create, path: "{path}/n-", result: "!=unknown"}
+          - count: {match: {event: ClientDid, op: create, path: "{path}/n-"}, is: 2}
     hints:
       - cost: 0.5
         en: "What did the server do before it replied?"

@@ -1,4 +1,4 @@
-apiVersion: labctl/v3
+apiVersion: labctl/v1
 kind: Exercise
 id: rolling-restart
 title: {en: "The rolling restart", zh: "滚动重启"}
@@ -10,20 +10,15 @@ runtimes: [sim, process, docker]
 predict: correctness
 vars:
   path: {pick: [/before, /kept, /safe]}
-cases:
-  - {size: 3, first: 2, followers: "1,3", starts: 6}
-  - {size: 4, first: 3, followers: "1,2,4", starts: 8}
-  - {size: 5, first: 3, followers: "1,2,4,5", starts: 10}
-  - {size: 6, first: 4, followers: "1,2,3,5,6", starts: 12}
 steps:
   - id: leader-last
     say:
       en: |
-        All {size} servers are being upgraded, so each must be restarted, one after
-        another. n{first} leads. Write {path}, then restart the followers, and finally n{first}.
+        All three servers are being upgraded, so each must be restarted, one after
+        another. n2 leads. Write {path}, then restart n1, n3 and finally n2.
       zh: |
-        {size} 台服务器都要升级，需要依次重启。n{first} 是 leader。先写入 {path}，然后逐台重启 follower，
-        最后重启 n{first}。
+        三台服务器都要升级，需要依次重启。n2 是 leader。先写入 {path}，然后重启 n1、n3，
+        最后重启 n2。
     predict:
       - id: changes
         type: number
@@ -37,24 +32,25 @@ steps:
         answer: "{leader}"
         points: 1
     do:
-      - "labctl up --nodes {size}"
+      - "labctl up --nodes 3"
       - 'labctl do "create {path} 1"'
-      - "labctl restart {followers} --rolling"
-      - "labctl restart {first}"
+      - "labctl restart 1"
+      - "labctl restart 3"
+      - "labctl restart 2"
     capture:
       leader: {match: {event: LeaderEstablished, epoch: ">1"}, take: node}
     expect:
       - id: all
         points: 1
-        say: {en: "All {size} were restarted", zh: "{size} 台都已重启"}
+        say: {en: "All three were restarted", zh: "三台都已重启"}
         rule:
           en: "Restarting one at a time keeps a majority running."
           zh: "每次只重启一台，多数派就始终在线。"
         all:
           - eventually: {event: NodeEnded, sid: 1}
-          - eventually: {event: NodeEnded, sid: "{first}"}
-          - eventually: {event: NodeEnded, sid: "{size}"}
-          - count: {match: {event: NodeStarted}, is: ">= {starts}"}
+          - eventually: {event: NodeEnded, sid: 2}
+          - eventually: {event: NodeEnded, sid: 3}
+          - count: {match: {event: NodeStarted}, is: ">= 6"}
       - id: one-change
         needs: [all]
         points: 2
@@ -65,22 +61,22 @@ steps:
         count: {match: {event: LeaderEstablished, epoch: ">1"}, is: 1}
       - id: whole
         needs: [all]
-        say: {en: "All {size} serve again", zh: "{size} 台又都在服务"}
+        say: {en: "All three serve again", zh: "三台又都在服务"}
         rule:
           en: "A server that comes back is synchronized before it serves."
           zh: "重启的服务器先同步数据，再提供服务。"
-        state: {servers: "{size}", serving: true}
+        state: {servers: 3, serving: true}
     hints:
       - cost: 0.5
-        en: "Which restart makes the others vote?"
-        zh: "哪一次重启会让其他服务器投票？"
+        en: "Which of the three restarts makes the others vote?"
+        zh: "三次重启中，哪一次会让其他服务器投票？"
     explain:
       en: |
-        The followers came back and followed n{first}. Only n{first}'s own restart made the others
-        vote, and as their logs were equal, the highest id won: n{size}.
+        n1 and n3 came back as followers of n2. Only n2's own restart made the others
+        vote, and as their logs were equal, the higher id won: n3.
       zh: |
-        follower 回来后继续跟随 n{first}。只有 n{first} 自己重启时其他服务器才投票；
-        它们的日志相同，所以编号最大的 n{size} 获胜。
+        n1 和 n3 回来后跟随 n2。只有 n2 自己重启时其他服务器才投票；
+        它们的日志相同，所以编号大的 n3 获胜。
   - id: leader-first
     say:
       en: |
@@ -129,16 +125,19 @@ steps:
 misconceptions:
   - step: leader-last
     question: changes
-    answer: "{size}"
+    answer: 3
+    scores: 83.3
     en: "A follower's restart causes no election: the leader keeps its majority."
     zh: "follower 重启不会引起选举：leader 仍有多数派。"
   - step: leader-last
     question: last
-    answer: "{first}"
+    answer: 2
+    scores: 91.7
     en: "A former leader has no special rights: it finds the new leader and follows it."
     zh: "当过 leader 并没有特权：它回来后发现已有新 leader，就会跟随。"
   - step: leader-first
     question: changes
     answer: 1
+    scores: 83.3
     en: "Every restart hits the current leader, so every restart causes an election."
     zh: "每次重启的都是当时的 leader，所以每次其他服务器都要投票。"

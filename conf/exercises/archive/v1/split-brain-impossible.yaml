@@ -1,7 +1,7 @@
-apiVersion: labctl/v3
+apiVersion: labctl/v1
 kind: Exercise
 id: split-brain-impossible
-title: {en: "The network splits in two", zh: "网络一分为二"}
+title: {en: "Is split brain possible?", zh: "会脑裂吗？"}
 level: 3
 minutes: 20
 concepts: [quorum, partition, epoch]
@@ -10,35 +10,29 @@ runtimes: [sim, process, docker]
 predict: correctness
 vars:
   path: {pick: [/left, /right, /above, /below]}
-cases:
-  - {size: 5, majority: 3, minority: 2, mates: [1], others: [2, 4, 5]}
-  - {size: 5, majority: 3, minority: 2, mates: [5], others: [1, 2, 4]}
-  - {size: 7, majority: 4, minority: 3, mates: [1, 2], others: [3, 5, 6, 7]}
-  - {size: 7, majority: 4, minority: 3, mates: [1, 7], others: [2, 3, 5, 6]}
 steps:
   - id: cut
     say:
       en: |
-        {size} servers. The leader is cut off together with {mates}; servers {others} are on
-        the other side. Then a client tries to write {path} through any server that serves.
+        Five servers. The leader and n1 are cut off from the other three. Then a client
+        of n4 writes {path}.
       zh: |
-        {size} 台服务器。leader 和 {mates} 号在一边，{others} 号在另一边，两边被隔开。
-        然后客户端试着通过任意一台仍在服务的服务器写入 {path}。
+        五台服务器。leader 和 n1 与其余三台隔开。然后 n4 的一个客户端写入 {path}。
     predict:
       - id: side
         type: choice
         ask: {en: "Which side goes on?", zh: "哪一边继续工作？"}
         options:
           - {id: old-leader, en: "the old leader's", zh: "旧 leader 的一边"}
-          - {id: larger, en: "the larger side", zh: "服务器较多的一边"}
+          - {id: three, en: "the side with three", zh: "三台的一边"}
           - {id: both, en: "both", zh: "两边都继续"}
-        answer: larger
+        answer: three
         basis: elected
         points: 2
     do:
-      - "labctl up --nodes {size}"
-      - "labctl partition leader,{mates} / rest"
-      - 'labctl do "create {path} 1"'
+      - "labctl up --nodes 5"
+      - "labctl partition leader,1 / rest"
+      - 'labctl do --node 4 "create {path} 1"'
     capture:
       old: {match: {event: LeaderEstablished, epoch: 1}, take: node, which: first}
       new: {match: {event: LeaderEstablished, epoch: ">1"}, take: node}
@@ -50,7 +44,6 @@ steps:
           zh: "联系不上多数派的服务器，无法得知多数派的决定。"
         eventually: {event: FaultSet, kind: [partition, cut]}
       - id: stepped-down
-        unordered: true
         needs: [apart]
         points: 2
         say: {en: "The old leader stepped down", zh: "旧 leader 退位了"}
@@ -61,39 +54,37 @@ steps:
       - id: elected
         needs: [apart]
         points: 2
-        say: {en: "{majority} of {size} elected a leader", zh: "{size} 台中的 {majority} 台选出了 leader"}
+        say: {en: "Three of five elected a leader", zh: "五台中的三台选出了 leader"}
         rule:
-          en: "Two majorities always share a server, so there is only one leader per epoch."
-          zh: "任意两个多数派总有共同的服务器，所以每个 epoch 只有一个 leader。"
-        eventually: {event: LeaderEstablished, epoch: ">1", node: "{others}", need: "{majority}"}
+          en: "Two majorities of five always share a server, so there is only one leader per epoch."
+          zh: "五台中的任意两个多数派总有共同的服务器，所以每个 epoch 只有一个 leader。"
+        eventually: {event: LeaderEstablished, epoch: ">1", node: [3, 4, 5], need: 3}
       - id: written
         needs: [elected]
         say: {en: "The majority acknowledged {path}", zh: "多数派一方确认了 {path}"}
         rule:
-          en: "{majority} disks of {size} are enough."
-          zh: "{size} 块磁盘中的 {majority} 块就够了。"
-        eventually: {event: ClientDid, op: create, path: "{path}", node: "{others}"}
+          en: "Three disks of five are enough."
+          zh: "五块磁盘中的三块就够了。"
+        eventually: {event: ClientDid, op: create, path: "{path}", node: [3, 4, 5]}
       - id: no-commit
         needs: [apart]
         points: 2
         say: {en: "The minority committed nothing in a newer epoch", zh: "少数派一方没有提交新 epoch 的内容"}
         rule:
-          en: "{minority} of {size} is not a majority: they can neither elect nor commit."
-          zh: "{size} 台中的 {minority} 台不是多数派：既不能选举，也不能提交。"
-        all:
-          - never: {event: TxnsCommitted, node: "{old}", first: ">=0x200000000"}
-          - never: {event: TxnsCommitted, node: "{mates}", first: ">=0x200000000"}
+          en: "Two out of five is not a majority: they can neither elect nor commit."
+          zh: "五台中的两台不是多数派：既不能选举，也不能提交。"
+        never: {event: TxnsCommitted, node: [1, "{old}"], first: ">=0x200000000"}
     hints:
       - cost: 0.5
         en: "Count the servers on each side."
         zh: "数一数每一边的服务器。"
     explain:
       en: |
-        {majority} of {size} elected n{new}. The old leader had only {minority}, and stepped down
+        Three out of five elected n{new}. The old leader had only two, and stepped down
         after syncLimit. Only one side can have a majority.
       zh: |
-        {size} 台中的 {majority} 台选出了 n{new}。
-        旧 leader 那边只有 {minority} 台，syncLimit 超时后它就退位了。
+        五台中的三台选出了 n{new}。
+        旧 leader 那边只有两台，syncLimit 超时后它就退位了。
         多数派只可能在一边。
   - id: heal
     say:
@@ -136,24 +127,27 @@ steps:
         zh: "有必要重新选举吗？"
     explain:
       en: |
-        n{new} still has a majority, so it stays the leader. Those that came back
+        n{new} still has a majority, so it stays the leader. The two that came back
         follow it and catch up.
       zh: |
         n{new} 仍有多数派支持，所以继续当 leader。
-        回来的服务器跟随它，并补齐了数据。
+        回来的两台跟随它，并补齐了数据。
 misconceptions:
   - step: cut
     question: side
     answer: both
-    en: "Each side would need {majority} of the {size}, and only one side can have that many."
-    zh: "每一边都需要{size} 台中的 {majority} 台，而两边不可能同时凑够。"
+    scores: 87.5
+    en: "Each side would need three of the five, and only one side can have that many."
+    zh: "每一边都需要五台中的三台，而两边不可能同时凑够。"
   - step: cut
     question: side
     answer: old-leader
-    en: "Being the leader is not enough: with {minority} of {size}, it must step down."
-    zh: "身为 leader 还不够：它只有{size} 台中的 {minority} 台，必须退位。"
+    scores: 87.5
+    en: "Being the leader is not enough: with two out of five, it must step down."
+    zh: "身为 leader 还不够：它只有五台中的两台，必须退位。"
   - step: heal
     question: leader
     answer: 1
+    scores: 87.5
     en: "Nothing gives n1 an advantage: an established leader stays leader."
     zh: "n1 没有任何优势：已确立的 leader 不会被取代。"

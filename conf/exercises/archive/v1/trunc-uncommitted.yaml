@@ -1,4 +1,4 @@
-apiVersion: labctl/v3
+apiVersion: labctl/v1
 kind: Exercise
 id: trunc-uncommitted
 title: {en: "A write that only the leader has", zh: "只有 leader 记下的写入"}
@@ -10,21 +10,16 @@ runtimes: [sim, process, docker]
 predict: correctness
 vars:
   ghost: {pick: [/ghost, /wraith, /spook, /shade]}
-cases:
-  - {size: 3, first: 2}
-  - {size: 4, first: 3}
-  - {size: 5, first: 3}
-  - {size: 6, first: 4}
 steps:
   - id: silence
     say:
       en: |
-        Of {size} servers, n{first} leads. Its proposals are held before they are sent, and a
-        client asks it to create {ghost}. So the leader logs a write that nobody else hears of. The
+        The leader's proposals are held before they are sent, and a client asks it to
+        create {ghost}. So the leader logs a write that nobody else hears of. The
         client's session is opened first, since opening one is a write, too;
         `labctl send` sends its write when the proposals are held. Then the leader dies.
       zh: |
-        {size} 台服务器中，n{first} 是 leader。它的提案在发出前被扣住，客户端请求它创建 {ghost}。
+        leader 的提案在发出前被扣住，客户端请求它创建 {ghost}。
         于是 leader 记下了一次其他服务器都没收到的写入。客户端的会话要先打开，
         因为打开会话也是写入；扣住提案之后，labctl send 才发出它的写入。
         然后 leader 宕机。
@@ -34,21 +29,21 @@ steps:
     predict:
       - id: ack
         type: choice
-        ask: {en: "What has the client been told by the end of this step?", zh: "这一步结束时，客户端得到了什么结果？"}
+        ask: {en: "What has the client been told about its write?", zh: "客户端收到了什么答复？"}
         options:
           - {id: ok, en: "that it succeeded", zh: "写入成功"}
-          - {id: error, en: "an error: its connection was lost", zh: "一个错误：连接断开了"}
-          - {id: nothing, en: "nothing: it is still waiting", zh: "什么也没有，它还在等待"}
-        answer: error
-        basis: unanswered
+          - {id: error, en: "an error", zh: "一个错误"}
+          - {id: nothing, en: "nothing", zh: "什么也没有"}
+        answer: nothing
+        basis: reasoning
         points: 1
       - id: next
         type: node
-        ask: {en: "Who leads after n{first}?", zh: "n{first} 之后谁是 leader？"}
+        ask: {en: "n2 dies with the longest log, and returns in step 2. Who leads then?", zh: "n2 宕机时日志最长，它会在第 2 步回来。那时谁是 leader？"}
         answer: "{winner}"
         points: 1
     do:
-      - "labctl up --nodes {size} --patient"
+      - "labctl up --nodes 3 --patient"
       - 'labctl do "create /base 1"'
       - 'labctl do --async --later --node leader --session-timeout 40s --hold 60m "create {ghost} 1"'
       - 'labctl hold "leader->*" --from PROPOSAL'
@@ -56,7 +51,7 @@ steps:
       - "labctl kill leader"
     capture:
       author: {match: {event: LeaderEstablished, epoch: 1}, take: node, which: first}
-      winner: {match: {event: LeaderEstablished, epoch: ">1", voters: "{size}"}, take: node}
+      winner: {match: {event: LeaderEstablished, epoch: ">1"}, take: node}
     expect:
       - id: held
         say: {en: "Proposals were held at the leader", zh: "提案被扣在 leader 处"}
@@ -71,41 +66,33 @@ steps:
           en: "A write that is on only one disk is not committed."
           zh: "只写入一块磁盘，不算达成一致。"
         eventually: {event: NodeEnded, sid: "{author}"}
-      - id: unanswered
-        needs: [held]
-        unordered: true
-        points: 0
-        say: {en: "The client lost its connection before any reply", zh: "客户端还没收到应答，连接就断了"}
-        rule:
-          en: "The client gets ConnectionLoss, which does not say whether the write happened."
-          zh: "客户端得到的是 ConnectionLoss，它并不说明写入是否发生了。"
-        eventually: {event: ClientDid, op: create, path: "{ghost}", result: unknown}
       - id: elected
         needs: [died]
         points: 2
         say: {en: "The others elected a leader", zh: "其余服务器选出了 leader"}
         rule:
-          en: "The others have the same last zxid, so the highest id wins."
-          zh: "其余服务器最后的 zxid 相同，所以编号最大的获胜。"
-        eventually: {event: LeaderEstablished, epoch: ">1", node: "!={author}", voters: "{size}"}
+          en: "n1 and n3 have the same last zxid, so the higher id wins."
+          zh: "n1 和 n3 最后的 zxid 相同，所以编号大的获胜。"
+        eventually: {event: LeaderEstablished, epoch: ">1", node: "!={author}"}
     hints:
       - cost: 0.5
         en: "How many disks have the write? How many are needed?"
         zh: "多少块磁盘上有这次写入？需要多少块？"
     explain:
       en: |
-        Only one of the {size} disks had the write. It was never acknowledged, so no
-        guarantee is broken, whatever happens to it.
+        Only one of the three disks had the write. It was never acknowledged, so no
+        guarantee is broken, whatever happens to it. n3 now leads a majority, so
+        there will be no election in which n2's longer log could count.
       zh: |
-        {size} 块磁盘中只有一块存有这次写入。它从未向客户端确认过，所以无论最终是否保留，
-        都不违反任何保证。
+        三块磁盘中只有一块存有这次写入。它从未向客户端确认过，所以无论最终是否保留，
+        都不违反任何保证。n3 已经得到多数派的跟随，不会再有选举，n2 的日志再长也没有用。
   - id: return
     say:
       en: |
-        Heal the hold and start n{first} again. Then ask
+        Heal the hold and start n2 again. Its log is longer than its leader's. Then ask
         every server for {ghost}.
       zh: |
-        解除 hold 故障，重新启动 n{first}。
+        解除 hold 故障，重新启动 n2。它的日志比 leader 的还长。
         然后向每台服务器读 {ghost}。
     limit:
       en: "The client from step 1 stays for an hour; closing its session would be a new write."
@@ -113,19 +100,19 @@ steps:
     predict:
       - id: sync
         type: choice
-        ask: {en: "How is n{first} synchronized?", zh: "n{first} 如何与 leader 同步？"}
+        ask: {en: "How is n2 synchronized?", zh: "n2 如何与 leader 同步？"}
         options: ["DIFF", "SNAP", "TRUNC"]
         answer: TRUNC
         basis: trunc
         points: 2
-    do: ["labctl heal --all", "labctl start {first}", 'labctl call "get {ghost}"']
+    do: ["labctl heal --all", "labctl start 2", 'labctl call "get {ghost}"']
     expect:
       - id: trunc
         points: 3
-        say: {en: "n{first}'s log was cut back by TRUNC", zh: "n{first} 的日志被 TRUNC 截短"}
+        say: {en: "n2's log was cut back by TRUNC", zh: "n2 的日志被 TRUNC 截短"}
         rule:
-          en: "If a follower's log goes beyond the agreed history, the extra part is removed."
-          zh: "follower 的日志超出已提交历史的部分会被截掉。"
+          en: "If a learner's log goes beyond the agreed history, the extra part is removed."
+          zh: "learner 的日志超出已提交历史的部分会被截掉。"
         eventually: {event: SyncPlanned, sid: "{author}", mode: TRUNC}
       - id: gone
         needs: [trunc]
@@ -142,16 +129,16 @@ steps:
         en: "`labctl log` marks each zxid: committed, pending or cut."
         zh: "`labctl log` 标出每个 zxid：已提交、待定或被截。"
       - cost: 1
-        en: "n{first}'s log goes further than n{size}'s, and nothing has been written in n{size}'s epoch yet."
-        zh: "n{first} 的日志比 n{size} 的长，而 n{size} 的 epoch 里还没有写入。"
+        en: "n2's log goes further than n3's, and nothing has been written in n3's epoch yet."
+        zh: "n2 的日志比 n3 的长，而 n3 的 epoch 里还没有写入。"
     explain:
       en: |
-        n{size} never received {ghost}. Only n{first} had it, so n{first} must drop it before it can
+        n3 never received {ghost}. Only n2 had it, so n2 must drop it before it can
         follow. If the new epoch had already had a write, TRUNC would not have worked,
-        and n{first} would have received the whole tree by SNAP.
+        and n2 would have received the whole tree by SNAP.
       zh: |
-        n{size} 从未收到 {ghost}。只有 n{first} 存有它，所以 n{first} 必须先丢弃它才能跟随。
-        如果新的 epoch 已有自己的写入，分叉会使 TRUNC 行不通，n{first} 就会得到整棵树：SNAP。
+        n3 从未收到 {ghost}。只有 n2 存有它，所以 n2 必须先丢弃它才能跟随。
+        如果新的 epoch 已有自己的写入，分叉会使 TRUNC 行不通，n2 就会得到整棵树：SNAP。
 variants:
   - id: after-a-new-write
     title: {en: "The same write, after another one", zh: "同一次写入，之后又有一次写入"}
@@ -160,68 +147,67 @@ variants:
       - id: return-late
         say:
           en: |
-            Heal the hold. Before n{first} comes back, the new epoch gets a write of its own:
-            /after. Only then start n{first}.
+            Heal the hold. Before n2 comes back, the new epoch gets a write of its own:
+            /after. Only then start n2.
           zh: |
-            解除 hold 故障。在 n{first} 回来之前，新的 epoch 有了自己的写入：/after。
-            之后才启动 n{first}。
+            解除 hold 故障。在 n2 回来之前，新的 epoch 有了自己的写入：/after。
+            之后才启动 n2。
         predict:
           - id: sync
             type: choice
-            ask: {en: "How is n{first} synchronized now?", zh: "现在 n{first} 如何与 leader 同步？"}
+            ask: {en: "How is n2 synchronized now?", zh: "现在 n2 如何与 leader 同步？"}
             options: ["DIFF", "SNAP", "TRUNC"]
             answer: SNAP
             basis: snap
             points: 2
-        do: ["labctl heal --all", 'labctl do "create /after 1"', "labctl start {first}", 'labctl call "get {ghost}"']
+        do: ["labctl heal --all", 'labctl do "create /after 1"', "labctl start 2", 'labctl call "get {ghost}"']
         expect:
           - id: after
-            say: {en: "/after was acknowledged before n{first} came back", zh: "n{first} 回来之前 /after 已确认"}
+            say: {en: "/after was acknowledged before n2 came back", zh: "n2 回来之前 /after 已确认"}
             rule:
-              en: "Those that are left are a majority."
-              zh: "剩下的服务器就是多数派。"
+              en: "The two that are left are a majority."
+              zh: "剩下的两台就是多数派。"
             before:
               first: {event: ClientDid, op: create, path: /after}
               then: {event: SyncPlanned, sid: "{author}"}
           - id: snap
             needs: [after]
             points: 4
-            say: {en: "n{first} got the whole tree by SNAP", zh: "n{first} 通过 SNAP 得到整棵树"}
+            say: {en: "n2 got the whole tree by SNAP", zh: "n2 通过 SNAP 得到整棵树"}
             rule:
               en: "A TRUNC may not cross the beginning of an epoch that has writes."
               zh: "TRUNC 不能越过已有写入的 epoch 的起点。"
             eventually: {event: SyncPlanned, sid: "{author}", mode: SNAP}
         explain:
           en: |
-            The histories have diverged: n{first} has {ghost} and n{size} has /after. That
-            write is from a newer epoch, and a TRUNC cannot cross epochs, so n{size} sends the whole tree.
+            The histories have diverged: n2 has {ghost} and n3 has /after. That
+            write is from a newer epoch, and a TRUNC cannot cross epochs, so n3 sends the whole tree.
           zh: |
-            历史已经分叉：n{first} 有 {ghost}，n{size} 有 /after。/after 属于新的 epoch，而 TRUNC 不能跨 epoch，
+            历史已经分叉：n2 有 {ghost}，n3 有 /after。/after 属于新的 epoch，而 TRUNC 不能跨 epoch，
             所以发送整棵树。
     misconceptions:
       - step: return-late
         question: sync
         answer: TRUNC
+        scores: 84.6
         en: "A TRUNC cannot cross epochs, and the new epoch has a write of its own now."
         zh: "TRUNC 不能跨 epoch，而新的 epoch 现在已经有了写入。"
 misconceptions:
   - step: silence
     question: ack
     answer: ok
-    en: "The leader's disk is only one of {size}. Without a majority, the write is not acknowledged."
+    scores: 92.3
+    en: "The leader's disk is only one of three. Without a majority, the client gets no answer."
     zh: "只有 leader 自己落了盘，不够多数派，所以不会答复客户端。"
   - step: silence
-    question: ack
-    answer: nothing
-    en: "No server answers, but the connection closes when the leader dies, and the client library reports that as an error."
-    zh: "确实没有服务器应答，但 leader 宕机时连接会断开，客户端库会因此报错。"
-  - step: silence
     question: next
-    answer: "{first}"
-    en: "n{first} is down, so the others choose among themselves."
-    zh: "n{first} 已经宕机，leader 只能从其余服务器中选出。"
+    answer: 2
+    scores: 92.3
+    en: "Logs are compared only in an election, and n1 and n3 hold theirs while n2 is down."
+    zh: "只有选举时才比较日志，而 n1 和 n3 在 n2 宕机期间就选完了。"
   - step: return
     question: sync
     answer: DIFF
-    en: "DIFF only adds transactions, but n{first} has one that must be removed."
-    zh: "DIFF 只能补发事务，而 n{first} 有必须截掉的事务。"
+    scores: 84.6
+    en: "DIFF only adds transactions, but n2 has one that must be removed."
+    zh: "DIFF 只能补发事务，而 n2 有必须截掉的事务。"

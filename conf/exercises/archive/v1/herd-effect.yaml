@@ -1,4 +1,4 @@
-apiVersion: labctl/v3
+apiVersion: labctl/v1
 kind: Exercise
 id: herd-effect
 title: {en: "The herd effect", zh: "羊群效应"}

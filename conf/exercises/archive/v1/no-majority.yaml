@@ -1,4 +1,4 @@
-apiVersion: labctl/v3
+apiVersion: labctl/v1
 kind: Exercise
 id: no-majority
 title: {en: "The last server standing", zh: "只剩一台服务器"}
@@ -10,19 +10,14 @@ runtimes: [sim, process, docker]
 predict: correctness
 vars:
   path: {pick: [/north, /south, /east, /west]}
-cases:
-  - {size: 3, majority: 2, survivor: 2, rest: "3", back: "1", down: 3}
-  - {size: 3, majority: 2, survivor: 2, rest: "3", back: "3", down: 1}
-  - {size: 5, majority: 3, survivor: 3, rest: "2,4,5", back: "1,4", down: 5}
-  - {size: 5, majority: 3, survivor: 3, rest: "2,4,5", back: "2,5", down: 4}
 steps:
   - id: two-dead
     say:
       en: |
-        Start {size} servers and write once. Then kill a follower, and then every other
-        follower. The one that is left has all the data on its disk.
+        Start three servers and write once. Then kill a follower, and then a second
+        server. The one that is left has all the data on its disk.
       zh: |
-        启动 {size} 台服务器并写入一次。先杀掉一个 follower，再杀掉其余的 follower。
+        启动三台服务器并写入一次。然后杀掉两台：先杀一个 follower，再杀一台。
         剩下一台服务器，磁盘上有全部数据。
     predict:
       - id: after-one
@@ -42,19 +37,19 @@ steps:
         basis: silent
         points: 2
     do:
-      - "labctl up --nodes {size}"
+      - "labctl up --nodes 3"
       - 'labctl do "create {path} 1"'
       - "labctl kill 1"
-      - "labctl kill {rest}"
+      - "labctl kill 3"
     expect:
       - id: calm
         points: 1
         say: {en: "The first crash started no election", zh: "第一台宕机后没有选举"}
         rule:
-          en: "A leader that keeps a majority stays leader: {majority} of {size} is enough."
-          zh: "只要还有多数派支持，leader 就不变：{size} 台中有 {majority} 台就够了。"
+          en: "A leader that keeps a majority stays leader: 2 of 3 is enough."
+          zh: "只要还有多数派支持，leader 就不变：3 台中有 2 台就够了。"
         before:
-          first: {event: LearnerLost, have: ">={majority}"}
+          first: {event: LearnerLost, have: ">=2"}
           then: {event: LeadershipLost}
       - id: gave-up
         points: 2
@@ -72,47 +67,41 @@ steps:
         state: {servers: 0, serving: false}
     hints:
       - cost: 0.5
-        en: "`labctl why {survivor}` says what n{survivor} is doing and why."
-        zh: "`labctl why {survivor}` 说明 n{survivor} 在做什么、为什么。"
+        en: "`labctl why 2` says what n2 is doing and why."
+        zh: "`labctl why 2` 说明 n2 在做什么、为什么。"
     explain:
       en: |
-        With n1 gone, a majority was still running. With the others gone as well, n{survivor}
-        had one vote of {size}: it stepped down and is looking for a leader. The data is safe
+        With n1 gone, n2 and n3 were still two of three. With n3 gone as well, n2 had
+        one vote of three: it stepped down and is looking for a leader. The data is safe
         on its disk, but nobody may read it.
       zh: |
-        n1 宕机后，多数派仍在运行。其余的 follower 也宕机后，
-        n{survivor} 只有 {size} 票中的一票：它只好退位，重新寻找 leader。数据仍完好地保存在磁盘上，
+        n1 宕机后，n2 和 n3 仍是三台中的两台。n3 也宕机后，
+        n2 只有三票中的一票：它只好退位，重新寻找 leader。数据仍完好地保存在磁盘上，
         只是暂时无法读取。
   - id: back
     say:
       en: |
-        n{survivor} is still running. Start {back} again.
+        Restart either of the two.
       zh: |
-        n{survivor} 仍在运行。重新启动 {back} 号。
+        重新启动两台中的任意一台。
     predict:
       - id: enough
         type: choice
-        ask: {en: "Is that enough to serve again?", zh: "这样就能恢复服务了吗？"}
+        ask: {en: "Is one more server enough?", zh: "再来一台就够了吗？"}
         options:
           - {id: "yes", en: "yes", zh: "是"}
-          - {id: "no", en: "no, all {size} are needed", zh: "不够，{size} 台都需要"}
+          - {id: "no", en: "no, all three are needed", zh: "不够，三台都需要"}
         answer: "yes"
         basis: quorum
         points: 1
-      - id: leader
-        type: node
-        ask: {en: "If it is, who leads?", zh: "如果能，谁是 leader？"}
-        answer: "{leader}"
-        points: 1
-    do: ["labctl start {back}", 'labctl do "get {path}"']
-    capture:
-      leader: {match: {event: LeaderEstablished}, take: node, which: first}
+    do: ["labctl start 3", 'labctl do "get {path}"']
     expect:
       - id: quorum
+        points: 2
         say: {en: "There is a leader again", zh: "又有了 leader"}
         rule:
-          en: "Any {majority} of the {size} are a majority."
-          zh: "{size} 台中的任意 {majority} 台都能构成多数派。"
+          en: "Any two of the three are a majority."
+          zh: "三台中的任意两台都能构成多数派。"
         eventually: {event: LeaderEstablished, epoch: ">1"}
       - id: kept
         needs: [quorum]
@@ -130,28 +119,26 @@ steps:
         zh: "`labctl status` 会显示有几台在服务。"
     explain:
       en: |
-        They had the same data, so the highest id among them leads the new epoch. The
-        acknowledged write is still there.
+        The two servers elected a leader for a new epoch, and the acknowledged write is
+        still there.
       zh: |
-        它们的数据相同，所以其中编号最大的当选，开启新的 epoch。已确认的写入还在。
+        两台服务器选出了 leader，开启新的 epoch，已确认的写入还在。
 misconceptions:
-  - step: back
-    question: leader
-    answer: "{down}"
-    en: "n{down} is still down. The leader is one of those that vote."
-    zh: "n{down} 仍处于宕机状态。leader 只能从参与投票的服务器中产生。"
   - step: two-dead
     question: after-one
     answer: election
+    scores: 90.9
     en: "Losing a follower does not cause an election: the leader still has a majority."
     zh: "follower 宕机不会引起选举：leader 仍有多数派。"
   - step: two-dead
     question: after-two
     answer: "yes"
+    scores: 81.8
     en: "A lone server cannot know whether the others have agreed on something newer."
     zh: "单独一台服务器无法知道其他服务器是否已提交了新的写入。"
   - step: back
     question: enough
     answer: "no"
-    en: "More than half is enough: {majority} of {size}."
-    zh: "超过一半就够了：{size} 台中的 {majority} 台。"
+    scores: 90.9
+    en: "More than half is enough: two of three."
+    zh: "超过一半就够了：三台中的两台。"

@@ -1,4 +1,4 @@
-apiVersion: labctl/v3
+apiVersion: labctl/v1
 kind: Exercise
 id: zombie-leader
 title: {en: "The leader falls silent", zh: "leader 没有了动静"}
@@ -8,21 +8,14 @@ concepts: [syncLimit, epoch, quorum]
 requires: [kill-leader]
 runtimes: [sim, process, docker]
 predict: correctness
-# Exactly a majority is left, so the winner does not depend on who times out first.
-cases:
-  - {size: 5, first: 3, dead: [5], winner: 4}
-  - {size: 5, first: 3, dead: [1], winner: 5}
-  - {size: 6, first: 4, dead: [2], winner: 6}
-  - {size: 7, first: 4, dead: [1, 6], winner: 7}
 steps:
   - id: paused
     say:
       en: |
-        Start {size} servers and kill {dead}. Then the leader, n{first}, is paused, as if by a
-        long garbage collection. Its connections stay open, but it sends nothing.
+        The leader is paused, as if by a long garbage collection. Its connections stay
+        open, but it sends nothing.
       zh: |
-        启动 {size} 台服务器，杀掉 {dead} 号。随后 leader n{first} 被暂停，
-        就像一次很长的垃圾回收。它的连接还在，只是不再响应。
+        leader 被暂停，就像一次很长的垃圾回收。它的连接还在，只是不再响应。
     predict:
       - id: slower
         type: choice
@@ -34,21 +27,13 @@ steps:
         answer: slower
         basis: silent
         points: 1
-      - id: next
-        type: node
-        ask: {en: "Who leads next?", zh: "接下来谁是 leader？"}
-        answer: "{new}"
-        points: 1
-    do:
-      - "labctl up --nodes {size}"
-      - "labctl kill {dead}"
-      - "labctl pause leader"
-      - 'labctl do "create /agreed 1"'
+    do: ["labctl up --nodes 3", "labctl pause leader", 'labctl do "create /agreed 1"']
     capture:
       old: {match: {event: LeaderEstablished, epoch: 1}, take: node, which: first}
       new: {match: {event: LeaderEstablished, epoch: ">1"}, take: node, which: first}
     expect:
       - id: silent
+        points: 2
         say: {en: "The followers gave up on the silent leader", zh: "follower 与没有响应的 leader 断开"}
         rule:
           en: "A closed connection is noticed at once, silence only after syncLimit."
@@ -61,10 +46,10 @@ steps:
         points: 1
         say: {en: "They elected a new leader, which can commit", zh: "它们选出了新 leader，并能提交写入"}
         rule:
-          en: "The others are a majority without the one that is paused."
-          zh: "除去被暂停的那台，剩下的仍是多数派。"
+          en: "Two of three are a majority without the one that is paused."
+          zh: "除去被暂停的那台，剩下的两台仍是多数派。"
         sequence:
-          - {event: LeaderEstablished, epoch: ">1", node: "{winner}"}
+          - {event: LeaderEstablished, epoch: ">1"}
           - {event: ClientDid, op: create, path: /agreed}
     hints:
       - cost: 0.5
@@ -134,22 +119,20 @@ steps:
         这正是 epoch 的作用。
 misconceptions:
   - step: paused
-    question: next
-    answer: "{first}"
-    en: "The others do not wait for a silent leader: they elect the highest id among themselves."
-    zh: "其他服务器不会一直等待没有响应的 leader：它们选出自己当中编号最大的。"
-  - step: paused
     question: slower
     answer: same
+    scores: 91.7
     en: "Silence looks the same as a slow network, so they must wait for syncLimit."
     zh: "收不到消息，可能是对方停住了，也可能只是网络慢，只能等 syncLimit 超时来判断。"
   - step: resumed
     question: two-say
     answer: "no"
+    scores: 91.7
     en: "A server knows only what it has been told, and the old leader has not heard of the new one yet."
     zh: "服务器只能根据收到的消息来判断，而旧 leader 还不知道已经有了新 leader。"
   - step: resumed
     question: two-commit
     answer: "yes"
+    scores: 83.3
     en: "Claiming to lead is not enough: a commit needs a majority, and there is only one."
     zh: "光自称 leader 没有用：提交需要多数派，而多数派只有一个。"

@@ -1,4 +1,4 @@
-apiVersion: labctl/v3
+apiVersion: labctl/v2
 kind: Exercise
 id: start-order
 title: {en: "One after another", zh: "依次启动"}
