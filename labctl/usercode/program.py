@@ -6,11 +6,13 @@ This is not a sandbox: the code can do whatever this process can.
 import ast
 import builtins
 import random
+import sys
 import warnings
 from collections import deque
 from collections.abc import Callable, Mapping
 from inspect import currentframe
 from traceback import walk_tb
+from types import ModuleType
 from typing import Any, NoReturn
 
 from labctl.i18n.text import Text
@@ -18,6 +20,7 @@ from labctl.usercode.budget import TICK_NAME, Budget, OutOfSteps, instrument
 from labctl.usercode.source import CodeError, Source
 
 STEPS_MAX = 100_000  # loop iterations and function calls, in one call of ours
+_MODULE_NAME = "student"
 _PRINTED_MAX = 10  # lines
 _WIDTH_MAX = 200  # characters of a message or a printed line
 
@@ -52,7 +55,9 @@ class Program:
 
     def restart(self) -> None:
         """Forget all global variables, and run the file's top level again."""
-        self.names = {"__name__": "student", "__builtins__": self._builtins}
+        self._module = ModuleType(_MODULE_NAME)
+        self.names = vars(self._module)
+        self.names.update(__builtins__=self._builtins, __file__=self.source.filename)
         self.call(self.source.filename, exec, self._code, self.names)
 
     def call(self, what: str, function: Callable[..., Any], *args: object) -> Any:
@@ -60,12 +65,19 @@ class Program:
         self._budget.reset(STEPS_MAX)
         self._random.seed(0)
         self.printed.clear()
+        # `dataclass`, `typing` and `pickle` look a class's module up by its name.
+        shadowed = sys.modules.get(_MODULE_NAME)
+        sys.modules[_MODULE_NAME] = self._module
         try:
             result = function(*args)
         except KeyboardInterrupt:
             raise
         except BaseException as error:  # noqa: BLE001  (also SystemExit)
             self._raise_code_error(what, self._budget.interruption or error)
+        finally:
+            sys.modules.pop(_MODULE_NAME, None)
+            if shadowed is not None:
+                sys.modules[_MODULE_NAME] = shadowed
         if self._budget.interruption is not None:  # a bare `except:` swallowed it
             self._raise_code_error(what, self._budget.interruption)
         return result

@@ -2,6 +2,7 @@
 
 from labctl.assignments.recipes.actions import ERROR
 from labctl.assignments.recipes.behavior import Behavior, Code
+from labctl.assignments.recipes.constants import FORMAT_VERSION
 from labctl.assignments.recipes.cost import measure
 from labctl.assignments.recipes.lesson import explain_failure, summary
 from labctl.assignments.recipes.record import RecordedRecipe, Recorder
@@ -38,7 +39,7 @@ def replay(name: str, answers: Answers, progress: Progress) -> Report:
         return replay_format1(name, answers, progress)
     spec = SPECS[name]
     recorded = RecordedRecipe(spec, answers)
-    worlds = worlds_of(spec, recorded, recorded.stat_fields)
+    worlds = worlds_of(spec, recorded, recorded.stat_fields, answers["v"])
     result = search(worlds, progress)
     found = result.counterexample
     failure = Failure(found.harm.kind, summary(found.harm)) if found else None
@@ -47,10 +48,14 @@ def replay(name: str, answers: Answers, progress: Progress) -> Report:
     return report._replace(answers=answers)
 
 
-def worlds_of(spec: Spec, code: Code, fields: frozenset[str]) -> list[World]:
+def worlds_of(
+    spec: Spec, code: Code, fields: frozenset[str], version: int = FORMAT_VERSION
+) -> list[World]:
     """Return a world for each of a recipe's scenarios."""
     behavior = Behavior(code)
-    return [World(spec, scenario, behavior, fields) for scenario in spec.scenarios]
+    return [
+        World(spec, scenario, behavior, fields, version) for scenario in spec.scenarios
+    ]
 
 
 def _check(

@@ -2,3 +2,4 @@
 
 STAGES = ("interleavings", "connections", "sessions")
 SETUP_COMMAND = ("do", "--client", "admin")  # follows `up` in every counterexample
+FORMAT_VERSION = 3  # of a recorded check; it rises with every change of the search

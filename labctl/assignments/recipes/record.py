@@ -23,13 +23,13 @@ from labctl.assignments.recipes.actions import (
     Transition,
 )
 from labctl.assignments.recipes.behavior import Code
+from labctl.assignments.recipes.constants import FORMAT_VERSION
 from labctl.assignments.recipes.server import STAT_FIELDS
 from labctl.assignments.recipes.specs import Spec
 from labctl.assignments.report import Answers
 from labctl.clients.client import request_body
 from labctl.clients.grammar import MULTI_OPS, Command
 
-FORMAT_VERSION = 2
 _BYTES_MAX = 16 << 20  # unpacked
 _REQUEST_KINDS = frozenset(
     ("create", "set", "delete", "get", "exists", "children", "sync", "multi")
@@ -74,7 +74,10 @@ class RecordedRecipe:
 
     def __init__(self, spec: Spec, answers: Answers) -> None:
         try:
-            if (answers["v"], answers["recipe"]) != (FORMAT_VERSION, spec.name):
+            if (
+                answers["v"] not in (2, FORMAT_VERSION)
+                or answers["recipe"] != spec.name
+            ):
                 raise ValueError(f"not a record of the recipe {spec.name}")
             self.stat_fields = frozenset(answers["stat"]).intersection(STAT_FIELDS)
             encoded = base64.b64decode(answers["actions"], validate=True)

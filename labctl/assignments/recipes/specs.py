@@ -62,6 +62,7 @@ class Spec:
     scenarios: tuple[Scenario, ...]
     runs_forever = False  # its watches and threads stay active when it returns
     clients_interact = True
+    solo_faults = 0  # of an extra round with one client, if its runs are short
     value_types: Mapping[str, Any]  # of its own kinds of action
 
     def arguments(self, zk: object, name: str, callback: object) -> tuple[object, ...]:
@@ -87,6 +88,10 @@ class Spec:
     def session_ended(self, observed: Any, name: str) -> Any:
         """Update the observations after a client's session has ended."""
         return observed
+
+    def excuses_expiry(self, observed: Any, name: str) -> bool:
+        """Return whether a client that expires now may act on what it knew before."""
+        return True
 
     def unfinished(self, observed: Any, running: Sequence[str]) -> Harm | None:
         """Return the violation if the run went no further than this."""
@@ -172,6 +177,10 @@ class Lock(Spec):
                 raise Harm("two-holders", act.name, other=holder)
             holder = act.name
         return _LockState(holder, workers)
+
+    def excuses_expiry(self, observed: _LockState, name: str) -> bool:
+        """Excuse no waiter: while another client works, it cannot hold the lock."""
+        return observed.holder in ("", name)
 
     def session_ended(self, observed: _LockState, name: str) -> _LockState:
         """Stop counting a holder whose session ended: no lock can exclude it."""
@@ -355,6 +364,7 @@ class Reader(Spec):
     function = "read_latest"
     signature = "read_latest(zk)"
     scenarios = scenarios.READER
+    solo_faults = 6  # five failed tries, and then a server that lags
     clients_interact = False
     value_types = MappingProxyType({RETURN: str})
 

@@ -90,8 +90,15 @@ class World:
     """A recipe's clients and server in one scenario."""
 
     def __init__(
-        self, spec: Spec, scenario: Scenario, behavior: Behavior, fields: frozenset[str]
+        self,
+        spec: Spec,
+        scenario: Scenario,
+        behavior: Behavior,
+        fields: frozenset[str],
+        version: int,
     ) -> None:
+        """`version` is the format of the check's record, whose rules apply."""
+        self.version = version
         self.spec = spec
         self.scenario = scenario
         self.behavior = behavior
@@ -223,10 +230,15 @@ class World:
             client = self._stopped(client)
         else:
             lost = state.tree.ephemerals(client.session) or client.unnoticed_loss
+            is_excused = (
+                self.version == 2
+                or client.unnoticed_loss is not None
+                or self.spec.excuses_expiry(state.observed, client.point.name)
+            )
             client = _disconnected(client)._replace(
                 session=client.session + 1,
                 inbox=(*client.inbox, SUSPENDED, LOST, CONNECTED),
-                unnoticed_loss=frozenset(lost or ()),
+                unnoticed_loss=frozenset(lost or ()) if is_excused else None,
             )
         observed = self.spec.session_ended(state.observed, client.point.name)
         state = _with_client(state._replace(observed=observed), index, client)

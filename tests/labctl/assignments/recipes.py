@@ -34,6 +34,8 @@ WRONG_RECIPES = {
     "lock-retried-delete": ("two-holders", 1, "zk.delete", "foreign-delete"),
     "lock-retried-work": ("worked-twice", 1, "work()", "worked-twice"),
     "lock-sorted-by-name": ("two-holders", 0, "zk.get_children", "two-holders"),
+    "lock-waiter-never-looks": ("two-holders", 2, "zk.exists", "expired"),
+    "reader-gives-up-sync": ("stale-read", 1, "zk.sync", "failed-sync"),
     "reader-reads-twice": ("stale-read", 1, "zk.get", "stale-read"),
     "watcher-by-version": ("stale-config", 0, "zk.get", "skipped-value.new"),
     "watcher-callback-raises": ("stale-config", 0, "zk.get", "logged"),

@@ -1,5 +1,6 @@
 """Loading a student's file: errors cite its line, and endless loops are stopped."""
 
+import sys
 from types import SimpleNamespace
 
 import pytest
@@ -92,3 +93,19 @@ def test_a_missing_or_oversized_file_is_refused(tmp_path):
     (tmp_path / "big.py").write_bytes(b"#" * (SIZE_MAX + 1))
     with pytest.raises(LabError, match="larger than 64 KB"):
         read_source(tmp_path / "big.py")
+
+
+def test_file_is_loaded_as_a_module():
+    code = (
+        "from __future__ import annotations\n"
+        "import dataclasses, typing as t\n"
+        "Zxid = int\n"
+        "@dataclasses.dataclass\n"
+        "class Vote:\n"
+        "    limit: t.ClassVar[int] = 3\n"
+        "    zxid: Zxid\n"
+        "def f():\n"
+        "    return Vote(7).zxid, t.get_type_hints(Vote)['zxid'], __file__\n"
+    )
+    assert run(code) == (7, int, "mine.py")
+    assert "student" not in sys.modules

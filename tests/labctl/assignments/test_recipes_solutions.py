@@ -53,7 +53,8 @@ def test_wrong_recipe_fails_in_a_few_steps(name):
     report = check(source)
     failure = report.failure
     assert (failure.kind, len(report.stages)) == (kind, stages)
-    assert 1 <= len(failure.steps) <= 12
+    needs_three_clients = name == "lock-waiter-never-looks"
+    assert 1 <= len(failure.steps) <= (21 if needs_three_clients else 12)
     assert blamed_code in source.line(failure.line or failure.call.line)
     assert failure.hint.key == f"recipes.hint.{hint}"
     texts = [failure.summary, failure.hint]

@@ -2,12 +2,8 @@
 
 import ast
 import builtins
-import dataclasses
-import sys
-import typing
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
-from types import ModuleType
+from contextlib import contextmanager
 from typing import Any
 
 from labctl.assignments.recipes.actions import RAISE, RESUME, RETURN, Input
@@ -65,16 +61,11 @@ class RecipeProgram(Program):
         process.connection = Connection()
         process.attributes_used = self._attributes_used
         token = CURRENT.set(process)
-        # `dataclass` looks up the module of a class whose annotations are strings.
-        is_registered = sys.modules.setdefault("student", _MODULE) is _MODULE
         try:
             yield process
         finally:
             process.close()
             CURRENT.reset(token)
-            if is_registered:
-                with suppress(KeyError):
-                    del sys.modules["student"]
 
     def _with_budget(self, inputs: Iterator[Input]) -> Iterator[Input]:
         while True:
@@ -98,11 +89,6 @@ class RecipeProgram(Program):
             return builtins.__import__(name, *args, **options)
         from_list = args[2] if len(args) > 2 else options.get("fromlist")
         return module if from_list else find_module(name.partition(".")[0])
-
-
-_MODULE = ModuleType("student")  # with the names that `dataclass` looks for
-vars(_MODULE).update(typing=typing, ClassVar=typing.ClassVar, dataclasses=dataclasses)
-vars(_MODULE).update(InitVar=dataclasses.InitVar, KW_ONLY=dataclasses.KW_ONLY)
 
 
 def _main(spec: Spec, function: Callable[..., object]) -> Steps:
