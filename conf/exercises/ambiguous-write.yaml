@@ -13,8 +13,13 @@ vars:
 steps:
   - id: blind
     say:
-      en: "A counter is the number of children of {path}. A client adds one with a sequential create. Its connection breaks just before the reply, so it sends the create again."
-      zh: "计数器的值是 {path} 的子 znode 个数。客户端用顺序 znode 加一。连接恰好在应答之前断开，于是它重发了一次。"
+      en: |
+        Start three servers and create {path}. A counter is the number of its children.
+        A client adds one with a sequential create of {path}/n-. Its connection breaks
+        just before the reply, so it sends the create again.
+      zh: |
+        启动三台服务器并创建 {path}，用它的子节点个数作计数器。
+        客户端顺序创建 {path}/n- 来加一。连接恰好在回复到达前断开，于是它又发送了一次。
     predict:
       - id: outcome
         type: number

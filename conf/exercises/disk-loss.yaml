@@ -20,10 +20,11 @@ steps:
   - id: one-disk
     say:
       en: |
-        Start {size} servers and write {early}. Then n{victim} dies, its disk is replaced by an
-        empty one, and it starts again.
+        Start {size} servers and write the value 1 to {early}. Then n{victim} dies, its
+        disk is replaced by an empty one, and it starts again. Ask it for {early}.
       zh: |
-        启动 {size} 台服务器，写入 {early}。然后 n{victim} 宕机，它的磁盘换成空的，再重新启动。
+        启动 {size} 台服务器，向 {early} 写入值 1。然后 n{victim} 宕机，它的磁盘换成空的，
+        再重新启动。最后从它读取 {early}。
     predict:
       - id: mode
         type: choice
@@ -71,12 +72,14 @@ steps:
   - id: two-disks
     say:
       en: |
-        n{victim} dies again, and the others agree on {acked} without it. The client gets its
-        acknowledgement. Then all die, and all disks but n{victim}'s are emptied. All start
-        again, n{victim} first.
+        n{victim} dies again, and the others agree on {acked} without it. The client
+        gets its acknowledgement. Then all die, and all disks but n{victim}'s are
+        emptied. All start again, n{victim} first. Ask every server for {acked} and
+        {early}.
       zh: |
         n{victim} 再次宕机，其余服务器在它缺席时就 {acked} 达成一致，客户端得到确认。
         然后全部宕机，除 n{victim} 以外的磁盘都被清空。全部重新启动，n{victim} 最先。
+        最后从每台服务器读取 {acked} 和 {early}。
     predict:
       - id: kept
         type: choice

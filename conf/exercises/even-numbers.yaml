@@ -16,8 +16,8 @@ cases:
 steps:
   - id: four
     say:
-      en: "You have {odd} servers. To be safer, you run {size}. Then they crash one by one, n1 first."
-      zh: "你原有 {odd} 台服务器。为了更保险，你用了 {size} 台。随后它们从 n1 开始逐台宕机。"
+      en: "You have {odd} servers. To be safer, you run {size}. Then they crash one by one, n1 first, then n2 and so on, until the service stops."
+      zh: "你原有 {odd} 台服务器。为了更保险，你用了 {size} 台。随后它们从 n1 开始按编号逐台宕机，直到服务停止。"
     predict:
       - id: failures
         type: number
@@ -65,7 +65,7 @@ steps:
           en: "If half were enough, each half could elect its own leader."
           zh: "如果一半就够，两边就能各选出一个 leader。"
         all:
-          - sequence: [{event: FaultSet, kind: partition}, {event: LeadershipLost}]
+          - sequence: [{event: FaultSet, kind: [partition, cut]}, {event: LeadershipLost}]
           - state: {serving: false}
     hints:
       - {cost: 0.5, en: "Count the votes that each half can collect.", zh: "数一数每一半能凑到几票。"}
@@ -74,8 +74,8 @@ steps:
       zh: "每一半只有 {half} 票，却需要 {majority} 票。服务器都在运行，但谁也不能服务。如果是奇数台分成两组，总有一组是多数派。"
   - id: observer
     say:
-      en: "Now four servers, of which n4 is an observer: it keeps a copy of the data and has no vote. n2 leads. Two servers crash, n{voter} and n4."
-      zh: "现在是四台，其中 n4 是 observer：它保存数据副本，却没有投票权。n2 是 leader。随后两台宕机：n{voter} 和 n4。"
+      en: "Now a new lab with four servers, of which n4 is an observer: it keeps a copy of the data and has no vote. n2 leads. Two servers crash, n{voter} and n4. Then a client tries to create a znode."
+      zh: "现在新建一个四台的实验环境，其中 n4 是 observer：它保存数据副本，却没有投票权。n2 是 leader。随后两台宕机：n{voter} 和 n4。接着客户端尝试创建一个 znode。"
     predict:
       - id: writes
         type: choice

@@ -7,6 +7,7 @@ minutes: 10
 concepts: [quorum, election, LOOKING]
 runtimes: [sim, process]  # containers start further apart than 200 ms
 predict: correctness
+common: {size: 3, majority: 2, again: 3}
 cases:
   - {size: 3, majority: 2, again: 4}
   - {size: 4, majority: 3, again: 3}

@@ -47,7 +47,7 @@ steps:
         rule:
           en: "Only the loss of the leader, or of its majority, makes the others vote."
           zh: "只有失去 leader 或失去多数派，其他服务器才会投票。"
-        eventually: {event: NodeEnded, sid: "{before}", how: killed}
+        eventually: {event: NodeEnded, sid: "{before}"}
       - id: elected
         needs: [killed]
         points: 2
@@ -70,12 +70,12 @@ steps:
     say:
       en: |
         Now let their data differ. Start n{first} again. Then kill {behind}, so that
-        the next write reaches only servers {ahead}. Kill those too, and
+        the next write, of {path}-2, reaches only servers {ahead}. Kill those too, and
         start n{fresh} together with what you killed first. n{fresh} has the newer data, n{size} the
         highest id.
       zh: |
         现在让数据不同。重新启动 n{first}，杀掉 {behind} 号：
-        下一次写入只到达 {ahead} 号。然后杀掉它们，再同时启动 n{fresh} 和 {behind} 号。
+        下一次写入（{path}-2）只到达 {ahead} 号。然后杀掉它们，再同时启动 n{fresh} 和 {behind} 号。
         n{fresh} 的数据较新，n{size} 的编号最大。
     predict:
       - id: next
@@ -98,7 +98,7 @@ steps:
           en: "{majority} of {size} disks are a majority; n{size} need not be there."
           zh: "{size} 块磁盘中的 {majority} 块就是多数派；不需要 n{size}。"
         sequence:
-          - {event: NodeEnded, sid: "{size}", how: killed}
+          - {event: NodeEnded, sid: "{size}"}
           - {event: ClientDid, op: create, path: "{path}-2"}
       - id: newer-wins
         needs: [written]

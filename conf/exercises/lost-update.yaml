@@ -10,6 +10,7 @@ runtimes: [sim, process, docker]
 predict: correctness
 vars:
   path: {pick: [/counter, /visits, /votes, /tickets]}
+common: {start: 0, next: 1, after: 2}
 cases:
   - {start: 3, next: 4, after: 5}
   - {start: 7, next: 8, after: 9}
@@ -21,11 +22,12 @@ steps:
   - id: blind
     say:
       en: |
-        Two clients each add one to {path}. Both read {start}, both write back one more, one
-        after the other. No server is broken and no message is late.
+        Start three servers and create {path} with the value {start}. Two clients each
+        add one to it. Both read {start}, both write back one more, one after the other.
+        No server is broken and no message is late. Then read {path}.
       zh: |
-        两个客户端各给 {path} 加一。两者都读到 {start}，加一后先后写回。服务器没有故障，
-        消息也没有延迟。
+        启动三台服务器，创建 {path}，值为 {start}。两个客户端各给它加一：
+        都读到 {start}，再先后写回加一的结果。没有服务器故障，也没有消息延迟。最后读取 {path}。
     predict:
       - id: final
         type: number

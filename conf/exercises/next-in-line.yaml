@@ -39,7 +39,7 @@ steps:
         rule:
           en: "Only the loss of the leader, or of its majority, makes the others vote."
           zh: "只有失去 leader 或失去多数派，其他服务器才会投票。"
-        eventually: {event: NodeEnded, sid: "{first}", how: killed}
+        eventually: {event: NodeEnded, sid: "{first}"}
       - id: elected
         needs: [killed]
         points: 2
@@ -61,11 +61,12 @@ steps:
   - id: newer
     say:
       en: |
-        The servers that you killed stay down while a client writes {path}. Then all the
-        others crash as well. Only servers {back} are started again.
+        The servers that you killed stay down while a client writes the value 1 to
+        {path}. Then all the others crash as well. Only servers {back} are started
+        again. Read {path}.
       zh: |
-        刚才杀掉的服务器仍未启动，这时客户端写入 {path}。随后其余服务器也全部宕机。
-        只有 {back} 号重新启动。
+        被杀掉的服务器保持宕机，客户端向 {path} 写入值 1。随后其余服务器也全部宕机。
+        只重新启动 {back} 号，再读取 {path}。
     predict:
       - id: next
         type: node

@@ -10,6 +10,7 @@ runtimes: [sim, process, docker]
 predict: correctness
 vars:
   path: {pick: [/north, /south, /east, /west]}
+common: {size: 3, majority: 2, survivor: 2, rest: "3", back: "3", down: 1}
 cases:
   - {size: 3, majority: 2, survivor: 2, rest: "3", back: "1", down: 3}
   - {size: 3, majority: 2, survivor: 2, rest: "3", back: "3", down: 1}
@@ -19,10 +20,10 @@ steps:
   - id: two-dead
     say:
       en: |
-        Start {size} servers and write once. Then kill a follower, and then every other
-        follower. The one that is left has all the data on its disk.
+        Start {size} servers and write the value 1 to {path}. Then kill a follower, and
+        then every other follower. The one that is left has all the data on its disk.
       zh: |
-        启动 {size} 台服务器并写入一次。先杀掉一个 follower，再杀掉其余的 follower。
+        启动 {size} 台服务器，向 {path} 写入值 1。先杀掉一个 follower，再杀掉其余的 follower。
         剩下一台服务器，磁盘上有全部数据。
     predict:
       - id: after-one
@@ -86,9 +87,9 @@ steps:
   - id: back
     say:
       en: |
-        n{survivor} is still running. Start {back} again.
+        n{survivor} is still running. Start {back} again, and try to read {path}.
       zh: |
-        n{survivor} 仍在运行。重新启动 {back} 号。
+        n{survivor} 仍在运行。重新启动 {back} 号，再尝试读取 {path}。
     predict:
       - id: enough
         type: choice

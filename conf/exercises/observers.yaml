@@ -11,10 +11,10 @@ predict: correctness
 vars:
   path: {pick: [/seen, /heard, /known]}
 cases:
-  - {size: 2, near: 3, all: 4, majority: 2, of_all: 3, spare: 0, spare_of_all: 1}
-  - {size: 3, near: 4, all: 5, majority: 2, of_all: 3, spare: 1, spare_of_all: 2}
   - {size: 4, near: 5, all: 6, majority: 3, of_all: 4, spare: 1, spare_of_all: 2}
   - {size: 5, near: 6, all: 7, majority: 3, of_all: 4, spare: 2, spare_of_all: 3}
+  - {size: 6, near: 7, all: 8, majority: 4, of_all: 5, spare: 2, spare_of_all: 3}
+  - {size: 2, near: 3, all: 4, majority: 2, of_all: 3, spare: 0, spare_of_all: 1}
 steps:
   - id: up
     say:
@@ -60,7 +60,7 @@ steps:
         rule:
           en: "An observer passes a write on to the leader, like a follower."
           zh: "observer 像 follower 一样把写入转给 leader。"
-        eventually: {event: ClientDid, op: create, path: "{path}", node: "{near}"}
+        eventually: {event: ClientDid, op: create, path: "{path}", node: ["{near}", "{all}"]}
     hints:
       - cost: 0.5
         en: "Who is counted: all {all}, or those that vote?"
@@ -111,7 +111,7 @@ steps:
         rule:
           en: "All {size} voters are up."
           zh: "{size} 台投票服务器都在。"
-        eventually: {event: ClientDid, op: set, path: "{path}", value: "2"}
+        eventually: {event: ClientDid, op: [set, create]}
     hints:
       - cost: 0.5
         en: "`labctl status` counts voters, and lists observers separately."

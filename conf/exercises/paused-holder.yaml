@@ -13,8 +13,15 @@ vars:
 steps:
   - id: unfenced
     say:
-      en: "A holds /lock, which guards {path}. A falls silent and its session expires. B takes the lock and writes. Then A's write, prepared while it held the lock, reaches the resource."
-      zh: "A 持有保护 {path} 的 /lock。A 失去联系，会话过期。B 拿到锁并写入。随后，A 持锁时准备好的写入到达了资源。"
+      en: |
+        Start three servers and create {path} with the value none. A holds the ephemeral
+        /lock, which guards {path}. A is cut off, and you expire its session. B takes
+        the lock and writes the value B. Then the value A, prepared while A held the
+        lock, reaches the resource. Read {path}.
+      zh: |
+        启动三台服务器，创建 {path}，值为 none。A 持有保护 {path} 的临时 znode /lock。
+        切断 A 的连接，并让它的会话过期。B 拿到锁并写入值 B。
+        随后，A 持锁时准备好的值 A 才到达。最后读取 {path}。
     predict:
       - id: outcome
         type: choice

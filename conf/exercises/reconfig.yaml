@@ -11,7 +11,6 @@ predict: correctness
 vars:
   path: {pick: [/guests, /crew, /family]}
 cases:
-  - {size: 5, added: "4,5", majority: 3, remain: 4, too_few: 2, deaths: 2, dead: "1,3"}
   - {size: 6, added: "4,5,6", majority: 4, remain: 5, too_few: 2, deaths: 3, dead: "1,3,4"}
   - {size: 7, added: "4,5,6,7", majority: 4, remain: 6, too_few: 3, deaths: 3, dead: "1,3,4"}
   - {size: 8, added: "4,5,6,7,8", majority: 5, remain: 7, too_few: 3, deaths: 4, dead: "1,3,4,5"}
@@ -20,11 +19,12 @@ steps:
     say:
       en: |
         Start three servers with `--dynamic`, which lets you change the list of members
-        later. Write {path}, then add servers {added}. Changing the list is
-        itself a write that must be agreed on.
+        later. Write the value 1 to {path}, then add servers {added} in one command:
+        changing the list is itself a write that must be agreed on. Ask n5 for {path}.
       zh: |
-        三台服务器在运行。`--dynamic` 允许以后改变成员名单；没有它，名单是固定的。
-        写入一次 {path}，然后加入 {added} 号服务器。改变名单本身也是一次需要达成一致的写入。
+        用 `--dynamic` 启动三台服务器，这样以后才能改变成员名单。向 {path} 写入值 1，
+        然后用一条命令加入 {added} 号服务器：改变名单本身也是一次需要达成一致的写入。
+        最后从 n5 读取 {path}。
     predict:
       - id: who
         type: choice
@@ -88,9 +88,9 @@ steps:
     say:
       en: |
         Now the leader itself is taken off the list. It does not die: it leaves cleanly.
-        After that, one more write.
+        After that, set {path} to 2.
       zh: |
-        现在把 leader 自己从名单中去掉。它没有宕机，而是有序地离开。之后再写入一次。
+        现在把 leader 自己从名单中去掉。它不是宕机，而是正常退出。之后把 {path} 改为 2。
     predict:
       - id: how
         type: choice
@@ -127,7 +127,7 @@ steps:
         rule:
           en: "Clients move to a remaining server and keep their sessions."
           zh: "客户端改连其余的服务器，会话保持不变。"
-        eventually: {event: ClientDid, op: set, path: "{path}", value: "2"}
+        eventually: {event: ClientDid, op: [set, create]}
     hints:
       - cost: 0.5
         en: "The leader knows how much each follower has on disk. What would a vote add to that?"
@@ -142,11 +142,12 @@ steps:
   - id: too-late
     say:
       en: |
-        {remain} voters are left, and {deaths} of them die at the same time. Somebody wants to take
-        the dead ones off the list, so that the others can go on.
+        {remain} voters are left, and {deaths} of them die at the same time: servers
+        {dead}. Try to take the dead ones off the list, so that the others can go on.
+        Then start them again.
       zh: |
-        还剩 {remain} 台投票服务器。其中 {deaths} 个同时宕机。有人想把宕机的服务器从名单中去掉，
-        让其余的继续工作。
+        还剩 {remain} 台投票服务器，其中 {deaths} 台同时宕机：{dead} 号。
+        试着把它们从名单中去掉，好让其余服务器继续工作。然后重新启动它们。
     predict:
       - id: may
         type: choice

@@ -20,9 +20,10 @@ steps:
     say:
       en: |
         All {size} servers are being upgraded, so each must be restarted, one after
-        another. n{first} leads. Write {path}, then restart the followers, and finally n{first}.
+        another. n{first} leads. Write the value 1 to {path}, then restart the
+        followers, and finally n{first}.
       zh: |
-        {size} 台服务器都要升级，需要依次重启。n{first} 是 leader。先写入 {path}，然后逐台重启 follower，
+        {size} 台服务器都要升级，需要依次重启。n{first} 是 leader。先向 {path} 写入值 1，然后逐台重启 follower，
         最后重启 n{first}。
     predict:
       - id: changes

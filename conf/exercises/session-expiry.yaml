@@ -21,11 +21,12 @@ steps:
   - id: server-dies
     say:
       en: |
-        A client of n1 creates the ephemeral {path} and keeps pinging for an hour: that
-        is what `--async --hold 60m` does. Then n1 is killed. n2 stays leader.
+        Start three servers. A client of n1 creates the ephemeral {path} with the value
+        1 and keeps pinging for an hour: that is what `--async --hold 60m` does. Then n1
+        is killed. n2 stays leader. Ask the others for {path}.
       zh: |
-        n1 的一个客户端创建临时 znode {path}，
-        并持续发送心跳一小时（`--async --hold 60m`）。然后杀掉 n1，leader 仍是 n2。
+        启动三台服务器。n1 的客户端创建临时 znode {path}，值为 1，并持续发送心跳一小时：
+        这就是 `--async --hold 60m` 的作用。然后杀掉 n1，n2 仍是 leader。从其余服务器读取 {path}。
     limit:
       en: "The background client stays for an hour."
       zh: "后台客户端会保持一小时。"
@@ -189,7 +190,7 @@ steps:
           zh: "follower 在回复 leader 的 PING 时上报活跃的会话，断网后就无法上报了。"
         sequence:
           - {event: SessionOpened, node: 1}
-          - {event: FaultSet, kind: [partition, cut]}
+          - {event: FaultSet, kind: [partition, cut, unplug]}
       - id: expired
         needs: [cut]
         points: 2

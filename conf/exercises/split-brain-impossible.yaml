@@ -19,11 +19,12 @@ steps:
   - id: cut
     say:
       en: |
-        {size} servers. The leader is cut off together with {mates}; servers {others} are on
-        the other side. Then a client tries to write {path} through any server that serves.
+        {size} servers. In one partition, the leader is cut off together with {mates};
+        servers {others} are on the other side. Then a client tries to write the value 1
+        to {path} through any server that serves.
       zh: |
-        {size} 台服务器。leader 和 {mates} 号在一边，{others} 号在另一边，两边被隔开。
-        然后客户端试着通过任意一台仍在服务的服务器写入 {path}。
+        {size} 台服务器。用一次分区把 leader 和 {mates} 号隔在一边，{others} 号在另一边。
+        然后客户端尝试通过任何仍在服务的服务器向 {path} 写入值 1。
     predict:
       - id: side
         type: choice

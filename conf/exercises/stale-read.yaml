@@ -89,10 +89,10 @@ steps:
   - id: released
     say:
       en: |
-        Release the held messages and ask n1 again. If n1 has dropped out in the
-        meantime, it rejoins first.
+        Release the held messages, send n1 a `sync`, and ask it again. If n1 has dropped
+        out in the meantime, it rejoins first.
       zh: |
-        放行被扣住的消息，再从 n1 读一次。如果 n1 已经掉线，它会先重新加入。
+        放行被扣住的消息，向 n1 发送 `sync`，再从它读一次。如果 n1 已经掉线，它会先重新加入。
     predict:
       - id: now
         type: number

@@ -20,9 +20,10 @@ steps:
       en: |
         Start {size} servers and kill {dead}. Then the leader, n{first}, is paused, as if by a
         long garbage collection. Its connections stay open, but it sends nothing.
+        Afterwards, a client creates /agreed.
       zh: |
         启动 {size} 台服务器，杀掉 {dead} 号。随后 leader n{first} 被暂停，
-        就像一次很长的垃圾回收。它的连接还在，只是不再响应。
+        就像一次很长的垃圾回收。它的连接还在，只是不再响应。之后客户端创建 /agreed。
     predict:
       - id: slower
         type: choice

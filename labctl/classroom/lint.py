@@ -17,8 +17,8 @@ from labctl.classroom.careless.runs import SEED
 from labctl.classroom.careless.search import Finding, can_search, search
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import Exercise, placeholders_in
-from labctl.classroom.exercises.folders import version_of, versions
-from labctl.classroom.exercises.load import load
+from labctl.classroom.exercises.folders import current_versions, version_of
+from labctl.classroom.exercises.load import load, load_cases
 from labctl.classroom.exercises.validation import validate_file
 from labctl.classroom.journal import StepBegan
 from labctl.classroom.levels.lint import level_problems, search_level
@@ -87,7 +87,7 @@ def _problems(path: Path, runs: _Runs, *, real: bool) -> Iterator[Problem]:
         yield Problem(base.name, text)
     for variant in _variants(base):
         seen_warnings = set()
-        for case, exercise in enumerate(_cases(path, variant)):
+        for case, exercise in enumerate(load_cases(path, variant)):
             simulated = [
                 text
                 for key in sorted(runs)
@@ -105,18 +105,13 @@ def _variants(base: Exercise) -> list[str]:
     return ["", *(entry.id for entry in base.variants)]
 
 
-def _cases(path: Path, variant: str) -> list[Exercise]:
-    first = load(path, variant)
-    return [first, *(load(path, variant, case) for case in range(1, first.cases))]
-
-
 def _simulate(seeds_by_path: Mapping[Path, int], progress: Progress) -> _Runs:
     """Run and check the solutions of these versions of one exercise, on all cores."""
     # Those of one seed and case mostly begin alike, so they share a lab.
     groups: dict[tuple[int, int], dict[_RunKey, Exercise]] = defaultdict(dict)
     for path, seeds in seeds_by_path.items():
         for variant in _variants(load(path)):
-            for case, exercise in enumerate(_cases(path, variant)):
+            for case, exercise in enumerate(load_cases(path, variant)):
                 if _is_scripted(exercise) and exercise.can_be_simulated:
                     for seed in range(1, seeds + 1):
                         key = _RunKey(path, variant, case, seed)
@@ -271,7 +266,7 @@ def lint_all(
     base_files = [library.path_of(name) for name in names] or library.files()
     passed = []
     for base in base_files:
-        paths = list(versions(base).values())
+        paths = list(current_versions(base).values())
         for path in paths:
             _validate(path, console)
         *older, newest = paths
@@ -297,7 +292,8 @@ def _report(
     path: Path, runs: _Runs, console: Console, *, real: bool, search_seeds: int = 0
 ) -> bool:
     """Print one version's problems; with `search_seeds`, also search for more."""
-    folder = f"{path.absolute().parent.name}/" if version_of(path) > 1 else ""
+    parent = path.absolute().parent.name
+    folder = f"{parent}/" if parent == f"v{version_of(path)}" else ""
     name = folder + path.stem
     console.print(Text("lint.scoring", {"name": name, "rule": load(path).scoring_rule}))
     passed = True
@@ -338,7 +334,7 @@ def _report_search(path: Path, runs: _Runs, folder: str, console: Console) -> bo
         return False
     has_findings = False
     for variant in _variants(base):
-        cases = _cases(path, variant)
+        cases = load_cases(path, variant)
         name = folder + cases[0].name
         own_steps = [
             step.id for step in cases[0].steps if not variant or step not in base.steps

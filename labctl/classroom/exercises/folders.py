@@ -7,6 +7,8 @@ from pathlib import Path
 from labctl.shipped import SHIPPED
 
 _BUNDLED_DIR = SHIPPED / "conf" / "exercises"
+_ARCHIVE = "archive"
+_VERSION_FOLDER = re.compile(r"v([1-9][0-9]{0,3})")
 
 
 def folders() -> list[Path]:
@@ -39,19 +41,34 @@ def by_id() -> dict[str, Path]:
 
 
 def versions(path: Path) -> dict[int, Path]:
-    """Return an exercise's files by version: NAME.yaml is 1, v2/NAME.yaml is 2."""
-    if (version := version_of(path)) > 1:
-        return {version: path}
-    newer_files = (folder / path.name for folder in path.parent.glob("v[0-9]*"))
-    version_files = {version_of(file): file for file in newer_files if file.is_file()}
-    return dict(sorted((version_files | {1: path}).items()))
+    """Return all of an exercise's files by version, the archived ones too."""
+    return _numbered(path.parent / _ARCHIVE, path.name) | current_versions(path)
+
+
+def current_versions(path: Path) -> dict[int, Path]:
+    """Return the files that a new attempt may use: NAME.yaml, and any vN/NAME.yaml."""
+    files = _numbered(path.parent, path.name) | {version_of(path): path}
+    return dict(sorted(files.items()))
 
 
 def version_of(path: Path) -> int:
-    """Return which version of its exercise this file is."""
+    """Return a file's version: that of its folder, or the one after the archive's."""
     folder = path.absolute().parent
-    match = re.fullmatch(r"v([1-9][0-9]{0,3})", folder.name)
-    return int(match[1]) if match and (folder.parent / path.name).is_file() else 1
+    match = _VERSION_FOLDER.fullmatch(folder.name)
+    is_archived = folder.parent.name == _ARCHIVE
+    if match and (is_archived or (folder.parent / path.name).is_file()):
+        return int(match[1])
+    return max(_numbered(folder / _ARCHIVE, path.name), default=0) + 1
+
+
+def _numbered(parent: Path, name: str) -> dict[int, Path]:
+    """Return the files `parent`/vN/`name`, by N."""
+    files = {}
+    for folder in parent.glob("v[0-9]*"):
+        match = _VERSION_FOLDER.fullmatch(folder.name)
+        if match and (folder / name).is_file():
+            files[int(match[1])] = folder / name
+    return dict(sorted(files.items()))
 
 
 def is_lesson(name: str) -> bool:

@@ -7,7 +7,13 @@ from functools import lru_cache
 from pathlib import Path
 
 from labctl.classroom.exercises.exercise import Exercise, case_of
-from labctl.classroom.exercises.folders import by_id, ids, is_file_name, versions
+from labctl.classroom.exercises.folders import (
+    by_id,
+    current_versions,
+    ids,
+    is_file_name,
+    versions,
+)
 from labctl.classroom.exercises.load import load
 from labctl.classroom.exercises.names import id_of, public_name
 from labctl.classroom.exercises.origin import Origin
@@ -31,9 +37,9 @@ def code_files() -> list[Path]:
 def find(name: str, variant: str = "", *, personal: bool = False) -> Exercise:
     """Load the version of an exercise, by id or path, that a new attempt would use.
 
-    Unless `personal` is set, versions with per-student cases are skipped.
+    Of several current versions, one without cases is preferred unless `personal`.
     """
-    newest_first = [*reversed(versions(path_of(name)).values())]
+    newest_first = [*reversed(current_versions(path_of(name)).values())]
     suitable_paths = (
         path for path in newest_first if personal or not _load_cached(path).cases
     )
@@ -70,12 +76,14 @@ def has_cases(name: str) -> bool:
     return find(name, personal=True).cases > 1
 
 
-def _load_cached(path: Path, variant: str = "", case: int = 0) -> Exercise:
+def _load_cached(path: Path, variant: str = "", case: int | None = None) -> Exercise:
     return _load_at_mtime(path, path.stat().st_mtime_ns, variant, case)
 
 
 @lru_cache(maxsize=256)
-def _load_at_mtime(path: Path, _mtime_ns: int, variant: str, case: int) -> Exercise:
+def _load_at_mtime(
+    path: Path, _mtime_ns: int, variant: str, case: int | None
+) -> Exercise:
     return load(path, variant, case)
 
 

@@ -32,16 +32,29 @@ from labctl.errors import NO_MATCH, LabError
 from labctl.i18n.text import Text
 
 
-def load(path: Path, variant: str = "", case: int = 0) -> Exercise:
-    """Load an exercise file, applying the given variant and per-student case."""
+def load(path: Path, variant: str = "", case: int | None = None) -> Exercise:
+    """Load an exercise file, applying a variant and a case; None is the common one.
+
+    A file's `common` values are numbered after its `cases`.
+    """
     file = ExerciseFile(path)
     if file.errors:
         raise file.errors[0]
     data = file.data
-    if cases := data.get("cases", ()):
-        data = _apply_case(data, cases[case])
+    cases = data.get("cases", ())
+    if case is None:
+        case = len(cases) if "common" in data else 0
+    if values := [*cases, data.get("common")][case]:
+        data = _apply_case(data, values)
     exercise = _parse_exercise(_apply_variant(data, variant, path), path.parent)
     return exercise._replace(version=version_of(path), case=case, cases=len(cases))
+
+
+def load_cases(path: Path, variant: str = "") -> list[Exercise]:
+    """Load every case that a student can get, the common one too."""
+    common = load(path, variant)
+    numbers = sorted({*range(common.cases), common.case})
+    return [load(path, variant, case) for case in numbers]
 
 
 def _apply_case(data: Any, values: Mapping[str, Any]) -> Any:

@@ -62,9 +62,12 @@ class ExerciseFile(CheckedYaml):
         self.variables.update(data.get("vars", ()))
         if "files" in data:
             self.variables.add("files")
-        names = {name for case in data.get("cases", ()) for name in case}
+        cases = list(_entries((), data, "cases"))
+        if "common" in data:
+            cases.append((("common",), data["common"]))
+        names = {name for _, case in cases for name in case}
         self.variables |= names
-        for location, case in _entries((), data, "cases"):
+        for location, case in cases:
             for name in sorted(names - set(case)):
                 self._add_error((*location, name), "ex.schema.required")
         self._check_texts((), data, "title")
@@ -130,7 +133,9 @@ class ExerciseFile(CheckedYaml):
         puzzle = step["puzzle"]
         location = (*where, "puzzle")
         forbidden_keys = {"do", "predict", "logs", "simulated"} & set(step)
-        forbidden_keys |= {"vars", "cases", "variants", "files"} & set(self.data)
+        forbidden_keys |= {"vars", "cases", "common", "variants", "files"} & set(
+            self.data
+        )
         if forbidden_keys or len(self.data["steps"]) > 1:
             self._add_error(location, "level.file.one-step")
         if puzzle["setup"][0].split()[1] != "up":

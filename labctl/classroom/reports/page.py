@@ -129,7 +129,8 @@ def _render_histograms(graded: Sequence[Graded], lang: str) -> str:
 
 def _histogram_title(exercise: Exercise) -> str:
     """Return a histogram's title; each per-student case has its own histogram."""
-    return f"{exercise.name} ({exercise.case + 1})" if exercise.cases else exercise.name
+    is_drawn = exercise.case < exercise.cases
+    return f"{exercise.name} ({exercise.case + 1})" if is_drawn else exercise.name
 
 
 def _render_bars(counts: Counter[tuple[str, bool]], lang: str) -> str:
