@@ -16,17 +16,24 @@ steps:
       en: |
         Somebody changed a few lines of the server's code, and three of these servers
         ran in the simulator: `labctl ex look`. After a client's write, the ACKs from n1
-        to n3 were held and the leader, n2, was killed. At some point a server leads
+        to n3 were held and n2 was killed. At some point a server leads
         when it should not. Check the numbers on each line, and compare with correct
         servers: `labctl up`.
       zh: |
         有人改了服务器的几行代码，并在模拟器里运行了三台：`labctl ex look`。
-        客户端写入之后，n1 发给 n3 的 ACK 被扣住，leader n2 被杀掉。这期间，
+        客户端写入之后，n1 发给 n3 的 ACK 被扣住，n2 被杀掉。这期间，
         有一台不该当 leader 的服务器当上了 leader。请核对每一行的数字，
         再用正常的服务器做一遍对照：`labctl up`。
     simulated:
       half-is-enough:
         breaks: majority
+        explain:
+          en: |
+            With three voters it says `need 1`, so n1 led on its own vote alone. Half,
+            rounded down, is not a majority: two such leaders could serve at once.
+          zh: |
+            三台投票服务器却只需要 1 票，所以 n1 只凭自己的一票就当上了 leader。
+            半数向下取整不是多数派：可能有两个这样的 leader 同时服务。
         do:
           - "labctl up"
           - 'labctl do "create /a 1"'
@@ -34,6 +41,14 @@ steps:
           - "labctl kill 2"
       leads-too-early:
         breaks: history
+        explain:
+          en: |
+            n1's ACK of NEWLEADER was held, so n3 could not know that n1 had its history
+            on disk, but counted n1 anyway. That can lose writes that the previous leader
+            acknowledged.
+          zh: |
+            n1 对 NEWLEADER 的 ACK 被扣住，n3 无从知道 n1 是否已把历史落盘，
+            却照样把它算了进去。这可能丢失前任 leader 已确认的写入。
         do:
           - "labctl up"
           - 'labctl do "create /a 1"'
@@ -68,18 +83,6 @@ steps:
       - cost: 1
         en: "Votes make a server LEADING; ACKs of NEWLEADER let it serve. Who was able to send one?"
         zh: "得到选票才能进入 LEADING，收到 NEWLEADER 的 ACK 才能服务。谁的 ACK 能送到？"
-    explain:
-      en: |
-        If you see `need 1` with three voters, even the first election is wrong: half is
-        not a majority, and two such leaders could serve at once. If it says 2, look at
-        who is counted. n1's ACK of NEWLEADER was held, so n3 could not know that n1 had
-        its history on disk, but counted n1 anyway. That can lose writes that the
-        previous leader acknowledged.
-      zh: |
-        如果三台投票服务器却只需要 1 票，那么第一次选举就错了：半数不是多数派，
-        可能有两个 leader 同时服务。如果需要 2 票，
-        就看算上了谁：n1 对 NEWLEADER 的 ACK 被扣住，n3 无从知道 n1 是否已把历史落盘，
-        却照样把它算了进去。这可能丢失前任 leader 已确认的写入。
 misconceptions:
   - step: found
     question: rule

@@ -85,8 +85,8 @@ def _problems(path: Path, runs: _Runs, *, real: bool) -> Iterator[Problem]:
     base = load(path)
     for text in _unknown_terms(base):
         yield Problem(base.name, text)
+    seen = set()
     for variant in _variants(base):
-        seen_warnings = set()
         for case, exercise in enumerate(load_cases(path, variant)):
             simulated = [
                 text
@@ -96,9 +96,15 @@ def _problems(path: Path, runs: _Runs, *, real: bool) -> Iterator[Problem]:
             ]
             for text in _solution_problems(exercise, simulated, real=real):
                 problem = Problem(exercise.name, text, case + 1 if base.cases else 0)
-                if not problem.warning or text.key not in seen_warnings or not case:
+                if _fault_of(text) not in seen:
+                    seen.add(_fault_of(text))
                     yield problem
-                seen_warnings.add(text.key)
+
+
+def _fault_of(problem: Text) -> str:
+    """Return what a problem has in common with its repeats in other seeds and cases."""
+    names = ("name", "names", "failed", "step", "what")
+    return repr([problem.key, *map(problem.params.get, names)])
 
 
 def _variants(base: Exercise) -> list[str]:
@@ -237,6 +243,7 @@ def scores(exercise: Exercise, records: Sequence[Record], seed: int) -> Iterator
     if best.percent < 100:
         lost = ", ".join(line.id for line in best.marks if line.score < line.max_score)
         yield Text("lint.solution", _score_params(best, seed) | {"failed": lost})
+        return  # every misconception's score would be off as well
     step_starts = [record for record in records if isinstance(record.event, StepBegan)]
     no_action_marks = mark(exercise, step_starts, seed)
     if no_action_marks.score > 0:
@@ -336,9 +343,8 @@ def _report_search(path: Path, runs: _Runs, folder: str, console: Console) -> bo
     for variant in _variants(base):
         cases = load_cases(path, variant)
         name = folder + cases[0].name
-        own_steps = [
-            step.id for step in cases[0].steps if not variant or step not in base.steps
-        ]
+        shared_steps = load(path, "", 0).steps if variant else ()
+        own_steps = [step.id for step in cases[0].steps if step not in shared_steps]
         performances = [
             run.performance
             for key, run in sorted(runs.items())

@@ -13,6 +13,7 @@ from labctl.classroom.attempts.feedback import (
     for_lab,
     heading_params,
     hint_offer,
+    print_commands,
     print_text,
     repair_commands,
     repeat_predictions,
@@ -26,7 +27,6 @@ from labctl.classroom.attempts.feedback import (
 )
 from labctl.classroom.attempts.obstacles import Obstacle, find_obstacle
 from labctl.classroom.attempts.pending import as_pending
-from labctl.classroom.attempts.progress import progress
 from labctl.classroom.attempts.student_name import remember_name
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.course import CHAPTER_OF, next_exercise
@@ -34,7 +34,6 @@ from labctl.classroom.exercises.exercise import (
     DEFAULT_STUDENT,
     Question,
     Step,
-    Variables,
     seed_of,
     split_commands,
 )
@@ -102,7 +101,8 @@ def _recommend(
     stored: Container[str], finished: set[str], console: Console, after: str = ""
 ) -> None:
     """Offer the next exercise, and name the chapter that prepares for it."""
-    exercises = [library.find(str(path)) for path in library.files()]
+    paths = [*library.files(), *library.code_files()]
+    exercises = [library.find(str(path)) for path in paths]
     exercise = next_exercise(exercises, stored, finished, after)
     if exercise is None:
         console.print(Text("ex.ls.all-finished"))
@@ -120,6 +120,9 @@ def _print_closing_hints(active: Attempt, console: Console) -> None:
     params = {"id": active.exercise.public_name, "lab": lab_option(active.lab)}
     if active.exercise.tracks:
         console.print(Text("ex.after.code"))
+        attempts = attempt.stored_attempts()
+        finished = _finished_ids(attempts, console) | {active.exercise.id}
+        _recommend(attempts, finished, console, active.exercise.id)
     elif attempt.is_complete(active):
         console.print(Text("ex.after.last", params))
         attempts = attempt.stored_attempts()
@@ -167,7 +170,7 @@ def start(
     if options.student and active.student != DEFAULT_STUDENT:
         remember_name(attempt.classroom(), active.student)
     if active.exercise.puzzle:
-        levels.set_up(active, perform)
+        levels.set_up(active, perform, console)
     elif attempt.is_complete(active) and not active.exercise.tracks:
         _print_already_finished(active, options.name, console)
         return
@@ -180,11 +183,31 @@ def start(
         console.print(Text("ex.common", {"id": options.name}))
     if is_new and active.lab_is_up and active.exercise.steps[0].starts_lab:
         console.print(Text("ex.lab-is-up", {"name": active.lab}))
+    _show_progress(active, marks, records, console)
+
+
+def _show_progress(
+    active: Attempt, marks: Marks, records: Sequence[Record], console: Console
+) -> None:
+    """Print the current step with what is left to do in it."""
     step = attempt.step_of(active)
-    if not is_new and attempt.has_lab(active, console):
-        past_records = split(active.exercise, records)[step.id].records
-        step = _drop_done_commands(step, past_records, marks.variables)
-    show_step(active, step, marks.variables, console)
+    window = split(active.exercise, records)[step.id]
+    if step.puzzle or step.track or not any(map(is_action, window.records)):
+        show_step(active, step, marks.variables, console)
+        return
+    show_title(active.exercise, console, step)
+    print_text(console, step.say, marks.variables)
+    if marks.is_done(step):
+        console.print(Text("ex.step-done"))
+        console.print(Text("ex.after.next"))
+        return
+    has_lab = attempt.has_lab(active, console)
+    blocker = find_obstacle(step, window, marks, has_lab=has_lab)
+    if blocker.is_on_track:
+        print_commands(console, "ex.do.now", repair_commands(active, blocker))
+        console.print(Text("ex.then", {"hint": hint_offer(active, step)}))
+    else:
+        show_obstacle(active, blocker, console)
 
 
 def _print_already_finished(active: Attempt, name: str, console: Console) -> None:
@@ -194,15 +217,6 @@ def _print_already_finished(active: Attempt, name: str, console: Console) -> Non
         console.print(Text("ex.finished.common", {"id": name, "student": student}))
     else:
         console.print(Text("ex.finished.again", {"id": name}))
-
-
-def _drop_done_commands(
-    step: Step, records: Sequence[Record], variables: Variables
-) -> Step:
-    if not step.needs_lab or not any(map(is_action, records)):
-        return step
-    remaining = progress(split_commands(step.do, variables), records).remaining
-    return step._replace(do=step.do[len(step.do) - len(remaining) :])
 
 
 def predict(entry: str, name: str, console: Console) -> int:
@@ -248,7 +262,8 @@ def check(console: Console) -> int:
     window = split(active.exercise, records)[step.id]
     blocker = None
     if not step.puzzle and not marks.is_done(step):
-        blocker = find_obstacle(active, step, window, marks, console)
+        has_lab = attempt.has_lab(active, console)
+        blocker = find_obstacle(step, window, marks, has_lab=has_lab)
     if console.prints_json:
         _print_document(active, marks, blocker, console)
     step_marks = as_pending(step, step_marks, blocker)
@@ -269,13 +284,15 @@ def check(console: Console) -> int:
         return ASKED_FALSE
     if not blocker:
         attempt.finish(active, step, records)
-        print_text(console, step.explain, marks.variables, "ex.explain")
+        print_text(
+            console, step.explanation(marks.variables), marks.variables, "ex.explain"
+        )
         repeat_predictions(step_marks, marks, console)
     _show_totals(marks, step_marks, console)
     if blocker:
         for question in open_questions:
             show_question(step, question, marks.variables, console)
-        if open_questions and blocker.cause.key == "blocked.remaining":
+        if open_questions and blocker.is_on_track:
             # Offered as a repair, the commands would be run before the prediction.
             show_commands(active, step, marks.variables, console)
         else:
@@ -368,7 +385,9 @@ def solve(console: Console, *, sure: bool) -> None:
     for command in split_commands(step.solution, marks.variables):
         line = for_lab(active.exercise, command, active.lab)
         console.print(Text("ex.solve", {"command": line}))
-    print_text(console, step.explain, marks.variables, "ex.explain")
+    print_text(
+        console, step.explanation(marks.variables), marks.variables, "ex.explain"
+    )
 
 
 def submit(

@@ -8,7 +8,7 @@ from functools import partial
 
 from labctl.classroom.attempts import attempt, guidance, ownership
 from labctl.classroom.attempts.attempt import Attempt
-from labctl.classroom.levels.terminal import advising_moves, require_move
+from labctl.classroom.levels.terminal import advising_moves, is_abandoned, require_move
 from labctl.console.streams import redirected
 from labctl.errors import INTERRUPTED, LabError
 from labctl.execution.context import Caller, Context
@@ -19,7 +19,10 @@ from labctl.i18n.text import CATALOG
 def run_for_attempt(ctx: Context, run: Callable[[], int]) -> int:
     """Record a command in the current attempt, run it, and suggest the next action."""
     console = ctx.console
-    if owner := ownership.owner_of(ctx.lab):
+    owner = ownership.owner_of(ctx.lab)
+    if owner and ctx.command.creates_lab and is_abandoned(owner):
+        console.remark(attempt.leave())
+    elif owner:
         _confirm(ctx, owner)  # unlocked: the student may go and predict first
     try:
         with attempt.locked(ctx.command.name):
@@ -59,6 +62,7 @@ def _record(ctx: Context) -> Attempt | None:
     ownership.pause_others(ctx.lab, owner, console)
     if owner is None:
         return None
+    attempt.allow_for_clock_change(owner)
     restore = partial(run_silently, ctx, restoring=True)
     ownership.resume_attempt(owner, command, restore, console, sure=ctx.options.yes)
     args = ctx.invocation.rewrite_args(without=("lab", "lang"))

@@ -165,6 +165,14 @@ def ex_next(ctx: Context, skip: bool = False) -> int:
     return student.advance(ctx.console, skip=skip)
 
 
+@command("labctl ex leave", name="ex leave", locks_attempt=True)
+def ex_leave(ctx: Context) -> None:
+    """Leave the exercise, keeping the work."""
+    from labctl.classroom.attempts import attempt
+
+    ctx.console.print(attempt.leave())
+
+
 @command("labctl ex solve", name="ex solve", locks_attempt=True)
 def ex_solve(ctx: Context) -> None:
     """Show the solution of the step."""

@@ -40,7 +40,6 @@ CountOption = Annotated[int, Option(min=0)]
     "labctl kill leader",
     common=4,
     page_args=(NODE_RE,),
-    stops_nodes=True,
     takes_nodes=True,
 )
 def kill(ctx: Context, targets: Targets) -> None:
@@ -111,7 +110,7 @@ def resume(ctx: Context, targets: Targets) -> None:
         change.resume(lab, targets)
 
 
-@fault_command("labctl crash 2", stops_nodes=True, takes_nodes=True)
+@fault_command("labctl crash 2", takes_nodes=True)
 def crash(
     ctx: Context,
     targets: Targets,

@@ -160,7 +160,7 @@ def start(ctx: Context, targets: Targets, together: TogetherOption = None) -> No
         change.start(lab, targets, together=bool(together))
 
 
-@lifecycle_command("labctl stop 3", stops_nodes=True, takes_nodes=True)
+@lifecycle_command("labctl stop 3", takes_nodes=True)
 def stop(ctx: Context, targets: Targets) -> None:
     """Stop nodes with SIGTERM."""
     from labctl.operations import kill_start as change

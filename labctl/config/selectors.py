@@ -72,17 +72,6 @@ def select(
     return tuple(sorted(target_sids))
 
 
-def named_ids(selectors: Sequence[str]) -> set[int]:
-    """Return the ids that the selectors give as numbers: `2`, `n2`, `1,3`, `1-3`."""
-    return {sid for term in ",".join(selectors).split(",") for sid in _id_range(term)}
-
-
-def names_role(selectors: Sequence[str]) -> bool:
-    """Return whether the selection depends on the lab, as `leader` and `not:2` do."""
-    terms = ",".join(selectors).split(",")
-    return any(re.match(r"!|[a-z]{2}", term.strip()) for term in terms)
-
-
 def _id_range(term: str) -> range:
     span = _ID_RANGE.fullmatch(term.strip())
     if span is None:

@@ -59,7 +59,6 @@ class Command:
     takes_nodes: bool = False  # it acts on the nodes that its arguments select
     takes_links: bool = False  # its arguments select links, or groups of nodes
     takes_requests: bool = False  # its arguments are a client's requests
-    stops_nodes: bool = False  # its targets are down afterwards
     creates_lab: bool = False
     removes_lab: bool = False
     locks_attempt: bool = False  # it reads the student's attempt, and may add to it

@@ -239,7 +239,8 @@ class Checker:
         if event.how == "vote":
             configs.append(host.server.membership.last_seen)
         if any(self.spec.lacks_quorum(event.votes, c.quorum.voters) for c in configs):
-            raise Violation(f"n{sid} was elected by {event.votes} of {event.voters}")
+            count = len(event.votes)
+            raise Violation(f"n{sid} was elected by {count} of {event.voters} voters")
         vote = (event.round, event.leader, event.zxid, event.peer_epoch)
         if event.how == "vote":
             for voter in event.votes:

@@ -5,7 +5,7 @@ LABCTL_HOME/classroom/ID/lab.jsonl      steps, predictions and hints, as events
 LABCTL_HOME/classroom/ID/done.jsonl.gz  the lab's events up to the last step done
 LABCTL_HOME/classroom/ID/files/         the student's copy of the exercise's files
 LABCTL_HOME/classroom/ID/code/          the student's code that passed a stage
-LABCTL_HOME/classroom/current           the exercise that was begun or resumed last
+LABCTL_HOME/classroom/current           the exercise in progress; empty if it was left
 LABCTL_HOME/classroom/student           the name that `ex start` was given last
 """
 
@@ -53,11 +53,12 @@ from labctl.classroom.scoring.marking import Marks, mark
 from labctl.config.topology import traits
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, NO_MATCH, LabError
-from labctl.events.lab_events import LabOpened
+from labctl.events.lab_events import ClientDid, LabOpened
 from labctl.events.order import causal_order
-from labctl.events.recorder import FILE, Recorder
+from labctl.events.recorder import FILE, Recorder, read_events
 from labctl.events.recording import Recording
 from labctl.i18n.decoding import decode_text
+from labctl.i18n.text import Text
 from labctl.lab.open_lab import open_lab
 from labctl.lab.runs import (
     current_recording,
@@ -83,6 +84,7 @@ EVIDENCE_FILE = "done.jsonl.gz"
 _CURRENT_CONTENT = r"[a-z0-9-]*\s*"  # an exercise's id
 QUIET_MS = 0.9  # a simulated command ends with this long without events
 NOTE_MS = 0.002  # the gap between journal events when no virtual time passes
+_SETBACK_MS = 100  # a smaller step back of the clock cannot reorder two commands
 _LOCK_WAIT_S = 30.0
 _TIMESTAMP_LENGTH = len("20260101-120000")  # the prefix of a saved recording's id
 
@@ -305,6 +307,17 @@ def current() -> Attempt:
         raise LabError.of("ex.no-attempt", NO_MATCH) from None
 
 
+def leave() -> Text:
+    """Make no attempt the current one, and return the message that says so.
+
+    The next lab command then pauses the attempt, as it does for another exercise.
+    """
+    active = current()
+    _set_current("")
+    name = active.exercise.public_name
+    return Text("ex.left", {"name": name, "id": active.path or name})
+
+
 def _set_current(name: str) -> None:
     write_atomically(classroom() / "current", f"{name}\n".encode(), durable=True)
 
@@ -370,8 +383,46 @@ def note(attempt: Attempt, event: Any) -> None:
     with locked("ex"):
         # The seal must follow the journal's last event, which may be newer than ours.
         attempt.journal[:] = _read_journal(attempt.folder)
+        allow_for_clock_change(attempt)
         _append(attempt, event, attempt.folder)
         attempt.journal[:] = _read_journal(attempt.folder)
+
+
+def allow_for_clock_change(attempt: Attempt) -> None:
+    """Keep events in the order of their recording if the clock has been set back.
+
+    The events so far are saved with their times. All later ones get an offset.
+    """
+    if attempt.exercise.tracks or _has_virtual_time(attempt):
+        return
+    now_ms = Clock().now_ms()
+    if AttemptClock(attempt).at_ms > now_ms + _clock_offset_ms(attempt) + _SETBACK_MS:
+        is_running = not is_paused(attempt.journal)
+        recording = _all_records(attempt, Console("en"), newer=is_running)
+        keep(attempt, recording)
+        offset_ms = max(record.at_ms for record in recording) + 1 - now_ms
+        if offset_ms > _clock_offset_ms(attempt):
+            _update_header(attempt, clock_offset_ms=offset_ms)
+
+
+def _has_virtual_time(attempt: Attempt) -> bool:
+    folder = lab_folder(attempt.lab)
+    return (
+        simulated(folder) if folder.exists() else traits(default_runtime()).virtual_time
+    )
+
+
+def _clock_offset_ms(attempt: Attempt) -> float:
+    if not attempt.journal:  # it is being created
+        return 0.0
+    header = json.loads((attempt.folder / "attempt.json").read_bytes())
+    return float(header.get("clock_offset_ms", 0))
+
+
+def _update_header(attempt: Attempt, **fields: object) -> None:
+    path = attempt.folder / "attempt.json"
+    header = json.loads(path.read_bytes()) | fields
+    write_atomically(path, json.dumps(header).encode(), durable=True)
 
 
 def _append(attempt: Attempt, event: Any, folder: Path) -> None:
@@ -452,10 +503,7 @@ def pause(attempt: Attempt, console: Console) -> None:
 
 def resume(attempt: Attempt, *, restored: bool) -> None:
     """Resume the attempt, ignoring labs that ended while it was paused."""
-    path = attempt.folder / "attempt.json"
-    header = json.loads(path.read_bytes())
-    header["earlier_runs"] = [run_id(run) for run in saved_paths()]
-    write_atomically(path, json.dumps(header).encode(), durable=True)
+    _update_header(attempt, earlier_runs=[run_id(run) for run in saved_paths()])
     note(attempt, AttemptResumed(restored))  # last: a paused attempt reads no runs
 
 
@@ -497,7 +545,20 @@ def _lab_records(attempt: Attempt, console: Console) -> list[Record]:
     recording = [record for run in _saved_runs(attempt) for record in run.records]
     if attempt.lab_is_up:
         recording += current_recording(open_lab(attempt.lab, console)).records
-    return recording
+    offset_ms = _clock_offset_ms(attempt)
+    return list(_delayed(recording, offset_ms)) if offset_ms else recording
+
+
+def _delayed(recording: Sequence[Record], offset_ms: float) -> Iterator[Record]:
+    """Yield the records with this offset, except those of simulated labs."""
+    delay_ms = offset_ms
+    for record in recording:
+        event = record.event
+        if isinstance(event, LabOpened):
+            delay_ms = 0 if traits(event.runtime).virtual_time else offset_ms
+        elif isinstance(event, ClientDid):
+            event = event._replace(began_ms=event.began_ms + delay_ms)
+        yield record._replace(at_ms=record.at_ms + delay_ms, event=event)
 
 
 def merged(lab: Sequence[Record], journal: Sequence[Record]) -> list[Record]:
@@ -526,13 +587,14 @@ class AttemptClock(Clock):
     def __init__(self, attempt: Attempt) -> None:
         folder = lab_folder(attempt.lab)
         times_ms = [record.at_ms + NOTE_MS for record in attempt.journal[-1:]]
+        now_ms = super().now_ms() + _clock_offset_ms(attempt)
         if simulated(folder):
             times_ms.append(read_cached_status(folder).now_ms - QUIET_MS)
         elif folder.exists():
-            times_ms.append(super().now_ms())
+            times_ms.append(now_ms)
+            times_ms += [item.at_ms for item in read_events(folder, "VerbGiven")[-1:]]
         else:
-            is_virtual = traits(default_runtime()).virtual_time
-            times_ms.append(EPOCH_MS if is_virtual else super().now_ms())
+            times_ms.append(EPOCH_MS if _has_virtual_time(attempt) else now_ms)
             times_ms += [run.records[-1].at_ms + 1 for run in _saved_runs(attempt)]
         self.at_ms = max(times_ms)
         self.event_count = len(attempt.journal)

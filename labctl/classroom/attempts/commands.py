@@ -9,9 +9,25 @@ from labctl.classroom.journal import (
     CommandGiven,
     is_journal_record,
 )
-from labctl.events.lab_events import LAB_EVENTS, ClientDid, LabOpened, VerbGiven
+from labctl.events.lab_events import (
+    LAB_EVENTS,
+    ClientDid,
+    LabOpened,
+    VerbGiven,
+    is_outside,
+    subject_of,
+)
 from labctl.execution.recorded import invocation_of
 from node.events import Record
+
+_EQUIVALENTS = {
+    "NodeEnded": "kill {sid}",
+    "NodeStartedOutside": "start {sid}",
+    "NodePaused": "pause {sid}",
+    "NodeResumed": "resume {sid}",
+    "FaultSet": "partition {sid} / rest",
+    "FaultHealed": "heal {sid}<->*",
+}
 
 
 class RecordedCommand(NamedTuple):
@@ -54,9 +70,19 @@ def commands_by_id(records: Sequence[Record]) -> dict[str, RecordedCommand]:
             last = None
         elif is_journal_record(record):
             same_session = False
+        elif is_outside(event):
+            if words := _equivalent_command(record):
+                commands[record.id] = RecordedCommand(words, [], [record])
         elif last and _is_command_effect(event):
             last.effects.append(record)
     return commands
+
+
+def _equivalent_command(record: Record) -> tuple[str, ...]:
+    """Return the command that repeats an outside action, such as `docker kill`."""
+    sid = subject_of(record)
+    line = _EQUIVALENTS.get(type(record.event).__name__, "")
+    return () if sid is None else tuple(line.format(sid=sid).split())
 
 
 def _is_command_effect(event: object) -> bool:

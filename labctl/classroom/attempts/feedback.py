@@ -12,7 +12,6 @@ from labctl.classroom.attempts.attempt import (
     unanswered,
 )
 from labctl.classroom.attempts.obstacles import Obstacle
-from labctl.classroom.attempts.progress import Command
 from labctl.classroom.exercises.exercise import (
     Bilingual,
     Exercise,
@@ -26,6 +25,7 @@ from labctl.classroom.journal import LogChange, LogRead, RunJudged
 from labctl.classroom.scoring.mark import Mark
 from labctl.classroom.scoring.marking import PREDICTION, Marks, replay_states
 from labctl.classroom.scoring.moments import Moment
+from labctl.classroom.scoring.plan import Command
 from labctl.console.console import Console
 from labctl.events.cluster_state import ClusterState
 from labctl.execution.recorded import shell_invocation

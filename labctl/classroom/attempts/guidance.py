@@ -4,11 +4,12 @@ from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.feedback import answer_command, departure_params, for_lab
 from labctl.classroom.attempts.obstacles import find_obstacle
-from labctl.classroom.attempts.progress import Command, actions_of
 from labctl.classroom.exercises.exercise import Step
 from labctl.classroom.journal import CommandGiven, SolutionShown, events_of
 from labctl.classroom.levels import terminal as levels
 from labctl.classroom.scoring.marking import Window, split
+from labctl.classroom.scoring.plan import Command, plan
+from labctl.classroom.scoring.states import NO_LAB
 from labctl.classroom.scoring.verdicts import is_action
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, LabError
@@ -48,7 +49,7 @@ def _can_predict(active: Attempt, window: Window) -> bool:
 
 
 def show_next_action(active: Attempt, console: Console) -> None:
-    """Suggest the next command, after a warning if the scenario has been left."""
+    """Suggest the next command, after a warning if the step has gone wrong."""
     command, warning = _next_action(active, console)
     if warning:
         console.print(warning)
@@ -66,11 +67,16 @@ def _next_action(active: Attempt, console: Console) -> tuple[str, Text | None]:
     questions = attempt.unanswered(active, step)
     if questions and _can_predict(active, window):
         return answer_command(step, questions[0]), None
-    blocker = find_obstacle(active, step, window, marks, console)
-    if blocker.left_with and not marks.is_done(step):
-        return _CHECK, Text("ex.left-scenario.note", departure_params(blocker))
-    if blocker.cause.key not in ("blocked.remaining", "blocked.values"):
+    if marks.is_done(step):
         return _CHECK, None
+    has_lab = attempt.has_lab(active, console)
+    blocker = find_obstacle(step, window, marks, has_lab=has_lab)
+    if not has_lab and not blocker.repair:
+        return _CHECK, Text("ex.leave.offer", {"id": active.exercise.public_name})
+    if blocker.left_with:
+        return _CHECK, Text("ex.left-scenario.note", departure_params(blocker))
+    if not blocker.is_on_track:
+        return _CHECK, Text("ex.note", {"cause": blocker.cause})
     remaining = blocker.repair
     if remaining and _was_just_run(active, step, remaining[0]):
         remaining = remaining[1:]
@@ -80,8 +86,10 @@ def _next_action(active: Attempt, console: Console) -> tuple[str, Text | None]:
 
 
 def _was_just_run(active: Attempt, step: Step, command: Command) -> bool:
-    """Return whether the student has just run this read-only command."""
+    """Return whether the student has just run this command, such as `wait`."""
     events = events_of(CommandGiven, attempt.journal_of_step(active))
     name = shell_invocation(command).name
     is_last = bool(events) and invocation_of(events[-1].words).name == name
-    return is_last and not step.is_exhibit and not actions_of(command)
+    tasks = plan([command], is_own=True)
+    leaves_no_event = not any(task.changes(NO_LAB) for task in tasks)
+    return is_last and not step.is_exhibit and leaves_no_event

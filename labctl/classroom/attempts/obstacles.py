@@ -1,142 +1,254 @@
-"""Diagnoses why a step is not done, and finds the commands that unblock it."""
+"""Says why a step is not done and how to go on, from the evaluation of its marks."""
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
-from labctl.classroom.attempts.attempt import Attempt, has_lab
-from labctl.classroom.attempts.progress import Action, Command, actions_of, progress
-from labctl.classroom.exercises.exercise import Step, Variables, split_commands
-from labctl.classroom.journal import StepBegan, StepDone, events_of
+from labctl.classroom.exercises.exercise import Step, split_commands
+from labctl.classroom.journal import StepBegan, events_of
+from labctl.classroom.scoring.changes import Change, RecordedChange
+from labctl.classroom.scoring.comparison import Comparison
 from labctl.classroom.scoring.marking import Marks, Window
+from labctl.classroom.scoring.matching import Pattern, could_match, field, patterns_of
+from labctl.classroom.scoring.plan import Command, Task, commands_for, server_command
+from labctl.classroom.scoring.scenario import compare_with_listed_commands, step_start
 from labctl.classroom.scoring.verdicts import is_action
-from labctl.config.selectors import named_ids
-from labctl.console.console import Console
-from labctl.events.lab_events import FaultSet, LabOpened, NodeEnded, VerbGiven
-from labctl.execution.declaration import names_of
+from labctl.events.cluster_state import ClusterState
+from labctl.events.lab_events import FaultSet, LabOpened, VerbGiven
 from labctl.execution.recorded import invocation_of, shell_invocation
 from labctl.i18n.quoting import join_command
 from labctl.i18n.text import Text
 from labctl.system.durations import parse_duration_ms
-from node.events import (
-    LeaderEstablished,
-    LeaderLost,
-    LearnerLost,
-    Record,
-    SessionExpired,
-)
+from node.events import LeaderLost, LearnerLost, Record, SessionExpired
 from node.fault_events import ReplyLost, RequestLost
 
 _DOWN_COMMAND = ("labctl", "down", "--yes")
+_ESSENTIAL_OPTIONS = ("--dynamic", "--later")  # later commands fail without them
+# A check that names this field of an event insists on one way of causing it.
+_MEANS_FIELDS = {"NodeEnded": "how", "FaultSet": "kind", "ClientDid": "node"}
 
 
 class Obstacle(NamedTuple):
-    """A reason why a step is blocked, and the commands (if any) that fix it."""
+    """Why a step is not done, and the commands that finish it; none means a retry."""
 
     cause: Text
     repair: Sequence[Command] = ()
+    is_on_track: bool = False  # nothing has gone wrong so far
     left_with: str = ""  # the command with which the student left the scenario
     left_in_step: int = 0  # the number of that command's step, if it is an earlier one
+    is_about_means: bool = False  # a check insists on another way of making a change
 
 
 def find_obstacle(
-    active: Attempt, step: Step, window: Window, marks: Marks, console: Console
+    step: Step, window: Window, marks: Marks, *, has_lab: bool
 ) -> Obstacle:
     """Return the first problem that blocks an unfinished step."""
-    obstacle = _diagnose(active, step, window, marks.variables, console)
-    scenario = marks.scenarios[step.id]
-    key = obstacle.cause.key.removeprefix("blocked.")
-    has_no_own_lab = step.starts_lab and not events_of(LabOpened, window.records)
-    departure = scenario.split.piece if scenario.split else scenario.departure
-    if not departure or has_no_own_lab or key in ("no-lab", "interrupted"):
-        return obstacle
-    cause = obstacle.cause
-    if scenario.split:
-        whole = scenario.split.planned.invocation
-        command = join_command(["labctl", *whole.rewrite_args(without=["lab"])])
-        cause = Text("blocked.split", {"verb": whole.name, "command": command})
-    elif key == "down" and scenario.can_return:
-        return obstacle
-    elif key in ("remaining", "outcome", "extra"):
-        cause = Text("blocked.extra", {"command": departure.command})
-    earlier_step = _ended_step(active, window.lab_records[departure.start :])
-    return Obstacle(cause, (), departure.command, earlier_step)
-
-
-def _ended_step(active: Attempt, records: Sequence[Record]) -> int:
-    """Return the number of the first step that ends in these records; 0 if none."""
-    begun = [event.step for event in events_of(StepBegan, records)]
-    step_ids = [step.id for step in active.exercise.steps]
-    return step_ids.index(begun[0]) if begun and begun[0] in step_ids else 0
-
-
-def _diagnose(
-    active: Attempt, step: Step, window: Window, variables: Variables, console: Console
-) -> Obstacle:
-    commands = split_commands(step.do, variables)
+    commands = split_commands(step.do, marks.variables)
     if step.track:
         cause = Text("blocked.code", {"track": step.track})
         is_new = not Path(f"{step.track}.py").exists()
         return Obstacle(cause, commands if is_new else commands[-1:])
     if step.is_exhibit:
-        return Obstacle(Text("blocked.remaining"), commands)
+        return _on_track(commands)
     if window.rebuilding:
         return Obstacle(Text("blocked.interrupted"))
-    lab_is_up = has_lab(active, console)
     if step.starts_lab and not events_of(LabOpened, window.records):
-        return _not_started_obstacle(commands, window, lab_is_up=lab_is_up)
-    if not lab_is_up:
+        return _not_started(commands, window, has_lab=has_lab)
+    if not has_lab:
         return Obstacle(Text("blocked.no-lab"))
-    has_acted = any(map(is_action, window.records))
-    if step.limit and has_acted and _timed_out(window.lab_records):
-        return Obstacle(Text("blocked.time"))
-    if step.started_sids and len(window.cluster.peers) < len(step.started_sids):
-        sizes = {"has": len(window.cluster.peers), "needs": len(step.started_sids)}
-        return Obstacle(Text("blocked.size", sizes))
-    remaining, unexpected = progress(commands, window.records)
-    setup_commands = split_commands(active.exercise.setup_commands(step), variables)
-    if down_sids := _unplanned_down_nodes(window, [*setup_commands, *commands]):
-        start = ("labctl", "start", *map(str, down_sids))
-        only_stops = all(action.verb in _stop_commands() for action in unexpected)
-        repair = [start, *remaining] if remaining and only_stops else []
-        return Obstacle(Text("blocked.down", {"nodes": down_sids}), repair)
-    if not step.starts_lab and _changed_between_steps(window.lab_records):
-        return Obstacle(Text("blocked.early"))
-    if not remaining and (fault := _unfired_fault(window.records)):
-        return Obstacle(Text("blocked.unfired", fault._asdict()))
-    if not remaining:  # this step is complete: check the earlier ones
-        overall_progress = progress([*setup_commands, *commands], window.lab_records)
-        if not overall_progress.remaining:
-            unexpected = overall_progress.unexpected
-    changes = [action for action in unexpected if action.verb not in ("get", "sync")]
-    changes = _without_stray_writes(step, changes, [*setup_commands, *commands])
-    return _deviation(remaining, unexpected, changes)
+    return _Diagnosis(step, window, marks).obstacle()
 
 
-def _without_stray_writes(
-    step: Step, actions: list[Action], commands: Sequence[Command]
-) -> list[Action]:
-    """Drop the writes to other paths than the commands', which a scenario allows."""
-    if not step.has_scenario:
-        return actions
-    planned = [action for command in commands for action in actions_of(command)]
-    own_paths = tuple(f"{action.path}/" for action in planned if action.path)
-    return [
-        action
-        for action in actions
-        if not action.path or f"{action.path}/".startswith(own_paths)
-    ]
+def _on_track(commands: Sequence[Command]) -> Obstacle:
+    return Obstacle(Text("blocked.remaining"), commands, is_on_track=True)
 
 
-def _not_started_obstacle(
-    commands: Sequence[Command], window: Window, *, lab_is_up: bool
+def _not_started(
+    commands: Sequence[Command], window: Window, *, has_lab: bool
 ) -> Obstacle:
     rest = [command for command in commands if shell_invocation(command).name != "down"]
-    if not lab_is_up:
-        files = any("config" in shell_invocation(line).given for line in commands)
-        return Obstacle(Text("blocked.files" if files else "blocked.remaining"), rest)
-    was_used = any(map(is_action, window.records))
-    return Obstacle(Text("blocked.old-lab"), () if was_used else [_DOWN_COMMAND, *rest])
+    if has_lab:
+        was_used = any(map(is_action, window.records))
+        repair = () if was_used else [_DOWN_COMMAND, *rest]
+        return Obstacle(Text("blocked.old-lab"), repair)
+    if any("config" in shell_invocation(line).given for line in commands):
+        return Obstacle(Text("blocked.files"), rest)
+    return _on_track(rest)
+
+
+class _Diagnosis:
+    """Explains the comparison of a step whose lab is up."""
+
+    def __init__(self, step: Step, window: Window, marks: Marks) -> None:
+        self.step = step
+        self.window = window
+        self.steps = marks.exercise.steps
+        passed = {item.id for item in marks.marks if item.passed and not item.question}
+        unmet = tuple(c for c in step.checks if f"{step.id}/{c.id}" not in passed)
+        self.unmet = patterns_of([step._replace(checks=unmet)], marks.variables)
+        listed = comparison = marks.scenarios[step.id].comparison
+        if listed is None or step.solve:  # the solution is not given away
+            listed = compare_with_listed_commands(
+                step, marks.variables, window.records, window.lab_records
+            )
+        self.comparison = comparison or listed
+        self.todo = _todo(listed)
+        self.remaining = commands_for(self.todo, listed.cluster)
+
+    def obstacle(self) -> Obstacle:
+        """Return what only a retry mends, or else the way on."""
+        for task in self.comparison.tasks:
+            for made in task.made:
+                if task.is_own and _needs_other_means(task, made, self.unmet):
+                    return Obstacle(_means(task, made), is_about_means=True)
+        flaw = next(self._flaws(), None)
+        if departure := self.comparison.departure:
+            return self._departed(departure, flaw)
+        if flaw:
+            return Obstacle(flaw)
+        if not self.todo:
+            fault = _unfired_fault(self.window.records)
+            params = fault._asdict() if fault else {}
+            return Obstacle(
+                Text("blocked.unfired" if fault else "blocked.outcome", params)
+            )
+        if typo := self._other_values(self.todo[0], self.comparison.asides):
+            return Obstacle(typo, self.remaining, is_on_track=True)
+        return _on_track(self.remaining)
+
+    def _flaws(self) -> Iterator[Text]:
+        """Yield the reasons why the remaining commands would not finish the step."""
+        window, comparison = self.window, self.comparison
+        has_acted = any(map(is_action, window.records))
+        if self.step.limit and has_acted and _timed_out(window.lab_records):
+            yield Text("blocked.time")
+        for opened in events_of(LabOpened, window.records)[-1:]:
+            size = len(opened.voters + opened.observers)
+            if size < len(self.step.started_sids):
+                sizes = {"has": size, "needs": len(self.step.started_sids)}
+                yield Text("blocked.size", sizes)
+        if task := comparison.split:
+            yield Text("blocked.split", {"command": join_command(task.command)})
+        start = step_start(window.records, window.lab_records)
+        for task in comparison.tasks:
+            is_preparation = task.name in ("start", "heal") and comparison.required
+            is_early = task.is_own and task.made and task.made[0].start < start
+            if is_early and not is_preparation:
+                yield Text("blocked.early")
+        for task in comparison.skipped:
+            if task.request and any(
+                pattern["event"] == "ClientDid"
+                and could_match(pattern, path=task.request.path)
+                for pattern in self.unmet
+            ):
+                yield self._other_values(task, comparison.asides) or _skipped(task)
+
+    def _departed(self, departure: RecordedChange, flaw: Text | None) -> Obstacle:
+        cause = flaw or self._departure_cause(departure)
+        can_go_on = self.comparison.can_undo and self.remaining and not flaw
+        if can_go_on and (
+            undo := _undo(departure.before, self.window.cluster, self.todo[0])
+        ):
+            return Obstacle(cause, [*undo, *self.remaining])
+        begun = events_of(StepBegan, self.window.lab_records[departure.start :])
+        numbers = {step.id: number for number, step in enumerate(self.steps)}
+        earlier_step = numbers.get(begun[0].step, 0) if begun else 0
+        return Obstacle(cause, left_with=departure.command, left_in_step=earlier_step)
+
+    def _departure_cause(self, departure: RecordedChange) -> Text:
+        change, cluster = departure.change, departure.before
+        tasks = [task for task in self.todo if not task.is_passive]
+        for task in (*self.comparison.skipped, *tasks):
+            if any(_is_part(change, planned) for planned in task.open_changes(cluster)):
+                if task in tasks[:1]:
+                    return _means(task, departure)
+                return _skipped(tasks[0] if task in tasks else task)
+        if change.kind == "stop" and not self.window.cluster.peers[change.sids[0]].up:
+            return Text("blocked.down", {"nodes": tuple(change.sids)})
+        if not tasks:
+            return Text("blocked.extra", {"command": departure.command})
+        return self._other_values(tasks[0], [departure]) or _means(tasks[0], departure)
+
+    def _other_values(self, task: Task, made: Sequence[RecordedChange]) -> Text | None:
+        """Name a request of this step that is the task's, but for its path or data."""
+        step_ids = {record.id for record in self.window.records}
+        paths = {other.request.path for other in self.comparison.tasks if other.request}
+        for planned in task.changes(self.comparison.cluster):
+            for item in made:
+                change = item.change
+                differs = change.path not in {planned.path, *paths}
+                if change.path == planned.path:
+                    differs = change.data != planned.data
+                is_alike = planned.path and change.detail == planned.detail
+                if is_alike and differs and item.record.id in step_ids:
+                    own = task.line or f"{planned.detail} {planned.path}"
+                    return Text("blocked.values", {"used": item.command, "own": own})
+        return None
+
+
+def _todo(comparison: Comparison) -> list[Task]:
+    """Return the pending tasks that the student can still usefully do."""
+    tasks = [task for task in comparison.pending if not task.has_failed]
+    useful = [task for task in tasks if task.open_changes(comparison.cluster)]
+    while tasks and tasks[0] not in useful and not (useful and tasks[0].is_passive):
+        del tasks[0]
+    return tasks
+
+
+def _is_part(change: Change, planned: Change) -> bool:
+    is_among_targets = not planned.targets or change.targets <= planned.targets
+    return is_among_targets and change._replace(targets=planned.targets) == planned
+
+
+def _skipped(task: Task) -> Text:
+    return Text("blocked.skipped", {"command": join_command(task.command)})
+
+
+def _means(task: Task, made: RecordedChange) -> Text:
+    params = {"used": made.command, "command": join_command(task.command)}
+    return Text("blocked.means", params)
+
+
+def _needs_other_means(
+    task: Task, made: RecordedChange, unmet: Sequence[Pattern]
+) -> bool:
+    """Return whether a planned change was made in a way that cannot pass the checks."""
+    if set(_ESSENTIAL_OPTIONS) & set(task.command) - set(made.given.words):
+        return True
+    if task.name == "add":  # each command is a reconfiguration of its own
+        is_checked = any(pattern["event"] == "ConfigProposed" for pattern in unmet)
+        return is_checked and [made.change] != task.changes(made.before)
+    event = made.record.event
+    name = _MEANS_FIELDS.get(type(event).__name__)
+    if name is None or task.is_passive or task.name == made.given.verb != "do":
+        return False
+    values = {**event._asdict(), "event": type(event).__name__}
+    del values[name]
+    about_it = [pattern for pattern in unmet if could_match(pattern, **values)]
+    means = {name: field(made.record, name)}
+    return bool(about_it) and not any(could_match(item, **means) for item in about_it)
+
+
+def _undo(before: ClusterState, now: ClusterState, next_task: Task) -> list[Command]:
+    """Return the commands that restore an earlier state; none if that needs more."""
+    has_same_leader = now.epoch == before.epoch and now.quorum_leader()
+    has_clients = any(peer.sessions for peer in before.peers.values())
+    if (
+        not has_same_leader
+        or has_clients
+        or before.faults
+        or now.config != before.config
+    ):
+        return []
+    commands: list[Command] = []
+    for sid, old in before.peers.items():
+        if now.peers[sid].up and not old.up and not next_task.is_write:
+            return []  # it has caught up, and would not fall behind again
+        if old.up != now.peers[sid].up:
+            commands.append(server_command("start" if old.up else "kill", [sid]))
+    if now.faults or any(peer.paused for peer in now.peers.values()):
+        commands.insert(0, ["labctl", "heal", "--all"])
+    return commands
 
 
 def _timed_out(records: Sequence[Record]) -> bool:
@@ -171,71 +283,3 @@ def _unfired_fault(records: Sequence[Record]) -> FaultSet | None:
         if fault.kind in ("lose-request", "lose-reply") and fault.fault not in fired:
             return fault
     return None
-
-
-def _changed_between_steps(lab_records: Sequence[Record]) -> bool:
-    """Whether the lab was changed between the end of a step and `ex next`."""
-    kinds = [
-        type(record.event)
-        for record in reversed(lab_records)
-        if isinstance(record.event, StepDone | StepBegan | VerbGiven)
-    ]
-    if StepDone not in kinds or StepBegan not in kinds:
-        return False
-    return VerbGiven in kinds[kinds.index(StepBegan) : kinds.index(StepDone)]
-
-
-def _unplanned_down_nodes(
-    window: Window, commands: Sequence[Command]
-) -> tuple[int, ...]:
-    """Return the nodes that are down although none of these commands stops them."""
-    planned_targets = [
-        target
-        for invocation in map(shell_invocation, commands)
-        if invocation.name in _stop_commands()
-        for target in invocation.arguments
-    ]
-    planned_sids = named_ids(planned_targets)
-    stopped: set[int] = set()
-    leader: int | None = None
-    for record in window.lab_records:
-        match record.event:
-            case LeaderEstablished():
-                leader = record.node
-            case VerbGiven(verb=verb, args=args, nodes=nodes) if (
-                verb in _stop_commands()
-            ):
-                if set(invocation_of(args).arguments) <= set(planned_targets):
-                    stopped -= set(nodes)
-                else:
-                    stopped |= set(nodes) - planned_sids
-                if "leader" in planned_targets and leader in nodes:
-                    stopped.discard(leader)
-            case NodeEnded(sid, how, outside) if outside or how == "died":
-                stopped.add(sid)
-            case _:
-                pass
-    peers = window.cluster.peers
-    return tuple(sid for sid, peer in peers.items() if sid in stopped and not peer.up)
-
-
-def _deviation(
-    remaining: Sequence[Command], unexpected: Sequence[Action], changes: list[Action]
-) -> Obstacle:
-    if not remaining:
-        if changes:
-            return Obstacle(Text("blocked.extra", {"command": str(changes[0])}))
-        return Obstacle(Text("blocked.outcome"))
-    command = next(filter(actions_of, remaining))
-    expected = actions_of(command)[0]
-    for action in unexpected:
-        if action.verb == expected.verb and action.values != expected.values:
-            cause = Text("blocked.values", {"used": str(action), "own": str(expected)})
-            return Obstacle(cause, remaining if changes in ([], [action]) else ())
-    if changes:
-        return Obstacle(Text("blocked.skipped", {"command": join_command(command)}))
-    return Obstacle(Text("blocked.remaining"), remaining)
-
-
-def _stop_commands() -> set[str]:
-    return names_of(lambda command: command.stops_nodes)

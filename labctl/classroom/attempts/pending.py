@@ -15,7 +15,7 @@ def as_pending(
 
     A check that those commands can still satisfy is "not reached". Scores stay.
     """
-    if step.is_exhibit or not blocker or blocker.cause.key != "blocked.remaining":
+    if step.is_exhibit or not blocker or not blocker.is_on_track:
         return list(marks)
     waiting = {
         f"{step.id}/{check.id}" for check in step.checks if can_come_true(check.form)

@@ -5,9 +5,9 @@ from collections.abc import Callable
 from labctl.classroom.attempts import attempt
 from labctl.classroom.attempts.attempt import Attempt
 from labctl.classroom.attempts.feedback import show_step
-from labctl.classroom.attempts.progress import Command
 from labctl.classroom.exercises.exercise import split_commands
 from labctl.classroom.journal import StepRetried
+from labctl.classroom.scoring.plan import Command
 from labctl.console.console import Console
 from labctl.errors import CONFLICT, LabError
 from labctl.events.lab_events import LabOpened

@@ -1,1 +1,1 @@
-"""`ex lint` as a careless student: runs that stray from the reference solution."""
+"""`ex lint` as a careless and a reasonable student: runs unlike the solution."""

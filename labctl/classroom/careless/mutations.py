@@ -31,6 +31,7 @@ class Mutant(NamedTuple):
     position: int  # the index of that command
     lines: tuple[Line, ...]  # from there to the end of its step
     only_adds: bool = False  # what it adds may be harmless
+    is_reasonable: bool = False  # it does what the step describes
 
 
 def mutants_at(
@@ -58,6 +59,8 @@ def mutants_at(
     if invocation.name == "up":
         return
     yield mutant(*later)
+    if followers := [peer.sid for peer in cluster.alive() if peer.leader != peer.sid]:
+        yield mutant(f"labctl kill {followers[-1]}")  # and then asks for advice
     for index, moved in enumerate(later):
         if moved.text != line.text and (index == 0 or _writes(moved.text)):
             yield mutant(moved, line, *later[:index], *later[index + 1 :])

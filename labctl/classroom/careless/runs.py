@@ -6,11 +6,12 @@ from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress
 from typing import NamedTuple, TypeVar
 
+from labctl.classroom.attempts.obstacles import Obstacle, find_obstacle
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.careless.mutations import Line, Mutant
 from labctl.classroom.exercises.exercise import Exercise, Variables
 from labctl.classroom.journal import StepBegan
-from labctl.classroom.scoring.marking import mark, replay_states
+from labctl.classroom.scoring.marking import mark, replay_states, split
 from labctl.classroom.solutions import Performance, perform_solution
 from labctl.errors import LabError
 from labctl.events.cluster_state import ClusterState, initial_state
@@ -26,6 +27,8 @@ class Run(NamedTuple):
 
     lines: Sequence[Line]
     records: Sequence[Record]
+    obstacle: Obstacle | None = None  # at the end of the mutated step
+    is_advice_wrong: bool = False  # the obstacle's repair does not finish that step
 
 
 class Reference(NamedTuple):
@@ -85,11 +88,38 @@ def play_mutants(
         mark(exercise, lab.records, SEED)  # fills the caches that all branches use
 
         def play(mutant: Mutant) -> Outcome:
-            lines = [*mutant.lines, *_later_lines(reference, step, mutant)]
+            _play(lab, exercise, mutant.lines, step)
+            records = lab.records
+            obstacle = _obstacle(lab, exercise, step)
+            repair = obstacle.repair if obstacle else ()  # a retry is the reference run
+            advised = [Line(step, shlex.join(command)) for command in repair]
+            later = _later_lines(reference, step, mutant)
+            endings = list(lab.branches(end_with, list(filter(None, (advised, later)))))
+            is_advice_wrong = bool(advised) and (
+                step in mark(exercise, endings[0], SEED).unfinished_steps()
+            )
+            lines = [*prefix, *mutant.lines, *later]
+            records = endings[-1] if later else records
+            return judge(mutant, Run(lines, records, obstacle, is_advice_wrong))
+
+        def end_with(lines: Sequence[Line]) -> list[Record]:
             _play(lab, exercise, lines, step)
-            return judge(mutant, Run([*prefix, *lines], lab.records))
+            return lab.records
 
         yield from lab.branches(play, mutants)
+
+
+def _obstacle(lab: ScriptedLab, exercise: Exercise, step_id: str) -> Obstacle | None:
+    """Return what `ex check` would say, unless the step is done."""
+    step, records = exercise.step(step_id), lab.records
+    marks = mark(exercise, records, SEED)
+    if marks.is_done(step):
+        return None
+    window = split(exercise, records)[step_id]
+    obstacle = find_obstacle(step, window, marks, has_lab=lab.box.folder.exists())
+    # Without a scenario, the listed commands are only a suggestion.
+    is_promise = marks.scenarios[step_id].comparison is not None
+    return obstacle if is_promise else obstacle._replace(repair=())
 
 
 def _later_lines(reference: Reference, step_id: str, mutant: Mutant) -> list[Line]:
@@ -100,7 +130,8 @@ def _later_lines(reference: Reference, step_id: str, mutant: Mutant) -> list[Lin
         if step.starts_lab:
             break
         later.append(step)
-    while later and not later[-1].captures and not mutant.only_adds:
+    deserves_all = mutant.only_adds or mutant.is_reasonable
+    while later and not later[-1].captures and not deserves_all:
         later.pop()
     step_ids = {step.id for step in later}
     return [line for line in reference.run.lines if line.step in step_ids]

@@ -11,6 +11,7 @@ from typing import NamedTuple
 
 from labctl.classroom.careless import truth
 from labctl.classroom.careless.mutations import Mutant, mutants_at
+from labctl.classroom.careless.reasonable import reasonable_mutants
 from labctl.classroom.careless.runs import (
     SEED,
     Reference,
@@ -38,6 +39,8 @@ WRONG_ANSWER = "wrong-answer"  # a wrong prediction earns its points
 FAILED_EVENT = "failed-event"  # a check is earned although its request failed
 WRONG_ORDER = "wrong-order"  # a check is earned before one that it needs
 HARMLESS = "harmless"  # an addition that changes nothing loses points
+REASONABLE = "reasonable"  # another way of doing the step loses points
+WRONG_ADVICE = "wrong-advice"  # the commands that `ex check` prints do not finish it
 
 
 class Finding(NamedTuple):
@@ -134,7 +137,8 @@ def _mutants(reference: Reference, position: int) -> list[Mutant]:
         if sid
     }
     cluster = reference.cluster_before(position)
-    return list(mutants_at(reference.run.lines, position, cluster, winners))
+    careless = mutants_at(reference.run.lines, position, cluster, winners)
+    return [*careless, *reasonable_mutants(reference, position)]
 
 
 def _search_batch(batch: _Batch, lang: str) -> list[Finding]:
@@ -202,11 +206,17 @@ class _Judge:
                 answer = _answer(question, marks.variables)
                 yield from self.wrong_answer(step, question, answer, run)
             yield from self._unearned_checks(step, marks, run)
-        if mutant.only_adds and truth.has_same_outcome(run, self.reference):
-            items = [item for step in steps for item in marks.of(step.id)]
-            lost = [item for item in items if item.score < item.max_score]
-            if lost:
-                yield self._finding(HARMLESS, lost[-1].id, run, label=lost[-1].title)
+        items = [item for step in steps for item in marks.of(step.id)]
+        lost = [item for item in items if item.score < item.max_score]
+        if lost and mutant.only_adds and truth.has_same_outcome(run, self.reference):
+            yield self._finding(HARMLESS, lost[-1].id, run, label=lost[-1].title)
+        insists_on_means = run.obstacle and run.obstacle.is_about_means
+        if lost and mutant.is_reasonable and not insists_on_means:
+            yield self._finding(REASONABLE, lost[-1].id, run, label=lost[-1].title)
+        if run.obstacle and run.is_advice_wrong:
+            step_id = self.reference.run.lines[mutant.position].step
+            advice = "; ".join(map(shlex.join, run.obstacle.repair))
+            yield self._finding(WRONG_ADVICE, step_id, run, advice=advice)
 
     def wrong_answer(
         self, step: Step, question: Question, answer: str, run: Run

@@ -4,8 +4,7 @@ from collections.abc import Container, Sequence
 
 from labctl.classroom.exercises.exercise import Exercise
 
-# Each chapter's exercises, in order, without the optional ones. Chapters 9 and 10 have
-# coding exercises instead.
+# Each chapter's exercises, in order, without the optional ones.
 CHAPTER_OF = {
     "start-order": 1,
     "next-in-line": 2,
@@ -16,6 +15,8 @@ CHAPTER_OF = {
     "observers": 6,
     "reconfig": 7,
     "bug-counting": 8,
+    "write-rules": 9,
+    "write-recipes": 10,
     "ambiguous-write": 11,
     "paused-holder": 11,
 }

@@ -89,6 +89,7 @@ class BugRun(NamedTuple):
     bug: str  # the student's variable `bug` selects the run
     breaks: str  # the rule, as an option of the question
     do: tuple[str, ...]
+    explain: Bilingual | None = None  # replaces the step's
 
 
 class Hint(NamedTuple):
@@ -175,6 +176,11 @@ class Step(NamedTuple):
     def solution(self) -> tuple[str, ...]:
         """The reference solution's commands."""
         return self.solve or self.do
+
+    def explanation(self, variables: Variables) -> Bilingual:
+        """Return the explanation of the student's simulated run, or else the step's."""
+        run = self.simulated.get(variables.get("bug", ""))
+        return run.explain if run and run.explain else self.explain
 
 
 class Misconception(NamedTuple):

@@ -168,7 +168,12 @@ def _parse_step(data: Mapping[str, Any]) -> Step:
         limit=_parse_text(data["limit"]) if "limit" in data else None,
         logs=tuple(data.get("logs", ())),
         simulated={
-            bug: BugRun(bug, entry["breaks"], tuple(entry["do"]))
+            bug: BugRun(
+                bug,
+                entry["breaks"],
+                tuple(entry["do"]),
+                _parse_text(entry["explain"]) if "explain" in entry else None,
+            )
             for bug, entry in data.get("simulated", {}).items()
         },
     )

@@ -43,16 +43,29 @@ def confirm_lab_replacement(
         raise LabError(warning, Text("level.replace.hint"), CONFLICT)
 
 
-def set_up(active: Attempt, run_command: Callable[[Sequence[str]], None]) -> None:
-    """Bring the lab to the level's starting state, unless that was done before."""
-    if events_of(StepRetried, active.journal):
-        return
+def set_up(
+    active: Attempt, run_command: Callable[[Sequence[str]], None], console: Console
+) -> None:
+    """Bring the lab to the level's starting state, unless the level has its lab."""
     (step,) = active.exercise.steps
+    if events_of(StepRetried, active.journal):
+        marks, records = attempt.marks(active, console)
+        if attempt.has_lab(active, console) or marks.is_done(step):
+            return
+        attempt.keep(active, records)
+        attempt.note(active, StepRetried(step.id, ready=False, seal=""))
     if active.lab_is_up:
         run_command(["down", "--yes"])
     for line in active.exercise.setup_commands(step):
         run_command(split_command(line, {})[1:])
     attempt.note(active, StepRetried(step.id, ready=True, seal=""))
+
+
+def is_abandoned(active: Attempt) -> bool:
+    """Return whether this is a level whose lab the student has removed."""
+    setups = events_of(StepRetried, active.journal)
+    was_set_up = bool(active.exercise.puzzle and setups and setups[-1].ready)
+    return was_set_up and not active.lab_is_up
 
 
 def require_move(active: Attempt, args: Sequence[str], console: Console) -> None:

@@ -129,7 +129,7 @@ class Gradebook:
     def _add_row_remarks(self, row: Row) -> None:
         for exercise, files in row.files.items():
             if len(files) > 1:
-                params = {"exercise": exercise, "count": len(files)}
+                params = {"exercise": public_name(exercise), "count": len(files)}
                 row.remarks.append(Text("book.several", params))
         damaged = {self._exercise_of(result) for result in row.damaged}
         excused = {
@@ -141,14 +141,14 @@ class Gradebook:
         if absent_ids := tuple(sorted(self.maxima.keys() - accounted_for)):
             # A damaged file that names no exercise may be any of these.
             key = "book.unscored" if "" in damaged else "book.missing"
-            row.remarks.append(Text(key, {"ids": absent_ids}))
+            row.remarks.append(Text(key, {"ids": tuple(map(public_name, absent_ids))}))
 
     def _remark_on_exported_grades(self, row: Row) -> None:
         for name, column in self.columns.items():
             cell = column.cell_of(row.student)
             if cell in _NO_GRADE.values():
                 continue
-            params = {"exercise": name, "cell": cell}
+            params = {"exercise": public_name(name), "cell": cell}
             score, exported = self.score(row, name), number_in(cell)
             if score is None:
                 row.remarks.append(Text("book.kept", params))

@@ -4,6 +4,7 @@ import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from labctl.classroom.exercises.names import public_name
 from labctl.classroom.grader.grading import Graded
 from labctl.classroom.lms.downloads import Skipped, uploader_of
 from labctl.classroom.lms.identify import RosterIndex
@@ -90,7 +91,10 @@ class CreditedFiles:
         self._teams[result.file] = {member.line for member in team.members}
         self.uncredited += team.problems
         if result.marks and is_stray:
-            params |= {"main": self._only_exercise, "most": f"{result.max_score:g}"}
+            params |= {
+                "main": public_name(self._only_exercise),
+                "most": f"{result.max_score:g}",
+            }
             self.strays.append(Text("book.stray.warning", params))
         for member in team.members:
             row = self._rows[member.line]
@@ -154,7 +158,7 @@ def file_params(result: Graded) -> dict[str, object]:
     """Return the parameters of messages about a file."""
     return {
         "file": result.file,
-        "exercise": result.exercise,
+        "exercise": public_name(result.exercise),
         "signed": result.student,
         "score": f"{result.score:g}",
         "why": result.why,

@@ -143,7 +143,7 @@ def _show_page(talk: Talk, page: Page, position: Position, console: Console) -> 
             for line in lines[page.part * LINES_MAX :][:LINES_MAX]:
                 console.narrate(line)
         case _:
-            print_text(console, step.explain, talk.variables)
+            print_text(console, step.explanation(talk.variables), talk.variables)
             for check in step.checks:
                 if check.rule:
                     rule = check.rule.render(console.lang, talk.variables)

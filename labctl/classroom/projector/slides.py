@@ -136,7 +136,7 @@ def _step_slides(talk: Talk, step: Step) -> Iterator[Slide]:
     yield from reveal_slides
     check_rules = [check.rule for check in step.checks if check.rule]
     rules = "".join(f"<p>{_exercise_html(talk, rule)}</p>" for rule in check_rules)
-    body = f"{picture}<p>{_exercise_html(talk, step.explain)}</p>"
+    body = f"{picture}<p>{_exercise_html(talk, step.explanation(talk.variables))}</p>"
     yield Slide("text", body, catalog_html("slides.note.explain") + rules)
 
 

@@ -42,7 +42,7 @@ from labctl.classroom.scoring.verdicts import (
     judge,
 )
 from labctl.events.cluster_state import ClusterState
-from labctl.events.lab_events import LabOpened, VerbGiven
+from labctl.events.lab_events import LabOpened, VerbGiven, is_outside
 from labctl.i18n.text import Text
 from node.events import Record
 
@@ -203,6 +203,10 @@ def split(exercise: Exercise, records: Sequence[Record]) -> dict[str, Window]:
         counts = is_journal_record(record) or not (is_exhibit or record.id in foreign)
         if record.at_ms >= began_ms and counts and belongs_to_step(record, name):
             step_records.append(record)
+        is_blackout = is_outside(event) and not cluster.alive()
+        if is_blackout and not events_of(PredictionLocked, step_records):
+            # The machine was probably shut down, which must not forfeit a prediction.
+            step_records = [item for item in step_records if not is_outside(item.event)]
         if isinstance(event, StepDone) and event.step == name:
             windows[name] = _build_window(step_records, cluster, lab_records)
             name = ""

@@ -3,10 +3,14 @@
 import operator
 import re
 from collections.abc import Iterable, Iterator, Mapping
+from contextlib import suppress
 from typing import Any
 
-from labctl.classroom.exercises.exercise import Variables, fill, placeholders_in
+from labctl.classroom.exercises.exercise import Step, Variables, fill, placeholders_in
+from labctl.events.lab_events import NodeEnded
 from node.events import Record
+
+Pattern = Mapping[str, Any]
 
 _COMPARISONS = {
     ">=": operator.ge,
@@ -37,6 +41,36 @@ def matching(
             yield record
 
 
+def patterns_of(steps: Iterable[Step], variables: Variables) -> list[Pattern]:
+    """Return the patterns of checks and captures; None stands for any value."""
+    patterns: list[Pattern] = []
+    pending: list[Any] = []
+    for step in steps:
+        pending += [check.form for check in step.checks]
+        pending += [{item.take: None, **item.pattern} for item in step.captures]
+    while pending:
+        item = pending.pop()
+        if isinstance(item, list):
+            pending += item
+        elif isinstance(item, Mapping) and "event" in item:
+            pattern = dict.fromkeys(item)
+            for name, value in item.items():
+                with suppress(UnresolvedVariable):
+                    pattern[name] = resolved(value, variables)
+            patterns.append(pattern)
+        elif isinstance(item, Mapping):
+            pending += item.values()
+    return patterns
+
+
+def could_match(pattern: Pattern, **values: Any) -> bool:
+    """Return whether one of `patterns_of` allows these values of an event's fields."""
+    return all(
+        pattern.get(name) is None or value_matches(pattern[name], value)
+        for name, value in values.items()
+    )
+
+
 def resolved(value: Any, variables: Variables) -> Any:
     """Return the value with its placeholders replaced by variables."""
     if isinstance(value, list):
@@ -54,6 +88,9 @@ def field(record: Record, name: str) -> Any:
 
     `votes.count` is how many there are in `votes`.
     """
+    event = record.event
+    if name == "how" and isinstance(event, NodeEnded) and event.outside == "gone":
+        return "killed"  # by `kill -9`, which leaves no other trace
     if name.endswith(".count"):
         return len(getattr(record.event, name.removesuffix(".count")))
     return getattr(record.event, name, record.node if name == "node" else None)

@@ -1,16 +1,11 @@
 """Finds the part of a step's recording that is the scenario which the step asks about.
 
-The changes that the student has made to the lab, from `up` on, are compared with those
-of the reference solution. The scenario ends at the first change that is neither planned
-nor harmless, and later events count for nothing: they earn no points, and cost none.
-
-Harmless are reads, writes that fail or go to other paths, commands that change nothing,
-and a detour that is undone without an election, such as killing the wrong follower and
-starting it again.
+The changes to the lab, from `up` on, are compared with those of the reference solution.
+Events after a departure earn no points, and cost none. The advice to a student who is
+stuck comes from the same comparison.
 """
 
-from collections import deque
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from typing import NamedTuple
 
 from labctl.classroom.exercises.exercise import (
@@ -20,45 +15,29 @@ from labctl.classroom.exercises.exercise import (
     split_commands,
 )
 from labctl.classroom.journal import is_journal_record
-from labctl.classroom.scoring.changes import (
-    BACKGROUND,
-    CLIENT_FAULT,
-    READ,
-    WRITE,
-    Change,
-    PlannedChange,
-    RecordedChange,
-    plan,
-    recorded_changes,
-)
-from labctl.clients.grammar import parse_command
-from labctl.events.cluster_state import ClusterState
-from labctl.events.lab_events import LabOpened, reporter_of
-from node.events import Record
-
-_REQUESTS = (READ, WRITE, BACKGROUND)
-_UNDOABLE = (
-    *("stop", "start", "restart", "pause", "resume", "add", "remove"),
-    *("cut", "hold", "delay", "heal", CLIENT_FAULT),
-)
-_REPEATABLE = ("wipe", "expire", "disconnect")  # a second time changes nothing more
-
-
-class SplitChange(NamedTuple):
-    """A planned change that was made in pieces, one of which caused an election."""
-
-    planned: PlannedChange
-    piece: RecordedChange
+from labctl.classroom.scoring.changes import RecordedChange, recorded_changes
+from labctl.classroom.scoring.comparison import Comparison
+from labctl.classroom.scoring.matching import patterns_of
+from labctl.classroom.scoring.plan import Task, plan
+from labctl.events.lab_events import LabOpened, subject_of
+from node.events import ElectionDecided, LeaderEstablished, Record
 
 
 class Scenario(NamedTuple):
     """How far a student has followed a step's scenario."""
 
     records: Sequence[Record]  # those of the step that count
-    departure: RecordedChange | None = None  # the change that ended it
-    is_complete: bool = True  # every planned change was made
-    can_return: bool = False  # starting the servers just stopped undoes the departure
-    split: SplitChange | None = None  # it cannot be completed any more
+    comparison: Comparison | None = None  # None if any commands will do
+
+    @property
+    def departure(self) -> RecordedChange | None:
+        """The change that ended the scenario."""
+        return self.comparison.departure if self.comparison else None
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether every planned change was made."""
+        return not (self.comparison and self.comparison.required)
 
 
 def follow(
@@ -69,46 +48,55 @@ def follow(
     lab_records: Sequence[Record],
 ) -> Scenario:
     """Compare a step's records, and its lab's from the beginning, with the solution."""
-    plans = _plans(exercise, step, variables)
-    if plans is None:
+    tasks = _tasks(exercise, step, variables)
+    if tasks is None:
         return Scenario(step_records)
-    setup, own = plans
-    comparison = _Comparison([*setup, *own], recorded_changes(lab_records))
-    comparison.run()
-    departure = comparison.departure
-    ignored = _detour_ids(comparison.detours, lab_records)
-    if departure:
-        ignored |= {record.id for record in lab_records[departure.start :]}
-    setup_changes = [
-        made for position, made in comparison.made if position < len(setup)
-    ]
-    if setup_changes and lab_records[setup_changes[-1].start] in step_records:
-        # The student has repeated the earlier steps by hand during this one.
-        ignored |= {record.id for record in lab_records[: setup_changes[-1].end]}
+    patterns = patterns_of(exercise.steps, variables)
+    comparison = Comparison(tasks, patterns, captures=bool(step.captures))
+    start = step_start(step_records, lab_records)
+    comparison.run(recorded_changes(lab_records), start)
+    ignored = {record.id for record in _ignored(comparison, lab_records, start)}
     records = [
         record
         for record in _of_last_lab(step_records)
         if record.id not in ignored or is_journal_record(record)
     ]
-    return Scenario(
-        records,
-        departure,
-        comparison.is_complete,
-        comparison.can_return,
-        comparison.split_change(),
-    )
+    return Scenario(records, comparison)
 
 
-def _plans(
-    exercise: Exercise, step: Step, variables: Variables
-) -> tuple[list[PlannedChange], list[PlannedChange]] | None:
-    """Return the changes before the step and in it; None if any commands will do."""
+def compare_with_listed_commands(
+    step: Step,
+    variables: Variables,
+    step_records: Sequence[Record],
+    lab_records: Sequence[Record],
+) -> Comparison:
+    """Tick off the commands that a step suggests, passing over all other changes."""
+    tasks = plan(split_commands(step.do, variables), is_own=True)
+    comparison = Comparison(tasks, patterns_of([step], variables), captures=False)
+    records = step_records if step.starts_lab else lab_records
+    start = step_start(step_records, records)
+    for made in recorded_changes(records):
+        if made.start >= start:
+            comparison.run([made], start)
+            comparison.departure = None
+        comparison.cluster = made.after
+    return comparison
+
+
+def step_start(step_records: Sequence[Record], lab_records: Sequence[Record]) -> int:
+    """Return the index among a lab's records at which those of a step begin."""
+    ids = {record.id for record in step_records}
+    indices = (index for index, record in enumerate(lab_records) if record.id in ids)
+    return next(indices, len(lab_records))
+
+
+def _tasks(exercise: Exercise, step: Step, variables: Variables) -> list[Task] | None:
+    """Return the tasks before the step and in it; None if any commands will do."""
     if not step.has_scenario:
         return None
-    earlier_steps = exercise.steps[: exercise.steps.index(step)]
     setup_lines: list[str] = []
     is_known = False
-    for earlier in earlier_steps:
+    for earlier in exercise.steps[: exercise.steps.index(step)]:
         if earlier.starts_lab:
             setup_lines, is_known = [], True
         if earlier.needs_lab:
@@ -118,20 +106,13 @@ def _plans(
         setup_lines = []
     elif not is_known:  # the student may have reached this step in any way
         return None
-    setup = plan(split_commands(setup_lines, variables))
-    own = plan(split_commands(step.solution, variables))
-    if setup is None or own is None:
-        return None
-    setup, own = _without_down(setup), _without_down(own)
-    names = [planned.invocation.name for planned in (*setup, *own)]
+    tasks = plan(split_commands(setup_lines, variables), is_own=False)
+    tasks += plan(split_commands(step.solution, variables), is_own=True)
+    names = [task.name for task in tasks if not task.is_passive]
     has_one_lab = names[:1] == ["up"] and not {"up", "down"} & set(names[1:])
-    return (setup, own) if has_one_lab else None
-
-
-def _without_down(planned: list[PlannedChange]) -> list[PlannedChange]:
-    """Drop the `down` that makes room for a step's lab."""
-    starts_with_down = bool(planned) and planned[0].invocation.name == "down"
-    return planned[1:] if starts_with_down else planned
+    if not has_one_lab or not all(task.is_modelled for task in tasks):
+        return None
+    return [task for task in tasks if task.is_own or not task.is_passive]
 
 
 def _of_last_lab(records: Sequence[Record]) -> Sequence[Record]:
@@ -139,150 +120,34 @@ def _of_last_lab(records: Sequence[Record]) -> Sequence[Record]:
     return records[starts[-1] :] if starts else records
 
 
-def _detour_ids(
-    detours: Sequence[RecordedChange], lab_records: Sequence[Record]
-) -> set[str]:
-    """Return the events in which a detour's servers left and came back."""
-    return {
-        record.id
-        for detour in detours
-        for record in lab_records[detour.start : detour.end]
-        if {reporter_of(record), getattr(record.event, "sid", None)}
-        & detour.change.targets
-    }
+def _ignored(
+    comparison: Comparison, records: Sequence[Record], start: int
+) -> Iterator[Record]:
+    """Yield a lab's records that do not belong to the scenario."""
+    if comparison.departure:
+        yield from records[comparison.departure.start :]
+    for detour in comparison.detours:  # its servers' leaving and coming back
+        for record in records[detour.start : detour.end]:
+            sids = {subject_of(record), getattr(record.event, "sid", None)}
+            if sids & detour.change.targets and not detour.change.path:
+                yield record
+    for batch in comparison.batches:
+        yield from _interim_elections(batch, records)
+    setup = [made for task in comparison.tasks if not task.is_own for made in task.made]
+    if setup and setup[-1].start >= start:
+        # The student has repeated the earlier steps by hand during this one.
+        yield from records[: setup[-1].end]
 
 
-def _condition(cluster: ClusterState) -> object:
-    """Return what a detour must restore."""
-    servers = {(peer.sid, peer.up, peer.paused) for peer in cluster.peers.values()}
-    faults = {(fault.kind, fault.links) for fault in cluster.faults.values()}
-    return servers, faults, cluster.epoch, cluster.voters
-
-
-class _Comparison:
-    """Walks through the recorded changes, ticking off the planned ones."""
-
-    def __init__(
-        self, planned: Sequence[PlannedChange], recorded: Sequence[RecordedChange]
-    ) -> None:
-        self.planned = planned
-        self.recorded = deque(recorded)
-        self.paths = {parse_command(p.request).path for p in planned if p.request}
-        self.position = 0  # in `planned`
-        self.rest: Change | None = None  # of a change that is being made in pieces
-        self.made: list[tuple[int, RecordedChange]] = []  # with their positions
-        self.detours: list[RecordedChange] = []
-        self.departure: RecordedChange | None = None
-        self.can_return = False
-        self.is_complete = False
-
-    def run(self) -> None:
-        """Compare until the recording ends or leaves the scenario."""
-        cluster = None
-        while self.recorded and self.departure is None:
-            recorded = self.recorded.popleft()
-            cluster = recorded.after
-            if not (self._tick_off(recorded) or self._is_harmless(recorded)):
-                self.departure = recorded
-                cluster = recorded.before
-        self.is_complete = cluster is not None and all(
-            _is_optional(planned.resolve(cluster))
-            for planned in self.planned[self.position :]
-        )
-
-    def split_change(self) -> SplitChange | None:
-        """Return the unfinished change whose last piece caused an election, if any."""
-        if not self.rest or self.planned[self.position].is_rolling:
-            return None
-        piece = self.made[-1][1]
-        if piece.after.epoch == piece.before.epoch:
-            return None
-        return SplitChange(self.planned[self.position], piece)
-
-    def _tick_off(self, recorded: RecordedChange) -> bool:
-        """Return whether this is the next planned change, or a piece of it."""
-        change = recorded.change
-        for position in range(self.position, len(self.planned)):
-            expected = self.rest or self.planned[position].resolve(recorded.before)
-            if expected and self._fits(recorded, expected, self.planned[position]):
-                left = expected.targets - change.targets
-                self.rest = expected._replace(targets=left) if left else None
-                self.position = position if left else position + 1
-                self.made.append((position, recorded))
-                return True
-            if not _is_optional(expected):
-                break
-        return False
-
-    def _fits(
-        self, recorded: RecordedChange, expected: Change, planned: PlannedChange
-    ) -> bool:
-        if self._is_spelled_out_restart(recorded, expected):
-            self.recorded.popleft()
-            return True
-        change = recorded.change
-        if change._replace(targets=expected.targets) != expected:
-            return False
-        if expected.targets and not (
-            change.targets and change.targets <= expected.targets
-        ):
-            return False
-        if planned.is_rolling:
-            return len(change.targets) == 1
-        # An election between two pieces makes it another scenario.
-        return not self.rest or self.made[-1][1].before.epoch == recorded.before.epoch
-
-    def _is_spelled_out_restart(
-        self, recorded: RecordedChange, expected: Change
-    ) -> bool:
-        kind, targets, *_ = recorded.change
-        if (expected.kind, kind) != ("restart", "stop") or not self.recorded:
-            return False
-        is_started_next = self.recorded[0].change == Change("start", targets)
-        return is_started_next and len(targets) == 1 and targets <= expected.targets
-
-    def _is_harmless(self, recorded: RecordedChange) -> bool:
-        change = recorded.change
-        if change.kind in _REQUESTS:
-            # Between two pieces, even a read's session would make the logs differ.
-            splits_change = self.rest and not self.planned[self.position].is_rolling
-            return not splits_change and not self._writes_own_path(change)
-        if change.kind in _REPEATABLE:
-            return bool(self.made) and self.made[-1][1].change == change
-        return self._skip_detour(recorded)
-
-    def _writes_own_path(self, change: Change) -> bool:
-        if (
-            change.kind == BACKGROUND
-            and self.made
-            and self.made[-1][1].change == change
-        ):
-            return not change.detail.startswith("create ")  # a second one is refused
-        return any(f"{change.path}/".startswith(f"{path}/") for path in self.paths)
-
-    def _skip_detour(self, first: RecordedChange) -> bool:
-        """Skip the changes that lead back to the state before `first`, if any do."""
-        goal = _condition(first.before)
-        detour = [first]
-        while True:
-            change = detour[-1].change
-            is_aside = change.kind in _REQUESTS and not self._writes_own_path(change)
-            if change.kind not in _UNDOABLE and not is_aside:
-                return False
-            if _condition(detour[-1].after) == goal:
-                self.detours += detour
-                return True
-            if not self.recorded:
-                has_no_election = detour[-1].after.epoch == first.before.epoch
-                kinds = {item.change.kind for item in detour} - {READ}
-                self.can_return = has_no_election and kinds == {"stop"}
-                return False
-            detour.append(self.recorded.popleft())
-
-
-def _is_optional(change: Change | None) -> bool:
-    """Return whether a scenario can go on without this change.
-
-    A write leaves no record if it is meant to fail. The checks say which must succeed.
-    """
-    return change is None or change.kind == WRITE
+def _interim_elections(
+    batch: Sequence[RecordedChange], records: Sequence[Record]
+) -> Iterator[Record]:
+    """Yield the elections of servers that led only until their turn came to stop."""
+    if any(made.change.kind == "start" for made in batch):  # a restart
+        return
+    for made in batch[1:]:
+        for record in records[batch[0].start : made.start]:
+            if isinstance(record.event, ElectionDecided | LeaderEstablished):
+                winner = getattr(record.event, "leader", record.node)
+                if winner in made.change.targets:
+                    yield record

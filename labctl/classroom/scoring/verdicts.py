@@ -19,7 +19,7 @@ from labctl.classroom.scoring.matching import (
     value_matches,
 )
 from labctl.events.cluster_state import ClusterState
-from labctl.events.lab_events import ClientDid, RecipeDone, VerbGiven
+from labctl.events.lab_events import ClientDid, RecipeDone, VerbGiven, is_outside
 from node.events import Record
 
 _ACTION_EVENTS = ClientDid | RecipeDone | LogRead | RunJudged | CodeChecked
@@ -55,9 +55,11 @@ def is_action(record: Record) -> bool:
     requires it.
     """
     event = record.event
-    return isinstance(event, _ACTION_EVENTS) or (
-        isinstance(event, VerbGiven) and event.verb != "down"
-    )
+    if isinstance(event, VerbGiven):
+        return event.verb != "down"
+    if is_outside(event):  # such as `docker kill`
+        return getattr(event, "outside", "") not in ("out-of-memory", "failed")
+    return isinstance(event, _ACTION_EVENTS)
 
 
 def judge(form: Form, state: StepState) -> Verdict:

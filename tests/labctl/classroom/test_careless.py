@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from labctl.classroom.attempts import obstacles
 from labctl.classroom.careless.search import can_search, search
 from labctl.classroom.exercises import library, template
 from labctl.classroom.exercises.folders import ids, versions
@@ -18,20 +19,15 @@ pytestmark = pytest.mark.slow
 def steps_in_use():
     """Yield every step of every case that a new attempt can get."""
     for name in ids():
-        paths = versions(library.path_of(name))
-        current = [library.find(name, personal=named) for named in (False, True)]
-        for base in {
-            item.version: item for item in current if can_search(item)
-        }.values():
-            for variant in ("", *(entry.id for entry in base.variants)):
-                path = paths[base.version]
-                steps = (
-                    library.find(str(path), variant).steps if variant else base.steps
-                )
-                for step, case in product(steps, range(base.cases or 1)):
-                    if not variant or step not in base.steps:
-                        label = f"{name}-v{base.version}-{step.id}-{case}"
-                        yield pytest.param(path, variant, case, step.id, id=label)
+        path = library.path_of(name)
+        if not can_search(base := load(path)):
+            continue
+        for variant in ("", *(entry.id for entry in base.variants)):
+            steps = load(path, variant).steps
+            for step, case in product(steps, sorted({*range(base.cases), base.case})):
+                if not variant or step not in base.steps:
+                    label = f"{name}-{step.id}-{case}"
+                    yield pytest.param(path, variant, case, step.id, id=label)
 
 
 def new_exercise(folder: Path, *replacements: tuple[str, str]) -> Path:
@@ -51,7 +47,7 @@ def findings(exercise, steps=None):
 
 
 def test_released_kill_leader_pays_for_a_lost_write_and_a_wrong_prediction():
-    found = findings(load(library.path_of("kill-leader")), steps=["equal"])
+    found = findings(load(versions(library.path_of("kill-leader"))[1]), steps=["equal"])
     assert found["failed-event", "equal/written"].commands[1].endswith("--lose request")
     assert found["wrong-answer", "equal/next"].params["true"] == "3"
 
@@ -93,6 +89,20 @@ def test_a_loosened_template_fails_lint(tmp_path, old, new, kind):
         assert sandbox.run(["ex", "lint", str(path), "--seeds", "1"]).code == 1
 
 
+def test_check_on_the_typed_command_fails_the_reasonable_student(tmp_path):
+    path = new_exercise(
+        tmp_path, ("event: NodeEnded, sid: 1", "event: VerbGiven, verb: kill")
+    )
+    (finding,) = (f for f in findings(load(path)).values() if f.kind == "reasonable")
+    assert "labctl stop 1" in finding.commands
+
+
+def test_advice_that_does_not_finish_the_step_is_found(tmp_path, monkeypatch):
+    monkeypatch.setattr(obstacles, "_undo", lambda *_: [["labctl", "status"]])
+    found = findings(load(new_exercise(tmp_path)))
+    assert [kind for kind, _ in found] == ["wrong-advice"]
+
+
 def test_template_has_no_findings_and_reports_its_progress(tmp_path):
     reports = []
     exercise = load(new_exercise(tmp_path))
@@ -105,9 +115,9 @@ def test_template_has_no_findings_and_reports_its_progress(tmp_path):
 
 @pytest.mark.full(
     but=[
-        "kill-leader-v4-*-0",
-        "first-quorum-v4-*-0",
-        "no-majority-v4-*-0",
+        "kill-leader-*-0",
+        "first-quorum-*-0",
+        "no-majority-*-0",
         "ambiguous-write-*",
     ]
 )

@@ -43,13 +43,13 @@ def test_exercise_variant_depends_only_on_the_student_name_or_seed():
         return exercise.version, exercise.case
 
     with Sandbox() as sandbox:
-        assert start_exercise(sandbox, "first-quorum") == (3, 0)
+        assert start_exercise(sandbox, "first-quorum") == (4, 4)
         sandbox.run("ex predict 2")
         sandbox.run(f"ex submit --student ada -o {sandbox.home}")
-        assert start_exercise(sandbox, "kill-leader") == (3, 0)
+        assert start_exercise(sandbox, "kill-leader") == (4, 0)
         own_case = own_exercise("observers", "ada").case
         assert start_exercise(sandbox, "no-majority --student ada")[0] == 4
-        assert start_exercise(sandbox, "observers") == (4, own_case)
+        assert start_exercise(sandbox, "observers") == (5, own_case)
         assert (
             len(
                 {
@@ -85,12 +85,12 @@ def test_name_given_after_work_selects_the_cases_of_later_exercises():
             with sandbox.entered():
                 exercise = attempt.current().exercise
             assert (exercise.version, exercise.case) == (
-                4,
+                library.find(name).version,
                 own_exercise(name, "ada").case,
             )
             sandbox.run("ex start first-quorum")
             with sandbox.entered():
-                assert attempt.current().exercise.version == 3  # its work is kept
+                assert not attempt.current().origin.personal  # its work is kept
 
 
 def test_released_exercise_definitions_are_unchanged():
@@ -99,7 +99,7 @@ def test_released_exercise_definitions_are_unchanged():
     paths = [
         path for path in sorted(library.files()) if path.stem not in unreleased_ids
     ]
-    exercises = [load(path) for path in paths]
+    exercises = [load(versions(path)[1]) for path in paths]
     scoring_rules = [
         [
             item.correct_only,

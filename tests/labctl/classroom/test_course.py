@@ -58,11 +58,15 @@ def test_eight_chapters_each_start_an_exercise() -> None:
 
 
 def test_next_exercise_follows_the_chapters_and_then_offers_the_rest():
-    exercises = [library.find(str(path)) for path in library.files()]
+    code_files = library.code_files()
+    exercises = [library.find(str(path)) for path in library.files() + code_files]
     order = []
     while exercise := next_exercise(exercises, (), set(order)):
         order.append(exercise.id)
-    assert sorted(map(public_name, order)) == sorted(EXERCISES)
+    assert sorted(map(public_name, order)) == sorted(
+        [*EXERCISES, *(path.stem for path in code_files)]
+    )
+    assert set(CHAPTER_OF.values()) == set(range(1, 12))
     for name, number in CHAPTER_OF.items():
         page = min(COURSE_DIR.glob(f"{number:02}-*.md")).read_text(encoding="utf-8")
         assert public_name(name) in page.partition("## Exercise")[2]

@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 
 from labctl.classroom.exercises import library
+from labctl.classroom.exercises.folders import versions
 from labctl.classroom.lint import lint
 from labctl.i18n.text import LANGUAGES, text
 
@@ -27,7 +28,8 @@ def test_bundled_exercise_is_translated_and_explains_wrong_answers(path):
         *(misconception.text for misconception in exercise.misconceptions),
     ]
     for step in exercise.steps:
-        texts += [step.say, step.explain, *(hint.text for hint in step.hints)]
+        texts += [step.say, *(hint.text for hint in step.hints)]
+        texts += [step.explanation({"bug": bug}) for bug in step.simulated or [""]]
         texts += [item for check in step.checks for item in (check.say, check.rule)]
         for question in step.questions:
             texts.append(question.ask)
@@ -58,7 +60,7 @@ def test_bundled_exercise_is_translated_and_explains_wrong_answers(path):
 def test_lint_finds_a_planted_mistake_in_an_exercise(
     tmp_path: Path, old: str, new: str, key: str
 ) -> None:
-    source = library.path_of("kill-leader").read_text(encoding="utf-8")
+    source = versions(library.path_of("kill-leader"))[1].read_text(encoding="utf-8")
     assert old in source
     path = tmp_path / "kill-leader.yaml"
     path.write_text(source.replace(old, new, 1), encoding="utf-8")
@@ -82,3 +84,11 @@ def test_lint_warns_about_answers_that_no_check_proves(
     remarks = list(lint(library.path_of(name), 1, real=False))
     assert {remark.what.key for remark in remarks} == warnings
     assert all(remark.warning for remark in remarks)
+
+
+@pytest.mark.slow
+def test_one_fault_is_reported_once_for_all_cases_and_seeds(tmp_path: Path) -> None:
+    source = library.path_of("kill-leader").read_text(encoding="utf-8")
+    path = tmp_path / "kill-leader.yaml"
+    path.write_text(source.replace("kill leader", "kill 9"), encoding="utf-8")
+    assert [problem.what.key for problem in lint(path, 2)] == ["lint.cannot"]

@@ -4,8 +4,11 @@ import shlex
 
 import pytest
 
-from labctl.classroom.attempts.progress import actions_of, progress
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
+from labctl.classroom.exercises import library
+from labctl.classroom.scoring.plan import plan
+from labctl.classroom.scoring.scenario import compare_with_listed_commands
+from labctl.classroom.scoring.states import NO_LAB
 from labctl.events.lab_events import VerbGiven
 from labctl.execution.recorded import invocation_of
 
@@ -31,36 +34,25 @@ def test_each_command_fulfils_itself_and_nothing_else():
         lab.perform("labctl up")
         for spelling in SPELLINGS:
             line = f"labctl {spelling}"
-            command = shlex.split(line)
             known_ids = {record.id for record in lab.records}
             lab.perform(line)
             records = [record for record in lab.records if record.id not in known_ids]
-            assert progress([command], []).remaining == [command], line
-            assert progress([command], records) == ((), []), line
-            other = ["labctl", "stop", "3"]
-            assert progress([other], records).remaining == [other], line
+            assert pending(line, [], lab.records), line
+            assert not pending(line, records, lab.records), line
+            assert pending("labctl stop 2", records, lab.records), line
 
 
-@pytest.mark.parametrize(
-    ("spelling", "nodes"),
-    [
-        ("pause --for 8s 2", (2,)),
-        ("kill 1-3", (1, 2, 3)),
-        ("kill n3,1", (1, 3)),
-        ("clock 2 +30s", (2,)),
-        ("kill 1 leader", ()),
-    ],
-)
-def test_action_has_the_nodes_that_are_given_as_numbers(spelling, nodes):
-    (action,) = actions_of(["labctl", *spelling.split()])
-    assert action.nodes == nodes
+def pending(line, records, lab_records):
+    step = library.find("kill-leader").steps[0]._replace(do=(line,))
+    return compare_with_listed_commands(step, {}, records, lab_records).pending
 
 
 @pytest.mark.parametrize(
     "line", ["sed kill 1", "labctl", "labctl kill --help", "labctl do 'get a'"]
 )
-def test_line_that_does_nothing_has_no_action(line):
-    assert actions_of(shlex.split(line)) == []
+def test_line_that_does_nothing_asks_for_no_change(line):
+    tasks = plan([shlex.split(line)], is_own=True)
+    assert [change for task in tasks for change in task.changes(NO_LAB)] == []
 
 
 def test_recorded_options_are_read_as_they_were_given():

@@ -6,6 +6,7 @@ import pytest
 
 from labctl.classroom.attempts.scripted_lab import ScriptedLab
 from labctl.classroom.exercises import library
+from labctl.classroom.exercises.folders import versions
 from labctl.classroom.exercises.load import load
 from labctl.classroom.journal import StepBegan
 from labctl.classroom.scoring.marking import mark
@@ -70,7 +71,9 @@ def test_clumsy_student_earns_everything(play, script):
 )
 def test_only_the_released_version_pays_a_cheat(play, script, prediction, undeserved):
     records = play(script)
-    assert undeserved in earned(load(library.path_of(NAME)), records, prediction)
+    assert undeserved in earned(
+        load(versions(library.path_of(NAME))[1]), records, prediction
+    )
     assert undeserved not in earned(library.find(NAME), records, prediction)
 
 
@@ -118,12 +121,12 @@ def test_a_typo_is_passed_over_and_a_departure_is_announced(student):
     assert student.type(write).endswith(f"next     {kill}\n")
     warning = student.type("kill leader 5").splitlines()[-2]
     assert 'with "kill leader 5" you left the scenario' in warning
-    assert warning.endswith("labctl ex retry")
+    assert "labctl ex retry" in warning
     assert "down, but needed at this point: n5\n" in student.type("ex check")
 
 
 @pytest.mark.slow
-def test_retry_recovers_from_an_earlier_step_and_from_a_split_kill(student):
+def test_retry_recovers_from_an_earlier_step(student):
     lines = commands(student.type(f"ex start {NAME} --student Alice"))
     assert "left the scenario" not in student.type("ex predict 5", *lines, lines[-1])
     start, *_ = commands(student.type("ex next"))
@@ -131,13 +134,6 @@ def test_retry_recovers_from_an_earlier_step_and_from_a_split_kill(student):
     assert '"kill leader" in step 1 you left' in student.type(start)
     assert '"kill leader" in step 1 you left' in student.type("ex check")
     assert "第 1 步的“kill leader”" in student.type("ex check --lang zh")
-
-    student.type("ex retry --yes")
-    assert 'with "kill 5" you left' in student.type(start, "kill 5")
-    assert (
-        "one command must kill all of these, because one at a time lets an election "
-        "happen in between: labctl kill 4,5\n"
-    ) in student.type("kill 4", "ex check")
 
     lines = commands(student.type("ex retry --yes"))
     assert "left the scenario" not in student.type(*lines)

@@ -47,6 +47,7 @@ SLOW_CASES = {
     "ex submit --partner Bo -o w.sub.gz": START,
     "ex start kill-leader": UP,
     "ex retry --yes": UP,
+    "ex leave": ("ex start first-quorum",),
     "ex reveal --yes": ("ex start read-the-log",),
     "ex present first-quorum -o slides.html": (),
     "grade w.sub.gz -o out.csv": SUBMITTED,
