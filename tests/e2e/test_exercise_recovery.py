@@ -7,6 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from labctl.classroom.journal import read_records
+from node.events import encode
 from tests.labctl.classroom.students import Student, commands
 
 pytestmark = [pytest.mark.e2e, pytest.mark.slow]
@@ -53,3 +55,12 @@ def test_exercise_tolerates_a_slow_student_and_a_removed_lab(student):
     assert student.causes == []
     student.type("labctl ex next", "labctl down --yes")
     assert "labctl ex submit" in student.finish_step()
+
+
+def test_setting_the_clock_back_costs_no_points(cli, student):
+    student.type("labctl ex start first-quorum", "labctl ex predict 2")
+    journal = cli.home / "classroom" / "first-quorum" / "lab.jsonl"
+    records = read_records(journal.read_text("utf-8").splitlines())
+    ahead = [record._replace(at_ms=record.at_ms + 3_600_000) for record in records]
+    journal.write_text("".join(f"{encode(record)}\n" for record in ahead), "utf-8")
+    assert "points   5 of 10" in student.type("labctl up", "labctl ex check")

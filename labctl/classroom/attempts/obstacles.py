@@ -136,12 +136,16 @@ class _Diagnosis:
             if is_early and not is_preparation:
                 yield Text("blocked.early")
         for task in comparison.skipped:
-            if task.request and any(
-                pattern["event"] == "ClientDid"
-                and could_match(pattern, path=task.request.path)
-                for pattern in self.unmet
-            ):
+            if task.request and self._is_needed(task.request.path):
                 yield self._other_values(task, comparison.asides) or _skipped(task)
+
+    def _is_needed(self, path: str) -> bool:
+        """Return whether an unmet check is about this znode, or one below it."""
+        requests = [item for item in self.unmet if item["event"] == "ClientDid"]
+        return any(
+            could_match(item, path=path) or str(item["path"]).startswith(f"{path}/")
+            for item in requests
+        )
 
     def _departed(self, departure: RecordedChange, flaw: Text | None) -> Obstacle:
         cause = flaw or self._departure_cause(departure)

@@ -227,7 +227,8 @@ class Comparison:
         goes_on = made.given.verb and self._queue and self._queue[0].given is made.given
         if not batch or not self._captures or goes_on or not self.required:
             return
-        task, *later = self.required
+        task = self.required[0]
+        later = [other for other in self.pending if not other.is_passive]
         has_elected = made.after.epoch != batch[0].before.epoch
         has_written = getattr(made.record.event, "client", "call") != "call"
         if task.name in ("kill", "stop"):
