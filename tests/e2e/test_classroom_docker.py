@@ -25,7 +25,7 @@ def test_an_exercise_is_solved_in_containers(cli: Cli, name: str) -> None:
 @pytest.mark.parametrize("verb", ["kill", "stop"])
 def test_plain_docker_earns_the_marks_also_in_a_rerun(cli: Cli, verb: str) -> None:
     def docker(action: str, *sids: int) -> None:
-        names = [f"quorumlab-{cli.lab}-{sid}" for sid in sids]
+        names = [f"quorumlab-{cli.environment['LABCTL_LAB']}-{sid}" for sid in sids]
         subprocess.run(["docker", action, *names], check=True, capture_output=True)
 
     cli.runtime = "docker"

@@ -107,11 +107,7 @@ class _Diagnosis:
         if flaw:
             return Obstacle(flaw)
         if not self.todo:
-            fault = _unfired_fault(self.window.records)
-            params = fault._asdict() if fault else {}
-            return Obstacle(
-                Text("blocked.unfired" if fault else "blocked.outcome", params)
-            )
+            return Obstacle(Text("blocked.outcome"))
         if typo := self._other_values(self.todo[0], self.comparison.asides):
             return Obstacle(typo, self.remaining, is_on_track=True)
         return _on_track(self.remaining)
@@ -129,6 +125,9 @@ class _Diagnosis:
                 yield Text("blocked.size", sizes)
         if task := comparison.split:
             yield Text("blocked.split", {"command": join_command(task.command)})
+        fault = _unfired_fault(window.records)
+        if fault and all(task.is_passive for task in self.todo):
+            yield Text("blocked.unfired", fault._asdict())
         start = step_start(window.records, window.lab_records)
         for task in comparison.tasks:
             is_preparation = task.name in ("start", "heal") and comparison.required

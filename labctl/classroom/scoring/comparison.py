@@ -12,6 +12,7 @@ from collections import deque
 from collections.abc import Sequence
 from itertools import takewhile
 
+from labctl.classroom.exercises.exercise import Step, Variables
 from labctl.classroom.scoring.changes import (
     BACKGROUND,
     CLIENT_FAULT,
@@ -22,7 +23,7 @@ from labctl.classroom.scoring.changes import (
     Change,
     RecordedChange,
 )
-from labctl.classroom.scoring.matching import Pattern, could_match
+from labctl.classroom.scoring.matching import could_match, patterns_of
 from labctl.classroom.scoring.plan import Task
 from labctl.classroom.scoring.states import NO_LAB
 from labctl.events.cluster_state import ClusterState
@@ -41,9 +42,13 @@ class Comparison:
     """The progress of a student through a plan."""
 
     def __init__(
-        self, tasks: Sequence[Task], patterns: Sequence[Pattern], *, captures: bool
+        self,
+        tasks: Sequence[Task],
+        step: Step,
+        steps: Sequence[Step],
+        variables: Variables,
     ) -> None:
-        """`patterns` are the exercise's; with `captures`, the run gives an answer."""
+        """`steps` are those whose checks may depend on what happens in `step`."""
         self.tasks = tasks
         self.pending = list(tasks)
         self.skipped: list[Task] = []  # writes that were left out
@@ -54,8 +59,9 @@ class Comparison:
         self.can_undo = False  # the departure began a detour that is still under way
         self.split: Task | None = None  # its pieces have another effect than the whole
         self.cluster = NO_LAB  # where the comparison ended
-        self._requests = [item for item in patterns if item["event"] == "ClientDid"]
-        self._captures = captures
+        self._patterns = patterns_of(steps, variables)
+        self._own_patterns = patterns_of([step], variables)
+        self._captures = bool(step.captures)  # the run gives an answer
         self._queue: deque[RecordedChange] = deque()
         self._overtaken: set[Task] = set()
         self._due_leader: int | None = None  # after the open batch of starts
@@ -115,13 +121,17 @@ class Comparison:
             if is_next and task.is_write:
                 is_expected = any(
                     "result" in pattern and could_match(pattern, result=result)
-                    for pattern in self._requests
+                    for pattern in (
+                        self._own_patterns if task.is_own else self._patterns
+                    )
                 )
                 task.has_failed = is_expected or result == "NODE_EXISTS"
                 return
             # No event marks the end of a wait, so a later read may be too early.
-            is_write = task.is_write and task.is_own
-            if task.name == "wait" or is_write or task in self.required:
+            waits = task.name == "wait" or (
+                task.request and task.request.kind == "sync"
+            )
+            if waits or (task.is_write and task.is_own) or task in self.required:
                 break
         self.asides.append(made)
 
@@ -171,7 +181,7 @@ class Comparison:
             return False  # it has asked only one server
         is_data_checked = any(
             "value" in pattern and could_match(pattern, path=change.path)
-            for pattern in self._requests
+            for pattern in self._patterns
         )
         has_data = change.data == planned.data or not is_data_checked
         has_server = not planned.targets or change.targets <= planned.targets
@@ -189,10 +199,14 @@ class Comparison:
                 self.pending.remove(earlier)
                 if earlier.is_write and not earlier.has_failed:
                     self.skipped.append(earlier)
-        task.made.append(made)
         self.batches[-1].append(made)
-        if task.request or not task.open_changes(made.after):
-            self.pending.remove(task)
+        # A task that has overtaken this one may have the same server among its own.
+        for begun in [other for other in self.pending if other is task or other.made]:
+            planned = begun.open_changes(made.before)
+            if any(self._fits(made, begun, change) for change in planned):
+                begun.made.append(made)
+                if begun.request or not begun.open_changes(made.after):
+                    self.pending.remove(begun)
         if not any(other.made or other in self._overtaken for other in self.pending):
             self.batches.append([])
         return True
@@ -216,6 +230,7 @@ class Comparison:
             task is starts[0]
             and set(task.changes(made.before)[0].sids) <= set(made.given.nodes)
             and task.has("together") == ("--together" in made.given.words)
+            and len(batch) == len(task.made)
             and all(item.given is made.given for item in batch)
         )
         has_elected = made.after.epoch > made.before.epoch

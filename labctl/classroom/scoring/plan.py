@@ -98,9 +98,6 @@ class Task:
                 made.change for made in self.made if made.change.kind == change.kind
             ]
             targets = change.targets.difference(*(item.targets for item in done))
-            if self.name == "wipe" and change.kind == "stop":
-                targets = frozenset(s for s in change.sids if cluster.peers[s].up)
-                done = [change]
             heals_all = change.kind == "heal" and self.has("everything")
             if targets or not done or (heals_all and changes.has_faults(cluster)):
                 left.append(change._replace(targets=targets))

@@ -17,7 +17,6 @@ from labctl.classroom.exercises.exercise import (
 from labctl.classroom.journal import is_journal_record
 from labctl.classroom.scoring.changes import RecordedChange, recorded_changes
 from labctl.classroom.scoring.comparison import Comparison
-from labctl.classroom.scoring.matching import patterns_of
 from labctl.classroom.scoring.plan import Task, plan
 from labctl.events.lab_events import LabOpened, subject_of
 from node.events import ElectionDecided, LeaderEstablished, Record
@@ -51,8 +50,7 @@ def follow(
     tasks = _tasks(exercise, step, variables)
     if tasks is None:
         return Scenario(step_records)
-    patterns = patterns_of(exercise.steps, variables)
-    comparison = Comparison(tasks, patterns, captures=bool(step.captures))
+    comparison = Comparison(tasks, step, exercise.steps, variables)
     start = step_start(step_records, lab_records)
     comparison.run(recorded_changes(lab_records), start)
     ignored = {record.id for record in _ignored(comparison, lab_records, start)}
@@ -72,7 +70,7 @@ def compare_with_listed_commands(
 ) -> Comparison:
     """Tick off the commands that a step suggests, passing over all other changes."""
     tasks = plan(split_commands(step.do, variables), is_own=True)
-    comparison = Comparison(tasks, patterns_of([step], variables), captures=False)
+    comparison = Comparison(tasks, step._replace(captures=()), [step], variables)
     records = step_records if step.starts_lab else lab_records
     start = step_start(step_records, records)
     for made in recorded_changes(records):

@@ -19,7 +19,7 @@ CREATE = 'do "create -s {path}/n- 1"'
         ),
         (
             [CREATE, CREATE, "cut clients --lose reply", CREATE, CREATE],
-            "an extra command changed the outcome",
+            "out of order: labctl cut clients --lose reply",
         ),
     ],
 )

@@ -145,7 +145,8 @@ def test_each_submission_gets_the_expected_score(graded: list[Graded]) -> None:
         for number, misconception in enumerate(library.find(name).misconceptions):
             if "{" not in misconception.answer:
                 marks = find_graded(graded, name, f"wrong{number}")
-                assert marks.percent == pytest.approx(misconception.scores, abs=0.06)
+                lost = [line.id for line in marks.lines if line.score < line.max_score]
+                assert lost == [f"{misconception.step}/{misconception.question}"]
                 assert misconception.text in [line.reply for line in marks.lines]
     alternative_result = find_graded(graded, "kill-leader", "road")
     assert alternative_result.percent == 100, [

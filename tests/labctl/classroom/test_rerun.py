@@ -85,8 +85,7 @@ def test_forged_events_without_commands_do_not_score(tmp_path: Path) -> None:
         return record
 
     records = [forge_record(r) for r in solved(EXERCISE_ID, STUDENT)]
-    newest = hand_in(tmp_path, EXERCISE_ID, STUDENT, records)
-    assert grade(newest, Console("en")).percent < 100, "it has left the scenario"
+    assert grade_with_rerun(tmp_path, records).percent < 100
     result = grade_with_rerun(tmp_path, records, version=1)
     assert grade(tmp_path / result.file, Console("en")).percent == 100, "as recorded"
     assert outcomes(result)["equal/killed"] == ("passed", "failed")

@@ -61,6 +61,19 @@ def test_gradebook_column_may_have_either_title(tmp_path, title):
 
 def test_check_hides_its_labels_until_the_predictions_are_made(sandbox):
     sandbox.run("ex start even-numbers")
-    assert "first failure" not in sandbox.run("ex check").out
+    assert "stepped down" not in sandbox.run("ex check").out
     sandbox.run("ex predict 1")
-    assert "first failure" in sandbox.run("ex check").out
+    assert "stepped down" in sandbox.run("ex check").out
+
+
+def test_gradebook_remarks_use_the_public_name(sandbox, tmp_path):
+    roster = tmp_path / "roster.csv"
+    roster.write_text("name,id\nAda Lee,1\nBo Kim,2\n")
+    file = str(tmp_path / "work.sub.gz")
+    sandbox.run(["ex", "start", "two-increments", "--student", "Ada Lee"])
+    sandbox.run(["ex", "submit", "-o", file])
+    book = sandbox.run(["grade", file, "--roster", str(roster), "-f", "csv"]).out
+    _, unfinished, missing = book.splitlines()
+    for row in (unfinished, missing):
+        assert "two-increments" in row
+        assert "lost-update" not in row
