@@ -6,7 +6,7 @@ from typing import NamedTuple
 
 from labctl.classroom.exercises.exercise import Step, split_commands
 from labctl.classroom.journal import StepBegan, events_of
-from labctl.classroom.scoring.changes import Change, RecordedChange
+from labctl.classroom.scoring.changes import CLIENT_FAULT, Change, RecordedChange
 from labctl.classroom.scoring.comparison import Comparison
 from labctl.classroom.scoring.marking import Marks, Window
 from labctl.classroom.scoring.matching import Pattern, could_match, field, patterns_of
@@ -129,6 +129,11 @@ class _Diagnosis:
         if fault and all(task.is_passive for task in self.todo):
             yield Text("blocked.unfired", fault._asdict())
         start = step_start(window.records, window.lab_records)
+        # Where a lost message is the subject, another one cannot be made up for.
+        if any(task.is_own and task.has_failed for task in comparison.tasks):
+            for made in comparison.detours:
+                if made.change.kind == CLIENT_FAULT and made.start >= start:
+                    yield Text("blocked.extra", {"command": made.command})
         for task in comparison.tasks:
             is_preparation = task.name in ("start", "heal") and comparison.required
             is_early = task.is_own and task.made and task.made[0].start < start
@@ -168,7 +173,7 @@ class _Diagnosis:
                 return _skipped(tasks[0] if task in tasks else task)
         if change.kind == "stop" and not self.window.cluster.peers[change.sids[0]].up:
             return Text("blocked.down", {"nodes": tuple(change.sids)})
-        if not tasks:
+        if not tasks or departure.record not in self.window.records:
             return Text("blocked.extra", {"command": departure.command})
         return self._other_values(tasks[0], [departure]) or _means(tasks[0], departure)
 
@@ -221,6 +226,9 @@ def _needs_other_means(
     if task.name == "add":  # each command is a reconfiguration of its own
         is_checked = any(pattern["event"] == "ConfigProposed" for pattern in unmet)
         return is_checked and [made.change] != task.changes(made.before)
+    is_named = any(pattern.get("verb") == task.name for pattern in unmet)
+    if is_named and not task.request and made.given.verb != task.name:
+        return True
     event = made.record.event
     name = _MEANS_FIELDS.get(type(event).__name__)
     if name is None or task.is_passive or task.name == made.given.verb != "do":

@@ -38,7 +38,7 @@ steps:
         rule:
           en: "A follower's death costs one vote; two of three are still a majority."
           zh: "follower 宕机只少一票；三台中的两台仍是多数派。"
-        eventually: {event: VerbGiven, verb: kill, nodes: [1]}
+        eventually: {event: NodeEnded, sid: 1}
       - id: written
         needs: [killed]
         points: 2

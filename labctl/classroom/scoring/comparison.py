@@ -120,7 +120,8 @@ class Comparison:
                 return
             if is_next and task.is_write:
                 is_expected = any(
-                    "result" in pattern and could_match(pattern, result=result)
+                    "result" in pattern
+                    and could_match(pattern, result=result, path=made.change.path)
                     for pattern in (
                         self._own_patterns if task.is_own else self._patterns
                     )

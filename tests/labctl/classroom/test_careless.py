@@ -89,9 +89,10 @@ def test_a_loosened_template_fails_lint(tmp_path, old, new, kind):
         assert sandbox.run(["ex", "lint", str(path), "--seeds", "1"]).code == 1
 
 
-def test_check_on_the_typed_command_fails_the_reasonable_student(tmp_path):
+def test_check_that_forbids_a_clean_stop_fails_the_reasonable_student(tmp_path):
     path = new_exercise(
-        tmp_path, ("event: NodeEnded, sid: 1", "event: VerbGiven, verb: kill")
+        tmp_path,
+        ("eventually: {event: NodeEnded, sid: 1}", "never: {event: NodeStopped}"),
     )
     (finding,) = (f for f in findings(load(path)).values() if f.kind == "reasonable")
     assert "labctl stop 1" in finding.commands

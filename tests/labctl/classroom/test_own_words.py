@@ -100,10 +100,11 @@ def test_wrong_means_is_named_at_once(box, script, needed):
     assert commands(box.run("ex check").out) == ["labctl ex retry --yes"]
 
 
-def test_check_can_insist_on_a_kill(box, tmp_path):
+@pytest.mark.parametrize("pattern", ["NodeEnded, how: killed", "VerbGiven, verb: kill"])
+def test_check_can_insist_on_a_kill(box, tmp_path, pattern):
     source = library.path_of("kill-leader").read_text(encoding="utf-8")
     path = tmp_path / "kill-leader.yaml"
-    path.write_text(source.replace('"{before}"}', '"{before}", how: killed}'), "utf-8")
+    path.write_text(source.replace('NodeEnded, sid: "{before}"', pattern), "utf-8")
     output = play(box, f"{path.as_posix()}; up; {WRITE}; stop 2")[-1]
     assert '"stop 2" is not what this step asks about' in output
 
