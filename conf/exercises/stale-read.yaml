@@ -1,4 +1,4 @@
-apiVersion: labctl/v1
+apiVersion: labctl/v3
 kind: Exercise
 id: stale-read
 title: {en: "A COMMIT is held back", zh: "被扣住的 COMMIT"}
@@ -56,6 +56,7 @@ steps:
           - {event: FaultSet, kind: hold}
           - {event: ClientDid, op: set, path: "{path}", value: "{new}"}
       - id: stale
+        unordered: true
         needs: [agreed]
         points: 2
         say: {en: "n1 still showed {old}", zh: "n1 仍显示 {old}"}
@@ -88,10 +89,10 @@ steps:
   - id: released
     say:
       en: |
-        Release the held messages and ask n1 again. If n1 has dropped out in the
-        meantime, it rejoins first.
+        Release the held messages, send n1 a `sync`, and ask it again. If n1 has dropped
+        out in the meantime, it rejoins first.
       zh: |
-        放行被扣住的消息，再从 n1 读一次。如果 n1 已经掉线，它会先重新加入。
+        放行被扣住的消息，向 n1 发送 `sync`，再从它读一次。如果 n1 已经掉线，它会先重新加入。
     predict:
       - id: now
         type: number

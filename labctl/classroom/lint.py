@@ -17,8 +17,8 @@ from labctl.classroom.careless.runs import SEED
 from labctl.classroom.careless.search import Finding, can_search, search
 from labctl.classroom.exercises import library
 from labctl.classroom.exercises.exercise import Exercise, placeholders_in
-from labctl.classroom.exercises.folders import version_of, versions
-from labctl.classroom.exercises.load import load
+from labctl.classroom.exercises.folders import current_versions, version_of
+from labctl.classroom.exercises.load import load, load_cases
 from labctl.classroom.exercises.validation import validate_file
 from labctl.classroom.journal import StepBegan
 from labctl.classroom.levels.lint import level_problems, search_level
@@ -85,9 +85,9 @@ def _problems(path: Path, runs: _Runs, *, real: bool) -> Iterator[Problem]:
     base = load(path)
     for text in _unknown_terms(base):
         yield Problem(base.name, text)
+    seen = set()
     for variant in _variants(base):
-        seen_warnings = set()
-        for case, exercise in enumerate(_cases(path, variant)):
+        for case, exercise in enumerate(load_cases(path, variant)):
             simulated = [
                 text
                 for key in sorted(runs)
@@ -96,18 +96,19 @@ def _problems(path: Path, runs: _Runs, *, real: bool) -> Iterator[Problem]:
             ]
             for text in _solution_problems(exercise, simulated, real=real):
                 problem = Problem(exercise.name, text, case + 1 if base.cases else 0)
-                if not problem.warning or text.key not in seen_warnings or not case:
+                if _fault_of(text) not in seen:
+                    seen.add(_fault_of(text))
                     yield problem
-                seen_warnings.add(text.key)
+
+
+def _fault_of(problem: Text) -> str:
+    """Return what a problem has in common with its repeats in other seeds and cases."""
+    names = ("name", "names", "failed", "step", "what")
+    return repr([problem.key, *map(problem.params.get, names)])
 
 
 def _variants(base: Exercise) -> list[str]:
     return ["", *(entry.id for entry in base.variants)]
-
-
-def _cases(path: Path, variant: str) -> list[Exercise]:
-    first = load(path, variant)
-    return [first, *(load(path, variant, case) for case in range(1, first.cases))]
 
 
 def _simulate(seeds_by_path: Mapping[Path, int], progress: Progress) -> _Runs:
@@ -116,7 +117,7 @@ def _simulate(seeds_by_path: Mapping[Path, int], progress: Progress) -> _Runs:
     groups: dict[tuple[int, int], dict[_RunKey, Exercise]] = defaultdict(dict)
     for path, seeds in seeds_by_path.items():
         for variant in _variants(load(path)):
-            for case, exercise in enumerate(_cases(path, variant)):
+            for case, exercise in enumerate(load_cases(path, variant)):
                 if _is_scripted(exercise) and exercise.can_be_simulated:
                     for seed in range(1, seeds + 1):
                         key = _RunKey(path, variant, case, seed)
@@ -242,6 +243,7 @@ def scores(exercise: Exercise, records: Sequence[Record], seed: int) -> Iterator
     if best.percent < 100:
         lost = ", ".join(line.id for line in best.marks if line.score < line.max_score)
         yield Text("lint.solution", _score_params(best, seed) | {"failed": lost})
+        return  # every misconception's score would be off as well
     step_starts = [record for record in records if isinstance(record.event, StepBegan)]
     no_action_marks = mark(exercise, step_starts, seed)
     if no_action_marks.score > 0:
@@ -271,7 +273,7 @@ def lint_all(
     base_files = [library.path_of(name) for name in names] or library.files()
     passed = []
     for base in base_files:
-        paths = list(versions(base).values())
+        paths = list(current_versions(base).values())
         for path in paths:
             _validate(path, console)
         *older, newest = paths
@@ -297,7 +299,8 @@ def _report(
     path: Path, runs: _Runs, console: Console, *, real: bool, search_seeds: int = 0
 ) -> bool:
     """Print one version's problems; with `search_seeds`, also search for more."""
-    folder = f"{path.absolute().parent.name}/" if version_of(path) > 1 else ""
+    parent = path.absolute().parent.name
+    folder = f"{parent}/" if parent == f"v{version_of(path)}" else ""
     name = folder + path.stem
     console.print(Text("lint.scoring", {"name": name, "rule": load(path).scoring_rule}))
     passed = True
@@ -338,11 +341,10 @@ def _report_search(path: Path, runs: _Runs, folder: str, console: Console) -> bo
         return False
     has_findings = False
     for variant in _variants(base):
-        cases = _cases(path, variant)
+        cases = load_cases(path, variant)
         name = folder + cases[0].name
-        own_steps = [
-            step.id for step in cases[0].steps if not variant or step not in base.steps
-        ]
+        shared_steps = load(path, "", 0).steps if variant else ()
+        own_steps = [step.id for step in cases[0].steps if step not in shared_steps]
         performances = [
             run.performance
             for key, run in sorted(runs.items())
