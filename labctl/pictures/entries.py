@@ -92,8 +92,8 @@ class Entries:
             messages.append(self._message_to_json(number, arrow))
         extra_fields = {
             "receipts": self.client.receipts,
-            "majorities": self.captions.majorities,
-            "marks": self.captions.marks,
+            "majorities": self.captions.elections.majorities,
+            "marks": self.captions.elections.marks,
             "removed": self.captions.removed,
             "alarm": self.alarms.shown and _alarm_to_json(self.alarms.shown),
         }

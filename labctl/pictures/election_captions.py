@@ -1,0 +1,190 @@
+"""Captions for timeouts and elections; each is given once for the whole ensemble."""
+
+from typing import Any
+
+from labctl.events import lab_events
+from labctl.events.ballots import reason_for
+from labctl.events.cluster_state import ClusterState, NodeState
+from labctl.events.settled import leader_of
+from labctl.events.states import LEADING, LOOKING, OBSERVING
+from labctl.pictures.frames import current_vote
+from labctl.pictures.stuck_captions import reachable_voters, stuck_caption
+from labctl.pictures.write_captions import Caption, caption
+from labctl.pictures.writes import Writes
+from node import events
+from node.events import Record
+
+_RULE_BY_REASON = {"higher id": "id", "newer zxid": "zxid", "newer epoch": "epoch"}
+_FAULT_EVENTS = (
+    events.NodeStarted,
+    lab_events.NodeEnded,
+    lab_events.NodePaused,
+    lab_events.NodeResumed,
+    lab_events.FaultSet,
+    lab_events.FaultHealed,
+)
+_POST_ELECTION_EVENTS = (events.LeaderEstablished, events.SyncPlanned)
+
+
+class ElectionCaptions:
+    """Follows the elections of a run. A shallow copy of it is independent."""
+
+    def __init__(self, state: ClusterState) -> None:
+        self.state = state
+        self.reported: frozenset[object] = frozenset()  # since the last disturbance
+        self.starting = False  # whether that disturbance was a server's start
+        # What the picture adds to explain the last election:
+        self.majorities: dict[str, Any] | None = None
+        self.marks: dict[int, int] = {}  # session records, by server
+
+    def update(
+        self, record: Record, state: ClusterState, writes: Writes
+    ) -> Caption | None:
+        """Return the caption of this record, which led to `state`, if it has one."""
+        self.state = state
+        event = record.event
+        if isinstance(event, _FAULT_EVENTS):
+            self.reported = frozenset()
+            self.starting = isinstance(event, events.NodeStarted)
+        if isinstance(event, (*_FAULT_EVENTS, *_POST_ELECTION_EVENTS)):
+            self.majorities = None
+            self.marks = {}
+        return (
+            self._timeout_caption(record.node, event)
+            or self._stuck_caption(record.node, event)
+            or self._election_caption(record.node, event, writes)
+        )
+
+    def _timeout_caption(self, sid: int, event: object) -> Caption | None:
+        """Caption the first follower, and the first leader, whose timer runs out."""
+        match event:
+            case events.LeaderLost(why="silent", leader=peer):
+                name = "leader-silent"
+            case events.LearnerLost(why="silent", sid=peer):
+                name = "follower-silent"
+            case _:
+                return None
+        if not self._is_first_report(name):
+            return None
+        return caption(name, node=sid, peer=peer)._replace(silence=(sid, peer))
+
+    def _stuck_caption(self, sid: int, event: object) -> Caption | None:
+        """Say once why servers stay out, although they try again and again."""
+        result = stuck_caption(self.state, sid, event)
+        if result and self._is_first_report(result.what.key):
+            return result
+        return None
+
+    def _election_caption(
+        self, sid: int, event: object, writes: Writes
+    ) -> Caption | None:
+        if len(self.state.peers) == 1:
+            return None
+        match event:
+            case events.ElectionStarted() if self.state.peers[sid].voter:
+                return self._looking_caption(sid)
+            case events.VoteChanged():
+                return self._vote_change_caption(sid, event, writes)
+            case events.ElectionDecided(state=state) if state == LEADING:
+                self.reported = frozenset()
+                return _elected_caption(self.state, sid, event)
+            case events.StateChanged(new=state) if state == LEADING:
+                return self._quorum_overlap_caption(sid, writes)
+            case events.ElectionDecided(how="join", leader=leader):
+                if event.state == OBSERVING:
+                    return caption("observes", node=sid, leader=leader)
+                if "caption.older-epoch" in self.reported:
+                    return None  # it will refuse this leader again
+                return caption("joined", node=sid, leader=leader)
+            case _:
+                return None
+
+    def _vote_change_caption(
+        self, sid: int, event: events.VoteChanged, writes: Writes
+    ) -> Caption | None:
+        state = self.state
+        old, new = event.old_leader, event.new_leader
+        rule = _RULE_BY_REASON.get(reason_for(event))
+        side = reachable_voters(state, sid)
+        # A minority's votes matter only while servers are starting to join it.
+        is_relevant = {sid, new} <= {*side} and (state.agree(side) or self.starting)
+        if not (is_relevant and rule and new != old):
+            return None
+        # A server whose earlier change was shown must not seem to keep that vote.
+        if not self._is_first_report(new) and ("voter", sid) not in self.reported:
+            return None
+        self.reported |= {("voter", sid)}
+        if rule == "zxid" and old in state.peers:
+            known_writes = writes.known_to(new, state)
+            if writes.by_zxid and known_writes == writes.known_to(old, state):
+                rule = "sessions"
+                self.marks = {
+                    voter: writes.count_session_records(voter, state) for voter in side
+                }
+        epochs = {"new_epoch": event.new_epoch, "old_epoch": event.old_epoch}
+        return caption(f"vote.{rule}", node=sid, new=new, old=old, **epochs)
+
+    def _quorum_overlap_caption(self, leader: int, writes: Writes) -> Caption | None:
+        """Explain why the new leader has the last committed write that others lack."""
+        state = self.state
+        decision = state.peers[leader].ballots.decided
+        safe_writes = [write for write in writes.by_zxid.values() if write.safe]
+        if not decision or not safe_writes or state.groups:
+            return None
+        newest = max(safe_writes)
+        if newest not in writes.held_by(leader, state):
+            return None  # a wiped disk or a changed rule has lost it
+        savers = writes.holders(newest, state)
+        voters = tuple(sorted(decision.votes))
+        if {*voters} <= {*savers} or not (state.agree(savers) and state.agree(voters)):
+            return None
+        self.majorities = {"write": newest.label, "saved": savers, "voted": voters}
+        shared_sids = tuple(sid for sid in savers if sid in voters)
+        return caption("overlap", shared=shared_sids, **self.majorities)
+
+    def _looking_caption(self, sid: int) -> Caption | None:
+        """Caption an election's start, or a minority that cannot elect a leader."""
+        state = self.state
+        side = reachable_voters(state, sid)
+        looking_count = sum(state.peers[voter].state == LOOKING for voter in side)
+        needed_count = min(2, len(side)) if state.agree(side) else len(side)
+        if (
+            looking_count < needed_count
+            or leader_of(state, side)
+            or not self._is_first_report(side)
+        ):
+            return None
+        if state.agree(side):
+            if any(_votes_for_another(state.peers[voter]) for voter in side):
+                return caption("election.joined", node=sid)
+            return caption("election")
+        if any(state.agree(reachable_voters(state, voter)) for voter in side):
+            return None  # a neighbour may still collect a majority
+        if state.changed_rule:
+            return None  # a majority is not what these servers wait for
+        if state.groups:
+            return caption("minority.groups", nodes=side)
+        count = {"have": len(side), "voters": len(state.voters), "need": state.need}
+        return caption("minority", nodes=side, **count)
+
+    def _is_first_report(self, subject: object) -> bool:
+        first = subject not in self.reported
+        self.reported |= {subject}
+        return first
+
+
+def _votes_for_another(peer: NodeState) -> bool:
+    vote = current_vote(peer)
+    return peer.state == LOOKING and vote is not None and vote.leader != peer.sid
+
+
+def _elected_caption(
+    state: ClusterState, sid: int, event: events.ElectionDecided
+) -> Caption:
+    """Caption a new leader, and name the votes that have outlived their servers."""
+    counts = {"node": sid, "have": len(event.votes), "voters": event.voters}
+    if state.groups:
+        return caption("elected.groups", **counts)
+    down = {peer.sid for peer in state.peers.values() if not peer.up}
+    gone = tuple(sorted(down.intersection(event.votes)))
+    return caption("elected", "outlived" if gone else "", nodes=gone, **counts)
