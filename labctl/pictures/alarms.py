@@ -34,9 +34,12 @@ class Alarms:
     def __init__(self) -> None:
         self.shown: Alarm | None = None
         self.raised: Alarm | None = None  # by the last record
-        self.broken: Alarm | None = None  # stays until a new write is acknowledged
+        self.broken: Alarm | None = None  # stays while true, until a write is saved
         self.stale: Alarm | None = None  # stays until the next command
-        self.committed: dict[int, Write] = {}
+        self.committed: dict[tuple[int, str], Write] = {}  # by zxid and label
+        self.saved: list[Write] = []  # their clients were told so
+        self.lost: list[Write] = []  # committed, and the newest leader lacks them
+        self.returned: list[Write] = []  # lost until the last record
         self.acknowledged: dict[str, tuple[Write, float]] = {}  # by path: what, when
         self.leaders: dict[int, int] = {}  # by epoch
         self.wiped: set[int] = set()  # and not caught up since
@@ -47,6 +50,7 @@ class Alarms:
     ) -> None:
         """Apply one record; `state` and `writes` already include it."""
         self.raised = None
+        self.returned = []
         sid = record.node
         match record.event:
             case VerbGiven():
@@ -56,7 +60,7 @@ class Alarms:
             case events.UpToDate():
                 self.wiped.discard(sid)
             case events.TxnsCommitted(first=first, last=last):
-                self._remember(writes.between(first, last))
+                self._remember(writes.between(sid, first, last))
             case events.ElectionDecided(state=role, votes=voters) if role == LEADING:
                 self.disks_at_election = {
                     voter: writes.held_by(voter, state)
@@ -75,9 +79,23 @@ class Alarms:
                     self.raised = rivals
             case _:
                 pass
+        if self.broken and not _still_holds(self.broken, state, writes):
+            self.broken = None
         self.shown = self.broken or self.stale or _rival_leaders(state)
 
-    def has_reported(self, event: object) -> bool:
+    def caption_beside_banner(
+        self, record: events.Record, usual: Caption | None
+    ) -> Caption | None:
+        """Return the last record's caption, which must not repeat the banner."""
+        if self.returned:
+            return caption("returned", write=self.returned[-1].label, node=record.node)
+        if self.raised and self.raised != self.shown:
+            return self.raised.caption
+        if self.raised and isinstance(record.event, GuaranteeBroken):
+            return None
+        return None if self._has_reported(record.event) else usual
+
+    def _has_reported(self, event: object) -> bool:
         """Whether the event is a verdict on a loss that the picture shows already."""
         if not isinstance(event, GuaranteeBroken) or not event.kind.startswith("lost"):
             return False
@@ -85,9 +103,9 @@ class Alarms:
         return any(write.path == event.path for write in lost)
 
     def _remember(self, committed: list[Write]) -> None:
-        self.committed.update({write.zxid: write for write in committed})
-        for zxid in list(self.committed)[:-_REMEMBERED_MAX]:
-            del self.committed[zxid]
+        self.committed.update({(w.zxid, w.label): w for w in committed})
+        for key in list(self.committed)[:-_REMEMBERED_MAX]:
+            del self.committed[key]
 
     def _repeated_epoch(self, leader: int, epoch: int) -> Alarm | None:
         earlier = self.leaders.get(epoch, leader)
@@ -105,23 +123,25 @@ class Alarms:
         if decision is None or max(decision.zxid, 0) != peer.log.last:
             return None  # its log is not known, as on a Java server
         held = writes.held_by(leader, state)
+        tracked = [*writes.by_zxid.values(), *filter(None, writes.replaced.values())]
         lost = [
             write
             for write in self.committed.values()
-            if write.zxid in writes.by_zxid and not _is_among(write, held)
+            if write.is_among(tracked) and not write.is_among([*held, *self.lost])
         ]
-        for write in held:
-            writes.set_lost(write, lost=False)
-        for write in lost:
-            writes.set_lost(write, lost=True)
-            del self.committed[write.zxid]
+        self.returned = [write for write in self.lost if write.is_among(held)]
+        still_lost = [write for write in self.lost if not write.is_among(held)]
+        self.lost = [*still_lost, *lost][-_REMEMBERED_MAX:]
         self._remember(held)
+        if self.broken and any(w.is_among(self.returned) for w in self.broken.missing):
+            lost = [w for w in self.broken.missing if w.is_among(still_lost)] + lost
+            self.broken = None
         if not lost:
             return None
         voters = tuple(sorted(decision.votes)) or (leader,)
         why, nodes = self._cause_of_loss(lost[-1], voters, state)
         text = caption("lost", why, write=lost[-1].label, leader=leader, nodes=nodes)
-        if why == "alone":  # the first story, which has not defined "committed"
+        if lost[-1].is_among(self.saved):
             text = text._replace(what=Text("caption.lost.saved", text.what.params))
         return Alarm("lost", text, voters, tuple(lost))
 
@@ -132,7 +152,7 @@ class Alarms:
         if len(state.voters) == 1:
             return "alone", voters
         disks = self.disks_at_election
-        if holders := tuple(s for s in voters if _is_among(write, disks.get(s, []))):
+        if holders := tuple(s for s in voters if write.is_among(disks.get(s, []))):
             return "outvoted", holders
         if wiped := tuple(sid for sid in voters if sid in self.wiped):
             return "wiped", wiped
@@ -141,13 +161,14 @@ class Alarms:
     def _on_reply(self, reply: ClientDid, state: ClusterState, writes: Writes) -> None:
         if write := writes.by_zxid.get(acknowledged_zxid(reply)):
             self._remember([write])
+            self.saved = [*self.saved, write][-_REMEMBERED_MAX:]
             self.acknowledged[reply.path] = (write, reply.began_ms + reply.took_ms)
             for path in list(self.acknowledged)[:-_REMEMBERED_MAX]:
                 del self.acknowledged[path]
             self.broken = self.stale = None
         elif reply.op == "get" and reply.result.startswith("ok 0x"):
             label = label_of(f"{request_of(reply)} {reply.value}")
-            if diverged := _divergence(reply.node, label, writes):
+            if diverged := _divergence(reply.node, label, state, writes):
                 self.raised = self.broken = diverged
             elif stale := self._stale_read(reply, label, state, writes):
                 self.raised = self.stale = stale
@@ -162,7 +183,7 @@ class Alarms:
         if label == newest.label or reply.began_ms < acknowledged_ms:
             return None
         held = writes.held_by(reply.node, state)
-        is_lost = writes.by_zxid.get(newest.zxid, newest).lost
+        is_lost = newest.is_among(self.lost)
         if is_lost:
             is_stale = all(w.zxid < newest.zxid for w in held if w.path == reply.path)
         else:
@@ -171,22 +192,31 @@ class Alarms:
             return None
         why = "lost" if is_lost else ""
         text = caption("stale", why, node=reply.node, old=label, write=newest.label)
-        missing = () if _is_among(newest, held) else (newest,)
+        missing = () if newest.is_among(held) else (newest,)
         return Alarm("stale", text, (reply.node,), missing, is_late=not is_lost)
 
 
-def _is_among(write: Write, others: list[Write]) -> bool:
-    return any((w.zxid, w.label) == (write.zxid, write.label) for w in others)
-
-
-def _divergence(sid: int, label: str, writes: Writes) -> Alarm | None:
-    """Return an alarm if a server answered with a write whose zxid was used again."""
-    for (holder, zxid), write in writes.replaced.items():
-        other = writes.by_zxid.get(zxid)
-        if (holder, write.label) == (sid, label) and other and other.label != label:
+def _divergence(
+    sid: int, label: str, state: ClusterState, writes: Writes
+) -> Alarm | None:
+    """Return an alarm if a server answered with another write than its leader has."""
+    leader = state.leader()
+    if not writes.replaced or leader is None or sid not in state.peers:
+        return None
+    zxids = [w.zxid for w in writes.held_by(sid, state) if w.label == label]
+    for other in writes.held_by(leader.sid, state):
+        if other.zxid in zxids and other.label != label:
             text = caption("diverged", node=sid, old=label, write=other.label)
             return Alarm("diverged", text, (sid,), (other,))
     return None
+
+
+def _still_holds(alarm: Alarm, state: ClusterState, writes: Writes) -> bool:
+    """Return False once a diverged server no longer differs from a leader."""
+    if alarm.kind != "diverged":
+        return True
+    label = str(alarm.caption.what.params["old"])
+    return _divergence(alarm.nodes[0], label, state, writes) is not None
 
 
 def _rival_leaders(state: ClusterState) -> Alarm | None:

@@ -1,15 +1,17 @@
-"""Tracks the client shown in the picture: its requests, replies and messages.
+"""Tracks the clients shown in the picture: their requests, replies and messages.
 
-All of a lab's clients are drawn as one; a named client's requests show its name.
+They share one card. Each session is a client of its own, with the name that
+`do --client` gave it or else a number, because ZooKeeper orders reads per session.
 """
 
+from collections.abc import Sequence
 from typing import Any
 
-from labctl.events.lab_events import ClientDid
+from labctl.events.lab_events import ClientDid, VerbGiven
 from labctl.pictures.alarms import Alarm
 from labctl.pictures.requests import client_of, request_of
 from labctl.pictures.writes import WRITE_OPS, Write, acknowledged_zxid, label_of
-from node.events import Record
+from node.events import Record, SessionClosed, SessionOpened
 from node.zxid import epoch_of
 
 CLIENT = -1  # its id as the end of a message
@@ -19,47 +21,89 @@ Receipt = dict[str, Any]
 Message = dict[str, Any]
 
 
-class Client:
+class Clients:
     """Tracks each client request's status, such as waiting, ok, read or lost."""
 
     def __init__(self) -> None:
         self.receipts: list[Receipt] = []
         self.sent = 0  # messages; their numbers are negative, unlike the servers'
+        self.numbered = 0  # clients
+        self.servers: dict[int, int] = {}  # by open session, the newest last
+        self.names: dict[int, str] = {}  # by open session
+        self.awaited_name = ""  # of the client that the current command is for
+        # A real server may publish a proposal after the client has the reply.
+        self.unproposed_zxids: list[int] = []
 
     def update(
         self, number: int, record: Record, proposed: list[Write]
     ) -> list[Message]:
-        """Apply record `number`; return the messages that the client sent or got."""
+        """Apply record `number`; return the messages that clients sent or got."""
+        self._track_sessions(record)
         messages = []
-        # A real server may publish a proposal after the client has the reply.
-        ok_zxids = [
-            receipt["zxid"] for receipt in self.receipts if receipt["status"] == "ok"
-        ]
         for write in proposed:
-            if write.via_sid is not None and hex(write.zxid) not in ok_zxids:
+            if write.via_sid is not None and write.zxid not in self.unproposed_zxids:
                 messages += self._request(number, write, write.via_sid, record.node)
         if isinstance(record.event, ClientDid):
             messages += self._reply_messages(number, record.event)
         self.receipts = self.receipts[-_RECEIPTS_MAX:]
         return messages
 
-    def mark(self, alarm: Alarm) -> None:
-        """Mark the receipts that a new alarm contradicts."""
-        if alarm.kind in ("stale", "diverged"):
+    def mark(self, alarm: Alarm | None, returned: list[Write]) -> None:
+        """Mark the receipts that a new alarm contradicts; unmark returned writes."""
+        if returned:
+            self._set_lost(returned, lost=False)
+        if alarm and alarm.kind == "lost":
+            self._set_lost(alarm.missing, lost=True)
+        if alarm and alarm.kind in ("stale", "diverged"):
             *earlier, read = self.receipts
             self.receipts = [*earlier, read | {"status": alarm.kind}]
-        elif alarm.kind == "lost":
-            self.receipts = [
-                receipt | {"status": "lost"}
-                if any(_vouches_for(receipt, write) for write in alarm.missing)
-                else receipt
-                for receipt in self.receipts
-            ]
+
+    def _set_lost(self, writes: Sequence[Write], *, lost: bool) -> None:
+        self.receipts = list(self.receipts)  # the last scene holds the old list
+        for index, receipt in enumerate(self.receipts):
+            told = receipt.get("told", receipt["status"])
+            if any(_vouches_for(receipt, told, write) for write in writes):
+                status = "lost" if lost else told
+                self.receipts[index] = receipt | {"status": status, "told": told}
+
+    def _track_sessions(self, record: Record) -> None:
+        match record.event:
+            case VerbGiven(verb="do", words=("--client", name, _)):
+                self.awaited_name = name
+            case VerbGiven() | ClientDid():
+                self.awaited_name = ""
+            case SessionOpened(session=session, reattached=reattached):
+                self.servers[session] = record.node
+                if self.awaited_name and not reattached:
+                    self.names[session] = self.awaited_name
+            case SessionClosed(session=session):
+                self.servers.pop(session, None)
+                self.names.pop(session, None)
+            case _:
+                pass
+
+    def _name_of(self, session: int) -> str:
+        """Return the name of a session's client; an unknown one gets a new number."""
+        if session in self.names:
+            return self.names[session]
+        self.numbered += 1
+        if session in self.servers:
+            self.names[session] = str(self.numbered)
+        return str(self.numbered)
+
+    def _sender_of(self, event: ClientDid) -> str:
+        """Return who got a reply: `do` and `sh` use their server's newest session."""
+        sessions = [
+            session for session, sid in self.servers.items() if sid == event.node
+        ]
+        is_known = sessions and event.client in ("do", "sh")
+        return client_of(event) or self._name_of(sessions[-1] if is_known else 0)
 
     def _request(
         self, number: int, write: Write, via_sid: int, leader: int
     ) -> list[Message]:
-        receipt = _new_receipt(write.label, "waiting", write.zxid, write.path)
+        receipt = new_receipt(write.label, "waiting", write.zxid, write.path)
+        receipt |= {"client": self._name_of(write.session), "node": via_sid}
         self.receipts = [*self.receipts, receipt]
         hops = [(CLIENT, via_sid)]
         if via_sid != leader:
@@ -73,17 +117,18 @@ class Client:
         status = _reply_status(event)
         if event.op == "get" and status == "read":
             label = label_of(f"get {event.path} {event.value}")
-        receipt = _new_receipt(label, status, zxid, event.path)
         pending = self._pending_receipt(event, zxid)
         if pending:
-            receipt = pending | {"status": status}
+            client = client_of(event) or pending["client"]
+            receipt = pending | {"status": status, "client": client}
             self.receipts = [
                 receipt if old is pending else old for old in self.receipts
             ]
         else:
+            receipt = new_receipt(label, status, zxid, event.path)
+            receipt |= {"client": self._sender_of(event), "node": event.node}
             self.receipts = [*self.receipts, receipt]
-        if client := client_of(event):
-            receipt["label"] = f"{client}: {receipt['label']}"
+            self.unproposed_zxids = [*self.unproposed_zxids, zxid][-_RECEIPTS_MAX:]
         if status == "unknown":
             return []
         messages = []
@@ -105,7 +150,8 @@ class Client:
                 continue
             if zxid and receipt["zxid"] == hex(zxid):
                 return receipt
-            if not zxid and receipt["path"].startswith(event.path):
+            is_same_server = event.node in (receipt["node"], 0)  # 0: not recorded
+            if not zxid and is_same_server and receipt["path"].startswith(event.path):
                 return receipt
         return None
 
@@ -125,11 +171,11 @@ class Client:
         }
 
 
-def _vouches_for(receipt: Receipt, write: Write) -> bool:
+def _vouches_for(receipt: Receipt, told: str, write: Write) -> bool:
     """Return whether the client was told that this write is saved, or has read it."""
-    if receipt["status"] == "read":
-        return (receipt["path"], receipt["label"]) == (write.path, write.label)
-    return (receipt["status"], receipt["zxid"]) == ("ok", hex(write.zxid))
+    if (receipt["path"], receipt["label"]) != (write.path, write.label):
+        return False
+    return told == "read" or (told, receipt["zxid"]) == ("ok", hex(write.zxid))
 
 
 def _reply_status(event: ClientDid) -> str:
@@ -141,7 +187,8 @@ def _reply_status(event: ClientDid) -> str:
     return "missing" if is_missing else "error"
 
 
-def _new_receipt(label: str, status: str, zxid: int, path: str) -> Receipt:
+def new_receipt(label: str, status: str, zxid: int, path: str) -> Receipt:
+    """Return a receipt that does not name its client and its server yet."""
     return {
         "label": label,
         "status": status,

@@ -33,6 +33,7 @@ class ElectionCaptions:
         self.state = state
         self.reported: frozenset[object] = frozenset()  # since the last disturbance
         self.starting = False  # whether that disturbance was a server's start
+        self.has_voted = False  # whether a vote was captioned since then
         # What the picture adds to explain the last election:
         self.majorities: dict[str, Any] | None = None
         self.marks: dict[int, int] = {}  # session records, by server
@@ -45,6 +46,7 @@ class ElectionCaptions:
         event = record.event
         if isinstance(event, _FAULT_EVENTS):
             self.reported = frozenset()
+            self.has_voted = False
             self.starting = isinstance(event, events.NodeStarted)
         if isinstance(event, (*_FAULT_EVENTS, *_POST_ELECTION_EVENTS)):
             self.majorities = None
@@ -87,6 +89,7 @@ class ElectionCaptions:
                 return self._vote_change_caption(sid, event, writes)
             case events.ElectionDecided(state=state) if state == LEADING:
                 self.reported = frozenset()
+                self.has_voted = True
                 return _elected_caption(self.state, sid, event)
             case events.StateChanged(new=state) if state == LEADING:
                 return self._quorum_overlap_caption(sid, writes)
@@ -95,7 +98,8 @@ class ElectionCaptions:
                     return caption("observes", node=sid, leader=leader)
                 if "caption.older-epoch" in self.reported:
                     return None  # it will refuse this leader again
-                return caption("joined", node=sid, leader=leader)
+                why = "late" if self.has_voted else ""
+                return caption("joined", why, node=sid, leader=leader)
             case _:
                 return None
 
@@ -114,6 +118,7 @@ class ElectionCaptions:
         if not self._is_first_report(new) and ("voter", sid) not in self.reported:
             return None
         self.reported |= {("voter", sid)}
+        self.has_voted = True
         if rule == "zxid" and old in state.peers:
             known_writes = writes.known_to(new, state)
             if writes.by_zxid and known_writes == writes.known_to(old, state):
@@ -155,6 +160,7 @@ class ElectionCaptions:
         ):
             return None
         if state.agree(side):
+            self.has_voted = True
             if any(_votes_for_another(state.peers[voter]) for voter in side):
                 return caption("election.joined", node=sid)
             return caption("election")
@@ -181,10 +187,15 @@ def _votes_for_another(peer: NodeState) -> bool:
 def _elected_caption(
     state: ClusterState, sid: int, event: events.ElectionDecided
 ) -> Caption:
-    """Caption a new leader, and name the votes that have outlived their servers."""
+    """Caption a winner; name the voters that have gone down, or another winner."""
     counts = {"node": sid, "have": len(event.votes), "voters": event.voters}
     if state.groups:
         return caption("elected.groups", **counts)
     down = {peer.sid for peer in state.peers.values() if not peer.up}
     gone = tuple(sorted(down.intersection(event.votes)))
-    return caption("elected", "outlived" if gone else "", nodes=gone, **counts)
+    if gone:
+        return caption("elected", "outlived", nodes=gone, **counts)
+    for peer in state.alive():
+        if peer.sid != sid and peer.state == LEADING and not peer.serving:
+            return caption("elected", "rival", rival=peer.sid, **counts)
+    return caption("elected", **counts)

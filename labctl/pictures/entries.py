@@ -16,7 +16,7 @@ from labctl.i18n.text import LANGUAGES, Text, text
 from labctl.narration.narrator.narrate import narrate
 from labctl.pictures.alarms import Alarm, Alarms
 from labctl.pictures.captions import Captions
-from labctl.pictures.client import Client
+from labctl.pictures.client import Clients
 from labctl.pictures.frames import Frames
 from labctl.pictures.log_rows import LogRows
 from labctl.pictures.messages import Arrow, Messages
@@ -39,7 +39,7 @@ _ROUTINE_REASONS = {
     f"caption.{name}.why"
     for name in ("election", "election.joined", "vote.id", "elected", "epoch", "ready")
 }
-_COPIED_PARTS = ("causes", "captions", "frames", "rows", "writes", "client", "alarms")
+_COPIED_PARTS = ("causes", "captions", "frames", "rows", "writes", "clients", "alarms")
 
 Entry = dict[str, Any]
 
@@ -58,7 +58,7 @@ class Entries:
         self.messages = Messages()
         self.rows = LogRows()
         self.writes = Writes()
-        self.client = Client()
+        self.clients = Clients()
         self.alarms = Alarms()
 
     def fork(self) -> Self:
@@ -77,28 +77,28 @@ class Entries:
         if self.number == 1:
             self.began_ms = record.at_ms
         line = narrate(self.state, record)
-        self.state = advance(self.state, record)
-        self.writes.update(record, self.state)
+        before = self.state
+        self.state = advance(before, record)
+        self.writes.update(record, before, self.state)
         self.rows.update(self.state)
         caption = self.captions.update(record, line, self.state, self.writes)
-        messages = self.client.update(self.number, record, self.writes.proposed)
+        messages = self.clients.update(self.number, record, self.writes.proposed)
         self.alarms.update(record, self.state, self.writes)
-        if alarm := self.alarms.raised:
-            caption = alarm.caption
-            self.client.mark(alarm)
-        elif self.alarms.has_reported(record.event):
-            caption = None
+        self.clients.mark(self.alarms.raised, self.alarms.returned)
+        caption = self.alarms.caption_beside_banner(record, caption)
         for number, arrow in self.messages.update(self.number, record, self.state):
             messages.append(self._message_to_json(number, arrow))
         extra_fields = {
-            "receipts": self.client.receipts,
+            "receipts": self.clients.receipts,
             "majorities": self.captions.elections.majorities,
             "marks": self.captions.elections.marks,
             "removed": self.captions.removed,
             "alarm": self.alarms.shown and _alarm_to_json(self.alarms.shown),
         }
         optional_fields = {
-            "changes": self.frames.update(self.state, self.writes, extra_fields),
+            "changes": self.frames.update(
+                record, self.state, self.writes, extra_fields
+            ),
             "cause": self.causes.add(record),
             "line": line and _line_to_json(record, line),
             "caption": caption and _caption_to_json(record, caption),
@@ -130,7 +130,7 @@ class Entries:
     def _carried_writes(self, arrow: Arrow) -> list[dict[str, Any]]:
         """Return the writes that a protocol message carries or refers to."""
         if arrow.zxids:
-            return blocks(self.writes.between(*arrow.zxids))
+            return blocks(self.writes.between(arrow.source, *arrow.zxids))
         if arrow.target is None or arrow.target not in self.state.peers:
             return []
         match arrow.kind:

@@ -11,8 +11,9 @@ from labctl.events.ballots import Ballot
 from labctl.events.cluster_state import ClusterState, NodeState
 from labctl.events.lab_events import FaultSet
 from labctl.events.log_comparison import Spans, count, doomed, stored, subtract_spans
-from labctl.events.states import LOOKING
+from labctl.events.states import LEADING, LOOKING
 from labctl.pictures.writes import Writes
+from node.events import LeaderEstablished, Record
 from node.zxid import show
 
 Scene = dict[str, Any]
@@ -25,10 +26,15 @@ class Frames:
     def __init__(self) -> None:
         self.previous = ClusterState({})
         self.writes_version = 0
+        self.last_established: NodeState | None = None  # at its LeaderEstablished
         self.scene: Scene = {name: {} for name in SERVER_FIELDS}
 
-    def update(self, state: ClusterState, writes: Writes, extra_fields: Scene) -> Scene:
+    def update(
+        self, record: Record, state: ClusterState, writes: Writes, extra_fields: Scene
+    ) -> Scene:
         """Advance to a new state; return the scene diff, with `extra_fields`."""
+        if isinstance(record.event, LeaderEstablished):
+            self.last_established = state.peers.get(record.node)
         fields = _ensemble_fields(state) | extra_fields
         changes = {
             name: value
@@ -54,6 +60,7 @@ class Frames:
             before = previous.peers.get(sid)
             if peer is not before:
                 parts["servers"][sid] = _server_to_json(peer, state.agreed)
+                parts["servers"][sid]["established"] = self._is_established(peer)
                 parts["votes"][sid] = _votes_to_json(peer)
             log_changed = before is None or peer.log is not before.log or committed
             if log_changed:
@@ -62,6 +69,11 @@ class Frames:
             if log_changed or memory_changed or writes.version != self.writes_version:
                 parts["blocks"][sid] = writes.blocks_on(sid, state)
         return parts
+
+    def _is_established(self, peer: NodeState) -> bool:
+        """Whether a server leads an epoch; its phase says so one event too late."""
+        is_broadcasting = (peer.state, peer.phase) == (LEADING, "broadcast")
+        return is_broadcasting or peer is self.last_established
 
 
 def apply_changes(scene: Scene, changes: Scene) -> Scene:
@@ -123,7 +135,9 @@ def _server_to_json(peer: NodeState, agreed: Spans) -> dict[str, Any]:
 
 def shown_epoch(peer: NodeState) -> int:
     """Return the epoch on a server's card: the one on its disk, if that is known."""
-    return peer.current_epoch or peer.epoch
+    if peer.ballots.seen is None:  # its events are incomplete, as on a Java server
+        return peer.current_epoch or peer.epoch
+    return peer.current_epoch
 
 
 def current_vote(peer: NodeState) -> Ballot | None:

@@ -51,9 +51,9 @@ def write_caption(
             what = Text("caption.proposed.server-unknown", {"write": labels_text})
             return proposed._replace(what=what)
         case events.TxnsLogged(first=first, last=last):
-            return _logged_caption(sid, writes.between(first, last), state, writes)
+            return _logged_caption(sid, writes.between(sid, first, last), state, writes)
         case events.TxnsCommitted(first=first, last=last):
-            return _committed(sid, writes.between(first, last), state)
+            return _committed(sid, writes.between(sid, first, last), state)
         case lab_events.ClientDid():
             return _reply_caption(record.event, writes)
         case _:
@@ -69,15 +69,10 @@ def sync_caption(
         case events.PacketSent(type="DIFF" | "TRUNC" | "SNAP" as mode, to=learner):
             if learner in state.peers:
                 return _sync_sent_caption(mode, sid, learner, state, writes)
-        case events.SyncReceived():
-            kept = writes.held_by(sid, state)
-            dropped_writes = [
-                write for write in writes.held_by(sid, before) if write not in kept
-            ]
-            if dropped_writes:
-                why = "safe" if any(write.safe for write in dropped_writes) else ""
-                result = caption("dropped", why, node=sid, write=_named(dropped_writes))
-                return result._replace(why=None) if state.changed_rule else result
+        case events.SyncReceived() if writes.dropped:
+            why = "safe" if any(write.safe for write in writes.dropped) else ""
+            result = caption("dropped", why, node=sid, write=_named(writes.dropped))
+            return result._replace(why=None) if state.changed_rule else result
         case events.UpToDate() if sid in state.peers:
             if unlogged := writes.unlogged_on(sid, state):
                 return caption("unlogged", node=sid, write=_named(unlogged))

@@ -11,7 +11,13 @@ from typing import Any, NamedTuple
 
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import ClientDid
-from labctl.events.log_comparison import count, spans_contain, spans_up_to, stored
+from labctl.events.log_comparison import (
+    Spans,
+    count,
+    spans_contain,
+    spans_up_to,
+    stored,
+)
 from labctl.pictures.requests import request_of
 from node import events
 from node.zxid import epoch_of
@@ -34,7 +40,11 @@ class Write(NamedTuple):
     label: str  # "x=1"
     via_sid: int | None  # the server that its client talks to, if known
     safe: bool = False  # a majority has had it on disk
-    lost: bool = False  # it was committed, and the newest leader lacks it
+    session: int = 0  # of its client, if known
+
+    def is_among(self, others: "Iterable[Write]") -> bool:
+        """Return whether this write is one of these; a zxid may be used twice."""
+        return any((w.zxid, w.label) == (self.zxid, self.label) for w in others)
 
     def block(self) -> Block:
         """Return the write as JSON data for the page to draw."""
@@ -52,46 +62,57 @@ class Writes:
 
     def __init__(self) -> None:
         self.by_zxid: dict[int, Write] = {}
-        # By server and zxid: writes still on a disk, whose zxid was used again.
-        self.replaced: dict[tuple[int, int], Write] = {}
+        # By server and zxid: what a zxid that was used again still means there.
+        self.replaced: dict[tuple[int, int], Write | None] = {}
+        self.snapshots: dict[int, Spans] = {}  # by server: what its last SNAP held
         self.proposed: list[Write] = []  # by the last record
         self.newly_safe_writes: list[Write] = []  # with the last record
+        self.dropped: list[Write] = []  # from a learner's disk, by the last record
         self.version = 0  # changes whenever a block does
 
-    def update(self, record: events.Record, state: ClusterState) -> None:
-        """Apply one record; `state` is the cluster after it."""
+    def update(
+        self, record: events.Record, before: ClusterState, state: ClusterState
+    ) -> None:
+        """Apply one record, which led from `before` to `state`."""
         event = record.event
         self.proposed = []
+        self.dropped = []
         self.newly_safe_writes = []
-        if self.replaced:
-            self._drop_erased(record, state)
         if isinstance(event, events.TxnsProposed):
-            self._forget_from(event.first, record.node, state)
             self.proposed = list(_writes_in(event, state))
+            self._set_aside(event, record.node, state)
             self._add(self.proposed)
+        elif isinstance(event, events.SyncReceived) and record.node in state.peers:
+            held = self.held_by(record.node, before)
+            self._adopt_history(event, record.node, state)
+            kept = self.held_by(record.node, state)
+            self.dropped = [write for write in held if not write.is_among(kept)]
         elif isinstance(event, ClientDid):
             self._add_acknowledged_write(event, state)
         elif isinstance(event, _DISK_CHANGE_EVENTS):
             self._mark_safe(state)
         if isinstance(event, events.TxnsCommitted) and state.changed_rule:
-            self._mark_committed(event)
+            self._mark_committed(self.between(record.node, event.first, event.last))
 
-    def between(self, first: int, last: int) -> list[Write]:
-        """Return the writes in this range of zxids."""
-        return [write for write in self.by_zxid.values() if first <= write.zxid <= last]
+    def between(self, sid: int, first: int, last: int) -> list[Write]:
+        """Return the writes in this range of a server's zxids."""
+        return [write for write in self.as_seen_by(sid) if first <= write.zxid <= last]
+
+    def as_seen_by(self, sid: int) -> list[Write]:
+        """Return the write that each zxid stands for in this server's history."""
+        own = {zxid: w for (holder, zxid), w in self.replaced.items() if holder == sid}
+        return [write for write in (self.by_zxid | own).values() if write]
 
     def held_by(self, sid: int, state: ClusterState) -> list[Write]:
         """Return the writes on a server's disk, oldest first."""
-        writes = [
-            write for write in self.by_zxid.values() if self._has(sid, write, state)
-        ]
-        writes += [write for key, write in self.replaced.items() if key[0] == sid]
-        return sorted(writes)
+        return sorted(
+            w for w in self.as_seen_by(sid) if self._holds(sid, w.zxid, state)
+        )
 
     def unlogged_on(self, sid: int, state: ClusterState) -> list[Write]:
         """Return the writes that a server has in memory only, oldest first."""
         unlogged = state.peers[sid].unlogged
-        return [w for w in self.by_zxid.values() if spans_contain(unlogged, w.zxid)]
+        return [w for w in self.as_seen_by(sid) if spans_contain(unlogged, w.zxid)]
 
     def known_to(self, sid: int, state: ClusterState) -> list[Write]:
         """Return the writes on a server's disk or in its memory, oldest first."""
@@ -109,19 +130,13 @@ class Writes:
         """Return the voters that have this write on disk."""
         return tuple(sid for sid in state.voters if self._has(sid, write, state))
 
-    def set_lost(self, write: Write, *, lost: bool) -> None:
-        """Note whether new snapshots lack this committed write."""
-        known = self.by_zxid.get(write.zxid)
-        if known and known.label == write.label and known.lost != lost:
-            self._add([known._replace(lost=lost)])
-
     def missing_on(self, sid: int, source: int, state: ClusterState) -> list[Write]:
         """Return the writes that `source` has and server `sid` lacks."""
         unlogged = self.unlogged_on(sid, state)
         return [
             write
             for write in self.known_to(source, state)
-            if not _holds(sid, write, state) and write not in unlogged
+            if not self._holds(sid, write.zxid, state) and write not in unlogged
         ]
 
     def count_session_records(self, sid: int, state: ClusterState) -> int:
@@ -133,7 +148,9 @@ class Writes:
         return count(spans) - count(spans_up_to(spans, last_write))
 
     def _has(self, sid: int, write: Write, state: ClusterState) -> bool:
-        return (sid, write.zxid) not in self.replaced and _holds(sid, write, state)
+        return (sid, write.zxid) not in self.replaced and self._holds(
+            sid, write.zxid, state
+        )
 
     def _add(self, writes: Iterable[Write]) -> None:
         for write in writes:
@@ -142,23 +159,48 @@ class Writes:
         while len(self.by_zxid) > _WRITES_MAX:
             del self.by_zxid[next(iter(self.by_zxid))]
 
-    def _forget_from(self, zxid: int, leader: int, state: ClusterState) -> None:
-        """Set aside the writes whose zxids a leader reuses, as it may after a wipe."""
-        for old in list(self.by_zxid):
-            if old >= zxid and epoch_of(old) == epoch_of(zxid):
-                write = self.by_zxid.pop(old)
-                self.version += 1
-                for sid, peer in state.peers.items():
-                    if peer.leader != leader and self._has(sid, write, state):
-                        self.replaced[sid, old] = write
+    def _holds(self, sid: int, zxid: int, state: ClusterState) -> bool:
+        log = state.peers[sid].log
+        snapshot = self.snapshots.get(sid, state.agreed)
+        in_snapshot = zxid <= log.base and spans_contain(snapshot, zxid)
+        return in_snapshot or spans_contain(log.logged, zxid)
 
-    def _drop_erased(self, record: events.Record, state: ClusterState) -> None:
-        event = record.event
-        is_snapshot = isinstance(event, events.SyncReceived) and event.mode == "SNAP"
-        for (sid, zxid), write in list(self.replaced.items()):
-            if (is_snapshot and sid == record.node) or not _holds(sid, write, state):
+    def _set_aside(
+        self, event: events.TxnsProposed, leader: int, state: ClusterState
+    ) -> None:
+        """Keep the old meaning of the zxids that a leader reuses, as after a wipe."""
+        zxids = {zxid for zxid in self.by_zxid if event.first <= zxid <= event.last}
+        for zxid in zxids.union(write.zxid for write in self.proposed):
+            old = self.by_zxid.pop(zxid, None)
+            self.version += 1
+            for sid, peer in state.peers.items():
+                if peer.leader == leader:
+                    self.replaced.pop((sid, zxid), None)
+                elif self._holds(sid, zxid, state):
+                    self.replaced.setdefault((sid, zxid), old)
+
+    def _adopt_history(
+        self, event: events.SyncReceived, sid: int, state: ClusterState
+    ) -> None:
+        """Give a learner its leader's writes, after the part of its log that stays."""
+        leader = state.peers[sid].leader
+        if leader is None or leader not in state.peers:
+            return
+        kept_zxid = min(event.was, event.zxid)
+        if event.mode == "SNAP":
+            kept_zxid = 0
+            source = state.peers[leader]
+            on_disk = stored(source.log, self.snapshots.get(leader, state.agreed))
+            self.snapshots[sid] = (*on_disk, *source.unlogged)
+            if not source.log.last:  # its log is not known, as on a Java server
+                del self.snapshots[sid]
+        for holder, zxid in list(self.replaced):
+            if holder == sid and zxid > kept_zxid:
                 del self.replaced[sid, zxid]
-                self.version += 1
+        for (holder, zxid), write in list(self.replaced.items()):
+            if holder == leader and zxid > kept_zxid:
+                self.replaced[sid, zxid] = write
+        self.version += 1
 
     def _add_acknowledged_write(self, event: ClientDid, state: ClusterState) -> None:
         zxid = acknowledged_zxid(event)
@@ -177,9 +219,8 @@ class Writes:
                 self.newly_safe_writes.append(write._replace(safe=True))
         self._add(self.newly_safe_writes)
 
-    def _mark_committed(self, event: events.TxnsCommitted) -> None:
+    def _mark_committed(self, committed: list[Write]) -> None:
         """Mark committed writes as safe, even if a planted bug lowered the quorum."""
-        committed = self.between(event.first, event.last)
         self._add([write._replace(safe=True) for write in committed if not write.safe])
 
 
@@ -217,12 +258,6 @@ def label_of(request: str) -> str:
     return label if len(label) <= _LABEL_MAX else label[: _LABEL_MAX - 1] + "…"
 
 
-def _holds(sid: int, write: Write, state: ClusterState) -> bool:
-    log = state.peers[sid].log
-    in_snapshot = write.zxid <= log.base and spans_contain(state.agreed, write.zxid)
-    return (in_snapshot and not write.lost) or spans_contain(log.logged, write.zxid)
-
-
 def _writes_in(event: events.TxnsProposed, state: ClusterState) -> Iterator[Write]:
     if event.txns > _SMALL_BATCH_MAX:
         yield Write(event.last, "", f"×{event.txns}", None)
@@ -233,7 +268,8 @@ def _writes_in(event: events.TxnsProposed, state: ClusterState) -> Iterator[Writ
             peers = state.peers.values()
             servers = [peer.sid for peer in peers if session in peer.sessions]
             via_sid = servers[0] if len(servers) == 1 else None
-            yield _new_write(event.first + index, request, via_sid)
+            write = _new_write(event.first + index, request, via_sid)
+            yield write._replace(session=session)
 
 
 def _new_write(zxid: int, request: str, via: int | None) -> Write:

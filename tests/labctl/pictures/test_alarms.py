@@ -71,11 +71,12 @@ def test_two_writes_with_one_zxid_are_each_drawn_on_their_own_disks():
 
 
 def test_verdicts_on_a_planted_bug_are_captioned_once_in_the_picture_s_words():
-    recording, _ = solve("rounding-down")
+    recording, last = solve("rounding-down")
     entries = recording["entries"]
     captions = [entry["caption"]["what"][0] for entry in entries if "caption" in entry]
+    assert last["alarm"]["what"][0] == "Promise broken: x=B was saved, and is lost."
     assert captions[-2:] == [
-        "Promise broken: x=B was committed, and is lost.",
+        "n2 has established epoch 2.",
         "Promise broken: n3 and n2 both lead.",
     ]
 

@@ -43,12 +43,12 @@ def captions(level_id, moves):
 def test_caption_names_the_rule_once(level_id, moves, expected):
     shown = captions(level_id, moves)
     assert sum(expected in caption for caption in shown) == 1
-    assert sum("n3 follows n2" in caption for caption in shown) <= 1
+    assert sum("n3 learns that n2" in caption for caption in shown) <= 1
 
 
 def test_server_is_not_called_a_minority_while_its_neighbour_can_win():
     shown = captions("runner-up", ["kill 3", "start 3", "kill 3", "start 4"])
-    assert any("n2 is the new leader" in caption for caption in shown)
+    assert any("n2 is elected" in caption for caption in shown)
     assert not any("No leader for n2, n4" in caption for caption in shown)
 
 

@@ -1,7 +1,7 @@
 """The diagram shows each write as a block, hollow until a majority has logged it."""
 
 from labctl.events.lab_events import ClientDid
-from labctl.pictures.client import Client
+from labctl.pictures.client import Clients
 from labctl.pictures.frames import apply_changes
 from labctl.pictures.writes import Write
 from labctl.site.recording import record
@@ -115,7 +115,7 @@ def test_pausing_a_node_produces_one_caption_and_then_its_timeout():
 def test_majority_overlap_is_not_drawn_if_the_last_write_was_lost():
     setup = ["up", CREATE_COMMAND, "kill 3", 'do "set /x 2"', "kill all"]
     recording, _ = record([*setup, "wipe 1 --out-of-model"], ["start 1 3"])
-    assert "n3 is the new leader." in headings(recording)
+    assert "n3 is elected." in headings(recording)
     assert not any(scene["majorities"] for scene in scenes(recording))
 
 
@@ -124,7 +124,7 @@ def test_added_server_is_captioned_as_following_and_then_as_a_voter():
     assert headings(recording) == [
         "n4 is added.",
         "n4 starts.",
-        "n4 follows n2.",
+        "n4 learns that n2 was elected.",
         "The voters are now n1, n2, n3, n4.",
     ]
 
@@ -132,17 +132,24 @@ def test_added_server_is_captioned_as_following_and_then_as_a_voter():
 def test_picture_shows_a_named_client_and_the_end_of_its_session():
     commands = ['do --client A "create -e /x 1"', "expire client:A"]
     recording, last = record(["up"], commands)
-    assert [receipt["label"] for receipt in last["receipts"]] == ["A: x=1"]
+    assert [(r["client"], r["label"]) for r in last["receipts"]] == [("A", "x=1")]
     assert "A asks n1: create /x 1" in headings(recording)
     ended = "A session ends, and its ephemeral znodes are deleted."
     assert headings(recording).count(ended) == 1
+
+
+def test_each_session_is_a_client_of_its_own():
+    one_session = 'do --node 1 "create /x 1" "get /x"'
+    _, last = record(["up", "kill 3"], [one_session, 'call "get /x"'])
+    senders = [(receipt["client"], receipt["node"]) for receipt in last["receipts"]]
+    assert senders == [("1", 1), ("1", 1), ("2", 1), ("3", 2)]
 
 
 def test_write_is_not_shown_as_pending_if_its_reply_precedes_its_proposal():
     def record_of(event):
         return Record("id", "lab", 1, "boot", 1, 0.0, (), "", event)
 
-    client = Client()
+    client = Clients()
     reply = ClientDid("do", 1, "create", "/x", "1", "ok 0x5", 0.0, 1.0)
     client.update(1, record_of(reply), [])
     client.update(2, record_of(TxnsProposed(5, 5, 1)), [Write(5, "/x", "x=1", 1)])

@@ -227,7 +227,7 @@ def _is_request(sentence, event):
         sentence = re.sub(rf"(?<={re.escape(name)})…\d+", "", sentence)
     if event.op == "children" and event.result.startswith("ok"):
         return f"ls {event.path} The server lists" in sentence
-    if sentence.startswith(("The client hears", "The client reads")):
+    if sentence.startswith(("The client hears", "A client reads")):
         is_write = sentence.startswith("The client hears")
         is_correct = event.result.startswith("ok") and is_write == (event.op != "get")
         return is_correct and f"{name}={event.value}".rstrip("=")[:15] in sentence

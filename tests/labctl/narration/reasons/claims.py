@@ -410,9 +410,17 @@ def is_majority(c):
     ": it may not lead",
     "A leader that cannot hear from a majority must stop leading",
     r"too few \w+ (?:its \w+ )?within initLimit",
+    "too few servers joined it in time",
 )
 def too_few_synced(c):
     return len(c.event.synced) < c.facts.majority
+
+
+@claim("<N> is elected too, but neither has established an epoch")
+def rival_is_only_elected(c, sid):
+    rival = c.facts.nodes[sid]
+    is_elected = rival.election.decision and rival.election.decision.leader == sid
+    return is_elected and not rival.serving and not c.node.serving
 
 
 @claim(": nobody may lead")
@@ -465,6 +473,7 @@ def awaits_finalize(c):
 @claim(
     "<N> already leads, a majority says so: no new election",
     "A majority already backs <N>, so there is no new election",
+    r"A majority already backs <N>, so n\d+ stops voting",
 )
 def joined_existing_leader(c, leader):
     election = c.election
@@ -742,7 +751,7 @@ def write_is_on_a_minority(c, available, voters):
     )
 
 
-@claim("The client asks <N> to ", "<N> passes it to the leader")
+@claim("A client asks <N> to ", "<N> passes it to the leader")
 def was_requested_at(c, sid):
     return sid in {c.facts.session_servers.get(session) for session in c.event.sessions}
 
@@ -775,7 +784,7 @@ def majority_adopted(c):
     return len({c.sid, *c.node.acks} & c.facts.voters) >= c.facts.majority
 
 
-@claim(r"majorities overlap in <L>\. <L> saved \S+; <L> elected the leader")
+@claim(r"majorities overlap in <L>\. <L> stored \S+; <L> elected the leader")
 def majorities_overlap(c, shared, saved, voted_sids):
     both_are_majorities = min(len(saved), len(voted_sids)) >= c.facts.majority
     return (

@@ -164,7 +164,7 @@ def test_caption_of_a_read_shows_the_returned_value():
         sandbox.run("up")
         sandbox.run("do 'create /hello world' 'get /hello' 'create /empty'")
         headings = [caption for caption, _ in captions(sandbox)]
-        assert "The client reads hello=world from n1." in headings
+        assert "A client reads hello=world from n1." in headings
         assert "The client hears: hello=world is saved." in headings
         assert headings[-1] == "The client hears: empty is saved."
 
@@ -176,7 +176,7 @@ def test_split_brain_report_names_the_changed_quorum_rule():
         assert "n1, n2 each claim to lead" in sandbox.run("status").out
         assert "n1, n2 each claim to lead" in sandbox.run("why").out
         assert (
-            "n1 is the new leader.",
+            "n1 is elected.",
             "This server follows a changed rule: a majority of 3 should be 2.",
         ) in captions(sandbox)
 
