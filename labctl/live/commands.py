@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 
 from labctl.execution.declaration import all_commands
 from labctl.i18n.text import LANGUAGES
+from labctl.live.refusals import refusal_receipt
 from labctl.shipped import our_environment, python
 
 COMMAND_TIMEOUT_S = 90.0
@@ -79,4 +80,5 @@ class CommandRunner:
                     await process.wait()
                 raise
         shown_output = output.decode("utf-8", "replace").rstrip()[:_OUTPUT_MAX]
-        return {"code": process.returncode, "said": shown_output}
+        refusal = refusal_receipt(request.args, process.returncode)
+        return {"code": process.returncode, "said": shown_output, "refusal": refusal}

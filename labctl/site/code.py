@@ -77,7 +77,8 @@ def _check(track: str, code: str, box: Sandbox) -> Json:
         box.run(args, mute=True)
         positions.append(len(box.records()))
     has_run = bool(commands) and box.folder.exists()
-    return _report_json(report, positions) | {"hasRun": has_run}
+    functions = TRACKS[track].functions
+    return _report_json(report, positions) | {"hasRun": has_run, "functions": functions}
 
 
 def _post_progress(done: int, total: int) -> None:

@@ -22,6 +22,7 @@ from labctl.classroom.scoring.verdicts import StepState, judge
 from labctl.events.lab_events import ClientDid
 from labctl.execution.sandbox import Sandbox
 from labctl.i18n.text import Text, text
+from labctl.live.refusals import refusal_receipt
 from labctl.site.recording import record as record_commands
 
 Json = dict[str, Any]
@@ -41,6 +42,7 @@ class Game:
         self.checks = level.steps[0].checks
         self.box = box
         self.refusals = 0  # requests that no server took, which are not moves
+        self.refusal: Json | None = None  # the receipt, if the last request was one
         for line in self.puzzle.setup:
             box.run(split_command(line, {})[1:], mute=True)
         self.setup_length = len(box.commands)
@@ -53,6 +55,7 @@ class Game:
 
     def play(self, args: Sequence[str], lang: str) -> str:
         """Make a move or undo one; return the error message if it fails."""
+        self.refusal = None
         is_undo = list(args) == ["undo"] and bool(self.played)
         if not is_undo and move_name(args) not in self._available_moves():
             return ""
@@ -66,6 +69,7 @@ class Game:
             if self.played != before:
                 self.box.run(["undo"], mute=True)
             self.refusals += 1
+            self.refusal = refusal_receipt(args, result.code)
             return text(_refusal(args), lang)
         if result.error and result.error.message.key in _SHOWN_BY_THE_PICTURE:
             return ""
@@ -86,12 +90,19 @@ class Game:
             "available": self._available_moves(),
             "used": Counter(map(move_name, self.played)),
             "refusals": self.refusals,
+            "refusal": self.refusal,
             "value": unused_value(command.args for command in self.box.commands),
             "solved": all(judge(check.form, state).passed for check in self.checks),
         }
 
     def submission(
-        self, student: str, hints: int, claims: Sequence[int], partners: str = ""
+        self,
+        student: str,
+        hints: int,
+        claims: Sequence[int],
+        partners: str = "",
+        *,
+        saw_solution: bool = False,
     ) -> tuple[str, bytes]:
         """Return the name and content of the game's file for `labctl grade`.
 
@@ -104,6 +115,7 @@ class Game:
             for args in (
                 ["ex", "start", self.level_id, f"--student={student}"],
                 *[["ex", "hint"]] * hints,
+                *([["ex", "solve", "--yes"]] if saw_solution else []),
                 *self.played,
                 *(["ex", "claim", str(index + 1)] for index in claims),
                 ["ex", "submit", "--output", str(path), f"--partner={partners}"],
@@ -170,7 +182,7 @@ def _level_json(level_id: str) -> Json:
         "moves": puzzle.moves,
         "limits": puzzle.limits,
         "par": puzzle.par,
-        "finale": level_id == level_ids()[-1],
+        "solution": [split_command(line, {})[1:] for line in step.solve],
         "hints": [hint.text for hint in step.hints],
         "explanation": step.explain,
         "reasons": reasons,

@@ -28,6 +28,7 @@ from labctl.i18n.text import ENGLISH, Text, text
 from labctl.lab.open_lab import open_lab
 from labctl.live.feed import Feed
 from labctl.live.guard import split_target
+from labctl.live.refusals import refusal_receipt
 from labctl.runtimes.sim_script import Script, read_script, simulated
 from labctl.shipped import resolve_conf_path
 from labctl.simlab.checkpoint import DISK_CHECKPOINTS_MAX, MEMORY_CHECKPOINTS_MAX
@@ -147,6 +148,7 @@ class Tab:
         written_paths = sorted(path for path, _ in self._file_mtimes() - mtimes)
         return _output_response(display, code, keyboard.prompt_offset) | {
             "differs": _replays_differently(previous_script, self._stored_script()),
+            "refusal": refusal_receipt(args, code),
             "waits": keyboard.prompt_offset is not None,
             "files": {path.name: _base64(path.read_bytes()) for path in written_paths},
         }
@@ -351,6 +353,7 @@ class Tab:
                 request["hints"],
                 request["claims"],
                 request.get("partners", ""),
+                saw_solution=request.get("sawSolution", False),
             )
         except LabError as error:
             return {"error": text(error.message, self.lang)}

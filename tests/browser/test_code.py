@@ -29,7 +29,7 @@ def test_starter_code_fails_and_the_page_can_explain_and_undo_the_run(reader, ur
     reader.visit(f"{url}#code=rules", (1366, 650))
     assert "def" in reader.texts("#editor .keyword")
     reader.click("#code-check")
-    assert "/a was acknowledged and is now gone" in lesson(reader)
+    assert "/a was saved and is now gone" in lesson(reader)
     assert reader.texts("#editor .blamed") == ["def vote_beats(a, b):\n"]
     assert reader.leader == 3
     reader.page.evaluate("quorumlab.player.end()")

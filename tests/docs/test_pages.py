@@ -71,7 +71,7 @@ REQUIRED_LINES = {
     ],
     "docs/course/08-prove-it.md": [
         "check epoch 1 was established by n2, n4",
-        "was acknowledged and is now gone",
+        "was saved and is now gone",
         "PrimaryIntegrity: n3 leads epoch 5 without 0x4000001bc",
     ],
 }

@@ -93,6 +93,23 @@ export function fillKeepingFocus(parent, ...children) {
 }
 
 /**
+ * Redraw a container. If that removes or disables the focused control, focus its successor, or else the fallback.
+ * @param {HTMLElement} container
+ * @param {() => void} redraw
+ * @param {HTMLElement} fallback It needs a `tabindex`.
+ */
+export function keepingFocus(container, redraw, fallback = container) {
+  const before = document.activeElement;
+  const hadFocus = container.contains(before);
+  redraw();
+  /** @type {(element: Element | null) => boolean} */
+  const isUsable = (element) => container.contains(element) && !element?.closest(":disabled, [hidden]");
+  if (!hadFocus || isUsable(document.activeElement)) return;
+  const successor = before?.id ? document.getElementById(before.id) : null;
+  (successor && isUsable(successor) ? successor : fallback).focus({ preventScroll: true });
+}
+
+/**
  * Scroll only this container: `scrollIntoView` would also move a phone's page away from the picture.
  * @param {Element} container
  * @param {Element} child

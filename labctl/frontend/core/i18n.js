@@ -42,6 +42,9 @@ export function local(text) {
 /** @param {string} key */
 export const hasPhrase = (key) => key in phrases;
 
+/** @param {string} key */
+export const translations = (key) => phrases[key];
+
 /**
  * Return a phrase with its `{parameters}` filled in.
  * @param {string} key

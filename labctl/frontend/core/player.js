@@ -1,4 +1,5 @@
-// The position in a timeline, and playback. It fires "change" whenever either changes.
+// The position in a timeline, and playback. It fires "change" whenever either changes,
+// and "pace" when the reader chooses one.
 /** @import {Entry} from "./types.js" */
 /** @import {Flight} from "./flights.js" */
 import { flightsBetween, legsOf } from "./flights.js";
@@ -136,6 +137,7 @@ export class Player extends EventTarget {
   setPace(pace) {
     this.pace = pace;
     this.#paceChosen = true;
+    this.dispatchEvent(new Event("pace"));
     this.#changed();
   }
 
@@ -145,9 +147,9 @@ export class Player extends EventTarget {
     this.#changed();
   }
 
-  /** Resolves when playback has ended or is paused. */
-  async stopped() {
-    while (this.playing) {
+  /** Resolves when playback has ended; a pause does not count. */
+  async reachedEnd() {
+    while (this.playing || !this.atEnd) {
       await new Promise((resolve) => this.addEventListener("change", resolve, { once: true }));
     }
   }

@@ -1,5 +1,5 @@
 // A recording in memory. A position is the number of entries that have happened.
-/** @import {Entry, Message, Recording, Scene, Server} from "./types.js" */
+/** @import {Entry, Message, Receipt, Recording, Scene, Server} from "./types.js" */
 
 /** The depths: how much of a recording is shown. */
 export const STORY = 0;
@@ -30,6 +30,12 @@ const NEVER_STARTED = {
 export const serverIn = (scene, sid) => scene.servers[sid] ?? NEVER_STARTED;
 
 /**
+ * Whether a server has yet to agree on an epoch with the leader that it chose.
+ * @param {Server} server
+ */
+export const isTrying = (server) => ["election", "discovery"].includes(server.phase);
+
+/**
  * @param {Scene} scene
  * @param {Partial<Scene> | undefined} changes
  * @returns {Scene}
@@ -57,6 +63,9 @@ export function isStop(entry, depth) {
 }
 
 export class Timeline {
+  /** @type {Map<number, Partial<Scene>>} By position: changes that are in no recording. */
+  #unrecorded = new Map();
+
   /** @param {Recording} recording */
   constructor({ voters, observers, before = 0, scene, messages = [], entries = [] }) {
     this.voters = voters;
@@ -93,6 +102,24 @@ export class Timeline {
   }
 
   /**
+   * Show the receipt of a request that no server took, until a server takes another.
+   * @param {Receipt | null | undefined} refusal
+   * @param {Scene} before The scene in which the request was made.
+   */
+  addRefusal(refusal, before = this.latest) {
+    const { receipts } = this.latest;
+    if (!refusal || receipts !== before.receipts) return; // it has a recorded receipt
+    const asked = this.sids.filter((sid) => sid === (refusal.node ?? sid));
+    if (!asked.length) return;
+    // A server that was serving may have taken it after all.
+    const status = asked.some((sid) => serverIn(before, sid).serving) ? "unknown" : "refused";
+    /** @type {Partial<Scene>} */
+    const changes = { receipts: [...receipts, { ...refusal, status }] };
+    this.#unrecorded.set(this.last, changes);
+    this.latest = applyChanges(this.latest, changes);
+  }
+
+  /**
    * @param {number} position
    * @returns {Entry | undefined} The entry that leads to this position.
    */
@@ -105,9 +132,10 @@ export class Timeline {
     if (position >= this.last) return this.latest;
     const count = Math.max(0, position - this.first);
     const checkpoint = Math.floor(count / CHECKPOINT_EVERY);
-    let scene = this.checkpoints[checkpoint];
+    let scene = applyChanges(this.checkpoints[checkpoint], this.#unrecorded.get(this.first + checkpoint * CHECKPOINT_EVERY));
     for (let index = checkpoint * CHECKPOINT_EVERY; index < count; index++) {
       scene = applyChanges(scene, this.entries[index].changes);
+      scene = applyChanges(scene, this.#unrecorded.get(this.first + index + 1));
     }
     return scene;
   }

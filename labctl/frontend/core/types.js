@@ -19,6 +19,7 @@
  * @property {number | null} leader The server that it follows, or itself.
  * @property {number} epoch
  * @property {boolean} serving
+ * @property {boolean} [established] It leads an epoch, and is not only elected. Released sites saved scenes without it.
  * @property {string} zxid The last one in its log.
  * @property {number} transactions
  * @property {number | null} vote
@@ -34,10 +35,12 @@
  */
 
 /**
- * @typedef {object} Receipt What the client knows about one of its requests.
+ * @typedef {object} Receipt What a client knows about one of its requests.
+ * @property {string} [client] Its name or number; none without a session.
+ * @property {number | null} [node] The server that it asked.
  * @property {string} label
  * @property {string} path
- * @property {"waiting" | "ok" | "read" | "missing" | "unknown" | "error" | "lost" | "stale" | "diverged"} status
+ * @property {"waiting" | "ok" | "read" | "missing" | "unknown" | "error" | "refused" | "lost" | "stale" | "diverged"} status
  * @property {number} epoch
  */
 

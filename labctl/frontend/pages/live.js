@@ -29,7 +29,7 @@ async function fetchJson(path) {
   return response.ok ? response.json() : null;
 }
 
-/** @param {string} status on, lost or over */
+/** @param {string} status connecting, on, lost or over */
 function setStatus(status) {
   document.body.dataset.status = status;
   byId("status").textContent = t(`link.${status}`);
@@ -69,6 +69,8 @@ function listen() {
   source.addEventListener("over", () => {
     setStatus("over");
     source.close();
+    stage.configure({ ...stage.options, moves: undefined });
+    document.getElementById("controls")?.remove();
   });
 }
 
@@ -93,12 +95,14 @@ async function loadEarlier() {
 async function run(args) {
   const prompt = `$ ${commandLine(args)}${data.suffix}\n`;
   output.textContent = `${prompt}…`;
+  const before = player.timeline.latest;
   const body = JSON.stringify({ words: args, lang: language() });
   try {
     const response = await fetch("do", { method: "POST", headers: { "Content-Type": "application/json" }, body });
     const text = await response.text();
-    const { code, said } = response.ok ? JSON.parse(text) : { code: response.status, said: text };
+    const { code, said, refusal } = response.ok ? JSON.parse(text) : { code: response.status, said: text, refusal: null };
     output.textContent = `${prompt}${said}${code ? `\n(exit ${code})` : ""}`;
+    stage.showRefusal(refusal, before);
   } catch {
     output.textContent = prompt + t("link.lost");
   }
@@ -143,7 +147,7 @@ player.addEventListener("change", () => {
 });
 onLanguageChange(() => {
   setTitle(t("title.live", data));
-  setStatus(document.body.dataset.status ?? "lost");
+  setStatus(document.body.dataset.status ?? "connecting");
 });
 setLanguage(data.lang);
 stage.configure({

@@ -9,6 +9,7 @@ import { Session } from "../site/session.js";
 import { readSetting, savedLabs, writeSetting } from "../site/storage.js";
 import { StoriesScreen } from "../site/stories.js";
 import { Stage } from "../stage/stage.js";
+import { PACE_NAMES } from "../stage/transport.js";
 import { expose, startPage } from "./shell.js";
 
 const data = startPage();
@@ -21,6 +22,8 @@ const firstVisit = !location.hash && !readSetting("place");
 
 setLanguage(readSetting("language") ?? (navigator.language.startsWith("zh") ? "zh" : data.lang));
 onLanguageChange(() => writeSetting("language", language()));
+if (PACE_NAMES.includes(readSetting("pace"))) stage.player.setPace(readSetting("pace"));
+stage.player.addEventListener("pace", () => writeSetting("pace", stage.player.pace));
 const started = session.queue(() => {});
 app.start([new StoriesScreen(app), new LevelsScreen(app), new CodeScreen(app), labScreen]);
 

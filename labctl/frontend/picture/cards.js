@@ -1,17 +1,16 @@
-// The cards of the servers and of the client, and the blocks on them.
-/** @import {Block, Receipt, Scene, Server} from "../core/types.js" */
+// The cards of the servers, and the blocks on them.
+/** @import {Block, Scene, Server} from "../core/types.js" */
 /** @import {Box, Layout} from "./layout.js" */
 import { el, fill, icon } from "../core/dom.js";
 import { t } from "../core/i18n.js";
-import { STORY, serverIn } from "../core/timeline.js";
+import { STORY, isTrying, serverIn } from "../core/timeline.js";
 
 const EPOCH_COLOURS = 5;
 const MARKS_MAX = 5;
 const GAPS_MAX = 2; // outlines of missing blocks
 const BLOCK_LABEL_MAX = 3; // the layout has room for labels of this length
-const TEXT_PX_MIN = 12; // --smallest in picture.css
-const RECEIPT_LABEL_MAX = 5; // a longer label leaves room only for the outcome's sign
-const RECEIPT_SIGNS = { waiting: "…", ok: "✓", read: "←", missing: "∅", unknown: "?", error: "✕", lost: "✕", stale: "!", diverged: "≠" };
+export const TEXT_PX_MIN = 12; // --smallest in picture.css
+const STATE_AND_ZXID_EM = 13.4; // the width of "FOLLOWING 0x100000001"
 
 /** @param {number} epoch */
 const colourOf = (epoch) => (epoch ? ((epoch - 1) % EPOCH_COLOURS) + 1 : 0);
@@ -25,7 +24,7 @@ const blockText = (label) => label.replace(/^(.{0,3}).*(…\d+).*/, "$1$2");
 /** @param {Pick<Block, "label" | "epoch" | "safe" | "unlogged">} block */
 export function blockElement({ label, epoch, safe, unlogged }) {
   const attributes = { class: "block", "data-colour": colourOf(epoch), "data-safe": safe, "data-unlogged": unlogged, title: label };
-  return el("span", attributes, el("b", {}, blockText(label)), el("small", {}, unlogged ? t("block.memory") : `e${epoch}`));
+  return el("span", attributes, el("b", {}, blockText(label)), " ", el("small", {}, unlogged ? t("block.memory") : `e${epoch}`), " ");
 }
 
 /**
@@ -34,7 +33,7 @@ export function blockElement({ label, epoch, safe, unlogged }) {
  * @param {boolean} late It is not lost, and may still arrive.
  */
 export function gapElement(label, late) {
-  return el("span", { class: `block ${late ? "late" : "missing"}` }, el("b", {}, blockText(label)));
+  return el("span", { class: `block ${late ? "late" : "missing"}` }, el("b", {}, blockText(label)), " ");
 }
 
 /**
@@ -70,7 +69,7 @@ function countFitting(blocks, card, { em, blocks: most }) {
  * @param {HTMLElement} element
  * @param {Box} box
  */
-function place(element, { x, y, width, height }) {
+export function place(element, { x, y, width, height }) {
   element.style.cssText = `left:${x - width / 2}px;top:${y - height / 2}px;width:${width}px;height:${height}px`;
 }
 
@@ -78,10 +77,20 @@ function place(element, { x, y, width, height }) {
  * @param {number} sid
  * @param {Server} server
  */
+function crownOf(sid, server) {
+  if (server.state !== "LEADING" && server.leader !== sid) return "";
+  return server.established ?? server.serving ? "established" : "elected";
+}
+
+/**
+ * @param {number} sid
+ * @param {Server} server
+ */
 function roleOf(sid, server) {
+  if (server.state === "LEADING" && crownOf(sid, server) === "elected") return t("role.elected");
   if (server.state === "FOLLOWING" && server.leader === null) return t("role.joining");
   // It has chosen a leader, which may be out of reach or may never win.
-  if (server.state === "FOLLOWING" && ["election", "discovery"].includes(server.phase)) return t("role.trying", server);
+  if (server.state === "FOLLOWING" && isTrying(server)) return t("role.trying", server);
   if (server.state !== "LOOKING" || server.vote === null) return t(`role.${server.state}`, server);
   return t(server.vote === sid ? "node.self" : "node.vote", server);
 }
@@ -101,15 +110,15 @@ export class ServerCard {
     /** @type {Map<string, HTMLElement>} By zxid. */
     this.blocks = new Map();
     const attributes = { type: "button", class: "card server", "data-key": `n${sid}`, onclick: onClick };
-    this.element = el("button", attributes, icon("crown"), this.heading, this.role, this.disk);
+    this.element = el("button", attributes, icon("crown"), this.heading, " ", this.role, " ", this.disk);
   }
 
   /**
    * @param {Scene} scene
    * @param {Layout} layout
-   * @param {{depth: number, animated: boolean}} options
+   * @param {{depth: number, animated: boolean, simple: boolean}} options
    */
-  draw(scene, layout, { depth, animated }) {
+  draw(scene, layout, { depth, animated, simple }) {
     const { sid, element } = this;
     let server = serverIn(scene, sid);
     if (server.state === "DOWN" && scene.removed.includes(sid)) server = { ...server, state: "REMOVED" };
@@ -117,22 +126,24 @@ export class ServerCard {
     const alarm = scene.alarm?.nodes.includes(sid) ? scene.alarm : null;
     const missing = missingOn(scene, sid);
     const gaps = missing.slice(-GAPS_MAX);
-    let role = roleOf(sid, server);
-    let epoch = server.epoch ? t("node.epoch", server) : "";
-    if (depth !== STORY) role = `${server.state} ${server.zxid}`;
-    if (depth !== STORY && layout.shape === "tall") [role, epoch] = [server.state, server.zxid]; // no room for all three
     const box = /** @type {Box} */ (layout.boxes.get(sid));
+    let role = simple && scene.voters === 1 && server.state !== "DOWN" ? "" : roleOf(sid, server);
+    let epoch = server.epoch && !simple ? t("node.epoch", server) : "";
+    if (depth !== STORY) {
+      const hasRoom = box.width - 1.4 * layout.em >= STATE_AND_ZXID_EM * Math.max(0.72 * layout.em, TEXT_PX_MIN);
+      role = hasRoom ? `${server.state} ${server.zxid}` : server.state;
+      if (!hasRoom) epoch = server.zxid;
+    }
     place(element, box);
     element.dataset.state = server.state;
-    element.toggleAttribute("data-crown", server.state === "LEADING" || server.leader === sid);
+    element.dataset.crown = crownOf(sid, server);
     element.dataset.alarm = alarm?.kind ?? "";
     const described = blocks.map((block) => {
       if (block.unlogged) return t("block.unlogged", block);
       return t(block.safe ? "block.safe" : "block.pending", block);
     });
     described.push(...missing.map((block) => t("block.missing", block)));
-    element.setAttribute("aria-label", [`n${sid}`, epoch, role, ...described].filter(Boolean).join(", "));
-    fill(this.heading, el("b", {}, `n${sid}`), epoch && el("span", { class: "epoch", "data-colour": colourOf(server.epoch) }, epoch));
+    fill(this.heading, el("b", {}, `n${sid}`), " ", epoch && el("span", { class: "epoch", "data-colour": colourOf(server.epoch) }, epoch));
     fill(this.role, server.state === "DOWN" && icon("cross"), server.state === "PAUSED" && icon("pause"), role);
     this.#drawBlocks(blocks, Math.max(0, countFitting([...blocks, ...gaps], box, layout) - gaps.length), animated);
     const conflicts = scene.alarm?.kind === "diverged" ? scene.alarm.missing.map(({ zxid }) => zxid) : [];
@@ -142,6 +153,9 @@ export class ServerCard {
     const shown = sid in scene.marks ? Math.min(scene.marks[sid] - common, MARKS_MAX) : 0;
     fill(this.marks, ...Array.from({ length: shown }, () => el("i")));
     this.disk.append(this.gaps, this.marks);
+    // For voice control, the name begins with the visible text.
+    const visible = [...this.disk.querySelectorAll(simple ? "b" : "b, small")].map((part) => part.textContent).join(" ");
+    element.setAttribute("aria-label", [`n${sid}`, epoch, role, visible, ...described].filter(Boolean).join(", "));
   }
 
   /**
@@ -183,6 +197,7 @@ export class ServerCard {
   #drop(block) {
     const copy = /** @type {HTMLElement} */ (block.cloneNode(true));
     copy.classList.add("falling");
+    copy.setAttribute("aria-hidden", "true");
     copy.style.cssText = `left:${block.offsetLeft}px;top:${block.offsetTop}px`;
     this.element.append(copy);
     const keyframes = {
@@ -190,35 +205,5 @@ export class ServerCard {
       opacity: [1, 1, 0],
     };
     copy.animate(keyframes, { duration: 1100, easing: "ease-in" }).onfinish = () => copy.remove();
-  }
-}
-
-/** @param {Receipt} receipt */
-function receiptElement({ label, status }) {
-  const sign = RECEIPT_SIGNS[status];
-  const outcome = `${sign} ${t(`receipt.${status}`)}`;
-  const isLong = label.length > RECEIPT_LABEL_MAX;
-  return el("span", { class: "receipt", "data-status": status, "data-long": isLong, title: `${label} ${outcome}` },
-    el("b", {}, label), el("span", {}, isLong ? sign : outcome));
-}
-
-export class ClientCard {
-  /** @param {() => void} onClick */
-  constructor(onClick) {
-    this.element = el("button", { type: "button", class: "card client", "data-key": "client", onclick: onClick });
-  }
-
-  /**
-   * @param {Scene} scene
-   * @param {Box} box
-   * @param {Layout} layout
-   */
-  draw(scene, box, layout) {
-    place(this.element, box);
-    const receipts = scene.receipts.slice(layout.shape === "wide" ? -4 : -3);
-    fill(this.element,
-      el("span", { class: "heading" }, icon("laptop"), el("b", {}, t("client"))),
-      ...receipts.map(receiptElement),
-      !receipts.length && el("span", { class: "role" }, t("client.idle")));
   }
 }

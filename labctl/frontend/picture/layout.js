@@ -74,8 +74,8 @@ function ringPoints(count, wide) {
 export function layoutOf(width, height, sids) {
   const wide = width >= 560 && width > 1.1 * height;
   const { card, ring, blocks } = design(sids.length, wide, width > 2.1 * height);
-  const client = wide ? [10.4, 9.6] : [Math.min(ring[0] + 12, 26), 3];
-  const reserved = wide ? [client[0] + (sids.length > 1 ? 2.5 : 7), 0] : [0, client[1] + 1.6];
+  const client = wide ? [11, Math.min(ring[1] + 0.4, 14.6)] : [Math.min(ring[0] + 12, 26), 3.9];
+  const reserved = wide ? [client[0] + (sids.length > 1 ? 1.9 : 6.4), 0] : [0, client[1] + 1.6];
   const needed = [
     Math.max(ring[0] + reserved[0], client[0]) + 2 * MARGIN.x,
     ring[1] + reserved[1] + MARGIN.top + MARGIN.bottom,

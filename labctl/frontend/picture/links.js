@@ -3,7 +3,7 @@
 /** @import {Box, Layout, Point} from "./layout.js" */
 import { el, icon, svg } from "../core/dom.js";
 import { hasPhrase, t } from "../core/i18n.js";
-import { serverIn } from "../core/timeline.js";
+import { isTrying, serverIn } from "../core/timeline.js";
 import { between, linkEnds } from "./layout.js";
 
 /** @type {Record<string, Parameters<typeof icon>[0]>} */
@@ -96,7 +96,7 @@ function spreadHandles(links, cards) {
 export function wireOf({ a, b, fault, ends }, scene) {
   const [one, other] = [serverIn(scene, a), serverIn(scene, b)];
   const running = [one, other].every(({ state }) => state !== "DOWN" && state !== "PAUSED");
-  const follows = running && (one.leader === b || other.leader === a);
+  const follows = running && ((one.leader === b && !isTrying(one)) || (other.leader === a && !isTrying(other)));
   const kind = fault ? `fault ${fault.kind}` : follows && "follows";
   return svg("path", { class: `wire ${kind || ""}`, d: pathOf(ends) });
 }
@@ -111,18 +111,18 @@ export function handleOf({ a, b, fault, middle }, { enabled, onlyHolds, selected
   const name = [t("link", { a, b }), fault && faultName(fault)].filter(Boolean).join(": ");
   const directions = fault?.links.filter((link) => link.includes(a) && link.includes(b)) ?? [];
   const sign = onlyHolds ? "more" : "scissors";
-  const oneWay = directions.length === 1 && fault?.kind === "cut";
+  const oneWay = directions.length === 1 && fault?.kind === "cut" && directions[0].map((sid) => `n${sid}`).join("→");
   return el("button", {
     type: "button",
     class: `link ${fault ? `fault ${fault.kind}` : ""}`,
     style: `left:${middle.x.toFixed(1)}px;top:${middle.y.toFixed(1)}px`,
     "data-key": `l${a}-${b}`,
-    "aria-label": name,
+    "aria-label": oneWay ? `${name} ${oneWay}` : name,
     "aria-pressed": enabled ? selected : null,
     title: name,
     disabled: !enabled,
     onclick: onClick,
-  }, icon(fault ? FAULT_ICONS[fault.kind] ?? "cross" : sign), oneWay && el("small", {}, directions[0].map((sid) => `n${sid}`).join("→")));
+  }, icon(fault ? FAULT_ICONS[fault.kind] ?? "cross" : sign), oneWay && el("small", {}, oneWay));
 }
 
 /**

@@ -5,7 +5,8 @@
 import { el, fill, svg } from "../core/dom.js";
 import { language } from "../core/i18n.js";
 import { CLIENT, STORY } from "../core/timeline.js";
-import { ClientCard, ServerCard } from "./cards.js";
+import { ServerCard } from "./cards.js";
+import { ClientCard } from "./client-card.js";
 import { layoutOf } from "./layout.js";
 import { handleOf, linksOf, majoritiesOf, votesOf, wireOf } from "./links.js";
 import { drawMessages, markSaved } from "./messages.js";
@@ -30,6 +31,7 @@ export class Picture {
   onlyHolds = () => false;
   /** Recordings have no heartbeats, so they can be drawn only on a healthy ensemble at rest. */
   showsHeartbeats = false;
+  isSimple = false;
   /** @type {Map<number, ServerCard>} */
   #servers = new Map();
   /** @type {Step | null} */
@@ -51,7 +53,7 @@ export class Picture {
     this.cards = el("div");
     this.handles = el("div");
     this.messages = el("div", { "aria-hidden": true });
-    this.element = el("div", { id: "picture" }, this.wires, this.client.element, this.cards, this.handles, this.messages);
+    this.element = el("div", { id: "picture", tabindex: -1 }, this.wires, this.client.element, this.cards, this.handles, this.messages);
     new ResizeObserver(([{ contentRect }]) => {
       this.#size = { width: contentRect.width, height: contentRect.height };
       this.draw();
@@ -115,11 +117,12 @@ export class Picture {
     element.style.fontSize = `${layout.em}px`;
     element.dataset.shape = layout.shape;
     element.toggleAttribute("data-compact", layout.compact);
+    element.toggleAttribute("data-simple", this.isSimple);
     element.toggleAttribute("data-alone", sids.length === 1);
     if (sids.length && !this.#servers.size) performance.mark("picture"); // for bench/site.py
     this.#keepCards(sids);
     for (const [sid, card] of this.#servers) {
-      card.draw(scene, layout, { depth: this.player.depth, animated });
+      card.draw(scene, layout, { depth: this.player.depth, animated, simple: this.isSimple });
       this.#drawControl(card.element, { kind: "server", sid });
     }
     this.client.element.hidden = !sids.length;

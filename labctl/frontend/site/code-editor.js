@@ -3,6 +3,8 @@ import { el } from "../core/dom.js";
 
 /** @typedef {{modules: Record<string, string>, style: string}} Library As labctl/site/editor.py packs it. */
 
+const MISTAKE = /# (This is wrong|这(样写)?是错的)/; // how the starter files mark it
+
 export class CodeEditor {
   element = el("div", { id: "editor" });
   /** @type {HTMLTextAreaElement} */
@@ -41,6 +43,7 @@ export class CodeEditor {
     if (editor) editor.on("update", changed);
     else this.textarea.addEventListener("input", changed);
     this.element.replaceChildren(editor?.container ?? this.textarea);
+    this.#scrollToLine(value.split("\n").findIndex((line) => MISTAKE.test(line)) + 1, 0.6);
   }
 
   /**
@@ -72,13 +75,21 @@ export class CodeEditor {
    */
   markLine(number, style = "blamed") {
     this.element.querySelector(".blamed, .current")?.classList.remove("blamed", "current");
-    const line = number ? this.#lines?.[number] : undefined;
+    if (number) this.#lines?.[number]?.classList.add(style);
+    this.#scrollToLine(number, style === "blamed" ? 0.25 : 0.75); // a blamed `def` needs room for its body
+  }
+
+  /**
+   * @param {number} number From 1; 0 for none.
+   * @param {number} lowest How far down the view it may be, from 0 to 1.
+   */
+  #scrollToLine(number, lowest) {
     const view = this.element.firstElementChild;
-    if (!line || !view) return;
-    line.classList.add(style);
+    if (!number || !view) return;
     const { top, height } = view.getBoundingClientRect();
-    const offset = line.getBoundingClientRect().top - top;
-    if (offset < 0 || offset > height * 0.9) view.scrollBy(0, offset - height / 3);
+    const line = this.#lines?.[number];
+    const offset = line ? line.getBoundingClientRect().top - top : number * parseFloat(getComputedStyle(view).lineHeight) - view.scrollTop;
+    if (offset < 0 || offset > height * lowest) view.scrollBy(0, offset - height * lowest * 0.8);
   }
 
   /** @param {{name: string, line: number}[]} clients Each gets a badge at the end of its line. */

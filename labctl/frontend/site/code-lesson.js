@@ -7,6 +7,7 @@ import { local, t } from "../core/i18n.js";
 /**
  * @typedef {object} Lesson
  * @property {"passed" | "failed" | "error" | "empty"} status
+ * @property {string[]} functions All that the assignment asks for.
  * @property {string[]} written
  * @property {Translated | null} tried
  * @property {Translated | null} [cost]

@@ -4,7 +4,7 @@
 /** @import {CodeEditor} from "./code-editor.js" */
 /** @import {Lesson} from "./code-lesson.js" */
 import { el, fill } from "../core/dom.js";
-import { language, local, t } from "../core/i18n.js";
+import { language, local, t, translations } from "../core/i18n.js";
 import { RecipePicture } from "./recipe-picture.js";
 
 /** A recipe's run. Position 0 is its start, N is after step N, and the last one shows the violation. */
@@ -27,13 +27,13 @@ export class RecipeReplay {
 
   start() {
     const { stage } = this;
-    const { steps = [], summary = [], note } = this.lesson;
+    const { steps = [], note } = this.lesson;
     /** @type {Entry[]} */
     const entries = steps.map(({ action, remark }, index) =>
       ({ ms: 0, caption: { what: action.map((text) => `${index + 1}. ${text}`), why: remark } }));
     stage.overlay.replaceChildren(this.#picture.element, this.#sourceLine);
     stage.configure({ transport: true, idleCaption: () => local(note) || t("recipe.start") });
-    stage.load({ voters: [], observers: [], entries: [...entries, { ms: 0, caption: { what: summary } }] });
+    stage.load({ voters: [], observers: [], entries: [...entries, { ms: 0, caption: { what: translations("recipe.end") } }] });
     stage.player.setDefaultPace("slow"); // each step is a line of code to read
     stage.player.play();
   }
@@ -86,7 +86,7 @@ export class RulesReplay {
 
   /** Draw the player's position; return the index of its step. */
   draw() {
-    const { steps = [], decision, summary } = this.lesson;
+    const { steps = [], decision } = this.lesson;
     const { position } = this.stage.player;
     const index = steps.findIndex(({ from, to }) => from < position && position <= to);
     if (!decision) return index;
@@ -95,7 +95,7 @@ export class RulesReplay {
     fill(this.#decision,
       el("p", {}, el("b", {}, t(decision.steps.length > 1 ? "code.decision.steps" : "code.decision", { numbers })), " ",
         el("code", {}, `${decision.call} → `, el("b", {}, decision.answer))),
-      el("p", {}, local(decision.effect), " ", el("b", {}, t("code.decision.result", { summary: local(summary) }))));
+      el("p", {}, local(decision.effect)));
     return index;
   }
 

@@ -19,6 +19,7 @@ import { readSetting, requestPersistence, writeSetting } from "./storage.js";
 /** @param {Span[]} spans */
 const plainText = (spans) => spans.map(([text]) => text).join("").trimEnd();
 const OUTPUT_COLUMNS = 80;
+const STUB = /^\s+\.\.\.\s*$/m;
 const STACK_OVERFLOW = /call stack|too much recursion/i; // as the browsers word it
 
 export class CodeScreen {
@@ -140,7 +141,10 @@ export class CodeScreen {
       if (lesson?.hasRun) await job.show();
       if (!lesson || !job.isCurrent()) return;
       this.lesson = lesson;
-      if (lesson.status === "passed") writeSetting(`code passed ${this.track}`, source);
+      if (lesson.status === "passed") {
+        writeSetting(`code passed ${this.track}`, source);
+        writeSetting(`code written ${this.track}`, { written: lesson.written.length, all: lesson.functions.length });
+      }
       if (this.editor.value === source) this.editor.markLine(lesson.line ?? 0);
     }).then(() => this.checking === check && this.#finishCheck(source));
   }
@@ -180,6 +184,17 @@ export class CodeScreen {
   #hasPassed(track) {
     const passed = readSetting(`code passed ${track}`);
     return passed !== null && passed === readSetting(`code ${track}`);
+  }
+
+  /**
+   * A tick once every function has passed; until then, how many have.
+   * @param {string} track
+   */
+  #badge(track) {
+    if (!this.#hasPassed(track)) return "";
+    const count = readSetting(`code written ${track}`);
+    if (!count) return STUB.test(readSetting(`code ${track}`)) ? "" : " ✓"; // released sites did not count
+    return count.written < count.all ? ` ${count.written}/${count.all}` : " ✓";
   }
 
   /** Python cannot be interrupted, so it is ended; the next job starts it again. */
@@ -233,9 +248,11 @@ export class CodeScreen {
     this.#queue(async (job) => {
       const line = commandLine(args);
       this.app.stage.player.end();
-      const { spans, code } = await job.request("do", { line, columns: OUTPUT_COLUMNS });
+      const before = this.app.stage.player.timeline.latest;
+      const { spans, code, refusal } = await job.request("do", { line, columns: OUTPUT_COLUMNS });
       await job.show();
       if (!job.isCurrent()) return;
+      this.app.stage.showRefusal(refusal, before);
       if (args[0] === "why") openDialog(line, el("pre", { id: "code-output", tabindex: 0 }, plainText(spans)));
       else this.app.stage.notify(code ? plainText(spans) : "");
     });
@@ -294,7 +311,7 @@ export class CodeScreen {
     document.title = `${t(`code.track.${track}`)} · quorumlab`;
     this.app.setLayout(this.#replay ? "split" : "panel");
     fill(this.#tracks, ...this.tracks.map((name) =>
-      el("a", { href: `#code=${name}`, "aria-current": name === track && "page" }, t(`code.track.${name}`), this.#hasPassed(name) && " ✓")));
+      el("a", { href: `#code=${name}`, "aria-current": name === track && "page" }, t(`code.track.${name}`), this.#badge(name))));
     this.#checkButton.textContent = t(this.checking ? "stop" : "do.ex.check");
     this.#progress.hidden = !this.checking && Boolean(this.starter);
     this.#lesson.dataset.status = lesson?.status ?? "";

@@ -116,7 +116,7 @@ export class Lab extends EventTarget {
     const { input = [], output = terminal.echo(line) } = options;
     if (job.isCurrent()) stage.player.end();
     stage.notify("");
-    const before = stage.player.timeline.last;
+    const { last: before, latest: sceneBefore } = stage.player.timeline;
     setUnsavedCommand(line);
     const result = await job.request("do", { line, input, columns: terminal.columns });
     await stage.player.holdDuring(async () => {
@@ -128,6 +128,7 @@ export class Lab extends EventTarget {
       if (!result.waits) options.onExit?.(result.code);
       if (job.isCurrent()) {
         this.showAddress();
+        stage.showRefusal(result.refusal, sceneBefore);
         this.#present(result, output, before, options);
       }
       await this.save(job);
@@ -193,6 +194,7 @@ export class Lab extends EventTarget {
     const { stage } = this.app;
     const drawn = stage.player.timeline.stops(STORY, before).length > 0;
     if (drawn && !result.waits) terminal.revealWithPicture(output, before);
+    if (!drawn && !result.waits) terminal.showFromStart(output);
     if (result.waits || (!drawn && !options.quiet && !result.edit)) terminal.unfold();
     if (result.code && !drawn && !terminal.element.open) stage.notify(plainText(result.spans).trim());
     if (result.differs) stage.notify(t("differs"));

@@ -6,7 +6,7 @@ import { faultsBetween } from "../picture/links.js";
 
 /**
  * @typedef {{played: string[], available: string[], used: Record<string, number>, refusals: number,
- *   value: string, solved: boolean, deadEnd: boolean, error: string}} Status
+ *   refusal: import("../core/types.js").Receipt | null, value: string, solved: boolean, deadEnd: boolean, error: string}} Status
  */
 
 /** @type {Record<string, string[]>} */

@@ -15,6 +15,7 @@ import { readSetting, writeSetting } from "./storage.js";
 
 /** Released sites numbered their stories, as in `#story=2`. */
 const NUMBERED = ["crash", "survive", "four", "split", "late", "final"];
+const FIRST_WITH_EPOCHS = 2; // the index of the story that explains them
 
 export class StoriesScreen {
   name = "stories";
@@ -29,8 +30,9 @@ export class StoriesScreen {
   #text = el("div", { id: "telling" });
   #steps = el("ol", { id: "steps" });
   #buttons = el("div", { id: "answers" });
+  #onward = el("div", { id: "onward" });
   #tagline = el("p", { id: "tagline", "data-text": "tagline" });
-  panel = el("div", { class: "story" }, this.#progress, this.#text, this.#steps, this.#buttons);
+  panel = el("div", { class: "story" }, this.#progress, this.#text, this.#steps, this.#buttons, this.#onward);
   tools = this.#tagline;
 
   /** @param {App} app */
@@ -69,6 +71,7 @@ export class StoriesScreen {
     this.#tagline.toggleAttribute("data-first", this.index === 0);
     if (this.index) this.app.remember(this.home());
     stage.configure({
+      simple: this.index < FIRST_WITH_EPOCHS,
       heartbeats: this.story.name === "silence",
       idleCaption: () => (this.isDare ? "" : t("story.predict")),
       onServer: (sid) => {
@@ -89,7 +92,7 @@ export class StoriesScreen {
     stage.player.setDefaultPace("slow");
     stage.player.append(recording.entries?.slice(intro) ?? []);
     this.choice = choice;
-    stage.configure({ transport: true, idleCaption: () => local(question) });
+    stage.configure({ simple: stage.options.simple, transport: true, idleCaption: () => local(question) });
     this.#draw();
     window.scrollTo(0, 0);
   }
@@ -109,11 +112,24 @@ export class StoriesScreen {
       "data-right": String(this.results[name] ?? ""),
     }, () => this.app.navigate(`story=${name}`))));
     fill(this.#text, ...this.#sentences());
+    fill(this.#onward, ...(this.index === 0 && !this.choice ? this.#shortcuts() : []));
     fill(this.#steps, ...this.#stepsSoFar());
     const focused = this.#buttons.contains(document.activeElement);
     fillKeepingFocus(this.#buttons, ...this.#actions());
     this.#showCurrentStep();
     if (this.finished && focused) this.#buttons.scrollIntoView({ block: "nearest" });
+  }
+
+  /** The first screen shows where the site leads. */
+  #shortcuts() {
+    /** @type {{levels: unknown[]}[]} */
+    const chapters = this.app.data.chapters;
+    const count = chapters.flatMap(({ levels }) => levels).length;
+    return [
+      el("a", { href: `#story=${this.stories[1].name}` }, t("story.to-three")),
+      el("a", { href: "#levels" }, t("story.to-levels", { count })),
+      el("p", { class: "note" }, t("story.background")),
+    ];
   }
 
   #showCurrentStep() {

@@ -34,6 +34,8 @@ export class Terminal {
   #spans = new WeakMap();
   /** @type {{element: HTMLElement, position: number}[]} Lines that wait for the picture. */
   #unrevealed = [];
+  /** @type {HTMLElement | null} The last output, if it is read from its start. */
+  #answer = null;
   screen = el("div", { id: "screen", role: "log", tabindex: 0, "data-label": "terminal" });
   prompt = el("span", { id: "prompt", "aria-hidden": true }, "$");
   #lastCommand = el("code");
@@ -115,6 +117,7 @@ export class Terminal {
    * @param {Span[]} spans
    */
   print(spans, output = this.screen.appendChild(el("pre"))) {
+    this.#answer = null;
     this.#spans.set(output, spans);
     output.replaceChildren(...splitLines(spans).map((line) => el("span", {}, ...line.map(spanElement))));
     while (this.screen.children.length > OUTPUTS_MAX) this.screen.firstChild?.remove();
@@ -134,6 +137,12 @@ export class Terminal {
     this.#reveal();
   }
 
+  /** @param {HTMLElement} output An answer, such as that of `why`, whose first lines matter most. */
+  showFromStart(output) {
+    this.#answer = output;
+    this.#scrollDown();
+  }
+
   #reveal() {
     if (!this.#unrevealed.length) return;
     const { position, playing } = this.player;
@@ -143,7 +152,10 @@ export class Terminal {
   }
 
   #scrollDown() {
-    if (this.element.open) this.screen.scrollTo(0, this.screen.scrollHeight);
+    if (!this.element.open) return;
+    const { screen } = this;
+    screen.scrollTo(0, screen.scrollHeight);
+    if (this.#answer) screen.scrollTop += this.#answer.getBoundingClientRect().top - screen.getBoundingClientRect().top;
   }
 
   /** @param {Event} event */

@@ -50,7 +50,7 @@ export class EventList {
   /** @param {number} position */
   #item(position) {
     const { timeline, depth } = this.player;
-    const { caption, line, ms = 0 } = timeline.entry(position) ?? {};
+    const { caption, changes, line, ms = 0 } = timeline.entry(position) ?? {};
     const text = depth === STORY ? caption : line ?? caption;
     const node = depth !== STORY && line && line.node !== null ? `n${line.node} ` : "";
     return el("li", { "data-purpose": text?.purpose }, button({}, () => this.player.seek(position),
@@ -58,6 +58,7 @@ export class EventList {
       el("span", {},
         el("b", {}, node + local(text?.what)),
         el("span", { class: "why" }, local(text?.why)),
+        changes?.alarm && el("span", { class: "why alarm" }, local(changes.alarm.what)),
         depth === SOURCE && el("code", {}, line?.src))));
   }
 

@@ -1,11 +1,11 @@
 // The stage: the picture with its caption, moves, playback controls and other views.
 // The exported page, the live page and every screen of the site use the same one.
-/** @import {Recording, Scene, Stepping} from "../core/types.js" */
+/** @import {Receipt, Recording, Scene, Stepping} from "../core/types.js" */
 /** @import {Target} from "../picture/picture.js" */
 /** @import {Move, Moves} from "./moves.js" */
 /** @import {LogRow} from "./tables.js" */
 import { commandLine } from "../core/commands.js";
-import { button, el, fill, fillKeepingFocus, icon, singleClick } from "../core/dom.js";
+import { button, el, fill, fillKeepingFocus, icon, keepingFocus, singleClick } from "../core/dom.js";
 import { language, local, onLanguageChange, t } from "../core/i18n.js";
 import { Player } from "../core/player.js";
 import { PROTOCOL, SOURCE, STORY, Timeline } from "../core/timeline.js";
@@ -24,6 +24,7 @@ import { Transport } from "./transport.js";
  * @property {(move: Move) => unknown} [onMove]
  * @property {(sid: number) => (() => void) | undefined} [onServer] Without moves: what a click on a server does.
  * @property {boolean} [heartbeats] Draw the leader's heartbeats.
+ * @property {boolean} [simple] Leave out the epochs, and the role of a single server.
  * @property {boolean} [transport] Show the playback controls.
  * @property {boolean} [details] Offer the other depths and views.
  * @property {boolean} [live] The end of the timeline is the present, so the past is labelled.
@@ -86,6 +87,7 @@ export class Stage {
     this.player.start = options.start ?? -1;
     this.picture.selection = null;
     this.picture.showsHeartbeats = Boolean(options.heartbeats);
+    this.picture.isSimple = Boolean(options.simple);
     this.picture.isEnabled = (target) => {
       if (options.moves) return options.moves(target, this.player.timeline.latest).length > 0;
       return target.kind === "server" && Boolean(options.onServer?.(target.sid));
@@ -112,6 +114,15 @@ export class Stage {
    */
   notify(text) {
     this.#notice.textContent = text;
+  }
+
+  /**
+   * @param {Receipt | null | undefined} refusal Of the command that has just ended, if no server took its request.
+   * @param {Scene} [before]
+   */
+  showRefusal(refusal, before) {
+    this.player.timeline.addRefusal(refusal, before);
+    if (refusal) this.draw();
   }
 
   /** @param {Stepping} stepping */
@@ -150,6 +161,10 @@ export class Stage {
   }
 
   draw() {
+    keepingFocus(this.element, () => this.#drawParts(), this.picture.element);
+  }
+
+  #drawParts() {
     const { player, options, views } = this;
     const { scene, timeline, depth } = player;
     const inPast = Boolean(options.live) && !player.playing && timeline.nextStop(player.position, depth) < timeline.last;
@@ -183,7 +198,7 @@ export class Stage {
     const { alarm, quorum } = scene;
     this.#verdict.dataset.quorum = String(quorum);
     this.#verdict.dataset.alarm = alarm?.kind ?? "";
-    if (alarm) fill(this.#verdict, el("b", {}, local(alarm.what)), " ", el("span", {}, local(alarm.why)));
+    if (alarm) fill(this.#verdict, el("b", { role: "alert" }, local(alarm.what)), " ", el("span", {}, local(alarm.why)));
     else fill(this.#verdict, timeline.sids.length > 0 && t(`verdict.${depth === STORY ? "story" : "protocol"}.${quorum}`, scene));
   }
 

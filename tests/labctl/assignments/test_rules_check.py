@@ -51,14 +51,14 @@ def test_starter_rules_lose_a_write_and_the_failing_lab_stays_available(
         assert "already exists" in sandbox.run("code new rules").err
         result = sandbox.run("code check rules.py")
         assert result.code == 1
-        assert "/a was acknowledged and is now gone" in result.out
+        assert "/a was saved and is now gone" in result.out
         assert "epoch 2; /a is gone here" in result.out
         assert "rules.py:16: in step 5, vote_beats(" in result.out
         assert "add --lab default" in sandbox.run("why --lab other").err
         assert "other labs: default;" in sandbox.run("down --yes --lab other").out
         Path("rules.py").unlink()  # the lab has its own copy
         assert sandbox.run("undo").code == 0
-        assert "/a was acknowledged and is now gone" in sandbox.run("start 3").out
+        assert "/a was saved and is now gone" in sandbox.run("start 3").out
         assert "lab default is gone: removed " in sandbox.run("down --yes").out
 
 
@@ -67,7 +67,7 @@ def test_step_that_writes_the_lost_znode_names_the_server_without_it():
     source = Source(WRONG_RULES["quorum-half"], "rules.py")
     shown = [text(line, "en") for line in lines(check(source), source)]
     (write,) = (line for line in shown if '"create /a 1"' in line)
-    assert write.endswith("# acknowledged; n3 serves without /a")
+    assert write.endswith("# saved; n3 serves without /a")
 
 
 @pytest.mark.parametrize(

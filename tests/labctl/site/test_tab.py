@@ -227,7 +227,7 @@ OUTCOMES = {
     "longer": ("n1 leads", "n1 has reached epoch 2, n2 only epoch 1"),
     "four": ("nobody leads", "2 of 4 is not a majority"),
     "split": ("n5 leads", "must stop leading"),
-    "rivals": ("only n3 commits", "n2 drops x=2"),
+    "rivals": ("only n3's write is saved", "n2 drops x=2"),
     "late": ("n2 leads", "no new election"),
     "final": ("n2 leads", "n2 has a newer log than n5"),
 }

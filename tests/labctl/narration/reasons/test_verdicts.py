@@ -90,8 +90,8 @@ def test_violation_is_reported_with_a_planted_bug_but_not_without(bug):
 
 
 def test_violation_appears_in_command_output_status_replay_and_html():
-    english = "/b was acknowledged and is now gone: n1 serves without it"
-    chinese_verdict = "/b 已被确认，现在却不见了：正在服务的 n1 上没有它"
+    english = "/b was saved and is now gone: n1 serves without it"
+    chinese_verdict = "/b 已保存，现在却不见了：正在服务的 n1 上没有它"
     with Sandbox() as sandbox:
         partition_output = play(sandbox, "half-is-enough", ["up", "partition 1 / rest"])
         assert "✕ verdict  n1, n2 both lead and accept writes" in partition_output

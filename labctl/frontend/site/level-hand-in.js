@@ -1,0 +1,33 @@
+// The form that downloads a solved level as a file for `labctl grade`.
+/** @import {Session} from "./session.js" */
+import { el } from "../core/dom.js";
+import { t } from "../core/i18n.js";
+import { download } from "./files.js";
+import { partnersField, partnersOf } from "./partners.js";
+import { readSetting, writeSetting } from "./storage.js";
+
+/**
+ * @param {Session} session
+ * @param {string} id The level's.
+ * @param {{claims: number[], hints: number, sawSolution: boolean}} attempt Python knows the moves.
+ */
+export function handInForm(session, id, attempt) {
+  const attributes = { type: "text", autocomplete: "name", required: true, pattern: ".*\\S.*", maxlength: 60 };
+  const field = el("input", { id: "level-student", ...attributes, value: readSetting("student") });
+  const outcome = el("p", { role: "status" });
+  /** @param {Event} event */
+  const onsubmit = (event) => {
+    event.preventDefault();
+    const student = field.value.trim();
+    const body = { student, partners: partnersOf(id) ?? "", ...attempt };
+    writeSetting("student", student);
+    session.queue(async (job) => {
+      const { name, content, error } = await job.request("submit-level", body);
+      if (!error) download(name, content);
+      outcome.textContent = error ?? t("level.handed-in", { name });
+    });
+  };
+  return el("form", { class: "hand-in", onsubmit },
+    el("label", {}, t("level.student"), field), partnersField("level-partners", id),
+    el("button", { id: "level-submit" }, t("do.ex.submit")), outcome);
+}

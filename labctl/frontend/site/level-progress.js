@@ -1,0 +1,82 @@
+// What the browser keeps about each level: the best result, and an unfinished attempt.
+/** @import {Recording, Translated} from "../core/types.js" */
+import { readSetting, writeSetting } from "./storage.js";
+
+/** @typedef {{text: Translated, reply: Translated, correct: boolean}} Reason */
+/**
+ * @typedef {Record<"title" | "setting" | "explanation", Translated> & Record<"goals" | "hints", Translated[]> & {
+ *   id: string, moves: string[], limits: Record<string, number>, par: number, solution: string[][], reasons: Reason[],
+ *   bug: {correct: string, planted: string} | null, recording: Recording}} Level
+ */
+
+/**
+ * @typedef {object} Attempt
+ * @property {string[]} played
+ * @property {number[]} claims Indexes into the level's reasons.
+ * @property {number} hints
+ * @property {number} tried The number of moves made, including those taken back or refused.
+ */
+
+/** @returns {Attempt} */
+export const newAttempt = () => ({ played: [], claims: [], hints: 0, tried: 0 });
+
+/** @param {Level} level */
+export const isImpossible = (level) => level.reasons.some(({ correct }) => correct);
+
+/** It also works, until a reload, in a browser that stores nothing. */
+export class Progress {
+  /** @type {Record<string, Record<string, any>>} By setting, then by level. */
+  #settings = {};
+
+  /** @param {string} name */
+  #read(name) {
+    return { ...this.#settings[name], ...readSetting(name) };
+  }
+
+  /** @type {(name: string, level: Level, value: unknown) => void} */
+  #write(name, { id }, value) {
+    this.#settings[name] = { ...this.#read(name), [id]: value };
+    writeSetting(name, this.#settings[name]);
+  }
+
+  /** @type {(level: Level) => Attempt | null | undefined} */
+  attemptAt({ id }) {
+    return this.#read("level attempts")[id];
+  }
+
+  /** @type {(level: Level, attempt: Attempt | null) => void} */
+  keepAttempt(level, attempt) {
+    this.#write("level attempts", level, attempt);
+  }
+
+  /** @param {Level} level */
+  sawSolution({ id }) {
+    return Boolean(this.#read("solutions seen")[id]);
+  }
+
+  /** @param {Level} level */
+  noteSolution(level) {
+    this.#write("solutions seen", level, true);
+  }
+
+  /** @param {Level} level */
+  isSolved({ id }) {
+    return Boolean(this.#read("levels")[id]);
+  }
+
+  /** @param {Level} level */
+  hasStar({ id, par }) {
+    return this.#read("levels")[id] <= par;
+  }
+
+  /**
+   * Keep the fewest moves. After the solution they count as over par; an earlier star stays.
+   * @param {Level} level
+   * @param {number} moves
+   */
+  finish(level, moves) {
+    const counted = this.sawSolution(level) ? Math.max(moves, level.par + 1) : moves;
+    this.#write("levels", level, Math.min(counted, this.#read("levels")[level.id] ?? Infinity));
+    this.keepAttempt(level, null);
+  }
+}
