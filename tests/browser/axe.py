@@ -4,7 +4,8 @@ from importlib.resources import files
 
 from tools.harness.browser.driver import Browser
 
-_RUN_AXE_JS = """axe.run().then(({violations}) => violations
+_RUN_AXE_JS = """axe.run({rules: {"label-content-name-mismatch": {enabled: true}}})
+  .then(({violations}) => violations
   .filter(({impact}) => ['serious', 'critical'].includes(impact))
   .map(({id, nodes}) => `${id}: ${nodes.map((it) => it.html.slice(0, 120))}`))"""
 

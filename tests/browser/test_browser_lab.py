@@ -70,7 +70,7 @@ def test_lesson_opens_in_the_lab_view_and_the_back_button_returns_to_it(reader, 
         "The leader, n2, is down.",
         "An election begins.",
         "n1 changes its vote to n3.",
-        "n3 is the new leader.",
+        "n3 is elected.",
         "n3 begins epoch 2.",
         "n3 has established epoch 2.",
     ]
@@ -89,10 +89,13 @@ def test_first_screen_plays_a_write_and_lets_the_visitor_lose_it(url, tmp_path):
     with open_reader("chromium", tmp_path) as reader:
         reader.visit(url)
         reader.page.until("Boolean(document.querySelector('.receipt[data-status=ok]'))")
-        assert reader.texts(".choice") == ["Crash the server"]
+        assert reader.texts(".choice") == ["Crash it and wipe its disk"]
+        assert reader.texts("#onward a")[0] == "Skip to three servers →"
         reader.click("[data-key=n1]")
         reader.click("#last")
-        assert reader.texts(".receipt[data-status=lost]") == ["x=1✕ lost"]
+        assert reader.texts(".receipt[data-status=lost]") == [
+            "client 1 · n1 x=1 ✕ lost"
+        ]
         assert reader.texts("#telling h2") == ["One copy is not enough."]
 
 
@@ -520,7 +523,7 @@ def test_lessons_play_when_the_python_runtime_fails_to_load(site, tmp_path):
     ):
         reader.page.open(url)
         reader.page.until("document.body.dataset.status === 'failed'")
-        assert answer(reader, 0)[-1] == "The client asks n1 for x: not found."
+        assert answer(reader, 0)[-1] == "A client asks n1 for x: not found."
         assert "404" in reader.page.console_errors.pop()
 
 

@@ -5,6 +5,7 @@ import pytest
 from labctl.classroom.grader.grading import grade
 from labctl.console.console import Console
 from tests.browser.axe import load_axe, serious_violations
+from tests.browser.test_small_screens import box_of
 from tests.labctl.assignments.solutions import CORRECT_RULES
 from tests.labctl.classroom.test_code_exercises import COUNTER_SOURCE
 from tools.harness.browser.driver import CONTROL
@@ -28,6 +29,8 @@ def lesson(reader):
 def test_starter_code_fails_and_the_page_can_explain_and_undo_the_run(reader, url):
     reader.visit(f"{url}#code=rules", (1366, 650))
     assert "def" in reader.texts("#editor .keyword")
+    mistake = box_of(reader.page, "#editor .comment")
+    assert mistake["bottom"] <= box_of(reader.page, "#editor")["bottom"]
     reader.click("#code-check")
     assert "/a was saved and is now gone" in lesson(reader)
     assert reader.texts("#editor .blamed") == ["def vote_beats(a, b):\n"]
@@ -48,7 +51,7 @@ def test_starter_code_fails_and_the_page_can_explain_and_undo_the_run(reader, ur
     assert reader.leader is None
     assert reader.page.evaluate("location.hash") == "#code=rules"
     reader.click("#language")
-    assert "已确认" in lesson(reader)
+    assert "已保存" in lesson(reader)
 
 
 def test_recipe_is_drawn_in_step_with_its_code_and_the_transport(reader, url):
@@ -161,5 +164,6 @@ def test_last_step_names_the_file_to_submit_and_shows_the_reference_rules(reader
     reader.paste("#source", CORRECT_RULES["session-exact"])
     reader.click("#code-check")
     assert "Save submission" in reader.texts("#code-finished")[0]
+    assert reader.texts(".code nav a")[0] == "Server rules 1/9"
     reader.click("#code-reference")
     assert "Zab on one page" in reader.texts("#code-output")[0]

@@ -76,7 +76,6 @@ def test_level_page_shows_exhausted_moves_and_the_reply_to_a_claim(
     reader.click("#level-reason-1")
     assert reader.texts(".success h3") == ["✓ Right: it cannot be done."]
     assert browser.evaluate("document.querySelector('#moves').hidden")
-    assert reader.texts(".ending") == []
     reader.click("#level-share")
     assert shared_link(browser).endswith("#level=any-one-crash")
     browser.press("Escape")
@@ -87,6 +86,7 @@ def test_level_page_shows_exhausted_moves_and_the_reply_to_a_claim(
     for server in ("n1", "n3"):
         reader.click(f"[data-key={server}]")
         reader.click("#moves [data-move=write]")
+        assert reader.texts(".receipt small")[-1] == f"a client · {server}"
     reader.click("#level-impossible")
     assert reader.texts(".reasons h3") == ["Why is it impossible?"]
 
@@ -95,13 +95,38 @@ def test_level_page_shows_exhausted_moves_and_the_reply_to_a_claim(
     click_move(reader, "labctl start 3")
     assert reader.texts(".tally > *") == ["Moves: 1", "start 3"]
     assert "Crash ×3 · Start ×2" in reader.texts(".allowed")[0]
-    assert reader.texts("[data-key=n3] [data-unlogged]") == ["x=BRAM"]
+    assert reader.texts("[data-key=n3] [data-unlogged]") == ["x=B RAM "]
     assert "in memory only" in reader.texts("#legend")[0]
 
     # Its setup ends with a timeout, which the player has not seen.
     browser.evaluate("quorumlab.app.navigate('level=go-between')")
     wait_until_settled(reader)
     assert reader.texts(".silence") == []
+
+
+def test_attempt_survives_the_map_and_the_solution_costs_the_star(url, tmp_path):
+    with open_reader("chromium", tmp_path) as reader:
+        page = reader.page
+        reader.visit(f"{url}#level=next-leader")
+        page.press("+")
+        click_move(reader, "labctl kill 1")
+        assert page.evaluate("document.activeElement.matches('#stage *')")
+        while not reader.texts("#level-solution"):
+            reader.click("#level-hint")
+            assert page.evaluate("document.activeElement.matches('#panel *')")
+        reader.click("#to-levels")
+        reader.reload()
+        assert page.evaluate("quorumlab.player.pace") == "fast"
+        page.evaluate("quorumlab.app.navigate('level=next-leader')")
+        wait_until_settled(reader)
+        assert reader.texts(".played li") == ["labctl kill 1"]
+        reader.click("#level-solution")
+        page.until("Boolean(document.querySelector('.success'))")
+        assert reader.texts(".success :is(h3, code)") == ["✓ Solved!", "kill 2"]
+        reader.click("#level-again")
+        click_move(reader, "labctl kill 2")
+        reader.click("#to-levels")
+        assert reader.texts(".tile[data-solved] small") == ["✓ solved"]
 
 
 def test_level_says_when_no_move_is_left(browser, url, tmp_path):
@@ -115,7 +140,7 @@ def test_level_says_when_no_move_is_left(browser, url, tmp_path):
     assert "No move is left" in reader.texts("#notice")[0]
 
 
-def test_last_level_ends_the_game_and_leads_into_code(browser, url, tmp_path):
+def test_last_unsolved_level_ends_the_game_and_leads_into_code(browser, url, tmp_path):
     reader = Reader(browser, tmp_path)
     reader.visit(f"{url}#story=crash")
     reader.click(".choice")
@@ -123,10 +148,17 @@ def test_last_level_ends_the_game_and_leads_into_code(browser, url, tmp_path):
     reader.click("#to-levels")
     reader.click(f'.tile[href="#level={level_ids()[-1]}"]')
     solve_level(reader, level_ids()[-1])
-    assert "Now build it" in reader.texts(".ending h3")[0]
     assert browser.evaluate("quorumlab.player.hurries"), "it has seen an election"
     reader.click("#level-next")
-    assert browser.evaluate("document.body.dataset.screen") == "code"
+    assert reader.texts(".ending") == []
+    browser.evaluate("""quorumlab.app.screen.levels.slice(1).forEach(
+      (level) => quorumlab.app.screen.progress.finish(level, 99))""")
+    reader.click(".tile")
+    solve_level(reader, level_ids()[0])
+    reader.click("#level-next")
+    assert "Now build it" in reader.texts(".ending h3")[0]
+    reader.click(".ending .to-code")
+    browser.until("document.body.dataset.screen === 'code'")
     assert not browser.evaluate("quorumlab.player.hurries")
 
 
@@ -156,21 +188,22 @@ def test_lost_write_and_diverged_logs_are_visible_in_the_picture(
     reader = Reader(browser, tmp_path)
     reader.visit(f"{url}#level=amnesia")
     solve_level(reader, "amnesia")
-    assert reader.texts(".receipt[data-status=lost]") == ["x=B✕ lost"]
-    assert reader.texts("[data-key=n3] .block.missing") == ["x=B"]
+    assert reader.texts(".receipt[data-status=lost] > :not(small)") == ["x=B", "✕ lost"]
+    assert reader.texts("[data-key=n3] .block.missing b") == ["x=B"]
     assert "missing here" in reader.texts("#legend")[0]
     banner, receipt = browser.evaluate(
         """[...document.querySelectorAll("#verdict, [data-status=lost]")].map(
           (part) => getComputedStyle(part).backgroundColor)"""
     )
     assert banner == receipt
-    assert reader.texts("#verdict b") == [
-        "Promise broken: x=B was committed, and is lost."
-    ]
+    assert reader.texts("#verdict b") == ["Promise broken: x=B was saved, and is lost."]
 
     browser.evaluate("quorumlab.app.navigate('level=two-truths')")
     solve_level(reader, "two-truths")
-    assert reader.texts(".receipt[data-status=diverged]") == ["x=B≠ differs"]
+    assert reader.texts(".receipt[data-status=diverged] > :not(small)") == [
+        "x=B",
+        "≠ differs",
+    ]
     assert reader.texts(".server [data-conflict] b") == ["x=C", "x=C", "x=B"]
     assert reader.texts(".block.missing") == []
 

@@ -309,6 +309,14 @@ def test_client_command_is_sent_to_the_selected_server(page: Page) -> None:
     page.until(is_narrated_js("/typed"))
 
 
+def test_refused_request_gets_a_receipt(page: Page, cli: Cli) -> None:
+    cli.ok("kill", "1")
+    page.until(f"{TIMELINE_JS}.latest.servers[1].state === 'DOWN'")
+    run(page, "do", "--node", "1", "create /x 1")
+    page.press("End")
+    assert page.evaluate(text_content_js(".receipt")) == "a client · n1 x=1 ✕ refused"
+
+
 def test_read_only_page_has_no_controls_and_rejects_commands(
     browser: Page, cli: Cli
 ) -> None:
@@ -328,4 +336,6 @@ def test_page_keeps_its_timeline_after_the_lab_is_removed(
         cli.ok("down", "--yes")
         browser.until("document.body.dataset.status === 'over'")
         assert web.process.wait(30) == 0
+    assert browser.evaluate("document.getElementById('moves').hidden")
+    assert browser.evaluate("!document.querySelector('#controls, #picture :enabled')")
     assert browser.evaluate(f"{TIMELINE_JS}.last") > 20

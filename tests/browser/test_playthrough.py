@@ -38,7 +38,7 @@ FIND_UNREADABLE_TEXT_JS = """(() => {
         problems.add(`too tall: ${part.textContent}`);
       }
     }
-    const lines = "html, .card .role, .card .block b, .receipt > *";
+    const lines = "html, .server .heading, .card .role, .card .block b, .receipt > *";
     for (const part of document.querySelectorAll(lines)) {
       if (part.scrollWidth > part.clientWidth + 1) {
         problems.add(`too wide: ${part.textContent.slice(0, 40)}`);

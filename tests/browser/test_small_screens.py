@@ -65,6 +65,20 @@ def test_open_terminal_leaves_room_for_the_picture_and_the_course(
         assert box_of(browser, ".server")["height"] >= 80, size
 
 
+def test_protocol_depth_and_the_answer_of_why_fit_a_laptop(browser, url, tmp_path):
+    reader = Reader(browser, tmp_path)
+    reader.visit(f"{url}#do=up&do=kill+2", LAPTOP_SIZES[0])
+    reader.type("do 'create /x 1'")
+    switch = box_of(browser, "#depth-1")
+    reader.click("#depth-1")
+    assert box_of(browser, "#depth-1") == switch
+    reader.type("why")
+    resize(browser, LAPTOP_SIZES[0])
+    answer = box_of(browser, "#screen pre:last-child")
+    assert answer["top"] >= box_of(browser, "#screen")["top"] - 1
+    assert browser.evaluate(FIND_UNREADABLE_TEXT_JS) == []
+
+
 def test_short_window_shows_a_whole_story_and_a_level_s_move_count(
     browser, url, tmp_path
 ):

@@ -131,7 +131,7 @@ export class ServerCard {
     let epoch = server.epoch && !simple ? t("node.epoch", server) : "";
     if (depth !== STORY) {
       const hasRoom = box.width - 1.4 * layout.em >= STATE_AND_ZXID_EM * Math.max(0.72 * layout.em, TEXT_PX_MIN);
-      role = hasRoom ? `${server.state} ${server.zxid}` : server.state;
+      role = `${server.state} ${hasRoom ? server.zxid : `e${server.epoch}`}`;
       if (!hasRoom) epoch = server.zxid;
     }
     place(element, box);

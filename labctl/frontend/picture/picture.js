@@ -70,8 +70,9 @@ export class Picture {
   draw() {
     const { step, timeline, depth, scene } = this.player;
     const { width, height } = this.#size;
-    // On a phone this changes the height, so it must not wait for the resize observer.
+    // On a phone these change the height, so they must not wait for the resize observer.
     this.element.toggleAttribute("data-crowded", [5, 6].includes(timeline.sids.length));
+    this.element.toggleAttribute("data-alone", timeline.sids.length === 1);
     if (!width) return;
     const layout = layoutOf(width, height, timeline.sids);
     const look = [width, height, language(), this.showsHeartbeats].join();
@@ -118,7 +119,6 @@ export class Picture {
     element.dataset.shape = layout.shape;
     element.toggleAttribute("data-compact", layout.compact);
     element.toggleAttribute("data-simple", this.isSimple);
-    element.toggleAttribute("data-alone", sids.length === 1);
     if (sids.length && !this.#servers.size) performance.mark("picture"); // for bench/site.py
     this.#keepCards(sids);
     for (const [sid, card] of this.#servers) {

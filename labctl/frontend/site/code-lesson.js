@@ -44,7 +44,7 @@ export function lessonView(lesson, goToLine) {
     el("h2", {}, `✕ ${local(lesson.summary)}`),
     (line > 0 || Boolean(call)) && el("p", { class: "call" },
       line > 0 && button({ id: "code-line", class: "link-like" }, () => goToLine(line), t("code.line", { line })),
-      call && el("code", {}, local(call))),
+      call && !(lesson.hasRun && lesson.decision) && el("code", {}, local(call))), // else the stage shows it
     printed.length > 0 && el("pre", {}, printed.join("\n")),
     hint && el("p", { class: "hint" }, local(hint)),
     note && el("p", { class: "note" }, local(note)),

@@ -15,6 +15,16 @@ test("any position shows the scene that playing up to it gives", () => {
   }
 });
 
+test("a refusal is shown from its position on, unless the request got a recorded receipt", () => {
+  const timeline = timelineOf([{ ms: 0 }]);
+  const before = timeline.latest;
+  timeline.addRefusal({ label: "x=1", node: 1 });
+  timeline.append([{ ms: 1 }, { ms: 2, changes: { receipts: [{ status: "unknown" }] } }]);
+  timeline.addRefusal({ label: "x=2", node: 1 }, before);
+  const statuses = [0, 1, 2, 3].map((position) => timeline.sceneAt(position).receipts.map(({ status }) => status));
+  assert.deepEqual(statuses, [[], ["refused"], ["refused"], ["unknown"]]);
+});
+
 test("a forwarded request arrives leg by leg, and its proposal waits on the link", () => {
   const hop = (number, source, target) => ({ number, kind: "REQUEST", purpose: "client", source, target, sent: 1, arrived: 1 });
   const proposal = { number: 1, kind: "PROPOSAL", source: 2, target: 3, sent: 1, blocks: [{}] };

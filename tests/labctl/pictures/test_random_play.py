@@ -147,8 +147,9 @@ class CheckedGame:
 
     def check_receipts(self, event):
         receipts = self.scene["receipts"]
-        # In a level, every request has a session of its own.
-        assert len({receipt["client"] for receipt in receipts}) == len(receipts)
+        # In a level, only a named client makes two requests in one session.
+        numbers = [r["client"] for r in receipts if r["client"].isdecimal()]
+        assert len(set(numbers)) == len(numbers)
         for receipt in receipts:
             assert receipt["node"] in self.processes
             if receipt["status"] in ("ok", "read", "lost", "stale", "diverged"):
