@@ -61,7 +61,7 @@ class Clients:
     def _set_lost(self, writes: Sequence[Write], *, lost: bool) -> None:
         self.receipts = list(self.receipts)  # the last scene holds the old list
         for index, receipt in enumerate(self.receipts):
-            told = receipt.get("told", receipt["status"])
+            told = receipt.get("told") or receipt["status"]
             if any(_vouches_for(receipt, told, write) for write in writes):
                 status = "lost" if lost else told
                 self.receipts[index] = receipt | {"status": status, "told": told}

@@ -67,9 +67,9 @@ export class LevelPanel {
           this.#undoButton("undo"),
           this.#action("restart", () => screen.request({ id: level.id }), played.length === 0),
           this.#action("hint", () => screen.showHint(), hasAllHints),
-          this.#action("impossible", () => screen.toggleReasons()))),
+          this.#action("impossible", () => screen.toggleReasons()),
+          hasAllHints && this.#action("solution", () => screen.playSolution()))),
       ...level.hints.slice(0, screen.attempt.hints).map((hint) => el("p", { class: "hint", role: "status" }, local(hint))),
-      hasAllHints && this.#action("solution", () => screen.playSolution()),
       screen.choosingReason && el("div", { class: "reasons" }, ...this.#reasons()),
     ];
   }

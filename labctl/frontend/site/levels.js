@@ -196,7 +196,7 @@ export class LevelsScreen {
     this.attempt.hints++;
     this.#keepAttempt();
     this.#draw();
-    this.#scrollToLast(":scope > .hint, #level-solution");
+    this.#scrollToLast(":scope > .hint");
   }
 
   /** Start over and play each move of the solution, or give the reason why there is none. */
