@@ -52,6 +52,8 @@ def shell(
                     lines = _replayed_lines(sys.stdin.read())
                 outcomes = []
                 for line in _commands(lines):
+                    if on_line and is_newer_syntax(line):
+                        on_line(MARKER)
                     if on_line:
                         on_line(line)
                     outcomes.append(_run_line(lab, run, client, line))

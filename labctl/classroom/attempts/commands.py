@@ -9,6 +9,7 @@ from labctl.classroom.journal import (
     CommandGiven,
     is_journal_record,
 )
+from labctl.clients.stored_input import without_refused_lines
 from labctl.events.lab_events import (
     LAB_EVENTS,
     ClientDid,
@@ -44,8 +45,8 @@ class RecordedCommand(NamedTuple):
 
     @property
     def stdin(self) -> str:
-        """The text that the command read from standard input."""
-        return "".join(f"{line}\n" for line in self.lines)
+        """The standard input with which to repeat the command."""
+        return without_refused_lines("".join(f"{line}\n" for line in self.lines))
 
     @property
     def confirmed(self) -> tuple[str, ...]:
