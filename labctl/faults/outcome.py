@@ -23,6 +23,7 @@ from labctl.lab.monitor import EventMonitor, state_from_views
 from labctl.lab.open_lab import OpenLab
 from labctl.lab.status import verdict
 from labctl.runtimes.base import DOWN, UP
+from labctl.runtimes.exits import exception_hint
 from labctl.system import clock
 from node import events
 
@@ -129,6 +130,8 @@ def settle(
         lab.console.print(Text("settle.never", {"limit": int(limit_s)}))
         return False
     lab.conclude()
+    if hint := exception_hint(lab.runtime):
+        raise LabError(Text("settle.slow", {"limit": int(limit_s)}), hint, TIMED_OUT)
     if rule := monitor.cluster.changed_rule:
         leaders = tuple(peer.sid for peer in monitor.cluster.leaders())
         key = "settle.leaders" if leaders else "settle.no-leader"

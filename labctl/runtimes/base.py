@@ -176,6 +176,9 @@ class Runtime(Protocol):
     def last_output(self, sid: int) -> str:
         """Return the last line that the node wrote before it exited, or ""."""
 
+    def recent_errors(self, sid: int) -> list[str]:
+        """Return the node's last output, with any traceback that it has printed."""
+
     def save_logs(self, to: Path) -> None:
         """Copy every node's log to a folder, to diagnose a failed start."""
 

@@ -11,7 +11,6 @@ _ROUTINE_LINE = re.compile(
 )
 # A warning may end with a stack trace. A fatal error has a line of its own after that.
 _TRACE_LINE = re.compile(r"java\.\w+\.|at [\w.$/]+\(|\.\.\. \d+ ")
-_SOURCE_LINE = re.compile(r"node/\S+\.py:\d+: ")
 
 
 def last_error(runtime: Runtime, sid: int) -> str:
@@ -30,9 +29,10 @@ def exit_cause(runtime: Runtime, sid: int) -> Text:
 
 
 def exception_hint(runtime: Runtime) -> Text | None:
-    """Cite an exception that a server process has logged, if there is one."""
-    if runtime.name == "process":
-        for sid in runtime.topology.sids:
-            if _SOURCE_LINE.match(line := runtime.last_output(sid)):
-                return Text("source.raised", {"sid": sid, "why": line})
+    """Cite an exception that a server has printed, if there is one."""
+    from labctl.system.server_source import summarize_traceback
+
+    for sid in runtime.topology.sids:
+        if why := summarize_traceback(runtime.recent_errors(sid)):
+            return Text("source.raised", {"sid": sid, "why": why})
     return None

@@ -80,8 +80,13 @@ class LocalFiles(Runtime):
         for name in ("stderr.log", "node.log"):
             lines, _ = last_lines(self.node_folder(sid) / name, _TRACEBACK_LINES)
             if lines and lines[-1].strip():
-                return summarize_traceback(lines) or lines[-1].strip()
+                summary, line = summarize_traceback(lines), lines[-1].strip()
+                return summary if summary.endswith(line) else line
         return ""
+
+    def recent_errors(self, sid: int) -> list[str]:
+        """Return the end of stderr.log."""
+        return last_lines(self.node_folder(sid) / "stderr.log", _TRACEBACK_LINES)[0]
 
     def save_logs(self, to: Path) -> None:
         """Copy logs, events and configurations."""

@@ -168,6 +168,10 @@ class RemoteFiles(Runtime):
         lines = self._lines(sid, events=False, last=last)[-last:] if last else []
         return lines, OutputTail(lambda: self._open_stream(sid, events=False))
 
+    def recent_errors(self, sid: int) -> list[str]:
+        """Return the end of the node's log, in which stderr and stdout are mixed."""
+        return self._lines(sid, events=False, last=200)
+
     def save_logs(self, to: Path) -> None:
         """Copy every node's output."""
         for sid in self.topology.sids:

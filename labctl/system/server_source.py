@@ -9,6 +9,7 @@ import node
 from labctl.errors import USAGE, LabError
 
 SOURCE_DIR = Path(node.__file__).parent
+_IMAGE_SOURCE_PARENT = "/opt/quorumlab/"
 _FRAME_LINE = re.compile(r' +File "(?P<path>.+)", line (?P<line>\d+)')
 
 
@@ -55,14 +56,16 @@ def is_caused_by_edit(error: BaseException) -> bool:
 
 
 def summarize_traceback(lines: Sequence[str]) -> str:
-    """Return `FILE:LINE: error` if a server's output ends in a traceback, else ""."""
-    for line in reversed(lines[:-1]):
-        if not line.startswith(" "):
-            break
-        match = _FRAME_LINE.match(line)
-        if match and Path(match["path"]).is_relative_to(SOURCE_DIR):
-            return f"{short_path(match['path'])}:{match['line']}: {lines[-1].strip()}"
-    return ""
+    """Return `FILE:LINE: error` for the last traceback in a server's output, or ""."""
+    summary = place = ""
+    for line in lines:
+        if match := _FRAME_LINE.match(line):
+            path = short_path(match["path"]).removeprefix(_IMAGE_SOURCE_PARENT)
+            if path.startswith("node/"):
+                place = f"{path}:{match['line']}"
+        elif place and not line.startswith(" "):
+            summary, place = f"{place}: {line.strip()}", ""
+    return summary
 
 
 def _server_frames(error: BaseException) -> list[traceback.FrameSummary]:

@@ -18,6 +18,11 @@ LOWER_ID_WINS = """
 def vote_beats(a, b):
     return (a.peer_epoch, a.zxid, -a.leader) > (b.peer_epoch, b.zxid, -b.leader)
 """
+FAILS_AFTER_FIRST_ELECTION = """
+def vote_beats(a, b):
+    assert a.peer_epoch == 0 or b.peer_epoch == 0
+    return (a.peer_epoch, a.zxid, a.leader) > (b.peer_epoch, b.zxid, b.leader)
+"""
 CLIENT_PROGRAM = """
 from kazoo.client import KazooClient
 from labctl.testing.lab import ZooKeeperLab
@@ -60,6 +65,18 @@ def test_mistake_in_the_source_is_named_and_stops_no_container(cli, copy):
     rules.write_text("\n\ndef broken(:\n")
     assert "rules.py:3" in labctl("restart", "2", code=2)
     assert cli.status()["leader"] == 2
+
+
+@pytest.mark.full
+@pytest.mark.parametrize("runtime", ["docker", "process"])
+def test_election_that_an_exception_holds_up_cites_the_line(cli, copy, runtime):
+    rules, labctl = copy
+    source = rules.read_text() + FAILS_AFTER_FIRST_ELECTION
+    rules.write_text(source)
+    labctl(*up_options(cli, runtime))
+    line = len(source.splitlines()) - 1
+    output = labctl("kill", "leader", code=6)
+    assert f"node/rules.py:{line}: AssertionError" in output
 
 
 def test_lab_keeps_the_chosen_image(cli, image):
