@@ -337,11 +337,13 @@ class Simulation:
         pairs = zip(script.commands, self.script.commands, strict=True)
         index = next(n for n, (old, new) in enumerate(pairs) if old != new)
         lines = recorded.decode("utf-8", "replace").splitlines()
+        why = Text("sim.differs.code")
+        if script.version != VERSION:
+            why = Text("sim.differs.version", {"old": script.version, "new": VERSION})
         params = {
             "number": index + 1,
             "verb": shlex.join(script.commands[index].args),
-            "old": script.version,
-            "new": VERSION,
+            "why": why,
             "id": runs.run_id(runs.archive(parse(self.folder.name, lines))),
         }
         console.remark(Text("sim.differs", params))

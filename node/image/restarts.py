@@ -15,8 +15,8 @@ def renew_lab_variables(
 ) -> None:
     """After `docker restart`, extend the boot nonce and drop the first run's faults.
 
-    Event ids would repeat otherwise, and healed faults would come back. Exit if myid has
-    changed, because the lab would take this server's events for another's.
+    Event ids would repeat otherwise, and healed faults would come back. Exit if myid
+    has changed, because the lab would take this server's events for another's.
     """
     if "QUORUMLAB_BOOT" not in environment:
         return

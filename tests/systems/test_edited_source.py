@@ -109,7 +109,7 @@ def test_lab_outlives_an_edit_that_elects_nobody(checkout):
     checkout.run("up --runtime sim")
     checkout.run("do create /kept 42")
     checkout.replace("node/rules.py", COMPARISON, "return False")
-    assert "plays out differently" in checkout.run("wait 1s")[1]
+    assert "(the code has changed)" in checkout.run("wait 1s")[1]
     shutil.copyfile(ROOT / "node/rules.py", checkout.folder / "node/rules.py")
     code, output = checkout.run("do get /kept")
     assert (code, "42" in output) == (0, True), output

@@ -125,10 +125,12 @@ def test_checkpoint_avoids_a_replay_unless_the_lab_was_copied(folder, replayed) 
 def test_version_change_triggers_a_replay_and_reports_differences(monkeypatch, capsys):
     run_commands(UP_COMMAND, "do 'create /a 1'", "start 1")
     monkeypatch.setattr("labctl.simlab.checkpoint.VERSION", "99")
+    monkeypatch.setattr("labctl.simlab.simulation.VERSION", "99")
     monkeypatch.setattr("labctl.clients.do.record_result", lambda *_: None)
     run_commands("tree")
     remark = capsys.readouterr().err
     assert "command 2 (do 'create /a 1') plays out differently" in remark
+    assert "replayed by 99" in remark
     run_commands(f"export {remark.split()[-1]} --format jsonl", "tree")
     stdout, stderr = capsys.readouterr()
     assert "ClientDid" in stdout
