@@ -125,7 +125,9 @@ groups:
   # The prose only names most of these; their tests add the arguments.
   docker_cp: [docker cp]
   docker_inspect: [docker inspect]
+  docker_kill: [docker kill]
   docker_logs: [docker logs -t]
+  docker_restart: [docker restart]
   docker_run: [docker run]
   docker_stop: [docker stop]
   docker_volumes: [docker volume ls]

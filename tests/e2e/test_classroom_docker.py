@@ -6,6 +6,7 @@ import subprocess
 import pytest
 
 from labctl.classroom.exercises import library
+from tests.docs.examples import documented_command
 from tests.e2e.solving import solve
 from tests.labctl.classroom.students import commands
 from tools.harness.labs import Cli
@@ -22,7 +23,7 @@ def test_an_exercise_is_solved_in_containers(cli: Cli, name: str) -> None:
 
 
 @pytest.mark.full
-@pytest.mark.parametrize("verb", ["kill", "stop"])
+@pytest.mark.parametrize("verb", [documented_command("docker_kill")[1], "stop"])
 def test_plain_docker_earns_the_marks_also_in_a_rerun(cli: Cli, verb: str) -> None:
     def docker(action: str, *sids: int) -> None:
         names = [f"quorumlab-{cli.environment['LABCTL_LAB']}-{sid}" for sid in sids]

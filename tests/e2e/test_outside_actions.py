@@ -5,7 +5,7 @@ from contextlib import ExitStack
 
 import pytest
 
-from tests.docs.examples import documented_lines
+from tests.docs.examples import documented_command, documented_lines
 from tests.e2e.outside_actions import Game
 from tools.harness.waiting import wait_for
 
@@ -66,7 +66,7 @@ def test_restart_keeps_active_faults_and_not_healed_ones(cli, docker):
     cli.ok("restart", "1")
     cli.ok("heal", "--all")
     cli.ok("delay", "1->3", "1ms")
-    docker("restart", 1)
+    docker(documented_command("docker_restart")[1], 1)
     cli.ok("wait", "n1=FOLLOWING")
     assert [fault["links"] for fault in cli.status()["faults"]] == [["1>3"]]
 

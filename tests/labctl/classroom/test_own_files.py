@@ -16,6 +16,7 @@ from labctl.i18n.text import text
 def write_exercise(folder, old="", new=""):
     path = folder / "mine.YAML"
     template.new(str(path), Console("en"))
+    assert old in path.read_text()
     path.write_text(path.read_text().replace(old, new, 1))
     return path
 
@@ -48,7 +49,7 @@ def test_subtle_mistakes_in_an_exercise_file_get_a_specific_error(
     assert expected_text in text(caught.value.message, "en")
 
 
-KILL_EVENT_YAML = "VerbGiven, verb: kill, nodes: [1]"
+KILL_EVENT_YAML = "NodeEnded, sid: 1"
 
 
 def test_number_for_a_list_field_gets_a_warning(tmp_path):

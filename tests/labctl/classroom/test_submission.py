@@ -193,14 +193,13 @@ def test_grading_stops_at_the_cpu_time_limit(
     tmp_path: Path, lines: list[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
     monkeypatch.setattr(grading, "CPU_LIMIT_S", 1e-6)
-    # Hypothesis leaves a callback behind, in which the signal could strike.
-    old_callbacks, gc.callbacks[:] = [*gc.callbacks], []
     path = tmp_path / "ada.sub.gz"
     write_gzipped(path, lines)
+    gc.disable()  # or the signal may strike in a finalizer of another test's garbage
     try:
         result = grade(path, Console("en"))
     finally:
-        gc.callbacks[:] = old_callbacks
+        gc.enable()
     assert result.why is not None
     assert result.why.key == "sub.slow"
 

@@ -126,7 +126,7 @@ def test_version_change_triggers_a_replay_and_reports_differences(monkeypatch, c
     run_commands(UP_COMMAND, "do 'create /a 1'", "start 1")
     monkeypatch.setattr("labctl.simlab.checkpoint.VERSION", "99")
     monkeypatch.setattr("labctl.simlab.simulation.VERSION", "99")
-    monkeypatch.setattr("labctl.clients.do.record_result", lambda *_: None)
+    monkeypatch.setattr("labctl.clients.endpoints.record_result", lambda *_: None)
     run_commands("tree")
     remark = capsys.readouterr().err
     assert "command 2 (do 'create /a 1') plays out differently" in remark

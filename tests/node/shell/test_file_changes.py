@@ -21,7 +21,7 @@ EXEMPT_CALLS = {
     "node/image/__main__.py touch": "written anew at each start",
     "node/image/__main__.py unlink": "written anew at each start",
     "node/image/__main__.py write_text": "written anew at each start, also if empty",
-    "node/image/restarts.py touch": "it only keeps a lab's event ids apart",
+    "node/image/restarts.py write_text": "it only keeps a lab's event ids apart",
     "node/shell/secure.py unlink": "a temporary copy of a key",
     "node/shell/eventlog.py open": "a lab's story ends with its power",
 }
