@@ -14,6 +14,10 @@ def load_axe(page: Browser) -> None:
     """Inject the axe-core script from axe-core-python into the page."""
     script = files("axe_core_python") / "axe.min.js"
     source = script.read_text(encoding="utf-8")
+    # axe reads pixels to find icon fonts; without this option, Chromium logs a warning.
+    source = source.replace(
+        'getContext("2d")', 'getContext("2d", {willReadFrequently: true})'
+    )
     page.evaluate(f"void (() => {{{source}\n}})()")
 
 

@@ -8,6 +8,7 @@ import sys
 
 import pytest
 
+from tests.docker.checkout import copy_tag
 from tests.docker.engine import base_image, resource_ids
 from tests.e2e.test_leftovers import delete_lab_folder, lab_name
 from tests.e2e.test_up_kill_start_docker import lab_resources
@@ -133,14 +134,17 @@ def test_image_is_built_although_the_credential_helper_is_missing(cli, tmp_path)
     cli.environment["DOCKER_CONFIG"] = str(tmp_path)
     cli.environment["BASE_IMAGE"] = base_image()
     force_build_code = (
-        "from labctl.runtimes.docker import engine\n"
-        f"engine.digest = lambda _files: {lab_name(cli)!r}"
+        "from labctl.runtimes.docker import build, image\n"
+        f"build.IMAGE = image.IMAGE = {copy_tag(cli)!r}\n"
+        f"image.source_digest = lambda: {lab_name(cli)!r}"
     )
     options = ("--runtime", "docker", "--base-port", str(cli.base_port))
     process = run_patched(cli, force_build_code, "up", *options)
     assert (process.returncode, process.stderr) == (0, "")
     assert "image    building" in process.stdout
     assert "Step 1/" not in process.stdout
+    cli.ok("down", "--yes")
+    subprocess.run(["docker", "rmi", copy_tag(cli)], capture_output=True, check=True)
 
 
 def test_up_uses_processes_when_containers_do_not_start(cli):
