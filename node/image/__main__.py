@@ -44,7 +44,7 @@ def main() -> None:
         if args and args != ["zkServer.sh", "start-foreground"]:
             _exec(args)
         environment = resolve_file_variables(os.environ)
-        _drop_root(*folders(environment))
+        _drop_root(*folders(environment), *_storage_folders(config_path(environment)))
         config = prepare(environment, gethostname())
     except (ImageError, OSError) as error:
         sys.stderr.write(f"quorumlab: {error}\n")
@@ -154,17 +154,24 @@ def _write_config_and_jaas(config: Path, generated: GeneratedConfig) -> None:
     )
 
 
-def _check_data_folders(config: Path) -> None:
-    """Refuse unwritable folders, and warn of an empty one, which may be a mistake."""
+def _storage_folders(config: Path) -> list[Path]:
+    """Return the folders in which a zoo.cfg keeps snapshots, and then logs."""
     try:
         settings = parse_properties(decode_settings(config.read_bytes()))
-    except ValueError:
-        return  # the node says what is wrong with it
+    except (OSError, ValueError):
+        return []  # it is not written yet, or the node says what is wrong with it
     values = {setting.key: setting.value for setting in settings}
-    for folder in filter(None, map(values.get, ("dataDir", "dataLogDir"))):
-        _check_writable(Path(folder, "version-2"))
-    data = Path(values.get("dataDir", ""))
-    if not any((data / "version-2").glob("snapshot.*")):
+    named = filter(None, map(values.get, ("dataDir", "dataLogDir")))
+    return [Path(folder, "version-2") for folder in named]
+
+
+def _check_data_folders(config: Path) -> None:
+    """Refuse unwritable folders, and warn of an empty one, which may be a mistake."""
+    storage = _storage_folders(config)
+    for folder in storage:
+        _check_writable(folder)
+    if storage and not any(storage[0].glob("snapshot.*")):
+        data = storage[0].parent
         sys.stderr.write(
             f"quorumlab: {data} has no data: this server starts empty. If it is not"
             " new, another volume is mounted than before\n"

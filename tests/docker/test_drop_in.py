@@ -177,6 +177,16 @@ def test_container_started_as_root_chowns_its_data_and_drops_privileges(
     assert (data / "myid").read_text() == "7\n"
 
 
+def test_container_started_as_root_can_use_the_data_folder_of_a_mounted_file(
+    containers: Containers, tmp_path: Path
+) -> None:
+    config = tmp_path / "zoo.cfg"
+    config.write_text("tickTime=2000\ndataDir=/var/lib/zookeeper\nclientPort=2181\n")
+    name = containers.run("--user", "root", "-v", f"{config}:/conf/zoo.cfg")
+    wait_for(lambda: containers.health(name) == "healthy", "healthy")
+    assert "Uid:\t1000" in docker("exec", name, "cat", "/proc/1/status")
+
+
 @pytest.mark.parametrize(
     ("options", "words"),
     [
