@@ -4,7 +4,7 @@ import math
 import re
 from collections.abc import Sequence
 
-from labctl.config.fault_ledger import CLIENT_FAULTS, Ledger
+from labctl.config.fault_ledger import CLIENT_FAULTS, CONTAINER_FAULTS, Ledger
 from labctl.config.selectors import SelectableNode, select
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.events.settled import settled
@@ -40,6 +40,8 @@ MESSAGE_TYPES = (
     "NOTIFICATION FOLLOWERINFO OBSERVERINFO LEADERINFO ACKEPOCH DIFF TRUNC SNAP"
     " NEWLEADER UPTODATE PROPOSAL ACK COMMIT INFORM PING REVALIDATE SYNC REQUEST"
 ).split()
+
+_TCP_RETRY_MAX_S = 120.0  # the longer a real cut lasts, the later TCP retransmits
 
 
 def partition(
@@ -268,7 +270,9 @@ def _heal(
         still_blocked = blocked_links(lab)
         only_client_faults = {row.command for row in rows} == {CLIENT_FAULTS}
         if not only_client_faults and not skips_settling(lab, monitor):
-            settle(lab, monitor, still_blocked, stable_s=CLOSE_GRACE_S)
+            was_real = any(row.command == CONTAINER_FAULTS for row in rows)
+            extra_s = _TCP_RETRY_MAX_S if was_real else 0.0
+            settle(lab, monitor, still_blocked, stable_s=CLOSE_GRACE_S, extra_s=extra_s)
         print_outcome(lab, monitor, even_if_unchanged=False)
         print_sides(lab, monitor.cluster, still_blocked)
         if remaining_ids := tuple(fault.id for fault in faults(lab)):

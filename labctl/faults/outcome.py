@@ -88,12 +88,13 @@ def _report_stale_leaders(monitor: EventMonitor) -> None:
             monitor.note(peer.sid, Text("zombie", params), Text("zombie.why", params))
 
 
-def settle(
+def settle(  # noqa: PLR0913
     lab: OpenLab,
     monitor: EventMonitor,
     blocked_links: LinkSet = NO_BLOCKED_LINKS,
     *,
     stable_s: float = 0.0,
+    extra_s: float = 0.0,
     fault_ended: Callable[[], bool] = lambda: False,
 ) -> bool:
     """Narrate until the lab has settled, or the fault has ended.
@@ -105,7 +106,7 @@ def settle(
     sync_limit_s = lab.topology.sync_limit_s
     # Every node has noticed by syncLimit; allow one more tick to settle.
     unchanged_s = sync_limit_s * 1.2 + 1.0 if is_partial else 0.0
-    limit_s = SETTLE_TIMEOUT_S + sync_limit_s + unchanged_s
+    limit_s = SETTLE_TIMEOUT_S + sync_limit_s + unchanged_s + extra_s
     has_ended = False
     settled_since_s = math.inf  # when it came to rest
     last_fingerprint: object = None

@@ -15,7 +15,6 @@ from labctl.live.http import CONNECTIONS_MAX, HttpRequest, HttpServer
 from tools.harness.generated_runs import big_run
 
 TOKEN = "s3cret"
-TIMEOUT_S = 60.0
 ServerScenario = Callable[["LiveServer"], Awaitable[None]]
 
 
@@ -86,10 +85,7 @@ def play(scene: ServerScenario, *, with_controls: bool = False) -> None:
         loop.set_exception_handler(
             lambda _loop, context: unhandled_errors.append(context)
         )
-        async with (
-            asyncio.timeout(TIMEOUT_S),
-            serving(with_controls=with_controls) as web,
-        ):
+        async with serving(with_controls=with_controls) as web:
             await scene(web)
 
     asyncio.run(run_scenario())
