@@ -353,11 +353,14 @@ def _bring_up(
             raise LabError.of(
                 "up.no-quorum", TIMED_OUT, have=len(status.serving), need=status.need
             )
-    except BaseException:
+    except BaseException as error:
         if replaying:  # a rollback would remove the lab, with all its later commands
             raise
         with _ignoring_ctrl_c():
             _roll_back(lab, missing, fresh=is_new)
+        match error:
+            case LabError(hint=Text(key="start.slow.hint")) if is_new:
+                error.hint = None  # the lab is gone; the rollback has named its logs
         raise
     lab.console.print(connect_text(lab.topology))
     lab.conclude()

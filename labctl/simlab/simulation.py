@@ -17,6 +17,7 @@ from functools import partial
 from pathlib import Path
 from typing import NoReturn
 
+from labctl.config import topology
 from labctl.console.console import Console
 from labctl.console.streams import redirected
 from labctl.errors import INTERRUPTED, NO_SPACE_ERRNOS, TIMED_OUT, USAGE, LabError
@@ -54,6 +55,7 @@ TYPING_S = 0.25  # passes after each command: nobody types the next one sooner
 # less, because a check plays a failing run several times.
 _WORK_PER_SERVER = 70_000
 _WORK_PER_SERVER_WITH_RULES = 7000
+_WORK_PER_SERVER_FIRST_UP = 7000  # its replay is silent; nine servers need about 800
 _EVENT_LOGS = ("lab.jsonl", "n*/events.jsonl")
 _CONFIG_FILE_PATTERN = re.compile(r"lab\.json|n\d+/(zoo\.cfg|data/myid)")
 
@@ -190,6 +192,10 @@ class Simulation:
         machine = self.machine
         assert machine is not None
         work = _WORK_PER_SERVER_WITH_RULES if self.script.rules else _WORK_PER_SERVER
+        if self._checks_source and machine.now_s == 0:
+            lab = topology.load(self.folder)
+            if lab and len(lab.sids) <= topology.MAX_NODES_UNCONFIRMED:
+                work = _WORK_PER_SERVER_FIRST_UP
         machine.budget = WorkBudget(machine.network, machine.servers, work)
         try:
             yield
@@ -323,11 +329,13 @@ class Simulation:
             self._work_budget() if is_limited else nullcontext(),
         ):
             try:
-                finished_entry, _ = self._run(entry, action)
+                finished_entry, outcome = self._run(entry, action)
             except WorkLimitExceeded:
                 _abort(LabError.of("source.endless", TIMED_OUT))
         if errors and finished_entry != entry:  # else the recorded run had them too
             _abort(errors[0])
+        if is_limited and outcome == TIMED_OUT:
+            _abort(LabError.of("source.endless", TIMED_OUT))
         return finished_entry or entry._replace(digest="")
 
     def _report_difference(

@@ -105,10 +105,10 @@ def test_mistake_is_cited_and_leaves_the_lab_as_it_was(checkout, name):
 
 
 @pytest.mark.full
-def test_lab_outlives_an_edit_that_elects_nobody(checkout):
+def test_lab_outlives_an_edit_that_elects_another_leader(checkout):
     checkout.run("up --runtime sim")
     checkout.run("do create /kept 42")
-    checkout.replace("node/rules.py", COMPARISON, "return False")
+    checkout.replace("node/rules.py", COMPARISON, COMPARISON.replace(">", "<"))
     assert "(the code has changed)" in checkout.run("wait 1s")[1]
     shutil.copyfile(ROOT / "node/rules.py", checkout.folder / "node/rules.py")
     code, output = checkout.run("do get /kept")
@@ -116,12 +116,20 @@ def test_lab_outlives_an_edit_that_elects_nobody(checkout):
 
 
 @pytest.mark.full
-def test_edit_that_makes_the_election_endless_is_reported(checkout):
+@pytest.mark.parametrize("answer", [True, False])
+def test_edit_that_makes_the_election_endless_is_reported(checkout, answer):
     checkout.run("up --runtime sim")
     before = checkout.lab_state()
-    checkout.replace("node/rules.py", COMPARISON, "return True")
+    checkout.replace("node/rules.py", COMPARISON, f"return {answer}")
     assert "never ends" in checkout.run("kill 2")[1]
     assert checkout.lab_state() == before
+
+
+def test_failed_up_does_not_advise_a_command_on_the_removed_lab(checkout):
+    checkout.replace("node/rules.py", COMPARISON, "return False")
+    _, output = checkout.run("up --runtime sim")
+    assert "did not settle" in output
+    assert "labctl logs" not in output
 
 
 @pytest.mark.full

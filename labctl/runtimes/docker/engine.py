@@ -34,6 +34,7 @@ _KNOWN_ERRORS: Mapping[str, str] = {
     "no space left on device": "docker.no-space",
     "port is already allocated": "docker.port-taken",
     "address already in use": "docker.port-taken",
+    "invalid reference format": "docker.image-name",
     "no such image": "docker.image-gone",
 }
 _FULL_ID_PATTERN = re.compile(r"\b([0-9a-f]{12})[0-9a-f]{52}\b")

@@ -117,6 +117,7 @@ def test_container_that_holds_the_node_name_is_reported_as_a_conflict(
         ("write /var/lib/docker/x: no space left on device", "no-space"),
         ("Bind for 127.0.0.1:2181 failed: port is already allocated", "port-taken"),
         ("listen tcp 127.0.0.1:2181: bind: address already in use", "port-taken"),
+        ("no such image: http://a/b: invalid reference format", "image-name"),
         ("No such image: quorumlab/node:0.2.0", "image-gone"),
     ],
 )
