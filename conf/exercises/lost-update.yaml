@@ -79,10 +79,10 @@ steps:
   - id: versions
     say:
       en: |
-        Try again, this time passing the version that each client read: the write
+        Both try again with {after}, passing the version that each client read: the write
         succeeds only if the version is still 2. A number after the data is short for -v.
       zh: |
-        再来一次，带上各自读到的版本：只有版本仍为 2 时才写入。
+        再来一次，两者都写入 {after}，带上各自读到的版本：只有版本仍为 2 时才写入。
         数据后面的数字就是版本，是 -v 的简写。
     predict:
       - id: second

@@ -20,10 +20,10 @@ steps:
   - id: two-dead
     say:
       en: |
-        Start {size} servers and write the value 1 to {path}. Then kill a follower, and
+        Start {size} servers and write the value 1 to {path}. Then kill the follower n1, and
         then every other follower. The one that is left has all the data on its disk.
       zh: |
-        启动 {size} 台服务器，向 {path} 写入值 1。先杀掉一个 follower，再杀掉其余的 follower。
+        启动 {size} 台服务器，向 {path} 写入值 1。先杀掉 follower n1，再杀掉其余的 follower。
         剩下一台服务器，磁盘上有全部数据。
     predict:
       - id: after-one
@@ -77,11 +77,11 @@ steps:
         zh: "`labctl why {survivor}` 说明 n{survivor} 在做什么、为什么。"
     explain:
       en: |
-        With n1 gone, a majority was still running. With the others gone as well, n{survivor}
+        With one follower gone, a majority was still running. With the others gone as well, n{survivor}
         had one vote of {size}: it stepped down and is looking for a leader. The data is safe
         on its disk, but nobody may read it.
       zh: |
-        n1 宕机后，多数派仍在运行。其余的 follower 也宕机后，
+        一个 follower 宕机后，多数派仍在运行。其余的 follower 也宕机后，
         n{survivor} 只有 {size} 票中的一票：它只好退位，重新寻找 leader。数据仍完好地保存在磁盘上，
         只是暂时无法读取。
   - id: back
@@ -131,10 +131,10 @@ steps:
         zh: "`labctl status` 会显示有几台在服务。"
     explain:
       en: |
-        They had the same data, so the highest id among them leads the new epoch. The
+        Among those with the newest log, the highest id leads the new epoch. The
         acknowledged write is still there.
       zh: |
-        它们的数据相同，所以其中编号最大的当选，开启新的 epoch。已确认的写入还在。
+        日志最新的服务器中，编号最大的当选，开启新的 epoch。已确认的写入还在。
 misconceptions:
   - step: back
     question: leader

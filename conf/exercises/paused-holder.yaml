@@ -62,8 +62,8 @@ steps:
       zh: "A 无法把检查和写入合为一步，它可能恰好在两者之间暂停。只有资源才能拒绝它。"
   - id: fenced
     say:
-      en: "Now the version of {path} is the fencing token: a new holder first raises it by writing, and later writes only with the version that it knows. A knows version 2. B takes over and writes; then A's late write arrives."
-      zh: "现在用 {path} 的版本作为防护令牌：新持有者先写一次以提高版本，之后每次写入都带上自己知道的版本。A 知道的版本是 2。B 接手并写入，随后 A 迟到的写入到达。"
+      en: "Now the version of {path} is the fencing token: a new holder first raises it by writing, and later writes only with the version that it knows. A knows version 2. B takes over and writes the value B; then A's late write of A arrives. Read {path}."
+      zh: "现在用 {path} 的版本作为防护令牌：新持有者先写一次以提高版本，之后每次写入都带上自己知道的版本。A 知道的版本是 2。B 接手并写入值 B，随后 A 迟到的写入（值为 A）到达。最后读取 {path}。"
     predict:
       - id: outcome
         type: choice

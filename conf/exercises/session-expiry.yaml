@@ -23,10 +23,10 @@ steps:
       en: |
         Start three servers. A client of n1 creates the ephemeral {path} with the value
         1 and keeps pinging for an hour: that is what `--async --hold 60m` does. Then n1
-        is killed. n2 stays leader. Ask the others for {path}.
+        is killed. n2 stays leader. Read {path} from the others, and start n1 again.
       zh: |
         启动三台服务器。n1 的客户端创建临时 znode {path}，值为 1，并持续发送心跳一小时：
-        这就是 `--async --hold 60m` 的作用。然后杀掉 n1，n2 仍是 leader。从其余服务器读取 {path}。
+        这就是 `--async --hold 60m` 的作用。然后杀掉 n1，n2 仍是 leader。从其余服务器读取 {path}，再启动 n1。
     limit:
       en: "The background client stays for an hour."
       zh: "后台客户端会保持一小时。"
@@ -90,14 +90,15 @@ steps:
   - id: client-falls-silent
     say:
       en: |
-        In a fresh lab, a client asks for a session timeout of {asked} ms and creates
+        In a fresh lab, a client of n1 asks for a session timeout of {asked} ms and creates
         the ephemeral {other}. Two seconds later it exits without closing its session, as if
         it had been killed. Its server sees the connection close. A server grants
-        a timeout of at least two ticks and at most twenty.
+        a timeout of at least two ticks and at most twenty. Let a minute pass with
+        `labctl wait 1m`, then read {other}.
       zh: |
-        重新启动一个实验环境。客户端申请 {asked} 毫秒的会话超时，并创建临时 znode {other}。
+        重新启动一个实验环境。n1 的客户端申请 {asked} 毫秒的会话超时，并创建临时 znode {other}。
         两秒后它直接退出，不关闭会话，就像被杀掉一样。服务器只看到连接断开。
-        服务器给出的超时至少是两个 tick，至多是二十个。
+        服务器给出的超时至少是两个 tick，至多是二十个。用 `labctl wait 1m` 等一分钟，再读取 {other}。
     predict:
       - id: granted
         type: number
@@ -157,12 +158,12 @@ steps:
   - id: cut-off
     say:
       en: |
-        A client of n1 creates {last} with a session timeout of 4 s, and keeps pinging
+        A client of n1 creates the ephemeral {last} with a session timeout of 4 s, and keeps pinging
         n1. Then n1 is cut off from n2 and n3: syncLimit lets n1 wait 10 s for its
-        leader.
+        leader. Afterwards, read {last} from n2 or n3.
       zh: |
-        n1 的一个客户端创建 {last}，会话超时为 4 秒，并持续向 n1 发送心跳。
-        随后 n1 与 n2、n3 之间断网；按 syncLimit，n1 会等待 leader 10 秒。
+        n1 的一个客户端创建临时 znode {last}，会话超时为 4 秒，并持续向 n1 发送心跳。
+        随后 n1 与 n2、n3 之间断网；按 syncLimit，n1 会等待 leader 10 秒。之后从 n2 或 n3 读取 {last}。
     limit:
       en: "The background client stays for an hour."
       zh: "后台客户端会保持一小时。"

@@ -19,15 +19,15 @@ steps:
   - id: silence
     say:
       en: |
-        Of {size} servers, n{first} leads. Its proposals are held before they are sent, and a
-        client asks it to create {ghost}. So the leader logs a write that nobody else hears of. The
-        client's session is opened first, since opening one is a write, too;
-        `labctl send` sends its write when the proposals are held. Then the leader dies.
+        Start {size} servers and create /base. A client of the leader, n{first}, prepares to
+        create {ghost} with the value 1 (`--async --later`). It opens its session now, since that
+        is a write too. Hold the leader's messages from PROPOSAL on, and run `labctl send`.
+        The leader logs a write that nobody else hears of. Then it dies.
       zh: |
-        {size} 台服务器中，n{first} 是 leader。它的提案在发出前被扣住，客户端请求它创建 {ghost}。
-        于是 leader 记下了一次其他服务器都没收到的写入。客户端的会话要先打开，
-        因为打开会话也是写入；扣住提案之后，labctl send 才发出它的写入。
-        然后 leader 宕机。
+        启动 {size} 台服务器，创建 /base。leader n{first} 的客户端准备创建 {ghost}，值为 1
+        （`--async --later`）。它要先打开会话，因为打开会话也是写入。
+        从 PROPOSAL 起扣住 leader 发出的消息，再运行 `labctl send`。
+        于是 leader 记下了一次其他服务器都没收到的写入。然后 leader 宕机。
     limit:
       en: "The servers (--patient) and the client wait an hour for you."
       zh: "服务器（--patient）和客户端会等你一小时。"

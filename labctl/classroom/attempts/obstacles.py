@@ -6,13 +6,19 @@ from typing import NamedTuple
 
 from labctl.classroom.exercises.exercise import Step, split_commands
 from labctl.classroom.journal import StepBegan, events_of
-from labctl.classroom.scoring.changes import CLIENT_FAULT, Change, RecordedChange
+from labctl.classroom.scoring.changes import (
+    BACKGROUND,
+    CLIENT_FAULT,
+    Change,
+    RecordedChange,
+)
 from labctl.classroom.scoring.comparison import Comparison
 from labctl.classroom.scoring.marking import Marks, Window
 from labctl.classroom.scoring.matching import Pattern, could_match, field, patterns_of
 from labctl.classroom.scoring.plan import Command, Task, commands_for, server_command
 from labctl.classroom.scoring.scenario import compare_with_listed_commands, step_start
 from labctl.classroom.scoring.verdicts import is_action
+from labctl.clients.grammar import parse_command
 from labctl.events.cluster_state import ClusterState
 from labctl.events.lab_events import FaultSet, LabOpened, VerbGiven
 from labctl.execution.recorded import invocation_of, shell_invocation
@@ -175,6 +181,8 @@ class _Diagnosis:
             return Text("blocked.down", {"nodes": tuple(change.sids)})
         if not tasks or departure.record not in self.window.records:
             return Text("blocked.extra", {"command": departure.command})
+        if change.kind == BACKGROUND:  # its server matters too
+            return _means(tasks[0], departure)
         return self._other_values(tasks[0], [departure]) or _means(tasks[0], departure)
 
     def _other_values(self, task: Task, made: Sequence[RecordedChange]) -> Text | None:
@@ -223,6 +231,8 @@ def _needs_other_means(
     """Return whether a planned change was made in a way that cannot pass the checks."""
     if set(_ESSENTIAL_OPTIONS) & set(task.command) - set(made.given.words):
         return True
+    if made.change.kind == BACKGROUND and task.request:
+        return parse_command(made.given.words[-1]).flags != task.request.flags
     if task.name == "add":  # each command is a reconfiguration of its own
         is_checked = any(pattern["event"] == "ConfigProposed" for pattern in unmet)
         return is_checked and [made.change] != task.changes(made.before)

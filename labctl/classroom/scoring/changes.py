@@ -72,6 +72,8 @@ class RecordedChange(NamedTuple):
             return f"up {self.change.detail}"
         if self.given.verb:
             return " ".join(self.given.args)
+        if self.change.kind == "cut":
+            return f"docker network disconnect … {lab.subject_of(self.record)}"
         if isinstance(event, lab.RecipeDone):
             return f"{self.change.detail} {self.change.path}"
         return f"{self.change.kind} {lab.subject_of(self.record)}"

@@ -94,6 +94,8 @@ class Comparison:
         if kind in (READ, FAILED_WRITE):
             self._note_request(made)
             return True
+        if kind == WRITE:
+            made = self._with_correction(made)
         if task := self._task_for(made, in_order=True):
             return self._tick_off(task, made)
         if kind in REQUESTS:
@@ -106,6 +108,23 @@ class Comparison:
             self.can_undo = False
             return self._tick_off(task, made)
         return False
+
+    def _with_correction(self, made: RecordedChange) -> RecordedChange:
+        """Merge a mistyped write with the `set` that follows and corrects it."""
+        change = made.change
+        writes = [t.request for t in self.pending if t.request and t.is_write]
+        planned = next((w.data for w in writes if w.path == change.path), change.data)
+        if planned == change.data:
+            return made
+        later = [m for m in self._queue if m.change.kind not in (READ, FAILED_WRITE)]
+        counts_versions = any(p.get("result") == "BAD_VERSION" for p in self._patterns)
+        if not later or counts_versions:
+            return made
+        correction = later[0].change
+        if correction != Change(WRITE, correction.targets, "set", change.path, planned):
+            return made
+        self._queue.remove(later[0])
+        return made._replace(change=change._replace(data=planned))
 
     def _note_request(self, made: RecordedChange) -> None:
         """Note a read or a failed write. They matter only to the advice."""

@@ -16,6 +16,7 @@ WRITE = "do create {path} 1"
 FAIR_RUNS = {
     "stop": f"kill-leader; up; {WRITE}; stop 2",
     "crash": "kill-leader; up; do create {path} hello; crash leader",
+    "corrected": "kill-leader; up; do create {path}; do set {path} 1; kill leader",
     "leader-first": (
         f"kill-leader --student Alice; up --nodes 5; {WRITE}; kill 3; ex next; "
         "start down; kill 5; do create /mine 1; stop 4; do create {path}-2; "
@@ -72,7 +73,7 @@ def play(box, script):
     return [box.run(fill(line, variables)).out for line in lines]
 
 
-@pytest.mark.full(but=["stop", "interim-leader", "probes", "by-hand"])
+@pytest.mark.full(but=["stop", "interim-leader", "probes", "by-hand", "corrected"])
 @pytest.mark.parametrize("name", FAIR_RUNS)
 def test_another_way_finishes_the_step_without_a_warning(box, name):
     *outputs, check = play(box, FAIR_RUNS[name] + "; ex check")
@@ -92,8 +93,9 @@ def test_interim_leader_is_not_the_answer(box):
         ("reconfig; up", "up --nodes 3 --dynamic"),
         (f"reconfig; up --dynamic; {WRITE}; add 4", "add 4,5,6"),
         (f"observers; up --nodes 4 --observers 2; {WRITE}", "do --node 5"),
+        ("session-expiry; up; do --node 1 --async 'create {path} 1'", "do --node 1"),
     ],
-    ids=["option", "pieces", "server"],
+    ids=["option", "pieces", "server", "ephemeral"],
 )
 def test_wrong_means_is_named_at_once(box, script, needed):
     assert f"it needs: labctl {needed}" in play(box, script)[-1]
