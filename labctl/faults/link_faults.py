@@ -9,7 +9,7 @@ from labctl.config.selectors import SelectableNode, select
 from labctl.errors import NO_MATCH, USAGE, LabError
 from labctl.events.settled import settled
 from labctl.faults import grammar
-from labctl.faults.active import Fault, blocked_links, fault_rows, faults
+from labctl.faults.active import NETWORK, Fault, blocked_links, fault_rows, faults
 from labctl.faults.client_targets import is_client_target, resolve_client, session_name
 from labctl.faults.inject import (
     LinkFaultSpec,
@@ -270,7 +270,7 @@ def _heal(
         still_blocked = blocked_links(lab)
         only_client_faults = {row.command for row in rows} == {CLIENT_FAULTS}
         if not only_client_faults and not skips_settling(lab, monitor):
-            was_real = any(row.command == CONTAINER_FAULTS for row in rows)
+            was_real = any(row.command in (CONTAINER_FAULTS, NETWORK) for row in rows)
             extra_s = _TCP_RETRY_MAX_S if was_real else 0.0
             settle(lab, monitor, still_blocked, stable_s=CLOSE_GRACE_S, extra_s=extra_s)
         print_outcome(lab, monitor, even_if_unchanged=False)

@@ -10,6 +10,7 @@ import asyncio
 import socket
 import ssl
 import struct
+from contextlib import suppress
 from typing import Any, Protocol
 
 from node.config import Config
@@ -55,6 +56,7 @@ from node.wire.notification import (
 )
 
 BIND_RETRY_S = 1.0  # a previous process may still hold the port
+_UNACKNOWLEDGED_MAX_MS = 10_000
 GREETING_TIMEOUT_S = 10.0  # tickTime x syncLimit of the sample configuration
 UNSENT_BYTES_MAX = 1 << 20  # bytes: disconnect a peer that reads nothing
 NON_MEMBERS_MAX = 100  # non-members that we call back, or stay connected to, at once
@@ -287,6 +289,7 @@ class _Link(asyncio.Protocol):
         self.local_address = transport.get_extra_info("sockname")
         self.remote_address = transport.get_extra_info("peername")
         set_socket_options(transport, keepalive=self.port.keepalive)
+        _limit_retransmission(transport)
         if self.dialed_sid is None:
             return
         faults.identify_peer(self.transport, self.dialed_sid)
@@ -422,6 +425,19 @@ def set_socket_options(transport: Any, *, keepalive: bool = False) -> None:
     if sock is not None and sock.family in (socket.AF_INET, socket.AF_INET6):
         sock.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         sock.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, keepalive)
+
+
+def _limit_retransmission(transport: Any) -> None:
+    """Have the OS close a connection whose votes get no TCP acknowledgement.
+
+    A peer may have come back under another address. Linux would try the old one for
+    a quarter of an hour, and neither server would dial again.
+    """
+    sock = transport.get_extra_info("socket")
+    option = getattr(socket, "TCP_USER_TIMEOUT", None)
+    if sock is not None and option is not None:
+        with suppress(OSError):
+            sock.setsockopt(socket.IPPROTO_TCP, option, _UNACKNOWLEDGED_MAX_MS)
 
 
 def java_style_host(server: ServerSpec) -> str:

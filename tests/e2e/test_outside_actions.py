@@ -61,6 +61,22 @@ def docker(cli):
 
 
 @pytest.mark.docker
+def test_server_that_returns_under_another_address_joins_the_election(cli, docker):
+    def address(sid):
+        template = "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}"
+        return docker("inspect", sid, "-f", template)
+
+    lowest, _, highest = sorted((1, 2, 3), key=address)
+    old_address = address(highest)
+    network = f"quorumlab-{cli.environment['LABCTL_LAB']}"
+    docker(f"network disconnect {network}", highest)
+    docker("kill", lowest)  # Docker hands out the lowest free address
+    cli.ok("wait", "no-leader")
+    assert "quorum: yes (2/3" in cli.ok("heal", "--all")
+    assert address(highest) != old_address
+
+
+@pytest.mark.docker
 def test_restart_keeps_active_faults_and_not_healed_ones(cli, docker):
     cli.ok("delay", "1->2", "1ms")
     cli.ok("restart", "1")
