@@ -87,6 +87,8 @@ class _Script:
 
 
 def _ends_lag(step: RunStep) -> bool:
+    if step.move == FAIL_REQUEST:  # it never reaches a server
+        return False
     command = step.action.command
     if command is not None and (command.writes or command.kind == "sync"):
         return True
