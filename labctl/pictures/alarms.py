@@ -59,6 +59,7 @@ class Alarms:
                 self.wiped.add(wiped)
             case events.UpToDate():
                 self.wiped.discard(sid)
+                self.broken = _any_divergence(sid, state, writes) or self.broken
             case events.TxnsCommitted(first=first, last=last):
                 self._remember(writes.between(sid, first, last))
             case events.ElectionDecided(state=role, votes=voters) if role == LEADING:
@@ -69,8 +70,10 @@ class Alarms:
                 }
             case events.LeaderEstablished(epoch=epoch) if sid in state.peers:
                 repeated = self._repeated_epoch(sid, epoch)
-                self.raised = self._loss(sid, state, writes) or repeated
-                self.broken = self.raised or self.broken
+                loss = self._loss(sid, state, writes)
+                self.raised = loss or repeated
+                if loss or not (self.broken and self.broken.kind == "lost"):
+                    self.broken = self.raised or self.broken
             case ClientDid() as reply:
                 self._on_reply(reply, state, writes)
             case GuaranteeBroken(kind="two-leaders"):
@@ -208,6 +211,15 @@ def _divergence(
         if other.zxid in zxids and other.label != label:
             text = caption("diverged", node=sid, old=label, write=other.label)
             return Alarm("diverged", text, (sid,), (other,))
+    return None
+
+
+def _any_divergence(sid: int, state: ClusterState, writes: Writes) -> Alarm | None:
+    """Return an alarm if a server has synchronized, and still differs."""
+    if writes.replaced and sid in state.peers:
+        for write in writes.held_by(sid, state):
+            if alarm := _divergence(sid, write.label, state, writes):
+                return alarm
     return None
 
 

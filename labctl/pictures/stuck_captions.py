@@ -22,7 +22,8 @@ def stuck_caption(state: ClusterState, sid: int, event: object) -> Caption | Non
             return None
         case events.LeaderLost(leader=leader, why=why):
             reason = failure_reason(why)
-            if reason.key == "lost.older-epoch":
+            is_up = leader in state.peers and state.peers[leader].up
+            if reason.key == "lost.older-epoch" and is_up:
                 return caption("older-epoch", node=sid, leader=leader, **reason.params)
             return None
         case _:
@@ -48,6 +49,8 @@ def _too_few_heard_caption(state: ClusterState, peer: NodeState) -> Caption | No
         if witnesses and not state.agree(witnesses):
             return caption("unconfirmed", leader=leader.sid, nodes=witnesses, **counts)
         return None
+    if leader and len(heard) > 1 and peer.voter:
+        return caption("leader-unheard", node=peer.sid, leader=leader.sid)
     vote = current_vote(peer)
     if not vote or vote.leader not in heard or state.agree(heard):
         return None

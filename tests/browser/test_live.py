@@ -337,5 +337,6 @@ def test_page_keeps_its_timeline_after_the_lab_is_removed(
         browser.until("document.body.dataset.status === 'over'")
         assert web.process.wait(30) == 0
     assert browser.evaluate("document.getElementById('moves').hidden")
+    assert browser.evaluate("document.getElementById('verdict').innerText") == ""
     assert browser.evaluate("!document.querySelector('#controls, #picture :enabled')")
     assert browser.evaluate(f"{TIMELINE_JS}.last") > 20

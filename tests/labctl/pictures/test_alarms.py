@@ -11,7 +11,7 @@ from labctl.site.recording import record
 ALARMS = {
     "amnesia": ("lost", "n1 voted with a wiped disk"),
     "weakest-link": ("lost", "n3 voted with a wiped disk"),
-    "clean-slate": ("same-epoch", "no voter of n2 remembered"),
+    "clean-slate": ("lost", "n1 voted with a wiped disk"),
     "last-word": ("lost", "n1 voted with a wiped disk"),
     "half-a-majority": ("lost", "none of them has it"),
     "rounding-down": ("lost", "none of them has it"),

@@ -30,6 +30,7 @@ RANDOM_MOVES = 8
 CONTRADICTIONS = (
     r"(changes its vote|election begins|joins the election).*\n.*no new election",
     r"(n\d) follows (n\d).*\n\1 refuses to follow \2",
+    r"(n\d), is down.*\n.*\1 leads",
 )
 
 
@@ -236,6 +237,7 @@ def test_picture_matches_the_servers_in_random_play(game, level_id, seed):
     ("level_id", "moves", "expected"),
     [
         ("clean-slate", "start 1,start 2,start 3,kill 1,start 1", "x=B is back."),
+        ("middle-seat", "start 3", "n3 cannot hear the leader, n2."),
         ("grand-coalition", "kill 4,kill 2,start 3,start 5,start 2", "is elected too"),
     ],
 )
@@ -244,3 +246,21 @@ def test_picture_matches_the_servers_in_a_wrong_attempt(game, moves, expected):
         game.play(line)
     assert expected in " ".join(game.captions)
     assert game.scene["alarm"] is None
+
+
+@pytest.mark.parametrize(
+    ("level_id", "moves", "kind"),
+    [
+        ("clean-slate", "start 1,start 2,kill 1,start 1", "lost"),
+        ("clean-slate", "start 1,start 2,start 3,kill 2", None),
+        (
+            "two-truths",
+            "kill 1 3,wipe 1 --out-of-model,start 1 2,do set /x C,start 3",
+            "diverged",
+        ),
+    ],
+)
+def test_banner_shows_the_promise_that_is_still_broken(game, moves, kind):
+    for line in moves.split(","):
+        game.play(line)
+    assert (game.scene["alarm"] or {}).get("kind") == kind

@@ -20,7 +20,7 @@ def captions(level_id, moves):
 @pytest.mark.parametrize(
     ("level_id", "moves", "expected"),
     [
-        ("full-house", ["start 1"], "from 2 other servers. It hears it only from n2."),
+        ("full-house", ["start 1"], "from 2 other servers. It has it only from n2."),
         ("full-house", ["kill 2", "start 1", "start 2"], "n1 chooses n3, but cannot"),
         ("hub", ["start 4"], "It needs 3 votes, and sees only those of n3, n4."),
         (

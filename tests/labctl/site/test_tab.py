@@ -220,7 +220,7 @@ OUTCOMES = {
     "alone": ("✕ The saved write is gone", "not found"),
     "write": ("2 disks are enough", "It is on 2 of 3 disks: a majority"),
     "crash": ("n3 leads", "the higher id wins"),
-    "silence": ("n3 leads", "hears no heartbeat from n2"),
+    "silence": ("n3 leads", "hears nothing from n2"),
     "survive": ("the write survives", "The two majorities overlap in n1"),
     "vanish": ("the write is gone", "n2 drops x=2"),
     "return": ("the write survives", "n2 sends n1 what it missed: x=2"),

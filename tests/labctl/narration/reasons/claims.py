@@ -363,8 +363,8 @@ def outlived_votes(c, available, voters, sids):
 
 
 @claim(
-    r"<N> hears <N>, but does not follow it\. To join a leader, it must hear that from"
-    r" <#> other servers\. It hears it only from <L>\."
+    r"<N> hears <N>, but does not follow it\. To join a leader, it needs confirmation"
+    r" from <#> other servers\. It has it only from <L>\."
 )
 def too_few_witnesses(c, sid, leader, need, witnesses):
     supporters = c.facts.supporters_of(leader)
@@ -376,6 +376,18 @@ def too_few_witnesses(c, sid, leader, need, witnesses):
         and not any(c.facts.is_cut(other, sid) for other in witnesses)
         and not any(c.facts.can_exchange_votes(s, sid) for s in supporters - witnesses)
         and len(witnesses) < need == c.facts.need
+    )
+
+
+@claim(
+    r"<N> cannot hear the leader, <N>\. A server joins a leader only after hearing from"
+    r" that leader itself\."
+)
+def leader_unheard(c, sid, leader):
+    return (
+        c.facts.nodes[sid].state == "LOOKING"
+        and leader in c.facts.leaders()
+        and not c.facts.can_exchange_votes(leader, sid)
     )
 
 
@@ -568,7 +580,7 @@ def after_stepping_down(c):
 
 
 @claim(
-    r"<N> hears no heartbeat from <N>, and times out\. Has <N> crashed, or is the link"
+    r"<N> hears nothing from <N>, and times out\. Has <N> crashed, or is the link"
     r" cut\? <N> cannot tell, so it gives <N> up"
 )
 def timed_out_on_leader(c, sid, leader, *repeated):
