@@ -19,10 +19,12 @@ def print_progress(steps: Iterable[Text], console: Console) -> None:
     """
     is_verbose = console.level in (PROTOCOL, WIRE)
     logged_s = 0
+    has_drawn = False  # else the line may hold the progress bar of `sim`
     try:
         for step in steps:
             if step.key in _UPDATES:
                 console.progress(step)
+                has_drawn = True
                 seconds = cast(int, step.params["seconds"])
                 logged_s = min(logged_s, seconds)  # a build counts from 0 again
                 if console.shows_progress or seconds < logged_s + _LOG_INTERVAL_S:
@@ -34,4 +36,5 @@ def print_progress(steps: Iterable[Text], console: Console) -> None:
             console.print(step)
             console.pipe.flush()
     finally:
-        console.progress(None)
+        if has_drawn:
+            console.progress(None)
