@@ -244,7 +244,7 @@ class PeerLost(NamedTuple):
     """The election connection with a peer broke."""
 
     sid: int
-    why: str  # closed | reset | replaced | unread | protocol: …
+    why: str  # closed | reset | replaced | silent | unread | protocol: …
 
 
 class PeerUnreachable(NamedTuple):

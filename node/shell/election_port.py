@@ -327,7 +327,7 @@ class _Link(asyncio.Protocol):
         if self.timer is not None:
             self.timer.cancel()
         self.port.faults.lost(self.transport)
-        why = close_reason(exc)
+        why = "silent" if isinstance(exc, TimeoutError) else close_reason(exc)
         if self.dialed_sid is not None and self.sid is None and _is_tls_alert(exc):
             # TLS 1.3 rejects a caller's certificate only after the caller has finished
             # its handshake, so we had already yielded this connection.
