@@ -6,7 +6,7 @@ so untrusted text never reaches a shell or the file system.
 """
 
 import re
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from typing import Any, NamedTuple
 
 from labctl.classroom.attempts.commands import commands_by_id
@@ -21,6 +21,7 @@ from labctl.classroom.journal import (
 )
 from labctl.classroom.levels.simulate import rerun_level
 from labctl.classroom.scoring.marking import Marks, mark, replay_states
+from labctl.classroom.scoring.states import NO_LAB
 from labctl.config.topology import TICK_MS
 from labctl.errors import LabError
 from labctl.events.cluster_state import ClusterState
@@ -100,21 +101,27 @@ def rerun(
 
     They run twice: at their original pace in server ticks, then without pauses, since a
     real lab on a busy machine takes seconds where a simulated one takes none. A result
-    from either run counts.
+    from either run counts. If commands that were retargeted at another leader leave the
+    scenario, they also run as they were typed.
     """
-    runs = []
-    for gap_ms_max in (GAP_MS_MAX, 0):
+
+    def play(script: Iterable[ReplayEntry], gap_ms_max: int) -> Rerun:
         stopped = None
         with ScriptedLab(rerun_seed) as lab:
             try:
-                _perform(lab, list(commands_in(records)), _scale(records), gap_ms_max)
+                _perform(lab, list(script), _scale(records), gap_ms_max)
             except LabError as error:
                 stopped = error.message
             except (ArithmeticError, LookupError, TypeError, ValueError):
                 stopped = Text("rerun.senseless")
-            runs.append(Rerun(mark(exercise, lab.records, seed), stopped))
-        if runs[-1].marks.score == runs[-1].marks.max_score:
-            break
+            return Rerun(mark(exercise, lab.records, seed), stopped)
+
+    runs = [play(commands_in(records), GAP_MS_MAX)]
+    if runs[0].marks.score < runs[0].marks.max_score:
+        runs.append(play(commands_in(records), 0))
+        if any(scenario.departure for scenario in runs[0].marks.scenarios.values()):
+            as_typed = (item._replace(cluster=NO_LAB) for item in commands_in(records))
+            runs.append(play(as_typed, GAP_MS_MAX))
     return max(runs, key=lambda run: run.marks.score)
 
 
